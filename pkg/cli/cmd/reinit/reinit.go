@@ -26,9 +26,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// reason returns the reason of the fence under which a volume is replaced, with the UID of the old PVC. A later run
+// fenceReason returns the reason of the fence under which a volume is replaced, with the UID of the old PVC. A later run
 // uses it to recognize and continue an interrupted one. The UID identifies the old PVC, so no clock is needed.
-func reason(claim, why string) string {
+func fenceReason(claim, why string) string {
 	text := advice.ReinitOfVolume + claim
 	if why != "" {
 		text += ": " + why
@@ -37,8 +37,8 @@ func reason(claim, why string) string {
 	return text
 }
 
-// claimOf is the UID in the reason of a fence; false when the fence is not ours.
-func claimOf(f *v1alpha1.FencedReplica) (string, bool) {
+// claimUIDOfFence is the UID in the reason of a fence; false when the fence is not ours.
+func claimUIDOfFence(f *v1alpha1.FencedReplica) (string, bool) {
 	rest, ours := strings.CutPrefix(f.Reason, advice.ReinitOfVolume)
 	uid, _, _ := strings.Cut(rest, ":")
 
@@ -49,20 +49,20 @@ func claimOf(f *v1alpha1.FencedReplica) (string, bool) {
 type Options struct {
 	change.Call
 	Target string
-	// holding: the fence is there and the volume is not replaced yet.
-	holding bool
-	// loss was asked for: no other copy is complete, or this one may hold more.
-	loss bool
-	// spool describes the backups that are lost with the volume, or is empty.
-	spool string
-	// restored are the databases that were restored on the replica alone.
-	restored []string
-	// certificate is what the plan has said about the last copy of a certificate, or is empty.
-	certificate string
-	// old are the PVCs that are replaced, as they were when the command began.
-	old volumes
-	// out: the group did without the replica already.
-	out bool
+	// fenceHeld: the fence is there and the volume is not replaced yet.
+	fenceHeld bool
+	// lossAccepted was asked for: no other copy is complete, or this one may hold more.
+	lossAccepted bool
+	// lostBackups describes the backups that are lost with the volume, or is empty.
+	lostBackups string
+	// restoredDatabases are the databases that were restored on the replica alone.
+	restoredDatabases []string
+	// acceptedCertificateLoss is what the plan has said about the last copy of a certificate, or is empty.
+	acceptedCertificateLoss string
+	// oldVolumes are the PVCs that are replaced, as they were when the command began.
+	oldVolumes volumes
+	// wasAlreadyOut: the group did without the replica already.
+	wasAlreadyOut bool
 }
 
 // New is the command.
@@ -116,14 +116,14 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	f, err := o.fenced(o.Group)
+	f, err := o.findFence(o.Group)
 	if err != nil {
 		return err
 	}
 
 	ours := false
 	if f != nil {
-		_, ours = claimOf(f)
+		_, ours = claimUIDOfFence(f)
 	}
 
 	if f != nil && !ours {
@@ -131,43 +131,43 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 			o.Target, change.FenceText(*f))
 	}
 
-	if o.old, err = o.volumes(ctx); err != nil {
+	if o.oldVolumes, err = o.readVolumes(ctx); err != nil {
 		return err
 	}
 
-	if err := o.refuseRunning(o.old); err != nil {
+	if err := o.refuseRunning(o.oldVolumes); err != nil {
 		return err
 	}
 
-	o.out = o.alreadyOut(f)
+	o.wasAlreadyOut = o.isAlreadyOut(f)
 	w := change.Judge(o.Group, o.Target)
-	if err := o.refuse(w); err != nil {
+	if err := o.refuseUnsafeReinit(w); err != nil {
 		return err
 	}
 
-	o.spool, o.restored = o.spoolLoss(ctx), o.RestoredOn(ctx, o.Target)
+	o.lostBackups, o.restoredDatabases = o.describeLostBackups(ctx), o.RestoredOn(ctx, o.Target)
 	if f == nil {
 		if err := o.Intend(ctx, running.Change{Kind: running.Fence, Replicas: []string{o.Target}}); err != nil {
 			return err
 		}
 
-		done, err := o.begin(ctx, r, w)
+		done, err := o.confirmAndFence(ctx, r, w)
 		if done || err != nil {
 			return err
 		}
 	} else {
-		done, err := o.resume(ctx, r, f, w)
+		done, err := o.resumeReinit(ctx, r, f, w)
 		if done || err != nil {
 			return err
 		}
 	}
 
-	return o.follow(ctx, r)
+	return o.followReinit(ctx, r)
 }
 
-// resume what another call began. While the old volume is still there it is asked again: what
+// resumeReinit what another call began. While the old volume is still there it is asked again: what
 // the others hold may have changed since. done after a dry run.
-func (o *Options) resume(
+func (o *Options) resumeReinit(
 	ctx context.Context,
 	r *change.Result,
 	f *v1alpha1.FencedReplica,
@@ -176,12 +176,12 @@ func (o *Options) resume(
 	fmt.Fprintf(o.Streams.ErrOut, "%s already in progress: %s\n",
 		o.Streams.Mark(iostreams.MarkOK), change.FenceText(*f))
 
-	uid, _ := claimOf(f)
-	deleted := !o.old.has(uid) ||
-		!slices.ContainsFunc(o.old, func(c *corev1.PersistentVolumeClaim) bool { return c.DeletionTimestamp == nil })
+	uid, _ := claimUIDOfFence(f)
+	deleted := !o.oldVolumes.hasUID(uid) ||
+		!slices.ContainsFunc(o.oldVolumes, func(c *corev1.PersistentVolumeClaim) bool { return c.DeletionTimestamp == nil })
 	if o.Dry() {
 		if !deleted {
-			o.ShowDryRun(o.plan(w, true), r, "")
+			o.ShowDryRun(o.buildPlan(w, true), r, "")
 		}
 
 		r.Result, r.Message = change.ResultAlreadySo, "already in progress: "+change.FenceText(*f)
@@ -190,11 +190,11 @@ func (o *Options) resume(
 	}
 
 	if deleted {
-		o.certificate = o.lastCertificate() // it was accepted with the deletion
+		o.acceptedCertificateLoss = o.describeLastCertificate() // it was accepted with the deletion
 		return false, nil
 	}
 
-	p := o.plan(w, true)
+	p := o.buildPlan(w, true)
 	r.Plan = p.Lines
 	if err := o.Ask(p); err != nil {
 		return true, err
@@ -215,8 +215,8 @@ func (o *Options) resume(
 	})
 }
 
-// fenced is the order that keeps the replica out, or nil.
-func (o *Options) fenced(g *v1alpha1.SQLServerAvailabilityGroup) (*v1alpha1.FencedReplica, error) {
+// findFence is the order that keeps the replica out, or nil.
+func (o *Options) findFence(g *v1alpha1.SQLServerAvailabilityGroup) (*v1alpha1.FencedReplica, error) {
 	list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return nil, exit.With(
@@ -229,8 +229,8 @@ func (o *Options) fenced(g *v1alpha1.SQLServerAvailabilityGroup) (*v1alpha1.Fenc
 	return change.FindFence(list, o.Target), nil
 }
 
-// refuse is the safety gate: no copy is given up while another may not be complete.
-func (o *Options) refuse(w change.Without) error {
+// refuseUnsafeReinit is the safety gate: no copy is given up while another may not be complete.
+func (o *Options) refuseUnsafeReinit(w change.Without) error {
 	g := o.Group
 	status := o.Command("status", o.Name) + " shows every replica"
 	switch {
@@ -242,7 +242,7 @@ func (o *Options) refuse(w change.Without) error {
 	case w.Headless:
 		return exit.Errorf(exit.Refused, status,
 			"cannot reinitialize %s: there is no primary, so it is unknown which replica has all the data", o.Target)
-	case o.out:
+	case o.wasAlreadyOut:
 		// Neither the quorum nor the commits have it now, and only a new volume brings it back.
 	case w.NoQuorum():
 		return exit.Errorf(exit.Refused, status,
@@ -255,9 +255,9 @@ func (o *Options) refuse(w change.Without) error {
 	return o.refuseLastCertificate()
 }
 
-// alreadyOut reports whether the group does without the replica for another reason than this command's
+// isAlreadyOut reports whether the group does without the replica for another reason than this command's
 // fence f, which may be nil.
-func (o *Options) alreadyOut(f *v1alpha1.FencedReplica) bool {
+func (o *Options) isAlreadyOut(f *v1alpha1.FencedReplica) bool {
 	if s := change.StatusOf(o.Group, o.Target); s == nil || s.Connected {
 		return false
 	}
@@ -266,13 +266,13 @@ func (o *Options) alreadyOut(f *v1alpha1.FencedReplica) bool {
 		return true
 	}
 
-	uid, _ := claimOf(f)
+	uid, _ := claimUIDOfFence(f)
 
-	return !o.old.has(uid) || v1alpha1.ParseLostVolume(o.old[0].Annotations) != nil
+	return !o.oldVolumes.hasUID(uid) || v1alpha1.ParseLostVolume(o.oldVolumes[0].Annotations) != nil
 }
 
-// mayHoldMore returns why the replica may have commits that no other has, or "".
-func (o *Options) mayHoldMore() string {
+// whyMayHoldMore returns why the replica may have commits that no other has, or "".
+func (o *Options) whyMayHoldMore() string {
 	switch a := o.Group.Status.Authority; {
 	case a == nil:
 	case slices.Contains(a.MayHoldMore, o.Target):
@@ -284,9 +284,9 @@ func (o *Options) mayHoldMore() string {
 	return ""
 }
 
-// plan is what will happen. Of a group whose replica is fenced already the others are often not
+// buildPlan is what will happen. Of a group whose replica is fenced already the others are often not
 // ready to take over for want of its answer: then only their copies count.
-func (o *Options) plan(w change.Without, fenced bool) *change.Plan {
+func (o *Options) buildPlan(w change.Without, fenced bool) *change.Plan {
 	g := o.Group
 
 	p := &change.Plan{
@@ -295,7 +295,7 @@ func (o *Options) plan(w change.Without, fenced bool) *change.Plan {
 		Word:  o.Target,
 	}
 	claims := "the PVC of the data volume"
-	if names := o.old.names(); len(names) != 1 ||
+	if names := o.oldVolumes.claimNames(); len(names) != 1 ||
 		names[0] != v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(o.Target) {
 		claims = "PVC " + strings.Join(names, ", PVC ")
 	}
@@ -311,14 +311,14 @@ func (o *Options) plan(w change.Without, fenced bool) *change.Plan {
 	}
 
 	if names := slices.Compact(slices.Sorted(
-		slices.Values(append(change.OutsideOn(g, o.Target), o.restored...)),
+		slices.Values(append(change.OutsideOn(g, o.Target), o.restoredDatabases...)),
 	)); len(names) > 0 {
 		p.Add("missing", "databases that are outside the group on %s, and not on its new volume: %s",
 			o.Target, strings.Join(names, ", "))
 	}
 
-	if o.spool != "" {
-		p.Add("backups", "%s", o.spool)
+	if o.lostBackups != "" {
+		p.Add("backups", "%s", o.lostBackups)
 	}
 
 	if text := w.Describe(); text != "" {
@@ -333,12 +333,12 @@ func (o *Options) plan(w change.Without, fenced bool) *change.Plan {
 		p.Word = g.Name
 	}
 
-	if node := o.old.goneNode(); node != "" {
+	if node := o.oldVolumes.goneNode(); node != "" {
 		p.Add("risk",
 			"node %s is gone, and never reported that SQL Server stopped: continue only if its machine is off", node)
 	}
 
-	if why := o.mayHoldMore(); why != "" {
+	if why := o.whyMayHoldMore(); why != "" {
 		p.Add("risk",
 			"%s %s: it may hold acknowledged commits that no other replica has; deleting its volume loses them",
 			o.Target, why)
@@ -346,33 +346,33 @@ func (o *Options) plan(w change.Without, fenced bool) *change.Plan {
 		p.Word = g.Name
 	}
 
-	o.certificate = o.lastCertificate()
-	if o.certificate != "" {
+	o.acceptedCertificateLoss = o.describeLastCertificate()
+	if o.acceptedCertificateLoss != "" {
 		p.Add("risk", "%s: %s; unless you have a backup of it, what it protects cannot be opened again",
-			o.Target, o.certificate)
+			o.Target, o.acceptedCertificateLoss)
 		p.Level = change.Loss
 		p.Word = g.Name
 	}
 
 	p.Add("after", "the primary cannot truncate its transaction log until the replica has caught up")
-	o.loss = p.Level == change.Loss
+	o.lossAccepted = p.Level == change.Loss
 
 	return p
 }
 
-// again judges right before a deletion, from the group as it is now: what was asked for was
+// recheckBeforeDeletion judges right before a deletion, from the group as it is now: what was asked for was
 // asked of another moment.
-func (o *Options) again(done string) error {
+func (o *Options) recheckBeforeDeletion(done string) error {
 	w := change.Judge(o.Group, o.Target)
-	err := o.refuse(w)
+	err := o.refuseUnsafeReinit(w)
 	switch {
 	case err != nil:
-	case w.Synchronized <= 0 && !o.loss:
+	case w.Synchronized <= 0 && !o.lossAccepted:
 		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: no other secondary is synchronized")
-	case o.mayHoldMore() != "" && !o.loss:
+	case o.whyMayHoldMore() != "" && !o.lossAccepted:
 		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: it may hold commits that no other replica has")
-	case o.lastCertificate() != "" && o.certificate == "":
-		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: %s", o.lastCertificate())
+	case o.describeLastCertificate() != "" && o.acceptedCertificateLoss == "":
+		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: %s", o.describeLastCertificate())
 	default:
 		return nil
 	}
@@ -384,25 +384,25 @@ func (o *Options) again(done string) error {
 	)
 }
 
-// begin asks and fences; done after a dry run.
-func (o *Options) begin(ctx context.Context, r *change.Result, w change.Without) (done bool, err error) {
-	if len(o.old) == 0 {
+// confirmAndFence asks and fences; done after a dry run.
+func (o *Options) confirmAndFence(ctx context.Context, r *change.Result, w change.Without) (done bool, err error) {
+	if len(o.oldVolumes) == 0 {
 		return true, exit.Errorf(exit.Refused, o.Command("events", o.Name),
 			"%s has no volume: the operator creates one without this command", o.Target)
 	}
 
-	claim := o.old[0]
+	claim := o.oldVolumes[0]
 	dry := o.DryRun
 	if dry != change.DryRunClient {
-		if err := o.mayDelete(ctx, claim); err != nil {
+		if err := o.checkPermissions(ctx, claim); err != nil {
 			return true, err
 		}
 	}
 
-	p := o.plan(w, false)
+	p := o.buildPlan(w, false)
 
 	r.Plan = p.Lines
-	entry := v1alpha1.FencedReplica{Replica: o.Target, Reason: reason(string(claim.UID), o.Reason), Since: o.Now()}
+	entry := v1alpha1.FencedReplica{Replica: o.Target, Reason: fenceReason(string(claim.UID), o.Reason), Since: o.Now()}
 	if dry == change.DryRunNone {
 		if err := o.Ask(p); err != nil {
 			return true, err
@@ -434,25 +434,25 @@ func (o *Options) begin(ctx context.Context, r *change.Result, w change.Without)
 	return false, nil
 }
 
-// follow waits for each step by checking the actual state: the server has stopped, the old PVC is gone, the replica is
+// followReinit waits for each step by checking the actual state: the server has stopped, the old PVC is gone, the replica is
 // unfenced, and the new copy is synchronized.
-func (o *Options) follow(ctx context.Context, r *change.Result) error {
+func (o *Options) followReinit(ctx context.Context, r *change.Result) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("reinitialization of %s requested", o.Target)
 	err := o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		f, err := o.fenced(g)
+		f, err := o.findFence(g)
 		if err != nil {
 			return false, err
 		}
 
 		s := change.StatusOf(g, o.Target)
 		if f == nil {
-			o.holding = false
-			return o.filled(t, r, s), nil
+			o.fenceHeld = false
+			return o.reportSeeding(t, r, s), nil
 		}
 
-		uid, ours := claimOf(f)
+		uid, ours := claimUIDOfFence(f)
 		switch {
 		case !ours:
 			return false, exit.Errorf(exit.Conflict, "", "%s was fenced by someone else", o.Target)
@@ -461,26 +461,26 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 				"%s has just become the primary; nothing was deleted", o.Target)
 		}
 
-		o.holding = true
+		o.fenceHeld = true
 
 		if s == nil || s.Fence == nil || s.Fence.Reason != f.Reason || !s.Fence.Since.Equal(f.Since) {
 			t.Step("waiting for the operator to confirm the fence before anything is deleted")
 			return false, nil
 		}
 
-		fresh, err := o.replace(ctx, t, uid, s)
+		fresh, err := o.replaceVolumes(ctx, t, uid, s)
 		if err != nil || !fresh {
 			return false, err
 		}
 
 		t.Done("new volume of %s created", o.Target)
 
-		return false, o.unfence(ctx)
+		return false, o.unfenceWithRetries(ctx)
 	})
 
 	code := exit.Of(err)
 	missing := apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err)
-	if !o.holding || (code != exit.Timeout && code != exit.Interrupted && !missing) {
+	if !o.fenceHeld || (code != exit.Timeout && code != exit.Interrupted && !missing) {
 		return err
 	}
 
@@ -497,37 +497,37 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 	)
 }
 
-// mayDelete has the API server judge the deletions that follow the fence. Without the permission for them
+// checkPermissions has the API server judge the deletions that follow the fence. Without the permission for them
 // the replica would stay fenced.
-func (o *Options) mayDelete(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
+func (o *Options) checkPermissions(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: o.Namespace, Name: o.Target}}
 	if err := o.Client.Delete(ctx, claim.DeepCopy(), client.DryRunAll); apierrors.IsForbidden(err) {
-		return o.notAllowed(err, "delete", "persistentvolumeclaims")
+		return o.explainAPIError(err, "delete", "persistentvolumeclaims")
 	}
 
 	if err := o.Client.Delete(ctx, pod, client.DryRunAll); apierrors.IsForbidden(err) {
-		return o.notAllowed(err, "delete", "pods")
+		return o.explainAPIError(err, "delete", "pods")
 	}
 
 	if err := o.Client.Get(ctx, client.ObjectKeyFromObject(pod), pod); apierrors.IsForbidden(err) {
-		return o.notAllowed(err, "get", "pods")
+		return o.explainAPIError(err, "get", "pods")
 	}
 
 	return nil // all else is told when it is done
 }
 
-// replace deletes the PVCs and the pod once the server is stopped; fresh when another data PVC is there.
-func (o *Options) replace(
+// replaceVolumes deletes the PVCs and the pod once the server is stopped; fresh when another data PVC is there.
+func (o *Options) replaceVolumes(
 	ctx context.Context,
 	t *change.Progress,
 	old string,
 	s *v1alpha1.ReplicaStatus,
 ) (fresh bool, err error) {
-	v, err := o.volumes(ctx)
+	v, err := o.readVolumes(ctx)
 	switch {
 	case err != nil:
-		return false, readAgain(t, err)
-	case !v.has(old) && v.named(v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(o.Target)):
+		return false, retryUnlessForbidden(t, err)
+	case !v.hasUID(old) && v.hasName(v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(o.Target)):
 		return true, nil
 	case len(v) == 0:
 		t.Step("waiting for the new PVC")
@@ -538,7 +538,7 @@ func (o *Options) replace(
 	case change.Operation(o.Group) != nil:
 		t.Step("waiting for the current operation to finish")
 		return false, nil
-	case v.has(old):
+	case v.hasUID(old):
 		if err := o.deleteVolumes(ctx, t, v); err != nil {
 			return false, err
 		}
@@ -547,8 +547,8 @@ func (o *Options) replace(
 	return false, o.deletePod(ctx, t, s)
 }
 
-// readAgain keeps the wait going after a failed read, unless the user may not read.
-func readAgain(t *change.Progress, err error) error {
+// retryUnlessForbidden keeps the wait going after a failed read, unless the user may not read.
+func retryUnlessForbidden(t *change.Progress, err error) error {
 	if apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) {
 		return err
 	}
@@ -566,7 +566,7 @@ func (o *Options) deletePod(ctx context.Context, t *change.Progress, s *v1alpha1
 	case apierrors.IsNotFound(err):
 		return nil
 	case err != nil:
-		return readAgain(t, o.notAllowed(err, "get", "pods"))
+		return retryUnlessForbidden(t, o.explainAPIError(err, "get", "pods"))
 	case pod.DeletionTimestamp != nil && pod.DeletionTimestamp.Before(o.Now()) && s.Message != "":
 		// its node does not respond, and the message has the way out
 		t.Step("waiting for the pod to stop: %s", s.Message)
@@ -576,11 +576,11 @@ func (o *Options) deletePod(ctx context.Context, t *change.Progress, s *v1alpha1
 		return nil
 	}
 
-	if err := o.again("the pod was not deleted, and its volume exists until it stops"); err != nil {
+	if err := o.recheckBeforeDeletion("the pod was not deleted, and its volume exists until it stops"); err != nil {
 		return err
 	}
 
-	if err := o.delete(ctx, pod, "pods"); err != nil {
+	if err := o.deleteObject(ctx, pod, "pods"); err != nil {
 		return err
 	}
 
@@ -589,19 +589,19 @@ func (o *Options) deletePod(ctx context.Context, t *change.Progress, s *v1alpha1
 	return nil
 }
 
-// delete exactly the object that was looked at.
-func (o *Options) delete(ctx context.Context, x client.Object, resource string) error {
+// deleteObject exactly the object that was looked at.
+func (o *Options) deleteObject(ctx context.Context, x client.Object, resource string) error {
 	uid := x.GetUID()
 
 	err := o.Client.Delete(ctx, x, client.Preconditions{UID: &uid})
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
-		return o.notAllowed(err, "delete", resource)
+		return o.explainAPIError(err, "delete", resource)
 	}
 
 	return nil
 }
 
-func (o *Options) notAllowed(err error, verb, resource string) error {
+func (o *Options) explainAPIError(err error, verb, resource string) error {
 	if apierrors.IsForbidden(err) {
 		return exit.With(
 			exit.Forbidden,
@@ -617,9 +617,9 @@ func (o *Options) notAllowed(err error, verb, resource string) error {
 // unfenceTries bounds the attempts to remove the fence.
 const unfenceTries = 5
 
-// unfence removes the fence. A refusal is expected: at this moment the operator takes the replica out of the commit
+// unfenceWithRetries removes the fence. A refusal is expected: at this moment the operator takes the replica out of the commit
 // rule, which changes the group's configuration.
-func (o *Options) unfence(ctx context.Context) (err error) {
+func (o *Options) unfenceWithRetries(ctx context.Context) (err error) {
 	for range unfenceTries {
 		if err = o.removeFence(ctx); exit.Of(err) != exit.Refused {
 			break
@@ -651,8 +651,8 @@ func (o *Options) removeFence(ctx context.Context) error {
 	})
 }
 
-// filled reports whether the new copy is synchronized, or need not be waited for.
-func (o *Options) filled(t *change.Progress, r *change.Result, s *v1alpha1.ReplicaStatus) bool {
+// reportSeeding reports whether the new copy is synchronized, or need not be waited for.
+func (o *Options) reportSeeding(t *change.Progress, r *change.Result, s *v1alpha1.ReplicaStatus) bool {
 	switch {
 	case s == nil || s.Fenced:
 		t.Step("waiting for the operator to notice")

@@ -11,12 +11,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// spoolLoss describes the backups that are lost with the volume because they are not in the store yet (B9). It returns
+// describeLostBackups describes the backups that are lost with the volume because they are not in the store yet (B9). It returns
 // "" only if the operator takes no backups, if they wait on a backup volume that stays, or if the replica's instance
 // manager reports none.
-func (o *Options) spoolLoss(ctx context.Context) string {
+func (o *Options) describeLostBackups(ctx context.Context) string {
 	kept := o.Group.Spec.Storage.Volumes.Of(v1alpha1.VolumeBackup) != nil &&
-		!o.old.named(v1alpha1.VolumeBackup.ClaimName(o.Target))
+		!o.oldVolumes.hasName(v1alpha1.VolumeBackup.ClaimName(o.Target))
 	if !o.Group.Spec.Backup.Managed() || kept {
 		return ""
 	}

@@ -19,12 +19,12 @@ import (
 // The first one stands for all: its UID is in the reason of the fence, and it is deleted last.
 type volumes []*corev1.PersistentVolumeClaim
 
-// volumes reads them. There are none if the replica has neither a data nor a log PVC.
-func (o *Options) volumes(ctx context.Context) (volumes, error) {
+// readVolumes reads them. There are none if the replica has neither a data nor a log PVC.
+func (o *Options) readVolumes(ctx context.Context) (volumes, error) {
 	var claims corev1.PersistentVolumeClaimList
 	of := client.MatchingLabels{v1alpha1.LabelInstance: o.Name, v1alpha1.LabelReplica: o.Target}
 	if err := o.Client.List(ctx, &claims, client.InNamespace(o.Namespace), of); err != nil {
-		return nil, o.notAllowed(err, "list", "persistentvolumeclaims")
+		return nil, o.explainAPIError(err, "list", "persistentvolumeclaims")
 	}
 
 	var v volumes
@@ -43,17 +43,17 @@ func (o *Options) volumes(ctx context.Context) (volumes, error) {
 	return v, nil
 }
 
-// has reports whether the PVC with this UID is among them.
-func (v volumes) has(uid string) bool {
+// hasUID reports whether the PVC with this UID is among them.
+func (v volumes) hasUID(uid string) bool {
 	return slices.ContainsFunc(v, func(c *corev1.PersistentVolumeClaim) bool { return string(c.UID) == uid })
 }
 
-// named reports whether the PVC of this name is among them.
-func (v volumes) named(name string) bool {
+// hasName reports whether the PVC of this name is among them.
+func (v volumes) hasName(name string) bool {
 	return slices.ContainsFunc(v, func(c *corev1.PersistentVolumeClaim) bool { return c.Name == name })
 }
 
-func (v volumes) names() []string {
+func (v volumes) claimNames() []string {
 	names := make([]string, len(v))
 	for i, c := range v {
 		names[i] = c.Name
@@ -93,11 +93,11 @@ func (o *Options) deleteVolumes(ctx context.Context, t *change.Progress, v volum
 			continue
 		}
 
-		if err := o.again(done); err != nil {
+		if err := o.recheckBeforeDeletion(done); err != nil {
 			return err
 		}
 
-		if err := o.delete(ctx, c, "persistentvolumeclaims"); err != nil {
+		if err := o.deleteObject(ctx, c, "persistentvolumeclaims"); err != nil {
 			return err
 		}
 
