@@ -6,7 +6,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 )
 
-// describeLastCertificate says which certificate is lost with the volume, or returns "".
+// describeLastCertificate describes an encryption certificate whose last copy is on the target's volume, or returns "".
 func (o *Options) describeLastCertificate() string {
 	why, _ := kubestore.Memory(&o.Group.Status).Certificates.LastCopy(o.Target, func(other string) bool {
 		s := change.StatusOf(o.Group, other)
@@ -16,10 +16,12 @@ func (o *Options) describeLastCertificate() string {
 	return why
 }
 
-// refuseLastCertificate keeps a volume from which such a certificate can still be saved. That of a server that is down
-// goes only with the consent to data loss.
+// refuseLastCertificate refuses to delete the last copy of a certificate while the target responds, because the
+// certificate can still be saved. If the target is down, the plan asks for consent to data loss instead.
 func (o *Options) refuseLastCertificate() error {
-	if why, s := o.describeLastCertificate(), change.StatusOf(o.Group, o.Target); why != "" && s != nil && s.Reachable {
+	why := o.describeLastCertificate()
+	target := change.StatusOf(o.Group, o.Target)
+	if why != "" && target != nil && target.Reachable {
 		return exit.Errorf(exit.Refused,
 			"wait until another replica has it, or save it with BACKUP CERTIFICATE and drop it there: "+
 				o.Command("status", o.Name),

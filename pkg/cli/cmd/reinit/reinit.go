@@ -1,5 +1,5 @@
 // Package reinit is `kubectl mssql reinit`: delete a replica's volume and reseed the replica from
-// the primary.
+// the primary. The plugin fences the replica, deletes its PVCs and pod, and unfences it. Begin reading at Options.run.
 package reinit
 
 import (
@@ -26,32 +26,34 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// fenceReason returns the reason of the fence under which a volume is replaced, with the UID of the old PVC. A later run
-// uses it to recognize and continue an interrupted one. The UID identifies the old PVC, so no clock is needed.
-func fenceReason(claim, why string) string {
-	text := advice.ReinitOfVolume + claim
-	if why != "" {
-		text += ": " + why
+// fenceReason returns the reason of the fence under which a volume is replaced, with the UID of the old PVC. A later
+// run uses it to recognize and continue an interrupted one. The UID identifies the old PVC, so no clock is needed.
+func fenceReason(claimUID, userReason string) string {
+	text := advice.ReinitOfVolume + claimUID
+	if userReason != "" {
+		text += ": " + userReason
 	}
 
 	return text
 }
 
-// claimUIDOfFence is the UID in the reason of a fence; false when the fence is not ours.
-func claimUIDOfFence(f *v1alpha1.FencedReplica) (string, bool) {
-	rest, ours := strings.CutPrefix(f.Reason, advice.ReinitOfVolume)
+// claimUIDOfFence returns the UID of the old PVC from the reason of a fence, and whether this command has
+// written that fence.
+func claimUIDOfFence(fence *v1alpha1.FencedReplica) (string, bool) {
+	rest, ours := strings.CutPrefix(fence.Reason, advice.ReinitOfVolume)
 	uid, _, _ := strings.Cut(rest, ":")
 
 	return uid, ours && uid != ""
 }
 
-// Options of one call.
+// Options holds the arguments, the flags and the state of one call of the command.
 type Options struct {
 	change.Call
 	Target string
-	// fenceHeld: the fence is there and the volume is not replaced yet.
+	// fenceHeld is true while this command's fence is in place.
 	fenceHeld bool
-	// lossAccepted was asked for: no other copy is complete, or this one may hold more.
+	// lossAccepted is true if the plan has asked for consent to data loss, because no other copy is complete or the
+	// target may have commits that the others lack.
 	lossAccepted bool
 	// lostBackups describes the backups that are lost with the volume, or is empty.
 	lostBackups string
@@ -61,11 +63,11 @@ type Options struct {
 	acceptedCertificateLoss string
 	// oldVolumes are the PVCs that are replaced, as they were when the command began.
 	oldVolumes volumes
-	// wasAlreadyOut: the group did without the replica already.
+	// wasAlreadyOut is true if the group was already running without the replica. See isAlreadyOut.
 	wasAlreadyOut bool
 }
 
-// New is the command.
+// New returns the reinit command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: "reinit"}}
 	cmd := &cobra.Command{
@@ -93,12 +95,12 @@ until it has confirmed the fence.`,
 	return cmd
 }
 
-// Run checks, asks, and replaces the volume step by step.
+// Run checks that the replica can be reseeded safely, asks for confirmation, and replaces its volume step by step.
 func (o *Options) Run(ctx context.Context) error {
 	return o.Do(ctx, &change.Result{Target: o.Target}, o.run)
 }
 
-func (o *Options) run(ctx context.Context, r *change.Result) error {
+func (o *Options) run(ctx context.Context, result *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
@@ -116,19 +118,17 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	f, err := o.findFence(o.Group)
+	fence, err := o.findFence(o.Group)
 	if err != nil {
 		return err
 	}
 
-	ours := false
-	if f != nil {
-		_, ours = claimUIDOfFence(f)
-	}
-
-	if f != nil && !ours {
-		return exit.Errorf(exit.Refused, o.Command("fence off", o.Name, o.Target), "cannot reinitialize %s: it is %s",
-			o.Target, change.FenceText(*f))
+	if fence != nil {
+		if _, ours := claimUIDOfFence(fence); !ours {
+			return exit.Errorf(exit.Refused, o.Command("fence off", o.Name, o.Target),
+				"cannot reinitialize %s: it is %s",
+				o.Target, change.FenceText(*fence))
+		}
 	}
 
 	if o.oldVolumes, err = o.readVolumes(ctx); err != nil {
@@ -139,85 +139,91 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	o.wasAlreadyOut = o.isAlreadyOut(f)
-	w := change.Judge(o.Group, o.Target)
-	if err := o.refuseUnsafeReinit(w); err != nil {
+	o.wasAlreadyOut = o.isAlreadyOut(fence)
+	impact := change.Judge(o.Group, o.Target)
+	if err := o.refuseUnsafeReinit(impact); err != nil {
 		return err
 	}
 
-	o.lostBackups, o.restoredDatabases = o.describeLostBackups(ctx), o.RestoredOn(ctx, o.Target)
-	if f == nil {
+	o.lostBackups = o.describeLostBackups(ctx)
+	o.restoredDatabases = o.RestoredOn(ctx, o.Target)
+
+	if fence == nil {
 		if err := o.Intend(ctx, running.Change{Kind: running.Fence, Replicas: []string{o.Target}}); err != nil {
 			return err
 		}
 
-		done, err := o.confirmAndFence(ctx, r, w)
+		done, err := o.confirmAndFence(ctx, result, impact)
 		if done || err != nil {
 			return err
 		}
 	} else {
-		done, err := o.resumeReinit(ctx, r, f, w)
+		done, err := o.resumeReinit(ctx, result, fence, impact)
 		if done || err != nil {
 			return err
 		}
 	}
 
-	return o.followReinit(ctx, r)
+	return o.followReinit(ctx, result)
 }
 
-// resumeReinit what another call began. While the old volume is still there it is asked again: what
-// the others hold may have changed since. done after a dry run.
+// resumeReinit continues what an earlier call has begun. While the old volume still exists, it asks for
+// confirmation again, because the data on the other replicas may have changed since. done is true if the
+// command must stop here, as after a dry run.
 func (o *Options) resumeReinit(
 	ctx context.Context,
-	r *change.Result,
-	f *v1alpha1.FencedReplica,
-	w change.Without,
+	result *change.Result,
+	fence *v1alpha1.FencedReplica,
+	impact change.Without,
 ) (done bool, err error) {
 	fmt.Fprintf(o.Streams.ErrOut, "%s already in progress: %s\n",
-		o.Streams.Mark(iostreams.MarkOK), change.FenceText(*f))
+		o.Streams.Mark(iostreams.MarkOK), change.FenceText(*fence))
 
-	uid, _ := claimUIDOfFence(f)
+	uid, _ := claimUIDOfFence(fence)
 	deleted := !o.oldVolumes.hasUID(uid) ||
-		!slices.ContainsFunc(o.oldVolumes, func(c *corev1.PersistentVolumeClaim) bool { return c.DeletionTimestamp == nil })
+		!slices.ContainsFunc(o.oldVolumes, func(c *corev1.PersistentVolumeClaim) bool {
+			return c.DeletionTimestamp == nil
+		})
 	if o.Dry() {
 		if !deleted {
-			o.ShowDryRun(o.buildPlan(w, true), r, "")
+			o.ShowDryRun(o.buildPlan(impact, alreadyFenced), result, "")
 		}
 
-		r.Result, r.Message = change.ResultAlreadySo, "already in progress: "+change.FenceText(*f)
+		result.Result = change.ResultAlreadySo
+		result.Message = "already in progress: " + change.FenceText(*fence)
 
 		return true, nil
 	}
 
 	if deleted {
-		o.acceptedCertificateLoss = o.describeLastCertificate() // it was accepted with the deletion
+		o.acceptedCertificateLoss = o.describeLastCertificate() // the user accepted this loss with the deletion
 		return false, nil
 	}
 
-	p := o.buildPlan(w, true)
-	r.Plan = p.Lines
-	if err := o.Ask(p); err != nil {
+	plan := o.buildPlan(impact, alreadyFenced)
+	result.Plan = plan.Lines
+	if err := o.Ask(plan); err != nil {
 		return true, err
 	}
 
 	// The fence is written again. When the operator shows it in the status, that proves that the operator is running.
-	return false, o.Patch(ctx, "fence a replica of", func(g *v1alpha1.SQLServerAvailabilityGroup) error {
-		list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
+	return false, o.Patch(ctx, "fence a replica of", func(group *v1alpha1.SQLServerAvailabilityGroup) error {
+		fences, err := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced])
 		if err != nil {
 			return err
 		}
 
-		if x := change.FindFence(list, o.Target); x != nil {
-			x.Since = o.Now()
+		if stored := change.FindFence(fences, o.Target); stored != nil {
+			stored.Since = o.Now()
 		}
 
-		return change.WriteFences(g, list)
+		return change.WriteFences(group, fences)
 	})
 }
 
-// findFence is the order that keeps the replica out, or nil.
-func (o *Options) findFence(g *v1alpha1.SQLServerAvailabilityGroup) (*v1alpha1.FencedReplica, error) {
-	list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
+// findFence returns the target's fence from the group's annotation, or nil.
+func (o *Options) findFence(group *v1alpha1.SQLServerAvailabilityGroup) (*v1alpha1.FencedReplica, error) {
+	fences, err := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return nil, exit.With(
 			exit.Unexpected,
@@ -226,148 +232,160 @@ func (o *Options) findFence(g *v1alpha1.SQLServerAvailabilityGroup) (*v1alpha1.F
 		)
 	}
 
-	return change.FindFence(list, o.Target), nil
+	return change.FindFence(fences, o.Target), nil
 }
 
-// refuseUnsafeReinit is the safety gate: no copy is given up while another may not be complete.
-func (o *Options) refuseUnsafeReinit(w change.Without) error {
-	g := o.Group
-	status := o.Command("status", o.Name) + " shows every replica"
+// refuseUnsafeReinit returns an error if the target's copy must not be deleted, because no other copy is known to be
+// complete or because writes would stop.
+func (o *Options) refuseUnsafeReinit(impact change.Without) error {
+	group := o.Group
+	statusHint := o.Command("status", o.Name) + " shows every replica"
 	switch {
-	case !g.Status.InitializationComplete:
-		return exit.Errorf(exit.Refused, status, "%s is not initialized yet", o.Name)
-	case w.Primary:
+	case !group.Status.InitializationComplete:
+		return exit.Errorf(exit.Refused, statusHint, "%s is not initialized yet", o.Name)
+	case impact.Primary:
 		return exit.Errorf(exit.Refused, "switch over first: "+o.Command("failover", o.Name),
 			"cannot reinitialize %s: it is the primary, and the others are seeded from it", o.Target)
-	case w.Headless:
-		return exit.Errorf(exit.Refused, status,
+	case impact.Headless:
+		return exit.Errorf(exit.Refused, statusHint,
 			"cannot reinitialize %s: there is no primary, so it is unknown which replica has all the data", o.Target)
 	case o.wasAlreadyOut:
-		// Neither the quorum nor the commits have it now, and only a new volume brings it back.
-	case w.NoQuorum():
-		return exit.Errorf(exit.Refused, status,
+		// The replica counts for neither the quorum nor the commits now, and only a new volume brings it back.
+	case impact.NoQuorum():
+		return exit.Errorf(exit.Refused, statusHint,
 			"cannot reinitialize %s: only %d of %d voting replicas would remain; without quorum, "+
-				"writes stop at the next configuration change", o.Target, w.Left, w.Voters)
-	case w.Stalls() && w.Required:
-		return exit.Errorf(exit.Refused, status, "cannot reinitialize %s: %s", o.Target, w.Describe())
+				"writes stop at the next configuration change", o.Target, impact.Left, impact.Voters)
+	case impact.Stalls() && impact.Required:
+		return exit.Errorf(exit.Refused, statusHint, "cannot reinitialize %s: %s", o.Target, impact.Describe())
 	}
 
 	return o.refuseLastCertificate()
 }
 
-// isAlreadyOut reports whether the group does without the replica for another reason than this command's
-// fence f, which may be nil.
-func (o *Options) isAlreadyOut(f *v1alpha1.FencedReplica) bool {
-	if s := change.StatusOf(o.Group, o.Target); s == nil || s.Connected {
+// isAlreadyOut reports whether the replica is disconnected for another reason than this command's fence, which is nil
+// if there is none yet.
+func (o *Options) isAlreadyOut(fence *v1alpha1.FencedReplica) bool {
+	if replica := change.StatusOf(o.Group, o.Target); replica == nil || replica.Connected {
 		return false
 	}
 
-	if f == nil {
+	if fence == nil {
 		return true
 	}
 
-	uid, _ := claimUIDOfFence(f)
+	uid, _ := claimUIDOfFence(fence)
 
 	return !o.oldVolumes.hasUID(uid) || v1alpha1.ParseLostVolume(o.oldVolumes[0].Annotations) != nil
 }
 
 // whyMayHoldMore returns why the replica may have commits that no other has, or "".
 func (o *Options) whyMayHoldMore() string {
-	switch a := o.Group.Status.Authority; {
-	case a == nil:
-	case slices.Contains(a.MayHoldMore, o.Target):
+	authority := o.Group.Status.Authority
+	switch {
+	case authority == nil:
+		return ""
+	case slices.Contains(authority.MayHoldMore, o.Target):
 		return "was left behind by a forced failover"
-	case slices.Contains(a.Stale, o.Target):
+	case slices.Contains(authority.Stale, o.Target):
 		return "is a former primary"
 	}
 
 	return ""
 }
 
-// buildPlan is what will happen. Of a group whose replica is fenced already the others are often not
-// ready to take over for want of its answer: then only their copies count.
-func (o *Options) buildPlan(w change.Without, fenced bool) *change.Plan {
-	g := o.Group
+// These are the values of buildPlan's parameter fenced.
+const (
+	alreadyFenced = true
+	notFencedYet  = false
+)
 
-	p := &change.Plan{
-		Title: fmt.Sprintf("Reinitialize %s/%s: %s", g.Namespace, g.Name, o.Target),
+// buildPlan returns the plan that the user confirms, and records which losses it mentions for recheckBeforeDeletion. If
+// the target is already fenced, the other replicas are often not ready to take over only because the target does not
+// respond, so only their copies count then.
+func (o *Options) buildPlan(impact change.Without, fenced bool) *change.Plan {
+	group := o.Group
+
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Reinitialize %s/%s: %s", group.Namespace, group.Name, o.Target),
 		Level: change.Copy,
 		Word:  o.Target,
 	}
+
 	claims := "the PVC of the data volume"
-	if names := o.oldVolumes.claimNames(); len(names) != 1 ||
-		names[0] != v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(o.Target) {
-		claims = "PVC " + strings.Join(names, ", PVC ")
+	claimNames := o.oldVolumes.claimNames()
+	if len(claimNames) != 1 || claimNames[0] != v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(o.Target) {
+		claims = "PVC " + strings.Join(claimNames, ", PVC ")
 	}
 
-	p.Add("effect", "SQL Server is stopped, and %s and the pod are deleted; a new volume is seeded from %s",
-		claims, g.Status.PrimaryReplica)
+	plan.Add("effect", "SQL Server is stopped, and %s and the pod are deleted; a new volume is seeded from %s",
+		claims, group.Status.PrimaryReplica)
 
-	if g.Spec.Storage.ReclaimPolicy == corev1.PersistentVolumeReclaimDelete {
-		p.Add("volume", "reclaimPolicy is Delete: the old volume and its data are deleted permanently")
+	if group.Spec.Storage.ReclaimPolicy == corev1.PersistentVolumeReclaimDelete {
+		plan.Add("volume", "reclaimPolicy is Delete: the old volume and its data are deleted permanently")
 	} else {
-		p.Add("volume",
+		plan.Add("volume",
 			"reclaimPolicy is Retain: the old volume is released and stays in the cluster until you delete it")
 	}
 
-	if names := slices.Compact(slices.Sorted(
-		slices.Values(append(change.OutsideOn(g, o.Target), o.restoredDatabases...)),
-	)); len(names) > 0 {
-		p.Add("missing", "databases that are outside the group on %s, and not on its new volume: %s",
+	outside := append(change.OutsideOn(group, o.Target), o.restoredDatabases...)
+	if names := slices.Compact(slices.Sorted(slices.Values(outside))); len(names) > 0 {
+		plan.Add("missing", "databases that are outside the group on %s, and not on its new volume: %s",
 			o.Target, strings.Join(names, ", "))
 	}
 
 	if o.lostBackups != "" {
-		p.Add("backups", "%s", o.lostBackups)
+		plan.Add("backups", "%s", o.lostBackups)
 	}
 
-	if text := w.Describe(); text != "" {
-		p.Add("writes", "%s", text)
+	if text := impact.Describe(); text != "" {
+		plan.Add("writes", "%s", text)
 	}
 
-	if w.Synchronized <= 0 || (!fenced && len(w.Successors) == 0) {
-		p.Add("risk",
+	if impact.Synchronized <= 0 || (!fenced && len(impact.Successors) == 0) {
+		plan.Add("risk",
 			"until reseeding finishes, no replica can take over from %[1]s; if %[1]s is lost too, the data is lost",
-			g.Status.PrimaryReplica)
-		p.Level = change.Loss
-		p.Word = g.Name
+			group.Status.PrimaryReplica)
+		plan.Level = change.Loss
+		plan.Word = group.Name
 	}
 
 	if node := o.oldVolumes.goneNode(); node != "" {
-		p.Add("risk",
+		plan.Add("risk",
 			"node %s is gone, and never reported that SQL Server stopped: continue only if its machine is off", node)
 	}
 
 	if why := o.whyMayHoldMore(); why != "" {
-		p.Add("risk",
+		plan.Add("risk",
 			"%s %s: it may hold acknowledged commits that no other replica has; deleting its volume loses them",
 			o.Target, why)
-		p.Level = change.Loss
-		p.Word = g.Name
+		plan.Level = change.Loss
+		plan.Word = group.Name
 	}
 
 	o.acceptedCertificateLoss = o.describeLastCertificate()
 	if o.acceptedCertificateLoss != "" {
-		p.Add("risk", "%s: %s; unless you have a backup of it, what it protects cannot be opened again",
+		plan.Add("risk", "%s: %s; unless you have a backup of it, what it protects cannot be opened again",
 			o.Target, o.acceptedCertificateLoss)
-		p.Level = change.Loss
-		p.Word = g.Name
+		plan.Level = change.Loss
+		plan.Word = group.Name
 	}
 
-	p.Add("after", "the primary cannot truncate its transaction log until the replica has caught up")
-	o.lossAccepted = p.Level == change.Loss
+	plan.Add("after", "the primary cannot truncate its transaction log until the replica has caught up")
+	o.lossAccepted = plan.Level == change.Loss
 
-	return p
+	return plan
 }
 
-// recheckBeforeDeletion judges right before a deletion, from the group as it is now: what was asked for was
-// asked of another moment.
-func (o *Options) recheckBeforeDeletion(done string) error {
-	w := change.Judge(o.Group, o.Target)
-	err := o.refuseUnsafeReinit(w)
+// recheckBeforeDeletion repeats the safety checks on the group as it is now, because the user has
+// confirmed the plan for an earlier state. It refuses a loss that the plan did not mention. doneSoFar
+// tells the user what was already deleted.
+func (o *Options) recheckBeforeDeletion(doneSoFar string) error {
+	impact := change.Judge(o.Group, o.Target)
+	err := o.refuseUnsafeReinit(impact)
 	switch {
 	case err != nil:
-	case w.Synchronized <= 0 && !o.lossAccepted:
+	// The error gets its hint below.
+	case impact.Synchronized <= 0 && !o.lossAccepted:
 		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: no other secondary is synchronized")
 	case o.whyMayHoldMore() != "" && !o.lossAccepted:
 		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: it may hold commits that no other replica has")
@@ -379,114 +397,123 @@ func (o *Options) recheckBeforeDeletion(done string) error {
 
 	return exit.With(
 		exit.Refused,
-		fmt.Sprintf("%s; %s stays fenced; to unfence it: %s", done, o.Target, o.Command("fence off", o.Name, o.Target)),
+		fmt.Sprintf("%s; %s stays fenced; to unfence it: %s",
+			doneSoFar, o.Target, o.Command("fence off", o.Name, o.Target)),
 		err,
 	)
 }
 
-// confirmAndFence asks and fences; done after a dry run.
-func (o *Options) confirmAndFence(ctx context.Context, r *change.Result, w change.Without) (done bool, err error) {
+// confirmAndFence checks the user's permissions, asks for confirmation and fences the target. done is true if the
+// command must stop here, as after a dry run.
+func (o *Options) confirmAndFence(
+	ctx context.Context,
+	result *change.Result,
+	impact change.Without,
+) (done bool, err error) {
 	if len(o.oldVolumes) == 0 {
 		return true, exit.Errorf(exit.Refused, o.Command("events", o.Name),
 			"%s has no volume: the operator creates one without this command", o.Target)
 	}
 
 	claim := o.oldVolumes[0]
-	dry := o.DryRun
-	if dry != change.DryRunClient {
+	dryRun := o.DryRun
+	if dryRun != change.DryRunClient {
 		if err := o.checkPermissions(ctx, claim); err != nil {
 			return true, err
 		}
 	}
 
-	p := o.buildPlan(w, false)
+	plan := o.buildPlan(impact, notFencedYet)
 
-	r.Plan = p.Lines
+	result.Plan = plan.Lines
 	entry := v1alpha1.FencedReplica{Replica: o.Target, Reason: fenceReason(string(claim.UID), o.Reason), Since: o.Now()}
-	if dry == change.DryRunNone {
-		if err := o.Ask(p); err != nil {
+	if dryRun == change.DryRunNone {
+		if err := o.Ask(plan); err != nil {
 			return true, err
 		}
 	}
 
-	if dry != change.DryRunClient {
+	if dryRun != change.DryRunClient {
 		entry.By = o.WhoAmI(ctx)
 
-		err := o.Patch(ctx, "fence a replica of", func(g *v1alpha1.SQLServerAvailabilityGroup) error {
-			list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
+		err := o.Patch(ctx, "fence a replica of", func(group *v1alpha1.SQLServerAvailabilityGroup) error {
+			fences, err := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced])
 			if err != nil {
 				return err
 			}
 
-			return change.WriteFences(g, append(list, entry))
+			return change.WriteFences(group, append(fences, entry))
 		})
 		if err != nil {
 			return true, err
 		}
 	}
 
-	r.Request = entry
-	if dry != change.DryRunNone {
-		o.ShowDryRun(p, r, "")
+	result.Request = entry
+	if dryRun != change.DryRunNone {
+		o.ShowDryRun(plan, result, "")
 		return true, nil
 	}
 
 	return false, nil
 }
 
-// followReinit waits for each step by checking the actual state: the server has stopped, the old PVC is gone, the replica is
-// unfenced, and the new copy is synchronized.
-func (o *Options) followReinit(ctx context.Context, r *change.Result) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
-	t.Done("reinitialization of %s requested", o.Target)
-	err := o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		f, err := o.findFence(g)
+// followReinit waits for each step by checking the actual state: the server has stopped, the old PVC is gone, the
+// replica is unfenced, and the new copy is synchronized.
+func (o *Options) followReinit(ctx context.Context, result *change.Result) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("reinitialization of %s requested", o.Target)
+	err := o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
+		fence, err := o.findFence(group)
 		if err != nil {
 			return false, err
 		}
 
-		s := change.StatusOf(g, o.Target)
-		if f == nil {
+		replica := change.StatusOf(group, o.Target)
+		if fence == nil {
 			o.fenceHeld = false
-			return o.reportSeeding(t, r, s), nil
+			return o.reportSeeding(progress, result, replica), nil
 		}
 
-		uid, ours := claimUIDOfFence(f)
+		uid, ours := claimUIDOfFence(fence)
 		switch {
 		case !ours:
 			return false, exit.Errorf(exit.Conflict, "", "%s was fenced by someone else", o.Target)
-		case g.Status.PrimaryReplica == o.Target:
+		case group.Status.PrimaryReplica == o.Target:
 			return false, exit.Errorf(exit.Refused, "unfence it: "+o.Command("fence off", o.Name, o.Target),
 				"%s has just become the primary; nothing was deleted", o.Target)
 		}
 
 		o.fenceHeld = true
 
-		if s == nil || s.Fence == nil || s.Fence.Reason != f.Reason || !s.Fence.Since.Equal(f.Since) {
-			t.Step("waiting for the operator to confirm the fence before anything is deleted")
+		if !isFenceConfirmed(replica, fence) {
+			progress.Step("waiting for the operator to confirm the fence before anything is deleted")
 			return false, nil
 		}
 
-		fresh, err := o.replaceVolumes(ctx, t, uid, s)
-		if err != nil || !fresh {
+		replaced, err := o.replaceVolumes(ctx, progress, uid, replica)
+		if err != nil || !replaced {
 			return false, err
 		}
 
-		t.Done("new volume of %s created", o.Target)
+		progress.Done("new volume of %s created", o.Target)
 
 		return false, o.unfenceWithRetries(ctx)
 	})
 
 	code := exit.Of(err)
-	missing := apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err)
-	if !o.fenceHeld || (code != exit.Timeout && code != exit.Interrupted && !missing) {
+
+	denied := apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err)
+	canBeResumed := code == exit.Timeout || code == exit.Interrupted || denied
+	if !o.fenceHeld || !canBeResumed {
 		return err
 	}
 
 	hint := "run the same command again to continue"
-	if e := (*exit.Error)(nil); r.Result != change.ResultRunning && errors.As(err, &e) {
-		hint = e.Hint // it names the permission that is missing
+	var exitErr *exit.Error
+	if result.Result != change.ResultRunning && errors.As(err, &exitErr) {
+		hint = exitErr.Hint // it names the permission that is missing
 	}
 
 	return exit.With(
@@ -497,8 +524,17 @@ func (o *Options) followReinit(ctx context.Context, r *change.Result) error {
 	)
 }
 
-// checkPermissions has the API server judge the deletions that follow the fence. Without the permission for them
-// the replica would stay fenced.
+// isFenceConfirmed reports whether the operator shows exactly this fence in the replica's status, which may be nil.
+func isFenceConfirmed(replica *v1alpha1.ReplicaStatus, fence *v1alpha1.FencedReplica) bool {
+	if replica == nil || replica.Fence == nil {
+		return false
+	}
+
+	return replica.Fence.Reason == fence.Reason && replica.Fence.Since.Equal(fence.Since)
+}
+
+// checkPermissions tries the deletions that follow the fence as dry runs. Without the permission for
+// them, the replica would stay fenced.
 func (o *Options) checkPermissions(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: o.Namespace, Name: o.Target}}
 	if err := o.Client.Delete(ctx, claim.DeepCopy(), client.DryRunAll); apierrors.IsForbidden(err) {
@@ -513,66 +549,68 @@ func (o *Options) checkPermissions(ctx context.Context, claim *corev1.Persistent
 		return o.explainAPIError(err, "get", "pods")
 	}
 
-	return nil // all else is told when it is done
+	return nil // other errors are reported by the real deletions
 }
 
-// replaceVolumes deletes the PVCs and the pod once the server is stopped; fresh when another data PVC is there.
+// replaceVolumes takes the next step toward a new volume: once the server is stopped, it deletes the old PVCs and the
+// pod. replaced is true when a new data PVC exists.
 func (o *Options) replaceVolumes(
 	ctx context.Context,
-	t *change.Progress,
-	old string,
-	s *v1alpha1.ReplicaStatus,
-) (fresh bool, err error) {
-	v, err := o.readVolumes(ctx)
+	progress *change.Progress,
+	oldUID string,
+	replica *v1alpha1.ReplicaStatus,
+) (replaced bool, err error) {
+	claims, err := o.readVolumes(ctx)
 	switch {
 	case err != nil:
-		return false, retryUnlessForbidden(t, err)
-	case !v.hasUID(old) && v.hasName(v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(o.Target)):
+		return false, retryUnlessForbidden(progress, err)
+	case !claims.hasUID(oldUID) && claims.hasName(v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(o.Target)):
 		return true, nil
-	case len(v) == 0:
-		t.Step("waiting for the new PVC")
+	case len(claims) == 0:
+		progress.Step("waiting for the new PVC")
 		return false, nil
-	case !s.Fenced || s.State != ag.StateFenced || s.Ready:
-		t.Step("%s is stopping", o.Target)
+	case !replica.Fenced || replica.State != ag.StateFenced || replica.Ready:
+		progress.Step("%s is stopping", o.Target)
 		return false, nil
 	case change.Operation(o.Group) != nil:
-		t.Step("waiting for the current operation to finish")
+		progress.Step("waiting for the current operation to finish")
 		return false, nil
-	case v.hasUID(old):
-		if err := o.deleteVolumes(ctx, t, v); err != nil {
+	case claims.hasUID(oldUID):
+		if err := o.deleteVolumes(ctx, progress, claims); err != nil {
 			return false, err
 		}
 	}
 
-	return false, o.deletePod(ctx, t, s)
+	return false, o.deletePod(ctx, progress, replica)
 }
 
-// retryUnlessForbidden keeps the wait going after a failed read, unless the user may not read.
-func retryUnlessForbidden(t *change.Progress, err error) error {
+// retryUnlessForbidden prints the error of a failed read and returns nil, so that the caller keeps waiting. It returns
+// the error if the user is not allowed to read.
+func retryUnlessForbidden(progress *change.Progress, err error) error {
 	if apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) {
 		return err
 	}
 
-	t.Step("cannot %v", err)
+	progress.Step("cannot %v", err)
 
 	return nil
 }
 
-// deletePod ends the pod that holds the old claim. A pod that is not on a node holds none.
-func (o *Options) deletePod(ctx context.Context, t *change.Progress, s *v1alpha1.ReplicaStatus) error {
+// deletePod deletes the pod that keeps the old PVC in use. A pod that is not on a node uses none, and stays.
+func (o *Options) deletePod(ctx context.Context, progress *change.Progress, replica *v1alpha1.ReplicaStatus) error {
 	pod := &corev1.Pod{}
 	err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: o.Target}, pod)
 	switch {
 	case apierrors.IsNotFound(err):
 		return nil
 	case err != nil:
-		return retryUnlessForbidden(t, o.explainAPIError(err, "get", "pods"))
-	case pod.DeletionTimestamp != nil && pod.DeletionTimestamp.Before(o.Now()) && s.Message != "":
-		// its node does not respond, and the message has the way out
-		t.Step("waiting for the pod to stop: %s", s.Message)
+		return retryUnlessForbidden(progress, o.explainAPIError(err, "get", "pods"))
+	case pod.DeletionTimestamp != nil && pod.DeletionTimestamp.Before(o.Now()) && replica.Message != "":
+		// The pod's node does not respond, and the replica's message says what to do.
+		progress.Step("waiting for the pod to stop: %s", replica.Message)
 		return nil
 	case pod.DeletionTimestamp != nil || pod.Spec.NodeName == "":
-		t.Step("waiting for the pod to stop")
+		progress.Step("waiting for the pod to stop")
 		return nil
 	}
 
@@ -584,16 +622,17 @@ func (o *Options) deletePod(ctx context.Context, t *change.Progress, s *v1alpha1
 		return err
 	}
 
-	t.Done("pod %s deleted", o.Target)
+	progress.Done("pod %s deleted", o.Target)
 
 	return nil
 }
 
-// deleteObject exactly the object that was looked at.
-func (o *Options) deleteObject(ctx context.Context, x client.Object, resource string) error {
-	uid := x.GetUID()
+// deleteObject deletes the object only if it still has the UID that was read. An object that is gone or
+// replaced is no error.
+func (o *Options) deleteObject(ctx context.Context, object client.Object, resource string) error {
+	uid := object.GetUID()
 
-	err := o.Client.Delete(ctx, x, client.Preconditions{UID: &uid})
+	err := o.Client.Delete(ctx, object, client.Preconditions{UID: &uid})
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return o.explainAPIError(err, "delete", resource)
 	}
@@ -601,6 +640,8 @@ func (o *Options) deleteObject(ctx context.Context, x client.Object, resource st
 	return nil
 }
 
+// explainAPIError adds the failed action to an error of the API server, or for a missing permission a
+// hint that names the permission.
 func (o *Options) explainAPIError(err error, verb, resource string) error {
 	if apierrors.IsForbidden(err) {
 		return exit.With(
@@ -617,8 +658,8 @@ func (o *Options) explainAPIError(err error, verb, resource string) error {
 // unfenceTries bounds the attempts to remove the fence.
 const unfenceTries = 5
 
-// unfenceWithRetries removes the fence. A refusal is expected: at this moment the operator takes the replica out of the commit
-// rule, which changes the group's configuration.
+// unfenceWithRetries removes the fence. A refusal is expected: at this moment the operator takes the replica out of the
+// commit rule, which changes the group's configuration.
 func (o *Options) unfenceWithRetries(ctx context.Context) (err error) {
 	for range unfenceTries {
 		if err = o.removeFence(ctx); exit.Of(err) != exit.Refused {
@@ -630,46 +671,51 @@ func (o *Options) unfenceWithRetries(ctx context.Context) (err error) {
 }
 
 func (o *Options) removeFence(ctx context.Context) error {
-	if err := o.Load(ctx); err != nil { // the group has changed since it was judged, by ourselves
+	if err := o.Load(ctx); err != nil { // this command has changed the group since it was read
 		return err
 	}
 
-	return o.Patch(ctx, "unfence a replica of", func(g *v1alpha1.SQLServerAvailabilityGroup) error {
-		list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
+	return o.Patch(ctx, "unfence a replica of", func(group *v1alpha1.SQLServerAvailabilityGroup) error {
+		fences, err := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced])
 		if err != nil {
 			return err
 		}
 
-		var rest []v1alpha1.FencedReplica
-		for _, f := range list {
+		var remaining []v1alpha1.FencedReplica
+		for _, f := range fences {
 			if f.Replica != o.Target {
-				rest = append(rest, f)
+				remaining = append(remaining, f)
 			}
 		}
 
-		return change.WriteFences(g, rest)
+		return change.WriteFences(group, remaining)
 	})
 }
 
-// reportSeeding reports whether the new copy is synchronized, or need not be waited for.
-func (o *Options) reportSeeding(t *change.Progress, r *change.Result, s *v1alpha1.ReplicaStatus) bool {
+// reportSeeding prints the state of the unfenced replica. It reports whether the wait is over, because the replica is
+// synchronized or because of --wait=false.
+func (o *Options) reportSeeding(
+	progress *change.Progress,
+	result *change.Result,
+	replica *v1alpha1.ReplicaStatus,
+) bool {
 	switch {
-	case s == nil || s.Fenced:
-		t.Step("waiting for the operator to notice")
+	case replica == nil || replica.Fenced:
+		progress.Step("waiting for the operator to notice")
 		return false
-	case change.IsSynchronized(s):
-		t.Done("%s reinitialized: %s", o.Target, s.State)
-		r.Result = change.ResultDone
+	case change.IsSynchronized(replica):
+		progress.Done("%s reinitialized: %s", o.Target, replica.State)
+		result.Result = change.ResultDone
 
 		return true
 	case !o.Wait:
-		t.Done("accepted; the operator continues in the background")
-		r.Result = change.ResultRunning
+		progress.Done("accepted; the operator continues in the background")
+		result.Result = change.ResultRunning
 
 		return true
 	}
 
-	t.Step("%s", change.Joining(s))
+	progress.Step("%s", change.Joining(replica))
 
 	return false
 }

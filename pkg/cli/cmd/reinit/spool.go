@@ -11,35 +11,36 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// describeLostBackups describes the backups that are lost with the volume because they are not in the store yet (B9). It returns
-// "" only if the operator takes no backups, if they wait on a backup volume that stays, or if the replica's instance
-// manager reports none.
+// describeLostBackups describes the backups that are lost with the volume because they are not in the store yet (B9).
+// It returns "" only if the operator takes no backups, if they wait on a backup volume that stays, or if the replica's
+// instance manager reports none.
 func (o *Options) describeLostBackups(ctx context.Context) string {
-	kept := o.Group.Spec.Storage.Volumes.Of(v1alpha1.VolumeBackup) != nil &&
+	backupVolumeStays := o.Group.Spec.Storage.Volumes.Of(v1alpha1.VolumeBackup) != nil &&
 		!o.oldVolumes.hasName(v1alpha1.VolumeBackup.ClaimName(o.Target))
-	if !o.Group.Spec.Backup.Managed() || kept {
+	if !o.Group.Spec.Backup.Managed() || backupVolumeStays {
 		return ""
 	}
 
 	const effect = "lost with the volume, and the times that they cover cannot be restored"
 
-	var a cluster.Answer
+	var answer cluster.Answer
 	if managers, err := backups.Managers(&o.Call); err != nil {
-		a.Err = err
+		answer.Err = err
 	} else {
-		a = cluster.AskManagers(ctx, managers, o.Namespace, []string{o.Target})[o.Target]
+		answer = cluster.AskManagers(ctx, managers, o.Namespace, []string{o.Target})[o.Target]
 	}
 
-	switch s := a.Report.Backups; {
-	case a.Err != nil:
+	summary := answer.Report.Backups
+	switch {
+	case answer.Err != nil:
 		return fmt.Sprintf("unknown whether %s has backups that are not in the store yet (%s); if so, they are %s",
-			o.Target, status.Brief(a.Err), effect)
-	case s == nil || s.SpoolFiles == 0:
+			o.Target, status.Brief(answer.Err), effect)
+	case summary == nil || summary.SpoolFiles == 0:
 		return ""
 	default:
 		return fmt.Sprintf(
 			"not in the store yet: %s on %s (%s); they are %s; to keep them, wait until the store has them: %s",
-			humanize.Count(s.SpoolFiles, "backup"), o.Target, humanize.Size(s.SpoolBytes), effect,
+			humanize.Count(summary.SpoolFiles, "backup"), o.Target, humanize.Size(summary.SpoolBytes), effect,
 			o.Command("status", o.Name, "-v"),
 		)
 	}

@@ -19,28 +19,31 @@ import (
 // The first one stands for all: its UID is in the reason of the fence, and it is deleted last.
 type volumes []*corev1.PersistentVolumeClaim
 
-// readVolumes reads them. There are none if the replica has neither a data nor a log PVC.
+// readVolumes returns the target's PVCs that are to be replaced. There are none if the replica has
+// neither a data nor a log PVC.
 func (o *Options) readVolumes(ctx context.Context) (volumes, error) {
 	var claims corev1.PersistentVolumeClaimList
-	of := client.MatchingLabels{v1alpha1.LabelInstance: o.Name, v1alpha1.LabelReplica: o.Target}
-	if err := o.Client.List(ctx, &claims, client.InNamespace(o.Namespace), of); err != nil {
+	ofTarget := client.MatchingLabels{v1alpha1.LabelInstance: o.Name, v1alpha1.LabelReplica: o.Target}
+	if err := o.Client.List(ctx, &claims, client.InNamespace(o.Namespace), ofTarget); err != nil {
 		return nil, o.explainAPIError(err, "list", "persistentvolumeclaims")
 	}
 
-	var v volumes
+	var toReplace volumes
 	for _, kind := range v1alpha1.VolumeKinds() {
 		i := slices.IndexFunc(claims.Items, func(c corev1.PersistentVolumeClaim) bool {
 			return c.Name == kind.ClaimName(o.Target)
 		})
-		if i >= 0 &&
-			(kind == v1alpha1.VolumeData ||
-				kind == v1alpha1.VolumeLog ||
-				(len(v) > 0 && v1alpha1.ParseLostVolume(claims.Items[i].Annotations) != nil)) {
-			v = append(v, &claims.Items[i])
+		if i < 0 {
+			continue
+		}
+
+		isDataOrLog := kind == v1alpha1.VolumeData || kind == v1alpha1.VolumeLog
+		if isDataOrLog || (len(toReplace) > 0 && v1alpha1.ParseLostVolume(claims.Items[i].Annotations) != nil) {
+			toReplace = append(toReplace, &claims.Items[i])
 		}
 	}
 
-	return v, nil
+	return toReplace, nil
 }
 
 // hasUID reports whether the PVC with this UID is among them.
@@ -86,23 +89,23 @@ func (o *Options) refuseRunning(v volumes) error {
 }
 
 // deleteVolumes deletes the PVCs that are not being deleted yet.
-func (o *Options) deleteVolumes(ctx context.Context, t *change.Progress, v volumes) error {
-	done := "nothing was deleted"
-	for _, c := range slices.Backward(v) {
-		if c.DeletionTimestamp != nil {
+func (o *Options) deleteVolumes(ctx context.Context, progress *change.Progress, claims volumes) error {
+	doneSoFar := "nothing was deleted"
+	for _, claim := range slices.Backward(claims) {
+		if claim.DeletionTimestamp != nil {
 			continue
 		}
 
-		if err := o.recheckBeforeDeletion(done); err != nil {
+		if err := o.recheckBeforeDeletion(doneSoFar); err != nil {
 			return err
 		}
 
-		if err := o.deleteObject(ctx, c, "persistentvolumeclaims"); err != nil {
+		if err := o.deleteObject(ctx, claim, "persistentvolumeclaims"); err != nil {
 			return err
 		}
 
-		done = fmt.Sprintf("PVC %s deleted", c.Name)
-		t.Done("%s", done)
+		doneSoFar = fmt.Sprintf("PVC %s deleted", claim.Name)
+		progress.Done("%s", doneSoFar)
 	}
 
 	return nil
