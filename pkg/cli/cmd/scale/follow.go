@@ -12,9 +12,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// pending returns what the scaling is waiting for, or "" if it is complete. A removal does not wait for
+// whyScalingPending returns what the scaling is waiting for, or "" if it is complete. A removal does not wait for
 // replicas that stay.
-func pending(g *v1alpha1.SQLServerAvailabilityGroup, removal bool) string {
+func whyScalingPending(g *v1alpha1.SQLServerAvailabilityGroup, removal bool) string {
 	c := change.Condition(g, v1alpha1.ConditionRollingChange)
 
 	scaling := c.Status == metav1.ConditionTrue &&
@@ -31,7 +31,7 @@ func pending(g *v1alpha1.SQLServerAvailabilityGroup, removal bool) string {
 
 	for _, name := range names {
 		switch s := change.StatusOf(g, name); {
-		case caughtUp(s):
+		case isCaughtUp(s):
 		case change.Condition(g, v1alpha1.ConditionRecoveryBlocked).Status == metav1.ConditionTrue:
 			return change.Condition(g, v1alpha1.ConditionRecoveryBlocked).Message
 		case s != nil && s.State != "":
@@ -44,8 +44,8 @@ func pending(g *v1alpha1.SQLServerAvailabilityGroup, removal bool) string {
 	return ""
 }
 
-// caughtUp is InStep without the rollout, which can wait for a person.
-func caughtUp(s *v1alpha1.ReplicaStatus) bool {
+// isCaughtUp is InStep without the rollout, which can wait for a person.
+func isCaughtUp(s *v1alpha1.ReplicaStatus) bool {
 	if s == nil {
 		return false
 	}
@@ -56,9 +56,9 @@ func caughtUp(s *v1alpha1.ReplicaStatus) bool {
 	return change.IsSynchronized(&current)
 }
 
-// follow waits until the replicas that leave are gone, or the new ones are synchronized. before is the
+// followScaling waits until the replicas that leave are gone, or the new ones are synchronized. before is the
 // group as the user saw it.
-func (o *Options) follow(ctx context.Context, r *change.Result, before *v1alpha1.SQLServerAvailabilityGroup) error {
+func (o *Options) followScaling(ctx context.Context, r *change.Result, before *v1alpha1.SQLServerAvailabilityGroup) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("%s requested", humanize.Count(o.Replicas, "replica"))
@@ -82,9 +82,9 @@ func (o *Options) follow(ctx context.Context, r *change.Result, before *v1alpha1
 			return true, nil
 		}
 
-		progress(t, before, g)
+		printChanges(t, before, g)
 
-		if what := pending(g, removal); what != "" {
+		if what := whyScalingPending(g, removal); what != "" {
 			t.Step("%s", what)
 			return false, nil
 		}
@@ -103,8 +103,8 @@ func (o *Options) follow(ctx context.Context, r *change.Result, before *v1alpha1
 	})
 }
 
-// progress reports what has happened since the user saw the group.
-func progress(t *change.Progress, before, now *v1alpha1.SQLServerAvailabilityGroup) {
+// printChanges reports what has happened since the user saw the group.
+func printChanges(t *change.Progress, before, now *v1alpha1.SQLServerAvailabilityGroup) {
 	if p := now.Status.PrimaryReplica; p != "" &&
 		before.Status.PrimaryReplica != "" &&
 		p != before.Status.PrimaryReplica {

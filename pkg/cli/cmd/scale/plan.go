@@ -12,13 +12,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-func synchronous(r v1alpha1.AGReplicaSpec) bool {
+func isSynchronous(r v1alpha1.AGReplicaSpec) bool {
 	return r.AvailabilityMode == v1alpha1.SynchronousCommit || r.AvailabilityMode == ""
 }
 
-func witness(r v1alpha1.AGReplicaSpec) bool { return r.AvailabilityMode == v1alpha1.ConfigurationOnly }
+func isWitness(r v1alpha1.AGReplicaSpec) bool {
+	return r.AvailabilityMode == v1alpha1.ConfigurationOnly
+}
 
-func count(list []v1alpha1.AGReplicaSpec, match func(v1alpha1.AGReplicaSpec) bool) int {
+func countReplicas(list []v1alpha1.AGReplicaSpec, match func(v1alpha1.AGReplicaSpec) bool) int {
 	return len(slices.DeleteFunc(slices.Clone(list), func(r v1alpha1.AGReplicaSpec) bool { return !match(r) }))
 }
 
@@ -33,7 +35,7 @@ func (o *Options) newPlan() *change.Plan {
 	}
 }
 
-func (o *Options) back(n int) string {
+func (o *Options) scaleCommand(n int) string {
 	return o.Command("scale", o.Name, "--replicas", strconv.Itoa(n))
 }
 
@@ -47,7 +49,7 @@ func (o *Options) planUp() *change.Plan {
 	}
 
 	mode := "synchronous"
-	if !synchronous(o.added(g)[0]) {
+	if !isSynchronous(o.addedReplicas(g)[0]) {
 		mode = "asynchronous"
 	}
 
@@ -69,7 +71,7 @@ func (o *Options) planUp() *change.Plan {
 		}
 	}
 
-	p.Add("undo", "%s", o.back(have))
+	p.Add("undo", "%s", o.scaleCommand(have))
 
 	return p
 }
@@ -80,7 +82,7 @@ func (o *Options) planKeep() *change.Plan {
 	p := &change.Plan{
 		Title: fmt.Sprintf("Keep %s/%s at %s", g.Namespace, g.Name, humanize.Count(o.Replicas, "replica")),
 		Level: change.Reversible,
-		Undo:  o.back(len(g.Spec.Replicas)),
+		Undo:  o.scaleCommand(len(g.Spec.Replicas)),
 	}
 	p.Add("spec", "lists %s again, with the last settings; a removal in progress is reversed",
 		humanize.Names(g.ReplicaNames()[len(g.Spec.Replicas):]))
@@ -90,20 +92,20 @@ func (o *Options) planKeep() *change.Plan {
 }
 
 func (o *Options) planDown(ctx context.Context) *change.Plan {
-	g, p, leaving := o.Group, o.newPlan(), o.leaving()
+	g, p, leaving := o.Group, o.newPlan(), o.leavingReplicas()
 	for _, name := range slices.Backward(leaving) {
-		p.Add("leaves", "%s", leaver(g, name))
+		p.Add("leaves", "%s", describeLeavingReplica(g, name))
 	}
 
-	p.Add("downtime", "%s", o.downtime())
+	p.Add("downtime", "%s", o.describeDowntime())
 
 	leaves := func(name string) bool { return slices.Contains(leaving, name) }
 	if primary := g.Status.PrimaryReplica; leaves(primary) {
 		o.AddOutage(ctx, p, slices.DeleteFunc(change.Judge(g, primary).Successors, leaves)...)
 	}
 
-	o.givesUpFiles = o.mayRemoveOnlyCopy() && o.AddLossOfFiles(p, "removal")
-	if !o.givesUpFiles {
+	o.losesFiles = o.mayRemoveOnlyCopy() && o.AddLossOfFiles(p, "removal")
+	if !o.losesFiles {
 		p.Add("loss", "none")
 	}
 
@@ -131,7 +133,7 @@ func (o *Options) planDown(ctx context.Context) *change.Plan {
 		p.Add("spec", "preferredPrimaries loses %s", humanize.Names(preferred))
 	}
 
-	p.Add("undo", "with the same volumes: %s", o.back(len(g.Replicas())))
+	p.Add("undo", "with the same volumes: %s", o.scaleCommand(len(g.Replicas())))
 
 	return p
 }
@@ -143,7 +145,7 @@ func (o *Options) addAbandonedHistories(p *change.Plan) {
 		return
 	}
 
-	for _, name := range o.leaving() {
+	for _, name := range o.leavingReplicas() {
 		if slices.Contains(authority.MayHoldMore, name) {
 			p.Add("waits", "%s was left behind by a forced failover, and may have commits that the primary lacks: "+
 				"it is removed only after you save what you need from it and run: %s",
@@ -152,8 +154,8 @@ func (o *Options) addAbandonedHistories(p *change.Plan) {
 	}
 }
 
-// leaver describes a replica that is removed.
-func leaver(g *v1alpha1.SQLServerAvailabilityGroup, name string) string {
+// describeLeavingReplica describes a replica that is removed.
+func describeLeavingReplica(g *v1alpha1.SQLServerAvailabilityGroup, name string) string {
 	s := change.StatusOf(g, name)
 	if s == nil {
 		return name
@@ -171,23 +173,23 @@ func leaver(g *v1alpha1.SQLServerAvailabilityGroup, name string) string {
 	return name + "; " + retainedVolumes(g, s)
 }
 
-func (o *Options) downtime() string {
+func (o *Options) describeDowntime() string {
 	g := o.Group
 	primary := o.Group.Status.PrimaryReplica
 	switch {
 	case primary == "":
 		return "none; the removal starts when the group has a primary"
-	case !slices.Contains(o.leaving(), primary):
+	case !slices.Contains(o.leavingReplicas(), primary):
 		return "none"
-	case g.Spec.ClusterType == v1alpha1.ClusterTypeNone || count(o.list(g), automatic) == 0:
+	case g.Spec.ClusterType == v1alpha1.ClusterTypeNone || countReplicas(o.desiredReplicas(g), failsOverAutomatically) == 0:
 		return "one switchover, which you must request: " + o.Command("failover", o.Name, "--to", g.ReplicaName(0))
 	}
 
 	return fmt.Sprintf("one switchover: writes stop %s; sessions on %s are closed", change.Expected(g), primary)
 }
 
-func automatic(r v1alpha1.AGReplicaSpec) bool {
-	return synchronous(r) && r.FailoverMode != v1alpha1.FailoverManual
+func failsOverAutomatically(r v1alpha1.AGReplicaSpec) bool {
+	return isSynchronous(r) && r.FailoverMode != v1alpha1.FailoverManual
 }
 
 // addRedundancy says what the remaining replicas can survive. The loss of the last replica that can take over needs the
@@ -195,15 +197,15 @@ func automatic(r v1alpha1.AGReplicaSpec) bool {
 func (o *Options) addRedundancy(p *change.Plan) {
 	g := o.Group
 	before := g.Replicas()
-	after := o.list(g)
+	after := o.desiredReplicas(g)
 
-	n := count(after, synchronous)
+	n := countReplicas(after, isSynchronous)
 	first := g.ReplicaName(0)
 	switch {
-	case len(after) == count(after, witness)+1 && len(before) > count(before, witness)+1:
+	case len(after) == countReplicas(after, isWitness)+1 && len(before) > countReplicas(before, isWitness)+1:
 		p.Add("failover", "none: %s is the only copy", first)
 		p.Raise(change.Copy)
-	case n == count(before, synchronous):
+	case n == countReplicas(before, isSynchronous):
 	case n == 1:
 		p.Add("failover", "only with data loss: %s is the only synchronous replica", first)
 		p.Raise(change.Copy)
@@ -214,8 +216,8 @@ func (o *Options) addRedundancy(p *change.Plan) {
 	}
 
 	if n == 2 &&
-		count(after, witness) == 0 &&
-		count(before, synchronous)+count(before, witness) > 2 &&
+		countReplicas(after, isWitness) == 0 &&
+		countReplicas(before, isSynchronous)+countReplicas(before, isWitness) > 2 &&
 		g.Spec.ClusterType != v1alpha1.ClusterTypeNone {
 		p.Add("quorum", "2 of 2 voters: configuration changes need both")
 	}
@@ -223,7 +225,7 @@ func (o *Options) addRedundancy(p *change.Plan) {
 	required := g.Spec.Durability == v1alpha1.DurabilityRequired
 	k := g.Spec.RequiredSynchronizedSecondariesToCommit
 	switch {
-	case n == count(before, synchronous):
+	case n == countReplicas(before, isSynchronous):
 	case k == nil && required && n == 1:
 		p.Add("writes", "commits no longer wait for a secondary, although durability is Required")
 	case k == nil && required && n == 2, k != nil && *k > 0 && int(*k) == n-1:

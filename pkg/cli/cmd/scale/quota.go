@@ -25,7 +25,7 @@ func (o *Options) addQuota(ctx context.Context, p *change.Plan) error {
 		return fmt.Errorf("list the PVCs of %s: %w", o.Name, err)
 	}
 
-	s, err := o.Shortage(ctx, p, o.demand(claims.Items))
+	s, err := o.Shortage(ctx, p, o.quotaDemand(claims.Items))
 	if s != nil {
 		p.Add("quota",
 			"the new replicas need %s more of %s, and ResourceQuota %s allows %s, of which %s are used: "+
@@ -36,8 +36,8 @@ func (o *Options) addQuota(ctx context.Context, p *change.Plan) error {
 	return err
 }
 
-// demand is the least that the new replicas need. PVCs that were kept from a removal are counted already.
-func (o *Options) demand(claims []corev1.PersistentVolumeClaim) change.Demand {
+// quotaDemand is the least that the new replicas need. PVCs that were kept from a removal are counted already.
+func (o *Options) quotaDemand(claims []corev1.PersistentVolumeClaim) change.Demand {
 	g, demand, one := o.Group, change.Demand{}, *resource.NewQuantity(1, resource.DecimalSI)
 	for i := len(g.Replicas()); i < o.Replicas; i++ {
 		demand.Add(one, corev1.ResourcePods)

@@ -28,8 +28,8 @@ type Options struct {
 	Replicas int
 	Async    bool
 
-	// givesUpFiles is true if the plan names the loss of files outside the volumes.
-	givesUpFiles bool
+	// losesFiles is true if the plan names the loss of files outside the volumes.
+	losesFiles bool
 }
 
 // New is the command.
@@ -92,33 +92,33 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 
 	switch {
 	case o.Replicas == len(g.Spec.Replicas) && o.needsConsentForFiles():
-		return o.apply(ctx, r, o.planDown(ctx), map[string]any{"replicas": o.Replicas, "removed": o.leaving()})
+		return o.confirmAndApply(ctx, r, o.planDown(ctx), map[string]any{"replicas": o.Replicas, "removed": o.leavingReplicas()})
 	case o.Replicas == len(g.Spec.Replicas) && (o.Replicas == have || g.Leaves(o.Replicas)):
-		return o.already(ctx, r)
+		return o.reportAlreadyScaled(ctx, r)
 	case o.Replicas > have:
 		p := o.planUp()
 		if err := o.addQuota(ctx, p); err != nil {
 			return err
 		}
 
-		return o.apply(ctx, r, p, map[string]any{"replicas": o.Replicas, "added": o.added(g)})
+		return o.confirmAndApply(ctx, r, p, map[string]any{"replicas": o.Replicas, "added": o.addedReplicas(g)})
 	case o.Replicas == have:
-		return o.apply(ctx, r, o.planKeep(), map[string]any{"replicas": o.Replicas})
+		return o.confirmAndApply(ctx, r, o.planKeep(), map[string]any{"replicas": o.Replicas})
 	}
 
-	if err := o.mayRemove(ctx); err != nil {
+	if err := o.checkRemoval(ctx); err != nil {
 		return err
 	}
 
-	if err := o.Intend(ctx, running.Change{Kind: running.Scaling, Replicas: o.leaving()}); err != nil {
+	if err := o.Intend(ctx, running.Change{Kind: running.Scaling, Replicas: o.leavingReplicas()}); err != nil {
 		return err
 	}
 
-	return o.apply(ctx, r, o.planDown(ctx), map[string]any{"replicas": o.Replicas, "removed": o.leaving()})
+	return o.confirmAndApply(ctx, r, o.planDown(ctx), map[string]any{"replicas": o.Replicas, "removed": o.leavingReplicas()})
 }
 
-// mayRemove refuses a removal that the operator cannot carry out, or that the spec contradicts.
-func (o *Options) mayRemove(ctx context.Context) error {
+// checkRemoval refuses a removal that the operator cannot carry out, or that the spec contradicts.
+func (o *Options) checkRemoval(ctx context.Context) error {
 	g := o.Group
 	if o.Async {
 		return exit.Errorf(exit.Usage, "leave out --async", "--async applies only to new replicas, and %s has %d",
@@ -138,14 +138,14 @@ func (o *Options) mayRemove(ctx context.Context) error {
 			"cannot remove replicas of %s: the operator has not recorded them", o.Name)
 	}
 
-	if all := g.Replicas(); count(all, witness) > count(o.list(g), witness) &&
-		count(all, synchronous) < 2 &&
+	if all := g.Replicas(); countReplicas(all, isWitness) > countReplicas(o.desiredReplicas(g), isWitness) &&
+		countReplicas(all, isSynchronous) < 2 &&
 		g.Status.InitializationComplete {
 		return exit.Errorf(exit.Refused, scaling.AddVoter, "cannot scale %s to %d: %s",
 			o.Name, o.Replicas, scaling.LoneWitness)
 	}
 
-	secondaries := count(o.list(g), synchronous) - 1
+	secondaries := countReplicas(o.desiredReplicas(g), isSynchronous) - 1
 	if k := g.Spec.RequiredSynchronizedSecondariesToCommit; k != nil && int(*k) > secondaries {
 		return exit.Errorf(exit.Refused,
 			fmt.Sprintf("set spec.requiredSynchronizedSecondariesToCommit to %d or less, or remove it", secondaries),
@@ -156,10 +156,10 @@ func (o *Options) mayRemove(ctx context.Context) error {
 	return nil
 }
 
-// apply asks, changes the spec and follows. request is what the result document shows.
-func (o *Options) apply(ctx context.Context, r *change.Result, p *change.Plan, request map[string]any) error {
+// confirmAndApply asks, changes the spec and follows. request is what the result document shows.
+func (o *Options) confirmAndApply(ctx context.Context, r *change.Result, p *change.Plan, request map[string]any) error {
 	want := o.Group.DeepCopy()
-	if err := o.edit(want, ""); err != nil {
+	if err := o.editSpec(want, ""); err != nil {
 		return err
 	}
 
@@ -183,21 +183,21 @@ func (o *Options) apply(ctx context.Context, r *change.Result, p *change.Plan, r
 			by = o.WhoAmI(ctx)
 		}
 
-		return o.Patch(ctx, "scale", func(g *v1alpha1.SQLServerAvailabilityGroup) error { return o.edit(g, by) })
+		return o.Patch(ctx, "scale", func(g *v1alpha1.SQLServerAvailabilityGroup) error { return o.editSpec(g, by) })
 	})
 	if !applied {
 		return err
 	}
 
-	return o.follow(ctx, r, before)
+	return o.followScaling(ctx, r, before)
 }
 
-// edit changes the list, and confirms a removal in the same write. The patch has an optimistic lock, so the generation
+// editSpec changes the list, and confirms a removal in the same write. The patch has an optimistic lock, so the generation
 // that it produces is known.
-func (o *Options) edit(g *v1alpha1.SQLServerAvailabilityGroup, by string) error {
+func (o *Options) editSpec(g *v1alpha1.SQLServerAvailabilityGroup, by string) error {
 	consent := v1alpha1.ScaleDownConsent{Replicas: o.Replicas, UID: g.UID, Generation: g.Generation, By: by}
 
-	consent.AllowDataLoss = o.givesUpFiles
+	consent.AllowDataLoss = o.losesFiles
 	removes, preferred := o.Replicas < len(g.Replicas()), o.preferredThatLeave(g)
 	if len(preferred) > 0 || o.Replicas != len(g.Spec.Replicas) {
 		consent.Generation++
@@ -210,7 +210,7 @@ func (o *Options) edit(g *v1alpha1.SQLServerAvailabilityGroup, by string) error 
 		})
 	}
 
-	g.Spec.Replicas = o.list(g)
+	g.Spec.Replicas = o.desiredReplicas(g)
 	if !removes {
 		delete(g.Annotations, v1alpha1.AnnotationScaleDown)
 		return nil
@@ -227,33 +227,33 @@ func (o *Options) preferredThatLeave(g *v1alpha1.SQLServerAvailabilityGroup) []s
 	preferred, _ := g.Spec.Preference()
 
 	return slices.DeleteFunc(slices.Clone(preferred), func(name string) bool {
-		return !slices.Contains(o.leaving(), name)
+		return !slices.Contains(o.leavingReplicas(), name)
 	})
 }
 
-// already: the spec has so many, and they are there, or on their way.
-func (o *Options) already(ctx context.Context, r *change.Result) error {
+// reportAlreadyScaled: the spec has so many, and they are there, or on their way.
+func (o *Options) reportAlreadyScaled(ctx context.Context, r *change.Result) error {
 	r.Result, r.Message = change.ResultAlreadySo, fmt.Sprintf("%s already has %d replicas", o.Name, o.Replicas)
-	if len(o.leaving()) > 0 {
+	if len(o.leavingReplicas()) > 0 {
 		r.Message = fmt.Sprintf("%s is already being scaled to %d", o.Name, o.Replicas)
 	}
 
 	fmt.Fprintf(o.Streams.ErrOut, "%s %s\n", o.Streams.Mark(iostreams.MarkOK), r.Message)
 
-	if o.Dry() || pending(o.Group, false) == "" {
+	if o.Dry() || whyScalingPending(o.Group, false) == "" {
 		return nil
 	}
 
-	return o.follow(ctx, r, o.Group)
+	return o.followScaling(ctx, r, o.Group)
 }
 
-// list returns the new spec.replicas. Replicas that the group has keep their settings.
-func (o *Options) list(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.AGReplicaSpec {
-	return slices.Concat(g.Replicas(), o.added(g))[:o.Replicas]
+// desiredReplicas returns the new spec.replicas. Replicas that the group has keep their settings.
+func (o *Options) desiredReplicas(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.AGReplicaSpec {
+	return slices.Concat(g.Replicas(), o.addedReplicas(g))[:o.Replicas]
 }
 
-// added are the new ones: like the last one with data.
-func (o *Options) added(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.AGReplicaSpec {
+// addedReplicas are the new ones: like the last one with data.
+func (o *Options) addedReplicas(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.AGReplicaSpec {
 	like := v1alpha1.AGReplicaSpec{
 		AvailabilityMode: v1alpha1.SynchronousCommit,
 		FailoverMode:     v1alpha1.FailoverAutomatic,
@@ -273,8 +273,8 @@ func (o *Options) added(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.AGRep
 	return slices.Repeat([]v1alpha1.AGReplicaSpec{like}, max(o.Replicas-len(g.Replicas()), 0))
 }
 
-// leaving returns the names of the replicas that are removed.
-func (o *Options) leaving() []string {
+// leavingReplicas returns the names of the replicas that are removed.
+func (o *Options) leavingReplicas() []string {
 	names := o.Group.ReplicaNames()
 	return names[min(o.Replicas, len(names)):]
 }

@@ -16,7 +16,7 @@ func (o *Options) mayRemoveOnlyCopy() bool {
 		return status == nil || !status.Reachable
 	}
 
-	return len(o.Group.Spec.IgnoredDatabases) > 0 || slices.ContainsFunc(o.leaving(), isUnreachable)
+	return len(o.Group.Spec.IgnoredDatabases) > 0 || slices.ContainsFunc(o.leavingReplicas(), isUnreachable)
 }
 
 // needsConsentForFiles reports whether a removal that has begun can be waiting for the consent to lose files.
