@@ -12,30 +12,33 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// whyScalingPending returns what the scaling is waiting for, or "" if it is complete. A removal does not wait for
-// replicas that stay.
-func whyScalingPending(g *v1alpha1.SQLServerAvailabilityGroup, removal bool) string {
-	c := change.Condition(g, v1alpha1.ConditionRollingChange)
+// whyScalingPending returns what the scaling is waiting for, or "" if it is complete. A removal does not
+// wait for replicas that stay.
+func whyScalingPending(group *v1alpha1.SQLServerAvailabilityGroup, isRemoval bool) string {
+	rollingChange := change.Condition(group, v1alpha1.ConditionRollingChange)
 
-	scaling := c.Status == metav1.ConditionTrue &&
-		(c.Reason == v1alpha1.ReasonScalingInProgress || c.Reason == v1alpha1.ReasonScalingWaits)
-	names := g.ReplicaNames()
+	scaling := rollingChange.Status == metav1.ConditionTrue &&
+		(rollingChange.Reason == v1alpha1.ReasonScalingInProgress ||
+			rollingChange.Reason == v1alpha1.ReasonScalingWaits)
+	names := group.ReplicaNames()
 	switch {
-	case len(names) > len(g.Spec.Replicas) && !scaling:
+	case len(names) > len(group.Spec.Replicas) && !scaling:
 		return "waiting for the operator to remove " + names[len(names)-1]
-	case scaling && (removal || len(names) > len(g.Spec.Replicas)):
-		return c.Message
-	case removal:
+	case scaling && (isRemoval || len(names) > len(group.Spec.Replicas)):
+		return rollingChange.Message
+	case isRemoval:
 		return ""
 	}
 
 	for _, name := range names {
-		switch s := change.StatusOf(g, name); {
-		case isCaughtUp(s):
-		case change.Condition(g, v1alpha1.ConditionRecoveryBlocked).Status == metav1.ConditionTrue:
-			return change.Condition(g, v1alpha1.ConditionRecoveryBlocked).Message
-		case s != nil && s.State != "":
-			return change.Joining(s)
+		replica := change.StatusOf(group, name)
+		switch {
+		case isCaughtUp(replica):
+			continue
+		case change.Condition(group, v1alpha1.ConditionRecoveryBlocked).Status == metav1.ConditionTrue:
+			return change.Condition(group, v1alpha1.ConditionRecoveryBlocked).Message
+		case replica != nil && replica.State != "":
+			return change.Joining(replica)
 		default:
 			return name + " is being created"
 		}
@@ -44,13 +47,14 @@ func whyScalingPending(g *v1alpha1.SQLServerAvailabilityGroup, removal bool) str
 	return ""
 }
 
-// isCaughtUp is InStep without the rollout, which can wait for a person.
-func isCaughtUp(s *v1alpha1.ReplicaStatus) bool {
-	if s == nil {
+// isCaughtUp reports whether a replica is synchronized. It ignores that the pod is outdated, because a
+// rollout can wait for the user.
+func isCaughtUp(replica *v1alpha1.ReplicaStatus) bool {
+	if replica == nil {
 		return false
 	}
 
-	current := *s
+	current := *replica
 	current.Outdated = false
 
 	return change.IsSynchronized(&current)
@@ -58,62 +62,66 @@ func isCaughtUp(s *v1alpha1.ReplicaStatus) bool {
 
 // followScaling waits until the replicas that leave are gone, or the new ones are synchronized. before is the
 // group as the user saw it.
-func (o *Options) followScaling(ctx context.Context, r *change.Result, before *v1alpha1.SQLServerAvailabilityGroup) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
-	t.Done("%s requested", humanize.Count(o.Replicas, "replica"))
-	removal := o.Replicas < len(before.Replicas())
+func (o *Options) followScaling(
+	ctx context.Context,
+	result *change.Result,
+	before *v1alpha1.SQLServerAvailabilityGroup,
+) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("%s requested", humanize.Count(o.Replicas, "replica"))
+	isRemoval := o.Replicas < len(before.Replicas())
 
-	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		if n := len(g.Spec.Replicas); n != o.Replicas {
+	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
+		if n := len(group.Spec.Replicas); n != o.Replicas {
 			return false, exit.Errorf(exit.Conflict, "if Git manages the group, change spec.replicas there first",
 				"another change has set spec.replicas of %s to %s", o.Name, humanize.Count(n, "replica"))
 		}
 
-		if g.Status.ObservedGeneration < g.Generation {
-			t.Step("waiting for the operator to accept the request")
+		if group.Status.ObservedGeneration < group.Generation {
+			progress.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
 
 		if !o.Wait {
-			t.Done("accepted; the operator continues in the background")
-			r.Result = change.ResultRunning
+			progress.Done("accepted; the operator continues in the background")
+			result.Result = change.ResultRunning
 
 			return true, nil
 		}
 
-		printChanges(t, before, g)
+		printChanges(progress, before, group)
 
-		if what := whyScalingPending(g, removal); what != "" {
-			t.Step("%s", what)
+		if why := whyScalingPending(group, isRemoval); why != "" {
+			progress.Step("%s", why)
 			return false, nil
 		}
 
-		if removal {
-			t.Done("scaled to %s", humanize.Count(o.Replicas, "replica"))
+		if isRemoval {
+			progress.Done("scaled to %s", humanize.Count(o.Replicas, "replica"))
 		} else {
-			t.Done("scaled to %s, all caught up", humanize.Count(o.Replicas, "replica"))
+			progress.Done("scaled to %s, all caught up", humanize.Count(o.Replicas, "replica"))
 		}
 
-		if r.Result == "" {
-			r.Result = change.ResultDone
+		if result.Result == "" {
+			result.Result = change.ResultDone
 		}
 
 		return true, nil
 	})
 }
 
-// printChanges reports what has happened since the user saw the group.
-func printChanges(t *change.Progress, before, now *v1alpha1.SQLServerAvailabilityGroup) {
-	if p := now.Status.PrimaryReplica; p != "" &&
-		before.Status.PrimaryReplica != "" &&
-		p != before.Status.PrimaryReplica {
-		t.Done("%s promoted", p)
+// printChanges prints a new primary and the replicas that were removed since the user saw the group.
+func printChanges(progress *change.Progress, before, current *v1alpha1.SQLServerAvailabilityGroup) {
+	oldPrimary := before.Status.PrimaryReplica
+	newPrimary := current.Status.PrimaryReplica
+	if newPrimary != "" && oldPrimary != "" && newPrimary != oldPrimary {
+		progress.Done("%s promoted", newPrimary)
 	}
 
 	for _, name := range slices.Backward(before.ReplicaNames()) {
-		if !slices.Contains(now.ReplicaNames(), name) {
-			t.Done("%s removed; its volumes are kept", name)
+		if !slices.Contains(current.ReplicaNames(), name) {
+			progress.Done("%s removed; its volumes are kept", name)
 		}
 	}
 }

@@ -25,121 +25,134 @@ func countReplicas(list []v1alpha1.AGReplicaSpec, match func(v1alpha1.AGReplicaS
 }
 
 func (o *Options) newPlan() *change.Plan {
-	g := o.Group
+	group := o.Group
 
 	return &change.Plan{
 		Title: fmt.Sprintf("Scale %s/%s from %d to %s",
-			g.Namespace, g.Name, len(g.Replicas()), humanize.Count(o.Replicas, "replica")),
+			group.Namespace, group.Name, len(group.Replicas()), humanize.Count(o.Replicas, "replica")),
 		Level: change.Outage,
-		Word:  g.Name,
+		Word:  group.Name,
 	}
 }
 
-func (o *Options) scaleCommand(n int) string {
-	return o.Command("scale", o.Name, "--replicas", strconv.Itoa(n))
+// scaleCommand returns the command that scales the group to this number of replicas.
+func (o *Options) scaleCommand(replicas int) string {
+	return o.Command("scale", o.Name, "--replicas", strconv.Itoa(replicas))
 }
 
+// planUp returns the plan for adding replicas.
 func (o *Options) planUp() *change.Plan {
-	g, p := o.Group, o.newPlan()
+	group := o.Group
+	plan := o.newPlan()
 
-	have := len(g.Replicas())
-	var names []string
-	for i := have; i < o.Replicas; i++ {
-		names = append(names, g.ReplicaName(i))
+	currentCount := len(group.Replicas())
+	var newNames []string
+	for i := currentCount; i < o.Replicas; i++ {
+		newNames = append(newNames, group.ReplicaName(i))
 	}
 
 	mode := "synchronous"
-	if !isSynchronous(o.addedReplicas(g)[0]) {
+	if !isSynchronous(o.addedReplicas(group)[0]) {
 		mode = "asynchronous"
 	}
 
-	p.Add("new", "%s: %s, each with a pod and %s; a volume that was kept from a removal is used again",
-		strings.Join(names, ", "), mode, newVolumes(g))
-	p.Add("effect",
+	plan.Add("new", "%s: %s, each with a pod and %s; a volume that was kept from a removal is used again",
+		strings.Join(newNames, ", "), mode, newVolumes(group))
+	plan.Add("effect",
 		"every database is seeded from the primary, one replica at a time; clients keep writing, "+
 			"and the primary cannot truncate its transaction log until the new replicas have caught up")
 
 	if mode == "synchronous" {
-		p.Add("commits", "once they have caught up, commits may wait for them")
+		plan.Add("commits", "once they have caught up, commits may wait for them")
 	}
 
-	fenced, _ := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
-	for _, f := range fenced {
-		if slices.Contains(names, f.Replica) {
-			p.Add("fenced", "%s is still fenced, and joins only after: %s",
-				f.Replica, o.Command("fence off", o.Name, f.Replica))
+	fenced, _ := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced])
+	for _, fence := range fenced {
+		if slices.Contains(newNames, fence.Replica) {
+			plan.Add("fenced", "%s is still fenced, and joins only after: %s",
+				fence.Replica, o.Command("fence off", o.Name, fence.Replica))
 		}
 	}
 
-	p.Add("undo", "%s", o.scaleCommand(have))
+	plan.Add("undo", "%s", o.scaleCommand(currentCount))
 
-	return p
+	return plan
 }
 
-// planKeep is for replicas that the group has and the spec does not list.
+// planKeep returns the plan for keeping replicas that the group has and the spec no longer lists.
 func (o *Options) planKeep() *change.Plan {
-	g := o.Group
-	p := &change.Plan{
-		Title: fmt.Sprintf("Keep %s/%s at %s", g.Namespace, g.Name, humanize.Count(o.Replicas, "replica")),
+	group := o.Group
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Keep %s/%s at %s", group.Namespace, group.Name, humanize.Count(o.Replicas, "replica")),
 		Level: change.Reversible,
-		Undo:  o.scaleCommand(len(g.Spec.Replicas)),
+		Undo:  o.scaleCommand(len(group.Spec.Replicas)),
 	}
-	p.Add("spec", "lists %s again, with the last settings; a removal in progress is reversed",
-		humanize.Names(g.ReplicaNames()[len(g.Spec.Replicas):]))
-	p.Add("undo", "%s", p.Undo)
+	plan.Add("spec", "lists %s again, with the last settings; a removal in progress is reversed",
+		humanize.Names(group.ReplicaNames()[len(group.Spec.Replicas):]))
+	plan.Add("undo", "%s", plan.Undo)
 
-	return p
+	return plan
 }
 
+// planDown returns the plan for removing replicas, and records whether it mentions a loss of files.
 func (o *Options) planDown(ctx context.Context) *change.Plan {
-	g, p, leaving := o.Group, o.newPlan(), o.leavingReplicas()
+	group := o.Group
+	plan := o.newPlan()
+	leaving := o.leavingReplicas()
+
 	for _, name := range slices.Backward(leaving) {
-		p.Add("leaves", "%s", describeLeavingReplica(g, name))
+		plan.Add("leaves", "%s", describeLeavingReplica(group, name))
 	}
 
-	p.Add("downtime", "%s", o.describeDowntime())
+	plan.Add("downtime", "%s", o.describeDowntime())
 
-	leaves := func(name string) bool { return slices.Contains(leaving, name) }
-	if primary := g.Status.PrimaryReplica; leaves(primary) {
-		o.AddOutage(ctx, p, slices.DeleteFunc(change.Judge(g, primary).Successors, leaves)...)
+	isLeaving := func(name string) bool { return slices.Contains(leaving, name) }
+	if primary := group.Status.PrimaryReplica; isLeaving(primary) {
+		o.AddOutage(ctx, plan, slices.DeleteFunc(change.Judge(group, primary).Successors, isLeaving)...)
 	}
 
-	o.losesFiles = o.mayRemoveOnlyCopy() && o.AddLossOfFiles(p, "removal")
+	o.losesFiles = o.mayRemoveOnlyCopy() && o.AddLossOfFiles(plan, "removal")
 	if !o.losesFiles {
-		p.Add("loss", "none")
+		plan.Add("loss", "none")
 	}
 
-	o.addRedundancy(p)
-	o.addAbandonedHistories(p)
+	o.addRedundancy(plan)
+	o.addAbandonedHistories(plan)
 
-	for _, d := range g.Status.OutsideDatabases {
-		on := slices.DeleteFunc(slices.Clone(d.Replicas), func(name string) bool {
-			return !slices.Contains(leaving, name)
-		})
-		if d.Reason == v1alpha1.ReasonOnPrimaryOnly && slices.Contains(leaving, g.Status.PrimaryReplica) {
-			on = append(on, g.Status.PrimaryReplica)
+	o.addOutsideDatabases(plan, leaving)
+
+	if slices.Contains(leaving, group.Spec.PreferredPrimary) {
+		plan.Add("spec", "preferredPrimary is %s, and is removed from the spec", group.Spec.PreferredPrimary)
+	} else if preferred := o.preferredThatLeave(group); len(preferred) > 0 {
+		plan.Add("spec", "preferredPrimaries loses %s", humanize.Names(preferred))
+	}
+
+	plan.Add("undo", "with the same volumes: %s", o.scaleCommand(len(group.Replicas())))
+
+	return plan
+}
+
+// addOutsideDatabases names the databases outside the group that are on a leaving replica, and so block its removal.
+func (o *Options) addOutsideDatabases(plan *change.Plan, leaving []string) {
+	status := &o.Group.Status
+	stays := func(name string) bool { return !slices.Contains(leaving, name) }
+
+	for _, database := range status.OutsideDatabases {
+		holders := slices.DeleteFunc(slices.Clone(database.Replicas), stays)
+		if database.Reason == v1alpha1.ReasonOnPrimaryOnly && slices.Contains(leaving, status.PrimaryReplica) {
+			holders = append(holders, status.PrimaryReplica)
 		}
 
-		if len(on) > 0 {
-			p.Add("waits",
+		if len(holders) > 0 {
+			plan.Add("waits",
 				"database %s on %s is not in the group: while that server responds, it is removed only after you "+
-					"add, drop or ignore the database", d.Name, humanize.Names(on))
+					"add, drop or ignore the database", database.Name, humanize.Names(holders))
 		}
 	}
-
-	if slices.Contains(leaving, g.Spec.PreferredPrimary) {
-		p.Add("spec", "preferredPrimary is %s, and is removed from the spec", g.Spec.PreferredPrimary)
-	} else if preferred := o.preferredThatLeave(g); len(preferred) > 0 {
-		p.Add("spec", "preferredPrimaries loses %s", humanize.Names(preferred))
-	}
-
-	p.Add("undo", "with the same volumes: %s", o.scaleCommand(len(g.Replicas())))
-
-	return p
 }
 
 // addAbandonedHistories names the replicas whose removal the operator holds up after a forced failover.
-func (o *Options) addAbandonedHistories(p *change.Plan) {
+func (o *Options) addAbandonedHistories(plan *change.Plan) {
 	authority := o.Group.Status.Authority
 	if authority == nil {
 		return
@@ -147,22 +160,23 @@ func (o *Options) addAbandonedHistories(p *change.Plan) {
 
 	for _, name := range o.leavingReplicas() {
 		if slices.Contains(authority.MayHoldMore, name) {
-			p.Add("waits", "%s was left behind by a forced failover, and may have commits that the primary lacks: "+
+			plan.Add("waits", "%s was left behind by a forced failover, and may have commits that the primary lacks: "+
 				"it is removed only after you save what you need from it and run: %s",
 				name, o.Command("reinit", o.Name, name))
 		}
 	}
 }
 
-// describeLeavingReplica describes a replica that is removed.
-func describeLeavingReplica(g *v1alpha1.SQLServerAvailabilityGroup, name string) string {
-	s := change.StatusOf(g, name)
-	if s == nil {
+// describeLeavingReplica returns the name and state of a replica that is removed, and which of its
+// volumes are retained.
+func describeLeavingReplica(group *v1alpha1.SQLServerAvailabilityGroup, name string) string {
+	replica := change.StatusOf(group, name)
+	if replica == nil {
 		return name
 	}
 
-	state := s.State
-	if name == g.Status.PrimaryReplica {
+	state := replica.State
+	if name == group.Status.PrimaryReplica {
 		state = "primary"
 	}
 
@@ -170,22 +184,23 @@ func describeLeavingReplica(g *v1alpha1.SQLServerAvailabilityGroup, name string)
 		name += " (" + state + ")"
 	}
 
-	return name + "; " + retainedVolumes(g, s)
+	return name + "; " + retainedVolumes(group, replica)
 }
 
 func (o *Options) describeDowntime() string {
-	g := o.Group
+	group := o.Group
 	primary := o.Group.Status.PrimaryReplica
 	switch {
 	case primary == "":
 		return "none; the removal starts when the group has a primary"
 	case !slices.Contains(o.leavingReplicas(), primary):
 		return "none"
-	case g.Spec.ClusterType == v1alpha1.ClusterTypeNone || countReplicas(o.desiredReplicas(g), failsOverAutomatically) == 0:
-		return "one switchover, which you must request: " + o.Command("failover", o.Name, "--to", g.ReplicaName(0))
+	case group.Spec.ClusterType == v1alpha1.ClusterTypeNone ||
+		countReplicas(o.desiredReplicas(group), failsOverAutomatically) == 0:
+		return "one switchover, which you must request: " + o.Command("failover", o.Name, "--to", group.ReplicaName(0))
 	}
 
-	return fmt.Sprintf("one switchover: writes stop %s; sessions on %s are closed", change.Expected(g), primary)
+	return fmt.Sprintf("one switchover: writes stop %s; sessions on %s are closed", change.Expected(group), primary)
 }
 
 func failsOverAutomatically(r v1alpha1.AGReplicaSpec) bool {
@@ -194,41 +209,47 @@ func failsOverAutomatically(r v1alpha1.AGReplicaSpec) bool {
 
 // addRedundancy says what the remaining replicas can survive. The loss of the last replica that can take over needs the
 // typed name.
-func (o *Options) addRedundancy(p *change.Plan) {
-	g := o.Group
-	before := g.Replicas()
-	after := o.desiredReplicas(g)
+func (o *Options) addRedundancy(plan *change.Plan) {
+	group := o.Group
+	before := group.Replicas()
+	after := o.desiredReplicas(group)
 
-	n := countReplicas(after, isSynchronous)
-	first := g.ReplicaName(0)
+	synchronousAfter := countReplicas(after, isSynchronous)
+	synchronousUnchanged := synchronousAfter == countReplicas(before, isSynchronous)
+	dataReplicasBefore := len(before) - countReplicas(before, isWitness)
+	dataReplicasAfter := len(after) - countReplicas(after, isWitness)
+	first := group.ReplicaName(0)
+
 	switch {
-	case len(after) == countReplicas(after, isWitness)+1 && len(before) > countReplicas(before, isWitness)+1:
-		p.Add("failover", "none: %s is the only copy", first)
-		p.Raise(change.Copy)
-	case n == countReplicas(before, isSynchronous):
-	case n == 1:
-		p.Add("failover", "only with data loss: %s is the only synchronous replica", first)
-		p.Raise(change.Copy)
-	case n == 2:
-		p.Add("failover", "one secondary can still take over; after one more failure no replica can")
+	case dataReplicasAfter == 1 && dataReplicasBefore > 1:
+		plan.Add("failover", "none: %s is the only copy", first)
+		plan.Raise(change.Copy)
+	case synchronousUnchanged:
+		// The same replicas can take over as before.
+	case synchronousAfter == 1:
+		plan.Add("failover", "only with data loss: %s is the only synchronous replica", first)
+		plan.Raise(change.Copy)
+	case synchronousAfter == 2:
+		plan.Add("failover", "one secondary can still take over; after one more failure no replica can")
 	default:
-		p.Add("failover", "%d secondaries can still take over", n-1)
+		plan.Add("failover", "%d secondaries can still take over", synchronousAfter-1)
 	}
 
-	if n == 2 &&
-		countReplicas(after, isWitness) == 0 &&
-		countReplicas(before, isSynchronous)+countReplicas(before, isWitness) > 2 &&
-		g.Spec.ClusterType != v1alpha1.ClusterTypeNone {
-		p.Add("quorum", "2 of 2 voters: configuration changes need both")
+	votersBefore := countReplicas(before, isSynchronous) + countReplicas(before, isWitness)
+	twoVotersLeft := synchronousAfter == 2 && countReplicas(after, isWitness) == 0
+	if twoVotersLeft && votersBefore > 2 && group.Spec.ClusterType != v1alpha1.ClusterTypeNone {
+		plan.Add("quorum", "2 of 2 voters: configuration changes need both")
 	}
 
-	required := g.Spec.Durability == v1alpha1.DurabilityRequired
-	k := g.Spec.RequiredSynchronizedSecondariesToCommit
+	durabilityRequired := group.Spec.Durability == v1alpha1.DurabilityRequired
+	requiredSecondaries := group.Spec.RequiredSynchronizedSecondariesToCommit
 	switch {
-	case n == countReplicas(before, isSynchronous):
-	case k == nil && required && n == 1:
-		p.Add("writes", "commits no longer wait for a secondary, although durability is Required")
-	case k == nil && required && n == 2, k != nil && *k > 0 && int(*k) == n-1:
-		p.Add("writes", "blocked whenever one replica is down")
+	case synchronousUnchanged:
+		// Commits wait for the same replicas as before.
+	case requiredSecondaries == nil && durabilityRequired && synchronousAfter == 1:
+		plan.Add("writes", "commits no longer wait for a secondary, although durability is Required")
+	case requiredSecondaries == nil && durabilityRequired && synchronousAfter == 2,
+		requiredSecondaries != nil && *requiredSecondaries > 0 && int(*requiredSecondaries) == synchronousAfter-1:
+		plan.Add("writes", "blocked whenever one replica is down")
 	}
 }

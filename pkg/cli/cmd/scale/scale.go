@@ -22,7 +22,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/scaling"
 )
 
-// Options of one call.
+// Options holds the flags and the state of one call of the command.
 type Options struct {
 	change.Call
 	Replicas int
@@ -32,7 +32,7 @@ type Options struct {
 	losesFiles bool
 }
 
-// New is the command.
+// New returns the scale command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: "scale"}}
 	cmd := &cobra.Command{
@@ -65,12 +65,12 @@ over first. Their volumes are kept, and are used again when the group grows.`,
 	return cmd
 }
 
-// Run checks, asks, patches the spec and follows.
+// Run checks the new number of replicas, asks for confirmation, patches the spec and follows the scaling.
 func (o *Options) Run(ctx context.Context) error {
 	return o.Do(ctx, &change.Result{}, o.run)
 }
 
-func (o *Options) run(ctx context.Context, r *change.Result) error {
+func (o *Options) run(ctx context.Context, result *change.Result) error {
 	if o.Replicas < 1 || o.Replicas > scaling.MaxReplicas {
 		return exit.Errorf(exit.Usage, fmt.Sprintf("use --replicas with 1 to %d", scaling.MaxReplicas),
 			"an availability group cannot have %d replicas", o.Replicas)
@@ -84,26 +84,34 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	g, have := o.Group, len(o.Group.Replicas())
-	if why := g.Reordered(); why != "" {
+	group := o.Group
+	currentCount := len(group.Replicas())
+	if why := group.Reordered(); why != "" {
 		return exit.Errorf(exit.Refused, "restore the order of spec.replicas first",
 			"cannot scale %s: in its spec, %s", o.Name, why)
 	}
 
 	switch {
-	case o.Replicas == len(g.Spec.Replicas) && o.needsConsentForFiles():
-		return o.confirmAndApply(ctx, r, o.planDown(ctx), map[string]any{"replicas": o.Replicas, "removed": o.leavingReplicas()})
-	case o.Replicas == len(g.Spec.Replicas) && (o.Replicas == have || g.Leaves(o.Replicas)):
-		return o.reportAlreadyScaled(ctx, r)
-	case o.Replicas > have:
-		p := o.planUp()
-		if err := o.addQuota(ctx, p); err != nil {
+	case o.Replicas == len(group.Spec.Replicas) && o.needsConsentForFiles():
+		// The removal has begun, and the operator waits for the consent to lose files.
+		return o.confirmAndApply(ctx, result, o.planDown(ctx), map[string]any{
+			"replicas": o.Replicas,
+			"removed":  o.leavingReplicas(),
+		})
+	case o.Replicas == len(group.Spec.Replicas) && (o.Replicas == currentCount || group.Leaves(o.Replicas)):
+		return o.reportAlreadyScaled(ctx, result)
+	case o.Replicas > currentCount:
+		plan := o.planUp()
+		if err := o.addQuota(ctx, plan); err != nil {
 			return err
 		}
 
-		return o.confirmAndApply(ctx, r, p, map[string]any{"replicas": o.Replicas, "added": o.addedReplicas(g)})
-	case o.Replicas == have:
-		return o.confirmAndApply(ctx, r, o.planKeep(), map[string]any{"replicas": o.Replicas})
+		return o.confirmAndApply(ctx, result, plan, map[string]any{
+			"replicas": o.Replicas,
+			"added":    o.addedReplicas(group),
+		})
+	case o.Replicas == currentCount:
+		return o.confirmAndApply(ctx, result, o.planKeep(), map[string]any{"replicas": o.Replicas})
 	}
 
 	if err := o.checkRemoval(ctx); err != nil {
@@ -114,15 +122,18 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	return o.confirmAndApply(ctx, r, o.planDown(ctx), map[string]any{"replicas": o.Replicas, "removed": o.leavingReplicas()})
+	return o.confirmAndApply(ctx, result, o.planDown(ctx), map[string]any{
+		"replicas": o.Replicas,
+		"removed":  o.leavingReplicas(),
+	})
 }
 
 // checkRemoval refuses a removal that the operator cannot carry out, or that the spec contradicts.
 func (o *Options) checkRemoval(ctx context.Context) error {
-	g := o.Group
+	group := o.Group
 	if o.Async {
 		return exit.Errorf(exit.Usage, "leave out --async", "--async applies only to new replicas, and %s has %d",
-			o.Name, len(g.Replicas()))
+			o.Name, len(group.Replicas()))
 	}
 
 	// Release 0.2.0 would stop observing the replicas that the spec lacks, and leave them in the group.
@@ -132,145 +143,159 @@ func (o *Options) checkRemoval(ctx context.Context) error {
 		return err
 	}
 
-	if g.Status.InitializationComplete && len(g.KnownReplicas()) == 0 {
+	if group.Status.InitializationComplete && len(group.KnownReplicas()) == 0 {
 		return exit.Errorf(exit.Incompatible,
 			"check that the operator runs, and has version 0.3.0 or later: "+o.Command("version"),
 			"cannot remove replicas of %s: the operator has not recorded them", o.Name)
 	}
 
-	if all := g.Replicas(); countReplicas(all, isWitness) > countReplicas(o.desiredReplicas(g), isWitness) &&
-		countReplicas(all, isSynchronous) < 2 &&
-		g.Status.InitializationComplete {
+	all := group.Replicas()
+	removesWitness := countReplicas(all, isWitness) > countReplicas(o.desiredReplicas(group), isWitness)
+	if removesWitness && countReplicas(all, isSynchronous) < 2 && group.Status.InitializationComplete {
 		return exit.Errorf(exit.Refused, scaling.AddVoter, "cannot scale %s to %d: %s",
 			o.Name, o.Replicas, scaling.LoneWitness)
 	}
 
-	secondaries := countReplicas(o.desiredReplicas(g), isSynchronous) - 1
-	if k := g.Spec.RequiredSynchronizedSecondariesToCommit; k != nil && int(*k) > secondaries {
+	secondaries := countReplicas(o.desiredReplicas(group), isSynchronous) - 1
+	if required := group.Spec.RequiredSynchronizedSecondariesToCommit; required != nil && int(*required) > secondaries {
 		return exit.Errorf(exit.Refused,
 			fmt.Sprintf("set spec.requiredSynchronizedSecondariesToCommit to %d or less, or remove it", secondaries),
 			"cannot scale %s to %d: each commit must wait for %d of its synchronous secondaries, and it would have %d",
-			o.Name, o.Replicas, *k, secondaries)
+			o.Name, o.Replicas, *required, secondaries)
 	}
 
 	return nil
 }
 
-// confirmAndApply asks, changes the spec and follows. request is what the result document shows.
-func (o *Options) confirmAndApply(ctx context.Context, r *change.Result, p *change.Plan, request map[string]any) error {
-	want := o.Group.DeepCopy()
-	if err := o.editSpec(want, ""); err != nil {
+// confirmAndApply asks for confirmation, changes the spec and follows the scaling. request appears in the
+// JSON or YAML result.
+func (o *Options) confirmAndApply(
+	ctx context.Context,
+	result *change.Result,
+	plan *change.Plan,
+	request map[string]any,
+) error {
+	desired := o.Group.DeepCopy()
+	if err := o.editSpec(desired, ""); err != nil {
 		return err
 	}
 
-	if err := o.PlanSpec(p, o.Group, want); err != nil {
+	if err := o.PlanSpec(plan, o.Group, desired); err != nil {
 		return err
 	}
 
-	r.Plan = p.Lines
-	r.Request = request
+	result.Plan = plan.Lines
+	result.Request = request
 
 	before := o.Group
-	would := fmt.Sprintf("spec.replicas: the first %d, and the confirmation in annotation %s",
+	dryRunText := fmt.Sprintf("spec.replicas: the first %d, and the confirmation in annotation %s",
 		o.Replicas, v1alpha1.AnnotationScaleDown)
 	if more := o.Replicas - len(before.Spec.Replicas); more > 0 {
-		would = fmt.Sprintf("spec.replicas: %d more", more)
+		dryRunText = fmt.Sprintf("spec.replicas: %d more", more)
 	}
 
-	applied, err := o.Apply(r, p, would, func() error {
-		by := ""
+	applied, err := o.Apply(result, plan, dryRunText, func() error {
+		user := ""
 		if o.Replicas < len(before.Replicas()) {
-			by = o.WhoAmI(ctx)
+			user = o.WhoAmI(ctx)
 		}
 
-		return o.Patch(ctx, "scale", func(g *v1alpha1.SQLServerAvailabilityGroup) error { return o.editSpec(g, by) })
+		return o.Patch(ctx, "scale", func(group *v1alpha1.SQLServerAvailabilityGroup) error {
+			return o.editSpec(group, user)
+		})
 	})
 	if !applied {
 		return err
 	}
 
-	return o.followScaling(ctx, r, before)
+	return o.followScaling(ctx, result, before)
 }
 
-// editSpec changes the list, and confirms a removal in the same write. The patch has an optimistic lock, so the generation
-// that it produces is known.
-func (o *Options) editSpec(g *v1alpha1.SQLServerAvailabilityGroup, by string) error {
-	consent := v1alpha1.ScaleDownConsent{Replicas: o.Replicas, UID: g.UID, Generation: g.Generation, By: by}
+// editSpec sets spec.replicas, and for a removal writes the user's consent into an annotation in the same write. The
+// consent names the generation that the write produces, which is known because the patch has an optimistic lock.
+func (o *Options) editSpec(group *v1alpha1.SQLServerAvailabilityGroup, user string) error {
+	consent := v1alpha1.ScaleDownConsent{Replicas: o.Replicas, UID: group.UID, Generation: group.Generation, By: user}
 
 	consent.AllowDataLoss = o.losesFiles
-	removes, preferred := o.Replicas < len(g.Replicas()), o.preferredThatLeave(g)
-	if len(preferred) > 0 || o.Replicas != len(g.Spec.Replicas) {
+
+	removes := o.Replicas < len(group.Replicas())
+	preferred := o.preferredThatLeave(group)
+	if len(preferred) > 0 || o.Replicas != len(group.Spec.Replicas) {
 		consent.Generation++
 	}
 
 	if len(preferred) > 0 {
-		g.Spec.PreferredPrimary = ""
-		g.Spec.PreferredPrimaries = slices.DeleteFunc(slices.Clone(g.Spec.PreferredPrimaries), func(name string) bool {
-			return slices.Contains(preferred, name)
-		})
+		group.Spec.PreferredPrimary = ""
+		group.Spec.PreferredPrimaries = slices.DeleteFunc(slices.Clone(group.Spec.PreferredPrimaries),
+			func(name string) bool {
+				return slices.Contains(preferred, name)
+			})
 	}
 
-	g.Spec.Replicas = o.desiredReplicas(g)
+	group.Spec.Replicas = o.desiredReplicas(group)
 	if !removes {
-		delete(g.Annotations, v1alpha1.AnnotationScaleDown)
+		delete(group.Annotations, v1alpha1.AnnotationScaleDown)
 		return nil
 	}
 
 	text, err := json.Marshal(consent)
-	metav1.SetMetaDataAnnotation(&g.ObjectMeta, v1alpha1.AnnotationScaleDown, string(text))
+	metav1.SetMetaDataAnnotation(&group.ObjectMeta, v1alpha1.AnnotationScaleDown, string(text))
 
 	return err
 }
 
 // preferredThatLeave returns the preferred primaries among the replicas that are removed.
-func (o *Options) preferredThatLeave(g *v1alpha1.SQLServerAvailabilityGroup) []string {
-	preferred, _ := g.Spec.Preference()
+func (o *Options) preferredThatLeave(group *v1alpha1.SQLServerAvailabilityGroup) []string {
+	preferred, _ := group.Spec.Preference()
 
 	return slices.DeleteFunc(slices.Clone(preferred), func(name string) bool {
 		return !slices.Contains(o.leavingReplicas(), name)
 	})
 }
 
-// reportAlreadyScaled: the spec has so many, and they are there, or on their way.
-func (o *Options) reportAlreadyScaled(ctx context.Context, r *change.Result) error {
-	r.Result, r.Message = change.ResultAlreadySo, fmt.Sprintf("%s already has %d replicas", o.Name, o.Replicas)
+// reportAlreadyScaled handles a spec that already has the requested number of replicas. It says so, and follows the
+// scaling if that is still in progress.
+func (o *Options) reportAlreadyScaled(ctx context.Context, result *change.Result) error {
+	result.Result = change.ResultAlreadySo
+	result.Message = fmt.Sprintf("%s already has %d replicas", o.Name, o.Replicas)
 	if len(o.leavingReplicas()) > 0 {
-		r.Message = fmt.Sprintf("%s is already being scaled to %d", o.Name, o.Replicas)
+		result.Message = fmt.Sprintf("%s is already being scaled to %d", o.Name, o.Replicas)
 	}
 
-	fmt.Fprintf(o.Streams.ErrOut, "%s %s\n", o.Streams.Mark(iostreams.MarkOK), r.Message)
+	fmt.Fprintf(o.Streams.ErrOut, "%s %s\n", o.Streams.Mark(iostreams.MarkOK), result.Message)
 
 	if o.Dry() || whyScalingPending(o.Group, false) == "" {
 		return nil
 	}
 
-	return o.followScaling(ctx, r, o.Group)
+	return o.followScaling(ctx, result, o.Group)
 }
 
 // desiredReplicas returns the new spec.replicas. Replicas that the group has keep their settings.
-func (o *Options) desiredReplicas(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.AGReplicaSpec {
-	return slices.Concat(g.Replicas(), o.addedReplicas(g))[:o.Replicas]
+func (o *Options) desiredReplicas(group *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.AGReplicaSpec {
+	return slices.Concat(group.Replicas(), o.addedReplicas(group))[:o.Replicas]
 }
 
-// addedReplicas are the new ones: like the last one with data.
-func (o *Options) addedReplicas(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.AGReplicaSpec {
-	like := v1alpha1.AGReplicaSpec{
+// addedReplicas returns the specs of the new replicas. They have the settings of the last replica that holds data,
+// unless --async is set.
+func (o *Options) addedReplicas(group *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.AGReplicaSpec {
+	template := v1alpha1.AGReplicaSpec{
 		AvailabilityMode: v1alpha1.SynchronousCommit,
 		FailoverMode:     v1alpha1.FailoverAutomatic,
 	}
-	for _, x := range g.Replicas() {
-		if x.AvailabilityMode != v1alpha1.ConfigurationOnly {
-			like = x
+	for _, replica := range group.Replicas() {
+		if replica.AvailabilityMode != v1alpha1.ConfigurationOnly {
+			template = replica
 		}
 	}
 
-	like.Name = ""
+	template.Name = ""
 	if o.Async {
-		like.AvailabilityMode = v1alpha1.AsynchronousCommit
-		like.FailoverMode = v1alpha1.FailoverManual
+		template.AvailabilityMode = v1alpha1.AsynchronousCommit
+		template.FailoverMode = v1alpha1.FailoverManual
 	}
 
-	return slices.Repeat([]v1alpha1.AGReplicaSpec{like}, max(o.Replicas-len(g.Replicas()), 0))
+	return slices.Repeat([]v1alpha1.AGReplicaSpec{template}, max(o.Replicas-len(group.Replicas()), 0))
 }
 
 // leavingReplicas returns the names of the replicas that are removed.

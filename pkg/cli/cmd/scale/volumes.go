@@ -11,51 +11,51 @@ import (
 
 // grownVolumes returns the volumes of a new replica. Each is as large as the largest of its kind, which
 // may have grown beyond the spec.
-func grownVolumes(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.Volume {
-	all := g.Spec.Storage.AllVolumes()
-	for at := range all {
-		v := &all[at]
-		for i := range g.Status.ReplicaStatuses {
-			if has, err := resource.ParseQuantity(
-				volumeOf(&g.Status.ReplicaStatuses[i], v.Kind).Requested,
-			); err == nil && has.Cmp(v.Size) > 0 {
-				v.Size = has
+func grownVolumes(group *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.Volume {
+	volumes := group.Spec.Storage.AllVolumes()
+	for volumeIndex := range volumes {
+		volume := &volumes[volumeIndex]
+		for i := range group.Status.ReplicaStatuses {
+			requested, err := resource.ParseQuantity(volumeOf(&group.Status.ReplicaStatuses[i], volume.Kind).Requested)
+			if err == nil && requested.Cmp(volume.Size) > 0 {
+				volume.Size = requested
 			}
 		}
 	}
 
-	return all
+	return volumes
 }
 
 // newVolumes describes the volumes of a new replica.
-func newVolumes(g *v1alpha1.SQLServerAvailabilityGroup) string {
+func newVolumes(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	var texts []string
-	all := grownVolumes(g)
-	for _, v := range all {
-		if len(all) == 1 {
-			return "a volume of " + v.Size.String()
+	volumes := grownVolumes(group)
+	for _, volume := range volumes {
+		if len(volumes) == 1 {
+			return "a volume of " + volume.Size.String()
 		}
 
-		texts = append(texts, fmt.Sprintf("%s (%s)", v.Kind, &v.Size))
+		texts = append(texts, fmt.Sprintf("%s (%s)", volume.Kind, &volume.Size))
 	}
 
 	return "volumes for " + humanize.Names(texts)
 }
 
 // retainedVolumes describes the volumes of a replica that is removed.
-func retainedVolumes(g *v1alpha1.SQLServerAvailabilityGroup, s *v1alpha1.ReplicaStatus) string {
+func retainedVolumes(group *v1alpha1.SQLServerAvailabilityGroup, replica *v1alpha1.ReplicaStatus) string {
 	var texts []string
-	all := g.VolumesOf(s.Name)
-	for _, v := range all {
-		switch size := volumeOf(s, v.Kind).Capacity; {
-		case len(all) == 1 && size == "":
+	volumes := group.VolumesOf(replica.Name)
+	for _, volume := range volumes {
+		size := volumeOf(replica, volume.Kind).Capacity
+		switch {
+		case len(volumes) == 1 && size == "":
 			return "its volume is retained"
-		case len(all) == 1:
+		case len(volumes) == 1:
 			return "its volume of " + size + " is retained"
 		case size == "":
-			texts = append(texts, string(v.Kind))
+			texts = append(texts, string(volume.Kind))
 		default:
-			texts = append(texts, fmt.Sprintf("%s (%s)", v.Kind, size))
+			texts = append(texts, fmt.Sprintf("%s (%s)", volume.Kind, size))
 		}
 	}
 
@@ -63,14 +63,14 @@ func retainedVolumes(g *v1alpha1.SQLServerAvailabilityGroup, s *v1alpha1.Replica
 }
 
 // volumeOf returns the status of a replica's volume, which is empty if there is none.
-func volumeOf(s *v1alpha1.ReplicaStatus, kind v1alpha1.VolumeKind) v1alpha1.VolumeStatus {
-	if kind == v1alpha1.VolumeData && s.Volume != nil {
-		return *s.Volume
+func volumeOf(replica *v1alpha1.ReplicaStatus, kind v1alpha1.VolumeKind) v1alpha1.VolumeStatus {
+	if kind == v1alpha1.VolumeData && replica.Volume != nil {
+		return *replica.Volume
 	}
 
-	for _, v := range s.Volumes {
-		if v.Name == kind {
-			return v.VolumeStatus
+	for _, volume := range replica.Volumes {
+		if volume.Name == kind {
+			return volume.VolumeStatus
 		}
 	}
 
