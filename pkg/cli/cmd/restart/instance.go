@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 )
 
-// instance restarts a standalone server, which has no replica to take over.
-func (o *Options) instance(ctx context.Context, r *change.Result) error {
+// restartInstance restarts a standalone server, which has no replica to take over.
+func (o *Options) restartInstance(ctx context.Context, r *change.Result) error {
 	i := o.Instance
 	if o.Target != "" && o.Target != i.ReplicaName() {
 		return exit.Errorf(exit.NotFound, "leave out the second argument",
@@ -45,7 +45,7 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 		p.Add("effect", "the server is down until it has restarted: there is no other replica")
 		o.addUpgrade(p, i.Status.Version, i.Status.Image, i.Status.Backup)
 
-		q, err := o.place(ctx, r, p)
+		q, err := o.confirmAndSend(ctx, r, p)
 		if err != nil || q == nil {
 			return err
 		}
@@ -82,7 +82,7 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 
 		t.Step("%s", instanceStep(i))
 
-		return false, o.pulls(ctx, t, "sqlserverinstance", i)
+		return false, o.checkImagePulls(ctx, t, "sqlserverinstance", i)
 	})
 }
 

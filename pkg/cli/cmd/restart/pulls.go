@@ -10,9 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
 )
 
-// pulls ends the wait when a new pod cannot pull its image until a person changes something. kind is that of the
+// checkImagePulls ends the wait when a new pod cannot pull its image until a person changes something. kind is that of the
 // resource, for kubectl.
-func (o *Options) pulls(ctx context.Context, t *change.Progress, kind string, resource client.Object) error {
+func (o *Options) checkImagePulls(ctx context.Context, t *change.Progress, kind string, resource client.Object) error {
 	switch failure, verdict := o.images.See(
 		imagepull.ServerPods(ctx, o.Client, resource), o.Factory.Clock().Now(),
 	); verdict {

@@ -27,8 +27,8 @@ type Options struct {
 	// Target replica; empty for all of them.
 	Target string
 	images imagepull.Watch
-	// upgrade is true if the plan has named an upgrade to a newer major version.
-	upgrade bool
+	// plansUpgrade is true if the plan has named an upgrade to a newer major version.
+	plansUpgrade bool
 }
 
 // New is the command.
@@ -83,7 +83,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	}
 
 	if o.Instance != nil {
-		return o.instance(ctx, r)
+		return o.restartInstance(ctx, r)
 	}
 
 	if o.Target != "" {
@@ -92,7 +92,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		}
 	}
 
-	r.From, r.Order = o.Group.Status.PrimaryReplica, o.order()
+	r.From, r.Order = o.Group.Status.PrimaryReplica, o.restartOrder()
 
 	pending, err := o.Attach(func(p *v1alpha1.Request) bool {
 		return p.Kind == v1alpha1.RequestRestart && p.Target == o.Target
@@ -102,12 +102,12 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	}
 
 	if pending == nil {
-		p, err := o.judge(ctx)
+		p, err := o.checkAndPlan(ctx)
 		if err != nil {
 			return err
 		}
 
-		if pending, err = o.place(ctx, r, p); err != nil || pending == nil {
+		if pending, err = o.confirmAndSend(ctx, r, p); err != nil || pending == nil {
 			return err
 		}
 	}
@@ -115,11 +115,11 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	r.RequestID = pending.ID
 	r.Request = pending
 
-	return o.follow(ctx, r, pending.ID)
+	return o.followRestart(ctx, r, pending.ID)
 }
 
-// order of the replicas that are restarted.
-func (o *Options) order() []string {
+// restartOrder of the replicas that are restarted.
+func (o *Options) restartOrder() []string {
 	if o.Target != "" {
 		return []string{o.Target}
 	}
@@ -127,8 +127,8 @@ func (o *Options) order() []string {
 	return change.Order(o.Group)
 }
 
-// place asks and orders; nil without an error after a dry run.
-func (o *Options) place(ctx context.Context, r *change.Result, p *change.Plan) (*v1alpha1.Request, error) {
+// confirmAndSend asks and orders; nil without an error after a dry run.
+func (o *Options) confirmAndSend(ctx context.Context, r *change.Result, p *change.Plan) (*v1alpha1.Request, error) {
 	losesFiles := o.AddLossOfFiles(p, "restart")
 
 	return o.Send(r, p, func() v1alpha1.Request {
@@ -136,7 +136,7 @@ func (o *Options) place(ctx context.Context, r *change.Result, p *change.Plan) (
 			ID:      change.NewID("re"),
 			Kind:    v1alpha1.RequestRestart,
 			Target:  o.Target,
-			Upgrade: o.upgrade,
+			Upgrade: o.plansUpgrade,
 		})
 		q.AllowDataLoss = losesFiles
 		q.ExpectedSequence = 0 // the configuration may change while replicas come and go
@@ -145,10 +145,10 @@ func (o *Options) place(ctx context.Context, r *change.Result, p *change.Plan) (
 	}, func(q v1alpha1.Request) error { return o.Place(ctx, q) })
 }
 
-// judge is the safety gate and the plan.
-func (o *Options) judge(ctx context.Context) (*change.Plan, error) {
+// checkAndPlan is the safety gate and the plan.
+func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 	g := o.Group
-	if err := o.refuse(ctx); err != nil {
+	if err := o.refuseUnsafeRestart(ctx); err != nil {
 		return nil, err
 	}
 
@@ -160,7 +160,7 @@ func (o *Options) judge(ctx context.Context) (*change.Plan, error) {
 	}
 
 	p := &change.Plan{Title: fmt.Sprintf("Restart %s/%s: %s", g.Namespace, g.Name, what), Level: level, Word: g.Name}
-	if o.Target == "" && len(o.order()) > 1 {
+	if o.Target == "" && len(o.restartOrder()) > 1 {
 		p.Add("order", "%s", change.OrderText(g))
 	}
 
@@ -176,7 +176,7 @@ func (o *Options) judge(ctx context.Context) (*change.Plan, error) {
 		p.Add("effect", "its readers are disconnected; writes continue")
 	}
 
-	change.AddFailoverGap(p, g, o.order())
+	change.AddFailoverGap(p, g, o.restartOrder())
 
 	if moves {
 		if err := o.addPrimaryUpgrade(p); err != nil {
@@ -185,7 +185,7 @@ func (o *Options) judge(ctx context.Context) (*change.Plan, error) {
 	}
 
 	stalled := map[string]bool{}
-	for _, name := range o.order() {
+	for _, name := range o.restartOrder() {
 		w := change.Judge(g, name)
 		if text := w.Describe(); text != "" && !w.Primary && !stalled[text] {
 			stalled[text] = true
@@ -199,8 +199,8 @@ func (o *Options) judge(ctx context.Context) (*change.Plan, error) {
 	return p, nil
 }
 
-// refuse what could not be carried out, or would stop writes for want of a successor.
-func (o *Options) refuse(ctx context.Context) error {
+// refuseUnsafeRestart what could not be carried out, or would stop writes for want of a successor.
+func (o *Options) refuseUnsafeRestart(ctx context.Context) error {
 	g := o.Group
 	status := o.Command("status", o.Name)
 	if !g.Status.InitializationComplete {
@@ -216,7 +216,7 @@ func (o *Options) refuse(ctx context.Context) error {
 
 	intent := running.Change{Kind: running.Restart}
 	if o.Target != "" || change.DataReplicas(g) == 1 {
-		intent.Replicas = o.order()
+		intent.Replicas = o.restartOrder()
 	}
 
 	if err := o.Intend(ctx, intent); err != nil {
@@ -236,13 +236,13 @@ func (o *Options) refuse(ctx context.Context) error {
 		len(change.Judge(g, p).Successors) == 0 {
 		return exit.Errorf(exit.Refused,
 			o.Command("failover", o.Name, "--dry-run")+" shows which rule refuses each replica",
-			"cannot restart primary %s: no replica can take over without data loss: %s", p, refusals(g))
+			"cannot restart primary %s: no replica can take over without data loss: %s", p, describeRefusals(g))
 	}
 
 	return nil
 }
 
-func refusals(g *v1alpha1.SQLServerAvailabilityGroup) string {
+func describeRefusals(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	const mostNamed = 3
 
 	var out []string
@@ -263,8 +263,8 @@ func refusals(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	return strings.Join(out, "; ")
 }
 
-// follow waits until the operator reports that all replicas have restarted, and all of them are synchronized.
-func (o *Options) follow(ctx context.Context, r *change.Result, id string) error {
+// followRestart waits until the operator reports that all replicas have restarted, and all of them are synchronized.
+func (o *Options) followRestart(ctx context.Context, r *change.Result, id string) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("request %s sent", id)
@@ -291,18 +291,18 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 		}
 
 		r.To = change.Rolling(t, g, r.Order, r.From)
-		if a.Result == v1alpha1.RequestDone && o.back(g) {
+		if a.Result == v1alpha1.RequestDone && o.isRestartComplete(g) {
 			t.Done("%s restarted", strings.Join(r.Order, ", "))
 			return true, nil
 		}
 
-		return false, o.pulls(ctx, t, "sqlserveravailabilitygroup", g)
+		return false, o.checkImagePulls(ctx, t, "sqlserveravailabilitygroup", g)
 	})
 }
 
-// back reports whether the restarted replicas are synchronized again.
-func (o *Options) back(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-	for _, name := range o.order() {
+// isRestartComplete reports whether the restarted replicas are synchronized again.
+func (o *Options) isRestartComplete(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+	for _, name := range o.restartOrder() {
 		if !change.IsSynchronized(change.StatusOf(g, name)) {
 			return false
 		}

@@ -15,8 +15,8 @@ func (o *Options) addUpgrade(
 	image *v1alpha1.ImageStatus,
 	backup *v1alpha1.BackupStatus,
 ) {
-	o.upgrade = image != nil && image.Previous != ""
-	if o.upgrade {
+	o.plansUpgrade = image != nil && image.Previous != ""
+	if o.plansUpgrade {
 		p.AddUpgrade(running, image.Version, backup)
 		p.Raise(change.Copy)
 	}
