@@ -13,85 +13,96 @@ import (
 )
 
 // restartInstance restarts a standalone server, which has no replica to take over.
-func (o *Options) restartInstance(ctx context.Context, r *change.Result) error {
-	i := o.Instance
-	if o.Target != "" && o.Target != i.ReplicaName() {
+func (o *Options) restartInstance(ctx context.Context, result *change.Result) error {
+	instance := o.Instance
+	if o.Target != "" && o.Target != instance.ReplicaName() {
 		return exit.Errorf(exit.NotFound, "leave out the second argument",
-			"%s is an instance, and its only server is %s", i.Name, i.ReplicaName())
+			"%s is an instance, and its only server is %s", instance.Name, instance.ReplicaName())
 	}
 
-	r.Order = []string{i.ReplicaName()}
-	id := ""
-	if q, err := v1alpha1.ParseRequest(i.Annotations[v1alpha1.AnnotationRequest]); err == nil &&
-		q != nil &&
-		q.Kind == v1alpha1.RequestRestart &&
-		i.Status.LastRequest != nil &&
-		i.Status.LastRequest.ID == q.ID &&
-		i.Status.LastRequest.Result == v1alpha1.RequestRunning {
-		id = q.ID
-	}
-
-	if id == "" {
-		if err := o.Intend(ctx, running.Change{
-			Kind:      running.Restart,
-			Replicas:  r.Order,
-			Request:   true,
-			Overrides: true,
-		}); err != nil {
+	result.Order = []string{instance.ReplicaName()}
+	requestID := runningRestartID(instance)
+	if requestID == "" {
+		intent := running.Change{Kind: running.Restart, Replicas: result.Order, Request: true, Overrides: true}
+		if err := o.Intend(ctx, intent); err != nil {
 			return err
 		}
 
-		p := &change.Plan{Title: fmt.Sprintf("Restart %s/%s", i.Namespace, i.Name), Level: change.Outage, Word: i.Name}
-		p.Add("effect", "the server is down until it has restarted: there is no other replica")
-		o.addUpgrade(p, i.Status.Version, i.Status.Image, i.Status.Backup)
+		plan := &change.Plan{
+			Title: fmt.Sprintf("Restart %s/%s", instance.Namespace, instance.Name),
+			Level: change.Outage,
+			Word:  instance.Name,
+		}
+		plan.Add("effect", "the server is down until it has restarted: there is no other replica")
+		o.addUpgrade(plan, instance.Status.Version, instance.Status.Image, instance.Status.Backup)
 
-		q, err := o.confirmAndSend(ctx, r, p)
-		if err != nil || q == nil {
+		request, err := o.confirmAndSend(ctx, result, plan)
+		if err != nil || request == nil {
 			return err
 		}
 
-		id = q.ID
+		requestID = request.ID
 	}
 
-	r.RequestID = id
-	t := o.StartProgress(r)
-	defer t.Stop()
-	t.Done("request %s sent", id)
+	return o.followInstanceRestart(ctx, result, requestID)
+}
 
-	return o.FollowInstance(ctx, t, func(i *v1alpha1.SQLServerInstance) (bool, error) {
-		a := i.Status.LastRequest
-		if a == nil || a.ID != id {
-			t.Step("waiting for the operator to accept the request")
+// runningRestartID returns the ID of the restart that the operator is performing on the instance, or "".
+func runningRestartID(instance *v1alpha1.SQLServerInstance) string {
+	request, err := v1alpha1.ParseRequest(instance.Annotations[v1alpha1.AnnotationRequest])
+	if err != nil || request == nil || request.Kind != v1alpha1.RequestRestart {
+		return ""
+	}
+
+	last := instance.Status.LastRequest
+	if last == nil || last.ID != request.ID || last.Result != v1alpha1.RequestRunning {
+		return ""
+	}
+
+	return request.ID
+}
+
+// followInstanceRestart prints progress until the operator has finished or refused the request with this ID.
+func (o *Options) followInstanceRestart(ctx context.Context, result *change.Result, requestID string) error {
+	result.RequestID = requestID
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("request %s sent", requestID)
+
+	return o.FollowInstance(ctx, progress, func(instance *v1alpha1.SQLServerInstance) (bool, error) {
+		answer := instance.Status.LastRequest
+		if answer == nil || answer.ID != requestID {
+			progress.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
 
-		r.Result = a.Result
+		result.Result = answer.Result
+		result.Reason = answer.Reason
+		result.Message = answer.Message
 
-		r.Reason = a.Reason
-		r.Message = a.Message
 		switch {
-		case a.Result == v1alpha1.RequestRefused:
-			return true, exit.Errorf(exit.Refused, "", "the operator refused the request: %s", a.Message)
-		case a.Result == v1alpha1.RequestDone:
-			t.Done("%s restarted", i.ReplicaName())
+		case answer.Result == v1alpha1.RequestRefused:
+			return true, exit.Errorf(exit.Refused, "", "the operator refused the request: %s", answer.Message)
+		case answer.Result == v1alpha1.RequestDone:
+			progress.Done("%s restarted", instance.ReplicaName())
 			return true, nil
 		case !o.Wait:
-			t.Done("accepted; the operator continues in the background")
+			progress.Done("accepted; the operator continues in the background")
 			return true, nil
 		}
 
-		t.Step("%s", instanceStep(i))
+		progress.Step("%s", instanceStep(instance))
 
-		return false, o.checkImagePulls(ctx, t, "sqlserverinstance", i)
+		return false, o.checkImagePulls(ctx, progress, "sqlserverinstance", instance)
 	})
 }
 
 // instanceStep returns why the operator keeps the old pod, or else the state of the server.
-func instanceStep(i *v1alpha1.SQLServerInstance) string {
-	if c := meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionRollingChange); c != nil &&
-		c.Reason == v1alpha1.ReasonRolloutWaits {
+func instanceStep(instance *v1alpha1.SQLServerInstance) string {
+	c := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionRollingChange)
+	if c != nil && c.Reason == v1alpha1.ReasonRolloutWaits {
 		return c.Message
 	}
 
-	return i.Status.Reason
+	return instance.Status.Reason
 }

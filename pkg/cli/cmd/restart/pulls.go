@@ -10,17 +10,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
 )
 
-// checkImagePulls ends the wait when a new pod cannot pull its image until a person changes something. kind is that of the
-// resource, for kubectl.
-func (o *Options) checkImagePulls(ctx context.Context, t *change.Progress, kind string, resource client.Object) error {
-	switch failure, verdict := o.images.See(
-		imagepull.ServerPods(ctx, o.Client, resource), o.Factory.Clock().Now(),
-	); verdict {
+// checkImagePulls returns an error, which stops the wait, if a new pod cannot pull its image until the user changes
+// something. It only warns of a pull that may still succeed. kind is the resource's kind as kubectl spells it.
+func (o *Options) checkImagePulls(
+	ctx context.Context,
+	progress *change.Progress,
+	kind string,
+	resource client.Object,
+) error {
+	pods := imagepull.ServerPods(ctx, o.Client, resource)
+	failure, verdict := o.images.See(pods, o.Factory.Clock().Now())
+
+	switch verdict {
 	case imagepull.Hopeless:
 		remedy := failure.ForServer(o.Factory.Program(), kind+"/"+resource.GetName())
 		return exit.With(exit.Timeout, "the operator continues the restart once the pod runs; "+remedy, failure)
 	case imagepull.Retrying:
-		t.Warn("%s", failure.Retrying())
+		progress.Warn("%s", failure.Retrying())
 	case imagepull.Fine:
 	}
 

@@ -21,17 +21,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Options of one call.
+// Options holds the arguments, the flags and the state of one call of the command.
 type Options struct {
 	change.Call
-	// Target replica; empty for all of them.
+	// Target is the replica to restart, or "" for all replicas.
 	Target string
 	images imagepull.Watch
 	// plansUpgrade is true if the plan has named an upgrade to a newer major version.
 	plansUpgrade bool
 }
 
-// New is the command.
+// New returns the restart command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: "restart"}}
 	cmd := &cobra.Command{
@@ -68,12 +68,12 @@ continues if this command, or the operator itself, is interrupted.`,
 	return cmd
 }
 
-// Run checks, asks, orders and follows.
+// Run checks that the restart is safe, asks for confirmation, sends the request and follows it.
 func (o *Options) Run(ctx context.Context) error {
 	return o.Do(ctx, &change.Result{Target: o.Target}, o.run)
 }
 
-func (o *Options) run(ctx context.Context, r *change.Result) error {
+func (o *Options) run(ctx context.Context, result *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
@@ -83,7 +83,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	}
 
 	if o.Instance != nil {
-		return o.restartInstance(ctx, r)
+		return o.restartInstance(ctx, result)
 	}
 
 	if o.Target != "" {
@@ -92,7 +92,8 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		}
 	}
 
-	r.From, r.Order = o.Group.Status.PrimaryReplica, o.restartOrder()
+	result.From = o.Group.Status.PrimaryReplica
+	result.Order = o.restartOrder()
 
 	pending, err := o.Attach(func(p *v1alpha1.Request) bool {
 		return p.Kind == v1alpha1.RequestRestart && p.Target == o.Target
@@ -107,18 +108,18 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 			return err
 		}
 
-		if pending, err = o.confirmAndSend(ctx, r, p); err != nil || pending == nil {
+		if pending, err = o.confirmAndSend(ctx, result, p); err != nil || pending == nil {
 			return err
 		}
 	}
 
-	r.RequestID = pending.ID
-	r.Request = pending
+	result.RequestID = pending.ID
+	result.Request = pending
 
-	return o.followRestart(ctx, r, pending.ID)
+	return o.followRestart(ctx, result, pending.ID)
 }
 
-// restartOrder of the replicas that are restarted.
+// restartOrder returns the replicas to restart, in the order of their restarts.
 func (o *Options) restartOrder() []string {
 	if o.Target != "" {
 		return []string{o.Target}
@@ -127,95 +128,108 @@ func (o *Options) restartOrder() []string {
 	return change.Order(o.Group)
 }
 
-// confirmAndSend asks and orders; nil without an error after a dry run.
-func (o *Options) confirmAndSend(ctx context.Context, r *change.Result, p *change.Plan) (*v1alpha1.Request, error) {
-	losesFiles := o.AddLossOfFiles(p, "restart")
+// confirmAndSend shows the plan, asks for confirmation and sends the request. It returns nil without an
+// error after a dry run.
+func (o *Options) confirmAndSend(
+	ctx context.Context,
+	result *change.Result,
+	plan *change.Plan,
+) (*v1alpha1.Request, error) {
+	losesFiles := o.AddLossOfFiles(plan, "restart")
 
-	return o.Send(r, p, func() v1alpha1.Request {
-		q := o.Seen(ctx, v1alpha1.Request{
+	newRequest := func() v1alpha1.Request {
+		request := o.Seen(ctx, v1alpha1.Request{
 			ID:      change.NewID("re"),
 			Kind:    v1alpha1.RequestRestart,
 			Target:  o.Target,
 			Upgrade: o.plansUpgrade,
 		})
-		q.AllowDataLoss = losesFiles
-		q.ExpectedSequence = 0 // the configuration may change while replicas come and go
+		request.AllowDataLoss = losesFiles
+		request.ExpectedSequence = 0 // the configuration may change while replicas come and go
 
-		return q
-	}, func(q v1alpha1.Request) error { return o.Place(ctx, q) })
+		return request
+	}
+
+	return o.Send(result, plan, newRequest, func(request v1alpha1.Request) error { return o.Place(ctx, request) })
 }
 
-// checkAndPlan is the safety gate and the plan.
+// checkAndPlan returns the plan for the restart in a group, or an error if the restart is not safe.
 func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
-	g := o.Group
+	group := o.Group
 	if err := o.refuseUnsafeRestart(ctx); err != nil {
 		return nil, err
 	}
 
-	what := o.Target
+	subject := o.Target
 	level := change.Reversible
 
-	if what == "" {
-		what = "all replicas, one at a time"
+	if subject == "" {
+		subject = "all replicas, one at a time"
 	}
 
-	p := &change.Plan{Title: fmt.Sprintf("Restart %s/%s: %s", g.Namespace, g.Name, what), Level: level, Word: g.Name}
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Restart %s/%s: %s", group.Namespace, group.Name, subject),
+		Level: level,
+		Word:  group.Name,
+	}
 	if o.Target == "" && len(o.restartOrder()) > 1 {
-		p.Add("order", "%s", change.OrderText(g))
+		plan.Add("order", "%s", change.OrderText(group))
 	}
 
-	moves := o.Target == "" || o.Target == g.Status.PrimaryReplica
+	restartsPrimary := o.Target == "" || o.Target == group.Status.PrimaryReplica
 	switch {
-	case moves && change.DataReplicas(g) == 1:
-		p.Add("effect", "writes stop until SQL Server has restarted: there is no other replica")
-		p.Raise(change.Outage)
-	case moves:
-		o.AddMove(ctx, p, o.Target != "")
-		p.Raise(change.Outage)
+	case restartsPrimary && change.DataReplicas(group) == 1:
+		plan.Add("effect", "writes stop until SQL Server has restarted: there is no other replica")
+		plan.Raise(change.Outage)
+	case restartsPrimary:
+		o.AddMove(ctx, plan, o.Target != "")
+		plan.Raise(change.Outage)
 	default:
-		p.Add("effect", "its readers are disconnected; writes continue")
+		plan.Add("effect", "its readers are disconnected; writes continue")
 	}
 
-	change.AddFailoverGap(p, g, o.restartOrder())
+	change.AddFailoverGap(plan, group, o.restartOrder())
 
-	if moves {
-		if err := o.addPrimaryUpgrade(p); err != nil {
+	if restartsPrimary {
+		if err := o.addPrimaryUpgrade(plan); err != nil {
 			return nil, err
 		}
 	}
 
-	stalled := map[string]bool{}
+	mentioned := map[string]bool{}
 	for _, name := range o.restartOrder() {
-		w := change.Judge(g, name)
-		if text := w.Describe(); text != "" && !w.Primary && !stalled[text] {
-			stalled[text] = true
-			p.Add("writes", "while %s is down: %s", name, text)
-			p.Raise(change.Outage)
+		impact := change.Judge(group, name)
+		if text := impact.Describe(); text != "" && !impact.Primary && !mentioned[text] {
+			mentioned[text] = true
+			plan.Add("writes", "while %s is down: %s", name, text)
+			plan.Raise(change.Outage)
 		}
 	}
 
-	p.Add("after", "each replica catches up before the next one restarts; the operator continues without this command")
+	plan.Add("after",
+		"each replica catches up before the next one restarts; the operator continues without this command")
 
-	return p, nil
+	return plan, nil
 }
 
-// refuseUnsafeRestart what could not be carried out, or would stop writes for want of a successor.
+// refuseUnsafeRestart returns an error for a restart that the operator cannot perform, or that would stop writes
+// because no replica can take over from the primary.
 func (o *Options) refuseUnsafeRestart(ctx context.Context) error {
-	g := o.Group
-	status := o.Command("status", o.Name)
-	if !g.Status.InitializationComplete {
-		return exit.Errorf(exit.Refused, status, "%s is not initialized yet", o.Name)
+	group := o.Group
+	statusCommand := o.Command("status", o.Name)
+	if !group.Status.InitializationComplete {
+		return exit.Errorf(exit.Refused, statusCommand, "%s is not initialized yet", o.Name)
 	}
 
-	for _, s := range g.Status.ReplicaStatuses {
-		if s.Fenced && (o.Target == "" || o.Target == s.Name) {
-			return exit.Errorf(exit.Refused, o.Command("fence off", o.Name, s.Name),
-				"cannot restart %s: it is fenced, and its SQL Server is kept stopped", s.Name)
+	for _, replica := range group.Status.ReplicaStatuses {
+		if replica.Fenced && (o.Target == "" || o.Target == replica.Name) {
+			return exit.Errorf(exit.Refused, o.Command("fence off", o.Name, replica.Name),
+				"cannot restart %s: it is fenced, and its SQL Server is kept stopped", replica.Name)
 		}
 	}
 
 	intent := running.Change{Kind: running.Restart}
-	if o.Target != "" || change.DataReplicas(g) == 1 {
+	if o.Target != "" || change.DataReplicas(group) == 1 {
 		intent.Replicas = o.restartOrder()
 	}
 
@@ -223,90 +237,92 @@ func (o *Options) refuseUnsafeRestart(ctx context.Context) error {
 		return err
 	}
 
-	p := g.Status.PrimaryReplica
-	if o.Target == "" && p == "" {
-		return exit.Errorf(exit.Refused, status+"; you can restart a single replica by name",
+	primary := group.Status.PrimaryReplica
+	if o.Target == "" && primary == "" {
+		return exit.Errorf(exit.Refused, statusCommand+"; you can restart a single replica by name",
 			"cannot restart all replicas: there is no primary")
 	}
 
-	if (o.Target == "" || o.Target == p) &&
-		p != "" &&
-		change.DataReplicas(g) > 1 &&
-		g.RestartsInPlace(p) == "" &&
-		len(change.Judge(g, p).Successors) == 0 {
+	restartsPrimary := primary != "" && (o.Target == "" || o.Target == primary)
+	needsSwitchover := restartsPrimary && change.DataReplicas(group) > 1 && group.RestartsInPlace(primary) == ""
+	if needsSwitchover && len(change.Judge(group, primary).Successors) == 0 {
 		return exit.Errorf(exit.Refused,
 			o.Command("failover", o.Name, "--dry-run")+" shows which rule refuses each replica",
-			"cannot restart primary %s: no replica can take over without data loss: %s", p, describeRefusals(g))
+			"cannot restart primary %s: no replica can take over without data loss: %s",
+			primary, describeRefusals(group))
 	}
 
 	return nil
 }
 
-func describeRefusals(g *v1alpha1.SQLServerAvailabilityGroup) string {
-	const mostNamed = 3
+// describeRefusals says why no replica can take over: the databases that are still joining, and the
+// operator's refusal for each secondary.
+func describeRefusals(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	const maxNamedDatabases = 3
 
-	var out []string
-	for _, d := range g.Status.OutsideDatabases {
-		// one that is still outside the group prevents no promotion
-		if d.Reason == v1alpha1.ReasonJoining && len(d.Replicas) == 0 {
-			out = append(out, "database "+d.Name+" is still joining the group")
+	var reasons []string
+	for _, database := range group.Status.OutsideDatabases {
+		// A database that is still outside the group on some replicas prevents no promotion.
+		if database.Reason == v1alpha1.ReasonJoining && len(database.Replicas) == 0 {
+			reasons = append(reasons, "database "+database.Name+" is still joining the group")
 		}
 	}
 
-	out = humanize.First(out, mostNamed)
-	for _, s := range g.Status.ReplicaStatuses {
-		if s.Name != g.Status.PrimaryReplica && s.FailoverRefusal != "" {
-			out = append(out, s.Name+": "+s.FailoverRefusal)
+	reasons = humanize.First(reasons, maxNamedDatabases)
+	for _, replica := range group.Status.ReplicaStatuses {
+		if replica.Name != group.Status.PrimaryReplica && replica.FailoverRefusal != "" {
+			reasons = append(reasons, replica.Name+": "+replica.FailoverRefusal)
 		}
 	}
 
-	return strings.Join(out, "; ")
+	return strings.Join(reasons, "; ")
 }
 
 // followRestart waits until the operator reports that all replicas have restarted, and all of them are synchronized.
-func (o *Options) followRestart(ctx context.Context, r *change.Result, id string) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
-	t.Done("request %s sent", id)
+func (o *Options) followRestart(ctx context.Context, result *change.Result, id string) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("request %s sent", id)
 
-	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		a := server.Of(g).Answer(id)
-		if a == nil {
-			t.Step("waiting for the operator to accept the request")
+	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
+		answer := server.Of(group).Answer(id)
+		if answer == nil {
+			progress.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
 
-		r.Result = a.Result
+		result.Result = answer.Result
+		result.Reason = answer.Reason
+		result.Message = answer.Message
 
-		r.Reason = a.Reason
-		r.Message = a.Message
-		if a.Result == v1alpha1.RequestRefused || a.Result == v1alpha1.RequestFailed {
+		if answer.Result == v1alpha1.RequestRefused || answer.Result == v1alpha1.RequestFailed {
 			return true, exit.Errorf(exit.Refused, o.Command("status", o.Name), "the operator refused the request: %s",
-				a.Message)
+				answer.Message)
 		}
 
 		if !o.Wait {
-			t.Done("accepted; the operator continues in the background")
+			progress.Done("accepted; the operator continues in the background")
 			return true, nil
 		}
 
-		r.To = change.Rolling(t, g, r.Order, r.From)
-		if a.Result == v1alpha1.RequestDone && o.isRestartComplete(g) {
-			t.Done("%s restarted", strings.Join(r.Order, ", "))
+		result.To = change.Rolling(progress, group, result.Order, result.From)
+		if answer.Result == v1alpha1.RequestDone && o.isRestartComplete(group) {
+			progress.Done("%s restarted", strings.Join(result.Order, ", "))
 			return true, nil
 		}
 
-		return false, o.checkImagePulls(ctx, t, "sqlserveravailabilitygroup", g)
+		return false, o.checkImagePulls(ctx, progress, "sqlserveravailabilitygroup", group)
 	})
 }
 
-// isRestartComplete reports whether the restarted replicas are synchronized again.
-func (o *Options) isRestartComplete(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+// isRestartComplete reports whether the restarted replicas are synchronized again and, after a restart of all, the
+// rollout has finished.
+func (o *Options) isRestartComplete(group *v1alpha1.SQLServerAvailabilityGroup) bool {
 	for _, name := range o.restartOrder() {
-		if !change.IsSynchronized(change.StatusOf(g, name)) {
+		if !change.IsSynchronized(change.StatusOf(group, name)) {
 			return false
 		}
 	}
 
-	return o.Target != "" || change.RolledOut(change.Condition(g, v1alpha1.ConditionRollingChange))
+	return o.Target != "" || change.RolledOut(change.Condition(group, v1alpha1.ConditionRollingChange))
 }

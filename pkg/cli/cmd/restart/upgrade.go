@@ -10,31 +10,30 @@ import (
 
 // addUpgrade adds to the plan that the server comes back with a newer major version, if it does.
 func (o *Options) addUpgrade(
-	p *change.Plan,
-	running string,
+	plan *change.Plan,
+	runningVersion string,
 	image *v1alpha1.ImageStatus,
 	backup *v1alpha1.BackupStatus,
 ) {
 	o.plansUpgrade = image != nil && image.Previous != ""
 	if o.plansUpgrade {
-		p.AddUpgrade(running, image.Version, backup)
-		p.Raise(change.Copy)
+		plan.AddUpgrade(runningVersion, image.Version, backup)
+		plan.Raise(change.Copy)
 	}
 }
 
-// addPrimaryUpgrade is addUpgrade for a restart that includes the primary. It refuses one whose switchover would
-// upgrade the databases.
-func (o *Options) addPrimaryUpgrade(p *change.Plan) error {
-	g := o.Group
-	primary := g.Status.PrimaryReplica
-	if change.DataReplicas(g) == 1 || g.RestartsInPlace(primary) != "" {
-		o.addUpgrade(p, g.Status.Version, g.Status.Image, g.Status.Backup)
+// addPrimaryUpgrade adds a major upgrade to the plan of a restart that includes the primary, if the primary restarts in
+// place. It refuses a restart whose switchover would upgrade the databases.
+func (o *Options) addPrimaryUpgrade(plan *change.Plan) error {
+	group := o.Group
+	primary := group.Status.PrimaryReplica
+	if change.DataReplicas(group) == 1 || group.RestartsInPlace(primary) != "" {
+		o.addUpgrade(plan, group.Status.Version, group.Status.Image, group.Status.Backup)
 		return nil
 	}
 
-	if slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
-		return change.Upgraded(g, r.Name)
-	}) {
+	isUpgraded := func(r v1alpha1.ReplicaStatus) bool { return change.Upgraded(group, r.Name) }
+	if slices.ContainsFunc(group.Status.ReplicaStatuses, isUpgraded) {
 		return exit.Errorf(exit.Refused, o.Command("failover", o.Name),
 			"cannot restart primary %s: a secondary has a newer major version, and a switchover to it cannot be undone",
 			primary)
