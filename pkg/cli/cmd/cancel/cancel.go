@@ -19,9 +19,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// settled is after how long without an answer an order that was taken back will get none:
+// answerGracePeriod is after how long without an answer an order that was taken back will get none:
 // the operator looks at a group at least every two seconds.
-const settled = 5 * time.Second
+const answerGracePeriod = 5 * time.Second
 
 // Options of one call.
 type Options struct {
@@ -57,62 +57,62 @@ func (o *Options) Run(ctx context.Context) error {
 	return o.Do(ctx, &change.Result{RequestID: o.ID}, o.run)
 }
 
-// given is the request with the ID, and the resource that has it.
-type given struct {
-	name    string
-	request *v1alpha1.Request
-	last    *v1alpha1.LastRequestStatus
-	// moving: the operation in progress belongs to this request.
-	moving bool
+// foundRequest is the request with the ID, and the resource that has it.
+type foundRequest struct {
+	serverName string
+	request    *v1alpha1.Request
+	answer     *v1alpha1.LastRequestStatus
+	// failoverStarted: the operation in progress belongs to this request.
+	failoverStarted bool
 	// database is set in place of request for a restore or an import.
 	database *v1alpha1.SQLServerDatabase
 }
 
-func (g given) answered() bool {
-	return g.last != nil && g.last.Result != v1alpha1.RequestRunning
+func (g foundRequest) isFinished() bool {
+	return g.answer != nil && g.answer.Result != v1alpha1.RequestRunning
 }
 
 func (o *Options) run(ctx context.Context, r *change.Result) error {
-	g, err := o.find(ctx)
+	g, err := o.findRequest(ctx)
 	if err != nil {
 		return err
 	}
 
-	o.Name = g.name
+	o.Name = g.serverName
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
 
 	if g.database != nil {
 		r.Target = g.database.DatabaseName()
-		return o.database(ctx, r, g.database)
+		return o.cancelDatabaseWork(ctx, r, g.database)
 	}
 
 	r.Target = g.request.Target
 	status := o.Command("status", o.Name)
 	switch {
-	case g.answered():
+	case g.isFinished():
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already finished: %s\n",
-			o.Streams.Mark(iostreams.MarkOK), o.ID, answerText(g.last))
-		r.Result, r.Message = change.ResultAlreadySo, answerText(g.last)
+			o.Streams.Mark(iostreams.MarkOK), o.ID, answerText(g.answer))
+		r.Result, r.Message = change.ResultAlreadySo, answerText(g.answer)
 
 		return nil
-	case g.moving:
+	case g.failoverStarted:
 		return exit.Errorf(exit.Refused, "follow it: "+status+" -w",
 			"cannot cancel %s: the failover has started; it succeeds in time or is aborted", o.ID)
 	}
 
-	p := o.plan(g)
+	p := o.buildPlan(g)
 
 	r.Plan = p.Lines
 	r.Request = g.request
 	if applied, err := o.Apply(r, p, v1alpha1.AnnotationRequest+"-", func() error {
-		return o.takeBack(ctx)
+		return o.removeRequest(ctx)
 	}); !applied {
 		return err
 	}
 
-	return o.follow(ctx, r)
+	return o.followCancellation(ctx, r)
 }
 
 func answerText(a *v1alpha1.LastRequestStatus) string {
@@ -123,16 +123,16 @@ func answerText(a *v1alpha1.LastRequestStatus) string {
 	return a.Result + ", " + a.Message
 }
 
-// find looks for the id in the groups, instances and databases of the namespace.
-func (o *Options) find(ctx context.Context) (given, error) {
+// findRequest looks for the id in the groups, instances and databases of the namespace.
+func (o *Options) findRequest(ctx context.Context) (foundRequest, error) {
 	ns, _, err := o.Factory.Namespace()
 	if err != nil {
-		return given{}, err
+		return foundRequest{}, err
 	}
 
 	c, err := o.Factory.Client()
 	if err != nil {
-		return given{}, err
+		return foundRequest{}, err
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
@@ -141,32 +141,32 @@ func (o *Options) find(ctx context.Context) (given, error) {
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	if err := c.List(ctx, &groups, client.InNamespace(ns)); err != nil {
 		if meta.IsNoMatchError(err) {
-			return given{}, exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
+			return foundRequest{}, exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
 				"the operator is not installed in this cluster")
 		}
 
-		return given{}, fmt.Errorf("list availability groups: %w", err)
+		return foundRequest{}, fmt.Errorf("list availability groups: %w", err)
 	}
 
 	for i := range groups.Items {
 		g := &groups.Items[i]
-		if q := o.mine(g); q != nil {
+		if q := o.requestWithID(g); q != nil {
 			last := server.Of(g).Answer(o.ID)
 			moving := q.Kind == v1alpha1.RequestFailover && last != nil && last.Result == v1alpha1.RequestRunning
 
-			return given{name: g.Name, request: q, last: last, moving: moving}, nil
+			return foundRequest{serverName: g.Name, request: q, answer: last, failoverStarted: moving}, nil
 		}
 	}
 
 	var instances v1alpha1.SQLServerInstanceList
 	if err := c.List(ctx, &instances, client.InNamespace(ns)); err != nil {
-		return given{}, fmt.Errorf("list instances: %w", err)
+		return foundRequest{}, fmt.Errorf("list instances: %w", err)
 	}
 
 	for i := range instances.Items {
 		x := &instances.Items[i]
-		if q := o.mine(x); q != nil {
-			return given{name: x.Name, request: q, last: server.Of(x).Answer(o.ID)}, nil
+		if q := o.requestWithID(x); q != nil {
+			return foundRequest{serverName: x.Name, request: q, answer: server.Of(x).Answer(o.ID)}, nil
 		}
 	}
 
@@ -177,16 +177,16 @@ func (o *Options) find(ctx context.Context) (given, error) {
 	}
 
 	for i := range databases.Items {
-		if noun, _ := o.workOf(&databases.Items[i]); noun != "" {
-			return given{name: databases.Items[i].Spec.ServerRef.Name, database: &databases.Items[i]}, nil
+		if noun, _ := o.findDatabaseWork(&databases.Items[i]); noun != "" {
+			return foundRequest{serverName: databases.Items[i].Spec.ServerRef.Name, database: &databases.Items[i]}, nil
 		}
 	}
 
-	return given{}, exit.Errorf(exit.NotFound, hint, "no group or instance in namespace %s has a request %s", ns, o.ID)
+	return foundRequest{}, exit.Errorf(exit.NotFound, hint, "no group or instance in namespace %s has a request %s", ns, o.ID)
 }
 
-// mine returns the request in the annotations if it has the ID. An unreadable request matches no ID.
-func (o *Options) mine(x client.Object) *v1alpha1.Request {
+// requestWithID returns the request in the annotations if it has the ID. An unreadable request matches no ID.
+func (o *Options) requestWithID(x client.Object) *v1alpha1.Request {
 	q := server.Request(x)
 	if q == nil || q.ID != o.ID {
 		return nil
@@ -195,8 +195,8 @@ func (o *Options) mine(x client.Object) *v1alpha1.Request {
 	return q
 }
 
-// plan is what will happen.
-func (o *Options) plan(g given) *change.Plan {
+// buildPlan is what will happen.
+func (o *Options) buildPlan(g foundRequest) *change.Plan {
 	p := &change.Plan{
 		Title: fmt.Sprintf("Cancel the %s of %s/%s: %s", g.request.Kind, o.Namespace, o.Name, o.ID),
 		Level: change.Reversible,
@@ -206,26 +206,26 @@ func (o *Options) plan(g given) *change.Plan {
 	}
 
 	switch {
-	case g.last == nil:
+	case g.answer == nil:
 		p.Add("effect", "the operator has not started it: nothing has changed")
 	case g.request.Kind == v1alpha1.RequestRotateCertificates:
 		p.Add("effect", "certificates that were replaced stay in use; the remaining ones are not replaced")
-		p.Add("so far", "%s", answerText(g.last))
+		p.Add("so far", "%s", answerText(g.answer))
 	case g.request.Kind.OfBackups():
 		p.Add("effect", "the operator stops following it; backups that have begun can still finish")
-		p.Add("so far", "%s", answerText(g.last))
+		p.Add("so far", "%s", answerText(g.answer))
 	default:
 		p.Add("effect", "a replica that is restarting comes back; the remaining ones are not restarted")
-		p.Add("so far", "%s", answerText(g.last))
+		p.Add("so far", "%s", answerText(g.answer))
 	}
 
 	return p
 }
 
-// takeBack removes the order, if it is still the same one.
-func (o *Options) takeBack(ctx context.Context) error {
+// removeRequest removes the order, if it is still the same one.
+func (o *Options) removeRequest(ctx context.Context) error {
 	return o.PatchServer(ctx, "cancel a request of", func(s server.View) error {
-		if o.mine(s.Object()) == nil {
+		if o.requestWithID(s.Object()) == nil {
 			return exit.Errorf(exit.Conflict, "", "it has been replaced by another request")
 		}
 
@@ -235,9 +235,9 @@ func (o *Options) takeBack(ctx context.Context) error {
 	})
 }
 
-// follow until the operator has answered, or has had time to see that it is gone. It may
+// followCancellation until the operator has answered, or has had time to see that it is gone. It may
 // have begun in the very moment: then that is said.
-func (o *Options) follow(ctx context.Context, r *change.Result) error {
+func (o *Options) followCancellation(ctx context.Context, r *change.Result) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("%s canceled", o.ID)
@@ -260,7 +260,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 			t.Done("the operator answered: %s", answerText(a))
 
 			return true, nil
-		case !o.Wait || o.Factory.Clock().Since(began) >= settled:
+		case !o.Wait || o.Factory.Clock().Since(began) >= answerGracePeriod:
 			r.Result = change.ResultDone
 			return true, nil
 		}

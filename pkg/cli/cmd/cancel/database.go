@@ -14,16 +14,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-const replacement = "replacement"
+const nounReplacement = "replacement"
 
-// workOf returns what the ID names in the object of a database, or "", and how far that is. The phase is
+// findDatabaseWork returns what the ID names in the object of a database, or "", and how far that is. The phase is
 // "" before its start.
-func (o *Options) workOf(d *v1alpha1.SQLServerDatabase) (noun string, phase v1alpha1.RestorePhase) {
-	switch s, q := &d.Status, server.Unanswered(o.mine(d), d.Status.LastRequest); {
+func (o *Options) findDatabaseWork(d *v1alpha1.SQLServerDatabase) (noun string, phase v1alpha1.RestorePhase) {
+	switch s, q := &d.Status, server.Unanswered(o.requestWithID(d), d.Status.LastRequest); {
 	case s.Replacement != nil && s.Replacement.ID == o.ID:
-		return replacement, s.Replacement.Phase
+		return nounReplacement, s.Replacement.Phase
 	case q != nil && q.Kind == v1alpha1.RequestRestore:
-		return replacement, ""
+		return nounReplacement, ""
 	case s.Restore == nil || s.Restore.ID != o.ID:
 		return "", ""
 	case d.Import() != nil:
@@ -33,9 +33,9 @@ func (o *Options) workOf(d *v1alpha1.SQLServerDatabase) (noun string, phase v1al
 	return "restore", d.Status.Restore.Phase
 }
 
-// database cancels a restore, a replacement or an import.
-func (o *Options) database(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase) error {
-	noun, phase := o.workOf(d)
+// cancelDatabaseWork cancels a restore, a replacement or an import.
+func (o *Options) cancelDatabaseWork(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase) error {
+	noun, phase := o.findDatabaseWork(d)
 	switch {
 	case phase != "" && phase != v1alpha1.RestoreRunning:
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already finished: %s\n", o.Streams.Mark(iostreams.MarkOK), o.ID, phase)
@@ -43,7 +43,7 @@ func (o *Options) database(ctx context.Context, r *change.Result, d *v1alpha1.SQ
 		r.Message = string(phase)
 
 		return nil
-	case noun == replacement && phase != "" && d.Status.Replacement.Stage != "":
+	case noun == nounReplacement && phase != "" && d.Status.Replacement.Stage != "":
 		return exit.Errorf(exit.Refused, "follow it: "+o.Command("status", o.Name, "-w"),
 			"cannot cancel %s: the swap of the databases has begun", o.ID)
 	}
@@ -55,7 +55,7 @@ func (o *Options) database(ctx context.Context, r *change.Result, d *v1alpha1.SQ
 	}
 	p.Add("effect", "the unfinished database and its files are removed; a database that is complete by then stays")
 
-	if i := d.Import(); noun != replacement && i != nil && i.Cutover != nil && i.Cutover.Undo != "" {
+	if i := d.Import(); noun != nounReplacement && i != nil && i.Cutover != nil && i.Cutover.Undo != "" {
 		p.Add("cutover", "if you have run its statement, open the database on the other server again: %s",
 			backups.Printable(i.Cutover.Undo))
 	}
@@ -63,8 +63,8 @@ func (o *Options) database(ctx context.Context, r *change.Result, d *v1alpha1.SQ
 	next := d.DeepCopy()
 	write := func() error { return o.PatchObject(ctx, next, d) }
 	switch {
-	case noun == replacement:
-		if o.mine(d) != nil {
+	case noun == nounReplacement:
+		if o.requestWithID(d) != nil {
 			delete(next.Annotations, v1alpha1.AnnotationRequest)
 		}
 
@@ -96,7 +96,7 @@ func (o *Options) database(ctx context.Context, r *change.Result, d *v1alpha1.SQ
 			return fmt.Errorf("read the object %s: %w", d.Name, err)
 		}
 
-		if _, is := o.workOf(now); is != phase ||
+		if _, is := o.findDatabaseWork(now); is != phase ||
 			now.Generation != d.Generation ||
 			now.Annotations[v1alpha1.AnnotationRequest] != d.Annotations[v1alpha1.AnnotationRequest] {
 			return exit.Errorf(exit.Conflict, "run the command again",
@@ -125,7 +125,7 @@ func (o *Options) followDatabase(ctx context.Context, r *change.Result, d *v1alp
 	defer t.Stop()
 
 	err := change.FollowObject(ctx, &o.Call, t, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
-		noun, phase := o.workOf(now)
+		noun, phase := o.findDatabaseWork(now)
 		if phase == v1alpha1.RestoreDone {
 			return true, exit.Errorf(exit.Conflict, o.Command("database list", o.Name), "too late: the %s has finished",
 				noun)
