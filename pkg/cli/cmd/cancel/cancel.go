@@ -19,17 +19,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// answerGracePeriod is after how long without an answer an order that was taken back will get none:
-// the operator looks at a group at least every two seconds.
+// answerGracePeriod is how long the command waits for an answer to a request that it has removed. No answer comes
+// later, because the operator checks a group at least every two seconds.
 const answerGracePeriod = 5 * time.Second
 
-// Options of one call.
+// listTimeout limits the search for the request.
+const listTimeout = 30 * time.Second
+
+// Options holds the argument and the flags of one call of the command.
 type Options struct {
 	change.Call
 	ID string
 }
 
-// New is the command.
+// New returns the cancel command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: "cancel"}}
 	cmd := &cobra.Command{
@@ -61,8 +64,9 @@ func (o *Options) Run(ctx context.Context) error {
 type foundRequest struct {
 	serverName string
 	request    *v1alpha1.Request
-	answer     *v1alpha1.LastRequestStatus
-	// failoverStarted: the operation in progress belongs to this request.
+	// answer is nil until the operator has started the request.
+	answer *v1alpha1.LastRequestStatus
+	// failoverStarted is true if the request is a failover that the operator is performing.
 	failoverStarted bool
 	// database is set in place of request for a restore or an import.
 	database *v1alpha1.SQLServerDatabase
@@ -72,60 +76,61 @@ func (g foundRequest) isFinished() bool {
 	return g.answer != nil && g.answer.Result != v1alpha1.RequestRunning
 }
 
-func (o *Options) run(ctx context.Context, r *change.Result) error {
-	g, err := o.findRequest(ctx)
+func (o *Options) run(ctx context.Context, result *change.Result) error {
+	found, err := o.findRequest(ctx)
 	if err != nil {
 		return err
 	}
 
-	o.Name = g.serverName
+	o.Name = found.serverName
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
 
-	if g.database != nil {
-		r.Target = g.database.DatabaseName()
-		return o.cancelDatabaseWork(ctx, r, g.database)
+	if found.database != nil {
+		result.Target = found.database.DatabaseName()
+		return o.cancelDatabaseWork(ctx, result, found.database)
 	}
 
-	r.Target = g.request.Target
+	result.Target = found.request.Target
 	status := o.Command("status", o.Name)
 	switch {
-	case g.isFinished():
+	case found.isFinished():
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already finished: %s\n",
-			o.Streams.Mark(iostreams.MarkOK), o.ID, answerText(g.answer))
-		r.Result, r.Message = change.ResultAlreadySo, answerText(g.answer)
+			o.Streams.Mark(iostreams.MarkOK), o.ID, answerText(found.answer))
+		result.Result = change.ResultAlreadySo
+		result.Message = answerText(found.answer)
 
 		return nil
-	case g.failoverStarted:
+	case found.failoverStarted:
 		return exit.Errorf(exit.Refused, "follow it: "+status+" -w",
 			"cannot cancel %s: the failover has started; it succeeds in time or is aborted", o.ID)
 	}
 
-	p := o.buildPlan(g)
+	plan := o.buildPlan(found)
 
-	r.Plan = p.Lines
-	r.Request = g.request
-	if applied, err := o.Apply(r, p, v1alpha1.AnnotationRequest+"-", func() error {
-		return o.removeRequest(ctx)
-	}); !applied {
+	result.Plan = plan.Lines
+	result.Request = found.request
+
+	remove := func() error { return o.removeRequest(ctx) }
+	if applied, err := o.Apply(result, plan, v1alpha1.AnnotationRequest+"-", remove); !applied {
 		return err
 	}
 
-	return o.followCancellation(ctx, r)
+	return o.followCancellation(ctx, result)
 }
 
-func answerText(a *v1alpha1.LastRequestStatus) string {
-	if a.Message == "" {
-		return a.Result
+func answerText(answer *v1alpha1.LastRequestStatus) string {
+	if answer.Message == "" {
+		return answer.Result
 	}
 
-	return a.Result + ", " + a.Message
+	return answer.Result + ", " + answer.Message
 }
 
-// findRequest looks for the id in the groups, instances and databases of the namespace.
+// findRequest looks for the ID in the groups, instances and databases of the namespace.
 func (o *Options) findRequest(ctx context.Context) (foundRequest, error) {
-	ns, _, err := o.Factory.Namespace()
+	namespace, _, err := o.Factory.Namespace()
 	if err != nil {
 		return foundRequest{}, err
 	}
@@ -135,11 +140,11 @@ func (o *Options) findRequest(ctx context.Context) (foundRequest, error) {
 		return foundRequest{}, err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 
 	var groups v1alpha1.SQLServerAvailabilityGroupList
-	if err := c.List(ctx, &groups, client.InNamespace(ns)); err != nil {
+	if err := c.List(ctx, &groups, client.InNamespace(namespace)); err != nil {
 		if meta.IsNoMatchError(err) {
 			return foundRequest{}, exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
 				"the operator is not installed in this cluster")
@@ -149,30 +154,32 @@ func (o *Options) findRequest(ctx context.Context) (foundRequest, error) {
 	}
 
 	for i := range groups.Items {
-		g := &groups.Items[i]
-		if q := o.requestWithID(g); q != nil {
-			last := server.Of(g).Answer(o.ID)
-			moving := q.Kind == v1alpha1.RequestFailover && last != nil && last.Result == v1alpha1.RequestRunning
+		group := &groups.Items[i]
+		if q := o.requestWithID(group); q != nil {
+			lastAnswer := server.Of(group).Answer(o.ID)
+			started := q.Kind == v1alpha1.RequestFailover &&
+				lastAnswer != nil &&
+				lastAnswer.Result == v1alpha1.RequestRunning
 
-			return foundRequest{serverName: g.Name, request: q, answer: last, failoverStarted: moving}, nil
+			return foundRequest{serverName: group.Name, request: q, answer: lastAnswer, failoverStarted: started}, nil
 		}
 	}
 
 	var instances v1alpha1.SQLServerInstanceList
-	if err := c.List(ctx, &instances, client.InNamespace(ns)); err != nil {
+	if err := c.List(ctx, &instances, client.InNamespace(namespace)); err != nil {
 		return foundRequest{}, fmt.Errorf("list instances: %w", err)
 	}
 
 	for i := range instances.Items {
-		x := &instances.Items[i]
-		if q := o.requestWithID(x); q != nil {
-			return foundRequest{serverName: x.Name, request: q, answer: server.Of(x).Answer(o.ID)}, nil
+		instance := &instances.Items[i]
+		if q := o.requestWithID(instance); q != nil {
+			return foundRequest{serverName: instance.Name, request: q, answer: server.Of(instance).Answer(o.ID)}, nil
 		}
 	}
 
 	hint := "status shows the IDs of running work; a request replaced by a newer one can no longer be canceled"
 	var databases v1alpha1.SQLServerDatabaseList
-	if err := change.ListObjects(ctx, c, ns, "databases", &databases); err != nil {
+	if err := change.ListObjects(ctx, c, namespace, "databases", &databases); err != nil {
 		hint = "restores and imports were not checked: " + err.Error()
 	}
 
@@ -182,47 +189,48 @@ func (o *Options) findRequest(ctx context.Context) (foundRequest, error) {
 		}
 	}
 
-	return foundRequest{}, exit.Errorf(exit.NotFound, hint, "no group or instance in namespace %s has a request %s", ns, o.ID)
+	return foundRequest{}, exit.Errorf(exit.NotFound, hint, "no group or instance in namespace %s has a request %s",
+		namespace, o.ID)
 }
 
 // requestWithID returns the request in the annotations if it has the ID. An unreadable request matches no ID.
-func (o *Options) requestWithID(x client.Object) *v1alpha1.Request {
-	q := server.Request(x)
-	if q == nil || q.ID != o.ID {
+func (o *Options) requestWithID(object client.Object) *v1alpha1.Request {
+	request := server.Request(object)
+	if request == nil || request.ID != o.ID {
 		return nil
 	}
 
-	return q
+	return request
 }
 
-// buildPlan is what will happen.
-func (o *Options) buildPlan(g foundRequest) *change.Plan {
-	p := &change.Plan{
-		Title: fmt.Sprintf("Cancel the %s of %s/%s: %s", g.request.Kind, o.Namespace, o.Name, o.ID),
+// buildPlan returns the plan that says what the cancellation does, which depends on how far the request is.
+func (o *Options) buildPlan(found foundRequest) *change.Plan {
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Cancel the %s of %s/%s: %s", found.request.Kind, o.Namespace, o.Name, o.ID),
 		Level: change.Reversible,
 	}
-	if g.request.By != "" {
-		p.Add("request", "sent by %s", g.request.By)
+	if found.request.By != "" {
+		plan.Add("request", "sent by %s", found.request.By)
 	}
 
 	switch {
-	case g.answer == nil:
-		p.Add("effect", "the operator has not started it: nothing has changed")
-	case g.request.Kind == v1alpha1.RequestRotateCertificates:
-		p.Add("effect", "certificates that were replaced stay in use; the remaining ones are not replaced")
-		p.Add("so far", "%s", answerText(g.answer))
-	case g.request.Kind.OfBackups():
-		p.Add("effect", "the operator stops following it; backups that have begun can still finish")
-		p.Add("so far", "%s", answerText(g.answer))
+	case found.answer == nil:
+		plan.Add("effect", "the operator has not started it: nothing has changed")
+	case found.request.Kind == v1alpha1.RequestRotateCertificates:
+		plan.Add("effect", "certificates that were replaced stay in use; the remaining ones are not replaced")
+		plan.Add("so far", "%s", answerText(found.answer))
+	case found.request.Kind.OfBackups():
+		plan.Add("effect", "the operator stops following it; backups that have begun can still finish")
+		plan.Add("so far", "%s", answerText(found.answer))
 	default:
-		p.Add("effect", "a replica that is restarting comes back; the remaining ones are not restarted")
-		p.Add("so far", "%s", answerText(g.answer))
+		plan.Add("effect", "a replica that is restarting comes back; the remaining ones are not restarted")
+		plan.Add("so far", "%s", answerText(found.answer))
 	}
 
-	return p
+	return plan
 }
 
-// removeRequest removes the order, if it is still the same one.
+// removeRequest removes the request from the annotations, unless another request has replaced it.
 func (o *Options) removeRequest(ctx context.Context) error {
 	return o.PatchServer(ctx, "cancel a request of", func(s server.View) error {
 		if o.requestWithID(s.Object()) == nil {
@@ -235,37 +243,37 @@ func (o *Options) removeRequest(ctx context.Context) error {
 	})
 }
 
-// followCancellation until the operator has answered, or has had time to see that it is gone. It may
-// have begun in the very moment: then that is said.
-func (o *Options) followCancellation(ctx context.Context, r *change.Result) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
-	t.Done("%s canceled", o.ID)
+// followCancellation waits until the operator has answered the removed request, or has had time to see that it is gone.
+// It returns an error if the operator started the failover just before the removal.
+func (o *Options) followCancellation(ctx context.Context, result *change.Result) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("%s canceled", o.ID)
 	began := o.Factory.Clock().Now()
 
-	return o.FollowServer(ctx, t, func(s server.View) (bool, error) {
-		a := s.Answer(o.ID)
-		running := a != nil && a.Result == v1alpha1.RequestRunning
+	return o.FollowServer(ctx, progress, func(s server.View) (bool, error) {
+		answer := s.Answer(o.ID)
+		isRunning := answer != nil && answer.Result == v1alpha1.RequestRunning
 		switch {
-		case running && a.Kind == string(v1alpha1.RequestFailover):
+		case isRunning && answer.Kind == string(v1alpha1.RequestFailover):
 			return true, exit.Errorf(exit.Conflict, "follow it: "+o.Command("status", o.Name, "-w"),
 				"too late: the operator has just started the failover, and continues")
-		case running:
-			t.Step("waiting for the operator to stop")
+		case isRunning:
+			progress.Step("waiting for the operator to stop")
 			return false, nil
-		case a != nil:
-			r.Result = change.ResultDone
-			r.Reason = a.Reason
-			r.Message = a.Message
-			t.Done("the operator answered: %s", answerText(a))
+		case answer != nil:
+			result.Result = change.ResultDone
+			result.Reason = answer.Reason
+			result.Message = answer.Message
+			progress.Done("the operator answered: %s", answerText(answer))
 
 			return true, nil
 		case !o.Wait || o.Factory.Clock().Since(began) >= answerGracePeriod:
-			r.Result = change.ResultDone
+			result.Result = change.ResultDone
 			return true, nil
 		}
 
-		t.Step("checking that the operator had not started it")
+		progress.Step("checking that the operator had not started it")
 
 		return false, nil
 	})
