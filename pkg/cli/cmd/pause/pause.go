@@ -13,7 +13,7 @@ import (
 
 // New returns the command pause.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	return command(&cobra.Command{
+	return setUpCommand(&cobra.Command{
 		Use:   "pause NAME",
 		Short: "Pause reconciliation of a group or an instance",
 		Long: `Pause reconciliation of an availability group or an instance.

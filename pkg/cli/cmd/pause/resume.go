@@ -11,7 +11,7 @@ import (
 
 // NewResume returns the command resume.
 func NewResume(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	return command(&cobra.Command{
+	return setUpCommand(&cobra.Command{
 		Use:   "resume NAME",
 		Short: "Resume reconciliation of a paused group or instance",
 		Long: `Resume reconciliation of a paused availability group or instance.

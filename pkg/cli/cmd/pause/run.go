@@ -23,13 +23,13 @@ import (
 // Options holds the arguments and flags of one run of pause or resume.
 type Options struct {
 	change.Call
-	on, now bool
+	pausing, immediately bool
 }
 
-// command adds the arguments, flags and action to a command that pauses or, if on is false, resumes. name is the verb
+// setUpCommand adds the arguments, flags and action to a command that pauses or, if on is false, resumes. name is the verb
 // as documents report it.
-func command(cmd *cobra.Command, f factory.Factory, s *iostreams.IOStreams, name string, on bool) *cobra.Command {
-	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: name}, on: on}
+func setUpCommand(cmd *cobra.Command, f factory.Factory, s *iostreams.IOStreams, name string, on bool) *cobra.Command {
+	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: name}, pausing: on}
 	cmd.Args = arguments.OneName("group or instance")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		o.Name = args[0]
@@ -38,7 +38,7 @@ func command(cmd *cobra.Command, f factory.Factory, s *iostreams.IOStreams, name
 	o.AddTo(cmd, time.Minute)
 
 	if on {
-		cmd.Flags().BoolVar(&o.now, "now", false,
+		cmd.Flags().BoolVar(&o.immediately, "now", false,
 			"Do not wait for a replica that a rollout has stopped; it stays down until you resume")
 	}
 
@@ -56,7 +56,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	}
 
 	note, paused := v1alpha1.Paused(o.Meta().Annotations)
-	if paused == o.on && (!o.now || running.Paused(o.View)) {
+	if paused == o.pausing && (!o.immediately || running.Paused(o.View)) {
 		r.Message = "not paused"
 		if running.Paused(o.View) {
 			r.Message = change.PausedText(note)
@@ -67,21 +67,21 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		r.Result = change.ResultAlreadySo
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is %s\n", o.Streams.Mark(iostreams.MarkOK), o.Name, r.Message)
 
-		if o.Dry() || o.reached(o.Status().Phase) {
+		if o.Dry() || o.isPhaseReached(o.Status().Phase) {
 			return nil
 		}
 
-		return o.follow(ctx, r)
+		return o.waitForPhase(ctx, r)
 	}
 
-	if o.on {
-		if err := o.Intend(ctx, running.Change{Kind: running.Pause, Overrides: o.now}); err != nil {
+	if o.pausing {
+		if err := o.Intend(ctx, running.Change{Kind: running.Pause, Overrides: o.immediately}); err != nil {
 			return err
 		}
 	}
 
-	entry := v1alpha1.PauseNote{Reason: cmp.Or(o.Reason, note.Reason), Since: o.Now(), Now: o.now}
-	if o.on {
+	entry := v1alpha1.PauseNote{Reason: cmp.Or(o.Reason, note.Reason), Since: o.Now(), Now: o.immediately}
+	if o.pausing {
 		entry.By = o.WhoAmI(ctx)
 	}
 
@@ -90,29 +90,31 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		return fmt.Errorf("write the note about the pause: %w", err)
 	}
 
-	p := o.plan(note)
+	p := o.buildPlan(note)
 
 	r.Plan = p.Lines
 	would := v1alpha1.AnnotationPaused + "-"
-	if o.on {
+	if o.pausing {
 		r.Request = entry
 		would = v1alpha1.AnnotationPaused + "=true"
 	}
 
-	if applied, err := o.Apply(r, p, would, func() error { return o.write(ctx, string(text)) }); !applied {
+	if applied, err := o.Apply(r, p, would, func() error { return o.writeAnnotations(ctx, string(text)) }); !applied {
 		return err
 	}
 
-	return o.follow(ctx, r)
+	return o.waitForPhase(ctx, r)
 }
 
-// reached reports whether the phase shows that the operator has processed the change.
-func (o *Options) reached(p v1alpha1.Phase) bool { return (p == v1alpha1.PhasePaused) == o.on }
+// isPhaseReached reports whether the phase shows that the operator has processed the change.
+func (o *Options) isPhaseReached(p v1alpha1.Phase) bool {
+	return (p == v1alpha1.PhasePaused) == o.pausing
+}
 
-// plan describes the change and its effects for the user.
-func (o *Options) plan(note v1alpha1.PauseNote) *change.Plan {
+// buildPlan describes the change and its effects for the user.
+func (o *Options) buildPlan(note v1alpha1.PauseNote) *change.Plan {
 	what := o.Namespace + "/" + o.Name
-	if !o.on {
+	if !o.pausing {
 		p := &change.Plan{Title: "Resume " + what, Level: change.Reversible}
 		p.Add("was", "%s", change.PausedText(note))
 		p.Add("effect",
@@ -135,15 +137,15 @@ func (o *Options) plan(note v1alpha1.PauseNote) *change.Plan {
 	return p
 }
 
-// write sets or removes the annotations.
-func (o *Options) write(ctx context.Context, note string) error {
+// writeAnnotations sets or removes the annotations.
+func (o *Options) writeAnnotations(ctx context.Context, note string) error {
 	what := "resume"
-	if o.on {
+	if o.pausing {
 		what = "pause"
 	}
 
 	return o.PatchServer(ctx, what, func(s server.View) error {
-		if m := s.Meta(); o.on {
+		if m := s.Meta(); o.pausing {
 			metav1.SetMetaDataAnnotation(m, v1alpha1.AnnotationPaused, "true")
 			metav1.SetMetaDataAnnotation(m, v1alpha1.AnnotationPauseNote, note)
 		} else {
@@ -155,27 +157,27 @@ func (o *Options) write(ctx context.Context, note string) error {
 	})
 }
 
-// follow waits until the phase shows that the operator has processed the change.
-func (o *Options) follow(ctx context.Context, r *change.Result) error {
+// waitForPhase waits until the phase shows that the operator has processed the change.
+func (o *Options) waitForPhase(ctx context.Context, r *change.Result) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 
 	return o.FollowServer(ctx, t, func(s server.View) (bool, error) {
 		switch {
-		case o.on && !running.Paused(s) && running.Replaced(s) != "":
+		case o.pausing && !running.Paused(s) && running.Replaced(s) != "":
 			t.Step("the pause begins when %s is back; to leave it down: %s",
 				running.Replaced(s), o.Command(o.Verb, o.Name, "--now"))
 
 			return false, nil
-		case !o.reached(s.Status().Phase):
+		case !o.isPhaseReached(s.Status().Phase):
 			t.Step("waiting for the operator to notice")
 			return false, nil
-		case o.on && s.Group != nil && change.Operation(s.Group) != nil:
+		case o.pausing && s.Group != nil && change.Operation(s.Group) != nil:
 			return false, exit.Errorf(exit.Conflict,
 				"let it finish, and then pause again: "+o.Command("resume", o.Name),
 				"%s is paused, but a %s had just started and is now stopped halfway, so writes may be down",
 				o.Name, change.Operation(s.Group).Kind)
-		case o.on:
+		case o.pausing:
 			t.Done("%s paused", o.Name)
 		default:
 			t.Done("%s resumed", o.Name)
