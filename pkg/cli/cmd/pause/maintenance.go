@@ -35,12 +35,12 @@ These are the names that the verbs had in release 0.1.0; use %[1]s pause and %[1
 			Use:     "on NAME",
 			Short:   "Pause reconciliation of a group or an instance; the same as pause",
 			Example: fmt.Sprintf(`  %[1]s maintenance on demo --reason "storage migration, ticket 4711"`, f.Name()),
-		}, f, s, "maintenance on", true),
+		}, f, s, "maintenance on", toPause),
 		setUpCommand(&cobra.Command{
 			Use:     "off NAME",
 			Short:   "Resume reconciliation of a paused group or instance; the same as resume",
 			Example: fmt.Sprintf(`  %[1]s maintenance off demo`, f.Name()),
-		}, f, s, "maintenance off", false),
+		}, f, s, "maintenance off", toResume),
 	)
 
 	return cmd

@@ -22,5 +22,5 @@ SQL Server keeps running and the primary stays the primary, but the operator doe
 no failover, no recovery, no rollout, and pods that terminate are not recreated. Who paused it, when and why
 is written to the resource and shown by status.`,
 		Example: fmt.Sprintf(`  %[1]s pause demo --reason "storage migration, ticket 4711"`, f.Name()),
-	}, f, s, "pause", true)
+	}, f, s, "pause", toPause)
 }

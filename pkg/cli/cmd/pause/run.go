@@ -23,13 +23,28 @@ import (
 // Options holds the arguments and flags of one run of pause or resume.
 type Options struct {
 	change.Call
-	pausing, immediately bool
+	// pausing is true for pause, and false for resume.
+	pausing bool
+	// immediately is the flag --now.
+	immediately bool
 }
 
-// setUpCommand adds the arguments, flags and action to a command that pauses or, if on is false, resumes. name is the verb
-// as documents report it.
-func setUpCommand(cmd *cobra.Command, f factory.Factory, s *iostreams.IOStreams, name string, on bool) *cobra.Command {
-	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: name}, pausing: on}
+// These are the values of setUpCommand's parameter pauses.
+const (
+	toPause  = true
+	toResume = false
+)
+
+// setUpCommand adds the arguments, flags and action to a command that pauses or resumes. verb is the command's name in
+// the JSON or YAML result.
+func setUpCommand(
+	cmd *cobra.Command,
+	f factory.Factory,
+	s *iostreams.IOStreams,
+	verb string,
+	pauses bool,
+) *cobra.Command {
+	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: verb}, pausing: pauses}
 	cmd.Args = arguments.OneName("group or instance")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		o.Name = args[0]
@@ -37,7 +52,7 @@ func setUpCommand(cmd *cobra.Command, f factory.Factory, s *iostreams.IOStreams,
 	}
 	o.AddTo(cmd, time.Minute)
 
-	if on {
+	if pauses {
 		cmd.Flags().BoolVar(&o.immediately, "now", false,
 			"Do not wait for a replica that a rollout has stopped; it stays down until you resume")
 	}
@@ -50,28 +65,30 @@ func (o *Options) Run(ctx context.Context) error {
 	return o.Do(ctx, &change.Result{}, o.run)
 }
 
-func (o *Options) run(ctx context.Context, r *change.Result) error {
+func (o *Options) run(ctx context.Context, result *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
 
 	note, paused := v1alpha1.Paused(o.Meta().Annotations)
+
+	// With --now, a pause that still waits for a replica to come back is written again.
 	if paused == o.pausing && (!o.immediately || running.Paused(o.View)) {
-		r.Message = "not paused"
+		result.Message = "not paused"
 		if running.Paused(o.View) {
-			r.Message = change.PausedText(note)
+			result.Message = change.PausedText(note)
 		} else if paused {
-			r.Message = "to be paused when " + running.Replaced(o.View) + " is back"
+			result.Message = "to be paused when " + running.Replaced(o.View) + " is back"
 		}
 
-		r.Result = change.ResultAlreadySo
-		fmt.Fprintf(o.Streams.ErrOut, "%s %s is %s\n", o.Streams.Mark(iostreams.MarkOK), o.Name, r.Message)
+		result.Result = change.ResultAlreadySo
+		fmt.Fprintf(o.Streams.ErrOut, "%s %s is %s\n", o.Streams.Mark(iostreams.MarkOK), o.Name, result.Message)
 
 		if o.Dry() || o.isPhaseReached(o.Status().Phase) {
 			return nil
 		}
 
-		return o.waitForPhase(ctx, r)
+		return o.waitForPhase(ctx, result)
 	}
 
 	if o.pausing {
@@ -80,77 +97,80 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		}
 	}
 
-	entry := v1alpha1.PauseNote{Reason: cmp.Or(o.Reason, note.Reason), Since: o.Now(), Now: o.immediately}
+	newNote := v1alpha1.PauseNote{Reason: cmp.Or(o.Reason, note.Reason), Since: o.Now(), Now: o.immediately}
 	if o.pausing {
-		entry.By = o.WhoAmI(ctx)
+		newNote.By = o.WhoAmI(ctx)
 	}
 
-	text, err := json.Marshal(entry)
+	noteJSON, err := json.Marshal(newNote)
 	if err != nil {
 		return fmt.Errorf("write the note about the pause: %w", err)
 	}
 
-	p := o.buildPlan(note)
+	plan := o.buildPlan(note)
 
-	r.Plan = p.Lines
-	would := v1alpha1.AnnotationPaused + "-"
+	result.Plan = plan.Lines
+	dryRunText := v1alpha1.AnnotationPaused + "-"
 	if o.pausing {
-		r.Request = entry
-		would = v1alpha1.AnnotationPaused + "=true"
+		result.Request = newNote
+		dryRunText = v1alpha1.AnnotationPaused + "=true"
 	}
 
-	if applied, err := o.Apply(r, p, would, func() error { return o.writeAnnotations(ctx, string(text)) }); !applied {
+	if applied, err := o.Apply(result, plan, dryRunText, func() error {
+		return o.writeAnnotations(ctx, string(noteJSON))
+	}); !applied {
 		return err
 	}
 
-	return o.waitForPhase(ctx, r)
+	return o.waitForPhase(ctx, result)
 }
 
 // isPhaseReached reports whether the phase shows that the operator has processed the change.
-func (o *Options) isPhaseReached(p v1alpha1.Phase) bool {
-	return (p == v1alpha1.PhasePaused) == o.pausing
+func (o *Options) isPhaseReached(phase v1alpha1.Phase) bool {
+	return (phase == v1alpha1.PhasePaused) == o.pausing
 }
 
 // buildPlan describes the change and its effects for the user.
 func (o *Options) buildPlan(note v1alpha1.PauseNote) *change.Plan {
-	what := o.Namespace + "/" + o.Name
+	serverName := o.Namespace + "/" + o.Name
 	if !o.pausing {
-		p := &change.Plan{Title: "Resume " + what, Level: change.Reversible}
-		p.Add("was", "%s", change.PausedText(note))
-		p.Add("effect",
+		plan := &change.Plan{Title: "Resume " + serverName, Level: change.Reversible}
+		plan.Add("was", "%s", change.PausedText(note))
+		plan.Add("effect",
 			"the operator reconciles it again and starts at once with what is due: recovery, rollouts, a failover")
 
-		return p
+		return plan
 	}
 
-	p := &change.Plan{Title: "Pause " + what, Level: change.Reversible, Undo: o.Command("resume", o.Name)}
+	plan := &change.Plan{Title: "Pause " + serverName, Level: change.Reversible, Undo: o.Command("resume", o.Name)}
 	if o.Group != nil {
-		p.Add("effect", "SQL Server keeps running; the operator does nothing: no failover, no recovery, no rollout")
-		p.Add("risk", "if the primary fails, writes stop until you resume the group")
+		plan.Add("effect", "SQL Server keeps running; the operator does nothing: no failover, no recovery, no rollout")
+		plan.Add("risk", "if the primary fails, writes stop until you resume the group")
 	} else {
-		p.Add("effect", "SQL Server keeps running; the operator does nothing")
+		plan.Add("effect", "SQL Server keeps running; the operator does nothing")
 	}
 
-	p.Add("pods", "pods that terminate are not recreated")
-	p.Add("undo", "%s", p.Undo)
+	plan.Add("pods", "pods that terminate are not recreated")
+	plan.Add("undo", "%s", plan.Undo)
 
-	return p
+	return plan
 }
 
 // writeAnnotations sets or removes the annotations.
 func (o *Options) writeAnnotations(ctx context.Context, note string) error {
-	what := "resume"
+	actionText := "resume"
 	if o.pausing {
-		what = "pause"
+		actionText = "pause"
 	}
 
-	return o.PatchServer(ctx, what, func(s server.View) error {
-		if m := s.Meta(); o.pausing {
-			metav1.SetMetaDataAnnotation(m, v1alpha1.AnnotationPaused, "true")
-			metav1.SetMetaDataAnnotation(m, v1alpha1.AnnotationPauseNote, note)
+	return o.PatchServer(ctx, actionText, func(view server.View) error {
+		metadata := view.Meta()
+		if o.pausing {
+			metav1.SetMetaDataAnnotation(metadata, v1alpha1.AnnotationPaused, "true")
+			metav1.SetMetaDataAnnotation(metadata, v1alpha1.AnnotationPauseNote, note)
 		} else {
-			delete(m.Annotations, v1alpha1.AnnotationPaused)
-			delete(m.Annotations, v1alpha1.AnnotationPauseNote)
+			delete(metadata.Annotations, v1alpha1.AnnotationPaused)
+			delete(metadata.Annotations, v1alpha1.AnnotationPauseNote)
 		}
 
 		return nil
@@ -158,33 +178,33 @@ func (o *Options) writeAnnotations(ctx context.Context, note string) error {
 }
 
 // waitForPhase waits until the phase shows that the operator has processed the change.
-func (o *Options) waitForPhase(ctx context.Context, r *change.Result) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
+func (o *Options) waitForPhase(ctx context.Context, result *change.Result) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
 
-	return o.FollowServer(ctx, t, func(s server.View) (bool, error) {
+	return o.FollowServer(ctx, progress, func(view server.View) (bool, error) {
 		switch {
-		case o.pausing && !running.Paused(s) && running.Replaced(s) != "":
-			t.Step("the pause begins when %s is back; to leave it down: %s",
-				running.Replaced(s), o.Command(o.Verb, o.Name, "--now"))
+		case o.pausing && !running.Paused(view) && running.Replaced(view) != "":
+			progress.Step("the pause begins when %s is back; to leave it down: %s",
+				running.Replaced(view), o.Command(o.Verb, o.Name, "--now"))
 
 			return false, nil
-		case !o.isPhaseReached(s.Status().Phase):
-			t.Step("waiting for the operator to notice")
+		case !o.isPhaseReached(view.Status().Phase):
+			progress.Step("waiting for the operator to notice")
 			return false, nil
-		case o.pausing && s.Group != nil && change.Operation(s.Group) != nil:
+		case o.pausing && view.Group != nil && change.Operation(view.Group) != nil:
 			return false, exit.Errorf(exit.Conflict,
 				"let it finish, and then pause again: "+o.Command("resume", o.Name),
 				"%s is paused, but a %s had just started and is now stopped halfway, so writes may be down",
-				o.Name, change.Operation(s.Group).Kind)
+				o.Name, change.Operation(view.Group).Kind)
 		case o.pausing:
-			t.Done("%s paused", o.Name)
+			progress.Done("%s paused", o.Name)
 		default:
-			t.Done("%s resumed", o.Name)
+			progress.Done("%s resumed", o.Name)
 		}
 
-		if r.Result == "" {
-			r.Result = change.ResultDone
+		if result.Result == "" {
+			result.Result = change.ResultDone
 		}
 
 		return true, nil
