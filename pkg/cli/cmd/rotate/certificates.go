@@ -22,7 +22,7 @@ import (
 
 type certificateOptions struct{ change.Call }
 
-func newCertificates(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+func newCertificatesCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &certificateOptions{change.Call{Factory: f, Streams: s, Verb: "rotate certificates"}}
 	cmd := &cobra.Command{
 		Use:   "certificates NAME",
@@ -69,7 +69,7 @@ func (o *certificateOptions) run(ctx context.Context, r *change.Result) error {
 
 		return nil
 	case q == nil:
-		if q, err = o.send(ctx, r); err != nil || q == nil {
+		if q, err = o.confirmAndSend(ctx, r); err != nil || q == nil {
 			return err
 		}
 	}
@@ -77,21 +77,21 @@ func (o *certificateOptions) run(ctx context.Context, r *change.Result) error {
 	r.Request = q
 	r.RequestID = q.ID
 
-	return o.follow(ctx, r, q)
+	return o.followRotation(ctx, r, q)
 }
 
-// send shows the plan and writes the request. It returns nil without an error after a dry run.
-func (o *certificateOptions) send(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
+// confirmAndSend shows the plan and writes the request. It returns nil without an error after a dry run.
+func (o *certificateOptions) confirmAndSend(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
 	if err := installation.RequireRequestAPI(
 		ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup,
 	); err != nil {
 		return nil, err
 	}
 
-	return o.Submit(ctx, r, o.plan(), "rotate", v1alpha1.Request{Kind: v1alpha1.RequestRotateCertificates})
+	return o.Submit(ctx, r, o.buildPlan(), "rotate", v1alpha1.Request{Kind: v1alpha1.RequestRotateCertificates})
 }
 
-func (o *certificateOptions) plan() *change.Plan {
+func (o *certificateOptions) buildPlan() *change.Plan {
 	p := &change.Plan{
 		Title: fmt.Sprintf("Rotate the certificates of %s/%s", o.Namespace, o.Name),
 		Level: change.Reversible,
@@ -171,7 +171,7 @@ func planEndpoints(p *change.Plan, g *v1alpha1.SQLServerAvailabilityGroup) {
 	}
 }
 
-func (o *certificateOptions) follow(ctx context.Context, r *change.Result, q *v1alpha1.Request) error {
+func (o *certificateOptions) followRotation(ctx context.Context, r *change.Result, q *v1alpha1.Request) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("request %s sent", q.ID)

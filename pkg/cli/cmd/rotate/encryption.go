@@ -19,7 +19,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-func newEncryption(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+func newEncryptionCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &options{Call: change.Call{Factory: f, Streams: s, Verb: "rotate encryption"}}
 	cmd := &cobra.Command{
 		Use:   "encryption NAME",
@@ -51,7 +51,7 @@ func (o *options) rotateEncryption(ctx context.Context, r *change.Result) error 
 	if err := cmp.Or(
 		installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIEncryption),
 		o.Held(),
-		o.whyKept(old),
+		o.checkCanRotateEncryption(old),
 	); err != nil {
 		return err
 	}
@@ -83,8 +83,8 @@ func (o *options) rotateEncryption(ctx context.Context, r *change.Result) error 
 	return backups.FollowEncryption(ctx, &o.Call, t, r, old, before)
 }
 
-// whyKept refuses the rotation of the certificate in use, which can be "".
-func (o *options) whyKept(certificate string) error {
+// checkCanRotateEncryption refuses the rotation of the certificate in use, which can be "".
+func (o *options) checkCanRotateEncryption(certificate string) error {
 	refuse := func(hint, why string) error {
 		return exit.Errorf(exit.Refused, hint, "cannot replace the certificate of %s: %s", o.Name, why)
 	}

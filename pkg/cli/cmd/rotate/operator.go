@@ -17,8 +17,8 @@ import (
 // operatorLogin is the login with which operator and plugin work on the servers.
 const operatorLogin = "kubectl_mssql"
 
-// rotateOperator gives the operator's login a new password, or follows a rotation that is in progress.
-func (o *options) rotateOperator(ctx context.Context, r *change.Result) error {
+// rotateOperatorPassword gives the operator's login a new password, or follows a rotation that is in progress.
+func (o *options) rotateOperatorPassword(ctx context.Context, r *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
@@ -41,7 +41,7 @@ func (o *options) rotateOperator(ctx context.Context, r *change.Result) error {
 
 		return nil
 	case !begun:
-		if q, err = o.sendOperator(ctx, r); err != nil || q == nil {
+		if q, err = o.requestOperatorPassword(ctx, r); err != nil || q == nil {
 			return err
 		}
 	}
@@ -58,8 +58,8 @@ func (o *options) rotateOperator(ctx context.Context, r *change.Result) error {
 	return o.awaitServers(ctx, t, r)
 }
 
-// sendOperator shows the plan and writes the request. It returns nil without an error after a dry run.
-func (o *options) sendOperator(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
+// requestOperatorPassword shows the plan and writes the request. It returns nil without an error after a dry run.
+func (o *options) requestOperatorPassword(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
 	if err := installation.RequireRequestAPI(
 		ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup,
 	); err != nil {

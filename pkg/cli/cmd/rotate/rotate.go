@@ -26,7 +26,7 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(newCertificates(f, s), newEncryption(f, s), newPassword(f, s))
+	cmd.AddCommand(newCertificatesCommand(f, s), newEncryptionCommand(f, s), newPasswordCommand(f, s))
 
 	return cmd
 }
@@ -37,7 +37,7 @@ type options struct {
 	login string
 }
 
-func newPassword(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+func newPasswordCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &options{Call: change.Call{Factory: f, Streams: s, Verb: "rotate password"}}
 	cmd := &cobra.Command{
 		Use:   "password NAME [LOGIN]",
@@ -56,12 +56,12 @@ Without LOGIN, the operator's own login kubectl_mssql gets a new password. Appli
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			if len(args) == 1 {
-				return o.Do(cmd.Context(), &change.Result{Target: operatorLogin}, o.rotateOperator)
+				return o.Do(cmd.Context(), &change.Result{Target: operatorLogin}, o.rotateOperatorPassword)
 			}
 
 			o.login = args[1]
 
-			return o.Do(cmd.Context(), &change.Result{Target: o.login}, o.run)
+			return o.Do(cmd.Context(), &change.Result{Target: o.login}, o.rotateLoginPassword)
 		},
 	}
 	o.AddTo(cmd, 5*time.Minute)
@@ -69,7 +69,7 @@ Without LOGIN, the operator's own login kubectl_mssql gets a new password. Appli
 	return cmd
 }
 
-func (o *options) run(ctx context.Context, r *change.Result) error {
+func (o *options) rotateLoginPassword(ctx context.Context, r *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
@@ -95,20 +95,20 @@ func (o *options) run(ctx context.Context, r *change.Result) error {
 			"cannot choose a password for login %s: spec.passwordSecretRef names your own Secret", o.login)
 	}
 
-	q := pending(l)
+	q := pendingRotation(l)
 	if q == nil {
-		if q, err = o.send(ctx, r, l); err != nil || q == nil {
+		if q, err = o.requestLoginPassword(ctx, r, l); err != nil || q == nil {
 			return err
 		}
 	}
 
 	r.Request = q
 
-	return o.follow(ctx, r, l, q.ID)
+	return o.followLoginRotation(ctx, r, l, q.ID)
 }
 
-// pending is a request for a new password that has no final answer yet: it is followed instead of sent again.
-func pending(l *v1alpha1.SQLServerLogin) *v1alpha1.Request {
+// pendingRotation is a request for a new password that has no final answer yet: it is followed instead of sent again.
+func pendingRotation(l *v1alpha1.SQLServerLogin) *v1alpha1.Request {
 	if q := server.Request(l); q != nil && q.Kind == v1alpha1.RequestRotate {
 		return server.Unanswered(q, l.Status.LastRequest)
 	}
@@ -116,8 +116,8 @@ func pending(l *v1alpha1.SQLServerLogin) *v1alpha1.Request {
 	return nil
 }
 
-// send asks and requests; nil without an error after a dry run.
-func (o *options) send(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin) (*v1alpha1.Request, error) {
+// requestLoginPassword asks and requests; nil without an error after a dry run.
+func (o *options) requestLoginPassword(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin) (*v1alpha1.Request, error) {
 	p := &change.Plan{
 		Title: fmt.Sprintf("New password for login %s of %s/%s", o.login, o.Namespace, o.Name),
 		Level: change.Outage,
@@ -138,8 +138,8 @@ func (o *options) send(ctx context.Context, r *change.Result, l *v1alpha1.SQLSer
 	}, func(q v1alpha1.Request) error { return o.Request(ctx, l, q) })
 }
 
-// follow waits for the operator's answer.
-func (o *options) follow(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin, id string) error {
+// followLoginRotation waits for the operator's answer.
+func (o *options) followLoginRotation(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin, id string) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("requested %s", id)
