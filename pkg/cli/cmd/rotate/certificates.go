@@ -47,7 +47,7 @@ The certificate authority stays. If the command is interrupted, the rotation con
 	return cmd
 }
 
-func (o *certificateOptions) run(ctx context.Context, r *change.Result) error {
+func (o *certificateOptions) run(ctx context.Context, result *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
@@ -56,150 +56,157 @@ func (o *certificateOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	q, err := o.Attach(func(p *v1alpha1.Request) bool { return p.Kind == v1alpha1.RequestRotateCertificates })
+	request, err := o.Attach(func(p *v1alpha1.Request) bool { return p.Kind == v1alpha1.RequestRotateCertificates })
 	switch {
 	case err != nil:
 		return err
-	case q != nil && o.Dry():
-		r.Result = change.ResultAlreadySo
-		r.Message = "already in progress: " + q.ID
-		t := o.StartProgress(r)
-		defer t.Stop()
-		t.Done("%s", r.Message)
+	case request != nil && o.Dry():
+		result.Result = change.ResultAlreadySo
+		result.Message = "already in progress: " + request.ID
+		progress := o.StartProgress(result)
+		defer progress.Stop()
+		progress.Done("%s", result.Message)
 
 		return nil
-	case q == nil:
-		if q, err = o.confirmAndSend(ctx, r); err != nil || q == nil {
+	case request == nil:
+		if request, err = o.confirmAndSend(ctx, result); err != nil || request == nil {
 			return err
 		}
 	}
 
-	r.Request = q
-	r.RequestID = q.ID
+	result.Request = request
+	result.RequestID = request.ID
 
-	return o.followRotation(ctx, r, q)
+	return o.followRotation(ctx, result, request)
 }
 
 // confirmAndSend shows the plan and writes the request. It returns nil without an error after a dry run.
-func (o *certificateOptions) confirmAndSend(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
+func (o *certificateOptions) confirmAndSend(ctx context.Context, result *change.Result) (*v1alpha1.Request, error) {
 	if err := installation.RequireRequestAPI(
 		ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup,
 	); err != nil {
 		return nil, err
 	}
 
-	return o.Submit(ctx, r, o.buildPlan(), "rotate", v1alpha1.Request{Kind: v1alpha1.RequestRotateCertificates})
+	return o.Submit(ctx, result, o.buildPlan(), "rotate", v1alpha1.Request{Kind: v1alpha1.RequestRotateCertificates})
 }
 
 func (o *certificateOptions) buildPlan() *change.Plan {
-	p := &change.Plan{
+	plan := &change.Plan{
 		Title: fmt.Sprintf("Rotate the certificates of %s/%s", o.Namespace, o.Name),
 		Level: change.Reversible,
 	}
 	if o.Instance != nil {
-		p.Add("downtime", "none")
-		o.planClients(p, o.Instance.Spec.TLS)
-		p.Add("undo", "not needed: the old certificates stay valid")
+		plan.Add("downtime", "none")
+		o.planClients(plan, o.Instance.Spec.TLS)
+		plan.Add("undo", "not needed: the old certificates stay valid")
 
-		return p
+		return plan
 	}
 
-	planEndpoints(p, o.Group)
-	o.planClients(p, o.Group.Spec.TLS)
-	p.Add("undo", "not needed: old certificates stay valid until all replicas use the new ones")
+	planEndpoints(plan, o.Group)
+	o.planClients(plan, o.Group.Spec.TLS)
+	plan.Add("undo", "not needed: old certificates stay valid until all replicas use the new ones")
 
-	return p
+	return plan
 }
 
-func (o *certificateOptions) planClients(p *change.Plan, tls *v1alpha1.TLSSpec) {
+// planClients adds to the plan which server certificate clients get afterwards.
+func (o *certificateOptions) planClients(plan *change.Plan, tls *v1alpha1.TLSSpec) {
 	if tls != nil && tls.SecretName != "" {
-		p.Add("clients", "keep getting your certificate from Secret %s", tls.SecretName)
+		plan.Add("clients", "keep getting your certificate from Secret %s", tls.SecretName)
 		return
 	}
 
-	p.Add("clients", "get the new server certificate after the next restart; the CA stays")
+	plan.Add("clients", "get the new server certificate after the next restart; the CA stays")
 }
 
 // planEndpoints says in which order the endpoints change, and what writers and failovers notice of that.
-func planEndpoints(p *change.Plan, g *v1alpha1.SQLServerAvailabilityGroup) {
-	order := g.ReplicaNames()
-	primary := g.Status.PrimaryReplica
+func planEndpoints(plan *change.Plan, group *v1alpha1.SQLServerAvailabilityGroup) {
+	order := group.ReplicaNames()
+	primary := group.Status.PrimaryReplica
 
 	if len(order) == 1 {
-		p.Add("downtime", "none")
+		plan.Add("downtime", "none")
 		return
 	}
 
+	// The highest replica comes first, and the primary last.
 	slices.Reverse(order)
 
 	if i := slices.Index(order, primary); i >= 0 {
 		order = append(slices.Delete(order, i, i+1), primary)
 	}
 
-	p.Add("order", "%s: one reconnect each", strings.Join(order, ", "))
+	plan.Add("order", "%s: one reconnect each", strings.Join(order, ", "))
 
-	synchronous := 0
-	for _, r := range g.Replicas() {
-		if cmp.Or(r.AvailabilityMode, v1alpha1.SynchronousCommit) == v1alpha1.SynchronousCommit {
-			synchronous++
+	synchronousCount := 0
+	for _, replica := range group.Replicas() {
+		if cmp.Or(replica.AvailabilityMode, v1alpha1.SynchronousCommit) == v1alpha1.SynchronousCommit {
+			synchronousCount++
 		}
 	}
 
 	switch {
-	case synchronous < 2:
-		p.Add("downtime", "none")
-	case g.NeedsEverySecondary():
-		p.Raise(change.Outage)
-		p.Add("downtime",
+	case synchronousCount < 2:
+		plan.Add("downtime", "none")
+	case group.NeedsEverySecondary():
+		plan.Raise(change.Outage)
+		plan.Add("downtime",
 			"commits wait or fail during each reconnect, usually for seconds: they need every synchronous secondary")
-	case g.Spec.ClusterType == v1alpha1.ClusterTypeNone:
-		p.Raise(change.Outage)
-		p.Add("downtime",
+	case group.Spec.ClusterType == v1alpha1.ClusterTypeNone:
+		plan.Raise(change.Outage)
+		plan.Add("downtime",
 			"commits can wait up to 10s during each reconnect: with clusterType NONE a secondary cannot step aside")
 	default:
-		p.Add("downtime",
+		plan.Add("downtime",
 			"none for the secondaries; commits can wait or fail for a moment when the primary changes its certificate")
 
-		if synchronous == 2 {
-			p.Add("failover", "not possible for some seconds while the only synchronous secondary reconnects")
+		if synchronousCount == 2 {
+			plan.Add("failover", "not possible for some seconds while the only synchronous secondary reconnects")
 		}
 	}
 
-	if g.Status.Phase != v1alpha1.PhaseHealthy {
-		p.Add("start", "when every replica follows the primary; the group is %s now",
-			cmp.Or(g.Status.Phase, v1alpha1.PhasePending))
+	if group.Status.Phase != v1alpha1.PhaseHealthy {
+		plan.Add("start", "when every replica follows the primary; the group is %s now",
+			cmp.Or(group.Status.Phase, v1alpha1.PhasePending))
 	}
 }
 
-func (o *certificateOptions) followRotation(ctx context.Context, r *change.Result, q *v1alpha1.Request) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
-	t.Done("request %s sent", q.ID)
+// followRotation prints the operator's progress until the rotation has ended.
+func (o *certificateOptions) followRotation(
+	ctx context.Context,
+	result *change.Result,
+	request *v1alpha1.Request,
+) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("request %s sent", request.ID)
 
-	return o.FollowRequest(ctx, t, q, func(a v1alpha1.LastRequestStatus) (bool, error) {
-		r.Result = a.Result
+	return o.FollowRequest(ctx, progress, request, func(answer v1alpha1.LastRequestStatus) (bool, error) {
+		result.Result = answer.Result
+		result.Reason = answer.Reason
+		result.Message = answer.Message
 
-		r.Reason = a.Reason
-		r.Message = a.Message
 		switch {
-		case a.Result == v1alpha1.RequestDone:
-			t.Done("%s", a.Message)
+		case answer.Result == v1alpha1.RequestDone:
+			progress.Done("%s", answer.Message)
 			return true, nil
-		case a.Result == v1alpha1.RequestCancelled:
+		case answer.Result == v1alpha1.RequestCancelled:
 			return true, exit.Errorf(
-				exit.Conflict, o.Command("status", o.Name, "-v"), "the rotation %s was %s", q.ID, a.Message,
+				exit.Conflict, o.Command("status", o.Name, "-v"), "the rotation %s was %s", request.ID, answer.Message,
 			)
-		case a.Result != v1alpha1.RequestRunning:
+		case answer.Result != v1alpha1.RequestRunning:
 			return true, exit.Errorf(exit.Unexpected,
 				o.Factory.Name()+" explain "+v1alpha1.ReasonCertificateRotationFailed,
 				"cannot rotate the certificates of %s: %s",
-				o.Name, a.Message)
+				o.Name, answer.Message)
 		case !o.Wait:
-			t.Done("accepted; the rotation continues in the background")
+			progress.Done("accepted; the rotation continues in the background")
 			return true, nil
 		}
 
-		t.Step("%s", a.Message)
+		progress.Step("%s", answer.Message)
 
 		return false, nil
 	})

@@ -39,75 +39,85 @@ The old certificate is kept, on the servers and in the backup store, because old
 	return cmd
 }
 
-// rotateEncryption can be repeated: until the certificate has changed, it writes the same annotation.
-func (o *options) rotateEncryption(ctx context.Context, r *change.Result) error {
+// rotateEncryption asks the operator to replace the certificate for encryption, and follows the change. It is safe to
+// repeat, because it writes the same annotation until the certificate has changed.
+func (o *options) rotateEncryption(ctx context.Context, result *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
 
-	old, before := cmp.Or(
-		o.Status().Encryption, &v1alpha1.EncryptionStatus{},
-	).Certificate, backups.Encrypted(o.View).Message
+	encryption := cmp.Or(o.Status().Encryption, &v1alpha1.EncryptionStatus{})
+	oldCertificate := encryption.Certificate
+	messageBefore := backups.Encrypted(o.View).Message
+
 	if err := cmp.Or(
 		installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIEncryption),
 		o.Held(),
-		o.checkCanRotateEncryption(old),
+		o.checkCanRotateEncryption(oldCertificate),
 	); err != nil {
 		return err
 	}
 
-	p := &change.Plan{
+	plan := &change.Plan{
 		Title: fmt.Sprintf("Replace the certificate for encryption of %s/%s", o.Namespace, o.Name),
 		Level: change.Reversible,
 	}
-	p.Add("effect",
+	plan.Add("effect",
 		"a new certificate is used once every data replica and the backup store have it; no page is encrypted again")
-	p.Add("old", "0x%s is kept, because older backups need it: do not drop it. A leaked copy of it still opens those",
-		old)
-	p.Add("backups", "with a backup store, each database that used the old certificate gets a full backup")
-	p.Add("downtime", "none; no pod restarts")
-	r.Plan = p.Lines
+	plan.Add("old",
+		"0x%s is kept, because older backups need it: do not drop it. A leaked copy of it still opens those",
+		oldCertificate)
+	plan.Add("backups", "with a backup store, each database that used the old certificate gets a full backup")
+	plan.Add("downtime", "none; no pod restarts")
+	result.Plan = plan.Lines
 
-	r.Target = old
+	result.Target = oldCertificate
 	write := func() error {
-		return o.Annotate(ctx, "rotate the encryption of", v1alpha1.AnnotationReplaceCertificate, old)
+		return o.Annotate(ctx, "rotate the encryption of", v1alpha1.AnnotationReplaceCertificate, oldCertificate)
 	}
-	if applied, err := o.Apply(r, p, v1alpha1.AnnotationReplaceCertificate+": "+old, write); !applied {
+	if applied, err := o.Apply(
+		result, plan, v1alpha1.AnnotationReplaceCertificate+": "+oldCertificate, write,
+	); !applied {
 		return err
 	}
 
-	t := o.StartProgress(r)
-	defer t.Stop()
-	t.Done("asked for a successor of the certificate 0x%s", old)
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("asked for a successor of the certificate 0x%s", oldCertificate)
 
-	return backups.FollowEncryption(ctx, &o.Call, t, r, old, before)
+	return backups.FollowEncryption(ctx, &o.Call, progress, result, oldCertificate, messageBefore)
 }
 
-// checkCanRotateEncryption refuses the rotation of the certificate in use, which can be "".
+// checkCanRotateEncryption returns an error if the certificate in use cannot be replaced now. certificate is its
+// thumbprint, or "" if none is in use.
 func (o *options) checkCanRotateEncryption(certificate string) error {
 	refuse := func(hint, why string) error {
 		return exit.Errorf(exit.Refused, hint, "cannot replace the certificate of %s: %s", o.Name, why)
 	}
 
-	c := backups.Encrypted(o.View)
-	watch := "to watch: " + o.Command("status", o.Name, "-w")
-	switch spec, replaced := o.ServerSpec(), o.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate]; {
+	encrypted := backups.Encrypted(o.View)
+	watchHint := "to watch: " + o.Command("status", o.Name, "-w")
+	spec := o.ServerSpec()
+	replaced := o.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate]
+
+	switch {
 	case !spec.Encrypts():
 		return refuse("turn it on: "+o.Command("backup configure", o.Name, "--encrypt-backups"),
 			"its spec declares no encryption")
 	case spec.EncryptionSecret() != "":
 		return refuse("put a new certificate into Secret "+spec.EncryptionSecret()+": the operator then changes to it",
 			"spec.encryption.certificateSecretRef names your own")
-	case c.Type == "" && o.Status().ObservedGeneration >= o.Meta().Generation:
+	case encrypted.Type == "" && o.Status().ObservedGeneration >= o.Meta().Generation:
 		return backups.CannotEncrypt(o.Factory.Program())
 	case certificate == "":
-		return refuse(watch, "none is in use yet; "+cmp.Or(c.Message, "the operator has not processed the spec"))
-	case c.Reason == v1alpha1.ReasonRecoveryKeyNotSaved:
+		return refuse(watchHint,
+			"none is in use yet; "+cmp.Or(encrypted.Message, "the operator has not processed the spec"))
+	case encrypted.Reason == v1alpha1.ReasonRecoveryKeyNotSaved:
 		return refuse("save it:"+backups.SaveKey(o.Factory.Program(), o.Name),
 			"the recovery key is not saved outside the cluster")
-	// the user may only want to watch again
-	case c.Reason == v1alpha1.ReasonEncrypting && replaced != "" && replaced != certificate:
-		return refuse(watch, "the new certificate 0x"+certificate+" is still being applied; "+c.Message)
+	// The last rotation is not finished. The user may only want to watch it again, so start no other.
+	case encrypted.Reason == v1alpha1.ReasonEncrypting && replaced != "" && replaced != certificate:
+		return refuse(watchHint, "the new certificate 0x"+certificate+" is still being applied; "+encrypted.Message)
 	}
 
 	return nil

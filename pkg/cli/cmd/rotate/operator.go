@@ -18,7 +18,7 @@ import (
 const operatorLogin = "kubectl_mssql"
 
 // rotateOperatorPassword gives the operator's login a new password, or follows a rotation that is in progress.
-func (o *options) rotateOperatorPassword(ctx context.Context, r *change.Result) error {
+func (o *options) rotateOperatorPassword(ctx context.Context, result *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
@@ -27,100 +27,105 @@ func (o *options) rotateOperatorPassword(ctx context.Context, r *change.Result) 
 		return err
 	}
 
-	q, err := o.Attach(func(p *v1alpha1.Request) bool { return p.Kind == v1alpha1.RequestRotatePassword })
-	begun := q != nil || o.Status().PasswordRotation != nil
+	request, err := o.Attach(func(p *v1alpha1.Request) bool { return p.Kind == v1alpha1.RequestRotatePassword })
+	inProgress := request != nil || o.Status().PasswordRotation != nil
 	switch {
 	case err != nil:
 		return err
-	case begun && o.Dry():
-		r.Result = change.ResultAlreadySo
-		r.Message = "a rotation is already in progress"
-		t := o.StartProgress(r)
-		defer t.Stop()
-		t.Done("%s", r.Message)
+	case inProgress && o.Dry():
+		result.Result = change.ResultAlreadySo
+		result.Message = "a rotation is already in progress"
+		progress := o.StartProgress(result)
+		defer progress.Stop()
+		progress.Done("%s", result.Message)
 
 		return nil
-	case !begun:
-		if q, err = o.requestOperatorPassword(ctx, r); err != nil || q == nil {
+	case !inProgress:
+		if request, err = o.requestOperatorPassword(ctx, result); err != nil || request == nil {
 			return err
 		}
 	}
 
-	t := o.StartProgress(r)
-	defer t.Stop()
+	progress := o.StartProgress(result)
+	defer progress.Stop()
 
-	if q == nil {
-		t.Warn("a rotation is already in progress: following it instead of starting another")
-	} else if err := o.awaitAnswer(ctx, t, r, q); err != nil {
+	if request == nil {
+		progress.Warn("a rotation is already in progress: following it instead of starting another")
+	} else if err := o.awaitAnswer(ctx, progress, result, request); err != nil {
 		return err
 	}
 
-	return o.awaitServers(ctx, t, r)
+	return o.awaitServers(ctx, progress, result)
 }
 
 // requestOperatorPassword shows the plan and writes the request. It returns nil without an error after a dry run.
-func (o *options) requestOperatorPassword(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
+func (o *options) requestOperatorPassword(ctx context.Context, result *change.Result) (*v1alpha1.Request, error) {
 	if err := installation.RequireRequestAPI(
 		ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup,
 	); err != nil {
 		return nil, err
 	}
 
-	p := &change.Plan{
+	plan := &change.Plan{
 		Title: fmt.Sprintf("New password for the operator's login %s of %s/%s", operatorLogin, o.Namespace, o.Name),
 		Level: change.Reversible,
 	}
-	p.Add("effect", "Secret %s gets a new password, and each server within about two minutes",
+	plan.Add("effect", "Secret %s gets a new password, and each server within about two minutes",
 		v1alpha1.OperatorSecretName(o.Name))
-	p.Add("downtime", "none; no data is lost, and the logins of applications stay as they are")
-	p.Add("undo", "not needed: the operator keeps the old password until every server has the new one")
+	plan.Add("downtime", "none; no data is lost, and the logins of applications stay as they are")
+	plan.Add("undo", "not needed: the operator keeps the old password until every server has the new one")
 
-	return o.Submit(ctx, r, p, "rotate", v1alpha1.Request{Kind: v1alpha1.RequestRotatePassword})
+	return o.Submit(ctx, result, plan, "rotate", v1alpha1.Request{Kind: v1alpha1.RequestRotatePassword})
 }
 
 // awaitAnswer waits until the operator has written the new password into the Secret.
-func (o *options) awaitAnswer(ctx context.Context, t *change.Progress, r *change.Result, q *v1alpha1.Request) error {
-	r.Request = q
-	t.Done("request %s sent", q.ID)
+func (o *options) awaitAnswer(
+	ctx context.Context,
+	progress *change.Progress,
+	result *change.Result,
+	request *v1alpha1.Request,
+) error {
+	result.Request = request
+	progress.Done("request %s sent", request.ID)
 
-	return o.FollowRequest(ctx, t, q, func(a v1alpha1.LastRequestStatus) (bool, error) {
-		r.Result = a.Result
+	return o.FollowRequest(ctx, progress, request, func(answer v1alpha1.LastRequestStatus) (bool, error) {
+		result.Result = answer.Result
+		result.Reason = answer.Reason
+		result.Message = answer.Message
 
-		r.Reason = a.Reason
-		r.Message = a.Message
-		if a.Result != v1alpha1.RequestDone {
+		if answer.Result != v1alpha1.RequestDone {
 			return true, exit.Errorf(exit.Refused, o.Command("status", o.Name), "cannot change the password of %s: %s",
-				operatorLogin, cmp.Or(a.Message, a.Result))
+				operatorLogin, cmp.Or(answer.Message, answer.Result))
 		}
 
-		t.Done("Secret %s has the new password", v1alpha1.OperatorSecretName(o.Name))
+		progress.Done("Secret %s has the new password", v1alpha1.OperatorSecretName(o.Name))
 
 		return true, nil
 	})
 }
 
 // awaitServers waits until every server has the new password. Other requests, such as a failover, can run meanwhile.
-func (o *options) awaitServers(ctx context.Context, t *change.Progress, r *change.Result) error {
-	return o.FollowServer(ctx, t, func(s server.View) (bool, error) {
-		p := s.Status().PasswordRotation
-		if p == nil {
-			r.Result = v1alpha1.RequestDone
-			r.Message = "every server has the new password of " + operatorLogin
-			t.Done("%s", r.Message)
+func (o *options) awaitServers(ctx context.Context, progress *change.Progress, result *change.Result) error {
+	return o.FollowServer(ctx, progress, func(s server.View) (bool, error) {
+		rotation := s.Status().PasswordRotation
+		if rotation == nil {
+			result.Result = v1alpha1.RequestDone
+			result.Message = "every server has the new password of " + operatorLogin
+			progress.Done("%s", result.Message)
 
 			return true, nil
 		}
 
-		r.Result = v1alpha1.RequestRunning
-		r.Message = "waiting for " + strings.Join(p.WaitingFor, ", ") +
+		result.Result = v1alpha1.RequestRunning
+		result.Message = "waiting for " + strings.Join(rotation.WaitingFor, ", ") +
 			" to set the new password; a stopped or fenced server sets it when it starts"
 
 		if !o.Wait {
-			t.Done("accepted; the operator continues in the background")
+			progress.Done("accepted; the operator continues in the background")
 			return true, nil
 		}
 
-		t.Step("%s", r.Message)
+		progress.Step("%s", result.Message)
 
 		return false, nil
 	})

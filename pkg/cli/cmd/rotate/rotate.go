@@ -1,4 +1,4 @@
-// Package rotate is `kubectl mssql rotate`: replace a secret by a new one.
+// Package rotate is `kubectl mssql rotate`: it replaces certificates, the certificate for encryption, or a password.
 package rotate
 
 import (
@@ -18,7 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// New is the command.
+// New returns the rotate command with its subcommands.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rotate",
@@ -31,7 +31,7 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	return cmd
 }
 
-// options of one call.
+// options holds the arguments and flags of one call of `rotate password` or `rotate encryption`.
 type options struct {
 	change.Call
 	login string
@@ -69,65 +69,73 @@ Without LOGIN, the operator's own login kubectl_mssql gets a new password. Appli
 	return cmd
 }
 
-func (o *options) rotateLoginPassword(ctx context.Context, r *change.Result) error {
+// rotateLoginPassword gives an application's login a new password, or follows a rotation that is in progress. It
+// refuses a login whose password the operator does not own.
+func (o *options) rotateLoginPassword(ctx context.Context, result *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
 
-	l, err := declared.FindLogin(ctx, &o.Call, o.login)
+	login, err := declared.FindLogin(ctx, &o.Call, o.login)
 	if err != nil {
 		return err
 	}
 
-	o.login = l.LoginName() // the argument may be the name of its object
+	o.login = login.LoginName() // the argument may be the name of its object
 	if err := o.Held(); err != nil {
 		return err
 	}
 
-	if l.IsWindows() {
+	if login.IsWindows() {
 		return exit.Errorf(exit.Refused, "change it in Active Directory",
 			"cannot choose a password for login %s: it is a Windows login", o.login)
 	}
 
-	if secret, key, ours := l.PasswordSecret(); !ours {
+	if secret, key, isGenerated := login.PasswordSecret(); !isGenerated {
 		return exit.Errorf(exit.Refused,
 			fmt.Sprintf("write the new password into the key %s of Secret %s: the operator then sets it", key, secret),
 			"cannot choose a password for login %s: spec.passwordSecretRef names your own Secret", o.login)
 	}
 
-	q := pendingRotation(l)
-	if q == nil {
-		if q, err = o.requestLoginPassword(ctx, r, l); err != nil || q == nil {
+	request := pendingRotation(login)
+	if request == nil {
+		if request, err = o.requestLoginPassword(ctx, result, login); err != nil || request == nil {
 			return err
 		}
 	}
 
-	r.Request = q
+	result.Request = request
 
-	return o.followLoginRotation(ctx, r, l, q.ID)
+	return o.followLoginRotation(ctx, result, login, request.ID)
 }
 
-// pendingRotation is a request for a new password that has no final answer yet: it is followed instead of sent again.
-func pendingRotation(l *v1alpha1.SQLServerLogin) *v1alpha1.Request {
-	if q := server.Request(l); q != nil && q.Kind == v1alpha1.RequestRotate {
-		return server.Unanswered(q, l.Status.LastRequest)
+// pendingRotation returns the login's request for a new password if that has no final answer yet, or nil. The command
+// follows such a request instead of sending another.
+func pendingRotation(login *v1alpha1.SQLServerLogin) *v1alpha1.Request {
+	if request := server.Request(login); request != nil && request.Kind == v1alpha1.RequestRotate {
+		return server.Unanswered(request, login.Status.LastRequest)
 	}
 
 	return nil
 }
 
-// requestLoginPassword asks and requests; nil without an error after a dry run.
-func (o *options) requestLoginPassword(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin) (*v1alpha1.Request, error) {
-	p := &change.Plan{
+// requestLoginPassword shows the plan, asks for confirmation and sends the request. It returns nil
+// without an error after a dry run.
+func (o *options) requestLoginPassword(
+	ctx context.Context,
+	result *change.Result,
+	login *v1alpha1.SQLServerLogin,
+) (*v1alpha1.Request, error) {
+	plan := &change.Plan{
 		Title: fmt.Sprintf("New password for login %s of %s/%s", o.login, o.Namespace, o.Name),
 		Level: change.Outage,
 	}
-	p.Add("effect",
+	plan.Add("effect",
 		"new connections with the old password fail until the application reads Secret %s again; open ones stay",
-		l.ConnectionSecretName())
-	p.Add("pods", "those that take the Secret as environment variables must restart")
+		login.ConnectionSecretName())
+	plan.Add("pods", "those that take the Secret as environment variables must restart")
 
-	return o.Send(r, p, func() v1alpha1.Request {
+	newRequest := func() v1alpha1.Request {
 		return v1alpha1.Request{
 			ID:     change.NewID("rotate"),
 			Kind:   v1alpha1.RequestRotate,
@@ -135,44 +143,53 @@ func (o *options) requestLoginPassword(ctx context.Context, r *change.Result, l 
 			At:     o.Now(),
 			By:     o.WhoAmI(ctx),
 		}
-	}, func(q v1alpha1.Request) error { return o.Request(ctx, l, q) })
+	}
+
+	return o.Send(result, plan, newRequest, func(request v1alpha1.Request) error {
+		return o.Request(ctx, login, request)
+	})
 }
 
 // followLoginRotation waits for the operator's answer.
-func (o *options) followLoginRotation(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin, id string) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
-	t.Done("requested %s", id)
+func (o *options) followLoginRotation(
+	ctx context.Context,
+	result *change.Result,
+	login *v1alpha1.SQLServerLogin,
+	id string,
+) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("requested %s", id)
 
-	return change.FollowObject(ctx, &o.Call, t, l, func(now *v1alpha1.SQLServerLogin) (bool, error) {
-		a := now.Status.LastRequest
-		if a == nil || a.ID != id {
-			t.Step("waiting for the operator to accept the request")
+	return change.FollowObject(ctx, &o.Call, progress, login, func(current *v1alpha1.SQLServerLogin) (bool, error) {
+		answer := current.Status.LastRequest
+		if answer == nil || answer.ID != id {
+			progress.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
 
-		r.Result = a.Result
+		result.Result = answer.Result
+		result.Reason = answer.Reason
+		result.Message = answer.Message
 
-		r.Reason = a.Reason
-		r.Message = a.Message
-		if a.Result != v1alpha1.RequestRunning {
-			// not earlier: the hint of a watch that ends would name it to cancel, which works for groups only
-			r.RequestID = id
+		if answer.Result != v1alpha1.RequestRunning {
+			// Set the ID only now. An interrupted wait would suggest canceling that ID, which works for groups only.
+			result.RequestID = id
 		}
 
 		switch {
-		case a.Result == v1alpha1.RequestDone:
-			t.Done("login %s has a new password, and Secret %s too", o.login, now.ConnectionSecretName())
+		case answer.Result == v1alpha1.RequestDone:
+			progress.Done("login %s has a new password, and Secret %s too", o.login, current.ConnectionSecretName())
 			return true, nil
-		case a.Result != v1alpha1.RequestRunning:
+		case answer.Result != v1alpha1.RequestRunning:
 			return true, exit.Errorf(exit.Refused, o.Command("login list", o.Name),
-				"cannot change the password of login %s: %s", o.login, a.Message)
+				"cannot change the password of login %s: %s", o.login, answer.Message)
 		case !o.Wait:
-			t.Done("accepted; the operator continues in the background")
+			progress.Done("accepted; the operator continues in the background")
 			return true, nil
 		}
 
-		t.Step("%s", a.Message)
+		progress.Step("%s", answer.Message)
 
 		return false, nil
 	})
