@@ -18,7 +18,7 @@ import (
 
 // claim is what is known of one PVC. has is the size below which it cannot go.
 type claim struct {
-	requested, has resource.Quantity
+	requested, minSize resource.Quantity
 	// class is nil if it is not known.
 	class *string
 }
@@ -31,9 +31,9 @@ func (c claim) className() string {
 	return *c.class
 }
 
-// claims returns the PVCs of one kind, at least one. The status stands in for PVCs that the user may not read, and the
+// readClaims returns the PVCs of one kind, at least one. The status stands in for PVCs that the user may not read, and the
 // spec for those that the status does not show.
-func (o *Options) claims(ctx context.Context, v v1alpha1.Volume) (all []claim, _ error) {
+func (o *Options) readClaims(ctx context.Context, v v1alpha1.Volume) (all []claim, _ error) {
 	var list corev1.PersistentVolumeClaimList
 	if err := o.Client.List(ctx, &list, client.InNamespace(o.Namespace), client.MatchingLabels{
 		v1alpha1.LabelInstance: o.Name,
@@ -41,7 +41,7 @@ func (o *Options) claims(ctx context.Context, v v1alpha1.Volume) (all []claim, _
 		return nil, fmt.Errorf("list the PVCs of %s: %w", o.Name, err)
 	}
 
-	for _, s := range shown(o.Group, o.Instance, v.Kind) {
+	for _, s := range volumesInStatus(o.Group, o.Instance, v.Kind) {
 		c := claim{requested: v.Size, class: v.StorageClassName}
 		capacity := resource.Quantity{}
 		if i := slices.IndexFunc(list.Items, func(c corev1.PersistentVolumeClaim) bool {
@@ -55,41 +55,41 @@ func (o *Options) claims(ctx context.Context, v v1alpha1.Volume) (all []claim, _
 		}
 
 		// An expansion that has not finished can be lowered.
-		c.has = c.requested
-		if !capacity.IsZero() && capacity.Cmp(c.has) < 0 {
-			c.has = capacity
+		c.minSize = c.requested
+		if !capacity.IsZero() && capacity.Cmp(c.minSize) < 0 {
+			c.minSize = capacity
 		}
 
 		all = append(all, c)
 	}
 
 	if len(all) == 0 {
-		all = append(all, claim{requested: v.Size, has: v.Size, class: v.StorageClassName})
+		all = append(all, claim{requested: v.Size, minSize: v.Size, class: v.StorageClassName})
 	}
 
 	return all, nil
 }
 
-// shownVolume is the status of one replica's volume, which is empty if there is none yet.
-type shownVolume struct {
+// replicaVolume is the status of one replica's volume, which is empty if there is none yet.
+type replicaVolume struct {
 	replica string
 	v1alpha1.VolumeStatus
 }
 
 // capacity is zero if it is not known.
-func (s shownVolume) capacity() resource.Quantity {
+func (s replicaVolume) capacity() resource.Quantity {
 	q, _ := resource.ParseQuantity(s.Capacity)
 	return q
 }
 
-// shown returns the volumes of one kind of an instance or, if that is nil, of a group.
-func shown(
+// volumesInStatus returns the volumes of one kind of an instance or, if that is nil, of a group.
+func volumesInStatus(
 	g *v1alpha1.SQLServerAvailabilityGroup,
 	i *v1alpha1.SQLServerInstance,
 	kind v1alpha1.VolumeKind,
-) (all []shownVolume) {
+) (all []replicaVolume) {
 	add := func(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) {
-		s := shownVolume{replica: replica}
+		s := replicaVolume{replica: replica}
 		if at := slices.IndexFunc(others, func(v v1alpha1.NamedVolumeStatus) bool { return v.Name == kind }); at >= 0 {
 			s.VolumeStatus = others[at].VolumeStatus
 		} else if kind == v1alpha1.VolumeData && data != nil {
@@ -118,8 +118,8 @@ func shown(
 	return all
 }
 
-// expansions describes how far the volumes are: a sentence for each that has its size, and one for all others, or "".
-func (o *Options) expansions(
+// describeExpansions describes how far the volumes are: a sentence for each that has its size, and one for all others, or "".
+func (o *Options) describeExpansions(
 	g *v1alpha1.SQLServerAvailabilityGroup,
 	i *v1alpha1.SQLServerInstance,
 ) (done []string, pending string) {
@@ -130,7 +130,7 @@ func (o *Options) expansions(
 			continue
 		}
 
-		for _, s := range shown(g, i, w.Kind) {
+		for _, s := range volumesInStatus(g, i, w.Kind) {
 			volume := "volume of " + s.replica
 			name := s.replica
 			if w.Kind != v1alpha1.VolumeData {

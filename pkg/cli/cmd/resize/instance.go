@@ -13,10 +13,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 )
 
-// instance is the same for a standalone server, which no replica can take over.
-func (o *Options) instance(ctx context.Context, r *change.Result) error {
+// resizeInstance is the same for a standalone server, which no replica can take over.
+func (o *Options) resizeInstance(ctx context.Context, r *change.Result) error {
 	i := o.Instance
-	if err := o.refuseMissing(&i.Spec.ServerSpec); err != nil {
+	if err := o.refuseMissingVolume(&i.Spec.ServerSpec); err != nil {
 		return err
 	}
 
@@ -26,12 +26,12 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 	}
 
 	want := i.DeepCopy()
-	o.apply(&want.Spec.ServerSpec)
+	o.applyToSpec(&want.Spec.ServerSpec)
 
 	rolls := resourcesDiffer(&i.Spec.ServerSpec, &want.Spec.ServerSpec)
 	grows := o.storageDiffers(&i.Spec.ServerSpec)
 	if !rolls && !grows {
-		if !o.Dry() && !o.instanceReached(i) {
+		if !o.Dry() && !o.isInstanceResized(i) {
 			fmt.Fprintf(o.Streams.ErrOut, "%s already in the spec; following the change\n",
 				o.Streams.Mark(iostreams.MarkOK))
 
@@ -46,12 +46,12 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 	}
 
 	p := &change.Plan{
-		Title: fmt.Sprintf("Resize %s/%s: %s", i.Namespace, i.Name, o.wish()),
+		Title: fmt.Sprintf("Resize %s/%s: %s", i.Namespace, i.Name, o.describeRequest()),
 		Level: change.Outage,
 		Word:  i.Name,
 	}
 	if grows {
-		if err := o.judgeStorage(ctx, p, &i.Spec.ServerSpec, ""); err != nil {
+		if err := o.planStorage(ctx, p, &i.Spec.ServerSpec, ""); err != nil {
 			return err
 		}
 	}
@@ -61,8 +61,8 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 			return err
 		}
 
-		o.memoryLine(p, &want.Spec.ServerSpec)
-		editionLine(p, &want.Spec.ServerSpec, i.Status.Version)
+		o.addMemoryLine(p, &want.Spec.ServerSpec)
+		addEditionLine(p, &want.Spec.ServerSpec, i.Status.Version)
 		p.Add("effect", "the pod is replaced: the server is down until it has restarted")
 	}
 
@@ -70,20 +70,20 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 		p.Add("waits", "%s", window)
 	}
 
-	if err := o.PlanServerSpec(p, o.apply); err != nil {
+	if err := o.PlanServerSpec(p, o.applyToSpec); err != nil {
 		return err
 	}
 
-	if applied, err := o.write(ctx, r, p); !applied {
+	if applied, err := o.confirmAndPatch(ctx, r, p); !applied {
 		return err
 	}
 
 	return o.followInstance(ctx, r)
 }
 
-// instanceReached: the operator has seen the present spec, and the server has it.
-func (o *Options) instanceReached(i *v1alpha1.SQLServerInstance) bool {
-	if _, pending := o.expansions(nil, i); i.Status.ObservedGeneration != i.Generation || pending != "" {
+// isInstanceResized: the operator has seen the present spec, and the server has it.
+func (o *Options) isInstanceResized(i *v1alpha1.SQLServerInstance) bool {
+	if _, pending := o.describeExpansions(nil, i); i.Status.ObservedGeneration != i.Generation || pending != "" {
 		return false
 	}
 
@@ -102,7 +102,7 @@ func (o *Options) instanceReached(i *v1alpha1.SQLServerInstance) bool {
 func (o *Options) followInstance(ctx context.Context, r *change.Result) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
-	t.Done("%s requested", o.wish())
+	t.Done("%s requested", o.describeRequest())
 
 	return o.FollowInstance(ctx, t, func(i *v1alpha1.SQLServerInstance) (bool, error) {
 		if i.Status.ObservedGeneration != i.Generation {
@@ -110,16 +110,16 @@ func (o *Options) followInstance(ctx context.Context, r *change.Result) error {
 			return false, nil
 		}
 
-		_, pending := o.expansions(nil, i)
+		_, pending := o.describeExpansions(nil, i)
 		if c := meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionStorageResizing); c != nil &&
 			pending != "" {
-			if err := o.unsupported(*c, i.Generation); err != nil {
+			if err := o.refuseUnsupportedExpansion(*c, i.Generation); err != nil {
 				return false, err
 			}
 		}
 
-		switch c := scheduled(i, pending != ""); {
-		case c != nil && !o.instanceReached(i):
+		switch c := findScheduledRestart(i, pending != ""); {
+		case c != nil && !o.isInstanceResized(i):
 			t.Warn("%s", c.Message)
 			r.Result = change.ResultRunning
 			r.Reason = c.Reason
@@ -131,8 +131,8 @@ func (o *Options) followInstance(ctx context.Context, r *change.Result) error {
 			r.Result = change.ResultRunning
 
 			return true, nil
-		case o.instanceReached(i):
-			t.Done("%s resized: %s", i.Name, o.wish())
+		case o.isInstanceResized(i):
+			t.Done("%s resized: %s", i.Name, o.describeRequest())
 			r.Result = change.ResultDone
 
 			return true, nil

@@ -16,39 +16,39 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// judge is the safety gate and the plan.
-func (o *Options) judge(
+// checkAndPlan is the safety gate and the plan.
+func (o *Options) checkAndPlan(
 	ctx context.Context,
 	want *v1alpha1.SQLServerAvailabilityGroup,
 	rolls, grows bool,
 ) (*change.Plan, error) {
 	g := o.Group
 	p := &change.Plan{
-		Title: fmt.Sprintf("Resize %s/%s: %s", g.Namespace, g.Name, o.wish()),
+		Title: fmt.Sprintf("Resize %s/%s: %s", g.Namespace, g.Name, o.describeRequest()),
 		Level: change.Outage,
 		Word:  g.Name,
 	}
 	if grows {
-		if err := o.judgeStorage(ctx, p, &g.Spec.ServerSpec, " of every replica"); err != nil {
+		if err := o.planStorage(ctx, p, &g.Spec.ServerSpec, " of every replica"); err != nil {
 			return nil, err
 		}
 	}
 
 	if rolls {
-		editionLine(p, &want.Spec.ServerSpec, g.Status.Version)
+		addEditionLine(p, &want.Spec.ServerSpec, g.Status.Version)
 
-		if err := o.judgeRolling(ctx, p, want); err != nil {
+		if err := o.planRollout(ctx, p, want); err != nil {
 			return nil, err
 		}
 	}
 
 	p.Detail("after", "the operator continues without this command")
 
-	return p, o.PlanServerSpec(p, o.apply)
+	return p, o.PlanServerSpec(p, o.applyToSpec)
 }
 
-// expandable asks the StorageClass. A user who may not read it gets the answer from the operator.
-func (o *Options) expandable(ctx context.Context, name *string) (text string, checked bool, err error) {
+// checkExpandable asks the StorageClass. A user who may not read it gets the answer from the operator.
+func (o *Options) checkExpandable(ctx context.Context, name *string) (text string, checked bool, err error) {
 	var classes []storagev1.StorageClass
 
 	if name != nil && *name == "" {
@@ -101,7 +101,7 @@ func (o *Options) expandable(ctx context.Context, name *string) (text string, ch
 	return "StorageClass " + class.Name + " allows expansion", true, nil
 }
 
-func (o *Options) judgeRolling(ctx context.Context, p *change.Plan, want *v1alpha1.SQLServerAvailabilityGroup) error {
+func (o *Options) planRollout(ctx context.Context, p *change.Plan, want *v1alpha1.SQLServerAvailabilityGroup) error {
 	g := o.Group
 	if !g.Status.InitializationComplete {
 		p.Add("effect", "the servers start with these resources")
@@ -109,7 +109,7 @@ func (o *Options) judgeRolling(ctx context.Context, p *change.Plan, want *v1alph
 	}
 
 	primary := g.Status.PrimaryReplica
-	o.memoryLine(p, &want.Spec.ServerSpec)
+	o.addMemoryLine(p, &want.Spec.ServerSpec)
 
 	switch {
 	case change.DataReplicas(g) == 1:
@@ -150,8 +150,8 @@ func (o *Options) judgeRolling(ctx context.Context, p *change.Plan, want *v1alph
 	return nil
 }
 
-// memoryLine tells how much memory SQL Server itself may use.
-func (o *Options) memoryLine(p *change.Plan, want *v1alpha1.ServerSpec) {
+// addMemoryLine tells how much memory SQL Server itself may use.
+func (o *Options) addMemoryLine(p *change.Plan, want *v1alpha1.ServerSpec) {
 	if o.memory == nil {
 		return
 	}
@@ -166,15 +166,15 @@ func (o *Options) memoryLine(p *change.Plan, want *v1alpha1.ServerSpec) {
 	p.Add("memory", "%s; SQL Server itself uses up to %d MB", o.memory.String(), want.MemoryLimitMB())
 }
 
-// editionLine names the resources that the edition does not use.
-func editionLine(p *change.Plan, want *v1alpha1.ServerSpec, version string) {
+// addEditionLine names the resources that the edition does not use.
+func addEditionLine(p *change.Plan, want *v1alpha1.ServerSpec, version string) {
 	if text := server.BeyondEdition(want, version); text != "" {
 		p.Add("edition", "%s", text)
 	}
 }
 
-// wish lists the requested resources.
-func (o *Options) wish() string {
+// describeRequest lists the requested resources.
+func (o *Options) describeRequest() string {
 	var parts []string
 	for _, w := range o.volumes {
 		if w.Size != nil {
@@ -197,8 +197,8 @@ func (o *Options) wish() string {
 	return strings.Join(parts, ", ")
 }
 
-// patch is what is sent, as a merge patch.
-func (o *Options) patch(was *v1alpha1.ServerSpec) map[string]any {
+// mergePatch is what is sent, as a merge patch.
+func (o *Options) mergePatch(was *v1alpha1.ServerSpec) map[string]any {
 	spec := map[string]any{}
 	if len(o.volumes) > 0 {
 		spec["storage"] = o.storagePatch()
@@ -234,7 +234,7 @@ func (o *Options) patch(was *v1alpha1.ServerSpec) map[string]any {
 }
 
 func (o *Options) patchText(was *v1alpha1.ServerSpec) string {
-	b, err := json.Marshal(o.patch(was))
+	b, err := json.Marshal(o.mergePatch(was))
 	if err != nil { // maps of strings always marshal
 		return ""
 	}

@@ -23,9 +23,9 @@ func addDemand(demand change.Demand, claims []claim, size resource.Quantity) (gr
 	return grows
 }
 
-// judgeQuota refuses a demand that exceeds a quota of the namespace. Otherwise some volumes would grow,
+// checkQuota refuses a demand that exceeds a quota of the namespace. Otherwise some volumes would grow,
 // and the others not.
-func (o *Options) judgeQuota(ctx context.Context, p *change.Plan, demand change.Demand) error {
+func (o *Options) checkQuota(ctx context.Context, p *change.Plan, demand change.Demand) error {
 	s, err := o.Shortage(ctx, p, demand)
 	if s == nil {
 		return err

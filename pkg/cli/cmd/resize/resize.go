@@ -72,7 +72,7 @@ func (o *Options) Run(ctx context.Context) error {
 }
 
 func (o *Options) run(ctx context.Context, r *change.Result) error {
-	if err := o.parse(); err != nil {
+	if err := o.parseFlags(); err != nil {
 		return err
 	}
 
@@ -85,25 +85,25 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	}
 
 	if o.Instance != nil {
-		return o.instance(ctx, r)
+		return o.resizeInstance(ctx, r)
 	}
 
-	if err := o.refuseMissing(&o.Group.Spec.ServerSpec); err != nil {
+	if err := o.refuseMissingVolume(&o.Group.Spec.ServerSpec); err != nil {
 		return err
 	}
 
 	r.From, r.Order = o.Group.Status.PrimaryReplica, change.Order(o.Group)
 	want := o.Group.DeepCopy()
-	o.apply(&want.Spec.ServerSpec)
+	o.applyToSpec(&want.Spec.ServerSpec)
 
 	rolls := resourcesDiffer(&o.Group.Spec.ServerSpec, &want.Spec.ServerSpec)
 	grows := o.storageDiffers(&o.Group.Spec.ServerSpec)
 	if !rolls && !grows {
-		if !o.Dry() && !o.reached(o.Group) {
+		if !o.Dry() && !o.isGroupResized(o.Group) {
 			fmt.Fprintf(o.Streams.ErrOut, "%s already in the spec; following the change\n",
 				o.Streams.Mark(iostreams.MarkOK))
 
-			return o.follow(ctx, r)
+			return o.followGroup(ctx, r)
 		}
 
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s already has these resources\n", o.Streams.Mark(iostreams.MarkOK), o.Name)
@@ -113,7 +113,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		return nil
 	}
 
-	p, err := o.judge(ctx, want, rolls, grows)
+	p, err := o.checkAndPlan(ctx, want, rolls, grows)
 	if err != nil {
 		return err
 	}
@@ -124,27 +124,27 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	if applied, err := o.write(ctx, r, p); !applied {
+	if applied, err := o.confirmAndPatch(ctx, r, p); !applied {
 		return err
 	}
 
-	return o.follow(ctx, r)
+	return o.followGroup(ctx, r)
 }
 
-// write applies the plan to the spec of a group or an instance.
-func (o *Options) write(ctx context.Context, r *change.Result, p *change.Plan) (applied bool, err error) {
-	r.Plan, r.Request = p.Lines, o.patch(o.ServerSpec())
+// confirmAndPatch applies the plan to the spec of a group or an instance.
+func (o *Options) confirmAndPatch(ctx context.Context, r *change.Result, p *change.Plan) (applied bool, err error) {
+	r.Plan, r.Request = p.Lines, o.mergePatch(o.ServerSpec())
 
 	return o.Apply(r, p, o.patchText(o.ServerSpec()), func() error {
 		return o.PatchServer(ctx, "resize", func(s server.View) error {
-			o.apply(s.ServerSpec())
+			o.applyToSpec(s.ServerSpec())
 			return nil
 		})
 	})
 }
 
-// parse reads the quantities.
-func (o *Options) parse() (err error) {
+// parseFlags reads the quantities.
+func (o *Options) parseFlags() (err error) {
 	if o.volumes, err = o.Volumes.Parse(); err != nil {
 		return err
 	}
@@ -181,8 +181,8 @@ func (o *Options) parse() (err error) {
 // minMemory is what SQL Server needs to start.
 func minMemory() resource.Quantity { return resource.MustParse("2000Mi") }
 
-// apply writes the wish into a spec.
-func (o *Options) apply(spec *v1alpha1.ServerSpec) {
+// applyToSpec writes the wish into a spec.
+func (o *Options) applyToSpec(spec *v1alpha1.ServerSpec) {
 	for _, w := range o.volumes {
 		applyVolume(&spec.Storage, w)
 	}
@@ -210,10 +210,10 @@ func (o *Options) apply(spec *v1alpha1.ServerSpec) {
 }
 
 func resourcesDiffer(a, b *v1alpha1.ServerSpec) bool {
-	return !equal(a.Resources.Requests, b.Resources.Requests) || !equal(a.Resources.Limits, b.Resources.Limits)
+	return !haveSameCPUAndMemory(a.Resources.Requests, b.Resources.Requests) || !haveSameCPUAndMemory(a.Resources.Limits, b.Resources.Limits)
 }
 
-func equal(a, b corev1.ResourceList) bool {
+func haveSameCPUAndMemory(a, b corev1.ResourceList) bool {
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
 		x, hasX := a[name]
 		y, hasY := b[name]
@@ -225,14 +225,14 @@ func equal(a, b corev1.ResourceList) bool {
 	return true
 }
 
-// reached: the operator has seen the present spec, every pod runs with it, and every
+// isGroupResized: the operator has seen the present spec, every pod runs with it, and every
 // volume has its size.
-func (o *Options) reached(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+func (o *Options) isGroupResized(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 	if g.Status.ObservedGeneration != g.Generation {
 		return false
 	}
 
-	if _, pending := o.expansions(g, nil); pending != "" {
+	if _, pending := o.describeExpansions(g, nil); pending != "" {
 		return false
 	}
 
@@ -254,11 +254,11 @@ func (o *Options) reached(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 	return true
 }
 
-// follow until all replicas have what was asked for.
-func (o *Options) follow(ctx context.Context, r *change.Result) error {
+// followGroup until all replicas have what was asked for.
+func (o *Options) followGroup(ctx context.Context, r *change.Result) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
-	t.Done("%s requested", o.wish())
+	t.Done("%s requested", o.describeRequest())
 
 	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		if g.Status.ObservedGeneration != g.Generation {
@@ -266,7 +266,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 			return false, nil
 		}
 
-		if err := o.growth(t, g); err != nil {
+		if err := o.reportExpansions(t, g); err != nil {
 			return false, err
 		}
 
@@ -281,20 +281,20 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 			r.To = change.Rolling(t, g, r.Order, r.From)
 		}
 
-		if !o.reached(g) {
+		if !o.isGroupResized(g) {
 			return false, nil
 		}
 
-		t.Done("%s resized: %s", o.Name, o.wish())
+		t.Done("%s resized: %s", o.Name, o.describeRequest())
 		r.Result = change.ResultDone
 
 		return true, nil
 	})
 }
 
-// growth tells how far the volumes are; a class that cannot grow ends the waiting.
-func (o *Options) growth(t *change.Progress, g *v1alpha1.SQLServerAvailabilityGroup) error {
-	done, pending := o.expansions(g, nil)
+// reportExpansions tells how far the volumes are; a class that cannot grow ends the waiting.
+func (o *Options) reportExpansions(t *change.Progress, g *v1alpha1.SQLServerAvailabilityGroup) error {
+	done, pending := o.describeExpansions(g, nil)
 	for _, text := range done {
 		t.Done("%s", text)
 	}
@@ -303,7 +303,7 @@ func (o *Options) growth(t *change.Progress, g *v1alpha1.SQLServerAvailabilityGr
 		return nil
 	}
 
-	if err := o.unsupported(change.Condition(g, v1alpha1.ConditionStorageResizing), g.Generation); err != nil {
+	if err := o.refuseUnsupportedExpansion(change.Condition(g, v1alpha1.ConditionStorageResizing), g.Generation); err != nil {
 		return err
 	}
 
@@ -312,8 +312,8 @@ func (o *Options) growth(t *change.Progress, g *v1alpha1.SQLServerAvailabilityGr
 	return nil
 }
 
-// unsupported: the operator says that the class cannot grow.
-func (o *Options) unsupported(c metav1.Condition, generation int64) error {
+// refuseUnsupportedExpansion: the operator says that the class cannot grow.
+func (o *Options) refuseUnsupportedExpansion(c metav1.Condition, generation int64) error {
 	if c.Reason != v1alpha1.ReasonExpansionUnsupported || c.ObservedGeneration != generation {
 		return nil
 	}

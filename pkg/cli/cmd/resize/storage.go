@@ -76,8 +76,8 @@ func (o *Options) storagePatch() map[string]any {
 	return storage
 }
 
-// changes reports whether a wish asks for something else than the volume has in the spec.
-func changes(w volumeflags.Wish, v v1alpha1.Volume) (size, limit bool) {
+// compareVolume reports whether a wish asks for something else than the volume has in the spec.
+func compareVolume(w volumeflags.Wish, v v1alpha1.Volume) (size, limit bool) {
 	return w.Size != nil && v.Size.Cmp(*w.Size) != 0, w.MaxSize != nil &&
 		(v.MaxSize == nil || v.MaxSize.Cmp(*w.MaxSize) != 0)
 }
@@ -85,14 +85,14 @@ func changes(w volumeflags.Wish, v v1alpha1.Volume) (size, limit bool) {
 func (o *Options) storageDiffers(spec *v1alpha1.ServerSpec) bool {
 	return slices.ContainsFunc(o.volumes, func(w volumeflags.Wish) bool {
 		v, _ := volumeOf(&spec.Storage, w.Kind)
-		size, limit := changes(w, v)
+		size, limit := compareVolume(w, v)
 
 		return size || limit
 	})
 }
 
-// refuseMissing refuses a flag for a volume that the resource does not have.
-func (o *Options) refuseMissing(spec *v1alpha1.ServerSpec) error {
+// refuseMissingVolume refuses a flag for a volume that the resource does not have.
+func (o *Options) refuseMissingVolume(spec *v1alpha1.ServerSpec) error {
 	for _, w := range o.volumes {
 		if _, has := volumeOf(&spec.Storage, w.Kind); has {
 			continue
@@ -109,8 +109,8 @@ func (o *Options) refuseMissing(spec *v1alpha1.ServerSpec) error {
 	return nil
 }
 
-// judgeStorage adds the changes of the volumes to the plan, or refuses them. suffix follows the name of a volume.
-func (o *Options) judgeStorage(ctx context.Context, p *change.Plan, spec *v1alpha1.ServerSpec, suffix string) error {
+// planStorage adds the changes of the volumes to the plan, or refuses them. suffix follows the name of a volume.
+func (o *Options) planStorage(ctx context.Context, p *change.Plan, spec *v1alpha1.ServerSpec, suffix string) error {
 	want := spec.Storage.DeepCopy()
 
 	more := change.Demand{}
@@ -124,19 +124,19 @@ func (o *Options) judgeStorage(ctx context.Context, p *change.Plan, spec *v1alph
 			return err
 		}
 
-		size, limit := changes(w, was)
+		size, limit := compareVolume(w, was)
 		if !size && !limit {
 			continue
 		}
 
-		claims, err := o.claims(ctx, was)
+		claims, err := o.readClaims(ctx, was)
 		if err != nil {
 			return err
 		}
 
 		whose := fmt.Sprintf("the %s volume%s", w.Kind, suffix)
 		if size {
-			if err := o.judgeSize(p, whose, claims, now.Size); err != nil {
+			if err := o.planSize(p, whose, claims, now.Size); err != nil {
 				return err
 			}
 		}
@@ -149,7 +149,7 @@ func (o *Options) judgeStorage(ctx context.Context, p *change.Plan, spec *v1alph
 			continue
 		}
 
-		if err := o.judgeClasses(ctx, p, claims); err != nil {
+		if err := o.checkStorageClasses(ctx, p, claims); err != nil {
 			return err
 		}
 
@@ -164,12 +164,12 @@ func (o *Options) judgeStorage(ctx context.Context, p *change.Plan, spec *v1alph
 		"no downtime if the CSI driver expands volumes online; otherwise pods are restarted one at a time; "+
 			"if the driver rejects the request, its error is shown")
 
-	return o.judgeQuota(ctx, p, more)
+	return o.checkQuota(ctx, p, more)
 }
 
 // addGrowth says what a new limit of automatic growth does.
 func addGrowth(p *change.Plan, whose string, claims []claim, v v1alpha1.Volume) {
-	if has := smallest(claims); has.Cmp(*v.MaxSize) >= 0 {
+	if has := smallestSize(claims); has.Cmp(*v.MaxSize) >= 0 {
 		p.Add("growth", "%s already has %s, so it does not grow automatically with a limit of %s",
 			whose, &has, v.MaxSize)
 
@@ -179,13 +179,13 @@ func addGrowth(p *change.Plan, whose string, claims []claim, v v1alpha1.Volume) 
 	p.Add("growth", "%s is expanded automatically up to %s", whose, v.MaxSize)
 }
 
-func smallest(claims []claim) resource.Quantity {
-	return slices.MinFunc(claims, func(a, b claim) int { return a.has.Cmp(b.has) }).has
+func smallestSize(claims []claim) resource.Quantity {
+	return slices.MinFunc(claims, func(a, b claim) int { return a.minSize.Cmp(b.minSize) }).minSize
 }
 
-// judgeSize compares a new size with the smallest of the volumes.
-func (o *Options) judgeSize(p *change.Plan, whose string, claims []claim, size resource.Quantity) error {
-	has := smallest(claims)
+// planSize compares a new size with the smallest of the volumes.
+func (o *Options) planSize(p *change.Plan, whose string, claims []claim, size resource.Quantity) error {
+	has := smallestSize(claims)
 	switch size.Cmp(has) {
 	case -1:
 		hint := "for smaller volumes, create a new group"
@@ -204,7 +204,7 @@ func (o *Options) judgeSize(p *change.Plan, whose string, claims []claim, size r
 	return nil
 }
 
-func (o *Options) judgeClasses(ctx context.Context, p *change.Plan, claims []claim) error {
+func (o *Options) checkStorageClasses(ctx context.Context, p *change.Plan, claims []claim) error {
 	seen := map[string]bool{}
 	for _, c := range claims {
 		if seen[c.className()] {
@@ -213,7 +213,7 @@ func (o *Options) judgeClasses(ctx context.Context, p *change.Plan, claims []cla
 
 		seen[c.className()] = true
 
-		expansion, checked, err := o.expandable(ctx, c.class)
+		expansion, checked, err := o.checkExpandable(ctx, c.class)
 		if err != nil {
 			return err
 		}

@@ -33,9 +33,9 @@ func (o *Options) windowLine(i *v1alpha1.SQLServerInstance) (string, error) {
 	}
 }
 
-// scheduled returns the condition that says so if all that is left of the change waits for the restart
+// findScheduledRestart returns the condition that says so if all that is left of the change waits for the restart
 // window, and otherwise nil.
-func scheduled(i *v1alpha1.SQLServerInstance, expanding bool) *metav1.Condition {
+func findScheduledRestart(i *v1alpha1.SQLServerInstance, expanding bool) *metav1.Condition {
 	for _, kind := range []string{v1alpha1.ConditionStorageResizing, v1alpha1.ConditionRollingChange} {
 		c := meta.FindStatusCondition(i.Status.Conditions, kind)
 		if c != nil &&
