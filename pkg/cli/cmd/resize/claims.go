@@ -16,9 +16,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
-// claim is what is known of one PVC. has is the size below which it cannot go.
+// claim is what is known of one PVC.
 type claim struct {
-	requested, minSize resource.Quantity
+	requested resource.Quantity
+	// minSize is the size below which the PVC cannot go.
+	minSize resource.Quantity
 	// class is nil if it is not known.
 	class *string
 }
@@ -31,43 +33,48 @@ func (c claim) className() string {
 	return *c.class
 }
 
-// readClaims returns the PVCs of one kind, at least one. The status stands in for PVCs that the user may not read, and the
-// spec for those that the status does not show.
-func (o *Options) readClaims(ctx context.Context, v v1alpha1.Volume) (all []claim, _ error) {
+// readClaims returns the PVCs of one kind, at least one. The status stands in for PVCs that the user may not read, and
+// the spec for those that the status does not show.
+func (o *Options) readClaims(ctx context.Context, volume v1alpha1.Volume) (claims []claim, _ error) {
 	var list corev1.PersistentVolumeClaimList
-	if err := o.Client.List(ctx, &list, client.InNamespace(o.Namespace), client.MatchingLabels{
-		v1alpha1.LabelInstance: o.Name,
-	}); err != nil && !apierrors.IsForbidden(err) {
+
+	ofServer := client.MatchingLabels{v1alpha1.LabelInstance: o.Name}
+	err := o.Client.List(ctx, &list, client.InNamespace(o.Namespace), ofServer)
+	if err != nil && !apierrors.IsForbidden(err) {
 		return nil, fmt.Errorf("list the PVCs of %s: %w", o.Name, err)
 	}
 
-	for _, s := range volumesInStatus(o.Group, o.Instance, v.Kind) {
-		c := claim{requested: v.Size, class: v.StorageClassName}
+	for _, status := range volumesInStatus(o.Group, o.Instance, volume.Kind) {
+		current := claim{requested: volume.Size, class: volume.StorageClassName}
+
 		capacity := resource.Quantity{}
-		if i := slices.IndexFunc(list.Items, func(c corev1.PersistentVolumeClaim) bool {
-			return c.Name == v.Kind.ClaimName(s.replica)
-		}); i >= 0 {
+		isOfReplica := func(pvc corev1.PersistentVolumeClaim) bool {
+			return pvc.Name == volume.Kind.ClaimName(status.replica)
+		}
+		if i := slices.IndexFunc(list.Items, isOfReplica); i >= 0 {
 			pvc := &list.Items[i]
-			c.requested, capacity, c.class = *pvc.Spec.Resources.Requests.Storage(), *pvc.Status.Capacity.Storage(),
-				pvc.Spec.StorageClassName
-		} else if q, err := resource.ParseQuantity(s.Requested); err == nil {
-			c.requested, capacity = q, s.capacity()
+			current.requested = *pvc.Spec.Resources.Requests.Storage()
+			current.class = pvc.Spec.StorageClassName
+			capacity = *pvc.Status.Capacity.Storage()
+		} else if q, err := resource.ParseQuantity(status.Requested); err == nil {
+			current.requested = q
+			capacity = status.capacity()
 		}
 
 		// An expansion that has not finished can be lowered.
-		c.minSize = c.requested
-		if !capacity.IsZero() && capacity.Cmp(c.minSize) < 0 {
-			c.minSize = capacity
+		current.minSize = current.requested
+		if !capacity.IsZero() && capacity.Cmp(current.minSize) < 0 {
+			current.minSize = capacity
 		}
 
-		all = append(all, c)
+		claims = append(claims, current)
 	}
 
-	if len(all) == 0 {
-		all = append(all, claim{requested: v.Size, minSize: v.Size, class: v.StorageClassName})
+	if len(claims) == 0 {
+		claims = append(claims, claim{requested: volume.Size, minSize: volume.Size, class: volume.StorageClassName})
 	}
 
-	return all, nil
+	return claims, nil
 }
 
 // replicaVolume is the status of one replica's volume, which is empty if there is none yet.
@@ -84,76 +91,78 @@ func (s replicaVolume) capacity() resource.Quantity {
 
 // volumesInStatus returns the volumes of one kind of an instance or, if that is nil, of a group.
 func volumesInStatus(
-	g *v1alpha1.SQLServerAvailabilityGroup,
-	i *v1alpha1.SQLServerInstance,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	instance *v1alpha1.SQLServerInstance,
 	kind v1alpha1.VolumeKind,
-) (all []replicaVolume) {
+) (volumes []replicaVolume) {
 	add := func(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) {
-		s := replicaVolume{replica: replica}
+		status := replicaVolume{replica: replica}
 		if at := slices.IndexFunc(others, func(v v1alpha1.NamedVolumeStatus) bool { return v.Name == kind }); at >= 0 {
-			s.VolumeStatus = others[at].VolumeStatus
+			status.VolumeStatus = others[at].VolumeStatus
 		} else if kind == v1alpha1.VolumeData && data != nil {
-			s.VolumeStatus = *data
+			status.VolumeStatus = *data
 		}
 
-		all = append(all, s)
+		volumes = append(volumes, status)
 	}
-	if i != nil {
-		add(i.ReplicaName(), i.Status.Volume, i.Status.Volumes)
-		return all
+	if instance != nil {
+		add(instance.ReplicaName(), instance.Status.Volume, instance.Status.Volumes)
+		return volumes
 	}
 
-	for _, name := range g.ReplicaNames() {
-		if !slices.ContainsFunc(g.VolumesOf(name), func(v v1alpha1.Volume) bool { return v.Kind == kind }) {
+	for _, name := range group.ReplicaNames() {
+		if !slices.ContainsFunc(group.VolumesOf(name), func(v v1alpha1.Volume) bool { return v.Kind == kind }) {
 			continue
 		}
 
-		if s := change.StatusOf(g, name); s != nil {
-			add(name, s.Volume, s.Volumes)
+		if status := change.StatusOf(group, name); status != nil {
+			add(name, status.Volume, status.Volumes)
 		} else {
 			add(name, nil, nil)
 		}
 	}
 
-	return all
+	return volumes
 }
 
-// describeExpansions describes how far the volumes are: a sentence for each that has its size, and one for all others, or "".
+// describeExpansions describes how far the expansion of the volumes is, for an instance or, if that is nil, a group.
+// done has a sentence for each volume that has its size. pending says what all others wait for, or is "".
 func (o *Options) describeExpansions(
-	g *v1alpha1.SQLServerAvailabilityGroup,
-	i *v1alpha1.SQLServerInstance,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	instance *v1alpha1.SQLServerInstance,
 ) (done []string, pending string) {
-	var texts []string
+	var reasons []string
 	waiting := map[string][]string{} // volumes by what they wait for
-	for _, w := range o.volumes {
-		if w.Size == nil {
+	for _, wanted := range o.volumes {
+		if wanted.Size == nil {
 			continue
 		}
 
-		for _, s := range volumesInStatus(g, i, w.Kind) {
-			volume := "volume of " + s.replica
-			name := s.replica
-			if w.Kind != v1alpha1.VolumeData {
-				volume, name = string(w.Kind)+" "+volume, w.Kind.ClaimName(s.replica)
+		for _, status := range volumesInStatus(group, instance, wanted.Kind) {
+			volume := "volume of " + status.replica
+			name := status.replica
+			if wanted.Kind != v1alpha1.VolumeData {
+				volume = string(wanted.Kind) + " " + volume
+				name = wanted.Kind.ClaimName(status.replica)
 			}
 
-			if has := s.capacity(); has.Cmp(*w.Size) >= 0 {
-				done = append(done, volume+" expanded to "+s.Capacity)
+			if has := status.capacity(); has.Cmp(*wanted.Size) >= 0 {
+				done = append(done, volume+" expanded to "+status.Capacity)
 				continue
 			}
 
-			text := cmp.Or(s.Message, "waiting to be expanded")
+			text := cmp.Or(status.Message, "waiting to be expanded")
 			if waiting[text] == nil {
-				texts = append(texts, text)
+				reasons = append(reasons, text)
 			}
 
 			waiting[text] = append(waiting[text], name)
 		}
 	}
 
-	for at, text := range texts {
-		texts[at] = strings.Join(waiting[text], ", ") + ": " + text
+	for at, text := range reasons {
+		reasons[at] = strings.Join(waiting[text], ", ") + ": " + text
 	}
 
-	return done, strings.Join(texts, "; ")
+	return done, strings.Join(reasons, "; ")
 }

@@ -13,77 +13,80 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 )
 
-// resizeInstance is the same for a standalone server, which no replica can take over.
-func (o *Options) resizeInstance(ctx context.Context, r *change.Result) error {
-	i := o.Instance
-	if err := o.refuseMissingVolume(&i.Spec.ServerSpec); err != nil {
+// resizeInstance checks, confirms and applies the change for a standalone instance, and follows it. New CPU or memory
+// means downtime, because no replica can take over.
+func (o *Options) resizeInstance(ctx context.Context, result *change.Result) error {
+	instance := o.Instance
+	if err := o.refuseMissingVolume(&instance.Spec.ServerSpec); err != nil {
 		return err
 	}
 
-	window, err := o.windowLine(i)
+	window, err := o.windowLine(instance)
 	if err != nil {
 		return err
 	}
 
-	want := i.DeepCopy()
-	o.applyToSpec(&want.Spec.ServerSpec)
+	desired := instance.DeepCopy()
+	o.applyToSpec(&desired.Spec.ServerSpec)
 
-	rolls := resourcesDiffer(&i.Spec.ServerSpec, &want.Spec.ServerSpec)
-	grows := o.storageDiffers(&i.Spec.ServerSpec)
-	if !rolls && !grows {
-		if !o.Dry() && !o.isInstanceResized(i) {
+	replacesPod := resourcesDiffer(&instance.Spec.ServerSpec, &desired.Spec.ServerSpec)
+	changesStorage := o.storageDiffers(&instance.Spec.ServerSpec)
+	if !replacesPod && !changesStorage {
+		if !o.Dry() && !o.isInstanceResized(instance) {
 			fmt.Fprintf(o.Streams.ErrOut, "%s already in the spec; following the change\n",
 				o.Streams.Mark(iostreams.MarkOK))
 
-			return o.followInstance(ctx, r)
+			return o.followInstance(ctx, result)
 		}
 
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s already has these resources\n", o.Streams.Mark(iostreams.MarkOK), o.Name)
-		r.Result = change.ResultAlreadySo
-		r.Message = "no change needed"
+		result.Result = change.ResultAlreadySo
+		result.Message = "no change needed"
 
 		return nil
 	}
 
-	p := &change.Plan{
-		Title: fmt.Sprintf("Resize %s/%s: %s", i.Namespace, i.Name, o.describeRequest()),
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Resize %s/%s: %s", instance.Namespace, instance.Name, o.describeRequest()),
 		Level: change.Outage,
-		Word:  i.Name,
+		Word:  instance.Name,
 	}
-	if grows {
-		if err := o.planStorage(ctx, p, &i.Spec.ServerSpec, ""); err != nil {
+	if changesStorage {
+		if err := o.planStorage(ctx, plan, &instance.Spec.ServerSpec, ""); err != nil {
 			return err
 		}
 	}
 
-	if rolls {
+	if replacesPod {
 		if err := o.Intend(ctx, running.Change{Kind: running.Rollout}); err != nil {
 			return err
 		}
 
-		o.addMemoryLine(p, &want.Spec.ServerSpec)
-		addEditionLine(p, &want.Spec.ServerSpec, i.Status.Version)
-		p.Add("effect", "the pod is replaced: the server is down until it has restarted")
+		o.addMemoryLine(plan, &desired.Spec.ServerSpec)
+		addEditionLine(plan, &desired.Spec.ServerSpec, instance.Status.Version)
+		plan.Add("effect", "the pod is replaced: the server is down until it has restarted")
 	}
 
 	if window != "" {
-		p.Add("waits", "%s", window)
+		plan.Add("waits", "%s", window)
 	}
 
-	if err := o.PlanServerSpec(p, o.applyToSpec); err != nil {
+	if err := o.PlanServerSpec(plan, o.applyToSpec); err != nil {
 		return err
 	}
 
-	if applied, err := o.confirmAndPatch(ctx, r, p); !applied {
+	if applied, err := o.confirmAndPatch(ctx, result, plan); !applied {
 		return err
 	}
 
-	return o.followInstance(ctx, r)
+	return o.followInstance(ctx, result)
 }
 
-// isInstanceResized: the operator has seen the present spec, and the server has it.
-func (o *Options) isInstanceResized(i *v1alpha1.SQLServerInstance) bool {
-	if _, pending := o.describeExpansions(nil, i); i.Status.ObservedGeneration != i.Generation || pending != "" {
+// isInstanceResized reports whether the operator has seen the present spec, the volumes have their sizes, and the
+// server runs with the new resources.
+func (o *Options) isInstanceResized(instance *v1alpha1.SQLServerInstance) bool {
+	if _, pending := o.describeExpansions(nil, instance); instance.Status.ObservedGeneration != instance.Generation ||
+		pending != "" {
 		return false
 	}
 
@@ -91,55 +94,57 @@ func (o *Options) isInstanceResized(i *v1alpha1.SQLServerInstance) bool {
 		return true
 	}
 
-	c := meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionRollingChange)
+	c := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionRollingChange)
 
-	return c != nil &&
-		c.Status == metav1.ConditionFalse &&
-		c.ObservedGeneration == i.Generation &&
-		i.Status.Phase == v1alpha1.PhaseRunning
+	rolledOut := c != nil && c.Status == metav1.ConditionFalse && c.ObservedGeneration == instance.Generation
+
+	return rolledOut && instance.Status.Phase == v1alpha1.PhaseRunning
 }
 
-func (o *Options) followInstance(ctx context.Context, r *change.Result) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
-	t.Done("%s requested", o.describeRequest())
+// followInstance prints progress until the instance is resized, or until the rest of the change waits for
+// the restart window.
+func (o *Options) followInstance(ctx context.Context, result *change.Result) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("%s requested", o.describeRequest())
 
-	return o.FollowInstance(ctx, t, func(i *v1alpha1.SQLServerInstance) (bool, error) {
-		if i.Status.ObservedGeneration != i.Generation {
-			t.Step("waiting for the operator to accept the request")
+	return o.FollowInstance(ctx, progress, func(instance *v1alpha1.SQLServerInstance) (bool, error) {
+		if instance.Status.ObservedGeneration != instance.Generation {
+			progress.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
 
-		_, pending := o.describeExpansions(nil, i)
-		if c := meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionStorageResizing); c != nil &&
-			pending != "" {
-			if err := o.refuseUnsupportedExpansion(*c, i.Generation); err != nil {
+		_, pending := o.describeExpansions(nil, instance)
+		resizing := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionStorageResizing)
+		if resizing != nil && pending != "" {
+			if err := o.refuseUnsupportedExpansion(*resizing, instance.Generation); err != nil {
 				return false, err
 			}
 		}
 
-		switch c := findScheduledRestart(i, pending != ""); {
-		case c != nil && !o.isInstanceResized(i):
-			t.Warn("%s", c.Message)
-			r.Result = change.ResultRunning
-			r.Reason = c.Reason
-			r.Message = c.Message
+		scheduled := findScheduledRestart(instance, pending != "")
+		switch {
+		case scheduled != nil && !o.isInstanceResized(instance):
+			progress.Warn("%s", scheduled.Message)
+			result.Result = change.ResultRunning
+			result.Reason = scheduled.Reason
+			result.Message = scheduled.Message
 
 			return true, nil
 		case !o.Wait:
-			t.Done("accepted; the operator continues in the background")
-			r.Result = change.ResultRunning
+			progress.Done("accepted; the operator continues in the background")
+			result.Result = change.ResultRunning
 
 			return true, nil
-		case o.isInstanceResized(i):
-			t.Done("%s resized: %s", i.Name, o.describeRequest())
-			r.Result = change.ResultDone
+		case o.isInstanceResized(instance):
+			progress.Done("%s resized: %s", instance.Name, o.describeRequest())
+			result.Result = change.ResultDone
 
 			return true, nil
 		case pending != "":
-			t.Step("%s", pending)
-		case i.Status.Reason != "":
-			t.Step("%s", i.Status.Reason)
+			progress.Step("%s", pending)
+		case instance.Status.Reason != "":
+			progress.Step("%s", instance.Status.Reason)
 		}
 
 		return false, nil

@@ -16,67 +16,69 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// checkAndPlan is the safety gate and the plan.
+// checkAndPlan returns the plan for resizing a group, or an error if its volumes cannot be changed as requested.
 func (o *Options) checkAndPlan(
 	ctx context.Context,
-	want *v1alpha1.SQLServerAvailabilityGroup,
-	rolls, grows bool,
+	desired *v1alpha1.SQLServerAvailabilityGroup,
+	replacesPods, changesStorage bool,
 ) (*change.Plan, error) {
-	g := o.Group
-	p := &change.Plan{
-		Title: fmt.Sprintf("Resize %s/%s: %s", g.Namespace, g.Name, o.describeRequest()),
+	group := o.Group
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Resize %s/%s: %s", group.Namespace, group.Name, o.describeRequest()),
 		Level: change.Outage,
-		Word:  g.Name,
+		Word:  group.Name,
 	}
-	if grows {
-		if err := o.planStorage(ctx, p, &g.Spec.ServerSpec, " of every replica"); err != nil {
+	if changesStorage {
+		if err := o.planStorage(ctx, plan, &group.Spec.ServerSpec, " of every replica"); err != nil {
 			return nil, err
 		}
 	}
 
-	if rolls {
-		addEditionLine(p, &want.Spec.ServerSpec, g.Status.Version)
+	if replacesPods {
+		addEditionLine(plan, &desired.Spec.ServerSpec, group.Status.Version)
 
-		if err := o.planRollout(ctx, p, want); err != nil {
+		if err := o.planRollout(ctx, plan, desired); err != nil {
 			return nil, err
 		}
 	}
 
-	p.Detail("after", "the operator continues without this command")
+	plan.Detail("after", "the operator continues without this command")
 
-	return p, o.PlanServerSpec(p, o.applyToSpec)
+	return plan, o.PlanServerSpec(plan, o.applyToSpec)
 }
 
-// checkExpandable asks the StorageClass. A user who may not read it gets the answer from the operator.
-func (o *Options) checkExpandable(ctx context.Context, name *string) (text string, checked bool, err error) {
+// checkExpandable returns an error if the StorageClass does not allow expansion, and otherwise a line for the plan.
+// className is nil if the class is not known. checked is false if the check is left to the operator, as for a user who
+// may not read the class.
+func (o *Options) checkExpandable(ctx context.Context, className *string) (text string, checked bool, err error) {
 	var classes []storagev1.StorageClass
 
-	if name != nil && *name == "" {
+	if className != nil && *className == "" {
 		return "", false, exit.Errorf(exit.Refused, "",
 			"cannot resize: the PVCs have no StorageClass that can expand them")
 	}
 
-	if name != nil {
+	if className != nil {
 		var class storagev1.StorageClass
 
-		err := o.Client.Get(ctx, client.ObjectKey{Name: *name}, &class)
+		err := o.Client.Get(ctx, client.ObjectKey{Name: *className}, &class)
 		switch {
 		case apierrors.IsNotFound(err):
 			return "", false, exit.Errorf(exit.Refused, o.Factory.Program().Kubectl("get storageclass"),
-				"cannot resize: StorageClass %s no longer exists", *name)
+				"cannot resize: StorageClass %s no longer exists", *className)
 		case apierrors.IsForbidden(err):
 			return "the operator checks whether the StorageClass allows expansion: you are not allowed to read it",
 				false, nil
 		case err != nil:
-			return "", false, fmt.Errorf("read StorageClass %s: %w", *name, err)
+			return "", false, fmt.Errorf("read StorageClass %s: %w", *className, err)
 		}
 
 		classes = append(classes, class)
 	} else {
-		// The claims have the class that was the default when they were made; the operator knows which.
+		// The claims have the class that was the default when they were created; the operator knows which.
 		var list storagev1.StorageClassList
 		if err := o.Client.List(ctx, &list); err != nil {
-			return "the operator checks whether the StorageClass allows expansion: you are not allowed to read it", false, nil //nolint:nilerr // a courtesy
+			return "the operator checks whether the StorageClass allows expansion: you are not allowed to read it", false, nil //nolint:nilerr // the check is optional
 		}
 
 		for _, c := range list.Items {
@@ -101,88 +103,93 @@ func (o *Options) checkExpandable(ctx context.Context, name *string) (text strin
 	return "StorageClass " + class.Name + " allows expansion", true, nil
 }
 
-func (o *Options) planRollout(ctx context.Context, p *change.Plan, want *v1alpha1.SQLServerAvailabilityGroup) error {
-	g := o.Group
-	if !g.Status.InitializationComplete {
-		p.Add("effect", "the servers start with these resources")
+// planRollout adds to the plan how the pods of a group are replaced for new CPU or memory, and what that waits for.
+func (o *Options) planRollout(
+	ctx context.Context,
+	plan *change.Plan,
+	desired *v1alpha1.SQLServerAvailabilityGroup,
+) error {
+	group := o.Group
+	if !group.Status.InitializationComplete {
+		plan.Add("effect", "the servers start with these resources")
 		return nil
 	}
 
-	primary := g.Status.PrimaryReplica
-	o.addMemoryLine(p, &want.Spec.ServerSpec)
+	primary := group.Status.PrimaryReplica
+	o.addMemoryLine(plan, &desired.Spec.ServerSpec)
 
 	switch {
-	case change.DataReplicas(g) == 1:
-		p.Add("effect", "writes stop until SQL Server has restarted: there is no other replica")
+	case change.DataReplicas(group) == 1:
+		plan.Add("effect", "writes stop until SQL Server has restarted: there is no other replica")
 		return nil
 	case primary == "":
-		p.Add("effect", "there is no primary: pods are replaced as soon as there is one")
-	case g.RestartsInPlace(primary) != "":
-		o.AddMove(ctx, p, false)
-		p.Add("waits", "primary %s is not replaced before you move the primary or run %s",
-			primary, o.Command("restart", g.Name, primary))
-	case len(change.Judge(g, primary).Successors) == 0:
-		p.Add("effect",
+		plan.Add("effect", "there is no primary: pods are replaced as soon as there is one")
+	case group.RestartsInPlace(primary) != "":
+		o.AddMove(ctx, plan, false)
+		plan.Add("waits", "primary %s is not replaced before you move the primary or run %s",
+			primary, o.Command("restart", group.Name, primary))
+	case len(change.Judge(group, primary).Successors) == 0:
+		plan.Add("effect",
 			"secondaries first; primary %s is replaced when a replica can take over without data loss; now none can",
 			primary)
-		o.AddLeftBehind(p)
+		o.AddLeftBehind(plan)
 	default:
-		o.AddMove(ctx, p, false)
+		o.AddMove(ctx, plan, false)
 	}
 
-	p.Add("order", "%s", change.OrderText(g))
-	change.AddFailoverGap(p, g, change.Order(g))
+	plan.Add("order", "%s", change.OrderText(group))
+	change.AddFailoverGap(plan, group, change.Order(group))
 
-	for _, name := range change.Order(g) {
-		w := change.Judge(g, name)
-		if text := w.Describe(); text != "" && !w.Primary {
-			p.Add("writes", "while %s is down: %s", name, text)
+	for _, name := range change.Order(group) {
+		impact := change.Judge(group, name)
+		if text := impact.Describe(); text != "" && !impact.Primary {
+			plan.Add("writes", "while %s is down: %s", name, text)
 			break
 		}
 	}
 
-	for _, s := range g.Status.ReplicaStatuses {
-		if s.Fenced {
-			p.Add("waits", "%s is fenced: the others are replaced after you unfence it", s.Name)
+	for _, replica := range group.Status.ReplicaStatuses {
+		if replica.Fenced {
+			plan.Add("waits", "%s is fenced: the others are replaced after you unfence it", replica.Name)
 		}
 	}
 
 	return nil
 }
 
-// addMemoryLine tells how much memory SQL Server itself may use.
-func (o *Options) addMemoryLine(p *change.Plan, want *v1alpha1.ServerSpec) {
+// addMemoryLine adds to the plan how much of the new memory SQL Server itself may use.
+func (o *Options) addMemoryLine(plan *change.Plan, desired *v1alpha1.ServerSpec) {
 	if o.memory == nil {
 		return
 	}
 
-	if fixed, ok := want.MSSQLConf["memory.memorylimitmb"]; ok {
-		p.Add("memory", "%s; SQL Server itself uses up to %s MB, as set in spec.mssqlConf, and this does not change",
+	if fixed, ok := desired.MSSQLConf["memory.memorylimitmb"]; ok {
+		plan.Add("memory", "%s; SQL Server itself uses up to %s MB, as set in spec.mssqlConf, and this does not change",
 			o.memory.String(), fixed)
 
 		return
 	}
 
-	p.Add("memory", "%s; SQL Server itself uses up to %d MB", o.memory.String(), want.MemoryLimitMB())
+	plan.Add("memory", "%s; SQL Server itself uses up to %d MB", o.memory.String(), desired.MemoryLimitMB())
 }
 
-// addEditionLine names the resources that the edition does not use.
-func addEditionLine(p *change.Plan, want *v1alpha1.ServerSpec, version string) {
-	if text := server.BeyondEdition(want, version); text != "" {
-		p.Add("edition", "%s", text)
+// addEditionLine adds to the plan which of the resources the edition does not use.
+func addEditionLine(plan *change.Plan, desired *v1alpha1.ServerSpec, version string) {
+	if text := server.BeyondEdition(desired, version); text != "" {
+		plan.Add("edition", "%s", text)
 	}
 }
 
 // describeRequest lists the requested resources.
 func (o *Options) describeRequest() string {
 	var parts []string
-	for _, w := range o.volumes {
-		if w.Size != nil {
-			parts = append(parts, w.Kind.SizeFlag()+" "+w.Size.String())
+	for _, wanted := range o.volumes {
+		if wanted.Size != nil {
+			parts = append(parts, wanted.Kind.SizeFlag()+" "+wanted.Size.String())
 		}
 
-		if w.MaxSize != nil {
-			parts = append(parts, w.Kind.MaxSizeFlag()+" "+w.MaxSize.String())
+		if wanted.MaxSize != nil {
+			parts = append(parts, wanted.Kind.MaxSizeFlag()+" "+wanted.MaxSize.String())
 		}
 	}
 
@@ -197,8 +204,8 @@ func (o *Options) describeRequest() string {
 	return strings.Join(parts, ", ")
 }
 
-// mergePatch is what is sent, as a merge patch.
-func (o *Options) mergePatch(was *v1alpha1.ServerSpec) map[string]any {
+// mergePatch returns the change as a JSON merge patch, which the result and a dry run show.
+func (o *Options) mergePatch(current *v1alpha1.ServerSpec) map[string]any {
 	spec := map[string]any{}
 	if len(o.volumes) > 0 {
 		spec["storage"] = o.storagePatch()
@@ -207,12 +214,13 @@ func (o *Options) mergePatch(was *v1alpha1.ServerSpec) map[string]any {
 	requests := map[string]any{}
 	limits := map[string]any{}
 	if o.memory != nil {
-		requests["memory"], limits["memory"] = o.memory.String(), o.memory.String()
+		requests["memory"] = o.memory.String()
+		limits["memory"] = o.memory.String()
 	}
 
 	if o.cpu != nil {
 		requests["cpu"] = o.cpu.String()
-		if _, limited := was.Resources.Limits["cpu"]; limited {
+		if _, limited := current.Resources.Limits["cpu"]; limited {
 			limits["cpu"] = o.cpu.String()
 		}
 	}
@@ -233,8 +241,8 @@ func (o *Options) mergePatch(was *v1alpha1.ServerSpec) map[string]any {
 	return map[string]any{"spec": spec}
 }
 
-func (o *Options) patchText(was *v1alpha1.ServerSpec) string {
-	b, err := json.Marshal(o.mergePatch(was))
+func (o *Options) patchText(current *v1alpha1.ServerSpec) string {
+	b, err := json.Marshal(o.mergePatch(current))
 	if err != nil { // maps of strings always marshal
 		return ""
 	}

@@ -22,7 +22,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 )
 
-// Options of one call.
+// Options holds the flags of one call of the command, as typed and as parsed.
 type Options struct {
 	change.Call
 	CPU, Memory string
@@ -32,7 +32,7 @@ type Options struct {
 	volumes     []volumeflags.Wish
 }
 
-// New is the command.
+// New returns the resize command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: "resize"}}
 	cmd := &cobra.Command{
@@ -58,20 +58,20 @@ switchover, the old primary last. SQL Server's own memory limit follows that of 
 		},
 	}
 	o.AddTo(cmd, 15*time.Minute)
-	fl := cmd.Flags()
-	o.Volumes.AddForResize(fl)
-	fl.StringVar(&o.CPU, "cpu", "", "CPU request of each server; an existing CPU limit is changed too")
-	fl.StringVar(&o.Memory, "memory", "", "Memory request and limit of each server, at least 2000Mi")
+	flags := cmd.Flags()
+	o.Volumes.AddForResize(flags)
+	flags.StringVar(&o.CPU, "cpu", "", "CPU request of each server; an existing CPU limit is changed too")
+	flags.StringVar(&o.Memory, "memory", "", "Memory request and limit of each server, at least 2000Mi")
 
 	return cmd
 }
 
-// Run checks, asks, patches the spec and follows.
+// Run checks the new sizes, asks for confirmation, patches the spec and follows the change.
 func (o *Options) Run(ctx context.Context) error {
 	return o.Do(ctx, &change.Result{}, o.run)
 }
 
-func (o *Options) run(ctx context.Context, r *change.Result) error {
+func (o *Options) run(ctx context.Context, result *change.Result) error {
 	if err := o.parseFlags(); err != nil {
 		return err
 	}
@@ -85,57 +85,64 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	}
 
 	if o.Instance != nil {
-		return o.resizeInstance(ctx, r)
+		return o.resizeInstance(ctx, result)
 	}
 
 	if err := o.refuseMissingVolume(&o.Group.Spec.ServerSpec); err != nil {
 		return err
 	}
 
-	r.From, r.Order = o.Group.Status.PrimaryReplica, change.Order(o.Group)
-	want := o.Group.DeepCopy()
-	o.applyToSpec(&want.Spec.ServerSpec)
+	result.From = o.Group.Status.PrimaryReplica
+	result.Order = change.Order(o.Group)
 
-	rolls := resourcesDiffer(&o.Group.Spec.ServerSpec, &want.Spec.ServerSpec)
-	grows := o.storageDiffers(&o.Group.Spec.ServerSpec)
-	if !rolls && !grows {
+	desired := o.Group.DeepCopy()
+	o.applyToSpec(&desired.Spec.ServerSpec)
+
+	replacesPods := resourcesDiffer(&o.Group.Spec.ServerSpec, &desired.Spec.ServerSpec)
+	changesStorage := o.storageDiffers(&o.Group.Spec.ServerSpec)
+	if !replacesPods && !changesStorage {
 		if !o.Dry() && !o.isGroupResized(o.Group) {
 			fmt.Fprintf(o.Streams.ErrOut, "%s already in the spec; following the change\n",
 				o.Streams.Mark(iostreams.MarkOK))
 
-			return o.followGroup(ctx, r)
+			return o.followGroup(ctx, result)
 		}
 
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s already has these resources\n", o.Streams.Mark(iostreams.MarkOK), o.Name)
-		r.Result = change.ResultAlreadySo
-		r.Message = "no change needed"
+		result.Result = change.ResultAlreadySo
+		result.Message = "no change needed"
 
 		return nil
 	}
 
-	p, err := o.checkAndPlan(ctx, want, rolls, grows)
+	plan, err := o.checkAndPlan(ctx, desired, replacesPods, changesStorage)
 	if err != nil {
 		return err
 	}
 
-	if !rolls {
-		r.Order = nil
+	if !replacesPods {
+		result.Order = nil
 	} else if err := o.Intend(ctx, running.Change{Kind: running.Rollout}); err != nil {
 		return err
 	}
 
-	if applied, err := o.confirmAndPatch(ctx, r, p); !applied {
+	if applied, err := o.confirmAndPatch(ctx, result, plan); !applied {
 		return err
 	}
 
-	return o.followGroup(ctx, r)
+	return o.followGroup(ctx, result)
 }
 
-// confirmAndPatch applies the plan to the spec of a group or an instance.
-func (o *Options) confirmAndPatch(ctx context.Context, r *change.Result, p *change.Plan) (applied bool, err error) {
-	r.Plan, r.Request = p.Lines, o.mergePatch(o.ServerSpec())
+// confirmAndPatch asks the user to confirm the plan, and patches the spec of the group or instance.
+func (o *Options) confirmAndPatch(
+	ctx context.Context,
+	result *change.Result,
+	plan *change.Plan,
+) (applied bool, err error) {
+	result.Plan = plan.Lines
+	result.Request = o.mergePatch(o.ServerSpec())
 
-	return o.Apply(r, p, o.patchText(o.ServerSpec()), func() error {
+	return o.Apply(result, plan, o.patchText(o.ServerSpec()), func() error {
 		return o.PatchServer(ctx, "resize", func(s server.View) error {
 			o.applyToSpec(s.ServerSpec())
 			return nil
@@ -143,27 +150,18 @@ func (o *Options) confirmAndPatch(ctx context.Context, r *change.Result, p *chan
 	})
 }
 
-// parseFlags reads the quantities.
+// parseFlags parses and checks the requested sizes, CPU and memory.
 func (o *Options) parseFlags() (err error) {
 	if o.volumes, err = o.Volumes.Parse(); err != nil {
 		return err
 	}
 
-	for _, x := range []struct {
-		flag, text string
-		to         **resource.Quantity
-	}{{flag: "cpu", text: o.CPU, to: &o.cpu}, {flag: "memory", text: o.Memory, to: &o.memory}} {
-		if x.text == "" {
-			continue
-		}
+	if o.cpu, err = parseQuantity("cpu", o.CPU); err != nil {
+		return err
+	}
 
-		q, err := resource.ParseQuantity(x.text)
-		if err != nil || q.Sign() <= 0 {
-			return exit.Errorf(exit.Usage, "write it as --memory 8Gi or --cpu 2",
-				"--%s must be a quantity above zero, got %q", x.flag, x.text)
-		}
-
-		*x.to = &q
+	if o.memory, err = parseQuantity("memory", o.Memory); err != nil {
+		return err
 	}
 
 	if len(o.volumes) == 0 && o.cpu == nil && o.memory == nil {
@@ -178,13 +176,28 @@ func (o *Options) parseFlags() (err error) {
 	return nil
 }
 
+// parseQuantity parses the value of --cpu or --memory. It returns nil if the flag is not set.
+func parseQuantity(flag, text string) (*resource.Quantity, error) {
+	if text == "" {
+		return nil, nil
+	}
+
+	quantity, err := resource.ParseQuantity(text)
+	if err != nil || quantity.Sign() <= 0 {
+		return nil, exit.Errorf(exit.Usage, "write it as --memory 8Gi or --cpu 2",
+			"--%s must be a quantity above zero, got %q", flag, text)
+	}
+
+	return &quantity, nil
+}
+
 // minMemory is what SQL Server needs to start.
 func minMemory() resource.Quantity { return resource.MustParse("2000Mi") }
 
-// applyToSpec writes the wish into a spec.
+// applyToSpec writes the requested volume sizes, CPU and memory into a spec.
 func (o *Options) applyToSpec(spec *v1alpha1.ServerSpec) {
-	for _, w := range o.volumes {
-		applyVolume(&spec.Storage, w)
+	for _, wanted := range o.volumes {
+		applyVolume(&spec.Storage, wanted)
 	}
 
 	set := func(list *corev1.ResourceList, name corev1.ResourceName, q resource.Quantity) {
@@ -194,23 +207,24 @@ func (o *Options) applyToSpec(spec *v1alpha1.ServerSpec) {
 
 		(*list)[name] = q
 	}
-	res := &spec.Resources
+	resources := &spec.Resources
 	if o.memory != nil {
-		set(&res.Requests, corev1.ResourceMemory, *o.memory)
-		set(&res.Limits, corev1.ResourceMemory, *o.memory)
+		set(&resources.Requests, corev1.ResourceMemory, *o.memory)
+		set(&resources.Limits, corev1.ResourceMemory, *o.memory)
 	}
 
 	if o.cpu != nil {
-		set(&res.Requests, corev1.ResourceCPU, *o.cpu)
+		set(&resources.Requests, corev1.ResourceCPU, *o.cpu)
 
-		if _, limited := res.Limits[corev1.ResourceCPU]; limited {
-			set(&res.Limits, corev1.ResourceCPU, *o.cpu)
+		if _, limited := resources.Limits[corev1.ResourceCPU]; limited {
+			set(&resources.Limits, corev1.ResourceCPU, *o.cpu)
 		}
 	}
 }
 
 func resourcesDiffer(a, b *v1alpha1.ServerSpec) bool {
-	return !haveSameCPUAndMemory(a.Resources.Requests, b.Resources.Requests) || !haveSameCPUAndMemory(a.Resources.Limits, b.Resources.Limits)
+	return !haveSameCPUAndMemory(a.Resources.Requests, b.Resources.Requests) ||
+		!haveSameCPUAndMemory(a.Resources.Limits, b.Resources.Limits)
 }
 
 func haveSameCPUAndMemory(a, b corev1.ResourceList) bool {
@@ -225,14 +239,14 @@ func haveSameCPUAndMemory(a, b corev1.ResourceList) bool {
 	return true
 }
 
-// isGroupResized: the operator has seen the present spec, every pod runs with it, and every
-// volume has its size.
-func (o *Options) isGroupResized(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-	if g.Status.ObservedGeneration != g.Generation {
+// isGroupResized reports whether the operator has seen the present spec, every pod runs with it, and
+// every volume has its size.
+func (o *Options) isGroupResized(group *v1alpha1.SQLServerAvailabilityGroup) bool {
+	if group.Status.ObservedGeneration != group.Generation {
 		return false
 	}
 
-	if _, pending := o.describeExpansions(g, nil); pending != "" {
+	if _, pending := o.describeExpansions(group, nil); pending != "" {
 		return false
 	}
 
@@ -240,12 +254,12 @@ func (o *Options) isGroupResized(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return true
 	}
 
-	c := change.Condition(g, v1alpha1.ConditionRollingChange)
-	if !change.RolledOut(c) || c.ObservedGeneration != g.Generation {
+	condition := change.Condition(group, v1alpha1.ConditionRollingChange)
+	if !change.RolledOut(condition) || condition.ObservedGeneration != group.Generation {
 		return false
 	}
 
-	for _, s := range g.Status.ReplicaStatuses {
+	for _, s := range group.Status.ReplicaStatuses {
 		if s.Outdated {
 			return false
 		}
@@ -254,71 +268,76 @@ func (o *Options) isGroupResized(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 	return true
 }
 
-// followGroup until all replicas have what was asked for.
-func (o *Options) followGroup(ctx context.Context, r *change.Result) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
-	t.Done("%s requested", o.describeRequest())
+// followGroup prints progress until all replicas have the requested resources.
+func (o *Options) followGroup(ctx context.Context, result *change.Result) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("%s requested", o.describeRequest())
 
-	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		if g.Status.ObservedGeneration != g.Generation {
-			t.Step("waiting for the operator to accept the request")
+	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
+		if group.Status.ObservedGeneration != group.Generation {
+			progress.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
 
-		if err := o.reportExpansions(t, g); err != nil {
+		if err := o.reportExpansions(progress, group); err != nil {
 			return false, err
 		}
 
 		if !o.Wait {
-			t.Done("accepted; the operator continues in the background")
-			r.Result = change.ResultRunning
+			progress.Done("accepted; the operator continues in the background")
+			result.Result = change.ResultRunning
 
 			return true, nil
 		}
 
 		if o.cpu != nil || o.memory != nil {
-			r.To = change.Rolling(t, g, r.Order, r.From)
+			result.To = change.Rolling(progress, group, result.Order, result.From)
 		}
 
-		if !o.isGroupResized(g) {
+		if !o.isGroupResized(group) {
 			return false, nil
 		}
 
-		t.Done("%s resized: %s", o.Name, o.describeRequest())
-		r.Result = change.ResultDone
+		progress.Done("%s resized: %s", o.Name, o.describeRequest())
+		result.Result = change.ResultDone
 
 		return true, nil
 	})
 }
 
-// reportExpansions tells how far the volumes are; a class that cannot grow ends the waiting.
-func (o *Options) reportExpansions(t *change.Progress, g *v1alpha1.SQLServerAvailabilityGroup) error {
-	done, pending := o.describeExpansions(g, nil)
+// reportExpansions prints how far the expansion of the volumes is. It returns an error if their
+// StorageClass cannot expand them.
+func (o *Options) reportExpansions(progress *change.Progress, group *v1alpha1.SQLServerAvailabilityGroup) error {
+	done, pending := o.describeExpansions(group, nil)
 	for _, text := range done {
-		t.Done("%s", text)
+		progress.Done("%s", text)
 	}
 
 	if pending == "" {
 		return nil
 	}
 
-	if err := o.refuseUnsupportedExpansion(change.Condition(g, v1alpha1.ConditionStorageResizing), g.Generation); err != nil {
+	if err := o.refuseUnsupportedExpansion(
+		change.Condition(group, v1alpha1.ConditionStorageResizing), group.Generation,
+	); err != nil {
 		return err
 	}
 
-	t.Step("%s", pending) // one step for all: what is repeated unchanged is not printed again
+	progress.Step("%s", pending) // All volumes share one step, because only an unchanged step is not printed again.
 
 	return nil
 }
 
-// refuseUnsupportedExpansion: the operator says that the class cannot grow.
-func (o *Options) refuseUnsupportedExpansion(c metav1.Condition, generation int64) error {
-	if c.Reason != v1alpha1.ReasonExpansionUnsupported || c.ObservedGeneration != generation {
+// refuseUnsupportedExpansion returns an error if the condition StorageResizing says, for this generation of the spec,
+// that the volumes cannot be expanded.
+func (o *Options) refuseUnsupportedExpansion(condition metav1.Condition, generation int64) error {
+	if condition.Reason != v1alpha1.ReasonExpansionUnsupported || condition.ObservedGeneration != generation {
 		return nil
 	}
 
 	return exit.Errorf(exit.Refused,
 		fmt.Sprintf("%s explain %s", o.Factory.Name(), v1alpha1.ReasonExpansionUnsupported),
-		"cannot resize: %s. The spec has the new size, and the operator continues when the cause is gone", c.Message)
+		"cannot resize: %s. The spec has the new size, and the operator continues when the cause is gone",
+		condition.Message)
 }

@@ -15,32 +15,36 @@ import (
 
 // volumeOf returns the volume of a kind in a spec, and whether there is one.
 func volumeOf(spec *v1alpha1.StorageSpec, kind v1alpha1.VolumeKind) (v1alpha1.Volume, bool) {
-	for _, v := range spec.AllVolumes() {
-		if v.Kind == kind {
-			return v, true
+	for _, volume := range spec.AllVolumes() {
+		if volume.Kind == kind {
+			return volume, true
 		}
 	}
 
 	return v1alpha1.Volume{}, false
 }
 
-// applyVolume writes a wish into a spec that has that volume.
-func applyVolume(spec *v1alpha1.StorageSpec, w volumeflags.Wish) {
-	size, other := &spec.DataVolumeSize, spec.Volumes.Of(w.Kind)
+// applyVolume writes the requested size and limit of one volume into a spec. It does nothing if the spec
+// lacks that volume.
+func applyVolume(spec *v1alpha1.StorageSpec, wanted volumeflags.Wish) {
+	// The data volume has fields of its own in the spec; all other volumes are below spec.storage.volumes.
+	size := &spec.DataVolumeSize
+	other := spec.Volumes.Of(wanted.Kind)
+
 	switch {
 	case other != nil:
 		size = &other.Size
-		if w.MaxSize != nil {
-			other.MaxSize = w.MaxSize
+		if wanted.MaxSize != nil {
+			other.MaxSize = wanted.MaxSize
 		}
-	case w.Kind != v1alpha1.VolumeData:
+	case wanted.Kind != v1alpha1.VolumeData:
 		return
-	case w.MaxSize != nil:
-		spec.Growth = &v1alpha1.GrowthSpec{MaxSize: w.MaxSize}
+	case wanted.MaxSize != nil:
+		spec.Growth = &v1alpha1.GrowthSpec{MaxSize: wanted.MaxSize}
 	}
 
-	if w.Size != nil {
-		*size = *w.Size
+	if wanted.Size != nil {
+		*size = *wanted.Size
 	}
 }
 
@@ -48,24 +52,25 @@ func applyVolume(spec *v1alpha1.StorageSpec, w volumeflags.Wish) {
 func (o *Options) storagePatch() map[string]any {
 	storage := map[string]any{}
 	others := map[string]any{}
-	for _, w := range o.volumes {
+	for _, wanted := range o.volumes {
 		fields := map[string]any{}
-		if w.MaxSize != nil {
-			fields["maxSize"] = w.MaxSize.String()
+		if wanted.MaxSize != nil {
+			fields["maxSize"] = wanted.MaxSize.String()
 		}
 
-		if w.Kind != v1alpha1.VolumeData {
-			if w.Size != nil {
-				fields["size"] = w.Size.String()
+		if wanted.Kind != v1alpha1.VolumeData {
+			if wanted.Size != nil {
+				fields["size"] = wanted.Size.String()
 			}
 
-			others[string(w.Kind)], storage["volumes"] = fields, others
+			others[string(wanted.Kind)] = fields
+			storage["volumes"] = others
 
 			continue
 		}
 
-		if w.Size != nil {
-			storage["dataVolumeSize"] = w.Size.String()
+		if wanted.Size != nil {
+			storage["dataVolumeSize"] = wanted.Size.String()
 		}
 
 		if len(fields) > 0 {
@@ -76,117 +81,123 @@ func (o *Options) storagePatch() map[string]any {
 	return storage
 }
 
-// compareVolume reports whether a wish asks for something else than the volume has in the spec.
-func compareVolume(w volumeflags.Wish, v v1alpha1.Volume) (size, limit bool) {
-	return w.Size != nil && v.Size.Cmp(*w.Size) != 0, w.MaxSize != nil &&
-		(v.MaxSize == nil || v.MaxSize.Cmp(*w.MaxSize) != 0)
+// compareVolume reports whether the requested size, and the requested limit of growth, differ from those
+// of the volume in the spec.
+func compareVolume(wanted volumeflags.Wish, volume v1alpha1.Volume) (sizeChanges, limitChanges bool) {
+	sizeChanges = wanted.Size != nil && volume.Size.Cmp(*wanted.Size) != 0
+	limitChanges = wanted.MaxSize != nil && (volume.MaxSize == nil || volume.MaxSize.Cmp(*wanted.MaxSize) != 0)
+
+	return sizeChanges, limitChanges
 }
 
 func (o *Options) storageDiffers(spec *v1alpha1.ServerSpec) bool {
-	return slices.ContainsFunc(o.volumes, func(w volumeflags.Wish) bool {
-		v, _ := volumeOf(&spec.Storage, w.Kind)
-		size, limit := compareVolume(w, v)
+	return slices.ContainsFunc(o.volumes, func(wanted volumeflags.Wish) bool {
+		volume, _ := volumeOf(&spec.Storage, wanted.Kind)
+		sizeChanges, limitChanges := compareVolume(wanted, volume)
 
-		return size || limit
+		return sizeChanges || limitChanges
 	})
 }
 
 // refuseMissingVolume refuses a flag for a volume that the resource does not have.
 func (o *Options) refuseMissingVolume(spec *v1alpha1.ServerSpec) error {
-	for _, w := range o.volumes {
-		if _, has := volumeOf(&spec.Storage, w.Kind); has {
+	for _, wanted := range o.volumes {
+		if _, has := volumeOf(&spec.Storage, wanted.Kind); has {
 			continue
 		}
 
 		hint := "those files are on the data volume: use --storage"
-		if w.Kind != v1alpha1.VolumeLog {
-			hint += fmt.Sprintf(", or add spec.storage.volumes.%s, which restarts the servers", w.Kind)
+		if wanted.Kind != v1alpha1.VolumeLog {
+			hint += fmt.Sprintf(", or add spec.storage.volumes.%s, which restarts the servers", wanted.Kind)
 		}
 
-		return exit.Errorf(exit.Refused, hint, "%s has no %s volume", o.Name, w.Kind)
+		return exit.Errorf(exit.Refused, hint, "%s has no %s volume", o.Name, wanted.Kind)
 	}
 
 	return nil
 }
 
 // planStorage adds the changes of the volumes to the plan, or refuses them. suffix follows the name of a volume.
-func (o *Options) planStorage(ctx context.Context, p *change.Plan, spec *v1alpha1.ServerSpec, suffix string) error {
-	want := spec.Storage.DeepCopy()
+func (o *Options) planStorage(ctx context.Context, plan *change.Plan, spec *v1alpha1.ServerSpec, suffix string) error {
+	desired := spec.Storage.DeepCopy()
 
-	more := change.Demand{}
+	demand := change.Demand{}
 	grows := false
-	for _, w := range o.volumes {
-		was, _ := volumeOf(&spec.Storage, w.Kind)
-		applyVolume(want, w)
+	for _, wanted := range o.volumes {
+		before, _ := volumeOf(&spec.Storage, wanted.Kind)
+		applyVolume(desired, wanted)
 
-		now, _ := volumeOf(want, w.Kind)
-		if err := volumeflags.CheckLimit(exit.Refused, now); err != nil {
+		after, _ := volumeOf(desired, wanted.Kind)
+		if err := volumeflags.CheckLimit(exit.Refused, after); err != nil {
 			return err
 		}
 
-		size, limit := compareVolume(w, was)
-		if !size && !limit {
+		sizeChanges, limitChanges := compareVolume(wanted, before)
+		if !sizeChanges && !limitChanges {
 			continue
 		}
 
-		claims, err := o.readClaims(ctx, was)
+		claims, err := o.readClaims(ctx, before)
 		if err != nil {
 			return err
 		}
 
-		whose := fmt.Sprintf("the %s volume%s", w.Kind, suffix)
-		if size {
-			if err := o.planSize(p, whose, claims, now.Size); err != nil {
+		volumeName := fmt.Sprintf("the %s volume%s", wanted.Kind, suffix)
+		if sizeChanges {
+			if err := o.planSize(plan, volumeName, claims, after.Size); err != nil {
 				return err
 			}
 		}
 
-		if limit {
-			addGrowth(p, whose, claims, now)
+		if limitChanges {
+			addGrowth(plan, volumeName, claims, after)
 		}
 
-		if !limit && !slices.ContainsFunc(claims, func(c claim) bool { return c.requested.Cmp(now.Size) < 0 }) {
+		mustGrow := func(c claim) bool { return c.requested.Cmp(after.Size) < 0 }
+		if !limitChanges && !slices.ContainsFunc(claims, mustGrow) {
 			continue
 		}
 
-		if err := o.checkStorageClasses(ctx, p, claims); err != nil {
+		if err := o.checkStorageClasses(ctx, plan, claims); err != nil {
 			return err
 		}
 
-		grows = addDemand(more, claims, now.Size) || grows
+		if addDemand(demand, claims, after.Size) {
+			grows = true
+		}
 	}
 
 	if !grows {
 		return nil
 	}
 
-	p.Add("effect",
+	plan.Add("effect",
 		"no downtime if the CSI driver expands volumes online; otherwise pods are restarted one at a time; "+
 			"if the driver rejects the request, its error is shown")
 
-	return o.checkQuota(ctx, p, more)
+	return o.checkQuota(ctx, plan, demand)
 }
 
 // addGrowth says what a new limit of automatic growth does.
-func addGrowth(p *change.Plan, whose string, claims []claim, v v1alpha1.Volume) {
-	if has := smallestSize(claims); has.Cmp(*v.MaxSize) >= 0 {
-		p.Add("growth", "%s already has %s, so it does not grow automatically with a limit of %s",
-			whose, &has, v.MaxSize)
+func addGrowth(plan *change.Plan, volumeName string, claims []claim, volume v1alpha1.Volume) {
+	if currentSize := smallestSize(claims); currentSize.Cmp(*volume.MaxSize) >= 0 {
+		plan.Add("growth", "%s already has %s, so it does not grow automatically with a limit of %s",
+			volumeName, &currentSize, volume.MaxSize)
 
 		return
 	}
 
-	p.Add("growth", "%s is expanded automatically up to %s", whose, v.MaxSize)
+	plan.Add("growth", "%s is expanded automatically up to %s", volumeName, volume.MaxSize)
 }
 
 func smallestSize(claims []claim) resource.Quantity {
 	return slices.MinFunc(claims, func(a, b claim) int { return a.minSize.Cmp(b.minSize) }).minSize
 }
 
-// planSize compares a new size with the smallest of the volumes.
-func (o *Options) planSize(p *change.Plan, whose string, claims []claim, size resource.Quantity) error {
-	has := smallestSize(claims)
-	switch size.Cmp(has) {
+// planSize adds a volume's new size to the plan. It refuses a size below that of the smallest PVC.
+func (o *Options) planSize(plan *change.Plan, volumeName string, claims []claim, size resource.Quantity) error {
+	currentSize := smallestSize(claims)
+	switch size.Cmp(currentSize) {
 	case -1:
 		hint := "for smaller volumes, create a new group"
 		if o.Instance != nil {
@@ -194,17 +205,19 @@ func (o *Options) planSize(p *change.Plan, whose string, claims []claim, size re
 		}
 
 		return exit.Errorf(exit.Refused, hint,
-			"cannot shrink the volumes from %s to %s: Kubernetes cannot make a volume smaller", &has, &size)
+			"cannot shrink the volumes from %s to %s: Kubernetes cannot make a volume smaller", &currentSize, &size)
 	case 0:
-		p.Add("storage", "%s already has %s; only the spec changes", whose, &has)
+		plan.Add("storage", "%s already has %s; only the spec changes", volumeName, &currentSize)
 	default:
-		p.Add("storage", "%s grows from %s to %s; it cannot shrink later", whose, &has, &size)
+		plan.Add("storage", "%s grows from %s to %s; it cannot shrink later", volumeName, &currentSize, &size)
 	}
 
 	return nil
 }
 
-func (o *Options) checkStorageClasses(ctx context.Context, p *change.Plan, claims []claim) error {
+// checkStorageClasses refuses PVCs whose StorageClass does not allow expansion, and adds the result for
+// each class to the plan once.
+func (o *Options) checkStorageClasses(ctx context.Context, plan *change.Plan, claims []claim) error {
 	seen := map[string]bool{}
 	for _, c := range claims {
 		if seen[c.className()] {
@@ -218,8 +231,8 @@ func (o *Options) checkStorageClasses(ctx context.Context, p *change.Plan, claim
 			return err
 		}
 
-		if !slices.ContainsFunc(p.Lines, func(l change.Line) bool { return l.Text == expansion }) {
-			p.DetailIf(checked, "checks", "%s", expansion)
+		if !slices.ContainsFunc(plan.Lines, func(l change.Line) bool { return l.Text == expansion }) {
+			plan.DetailIf(checked, "checks", "%s", expansion)
 		}
 	}
 

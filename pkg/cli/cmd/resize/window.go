@@ -11,37 +11,38 @@ import (
 )
 
 // windowLine returns what a plan says about the restart window, or "" if a restart does not wait for one.
-func (o *Options) windowLine(i *v1alpha1.SQLServerInstance) (string, error) {
-	spec := i.Spec.RestartWindow
+func (o *Options) windowLine(instance *v1alpha1.SQLServerInstance) (string, error) {
+	spec := instance.Spec.RestartWindow
 	if spec == nil {
 		return "", nil
 	}
 
-	restart := o.Command("restart", i.Name)
-	all, err := cron.ParseWindows(spec.Schedule, i.Spec.Timezone, spec.Duration())
-	switch now := o.Now().Time; {
+	restartCommand := o.Command("restart", instance.Name)
+	windows, err := cron.ParseWindows(spec.Schedule, instance.Spec.Timezone, spec.Duration())
+	now := o.Now().Time
+
+	switch {
 	case err != nil && (o.cpu != nil || o.memory != nil):
 		return "", exit.Errorf(exit.Refused, "correct or remove spec.restartWindow",
-			"cannot resize %s, because its restart window never opens: %v", i.Name, err)
+			"cannot resize %s, because its restart window never opens: %v", instance.Name, err)
 	case err != nil:
-		return "a restart waits until you correct spec.restartWindow, or run: " + restart, nil //nolint:nilerr // the plan says it
-	case all.At(now).Open(now) || i.Status.Phase != v1alpha1.PhaseRunning:
+		return "a restart waits until you correct spec.restartWindow, or run: " + restartCommand, nil //nolint:nilerr // the plan says it
+	case windows.At(now).Open(now) || instance.Status.Phase != v1alpha1.PhaseRunning:
 		return "", nil
 	default:
-		return "a restart waits for the window that opens at " + humanize.RFC3339(all.At(now).Start) +
-			". To restart earlier: " + restart, nil
+		return "a restart waits for the window that opens at " + humanize.RFC3339(windows.At(now).Start) +
+			". To restart earlier: " + restartCommand, nil
 	}
 }
 
-// findScheduledRestart returns the condition that says so if all that is left of the change waits for the restart
-// window, and otherwise nil.
-func findScheduledRestart(i *v1alpha1.SQLServerInstance, expanding bool) *metav1.Condition {
+// findScheduledRestart returns the condition that says that the rest of the change waits for the restart window, or
+// nil. While volumes are expanding, only the condition of the storage counts.
+func findScheduledRestart(instance *v1alpha1.SQLServerInstance, expanding bool) *metav1.Condition {
 	for _, kind := range []string{v1alpha1.ConditionStorageResizing, v1alpha1.ConditionRollingChange} {
-		c := meta.FindStatusCondition(i.Status.Conditions, kind)
-		if c != nil &&
-			c.Reason == v1alpha1.ReasonRestartScheduled &&
-			(!expanding || kind == v1alpha1.ConditionStorageResizing) {
-			return c
+		condition := meta.FindStatusCondition(instance.Status.Conditions, kind)
+		isScheduled := condition != nil && condition.Reason == v1alpha1.ReasonRestartScheduled
+		if isScheduled && (!expanding || kind == v1alpha1.ConditionStorageResizing) {
+			return condition
 		}
 	}
 
