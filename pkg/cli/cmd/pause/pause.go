@@ -13,7 +13,7 @@ import (
 
 // New returns the command pause.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	return command(&cobra.Command{
+	return setUpCommand(&cobra.Command{
 		Use:   "pause NAME",
 		Short: "Pause reconciliation of a group or an instance",
 		Long: `Pause reconciliation of an availability group or an instance.
@@ -22,5 +22,5 @@ SQL Server keeps running and the primary stays the primary, but the operator doe
 no failover, no recovery, no rollout, and pods that terminate are not recreated. Who paused it, when and why
 is written to the resource and shown by status.`,
 		Example: fmt.Sprintf(`  %[1]s pause demo --reason "storage migration, ticket 4711"`, f.Name()),
-	}, f, s, "pause", true)
+	}, f, s, "pause", toPause)
 }
