@@ -25,20 +25,20 @@ func (c *Call) FollowRequest(
 ) error {
 	return c.FollowServer(ctx, t, func(s server.View) (bool, error) {
 		last := s.Answer(q.ID)
-		if unknownKind(q, last, s.Status().Conditions) {
+		if isUnknownKind(q, last, s.Status().Conditions) {
 			return true, exit.Errorf(exit.Incompatible,
 				"remove the request: "+c.Command("cancel", q.ID)+" && "+c.Factory.Program().Elsewhere("upgrade"),
 				"the operator is too old for requests of the kind %s", q.Kind)
 		}
 
 		if last == nil || last.Result == v1alpha1.RequestRunning {
-			if err := c.withdrawn(q, server.Request(s.Object())); err != nil {
+			if err := c.checkNotWithdrawn(q, server.Request(s.Object())); err != nil {
 				return true, err
 			}
 		}
 
 		if last == nil {
-			t.Step(unseen+"accept request %s", q.ID)
+			t.Step(waitingForOperator+"accept request %s", q.ID)
 			return false, nil
 		}
 
@@ -46,8 +46,8 @@ func (c *Call) FollowRequest(
 	})
 }
 
-// withdrawn returns a Conflict error if the annotation no longer holds the request.
-func (c *Call) withdrawn(q, now *v1alpha1.Request) error {
+// checkNotWithdrawn returns a Conflict error if the annotation no longer holds the request.
+func (c *Call) checkNotWithdrawn(q, now *v1alpha1.Request) error {
 	switch {
 	case now == nil:
 		return exit.Errorf(exit.Conflict, "run the command again", "the %s %s was canceled", q.Kind, q.ID)
@@ -61,9 +61,9 @@ func (c *Call) withdrawn(q, now *v1alpha1.Request) error {
 	return nil
 }
 
-// unknownKind reports whether the operator does not know the request's kind. For an instance it refuses the request.
+// isUnknownKind reports whether the operator does not know the request's kind. For an instance it refuses the request.
 // For a group it never answers, and only names the kind in the condition Configured.
-func unknownKind(q *v1alpha1.Request, last *v1alpha1.LastRequestStatus, conditions []metav1.Condition) bool {
+func isUnknownKind(q *v1alpha1.Request, last *v1alpha1.LastRequestStatus, conditions []metav1.Condition) bool {
 	if last != nil {
 		return last.Result == v1alpha1.RequestRefused && last.Reason == v1alpha1.ReasonInvalidAnnotation
 	}

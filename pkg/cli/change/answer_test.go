@@ -18,18 +18,18 @@ func TestAnOperatorThatDoesNotKnowTheKindIsRecognized(t *testing.T) {
 		return &v1alpha1.LastRequestStatus{ID: "b1", Result: v1alpha1.RequestRefused, Reason: reason}
 	}
 
-	if !unknownKind(q, nil, configured(
+	if !isUnknownKind(q, nil, configured(
 		`annotation kubectl-mssql.io/request has a request of the kind "backup", which this operator does not support`,
 	)) {
 		t.Error("the answer for a group is not recognized")
 	}
 
-	if !unknownKind(q, refused(v1alpha1.ReasonInvalidAnnotation), nil) {
+	if !isUnknownKind(q, refused(v1alpha1.ReasonInvalidAnnotation), nil) {
 		t.Error("the answer for an instance is not recognized")
 	}
 
-	if unknownKind(q, nil, configured(`Secret "backup" does not exist`)) ||
-		unknownKind(q, refused(v1alpha1.ReasonBackupsNotManaged), nil) {
+	if isUnknownKind(q, nil, configured(`Secret "backup" does not exist`)) ||
+		isUnknownKind(q, refused(v1alpha1.ReasonBackupsNotManaged), nil) {
 		t.Error("another problem is taken for an old operator")
 	}
 }

@@ -110,19 +110,19 @@ type Call struct {
 	// anySequence is true if the change does not depend on the configuration of the availability group.
 	anySequence bool
 	// planned are the objects whose spec a plan has changed, and git is what those plans said about their owners.
-	planned []string
-	git     []gitops.Notice
-	intent  intent
+	planned    []string
+	gitNotices []gitops.Notice
+	intent     intent
 }
 
 // Load reads the group.
 func (c *Call) Load(ctx context.Context) error {
-	if err := c.connect(); err != nil {
+	if err := c.createClient(); err != nil {
 		return err
 	}
 
 	c.loaded = &v1alpha1.SQLServerAvailabilityGroup{}
-	if err := c.get(ctx, c.loaded); err != nil {
+	if err := c.getObject(ctx, c.loaded); err != nil {
 		return err
 	}
 
@@ -147,11 +147,11 @@ func (c *Call) LoadAny(ctx context.Context) error {
 		return exit.Errorf(exit.NotFound, c.Command("status")+" lists all groups and instances",
 			"there is no availability group or instance %s in namespace %s", c.Name, c.Namespace)
 	default:
-		return c.explain(other, "read", "get")
+		return c.explainAPIError(other, "read", "get")
 	}
 }
 
-func (c *Call) connect() error {
+func (c *Call) createClient() error {
 	ns, _, err := c.Factory.Namespace()
 	if err != nil {
 		return err
@@ -163,18 +163,18 @@ func (c *Call) connect() error {
 	return err
 }
 
-// read reads the loaded group or instance again.
-func (c *Call) read(ctx context.Context) (client.Object, error) {
+// readServer reads the loaded group or instance again.
+func (c *Call) readServer(ctx context.Context) (client.Object, error) {
 	var o client.Object = &v1alpha1.SQLServerAvailabilityGroup{}
 	if c.Instance != nil {
 		o = &v1alpha1.SQLServerInstance{}
 	}
 
-	return o, c.get(ctx, o)
+	return o, c.getObject(ctx, o)
 }
 
-// stored returns the server as the API server returned it.
-func (c *Call) stored() server.View {
+// storedServer returns the server as the API server returned it.
+func (c *Call) storedServer() server.View {
 	if c.Instance != nil {
 		return server.Of(c.Instance)
 	}
@@ -182,21 +182,21 @@ func (c *Call) stored() server.View {
 	return server.Of(c.loaded)
 }
 
-func (c *Call) get(ctx context.Context, o client.Object) error {
+func (c *Call) getObject(ctx context.Context, o client.Object) error {
 	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: c.Name}, o)
 	switch {
 	case err == nil:
 		return nil
 	case apierrors.IsNotFound(err), meta.IsNoMatchError(err):
 		return exit.Errorf(exit.NotFound, c.Command("status")+" lists all groups and instances",
-			"there is no %s %s in namespace %s", c.what(), c.Name, c.Namespace)
+			"there is no %s %s in namespace %s", c.resourceNoun(), c.Name, c.Namespace)
 	}
 
-	return c.explain(err, "read", "get")
+	return c.explainAPIError(err, "read", "get")
 }
 
-// what returns the noun for the resource, for messages.
-func (c *Call) what() string {
+// resourceNoun returns the noun for the resource, for messages.
+func (c *Call) resourceNoun() string {
 	if c.Instance != nil {
 		return "instance"
 	}
@@ -204,7 +204,7 @@ func (c *Call) what() string {
 	return "availability group"
 }
 
-func (c *Call) resource() string {
+func (c *Call) resourcePlural() string {
 	if c.Instance != nil {
 		return "sqlserverinstances"
 	}
@@ -212,16 +212,16 @@ func (c *Call) resource() string {
 	return "sqlserveravailabilitygroups"
 }
 
-// explain wraps an API error with what was attempted and, if a permission is missing, with the verb to ask for.
-func (c *Call) explain(err error, what, verb string) error {
+// explainAPIError wraps an API error with what was attempted and, if a permission is missing, with the verb to ask for.
+func (c *Call) explainAPIError(err error, what, verb string) error {
 	if apierrors.IsForbidden(err) {
 		return exit.With(exit.Forbidden,
 			fmt.Sprintf("ask an administrator for %s on %s.%s in namespace %s; ready-made roles: "+
-				"docs/reference/permissions.md", verb, c.resource(), v1alpha1.Group, c.Namespace),
-			fmt.Errorf("you are not allowed to %s %s %s: %w", what, c.what(), c.Name, err))
+				"docs/reference/permissions.md", verb, c.resourcePlural(), v1alpha1.Group, c.Namespace),
+			fmt.Errorf("you are not allowed to %s %s %s: %w", what, c.resourceNoun(), c.Name, err))
 	}
 
-	return fmt.Errorf("%s %s %s: %w", what, c.what(), c.Name, err)
+	return fmt.Errorf("%s %s %s: %w", what, c.resourceNoun(), c.Name, err)
 }
 
 // Replica returns a NotFound error if name is not a replica of the group.
@@ -252,9 +252,9 @@ func (c *Call) Annotate(ctx context.Context, what, key, value string) error {
 // nothing that the user was shown has changed; otherwise it returns a Refused error. what is the action, for error
 // messages. A server-side dry run changes nothing.
 func (c *Call) PatchServer(ctx context.Context, what string, apply func(server.View) error) error {
-	seen := c.stored()
+	seen := c.storedServer()
 	base := seen.Object()
-	for range maxTries {
+	for range maxPatchAttempts {
 		next := server.Of(base).Copy()
 		if err := apply(next); err != nil {
 			return err
@@ -285,14 +285,14 @@ func (c *Call) PatchServer(ctx context.Context, what string, apply func(server.V
 			return exit.Errorf(exit.Interrupted, "run the same command again: it follows the request, or sends it",
 				"interrupted while sending the request; it may or may not have been accepted")
 		case !apierrors.IsConflict(err):
-			return c.explain(err, what, "patch")
+			return c.explainAPIError(err, what, "patch")
 		}
 
-		if base, err = c.read(ctx); err != nil {
+		if base, err = c.readServer(ctx); err != nil {
 			return err
 		}
 
-		if why := c.changed(seen, server.Of(base)); why != "" {
+		if why := c.describeChange(seen, server.Of(base)); why != "" {
 			return exit.Errorf(exit.Refused, "check the current state: "+c.Command("status", c.Name),
 				"%s has changed since it was read: %s", c.Name, why)
 		}
@@ -301,11 +301,11 @@ func (c *Call) PatchServer(ctx context.Context, what string, apply func(server.V
 	return exit.Errorf(exit.Unexpected, "run the command again", "cannot %s %s: it changes too often", what, c.Name)
 }
 
-// maxTries limits the attempts of a patch that conflicts with status updates.
-const maxTries = 10
+// maxPatchAttempts limits the attempts of a patch that conflicts with status updates.
+const maxPatchAttempts = 10
 
-// changed names the first thing that differs from what the user was shown; empty if nothing does.
-func (c *Call) changed(seen, now server.View) string {
+// describeChange names the first thing that differs from what the user was shown; empty if nothing does.
+func (c *Call) describeChange(seen, now server.View) string {
 	was := seen.Meta()
 
 	is := now.Meta()
@@ -387,7 +387,7 @@ func (c *Call) Do(ctx context.Context, r *Result, run func(context.Context, *Res
 func (c *Call) Finish(r *Result, err error) error {
 	r.ExitCode = int(exit.Of(err))
 	if err != nil {
-		if r.Result == "" || (r.Result == ResultRunning && !detached(err)) {
+		if r.Result == "" || (r.Result == ResultRunning && !isDetached(err)) {
 			r.Result = resultOf(exit.Of(err))
 		}
 
@@ -404,17 +404,17 @@ func (c *Call) Finish(r *Result, err error) error {
 		r.Plan = p.Lines
 	}
 
-	r.fill(c)
+	r.fillFromCall(c)
 
 	if printErr := c.Output.Write(c.Streams.Out, r, false,
-		strings.TrimSuffix(c.resource(), "s")+"."+v1alpha1.Group+"/"+c.Name); printErr != nil {
+		strings.TrimSuffix(c.resourcePlural(), "s")+"."+v1alpha1.Group+"/"+c.Name); printErr != nil {
 		return errors.Join(err, printErr)
 	}
 
 	return err
 }
 
-func detached(err error) bool {
+func isDetached(err error) bool {
 	code := exit.Of(err)
 	return code == exit.Timeout || code == exit.Interrupted || errors.Is(err, errUnwatched)
 }

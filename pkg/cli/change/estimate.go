@@ -31,7 +31,7 @@ func (c *Call) addEstimate(ctx context.Context, p *Plan, targets []string) ag.Ou
 		return ag.Outage{}
 	}
 
-	o := c.reportOf(ctx, s.PrimaryReplica).Outage(targets[max(0, slices.Index(targets, s.Elected))])
+	o := c.fetchManagerReport(ctx, s.PrimaryReplica).Outage(targets[max(0, slices.Index(targets, s.Elected))])
 	p.Add("plus", "%s", o)
 
 	return o

@@ -24,20 +24,20 @@ const pollInterval = 500 * time.Millisecond
 
 // Progress shows the progress of an operation in the cluster.
 type Progress struct {
-	call   *Call
-	report *ui.Progress
-	result *Result
-	told   map[string]bool
-	last   string
+	call     *Call
+	report   *ui.Progress
+	result   *Result
+	reported map[string]bool
+	lastStep string
 }
 
 // StartProgress starts showing progress, and records the completed steps in r. The caller must call Stop.
 func (c *Call) StartProgress(r *Result) *Progress {
 	return &Progress{
-		call:   c,
-		report: ui.NewProgress(c.Streams, c.Factory.Clock(), c.Quiet),
-		result: r,
-		told:   map[string]bool{},
+		call:     c,
+		report:   ui.NewProgress(c.Streams, c.Factory.Clock(), c.Quiet),
+		result:   r,
+		reported: map[string]bool{},
 	}
 }
 
@@ -46,28 +46,28 @@ func (t *Progress) Stop() { t.report.Stop() }
 
 // Step shows what is in progress.
 func (t *Progress) Step(format string, args ...any) {
-	t.last = fmt.Sprintf(format, args...)
-	t.report.Step("%s", t.last)
+	t.lastStep = fmt.Sprintf(format, args...)
+	t.report.Step("%s", t.lastStep)
 }
 
 // Done reports a completed step, once for each text.
 func (t *Progress) Done(format string, args ...any) {
-	t.once(t.report.Done, format, args...)
+	t.reportOnce(t.report.Done, format, args...)
 }
 
 // Warn reports something that needs attention, once for each text.
 func (t *Progress) Warn(format string, args ...any) {
-	t.once(t.report.Warn, format, args...)
+	t.reportOnce(t.report.Warn, format, args...)
 }
 
-func (t *Progress) once(tell func(string, ...any), format string, args ...any) {
+func (t *Progress) reportOnce(tell func(string, ...any), format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
-	if t.told[text] {
+	if t.reported[text] {
 		return
 	}
 
-	t.told[text] = true
-	t.last = text
+	t.reported[text] = true
+	t.lastStep = text
 	t.result.Steps = append(t.result.Steps, Step{At: t.call.Factory.Clock().Now().UTC(), What: text})
 	tell("%s", text)
 }
@@ -92,7 +92,7 @@ type Look func(g *v1alpha1.SQLServerAvailabilityGroup) (done bool, err error)
 // FollowServer polls the group or instance until look returns true or an error, and keeps Group up to date. The timeout
 // and Ctrl-C stop the polling, but never the operation in the cluster.
 func (c *Call) FollowServer(ctx context.Context, t *Progress, look func(server.View) (bool, error)) error {
-	return follow(ctx, c, t, c.Meta().UID, c.read, func(o client.Object) (bool, error) {
+	return pollUntilDone(ctx, c, t, c.Meta().UID, c.readServer, func(o client.Object) (bool, error) {
 		s := server.Of(o)
 		c.Group = s.Group
 
@@ -114,7 +114,7 @@ func (c *Call) FollowInstance(
 	return c.FollowServer(ctx, t, func(s server.View) (bool, error) { return look(s.Instance) })
 }
 
-func follow[T client.Object](
+func pollUntilDone[T client.Object](
 	ctx context.Context,
 	c *Call,
 	t *Progress,
@@ -140,7 +140,7 @@ func follow[T client.Object](
 		case exit.Of(err) == exit.NotFound:
 			return err
 		case apierrors.IsForbidden(err), apierrors.IsUnauthorized(err):
-			return c.unwatched(t, err)
+			return c.unwatchedError(t, err)
 		default:
 			t.Step("cannot read the status: %v", err)
 		}
@@ -168,9 +168,9 @@ var errTimeout = errors.New("timeout")
 // ctx must come from Limit, so that a timeout can be told from Ctrl-C.
 func (c *Call) Detached(ctx context.Context, t *Progress) error {
 	t.result.Result = ResultRunning
-	hint := c.onward(t)
+	hint := c.detachedHint(t)
 
-	last := t.last
+	last := t.lastStep
 	if last == "" {
 		last = "the operator has not responded yet"
 	}
@@ -182,13 +182,13 @@ func (c *Call) Detached(ctx context.Context, t *Progress) error {
 	return exit.Errorf(exit.Interrupted, hint, "stopped watching; last step: %s", last)
 }
 
-// unseen is the prefix of every step in which the operator has not picked up the request yet.
-const unseen = "waiting for the operator to "
+// waitingForOperator is the prefix of every step in which the operator has not picked up the request yet.
+const waitingForOperator = "waiting for the operator to "
 
-// onward returns the hint for a watch that has stopped: whether the operation continues, and how to watch or cancel it.
-func (c *Call) onward(t *Progress) string {
+// detachedHint returns the hint for a watch that has stopped: whether the operation continues, and how to watch or cancel it.
+func (c *Call) detachedHint(t *Progress) string {
 	hint := "the operator continues in the background"
-	if strings.HasPrefix(t.last, unseen) {
+	if strings.HasPrefix(t.lastStep, waitingForOperator) {
 		hint = "the operator has not responded; see whether it runs: " + c.Command("check", c.Name)
 		if c.Alone != "" {
 			hint += "; " + c.Alone
@@ -207,8 +207,8 @@ func (c *Call) onward(t *Progress) string {
 
 var errUnwatched = errors.New("the request was sent, but its result cannot be read")
 
-// unwatched is the error of a watch that the API server no longer allows, for example because a token has expired.
-func (c *Call) unwatched(t *Progress, err error) error {
+// unwatchedError is the error of a watch that the API server no longer allows, for example because a token has expired.
+func (c *Call) unwatchedError(t *Progress, err error) error {
 	t.result.Result = ResultRunning
 
 	fix := "log in to the cluster again"
@@ -216,5 +216,5 @@ func (c *Call) unwatched(t *Progress, err error) error {
 		fix = "ask an administrator for the permission to read it"
 	}
 
-	return exit.With(exit.Of(err), fix+"; "+c.onward(t), fmt.Errorf("%w: %w", errUnwatched, err))
+	return exit.With(exit.Of(err), fix+"; "+c.detachedHint(t), fmt.Errorf("%w: %w", errUnwatched, err))
 }

@@ -14,43 +14,43 @@ import (
 // that change for Git.
 // A verb must call it before it asks: Patch, PatchServer and PatchObject change no spec without it.
 func (c *Call) PlanSpec(p *Plan, seen, want client.Object) error {
-	c.planned = append(c.planned, identity(seen))
+	c.planned = append(c.planned, kindAndName(seen))
 	n, err := gitops.OfPatch(kindOf(seen), seen, want)
-	c.note(p, n)
+	c.addOwnerNotice(p, n)
 
 	return err
 }
 
 // PlanServerSpec is PlanSpec for an edit of what a group and an instance have in common.
 func (c *Call) PlanServerSpec(p *Plan, edit func(*v1alpha1.ServerSpec)) error {
-	want := c.stored().Copy()
+	want := c.storedServer().Copy()
 	edit(want.ServerSpec())
 
-	return c.PlanSpec(p, c.stored().Object(), want.Object())
+	return c.PlanSpec(p, c.storedServer().Object(), want.Object())
 }
 
 // PlanCreation adds a new object for Git to a plan, if a tool manages its server.
 func (c *Call) PlanCreation(p *Plan, o Object) error {
 	n, err := gitops.OfCreation(kindOf(o), o, c.Object())
-	c.note(p, n)
+	c.addOwnerNotice(p, n)
 
 	return err
 }
 
 // PlanDeletion adds to a plan that a tool manages an object, and can create it again.
-func (c *Call) PlanDeletion(p *Plan, o Object) { c.note(p, gitops.OfDeletion(kindOf(o), o)) }
+func (c *Call) PlanDeletion(p *Plan, o Object) { c.addOwnerNotice(p, gitops.OfDeletion(kindOf(o), o)) }
 
-func (c *Call) note(p *Plan, n *gitops.Notice) {
+func (c *Call) addOwnerNotice(p *Plan, n *gitops.Notice) {
 	if n != nil {
 		p.Add("owner", "%s", n.Effect)
-		p.git, c.git = append(p.git, *n), append(c.git, *n)
+		p.gitNotices, c.gitNotices = append(p.gitNotices, *n), append(c.gitNotices, *n)
 	}
 }
 
 // checkPlanned refuses a change of a spec that no plan has shown, so that the first test of a new verb
 // finds the omission.
 func (c *Call) checkPlanned(seen, want client.Object) error {
-	if slices.Contains(c.planned, identity(seen)) {
+	if slices.Contains(c.planned, kindAndName(seen)) {
 		return nil
 	}
 
@@ -65,7 +65,7 @@ func (c *Call) checkPlanned(seen, want client.Object) error {
 	return err
 }
 
-func identity(o client.Object) string { return kindOf(o) + "/" + o.GetName() }
+func kindAndName(o client.Object) string { return kindOf(o) + "/" + o.GetName() }
 
 func kindOf(o client.Object) string {
 	switch o := o.(type) {

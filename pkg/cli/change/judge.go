@@ -40,7 +40,7 @@ func Judge(g *v1alpha1.SQLServerAvailabilityGroup, replica string) Without {
 		Required: g.Spec.Durability == v1alpha1.DurabilityRequired ||
 			g.Spec.RequiredSynchronizedSecondariesToCommit != nil,
 		RelaxAfter: g.Spec.RelaxAfterSeconds,
-		Leaving:    leaving(g, replica),
+		Leaving:    findLeavingSecondaries(g, replica),
 	}
 	if g.Status.CommitRule != nil {
 		w.K = int(g.Status.CommitRule.K)
@@ -86,10 +86,10 @@ func Judge(g *v1alpha1.SQLServerAvailabilityGroup, replica string) Without {
 	return w
 }
 
-// leaving returns the secondaries that a scale-down can remove at any moment. It returns none if the
+// findLeavingSecondaries returns the secondaries that a scale-down can remove at any moment. It returns none if the
 // removal may need the change of this replica to go on: the replica leaves too, is behind, or is the
 // primary while the removal is blocked.
-func leaving(g *v1alpha1.SQLServerAvailabilityGroup, replica string) (names []string) {
+func findLeavingSecondaries(g *v1alpha1.SQLServerAvailabilityGroup, replica string) (names []string) {
 	all := g.ReplicaNames()
 	primary := g.Status.PrimaryReplica
 	if s := StatusOf(g, replica); s == nil || !s.Ready || s.Fenced || g.Leaves(slices.Index(all, replica)) ||

@@ -33,13 +33,13 @@ func ListObjects(ctx context.Context, c client.Client, namespace, what string, a
 	return nil
 }
 
-var notInNames = regexp.MustCompile(`[^a-z0-9]+`)
+var invalidNameCharacters = regexp.MustCompile(`[^a-z0-9]+`)
 
 // ObjectName derives a Kubernetes object name from a name in SQL Server: lower case, with - for invalid characters. A
 // name without any valid character, such as заказы, gets a checksum instead. own is the value for spec.name, or empty
 // if both names are equal.
 func ObjectName(name string) (object, own string) {
-	object = strings.Trim(notInNames.ReplaceAllString(strings.ToLower(name), "-"), "-")
+	object = strings.Trim(invalidNameCharacters.ReplaceAllString(strings.ToLower(name), "-"), "-")
 	switch object {
 	case "":
 		sum := sha256.Sum256([]byte(name))
@@ -78,7 +78,7 @@ func (c *Call) Create(ctx context.Context, o Object) error {
 			"cannot create the object %s: it exists and declares another %s", o.GetName(), what)
 	}
 
-	return c.explainObject(err, o, "create")
+	return c.explainObjectError(err, o, "create")
 }
 
 // PatchObject sends what has changed since the object was read.
@@ -98,10 +98,10 @@ func (c *Call) PatchObject(ctx context.Context, o Object, seen client.Object) er
 			"cannot change the object %s: it has changed since it was read", o.GetName())
 	}
 
-	return c.explainObject(err, o, "patch")
+	return c.explainObjectError(err, o, "patch")
 }
 
-func (c *Call) explainObject(err error, o Object, verb string) error {
+func (c *Call) explainObjectError(err error, o Object, verb string) error {
 	d := o.Declaration()
 	switch {
 	case err == nil:
@@ -150,7 +150,7 @@ func FollowObject[S any, T interface {
 		return now, c.Client.Get(ctx, client.ObjectKeyFromObject(seen), now)
 	}
 
-	return follow(ctx, c, t, seen.GetUID(), read, look)
+	return pollUntilDone(ctx, c, t, seen.GetUID(), read, look)
 }
 
 // ReadyOf returns the object's condition Ready, or nil if the operator has not set it for the current generation.

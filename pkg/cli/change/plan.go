@@ -51,7 +51,7 @@ type Plan struct {
 	// Undo is the command that undoes the change, at level Reversible.
 	Undo string
 
-	git []gitops.Notice
+	gitNotices []gitops.Notice
 }
 
 // Add appends a line that is always shown.
@@ -91,8 +91,8 @@ func (c *Call) WritePlan(w io.Writer, p *Plan) {
 		}
 	}
 
-	for i := range p.git {
-		p.git[i].Write(w)
+	for i := range p.gitNotices {
+		p.gitNotices[i].Write(w)
 	}
 }
 
@@ -101,7 +101,7 @@ func (c *Call) Ask(p *Plan) error {
 	c.AddRunning(p)
 
 	if p.Level == Reversible {
-		if !c.Quiet || len(p.git) > 0 {
+		if !c.Quiet || len(p.gitNotices) > 0 {
 			c.WritePlan(c.Streams.ErrOut, p)
 		}
 

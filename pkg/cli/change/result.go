@@ -83,14 +83,14 @@ type UnderWay struct {
 	Findings []string `json:"findings"`
 }
 
-func (r *Result) fill(c *Call) {
+func (r *Result) fillFromCall(c *Call) {
 	r.APIVersion = cmdline.APIVersion
 	r.Kind = "OperationResult"
 	r.Verb = c.Verb
 	r.Name = c.Name
 
 	r.Namespace = c.Namespace
-	r.Git = append([]gitops.Notice{}, c.git...)
+	r.Git = append([]gitops.Notice{}, c.gitNotices...)
 	if r.Plan == nil {
 		r.Plan = []Line{}
 	}

@@ -18,9 +18,9 @@ import (
 
 // intent is the verb's change, and what was read about running work beyond the server's own status.
 type intent struct {
-	change running.Change
-	facts  running.Facts
-	unread []string
+	change    running.Change
+	facts     running.Facts
+	unchecked []string
 	// plan is the one that names the work.
 	plan *Plan
 }
@@ -35,7 +35,7 @@ func (c *Call) Intend(ctx context.Context, change running.Change) error {
 		c.readWork(ctx)
 	}
 
-	return c.refusal(change)
+	return c.checkRunningWork(change)
 }
 
 func (c *Call) readWork(ctx context.Context) {
@@ -44,24 +44,24 @@ func (c *Call) readWork(ctx context.Context) {
 
 	var databases v1alpha1.SQLServerDatabaseList
 	if ListObjects(ctx, c.Client, c.Namespace, "databases", &databases) != nil {
-		c.intent.unread = append(c.intent.unread, "restores, imports and init scripts")
+		c.intent.unchecked = append(c.intent.unchecked, "restores, imports and init scripts")
 	}
 
 	c.intent.facts.Databases = databases.Items
 	primary, _ := c.Grant()
 	if on := c.intent.change.Replicas; (on == nil || slices.Contains(on, primary)) && primary != "" {
-		r := c.reportOf(ctx, primary)
+		r := c.fetchManagerReport(ctx, primary)
 
 		c.intent.facts.Backups = map[string]*backup.Summary{primary: r.Backups}
 		c.intent.facts.Uploading = map[string]bool{primary: r.Uploading}
 		if r.Backups == nil && c.ServerSpec().Backup.Managed() {
-			c.intent.unread = append(c.intent.unread, "scheduled backups")
+			c.intent.unchecked = append(c.intent.unchecked, "scheduled backups")
 		}
 	}
 }
 
-// reportOf returns an empty report if the instance manager cannot be asked.
-func (c *Call) reportOf(ctx context.Context, pod string) managerapi.Report {
+// fetchManagerReport returns an empty report if the instance manager cannot be asked.
+func (c *Call) fetchManagerReport(ctx context.Context, pod string) managerapi.Report {
 	config, err := c.Factory.RESTConfig()
 	if err != nil {
 		return managerapi.Report{}
@@ -75,14 +75,14 @@ func (c *Call) reportOf(ctx context.Context, pod string) managerapi.Report {
 	return cluster.AskManagers(ctx, managers, c.Namespace, []string{pod})[pod].Report
 }
 
-func (c *Call) work() []running.Work {
+func (c *Call) runningWork() []running.Work {
 	c.intent.facts.Server = c.View
 	return running.Now(c.intent.facts)
 }
 
-func (c *Call) refusal(change running.Change) error {
-	for _, w := range c.work() {
-		if err := c.refusedBy(w, change); err != nil {
+func (c *Call) checkRunningWork(change running.Change) error {
+	for _, w := range c.runningWork() {
+		if err := c.checkWorkAllows(w, change); err != nil {
 			return err
 		}
 	}
@@ -90,7 +90,7 @@ func (c *Call) refusal(change running.Change) error {
 	return nil
 }
 
-func (c *Call) refusedBy(w running.Work, change running.Change) error {
+func (c *Call) checkWorkAllows(w running.Work, change running.Change) error {
 	v := running.Guard(w, change)
 	if v.Outcome != running.Refused {
 		return nil
@@ -111,7 +111,7 @@ func (c *Call) Attach(same func(*v1alpha1.Request) bool) (*v1alpha1.Request, err
 		return p, nil
 	}
 
-	return nil, c.refusedBy(c.work()[0], running.Change{Kind: c.intent.change.Kind, Request: true})
+	return nil, c.checkWorkAllows(c.runningWork()[0], running.Change{Kind: c.intent.change.Kind, Request: true})
 }
 
 // AddRunning names the running work in the first plan of a call. Ask and ShowDryRun call it.
@@ -121,7 +121,7 @@ func (c *Call) AddRunning(p *Plan) {
 	}
 
 	before := len(p.Lines)
-	for _, w := range c.work() {
+	for _, w := range c.runningWork() {
 		// Other people choose the names of databases.
 		text := strings.Join(strings.FieldsFunc(w.Message, unicode.IsControl), " ")
 		switch v := running.Guard(w, c.intent.change); v.Outcome {
@@ -129,13 +129,13 @@ func (c *Call) AddRunning(p *Plan) {
 			p.Add("running", "%s; this interrupts it: %s", text, v.Reason)
 		case running.Waits:
 			p.Add("waits", "%s; this waits for up to %s. If it is interrupted, %s. To interrupt it: %s",
-				text, humanize.Duration(v.Limit), v.Reason, c.override(w))
+				text, humanize.Duration(v.Limit), v.Reason, c.interruptCommand(w))
 		case running.GoesOn, running.Refused:
 			p.Add("running", "%s", text)
 		}
 	}
 
-	for _, what := range c.intent.unread {
+	for _, what := range c.intent.unchecked {
 		p.Add("running", "could not check for %s", what)
 	}
 
@@ -144,8 +144,8 @@ func (c *Call) AddRunning(p *Plan) {
 	}
 }
 
-// override returns the commands that end a wait.
-func (c *Call) override(w running.Work) string {
+// interruptCommand returns the commands that end a wait.
+func (c *Call) interruptCommand(w running.Work) string {
 	if c.intent.change.Kind == running.Pause {
 		return c.Command(c.Verb, c.Name, "--now")
 	}
