@@ -14,48 +14,48 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// FollowRequest follows a request of the group or the instance. It calls look with each answer of the operator, until
-// look returns true or an error. It returns an error if the request is replaced or removed before it has a result, or
+// FollowRequest follows a request of the group or the instance. It calls isDone with each answer of the operator, until
+// isDone returns true or an error. It returns an error if the request is replaced or removed before it has a result, or
 // if the operator does not know its kind.
 func (c *Call) FollowRequest(
 	ctx context.Context,
-	t *Progress,
-	q *v1alpha1.Request,
-	look func(v1alpha1.LastRequestStatus) (bool, error),
+	progress *Progress,
+	request *v1alpha1.Request,
+	isDone func(v1alpha1.LastRequestStatus) (bool, error),
 ) error {
-	return c.FollowServer(ctx, t, func(s server.View) (bool, error) {
-		last := s.Answer(q.ID)
-		if isUnknownKind(q, last, s.Status().Conditions) {
+	return c.FollowServer(ctx, progress, func(view server.View) (bool, error) {
+		answer := view.Answer(request.ID)
+		if isUnknownKind(request, answer, view.Status().Conditions) {
 			return true, exit.Errorf(exit.Incompatible,
-				"remove the request: "+c.Command("cancel", q.ID)+" && "+c.Factory.Program().Elsewhere("upgrade"),
-				"the operator is too old for requests of the kind %s", q.Kind)
+				"remove the request: "+c.Command("cancel", request.ID)+" && "+c.Factory.Program().Elsewhere("upgrade"),
+				"the operator is too old for requests of the kind %s", request.Kind)
 		}
 
-		if last == nil || last.Result == v1alpha1.RequestRunning {
-			if err := c.checkNotWithdrawn(q, server.Request(s.Object())); err != nil {
+		if answer == nil || answer.Result == v1alpha1.RequestRunning {
+			if err := c.checkNotWithdrawn(request, server.Request(view.Object())); err != nil {
 				return true, err
 			}
 		}
 
-		if last == nil {
-			t.Step(waitingForOperator+"accept request %s", q.ID)
+		if answer == nil {
+			progress.Step(waitingForOperator+"accept request %s", request.ID)
 			return false, nil
 		}
 
-		return look(*last)
+		return isDone(*answer)
 	})
 }
 
 // checkNotWithdrawn returns a Conflict error if the annotation no longer holds the request.
-func (c *Call) checkNotWithdrawn(q, now *v1alpha1.Request) error {
+func (c *Call) checkNotWithdrawn(sent, current *v1alpha1.Request) error {
 	switch {
-	case now == nil:
-		return exit.Errorf(exit.Conflict, "run the command again", "the %s %s was canceled", q.Kind, q.ID)
-	case now.ID != q.ID:
+	case current == nil:
+		return exit.Errorf(exit.Conflict, "run the command again", "the %s %s was canceled", sent.Kind, sent.ID)
+	case current.ID != sent.ID:
 		return exit.Errorf(exit.Conflict,
 			"run the command again when that has finished: "+c.Command("status", c.Name, "-w"),
 			"the %s %s was replaced by a %s requested by %s (%s)",
-			q.Kind, q.ID, now.Kind, cmp.Or(now.By, "an unknown user"), now.ID)
+			sent.Kind, sent.ID, current.Kind, cmp.Or(current.By, "an unknown user"), current.ID)
 	}
 
 	return nil
@@ -63,15 +63,17 @@ func (c *Call) checkNotWithdrawn(q, now *v1alpha1.Request) error {
 
 // isUnknownKind reports whether the operator does not know the request's kind. For an instance it refuses the request.
 // For a group it never answers, and only names the kind in the condition Configured.
-func isUnknownKind(q *v1alpha1.Request, last *v1alpha1.LastRequestStatus, conditions []metav1.Condition) bool {
-	if last != nil {
-		return last.Result == v1alpha1.RequestRefused && last.Reason == v1alpha1.ReasonInvalidAnnotation
+func isUnknownKind(request *v1alpha1.Request, answer *v1alpha1.LastRequestStatus, conditions []metav1.Condition) bool {
+	if answer != nil {
+		return answer.Result == v1alpha1.RequestRefused && answer.Reason == v1alpha1.ReasonInvalidAnnotation
 	}
 
 	configured := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured)
 
-	return configured != nil &&
-		configured.Status == metav1.ConditionFalse &&
-		strings.Contains(configured.Message, fmt.Sprintf("%q", q.Kind)) &&
+	if configured == nil || configured.Status != metav1.ConditionFalse {
+		return false
+	}
+
+	return strings.Contains(configured.Message, fmt.Sprintf("%q", request.Kind)) &&
 		strings.Contains(configured.Message, v1alpha1.AnnotationRequest)
 }

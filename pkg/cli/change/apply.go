@@ -5,57 +5,59 @@ import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 // Dry tells whether this is a dry run of either kind.
 func (f *Flags) Dry() bool { return f.DryRun != DryRunNone }
 
-// Apply shows the plan, asks, and writes. A dry run does not ask: on the client it prints would in place of writing,
+// Apply shows the plan, asks, and writes. A dry run does not ask: on the client it prints preview in place of writing,
 // and on the server write must only validate, as Patch and Create do. Apply returns false after a dry run or an error.
-func (c *Call) Apply(r *Result, p *Plan, would string, write func() error) (applied bool, err error) {
-	if err := c.askUnlessDry(p); err != nil {
+func (c *Call) Apply(result *Result, plan *Plan, preview string, write func() error) (applied bool, err error) {
+	if err := c.askUnlessDry(plan); err != nil {
 		return false, err
 	}
 
-	return c.writeOrShow(r, p, would, write)
+	return c.writeOrShow(result, plan, preview, write)
 }
 
 // Propose is Apply for a change that the API server cannot validate. The caller makes the change if
 // Propose returns true.
-func (c *Call) Propose(r *Result, p *Plan) (confirmed bool, err error) {
-	return c.Apply(r, p, "", func() error { return nil })
+func (c *Call) Propose(result *Result, plan *Plan) (confirmed bool, err error) {
+	return c.Apply(result, plan, "", func() error { return nil })
 }
 
 // Send is Apply for a request to any object, which is built after the confirmation. It returns nil after
 // a dry run or an error.
 func (c *Call) Send(
-	r *Result,
-	p *Plan,
+	result *Result,
+	plan *Plan,
 	build func() v1alpha1.Request,
 	write func(v1alpha1.Request) error,
 ) (*v1alpha1.Request, error) {
-	r.Plan = p.Lines
-	if err := c.askUnlessDry(p); err != nil {
+	result.Plan = plan.Lines
+	if err := c.askUnlessDry(plan); err != nil {
 		return nil, err
 	}
 
-	q := build()
-	sent, err := c.writeOrShow(r, p, q.String(), func() error { return write(q) })
+	request := build()
+	sent, err := c.writeOrShow(result, plan, request.String(), func() error { return write(request) })
 	if sent {
-		return &q, nil
+		return &request, nil
 	}
 
 	if err == nil {
-		r.Request = q
+		result.Request = request
 	}
 
 	return nil, err
 }
 
-func (c *Call) askUnlessDry(p *Plan) error {
+func (c *Call) askUnlessDry(plan *Plan) error {
 	if c.Dry() {
 		return nil
 	}
 
-	return c.Ask(p)
+	return c.Ask(plan)
 }
 
-func (c *Call) writeOrShow(r *Result, p *Plan, would string, write func() error) (bool, error) {
+// writeOrShow calls write unless this is a client-side dry run, and shows the plan after a dry run of either kind.
+// It reports whether the change was made.
+func (c *Call) writeOrShow(result *Result, plan *Plan, preview string, write func() error) (bool, error) {
 	if c.DryRun != DryRunClient {
 		if err := write(); err != nil {
 			return false, err
@@ -63,7 +65,7 @@ func (c *Call) writeOrShow(r *Result, p *Plan, would string, write func() error)
 	}
 
 	if c.Dry() {
-		c.ShowDryRun(p, r, would)
+		c.ShowDryRun(plan, result, preview)
 	}
 
 	return !c.Dry(), nil

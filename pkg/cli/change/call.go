@@ -57,19 +57,19 @@ type Flags struct {
 func (f *Flags) AddTo(cmd *cobra.Command, timeout time.Duration) {
 	f.Output = ui.NewOutput()
 	f.Output.AddTo(cmd)
-	fl := cmd.Flags()
-	fl.BoolVarP(&f.Yes, "yes", "y", false, "Skip the confirmation prompt")
-	fl.StringVar(&f.Confirm, "confirm", "", "Name to confirm with, for changes that ask you to type a name")
-	fl.StringVar((*string)(&f.DryRun), "dry-run", "",
+	flags := cmd.Flags()
+	flags.BoolVarP(&f.Yes, "yes", "y", false, "Skip the confirmation prompt")
+	flags.StringVar(&f.Confirm, "confirm", "", "Name to confirm with, for changes that ask you to type a name")
+	flags.StringVar((*string)(&f.DryRun), "dry-run", "",
 		"Change nothing. client: print the plan and the request; server: also have the API server validate the request")
-	fl.Lookup("dry-run").NoOptDefVal = string(DryRunClient)
-	fl.BoolVar(&f.Wait, "wait", true,
+	flags.Lookup("dry-run").NoOptDefVal = string(DryRunClient)
+	flags.BoolVar(&f.Wait, "wait", true,
 		"Wait for the result; with --wait=false, return once the operator has accepted the request")
-	fl.DurationVar(&f.Timeout, "timeout", timeout,
+	flags.DurationVar(&f.Timeout, "timeout", timeout,
 		"Time to wait for the result, 0 for no limit; the operation continues after it")
-	fl.StringVar(&f.Reason, "reason", "", "Reason to record with the change")
-	fl.BoolVarP(&f.Quiet, "quiet", "q", false, "Suppress progress output")
-	fl.BoolVarP(&f.Verbose, "verbose", "v", false, "Show every row of the plan")
+	flags.StringVar(&f.Reason, "reason", "", "Reason to record with the change")
+	flags.BoolVarP(&f.Quiet, "quiet", "q", false, "Suppress progress output")
+	flags.BoolVarP(&f.Verbose, "verbose", "v", false, "Show every row of the plan")
 }
 
 // Validate refuses invalid values before anything is asked or changed.
@@ -109,8 +109,9 @@ type Call struct {
 	loaded *v1alpha1.SQLServerAvailabilityGroup
 	// anySequence is true if the change does not depend on the configuration of the availability group.
 	anySequence bool
-	// planned are the objects whose spec a plan has changed, and git is what those plans said about their owners.
-	planned    []string
+	// planned lists the objects whose change of spec a plan has shown, each as KIND/NAME.
+	planned []string
+	// gitNotices is what the plans said about the tools that manage those objects.
 	gitNotices []gitops.Notice
 	intent     intent
 }
@@ -138,19 +139,20 @@ func (c *Call) LoadAny(ctx context.Context) error {
 		return err
 	}
 
-	i := &v1alpha1.SQLServerInstance{}
-	switch other := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: c.Name}, i); {
-	case other == nil:
-		c.Instance = i
+	instance := &v1alpha1.SQLServerInstance{}
+	switch instanceErr := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: c.Name}, instance); {
+	case instanceErr == nil:
+		c.Instance = instance
 		return nil
-	case apierrors.IsNotFound(other), meta.IsNoMatchError(other), apierrors.IsForbidden(other):
+	case apierrors.IsNotFound(instanceErr), meta.IsNoMatchError(instanceErr), apierrors.IsForbidden(instanceErr):
 		return exit.Errorf(exit.NotFound, c.Command("status")+" lists all groups and instances",
 			"there is no availability group or instance %s in namespace %s", c.Name, c.Namespace)
 	default:
-		return c.explainAPIError(other, "read", "get")
+		return c.explainAPIError(instanceErr, "read", "get")
 	}
 }
 
+// createClient sets Namespace and Client from the kubeconfig and the flags.
 func (c *Call) createClient() error {
 	ns, _, err := c.Factory.Namespace()
 	if err != nil {
@@ -165,12 +167,12 @@ func (c *Call) createClient() error {
 
 // readServer reads the loaded group or instance again.
 func (c *Call) readServer(ctx context.Context) (client.Object, error) {
-	var o client.Object = &v1alpha1.SQLServerAvailabilityGroup{}
+	var object client.Object = &v1alpha1.SQLServerAvailabilityGroup{}
 	if c.Instance != nil {
-		o = &v1alpha1.SQLServerInstance{}
+		object = &v1alpha1.SQLServerInstance{}
 	}
 
-	return o, c.getObject(ctx, o)
+	return object, c.getObject(ctx, object)
 }
 
 // storedServer returns the server as the API server returned it.
@@ -182,8 +184,9 @@ func (c *Call) storedServer() server.View {
 	return server.Of(c.loaded)
 }
 
-func (c *Call) getObject(ctx context.Context, o client.Object) error {
-	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: c.Name}, o)
+// getObject reads the group or instance of the call into object, and explains an error to the user.
+func (c *Call) getObject(ctx context.Context, object client.Object) error {
+	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: c.Name}, object)
 	switch {
 	case err == nil:
 		return nil
@@ -204,6 +207,7 @@ func (c *Call) resourceNoun() string {
 	return "availability group"
 }
 
+// resourcePlural returns the name of the resource in the API, as a role names it.
 func (c *Call) resourcePlural() string {
 	if c.Instance != nil {
 		return "sqlserverinstances"
@@ -213,15 +217,15 @@ func (c *Call) resourcePlural() string {
 }
 
 // explainAPIError wraps an API error with what was attempted and, if a permission is missing, with the verb to ask for.
-func (c *Call) explainAPIError(err error, what, verb string) error {
+func (c *Call) explainAPIError(err error, action, verb string) error {
 	if apierrors.IsForbidden(err) {
 		return exit.With(exit.Forbidden,
 			fmt.Sprintf("ask an administrator for %s on %s.%s in namespace %s; ready-made roles: "+
 				"docs/reference/permissions.md", verb, c.resourcePlural(), v1alpha1.Group, c.Namespace),
-			fmt.Errorf("you are not allowed to %s %s %s: %w", what, c.resourceNoun(), c.Name, err))
+			fmt.Errorf("you are not allowed to %s %s %s: %w", action, c.resourceNoun(), c.Name, err))
 	}
 
-	return fmt.Errorf("%s %s %s: %w", what, c.resourceNoun(), c.Name, err)
+	return fmt.Errorf("%s %s %s: %w", action, c.resourceNoun(), c.Name, err)
 }
 
 // Replica returns a NotFound error if name is not a replica of the group.
@@ -236,22 +240,22 @@ func (c *Call) Replica(name string) error {
 }
 
 // Patch is PatchServer for a verb that has loaded a group.
-func (c *Call) Patch(ctx context.Context, what string, apply func(*v1alpha1.SQLServerAvailabilityGroup) error) error {
-	return c.PatchServer(ctx, what, func(s server.View) error { return apply(s.Group) })
+func (c *Call) Patch(ctx context.Context, action string, apply func(*v1alpha1.SQLServerAvailabilityGroup) error) error {
+	return c.PatchServer(ctx, action, func(s server.View) error { return apply(s.Group) })
 }
 
 // Annotate sets one annotation with PatchServer.
-func (c *Call) Annotate(ctx context.Context, what, key, value string) error {
-	return c.PatchServer(ctx, what, func(s server.View) error {
+func (c *Call) Annotate(ctx context.Context, action, key, value string) error {
+	return c.PatchServer(ctx, action, func(s server.View) error {
 		metav1.SetMetaDataAnnotation(s.Meta(), key, value)
 		return nil
 	})
 }
 
 // PatchServer applies a change to the group or instance with an optimistic lock. After a conflict it retries only if
-// nothing that the user was shown has changed; otherwise it returns a Refused error. what is the action, for error
+// nothing that the user was shown has changed; otherwise it returns a Refused error. action names the change in error
 // messages. A server-side dry run changes nothing.
-func (c *Call) PatchServer(ctx context.Context, what string, apply func(server.View) error) error {
+func (c *Call) PatchServer(ctx context.Context, action string, apply func(server.View) error) error {
 	seen := c.storedServer()
 	base := seen.Object()
 	for range maxPatchAttempts {
@@ -275,7 +279,8 @@ func (c *Call) PatchServer(ctx context.Context, what string, apply func(server.V
 		switch {
 		case err == nil:
 			if !c.Dry() {
-				c.loaded, c.View = next.Group, next.Copy()
+				c.loaded = next.Group
+				c.View = next.Copy()
 			}
 
 			return nil
@@ -285,10 +290,12 @@ func (c *Call) PatchServer(ctx context.Context, what string, apply func(server.V
 			return exit.Errorf(exit.Interrupted, "run the same command again: it follows the request, or sends it",
 				"interrupted while sending the request; it may or may not have been accepted")
 		case !apierrors.IsConflict(err):
-			return c.explainAPIError(err, what, "patch")
+			return c.explainAPIError(err, action, "patch")
 		}
 
-		if base, err = c.readServer(ctx); err != nil {
+		// The patch conflicted, possibly only with an update of the status.
+		base, err = c.readServer(ctx)
+		if err != nil {
 			return err
 		}
 
@@ -298,37 +305,40 @@ func (c *Call) PatchServer(ctx context.Context, what string, apply func(server.V
 		}
 	}
 
-	return exit.Errorf(exit.Unexpected, "run the command again", "cannot %s %s: it changes too often", what, c.Name)
+	return exit.Errorf(exit.Unexpected, "run the command again", "cannot %s %s: it changes too often", action, c.Name)
 }
 
 // maxPatchAttempts limits the attempts of a patch that conflicts with status updates.
 const maxPatchAttempts = 10
 
-// describeChange names the first thing that differs from what the user was shown; empty if nothing does.
-func (c *Call) describeChange(seen, now server.View) string {
-	was := seen.Meta()
+// describeChange names the first thing that differs from what the user was shown. It returns "" if nothing does.
+func (c *Call) describeChange(seen, current server.View) string {
+	seenMeta := seen.Meta()
 
-	is := now.Meta()
-	differs := func(annotation string) bool { return was.Annotations[annotation] != is.Annotations[annotation] }
+	currentMeta := current.Meta()
+	differs := func(annotation string) bool {
+		return seenMeta.Annotations[annotation] != currentMeta.Annotations[annotation]
+	}
 	switch {
-	case was.UID != is.UID:
+	case seenMeta.UID != currentMeta.UID:
 		return "the resource was recreated"
-	case was.Generation != is.Generation:
+	case seenMeta.Generation != currentMeta.Generation:
 		return "its spec has changed"
 	case differs(v1alpha1.AnnotationRequest):
 		return "another request was sent"
-	case differs(v1alpha1.AnnotationFenced) && now.Instance != nil:
+	case differs(v1alpha1.AnnotationFenced) && current.Instance != nil:
 		return "it was fenced or unfenced"
 	case differs(v1alpha1.AnnotationPaused):
 		return "it was paused or resumed"
-	case now.Instance != nil:
+	case current.Instance != nil:
+	// The remaining cases apply only to a group.
 	case differs(v1alpha1.AnnotationFenced):
 		return "a replica was fenced or unfenced"
-	case seen.Group.Status.PrimaryReplica != now.Group.Status.PrimaryReplica:
-		return "the primary is now " + cmp.Or(now.Group.Status.PrimaryReplica, "none")
-	case !c.anySequence && Sequence(seen.Group) != Sequence(now.Group):
+	case seen.Group.Status.PrimaryReplica != current.Group.Status.PrimaryReplica:
+		return "the primary is now " + cmp.Or(current.Group.Status.PrimaryReplica, "none")
+	case !c.anySequence && Sequence(seen.Group) != Sequence(current.Group):
 		return "the configuration of the availability group has changed"
-	case operationID(seen.Group) != operationID(now.Group):
+	case operationID(seen.Group) != operationID(current.Group):
 		return "another operation has started"
 	}
 
@@ -337,19 +347,19 @@ func (c *Call) describeChange(seen, now server.View) string {
 
 // Sequence is the primary's configuration sequence number as the status shows it, 0 when
 // it is not known.
-func Sequence(g *v1alpha1.SQLServerAvailabilityGroup) int64 {
-	if r := StatusOf(g, g.Status.PrimaryReplica); r != nil && r.Role == "PRIMARY" {
-		return r.SequenceNumber
+func Sequence(group *v1alpha1.SQLServerAvailabilityGroup) int64 {
+	if primary := StatusOf(group, group.Status.PrimaryReplica); primary != nil && primary.Role == "PRIMARY" {
+		return primary.SequenceNumber
 	}
 
 	return 0
 }
 
 // StatusOf finds a replica's status, or nil.
-func StatusOf(g *v1alpha1.SQLServerAvailabilityGroup, replica string) *v1alpha1.ReplicaStatus {
-	for i := range g.Status.ReplicaStatuses {
-		if g.Status.ReplicaStatuses[i].Name == replica {
-			return &g.Status.ReplicaStatuses[i]
+func StatusOf(group *v1alpha1.SQLServerAvailabilityGroup, replica string) *v1alpha1.ReplicaStatus {
+	for i := range group.Status.ReplicaStatuses {
+		if group.Status.ReplicaStatuses[i].Name == replica {
+			return &group.Status.ReplicaStatuses[i]
 		}
 	}
 
@@ -357,12 +367,12 @@ func StatusOf(g *v1alpha1.SQLServerAvailabilityGroup, replica string) *v1alpha1.
 }
 
 // Operation returns the role change in progress, or nil.
-func Operation(g *v1alpha1.SQLServerAvailabilityGroup) *v1alpha1.OperationStatus {
-	if g.Status.Authority == nil {
+func Operation(group *v1alpha1.SQLServerAvailabilityGroup) *v1alpha1.OperationStatus {
+	if group.Status.Authority == nil {
 		return nil
 	}
 
-	return g.Status.Authority.Operation
+	return group.Status.Authority.Operation
 }
 
 func operationID(g *v1alpha1.SQLServerAvailabilityGroup) string {
@@ -374,25 +384,27 @@ func operationID(g *v1alpha1.SQLServerAvailabilityGroup) string {
 }
 
 // Do validates the flags, calls run, and passes the outcome to Finish.
-func (c *Call) Do(ctx context.Context, r *Result, run func(context.Context, *Result) error) error {
+func (c *Call) Do(ctx context.Context, result *Result, run func(context.Context, *Result) error) error {
 	if err := c.Validate(); err != nil {
 		return err
 	}
 
-	return c.Finish(r, run(ctx, r))
+	return c.Finish(result, run(ctx, result))
 }
 
 // Finish completes the result and, if -o selects a document, prints it, also after an error. It returns err, joined
 // with any error from printing.
-func (c *Call) Finish(r *Result, err error) error {
-	r.ExitCode = int(exit.Of(err))
+func (c *Call) Finish(result *Result, err error) error {
+	result.ExitCode = int(exit.Of(err))
 	if err != nil {
-		if r.Result == "" || (r.Result == ResultRunning && !isDetached(err)) {
-			r.Result = resultOf(exit.Of(err))
+		// The result stays Running only if the error stopped the waiting and not the operation.
+		noLongerRunning := result.Result == ResultRunning && !isDetached(err)
+		if result.Result == "" || noLongerRunning {
+			result.Result = resultOf(exit.Of(err))
 		}
 
-		if r.Message == "" {
-			r.Message = err.Error()
+		if result.Message == "" {
+			result.Message = err.Error()
 		}
 	}
 
@@ -400,20 +412,21 @@ func (c *Call) Finish(r *Result, err error) error {
 		return err
 	}
 
-	if p := c.intent.plan; p != nil {
-		r.Plan = p.Lines
+	if plan := c.intent.plan; plan != nil {
+		result.Plan = plan.Lines
 	}
 
-	r.fillFromCall(c)
+	result.fillFromCall(c)
 
-	if printErr := c.Output.Write(c.Streams.Out, r, false,
-		strings.TrimSuffix(c.resourcePlural(), "s")+"."+v1alpha1.Group+"/"+c.Name); printErr != nil {
+	qualifiedName := strings.TrimSuffix(c.resourcePlural(), "s") + "." + v1alpha1.Group + "/" + c.Name
+	if printErr := c.Output.Write(c.Streams.Out, result, false, qualifiedName); printErr != nil {
 		return errors.Join(err, printErr)
 	}
 
 	return err
 }
 
+// isDetached reports whether err means that the plugin stopped waiting while the operation continues.
 func isDetached(err error) bool {
 	code := exit.Of(err)
 	return code == exit.Timeout || code == exit.Interrupted || errors.Is(err, errUnwatched)

@@ -9,30 +9,40 @@ import (
 )
 
 // AddOutage adds what SQL Server has to redo and roll back after an immediate switchover to one of the targets.
-func (c *Call) AddOutage(ctx context.Context, p *Plan, targets ...string) {
-	if c.addEstimate(ctx, p, targets).Long() {
-		p.Add("risk",
+func (c *Call) AddOutage(ctx context.Context, plan *Plan, targets ...string) {
+	if c.addEstimate(ctx, plan, targets).Long() {
+		plan.Add("risk",
 			"a database is closed during its redo, and rows are locked during a rollback; "+
 				"once the target is the primary, maxSwitchoverDelaySeconds does not limit that. If you can, wait")
 	}
 }
 
-// addRolloutOutage does the same for the switchover at the end of a rollout.
-func (c *Call) addRolloutOutage(ctx context.Context, p *Plan, targets []string) {
-	if c.addEstimate(ctx, p, targets).Long() {
-		p.Add("waits", "the switchover waits for a shorter outage, for at most %s", humanize.Duration(ag.MoveWaitLimit))
+// addRolloutOutage adds the estimated outage of the switchover at the end of a rollout. The operator delays that
+// switchover while the estimate is long.
+func (c *Call) addRolloutOutage(ctx context.Context, plan *Plan, targets []string) {
+	if c.addEstimate(ctx, plan, targets).Long() {
+		plan.Add("waits", "the switchover waits for a shorter outage, for at most %s",
+			humanize.Duration(ag.MoveWaitLimit))
 	}
 }
 
-// addEstimate takes the operator's choice among the targets, or else the first.
-func (c *Call) addEstimate(ctx context.Context, p *Plan, targets []string) ag.Outage {
-	s := &c.Group.Status
-	if s.PrimaryReplica == "" || len(targets) == 0 || targets[0] == "" {
+// addEstimate adds the primary's estimate of the outage of a switchover to the plan, and returns the estimate.
+func (c *Call) addEstimate(ctx context.Context, plan *Plan, targets []string) ag.Outage {
+	status := &c.Group.Status
+	if status.PrimaryReplica == "" || len(targets) == 0 || targets[0] == "" {
 		return ag.Outage{}
 	}
 
-	o := c.fetchManagerReport(ctx, s.PrimaryReplica).Outage(targets[max(0, slices.Index(targets, s.Elected))])
-	p.Add("plus", "%s", o)
+	report := c.fetchManagerReport(ctx, status.PrimaryReplica)
 
-	return o
+	// The estimate is for the replica that the operator has elected if that is a target, and else for the first.
+	target := targets[0]
+	if slices.Contains(targets, status.Elected) {
+		target = status.Elected
+	}
+
+	outage := report.Outage(target)
+	plan.Add("plus", "%s", outage)
+
+	return outage
 }

@@ -21,44 +21,44 @@ func FindFence(list []v1alpha1.FencedReplica, replica string) *v1alpha1.FencedRe
 	return nil
 }
 
-// WriteFences stores the list in the annotation of a group or an instance, in memory only. It preserves fields that
+// WriteFences stores the fences in the annotation of a group or an instance, in memory only. It preserves fields that
 // later releases have written.
-func WriteFences(x client.Object, list []v1alpha1.FencedReplica) error {
-	m := x.GetAnnotations()
-	if m == nil {
-		m = map[string]string{}
+func WriteFences(object client.Object, fences []v1alpha1.FencedReplica) error {
+	annotations := object.GetAnnotations()
+	if annotations == nil {
+		annotations = map[string]string{}
 	}
 
-	before := m[v1alpha1.AnnotationFenced]
-	delete(m, v1alpha1.AnnotationFenced)
+	before := annotations[v1alpha1.AnnotationFenced]
+	delete(annotations, v1alpha1.AnnotationFenced)
 
-	if len(list) > 0 {
-		text, err := jsonmerge.Marshal(before, list)
+	if len(fences) > 0 {
+		text, err := jsonmerge.Marshal(before, fences)
 		if err != nil {
 			return fmt.Errorf("write the list of fenced replicas: %w", err)
 		}
 
-		m[v1alpha1.AnnotationFenced] = string(text)
+		annotations[v1alpha1.AnnotationFenced] = string(text)
 	}
 
-	x.SetAnnotations(m)
+	object.SetAnnotations(annotations)
 
 	return nil
 }
 
 // FenceText tells who fenced a replica, when and why.
-func FenceText(f v1alpha1.FencedReplica) string {
+func FenceText(fence v1alpha1.FencedReplica) string {
 	text := "fenced"
-	if f.By != "" {
-		text += " by " + f.By
+	if fence.By != "" {
+		text += " by " + fence.By
 	}
 
-	if f.Since != nil {
-		text += " at " + humanize.RFC3339(f.Since.Time)
+	if fence.Since != nil {
+		text += " at " + humanize.RFC3339(fence.Since.Time)
 	}
 
-	if f.Reason != "" {
-		text += ": " + f.Reason
+	if fence.Reason != "" {
+		text += ": " + fence.Reason
 	}
 
 	return text

@@ -31,12 +31,12 @@ type Progress struct {
 	lastStep string
 }
 
-// StartProgress starts showing progress, and records the completed steps in r. The caller must call Stop.
-func (c *Call) StartProgress(r *Result) *Progress {
+// StartProgress starts showing progress, and records the completed steps in result. The caller must call Stop.
+func (c *Call) StartProgress(result *Result) *Progress {
 	return &Progress{
 		call:     c,
 		report:   ui.NewProgress(c.Streams, c.Factory.Clock(), c.Quiet),
-		result:   r,
+		result:   result,
 		reported: map[string]bool{},
 	}
 }
@@ -60,7 +60,8 @@ func (t *Progress) Warn(format string, args ...any) {
 	t.reportOnce(t.report.Warn, format, args...)
 }
 
-func (t *Progress) reportOnce(tell func(string, ...any), format string, args ...any) {
+// reportOnce shows a text and records it as a step of the result, unless the same text was already reported.
+func (t *Progress) reportOnce(show func(string, ...any), format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	if t.reported[text] {
 		return
@@ -69,85 +70,88 @@ func (t *Progress) reportOnce(tell func(string, ...any), format string, args ...
 	t.reported[text] = true
 	t.lastStep = text
 	t.result.Steps = append(t.result.Steps, Step{At: t.call.Factory.Clock().Now().UTC(), What: text})
-	tell("%s", text)
+	show("%s", text)
 }
 
 // Operation reports the steps of the operation in progress.
-func (t *Progress) Operation(g *v1alpha1.SQLServerAvailabilityGroup) {
-	op := Operation(g)
-	if op == nil {
+func (t *Progress) Operation(group *v1alpha1.SQLServerAvailabilityGroup) {
+	operation := Operation(group)
+	if operation == nil {
 		return
 	}
 
-	for _, s := range op.Steps {
-		t.Done("%s", s.What)
+	for _, step := range operation.Steps {
+		t.Done("%s", step.What)
 	}
 
-	t.Step("%s: %s -> %s", op.Phase, cmp.Or(op.From, "none"), cmp.Or(op.Target, "none"))
+	t.Step("%s: %s -> %s", operation.Phase, cmp.Or(operation.From, "none"), cmp.Or(operation.Target, "none"))
 }
 
 // Look inspects the current group. It returns true when the change is complete, or an error to stop waiting.
 type Look func(g *v1alpha1.SQLServerAvailabilityGroup) (done bool, err error)
 
-// FollowServer polls the group or instance until look returns true or an error, and keeps Group up to date. The timeout
-// and Ctrl-C stop the polling, but never the operation in the cluster.
-func (c *Call) FollowServer(ctx context.Context, t *Progress, look func(server.View) (bool, error)) error {
-	return pollUntilDone(ctx, c, t, c.Meta().UID, c.readServer, func(o client.Object) (bool, error) {
-		s := server.Of(o)
-		c.Group = s.Group
+// FollowServer polls the group or instance until isDone returns true or an error, and keeps Group up to date. The
+// timeout and Ctrl-C stop the polling, but never the operation in the cluster.
+func (c *Call) FollowServer(ctx context.Context, progress *Progress, isDone func(server.View) (bool, error)) error {
+	return pollUntilDone(ctx, c, progress, c.Meta().UID, c.readServer, func(object client.Object) (bool, error) {
+		view := server.Of(object)
+		c.Group = view.Group
 
-		return look(s)
+		return isDone(view)
 	})
 }
 
 // Follow is FollowServer for a verb that has loaded a group.
-func (c *Call) Follow(ctx context.Context, t *Progress, look Look) error {
-	return c.FollowServer(ctx, t, func(s server.View) (bool, error) { return look(s.Group) })
+func (c *Call) Follow(ctx context.Context, progress *Progress, isDone Look) error {
+	return c.FollowServer(ctx, progress, func(s server.View) (bool, error) { return isDone(s.Group) })
 }
 
 // FollowInstance is Follow for an instance.
 func (c *Call) FollowInstance(
 	ctx context.Context,
-	t *Progress,
-	look func(*v1alpha1.SQLServerInstance) (bool, error),
+	progress *Progress,
+	isDone func(*v1alpha1.SQLServerInstance) (bool, error),
 ) error {
-	return c.FollowServer(ctx, t, func(s server.View) (bool, error) { return look(s.Instance) })
+	return c.FollowServer(ctx, progress, func(s server.View) (bool, error) { return isDone(s.Instance) })
 }
 
+// pollUntilDone reads an object repeatedly until isDone returns true or an error, or until the timeout or Ctrl-C.
+// It fails if the object no longer has the given UID. A read that may succeed later is shown and retried.
 func pollUntilDone[T client.Object](
 	ctx context.Context,
-	c *Call,
-	t *Progress,
+	call *Call,
+	progress *Progress,
 	uid types.UID,
 	read func(context.Context) (T, error),
-	look func(T) (bool, error),
+	isDone func(T) (bool, error),
 ) error {
-	ctx, cancel := c.Limit(ctx)
+	ctx, cancel := call.Limit(ctx)
 	defer cancel()
-	ticker := c.Factory.Clock().NewTicker(pollInterval)
+	ticker := call.Factory.Clock().NewTicker(pollInterval)
 	defer ticker.Stop()
 
 	for {
-		o, err := read(ctx)
+		object, err := read(ctx)
 		switch {
-		case err == nil && o.GetUID() != uid:
-			return exit.Errorf(exit.NotFound, "", "%s was deleted and recreated", o.GetName())
+		case err == nil && object.GetUID() != uid:
+			return exit.Errorf(exit.NotFound, "", "%s was deleted and recreated", object.GetName())
 		case err == nil:
-			if done, err := look(o); done || err != nil {
+			if done, err := isDone(object); done || err != nil {
 				return err
 			}
 		case ctx.Err() != nil:
+			// The select below reports the timeout or the interruption.
 		case exit.Of(err) == exit.NotFound:
 			return err
 		case apierrors.IsForbidden(err), apierrors.IsUnauthorized(err):
-			return c.unwatchedError(t, err)
+			return call.unwatchedError(progress, err)
 		default:
-			t.Step("cannot read the status: %v", err)
+			progress.Step("cannot read the status: %v", err)
 		}
 
 		select {
 		case <-ctx.Done():
-			return c.Detached(ctx, t)
+			return call.Detached(ctx, progress)
 		case <-ticker.C():
 		}
 	}
@@ -166,11 +170,11 @@ var errTimeout = errors.New("timeout")
 
 // Detached returns the error for a watch that stopped before the operation completed, and marks the result as running.
 // ctx must come from Limit, so that a timeout can be told from Ctrl-C.
-func (c *Call) Detached(ctx context.Context, t *Progress) error {
-	t.result.Result = ResultRunning
-	hint := c.detachedHint(t)
+func (c *Call) Detached(ctx context.Context, progress *Progress) error {
+	progress.result.Result = ResultRunning
+	hint := c.detachedHint(progress)
 
-	last := t.lastStep
+	last := progress.lastStep
 	if last == "" {
 		last = "the operator has not responded yet"
 	}
@@ -185,10 +189,11 @@ func (c *Call) Detached(ctx context.Context, t *Progress) error {
 // waitingForOperator is the prefix of every step in which the operator has not picked up the request yet.
 const waitingForOperator = "waiting for the operator to "
 
-// detachedHint returns the hint for a watch that has stopped: whether the operation continues, and how to watch or cancel it.
-func (c *Call) detachedHint(t *Progress) string {
+// detachedHint returns the hint for a watch that has stopped: whether the operation continues, and how to
+// watch or cancel it.
+func (c *Call) detachedHint(progress *Progress) string {
 	hint := "the operator continues in the background"
-	if strings.HasPrefix(t.lastStep, waitingForOperator) {
+	if strings.HasPrefix(progress.lastStep, waitingForOperator) {
 		hint = "the operator has not responded; see whether it runs: " + c.Command("check", c.Name)
 		if c.Alone != "" {
 			hint += "; " + c.Alone
@@ -198,7 +203,7 @@ func (c *Call) detachedHint(t *Progress) string {
 	}
 
 	hint += "; to resume watching, run the same command again or: " + c.Command("status", c.Name, "-w")
-	if id := t.result.RequestID; id != "" {
+	if id := progress.result.RequestID; id != "" {
 		hint += "; to cancel the request: " + c.Command("cancel", id)
 	}
 
@@ -208,13 +213,13 @@ func (c *Call) detachedHint(t *Progress) string {
 var errUnwatched = errors.New("the request was sent, but its result cannot be read")
 
 // unwatchedError is the error of a watch that the API server no longer allows, for example because a token has expired.
-func (c *Call) unwatchedError(t *Progress, err error) error {
-	t.result.Result = ResultRunning
+func (c *Call) unwatchedError(progress *Progress, err error) error {
+	progress.result.Result = ResultRunning
 
 	fix := "log in to the cluster again"
 	if apierrors.IsForbidden(err) {
 		fix = "ask an administrator for the permission to read it"
 	}
 
-	return exit.With(exit.Of(err), fix+"; "+c.detachedHint(t), fmt.Errorf("%w: %w", errUnwatched, err))
+	return exit.With(exit.Of(err), fix+"; "+c.detachedHint(progress), fmt.Errorf("%w: %w", errUnwatched, err))
 }

@@ -13,37 +13,41 @@ import (
 // PlanSpec adds to a plan which tool manages an object, what it does to the change from seen to want, and
 // that change for Git.
 // A verb must call it before it asks: Patch, PatchServer and PatchObject change no spec without it.
-func (c *Call) PlanSpec(p *Plan, seen, want client.Object) error {
+func (c *Call) PlanSpec(plan *Plan, seen, want client.Object) error {
 	c.planned = append(c.planned, kindAndName(seen))
-	n, err := gitops.OfPatch(kindOf(seen), seen, want)
-	c.addOwnerNotice(p, n)
+	notice, err := gitops.OfPatch(kindOf(seen), seen, want)
+	c.addOwnerNotice(plan, notice)
 
 	return err
 }
 
 // PlanServerSpec is PlanSpec for an edit of what a group and an instance have in common.
-func (c *Call) PlanServerSpec(p *Plan, edit func(*v1alpha1.ServerSpec)) error {
+func (c *Call) PlanServerSpec(plan *Plan, edit func(*v1alpha1.ServerSpec)) error {
 	want := c.storedServer().Copy()
 	edit(want.ServerSpec())
 
-	return c.PlanSpec(p, c.storedServer().Object(), want.Object())
+	return c.PlanSpec(plan, c.storedServer().Object(), want.Object())
 }
 
 // PlanCreation adds a new object for Git to a plan, if a tool manages its server.
-func (c *Call) PlanCreation(p *Plan, o Object) error {
-	n, err := gitops.OfCreation(kindOf(o), o, c.Object())
-	c.addOwnerNotice(p, n)
+func (c *Call) PlanCreation(plan *Plan, object Object) error {
+	notice, err := gitops.OfCreation(kindOf(object), object, c.Object())
+	c.addOwnerNotice(plan, notice)
 
 	return err
 }
 
 // PlanDeletion adds to a plan that a tool manages an object, and can create it again.
-func (c *Call) PlanDeletion(p *Plan, o Object) { c.addOwnerNotice(p, gitops.OfDeletion(kindOf(o), o)) }
+func (c *Call) PlanDeletion(plan *Plan, object Object) {
+	c.addOwnerNotice(plan, gitops.OfDeletion(kindOf(object), object))
+}
 
-func (c *Call) addOwnerNotice(p *Plan, n *gitops.Notice) {
-	if n != nil {
-		p.Add("owner", "%s", n.Effect)
-		p.gitNotices, c.gitNotices = append(p.gitNotices, *n), append(c.gitNotices, *n)
+// addOwnerNotice records for the plan and the result that Argo CD, Flux or Helm manages an object. notice may be nil.
+func (c *Call) addOwnerNotice(plan *Plan, notice *gitops.Notice) {
+	if notice != nil {
+		plan.Add("owner", "%s", notice.Effect)
+		plan.gitNotices = append(plan.gitNotices, *notice)
+		c.gitNotices = append(c.gitNotices, *notice)
 	}
 }
 

@@ -32,101 +32,123 @@ type Without struct {
 	Leaving []string
 }
 
-// Judge computes the effect of taking one replica out of the group.
-func Judge(g *v1alpha1.SQLServerAvailabilityGroup, replica string) Without {
-	w := Without{
-		Headless: g.Status.PrimaryReplica == "",
-		Primary:  g.Status.PrimaryReplica == replica,
-		Required: g.Spec.Durability == v1alpha1.DurabilityRequired ||
-			g.Spec.RequiredSynchronizedSecondariesToCommit != nil,
-		RelaxAfter: g.Spec.RelaxAfterSeconds,
-		Leaving:    findLeavingSecondaries(g, replica),
+// Judge computes the effect of taking one replica out of the group, according to the group's status.
+func Judge(group *v1alpha1.SQLServerAvailabilityGroup, replica string) Without {
+	effect := Without{
+		Headless: group.Status.PrimaryReplica == "",
+		Primary:  group.Status.PrimaryReplica == replica,
+		Required: group.Spec.Durability == v1alpha1.DurabilityRequired ||
+			group.Spec.RequiredSynchronizedSecondariesToCommit != nil,
+		RelaxAfter: group.Spec.RelaxAfterSeconds,
+		Leaving:    findLeavingSecondaries(group, replica),
 	}
-	if g.Status.CommitRule != nil {
-		w.K = int(g.Status.CommitRule.K)
+	if group.Status.CommitRule != nil {
+		effect.K = int(group.Status.CommitRule.K)
 	}
 
-	candidate := w.Primary
-	for i := range g.Status.ReplicaStatuses {
-		r := &g.Status.ReplicaStatuses[i]
-		if slices.Contains(w.Leaving, r.Name) {
+	// A candidate is a replica that is the primary or can become it without data loss.
+	isCandidate := effect.Primary
+	for i := range group.Status.ReplicaStatuses {
+		status := &group.Status.ReplicaStatuses[i]
+		if slices.Contains(effect.Leaving, status.Name) {
 			continue
 		}
 
-		if r.AvailabilityMode != v1alpha1.AsynchronousCommit {
-			w.Voters++
-			if r.Name != replica && (r.Name == g.Status.PrimaryReplica || r.Connected) {
-				w.Left++
+		if status.AvailabilityMode != v1alpha1.AsynchronousCommit {
+			effect.Voters++
+			if status.Name != replica && (status.Name == group.Status.PrimaryReplica || status.Connected) {
+				effect.Left++
 			}
 		}
 
 		switch {
-		case r.Name == replica:
-			candidate = candidate || cluster.CouldTakeOver(r)
-		case r.Name == g.Status.PrimaryReplica:
+		case status.Name == replica:
+			isCandidate = isCandidate || cluster.CouldTakeOver(status)
+		case status.Name == group.Status.PrimaryReplica:
+			// The primary is neither a successor nor a synchronized secondary.
 		default:
-			if cluster.CouldTakeOver(r) {
-				w.Successors = append(w.Successors, r.Name)
+			if cluster.CouldTakeOver(status) {
+				effect.Successors = append(effect.Successors, status.Name)
 			}
 
-			if IsSynchronized(r) && (r.AvailabilityMode == v1alpha1.SynchronousCommit || r.AvailabilityMode == "") {
-				w.Synchronized++
+			synchronous := status.AvailabilityMode == v1alpha1.SynchronousCommit || status.AvailabilityMode == ""
+			if IsSynchronized(status) && synchronous {
+				effect.Synchronized++
 			}
 		}
 	}
 
-	left := len(w.Successors)
-	if w.Primary {
-		left-- // one successor becomes the primary
-		w.Synchronized--
+	candidatesLeft := len(effect.Successors)
+	if effect.Primary {
+		candidatesLeft-- // one successor becomes the primary
+		effect.Synchronized--
 	}
 
-	w.LastCandidate = candidate && left <= 0
+	effect.LastCandidate = isCandidate && candidatesLeft <= 0
 
-	return w
+	return effect
 }
 
 // findLeavingSecondaries returns the secondaries that a scale-down can remove at any moment. It returns none if the
-// removal may need the change of this replica to go on: the replica leaves too, is behind, or is the
-// primary while the removal is blocked.
-func findLeavingSecondaries(g *v1alpha1.SQLServerAvailabilityGroup, replica string) (names []string) {
-	all := g.ReplicaNames()
-	primary := g.Status.PrimaryReplica
-	if s := StatusOf(g, replica); s == nil || !s.Ready || s.Fenced || g.Leaves(slices.Index(all, replica)) ||
-		(replica != primary && (!s.Connected || len(s.Databases) > 0)) ||
-		(replica == primary && Condition(g, v1alpha1.ConditionRollingChange).Reason == v1alpha1.ReasonScalingWaits) {
+// scale-down may be unable to continue without the change to this replica.
+func findLeavingSecondaries(group *v1alpha1.SQLServerAvailabilityGroup, replica string) []string {
+	if mayBlockScaleDown(group, replica) {
 		return nil
 	}
 
-	for i, name := range all {
-		if g.Leaves(i) && name != primary {
-			names = append(names, name)
+	var leaving []string
+	for i, name := range group.ReplicaNames() {
+		if group.Leaves(i) && name != group.Status.PrimaryReplica {
+			leaving = append(leaving, name)
 		}
 	}
 
-	return names
+	return leaving
+}
+
+// mayBlockScaleDown reports whether a scale-down may be waiting for this replica: the replica is unavailable, is being
+// removed itself, is a secondary that is behind, or is the primary while the removal is blocked.
+func mayBlockScaleDown(group *v1alpha1.SQLServerAvailabilityGroup, replica string) bool {
+	status := StatusOf(group, replica)
+	if status == nil || !status.Ready || status.Fenced {
+		return true
+	}
+
+	if group.Leaves(slices.Index(group.ReplicaNames(), replica)) {
+		return true
+	}
+
+	if replica == group.Status.PrimaryReplica {
+		return Condition(group, v1alpha1.ConditionRollingChange).Reason == v1alpha1.ReasonScalingWaits
+	}
+
+	// The status lists only the databases that are behind.
+	return !status.Connected || len(status.Databases) > 0
 }
 
 // IsSynchronized reports whether the replica has caught up as far as its mode requires. SynchronizationState
 // alone does not tell:
 // it leaves out a database that the replica does not have yet. The databases in the status are those that are behind.
-func IsSynchronized(r *v1alpha1.ReplicaStatus) bool {
+func IsSynchronized(replica *v1alpha1.ReplicaStatus) bool {
 	switch {
-	case r == nil || !r.Ready || r.Fenced || r.Outdated:
+	case replica == nil:
 		return false
-	case r.Role == "PRIMARY":
+	case !replica.Ready || replica.Fenced || replica.Outdated:
+		return false
+	case replica.Role == "PRIMARY":
 		return true
-	case r.Role != "SECONDARY" || !r.Connected:
+	case replica.Role != "SECONDARY" || !replica.Connected:
 		return false
-	case r.AvailabilityMode == v1alpha1.ConfigurationOnly:
+	case replica.AvailabilityMode == v1alpha1.ConfigurationOnly:
 		return true
-	case len(r.Databases) > 0:
+	case len(replica.Databases) > 0:
 		return false
-	case r.SynchronizationState == "SYNCHRONIZING":
-		return r.AvailabilityMode == v1alpha1.AsynchronousCommit
+	case replica.SynchronizationState == "SYNCHRONIZING":
+		return replica.AvailabilityMode == v1alpha1.AsynchronousCommit
 	}
 
-	return r.SynchronizationState == "SYNCHRONIZED" || r.SynchronizationState == "" // the group has no databases
+	// the group has no databases
+	return replica.SynchronizationState == "SYNCHRONIZED" || replica.SynchronizationState == ""
 }
 
 // Stalls reports whether commits would wait for secondaries that are missing.
@@ -157,51 +179,57 @@ func (w Without) Describe() string {
 		text, humanize.Seconds(int64(w.RelaxAfter)))
 }
 
-// Order returns the replicas in the order of a rolling restart: the secondaries by descending ordinal,
-// then the primary.
-func Order(g *v1alpha1.SQLServerAvailabilityGroup) []string {
-	names := g.ReplicaNames()
-	var out []string
+// Order returns the replicas in the order of a rolling restart: the asynchronous secondaries, then the other
+// secondaries, each by descending ordinal, and then the primary.
+func Order(group *v1alpha1.SQLServerAvailabilityGroup) []string {
+	names := group.ReplicaNames()
+	var order []string
 	for _, asynchronous := range []bool{true, false} {
-		for i, r := range slices.Backward(g.Replicas()) {
-			if names[i] != g.Status.PrimaryReplica &&
-				(r.AvailabilityMode == v1alpha1.AsynchronousCommit) == asynchronous {
-				out = append(out, names[i])
+		for i, replica := range slices.Backward(group.Replicas()) {
+			if names[i] != group.Status.PrimaryReplica &&
+				(replica.AvailabilityMode == v1alpha1.AsynchronousCommit) == asynchronous {
+				order = append(order, names[i])
 			}
 		}
 	}
 
-	if g.Status.PrimaryReplica != "" {
-		out = append(out, g.Status.PrimaryReplica)
+	if group.Status.PrimaryReplica != "" {
+		order = append(order, group.Status.PrimaryReplica)
 	}
 
-	return out
+	return order
 }
 
-// OrderText is the order as a sentence.
-func OrderText(g *v1alpha1.SQLServerAvailabilityGroup) string {
-	order := Order(g)
-	if len(order) == 1 || g.Status.PrimaryReplica == "" {
+// OrderText returns the order of a rolling restart as a phrase, with the switchover if there is one.
+func OrderText(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	order := Order(group)
+	if len(order) == 1 || group.Status.PrimaryReplica == "" {
 		return strings.Join(order, ", then ")
 	}
 
 	last := len(order) - 1
-	if g.RestartsInPlace(order[last]) != "" {
+	if group.RestartsInPlace(order[last]) != "" {
 		return strings.Join(order, ", then ")
 	}
 
 	return strings.Join(order[:last], ", then ") + ", then a switchover, then " + order[last]
 }
 
-// AddFailoverGap says that a failover needs a synchronous secondary that restarts. It does unless every commit waits
-// for two secondaries. A primary that hands over before it restarts is such a secondary too.
-func AddFailoverGap(p *Plan, g *v1alpha1.SQLServerAvailabilityGroup, restarts []string) {
-	rule := g.Status.CommitRule
-	needed := func(name string) bool {
-		return slices.Contains(rule.Set, name) && (name != g.Status.PrimaryReplica || g.RestartsInPlace(name) == "")
+// AddFailoverGap warns in the plan if an automatic failover would need a synchronous secondary that is restarting.
+// That is the case unless every commit waits for two secondaries.
+func AddFailoverGap(plan *Plan, group *v1alpha1.SQLServerAvailabilityGroup, restarts []string) {
+	rule := group.Status.CommitRule
+	if rule == nil || len(rule.Set) <= 1 || rule.K >= 2 {
+		return
 	}
-	if rule != nil && len(rule.Set) > 1 && rule.K < 2 && slices.ContainsFunc(restarts, needed) {
-		p.Add("failover",
+
+	// A primary that switches over before it restarts is a synchronous secondary by then.
+	restartsAsSynchronousSecondary := func(name string) bool {
+		return slices.Contains(rule.Set, name) &&
+			(name != group.Status.PrimaryReplica || group.RestartsInPlace(name) == "")
+	}
+	if slices.ContainsFunc(restarts, restartsAsSynchronousSecondary) {
+		plan.Add("failover",
 			"if the primary fails while a synchronous secondary restarts, writes can stop until one of them is back")
 	}
 }

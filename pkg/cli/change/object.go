@@ -25,9 +25,9 @@ type Object interface {
 
 // ListObjects lists the objects of one kind in a namespace. If the operator is too old to have the kind, the list stays
 // empty and there is no error.
-func ListObjects(ctx context.Context, c client.Client, namespace, what string, all client.ObjectList) error {
-	if err := c.List(ctx, all, client.InNamespace(namespace)); err != nil && !meta.IsNoMatchError(err) {
-		return fmt.Errorf("list the %s of namespace %s: %w", what, namespace, err)
+func ListObjects(ctx context.Context, kube client.Client, namespace, pluralNoun string, list client.ObjectList) error {
+	if err := kube.List(ctx, list, client.InNamespace(namespace)); err != nil && !meta.IsNoMatchError(err) {
+		return fmt.Errorf("list the %s of namespace %s: %w", pluralNoun, namespace, err)
 	}
 
 	return nil
@@ -36,54 +36,54 @@ func ListObjects(ctx context.Context, c client.Client, namespace, what string, a
 var invalidNameCharacters = regexp.MustCompile(`[^a-z0-9]+`)
 
 // ObjectName derives a Kubernetes object name from a name in SQL Server: lower case, with - for invalid characters. A
-// name without any valid character, such as заказы, gets a checksum instead. own is the value for spec.name, or empty
-// if both names are equal.
-func ObjectName(name string) (object, own string) {
-	object = strings.Trim(invalidNameCharacters.ReplaceAllString(strings.ToLower(name), "-"), "-")
-	switch object {
+// name without any valid character, such as заказы, gets a checksum instead. specName is the value for spec.name, or
+// empty if both names are equal.
+func ObjectName(name string) (objectName, specName string) {
+	objectName = strings.Trim(invalidNameCharacters.ReplaceAllString(strings.ToLower(name), "-"), "-")
+	switch objectName {
 	case "":
 		sum := sha256.Sum256([]byte(name))
-		object = "sql-" + hex.EncodeToString(sum[:4])
+		objectName = "sql-" + hex.EncodeToString(sum[:4])
 	case name:
-		return object, ""
+		return objectName, ""
 	}
 
-	return object, name
+	return objectName, name
 }
 
 // Manifest returns the object without the fields that the API server adds, for use in Git.
-func Manifest(o Object) any {
-	d := o.Declaration()
+func Manifest(object Object) any {
+	declaration := object.Declaration()
 
 	return map[string]any{
 		"apiVersion": v1alpha1.GroupVersion.String(),
-		"kind":       d.Kind,
-		"metadata":   map[string]any{"name": o.GetName(), "namespace": o.GetNamespace()},
-		"spec":       d.Spec,
+		"kind":       declaration.Kind,
+		"metadata":   map[string]any{"name": object.GetName(), "namespace": object.GetNamespace()},
+		"spec":       declaration.Spec,
 	}
 }
 
 // Create sends a new object. A server-side dry run changes nothing.
-func (c *Call) Create(ctx context.Context, o Object) error {
+func (c *Call) Create(ctx context.Context, object Object) error {
 	var opts []client.CreateOption
 	if c.DryRun == DryRunServer {
 		opts = append(opts, client.DryRunAll)
 	}
 
-	err := c.Client.Create(ctx, o, opts...)
+	err := c.Client.Create(ctx, object, opts...)
 	if apierrors.IsAlreadyExists(err) {
-		what := o.Declaration().What
+		noun := object.Declaration().What
 
-		return exit.Errorf(exit.Conflict, "create one with another name, and name the "+what+" in spec.name",
-			"cannot create the object %s: it exists and declares another %s", o.GetName(), what)
+		return exit.Errorf(exit.Conflict, "create one with another name, and name the "+noun+" in spec.name",
+			"cannot create the object %s: it exists and declares another %s", object.GetName(), noun)
 	}
 
-	return c.explainObjectError(err, o, "create")
+	return c.explainObjectError(err, object, "create")
 }
 
 // PatchObject sends what has changed since the object was read.
-func (c *Call) PatchObject(ctx context.Context, o Object, seen client.Object) error {
-	if err := c.checkPlanned(seen, o); err != nil {
+func (c *Call) PatchObject(ctx context.Context, object Object, seen client.Object) error {
+	if err := c.checkPlanned(seen, object); err != nil {
 		return err
 	}
 
@@ -92,72 +92,75 @@ func (c *Call) PatchObject(ctx context.Context, o Object, seen client.Object) er
 		opts = append(opts, client.DryRunAll)
 	}
 
-	err := c.Client.Patch(ctx, o, client.MergeFromWithOptions(seen, client.MergeFromWithOptimisticLock{}), opts...)
+	err := c.Client.Patch(ctx, object, client.MergeFromWithOptions(seen, client.MergeFromWithOptimisticLock{}), opts...)
 	if apierrors.IsConflict(err) {
 		return exit.Errorf(exit.Conflict, "run the command again",
-			"cannot change the object %s: it has changed since it was read", o.GetName())
+			"cannot change the object %s: it has changed since it was read", object.GetName())
 	}
 
-	return c.explainObjectError(err, o, "patch")
+	return c.explainObjectError(err, object, "patch")
 }
 
-func (c *Call) explainObjectError(err error, o Object, verb string) error {
-	d := o.Declaration()
+// explainObjectError adds an exit code and a hint to an error of the API server about a database or a login.
+// It returns nil if err is nil.
+func (c *Call) explainObjectError(err error, object Object, verb string) error {
+	declaration := object.Declaration()
 	switch {
 	case err == nil:
 		return nil
 	case apierrors.IsInvalid(err):
-		return exit.With(exit.Refused, "", fmt.Errorf("the API server refuses the %s: %w", d.What, err))
+		return exit.With(exit.Refused, "", fmt.Errorf("the API server refuses the %s: %w", declaration.What, err))
 	case apierrors.IsForbidden(err):
 		return exit.With(exit.Forbidden,
 			fmt.Sprintf("ask for the verb %s on %ss.%s in namespace %s",
-				verb, strings.ToLower(d.Kind), v1alpha1.Group, c.Namespace),
-			fmt.Errorf("cannot %s the object %s: %w", verb, o.GetName(), err))
+				verb, strings.ToLower(declaration.Kind), v1alpha1.Group, c.Namespace),
+			fmt.Errorf("cannot %s the object %s: %w", verb, object.GetName(), err))
 	case meta.IsNoMatchError(err):
 		return exit.Errorf(exit.Refused, c.Factory.Program().Elsewhere("upgrade"),
-			"the operator in this cluster is older and does not know %ss", d.What)
+			"the operator in this cluster is older and does not know %ss", declaration.What)
 	}
 
-	return fmt.Errorf("%s the object %s: %w", verb, o.GetName(), err)
+	return fmt.Errorf("%s the object %s: %w", verb, object.GetName(), err)
 }
 
 // Request sets the request annotation of the object and patches it.
-func (c *Call) Request(ctx context.Context, o Object, q v1alpha1.Request) error {
-	seen, ok := o.DeepCopyObject().(client.Object)
+func (c *Call) Request(ctx context.Context, object Object, request v1alpha1.Request) error {
+	seen, ok := object.DeepCopyObject().(client.Object)
 	if !ok {
-		return fmt.Errorf("the copy of %s is %T", o.GetName(), o.DeepCopyObject())
+		return fmt.Errorf("the copy of %s is %T", object.GetName(), object.DeepCopyObject())
 	}
 
-	annotations := map[string]string{v1alpha1.AnnotationRequest: q.String()}
+	annotations := map[string]string{v1alpha1.AnnotationRequest: request.String()}
 	for k, v := range seen.GetAnnotations() {
 		if k != v1alpha1.AnnotationRequest {
 			annotations[k] = v
 		}
 	}
 
-	o.SetAnnotations(annotations)
+	object.SetAnnotations(annotations)
 
-	return c.PatchObject(ctx, o, seen)
+	return c.PatchObject(ctx, object, seen)
 }
 
-// FollowObject reads an object until look reports that it is done, as Follow does for a group.
+// FollowObject reads an object until isDone reports that it is done, as Follow does for a group.
 func FollowObject[S any, T interface {
 	*S
 	client.Object
-}](ctx context.Context, c *Call, t *Progress, seen T, look func(T) (bool, error)) error {
+}](ctx context.Context, call *Call, progress *Progress, seen T, isDone func(T) (bool, error)) error {
 	read := func(ctx context.Context) (T, error) {
-		now := T(new(S))
-		return now, c.Client.Get(ctx, client.ObjectKeyFromObject(seen), now)
+		current := T(new(S))
+		return current, call.Client.Get(ctx, client.ObjectKeyFromObject(seen), current)
 	}
 
-	return pollUntilDone(ctx, c, t, seen.GetUID(), read, look)
+	return pollUntilDone(ctx, call, progress, seen.GetUID(), read, isDone)
 }
 
 // ReadyOf returns the object's condition Ready, or nil if the operator has not set it for the current generation.
-func ReadyOf(o Object) *metav1.Condition {
-	if r := meta.FindStatusCondition(*o.Declaration().Conditions, v1alpha1.ConditionReady); r != nil &&
-		r.ObservedGeneration == o.GetGeneration() {
-		return r
+func ReadyOf(object Object) *metav1.Condition {
+	ready := meta.FindStatusCondition(*object.Declaration().Conditions, v1alpha1.ConditionReady)
+	if ready != nil &&
+		ready.ObservedGeneration == object.GetGeneration() {
+		return ready
 	}
 
 	return nil

@@ -13,54 +13,56 @@ import (
 
 // AddLeftBehind adds to a plan what a switchover leaves behind: databases, logins and jobs that the next primary lacks,
 // and running jobs that are interrupted.
-func (c *Call) AddLeftBehind(p *Plan) {
-	g := c.Group
-	if left := LeftBehind(g); left != "" {
-		p.Add("missing", "%s; add them first: %s", left, c.Command("database add", g.Name, "DATABASE"))
+func (c *Call) AddLeftBehind(plan *Plan) {
+	group := c.Group
+	if left := LeftBehind(group); left != "" {
+		plan.Add("missing", "%s; add them first: %s", left, c.Command("database add", group.Name, "DATABASE"))
 	}
 
-	if left := ObjectsBehind(g); left != "" {
-		p.Add("differs", "%s", left)
+	if left := ObjectsBehind(group); left != "" {
+		plan.Add("differs", "%s", left)
 	}
 
-	if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync); c != nil &&
-		c.Status == metav1.ConditionFalse {
-		p.Add("keys", "%s", c.Message)
+	keys := meta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync)
+	if keys != nil && keys.Status == metav1.ConditionFalse {
+		plan.Add("keys", "%s", keys.Message)
 	}
 
-	if jobs := CutOff(g); jobs != "" {
-		p.Add("jobs", "%s", jobs)
+	if jobs := CutOff(group); jobs != "" {
+		plan.Add("jobs", "%s", jobs)
 	}
 }
 
-// AddMove adds what a rollout does to writes and, if it moves the primary, what stays behind. named is true if the user
-// has named the primary, which then moves at once.
-func (c *Call) AddMove(ctx context.Context, p *Plan, named bool) {
-	p.Add("effect", "%s", c.MoveEffect())
+// AddMove adds what a rollout does to writes and, if it moves the primary, what stays behind. primaryNamed is true if
+// the user has named the primary, which then moves at once.
+func (c *Call) AddMove(ctx context.Context, plan *Plan, primaryNamed bool) {
+	plan.Add("effect", "%s", c.MoveEffect())
 
 	primary := c.Group.Status.PrimaryReplica
 	if c.Group.RestartsInPlace(primary) != "" {
 		return
 	}
 
-	if targets := Judge(c.Group, primary).Successors; named {
-		c.AddOutage(ctx, p, targets...)
+	if targets := Judge(c.Group, primary).Successors; primaryNamed {
+		c.AddOutage(ctx, plan, targets...)
 	} else {
-		c.addRolloutOutage(ctx, p, targets)
+		c.addRolloutOutage(ctx, plan, targets)
 	}
 
-	c.AddLeftBehind(p)
+	c.AddLeftBehind(plan)
 }
 
 // LeftBehind names the databases that are on the primary only, so that the next one does not have them.
-func LeftBehind(g *v1alpha1.SQLServerAvailabilityGroup) string {
+func LeftBehind(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	ignoredReasons := []string{
+		v1alpha1.ReasonJoining, v1alpha1.ReasonInitFailed, v1alpha1.ReasonStranded, v1alpha1.ReasonDropped,
+		v1alpha1.ReasonHistoryUnknown,
+	}
+
 	var names []string
-	for _, d := range g.Status.OutsideDatabases {
-		if !slices.Contains([]string{
-			v1alpha1.ReasonJoining, v1alpha1.ReasonInitFailed, v1alpha1.ReasonStranded, v1alpha1.ReasonDropped,
-			v1alpha1.ReasonHistoryUnknown,
-		}, d.Reason) {
-			names = append(names, d.Name)
+	for _, database := range group.Status.OutsideDatabases {
+		if !slices.Contains(ignoredReasons, database.Reason) {
+			names = append(names, database.Name)
 		}
 	}
 
@@ -68,7 +70,7 @@ func LeftBehind(g *v1alpha1.SQLServerAvailabilityGroup) string {
 		return ""
 	}
 
-	primary := g.Status.PrimaryReplica
+	primary := group.Status.PrimaryReplica
 	if primary == "" {
 		primary = "the last primary"
 	}
@@ -90,20 +92,18 @@ func OutsideOn(g *v1alpha1.SQLServerAvailabilityGroup, replica string) []string 
 
 // RestoredOn names the databases that were restored on one replica to be looked at. The group's status leaves them out.
 func (c *Call) RestoredOn(ctx context.Context, replica string) (names []string) {
-	var all v1alpha1.SQLServerDatabaseList
-	if ListObjects(ctx, c.Client, c.Namespace, "databases", &all) != nil {
+	var databases v1alpha1.SQLServerDatabaseList
+	if ListObjects(ctx, c.Client, c.Namespace, "databases", &databases) != nil {
 		return []string{"any that were restored there, which cannot be listed"}
 	}
 
-	for i := range all.Items {
-		d := &all.Items[i]
-		r := all.Items[i].Status.Restore
-		if d.Spec.ServerRef.Name == c.Name &&
-			r != nil &&
-			r.Beside &&
-			r.Replica == replica &&
-			d.Spec.JoinMode == v1alpha1.JoinManual {
-			names = append(names, d.DatabaseName())
+	for i := range databases.Items {
+		database := &databases.Items[i]
+		restore := database.Status.Restore
+		restoredHere := restore != nil && restore.Beside && restore.Replica == replica
+
+		if database.Spec.ServerRef.Name == c.Name && restoredHere && database.Spec.JoinMode == v1alpha1.JoinManual {
+			names = append(names, database.DatabaseName())
 		}
 	}
 
@@ -122,15 +122,15 @@ func CutOff(g *v1alpha1.SQLServerAvailabilityGroup) string {
 
 // ObjectsBehind describes the logins and jobs that differ between replicas, which the next primary may
 // lack. It returns "" if none is known.
-func ObjectsBehind(g *v1alpha1.SQLServerAvailabilityGroup) string {
-	switch c := Condition(g, v1alpha1.ConditionServerObjectsInSync); {
-	case c.Status == metav1.ConditionFalse:
-		return c.Message
-	case c.Reason == v1alpha1.ReasonManagerOutdated && g.Status.PrimaryReplica != "":
-		return c.Message + ": a login that exists only on " + g.Status.PrimaryReplica +
+func ObjectsBehind(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	switch inSync := Condition(group, v1alpha1.ConditionServerObjectsInSync); {
+	case inSync.Status == metav1.ConditionFalse:
+		return inSync.Message
+	case inSync.Reason == v1alpha1.ReasonManagerOutdated && group.Status.PrimaryReplica != "":
+		return inSync.Message + ": a login that exists only on " + group.Status.PrimaryReplica +
 			" fails after the switchover (Msg 18456). " +
 			"First create such logins on the other replicas, with the same SID and password, or switch back to " +
-			g.Status.PrimaryReplica +
+			group.Status.PrimaryReplica +
 			" after its restart, which copies them"
 	}
 

@@ -11,17 +11,17 @@ import (
 func WritesDown(outages []v1alpha1.Outage, started, completed time.Time) time.Duration {
 	from := started
 	until := completed
-	for _, o := range outages {
-		if o.StartedAt.After(completed) || (o.EndedAt != nil && o.EndedAt.Time.Before(started)) {
+	for _, outage := range outages {
+		if outage.StartedAt.After(completed) || (outage.EndedAt != nil && outage.EndedAt.Time.Before(started)) {
 			continue
 		}
 
-		if o.StartedAt.Time.Before(from) {
-			from = o.StartedAt.Time
+		if outage.StartedAt.Time.Before(from) {
+			from = outage.StartedAt.Time
 		}
 
-		if o.EndedAt != nil && o.EndedAt.After(until) {
-			until = o.EndedAt.Time
+		if outage.EndedAt != nil && outage.EndedAt.After(until) {
+			until = outage.EndedAt.Time
 		}
 	}
 

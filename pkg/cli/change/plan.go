@@ -70,53 +70,65 @@ func (p *Plan) DetailIf(detail bool, label, format string, args ...any) {
 func (p *Plan) Raise(l Level) { p.Level = max(p.Level, l) }
 
 // WritePlan prints a plan. Its commands are not wrapped.
-func (c *Call) WritePlan(w io.Writer, p *Plan) {
-	s, whole, title := c.Streams, c.Factory.Program().Place(), p.Title
-	lines := slices.DeleteFunc(slices.Clone(p.Lines), func(l Line) bool { return l.detail && !c.Verbose })
-	if hidden := len(p.Lines) - len(lines); hidden > 0 {
+func (c *Call) WritePlan(w io.Writer, plan *Plan) {
+	commandFlags := c.Factory.Program().Place()
+	title := plan.Title
+
+	lines := slices.DeleteFunc(slices.Clone(plan.Lines), func(line Line) bool { return line.detail && !c.Verbose })
+	if hidden := len(plan.Lines) - len(lines); hidden > 0 {
 		title += fmt.Sprintf("   (-v shows %s)", humanize.Count(hidden, "more row"))
 	}
 
 	fmt.Fprintln(w, title)
 
-	width := max(min(cmp.Or(s.Width, 100), 120)-12, 30) // 12 columns are for the label
-	for _, l := range lines {
-		for i, part := range strings.Split(iostreams.Wrap(iostreams.EscapeText(l.Text), width, whole), "\n") {
-			label := l.Label
+	const (
+		defaultWidth = 100
+		maxWidth     = 120
+		labelWidth   = 12
+		minTextWidth = 30
+	)
+
+	lineWidth := min(cmp.Or(c.Streams.Width, defaultWidth), maxWidth)
+	textWidth := max(lineWidth-labelWidth, minTextWidth)
+
+	for _, line := range lines {
+		wrapped := iostreams.Wrap(iostreams.EscapeText(line.Text), textWidth, commandFlags)
+		for i, part := range strings.Split(wrapped, "\n") {
+			label := line.Label
 			if i > 0 {
 				label = ""
 			}
 
-			fmt.Fprintln(w, s.Plain(fmt.Sprintf("  %-8s %s", label, part)))
+			fmt.Fprintln(w, c.Streams.Plain(fmt.Sprintf("  %-8s %s", label, part)))
 		}
 	}
 
-	for i := range p.gitNotices {
-		p.gitNotices[i].Write(w)
+	for i := range plan.gitNotices {
+		plan.gitNotices[i].Write(w)
 	}
 }
 
 // Ask shows the plan and asks for the confirmation that its level needs.
-func (c *Call) Ask(p *Plan) error {
-	c.AddRunning(p)
+func (c *Call) Ask(plan *Plan) error {
+	c.AddRunning(plan)
 
-	if p.Level == Reversible {
-		if !c.Quiet || len(p.gitNotices) > 0 {
-			c.WritePlan(c.Streams.ErrOut, p)
+	if plan.Level == Reversible {
+		if !c.Quiet || len(plan.gitNotices) > 0 {
+			c.WritePlan(c.Streams.ErrOut, plan)
 		}
 
 		return nil
 	}
 
-	c.WritePlan(c.Streams.ErrOut, p)
+	c.WritePlan(c.Streams.ErrOut, plan)
 
-	switch p.Level {
+	switch plan.Level {
 	case Copy:
-		return ui.ConfirmTyped(c.Streams, c.Yes && c.Confirm == p.Word, c.Confirm, p.Word,
-			fmt.Sprintf("Type %s to continue: ", p.Word), fmt.Sprintf("--yes --confirm=%s", p.Word))
+		return ui.ConfirmTyped(c.Streams, c.Yes && c.Confirm == plan.Word, c.Confirm, plan.Word,
+			fmt.Sprintf("Type %s to continue: ", plan.Word), fmt.Sprintf("--yes --confirm=%s", plan.Word))
 	case Loss:
-		return ui.ConfirmTyped(c.Streams, c.Confirm == p.Word, c.Confirm, p.Word,
-			fmt.Sprintf("Type %s to accept data loss: ", p.Word), fmt.Sprintf("--confirm=%s", p.Word))
+		return ui.ConfirmTyped(c.Streams, c.Confirm == plan.Word, c.Confirm, plan.Word,
+			fmt.Sprintf("Type %s to accept data loss: ", plan.Word), fmt.Sprintf("--confirm=%s", plan.Word))
 	case Reversible, Outage:
 	}
 
@@ -124,23 +136,23 @@ func (c *Call) Ask(p *Plan) error {
 }
 
 // ShowDryRun writes the plan and the request to standard output.
-func (c *Call) ShowDryRun(p *Plan, r *Result, request string) {
-	c.AddRunning(p)
-	r.Plan = p.Lines
-	r.Result = ResultDryRun
+func (c *Call) ShowDryRun(plan *Plan, result *Result, request string) {
+	c.AddRunning(plan)
+	result.Plan = plan.Lines
+	result.Result = ResultDryRun
 
 	if !c.Output.Text() {
 		return
 	}
 
-	c.WritePlan(c.Streams.Out, p)
-	asks := map[Level]string{
+	c.WritePlan(c.Streams.Out, plan)
+	confirmations := map[Level]string{
 		Reversible: "no confirmation needed",
 		Outage:     "confirmation needed: y, or --yes",
-		Copy:       fmt.Sprintf("confirmation needed: type %s, or --yes --confirm=%s", p.Word, p.Word),
-		Loss:       fmt.Sprintf("confirmation needed: type %s, or --confirm=%s", p.Word, p.Word),
+		Copy:       fmt.Sprintf("confirmation needed: type %s, or --yes --confirm=%s", plan.Word, plan.Word),
+		Loss:       fmt.Sprintf("confirmation needed: type %s, or --confirm=%s", plan.Word, plan.Word),
 	}
-	fmt.Fprintf(c.Streams.Out, "%s; nothing was changed\n", asks[p.Level])
+	fmt.Fprintf(c.Streams.Out, "%s; nothing was changed\n", confirmations[plan.Level])
 
 	if c.DryRun == DryRunClient && request != "" {
 		fmt.Fprintf(c.Streams.Out, "would send: %s\n", request)
@@ -148,11 +160,11 @@ func (c *Call) ShowDryRun(p *Plan, r *Result, request string) {
 }
 
 // Expected estimates how long writes will be down, from the latest switchover, as a phrase that begins with "for".
-func Expected(g *v1alpha1.SQLServerAvailabilityGroup) string {
-	for _, h := range g.Status.History {
-		if h.Kind == ag.ChangePlanned && h.Result == ag.ChangeDone && !h.CompletedAt.IsZero() {
+func Expected(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	for _, change := range group.Status.History {
+		if change.Kind == ag.ChangePlanned && change.Result == ag.ChangeDone && !change.CompletedAt.IsZero() {
 			return fmt.Sprintf("for about %s, as in the last switchover",
-				humanize.Age(max(time.Second, h.CompletedAt.Sub(h.StartedAt.Time))))
+				humanize.Age(max(time.Second, change.CompletedAt.Sub(change.StartedAt.Time))))
 		}
 	}
 
@@ -161,25 +173,25 @@ func Expected(g *v1alpha1.SQLServerAvailabilityGroup) string {
 
 // MoveEffect describes what a rollout does to writes.
 func (c *Call) MoveEffect() string {
-	g := c.Group
-	if why := g.RestartsInPlace(g.Status.PrimaryReplica); why != "" {
+	group := c.Group
+	if why := group.RestartsInPlace(group.Status.PrimaryReplica); why != "" {
 		text := fmt.Sprintf(
 			"writes stop until SQL Server on %s has restarted, because no replica takes over automatically: %s",
-			g.Status.PrimaryReplica, why,
+			group.Status.PrimaryReplica, why,
 		)
-		if to := g.SynchronousReplica(g.Status.PrimaryReplica); to != "" {
-			text += "; to avoid that, switch over first: " + c.Command("failover", g.Name, "--to", to)
+		if target := group.SynchronousReplica(group.Status.PrimaryReplica); target != "" {
+			text += "; to avoid that, switch over first: " + c.Command("failover", group.Name, "--to", target)
 		}
 
 		return text
 	}
 
-	if on := g.Spec.PreStopFailover.Enabled; on != nil && !*on {
+	if enabled := group.Spec.PreStopFailover.Enabled; enabled != nil && !*enabled {
 		return fmt.Sprintf("preStopFailover is off: the pod of %s stops without a switchover, "+
 			"and writes stop until an automatic failover; to avoid that, switch over first: %s",
-			g.Status.PrimaryReplica, c.Command("failover", g.Name))
+			group.Status.PrimaryReplica, c.Command("failover", group.Name))
 	}
 
 	return fmt.Sprintf("one switchover: writes stop %s; sessions on %s are closed",
-		Expected(g), g.Status.PrimaryReplica)
+		Expected(group), group.Status.PrimaryReplica)
 }

@@ -39,34 +39,36 @@ type Shortage struct {
 
 // Shortage returns the first limit of the namespace that a demand exceeds, or nil. If the user may not read the quotas,
 // it says so in the plan.
-func (c *Call) Shortage(ctx context.Context, p *Plan, demand Demand) (*Shortage, error) {
+func (c *Call) Shortage(ctx context.Context, plan *Plan, demand Demand) (*Shortage, error) {
 	var quotas corev1.ResourceQuotaList
 	switch err := c.Client.List(ctx, &quotas, client.InNamespace(c.Namespace)); {
 	case apierrors.IsForbidden(err):
-		p.Add("checks", "the quotas of the namespace were not checked: you are not allowed to read them")
+		plan.Add("checks", "the quotas of the namespace were not checked: you are not allowed to read them")
 		return nil, nil
 	case err != nil:
 		return nil, fmt.Errorf("list the quotas of namespace %s: %w", c.Namespace, err)
 	}
 
 	for i := range quotas.Items {
-		q := &quotas.Items[i]
-		if q.Spec.ScopeSelector != nil || len(q.Spec.Scopes) > 0 {
+		quota := &quotas.Items[i]
+		if quota.Spec.ScopeSelector != nil || len(quota.Spec.Scopes) > 0 {
 			continue // it counts only some pods or PVCs
 		}
 
 		for _, name := range slices.Sorted(maps.Keys(demand)) {
-			hard, limited := q.Spec.Hard[name]
-			s := &Shortage{
-				Quota: q.Name,
+			hard, limited := quota.Spec.Hard[name]
+			shortage := &Shortage{
+				Quota: quota.Name,
 				Name:  name,
 				Need:  demand[name],
-				Used:  q.Status.Used[name],
+				Used:  quota.Status.Used[name],
 				Hard:  hard,
 				Total: demand[name].DeepCopy(),
 			}
-			if s.Total.Add(s.Used); limited && s.Total.Cmp(hard) > 0 {
-				return s, nil
+			shortage.Total.Add(shortage.Used)
+
+			if limited && shortage.Total.Cmp(hard) > 0 {
+				return shortage, nil
 			}
 		}
 	}

@@ -15,7 +15,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// NewID generates a request ID: "fo-91af03c2".
+// whoAmITimeout limits the wait for the user's name, which a request can do without.
+const whoAmITimeout = 5 * time.Second
+
+// NewID generates a request ID, such as "fo-91af03c2".
 func NewID(prefix string) string {
 	b := make([]byte, 4)
 	_, _ = rand.Read(b) // it never returns an error
@@ -30,7 +33,7 @@ func (c *Call) WhoAmI(ctx context.Context) string {
 		return ""
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, whoAmITimeout)
 	defer cancel()
 
 	var review authenticationv1.SelfSubjectReview
@@ -48,65 +51,71 @@ func (c *Call) Now() *metav1.Time {
 }
 
 // Seen returns the request with the state that the user was shown, and with the reason, the time and the user's name.
-func (c *Call) Seen(ctx context.Context, r v1alpha1.Request) v1alpha1.Request {
+func (c *Call) Seen(ctx context.Context, request v1alpha1.Request) v1alpha1.Request {
 	if c.Group != nil {
-		r.ExpectedPrimary, r.ExpectedSequence = c.Group.Status.PrimaryReplica, Sequence(c.Group)
+		request.ExpectedPrimary = c.Group.Status.PrimaryReplica
+		request.ExpectedSequence = Sequence(c.Group)
 	}
 
-	r.ResourceVersion, r.Reason, r.At = c.Meta().ResourceVersion, c.Reason, c.Now()
-	r.By = c.WhoAmI(ctx)
+	request.ResourceVersion = c.Meta().ResourceVersion
+	request.Reason = c.Reason
+	request.At = c.Now()
+	request.By = c.WhoAmI(ctx)
 
-	return r
+	return request
 }
 
 // Place writes the request to the group or the instance.
-func (c *Call) Place(ctx context.Context, r v1alpha1.Request) error {
-	return c.Annotate(ctx, "request a "+string(r.Kind)+" of", v1alpha1.AnnotationRequest, r.String())
+func (c *Call) Place(ctx context.Context, request v1alpha1.Request) error {
+	return c.Annotate(ctx, "request a "+string(request.Kind)+" of", v1alpha1.AnnotationRequest, request.String())
 }
 
 // Submit shows the plan and writes a request that does not depend on which replica is the primary. The request gets a
 // new ID with the prefix. Submit returns nil without an error after a dry run.
 func (c *Call) Submit(
 	ctx context.Context,
-	r *Result,
-	p *Plan,
+	result *Result,
+	plan *Plan,
 	prefix string,
-	q v1alpha1.Request,
+	request v1alpha1.Request,
 ) (*v1alpha1.Request, error) {
-	q = c.Seen(ctx, q)
-	q.ID = NewID(prefix)
-	q.ExpectedPrimary = ""
-	q.ExpectedSequence = 0
+	request = c.Seen(ctx, request)
+	request.ID = NewID(prefix)
+	request.ExpectedPrimary = ""
+	request.ExpectedSequence = 0
 	c.anySequence = true
 
-	return c.Send(r, p, func() v1alpha1.Request { return q }, func(q v1alpha1.Request) error { return c.Place(ctx, q) })
+	build := func() v1alpha1.Request { return request }
+	write := func(built v1alpha1.Request) error { return c.Place(ctx, built) }
+
+	return c.Send(result, plan, build, write)
 }
 
 // Held returns a Refused error if the resource is paused. A request would otherwise stay pending and run
 // unexpectedly after resume.
 func (c *Call) Held() error {
-	n, paused := v1alpha1.Paused(c.Meta().Annotations)
+	note, paused := v1alpha1.Paused(c.Meta().Annotations)
 	if !paused {
 		return nil
 	}
 
 	return exit.Errorf(exit.Refused, "resume it first: "+c.Command("resume", c.Name),
-		"%s is %s; the operator does not process requests", c.Name, PausedText(n))
+		"%s is %s; the operator does not process requests", c.Name, PausedText(note))
 }
 
-// PausedText tells who paused it, when and why.
-func PausedText(n v1alpha1.PauseNote) string {
+// PausedText tells who paused a group or an instance, when and why.
+func PausedText(note v1alpha1.PauseNote) string {
 	text := "paused"
-	if n.By != "" {
-		text += " by " + n.By
+	if note.By != "" {
+		text += " by " + note.By
 	}
 
-	if n.Since != nil {
-		text += " at " + humanize.RFC3339(n.Since.Time)
+	if note.Since != nil {
+		text += " at " + humanize.RFC3339(note.Since.Time)
 	}
 
-	if n.Reason != "" {
-		text += fmt.Sprintf(" (%q)", n.Reason)
+	if note.Reason != "" {
+		text += fmt.Sprintf(" (%q)", note.Reason)
 	}
 
 	return text

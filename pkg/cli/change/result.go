@@ -83,14 +83,15 @@ type UnderWay struct {
 	Findings []string `json:"findings"`
 }
 
-func (r *Result) fillFromCall(c *Call) {
+// fillFromCall sets the fields that identify the run, and replaces nil lists so that JSON shows [] and not null.
+func (r *Result) fillFromCall(call *Call) {
 	r.APIVersion = cmdline.APIVersion
 	r.Kind = "OperationResult"
-	r.Verb = c.Verb
-	r.Name = c.Name
+	r.Verb = call.Verb
+	r.Name = call.Name
 
-	r.Namespace = c.Namespace
-	r.Git = append([]gitops.Notice{}, c.gitNotices...)
+	r.Namespace = call.Namespace
+	r.Git = append([]gitops.Notice{}, call.gitNotices...)
 	if r.Plan == nil {
 		r.Plan = []Line{}
 	}
@@ -108,6 +109,7 @@ func (r *Result) fillFromCall(c *Call) {
 	}
 }
 
+// resultOf returns the value of Result.Result for an exit code.
 func resultOf(code exit.Code) string {
 	switch code {
 	case exit.NotConfirmed:

@@ -8,67 +8,73 @@ import (
 )
 
 // Condition returns a condition of the group. Its status is Unknown if the operator has not set it.
-func Condition(g *v1alpha1.SQLServerAvailabilityGroup, t string) metav1.Condition {
-	if c := meta.FindStatusCondition(g.Status.Conditions, t); c != nil {
+func Condition(group *v1alpha1.SQLServerAvailabilityGroup, conditionType string) metav1.Condition {
+	if c := meta.FindStatusCondition(group.Status.Conditions, conditionType); c != nil {
 		return *c
 	}
 
-	return metav1.Condition{Type: t, Status: metav1.ConditionUnknown}
+	return metav1.Condition{Type: conditionType, Status: metav1.ConditionUnknown}
 }
 
 // DataReplicas counts the replicas that hold databases.
-func DataReplicas(g *v1alpha1.SQLServerAvailabilityGroup) int {
-	n := 0
-	for _, r := range g.Replicas() {
-		if r.AvailabilityMode != v1alpha1.ConfigurationOnly {
-			n++
+func DataReplicas(group *v1alpha1.SQLServerAvailabilityGroup) int {
+	count := 0
+	for _, replica := range group.Replicas() {
+		if replica.AvailabilityMode != v1alpha1.ConfigurationOnly {
+			count++
 		}
 	}
 
-	return n
+	return count
 }
 
-// Rolling reports the progress of a rollout: replicas that have caught up with their new pod,
-// the switchover, and what is in progress. It returns the current primary.
-func Rolling(t *Progress, g *v1alpha1.SQLServerAvailabilityGroup, order []string, was string) string {
-	t.Operation(g)
+// Rolling reports the progress of a rollout: the replicas that have caught up with their new pod, the switchover, and
+// what is in progress. updated lists the replicas that have a new pod, and previousPrimary is the primary from before
+// the rollout. Rolling returns the current primary.
+func Rolling(
+	progress *Progress,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	updated []string,
+	previousPrimary string,
+) string {
+	progress.Operation(group)
 
-	if p := g.Status.PrimaryReplica; p != "" && was != "" && p != was {
-		t.Done("%s promoted", p)
+	if primary := group.Status.PrimaryReplica; primary != "" && previousPrimary != "" && primary != previousPrimary {
+		progress.Done("%s promoted", primary)
 	}
 
-	for _, name := range order {
-		if IsSynchronized(StatusOf(g, name)) {
-			t.Done("%s caught up with its new pod", name)
+	for _, name := range updated {
+		if IsSynchronized(StatusOf(group, name)) {
+			progress.Done("%s caught up with its new pod", name)
 		}
 	}
 
-	if Operation(g) == nil {
-		switch c := Condition(g, v1alpha1.ConditionRollingChange); {
-		case c.Status == metav1.ConditionTrue:
-			t.Step("%s", c.Message)
-		case g.Status.Reason != "":
-			t.Step("%s", g.Status.Reason)
+	if Operation(group) == nil {
+		switch rollout := Condition(group, v1alpha1.ConditionRollingChange); {
+		case rollout.Status == metav1.ConditionTrue:
+			progress.Step("%s", rollout.Message)
+		case group.Status.Reason != "":
+			progress.Step("%s", group.Status.Reason)
 		}
 	}
 
-	return g.Status.PrimaryReplica
+	return group.Status.PrimaryReplica
 }
 
 // RolledOut reports whether the condition RollingChange says that no rollout is in progress.
-func RolledOut(c metav1.Condition) bool {
-	return c.Status == metav1.ConditionFalse || c.Reason == v1alpha1.ReasonDrainWaits
+func RolledOut(rollingChange metav1.Condition) bool {
+	return rollingChange.Status == metav1.ConditionFalse || rollingChange.Reason == v1alpha1.ReasonDrainWaits
 }
 
 // Joining says how far a replica with a new pod is. Its state is "lost" until its server responds.
-func Joining(r *v1alpha1.ReplicaStatus) string {
-	text := r.Name + " is " + r.State
-	if r.State == "lost" {
-		text = "waiting for " + r.Name + " to respond"
+func Joining(replica *v1alpha1.ReplicaStatus) string {
+	text := replica.Name + " is " + replica.State
+	if replica.State == "lost" {
+		text = "waiting for " + replica.Name + " to respond"
 	}
 
-	if !r.Reachable && r.State != "lost" && r.Message != "" {
-		text += ": " + r.Message
+	if !replica.Reachable && replica.State != "lost" && replica.Message != "" {
+		text += ": " + replica.Message
 	}
 
 	return text

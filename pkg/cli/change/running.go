@@ -18,10 +18,11 @@ import (
 
 // intent is the verb's change, and what was read about running work beyond the server's own status.
 type intent struct {
-	change    running.Change
-	facts     running.Facts
+	change running.Change
+	facts  running.Facts
+	// unchecked names the kinds of work that could not be read.
 	unchecked []string
-	// plan is the one that names the work.
+	// plan is the plan that already names the running work, or nil.
 	plan *Plan
 }
 
@@ -30,7 +31,7 @@ type intent struct {
 // It returns a Conflict error if the work refuses the change.
 func (c *Call) Intend(ctx context.Context, change running.Change) error {
 	c.intent = intent{change: change}
-	// a pause stops no server, and a failover has no time
+	// The extra reads are skipped for a pause, which stops no server, and for a failover, which is urgent.
 	if change.Kind != running.Pause && change.Kind != running.Failover {
 		c.readWork(ctx)
 	}
@@ -38,6 +39,8 @@ func (c *Call) Intend(ctx context.Context, change running.Change) error {
 	return c.checkRunningWork(change)
 }
 
+// readWork reads the work that the server's status does not show: that of its databases, and the backups and uploads
+// on the primary. What cannot be read is recorded as unchecked.
 func (c *Call) readWork(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 2*cluster.ManagerTimeout)
 	defer cancel()
@@ -49,18 +52,21 @@ func (c *Call) readWork(ctx context.Context) {
 
 	c.intent.facts.Databases = databases.Items
 	primary, _ := c.Grant()
-	if on := c.intent.change.Replicas; (on == nil || slices.Contains(on, primary)) && primary != "" {
-		r := c.fetchManagerReport(ctx, primary)
+	affected := c.intent.change.Replicas // nil means all replicas
+	affectsPrimary := affected == nil || slices.Contains(affected, primary)
 
-		c.intent.facts.Backups = map[string]*backup.Summary{primary: r.Backups}
-		c.intent.facts.Uploading = map[string]bool{primary: r.Uploading}
-		if r.Backups == nil && c.ServerSpec().Backup.Managed() {
+	if affectsPrimary && primary != "" {
+		report := c.fetchManagerReport(ctx, primary)
+
+		c.intent.facts.Backups = map[string]*backup.Summary{primary: report.Backups}
+		c.intent.facts.Uploading = map[string]bool{primary: report.Uploading}
+		if report.Backups == nil && c.ServerSpec().Backup.Managed() {
 			c.intent.unchecked = append(c.intent.unchecked, "scheduled backups")
 		}
 	}
 }
 
-// fetchManagerReport returns an empty report if the instance manager cannot be asked.
+// fetchManagerReport asks the instance manager of a pod for its report. It returns an empty report if that fails.
 func (c *Call) fetchManagerReport(ctx context.Context, pod string) managerapi.Report {
 	config, err := c.Factory.RESTConfig()
 	if err != nil {
@@ -81,8 +87,8 @@ func (c *Call) runningWork() []running.Work {
 }
 
 func (c *Call) checkRunningWork(change running.Change) error {
-	for _, w := range c.runningWork() {
-		if err := c.checkWorkAllows(w, change); err != nil {
+	for _, work := range c.runningWork() {
+		if err := c.checkWorkAllows(work, change); err != nil {
 			return err
 		}
 	}
@@ -90,69 +96,71 @@ func (c *Call) checkRunningWork(change running.Change) error {
 	return nil
 }
 
-func (c *Call) checkWorkAllows(w running.Work, change running.Change) error {
-	v := running.Guard(w, change)
-	if v.Outcome != running.Refused {
+// checkWorkAllows returns a Conflict error if the change is refused while this work runs.
+func (c *Call) checkWorkAllows(work running.Work, change running.Change) error {
+	verdict := running.Guard(work, change)
+	if verdict.Outcome != running.Refused {
 		return nil
 	}
 
 	hint := "wait for it: " + c.Command("status", c.Name, "-w")
-	if w.ID != "" {
-		hint += "; or cancel it: " + c.Command("cancel", w.ID)
+	if work.ID != "" {
+		hint += "; or cancel it: " + c.Command("cancel", work.ID)
 	}
 
-	return exit.Errorf(exit.Conflict, hint, "%s; %s", w.Message, v.Reason)
+	return exit.Errorf(exit.Conflict, hint, "%s; %s", work.Message, verdict.Reason)
 }
 
 // Attach returns a pending request of the group or the instance that equals the one to be sent, so that it is followed
 // instead of sent again. A different pending request is a conflict, unless it yields.
-func (c *Call) Attach(same func(*v1alpha1.Request) bool) (*v1alpha1.Request, error) {
-	if p := c.Pending(); p == nil || same(p) {
-		return p, nil
+func (c *Call) Attach(isSame func(*v1alpha1.Request) bool) (*v1alpha1.Request, error) {
+	if pending := c.Pending(); pending == nil || isSame(pending) {
+		return pending, nil
 	}
 
+	// A pending request is always the first item of the running work.
 	return nil, c.checkWorkAllows(c.runningWork()[0], running.Change{Kind: c.intent.change.Kind, Request: true})
 }
 
 // AddRunning names the running work in the first plan of a call. Ask and ShowDryRun call it.
-func (c *Call) AddRunning(p *Plan) {
+func (c *Call) AddRunning(plan *Plan) {
 	if c.intent.plan != nil || (c.Group == nil && c.Instance == nil) {
 		return
 	}
 
-	before := len(p.Lines)
-	for _, w := range c.runningWork() {
-		// Other people choose the names of databases.
-		text := strings.Join(strings.FieldsFunc(w.Message, unicode.IsControl), " ")
-		switch v := running.Guard(w, c.intent.change); v.Outcome {
+	linesBefore := len(plan.Lines)
+	for _, work := range c.runningWork() {
+		// Control characters are removed because the message has names of databases, which other people choose.
+		text := strings.Join(strings.FieldsFunc(work.Message, unicode.IsControl), " ")
+		switch verdict := running.Guard(work, c.intent.change); verdict.Outcome {
 		case running.Interrupts:
-			p.Add("running", "%s; this interrupts it: %s", text, v.Reason)
+			plan.Add("running", "%s; this interrupts it: %s", text, verdict.Reason)
 		case running.Waits:
-			p.Add("waits", "%s; this waits for up to %s. If it is interrupted, %s. To interrupt it: %s",
-				text, humanize.Duration(v.Limit), v.Reason, c.interruptCommand(w))
+			plan.Add("waits", "%s; this waits for up to %s. If it is interrupted, %s. To interrupt it: %s",
+				text, humanize.Duration(verdict.Limit), verdict.Reason, c.interruptCommand(work))
 		case running.GoesOn, running.Refused:
-			p.Add("running", "%s", text)
+			plan.Add("running", "%s", text)
 		}
 	}
 
 	for _, what := range c.intent.unchecked {
-		p.Add("running", "could not check for %s", what)
+		plan.Add("running", "could not check for %s", what)
 	}
 
-	if len(p.Lines) > before {
-		c.intent.plan = p
+	if len(plan.Lines) > linesBefore {
+		c.intent.plan = plan
 	}
 }
 
-// interruptCommand returns the commands that end a wait.
-func (c *Call) interruptCommand(w running.Work) string {
+// interruptCommand returns the command line that interrupts the work, so that the change need not wait for it.
+func (c *Call) interruptCommand(work running.Work) string {
 	if c.intent.change.Kind == running.Pause {
 		return c.Command(c.Verb, c.Name, "--now")
 	}
 
-	restart := c.Command("restart", c.Name, cmp.Or(w.Replica, "REPLICA"))
-	if q := c.Pending(); q != nil {
-		return c.Command("cancel", q.ID) + " && " + restart
+	restart := c.Command("restart", c.Name, cmp.Or(work.Replica, "REPLICA"))
+	if pending := c.Pending(); pending != nil {
+		return c.Command("cancel", pending.ID) + " && " + restart
 	}
 
 	return restart

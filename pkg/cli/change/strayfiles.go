@@ -8,15 +8,15 @@ import (
 
 // AddLossOfFiles adds the files that are outside the volumes to the plan of a change that deletes pods, and reports
 // whether there are any. The user must then type the name. change is a noun, such as "restart".
-func (c *Call) AddLossOfFiles(p *Plan, change string) bool {
+func (c *Call) AddLossOfFiles(plan *Plan, change string) bool {
 	configured := meta.FindStatusCondition(c.Status().Conditions, v1alpha1.ConditionConfigured)
 	if configured == nil || configured.Reason != v1alpha1.ReasonFilesOutsideVolumes {
 		return false
 	}
 
-	p.Add("loss", "a database with files outside the volumes does not survive the %s of its replica. %s",
+	plan.Add("loss", "a database with files outside the volumes does not survive the %s of its replica. %s",
 		change, configured.Message)
-	p.Raise(Loss)
+	plan.Raise(Loss)
 
 	return true
 }
