@@ -36,7 +36,7 @@ func (a *Access) AddTo(cmd *cobra.Command) {
 }
 
 // Given reports whether any of the flags is on the command line.
-func (a *Access) Given() bool { return a.StoreFlags.Given() || a.given("ca-file") }
+func (a *Access) Given() bool { return a.StoreFlags.Given() || a.isGiven("ca-file") }
 
 // Spec returns the store that the flags and the environment name. It refers to no Secret and no ConfigMap.
 func (a *Access) Spec() (*v1alpha1.StoreSpec, error) {
@@ -45,11 +45,11 @@ func (a *Access) Spec() (*v1alpha1.StoreSpec, error) {
 		return s, err
 	}
 
-	if !a.given("endpoint") {
+	if !a.isGiven("endpoint") {
 		s.S3.Endpoint = cmp.Or(os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL"))
 	}
 
-	if !a.given("region") {
+	if !a.isGiven("region") {
 		s.S3.Region = cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))
 	}
 

@@ -25,16 +25,16 @@ func (f *PolicyFlags) ApplyEncryption(s *v1alpha1.ServerSpec) error {
 	given := f.store.cmd.Flags().Changed
 	e := cmp.Or(s.Encryption, &v1alpha1.EncryptionSpec{})
 	if given("encrypt-backups") && s.Backup.Managed() {
-		s.Backup.Encryption = f.encrypt
+		s.Backup.Encryption = f.encryptBackups
 	}
 
 	if given("encrypt-databases") {
-		for i, name := range f.encrypted {
-			f.encrypted[i] = strings.TrimSpace(name)
+		for i, name := range f.encryptedDatabases {
+			f.encryptedDatabases[i] = strings.TrimSpace(name)
 		}
 
 		e.Databases = slices.DeleteFunc(
-			slices.Compact(slices.Sorted(slices.Values(f.encrypted))), func(name string) bool { return name == "" },
+			slices.Compact(slices.Sorted(slices.Values(f.encryptedDatabases))), func(name string) bool { return name == "" },
 		)
 	}
 
@@ -44,14 +44,14 @@ func (f *PolicyFlags) ApplyEncryption(s *v1alpha1.ServerSpec) error {
 	}
 
 	switch {
-	case (f.encrypt || s.Encrypts()) && ag.EditionOf(string(s.Edition), "").Small:
-		return usage("leave out --encrypt-backups and --encrypt-databases, or use a server with --edition Standard",
+	case (f.encryptBackups || s.Encrypts()) && ag.EditionOf(string(s.Edition), "").Small:
+		return usageError("leave out --encrypt-backups and --encrypt-databases, or use a server with --edition Standard",
 			"the edition %s cannot encrypt databases or backups", s.Edition)
-	case f.encrypt && !s.Backup.Managed():
-		return usage("name a store with --backup-store",
+	case f.encryptBackups && !s.Backup.Managed():
+		return usageError("name a store with --backup-store",
 			"--encrypt-backups needs a backup store: the operator encrypts only its own backups")
 	case s.Encrypts() && !s.Backup.Managed() && s.EncryptionSecret() == "":
-		return usage("name a store with --backup-store, or declare no TDE with --encrypt-databases=",
+		return usageError("name a store with --backup-store, or declare no TDE with --encrypt-databases=",
 			"TDE needs a backup store: its certificate must have a copy outside the cluster")
 	}
 
@@ -99,8 +99,8 @@ func SaveKey(self cmdline.Program, name string) string {
 		self.Command("backup key", name, "--saved")
 }
 
-// rejudged is the time in which the operator reacts to an annotation, which raises no generation.
-const rejudged = 30 * time.Second
+// annotationReactionTime is the time in which the operator reacts to an annotation, which raises no generation.
+const annotationReactionTime = 30 * time.Second
 
 // FollowEncryption waits until the condition Encrypted is true with another certificate than old, which can be "".
 // before is its message from before a rotation: that block may be the one which the rotation solves.
@@ -128,7 +128,7 @@ func FollowEncryption(
 		kept := old != "" && old == status.Certificate
 
 		rotating := old != ""
-		earlier := kept && now.Message == before && c.Factory.Clock().Since(began) < rejudged
+		earlier := kept && now.Message == before && c.Factory.Clock().Since(began) < annotationReactionTime
 		switch {
 		case now.Type == "" && s.Status().ObservedGeneration >= s.Meta().Generation:
 			return true, CannotEncrypt(c.Factory.Program())

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// asFlags rewrites a remedy that is written for spec.backup, for a user who has named the store with flags.
-var asFlags = strings.NewReplacer(
+// specToFlags rewrites a remedy that is written for spec.backup, for a user who has named the store with flags.
+var specToFlags = strings.NewReplacer(
 	"put the certificate of that CA in a ConfigMap and name it in store.s3.caConfigMapRef",
 	"name the certificate of that CA with --ca-file",
 	"put the certificate of that CA in a ConfigMap and name it in store.azure.caConfigMapRef",
@@ -47,5 +47,5 @@ func Explain(err error) error {
 	default:
 	}
 
-	return exit.With(code, asFlags.Replace(failure.Remedy), err)
+	return exit.With(code, specToFlags.Replace(failure.Remedy), err)
 }

@@ -21,15 +21,15 @@ var publicKeyForm = regexp.MustCompile(`^age1[02-9ac-hj-np-z]{58}$`)
 
 // PolicyFlags are the flags --backup-… and --encrypt-…, which set or change spec.backup and spec.encryption.
 type PolicyFlags struct {
-	store              StoreFlags
-	mode, secret, ca   string
-	full, differential string
-	interval           time.Duration
-	retention          int32
-	excluded           []string
-	publicKey          string
-	encrypt            bool
-	encrypted          []string
+	store                              StoreFlags
+	mode, secret, ca                   string
+	fullSchedule, differentialSchedule string
+	logInterval                        time.Duration
+	retentionDays                      int32
+	excluded                           []string
+	publicKey                          string
+	encryptBackups                     bool
+	encryptedDatabases                 []string
 }
 
 // AddTo registers the flags.
@@ -45,23 +45,23 @@ func (f *PolicyFlags) AddTo(cmd *cobra.Command) {
 	fl.StringVar(&f.ca, "backup-ca-configmap", "",
 		"ConfigMap with the CA certificate of the store, as NAME or NAME/KEY; the default key is "+
 			v1alpha1.DefaultCAKey)
-	fl.StringVar(&f.full, "backup-full-schedule", v1alpha1.DefaultFullSchedule,
+	fl.StringVar(&f.fullSchedule, "backup-full-schedule", v1alpha1.DefaultFullSchedule,
 		"When to take full backups: five cron fields in the servers' time zone, or Never")
-	fl.StringVar(&f.differential, "backup-differential-schedule", v1alpha1.DefaultDifferentialSchedule,
+	fl.StringVar(&f.differentialSchedule, "backup-differential-schedule", v1alpha1.DefaultDifferentialSchedule,
 		"When to take differential backups: five cron fields, or Never")
-	fl.DurationVar(&f.interval, "backup-log-interval", v1alpha1.DefaultLogIntervalSeconds*time.Second,
+	fl.DurationVar(&f.logInterval, "backup-log-interval", v1alpha1.DefaultLogIntervalSeconds*time.Second,
 		"Time between two log backups, 30s to 1h; about this much can be lost with the whole cluster")
-	fl.Int32Var(&f.retention, "backup-retention-days", v1alpha1.DefaultRetentionDays,
+	fl.Int32Var(&f.retentionDays, "backup-retention-days", v1alpha1.DefaultRetentionDays,
 		"Days back to which every moment can be restored; older backups are deleted")
 	fl.StringArrayVar(&f.excluded, "backup-exclude", nil,
 		"Database that is not backed up; can be repeated, and replaces the whole list")
 	fl.StringVar(&f.publicKey, "backup-recovery-public-key", "",
 		"Public half of your own recovery key (age1…); by default the operator creates a key")
-	fl.BoolVar(&f.encrypt, "encrypt-backups", false,
+	fl.BoolVar(&f.encryptBackups, "encrypt-backups", false,
 		"Have SQL Server encrypt each backup, once the recovery key is saved; =false turns that off")
-	fl.StringSliceVar(&f.encrypted, "encrypt-databases", nil,
+	fl.StringSliceVar(&f.encryptedDatabases, "encrypt-databases", nil,
 		"Databases that get TDE once the recovery key is saved, as NAME,… or '*'; replaces the whole list")
-	offer(
+	offerCompletions(
 		cmd,
 		"backup-mode",
 		string(v1alpha1.BackupManaged),
@@ -99,15 +99,15 @@ func (f *PolicyFlags) Apply(server string, to *v1alpha1.BackupSpec) (*v1alpha1.B
 	}
 
 	p := cmp.Or(to.DeepCopy(), &v1alpha1.BackupSpec{})
-	if f.store.given("exclude") {
+	if f.store.isGiven("exclude") {
 		p.ExcludedDatabases = slices.Compact(slices.Sorted(slices.Values(f.excluded)))
 		p.ExcludedDatabases = slices.DeleteFunc(p.ExcludedDatabases, func(name string) bool { return name == "" })
 	}
 
 	switch {
-	case f.store.given("mode"):
+	case f.store.isGiven("mode"):
 		p.Mode = v1alpha1.BackupMode(f.mode)
-	case f.store.given("store") && p.Mode != v1alpha1.BackupManaged:
+	case f.store.isGiven("store") && p.Mode != v1alpha1.BackupManaged:
 		p.Mode = ""
 	}
 
@@ -116,7 +116,7 @@ func (f *PolicyFlags) Apply(server string, to *v1alpha1.BackupSpec) (*v1alpha1.B
 	case v1alpha1.BackupExternal, v1alpha1.BackupDiscardLog:
 		return f.withoutStore(p)
 	default:
-		return nil, usage("use Managed, External or DiscardLog", "unknown backup mode %q", f.mode)
+		return nil, usageError("use Managed, External or DiscardLog", "unknown backup mode %q", f.mode)
 	}
 
 	var err error
@@ -135,7 +135,7 @@ func (f *PolicyFlags) Apply(server string, to *v1alpha1.BackupSpec) (*v1alpha1.B
 func (f *PolicyFlags) withoutStore(p *v1alpha1.BackupSpec) (*v1alpha1.BackupSpec, error) {
 	for _, name := range f.givenNames() {
 		if name != "backup-mode" && name != "backup-exclude" {
-			return nil, usage("leave it out, or name a store and no other mode",
+			return nil, usageError("leave it out, or name a store and no other mode",
 				"--%s has no effect with the backup mode %s", name, p.Mode)
 		}
 	}
@@ -150,23 +150,23 @@ func (f *PolicyFlags) applyStore(server string, was *v1alpha1.StoreSpec) (*v1alp
 		return nil, err
 	}
 
-	secret, ca := refer(was)
+	secret, ca := referencesWithoutDefaults(was)
 	moved := was != nil && was.Location().Host() != s.Location().Host()
 	switch {
-	case f.store.given("secret") && f.secret == "":
+	case f.store.isGiven("secret") && f.secret == "":
 		secret = nil
-	case f.store.given("secret") &&
+	case f.store.isGiven("secret") &&
 		(f.secret == v1alpha1.BackupSecretName(server) || f.secret == v1alpha1.RecoverySecretName(server)):
-		return nil, usage("give your Secret another name, such as "+server+"-store",
+		return nil, usageError("give your Secret another name, such as "+server+"-store",
 			"the operator writes Secret %s itself", f.secret)
-	case f.store.given("secret"):
+	case f.store.isGiven("secret"):
 		secret = &v1alpha1.SecretReference{Name: f.secret}
 	case moved && secret != nil:
-		return nil, usage("add --backup-secret with the keys of the new store",
+		return nil, usageError("add --backup-secret with the keys of the new store",
 			"the keys in Secret %s are for %s, not for %s", secret.Name, was.Location().Host(), s.Location().Host())
 	}
 
-	if f.store.given("ca-configmap") {
+	if f.store.isGiven("ca-configmap") {
 		ca = nil
 		if name, key, _ := strings.Cut(f.ca, "/"); name != "" {
 			ca = &v1alpha1.ConfigMapKeyReference{Name: name, Key: key}
@@ -178,8 +178,8 @@ func (f *PolicyFlags) applyStore(server string, was *v1alpha1.StoreSpec) (*v1alp
 	return s, nil
 }
 
-// refer returns the references of a store without the default key, which a manifest leaves out.
-func refer(s *v1alpha1.StoreSpec) (*v1alpha1.SecretReference, *v1alpha1.ConfigMapKeyReference) {
+// referencesWithoutDefaults returns the references of a store without the default key, which a manifest leaves out.
+func referencesWithoutDefaults(s *v1alpha1.StoreSpec) (*v1alpha1.SecretReference, *v1alpha1.ConfigMapKeyReference) {
 	secret, ca := s.References()
 	if ca != nil && ca.Key == v1alpha1.DefaultCAKey {
 		ca.Key = ""
@@ -193,15 +193,15 @@ func (f *PolicyFlags) applySchedules(p *v1alpha1.BackupSpec) error {
 		flag, text string
 		field      *string
 	}{
-		{flag: "full-schedule", text: f.full, field: &p.FullSchedule},
-		{flag: "differential-schedule", text: f.differential, field: &p.DifferentialSchedule},
+		{flag: "full-schedule", text: f.fullSchedule, field: &p.FullSchedule},
+		{flag: "differential-schedule", text: f.differentialSchedule, field: &p.DifferentialSchedule},
 	} {
-		if !f.store.given(x.flag) {
+		if !f.store.isGiven(x.flag) {
 			continue
 		}
 
 		if _, err := cron.Parse(x.text); err != nil {
-			return usage("write minute, hour, day, month and weekday in quotes, such as '0 1 * * 0', or Never",
+			return usageError("write minute, hour, day, month and weekday in quotes, such as '0 1 * * 0', or Never",
 				"invalid --%s%s: %w", policyPrefix, x.flag, err)
 		}
 
@@ -213,25 +213,25 @@ func (f *PolicyFlags) applySchedules(p *v1alpha1.BackupSpec) error {
 
 func (f *PolicyFlags) applyLimits(p *v1alpha1.BackupSpec) error {
 	switch {
-	case f.interval < 30*time.Second || f.interval > time.Hour || f.interval%time.Second != 0:
-		return usage("write it as 30s or 5m", "--backup-log-interval must be whole seconds from 30s to 1h, got %s",
-			f.interval)
-	case f.retention < 1 || f.retention > 3650:
-		return usage("choose 1 to 3650", "--backup-retention-days must be from 1 to 3650, got %d", f.retention)
+	case f.logInterval < 30*time.Second || f.logInterval > time.Hour || f.logInterval%time.Second != 0:
+		return usageError("write it as 30s or 5m", "--backup-log-interval must be whole seconds from 30s to 1h, got %s",
+			f.logInterval)
+	case f.retentionDays < 1 || f.retentionDays > 3650:
+		return usageError("choose 1 to 3650", "--backup-retention-days must be from 1 to 3650, got %d", f.retentionDays)
 	case f.publicKey != "" && !publicKeyForm.MatchString(f.publicKey): // not quoted: it may be the private half
-		return usage("age-keygen -y FILE prints it",
+		return usageError("age-keygen -y FILE prints it",
 			"--backup-recovery-public-key must be a public key of age, which begins with age1")
 	}
 
-	if f.store.given("log-interval") {
-		p.LogIntervalSeconds = int32(f.interval / time.Second)
+	if f.store.isGiven("log-interval") {
+		p.LogIntervalSeconds = int32(f.logInterval / time.Second)
 	}
 
-	if f.store.given("retention-days") {
-		p.RetentionDays = f.retention
+	if f.store.isGiven("retention-days") {
+		p.RetentionDays = f.retentionDays
 	}
 
-	if f.store.given("recovery-public-key") {
+	if f.store.isGiven("recovery-public-key") {
 		p.RecoveryPublicKey = f.publicKey
 	}
 

@@ -40,26 +40,26 @@ func CheckReferences(
 		return nil, nil
 	}
 
-	r := references{client: c, self: self, namespace: namespace, location: s.Location()}
+	r := referenceChecker{client: c, self: self, namespace: namespace, location: s.Location()}
 	if Unencrypted(s) {
-		r.warn("backups travel to %s unencrypted, because its URL begins with http://", r.location.Host())
+		r.addWarning("backups travel to %s unencrypted, because its URL begins with http://", r.location.Host())
 	}
 
 	secret, ca := s.References()
 	if secret == nil {
-		r.warn("no Secret is named, so the pods must have a cloud identity for %s", r.location.Host())
-	} else if err := r.secret(ctx, secret.Name); err != nil {
+		r.addWarning("no Secret is named, so the pods must have a cloud identity for %s", r.location.Host())
+	} else if err := r.checkSecret(ctx, secret.Name); err != nil {
 		return nil, err
 	}
 
 	if ca != nil {
-		err = r.certificate(ctx, ca.Name, ca.Key)
+		err = r.checkCertificate(ctx, ca.Name, ca.Key)
 	}
 
 	return r.warnings, err
 }
 
-type references struct {
+type referenceChecker struct {
 	client    client.Reader
 	self      cmdline.Program
 	namespace string
@@ -67,15 +67,15 @@ type references struct {
 	warnings  []string
 }
 
-func (r *references) warn(format string, args ...any) {
+func (r *referenceChecker) addWarning(format string, args ...any) {
 	r.warnings = append(r.warnings, fmt.Sprintf(format, args...))
 }
 
-// read returns false without an error if the user is not allowed to read the object.
-func (r *references) read(ctx context.Context, kind, name string, into client.Object, create string) (bool, error) {
+// readIfAllowed returns false without an error if the user is not allowed to read the object.
+func (r *referenceChecker) readIfAllowed(ctx context.Context, kind, name string, into client.Object, create string) (bool, error) {
 	switch err := r.client.Get(ctx, client.ObjectKey{Namespace: r.namespace, Name: name}, into); {
 	case apierrors.IsForbidden(err):
-		r.warn("%s %s is not checked: you are not allowed to read it", kind, name)
+		r.addWarning("%s %s is not checked: you are not allowed to read it", kind, name)
 		return false, nil
 	case apierrors.IsNotFound(err):
 		return false, exit.Errorf(exit.NotFound, "create it: "+create, "there is no %s %s in namespace %s",
@@ -87,7 +87,7 @@ func (r *references) read(ctx context.Context, kind, name string, into client.Ob
 	return true, nil
 }
 
-func (r *references) secret(ctx context.Context, name string) error {
+func (r *referenceChecker) checkSecret(ctx context.Context, name string) error {
 	files := []string{backup.KeyAccessKeyID, backup.KeySecretAccessKey}
 	if r.location.Azure != nil {
 		files = []string{backup.KeySASToken}
@@ -96,7 +96,7 @@ func (r *references) secret(ctx context.Context, name string) error {
 	create := r.self.Kubectl("create secret generic %s -n %s --from-file=%s=FILE",
 		advice.Quote(name), r.namespace, strings.Join(files, "=FILE --from-file="))
 	var s corev1.Secret
-	if ok, err := r.read(ctx, "Secret", name, &s, create); !ok {
+	if ok, err := r.readIfAllowed(ctx, "Secret", name, &s, create); !ok {
 		return err
 	}
 
@@ -105,11 +105,11 @@ func (r *references) secret(ctx context.Context, name string) error {
 	return Explain(err)
 }
 
-func (r *references) certificate(ctx context.Context, name, key string) error {
+func (r *referenceChecker) checkCertificate(ctx context.Context, name, key string) error {
 	create := r.self.Kubectl("create configmap %s -n %s --from-file=%s=FILE",
 		advice.Quote(name), r.namespace, advice.Quote(key))
 	var m corev1.ConfigMap
-	if ok, err := r.read(ctx, "ConfigMap", name, &m, create); !ok {
+	if ok, err := r.readIfAllowed(ctx, "ConfigMap", name, &m, create); !ok {
 		return err
 	}
 

@@ -42,7 +42,7 @@ func Restorable(b status.Backups, now time.Time) string {
 		}
 	}
 
-	return "restorable to " + LastMoment(b, now) + ago(*b.Until, now)
+	return "restorable to " + LastMoment(b, now) + ageSuffix(*b.Until, now)
 }
 
 // LastMoment formats b.Until, which must be set. It rounds down only as far as the result can be restored.
@@ -56,7 +56,7 @@ func LastMoment(b status.Backups, now time.Time) string {
 
 // MomentAgo formats a moment with its age: "2026-12-17T14:02:31Z (41s ago)".
 func MomentAgo(at, now time.Time) string {
-	return humanize.Stamp(at, now.Location()) + ago(at, now)
+	return humanize.Stamp(at, now.Location()) + ageSuffix(at, now)
 }
 
-func ago(at, now time.Time) string { return " (" + humanize.Age(now.Sub(at)) + " ago)" }
+func ageSuffix(at, now time.Time) string { return " (" + humanize.Age(now.Sub(at)) + " ago)" }

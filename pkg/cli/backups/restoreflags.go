@@ -21,8 +21,8 @@ var serverForm = regexp.MustCompile(`^([a-z0-9][a-z0-9-]{0,62}/)?[a-z0-9][a-z0-9
 // SameStoreFlag is the name of the flag with which a restored server backs up to the store that it comes from.
 const SameStoreFlag = "backup-same-store"
 
-// storeFlags are the flags --restore-… that describe the store.
-var storeFlags = []string{"from", "endpoint", "region", "addressing-style", "ca-configmap", "secret"}
+// restoreStoreFlags are the flags --restore-… that describe the store.
+var restoreStoreFlags = []string{"from", "endpoint", "region", "addressing-style", "ca-configmap", "secret"}
 
 // policyFlag returns the name of the flag --backup-… that corresponds to one of them.
 func policyFlag(name string) string { return policyPrefix + strings.Replace(name, "from", "store", 1) }
@@ -70,7 +70,7 @@ func (f *RestoreFlags) AddTo(cmd *cobra.Command) {
 	fl.BoolVar(&f.sameStore, SameStoreFlag, false,
 		"Back up to the store of --restore-from, into a new archive; --backup-secret can name other keys for it")
 	arguments.Once(fl, "restore-from", "restore-archive", "restore-server", "restore-backup", "recovery-key-file")
-	offer(cmd, "restore-jobs", string(v1alpha1.JobsDisabled), string(v1alpha1.JobsEnabled))
+	offerCompletions(cmd, "restore-jobs", string(v1alpha1.JobsDisabled), string(v1alpha1.JobsEnabled))
 }
 
 // Given reports whether any of the flags is on the command line.
@@ -89,21 +89,21 @@ func (f *RestoreFlags) ShareStore() error {
 	switch mode := v1alpha1.BackupMode(fl.Lookup("backup-mode").Value.String()); {
 	case !f.sameStore:
 		return nil
-	case !f.store.given("from"):
-		return usage("name the store with --backup-store", "--%s needs --restore-from", SameStoreFlag)
+	case !f.store.isGiven("from"):
+		return usageError("name the store with --backup-store", "--%s needs --restore-from", SameStoreFlag)
 	case mode == v1alpha1.BackupExternal || mode == v1alpha1.BackupDiscardLog:
-		return usage("leave one out", "--%s has no effect with the backup mode %s", SameStoreFlag, mode)
+		return usageError("leave one out", "--%s has no effect with the backup mode %s", SameStoreFlag, mode)
 	}
 
 	if _, err := f.store.Apply(nil); err != nil { // so that the error names the flag that was typed
 		return err
 	}
 
-	for _, name := range storeFlags {
+	for _, name := range restoreStoreFlags {
 		switch own := policyFlag(name); {
 		case fl.Changed(own) && name != "secret": // the keys of the restore may only read
-			return usage("leave one out", "--%s must not be combined with --%s", SameStoreFlag, own)
-		case !fl.Changed(own) && f.store.given(name):
+			return usageError("leave one out", "--%s must not be combined with --%s", SameStoreFlag, own)
+		case !fl.Changed(own) && f.store.isGiven(name):
 			_ = fl.Set(own, fl.Lookup("restore-"+name).Value.String()) // it takes any text
 		}
 	}
@@ -118,8 +118,8 @@ func (f *RestoreFlags) SetUp(self cmdline.Program, server string) string {
 	}
 
 	args := []string{server}
-	for _, name := range storeFlags {
-		if f.store.given(name) {
+	for _, name := range restoreStoreFlags {
+		if f.store.isGiven(name) {
 			args = append(args, "--"+policyFlag(name), f.store.cmd.Flag("restore-"+name).Value.String())
 		}
 	}
@@ -140,14 +140,14 @@ func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerResto
 	}
 
 	if err := cmp.Or(
-		f.check(server),
+		f.checkCombinations(server),
 		CheckNotEmpty(f.store.cmd, "restore-at"),
 		CheckBackupFlag(f.store.cmd, "restore-backup", "restore-at", "restore-follow"),
 	); err != nil {
 		return nil, err
 	}
 
-	nameReferences(s, f.secret, f.ca)
+	setReferencesFromFlags(s, f.secret, f.ca)
 
 	from := &v1alpha1.ServerRestoreFrom{
 		Store:     *s,
@@ -159,7 +159,7 @@ func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerResto
 		from.Server = cmp.Or(f.server, server)
 	}
 
-	if f.store.given("jobs") {
+	if f.store.isGiven("jobs") {
 		from.Jobs = v1alpha1.RestoredJobs(f.jobs)
 	}
 
@@ -169,7 +169,7 @@ func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerResto
 
 	at, err := ParseTime("--restore-at", f.at, now)
 	if err == nil && at.At.After(now) {
-		err = usage("check the date and the time zone; leave the flag out for the latest moment",
+		err = usageError("check the date and the time zone; leave the flag out for the latest moment",
 			"--restore-at %s is in the future", Exact(at.At))
 	}
 
@@ -179,29 +179,29 @@ func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerResto
 	return from, err
 }
 
-func (f *RestoreFlags) check(server string) error {
+func (f *RestoreFlags) checkCombinations(server string) error {
 	switch {
 	case f.archive != "" && f.server != "":
-		return usage("leave one out", "--restore-archive and --restore-server both choose the archive")
+		return usageError("leave one out", "--restore-archive and --restore-server both choose the archive")
 	case f.follow && f.at != "":
-		return usage("leave one out", "--restore-follow takes each new backup, so it cannot stop at --restore-at")
+		return usageError("leave one out", "--restore-follow takes each new backup, so it cannot stop at --restore-at")
 	case f.archive != "" && archive.CheckID(f.archive) != nil:
-		return usage("backup list --store shows the archives",
+		return usageError("backup list --store shows the archives",
 			"--restore-archive must be a name such as demo-k3v9x2, got %q", f.archive)
 	case f.server != "" && !serverForm.MatchString(f.server):
-		return usage("write NAME or NAMESPACE/NAME",
+		return usageError("write NAME or NAMESPACE/NAME",
 			"--restore-server must name a group or an instance, got %q", f.server)
 	case f.jobs != string(v1alpha1.JobsDisabled) && f.jobs != string(v1alpha1.JobsEnabled):
-		return usage("use Disabled or Enabled", "unknown state of jobs %q", f.jobs)
+		return usageError("use Disabled or Enabled", "unknown state of jobs %q", f.jobs)
 	case f.KeyFile != "" && f.keySecret != "":
-		return usage("leave one out", "--recovery-key-file and --recovery-key-secret both name the recovery key")
+		return usageError("leave one out", "--recovery-key-file and --recovery-key-secret both name the recovery key")
 	case f.jobs == string(v1alpha1.JobsEnabled) && f.KeyFile == "" && f.keySecret == "":
-		return usage("add --recovery-key-file", "jobs are restored only with the recovery key")
+		return usageError("add --recovery-key-file", "jobs are restored only with the recovery key")
 	case f.secret == v1alpha1.BackupSecretName(server):
-		return usage("give your Secret another name, such as "+server+"-store",
+		return usageError("give your Secret another name, such as "+server+"-store",
 			"the operator writes Secret %s itself", f.secret)
 	case slices.Contains(f.databases, ""):
-		return usage("leave the flag out to restore all", "--restore-database must name a database")
+		return usageError("leave the flag out to restore all", "--restore-database must name a database")
 	}
 
 	return nil

@@ -40,13 +40,13 @@ func (f *SourceFlags) Store() (*v1alpha1.StoreSpec, error) {
 		return nil, err
 	}
 
-	nameReferences(s, f.secret, f.ca)
+	setReferencesFromFlags(s, f.secret, f.ca)
 
 	return s, nil
 }
 
-// nameReferences sets the Secret and the CA of a store from the values of their flags, which can be empty.
-func nameReferences(s *v1alpha1.StoreSpec, secretFlag, caFlag string) {
+// setReferencesFromFlags sets the Secret and the CA of a store from the values of their flags, which can be empty.
+func setReferencesFromFlags(s *v1alpha1.StoreSpec, secretFlag, caFlag string) {
 	var secret *v1alpha1.SecretReference
 	var ca *v1alpha1.ConfigMapKeyReference
 

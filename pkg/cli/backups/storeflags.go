@@ -31,14 +31,14 @@ var (
 	regionForm    = regexp.MustCompile(`^[A-Za-z0-9_-]{0,63}$`)
 )
 
-func usage(hint, format string, args ...any) error {
+func usageError(hint, format string, args ...any) error {
 	return exit.Errorf(exit.Usage, hint, format, args...)
 }
 
 // ParseURL reads the URL of a store. Its errors quote no part of a URL that may hold a key.
 func ParseURL(text string) (*v1alpha1.StoreSpec, error) {
 	if strings.ContainsAny(text, "?@#") {
-		return nil, usage(
+		return nil, usageError(
 			"remove the key or token from the URL: keys are read from a Secret or from environment variables",
 			"the URL of a store must not contain ?, @ or #",
 		)
@@ -46,17 +46,17 @@ func ParseURL(text string) (*v1alpha1.StoreSpec, error) {
 
 	u, err := url.Parse(text)
 	if err != nil || u.Host == "" {
-		return nil, usage(urlForms, "the store is not a URL with a bucket or container")
+		return nil, usageError(urlForms, "the store is not a URL with a bucket or container")
 	}
 
 	path := strings.Trim(u.Path, "/")
 	switch {
 	case u.Scheme == "s3" && !bucketForm.MatchString(u.Host):
-		return nil, usage(urlForms, "%q is not the name of a bucket", u.Host)
+		return nil, usageError(urlForms, "%q is not the name of a bucket", u.Host)
 	case u.Scheme == "s3":
 		return &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: u.Host, Prefix: path}}, checkPrefix(path)
 	case u.Scheme != "https" && u.Scheme != "http":
-		return nil, usage(urlForms, "unknown kind of store %q", u.Scheme)
+		return nil, usageError(urlForms, "unknown kind of store %q", u.Scheme)
 	}
 
 	account := u.Scheme + "://" + u.Host
@@ -64,12 +64,12 @@ func ParseURL(text string) (*v1alpha1.StoreSpec, error) {
 		account = account + "/" + url.PathEscape(name)
 		path = rest
 	} else if !strings.Contains(u.Hostname(), ".blob.") {
-		return nil, usage(urlForms, "%s is not a host of Azure Blob Storage", u.Host)
+		return nil, usageError(urlForms, "%s is not a host of Azure Blob Storage", u.Host)
 	}
 
 	container, prefix, _ := strings.Cut(path, "/")
 	if !containerForm.MatchString(container) {
-		return nil, usage(urlForms, "the URL %s names no container", text)
+		return nil, usageError(urlForms, "the URL %s names no container", text)
 	}
 
 	return &v1alpha1.StoreSpec{
@@ -79,7 +79,7 @@ func ParseURL(text string) (*v1alpha1.StoreSpec, error) {
 
 func checkPrefix(prefix string) error {
 	if !prefixForm.MatchString(prefix) {
-		return usage("use at most 64 letters, digits and / _ . -", "%q is not a valid prefix", prefix)
+		return usageError("use at most 64 letters, digits and / _ . -", "%q is not a valid prefix", prefix)
 	}
 
 	_, err := store.CleanPrefix(prefix)
@@ -154,29 +154,29 @@ func (f *StoreFlags) AddTo(cmd *cobra.Command, prefix string) {
 	fl.StringVar(&f.endpoint, prefix+"endpoint", "", "URL of the S3 server, if it is not Amazon S3")
 	fl.StringVar(&f.region, prefix+"region", "", "Region of the S3 bucket; by default the store is asked")
 	fl.StringVar(&f.style, prefix+"addressing-style", "", "How the S3 bucket is addressed: Auto, Path or VirtualHost")
-	offer(cmd, prefix+"addressing-style", "Auto", "Path", "VirtualHost")
+	offerCompletions(cmd, prefix+"addressing-style", "Auto", "Path", "VirtualHost")
 }
 
-// offer completes a flag with fixed words.
-func offer(cmd *cobra.Command, flag string, words ...string) {
+// offerCompletions completes a flag with fixed words.
+func offerCompletions(cmd *cobra.Command, flag string, words ...string) {
 	// An error means that the flag does not exist, or has its words already.
 	_ = cmd.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp))
 }
 
 // Given reports whether any of the flags is on the command line.
-func (f *StoreFlags) Given() bool { return f.given(f.urlFlag) || f.givenForS3() }
+func (f *StoreFlags) Given() bool { return f.isGiven(f.urlFlag) || f.isS3FlagGiven() }
 
-func (f *StoreFlags) given(name string) bool { return f.cmd.Flags().Changed(f.prefix + name) }
+func (f *StoreFlags) isGiven(name string) bool { return f.cmd.Flags().Changed(f.prefix + name) }
 
-func (f *StoreFlags) givenForS3() bool {
-	return f.given("endpoint") || f.given("region") || f.given("addressing-style")
+func (f *StoreFlags) isS3FlagGiven() bool {
+	return f.isGiven("endpoint") || f.isGiven("region") || f.isGiven("addressing-style")
 }
 
 // Apply returns a copy of a store with the changes that the flags name. Without a store to begin with,
 // the URL is required.
 func (f *StoreFlags) Apply(to *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, error) {
 	s := to.DeepCopy()
-	if f.given(f.urlFlag) {
+	if f.isGiven(f.urlFlag) {
 		named, err := ParseURL(f.url)
 		switch {
 		case err != nil:
@@ -194,11 +194,11 @@ func (f *StoreFlags) Apply(to *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, error) 
 
 	switch {
 	case s == nil:
-		return nil, usage("add --"+f.prefix+f.urlFlag+" s3://BUCKET/PREFIX", "--%s is required", f.prefix+f.urlFlag)
+		return nil, usageError("add --"+f.prefix+f.urlFlag+" s3://BUCKET/PREFIX", "--%s is required", f.prefix+f.urlFlag)
 	case s.S3 != nil:
 		return s, f.applyS3(s.S3)
-	case f.givenForS3():
-		return nil, usage("leave them out",
+	case f.isS3FlagGiven():
+		return nil, usageError("leave them out",
 			"--%[1]sendpoint, --%[1]sregion and --%[1]saddressing-style are for S3, and the store is in Azure",
 			f.prefix)
 	}
@@ -207,15 +207,15 @@ func (f *StoreFlags) Apply(to *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, error) 
 }
 
 func (f *StoreFlags) applyS3(s *v1alpha1.S3StoreSpec) error {
-	if f.given("endpoint") {
+	if f.isGiven("endpoint") {
 		s.Endpoint = f.endpoint
 	}
 
-	if f.given("region") {
+	if f.isGiven("region") {
 		s.Region = f.region
 	}
 
-	if f.given("addressing-style") {
+	if f.isGiven("addressing-style") {
 		s.AddressingStyle = f.style
 	}
 
@@ -225,10 +225,10 @@ func (f *StoreFlags) applyS3(s *v1alpha1.S3StoreSpec) error {
 func checkS3(s *v1alpha1.S3StoreSpec) error {
 	switch {
 	case s.Endpoint != "" && !endpointForm.MatchString(s.Endpoint):
-		return usage("write it as https://s3.example.com:9000",
+		return usageError("write it as https://s3.example.com:9000",
 			"the endpoint must be a URL with https or http, and without a path or keys")
 	case !regionForm.MatchString(s.Region):
-		return usage("write it as us-east-1", "%q is not a region", s.Region)
+		return usageError("write it as us-east-1", "%q is not a region", s.Region)
 	}
 
 	switch s.AddressingStyle {
@@ -236,5 +236,5 @@ func checkS3(s *v1alpha1.S3StoreSpec) error {
 		return nil
 	}
 
-	return usage("use Auto, Path or VirtualHost", "unknown addressing style %q", s.AddressingStyle)
+	return usageError("use Auto, Path or VirtualHost", "unknown addressing style %q", s.AddressingStyle)
 }

@@ -59,7 +59,7 @@ func ParseTime(flag, text string, now time.Time) (Time, error) {
 	case zoned:
 		return Time{At: at}, nil
 	default:
-		return local(flag, text, at, now.Location())
+		return resolveWallClock(flag, text, at, now.Location())
 	}
 }
 
@@ -98,7 +98,7 @@ func CheckBackupFlag(cmd *cobra.Command, flag string, others ...string) error {
 
 	for _, other := range others {
 		if cmd.Flags().Changed(other) {
-			return usage("leave one out", "--%s must not be combined with --%s", flag, other)
+			return usageError("leave one out", "--%s must not be combined with --%s", flag, other)
 		}
 	}
 
@@ -163,9 +163,9 @@ func parseAge(text string) (time.Duration, bool) {
 	return whole + d, err == nil && d > 0 && d < math.MaxInt64-whole
 }
 
-// local refuses a time that the clocks of a zone show twice or never.
-func local(flag, text string, wall time.Time, zone *time.Location) (Time, error) {
-	switch all := readings(wall, zone); len(all) {
+// resolveWallClock refuses a time that the clocks of a zone show twice or never.
+func resolveWallClock(flag, text string, wall time.Time, zone *time.Location) (Time, error) {
+	switch all := momentsAtWallClock(wall, zone); len(all) {
 	case 0:
 		return Time{}, exit.Errorf(exit.Usage, "choose a time before or after the change, or add an offset",
 			"%s %q does not exist in your time zone, because the clocks were put forward then", flag, text)
@@ -178,8 +178,8 @@ func local(flag, text string, wall time.Time, zone *time.Location) (Time, error)
 	}
 }
 
-// readings returns the moments at which the clocks of a zone show a time, in order.
-func readings(wall time.Time, zone *time.Location) (all []time.Time) {
+// momentsAtWallClock returns the moments at which the clocks of a zone show a time, in order.
+func momentsAtWallClock(wall time.Time, zone *time.Location) (all []time.Time) {
 	for _, near := range []time.Duration{-24 * time.Hour, 24 * time.Hour} {
 		_, offset := wall.Add(near).In(zone).Zone()
 		at := wall.Add(-time.Duration(offset) * time.Second).In(zone)

@@ -23,7 +23,7 @@ func Holes(windows []backup.Window, lastLog time.Time) []backup.Window {
 
 		if !last.Until.IsZero() &&
 			w.From.After(last.Until) &&
-			(!single(w) || (!single(last) && lastLog.After(last.Until))) {
+			(!isSingleMoment(w) || (!isSingleMoment(last) && lastLog.After(last.Until))) {
 			holes = append(holes, backup.Window{From: last.Until, Until: w.From})
 		}
 
@@ -35,14 +35,14 @@ func Holes(windows []backup.Window, lastLog time.Time) []backup.Window {
 	return holes
 }
 
-func single(w backup.Window) bool { return w.From.Equal(w.Until) }
+func isSingleMoment(w backup.Window) bool { return w.From.Equal(w.Until) }
 
 // WindowText formats a window in a zone so that both printed times can be restored: "2026-12-17T01:04:00Z to
 // 2026-12-17T14:02:31Z".
 // A window without two whole seconds is one time.
 func WindowText(w backup.Window, zone *time.Location) string {
-	w = printed(w)
-	if single(w) {
+	w = narrowToSeconds(w)
+	if isSingleMoment(w) {
 		return humanize.ExactIn(w.From, zone) + " only"
 	}
 
@@ -51,11 +51,11 @@ func WindowText(w backup.Window, zone *time.Location) string {
 
 // WindowEnd formats the last time of [WindowText].
 func WindowEnd(w backup.Window, zone *time.Location) string {
-	return humanize.ExactIn(printed(w).Until, zone)
+	return humanize.ExactIn(narrowToSeconds(w).Until, zone)
 }
 
-// printed narrows a window to whole seconds, or to its end if it has none.
-func printed(w backup.Window) backup.Window {
+// narrowToSeconds narrows a window to whole seconds, or to its end if it has none.
+func narrowToSeconds(w backup.Window) backup.Window {
 	if from := RoundUp(w.From, time.Second); !from.After(w.Until) {
 		return backup.Window{From: from, Until: w.Until.Truncate(time.Second)}
 	}
@@ -111,11 +111,11 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 		until := h.Until
 		for _, w := range windows { // as the lines above and below it
 			if w.Until.Equal(h.From) {
-				from = printed(w).Until
+				from = narrowToSeconds(w).Until
 			}
 
 			if w.From.Equal(h.Until) {
-				until = printed(w).From
+				until = narrowToSeconds(w).From
 			}
 		}
 
@@ -154,7 +154,7 @@ func Bar(windows []backup.Window, lastLog, from, until time.Time, width int) str
 	for _, w := range windows {
 		switch {
 		case w.Abandoned:
-		case single(w):
+		case isSingleMoment(w):
 			paint(w, "|")
 		default:
 			paint(w, "█")
