@@ -40,30 +40,30 @@ func (a *Access) Given() bool { return a.StoreFlags.Given() || a.isGiven("ca-fil
 
 // Spec returns the store that the flags and the environment name. It refers to no Secret and no ConfigMap.
 func (a *Access) Spec() (*v1alpha1.StoreSpec, error) {
-	s, err := a.Apply(nil)
-	if err != nil || s.S3 == nil {
-		return s, err
+	spec, err := a.Apply(nil)
+	if err != nil || spec.S3 == nil {
+		return spec, err
 	}
 
 	if !a.isGiven("endpoint") {
-		s.S3.Endpoint = cmp.Or(os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL"))
+		spec.S3.Endpoint = cmp.Or(os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL"))
 	}
 
 	if !a.isGiven("region") {
-		s.S3.Region = cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))
+		spec.S3.Region = cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))
 	}
 
-	return s, checkS3(s.S3)
+	return spec, checkS3(spec.S3)
 }
 
 // Open opens a store with the keys in the environment. It sends no request, and never uses a cloud identity. Pass the
 // store's errors through [Explain].
-func (a *Access) Open(s *v1alpha1.StoreSpec) (store.Store, error) {
+func (a *Access) Open(spec *v1alpha1.StoreSpec) (store.Store, error) {
 	keys := []string{backup.KeyAccessKeyID, backup.KeySecretAccessKey, backup.KeySessionToken}
 
 	hint := "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
 	caFile := cmp.Or(a.caFile, os.Getenv("AWS_CA_BUNDLE"))
-	if s.Azure != nil {
+	if spec.Azure != nil {
 		keys = []string{backup.KeySASToken}
 		hint = "set " + backup.KeySASToken + "; for an S3 server, write --store s3://BUCKET --endpoint URL"
 		caFile = a.caFile
@@ -77,10 +77,10 @@ func (a *Access) Open(s *v1alpha1.StoreSpec) (store.Store, error) {
 	}
 
 	if len(data) == 0 {
-		return nil, exit.Errorf(exit.Forbidden, hint, "cannot open %s: the environment has no keys for it", URL(s))
+		return nil, exit.Errorf(exit.Forbidden, hint, "cannot open %s: the environment has no keys for it", URL(spec))
 	}
 
-	credentials, err := store.CredentialsFromSecret(s.Location(), "the environment", data)
+	credentials, err := store.CredentialsFromSecret(spec.Location(), "the environment", data)
 	if err != nil {
 		return nil, exit.With(exit.Usage, hint, err)
 	}
@@ -89,7 +89,7 @@ func (a *Access) Open(s *v1alpha1.StoreSpec) (store.Store, error) {
 		return nil, err
 	}
 
-	opened, err := cloud.Open(s.Location(), credentials)
+	opened, err := cloud.Open(spec.Location(), credentials)
 
 	return opened, Explain(err)
 }

@@ -21,11 +21,11 @@ import (
 )
 
 // ApplyEncryption changes a spec as the flags --encrypt-… say. The spec must have the result of [PolicyFlags.Apply].
-func (f *PolicyFlags) ApplyEncryption(s *v1alpha1.ServerSpec) error {
+func (f *PolicyFlags) ApplyEncryption(spec *v1alpha1.ServerSpec) error {
 	given := f.store.cmd.Flags().Changed
-	e := cmp.Or(s.Encryption, &v1alpha1.EncryptionSpec{})
-	if given("encrypt-backups") && s.Backup.Managed() {
-		s.Backup.Encryption = f.encryptBackups
+	encryption := cmp.Or(spec.Encryption, &v1alpha1.EncryptionSpec{})
+	if given("encrypt-backups") && spec.Backup.Managed() {
+		spec.Backup.Encryption = f.encryptBackups
 	}
 
 	if given("encrypt-databases") {
@@ -33,24 +33,25 @@ func (f *PolicyFlags) ApplyEncryption(s *v1alpha1.ServerSpec) error {
 			f.encryptedDatabases[i] = strings.TrimSpace(name)
 		}
 
-		e.Databases = slices.DeleteFunc(
-			slices.Compact(slices.Sorted(slices.Values(f.encryptedDatabases))), func(name string) bool { return name == "" },
-		)
+		names := slices.Compact(slices.Sorted(slices.Values(f.encryptedDatabases)))
+		encryption.Databases = slices.DeleteFunc(names, func(name string) bool { return name == "" })
 	}
 
-	s.Encryption = e
-	if !s.Encrypts() || (len(e.Databases) == 0 && e.CertificateSecretRef == nil) {
-		s.Encryption = nil
+	spec.Encryption = encryption
+	if !spec.Encrypts() || (len(encryption.Databases) == 0 && encryption.CertificateSecretRef == nil) {
+		spec.Encryption = nil
 	}
 
 	switch {
-	case (f.encryptBackups || s.Encrypts()) && ag.EditionOf(string(s.Edition), "").Small:
-		return usageError("leave out --encrypt-backups and --encrypt-databases, or use a server with --edition Standard",
-			"the edition %s cannot encrypt databases or backups", s.Edition)
-	case f.encryptBackups && !s.Backup.Managed():
+	case (f.encryptBackups || spec.Encrypts()) && ag.EditionOf(string(spec.Edition), "").Small:
+		return usageError(
+			"leave out --encrypt-backups and --encrypt-databases, or use a server with --edition Standard",
+			"the edition %s cannot encrypt databases or backups", spec.Edition,
+		)
+	case f.encryptBackups && !spec.Backup.Managed():
 		return usageError("name a store with --backup-store",
 			"--encrypt-backups needs a backup store: the operator encrypts only its own backups")
-	case s.Encrypts() && !s.Backup.Managed() && s.EncryptionSecret() == "":
+	case spec.Encrypts() && !spec.Backup.Managed() && spec.EncryptionSecret() == "":
 		return usageError("name a store with --backup-store, or declare no TDE with --encrypt-databases=",
 			"TDE needs a backup store: its certificate must have a copy outside the cluster")
 	}
@@ -65,20 +66,20 @@ func CannotEncrypt(self cmdline.Program) error {
 }
 
 // KeyWait says what the encryption of a spec has to wait for, or returns "". known is false if the Secret of the
-// recovery key cannot be read. c can be nil. newArchive is true if the store has no backups of the server yet.
+// recovery key cannot be read. reader can be nil. newArchive is true if the store has no backups of the server yet.
 func KeyWait(
 	ctx context.Context,
-	c client.Reader,
+	reader client.Reader,
 	key client.ObjectKey,
-	s *v1alpha1.ServerSpec,
+	spec *v1alpha1.ServerSpec,
 	newArchive bool,
 ) (text string, known bool) {
-	if !s.Encrypts() || !cluster.HasRecoveryKey(s.Backup) {
+	if !spec.Encrypts() || !cluster.HasRecoveryKey(spec.Backup) {
 		return "", true
 	}
 
-	if c != nil {
-		saved, err := cluster.RecoveryKeySaved(ctx, c, key.Namespace, key.Name)
+	if reader != nil {
+		saved, err := cluster.RecoveryKeySaved(ctx, reader, key.Namespace, key.Name)
 		known = client.IgnoreNotFound(err) == nil
 
 		if saved {
@@ -86,75 +87,82 @@ func KeyWait(
 		}
 	}
 
-	if newArchive && s.Backup.Encrypts() {
+	if newArchive && spec.Backup.Encrypts() {
 		return "NO BACKUPS are taken until the recovery key is saved outside the cluster", known
 	}
 
 	return "encryption begins only when the recovery key is saved outside the cluster", known
 }
 
-// SaveKey returns the two commands that end that wait, a line for each.
+// SaveKey returns the two commands that save the recovery key and record that it is saved, each on its own line.
 func SaveKey(self cmdline.Program, name string) string {
 	return "\n    " + self.Command("backup key", name) + " > " + name + "-recovery.key\n    " +
 		self.Command("backup key", name, "--saved")
 }
 
-// annotationReactionTime is the time in which the operator reacts to an annotation, which raises no generation.
+// annotationReactionTime is how long the operator may take to react to an annotation. An annotation does not raise the
+// generation, so the status cannot show whether the operator has seen it.
 const annotationReactionTime = 30 * time.Second
 
-// FollowEncryption waits until the condition Encrypted is true with another certificate than old, which can be "".
-// before is its message from before a rotation: that block may be the one which the rotation solves.
+// FollowEncryption waits until the condition Encrypted is true. For a rotation, oldCertificate is the certificate that
+// must be replaced first, and oldMessage is the condition's message from before the rotation. Otherwise both are "".
 func FollowEncryption(
 	ctx context.Context,
-	c *change.Call,
-	t *change.Progress,
-	r *change.Result,
-	old, before string,
+	call *change.Call,
+	progress *change.Progress,
+	result *change.Result,
+	oldCertificate, oldMessage string,
 ) error {
-	began := c.Factory.Clock().Now()
-	r.Result = change.ResultRunning
+	began := call.Factory.Clock().Now()
+	result.Result = change.ResultRunning
 
-	return c.FollowServer(ctx, t, func(s server.View) (bool, error) {
-		now := Encrypted(s)
-		r.Reason = now.Reason
-		r.Message = now.Message
+	return call.FollowServer(ctx, progress, func(view server.View) (bool, error) {
+		encrypted := Encrypted(view)
+		result.Reason = encrypted.Reason
+		result.Message = encrypted.Message
 
-		if !c.Wait {
-			t.Done("the operator continues in the background; to watch: %s", c.Command("status", c.Name, "-w"))
+		if !call.Wait {
+			progress.Done("the operator continues in the background; to watch: %s",
+				call.Command("status", call.Name, "-w"))
+
 			return true, nil
 		}
 
-		status := cmp.Or(s.Status().Encryption, &v1alpha1.EncryptionStatus{})
-		kept := old != "" && old == status.Certificate
+		status := cmp.Or(view.Status().Encryption, &v1alpha1.EncryptionStatus{})
+		rotating := oldCertificate != ""
+		hasOldCertificate := rotating && oldCertificate == status.Certificate
+		// A block from before the rotation may be the one that the rotation solves, so it is not an error at first.
+		mayBeOldBlock := hasOldCertificate && encrypted.Message == oldMessage &&
+			call.Factory.Clock().Since(began) < annotationReactionTime
+		blocked := encrypted.Status == metav1.ConditionFalse && encrypted.Reason != v1alpha1.ReasonEncrypting
+		conditionMissing := encrypted.Type == ""
+		conditionOutdated := (hasOldCertificate && encrypted.Status == metav1.ConditionTrue) ||
+			encrypted.ObservedGeneration < view.Meta().Generation
 
-		rotating := old != ""
-		earlier := kept && now.Message == before && c.Factory.Clock().Since(began) < annotationReactionTime
 		switch {
-		case now.Type == "" && s.Status().ObservedGeneration >= s.Meta().Generation:
-			return true, CannotEncrypt(c.Factory.Program())
-		case (kept && now.Status == metav1.ConditionTrue) ||
-			now.Type == "" ||
-			now.ObservedGeneration < s.Meta().Generation:
-			t.Step("waiting for the operator to check the encryption")
-		case now.Status == metav1.ConditionTrue:
-			r.Result = change.ResultDone
-			t.Done("%s", now.Message)
+		case conditionMissing && view.Status().ObservedGeneration >= view.Meta().Generation:
+			return true, CannotEncrypt(call.Factory.Program())
+		case conditionMissing || conditionOutdated:
+			progress.Step("waiting for the operator to check the encryption")
+		case encrypted.Status == metav1.ConditionTrue:
+			result.Result = change.ResultDone
+			progress.Done("%s", encrypted.Message)
 
 			return true, nil
-		case rotating && !kept && status.CertificateUse == v1alpha1.CertificateUseComplete:
-			r.Result = change.ResultDone
-			t.Done("all that is encrypted uses the certificate 0x%s", status.Certificate)
-			t.Warn("%s", now.Message)
+		case rotating && !hasOldCertificate && status.CertificateUse == v1alpha1.CertificateUseComplete:
+			result.Result = change.ResultDone
+			progress.Done("all that is encrypted uses the certificate 0x%s", status.Certificate)
+			progress.Warn("%s", encrypted.Message)
 
 			return true, nil
 		case rotating && status.CertificateUse != "":
-			t.Step("%s", now.Message)
-		case now.Status == metav1.ConditionFalse && now.Reason != v1alpha1.ReasonEncrypting && !earlier:
+			progress.Step("%s", encrypted.Message)
+		case blocked && !mayBeOldBlock:
 			return true, exit.Errorf(exit.Refused,
-				"the operator continues once that is solved; to watch: "+c.Command("status", c.Name, "-w"),
-				"encryption is blocked: %s", now.Message)
+				"the operator continues once that is solved; to watch: "+call.Command("status", call.Name, "-w"),
+				"encryption is blocked: %s", encrypted.Message)
 		default:
-			t.Step("%s", now.Message)
+			progress.Step("%s", encrypted.Message)
 		}
 
 		return false, nil

@@ -30,7 +30,8 @@ func Unsupported(self cmdline.Program) error {
 // an exit code, is returned as it is.
 func Explain(err error) error {
 	var failure *store.Error
-	if _, coded := errors.AsType[*exit.Error](err); coded || !errors.As(err, &failure) {
+	_, hasExitCode := errors.AsType[*exit.Error](err)
+	if hasExitCode || !errors.As(err, &failure) {
 		return err
 	}
 

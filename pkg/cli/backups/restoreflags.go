@@ -24,7 +24,7 @@ const SameStoreFlag = "backup-same-store"
 // restoreStoreFlags are the flags --restore-… that describe the store.
 var restoreStoreFlags = []string{"from", "endpoint", "region", "addressing-style", "ca-configmap", "secret"}
 
-// policyFlag returns the name of the flag --backup-… that corresponds to one of them.
+// policyFlag returns the name of the flag --backup-… that corresponds to one of restoreStoreFlags.
 func policyFlag(name string) string { return policyPrefix + strings.Replace(name, "from", "store", 1) }
 
 // RestoreFlags are the flags --restore-… and --recovery-key-… that set spec.restoreFrom of a new server.
@@ -43,40 +43,40 @@ type RestoreFlags struct {
 func (f *RestoreFlags) AddTo(cmd *cobra.Command) {
 	f.store.urlFlag = "from"
 	f.store.AddTo(cmd, "restore-")
-	fl := cmd.Flags()
-	fl.Lookup("restore-from").Usage = "Store from which databases, logins and jobs are restored: " +
+	flags := cmd.Flags()
+	flags.Lookup("restore-from").Usage = "Store from which databases, logins and jobs are restored: " +
 		"s3://BUCKET/PREFIX or https://ACCOUNT.blob.core.windows.net/CONTAINER/PREFIX"
-	fl.StringVar(&f.secret, "restore-secret", "",
+	flags.StringVar(&f.secret, "restore-secret", "",
 		"Secret with the keys of that store; without one, the pods' cloud identity is used")
-	fl.StringVar(&f.ca, "restore-ca-configmap", "",
+	flags.StringVar(&f.ca, "restore-ca-configmap", "",
 		"ConfigMap with the CA certificate of that store, as NAME or NAME/KEY")
-	fl.StringVar(&f.archive, "restore-archive", "", "Archive to restore, as backup list shows it")
-	fl.StringVar(&f.server, "restore-server", "",
+	flags.StringVar(&f.archive, "restore-archive", "", "Archive to restore, as backup list shows it")
+	flags.StringVar(&f.server, "restore-server", "",
 		"Group or instance whose newest archive is restored, as NAME or NAMESPACE/NAME; by default the new one's name")
-	fl.StringVar(&f.at, "restore-at", "",
+	flags.StringVar(&f.at, "restore-at", "",
 		"Moment to restore to: '2026-12-17 14:00' in your time zone, RFC 3339, or '10m ago'; by default the latest")
-	fl.StringVar(&f.backup, "restore-backup", "", "Named backup to restore, in the place of a moment")
-	fl.BoolVar(&f.follow, "restore-follow", false,
+	flags.StringVar(&f.backup, "restore-backup", "", "Named backup to restore, in the place of a moment")
+	flags.BoolVar(&f.follow, "restore-follow", false,
 		"Create a standby: it stays closed and takes each new backup, until a cutover")
-	fl.StringArrayVar(&f.databases, "restore-database", nil, "Database to restore; can be repeated; by default all")
-	fl.StringVar(&f.jobs, "restore-jobs", string(v1alpha1.JobsDisabled),
+	flags.StringArrayVar(&f.databases, "restore-database", nil, "Database to restore; can be repeated; by default all")
+	flags.StringVar(&f.jobs, "restore-jobs", string(v1alpha1.JobsDisabled),
 		"State of the restored SQL Server Agent jobs: Disabled, or Enabled as they were")
-	fl.StringVar(&f.IgnoredArchive, "restore-ignore-archive", "",
+	flags.StringVar(&f.IgnoredArchive, "restore-ignore-archive", "",
 		"Newer archive of this server in spite of which an older one is restored")
-	fl.StringVar(&f.KeyFile, "recovery-key-file", "",
+	flags.StringVar(&f.KeyFile, "recovery-key-file", "",
 		"File with the recovery key of the backups; it is stored in a Secret")
-	fl.StringVar(&f.keySecret, "recovery-key-secret", "",
+	flags.StringVar(&f.keySecret, "recovery-key-secret", "",
 		"Secret that has the recovery key of the backups in its entry "+v1alpha1.RecoveryKeyPrivate)
-	fl.BoolVar(&f.sameStore, SameStoreFlag, false,
+	flags.BoolVar(&f.sameStore, SameStoreFlag, false,
 		"Back up to the store of --restore-from, into a new archive; --backup-secret can name other keys for it")
-	arguments.Once(fl, "restore-from", "restore-archive", "restore-server", "restore-backup", "recovery-key-file")
+	arguments.Once(flags, "restore-from", "restore-archive", "restore-server", "restore-backup", "recovery-key-file")
 	offerCompletions(cmd, "restore-jobs", string(v1alpha1.JobsDisabled), string(v1alpha1.JobsEnabled))
 }
 
 // Given reports whether any of the flags is on the command line.
 func (f *RestoreFlags) Given() (given bool) {
-	f.store.cmd.Flags().Visit(func(x *pflag.Flag) {
-		given = given || strings.HasPrefix(x.Name, "restore-") || strings.HasPrefix(x.Name, "recovery-key-")
+	f.store.cmd.Flags().Visit(func(flag *pflag.Flag) {
+		given = given || strings.HasPrefix(flag.Name, "restore-") || strings.HasPrefix(flag.Name, "recovery-key-")
 	})
 
 	return given
@@ -85,8 +85,8 @@ func (f *RestoreFlags) Given() (given bool) {
 // ShareStore carries out --backup-same-store: it sets the flags of the backup store to the values of
 // those of the restore.
 func (f *RestoreFlags) ShareStore() error {
-	fl := f.store.cmd.Flags()
-	switch mode := v1alpha1.BackupMode(fl.Lookup("backup-mode").Value.String()); {
+	flags := f.store.cmd.Flags()
+	switch mode := v1alpha1.BackupMode(flags.Lookup("backup-mode").Value.String()); {
 	case !f.sameStore:
 		return nil
 	case !f.store.isGiven("from"):
@@ -95,23 +95,25 @@ func (f *RestoreFlags) ShareStore() error {
 		return usageError("leave one out", "--%s has no effect with the backup mode %s", SameStoreFlag, mode)
 	}
 
-	if _, err := f.store.Apply(nil); err != nil { // so that the error names the flag that was typed
+	// The store is checked before its flags are copied, so that an error names the flag that was typed.
+	if _, err := f.store.Apply(nil); err != nil {
 		return err
 	}
 
 	for _, name := range restoreStoreFlags {
-		switch own := policyFlag(name); {
-		case fl.Changed(own) && name != "secret": // the keys of the restore may only read
-			return usageError("leave one out", "--%s must not be combined with --%s", SameStoreFlag, own)
-		case !fl.Changed(own) && f.store.isGiven(name):
-			_ = fl.Set(own, fl.Lookup("restore-"+name).Value.String()) // it takes any text
+		switch backupFlag := policyFlag(name); {
+		case flags.Changed(backupFlag) && name != "secret":
+			// --backup-secret is allowed, because the keys for the restore may be read-only.
+			return usageError("leave one out", "--%s must not be combined with --%s", SameStoreFlag, backupFlag)
+		case !flags.Changed(backupFlag) && f.store.isGiven(name):
+			_ = flags.Set(backupFlag, flags.Lookup("restore-"+name).Value.String()) // a string flag accepts any text
 		}
 	}
 
 	return nil
 }
 
-// SetUp is the function of that name with the store of the restore, or with placeholders if there is none.
+// SetUp returns the command that turns on backups to the store of the restore, or with placeholders if there is none.
 func (f *RestoreFlags) SetUp(self cmdline.Program, server string) string {
 	if !f.Given() {
 		return SetUp(self, server)
@@ -134,7 +136,7 @@ func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerResto
 		return nil, nil
 	}
 
-	s, err := f.store.Apply(nil)
+	storeSpec, err := f.store.Apply(nil)
 	if err != nil {
 		return nil, err
 	}
@@ -147,10 +149,10 @@ func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerResto
 		return nil, err
 	}
 
-	setReferencesFromFlags(s, f.secret, f.ca)
+	setReferencesFromFlags(storeSpec, f.secret, f.ca)
 
 	from := &v1alpha1.ServerRestoreFrom{
-		Store:     *s,
+		Store:     *storeSpec,
 		Archive:   f.archive,
 		Follow:    f.follow,
 		Databases: slices.Compact(slices.Sorted(slices.Values(f.databases))),
@@ -179,6 +181,7 @@ func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerResto
 	return from, err
 }
 
+// checkCombinations returns a usage error for flags that contradict each other or have an invalid value.
 func (f *RestoreFlags) checkCombinations(server string) error {
 	switch {
 	case f.archive != "" && f.server != "":

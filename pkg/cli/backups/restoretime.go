@@ -1,8 +1,6 @@
 package backups
 
 import (
-	"cmp"
-
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -10,22 +8,29 @@ import (
 // RestoreSeconds estimates the restore of one database, or of all for "", from the speed of the last
 // restore test. It returns nil if that is not known: the restore of less than 1 GiB is mostly fixed
 // costs, and says nothing about a much larger one.
-func RestoreSeconds(s *v1alpha1.RestoreTestStatus, database string) *int64 {
+func RestoreSeconds(tests *v1alpha1.RestoreTestStatus, database string) *int64 {
 	var bytes int64
-	for _, d := range s.Proofs() {
-		if d.Name == cmp.Or(database, d.Name) {
-			bytes += d.Bytes
+	for _, proof := range tests.Proofs() {
+		if database == "" || proof.Name == database {
+			bytes += proof.Bytes
 		}
 	}
 
-	if s.Rate == nil || bytes == 0 || s.Rate.Bytes <= min(bytes/2, 1<<30-1) {
+	if tests.Rate == nil || bytes == 0 {
 		return nil
 	}
 
-	return new(max(int64(float64(bytes)/float64(s.Rate.Bytes)*float64(s.Rate.Seconds)), 1))
+	const gibibyte = 1 << 30
+	if tests.Rate.Bytes < gibibyte && tests.Rate.Bytes <= bytes/2 {
+		return nil
+	}
+
+	seconds := int64(float64(bytes) / float64(tests.Rate.Bytes) * float64(tests.Rate.Seconds))
+
+	return new(max(seconds, 1))
 }
 
-// RestoreTime words a result of [RestoreSeconds].
+// RestoreTime formats a result of [RestoreSeconds] as a phrase.
 func RestoreTime(seconds *int64) string {
 	if seconds == nil {
 		return "restore time not known yet"

@@ -11,14 +11,15 @@ import (
 )
 
 // RestoreProgress says in one line how far the restore of a server is.
-func RestoreProgress(r *v1alpha1.ServerRestoreStatus) string {
+func RestoreProgress(restore *v1alpha1.ServerRestoreStatus) string {
 	text := fmt.Sprintf("%d of %s restored · %s of %s",
-		r.RestoredDatabases, humanize.Count(int(r.TotalDatabases), "database"), humanize.Size(r.Bytes),
-		humanize.Size(r.TotalBytes))
+		restore.RestoredDatabases, humanize.Count(int(restore.TotalDatabases), "database"),
+		humanize.Size(restore.Bytes),
+		humanize.Size(restore.TotalBytes))
 	var running []string
-	for _, d := range r.Databases {
-		if d.State == string(backup.DatabaseRestoring) {
-			running = append(running, fmt.Sprintf("%s %d%%", Printable(d.Name), d.Percent))
+	for _, database := range restore.Databases {
+		if database.State == string(backup.DatabaseRestoring) {
+			running = append(running, fmt.Sprintf("%s %d%%", Printable(database.Name), database.Percent))
 		}
 	}
 

@@ -42,37 +42,37 @@ type Server struct {
 }
 
 // OfServer returns the view of a group or an instance.
-func OfServer(o client.Object) Server {
-	v := server.Of(o)
-	shown := v.Status()
+func OfServer(object client.Object) Server {
+	view := server.Of(object)
+	serverStatus := view.Status()
 
-	g := v.Group
-	s := Server{
-		Object:             o,
-		Spec:               v.ServerSpec(),
-		Conditions:         shown.Conditions,
-		LastRequest:        shown.LastRequest,
-		ObservedGeneration: shown.ObservedGeneration,
-		Restore:            shown.Restore,
-		Integrity:          shown.Integrity,
-		Status:             *cmp.Or(shown.Backup, &v1alpha1.BackupStatus{}),
-		Tests:              *cmp.Or(shown.RestoreTest, &v1alpha1.RestoreTestStatus{}),
+	group := view.Group
+	result := Server{
+		Object:             object,
+		Spec:               view.ServerSpec(),
+		Conditions:         serverStatus.Conditions,
+		LastRequest:        serverStatus.LastRequest,
+		ObservedGeneration: serverStatus.ObservedGeneration,
+		Restore:            serverStatus.Restore,
+		Integrity:          serverStatus.Integrity,
+		Status:             *cmp.Or(serverStatus.Backup, &v1alpha1.BackupStatus{}),
+		Tests:              *cmp.Or(serverStatus.RestoreTest, &v1alpha1.RestoreTestStatus{}),
 	}
-	if g == nil {
-		s.Pods = v.ReplicaNames()
-		return s
+	if group == nil {
+		result.Pods = view.ReplicaNames()
+		return result
 	}
 
-	for i, r := range g.Replicas() {
-		switch name := g.ReplicaName(i); {
-		case name == g.Status.PrimaryReplica:
-			s.Pods = slices.Insert(s.Pods, 0, name)
-		case r.AvailabilityMode != v1alpha1.ConfigurationOnly:
-			s.Pods = append(s.Pods, name)
+	for i, replica := range group.Replicas() {
+		switch name := group.ReplicaName(i); {
+		case name == group.Status.PrimaryReplica:
+			result.Pods = slices.Insert(result.Pods, 0, name)
+		case replica.AvailabilityMode != v1alpha1.ConfigurationOnly:
+			result.Pods = append(result.Pods, name)
 		}
 	}
 
-	return s
+	return result
 }
 
 // Of returns the view of the group or instance that a call has loaded.
@@ -88,20 +88,27 @@ func Read(ctx context.Context, c *status.Collector, name string) (Server, error)
 	return OfServer(server.View{Group: group, Instance: instance}.Object()), nil
 }
 
-// Follow polls the group or instance of a call until look returns true or an error.
-func Follow(ctx context.Context, c *change.Call, t *change.Progress, look func(Server) (bool, error)) error {
-	return c.FollowServer(ctx, t, func(s server.View) (bool, error) { return look(OfServer(s.Object())) })
+// Follow polls the group or instance of a call until isDone returns true or an error.
+func Follow(
+	ctx context.Context,
+	call *change.Call,
+	progress *change.Progress,
+	isDone func(Server) (bool, error),
+) error {
+	return call.FollowServer(ctx, progress, func(view server.View) (bool, error) {
+		return isDone(OfServer(view.Object()))
+	})
 }
 
 // Managed returns a Refused error unless the operator takes the backups of the server that a call has loaded.
-func Managed(c *change.Call) error {
-	mode := Of(c).Spec.Backup.Effective().Mode
+func Managed(call *change.Call) error {
+	mode := Of(call).Spec.Backup.Effective().Mode
 	if mode == v1alpha1.BackupManaged {
 		return nil
 	}
 
-	return exit.Errorf(exit.Refused, "set them up: "+SetUp(c.Factory.Program(), c.Name),
-		"the operator takes no backups of %s: its backup mode is %s", c.Name, mode)
+	return exit.Errorf(exit.Refused, "set them up: "+SetUp(call.Factory.Program(), call.Name),
+		"the operator takes no backups of %s: its backup mode is %s", call.Name, mode)
 }
 
 // Managers returns the client for the instance managers of a call's cluster.
@@ -133,15 +140,15 @@ func (s Server) Timeline(
 	self cmdline.Program,
 	database string,
 ) (backup.Listing, error) {
-	first := errors.New("it has no replica")
+	firstErr := errors.New("it has no replica")
 	for i, pod := range s.Pods {
-		t, err := managers.Timeline(ctx, s.GetNamespace(), pod, database)
+		listing, err := managers.Timeline(ctx, s.GetNamespace(), pod, database)
 		if err == nil {
-			return t, nil
+			return listing, nil
 		}
 
 		if i == 0 {
-			first = fmt.Errorf("%s: %w", pod, err)
+			firstErr = fmt.Errorf("%s: %w", pod, err)
 		}
 
 		if ctx.Err() != nil || errors.Is(err, cluster.ErrManagersForbidden) {
@@ -154,14 +161,15 @@ func (s Server) Timeline(
 	switch {
 	case ctx.Err() != nil:
 		return backup.Listing{}, ctx.Err()
-	case errors.Is(first, cluster.ErrManagersForbidden):
+	case errors.Is(firstErr, cluster.ErrManagersForbidden):
 		code = exit.Forbidden
-	case errors.Is(first, cluster.ErrOldManager):
+	case errors.Is(firstErr, cluster.ErrOldManager):
 		code = exit.Incompatible
 		hint = "older instance managers take no backups; to update them: " + self.Command("restart", s.GetName())
 	}
 
-	return backup.Listing{}, exit.With(code, hint, fmt.Errorf("cannot list the backups of %s: %w", s.GetName(), first))
+	return backup.Listing{}, exit.With(code, hint,
+		fmt.Errorf("cannot list the backups of %s: %w", s.GetName(), firstErr))
 }
 
 // Unlisted is the line for a database whose older backups were not read.

@@ -19,12 +19,12 @@ type SourceFlags struct {
 func (f *SourceFlags) AddTo(cmd *cobra.Command) {
 	f.store.urlFlag = "url"
 	f.store.AddTo(cmd, "source-")
-	fl := cmd.Flags()
-	fl.Lookup("source-url").Usage = "Declare the source as this store: " +
+	flags := cmd.Flags()
+	flags.Lookup("source-url").Usage = "Declare the source as this store: " +
 		"s3://BUCKET/PREFIX or https://ACCOUNT.blob.core.windows.net/CONTAINER/PREFIX"
-	fl.StringVar(&f.secret, "source-secret", "",
+	flags.StringVar(&f.secret, "source-secret", "",
 		"Secret with the keys of that store; without one, the pods' cloud identity is used")
-	fl.StringVar(&f.ca, "source-ca-configmap", "",
+	flags.StringVar(&f.ca, "source-ca-configmap", "",
 		"ConfigMap with the CA certificate of that store, as NAME or NAME/KEY")
 	arguments.Once(cmd.Flags(), "source-url")
 }
@@ -35,18 +35,18 @@ func (f *SourceFlags) Store() (*v1alpha1.StoreSpec, error) {
 		return nil, nil
 	}
 
-	s, err := f.store.Apply(nil)
+	spec, err := f.store.Apply(nil)
 	if err != nil {
 		return nil, err
 	}
 
-	setReferencesFromFlags(s, f.secret, f.ca)
+	setReferencesFromFlags(spec, f.secret, f.ca)
 
-	return s, nil
+	return spec, nil
 }
 
 // setReferencesFromFlags sets the Secret and the CA of a store from the values of their flags, which can be empty.
-func setReferencesFromFlags(s *v1alpha1.StoreSpec, secretFlag, caFlag string) {
+func setReferencesFromFlags(spec *v1alpha1.StoreSpec, secretFlag, caFlag string) {
 	var secret *v1alpha1.SecretReference
 	var ca *v1alpha1.ConfigMapKeyReference
 
@@ -58,5 +58,5 @@ func setReferencesFromFlags(s *v1alpha1.StoreSpec, secretFlag, caFlag string) {
 		ca = &v1alpha1.ConfigMapKeyReference{Name: name, Key: key}
 	}
 
-	setReferences(s, secret, ca)
+	setReferences(spec, secret, ca)
 }

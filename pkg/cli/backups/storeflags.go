@@ -44,27 +44,27 @@ func ParseURL(text string) (*v1alpha1.StoreSpec, error) {
 		)
 	}
 
-	u, err := url.Parse(text)
-	if err != nil || u.Host == "" {
+	parsed, err := url.Parse(text)
+	if err != nil || parsed.Host == "" {
 		return nil, usageError(urlForms, "the store is not a URL with a bucket or container")
 	}
 
-	path := strings.Trim(u.Path, "/")
+	path := strings.Trim(parsed.Path, "/")
 	switch {
-	case u.Scheme == "s3" && !bucketForm.MatchString(u.Host):
-		return nil, usageError(urlForms, "%q is not the name of a bucket", u.Host)
-	case u.Scheme == "s3":
-		return &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: u.Host, Prefix: path}}, checkPrefix(path)
-	case u.Scheme != "https" && u.Scheme != "http":
-		return nil, usageError(urlForms, "unknown kind of store %q", u.Scheme)
+	case parsed.Scheme == "s3" && !bucketForm.MatchString(parsed.Host):
+		return nil, usageError(urlForms, "%q is not the name of a bucket", parsed.Host)
+	case parsed.Scheme == "s3":
+		return &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: parsed.Host, Prefix: path}}, checkPrefix(path)
+	case parsed.Scheme != "https" && parsed.Scheme != "http":
+		return nil, usageError(urlForms, "unknown kind of store %q", parsed.Scheme)
 	}
 
-	account := u.Scheme + "://" + u.Host
-	if name, rest, _ := strings.Cut(path, "/"); name == emulatorAccount || net.ParseIP(u.Hostname()) != nil {
+	account := parsed.Scheme + "://" + parsed.Host
+	if name, rest, _ := strings.Cut(path, "/"); name == emulatorAccount || net.ParseIP(parsed.Hostname()) != nil {
 		account = account + "/" + url.PathEscape(name)
 		path = rest
-	} else if !strings.Contains(u.Hostname(), ".blob.") {
-		return nil, usageError(urlForms, "%s is not a host of Azure Blob Storage", u.Host)
+	} else if !strings.Contains(parsed.Hostname(), ".blob.") {
+		return nil, usageError(urlForms, "%s is not a host of Azure Blob Storage", parsed.Host)
 	}
 
 	container, prefix, _ := strings.Cut(path, "/")
@@ -88,17 +88,17 @@ func checkPrefix(prefix string) error {
 }
 
 // URL returns the URL of a store, as [ParseURL] reads it.
-func URL(s *v1alpha1.StoreSpec) string {
+func URL(spec *v1alpha1.StoreSpec) string {
 	var base, prefix string
 	switch {
-	case s == nil:
+	case spec == nil:
 		return ""
-	case s.S3 != nil:
-		base = "s3://" + s.S3.Bucket
-		prefix = s.S3.Prefix
-	case s.Azure != nil:
-		base = s.Azure.ContainerURL
-		prefix = s.Azure.Prefix
+	case spec.S3 != nil:
+		base = "s3://" + spec.S3.Bucket
+		prefix = spec.S3.Prefix
+	case spec.Azure != nil:
+		base = spec.Azure.ContainerURL
+		prefix = spec.Azure.Prefix
 	}
 
 	return strings.TrimRight(strings.TrimRight(base, "/")+"/"+strings.Trim(prefix, "/"), "/")
@@ -114,19 +114,19 @@ func Describe(s *v1alpha1.StoreSpec) string {
 }
 
 // Arguments returns the flags that name a store to a verb that opens it from the user's machine.
-func Arguments(s *v1alpha1.StoreSpec) []string {
-	args := []string{"--store", URL(s)}
-	if s == nil || s.S3 == nil {
+func Arguments(spec *v1alpha1.StoreSpec) []string {
+	args := []string{"--store", URL(spec)}
+	if spec == nil || spec.S3 == nil {
 		return args
 	}
 
-	for _, f := range [][]string{
-		{"--endpoint", s.S3.Endpoint},
-		{"--region", s.S3.Region},
-		{"--addressing-style", s.S3.AddressingStyle},
+	for _, flagAndValue := range [][]string{
+		{"--endpoint", spec.S3.Endpoint},
+		{"--region", spec.S3.Region},
+		{"--addressing-style", spec.S3.AddressingStyle},
 	} {
-		if f[1] != "" {
-			args = append(args, f...)
+		if flagAndValue[1] != "" {
+			args = append(args, flagAndValue...)
 		}
 	}
 
@@ -148,12 +148,13 @@ func (f *StoreFlags) AddTo(cmd *cobra.Command, prefix string) {
 	f.cmd = cmd
 	f.prefix = prefix
 	f.urlFlag = cmp.Or(f.urlFlag, "store")
-	fl := cmd.Flags()
-	fl.StringVar(&f.url, prefix+f.urlFlag, "",
+	flags := cmd.Flags()
+	flags.StringVar(&f.url, prefix+f.urlFlag, "",
 		"Store of the backups: s3://BUCKET/PREFIX or https://ACCOUNT.blob.core.windows.net/CONTAINER/PREFIX")
-	fl.StringVar(&f.endpoint, prefix+"endpoint", "", "URL of the S3 server, if it is not Amazon S3")
-	fl.StringVar(&f.region, prefix+"region", "", "Region of the S3 bucket; by default the store is asked")
-	fl.StringVar(&f.style, prefix+"addressing-style", "", "How the S3 bucket is addressed: Auto, Path or VirtualHost")
+	flags.StringVar(&f.endpoint, prefix+"endpoint", "", "URL of the S3 server, if it is not Amazon S3")
+	flags.StringVar(&f.region, prefix+"region", "", "Region of the S3 bucket; by default the store is asked")
+	flags.StringVar(&f.style, prefix+"addressing-style", "",
+		"How the S3 bucket is addressed: Auto, Path or VirtualHost")
 	offerCompletions(cmd, prefix+"addressing-style", "Auto", "Path", "VirtualHost")
 }
 
@@ -174,67 +175,69 @@ func (f *StoreFlags) isS3FlagGiven() bool {
 
 // Apply returns a copy of a store with the changes that the flags name. Without a store to begin with,
 // the URL is required.
-func (f *StoreFlags) Apply(to *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, error) {
-	s := to.DeepCopy()
+func (f *StoreFlags) Apply(current *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, error) {
+	updated := current.DeepCopy()
 	if f.isGiven(f.urlFlag) {
 		named, err := ParseURL(f.url)
 		switch {
 		case err != nil:
 			return nil, err
-		case s != nil && s.S3 != nil && named.S3 != nil:
-			s.S3.Bucket = named.S3.Bucket
-			s.S3.Prefix = named.S3.Prefix
-		case s != nil && s.Azure != nil && named.Azure != nil:
-			s.Azure.ContainerURL = named.Azure.ContainerURL
-			s.Azure.Prefix = named.Azure.Prefix
+		case updated != nil && updated.S3 != nil && named.S3 != nil:
+			updated.S3.Bucket = named.S3.Bucket
+			updated.S3.Prefix = named.S3.Prefix
+		case updated != nil && updated.Azure != nil && named.Azure != nil:
+			updated.Azure.ContainerURL = named.Azure.ContainerURL
+			updated.Azure.Prefix = named.Azure.Prefix
 		default:
-			s = named
+			updated = named
 		}
 	}
 
 	switch {
-	case s == nil:
-		return nil, usageError("add --"+f.prefix+f.urlFlag+" s3://BUCKET/PREFIX", "--%s is required", f.prefix+f.urlFlag)
-	case s.S3 != nil:
-		return s, f.applyS3(s.S3)
+	case updated == nil:
+		return nil, usageError(
+			"add --"+f.prefix+f.urlFlag+" s3://BUCKET/PREFIX", "--%s is required", f.prefix+f.urlFlag,
+		)
+	case updated.S3 != nil:
+		return updated, f.applyS3(updated.S3)
 	case f.isS3FlagGiven():
 		return nil, usageError("leave them out",
 			"--%[1]sendpoint, --%[1]sregion and --%[1]saddressing-style are for S3, and the store is in Azure",
 			f.prefix)
 	}
 
-	return s, nil
+	return updated, nil
 }
 
-func (f *StoreFlags) applyS3(s *v1alpha1.S3StoreSpec) error {
+func (f *StoreFlags) applyS3(s3 *v1alpha1.S3StoreSpec) error {
 	if f.isGiven("endpoint") {
-		s.Endpoint = f.endpoint
+		s3.Endpoint = f.endpoint
 	}
 
 	if f.isGiven("region") {
-		s.Region = f.region
+		s3.Region = f.region
 	}
 
 	if f.isGiven("addressing-style") {
-		s.AddressingStyle = f.style
+		s3.AddressingStyle = f.style
 	}
 
-	return checkS3(s)
+	return checkS3(s3)
 }
 
-func checkS3(s *v1alpha1.S3StoreSpec) error {
+func checkS3(s3 *v1alpha1.S3StoreSpec) error {
 	switch {
-	case s.Endpoint != "" && !endpointForm.MatchString(s.Endpoint):
+	case s3.Endpoint != "" && !endpointForm.MatchString(s3.Endpoint):
 		return usageError("write it as https://s3.example.com:9000",
 			"the endpoint must be a URL with https or http, and without a path or keys")
-	case !regionForm.MatchString(s.Region):
-		return usageError("write it as us-east-1", "%q is not a region", s.Region)
+	case !regionForm.MatchString(s3.Region):
+		return usageError("write it as us-east-1", "%q is not a region", s3.Region)
 	}
 
-	switch s.AddressingStyle {
+	switch s3.AddressingStyle {
 	case "", "Auto", "Path", "VirtualHost":
 		return nil
 	}
 
-	return usageError("use Auto, Path or VirtualHost", "unknown addressing style %q", s.AddressingStyle)
+	return usageError("use Auto, Path or VirtualHost", "unknown addressing style %q", s3.AddressingStyle)
 }

@@ -11,66 +11,67 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// ProofLines say what the restore tests have shown. The details of a failure are among the problems.
-func ProofLines(s *v1alpha1.RestoreTestStatus, now time.Time) (rows []string) {
-	if s == nil {
+// ProofLines returns lines that say what the restore tests have shown. The details of a failure are among the problems.
+func ProofLines(tests *v1alpha1.RestoreTestStatus, now time.Time) (rows []string) {
+	if tests == nil {
 		return nil
 	}
 
-	switch ok := s.LastSuccess; {
-	case s.LastFailure != nil:
-		rows = append(rows, "not proven: the restore test failed "+MomentAgo(s.LastFailure.CompletedAt.Time, now))
-	case ok != nil:
+	switch success := tests.LastSuccess; {
+	case tests.LastFailure != nil:
+		rows = append(rows, "not proven: the restore test failed "+MomentAgo(tests.LastFailure.CompletedAt.Time, now))
+	case success != nil:
 		rows = append(rows,
-			"proven "+MomentAgo(ok.CompletedAt.Time, now)+" in "+humanize.Age(ok.CompletedAt.Sub(ok.StartedAt.Time)))
+			"proven "+MomentAgo(success.CompletedAt.Time, now)+" in "+
+				humanize.Age(success.CompletedAt.Sub(success.StartedAt.Time)))
 	default:
 		rows = append(rows, "not proven by a restore test yet")
 	}
 
-	rows = append(rows, RestoreTime(RestoreSeconds(s, "")))
+	rows = append(rows, RestoreTime(RestoreSeconds(tests, "")))
 	switch {
-	case s.Current != nil:
+	case tests.Current != nil:
 		return append(rows,
-			"restore test in progress for "+humanize.Age(now.Sub(s.Current.StartedAt.Time))+": "+
-				Printable(s.Current.Message))
-	case s.Waiting != "":
-		rows = append(rows, "restore test due: "+s.Waiting)
-	case s.Last != nil && s.Last.Result == v1alpha1.RestoreTestSkipped:
+			"restore test in progress for "+humanize.Age(now.Sub(tests.Current.StartedAt.Time))+": "+
+				Printable(tests.Current.Message))
+	case tests.Waiting != "":
+		rows = append(rows, "restore test due: "+tests.Waiting)
+	case tests.Last != nil && tests.Last.Result == v1alpha1.RestoreTestSkipped:
 		rows = append(rows,
-			"restore test skipped "+MomentAgo(s.Last.CompletedAt.Time, now)+": "+Printable(s.Last.Message))
+			"restore test skipped "+MomentAgo(tests.Last.CompletedAt.Time, now)+": "+Printable(tests.Last.Message))
 	}
 
-	return append(rows, Unproven(s.Proofs())...)
+	return append(rows, Unproven(tests.Proofs())...)
 }
 
 // ProblemText says what is wrong, with which database, and for how long.
-func ProblemText(p status.BackupProblem, now time.Time) string {
-	text := p.Message
-	if p.Database != "" && !strings.Contains(text, p.Database) {
-		text = p.Database + ": " + text
+func ProblemText(problem status.BackupProblem, now time.Time) string {
+	text := problem.Message
+	if problem.Database != "" && !strings.Contains(text, problem.Database) {
+		text = problem.Database + ": " + text
 	}
 
 	text = Printable(text)
-	if p.Since != nil {
-		text += " · for " + humanize.Age(now.Sub(*p.Since))
+	if problem.Since != nil {
+		text += " · for " + humanize.Age(now.Sub(*problem.Since))
 	}
 
 	return text
 }
 
 // Effect says what a problem means for the applications, or nothing.
-func Effect(p status.BackupProblem, writable bool, now time.Time) string {
+func Effect(problem status.BackupProblem, writable bool, now time.Time) string {
 	writes := ""
 	log := ""
 
-	if writable && p.Severity == backup.SeverityFailing {
+	if writable && problem.Severity == backup.SeverityFailing {
 		writes = "writes continue"
 	}
 
-	if p.LogPercent != nil {
-		log = fmt.Sprintf("the transaction log is %d%% full", *p.LogPercent)
-		if p.LogFullAt != nil {
-			log += " and lasts about " + humanize.Age(p.LogFullAt.Sub(now))
+	if problem.LogPercent != nil {
+		log = fmt.Sprintf("the transaction log is %d%% full", *problem.LogPercent)
+		if problem.LogFullAt != nil {
+			log += " and lasts about " + humanize.Age(problem.LogFullAt.Sub(now))
 		}
 	}
 

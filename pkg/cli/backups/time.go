@@ -44,13 +44,13 @@ func ParseTime(flag, text string, now time.Time) (Time, error) {
 	}
 
 	if age, relative := strings.CutSuffix(text, " ago"); relative {
-		d, ok := parseAge(age)
+		duration, ok := parseAge(age)
 		if !ok {
 			return Time{}, exit.Errorf(exit.Usage, "write '90s ago', '10m ago', '1h30m ago' or '2d ago'",
 				"%s must have a positive duration before ago, got %q", flag, text)
 		}
 
-		return Time{At: now.Add(-d).Truncate(time.Millisecond)}, nil
+		return Time{At: now.Add(-duration).Truncate(time.Millisecond)}, nil
 	}
 
 	switch at, zoned := parseClock(text, now); {
@@ -63,15 +63,20 @@ func ParseTime(flag, text string, now time.Time) (Time, error) {
 	}
 }
 
-// brokenRule says why a text is no time.
+// brokenRule returns the rule that a text which is not a time violates, as the words that follow "must".
 func brokenRule(text string) string {
-	for _, r := range [][2]string{
-		{`(?i)\d *[ap]\.?m\b`, "use the 24-hour clock"},
-		{`(?i)^([a-z]|\d+[./]\d).* \d\d?:\d\d`, "have its date in the form YYYY-MM-DD"},
-		{`(?i):\d\d +[a-z][a-z/_]+$`, "have an offset such as +01:00 instead of the name of a time zone"},
-	} {
-		if regexp.MustCompile(r[0]).MatchString(text) && !clockForm.MatchString(strings.ToUpper(text)) {
-			return r[1]
+	commonMistakes := []struct{ pattern, rule string }{
+		{pattern: `(?i)\d *[ap]\.?m\b`, rule: "use the 24-hour clock"},
+		{pattern: `(?i)^([a-z]|\d+[./]\d).* \d\d?:\d\d`, rule: "have its date in the form YYYY-MM-DD"},
+		{
+			pattern: `(?i):\d\d +[a-z][a-z/_]+$`,
+			rule:    "have an offset such as +01:00 instead of the name of a time zone",
+		},
+	}
+
+	for _, mistake := range commonMistakes {
+		if regexp.MustCompile(mistake.pattern).MatchString(text) && !clockForm.MatchString(strings.ToUpper(text)) {
+			return mistake.rule
 		}
 	}
 
@@ -105,90 +110,100 @@ func CheckBackupFlag(cmd *cobra.Command, flag string, others ...string) error {
 	return exit.With(exit.Usage, "correct --"+flag+"; backup list shows the names", backup.CheckName(f.Value.String()))
 }
 
-// parseClock returns zero if the text is no time. Without a zone, the result is in UTC. Without a date, it is today
-// where the clock shows that time.
+// parseClock reads a time of day with an optional date and zone. It returns zero if the text is not a time. Without a
+// zone, the result is in UTC. Without a date, it is today where the clock shows that time.
 func parseClock(text string, now time.Time) (at time.Time, zoned bool) {
-	m := clockForm.FindStringSubmatch(strings.ToUpper(text))
-	if m == nil {
+	match := clockForm.FindStringSubmatch(strings.ToUpper(text))
+	if match == nil {
 		return time.Time{}, false
 	}
 
-	date := m[1]
-	clock := m[2]
-	seconds := cmp.Or(m[3], ":00")
-	hours := m[5]
+	date := match[1]
+	clock := match[2]
+	seconds := cmp.Or(match[3], ":00")
+	offsetHours := match[5]
 
-	minutes := cmp.Or(m[6], "00")
+	offsetMinutes := cmp.Or(match[6], "00")
 	zone := time.UTC
-	if hours != "" {
-		offset, err := time.Parse("-0700", hours+minutes)
+	if offsetHours != "" {
+		offset, err := time.Parse("-0700", offsetHours+offsetMinutes)
 		if err != nil {
 			return time.Time{}, false
 		}
 
-		_, east := offset.Zone()
-		zone = time.FixedZone("", east)
+		_, offsetSeconds := offset.Zone()
+		zone = time.FixedZone("", offsetSeconds)
 	}
 
-	zoned = m[4] != ""
+	zoned = match[4] != ""
 	if zoned {
 		now = now.In(zone)
 	}
 
-	// zero if invalid
-	at, _ = time.ParseInLocation(time.DateTime, cmp.Or(date, now.Format(time.DateOnly))+" "+clock+seconds, zone)
+	if date == "" {
+		date = now.Format(time.DateOnly)
+	}
+
+	// An invalid date or time gives the zero time, which the caller checks for.
+	at, _ = time.ParseInLocation(time.DateTime, date+" "+clock+seconds, zone)
 
 	return at.Truncate(time.Millisecond), zoned
 }
 
+// parseAge reads a positive duration such as "90s", "2d" or "1 hour 30 min", and reports whether it is valid.
 func parseAge(text string) (time.Duration, bool) {
 	text = ageUnit.ReplaceAllStringFunc(text, func(unit string) string { return strings.TrimSpace(unit)[:1] })
 
 	text = spaceAfterUnit.ReplaceAllString(text, "$1")
-	var whole time.Duration
-	if days, rest, has := strings.Cut(text, "d"); has {
-		n, err := strconv.ParseUint(days, 10, 15)
+	// time.ParseDuration knows no days, so they are read first.
+	var wholeDays time.Duration
+	if days, rest, hasDays := strings.Cut(text, "d"); hasDays {
+		count, err := strconv.ParseUint(days, 10, 15)
 		if err != nil {
 			return 0, false
 		}
 
-		whole, text = time.Duration(n)*24*time.Hour, rest
-		if rest == "" { //nolint:gosec // 15 bits
-			return whole, whole > 0
+		wholeDays = time.Duration(count) * 24 * time.Hour //nolint:gosec // count has at most 15 bits
+		text = rest
+
+		if rest == "" {
+			return wholeDays, wholeDays > 0
 		}
 	}
 
-	d, err := time.ParseDuration(text)
+	remainder, err := time.ParseDuration(text)
 
-	return whole + d, err == nil && d > 0 && d < math.MaxInt64-whole
+	return wholeDays + remainder, err == nil && remainder > 0 && remainder < math.MaxInt64-wholeDays
 }
 
-// resolveWallClock refuses a time that the clocks of a zone show twice or never.
+// resolveWallClock returns the moment at which the clocks of a zone show a time. It refuses a time that they show
+// twice or never because of daylight saving time.
 func resolveWallClock(flag, text string, wall time.Time, zone *time.Location) (Time, error) {
-	switch all := momentsAtWallClock(wall, zone); len(all) {
+	switch moments := momentsAtWallClock(wall, zone); len(moments) {
 	case 0:
 		return Time{}, exit.Errorf(exit.Usage, "choose a time before or after the change, or add an offset",
 			"%s %q does not exist in your time zone, because the clocks were put forward then", flag, text)
 	case 1:
-		return Time{At: all[0], wall: wall}, nil
+		return Time{At: moments[0], wall: wall}, nil
 	default:
 		return Time{}, exit.Errorf(exit.Usage,
-			"for the first one use "+flag+" "+Exact(all[0])+", for the second "+flag+" "+Exact(all[1]),
+			"for the first one use "+flag+" "+Exact(moments[0])+", for the second "+flag+" "+Exact(moments[1]),
 			"%s %q occurs twice in your time zone, because the clocks were put back then", flag, text)
 	}
 }
 
 // momentsAtWallClock returns the moments at which the clocks of a zone show a time, in order.
-func momentsAtWallClock(wall time.Time, zone *time.Location) (all []time.Time) {
-	for _, near := range []time.Duration{-24 * time.Hour, 24 * time.Hour} {
-		_, offset := wall.Add(near).In(zone).Zone()
+func momentsAtWallClock(wall time.Time, zone *time.Location) (moments []time.Time) {
+	// The offsets of a day earlier and a day later cover both sides of a change of the clocks.
+	for _, shift := range []time.Duration{-24 * time.Hour, 24 * time.Hour} {
+		_, offset := wall.Add(shift).In(zone).Zone()
 		at := wall.Add(-time.Duration(offset) * time.Second).In(zone)
-		if _, then := at.Zone(); then == offset && (len(all) == 0 || !all[0].Equal(at)) {
-			all = append(all, at)
+		if _, actualOffset := at.Zone(); actualOffset == offset && (len(moments) == 0 || !moments[0].Equal(at)) {
+			moments = append(moments, at)
 		}
 	}
 
-	return all
+	return moments
 }
 
 // Elsewhere returns what the typed time means in another zone, or zero if that is the same moment or the
@@ -199,10 +214,11 @@ func (m Time) Elsewhere(zone string) time.Time {
 		return time.Time{}
 	}
 
-	w := m.wall
-	if at := time.Date(
-		w.Year(), w.Month(), w.Day(), w.Hour(), w.Minute(), w.Second(), w.Nanosecond(), there,
-	); !at.Equal(m.At) {
+	wall := m.wall
+	at := time.Date(
+		wall.Year(), wall.Month(), wall.Day(), wall.Hour(), wall.Minute(), wall.Second(), wall.Nanosecond(), there,
+	)
+	if !at.Equal(m.At) {
 		return at
 	}
 

@@ -15,20 +15,22 @@ import (
 // of its newest log backup, to a full or differential backup a hole: the next log backup covers it.
 func Holes(windows []backup.Window, lastLog time.Time) []backup.Window {
 	var holes []backup.Window
-	var last backup.Window
-	for _, w := range windows {
-		if w.Abandoned {
+	var latest backup.Window
+	for _, window := range windows {
+		if window.Abandoned {
 			continue
 		}
 
-		if !last.Until.IsZero() &&
-			w.From.After(last.Until) &&
-			(!isSingleMoment(w) || (!isSingleMoment(last) && lastLog.After(last.Until))) {
-			holes = append(holes, backup.Window{From: last.Until, Until: w.From})
+		followsGap := !latest.Until.IsZero() && window.From.After(latest.Until)
+		// The gap before a single moment is a hole only if log backups were taken before it and have resumed since.
+		logChainBroken := !isSingleMoment(latest) && lastLog.After(latest.Until)
+
+		if followsGap && (!isSingleMoment(window) || logChainBroken) {
+			holes = append(holes, backup.Window{From: latest.Until, Until: window.From})
 		}
 
-		if w.Until.After(last.Until) {
-			last = w
+		if window.Until.After(latest.Until) {
+			latest = window
 		}
 	}
 
@@ -82,18 +84,18 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 
 	var lines []line
 	newest := -1
-	for i, w := range windows {
-		if w.Abandoned {
+	for i, window := range windows {
+		if window.Abandoned {
 			lines = append(lines, line{
-				at:   w.From,
-				text: "abandoned   " + WindowText(w, zone) + " (lost in a forced failover)",
+				at:   window.From,
+				text: "abandoned   " + WindowText(window, zone) + " (lost in a forced failover)",
 			})
 
 			continue
 		}
 
-		lines = append(lines, line{at: w.From, text: "restorable  " + WindowText(w, zone)})
-		if newest < 0 || w.Until.After(windows[newest].Until) {
+		lines = append(lines, line{at: window.From, text: "restorable  " + WindowText(window, zone)})
+		if newest < 0 || window.Until.After(windows[newest].Until) {
 			newest = i
 		}
 	}
@@ -106,32 +108,33 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 		lines[newest].text += " (" + humanize.Age(now.Sub(windows[newest].Until)) + " ago)"
 	}
 
-	for _, h := range Holes(windows, lastLog) {
-		from := h.From
-		until := h.Until
-		for _, w := range windows { // as the lines above and below it
-			if w.Until.Equal(h.From) {
-				from = narrowToSeconds(w).Until
+	for _, hole := range Holes(windows, lastLog) {
+		from := hole.From
+		until := hole.Until
+		// The ends of a hole are printed as in the lines above and below it.
+		for _, window := range windows {
+			if window.Until.Equal(hole.From) {
+				from = narrowToSeconds(window).Until
 			}
 
-			if w.From.Equal(h.Until) {
-				until = narrowToSeconds(w).From
+			if window.From.Equal(hole.Until) {
+				until = narrowToSeconds(window).From
 			}
 		}
 
 		text := fmt.Sprintf("HOLE        %s to %s (%s)",
-			humanize.ExactIn(from, zone), humanize.ExactIn(until, zone), HoleLength(h))
-		lines = append(lines, line{at: h.From, text: text})
+			humanize.ExactIn(from, zone), humanize.ExactIn(until, zone), HoleLength(hole))
+		lines = append(lines, line{at: hole.From, text: text})
 	}
 
 	slices.SortStableFunc(lines, func(a, b line) int { return a.at.Compare(b.at) })
 
-	out := make([]string, len(lines))
+	texts := make([]string, len(lines))
 	for i, l := range lines {
-		out[i] = l.text
+		texts[i] = l.text
 	}
 
-	return out
+	return texts
 }
 
 // IsLoss reports whether one of the [WindowLines] is about a hole or about abandoned commits.
@@ -144,25 +147,25 @@ func IsLoss(line string) bool {
 func Bar(windows []backup.Window, lastLog, from, until time.Time, width int) string {
 	cells := slices.Repeat([]string{"·"}, width)
 	span := float64(max(until.Sub(from), 1))
-	cell := func(t time.Time) int { return min(max(int(float64(t.Sub(from))/span*float64(width)), 0), width-1) }
+	cellAt := func(t time.Time) int { return min(max(int(float64(t.Sub(from))/span*float64(width)), 0), width-1) }
 
-	paint := func(w backup.Window, sign string) {
-		for i := cell(w.From); i <= cell(w.Until); i++ {
+	paint := func(window backup.Window, sign string) {
+		for i := cellAt(window.From); i <= cellAt(window.Until); i++ {
 			cells[i] = sign
 		}
 	}
-	for _, w := range windows {
+	for _, window := range windows {
 		switch {
-		case w.Abandoned:
-		case isSingleMoment(w):
-			paint(w, "|")
+		case window.Abandoned:
+		case isSingleMoment(window):
+			paint(window, "|")
 		default:
-			paint(w, "█")
+			paint(window, "█")
 		}
 	}
 
-	for _, h := range Holes(windows, lastLog) {
-		paint(h, "░")
+	for _, hole := range Holes(windows, lastLog) {
+		paint(hole, "░")
 	}
 
 	return strings.Join(cells, "")

@@ -10,31 +10,32 @@ import (
 
 // Unproven returns a few lines about the databases that the restore tests leave out, or have not reached yet.
 func Unproven(databases []v1alpha1.ProvenDatabase) (lines []string) {
-	const most = 3
+	const maxNamed = 3
 
-	var later []string
-	omitted := 0
-	for _, d := range databases {
-		switch name := Printable(d.Name); {
-		case d.Omitted == "" && d.ProvenAt == nil && d.Failure == "":
-			later = append(later, name)
-		case d.Omitted == "":
-		case len(lines) == most:
-			omitted++
-		case d.ProvenAt == nil:
-			lines = append(lines, name+": never proven: "+d.Omitted)
+	var notTestedYet []string
+	notShown := 0
+	for _, database := range databases {
+		switch name := Printable(database.Name); {
+		case database.Omitted == "" && database.ProvenAt == nil && database.Failure == "":
+			notTestedYet = append(notTestedYet, name)
+		case database.Omitted == "":
+		// The database was tested.
+		case len(lines) == maxNamed:
+			notShown++
+		case database.ProvenAt == nil:
+			lines = append(lines, name+": never proven: "+database.Omitted)
 		default:
-			lines = append(lines, name+": no longer tested: "+d.Omitted)
+			lines = append(lines, name+": no longer tested: "+database.Omitted)
 		}
 	}
 
-	if omitted > 0 {
-		lines = append(lines, fmt.Sprintf("and %d more that the tests leave out", omitted))
+	if notShown > 0 {
+		lines = append(lines, fmt.Sprintf("and %d more that the tests leave out", notShown))
 	}
 
-	later = humanize.First(later, most)
-	if len(later) > 0 {
-		lines = append(lines, "not proven yet: "+strings.Join(later, ", "))
+	notTestedYet = humanize.First(notTestedYet, maxNamed)
+	if len(notTestedYet) > 0 {
+		lines = append(lines, "not proven yet: "+strings.Join(notTestedYet, ", "))
 	}
 
 	return lines
