@@ -21,8 +21,8 @@ import (
 // timelineTimeout limits one request for a timeline.
 const timelineTimeout = 3 * time.Minute
 
-// timelinePause is the time between two requests for a timeline that is not ready.
-const timelinePause = 500 * time.Millisecond
+// timelineRetryInterval is the time between two requests for a timeline that is not ready.
+const timelineRetryInterval = 500 * time.Millisecond
 
 // Timeline asks the instance manager of a pod to which times the databases in its archive can be restored.
 // It waits while that lists the archive, which it does for an hour at most. database can be empty, for all.
@@ -30,12 +30,12 @@ func (a *Managers) Timeline(ctx context.Context, namespace, pod, database string
 	ctx, cancel := context.WithTimeout(ctx, time.Hour+timelineTimeout)
 	defer cancel()
 
-	p := page{namespace: namespace, pod: pod, path: managerapi.PathBackups, timeout: timelineTimeout}
+	p := managerRequest{namespace: namespace, pod: pod, path: managerapi.PathBackups, timeout: timelineTimeout}
 	if database != "" {
 		p.path += "?database=" + url.QueryEscape(database)
 	}
 
-	text, err := a.get(ctx, p)
+	text, err := a.fetchPage(ctx, p)
 	if err != nil {
 		return backup.Listing{}, err
 	}
@@ -48,13 +48,13 @@ func (a *Managers) Timeline(ctx context.Context, namespace, pod, database string
 	return t, nil
 }
 
-// await fetches a page within a limit, and again in the same way while the instance manager lists its archive.
-func (p page) await(
+// fetchUntilListed fetches a page within a limit, and again in the same way while the instance manager lists its archive.
+func (p managerRequest) fetchUntilListed(
 	ctx context.Context,
 	limit time.Duration,
-	fetch func(context.Context, page) ([]byte, error),
+	fetch func(context.Context, managerRequest) ([]byte, error),
 ) ([]byte, error) {
-	again := time.NewTicker(timelinePause)
+	again := time.NewTicker(timelineRetryInterval)
 	defer again.Stop()
 
 	for {

@@ -41,7 +41,7 @@ type Event struct {
 // EventsOf returns the events of a group or an instance and of its pods, PVCs and other objects, oldest first. It
 // leaves out the operator's own events.
 func EventsOf(ctx context.Context, c client.Client, ns, name string) ([]Event, error) {
-	concerns, err := belongsTo(ctx, c, ns, name)
+	concerns, err := newObjectFilter(ctx, c, ns, name)
 	if err != nil {
 		return nil, err
 	}
@@ -84,9 +84,9 @@ func SortEvents(list []Event) {
 	})
 }
 
-// belongsTo returns a filter for the objects of a group or an instance. If there is no such group, the filter assumes a
+// newObjectFilter returns a filter for the objects of a group or an instance. If there is no such group, the filter assumes a
 // single replica, which covers an instance and a resource that was deleted.
-func belongsTo(ctx context.Context, c client.Client, ns, name string) (func(corev1.ObjectReference) bool, error) {
+func newObjectFilter(ctx context.Context, c client.Client, ns, name string) (func(corev1.ObjectReference) bool, error) {
 	own := map[string]bool{kindGroup: true, kindInstance: true}
 	var replicas []string
 
@@ -174,7 +174,7 @@ func eventOf(e *corev1.Event, prefix string) Event {
 		Type:    e.Type,
 		Reason:  e.Reason,
 		Code:    reasons.Code(e.Reason),
-		Object:  prefix + kindWord(e.InvolvedObject.Kind) + "/" + e.InvolvedObject.Name,
+		Object:  prefix + shortKindName(e.InvolvedObject.Kind) + "/" + e.InvolvedObject.Name,
 		Message: strings.TrimSpace(e.Message),
 		UID:     string(e.UID) + e.Namespace + "/" + e.Name,
 	}
@@ -205,8 +205,8 @@ func eventOf(e *corev1.Event, prefix string) Event {
 	return out
 }
 
-// kindWord returns the short name of a kind, as kubectl accepts it.
-func kindWord(kind string) string {
+// shortKindName returns the short name of a kind, as kubectl accepts it.
+func shortKindName(kind string) string {
 	switch kind {
 	case kindGroup:
 		return "sqlag"

@@ -60,9 +60,9 @@ func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 
 		streams := remotecommand.StreamOptions{Stdin: in, Stdout: stdout, Stderr: said}
 		err = overSPDY.StreamWithContext(ctx, streams)
-		if err != nil && !forbidden(err) && !in.used.Load() && said.text.Load() == nil && ctx.Err() == nil {
+		if err != nil && !isForbidden(err) && !in.used.Load() && said.text.Load() == nil && ctx.Err() == nil {
 			if second := overWebSocket.StreamWithContext(ctx, streams); !httpstream.IsUpgradeFailure(second) ||
-				forbidden(second) {
+				isForbidden(second) {
 				err = second
 			}
 		}
@@ -71,8 +71,8 @@ func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 	}
 }
 
-// forbidden reads the API server's message, because the error of an upgrade has no type.
-func forbidden(err error) bool { return strings.Contains(err.Error(), "is forbidden") }
+// isForbidden reads the API server's message, because the error of an upgrade has no type.
+func isForbidden(err error) bool { return strings.Contains(err.Error(), "is forbidden") }
 
 func explainExec(err error, stderr *string) error {
 	switch {
@@ -82,7 +82,7 @@ func explainExec(err error, stderr *string) error {
 		return ErrOldManager
 	case stderr != nil:
 		return fmt.Errorf("%w: %.500s", err, strings.TrimSpace(*stderr))
-	case forbidden(err):
+	case isForbidden(err):
 		return fmt.Errorf("%w: %w", ErrExecForbidden, err)
 	}
 

@@ -24,8 +24,8 @@ import (
 // ManagerTimeout limits the request to one instance manager, including the fallback to a port-forward.
 const ManagerTimeout = 3 * time.Second
 
-// maxReport is the size limit of a report. A report of a thousand databases on nine replicas fits.
-const maxReport = 8 << 20
+// maxReportBytes is the size limit of a report. A report of a thousand databases on nine replicas fits.
+const maxReportBytes = 8 << 20
 
 // Answer holds the report of one instance manager, or the error that prevented it.
 type Answer struct {
@@ -96,7 +96,7 @@ func NewManagers(config *rest.Config) (*Managers, error) {
 
 // Report implements Asker.
 func (a *Managers) Report(ctx context.Context, namespace, pod string) (managerapi.Report, error) {
-	text, err := a.get(ctx, page{namespace: namespace, pod: pod, path: managerapi.PathReport, timeout: ManagerTimeout})
+	text, err := a.fetchPage(ctx, managerRequest{namespace: namespace, pod: pod, path: managerapi.PathReport, timeout: ManagerTimeout})
 	if err != nil {
 		return managerapi.Report{}, err
 	}
@@ -115,7 +115,7 @@ func (a *Managers) Report(ctx context.Context, namespace, pod string) (managerap
 
 // LookUpAccount returns why the server of a pod does not find its own account in Active Directory, or nil.
 func (a *Managers) LookUpAccount(ctx context.Context, namespace, pod string) error {
-	_, err := a.get(ctx, page{
+	_, err := a.fetchPage(ctx, managerRequest{
 		namespace: namespace,
 		pod:       pod,
 		path:      managerapi.PathDirectory,
@@ -125,19 +125,19 @@ func (a *Managers) LookUpAccount(ctx context.Context, namespace, pod string) err
 	return err
 }
 
-// page is a path on the plain HTTP port of an instance manager, with the time that it may take to answer.
-type page struct {
+// managerRequest is a path on the plain HTTP port of an instance manager, with the time that it may take to answer.
+type managerRequest struct {
 	namespace, pod, path string
 	timeout              time.Duration
 }
 
 // proxyTimeout is the proxy's share of the time. If the pod's network is down, only the deadline stops the request.
-func (p page) proxyTimeout() time.Duration { return p.timeout * 2 / 3 }
+func (p managerRequest) proxyTimeout() time.Duration { return p.timeout * 2 / 3 }
 
-func (a *Managers) get(ctx context.Context, p page) ([]byte, error) {
-	text, err := p.await(ctx, p.proxyTimeout(), a.proxy)
+func (a *Managers) fetchPage(ctx context.Context, p managerRequest) ([]byte, error) {
+	text, err := p.fetchUntilListed(ctx, p.proxyTimeout(), a.fetchThroughProxy)
 	if errors.Is(err, ErrManagersForbidden) || errors.Is(err, errUnreachable) {
-		forwarded, ferr := p.await(ctx, p.timeout, a.forward)
+		forwarded, ferr := p.fetchUntilListed(ctx, p.timeout, a.fetchThroughTunnel)
 		switch {
 		case ferr == nil:
 			return forwarded, nil
@@ -149,8 +149,8 @@ func (a *Managers) get(ctx context.Context, p page) ([]byte, error) {
 	return text, err
 }
 
-// refusal is the error for an answer of an instance manager other than 200, with the reason that it gives.
-func refusal(resp *http.Response, body []byte) error {
+// managerError is the error for an answer of an instance manager other than 200, with the reason that it gives.
+func managerError(resp *http.Response, body []byte) error {
 	reason, _, _ := strings.Cut(strings.TrimSpace(string(body)), "\n")
 	switch {
 	case resp.StatusCode == http.StatusNotFound && (reason == "" || reason == "404 page not found"):
@@ -167,7 +167,7 @@ func refusal(resp *http.Response, body []byte) error {
 // errUnreachable means that the API server could not reach the pod in time.
 var errUnreachable = errors.New("the API server cannot reach its instance manager")
 
-func (a *Managers) proxy(ctx context.Context, p page) ([]byte, error) {
+func (a *Managers) fetchThroughProxy(ctx context.Context, p managerRequest) ([]byte, error) {
 	path, query, _ := strings.Cut(p.path, "?")
 	u := a.client.Get().Namespace(p.namespace).
 		Resource("pods").
@@ -191,7 +191,7 @@ func (a *Managers) proxy(ctx context.Context, p page) ([]byte, error) {
 
 	defer func() { _ = resp.Body.Close() }()
 
-	text, err := io.ReadAll(io.LimitReader(resp.Body, maxReport))
+	text, err := io.ReadAll(io.LimitReader(resp.Body, maxReportBytes))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errUnreachable, err)
 	}
@@ -203,7 +203,7 @@ func (a *Managers) proxy(ctx context.Context, p page) ([]byte, error) {
 	case resp.StatusCode == http.StatusOK:
 		return text, nil
 	case !fromAPI:
-		return nil, refusal(resp, text)
+		return nil, managerError(resp, text)
 	case resp.StatusCode == http.StatusForbidden:
 		return nil, ErrManagersForbidden
 	case resp.StatusCode == http.StatusNotFound:
@@ -215,7 +215,7 @@ func (a *Managers) proxy(ctx context.Context, p page) ([]byte, error) {
 	return nil, fmt.Errorf("%w: %s", errUnreachable, status.Message)
 }
 
-func (a *Managers) forward(ctx context.Context, p page) ([]byte, error) {
+func (a *Managers) fetchThroughTunnel(ctx context.Context, p managerRequest) ([]byte, error) {
 	t, err := OpenTunnel(ctx, a.config, p.namespace, p.pod, v1alpha1.PortProbes)
 	if err != nil {
 		if strings.Contains(err.Error(), "forbidden") { // the upgrade's error has no type
@@ -242,9 +242,9 @@ func (a *Managers) forward(ctx context.Context, p page) ([]byte, error) {
 
 	defer func() { _ = resp.Body.Close() }()
 
-	text, err := io.ReadAll(io.LimitReader(resp.Body, maxReport))
+	text, err := io.ReadAll(io.LimitReader(resp.Body, maxReportBytes))
 	if err == nil && resp.StatusCode != http.StatusOK {
-		return nil, refusal(resp, text)
+		return nil, managerError(resp, text)
 	}
 
 	return text, err

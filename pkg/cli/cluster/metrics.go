@@ -7,5 +7,5 @@ func (a *Managers) Metrics(ctx context.Context, namespace, pod string) ([]byte, 
 	ctx, cancel := context.WithTimeout(ctx, ManagerTimeout)
 	defer cancel()
 
-	return a.get(ctx, page{namespace: namespace, pod: pod, path: "/metrics", timeout: ManagerTimeout})
+	return a.fetchPage(ctx, managerRequest{namespace: namespace, pod: pod, path: "/metrics", timeout: ManagerTimeout})
 }

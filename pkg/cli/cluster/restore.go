@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
 
-// askAgainAfter is the pause after an instance manager has said that it is busy.
-const askAgainAfter = 300 * time.Millisecond
+// busyRetryInterval is the pause after an instance manager has said that it is busy.
+const busyRetryInterval = 300 * time.Millisecond
 
 // errBusy means that the instance manager limits its answers, and that the same request will succeed later.
 var errBusy = errors.New("its instance manager is busy with other requests")
@@ -26,7 +26,7 @@ func (a *Managers) RestorePlan(
 	namespace, pod string,
 	q managerapi.PlanQuery,
 ) (backup.RestorePlan, error) {
-	return a.plan(ctx, page{
+	return a.fetchPlan(ctx, managerRequest{
 		namespace: namespace,
 		pod:       pod,
 		path:      managerapi.PathRestorePlan + "?" + q.Values().Encode(),
@@ -40,7 +40,7 @@ func (a *Managers) ImportPlan(
 	namespace, pod string,
 	q upload.PlanQuery,
 ) (backup.RestorePlan, error) {
-	return a.plan(ctx, page{
+	return a.fetchPlan(ctx, managerRequest{
 		namespace: namespace,
 		pod:       pod,
 		path:      upload.PathPlan + "?" + q.Values().Encode(),
@@ -48,14 +48,14 @@ func (a *Managers) ImportPlan(
 	})
 }
 
-func (a *Managers) plan(ctx context.Context, p page) (backup.RestorePlan, error) {
+func (a *Managers) fetchPlan(ctx context.Context, p managerRequest) (backup.RestorePlan, error) {
 	ctx, cancel := context.WithTimeout(ctx, p.timeout)
 	defer cancel()
 	var plan backup.RestorePlan
 	var text []byte
 
-	err := wait.PollUntilContextCancel(ctx, askAgainAfter, true, func(ctx context.Context) (done bool, err error) {
-		if text, err = a.get(ctx, p); errors.Is(err, errBusy) {
+	err := wait.PollUntilContextCancel(ctx, busyRetryInterval, true, func(ctx context.Context) (done bool, err error) {
+		if text, err = a.fetchPage(ctx, p); errors.Is(err, errBusy) {
 			return false, nil
 		}
 

@@ -19,9 +19,9 @@ import (
 
 // Tunnel forwards one loopback port to one port of a pod until it is closed.
 type Tunnel struct {
-	addr  string
-	stop  chan struct{}
-	close sync.Once
+	addr      string
+	stop      chan struct{}
+	closeOnce sync.Once
 }
 
 // OpenTunnel starts forwarding to a port of a pod through the API server, and returns when the tunnel is ready. The
@@ -102,7 +102,7 @@ func (t *Tunnel) Addr() string { return t.addr }
 
 // Close stops the forwarding without waiting for it. It may be called more than once, because both a connection and the
 // driver that uses it can close the tunnel.
-func (t *Tunnel) Close() { t.close.Do(func() { close(t.stop) }) }
+func (t *Tunnel) Close() { t.closeOnce.Do(func() { close(t.stop) }) }
 
 // PodDialer returns a dial function that opens one tunnel for each connection, and closes it with the connection. The
 // function ignores the pod's IP address.
