@@ -25,41 +25,42 @@ const timelineTimeout = 3 * time.Minute
 const timelineRetryInterval = 500 * time.Millisecond
 
 // Timeline asks the instance manager of a pod to which times the databases in its archive can be restored.
-// It waits while that lists the archive, which it does for an hour at most. database can be empty, for all.
+// It waits for up to an hour while the instance manager lists the archive. database can be empty, for all.
 func (a *Managers) Timeline(ctx context.Context, namespace, pod, database string) (backup.Listing, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Hour+timelineTimeout)
 	defer cancel()
 
-	p := managerRequest{namespace: namespace, pod: pod, path: managerapi.PathBackups, timeout: timelineTimeout}
+	request := managerRequest{namespace: namespace, pod: pod, path: managerapi.PathBackups, timeout: timelineTimeout}
 	if database != "" {
-		p.path += "?database=" + url.QueryEscape(database)
+		request.path += "?database=" + url.QueryEscape(database)
 	}
 
-	text, err := a.fetchPage(ctx, p)
+	text, err := a.fetchPage(ctx, request)
 	if err != nil {
 		return backup.Listing{}, err
 	}
 
-	var t backup.Listing
-	if err := json.Unmarshal(text, &t); err != nil {
+	var listing backup.Listing
+	if err := json.Unmarshal(text, &listing); err != nil {
 		return backup.Listing{}, fmt.Errorf("read the answer of the manager of %s: %w", pod, err)
 	}
 
-	return t, nil
+	return listing, nil
 }
 
-// fetchUntilListed fetches a page within a limit, and again in the same way while the instance manager lists its archive.
-func (p managerRequest) fetchUntilListed(
+// fetchUntilListed calls fetch, and repeats the call for as long as the instance manager responds that it is still
+// listing its archive.
+func (r managerRequest) fetchUntilListed(
 	ctx context.Context,
-	limit time.Duration,
+	attemptTimeout time.Duration,
 	fetch func(context.Context, managerRequest) ([]byte, error),
 ) ([]byte, error) {
-	again := time.NewTicker(timelineRetryInterval)
-	defer again.Stop()
+	retry := time.NewTicker(timelineRetryInterval)
+	defer retry.Stop()
 
 	for {
-		limited, cancel := context.WithTimeout(ctx, limit)
-		text, err := fetch(limited, p)
+		attemptCtx, cancel := context.WithTimeout(ctx, attemptTimeout)
+		text, err := fetch(attemptCtx, r)
 		cancel()
 
 		if err == nil || !strings.HasSuffix(err.Error(), advice.StillListing) {
@@ -69,7 +70,7 @@ func (p managerRequest) fetchUntilListed(
 		select {
 		case <-ctx.Done():
 			return nil, err
-		case <-again.C:
+		case <-retry.C:
 		}
 	}
 }
@@ -81,14 +82,12 @@ func HasRecoveryKey(policy *v1alpha1.BackupSpec) bool {
 
 // RecoveryKeySaved reports whether a user has recorded that the recovery key of a server is stored outside the cluster.
 // It asks only for the metadata of the Secret, so the key stays in the cluster.
-func RecoveryKeySaved(ctx context.Context, c client.Reader, namespace, name string) (bool, error) {
+func RecoveryKeySaved(ctx context.Context, reader client.Reader, namespace, name string) (bool, error) {
 	var secret metav1.PartialObjectMetadata
 	secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
 
-	if err := c.Get(ctx, client.ObjectKey{
-		Namespace: namespace,
-		Name:      v1alpha1.RecoverySecretName(name),
-	}, &secret); err != nil {
+	key := client.ObjectKey{Namespace: namespace, Name: v1alpha1.RecoverySecretName(name)}
+	if err := reader.Get(ctx, key, &secret); err != nil {
 		return false, err
 	}
 

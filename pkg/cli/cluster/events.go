@@ -40,37 +40,37 @@ type Event struct {
 
 // EventsOf returns the events of a group or an instance and of its pods, PVCs and other objects, oldest first. It
 // leaves out the operator's own events.
-func EventsOf(ctx context.Context, c client.Client, ns, name string) ([]Event, error) {
-	concerns, err := newObjectFilter(ctx, c, ns, name)
+func EventsOf(ctx context.Context, kube client.Client, namespace, name string) ([]Event, error) {
+	isRelevant, err := newObjectFilter(ctx, kube, namespace, name)
 	if err != nil {
 		return nil, err
 	}
 
-	list, err := readEvents(ctx, c, ns, concerns)
-	SortEvents(list)
+	events, err := readEvents(ctx, kube, namespace, isRelevant)
+	SortEvents(events)
 
-	return list, err
+	return events, err
 }
 
 func readEvents(
 	ctx context.Context,
-	c client.Client,
-	ns string,
-	concerns func(corev1.ObjectReference) bool,
+	kube client.Client,
+	namespace string,
+	isRelevant func(corev1.ObjectReference) bool,
 ) ([]Event, error) {
 	var list corev1.EventList
-	if err := c.List(ctx, &list, client.InNamespace(ns)); err != nil {
-		return []Event{}, fmt.Errorf("list events in namespace %s: %w", ns, err)
+	if err := kube.List(ctx, &list, client.InNamespace(namespace)); err != nil {
+		return []Event{}, fmt.Errorf("list events in namespace %s: %w", namespace, err)
 	}
 
-	out := []Event{}
+	events := []Event{}
 	for i := range list.Items {
-		if e := &list.Items[i]; concerns(e.InvolvedObject) {
-			out = append(out, eventOf(e, ""))
+		if e := &list.Items[i]; isRelevant(e.InvolvedObject) {
+			events = append(events, eventOf(e, ""))
 		}
 	}
 
-	return out, nil
+	return events, nil
 }
 
 // SortEvents sorts the events, oldest first.
@@ -84,17 +84,21 @@ func SortEvents(list []Event) {
 	})
 }
 
-// newObjectFilter returns a filter for the objects of a group or an instance. If there is no such group, the filter assumes a
-// single replica, which covers an instance and a resource that was deleted.
-func newObjectFilter(ctx context.Context, c client.Client, ns, name string) (func(corev1.ObjectReference) bool, error) {
-	own := map[string]bool{kindGroup: true, kindInstance: true}
+// newObjectFilter returns a filter for the objects of a group or an instance. If there is no such group, the filter
+// assumes a single replica, which covers an instance and a resource that was deleted.
+func newObjectFilter(
+	ctx context.Context,
+	kube client.Client,
+	namespace, name string,
+) (func(corev1.ObjectReference) bool, error) {
+	isServerKind := map[string]bool{kindGroup: true, kindInstance: true}
 	var replicas []string
 
-	var g v1alpha1.SQLServerAvailabilityGroup
-	err := c.Get(ctx, client.ObjectKey{Namespace: ns, Name: name}, &g)
+	var group v1alpha1.SQLServerAvailabilityGroup
+	err := kube.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &group)
 	switch {
 	case err == nil:
-		replicas = g.ReplicaNames()
+		replicas = group.ReplicaNames()
 	case !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err):
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	default:
@@ -102,12 +106,12 @@ func newObjectFilter(ctx context.Context, c client.Client, ns, name string) (fun
 	}
 
 	names := map[string]bool{}
-	for _, n := range []string{
+	for _, objectName := range []string{
 		name,
 		name + "-rw",
 		name + "-ro",
-		g.ListenerName(),
-		g.ReadOnlyListenerName(),
+		group.ListenerName(),
+		group.ReadOnlyListenerName(),
 		v1alpha1.LeaseName(name),
 		v1alpha1.OperatorSecretName(name),
 		v1alpha1.CASecretName(name),
@@ -116,19 +120,22 @@ func newObjectFilter(ctx context.Context, c client.Client, ns, name string) (fun
 		v1alpha1.ServiceAccountName(name),
 		name + "-client",
 	} {
-		names[n] = true
+		names[objectName] = true
 	}
 
-	for _, r := range replicas {
-		names[r], names[v1alpha1.ReplicaTLSSecretName(r)] = true, true
+	for _, replica := range replicas {
+		names[replica] = true
+		names[v1alpha1.ReplicaTLSSecretName(replica)] = true
 	}
 
 	return func(ref corev1.ObjectReference) bool {
 		switch {
-		case own[ref.Kind]:
+		case isServerKind[ref.Kind]:
 			return ref.Name == name
-		case ref.Kind == "PersistentVolumeClaim": // <volume>-<replica>
-			return slices.ContainsFunc(replicas, func(r string) bool { return strings.HasSuffix(ref.Name, "-"+r) })
+		case ref.Kind == "PersistentVolumeClaim": // a PVC is named VOLUME-REPLICA
+			return slices.ContainsFunc(replicas, func(replica string) bool {
+				return strings.HasSuffix(ref.Name, "-"+replica)
+			})
 		}
 
 		return names[ref.Name]
@@ -137,72 +144,76 @@ func newObjectFilter(ctx context.Context, c client.Client, ns, name string) (fun
 
 // OperatorEvents returns the events of the operator's pods and of its Lease. unseen describes the namespaces whose
 // events could not be read. Both are empty if the user may not list Deployments in all namespaces.
-func OperatorEvents(ctx context.Context, c client.Client, ns string) (list []Event, unseen []string) {
+func OperatorEvents(ctx context.Context, kube client.Client, serverNamespace string) (events []Event, unseen []string) {
 	var deployments appsv1.DeploymentList
-	if err := c.List(ctx, &deployments, client.MatchingLabels{
+	if err := kube.List(ctx, &deployments, client.MatchingLabels{
 		manifests.LabelPart: manifests.LabelPartValue,
 	}); err != nil {
 		return nil, nil // few users can list all namespaces, and few need to
 	}
 
-	for _, dep := range deployments.Items {
+	for _, deployment := range deployments.Items {
 		var found corev1.EventList
-		if err := c.List(ctx, &found, client.InNamespace(dep.Namespace)); err != nil {
+		if err := kube.List(ctx, &found, client.InNamespace(deployment.Namespace)); err != nil {
 			unseen = append(unseen,
-				fmt.Sprintf("the operator's events in namespace %s: %s", dep.Namespace, apierrors.ReasonForError(err)))
+				fmt.Sprintf("the operator's events in namespace %s: %s",
+					deployment.Namespace, apierrors.ReasonForError(err)))
 
 			continue
 		}
 
 		for i := range found.Items {
-			e := &found.Items[i]
-			if (e.InvolvedObject.Kind == "Lease" && dep.Namespace != ns) ||
-				strings.HasPrefix(e.InvolvedObject.Name, dep.Name) {
-				list = append(list, eventOf(e, "operator: "))
+			event := &found.Items[i]
+			// In the server's own namespace, a Lease can also be that of a group.
+			isLeaderLease := event.InvolvedObject.Kind == "Lease" && deployment.Namespace != serverNamespace
+			if isLeaderLease || strings.HasPrefix(event.InvolvedObject.Name, deployment.Name) {
+				events = append(events, eventOf(event, "operator: "))
 			}
 		}
 	}
 
-	return list, unseen
+	return events, unseen
 }
 
-func eventOf(e *corev1.Event, prefix string) Event {
-	out := Event{
-		First:   e.FirstTimestamp.Time,
-		Time:    e.LastTimestamp.Time,
-		Count:   max(e.Count, 1),
-		Type:    e.Type,
-		Reason:  e.Reason,
-		Code:    reasons.Code(e.Reason),
-		Object:  prefix + shortKindName(e.InvolvedObject.Kind) + "/" + e.InvolvedObject.Name,
-		Message: strings.TrimSpace(e.Message),
-		UID:     string(e.UID) + e.Namespace + "/" + e.Name,
+// eventOf converts a Kubernetes event, and puts prefix before the name of its object. The two event APIs fill
+// different time fields, so a missing time is taken from another field.
+func eventOf(source *corev1.Event, prefix string) Event {
+	event := Event{
+		First:   source.FirstTimestamp.Time,
+		Time:    source.LastTimestamp.Time,
+		Count:   max(source.Count, 1),
+		Type:    source.Type,
+		Reason:  source.Reason,
+		Code:    reasons.Code(source.Reason),
+		Object:  prefix + shortKindName(source.InvolvedObject.Kind) + "/" + source.InvolvedObject.Name,
+		Message: strings.TrimSpace(source.Message),
+		UID:     string(source.UID) + source.Namespace + "/" + source.Name,
 	}
-	if !e.EventTime.IsZero() && out.First.IsZero() {
-		out.First = e.EventTime.Time
-	}
-
-	if s := e.Series; s != nil {
-		out.Count = max(s.Count, 1)
-		out.Time = s.LastObservedTime.Time
+	if !source.EventTime.IsZero() && event.First.IsZero() {
+		event.First = source.EventTime.Time
 	}
 
-	if out.Time.IsZero() {
-		out.Time = out.First
+	if series := source.Series; series != nil {
+		event.Count = max(series.Count, 1)
+		event.Time = series.LastObservedTime.Time
 	}
 
-	if out.Time.IsZero() {
-		out.Time = e.CreationTimestamp.Time
+	if event.Time.IsZero() {
+		event.Time = event.First
 	}
 
-	if out.First.IsZero() {
-		out.First = out.Time
+	if event.Time.IsZero() {
+		event.Time = source.CreationTimestamp.Time
 	}
 
-	out.First = out.First.UTC()
-	out.Time = out.Time.UTC()
+	if event.First.IsZero() {
+		event.First = event.Time
+	}
 
-	return out
+	event.First = event.First.UTC()
+	event.Time = event.Time.UTC()
+
+	return event
 }
 
 // shortKindName returns the short name of a kind, as kubectl accepts it.

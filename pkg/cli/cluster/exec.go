@@ -30,7 +30,7 @@ var ErrExecForbidden = errors.New("you are not allowed to create pods/exec")
 // passes on without translating it, and then WebSockets, which some gateways require.
 func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 	return func(ctx context.Context, stdin io.Reader, stdout io.Writer) error {
-		cs, err := kubernetes.NewForConfig(config)
+		clientset, err := kubernetes.NewForConfig(config)
 		if err != nil {
 			return err
 		}
@@ -42,7 +42,7 @@ func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 			Stdout:    true,
 			Stderr:    true,
 		}
-		target := cs.CoreV1().RESTClient().Post().Resource("pods").
+		target := clientset.CoreV1().RESTClient().Post().Resource("pods").
 			Namespace(namespace).
 			Name(pod).
 			SubResource("exec").
@@ -50,30 +50,42 @@ func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 			URL()
 
 		overSPDY, spdyErr := remotecommand.NewSPDYExecutor(config, http.MethodPost, target)
+
 		overWebSocket, err := remotecommand.NewWebSocketExecutor(config, http.MethodGet, target.String())
-		if err = errors.Join(spdyErr, err); err != nil {
+		err = errors.Join(spdyErr, err)
+		if err != nil {
 			return err
 		}
 
-		in := &watchedReader{Reader: stdin}
-		said := &firstWrite{}
+		input := &watchedReader{Reader: stdin}
+		stderr := &firstWrite{}
 
-		streams := remotecommand.StreamOptions{Stdin: in, Stdout: stdout, Stderr: said}
+		streams := remotecommand.StreamOptions{Stdin: input, Stdout: stdout, Stderr: stderr}
 		err = overSPDY.StreamWithContext(ctx, streams)
-		if err != nil && !isForbidden(err) && !in.used.Load() && said.text.Load() == nil && ctx.Err() == nil {
-			if second := overWebSocket.StreamWithContext(ctx, streams); !httpstream.IsUpgradeFailure(second) ||
-				isForbidden(second) {
-				err = second
+		if err == nil || isForbidden(err) {
+			return explainExec(err, stderr.text.Load())
+		}
+
+		// A second attempt is safe only if the first has consumed no input and the receiver has printed no error.
+		started := input.used.Load() || stderr.text.Load() != nil
+		if !started && ctx.Err() == nil {
+			webSocketErr := overWebSocket.StreamWithContext(ctx, streams)
+			// If WebSockets are merely unsupported, the first error says more.
+			if !httpstream.IsUpgradeFailure(webSocketErr) ||
+				isForbidden(webSocketErr) {
+				err = webSocketErr
 			}
 		}
 
-		return explainExec(err, said.text.Load())
+		return explainExec(err, stderr.text.Load())
 	}
 }
 
-// isForbidden reads the API server's message, because the error of an upgrade has no type.
+// isForbidden reports whether the API server denied the request. It reads the message, because the error of a
+// connection upgrade has no type.
 func isForbidden(err error) bool { return strings.Contains(err.Error(), "is forbidden") }
 
+// explainExec adds the cause to the error of an exec. stderr is the receiver's first error output, or nil.
 func explainExec(err error, stderr *string) error {
 	switch {
 	case err == nil:

@@ -38,8 +38,8 @@ func LastWritten(fields []metav1.ManagedFieldsEntry) (at time.Time, ok bool) {
 // LeaseAge returns the time since the Lease was last written, to a second and never negative. Both times
 // come from the API server, so the clocks of the user's machine, the operator and the nodes do not
 // matter. known is false if either time is missing.
-func LeaseAge(l *coordinationv1.Lease, clock ServerClock) (age time.Duration, known bool) {
-	written, ok := LastWritten(l.ManagedFields)
+func LeaseAge(lease *coordinationv1.Lease, clock ServerClock) (age time.Duration, known bool) {
+	written, ok := LastWritten(lease.ManagedFields)
 	if !ok {
 		return 0, false
 	}
@@ -65,18 +65,23 @@ type LeaderLease struct {
 func (l LeaderLease) Silent() bool { return l.Known && l.Age > l.Limit }
 
 // ReadLeaderLease reads the leader Lease in the operator's namespace. After an error Known is false.
-func ReadLeaderLease(ctx context.Context, c client.Reader, namespace string, clock ServerClock) (LeaderLease, error) {
-	var l coordinationv1.Lease
-	if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &l); err != nil {
+func ReadLeaderLease(
+	ctx context.Context,
+	reader client.Reader,
+	namespace string,
+	clock ServerClock,
+) (LeaderLease, error) {
+	var lease coordinationv1.Lease
+	if err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &lease); err != nil {
 		return LeaderLease{}, fmt.Errorf("read the leader Lease of the operator: %w", err)
 	}
 
-	out := LeaderLease{Limit: defaultLeaderDuration + leaderMargin}
-	if s := l.Spec.LeaseDurationSeconds; s != nil && *s > 0 {
-		out.Limit = time.Duration(*s)*time.Second + leaderMargin
+	leader := LeaderLease{Limit: defaultLeaderDuration + leaderMargin}
+	if seconds := lease.Spec.LeaseDurationSeconds; seconds != nil && *seconds > 0 {
+		leader.Limit = time.Duration(*seconds)*time.Second + leaderMargin
 	}
 
-	out.Age, out.Known = LeaseAge(&l, clock)
+	leader.Age, leader.Known = LeaseAge(&lease, clock)
 
-	return out, nil
+	return leader, nil
 }

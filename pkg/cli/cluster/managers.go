@@ -40,25 +40,25 @@ type Asker interface {
 
 // AskManagers asks the instance managers of these pods in parallel, each within ManagerTimeout. It
 // returns one answer for each pod.
-func AskManagers(ctx context.Context, a Asker, namespace string, pods []string) map[string]Answer {
+func AskManagers(ctx context.Context, asker Asker, namespace string, pods []string) map[string]Answer {
 	answers := make([]Answer, len(pods))
 	var wg sync.WaitGroup
 	for i, pod := range pods {
 		wg.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, ManagerTimeout)
 			defer cancel()
-			answers[i].Report, answers[i].Err = a.Report(ctx, namespace, pod)
+			answers[i].Report, answers[i].Err = asker.Report(ctx, namespace, pod)
 		})
 	}
 
 	wg.Wait()
 
-	out := make(map[string]Answer, len(pods))
+	byPod := make(map[string]Answer, len(pods))
 	for i, pod := range pods {
-		out[pod] = answers[i]
+		byPod[pod] = answers[i]
 	}
 
-	return out
+	return byPod
 }
 
 // ErrManagersForbidden means that the user may use neither the pod proxy nor a port-forward.
@@ -77,40 +77,45 @@ type Managers struct {
 
 // NewManagers creates a Managers. It sends no request.
 func NewManagers(config *rest.Config) (*Managers, error) {
-	c := rest.CopyConfig(config)
-	c.QPS = -1    // a handful of requests, all at once
-	c.Timeout = 0 // each request has a deadline of its own
+	unlimited := rest.CopyConfig(config)
+	unlimited.QPS = -1    // a handful of requests, all at once
+	unlimited.Timeout = 0 // each request has a deadline of its own
 
-	cs, err := kubernetes.NewForConfig(c)
+	clientset, err := kubernetes.NewForConfig(unlimited)
 	if err != nil {
 		return nil, fmt.Errorf("create a client: %w", err)
 	}
 
-	h, err := rest.HTTPClientFor(c)
+	httpClient, err := rest.HTTPClientFor(unlimited)
 	if err != nil {
 		return nil, fmt.Errorf("create a client: %w", err)
 	}
 
-	return &Managers{config: c, client: cs.CoreV1().RESTClient(), http: h}, nil
+	return &Managers{config: unlimited, client: clientset.CoreV1().RESTClient(), http: httpClient}, nil
 }
 
 // Report implements Asker.
 func (a *Managers) Report(ctx context.Context, namespace, pod string) (managerapi.Report, error) {
-	text, err := a.fetchPage(ctx, managerRequest{namespace: namespace, pod: pod, path: managerapi.PathReport, timeout: ManagerTimeout})
+	text, err := a.fetchPage(ctx, managerRequest{
+		namespace: namespace,
+		pod:       pod,
+		path:      managerapi.PathReport,
+		timeout:   ManagerTimeout,
+	})
 	if err != nil {
 		return managerapi.Report{}, err
 	}
 
-	var r managerapi.Report
-	if err := json.Unmarshal(text, &r); err != nil {
+	var report managerapi.Report
+	if err := json.Unmarshal(text, &report); err != nil {
 		return managerapi.Report{}, fmt.Errorf("read the answer of the manager of %s: %w", pod, err)
 	}
 
-	if r.Replica != pod {
-		return managerapi.Report{}, fmt.Errorf("the instance manager of %q responded for %s", r.Replica, pod)
+	if report.Replica != pod {
+		return managerapi.Report{}, fmt.Errorf("the instance manager of %q responded for %s", report.Replica, pod)
 	}
 
-	return r, nil
+	return report, nil
 }
 
 // LookUpAccount returns why the server of a pod does not find its own account in Active Directory, or nil.
@@ -132,17 +137,19 @@ type managerRequest struct {
 }
 
 // proxyTimeout is the proxy's share of the time. If the pod's network is down, only the deadline stops the request.
-func (p managerRequest) proxyTimeout() time.Duration { return p.timeout * 2 / 3 }
+func (r managerRequest) proxyTimeout() time.Duration { return r.timeout * 2 / 3 }
 
-func (a *Managers) fetchPage(ctx context.Context, p managerRequest) ([]byte, error) {
-	text, err := p.fetchUntilListed(ctx, p.proxyTimeout(), a.fetchThroughProxy)
+// fetchPage sends a request through the pod proxy, and through a port-forward if the proxy is forbidden or cannot reach
+// the pod. If both fail, it returns the proxy's error, unless only the proxy was forbidden.
+func (a *Managers) fetchPage(ctx context.Context, request managerRequest) ([]byte, error) {
+	text, err := request.fetchUntilListed(ctx, request.proxyTimeout(), a.fetchThroughProxy)
 	if errors.Is(err, ErrManagersForbidden) || errors.Is(err, errUnreachable) {
-		forwarded, ferr := p.fetchUntilListed(ctx, p.timeout, a.fetchThroughTunnel)
+		forwarded, tunnelErr := request.fetchUntilListed(ctx, request.timeout, a.fetchThroughTunnel)
 		switch {
-		case ferr == nil:
+		case tunnelErr == nil:
 			return forwarded, nil
-		case errors.Is(err, ErrManagersForbidden) && !errors.Is(ferr, ErrManagersForbidden):
-			err = ferr
+		case errors.Is(err, ErrManagersForbidden) && !errors.Is(tunnelErr, ErrManagersForbidden):
+			err = tunnelErr
 		}
 	}
 
@@ -167,15 +174,15 @@ func managerError(resp *http.Response, body []byte) error {
 // errUnreachable means that the API server could not reach the pod in time.
 var errUnreachable = errors.New("the API server cannot reach its instance manager")
 
-func (a *Managers) fetchThroughProxy(ctx context.Context, p managerRequest) ([]byte, error) {
-	path, query, _ := strings.Cut(p.path, "?")
-	u := a.client.Get().Namespace(p.namespace).
+func (a *Managers) fetchThroughProxy(ctx context.Context, request managerRequest) ([]byte, error) {
+	path, query, _ := strings.Cut(request.path, "?")
+	target := a.client.Get().Namespace(request.namespace).
 		Resource("pods").
-		Name("http:" + p.pod + ":" + strconv.Itoa(v1alpha1.PortProbes)).
+		Name("http:" + request.pod + ":" + strconv.Itoa(v1alpha1.PortProbes)).
 		SubResource("proxy").Suffix(path).URL()
-	u.RawQuery = query
+	target.RawQuery = query
 
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, target.String(), nil)
 	if err != nil {
 		return nil, err
 	}
@@ -183,7 +190,8 @@ func (a *Managers) fetchThroughProxy(ctx context.Context, p managerRequest) ([]b
 	resp, err := a.http.Do(req)
 	if err != nil {
 		if errors.Is(err, context.DeadlineExceeded) {
-			return nil, fmt.Errorf("%w: no response within %s", errUnreachable, humanize.Duration(p.proxyTimeout()))
+			return nil, fmt.Errorf("%w: no response within %s",
+				errUnreachable, humanize.Duration(request.proxyTimeout()))
 		}
 
 		return nil, fmt.Errorf("ask through the API server: %w", err)
@@ -196,13 +204,14 @@ func (a *Managers) fetchThroughProxy(ctx context.Context, p managerRequest) ([]b
 		return nil, fmt.Errorf("%w: %w", errUnreachable, err)
 	}
 
+	// An error of the API server is a Status object. Any other error comes from the instance manager.
 	var status metav1.Status
 
-	fromAPI := resp.StatusCode != http.StatusOK && json.Unmarshal(text, &status) == nil && status.Kind == "Status"
+	fromAPIServer := resp.StatusCode != http.StatusOK && json.Unmarshal(text, &status) == nil && status.Kind == "Status"
 	switch {
 	case resp.StatusCode == http.StatusOK:
 		return text, nil
-	case !fromAPI:
+	case !fromAPIServer:
 		return nil, managerError(resp, text)
 	case resp.StatusCode == http.StatusForbidden:
 		return nil, ErrManagersForbidden
@@ -215,8 +224,8 @@ func (a *Managers) fetchThroughProxy(ctx context.Context, p managerRequest) ([]b
 	return nil, fmt.Errorf("%w: %s", errUnreachable, status.Message)
 }
 
-func (a *Managers) fetchThroughTunnel(ctx context.Context, p managerRequest) ([]byte, error) {
-	t, err := OpenTunnel(ctx, a.config, p.namespace, p.pod, v1alpha1.PortProbes)
+func (a *Managers) fetchThroughTunnel(ctx context.Context, request managerRequest) ([]byte, error) {
+	tunnel, err := OpenTunnel(ctx, a.config, request.namespace, request.pod, v1alpha1.PortProbes)
 	if err != nil {
 		if strings.Contains(err.Error(), "forbidden") { // the upgrade's error has no type
 			return nil, ErrManagersForbidden
@@ -225,9 +234,9 @@ func (a *Managers) fetchThroughTunnel(ctx context.Context, p managerRequest) ([]
 		return nil, err
 	}
 
-	defer t.Close()
+	defer tunnel.Close()
 
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+t.Addr()+p.path, nil)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+tunnel.Addr()+request.path, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -237,7 +246,7 @@ func (a *Managers) fetchThroughTunnel(ctx context.Context, p managerRequest) ([]
 
 	resp, err := transport.RoundTrip(req)
 	if err != nil {
-		return nil, fmt.Errorf("ask the manager of %s: %w", p.pod, err)
+		return nil, fmt.Errorf("ask the manager of %s: %w", request.pod, err)
 	}
 
 	defer func() { _ = resp.Body.Close() }()

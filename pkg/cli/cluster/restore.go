@@ -24,12 +24,12 @@ var errBusy = errors.New("its instance manager is busy with other requests")
 func (a *Managers) RestorePlan(
 	ctx context.Context,
 	namespace, pod string,
-	q managerapi.PlanQuery,
+	query managerapi.PlanQuery,
 ) (backup.RestorePlan, error) {
 	return a.fetchPlan(ctx, managerRequest{
 		namespace: namespace,
 		pod:       pod,
-		path:      managerapi.PathRestorePlan + "?" + q.Values().Encode(),
+		path:      managerapi.PathRestorePlan + "?" + query.Values().Encode(),
 		timeout:   timelineTimeout,
 	})
 }
@@ -38,24 +38,26 @@ func (a *Managers) RestorePlan(
 func (a *Managers) ImportPlan(
 	ctx context.Context,
 	namespace, pod string,
-	q upload.PlanQuery,
+	query upload.PlanQuery,
 ) (backup.RestorePlan, error) {
 	return a.fetchPlan(ctx, managerRequest{
 		namespace: namespace,
 		pod:       pod,
-		path:      upload.PathPlan + "?" + q.Values().Encode(),
+		path:      upload.PathPlan + "?" + query.Values().Encode(),
 		timeout:   upload.PlanTimeout,
 	})
 }
 
-func (a *Managers) fetchPlan(ctx context.Context, p managerRequest) (backup.RestorePlan, error) {
-	ctx, cancel := context.WithTimeout(ctx, p.timeout)
+// fetchPlan requests a plan, and retries while the instance manager is busy.
+func (a *Managers) fetchPlan(ctx context.Context, request managerRequest) (backup.RestorePlan, error) {
+	ctx, cancel := context.WithTimeout(ctx, request.timeout)
 	defer cancel()
 	var plan backup.RestorePlan
 	var text []byte
 
 	err := wait.PollUntilContextCancel(ctx, busyRetryInterval, true, func(ctx context.Context) (done bool, err error) {
-		if text, err = a.fetchPage(ctx, p); errors.Is(err, errBusy) {
+		text, err = a.fetchPage(ctx, request)
+		if errors.Is(err, errBusy) {
 			return false, nil
 		}
 
@@ -66,7 +68,7 @@ func (a *Managers) fetchPlan(ctx context.Context, p managerRequest) (backup.Rest
 	}
 
 	if err := json.Unmarshal(text, &plan); err != nil {
-		return plan, fmt.Errorf("read the answer of the manager of %s: %w", p.pod, err)
+		return plan, fmt.Errorf("read the answer of the manager of %s: %w", request.pod, err)
 	}
 
 	return plan, nil

@@ -27,12 +27,12 @@ type Tunnel struct {
 // OpenTunnel starts forwarding to a port of a pod through the API server, and returns when the tunnel is ready. The
 // caller must close it. ctx limits only the opening.
 func OpenTunnel(ctx context.Context, config *rest.Config, namespace, pod string, port int32) (*Tunnel, error) {
-	cs, err := kubernetes.NewForConfig(config)
+	clientset, err := kubernetes.NewForConfig(config)
 	if err != nil {
 		return nil, fmt.Errorf("forward to pod %s: %w", pod, err)
 	}
 
-	target := cs.CoreV1().RESTClient().Post().Resource("pods").
+	target := clientset.CoreV1().RESTClient().Post().Resource("pods").
 		Namespace(namespace).
 		Name(pod).
 		SubResource("portforward").
@@ -42,19 +42,19 @@ func OpenTunnel(ctx context.Context, config *rest.Config, namespace, pod string,
 		return nil, fmt.Errorf("forward to pod %s: %w", pod, err)
 	}
 
-	t := &Tunnel{stop: make(chan struct{})}
+	tunnel := &Tunnel{stop: make(chan struct{})}
 	ready := make(chan struct{})
 	var problems strings.Builder
 
-	fw, err := portforward.NewOnAddressesForStreaming(
-		dialer, []string{"127.0.0.1"}, []string{fmt.Sprintf("0:%d", port)}, t.stop, ready, io.Discard, &problems,
+	forwarder, err := portforward.NewOnAddressesForStreaming(
+		dialer, []string{"127.0.0.1"}, []string{fmt.Sprintf("0:%d", port)}, tunnel.stop, ready, io.Discard, &problems,
 	)
 	if err != nil {
 		return nil, fmt.Errorf("forward to pod %s: %w", pod, err)
 	}
 
 	done := make(chan error, 1)
-	go func() { done <- fw.ForwardPorts() }()
+	go func() { done <- forwarder.ForwardPorts() }()
 
 	select {
 	case <-ready:
@@ -62,19 +62,19 @@ func OpenTunnel(ctx context.Context, config *rest.Config, namespace, pod string,
 		return nil, fmt.Errorf("forward to port %d of pod %s: %w", port, pod, err)
 	case <-ctx.Done():
 		// The dial has no deadline and hangs for a pod on a dead node, so it is left to finish in the background.
-		t.Close()
+		tunnel.Close()
 		return nil, fmt.Errorf("forward to port %d of pod %s: %w", port, pod, ctx.Err())
 	}
 
-	ports, err := fw.GetPorts()
+	ports, err := forwarder.GetPorts()
 	if err != nil || len(ports) == 0 {
-		t.Close()
+		tunnel.Close()
 		return nil, fmt.Errorf("forward to pod %s: no local port: %w", pod, err)
 	}
 
-	t.addr = net.JoinHostPort("127.0.0.1", fmt.Sprint(ports[0].Local))
+	tunnel.addr = net.JoinHostPort("127.0.0.1", fmt.Sprint(ports[0].Local))
 
-	return t, nil
+	return tunnel, nil
 }
 
 // newDialer tries WebSockets first and then SPDY, as kubectl does. Some gateways pass only one of them, and older API
@@ -108,18 +108,18 @@ func (t *Tunnel) Close() { t.closeOnce.Do(func() { close(t.stop) }) }
 // function ignores the pod's IP address.
 func PodDialer(config *rest.Config) func(ctx context.Context, namespace, pod, ip string, port int32) (net.Conn, error) {
 	return func(ctx context.Context, namespace, pod, _ string, port int32) (net.Conn, error) {
-		t, err := OpenTunnel(ctx, config, namespace, pod, port)
+		tunnel, err := OpenTunnel(ctx, config, namespace, pod, port)
 		if err != nil {
 			return nil, err
 		}
 
-		c, err := (&net.Dialer{}).DialContext(ctx, "tcp", t.Addr())
+		conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", tunnel.Addr())
 		if err != nil {
-			t.Close()
+			tunnel.Close()
 			return nil, fmt.Errorf("connect to port %d of pod %s: %w", port, pod, err)
 		}
 
-		return &tunnelConn{Conn: c, tunnel: t}, nil
+		return &tunnelConn{Conn: conn, tunnel: tunnel}, nil
 	}
 }
 
