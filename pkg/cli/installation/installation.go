@@ -55,7 +55,7 @@ func Find(ctx context.Context, c client.Reader) ([]Installation, error) {
 	out := make([]Installation, 0, len(list.Items))
 	for _, d := range list.Items {
 		if d.Name == manifests.Name {
-			out = append(out, describe(ctx, c, d))
+			out = append(out, readInstallation(ctx, c, d))
 		}
 	}
 
@@ -77,12 +77,12 @@ func Get(ctx context.Context, c client.Reader, namespace string) (*Installation,
 		return nil, fmt.Errorf("find the operator in namespace %s: %w", namespace, err)
 	}
 
-	i := describe(ctx, c, d)
+	i := readInstallation(ctx, c, d)
 
 	return &i, nil
 }
 
-func describe(ctx context.Context, c client.Reader, d appsv1.Deployment) Installation {
+func readInstallation(ctx context.Context, c client.Reader, d appsv1.Deployment) Installation {
 	i := Installation{Namespace: d.Namespace, Deployment: d, Owner: OwnerOf(&d)}
 	if cs := d.Spec.Template.Spec.Containers; len(cs) > 0 {
 		i.Image = cs[0].Image

@@ -16,9 +16,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// prunable returns the kinds that may be pruned, in the order of deletion. Namespaces and CRDs are never pruned,
+// prunableKinds returns the kinds that may be pruned, in the order of deletion. Namespaces and CRDs are never pruned,
 // because that would delete data.
-func prunable() []schema.GroupVersionKind {
+func prunableKinds() []schema.GroupVersionKind {
 	const rbac = "rbac.authorization.k8s.io"
 
 	return append(manifests.MonitoringKinds(), []schema.GroupVersionKind{
@@ -47,11 +47,11 @@ func Leftovers(
 ) (left []*unstructured.Unstructured, skipped []string, err error) {
 	wanted := map[string]bool{}
 	for _, u := range rendered {
-		wanted[identity(u)] = true
+		wanted[objectID(u)] = true
 	}
 
 	bound := map[string]bool{}
-	for _, gvk := range prunable() {
+	for _, gvk := range prunableKinds() {
 		list := &unstructured.UnstructuredList{}
 		list.SetGroupVersionKind(gvk.GroupVersion().WithKind(gvk.Kind + "List"))
 
@@ -70,7 +70,7 @@ func Leftovers(
 			u := &list.Items[i]
 			u.SetGroupVersionKind(gvk)
 
-			if ours(u, namespace, bound) && !wanted[identity(u)] && OwnerOf(u) == nil {
+			if belongsToInstallation(u, namespace, bound) && !wanted[objectID(u)] && OwnerOf(u) == nil {
 				left = append(left, u)
 			}
 		}
@@ -79,9 +79,9 @@ func Leftovers(
 	return left, skipped, nil
 }
 
-// ours reports whether an object belongs to the installation in this namespace. bound collects the roles that are bound
+// belongsToInstallation reports whether an object belongs to the installation in this namespace. bound collects the roles that are bound
 // to the operator's ServiceAccount.
-func ours(u *unstructured.Unstructured, namespace string, bound map[string]bool) bool {
+func belongsToInstallation(u *unstructured.Unstructured, namespace string, bound map[string]bool) bool {
 	label, labelled := u.GetLabels()[manifests.LabelInstallation]
 	mine := label == namespace
 	if !labelled {
@@ -127,7 +127,7 @@ func bindsAccount(u *unstructured.Unstructured, namespace string) bool {
 	})
 }
 
-func identity(u *unstructured.Unstructured) string {
+func objectID(u *unstructured.Unstructured) string {
 	gvk := u.GroupVersionKind()
 	return strings.Join([]string{gvk.Group, gvk.Kind, u.GetNamespace(), u.GetName()}, "/")
 }

@@ -32,7 +32,7 @@ func OwnerOf(o client.Object) *Owner {
 	}
 
 	if tool != nil {
-		return &Owner{Tool: string(tool.Tool), Object: tool.Object(), Upgrade: upgradeWith(tool)}
+		return &Owner{Tool: string(tool.Tool), Object: tool.Object(), Upgrade: upgradeHint(tool)}
 	}
 
 	for k := range labels {
@@ -48,7 +48,7 @@ func OwnerOf(o client.Object) *Owner {
 	return nil
 }
 
-func upgradeWith(o *gitops.Owner) string {
+func upgradeHint(o *gitops.Owner) string {
 	switch {
 	case o.Kind == gitops.HelmRelease:
 		return "change spec.chart.spec.version of " + o.Object()

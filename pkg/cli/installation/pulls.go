@@ -12,26 +12,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
 )
 
-// pulls tracks the controller pods that cannot pull their image.
-type pulls struct {
-	watch imagepull.Watch
-	begun bool
+// pullTracker tracks the controller pods that cannot pull their image.
+type pullTracker struct {
+	watch         imagepull.Watch
+	checkedBefore bool
 }
 
-// see checks the pods of the Deployment's current template for pull failures, and ignores older pods. A pod that is
+// checkPods checks the pods of the Deployment's current template for pull failures, and ignores older pods. A pod that is
 // already failing at the first check is left from an earlier command, and its kubelet may wait five minutes before it
 // retries. see deletes that pod, so that a corrected Secret or image takes effect at once.
-func (p *pulls) see(
+func (p *pullTracker) checkPods(
 	ctx context.Context,
 	c client.Client,
 	d *appsv1.Deployment,
 	pods []corev1.Pod,
 	now time.Time,
 ) (imagepull.Failure, imagepull.Verdict) {
-	first := !p.begun
-	p.begun = true
+	first := !p.checkedBefore
+	p.checkedBefore = true
 	pods = slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool {
-		if !pullsAlike(&pod.Spec, &d.Spec.Template.Spec) {
+		if !pullsLikeTemplate(&pod.Spec, &d.Spec.Template.Spec) {
 			return true
 		}
 
@@ -46,10 +46,10 @@ func failsToPull(pod corev1.Pod) bool {
 	return fails
 }
 
-// pullsAlike reports whether a pod pulls what the template says, with at least its Secrets. Admission may
+// pullsLikeTemplate reports whether a pod pulls what the template says, with at least its Secrets. Admission may
 // add Secrets and containers, and may route the image to a mirror. The image is therefore compared in the
 // controller's arguments, which name it too.
-func pullsAlike(pod, template *corev1.PodSpec) bool {
+func pullsLikeTemplate(pod, template *corev1.PodSpec) bool {
 	for _, s := range template.ImagePullSecrets {
 		if !slices.Contains(pod.ImagePullSecrets, s) {
 			return false

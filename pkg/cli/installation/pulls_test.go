@@ -53,9 +53,9 @@ func TestPulls_JudgesOnlyWhatThisCommandHasTried(t *testing.T) {
 			}},
 		})
 	}
-	var p pulls
+	var p pullTracker
 	see := func(after time.Duration) imagepull.Verdict {
-		_, verdict := p.see(t.Context(), c, d, controllerPods(t.Context(), c, "ops"), time.Unix(0, 0).Add(after))
+		_, verdict := p.checkPods(t.Context(), c, d, controllerPods(t.Context(), c, "ops"), time.Unix(0, 0).Add(after))
 		return verdict
 	}
 	failing("older-image", spec("old", secret))

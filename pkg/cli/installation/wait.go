@@ -21,8 +21,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// asking limits the requests that find out why a wait has timed out.
-const asking = 5 * time.Second
+// diagnosisTimeout limits the requests that find out why a wait has timed out.
+const diagnosisTimeout = 5 * time.Second
 
 // Wait blocks until all controllers of the Deployment's current generation are ready. After a timeout the error has the
 // reason and the pods' latest event. Nothing is rolled back, so that the cause stays visible. If the image cannot be
@@ -41,7 +41,7 @@ func Wait(
 	defer ticker.Stop()
 
 	last := "the Deployment cannot be read"
-	var images pulls
+	var images pullTracker
 	for {
 		var d appsv1.Deployment
 		err := c.Get(waiting, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &d)
@@ -63,14 +63,14 @@ func Wait(
 			last = fmt.Sprintf("%d of %d controllers ready, %d updated",
 				st.AvailableReplicas, wanted, st.UpdatedReplicas)
 			pods := controllerPods(waiting, c, namespace)
-			switch failure, verdict := images.see(waiting, c, &d, pods, f.Clock().Now()); verdict {
+			switch failure, verdict := images.checkPods(waiting, c, &d, pods, f.Clock().Now()); verdict {
 			case imagepull.Hopeless:
 				return exit.With(exit.Timeout, failure.ForOperator(f.Program()), failure)
 			case imagepull.Retrying:
 				report.Step("waiting for the controllers: %s", failure.Retrying())
 			case imagepull.Fine:
 				report.Step("waiting for the controllers: %s%s",
-					last, brackets(waitingReason(slices.DeleteFunc(pods, failsToPull))))
+					last, inParentheses(waitingReason(slices.DeleteFunc(pods, failsToPull))))
 			}
 		case waiting.Err() == nil && !apierrors.IsNotFound(err):
 			report.Step("waiting for the controllers: %v", err)
@@ -83,13 +83,13 @@ func Wait(
 					"interrupted; the applied manifests are kept")
 			}
 
-			return timedOut(ctx, c, f.Program(), namespace, timeout, last)
+			return timeoutError(ctx, c, f.Program(), namespace, timeout, last)
 		case <-ticker.C():
 		}
 	}
 }
 
-func timedOut(
+func timeoutError(
 	ctx context.Context,
 	c client.Client,
 	program cmdline.Program,
@@ -97,7 +97,7 @@ func timedOut(
 	timeout time.Duration,
 	last string,
 ) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), asking)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), diagnosisTimeout)
 	defer cancel()
 
 	text := last
@@ -114,7 +114,7 @@ func timedOut(
 		"the controllers were not ready after %s: %s", humanize.Duration(timeout), text)
 }
 
-func brackets(s string) string {
+func inParentheses(s string) string {
 	if s == "" {
 		return ""
 	}
