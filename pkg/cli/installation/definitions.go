@@ -14,29 +14,30 @@ import (
 // one minor version newer. All operators of a cluster share the CRDs, and older CRDs would drop the
 // fields that the newer operator has stored.
 // Versions that cannot be parsed and operators that cannot be listed are ignored.
-func KeepDefinitions(ctx context.Context, c client.Reader, namespace string) error {
-	own, err := Parse(version.Get().Version)
+func KeepDefinitions(ctx context.Context, reader client.Reader, namespace string) error {
+	pluginVersion, err := Parse(version.Get().Version)
 	if err != nil {
 		return nil //nolint:nilerr // nothing to compare with
 	}
 
-	found, err := Find(ctx, c)
+	found, err := Find(ctx, reader)
 	if err != nil {
 		return nil //nolint:nilerr // a user who may not list operators can still manage one
 	}
 
-	for _, i := range found {
-		other, err := Parse(i.Version)
-		if err != nil || i.Namespace == namespace {
+	for _, operator := range found {
+		operatorVersion, err := Parse(operator.Version)
+		if err != nil || operator.Namespace == namespace {
 			continue
 		}
 
-		if other.Major() > own.Major() || (other.Major() == own.Major() && other.Minor() > own.Minor()) {
+		if operatorVersion.Major() > pluginVersion.Major() ||
+			(operatorVersion.Major() == pluginVersion.Major() && operatorVersion.Minor() > pluginVersion.Minor()) {
 			return exit.Errorf(exit.Refused,
 				fmt.Sprintf("use a plugin of version %s or newer; its flag --image can keep an older operator here",
-					i.Version),
+					operator.Version),
 				"the CRDs of version %s would drop fields that the operator in namespace %s, version %s, has stored",
-				own, i.Namespace, i.Version)
+				pluginVersion, operator.Namespace, operator.Version)
 		}
 	}
 

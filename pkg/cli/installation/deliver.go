@@ -17,10 +17,10 @@ import (
 )
 
 // Line formats the result for one object: "deployment/kubectl-mssql-controller configured".
-func Line(u *unstructured.Unstructured, result string) string {
-	name := strings.ToLower(u.GetKind()) + "/" + u.GetName()
-	if u.GetNamespace() != "" {
-		name += " -n " + u.GetNamespace()
+func Line(object *unstructured.Unstructured, result string) string {
+	name := strings.ToLower(object.GetKind()) + "/" + object.GetName()
+	if object.GetNamespace() != "" {
+		name += " -n " + object.GetNamespace()
 	}
 
 	return name + " " + result + "\n"
@@ -53,31 +53,31 @@ func Explain(err error) error {
 func Others(err error) string {
 	var managers []string
 	fields := map[string][]string{}
-	for _, c := range manifests.Conflicts(err) {
-		if fields[c.Manager] == nil {
-			managers = append(managers, c.Manager)
+	for _, conflict := range manifests.Conflicts(err) {
+		if fields[conflict.Manager] == nil {
+			managers = append(managers, conflict.Manager)
 		}
 
-		fields[c.Manager] = append(fields[c.Manager], c.Field)
+		fields[conflict.Manager] = append(fields[conflict.Manager], conflict.Field)
 	}
 
 	texts := make([]string, 0, len(managers))
-	for _, m := range managers {
-		list := humanize.First(fields[m], 5)
-		texts = append(texts, m+" ("+strings.Join(list, ", ")+")")
+	for _, manager := range managers {
+		list := humanize.First(fields[manager], 5)
+		texts = append(texts, manager+" ("+strings.Join(list, ", ")+")")
 	}
 
 	return strings.Join(texts, ", ")
 }
 
 // RefuseForeign refuses changes of an installation that another tool manages.
-func RefuseForeign(i *Installation) error {
-	if i == nil || i.Owner == nil {
+func RefuseForeign(present *Installation) error {
+	if present == nil || present.Owner == nil {
 		return nil
 	}
 
-	return exit.Errorf(exit.Refused, i.Owner.Upgrade+"; or take it over with --force-conflicts",
-		"the operator in namespace %s is managed by %s", i.Namespace, i.Owner)
+	return exit.Errorf(exit.Refused, present.Owner.Upgrade+"; or take it over with --force-conflicts",
+		"the operator in namespace %s is managed by %s", present.Namespace, present.Owner)
 }
 
 // RefuseStepBack refuses a downgrade: the older operator does not know what the newer one has stored, and
@@ -122,13 +122,13 @@ func Record(path string, objects []*unstructured.Unstructured) error {
 
 // NeedMonitoring refuses options for the Prometheus operator in a cluster that does not
 // know its kinds, before anything is applied.
-func NeedMonitoring(c client.Client, o manifests.Options) error {
-	if !o.Monitoring {
+func NeedMonitoring(kube client.Client, options manifests.Options) error {
+	if !options.Monitoring {
 		return nil
 	}
 
 	for _, gvk := range manifests.MonitoringKinds() {
-		_, err := c.RESTMapper().RESTMapping(gvk.GroupKind(), gvk.Version)
+		_, err := kube.RESTMapper().RESTMapping(gvk.GroupKind(), gvk.Version)
 		switch {
 		case meta.IsNoMatchError(err):
 			return exit.Errorf(exit.Refused, "install the Prometheus operator first, or use --monitoring=false",

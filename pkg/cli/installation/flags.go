@@ -31,27 +31,29 @@ type Flags struct {
 }
 
 // Add binds the flags.
-func (f *Flags) Add(fl *pflag.FlagSet) {
-	d := manifests.Default()
-	f.set = fl
-	fl.StringVar(&f.image, "image", d.Image, "Image of the operator")
-	fl.StringVar(&f.registry, "registry", "",
+func (f *Flags) Add(flags *pflag.FlagSet) {
+	defaults := manifests.Default()
+	f.set = flags
+	flags.StringVar(&f.image, "image", defaults.Image, "Image of the operator")
+	flags.StringVar(&f.registry, "registry", "",
 		"Registry, with path, that mirrors the image: registry.example.com/mirror")
-	fl.StringVar(&f.pullPolicy, "image-pull-policy", string(d.ImagePullPolicy),
+	flags.StringVar(&f.pullPolicy, "image-pull-policy", string(defaults.ImagePullPolicy),
 		"Pull policy of the image: Always, IfNotPresent or Never")
-	fl.StringSliceVar(&f.pullSecrets, "image-pull-secret", nil, "Secret to pull the image with")
-	fl.Int32Var(&f.replicas, "replicas", d.Replicas, "Number of controllers; one is active, the others stand by")
-	fl.StringSliceVar(&f.watch, "watch-namespaces", nil,
+	flags.StringSliceVar(&f.pullSecrets, "image-pull-secret", nil, "Secret to pull the image with")
+	flags.Int32Var(&f.replicas, "replicas", defaults.Replicas,
+		"Number of controllers; one is active, the others stand by")
+	flags.StringSliceVar(&f.watch, "watch-namespaces", nil,
 		"Watch only these namespaces, with Roles instead of a ClusterRole; an empty value means all")
-	fl.StringVar(&f.logLevel, "log-level", d.LogLevel, "Log level: debug, info, warn or error")
-	fl.StringToStringVar(&f.nodeSelector, "node-selector", nil, "Labels of the nodes that the controllers can run on")
-	fl.StringSliceVar(&f.tolerations, "tolerations", nil,
+	flags.StringVar(&f.logLevel, "log-level", defaults.LogLevel, "Log level: debug, info, warn or error")
+	flags.StringToStringVar(&f.nodeSelector, "node-selector", nil,
+		"Labels of the nodes that the controllers can run on")
+	flags.StringSliceVar(&f.tolerations, "tolerations", nil,
 		"Taints that the controllers tolerate: key, key=value, key:Effect or key=value:Effect")
-	fl.BoolVar(&f.networkPolicy, "network-policy", false,
+	flags.BoolVar(&f.networkPolicy, "network-policy", false,
 		"Create a NetworkPolicy that allows only health checks and metrics")
-	fl.BoolVar(&f.monitoring, "monitoring", false,
+	flags.BoolVar(&f.monitoring, "monitoring", false,
 		"Create PodMonitors, alerts and Grafana dashboards; needs the Prometheus operator")
-	fl.StringArrayVar(&f.patchFiles, "patch", nil,
+	flags.StringArrayVar(&f.patchFiles, "patch", nil,
 		"File with strategic merge patches for the manifests; can be repeated")
 }
 
@@ -64,50 +66,50 @@ type Flag struct{ Name, Value string }
 func (f Flag) String() string { return "--" + f.Name + "=" + f.Value }
 
 // AsFlags returns the options that differ from their defaults. The names of the files with patches are not stored.
-func AsFlags(o manifests.Options) []Flag {
-	var out []Flag
+func AsFlags(options manifests.Options) []Flag {
+	var changed []Flag
 	defaults := allFlags(manifests.Default())
-	for i, f := range allFlags(o) {
-		if f != defaults[i] {
-			out = append(out, f)
+	for i, flag := range allFlags(options) {
+		if flag != defaults[i] {
+			changed = append(changed, flag)
 		}
 	}
 
-	return out
+	return changed
 }
 
-func allFlags(o manifests.Options) []Flag {
+func allFlags(options manifests.Options) []Flag {
 	var tolerations []string
-	for _, t := range o.Tolerations {
-		text := strings.TrimSuffix(cmp.Or(t.Key, "*")+"="+t.Value, "=")
-		tolerations = append(tolerations, strings.TrimSuffix(text+":"+string(t.Effect), ":"))
+	for _, toleration := range options.Tolerations {
+		text := strings.TrimSuffix(cmp.Or(toleration.Key, "*")+"="+toleration.Value, "=")
+		tolerations = append(tolerations, strings.TrimSuffix(text+":"+string(toleration.Effect), ":"))
 	}
 
 	patch := ""
-	if len(o.Patches) > 0 {
+	if len(options.Patches) > 0 {
 		patch = "FILE"
 	}
 
 	return []Flag{
-		{Name: "image", Value: o.Image},
-		{Name: "image-pull-policy", Value: string(o.ImagePullPolicy)},
-		{Name: "image-pull-secret", Value: strings.Join(o.ImagePullSecrets, ",")},
-		{Name: "replicas", Value: strconv.Itoa(int(o.Replicas))},
-		{Name: "watch-namespaces", Value: strings.Join(o.WatchNamespaces, ",")},
-		{Name: "log-level", Value: o.LogLevel},
-		{Name: "node-selector", Value: labels.Set(o.NodeSelector).String()},
+		{Name: "image", Value: options.Image},
+		{Name: "image-pull-policy", Value: string(options.ImagePullPolicy)},
+		{Name: "image-pull-secret", Value: strings.Join(options.ImagePullSecrets, ",")},
+		{Name: "replicas", Value: strconv.Itoa(int(options.Replicas))},
+		{Name: "watch-namespaces", Value: strings.Join(options.WatchNamespaces, ",")},
+		{Name: "log-level", Value: options.LogLevel},
+		{Name: "node-selector", Value: labels.Set(options.NodeSelector).String()},
 		{Name: "tolerations", Value: strings.Join(tolerations, ",")},
-		{Name: "network-policy", Value: strconv.FormatBool(o.NetworkPolicy)},
-		{Name: "monitoring", Value: strconv.FormatBool(o.Monitoring)},
+		{Name: "network-policy", Value: strconv.FormatBool(options.NetworkPolicy)},
+		{Name: "monitoring", Value: strconv.FormatBool(options.Monitoring)},
 		{Name: "patch", Value: patch},
 	}
 }
 
 // Apply overwrites the options with the flags that were set.
-func (f *Flags) Apply(o *manifests.Options) error {
+func (f *Flags) Apply(options *manifests.Options) error {
 	given := f.Given
 	if given("image") {
-		o.Image = f.image
+		options.Image = f.image
 	}
 
 	if given("registry") {
@@ -116,108 +118,118 @@ func (f *Flags) Apply(o *manifests.Options) error {
 				"%q is not a registry", f.registry)
 		}
 
-		o.SetRegistry(f.registry)
+		options.SetRegistry(f.registry)
 	}
 
 	if given("image-pull-policy") {
-		o.ImagePullPolicy = corev1.PullPolicy(f.pullPolicy)
+		options.ImagePullPolicy = corev1.PullPolicy(f.pullPolicy)
 	}
 
 	if given("image-pull-secret") {
-		o.ImagePullSecrets = f.pullSecrets
+		options.ImagePullSecrets = f.pullSecrets
 	}
 
 	if given("replicas") {
-		o.Replicas = f.replicas
+		options.Replicas = f.replicas
 	}
 
 	if given("watch-namespaces") {
-		o.WatchNamespaces = f.watch
+		options.WatchNamespaces = f.watch
 	}
 
 	if given("log-level") {
-		o.LogLevel = f.logLevel
+		options.LogLevel = f.logLevel
 	}
 
 	if given("node-selector") {
-		o.NodeSelector = f.nodeSelector
+		options.NodeSelector = f.nodeSelector
 	}
 
 	if given("tolerations") {
-		o.Tolerations = nil
+		options.Tolerations = nil
 		for _, text := range f.tolerations {
-			t, err := ParseToleration(text)
+			toleration, err := ParseToleration(text)
 			if err != nil {
 				return err
 			}
 
-			o.Tolerations = append(o.Tolerations, t)
+			options.Tolerations = append(options.Tolerations, toleration)
 		}
 	}
 
 	if given("network-policy") {
-		o.NetworkPolicy = f.networkPolicy
+		options.NetworkPolicy = f.networkPolicy
 	}
 
 	if given("monitoring") {
-		o.Monitoring = f.monitoring
+		options.Monitoring = f.monitoring
 	}
 
 	if given("patch") {
-		o.Patches = nil
+		options.Patches = nil
 		for _, path := range f.patchFiles {
-			b, err := os.ReadFile(path)
+			patches, err := readPatchFile(path)
 			if err != nil {
-				return exit.With(exit.Usage, "", fmt.Errorf("read the patch: %w", err))
+				return err
 			}
 
-			text, err := textfile.Decode(path, b, "")
-			if err != nil {
-				return exit.With(exit.Usage, "save the file as UTF-8", err)
-			}
-
-			patches, err := manifests.SplitPatches([]byte(text))
-			if err != nil {
-				return exit.With(exit.Usage, "", fmt.Errorf("%s: %w", path, err))
-			}
-
-			if len(patches) == 0 {
-				return exit.Errorf(exit.Usage, "", "%s contains no patch", path)
-			}
-
-			o.Patches = append(o.Patches, patches...)
+			options.Patches = append(options.Patches, patches...)
 		}
 	}
 
-	return Validate(o)
+	return Validate(options)
+}
+
+// readPatchFile returns the patches in one file of --patch. A file without any is a usage error.
+func readPatchFile(path string) ([]string, error) {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return nil, exit.With(exit.Usage, "", fmt.Errorf("read the patch: %w", err))
+	}
+
+	text, err := textfile.Decode(path, content, "")
+	if err != nil {
+		return nil, exit.With(exit.Usage, "save the file as UTF-8", err)
+	}
+
+	patches, err := manifests.SplitPatches([]byte(text))
+	if err != nil {
+		return nil, exit.With(exit.Usage, "", fmt.Errorf("%s: %w", path, err))
+	}
+
+	if len(patches) == 0 {
+		return nil, exit.Errorf(exit.Usage, "", "%s contains no patch", path)
+	}
+
+	return patches, nil
 }
 
 // Validate refuses options that cannot work.
-func Validate(o *manifests.Options) error {
-	switch o.ImagePullPolicy {
+func Validate(options *manifests.Options) error {
+	switch options.ImagePullPolicy {
 	case corev1.PullAlways, corev1.PullIfNotPresent, corev1.PullNever:
 	default:
 		return exit.Errorf(exit.Usage, "use Always, IfNotPresent or Never",
-			"unknown image pull policy %q", o.ImagePullPolicy)
+			"unknown image pull policy %q", options.ImagePullPolicy)
 	}
 
-	switch o.LogLevel {
+	switch options.LogLevel {
 	case "debug", "info", "warn", "error":
 	default:
-		return exit.Errorf(exit.Usage, "use debug, info, warn or error", "unknown log level %q", o.LogLevel)
+		return exit.Errorf(exit.Usage, "use debug, info, warn or error", "unknown log level %q", options.LogLevel)
 	}
 
-	if o.Replicas < 1 || o.Replicas > 9 {
-		return exit.Errorf(exit.Usage, "use 1 to 9", "--replicas must be 1 to 9, got %d", o.Replicas)
+	if options.Replicas < 1 || options.Replicas > 9 {
+		return exit.Errorf(exit.Usage, "use 1 to 9", "--replicas must be 1 to 9, got %d", options.Replicas)
 	}
 
-	for _, ns := range append([]string{o.Namespace}, o.WatchNamespaces...) {
+	for _, ns := range append([]string{options.Namespace}, options.WatchNamespaces...) {
 		if errs := validation.IsDNS1123Label(ns); len(errs) > 0 {
 			return exit.Errorf(exit.Usage, "", "%q is not a valid namespace: %s", ns, errs[0])
 		}
 	}
 
-	if _, err := manifests.Render(*o); err != nil {
+	if _, err := manifests.Render(*options); err != nil {
 		return exit.With(exit.Usage, "", err)
 	}
 
@@ -229,40 +241,40 @@ func ParseToleration(text string) (corev1.Toleration, error) {
 	key, effect, hasEffect := strings.Cut(text, ":")
 
 	key, value, hasValue := strings.Cut(key, "=")
-	t := corev1.Toleration{Key: key, Operator: corev1.TolerationOpExists}
+	toleration := corev1.Toleration{Key: key, Operator: corev1.TolerationOpExists}
 	if hasValue {
-		t.Operator = corev1.TolerationOpEqual
-		t.Value = value
+		toleration.Operator = corev1.TolerationOpEqual
+		toleration.Value = value
 	}
 
 	if key == "*" && !hasValue {
-		t.Key = ""
+		toleration.Key = ""
 	}
 
-	bad := func(why string) error {
+	invalid := func(why string) error {
 		return exit.Errorf(exit.Usage, "write key, key=value, key:Effect or key=value:Effect",
 			"toleration %q: %s", text, why)
 	}
-	if t.Key != "" {
-		if errs := validation.IsQualifiedName(t.Key); len(errs) > 0 {
-			return t, bad(errs[0])
+	if toleration.Key != "" {
+		if errs := validation.IsQualifiedName(toleration.Key); len(errs) > 0 {
+			return toleration, invalid(errs[0])
 		}
 	} else if key != "*" || hasValue {
-		return t, bad("it has no key")
+		return toleration, invalid("it has no key")
 	}
 
 	if errs := validation.IsValidLabelValue(value); len(errs) > 0 {
-		return t, bad(errs[0])
+		return toleration, invalid(errs[0])
 	}
 
 	if hasEffect {
 		switch e := corev1.TaintEffect(effect); e {
 		case corev1.TaintEffectNoSchedule, corev1.TaintEffectPreferNoSchedule, corev1.TaintEffectNoExecute:
-			t.Effect = e
+			toleration.Effect = e
 		default:
-			return t, bad("the effect must be NoSchedule, PreferNoSchedule or NoExecute")
+			return toleration, invalid("the effect must be NoSchedule, PreferNoSchedule or NoExecute")
 		}
 	}
 
-	return t, nil
+	return toleration, nil
 }

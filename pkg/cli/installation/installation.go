@@ -34,16 +34,14 @@ type Installation struct {
 
 // Find lists the operators of the cluster, sorted by namespace. If the user may not list Deployments in all namespaces,
 // it searches only the default namespace of the operator.
-func Find(ctx context.Context, c client.Reader) ([]Installation, error) {
+func Find(ctx context.Context, reader client.Reader) ([]Installation, error) {
 	var list appsv1.DeploymentList
-	err := c.List(ctx, &list, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue})
+	err := reader.List(ctx, &list, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue})
 	if apierrors.IsForbidden(err) {
-		var d appsv1.Deployment
-		if one := c.Get(ctx, client.ObjectKey{
-			Namespace: manifests.DefaultNamespace,
-			Name:      manifests.Name,
-		}, &d); one == nil {
-			list.Items = []appsv1.Deployment{d}
+		var deployment appsv1.Deployment
+		key := client.ObjectKey{Namespace: manifests.DefaultNamespace, Name: manifests.Name}
+		if reader.Get(ctx, key, &deployment) == nil {
+			list.Items = []appsv1.Deployment{deployment}
 			err = nil
 		}
 	}
@@ -52,23 +50,23 @@ func Find(ctx context.Context, c client.Reader) ([]Installation, error) {
 		return nil, fmt.Errorf("find operators: %w", err)
 	}
 
-	out := make([]Installation, 0, len(list.Items))
-	for _, d := range list.Items {
-		if d.Name == manifests.Name {
-			out = append(out, readInstallation(ctx, c, d))
+	found := make([]Installation, 0, len(list.Items))
+	for _, deployment := range list.Items {
+		if deployment.Name == manifests.Name {
+			found = append(found, readInstallation(ctx, reader, deployment))
 		}
 	}
 
-	slices.SortFunc(out, func(a, b Installation) int { return cmp.Compare(a.Namespace, b.Namespace) })
+	slices.SortFunc(found, func(a, b Installation) int { return cmp.Compare(a.Namespace, b.Namespace) })
 
-	return out, nil
+	return found, nil
 }
 
 // Get finds the operator of one namespace, or nil.
-func Get(ctx context.Context, c client.Reader, namespace string) (*Installation, error) {
-	var d appsv1.Deployment
+func Get(ctx context.Context, reader client.Reader, namespace string) (*Installation, error) {
+	var deployment appsv1.Deployment
 
-	err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &d)
+	err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &deployment)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
@@ -77,42 +75,43 @@ func Get(ctx context.Context, c client.Reader, namespace string) (*Installation,
 		return nil, fmt.Errorf("find the operator in namespace %s: %w", namespace, err)
 	}
 
-	i := readInstallation(ctx, c, d)
+	found := readInstallation(ctx, reader, deployment)
 
-	return &i, nil
+	return &found, nil
 }
 
-func readInstallation(ctx context.Context, c client.Reader, d appsv1.Deployment) Installation {
-	i := Installation{Namespace: d.Namespace, Deployment: d, Owner: OwnerOf(&d)}
-	if cs := d.Spec.Template.Spec.Containers; len(cs) > 0 {
-		i.Image = cs[0].Image
+// readInstallation describes the operator of a Deployment, with the settings that its last install stored.
+func readInstallation(ctx context.Context, reader client.Reader, deployment appsv1.Deployment) Installation {
+	operator := Installation{Namespace: deployment.Namespace, Deployment: deployment, Owner: OwnerOf(&deployment)}
+	if containers := deployment.Spec.Template.Spec.Containers; len(containers) > 0 {
+		operator.Image = containers[0].Image
 	}
 
-	var cm corev1.ConfigMap
-	err := c.Get(ctx, client.ObjectKey{Namespace: d.Namespace, Name: manifests.SettingsName}, &cm)
+	var configMap corev1.ConfigMap
+	err := reader.Get(ctx, client.ObjectKey{Namespace: deployment.Namespace, Name: manifests.SettingsName}, &configMap)
 	if err == nil {
-		var s manifests.Settings
-		if s, err = manifests.ReadSettings(&cm); err == nil {
-			i.Settings = &s
+		var settings manifests.Settings
+		if settings, err = manifests.ReadSettings(&configMap); err == nil {
+			operator.Settings = &settings
 		}
 	}
 
 	switch {
 	case apierrors.IsNotFound(err):
-		i.SettingsError = "it was installed without the install verb, or by a version that stored no settings"
+		operator.SettingsError = "it was installed without the install verb, or by a version that stored no settings"
 	case err != nil:
-		i.SettingsError = err.Error()
+		operator.SettingsError = err.Error()
 	}
 
-	i.Version = manifests.ImageVersion(i.Image)
-	if _, err := Parse(i.Version); err != nil {
-		i.Version = ""
-		if i.Settings != nil && i.Settings.Options.Image == i.Image {
-			i.Version = i.Settings.Version
+	operator.Version = manifests.ImageVersion(operator.Image)
+	if _, err := Parse(operator.Version); err != nil {
+		operator.Version = ""
+		if operator.Settings != nil && operator.Settings.Options.Image == operator.Image {
+			operator.Version = operator.Settings.Version
 		}
 	}
 
-	return i
+	return operator
 }
 
 // Parse reads a version like 1.4.0 or 1.4.0-rc.1.
@@ -127,10 +126,10 @@ func Parse(v string) (*utilversion.Version, error) {
 
 // WatchNamespaces are the namespaces that the running operator watches; empty means all.
 func (i Installation) WatchNamespaces() []string {
-	for _, c := range i.Deployment.Spec.Template.Spec.Containers {
-		for _, a := range c.Args {
-			if v, ok := strings.CutPrefix(a, "--watch-namespaces="); ok && v != "" {
-				return strings.Split(v, ",")
+	for _, container := range i.Deployment.Spec.Template.Spec.Containers {
+		for _, arg := range container.Args {
+			if value, ok := strings.CutPrefix(arg, "--watch-namespaces="); ok && value != "" {
+				return strings.Split(value, ",")
 			}
 		}
 	}
@@ -144,21 +143,21 @@ func (i Installation) Watches(namespace string) bool {
 	return len(w) == 0 || slices.Contains(w, namespace)
 }
 
-// Overlaps returns a namespace that is in watch and that this operator watches too. It returns "every namespace" if
-// either watches all, and "" if there is no overlap.
+// Overlaps names the namespaces that are in watch and that this operator watches too. An empty list stands for all
+// namespaces. It returns "every namespace" if both lists are empty, and "" if there is no overlap.
 func (i Installation) Overlaps(watch []string) string {
-	mine := i.WatchNamespaces()
-	if len(mine) == 0 || len(watch) == 0 {
-		if len(mine) == 0 && len(watch) == 0 {
+	watched := i.WatchNamespaces()
+	if len(watched) == 0 || len(watch) == 0 {
+		if len(watched) == 0 && len(watch) == 0 {
 			return "every namespace"
 		}
 
-		return strings.Join(append(slices.Clone(mine), watch...), ", ")
+		return strings.Join(append(slices.Clone(watched), watch...), ", ")
 	}
 
 	var both []string
 	for _, ns := range watch {
-		if slices.Contains(mine, ns) {
+		if slices.Contains(watched, ns) {
 			both = append(both, ns)
 		}
 	}

@@ -41,21 +41,22 @@ func prunableKinds() []schema.GroupVersionKind {
 // to the operator's ServiceAccount. skipped names the kinds that the user may not list.
 func Leftovers(
 	ctx context.Context,
-	c client.Client,
+	kube client.Client,
 	namespace string,
 	rendered []*unstructured.Unstructured,
 ) (left []*unstructured.Unstructured, skipped []string, err error) {
 	wanted := map[string]bool{}
-	for _, u := range rendered {
-		wanted[objectID(u)] = true
+	for _, object := range rendered {
+		wanted[objectID(object)] = true
 	}
 
-	bound := map[string]bool{}
+	// Bindings are listed before roles, so boundRoles is complete when the roles are checked.
+	boundRoles := map[string]bool{}
 	for _, gvk := range prunableKinds() {
 		list := &unstructured.UnstructuredList{}
 		list.SetGroupVersionKind(gvk.GroupVersion().WithKind(gvk.Kind + "List"))
 
-		err := c.List(ctx, list, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue})
+		err := kube.List(ctx, list, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue})
 		switch {
 		case manifests.NoSuchKind(err) && slices.Contains(manifests.MonitoringKinds(), gvk):
 			continue // most clusters do not have these kinds
@@ -67,11 +68,13 @@ func Leftovers(
 		}
 
 		for i := range list.Items {
-			u := &list.Items[i]
-			u.SetGroupVersionKind(gvk)
+			object := &list.Items[i]
+			object.SetGroupVersionKind(gvk)
 
-			if belongsToInstallation(u, namespace, bound) && !wanted[objectID(u)] && OwnerOf(u) == nil {
-				left = append(left, u)
+			if belongsToInstallation(object, namespace, boundRoles) &&
+				!wanted[objectID(object)] &&
+				OwnerOf(object) == nil {
+				left = append(left, object)
 			}
 		}
 	}
@@ -79,51 +82,54 @@ func Leftovers(
 	return left, skipped, nil
 }
 
-// belongsToInstallation reports whether an object belongs to the installation in this namespace. bound collects the roles that are bound
-// to the operator's ServiceAccount.
-func belongsToInstallation(u *unstructured.Unstructured, namespace string, bound map[string]bool) bool {
-	label, labelled := u.GetLabels()[manifests.LabelInstallation]
-	mine := label == namespace
-	if !labelled {
-		mine = u.GetNamespace() == namespace
+// belongsToInstallation reports whether an object belongs to the installation in this namespace. boundRoles collects
+// the roles that are bound to the operator's ServiceAccount.
+func belongsToInstallation(object *unstructured.Unstructured, namespace string, boundRoles map[string]bool) bool {
+	label, labeled := object.GetLabels()[manifests.LabelInstallation]
+	belongs := label == namespace
+	if !labeled {
+		belongs = object.GetNamespace() == namespace
 	}
 
-	switch u.GetKind() {
+	switch object.GetKind() {
 	case "ClusterRoleBinding", "RoleBinding":
-		if !labelled && !mine {
-			mine = bindsAccount(u, namespace)
+		if !labeled && !belongs {
+			belongs = bindsAccount(object, namespace)
 		}
 
-		if mine {
-			kind, _, _ := unstructured.NestedString(u.Object, "roleRef", "kind")
-			name, _, _ := unstructured.NestedString(u.Object, "roleRef", "name")
+		if belongs {
+			kind, _, _ := unstructured.NestedString(object.Object, "roleRef", "kind")
+			name, _, _ := unstructured.NestedString(object.Object, "roleRef", "name")
 
-			in := u.GetNamespace()
+			roleNamespace := object.GetNamespace()
 			if kind == "ClusterRole" {
-				in = ""
+				roleNamespace = ""
 			}
 
-			bound[kind+"/"+in+"/"+name] = true
+			boundRoles[kind+"/"+roleNamespace+"/"+name] = true
 		}
 	case "ClusterRole", "Role":
-		if !labelled && !mine {
-			mine = bound[u.GetKind()+"/"+u.GetNamespace()+"/"+u.GetName()]
+		if !labeled && !belongs {
+			belongs = boundRoles[object.GetKind()+"/"+object.GetNamespace()+"/"+object.GetName()]
 		}
 	}
 
-	return mine
+	return belongs
 }
 
-func bindsAccount(u *unstructured.Unstructured, namespace string) bool {
-	subjects, _, _ := unstructured.NestedSlice(u.Object, "subjects")
+// bindsAccount reports whether a binding has the operator's ServiceAccount in this namespace as a subject.
+func bindsAccount(binding *unstructured.Unstructured, namespace string) bool {
+	subjects, _, _ := unstructured.NestedSlice(binding.Object, "subjects")
 
 	return slices.ContainsFunc(subjects, func(s any) bool {
-		m, ok := s.(map[string]any)
+		subject, ok := s.(map[string]any)
 
-		return ok &&
-			m["kind"] == rbacv1.ServiceAccountKind &&
-			m["name"] == manifests.Name &&
-			m["namespace"] == namespace
+		if !ok || subject["kind"] != rbacv1.ServiceAccountKind {
+			return false
+		}
+
+		return subject["name"] == manifests.Name &&
+			subject["namespace"] == namespace
 	})
 }
 
@@ -136,23 +142,23 @@ func objectID(u *unstructured.Unstructured) string {
 // failures in one error.
 func Remove(
 	ctx context.Context,
-	c client.Client,
+	kube client.Client,
 	objects []*unstructured.Unstructured,
-	report func(u *unstructured.Unstructured, result string),
+	report func(object *unstructured.Unstructured, result string),
 ) error {
 	var errs []error
-	for _, u := range objects {
+	for _, object := range objects {
 		result := "deleted"
-		if err := c.Delete(ctx, u, client.PropagationPolicy("Foreground")); err != nil {
+		if err := kube.Delete(ctx, object, client.PropagationPolicy("Foreground")); err != nil {
 			if !manifests.NoSuchKind(err) { // the object's CRD may have been deleted first
-				errs = append(errs, fmt.Errorf("delete %s: %w", manifests.Describe(u), err))
+				errs = append(errs, fmt.Errorf("delete %s: %w", manifests.Describe(object), err))
 				continue
 			}
 
 			result = "not found"
 		}
 
-		report(u, result)
+		report(object, result)
 	}
 
 	return errors.Join(errs...)

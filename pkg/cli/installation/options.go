@@ -18,39 +18,42 @@ import (
 // kept none, read off the Deployment that runs.
 func (i Installation) Options() manifests.Options {
 	if i.Settings != nil {
-		o := i.Settings.Options
-		o.Namespace = i.Namespace
+		options := i.Settings.Options
+		options.Namespace = i.Namespace
 
-		return o
+		return options
 	}
 
-	o := manifests.Default()
-	o.Namespace, o.Image, o.WatchNamespaces = i.Namespace, i.Image, i.WatchNamespaces()
-	if r := i.Deployment.Spec.Replicas; r != nil {
-		o.Replicas = *r
+	options := manifests.Default()
+	options.Namespace = i.Namespace
+	options.Image = i.Image
+	options.WatchNamespaces = i.WatchNamespaces()
+
+	if replicas := i.Deployment.Spec.Replicas; replicas != nil {
+		options.Replicas = *replicas
 	}
 
 	pod := i.Deployment.Spec.Template.Spec
 
-	o.NodeSelector = pod.NodeSelector
-	o.Tolerations = pod.Tolerations
-	for _, s := range pod.ImagePullSecrets {
-		o.ImagePullSecrets = append(o.ImagePullSecrets, s.Name)
+	options.NodeSelector = pod.NodeSelector
+	options.Tolerations = pod.Tolerations
+	for _, secret := range pod.ImagePullSecrets {
+		options.ImagePullSecrets = append(options.ImagePullSecrets, secret.Name)
 	}
 
-	for _, c := range pod.Containers {
-		if c.ImagePullPolicy != "" {
-			o.ImagePullPolicy = c.ImagePullPolicy
+	for _, container := range pod.Containers {
+		if container.ImagePullPolicy != "" {
+			options.ImagePullPolicy = container.ImagePullPolicy
 		}
 
-		for _, a := range c.Args {
-			if v, ok := strings.CutPrefix(a, "--log-level="); ok {
-				o.LogLevel = v
+		for _, arg := range container.Args {
+			if level, ok := strings.CutPrefix(arg, "--log-level="); ok {
+				options.LogLevel = level
 			}
 		}
 	}
 
-	return o
+	return options
 }
 
 // NextImage returns the image of this plugin's version in the same registry. An image whose tag is not a version is a
@@ -61,13 +64,13 @@ func NextImage(image string) (next string, kept bool) {
 		return image, true
 	}
 
-	i := strings.LastIndex(image, ":")
+	colon := strings.LastIndex(image, ":")
 	prefix := ""
-	if strings.HasPrefix(image[i+1:], "v") {
+	if strings.HasPrefix(image[colon+1:], "v") {
 		prefix = "v"
 	}
 
-	return image[:i+1] + prefix + version.Get().Version, false
+	return image[:colon+1] + prefix + version.Get().Version, false
 }
 
 // UnknownOptions is the warning for an installation without settings.
@@ -80,27 +83,28 @@ func (i Installation) UnknownOptions() string {
 // that was deleted without uninstall, for which present is nil.
 func Earlier(
 	ctx context.Context,
-	c client.Reader,
+	reader client.Reader,
 	namespace string,
 	present *Installation,
-	p cmdline.Program,
+	program cmdline.Program,
 ) (*manifests.Options, error) {
 	if present != nil {
 		return new(present.Options()), nil
 	}
 
-	var cm corev1.ConfigMap
-	if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.SettingsName}, &cm); err != nil ||
-		cm.DeletionTimestamp != nil {
+	var configMap corev1.ConfigMap
+	err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.SettingsName}, &configMap)
+	if err != nil || configMap.DeletionTimestamp != nil {
 		return nil, Explain(client.IgnoreNotFound(err))
 	}
 
-	s, err := manifests.ReadSettings(&cm)
+	settings, err := manifests.ReadSettings(&configMap)
 	if err != nil {
 		return nil, exit.Errorf(exit.Refused,
-			"note them, and give them as flags after: "+p.Kubectl("delete configmap %s -n %s", cm.Name, namespace),
+			"note them, and give them as flags after: "+
+				program.Kubectl("delete configmap %s -n %s", configMap.Name, namespace),
 			"cannot keep the options of an earlier installation: %w", err)
 	}
 
-	return &s.Options, nil
+	return &settings.Options, nil
 }

@@ -20,9 +20,9 @@ type Owner struct {
 
 // OwnerOf recognizes Helm, OLM, Argo CD and Flux by the metadata that they set, or returns nil. Flux and Argo CD take
 // precedence over Helm, because they install Helm charts.
-func OwnerOf(o client.Object) *Owner {
-	labels := o.GetLabels()
-	tool := gitops.MarkedOwner(o)
+func OwnerOf(object client.Object) *Owner {
+	labels := object.GetLabels()
+	tool := gitops.MarkedOwner(object)
 	if labels["olm.owner"] != "" && (tool == nil || tool.Tool == gitops.Helm) {
 		return &Owner{
 			Tool:    "OLM",
@@ -35,8 +35,8 @@ func OwnerOf(o client.Object) *Owner {
 		return &Owner{Tool: string(tool.Tool), Object: tool.Object(), Upgrade: upgradeHint(tool)}
 	}
 
-	for k := range labels {
-		if strings.HasPrefix(k, "operators.coreos.com/") {
+	for label := range labels {
+		if strings.HasPrefix(label, "operators.coreos.com/") {
 			return &Owner{
 				Tool:    "OLM",
 				Object:  "",
@@ -48,19 +48,20 @@ func OwnerOf(o client.Object) *Owner {
 	return nil
 }
 
-func upgradeHint(o *gitops.Owner) string {
+// upgradeHint says how to change the operator's version with the tool that manages it.
+func upgradeHint(owner *gitops.Owner) string {
 	switch {
-	case o.Kind == gitops.HelmRelease:
-		return "change spec.chart.spec.version of " + o.Object()
-	case o.Kind == gitops.Kustomization:
-		return "change the manifests in the repository of " + o.Object()
-	case o.Kind == gitops.Application:
-		return "change the version in the source of " + o.Object()
-	case o.Name == "":
+	case owner.Kind == gitops.HelmRelease:
+		return "change spec.chart.spec.version of " + owner.Object()
+	case owner.Kind == gitops.Kustomization:
+		return "change the manifests in the repository of " + owner.Object()
+	case owner.Kind == gitops.Application:
+		return "change the version in the source of " + owner.Object()
+	case owner.Name == "":
 		return "use helm upgrade"
 	}
 
-	return "helm upgrade " + o.Name + " kubectl-mssql-VERSION.tgz -n " + o.Namespace
+	return "helm upgrade " + owner.Name + " kubectl-mssql-VERSION.tgz -n " + owner.Namespace
 }
 
 // String names the tool and its object.

@@ -18,24 +18,30 @@ type pullTracker struct {
 	checkedBefore bool
 }
 
-// checkPods checks the pods of the Deployment's current template for pull failures, and ignores older pods. A pod that is
-// already failing at the first check is left from an earlier command, and its kubelet may wait five minutes before it
-// retries. see deletes that pod, so that a corrected Secret or image takes effect at once.
+// checkPods checks the pods of the Deployment's current template for pull failures, and ignores older pods. A pod that
+// is already failing at the first check is left from an earlier command, and its kubelet may wait five minutes before
+// it retries. checkPods deletes that pod, so that a corrected Secret or image takes effect at once.
 func (p *pullTracker) checkPods(
 	ctx context.Context,
-	c client.Client,
-	d *appsv1.Deployment,
+	kube client.Client,
+	deployment *appsv1.Deployment,
 	pods []corev1.Pod,
 	now time.Time,
 ) (imagepull.Failure, imagepull.Verdict) {
-	first := !p.checkedBefore
+	isFirstCheck := !p.checkedBefore
 	p.checkedBefore = true
 	pods = slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool {
-		if !pullsLikeTemplate(&pod.Spec, &d.Spec.Template.Spec) {
+		if !pullsLikeTemplate(&pod.Spec, &deployment.Spec.Template.Spec) {
 			return true
 		}
 
-		return first && failsToPull(pod) && c.Delete(ctx, &pod, client.Preconditions{UID: &pod.UID}) == nil
+		if !isFirstCheck || !failsToPull(pod) {
+			return false
+		}
+
+		err := kube.Delete(ctx, &pod, client.Preconditions{UID: &pod.UID})
+
+		return err == nil
 	})
 
 	return p.watch.See(pods, now)
@@ -57,9 +63,10 @@ func pullsLikeTemplate(pod, template *corev1.PodSpec) bool {
 	}
 
 	for _, want := range template.Containers {
-		if !slices.ContainsFunc(pod.Containers, func(c corev1.Container) bool {
+		matches := func(c corev1.Container) bool {
 			return c.Name == want.Name && c.ImagePullPolicy == want.ImagePullPolicy && slices.Equal(c.Args, want.Args)
-		}) {
+		}
+		if !slices.ContainsFunc(pod.Containers, matches) {
 			return false
 		}
 	}

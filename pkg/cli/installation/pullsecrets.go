@@ -16,54 +16,60 @@ import (
 // LacksPullSecret says why the next pod of a group or instance may not start, and what helps: the
 // operator's image needs a pull Secret, the pods of SQL Server pull that image too, and the resource
 // names none. Both texts are empty when all is well.
-func LacksPullSecret(o manifests.Options, resource client.Object, p cmdline.Program) (problem, remedy string) {
+func LacksPullSecret(
+	options manifests.Options,
+	resource client.Object,
+	program cmdline.Program,
+) (problem, remedy string) {
 	var name string
-	switch r := resource.(type) {
+	switch server := resource.(type) {
 	case *v1alpha1.SQLServerAvailabilityGroup:
-		if len(r.Spec.ImagePullSecrets) == 0 {
-			name = "sqlag/" + r.Name
+		if len(server.Spec.ImagePullSecrets) == 0 {
+			name = "sqlag/" + server.Name
 		}
 	case *v1alpha1.SQLServerInstance:
-		if len(r.Spec.ImagePullSecrets) == 0 {
-			name = "sqli/" + r.Name
+		if len(server.Spec.ImagePullSecrets) == 0 {
+			name = "sqli/" + server.Name
 		}
 	}
 
-	if name == "" || len(o.ImagePullSecrets) == 0 {
+	if name == "" || len(options.ImagePullSecrets) == 0 {
 		return "", ""
 	}
 
 	namespace := resource.GetNamespace()
-	secret := o.ImagePullSecrets[0]
+	secret := options.ImagePullSecrets[0]
 
-	return fmt.Sprintf(
-			"%s in namespace %s names no pull Secret, but the operator's image needs one, "+
-				"so its next pod may not start", name, namespace,
-		),
-		fmt.Sprintf("create the Secret %s in namespace %s unless it exists; this then restarts nothing: %s",
-			secret, namespace, imagepull.NameSecret(p, namespace, name, secret))
+	problem = fmt.Sprintf(
+		"%s in namespace %s names no pull Secret, but the operator's image needs one, "+
+			"so its next pod may not start", name, namespace,
+	)
+	remedy = fmt.Sprintf("create the Secret %s in namespace %s unless it exists; this then restarts nothing: %s",
+		secret, namespace, imagepull.NameSecret(program, namespace, name, secret))
+
+	return problem, remedy
 }
 
 // WarnOfPullSecrets prints a warning for the groups and instances of an operator that lack a pull Secret. Their running
 // pods do not show the problem.
 func WarnOfPullSecrets(
 	ctx context.Context,
-	c client.Reader,
-	o manifests.Options,
-	p cmdline.Program,
+	reader client.Reader,
+	options manifests.Options,
+	program cmdline.Program,
 	report *ui.Progress,
 ) {
-	if len(o.ImagePullSecrets) == 0 {
+	if len(options.ImagePullSecrets) == 0 {
 		return
 	}
 
-	namespaces := o.WatchNamespaces
+	namespaces := options.WatchNamespaces
 	if len(namespaces) == 0 {
 		namespaces = []string{""}
 	}
 
 	warn := func(resource client.Object) {
-		if problem, remedy := LacksPullSecret(o, resource, p); problem != "" {
+		if problem, remedy := LacksPullSecret(options, resource, program); problem != "" {
 			report.Warn("%s; %s", problem, remedy)
 		}
 	}
@@ -71,7 +77,7 @@ func WarnOfPullSecrets(
 		var groups v1alpha1.SQLServerAvailabilityGroupList
 		var instances v1alpha1.SQLServerInstanceList
 		for _, list := range []client.ObjectList{&groups, &instances} {
-			if err := c.List(ctx, list, client.InNamespace(namespace)); err != nil && !manifests.NoSuchKind(err) {
+			if err := reader.List(ctx, list, client.InNamespace(namespace)); err != nil && !manifests.NoSuchKind(err) {
 				report.Warn(
 					"cannot tell whether the groups and instances name a pull Secret for the operator's image: %v", err,
 				)

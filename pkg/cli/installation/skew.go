@@ -40,12 +40,12 @@ const skewTimeout = 3 * time.Second
 // CompareVersions compares a plugin with an operator. Versions that cannot be parsed count as compatible. upgrade is
 // the command that upgrades the operator.
 func CompareVersions(plugin, operator, upgrade string) Skew {
-	p, err := Parse(plugin)
+	pluginVersion, err := Parse(plugin)
 	if err != nil {
 		return Skew{}
 	}
 
-	o, err := Parse(operator)
+	operatorVersion, err := Parse(operator)
 	if err != nil {
 		return Skew{}
 	}
@@ -54,16 +54,16 @@ func CompareVersions(plugin, operator, upgrade string) Skew {
 
 	older := "plugin"
 	hint := "install the plugin of version " + operator
-	if o.LessThan(p) {
+	if operatorVersion.LessThan(pluginVersion) {
 		older = "operator"
 		hint = "upgrade the operator: " + upgrade
 	}
 
-	apart := int(p.Minor()) - int(o.Minor())
+	minorDistance := int(pluginVersion.Minor()) - int(operatorVersion.Minor())
 	switch {
-	case p.Major() != o.Major():
+	case pluginVersion.Major() != operatorVersion.Major():
 		return Skew{Level: Incompatible, Message: text + ": different major versions", Hint: hint}
-	case apart > 1 || apart < -1:
+	case minorDistance > 1 || minorDistance < -1:
 		return Skew{
 			Level:   Apart,
 			Message: fmt.Sprintf("%s: the %s is more than one minor version behind", text, older),
@@ -94,7 +94,7 @@ func (i Installation) UpgradeCommand(program cmdline.Program) string {
 // with an older operator. It returns nil if the operator's version cannot be read.
 func RequireRequestAPI(
 	ctx context.Context,
-	c client.Reader,
+	reader client.Reader,
 	namespace string,
 	program cmdline.Program,
 	need int,
@@ -102,7 +102,7 @@ func RequireRequestAPI(
 	ctx, cancel := context.WithTimeout(ctx, skewTimeout)
 	defer cancel()
 
-	found, err := Find(ctx, c)
+	found, err := Find(ctx, reader)
 	if err != nil {
 		return nil // the operator's answer to the request tells the same
 	}
@@ -111,11 +111,12 @@ func RequireRequestAPI(
 }
 
 func requireRequestAPI(found []Installation, namespace string, program cmdline.Program, need int) error {
-	for _, i := range found {
-		if i.Watches(namespace) && i.Settings != nil && i.Settings.RequestAPI != 0 && i.Settings.RequestAPI < need {
-			return exit.Errorf(exit.Incompatible, "upgrade the operator: "+i.UpgradeCommand(program),
+	for _, operator := range found {
+		supportKnown := operator.Settings != nil && operator.Settings.RequestAPI != 0
+		if operator.Watches(namespace) && supportKnown && operator.Settings.RequestAPI < need {
+			return exit.Errorf(exit.Incompatible, "upgrade the operator: "+operator.UpgradeCommand(program),
 				"the operator in namespace %s has version %s, which does not support this request",
-				i.Namespace, i.Version)
+				operator.Namespace, operator.Version)
 		}
 	}
 
@@ -125,48 +126,49 @@ func requireRequestAPI(found []Installation, namespace string, program cmdline.P
 // CheckSkew compares the plugin with the operator that watches the current namespace. It warns on standard error if
 // they are more than one minor version apart, and returns an error with exit code 11 if they are incompatible. It
 // ignores failed reads, which the verb itself reports.
-func CheckSkew(ctx context.Context, f factory.Factory, s *iostreams.IOStreams) error {
-	ns, _, err := f.Namespace()
+func CheckSkew(ctx context.Context, f factory.Factory, streams *iostreams.IOStreams) error {
+	namespace, _, err := f.Namespace()
 	if err != nil {
 		return nil //nolint:nilerr // the verb reports this error
 	}
 
-	c, err := f.Client()
+	kube, err := f.Client()
 	if err != nil {
 		return nil //nolint:nilerr // the verb reports this error
 	}
 
-	return checkSkew(ctx, c, ns, f.Program(), s)
+	return checkSkew(ctx, kube, namespace, f.Program(), streams)
 }
 
 func checkSkew(
 	ctx context.Context,
-	c client.Reader,
+	reader client.Reader,
 	namespace string,
 	program cmdline.Program,
-	s *iostreams.IOStreams,
+	streams *iostreams.IOStreams,
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, skewTimeout)
 	defer cancel()
 
-	found, err := Find(ctx, c)
+	found, err := Find(ctx, reader)
 	if err != nil {
 		return nil // the verb reports missing permissions and network errors
 	}
 
-	for _, i := range found {
-		if !i.Watches(namespace) {
+	for _, operator := range found {
+		if !operator.Watches(namespace) {
 			continue
 		}
 
-		switch v := SkewOf(i, program); v.Level {
+		switch skew := SkewOf(operator, program); skew.Level {
 		case Incompatible:
-			return exit.Errorf(exit.Incompatible, v.Hint,
+			return exit.Errorf(exit.Incompatible, skew.Hint,
 				"the plugin and operator versions are incompatible: %s (operator in namespace %s)",
-				v.Message, i.Namespace)
+				skew.Message, operator.Namespace)
 		case Apart:
-			fmt.Fprintf(s.ErrOut, "%s %s; %s\n",
-				iostreams.Paint(s.ColorErr(), iostreams.StyleYellow, s.Mark(iostreams.MarkWarn)), v.Message, v.Hint)
+			fmt.Fprintf(streams.ErrOut, "%s %s; %s\n",
+				iostreams.Paint(streams.ColorErr(), iostreams.StyleYellow, streams.Mark(iostreams.MarkWarn)),
+				skew.Message, skew.Hint)
 		case Fits:
 		}
 	}

@@ -20,42 +20,42 @@ const firstWithVolumes = "0.3.0-0"
 
 // KeepVolumes refuses an operator that would replace pods with pods that lack their volumes for logs,
 // tempdb and backups.
-func KeepVolumes(ctx context.Context, c client.Reader, next manifests.Options) error {
-	to := manifests.ImageVersion(next.Image)
-	if !isOlder(to, firstWithVolumes) {
+func KeepVolumes(ctx context.Context, reader client.Reader, next manifests.Options) error {
+	nextVersion := manifests.ImageVersion(next.Image)
+	if !isOlder(nextVersion, firstWithVolumes) {
 		return nil
 	}
 
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	var instances v1alpha1.SQLServerInstanceList
 	for _, list := range []client.ObjectList{&groups, &instances} {
-		if err := c.List(ctx, list); err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err) {
-			return fmt.Errorf("look for resources with volumes that version %s does not know: %w", to, err)
+		if err := reader.List(ctx, list); err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err) {
+			return fmt.Errorf("look for resources with volumes that version %s does not know: %w", nextVersion, err)
 		}
 	}
 
-	var users []string
+	var affected []string
 
-	add := func(o client.Object, storage *v1alpha1.StorageSpec) {
-		if len(storage.AllVolumes()) > 1 &&
-			(len(next.WatchNamespaces) == 0 || slices.Contains(next.WatchNamespaces, o.GetNamespace())) {
-			users = append(users, client.ObjectKeyFromObject(o).String())
+	addIfAffected := func(server client.Object, storage *v1alpha1.StorageSpec) {
+		watched := len(next.WatchNamespaces) == 0 || slices.Contains(next.WatchNamespaces, server.GetNamespace())
+		if len(storage.AllVolumes()) > 1 && watched {
+			affected = append(affected, client.ObjectKeyFromObject(server).String())
 		}
 	}
 	for i := range groups.Items {
-		add(&groups.Items[i], &groups.Items[i].Spec.Storage)
+		addIfAffected(&groups.Items[i], &groups.Items[i].Spec.Storage)
 	}
 
 	for i := range instances.Items {
-		add(&instances.Items[i], &instances.Items[i].Spec.Storage)
+		addIfAffected(&instances.Items[i], &instances.Items[i].Spec.Storage)
 	}
 
-	if len(users) == 0 {
+	if len(affected) == 0 {
 		return nil
 	}
 
 	return exit.Errorf(exit.Refused,
 		"use version 0.3.0 or newer, or remove the tempdb and backup volumes first; a log volume cannot be removed",
 		"an operator of version %s would restart servers without the volumes in their spec.storage.volumes: %s",
-		to, humanize.Names(users))
+		nextVersion, humanize.Names(affected))
 }

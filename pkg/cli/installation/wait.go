@@ -29,83 +29,82 @@ const diagnosisTimeout = 5 * time.Second
 // pulled, Wait returns early with the same exit code.
 func Wait(
 	ctx context.Context,
-	c client.Client,
+	kube client.Client,
 	f factory.Factory,
 	namespace string,
 	timeout time.Duration,
 	report *ui.Progress,
 ) error {
-	waiting, cancel := context.WithTimeout(ctx, timeout)
+	waitCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	ticker := f.Clock().NewTicker(500 * time.Millisecond)
 	defer ticker.Stop()
 
-	last := "the Deployment cannot be read"
+	lastState := "the Deployment cannot be read"
 	var images pullTracker
 	for {
-		var d appsv1.Deployment
-		err := c.Get(waiting, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &d)
+		var deployment appsv1.Deployment
+		err := kube.Get(waitCtx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &deployment)
 		switch {
 		case err == nil:
 			wanted := int32(1)
-			if d.Spec.Replicas != nil {
-				wanted = *d.Spec.Replicas
+			if deployment.Spec.Replicas != nil {
+				wanted = *deployment.Spec.Replicas
 			}
 
-			st := d.Status
-			if st.ObservedGeneration >= d.Generation &&
-				st.UpdatedReplicas == wanted &&
-				st.AvailableReplicas == wanted &&
-				st.Replicas == wanted {
+			status := deployment.Status
+			onlyUpdatedPods := status.UpdatedReplicas == wanted && status.Replicas == wanted
+			if status.ObservedGeneration >= deployment.Generation && onlyUpdatedPods && status.AvailableReplicas == wanted {
 				return nil
 			}
 
-			last = fmt.Sprintf("%d of %d controllers ready, %d updated",
-				st.AvailableReplicas, wanted, st.UpdatedReplicas)
-			pods := controllerPods(waiting, c, namespace)
-			switch failure, verdict := images.checkPods(waiting, c, &d, pods, f.Clock().Now()); verdict {
+			lastState = fmt.Sprintf("%d of %d controllers ready, %d updated",
+				status.AvailableReplicas, wanted, status.UpdatedReplicas)
+			pods := controllerPods(waitCtx, kube, namespace)
+			switch failure, verdict := images.checkPods(waitCtx, kube, &deployment, pods, f.Clock().Now()); verdict {
 			case imagepull.Hopeless:
 				return exit.With(exit.Timeout, failure.ForOperator(f.Program()), failure)
 			case imagepull.Retrying:
 				report.Step("waiting for the controllers: %s", failure.Retrying())
 			case imagepull.Fine:
-				report.Step("waiting for the controllers: %s%s",
-					last, inParentheses(waitingReason(slices.DeleteFunc(pods, failsToPull))))
+				reason := waitingReason(slices.DeleteFunc(pods, failsToPull))
+				report.Step("waiting for the controllers: %s%s", lastState, inParentheses(reason))
 			}
-		case waiting.Err() == nil && !apierrors.IsNotFound(err):
+		case waitCtx.Err() == nil && !apierrors.IsNotFound(err):
 			report.Step("waiting for the controllers: %v", err)
 		}
 
 		select {
-		case <-waiting.Done():
+		case <-waitCtx.Done():
 			if errors.Is(ctx.Err(), context.Canceled) {
 				return exit.Errorf(exit.Interrupted, "run the same command again to continue",
 					"interrupted; the applied manifests are kept")
 			}
 
-			return timeoutError(ctx, c, f.Program(), namespace, timeout, last)
+			return timeoutError(ctx, kube, f.Program(), namespace, timeout, lastState)
 		case <-ticker.C():
 		}
 	}
 }
 
+// timeoutError returns the error of a wait that has timed out, with what the pods and the events say about the cause.
 func timeoutError(
 	ctx context.Context,
-	c client.Client,
+	kube client.Client,
 	program cmdline.Program,
 	namespace string,
 	timeout time.Duration,
-	last string,
+	lastState string,
 ) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), diagnosisTimeout)
 	defer cancel()
 
-	text := last
-	if why := waitingReason(controllerPods(ctx, c, namespace)); why != "" {
+	text := lastState
+	if why := waitingReason(controllerPods(ctx, kube, namespace)); why != "" {
 		text += "; " + why
 	}
 
-	if event := lastEvent(ctx, c, namespace); event != "" {
+	if event := lastEvent(ctx, kube, namespace); event != "" {
 		text += "; last event: " + event
 	}
 
@@ -146,20 +145,17 @@ func waitingReason(pods []corev1.Pod) string {
 }
 
 // PodWaits is why a pod does not run yet, as the kubelet or the scheduler reports it; empty if there is no problem.
-func PodWaits(p *corev1.Pod) string {
-	for _, list := range [][]corev1.ContainerStatus{p.Status.InitContainerStatuses, p.Status.ContainerStatuses} {
-		for _, cs := range list {
-			if w := cs.State.Waiting; w != nil &&
-				w.Reason != "ContainerCreating" &&
-				w.Reason != "PodInitializing" &&
-				w.Reason != "" {
-				text := w.Reason
-				if w.Message != "" {
-					text += ": " + w.Message
+func PodWaits(pod *corev1.Pod) string {
+	for _, list := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
+		for _, container := range list {
+			if waiting := container.State.Waiting; waiting != nil && !isOrdinaryWait(waiting.Reason) {
+				text := waiting.Reason
+				if waiting.Message != "" {
+					text += ": " + waiting.Message
 				}
 
-				if t := cs.LastTerminationState.Terminated; t != nil {
-					text += fmt.Sprintf(" (it ended with exit code %d, %s)", t.ExitCode, t.Reason)
+				if terminated := container.LastTerminationState.Terminated; terminated != nil {
+					text += fmt.Sprintf(" (it ended with exit code %d, %s)", terminated.ExitCode, terminated.Reason)
 				}
 
 				return text
@@ -167,7 +163,7 @@ func PodWaits(p *corev1.Pod) string {
 		}
 	}
 
-	for _, cond := range p.Status.Conditions {
+	for _, cond := range pod.Status.Conditions {
 		if cond.Type == corev1.PodScheduled && cond.Status == corev1.ConditionFalse {
 			return cond.Message
 		}
@@ -176,22 +172,27 @@ func PodWaits(p *corev1.Pod) string {
 	return ""
 }
 
-// lastEvent is the newest warning about the operator's pods, replica sets or Deployment.
-func lastEvent(ctx context.Context, c client.Client, namespace string) string {
+// isOrdinaryWait reports whether a container waits for a reason that is part of every start.
+func isOrdinaryWait(reason string) bool {
+	return reason == "ContainerCreating" || reason == "PodInitializing" || reason == ""
+}
+
+// lastEvent returns the newest warning in the operator's namespace, or "".
+func lastEvent(ctx context.Context, kube client.Client, namespace string) string {
 	var events corev1.EventList
-	if err := c.List(ctx, &events, client.InNamespace(namespace)); err != nil {
+	if err := kube.List(ctx, &events, client.InNamespace(namespace)); err != nil {
 		return ""
 	}
 
 	var newest *corev1.Event
 	for i := range events.Items {
-		e := &events.Items[i]
-		if e.Type != corev1.EventTypeWarning {
+		event := &events.Items[i]
+		if event.Type != corev1.EventTypeWarning {
 			continue
 		}
 
-		if newest == nil || eventTime(e).After(eventTime(newest)) {
-			newest = e
+		if newest == nil || eventTime(event).After(eventTime(newest)) {
+			newest = event
 		}
 	}
 
