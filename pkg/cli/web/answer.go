@@ -10,7 +10,7 @@ import (
 // answer is View.Answer.
 type answer func(url.Values) (template.HTML, error)
 
-func (a answer) serve(w http.ResponseWriter, r *http.Request) {
+func (a answer) serveAnswer(w http.ResponseWriter, r *http.Request) {
 	if a == nil {
 		http.Error(w, "The page has no picture to answer from.", http.StatusServiceUnavailable)
 		return

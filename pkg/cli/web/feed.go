@@ -19,9 +19,9 @@ import (
 const (
 	// lookTimeout limits one call of a Look.
 	lookTimeout = 20 * time.Second
-	// linger is how long a feed outlives its last tab. It bridges a reload, and the time between a
+	// feedGracePeriod is how long a feed outlives its last tab. It bridges a reload, and the time between a
 	// document and its stream.
-	linger = 5 * time.Second
+	feedGracePeriod = 5 * time.Second
 )
 
 // picture is what a tab shows. It is the data of the event "page".
@@ -34,11 +34,11 @@ type picture struct {
 type frame struct {
 	// picture and seen are from the last look that succeeded. Both are zero before the first.
 	picture
-	seen time.Time
+	renderedAt time.Time
 	// answer belongs to picture. It may be nil.
 	answer answer
-	// trouble is why the last look failed, or "".
-	trouble string
+	// failure is why the last look failed, or "".
+	failure string
 	// next is closed when there is a newer frame.
 	next chan struct{}
 }
@@ -49,27 +49,27 @@ type feed struct {
 	frame frame
 
 	// The remaining fields belong to the mutex of feeds.
-	tabs int
-	idle *time.Timer
-	stop context.CancelFunc
+	tabs      int
+	idleTimer *time.Timer
+	stop      context.CancelFunc
 }
 
-func (f *feed) current() frame {
+func (f *feed) currentFrame() frame {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
 	return f.frame
 }
 
-func (f *feed) run(ctx context.Context, p Page, t Target) {
+func (f *feed) pollPage(ctx context.Context, p Page, t Target) {
 	look := p.Open(ctx, t)
 	for {
-		got, answer, err := take(ctx, look)
+		got, answer, err := renderOnce(ctx, look)
 		if ctx.Err() != nil {
 			return
 		}
 
-		f.publish(got, answer, err)
+		f.publishFrame(got, answer, err)
 
 		select {
 		case <-ctx.Done():
@@ -79,7 +79,7 @@ func (f *feed) run(ctx context.Context, p Page, t Target) {
 	}
 }
 
-func take(ctx context.Context, look Look) (picture, answer, error) {
+func renderOnce(ctx context.Context, look Look) (picture, answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
 
@@ -93,25 +93,25 @@ func take(ctx context.Context, look Look) (picture, answer, error) {
 	return picture{HTML: html, Summary: v.Summary}, v.Answer, err
 }
 
-func (f *feed) publish(p picture, a answer, err error) {
+func (f *feed) publishFrame(p picture, a answer, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
 	if err != nil {
-		f.frame.trouble = explain(err)
+		f.frame.failure = describeFailure(err)
 	} else {
-		f.frame.picture, f.frame.answer, f.frame.seen, f.frame.trouble = p, a, now(), ""
+		f.frame.picture, f.frame.answer, f.frame.renderedAt, f.frame.failure = p, a, wallClockNow(), ""
 	}
 
 	close(f.frame.next)
 	f.frame.next = make(chan struct{})
 }
 
-// now has no monotonic reading, because that clock stands still while a laptop sleeps.
-func now() time.Time { return clock.RealClock{}.Now().Round(0) }
+// wallClockNow has no monotonic reading, because that clock stands still while a laptop sleeps.
+func wallClockNow() time.Time { return clock.RealClock{}.Now().Round(0) }
 
-// explain says why a look failed, and what to do.
-func explain(err error) string {
+// describeFailure says why a look failed, and what to do.
+func describeFailure(err error) string {
 	const silent = "The API server is not responding, and the dashboard keeps trying: "
 	var coded *exit.Error
 
@@ -138,9 +138,9 @@ type feeds struct {
 	byPath map[string]*feed
 }
 
-// join returns the feed of a page, and starts it for the first tab. The tab must call leave. The feed
+// joinFeed returns the feed of a page, and starts it for the first tab. The tab must call leave. The feed
 // also ends with ctx.
-func (fs *feeds) join(ctx context.Context, p Page, t Target) (f *feed, leave func()) {
+func (fs *feeds) joinFeed(ctx context.Context, p Page, t Target) (f *feed, leave func()) {
 	fs.mu.Lock()
 	defer fs.mu.Unlock()
 
@@ -150,7 +150,7 @@ func (fs *feeds) join(ctx context.Context, p Page, t Target) (f *feed, leave fun
 		ctx, stop := context.WithCancel(ctx)
 		f = &feed{frame: frame{next: make(chan struct{})}, stop: stop}
 		fs.byPath[path] = f
-		go f.run(ctx, p, t)
+		go f.pollPage(ctx, p, t)
 	}
 
 	f.tabs++
@@ -160,15 +160,15 @@ func (fs *feeds) join(ctx context.Context, p Page, t Target) (f *feed, leave fun
 		defer fs.mu.Unlock()
 
 		f.tabs--
-		if f.idle != nil {
-			f.idle.Stop()
+		if f.idleTimer != nil {
+			f.idleTimer.Stop()
 		}
 
-		f.idle = time.AfterFunc(linger, func() { fs.retire(path, f) })
+		f.idleTimer = time.AfterFunc(feedGracePeriod, func() { fs.stopIfUnused(path, f) })
 	}
 }
 
-func (fs *feeds) retire(path string, f *feed) {
+func (fs *feeds) stopIfUnused(path string, f *feed) {
 	fs.mu.Lock()
 	defer fs.mu.Unlock()
 

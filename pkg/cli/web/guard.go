@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 )
 
-// policy allows the server's own script and style, and nothing inline.
-const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
+// contentSecurityPolicy allows the server's own script and style, and nothing inline.
+const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 // guard admits only the browser of the user who started the server.
@@ -25,13 +25,13 @@ func newGuard(port int) *guard {
 	return &guard{port: strconv.Itoa(port), token: rand.Text(), ticket: rand.Text(), session: rand.Text()}
 }
 
-// cookie has the port in its name, so that two dashboards do not overwrite each other's session.
-func (g *guard) cookie() string { return "kubectl-mssql-" + g.port }
+// cookieName has the port in its name, so that two dashboards do not overwrite each other's session.
+func (g *guard) cookieName() string { return "kubectl-mssql-" + g.port }
 
-// admit reports whether a request may be served. Otherwise it has written the response.
-func (g *guard) admit(w http.ResponseWriter, r *http.Request) bool {
+// admitRequest reports whether a request may be served. Otherwise it has written the response.
+func (g *guard) admitRequest(w http.ResponseWriter, r *http.Request) bool {
 	for name, value := range map[string]string{
-		"Content-Security-Policy":      policy,
+		"Content-Security-Policy":      contentSecurityPolicy,
 		"X-Content-Type-Options":       "nosniff",
 		"Referrer-Policy":              "no-referrer",
 		"Cache-Control":                "no-store",
@@ -49,16 +49,16 @@ func (g *guard) admit(w http.ResponseWriter, r *http.Request) bool {
 	case r.Method != http.MethodGet:
 		w.Header().Set("Allow", http.MethodGet)
 		http.Error(w, "The dashboard only shows. It changes nothing.", http.StatusMethodNotAllowed)
-	case g.redeem(r.URL.Query().Get("token")):
+	case g.redeemToken(r.URL.Query().Get("token")):
 		http.SetCookie(w, &http.Cookie{
-			Name:     g.cookie(),
+			Name:     g.cookieName(),
 			Value:    g.session,
 			Path:     Root,
 			HttpOnly: true,
 			SameSite: http.SameSiteLaxMode,
 		})
 		http.Redirect(w, r, withoutToken(r), http.StatusSeeOther)
-	case !g.known(r):
+	case !g.hasSession(r):
 		http.Error(w,
 			"Open the address that the dashboard printed in your terminal. Its token changes with each start. "+
 				"After that, your bookmarks work in this browser.", http.StatusForbidden)
@@ -69,13 +69,13 @@ func (g *guard) admit(w http.ResponseWriter, r *http.Request) bool {
 	return false
 }
 
-func (g *guard) redeem(token string) bool {
-	return same(token, g.token) || (same(token, g.ticket) && g.ticketUsed.CompareAndSwap(false, true))
+func (g *guard) redeemToken(token string) bool {
+	return equalInConstantTime(token, g.token) || (equalInConstantTime(token, g.ticket) && g.ticketUsed.CompareAndSwap(false, true))
 }
 
-func (g *guard) known(r *http.Request) bool {
-	for _, c := range r.CookiesNamed(g.cookie()) {
-		if same(c.Value, g.session) {
+func (g *guard) hasSession(r *http.Request) bool {
+	for _, c := range r.CookiesNamed(g.cookieName()) {
+		if equalInConstantTime(c.Value, g.session) {
 			return true
 		}
 	}
@@ -83,7 +83,9 @@ func (g *guard) known(r *http.Request) bool {
 	return false
 }
 
-func same(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
+func equalInConstantTime(a, b string) bool {
+	return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1
+}
 
 // withoutToken returns the address of a request without its token. It names the host, so it cannot lead to another one.
 func withoutToken(r *http.Request) string {

@@ -30,7 +30,7 @@ func Stylesheet(pages ...Page) string {
 	return strings.Join(all, "\n")
 }
 
-func scripts(pages ...Page) string {
+func joinScripts(pages ...Page) string {
 	all := []string{script}
 	for _, p := range pages {
 		all = append(all, p.Script)
@@ -55,8 +55,8 @@ type link struct {
 	Current     bool
 }
 
-func (s *Server) document(p Page, t Target, f frame) (template.HTML, error) {
-	d := document{Root: Root, Title: p.Title, Context: s.site.Context, Trouble: f.trouble, Target: t, Content: f.HTML}
+func (s *Server) renderDocument(p Page, t Target, f frame) (template.HTML, error) {
+	d := document{Root: Root, Title: p.Title, Context: s.site.Context, Trouble: f.failure, Target: t, Content: f.HTML}
 	if t.Name != "" {
 		d.Title = t.Name + " · " + p.Title
 		for _, other := range s.site.Pages {

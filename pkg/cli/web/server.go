@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 )
 
-// firstLook is how long the request for a document waits for a first picture. A later one arrives through the stream.
-const firstLook = 2 * time.Second
+// firstFrameTimeout is how long the request for a document waits for a first picture. A later one arrives through the stream.
+const firstFrameTimeout = 2 * time.Second
 
 // Site is what a Server shows.
 type Site struct {
@@ -50,25 +50,25 @@ func NewServer(ctx context.Context, site Site, port int) *Server {
 		mux:   http.NewServeMux(),
 	}
 	all := append([]Page{site.Fleet}, site.Pages...)
-	s.asset("app.css", "text/css; charset=utf-8", Stylesheet(all...))
-	s.asset("app.js", "text/javascript; charset=utf-8", scripts(all...))
-	s.asset("icon.svg", "image/svg+xml", icon)
+	s.handleAsset("app.css", "text/css; charset=utf-8", Stylesheet(all...))
+	s.handleAsset("app.js", "text/javascript; charset=utf-8", joinScripts(all...))
+	s.handleAsset("icon.svg", "image/svg+xml", icon)
 	s.mux.HandleFunc(Root+"{$}", func(w http.ResponseWriter, r *http.Request) {
-		s.show(w, r, site.Fleet, s.target(site.Namespace, ""))
+		s.servePage(w, r, site.Fleet, s.newTarget(site.Namespace, ""))
 	})
-	s.mux.HandleFunc(Root+"{namespace}/{name}/{slug...}", s.group)
+	s.mux.HandleFunc(Root+"{namespace}/{name}/{slug...}", s.serveGroupPage)
 	s.mux.HandleFunc(Root, s.notFound)
 
 	return s
 }
 
 // Address returns the address of a path with the token, for the user to open.
-func (s *Server) Address(path string) string { return s.address(path, s.guard.token) }
+func (s *Server) Address(path string) string { return s.addressWithToken(path, s.guard.token) }
 
 // AddressOnce is Address with a token that works only once, for the arguments of a process.
-func (s *Server) AddressOnce(path string) string { return s.address(path, s.guard.ticket) }
+func (s *Server) AddressOnce(path string) string { return s.addressWithToken(path, s.guard.ticket) }
 
-func (s *Server) address(path, token string) string {
+func (s *Server) addressWithToken(path, token string) string {
 	return "http://127.0.0.1:" + s.guard.port + path + "?token=" + token
 }
 
@@ -88,24 +88,24 @@ func (s *Server) Serve(l net.Listener) error {
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path == "/" { // the cookie is not sent here
 		http.Redirect(w, r, Root, http.StatusSeeOther)
-	} else if s.guard.admit(w, r) {
+	} else if s.guard.admitRequest(w, r) {
 		s.mux.ServeHTTP(w, r)
 	}
 }
 
-func (s *Server) asset(name, kind, text string) {
+func (s *Server) handleAsset(name, kind, text string) {
 	s.mux.HandleFunc(Root+name, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", kind)
 		_, _ = io.WriteString(w, text) // the tab has gone
 	})
 }
 
-func (s *Server) target(namespace, name string) Target {
+func (s *Server) newTarget(namespace, name string) Target {
 	return Target{Namespace: namespace, Name: name, Self: s.site.Self.In(namespace)}
 }
 
-func (s *Server) group(w http.ResponseWriter, r *http.Request) {
-	t := s.target(r.PathValue("namespace"), r.PathValue("name"))
+func (s *Server) serveGroupPage(w http.ResponseWriter, r *http.Request) {
+	t := s.newTarget(r.PathValue("namespace"), r.PathValue("name"))
 	i := slices.IndexFunc(s.site.Pages, func(p Page) bool { return p.Slug == r.PathValue("slug") })
 	switch {
 	case i < 0 || len(validation.IsDNS1123Label(t.Namespace)) > 0 || len(validation.IsDNS1123Subdomain(t.Name)) > 0:
@@ -114,7 +114,7 @@ func (s *Server) group(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "This dashboard shows only namespace "+s.site.Namespace+". To see all namespaces, run: "+
 			s.site.Self.Elsewhere("dashboard", "-A"), http.StatusNotFound)
 	default:
-		s.show(w, r, s.site.Pages[i], t)
+		s.servePage(w, r, s.site.Pages[i], t)
 	}
 }
 
@@ -123,18 +123,18 @@ func (s *Server) notFound(w http.ResponseWriter, _ *http.Request) {
 		http.StatusNotFound)
 }
 
-// show responds with the document of a page or, with the parameter "stream", with its updates.
-func (s *Server) show(w http.ResponseWriter, r *http.Request, p Page, t Target) {
-	f, leave := s.feeds.join(s.ctx, p, t)
+// servePage responds with the document of a page or, with the parameter "stream", with its updates.
+func (s *Server) servePage(w http.ResponseWriter, r *http.Request, p Page, t Target) {
+	f, leave := s.feeds.joinFeed(s.ctx, p, t)
 	defer leave()
 
 	if r.URL.Query().Has("stream") {
-		stream(r.Context(), w, f, p.Every)
+		streamFrames(r.Context(), w, f, p.Every)
 		return
 	}
 
-	if fr := f.current(); fr.seen.IsZero() && fr.trouble == "" {
-		wait, cancel := context.WithTimeout(r.Context(), firstLook)
+	if fr := f.currentFrame(); fr.renderedAt.IsZero() && fr.failure == "" {
+		wait, cancel := context.WithTimeout(r.Context(), firstFrameTimeout)
 		defer cancel()
 
 		select {
@@ -144,11 +144,11 @@ func (s *Server) show(w http.ResponseWriter, r *http.Request, p Page, t Target) 
 	}
 
 	if r.URL.Query().Has("ask") {
-		f.current().answer.serve(w, r)
+		f.currentFrame().answer.serveAnswer(w, r)
 		return
 	}
 
-	html, err := s.document(p, t, f.current())
+	html, err := s.renderDocument(p, t, f.currentFrame())
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return

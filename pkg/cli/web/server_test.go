@@ -216,7 +216,7 @@ func TestFeed_ManyTabsCostWhatOneDoes_AndNoneNothing(t *testing.T) {
 		}
 
 		leaves[0]()
-		time.Sleep(linger + time.Second)
+		time.Sleep(feedGracePeriod + time.Second)
 		before, _ := f.counts()
 		time.Sleep(time.Hour)
 

@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	// patience is how long a look may take before tabs call their picture out of date. It covers an instance manager
+	// lookGracePeriod is how long a look may take before tabs call their picture out of date. It covers an instance manager
 	// that does not respond.
-	patience = 5 * time.Second
+	lookGracePeriod = 5 * time.Second
 	// writeTimeout ends the stream of a tab that does not read.
 	writeTimeout = 30 * time.Second
 )
@@ -27,27 +27,27 @@ type freshness struct {
 	Trouble string `json:"trouble"`
 }
 
-// stream sends the frames of a feed until ctx ends. A slow tab skips frames, so nothing queues up for it.
-func stream(ctx context.Context, w http.ResponseWriter, f *feed, every time.Duration) {
+// streamFrames sends the frames of a feed until ctx ends. A slow tab skips frames, so nothing queues up for it.
+func streamFrames(ctx context.Context, w http.ResponseWriter, f *feed, every time.Duration) {
 	w.Header().Set("Content-Type", "text/event-stream")
 
 	control := http.NewResponseController(w)
 	var sent picture
 	for {
-		fr := f.current()
-		_ = control.SetWriteDeadline(now().Add(writeTimeout)) // without support for it, the write only lacks a deadline
+		fr := f.currentFrame()
+		_ = control.SetWriteDeadline(wallClockNow().Add(writeTimeout)) // without support for it, the write only lacks a deadline
 
 		if fr.picture != sent {
 			sent = fr.picture
-			event(w, "page", sent)
+			writeEvent(w, "page", sent)
 		}
 
-		state := freshness{Limit: (every + patience).Milliseconds(), Trouble: fr.trouble}
-		if !fr.seen.IsZero() {
-			state.Age = new(now().Sub(fr.seen).Milliseconds())
+		state := freshness{Limit: (every + lookGracePeriod).Milliseconds(), Trouble: fr.failure}
+		if !fr.renderedAt.IsZero() {
+			state.Age = new(wallClockNow().Sub(fr.renderedAt).Milliseconds())
 		}
 
-		event(w, "state", state)
+		writeEvent(w, "state", state)
 
 		if control.Flush() != nil {
 			return
@@ -61,8 +61,8 @@ func stream(ctx context.Context, w http.ResponseWriter, f *feed, every time.Dura
 	}
 }
 
-// event writes one server-sent event. JSON has no line break, so no text can end the event early.
-func event[T picture | freshness](w io.Writer, name string, data T) {
+// writeEvent writes one server-sent event. JSON has no line break, so no text can end the event early.
+func writeEvent[T picture | freshness](w io.Writer, name string, data T) {
 	fmt.Fprintf(w, "event: %s\ndata: ", name)
 	e := json.NewEncoder(w)
 	e.SetEscapeHTML(false)
