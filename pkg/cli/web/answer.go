@@ -7,7 +7,7 @@ import (
 	"net/url"
 )
 
-// answer is View.Answer.
+// answer renders the reply to a question of a page's script. It is the type of View.Answer.
 type answer func(url.Values) (template.HTML, error)
 
 func (a answer) serveAnswer(w http.ResponseWriter, r *http.Request) {
@@ -23,5 +23,5 @@ func (a answer) serveAnswer(w http.ResponseWriter, r *http.Request) {
 	}
 
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	_, _ = io.WriteString(w, string(html)) // the tab has gone
+	_, _ = io.WriteString(w, string(html)) // a write fails only if the tab was closed
 }

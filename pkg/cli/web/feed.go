@@ -30,9 +30,9 @@ type picture struct {
 	Summary string        `json:"summary"`
 }
 
-// frame is the state of a feed after a look.
+// frame is the state of a feed after a look, which is one call of the page's Look.
 type frame struct {
-	// picture and seen are from the last look that succeeded. Both are zero before the first.
+	// picture and renderedAt are from the last look that succeeded. Both are zero before the first.
 	picture
 	renderedAt time.Time
 	// answer belongs to picture. It may be nil.
@@ -61,20 +61,21 @@ func (f *feed) currentFrame() frame {
 	return f.frame
 }
 
-func (f *feed) pollPage(ctx context.Context, p Page, t Target) {
-	look := p.Open(ctx, t)
+// pollPage renders the page at its interval and publishes each result, until ctx ends.
+func (f *feed) pollPage(ctx context.Context, page Page, target Target) {
+	look := page.Open(ctx, target)
 	for {
-		got, answer, err := renderOnce(ctx, look)
+		rendered, answer, err := renderOnce(ctx, look)
 		if ctx.Err() != nil {
 			return
 		}
 
-		f.publishFrame(got, answer, err)
+		f.publishFrame(rendered, answer, err)
 
 		select {
 		case <-ctx.Done():
 			return
-		case <-clock.RealClock{}.After(p.Every):
+		case <-clock.RealClock{}.After(page.Every):
 		}
 	}
 }
@@ -83,50 +84,54 @@ func renderOnce(ctx context.Context, look Look) (picture, answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
 
-	v, err := look(ctx)
+	view, err := look(ctx)
 	if err != nil {
 		return picture{}, nil, err
 	}
 
-	html, err := v.HTML()
+	html, err := view.HTML()
 
-	return picture{HTML: html, Summary: v.Summary}, v.Answer, err
+	return picture{HTML: html, Summary: view.Summary}, view.Answer, err
 }
 
-func (f *feed) publishFrame(p picture, a answer, err error) {
+// publishFrame stores the result of a look and wakes the tabs. After an error the last picture stays.
+func (f *feed) publishFrame(rendered picture, answerFunc answer, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
 	if err != nil {
 		f.frame.failure = describeFailure(err)
 	} else {
-		f.frame.picture, f.frame.answer, f.frame.renderedAt, f.frame.failure = p, a, wallClockNow(), ""
+		f.frame.picture = rendered
+		f.frame.answer = answerFunc
+		f.frame.renderedAt = wallClockNow()
+		f.frame.failure = ""
 	}
 
 	close(f.frame.next)
 	f.frame.next = make(chan struct{})
 }
 
-// wallClockNow has no monotonic reading, because that clock stands still while a laptop sleeps.
+// wallClockNow returns the time without a monotonic reading, because that clock stands still while a laptop sleeps.
 func wallClockNow() time.Time { return clock.RealClock{}.Now().Round(0) }
 
 // describeFailure says why a look failed, and what to do.
 func describeFailure(err error) string {
-	const silent = "The API server is not responding, and the dashboard keeps trying: "
-	var coded *exit.Error
+	const notResponding = "The API server is not responding, and the dashboard keeps trying: "
+	var exitErr *exit.Error
 
-	var request *url.Error
-	var network net.Error
+	var requestErr *url.Error
+	var networkErr net.Error
 	switch {
 	case apierrors.IsUnauthorized(err):
 		return "The API server refuses your credentials, which may have expired. Log in again. " +
 			"If that changes your kubeconfig, restart the dashboard."
-	case errors.As(err, &coded) && coded.Hint != "":
-		return status.Brief(err) + " (hint: " + coded.Hint + ")"
-	case errors.As(err, &request): // without its long address
-		return silent + status.Brief(request.Err)
-	case errors.As(err, &network):
-		return silent + status.Brief(network)
+	case errors.As(err, &exitErr) && exitErr.Hint != "":
+		return status.Brief(err) + " (hint: " + exitErr.Hint + ")"
+	case errors.As(err, &requestErr): // the inner error leaves out the long URL
+		return notResponding + status.Brief(requestErr.Err)
+	case errors.As(err, &networkErr):
+		return notResponding + status.Brief(networkErr)
 	}
 
 	return status.Brief(err)
@@ -140,34 +145,35 @@ type feeds struct {
 
 // joinFeed returns the feed of a page, and starts it for the first tab. The tab must call leave. The feed
 // also ends with ctx.
-func (fs *feeds) joinFeed(ctx context.Context, p Page, t Target) (f *feed, leave func()) {
+func (fs *feeds) joinFeed(ctx context.Context, page Page, target Target) (joined *feed, leave func()) {
 	fs.mu.Lock()
 	defer fs.mu.Unlock()
 
-	path := t.Path(p.Slug)
-	f = fs.byPath[path]
-	if f == nil {
+	path := target.Path(page.Slug)
+	joined = fs.byPath[path]
+	if joined == nil {
 		ctx, stop := context.WithCancel(ctx)
-		f = &feed{frame: frame{next: make(chan struct{})}, stop: stop}
-		fs.byPath[path] = f
-		go f.pollPage(ctx, p, t)
+		joined = &feed{frame: frame{next: make(chan struct{})}, stop: stop}
+		fs.byPath[path] = joined
+		go joined.pollPage(ctx, page, target)
 	}
 
-	f.tabs++
+	joined.tabs++
 
-	return f, func() {
+	return joined, func() {
 		fs.mu.Lock()
 		defer fs.mu.Unlock()
 
-		f.tabs--
-		if f.idleTimer != nil {
-			f.idleTimer.Stop()
+		joined.tabs--
+		if joined.idleTimer != nil {
+			joined.idleTimer.Stop()
 		}
 
-		f.idleTimer = time.AfterFunc(feedGracePeriod, func() { fs.stopIfUnused(path, f) })
+		joined.idleTimer = time.AfterFunc(feedGracePeriod, func() { fs.stopIfUnused(path, joined) })
 	}
 }
 
+// stopIfUnused stops a feed unless a tab has joined it during its grace period.
 func (fs *feeds) stopIfUnused(path string, f *feed) {
 	fs.mu.Lock()
 	defer fs.mu.Unlock()

@@ -9,7 +9,8 @@ import (
 )
 
 // contentSecurityPolicy allows the server's own script and style, and nothing inline.
-const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
+const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; " +
+	"connect-src 'self'; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 // guard admits only the browser of the user who started the server.
@@ -69,8 +70,10 @@ func (g *guard) admitRequest(w http.ResponseWriter, r *http.Request) bool {
 	return false
 }
 
+// redeemToken reports whether a token grants a session. It uses up the ticket if the token is the ticket.
 func (g *guard) redeemToken(token string) bool {
-	return equalInConstantTime(token, g.token) || (equalInConstantTime(token, g.ticket) && g.ticketUsed.CompareAndSwap(false, true))
+	return equalInConstantTime(token, g.token) ||
+		(equalInConstantTime(token, g.ticket) && g.ticketUsed.CompareAndSwap(false, true))
 }
 
 func (g *guard) hasSession(r *http.Request) bool {
@@ -89,9 +92,14 @@ func equalInConstantTime(a, b string) bool {
 
 // withoutToken returns the address of a request without its token. It names the host, so it cannot lead to another one.
 func withoutToken(r *http.Request) string {
-	u, query := *r.URL, r.URL.Query()
+	query := r.URL.Query()
 	query.Del("token")
-	u.Scheme, u.Host, u.User, u.RawQuery = "http", r.Host, nil, query.Encode()
 
-	return u.String()
+	address := *r.URL
+	address.Scheme = "http"
+	address.Host = r.Host
+	address.User = nil
+	address.RawQuery = query.Encode()
+
+	return address.String()
 }

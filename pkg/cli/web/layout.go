@@ -55,14 +55,25 @@ type link struct {
 	Current     bool
 }
 
-func (s *Server) renderDocument(p Page, t Target, f frame) (template.HTML, error) {
-	d := document{Root: Root, Title: p.Title, Context: s.site.Context, Trouble: f.failure, Target: t, Content: f.HTML}
-	if t.Name != "" {
-		d.Title = t.Name + " · " + p.Title
+func (s *Server) renderDocument(page Page, target Target, current frame) (template.HTML, error) {
+	data := document{
+		Root:    Root,
+		Title:   page.Title,
+		Context: s.site.Context,
+		Trouble: current.failure,
+		Target:  target,
+		Content: current.HTML,
+	}
+	if target.Name != "" {
+		data.Title = target.Name + " · " + page.Title
 		for _, other := range s.site.Pages {
-			d.Links = append(d.Links, link{Path: t.Path(other.Slug), Title: other.Title, Current: other.Slug == p.Slug})
+			data.Links = append(data.Links, link{
+				Path:    target.Path(other.Slug),
+				Title:   other.Title,
+				Current: other.Slug == page.Slug,
+			})
 		}
 	}
 
-	return layout.Render(d)
+	return layout.Render(data)
 }

@@ -15,7 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 )
 
-// firstFrameTimeout is how long the request for a document waits for a first picture. A later one arrives through the stream.
+// firstFrameTimeout is how long the request for a document waits for a first picture. A later one arrives
+// through the stream.
 const firstFrameTimeout = 2 * time.Second
 
 // Site is what a Server shows.
@@ -73,11 +74,11 @@ func (s *Server) addressWithToken(path, token string) string {
 }
 
 // Serve responds on the listener until the server's context ends, and then returns nil.
-func (s *Server) Serve(l net.Listener) error {
-	h := &http.Server{Handler: s, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}
-	defer context.AfterFunc(s.ctx, func() { _ = h.Close() })()
+func (s *Server) Serve(listener net.Listener) error {
+	httpServer := &http.Server{Handler: s, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}
+	defer context.AfterFunc(s.ctx, func() { _ = httpServer.Close() })()
 
-	if err := h.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+	if err := httpServer.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("cannot serve the dashboard: %w", err)
 	}
 
@@ -93,10 +94,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (s *Server) handleAsset(name, kind, text string) {
+func (s *Server) handleAsset(name, contentType, text string) {
 	s.mux.HandleFunc(Root+name, func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", kind)
-		_, _ = io.WriteString(w, text) // the tab has gone
+		w.Header().Set("Content-Type", contentType)
+		_, _ = io.WriteString(w, text) // a write fails only if the tab was closed
 	})
 }
 
@@ -105,16 +106,18 @@ func (s *Server) newTarget(namespace, name string) Target {
 }
 
 func (s *Server) serveGroupPage(w http.ResponseWriter, r *http.Request) {
-	t := s.newTarget(r.PathValue("namespace"), r.PathValue("name"))
-	i := slices.IndexFunc(s.site.Pages, func(p Page) bool { return p.Slug == r.PathValue("slug") })
+	target := s.newTarget(r.PathValue("namespace"), r.PathValue("name"))
+	pageIndex := slices.IndexFunc(s.site.Pages, func(p Page) bool { return p.Slug == r.PathValue("slug") })
 	switch {
-	case i < 0 || len(validation.IsDNS1123Label(t.Namespace)) > 0 || len(validation.IsDNS1123Subdomain(t.Name)) > 0:
+	case pageIndex < 0 ||
+		len(validation.IsDNS1123Label(target.Namespace)) > 0 ||
+		len(validation.IsDNS1123Subdomain(target.Name)) > 0:
 		s.notFound(w, r)
-	case s.site.Namespace != "" && t.Namespace != s.site.Namespace:
+	case s.site.Namespace != "" && target.Namespace != s.site.Namespace:
 		http.Error(w, "This dashboard shows only namespace "+s.site.Namespace+". To see all namespaces, run: "+
 			s.site.Self.Elsewhere("dashboard", "-A"), http.StatusNotFound)
 	default:
-		s.servePage(w, r, s.site.Pages[i], t)
+		s.servePage(w, r, s.site.Pages[pageIndex], target)
 	}
 }
 
@@ -124,36 +127,37 @@ func (s *Server) notFound(w http.ResponseWriter, _ *http.Request) {
 }
 
 // servePage responds with the document of a page or, with the parameter "stream", with its updates.
-func (s *Server) servePage(w http.ResponseWriter, r *http.Request, p Page, t Target) {
-	f, leave := s.feeds.joinFeed(s.ctx, p, t)
+func (s *Server) servePage(w http.ResponseWriter, r *http.Request, page Page, target Target) {
+	pageFeed, leave := s.feeds.joinFeed(s.ctx, page, target)
 	defer leave()
 
 	if r.URL.Query().Has("stream") {
-		streamFrames(r.Context(), w, f, p.Every)
+		streamFrames(r.Context(), w, pageFeed, page.Every)
 		return
 	}
 
-	if fr := f.currentFrame(); fr.renderedAt.IsZero() && fr.failure == "" {
-		wait, cancel := context.WithTimeout(r.Context(), firstFrameTimeout)
+	// A new feed has no frame yet, so the request waits briefly for the first.
+	if current := pageFeed.currentFrame(); current.renderedAt.IsZero() && current.failure == "" {
+		waitCtx, cancel := context.WithTimeout(r.Context(), firstFrameTimeout)
 		defer cancel()
 
 		select {
-		case <-fr.next:
-		case <-wait.Done():
+		case <-current.next:
+		case <-waitCtx.Done():
 		}
 	}
 
 	if r.URL.Query().Has("ask") {
-		f.currentFrame().answer.serveAnswer(w, r)
+		pageFeed.currentFrame().answer.serveAnswer(w, r)
 		return
 	}
 
-	html, err := s.renderDocument(p, t, f.currentFrame())
+	html, err := s.renderDocument(page, target, pageFeed.currentFrame())
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
 
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	_, _ = io.WriteString(w, string(html)) // the tab has gone
+	_, _ = io.WriteString(w, string(html)) // a write fails only if the tab was closed
 }

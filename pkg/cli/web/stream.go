@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// lookGracePeriod is how long a look may take before tabs call their picture out of date. It covers an instance manager
-	// that does not respond.
+	// lookGracePeriod is how long a look may take before tabs call their picture out of date. It covers an instance
+	// manager that does not respond.
 	lookGracePeriod = 5 * time.Second
 	// writeTimeout ends the stream of a tab that does not read.
 	writeTimeout = 30 * time.Second
@@ -28,23 +28,24 @@ type freshness struct {
 }
 
 // streamFrames sends the frames of a feed until ctx ends. A slow tab skips frames, so nothing queues up for it.
-func streamFrames(ctx context.Context, w http.ResponseWriter, f *feed, every time.Duration) {
+func streamFrames(ctx context.Context, w http.ResponseWriter, pageFeed *feed, interval time.Duration) {
 	w.Header().Set("Content-Type", "text/event-stream")
 
 	control := http.NewResponseController(w)
 	var sent picture
 	for {
-		fr := f.currentFrame()
-		_ = control.SetWriteDeadline(wallClockNow().Add(writeTimeout)) // without support for it, the write only lacks a deadline
+		current := pageFeed.currentFrame()
+		// without support for it, the write only lacks a deadline
+		_ = control.SetWriteDeadline(wallClockNow().Add(writeTimeout))
 
-		if fr.picture != sent {
-			sent = fr.picture
+		if current.picture != sent {
+			sent = current.picture
 			writeEvent(w, "page", sent)
 		}
 
-		state := freshness{Limit: (every + lookGracePeriod).Milliseconds(), Trouble: fr.failure}
-		if !fr.renderedAt.IsZero() {
-			state.Age = new(wallClockNow().Sub(fr.renderedAt).Milliseconds())
+		state := freshness{Limit: (interval + lookGracePeriod).Milliseconds(), Trouble: current.failure}
+		if !current.renderedAt.IsZero() {
+			state.Age = new(wallClockNow().Sub(current.renderedAt).Milliseconds())
 		}
 
 		writeEvent(w, "state", state)
@@ -56,7 +57,7 @@ func streamFrames(ctx context.Context, w http.ResponseWriter, f *feed, every tim
 		select {
 		case <-ctx.Done():
 			return
-		case <-fr.next:
+		case <-current.next:
 		}
 	}
 }

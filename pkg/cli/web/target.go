@@ -6,7 +6,9 @@ import "github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 // It reads no Secret.
 func (t Target) Collector(c *status.Collector) *status.Collector {
 	own := *c
-	own.Namespace, own.Self, own.NoSecrets = t.Namespace, t.Self, true
+	own.Namespace = t.Namespace
+	own.Self = t.Self
+	own.NoSecrets = true
 
 	return &own
 }
