@@ -25,7 +25,7 @@ type Tick struct{ X, Label string }
 
 const day = 24 * time.Hour
 
-var steps = []time.Duration{
+var tickIntervals = []time.Duration{
 	10 * time.Second,
 	30 * time.Second,
 	time.Minute,
@@ -39,7 +39,7 @@ var steps = []time.Duration{
 
 // Ticks returns at most so many round times. It leaves out those near the ends, where a label has no room.
 func (a Axis) Ticks(most int) (ticks []Tick) {
-	step := a.step(most)
+	step := a.tickInterval(most)
 	y, m, d := a.From.In(a.Until.Location()).Date()
 	// Counting on the wall clock keeps the ticks round when the clocks change.
 	for wall := time.Duration(0); len(ticks) < most; wall += step {
@@ -49,16 +49,16 @@ func (a Axis) Ticks(most int) (ticks []Tick) {
 		}
 
 		if share := a.Share(t); share > 0.08 && share < 0.92 {
-			ticks = append(ticks, Tick{X: Percent(share), Label: label(t, step)})
+			ticks = append(ticks, Tick{X: Percent(share), Label: formatTick(t, step)})
 		}
 	}
 
 	return ticks
 }
 
-func (a Axis) step(most int) time.Duration {
+func (a Axis) tickInterval(most int) time.Duration {
 	least := a.Until.Sub(a.From) / time.Duration(most)
-	for _, step := range steps {
+	for _, step := range tickIntervals {
 		if step >= least {
 			return step
 		}
@@ -67,7 +67,7 @@ func (a Axis) step(most int) time.Duration {
 	return least.Truncate(day) + day
 }
 
-func label(t time.Time, step time.Duration) string {
+func formatTick(t time.Time, step time.Duration) string {
 	switch {
 	case step < time.Minute:
 		return t.Format(time.TimeOnly)
