@@ -37,36 +37,38 @@ var tickIntervals = []time.Duration{
 	time.Hour, 2 * time.Hour, 3 * time.Hour, 6 * time.Hour, 12 * time.Hour, day, 2 * day, 4 * day, 7 * day, 14 * day,
 }
 
-// Ticks returns at most so many round times. It leaves out those near the ends, where a label has no room.
-func (a Axis) Ticks(most int) (ticks []Tick) {
-	step := a.tickInterval(most)
-	y, m, d := a.From.In(a.Until.Location()).Date()
+// Ticks returns at most maxTicks round times. It leaves out those near the ends, where a label has no room.
+func (a Axis) Ticks(maxTicks int) (ticks []Tick) {
+	step := a.tickInterval(maxTicks)
+	year, month, firstDay := a.From.In(a.Until.Location()).Date()
 	// Counting on the wall clock keeps the ticks round when the clocks change.
-	for wall := time.Duration(0); len(ticks) < most; wall += step {
-		t := time.Date(y, m, d+int(wall/day), 0, 0, int(wall%day/time.Second), 0, a.Until.Location())
-		if !t.Before(a.Until) {
+	for wall := time.Duration(0); len(ticks) < maxTicks; wall += step {
+		tick := time.Date(year, month, firstDay+int(wall/day), 0, 0, int(wall%day/time.Second), 0, a.Until.Location())
+		if !tick.Before(a.Until) {
 			break
 		}
 
-		if share := a.Share(t); share > 0.08 && share < 0.92 {
-			ticks = append(ticks, Tick{X: Percent(share), Label: formatTick(t, step)})
+		if share := a.Share(tick); share > 0.08 && share < 0.92 {
+			ticks = append(ticks, Tick{X: Percent(share), Label: formatTick(tick, step)})
 		}
 	}
 
 	return ticks
 }
 
-func (a Axis) tickInterval(most int) time.Duration {
-	least := a.Until.Sub(a.From) / time.Duration(most)
+// tickInterval returns the shortest round interval with which at most maxTicks ticks cover the axis.
+func (a Axis) tickInterval(maxTicks int) time.Duration {
+	minInterval := a.Until.Sub(a.From) / time.Duration(maxTicks)
 	for _, step := range tickIntervals {
-		if step >= least {
+		if step >= minInterval {
 			return step
 		}
 	}
 
-	return least.Truncate(day) + day
+	return minInterval.Truncate(day) + day
 }
 
+// formatTick returns the label of a tick, which is its time of day, or its date at midnight and for steps of days.
 func formatTick(t time.Time, step time.Duration) string {
 	switch {
 	case step < time.Minute:
