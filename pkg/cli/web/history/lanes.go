@@ -20,12 +20,12 @@ const (
 // width, because a rollout causes changes within minutes, between terms of months.
 type lanes struct {
 	Replicas []string
-	Terms    []term
+	Terms    []primaryPeriod
 	// Bottom is the end of the rows, and Height that of the drawing.
 	Bottom, Height int
 }
 
-type term struct {
+type primaryPeriod struct {
 	// Change began the term. It is nil for the term before the oldest recorded change.
 	Change           *change
 	X, Middle, Width string
@@ -47,10 +47,10 @@ func newLanes(replicas []string, changes []change, primary string, now time.Time
 		}
 
 		if len(l.Terms) == 0 && c.From != "" {
-			l.Terms = append(l.Terms, term{replica: c.From})
+			l.Terms = append(l.Terms, primaryPeriod{replica: c.From})
 		}
 
-		l.Terms = append(l.Terms, term{Change: &c, replica: c.To, since: cmp.Or(c.Completed, c.Started)})
+		l.Terms = append(l.Terms, primaryPeriod{Change: &c, replica: c.To, since: cmp.Or(c.Completed, c.Started)})
 	}
 
 	if len(l.Terms) == 0 {
@@ -58,7 +58,7 @@ func newLanes(replicas []string, changes []change, primary string, now time.Time
 	}
 
 	for i := range l.Terms {
-		l.place(i)
+		l.placePeriod(i)
 
 		t := &l.Terms[i]
 		var until *time.Time
@@ -84,8 +84,8 @@ func newLanes(replicas []string, changes []change, primary string, now time.Time
 	return l
 }
 
-// place sets the position of a term. A replica that has left the group gets a row too.
-func (l *lanes) place(i int) {
+// placePeriod sets the position of a term. A replica that has left the group gets a row too.
+func (l *lanes) placePeriod(i int) {
 	t := &l.Terms[i]
 	width := 1 / float64(len(l.Terms))
 	if !slices.Contains(l.Replicas, t.replica) {

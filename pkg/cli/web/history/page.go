@@ -23,9 +23,9 @@ var Style string
 //go:embed page.js
 var script string
 
-// eventsAge is after how long the events are read again although the resource has not changed. Each reading lists those
+// maxEventsAge is after how long the events are read again although the resource has not changed. Each reading lists those
 // of the whole namespace.
-const eventsAge = 15 * time.Second
+const maxEventsAge = 15 * time.Second
 
 // Page returns the page.
 func Page(c *status.Collector) web.Page {
@@ -36,7 +36,7 @@ func Page(c *status.Collector) web.Page {
 		Style:  Style,
 		Script: script,
 		Open: func(_ context.Context, t web.Target) web.Look {
-			return (&reader{collector: t.Collector(c), target: t}).look
+			return (&reader{collector: t.Collector(c), target: t}).readView
 		},
 	}
 }
@@ -53,7 +53,7 @@ type reader struct {
 	version  string
 }
 
-func (r *reader) look(ctx context.Context) (web.View, error) {
+func (r *reader) readView(ctx context.Context) (web.View, error) {
 	group, instance, err := r.collector.Resource(ctx, r.target.Name)
 	if err != nil {
 		return web.View{}, err
@@ -67,7 +67,7 @@ func (r *reader) look(ctx context.Context) (web.View, error) {
 	}
 
 	now := r.collector.Source.Clock().Now()
-	if version != r.version || now.Sub(r.eventsAt) >= eventsAge {
+	if version != r.version || now.Sub(r.eventsAt) >= maxEventsAge {
 		r.events, r.eventsErr = cluster.EventsOf(ctx, r.collector.Client, r.target.Namespace, r.target.Name)
 		r.eventsAt = now
 		r.version = version

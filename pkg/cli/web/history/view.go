@@ -109,7 +109,7 @@ func newChange(c rolechanges.Change, zone *time.Location) change {
 		When:   "unknown time",
 		Title:  cmp.Or(status.Kind(c.Kind), "role change"),
 		Level:  "ok",
-		Phases: phases(c),
+		Phases: phasesOf(c),
 	}
 	x.Title = strings.ToUpper(x.Title[:1]) + x.Title[1:]
 
@@ -129,9 +129,9 @@ func newChange(c rolechanges.Change, zone *time.Location) change {
 	return x
 }
 
-// phases gives each step the time until the next one that differs.
+// phasesOf gives each step the time until the next one that differs.
 // The last one lasts until the change is complete, if that is known.
-func phases(c rolechanges.Change) (all []phase) {
+func phasesOf(c rolechanges.Change) (all []phase) {
 	if len(c.Steps) == 0 {
 		return nil
 	}

@@ -27,14 +27,14 @@ func TestPhases_LastUntilTheNextStep(t *testing.T) {
 			{What: "c", AfterSeconds: 4},
 		},
 	}
-	if got, want := fmt.Sprint(phases(c)),
+	if got, want := fmt.Sprint(phasesOf(c)),
 		"[{a +0s <1s 0.00% 1.50%} {b +0s 4s 0.00% 40.00%} {c +4s 6s 40.00% 60.00%}]"; got != want {
 		t.Errorf("%s, want %s", got, want)
 	}
 
 	c.TookSeconds = nil
-	if phases(c)[2].Took != "?" {
-		t.Errorf("the last step of a change without an end took %s", phases(c)[2].Took)
+	if phasesOf(c)[2].Took != "?" {
+		t.Errorf("the last step of a change without an end took %s", phasesOf(c)[2].Took)
 	}
 }
 
