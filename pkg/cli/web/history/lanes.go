@@ -16,8 +16,8 @@ const (
 	labelsHeight = 42
 )
 
-// lanes is the time line: a row for each replica, and a bar for each term as the primary. All terms have the same
-// width, because a rollout causes changes within minutes, between terms of months.
+// lanes is the time line: a row for each replica, and a bar for each period as the primary. All periods have the same
+// width, because a rollout causes changes within minutes, between periods of months.
 type lanes struct {
 	Replicas []string
 	Terms    []primaryPeriod
@@ -25,11 +25,12 @@ type lanes struct {
 	Bottom, Height int
 }
 
+// primaryPeriod is the time for which one replica was the primary.
 type primaryPeriod struct {
-	// Change began the term. It is nil for the term before the oldest recorded change.
+	// Change began the period. It is nil for the period before the oldest recorded change.
 	Change           *change
 	X, Middle, Width string
-	// Y is the middle of the term's row, and FromY that of the term before it.
+	// Y is the middle of the period's row, and FromY that of the period before it.
 	Y, FromY     int
 	When, Length string
 	Current      bool
@@ -40,60 +41,66 @@ type primaryPeriod struct {
 
 // newLanes takes the changes newest first. It returns nil if none has been completed.
 func newLanes(replicas []string, changes []change, primary string, now time.Time) *lanes {
-	l := &lanes{Replicas: slices.Clone(replicas)}
-	for _, c := range slices.Backward(changes) {
-		if c.Result == ag.ChangeAborted {
+	timeline := &lanes{Replicas: slices.Clone(replicas)}
+	for _, roleChange := range slices.Backward(changes) {
+		if roleChange.Result == ag.ChangeAborted {
 			continue
 		}
 
-		if len(l.Terms) == 0 && c.From != "" {
-			l.Terms = append(l.Terms, primaryPeriod{replica: c.From})
+		if len(timeline.Terms) == 0 && roleChange.From != "" {
+			timeline.Terms = append(timeline.Terms, primaryPeriod{replica: roleChange.From})
 		}
 
-		l.Terms = append(l.Terms, primaryPeriod{Change: &c, replica: c.To, since: cmp.Or(c.Completed, c.Started)})
+		timeline.Terms = append(timeline.Terms, primaryPeriod{
+			Change:  &roleChange,
+			replica: roleChange.To,
+			since:   cmp.Or(roleChange.Completed, roleChange.Started),
+		})
 	}
 
-	if len(l.Terms) == 0 {
+	if len(timeline.Terms) == 0 {
 		return nil
 	}
 
-	for i := range l.Terms {
-		l.placePeriod(i)
+	for i := range timeline.Terms {
+		timeline.placePeriod(i)
 
-		t := &l.Terms[i]
+		period := &timeline.Terms[i]
 		var until *time.Time
-		if i+1 < len(l.Terms) {
-			until = l.Terms[i+1].Change.Started
-		} else if t.Current = t.replica == primary; t.Current {
+		if i+1 < len(timeline.Terms) {
+			until = timeline.Terms[i+1].Change.Started
+		} else if period.replica == primary {
+			period.Current = true
 			until = &now
 		}
 
-		if t.since == nil {
+		if period.since == nil {
 			continue
 		}
 
-		t.When = humanize.Stamp(*cmp.Or(t.Change.Started, t.since), now.Location())
+		period.When = humanize.Stamp(*cmp.Or(period.Change.Started, period.since), now.Location())
 		if until != nil {
-			t.Length = humanize.Age(until.Sub(*t.since))
+			period.Length = humanize.Age(until.Sub(*period.since))
 		}
 	}
 
-	l.Bottom = len(l.Replicas) * laneHeight
-	l.Height = l.Bottom + labelsHeight
+	timeline.Bottom = len(timeline.Replicas) * laneHeight
+	timeline.Height = timeline.Bottom + labelsHeight
 
-	return l
+	return timeline
 }
 
-// placePeriod sets the position of a term. A replica that has left the group gets a row too.
+// placePeriod sets the position of the period with index i. A replica that has left the group gets a row too.
 func (l *lanes) placePeriod(i int) {
-	t := &l.Terms[i]
+	period := &l.Terms[i]
 	width := 1 / float64(len(l.Terms))
-	if !slices.Contains(l.Replicas, t.replica) {
-		l.Replicas = append(l.Replicas, t.replica)
+	if !slices.Contains(l.Replicas, period.replica) {
+		l.Replicas = append(l.Replicas, period.replica)
 	}
 
-	t.X, t.Middle, t.Width = chart.Percent(float64(i)*width), chart.Percent((float64(i)+0.5)*width),
-		chart.Percent(width)
-	t.Y = slices.Index(l.Replicas, t.replica)*laneHeight + laneHeight/2
-	t.FromY = l.Terms[max(i-1, 0)].Y
+	period.X = chart.Percent(float64(i) * width)
+	period.Middle = chart.Percent((float64(i) + 0.5) * width)
+	period.Width = chart.Percent(width)
+	period.Y = slices.Index(l.Replicas, period.replica)*laneHeight + laneHeight/2
+	period.FromY = l.Terms[max(i-1, 0)].Y
 }

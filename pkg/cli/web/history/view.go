@@ -67,103 +67,107 @@ type event struct {
 }
 
 // View renders the page, with times in the zone of now.
-func View(f Facts, t web.Target, now time.Time) (web.View, error) {
-	d := data{
-		Instance:      f.Group == nil,
+func View(facts Facts, target web.Target, now time.Time) (web.View, error) {
+	pageData := data{
+		Instance:      facts.Group == nil,
 		Zone:          humanize.Zone(now),
-		Older:         max(0, len(f.Events)-maxEvents),
-		NoEvents:      whyNoEvents(f.EventsErr, t.Namespace),
-		EventsCommand: t.Self.Command("events", t.Name),
+		Older:         max(0, len(facts.Events)-maxEvents),
+		NoEvents:      whyNoEvents(facts.EventsErr, target.Namespace),
+		EventsCommand: target.Self.Command("events", target.Name),
 	}
-	for _, e := range slices.Backward(f.Events[d.Older:]) {
-		d.Events = append(d.Events, event{Event: e, When: humanize.Stamp(e.Time, now.Location())})
+	for _, e := range slices.Backward(facts.Events[pageData.Older:]) {
+		pageData.Events = append(pageData.Events, event{Event: e, When: humanize.Stamp(e.Time, now.Location())})
 	}
 
-	if f.Group != nil {
-		h := rolechanges.Build(f.Group)
-		for _, c := range h.Items {
-			d.Changes = append(d.Changes, newChange(c, now.Location()))
+	if facts.Group != nil {
+		history := rolechanges.Build(facts.Group)
+		for _, c := range history.Items {
+			pageData.Changes = append(pageData.Changes, newChange(c, now.Location()))
 		}
 
-		for _, o := range h.Outages {
-			length := *cmp.Or(o.Ended, &now)
-			d.Outages = append(d.Outages, outage{
+		for _, o := range history.Outages {
+			end := *cmp.Or(o.Ended, &now)
+			pageData.Outages = append(pageData.Outages, outage{
 				When:    humanize.Stamp(o.Started, now.Location()),
-				Length:  humanize.Age(length.Sub(o.Started)),
+				Length:  humanize.Age(end.Sub(o.Started)),
 				Cause:   o.Cause,
 				Ongoing: o.Ended == nil,
 			})
 		}
 
-		d.Lanes = newLanes(f.Group.ReplicaNames(), d.Changes, h.Primary, now)
+		pageData.Lanes = newLanes(facts.Group.ReplicaNames(), pageData.Changes, history.Primary, now)
 	}
 
-	body, err := page.Render(d)
+	body, err := page.Render(pageData)
 
 	return web.View{Body: body}, err
 }
 
-func newChange(c rolechanges.Change, zone *time.Location) change {
-	x := change{
-		Change: c,
+func newChange(recorded rolechanges.Change, zone *time.Location) change {
+	shown := change{
+		Change: recorded,
 		When:   "unknown time",
-		Title:  cmp.Or(status.Kind(c.Kind), "role change"),
+		Title:  cmp.Or(status.Kind(recorded.Kind), "role change"),
 		Level:  "ok",
-		Phases: phasesOf(c),
+		Phases: phasesOf(recorded),
 	}
-	x.Title = strings.ToUpper(x.Title[:1]) + x.Title[1:]
+	shown.Title = strings.ToUpper(shown.Title[:1]) + shown.Title[1:]
 
-	at := cmp.Or(c.Started, c.Completed, &time.Time{})
-	x.ID = fmt.Sprintf("change-%d-%d", c.Epoch, max(at.Unix(), 0))
+	at := cmp.Or(recorded.Started, recorded.Completed, &time.Time{})
+	shown.ID = fmt.Sprintf("change-%d-%d", recorded.Epoch, max(at.Unix(), 0))
 	if !at.IsZero() {
-		x.When = humanize.Stamp(*at, zone)
+		shown.When = humanize.Stamp(*at, zone)
 	}
 
 	switch {
-	case c.Kind == ag.ChangeForced:
-		x.Level = "error"
-	case c.Kind == ag.ChangeAutomatic || c.Result == ag.ChangeAborted:
-		x.Level = "warning"
+	case recorded.Kind == ag.ChangeForced:
+		shown.Level = "error"
+	case recorded.Kind == ag.ChangeAutomatic || recorded.Result == ag.ChangeAborted:
+		shown.Level = "warning"
 	}
 
-	return x
+	return shown
 }
 
 // phasesOf gives each step the time until the next one that differs.
 // The last one lasts until the change is complete, if that is known.
-func phasesOf(c rolechanges.Change) (all []phase) {
-	if len(c.Steps) == 0 {
+func phasesOf(roleChange rolechanges.Change) (phases []phase) {
+	if len(roleChange.Steps) == 0 {
 		return nil
 	}
 
-	c.Steps = slices.CompactFunc(slices.Clone(c.Steps), func(a, b rolechanges.Step) bool { return a.What == b.What })
-	end := max(*cmp.Or(c.TookSeconds, new(0.0)), c.Steps[len(c.Steps)-1].AfterSeconds)
-	for i, s := range c.Steps {
+	roleChange.Steps = slices.CompactFunc(slices.Clone(roleChange.Steps), func(a, b rolechanges.Step) bool {
+		return a.What == b.What
+	})
+
+	tookSeconds := *cmp.Or(roleChange.TookSeconds, new(0.0))
+	end := max(tookSeconds, roleChange.Steps[len(roleChange.Steps)-1].AfterSeconds)
+	for i, step := range roleChange.Steps {
 		until := end
-		known := c.TookSeconds != nil
-		if i+1 < len(c.Steps) {
-			until = max(c.Steps[i+1].AfterSeconds, s.AfterSeconds)
+		known := roleChange.TookSeconds != nil
+		if i+1 < len(roleChange.Steps) {
+			until = max(roleChange.Steps[i+1].AfterSeconds, step.AfterSeconds)
 			known = true
 		}
 
-		const thinnest = 0.015
+		const minWidth = 0.015
 
-		width := max((until-s.AfterSeconds)/max(end, 1), thinnest)
-		p := phase{
-			What:  s.What,
-			After: "+" + humanize.Seconds(int64(s.AfterSeconds)),
+		width := max((until-step.AfterSeconds)/max(end, 1), minWidth)
+		current := phase{
+			What:  step.What,
+			After: "+" + humanize.Seconds(int64(step.AfterSeconds)),
 			Took:  "?",
-			X:     chart.Percent(min(s.AfterSeconds/max(end, 1), 1-width)),
+			X:     chart.Percent(min(step.AfterSeconds/max(end, 1), 1-width)),
 			Width: chart.Percent(width),
 		}
-		if took := int64(until - s.AfterSeconds); known && took == 0 {
-			p.Took = "<1s" // the status has whole seconds
+		if took := int64(until - step.AfterSeconds); known && took == 0 {
+			current.Took = "<1s" // the status has whole seconds
 		} else if known {
-			p.Took = humanize.Seconds(took)
+			current.Took = humanize.Seconds(took)
 		}
 
-		all = append(all, p)
+		phases = append(phases, current)
 	}
 
-	return all
+	return phases
 }
