@@ -15,7 +15,7 @@ var start = time.Date(2026, 12, 17, 14, 0, 0, 0, time.UTC)
 func scraped(t *testing.T, format string, args ...any) scrape {
 	t.Helper()
 
-	s, err := parse(fmt.Appendf(nil, format, args...))
+	s, err := parseMetrics(fmt.Appendf(nil, format, args...))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,12 +43,12 @@ func TestRate_FollowsTheReadingsAndBreaksAtAReset(t *testing.T) {
 		{readAt: 1150, value: 9000, starts: 2, want: "0"},
 		{readAt: 2000, value: 9900, starts: 2, want: "measuring"},
 	} {
-		now := start.Add(time.Duration(i) * every)
+		now := start.Add(time.Duration(i) * scrapeInterval)
 		scrapes := map[string]scrape{
 			"demo-0": scraped(t, "%s %d\n%s %d\n%s %d\n", readAt, c.readAt, batchRequests, c.value, starts, c.starts),
 		}
 		if got := newData(
-			r.add(now, scrapes), []string{"demo-0"}, scrapes, nil, now,
+			r.addScrapes(now, scrapes), []string{"demo-0"}, scrapes, nil, now,
 		).Plots[0].Lines[0].Now; got != c.want {
 			t.Errorf("scrape %d: %s, want %s", i, got, c.want)
 		}
@@ -60,10 +60,10 @@ func TestRecording_IsBounded(t *testing.T) {
 
 	var r recording
 	now := start
-	for _, pause := range []time.Duration{every, time.Second, -time.Minute} {
-		for range 2 * span / every {
+	for _, pause := range []time.Duration{scrapeInterval, time.Second, -time.Minute} {
+		for range 2 * retention / scrapeInterval {
 			now = now.Add(pause)
-			if len(r.add(now, nil)) > int(span/minPause)+1 {
+			if len(r.addScrapes(now, nil)) > int(retention/minPause)+1 {
 				t.Fatalf("%d points with a scrape every %s", len(r.points), pause)
 			}
 		}
@@ -72,13 +72,13 @@ func TestRecording_IsBounded(t *testing.T) {
 
 func TestPaths_BreakWhereNothingIsKnown(t *testing.T) {
 	t.Parallel()
-	k := key{metric: lag}
+	k := lineKey{metric: lag}
 	at := func(seconds int, v float64) point {
-		return point{at: start.Add(time.Duration(seconds) * time.Second), values: map[key]float64{k: v}}
+		return point{at: start.Add(time.Duration(seconds) * time.Second), values: map[lineKey]float64{k: v}}
 	}
 	points := []point{at(0, 0), at(10, 5), {at: start.Add(20 * time.Second)}, at(30, 10), at(100, 5)}
 
-	line, _ := paths(points, k, chart.Axis{From: start, Until: start.Add(100 * time.Second)}, 10)
+	line, _ := svgPaths(points, k, chart.Axis{From: start, Until: start.Add(100 * time.Second)}, 10)
 	if want := "M0 100 100 50 h0M300 0 h0M1000 50 h0"; line != want {
 		t.Errorf("%q, want %q", line, want)
 	}
@@ -102,7 +102,7 @@ func TestPlots_ShowNoValueThatMayBeTooLow(t *testing.T) {
 	t.Parallel()
 
 	values := func(scrapes map[string]scrape, title string) (all []string) {
-		d := newData(new(recording).add(start, scrapes), []string{"demo-0", "demo-1", "demo-2"}, scrapes, nil, start)
+		d := newData(new(recording).addScrapes(start, scrapes), []string{"demo-0", "demo-1", "demo-2"}, scrapes, nil, start)
 		if i := slices.IndexFunc(d.Plots, func(p plot) bool { return p.Title == title }); i >= 0 {
 			for _, l := range d.Plots[i].Lines {
 				all = append(all, l.Now)
@@ -134,10 +134,10 @@ func FuzzParse(f *testing.F) {
 		"mssql_batch_requests NaN\nmssql_log_used_bytes 1e308\nmssql_log_used_bytes 1e308\nmssql_connections{db=",
 	))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		if s, err := parse(text); err == nil {
+		if s, err := parseMetrics(text); err == nil {
 			scrapes := map[string]scrape{"demo-0": s}
 			if _, err := page.Render(newData(
-				new(recording).add(start, scrapes), []string{"demo-0", "demo-1"}, scrapes, nil, start,
+				new(recording).addScrapes(start, scrapes), []string{"demo-0", "demo-1"}, scrapes, nil, start,
 			)); err != nil {
 				t.Error(err)
 			}

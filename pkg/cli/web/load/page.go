@@ -22,8 +22,8 @@ import (
 //go:embed page.css
 var style string
 
-// every is the pause between two scrapes. Instance managers measure queues every 15 seconds, and the rest every 30.
-const every = 10 * time.Second
+// scrapeInterval is the pause between two scrapes. Instance managers measure queues every 15 seconds, and the rest every 30.
+const scrapeInterval = 10 * time.Second
 
 // maxRecordings is for how many servers the points are kept while no tab shows them, so that a visit to another page
 // does not empty the plots.
@@ -36,7 +36,7 @@ func Page(c *status.Collector) web.Page {
 	return web.Page{
 		Slug:  "server",
 		Title: "Server",
-		Every: every,
+		Every: scrapeInterval,
 		Style: style,
 		Open: func(_ context.Context, t web.Target) web.Look {
 			kept, _ := recordings.Get(t)
@@ -55,7 +55,7 @@ func Page(c *status.Collector) web.Page {
 				pods := slices.Sorted(slices.Values(server.Pods))
 				scrapes, unseen := scrapeAll(ctx, c.Managers, t.Namespace, pods)
 				now := c.Source.Clock().Now()
-				body, err := page.Render(newData(r.add(now, scrapes), pods, scrapes, unseen, now))
+				body, err := page.Render(newData(r.addScrapes(now, scrapes), pods, scrapes, unseen, now))
 
 				return web.View{Body: body}, err
 			}
@@ -79,7 +79,7 @@ func scrapeAll(
 			var text []byte
 			text, errs[i] = managers.Metrics(ctx, namespace, pod)
 			if errs[i] == nil {
-				got[i], errs[i] = parse(text)
+				got[i], errs[i] = parseMetrics(text)
 			}
 		})
 	}

@@ -6,22 +6,22 @@ import (
 	"time"
 )
 
-// span is how far back the plots reach. With a scrape at most each minPause, it bounds the number of points.
+// retention is how far back the plots reach. With a scrape at most each minPause, it bounds the number of points.
 const (
-	span     = time.Hour
-	minPause = every / 2
+	retention = time.Hour
+	minPause  = scrapeInterval / 2
 )
 
-// longestRate is the longest time between two readings of a counter that still gives a rate, in seconds.
-const longestRate = 120
+// maxRateIntervalSeconds is the longest time between two readings of a counter that still gives a rate, in seconds.
+const maxRateIntervalSeconds = 120
 
-// key names one line: a metric, the replica that it describes, and for a volume its kind.
-type key struct{ metric, replica, volume string }
+// lineKey names one line: a metric, the replica that it describes, and for a volume its kind.
+type lineKey struct{ metric, replica, volume string }
 
 // point has the values that were known at one time.
 type point struct {
 	at     time.Time
-	values map[key]float64
+	values map[lineKey]float64
 }
 
 // counter is the last reading of a replica's batch requests, and the rate that led to it.
@@ -37,31 +37,31 @@ type recording struct {
 	counters map[string]counter
 }
 
-// add records the scrapes of the replicas that have responded, and returns all points, oldest first.
-func (r *recording) add(now time.Time, scrapes map[string]scrape) []point {
+// addScrapes records the scrapes of the replicas that have responded, and returns all points, oldest first.
+func (r *recording) addScrapes(now time.Time, scrapes map[string]scrape) []point {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now = now.Round(0) // the monotonic clock stands still while a laptop sleeps
 
-	p := point{at: now, values: map[key]float64{}}
+	p := point{at: now, values: map[lineKey]float64{}}
 	counters := map[string]counter{}
 	for pod, s := range scrapes {
-		p.addOwn(pod, s)
+		p.addReplicaValues(pod, s)
 
 		if len(s[batchRequests]) > 0 {
-			counters[pod] = r.counters[pod].next(s)
+			counters[pod] = r.counters[pod].withReading(s)
 			if counters[pod].rateKnown {
-				p.values[key{metric: batchRequests, replica: pod}] = counters[pod].rate
+				p.values[lineKey{metric: batchRequests, replica: pod}] = counters[pod].rate
 			}
 		}
 	}
 
 	if primary := primaryOf(scrapes); primary != "" {
-		p.addCopies(primary, scrapes[primary])
+		p.addSecondaryValues(primary, scrapes[primary])
 	}
 
 	r.points = slices.DeleteFunc(r.points, func(old point) bool {
-		return now.Sub(old.at) > span || now.Sub(old.at) < minPause
+		return now.Sub(old.at) > retention || now.Sub(old.at) < minPause
 	})
 	r.points = append(r.points, p)
 	r.counters = counters
@@ -72,9 +72,9 @@ func (r *recording) add(now time.Time, scrapes map[string]scrape) []point {
 // primaryOf returns the one replica that reports the role PRIMARY, or "".
 func primaryOf(scrapes map[string]scrape) (primary string) {
 	for pod, s := range scrapes {
-		if s.primary() && primary != "" {
+		if s.isPrimary() && primary != "" {
 			return ""
-		} else if s.primary() {
+		} else if s.isPrimary() {
 			primary = pod
 		}
 	}
@@ -82,14 +82,14 @@ func primaryOf(scrapes map[string]scrape) (primary string) {
 	return primary
 }
 
-// next computes the rate from the instance manager's own times, because several scrapes see the same reading. After a
+// withReading computes the rate from the instance manager's own times, because several scrapes see the same reading. After a
 // restart of SQL Server, which resets its counters, the rate is unknown until the second reading.
-func (c counter) next(s scrape) counter {
-	n := counter{readAt: s[readAt].sum(), value: s[batchRequests].sum(), starts: s[starts].sum()}
+func (c counter) withReading(s scrape) counter {
+	n := counter{readAt: s[readAt].sumValues(), value: s[batchRequests].sumValues(), starts: s[starts].sumValues()}
 	switch elapsed := n.readAt - c.readAt; {
 	case elapsed == 0:
 		return c
-	case elapsed > 0 && elapsed <= longestRate && n.value >= c.value && n.starts == c.starts:
+	case elapsed > 0 && elapsed <= maxRateIntervalSeconds && n.value >= c.value && n.starts == c.starts:
 		n.rate = (n.value - c.value) / elapsed
 		n.rateKnown = true
 	}
@@ -97,41 +97,41 @@ func (c counter) next(s scrape) counter {
 	return n
 }
 
-func (p point) addOwn(pod string, s scrape) {
+func (p point) addReplicaValues(pod string, s scrape) {
 	if len(s[batchRequests]) > 0 {
-		p.values[key{metric: connections, replica: pod}] = s[connections].sum()
+		p.values[lineKey{metric: connections, replica: pod}] = s[connections].sumValues()
 	}
 
 	if len(s[logUsed]) > 0 {
-		p.values[key{metric: logUsed, replica: pod}] = s[logUsed].sum()
+		p.values[lineKey{metric: logUsed, replica: pod}] = s[logUsed].sumValues()
 	}
 
 	for _, size := range s[volumeSize] {
-		kind := size.label("volume")
-		if free := s[volumeFree].with("volume", kind); len(free) > 0 && size.value > 0 {
-			p.values[key{metric: volumeSize, replica: pod, volume: kind}] = 100 * (1 - free.sum()/size.value)
+		kind := size.labelValue("volume")
+		if free := s[volumeFree].withLabel("volume", kind); len(free) > 0 && size.value > 0 {
+			p.values[lineKey{metric: volumeSize, replica: pod, volume: kind}] = 100 * (1 - free.sumValues()/size.value)
 		}
 	}
 }
 
-// addCopies adds what the primary knows about each secondary. A value that is missing for one database, as the lag of a
+// addSecondaryValues adds what the primary knows about each secondary. A value that is missing for one database, as the lag of a
 // suspended one is, makes the replica's value unknown instead of too low.
-func (p point) addCopies(primary string, s scrape) {
+func (p point) addSecondaryValues(primary string, s scrape) {
 	databases := map[string]int{}
 	for _, c := range s[synchronized] {
-		databases[c.label("target")]++
+		databases[c.labelValue("target")]++
 	}
 
 	delete(databases, primary)
 
 	for target, count := range databases {
 		for metric, combine := range map[string]func(series) float64{
-			lag:       series.highest,
-			sendQueue: series.sum,
-			redoQueue: series.sum,
+			lag:       series.maxValue,
+			sendQueue: series.sumValues,
+			redoQueue: series.sumValues,
 		} {
-			if all := s[metric].with("target", target); len(all) >= count {
-				p.values[key{metric: metric, replica: target}] = combine(all)
+			if all := s[metric].withLabel("target", target); len(all) >= count {
+				p.values[lineKey{metric: metric, replica: target}] = combine(all)
 			}
 		}
 	}

@@ -30,7 +30,7 @@ const (
 	volumeFree    = "mssql_volume_available_bytes"
 )
 
-var used = []string{
+var usedMetrics = []string{
 	role, phase, starts, readAt, batchRequests, connections, logUsed, logSize, logWait, synchronized, lag, sendQueue,
 	redoQueue, volumeSize, volumeFree,
 }
@@ -45,11 +45,11 @@ type sample struct {
 	value  float64
 }
 
-// parse reads Prometheus' text format. It skips the other metrics before parsing, because they are most of the text.
-func parse(text []byte) (scrape, error) {
+// parseMetrics reads Prometheus' text format. It skips the other metrics before parsing, because they are most of the text.
+func parseMetrics(text []byte) (scrape, error) {
 	var wanted bytes.Buffer
 	for line := range bytes.Lines(text) {
-		if end := bytes.IndexAny(line, "{ "); end > 0 && slices.Contains(used, string(line[:end])) {
+		if end := bytes.IndexAny(line, "{ "); end > 0 && slices.Contains(usedMetrics, string(line[:end])) {
 			wanted.Write(line)
 		}
 	}
@@ -73,7 +73,7 @@ func parse(text []byte) (scrape, error) {
 	return s, nil
 }
 
-func (s sample) label(name string) string {
+func (s sample) labelValue(name string) string {
 	for _, l := range s.labels {
 		if l.GetName() == name {
 			return l.GetValue()
@@ -83,9 +83,9 @@ func (s sample) label(name string) string {
 	return ""
 }
 
-func (all series) with(label, value string) (some series) {
+func (all series) withLabel(label, value string) (some series) {
 	for _, s := range all {
-		if s.label(label) == value {
+		if s.labelValue(label) == value {
 			some = append(some, s)
 		}
 	}
@@ -93,7 +93,7 @@ func (all series) with(label, value string) (some series) {
 	return some
 }
 
-func (all series) sum() (sum float64) {
+func (all series) sumValues() (sum float64) {
 	for _, s := range all {
 		sum += s.value
 	}
@@ -101,7 +101,7 @@ func (all series) sum() (sum float64) {
 	return sum
 }
 
-func (all series) highest() (highest float64) {
+func (all series) maxValue() (highest float64) {
 	for _, s := range all {
 		highest = max(highest, s.value)
 	}
@@ -109,12 +109,12 @@ func (all series) highest() (highest float64) {
 	return highest
 }
 
-func (s scrape) primary() bool { return s[role].with("role", "primary").sum() > 0 }
+func (s scrape) isPrimary() bool { return s[role].withLabel("role", "primary").sumValues() > 0 }
 
 // whyNoStatistics explains a scrape without the statistics of SQL Server.
 func (s scrape) whyNoStatistics() string {
 	for _, p := range s[phase] {
-		if name := p.label("phase"); p.value > 0 && name != "running" {
+		if name := p.labelValue("phase"); p.value > 0 && name != "running" {
 			return "its phase is " + name
 		}
 	}

@@ -20,28 +20,28 @@ var text string
 var page = web.MustParse(text, nil)
 
 const (
-	// shortest is the length of the axis while there are few points.
-	shortest = time.Minute
-	// gap is the time between two points from which on they are not joined.
-	gap = 5 * every / 2
+	// minAxisLength is the length of the axis while there are few points.
+	minAxisLength = time.Minute
+	// maxJoinedGap is the time between two points from which on they are not joined.
+	maxJoinedGap = 5 * scrapeInterval / 2
 	// maxLogs is how many transaction logs the table has.
 	maxLogs = 8
 	// width and height are those of the viewBox in page.html.
 	width, height = 1000, 100
 )
 
-// kind describes a plot.
-type kind struct {
+// plotKind describes a plot.
+type plotKind struct {
 	title, metric, volume string
 	format                func(float64) string
-	// least is the lowest top of the scale, so that noise does not look like a peak. The top is least
+	// minTop is the lowest top of the scale, so that noise does not look like a peak. The top is least
 	// times a power of two.
-	least float64
-	// secondaries is true if the primary has no such value.
-	secondaries bool
+	minTop float64
+	// onlySecondaries is true if the primary has no such value.
+	onlySecondaries bool
 }
 
-func number(v float64) string {
+func formatNumber(v float64) string {
 	if v < 10 && v != math.Round(v) {
 		return fmt.Sprintf("%.1f", v)
 	}
@@ -49,41 +49,41 @@ func number(v float64) string {
 	return fmt.Sprintf("%.0f", v)
 }
 
-func size(v float64) string    { return humanize.Size(int64(v)) }
-func seconds(v float64) string { return humanize.Seconds(int64(v)) }
-func percent(v float64) string { return fmt.Sprintf("%.0f%%", v) }
+func formatSize(v float64) string    { return humanize.Size(int64(v)) }
+func formatSeconds(v float64) string { return humanize.Seconds(int64(v)) }
+func formatPercent(v float64) string { return fmt.Sprintf("%.0f%%", v) }
 
-var kinds = []kind{
+var plotKinds = []plotKind{
 	{
-		title:       "Batch requests per second",
-		metric:      batchRequests,
-		volume:      "",
-		format:      number,
-		least:       10,
-		secondaries: false,
+		title:           "Batch requests per second",
+		metric:          batchRequests,
+		volume:          "",
+		format:          formatNumber,
+		minTop:          10,
+		onlySecondaries: false,
 	},
-	{title: "Connections", metric: connections, volume: "", format: number, least: 10, secondaries: false},
-	{title: "Transaction log in use", metric: logUsed, volume: "", format: size, least: 1 << 20, secondaries: false},
-	{title: "Lag", metric: lag, volume: "", format: seconds, least: 15, secondaries: true},
-	{title: "Send queue", metric: sendQueue, volume: "", format: size, least: 1 << 20, secondaries: true},
-	{title: "Redo queue", metric: redoQueue, volume: "", format: size, least: 1 << 20, secondaries: true},
-	{title: "Data volume in use", metric: volumeSize, volume: "data", format: percent, least: 100, secondaries: false},
-	{title: "Log volume in use", metric: volumeSize, volume: "log", format: percent, least: 100, secondaries: false},
+	{title: "Connections", metric: connections, volume: "", format: formatNumber, minTop: 10, onlySecondaries: false},
+	{title: "Transaction log in use", metric: logUsed, volume: "", format: formatSize, minTop: 1 << 20, onlySecondaries: false},
+	{title: "Lag", metric: lag, volume: "", format: formatSeconds, minTop: 15, onlySecondaries: true},
+	{title: "Send queue", metric: sendQueue, volume: "", format: formatSize, minTop: 1 << 20, onlySecondaries: true},
+	{title: "Redo queue", metric: redoQueue, volume: "", format: formatSize, minTop: 1 << 20, onlySecondaries: true},
+	{title: "Data volume in use", metric: volumeSize, volume: "data", format: formatPercent, minTop: 100, onlySecondaries: false},
+	{title: "Log volume in use", metric: volumeSize, volume: "log", format: formatPercent, minTop: 100, onlySecondaries: false},
 	{
-		title:       "Tempdb volume in use",
-		metric:      volumeSize,
-		volume:      "tempdb",
-		format:      percent,
-		least:       100,
-		secondaries: false,
+		title:           "Tempdb volume in use",
+		metric:          volumeSize,
+		volume:          "tempdb",
+		format:          formatPercent,
+		minTop:          100,
+		onlySecondaries: false,
 	},
 	{
-		title:       "Backup volume in use",
-		metric:      volumeSize,
-		volume:      "backup",
-		format:      percent,
-		least:       100,
-		secondaries: false,
+		title:           "Backup volume in use",
+		metric:          volumeSize,
+		volume:          "backup",
+		format:          formatPercent,
+		minTop:          100,
+		onlySecondaries: false,
 	},
 }
 
@@ -117,14 +117,14 @@ type transactionLog struct {
 
 func newData(points []point, pods []string, scrapes map[string]scrape, unseen []string, now time.Time) data {
 	d := data{Since: humanize.Stamp(points[0].at, now.Location()), Zone: humanize.Zone(now), Unseen: unseen}
-	axis := chart.Axis{From: now.Add(-max(now.Round(0).Sub(points[0].at), shortest)), Until: now}
+	axis := chart.Axis{From: now.Add(-max(now.Round(0).Sub(points[0].at), minAxisLength)), Until: now}
 
 	d.Ticks = axis.Ticks(4)
 	primary := primaryOf(scrapes)
-	for _, k := range kinds {
-		p, measured := k.plot(points, axis, pods, primary)
+	for _, k := range plotKinds {
+		p, measured := k.drawPlot(points, axis, pods, primary)
 		switch {
-		case k.secondaries && len(pods) == 1, k.volume != "" && k.volume != "data" && !measured:
+		case k.onlySecondaries && len(pods) == 1, k.volume != "" && k.volume != "data" && !measured:
 		default:
 			d.Plots = append(d.Plots, p)
 		}
@@ -140,13 +140,13 @@ func newData(points []point, pods []string, scrapes map[string]scrape, unseen []
 	return d
 }
 
-// plot draws a line for each replica, all to the same scale. measured is false if none has a point.
-func (k kind) plot(points []point, axis chart.Axis, pods []string, primary string) (p plot, measured bool) {
-	top := k.least
+// drawPlot draws a line for each replica, all to the same scale. measured is false if none has a point.
+func (k plotKind) drawPlot(points []point, axis chart.Axis, pods []string, primary string) (p plot, measured bool) {
+	top := k.minTop
 	peaks := map[string]float64{}
 	for _, pod := range pods {
 		for _, pt := range points {
-			if v, ok := pt.values[key{metric: k.metric, replica: pod, volume: k.volume}]; ok {
+			if v, ok := pt.values[lineKey{metric: k.metric, replica: pod, volume: k.volume}]; ok {
 				peaks[pod] = max(peaks[pod], v)
 			}
 		}
@@ -160,20 +160,20 @@ func (k kind) plot(points []point, axis chart.Axis, pods []string, primary strin
 	for _, pod := range pods {
 		l := line{Replica: pod, Primary: pod == primary, Now: "unknown"}
 
-		of := key{metric: k.metric, replica: pod, volume: k.volume}
-		l.Path, l.Area = paths(points, of, axis, top)
+		of := lineKey{metric: k.metric, replica: pod, volume: k.volume}
+		l.Path, l.Area = svgPaths(points, of, axis, top)
 		if peak, ok := peaks[pod]; ok {
 			l.Peak = k.format(peak)
 		}
 
 		newest := points[len(points)-1:]
-		_, read := newest[0].values[key{metric: connections, replica: pod}]
+		_, read := newest[0].values[lineKey{metric: connections, replica: pod}]
 		switch v, ok := newest[0].values[of]; {
 		case ok:
 			l.Now = k.format(v)
 			l.Known = true
-			l.Dot, _ = paths(newest, of, axis, top)
-		case k.secondaries && l.Primary:
+			l.Dot, _ = svgPaths(newest, of, axis, top)
+		case k.onlySecondaries && l.Primary:
 			l.Now = "–"
 		case k.metric == batchRequests && read:
 			l.Now = "measuring"
@@ -185,8 +185,8 @@ func (k kind) plot(points []point, axis chart.Axis, pods []string, primary strin
 	return p, len(peaks) > 0
 }
 
-// paths returns a line and the area below it. Both break where a value is missing, or where no scrape was taken.
-func paths(points []point, of key, axis chart.Axis, top float64) (line, area string) {
+// svgPaths returns a line and the area below it. Both break where a value is missing, or where no scrape was taken.
+func svgPaths(points []point, of lineKey, axis chart.Axis, top float64) (line, area string) {
 	var l, a, run strings.Builder
 	var first, x int
 
@@ -201,7 +201,7 @@ func paths(points []point, of key, axis chart.Axis, top float64) (line, area str
 	}
 	for _, p := range points {
 		v, ok := p.values[of]
-		if !ok || p.at.Sub(previous) > gap {
+		if !ok || p.at.Sub(previous) > maxJoinedGap {
 			end()
 		}
 
@@ -226,20 +226,20 @@ func paths(points []point, of key, axis chart.Axis, top float64) (line, area str
 
 func largestLogs(s scrape) (all []transactionLog) {
 	byUse := slices.SortedFunc(slices.Values(s[logUsed]), func(a, b sample) int {
-		return cmp.Or(cmp.Compare(b.value, a.value), cmp.Compare(a.label("database"), b.label("database")))
+		return cmp.Or(cmp.Compare(b.value, a.value), cmp.Compare(a.labelValue("database"), b.labelValue("database")))
 	})
 	for _, use := range byUse[:min(len(byUse), maxLogs)] {
-		name := use.label("database")
+		name := use.labelValue("database")
 		var waits []string
-		for _, w := range s[logWait].with("database", name) {
-			waits = append(waits, w.label("reason"))
+		for _, w := range s[logWait].withLabel("database", name) {
+			waits = append(waits, w.labelValue("reason"))
 		}
 
 		all = append(all, transactionLog{
 			Database: name,
 			Wait:     strings.Join(waits, ", "),
 			Used:     int64(use.value),
-			Size:     int64(s[logSize].with("database", name).sum()),
+			Size:     int64(s[logSize].withLabel("database", name).sumValues()),
 		})
 	}
 
