@@ -22,7 +22,8 @@ import (
 //go:embed page.css
 var style string
 
-// scrapeInterval is the pause between two scrapes. Instance managers measure queues every 15 seconds, and the rest every 30.
+// scrapeInterval is the pause between two scrapes. Instance managers measure queues every 15 seconds, and
+// the rest every 30.
 const scrapeInterval = 10 * time.Second
 
 // maxRecordings is for how many servers the points are kept while no tab shows them, so that a visit to another page
@@ -30,7 +31,7 @@ const scrapeInterval = 10 * time.Second
 const maxRecordings = 16
 
 // Page returns the page.
-func Page(c *status.Collector) web.Page {
+func Page(collector *status.Collector) web.Page {
 	recordings := lru.New(maxRecordings)
 
 	return web.Page{
@@ -38,24 +39,24 @@ func Page(c *status.Collector) web.Page {
 		Title: "Server",
 		Every: scrapeInterval,
 		Style: style,
-		Open: func(_ context.Context, t web.Target) web.Look {
-			kept, _ := recordings.Get(t)
-			r, ok := kept.(*recording)
+		Open: func(_ context.Context, target web.Target) web.Look {
+			cached, _ := recordings.Get(target)
+			history, ok := cached.(*recording)
 			if !ok {
-				r = &recording{}
-				recordings.Add(t, r)
+				history = &recording{}
+				recordings.Add(target, history)
 			}
 
 			return func(ctx context.Context) (web.View, error) {
-				server, err := backups.Read(ctx, t.Collector(c), t.Name)
+				server, err := backups.Read(ctx, target.Collector(collector), target.Name)
 				if err != nil {
 					return web.View{}, err
 				}
 
 				pods := slices.Sorted(slices.Values(server.Pods))
-				scrapes, unseen := scrapeAll(ctx, c.Managers, t.Namespace, pods)
-				now := c.Source.Clock().Now()
-				body, err := page.Render(newData(r.addScrapes(now, scrapes), pods, scrapes, unseen, now))
+				scrapes, unseen := scrapeAll(ctx, collector.Managers, target.Namespace, pods)
+				now := collector.Source.Clock().Now()
+				body, err := page.Render(newData(history.addScrapes(now, scrapes), pods, scrapes, unseen, now))
 
 				return web.View{Body: body}, err
 			}
@@ -70,7 +71,7 @@ func scrapeAll(
 	namespace string,
 	pods []string,
 ) (scrapes map[string]scrape, unseen []string) {
-	got := make([]scrape, len(pods))
+	results := make([]scrape, len(pods))
 
 	errs := make([]error, len(pods))
 	var wg sync.WaitGroup
@@ -79,7 +80,7 @@ func scrapeAll(
 			var text []byte
 			text, errs[i] = managers.Metrics(ctx, namespace, pod)
 			if errs[i] == nil {
-				got[i], errs[i] = parseMetrics(text)
+				results[i], errs[i] = parseMetrics(text)
 			}
 		})
 	}
@@ -94,9 +95,9 @@ func scrapeAll(
 		case err != nil:
 			unseen = append(unseen, pod+": "+status.Brief(err))
 		default:
-			scrapes[pod] = got[i]
-			if len(got[i][batchRequests]) == 0 {
-				unseen = append(unseen, pod+": no statistics of SQL Server; "+got[i].whyNoStatistics())
+			scrapes[pod] = results[i]
+			if len(results[i][batchRequests]) == 0 {
+				unseen = append(unseen, pod+": no statistics of SQL Server; "+results[i].whyNoStatistics())
 			}
 		}
 	}

@@ -43,27 +43,27 @@ func (r *recording) addScrapes(now time.Time, scrapes map[string]scrape) []point
 	defer r.mu.Unlock()
 	now = now.Round(0) // the monotonic clock stands still while a laptop sleeps
 
-	p := point{at: now, values: map[lineKey]float64{}}
+	newest := point{at: now, values: map[lineKey]float64{}}
 	counters := map[string]counter{}
-	for pod, s := range scrapes {
-		p.addReplicaValues(pod, s)
+	for pod, metrics := range scrapes {
+		newest.addReplicaValues(pod, metrics)
 
-		if len(s[batchRequests]) > 0 {
-			counters[pod] = r.counters[pod].withReading(s)
+		if len(metrics[batchRequests]) > 0 {
+			counters[pod] = r.counters[pod].withReading(metrics)
 			if counters[pod].rateKnown {
-				p.values[lineKey{metric: batchRequests, replica: pod}] = counters[pod].rate
+				newest.values[lineKey{metric: batchRequests, replica: pod}] = counters[pod].rate
 			}
 		}
 	}
 
 	if primary := primaryOf(scrapes); primary != "" {
-		p.addSecondaryValues(primary, scrapes[primary])
+		newest.addSecondaryValues(primary, scrapes[primary])
 	}
 
 	r.points = slices.DeleteFunc(r.points, func(old point) bool {
 		return now.Sub(old.at) > retention || now.Sub(old.at) < minPause
 	})
-	r.points = append(r.points, p)
+	r.points = append(r.points, newest)
 	r.counters = counters
 
 	return slices.Clone(r.points)
@@ -71,67 +71,81 @@ func (r *recording) addScrapes(now time.Time, scrapes map[string]scrape) []point
 
 // primaryOf returns the one replica that reports the role PRIMARY, or "".
 func primaryOf(scrapes map[string]scrape) (primary string) {
-	for pod, s := range scrapes {
-		if s.isPrimary() && primary != "" {
-			return ""
-		} else if s.isPrimary() {
-			primary = pod
+	for pod, metrics := range scrapes {
+		if !metrics.isPrimary() {
+			continue
 		}
+
+		if primary != "" {
+			return ""
+		}
+
+		primary = pod
 	}
 
 	return primary
 }
 
-// withReading computes the rate from the instance manager's own times, because several scrapes see the same reading. After a
-// restart of SQL Server, which resets its counters, the rate is unknown until the second reading.
-func (c counter) withReading(s scrape) counter {
-	n := counter{readAt: s[readAt].sumValues(), value: s[batchRequests].sumValues(), starts: s[starts].sumValues()}
-	switch elapsed := n.readAt - c.readAt; {
+// withReading computes the rate from the instance manager's own times, because several scrapes see the same reading.
+// After a restart of SQL Server, which resets its counters, the rate is unknown until the second reading.
+func (c counter) withReading(metrics scrape) counter {
+	next := counter{
+		readAt: metrics[readAt].sumValues(),
+		value:  metrics[batchRequests].sumValues(),
+		starts: metrics[starts].sumValues(),
+	}
+	wasReset := next.value < c.value || next.starts != c.starts
+
+	switch elapsed := next.readAt - c.readAt; {
 	case elapsed == 0:
 		return c
-	case elapsed > 0 && elapsed <= maxRateIntervalSeconds && n.value >= c.value && n.starts == c.starts:
-		n.rate = (n.value - c.value) / elapsed
-		n.rateKnown = true
+	case elapsed > 0 && elapsed <= maxRateIntervalSeconds && !wasReset:
+		next.rate = (next.value - c.value) / elapsed
+		next.rateKnown = true
 	}
 
-	return n
+	return next
 }
 
-func (p point) addReplicaValues(pod string, s scrape) {
-	if len(s[batchRequests]) > 0 {
-		p.values[lineKey{metric: connections, replica: pod}] = s[connections].sumValues()
+// addReplicaValues adds what a replica measures about itself: its connections, its log use and how full
+// its volumes are.
+func (p point) addReplicaValues(pod string, metrics scrape) {
+	if len(metrics[batchRequests]) > 0 {
+		p.values[lineKey{metric: connections, replica: pod}] = metrics[connections].sumValues()
 	}
 
-	if len(s[logUsed]) > 0 {
-		p.values[lineKey{metric: logUsed, replica: pod}] = s[logUsed].sumValues()
+	if len(metrics[logUsed]) > 0 {
+		p.values[lineKey{metric: logUsed, replica: pod}] = metrics[logUsed].sumValues()
 	}
 
-	for _, size := range s[volumeSize] {
+	for _, size := range metrics[volumeSize] {
 		kind := size.labelValue("volume")
-		if free := s[volumeFree].withLabel("volume", kind); len(free) > 0 && size.value > 0 {
+		if free := metrics[volumeFree].withLabel("volume", kind); len(free) > 0 && size.value > 0 {
 			p.values[lineKey{metric: volumeSize, replica: pod, volume: kind}] = 100 * (1 - free.sumValues()/size.value)
 		}
 	}
 }
 
-// addSecondaryValues adds what the primary knows about each secondary. A value that is missing for one database, as the lag of a
-// suspended one is, makes the replica's value unknown instead of too low.
-func (p point) addSecondaryValues(primary string, s scrape) {
+// addSecondaryValues adds what the primary knows about each secondary. A value that is missing for one database, as the
+// lag of a suspended one is, makes the replica's value unknown instead of too low.
+func (p point) addSecondaryValues(primary string, metrics scrape) {
 	databases := map[string]int{}
-	for _, c := range s[synchronized] {
+	for _, c := range metrics[synchronized] {
 		databases[c.labelValue("target")]++
 	}
 
 	delete(databases, primary)
 
+	combiners := map[string]func(series) float64{
+		lag:       series.maxValue,
+		sendQueue: series.sumValues,
+		redoQueue: series.sumValues,
+	}
+
 	for target, count := range databases {
-		for metric, combine := range map[string]func(series) float64{
-			lag:       series.maxValue,
-			sendQueue: series.sumValues,
-			redoQueue: series.sumValues,
-		} {
-			if all := s[metric].withLabel("target", target); len(all) >= count {
-				p.values[lineKey{metric: metric, replica: target}] = combine(all)
+		for metric, combine := range combiners {
+			if samples := metrics[metric].withLabel("target", target); len(samples) >= count {
+				p.values[lineKey{metric: metric, replica: target}] = combine(samples)
 			}
 		}
 	}

@@ -45,7 +45,8 @@ type sample struct {
 	value  float64
 }
 
-// parseMetrics reads Prometheus' text format. It skips the other metrics before parsing, because they are most of the text.
+// parseMetrics reads Prometheus' text format. It skips the other metrics before parsing, because they are
+// most of the text.
 func parseMetrics(text []byte) (scrape, error) {
 	var wanted bytes.Buffer
 	for line := range bytes.Lines(text) {
@@ -61,16 +62,16 @@ func parseMetrics(text []byte) (scrape, error) {
 		return nil, fmt.Errorf("cannot read its metrics: %w", err)
 	}
 
-	s := scrape{}
+	metrics := scrape{}
 	for name, family := range families {
 		for _, m := range family.GetMetric() {
 			if v := m.GetUntyped().GetValue(); !math.IsNaN(v) && !math.IsInf(v, 0) {
-				s[name] = append(s[name], sample{labels: m.GetLabel(), value: v})
+				metrics[name] = append(metrics[name], sample{labels: m.GetLabel(), value: v})
 			}
 		}
 	}
 
-	return s, nil
+	return metrics, nil
 }
 
 func (s sample) labelValue(name string) string {

@@ -34,7 +34,7 @@ const (
 type plotKind struct {
 	title, metric, volume string
 	format                func(float64) string
-	// minTop is the lowest top of the scale, so that noise does not look like a peak. The top is least
+	// minTop is the lowest top of the scale, so that noise does not look like a peak. The top is minTop
 	// times a power of two.
 	minTop float64
 	// onlySecondaries is true if the primary has no such value.
@@ -63,12 +63,33 @@ var plotKinds = []plotKind{
 		onlySecondaries: false,
 	},
 	{title: "Connections", metric: connections, volume: "", format: formatNumber, minTop: 10, onlySecondaries: false},
-	{title: "Transaction log in use", metric: logUsed, volume: "", format: formatSize, minTop: 1 << 20, onlySecondaries: false},
+	{
+		title:           "Transaction log in use",
+		metric:          logUsed,
+		volume:          "",
+		format:          formatSize,
+		minTop:          1 << 20,
+		onlySecondaries: false,
+	},
 	{title: "Lag", metric: lag, volume: "", format: formatSeconds, minTop: 15, onlySecondaries: true},
 	{title: "Send queue", metric: sendQueue, volume: "", format: formatSize, minTop: 1 << 20, onlySecondaries: true},
 	{title: "Redo queue", metric: redoQueue, volume: "", format: formatSize, minTop: 1 << 20, onlySecondaries: true},
-	{title: "Data volume in use", metric: volumeSize, volume: "data", format: formatPercent, minTop: 100, onlySecondaries: false},
-	{title: "Log volume in use", metric: volumeSize, volume: "log", format: formatPercent, minTop: 100, onlySecondaries: false},
+	{
+		title:           "Data volume in use",
+		metric:          volumeSize,
+		volume:          "data",
+		format:          formatPercent,
+		minTop:          100,
+		onlySecondaries: false,
+	},
+	{
+		title:           "Log volume in use",
+		metric:          volumeSize,
+		volume:          "log",
+		format:          formatPercent,
+		minTop:          100,
+		onlySecondaries: false,
+	},
 	{
 		title:           "Tempdb volume in use",
 		metric:          volumeSize,
@@ -116,38 +137,39 @@ type transactionLog struct {
 }
 
 func newData(points []point, pods []string, scrapes map[string]scrape, unseen []string, now time.Time) data {
-	d := data{Since: humanize.Stamp(points[0].at, now.Location()), Zone: humanize.Zone(now), Unseen: unseen}
+	pageData := data{Since: humanize.Stamp(points[0].at, now.Location()), Zone: humanize.Zone(now), Unseen: unseen}
 	axis := chart.Axis{From: now.Add(-max(now.Round(0).Sub(points[0].at), minAxisLength)), Until: now}
 
-	d.Ticks = axis.Ticks(4)
+	pageData.Ticks = axis.Ticks(4)
 	primary := primaryOf(scrapes)
-	for _, k := range plotKinds {
-		p, measured := k.drawPlot(points, axis, pods, primary)
-		switch {
-		case k.onlySecondaries && len(pods) == 1, k.volume != "" && k.volume != "data" && !measured:
-		default:
-			d.Plots = append(d.Plots, p)
+	for _, kind := range plotKinds {
+		drawn, measured := kind.drawPlot(points, axis, pods, primary)
+
+		lacksSecondaries := kind.onlySecondaries && len(pods) == 1
+		lacksVolume := kind.volume != "" && kind.volume != "data" && !measured
+		if !lacksSecondaries && !lacksVolume {
+			pageData.Plots = append(pageData.Plots, drawn)
 		}
 	}
 
-	d.LogsOf = primary
+	pageData.LogsOf = primary
 	if len(pods) == 1 {
-		d.LogsOf = pods[0]
+		pageData.LogsOf = pods[0]
 	}
 
-	d.Logs = largestLogs(scrapes[d.LogsOf])
+	pageData.Logs = largestLogs(scrapes[pageData.LogsOf])
 
-	return d
+	return pageData
 }
 
 // drawPlot draws a line for each replica, all to the same scale. measured is false if none has a point.
-func (k plotKind) drawPlot(points []point, axis chart.Axis, pods []string, primary string) (p plot, measured bool) {
+func (k plotKind) drawPlot(points []point, axis chart.Axis, pods []string, primary string) (drawn plot, measured bool) {
 	top := k.minTop
 	peaks := map[string]float64{}
 	for _, pod := range pods {
-		for _, pt := range points {
-			if v, ok := pt.values[lineKey{metric: k.metric, replica: pod, volume: k.volume}]; ok {
-				peaks[pod] = max(peaks[pod], v)
+		for _, recorded := range points {
+			if value, ok := recorded.values[lineKey{metric: k.metric, replica: pod, volume: k.volume}]; ok {
+				peaks[pod] = max(peaks[pod], value)
 			}
 		}
 
@@ -156,92 +178,92 @@ func (k plotKind) drawPlot(points []point, axis chart.Axis, pods []string, prima
 		}
 	}
 
-	p = plot{ID: k.metric + k.volume, Title: k.title, Top: k.format(top)}
+	drawn = plot{ID: k.metric + k.volume, Title: k.title, Top: k.format(top)}
 	for _, pod := range pods {
-		l := line{Replica: pod, Primary: pod == primary, Now: "unknown"}
+		podLine := line{Replica: pod, Primary: pod == primary, Now: "unknown"}
 
-		of := lineKey{metric: k.metric, replica: pod, volume: k.volume}
-		l.Path, l.Area = svgPaths(points, of, axis, top)
+		key := lineKey{metric: k.metric, replica: pod, volume: k.volume}
+		podLine.Path, podLine.Area = svgPaths(points, key, axis, top)
 		if peak, ok := peaks[pod]; ok {
-			l.Peak = k.format(peak)
+			podLine.Peak = k.format(peak)
 		}
 
 		newest := points[len(points)-1:]
-		_, read := newest[0].values[lineKey{metric: connections, replica: pod}]
-		switch v, ok := newest[0].values[of]; {
+		_, hasStatistics := newest[0].values[lineKey{metric: connections, replica: pod}]
+		switch value, ok := newest[0].values[key]; {
 		case ok:
-			l.Now = k.format(v)
-			l.Known = true
-			l.Dot, _ = svgPaths(newest, of, axis, top)
-		case k.onlySecondaries && l.Primary:
-			l.Now = "–"
-		case k.metric == batchRequests && read:
-			l.Now = "measuring"
+			podLine.Now = k.format(value)
+			podLine.Known = true
+			podLine.Dot, _ = svgPaths(newest, key, axis, top)
+		case k.onlySecondaries && podLine.Primary:
+			podLine.Now = "–"
+		case k.metric == batchRequests && hasStatistics:
+			podLine.Now = "measuring"
 		}
 
-		p.Lines = append(p.Lines, l)
+		drawn.Lines = append(drawn.Lines, podLine)
 	}
 
-	return p, len(peaks) > 0
+	return drawn, len(peaks) > 0
 }
 
 // svgPaths returns a line and the area below it. Both break where a value is missing, or where no scrape was taken.
-func svgPaths(points []point, of lineKey, axis chart.Axis, top float64) (line, area string) {
-	var l, a, run strings.Builder
-	var first, x int
+func svgPaths(points []point, key lineKey, axis chart.Axis, top float64) (line, area string) {
+	var linePath, areaPath, segment strings.Builder
+	var firstX, x int
 
 	var previous time.Time
-	end := func() {
-		if run.Len() > 0 {
+	endSegment := func() {
+		if segment.Len() > 0 {
 			// The step of no length makes a single point a dot.
-			fmt.Fprintf(&l, "M%sh0", run.String())
-			fmt.Fprintf(&a, "M%d %d %s%d %dz", first, height, run.String(), x, height)
-			run.Reset()
+			fmt.Fprintf(&linePath, "M%sh0", segment.String())
+			fmt.Fprintf(&areaPath, "M%d %d %s%d %dz", firstX, height, segment.String(), x, height)
+			segment.Reset()
 		}
 	}
-	for _, p := range points {
-		v, ok := p.values[of]
-		if !ok || p.at.Sub(previous) > maxJoinedGap {
-			end()
+	for _, recorded := range points {
+		value, ok := recorded.values[key]
+		if !ok || recorded.at.Sub(previous) > maxJoinedGap {
+			endSegment()
 		}
 
-		previous = p.at
+		previous = recorded.at
 
 		if !ok {
 			continue
 		}
 
-		x = int(math.Round(width * axis.Share(p.at)))
-		if run.Len() == 0 {
-			first = x
+		x = int(math.Round(width * axis.Share(recorded.at)))
+		if segment.Len() == 0 {
+			firstX = x
 		}
 
-		fmt.Fprintf(&run, "%d %.0f ", x, height*(1-max(v, 0)/top))
+		fmt.Fprintf(&segment, "%d %.0f ", x, height*(1-max(value, 0)/top))
 	}
 
-	end()
+	endSegment()
 
-	return l.String(), a.String()
+	return linePath.String(), areaPath.String()
 }
 
-func largestLogs(s scrape) (all []transactionLog) {
-	byUse := slices.SortedFunc(slices.Values(s[logUsed]), func(a, b sample) int {
+func largestLogs(metrics scrape) (logs []transactionLog) {
+	byUse := slices.SortedFunc(slices.Values(metrics[logUsed]), func(a, b sample) int {
 		return cmp.Or(cmp.Compare(b.value, a.value), cmp.Compare(a.labelValue("database"), b.labelValue("database")))
 	})
 	for _, use := range byUse[:min(len(byUse), maxLogs)] {
 		name := use.labelValue("database")
 		var waits []string
-		for _, w := range s[logWait].withLabel("database", name) {
+		for _, w := range metrics[logWait].withLabel("database", name) {
 			waits = append(waits, w.labelValue("reason"))
 		}
 
-		all = append(all, transactionLog{
+		logs = append(logs, transactionLog{
 			Database: name,
 			Wait:     strings.Join(waits, ", "),
 			Used:     int64(use.value),
-			Size:     int64(s[logSize].withLabel("database", name).sumValues()),
+			Size:     int64(metrics[logSize].withLabel("database", name).sumValues()),
 		})
 	}
 
-	return all
+	return logs
 }
