@@ -44,16 +44,16 @@ func newMoment(t time.Time, zone *time.Location) *moment {
 
 // surroundings describes a moment by the windows of all databases that have had a name.
 type surroundings struct {
-	// in has the moment. before and after are the nearest windows that are not abandoned.
-	in, before, after, hole *backup.Window
+	// containing has the moment. before and after are the nearest windows that are not abandoned.
+	containing, before, after, hole *backup.Window
 }
 
-func survey(all []backup.DatabaseTimeline, at time.Time) (s surroundings) {
+func findSurroundings(all []backup.DatabaseTimeline, at time.Time) (s surroundings) {
 	for _, d := range all {
 		for _, w := range d.WindowsOfName() {
 			switch {
 			case !at.Before(w.From) && !at.After(w.Until):
-				s.in = &w
+				s.containing = &w
 			case w.Abandoned:
 			case w.Until.Before(at) && (s.before == nil || w.Until.After(s.before.Until)):
 				s.before = &w
@@ -72,8 +72,8 @@ func survey(all []backup.DatabaseTimeline, at time.Time) (s surroundings) {
 	return s
 }
 
-// first and last return the ends of a window, in whole seconds if it has any. They return zero for nil.
-func first(w *backup.Window) time.Time {
+// windowStart and last return the ends of a window, in whole seconds if it has any. They return zero for nil.
+func windowStart(w *backup.Window) time.Time {
 	if w == nil {
 		return time.Time{}
 	}
@@ -85,7 +85,7 @@ func first(w *backup.Window) time.Time {
 	return w.From
 }
 
-func last(w *backup.Window) time.Time {
+func windowEnd(w *backup.Window) time.Time {
 	if w == nil {
 		return time.Time{}
 	}
@@ -97,9 +97,9 @@ func last(w *backup.Window) time.Time {
 	return w.Until
 }
 
-// advise says how a database is restored to the moment that a user has typed or clicked, or why it cannot be. An empty
+// adviseOnMoment says how a database is restored to the moment that a user has typed or clicked, or why it cannot be. An empty
 // text means the newest moment in the store.
-func advise(t backup.Timeline, target web.Target, database, text string, now time.Time) advice {
+func adviseOnMoment(t backup.Timeline, target web.Target, database, text string, now time.Time) advice {
 	all := slices.DeleteFunc(slices.Clone(t.Databases), func(d backup.DatabaseTimeline) bool {
 		return d.Name != database || len(d.WindowsOfName()) == 0
 	})
@@ -123,23 +123,23 @@ func advise(t backup.Timeline, target web.Target, database, text string, now tim
 	at := typed.At
 	zone := now.Location()
 	if at.IsZero() {
-		s := survey(all, now)
+		s := findSurroundings(all, now)
 		at = now.Truncate(time.Second)
-		if s.in == nil && s.before != nil {
-			at = last(s.before)
+		if s.containing == nil && s.before != nil {
+			at = windowEnd(s.before)
 		}
 	}
 
-	s := survey(all, at)
-	a := advice{Level: "error", Before: newMoment(last(s.before), zone), After: newMoment(first(s.after), zone)}
+	s := findSurroundings(all, at)
+	a := advice{Level: "error", Before: newMoment(windowEnd(s.before), zone), After: newMoment(windowStart(s.after), zone)}
 	switch {
 	case at.After(now):
 		a.Says = "This moment is in the future."
-	case s.in != nil && s.in.Abandoned:
+	case s.containing != nil && s.containing.Abandoned:
 		a.Level = "warning"
 		a.Says = "This moment is on a branch that a forced failover has abandoned. " +
 			"The restored database has commits that the live one has lost."
-	case s.in != nil:
+	case s.containing != nil:
 		a = advice{Level: "ok", Says: "This moment can be restored."}
 	case slices.ContainsFunc(all, func(d backup.DatabaseTimeline) bool { return at.Before(d.ListedFrom) }):
 		a.Level = "warning"

@@ -150,7 +150,7 @@ func TestAdvise(t *testing.T) {
 			after:    "",
 		},
 	} {
-		a := advise(timeline, target, c.database, c.text, now)
+		a := adviseOnMoment(timeline, target, c.database, c.text, now)
 		command := ""
 		if c.at != "" {
 			command = "kubectl mssql restore demo --database " + c.database + " --at 2026-12-17T" + c.at +
@@ -178,7 +178,7 @@ func TestAdvise(t *testing.T) {
 func TestAdvise_QuotesTheNameForAShell(t *testing.T) {
 	t.Parallel()
 
-	if got := advise(
+	if got := adviseOnMoment(
 		timeline, target, "it's", "5:00", now,
 	).Command; !strings.Contains(got, ` --database 'it'\''s' --at `) {
 		t.Error(got)
@@ -195,7 +195,7 @@ func TestAdvise_DoesNotJudgeAMomentThatIsNotListed(t *testing.T) {
 			Windows:    []backup.Window{window(4, 6)},
 		}},
 	}
-	if a := advise(cut, target, "orders", "2:00", now); a.Level != "warning" ||
+	if a := adviseOnMoment(cut, target, "orders", "2:00", now); a.Level != "warning" ||
 		!strings.Contains(a.Says, "not listed") ||
 		a.Command == "" {
 		t.Errorf("%+v", a)

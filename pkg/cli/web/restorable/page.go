@@ -46,8 +46,8 @@ func Page(c *status.Collector) web.Page {
 		Style:  style,
 		Script: script,
 		Open: func(ctx context.Context, t web.Target) web.Look {
-			r := &reader{open: ctx, collector: t.Collector(c), target: t}
-			return r.look
+			r := &reader{pageCtx: ctx, collector: t.Collector(c), target: t}
+			return r.readView
 		},
 	}
 }
@@ -66,8 +66,8 @@ type listing struct {
 
 // reader keeps the listing from one look to the next.
 type reader struct {
-	// open ends when no tab shows the page.
-	open      context.Context
+	// pageCtx ends when no tab shows the page.
+	pageCtx   context.Context
 	collector *status.Collector
 	target    web.Target
 
@@ -79,7 +79,7 @@ type reader struct {
 	answer   chan listing
 }
 
-func (r *reader) look(ctx context.Context) (web.View, error) {
+func (r *reader) readView(ctx context.Context) (web.View, error) {
 	seen, err := r.collector.Look(ctx, r.target.Name)
 	if err != nil {
 		return web.View{}, err
@@ -96,7 +96,7 @@ func (r *reader) look(ctx context.Context) (web.View, error) {
 	}
 
 	if b.Mode == v1alpha1.BackupManaged {
-		r.refresh(ctx, b, unseen)
+		r.refreshListing(ctx, b, unseen)
 	}
 
 	l := r.listing
@@ -104,10 +104,10 @@ func (r *reader) look(ctx context.Context) (web.View, error) {
 		return archive.Database{Name: d.Name}.System() || contained.System(d.Name) // restore refuses them
 	})
 
-	return view(b, l, r.target, r.collector.Source.Clock().Now)
+	return renderView(b, l, r.target, r.collector.Source.Clock().Now)
 }
 
-func (r *reader) refresh(ctx context.Context, b status.Backups, unseen []status.Unseen) {
+func (r *reader) refreshListing(ctx context.Context, b status.Backups, unseen []status.Unseen) {
 	clock := r.collector.Source.Clock()
 	state := fmt.Sprint(b.Archive, b.State, b.Databases, b.Waiting, b.From, b.Until, b.LastFull)
 
@@ -120,7 +120,7 @@ func (r *reader) refresh(ctx context.Context, b status.Backups, unseen []status.
 		r.askedAt = clock.Now()
 		r.askedFor = state
 		r.answer = answer
-		go func() { answer <- r.list(unseen) }()
+		go func() { answer <- r.fetchListing(unseen) }()
 	}
 
 	if r.answer == nil {
@@ -143,8 +143,8 @@ func (r *reader) refresh(ctx context.Context, b status.Backups, unseen []status.
 	}
 }
 
-func (r *reader) list(unseen []status.Unseen) (l listing) {
-	ctx, cancel := context.WithTimeout(r.open, listingAge)
+func (r *reader) fetchListing(unseen []status.Unseen) (l listing) {
+	ctx, cancel := context.WithTimeout(r.pageCtx, listingAge)
 	defer cancel()
 
 	server, err := backups.Read(ctx, r.collector, r.target.Name)

@@ -48,13 +48,13 @@ func open(t *testing.T) (*clitest.API, func(after time.Duration) string) {
 		t.Fatal(err)
 	}
 
-	r := &reader{open: t.Context(), collector: c, target: target}
+	r := &reader{pageCtx: t.Context(), collector: c, target: target}
 
 	return a, func(after time.Duration) string {
 		t.Helper()
 
 		for s.clock.Step(after); ; {
-			v, err := r.look(t.Context())
+			v, err := r.readView(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -73,8 +73,8 @@ var verdicts = map[status.BackupState]struct{ level, title string }{
 	status.BackupsNotManaged: {level: "unknown", title: "The operator takes no backups"},
 }
 
-// view renders the page, with times in the zone of the clock.
-func view(b status.Backups, l listing, t web.Target, clock func() time.Time) (web.View, error) {
+// renderView renders the page, with times in the zone of the clock.
+func renderView(b status.Backups, l listing, t web.Target, clock func() time.Time) (web.View, error) {
 	now := clock()
 	d := data{
 		Backups:     b,
@@ -102,7 +102,7 @@ func view(b status.Backups, l listing, t web.Target, clock func() time.Time) (we
 
 	if d.Managed {
 		d.Proof = backups.ProofLines(b.RestoreTest, now)
-		d.draw(l, now)
+		d.drawListing(l, now)
 	}
 
 	body, err := page.Render(d)
@@ -110,12 +110,12 @@ func view(b status.Backups, l listing, t web.Target, clock func() time.Time) (we
 	return web.View{
 		Body: body,
 		Answer: func(q url.Values) (template.HTML, error) {
-			return answerPage.Render(advise(l.Timeline, t, q.Get("database"), q.Get("at"), clock()))
+			return answerPage.Render(adviseOnMoment(l.Timeline, t, q.Get("database"), q.Get("at"), clock()))
 		},
 	}, err
 }
 
-func (d *data) draw(l listing, now time.Time) {
+func (d *data) drawListing(l listing, now time.Time) {
 	d.Earlier = l.earlier
 	d.EarlierCommand = l.earlierCommand
 	if l.err != nil {
@@ -139,7 +139,7 @@ func (d *data) draw(l listing, now time.Time) {
 			r := newRow(db, axis, now)
 			// Tests name a database, so their result belongs to the newest one of that name.
 			if d.RestoreTest != nil && (i+1 == len(l.Databases) || l.Databases[i+1].Name != db.Name) {
-				r.prove(d.RestoreTest.Proofs(), axis, now)
+				r.addTestResult(d.RestoreTest.Proofs(), axis, now)
 			}
 
 			d.Rows = append(d.Rows, r)
@@ -216,7 +216,7 @@ func newRow(d backup.DatabaseTimeline, axis chart.Axis, now time.Time) row {
 	return r
 }
 
-func (r *row) prove(all []v1alpha1.ProvenDatabase, axis chart.Axis, now time.Time) {
+func (r *row) addTestResult(all []v1alpha1.ProvenDatabase, axis chart.Axis, now time.Time) {
 	r.ProofText = "never proven"
 
 	i := slices.IndexFunc(all, func(p v1alpha1.ProvenDatabase) bool { return p.Name == r.Name })
