@@ -48,31 +48,32 @@ type surroundings struct {
 	containing, before, after, hole *backup.Window
 }
 
-func findSurroundings(all []backup.DatabaseTimeline, at time.Time) (s surroundings) {
-	for _, d := range all {
-		for _, w := range d.WindowsOfName() {
+// findSurroundings returns the window or the hole that contains a moment, and the nearest windows on both sides.
+func findSurroundings(timelines []backup.DatabaseTimeline, at time.Time) (around surroundings) {
+	for _, timeline := range timelines {
+		for _, window := range timeline.WindowsOfName() {
 			switch {
-			case !at.Before(w.From) && !at.After(w.Until):
-				s.containing = &w
-			case w.Abandoned:
-			case w.Until.Before(at) && (s.before == nil || w.Until.After(s.before.Until)):
-				s.before = &w
-			case w.From.After(at) && (s.after == nil || w.From.Before(s.after.From)):
-				s.after = &w
+			case !at.Before(window.From) && !at.After(window.Until):
+				around.containing = &window
+			case window.Abandoned:
+			case window.Until.Before(at) && (around.before == nil || window.Until.After(around.before.Until)):
+				around.before = &window
+			case window.From.After(at) && (around.after == nil || window.From.Before(around.after.From)):
+				around.after = &window
 			}
 		}
 
-		for _, h := range backups.Holes(d.WindowsOfName(), d.LastLog) {
-			if at.After(h.From) && at.Before(h.Until) {
-				s.hole = &h
+		for _, hole := range backups.Holes(timeline.WindowsOfName(), timeline.LastLog) {
+			if at.After(hole.From) && at.Before(hole.Until) {
+				around.hole = &hole
 			}
 		}
 	}
 
-	return s
+	return around
 }
 
-// windowStart and last return the ends of a window, in whole seconds if it has any. They return zero for nil.
+// windowStart returns the first whole second of a window, or its exact start if it has none. It returns zero for nil.
 func windowStart(w *backup.Window) time.Time {
 	if w == nil {
 		return time.Time{}
@@ -85,6 +86,7 @@ func windowStart(w *backup.Window) time.Time {
 	return w.From
 }
 
+// windowEnd returns the last whole second of a window, or its exact end if it has none. It returns zero for nil.
 func windowEnd(w *backup.Window) time.Time {
 	if w == nil {
 		return time.Time{}
@@ -97,13 +99,13 @@ func windowEnd(w *backup.Window) time.Time {
 	return w.Until
 }
 
-// adviseOnMoment says how a database is restored to the moment that a user has typed or clicked, or why it cannot be. An empty
-// text means the newest moment in the store.
-func adviseOnMoment(t backup.Timeline, target web.Target, database, text string, now time.Time) advice {
-	all := slices.DeleteFunc(slices.Clone(t.Databases), func(d backup.DatabaseTimeline) bool {
+// adviseOnMoment says how a database is restored to the moment that a user has typed or clicked, or why it cannot be.
+// An empty text means the newest moment in the store.
+func adviseOnMoment(timeline backup.Timeline, target web.Target, database, text string, now time.Time) advice {
+	ofDatabase := slices.DeleteFunc(slices.Clone(timeline.Databases), func(d backup.DatabaseTimeline) bool {
 		return d.Name != database || len(d.WindowsOfName()) == 0
 	})
-	if len(all) == 0 {
+	if len(ofDatabase) == 0 {
 		return advice{
 			Level: "error",
 			Says:  fmt.Sprintf("The store has no backup of a database %s that can be restored.", database),
@@ -112,63 +114,68 @@ func adviseOnMoment(t backup.Timeline, target web.Target, database, text string,
 
 	typed, err := backups.ParseTime("The time", text, now.Truncate(time.Second))
 	if err != nil {
-		a := advice{Level: "error", Says: err.Error() + "."}
-		if coded, ok := errors.AsType[*exit.Error](err); ok {
-			a.Says += " Hint: " + coded.Hint
+		result := advice{Level: "error", Says: err.Error() + "."}
+		if exitErr, ok := errors.AsType[*exit.Error](err); ok {
+			result.Says += " Hint: " + exitErr.Hint
 		}
 
-		return a
+		return result
 	}
 
 	at := typed.At
 	zone := now.Location()
 	if at.IsZero() {
-		s := findSurroundings(all, now)
+		around := findSurroundings(ofDatabase, now)
 		at = now.Truncate(time.Second)
-		if s.containing == nil && s.before != nil {
-			at = windowEnd(s.before)
+		if around.containing == nil && around.before != nil {
+			at = windowEnd(around.before)
 		}
 	}
 
-	s := findSurroundings(all, at)
-	a := advice{Level: "error", Before: newMoment(windowEnd(s.before), zone), After: newMoment(windowStart(s.after), zone)}
+	around := findSurroundings(ofDatabase, at)
+	result := advice{
+		Level:  "error",
+		Before: newMoment(windowEnd(around.before), zone),
+		After:  newMoment(windowStart(around.after), zone),
+	}
 	switch {
 	case at.After(now):
-		a.Says = "This moment is in the future."
-	case s.containing != nil && s.containing.Abandoned:
-		a.Level = "warning"
-		a.Says = "This moment is on a branch that a forced failover has abandoned. " +
+		result.Says = "This moment is in the future."
+	case around.containing != nil && around.containing.Abandoned:
+		result.Level = "warning"
+		result.Says = "This moment is on a branch that a forced failover has abandoned. " +
 			"The restored database has commits that the live one has lost."
-	case s.containing != nil:
-		a = advice{Level: "ok", Says: "This moment can be restored."}
-	case slices.ContainsFunc(all, func(d backup.DatabaseTimeline) bool { return at.Before(d.ListedFrom) }):
-		a.Level = "warning"
-		a.Says = "The backups of this moment are not listed here. The command checks them before it restores."
-	case s.hole != nil:
-		a.Says = fmt.Sprintf(
+	case around.containing != nil:
+		result = advice{Level: "ok", Says: "This moment can be restored."}
+	case slices.ContainsFunc(ofDatabase, func(d backup.DatabaseTimeline) bool { return at.Before(d.ListedFrom) }):
+		result.Level = "warning"
+		result.Says = "The backups of this moment are not listed here. The command checks them before it restores."
+	case around.hole != nil:
+		result.Says = fmt.Sprintf(
 			"This moment is in a hole and cannot be restored: no usable log backup covers the time from %s to %s.",
-			humanize.Stamp(s.hole.From, zone), humanize.Stamp(backups.RoundUp(s.hole.Until, time.Second), zone),
+			humanize.Stamp(around.hole.From, zone),
+			humanize.Stamp(backups.RoundUp(around.hole.Until, time.Second), zone),
 		)
-	case s.before == nil:
-		a.Says = "This moment cannot be restored: it is before the oldest backup of this database."
-	case s.before.From.Equal(s.before.Until):
-		at = s.before.Until
-		a.Level = "warning"
-		a.Before = nil
-		a.Says = "No log backup covers this moment. The command restores the last backup before it, " +
+	case around.before == nil:
+		result.Says = "This moment cannot be restored: it is before the oldest backup of this database."
+	case around.before.From.Equal(around.before.Until):
+		at = around.before.Until
+		result.Level = "warning"
+		result.Before = nil
+		result.Says = "No log backup covers this moment. The command restores the last backup before it, " +
 			"and lacks the commits in between."
-	case s.after == nil:
-		a.Level = "warning"
-		a.Says = "This moment is after the newest backup. The command takes a log backup first, " +
+	case around.after == nil:
+		result.Level = "warning"
+		result.Says = "This moment is after the newest backup. The command takes a log backup first, " +
 			"which needs the live database and a working store."
 	default:
-		a.Says = "This moment cannot be restored: no backup in the store covers it."
+		result.Says = "This moment cannot be restored: no backup in the store covers it."
 	}
 
-	a.At = newMoment(at, zone)
-	if a.Level != "error" {
-		a.Command = backups.RestoreCommand(target.Self, target.Name, database, at.In(zone))
+	result.At = newMoment(at, zone)
+	if result.Level != "error" {
+		result.Command = backups.RestoreCommand(target.Self, target.Name, database, at.In(zone))
 	}
 
-	return a
+	return result
 }

@@ -85,37 +85,43 @@ func (r *reader) readView(ctx context.Context) (web.View, error) {
 		return web.View{}, err
 	}
 
-	var b status.Backups
+	var backupStatus status.Backups
 
 	var contained ag.Contained
 	var unseen []status.Unseen
-	if g := seen.Group; g != nil {
-		b, contained, unseen = g.Backups, ag.ContainedIf(g.Contained, g.Group), g.Errors
+	if group := seen.Group; group != nil {
+		backupStatus = group.Backups
+		contained = ag.ContainedIf(group.Contained, group.Group)
+		unseen = group.Errors
 	} else {
-		b = seen.Instance.Backups
+		backupStatus = seen.Instance.Backups
 	}
 
-	if b.Mode == v1alpha1.BackupManaged {
-		r.refreshListing(ctx, b, unseen)
+	if backupStatus.Mode == v1alpha1.BackupManaged {
+		r.refreshListing(ctx, backupStatus, unseen)
 	}
 
-	l := r.listing
-	l.Databases = slices.DeleteFunc(slices.Clone(l.Databases), func(d backup.DatabaseTimeline) bool {
+	shown := r.listing
+	shown.Databases = slices.DeleteFunc(slices.Clone(shown.Databases), func(d backup.DatabaseTimeline) bool {
 		return archive.Database{Name: d.Name}.System() || contained.System(d.Name) // restore refuses them
 	})
 
-	return renderView(b, l, r.target, r.collector.Source.Clock().Now)
+	return renderView(backupStatus, shown, r.target, r.collector.Source.Clock().Now)
 }
 
-func (r *reader) refreshListing(ctx context.Context, b status.Backups, unseen []status.Unseen) {
+// refreshListing starts a request for the timeline if one is due, and waits briefly for the one that is underway.
+func (r *reader) refreshListing(ctx context.Context, backupStatus status.Backups, unseen []status.Unseen) {
 	clock := r.collector.Source.Clock()
-	state := fmt.Sprint(b.Archive, b.State, b.Databases, b.Waiting, b.From, b.Until, b.LastFull)
+	state := fmt.Sprint(backupStatus.Archive, backupStatus.State, backupStatus.Databases, backupStatus.Waiting,
+		backupStatus.From, backupStatus.Until, backupStatus.LastFull)
 
 	age := clock.Since(r.askedAt)
 	took := max(0, r.listing.at.Sub(r.askedAt))
-	if r.answer == nil &&
-		age >= listingShare*took &&
-		(age >= listingAge || (age >= listingPause && (state != r.askedFor || r.listing.err != nil))) {
+	changedOrFailed := state != r.askedFor || r.listing.err != nil
+	due := age >= listingAge || (age >= listingPause && changedOrFailed)
+	withinShare := age >= listingShare*took
+
+	if r.answer == nil && withinShare && due {
 		answer := make(chan listing, 1)
 		r.askedAt = clock.Now()
 		r.askedFor = state
@@ -131,19 +137,20 @@ func (r *reader) refreshListing(ctx context.Context, b status.Backups, unseen []
 	defer cancel()
 
 	select {
-	case l := <-r.answer:
-		if l.err != nil && r.listing.Archive == b.Archive {
-			l.Timeline = r.listing.Timeline
-			l.at = r.listing.at
+	case fetched := <-r.answer:
+		// After a failure the page keeps the last timeline of the same archive.
+		if fetched.err != nil && r.listing.Archive == backupStatus.Archive {
+			fetched.Timeline = r.listing.Timeline
+			fetched.at = r.listing.at
 		}
 
-		r.listing = l
+		r.listing = fetched
 		r.answer = nil
 	case <-ctx.Done():
 	}
 }
 
-func (r *reader) fetchListing(unseen []status.Unseen) (l listing) {
+func (r *reader) fetchListing(unseen []status.Unseen) (fetched listing) {
 	ctx, cancel := context.WithTimeout(r.pageCtx, listingAge)
 	defer cancel()
 
@@ -153,18 +160,18 @@ func (r *reader) fetchListing(unseen []status.Unseen) (l listing) {
 	}
 
 	if store := server.Spec.Backup.Effective().Store; store != nil && len(server.Status.EarlierArchives) > 0 {
-		l.earlier = server.Status.EarlierArchives
-		l.earlierCommand = backups.ListCommand(r.target.Self, store, l.earlier[0])
+		fetched.earlier = server.Status.EarlierArchives
+		fetched.earlierCommand = backups.ListCommand(r.target.Self, store, fetched.earlier[0])
 	}
 
 	server.Pods = respondingFirst(server.Pods, unseen)
 
-	l.Listing, l.err = server.Timeline(ctx, r.collector.Managers, r.target.Self, "")
-	if l.err == nil {
-		l.at = r.collector.Source.Clock().Now()
+	fetched.Listing, fetched.err = server.Timeline(ctx, r.collector.Managers, r.target.Self, "")
+	if fetched.err == nil {
+		fetched.at = r.collector.Source.Clock().Now()
 	}
 
-	return l
+	return fetched
 }
 
 // respondingFirst moves the pods whose instance manager has just failed to the end. A request to a dead

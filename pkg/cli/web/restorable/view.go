@@ -74,80 +74,90 @@ var verdicts = map[status.BackupState]struct{ level, title string }{
 }
 
 // renderView renders the page, with times in the zone of the clock.
-func renderView(b status.Backups, l listing, t web.Target, clock func() time.Time) (web.View, error) {
+func renderView(
+	backupStatus status.Backups,
+	listed listing,
+	target web.Target,
+	clock func() time.Time,
+) (web.View, error) {
 	now := clock()
-	d := data{
-		Backups:     b,
-		Managed:     b.Mode == v1alpha1.BackupManaged,
-		Level:       verdicts[b.State].level,
-		Title:       verdicts[b.State].title,
-		Says:        backups.Restorable(b, now),
+	pageData := data{
+		Backups:     backupStatus,
+		Managed:     backupStatus.Mode == v1alpha1.BackupManaged,
+		Level:       verdicts[backupStatus.State].level,
+		Title:       verdicts[backupStatus.State].title,
+		Says:        backups.Restorable(backupStatus, now),
 		Zone:        humanize.Zone(now),
-		SetUp:       backups.SetUp(t.Self, t.Name),
-		ListCommand: t.Self.Command("backup list", t.Name),
+		SetUp:       backups.SetUp(target.Self, target.Name),
+		ListCommand: target.Self.Command("backup list", target.Name),
 	}
-	for _, p := range b.Problems {
-		x := problem{
+	for _, reported := range backupStatus.Problems {
+		shown := problem{
 			Level:  "unknown",
-			Text:   backups.ProblemText(p, now),
-			Effect: backups.Effect(p, false, now),
-			Remedy: p.Remedy,
+			Text:   backups.ProblemText(reported, now),
+			Effect: backups.Effect(reported, false, now),
+			Remedy: reported.Remedy,
 		}
-		if p.Serious() {
-			x.Level = "error"
+		if reported.Serious() {
+			shown.Level = "error"
 		}
 
-		d.Problems = append(d.Problems, x)
+		pageData.Problems = append(pageData.Problems, shown)
 	}
 
-	if d.Managed {
-		d.Proof = backups.ProofLines(b.RestoreTest, now)
-		d.drawListing(l, now)
+	if pageData.Managed {
+		pageData.Proof = backups.ProofLines(backupStatus.RestoreTest, now)
+		pageData.drawListing(listed, now)
 	}
 
-	body, err := page.Render(d)
+	body, err := page.Render(pageData)
 
 	return web.View{
 		Body: body,
-		Answer: func(q url.Values) (template.HTML, error) {
-			return answerPage.Render(adviseOnMoment(l.Timeline, t, q.Get("database"), q.Get("at"), clock()))
+		Answer: func(query url.Values) (template.HTML, error) {
+			return answerPage.Render(adviseOnMoment(
+				listed.Timeline, target, query.Get("database"), query.Get("at"), clock(),
+			))
 		},
 	}, err
 }
 
-func (d *data) drawListing(l listing, now time.Time) {
-	d.Earlier = l.earlier
-	d.EarlierCommand = l.earlierCommand
-	if l.err != nil {
-		d.NoListing = status.Brief(l.err)
-		if coded, ok := errors.AsType[*exit.Error](l.err); ok {
+func (d *data) drawListing(listed listing, now time.Time) {
+	d.Earlier = listed.earlier
+	d.EarlierCommand = listed.earlierCommand
+	if listed.err != nil {
+		d.NoListing = status.Brief(listed.err)
+		if coded, ok := errors.AsType[*exit.Error](listed.err); ok {
 			d.Hint = coded.Hint
 		}
 	}
 
-	if l.at.IsZero() {
+	if listed.at.IsZero() {
 		return
 	}
 
-	d.Listed = humanize.Stamp(l.at, now.Location())
+	d.Listed = humanize.Stamp(listed.at, now.Location())
 
-	axis := axisOf(l.Databases, now)
-	d.From, d.Until, d.Ticks = axis.From.UnixMilli(), axis.Until.UnixMilli(), axis.Ticks(10)
-	for i, db := range l.Databases {
+	axis := axisOf(listed.Databases, now)
+	d.From = axis.From.UnixMilli()
+	d.Until = axis.Until.UnixMilli()
+	d.Ticks = axis.Ticks(10)
+
+	for i, db := range listed.Databases {
 		d.Names = append(d.Names, db.Name)
 		if i < maxRows {
-			r := newRow(db, axis, now)
+			databaseRow := newRow(db, axis, now)
 			// Tests name a database, so their result belongs to the newest one of that name.
-			if d.RestoreTest != nil && (i+1 == len(l.Databases) || l.Databases[i+1].Name != db.Name) {
-				r.addTestResult(d.RestoreTest.Proofs(), axis, now)
+			if d.RestoreTest != nil && (i+1 == len(listed.Databases) || listed.Databases[i+1].Name != db.Name) {
+				databaseRow.addTestResult(d.RestoreTest.Proofs(), axis, now)
 			}
 
-			d.Rows = append(d.Rows, r)
+			d.Rows = append(d.Rows, databaseRow)
 		}
 	}
 
 	d.Names = slices.Compact(d.Names)
-	d.Hidden = len(l.Databases) - len(d.Rows)
+	d.Hidden = len(listed.Databases) - len(d.Rows)
 }
 
 // axisOf spans from shortly before the oldest window until now.
@@ -162,77 +172,82 @@ func axisOf(all []backup.DatabaseTimeline, now time.Time) chart.Axis {
 	return chart.Axis{From: from.Add(-now.Sub(from) / 50), Until: now}
 }
 
-func newRow(d backup.DatabaseTimeline, axis chart.Axis, now time.Time) row {
+func newRow(database backup.DatabaseTimeline, axis chart.Axis, now time.Time) row {
 	zone := now.Location()
 
-	r := row{
-		Key:     d.Family + "/" + d.Replica + "/" + d.Name,
-		Name:    d.Name,
-		Replica: d.Replica,
-		Size:    humanize.Size(d.Bytes),
+	drawn := row{
+		Key:     database.Family + "/" + database.Replica + "/" + database.Name,
+		Name:    database.Name,
+		Replica: database.Replica,
+		Size:    humanize.Size(database.Bytes),
 	}
-	place := func(w backup.Window, title string) span {
-		const thinnest = 0.004 // a hole shows however short it is
-		width := max(axis.Share(w.Until)-axis.Share(w.From), thinnest)
+	place := func(window backup.Window, title string) span {
+		const minWidth = 0.004 // a hole shows however short it is
+		width := max(axis.Share(window.Until)-axis.Share(window.From), minWidth)
 
-		return span{X: chart.Percent(min(axis.Share(w.From), 1-width)), Width: chart.Percent(width), Title: title}
+		return span{X: chart.Percent(min(axis.Share(window.From), 1-width)), Width: chart.Percent(width), Title: title}
 	}
-	for _, w := range d.Windows {
-		switch when := backups.WindowText(w, zone); {
-		case w.Abandoned:
-			r.Abandoned = append(r.Abandoned, place(w, "abandoned "+when))
+	for _, window := range database.Windows {
+		switch when := backups.WindowText(window, zone); {
+		case window.Abandoned:
+			drawn.Abandoned = append(drawn.Abandoned, place(window, "abandoned "+when))
 			continue
-		case w.From.Equal(w.Until):
-			r.Singles = append(r.Singles, place(w, "restorable "+when))
+		case window.From.Equal(window.Until):
+			drawn.Singles = append(drawn.Singles, place(window, "restorable "+when))
 		default:
-			r.Windows = append(r.Windows, place(w, "restorable "+when))
+			drawn.Windows = append(drawn.Windows, place(window, "restorable "+when))
 		}
 
-		r.Newest = backups.WindowEnd(w, zone)
+		drawn.Newest = backups.WindowEnd(window, zone)
 	}
 
-	for _, h := range backups.Holes(d.Windows, d.LastLog) {
-		r.Holes = append(r.Holes, place(h, "hole of "+backups.HoleLength(h)+" after "+humanize.Stamp(h.From, zone)))
+	for _, hole := range backups.Holes(database.Windows, database.LastLog) {
+		drawn.Holes = append(drawn.Holes,
+			place(hole, "hole of "+backups.HoleLength(hole)+" after "+humanize.Stamp(hole.From, zone)))
 	}
 
-	fulls := d.Fulls
-	if len(fulls) == 0 && !d.LastFull.IsZero() {
-		fulls = []time.Time{d.LastFull}
+	fulls := database.Fulls
+	if len(fulls) == 0 && !database.LastFull.IsZero() {
+		fulls = []time.Time{database.LastFull}
 	}
 
 	for _, at := range fulls {
-		r.Fulls = append(r.Fulls, span{X: axis.X(at), Title: "full backup " + humanize.Stamp(at, zone)})
+		drawn.Fulls = append(drawn.Fulls, span{X: axis.X(at), Title: "full backup " + humanize.Stamp(at, zone)})
 	}
 
-	r.Lines = backups.WindowLines(d.Windows, d.LastLog, now)
-	if more := len(r.Lines) - maxLines; more > 0 {
-		r.Lines = append([]string{humanize.Count(more, "earlier line") + ": see backup list"}, r.Lines[more:]...)
+	drawn.Lines = backups.WindowLines(database.Windows, database.LastLog, now)
+	if more := len(drawn.Lines) - maxLines; more > 0 {
+		drawn.Lines = append([]string{
+			humanize.Count(more, "earlier line") + ": see backup list",
+		}, drawn.Lines[more:]...)
 	}
 
-	if !d.ListedFrom.IsZero() {
-		r.Size, r.Lines = "more than "+r.Size, slices.Insert(r.Lines, 0, backups.Unlisted(d.ListedFrom, zone))
+	if !database.ListedFrom.IsZero() {
+		drawn.Size = "more than " + drawn.Size
+		drawn.Lines = slices.Insert(drawn.Lines, 0, backups.Unlisted(database.ListedFrom, zone))
 	}
 
-	return r
+	return drawn
 }
 
-func (r *row) addTestResult(all []v1alpha1.ProvenDatabase, axis chart.Axis, now time.Time) {
+// addTestResult adds to the row when a restore test last proved its database, or why the test failed.
+func (r *row) addTestResult(proofs []v1alpha1.ProvenDatabase, axis chart.Axis, now time.Time) {
 	r.ProofText = "never proven"
 
-	i := slices.IndexFunc(all, func(p v1alpha1.ProvenDatabase) bool { return p.Name == r.Name })
+	i := slices.IndexFunc(proofs, func(p v1alpha1.ProvenDatabase) bool { return p.Name == r.Name })
 	if i < 0 {
 		return
 	}
 
-	if at := all[i].ProvenAt; at != nil {
+	if at := proofs[i].ProvenAt; at != nil {
 		r.ProofText = "proven " + humanize.Stamp(at.Time, now.Location())
 		if at.After(axis.From) {
 			r.Proof = &span{X: axis.X(at.Time), Title: r.ProofText}
 		}
 	}
 
-	r.ProofFailed = all[i].Failure != ""
+	r.ProofFailed = proofs[i].Failure != ""
 	if r.ProofFailed {
-		r.ProofText = "the restore test failed: " + all[i].Failure
+		r.ProofText = "the restore test failed: " + proofs[i].Failure
 	}
 }
