@@ -103,7 +103,7 @@ type seedingRow struct {
 	Percent int
 }
 
-func seedings(d *status.Document) (all []seeding) {
+func newSeedings(d *status.Document) (all []seeding) {
 	for _, s := range d.Seeding {
 		x := seeding{Seeding: s}
 		for _, db := range s.Databases {
@@ -163,8 +163,8 @@ func groupFacts(d *status.Document, now time.Time) []fact {
 		all = append(all, fact{Label: "Nodes", Text: s.Message})
 	}
 
-	return withText(
-		all, activities(d.Drain, d.Restore, d.Imports), versions(d.ServerVersion, d.Operator, d.PluginVersion),
+	return nonEmptyFacts(
+		all, activityFacts(d.Drain, d.Restore, d.Imports), versionFacts(d.ServerVersion, d.Operator, d.PluginVersion),
 	)
 }
 
@@ -174,16 +174,16 @@ func instanceFacts(d *status.InstanceDocument, now time.Time) []fact {
 		all = append(all, fact{Label: "Pod", Text: d.Name + "-0 for " + humanize.Age(now.Sub(*d.Since))})
 	}
 
-	return withText(
-		all, activities(d.Drain, d.Restore, d.Imports), versions(d.ServerVersion, d.Operator, d.PluginVersion),
+	return nonEmptyFacts(
+		all, activityFacts(d.Drain, d.Restore, d.Imports), versionFacts(d.ServerVersion, d.Operator, d.PluginVersion),
 	)
 }
 
-func withText(lists ...[]fact) []fact {
+func nonEmptyFacts(lists ...[]fact) []fact {
 	return slices.DeleteFunc(slices.Concat(lists...), func(f fact) bool { return f.Text == "" })
 }
 
-func activities(drain *status.Drain, restore *v1alpha1.ServerRestoreStatus, imports []status.Import) (all []fact) {
+func activityFacts(drain *status.Drain, restore *v1alpha1.ServerRestoreStatus, imports []status.Import) (all []fact) {
 	if drain != nil {
 		all = append(all, fact{Label: "Drain", Text: drain.Message})
 	}
@@ -202,7 +202,7 @@ func activities(drain *status.Drain, restore *v1alpha1.ServerRestoreStatus, impo
 	return all
 }
 
-func versions(server string, operator *status.Operator, plugin string) []fact {
+func versionFacts(server string, operator *status.Operator, plugin string) []fact {
 	all := []fact{{Label: "SQL Server", Text: server}}
 	if operator != nil {
 		all = append(all, fact{Label: "Operator", Text: operator.Version})

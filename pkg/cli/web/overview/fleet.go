@@ -53,7 +53,7 @@ func Fleet(c *status.Collector) web.Page {
 				return func(context.Context) (web.View, error) { return web.View{}, err }
 			}
 
-			return openFleet(ctx, c, w, t).look
+			return openFleet(ctx, c, w, t).readView
 		},
 	}
 }
@@ -71,7 +71,7 @@ type fleet struct {
 func openFleet(ctx context.Context, base *status.Collector, w watcher, t web.Target) *fleet {
 	c := t.Collector(base)
 	clk := base.Source.Clock()
-	m := newMirrors(ctx, newSparing(c.Client, clk), w, clk)
+	m := newMirrors(ctx, newCachingClient(c.Client, clk), w, clk)
 	c.Client = m
 
 	return &fleet{collector: c, target: t, mirrors: m, sampler: newSampler(ctx, c.Asker, clk)}
@@ -89,7 +89,7 @@ type fleetData struct {
 	Create string
 }
 
-func (f *fleet) look(ctx context.Context) (web.View, error) {
+func (f *fleet) readView(ctx context.Context) (web.View, error) {
 	doc, err := f.collector.List(ctx, f.target.Namespace == "")
 	if err != nil {
 		return web.View{}, err
@@ -104,25 +104,25 @@ func (f *fleet) look(ctx context.Context) (web.View, error) {
 		}
 	}
 
-	samples := f.sampler.turn(ctx, sources)
+	samples := f.sampler.refreshSamples(ctx, sources)
 	now := f.collector.Source.Clock().Now()
 	for i := range rows {
-		rows[i].show(samples[rows[i].source.pod], now)
+		rows[i].showSample(samples[rows[i].source.pod], now)
 	}
 
-	if err := f.render(rows); err != nil {
+	if err := f.renderRows(rows); err != nil {
 		return web.View{}, err
 	}
 
-	data := tally(rows)
+	data := countRows(rows)
 	data.Sampled, data.Zone, data.Create = sampledWithin(samples, now), humanize.Zone(now),
 		f.target.Self.Command("create ag", "--help")
 	body, err := fleetPage.Render(data)
 
-	return web.View{Body: body, Summary: data.summary(), Unseen: f.unseen(doc.Errors, samples)}, err
+	return web.View{Body: body, Summary: data.tabSummary(), Unseen: f.describeUnreadSources(doc.Errors, samples)}, err
 }
 
-func (f *fleet) render(rows []fleetRow) (err error) {
+func (f *fleet) renderRows(rows []fleetRow) (err error) {
 	rendered := make(map[string]template.HTML, len(rows))
 	for i := range rows {
 		r := &rows[i]
@@ -146,14 +146,14 @@ func (f *fleet) render(rows []fleetRow) (err error) {
 func (f *fleet) objectOf(r status.ListRow) runtime.Object {
 	key := client.ObjectKey{Namespace: r.Namespace, Name: r.Name}
 	if r.Type == "AG" {
-		return f.mirrors.groups.get(key)
+		return f.mirrors.groups.getObject(key)
 	}
 
-	return f.mirrors.instances.get(key)
+	return f.mirrors.instances.getObject(key)
 }
 
-// tally counts the rows. Among those that are in order, it moves those with a full volume to the top.
-func tally(rows []fleetRow) fleetData {
+// countRows counts the rows. Among those that are in order, it moves those with a full volume to the top.
+func countRows(rows []fleetRow) fleetData {
 	d := fleetData{Rows: rows}
 	namespaces := map[string]bool{}
 	for _, r := range rows {
@@ -172,13 +172,13 @@ func tally(rows []fleetRow) fleetData {
 		}
 	}
 
-	slices.SortStableFunc(rows, func(a, b fleetRow) int { return cmp.Compare(a.calm(), b.calm()) })
+	slices.SortStableFunc(rows, func(a, b fleetRow) int { return cmp.Compare(a.sortRank(), b.sortRank()) })
 	d.Namespaces = slices.Sorted(maps.Keys(namespaces))
 
 	return d
 }
 
-func (d fleetData) summary() string {
+func (d fleetData) tabSummary() string {
 	switch {
 	case d.Bad > 0:
 		return fmt.Sprintf("✖ %d failing", d.Bad)
@@ -205,14 +205,14 @@ func sampledWithin(samples map[client.ObjectKey]sample, now time.Time) string {
 	return humanize.Age(oldest.Truncate(15*time.Second) + 15*time.Second)
 }
 
-func (f *fleet) unseen(errs []status.Unseen, samples map[client.ObjectKey]sample) (all []string) {
+func (f *fleet) describeUnreadSources(errs []status.Unseen, samples map[client.ObjectKey]sample) (all []string) {
 	for _, e := range errs {
 		all = append(all, e.Message)
 	}
 
-	if m := f.mirrors.groups; m.unwatched != nil && m.current != nil {
+	if m := f.mirrors.groups; m.watchErr != nil && m.current != nil {
 		all = append(all,
-			"changes appear late in a large fleet, because groups cannot be watched: "+status.Brief(m.unwatched))
+			"changes appear late in a large fleet, because groups cannot be watched: "+status.Brief(m.watchErr))
 	}
 
 	refused := map[string]bool{}
@@ -227,18 +227,18 @@ func (f *fleet) unseen(errs []status.Unseen, samples map[client.ObjectKey]sample
 
 	if len(refused) > 0 {
 		all = append(all,
-			fmt.Sprintf("lag and restorable times: %s in namespace %s", cluster.ErrManagersForbidden, some(refused)))
+			fmt.Sprintf("lag and restorable times: %s in namespace %s", cluster.ErrManagersForbidden, nameFirstFew(refused)))
 	}
 
 	if len(silent) > 0 {
-		all = append(all, "lag and restorable times: no report from "+some(silent))
+		all = append(all, "lag and restorable times: no report from "+nameFirstFew(silent))
 	}
 
 	return all
 }
 
-// some names the first few of a set, and counts the others.
-func some(set map[string]bool) string {
+// nameFirstFew names the first few of a set, and counts the others.
+func nameFirstFew(set map[string]bool) string {
 	const most = 3
 	names := slices.Sorted(maps.Keys(set))
 	if len(names) > most {

@@ -15,7 +15,7 @@ import (
 )
 
 func fleetOf(t *testing.T, w *world) web.Look {
-	return openFleet(t.Context(), w.collector(), w.watch, target("")).look
+	return openFleet(t.Context(), w.collector(), w.watch, target("")).readView
 }
 
 func blocked(g *v1alpha1.SQLServerAvailabilityGroup) {
@@ -90,7 +90,7 @@ func TestFleet_WorksWithFewRights(t *testing.T) {
 		expect(t, read(t, look), "1 failing", "groups cannot be watched",
 			"not allowed to get pods/proxy or create pods/portforward in namespace prod")
 
-		if watches, reports := w.count("watch"), w.count("reports"); watches != 1 || reports != sampledAtOnce {
+		if watches, reports := w.count("watch"), w.count("reports"); watches != 1 || reports != maxConcurrentSamples {
 			t.Errorf("%d watches and %d requests for reports", watches, reports)
 		}
 	})
@@ -99,10 +99,10 @@ func TestFleet_WorksWithFewRights(t *testing.T) {
 func TestFleet_AsksThePrimariesInTurn(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(4 * sampledAtOnce)
+		w := newWorld(4 * maxConcurrentSamples)
 		look := fleetOf(t, w)
 		for i := 1; i <= 4; i++ {
-			if n := strings.Count(read(t, look), "1999-03-04"); n != i*sampledAtOnce || w.count("reports") != n {
+			if n := strings.Count(read(t, look), "1999-03-04"); n != i*maxConcurrentSamples || w.count("reports") != n {
 				t.Errorf("after %d looks: %d rows have a time, from %d requests", i, n, w.count("reports"))
 			}
 

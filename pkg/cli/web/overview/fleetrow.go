@@ -30,9 +30,9 @@ type fleetRow struct {
 	HTML template.HTML
 
 	source source
-	// alone is true without a secondary, and mode is that of the backup policy, or empty without one.
-	alone bool
-	mode  v1alpha1.BackupMode
+	// noSecondary is true without a secondary, and mode is that of the backup policy, or empty without one.
+	noSecondary bool
+	backupMode  v1alpha1.BackupMode
 }
 
 // fullness is the use of a volume. Label is empty if it is unknown.
@@ -63,7 +63,7 @@ func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
 	}
 	r.Level = item.Shown()
 	if item.Level != status.LevelOK {
-		r.source.head = time.Minute
+		r.source.headStart = time.Minute
 	}
 
 	if item.Level != status.LevelOK || v1alpha1.Phase(item.Phase) == v1alpha1.PhaseStandby {
@@ -72,14 +72,14 @@ func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
 
 	switch o := object.(type) {
 	case *v1alpha1.SQLServerAvailabilityGroup:
-		r.Safe, r.source.pod.Name, r.mode = strconv.Itoa(item.SafeTargets), item.Primary, declaredMode(o.Spec.Backup)
-		r.alone = len(o.Replicas()) == 1
+		r.Safe, r.source.pod.Name, r.backupMode = strconv.Itoa(item.SafeTargets), item.Primary, declaredMode(o.Spec.Backup)
+		r.noSecondary = len(o.Replicas()) == 1
 		for _, s := range o.Status.ReplicaStatuses {
-			r.Volume.consider(s.Volume, s.Volumes)
+			r.Volume.keepFullest(s.Volume, s.Volumes)
 		}
 	case *v1alpha1.SQLServerInstance:
-		r.source.pod.Name, r.mode, r.alone = o.ReplicaName(), declaredMode(o.Spec.Backup), true
-		r.Volume.consider(o.Status.Volume, o.Status.Volumes)
+		r.source.pod.Name, r.backupMode, r.noSecondary = o.ReplicaName(), declaredMode(o.Spec.Backup), true
+		r.Volume.keepFullest(o.Status.Volume, o.Status.Volumes)
 	}
 
 	return r
@@ -95,7 +95,7 @@ func declaredMode(b *v1alpha1.BackupSpec) v1alpha1.BackupMode {
 	return b.Effective().Mode
 }
 
-func (f *fullness) consider(data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) {
+func (f *fullness) keepFullest(data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) {
 	one := func(kind v1alpha1.VolumeKind, v *v1alpha1.VolumeStatus) {
 		if v != nil && v.UsedPercent != nil && (f.Label == "" || int(*v.UsedPercent) > f.Percent) {
 			f.Label, f.Percent = string(kind), int(*v.UsedPercent)
@@ -108,10 +108,10 @@ func (f *fullness) consider(data *v1alpha1.VolumeStatus, others []v1alpha1.Named
 	}
 }
 
-// show fills the cells that come from a sample, which is zero if there is none yet.
-func (r *fleetRow) show(s sample, now time.Time) {
+// showSample fills the cells that come from a sample, which is zero if there is none yet.
+func (r *fleetRow) showSample(s sample, now time.Time) {
 	switch {
-	case r.alone:
+	case r.noSecondary:
 		r.Lag = "–"
 	case s.lag == nil:
 		r.Lag = "?"
@@ -120,11 +120,11 @@ func (r *fleetRow) show(s sample, now time.Time) {
 	}
 
 	switch {
-	case r.mode == "":
+	case r.backupMode == "":
 		r.Restorable = "not set up"
-	case r.mode == v1alpha1.BackupDiscardLog:
+	case r.backupMode == v1alpha1.BackupDiscardLog:
 		r.Restorable = "no backups"
-	case r.mode == v1alpha1.BackupExternal:
+	case r.backupMode == v1alpha1.BackupExternal:
 		r.Restorable = "external backups"
 	case s.backups.Until != nil && s.backups.From != nil && s.backups.From.After(*s.backups.Until):
 		r.Restorable = "no common moment yet"
@@ -139,8 +139,8 @@ func (r *fleetRow) show(s sample, now time.Time) {
 	}
 }
 
-// calm is 1 for a row that needs no attention, and otherwise 0.
-func (r fleetRow) calm() int {
+// sortRank is 1 for a row that needs no attention, and otherwise 0.
+func (r fleetRow) sortRank() int {
 	if r.Level == status.LevelOK && r.Volume.Percent < status.AlmostFull {
 		return 1
 	}

@@ -44,7 +44,7 @@ func Group(base *status.Collector) web.Page {
 		Open: func(ctx context.Context, t web.Target) web.Look {
 			c := t.Collector(base)
 			clk := base.Source.Clock()
-			c.Client, c.Asker = newSparing(c.Client, clk), newImpatient(ctx, c.Asker, clk)
+			c.Client, c.Asker = newCachingClient(c.Client, clk), newFailFastAsker(ctx, c.Asker, clk)
 
 			return func(ctx context.Context) (web.View, error) {
 				seen, err := c.Look(ctx, t.Name)
@@ -59,7 +59,7 @@ func Group(base *status.Collector) web.Page {
 					p.unseen = append(p.unseen, "zones: "+status.Brief(err))
 				}
 
-				return p.view()
+				return p.renderView()
 			}
 		},
 	}
@@ -67,7 +67,7 @@ func Group(base *status.Collector) web.Page {
 
 // GroupView renders the Group page from what was seen at a time. It draws no zones, because the status has none.
 func GroupView(seen status.Seen, t web.Target, now time.Time) (web.View, error) {
-	return newGroupData(seen, t, now).view()
+	return newGroupData(seen, t, now).renderView()
 }
 
 func (t *topology) readZones(ctx context.Context, c client.Reader) error {
@@ -116,8 +116,8 @@ func newGroupData(seen status.Seen, t web.Target, now time.Time) *groupData {
 		p.Primary, p.Verdict, p.Topology, p.Takeover = d.Primary, d.Verdict(now, true), groupTopology(d),
 			groupTakeover(d, t)
 		p.Recoveries = d.Recoveries[:min(len(d.Recoveries), maxDatabases)]
-		p.Seeding, p.Databases, p.Facts = seedings(d), newGrid(d, t), groupFacts(d, now)
-		p.shared(d.Backups, d.Problems, d.Volumes, d.Errors, now)
+		p.Seeding, p.Databases, p.Facts = newSeedings(d), newGrid(d, t), groupFacts(d, now)
+		p.setCommonFields(d.Backups, d.Problems, d.Volumes, d.Errors, now)
 
 		return p
 	}
@@ -125,13 +125,13 @@ func newGroupData(seen status.Seen, t web.Target, now time.Time) *groupData {
 	d := seen.Instance
 	p.Verdict, p.Topology, p.Takeover, p.Facts = d.Verdict(true), instanceTopology(d), instanceTakeover(),
 		instanceFacts(d, now)
-	p.shared(d.Backups, d.Problems, d.Volumes, d.Errors, now)
+	p.setCommonFields(d.Backups, d.Problems, d.Volumes, d.Errors, now)
 
 	return p
 }
 
-// shared sets what groups and instances have in common.
-func (p *groupData) shared(
+// setCommonFields sets what groups and instances have in common.
+func (p *groupData) setCommonFields(
 	b status.Backups,
 	problems []status.Problem,
 	volumes []status.Volume,
@@ -147,7 +147,7 @@ func (p *groupData) shared(
 	}
 }
 
-func (p *groupData) view() (web.View, error) {
+func (p *groupData) renderView() (web.View, error) {
 	body, err := groupPage.Render(p)
 	sign := map[status.Level]string{status.LevelOK: "✔", status.LevelWarn: "!", status.LevelBad: "✖"}[p.Level]
 

@@ -85,7 +85,7 @@ func TestGroup_IsNotSlowedByADeadNode(t *testing.T) {
 			start := time.Now()
 			expect(t, read(t, look), "g000-0: no response in time")
 
-			if took := time.Since(start); took > briefly {
+			if took := time.Since(start); took > optionalDataTimeout {
 				t.Errorf("a look took %s", took)
 			}
 		}
@@ -111,7 +111,7 @@ func TestGroup_DoesNotRepeatRefusedRequests(t *testing.T) {
 		for range 3 {
 			expect(t, read(t, look), "zones: you are not allowed to list nodes",
 				"you are not allowed to get pods/proxy")
-			time.Sleep(refusalHolds / 3)
+			time.Sleep(forbiddenCacheTime / 3)
 		}
 
 		if nodes, reports := w.count("nodes"), w.count("reports"); nodes != 1 || reports != 3 {

@@ -12,48 +12,48 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
 
-// briefly is how long a look waits for what it can do without.
-const briefly = 300 * time.Millisecond
+// optionalDataTimeout is how long a look waits for what it can do without.
+const optionalDataTimeout = 300 * time.Millisecond
 
-// impatient asks the instance managers of one group. It waits only briefly for one that failed last time,
+// failFastAsker asks the instance managers of one group. It waits only briefly for one that failed last time,
 // and repeats that failure while the request continues. Otherwise a dead node would slow the page down
 // just when there is a failover to watch.
-type impatient struct {
+type failFastAsker struct {
 	ctx   context.Context
 	asker cluster.Asker
 	clock clock.PassiveClock
 
 	mu   sync.Mutex
-	pods map[string]*asked
+	pods map[string]*requestState
 }
 
-// asked is the state of the requests to one instance manager.
-type asked struct {
+// requestState is the state of the requests to one instance manager.
+type requestState struct {
 	// pending is nil unless a request is on its way.
 	pending chan cluster.Answer
 	failure error
 	at      time.Time
 }
 
-func newImpatient(ctx context.Context, asker cluster.Asker, clk clock.PassiveClock) *impatient {
-	return &impatient{ctx: ctx, asker: asker, clock: clk, pods: map[string]*asked{}}
+func newFailFastAsker(ctx context.Context, asker cluster.Asker, clk clock.PassiveClock) *failFastAsker {
+	return &failFastAsker{ctx: ctx, asker: asker, clock: clk, pods: map[string]*requestState{}}
 }
 
-func (a *impatient) of(pod string) *asked {
+func (a *failFastAsker) stateOf(pod string) *requestState {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
 	if a.pods[pod] == nil {
-		a.pods[pod] = &asked{}
+		a.pods[pod] = &requestState{}
 	}
 
 	return a.pods[pod]
 }
 
 // Report implements cluster.Asker. It must not be called twice at once for the same pod.
-func (a *impatient) Report(ctx context.Context, namespace, pod string) (managerapi.Report, error) {
-	p := a.of(pod)
-	if errors.Is(p.failure, cluster.ErrManagersForbidden) && a.clock.Since(p.at) < refusalHolds {
+func (a *failFastAsker) Report(ctx context.Context, namespace, pod string) (managerapi.Report, error) {
+	p := a.stateOf(pod)
+	if errors.Is(p.failure, cluster.ErrManagersForbidden) && a.clock.Since(p.at) < forbiddenCacheTime {
 		return managerapi.Report{}, p.failure
 	}
 
@@ -65,7 +65,7 @@ func (a *impatient) Report(ctx context.Context, namespace, pod string) (managera
 
 	if p.failure != nil {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, briefly)
+		ctx, cancel = context.WithTimeout(ctx, optionalDataTimeout)
 		defer cancel()
 	}
 

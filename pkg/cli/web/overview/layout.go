@@ -70,7 +70,7 @@ type arrow struct {
 
 // Drawings returns the replicas side by side and one below the other. The style shows the one that fits. In both, a
 // replica keeps its place when the roles change.
-func (t topology) Drawings() []drawing { return []drawing{t.wide(), t.tall()} }
+func (t topology) Drawings() []drawing { return []drawing{t.drawWide(), t.drawTall()} }
 
 // Size is the class that tells the style how much width the wide drawing needs.
 func (t topology) Size() string {
@@ -84,8 +84,8 @@ func (t topology) Size() string {
 	return "many"
 }
 
-// zones returns the replicas by zone and node, in the order of their first replicas.
-func (t topology) zones() (zones [][][]replica) {
+// replicasByZoneAndNode returns the replicas by zone and node, in the order of their first replicas.
+func (t topology) replicasByZoneAndNode() (zones [][][]replica) {
 	for _, zone := range groupBy(t.Replicas, func(r replica) string { return r.zone }) {
 		zones = append(zones, groupBy(zone, func(r replica) string { return cmp.Or(r.Node, "/"+r.Name) }))
 	}
@@ -105,8 +105,8 @@ func groupBy(all []replica, key func(replica) string) (groups [][]replica) {
 	return groups
 }
 
-// margins returns the room that the frames of zones take: none if no zone is known.
-func (t topology) margins() (top, side int) {
+// zoneMargins returns the room that the frames of zones take: none if no zone is known.
+func (t topology) zoneMargins() (top, side int) {
 	if slices.ContainsFunc(t.Replicas, func(r replica) bool { return r.zone != "" }) {
 		return caption, pad
 	}
@@ -114,13 +114,13 @@ func (t topology) margins() (top, side int) {
 	return 0, 0
 }
 
-func (d *drawing) frame(kind, name string, r rect) {
+func (d *drawing) addFrame(kind, name string, r rect) {
 	if name != "" {
 		d.Frames = append(d.Frames, frame{rect: r, Kind: kind, Name: name})
 	}
 }
 
-func (d *drawing) primary() (box, bool) {
+func (d *drawing) primaryBox() (box, bool) {
 	i := slices.IndexFunc(d.Boxes, func(b box) bool { return b.primary })
 	if i < 0 {
 		return box{}, false
@@ -129,8 +129,8 @@ func (d *drawing) primary() (box, bool) {
 	return d.Boxes[i], true
 }
 
-// routes adds an arrow from each Service to each of its replicas. i is the index of the Service.
-func (d *drawing) routes(draw func(i int, s placedService, b box) arrow) {
+// addRoutes adds an arrow from each Service to each of its replicas. i is the index of the Service.
+func (d *drawing) addRoutes(draw func(i int, s placedService, b box) arrow) {
 	for i, s := range d.Services {
 		for _, b := range d.Boxes {
 			if slices.Contains(s.to, b.Name) {
@@ -142,10 +142,10 @@ func (d *drawing) routes(draw func(i int, s placedService, b box) arrow) {
 	}
 }
 
-// links adds an arrow from the primary to each secondary. Those that are in order come last, so they
+// addLinks adds an arrow from the primary to each secondary. Those that are in order come last, so they
 // cover the common part.
-func (d *drawing) links(draw func(primary, b box) arrow) {
-	p, ok := d.primary()
+func (d *drawing) addLinks(draw func(primary, b box) arrow) {
+	p, ok := d.primaryBox()
 	for _, inOrder := range []bool{false, true} {
 		for _, b := range d.Boxes {
 			if l := b.Link; ok && l != nil && (l.Tone == toneOK) == inOrder {
@@ -158,20 +158,20 @@ func (d *drawing) links(draw func(primary, b box) arrow) {
 	}
 }
 
-// wide has the Services above the replicas, and the links below them.
-func (t topology) wide() drawing {
+// drawWide has the Services above the replicas, and the links below them.
+func (t topology) drawWide() drawing {
 	const top = serviceHeight + 56
 	d := drawing{Class: "wide", Text: t.Text()}
-	zoneTop, zoneSide := t.margins()
+	zoneTop, zoneSide := t.zoneMargins()
 	nodeTop := top + zoneTop
 
 	nodeHeight := caption + boxHeight + pad
 	x := 1
-	for _, zone := range t.zones() {
+	for _, zone := range t.replicasByZoneAndNode() {
 		zoneX := x
 		x += zoneSide
 		for _, node := range zone {
-			d.frame("node", node[0].Node, rect{X: x, Y: nodeTop, W: pad + len(node)*(boxWidth+pad), H: nodeHeight})
+			d.addFrame("node", node[0].Node, rect{X: x, Y: nodeTop, W: pad + len(node)*(boxWidth+pad), H: nodeHeight})
 
 			for _, r := range node {
 				d.Boxes = append(d.Boxes, box{
@@ -187,7 +187,7 @@ func (t topology) wide() drawing {
 		}
 
 		x += zoneSide
-		d.frame("zone", zone[0][0].zone, rect{X: zoneX, Y: top, W: x - gap - zoneX, H: zoneTop + nodeHeight + zoneSide})
+		d.addFrame("zone", zone[0][0].zone, rect{X: zoneX, Y: top, W: x - gap - zoneX, H: zoneTop + nodeHeight + zoneSide})
 	}
 
 	slices.Reverse(d.Frames) // zones lie below their nodes
@@ -204,7 +204,7 @@ func (t topology) wide() drawing {
 		})
 	}
 
-	d.routes(func(i int, s placedService, b box) arrow {
+	d.addRoutes(func(i int, s placedService, b box) arrow {
 		to := b.right() - 32 + 16*i
 		return arrow{Path: elbowDown(s.midX(), s.bottom(), s.bottom()+20+14*i, to, b.Y-6), X: to, Y: b.Y, Angle: 90}
 	})
@@ -212,7 +212,7 @@ func (t topology) wide() drawing {
 	if len(t.Replicas) > 1 {
 		bus := floor + labelHeight + 18
 		d.H = bus + 4
-		d.links(func(p, b box) arrow {
+		d.addLinks(func(p, b box) arrow {
 			return arrow{
 				Path:  detourDown(p.X+32, p.bottom(), bus, b.X+32, b.bottom()+8),
 				X:     b.X + 32,
@@ -222,25 +222,25 @@ func (t topology) wide() drawing {
 		})
 	}
 
-	d.widen(servicesWidth + 2)
+	d.widenTo(servicesWidth + 2)
 
 	return d
 }
 
-// widen makes room on both sides for Services that are wider than the replicas.
-func (d *drawing) widen(width int) {
+// widenTo makes room on both sides for Services that are wider than the replicas.
+func (d *drawing) widenTo(width int) {
 	if width > d.W {
 		d.X = (d.W - width) / 2
 		d.W = width
 	}
 }
 
-// tall has the routes of the Services on the left of the replicas, and the links on their right.
-func (t topology) tall() drawing {
+// drawTall has the routes of the Services on the left of the replicas, and the links on their right.
+func (t topology) drawTall() drawing {
 	const left, width = 30, 340
 	d := drawing{Class: "tall", Text: t.Text(), W: width}
 
-	zoneTop, zoneSide := t.margins()
+	zoneTop, zoneSide := t.zoneMargins()
 	y := 1
 	for _, s := range t.Services {
 		d.Services = append(d.Services, placedService{
@@ -254,7 +254,7 @@ func (t topology) tall() drawing {
 
 	nodeX := outer.X + zoneSide
 	nodeWidth := outer.W - 2*zoneSide
-	for _, zone := range t.zones() {
+	for _, zone := range t.replicasByZoneAndNode() {
 		zoneY := y
 		y += zoneTop
 		for _, node := range zone {
@@ -273,21 +273,21 @@ func (t topology) tall() drawing {
 				}
 			}
 
-			d.frame("node", node[0].Node, rect{X: nodeX, Y: nodeY, W: nodeWidth, H: y - nodeY})
+			d.addFrame("node", node[0].Node, rect{X: nodeX, Y: nodeY, W: nodeWidth, H: y - nodeY})
 			y += gap
 		}
 
 		y += zoneSide
-		d.frame("zone", zone[0][0].zone, rect{X: outer.X, Y: zoneY, W: outer.W, H: y - gap - zoneY})
+		d.addFrame("zone", zone[0][0].zone, rect{X: outer.X, Y: zoneY, W: outer.W, H: y - gap - zoneY})
 	}
 
 	slices.Reverse(d.Frames)
 	d.H = y - gap + 1
-	d.routes(func(i int, s placedService, b box) arrow {
+	d.addRoutes(func(i int, s placedService, b box) arrow {
 		to := b.midY() + 8*(1-2*i)
 		return arrow{Path: detourAside(s.X, s.midY(), 3+12*i, b.X-6, to), X: b.X, Y: to}
 	})
-	d.links(func(p, b box) arrow {
+	d.addLinks(func(p, b box) arrow {
 		return arrow{
 			Path:  detourAside(p.right(), p.midY(), width-3, b.right()+8, b.midY()),
 			X:     b.right(),

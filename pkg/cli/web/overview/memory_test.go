@@ -38,7 +38,7 @@ func TestOpenPages_DoNotGrow(t *testing.T) {
 		w.fail("g000-1", errHangs)
 		c := w.collector()
 		fleet := Fleet(c)
-		fleet.Open = func(ctx context.Context, t web.Target) web.Look { return openFleet(ctx, c, w.watch, t).look }
+		fleet.Open = func(ctx context.Context, t web.Target) web.Look { return openFleet(ctx, c, w.watch, t).readView }
 		s := web.NewServer(t.Context(), web.Site{Fleet: fleet, Pages: []web.Page{Group(c)}}, 1)
 		login := httptest.NewRecorder()
 		s.ServeHTTP(login, httptest.NewRequest(http.MethodGet, s.Address(web.Root), nil))

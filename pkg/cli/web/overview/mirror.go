@@ -19,11 +19,11 @@ import (
 )
 
 const (
-	// watchLasts ends every watch, so that one that hangs is replaced.
-	watchLasts = 5 * time.Minute
-	// listHolds is the pause between two lists for each object in them, while there is no watch. It keeps the cost of
+	// maxWatchDuration ends every watch, so that one that hangs is replaced.
+	maxWatchDuration = 5 * time.Minute
+	// relistPausePerObject is the pause between two lists for each object in them, while there is no watch. It keeps the cost of
 	// decoding the same for fleets of all sizes.
-	listHolds = 20 * time.Millisecond
+	relistPausePerObject = 20 * time.Millisecond
 )
 
 // watcher opens a watch, as client.WithWatch does.
@@ -31,7 +31,7 @@ type watcher func(context.Context, client.ObjectList, ...client.ListOption) (wat
 
 func newWatcher(config *rest.Config, like client.Client) (watcher, error) {
 	config = rest.CopyConfig(config)
-	config.Timeout = 0 // see watchLasts
+	config.Timeout = 0 // see maxWatchDuration
 
 	c, err := client.NewWithWatch(config, client.Options{Scheme: like.Scheme(), Mapper: like.RESTMapper()})
 	if err != nil {
@@ -57,9 +57,9 @@ func newMirrors(ctx context.Context, c client.Client, w watcher, clk clock.Passi
 func (c mirrors) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	switch list.(type) {
 	case *v1alpha1.SQLServerAvailabilityGroupList:
-		return c.groups.list(ctx, list, opts)
+		return c.groups.listInto(ctx, list, opts)
 	case *v1alpha1.SQLServerInstanceList:
-		return c.instances.list(ctx, list, opts)
+		return c.instances.listInto(ctx, list, opts)
 	}
 
 	return c.Client.List(ctx, list, opts...)
@@ -75,9 +75,9 @@ type mirror struct {
 
 	// current is nil until a list has succeeded, and after a failure.
 	current *listing
-	// unwatched is why the last watch could not be opened, at that time.
-	unwatched   error
-	unwatchedAt time.Time
+	// watchErr is why the last watch could not be opened, at that time.
+	watchErr     error
+	watchTriedAt time.Time
 }
 
 // listing is one list with the changes that its watch has reported since.
@@ -90,16 +90,16 @@ type listing struct {
 	watching bool
 }
 
-func (m *mirror) list(ctx context.Context, into client.ObjectList, opts []client.ListOption) (err error) {
-	if m.usable() {
+func (m *mirror) listInto(ctx context.Context, into client.ObjectList, opts []client.ListOption) (err error) {
+	if m.isUsable() {
 		// A watch can hang without a sign, so the API server must prove that it still responds.
 		err = m.reader.List(ctx, into, append(slices.Clone(opts), client.Limit(1))...)
 	} else {
-		err = m.load(ctx, into, opts)
+		err = m.loadListing(ctx, into, opts)
 	}
 
 	if err != nil {
-		m.forget()
+		m.dropListing()
 		return err
 	}
 
@@ -111,7 +111,7 @@ func (m *mirror) list(ctx context.Context, into client.ObjectList, opts []client
 	return meta.SetList(into, slices.Collect(maps.Values(l.objects)))
 }
 
-func (m *mirror) usable() bool {
+func (m *mirror) isUsable() bool {
 	l := m.current
 	if l == nil {
 		return false
@@ -120,45 +120,45 @@ func (m *mirror) usable() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	return l.watching || (m.unwatched != nil && m.clock.Since(l.listed) < time.Duration(len(l.objects))*listHolds)
+	return l.watching || (m.watchErr != nil && m.clock.Since(l.listed) < time.Duration(len(l.objects))*relistPausePerObject)
 }
 
-func (m *mirror) forget() {
+func (m *mirror) dropListing() {
 	if m.current != nil {
 		m.current.stop()
 		m.current = nil
 	}
 }
 
-// load lists the objects, and watches them if it may.
-func (m *mirror) load(ctx context.Context, into client.ObjectList, opts []client.ListOption) error {
-	m.forget()
+// loadListing lists the objects, and watches them if it may.
+func (m *mirror) loadListing(ctx context.Context, into client.ObjectList, opts []client.ListOption) error {
+	m.dropListing()
 
 	if err := m.reader.List(ctx, into, opts...); err != nil {
 		return err
 	}
 
-	lasts, stop := context.WithTimeout(m.ctx, watchLasts)
+	lasts, stop := context.WithTimeout(m.ctx, maxWatchDuration)
 
 	l := &listing{listed: m.clock.Now(), stop: stop, objects: map[client.ObjectKey]runtime.Object{}}
 	m.current = l
 	if err := meta.EachListItemWithAlloc(into, func(o runtime.Object) error {
-		l.apply(watch.Added, o)
+		l.applyEvent(watch.Added, o)
 		return nil
 	}); err != nil {
 		return err
 	}
 
-	if m.unwatched == nil || m.clock.Since(m.unwatchedAt) >= refusalHolds {
+	if m.watchErr == nil || m.clock.Since(m.watchTriedAt) >= forbiddenCacheTime {
 		defer context.AfterFunc(ctx, stop)() // ctx limits only the opening
-		m.unwatched, m.unwatchedAt = m.watch(lasts, into, opts), m.clock.Now()
+		m.watchErr, m.watchTriedAt = m.startWatch(lasts, into, opts), m.clock.Now()
 	}
 
 	return nil
 }
 
-// watch follows the changes after a list until ctx ends.
-func (m *mirror) watch(ctx context.Context, list client.ObjectList, opts []client.ListOption) error {
+// startWatch follows the changes after a list until ctx ends.
+func (m *mirror) startWatch(ctx context.Context, list client.ObjectList, opts []client.ListOption) error {
 	from := &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: list.GetResourceVersion()}}
 
 	w, err := m.watcher(ctx, list, append(slices.Clone(opts), from)...)
@@ -167,12 +167,12 @@ func (m *mirror) watch(ctx context.Context, list client.ObjectList, opts []clien
 	}
 
 	m.current.watching = true
-	go m.current.follow(ctx, w)
+	go m.current.followWatch(ctx, w)
 
 	return nil
 }
 
-func (l *listing) follow(ctx context.Context, w watch.Interface) {
+func (l *listing) followWatch(ctx context.Context, w watch.Interface) {
 	defer context.AfterFunc(ctx, w.Stop)()
 
 	for e := range w.ResultChan() {
@@ -180,7 +180,7 @@ func (l *listing) follow(ctx context.Context, w watch.Interface) {
 			break
 		}
 
-		l.apply(e.Type, e.Object)
+		l.applyEvent(e.Type, e.Object)
 	}
 
 	w.Stop()
@@ -189,7 +189,7 @@ func (l *listing) follow(ctx context.Context, w watch.Interface) {
 	l.watching = false
 }
 
-func (l *listing) apply(event watch.EventType, object runtime.Object) {
+func (l *listing) applyEvent(event watch.EventType, object runtime.Object) {
 	o, ok := object.(client.Object)
 	if !ok || event == watch.Bookmark {
 		return
@@ -206,8 +206,8 @@ func (l *listing) apply(event watch.EventType, object runtime.Object) {
 	}
 }
 
-// get returns an object of the last list, or nil.
-func (m *mirror) get(key client.ObjectKey) runtime.Object {
+// getObject returns an object of the last list, or nil.
+func (m *mirror) getObject(key client.ObjectKey) runtime.Object {
 	l := m.current
 	if l == nil {
 		return nil

@@ -19,10 +19,10 @@ import (
 )
 
 const (
-	// sampledAtOnce limits the requests to instance managers that the fleet has on their way, and that one look starts.
-	sampledAtOnce = 10
-	// sampleHolds is the shortest time between two requests to the same instance manager.
-	sampleHolds = 5 * time.Second
+	// maxConcurrentSamples limits the requests to instance managers that the fleet has on their way, and that one look starts.
+	maxConcurrentSamples = 10
+	// minSampleInterval is the shortest time between two requests to the same instance manager.
+	minSampleInterval = 5 * time.Second
 )
 
 // sample is what only the instance manager of a primary knows: no status has it, because it changes all the time.
@@ -38,8 +38,8 @@ type sample struct {
 type source struct {
 	pod    client.ObjectKey
 	object runtime.Object
-	// head is added to the age of its sample, so that a group in trouble has its turn sooner.
-	head time.Duration
+	// headStart is added to the age of its sample, so that a group in trouble has its turn sooner.
+	headStart time.Duration
 }
 
 // sampler asks the primaries of a fleet in turn, so that a large fleet costs the cluster no more than a small one.
@@ -65,17 +65,17 @@ func newSampler(ctx context.Context, asker cluster.Asker, clk clock.PassiveClock
 	}
 }
 
-// turn asks those sources whose samples are the oldest, waits briefly, and returns the samples of the
+// refreshSamples asks those sources whose samples are the oldest, waits briefly, and returns the samples of the
 // sources that have one.
-func (s *sampler) turn(ctx context.Context, sources []source) map[client.ObjectKey]sample {
-	ctx, cancel := context.WithTimeout(ctx, briefly)
+func (s *sampler) refreshSamples(ctx context.Context, sources []source) map[client.ObjectKey]sample {
+	ctx, cancel := context.WithTimeout(ctx, optionalDataTimeout)
 	defer cancel()
 
-	due := s.due(sources)
+	due := s.claimDueSources(sources)
 	done := make(chan struct{}, len(due))
 	for _, x := range due {
 		go func() {
-			s.ask(x)
+			s.takeSample(x)
 			done <- struct{}{}
 		}()
 	}
@@ -93,13 +93,13 @@ func (s *sampler) turn(ctx context.Context, sources []source) map[client.ObjectK
 	return maps.Clone(s.samples)
 }
 
-// due also forgets the samples of pods that are no longer primary.
-func (s *sampler) due(sources []source) (due []source) {
+// claimDueSources also forgets the samples of pods that are no longer primary.
+func (s *sampler) claimDueSources(sources []source) (due []source) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.clock.Now()
 	kept := map[client.ObjectKey]sample{}
-	maps.DeleteFunc(s.refused, func(_ string, at time.Time) bool { return now.Sub(at) >= refusalHolds })
+	maps.DeleteFunc(s.refused, func(_ string, at time.Time) bool { return now.Sub(at) >= forbiddenCacheTime })
 
 	for _, x := range sources {
 		last, sampled := s.samples[x.pod]
@@ -112,17 +112,17 @@ func (s *sampler) due(sources []source) (due []source) {
 			kept[x.pod] = last
 		}
 
-		if !s.asking[x.pod] && now.Sub(last.at) >= sampleHolds {
+		if !s.asking[x.pod] && now.Sub(last.at) >= minSampleInterval {
 			due = append(due, x)
 		}
 	}
 
 	s.samples = kept
 	slices.SortStableFunc(due, func(a, b source) int {
-		return kept[a.pod].at.Add(-a.head).Compare(kept[b.pod].at.Add(-b.head))
+		return kept[a.pod].at.Add(-a.headStart).Compare(kept[b.pod].at.Add(-b.headStart))
 	})
 
-	due = due[:min(len(due), sampledAtOnce-len(s.asking))]
+	due = due[:min(len(due), maxConcurrentSamples-len(s.asking))]
 	for _, x := range due {
 		s.asking[x.pod] = true
 	}
@@ -130,11 +130,11 @@ func (s *sampler) due(sources []source) (due []source) {
 	return due
 }
 
-func (s *sampler) ask(x source) {
+func (s *sampler) takeSample(x source) {
 	a := cluster.AskManagers(s.ctx, s.asker, x.pod.Namespace, []string{x.pod.Name})[x.pod.Name]
 	got := sample{at: s.clock.Now(), err: a.Err}
 	if a.Err == nil {
-		got.measure(x.object, map[string]managerapi.Report{x.pod.Name: a.Report})
+		got.fillFromReports(x.object, map[string]managerapi.Report{x.pod.Name: a.Report})
 	}
 
 	s.mu.Lock()
@@ -147,7 +147,7 @@ func (s *sampler) ask(x source) {
 	}
 }
 
-func (s *sample) measure(object runtime.Object, reports map[string]managerapi.Report) {
+func (s *sample) fillFromReports(object runtime.Object, reports map[string]managerapi.Report) {
 	switch o := object.(type) {
 	case *v1alpha1.SQLServerInstance:
 		s.backups = status.BuildInstance(status.InstanceInput{Instance: o, Reports: reports, Now: s.at}).Backups

@@ -16,36 +16,36 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// refusalHolds is how long a missing permission is taken for granted, so that an open page does not fill the audit log.
-const refusalHolds = 30 * time.Second
+// forbiddenCacheTime is how long a missing permission is taken for granted, so that an open page does not fill the audit log.
+const forbiddenCacheTime = 30 * time.Second
 
-// sparing is a client for a page that reads the same things every second. It repeats refusals, and lists that are large
+// cachingClient is a client for a page that reads the same things every second. It repeats refusals, and lists that are large
 // and slow to change, from memory.
-type sparing struct {
+type cachingClient struct {
 	client.Client
 	clock clock.PassiveClock
 
-	mu   sync.Mutex
-	kept map[string]answer
+	mu    sync.Mutex
+	cache map[string]cachedResponse
 }
 
-type answer struct {
+type cachedResponse struct {
 	value runtime.Object
 	err   error
 	until time.Time
 }
 
-func newSparing(c client.Client, clk clock.PassiveClock) *sparing {
-	return &sparing{Client: c, clock: clk, kept: map[string]answer{}}
+func newCachingClient(c client.Client, clk clock.PassiveClock) *cachingClient {
+	return &cachingClient{Client: c, clock: clk, cache: map[string]cachedResponse{}}
 }
 
 // Get implements client.Reader.
-func (c *sparing) Get(ctx context.Context, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
-	return c.recall(key.String(), obj, 0, func() error { return c.Client.Get(ctx, key, obj, opts...) })
+func (c *cachingClient) Get(ctx context.Context, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+	return c.readThroughCache(key.String(), obj, 0, func() error { return c.Client.Get(ctx, key, obj, opts...) })
 }
 
 // List implements client.Reader.
-func (c *sparing) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
+func (c *cachingClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	var holds time.Duration
 	switch list.(type) {
 	case *corev1.NodeList:
@@ -54,21 +54,21 @@ func (c *sparing) List(ctx context.Context, list client.ObjectList, opts ...clie
 		holds = 10 * time.Second
 	}
 
-	return c.recall(fmt.Sprint(opts), list, holds, func() error { return c.Client.List(ctx, list, opts...) })
+	return c.readThroughCache(fmt.Sprint(opts), list, holds, func() error { return c.Client.List(ctx, list, opts...) })
 }
 
-// recall fills into from an earlier answer to the same request, or calls read.
-func (c *sparing) recall(request string, into runtime.Object, holds time.Duration, read func() error) error {
+// readThroughCache fills into from an earlier answer to the same request, or calls read.
+func (c *cachingClient) readThroughCache(request string, into runtime.Object, holds time.Duration, read func() error) error {
 	request = fmt.Sprintf("%T %s", into, request)
 	now := c.clock.Now()
 	c.mu.Lock()
-	for key, a := range c.kept {
+	for key, a := range c.cache {
 		if !now.Before(a.until) {
-			delete(c.kept, key)
+			delete(c.cache, key)
 		}
 	}
 
-	a, ok := c.kept[request]
+	a, ok := c.cache[request]
 	c.mu.Unlock()
 
 	if ok {
@@ -79,14 +79,14 @@ func (c *sparing) recall(request string, into runtime.Object, holds time.Duratio
 	err := read()
 	switch {
 	case apierrors.IsForbidden(err):
-		holds = refusalHolds
+		holds = forbiddenCacheTime
 	case err != nil || holds == 0:
 		return err
 	}
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.kept[request] = answer{value: into.DeepCopyObject(), err: err, until: now.Add(holds)}
+	c.cache[request] = cachedResponse{value: into.DeepCopyObject(), err: err, until: now.Add(holds)}
 
 	return err
 }

@@ -30,7 +30,7 @@ type takeover struct {
 // candidate is a replica with the data loss of its promotion, and the rule that refuses it.
 type candidate struct{ Name, Loss, Why string }
 
-const ifItFails = "If the primary fails now"
+const titleIfPrimaryFails = "If the primary fails now"
 
 func instanceTakeover() takeover {
 	return takeover{
@@ -42,24 +42,24 @@ func instanceTakeover() takeover {
 }
 
 func groupTakeover(d *status.Document, target web.Target) takeover {
-	t := takeover{Title: ifItFails, Operation: d.Operation, Advice: d.Advice, Notes: notes(d)}
+	t := takeover{Title: titleIfPrimaryFails, Operation: d.Operation, Advice: d.Advice, Notes: takeoverNotes(d)}
 	switch phase := v1alpha1.Phase(d.Phase); {
 	case d.Operation != nil:
-		t.Title, t.Tone, t.Answer, t.Detail = d.Operation.Title()+" in progress", toneBusy, becomes(d.Operation.Target),
+		t.Title, t.Tone, t.Answer, t.Detail = d.Operation.Title()+" in progress", toneBusy, describePromotion(d.Operation.Target),
 			d.Operation.Cause
 	case phase == v1alpha1.PhaseBlocked:
 		t.Title = "Why failover is blocked"
 		t.Tone = toneError
 		t.Answer = "No replica is promoted"
 		t.Detail = d.BlockedReason
-		t.Candidates = refused(d)
+		t.Candidates = refusedCandidates(d)
 	case phase == v1alpha1.PhaseFailingOver:
-		t.Title, t.Tone, t.Answer, t.Candidates = "Failover candidates", toneBusy, becomes(d.Elected), refused(d)
+		t.Title, t.Tone, t.Answer, t.Candidates = "Failover candidates", toneBusy, describePromotion(d.Elected), refusedCandidates(d)
 	default:
-		t.Tone, t.Answer = prospect(d)
+		t.Tone, t.Answer = describeFailoverReadiness(d)
 
 		t.Outage = d.Outage
-		t.Detail, t.Candidates = "Automatic failover: "+d.AutomaticText(true), secondaries(d)
+		t.Detail, t.Candidates = "Automatic failover: "+d.AutomaticText(true), secondaryCandidates(d)
 		if safe := slices.DeleteFunc(slices.Clone(t.Candidates), func(c candidate) bool {
 			return c.Loss != ag.IfPromotedNoLoss
 		}); len(safe) > 0 {
@@ -71,7 +71,7 @@ func groupTakeover(d *status.Document, target web.Target) takeover {
 	return t
 }
 
-func becomes(replica string) string {
+func describePromotion(replica string) string {
 	if replica == "" {
 		return "No replica is chosen yet"
 	}
@@ -79,8 +79,8 @@ func becomes(replica string) string {
 	return replica + " is to become the primary"
 }
 
-// prospect words the condition FailoverReady. Only an armed failover and a status that is trusted give an all-clear.
-func prospect(d *status.Document) (tone, answer string) {
+// describeFailoverReadiness words the condition FailoverReady. Only an armed failover and a status that is trusted give an all-clear.
+func describeFailoverReadiness(d *status.Document) (tone, answer string) {
 	ready := metav1.ConditionUnknown
 	for _, c := range d.Conditions {
 		if c.Type == v1alpha1.ConditionFailoverReady {
@@ -106,7 +106,7 @@ func prospect(d *status.Document) (tone, answer string) {
 	return toneOK, d.Elected + " takes over without data loss"
 }
 
-func secondaries(d *status.Document) (all []candidate) {
+func secondaryCandidates(d *status.Document) (all []candidate) {
 	for _, r := range d.Replicas {
 		if r.IfPromoted == "-" {
 			continue
@@ -123,7 +123,7 @@ func secondaries(d *status.Document) (all []candidate) {
 	return all
 }
 
-func refused(d *status.Document) (all []candidate) {
+func refusedCandidates(d *status.Document) (all []candidate) {
 	for _, x := range d.Refusals {
 		c := candidate{Name: x.Replica, Why: x.Text()}
 		if i := slices.IndexFunc(d.Replicas, func(r status.ReplicaRow) bool { return r.Name == x.Replica }); i >= 0 &&
@@ -137,7 +137,7 @@ func refused(d *status.Document) (all []candidate) {
 	return all
 }
 
-func notes(d *status.Document) (all []string) {
+func takeoverNotes(d *status.Document) (all []string) {
 	for _, f := range d.Findings {
 		switch {
 		case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked && d.Operation == nil: // the refusals repeat them

@@ -105,7 +105,7 @@ func newReplica(d *status.Document, row status.ReplicaRow) replica {
 		Version: d.ServerVersion,
 		primary: row.Name == d.Primary,
 	}
-	r.Tone, r.Look = appearance(r.State, row.Mode)
+	r.Tone, r.Look = toneAndIcon(r.State, row.Mode)
 	for _, v := range d.OtherVersions {
 		if v.Replica == row.Name {
 			r.Version = v.Version
@@ -118,7 +118,7 @@ func newReplica(d *status.Document, row status.ReplicaRow) replica {
 
 	for _, s := range d.Seeding {
 		if s.Replica == row.Name && r.Look == "seeding" {
-			r.Percent = seeded(s)
+			r.Percent = seededPercent(s)
 		}
 	}
 
@@ -129,8 +129,8 @@ func newReplica(d *status.Document, row status.ReplicaRow) replica {
 	return r
 }
 
-// appearance returns the tone and the icon for the state of a replica. A state of a later release is a warning.
-func appearance(state, mode string) (tone, look string) {
+// toneAndIcon returns the tone and the icon for the state of a replica. A state of a later release is a warning.
+func toneAndIcon(state, mode string) (tone, look string) {
 	switch firstWord(state) {
 	case "online", "synchronized", "running":
 		return toneOK, ""
@@ -157,9 +157,9 @@ func appearance(state, mode string) (tone, look string) {
 	return toneWarning, ""
 }
 
-// seeded returns the progress of the transfers that are running, in percent of their bytes. The state
+// seededPercent returns the progress of the transfers that are running, in percent of their bytes. The state
 // counts the databases.
-func seeded(s status.Seeding) int {
+func seededPercent(s status.Seeding) int {
 	var done, all float64
 	for _, db := range s.Databases {
 		if share, _ := db.Share(); db.State != "done" && db.Size != nil {
@@ -204,7 +204,7 @@ func newLink(row status.ReplicaRow, r replica) *link {
 
 func instanceTopology(d *status.InstanceDocument) topology {
 	r := replica{Name: d.Name + "-0", Node: d.Node, Role: "instance", State: d.State, Version: d.ServerVersion}
-	r.Tone, r.Look = appearance(d.State, "")
+	r.Tone, r.Look = toneAndIcon(d.State, "")
 	if d.State == "?" && d.Waiting != "" { // its instance manager is down, and the pod says why
 		r.State = "not running"
 		r.Tone = toneError
