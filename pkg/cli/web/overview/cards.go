@@ -19,28 +19,29 @@ type restorable struct {
 	Details      []string
 }
 
-func newRestorable(b status.Backups, now time.Time) restorable {
-	r := restorable{Tone: toneUnknown, Answer: cmp.Or(backups.Restorable(b, now), "not taken by the operator")}
+func newRestorable(state status.Backups, now time.Time) restorable {
+	card := restorable{Tone: toneUnknown, Answer: cmp.Or(backups.Restorable(state, now), "not taken by the operator")}
 	switch {
-	case b.State == status.BackupsFailing, b.Mode == v1alpha1.BackupDiscardLog:
-		r.Tone = toneWarning
-	case b.State == status.BackupsHealthy:
-		r.Tone = toneOK
-	case b.State == status.BackupsWaiting:
-		r.Tone = toneBusy
+	case state.State == status.BackupsFailing, state.Mode == v1alpha1.BackupDiscardLog:
+		card.Tone = toneWarning
+	case state.State == status.BackupsHealthy:
+		card.Tone = toneOK
+	case state.State == status.BackupsWaiting:
+		card.Tone = toneBusy
 	}
 
-	if b.Store != "" {
-		r.Details = append(r.Details, "in "+b.Store)
+	if state.Store != "" {
+		card.Details = append(card.Details, "in "+state.Store)
 	}
 
-	if len(b.NotChecked) > 0 && b.Message == "" {
-		r.Details = append(r.Details, "not checked: databases outside the group on "+strings.Join(b.NotChecked, ", "))
+	if len(state.NotChecked) > 0 && state.Message == "" {
+		card.Details = append(card.Details,
+			"not checked: databases outside the group on "+strings.Join(state.NotChecked, ", "))
 	}
 
-	r.Details = append(r.Details, backups.ProofLines(b.RestoreTest, now)...)
+	card.Details = append(card.Details, backups.ProofLines(state.RestoreTest, now)...)
 
-	return r
+	return card
 }
 
 // problem is a status.Problem. One of the backups has a Remedy in words instead of commands.
@@ -49,23 +50,23 @@ type problem struct {
 	Remedy string
 }
 
-func newProblems(list []status.Problem, b status.Backups, now time.Time) (all []problem) {
-	for _, p := range list {
-		x := problem{Problem: p}
-		if p.OfBackups() && len(b.Problems) > 0 {
-			worst := b.Problems[0]
+func newProblems(list []status.Problem, backupStatus status.Backups, now time.Time) (problems []problem) {
+	for _, reported := range list {
+		shown := problem{Problem: reported}
+		if reported.OfBackups() && len(backupStatus.Problems) > 0 {
+			worst := backupStatus.Problems[0]
 
-			x.Message = backups.Clauses(backups.ProblemText(worst, now), backups.Effect(worst, false, now))
-			x.Remedy = worst.Remedy
-			if more := len(b.Problems) - 1 + b.MoreProblems; more > 0 {
-				x.Message += fmt.Sprintf(" (and %d more)", more)
+			shown.Message = backups.Clauses(backups.ProblemText(worst, now), backups.Effect(worst, false, now))
+			shown.Remedy = worst.Remedy
+			if more := len(backupStatus.Problems) - 1 + backupStatus.MoreProblems; more > 0 {
+				shown.Message += fmt.Sprintf(" (and %d more)", more)
 			}
 		}
 
-		all = append(all, x)
+		problems = append(problems, shown)
 	}
 
-	return all
+	return problems
 }
 
 // volume is the use of a volume, with its size and forecast.
@@ -74,21 +75,21 @@ type volume struct {
 	Replica, Detail string
 }
 
-func newVolumes(list []status.Volume) (all []volume) {
-	for _, v := range list {
-		x := volume{
-			fullness: fullness{Label: v.Name, Percent: v.UsedPercent},
-			Replica:  v.Replica,
-			Detail:   "of " + humanize.Size(v.SizeBytes),
+func newVolumes(list []status.Volume) (volumes []volume) {
+	for _, reported := range list {
+		shown := volume{
+			fullness: fullness{Label: reported.Name, Percent: reported.UsedPercent},
+			Replica:  reported.Replica,
+			Detail:   "of " + humanize.Size(reported.SizeBytes),
 		}
-		if v.FullInSeconds != nil && v.UsedPercent < 100 {
-			x.Detail += " · full in ~" + humanize.Seconds(max(int64(*v.FullInSeconds), 1))
+		if reported.FullInSeconds != nil && reported.UsedPercent < 100 {
+			shown.Detail += " · full in ~" + humanize.Seconds(max(int64(*reported.FullInSeconds), 1))
 		}
 
-		all = append(all, x)
+		volumes = append(volumes, shown)
 	}
 
-	return all
+	return volumes
 }
 
 // seeding is the progress of one replica.
@@ -103,16 +104,16 @@ type seedingRow struct {
 	Percent int
 }
 
-func newSeedings(d *status.Document) (all []seeding) {
-	for _, s := range d.Seeding {
-		x := seeding{Seeding: s}
-		for _, db := range s.Databases {
-			if db.State != "done" && len(x.Rows) < maxDatabases {
-				x.Rows = append(x.Rows, newSeedingRow(db))
+func newSeedings(doc *status.Document) (all []seeding) {
+	for _, reported := range doc.Seeding {
+		shown := seeding{Seeding: reported}
+		for _, db := range reported.Databases {
+			if db.State != "done" && len(shown.Rows) < maxDatabases {
+				shown.Rows = append(shown.Rows, newSeedingRow(db))
 			}
 		}
 
-		all = append(all, x)
+		all = append(all, shown)
 	}
 
 	return all
@@ -149,33 +150,35 @@ func newSeedingRow(db status.SeedingStatus) seedingRow {
 // fact is one row of the card Details.
 type fact struct{ Label, Text string }
 
-func groupFacts(d *status.Document, now time.Time) []fact {
-	all := []fact{{Label: "Availability group", Text: d.Group}}
-	if d.PrimarySince != nil {
-		all = append(all, fact{
+func groupFacts(doc *status.Document, now time.Time) []fact {
+	facts := []fact{{Label: "Availability group", Text: doc.Group}}
+	if doc.PrimarySince != nil {
+		facts = append(facts, fact{
 			Label: "Primary",
-			Text:  fmt.Sprintf("%s for %s (%s)", d.Primary, humanize.Age(now.Sub(*d.PrimarySince)), d.PrimaryBy),
+			Text:  fmt.Sprintf("%s for %s (%s)", doc.Primary, humanize.Age(now.Sub(*doc.PrimarySince)), doc.PrimaryBy),
 		})
 	}
 
-	all = append(all, fact{Label: "Health", Text: d.HealthText(now, true)})
-	for _, s := range d.SharedNodes {
-		all = append(all, fact{Label: "Nodes", Text: s.Message})
+	facts = append(facts, fact{Label: "Health", Text: doc.HealthText(now, true)})
+	for _, s := range doc.SharedNodes {
+		facts = append(facts, fact{Label: "Nodes", Text: s.Message})
 	}
 
 	return nonEmptyFacts(
-		all, activityFacts(d.Drain, d.Restore, d.Imports), versionFacts(d.ServerVersion, d.Operator, d.PluginVersion),
+		facts, activityFacts(doc.Drain, doc.Restore, doc.Imports),
+		versionFacts(doc.ServerVersion, doc.Operator, doc.PluginVersion),
 	)
 }
 
-func instanceFacts(d *status.InstanceDocument, now time.Time) []fact {
-	var all []fact
-	if d.Since != nil {
-		all = append(all, fact{Label: "Pod", Text: d.Name + "-0 for " + humanize.Age(now.Sub(*d.Since))})
+func instanceFacts(doc *status.InstanceDocument, now time.Time) []fact {
+	var facts []fact
+	if doc.Since != nil {
+		facts = append(facts, fact{Label: "Pod", Text: doc.Name + "-0 for " + humanize.Age(now.Sub(*doc.Since))})
 	}
 
 	return nonEmptyFacts(
-		all, activityFacts(d.Drain, d.Restore, d.Imports), versionFacts(d.ServerVersion, d.Operator, d.PluginVersion),
+		facts, activityFacts(doc.Drain, doc.Restore, doc.Imports),
+		versionFacts(doc.ServerVersion, doc.Operator, doc.PluginVersion),
 	)
 }
 
@@ -183,23 +186,23 @@ func nonEmptyFacts(lists ...[]fact) []fact {
 	return slices.DeleteFunc(slices.Concat(lists...), func(f fact) bool { return f.Text == "" })
 }
 
-func activityFacts(drain *status.Drain, restore *v1alpha1.ServerRestoreStatus, imports []status.Import) (all []fact) {
+func activityFacts(drain *status.Drain, restore *v1alpha1.ServerRestoreStatus, imports []status.Import) (facts []fact) {
 	if drain != nil {
-		all = append(all, fact{Label: "Drain", Text: drain.Message})
+		facts = append(facts, fact{Label: "Drain", Text: drain.Message})
 	}
 
 	if restore != nil && restore.Archive != "" && restore.CompletedAt == nil {
-		all = append(all, fact{
+		facts = append(facts, fact{
 			Label: "Restore",
 			Text:  "from archive " + restore.Archive + " · " + backups.RestoreProgress(restore),
 		})
 	}
 
-	for _, x := range imports {
-		all = append(all, fact{Label: "Import", Text: x.Database + ": " + x.Text()})
+	for _, imported := range imports {
+		facts = append(facts, fact{Label: "Import", Text: imported.Database + ": " + imported.Text()})
 	}
 
-	return all
+	return facts
 }
 
 func versionFacts(server string, operator *status.Operator, plugin string) []fact {

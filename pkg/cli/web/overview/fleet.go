@@ -36,24 +36,24 @@ var (
 )
 
 // Fleet is the page of all groups and instances, worst first.
-func Fleet(c *status.Collector) web.Page {
+func Fleet(collector *status.Collector) web.Page {
 	return web.Page{
 		Title:  "Fleet",
 		Every:  2 * time.Second,
 		Style:  fleetStyle,
 		Script: fleetScript,
-		Open: func(ctx context.Context, t web.Target) web.Look {
-			config, err := c.Source.RESTConfig()
-			var w watcher
+		Open: func(ctx context.Context, target web.Target) web.Look {
+			config, err := collector.Source.RESTConfig()
+			var openWatch watcher
 			if err == nil {
-				w, err = newWatcher(config, c.Client)
+				openWatch, err = newWatcher(config, collector.Client)
 			}
 
 			if err != nil {
 				return func(context.Context) (web.View, error) { return web.View{}, err }
 			}
 
-			return openFleet(ctx, c, w, t).readView
+			return openFleet(ctx, collector, openWatch, target).readView
 		},
 	}
 }
@@ -68,13 +68,18 @@ type fleet struct {
 	rendered map[string]template.HTML
 }
 
-func openFleet(ctx context.Context, base *status.Collector, w watcher, t web.Target) *fleet {
-	c := t.Collector(base)
+func openFleet(ctx context.Context, base *status.Collector, openWatch watcher, target web.Target) *fleet {
+	collector := target.Collector(base)
 	clk := base.Source.Clock()
-	m := newMirrors(ctx, newCachingClient(c.Client, clk), w, clk)
-	c.Client = m
+	mirrored := newMirrors(ctx, newCachingClient(collector.Client, clk), openWatch, clk)
+	collector.Client = mirrored
 
-	return &fleet{collector: c, target: t, mirrors: m, sampler: newSampler(ctx, c.Asker, clk)}
+	return &fleet{
+		collector: collector,
+		target:    target,
+		mirrors:   mirrored,
+		sampler:   newSampler(ctx, collector.Asker, clk),
+	}
 }
 
 // fleetData is the data of fleet.html.
@@ -115,27 +120,29 @@ func (f *fleet) readView(ctx context.Context) (web.View, error) {
 	}
 
 	data := countRows(rows)
-	data.Sampled, data.Zone, data.Create = sampledWithin(samples, now), humanize.Zone(now),
-		f.target.Self.Command("create ag", "--help")
+	data.Sampled = sampledWithin(samples, now)
+	data.Zone = humanize.Zone(now)
+	data.Create = f.target.Self.Command("create ag", "--help")
 	body, err := fleetPage.Render(data)
 
 	return web.View{Body: body, Summary: data.tabSummary(), Unseen: f.describeUnreadSources(doc.Errors, samples)}, err
 }
 
+// renderRows sets the HTML of each row. It reuses the last look's HTML for a row whose cells are unchanged.
 func (f *fleet) renderRows(rows []fleetRow) (err error) {
 	rendered := make(map[string]template.HTML, len(rows))
 	for i := range rows {
-		r := &rows[i]
+		row := &rows[i]
 
-		key := fmt.Sprintf("%+v", r.cells)
-		r.HTML = f.rendered[key]
-		if r.HTML == "" {
-			if r.HTML, err = rowPage.Render(r.cells); err != nil {
+		key := fmt.Sprintf("%+v", row.cells)
+		row.HTML = f.rendered[key]
+		if row.HTML == "" {
+			if row.HTML, err = rowPage.Render(row.cells); err != nil {
 				return err
 			}
 		}
 
-		rendered[key] = r.HTML
+		rendered[key] = row.HTML
 	}
 
 	f.rendered = rendered
@@ -152,30 +159,31 @@ func (f *fleet) objectOf(r status.ListRow) runtime.Object {
 	return f.mirrors.instances.getObject(key)
 }
 
-// countRows counts the rows. Among those that are in order, it moves those with a full volume to the top.
+// countRows counts the rows by level, and sorts them in place. Among the healthy rows, it moves those
+// with a full volume to the top.
 func countRows(rows []fleetRow) fleetData {
-	d := fleetData{Rows: rows}
+	data := fleetData{Rows: rows}
 	namespaces := map[string]bool{}
-	for _, r := range rows {
-		namespaces[r.Namespace] = true
-		switch r.Level {
+	for _, row := range rows {
+		namespaces[row.Namespace] = true
+		switch row.Level {
 		case status.LevelBad:
-			d.Bad++
+			data.Bad++
 		case status.LevelWarn:
-			d.Warned++
+			data.Warned++
 		case status.LevelOK:
-			d.OK++
+			data.OK++
 		}
 
-		if r.BackupsFailing {
-			d.Unsafe++
+		if row.BackupsFailing {
+			data.Unsafe++
 		}
 	}
 
 	slices.SortStableFunc(rows, func(a, b fleetRow) int { return cmp.Compare(a.sortRank(), b.sortRank()) })
-	d.Namespaces = slices.Sorted(maps.Keys(namespaces))
+	data.Namespaces = slices.Sorted(maps.Keys(namespaces))
 
-	return d
+	return data
 }
 
 func (d fleetData) tabSummary() string {
@@ -193,7 +201,7 @@ func (d fleetData) tabSummary() string {
 	return ""
 }
 
-// sampledWithin rounds up, so that the text rarely changes.
+// sampledWithin formats the age of the oldest sample. It rounds up, so that the text rarely changes.
 func sampledWithin(samples map[client.ObjectKey]sample, now time.Time) string {
 	var oldest time.Duration
 	for _, s := range samples {
@@ -205,44 +213,45 @@ func sampledWithin(samples map[client.ObjectKey]sample, now time.Time) string {
 	return humanize.Age(oldest.Truncate(15*time.Second) + 15*time.Second)
 }
 
-func (f *fleet) describeUnreadSources(errs []status.Unseen, samples map[client.ObjectKey]sample) (all []string) {
+func (f *fleet) describeUnreadSources(errs []status.Unseen, samples map[client.ObjectKey]sample) (messages []string) {
 	for _, e := range errs {
-		all = append(all, e.Message)
+		messages = append(messages, e.Message)
 	}
 
-	if m := f.mirrors.groups; m.watchErr != nil && m.current != nil {
-		all = append(all,
-			"changes appear late in a large fleet, because groups cannot be watched: "+status.Brief(m.watchErr))
+	if groups := f.mirrors.groups; groups.watchErr != nil && groups.current != nil {
+		messages = append(messages,
+			"changes appear late in a large fleet, because groups cannot be watched: "+status.Brief(groups.watchErr))
 	}
 
-	refused := map[string]bool{}
-	silent := map[string]bool{}
+	forbidden := map[string]bool{}
+	unreachable := map[string]bool{}
 	for pod, s := range samples {
 		if errors.Is(s.err, cluster.ErrManagersForbidden) {
-			refused[pod.Namespace] = true
+			forbidden[pod.Namespace] = true
 		} else if s.err != nil {
-			silent[pod.String()] = true
+			unreachable[pod.String()] = true
 		}
 	}
 
-	if len(refused) > 0 {
-		all = append(all,
-			fmt.Sprintf("lag and restorable times: %s in namespace %s", cluster.ErrManagersForbidden, nameFirstFew(refused)))
+	if len(forbidden) > 0 {
+		messages = append(messages,
+			fmt.Sprintf("lag and restorable times: %s in namespace %s",
+				cluster.ErrManagersForbidden, nameFirstFew(forbidden)))
 	}
 
-	if len(silent) > 0 {
-		all = append(all, "lag and restorable times: no report from "+nameFirstFew(silent))
+	if len(unreachable) > 0 {
+		messages = append(messages, "lag and restorable times: no report from "+nameFirstFew(unreachable))
 	}
 
-	return all
+	return messages
 }
 
 // nameFirstFew names the first few of a set, and counts the others.
 func nameFirstFew(set map[string]bool) string {
-	const most = 3
+	const maxNames = 3
 	names := slices.Sorted(maps.Keys(set))
-	if len(names) > most {
-		names = append(names[:most], strconv.Itoa(len(names)-most)+" more")
+	if len(names) > maxNames {
+		names = append(names[:maxNames], strconv.Itoa(len(names)-maxNames)+" more")
 	}
 
 	return humanize.Names(names)

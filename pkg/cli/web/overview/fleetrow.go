@@ -30,7 +30,7 @@ type fleetRow struct {
 	HTML template.HTML
 
 	source source
-	// noSecondary is true without a secondary, and mode is that of the backup policy, or empty without one.
+	// noSecondary is true without a secondary, and backupMode is that of the backup policy, or empty without one.
 	noSecondary bool
 	backupMode  v1alpha1.BackupMode
 }
@@ -51,7 +51,7 @@ func (f fullness) Tone() string {
 }
 
 func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
-	r := fleetRow{
+	row := fleetRow{
 		source: source{pod: client.ObjectKey{Namespace: item.Namespace}, object: object},
 		cells: cells{
 			ListRow: item,
@@ -61,32 +61,37 @@ func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
 			Safe:    "–",
 		},
 	}
-	r.Level = item.Shown()
+	row.Level = item.Shown()
 	if item.Level != status.LevelOK {
-		r.source.headStart = time.Minute
+		row.source.headStart = time.Minute
 	}
 
 	if item.Level != status.LevelOK || v1alpha1.Phase(item.Phase) == v1alpha1.PhaseStandby {
-		r.Detail = status.FirstSentence(item.Reason)
+		row.Detail = status.FirstSentence(item.Reason)
 	}
 
-	switch o := object.(type) {
+	switch server := object.(type) {
 	case *v1alpha1.SQLServerAvailabilityGroup:
-		r.Safe, r.source.pod.Name, r.backupMode = strconv.Itoa(item.SafeTargets), item.Primary, declaredMode(o.Spec.Backup)
-		r.noSecondary = len(o.Replicas()) == 1
-		for _, s := range o.Status.ReplicaStatuses {
-			r.Volume.keepFullest(s.Volume, s.Volumes)
+		row.Safe = strconv.Itoa(item.SafeTargets)
+		row.source.pod.Name = item.Primary
+
+		row.backupMode = declaredMode(server.Spec.Backup)
+		row.noSecondary = len(server.Replicas()) == 1
+		for _, s := range server.Status.ReplicaStatuses {
+			row.Volume.keepFullest(s.Volume, s.Volumes)
 		}
 	case *v1alpha1.SQLServerInstance:
-		r.source.pod.Name, r.backupMode, r.noSecondary = o.ReplicaName(), declaredMode(o.Spec.Backup), true
-		r.Volume.keepFullest(o.Status.Volume, o.Status.Volumes)
+		row.source.pod.Name = server.ReplicaName()
+		row.backupMode = declaredMode(server.Spec.Backup)
+		row.noSecondary = true
+		row.Volume.keepFullest(server.Status.Volume, server.Status.Volumes)
 	}
 
-	return r
+	return row
 }
 
-// declaredMode is empty without a policy. The operator then acts as with External, but the spec does not say that other
-// software takes backups.
+// declaredMode returns the backup mode of a policy, or "" without a policy. The operator then acts as with External,
+// but the spec does not say that other software takes backups.
 func declaredMode(b *v1alpha1.BackupSpec) v1alpha1.BackupMode {
 	if b == nil {
 		return ""
@@ -95,28 +100,34 @@ func declaredMode(b *v1alpha1.BackupSpec) v1alpha1.BackupMode {
 	return b.Effective().Mode
 }
 
+// keepFullest replaces f with the fullest of a replica's volumes, if that is fuller or f is still unknown.
 func (f *fullness) keepFullest(data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) {
-	one := func(kind v1alpha1.VolumeKind, v *v1alpha1.VolumeStatus) {
-		if v != nil && v.UsedPercent != nil && (f.Label == "" || int(*v.UsedPercent) > f.Percent) {
-			f.Label, f.Percent = string(kind), int(*v.UsedPercent)
+	consider := func(kind v1alpha1.VolumeKind, use *v1alpha1.VolumeStatus) {
+		if use == nil || use.UsedPercent == nil {
+			return
+		}
+
+		if f.Label == "" || int(*use.UsedPercent) > f.Percent {
+			f.Label = string(kind)
+			f.Percent = int(*use.UsedPercent)
 		}
 	}
-	one(v1alpha1.VolumeData, data)
+	consider(v1alpha1.VolumeData, data)
 
 	for i := range others {
-		one(others[i].Name, &others[i].VolumeStatus)
+		consider(others[i].Name, &others[i].VolumeStatus)
 	}
 }
 
 // showSample fills the cells that come from a sample, which is zero if there is none yet.
-func (r *fleetRow) showSample(s sample, now time.Time) {
+func (r *fleetRow) showSample(sampled sample, now time.Time) {
 	switch {
 	case r.noSecondary:
 		r.Lag = "–"
-	case s.lag == nil:
+	case sampled.lag == nil:
 		r.Lag = "?"
 	default:
-		r.Lag = humanize.Seconds(*s.lag)
+		r.Lag = humanize.Seconds(*sampled.lag)
 	}
 
 	switch {
@@ -126,13 +137,15 @@ func (r *fleetRow) showSample(s sample, now time.Time) {
 		r.Restorable = "no backups"
 	case r.backupMode == v1alpha1.BackupExternal:
 		r.Restorable = "external backups"
-	case s.backups.Until != nil && s.backups.From != nil && s.backups.From.After(*s.backups.Until):
+	case sampled.backups.Until != nil &&
+		sampled.backups.From != nil &&
+		sampled.backups.From.After(*sampled.backups.Until):
 		r.Restorable = "no common moment yet"
-	case s.backups.Until != nil:
-		r.Restorable = backups.LastMoment(s.backups, now)
-	case s.backups.State == status.BackupsWaiting:
+	case sampled.backups.Until != nil:
+		r.Restorable = backups.LastMoment(sampled.backups, now)
+	case sampled.backups.State == status.BackupsWaiting:
 		r.Restorable = "not yet"
-	case s.backups.State == status.BackupsHealthy:
+	case sampled.backups.State == status.BackupsHealthy:
 		r.Restorable = "–"
 	default:
 		r.Restorable = "?"

@@ -33,39 +33,40 @@ type gridRow struct {
 
 type gridCell struct{ Tone, State, Detail string }
 
-func newGrid(d *status.Document, t web.Target) *grid {
-	g := &grid{
-		Summary: fmt.Sprintf("%d of %d synchronized", d.DatabasesInStep, d.DatabasesTotal),
-		All:     t.Self.Command("status", d.Name, "-v"),
+func newGrid(doc *status.Document, target web.Target) *grid {
+	table := &grid{
+		Summary: fmt.Sprintf("%d of %d synchronized", doc.DatabasesInStep, doc.DatabasesTotal),
+		All:     target.Self.Command("status", doc.Name, "-v"),
 	}
 	switch {
-	case d.DatabasesTotal == 0:
-		g.Summary = "none in the group"
-	case d.Primary == "":
-		g.Summary = fmt.Sprintf("%d, not compared without a primary", d.DatabasesTotal)
-		return g
+	case doc.DatabasesTotal == 0:
+		table.Summary = "none in the group"
+	case doc.Primary == "":
+		table.Summary = fmt.Sprintf("%d, not compared without a primary", doc.DatabasesTotal)
+		return table
 	}
 
-	for _, r := range d.Replicas {
+	for _, r := range doc.Replicas {
 		if r.Mode != "config" {
-			g.Replicas = append(g.Replicas, r.Name)
+			table.Replicas = append(table.Replicas, r.Name)
 		}
 	}
 
 	seeding := map[[2]string]bool{}
-	for _, s := range d.Seeding {
+	for _, s := range doc.Seeding {
 		for _, db := range s.Databases {
 			seeding[[2]string{s.Replica, db.Database}] = db.State != "done" && db.State != "failed"
 		}
 	}
 
-	for _, db := range d.Databases { // sorted by name
-		if len(g.Rows) == 0 || g.Rows[len(g.Rows)-1].Name != db.Name {
-			unknown := slices.Repeat([]gridCell{{Tone: toneUnknown, State: "not reported"}}, len(g.Replicas))
-			g.Rows = append(g.Rows, gridRow{Name: db.Name, Cells: unknown, behind: len(g.Replicas)})
+	for _, db := range doc.Databases { // sorted by name
+		if len(table.Rows) == 0 || table.Rows[len(table.Rows)-1].Name != db.Name {
+			unknown := slices.Repeat([]gridCell{{Tone: toneUnknown, State: "not reported"}}, len(table.Replicas))
+			table.Rows = append(table.Rows, gridRow{Name: db.Name, Cells: unknown, behind: len(table.Replicas)})
 		}
 
-		if row, i := &g.Rows[len(g.Rows)-1], slices.Index(g.Replicas, db.Replica); i >= 0 {
+		row := &table.Rows[len(table.Rows)-1]
+		if i := slices.Index(table.Replicas, db.Replica); i >= 0 {
 			row.Cells[i] = newGridCell(db, seeding[[2]string{db.Replica, db.Name}])
 			if row.Cells[i].Tone == toneOK {
 				row.behind--
@@ -73,11 +74,12 @@ func newGrid(d *status.Document, t web.Target) *grid {
 		}
 	}
 
-	slices.SortStableFunc(g.Rows, func(a, b gridRow) int { return min(b.behind, 1) - min(a.behind, 1) })
-	g.More = max(0, len(g.Rows)-maxDatabases)
-	g.Rows = g.Rows[:len(g.Rows)-g.More]
+	// Databases with any copy that is behind come first. Both parts stay sorted by name.
+	slices.SortStableFunc(table.Rows, func(a, b gridRow) int { return min(b.behind, 1) - min(a.behind, 1) })
+	table.More = max(0, len(table.Rows)-maxDatabases)
+	table.Rows = table.Rows[:len(table.Rows)-table.More]
 
-	return g
+	return table
 }
 
 func newGridCell(db status.Database, seeding bool) gridCell {
@@ -85,19 +87,19 @@ func newGridCell(db status.Database, seeding bool) gridCell {
 		return gridCell{Tone: toneBusy, State: "seeding"}
 	}
 
-	c := gridCell{Tone: toneWarning, State: strings.ToLower(cmp.Or(db.Sync, db.State, "unknown"))}
+	cell := gridCell{Tone: toneWarning, State: strings.ToLower(cmp.Or(db.Sync, db.State, "unknown"))}
 	var parts []string
 	if db.State != "" && db.State != "ONLINE" && db.Sync != "" {
 		parts = append(parts, strings.ToLower(db.State))
 	} else if db.InStep {
-		c.Tone = toneOK
+		cell.Tone = toneOK
 	}
 
 	if db.Message != "" {
 		parts = append(parts, db.Message)
 	}
 
-	for _, x := range []struct {
+	measures := []struct {
 		label string
 		value *int64
 		print func(int64) string
@@ -105,13 +107,14 @@ func newGridCell(db status.Database, seeding bool) gridCell {
 		{label: "send ", value: db.SendQueue, print: humanize.Size},
 		{label: "redo ", value: db.RedoQueue, print: humanize.Size},
 		{label: "lag ", value: db.Lag, print: humanize.Seconds},
-	} {
-		if x.value != nil && *x.value > 0 {
-			parts = append(parts, x.label+x.print(*x.value))
+	}
+	for _, measure := range measures {
+		if measure.value != nil && *measure.value > 0 {
+			parts = append(parts, measure.label+measure.print(*measure.value))
 		}
 	}
 
-	c.Detail = strings.Join(parts, " · ")
+	cell.Detail = strings.Join(parts, " · ")
 
-	return c
+	return cell
 }

@@ -41,25 +41,26 @@ func Group(base *status.Collector) web.Page {
 		Title: "Overview",
 		Every: time.Second,
 		Style: Style,
-		Open: func(ctx context.Context, t web.Target) web.Look {
-			c := t.Collector(base)
+		Open: func(ctx context.Context, target web.Target) web.Look {
+			collector := target.Collector(base)
 			clk := base.Source.Clock()
-			c.Client, c.Asker = newCachingClient(c.Client, clk), newFailFastAsker(ctx, c.Asker, clk)
+			collector.Client = newCachingClient(collector.Client, clk)
+			collector.Asker = newFailFastAsker(ctx, collector.Asker, clk)
 
 			return func(ctx context.Context) (web.View, error) {
-				seen, err := c.Look(ctx, t.Name)
+				seen, err := collector.Look(ctx, target.Name)
 				if err != nil {
 					return web.View{}, err
 				}
 
-				p := newGroupData(seen, t, clk.Now())
-				if err := p.Topology.readZones(ctx, c.Client); apierrors.IsForbidden(err) {
-					p.unseen = append(p.unseen, "zones: you are not allowed to list nodes")
+				data := newGroupData(seen, target, clk.Now())
+				if err := data.Topology.readZones(ctx, collector.Client); apierrors.IsForbidden(err) {
+					data.unseen = append(data.unseen, "zones: you are not allowed to list nodes")
 				} else if err != nil {
-					p.unseen = append(p.unseen, "zones: "+status.Brief(err))
+					data.unseen = append(data.unseen, "zones: "+status.Brief(err))
 				}
 
-				return p.renderView()
+				return data.renderView()
 			}
 		},
 	}
@@ -110,36 +111,45 @@ type groupData struct {
 	unseen []string
 }
 
-func newGroupData(seen status.Seen, t web.Target, now time.Time) *groupData {
-	p := &groupData{Target: t, Phase: seen.Phase()}
-	if d := seen.Group; d != nil {
-		p.Primary, p.Verdict, p.Topology, p.Takeover = d.Primary, d.Verdict(now, true), groupTopology(d),
-			groupTakeover(d, t)
-		p.Recoveries = d.Recoveries[:min(len(d.Recoveries), maxDatabases)]
-		p.Seeding, p.Databases, p.Facts = newSeedings(d), newGrid(d, t), groupFacts(d, now)
-		p.setCommonFields(d.Backups, d.Problems, d.Volumes, d.Errors, now)
+func newGroupData(seen status.Seen, target web.Target, now time.Time) *groupData {
+	data := &groupData{Target: target, Phase: seen.Phase()}
+	if doc := seen.Group; doc != nil {
+		data.Primary = doc.Primary
+		data.Verdict = doc.Verdict(now, true)
+		data.Topology = groupTopology(doc)
+		data.Takeover = groupTakeover(doc, target)
+		data.Recoveries = doc.Recoveries[:min(len(doc.Recoveries), maxDatabases)]
+		data.Seeding = newSeedings(doc)
+		data.Databases = newGrid(doc, target)
+		data.Facts = groupFacts(doc, now)
+		data.setCommonFields(doc.Backups, doc.Problems, doc.Volumes, doc.Errors, now)
 
-		return p
+		return data
 	}
 
-	d := seen.Instance
-	p.Verdict, p.Topology, p.Takeover, p.Facts = d.Verdict(true), instanceTopology(d), instanceTakeover(),
-		instanceFacts(d, now)
-	p.setCommonFields(d.Backups, d.Problems, d.Volumes, d.Errors, now)
+	doc := seen.Instance
+	data.Verdict = doc.Verdict(true)
+	data.Topology = instanceTopology(doc)
+	data.Takeover = instanceTakeover()
+	data.Facts = instanceFacts(doc, now)
+	data.setCommonFields(doc.Backups, doc.Problems, doc.Volumes, doc.Errors, now)
 
-	return p
+	return data
 }
 
 // setCommonFields sets what groups and instances have in common.
 func (p *groupData) setCommonFields(
-	b status.Backups,
+	backupStatus status.Backups,
 	problems []status.Problem,
 	volumes []status.Volume,
 	errs []status.Unseen,
 	now time.Time,
 ) {
 	p.Level = p.Verdict.Level
-	p.Restorable, p.Problems, p.Volumes = newRestorable(b, now), newProblems(problems, b, now), newVolumes(volumes)
+	p.Restorable = newRestorable(backupStatus, now)
+	p.Problems = newProblems(problems, backupStatus, now)
+	p.Volumes = newVolumes(volumes)
+
 	for _, e := range errs {
 		if !slices.Contains(p.unseen, e.Message) {
 			p.unseen = append(p.unseen, e.Message)

@@ -52,32 +52,35 @@ func (a *failFastAsker) stateOf(pod string) *requestState {
 
 // Report implements cluster.Asker. It must not be called twice at once for the same pod.
 func (a *failFastAsker) Report(ctx context.Context, namespace, pod string) (managerapi.Report, error) {
-	p := a.stateOf(pod)
-	if errors.Is(p.failure, cluster.ErrManagersForbidden) && a.clock.Since(p.at) < forbiddenCacheTime {
-		return managerapi.Report{}, p.failure
+	state := a.stateOf(pod)
+	if errors.Is(state.failure, cluster.ErrManagersForbidden) && a.clock.Since(state.at) < forbiddenCacheTime {
+		return managerapi.Report{}, state.failure
 	}
 
-	if p.pending == nil {
+	if state.pending == nil {
 		pending := make(chan cluster.Answer, 1)
-		p.pending = pending
+		state.pending = pending
 		go func() { pending <- cluster.AskManagers(a.ctx, a.asker, namespace, []string{pod})[pod] }()
 	}
 
-	if p.failure != nil {
+	if state.failure != nil {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, optionalDataTimeout)
 		defer cancel()
 	}
 
 	select {
-	case x := <-p.pending:
-		p.pending, p.failure, p.at = nil, x.Err, a.clock.Now()
-		return x.Report, x.Err
+	case answer := <-state.pending:
+		state.pending = nil
+		state.failure = answer.Err
+		state.at = a.clock.Now()
+
+		return answer.Report, answer.Err
 	case <-ctx.Done():
-		if p.failure == nil {
-			p.failure = ctx.Err()
+		if state.failure == nil {
+			state.failure = ctx.Err()
 		}
 
-		return managerapi.Report{}, p.failure
+		return managerapi.Report{}, state.failure
 	}
 }

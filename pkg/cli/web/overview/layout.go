@@ -142,26 +142,26 @@ func (d *drawing) addRoutes(draw func(i int, s placedService, b box) arrow) {
 	}
 }
 
-// addLinks adds an arrow from the primary to each secondary. Those that are in order come last, so they
+// addLinks adds an arrow from the primary to each secondary. The healthy links come last, so they
 // cover the common part.
 func (d *drawing) addLinks(draw func(primary, b box) arrow) {
-	p, ok := d.primaryBox()
-	for _, inOrder := range []bool{false, true} {
+	primary, hasPrimary := d.primaryBox()
+	for _, healthy := range []bool{false, true} {
 		for _, b := range d.Boxes {
-			if l := b.Link; ok && l != nil && (l.Tone == toneOK) == inOrder {
-				a := draw(p, b)
-				a.Class = "link " + l.Mode + " " + l.Tone
-				a.Broken = l.Broken
-				d.Arrows = append(d.Arrows, a)
+			if l := b.Link; hasPrimary && l != nil && (l.Tone == toneOK) == healthy {
+				linkArrow := draw(primary, b)
+				linkArrow.Class = "link " + l.Mode + " " + l.Tone
+				linkArrow.Broken = l.Broken
+				d.Arrows = append(d.Arrows, linkArrow)
 			}
 		}
 	}
 }
 
-// drawWide has the Services above the replicas, and the links below them.
+// drawWide draws the Services above the replicas, and the links below them.
 func (t topology) drawWide() drawing {
 	const top = serviceHeight + 56
-	d := drawing{Class: "wide", Text: t.Text()}
+	result := drawing{Class: "wide", Text: t.Text()}
 	zoneTop, zoneSide := t.zoneMargins()
 	nodeTop := top + zoneTop
 
@@ -171,10 +171,15 @@ func (t topology) drawWide() drawing {
 		zoneX := x
 		x += zoneSide
 		for _, node := range zone {
-			d.addFrame("node", node[0].Node, rect{X: x, Y: nodeTop, W: pad + len(node)*(boxWidth+pad), H: nodeHeight})
+			result.addFrame("node", node[0].Node, rect{
+				X: x,
+				Y: nodeTop,
+				W: pad + len(node)*(boxWidth+pad),
+				H: nodeHeight,
+			})
 
 			for _, r := range node {
-				d.Boxes = append(d.Boxes, box{
+				result.Boxes = append(result.Boxes, box{
 					rect:    rect{X: x + pad, Y: nodeTop + caption, W: boxWidth, H: boxHeight},
 					replica: r,
 					LabelX:  x + pad + 46,
@@ -187,34 +192,39 @@ func (t topology) drawWide() drawing {
 		}
 
 		x += zoneSide
-		d.addFrame("zone", zone[0][0].zone, rect{X: zoneX, Y: top, W: x - gap - zoneX, H: zoneTop + nodeHeight + zoneSide})
+		result.addFrame("zone", zone[0][0].zone, rect{
+			X: zoneX,
+			Y: top,
+			W: x - gap - zoneX,
+			H: zoneTop + nodeHeight + zoneSide,
+		})
 	}
 
-	slices.Reverse(d.Frames) // zones lie below their nodes
-	floor := nodeTop + nodeHeight + zoneSide
+	slices.Reverse(result.Frames) // zones lie below their nodes
+	framesBottom := nodeTop + nodeHeight + zoneSide
 	servicesWidth := len(t.Services)*(serviceWidth+4*gap) - 4*gap
-	d.W = x - gap + 1
+	result.W = x - gap + 1
 
-	d.H = floor + 2
-	left := (d.W - servicesWidth) / 2
+	result.H = framesBottom + 2
+	left := (result.W - servicesWidth) / 2
 	for i, s := range t.Services {
-		d.Services = append(d.Services, placedService{
+		result.Services = append(result.Services, placedService{
 			rect:    rect{X: left + i*(serviceWidth+4*gap), Y: 1, W: serviceWidth, H: serviceHeight},
 			service: s,
 		})
 	}
 
-	d.addRoutes(func(i int, s placedService, b box) arrow {
+	result.addRoutes(func(i int, s placedService, b box) arrow {
 		to := b.right() - 32 + 16*i
 		return arrow{Path: elbowDown(s.midX(), s.bottom(), s.bottom()+20+14*i, to, b.Y-6), X: to, Y: b.Y, Angle: 90}
 	})
 
 	if len(t.Replicas) > 1 {
-		bus := floor + labelHeight + 18
-		d.H = bus + 4
-		d.addLinks(func(p, b box) arrow {
+		linkRailY := framesBottom + labelHeight + 18
+		result.H = linkRailY + 4
+		result.addLinks(func(p, b box) arrow {
 			return arrow{
-				Path:  detourDown(p.X+32, p.bottom(), bus, b.X+32, b.bottom()+8),
+				Path:  detourDown(p.X+32, p.bottom(), linkRailY, b.X+32, b.bottom()+8),
 				X:     b.X + 32,
 				Y:     b.bottom(),
 				Angle: -90,
@@ -222,9 +232,9 @@ func (t topology) drawWide() drawing {
 		})
 	}
 
-	d.widenTo(servicesWidth + 2)
+	result.widenTo(servicesWidth + 2)
 
-	return d
+	return result
 }
 
 // widenTo makes room on both sides for Services that are wider than the replicas.
@@ -235,15 +245,15 @@ func (d *drawing) widenTo(width int) {
 	}
 }
 
-// drawTall has the routes of the Services on the left of the replicas, and the links on their right.
+// drawTall draws the routes of the Services on the left of the replicas, and the links on their right.
 func (t topology) drawTall() drawing {
 	const left, width = 30, 340
-	d := drawing{Class: "tall", Text: t.Text(), W: width}
+	result := drawing{Class: "tall", Text: t.Text(), W: width}
 
 	zoneTop, zoneSide := t.zoneMargins()
 	y := 1
 	for _, s := range t.Services {
-		d.Services = append(d.Services, placedService{
+		result.Services = append(result.Services, placedService{
 			rect:    rect{X: left, Y: y, W: width - 2*left + 8, H: serviceHeight},
 			service: s,
 		})
@@ -261,7 +271,7 @@ func (t topology) drawTall() drawing {
 			nodeY := y
 			y += caption
 			for _, r := range node {
-				d.Boxes = append(d.Boxes, box{
+				result.Boxes = append(result.Boxes, box{
 					rect:    rect{X: nodeX + pad, Y: y, W: nodeWidth - 2*pad, H: boxHeight},
 					replica: r,
 					LabelX:  nodeX + pad + 4,
@@ -273,21 +283,21 @@ func (t topology) drawTall() drawing {
 				}
 			}
 
-			d.addFrame("node", node[0].Node, rect{X: nodeX, Y: nodeY, W: nodeWidth, H: y - nodeY})
+			result.addFrame("node", node[0].Node, rect{X: nodeX, Y: nodeY, W: nodeWidth, H: y - nodeY})
 			y += gap
 		}
 
 		y += zoneSide
-		d.addFrame("zone", zone[0][0].zone, rect{X: outer.X, Y: zoneY, W: outer.W, H: y - gap - zoneY})
+		result.addFrame("zone", zone[0][0].zone, rect{X: outer.X, Y: zoneY, W: outer.W, H: y - gap - zoneY})
 	}
 
-	slices.Reverse(d.Frames)
-	d.H = y - gap + 1
-	d.addRoutes(func(i int, s placedService, b box) arrow {
+	slices.Reverse(result.Frames)
+	result.H = y - gap + 1
+	result.addRoutes(func(i int, s placedService, b box) arrow {
 		to := b.midY() + 8*(1-2*i)
 		return arrow{Path: detourAside(s.X, s.midY(), 3+12*i, b.X-6, to), X: b.X, Y: to}
 	})
-	d.addLinks(func(p, b box) arrow {
+	result.addLinks(func(p, b box) arrow {
 		return arrow{
 			Path:  detourAside(p.right(), p.midY(), width-3, b.right()+8, b.midY()),
 			X:     b.right(),
@@ -296,24 +306,27 @@ func (t topology) drawTall() drawing {
 		}
 	})
 
-	return d
+	return result
 }
 
-// elbowDown leads down to the height mid, across, and further down.
+// elbowDown returns an SVG path that leads down to the height mid, across, and further down.
 func elbowDown(x1, y1, mid, x2, y2 int) string {
-	r := max(-bend, min(bend, (x2-x1)/2))
-	h := max(r, -r)
+	bendX := max(-bend, min(bend, (x2-x1)/2))
+	bendY := max(bendX, -bendX)
 
-	return fmt.Sprintf("M%d %dV%dq0 %d %d %dH%dq%d 0 %d %dV%d", x1, y1, mid-h, h, r, h, x2-r, r, r, h, y2)
+	return fmt.Sprintf("M%d %dV%dq0 %d %d %dH%dq%d 0 %d %dV%d",
+		x1, y1, mid-bendY, bendY, bendX, bendY, x2-bendX, bendX, bendX, bendY, y2)
 }
 
-// detourDown leads down to the height low, across, and up again.
+// detourDown returns an SVG path that leads down to the height low, across, and up again.
 func detourDown(x1, y1, low, x2, y2 int) string {
-	r := bend * cmp.Compare(x2, x1)
-	return fmt.Sprintf("M%d %dV%dq0 %d %d %dH%dq%d 0 %d %dV%d", x1, y1, low-bend, bend, r, bend, x2-r, r, r, -bend, y2)
+	bendX := bend * cmp.Compare(x2, x1)
+
+	return fmt.Sprintf("M%d %dV%dq0 %d %d %dH%dq%d 0 %d %dV%d",
+		x1, y1, low-bend, bend, bendX, bend, x2-bendX, bendX, bendX, -bend, y2)
 }
 
-// detourAside leads sideways to a rail, along it, and back.
+// detourAside returns an SVG path that leads sideways to a rail, along it, and back.
 func detourAside(x1, y1, rail, x2, y2 int) string {
 	out := bend * cmp.Compare(rail, x1)
 	along := bend * cmp.Compare(y2, y1)

@@ -21,8 +21,8 @@ import (
 const (
 	// maxWatchDuration ends every watch, so that one that hangs is replaced.
 	maxWatchDuration = 5 * time.Minute
-	// relistPausePerObject is the pause between two lists for each object in them, while there is no watch. It keeps the cost of
-	// decoding the same for fleets of all sizes.
+	// relistPausePerObject is the pause between two lists for each object in them, while there is no watch. It keeps
+	// the cost of decoding the same for fleets of all sizes.
 	relistPausePerObject = 20 * time.Millisecond
 )
 
@@ -75,7 +75,7 @@ type mirror struct {
 
 	// current is nil until a list has succeeded, and after a failure.
 	current *listing
-	// watchErr is why the last watch could not be opened, at that time.
+	// watchErr is why the last watch could not be opened, and watchTriedAt is when that was tried.
 	watchErr     error
 	watchTriedAt time.Time
 }
@@ -90,6 +90,7 @@ type listing struct {
 	watching bool
 }
 
+// listInto fills a list from memory, and loads the objects first if those in memory may be out of date.
 func (m *mirror) listInto(ctx context.Context, into client.ObjectList, opts []client.ListOption) (err error) {
 	if m.isUsable() {
 		// A watch can hang without a sign, so the API server must prove that it still responds.
@@ -103,24 +104,27 @@ func (m *mirror) listInto(ctx context.Context, into client.ObjectList, opts []cl
 		return err
 	}
 
-	l := m.current
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	current := m.current
+	current.mu.Lock()
+	defer current.mu.Unlock()
 	into.SetContinue("")
 
-	return meta.SetList(into, slices.Collect(maps.Values(l.objects)))
+	return meta.SetList(into, slices.Collect(maps.Values(current.objects)))
 }
 
+// isUsable reports whether the objects in memory can be shown: a watch keeps them current, or no watch can be opened
+// and the last list is recent enough.
 func (m *mirror) isUsable() bool {
-	l := m.current
-	if l == nil {
+	current := m.current
+	if current == nil {
 		return false
 	}
 
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	current.mu.Lock()
+	defer current.mu.Unlock()
 
-	return l.watching || (m.watchErr != nil && m.clock.Since(l.listed) < time.Duration(len(l.objects))*relistPausePerObject)
+	return current.watching ||
+		(m.watchErr != nil && m.clock.Since(current.listed) < time.Duration(len(current.objects))*relistPausePerObject)
 }
 
 func (m *mirror) dropListing() {
@@ -138,12 +142,12 @@ func (m *mirror) loadListing(ctx context.Context, into client.ObjectList, opts [
 		return err
 	}
 
-	lasts, stop := context.WithTimeout(m.ctx, maxWatchDuration)
+	watchCtx, stop := context.WithTimeout(m.ctx, maxWatchDuration)
 
-	l := &listing{listed: m.clock.Now(), stop: stop, objects: map[client.ObjectKey]runtime.Object{}}
-	m.current = l
+	loaded := &listing{listed: m.clock.Now(), stop: stop, objects: map[client.ObjectKey]runtime.Object{}}
+	m.current = loaded
 	if err := meta.EachListItemWithAlloc(into, func(o runtime.Object) error {
-		l.applyEvent(watch.Added, o)
+		loaded.applyEvent(watch.Added, o)
 		return nil
 	}); err != nil {
 		return err
@@ -151,7 +155,8 @@ func (m *mirror) loadListing(ctx context.Context, into client.ObjectList, opts [
 
 	if m.watchErr == nil || m.clock.Since(m.watchTriedAt) >= forbiddenCacheTime {
 		defer context.AfterFunc(ctx, stop)() // ctx limits only the opening
-		m.watchErr, m.watchTriedAt = m.startWatch(lasts, into, opts), m.clock.Now()
+		m.watchErr = m.startWatch(watchCtx, into, opts)
+		m.watchTriedAt = m.clock.Now()
 	}
 
 	return nil

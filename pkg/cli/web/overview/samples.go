@@ -19,7 +19,8 @@ import (
 )
 
 const (
-	// maxConcurrentSamples limits the requests to instance managers that the fleet has on their way, and that one look starts.
+	// maxConcurrentSamples limits the requests to instance managers that the fleet has on their way, and
+	// that one look starts.
 	maxConcurrentSamples = 10
 	// minSampleInterval is the shortest time between two requests to the same instance manager.
 	minSampleInterval = 5 * time.Second
@@ -73,9 +74,9 @@ func (s *sampler) refreshSamples(ctx context.Context, sources []source) map[clie
 
 	due := s.claimDueSources(sources)
 	done := make(chan struct{}, len(due))
-	for _, x := range due {
+	for _, primary := range due {
 		go func() {
-			s.takeSample(x)
+			s.takeSample(primary)
 			done <- struct{}{}
 		}()
 	}
@@ -93,7 +94,8 @@ func (s *sampler) refreshSamples(ctx context.Context, sources []source) map[clie
 	return maps.Clone(s.samples)
 }
 
-// claimDueSources also forgets the samples of pods that are no longer primary.
+// claimDueSources returns the sources to ask now, oldest sample first, and marks them as being asked.
+// It also forgets the samples of pods that are no longer primary.
 func (s *sampler) claimDueSources(sources []source) (due []source) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -101,19 +103,19 @@ func (s *sampler) claimDueSources(sources []source) (due []source) {
 	kept := map[client.ObjectKey]sample{}
 	maps.DeleteFunc(s.refused, func(_ string, at time.Time) bool { return now.Sub(at) >= forbiddenCacheTime })
 
-	for _, x := range sources {
-		last, sampled := s.samples[x.pod]
-		if at, refused := s.refused[x.pod.Namespace]; refused {
-			kept[x.pod] = sample{at: at, err: cluster.ErrManagersForbidden}
+	for _, primary := range sources {
+		last, sampled := s.samples[primary.pod]
+		if at, refused := s.refused[primary.pod.Namespace]; refused {
+			kept[primary.pod] = sample{at: at, err: cluster.ErrManagersForbidden}
 			continue
 		}
 
 		if sampled {
-			kept[x.pod] = last
+			kept[primary.pod] = last
 		}
 
-		if !s.asking[x.pod] && now.Sub(last.at) >= minSampleInterval {
-			due = append(due, x)
+		if !s.asking[primary.pod] && now.Sub(last.at) >= minSampleInterval {
+			due = append(due, primary)
 		}
 	}
 
@@ -123,40 +125,42 @@ func (s *sampler) claimDueSources(sources []source) (due []source) {
 	})
 
 	due = due[:min(len(due), maxConcurrentSamples-len(s.asking))]
-	for _, x := range due {
-		s.asking[x.pod] = true
+	for _, primary := range due {
+		s.asking[primary.pod] = true
 	}
 
 	return due
 }
 
-func (s *sampler) takeSample(x source) {
-	a := cluster.AskManagers(s.ctx, s.asker, x.pod.Namespace, []string{x.pod.Name})[x.pod.Name]
-	got := sample{at: s.clock.Now(), err: a.Err}
-	if a.Err == nil {
-		got.fillFromReports(x.object, map[string]managerapi.Report{x.pod.Name: a.Report})
+func (s *sampler) takeSample(primary source) {
+	answer := cluster.AskManagers(s.ctx, s.asker, primary.pod.Namespace, []string{primary.pod.Name})[primary.pod.Name]
+	taken := sample{at: s.clock.Now(), err: answer.Err}
+	if answer.Err == nil {
+		taken.fillFromReports(primary.object, map[string]managerapi.Report{primary.pod.Name: answer.Report})
 	}
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.asking, x.pod)
+	delete(s.asking, primary.pod)
 
-	s.samples[x.pod] = got
-	if errors.Is(a.Err, cluster.ErrManagersForbidden) {
-		s.refused[x.pod.Namespace] = got.at
+	s.samples[primary.pod] = taken
+	if errors.Is(answer.Err, cluster.ErrManagersForbidden) {
+		s.refused[primary.pod.Namespace] = taken.at
 	}
 }
 
 func (s *sample) fillFromReports(object runtime.Object, reports map[string]managerapi.Report) {
-	switch o := object.(type) {
+	switch server := object.(type) {
 	case *v1alpha1.SQLServerInstance:
-		s.backups = status.BuildInstance(status.InstanceInput{Instance: o, Reports: reports, Now: s.at}).Backups
+		s.backups = status.BuildInstance(status.InstanceInput{Instance: server, Reports: reports, Now: s.at}).Backups
 	case *v1alpha1.SQLServerAvailabilityGroup:
-		d := status.Build(status.Input{Group: o, Reports: reports, Now: s.at})
-		s.backups, s.lag = d.Backups, greatestLag(d.Replicas)
+		doc := status.Build(status.Input{Group: server, Reports: reports, Now: s.at})
+		s.backups = doc.Backups
+		s.lag = greatestLag(doc.Replicas)
 	}
 }
 
+// greatestLag returns the greatest lag of the secondaries, or nil if that of any is unknown.
 func greatestLag(replicas []status.ReplicaRow) (lag *int64) {
 	for _, r := range replicas {
 		switch {

@@ -16,11 +16,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// forbiddenCacheTime is how long a missing permission is taken for granted, so that an open page does not fill the audit log.
+// forbiddenCacheTime is how long a missing permission is taken for granted, so that an open page does not
+// fill the audit log.
 const forbiddenCacheTime = 30 * time.Second
 
-// cachingClient is a client for a page that reads the same things every second. It repeats refusals, and lists that are large
-// and slow to change, from memory.
+// cachingClient is a client for a page that reads the same things every second. It repeats refusals, and lists that are
+// large and slow to change, from memory.
 type cachingClient struct {
 	client.Client
 	clock clock.PassiveClock
@@ -40,53 +41,66 @@ func newCachingClient(c client.Client, clk clock.PassiveClock) *cachingClient {
 }
 
 // Get implements client.Reader.
-func (c *cachingClient) Get(ctx context.Context, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+func (c *cachingClient) Get(
+	ctx context.Context,
+	key client.ObjectKey,
+	obj client.Object,
+	opts ...client.GetOption,
+) error {
 	return c.readThroughCache(key.String(), obj, 0, func() error { return c.Client.Get(ctx, key, obj, opts...) })
 }
 
 // List implements client.Reader.
 func (c *cachingClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
-	var holds time.Duration
+	var cacheTime time.Duration
 	switch list.(type) {
 	case *corev1.NodeList:
-		holds = time.Minute
+		cacheTime = time.Minute
 	case *v1alpha1.SQLServerDatabaseList, *v1alpha1.SQLServerLoginList:
-		holds = 10 * time.Second
+		cacheTime = 10 * time.Second
 	}
 
-	return c.readThroughCache(fmt.Sprint(opts), list, holds, func() error { return c.Client.List(ctx, list, opts...) })
+	return c.readThroughCache(fmt.Sprint(opts), list, cacheTime, func() error {
+		return c.Client.List(ctx, list, opts...)
+	})
 }
 
-// readThroughCache fills into from an earlier answer to the same request, or calls read.
-func (c *cachingClient) readThroughCache(request string, into runtime.Object, holds time.Duration, read func() error) error {
+// readThroughCache fills into from an earlier answer to the same request, or calls read. It keeps a success for
+// cacheTime, and a missing permission for forbiddenCacheTime.
+func (c *cachingClient) readThroughCache(
+	request string,
+	into runtime.Object,
+	cacheTime time.Duration,
+	read func() error,
+) error {
 	request = fmt.Sprintf("%T %s", into, request)
 	now := c.clock.Now()
 	c.mu.Lock()
-	for key, a := range c.cache {
-		if !now.Before(a.until) {
+	for key, cached := range c.cache {
+		if !now.Before(cached.until) {
 			delete(c.cache, key)
 		}
 	}
 
-	a, ok := c.cache[request]
+	cached, ok := c.cache[request]
 	c.mu.Unlock()
 
 	if ok {
-		reflect.ValueOf(into).Elem().Set(reflect.ValueOf(a.value).Elem())
-		return a.err
+		reflect.ValueOf(into).Elem().Set(reflect.ValueOf(cached.value).Elem())
+		return cached.err
 	}
 
 	err := read()
 	switch {
 	case apierrors.IsForbidden(err):
-		holds = forbiddenCacheTime
-	case err != nil || holds == 0:
+		cacheTime = forbiddenCacheTime
+	case err != nil || cacheTime == 0:
 		return err
 	}
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.cache[request] = cachedResponse{value: into.DeepCopyObject(), err: err, until: now.Add(holds)}
+	c.cache[request] = cachedResponse{value: into.DeepCopyObject(), err: err, until: now.Add(cacheTime)}
 
 	return err
 }

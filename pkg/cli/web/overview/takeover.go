@@ -41,34 +41,47 @@ func instanceTakeover() takeover {
 	}
 }
 
-func groupTakeover(d *status.Document, target web.Target) takeover {
-	t := takeover{Title: titleIfPrimaryFails, Operation: d.Operation, Advice: d.Advice, Notes: takeoverNotes(d)}
-	switch phase := v1alpha1.Phase(d.Phase); {
-	case d.Operation != nil:
-		t.Title, t.Tone, t.Answer, t.Detail = d.Operation.Title()+" in progress", toneBusy, describePromotion(d.Operation.Target),
-			d.Operation.Cause
+func groupTakeover(doc *status.Document, target web.Target) takeover {
+	card := takeover{
+		Title:     titleIfPrimaryFails,
+		Operation: doc.Operation,
+		Advice:    doc.Advice,
+		Notes:     takeoverNotes(doc),
+	}
+	switch phase := v1alpha1.Phase(doc.Phase); {
+	case doc.Operation != nil:
+		card.Title = doc.Operation.Title() + " in progress"
+		card.Tone = toneBusy
+		card.Answer = describePromotion(doc.Operation.Target)
+		card.Detail = doc.Operation.Cause
 	case phase == v1alpha1.PhaseBlocked:
-		t.Title = "Why failover is blocked"
-		t.Tone = toneError
-		t.Answer = "No replica is promoted"
-		t.Detail = d.BlockedReason
-		t.Candidates = refusedCandidates(d)
+		card.Title = "Why failover is blocked"
+		card.Tone = toneError
+		card.Answer = "No replica is promoted"
+		card.Detail = doc.BlockedReason
+		card.Candidates = refusedCandidates(doc)
 	case phase == v1alpha1.PhaseFailingOver:
-		t.Title, t.Tone, t.Answer, t.Candidates = "Failover candidates", toneBusy, describePromotion(d.Elected), refusedCandidates(d)
+		card.Title = "Failover candidates"
+		card.Tone = toneBusy
+		card.Answer = describePromotion(doc.Elected)
+		card.Candidates = refusedCandidates(doc)
 	default:
-		t.Tone, t.Answer = describeFailoverReadiness(d)
+		card.Tone, card.Answer = describeFailoverReadiness(doc)
 
-		t.Outage = d.Outage
-		t.Detail, t.Candidates = "Automatic failover: "+d.AutomaticText(true), secondaryCandidates(d)
-		if safe := slices.DeleteFunc(slices.Clone(t.Candidates), func(c candidate) bool {
-			return c.Loss != ag.IfPromotedNoLoss
-		}); len(safe) > 0 {
-			to := safe[max(0, slices.IndexFunc(safe, func(c candidate) bool { return c.Name == d.Elected }))]
-			t.Switchover = target.Self.Command("failover", d.Name, "--to", to.Name)
+		card.Outage = doc.Outage
+		card.Detail = "Automatic failover: " + doc.AutomaticText(true)
+		card.Candidates = secondaryCandidates(doc)
+
+		mayLoseData := func(c candidate) bool { return c.Loss != ag.IfPromotedNoLoss }
+		if safe := slices.DeleteFunc(slices.Clone(card.Candidates), mayLoseData); len(safe) > 0 {
+			// The command names the elected replica if that is safe, and otherwise the first safe one.
+			elected := slices.IndexFunc(safe, func(c candidate) bool { return c.Name == doc.Elected })
+			to := safe[max(0, elected)]
+			card.Switchover = target.Self.Command("failover", doc.Name, "--to", to.Name)
 		}
 	}
 
-	return t
+	return card
 }
 
 func describePromotion(replica string) string {
@@ -79,80 +92,82 @@ func describePromotion(replica string) string {
 	return replica + " is to become the primary"
 }
 
-// describeFailoverReadiness words the condition FailoverReady. Only an armed failover and a status that is trusted give an all-clear.
-func describeFailoverReadiness(d *status.Document) (tone, answer string) {
+// describeFailoverReadiness puts the condition FailoverReady into words. Only an armed failover and a status that is
+// trusted give an all-clear.
+func describeFailoverReadiness(doc *status.Document) (tone, answer string) {
 	ready := metav1.ConditionUnknown
-	for _, c := range d.Conditions {
+	for _, c := range doc.Conditions {
 		if c.Type == v1alpha1.ConditionFailoverReady {
 			ready = metav1.ConditionStatus(c.Status)
 		}
 	}
 
 	switch {
-	case d.Doubt != nil:
+	case doc.Doubt != nil:
 		return toneUnknown, "Unknown"
-	case !strings.HasPrefix(d.AutomaticFailover, ag.FailoverArmed):
+	case !strings.HasPrefix(doc.AutomaticFailover, ag.FailoverArmed):
 		return toneWarning, "No automatic failover"
-	case d.Primary == "":
+	case doc.Primary == "":
 		return toneUnknown, "There is no primary"
-	case ready == metav1.ConditionFalse || d.SafeTargets == 0:
+	case ready == metav1.ConditionFalse || doc.SafeTargets == 0:
 		return toneWarning, "Writes stop: no replica can take over"
 	case ready != metav1.ConditionTrue:
 		return toneUnknown, "Unknown"
-	case d.Elected == "" || d.Elected == d.Primary:
+	case doc.Elected == "" || doc.Elected == doc.Primary:
 		return toneOK, "A secondary takes over without data loss"
 	}
 
-	return toneOK, d.Elected + " takes over without data loss"
+	return toneOK, doc.Elected + " takes over without data loss"
 }
 
-func secondaryCandidates(d *status.Document) (all []candidate) {
-	for _, r := range d.Replicas {
-		if r.IfPromoted == "-" {
+func secondaryCandidates(doc *status.Document) (candidates []candidate) {
+	for _, row := range doc.Replicas {
+		if row.IfPromoted == "-" {
 			continue
 		}
 
-		c := candidate{Name: r.Name, Loss: r.IfPromoted, Why: r.Refusal}
-		if r.IfPromoted == ag.IfPromotedNoLoss {
-			c.Why = ""
+		secondary := candidate{Name: row.Name, Loss: row.IfPromoted, Why: row.Refusal}
+		if row.IfPromoted == ag.IfPromotedNoLoss {
+			secondary.Why = ""
 		}
 
-		all = append(all, c)
+		candidates = append(candidates, secondary)
 	}
 
-	return all
+	return candidates
 }
 
-func refusedCandidates(d *status.Document) (all []candidate) {
-	for _, x := range d.Refusals {
-		c := candidate{Name: x.Replica, Why: x.Text()}
-		if i := slices.IndexFunc(d.Replicas, func(r status.ReplicaRow) bool { return r.Name == x.Replica }); i >= 0 &&
-			d.Replicas[i].IfPromoted != "-" {
-			c.Loss = d.Replicas[i].IfPromoted
+func refusedCandidates(doc *status.Document) (candidates []candidate) {
+	for _, refusal := range doc.Refusals {
+		refused := candidate{Name: refusal.Replica, Why: refusal.Text()}
+		i := slices.IndexFunc(doc.Replicas, func(r status.ReplicaRow) bool { return r.Name == refusal.Replica })
+		if i >= 0 &&
+			doc.Replicas[i].IfPromoted != "-" {
+			refused.Loss = doc.Replicas[i].IfPromoted
 		}
 
-		all = append(all, c)
+		candidates = append(candidates, refused)
 	}
 
-	return all
+	return candidates
 }
 
-func takeoverNotes(d *status.Document) (all []string) {
-	for _, f := range d.Findings {
+func takeoverNotes(doc *status.Document) (notes []string) {
+	for _, finding := range doc.Findings {
 		switch {
-		case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked && d.Operation == nil: // the refusals repeat them
-		case f.Replica == "" || strings.Contains(f.Message, f.Replica):
-			all = append(all, f.Text())
+		case v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseBlocked && doc.Operation == nil: // the refusals repeat them
+		case finding.Replica == "" || strings.Contains(finding.Message, finding.Replica):
+			notes = append(notes, finding.Text())
 		default:
-			all = append(all, f.Replica+": "+f.Text())
+			notes = append(notes, finding.Replica+": "+finding.Text())
 		}
 	}
 
-	if w := d.Waiting; w != nil && (w.Until != nil || d.Operation != nil) {
-		all = append(all, "waiting "+w.Text())
+	if waiting := doc.Waiting; waiting != nil && (waiting.Until != nil || doc.Operation != nil) {
+		notes = append(notes, "waiting "+waiting.Text())
 	}
 
-	return all
+	return notes
 }
 
 // lossTone returns the tone of a value of ReplicaRow.IfPromoted.

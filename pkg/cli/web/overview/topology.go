@@ -48,39 +48,39 @@ type service struct {
 	to                  []string
 }
 
-func groupTopology(d *status.Document) (t topology) {
-	for _, row := range d.Replicas {
-		t.Replicas = append(t.Replicas, newReplica(d, row))
+func groupTopology(doc *status.Document) (result topology) {
+	for _, row := range doc.Replicas {
+		result.Replicas = append(result.Replicas, newReplica(doc, row))
 	}
 
-	writers := d.WritesLeadTo
-	if writers == nil && d.Writable {
-		writers = []string{d.Primary}
+	writers := doc.WritesLeadTo
+	if writers == nil && doc.Writable {
+		writers = []string{doc.Primary}
 	}
 
-	write := service{Name: d.WriteEndpoint, Purpose: d.WritesText(true), Tone: writesTone(d), to: writers}
-	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby {
+	write := service{Name: doc.WriteEndpoint, Purpose: doc.WritesText(true), Tone: writesTone(doc), to: writers}
+	if v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseStandby {
 		write.Purpose = "closed: a standby"
 		write.Tone = toneUnknown
 	}
 
-	t.Services = []service{write}
-	if d.ReadEndpoint == "" {
-		return t
+	result.Services = []service{write}
+	if doc.ReadEndpoint == "" {
+		return result
 	}
 
-	read := service{Name: d.ReadEndpoint, Purpose: "reads", Tone: toneUnknown, to: d.ReadsLeadTo}
-	if read.to == nil && d.Primary != "" && d.Writable {
-		read.to = d.Readers()
+	read := service{Name: doc.ReadEndpoint, Purpose: "reads", Tone: toneUnknown, to: doc.ReadsLeadTo}
+	if read.to == nil && doc.Primary != "" && doc.Writable {
+		read.to = doc.Readers()
 	}
 
-	if d.ReadsLeadTo != nil && len(read.to) == 0 {
+	if doc.ReadsLeadTo != nil && len(read.to) == 0 {
 		read.Purpose = "reads: routes to no pod"
 	}
 
-	t.Services = append(t.Services, read)
+	result.Services = append(result.Services, read)
 
-	return t
+	return result
 }
 
 func writesTone(d *status.Document) string {
@@ -96,37 +96,37 @@ func writesTone(d *status.Document) string {
 	return toneUnknown
 }
 
-func newReplica(d *status.Document, row status.ReplicaRow) replica {
-	r := replica{
+func newReplica(doc *status.Document, row status.ReplicaRow) replica {
+	shown := replica{
 		Name:    row.Name,
 		Node:    row.Node,
 		Role:    row.Role,
 		State:   cmp.Or(row.State, "?"),
-		Version: d.ServerVersion,
-		primary: row.Name == d.Primary,
+		Version: doc.ServerVersion,
+		primary: row.Name == doc.Primary,
 	}
-	r.Tone, r.Look = toneAndIcon(r.State, row.Mode)
-	for _, v := range d.OtherVersions {
+	shown.Tone, shown.Look = toneAndIcon(shown.State, row.Mode)
+	for _, v := range doc.OtherVersions {
 		if v.Replica == row.Name {
-			r.Version = v.Version
+			shown.Version = v.Version
 		}
 	}
 
-	if r.Look == "" && row.Role == "PRIMARY" {
-		r.Look = "primary"
+	if shown.Look == "" && row.Role == "PRIMARY" {
+		shown.Look = "primary"
 	}
 
-	for _, s := range d.Seeding {
-		if s.Replica == row.Name && r.Look == "seeding" {
-			r.Percent = seededPercent(s)
+	for _, s := range doc.Seeding {
+		if s.Replica == row.Name && shown.Look == "seeding" {
+			shown.Percent = seededPercent(s)
 		}
 	}
 
-	if d.Primary != "" && !r.primary && row.Role != "PRIMARY" {
-		r.Link = newLink(row, r)
+	if doc.Primary != "" && !shown.primary && row.Role != "PRIMARY" {
+		shown.Link = newLink(row, shown)
 	}
 
-	return r
+	return shown
 }
 
 // toneAndIcon returns the tone and the icon for the state of a replica. A state of a later release is a warning.
@@ -160,71 +160,78 @@ func toneAndIcon(state, mode string) (tone, look string) {
 // seededPercent returns the progress of the transfers that are running, in percent of their bytes. The state
 // counts the databases.
 func seededPercent(s status.Seeding) int {
-	var done, all float64
+	var doneBytes, totalBytes float64
 	for _, db := range s.Databases {
 		if share, _ := db.Share(); db.State != "done" && db.Size != nil {
-			done = done + share*float64(*db.Size)
-			all = all + float64(*db.Size)
+			doneBytes = doneBytes + share*float64(*db.Size)
+			totalBytes = totalBytes + float64(*db.Size)
 		}
 	}
 
-	return int(100 * done / max(all, 1))
+	return int(100 * doneBytes / max(totalBytes, 1))
 }
 
-func newLink(row status.ReplicaRow, r replica) *link {
-	l := &link{Mode: row.Mode, Tone: r.Tone, Lag: "configuration only"}
-	l.Broken = r.Tone == toneError ||
-		r.Tone == toneWarning ||
-		slices.Contains([]string{"starting", "stopping"}, r.State)
+func newLink(row status.ReplicaRow, secondary replica) *link {
+	result := &link{Mode: row.Mode, Tone: secondary.Tone, Lag: "configuration only"}
+	result.Broken = secondary.Tone == toneError ||
+		secondary.Tone == toneWarning ||
+		slices.Contains([]string{"starting", "stopping"}, secondary.State)
 	if row.Mode == "config" {
-		return l
+		return result
 	}
 
-	if r.Look == "seeding" && row.Lag == nil {
-		l.Lag = row.Mode + " · seeding"
-		return l
+	if secondary.Look == "seeding" && row.Lag == nil {
+		result.Lag = row.Mode + " · seeding"
+		return result
 	}
 
-	measured := func(v *int64, print func(int64) string) string {
+	measured := func(v *int64, format func(int64) string) string {
 		if v == nil {
 			return "?"
 		}
 
-		return print(*v)
+		return format(*v)
 	}
 
-	l.Lag = row.Mode + " · lag " + measured(row.Lag, humanize.Seconds)
-	l.Queues = "send " + measured(row.SendQueue, humanize.Size) + " · redo " + measured(row.RedoQueue, humanize.Size)
+	result.Lag = row.Mode + " · lag " + measured(row.Lag, humanize.Seconds)
+	result.Queues = "send " + measured(row.SendQueue, humanize.Size) + " · redo " +
+		measured(row.RedoQueue, humanize.Size)
 	if row.MeasuredAgo != nil && *row.MeasuredAgo > 10 {
-		l.Lag += " · " + humanize.Seconds(int64(*row.MeasuredAgo)) + " old"
+		result.Lag += " · " + humanize.Seconds(int64(*row.MeasuredAgo)) + " old"
 	}
 
-	return l
+	return result
 }
 
-func instanceTopology(d *status.InstanceDocument) topology {
-	r := replica{Name: d.Name + "-0", Node: d.Node, Role: "instance", State: d.State, Version: d.ServerVersion}
-	r.Tone, r.Look = toneAndIcon(d.State, "")
-	if d.State == "?" && d.Waiting != "" { // its instance manager is down, and the pod says why
-		r.State = "not running"
-		r.Tone = toneError
-		r.Look = "down"
+func instanceTopology(doc *status.InstanceDocument) topology {
+	instance := replica{
+		Name:    doc.Name + "-0",
+		Node:    doc.Node,
+		Role:    "instance",
+		State:   doc.State,
+		Version: doc.ServerVersion,
+	}
+	instance.Tone, instance.Look = toneAndIcon(doc.State, "")
+	if doc.State == "?" && doc.Waiting != "" { // its instance manager is down, and the pod says why
+		instance.State = "not running"
+		instance.Tone = toneError
+		instance.Look = "down"
 	}
 
-	s := service{Name: cmp.Or(d.Endpoint, "no Service yet"), Purpose: "not available", Tone: string(d.Level)}
+	endpoint := service{Name: cmp.Or(doc.Endpoint, "no Service yet"), Purpose: "not available", Tone: string(doc.Level)}
 	switch {
-	case d.FullVolume != "":
-		s.Purpose = status.WritesMayFail(d.FullVolume)
-		s.to = []string{r.Name}
-	case d.Writable, v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning && d.Ready:
-		s.Purpose = "writes OK"
-		s.Tone = toneOK
-		s.to = []string{r.Name}
-	case d.Level == status.LevelOK:
-		s.Tone = toneUnknown
+	case doc.FullVolume != "":
+		endpoint.Purpose = status.WritesMayFail(doc.FullVolume)
+		endpoint.to = []string{instance.Name}
+	case doc.Writable, v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseRunning && doc.Ready:
+		endpoint.Purpose = "writes OK"
+		endpoint.Tone = toneOK
+		endpoint.to = []string{instance.Name}
+	case doc.Level == status.LevelOK:
+		endpoint.Tone = toneUnknown
 	}
 
-	return topology{Replicas: []replica{r}, Services: []service{s}}
+	return topology{Replicas: []replica{instance}, Services: []service{endpoint}}
 }
 
 // Word is the first word of the state, for selectors.
