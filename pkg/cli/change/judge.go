@@ -126,9 +126,9 @@ func mayBlockScaleDown(group *v1alpha1.SQLServerAvailabilityGroup, replica strin
 	return !status.Connected || len(status.Databases) > 0
 }
 
-// IsSynchronized reports whether the replica has caught up as far as its mode requires. SynchronizationState
-// alone does not tell:
-// it leaves out a database that the replica does not have yet. The databases in the status are those that are behind.
+// IsSynchronized reports whether the replica has caught up as far as its mode requires. SynchronizationState is not
+// enough, because it leaves out a database that the replica does not have yet. The status lists only the databases
+// that are behind.
 func IsSynchronized(replica *v1alpha1.ReplicaStatus) bool {
 	switch {
 	case replica == nil:

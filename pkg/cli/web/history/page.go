@@ -23,8 +23,8 @@ var Style string
 //go:embed page.js
 var script string
 
-// maxEventsAge is after how long the events are read again although the resource has not changed. Each reading lists those
-// of the whole namespace.
+// maxEventsAge is how long the events are reused while the resource does not change. Reading them is costly, because it
+// lists the events of the whole namespace.
 const maxEventsAge = 15 * time.Second
 
 // Page returns the page.
