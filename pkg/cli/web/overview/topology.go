@@ -83,13 +83,15 @@ func groupTopology(doc *status.Document) (result topology) {
 	return result
 }
 
-func writesTone(d *status.Document) string {
+func writesTone(doc *status.Document) string {
+	inTrouble := doc.WritesDownSeconds != nil || doc.Level == status.LevelBad || doc.Operation != nil
+
 	switch {
-	case d.Writable:
+	case doc.Writable:
 		return toneOK
-	case d.FullVolume != "":
+	case doc.FullVolume != "":
 		return toneWarning
-	case d.WritesKnown && (d.WritesDownSeconds != nil || d.Level == status.LevelBad || d.Operation != nil):
+	case doc.WritesKnown && inTrouble:
 		return toneError
 	}
 
