@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// asFlags rewrites a remedy that is written for spec.backup, for a user who has named the store with flags.
-var asFlags = strings.NewReplacer(
+// specToFlags rewrites a remedy that is written for spec.backup, for a user who has named the store with flags.
+var specToFlags = strings.NewReplacer(
 	"put the certificate of that CA in a ConfigMap and name it in store.s3.caConfigMapRef",
 	"name the certificate of that CA with --ca-file",
 	"put the certificate of that CA in a ConfigMap and name it in store.azure.caConfigMapRef",
@@ -30,7 +30,8 @@ func Unsupported(self cmdline.Program) error {
 // an exit code, is returned as it is.
 func Explain(err error) error {
 	var failure *store.Error
-	if _, coded := errors.AsType[*exit.Error](err); coded || !errors.As(err, &failure) {
+	_, hasExitCode := errors.AsType[*exit.Error](err)
+	if hasExitCode || !errors.As(err, &failure) {
 		return err
 	}
 
@@ -47,5 +48,5 @@ func Explain(err error) error {
 	default:
 	}
 
-	return exit.With(code, asFlags.Replace(failure.Remedy), err)
+	return exit.With(code, specToFlags.Replace(failure.Remedy), err)
 }

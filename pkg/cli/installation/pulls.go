@@ -12,30 +12,36 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
 )
 
-// pulls tracks the controller pods that cannot pull their image.
-type pulls struct {
-	watch imagepull.Watch
-	begun bool
+// pullTracker tracks the controller pods that cannot pull their image.
+type pullTracker struct {
+	watch         imagepull.Watch
+	checkedBefore bool
 }
 
-// see checks the pods of the Deployment's current template for pull failures, and ignores older pods. A pod that is
-// already failing at the first check is left from an earlier command, and its kubelet may wait five minutes before it
-// retries. see deletes that pod, so that a corrected Secret or image takes effect at once.
-func (p *pulls) see(
+// checkPods checks the pods of the Deployment's current template for pull failures, and ignores older pods. A pod that
+// is already failing at the first check is left from an earlier command, and its kubelet may wait five minutes before
+// it retries. checkPods deletes that pod, so that a corrected Secret or image takes effect at once.
+func (p *pullTracker) checkPods(
 	ctx context.Context,
-	c client.Client,
-	d *appsv1.Deployment,
+	kube client.Client,
+	deployment *appsv1.Deployment,
 	pods []corev1.Pod,
 	now time.Time,
 ) (imagepull.Failure, imagepull.Verdict) {
-	first := !p.begun
-	p.begun = true
+	isFirstCheck := !p.checkedBefore
+	p.checkedBefore = true
 	pods = slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool {
-		if !pullsAlike(&pod.Spec, &d.Spec.Template.Spec) {
+		if !pullsLikeTemplate(&pod.Spec, &deployment.Spec.Template.Spec) {
 			return true
 		}
 
-		return first && failsToPull(pod) && c.Delete(ctx, &pod, client.Preconditions{UID: &pod.UID}) == nil
+		if !isFirstCheck || !failsToPull(pod) {
+			return false
+		}
+
+		err := kube.Delete(ctx, &pod, client.Preconditions{UID: &pod.UID})
+
+		return err == nil
 	})
 
 	return p.watch.See(pods, now)
@@ -46,10 +52,10 @@ func failsToPull(pod corev1.Pod) bool {
 	return fails
 }
 
-// pullsAlike reports whether a pod pulls what the template says, with at least its Secrets. Admission may
+// pullsLikeTemplate reports whether a pod pulls what the template says, with at least its Secrets. Admission may
 // add Secrets and containers, and may route the image to a mirror. The image is therefore compared in the
 // controller's arguments, which name it too.
-func pullsAlike(pod, template *corev1.PodSpec) bool {
+func pullsLikeTemplate(pod, template *corev1.PodSpec) bool {
 	for _, s := range template.ImagePullSecrets {
 		if !slices.Contains(pod.ImagePullSecrets, s) {
 			return false
@@ -57,9 +63,10 @@ func pullsAlike(pod, template *corev1.PodSpec) bool {
 	}
 
 	for _, want := range template.Containers {
-		if !slices.ContainsFunc(pod.Containers, func(c corev1.Container) bool {
+		matches := func(c corev1.Container) bool {
 			return c.Name == want.Name && c.ImagePullPolicy == want.ImagePullPolicy && slices.Equal(c.Args, want.Args)
-		}) {
+		}
+		if !slices.ContainsFunc(pod.Containers, matches) {
 			return false
 		}
 	}

@@ -7,10 +7,10 @@ import (
 	"net/url"
 )
 
-// answer is View.Answer.
+// answer renders the reply to a question of a page's script. It is the type of View.Answer.
 type answer func(url.Values) (template.HTML, error)
 
-func (a answer) serve(w http.ResponseWriter, r *http.Request) {
+func (a answer) serveAnswer(w http.ResponseWriter, r *http.Request) {
 	if a == nil {
 		http.Error(w, "The page has no picture to answer from.", http.StatusServiceUnavailable)
 		return
@@ -23,5 +23,5 @@ func (a answer) serve(w http.ResponseWriter, r *http.Request) {
 	}
 
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	_, _ = io.WriteString(w, string(html)) // the tab has gone
+	_, _ = io.WriteString(w, string(html)) // a write fails only if the tab was closed
 }

@@ -19,9 +19,9 @@ import (
 const (
 	// lookTimeout limits one call of a Look.
 	lookTimeout = 20 * time.Second
-	// linger is how long a feed outlives its last tab. It bridges a reload, and the time between a
+	// feedGracePeriod is how long a feed outlives its last tab. It bridges a reload, and the time between a
 	// document and its stream.
-	linger = 5 * time.Second
+	feedGracePeriod = 5 * time.Second
 )
 
 // picture is what a tab shows. It is the data of the event "page".
@@ -30,15 +30,15 @@ type picture struct {
 	Summary string        `json:"summary"`
 }
 
-// frame is the state of a feed after a look.
+// frame is the state of a feed after a look, which is one call of the page's Look.
 type frame struct {
-	// picture and seen are from the last look that succeeded. Both are zero before the first.
+	// picture and renderedAt are from the last look that succeeded. Both are zero before the first.
 	picture
-	seen time.Time
+	renderedAt time.Time
 	// answer belongs to picture. It may be nil.
 	answer answer
-	// trouble is why the last look failed, or "".
-	trouble string
+	// failure is why the last look failed, or "".
+	failure string
 	// next is closed when there is a newer frame.
 	next chan struct{}
 }
@@ -49,84 +49,89 @@ type feed struct {
 	frame frame
 
 	// The remaining fields belong to the mutex of feeds.
-	tabs int
-	idle *time.Timer
-	stop context.CancelFunc
+	tabs      int
+	idleTimer *time.Timer
+	stop      context.CancelFunc
 }
 
-func (f *feed) current() frame {
+func (f *feed) currentFrame() frame {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
 	return f.frame
 }
 
-func (f *feed) run(ctx context.Context, p Page, t Target) {
-	look := p.Open(ctx, t)
+// pollPage renders the page at its interval and publishes each result, until ctx ends.
+func (f *feed) pollPage(ctx context.Context, page Page, target Target) {
+	look := page.Open(ctx, target)
 	for {
-		got, answer, err := take(ctx, look)
+		rendered, answer, err := renderOnce(ctx, look)
 		if ctx.Err() != nil {
 			return
 		}
 
-		f.publish(got, answer, err)
+		f.publishFrame(rendered, answer, err)
 
 		select {
 		case <-ctx.Done():
 			return
-		case <-clock.RealClock{}.After(p.Every):
+		case <-clock.RealClock{}.After(page.Every):
 		}
 	}
 }
 
-func take(ctx context.Context, look Look) (picture, answer, error) {
+func renderOnce(ctx context.Context, look Look) (picture, answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
 
-	v, err := look(ctx)
+	view, err := look(ctx)
 	if err != nil {
 		return picture{}, nil, err
 	}
 
-	html, err := v.HTML()
+	html, err := view.HTML()
 
-	return picture{HTML: html, Summary: v.Summary}, v.Answer, err
+	return picture{HTML: html, Summary: view.Summary}, view.Answer, err
 }
 
-func (f *feed) publish(p picture, a answer, err error) {
+// publishFrame stores the result of a look and wakes the tabs. After an error the last picture stays.
+func (f *feed) publishFrame(rendered picture, answerFunc answer, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
 	if err != nil {
-		f.frame.trouble = explain(err)
+		f.frame.failure = describeFailure(err)
 	} else {
-		f.frame.picture, f.frame.answer, f.frame.seen, f.frame.trouble = p, a, now(), ""
+		f.frame.picture = rendered
+		f.frame.answer = answerFunc
+		f.frame.renderedAt = wallClockNow()
+		f.frame.failure = ""
 	}
 
 	close(f.frame.next)
 	f.frame.next = make(chan struct{})
 }
 
-// now has no monotonic reading, because that clock stands still while a laptop sleeps.
-func now() time.Time { return clock.RealClock{}.Now().Round(0) }
+// wallClockNow returns the time without a monotonic reading, because that clock stands still while a laptop sleeps.
+func wallClockNow() time.Time { return clock.RealClock{}.Now().Round(0) }
 
-// explain says why a look failed, and what to do.
-func explain(err error) string {
-	const silent = "The API server is not responding, and the dashboard keeps trying: "
-	var coded *exit.Error
+// describeFailure says why a look failed, and what to do.
+func describeFailure(err error) string {
+	const notResponding = "The API server is not responding, and the dashboard keeps trying: "
+	var exitErr *exit.Error
 
-	var request *url.Error
-	var network net.Error
+	var requestErr *url.Error
+	var networkErr net.Error
 	switch {
 	case apierrors.IsUnauthorized(err):
 		return "The API server refuses your credentials, which may have expired. Log in again. " +
 			"If that changes your kubeconfig, restart the dashboard."
-	case errors.As(err, &coded) && coded.Hint != "":
-		return status.Brief(err) + " (hint: " + coded.Hint + ")"
-	case errors.As(err, &request): // without its long address
-		return silent + status.Brief(request.Err)
-	case errors.As(err, &network):
-		return silent + status.Brief(network)
+	case errors.As(err, &exitErr) && exitErr.Hint != "":
+		return status.Brief(err) + " (hint: " + exitErr.Hint + ")"
+	case errors.As(err, &requestErr): // the inner error leaves out the long URL
+		return notResponding + status.Brief(requestErr.Err)
+	case errors.As(err, &networkErr):
+		return notResponding + status.Brief(networkErr)
 	}
 
 	return status.Brief(err)
@@ -138,37 +143,38 @@ type feeds struct {
 	byPath map[string]*feed
 }
 
-// join returns the feed of a page, and starts it for the first tab. The tab must call leave. The feed
+// joinFeed returns the feed of a page, and starts it for the first tab. The tab must call leave. The feed
 // also ends with ctx.
-func (fs *feeds) join(ctx context.Context, p Page, t Target) (f *feed, leave func()) {
+func (fs *feeds) joinFeed(ctx context.Context, page Page, target Target) (joined *feed, leave func()) {
 	fs.mu.Lock()
 	defer fs.mu.Unlock()
 
-	path := t.Path(p.Slug)
-	f = fs.byPath[path]
-	if f == nil {
+	path := target.Path(page.Slug)
+	joined = fs.byPath[path]
+	if joined == nil {
 		ctx, stop := context.WithCancel(ctx)
-		f = &feed{frame: frame{next: make(chan struct{})}, stop: stop}
-		fs.byPath[path] = f
-		go f.run(ctx, p, t)
+		joined = &feed{frame: frame{next: make(chan struct{})}, stop: stop}
+		fs.byPath[path] = joined
+		go joined.pollPage(ctx, page, target)
 	}
 
-	f.tabs++
+	joined.tabs++
 
-	return f, func() {
+	return joined, func() {
 		fs.mu.Lock()
 		defer fs.mu.Unlock()
 
-		f.tabs--
-		if f.idle != nil {
-			f.idle.Stop()
+		joined.tabs--
+		if joined.idleTimer != nil {
+			joined.idleTimer.Stop()
 		}
 
-		f.idle = time.AfterFunc(linger, func() { fs.retire(path, f) })
+		joined.idleTimer = time.AfterFunc(feedGracePeriod, func() { fs.stopIfUnused(path, joined) })
 	}
 }
 
-func (fs *feeds) retire(path string, f *feed) {
+// stopIfUnused stops a feed unless a tab has joined it during its grace period.
+func (fs *feeds) stopIfUnused(path string, f *feed) {
 	fs.mu.Lock()
 	defer fs.mu.Unlock()
 

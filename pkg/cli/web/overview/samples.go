@@ -19,10 +19,11 @@ import (
 )
 
 const (
-	// sampledAtOnce limits the requests to instance managers that the fleet has on their way, and that one look starts.
-	sampledAtOnce = 10
-	// sampleHolds is the shortest time between two requests to the same instance manager.
-	sampleHolds = 5 * time.Second
+	// maxConcurrentSamples limits the requests to instance managers that the fleet has on their way, and
+	// that one look starts.
+	maxConcurrentSamples = 10
+	// minSampleInterval is the shortest time between two requests to the same instance manager.
+	minSampleInterval = 5 * time.Second
 )
 
 // sample is what only the instance manager of a primary knows: no status has it, because it changes all the time.
@@ -38,8 +39,8 @@ type sample struct {
 type source struct {
 	pod    client.ObjectKey
 	object runtime.Object
-	// head is added to the age of its sample, so that a group in trouble has its turn sooner.
-	head time.Duration
+	// headStart is added to the age of its sample, so that a group in trouble has its turn sooner.
+	headStart time.Duration
 }
 
 // sampler asks the primaries of a fleet in turn, so that a large fleet costs the cluster no more than a small one.
@@ -65,17 +66,17 @@ func newSampler(ctx context.Context, asker cluster.Asker, clk clock.PassiveClock
 	}
 }
 
-// turn asks those sources whose samples are the oldest, waits briefly, and returns the samples of the
+// refreshSamples asks those sources whose samples are the oldest, waits briefly, and returns the samples of the
 // sources that have one.
-func (s *sampler) turn(ctx context.Context, sources []source) map[client.ObjectKey]sample {
-	ctx, cancel := context.WithTimeout(ctx, briefly)
+func (s *sampler) refreshSamples(ctx context.Context, sources []source) map[client.ObjectKey]sample {
+	ctx, cancel := context.WithTimeout(ctx, optionalDataTimeout)
 	defer cancel()
 
-	due := s.due(sources)
+	due := s.claimDueSources(sources)
 	done := make(chan struct{}, len(due))
-	for _, x := range due {
+	for _, primary := range due {
 		go func() {
-			s.ask(x)
+			s.takeSample(primary)
 			done <- struct{}{}
 		}()
 	}
@@ -93,70 +94,73 @@ func (s *sampler) turn(ctx context.Context, sources []source) map[client.ObjectK
 	return maps.Clone(s.samples)
 }
 
-// due also forgets the samples of pods that are no longer primary.
-func (s *sampler) due(sources []source) (due []source) {
+// claimDueSources returns the sources to ask now, oldest sample first, and marks them as being asked.
+// It also forgets the samples of pods that are no longer primary.
+func (s *sampler) claimDueSources(sources []source) (due []source) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.clock.Now()
 	kept := map[client.ObjectKey]sample{}
-	maps.DeleteFunc(s.refused, func(_ string, at time.Time) bool { return now.Sub(at) >= refusalHolds })
+	maps.DeleteFunc(s.refused, func(_ string, at time.Time) bool { return now.Sub(at) >= forbiddenCacheTime })
 
-	for _, x := range sources {
-		last, sampled := s.samples[x.pod]
-		if at, refused := s.refused[x.pod.Namespace]; refused {
-			kept[x.pod] = sample{at: at, err: cluster.ErrManagersForbidden}
+	for _, primary := range sources {
+		last, sampled := s.samples[primary.pod]
+		if at, refused := s.refused[primary.pod.Namespace]; refused {
+			kept[primary.pod] = sample{at: at, err: cluster.ErrManagersForbidden}
 			continue
 		}
 
 		if sampled {
-			kept[x.pod] = last
+			kept[primary.pod] = last
 		}
 
-		if !s.asking[x.pod] && now.Sub(last.at) >= sampleHolds {
-			due = append(due, x)
+		if !s.asking[primary.pod] && now.Sub(last.at) >= minSampleInterval {
+			due = append(due, primary)
 		}
 	}
 
 	s.samples = kept
 	slices.SortStableFunc(due, func(a, b source) int {
-		return kept[a.pod].at.Add(-a.head).Compare(kept[b.pod].at.Add(-b.head))
+		return kept[a.pod].at.Add(-a.headStart).Compare(kept[b.pod].at.Add(-b.headStart))
 	})
 
-	due = due[:min(len(due), sampledAtOnce-len(s.asking))]
-	for _, x := range due {
-		s.asking[x.pod] = true
+	due = due[:min(len(due), maxConcurrentSamples-len(s.asking))]
+	for _, primary := range due {
+		s.asking[primary.pod] = true
 	}
 
 	return due
 }
 
-func (s *sampler) ask(x source) {
-	a := cluster.AskManagers(s.ctx, s.asker, x.pod.Namespace, []string{x.pod.Name})[x.pod.Name]
-	got := sample{at: s.clock.Now(), err: a.Err}
-	if a.Err == nil {
-		got.measure(x.object, map[string]managerapi.Report{x.pod.Name: a.Report})
+func (s *sampler) takeSample(primary source) {
+	answer := cluster.AskManagers(s.ctx, s.asker, primary.pod.Namespace, []string{primary.pod.Name})[primary.pod.Name]
+	taken := sample{at: s.clock.Now(), err: answer.Err}
+	if answer.Err == nil {
+		taken.fillFromReports(primary.object, map[string]managerapi.Report{primary.pod.Name: answer.Report})
 	}
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.asking, x.pod)
+	delete(s.asking, primary.pod)
 
-	s.samples[x.pod] = got
-	if errors.Is(a.Err, cluster.ErrManagersForbidden) {
-		s.refused[x.pod.Namespace] = got.at
+	s.samples[primary.pod] = taken
+	if errors.Is(answer.Err, cluster.ErrManagersForbidden) {
+		s.refused[primary.pod.Namespace] = taken.at
 	}
 }
 
-func (s *sample) measure(object runtime.Object, reports map[string]managerapi.Report) {
-	switch o := object.(type) {
+func (s *sample) fillFromReports(object runtime.Object, reports map[string]managerapi.Report) {
+	switch server := object.(type) {
 	case *v1alpha1.SQLServerInstance:
-		s.backups = status.BuildInstance(status.InstanceInput{Instance: o, Reports: reports, Now: s.at}).Backups
+		s.backups = status.BuildInstance(status.InstanceInput{Instance: server, Reports: reports, Now: s.at}).Backups
 	case *v1alpha1.SQLServerAvailabilityGroup:
-		d := status.Build(status.Input{Group: o, Reports: reports, Now: s.at})
-		s.backups, s.lag = d.Backups, greatestLag(d.Replicas)
+		doc := status.Build(status.Input{Group: server, Reports: reports, Now: s.at})
+		s.backups = doc.Backups
+		s.lag = greatestLag(doc.Replicas)
 	}
 }
 
+// greatestLag returns the greatest lag of the secondaries, or nil if that of any is unknown.
 func greatestLag(replicas []status.ReplicaRow) (lag *int64) {
 	for _, r := range replicas {
 		switch {
