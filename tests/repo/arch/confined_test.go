@@ -22,28 +22,30 @@ var intoDatabase = regexp.MustCompile(
 
 // unconfined are the functions that get into a user's database without pkg/sql/mssql/leastprivilege, and why they may.
 var unconfined = map[string]string{
-	"pkg/sql/tsql EnterDatabase":              "pkg/sql/mssql/leastprivilege begins with it; it reads catalog views",
-	"pkg/sql/tsql Open":                       "it only opens the database; its callers are listed here",
-	"pkg/sql/tsql Checkpoint":                 "CHECKPOINT is no event for triggers",
-	"pkg/sql/tsql ProveMasterKeyPassword":     "OPEN MASTER KEY is no event for triggers",
-	"pkg/sql/tsql dropLeftCopy":               "it only tries whether the database opens",
-	"pkg/sql/tsql alone":                      "ALTER DATABASE is no event for the triggers of a database",
+	"pkg/sql/tsql EnterDatabase":          "pkg/sql/mssql/leastprivilege begins with it; it reads catalog views",
+	"pkg/sql/tsql Open":                   "it only opens the database; its callers are listed here",
+	"pkg/sql/tsql Checkpoint":             "CHECKPOINT is no event for triggers",
+	"pkg/sql/tsql ProveMasterKeyPassword": "OPEN MASTER KEY is no event for triggers",
+	"pkg/sql/tsql dropLeftCopy":           "it only tries whether the database opens",
+	"pkg/sql/tsql renameInSingleUserMode": "ALTER DATABASE is no event for the " +
+		"triggers of a database",
 	"pkg/instance/restore/replace isLeftover": "it only tries whether the database opens",
-	"pkg/instance/restore runs":               "it only tries whether the database opens",
-	"pkg/sql/tsql captureJob": "procedures of SQL Server that write to msdb, " +
+	"pkg/instance/restore canHaveNewCommits":  "it only tries whether the database opens",
+	"pkg/sql/tsql execCaptureProcedure": "procedures of SQL Server that write to msdb, " +
 		"which a confined session cannot",
-	"pkg/sql/tsql GiveDatabase":                  "it disables the DDL triggers while it is alone in the database",
-	"pkg/instance/objects/initscripts dial":      "the session is that of a login which owns only this database",
+	"pkg/sql/tsql GiveDatabase": "it disables the DDL triggers while it is alone in the database",
+	"pkg/instance/objects/initscripts dialAsInitLogin": "the session is that of a login which owns " +
+		"only this database",
 	"pkg/instance/objects/encryption runAsLogin": "the session is that of a login which controls only this database",
 	"pkg/sql/sqlcmd/initscript staysInside":      "it refuses scripts that have USE, and sends nothing",
 	"pkg/sql/tsql OwnDatabase": "it makes the owner that a confined session needs; " +
 		"docs/concepts/security.md names the limit",
-	"pkg/sql/tsql connectEverywhere":          "its EXEC runs a GRANT in master",
-	"pkg/sql/tsql CloseSourceManually":        "a person runs it, in master of another server",
-	"pkg/sql/tsql OpenSourceManually":         "a person runs it, in master of another server",
-	"pkg/instance/objects/databases Describe": "it tries whether the database opens, and then reads only msdb",
+	"pkg/sql/tsql grantConnectOnForeignEndpoint": "its EXEC runs a GRANT in master",
+	"pkg/sql/tsql CloseSourceManually":           "a person runs it, in master of another server",
+	"pkg/sql/tsql OpenSourceManually":            "a person runs it, in master of another server",
+	"pkg/instance/objects/databases Describe":    "it tries whether the database opens, and then reads only msdb",
 	"pkg/instance/objects/serverobjects captureIn": "it tries whether the database opens, and then sends procedures " +
-		"of msdb and captureJob",
+		"of msdb and execCaptureProcedure",
 }
 
 // triesOpen are the packages that may call tsql.Open anywhere, to try whether a database opens. They have no statement

@@ -16,26 +16,28 @@ import (
 // otherFormats are the functions and packages below pkg that format a size or a time without pkg/util/humanize.
 var otherFormats = []string{
 	// Stored formats, JSON fields, names and T-SQL.
-	"backup/archive.formatTime", "backup/chain.stopAt", "cli/backups.Exact", "cli/backups.parseClock",
+	"backup/archive.formatTime", "backup/chain.formatStopAt", "cli/backups.Exact", "cli/backups.parseClock",
 	"cli/cmd/fence.run", "cli/cmd/report.Run",
-	"cli/cmd/report.decision", "cli/cmd/restore.plan", "controller/database.record",
-	"controller/database.replacementTold", "controller/group.followPrimary",
-	"controller/phases/secrets.begin", "controller/phases/secrets.extended", "controller/serverrestore.moment",
-	"instance/objects/initscripts.look", "managerapi.Values",
-	"manifests.certificateExpires", "sql/ag.nameWith", "sql/agops.file", "sql/adapters/kubestore.Decode", "sql/tsql",
+	"cli/cmd/report.decision", "cli/cmd/restore.chooseNameAndPlan", "controller/database.recordProgress",
+	"controller/database.replacementOutcome", "controller/group.followPrimary",
+	"controller/phases/secrets.beginRotation", "controller/phases/secrets.extendAuthorityIfDue",
+	"controller/serverrestore.formatTime",
+	"instance/objects/initscripts.readDatabase", "managerapi.Values",
+	"manifests.certificateExpires", "sql/ag.nameWith", "sql/agops.newBackupPath", "sql/adapters/kubestore.Decode",
+	"sql/tsql",
 	// Values of SQL Server, whose times have no zone.
-	"backup/foreign.add", "cli/cmd/report.errorLog", "cli/cmd/report.writeResult", "cli/cmd/sql.jsonValue",
-	"cli/cmd/sql.text", "instance/backups.noteClock", "sql/agops.logTaken",
+	"backup/foreign.addBackup", "cli/cmd/report.errorLog", "cli/cmd/report.writeResult", "cli/cmd/sql.jsonValue",
+	"cli/cmd/sql.text", "instance/backups.noteClock", "sql/agops.describeLastLogBackup",
 	// The value of a flag or a setting, and what is compared with it: in its unit, and not rounded.
 	"cli/backups.applyLimits", "cli/change.Validate", "cli/cmd/backup.readName", "cli/cmd/events.Run",
-	"cli/cmd/failover.lossText", "cli/cmd/resize.memoryLine",
+	"cli/cmd/failover.lossText", "cli/cmd/resize.addMemoryLine",
 	"cli/cmd/status.Run", "controller.Validate", "controller/status.lagText", "instance/local.limitMemory",
 	"instance/config/memlimit.DropExcessive",
-	"sql/decide.requestForced", "sql/decide.tooFarBehind",
+	"sql/decide.startRequestedForce", "sql/decide.whyLossExceedsLimit",
 	// Logs, in which parts of a second matter.
 	"cli/cmd/logs.print", "controller.logDone", "instance/ha/authority.JudgePending", "sql/ag.String", "sql/lease",
 	// The ticks of an axis, and a test helper.
-	"cli/web/chart.label", "backup/chain/chaintest",
+	"cli/web/chart.formatTick", "backup/chain/chaintest",
 }
 
 // timeAPI stands in for the package time, whose source takes long to check.

@@ -15,23 +15,31 @@ import (
 // otherSearches are the functions below pkg that search a text, and do not decide by the wording of our messages.
 var otherSearches = []string{
 	// Texts of Kubernetes, the stores, SQL Server, the kernel and libraries.
-	"backup/store/cloud.identityCode", "backup/store/cloud.says", "cli.Execute", "cli/cluster.forbidden",
-	"cli/cluster.forward",
-	"cli/cmd/create.send", "cli/cmd/create.explain", "cli/complete.why", "cli/status.namesNoTaint",
+	"backup/store/cloud.identityCode", "backup/store/cloud.messageContainsAny", "cli.Execute",
+	"cli/cluster.isForbidden",
+	"cli/cluster.fetchThroughTunnel",
+	"cli/cmd/create.send", "cli/cmd/create.explain", "cli/complete.why", "cli/status.mentionsUnnamedTaints",
 	"controller/infra/kube.Rejected",
 	"controller/phases.quotaRemedy", "controller/phases/podcheck.fitsWithout",
-	"controller/policy/workload.withoutVolume", "instance/restore/imports.lacked",
-	"instance/objects/serverobjects.execSecret", "instance/objects/serverobjects.refusal", "instance/sqlservr.whyNode",
+	"controller/policy/workload.withoutVolume", "instance/restore/imports.missingThumbprint",
+	"instance/objects/serverobjects.execSecret", "instance/objects/serverobjects.redactRefusal",
+	"instance/sqlservr.findNodeProblem",
 	"instance/volume.ReadMounts", "manifests.Conflicts",
+	"controller/policy/images.Read",
+	// Keys of objects in the store.
+	"backup/archive.pruneFolder", "backup/archive.noteIfFromLaterRelease",
+	// The number that a message has shown last, so that a small change of it does not rewrite the status.
+	"controller/status.lagText",
 	// The user's input, and names of settings.
-	"cli/backups.ParseTime", "cli/cmd/restore.describeSource", "cli/cmd/restore.asked", "cli/cmd/sql.command",
-	"instance/config.OptionKey", "sql/objectsync.inSpec",
+	"cli/backups.ParseTime", "cli/cmd/restore.describeSource", "cli/cmd/restore.hasSameRestore", "cli/cmd/sql.command",
+	"instance/config.OptionKey", "sql/objectsync.serverSettingsHint",
 	// Layout: where a line breaks, and that a subject or a cause is not printed twice.
-	"cli/iostreams.command", "cli/cmd/status.inProgress", "cli/status.problemsOf", "cli/status.together",
+	"cli/iostreams.command", "cli/cmd/status.printFindings", "cli/status.addProblems",
+	"cli/status.addSharedReplicaProblem",
 	"cli/status.Text",
-	"cli/web/overview.notes", "controller/phases/backups.allProblems", "controller/status.asClause",
+	"cli/web/overview.takeoverNotes", "controller/phases/backups.allProblems", "controller/status.asClause",
 	// The names of an annotation and a kind, in any wording.
-	"cli/change.unknownKind",
+	"cli/change.isUnknownKind",
 	// Test helpers.
 	"backup/chain/chaintest.Judge", "controller/declared/declaredtest.Wants",
 }
