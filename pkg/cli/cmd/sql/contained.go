@@ -8,12 +8,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/sqlcmd"
 )
 
-// msgNoDatabase refuses a login whose database cannot be opened.
-const msgNoDatabase = 4060
+// msgCannotOpenDatabase refuses a login whose database cannot be opened.
+const msgCannotOpenDatabase = 4060
 
-// firstDatabase returns the database that the login names, which decides whether the session is inside a contained
+// loginDatabase returns the database that the login names, which decides whether the session is inside a contained
 // group. It is empty for the server's master.
-func (o *Options) firstDatabase() string {
+func (o *Options) loginDatabase() string {
 	switch {
 	case o.contained == "" || o.Outside:
 		return ""
@@ -26,15 +26,15 @@ func (o *Options) firstDatabase() string {
 	return o.contained.Master()
 }
 
-// otherSide is the hint for a login that a contained group refuses, or "".
-func (o *Options) otherSide(e *ag.Error) string {
+// containedLoginHint is the hint for a login that a contained group refuses, or "".
+func (o *Options) containedLoginHint(e *ag.Error) string {
 	switch {
 	case o.contained == "" || e.Kind != ag.ErrLogin || o.Outside:
 		return ""
-	case e.Has(msgNoDatabase):
+	case e.Has(msgCannotOpenDatabase):
 		return "the database must exist, be open to this login, and be readable on this replica; " +
 			"the group's own master is " + o.contained.Master()
-	case o.firstDatabase() == "":
+	case o.loginDatabase() == "":
 		return "with --replica the login is one of that server; for a login of the contained group, add -d " +
 			o.contained.Master()
 	}
@@ -42,10 +42,10 @@ func (o *Options) otherSide(e *ag.Error) string {
 	return "a contained group has logins of its own; for a login of the server, add --outside"
 }
 
-// onlyOutside is the hint for a failed batch with a statement that SQL Server refuses inside a contained group, or "".
+// outsideOnlyHint is the hint for a failed batch with a statement that SQL Server refuses inside a contained group, or "".
 // It reads the batch, because the numbers of these errors are not documented.
-func (o *Options) onlyOutside(batch string) string {
-	if o.firstDatabase() == "" {
+func (o *Options) outsideOnlyHint(batch string) string {
+	if o.loginDatabase() == "" {
 		return ""
 	}
 

@@ -25,7 +25,7 @@ func TestFirstDatabase_DecidesWhetherTheSessionIsInside(t *testing.T) {
 			want: "orders",
 		},
 	} {
-		if got := c.o.firstDatabase(); got != c.want {
+		if got := c.o.loginDatabase(); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
@@ -35,7 +35,7 @@ func TestOtherSide_DoesNotBlameTheLoginForADatabase(t *testing.T) {
 	t.Parallel()
 
 	o := Options{contained: "my_shop", Database: "my-shop_master"}
-	if hint := o.otherSide(&ag.Error{Kind: ag.ErrLogin, Number: 4060}); !strings.Contains(hint, "my_shop_master") ||
+	if hint := o.containedLoginHint(&ag.Error{Kind: ag.ErrLogin, Number: 4060}); !strings.Contains(hint, "my_shop_master") ||
 		strings.Contains(hint, "--outside") {
 		t.Errorf("got %q", hint)
 	}
@@ -53,13 +53,13 @@ func TestOnlyOutside_NamesTheFlagForStatementsThatAGroupRefuses(t *testing.T) {
 		"SELECT 'CREATE DATABASE' FROM nothing":   false,
 		"CREATE TABLE [database] (n int)":         false,
 	} {
-		if hint := inside.onlyOutside(batch); strings.Contains(hint, "--outside") != want {
+		if hint := inside.outsideOnlyHint(batch); strings.Contains(hint, "--outside") != want {
 			t.Errorf("%s: %q", batch, hint)
 		}
 	}
 
 	for _, o := range []Options{{}, {contained: "shop", Outside: true}} {
-		if hint := o.onlyOutside("CREATE DATABASE reports"); hint != "" {
+		if hint := o.outsideOnlyHint("CREATE DATABASE reports"); hint != "" {
 			t.Errorf("outside: %q", hint)
 		}
 	}

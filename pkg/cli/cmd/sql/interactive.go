@@ -25,8 +25,8 @@ type lineReader interface {
 	AppendHistory(string)
 }
 
-// typed stands for a file's name where the lines come from the terminal.
-const typed = "this session"
+// typedInputName stands for a file's name where the lines come from the terminal.
+const typedInputName = "this session"
 
 const interactiveHelp = `GO on its own line                             run the batch
 a line that ends in ;                          the same, but not within BEGIN and END, a procedure, function or trigger
@@ -39,8 +39,8 @@ Ctrl-C                                         discard the line, or cancel the r
 Up, Ctrl-R                                     earlier lines
 `
 
-// interact reads lines with editing and history until exit or the end of input.
-func (o *Options) interact(ctx context.Context, conn mssql.Streamer, pod string) error {
+// runInteractive reads lines with editing and history until exit or the end of input.
+func (o *Options) runInteractive(ctx context.Context, conn mssql.Streamer, pod string) error {
 	edit := liner.NewLiner()
 	defer func() { _ = edit.Close() }()
 	edit.SetCtrlCAborts(true)
@@ -55,7 +55,7 @@ func (o *Options) interact(ctx context.Context, conn mssql.Streamer, pod string)
 
 	fmt.Fprintf(o.Streams.ErrOut, "Connected to %s. End a statement with ; or GO; :help shows more.\n", pod)
 
-	err := o.loop(ctx, edit, conn, pod)
+	err := o.readAndRunLines(ctx, edit, conn, pod)
 	if history != "" {
 		o.saveHistory(edit, history)
 	}
@@ -109,18 +109,18 @@ func (o *Options) saveHistory(edit *liner.State, file string) {
 	}
 }
 
-// secret tells whether a line must not be kept.
-func secret(line string) bool {
+// mayContainSecret tells whether a line must not be kept.
+func mayContainSecret(line string) bool {
 	line = strings.ToUpper(line)
 	return strings.Contains(line, "PASSWORD") || strings.Contains(line, "SECRET")
 }
 
-// loop is the conversation. Ctrl-C must not end it, so the context of the process,
+// readAndRunLines is the conversation. Ctrl-C must not end it, so the context of the process,
 // which Ctrl-C cancels, is left behind; each query has its own. A lost connection ends it.
-func (o *Options) loop(ctx context.Context, edit lineReader, conn mssql.Streamer, pod string) error {
+func (o *Options) readAndRunLines(ctx context.Context, edit lineReader, conn mssql.Streamer, pod string) error {
 	ctx = context.WithoutCancel(ctx)
 	var batch []string
-	for o.lost == nil {
+	for o.connectionLost == nil {
 		prompt := pod + "> "
 		if len(batch) > 0 {
 			prompt = fmt.Sprintf("%*d> ", len(pod), len(batch)+1)
@@ -139,13 +139,13 @@ func (o *Options) loop(ctx context.Context, edit lineReader, conn mssql.Streamer
 		}
 
 		word := strings.ToLower(strings.TrimSpace(line))
-		if word != "" && !secret(line) {
+		if word != "" && !mayContainSecret(line) {
 			edit.AppendHistory(line)
 		}
 
 		state := stateAfter(batch)
 		if state.InCode() {
-			done, end := o.command(ctx, conn, strings.TrimSpace(line), &batch)
+			done, end := o.runClientCommand(ctx, conn, strings.TrimSpace(line), &batch)
 			if end {
 				return nil
 			}
@@ -157,7 +157,7 @@ func (o *Options) loop(ctx context.Context, edit lineReader, conn mssql.Streamer
 
 		comments, count, err := state.Go(line)
 		if err != nil {
-			o.complain(err)
+			o.printError(err)
 			continue
 		}
 
@@ -183,18 +183,18 @@ func (o *Options) loop(ctx context.Context, edit lineReader, conn mssql.Streamer
 			continue
 		}
 
-		warnings := o.keptWarnings(&o.variables, func() string { return typed })
+		warnings := o.collectUnexpandedWarnings(&o.variables, func() string { return typedInputName })
 		text, unknown := o.variables.Expand(text, sqlcmd.State{})
 		if err := o.variables.Undefined(unknown); err != nil {
-			o.complain(err)
+			o.printError(err)
 			continue
 		}
 
-		o.warnAll(*warnings)
-		_ = o.ask(ctx, conn, sqlcmd.Batch{Text: text, Count: count}, sqlcmd.Places{}) // it has shown the error
+		o.printWarnings(*warnings)
+		_ = o.runInteractiveBatch(ctx, conn, sqlcmd.Batch{Text: text, Count: count}, sqlcmd.Places{}) // it has shown the error
 	}
 
-	return o.lost
+	return o.connectionLost
 }
 
 func stateAfter(batch []string) sqlcmd.State {
@@ -206,8 +206,8 @@ func stateAfter(batch []string) sqlcmd.State {
 	return s
 }
 
-// command carries out the words that are for us and not for the server.
-func (o *Options) command(ctx context.Context, conn mssql.Streamer, line string, batch *[]string) (done, end bool) {
+// runClientCommand carries out the words that are for us and not for the server.
+func (o *Options) runClientCommand(ctx context.Context, conn mssql.Streamer, line string, batch *[]string) (done, end bool) {
 	word := strings.ToLower(line)
 	switch {
 	case word == ":q" || word == ":quit" || word == ":exit":
@@ -221,13 +221,13 @@ func (o *Options) command(ctx context.Context, conn mssql.Streamer, line string,
 	case word == ":list":
 		fmt.Fprintln(o.Streams.ErrOut, strings.Join(*batch, "\n"))
 	case strings.HasPrefix(word, ":r "):
-		o.file(ctx, conn, line, batch)
+		o.includeFile(ctx, conn, line, batch)
 	case strings.HasPrefix(word, ":setvar "):
-		if err := (&sqlcmd.Reader{Variables: &o.variables}).Each(nil, sqlcmd.Text(typed, line)); err != nil {
-			o.complain(err)
+		if err := (&sqlcmd.Reader{Variables: &o.variables}).Each(nil, sqlcmd.Text(typedInputName, line)); err != nil {
+			o.printError(err)
 		}
 	case strings.HasPrefix(word, ":") && !strings.HasPrefix(word, "::"):
-		o.complain(fmt.Errorf("unknown command %s; :help lists them", word))
+		o.printError(fmt.Errorf("unknown command %s; :help lists them", word))
 	default:
 		return false, false
 	}
@@ -235,25 +235,25 @@ func (o *Options) command(ctx context.Context, conn mssql.Streamer, line string,
 	return true, false
 }
 
-// file runs what a file has before its last GO, behind the lines that were typed, and keeps the rest.
-func (o *Options) file(ctx context.Context, conn mssql.Streamer, line string, batch *[]string) {
+// includeFile runs what a file has before its last GO, behind the lines that were typed, and keeps the rest.
+func (o *Options) includeFile(ctx context.Context, conn mssql.Streamer, line string, batch *[]string) {
 	files := input.New(ctx, o.Encoding)
 	defer files.Close()
-	r := reader(files, &o.variables)
+	r := newScriptReader(files, &o.variables)
 	r.ExitQueries = false
 
-	warnings := o.keptWarnings(&o.variables, func() string { return r.At().String() })
-	batches, rest, err := r.Part(typed, strings.Join(append(*batch, line), "\n"))
+	warnings := o.collectUnexpandedWarnings(&o.variables, func() string { return r.At().String() })
+	batches, rest, err := r.Part(typedInputName, strings.Join(append(*batch, line), "\n"))
 	if err != nil {
-		o.complain(err)
+		o.printError(err)
 		return
 	}
 
 	*batch = nil
-	o.warnAll(*warnings)
+	o.printWarnings(*warnings)
 
 	for i, b := range batches {
-		if err := o.ask(ctx, conn, b, r.Places(i)); err != nil && (!b.GoOn || !reported(err)) {
+		if err := o.runInteractiveBatch(ctx, conn, b, r.Places(i)); err != nil && (!b.GoOn || !isBatchError(err)) {
 			return
 		}
 	}
@@ -264,27 +264,27 @@ func (o *Options) file(ctx context.Context, conn mssql.Streamer, line string, ba
 	}
 }
 
-// ask sends one batch and shows what fails; Ctrl-C cancels it and nothing else.
-func (o *Options) ask(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch, at sqlcmd.Places) error {
+// runInteractiveBatch sends one batch and shows what fails; Ctrl-C cancels it and nothing else.
+func (o *Options) runInteractiveBatch(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch, at sqlcmd.Places) error {
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt)
 	defer stop()
 
-	w := newWriter(o.format(), o.Streams)
+	w := newWriter(o.outputFormat(), o.Streams)
 	var err error
 	for n := 0; n < b.Count && err == nil; n++ {
-		err = o.send(ctx, conn, b, at, w)
+		err = o.sendBatch(ctx, conn, b, at, w)
 	}
 
 	err = errors.Join(err, w.Close())
-	var lost *lostError
+	var lost *connectionLostError
 	switch {
 	case err == nil:
 	case errors.As(err, &lost):
-		o.lost = err
+		o.connectionLost = err
 	case exit.Of(err) == exit.Interrupted:
-		fmt.Fprintln(o.Streams.ErrOut, "cancelled"+inBatch(at))
-	case !reported(err):
-		o.complain(err)
+		fmt.Fprintln(o.Streams.ErrOut, "cancelled"+inBatchSuffix(at))
+	case !isBatchError(err):
+		o.printError(err)
 	default:
 		if number := exit.Explained(err); number != "" {
 			fmt.Fprintf(o.Streams.ErrOut, "hint:  %s explain %s\n", o.program, number)
@@ -294,7 +294,7 @@ func (o *Options) ask(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch, 
 	return err
 }
 
-func (o *Options) complain(err error) {
+func (o *Options) printError(err error) {
 	label := iostreams.Paint(o.Streams.ColorErr(), iostreams.StyleRed, "error:")
 	fmt.Fprintf(o.Streams.ErrOut, "%s %s\n", label, iostreams.EscapeText(err.Error()))
 }

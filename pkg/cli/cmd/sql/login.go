@@ -19,20 +19,20 @@ import (
 // PasswordVariable is where scripts put the password. It replaces that of sa, too.
 const PasswordVariable = "MSSQL_PASSWORD"
 
-// otherLogin is the way in where the server refuses sa: people disable it, rename it, or give
+// loginFailureHint is the way in where the server refuses sa: people disable it, rename it, or give
 // it a password that is not in its Secret.
-func (o *Options) otherLogin(secret string, err error) string {
+func (o *Options) loginFailureHint(secret string, err error) string {
 	e := mssql.AsError(err)
-	if e.Has(defaultDatabaseClosed) {
+	if e.Has(msgCannotOpenDefaultDatabase) {
 		return "the default database of the login is unavailable on this replica: add -d master"
 	}
 
-	if e.Has(msgDisabled) && o.Login == "sa" && o.firstDatabase() != "" {
-		return o.enableInside()
+	if e.Has(msgLoginDisabled) && o.Login == "sa" && o.loginDatabase() != "" {
+		return o.enableContainedSAHint()
 	}
 
-	if hint := o.otherSide(e); hint != "" &&
-		(o.Login != "sa" || (o.firstDatabase() != "" && o.Getenv(PasswordVariable) == "")) {
+	if hint := o.containedLoginHint(e); hint != "" &&
+		(o.Login != "sa" || (o.loginDatabase() != "" && o.Getenv(PasswordVariable) == "")) {
 		return hint
 	}
 
@@ -52,11 +52,11 @@ func (o *Options) otherLogin(secret string, err error) string {
 	return other
 }
 
-const msgDisabled = 18470
+const msgLoginDisabled = 18470
 
-// enableInside is the way back into a contained group, whose sa the operator disables with the server's
+// enableContainedSAHint is the way back into a contained group, whose sa the operator disables with the server's
 // and never enables.
-func (o *Options) enableInside() string {
+func (o *Options) enableContainedSAHint() string {
 	p := o.Factory.Program()
 	namespace, _, _ := o.Factory.Namespace() // the group was found in it
 	read := p.Kubectl("get secret %s -n %s -o jsonpath='{.data.%s}'",
@@ -70,9 +70,9 @@ func (o *Options) enableInside() string {
 	)
 }
 
-// password of every login comes from the environment, if it is there; or else that of sa from the Secret, and of
+// readPassword of every login comes from the environment, if it is there; or else that of sa from the Secret, and of
 // another login from the terminal.
-func (o *Options) password(ctx context.Context, c client.Client, ns, secret, key string) (string, error) {
+func (o *Options) readPassword(ctx context.Context, c client.Client, ns, secret, key string) (string, error) {
 	if v := o.Getenv(PasswordVariable); v != "" {
 		ui.WarnOfPasswordFlaw(o.Streams, PasswordVariable, v)
 		return v, nil

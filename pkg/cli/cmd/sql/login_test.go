@@ -68,7 +68,7 @@ func TestOtherLogin_NamesTheWayInWithoutSA(t *testing.T) {
 				Factory: named{},
 				Getenv:  func(string) string { return c.variable },
 			}
-			got := o.otherLogin("shop-sa", c.err)
+			got := o.loginFailureHint("shop-sa", c.err)
 			for _, w := range c.want {
 				if !strings.Contains(got, w) {
 					t.Errorf("hint %q does not say %q", got, w)
@@ -97,12 +97,12 @@ func TestOtherLogin_NamesTheWayIntoAContainedGroupWhoseSAIsDisabled(t *testing.T
 	disabled := &ag.Error{Kind: ag.ErrLogin, Number: 18470}
 	want := `MSSQL_PASSWORD="$(kubectl get secret shop-machine-key -n prod -o jsonpath='{.data.password}' | base64 -d)" ` +
 		`kubectl mssql sql shop --login kubectl_mssql_contained -Q 'ALTER LOGIN sa ENABLE'`
-	if got := o.otherLogin("shop-sa", disabled); !strings.HasSuffix(got, want) {
+	if got := o.loginFailureHint("shop-sa", disabled); !strings.HasSuffix(got, want) {
 		t.Errorf("inside: %s", got)
 	}
 
 	o.Outside = true
-	if got := o.otherLogin("shop-sa", disabled); strings.Contains(got, "machine-key") {
+	if got := o.loginFailureHint("shop-sa", disabled); strings.Contains(got, "machine-key") {
 		t.Errorf("outside: %s", got)
 	}
 }

@@ -138,7 +138,7 @@ func TestLoop_SendsBatchesAsPeopleTypeThem(t *testing.T) {
 
 		o := &Options{Output: "text", Streams: s, LookupEnv: func(string) (string, bool) { return "", false }}
 		r := &recorder{}
-		if err := o.loop(t.Context(), &typist{lines: strings.Split(tc.typed, "\n")}, r, "demo-0"); err != nil {
+		if err := o.readAndRunLines(t.Context(), &typist{lines: strings.Split(tc.typed, "\n")}, r, "demo-0"); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 
@@ -156,7 +156,7 @@ func TestLoop_KeepsNoPasswordInTheHistory(t *testing.T) {
 	typed := &typist{
 		lines: []string{"CREATE LOGIN a WITH PASSWORD = 'x';", "select 1;", "alter login a with password='y';"},
 	}
-	if err := o.loop(t.Context(), typed, &recorder{}, "demo-0"); err != nil {
+	if err := o.readAndRunLines(t.Context(), typed, &recorder{}, "demo-0"); err != nil {
 		t.Fatal(err)
 	}
 
@@ -187,7 +187,7 @@ func TestLoop_EndsWithItsConnection(t *testing.T) {
 		s, _, _, _ := iostreams.Test()
 		r := &recorder{}
 
-		err := (&Options{Output: "text", Streams: s}).loop(
+		err := (&Options{Output: "text", Streams: s}).readAndRunLines(
 			t.Context(), &typist{lines: []string{typed, "SELECT 2;"}}, r, "demo-0",
 		)
 		if err == nil || !strings.Contains(err.Error(), "unknown whether the batch") {
@@ -205,7 +205,7 @@ func TestLoop_PointsToExplainForAnErrorThatItKnows(t *testing.T) {
 	s, _, _, errOut := iostreams.Test()
 
 	o := &Options{program: "kubectl mssql", Output: "text", Streams: s}
-	if err := o.loop(t.Context(), &typist{
+	if err := o.readAndRunLines(t.Context(), &typist{
 		lines: []string{"FAIL here;", "DROP DATABASE orders;"},
 	}, &recorder{}, "demo-0"); err != nil {
 		t.Fatal(err)

@@ -22,42 +22,42 @@ const (
 	formatSpreadsheet format = "spreadsheet"
 )
 
-// writer shows the answers of one run. Close ends the document.
-type writer interface {
+// resultWriter shows the answers of one run. Close ends the document.
+type resultWriter interface {
 	mssql.Sink
 	Close() error
 }
 
-func newWriter(f format, s *iostreams.IOStreams) writer {
-	talk := talk{s: s}
+func newWriter(f format, s *iostreams.IOStreams) resultWriter {
+	talk := noticePrinter{streams: s}
 
 	// The buffer can split a character, so the text writer escapes its cells itself.
 	out := bufio.NewWriter(iostreams.Verbatim(s.Out))
 
 	switch f {
 	case formatCSV, formatSpreadsheet:
-		return &csvWriter{talk: talk, w: out, forSpreadsheet: f == formatSpreadsheet}
+		return &csvWriter{noticePrinter: talk, out: out, forSpreadsheet: f == formatSpreadsheet}
 	case formatJSON:
-		return &jsonWriter{talk: talk, w: out}
+		return &jsonWriter{noticePrinter: talk, out: out}
 	case formatText:
 	}
 
-	return &textWriter{talk: talk, w: out}
+	return &textWriter{noticePrinter: talk, out: out}
 }
 
-// talk writes what is no data to standard error.
-type talk struct{ s *iostreams.IOStreams }
+// noticePrinter writes what is no data to standard error.
+type noticePrinter struct{ streams *iostreams.IOStreams }
 
 // Numbers of the messages that a change of database or language brings.
 const (
-	changedDatabase = 5701
-	changedLanguage = 5703
+	msgChangedDatabase = 5701
+	msgChangedLanguage = 5703
 )
 
 // Notice of the server: an error with its numbers, or a text.
-func (t talk) Notice(n mssql.Notice) error {
+func (t noticePrinter) Notice(n mssql.Notice) error {
 	switch {
-	case n.Number == changedDatabase || n.Number == changedLanguage:
+	case n.Number == msgChangedDatabase || n.Number == msgChangedLanguage:
 		return nil
 	case n.Class > 10:
 		head := fmt.Sprintf("Msg %d, Level %d, State %d, ", n.Number, n.Class, n.State)
@@ -66,10 +66,10 @@ func (t talk) Notice(n mssql.Notice) error {
 		}
 
 		head += fmt.Sprintf("Line %d:", n.Line)
-		head = iostreams.Paint(t.s.ColorErr(), iostreams.StyleRed, iostreams.EscapeLine(head))
-		fmt.Fprintf(t.s.ErrOut, "%s %s\n", head, iostreams.EscapeText(n.Text))
+		head = iostreams.Paint(t.streams.ColorErr(), iostreams.StyleRed, iostreams.EscapeLine(head))
+		fmt.Fprintf(t.streams.ErrOut, "%s %s\n", head, iostreams.EscapeText(n.Text))
 	default:
-		fmt.Fprintln(t.s.ErrOut, iostreams.EscapeText(n.Text))
+		fmt.Fprintln(t.streams.ErrOut, iostreams.EscapeText(n.Text))
 	}
 
 	return nil
@@ -78,10 +78,10 @@ func (t talk) Notice(n mssql.Notice) error {
 // csvWriter writes RFC 4180; an empty line stands between result sets. NULL is
 // nothing between the commas, an empty text is "".
 type csvWriter struct {
-	talk
-	w    *bufio.Writer
-	sets int
-	cols []mssql.Column
+	noticePrinter
+	out        *bufio.Writer
+	resultSets int
+	columns    []mssql.Column
 
 	// forSpreadsheet defuses formulas. Without it they stay, and the first one brings a warning.
 	forSpreadsheet bool
@@ -89,27 +89,27 @@ type csvWriter struct {
 }
 
 func (c *csvWriter) Columns(cols []mssql.Column) error {
-	if c.sets++; c.sets > 1 {
-		if _, err := c.w.WriteString("\n"); err != nil {
+	if c.resultSets++; c.resultSets > 1 {
+		if _, err := c.out.WriteString("\n"); err != nil {
 			return err
 		}
 	}
 
-	c.cols = cols
+	c.columns = cols
 	names := make([]any, len(cols))
 	for i, col := range cols {
 		names[i] = col.Name
 	}
 
-	return c.line(names)
+	return c.writeLine(names)
 }
 
-func (c *csvWriter) Row(row []any) error { return c.line(row) }
+func (c *csvWriter) Row(row []any) error { return c.writeLine(row) }
 
-func (c *csvWriter) line(row []any) error {
+func (c *csvWriter) writeLine(row []any) error {
 	for i, v := range row {
 		if i > 0 {
-			if err := c.w.WriteByte(','); err != nil {
+			if err := c.out.WriteByte(','); err != nil {
 				return err
 			}
 		}
@@ -118,12 +118,12 @@ func (c *csvWriter) line(row []any) error {
 			continue
 		}
 
-		if _, err := c.w.WriteString(csvCell(c.checkFormula(text(v, c.cols[i]), i))); err != nil {
+		if _, err := c.out.WriteString(csvCell(c.checkFormula(formatValue(v, c.columns[i]), i))); err != nil {
 			return err
 		}
 	}
 
-	return c.w.WriteByte('\n')
+	return c.out.WriteByte('\n')
 }
 
 // csvCell quotes what needs it.
@@ -135,47 +135,47 @@ func csvCell(s string) string {
 	return `"` + strings.ReplaceAll(s, `"`, `""`) + `"`
 }
 
-func (c *csvWriter) End() error           { return c.w.Flush() }
+func (c *csvWriter) End() error           { return c.out.Flush() }
 func (c *csvWriter) Affected(int64) error { return nil }
-func (c *csvWriter) Close() error         { return c.w.Flush() }
+func (c *csvWriter) Close() error         { return c.out.Flush() }
 
 // jsonWriter writes one document a run:
 // {"apiVersion":…,"kind":"QueryResult","results":[{"columns":[…],"rows":[{…}]}]}.
 // Rows keep the order of the columns; a name that comes twice gets a number.
 type jsonWriter struct {
-	talk
-	w     *bufio.Writer
-	sets  int
-	rows  int
-	inSet bool
-	cols  []mssql.Column
-	names []string
+	noticePrinter
+	out         *bufio.Writer
+	resultSets  int
+	rows        int
+	inResultSet bool
+	columns     []mssql.Column
+	names       []string
 }
 
-func (j *jsonWriter) open() error {
-	_, err := j.w.WriteString(`{"apiVersion":"cli.kubectl-mssql.io/v1","kind":"QueryResult","results":[`)
+func (j *jsonWriter) beginDocument() error {
+	_, err := j.out.WriteString(`{"apiVersion":"cli.kubectl-mssql.io/v1","kind":"QueryResult","results":[`)
 	return err
 }
 
 func (j *jsonWriter) Columns(cols []mssql.Column) error {
 	var err error
-	if j.inSet {
+	if j.inResultSet {
 		if err := j.End(); err != nil {
 			return err
 		}
 	}
 
-	if j.sets == 0 {
-		err = j.open()
+	if j.resultSets == 0 {
+		err = j.beginDocument()
 	} else {
-		err = j.w.WriteByte(',')
+		err = j.out.WriteByte(',')
 	}
 
 	if err != nil {
 		return err
 	}
 
-	j.sets, j.rows, j.cols, j.names = j.sets+1, 0, cols, unique(cols)
+	j.resultSets, j.rows, j.columns, j.names = j.resultSets+1, 0, cols, uniqueColumnNames(cols)
 
 	type column struct {
 		Name string `json:"name"`
@@ -191,14 +191,14 @@ func (j *jsonWriter) Columns(cols []mssql.Column) error {
 		return err
 	}
 
-	j.inSet = true
-	_, err = fmt.Fprintf(j.w, `{"columns":%s,"rows":[`, text)
+	j.inResultSet = true
+	_, err = fmt.Fprintf(j.out, `{"columns":%s,"rows":[`, text)
 
 	return err
 }
 
-// unique names: a column without one is called after its place.
-func unique(cols []mssql.Column) []string {
+// uniqueColumnNames names: a column without one is called after its place.
+func uniqueColumnNames(cols []mssql.Column) []string {
 	used := map[string]bool{}
 	out := make([]string, 0, len(cols))
 	for i, c := range cols {
@@ -238,7 +238,7 @@ func (j *jsonWriter) Row(row []any) error {
 			return err
 		}
 
-		value, err := json.Marshal(jsonValue(v, j.cols[i]))
+		value, err := json.Marshal(jsonValue(v, j.columns[i]))
 		if err != nil {
 			return fmt.Errorf("column %s: %w", j.names[i], err)
 		}
@@ -249,14 +249,14 @@ func (j *jsonWriter) Row(row []any) error {
 	}
 
 	b.WriteByte('}')
-	_, err := io.WriteString(j.w, b.String())
+	_, err := io.WriteString(j.out, b.String())
 
 	return err
 }
 
 func (j *jsonWriter) End() error {
-	j.inSet = false
-	_, err := j.w.WriteString("]}")
+	j.inResultSet = false
+	_, err := j.out.WriteString("]}")
 
 	return err
 }
@@ -265,21 +265,21 @@ func (j *jsonWriter) Affected(int64) error { return nil }
 
 // Close ends the document, also one that an error cut short within a result set.
 func (j *jsonWriter) Close() error {
-	if j.sets == 0 {
-		if err := j.open(); err != nil {
+	if j.resultSets == 0 {
+		if err := j.beginDocument(); err != nil {
 			return err
 		}
 	}
 
-	if j.inSet {
+	if j.inResultSet {
 		if err := j.End(); err != nil {
 			return err
 		}
 	}
 
-	if _, err := j.w.WriteString("]}\n"); err != nil {
+	if _, err := j.out.WriteString("]}\n"); err != nil {
 		return err
 	}
 
-	return j.w.Flush()
+	return j.out.Flush()
 }

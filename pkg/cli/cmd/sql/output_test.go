@@ -16,7 +16,7 @@ import (
 func col(name, typ string) mssql.Column { return mssql.Column{Name: name, Type: typ} }
 
 // answer feeds two result sets, a print, a count and an error, as a server would.
-func answer(t *testing.T, w writer) {
+func answer(t *testing.T, w resultWriter) {
 	t.Helper()
 	at := time.Date(2026, 8, 22, 8, 15, 35, 120_000_000, time.FixedZone("", 2*3600))
 
@@ -125,16 +125,16 @@ nothing
 func TestJSON_StaysADocumentWhenASetIsCutShort(t *testing.T) {
 	t.Parallel()
 
-	for name, feed := range map[string]func(writer) error{
-		"nothing at all": func(writer) error { return nil },
-		"an error after one row": func(w writer) error {
+	for name, feed := range map[string]func(resultWriter) error{
+		"nothing at all": func(resultWriter) error { return nil },
+		"an error after one row": func(w resultWriter) error {
 			if err := w.Columns([]mssql.Column{col("a", "INT")}); err != nil {
 				return err
 			}
 
 			return w.Row([]any{int64(1)})
 		},
-		"a set after one that was cut short": func(w writer) error {
+		"a set after one that was cut short": func(w resultWriter) error {
 			for range 2 {
 				if err := w.Columns([]mssql.Column{col("a", "INT")}); err != nil {
 					return err
@@ -174,7 +174,7 @@ func TestText_ManyRowsStreamWithTheWidthsOfTheFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for i := range looked + 5 {
+	for i := range widthSampleRows + 5 {
 		if err := w.Row([]any{int64(i), int64(i)}); err != nil {
 			t.Fatal(err)
 		}
@@ -191,7 +191,7 @@ func TestText_ManyRowsStreamWithTheWidthsOfTheFirst(t *testing.T) {
 		}
 	}
 
-	if lines != looked+5+3 {
+	if lines != widthSampleRows+5+3 {
 		t.Errorf("%d lines", lines)
 	}
 }
@@ -227,16 +227,16 @@ func TestText_ShowsTheRowsOfASetThatIsCutShort(t *testing.T) {
 
 	const rows = "n\n-\n1\n2\n"
 	for name, tc := range map[string]struct {
-		then func(writer) error
+		then func(resultWriter) error
 		want string
 	}{
-		"at the end": {then: func(writer) error { return nil }, want: rows},
+		"at the end": {then: func(resultWriter) error { return nil }, want: rows},
 		"before a message": {
-			then: func(w writer) error { return w.Notice(mssql.Notice{Text: "bye"}) },
+			then: func(w resultWriter) error { return w.Notice(mssql.Notice{Text: "bye"}) },
 			want: rows + "bye\n",
 		},
 		"before another": {
-			then: func(w writer) error { return w.Columns([]mssql.Column{col("m", "INT")}) },
+			then: func(w resultWriter) error { return w.Columns([]mssql.Column{col("m", "INT")}) },
 			want: rows,
 		},
 	} {

@@ -16,24 +16,24 @@ import (
 // stopState is the state of a message with which a script stops itself, whatever the severity and :on error.
 const stopState = 127
 
-// run is the second pass: it sends the batches of a script, until one fails that may not.
-func (o *Options) run(ctx context.Context, conn mssql.Streamer, s *script) error {
+// runScript is the second pass: it sends the batches of a script, until one fails that may not.
+func (o *Options) runScript(ctx context.Context, conn mssql.Streamer, s *script) error {
 	if err := s.files.Seal(); err != nil {
-		return o.refused(err)
+		return o.asUsageError(err)
 	}
 
-	w := newWriter(o.format(), o.Streams)
+	w := newWriter(o.outputFormat(), o.Streams)
 	failed := 0
 
 	sendErr := error(nil)
-	err := reader(s.files, &o.variables).Each(func(b sqlcmd.Batch, at sqlcmd.Places) error {
+	err := newScriptReader(s.files, &o.variables).Each(func(b sqlcmd.Batch, at sqlcmd.Places) error {
 		for n := range b.Count {
 			if n == 0 && ctx.Err() != nil {
 				return ctx.Err()
 			}
 
-			sendErr = o.send(ctx, conn, b, at, w)
-			if b.GoOn && !b.Exit && reported(sendErr) {
+			sendErr = o.sendBatch(ctx, conn, b, at, w)
+			if b.GoOn && !b.Exit && isBatchError(sendErr) {
 				failed = failed + 1
 				sendErr = nil
 			}
@@ -43,16 +43,16 @@ func (o *Options) run(ctx context.Context, conn mssql.Streamer, s *script) error
 			}
 		}
 
-		s.done = at.Last()
+		s.lastLineRun = at.Last()
 
 		return nil
 	}, s.sources...)
 	switch {
 	case err == nil || sendErr != nil:
 	case ctx.Err() != nil:
-		err = exit.Errorf(exit.Interrupted, "", "interrupted; %s", s.progress())
+		err = exit.Errorf(exit.Interrupted, "", "interrupted; %s", s.describeProgress())
 	default:
-		err = exit.With(exit.Unexpected, s.progress(), err)
+		err = exit.With(exit.Unexpected, s.describeProgress(), err)
 	}
 
 	if cerr := w.Close(); cerr != nil && err == nil {
@@ -60,24 +60,24 @@ func (o *Options) run(ctx context.Context, conn mssql.Streamer, s *script) error
 	}
 
 	if failed > 0 {
-		o.warn("batches that failed: %d; the script says :on error ignore", failed)
+		o.printWarning("batches that failed: %d; the script says :on error ignore", failed)
 	}
 
 	return err
 }
 
-// progress says where a script that stopped between two batches can be resumed.
-func (s *script) progress() string {
-	if s.done.Line == 0 {
+// describeProgress says where a script that stopped between two batches can be resumed.
+func (s *script) describeProgress() string {
+	if s.lastLineRun.Line == 0 {
 		return "nothing was sent"
 	}
 
-	return fmt.Sprintf("the script has run up to and including %s", s.done)
+	return fmt.Sprintf("the script has run up to and including %s", s.lastLineRun)
 }
 
-// send sends a batch once. The errors of the server are shown by the writer, in their place; what is returned names the
+// sendBatch sends a batch once. The errors of the server are shown by the writer, in their place; what is returned names the
 // last one. A batch that was typed has no places.
-func (o *Options) send(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch, at sqlcmd.Places, w writer) error {
+func (o *Options) sendBatch(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch, at sqlcmd.Places, w resultWriter) error {
 	parent := ctx
 	if o.Timeout > 0 {
 		var cancel context.CancelFunc
@@ -89,38 +89,38 @@ func (o *Options) send(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch,
 		b.Text += "\n"
 	}
 
-	a := &watcher{writer: w, at: at}
+	a := &batchWatcher{resultWriter: w, places: at}
 	err := conn.Stream(ctx, b.Text, a)
 	switch {
 	case err != nil && parent.Err() != nil:
-		return exit.Errorf(exit.Interrupted, earlier(at), "interrupted%s; what the batch has committed is kept",
-			inBatch(at))
+		return exit.Errorf(exit.Interrupted, earlierBatchesHint(at), "interrupted%s; what the batch has committed is kept",
+			inBatchSuffix(at))
 	case err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return exit.With(exit.Timeout, "the batch may have been executed; use a longer --timeout",
-			fmt.Errorf("%w%s", err, inBatch(at)))
+			fmt.Errorf("%w%s", err, inBatchSuffix(at)))
 	case err != nil && mssql.AsError(err).Kind == ag.ErrTimeout:
 		return exit.With(exit.Unexpected, "check what the batch has changed before you run it again",
-			&lostError{cause: err, at: at.First()})
-	case a.stop != nil:
+			&connectionLostError{cause: err, at: at.First()})
+	case a.stopNotice != nil:
 		return exit.Errorf(exit.Unexpected, "", "the script stopped itself with Msg %d, State %d%s",
-			a.stop.Number, stopState, a.place(*a.stop))
+			a.stopNotice.Number, stopState, a.describePlace(*a.stopNotice))
 	case err != nil && mssql.AsError(err).Kind == ag.ErrMsg:
-		return exit.With(exit.Unexpected, o.onlyOutside(b.Text), &batchError{
+		return exit.With(exit.Unexpected, o.outsideOnlyHint(b.Text), &batchError{
 			number: mssql.AsError(err).Number,
-			place:  a.place(a.failure),
+			place:  a.describePlace(a.lastError),
 			cause:  err,
 		})
 	case err != nil:
-		return fmt.Errorf("%w%s", err, inBatch(at))
+		return fmt.Errorf("%w%s", err, inBatchSuffix(at))
 	case b.Exit:
-		return a.exitCode()
+		return a.exitQueryResult()
 	}
 
 	return nil
 }
 
-// placed returns words and a place as the end of a sentence, or "" without a place.
-func placed(words string, p sqlcmd.Place) string {
+// placeSuffix returns words and a place as the end of a sentence, or "" without a place.
+func placeSuffix(words string, p sqlcmd.Place) string {
 	if p.Line == 0 {
 		return ""
 	}
@@ -128,9 +128,11 @@ func placed(words string, p sqlcmd.Place) string {
 	return " " + words + " " + p.String()
 }
 
-func inBatch(at sqlcmd.Places) string { return placed("in the batch that begins at", at.First()) }
+func inBatchSuffix(at sqlcmd.Places) string {
+	return placeSuffix("in the batch that begins at", at.First())
+}
 
-func earlier(at sqlcmd.Places) string {
+func earlierBatchesHint(at sqlcmd.Places) string {
 	if at.First().Line == 0 {
 		return ""
 	}
@@ -138,62 +140,62 @@ func earlier(at sqlcmd.Places) string {
 	return fmt.Sprintf("all earlier batches have run, and nothing after %s was sent", at.Last())
 }
 
-// watcher passes the answer to one batch on, and notes what decides how the script continues.
-type watcher struct {
-	writer
-	at      sqlcmd.Places
-	failure mssql.Notice
-	stop    *mssql.Notice
-	// first is the first row of the last result set.
-	first []any
+// batchWatcher passes the answer to one batch on, and notes what decides how the script continues.
+type batchWatcher struct {
+	resultWriter
+	places     sqlcmd.Places
+	lastError  mssql.Notice
+	stopNotice *mssql.Notice
+	// firstRow is the first row of the last result set.
+	firstRow []any
 }
 
-func (a *watcher) Columns(c []mssql.Column) error {
-	a.first = nil
-	return a.writer.Columns(c)
+func (a *batchWatcher) Columns(c []mssql.Column) error {
+	a.firstRow = nil
+	return a.resultWriter.Columns(c)
 }
 
-func (a *watcher) Row(row []any) error {
-	if a.first == nil {
-		a.first = row
+func (a *batchWatcher) Row(row []any) error {
+	if a.firstRow == nil {
+		a.firstRow = row
 	}
 
-	return a.writer.Row(row)
+	return a.resultWriter.Row(row)
 }
 
 // Notice adds the place in the file to an error.
-func (a *watcher) Notice(n mssql.Notice) error {
-	if n.State == stopState && a.stop == nil {
-		a.stop = new(n)
+func (a *batchWatcher) Notice(n mssql.Notice) error {
+	if n.State == stopState && a.stopNotice == nil {
+		a.stopNotice = new(n)
 	}
 
 	if n.Class > 10 {
-		a.failure = n
-		if place := a.place(n); place != "" {
+		a.lastError = n
+		if place := a.describePlace(n); place != "" {
 			n.Text += " (" + place[1:] + ")"
 		}
 	}
 
-	return a.writer.Notice(n)
+	return a.resultWriter.Notice(n)
 }
 
-// place says where a message belongs. Within a procedure the server counts the lines of that procedure.
-func (a *watcher) place(n mssql.Notice) string {
+// describePlace says where a message belongs. Within a procedure the server counts the lines of that procedure.
+func (a *batchWatcher) describePlace(n mssql.Notice) string {
 	if n.Procedure != "" {
-		return inBatch(a.at)
+		return inBatchSuffix(a.places)
 	}
 
-	return placed("at", a.at.Of(int(n.Line)))
+	return placeSuffix("at", a.places.Of(int(n.Line)))
 }
 
-// exitCode returns the result of :exit(query).
-func (a *watcher) exitCode() error {
-	at := a.at.Last()
-	if len(a.first) == 0 {
+// exitQueryResult returns the result of :exit(query).
+func (a *batchWatcher) exitQueryResult() error {
+	at := a.places.Last()
+	if len(a.firstRow) == 0 {
 		return exit.Errorf(exit.Unexpected, "", "%s: the query of :exit returned no row", at)
 	}
 
-	code, err := strconv.Atoi(text(a.first[0], mssql.Column{}))
+	code, err := strconv.Atoi(formatValue(a.firstRow[0], mssql.Column{}))
 	switch {
 	case err != nil:
 		return exit.Errorf(exit.Unexpected, "", "%s: the query of :exit returned no integer", at)
@@ -205,16 +207,16 @@ func (a *watcher) exitCode() error {
 	return exit.Errorf(max(exit.Code(code&0xff), exit.Unexpected), "", "%s: the script exits with %d", at, code)
 }
 
-// lostError ends a run without an answer.
-type lostError struct {
+// connectionLostError ends a run without an answer.
+type connectionLostError struct {
 	cause error
 	at    sqlcmd.Place
 }
 
-func (e *lostError) Error() string {
-	return fmt.Sprintf("it is unknown whether the batch%s was executed: %v", placed("that begins at", e.at), e.cause)
+func (e *connectionLostError) Error() string {
+	return fmt.Sprintf("it is unknown whether the batch%s was executed: %v", placeSuffix("that begins at", e.at), e.cause)
 }
-func (e *lostError) Unwrap() error { return e.cause }
+func (e *connectionLostError) Unwrap() error { return e.cause }
 
 // batchError ends a run whose errors have been shown.
 type batchError struct {
@@ -228,7 +230,7 @@ func (e *batchError) Error() string {
 }
 func (e *batchError) Unwrap() error { return e.cause }
 
-func reported(err error) bool {
+func isBatchError(err error) bool {
 	var b *batchError
 	return errors.As(err, &b)
 }

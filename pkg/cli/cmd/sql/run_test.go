@@ -29,13 +29,13 @@ func call(t *testing.T, o *Options, stdin string) (sent, errOut string, err erro
 		return "", "", err
 	}
 
-	script, err := o.script(t.Context())
+	script, err := o.loadScript(t.Context())
 	if err != nil {
 		return "", messages.String(), err
 	}
 	defer script.files.Close()
 	r := &recorder{}
-	err = o.run(t.Context(), r, script)
+	err = o.runScript(t.Context(), r, script)
 
 	return strings.Join(r.batches, "|"), messages.String(), err
 }
@@ -184,8 +184,8 @@ func TestLeave_ReleasesTheDatabaseAndKeepsTheScriptsError(t *testing.T) {
 	s, _, _, errOut := iostreams.Test()
 
 	conn := mssqltest.New(answers(tsql.OpenTransactions, "open_transactions", int64(1)))
-	err := (&Options{Streams: s}).leave(t.Context(), conn, &script{}, &batchError{number: 208})
-	if !reported(err) ||
+	err := (&Options{Streams: s}).endSession(t.Context(), conn, &script{}, &batchError{number: 208})
+	if !isBatchError(err) ||
 		!strings.Contains(errOut.String(), "rolled back") ||
 		!slices.Contains(conn.Sent(), tsql.ReleaseSession) {
 		t.Errorf("%v, %s, %q", err, errOut, conn.Sent())
@@ -196,7 +196,7 @@ func TestEnter_UsesTheDefaultDatabaseInsideAContainedGroup(t *testing.T) {
 	t.Parallel()
 
 	conn := mssqltest.New(answers(tsql.DefaultDatabase, "name", "orders"))
-	if err := (&Options{contained: "shop"}).enter(t.Context(), conn); err != nil ||
+	if err := (&Options{contained: "shop"}).useDatabase(t.Context(), conn); err != nil ||
 		!slices.Contains(conn.Sent(), "USE [orders]") {
 		t.Errorf("%v, %q", err, conn.Sent())
 	}

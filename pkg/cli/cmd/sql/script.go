@@ -19,16 +19,16 @@ import (
 type script struct {
 	files   *input.Files
 	sources []sqlcmd.Source
-	// done is the last line that the server has run.
-	done sqlcmd.Place
+	// lastLineRun is the last line that the server has run.
+	lastLineRun sqlcmd.Place
 }
 
-// script opens -Q, -i or standard input, and reads it to the end without sending anything. The caller closes its files.
-func (o *Options) script(ctx context.Context) (*script, error) {
+// loadScript opens -Q, -i or standard input, and reads it to the end without sending anything. The caller closes its files.
+func (o *Options) loadScript(ctx context.Context) (*script, error) {
 	s := &script{files: input.New(ctx, o.Encoding)}
-	err := o.open(s)
+	err := o.openSources(s)
 	if err == nil {
-		err = o.check(s)
+		err = o.checkScript(s)
 	}
 
 	if err == nil {
@@ -41,10 +41,10 @@ func (o *Options) script(ctx context.Context) (*script, error) {
 		return nil, exit.Errorf(exit.Interrupted, "", "interrupted; nothing was sent")
 	}
 
-	return nil, o.refused(err)
+	return nil, o.asUsageError(err)
 }
 
-func (o *Options) open(s *script) error {
+func (o *Options) openSources(s *script) error {
 	const emptyHint = "check the variable that it comes from"
 	switch {
 	case slices.Contains(o.Queries, ""):
@@ -69,7 +69,7 @@ func (o *Options) open(s *script) error {
 		s.sources = append(s.sources, sqlcmd.Text(name, text))
 	}
 
-	paths := o.paths()
+	paths := o.inputPaths()
 	for i, path := range paths {
 		var source sqlcmd.Source
 		var err error
@@ -92,8 +92,8 @@ func (o *Options) open(s *script) error {
 	return nil
 }
 
-// paths lists the files of -i. As in sqlcmd, commas separate names, unless a file has that name.
-func (o *Options) paths() (paths []string) {
+// inputPaths lists the files of -i. As in sqlcmd, commas separate names, unless a file has that name.
+func (o *Options) inputPaths() (paths []string) {
 	if len(o.Queries)+len(o.Files) == 0 {
 		return []string{"-"}
 	}
@@ -109,25 +109,25 @@ func (o *Options) paths() (paths []string) {
 	return paths
 }
 
-// check is the first pass.
-func (o *Options) check(s *script) error {
-	r := reader(s.files, o.variables.Clone())
-	warnings := o.keptWarnings(r.Variables, func() string { return r.At().String() })
+// checkScript is the first pass.
+func (o *Options) checkScript(s *script) error {
+	r := newScriptReader(s.files, o.variables.Clone())
+	warnings := o.collectUnexpandedWarnings(r.Variables, func() string { return r.At().String() })
 	if err := r.Each(nil, s.sources...); err != nil {
 		return err
 	}
 
-	o.warnAll(*warnings)
+	o.printWarnings(*warnings)
 
 	return nil
 }
 
-func reader(files *input.Files, v *sqlcmd.Variables) *sqlcmd.Reader {
+func newScriptReader(files *input.Files, v *sqlcmd.Variables) *sqlcmd.Reader {
 	return &sqlcmd.Reader{Variables: v, Open: files.Include, MaxBatch: mssql.MaxBatch, ExitQueries: true}
 }
 
-// refused makes input that cannot be carried out a mistake in the call.
-func (o *Options) refused(err error) error {
+// asUsageError makes input that cannot be carried out a mistake in the call.
+func (o *Options) asUsageError(err error) error {
 	if exit.Of(err) == exit.Usage {
 		return err
 	}

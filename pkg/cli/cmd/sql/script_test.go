@@ -36,14 +36,14 @@ func TestScript_IsTheSameHoweverAnEditorSavedIt(t *testing.T) {
 			in.WriteString(saved)
 			o := &Options{Files: []string{from}, Variables: variablesAuto, Output: "text", Streams: s}
 
-			script, err := o.script(t.Context())
+			script, err := o.loadScript(t.Context())
 			if err != nil {
 				t.Errorf("%s: %v", name, err)
 				continue
 			}
 
 			r := &recorder{}
-			if err := o.run(t.Context(), r, script); err != nil {
+			if err := o.runScript(t.Context(), r, script); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
 
@@ -129,13 +129,13 @@ func TestScript_IncludesFilesFromTheWorkingDirectoryOrBesideIt(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	script, err := o.script(t.Context())
+	script, err := o.loadScript(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	r := &recorder{}
-	if err := o.run(t.Context(), r, script); err != nil {
+	if err := o.runScript(t.Context(), r, script); err != nil {
 		t.Error(err)
 	}
 
@@ -165,13 +165,13 @@ func TestScript_GoesOnAfterAnErrorOnlyWhereItSaysSo(t *testing.T) {
 	in.WriteString(":on error ignore\nFAIL 1\nGO 2\nSELECT 1\nGO\n:on error exit\nFAIL 2\nGO\nSELECT 2")
 	o := &Options{Files: []string{"-"}, Variables: variablesAuto, Output: "text", Streams: s}
 
-	script, err := o.script(t.Context())
+	script, err := o.loadScript(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	r := &recorder{}
-	if err := o.run(t.Context(), r, script); exit.Of(err) != exit.Unexpected {
+	if err := o.runScript(t.Context(), r, script); exit.Of(err) != exit.Unexpected {
 		t.Errorf("%v", err)
 	}
 

@@ -12,25 +12,25 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// defaultDatabaseClosed is the error of a login whose default database cannot be opened.
-const defaultDatabaseClosed = 4064
+// msgCannotOpenDefaultDatabase is the error of a login whose default database cannot be opened.
+const msgCannotOpenDefaultDatabase = 4064
 
-// leaveTimeout bounds the statements at the end of a session.
-const leaveTimeout = 10 * time.Second
+// endSessionTimeout bounds the statements at the end of a session.
+const endSessionTimeout = 10 * time.Second
 
-// ownDatabase reports whether the server chooses the database. With a contained group it must not: that choice decides
+// usesDefaultDatabase reports whether the server chooses the database. With a contained group it must not: that choice decides
 // whether the session is inside the group.
-func (o *Options) ownDatabase() bool { return o.Database == "" && o.contained == "" }
+func (o *Options) usesDefaultDatabase() bool { return o.Database == "" && o.contained == "" }
 
-// enter changes to the database of -d. Without -d, a session inside a contained group changes to the default database
+// useDatabase changes to the database of -d. Without -d, a session inside a contained group changes to the default database
 // of its login, as any other session has done at the login.
-func (o *Options) enter(ctx context.Context, conn mssql.Conn) error {
+func (o *Options) useDatabase(ctx context.Context, conn mssql.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 
 	database := o.Database
 	hint := ""
-	if database == "" && o.firstDatabase() != "" {
+	if database == "" && o.loginDatabase() != "" {
 		row, err := mssql.FirstRow(conn.Query(ctx, tsql.DefaultDatabase))
 		if err != nil {
 			return fmt.Errorf("read the default database of %s: %w", o.Login, err)
@@ -42,7 +42,7 @@ func (o *Options) enter(ctx context.Context, conn mssql.Conn) error {
 		}
 	}
 
-	if database == "" || database == o.firstDatabase() {
+	if database == "" || database == o.loginDatabase() {
 		return nil
 	}
 
@@ -53,19 +53,19 @@ func (o *Options) enter(ctx context.Context, conn mssql.Conn) error {
 	return nil
 }
 
-// leave ends a session whose work returned ran, and returns the command's result. A script that leaves a transaction
+// endSession ends a session whose work returned ran, and returns the command's result. A script that leaves a transaction
 // open has failed. The script is nil for an interactive session.
-func (o *Options) leave(ctx context.Context, conn mssql.Conn, s *script, ran error) error {
-	if _, lost := errors.AsType[*lostError](ran); lost {
+func (o *Options) endSession(ctx context.Context, conn mssql.Conn, s *script, ran error) error {
+	if _, lost := errors.AsType[*connectionLostError](ran); lost {
 		return ran
 	}
 
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveTimeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), endSessionTimeout)
 	defer cancel()
 
 	row, err := mssql.FirstRow(conn.Query(ctx, tsql.OpenTransactions))
 	if err != nil {
-		o.warn("cannot check for an open transaction, which the server rolls back: %v", err)
+		o.printWarning("cannot check for an open transaction, which the server rolls back: %v", err)
 		return ran
 	}
 
@@ -75,14 +75,14 @@ func (o *Options) leave(ctx context.Context, conn mssql.Conn, s *script, ran err
 	case row == nil || row.Int("open_transactions") == 0:
 	case ran == nil && s != nil:
 		return exit.Errorf(exit.Unexpected, "add COMMIT, or ROLLBACK if the changes are not meant to stay",
-			"a transaction is still open after %s: its changes are rolled back", s.done)
+			"a transaction is still open after %s: its changes are rolled back", s.lastLineRun)
 	default:
-		o.warn("a transaction is still open: its changes are rolled back")
+		o.printWarning("a transaction is still open: its changes are rolled back")
 	}
 
 	return ran
 }
 
-func (o *Options) warn(format string, args ...any) {
+func (o *Options) printWarning(format string, args ...any) {
 	fmt.Fprintf(o.Streams.ErrOut, "%s %s\n", o.Streams.Mark(iostreams.MarkWarn), fmt.Sprintf(format, args...))
 }

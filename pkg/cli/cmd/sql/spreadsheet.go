@@ -42,15 +42,15 @@ func (c *csvWriter) checkFormula(cell string, column int) string {
 
 	if !c.warned {
 		c.warned = true
-		fmt.Fprintf(c.s.ErrOut, "%s column %d has a cell that a spreadsheet would run as a formula; "+
-			"to open the file in one, add --for-spreadsheet\n", c.s.Mark(iostreams.MarkWarn), column+1)
+		fmt.Fprintf(c.streams.ErrOut, "%s column %d has a cell that a spreadsheet would run as a formula; "+
+			"to open the file in one, add --for-spreadsheet\n", c.streams.Mark(iostreams.MarkWarn), column+1)
 	}
 
 	return cell
 }
 
-// format returns the format of the results.
-func (o *Options) format() format {
+// outputFormat returns the format of the results.
+func (o *Options) outputFormat() format {
 	if o.ForSpreadsheet {
 		return formatSpreadsheet
 	}

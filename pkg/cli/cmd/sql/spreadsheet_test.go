@@ -19,7 +19,7 @@ func writeColumn(t *testing.T, o *Options, name string, values ...any) (out, err
 	s.Color = iostreams.ColorAlways
 	s.EscapeOutput()
 
-	w := newWriter(o.format(), s)
+	w := newWriter(o.outputFormat(), s)
 	err := w.Columns([]mssql.Column{col(name, "NVARCHAR")})
 	for _, v := range values {
 		err = errors.Join(err, w.Row([]any{v}))

@@ -50,11 +50,11 @@ type Options struct {
 	// Queries has each -Q, and Files each -i.
 	Queries, Files []string
 
-	program   string // how the user calls the plugin
-	contained ag.Contained
-	variables sqlcmd.Variables
-	lost      error // ended the connection of an interactive session
-	secondary bool  // the session goes to a replica that is not the primary
+	program        string // how the user calls the plugin
+	contained      ag.Contained
+	variables      sqlcmd.Variables
+	connectionLost error // ended the connection of an interactive session
+	onSecondary    bool  // the session goes to a replica that is not the primary
 
 	Factory factory.Factory
 	Streams *iostreams.IOStreams
@@ -162,20 +162,20 @@ func (o *Options) Run(ctx context.Context) error {
 	var s *script
 	if !interactive {
 		var err error
-		if s, err = o.script(ctx); err != nil {
+		if s, err = o.loadScript(ctx); err != nil {
 			return err
 		}
 
 		defer s.files.Close()
 	}
 
-	conn, pod, closeAll, err := o.connect(ctx)
+	conn, pod, closeAll, err := o.openConnection(ctx)
 	if err != nil {
 		return err
 	}
 	defer closeAll()
 
-	if err := o.enter(ctx, conn); err != nil {
+	if err := o.useDatabase(ctx, conn); err != nil {
 		return err
 	}
 
@@ -185,16 +185,16 @@ func (o *Options) Run(ctx context.Context) error {
 	}
 
 	if interactive {
-		err = o.interact(ctx, stream, pod)
+		err = o.runInteractive(ctx, stream, pod)
 	} else {
-		err = o.run(ctx, stream, s)
+		err = o.runScript(ctx, stream, s)
 	}
 
-	return o.leave(ctx, conn, s, err)
+	return o.endSession(ctx, conn, s, err)
 }
 
-// target finds the pod and the Secret of sa's password.
-func (o *Options) target(
+// findTarget finds the pod and the Secret of sa's password.
+func (o *Options) findTarget(
 	ctx context.Context,
 	c client.Client,
 	ns string,
@@ -221,10 +221,10 @@ func (o *Options) target(
 			)
 		}
 
-		o.secondary = pod != g.Status.PrimaryReplica
+		o.onSecondary = pod != g.Status.PrimaryReplica
 		secret, key = g.Spec.SAPasswordSecret(g.Name)
 
-		return pod, portOr(g.Spec.Port), secret, key, nil
+		return pod, portOrDefault(g.Spec.Port), secret, key, nil
 	case meta.IsNoMatchError(err):
 		return "", 0, "", "", exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
 			"the operator is not installed in this cluster")
@@ -245,10 +245,10 @@ func (o *Options) target(
 
 	secret, key = i.Spec.SAPasswordSecret(i.Name)
 
-	return i.Name + "-0", portOr(i.Spec.Port), secret, key, nil
+	return i.Name + "-0", portOrDefault(i.Spec.Port), secret, key, nil
 }
 
-func portOr(p int32) int32 {
+func portOrDefault(p int32) int32 {
 	if p == 0 {
 		return v1alpha1.PortTDS
 	}
@@ -256,7 +256,7 @@ func portOr(p int32) int32 {
 	return p
 }
 
-func (o *Options) connect(ctx context.Context) (mssql.Conn, string, func(), error) {
+func (o *Options) openConnection(ctx context.Context) (mssql.Conn, string, func(), error) {
 	c, err := o.Factory.Client()
 	if err != nil {
 		return nil, "", nil, err
@@ -272,12 +272,12 @@ func (o *Options) connect(ctx context.Context) (mssql.Conn, string, func(), erro
 		return nil, "", nil, err
 	}
 
-	pod, port, secret, key, err := o.target(ctx, c, ns)
+	pod, port, secret, key, err := o.findTarget(ctx, c, ns)
 	if err != nil {
 		return nil, "", nil, err
 	}
 
-	password, err := o.password(ctx, c, ns, secret, key)
+	password, err := o.readPassword(ctx, c, ns, secret, key)
 	if err != nil {
 		return nil, "", nil, err
 	}
@@ -296,16 +296,16 @@ func (o *Options) connect(ctx context.Context) (mssql.Conn, string, func(), erro
 
 	conn, err := d.Dial(dialCtx, tun.Addr(), mssql.Login{
 		User:           o.Login,
-		Database:       o.firstDatabase(),
-		OwnDatabase:    o.ownDatabase(),
-		ReadOnlyIntent: o.secondary,
+		Database:       o.loginDatabase(),
+		OwnDatabase:    o.usesDefaultDatabase(),
+		ReadOnlyIntent: o.onSecondary,
 		Password:       func(context.Context) (string, error) { return password, nil },
 	})
 	if err != nil {
 		tun.Close()
 
 		return nil, "", nil, exit.With(
-			exit.Of(err), o.otherLogin(secret, err), fmt.Errorf("log in to %s as %s: %w", pod, o.Login, err),
+			exit.Of(err), o.loginFailureHint(secret, err), fmt.Errorf("log in to %s as %s: %w", pod, o.Login, err),
 		)
 	}
 

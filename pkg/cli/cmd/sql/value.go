@@ -15,15 +15,15 @@ import (
 // typeReal is the type with 32 bits, which arrive as 64.
 const typeReal = "REAL"
 
-// text of one value as people read it; NULL is for the caller, an empty string is not NULL.
-func text(v any, c mssql.Column) string {
+// formatValue of one value as people read it; NULL is for the caller, an empty string is not NULL.
+func formatValue(v any, c mssql.Column) string {
 	switch v := v.(type) {
 	case nil:
 		return "NULL"
 	case []byte:
 		return "0x" + strings.ToUpper(hex.EncodeToString(v))
 	case time.Time:
-		return v.Format(layout(c, ' '))
+		return v.Format(timeLayout(c, ' '))
 	case bool:
 		if v {
 			return "1"
@@ -31,7 +31,7 @@ func text(v any, c mssql.Column) string {
 
 		return "0"
 	case float64:
-		return float(v, c.Type)
+		return formatFloat(v, c.Type)
 	case json.Number:
 		return v.String()
 	}
@@ -39,8 +39,8 @@ func text(v any, c mssql.Column) string {
 	return fmt.Sprint(v)
 }
 
-// float writes a number without an exponent where encoding/json does, with the digits that its type has.
-func float(v float64, typ string) string {
+// formatFloat writes a number without an exponent where encoding/json does, with the digits that its type has.
+func formatFloat(v float64, typ string) string {
 	bits := 64
 	format := byte('f')
 
@@ -55,27 +55,27 @@ func float(v float64, typ string) string {
 	return strconv.FormatFloat(v, format, -1, bits)
 }
 
-// layout shows what a type has and nothing that it has not: a date has no time, only
+// timeLayout shows what a type has and nothing that it has not: a date has no time, only
 // datetimeoffset has a zone.
-func layout(c mssql.Column, between rune) string {
+func timeLayout(c mssql.Column, between rune) string {
 	const date = "2006-01-02"
 	switch c.Type {
 	case "DATE":
 		return date
 	case "TIME":
-		return clock(c.Scale)
+		return timeOfDayLayout(c.Scale)
 	case "DATETIMEOFFSET":
-		return date + string(between) + clock(c.Scale) + "-07:00"
+		return date + string(between) + timeOfDayLayout(c.Scale) + "-07:00"
 	case "DATETIME2", "SMALLDATETIME":
-		return date + string(between) + clock(c.Scale)
+		return date + string(between) + timeOfDayLayout(c.Scale)
 	case "DATETIME":
-		return date + string(between) + clock(3)
+		return date + string(between) + timeOfDayLayout(3)
 	}
 
 	return date + string(between) + "15:04:05.9999999" // a sql_variant does not tell its scale
 }
 
-func clock(scale int) string {
+func timeOfDayLayout(scale int) string {
 	return strings.TrimSuffix("15:04:05."+strings.Repeat("0", scale), ".")
 }
 
@@ -83,9 +83,9 @@ func clock(scale int) string {
 func jsonValue(v any, c mssql.Column) any {
 	switch v := v.(type) {
 	case []byte:
-		return text(v, c)
+		return formatValue(v, c)
 	case time.Time:
-		return v.Format(layout(c, 'T'))
+		return v.Format(timeLayout(c, 'T'))
 	case float64:
 		if c.Type == typeReal {
 			return float32(v)

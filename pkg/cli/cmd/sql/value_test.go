@@ -26,7 +26,7 @@ func TestValue_FloatsAreReadable(t *testing.T) {
 		{v: float64(float32(16777216)), typ: "REAL", text: "16777216", inJSON: "16777216"},
 		{v: float64(float32(3.4e38)), typ: "REAL", text: "3.4e+38", inJSON: "3.4e+38"},
 	} {
-		if got := text(tc.v, col("", tc.typ)); got != tc.text {
+		if got := formatValue(tc.v, col("", tc.typ)); got != tc.text {
 			t.Errorf("%s %g as text: %s, want %s", tc.typ, tc.v, got, tc.text)
 		}
 
@@ -48,7 +48,7 @@ func TestValue_TimesHaveTheDigitsOfTheirColumn(t *testing.T) {
 		{Type: "TIME", Scale: 7}:           "03:04:05.0000000",
 		{Type: "DATETIMEOFFSET", Scale: 1}: "2026-01-02 03:04:05.0+00:00",
 	} {
-		if got := text(at, c); got != want {
+		if got := formatValue(at, c); got != want {
 			t.Errorf("%v: %s", c, got)
 		}
 	}

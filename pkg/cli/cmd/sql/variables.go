@@ -20,7 +20,7 @@ func (o *Options) defineVariables() error {
 	switch o.Variables {
 	case variablesAuto:
 	case variablesOn:
-		o.variables.Environment = o.environment
+		o.variables.Environment = o.lookUpEnvironment
 	case variablesOff:
 		o.variables.Off = true
 		if len(o.Define) > 0 {
@@ -39,8 +39,8 @@ func (o *Options) defineVariables() error {
 	return nil
 }
 
-// environment has the variables that sqlcmd sets for a session, and those of the process.
-func (o *Options) environment(name string) (string, bool) {
+// lookUpEnvironment has the variables that sqlcmd sets for a session, and those of the process.
+func (o *Options) lookUpEnvironment(name string) (string, bool) {
 	switch name {
 	case "SQLCMDSERVER":
 		return o.Name, true
@@ -53,18 +53,18 @@ func (o *Options) environment(name string) (string, bool) {
 	return o.LookupEnv(name)
 }
 
-// inEnvironment reports whether --variables=on finds a value.
-func (o *Options) inEnvironment(name string) bool {
-	_, ok := o.environment(name)
+// isInEnvironment reports whether --variables=on finds a value.
+func (o *Options) isInEnvironment(name string) bool {
+	_, ok := o.lookUpEnvironment(name)
 	return ok
 }
 
-// keptWarnings collects a warning for each name that stays text although sqlcmd takes it from the environment.
-func (o *Options) keptWarnings(v *sqlcmd.Variables, at func() string) *[]string {
+// collectUnexpandedWarnings collects a warning for each name that stays text although sqlcmd takes it from the environment.
+func (o *Options) collectUnexpandedWarnings(v *sqlcmd.Variables, at func() string) *[]string {
 	var warnings []string
 	told := map[string]bool{}
 	v.Kept = func(name string) {
-		if !told[name] && o.inEnvironment(name) {
+		if !told[name] && o.isInEnvironment(name) {
 			told[name] = true
 			warnings = append(warnings, fmt.Sprintf("%s: $(%s) is sent as text although the environment has that "+
 				"variable; --variables=on inserts its value, and --variables=off hides this warning", at(), name))
@@ -74,9 +74,9 @@ func (o *Options) keptWarnings(v *sqlcmd.Variables, at func() string) *[]string 
 	return &warnings
 }
 
-func (o *Options) warnAll(warnings []string) {
+func (o *Options) printWarnings(warnings []string) {
 	for _, w := range warnings {
-		o.warn("%s", w)
+		o.printWarning("%s", w)
 	}
 }
 
@@ -86,7 +86,7 @@ func (o *Options) undefinedHint(err error) string {
 	switch {
 	case !ok:
 		return ""
-	case o.inEnvironment(e.Name):
+	case o.isInEnvironment(e.Name):
 		return "; --variables=on takes " + e.Name + " from the environment"
 	}
 
