@@ -8,30 +8,36 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/sqlcmd"
 )
 
-// msgCannotOpenDatabase refuses a login whose database cannot be opened.
+// msgCannotOpenDatabase is SQL Server's error for a login that names a database that cannot be opened.
 const msgCannotOpenDatabase = 4060
 
-// loginDatabase returns the database that the login names, which decides whether the session is inside a contained
-// group. It is empty for the server's master.
+// loginDatabase returns the database to name in the login request, or "" for the master database of the server.
+// That database decides whether the session is inside a contained group.
 func (o *Options) loginDatabase() string {
-	switch {
-	case o.contained == "" || o.Outside:
+	if o.contained == "" || o.Outside {
 		return ""
-	case !slices.Contains([]string{"", "master", "model", "msdb", "tempdb"}, strings.ToLower(o.Database)):
+	}
+
+	isUserDatabase := !slices.Contains([]string{"", "master", "model", "msdb", "tempdb"}, strings.ToLower(o.Database))
+	if isUserDatabase {
 		return o.Database
-	case o.Replica != "": // the statement is about that server
+	}
+
+	// A user who names a replica and no database of the group means that server itself.
+	if o.Replica != "" {
 		return ""
 	}
 
 	return o.contained.Master()
 }
 
-// containedLoginHint is the hint for a login that a contained group refuses, or "".
-func (o *Options) containedLoginHint(e *ag.Error) string {
+// containedLoginHint returns the hint for a login that failed on a server with a contained group, or "".
+// The group and the server have separate logins, so the user may have tried the wrong one of the two.
+func (o *Options) containedLoginHint(loginErr *ag.Error) string {
 	switch {
-	case o.contained == "" || e.Kind != ag.ErrLogin || o.Outside:
+	case o.contained == "" || loginErr.Kind != ag.ErrLogin || o.Outside:
 		return ""
-	case e.Has(msgCannotOpenDatabase):
+	case loginErr.Has(msgCannotOpenDatabase):
 		return "the database must exist, be open to this login, and be readable on this replica; " +
 			"the group's own master is " + o.contained.Master()
 	case o.loginDatabase() == "":
@@ -42,22 +48,24 @@ func (o *Options) containedLoginHint(e *ag.Error) string {
 	return "a contained group has logins of its own; for a login of the server, add --outside"
 }
 
-// outsideOnlyHint is the hint for a failed batch with a statement that SQL Server refuses inside a contained group, or "".
-// It reads the batch, because the numbers of these errors are not documented.
+// outsideOnlyHint returns the hint for a failed batch with a statement that SQL Server refuses inside a contained
+// group, or "". It searches the text of the batch, because the numbers of these errors are not documented.
 func (o *Options) outsideOnlyHint(batch string) string {
 	if o.loginDatabase() == "" {
 		return ""
 	}
 
-	var before sqlcmd.Word
-	for w := range sqlcmd.Words(batch) {
-		if w.Is("sp_configure") ||
-			(w.Is("database") && slices.ContainsFunc([]string{"create", "alter", "drop", "restore"}, before.Is)) {
+	databaseVerbs := []string{"create", "alter", "drop", "restore"}
+
+	var previous sqlcmd.Word
+	for word := range sqlcmd.Words(batch) {
+		changesDatabase := word.Is("database") && slices.ContainsFunc(databaseVerbs, previous.Is)
+		if word.Is("sp_configure") || changesDatabase {
 			return "a contained group refuses most changes of databases and of the server's options; " +
 				"for those, add --outside"
 		}
 
-		before = w
+		previous = word
 	}
 
 	return ""

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/peterh/liner"
@@ -19,13 +20,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/sqlcmd"
 )
 
-// lineReader edits lines: liner on a terminal.
+// lineReader reads the lines that the user types. On a terminal it is the line editor liner.
 type lineReader interface {
 	Prompt(string) (string, error)
 	AppendHistory(string)
 }
 
-// typedInputName stands for a file's name where the lines come from the terminal.
+// typedInputName takes the place of a file name in messages about lines that were typed on the terminal.
 const typedInputName = "this session"
 
 const interactiveHelp = `GO on its own line                             run the batch
@@ -41,23 +42,23 @@ Up, Ctrl-R                                     earlier lines
 
 // runInteractive reads lines with editing and history until exit or the end of input.
 func (o *Options) runInteractive(ctx context.Context, conn mssql.Streamer, pod string) error {
-	edit := liner.NewLiner()
-	defer func() { _ = edit.Close() }()
-	edit.SetCtrlCAborts(true)
-	edit.SetMultiLineMode(true)
-	edit.SetWordCompleter(keepTab)
+	editor := liner.NewLiner()
+	defer func() { _ = editor.Close() }()
+	editor.SetCtrlCAborts(true)
+	editor.SetMultiLineMode(true)
+	editor.SetWordCompleter(keepTab)
 
 	history := o.historyFile()
 	if f, err := os.Open(history); err == nil {
-		_, _ = edit.ReadHistory(f) // a history that cannot be read is an empty one
+		_, _ = editor.ReadHistory(f) // a history that cannot be read is an empty one
 		_ = f.Close()
 	}
 
 	fmt.Fprintf(o.Streams.ErrOut, "Connected to %s. End a statement with ; or GO; :help shows more.\n", pod)
 
-	err := o.readAndRunLines(ctx, edit, conn, pod)
+	err := o.readAndRunLines(ctx, editor, conn, pod)
 	if history != "" {
-		o.saveHistory(edit, history)
+		o.saveHistory(editor, history)
 	}
 
 	return err
@@ -69,8 +70,8 @@ func keepTab(line string, pos int) (head string, completions []string, tail stri
 	return string(r[:pos]), []string{"\t"}, string(r[pos:])
 }
 
-// historyFile is under the user's state directory; "" when there is none, and when
-// MSSQL_HISTORY says so.
+// historyFile returns the path in MSSQL_HISTORY, or else a path in the user's state directory. It returns "" if
+// MSSQL_HISTORY is off or the user has no such directory.
 func (o *Options) historyFile() string {
 	if v := o.Getenv("MSSQL_HISTORY"); v != "" {
 		if v == "off" {
@@ -94,31 +95,40 @@ func (o *Options) historyFile() string {
 }
 
 // saveHistory writes a file that only the user can read, because statements may contain confidential data.
-func (o *Options) saveHistory(edit *liner.State, file string) {
-	err := os.MkdirAll(filepath.Dir(file), 0o700)
-	if err == nil {
-		var f *os.File
-		if f, err = os.OpenFile(file, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600); err == nil {
-			_, err = edit.WriteHistory(f)
-			err = errors.Join(err, f.Close())
-		}
-	}
-
-	if err != nil {
+// A failure is only a warning.
+func (o *Options) saveHistory(editor *liner.State, path string) {
+	if err := writeHistory(editor, path); err != nil {
 		fmt.Fprintf(o.Streams.ErrOut, "%s the history cannot be saved: %v\n", o.Streams.Mark(iostreams.MarkWarn), err)
 	}
 }
 
-// mayContainSecret tells whether a line must not be kept.
+func writeHistory(editor *liner.State, path string) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return err
+	}
+
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+
+	_, err = editor.WriteHistory(file)
+
+	return errors.Join(err, file.Close())
+}
+
+// mayContainSecret reports whether a line must stay out of the history.
 func mayContainSecret(line string) bool {
 	line = strings.ToUpper(line)
 	return strings.Contains(line, "PASSWORD") || strings.Contains(line, "SECRET")
 }
 
-// readAndRunLines is the conversation. Ctrl-C must not end it, so the context of the process,
-// which Ctrl-C cancels, is left behind; each query has its own. A lost connection ends it.
-func (o *Options) readAndRunLines(ctx context.Context, edit lineReader, conn mssql.Streamer, pod string) error {
+// readAndRunLines collects typed lines into batches and runs each complete batch, until the user quits or the
+// connection is lost.
+func (o *Options) readAndRunLines(ctx context.Context, editor lineReader, conn mssql.Streamer, pod string) error {
+	// Ctrl-C cancels the context of the process, but must not end the session. Each query gets its own context.
 	ctx = context.WithoutCancel(ctx)
+
 	var batch []string
 	for o.connectionLost == nil {
 		prompt := pod + "> "
@@ -126,7 +136,7 @@ func (o *Options) readAndRunLines(ctx context.Context, edit lineReader, conn mss
 			prompt = fmt.Sprintf("%*d> ", len(pod), len(batch)+1)
 		}
 
-		line, err := edit.Prompt(prompt)
+		line, err := editor.Prompt(prompt)
 		switch {
 		case errors.Is(err, liner.ErrPromptAborted):
 			batch = nil
@@ -138,19 +148,20 @@ func (o *Options) readAndRunLines(ctx context.Context, edit lineReader, conn mss
 			return fmt.Errorf("read a line: %w", err)
 		}
 
-		word := strings.ToLower(strings.TrimSpace(line))
-		if word != "" && !mayContainSecret(line) {
-			edit.AppendHistory(line)
+		trimmed := strings.TrimSpace(line)
+		if trimmed != "" && !mayContainSecret(line) {
+			editor.AppendHistory(line)
 		}
 
+		// Within a string or a comment, a line that looks like a command is plain text.
 		state := stateAfter(batch)
 		if state.InCode() {
-			done, end := o.runClientCommand(ctx, conn, strings.TrimSpace(line), &batch)
-			if end {
+			handled, quit := o.runClientCommand(ctx, conn, trimmed, &batch)
+			if quit {
 				return nil
 			}
 
-			if done {
+			if handled {
 				continue
 			}
 		}
@@ -161,42 +172,58 @@ func (o *Options) readAndRunLines(ctx context.Context, edit lineReader, conn mss
 			continue
 		}
 
-		if count > 0 && comments != "" {
+		isGoLine := count > 0
+		if isGoLine && comments != "" {
 			batch = append(batch, comments)
 		}
 
 		if count == 0 {
 			batch = append(batch, line)
-			count = 1
-
-			if !strings.HasSuffix(word, ";") ||
-				!stateAfter(batch).InCode() ||
-				sqlcmd.Incomplete(strings.Join(batch, "\n")) {
+			if !endsWithCompleteStatement(batch) {
 				continue
 			}
+
+			count = 1
 		}
 
-		text := strings.Join(batch, "\n")
+		o.runTypedBatch(ctx, conn, strings.Join(batch, "\n"), count)
 		batch = nil
-
-		if strings.TrimSpace(text) == "" {
-			continue
-		}
-
-		warnings := o.collectUnexpandedWarnings(&o.variables, func() string { return typedInputName })
-		text, unknown := o.variables.Expand(text, sqlcmd.State{})
-		if err := o.variables.Undefined(unknown); err != nil {
-			o.printError(err)
-			continue
-		}
-
-		o.printWarnings(*warnings)
-		_ = o.runInteractiveBatch(ctx, conn, sqlcmd.Batch{Text: text, Count: count}, sqlcmd.Places{}) // it has shown the error
 	}
 
 	return o.connectionLost
 }
 
+// endsWithCompleteStatement reports whether the last line of a batch ends with a semicolon that is outside strings,
+// comments and unfinished blocks. Such a batch runs without GO.
+func endsWithCompleteStatement(batch []string) bool {
+	lastLine := strings.TrimSpace(batch[len(batch)-1])
+
+	return strings.HasSuffix(lastLine, ";") &&
+		stateAfter(batch).InCode() &&
+		!sqlcmd.Incomplete(strings.Join(batch, "\n"))
+}
+
+// runTypedBatch expands the variables in text and runs the result count times. It prints any error.
+func (o *Options) runTypedBatch(ctx context.Context, conn mssql.Streamer, text string, count int) {
+	if strings.TrimSpace(text) == "" {
+		return
+	}
+
+	warnings := o.collectUnexpandedWarnings(&o.variables, func() string { return typedInputName })
+
+	expanded, unknown := o.variables.Expand(text, sqlcmd.State{})
+	if err := o.variables.Undefined(unknown); err != nil {
+		o.printError(err)
+		return
+	}
+
+	o.printWarnings(*warnings)
+
+	batch := sqlcmd.Batch{Text: expanded, Count: count}
+	_ = o.runInteractiveBatch(ctx, conn, batch, sqlcmd.Places{}) // The error is already printed.
+}
+
+// stateAfter returns the state of the scanner after the lines of a batch: in code, in a string or in a comment.
 func stateAfter(batch []string) sqlcmd.State {
 	var s sqlcmd.State
 	for _, l := range batch {
@@ -206,13 +233,19 @@ func stateAfter(batch []string) sqlcmd.State {
 	return s
 }
 
-// runClientCommand carries out the words that are for us and not for the server.
-func (o *Options) runClientCommand(ctx context.Context, conn mssql.Streamer, line string, batch *[]string) (done, end bool) {
+// runClientCommand runs a line that is a command for this client, such as :help, and not T-SQL for the server.
+// It reports whether the line was such a command, and whether the session is to end.
+func (o *Options) runClientCommand(
+	ctx context.Context,
+	conn mssql.Streamer,
+	line string,
+	batch *[]string,
+) (handled, quit bool) {
 	word := strings.ToLower(line)
 	switch {
 	case word == ":q" || word == ":quit" || word == ":exit":
 		return true, true
-	case len(*batch) == 0 && (word == "exit" || word == "quit" || word == "exit;" || word == "quit;"):
+	case len(*batch) == 0 && slices.Contains([]string{"exit", "quit", "exit;", "quit;"}, word):
 		return true, true
 	case word == ":help" || word == ":h" || word == ":?":
 		fmt.Fprint(o.Streams.ErrOut, interactiveHelp)
@@ -223,7 +256,8 @@ func (o *Options) runClientCommand(ctx context.Context, conn mssql.Streamer, lin
 	case strings.HasPrefix(word, ":r "):
 		o.includeFile(ctx, conn, line, batch)
 	case strings.HasPrefix(word, ":setvar "):
-		if err := (&sqlcmd.Reader{Variables: &o.variables}).Each(nil, sqlcmd.Text(typedInputName, line)); err != nil {
+		reader := &sqlcmd.Reader{Variables: &o.variables}
+		if err := reader.Each(nil, sqlcmd.Text(typedInputName, line)); err != nil {
 			o.printError(err)
 		}
 	case strings.HasPrefix(word, ":") && !strings.HasPrefix(word, "::"):
@@ -235,15 +269,17 @@ func (o *Options) runClientCommand(ctx context.Context, conn mssql.Streamer, lin
 	return true, false
 }
 
-// includeFile runs what a file has before its last GO, behind the lines that were typed, and keeps the rest.
+// includeFile runs the command ":r FILE" in line. It appends the file to the lines in batch, runs everything up to the
+// last GO, and leaves the remaining lines in batch.
 func (o *Options) includeFile(ctx context.Context, conn mssql.Streamer, line string, batch *[]string) {
 	files := input.New(ctx, o.Encoding)
 	defer files.Close()
-	r := newScriptReader(files, &o.variables)
-	r.ExitQueries = false
 
-	warnings := o.collectUnexpandedWarnings(&o.variables, func() string { return r.At().String() })
-	batches, rest, err := r.Part(typedInputName, strings.Join(append(*batch, line), "\n"))
+	reader := newScriptReader(files, &o.variables)
+	reader.ExitQueries = false
+	warnings := o.collectUnexpandedWarnings(&o.variables, func() string { return reader.At().String() })
+
+	complete, remainder, err := reader.Part(typedInputName, strings.Join(append(*batch, line), "\n"))
 	if err != nil {
 		o.printError(err)
 		return
@@ -252,40 +288,55 @@ func (o *Options) includeFile(ctx context.Context, conn mssql.Streamer, line str
 	*batch = nil
 	o.printWarnings(*warnings)
 
-	for i, b := range batches {
-		if err := o.runInteractiveBatch(ctx, conn, b, r.Places(i)); err != nil && (!b.GoOn || !isBatchError(err)) {
+	for i, next := range complete {
+		err := o.runInteractiveBatch(ctx, conn, next, reader.Places(i))
+
+		ignoreError := next.GoOn && isBatchError(err) // The file has ":on error ignore".
+		if err != nil && !ignoreError {
 			return
 		}
 	}
 
-	if strings.TrimSpace(rest) != "" {
-		*batch = strings.Split(strings.TrimRight(strings.ReplaceAll(rest, "\r\n", "\n"), "\n"), "\n")
+	if strings.TrimSpace(remainder) != "" {
+		remainder = strings.ReplaceAll(remainder, "\r\n", "\n")
+		*batch = strings.Split(strings.TrimRight(remainder, "\n"), "\n")
 		fmt.Fprintf(o.Streams.ErrOut, "%d lines in the batch; GO runs it\n", len(*batch))
 	}
 }
 
-// runInteractiveBatch sends one batch and shows what fails; Ctrl-C cancels it and nothing else.
-func (o *Options) runInteractiveBatch(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch, at sqlcmd.Places) error {
+// runInteractiveBatch sends a batch as often as its GO says, and prints the results and the error. Ctrl-C cancels only
+// this batch. A lost connection is not printed, but stored in o.connectionLost, which ends the session.
+func (o *Options) runInteractiveBatch(
+	ctx context.Context,
+	conn mssql.Streamer,
+	batch sqlcmd.Batch,
+	places sqlcmd.Places,
+) error {
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt)
 	defer stop()
 
-	w := newWriter(o.outputFormat(), o.Streams)
+	results := newWriter(o.outputFormat(), o.Streams)
+
 	var err error
-	for n := 0; n < b.Count && err == nil; n++ {
-		err = o.sendBatch(ctx, conn, b, at, w)
+	for range batch.Count {
+		err = o.sendBatch(ctx, conn, batch, places, results)
+		if err != nil {
+			break
+		}
 	}
 
-	err = errors.Join(err, w.Close())
+	err = errors.Join(err, results.Close())
+
 	var lost *connectionLostError
 	switch {
 	case err == nil:
 	case errors.As(err, &lost):
 		o.connectionLost = err
 	case exit.Of(err) == exit.Interrupted:
-		fmt.Fprintln(o.Streams.ErrOut, "cancelled"+inBatchSuffix(at))
+		fmt.Fprintln(o.Streams.ErrOut, "cancelled"+inBatchSuffix(places))
 	case !isBatchError(err):
 		o.printError(err)
-	default:
+	default: // The writer has printed the server's error, so only the hint is missing.
 		if number := exit.Explained(err); number != "" {
 			fmt.Fprintf(o.Streams.ErrOut, "hint:  %s explain %s\n", o.program, number)
 		}

@@ -19,60 +19,70 @@ import (
 // PasswordVariable is where scripts put the password. It replaces that of sa, too.
 const PasswordVariable = "MSSQL_PASSWORD"
 
-// loginFailureHint is the way in where the server refuses sa: people disable it, rename it, or give
-// it a password that is not in its Secret.
-func (o *Options) loginFailureHint(secret string, err error) string {
-	e := mssql.AsError(err)
-	if e.Has(msgCannotOpenDefaultDatabase) {
+// loginFailureHint returns advice for a login that failed with err, or "". The usual cause is that a user has disabled
+// sa, renamed it, or given it a password that is not in the Secret saSecret.
+func (o *Options) loginFailureHint(saSecret string, err error) string {
+	loginErr := mssql.AsError(err)
+	if loginErr.Has(msgCannotOpenDefaultDatabase) {
 		return "the default database of the login is unavailable on this replica: add -d master"
 	}
 
-	if e.Has(msgLoginDisabled) && o.Login == "sa" && o.loginDatabase() != "" {
+	isSA := o.Login == "sa"
+	insideContainedGroup := o.loginDatabase() != ""
+
+	if loginErr.Has(msgLoginDisabled) && isSA && insideContainedGroup {
 		return o.enableContainedSAHint()
 	}
 
-	if hint := o.containedLoginHint(e); hint != "" &&
-		(o.Login != "sa" || (o.loginDatabase() != "" && o.Getenv(PasswordVariable) == "")) {
-		return hint
+	if hint := o.containedLoginHint(loginErr); hint != "" {
+		// For sa, the hints below fit better, unless a contained group has refused the password in the Secret.
+		if !isSA || (insideContainedGroup && o.Getenv(PasswordVariable) == "") {
+			return hint
+		}
 	}
 
-	if o.Login != "sa" || e.Kind != ag.ErrLogin {
+	if !isSA || loginErr.Kind != ag.ErrLogin {
 		return ""
 	}
 
-	other := "use another login: " + o.Factory.Program().Command("sql", o.Name, "--login", "NAME")
-	if e.Has(18456) && o.Getenv(PasswordVariable) != "" {
-		return fmt.Sprintf("the password came from %s: unset it to use the one in Secret %s", PasswordVariable, secret)
+	useOtherLogin := "use another login: " + o.Factory.Program().Command("sql", o.Name, "--login", "NAME")
+	if !loginErr.Has(msgLoginFailed) {
+		return useOtherLogin
 	}
 
-	if e.Has(18456) {
-		return fmt.Sprintf("sa was renamed, or its password is not the one in Secret %s; %s", secret, other)
+	if o.Getenv(PasswordVariable) != "" {
+		return fmt.Sprintf("the password came from %s: unset it to use the one in Secret %s",
+			PasswordVariable, saSecret)
 	}
 
-	return other
+	return fmt.Sprintf("sa was renamed, or its password is not the one in Secret %s; %s", saSecret, useOtherLogin)
 }
 
+// msgLoginFailed is SQL Server's error for an unknown login or a wrong password.
+const msgLoginFailed = 18456
+
+// msgLoginDisabled is SQL Server's error for a login that is disabled.
 const msgLoginDisabled = 18470
 
-// enableContainedSAHint is the way back into a contained group, whose sa the operator disables with the server's
-// and never enables.
+// enableContainedSAHint returns the steps that enable sa inside a contained group. The operator disables the group's
+// sa together with the server's sa, and never enables it again.
 func (o *Options) enableContainedSAHint() string {
-	p := o.Factory.Program()
+	program := o.Factory.Program()
 	namespace, _, _ := o.Factory.Namespace() // the group was found in it
-	read := p.Kubectl("get secret %s -n %s -o jsonpath='{.data.%s}'",
+	readKeyCommand := program.Kubectl("get secret %s -n %s -o jsonpath='{.data.%s}'",
 		v1alpha1.MachineKeySecretName(o.Name), namespace, v1alpha1.MachineKeyLoginEntry)
 
 	return fmt.Sprintf(
 		`sa is disabled inside the contained group. Use another --login, or enable the server's sa with --outside and then run: %s="$(%s | base64 -d)" %s`,
 		PasswordVariable,
-		read,
-		p.Command("sql", o.Name, "--login", ag.InsideLogin, "-Q", tsql.EnableSAManually),
+		readKeyCommand,
+		program.Command("sql", o.Name, "--login", ag.InsideLogin, "-Q", tsql.EnableSAManually),
 	)
 }
 
-// readPassword of every login comes from the environment, if it is there; or else that of sa from the Secret, and of
-// another login from the terminal.
-func (o *Options) readPassword(ctx context.Context, c client.Client, ns, secret, key string) (string, error) {
+// readPassword returns the password of the login. MSSQL_PASSWORD is used for every login if it is set. Otherwise the
+// password of sa comes from the Secret, and the password of any other login from the terminal.
+func (o *Options) readPassword(ctx context.Context, c client.Client, namespace, secret, key string) (string, error) {
 	if v := o.Getenv(PasswordVariable); v != "" {
 		ui.WarnOfPasswordFlaw(o.Streams, PasswordVariable, v)
 		return v, nil
@@ -80,7 +90,7 @@ func (o *Options) readPassword(ctx context.Context, c client.Client, ns, secret,
 
 	if o.Login == "sa" {
 		var s corev1.Secret
-		if err := c.Get(ctx, client.ObjectKey{Namespace: ns, Name: secret}, &s); err != nil {
+		if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: secret}, &s); err != nil {
 			return "", fmt.Errorf("read the password of sa from Secret %s: %w", secret, err)
 		}
 

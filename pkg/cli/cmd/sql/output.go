@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// format of the results.
+// format is an output format for results.
 type format string
 
 const (
@@ -22,31 +22,34 @@ const (
 	formatSpreadsheet format = "spreadsheet"
 )
 
-// resultWriter shows the answers of one run. Close ends the document.
+// resultWriter prints the results of one run in one format. Close ends the document.
 type resultWriter interface {
 	mssql.Sink
 	Close() error
 }
 
-func newWriter(f format, s *iostreams.IOStreams) resultWriter {
-	talk := noticePrinter{streams: s}
+func newWriter(outputFormat format, streams *iostreams.IOStreams) resultWriter {
+	notices := noticePrinter{streams: streams}
 
-	// The buffer can split a character, so the text writer escapes its cells itself.
-	out := bufio.NewWriter(iostreams.Verbatim(s.Out))
+	// The buffer can split a character, so the stream must not escape. The text writer escapes its cells itself.
+	out := bufio.NewWriter(iostreams.Verbatim(streams.Out))
 
-	switch f {
+	switch outputFormat {
 	case formatCSV, formatSpreadsheet:
-		return &csvWriter{noticePrinter: talk, out: out, forSpreadsheet: f == formatSpreadsheet}
+		return &csvWriter{noticePrinter: notices, out: out, forSpreadsheet: outputFormat == formatSpreadsheet}
 	case formatJSON:
-		return &jsonWriter{noticePrinter: talk, out: out}
+		return &jsonWriter{noticePrinter: notices, out: out}
 	case formatText:
 	}
 
-	return &textWriter{noticePrinter: talk, out: out}
+	return &textWriter{noticePrinter: notices, out: out}
 }
 
-// noticePrinter writes what is no data to standard error.
+// noticePrinter writes the server's messages and errors to standard error, apart from the data.
 type noticePrinter struct{ streams *iostreams.IOStreams }
+
+// maxInfoSeverity is the highest severity of a message that is information and not an error.
+const maxInfoSeverity = 10
 
 // Numbers of the messages that a change of database or language brings.
 const (
@@ -54,12 +57,13 @@ const (
 	msgChangedLanguage = 5703
 )
 
-// Notice of the server: an error with its numbers, or a text.
+// Notice prints an error with its number, severity, state and line, and any other message as plain text.
+// It drops the messages about a change of database or language.
 func (t noticePrinter) Notice(n mssql.Notice) error {
 	switch {
 	case n.Number == msgChangedDatabase || n.Number == msgChangedLanguage:
 		return nil
-	case n.Class > 10:
+	case n.Class > maxInfoSeverity:
 		head := fmt.Sprintf("Msg %d, Level %d, State %d, ", n.Number, n.Class, n.State)
 		if n.Procedure != "" {
 			head += "Procedure " + n.Procedure + ", "
@@ -88,17 +92,20 @@ type csvWriter struct {
 	warned         bool
 }
 
-func (c *csvWriter) Columns(cols []mssql.Column) error {
-	if c.resultSets++; c.resultSets > 1 {
+// Columns begins a result set with a line of column names.
+func (c *csvWriter) Columns(columns []mssql.Column) error {
+	c.resultSets++
+	if c.resultSets > 1 {
 		if _, err := c.out.WriteString("\n"); err != nil {
 			return err
 		}
 	}
 
-	c.columns = cols
-	names := make([]any, len(cols))
-	for i, col := range cols {
-		names[i] = col.Name
+	c.columns = columns
+
+	names := make([]any, len(columns))
+	for i, column := range columns {
+		names[i] = column.Name
 	}
 
 	return c.writeLine(names)
@@ -107,18 +114,19 @@ func (c *csvWriter) Columns(cols []mssql.Column) error {
 func (c *csvWriter) Row(row []any) error { return c.writeLine(row) }
 
 func (c *csvWriter) writeLine(row []any) error {
-	for i, v := range row {
+	for i, value := range row {
 		if i > 0 {
 			if err := c.out.WriteByte(','); err != nil {
 				return err
 			}
 		}
 
-		if v == nil {
+		if value == nil {
 			continue
 		}
 
-		if _, err := c.out.WriteString(csvCell(c.checkFormula(formatValue(v, c.columns[i]), i))); err != nil {
+		cell := c.checkFormula(formatValue(value, c.columns[i]), i)
+		if _, err := c.out.WriteString(csvCell(cell)); err != nil {
 			return err
 		}
 	}
@@ -126,7 +134,7 @@ func (c *csvWriter) writeLine(row []any) error {
 	return c.out.WriteByte('\n')
 }
 
-// csvCell quotes what needs it.
+// csvCell quotes s if it is empty, contains a comma, a quote or a line break, or begins or ends with white space.
 func csvCell(s string) string {
 	if s != "" && !strings.ContainsAny(s, ",\"\r\n") && strings.TrimSpace(s) == s {
 		return s
@@ -157,14 +165,15 @@ func (j *jsonWriter) beginDocument() error {
 	return err
 }
 
-func (j *jsonWriter) Columns(cols []mssql.Column) error {
-	var err error
+// Columns begins a result set. It first ends the previous one, if an error has left that open.
+func (j *jsonWriter) Columns(columns []mssql.Column) error {
 	if j.inResultSet {
 		if err := j.End(); err != nil {
 			return err
 		}
 	}
 
+	var err error
 	if j.resultSets == 0 {
 		err = j.beginDocument()
 	} else {
@@ -175,29 +184,34 @@ func (j *jsonWriter) Columns(cols []mssql.Column) error {
 		return err
 	}
 
-	j.resultSets, j.rows, j.columns, j.names = j.resultSets+1, 0, cols, uniqueColumnNames(cols)
+	j.resultSets++
+	j.rows = 0
+	j.columns = columns
+	j.names = uniqueColumnNames(columns)
 
 	type column struct {
 		Name string `json:"name"`
 		Type string `json:"type"`
 	}
-	list := make([]column, 0, len(cols))
-	for i, c := range cols {
-		list = append(list, column{Name: j.names[i], Type: strings.ToLower(c.Type)})
+
+	header := make([]column, 0, len(columns))
+	for i, c := range columns {
+		header = append(header, column{Name: j.names[i], Type: strings.ToLower(c.Type)})
 	}
 
-	text, err := json.Marshal(list)
+	encoded, err := json.Marshal(header)
 	if err != nil {
 		return err
 	}
 
 	j.inResultSet = true
-	_, err = fmt.Fprintf(j.out, `{"columns":%s,"rows":[`, text)
+	_, err = fmt.Fprintf(j.out, `{"columns":%s,"rows":[`, encoded)
 
 	return err
 }
 
-// uniqueColumnNames names: a column without one is called after its place.
+// uniqueColumnNames returns a distinct JSON key for each column. A column without a name is named after its position,
+// such as column2, and a repeated name gets a number, such as id_2.
 func uniqueColumnNames(cols []mssql.Column) []string {
 	used := map[string]bool{}
 	out := make([]string, 0, len(cols))

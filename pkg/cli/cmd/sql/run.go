@@ -13,28 +13,30 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/sqlcmd"
 )
 
-// stopState is the state of a message with which a script stops itself, whatever the severity and :on error.
+// stopState is the message state with which a script stops itself, regardless of the severity and of ":on error".
 const stopState = 127
 
-// runScript is the second pass: it sends the batches of a script, until one fails that may not.
+// runScript is the second pass over a script, after checkScript. It sends the batches in order and stops at the first
+// failure, unless the script says ":on error ignore".
 func (o *Options) runScript(ctx context.Context, conn mssql.Streamer, s *script) error {
 	if err := s.files.Seal(); err != nil {
 		return o.asUsageError(err)
 	}
 
-	w := newWriter(o.outputFormat(), o.Streams)
-	failed := 0
+	results := newWriter(o.outputFormat(), o.Streams)
+	ignoredFailures := 0
 
-	sendErr := error(nil)
-	err := newScriptReader(s.files, &o.variables).Each(func(b sqlcmd.Batch, at sqlcmd.Places) error {
-		for n := range b.Count {
-			if n == 0 && ctx.Err() != nil {
+	var sendErr error
+
+	runBatch := func(batch sqlcmd.Batch, places sqlcmd.Places) error {
+		for repetition := range batch.Count {
+			if repetition == 0 && ctx.Err() != nil {
 				return ctx.Err()
 			}
 
-			sendErr = o.sendBatch(ctx, conn, b, at, w)
-			if b.GoOn && !b.Exit && isBatchError(sendErr) {
-				failed = failed + 1
+			sendErr = o.sendBatch(ctx, conn, batch, places, results)
+			if batch.GoOn && !batch.Exit && isBatchError(sendErr) {
+				ignoredFailures++
 				sendErr = nil
 			}
 
@@ -43,24 +45,29 @@ func (o *Options) runScript(ctx context.Context, conn mssql.Streamer, s *script)
 			}
 		}
 
-		s.lastLineRun = at.Last()
+		s.lastLineRun = places.Last()
 
 		return nil
-	}, s.sources...)
-	switch {
-	case err == nil || sendErr != nil:
-	case ctx.Err() != nil:
-		err = exit.Errorf(exit.Interrupted, "", "interrupted; %s", s.describeProgress())
-	default:
-		err = exit.With(exit.Unexpected, s.describeProgress(), err)
 	}
 
-	if cerr := w.Close(); cerr != nil && err == nil {
-		return fmt.Errorf("write the result: %w", cerr)
+	err := newScriptReader(s.files, &o.variables).Each(runBatch, s.sources...)
+
+	// The error of a batch already names its place. After any other error, the user must learn how far the script ran.
+	stoppedBetweenBatches := err != nil && sendErr == nil
+	if stoppedBetweenBatches {
+		if ctx.Err() != nil {
+			err = exit.Errorf(exit.Interrupted, "", "interrupted; %s", s.describeProgress())
+		} else {
+			err = exit.With(exit.Unexpected, s.describeProgress(), err)
+		}
 	}
 
-	if failed > 0 {
-		o.printWarning("batches that failed: %d; the script says :on error ignore", failed)
+	if closeErr := results.Close(); closeErr != nil && err == nil {
+		return fmt.Errorf("write the result: %w", closeErr)
+	}
+
+	if ignoredFailures > 0 {
+		o.printWarning("batches that failed: %d; the script says :on error ignore", ignoredFailures)
 	}
 
 	return err
@@ -75,9 +82,15 @@ func (s *script) describeProgress() string {
 	return fmt.Sprintf("the script has run up to and including %s", s.lastLineRun)
 }
 
-// sendBatch sends a batch once. The errors of the server are shown by the writer, in their place; what is returned names the
-// last one. A batch that was typed has no places.
-func (o *Options) sendBatch(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch, at sqlcmd.Places, w resultWriter) error {
+// sendBatch sends a batch once, and turns the outcome into an error with an exit code. The writer prints the server's
+// errors among the results; the returned error names only the last one. For a typed batch, places is empty.
+func (o *Options) sendBatch(
+	ctx context.Context,
+	conn mssql.Streamer,
+	batch sqlcmd.Batch,
+	places sqlcmd.Places,
+	results resultWriter,
+) error {
 	parent := ctx
 	if o.Timeout > 0 {
 		var cancel context.CancelFunc
@@ -85,41 +98,44 @@ func (o *Options) sendBatch(ctx context.Context, conn mssql.Streamer, b sqlcmd.B
 		defer cancel()
 	}
 
-	if !strings.ContainsAny(b.Text, " \n") { // the driver calls a single word, such as RETURN, as a procedure
-		b.Text += "\n"
+	// The driver calls a single word, such as RETURN, as a procedure. A line break prevents that.
+	if !strings.ContainsAny(batch.Text, " \n") {
+		batch.Text += "\n"
 	}
 
-	a := &batchWatcher{resultWriter: w, places: at}
-	err := conn.Stream(ctx, b.Text, a)
+	watcher := &batchWatcher{resultWriter: results, places: places}
+
+	err := conn.Stream(ctx, batch.Text, watcher)
 	switch {
 	case err != nil && parent.Err() != nil:
-		return exit.Errorf(exit.Interrupted, earlierBatchesHint(at), "interrupted%s; what the batch has committed is kept",
-			inBatchSuffix(at))
+		return exit.Errorf(exit.Interrupted, earlierBatchesHint(places),
+			"interrupted%s; what the batch has committed is kept", inBatchSuffix(places))
 	case err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return exit.With(exit.Timeout, "the batch may have been executed; use a longer --timeout",
-			fmt.Errorf("%w%s", err, inBatchSuffix(at)))
+			fmt.Errorf("%w%s", err, inBatchSuffix(places)))
 	case err != nil && mssql.AsError(err).Kind == ag.ErrTimeout:
 		return exit.With(exit.Unexpected, "check what the batch has changed before you run it again",
-			&connectionLostError{cause: err, at: at.First()})
-	case a.stopNotice != nil:
+			&connectionLostError{cause: err, at: places.First()})
+	case watcher.stopNotice != nil:
 		return exit.Errorf(exit.Unexpected, "", "the script stopped itself with Msg %d, State %d%s",
-			a.stopNotice.Number, stopState, a.describePlace(*a.stopNotice))
+			watcher.stopNotice.Number, stopState, watcher.describePlace(*watcher.stopNotice))
 	case err != nil && mssql.AsError(err).Kind == ag.ErrMsg:
-		return exit.With(exit.Unexpected, o.outsideOnlyHint(b.Text), &batchError{
+		return exit.With(exit.Unexpected, o.outsideOnlyHint(batch.Text), &batchError{
 			number: mssql.AsError(err).Number,
-			place:  a.describePlace(a.lastError),
+			place:  watcher.describePlace(watcher.lastError),
 			cause:  err,
 		})
 	case err != nil:
-		return fmt.Errorf("%w%s", err, inBatchSuffix(at))
-	case b.Exit:
-		return a.exitQueryResult()
+		return fmt.Errorf("%w%s", err, inBatchSuffix(places))
+	case batch.Exit:
+		return watcher.exitQueryResult()
 	}
 
 	return nil
 }
 
-// placeSuffix returns words and a place as the end of a sentence, or "" without a place.
+// placeSuffix returns the end of a message that names a line of a script, such as " at FILE:LINE", or "" if the
+// place is unknown.
 func placeSuffix(words string, p sqlcmd.Place) string {
 	if p.Line == 0 {
 		return ""
@@ -132,6 +148,7 @@ func inBatchSuffix(at sqlcmd.Places) string {
 	return placeSuffix("in the batch that begins at", at.First())
 }
 
+// earlierBatchesHint tells the user which part of an interrupted script has run. It returns "" for a typed batch.
 func earlierBatchesHint(at sqlcmd.Places) string {
 	if at.First().Line == 0 {
 		return ""
@@ -140,7 +157,7 @@ func earlierBatchesHint(at sqlcmd.Places) string {
 	return fmt.Sprintf("all earlier batches have run, and nothing after %s was sent", at.Last())
 }
 
-// batchWatcher passes the answer to one batch on, and notes what decides how the script continues.
+// batchWatcher passes the results of one batch to a resultWriter, and records what decides how the script continues.
 type batchWatcher struct {
 	resultWriter
 	places     sqlcmd.Places
@@ -150,52 +167,54 @@ type batchWatcher struct {
 	firstRow []any
 }
 
-func (a *batchWatcher) Columns(c []mssql.Column) error {
-	a.firstRow = nil
-	return a.resultWriter.Columns(c)
+func (w *batchWatcher) Columns(c []mssql.Column) error {
+	w.firstRow = nil
+	return w.resultWriter.Columns(c)
 }
 
-func (a *batchWatcher) Row(row []any) error {
-	if a.firstRow == nil {
-		a.firstRow = row
+func (w *batchWatcher) Row(row []any) error {
+	if w.firstRow == nil {
+		w.firstRow = row
 	}
 
-	return a.resultWriter.Row(row)
+	return w.resultWriter.Row(row)
 }
 
-// Notice adds the place in the file to an error.
-func (a *batchWatcher) Notice(n mssql.Notice) error {
-	if n.State == stopState && a.stopNotice == nil {
-		a.stopNotice = new(n)
+// Notice records errors and a request to stop, and adds the place in the script to the text of an error.
+func (w *batchWatcher) Notice(n mssql.Notice) error {
+	if n.State == stopState && w.stopNotice == nil {
+		w.stopNotice = new(n)
 	}
 
-	if n.Class > 10 {
-		a.lastError = n
-		if place := a.describePlace(n); place != "" {
+	if n.Class > maxInfoSeverity {
+		w.lastError = n
+		if place := w.describePlace(n); place != "" {
 			n.Text += " (" + place[1:] + ")"
 		}
 	}
 
-	return a.resultWriter.Notice(n)
+	return w.resultWriter.Notice(n)
 }
 
-// describePlace says where a message belongs. Within a procedure the server counts the lines of that procedure.
-func (a *batchWatcher) describePlace(n mssql.Notice) string {
+// describePlace returns the place in the script that a message refers to, as the end of a sentence. For a message from
+// a procedure it names the batch, because the server then counts the lines of the procedure.
+func (w *batchWatcher) describePlace(n mssql.Notice) string {
 	if n.Procedure != "" {
-		return inBatchSuffix(a.places)
+		return inBatchSuffix(w.places)
 	}
 
-	return placeSuffix("at", a.places.Of(int(n.Line)))
+	return placeSuffix("at", w.places.Of(int(n.Line)))
 }
 
-// exitQueryResult returns the result of :exit(query).
-func (a *batchWatcher) exitQueryResult() error {
-	at := a.places.Last()
-	if len(a.firstRow) == 0 {
+// exitQueryResult turns the integer that the query of ":exit(query)" returned into an error with that exit code.
+// It returns nil for 0.
+func (w *batchWatcher) exitQueryResult() error {
+	at := w.places.Last()
+	if len(w.firstRow) == 0 {
 		return exit.Errorf(exit.Unexpected, "", "%s: the query of :exit returned no row", at)
 	}
 
-	code, err := strconv.Atoi(formatValue(a.firstRow[0], mssql.Column{}))
+	code, err := strconv.Atoi(formatValue(w.firstRow[0], mssql.Column{}))
 	switch {
 	case err != nil:
 		return exit.Errorf(exit.Unexpected, "", "%s: the query of :exit returned no integer", at)
@@ -207,18 +226,19 @@ func (a *batchWatcher) exitQueryResult() error {
 	return exit.Errorf(max(exit.Code(code&0xff), exit.Unexpected), "", "%s: the script exits with %d", at, code)
 }
 
-// connectionLostError ends a run without an answer.
+// connectionLostError says that the server did not respond to a batch, so it is unknown whether the batch ran.
 type connectionLostError struct {
 	cause error
 	at    sqlcmd.Place
 }
 
 func (e *connectionLostError) Error() string {
-	return fmt.Sprintf("it is unknown whether the batch%s was executed: %v", placeSuffix("that begins at", e.at), e.cause)
+	return fmt.Sprintf("it is unknown whether the batch%s was executed: %v",
+		placeSuffix("that begins at", e.at), e.cause)
 }
 func (e *connectionLostError) Unwrap() error { return e.cause }
 
-// batchError ends a run whose errors have been shown.
+// batchError says that the server rejected a batch. The server's messages are already printed.
 type batchError struct {
 	number int32
 	place  string
@@ -230,6 +250,7 @@ func (e *batchError) Error() string {
 }
 func (e *batchError) Unwrap() error { return e.cause }
 
+// isBatchError reports whether err is an error of the server that the resultWriter has already printed.
 func isBatchError(err error) bool {
 	var b *batchError
 	return errors.As(err, &b)

@@ -23,7 +23,8 @@ type script struct {
 	lastLineRun sqlcmd.Place
 }
 
-// loadScript opens -Q, -i or standard input, and reads it to the end without sending anything. The caller closes its files.
+// loadScript opens the input (-Q, -i or standard input) and checks all of it without sending anything.
+// The caller must close the files of the script.
 func (o *Options) loadScript(ctx context.Context) (*script, error) {
 	s := &script{files: input.New(ctx, o.Encoding)}
 	err := o.openSources(s)
@@ -44,6 +45,7 @@ func (o *Options) loadScript(ctx context.Context) (*script, error) {
 	return nil, o.asUsageError(err)
 }
 
+// openSources adds each query of -Q, or each file of -i, or else standard input, to the sources of the script.
 func (o *Options) openSources(s *script) error {
 	const emptyHint = "check the variable that it comes from"
 	switch {
@@ -109,7 +111,8 @@ func (o *Options) inputPaths() (paths []string) {
 	return paths
 }
 
-// checkScript is the first pass.
+// checkScript is the first pass over a script. It reads all sources with a copy of the variables and sends nothing,
+// so that a script with a mistake is refused before any part of it runs.
 func (o *Options) checkScript(s *script) error {
 	r := newScriptReader(s.files, o.variables.Clone())
 	warnings := o.collectUnexpandedWarnings(r.Variables, func() string { return r.At().String() })
@@ -126,7 +129,7 @@ func newScriptReader(files *input.Files, v *sqlcmd.Variables) *sqlcmd.Reader {
 	return &sqlcmd.Reader{Variables: v, Open: files.Include, MaxBatch: mssql.MaxBatch, ExitQueries: true}
 }
 
-// asUsageError makes input that cannot be carried out a mistake in the call.
+// asUsageError turns an error about the input into a usage error with a hint.
 func (o *Options) asUsageError(err error) error {
 	if exit.Of(err) == exit.Usage {
 		return err

@@ -18,12 +18,12 @@ const msgCannotOpenDefaultDatabase = 4064
 // endSessionTimeout bounds the statements at the end of a session.
 const endSessionTimeout = 10 * time.Second
 
-// usesDefaultDatabase reports whether the server chooses the database. With a contained group it must not: that choice decides
-// whether the session is inside the group.
+// usesDefaultDatabase reports whether the server chooses the database at login. With a contained group it must not,
+// because that choice decides whether the session is inside the group.
 func (o *Options) usesDefaultDatabase() bool { return o.Database == "" && o.contained == "" }
 
-// useDatabase changes to the database of -d. Without -d, a session inside a contained group changes to the default database
-// of its login, as any other session has done at the login.
+// useDatabase changes to the database of -d. Without -d, a session inside a contained group changes to the default
+// database of its login, as any other session has done at the login.
 func (o *Options) useDatabase(ctx context.Context, conn mssql.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
@@ -53,11 +53,12 @@ func (o *Options) useDatabase(ctx context.Context, conn mssql.Conn) error {
 	return nil
 }
 
-// endSession ends a session whose work returned ran, and returns the command's result. A script that leaves a transaction
-// open has failed. The script is nil for an interactive session.
-func (o *Options) endSession(ctx context.Context, conn mssql.Conn, s *script, ran error) error {
-	if _, lost := errors.AsType[*connectionLostError](ran); lost {
-		return ran
+// endSession checks for an open transaction, releases the session and returns the result of the command.
+// That is runErr, the result of the session's work, except that a script that leaves a transaction open fails.
+// For an interactive session, s is nil.
+func (o *Options) endSession(ctx context.Context, conn mssql.Conn, s *script, runErr error) error {
+	if _, lost := errors.AsType[*connectionLostError](runErr); lost {
+		return runErr
 	}
 
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), endSessionTimeout)
@@ -66,21 +67,21 @@ func (o *Options) endSession(ctx context.Context, conn mssql.Conn, s *script, ra
 	row, err := mssql.FirstRow(conn.Query(ctx, tsql.OpenTransactions))
 	if err != nil {
 		o.printWarning("cannot check for an open transaction, which the server rolls back: %v", err)
-		return ran
+		return runErr
 	}
 
-	_ = conn.Exec(ctx, tsql.ReleaseSession) // the end of the connection does the same, later
+	_ = conn.Exec(ctx, tsql.ReleaseSession) // Closing the connection does the same, only later.
 
 	switch {
 	case row == nil || row.Int("open_transactions") == 0:
-	case ran == nil && s != nil:
+	case runErr == nil && s != nil:
 		return exit.Errorf(exit.Unexpected, "add COMMIT, or ROLLBACK if the changes are not meant to stay",
 			"a transaction is still open after %s: its changes are rolled back", s.lastLineRun)
 	default:
 		o.printWarning("a transaction is still open: its changes are rolled back")
 	}
 
-	return ran
+	return runErr
 }
 
 func (o *Options) printWarning(format string, args ...any) {

@@ -22,7 +22,8 @@ func isFormula(cell string) bool {
 	return beginsWithOperator && !signedNumber.MatchString(cell)
 }
 
-// checkFormula returns the cell of a column as it is to be written. An apostrophe makes a spreadsheet take it for text.
+// checkFormula returns the text to write for a cell. With --for-spreadsheet it puts an apostrophe before a formula, so
+// that a spreadsheet shows it as text. Otherwise it leaves the cell unchanged and warns about the first formula.
 func (c *csvWriter) checkFormula(cell string, column int) string {
 	// In many languages, spreadsheets begin a new cell after each semicolon.
 	parts := strings.Split(cell, ";")

@@ -1,4 +1,5 @@
-// Package sql is `kubectl mssql sql`: T-SQL to a replica, without a client on the machine.
+// Package sql implements `kubectl mssql sql`, which sends T-SQL to a replica without a SQL client on the machine.
+// Begin with Options.Run. Scripts run in run.go, and interactive sessions in interactive.go.
 package sql
 
 import (
@@ -30,7 +31,7 @@ import (
 // loginTimeout bounds everything between the call and the first batch.
 const loginTimeout = 20 * time.Second
 
-// Options of one call.
+// Options holds the flags, the dependencies and the session state of one call.
 type Options struct {
 	Name     string
 	Encoding string
@@ -63,7 +64,7 @@ type Options struct {
 	LookupEnv func(string) (string, bool)
 }
 
-// New is the command.
+// New returns the sql command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{program: f.Name(), Factory: f, Streams: s, Getenv: os.Getenv, LookupEnv: os.LookupEnv}
 	cmd := &cobra.Command{
@@ -114,44 +115,31 @@ file, or off), except those that contain a password.`,
 			return o.Run(cmd.Context())
 		},
 	}
-	fl := cmd.Flags()
-	fl.StringArrayVarP(&o.Queries, "query", "Q", nil, "T-SQL to run; can be repeated")
-	fl.StringArrayVarP(&o.Files, "input-file", "i", nil, "File with T-SQL, or - for standard input; can be repeated")
-	fl.StringArrayVarP(&o.Define, "variable", "v", nil, "Variable of the script, as NAME=value; can be repeated")
-	fl.StringVar(&o.Variables, "variables", variablesAuto,
+	flags := cmd.Flags()
+	flags.StringArrayVarP(&o.Queries, "query", "Q", nil, "T-SQL to run; can be repeated")
+	flags.StringArrayVarP(&o.Files, "input-file", "i", nil, "File with T-SQL, or - for standard input; can be repeated")
+	flags.StringArrayVarP(&o.Define, "variable", "v", nil, "Variable of the script, as NAME=value; can be repeated")
+	flags.StringVar(&o.Variables, "variables", variablesAuto,
 		"Replace $(Name): auto (if the script or -v defines a variable), on (also from the environment) or off")
-	fl.StringVar(&o.Encoding, "encoding", "",
+	flags.StringVar(&o.Encoding, "encoding", "",
 		"Encoding or code page of a file that is not UTF-8 and has no byte order mark, such as windows-1252")
-	fl.StringVar(&o.Replica, "replica", "", "Replica to use; the primary by default")
-	fl.StringVarP(&o.Database, "database", "d", "", "Database to use; the default database of the login otherwise")
-	fl.BoolVar(&o.Outside, "outside", false, "Connect to the server itself, not inside its contained group")
-	fl.StringVar(&o.Login, "login", "sa", "Login name")
-	fl.StringVarP(&o.Output, "output", "o", "text", "Output format: text, csv or json")
-	fl.BoolVar(&o.ForSpreadsheet, "for-spreadsheet", false,
+	flags.StringVar(&o.Replica, "replica", "", "Replica to use; the primary by default")
+	flags.StringVarP(&o.Database, "database", "d", "", "Database to use; the default database of the login otherwise")
+	flags.BoolVar(&o.Outside, "outside", false, "Connect to the server itself, not inside its contained group")
+	flags.StringVar(&o.Login, "login", "sa", "Login name")
+	flags.StringVarP(&o.Output, "output", "o", "text", "Output format: text, csv or json")
+	flags.BoolVar(&o.ForSpreadsheet, "for-spreadsheet", false,
 		"With -o csv, put an apostrophe before each cell that a spreadsheet would run as a formula")
-	fl.DurationVar(&o.Timeout, "timeout", 0, "Time limit of one batch; 0 for no limit")
+	flags.DurationVar(&o.Timeout, "timeout", 0, "Time limit of one batch; 0 for no limit")
 	complete.Flag(cmd, "variables", variablesAuto, variablesOn, variablesOff)
 
 	return cmd
 }
 
-// Run connects and sends.
+// Run checks the flags and the script, connects, and runs the script or an interactive session.
 func (o *Options) Run(ctx context.Context) error {
-	switch format(o.Output) {
-	case formatText, formatCSV, formatJSON:
-	default:
-		return exit.Errorf(exit.Usage, "use text, csv or json", "unknown output format %q", o.Output)
-	}
-
-	if o.ForSpreadsheet && format(o.Output) != formatCSV {
-		return exit.Errorf(exit.Usage, "add -o csv", "--for-spreadsheet is only for CSV output")
-	}
-
-	if o.Encoding != "" {
-		if err := textfile.Known(o.Encoding); err != nil {
-			return exit.With(exit.Usage,
-				"use a name such as windows-1252, utf-16le or shift_jis, or a code page such as 850", err)
-		}
+	if err := o.validateFormatFlags(); err != nil {
+		return err
 	}
 
 	if err := o.defineVariables(); err != nil {
@@ -193,59 +181,100 @@ func (o *Options) Run(ctx context.Context) error {
 	return o.endSession(ctx, conn, s, err)
 }
 
-// findTarget finds the pod and the Secret of sa's password.
-func (o *Options) findTarget(
-	ctx context.Context,
-	c client.Client,
-	ns string,
-) (pod string, port int32, secret, key string, err error) {
-	var g v1alpha1.SQLServerAvailabilityGroup
-	err = c.Get(ctx, client.ObjectKey{Namespace: ns, Name: o.Name}, &g)
+// validateFormatFlags checks --output, --for-spreadsheet and --encoding.
+func (o *Options) validateFormatFlags() error {
+	switch format(o.Output) {
+	case formatText, formatCSV, formatJSON:
+	default:
+		return exit.Errorf(exit.Usage, "use text, csv or json", "unknown output format %q", o.Output)
+	}
+
+	if o.ForSpreadsheet && format(o.Output) != formatCSV {
+		return exit.Errorf(exit.Usage, "add -o csv", "--for-spreadsheet is only for CSV output")
+	}
+
+	if o.Encoding != "" {
+		if err := textfile.Known(o.Encoding); err != nil {
+			return exit.With(exit.Usage,
+				"use a name such as windows-1252, utf-16le or shift_jis, or a code page such as 850", err)
+		}
+	}
+
+	return nil
+}
+
+// target is the server to connect to, and the place of the password of its sa.
+type target struct {
+	pod         string
+	port        int32
+	saSecret    string
+	saSecretKey string
+}
+
+// findTarget returns the server of the group with the given name, or else of the instance with that name.
+func (o *Options) findTarget(ctx context.Context, c client.Client, namespace string) (target, error) {
+	name := client.ObjectKey{Namespace: namespace, Name: o.Name}
+
+	var group v1alpha1.SQLServerAvailabilityGroup
+	err := c.Get(ctx, name, &group)
 	switch {
 	case err == nil:
-		pod, o.contained = o.Replica, ag.Contained(g.Contained())
-		if pod == "" {
-			pod = g.Status.PrimaryReplica
-		}
-
-		if pod == "" {
-			return "", 0, "", "", exit.Errorf(exit.Refused,
-				fmt.Sprintf("choose one with --replica (%s), or wait: %s",
-					strings.Join(g.ReplicaNames(), ", "), o.Factory.Program().Command("status", o.Name, "-w")),
-				"%s has no primary now", o.Name)
-		}
-
-		if !slices.Contains(g.ReplicaNames(), pod) {
-			return "", 0, "", "", exit.Errorf(
-				exit.NotFound, "replicas: "+strings.Join(g.ReplicaNames(), ", "), "%s has no replica %s", o.Name, pod,
-			)
-		}
-
-		o.onSecondary = pod != g.Status.PrimaryReplica
-		secret, key = g.Spec.SAPasswordSecret(g.Name)
-
-		return pod, portOrDefault(g.Spec.Port), secret, key, nil
+		return o.chooseReplica(&group)
 	case meta.IsNoMatchError(err):
-		return "", 0, "", "", exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
+		return target{}, exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
 			"the operator is not installed in this cluster")
 	case !apierrors.IsNotFound(err):
-		return "", 0, "", "", fmt.Errorf("read %s: %w", o.Name, err)
+		return target{}, fmt.Errorf("read %s: %w", o.Name, err)
 	}
 
-	var i v1alpha1.SQLServerInstance
-	if err := c.Get(ctx, client.ObjectKey{Namespace: ns, Name: o.Name}, &i); err != nil {
+	var instance v1alpha1.SQLServerInstance
+	if err := c.Get(ctx, name, &instance); err != nil {
 		if apierrors.IsNotFound(err) {
-			return "", 0, "", "", exit.Errorf(exit.NotFound,
+			return target{}, exit.Errorf(exit.NotFound,
 				o.Factory.Program().Command("status")+" lists all groups and instances",
-				"there is no availability group or instance %s in namespace %s", o.Name, ns)
+				"there is no availability group or instance %s in namespace %s", o.Name, namespace)
 		}
 
-		return "", 0, "", "", fmt.Errorf("read %s: %w", o.Name, err)
+		return target{}, fmt.Errorf("read %s: %w", o.Name, err)
 	}
 
-	secret, key = i.Spec.SAPasswordSecret(i.Name)
+	secret, key := instance.Spec.SAPasswordSecret(instance.Name)
 
-	return i.Name + "-0", portOrDefault(i.Spec.Port), secret, key, nil
+	return target{
+		pod:         instance.Name + "-0",
+		port:        portOrDefault(instance.Spec.Port),
+		saSecret:    secret,
+		saSecretKey: key,
+	}, nil
+}
+
+// chooseReplica returns the replica of --replica, or else the primary. It records in o whether the group is contained
+// and whether the replica is a secondary, because the login depends on both.
+func (o *Options) chooseReplica(group *v1alpha1.SQLServerAvailabilityGroup) (target, error) {
+	o.contained = ag.Contained(group.Contained())
+
+	pod := o.Replica
+	if pod == "" {
+		pod = group.Status.PrimaryReplica
+	}
+
+	replicas := group.ReplicaNames()
+	if pod == "" {
+		hint := fmt.Sprintf("choose one with --replica (%s), or wait: %s",
+			strings.Join(replicas, ", "), o.Factory.Program().Command("status", o.Name, "-w"))
+
+		return target{}, exit.Errorf(exit.Refused, hint, "%s has no primary now", o.Name)
+	}
+
+	if !slices.Contains(replicas, pod) {
+		hint := "replicas: " + strings.Join(replicas, ", ")
+		return target{}, exit.Errorf(exit.NotFound, hint, "%s has no replica %s", o.Name, pod)
+	}
+
+	o.onSecondary = pod != group.Status.PrimaryReplica
+	secret, key := group.Spec.SAPasswordSecret(group.Name)
+
+	return target{pod: pod, port: portOrDefault(group.Spec.Port), saSecret: secret, saSecretKey: key}, nil
 }
 
 func portOrDefault(p int32) int32 {
@@ -256,6 +285,8 @@ func portOrDefault(p int32) int32 {
 	return p
 }
 
+// openConnection opens a tunnel to the server and logs in. It returns the connection, the name of the pod, and a
+// function that closes the connection and the tunnel.
 func (o *Options) openConnection(ctx context.Context) (mssql.Conn, string, func(), error) {
 	c, err := o.Factory.Client()
 	if err != nil {
@@ -267,17 +298,17 @@ func (o *Options) openConnection(ctx context.Context) (mssql.Conn, string, func(
 		return nil, "", nil, err
 	}
 
-	ns, _, err := o.Factory.Namespace()
+	namespace, _, err := o.Factory.Namespace()
 	if err != nil {
 		return nil, "", nil, err
 	}
 
-	pod, port, secret, key, err := o.findTarget(ctx, c, ns)
+	server, err := o.findTarget(ctx, c, namespace)
 	if err != nil {
 		return nil, "", nil, err
 	}
 
-	password, err := o.readPassword(ctx, c, ns, secret, key)
+	password, err := o.readPassword(ctx, c, namespace, server.saSecret, server.saSecretKey)
 	if err != nil {
 		return nil, "", nil, err
 	}
@@ -285,16 +316,16 @@ func (o *Options) openConnection(ctx context.Context) (mssql.Conn, string, func(
 	dialCtx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 
-	tun, err := cluster.OpenTunnel(dialCtx, config, ns, pod, port)
+	tunnel, err := cluster.OpenTunnel(dialCtx, config, namespace, server.pod, server.port)
 	if err != nil {
 		return nil, "", nil, err
 	}
 
 	// The tunnel ends on the pod's own loopback and is authenticated by the API server
 	// and the kubelet, so the server's certificate adds nothing here.
-	d := &mssql.Dialer{AppName: "kubectl mssql sql", LoginTimeout: 15 * time.Second}
+	dialer := &mssql.Dialer{AppName: "kubectl mssql sql", LoginTimeout: 15 * time.Second}
 
-	conn, err := d.Dial(dialCtx, tun.Addr(), mssql.Login{
+	conn, err := dialer.Dial(dialCtx, tunnel.Addr(), mssql.Login{
 		User:           o.Login,
 		Database:       o.loginDatabase(),
 		OwnDatabase:    o.usesDefaultDatabase(),
@@ -302,15 +333,16 @@ func (o *Options) openConnection(ctx context.Context) (mssql.Conn, string, func(
 		Password:       func(context.Context) (string, error) { return password, nil },
 	})
 	if err != nil {
-		tun.Close()
+		tunnel.Close()
 
 		return nil, "", nil, exit.With(
-			exit.Of(err), o.loginFailureHint(secret, err), fmt.Errorf("log in to %s as %s: %w", pod, o.Login, err),
+			exit.Of(err), o.loginFailureHint(server.saSecret, err),
+			fmt.Errorf("log in to %s as %s: %w", server.pod, o.Login, err),
 		)
 	}
 
-	return conn, pod, func() {
+	return conn, server.pod, func() {
 		_ = conn.Close() // the session ends with its tunnel in any case
-		tun.Close()
+		tunnel.Close()
 	}, nil
 }

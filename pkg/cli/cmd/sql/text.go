@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// widthSampleRows is how many rows decide the widths of the columns, and widest how long a value may be that counts. Later and
-// longer ones shift their own line only.
+// The first widthSampleRows rows decide the column widths, without values that are longer than maxColumnWidth.
+// A later or longer value that does not fit shifts only its own line.
 const (
 	widthSampleRows = 1000
 	maxColumnWidth  = 256
@@ -55,7 +55,8 @@ func (t *textWriter) Row(row []any) error {
 	return nil
 }
 
-// writeHeaderAndBufferedRows decides the widths and writes the head and the rows seen so far.
+// writeHeaderAndBufferedRows computes the column widths from the buffered rows, and writes the column names, a line of
+// dashes and those rows. Later rows are written at once.
 func (t *textWriter) writeHeaderAndBufferedRows() error {
 	t.widths = make([]int, len(t.columns))
 
@@ -84,7 +85,8 @@ func (t *textWriter) writeHeaderAndBufferedRows() error {
 	return nil
 }
 
-// writeIncompleteResult writes the rows of a result set that did not come to its end.
+// writeIncompleteResult writes the buffered rows of a result set that has not reached its end, so that they are not
+// lost and appear before the next output.
 func (t *textWriter) writeIncompleteResult() error {
 	if len(t.bufferedRows) == 0 {
 		return nil
@@ -95,6 +97,7 @@ func (t *textWriter) writeIncompleteResult() error {
 
 var breaksAsSpaces = strings.NewReplacer("\r\n", " ", "\n", " ", "\r", " ", "\t", " ")
 
+// formatCell returns a value as one line that is safe to print on a terminal.
 func formatCell(v any, c mssql.Column) string {
 	return iostreams.EscapeLine(breaksAsSpaces.Replace(formatValue(v, c)))
 }
@@ -107,7 +110,7 @@ func (t *textWriter) writeLine(row []any) error {
 			fill = strings.Repeat(" ", max(t.widths[i]-utf8.RuneCountInString(cell), 0)) + "  "
 		}
 
-		if v == nil { // NULL is no text that reads NULL
+		if v == nil { // Dimming tells NULL from the text "NULL".
 			cell = iostreams.Paint(t.streams.ColorOut(), iostreams.StyleDim, cell)
 		}
 
@@ -131,24 +134,25 @@ func (t *textWriter) End() error {
 
 func (t *textWriter) Affected(n int64) error { return t.writeRowCount(int(n), " affected") }
 
-func (t *textWriter) writeRowCount(n int, what string) error {
+func (t *textWriter) writeRowCount(n int, suffix string) error {
 	plural := "s"
 	if n == 1 {
 		plural = ""
 	}
 
-	fmt.Fprintf(t.out, "(%d row%s%s)\n", n, plural, what)
+	fmt.Fprintf(t.out, "(%d row%s%s)\n", n, plural, suffix)
 
 	return t.out.Flush()
 }
 
-// Notice keeps its place among the results: PRINT is output in a text.
+// Notice writes the text of PRINT to standard output, in order with the rows, because in text format it is part of
+// the output. Errors go to standard error.
 func (t *textWriter) Notice(n mssql.Notice) error {
 	if err := errors.Join(t.writeIncompleteResult(), t.out.Flush()); err != nil {
 		return err
 	}
 
-	if n.Class > 10 || n.Number == msgChangedDatabase || n.Number == msgChangedLanguage {
+	if n.Class > maxInfoSeverity || n.Number == msgChangedDatabase || n.Number == msgChangedLanguage {
 		return t.noticePrinter.Notice(n)
 	}
 

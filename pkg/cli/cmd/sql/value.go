@@ -12,10 +12,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// typeReal is the type with 32 bits, which arrive as 64.
+// typeReal is SQL Server's 32-bit floating-point type. The driver returns its values as float64.
 const typeReal = "REAL"
 
-// formatValue of one value as people read it; NULL is for the caller, an empty string is not NULL.
+// formatValue returns a value as text for people to read. It returns "NULL" for nil, so a caller that must tell NULL
+// from that text checks for nil itself.
 func formatValue(v any, c mssql.Column) string {
 	switch v := v.(type) {
 	case nil:
@@ -39,7 +40,8 @@ func formatValue(v any, c mssql.Column) string {
 	return fmt.Sprint(v)
 }
 
-// formatFloat writes a number without an exponent where encoding/json does, with the digits that its type has.
+// formatFloat formats a number with the precision of its SQL type. Like encoding/json, it uses an exponent only for
+// very small and very large numbers.
 func formatFloat(v float64, typ string) string {
 	bits := 64
 	format := byte('f')
@@ -55,9 +57,9 @@ func formatFloat(v float64, typ string) string {
 	return strconv.FormatFloat(v, format, -1, bits)
 }
 
-// timeLayout shows what a type has and nothing that it has not: a date has no time, only
-// datetimeoffset has a zone.
-func timeLayout(c mssql.Column, between rune) string {
+// timeLayout returns the layout that shows exactly the parts that the column's type has: a date has no time, and only
+// datetimeoffset has a zone. The separator stands between date and time.
+func timeLayout(c mssql.Column, separator rune) string {
 	const date = "2006-01-02"
 	switch c.Type {
 	case "DATE":
@@ -65,21 +67,22 @@ func timeLayout(c mssql.Column, between rune) string {
 	case "TIME":
 		return timeOfDayLayout(c.Scale)
 	case "DATETIMEOFFSET":
-		return date + string(between) + timeOfDayLayout(c.Scale) + "-07:00"
+		return date + string(separator) + timeOfDayLayout(c.Scale) + "-07:00"
 	case "DATETIME2", "SMALLDATETIME":
-		return date + string(between) + timeOfDayLayout(c.Scale)
+		return date + string(separator) + timeOfDayLayout(c.Scale)
 	case "DATETIME":
-		return date + string(between) + timeOfDayLayout(3)
+		return date + string(separator) + timeOfDayLayout(3)
 	}
 
-	return date + string(between) + "15:04:05.9999999" // a sql_variant does not tell its scale
+	return date + string(separator) + "15:04:05.9999999" // a sql_variant does not tell its scale
 }
 
+// timeOfDayLayout returns the layout of a time of day with scale digits after the seconds.
 func timeOfDayLayout(scale int) string {
 	return strings.TrimSuffix("15:04:05."+strings.Repeat("0", scale), ".")
 }
 
-// jsonValue is what encoding/json may write for a value.
+// jsonValue converts a value of a column to the value that encoding/json is to write for it.
 func jsonValue(v any, c mssql.Column) any {
 	switch v := v.(type) {
 	case []byte:

@@ -39,7 +39,7 @@ func (o *Options) defineVariables() error {
 	return nil
 }
 
-// lookUpEnvironment has the variables that sqlcmd sets for a session, and those of the process.
+// lookUpEnvironment returns the value of a variable that sqlcmd sets for a session, or else of an environment variable.
 func (o *Options) lookUpEnvironment(name string) (string, bool) {
 	switch name {
 	case "SQLCMDSERVER":
@@ -59,13 +59,14 @@ func (o *Options) isInEnvironment(name string) bool {
 	return ok
 }
 
-// collectUnexpandedWarnings collects a warning for each name that stays text although sqlcmd takes it from the environment.
+// collectUnexpandedWarnings makes v record one warning for each $(Name) that stays plain text although sqlcmd would
+// take it from the environment. The returned list grows while v expands text; at returns the current place.
 func (o *Options) collectUnexpandedWarnings(v *sqlcmd.Variables, at func() string) *[]string {
 	var warnings []string
-	told := map[string]bool{}
+	warned := map[string]bool{}
 	v.Kept = func(name string) {
-		if !told[name] && o.isInEnvironment(name) {
-			told[name] = true
+		if !warned[name] && o.isInEnvironment(name) {
+			warned[name] = true
 			warnings = append(warnings, fmt.Sprintf("%s: $(%s) is sent as text although the environment has that "+
 				"variable; --variables=on inserts its value, and --variables=off hides this warning", at(), name))
 		}
@@ -80,7 +81,7 @@ func (o *Options) printWarnings(warnings []string) {
 	}
 }
 
-// undefinedHint returns what else helps if err is an undefined variable, or "".
+// undefinedHint returns an addition to the hint if err is about an undefined variable, or "".
 func (o *Options) undefinedHint(err error) string {
 	e, ok := errors.AsType[*sqlcmd.UndefinedError](err)
 	switch {
