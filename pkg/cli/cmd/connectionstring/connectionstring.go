@@ -45,7 +45,7 @@ Applications in the cluster need no string if they mount the connection Secret, 
 		Args: arguments.OneName("group or instance"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
-			return o.run(cmd.Context())
+			return o.printConnectionString(cmd.Context())
 		},
 	}
 	o.AddTo(cmd)
@@ -55,7 +55,7 @@ Applications in the cluster need no string if they mount the connection Secret, 
 	return cmd
 }
 
-func (o *options) run(ctx context.Context) error {
+func (o *options) printConnectionString(ctx context.Context) error {
 	driver, route, err := o.Open(ctx, &o.Call)
 	if err != nil {
 		return err
@@ -82,7 +82,7 @@ func (o *options) run(ctx context.Context) error {
 		return c.Print(o.Streams, driver)
 	}
 
-	pod, err := o.try(ctx, c, route)
+	pod, err := o.tryLogin(ctx, c, route)
 	if err != nil {
 		return err
 	}
@@ -92,8 +92,8 @@ func (o *options) run(ctx context.Context) error {
 	return c.Print(o.Streams, driver)
 }
 
-// try logs in where the Service leads to now.
-func (o *options) try(ctx context.Context, c *connection.Connection, route connection.Route) (pod string, err error) {
+// tryLogin logs in where the Service leads to now.
+func (o *options) tryLogin(ctx context.Context, c *connection.Connection, route connection.Route) (pod string, err error) {
 	config, err := o.Factory.RESTConfig()
 	if err != nil {
 		return "", err

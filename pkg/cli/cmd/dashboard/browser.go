@@ -8,9 +8,9 @@ import (
 	"runtime"
 )
 
-// browse starts the user's browser, and does not wait for it. The browser outlives the dashboard.
-func browse(ctx context.Context, address string) error {
-	words, err := opener(runtime.GOOS, os.Getenv)
+// openBrowser starts the user's browser, and does not wait for it. The browser outlives the dashboard.
+func openBrowser(ctx context.Context, address string) error {
+	words, err := browserCommand(runtime.GOOS, os.Getenv)
 	if err != nil {
 		return err
 	}
@@ -27,8 +27,8 @@ func browse(ctx context.Context, address string) error {
 	return nil
 }
 
-// opener returns the command that opens an address.
-func opener(system string, env func(string) string) ([]string, error) {
+// browserCommand returns the command that opens an address.
+func browserCommand(system string, env func(string) string) ([]string, error) {
 	switch {
 	case system == "darwin":
 		return []string{"open"}, nil

@@ -30,11 +30,11 @@ type Factory interface {
 
 // options of one call.
 type options struct {
-	factory   Factory
-	streams   *iostreams.IOStreams
-	name      string
-	all, open bool
-	port      int
+	factory             Factory
+	streams             *iostreams.IOStreams
+	name                string
+	allNamespaces, open bool
+	port                int
 	// portChosen is true if the user has set --port, so that no other port will do.
 	portChosen bool
 }
@@ -67,17 +67,17 @@ The address goes to standard output. Its token lets anyone on this machine see t
 
 			o.portChosen = cmd.Flags().Changed("port")
 
-			return o.run(cmd.Context())
+			return o.serveDashboard(cmd.Context())
 		},
 	}
-	cmd.Flags().BoolVarP(&o.all, "all-namespaces", "A", false, "Show the groups and instances of all namespaces")
+	cmd.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "Show the groups and instances of all namespaces")
 	cmd.Flags().IntVar(&o.port, "port", defaultPort, "Listen on this port of 127.0.0.1; 0 for a free one")
 	cmd.Flags().BoolVar(&o.open, "open", true, "Open the address in the default browser")
 
 	return cmd
 }
 
-func (o *options) run(ctx context.Context) error {
+func (o *options) serveDashboard(ctx context.Context) error {
 	if o.port < 0 || o.port > 65535 {
 		return exit.Errorf(exit.Usage, "", "--port must be between 0 and 65535, got %d", o.port)
 	}
@@ -87,18 +87,18 @@ func (o *options) run(ctx context.Context) error {
 		return err
 	}
 
-	if err := o.check(ctx, c); err != nil {
+	if err := o.checkFirstPage(ctx, c); err != nil {
 		return err
 	}
 
-	l, err := o.listen(ctx)
+	l, err := o.listenOnLoopback(ctx)
 	if err != nil {
 		return err
 	}
 
-	site := pages(c)
+	site := newSite(c)
 	site.Context, site.Self = o.factory.Pinned()
-	if !o.all {
+	if !o.allNamespaces {
 		site.Namespace = c.Namespace
 	}
 
@@ -109,7 +109,7 @@ func (o *options) run(ctx context.Context) error {
 	fmt.Fprintln(o.streams.Out, server.Address(path))
 
 	if o.open {
-		if err := browse(ctx, server.AddressOnce(path)); err != nil {
+		if err := openBrowser(ctx, server.AddressOnce(path)); err != nil {
 			fmt.Fprintf(o.streams.ErrOut, "%s cannot start a browser, so open the address manually: %v\n",
 				o.streams.Mark(iostreams.MarkWarn), err)
 		}
@@ -118,17 +118,17 @@ func (o *options) run(ctx context.Context) error {
 	return server.Serve(l)
 }
 
-// check fails in the terminal, with the errors of status, if the first page would have nothing to show.
-func (o *options) check(ctx context.Context, c *status.Collector) error {
+// checkFirstPage fails in the terminal, with the errors of status, if the first page would have nothing to show.
+func (o *options) checkFirstPage(ctx context.Context, c *status.Collector) error {
 	if o.name != "" {
 		return c.Exists(ctx, o.name)
 	}
 
-	return c.Listable(ctx, o.all)
+	return c.Listable(ctx, o.allNamespaces)
 }
 
-// listen takes a free port if the default one is in use, for example by the dashboard of another cluster.
-func (o *options) listen(ctx context.Context) (net.Listener, error) {
+// listenOnLoopback takes a free port if the default one is in use, for example by the dashboard of another cluster.
+func (o *options) listenOnLoopback(ctx context.Context) (net.Listener, error) {
 	on := func(port int) (net.Listener, error) {
 		return (&net.ListenConfig{}).Listen(ctx, "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 	}

@@ -149,7 +149,7 @@ func TestDashboard_FailsInTheTerminal(t *testing.T) {
 	}
 
 	s, _, _, errOut := iostreams.Test()
-	l, err := (&options{streams: s, port: taken.Addr().(*net.TCPAddr).Port}).listen(t.Context())
+	l, err := (&options{streams: s, port: taken.Addr().(*net.TCPAddr).Port}).listenOnLoopback(t.Context())
 	if err != nil || !strings.Contains(errOut.String(), "port "+port+" is not available") {
 		t.Fatalf("a default port that is in use gives %v and %q", err, errOut)
 	}
@@ -160,11 +160,11 @@ func TestDashboard_FailsInTheTerminal(t *testing.T) {
 func TestOpener_StartsNoBrowserInATerminal(t *testing.T) {
 	t.Parallel()
 
-	if words, err := opener("linux", func(string) string { return "" }); err == nil {
+	if words, err := browserCommand("linux", func(string) string { return "" }); err == nil {
 		t.Errorf("without a display: %q", words)
 	}
 
-	if words, _ := opener("linux", func(name string) string {
+	if words, _ := browserCommand("linux", func(name string) string {
 		return map[string]string{"DISPLAY": ":0"}[name]
 	}); !slices.Equal(words, []string{"xdg-open"}) {
 		t.Errorf("with a display: %q", words)

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web/restorable"
 )
 
-// pages returns a site with all pages, in the order of the navigation.
-func pages(c *status.Collector) web.Site {
+// newSite returns a site with all pages, in the order of the navigation.
+func newSite(c *status.Collector) web.Site {
 	return web.Site{
 		Fleet: overview.Fleet(c),
 		Pages: []web.Page{overview.Group(c), history.Page(c), restorable.Page(c), load.Page(c)},

@@ -109,20 +109,20 @@ func (o *Options) Run(ctx context.Context) error {
 		return err
 	}
 
-	d, err := o.look(ctx, c, ns)
+	d, err := o.listEvents(ctx, c, ns)
 	if err != nil {
 		return err
 	}
 
-	if err := o.write(d); err != nil || !o.Watch {
+	if err := o.printEvents(d); err != nil || !o.Watch {
 		return err
 	}
 
-	return o.follow(ctx, c, ns, d)
+	return o.watchEvents(ctx, c, ns, d)
 }
 
-// follow prints what is new at each look; a look that fails is told once.
-func (o *Options) follow(ctx context.Context, c client.Client, ns string, last Document) error {
+// watchEvents prints what is new at each look; a look that fails is told once.
+func (o *Options) watchEvents(ctx context.Context, c client.Client, ns string, last Document) error {
 	if o.Timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, o.Timeout)
@@ -153,7 +153,7 @@ func (o *Options) follow(ctx context.Context, c client.Client, ns string, last D
 		case <-ticker.C():
 		}
 
-		d, err := o.look(ctx, c, ns)
+		d, err := o.listEvents(ctx, c, ns)
 		if err != nil {
 			if ctx.Err() == nil && err.Error() != failed {
 				fmt.Fprintf(o.Streams.ErrOut, "Not available  %v\n", err)
@@ -171,14 +171,14 @@ func (o *Options) follow(ctx context.Context, c client.Client, ns string, last D
 			continue
 		}
 
-		if err := o.write(d); err != nil {
+		if err := o.printEvents(d); err != nil {
 			return err
 		}
 	}
 }
 
-// look lists the events of the namespace and of the operator's.
-func (o *Options) look(ctx context.Context, c client.Client, ns string) (Document, error) {
+// listEvents lists the events of the namespace and of the operator's.
+func (o *Options) listEvents(ctx context.Context, c client.Client, ns string) (Document, error) {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
 
@@ -215,7 +215,7 @@ func (o *Options) look(ctx context.Context, c client.Client, ns string) (Documen
 	return d, nil
 }
 
-func (o *Options) write(d Document) error {
+func (o *Options) printEvents(d Document) error {
 	s := o.Streams
 	if !o.Output.Text() {
 		var names []string
@@ -244,7 +244,7 @@ func (o *Options) write(d Document) error {
 
 	var b strings.Builder
 	for _, e := range d.Items {
-		b.WriteString(o.line(e, width))
+		b.WriteString(o.formatEvent(e, width))
 	}
 
 	_, err := io.WriteString(s.Out, iostreams.Wrap(s.Plain(b.String()), s.Width, ""))
@@ -252,7 +252,7 @@ func (o *Options) write(d Document) error {
 	return err
 }
 
-func (o *Options) line(e cluster.Event, width int) string {
+func (o *Options) formatEvent(e cluster.Event, width int) string {
 	on := o.Streams.ColorOut()
 	kind := fmt.Sprintf("%-7s", e.Type)
 	if e.Type == corev1.EventTypeWarning {

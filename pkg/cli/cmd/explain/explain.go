@@ -42,28 +42,28 @@ func New(name string, s *iostreams.IOStreams) *cobra.Command {
 
   # all codes
   %[1]s explain`, name),
-		Args:              oneSubject,
-		ValidArgsFunction: complete,
+		Args:              validateArgs,
+		ValidArgsFunction: completeCodes,
 		RunE: func(_ *cobra.Command, args []string) error {
 			if err := out.Validate(); err != nil {
 				return err
 			}
 
 			if len(args) == 0 {
-				return run(name, s, out, reasons.All(), true)
+				return printEntries(name, s, out, reasons.All(), true)
 			}
 
 			what := strings.Join(args, " ")
 			if strings.EqualFold(what, "Msg") {
-				return run(name, s, out, reasons.ServerErrors(), true)
+				return printEntries(name, s, out, reasons.ServerErrors(), true)
 			}
 
-			entries, err := find(name, what)
+			entries, err := findEntries(name, what)
 			if err != nil {
 				return err
 			}
 
-			return run(name, s, out, entries, false)
+			return printEntries(name, s, out, entries, false)
 		},
 	}
 	out.AddTo(cmd)
@@ -71,8 +71,8 @@ func New(name string, s *iostreams.IOStreams) *cobra.Command {
 	return cmd
 }
 
-// oneSubject also accepts an error of SQL Server that was pasted without quotes.
-func oneSubject(cmd *cobra.Command, args []string) error {
+// validateArgs also accepts an error of SQL Server that was pasted without quotes.
+func validateArgs(cmd *cobra.Command, args []string) error {
 	if _, ok := reasons.ServerErrorNumber(strings.Join(args, " ")); ok {
 		return nil
 	}
@@ -80,9 +80,9 @@ func oneSubject(cmd *cobra.Command, args []string) error {
 	return arguments.Between(0, 1, "code, reason, rule or error number")(cmd, args)
 }
 
-// find returns two entries for a bare number that is both a code and an error of SQL Server, such as
+// findEntries returns two entries for a bare number that is both a code and an error of SQL Server, such as
 // 9002. The code is first.
-func find(name, what string) (entries []reasons.Entry, _ error) {
+func findEntries(name, what string) (entries []reasons.Entry, _ error) {
 	if e, ok := reasons.Find(what); ok {
 		entries = append(entries, e)
 	}
@@ -110,7 +110,7 @@ func find(name, what string) (entries []reasons.Entry, _ error) {
 	return nil, exit.Errorf(exit.NotFound, hint, "there is no code, reason or rule %q", what)
 }
 
-func complete(_ *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+func completeCodes(_ *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	if len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
@@ -134,7 +134,7 @@ func complete(_ *cobra.Command, args []string, prefix string) ([]cobra.Completio
 	return words, cobra.ShellCompDirectiveNoFileComp
 }
 
-func run(name string, s *iostreams.IOStreams, out *ui.Output, entries []reasons.Entry, list bool) error {
+func printEntries(name string, s *iostreams.IOStreams, out *ui.Output, entries []reasons.Entry, list bool) error {
 	if !out.Text() {
 		names := make([]string, 0, len(entries))
 		for _, e := range entries {
@@ -171,7 +171,7 @@ func run(name string, s *iostreams.IOStreams, out *ui.Output, entries []reasons.
 				b.WriteString("\n")
 			}
 
-			one(&b, s, e)
+			writeExplanation(&b, s, e)
 		}
 	}
 
@@ -180,7 +180,7 @@ func run(name string, s *iostreams.IOStreams, out *ui.Output, entries []reasons.
 	return err
 }
 
-func one(b *strings.Builder, s *iostreams.IOStreams, e reasons.Entry) {
+func writeExplanation(b *strings.Builder, s *iostreams.IOStreams, e reasons.Entry) {
 	fmt.Fprintf(b, "%s  %s\n%s\n\n%s\n", iostreams.Paint(s.ColorOut(), iostreams.StyleBold, e.Code), e.Name,
 		iostreams.Paint(s.ColorOut(), iostreams.StyleBold, e.Title), iostreams.Wrap(e.Summary, s.Width, ""))
 

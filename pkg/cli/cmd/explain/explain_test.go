@@ -101,7 +101,7 @@ func TestCompletion_OffersCodesReasonsAndRules(t *testing.T) {
 	t.Parallel()
 
 	for prefix, want := range map[string]string{"MSSQL200": "MSSQL2001", "NoSafe": "NoSafeCandidate", "r1": "R12"} {
-		words, _ := complete(nil, nil, prefix)
+		words, _ := completeCodes(nil, nil, prefix)
 		found := false
 		for _, w := range words {
 			found = found || strings.HasPrefix(w, want+"\t")

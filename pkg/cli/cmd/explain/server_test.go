@@ -30,7 +30,7 @@ func TestErrorsOfSQLServer_AreExplained(t *testing.T) {
 			}
 		}
 
-		words, _ := complete(nil, nil, number[:2])
+		words, _ := completeCodes(nil, nil, number[:2])
 		if !strings.Contains(list, "Msg "+number+" ") ||
 			!slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(w, number+"\t") }) {
 			t.Errorf("%s is not listed, or not completed: %v", number, words)

@@ -114,10 +114,10 @@ func (o *Options) Run(ctx context.Context) error {
 		return o.Output.Write(o.Streams.Out, d, false, names...)
 	}
 
-	return o.text(o.Streams.Out, d)
+	return o.printText(o.Streams.Out, d)
 }
 
-func (o *Options) text(w io.Writer, d rolechanges.Document) error {
+func (o *Options) printText(w io.Writer, d rolechanges.Document) error {
 	s := o.Streams
 	if len(d.Items)+len(d.Outages) == 0 {
 		fmt.Fprintf(s.ErrOut, "No role changes of %s are recorded.\n", d.Name)
@@ -152,7 +152,7 @@ func (o *Options) text(w io.Writer, d rolechanges.Document) error {
 	for i := len(d.Items) - 1; i >= 0; i-- {
 		x := d.Items[i]
 		grid.Rows = append(grid.Rows, []string{
-			when(x),
+			formatChangeTime(x),
 			cmp.Or(x.KindWord(), "-"),
 			cmp.Or(x.From, "-"),
 			cmp.Or(x.To, "-"),
@@ -168,12 +168,12 @@ func (o *Options) text(w io.Writer, d rolechanges.Document) error {
 		b.WriteString(grid.String())
 	} else {
 		for i := len(d.Items) - 1; i >= 0; i-- {
-			o.change(&b, d.Items[i], paint)
+			o.writeChangeWithSteps(&b, d.Items[i], paint)
 		}
 	}
 
 	if len(d.Outages) > 0 {
-		b.WriteString("\n" + outages(d.Outages, width))
+		b.WriteString("\n" + formatOutages(d.Outages, width))
 	}
 
 	_, err := io.WriteString(w, iostreams.Wrap(s.Plain(b.String()), width, ""))
@@ -181,8 +181,8 @@ func (o *Options) text(w io.Writer, d rolechanges.Document) error {
 	return err
 }
 
-// outages is their table, newest last.
-func outages(list []rolechanges.Outage, width int) string {
+// formatOutages is their table, newest last.
+func formatOutages(list []rolechanges.Outage, width int) string {
 	grid := ui.Table{
 		Header: []string{"WRITES DOWN SINCE", "FOR", "WHY"},
 		Right:  []string{"FOR"},
@@ -201,7 +201,7 @@ func outages(list []rolechanges.Outage, width int) string {
 	return grid.String()
 }
 
-func (o *Options) change(b *strings.Builder, x rolechanges.Change, paint func(iostreams.Style, string) string) {
+func (o *Options) writeChangeWithSteps(b *strings.Builder, x rolechanges.Change, paint func(iostreams.Style, string) string) {
 	if b.Len() > 0 {
 		b.WriteString("\n")
 	}
@@ -209,7 +209,7 @@ func (o *Options) change(b *strings.Builder, x rolechanges.Change, paint func(io
 	fmt.Fprintf(
 		b,
 		"%s  %s  %s -> %s  %s\n",
-		when(x),
+		formatChangeTime(x),
 		paint(iostreams.StyleBold, status.Kind(x.Kind)),
 		cmp.Or(x.From, "none"),
 		cmp.Or(x.To, "-"),
@@ -225,7 +225,7 @@ func (o *Options) change(b *strings.Builder, x rolechanges.Change, paint func(io
 	}
 }
 
-func when(x rolechanges.Change) string {
+func formatChangeTime(x rolechanges.Change) string {
 	t := x.Started
 	if t == nil {
 		t = x.Completed

@@ -19,7 +19,7 @@ func TestPrint_KeepsItsColorsAndEscapesTheLine(t *testing.T) {
 		s.Color = iostreams.ColorAlways
 		s.EscapeOutput()
 
-		newPrinter(&Options{Streams: s}, nil).print(Parse("demo-0", raw))
+		newPrinter(&Options{Streams: s}, nil).printLine(Parse("demo-0", raw))
 
 		if out.String() != source+want+"\n" {
 			t.Errorf("%q became %q", raw, out)

@@ -31,7 +31,7 @@ func Parse(source, raw string) Line {
 		}
 	}
 
-	m, msg := document(l.Text)
+	m, msg := parseJSONLine(l.Text)
 	if m == nil {
 		l.Server = true
 		return l
@@ -68,8 +68,8 @@ func Parse(source, raw string) Line {
 	return l
 }
 
-// document is a JSON line with a message; nil for anything else.
-func document(text string) (m map[string]any, msg string) {
+// parseJSONLine is a JSON line with a message; nil for anything else.
+func parseJSONLine(text string) (m map[string]any, msg string) {
 	if !strings.HasPrefix(text, "{") || json.Unmarshal([]byte(text), &m) != nil {
 		return nil, ""
 	}
@@ -82,8 +82,8 @@ func document(text string) (m map[string]any, msg string) {
 	return m, msg
 }
 
-// severity orders levels; a line without one is information.
-func severity(level string) int {
+// severityRank orders levels; a line without one is information.
+func severityRank(level string) int {
 	switch level {
 	case "error", "fatal", "dpanic", "panic":
 		return 3
@@ -97,36 +97,36 @@ func severity(level string) int {
 }
 
 // Keep tells whether a line passes --level.
-func Keep(l Line, least string) bool { return severity(l.Level) >= severity(least) }
+func Keep(l Line, least string) bool { return severityRank(l.Level) >= severityRank(least) }
 
 // classifier gives lines of SQL Server's error log a level: one line names an error
 // number and a severity, and the next one of the same session is its text.
-type classifier struct{ session string }
+type classifier struct{ errorSession string }
 
 // errorLine: severities from 11 on are errors (those below are information).
-const leastErrorSeverity = 11
+const minErrorSeverity = 11
 
-func (c *classifier) classify(l Line, pattern *regexp.Regexp) Line {
+func (c *classifier) assignLevel(l Line, pattern *regexp.Regexp) Line {
 	if !l.Server {
 		return l
 	}
 
 	session := sessionOf(l.Text)
 	if m := pattern.FindStringSubmatch(l.Text); m != nil {
-		c.session = ""
-		if n, err := strconv.Atoi(m[1]); err == nil && n >= leastErrorSeverity {
+		c.errorSession = ""
+		if n, err := strconv.Atoi(m[1]); err == nil && n >= minErrorSeverity {
 			l.Level = "error"
-			c.session = session
+			c.errorSession = session
 		}
 
 		return l
 	}
 
-	if c.session != "" && c.session == session {
+	if c.errorSession != "" && c.errorSession == session {
 		l.Level = "error"
 	}
 
-	c.session = ""
+	c.errorSession = ""
 
 	return l
 }
@@ -166,7 +166,7 @@ func Concerns(raw, namespace, name string, replicas ...string) bool {
 		return false
 	}
 
-	m, _ := document(strings.TrimRight(raw[at:], "\r\n"))
+	m, _ := parseJSONLine(strings.TrimRight(raw[at:], "\r\n"))
 	if m == nil {
 		return false
 	}
@@ -175,7 +175,7 @@ func Concerns(raw, namespace, name string, replicas ...string) bool {
 		return false
 	}
 
-	return mentions(m, func(s string) bool {
+	return containsValue(m, func(s string) bool {
 		if s == name ||
 			s == namespace+"/"+name ||
 			slices.Contains(replicas, s) ||
@@ -185,28 +185,28 @@ func Concerns(raw, namespace, name string, replicas ...string) bool {
 
 		rest, ok := strings.CutPrefix(s, name+"-")
 
-		return ok && len(replicas) == 0 && number(rest)
+		return ok && len(replicas) == 0 && isOrdinal(rest)
 	})
 }
 
-func number(s string) bool {
+func isOrdinal(s string) bool {
 	_, err := strconv.ParseUint(s, 10, 16)
 	return err == nil
 }
 
-func mentions(v any, is func(string) bool) bool {
+func containsValue(v any, is func(string) bool) bool {
 	switch v := v.(type) {
 	case string:
 		return is(v)
 	case map[string]any:
 		for k, x := range v {
-			if k != "msg" && mentions(x, is) {
+			if k != "msg" && containsValue(x, is) {
 				return true
 			}
 		}
 	case []any:
 		for _, x := range v {
-			if mentions(x, is) {
+			if containsValue(x, is) {
 				return true
 			}
 		}

@@ -89,20 +89,22 @@ only the latter. With -f, restarted containers and new replicas are followed too
 // stream is one container's log.
 type stream struct {
 	namespace, pod, container, source string
-	// run changes when the pod is recreated.
-	run      string
-	operator bool
+	// podUID changes when the pod is recreated.
+	podUID     string
+	isOperator bool
 }
 
-func (s stream) key() string { return s.namespace + "/" + s.pod + "/" + s.container + "/" + s.run }
+func (s stream) uniqueKey() string {
+	return s.namespace + "/" + s.pod + "/" + s.container + "/" + s.podUID
+}
 
-// found is what find saw.
-type found struct {
+// logSources is what find saw.
+type logSources struct {
 	streams  []stream
 	replicas []string
 }
 
-func (o *Options) validate() error {
+func (o *Options) validateFlags() error {
 	switch o.Level {
 	case "debug", "info", "warn", "error":
 	default:
@@ -123,7 +125,7 @@ func (o *Options) validate() error {
 
 // Run collects the streams and prints them.
 func (o *Options) Run(ctx context.Context) error {
-	if err := o.validate(); err != nil {
+	if err := o.validateFlags(); err != nil {
 		return err
 	}
 
@@ -150,26 +152,26 @@ func (o *Options) Run(ctx context.Context) error {
 		return err
 	}
 
-	seen, err := o.find(ctx, c, ns)
+	seen, err := o.findStreams(ctx, c, ns)
 	if err != nil {
 		return err
 	}
 
-	r := &reader{o: o, client: cs, namespace: ns, replicas: seen.replicas, pattern: errorPattern()}
+	r := &reader{options: o, client: cs, namespace: ns, replicas: seen.replicas, errorPattern: errorPattern()}
 	p := newPrinter(o, seen.streams)
 	if !o.Follow {
-		_, err := o.once(ctx, r, seen.streams, p)
+		_, err := o.printExisting(ctx, r, seen.streams, p)
 		return err
 	}
 
-	return o.follow(ctx, r, seen.streams, p, func(ctx context.Context) ([]stream, error) {
-		again, err := o.find(ctx, c, ns)
+	return o.followStreams(ctx, r, seen.streams, p, func(ctx context.Context) ([]stream, error) {
+		again, err := o.findStreams(ctx, c, ns)
 		return again.streams, err
 	})
 }
 
-// find lists the containers of the group or instance, and the operator's.
-func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, error) {
+// findStreams lists the containers of the group or instance, and the operator's.
+func (o *Options) findStreams(ctx context.Context, c client.Client, ns string) (logSources, error) {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
 
@@ -178,20 +180,20 @@ func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, 
 		v1alpha1.LabelInstance:  o.Name,
 		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 	}); err != nil {
-		return found{}, fmt.Errorf("list the pods of %s: %w", o.Name, err)
+		return logSources{}, fmt.Errorf("list the pods of %s: %w", o.Name, err)
 	}
 
-	var out found
+	var out logSources
 	for i := range pods.Items {
 		p := &pods.Items[i]
 		out.replicas = append(out.replicas, p.Name)
 		if o.Replica == "" || p.Name == o.Replica {
-			out.streams = append(out.streams, containers(p)...)
+			out.streams = append(out.streams, containerStreams(p)...)
 		}
 	}
 
 	if len(out.replicas) == 0 {
-		return found{}, exit.Errorf(exit.NotFound,
+		return logSources{}, exit.Errorf(exit.NotFound,
 			o.Factory.Program().Command("list")+" shows all groups and instances",
 			"%s has no pods in namespace %s", o.Name, ns)
 	}
@@ -199,7 +201,7 @@ func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, 
 	slices.Sort(out.replicas)
 
 	if len(out.streams) == 0 {
-		return found{}, exit.Errorf(
+		return logSources{}, exit.Errorf(
 			exit.NotFound, "replicas: "+strings.Join(out.replicas, ", "), "%s has no replica %s", o.Name, o.Replica,
 		)
 	}
@@ -221,19 +223,19 @@ func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, 
 			return out, nil
 		}
 
-		return found{}, fmt.Errorf("list the operator's pods: %w", err)
+		return logSources{}, fmt.Errorf("list the operator's pods: %w", err)
 	}
 
 	for i := range ops {
 		p := &ops[i]
 		if len(p.Spec.Containers) > 0 {
 			out.streams = append(out.streams, stream{
-				namespace: p.Namespace,
-				pod:       p.Name,
-				container: p.Spec.Containers[0].Name,
-				source:    "operator",
-				run:       string(p.UID),
-				operator:  true,
+				namespace:  p.Namespace,
+				pod:        p.Name,
+				container:  p.Spec.Containers[0].Name,
+				source:     "operator",
+				podUID:     string(p.UID),
+				isOperator: true,
 			})
 		}
 	}
@@ -241,8 +243,8 @@ func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, 
 	return out, nil
 }
 
-// containers of a pod: the server first, then the others by their names.
-func containers(p *corev1.Pod) []stream {
+// containerStreams of a pod: the server first, then the others by their names.
+func containerStreams(p *corev1.Pod) []stream {
 	out := []stream{}
 	for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
 		s := stream{
@@ -250,7 +252,7 @@ func containers(p *corev1.Pod) []stream {
 			pod:       p.Name,
 			container: c.Name,
 			source:    p.Name + "/" + c.Name,
-			run:       string(p.UID),
+			podUID:    string(p.UID),
 		}
 		if c.Name == v1alpha1.ContainerName {
 			s.source = p.Name
@@ -265,7 +267,7 @@ func containers(p *corev1.Pod) []stream {
 			pod:       p.Name,
 			container: v1alpha1.ContainerName,
 			source:    p.Name,
-			run:       string(p.UID),
+			podUID:    string(p.UID),
 		})
 	}
 

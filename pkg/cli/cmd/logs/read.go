@@ -23,38 +23,38 @@ import (
 // Pauses of a follower: before a log that ended is opened again, and between looks for
 // new pods.
 const (
-	reopenAfter = time.Second
-	findAgain   = 5 * time.Second
+	reopenDelay         = time.Second
+	findStreamsInterval = 5 * time.Second
 )
 
 // reader gives the lines of streams that pass the filters.
 type reader struct {
-	o         *Options
-	client    kubernetes.Interface
-	namespace string
-	replicas  []string
-	pattern   *regexp.Regexp
+	options     *Options
+	client       kubernetes.Interface
+	namespace    string
+	replicas     []string
+	errorPattern *regexp.Regexp
 }
 
-func (r *reader) options(s stream, follow bool, after time.Time) *corev1.PodLogOptions {
+func (r *reader) logOptions(s stream, follow bool, after time.Time) *corev1.PodLogOptions {
 	opts := &corev1.PodLogOptions{
 		Container:  s.container,
 		Follow:     follow,
 		Timestamps: true,
-		Previous:   r.o.Previous && !s.operator,
+		Previous:   r.options.Previous && !s.isOperator,
 	}
 	switch {
 	case !after.IsZero():
 		t := metav1.NewTime(after.Truncate(time.Second))
 		opts.SinceTime = &t
 	default:
-		if r.o.Since > 0 {
-			sec := int64(max(r.o.Since/time.Second, 1))
+		if r.options.Since > 0 {
+			sec := int64(max(r.options.Since/time.Second, 1))
 			opts.SinceSeconds = &sec
 		}
 
-		if r.o.Tail >= 0 {
-			tail := r.o.Tail
+		if r.options.Tail >= 0 {
+			tail := r.options.Tail
 			opts.TailLines = &tail
 		}
 	}
@@ -62,9 +62,9 @@ func (r *reader) options(s stream, follow bool, after time.Time) *corev1.PodLogO
 	return opts
 }
 
-// read gives every line after the instant until the log ends.
-func (r *reader) read(ctx context.Context, s stream, follow bool, after time.Time, each func(Line)) error {
-	body, err := r.client.CoreV1().Pods(s.namespace).GetLogs(s.pod, r.options(s, follow, after)).Stream(ctx)
+// readLines gives every line after the instant until the log ends.
+func (r *reader) readLines(ctx context.Context, s stream, follow bool, after time.Time, each func(Line)) error {
+	body, err := r.client.CoreV1().Pods(s.namespace).GetLogs(s.pod, r.logOptions(s, follow, after)).Stream(ctx)
 	if err != nil {
 		return fmt.Errorf("%s: %w", s.source, err)
 	}
@@ -76,7 +76,7 @@ func (r *reader) read(ctx context.Context, s stream, follow bool, after time.Tim
 	for {
 		raw, err := br.ReadString('\n')
 		if raw != "" {
-			if l := c.classify(Parse(s.source, raw), r.pattern); r.keep(s, l, raw) &&
+			if l := c.assignLevel(Parse(s.source, raw), r.errorPattern); r.passesFilters(s, l, raw) &&
 				(after.IsZero() || l.At.After(after)) {
 				each(l)
 			}
@@ -92,29 +92,29 @@ func (r *reader) read(ctx context.Context, s stream, follow bool, after time.Tim
 	}
 }
 
-func (r *reader) keep(s stream, l Line, raw string) bool {
+func (r *reader) passesFilters(s stream, l Line, raw string) bool {
 	switch {
-	case s.operator && !Concerns(raw, r.namespace, r.o.Name, r.replicas...):
+	case s.isOperator && !Concerns(raw, r.namespace, r.options.Name, r.replicas...):
 		return false
-	case r.o.ErrorLog && !l.Server:
+	case r.options.ErrorLog && !l.Server:
 		return false
 	}
 
-	return Keep(l, r.o.Level)
+	return Keep(l, r.options.Level)
 }
 
-// nothing tells an error that only means that there is no log yet, or none any more.
-func nothing(err error) bool { return apierrors.IsNotFound(err) || apierrors.IsBadRequest(err) }
+// isLogMissing tells an error that only means that there is no log yet, or none any more.
+func isLogMissing(err error) bool { return apierrors.IsNotFound(err) || apierrors.IsBadRequest(err) }
 
-// once merges what is there in time order, and gives the time of each stream's newest
+// printExisting merges what is there in time order, and gives the time of each stream's newest
 // line. A stream that cannot be read costs one line.
-func (o *Options) once(ctx context.Context, r *reader, streams []stream, p *printer) (map[string]time.Time, error) {
+func (o *Options) printExisting(ctx context.Context, r *reader, streams []stream, p *printer) (map[string]time.Time, error) {
 	all := make([][]Line, len(streams))
 
 	errs := make([]error, len(streams))
 	var wg sync.WaitGroup
 	for i, s := range streams {
-		wg.Go(func() { errs[i] = r.read(ctx, s, false, time.Time{}, func(l Line) { all[i] = append(all[i], l) }) })
+		wg.Go(func() { errs[i] = r.readLines(ctx, s, false, time.Time{}, func(l Line) { all[i] = append(all[i], l) }) })
 	}
 
 	wg.Wait()
@@ -122,7 +122,7 @@ func (o *Options) once(ctx context.Context, r *reader, streams []stream, p *prin
 	newest := map[string]time.Time{}
 	for i, s := range streams {
 		if n := len(all[i]); n > 0 {
-			newest[s.key()] = all[i][n-1].At
+			newest[s.uniqueKey()] = all[i][n-1].At
 		}
 	}
 
@@ -130,7 +130,7 @@ func (o *Options) once(ctx context.Context, r *reader, streams []stream, p *prin
 	slices.SortStableFunc(lines, func(a, b Line) int { return a.At.Compare(b.At) })
 
 	for _, l := range lines {
-		p.print(l)
+		p.printLine(l)
 	}
 
 	failed := 0
@@ -146,7 +146,7 @@ func (o *Options) once(ctx context.Context, r *reader, streams []stream, p *prin
 			forbidden = err
 		}
 
-		if !nothing(err) || o.Previous {
+		if !isLogMissing(err) || o.Previous {
 			fmt.Fprintf(o.Streams.ErrOut, "Not available  %v\n", err)
 		}
 	}
@@ -162,16 +162,16 @@ func (o *Options) once(ctx context.Context, r *reader, streams []stream, p *prin
 		"no logs available")
 }
 
-// follow prints what is there in time order, then everything new: of these containers, of
+// followStreams prints what is there in time order, then everything new: of these containers, of
 // their next runs, and of pods that come later.
-func (o *Options) follow(
+func (o *Options) followStreams(
 	ctx context.Context,
 	r *reader,
 	streams []stream,
 	p *printer,
 	find func(context.Context) ([]stream, error),
 ) error {
-	newest, err := o.once(ctx, r, streams, p)
+	newest, err := o.printExisting(ctx, r, streams, p)
 	if err != nil {
 		return err
 	}
@@ -181,16 +181,16 @@ func (o *Options) follow(
 	running := map[string]context.CancelFunc{}
 
 	start := func(s stream) {
-		after := newest[s.key()]
+		after := newest[s.uniqueKey()]
 		sctx, cancel := context.WithCancel(ctx)
-		running[s.key()] = cancel
-		wg.Go(func() { o.tail(sctx, r, s, after, p) })
+		running[s.uniqueKey()] = cancel
+		wg.Go(func() { o.followStream(sctx, r, s, after, p) })
 	}
 	for _, s := range streams {
 		start(s)
 	}
 
-	ticker := o.Factory.Clock().NewTicker(findAgain)
+	ticker := o.Factory.Clock().NewTicker(findStreamsInterval)
 	defer ticker.Stop()
 
 	for {
@@ -211,9 +211,9 @@ func (o *Options) follow(
 
 		now := map[string]bool{}
 		for _, s := range again {
-			now[s.key()] = true
-			if running[s.key()] == nil {
-				newest[s.key()] = time.Unix(0, 1) // of a pod that came later every line is new
+			now[s.uniqueKey()] = true
+			if running[s.uniqueKey()] == nil {
+				newest[s.uniqueKey()] = time.Unix(0, 1) // of a pod that came later every line is new
 				start(s)
 			}
 		}
@@ -227,22 +227,22 @@ func (o *Options) follow(
 	}
 }
 
-// tail follows one container through its runs.
-func (o *Options) tail(ctx context.Context, r *reader, s stream, after time.Time, p *printer) {
+// followStream follows one container through its runs.
+func (o *Options) followStream(ctx context.Context, r *reader, s stream, after time.Time, p *printer) {
 	told := ""
 	for {
-		err := r.read(ctx, s, true, after, func(l Line) {
+		err := r.readLines(ctx, s, true, after, func(l Line) {
 			if l.At.After(after) {
 				after = l.At
 			}
 
-			p.print(l)
+			p.printLine(l)
 		})
 		if ctx.Err() != nil {
 			return
 		}
 
-		if err != nil && !nothing(err) && err.Error() != told {
+		if err != nil && !isLogMissing(err) && err.Error() != told {
 			told = err.Error()
 			fmt.Fprintf(o.Streams.ErrOut, "Not available  %v\n", err)
 		}
@@ -250,56 +250,56 @@ func (o *Options) tail(ctx context.Context, r *reader, s stream, after time.Time
 		select {
 		case <-ctx.Done():
 			return
-		case <-o.Factory.Clock().After(reopenAfter):
+		case <-o.Factory.Clock().After(reopenDelay):
 		}
 	}
 }
 
 // printer writes whole lines, one at a time, each source in its own colour.
 type printer struct {
-	mu     sync.Mutex
-	o      *Options
-	width  int
-	colors map[string]iostreams.Style
+	mu          sync.Mutex
+	options     *Options
+	sourceWidth int
+	colors      map[string]iostreams.Style
 }
 
 func newPrinter(o *Options, streams []stream) *printer {
-	p := &printer{o: o, colors: map[string]iostreams.Style{}}
+	p := &printer{options: o, colors: map[string]iostreams.Style{}}
 	for _, s := range streams {
-		p.width = max(p.width, len(s.source))
-		p.color(s.source)
+		p.sourceWidth = max(p.sourceWidth, len(s.source))
+		p.colorOf(s.source)
 	}
 
 	return p
 }
 
-func (p *printer) print(l Line) {
+func (p *printer) printLine(l Line) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	on := p.o.Streams.ColorOut()
+	on := p.options.Streams.ColorOut()
 
 	stamp := ""
 	text := iostreams.EscapeLine(l.Text)
-	if p.o.Timestamps && !l.At.IsZero() {
+	if p.options.Timestamps && !l.At.IsZero() {
 		stamp = iostreams.Paint(on, iostreams.StyleDim, l.At.UTC().Format("2006-01-02T15:04:05.000Z")) + "  "
 		if l.Server {
 			text = withoutTime(text)
 		}
 	}
 
-	switch severity(l.Level) {
+	switch severityRank(l.Level) {
 	case 3:
 		text = iostreams.Paint(on, iostreams.StyleRed, text)
 	case 2:
 		text = iostreams.Paint(on, iostreams.StyleYellow, text)
 	}
 
-	fmt.Fprintf(p.o.Streams.Out, "%s%s  %s\n", stamp,
-		iostreams.Paint(on, p.color(l.Source), fmt.Sprintf("%-*s", p.width, l.Source)), text)
+	fmt.Fprintf(p.options.Streams.Out, "%s%s  %s\n", stamp,
+		iostreams.Paint(on, p.colorOf(l.Source), fmt.Sprintf("%-*s", p.sourceWidth, l.Source)), text)
 }
 
-// color of a source: the first ones have five different ones; the operator is not coloured.
-func (p *printer) color(source string) iostreams.Style {
+// colorOf of a source: the first ones have five different ones; the operator is not coloured.
+func (p *printer) colorOf(source string) iostreams.Style {
 	if source == "operator" {
 		return iostreams.StyleBold
 	}

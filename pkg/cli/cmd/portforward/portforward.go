@@ -53,7 +53,7 @@ output if the group has a declared login; with another login, such as sa, connec
 				o.port = uint16(port)
 			}
 
-			return o.run(cmd.Context())
+			return o.forwardPort(cmd.Context())
 		},
 	}
 	o.AddTo(cmd)
@@ -61,7 +61,7 @@ output if the group has a declared login; with another login, such as sa, connec
 	return cmd
 }
 
-func (o *options) run(ctx context.Context) error {
+func (o *options) forwardPort(ctx context.Context) error {
 	driver, route, err := o.Open(ctx, &o.Call)
 	if err != nil {
 		return err
@@ -110,13 +110,13 @@ func (o *options) run(ctx context.Context) error {
 
 	dial := cluster.PodDialer(config)
 	r := &relay{
-		pods:    route.Pods,
-		clk:     o.Factory.Clock(),
-		streams: o.Streams,
+		servicePods: route.Pods,
+		clk:         o.Factory.Clock(),
+		streams:     o.Streams,
 		dial: func(ctx context.Context, pod string) (net.Conn, error) {
 			return dial(ctx, o.Namespace, pod, "", route.Port)
 		},
 	}
 
-	return r.serve(ctx, l)
+	return r.acceptConnections(ctx, l)
 }

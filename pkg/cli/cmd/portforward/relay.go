@@ -18,36 +18,36 @@ import (
 
 // relay connects a local port with the pods behind a Service.
 type relay struct {
-	// pods are those that the Service leads to now.
-	pods func(context.Context) ([]string, error)
-	dial func(ctx context.Context, pod string) (net.Conn, error)
-	clk  clock.WithTicker
+	// servicePods are those that the Service leads to now.
+	servicePods func(context.Context) ([]string, error)
+	dial        func(ctx context.Context, pod string) (net.Conn, error)
+	clk         clock.WithTicker
 	// streams take what the user should know, one line for each change.
 	streams *iostreams.IOStreams
 
-	mu   sync.Mutex
-	open map[net.Conn]string // local connections, with their pods
-	said string
+	mu          sync.Mutex
+	podByConn   map[net.Conn]string // local connections, with their pods
+	lastMessage string
 }
 
-// every is how often the pods of open connections are compared with those behind the Service.
-const every = time.Second
+// podCheckInterval is how often the pods of open connections are compared with those behind the Service.
+const podCheckInterval = time.Second
 
-// serve accepts connections until the context ends.
-func (r *relay) serve(ctx context.Context, l net.Listener) error {
-	r.open = map[net.Conn]string{}
+// acceptConnections accepts connections until the context ends.
+func (r *relay) acceptConnections(ctx context.Context, l net.Listener) error {
+	r.podByConn = map[net.Conn]string{}
 	var all sync.WaitGroup
 	defer all.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stop := context.AfterFunc(ctx, func() {
 		_ = l.Close()
-		r.end(func(string) bool { return true })
+		r.closeConnections(func(string) bool { return true })
 	})
 	defer stop()
-	ticker := r.clk.NewTicker(every)
+	ticker := r.clk.NewTicker(podCheckInterval)
 	defer ticker.Stop()
-	all.Go(func() { r.watch(ctx, ticker) })
+	all.Go(func() { r.closeStaleConnectionsLoop(ctx, ticker) })
 
 	for {
 		c, err := l.Accept()
@@ -61,16 +61,16 @@ func (r *relay) serve(ctx context.Context, l net.Listener) error {
 		all.Go(func() {
 			defer func() { _ = c.Close() }()
 
-			if err := r.connect(ctx, c); err != nil && ctx.Err() == nil {
-				r.say(iostreams.MarkWarn, "%v", err)
+			if err := r.relayConnection(ctx, c); err != nil && ctx.Err() == nil {
+				r.printUnlessRepeated(iostreams.MarkWarn, "%v", err)
 			}
 		})
 	}
 }
 
-// connect relays one connection until either end closes it.
-func (r *relay) connect(ctx context.Context, local net.Conn) error {
-	pods, err := r.pods(ctx)
+// relayConnection relays one connection until either end closes it.
+func (r *relay) relayConnection(ctx context.Context, local net.Conn) error {
+	pods, err := r.servicePods(ctx)
 	if err != nil {
 		return err
 	}
@@ -86,11 +86,11 @@ func (r *relay) connect(ctx context.Context, local net.Conn) error {
 
 	defer func() { _ = remote.Close() }()
 	r.mu.Lock()
-	r.open[local] = pods[0]
+	r.podByConn[local] = pods[0]
 	r.mu.Unlock()
 	defer func() {
 		r.mu.Lock()
-		delete(r.open, local)
+		delete(r.podByConn, local)
 		r.mu.Unlock()
 	}()
 
@@ -98,7 +98,7 @@ func (r *relay) connect(ctx context.Context, local net.Conn) error {
 		return nil
 	}
 
-	r.say(iostreams.MarkOK, "connected to %s", pods[0])
+	r.printUnlessRepeated(iostreams.MarkOK, "connected to %s", pods[0])
 
 	done := make(chan struct{}, 2)
 	for _, way := range [][2]net.Conn{{remote, local}, {local, remote}} {
@@ -115,8 +115,8 @@ func (r *relay) connect(ctx context.Context, local net.Conn) error {
 	return nil
 }
 
-// watch ends connections to pods that the Service no longer leads to. A former primary would keep them.
-func (r *relay) watch(ctx context.Context, ticker clock.Ticker) {
+// closeStaleConnectionsLoop ends connections to pods that the Service no longer leads to. A former primary would keep them.
+func (r *relay) closeStaleConnectionsLoop(ctx context.Context, ticker clock.Ticker) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -125,32 +125,32 @@ func (r *relay) watch(ctx context.Context, ticker clock.Ticker) {
 		}
 
 		r.mu.Lock()
-		idle := len(r.open) == 0
+		idle := len(r.podByConn) == 0
 		r.mu.Unlock()
 
 		if idle {
 			continue
 		}
 
-		pods, err := r.pods(ctx)
+		pods, err := r.servicePods(ctx)
 		if err != nil {
 			continue // what is not known ends nothing
 		}
 
-		if left := r.end(func(pod string) bool { return !slices.Contains(pods, pod) }); len(left) > 0 {
-			r.say(iostreams.MarkWarn, "closed the connections to %s: new ones reach another server",
+		if left := r.closeConnections(func(pod string) bool { return !slices.Contains(pods, pod) }); len(left) > 0 {
+			r.printUnlessRepeated(iostreams.MarkWarn, "closed the connections to %s: new ones reach another server",
 				strings.Join(left, ", "))
 		}
 	}
 }
 
-// end closes the connections to certain pods, and names these.
-func (r *relay) end(to func(pod string) bool) []string {
+// closeConnections closes the connections to certain pods, and names these.
+func (r *relay) closeConnections(to func(pod string) bool) []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
 	var pods []string
-	for c, pod := range r.open {
+	for c, pod := range r.podByConn {
 		if to(pod) {
 			_ = c.Close()
 			pods = append(pods, pod)
@@ -162,14 +162,14 @@ func (r *relay) end(to func(pod string) bool) []string {
 	return slices.Compact(pods)
 }
 
-// say writes a line, unless it is the one that was written last: a pool opens many connections.
-func (r *relay) say(mark iostreams.Mark, format string, args ...any) {
+// printUnlessRepeated writes a line, unless it is the one that was written last: a pool opens many connections.
+func (r *relay) printUnlessRepeated(mark iostreams.Mark, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	if text != r.said {
-		r.said = text
+	if text != r.lastMessage {
+		r.lastMessage = text
 		fmt.Fprintf(r.streams.ErrOut, "%s %s\n", r.streams.Mark(mark), text)
 	}
 }

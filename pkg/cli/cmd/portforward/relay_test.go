@@ -75,7 +75,9 @@ func TestRelay(t *testing.T) {
 
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
-	go func() { ended <- (&relay{pods: c.now, dial: c.dial, clk: clk, streams: s}).serve(ctx, l) }()
+	go func() {
+		ended <- (&relay{servicePods: c.now, dial: c.dial, clk: clk, streams: s}).acceptConnections(ctx, l)
+	}()
 	connect := func(pod string) session {
 		t.Helper()
 
@@ -110,14 +112,14 @@ func TestRelay(t *testing.T) {
 
 	// What is not known ends nothing.
 	c.lead(errors.New("the API server does not respond"))
-	clk.Step(every)
+	clk.Step(podCheckInterval)
 
 	if !echoes(first) || !echoes(second) {
 		t.Error("a session ended without a failover")
 	}
 
 	c.lead(nil)
-	clk.Step(every)
+	clk.Step(podCheckInterval)
 
 	if !over(first) || !over(second) {
 		t.Error("a session outlived its primary")

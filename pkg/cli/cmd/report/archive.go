@@ -16,49 +16,49 @@ import (
 // Archive collects files. Every text goes through the redactor on its way in: there is
 // no other way in. Its methods may be called from any goroutine.
 type Archive struct {
-	redact *Redactor
-	root   string
-	at     time.Time
+	redactor  *Redactor
+	root      string
+	createdAt time.Time
 
-	mu    sync.Mutex
-	files map[string]file
-	errs  []string
+	mu       sync.Mutex
+	files    map[string]archiveFile
+	failures []string
 }
 
-type file struct {
-	text  []byte
-	about string
+type archiveFile struct {
+	text        []byte
+	description string
 }
 
 func newArchive(root string, r *Redactor, at time.Time) *Archive {
-	return &Archive{redact: r, root: root, at: at, files: map[string]file{}}
+	return &Archive{redactor: r, root: root, createdAt: at, files: map[string]archiveFile{}}
 }
 
 // Add puts a file in; about is its line in the index, empty for a file of a described folder.
 func (a *Archive) Add(path, about string, text []byte) {
-	a.put(path, about, a.redact.Text(text))
+	a.addRedacted(path, about, a.redactor.Text(text))
 }
 
-// put takes what the redactor has returned.
-func (a *Archive) put(path, about string, clean []byte) {
+// addRedacted takes what the redactor has returned.
+func (a *Archive) addRedacted(path, about string, clean []byte) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.files[safePath(path)] = file{text: clean, about: string(a.redact.Text([]byte(about)))}
+	a.files[safePath(path)] = archiveFile{text: clean, description: string(a.redactor.Text([]byte(about)))}
 }
 
 // Fail notes what could not be gathered, and why. It is never a reason to stop.
 func (a *Archive) Fail(what string, err error) {
-	line := string(a.redact.Text([]byte(fmt.Sprintf("%s: %v", what, err))))
+	line := string(a.redactor.Text([]byte(fmt.Sprintf("%s: %v", what, err))))
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.errs = append(a.errs, strings.Join(strings.Fields(line), " "))
+	a.failures = append(a.failures, strings.Join(strings.Fields(line), " "))
 }
 
 // Errors noted so far, sorted.
 func (a *Archive) Errors() []string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	out := slices.Clone(a.errs)
+	out := slices.Clone(a.failures)
 	slices.Sort(out)
 
 	return out
@@ -87,8 +87,8 @@ func (a *Archive) Index() string {
 	defer a.mu.Unlock()
 
 	for _, p := range paths {
-		if f := a.files[p]; f.about != "" {
-			fmt.Fprintf(&b, "  %-34s %s\n", p, f.about)
+		if f := a.files[p]; f.description != "" {
+			fmt.Fprintf(&b, "  %-34s %s\n", p, f.description)
 		}
 	}
 
@@ -131,7 +131,7 @@ func (a *Archive) WriteTar(path string) (err error) {
 			Name:     a.root + "/" + p,
 			Mode:     0o600,
 			Size:     int64(len(text)),
-			ModTime:  a.at,
+			ModTime:  a.createdAt,
 			Typeflag: tar.TypeReg,
 		}
 		if err := w.WriteHeader(h); err != nil {

@@ -30,8 +30,8 @@ type facts struct {
 	declared []string
 }
 
-// replicas are the names of the pods that the resource wants.
-func (f *facts) replicas() []string {
+// replicaNames are the names of the pods that the resource wants.
+func (f *facts) replicaNames() []string {
 	switch {
 	case f.group != nil:
 		return f.group.ReplicaNames()
@@ -47,7 +47,7 @@ func (f *facts) replicas() []string {
 	return names
 }
 
-func (f *facts) spec() *v1alpha1.ServerSpec {
+func (f *facts) serverSpec() *v1alpha1.ServerSpec {
 	switch {
 	case f.group != nil:
 		return &f.group.Spec.ServerSpec
@@ -58,9 +58,9 @@ func (f *facts) spec() *v1alpha1.ServerSpec {
 	return nil
 }
 
-// gather reads everything. It fails only when there is nothing of that name.
-func (g *gatherer) gather(ctx context.Context) error {
-	if err := g.resource(ctx); err != nil {
+// gatherAll reads everything. It fails only when there is nothing of that name.
+func (g *gatherer) gatherAll(ctx context.Context) error {
+	if err := g.readResource(ctx); err != nil {
 		return err
 	}
 
@@ -73,38 +73,38 @@ func (g *gatherer) gather(ctx context.Context) error {
 		return !i.Watches(g.namespace)
 	})
 	// Secrets first: what they hold must be known before any text goes in.
-	g.secrets(ctx)
+	g.learnSecrets(ctx)
 
 	var pods corev1.PodList
-	if err := g.client.List(ctx, &pods, client.InNamespace(g.namespace), g.labels()); err != nil {
+	if err := g.client.List(ctx, &pods, client.InNamespace(g.namespace), g.ownedLabels()); err != nil {
 		g.archive.Fail("pods", err)
 	}
 
 	g.facts.pods = pods.Items
-	g.declared(ctx)
-	g.parts(ctx)
+	g.addDeclaredObjects(ctx)
+	g.gatherParts(ctx)
 
 	return nil
 }
 
-// grace is how long a part may go on after the time is up.
-const grace = 5 * time.Second
+// partGracePeriod is how long a part may go on after the time is up.
+const partGracePeriod = 5 * time.Second
 
-// parts runs all parts side by side. One that does not heed the end of its time is left
+// gatherParts runs all parts side by side. One that does not heed the end of its time is left
 // behind: a report with a gap is worth more than none.
-func (g *gatherer) parts(ctx context.Context) {
+func (g *gatherer) gatherParts(ctx context.Context) {
 	all := []struct {
 		name string
 		run  func(context.Context)
 	}{
-		{name: "objects", run: g.objects},
-		{name: "cluster", run: g.cluster},
-		{name: "events", run: g.events},
-		{name: "logs", run: g.logs},
-		{name: "operator", run: g.operator},
-		{name: "instance managers", run: g.managers},
-		{name: "servers", run: g.servers},
-		{name: "status and checks", run: g.overview},
+		{name: "objects", run: g.addResources},
+		{name: "cluster", run: g.addClusterInfo},
+		{name: "events", run: g.addResourceEvents},
+		{name: "logs", run: g.addServerLogs},
+		{name: "operator", run: g.addOperators},
+		{name: "instance managers", run: g.addManagerReports},
+		{name: "servers", run: g.addServerState},
+		{name: "status and checks", run: g.addStatusAndChecks},
 	}
 
 	finished := make(chan int, len(all))
@@ -125,7 +125,7 @@ func (g *gatherer) parts(ctx context.Context) {
 			delete(running, i)
 		case <-ended:
 			ended = nil
-			late = g.o.Factory.Clock().After(grace)
+			late = g.options.Factory.Clock().After(partGracePeriod)
 		case <-late:
 			for _, name := range running {
 				g.archive.Fail(name, errors.New("not finished when the time was up"))
@@ -136,9 +136,9 @@ func (g *gatherer) parts(ctx context.Context) {
 	}
 }
 
-// resource reads the group or instance.
-func (g *gatherer) resource(ctx context.Context) error {
-	key := client.ObjectKey{Namespace: g.namespace, Name: g.o.Name}
+// readResource reads the group or instance.
+func (g *gatherer) readResource(ctx context.Context) error {
+	key := client.ObjectKey{Namespace: g.namespace, Name: g.options.Name}
 
 	var group v1alpha1.SQLServerAvailabilityGroup
 	groupErr := g.client.Get(ctx, key, &group)
@@ -155,17 +155,17 @@ func (g *gatherer) resource(ctx context.Context) error {
 	}
 
 	if manifests.NoSuchKind(groupErr) && manifests.NoSuchKind(instanceErr) {
-		return exit.Errorf(exit.NotFound, g.o.Factory.Program().Command("status")+" lists all groups and instances",
-			"there is no availability group or instance %s in namespace %s", g.o.Name, g.namespace)
+		return exit.Errorf(exit.NotFound, g.options.Factory.Program().Command("status")+" lists all groups and instances",
+			"there is no availability group or instance %s in namespace %s", g.options.Name, g.namespace)
 	}
 
 	if ctx.Err() != nil {
-		return fmt.Errorf("read %s: %w", g.o.Name, errors.Join(groupErr, instanceErr))
+		return fmt.Errorf("read %s: %w", g.options.Name, errors.Join(groupErr, instanceErr))
 	}
 
 	for _, err := range []error{groupErr, instanceErr} {
 		if !apierrors.IsForbidden(err) && !apierrors.IsNotFound(err) {
-			return fmt.Errorf("read %s: %w", g.o.Name, err)
+			return fmt.Errorf("read %s: %w", g.options.Name, err)
 		}
 
 		if apierrors.IsForbidden(err) {
@@ -176,16 +176,16 @@ func (g *gatherer) resource(ctx context.Context) error {
 	return nil
 }
 
-func (g *gatherer) labels() client.MatchingLabels {
-	return client.MatchingLabels{v1alpha1.LabelInstance: g.o.Name, v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}
+func (g *gatherer) ownedLabels() client.MatchingLabels {
+	return client.MatchingLabels{v1alpha1.LabelInstance: g.options.Name, v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}
 }
 
-// largestSecret value that is looked for in texts; larger ones are archives of other tools.
-const largestSecret = 64 << 10
+// maxSecretBytes value that is looked for in texts; larger ones are archives of other tools.
+const maxSecretBytes = 64 << 10
 
-// secrets teaches the redactor what Secrets hold, and notes which there are, with the
+// learnSecrets teaches the redactor what Secrets hold, and notes which there are, with the
 // names and sizes of their keys. Their contents go nowhere.
-func (g *gatherer) secrets(ctx context.Context) {
+func (g *gatherer) learnSecrets(ctx context.Context) {
 	namespaces := []string{g.namespace}
 	for _, i := range g.facts.operators {
 		if !slices.Contains(namespaces, i.Namespace) {
@@ -206,14 +206,14 @@ func (g *gatherer) secrets(ctx context.Context) {
 		for i := range list.Items {
 			s := &list.Items[i]
 			for key, value := range s.Data {
-				if !g.dull(key, value) {
-					g.archive.redact.Learn(value)
+				if !g.isNonSecretValue(key, value) {
+					g.archive.redactor.Learn(value)
 				}
 			}
 
-			g.archive.redact.LearnStoreKeys(s.Data[backup.CredentialsFile])
+			g.archive.redactor.LearnStoreKeys(s.Data[backup.CredentialsFile])
 
-			if ns == g.namespace && (s.Labels[v1alpha1.LabelInstance] == g.o.Name || g.refersTo(s.Name)) {
+			if ns == g.namespace && (s.Labels[v1alpha1.LabelInstance] == g.options.Name || g.specRefersToSecret(s.Name)) {
 				fmt.Fprintf(&b, "%s (%s)\n", s.Name, s.Type)
 
 				keys := make([]string, 0, len(s.Data))
@@ -235,9 +235,9 @@ func (g *gatherer) secrets(ctx context.Context) {
 	}
 }
 
-// dull values are no secret and stand in every text: names of users, namespaces, hosts.
-func (g *gatherer) dull(key string, value []byte) bool {
-	if len(value) > largestSecret || string(value) == g.o.Name || string(value) == g.namespace {
+// isNonSecretValue values are no secret and stand in every text: names of users, namespaces, hosts.
+func (g *gatherer) isNonSecretValue(key string, value []byte) bool {
+	if len(value) > maxSecretBytes || string(value) == g.options.Name || string(value) == g.namespace {
 		return true
 	}
 
@@ -246,13 +246,13 @@ func (g *gatherer) dull(key string, value []byte) bool {
 	}, strings.ToLower(key))
 }
 
-func (g *gatherer) refersTo(secret string) bool {
-	spec := g.facts.spec()
+func (g *gatherer) specRefersToSecret(secret string) bool {
+	spec := g.facts.serverSpec()
 	if spec == nil {
 		return false
 	}
 
-	if name, _ := spec.SAPasswordSecret(g.o.Name); name == secret {
+	if name, _ := spec.SAPasswordSecret(g.options.Name); name == secret {
 		return true
 	}
 
@@ -265,8 +265,8 @@ func (g *gatherer) refersTo(secret string) bool {
 	})
 }
 
-// list reads objects of one kind as they are.
-func (g *gatherer) list(
+// listObjects reads objects of one kind as they are.
+func (g *gatherer) listObjects(
 	ctx context.Context,
 	apiVersion, kind string,
 	opts ...client.ListOption,

@@ -18,13 +18,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// largestLog of one container run, in bytes.
-const largestLog = 32 << 20
+// maxLogBytes of one container run, in bytes.
+const maxLogBytes = 32 << 20
 
-// logs of all containers of the servers, the present run and the one before.
-func (g *gatherer) logs(ctx context.Context) { g.podLogs(ctx, "logs", g.facts.pods) }
+// addServerLogs of all containers of the servers, the present run and the one before.
+func (g *gatherer) addServerLogs(ctx context.Context) { g.addPodLogs(ctx, "logs", g.facts.pods) }
 
-func (g *gatherer) podLogs(ctx context.Context, folder string, pods []corev1.Pod) {
+func (g *gatherer) addPodLogs(ctx context.Context, folder string, pods []corev1.Pod) {
 	var wg sync.WaitGroup
 	limit := make(chan struct{}, 6)
 	for i := range pods {
@@ -41,7 +41,7 @@ func (g *gatherer) podLogs(ctx context.Context, folder string, pods []corev1.Pod
 			}
 		}
 
-		for _, name := range containers(p) {
+		for _, name := range containerNames(p) {
 			if seen, known := started[name]; known && !seen {
 				continue // it has not begun: there is no log
 			}
@@ -54,7 +54,7 @@ func (g *gatherer) podLogs(ctx context.Context, folder string, pods []corev1.Pod
 				wg.Go(func() {
 					limit <- struct{}{}
 					defer func() { <-limit }()
-					g.podLog(ctx, folder, p.Namespace, p.Name, name, previous)
+					g.addContainerLog(ctx, folder, p.Namespace, p.Name, name, previous)
 				})
 			}
 		}
@@ -63,7 +63,7 @@ func (g *gatherer) podLogs(ctx context.Context, folder string, pods []corev1.Pod
 	wg.Wait()
 }
 
-func containers(p *corev1.Pod) []string {
+func containerNames(p *corev1.Pod) []string {
 	var names []string
 	for _, c := range p.Spec.InitContainers {
 		names = append(names, c.Name)
@@ -80,7 +80,7 @@ func containers(p *corev1.Pod) []string {
 	return names
 }
 
-func (g *gatherer) podLog(ctx context.Context, folder, namespace, pod, container string, previous bool) {
+func (g *gatherer) addContainerLog(ctx context.Context, folder, namespace, pod, container string, previous bool) {
 	path := fmt.Sprintf("%s/%s/%s.log", folder, pod, container)
 	what := "log of " + pod + "/" + container
 	if previous {
@@ -92,10 +92,10 @@ func (g *gatherer) podLog(ctx context.Context, folder, namespace, pod, container
 		Container:  container,
 		Previous:   previous,
 		Timestamps: true,
-		LimitBytes: ptr.To(int64(largestLog)),
+		LimitBytes: ptr.To(int64(maxLogBytes)),
 	}
-	if g.o.Since > 0 {
-		opts.SinceSeconds = ptr.To(int64(max(g.o.Since/time.Second, 1)))
+	if g.options.Since > 0 {
+		opts.SinceSeconds = ptr.To(int64(max(g.options.Since/time.Second, 1)))
 	}
 
 	r, err := g.clientset.CoreV1().Pods(namespace).GetLogs(pod, opts).Stream(ctx)
@@ -106,7 +106,7 @@ func (g *gatherer) podLog(ctx context.Context, folder, namespace, pod, container
 
 	defer func() { _ = r.Close() }()
 
-	text, err := io.ReadAll(io.LimitReader(r, largestLog))
+	text, err := io.ReadAll(io.LimitReader(r, maxLogBytes))
 	if err != nil {
 		g.archive.Fail(what+" (cut off)", err)
 	}
@@ -114,8 +114,8 @@ func (g *gatherer) podLog(ctx context.Context, folder, namespace, pod, container
 	g.archive.Add(path, "", text)
 }
 
-// operator: what runs of every operator that watches the namespace, with its logs and events.
-func (g *gatherer) operator(ctx context.Context) {
+// addOperators: what runs of every operator that watches the namespace, with its logs and events.
+func (g *gatherer) addOperators(ctx context.Context) {
 	for _, i := range g.facts.operators {
 		folder := "operator/" + i.Namespace
 		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&i.Deployment)
@@ -139,14 +139,14 @@ func (g *gatherer) operator(ctx context.Context) {
 		}
 
 		part := client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}
-		if list, err := g.list(ctx, "v1", "ConfigMap", client.InNamespace(i.Namespace), part); err != nil {
+		if list, err := g.listObjects(ctx, "v1", "ConfigMap", client.InNamespace(i.Namespace), part); err != nil {
 			g.archive.Fail("settings of the operator in "+i.Namespace, err)
 		} else {
 			g.addObjects(folder+"/settings.yaml", "the options of the installation",
 				slices.DeleteFunc(list, manifests.IsDashboard))
 		}
 
-		list, err := g.list(ctx, "v1", "Pod", client.InNamespace(i.Namespace), part)
+		list, err := g.listObjects(ctx, "v1", "Pod", client.InNamespace(i.Namespace), part)
 		if err != nil {
 			g.archive.Fail("pods of the operator in "+i.Namespace, err)
 			continue
@@ -165,8 +165,8 @@ func (g *gatherer) operator(ctx context.Context) {
 			pods = append(pods, p)
 		}
 
-		g.podLogs(ctx, folder+"/logs", pods)
-		g.eventsOf(ctx, i.Namespace, folder+"/events.txt", "events about the operator",
+		g.addPodLogs(ctx, folder+"/logs", pods)
+		g.addEvents(ctx, i.Namespace, folder+"/events.txt", "events about the operator",
 			func(o corev1.ObjectReference) bool { return strings.HasPrefix(o.Name, manifests.Name) })
 	}
 }

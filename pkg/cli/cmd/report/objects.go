@@ -32,7 +32,7 @@ func (g *gatherer) addObjects(path, about string, objects []*unstructured.Unstru
 	var b bytes.Buffer
 	for _, u := range objects {
 		clean := u.DeepCopy()
-		g.archive.redact.Object(clean)
+		g.archive.redactor.Object(clean)
 
 		text, err := yaml.Marshal(clean.Object)
 		if err != nil {
@@ -57,8 +57,8 @@ func (g *gatherer) addJSON(path, about string, v any) {
 	g.archive.Add(path, about, append(text, '\n'))
 }
 
-// objects of the group or instance in its namespace.
-func (g *gatherer) objects(ctx context.Context) {
+// addResources of the group or instance in its namespace.
+func (g *gatherer) addResources(ctx context.Context) {
 	for _, o := range []struct {
 		object client.Object
 		kind   string
@@ -91,9 +91,9 @@ func (g *gatherer) objects(ctx context.Context) {
 	if g.facts.group != nil {
 		if err := g.client.Get(ctx, client.ObjectKey{
 			Namespace: g.namespace,
-			Name:      v1alpha1.LeaseName(g.o.Name),
+			Name:      v1alpha1.LeaseName(g.options.Name),
 		}, lease); err != nil {
-			g.archive.Fail("Lease "+v1alpha1.LeaseName(g.o.Name), err)
+			g.archive.Fail("Lease "+v1alpha1.LeaseName(g.options.Name), err)
 		} else {
 			g.addObjects("resources/lease.yaml", "which replica accepts writes: holder, epoch, operation, commit rule",
 				[]*unstructured.Unstructured{lease})
@@ -132,12 +132,12 @@ func (g *gatherer) objects(ctx context.Context) {
 		},
 		{apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", file: "networkpolicies", about: ""},
 	} {
-		opts := []client.ListOption{client.InNamespace(g.namespace), g.labels()}
+		opts := []client.ListOption{client.InNamespace(g.namespace), g.ownedLabels()}
 		if k.kind == "NetworkPolicy" { // those of other people cut connections, too
 			opts = opts[:1]
 		}
 
-		list, err := g.list(ctx, k.apiVersion, k.kind, opts...)
+		list, err := g.listObjects(ctx, k.apiVersion, k.kind, opts...)
 		if err != nil {
 			g.archive.Fail(k.file, err)
 			continue
@@ -146,18 +146,18 @@ func (g *gatherer) objects(ctx context.Context) {
 		g.addObjects("resources/"+k.file+".yaml", k.about, list)
 
 		if k.kind == "PersistentVolumeClaim" {
-			g.volumes(ctx, list)
+			g.addVolumes(ctx, list)
 		}
 	}
 }
 
-// declared are the databases and logins that objects of their own declare for the group or instance.
-func (g *gatherer) declared(ctx context.Context) {
+// addDeclaredObjects are the databases and logins that objects of their own declare for the group or instance.
+func (g *gatherer) addDeclaredObjects(ctx context.Context) {
 	for kind, about := range map[string]string{
 		"SQLServerDatabase": "the declared databases",
 		"SQLServerLogin":    "the declared logins",
 	} {
-		list, err := g.list(ctx, v1alpha1.GroupVersion.String(), kind, client.InNamespace(g.namespace))
+		list, err := g.listObjects(ctx, v1alpha1.GroupVersion.String(), kind, client.InNamespace(g.namespace))
 		if err != nil {
 			if !manifests.NoSuchKind(err) { // an older installation has none
 				g.archive.Fail(about, err)
@@ -168,7 +168,7 @@ func (g *gatherer) declared(ctx context.Context) {
 
 		list = slices.DeleteFunc(list, func(u *unstructured.Unstructured) bool {
 			server, _, _ := unstructured.NestedString(u.Object, "spec", "serverRef", "name")
-			return server != g.o.Name
+			return server != g.options.Name
 		})
 		for _, u := range list {
 			g.facts.declared = append(g.facts.declared, kind+"/"+u.GetName())
@@ -178,7 +178,7 @@ func (g *gatherer) declared(ctx context.Context) {
 	}
 }
 
-func (g *gatherer) volumes(ctx context.Context, claims []*unstructured.Unstructured) {
+func (g *gatherer) addVolumes(ctx context.Context, claims []*unstructured.Unstructured) {
 	var volumes []*unstructured.Unstructured
 	for _, c := range claims {
 		name, _, _ := unstructured.NestedString(c.Object, "spec", "volumeName")
@@ -201,9 +201,9 @@ func (g *gatherer) volumes(ctx context.Context, claims []*unstructured.Unstructu
 	g.addObjects("resources/persistentvolumes.yaml", "the volumes", volumes)
 }
 
-// cluster: nodes in short, and storage classes.
-func (g *gatherer) cluster(ctx context.Context) {
-	if list, err := g.list(ctx, "storage.k8s.io/v1", "StorageClass"); err != nil {
+// addClusterInfo: nodes in short, and storage classes.
+func (g *gatherer) addClusterInfo(ctx context.Context) {
+	if list, err := g.listObjects(ctx, "storage.k8s.io/v1", "StorageClass"); err != nil {
 		g.archive.Fail("storage classes", err)
 	} else {
 		g.addObjects("cluster/storageclasses.yaml", "the storage classes", list)
@@ -237,22 +237,22 @@ func (g *gatherer) cluster(ctx context.Context) {
 	g.archive.Add("cluster/nodes.txt", "a summary of the nodes", []byte(b.String()))
 }
 
-// events of the namespace that are about the resource or its objects, oldest first.
-func (g *gatherer) events(ctx context.Context) {
-	g.eventsOf(ctx, g.namespace, "events.txt", "events about the resource and its objects, oldest first",
+// addResourceEvents of the namespace that are about the resource or its objects, oldest first.
+func (g *gatherer) addResourceEvents(ctx context.Context) {
+	g.addEvents(ctx, g.namespace, "events.txt", "events about the resource and its objects, oldest first",
 		func(o corev1.ObjectReference) bool {
 			name := o.Name
 
 			return slices.Contains(g.facts.declared, o.Kind+"/"+name) ||
-				name == g.o.Name ||
-				strings.HasPrefix(name, g.o.Name+"-") ||
+				name == g.options.Name ||
+				strings.HasPrefix(name, g.options.Name+"-") ||
 				slices.ContainsFunc(v1alpha1.VolumeKinds(), func(kind v1alpha1.VolumeKind) bool {
-					return strings.HasPrefix(name, kind.ClaimName(g.o.Name+"-"))
+					return strings.HasPrefix(name, kind.ClaimName(g.options.Name+"-"))
 				})
 		})
 }
 
-func (g *gatherer) eventsOf(
+func (g *gatherer) addEvents(
 	ctx context.Context,
 	namespace, path, about string,
 	match func(corev1.ObjectReference) bool,
@@ -299,23 +299,23 @@ func eventTime(e *corev1.Event) time.Time {
 	return e.CreationTimestamp.Time
 }
 
-// overview: status, versions and checks, as the verbs of those names show them.
-func (g *gatherer) overview(ctx context.Context) {
-	self := g.o.Factory.Program()
+// addStatusAndChecks: status, versions and checks, as the verbs of those names show them.
+func (g *gatherer) addStatusAndChecks(ctx context.Context) {
+	self := g.options.Factory.Program()
 
 	self.Cluster = "" // files and contexts of this machine mean nothing where the archive is read
-	c, err := status.NewCollector(g.o.Factory)
+	c, err := status.NewCollector(g.options.Factory)
 	if err == nil {
 		c.Self = self
 		var seen status.Seen
-		if seen, err = c.Look(ctx, g.o.Name); err == nil {
+		if seen, err = c.Look(ctx, g.options.Name); err == nil {
 			var doc any = seen.Group
 			if seen.Instance != nil {
 				doc = seen.Instance
 			}
 
 			g.addJSON("status.json", "the output of status", doc)
-			g.page(ctx, seen, self)
+			g.addDashboardPage(ctx, seen, self)
 		}
 	}
 
@@ -323,7 +323,7 @@ func (g *gatherer) overview(ctx context.Context) {
 		g.archive.Fail("status", err)
 	}
 
-	ask := check.AskServer(g.config, g.o.Factory.Clock())
+	ask := check.AskServer(g.config, g.options.Factory.Clock())
 	if managers, err := cluster.NewManagers(g.config); err != nil {
 		g.archive.Fail("versions", err)
 	} else {
@@ -334,5 +334,5 @@ func (g *gatherer) overview(ctx context.Context) {
 
 	render := manifests.Default()
 	checker := check.Checker{Client: g.client, Server: ask, Namespace: g.namespace, Self: self, Render: render}
-	g.addJSON("checks.json", "the output of check", checker.Installed(ctx, g.namespace, g.o.Name))
+	g.addJSON("checks.json", "the output of check", checker.Installed(ctx, g.namespace, g.options.Name))
 }

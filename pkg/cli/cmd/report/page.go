@@ -17,15 +17,15 @@ import (
 
 const pageFile = "dashboard.html"
 
-// page adds the dashboard's pages Overview and History as one file.
-func (g *gatherer) page(ctx context.Context, seen status.Seen, self cmdline.Program) {
+// addDashboardPage adds the dashboard's pages Overview and History as one file.
+func (g *gatherer) addDashboardPage(ctx context.Context, seen status.Seen, self cmdline.Program) {
 	t, now := web.Target{
 		Namespace: g.namespace,
-		Name:      g.o.Name,
+		Name:      g.options.Name,
 		Self:      self.In(g.namespace),
-	}, g.o.Factory.Clock().Now().UTC()
+	}, g.options.Factory.Clock().Now().UTC()
 	facts := history.Facts{Group: g.facts.group}
-	facts.Events, facts.EventsErr = cluster.EventsOf(ctx, g.client, g.namespace, g.o.Name)
+	facts.Events, facts.EventsErr = cluster.EventsOf(ctx, g.client, g.namespace, g.options.Name)
 	state, stateErr := overview.GroupView(seen, t, now)
 
 	past, pastErr := history.View(facts, t, now)
@@ -39,7 +39,7 @@ func (g *gatherer) page(ctx context.Context, seen status.Seen, self cmdline.Prog
 		return
 	}
 
-	g.archive.put(pageFile, "the state and the history as pictures, for a browser", g.archive.redact.HTML(string(text)))
+	g.archive.addRedacted(pageFile, "the state and the history as pictures, for a browser", g.archive.redactor.HTML(string(text)))
 }
 
 var (
@@ -54,7 +54,7 @@ var (
 func (r *Redactor) HTML(page string) []byte {
 	clean := func(escaped string) string {
 		text := html.UnescapeString(escaped)
-		if len(text) < shortest {
+		if len(text) < minSecretLength {
 			return escaped
 		}
 

@@ -17,11 +17,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// mark stands where a secret was.
-const mark = "[redacted]"
+// redactedMark stands where a secret was.
+const redactedMark = "[redacted]"
 
-// shortest secret value that is looked for literally: shorter ones are words of every text.
-const shortest = 5
+// minSecretLength secret value that is looked for literally: shorter ones are words of every text.
+const minSecretLength = 5
 
 // Redactor takes secrets out of texts in two ways: values that are known, because the
 // Secrets could be read, are replaced wherever and however they stand; what looks like a
@@ -29,9 +29,9 @@ const shortest = 5
 //
 // Its methods may be called from any goroutine.
 type Redactor struct {
-	mu    sync.Mutex
-	known []string
-	by    *strings.Replacer
+	mu             sync.Mutex
+	known          []string
+	cachedReplacer *strings.Replacer
 }
 
 // Learn makes a value known in every form in which it may stand in a text.
@@ -49,9 +49,9 @@ func (r *Redactor) learnText(text string) {
 	defer r.mu.Unlock()
 	add := func(s string) {
 		s = strings.TrimSpace(s)
-		if len(s) >= shortest && !slices.Contains(r.known, s) {
+		if len(s) >= minSecretLength && !slices.Contains(r.known, s) {
 			r.known = append(r.known, s)
-			r.by = nil
+			r.cachedReplacer = nil
 		}
 	}
 
@@ -65,7 +65,7 @@ func (r *Redactor) learnText(text string) {
 	}
 
 	for _, f := range append(forms, strings.TrimRight(text, "\r\n")) {
-		if len(strings.TrimSpace(f)) < shortest {
+		if len(strings.TrimSpace(f)) < minSecretLength {
 			continue
 		}
 
@@ -97,27 +97,27 @@ func (r *Redactor) LearnStoreKeys(document []byte) {
 	}
 }
 
-func (r *Redactor) replacer() *strings.Replacer {
+func (r *Redactor) knownValuesReplacer() *strings.Replacer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	if r.by == nil {
+	if r.cachedReplacer == nil {
 		// The longest first: one secret may be part of another.
 		slices.SortFunc(r.known, func(a, b string) int { return len(b) - len(a) })
 
 		pairs := make([]string, 0, 2*len(r.known))
 		for _, k := range r.known {
-			pairs = append(pairs, k, mark)
+			pairs = append(pairs, k, redactedMark)
 		}
 
-		r.by = strings.NewReplacer(pairs...)
+		r.cachedReplacer = strings.NewReplacer(pairs...)
 	}
 
-	return r.by
+	return r.cachedReplacer
 }
 
-// sensitive are words that name a secret.
-const sensitive = `(?:pass(?:word|wd|phrase|code)|pwd|secret|token|api[-_.]?key|access[-_.]?key|account[-_.]?key|private[-_.]?key|shared[-_.]?access|credentials?|authorization)`
+// sensitiveWord are words that name a secret.
+const sensitiveWord = `(?:pass(?:word|wd|phrase|code)|pwd|secret|token|api[-_.]?key|access[-_.]?key|account[-_.]?key|private[-_.]?key|shared[-_.]?access|credentials?|authorization)`
 
 var (
 	// A private key in PEM, also one whose line ends were escaped or cut off.
@@ -137,58 +137,58 @@ var (
 	// A password's hash as SQL Server keeps it: 70 bytes, of which the first is its version.
 	passwordHash = regexp.MustCompile(`(?:0x)?0[23]00[0-9A-Fa-f]{136}|A[gw][A-D][A-Za-z0-9+/]{91}==`)
 	// SQL Server's name for a value in braces: PWD={a;b}}c}.
-	braced = regexp.MustCompile(`(?i)\b(password|pwd)\s*=\s*\{(?:\}\}|[^}])*\}`)
+	bracedPassword = regexp.MustCompile(`(?i)\b(password|pwd)\s*=\s*\{(?:\}\}|[^}])*\}`)
 	// Up to the semicolon in a connection string, blanks included.
-	connection = regexp.MustCompile(`(?i)\b(password|pwd)(\s*=\s*)[^;"'\n\[]+;`)
+	connectionStringPassword = regexp.MustCompile(`(?i)\b(password|pwd)(\s*=\s*)[^;"'\n\[]+;`)
 	// ?sig=… of a shared access signature, and pass=….
-	short = regexp.MustCompile(`(?i)\b(sig|pass)=[^&\s;,"']+`)
+	shortParameter = regexp.MustCompile(`(?i)\b(sig|pass)=[^&\s;,"']+`)
 	// <password>x</password>
-	element = regexp.MustCompile(`(?i)(<[\w:.-]*` + sensitive + `[\w:.-]*>)[^<]+`)
+	xmlElement = regexp.MustCompile(`(?i)(<[\w:.-]*` + sensitiveWord + `[\w:.-]*>)[^<]+`)
 	// The first line of a YAML block: password: |
-	block = regexp.MustCompile(`(?i)^(\s*(?:-\s+)?)["']?[\w.\-/]*` + sensitive +
+	yamlBlockStart = regexp.MustCompile(`(?i)^(\s*(?:-\s+)?)["']?[\w.\-/]*` + sensitiveWord +
 		`[\w.\-/]*["']?\s*:\s*[|>][-+0-9]*\s*$`)
 	// key: value, key=value, "key":"value", key is value; the value quoted or to the next separator.
-	keyValue = regexp.MustCompile(`(?i)(\\*["']?[\w.\-/]*` + sensitive +
+	keyValue = regexp.MustCompile(`(?i)(\\*["']?[\w.\-/]*` + sensitiveWord +
 		`[\w.\-/]*\\*["']?)([ \t]*(?:[:=]|=>|\bis\b)[ \t]*)("(?:[^"\\]|\\.)*"|\\+"[^"]*"|'(?:''|[^'])*'|[^\s,;}&"'\]]+)`)
 	// --password value, -P value.
-	flagValue = regexp.MustCompile(`(?im)((?:^|\s)(?:--?[\w-]*` + sensitive +
+	flagValue = regexp.MustCompile(`(?im)((?:^|\s)(?:--?[\w-]*` + sensitiveWord +
 		`[\w-]*|-P))([ \t]+)([^\s"']+|"[^"]*"|'[^']*')`)
 	// A key that only names where the secret is.
-	reference = regexp.MustCompile(
+	referenceKey = regexp.MustCompile(
 		`(?i)(ref|refs|name|names|key_?name|namespace|policy|missing|expiration\w*|seconds|type|path|version|count|class|accesskeys|tokens?\s*left)\\*["']?$`,
 	)
 	// Values that say nothing.
-	harmless = regexp.MustCompile(
+	harmlessValue = regexp.MustCompile(
 		`^["']?(?:true|false|null|\{\}?|\[\]?|""|''|\d{1,4}|\[redacted\]|-|\?|<nil>|map\[)["']?$`,
 	)
 )
 
 // Text is the text without what is known or looks like a secret.
 func (r *Redactor) Text(text []byte) []byte {
-	s := r.replacer().Replace(string(bytes.ToValidUTF8(text, []byte("?"))))
+	s := r.knownValuesReplacer().Replace(string(bytes.ToValidUTF8(text, []byte("?"))))
 	s = pemKey.ReplaceAllString(s, "[redacted private key]")
 	s = productkey.Redact(s)
-	s = ageKey.ReplaceAllString(s, mark)
-	s = pemBase64.ReplaceAllString(s, mark)
-	s = passwordHash.ReplaceAllString(s, mark)
-	s = jwt.ReplaceAllString(s, mark)
-	s = bearer.ReplaceAllString(s, "$1 "+mark)
-	s = userinfo.ReplaceAllString(s, "://"+mark+"@")
-	s = blocks(s)
-	s = element.ReplaceAllString(s, "$1"+mark)
-	s = short.ReplaceAllString(s, "$1="+mark)
-	s = braced.ReplaceAllString(s, "$1="+mark)
-	s = tsqlSecret.ReplaceAllString(s, "$1$2"+mark)
-	s = connection.ReplaceAllString(s, "$1$2"+mark+";")
-	s = flagValue.ReplaceAllString(s, "$1$2"+mark)
+	s = ageKey.ReplaceAllString(s, redactedMark)
+	s = pemBase64.ReplaceAllString(s, redactedMark)
+	s = passwordHash.ReplaceAllString(s, redactedMark)
+	s = jwt.ReplaceAllString(s, redactedMark)
+	s = bearer.ReplaceAllString(s, "$1 "+redactedMark)
+	s = userinfo.ReplaceAllString(s, "://"+redactedMark+"@")
+	s = redactYAMLBlocks(s)
+	s = xmlElement.ReplaceAllString(s, "$1"+redactedMark)
+	s = shortParameter.ReplaceAllString(s, "$1="+redactedMark)
+	s = bracedPassword.ReplaceAllString(s, "$1="+redactedMark)
+	s = tsqlSecret.ReplaceAllString(s, "$1$2"+redactedMark)
+	s = connectionStringPassword.ReplaceAllString(s, "$1$2"+redactedMark+";")
+	s = flagValue.ReplaceAllString(s, "$1$2"+redactedMark)
 	s = keyValue.ReplaceAllStringFunc(s, redactPair)
 
 	return []byte(s)
 }
 
-// blocks empties YAML blocks under a key that names a secret: the lines below it that
+// redactYAMLBlocks empties YAML blocks under a key that names a secret: the lines below it that
 // are indented deeper.
-func blocks(s string) string {
+func redactYAMLBlocks(s string) string {
 	if !strings.Contains(s, "|") && !strings.Contains(s, ">") {
 		return s
 	}
@@ -198,33 +198,33 @@ func blocks(s string) string {
 	for i := 0; i < len(lines); i++ {
 		b.WriteString(lines[i])
 
-		m := block.FindStringSubmatch(strings.TrimRight(lines[i], "\r\n"))
+		m := yamlBlockStart.FindStringSubmatch(strings.TrimRight(lines[i], "\r\n"))
 		if m == nil {
 			continue
 		}
 
 		depth := len(m[1])
-		for i+1 < len(lines) && (strings.TrimSpace(lines[i+1]) == "" || indent(lines[i+1]) > depth) {
+		for i+1 < len(lines) && (strings.TrimSpace(lines[i+1]) == "" || indentWidth(lines[i+1]) > depth) {
 			i++
 		}
 
-		b.WriteString(strings.Repeat(" ", depth+2) + mark + "\n")
+		b.WriteString(strings.Repeat(" ", depth+2) + redactedMark + "\n")
 	}
 
 	return b.String()
 }
 
-func indent(line string) int { return len(line) - len(strings.TrimLeft(line, " \t")) }
+func indentWidth(line string) int { return len(line) - len(strings.TrimLeft(line, " \t")) }
 
 func redactPair(pair string) string {
 	m := keyValue.FindStringSubmatch(pair)
-	if m == nil || reference.MatchString(m[1]) || harmless.MatchString(m[3]) {
+	if m == nil || referenceKey.MatchString(m[1]) || harmlessValue.MatchString(m[3]) {
 		return pair
 	}
 
 	// A value ends before "]", also a mark of an earlier pass. "secrets is forbidden:" is how the API
 	// server refuses a request.
-	if m[3]+"]" == mark || m[2]+m[3] == " is forbidden:" {
+	if m[3]+"]" == redactedMark || m[2]+m[3] == " is forbidden:" {
 		return pair
 	}
 
@@ -236,11 +236,11 @@ func redactPair(pair string) string {
 		quote = m[3][:1]
 	}
 
-	return m[1] + m[2] + quote + mark + quote
+	return m[1] + m[2] + quote + redactedMark + quote
 }
 
-// plainVariables are those whose values a report needs and that hold no secret.
-func plainVariables() []string {
+// nonSecretEnvVars are those whose values a report needs and that hold no secret.
+func nonSecretEnvVars() []string {
 	return []string{
 		"POD_NAME", "POD_NAMESPACE", "POD_UID", "POD_IP", "NODE_NAME", "TZ", "ACCEPT_EULA", "MSSQL_PID",
 		"MSSQL_TCP_PORT", "MSSQL_ENABLE_HADR",
@@ -259,7 +259,7 @@ func (r *Redactor) Object(u *unstructured.Unstructured) {
 		for _, field := range []string{"data", "stringData"} {
 			m, _, _ := unstructured.NestedMap(u.Object, field)
 			for k := range m {
-				m[k] = mark
+				m[k] = redactedMark
 			}
 
 			if len(m) > 0 {
@@ -268,32 +268,32 @@ func (r *Redactor) Object(u *unstructured.Unstructured) {
 		}
 	}
 
-	walk(u.Object)
+	redactFields(u.Object)
 }
 
-func walk(v any) {
+func redactFields(v any) {
 	switch x := v.(type) {
 	case map[string]any:
 		for key, value := range x {
 			switch key {
 			case "annotations", "podAnnotations":
-				annotations(value)
+				redactAnnotations(value)
 			case "env", "additionalEnvVars":
-				variables(value)
+				redactEnvVars(value)
 			case "stringData":
-				x[key] = mark
+				x[key] = redactedMark
 			}
 
-			walk(value)
+			redactFields(value)
 		}
 	case []any:
 		for _, e := range x {
-			walk(e)
+			redactFields(e)
 		}
 	}
 }
 
-func annotations(v any) {
+func redactAnnotations(v any) {
 	m, ok := v.(map[string]any)
 	if !ok {
 		return
@@ -306,12 +306,12 @@ func annotations(v any) {
 			strings.HasSuffix(domain, ".kubernetes.io") ||
 			strings.HasSuffix(domain, ".k8s.io")
 		if !known || name == "last-applied-configuration" {
-			m[key] = mark
+			m[key] = redactedMark
 		}
 	}
 }
 
-func variables(v any) {
+func redactEnvVars(v any) {
 	list, ok := v.([]any)
 	if !ok {
 		return
@@ -324,8 +324,8 @@ func variables(v any) {
 		}
 
 		name, _ := m["name"].(string)
-		if value, has := m["value"]; has && value != "" && !slices.Contains(plainVariables(), name) {
-			m["value"] = mark
+		if value, has := m["value"]; has && value != "" && !slices.Contains(nonSecretEnvVars(), name) {
+			m["value"] = redactedMark
 		}
 	}
 }

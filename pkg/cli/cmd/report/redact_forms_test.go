@@ -16,7 +16,7 @@ func TestRedactor_LearnsAKeyFromEachSavedForm(t *testing.T) {
 		var r Redactor
 		r.Learn([]byte(content))
 
-		if got := r.replacer().Replace("saw " + key); strings.Contains(got, key) {
+		if got := r.knownValuesReplacer().Replace("saw " + key); strings.Contains(got, key) {
 			t.Errorf("%s: the report has %q", name, got)
 		}
 	}

@@ -200,7 +200,7 @@ func FuzzText_NeverLeavesAKnownValue(f *testing.F) {
 		r.Learn([]byte(value))
 
 		got := string(r.Text([]byte(before + value + after)))
-		if strings.Contains(got, strings.TrimSpace(value)) && !strings.Contains(mark, strings.TrimSpace(value)) {
+		if strings.Contains(got, strings.TrimSpace(value)) && !strings.Contains(redactedMark, strings.TrimSpace(value)) {
 			t.Errorf("%q is left in %q", value, got)
 		}
 	})

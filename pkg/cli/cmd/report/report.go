@@ -80,7 +80,7 @@ before you share it: it contains names of databases, hosts and people.`,
 
 // gatherer holds what the parts of the gathering share.
 type gatherer struct {
-	o         *Options
+	options   *Options
 	client    client.Client
 	clientset kubernetes.Interface
 	config    *rest.Config
@@ -89,8 +89,8 @@ type gatherer struct {
 	facts     facts
 
 	mu sync.Mutex
-	// verdict is what the rules say, for the README.
-	verdict string
+	// decisionText is what the rules say, for the README.
+	decisionText string
 }
 
 // Run gathers and writes.
@@ -99,7 +99,7 @@ func (o *Options) Run(ctx context.Context) error {
 		return exit.Errorf(exit.Usage, "use only one of them", "--file and --dir cannot be combined")
 	}
 
-	g, err := o.gatherer()
+	g, err := o.newGatherer()
 	if err != nil {
 		return err
 	}
@@ -113,7 +113,7 @@ func (o *Options) Run(ctx context.Context) error {
 	gathering, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
 
-	if err := g.gather(gathering); err != nil {
+	if err := g.gatherAll(gathering); err != nil {
 		return err
 	}
 
@@ -126,9 +126,9 @@ func (o *Options) Run(ctx context.Context) error {
 			fmt.Errorf("not finished after %s; use a longer --timeout", humanize.Duration(o.Timeout)))
 	}
 
-	g.finish(now)
+	g.addSummaryFiles(now)
 
-	path, err := o.write(g.archive, root)
+	path, err := o.writeArchive(g.archive, root)
 	if err != nil {
 		return err
 	}
@@ -146,7 +146,7 @@ func (o *Options) Run(ctx context.Context) error {
 	return err
 }
 
-func (o *Options) gatherer() (*gatherer, error) {
+func (o *Options) newGatherer() (*gatherer, error) {
 	config, err := o.Factory.RESTConfig()
 	if err != nil {
 		return nil, err
@@ -167,10 +167,10 @@ func (o *Options) gatherer() (*gatherer, error) {
 		return nil, fmt.Errorf("create a client: %w", err)
 	}
 
-	return &gatherer{o: o, client: c, clientset: cs, config: config, namespace: ns}, nil
+	return &gatherer{options: o, client: c, clientset: cs, config: config, namespace: ns}, nil
 }
 
-func (o *Options) write(a *Archive, root string) (string, error) {
+func (o *Options) writeArchive(a *Archive, root string) (string, error) {
 	if o.Dir != "" {
 		return filepath.Join(o.Dir, root), a.WriteDir(o.Dir)
 	}

@@ -23,18 +23,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// patience with one server: login, and a batch on one that is busy.
-const patience = 20 * time.Second
+// serverTimeout with one server: login, and a batch on one that is busy.
+const serverTimeout = 20 * time.Second
 
-// managers: what each instance manager tells people.
-func (g *gatherer) managers(ctx context.Context) {
+// addManagerReports: what each instance manager tells people.
+func (g *gatherer) addManagerReports(ctx context.Context) {
 	asker, err := cluster.NewManagers(g.config)
 	if err != nil {
 		g.archive.Fail("instance managers", err)
 		return
 	}
 
-	for replica, a := range cluster.AskManagers(ctx, asker, g.namespace, g.facts.replicas()) {
+	for replica, a := range cluster.AskManagers(ctx, asker, g.namespace, g.facts.replicaNames()) {
 		if a.Err != nil {
 			g.archive.Fail("instance manager of "+replica, a.Err)
 			continue
@@ -44,11 +44,11 @@ func (g *gatherer) managers(ctx context.Context) {
 	}
 }
 
-// servers: one look with the operator's own eyes, what the rules decide from it, and
+// addServerState: one look with the operator's own eyes, what the rules decide from it, and
 // the answers of each server as they are. Nothing is carried out.
-func (g *gatherer) servers(ctx context.Context) {
-	if g.o.ErrorLog {
-		g.errorLogs(ctx)
+func (g *gatherer) addServerState(ctx context.Context) {
+	if g.options.ErrorLog {
+		g.addErrorLogs(ctx)
 	}
 
 	if g.facts.group == nil {
@@ -58,21 +58,21 @@ func (g *gatherer) servers(ctx context.Context) {
 	system := wiring.New(wiring.Options{
 		Client:   g.client,
 		Reader:   g.client,
-		Clock:    g.o.Factory.Clock(),
+		Clock:    g.options.Factory.Clock(),
 		Identity: "report",
 		Dial:     cluster.PodDialer(g.config),
 	})
 	defer system.Close()
-	system.Observer.Timeout = patience
+	system.Observer.Timeout = serverTimeout
 
-	key := ag.Key{Namespace: g.namespace, Name: g.o.Name}
-	r, err := system.Look(ctx, key, g.o.Factory.Clock())
+	key := ag.Key{Namespace: g.namespace, Name: g.options.Name}
+	r, err := system.Look(ctx, key, g.options.Factory.Clock())
 	if err != nil {
 		g.archive.Fail("reading the state of the servers", err)
 		return
 	}
 
-	g.decision(r)
+	g.addDecision(r)
 
 	var wg sync.WaitGroup
 	for _, replica := range r.Snapshot.Replicas {
@@ -86,9 +86,9 @@ func (g *gatherer) servers(ctx context.Context) {
 		}
 
 		wg.Go(func() {
-			ctx, cancel := context.WithTimeout(ctx, patience)
+			ctx, cancel := context.WithTimeout(ctx, serverTimeout)
 			defer cancel()
-			g.queries(ctx, system, key, r.Policy.Group, replica)
+			g.addQueryResults(ctx, system, key, r.Policy.Group, replica)
 		})
 	}
 
@@ -103,8 +103,8 @@ func orUnknown(e *ag.Error) error {
 	return e
 }
 
-// decision is what the rules make of the look, for people and as a test of the rules.
-func (g *gatherer) decision(r agops.Report) {
+// addDecision is what the rules make of the look, for people and as a test of the rules.
+func (g *gatherer) addDecision(r agops.Report) {
 	g.addJSON("decision/seen.json", "the input of the operator's rules: snapshot, record of the Lease, policy, memory",
 		struct {
 			Snapshot  ag.Snapshot  `json:"snapshot"`
@@ -120,13 +120,13 @@ func (g *gatherer) decision(r agops.Report) {
 
 	verdict := decide.Explain(r.Decision) + decide.ExplainReadiness(r.Decision)
 	g.mu.Lock()
-	g.verdict = verdict
+	g.decisionText = verdict
 	g.mu.Unlock()
 	g.archive.Add("decision/decision.txt", "the current decision of the rules, and which replica they would promote",
 		[]byte(verdict))
 
 	text, err := scenario.Format(scenario.Captured{
-		Title: fmt.Sprintf("%s/%s as captured at %s", g.namespace, g.o.Name, humanize.RFC3339(r.Now)),
+		Title: fmt.Sprintf("%s/%s as captured at %s", g.namespace, g.options.Name, humanize.RFC3339(r.Now)),
 		Input: decide.Input{
 			Now:       r.Now,
 			Observer:  "look",
@@ -144,8 +144,8 @@ func (g *gatherer) decision(r agops.Report) {
 	g.archive.Add("decision/scenario.txt", "the same as a test case of the rules", text)
 }
 
-// queries are the server's own answers to what the operator asks at each pass.
-func (g *gatherer) queries(ctx context.Context, s *wiring.System, key ag.Key, group string, replica ag.Replica) {
+// addQueryResults are the server's own answers to what the operator asks at each pass.
+func (g *gatherer) addQueryResults(ctx context.Context, s *wiring.System, key ag.Key, group string, replica ag.Replica) {
 	conn, err := s.Servers.Connect(ctx, key, replica.Name, replica.Pod)
 	if err != nil {
 		g.archive.Fail("queries to "+replica.Name, err)
@@ -206,15 +206,15 @@ func writeResult(b *strings.Builder, r mssql.Result) {
 	b.WriteString("\n")
 }
 
-// errorLogs reads the present error log and the one before, as sa.
-func (g *gatherer) errorLogs(ctx context.Context) {
-	spec := g.facts.spec()
+// addErrorLogs reads the present error log and the one before, as sa.
+func (g *gatherer) addErrorLogs(ctx context.Context) {
+	spec := g.facts.serverSpec()
 	if spec == nil {
 		g.archive.Fail("error logs", fmt.Errorf("the resource could not be read, so the password of sa is unknown"))
 		return
 	}
 
-	name, key := spec.SAPasswordSecret(g.o.Name)
+	name, key := spec.SAPasswordSecret(g.options.Name)
 	var secret corev1.Secret
 	if err := g.client.Get(ctx, types.NamespacedName{Namespace: g.namespace, Name: name}, &secret); err != nil {
 		g.archive.Fail("error log files", fmt.Errorf(
@@ -226,7 +226,7 @@ func (g *gatherer) errorLogs(ctx context.Context) {
 	}
 
 	password := textfile.SharedPassword(secret.Data[key])
-	g.archive.redact.Learn([]byte(password))
+	g.archive.redactor.Learn([]byte(password))
 
 	port := spec.Port
 	if port == 0 {
@@ -234,12 +234,12 @@ func (g *gatherer) errorLogs(ctx context.Context) {
 	}
 
 	var wg sync.WaitGroup
-	for _, replica := range g.facts.replicas() {
+	for _, replica := range g.facts.replicaNames() {
 		wg.Go(func() {
-			ctx, cancel := context.WithTimeout(ctx, patience)
+			ctx, cancel := context.WithTimeout(ctx, serverTimeout)
 			defer cancel()
 
-			if err := g.errorLog(ctx, replica, port, password); err != nil {
+			if err := g.addReplicaErrorLogs(ctx, replica, port, password); err != nil {
 				g.archive.Fail("error log of "+replica, err)
 			}
 		})
@@ -248,14 +248,14 @@ func (g *gatherer) errorLogs(ctx context.Context) {
 	wg.Wait()
 }
 
-func (g *gatherer) errorLog(ctx context.Context, replica string, port int32, password string) error {
+func (g *gatherer) addReplicaErrorLogs(ctx context.Context, replica string, port int32, password string) error {
 	t, err := cluster.OpenTunnel(ctx, g.config, g.namespace, replica, port)
 	if err != nil {
 		return err
 	}
 
 	defer t.Close()
-	d := &mssql.Dialer{AppName: "kubectl mssql report", LoginTimeout: patience}
+	d := &mssql.Dialer{AppName: "kubectl mssql report", LoginTimeout: serverTimeout}
 
 	conn, err := d.Dial(ctx, t.Addr(), mssql.Login{
 		User:     "sa",

@@ -10,9 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// finish adds the history, the errors, and last the README that says what is where.
-func (g *gatherer) finish(now time.Time) {
-	if text := g.history(); text != "" {
+// addSummaryFiles adds the history, the errors, and last the README that says what is where.
+func (g *gatherer) addSummaryFiles(now time.Time) {
+	if text := g.formatHistory(); text != "" {
 		g.archive.Add("history.txt", "role changes, newest first", []byte(text))
 	}
 
@@ -21,10 +21,10 @@ func (g *gatherer) finish(now time.Time) {
 		g.archive.Add("errors.txt", "what could not be collected, and why", []byte(strings.Join(errs, "\n")+"\n"))
 	}
 
-	g.archive.Add("README.txt", "", []byte(g.readme(now, errs)))
+	g.archive.Add("README.txt", "", []byte(g.formatReadme(now, errs)))
 }
 
-func (g *gatherer) history() string {
+func (g *gatherer) formatHistory() string {
 	if g.facts.group == nil {
 		return ""
 	}
@@ -47,12 +47,12 @@ func (g *gatherer) history() string {
 	return b.String()
 }
 
-func (g *gatherer) readme(now time.Time, errs []string) string {
+func (g *gatherer) formatReadme(now time.Time, errs []string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "Report of %s/%s, created at %s by kubectl-mssql %s\n\n",
-		g.namespace, g.o.Name, humanize.RFC3339(now), version.Get().Version)
+		g.namespace, g.options.Name, humanize.RFC3339(now), version.Get().Version)
 	b.WriteString("Summary\n")
-	g.summary(&b)
+	g.writeResourceSummary(&b)
 
 	for _, i := range g.facts.operators {
 		ready, wanted := i.Replicas()
@@ -74,7 +74,7 @@ func (g *gatherer) readme(now time.Time, errs []string) string {
 	}
 
 	g.mu.Lock()
-	verdict := strings.TrimSpace(g.verdict)
+	verdict := strings.TrimSpace(g.decisionText)
 	g.mu.Unlock()
 
 	if verdict != "" {
@@ -90,13 +90,13 @@ func (g *gatherer) readme(now time.Time, errs []string) string {
 		".previous.log is the previous run\n")
 	b.WriteString("  operator/NAMESPACE/logs/           the controllers\n")
 
-	if g.o.ErrorLog {
+	if g.options.ErrorLog {
 		b.WriteString("  errorlog/REPLICA/                  SQL Server's own error logs\n")
 	}
 
 	fmt.Fprintf(&b, "\nMissing\n  %d items could not be collected%s\n",
 		len(errs), map[bool]string{true: "; errors.txt lists them with the reason", false: ""}[len(errs) > 0])
-	b.WriteString("  " + mark +
+	b.WriteString("  " + redactedMark +
 		" stands for contents of Secrets, passwords, tokens, private keys, values of environment\n" +
 		"  variables, annotations of other tools, and everything that looks like one of these.\n" +
 		"  Names of databases, hosts, people and addresses are in it. Times are UTC.\n")
@@ -104,7 +104,7 @@ func (g *gatherer) readme(now time.Time, errs []string) string {
 	return b.String()
 }
 
-func (g *gatherer) summary(b *strings.Builder) {
+func (g *gatherer) writeResourceSummary(b *strings.Builder) {
 	switch {
 	case g.facts.group != nil:
 		st := &g.facts.group.Status
