@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// Archive collects files. Every text goes through the redactor on its way in: there is
-// no other way in. Its methods may be called from any goroutine.
+// Archive collects the files of a report. Every text passes through the redactor before it is stored. The methods are
+// safe for concurrent use.
 type Archive struct {
 	redactor  *Redactor
 	root      string
@@ -34,19 +34,20 @@ func newArchive(root string, r *Redactor, at time.Time) *Archive {
 	return &Archive{redactor: r, root: root, createdAt: at, files: map[string]archiveFile{}}
 }
 
-// Add puts a file in; about is its line in the index, empty for a file of a described folder.
-func (a *Archive) Add(path, about string, text []byte) {
-	a.addRedacted(path, about, a.redactor.Text(text))
+// Add redacts text and stores it at path. The description is its line in the index; it is empty for a file in a folder
+// that the README describes as a whole.
+func (a *Archive) Add(path, description string, text []byte) {
+	a.addRedacted(path, description, a.redactor.Text(text))
 }
 
-// addRedacted takes what the redactor has returned.
-func (a *Archive) addRedacted(path, about string, clean []byte) {
+// addRedacted stores a text that the caller has already redacted.
+func (a *Archive) addRedacted(path, description string, redacted []byte) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.files[safePath(path)] = archiveFile{text: clean, description: string(a.redactor.Text([]byte(about)))}
+	a.files[safePath(path)] = archiveFile{text: redacted, description: string(a.redactor.Text([]byte(description)))}
 }
 
-// Fail notes what could not be gathered, and why. It is never a reason to stop.
+// Fail records what could not be gathered, and why. The report continues without it.
 func (a *Archive) Fail(what string, err error) {
 	line := string(a.redactor.Text([]byte(fmt.Sprintf("%s: %v", what, err))))
 	a.mu.Lock()
@@ -54,7 +55,7 @@ func (a *Archive) Fail(what string, err error) {
 	a.failures = append(a.failures, strings.Join(strings.Fields(line), " "))
 }
 
-// Errors noted so far, sorted.
+// Errors returns the failures recorded so far, sorted.
 func (a *Archive) Errors() []string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -64,7 +65,7 @@ func (a *Archive) Errors() []string {
 	return out
 }
 
-// Paths of the files, sorted.
+// Paths returns the paths of the files, sorted.
 func (a *Archive) Paths() []string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -79,7 +80,7 @@ func (a *Archive) Paths() []string {
 	return out
 }
 
-// Index is one line for each described file.
+// Index returns one line for each file that has a description.
 func (a *Archive) Index() string {
 	var b strings.Builder
 	paths := a.Paths()
@@ -95,7 +96,8 @@ func (a *Archive) Index() string {
 	return b.String()
 }
 
-// safePath keeps names from the cluster inside the archive.
+// safePath removes the parts of a path that could lead out of the archive, because paths contain names
+// from the cluster.
 func safePath(path string) string {
 	path = strings.ReplaceAll(path, "\\", "_")
 	parts := slices.DeleteFunc(strings.Split(path, "/"), func(p string) bool {
@@ -105,8 +107,8 @@ func safePath(path string) string {
 	return strings.Join(parts, "/")
 }
 
-// WriteTar writes the archive as .tar.gz that only the user may read. It appears under
-// its name when it is whole.
+// WriteTar writes the archive as a .tar.gz file that only the user can read. The file gets its name only
+// when it is complete.
 func (a *Archive) WriteTar(path string) (err error) {
 	tmp, err := os.CreateTemp(filepath.Dir(path), ".report-*")
 	if err != nil {
@@ -118,32 +120,32 @@ func (a *Archive) WriteTar(path string) (err error) {
 			err = errors.Join(fmt.Errorf("write the report: %w", err), os.Remove(tmp.Name()))
 		}
 	}()
-	z := gzip.NewWriter(tmp)
-	w := tar.NewWriter(z)
+	gzipWriter := gzip.NewWriter(tmp)
+	tarWriter := tar.NewWriter(gzipWriter)
 	paths := a.Paths()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	for _, p := range paths {
-		text := a.files[p].text
+	for _, name := range paths {
+		text := a.files[name].text
 
-		h := &tar.Header{
-			Name:     a.root + "/" + p,
+		header := &tar.Header{
+			Name:     a.root + "/" + name,
 			Mode:     0o600,
 			Size:     int64(len(text)),
 			ModTime:  a.createdAt,
 			Typeflag: tar.TypeReg,
 		}
-		if err := w.WriteHeader(h); err != nil {
+		if err := tarWriter.WriteHeader(header); err != nil {
 			return errors.Join(err, tmp.Close())
 		}
 
-		if _, err := w.Write(text); err != nil {
+		if _, err := tarWriter.Write(text); err != nil {
 			return errors.Join(err, tmp.Close())
 		}
 	}
 
-	if err := errors.Join(w.Close(), z.Close(), tmp.Chmod(0o600), tmp.Close()); err != nil {
+	if err := errors.Join(tarWriter.Close(), gzipWriter.Close(), tmp.Chmod(0o600), tmp.Close()); err != nil {
 		return err
 	}
 
@@ -161,13 +163,13 @@ func (a *Archive) WriteDir(dir string) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	for _, p := range paths {
-		path := filepath.Join(root, filepath.FromSlash(p))
+	for _, name := range paths {
+		path := filepath.Join(root, filepath.FromSlash(name))
 		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 			return fmt.Errorf("write the report: %w", err)
 		}
 
-		if err := os.WriteFile(path, a.files[p].text, 0o600); err != nil {
+		if err := os.WriteFile(path, a.files[name].text, 0o600); err != nil {
 			return fmt.Errorf("write the report: %w", err)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -20,17 +21,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// facts are what the summary is made of.
+// facts holds the objects that several parts of the report and its summary need. At most one of group and
+// instance is set.
 type facts struct {
 	group     *v1alpha1.SQLServerAvailabilityGroup
 	instance  *v1alpha1.SQLServerInstance
 	pods      []corev1.Pod
 	operators []installation.Installation
-	// declared databases and logins, as KIND/NAME.
+	// declared lists the declared databases and logins, as KIND/NAME.
 	declared []string
 }
 
-// replicaNames are the names of the pods that the resource wants.
+// replicaNames returns the names of the pods that the resource asks for. If the resource could not be read, it returns
+// the names of the existing pods.
 func (f *facts) replicaNames() []string {
 	switch {
 	case f.group != nil:
@@ -47,6 +50,7 @@ func (f *facts) replicaNames() []string {
 	return names
 }
 
+// serverSpec returns the spec of the group or instance, or nil if it could not be read.
 func (f *facts) serverSpec() *v1alpha1.ServerSpec {
 	switch {
 	case f.group != nil:
@@ -58,7 +62,7 @@ func (f *facts) serverSpec() *v1alpha1.ServerSpec {
 	return nil
 }
 
-// gatherAll reads everything. It fails only when there is nothing of that name.
+// gatherAll fills the archive. It fails only if readResource does; every other failure becomes a line in errors.txt.
 func (g *gatherer) gatherAll(ctx context.Context) error {
 	if err := g.readResource(ctx); err != nil {
 		return err
@@ -72,7 +76,8 @@ func (g *gatherer) gatherAll(ctx context.Context) error {
 	g.facts.operators = slices.DeleteFunc(operators, func(i installation.Installation) bool {
 		return !i.Watches(g.namespace)
 	})
-	// Secrets first: what they hold must be known before any text goes in.
+
+	// The redactor must know the values of the Secrets before any text is added.
 	g.learnSecrets(ctx)
 
 	var pods corev1.PodList
@@ -87,13 +92,13 @@ func (g *gatherer) gatherAll(ctx context.Context) error {
 	return nil
 }
 
-// partGracePeriod is how long a part may go on after the time is up.
+// partGracePeriod is how long gatherParts still waits for a part after the timeout of the report.
 const partGracePeriod = 5 * time.Second
 
-// gatherParts runs all parts side by side. One that does not heed the end of its time is left
-// behind: a report with a gap is worth more than none.
+// gatherParts gathers all parts of the report concurrently. It abandons a part that ignores the timeout, because a
+// report with a gap is better than none.
 func (g *gatherer) gatherParts(ctx context.Context) {
-	all := []struct {
+	parts := []struct {
 		name string
 		run  func(context.Context)
 	}{
@@ -107,9 +112,9 @@ func (g *gatherer) gatherParts(ctx context.Context) {
 		{name: "status and checks", run: g.addStatusAndChecks},
 	}
 
-	finished := make(chan int, len(all))
+	finished := make(chan int, len(parts))
 	running := map[int]string{}
-	for i, part := range all {
+	for i, part := range parts {
 		running[i] = part.name
 		go func() {
 			part.run(ctx)
@@ -117,16 +122,16 @@ func (g *gatherer) gatherParts(ctx context.Context) {
 		}()
 	}
 
-	var late <-chan time.Time
-	ended := ctx.Done()
+	var gracePeriodOver <-chan time.Time
+	timedOut := ctx.Done()
 	for len(running) > 0 {
 		select {
 		case i := <-finished:
 			delete(running, i)
-		case <-ended:
-			ended = nil
-			late = g.options.Factory.Clock().After(partGracePeriod)
-		case <-late:
+		case <-timedOut:
+			timedOut = nil // A closed channel would be selected again and again.
+			gracePeriodOver = g.options.Factory.Clock().After(partGracePeriod)
+		case <-gracePeriodOver:
 			for _, name := range running {
 				g.archive.Fail(name, errors.New("not finished when the time was up"))
 			}
@@ -136,7 +141,8 @@ func (g *gatherer) gatherParts(ctx context.Context) {
 	}
 }
 
-// readResource reads the group or instance.
+// readResource reads the group or instance into g.facts. It fails if neither exists or the API server fails. A missing
+// permission is only recorded, because the rest of the report is still useful.
 func (g *gatherer) readResource(ctx context.Context) error {
 	key := client.ObjectKey{Namespace: g.namespace, Name: g.options.Name}
 
@@ -155,7 +161,8 @@ func (g *gatherer) readResource(ctx context.Context) error {
 	}
 
 	if manifests.NoSuchKind(groupErr) && manifests.NoSuchKind(instanceErr) {
-		return exit.Errorf(exit.NotFound, g.options.Factory.Program().Command("status")+" lists all groups and instances",
+		return exit.Errorf(exit.NotFound,
+			g.options.Factory.Program().Command("status")+" lists all groups and instances",
 			"there is no availability group or instance %s in namespace %s", g.options.Name, g.namespace)
 	}
 
@@ -176,66 +183,70 @@ func (g *gatherer) readResource(ctx context.Context) error {
 	return nil
 }
 
+// ownedLabels selects the objects that the operator has created for the group or instance.
 func (g *gatherer) ownedLabels() client.MatchingLabels {
 	return client.MatchingLabels{v1alpha1.LabelInstance: g.options.Name, v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}
 }
 
-// maxSecretBytes value that is looked for in texts; larger ones are archives of other tools.
+// maxSecretBytes is the size of the largest Secret value that is searched for in texts. Larger values are
+// archives of other tools.
 const maxSecretBytes = 64 << 10
 
-// learnSecrets teaches the redactor what Secrets hold, and notes which there are, with the
-// names and sizes of their keys. Their contents go nowhere.
+// learnSecrets gives the values of all Secrets in the namespaces of the resource and of its operators to the redactor.
+// For the Secrets of the resource, it adds the names and sizes of their keys to the archive, but never their contents.
 func (g *gatherer) learnSecrets(ctx context.Context) {
 	namespaces := []string{g.namespace}
-	for _, i := range g.facts.operators {
-		if !slices.Contains(namespaces, i.Namespace) {
-			namespaces = append(namespaces, i.Namespace)
+	for _, operator := range g.facts.operators {
+		if !slices.Contains(namespaces, operator.Namespace) {
+			namespaces = append(namespaces, operator.Namespace)
 		}
 	}
 
-	var b strings.Builder
-	for _, ns := range namespaces {
-		var list corev1.SecretList
-		if err := g.client.List(ctx, &list, client.InNamespace(ns)); err != nil {
-			g.archive.Fail("Secrets of namespace "+ns+" (their values are removed only where they look like secrets)",
-				err)
+	var listing strings.Builder
+	for _, namespace := range namespaces {
+		var secrets corev1.SecretList
+		if err := g.client.List(ctx, &secrets, client.InNamespace(namespace)); err != nil {
+			what := "Secrets of namespace " + namespace +
+				" (their values are removed only where they look like secrets)"
+			g.archive.Fail(what, err)
 
 			continue
 		}
 
-		for i := range list.Items {
-			s := &list.Items[i]
-			for key, value := range s.Data {
+		for i := range secrets.Items {
+			secret := &secrets.Items[i]
+			for key, value := range secret.Data {
 				if !g.isNonSecretValue(key, value) {
 					g.archive.redactor.Learn(value)
 				}
 			}
 
-			g.archive.redactor.LearnStoreKeys(s.Data[backup.CredentialsFile])
+			g.archive.redactor.LearnStoreKeys(secret.Data[backup.CredentialsFile])
 
-			if ns == g.namespace && (s.Labels[v1alpha1.LabelInstance] == g.options.Name || g.specRefersToSecret(s.Name)) {
-				fmt.Fprintf(&b, "%s (%s)\n", s.Name, s.Type)
-
-				keys := make([]string, 0, len(s.Data))
-				for k := range s.Data {
-					keys = append(keys, k)
-				}
-
-				slices.Sort(keys)
-
-				for _, k := range keys {
-					fmt.Fprintf(&b, "  %s  %d bytes\n", k, len(s.Data[k]))
-				}
+			hasResourceLabel := secret.Labels[v1alpha1.LabelInstance] == g.options.Name
+			if namespace == g.namespace && (hasResourceLabel || g.specRefersToSecret(secret.Name)) {
+				writeSecretKeys(&listing, secret)
 			}
 		}
 	}
 
-	if b.Len() > 0 {
-		g.archive.Add("resources/secrets.txt", "names and sizes of Secrets; never their contents", []byte(b.String()))
+	if listing.Len() > 0 {
+		g.archive.Add("resources/secrets.txt", "names and sizes of Secrets; never their contents",
+			[]byte(listing.String()))
 	}
 }
 
-// isNonSecretValue values are no secret and stand in every text: names of users, namespaces, hosts.
+// writeSecretKeys writes the name and type of a Secret, and the name and size of each of its keys.
+func writeSecretKeys(b *strings.Builder, secret *corev1.Secret) {
+	fmt.Fprintf(b, "%s (%s)\n", secret.Name, secret.Type)
+
+	for _, key := range slices.Sorted(maps.Keys(secret.Data)) {
+		fmt.Fprintf(b, "  %s  %d bytes\n", key, len(secret.Data[key]))
+	}
+}
+
+// isNonSecretValue reports whether the redactor is to ignore a value of a Secret: it is too large, or it is something
+// like the name of a user, namespace or host, which is no secret and appears in every text.
 func (g *gatherer) isNonSecretValue(key string, value []byte) bool {
 	if len(value) > maxSecretBytes || string(value) == g.options.Name || string(value) == g.namespace {
 		return true
@@ -246,6 +257,8 @@ func (g *gatherer) isNonSecretValue(key string, value []byte) bool {
 	}, strings.ToLower(key))
 }
 
+// specRefersToSecret reports whether the spec uses the Secret for the password of sa, for the keys of the
+// backup store, or to pull images.
 func (g *gatherer) specRefersToSecret(secret string) bool {
 	spec := g.facts.serverSpec()
 	if spec == nil {
@@ -265,28 +278,30 @@ func (g *gatherer) specRefersToSecret(secret string) bool {
 	})
 }
 
-// listObjects reads objects of one kind as they are.
+// listObjects returns the objects of one kind in unstructured form, sorted by name.
 func (g *gatherer) listObjects(
 	ctx context.Context,
 	apiVersion, kind string,
 	opts ...client.ListOption,
 ) ([]*unstructured.Unstructured, error) {
-	l := &unstructured.UnstructuredList{}
-	l.SetAPIVersion(apiVersion)
-	l.SetKind(kind + "List")
+	list := &unstructured.UnstructuredList{}
+	list.SetAPIVersion(apiVersion)
+	list.SetKind(kind + "List")
 
-	if err := g.client.List(ctx, l, opts...); err != nil {
+	if err := g.client.List(ctx, list, opts...); err != nil {
 		return nil, err
 	}
 
-	out := make([]*unstructured.Unstructured, len(l.Items))
-	for i := range l.Items {
-		out[i] = &l.Items[i]
-		out[i].SetAPIVersion(apiVersion)
-		out[i].SetKind(kind)
+	objects := make([]*unstructured.Unstructured, len(list.Items))
+	for i := range list.Items {
+		objects[i] = &list.Items[i]
+		objects[i].SetAPIVersion(apiVersion)
+		objects[i].SetKind(kind)
 	}
 
-	slices.SortFunc(out, func(a, b *unstructured.Unstructured) int { return strings.Compare(a.GetName(), b.GetName()) })
+	slices.SortFunc(objects, func(a, b *unstructured.Unstructured) int {
+		return strings.Compare(a.GetName(), b.GetName())
+	})
 
-	return out, nil
+	return objects, nil
 }

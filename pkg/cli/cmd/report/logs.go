@@ -15,46 +15,52 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// maxLogBytes of one container run, in bytes.
+// maxLogBytes limits the log of one run of a container.
 const maxLogBytes = 32 << 20
 
-// addServerLogs of all containers of the servers, the present run and the one before.
+// addServerLogs adds the logs of all containers in the pods of the group or instance.
 func (g *gatherer) addServerLogs(ctx context.Context) { g.addPodLogs(ctx, "logs", g.facts.pods) }
 
+// maxParallelLogs is the number of logs that addPodLogs reads at the same time.
+const maxParallelLogs = 6
+
+// addPodLogs adds the log of each container of the pods below folder. For a container that has restarted, it also adds
+// the log of the previous run.
 func (g *gatherer) addPodLogs(ctx context.Context, folder string, pods []corev1.Pod) {
 	var wg sync.WaitGroup
-	limit := make(chan struct{}, 6)
+	slots := make(chan struct{}, maxParallelLogs)
+
 	for i := range pods {
-		p := &pods[i]
+		pod := &pods[i]
+		statuses := slices.Concat(
+			pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses, pod.Status.EphemeralContainerStatuses,
+		)
 
 		restarted := map[string]bool{}
-		started := map[string]bool{}
-		for _, list := range [][]corev1.ContainerStatus{
-			p.Status.InitContainerStatuses, p.Status.ContainerStatuses, p.Status.EphemeralContainerStatuses,
-		} {
-			for _, s := range list {
-				restarted[s.Name] = s.RestartCount > 0 || s.LastTerminationState.Terminated != nil
-				started[s.Name] = s.State.Waiting == nil || restarted[s.Name]
-			}
+		neverStarted := map[string]bool{}
+		for _, status := range statuses {
+			restarted[status.Name] = status.RestartCount > 0 || status.LastTerminationState.Terminated != nil
+			neverStarted[status.Name] = status.State.Waiting != nil && !restarted[status.Name]
 		}
 
-		for _, name := range containerNames(p) {
-			if seen, known := started[name]; known && !seen {
-				continue // it has not begun: there is no log
+		for _, container := range containerNames(pod) {
+			if neverStarted[container] {
+				continue // It has no log yet.
 			}
 
 			for _, previous := range []bool{false, true} {
-				if previous && !restarted[name] {
+				if previous && !restarted[container] {
 					continue
 				}
 
 				wg.Go(func() {
-					limit <- struct{}{}
-					defer func() { <-limit }()
-					g.addContainerLog(ctx, folder, p.Namespace, p.Name, name, previous)
+					slots <- struct{}{}
+					defer func() { <-slots }()
+					g.addContainerLog(ctx, folder, pod.Namespace, pod.Name, container, previous)
 				})
 			}
 		}
@@ -63,23 +69,24 @@ func (g *gatherer) addPodLogs(ctx context.Context, folder string, pods []corev1.
 	wg.Wait()
 }
 
-func containerNames(p *corev1.Pod) []string {
+func containerNames(pod *corev1.Pod) []string {
 	var names []string
-	for _, c := range p.Spec.InitContainers {
+	for _, c := range pod.Spec.InitContainers {
 		names = append(names, c.Name)
 	}
 
-	for _, c := range p.Spec.Containers {
+	for _, c := range pod.Spec.Containers {
 		names = append(names, c.Name)
 	}
 
-	for _, c := range p.Spec.EphemeralContainers {
+	for _, c := range pod.Spec.EphemeralContainers {
 		names = append(names, c.Name)
 	}
 
 	return names
 }
 
+// addContainerLog adds the log of the current run of a container, or of its previous run.
 func (g *gatherer) addContainerLog(ctx context.Context, folder, namespace, pod, container string, previous bool) {
 	path := fmt.Sprintf("%s/%s/%s.log", folder, pod, container)
 	what := "log of " + pod + "/" + container
@@ -98,15 +105,15 @@ func (g *gatherer) addContainerLog(ctx context.Context, folder, namespace, pod, 
 		opts.SinceSeconds = ptr.To(int64(max(g.options.Since/time.Second, 1)))
 	}
 
-	r, err := g.clientset.CoreV1().Pods(namespace).GetLogs(pod, opts).Stream(ctx)
+	stream, err := g.clientset.CoreV1().Pods(namespace).GetLogs(pod, opts).Stream(ctx)
 	if err != nil {
 		g.archive.Fail(what, err)
 		return
 	}
 
-	defer func() { _ = r.Close() }()
+	defer func() { _ = stream.Close() }()
 
-	text, err := io.ReadAll(io.LimitReader(r, maxLogBytes))
+	text, err := io.ReadAll(io.LimitReader(stream, maxLogBytes))
 	if err != nil {
 		g.archive.Fail(what+" (cut off)", err)
 	}
@@ -114,59 +121,69 @@ func (g *gatherer) addContainerLog(ctx context.Context, folder, namespace, pod, 
 	g.archive.Add(path, "", text)
 }
 
-// addOperators: what runs of every operator that watches the namespace, with its logs and events.
+// addOperators adds the objects, logs and events of every operator that watches the namespace.
 func (g *gatherer) addOperators(ctx context.Context) {
-	for _, i := range g.facts.operators {
-		folder := "operator/" + i.Namespace
-		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&i.Deployment)
-		if err != nil {
-			g.archive.Fail(folder, err)
-		} else {
-			u := &unstructured.Unstructured{Object: m}
-			u.SetAPIVersion("apps/v1")
-			u.SetKind("Deployment")
-			g.addObjects(folder+"/deployment.yaml", "the operator", []*unstructured.Unstructured{u})
-		}
+	for _, operator := range g.facts.operators {
+		g.addOperator(ctx, operator)
+	}
+}
 
-		lease := &unstructured.Unstructured{}
-		lease.SetAPIVersion("coordination.k8s.io/v1")
-		lease.SetKind("Lease")
+// addOperator adds the Deployment, leader Lease, settings, pods, logs and events of one operator.
+func (g *gatherer) addOperator(ctx context.Context, operator installation.Installation) {
+	folder := "operator/" + operator.Namespace
+	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&operator.Deployment)
+	if err != nil {
+		g.archive.Fail(folder, err)
+	} else {
+		u := &unstructured.Unstructured{Object: fields}
+		u.SetAPIVersion("apps/v1")
+		u.SetKind("Deployment")
+		g.addObjects(folder+"/deployment.yaml", "the operator", []*unstructured.Unstructured{u})
+	}
 
-		if err := g.client.Get(ctx, client.ObjectKey{Namespace: i.Namespace, Name: manifests.Name}, lease); err != nil {
-			g.archive.Fail("the leader Lease in "+i.Namespace, err)
-		} else {
-			g.addObjects(folder+"/leader.yaml", "which controller is active", []*unstructured.Unstructured{lease})
-		}
+	lease := &unstructured.Unstructured{}
+	lease.SetAPIVersion("coordination.k8s.io/v1")
+	lease.SetKind("Lease")
 
-		part := client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}
-		if list, err := g.listObjects(ctx, "v1", "ConfigMap", client.InNamespace(i.Namespace), part); err != nil {
-			g.archive.Fail("settings of the operator in "+i.Namespace, err)
-		} else {
-			g.addObjects(folder+"/settings.yaml", "the options of the installation",
-				slices.DeleteFunc(list, manifests.IsDashboard))
-		}
+	if err := g.client.Get(ctx, client.ObjectKey{
+		Namespace: operator.Namespace,
+		Name:      manifests.Name,
+	}, lease); err != nil {
+		g.archive.Fail("the leader Lease in "+operator.Namespace, err)
+	} else {
+		g.addObjects(folder+"/leader.yaml", "which controller is active", []*unstructured.Unstructured{lease})
+	}
 
-		list, err := g.listObjects(ctx, "v1", "Pod", client.InNamespace(i.Namespace), part)
-		if err != nil {
-			g.archive.Fail("pods of the operator in "+i.Namespace, err)
+	operatorLabels := client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}
+	if list, err := g.listObjects(
+		ctx, "v1", "ConfigMap", client.InNamespace(operator.Namespace), operatorLabels,
+	); err != nil {
+		g.archive.Fail("settings of the operator in "+operator.Namespace, err)
+	} else {
+		g.addObjects(folder+"/settings.yaml", "the options of the installation",
+			slices.DeleteFunc(list, manifests.IsDashboard))
+	}
+
+	list, err := g.listObjects(ctx, "v1", "Pod", client.InNamespace(operator.Namespace), operatorLabels)
+	if err != nil {
+		g.archive.Fail("pods of the operator in "+operator.Namespace, err)
+		return
+	}
+
+	g.addObjects(folder+"/pods.yaml", "the controllers' pods", list)
+
+	var pods []corev1.Pod
+	for _, u := range list {
+		var pod corev1.Pod
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &pod); err != nil {
+			g.archive.Fail(manifests.Describe(u), err)
 			continue
 		}
 
-		g.addObjects(folder+"/pods.yaml", "the controllers' pods", list)
-
-		var pods []corev1.Pod
-		for _, u := range list {
-			var p corev1.Pod
-			if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &p); err != nil {
-				g.archive.Fail(manifests.Describe(u), err)
-				continue
-			}
-
-			pods = append(pods, p)
-		}
-
-		g.addPodLogs(ctx, folder+"/logs", pods)
-		g.addEvents(ctx, i.Namespace, folder+"/events.txt", "events about the operator",
-			func(o corev1.ObjectReference) bool { return strings.HasPrefix(o.Name, manifests.Name) })
+		pods = append(pods, pod)
 	}
+
+	g.addPodLogs(ctx, folder+"/logs", pods)
+	g.addEvents(ctx, operator.Namespace, folder+"/events.txt", "events about the operator",
+		func(o corev1.ObjectReference) bool { return strings.HasPrefix(o.Name, manifests.Name) })
 }

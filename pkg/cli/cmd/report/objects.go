@@ -18,25 +18,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/check"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// addObjects writes objects as one YAML stream.
+// addObjects redacts the objects and adds them as one YAML stream. Without objects it adds no file.
 func (g *gatherer) addObjects(path, about string, objects []*unstructured.Unstructured) {
 	if len(objects) == 0 {
 		return
 	}
 
 	var b bytes.Buffer
-	for _, u := range objects {
-		clean := u.DeepCopy()
-		g.archive.redactor.Object(clean)
+	for _, object := range objects {
+		redacted := object.DeepCopy()
+		g.archive.redactor.Object(redacted)
 
-		text, err := yaml.Marshal(clean.Object)
+		text, err := yaml.Marshal(redacted.Object)
 		if err != nil {
-			g.archive.Fail(manifests.Describe(u), err)
+			g.archive.Fail(manifests.Describe(object), err)
 			continue
 		}
 
@@ -57,50 +58,18 @@ func (g *gatherer) addJSON(path, about string, v any) {
 	g.archive.Add(path, about, append(text, '\n'))
 }
 
-// addResources of the group or instance in its namespace.
+// addResources adds the group or instance, its Lease, and the objects that the operator has created for it.
 func (g *gatherer) addResources(ctx context.Context) {
-	for _, o := range []struct {
-		object client.Object
-		kind   string
-	}{
-		{object: g.facts.group, kind: "SQLServerAvailabilityGroup"},
-		{object: g.facts.instance, kind: "SQLServerInstance"},
-	} {
-		if (g.facts.group == nil && o.kind == "SQLServerAvailabilityGroup") ||
-			(g.facts.instance == nil && o.kind == "SQLServerInstance") {
-			continue
-		}
-
-		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o.object)
-		if err != nil {
-			g.archive.Fail(o.kind, err)
-			continue
-		}
-
-		u := &unstructured.Unstructured{Object: m}
-		u.SetAPIVersion(v1alpha1.GroupVersion.String())
-		u.SetKind(o.kind)
-		g.addObjects("resources/resource.yaml", "the resource with its spec and status",
-			[]*unstructured.Unstructured{u})
-	}
-
-	lease := &unstructured.Unstructured{}
-	lease.SetAPIVersion("coordination.k8s.io/v1")
-	lease.SetKind("Lease")
-
 	if g.facts.group != nil {
-		if err := g.client.Get(ctx, client.ObjectKey{
-			Namespace: g.namespace,
-			Name:      v1alpha1.LeaseName(g.options.Name),
-		}, lease); err != nil {
-			g.archive.Fail("Lease "+v1alpha1.LeaseName(g.options.Name), err)
-		} else {
-			g.addObjects("resources/lease.yaml", "which replica accepts writes: holder, epoch, operation, commit rule",
-				[]*unstructured.Unstructured{lease})
-		}
+		g.addOwnResource(g.facts.group, "SQLServerAvailabilityGroup")
+		g.addLease(ctx)
 	}
 
-	for _, k := range []struct{ apiVersion, kind, file, about string }{
+	if g.facts.instance != nil {
+		g.addOwnResource(g.facts.instance, "SQLServerInstance")
+	}
+
+	kinds := []struct{ apiVersion, kind, file, about string }{
 		{apiVersion: "v1", kind: "Pod", file: "pods", about: "the pods"},
 		{
 			apiVersion: "v1",
@@ -131,10 +100,14 @@ func (g *gatherer) addResources(ctx context.Context) {
 			about:      "the disruption budget",
 		},
 		{apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", file: "networkpolicies", about: ""},
-	} {
-		opts := []client.ListOption{client.InNamespace(g.namespace), g.ownedLabels()}
-		if k.kind == "NetworkPolicy" { // those of other people cut connections, too
-			opts = opts[:1]
+	}
+
+	for _, k := range kinds {
+		opts := []client.ListOption{client.InNamespace(g.namespace)}
+
+		// All NetworkPolicies are listed, because those that the operator did not create can block connections too.
+		if k.kind != "NetworkPolicy" {
+			opts = append(opts, g.ownedLabels())
 		}
 
 		list, err := g.listObjects(ctx, k.apiVersion, k.kind, opts...)
@@ -151,7 +124,39 @@ func (g *gatherer) addResources(ctx context.Context) {
 	}
 }
 
-// addDeclaredObjects are the databases and logins that objects of their own declare for the group or instance.
+// addOwnResource adds the group or instance itself.
+func (g *gatherer) addOwnResource(resource client.Object, kind string) {
+	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(resource)
+	if err != nil {
+		g.archive.Fail(kind, err)
+		return
+	}
+
+	object := &unstructured.Unstructured{Object: fields}
+	object.SetAPIVersion(v1alpha1.GroupVersion.String())
+	object.SetKind(kind)
+	g.addObjects("resources/resource.yaml", "the resource with its spec and status",
+		[]*unstructured.Unstructured{object})
+}
+
+// addLease adds the Lease of the group.
+func (g *gatherer) addLease(ctx context.Context) {
+	lease := &unstructured.Unstructured{}
+	lease.SetAPIVersion("coordination.k8s.io/v1")
+	lease.SetKind("Lease")
+
+	name := v1alpha1.LeaseName(g.options.Name)
+	if err := g.client.Get(ctx, client.ObjectKey{Namespace: g.namespace, Name: name}, lease); err != nil {
+		g.archive.Fail("Lease "+name, err)
+		return
+	}
+
+	g.addObjects("resources/lease.yaml", "which replica accepts writes: holder, epoch, operation, commit rule",
+		[]*unstructured.Unstructured{lease})
+}
+
+// addDeclaredObjects adds the SQLServerDatabase and SQLServerLogin objects that refer to the group or instance, and
+// lists them in g.facts.
 func (g *gatherer) addDeclaredObjects(ctx context.Context) {
 	for kind, about := range map[string]string{
 		"SQLServerDatabase": "the declared databases",
@@ -159,7 +164,7 @@ func (g *gatherer) addDeclaredObjects(ctx context.Context) {
 	} {
 		list, err := g.listObjects(ctx, v1alpha1.GroupVersion.String(), kind, client.InNamespace(g.namespace))
 		if err != nil {
-			if !manifests.NoSuchKind(err) { // an older installation has none
+			if !manifests.NoSuchKind(err) { // An older installation does not have these kinds.
 				g.archive.Fail(about, err)
 			}
 
@@ -178,30 +183,31 @@ func (g *gatherer) addDeclaredObjects(ctx context.Context) {
 	}
 }
 
+// addVolumes adds the PersistentVolumes that the PVCs are bound to.
 func (g *gatherer) addVolumes(ctx context.Context, claims []*unstructured.Unstructured) {
 	var volumes []*unstructured.Unstructured
-	for _, c := range claims {
-		name, _, _ := unstructured.NestedString(c.Object, "spec", "volumeName")
+	for _, claim := range claims {
+		name, _, _ := unstructured.NestedString(claim.Object, "spec", "volumeName")
 		if name == "" {
 			continue
 		}
 
-		u := &unstructured.Unstructured{}
-		u.SetAPIVersion("v1")
-		u.SetKind("PersistentVolume")
+		volume := &unstructured.Unstructured{}
+		volume.SetAPIVersion("v1")
+		volume.SetKind("PersistentVolume")
 
-		if err := g.client.Get(ctx, client.ObjectKey{Name: name}, u); err != nil {
+		if err := g.client.Get(ctx, client.ObjectKey{Name: name}, volume); err != nil {
 			g.archive.Fail("PersistentVolume "+name, err)
 			continue
 		}
 
-		volumes = append(volumes, u)
+		volumes = append(volumes, volume)
 	}
 
 	g.addObjects("resources/persistentvolumes.yaml", "the volumes", volumes)
 }
 
-// addClusterInfo: nodes in short, and storage classes.
+// addClusterInfo adds the storage classes and a summary of the nodes.
 func (g *gatherer) addClusterInfo(ctx context.Context) {
 	if list, err := g.listObjects(ctx, "storage.k8s.io/v1", "StorageClass"); err != nil {
 		g.archive.Fail("storage classes", err)
@@ -216,19 +222,20 @@ func (g *gatherer) addClusterInfo(ctx context.Context) {
 	}
 
 	var b strings.Builder
-	for _, n := range nodes.Items {
-		i := n.Status.NodeInfo
+	for _, node := range nodes.Items {
+		info := node.Status.NodeInfo
 		fmt.Fprintf(&b, "%s\n  %s, kubelet %s, kernel %s, %s, boot %s\n",
-			n.Name, i.Architecture, i.KubeletVersion, i.KernelVersion, i.ContainerRuntimeVersion, i.BootID)
+			node.Name, info.Architecture, info.KubeletVersion, info.KernelVersion, info.ContainerRuntimeVersion,
+			info.BootID)
 		fmt.Fprintf(&b, "  allocatable cpu %s, memory %s; zone %s; unschedulable %v\n",
-			n.Status.Allocatable.Cpu(), n.Status.Allocatable.Memory(), n.Labels[corev1.LabelTopologyZone],
-			n.Spec.Unschedulable)
+			node.Status.Allocatable.Cpu(), node.Status.Allocatable.Memory(), node.Labels[corev1.LabelTopologyZone],
+			node.Spec.Unschedulable)
 
-		for _, t := range n.Spec.Taints {
+		for _, t := range node.Spec.Taints {
 			fmt.Fprintf(&b, "  taint %s\n", t.ToString())
 		}
 
-		for _, c := range n.Status.Conditions {
+		for _, c := range node.Status.Conditions {
 			fmt.Fprintf(&b, "  %s=%s since %s %s %s\n",
 				c.Type, c.Status, humanize.RFC3339(c.LastTransitionTime.Time), c.Reason, c.Message)
 		}
@@ -237,21 +244,30 @@ func (g *gatherer) addClusterInfo(ctx context.Context) {
 	g.archive.Add("cluster/nodes.txt", "a summary of the nodes", []byte(b.String()))
 }
 
-// addResourceEvents of the namespace that are about the resource or its objects, oldest first.
+// addResourceEvents adds the events about the group or instance and its objects.
 func (g *gatherer) addResourceEvents(ctx context.Context) {
 	g.addEvents(ctx, g.namespace, "events.txt", "events about the resource and its objects, oldest first",
-		func(o corev1.ObjectReference) bool {
-			name := o.Name
-
-			return slices.Contains(g.facts.declared, o.Kind+"/"+name) ||
-				name == g.options.Name ||
-				strings.HasPrefix(name, g.options.Name+"-") ||
-				slices.ContainsFunc(v1alpha1.VolumeKinds(), func(kind v1alpha1.VolumeKind) bool {
-					return strings.HasPrefix(name, kind.ClaimName(g.options.Name+"-"))
-				})
-		})
+		g.belongsToResource)
 }
 
+// belongsToResource reports whether an object is the group or instance or belongs to it. It judges by the name.
+func (g *gatherer) belongsToResource(object corev1.ObjectReference) bool {
+	if slices.Contains(g.facts.declared, object.Kind+"/"+object.Name) {
+		return true
+	}
+
+	prefix := g.options.Name + "-"
+	if object.Name == g.options.Name || strings.HasPrefix(object.Name, prefix) {
+		return true
+	}
+
+	// The name of a PVC does not begin with the name of the resource.
+	return slices.ContainsFunc(v1alpha1.VolumeKinds(), func(kind v1alpha1.VolumeKind) bool {
+		return strings.HasPrefix(object.Name, kind.ClaimName(prefix))
+	})
+}
+
+// addEvents adds a file with the events of a namespace whose object matches, oldest first.
 func (g *gatherer) addEvents(
 	ctx context.Context,
 	namespace, path, about string,
@@ -263,29 +279,32 @@ func (g *gatherer) addEvents(
 		return
 	}
 
-	events := slices.DeleteFunc(list.Items, func(e corev1.Event) bool { return !match(e.InvolvedObject) })
+	events := slices.DeleteFunc(list.Items, func(event corev1.Event) bool { return !match(event.InvolvedObject) })
 	slices.SortStableFunc(events, func(a, b corev1.Event) int { return eventTime(&a).Compare(eventTime(&b)) })
 
 	var b strings.Builder
 	for i := range events {
-		e := &events[i]
-		times := ""
-		if e.Count > 1 {
-			times = fmt.Sprintf(" (%d times since %s)", e.Count, humanize.RFC3339(e.FirstTimestamp.Time))
+		event := &events[i]
+		repeats := ""
+		if event.Count > 1 {
+			repeats = fmt.Sprintf(" (%d times since %s)", event.Count, humanize.RFC3339(event.FirstTimestamp.Time))
 		}
 
-		from := e.Source.Component
-		if from == "" {
-			from = e.ReportingController
+		reporter := event.Source.Component
+		if reporter == "" {
+			reporter = event.ReportingController
 		}
 
-		fmt.Fprintf(&b, "%s %-7s %-24s %s/%s: %s [%s]%s\n", humanize.RFC3339(eventTime(e)), e.Type, e.Reason,
-			e.InvolvedObject.Kind, e.InvolvedObject.Name, strings.Join(strings.Fields(e.Message), " "), from, times)
+		fmt.Fprintf(&b, "%s %-7s %-24s %s/%s: %s [%s]%s\n",
+			humanize.RFC3339(eventTime(event)), event.Type, event.Reason,
+			event.InvolvedObject.Kind, event.InvolvedObject.Name, strings.Join(strings.Fields(event.Message), " "),
+			reporter, repeats)
 	}
 
 	g.archive.Add(path, about, []byte(b.String()))
 }
 
+// eventTime returns when an event last occurred. Which field has that time depends on the API that recorded the event.
 func eventTime(e *corev1.Event) time.Time {
 	switch {
 	case e.Series != nil && !e.Series.LastObservedTime.IsZero():
@@ -299,27 +318,13 @@ func eventTime(e *corev1.Event) time.Time {
 	return e.CreationTimestamp.Time
 }
 
-// addStatusAndChecks: status, versions and checks, as the verbs of those names show them.
+// addStatusAndChecks adds the output of the commands status, version and check.
 func (g *gatherer) addStatusAndChecks(ctx context.Context) {
 	self := g.options.Factory.Program()
 
-	self.Cluster = "" // files and contexts of this machine mean nothing where the archive is read
-	c, err := status.NewCollector(g.options.Factory)
-	if err == nil {
-		c.Self = self
-		var seen status.Seen
-		if seen, err = c.Look(ctx, g.options.Name); err == nil {
-			var doc any = seen.Group
-			if seen.Instance != nil {
-				doc = seen.Instance
-			}
+	self.Cluster = "" // The files and contexts of this machine mean nothing where the archive is read.
 
-			g.addJSON("status.json", "the output of status", doc)
-			g.addDashboardPage(ctx, seen, self)
-		}
-	}
-
-	if err != nil {
+	if err := g.addStatus(ctx, self); err != nil {
 		g.archive.Fail("status", err)
 	}
 
@@ -335,4 +340,29 @@ func (g *gatherer) addStatusAndChecks(ctx context.Context) {
 	render := manifests.Default()
 	checker := check.Checker{Client: g.client, Server: ask, Namespace: g.namespace, Self: self, Render: render}
 	g.addJSON("checks.json", "the output of check", checker.Installed(ctx, g.namespace, g.options.Name))
+}
+
+// addStatus adds the output of status as JSON and as a dashboard page.
+func (g *gatherer) addStatus(ctx context.Context, self cmdline.Program) error {
+	collector, err := status.NewCollector(g.options.Factory)
+	if err != nil {
+		return err
+	}
+
+	collector.Self = self
+
+	seen, err := collector.Look(ctx, g.options.Name)
+	if err != nil {
+		return err
+	}
+
+	var document any = seen.Group
+	if seen.Instance != nil {
+		document = seen.Instance
+	}
+
+	g.addJSON("status.json", "the output of status", document)
+	g.addDashboardPage(ctx, seen, self)
+
+	return nil
 }

@@ -19,27 +19,25 @@ const pageFile = "dashboard.html"
 
 // addDashboardPage adds the dashboard's pages Overview and History as one file.
 func (g *gatherer) addDashboardPage(ctx context.Context, seen status.Seen, self cmdline.Program) {
-	t, now := web.Target{
-		Namespace: g.namespace,
-		Name:      g.options.Name,
-		Self:      self.In(g.namespace),
-	}, g.options.Factory.Clock().Now().UTC()
+	target := web.Target{Namespace: g.namespace, Name: g.options.Name, Self: self.In(g.namespace)}
+	now := g.options.Factory.Clock().Now().UTC()
+
 	facts := history.Facts{Group: g.facts.group}
 	facts.Events, facts.EventsErr = cluster.EventsOf(ctx, g.client, g.namespace, g.options.Name)
-	state, stateErr := overview.GroupView(seen, t, now)
+	overviewView, overviewErr := overview.GroupView(seen, target, now)
+	historyView, historyErr := history.View(facts, target, now)
 
-	past, pastErr := history.View(facts, t, now)
-	text, err := web.Static(t, now, web.Section{Title: "Overview", Style: overview.Style, View: state}, web.Section{
-		Title: "History",
-		Style: history.Style,
-		View:  past,
-	})
-	if err := errors.Join(stateErr, pastErr, err); err != nil {
+	text, err := web.Static(target, now,
+		web.Section{Title: "Overview", Style: overview.Style, View: overviewView},
+		web.Section{Title: "History", Style: history.Style, View: historyView},
+	)
+	if err := errors.Join(overviewErr, historyErr, err); err != nil {
 		g.archive.Fail(pageFile, err)
 		return
 	}
 
-	g.archive.addRedacted(pageFile, "the state and the history as pictures, for a browser", g.archive.redactor.HTML(string(text)))
+	g.archive.addRedacted(pageFile, "the state and the history as pictures, for a browser",
+		g.archive.redactor.HTML(string(text)))
 }
 
 var (
@@ -49,10 +47,10 @@ var (
 	htmlValue = regexp.MustCompile(`"[^"]*"`)
 )
 
-// HTML is Text for the output of html/template. It redacts each text and each attribute alone and unescaped, because
-// escaping hides a secret from Text, and Text would take markup for a part of one.
+// HTML redacts the output of html/template. It unescapes and redacts each text and each attribute value separately,
+// because escaping hides a secret from Text, and Text would mistake markup for a part of a secret.
 func (r *Redactor) HTML(page string) []byte {
-	clean := func(escaped string) string {
+	redactEscaped := func(escaped string) string {
 		text := html.UnescapeString(escaped)
 		if len(text) < minSecretLength {
 			return escaped
@@ -67,10 +65,10 @@ func (r *Redactor) HTML(page string) []byte {
 			return piece
 		case strings.HasPrefix(piece, "<"):
 			return htmlValue.ReplaceAllStringFunc(piece, func(v string) string {
-				return `"` + clean(v[1:len(v)-1]) + `"`
+				return `"` + redactEscaped(v[1:len(v)-1]) + `"`
 			})
 		}
 
-		return clean(piece)
+		return redactEscaped(piece)
 	}))
 }

@@ -17,24 +17,27 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// redactedMark stands where a secret was.
+// redactedMark replaces each secret.
 const redactedMark = "[redacted]"
 
-// minSecretLength secret value that is looked for literally: shorter ones are words of every text.
+// minSecretLength is the length of the shortest value that is searched for literally. Shorter values
+// occur as words in every text.
 const minSecretLength = 5
 
-// Redactor takes secrets out of texts in two ways: values that are known, because the
-// Secrets could be read, are replaced wherever and however they stand; what looks like a
-// secret is replaced whether it is known or not. It errs on the side of taking too much.
+// minKeyLineLength is the length from which one line of a multi-line value is a secret by itself.
+const minKeyLineLength = 24
+
+// Redactor removes secrets from texts in two ways. It replaces the values that it has learned from Secrets, in any
+// common encoding. It also replaces whatever looks like a secret, known or not. In doubt it removes too much.
 //
-// Its methods may be called from any goroutine.
+// Its methods are safe for concurrent use.
 type Redactor struct {
 	mu             sync.Mutex
 	known          []string
 	cachedReplacer *strings.Replacer
 }
 
-// Learn makes a value known in every form in which it may stand in a text.
+// Learn makes the redactor remove a value, in every form in which it may appear in a text.
 func (r *Redactor) Learn(value []byte) {
 	r.learnText(string(value))
 
@@ -44,6 +47,8 @@ func (r *Redactor) Learn(value []byte) {
 	}
 }
 
+// learnText adds text to the known values, both as it is and as base64, URLs, T-SQL, connection strings
+// and JSON encode it.
 func (r *Redactor) learnText(text string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -56,30 +61,30 @@ func (r *Redactor) learnText(text string) {
 	}
 
 	forms := []string{text}
-	if strings.Contains(strings.TrimSpace(text), "\n") { // a key: its lines may stand alone
+	if strings.Contains(strings.TrimSpace(text), "\n") { // The lines of a key may also appear separately.
 		for line := range strings.SplitSeq(text, "\n") {
-			if len(strings.TrimSpace(line)) >= 24 && !strings.HasPrefix(line, "-----") {
+			if len(strings.TrimSpace(line)) >= minKeyLineLength && !strings.HasPrefix(line, "-----") {
 				forms = append(forms, line)
 			}
 		}
 	}
 
-	for _, f := range append(forms, strings.TrimRight(text, "\r\n")) {
-		if len(strings.TrimSpace(f)) < minSecretLength {
+	for _, form := range append(forms, strings.TrimRight(text, "\r\n")) {
+		if len(strings.TrimSpace(form)) < minSecretLength {
 			continue
 		}
 
-		add(f)
-		add(base64.StdEncoding.EncodeToString([]byte(f)))
-		add(base64.RawURLEncoding.EncodeToString([]byte(f)))
-		add(url.QueryEscape(f))
-		add(url.PathEscape(f))
-		add(strings.ReplaceAll(f, "'", "''"))
-		add(strings.ReplaceAll(f, "]", "]]"))
-		add(strings.ReplaceAll(f, "}", "}}"))
+		add(form)
+		add(base64.StdEncoding.EncodeToString([]byte(form)))
+		add(base64.RawURLEncoding.EncodeToString([]byte(form)))
+		add(url.QueryEscape(form))
+		add(url.PathEscape(form))
+		add(strings.ReplaceAll(form, "'", "''"))
+		add(strings.ReplaceAll(form, "]", "]]"))
+		add(strings.ReplaceAll(form, "}", "}}"))
 
-		if q, err := json.Marshal(f); err == nil {
-			add(strings.Trim(string(q), `"`))
+		if quoted, err := json.Marshal(form); err == nil {
+			add(strings.Trim(string(quoted), `"`))
 		}
 	}
 }
@@ -97,12 +102,13 @@ func (r *Redactor) LearnStoreKeys(document []byte) {
 	}
 }
 
+// knownValuesReplacer returns a replacer for all learned values. It is rebuilt only after a new value was learned.
 func (r *Redactor) knownValuesReplacer() *strings.Replacer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
 	if r.cachedReplacer == nil {
-		// The longest first: one secret may be part of another.
+		// The longest value comes first, because one secret may be part of another.
 		slices.SortFunc(r.known, func(a, b string) int { return len(b) - len(a) })
 
 		pairs := make([]string, 0, 2*len(r.known))
@@ -116,7 +122,7 @@ func (r *Redactor) knownValuesReplacer() *strings.Replacer {
 	return r.cachedReplacer
 }
 
-// sensitiveWord are words that name a secret.
+// sensitiveWord matches the words that occur in the name of a secret.
 const sensitiveWord = `(?:pass(?:word|wd|phrase|code)|pwd|secret|token|api[-_.]?key|access[-_.]?key|account[-_.]?key|private[-_.]?key|shared[-_.]?access|credentials?|authorization)`
 
 var (
@@ -163,7 +169,7 @@ var (
 	)
 )
 
-// Text is the text without what is known or looks like a secret.
+// Text returns text without the learned values and without anything that looks like a secret.
 func (r *Redactor) Text(text []byte) []byte {
 	s := r.knownValuesReplacer().Replace(string(bytes.ToValidUTF8(text, []byte("?"))))
 	s = pemKey.ReplaceAllString(s, "[redacted private key]")
@@ -186,8 +192,8 @@ func (r *Redactor) Text(text []byte) []byte {
 	return []byte(s)
 }
 
-// redactYAMLBlocks empties YAML blocks under a key that names a secret: the lines below it that
-// are indented deeper.
+// redactYAMLBlocks replaces the content of each YAML block scalar whose key names a secret. The content is the
+// following lines that are blank or indented deeper than the key.
 func redactYAMLBlocks(s string) string {
 	if !strings.Contains(s, "|") && !strings.Contains(s, ">") {
 		return s
@@ -198,17 +204,17 @@ func redactYAMLBlocks(s string) string {
 	for i := 0; i < len(lines); i++ {
 		b.WriteString(lines[i])
 
-		m := yamlBlockStart.FindStringSubmatch(strings.TrimRight(lines[i], "\r\n"))
-		if m == nil {
+		match := yamlBlockStart.FindStringSubmatch(strings.TrimRight(lines[i], "\r\n"))
+		if match == nil {
 			continue
 		}
 
-		depth := len(m[1])
-		for i+1 < len(lines) && (strings.TrimSpace(lines[i+1]) == "" || indentWidth(lines[i+1]) > depth) {
+		keyIndent := len(match[1])
+		for i+1 < len(lines) && (strings.TrimSpace(lines[i+1]) == "" || indentWidth(lines[i+1]) > keyIndent) {
 			i++
 		}
 
-		b.WriteString(strings.Repeat(" ", depth+2) + redactedMark + "\n")
+		b.WriteString(strings.Repeat(" ", keyIndent+2) + redactedMark + "\n")
 	}
 
 	return b.String()
@@ -216,30 +222,43 @@ func redactYAMLBlocks(s string) string {
 
 func indentWidth(line string) int { return len(line) - len(strings.TrimLeft(line, " \t")) }
 
+// redactPair redacts the value in a match of keyValue and keeps its quotes. It leaves the pair unchanged if the key
+// only refers to a secret or the value is harmless.
 func redactPair(pair string) string {
 	m := keyValue.FindStringSubmatch(pair)
-	if m == nil || referenceKey.MatchString(m[1]) || harmlessValue.MatchString(m[3]) {
+	if m == nil {
 		return pair
 	}
 
-	// A value ends before "]", also a mark of an earlier pass. "secrets is forbidden:" is how the API
-	// server refuses a request.
-	if m[3]+"]" == redactedMark || m[2]+m[3] == " is forbidden:" {
+	key := m[1]
+	separator := m[2]
+	value := m[3]
+
+	if referenceKey.MatchString(key) || harmlessValue.MatchString(value) {
+		return pair
+	}
+
+	// The pattern ends a value before "]", so it matches the mark of an earlier pass without its last character.
+	alreadyRedacted := value+"]" == redactedMark
+	// The API server refuses a request with "secrets is forbidden:", which only looks like a pair.
+	isAPIRefusal := separator+value == " is forbidden:"
+
+	if alreadyRedacted || isAPIRefusal {
 		return pair
 	}
 
 	quote := ""
 	switch {
-	case strings.HasPrefix(m[3], `\`):
-		quote = m[3][:strings.Index(m[3], `"`)+1]
-	case strings.HasPrefix(m[3], `"`), strings.HasPrefix(m[3], `'`):
-		quote = m[3][:1]
+	case strings.HasPrefix(value, `\`):
+		quote = value[:strings.Index(value, `"`)+1]
+	case strings.HasPrefix(value, `"`), strings.HasPrefix(value, `'`):
+		quote = value[:1]
 	}
 
-	return m[1] + m[2] + quote + redactedMark + quote
+	return key + separator + quote + redactedMark + quote
 }
 
-// nonSecretEnvVars are those whose values a report needs and that hold no secret.
+// nonSecretEnvVars returns the environment variables whose values a report needs and that hold no secret.
 func nonSecretEnvVars() []string {
 	return []string{
 		"POD_NAME", "POD_NAMESPACE", "POD_UID", "POD_IP", "NODE_NAME", "TZ", "ACCEPT_EULA", "MSSQL_PID",
@@ -249,83 +268,89 @@ func nonSecretEnvVars() []string {
 	}
 }
 
-// Object takes out of an API object what may hold a secret by its place: data of
-// Secrets, values of environment variables, annotations of other tools (among them the
-// last applied configuration, a copy of everything), managed fields. The object is changed.
-func (r *Redactor) Object(u *unstructured.Unstructured) {
-	unstructured.RemoveNestedField(u.Object, "metadata", "managedFields")
+// Object redacts, in place, the fields of an API object that may hold a secret: the data of Secrets, the
+// values of environment variables, the annotations of other tools, the last applied configuration (a copy
+// of everything), and the managed fields.
+func (r *Redactor) Object(object *unstructured.Unstructured) {
+	unstructured.RemoveNestedField(object.Object, "metadata", "managedFields")
 
-	if u.GetKind() == "Secret" {
+	if object.GetKind() == "Secret" {
 		for _, field := range []string{"data", "stringData"} {
-			m, _, _ := unstructured.NestedMap(u.Object, field)
-			for k := range m {
-				m[k] = redactedMark
+			data, _, _ := unstructured.NestedMap(object.Object, field)
+			for key := range data {
+				data[key] = redactedMark
 			}
 
-			if len(m) > 0 {
-				u.Object[field] = m
+			if len(data) > 0 {
+				object.Object[field] = data
 			}
 		}
 	}
 
-	redactFields(u.Object)
+	redactFields(object.Object)
 }
 
+// redactFields walks an unstructured value and redacts annotations, environment variables and stringData at any depth.
 func redactFields(v any) {
-	switch x := v.(type) {
+	switch node := v.(type) {
 	case map[string]any:
-		for key, value := range x {
+		for key, value := range node {
 			switch key {
 			case "annotations", "podAnnotations":
 				redactAnnotations(value)
 			case "env", "additionalEnvVars":
 				redactEnvVars(value)
 			case "stringData":
-				x[key] = redactedMark
+				node[key] = redactedMark
 			}
 
 			redactFields(value)
 		}
 	case []any:
-		for _, e := range x {
-			redactFields(e)
+		for _, item := range node {
+			redactFields(item)
 		}
 	}
 }
 
+// redactAnnotations redacts all annotations except those of this operator and of Kubernetes. It also redacts the last
+// applied configuration.
 func redactAnnotations(v any) {
-	m, ok := v.(map[string]any)
+	annotations, ok := v.(map[string]any)
 	if !ok {
 		return
 	}
 
-	for key := range m {
+	for key := range annotations {
 		domain, name, _ := strings.Cut(key, "/")
-		known := domain == "kubectl-mssql.io" ||
-			domain == "kubernetes.io" ||
+		isOurs := domain == "kubectl-mssql.io"
+		isKubernetes := domain == "kubernetes.io" ||
 			strings.HasSuffix(domain, ".kubernetes.io") ||
 			strings.HasSuffix(domain, ".k8s.io")
-		if !known || name == "last-applied-configuration" {
-			m[key] = redactedMark
+
+		isThirdParty := !isOurs && !isKubernetes
+		if isThirdParty || name == "last-applied-configuration" {
+			annotations[key] = redactedMark
 		}
 	}
 }
 
+// redactEnvVars redacts the values in a list of environment variables, except those of nonSecretEnvVars.
 func redactEnvVars(v any) {
 	list, ok := v.([]any)
 	if !ok {
 		return
 	}
 
-	for _, e := range list {
-		m, ok := e.(map[string]any)
+	for _, item := range list {
+		variable, ok := item.(map[string]any)
 		if !ok {
 			continue
 		}
 
-		name, _ := m["name"].(string)
-		if value, has := m["value"]; has && value != "" && !slices.Contains(nonSecretEnvVars(), name) {
-			m["value"] = redactedMark
+		name, _ := variable["name"].(string)
+		if value, has := variable["value"]; has && value != "" && !slices.Contains(nonSecretEnvVars(), name) {
+			variable["value"] = redactedMark
 		}
 	}
 }

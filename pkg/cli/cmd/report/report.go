@@ -1,6 +1,6 @@
-// Package report is `kubectl mssql report`: one archive with everything that is needed to
+// Package report implements `kubectl mssql report`, which writes one archive with everything that is needed to
 // understand later what happened to a group or instance. Secrets are removed while it is
-// written; what cannot be collected is a line in errors.txt.
+// written; what cannot be collected is a line in errors.txt. Begin with gatherAll in gather.go.
 package report
 
 import (
@@ -23,7 +23,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Options of one call.
+// Options holds the flags and the dependencies of one call.
 type Options struct {
 	Name     string
 	File     string
@@ -37,7 +37,7 @@ type Options struct {
 	Streams *iostreams.IOStreams
 }
 
-// New is the command.
+// New returns the report command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Factory: f, Streams: s}
 	cmd := &cobra.Command{
@@ -65,15 +65,15 @@ before you share it: it contains names of databases, hosts and people.`,
 			return o.Run(cmd.Context())
 		},
 	}
-	fl := cmd.Flags()
-	fl.StringVarP(&o.File, "file", "f", "", "Name of the archive, .tar.gz")
-	fl.StringVarP(&o.Dir, "dir", "o", "", "Write files to this directory instead of an archive")
-	fl.DurationVar(&o.Since, "since", 0, "Include only log lines newer than this; 0 for all")
-	fl.BoolVar(&o.ErrorLog, "errorlog", false,
+	flags := cmd.Flags()
+	flags.StringVarP(&o.File, "file", "f", "", "Name of the archive, .tar.gz")
+	flags.StringVarP(&o.Dir, "dir", "o", "", "Write files to this directory instead of an archive")
+	flags.DurationVar(&o.Since, "since", 0, "Include only log lines newer than this; 0 for all")
+	flags.BoolVar(&o.ErrorLog, "errorlog", false,
 		"Also include SQL Server's current and previous error log file, read as sa; "+
 			"the pods' logs have their lines too")
-	fl.DurationVar(&o.Timeout, "timeout", 3*time.Minute, "Time limit; what is missing by then is left out")
-	fl.BoolVarP(&o.Quiet, "quiet", "q", false, "Suppress progress output")
+	flags.DurationVar(&o.Timeout, "timeout", 3*time.Minute, "Time limit; what is missing by then is left out")
+	flags.BoolVarP(&o.Quiet, "quiet", "q", false, "Suppress progress output")
 
 	return cmd
 }
@@ -89,11 +89,11 @@ type gatherer struct {
 	facts     facts
 
 	mu sync.Mutex
-	// decisionText is what the rules say, for the README.
+	// decisionText explains the current decision of the failover rules, for the README.
 	decisionText string
 }
 
-// Run gathers and writes.
+// Run gathers the report, writes it, and prints its path.
 func (o *Options) Run(ctx context.Context) error {
 	if o.File != "" && o.Dir != "" {
 		return exit.Errorf(exit.Usage, "use only one of them", "--file and --dir cannot be combined")
@@ -107,13 +107,13 @@ func (o *Options) Run(ctx context.Context) error {
 	now := o.Factory.Clock().Now().UTC()
 	root := o.Name + "-report-" + now.Format("20060102-150405")
 	g.archive = newArchive(root, &Redactor{}, now)
-	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
-	defer report.Stop()
-	report.Step("collecting data about %s", o.Name)
-	gathering, cancel := context.WithTimeout(ctx, o.Timeout)
+	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
+	defer progress.Stop()
+	progress.Step("collecting data about %s", o.Name)
+	gatherCtx, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
 
-	if err := g.gatherAll(gathering); err != nil {
+	if err := g.gatherAll(gatherCtx); err != nil {
 		return err
 	}
 
@@ -121,7 +121,7 @@ func (o *Options) Run(ctx context.Context) error {
 		return exit.Errorf(exit.Interrupted, "", "interrupted; nothing was written")
 	}
 
-	if gathering.Err() != nil {
+	if gatherCtx.Err() != nil {
 		g.archive.Fail("gathering",
 			fmt.Errorf("not finished after %s; use a longer --timeout", humanize.Duration(o.Timeout)))
 	}
@@ -133,7 +133,7 @@ func (o *Options) Run(ctx context.Context) error {
 		return err
 	}
 
-	report.Done("%d files collected; %d items could not be collected (errors.txt)",
+	progress.Done("%d files collected; %d items could not be collected (errors.txt)",
 		len(g.archive.Paths()), len(g.archive.Errors()))
 
 	if !o.Quiet {
@@ -170,6 +170,7 @@ func (o *Options) newGatherer() (*gatherer, error) {
 	return &gatherer{options: o, client: c, clientset: cs, config: config, namespace: ns}, nil
 }
 
+// writeArchive writes the report as a directory or a .tar.gz file, and returns its path.
 func (o *Options) writeArchive(a *Archive, root string) (string, error) {
 	if o.Dir != "" {
 		return filepath.Join(o.Dir, root), a.WriteDir(o.Dir)

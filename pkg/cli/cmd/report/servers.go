@@ -23,29 +23,29 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// serverTimeout with one server: login, and a batch on one that is busy.
+// serverTimeout limits the work with one server. It allows for a login and a batch on a busy server.
 const serverTimeout = 20 * time.Second
 
-// addManagerReports: what each instance manager tells people.
+// addManagerReports adds the report of each instance manager.
 func (g *gatherer) addManagerReports(ctx context.Context) {
-	asker, err := cluster.NewManagers(g.config)
+	managers, err := cluster.NewManagers(g.config)
 	if err != nil {
 		g.archive.Fail("instance managers", err)
 		return
 	}
 
-	for replica, a := range cluster.AskManagers(ctx, asker, g.namespace, g.facts.replicaNames()) {
-		if a.Err != nil {
-			g.archive.Fail("instance manager of "+replica, a.Err)
+	for replica, response := range cluster.AskManagers(ctx, managers, g.namespace, g.facts.replicaNames()) {
+		if response.Err != nil {
+			g.archive.Fail("instance manager of "+replica, response.Err)
 			continue
 		}
 
-		g.addJSON("managers/"+replica+".json", "the report of the instance manager of "+replica, a.Report)
+		g.addJSON("managers/"+replica+".json", "the report of the instance manager of "+replica, response.Report)
 	}
 }
 
-// addServerState: one look with the operator's own eyes, what the rules decide from it, and
-// the answers of each server as they are. Nothing is carried out.
+// addServerState observes the servers with the operator's own code. It adds the decision that the failover rules derive
+// from the observation, and the raw query results of each server. The decision is not carried out.
 func (g *gatherer) addServerState(ctx context.Context) {
 	if g.options.ErrorLog {
 		g.addErrorLogs(ctx)
@@ -66,16 +66,16 @@ func (g *gatherer) addServerState(ctx context.Context) {
 	system.Observer.Timeout = serverTimeout
 
 	key := ag.Key{Namespace: g.namespace, Name: g.options.Name}
-	r, err := system.Look(ctx, key, g.options.Factory.Clock())
+	observed, err := system.Look(ctx, key, g.options.Factory.Clock())
 	if err != nil {
 		g.archive.Fail("reading the state of the servers", err)
 		return
 	}
 
-	g.addDecision(r)
+	g.addDecision(observed)
 
 	var wg sync.WaitGroup
-	for _, replica := range r.Snapshot.Replicas {
+	for _, replica := range observed.Snapshot.Replicas {
 		if replica.Local.Reach != ag.ReachOK {
 			g.archive.Fail("server of "+replica.Name,
 				fmt.Errorf("%s: %w", replica.Local.Reach, orUnknown(replica.Local.Err)))
@@ -88,13 +88,14 @@ func (g *gatherer) addServerState(ctx context.Context) {
 		wg.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, serverTimeout)
 			defer cancel()
-			g.addQueryResults(ctx, system, key, r.Policy.Group, replica)
+			g.addQueryResults(ctx, system, key, observed.Policy.Group, replica)
 		})
 	}
 
 	wg.Wait()
 }
 
+// orUnknown returns e, or a general error if e is nil.
 func orUnknown(e *ag.Error) error {
 	if e == nil {
 		return fmt.Errorf("no response")
@@ -103,8 +104,8 @@ func orUnknown(e *ag.Error) error {
 	return e
 }
 
-// addDecision is what the rules make of the look, for people and as a test of the rules.
-func (g *gatherer) addDecision(r agops.Report) {
+// addDecision adds the input of the failover rules and their decision, both as text for people and as a test scenario.
+func (g *gatherer) addDecision(observed agops.Report) {
 	g.addJSON("decision/seen.json", "the input of the operator's rules: snapshot, record of the Lease, policy, memory",
 		struct {
 			Snapshot  ag.Snapshot  `json:"snapshot"`
@@ -112,28 +113,34 @@ func (g *gatherer) addDecision(r agops.Report) {
 			NoProof   string       `json:"noProof"`
 			Policy    ag.Policy    `json:"policy"`
 			Memory    ag.Memory    `json:"memory"`
-		}{Snapshot: r.Snapshot, Authority: r.Authority, NoProof: r.NoProof, Policy: r.Policy, Memory: r.Memory})
+		}{
+			Snapshot:  observed.Snapshot,
+			Authority: observed.Authority,
+			NoProof:   observed.NoProof,
+			Policy:    observed.Policy,
+			Memory:    observed.Memory,
+		})
 
-	if !r.Memory.Initialized {
+	if !observed.Memory.Initialized {
 		return
 	}
 
-	verdict := decide.Explain(r.Decision) + decide.ExplainReadiness(r.Decision)
+	explanation := decide.Explain(observed.Decision) + decide.ExplainReadiness(observed.Decision)
 	g.mu.Lock()
-	g.decisionText = verdict
+	g.decisionText = explanation
 	g.mu.Unlock()
 	g.archive.Add("decision/decision.txt", "the current decision of the rules, and which replica they would promote",
-		[]byte(verdict))
+		[]byte(explanation))
 
 	text, err := scenario.Format(scenario.Captured{
-		Title: fmt.Sprintf("%s/%s as captured at %s", g.namespace, g.options.Name, humanize.RFC3339(r.Now)),
+		Title: fmt.Sprintf("%s/%s as captured at %s", g.namespace, g.options.Name, humanize.RFC3339(observed.Now)),
 		Input: decide.Input{
-			Now:       r.Now,
+			Now:       observed.Now,
 			Observer:  "look",
-			Authority: r.Authority,
-			Snapshot:  r.Snapshot,
-			Policy:    r.Policy,
-			Memory:    r.Memory,
+			Authority: observed.Authority,
+			Snapshot:  observed.Snapshot,
+			Policy:    observed.Policy,
+			Memory:    observed.Memory,
 		},
 	})
 	if err != nil {
@@ -144,9 +151,15 @@ func (g *gatherer) addDecision(r agops.Report) {
 	g.archive.Add("decision/scenario.txt", "the same as a test case of the rules", text)
 }
 
-// addQueryResults are the server's own answers to what the operator asks at each pass.
-func (g *gatherer) addQueryResults(ctx context.Context, s *wiring.System, key ag.Key, group string, replica ag.Replica) {
-	conn, err := s.Servers.Connect(ctx, key, replica.Name, replica.Pod)
+// addQueryResults adds a server's raw results of the queries that the operator runs in each pass.
+func (g *gatherer) addQueryResults(
+	ctx context.Context,
+	system *wiring.System,
+	key ag.Key,
+	group string,
+	replica ag.Replica,
+) {
+	conn, err := system.Servers.Connect(ctx, key, replica.Name, replica.Pod)
 	if err != nil {
 		g.archive.Fail("queries to "+replica.Name, err)
 		return
@@ -155,20 +168,20 @@ func (g *gatherer) addQueryResults(ctx context.Context, s *wiring.System, key ag
 	defer func() { _ = conn.Close() }()
 
 	var b strings.Builder
-	for _, q := range []struct{ title, batch string }{
+	for _, query := range []struct{ title, batch string }{
 		{title: "Group, replicas, copies, databases, endpoint, seeding", batch: tsql.Observe(group)},
 		{title: "Certificates and logins of the endpoints", batch: tsql.Trust()},
 		{title: "sp_server_diagnostics", batch: tsql.Diagnostics()},
 	} {
-		fmt.Fprintf(&b, "== %s\n", q.title)
+		fmt.Fprintf(&b, "== %s\n", query.title)
 
-		results, err := conn.Query(ctx, q.batch)
+		results, err := conn.Query(ctx, query.batch)
 		for _, r := range results {
 			writeResult(&b, r)
 		}
 
 		if err != nil {
-			g.archive.Fail("query "+q.title+" on "+replica.Name, err)
+			g.archive.Fail("query "+query.title+" on "+replica.Name, err)
 			break
 		}
 	}
@@ -177,7 +190,8 @@ func (g *gatherer) addQueryResults(ctx context.Context, s *wiring.System, key ag
 		"what the server of "+replica.Name+" reports about itself and the group", []byte(b.String()))
 }
 
-// writeResult writes one result set, a value a line: some are long.
+// writeResult writes one result set with a line for each row. It does not align the columns, because some
+// values are long.
 func writeResult(b *strings.Builder, r mssql.Result) {
 	if len(r.Columns) == 0 {
 		return
@@ -206,7 +220,7 @@ func writeResult(b *strings.Builder, r mssql.Result) {
 	b.WriteString("\n")
 }
 
-// addErrorLogs reads the present error log and the one before, as sa.
+// addErrorLogs reads the password of sa and adds the error logs of all replicas.
 func (g *gatherer) addErrorLogs(ctx context.Context) {
 	spec := g.facts.serverSpec()
 	if spec == nil {
@@ -248,16 +262,17 @@ func (g *gatherer) addErrorLogs(ctx context.Context) {
 	wg.Wait()
 }
 
+// addReplicaErrorLogs logs in to a replica as sa and adds its current and its previous error log.
 func (g *gatherer) addReplicaErrorLogs(ctx context.Context, replica string, port int32, password string) error {
-	t, err := cluster.OpenTunnel(ctx, g.config, g.namespace, replica, port)
+	tunnel, err := cluster.OpenTunnel(ctx, g.config, g.namespace, replica, port)
 	if err != nil {
 		return err
 	}
 
-	defer t.Close()
-	d := &mssql.Dialer{AppName: "kubectl mssql report", LoginTimeout: serverTimeout}
+	defer tunnel.Close()
+	dialer := &mssql.Dialer{AppName: "kubectl mssql report", LoginTimeout: serverTimeout}
 
-	conn, err := d.Dial(ctx, t.Addr(), mssql.Login{
+	conn, err := dialer.Dial(ctx, tunnel.Addr(), mssql.Login{
 		User:     "sa",
 		Password: func(context.Context) (string, error) { return password, nil },
 	})
@@ -267,15 +282,15 @@ func (g *gatherer) addReplicaErrorLogs(ctx context.Context, replica string, port
 
 	defer func() { _ = conn.Close() }()
 
-	for archive, file := range []string{"ERRORLOG", "ERRORLOG.1"} {
-		results, err := conn.Query(ctx, tsql.ErrorLog(archive))
+	for logNumber, file := range []string{"ERRORLOG", "ERRORLOG.1"} {
+		results, err := conn.Query(ctx, tsql.ErrorLog(logNumber))
 		if err != nil {
 			return fmt.Errorf("%s: %w", file, err)
 		}
 
 		var b strings.Builder
-		for _, r := range results {
-			for _, row := range r.All() {
+		for _, result := range results {
+			for _, row := range result.All() {
 				fmt.Fprintf(
 					&b,
 					"%s %s %s\n",

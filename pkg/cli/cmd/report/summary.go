@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// addSummaryFiles adds the history, the errors, and last the README that says what is where.
+// addSummaryFiles adds the history, the errors and the README. The README comes last because it lists the other files.
 func (g *gatherer) addSummaryFiles(now time.Time) {
 	if text := g.formatHistory(); text != "" {
 		g.archive.Add("history.txt", "role changes, newest first", []byte(text))
@@ -24,23 +24,25 @@ func (g *gatherer) addSummaryFiles(now time.Time) {
 	g.archive.Add("README.txt", "", []byte(g.formatReadme(now, errs)))
 }
 
+// formatHistory returns the role changes of the group as text, or "" if there is no group.
 func (g *gatherer) formatHistory() string {
 	if g.facts.group == nil {
 		return ""
 	}
 
 	var b strings.Builder
-	for _, h := range g.facts.group.Status.History {
+	for _, change := range g.facts.group.Status.History {
 		took := ""
-		if !h.CompletedAt.IsZero() {
-			took = fmt.Sprintf(", %s", h.CompletedAt.Sub(h.StartedAt.Time))
+		if !change.CompletedAt.IsZero() {
+			took = fmt.Sprintf(", %s", change.CompletedAt.Sub(change.StartedAt.Time))
 		}
 
 		fmt.Fprintf(&b, "%s %s %s -> %s: %s%s\n  cause: %s\n",
-			humanize.RFC3339(h.StartedAt.Time), h.Kind, h.From, h.To, h.Result, took, h.Cause)
+			humanize.RFC3339(change.StartedAt.Time), change.Kind, change.From, change.To, change.Result, took,
+			change.Cause)
 
-		for _, s := range h.Timeline {
-			fmt.Fprintf(&b, "  %s %s\n", humanize.RFC3339(s.At.Time), s.What)
+		for _, step := range change.Timeline {
+			fmt.Fprintf(&b, "  %s %s\n", humanize.RFC3339(step.At.Time), step.What)
 		}
 	}
 
@@ -64,23 +66,23 @@ func (g *gatherer) formatReadme(now time.Time, errs []string) string {
 	}
 
 	for i := range g.facts.pods {
-		p := &g.facts.pods[i]
+		pod := &g.facts.pods[i]
 		restarts := int32(0)
-		for _, s := range p.Status.ContainerStatuses {
+		for _, s := range pod.Status.ContainerStatuses {
 			restarts += s.RestartCount
 		}
 
-		fmt.Fprintf(&b, "  pod %s: %s on %s, %d restarts\n", p.Name, p.Status.Phase, p.Spec.NodeName, restarts)
+		fmt.Fprintf(&b, "  pod %s: %s on %s, %d restarts\n", pod.Name, pod.Status.Phase, pod.Spec.NodeName, restarts)
 	}
 
 	g.mu.Lock()
-	verdict := strings.TrimSpace(g.decisionText)
+	decision := strings.TrimSpace(g.decisionText)
 	g.mu.Unlock()
 
-	if verdict != "" {
+	if decision != "" {
 		b.WriteString("\nCurrent decision of the rules (nothing was carried out)\n")
 
-		for line := range strings.SplitSeq(verdict, "\n") {
+		for line := range strings.SplitSeq(decision, "\n") {
 			b.WriteString("  " + line + "\n")
 		}
 	}
@@ -94,8 +96,12 @@ func (g *gatherer) formatReadme(now time.Time, errs []string) string {
 		b.WriteString("  errorlog/REPLICA/                  SQL Server's own error logs\n")
 	}
 
-	fmt.Fprintf(&b, "\nMissing\n  %d items could not be collected%s\n",
-		len(errs), map[bool]string{true: "; errors.txt lists them with the reason", false: ""}[len(errs) > 0])
+	seeErrors := ""
+	if len(errs) > 0 {
+		seeErrors = "; errors.txt lists them with the reason"
+	}
+
+	fmt.Fprintf(&b, "\nMissing\n  %d items could not be collected%s\n", len(errs), seeErrors)
 	b.WriteString("  " + redactedMark +
 		" stands for contents of Secrets, passwords, tokens, private keys, values of environment\n" +
 		"  variables, annotations of other tools, and everything that looks like one of these.\n" +
@@ -107,26 +113,26 @@ func (g *gatherer) formatReadme(now time.Time, errs []string) string {
 func (g *gatherer) writeResourceSummary(b *strings.Builder) {
 	switch {
 	case g.facts.group != nil:
-		st := &g.facts.group.Status
+		status := &g.facts.group.Status
 		fmt.Fprintf(b, "  availability group, phase %s: %s\n  primary %s, ready %s, safe targets %s, SQL Server %s\n",
-			st.Phase, st.Reason, cmp.Or(st.PrimaryReplica, "-"), cmp.Or(st.ReadyReplicas, "-"),
-			cmp.Or(st.SafeTargets, "-"), cmp.Or(st.Version, "-"))
+			status.Phase, status.Reason, cmp.Or(status.PrimaryReplica, "-"), cmp.Or(status.ReadyReplicas, "-"),
+			cmp.Or(status.SafeTargets, "-"), cmp.Or(status.Version, "-"))
 
-		for _, c := range st.Conditions {
+		for _, c := range status.Conditions {
 			fmt.Fprintf(b, "  %s=%s since %s, %s: %s\n",
 				c.Type, c.Status, humanize.RFC3339(c.LastTransitionTime.Time), c.Reason, c.Message)
 		}
 
-		for _, r := range st.ReplicaStatuses {
+		for _, r := range status.ReplicaStatuses {
 			fmt.Fprintf(b, "  replica %s: role %s, %s, promoted now: %v %s\n",
 				r.Name, cmp.Or(r.Role, "-"), cmp.Or(r.State, "-"), r.FailoverReady, r.FailoverRefusal)
 		}
 	case g.facts.instance != nil:
-		st := &g.facts.instance.Status
+		status := &g.facts.instance.Status
 		fmt.Fprintf(b, "  instance, phase %s: %s\n  SQL Server %s at %s\n",
-			st.Phase, st.Reason, cmp.Or(st.Version, "-"), cmp.Or(st.Endpoint, "-"))
+			status.Phase, status.Reason, cmp.Or(status.Version, "-"), cmp.Or(status.Endpoint, "-"))
 
-		for _, c := range st.Conditions {
+		for _, c := range status.Conditions {
 			fmt.Fprintf(b, "  %s=%s since %s, %s: %s\n",
 				c.Type, c.Status, humanize.RFC3339(c.LastTransitionTime.Time), c.Reason, c.Message)
 		}
