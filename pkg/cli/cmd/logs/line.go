@@ -3,6 +3,7 @@ package logs
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -10,125 +11,134 @@ import (
 	"time"
 )
 
-// Line of a log, from anywhere.
+// Line is one log line of a server, an instance manager or the operator.
 type Line struct {
 	At     time.Time
 	Source string // replica, "replica/container", or "operator"
 	Level  string // error, warn, info, debug; empty when unknown
 	Text   string
-	// Server: SQL Server itself wrote it; it is a line of its error log.
+	// Server is true for a line of SQL Server's own error log.
 	Server bool
 }
 
-// Parse reads one line as the API server gives it with time stamps. Lines of our own
-// processes are JSON; everything else is text of SQL Server.
+// Parse parses one log line that begins with the API server's timestamp. The operator and the instance managers log
+// JSON, which becomes the message followed by key=value pairs. Any other line is text from SQL Server.
 func Parse(source, raw string) Line {
-	l := Line{Source: source, Text: strings.TrimRight(raw, "\r\n")}
-	if stamp, rest, ok := strings.Cut(l.Text, " "); ok {
-		if at, err := time.Parse(time.RFC3339Nano, stamp); err == nil {
-			l.At = at
-			l.Text = rest
+	line := Line{Source: source, Text: strings.TrimRight(raw, "\r\n")}
+	if timestamp, text, ok := strings.Cut(line.Text, " "); ok {
+		if at, err := time.Parse(time.RFC3339Nano, timestamp); err == nil {
+			line.At = at
+			line.Text = text
 		}
 	}
 
-	m, msg := parseJSONLine(l.Text)
-	if m == nil {
-		l.Server = true
-		return l
+	fields, message := parseJSONLine(line.Text)
+	if fields == nil {
+		line.Server = true
+		return line
 	}
 
-	level, _ := m["level"].(string)
-	l.Level = strings.ToLower(level)
+	level, _ := fields["level"].(string)
+	line.Level = strings.ToLower(level)
 
-	for _, skip := range []string{"msg", "level", "ts", "time", "stacktrace", "caller", "logger"} {
-		delete(m, skip)
+	for _, hidden := range []string{"msg", "level", "ts", "time", "stacktrace", "caller", "logger"} {
+		delete(fields, hidden)
 	}
 
-	keys := make([]string, 0, len(m))
-	for k := range m {
-		keys = append(keys, k)
-	}
+	line.Text = message + formatFields(fields)
 
-	slices.Sort(keys)
-
-	for _, k := range keys {
-		switch v := m[k].(type) {
-		case string:
-			msg += fmt.Sprintf(" %s=%s", k, v)
-		default:
-			b, err := json.Marshal(v)
-			if err == nil {
-				msg += fmt.Sprintf(" %s=%s", k, b)
-			}
-		}
-	}
-
-	l.Text = msg
-
-	return l
+	return line
 }
 
-// parseJSONLine is a JSON line with a message; nil for anything else.
-func parseJSONLine(text string) (m map[string]any, msg string) {
-	if !strings.HasPrefix(text, "{") || json.Unmarshal([]byte(text), &m) != nil {
+// formatFields returns " key=value" for each field, sorted by key. A value that is not a string is written as JSON.
+func formatFields(fields map[string]any) string {
+	var b strings.Builder
+	for _, key := range slices.Sorted(maps.Keys(fields)) {
+		if text, ok := fields[key].(string); ok {
+			fmt.Fprintf(&b, " %s=%s", key, text)
+		} else if encoded, err := json.Marshal(fields[key]); err == nil {
+			fmt.Fprintf(&b, " %s=%s", key, encoded)
+		}
+	}
+
+	return b.String()
+}
+
+// Ranks of the log levels, from the least severe to the most severe.
+const (
+	rankDebug = iota
+	rankInfo
+	rankWarning
+	rankError
+)
+
+// parseJSONLine returns the fields and the message of a JSON log line. It returns nil for a line that is
+// not JSON or has no message.
+func parseJSONLine(text string) (fields map[string]any, msg string) {
+	if !strings.HasPrefix(text, "{") || json.Unmarshal([]byte(text), &fields) != nil {
 		return nil, ""
 	}
 
-	msg, _ = m["msg"].(string)
+	msg, _ = fields["msg"].(string)
 	if msg == "" {
 		return nil, ""
 	}
 
-	return m, msg
+	return fields, msg
 }
 
-// severityRank orders levels; a line without one is information.
+// severityRank returns the rank of a log level. An empty or unknown level counts as info.
 func severityRank(level string) int {
 	switch level {
 	case "error", "fatal", "dpanic", "panic":
-		return 3
+		return rankError
 	case "warn", "warning":
-		return 2
+		return rankWarning
 	case "debug", "trace":
-		return 0
+		return rankDebug
 	}
 
-	return 1
+	return rankInfo
 }
 
-// Keep tells whether a line passes --level.
-func Keep(l Line, least string) bool { return severityRank(l.Level) >= severityRank(least) }
+// Keep reports whether a line is at least as severe as minLevel, the value of --level.
+func Keep(l Line, minLevel string) bool { return severityRank(l.Level) >= severityRank(minLevel) }
 
-// classifier gives lines of SQL Server's error log a level: one line names an error
-// number and a severity, and the next one of the same session is its text.
-type classifier struct{ errorSession string }
+// classifier recognizes errors in SQL Server's error log, whose lines have no level. An error takes two lines: the
+// first has its number and severity, and the next one, from the same session, has its text.
+type classifier struct {
+	// errorSession is the session of the previous line if that was the first line of an error, or "".
+	errorSession string
+}
 
-// errorLine: severities from 11 on are errors (those below are information).
+// minErrorSeverity is the lowest severity with which a message of SQL Server is an error and not information.
 const minErrorSeverity = 11
 
-func (c *classifier) assignLevel(l Line, pattern *regexp.Regexp) Line {
-	if !l.Server {
-		return l
+// assignLevel returns the line with the level "error" if it is one of the two lines of an error of SQL Server. It must
+// see the lines of a log in order.
+func (c *classifier) assignLevel(line Line, pattern *regexp.Regexp) Line {
+	if !line.Server {
+		return line
 	}
 
-	session := sessionOf(l.Text)
-	if m := pattern.FindStringSubmatch(l.Text); m != nil {
+	session := sessionOf(line.Text)
+	if match := pattern.FindStringSubmatch(line.Text); match != nil {
 		c.errorSession = ""
-		if n, err := strconv.Atoi(m[1]); err == nil && n >= minErrorSeverity {
-			l.Level = "error"
+		if severity, err := strconv.Atoi(match[1]); err == nil && severity >= minErrorSeverity {
+			line.Level = "error"
 			c.errorSession = session
 		}
 
-		return l
+		return line
 	}
 
 	if c.errorSession != "" && c.errorSession == session {
-		l.Level = "error"
+		line.Level = "error"
 	}
 
 	c.errorSession = ""
 
-	return l
+	return line
 }
 
 // errorPattern finds "Error: 35262, Severity: 17, State: 1.".
@@ -136,7 +146,7 @@ func errorPattern() *regexp.Regexp {
 	return regexp.MustCompile(`Error: \d+, Severity: (\d+), State: \d+`)
 }
 
-// sessionOf is the third word of an error log's line: "spid9s".
+// sessionOf returns the session of an error log line, such as "spid9s". It is the third word.
 func sessionOf(text string) string {
 	words := strings.Fields(text)
 	if len(words) < 3 {
@@ -146,7 +156,7 @@ func sessionOf(text string) string {
 	return words[2]
 }
 
-// withoutTime takes SQL Server's own time away, where ours stands before it.
+// withoutTime removes SQL Server's own timestamp from the start of a line, so that the output does not show two.
 func withoutTime(text string) string {
 	const layout = "2006-01-02 15:04:05.00"
 	if len(text) > len(layout) && text[len(layout)] == ' ' {
@@ -158,34 +168,36 @@ func withoutTime(text string) string {
 	return text
 }
 
-// Concerns tells whether a line of the operator is about this group or instance: one of
-// its values is the name, namespace/name or a replica, and it names no other namespace.
+// Concerns reports whether a log line of the operator is about a group or instance. That is so if the line names no
+// other namespace, and one of its values is the name of the resource or of a replica, with or without "namespace/".
 func Concerns(raw, namespace, name string, replicas ...string) bool {
-	at := strings.IndexByte(raw, '{')
-	if at < 0 {
+	jsonStart := strings.IndexByte(raw, '{')
+	if jsonStart < 0 {
 		return false
 	}
 
-	m, _ := parseJSONLine(strings.TrimRight(raw[at:], "\r\n"))
-	if m == nil {
+	fields, _ := parseJSONLine(strings.TrimRight(raw[jsonStart:], "\r\n"))
+	if fields == nil {
 		return false
 	}
 
-	if ns, ok := m["namespace"].(string); ok && ns != "" && ns != namespace {
+	if logged, ok := fields["namespace"].(string); ok && logged != "" && logged != namespace {
 		return false
 	}
 
-	return containsValue(m, func(s string) bool {
-		if s == name ||
-			s == namespace+"/"+name ||
-			slices.Contains(replicas, s) ||
-			slices.Contains(replicas, strings.TrimPrefix(s, namespace+"/")) {
+	return containsValue(fields, func(value string) bool {
+		isResource := value == name || value == namespace+"/"+name
+		isReplica := slices.Contains(replicas, value) ||
+			slices.Contains(replicas, strings.TrimPrefix(value, namespace+"/"))
+
+		if isResource || isReplica {
 			return true
 		}
 
-		rest, ok := strings.CutPrefix(s, name+"-")
+		// Without a list of replicas, every value of the form NAME-NUMBER counts as a replica.
+		suffix, hasPrefix := strings.CutPrefix(value, name+"-")
 
-		return ok && len(replicas) == 0 && isOrdinal(rest)
+		return hasPrefix && len(replicas) == 0 && isOrdinal(suffix)
 	})
 }
 
@@ -194,19 +206,21 @@ func isOrdinal(s string) bool {
 	return err == nil
 }
 
-func containsValue(v any, is func(string) bool) bool {
+// containsValue reports whether a decoded JSON value contains a matching string at any depth. It ignores
+// the message ("msg").
+func containsValue(v any, matches func(string) bool) bool {
 	switch v := v.(type) {
 	case string:
-		return is(v)
+		return matches(v)
 	case map[string]any:
-		for k, x := range v {
-			if k != "msg" && containsValue(x, is) {
+		for key, child := range v {
+			if key != "msg" && containsValue(child, matches) {
 				return true
 			}
 		}
 	case []any:
-		for _, x := range v {
-			if containsValue(x, is) {
+		for _, child := range v {
+			if containsValue(child, matches) {
 				return true
 			}
 		}

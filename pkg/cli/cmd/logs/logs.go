@@ -1,4 +1,5 @@
-// Package logs is `kubectl mssql logs`: all servers and the operator's lines about them, in time order.
+// Package logs implements `kubectl mssql logs`, which merges the logs of all servers and the operator's lines about
+// them in time order. Begin with Options.Run.
 package logs
 
 import (
@@ -23,7 +24,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// Options of one call.
+// Options holds the flags and the dependencies of one call.
 type Options struct {
 	Name, Replica string
 	Follow        bool
@@ -39,7 +40,7 @@ type Options struct {
 	Streams *iostreams.IOStreams
 }
 
-// New is the command.
+// New returns the logs command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Factory: f, Streams: s}
 	cmd := &cobra.Command{
@@ -72,15 +73,15 @@ only the latter. With -f, restarted containers and new replicas are followed too
 			return o.Run(cmd.Context())
 		},
 	}
-	fl := cmd.Flags()
-	fl.BoolVarP(&o.Follow, "follow", "f", false, "Follow new lines")
-	fl.DurationVar(&o.Since, "since", 0, "Show only lines newer than this")
-	fl.Int64Var(&o.Tail, "tail", -1, "Number of latest lines to show of each container; -1 for all")
-	fl.StringVar(&o.Level, "level", "info", "Minimum severity: debug, info, warn or error")
-	fl.BoolVar(&o.ErrorLog, "errorlog", false, "Show only SQL Server's error log")
-	fl.BoolVar(&o.NoOperator, "no-operator", false, "Leave out the operator's log lines")
-	fl.BoolVarP(&o.Previous, "previous", "p", false, "Show the previous run of the container")
-	fl.BoolVar(&o.Timestamps, "timestamps", true, "Show the time of each line")
+	flags := cmd.Flags()
+	flags.BoolVarP(&o.Follow, "follow", "f", false, "Follow new lines")
+	flags.DurationVar(&o.Since, "since", 0, "Show only lines newer than this")
+	flags.Int64Var(&o.Tail, "tail", -1, "Number of latest lines to show of each container; -1 for all")
+	flags.StringVar(&o.Level, "level", "info", "Minimum severity: debug, info, warn or error")
+	flags.BoolVar(&o.ErrorLog, "errorlog", false, "Show only SQL Server's error log")
+	flags.BoolVar(&o.NoOperator, "no-operator", false, "Leave out the operator's log lines")
+	flags.BoolVarP(&o.Previous, "previous", "p", false, "Show the previous run of the container")
+	flags.BoolVar(&o.Timestamps, "timestamps", true, "Show the time of each line")
 	complete.Flag(cmd, "level", "debug", "info", "warn", "error")
 
 	return cmd
@@ -98,7 +99,7 @@ func (s stream) uniqueKey() string {
 	return s.namespace + "/" + s.pod + "/" + s.container + "/" + s.podUID
 }
 
-// logSources is what find saw.
+// logSources is the result of findStreams: the logs to read, and the names of all replicas.
 type logSources struct {
 	streams  []stream
 	replicas []string
@@ -139,137 +140,159 @@ func (o *Options) Run(ctx context.Context) error {
 		return err
 	}
 
-	following := rest.CopyConfig(config)
-	following.Timeout = 0 // a followed log has no end
+	noTimeout := rest.CopyConfig(config)
+	noTimeout.Timeout = 0 // A followed log has no end.
 
-	cs, err := kubernetes.NewForConfig(following)
+	clientset, err := kubernetes.NewForConfig(noTimeout)
 	if err != nil {
 		return fmt.Errorf("create a client: %w", err)
 	}
 
-	ns, _, err := o.Factory.Namespace()
+	namespace, _, err := o.Factory.Namespace()
 	if err != nil {
 		return err
 	}
 
-	seen, err := o.findStreams(ctx, c, ns)
+	sources, err := o.findStreams(ctx, c, namespace)
 	if err != nil {
 		return err
 	}
 
-	r := &reader{options: o, client: cs, namespace: ns, replicas: seen.replicas, errorPattern: errorPattern()}
-	p := newPrinter(o, seen.streams)
+	logReader := &reader{
+		options:      o,
+		client:       clientset,
+		namespace:    namespace,
+		replicas:     sources.replicas,
+		errorPattern: errorPattern(),
+	}
+	out := newPrinter(o, sources.streams)
 	if !o.Follow {
-		_, err := o.printExisting(ctx, r, seen.streams, p)
+		_, err := o.printExisting(ctx, logReader, sources.streams, out)
 		return err
 	}
 
-	return o.followStreams(ctx, r, seen.streams, p, func(ctx context.Context) ([]stream, error) {
-		again, err := o.findStreams(ctx, c, ns)
-		return again.streams, err
+	return o.followStreams(ctx, logReader, sources.streams, out, func(ctx context.Context) ([]stream, error) {
+		current, err := o.findStreams(ctx, c, namespace)
+		return current.streams, err
 	})
 }
 
 // findStreams lists the containers of the group or instance, and the operator's.
-func (o *Options) findStreams(ctx context.Context, c client.Client, ns string) (logSources, error) {
+func (o *Options) findStreams(ctx context.Context, c client.Client, namespace string) (logSources, error) {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
 
 	var pods corev1.PodList
-	if err := c.List(ctx, &pods, client.InNamespace(ns), client.MatchingLabels{
+	if err := c.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{
 		v1alpha1.LabelInstance:  o.Name,
 		v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 	}); err != nil {
 		return logSources{}, fmt.Errorf("list the pods of %s: %w", o.Name, err)
 	}
 
-	var out logSources
+	var sources logSources
 	for i := range pods.Items {
-		p := &pods.Items[i]
-		out.replicas = append(out.replicas, p.Name)
-		if o.Replica == "" || p.Name == o.Replica {
-			out.streams = append(out.streams, containerStreams(p)...)
+		pod := &pods.Items[i]
+		sources.replicas = append(sources.replicas, pod.Name)
+		if o.Replica == "" || pod.Name == o.Replica {
+			sources.streams = append(sources.streams, containerStreams(pod)...)
 		}
 	}
 
-	if len(out.replicas) == 0 {
+	if len(sources.replicas) == 0 {
 		return logSources{}, exit.Errorf(exit.NotFound,
 			o.Factory.Program().Command("list")+" shows all groups and instances",
-			"%s has no pods in namespace %s", o.Name, ns)
+			"%s has no pods in namespace %s", o.Name, namespace)
 	}
 
-	slices.Sort(out.replicas)
+	slices.Sort(sources.replicas)
 
-	if len(out.streams) == 0 {
+	if len(sources.streams) == 0 {
 		return logSources{}, exit.Errorf(
-			exit.NotFound, "replicas: "+strings.Join(out.replicas, ", "), "%s has no replica %s", o.Name, o.Replica,
+			exit.NotFound, "replicas: "+strings.Join(sources.replicas, ", "), "%s has no replica %s", o.Name, o.Replica,
 		)
 	}
 
-	slices.SortStableFunc(out.streams, func(a, b stream) int { return strings.Compare(a.source, b.source) })
+	slices.SortStableFunc(sources.streams, func(a, b stream) int { return strings.Compare(a.source, b.source) })
 
 	if o.NoOperator || o.Replica != "" || o.ErrorLog {
-		return out, nil
+		return sources, nil
 	}
 
-	ops, err := operatorPods(ctx, c)
+	operatorStreams, err := o.findOperatorStreams(ctx, c)
 	if err != nil {
-		if apierrors.IsForbidden(err) {
-			if !o.Follow {
-				fmt.Fprintln(o.Streams.ErrOut,
-					"Not available  the operator's log: you are not allowed to list pods in its namespace")
-			}
+		return logSources{}, err
+	}
 
-			return out, nil
+	sources.streams = append(sources.streams, operatorStreams...)
+
+	return sources, nil
+}
+
+// findOperatorStreams returns the logs of the operator's pods. It returns none, and no error, if the user is not
+// allowed to list those pods.
+func (o *Options) findOperatorStreams(ctx context.Context, c client.Client) ([]stream, error) {
+	pods, err := operatorPods(ctx, c)
+	if apierrors.IsForbidden(err) {
+		// With --follow this function runs repeatedly, and so would the message.
+		if !o.Follow {
+			fmt.Fprintln(o.Streams.ErrOut,
+				"Not available  the operator's log: you are not allowed to list pods in its namespace")
 		}
 
-		return logSources{}, fmt.Errorf("list the operator's pods: %w", err)
+		return nil, nil
 	}
 
-	for i := range ops {
-		p := &ops[i]
-		if len(p.Spec.Containers) > 0 {
-			out.streams = append(out.streams, stream{
-				namespace:  p.Namespace,
-				pod:        p.Name,
-				container:  p.Spec.Containers[0].Name,
+	if err != nil {
+		return nil, fmt.Errorf("list the operator's pods: %w", err)
+	}
+
+	var streams []stream
+	for i := range pods {
+		pod := &pods[i]
+		if len(pod.Spec.Containers) > 0 {
+			streams = append(streams, stream{
+				namespace:  pod.Namespace,
+				pod:        pod.Name,
+				container:  pod.Spec.Containers[0].Name,
 				source:     "operator",
-				podUID:     string(p.UID),
+				podUID:     string(pod.UID),
 				isOperator: true,
 			})
 		}
 	}
 
-	return out, nil
+	return streams, nil
 }
 
-// containerStreams of a pod: the server first, then the others by their names.
-func containerStreams(p *corev1.Pod) []stream {
-	out := []stream{}
-	for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
+// containerStreams returns a stream for each container of a pod. The source of the server's container is the name of
+// the pod; that of any other is POD/CONTAINER.
+func containerStreams(pod *corev1.Pod) []stream {
+	streams := []stream{}
+	for _, container := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
 		s := stream{
-			namespace: p.Namespace,
-			pod:       p.Name,
-			container: c.Name,
-			source:    p.Name + "/" + c.Name,
-			podUID:    string(p.UID),
+			namespace: pod.Namespace,
+			pod:       pod.Name,
+			container: container.Name,
+			source:    pod.Name + "/" + container.Name,
+			podUID:    string(pod.UID),
 		}
-		if c.Name == v1alpha1.ContainerName {
-			s.source = p.Name
+		if container.Name == v1alpha1.ContainerName {
+			s.source = pod.Name
 		}
 
-		out = append(out, s)
+		streams = append(streams, s)
 	}
 
-	if len(out) == 0 {
-		out = append(out, stream{
-			namespace: p.Namespace,
-			pod:       p.Name,
+	if len(streams) == 0 {
+		streams = append(streams, stream{
+			namespace: pod.Namespace,
+			pod:       pod.Name,
 			container: v1alpha1.ContainerName,
-			source:    p.Name,
-			podUID:    string(p.UID),
+			source:    pod.Name,
+			podUID:    string(pod.UID),
 		})
 	}
 
-	return out
+	return streams
 }

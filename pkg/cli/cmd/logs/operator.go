@@ -11,30 +11,32 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// operatorPods lists them in all namespaces, or else in those of the operators: the ready-made roles allow only that.
+// operatorPods lists the operator's pods in all namespaces. If that is forbidden, it lists them in the namespace of
+// each operator, because the predefined roles allow only that.
 func operatorPods(ctx context.Context, c client.Client) ([]corev1.Pod, error) {
-	part := client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}
+	operatorLabels := client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}
 
 	var list corev1.PodList
-	everywhere := c.List(ctx, &list, part)
-	if !apierrors.IsForbidden(everywhere) {
-		return list.Items, everywhere
+	clusterWideErr := c.List(ctx, &list, operatorLabels)
+	if !apierrors.IsForbidden(clusterWideErr) {
+		return list.Items, clusterWideErr
 	}
 
 	operators, err := installation.Find(ctx, c)
 	if err != nil {
-		return nil, everywhere
+		return nil, clusterWideErr
 	}
 
 	var pods []corev1.Pod
 	for _, operator := range operators {
-		var here corev1.PodList
-		if err = c.List(ctx, &here, part, client.InNamespace(operator.Namespace)); err != nil &&
-			!apierrors.IsForbidden(err) {
+		var inNamespace corev1.PodList
+
+		err = c.List(ctx, &inNamespace, operatorLabels, client.InNamespace(operator.Namespace))
+		if err != nil && !apierrors.IsForbidden(err) {
 			return nil, err
 		}
 
-		pods = append(pods, here.Items...)
+		pods = append(pods, inNamespace.Items...)
 	}
 
 	if len(pods) == 0 {

@@ -20,22 +20,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// Pauses of a follower: before a log that ended is opened again, and between looks for
-// new pods.
+// With --follow, reopenDelay is the pause before a log that has ended is opened again, and findStreamsInterval is the
+// time between two searches for new pods.
 const (
 	reopenDelay         = time.Second
 	findStreamsInterval = 5 * time.Second
 )
 
-// reader gives the lines of streams that pass the filters.
+// reader reads streams and filters their lines.
 type reader struct {
-	options     *Options
+	options      *Options
 	client       kubernetes.Interface
 	namespace    string
 	replicas     []string
 	errorPattern *regexp.Regexp
 }
 
+// logOptions returns the request for a log. If after is set, the log resumes there, and --since and
+// --tail do not apply.
 func (r *reader) logOptions(s stream, follow bool, after time.Time) *corev1.PodLogOptions {
 	opts := &corev1.PodLogOptions{
 		Container:  s.container,
@@ -62,7 +64,8 @@ func (r *reader) logOptions(s stream, follow bool, after time.Time) *corev1.PodL
 	return opts
 }
 
-// readLines gives every line after the instant until the log ends.
+// readLines calls each for every line that passes the filters and is newer than after, until the log
+// ends. A zero after means all lines.
 func (r *reader) readLines(ctx context.Context, s stream, follow bool, after time.Time, each func(Line)) error {
 	body, err := r.client.CoreV1().Pods(s.namespace).GetLogs(s.pod, r.logOptions(s, follow, after)).Stream(ctx)
 	if err != nil {
@@ -71,14 +74,16 @@ func (r *reader) readLines(ctx context.Context, s stream, follow bool, after tim
 
 	defer func() { _ = body.Close() }()
 
-	br := bufio.NewReaderSize(body, 64<<10)
-	var c classifier
+	buffered := bufio.NewReaderSize(body, 64<<10)
+	var levels classifier
 	for {
-		raw, err := br.ReadString('\n')
+		raw, err := buffered.ReadString('\n')
 		if raw != "" {
-			if l := c.assignLevel(Parse(s.source, raw), r.errorPattern); r.passesFilters(s, l, raw) &&
-				(after.IsZero() || l.At.After(after)) {
-				each(l)
+			line := levels.assignLevel(Parse(s.source, raw), r.errorPattern)
+
+			isNew := after.IsZero() || line.At.After(after)
+			if r.passesFilters(s, line, raw) && isNew {
+				each(line)
 			}
 		}
 
@@ -103,36 +108,55 @@ func (r *reader) passesFilters(s stream, l Line, raw string) bool {
 	return Keep(l, r.options.Level)
 }
 
-// isLogMissing tells an error that only means that there is no log yet, or none any more.
+// isLogMissing reports whether err only means that a container has no log yet, or no longer has one.
 func isLogMissing(err error) bool { return apierrors.IsNotFound(err) || apierrors.IsBadRequest(err) }
 
-// printExisting merges what is there in time order, and gives the time of each stream's newest
-// line. A stream that cannot be read costs one line.
-func (o *Options) printExisting(ctx context.Context, r *reader, streams []stream, p *printer) (map[string]time.Time, error) {
-	all := make([][]Line, len(streams))
+// printExisting prints the existing lines of all streams in time order, and returns the time of the
+// newest line of each stream.
+func (o *Options) printExisting(
+	ctx context.Context,
+	logReader *reader,
+	streams []stream,
+	out *printer,
+) (map[string]time.Time, error) {
+	linesByStream := make([][]Line, len(streams))
 
 	errs := make([]error, len(streams))
 	var wg sync.WaitGroup
 	for i, s := range streams {
-		wg.Go(func() { errs[i] = r.readLines(ctx, s, false, time.Time{}, func(l Line) { all[i] = append(all[i], l) }) })
+		wg.Go(func() {
+			errs[i] = logReader.readLines(ctx, s, false, time.Time{}, func(l Line) {
+				linesByStream[i] = append(linesByStream[i], l)
+			})
+		})
 	}
 
 	wg.Wait()
 
 	newest := map[string]time.Time{}
 	for i, s := range streams {
-		if n := len(all[i]); n > 0 {
-			newest[s.uniqueKey()] = all[i][n-1].At
+		if n := len(linesByStream[i]); n > 0 {
+			newest[s.uniqueKey()] = linesByStream[i][n-1].At
 		}
 	}
 
-	lines := slices.Concat(all...)
+	lines := slices.Concat(linesByStream...)
 	slices.SortStableFunc(lines, func(a, b Line) int { return a.At.Compare(b.At) })
 
 	for _, l := range lines {
-		p.printLine(l)
+		out.printLine(l)
 	}
 
+	if err := o.reportReadErrors(errs); err != nil {
+		return nil, err
+	}
+
+	return newest, nil
+}
+
+// reportReadErrors takes the result of each stream and prints a line for those that could not be read. It returns an
+// error only if all streams failed and --follow is off.
+func (o *Options) reportReadErrors(errs []error) error {
 	failed := 0
 	var forbidden error
 	for _, err := range errs {
@@ -152,26 +176,26 @@ func (o *Options) printExisting(ctx context.Context, r *reader, streams []stream
 	}
 
 	switch {
-	case failed < len(streams) || o.Follow:
-		return newest, nil
+	case failed < len(errs) || o.Follow:
+		return nil
 	case forbidden != nil:
-		return nil, exit.With(exit.Forbidden, "ask an administrator for: get pods/log", forbidden)
+		return exit.With(exit.Forbidden, "ask an administrator for: get pods/log", forbidden)
 	}
 
-	return nil, exit.Errorf(exit.Unexpected, o.Factory.Program().Command("events", o.Name)+" may show why",
+	return exit.Errorf(exit.Unexpected, o.Factory.Program().Command("events", o.Name)+" may show why",
 		"no logs available")
 }
 
-// followStreams prints what is there in time order, then everything new: of these containers, of
-// their next runs, and of pods that come later.
+// followStreams prints the existing lines in time order, and then new lines as they arrive: from these containers, from
+// their later runs, and from pods that appear later.
 func (o *Options) followStreams(
 	ctx context.Context,
-	r *reader,
+	logReader *reader,
 	streams []stream,
-	p *printer,
+	out *printer,
 	find func(context.Context) ([]stream, error),
 ) error {
-	newest, err := o.printExisting(ctx, r, streams, p)
+	newest, err := o.printExisting(ctx, logReader, streams, out)
 	if err != nil {
 		return err
 	}
@@ -182,9 +206,9 @@ func (o *Options) followStreams(
 
 	start := func(s stream) {
 		after := newest[s.uniqueKey()]
-		sctx, cancel := context.WithCancel(ctx)
+		streamCtx, cancel := context.WithCancel(ctx)
 		running[s.uniqueKey()] = cancel
-		wg.Go(func() { o.followStream(sctx, r, s, after, p) })
+		wg.Go(func() { o.followStream(streamCtx, logReader, s, after, out) })
 	}
 	for _, s := range streams {
 		start(s)
@@ -200,26 +224,26 @@ func (o *Options) followStreams(
 				cancel()
 			}
 
-			return nil // Ctrl-C is how a person ends it
+			return nil // Ctrl-C is the normal way to stop.
 		case <-ticker.C():
 		}
 
-		again, err := find(ctx)
+		current, err := find(ctx)
 		if err != nil {
-			continue // the streams go on as they are
+			continue // Keep following the known streams.
 		}
 
-		now := map[string]bool{}
-		for _, s := range again {
-			now[s.uniqueKey()] = true
+		stillExists := map[string]bool{}
+		for _, s := range current {
+			stillExists[s.uniqueKey()] = true
 			if running[s.uniqueKey()] == nil {
-				newest[s.uniqueKey()] = time.Unix(0, 1) // of a pod that came later every line is new
+				newest[s.uniqueKey()] = time.Unix(0, 1) // Every line of a new pod is new, regardless of --tail.
 				start(s)
 			}
 		}
 
 		for key, cancel := range running {
-			if !now[key] {
+			if !stillExists[key] {
 				cancel()
 				delete(running, key)
 			}
@@ -227,23 +251,24 @@ func (o *Options) followStreams(
 	}
 }
 
-// followStream follows one container through its runs.
-func (o *Options) followStream(ctx context.Context, r *reader, s stream, after time.Time, p *printer) {
-	told := ""
+// followStream prints the new lines of one container, and reopens its log whenever it ends, for example after a
+// restart. It does not repeat an error.
+func (o *Options) followStream(ctx context.Context, logReader *reader, s stream, after time.Time, out *printer) {
+	lastError := ""
 	for {
-		err := r.readLines(ctx, s, true, after, func(l Line) {
-			if l.At.After(after) {
-				after = l.At
+		err := logReader.readLines(ctx, s, true, after, func(line Line) {
+			if line.At.After(after) {
+				after = line.At
 			}
 
-			p.printLine(l)
+			out.printLine(line)
 		})
 		if ctx.Err() != nil {
 			return
 		}
 
-		if err != nil && !isLogMissing(err) && err.Error() != told {
-			told = err.Error()
+		if err != nil && !isLogMissing(err) && err.Error() != lastError {
+			lastError = err.Error()
 			fmt.Fprintf(o.Streams.ErrOut, "Not available  %v\n", err)
 		}
 
@@ -255,7 +280,7 @@ func (o *Options) followStream(ctx context.Context, r *reader, s stream, after t
 	}
 }
 
-// printer writes whole lines, one at a time, each source in its own colour.
+// printer writes whole lines, one at a time, with a color for each source.
 type printer struct {
 	mu          sync.Mutex
 	options     *Options
@@ -273,32 +298,33 @@ func newPrinter(o *Options, streams []stream) *printer {
 	return p
 }
 
-func (p *printer) printLine(l Line) {
+func (p *printer) printLine(line Line) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	on := p.options.Streams.ColorOut()
+	useColor := p.options.Streams.ColorOut()
 
-	stamp := ""
-	text := iostreams.EscapeLine(l.Text)
-	if p.options.Timestamps && !l.At.IsZero() {
-		stamp = iostreams.Paint(on, iostreams.StyleDim, l.At.UTC().Format("2006-01-02T15:04:05.000Z")) + "  "
-		if l.Server {
+	timestamp := ""
+	text := iostreams.EscapeLine(line.Text)
+	if p.options.Timestamps && !line.At.IsZero() {
+		timestamp = iostreams.Paint(useColor, iostreams.StyleDim, line.At.UTC().Format("2006-01-02T15:04:05.000Z")) +
+			"  "
+		if line.Server {
 			text = withoutTime(text)
 		}
 	}
 
-	switch severityRank(l.Level) {
-	case 3:
-		text = iostreams.Paint(on, iostreams.StyleRed, text)
-	case 2:
-		text = iostreams.Paint(on, iostreams.StyleYellow, text)
+	switch severityRank(line.Level) {
+	case rankError:
+		text = iostreams.Paint(useColor, iostreams.StyleRed, text)
+	case rankWarning:
+		text = iostreams.Paint(useColor, iostreams.StyleYellow, text)
 	}
 
-	fmt.Fprintf(p.options.Streams.Out, "%s%s  %s\n", stamp,
-		iostreams.Paint(on, p.colorOf(l.Source), fmt.Sprintf("%-*s", p.sourceWidth, l.Source)), text)
+	fmt.Fprintf(p.options.Streams.Out, "%s%s  %s\n", timestamp,
+		iostreams.Paint(useColor, p.colorOf(line.Source), fmt.Sprintf("%-*s", p.sourceWidth, line.Source)), text)
 }
 
-// colorOf of a source: the first ones have five different ones; the operator is not coloured.
+// colorOf returns the style of a source. Sources get the five colors in turn; the operator is bold instead.
 func (p *printer) colorOf(source string) iostreams.Style {
 	if source == "operator" {
 		return iostreams.StyleBold
