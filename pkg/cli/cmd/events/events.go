@@ -1,4 +1,4 @@
-// Package events is `kubectl mssql events`: the events of an availability group or instance, its
+// Package events implements `kubectl mssql events`, which prints the events of an availability group or instance, its
 // pods, volumes, Lease and operator, in time order.
 package events
 
@@ -35,7 +35,7 @@ type Document struct {
 	Errors     []string        `json:"errors"`
 }
 
-// Options of one call.
+// Options holds the flags and the dependencies of one call.
 type Options struct {
 	Name       string
 	Watch      bool
@@ -50,7 +50,7 @@ type Options struct {
 	Streams *iostreams.IOStreams
 }
 
-// New is the command.
+// New returns the events command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Factory: f, Streams: s, Output: ui.NewOutput()}
 	cmd := &cobra.Command{
@@ -74,13 +74,13 @@ see history.`,
 		},
 	}
 	o.Output.AddTo(cmd)
-	fl := cmd.Flags()
-	fl.BoolVarP(&o.Watch, "watch", "w", false, "Keep watching for new events")
-	fl.DurationVar(&o.Interval, "interval", 2*time.Second, "With -w: time between two checks")
-	fl.DurationVar(&o.Timeout, "timeout", 0, "With -w: stop after this time; 0 for no limit")
-	fl.DurationVar(&o.Since, "since", 0, "Show only events newer than this")
-	fl.BoolVar(&o.Warnings, "warnings", false, "Show only warnings")
-	fl.BoolVar(&o.NoOperator, "no-operator", false, "Leave out the operator's own events")
+	flags := cmd.Flags()
+	flags.BoolVarP(&o.Watch, "watch", "w", false, "Keep watching for new events")
+	flags.DurationVar(&o.Interval, "interval", 2*time.Second, "With -w: time between two checks")
+	flags.DurationVar(&o.Timeout, "timeout", 0, "With -w: stop after this time; 0 for no limit")
+	flags.DurationVar(&o.Since, "since", 0, "Show only events newer than this")
+	flags.BoolVar(&o.Warnings, "warnings", false, "Show only warnings")
+	flags.BoolVar(&o.NoOperator, "no-operator", false, "Leave out the operator's own events")
 
 	return cmd
 }
@@ -104,25 +104,26 @@ func (o *Options) Run(ctx context.Context) error {
 		return err
 	}
 
-	ns, _, err := o.Factory.Namespace()
+	namespace, _, err := o.Factory.Namespace()
 	if err != nil {
 		return err
 	}
 
-	d, err := o.listEvents(ctx, c, ns)
+	document, err := o.listEvents(ctx, c, namespace)
 	if err != nil {
 		return err
 	}
 
-	if err := o.printEvents(d); err != nil || !o.Watch {
+	if err := o.printEvents(document); err != nil || !o.Watch {
 		return err
 	}
 
-	return o.watchEvents(ctx, c, ns, d)
+	return o.watchEvents(ctx, c, namespace, document)
 }
 
-// watchEvents prints what is new at each look; a look that fails is told once.
-func (o *Options) watchEvents(ctx context.Context, c client.Client, ns string, last Document) error {
+// watchEvents polls the events and prints those that are new or have occurred again since the initial list. It prints
+// an error only once while it persists.
+func (o *Options) watchEvents(ctx context.Context, c client.Client, namespace string, initial Document) error {
 	if o.Timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, o.Timeout)
@@ -131,147 +132,151 @@ func (o *Options) watchEvents(ctx context.Context, c client.Client, ns string, l
 
 	ticker := o.Factory.Clock().NewTicker(o.Interval)
 	defer ticker.Stop()
-	seen := map[string]int32{}
-	remember := func(d Document) (fresh []cluster.Event) {
-		for _, e := range d.Items {
-			if n, ok := seen[e.UID]; !ok || n != e.Count {
+	countByUID := map[string]int32{}
+	takeNew := func(document Document) (fresh []cluster.Event) {
+		for _, e := range document.Items {
+			if count, ok := countByUID[e.UID]; !ok || count != e.Count {
 				fresh = append(fresh, e)
 			}
 
-			seen[e.UID] = e.Count
+			countByUID[e.UID] = e.Count
 		}
 
 		return fresh
 	}
-	remember(last)
+	takeNew(initial)
 
-	failed := ""
+	lastError := ""
 	for {
 		select {
 		case <-ctx.Done():
-			return nil // Ctrl-C, or the time that was asked for
+			return nil // Ctrl-C and --timeout are the normal ways to stop.
 		case <-ticker.C():
 		}
 
-		d, err := o.listEvents(ctx, c, ns)
+		document, err := o.listEvents(ctx, c, namespace)
 		if err != nil {
-			if ctx.Err() == nil && err.Error() != failed {
+			if ctx.Err() == nil && err.Error() != lastError {
 				fmt.Fprintf(o.Streams.ErrOut, "Not available  %v\n", err)
-				failed = err.Error()
+				lastError = err.Error()
 			}
 
 			continue
 		}
 
-		failed = ""
+		lastError = ""
 
-		d.Errors = []string{}
-		d.Items = remember(d)
-		if len(d.Items) == 0 {
+		document.Errors = []string{}
+		document.Items = takeNew(document)
+		if len(document.Items) == 0 {
 			continue
 		}
 
-		if err := o.printEvents(d); err != nil {
+		if err := o.printEvents(document); err != nil {
 			return err
 		}
 	}
 }
 
-// listEvents lists the events of the namespace and of the operator's.
-func (o *Options) listEvents(ctx context.Context, c client.Client, ns string) (Document, error) {
+// listEvents returns the events of the group or instance and of the operator, filtered by the flags and sorted by time.
+func (o *Options) listEvents(ctx context.Context, c client.Client, namespace string) (Document, error) {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
 
-	d := Document{
+	document := Document{
 		APIVersion: cmdline.APIVersion,
 		Kind:       "Events",
-		Namespace:  ns,
+		Namespace:  namespace,
 		Name:       o.Name,
 		Items:      []cluster.Event{},
 		Errors:     []string{},
 	}
-	about, err := cluster.EventsOf(ctx, c, ns, o.Name)
+	resourceEvents, err := cluster.EventsOf(ctx, c, namespace, o.Name)
 	switch {
 	case meta.IsNoMatchError(err):
-		return d, exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
+		return document, exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
 			"the operator is not installed in this cluster")
 	case err != nil:
-		return d, err
+		return document, err
 	}
 
-	d.Items = append(d.Items, about...)
+	document.Items = append(document.Items, resourceEvents...)
 	if !o.NoOperator {
-		own, unseen := cluster.OperatorEvents(ctx, c, ns)
-		d.Items = append(d.Items, own...)
-		d.Errors = append(d.Errors, unseen...)
+		operatorEvents, failures := cluster.OperatorEvents(ctx, c, namespace)
+		document.Items = append(document.Items, operatorEvents...)
+		document.Errors = append(document.Errors, failures...)
 	}
 
 	now := o.Factory.Clock().Now()
-	d.Items = slices.DeleteFunc(d.Items, func(e cluster.Event) bool {
-		return (o.Warnings && e.Type != corev1.EventTypeWarning) || (o.Since > 0 && now.Sub(e.Time) > o.Since)
-	})
-	cluster.SortEvents(d.Items)
+	document.Items = slices.DeleteFunc(document.Items, func(e cluster.Event) bool {
+		wrongType := o.Warnings && e.Type != corev1.EventTypeWarning
+		tooOld := o.Since > 0 && now.Sub(e.Time) > o.Since
 
-	return d, nil
+		return wrongType || tooOld
+	})
+	cluster.SortEvents(document.Items)
+
+	return document, nil
 }
 
-func (o *Options) printEvents(d Document) error {
-	s := o.Streams
+func (o *Options) printEvents(document Document) error {
+	streams := o.Streams
 	if !o.Output.Text() {
 		var names []string
-		for _, e := range d.Items {
+		for _, e := range document.Items {
 			names = append(names, e.Object)
 		}
 
-		return o.Output.Write(s.Out, d, o.Watch, names...)
+		return o.Output.Write(streams.Out, document, o.Watch, names...)
 	}
 
-	for _, e := range d.Errors {
-		fmt.Fprintf(s.ErrOut, "Not available  %s\n", e)
+	for _, e := range document.Errors {
+		fmt.Fprintf(streams.ErrOut, "Not available  %s\n", e)
 	}
 
-	if len(d.Items) == 0 && !o.Watch {
-		fmt.Fprintf(s.ErrOut, "No events of %s in namespace %s; by default Kubernetes keeps them for an hour.\n",
-			d.Name, d.Namespace)
+	if len(document.Items) == 0 && !o.Watch {
+		fmt.Fprintf(streams.ErrOut, "No events of %s in namespace %s; by default Kubernetes keeps them for an hour.\n",
+			document.Name, document.Namespace)
 
 		return nil
 	}
 
 	width := 0
-	for _, e := range d.Items {
+	for _, e := range document.Items {
 		width = max(width, len(e.Object))
 	}
 
 	var b strings.Builder
-	for _, e := range d.Items {
+	for _, e := range document.Items {
 		b.WriteString(o.formatEvent(e, width))
 	}
 
-	_, err := io.WriteString(s.Out, iostreams.Wrap(s.Plain(b.String()), s.Width, ""))
+	_, err := io.WriteString(streams.Out, iostreams.Wrap(streams.Plain(b.String()), streams.Width, ""))
 
 	return err
 }
 
-func (o *Options) formatEvent(e cluster.Event, width int) string {
-	on := o.Streams.ColorOut()
-	kind := fmt.Sprintf("%-7s", e.Type)
-	if e.Type == corev1.EventTypeWarning {
-		kind = iostreams.Paint(on, iostreams.StyleYellow, kind)
+// formatEvent returns the line of an event. The name of its object is padded to objectWidth.
+func (o *Options) formatEvent(event cluster.Event, objectWidth int) string {
+	useColor := o.Streams.ColorOut()
+	kind := fmt.Sprintf("%-7s", event.Type)
+	if event.Type == corev1.EventTypeWarning {
+		kind = iostreams.Paint(useColor, iostreams.StyleYellow, kind)
 	}
 
-	times := ""
-	if e.Count > 1 {
-		times = fmt.Sprintf(" (%d times since %s)", e.Count, humanize.RFC3339(e.First))
+	repeats := ""
+	if event.Count > 1 {
+		repeats = fmt.Sprintf(" (%d times since %s)", event.Count, humanize.RFC3339(event.First))
 	}
 
 	code := ""
-	if e.Code != "" && e.Type == corev1.EventTypeWarning {
-		code = " [" + e.Code + "]"
+	if event.Code != "" && event.Type == corev1.EventTypeWarning {
+		code = " [" + event.Code + "]"
 	}
 
-	message := iostreams.EscapeLine(strings.ReplaceAll(e.Message, "\n", " "))
+	message := iostreams.EscapeLine(strings.ReplaceAll(event.Message, "\n", " "))
 
 	return fmt.Sprintf("%s  %s  %-*s  %s: %s%s%s\n",
-		iostreams.Paint(on, iostreams.StyleDim, humanize.RFC3339(e.Time)), kind, width, e.Object,
-		e.Reason, message, times, code)
+		iostreams.Paint(useColor, iostreams.StyleDim, humanize.RFC3339(event.Time)), kind, objectWidth, event.Object,
+		event.Reason, message, repeats, code)
 }
