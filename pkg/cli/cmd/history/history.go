@@ -1,4 +1,4 @@
-// Package history is `kubectl mssql history`: the role changes of an availability group, who
+// Package history implements `kubectl mssql history`, which prints the role changes of an availability group, who
 // requested them and why, how long they took, and their steps.
 package history
 
@@ -28,7 +28,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Options of one call.
+// Options holds the flags and the dependencies of one call.
 type Options struct {
 	Name    string
 	Verbose bool
@@ -38,7 +38,7 @@ type Options struct {
 	Streams *iostreams.IOStreams
 }
 
-// New is the command.
+// New returns the history command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Factory: f, Streams: s, Output: ui.NewOutput("wide")}
 	cmd := &cobra.Command{
@@ -71,7 +71,7 @@ again. An outage may begin long before a role change, end after it, or have none
 	return cmd
 }
 
-// Run reads and prints.
+// Run reads the group and prints its history.
 func (o *Options) Run(ctx context.Context) error {
 	if err := o.Output.Validate(); err != nil {
 		return err
@@ -82,7 +82,7 @@ func (o *Options) Run(ctx context.Context) error {
 		return err
 	}
 
-	ns, _, err := o.Factory.Namespace()
+	namespace, _, err := o.Factory.Namespace()
 	if err != nil {
 		return err
 	}
@@ -90,118 +90,128 @@ func (o *Options) Run(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
 
-	var g v1alpha1.SQLServerAvailabilityGroup
-	if err := c.Get(ctx, client.ObjectKey{Namespace: ns, Name: o.Name}, &g); err != nil {
+	var group v1alpha1.SQLServerAvailabilityGroup
+	if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: o.Name}, &group); err != nil {
 		switch {
 		case meta.IsNoMatchError(err):
 			return exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
 				"the operator is not installed in this cluster")
 		case apierrors.IsNotFound(err):
 			return exit.Errorf(exit.NotFound, o.Factory.Program().Command("list")+" shows all groups and instances",
-				"there is no availability group %s in namespace %s", o.Name, ns)
+				"there is no availability group %s in namespace %s", o.Name, namespace)
 		}
 
 		return fmt.Errorf("read the availability group %s: %w", o.Name, err)
 	}
 
-	d := rolechanges.Build(&g)
+	document := rolechanges.Build(&group)
 	if !o.Output.Text() {
 		var names []string
-		for _, i := range d.Items {
-			names = append(names, fmt.Sprintf("%d", i.Epoch))
+		for _, change := range document.Items {
+			names = append(names, fmt.Sprintf("%d", change.Epoch))
 		}
 
-		return o.Output.Write(o.Streams.Out, d, false, names...)
+		return o.Output.Write(o.Streams.Out, document, false, names...)
 	}
 
-	return o.printText(o.Streams.Out, d)
+	return o.printText(o.Streams.Out, document)
 }
 
-func (o *Options) printText(w io.Writer, d rolechanges.Document) error {
-	s := o.Streams
-	if len(d.Items)+len(d.Outages) == 0 {
-		fmt.Fprintf(s.ErrOut, "No role changes of %s are recorded.\n", d.Name)
+// printText prints the role changes, as a table or with their steps, and then the outages.
+func (o *Options) printText(w io.Writer, document rolechanges.Document) error {
+	streams := o.Streams
+	if len(document.Items)+len(document.Outages) == 0 {
+		fmt.Fprintf(streams.ErrOut, "No role changes of %s are recorded.\n", document.Name)
 		return nil
 	}
 
-	width := s.Width
+	width := streams.Width
 	if o.Output.Format() == "wide" {
 		width = 0
 	}
 
-	paint := func(st iostreams.Style, text string) string { return iostreams.Paint(s.ColorOut(), st, text) }
-	grid := ui.Table{
+	paint := func(st iostreams.Style, text string) string { return iostreams.Paint(streams.ColorOut(), st, text) }
+
+	var b strings.Builder
+	if !o.Verbose {
+		b.WriteString(formatChanges(document.Items, width, paint))
+	} else {
+		for _, change := range slices.Backward(document.Items) {
+			o.writeChangeWithSteps(&b, change, paint)
+		}
+	}
+
+	if len(document.Outages) > 0 {
+		b.WriteString("\n" + formatOutages(document.Outages, width))
+	}
+
+	_, err := io.WriteString(w, iostreams.Wrap(streams.Plain(b.String()), width, ""))
+
+	return err
+}
+
+// formatChanges returns the table of the role changes. The newest is last, next to the prompt.
+func formatChanges(changes []rolechanges.Change, width int, paint func(iostreams.Style, string) string) string {
+	table := ui.Table{
 		Header: []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT", "WHY"},
 		Right:  []string{"TOOK"},
 		Whole:  []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT"},
 		Width:  width,
-		Paint: func(col, cell string, _ int) string {
+		Paint: func(column, cell string, _ int) string {
 			switch {
-			case col == "LOSS" && cell != "none":
+			case column == "LOSS" && cell != "none":
 				return paint(iostreams.StyleRed, cell)
-			case col == "RESULT" && cell == ag.ChangeAborted:
+			case column == "RESULT" && cell == ag.ChangeAborted:
 				return paint(iostreams.StyleYellow, cell)
-			case col == "WHEN" || cell == "-":
+			case column == "WHEN" || cell == "-":
 				return paint(iostreams.StyleDim, cell)
 			}
 
 			return cell
 		},
 	}
-	// The newest stands last, next to the prompt.
-	for i := len(d.Items) - 1; i >= 0; i-- {
-		x := d.Items[i]
-		grid.Rows = append(grid.Rows, []string{
-			formatChangeTime(x),
-			cmp.Or(x.KindWord(), "-"),
-			cmp.Or(x.From, "-"),
-			cmp.Or(x.To, "-"),
-			x.Took(),
-			x.Loss,
-			cmp.Or(x.Result, "-"),
-			cmp.Or(x.Cause, "-"),
+
+	for _, change := range slices.Backward(changes) {
+		table.Rows = append(table.Rows, []string{
+			formatChangeTime(change),
+			cmp.Or(change.KindWord(), "-"),
+			cmp.Or(change.From, "-"),
+			cmp.Or(change.To, "-"),
+			change.Took(),
+			change.Loss,
+			cmp.Or(change.Result, "-"),
+			cmp.Or(change.Cause, "-"),
 		})
 	}
 
-	var b strings.Builder
-	if !o.Verbose {
-		b.WriteString(grid.String())
-	} else {
-		for i := len(d.Items) - 1; i >= 0; i-- {
-			o.writeChangeWithSteps(&b, d.Items[i], paint)
-		}
-	}
-
-	if len(d.Outages) > 0 {
-		b.WriteString("\n" + formatOutages(d.Outages, width))
-	}
-
-	_, err := io.WriteString(w, iostreams.Wrap(s.Plain(b.String()), width, ""))
-
-	return err
+	return table.String()
 }
 
-// formatOutages is their table, newest last.
-func formatOutages(list []rolechanges.Outage, width int) string {
-	grid := ui.Table{
+// formatOutages returns the table of the outages, newest last.
+func formatOutages(outages []rolechanges.Outage, width int) string {
+	table := ui.Table{
 		Header: []string{"WRITES DOWN SINCE", "FOR", "WHY"},
 		Right:  []string{"FOR"},
 		Whole:  []string{"WRITES DOWN SINCE", "FOR"},
 		Width:  width,
 	}
-	for _, o := range slices.Backward(list) {
+	for _, outage := range slices.Backward(outages) {
 		length := "ongoing"
-		if o.Ended != nil {
-			length = humanize.Age(max(0, o.Ended.Sub(o.Started)))
+		if outage.Ended != nil {
+			length = humanize.Age(max(0, outage.Ended.Sub(outage.Started)))
 		}
 
-		grid.Rows = append(grid.Rows, []string{humanize.RFC3339(o.Started), length, cmp.Or(o.Cause, "-")})
+		table.Rows = append(table.Rows, []string{humanize.RFC3339(outage.Started), length, cmp.Or(outage.Cause, "-")})
 	}
 
-	return grid.String()
+	return table.String()
 }
 
-func (o *Options) writeChangeWithSteps(b *strings.Builder, x rolechanges.Change, paint func(iostreams.Style, string) string) {
+func (o *Options) writeChangeWithSteps(
+	b *strings.Builder,
+	change rolechanges.Change,
+	paint func(iostreams.Style, string) string,
+) {
 	if b.Len() > 0 {
 		b.WriteString("\n")
 	}
@@ -209,26 +219,28 @@ func (o *Options) writeChangeWithSteps(b *strings.Builder, x rolechanges.Change,
 	fmt.Fprintf(
 		b,
 		"%s  %s  %s -> %s  %s\n",
-		formatChangeTime(x),
-		paint(iostreams.StyleBold, status.Kind(x.Kind)),
-		cmp.Or(x.From, "none"),
-		cmp.Or(x.To, "-"),
-		cmp.Or(x.Result, "-"),
+		formatChangeTime(change),
+		paint(iostreams.StyleBold, status.Kind(change.Kind)),
+		cmp.Or(change.From, "none"),
+		cmp.Or(change.To, "-"),
+		cmp.Or(change.Result, "-"),
 	)
-	fmt.Fprintf(b, "  why   %s\n", cmp.Or(x.Cause, "-"))
-	fmt.Fprintf(b, "  took  %s · loss %s · epoch %d\n", x.Took(), x.Loss, x.Epoch)
+	fmt.Fprintf(b, "  why   %s\n", cmp.Or(change.Cause, "-"))
+	fmt.Fprintf(b, "  took  %s · loss %s · epoch %d\n", change.Took(), change.Loss, change.Epoch)
 
-	for _, s := range x.Steps {
+	for _, step := range change.Steps {
 		fmt.Fprintf(
-			b, "  %s %6s  %s\n", paint(iostreams.StyleGreen, "✔"), "+"+humanize.Seconds(int64(s.AfterSeconds)), s.What,
+			b, "  %s %6s  %s\n", paint(iostreams.StyleGreen, "✔"), "+"+humanize.Seconds(int64(step.AfterSeconds)),
+			step.What,
 		)
 	}
 }
 
-func formatChangeTime(x rolechanges.Change) string {
-	t := x.Started
+// formatChangeTime returns the start of a role change, or else its end, or "?".
+func formatChangeTime(change rolechanges.Change) string {
+	t := change.Started
 	if t == nil {
-		t = x.Completed
+		t = change.Completed
 	}
 
 	if t == nil {
