@@ -1,4 +1,4 @@
-// Package explain is `kubectl mssql explain`: what a code, a reason or a rule means and
+// Package explain implements `kubectl mssql explain`, which says what a code, a reason or a rule means and
 // what to do about it, without a cluster and without the web.
 package explain
 
@@ -24,8 +24,8 @@ type Document struct {
 	Items      []reasons.Entry `json:"items"`
 }
 
-// New is the command; name is how the user calls us.
-func New(name string, s *iostreams.IOStreams) *cobra.Command {
+// New returns the explain command. The program is the name by which the user calls the plugin.
+func New(program string, streams *iostreams.IOStreams) *cobra.Command {
 	out := ui.NewOutput()
 	cmd := &cobra.Command{
 		Use:   "explain [CODE|REASON|RULE|NUMBER]",
@@ -41,7 +41,7 @@ func New(name string, s *iostreams.IOStreams) *cobra.Command {
   %[1]s explain Msg 976
 
   # all codes
-  %[1]s explain`, name),
+  %[1]s explain`, program),
 		Args:              validateArgs,
 		ValidArgsFunction: completeCodes,
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -50,20 +50,20 @@ func New(name string, s *iostreams.IOStreams) *cobra.Command {
 			}
 
 			if len(args) == 0 {
-				return printEntries(name, s, out, reasons.All(), true)
+				return printEntries(program, streams, out, reasons.All(), formatList)
 			}
 
-			what := strings.Join(args, " ")
-			if strings.EqualFold(what, "Msg") {
-				return printEntries(name, s, out, reasons.ServerErrors(), true)
+			query := strings.Join(args, " ")
+			if strings.EqualFold(query, "Msg") {
+				return printEntries(program, streams, out, reasons.ServerErrors(), formatList)
 			}
 
-			entries, err := findEntries(name, what)
+			entries, err := findEntries(program, query)
 			if err != nil {
 				return err
 			}
 
-			return printEntries(name, s, out, entries, false)
+			return printEntries(program, streams, out, entries, formatExplanations)
 		},
 	}
 	out.AddTo(cmd)
@@ -71,7 +71,8 @@ func New(name string, s *iostreams.IOStreams) *cobra.Command {
 	return cmd
 }
 
-// validateArgs also accepts an error of SQL Server that was pasted without quotes.
+// validateArgs accepts at most one argument, or several that form an error of SQL Server that was pasted
+// without quotes.
 func validateArgs(cmd *cobra.Command, args []string) error {
 	if _, ok := reasons.ServerErrorNumber(strings.Join(args, " ")); ok {
 		return nil
@@ -80,14 +81,14 @@ func validateArgs(cmd *cobra.Command, args []string) error {
 	return arguments.Between(0, 1, "code, reason, rule or error number")(cmd, args)
 }
 
-// findEntries returns two entries for a bare number that is both a code and an error of SQL Server, such as
-// 9002. The code is first.
-func findEntries(name, what string) (entries []reasons.Entry, _ error) {
-	if e, ok := reasons.Find(what); ok {
+// findEntries returns the entry for a code, reason, rule or error number, or an error with suggestions. For a bare
+// number that is both a code and an error of SQL Server, such as 9002, it returns both, the code first.
+func findEntries(program, query string) (entries []reasons.Entry, _ error) {
+	if e, ok := reasons.Find(query); ok {
 		entries = append(entries, e)
 	}
 
-	number, isNumber := reasons.ServerErrorNumber(what)
+	number, isNumber := reasons.ServerErrorNumber(query)
 	if e, ok := reasons.ServerError(number); ok {
 		entries = append(entries, e)
 	}
@@ -96,20 +97,22 @@ func findEntries(name, what string) (entries []reasons.Entry, _ error) {
 		return entries, nil
 	}
 
-	hint := name + " explain lists all codes"
-	if near := reasons.Near(what); len(near) > 0 {
+	hint := program + " explain lists all codes"
+	if near := reasons.Near(query); len(near) > 0 {
 		hint = "did you mean " + strings.Join(near, ", ") + "?"
 	}
 
 	if isNumber {
 		return nil, exit.Errorf(exit.NotFound,
-			hint+"; "+name+" explain Msg lists the errors of SQL Server that concern a group",
+			hint+"; "+program+" explain Msg lists the errors of SQL Server that concern a group",
 			"there is no explanation of number %d", number)
 	}
 
-	return nil, exit.Errorf(exit.NotFound, hint, "there is no code, reason or rule %q", what)
+	return nil, exit.Errorf(exit.NotFound, hint, "there is no code, reason or rule %q", query)
 }
 
+// completeCodes offers the codes and names that begin with prefix. It offers error numbers only after the
+// first character.
 func completeCodes(_ *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	if len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
@@ -134,68 +137,89 @@ func completeCodes(_ *cobra.Command, args []string, prefix string) ([]cobra.Comp
 	return words, cobra.ShellCompDirectiveNoFileComp
 }
 
-func printEntries(name string, s *iostreams.IOStreams, out *ui.Output, entries []reasons.Entry, list bool) error {
+// printEntries prints the entries in the format of --output. For text it uses formatText.
+func printEntries(
+	program string,
+	streams *iostreams.IOStreams,
+	out *ui.Output,
+	entries []reasons.Entry,
+	formatText func(*iostreams.IOStreams, []reasons.Entry) string,
+) error {
 	if !out.Text() {
 		names := make([]string, 0, len(entries))
 		for _, e := range entries {
 			names = append(names, e.Code)
 		}
 
-		return out.Write(s.Out, Document{
+		return out.Write(streams.Out, Document{
 			APIVersion: cmdline.APIVersion,
 			Kind:       "Explanation",
 			Items:      entries,
 		}, false, names...)
 	}
 
-	var b strings.Builder
-	if list {
-		codes := 0
-		width := 0
-		for _, e := range entries {
-			codes = max(codes, len(e.Code))
-			width = max(width, len(e.Name))
-		}
-
-		for _, e := range entries {
-			fmt.Fprintf(&b, "%-*s  %-*s  %s\n", codes, e.Code, width, e.Name, e.Title)
-		}
-	} else {
-		if len(entries) > 1 {
-			fmt.Fprintf(&b, "This number is both a code of the operator (%s) and an error of SQL Server (%s).\n\n",
-				entries[0].Code, entries[1].Code)
-		}
-
-		for i, e := range entries {
-			if i > 0 {
-				b.WriteString("\n")
-			}
-
-			writeExplanation(&b, s, e)
-		}
-	}
-
-	_, err := io.WriteString(s.Out, s.Plain(strings.ReplaceAll(b.String(), "kubectl mssql", name)))
+	text := strings.ReplaceAll(formatText(streams, entries), "kubectl mssql", program)
+	_, err := io.WriteString(streams.Out, streams.Plain(text))
 
 	return err
 }
 
-func writeExplanation(b *strings.Builder, s *iostreams.IOStreams, e reasons.Entry) {
-	fmt.Fprintf(b, "%s  %s\n%s\n\n%s\n", iostreams.Paint(s.ColorOut(), iostreams.StyleBold, e.Code), e.Name,
-		iostreams.Paint(s.ColorOut(), iostreams.StyleBold, e.Title), iostreams.Wrap(e.Summary, s.Width, ""))
+// formatList returns one aligned line for each entry.
+func formatList(_ *iostreams.IOStreams, entries []reasons.Entry) string {
+	codeWidth := 0
+	nameWidth := 0
+	for _, entry := range entries {
+		codeWidth = max(codeWidth, len(entry.Code))
+		nameWidth = max(nameWidth, len(entry.Name))
+	}
 
-	for _, part := range []struct {
+	var b strings.Builder
+	for _, entry := range entries {
+		fmt.Fprintf(&b, "%-*s  %-*s  %s\n", codeWidth, entry.Code, nameWidth, entry.Name, entry.Title)
+	}
+
+	return b.String()
+}
+
+// formatExplanations returns the full text of the one or two entries that findEntries has returned.
+func formatExplanations(streams *iostreams.IOStreams, entries []reasons.Entry) string {
+	var b strings.Builder
+	if len(entries) > 1 {
+		fmt.Fprintf(&b, "This number is both a code of the operator (%s) and an error of SQL Server (%s).\n\n",
+			entries[0].Code, entries[1].Code)
+	}
+
+	for i, entry := range entries {
+		if i > 0 {
+			b.WriteString("\n")
+		}
+
+		writeExplanation(&b, streams, entry)
+	}
+
+	return b.String()
+}
+
+func writeExplanation(b *strings.Builder, streams *iostreams.IOStreams, entry reasons.Entry) {
+	fmt.Fprintf(b, "%s  %s\n%s\n\n%s\n", iostreams.Paint(streams.ColorOut(), iostreams.StyleBold, entry.Code),
+		entry.Name,
+		iostreams.Paint(streams.ColorOut(), iostreams.StyleBold, entry.Title),
+		iostreams.Wrap(entry.Summary, streams.Width, ""))
+
+	sections := []struct {
 		title string
 		lines []string
-	}{{title: "Look", lines: e.Look}, {title: "Do", lines: e.Do}} {
-		if len(part.lines) == 0 {
+	}{{title: "Look", lines: entry.Look}, {title: "Do", lines: entry.Do}}
+
+	for _, section := range sections {
+		if len(section.lines) == 0 {
 			continue
 		}
 
-		fmt.Fprintf(b, "\n%s\n", part.title)
+		fmt.Fprintf(b, "\n%s\n", section.title)
 
-		for _, l := range part.lines {
-			fmt.Fprintf(b, "%s\n", iostreams.Wrap("  "+l, s.Width, ""))
+		for _, line := range section.lines {
+			fmt.Fprintf(b, "%s\n", iostreams.Wrap("  "+line, streams.Width, ""))
 		}
 	}
 }
