@@ -1,4 +1,4 @@
-// Package portforward is `kubectl mssql port-forward`: a local port that follows the primary.
+// Package portforward implements `kubectl mssql port-forward`, which opens a local port that follows the primary.
 package portforward
 
 import (
@@ -19,14 +19,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// options of one call.
+// options holds the flags and the dependencies of one call.
 type options struct {
 	change.Call
 	connection.Flags
 	port uint16
 }
 
-// New is the command.
+// New returns the port-forward command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &options{Call: change.Call{Factory: f, Streams: s, Verb: "port-forward"}}
 	cmd := &cobra.Command{
@@ -61,13 +61,16 @@ output if the group has a declared login; with another login, such as sa, connec
 	return cmd
 }
 
+// forwardPort opens the local port, prints a connection string for it if there is one, and relays
+// connections until ctx ends.
 func (o *options) forwardPort(ctx context.Context) error {
 	driver, route, err := o.Open(ctx, &o.Call)
 	if err != nil {
 		return err
 	}
 
-	if _, err := route.Pods(ctx); err != nil { // none is no error: a failover may be in progress
+	// Only check that the pods can be listed. Having none is no error, because a failover may be in progress.
+	if _, err := route.Pods(ctx); err != nil {
 		return err
 	}
 
@@ -76,40 +79,41 @@ func (o *options) forwardPort(ctx context.Context) error {
 		return err
 	}
 
-	c, err := connection.Find(ctx, &o.Call, o.Login, o.ReadOnly)
+	// The port is useful without a connection string, so a failure counts only if the user has named a login.
+	details, err := connection.Find(ctx, &o.Call, o.Login, o.ReadOnly)
 	if err != nil && o.Login != "" {
 		return err
 	}
 
-	why := err
-	if err == nil && c.Integrated {
-		why = errors.New("a Windows login works only with a host name that is in the keytab")
+	whyNoString := err
+	if err == nil && details.Integrated {
+		whyNoString = errors.New("a Windows login works only with a host name that is in the keytab")
 	}
 
-	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(int(o.port))))
+	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(int(o.port))))
 	if err != nil {
 		return exit.With(exit.Conflict, "choose another port, or leave it out for a free one",
 			fmt.Errorf("cannot open the local port: %w", err))
 	}
 
-	defer func() { _ = l.Close() }()
+	defer func() { _ = listener.Close() }()
 	fmt.Fprintf(o.Streams.ErrOut, "%s %s leads to %s; Ctrl-C ends it\n",
-		o.Streams.Mark(iostreams.MarkOK), l.Addr(), route.Host())
+		o.Streams.Mark(iostreams.MarkOK), listener.Addr(), route.Host())
 
-	if why != nil {
-		fmt.Fprintf(o.Streams.ErrOut, "%s no connection string: %v\n", o.Streams.Mark(iostreams.MarkWarn), why)
+	if whyNoString != nil {
+		fmt.Fprintf(o.Streams.ErrOut, "%s no connection string: %v\n", o.Streams.Mark(iostreams.MarkWarn), whyNoString)
 	} else {
-		if a, ok := l.Addr().(*net.TCPAddr); ok {
-			c.Outside(a.IP.String(), int32(a.Port))
+		if addr, ok := listener.Addr().(*net.TCPAddr); ok {
+			details.Outside(addr.IP.String(), int32(addr.Port))
 		}
 
-		if err := c.Print(o.Streams, driver); err != nil {
+		if err := details.Print(o.Streams, driver); err != nil {
 			return err
 		}
 	}
 
 	dial := cluster.PodDialer(config)
-	r := &relay{
+	forwarder := &relay{
 		servicePods: route.Pods,
 		clk:         o.Factory.Clock(),
 		streams:     o.Streams,
@@ -118,5 +122,5 @@ func (o *options) forwardPort(ctx context.Context) error {
 		},
 	}
 
-	return r.acceptConnections(ctx, l)
+	return forwarder.acceptConnections(ctx, listener)
 }

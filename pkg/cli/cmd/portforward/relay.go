@@ -18,11 +18,11 @@ import (
 
 // relay connects a local port with the pods behind a Service.
 type relay struct {
-	// servicePods are those that the Service leads to now.
+	// servicePods returns the pods that the Service currently routes to.
 	servicePods func(context.Context) ([]string, error)
 	dial        func(ctx context.Context, pod string) (net.Conn, error)
 	clk         clock.WithTicker
-	// streams take what the user should know, one line for each change.
+	// streams gets one line for each change that the user should know about.
 	streams *iostreams.IOStreams
 
 	mu          sync.Mutex
@@ -34,34 +34,34 @@ type relay struct {
 const podCheckInterval = time.Second
 
 // acceptConnections accepts connections until the context ends.
-func (r *relay) acceptConnections(ctx context.Context, l net.Listener) error {
+func (r *relay) acceptConnections(ctx context.Context, listener net.Listener) error {
 	r.podByConn = map[net.Conn]string{}
-	var all sync.WaitGroup
-	defer all.Wait()
+	var wg sync.WaitGroup
+	defer wg.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stop := context.AfterFunc(ctx, func() {
-		_ = l.Close()
+		_ = listener.Close()
 		r.closeConnections(func(string) bool { return true })
 	})
 	defer stop()
 	ticker := r.clk.NewTicker(podCheckInterval)
 	defer ticker.Stop()
-	all.Go(func() { r.closeStaleConnectionsLoop(ctx, ticker) })
+	wg.Go(func() { r.closeStaleConnectionsLoop(ctx, ticker) })
 
 	for {
-		c, err := l.Accept()
+		conn, err := listener.Accept()
 		switch {
 		case ctx.Err() != nil:
 			return nil
 		case err != nil:
-			return fmt.Errorf("accept a connection on %s: %w", l.Addr(), err)
+			return fmt.Errorf("accept a connection on %s: %w", listener.Addr(), err)
 		}
 
-		all.Go(func() {
-			defer func() { _ = c.Close() }()
+		wg.Go(func() {
+			defer func() { _ = conn.Close() }()
 
-			if err := r.relayConnection(ctx, c); err != nil && ctx.Err() == nil {
+			if err := r.relayConnection(ctx, conn); err != nil && ctx.Err() == nil {
 				r.printUnlessRepeated(iostreams.MarkWarn, "%v", err)
 			}
 		})
@@ -101,21 +101,24 @@ func (r *relay) relayConnection(ctx context.Context, local net.Conn) error {
 	r.printUnlessRepeated(iostreams.MarkOK, "connected to %s", pods[0])
 
 	done := make(chan struct{}, 2)
-	for _, way := range [][2]net.Conn{{remote, local}, {local, remote}} {
+	for _, direction := range []struct{ to, from net.Conn }{{to: remote, from: local}, {to: local, from: remote}} {
 		go func() {
-			_, _ = io.Copy(way[0], way[1]) // an error is the end of the connection, which both sides see
+			_, _ = io.Copy(direction.to, direction.from) // An error ends the connection, which both sides see.
 			done <- struct{}{}
 		}()
 	}
 
+	// When one direction ends, closing both connections ends the other.
 	<-done
-	_, _ = remote.Close(), local.Close()
+	_ = remote.Close()
+	_ = local.Close()
 	<-done
 
 	return nil
 }
 
-// closeStaleConnectionsLoop ends connections to pods that the Service no longer leads to. A former primary would keep them.
+// closeStaleConnectionsLoop closes, at each tick, the connections to pods that the Service no longer routes to. A
+// former primary would keep them open.
 func (r *relay) closeStaleConnectionsLoop(ctx context.Context, ticker clock.Ticker) {
 	for {
 		select {
@@ -134,25 +137,26 @@ func (r *relay) closeStaleConnectionsLoop(ctx context.Context, ticker clock.Tick
 
 		pods, err := r.servicePods(ctx)
 		if err != nil {
-			continue // what is not known ends nothing
+			continue // Close nothing while the pods are unknown.
 		}
 
-		if left := r.closeConnections(func(pod string) bool { return !slices.Contains(pods, pod) }); len(left) > 0 {
+		stalePods := r.closeConnections(func(pod string) bool { return !slices.Contains(pods, pod) })
+		if len(stalePods) > 0 {
 			r.printUnlessRepeated(iostreams.MarkWarn, "closed the connections to %s: new ones reach another server",
-				strings.Join(left, ", "))
+				strings.Join(stalePods, ", "))
 		}
 	}
 }
 
-// closeConnections closes the connections to certain pods, and names these.
-func (r *relay) closeConnections(to func(pod string) bool) []string {
+// closeConnections closes the connections to the pods that match, and returns the sorted names of those pods.
+func (r *relay) closeConnections(matches func(pod string) bool) []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
 	var pods []string
-	for c, pod := range r.podByConn {
-		if to(pod) {
-			_ = c.Close()
+	for conn, pod := range r.podByConn {
+		if matches(pod) {
+			_ = conn.Close()
 			pods = append(pods, pod)
 		}
 	}
@@ -162,7 +166,8 @@ func (r *relay) closeConnections(to func(pod string) bool) []string {
 	return slices.Compact(pods)
 }
 
-// printUnlessRepeated writes a line, unless it is the one that was written last: a pool opens many connections.
+// printUnlessRepeated prints a line unless it equals the previous one, because a connection pool opens
+// many connections.
 func (r *relay) printUnlessRepeated(mark iostreams.Mark, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	r.mu.Lock()
