@@ -10,12 +10,12 @@ import (
 
 // openBrowser starts the user's browser, and does not wait for it. The browser outlives the dashboard.
 func openBrowser(ctx context.Context, address string) error {
-	words, err := browserCommand(runtime.GOOS, os.Getenv)
+	command, err := browserCommand(runtime.GOOS, os.Getenv)
 	if err != nil {
 		return err
 	}
 
-	cmd := exec.CommandContext(context.WithoutCancel(ctx), words[0], append(words[1:], address)...)
+	cmd := exec.CommandContext(context.WithoutCancel(ctx), command[0], append(command[1:], address)...)
 	detach(cmd)
 
 	if err := cmd.Start(); err != nil {
@@ -28,15 +28,15 @@ func openBrowser(ctx context.Context, address string) error {
 }
 
 // browserCommand returns the command that opens an address.
-func browserCommand(system string, env func(string) string) ([]string, error) {
+func browserCommand(goos string, getenv func(string) string) ([]string, error) {
 	switch {
-	case system == "darwin":
+	case goos == "darwin":
 		return []string{"open"}, nil
-	case system == "windows":
+	case goos == "windows":
 		return []string{"rundll32", "url.dll,FileProtocolHandler"}, nil
-	case env("WSL_DISTRO_NAME") != "":
+	case getenv("WSL_DISTRO_NAME") != "":
 		return []string{"rundll32.exe", "url.dll,FileProtocolHandler"}, nil
-	case env("DISPLAY") == "" && env("WAYLAND_DISPLAY") == "" && env("BROWSER") == "":
+	case getenv("DISPLAY") == "" && getenv("WAYLAND_DISPLAY") == "" && getenv("BROWSER") == "":
 		return nil, errors.New("this session has no display")
 	}
 

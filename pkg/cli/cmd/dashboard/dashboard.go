@@ -1,4 +1,4 @@
-// Package dashboard is `kubectl mssql dashboard`: it serves the pages of pkg/cli/web on loopback.
+// Package dashboard implements `kubectl mssql dashboard`, which serves the pages of pkg/cli/web on loopback.
 package dashboard
 
 import (
@@ -22,13 +22,13 @@ import (
 // defaultPort is fixed, so that bookmarks keep working.
 const defaultPort = 14380
 
-// Factory also knows the context, which the commands on the pages name.
+// Factory is a factory.Factory that also knows the kubeconfig context, because the commands on the pages name it.
 type Factory interface {
 	factory.Factory
 	Pinned() (context string, p cmdline.Program)
 }
 
-// options of one call.
+// options holds the flags and the dependencies of one call.
 type options struct {
 	factory             Factory
 	streams             *iostreams.IOStreams
@@ -39,7 +39,7 @@ type options struct {
 	portChosen bool
 }
 
-// New is the command.
+// New returns the dashboard command.
 func New(f Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &options{factory: f, streams: s}
 	cmd := &cobra.Command{
@@ -70,7 +70,8 @@ The address goes to standard output. Its token lets anyone on this machine see t
 			return o.serveDashboard(cmd.Context())
 		},
 	}
-	cmd.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "Show the groups and instances of all namespaces")
+	cmd.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false,
+		"Show the groups and instances of all namespaces")
 	cmd.Flags().IntVar(&o.port, "port", defaultPort, "Listen on this port of 127.0.0.1; 0 for a free one")
 	cmd.Flags().BoolVar(&o.open, "open", true, "Open the address in the default browser")
 
@@ -82,28 +83,28 @@ func (o *options) serveDashboard(ctx context.Context) error {
 		return exit.Errorf(exit.Usage, "", "--port must be between 0 and 65535, got %d", o.port)
 	}
 
-	c, err := status.NewCollector(o.factory)
+	collector, err := status.NewCollector(o.factory)
 	if err != nil {
 		return err
 	}
 
-	if err := o.checkFirstPage(ctx, c); err != nil {
+	if err := o.checkFirstPage(ctx, collector); err != nil {
 		return err
 	}
 
-	l, err := o.listenOnLoopback(ctx)
+	listener, err := o.listenOnLoopback(ctx)
 	if err != nil {
 		return err
 	}
 
-	site := newSite(c)
+	site := newSite(collector)
 	site.Context, site.Self = o.factory.Pinned()
 	if !o.allNamespaces {
-		site.Namespace = c.Namespace
+		site.Namespace = collector.Namespace
 	}
 
-	server := web.NewServer(ctx, site, l.Addr().(*net.TCPAddr).Port)
-	path := web.Target{Namespace: c.Namespace, Name: o.name}.Path("")
+	server := web.NewServer(ctx, site, listener.Addr().(*net.TCPAddr).Port)
+	path := web.Target{Namespace: collector.Namespace, Name: o.name}.Path("")
 	fmt.Fprintf(o.streams.ErrOut, "%s the dashboard is at this address; Ctrl-C stops it\n",
 		o.streams.Mark(iostreams.MarkOK))
 	fmt.Fprintln(o.streams.Out, server.Address(path))
@@ -115,10 +116,11 @@ func (o *options) serveDashboard(ctx context.Context) error {
 		}
 	}
 
-	return server.Serve(l)
+	return server.Serve(listener)
 }
 
-// checkFirstPage fails in the terminal, with the errors of status, if the first page would have nothing to show.
+// checkFirstPage returns the error that status would report if the first page has nothing to show, so that the user
+// sees it in the terminal.
 func (o *options) checkFirstPage(ctx context.Context, c *status.Collector) error {
 	if o.name != "" {
 		return c.Exists(ctx, o.name)
@@ -127,16 +129,17 @@ func (o *options) checkFirstPage(ctx context.Context, c *status.Collector) error
 	return c.Listable(ctx, o.allNamespaces)
 }
 
-// listenOnLoopback takes a free port if the default one is in use, for example by the dashboard of another cluster.
+// listenOnLoopback opens the port. If the default port is in use, for example by the dashboard of another
+// cluster, it takes a free one.
 func (o *options) listenOnLoopback(ctx context.Context) (net.Listener, error) {
-	on := func(port int) (net.Listener, error) {
+	listen := func(port int) (net.Listener, error) {
 		return (&net.ListenConfig{}).Listen(ctx, "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 	}
-	l, err := on(o.port)
+	listener, err := listen(o.port)
 	if err != nil && !o.portChosen {
 		fmt.Fprintf(o.streams.ErrOut, "%s port %d is not available, so the dashboard uses another one\n",
 			o.streams.Mark(iostreams.MarkWarn), o.port)
-		l, err = on(0)
+		listener, err = listen(0)
 	}
 
 	if err != nil {
@@ -144,5 +147,5 @@ func (o *options) listenOnLoopback(ctx context.Context) (net.Listener, error) {
 			fmt.Errorf("cannot open the local port: %w", err))
 	}
 
-	return l, nil
+	return listener, nil
 }

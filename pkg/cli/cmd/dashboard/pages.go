@@ -10,9 +10,14 @@ import (
 )
 
 // newSite returns a site with all pages, in the order of the navigation.
-func newSite(c *status.Collector) web.Site {
+func newSite(collector *status.Collector) web.Site {
 	return web.Site{
-		Fleet: overview.Fleet(c),
-		Pages: []web.Page{overview.Group(c), history.Page(c), restorable.Page(c), load.Page(c)},
+		Fleet: overview.Fleet(collector),
+		Pages: []web.Page{
+			overview.Group(collector),
+			history.Page(collector),
+			restorable.Page(collector),
+			load.Page(collector),
+		},
 	}
 }
