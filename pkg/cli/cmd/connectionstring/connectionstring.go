@@ -1,4 +1,5 @@
-// Package connectionstring is `kubectl mssql connection-string`: what an application needs to connect, after a trial.
+// Package connectionstring implements `kubectl mssql connection-string`, which tests a login and then prints what an
+// application needs to connect with it.
 package connectionstring
 
 import (
@@ -15,14 +16,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// options of one call.
+// options holds the flags and the dependencies of one call.
 type options struct {
 	change.Call
 	connection.Flags
 	external bool
 }
 
-// New is the command.
+// New returns the connection-string command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &options{Call: change.Call{Factory: f, Streams: s, Verb: "connection-string"}}
 	cmd := &cobra.Command{
@@ -61,7 +62,7 @@ func (o *options) printConnectionString(ctx context.Context) error {
 		return err
 	}
 
-	c, err := connection.Find(ctx, &o.Call, o.Login, o.ReadOnly)
+	details, err := connection.Find(ctx, &o.Call, o.Login, o.ReadOnly)
 	if err != nil {
 		return err
 	}
@@ -72,28 +73,32 @@ func (o *options) printConnectionString(ctx context.Context) error {
 			return err
 		}
 
-		c.Outside(host, port)
+		details.Outside(host, port)
 	}
 
-	if c.Integrated {
+	if details.Integrated {
 		fmt.Fprintf(o.Streams.ErrOut, "%s not tried: a Windows login needs the Kerberos ticket of its application\n",
 			o.Streams.Mark(iostreams.MarkWarn))
 
-		return c.Print(o.Streams, driver)
+		return details.Print(o.Streams, driver)
 	}
 
-	pod, err := o.tryLogin(ctx, c, route)
+	pod, err := o.tryLogin(ctx, details, route)
 	if err != nil {
 		return err
 	}
 
-	fmt.Fprintf(o.Streams.ErrOut, "%s logged in to %s as %s\n", o.Streams.Mark(iostreams.MarkOK), pod, c.Login)
+	fmt.Fprintf(o.Streams.ErrOut, "%s logged in to %s as %s\n", o.Streams.Mark(iostreams.MarkOK), pod, details.Login)
 
-	return c.Print(o.Streams, driver)
+	return details.Print(o.Streams, driver)
 }
 
-// tryLogin logs in where the Service leads to now.
-func (o *options) tryLogin(ctx context.Context, c *connection.Connection, route connection.Route) (pod string, err error) {
+// tryLogin logs in to the first pod that the Service currently routes to, and returns the name of that pod.
+func (o *options) tryLogin(
+	ctx context.Context,
+	details *connection.Connection,
+	route connection.Route,
+) (pod string, err error) {
 	config, err := o.Factory.RESTConfig()
 	if err != nil {
 		return "", err
@@ -109,5 +114,5 @@ func (o *options) tryLogin(ctx context.Context, c *connection.Connection, route 
 			"Service %s leads to no server now", route.Service)
 	}
 
-	return pods[0], c.Try(ctx, config, pods[0], route.Port)
+	return pods[0], details.Try(ctx, config, pods[0], route.Port)
 }
