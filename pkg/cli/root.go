@@ -56,9 +56,9 @@ import (
 const (
 	groupOperator = "operator"
 	groupCreate   = "create"
-	groupSee      = "see"
-	groupMove     = "move"
-	groupHold     = "hold"
+	groupInspect  = "see"
+	groupFailover = "move"
+	groupFence    = "hold"
 	groupChange   = "change"
 	groupData     = "data"
 	groupShell    = "shell"
@@ -125,7 +125,7 @@ Every verb works in the namespace of the current context unless you set -n.`,
 		cmd.PersistentFlags().AddFlagSet(shared)
 		before := cmd.PersistentPreRunE
 		cmd.PersistentPreRunE = func(c *cobra.Command, args []string) error {
-			silence(s)
+			discardControllerRuntimeLogs(s)
 
 			switch m := iostreams.ColorMode(color); m {
 			case iostreams.ColorAuto, iostreams.ColorAlways, iostreams.ColorNever:
@@ -141,7 +141,7 @@ Every verb works in the namespace of the current context unless you set -n.`,
 				}
 			}
 
-			if writes(group, c) {
+			if sendsRequests(group, c) {
 				return installation.CheckSkew(c.Context(), f, s)
 			}
 
@@ -153,9 +153,9 @@ Every verb works in the namespace of the current context unless you set -n.`,
 	root.AddGroup(
 		&cobra.Group{ID: groupOperator, Title: "Operator:"},
 		&cobra.Group{ID: groupCreate, Title: "Create:"},
-		&cobra.Group{ID: groupSee, Title: "Inspect:"},
-		&cobra.Group{ID: groupMove, Title: "Fail over and restart:"},
-		&cobra.Group{ID: groupHold, Title: "Fence and pause:"},
+		&cobra.Group{ID: groupInspect, Title: "Inspect:"},
+		&cobra.Group{ID: groupFailover, Title: "Fail over and restart:"},
+		&cobra.Group{ID: groupFence, Title: "Fence and pause:"},
 		&cobra.Group{ID: groupChange, Title: "Change:"},
 		&cobra.Group{ID: groupData, Title: "Data:"},
 		&cobra.Group{ID: groupShell, Title: "Shell:"},
@@ -167,14 +167,14 @@ Every verb works in the namespace of the current context unless you set -n.`,
 		plugin(check.New(f, s), groupOperator),
 		plugin(version.New(f, s), groupOperator),
 		plugin(create.New(f, s), groupCreate),
-		plugin(status.New(f, s), groupSee),
-		plugin(status.NewList(f, s), groupSee),
-		plugin(dashboard.New(f, s), groupSee),
-		plugin(history.New(f, s), groupSee),
-		plugin(events.New(f, s), groupSee),
-		plugin(logs.New(f, s), groupSee),
-		plugin(report.New(f, s), groupSee),
-		plugin(explain.New(name, s), groupSee),
+		plugin(status.New(f, s), groupInspect),
+		plugin(status.NewList(f, s), groupInspect),
+		plugin(dashboard.New(f, s), groupInspect),
+		plugin(history.New(f, s), groupInspect),
+		plugin(events.New(f, s), groupInspect),
+		plugin(logs.New(f, s), groupInspect),
+		plugin(report.New(f, s), groupInspect),
+		plugin(explain.New(name, s), groupInspect),
 		plugin(sql.New(f, s), groupData),
 		plugin(database.New(f, s), groupData),
 		plugin(restore.New(f, s), groupData),
@@ -182,15 +182,15 @@ Every verb works in the namespace of the current context unless you set -n.`,
 		plugin(backup.New(f, s), groupData),
 		plugin(connectionstring.New(f, s), groupData),
 		plugin(portforward.New(f, s), groupData),
-		plugin(failover.New(f, s), groupMove),
-		plugin(cutover.New(f, s), groupMove),
-		plugin(cutover.NewReopen(f, s), groupMove),
-		plugin(restart.New(f, s), groupMove),
-		plugin(cancel.New(f, s), groupMove),
-		plugin(fence.New(f, s), groupHold),
-		plugin(pause.New(f, s), groupHold),
-		plugin(pause.NewResume(f, s), groupHold),
-		plugin(pause.NewMaintenance(f, s), groupHold), // hidden: the names of 0.1.0
+		plugin(failover.New(f, s), groupFailover),
+		plugin(cutover.New(f, s), groupFailover),
+		plugin(cutover.NewReopen(f, s), groupFailover),
+		plugin(restart.New(f, s), groupFailover),
+		plugin(cancel.New(f, s), groupFailover),
+		plugin(fence.New(f, s), groupFence),
+		plugin(pause.New(f, s), groupFence),
+		plugin(pause.NewResume(f, s), groupFence),
+		plugin(pause.NewMaintenance(f, s), groupFence), // hidden: the names of 0.1.0
 		plugin(resize.New(f, s), groupChange),
 		plugin(scale.New(f, s), groupChange),
 		plugin(reinit.New(f, s), groupChange),
@@ -202,16 +202,16 @@ Every verb works in the namespace of the current context unless you set -n.`,
 	complete.Tree(root, f, flags)
 	root.SetHelpCommandGroupID(groupShell)
 	help.AddTo(root, s, shared)
-	argumentsAreUsage(root)
+	markArgumentErrorsAsUsage(root)
 
 	return root
 }
 
-// writes tells whether a verb sends orders to the operator, so that their versions
+// sendsRequests tells whether a verb sends orders to the operator, so that their versions
 // must fit. A dry run on the client's side needs no cluster and asks none.
-func writes(group string, c *cobra.Command) bool {
+func sendsRequests(group string, c *cobra.Command) bool {
 	switch group {
-	case groupOperator, groupSee, groupData, groupShell:
+	case groupOperator, groupInspect, groupData, groupShell:
 		return false
 	}
 
@@ -224,9 +224,9 @@ func writes(group string, c *cobra.Command) bool {
 	return c.Runnable() && (dry == nil || dry.Value.String() == "" || dry.Value.String() == "false")
 }
 
-// argumentsAreUsage gives every verb's complaint about its arguments the exit code of
+// markArgumentErrorsAsUsage gives every verb's complaint about its arguments the exit code of
 // wrong usage and the way to the help.
-func argumentsAreUsage(cmd *cobra.Command) {
+func markArgumentErrorsAsUsage(cmd *cobra.Command) {
 	if check := cmd.Args; check != nil {
 		cmd.Args = func(c *cobra.Command, args []string) error {
 			err := check(c, args)
@@ -245,7 +245,7 @@ func argumentsAreUsage(cmd *cobra.Command) {
 	}
 
 	for _, c := range cmd.Commands() {
-		argumentsAreUsage(c)
+		markArgumentErrorsAsUsage(c)
 	}
 }
 

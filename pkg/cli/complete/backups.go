@@ -18,7 +18,7 @@ func Backups(cmd *cobra.Command, f factory.Factory) {
 	register := func(flag string, source func(context.Context, *change.Call) ([]cobra.Completion, error)) {
 		_ = cmd.RegisterFlagCompletionFunc(flag,
 			func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+				return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
 					if len(args) == 0 {
 						return nil, errors.New("type the name first")
 					}

@@ -39,14 +39,14 @@ func Names(f factory.Factory, kinds Kinds) cobra.CompletionFunc {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
 
-		return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
-			return names(ctx, f, kinds)
+		return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+			return listServerNames(ctx, f, kinds)
 		})
 	}
 }
 
-// answer runs a source with the deadline and filters by what was typed.
-func answer(
+// completeFrom runs a source with the deadline and filters by what was typed.
+func completeFrom(
 	cmd *cobra.Command,
 	prefix string,
 	source func(context.Context) ([]cobra.Completion, error),
@@ -68,13 +68,13 @@ func answer(
 	}
 
 	if err != nil {
-		out = cobra.AppendActiveHelp(out, "no names: "+why(err))
+		out = cobra.AppendActiveHelp(out, "no names: "+describeFailure(err))
 	}
 
 	return out, cobra.ShellCompDirectiveNoFileComp
 }
 
-func why(err error) string {
+func describeFailure(err error) string {
 	switch {
 	case apierrors.IsForbidden(err):
 		return "you are not allowed to list them (" + firstLine(err) + ")"
@@ -90,8 +90,8 @@ func firstLine(err error) string {
 	return line
 }
 
-func names(ctx context.Context, f factory.Factory, kinds Kinds) ([]cobra.Completion, error) {
-	c, ns, err := connect(f)
+func listServerNames(ctx context.Context, f factory.Factory, kinds Kinds) ([]cobra.Completion, error) {
+	c, ns, err := clientAndNamespace(f)
 	if err != nil {
 		return nil, err
 	}
@@ -133,7 +133,7 @@ func names(ctx context.Context, f factory.Factory, kinds Kinds) ([]cobra.Complet
 	return out, failed
 }
 
-func connect(f factory.Factory) (client.Client, string, error) {
+func clientAndNamespace(f factory.Factory) (client.Client, string, error) {
 	c, err := f.Client()
 	if err != nil {
 		return nil, "", err
@@ -147,11 +147,11 @@ func connect(f factory.Factory) (client.Client, string, error) {
 // Flag completes a flag by fixed words.
 func Flag(cmd *cobra.Command, flag string, words ...cobra.Completion) {
 	// An error means that the flag is not there, or has its words already.
-	_ = cmd.RegisterFlagCompletionFunc(flag, fixed(words))
+	_ = cmd.RegisterFlagCompletionFunc(flag, completeFixedWords(words))
 }
 
-// fixed offers those of the words that begin with what was typed.
-func fixed(words []cobra.Completion) cobra.CompletionFunc {
+// completeFixedWords offers those of the words that begin with what was typed.
+func completeFixedWords(words []cobra.Completion) cobra.CompletionFunc {
 	return func(_ *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		out := []cobra.Completion{}
 		for _, w := range words {
@@ -170,13 +170,13 @@ func fixed(words []cobra.Completion) cobra.CompletionFunc {
 func Tree(root *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigFlags) {
 	for _, cmd := range root.Commands() {
 		Tree(cmd, f, flags)
-		one(cmd, f, flags)
+		addCompletions(cmd, f, flags)
 	}
 }
 
-func one(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigFlags) {
-	words := arguments(cmd.Use)
-	if cmd.ValidArgsFunction == nil && len(cmd.ValidArgs) == 0 && len(words) > 0 && !creates(cmd) {
+func addCompletions(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigFlags) {
+	words := usagePlaceholders(cmd.Use)
+	if cmd.ValidArgsFunction == nil && len(cmd.ValidArgs) == 0 && len(words) > 0 && !isCreateCommand(cmd) {
 		cmd.ValidArgsFunction = func(
 			cmd *cobra.Command,
 			args []string,
@@ -188,29 +188,29 @@ func one(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigF
 
 			switch words[len(args)] {
 			case "NAME":
-				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
-					return names(ctx, f, kindsOf(cmd))
+				return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+					return listServerNames(ctx, f, kindsOf(cmd))
 				})
 			case "ID":
-				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
-					return orders(ctx, f)
+				return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+					return listPendingRequests(ctx, f)
 				})
 			case "DATABASE":
-				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
-					return outside(ctx, f, nameOf(words, args))
+				return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+					return listOutsideDatabases(ctx, f, typedServerName(words, args))
 				})
 			case "LOGIN":
-				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
-					return loginsOf(ctx, f, nameOf(words, args))
+				return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+					return listLogins(ctx, f, typedServerName(words, args))
 				})
 			case "REPLICA":
-				return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
-					return replicas(ctx, f, nameOf(words, args), legal(cmd))
+				return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+					return listReplicas(ctx, f, typedServerName(words, args), replicaFilterFor(cmd))
 				})
 			}
 
 			if choices := strings.Split(words[len(args)], "|"); len(choices) > 1 {
-				return fixed(choices)(cmd, args, prefix)
+				return completeFixedWords(choices)(cmd, args, prefix)
 			}
 
 			return nil, cobra.ShellCompDirectiveDefault
@@ -219,8 +219,8 @@ func one(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigF
 
 	byName := func(source func(ctx context.Context, name string) ([]cobra.Completion, error)) cobra.CompletionFunc {
 		return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
-				return source(ctx, nameOf(words, args))
+			return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+				return source(ctx, typedServerName(words, args))
 			})
 		}
 	}
@@ -231,31 +231,31 @@ func one(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigF
 	}
 	for _, flag := range []string{"to", "replica"} {
 		register(flag, byName(func(ctx context.Context, name string) ([]cobra.Completion, error) {
-			return replicas(ctx, f, name, legal(cmd))
+			return listReplicas(ctx, f, name, replicaFilterFor(cmd))
 		}))
 	}
 
 	register("database", byName(func(ctx context.Context, name string) ([]cobra.Completion, error) {
-		return databases(ctx, f, name)
+		return listDatabases(ctx, f, name)
 	}))
 	register("login", byName(func(ctx context.Context, name string) ([]cobra.Completion, error) {
-		return loginsOf(ctx, f, name)
+		return listLogins(ctx, f, name)
 	}))
 	register("namespace",
 		func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			return answer(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
-				return namespaces(ctx, f, flags)
+			return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+				return listNamespaces(ctx, f, flags)
 			})
 		})
 
 	for flag, pick := range map[string]func(kubeconfig) []string{
-		"context": kubeconfig.contexts,
-		"cluster": kubeconfig.clusters,
-		"user":    kubeconfig.users,
+		"context": kubeconfig.contextNames,
+		"cluster": kubeconfig.clusterNames,
+		"user":    kubeconfig.userNames,
 	} {
 		register(flag,
 			func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-				return answer(cmd, prefix, func(context.Context) ([]cobra.Completion, error) {
+				return completeFrom(cmd, prefix, func(context.Context) ([]cobra.Completion, error) {
 					k, err := readKubeconfig(flags)
 					if err != nil {
 						return nil, err
@@ -274,13 +274,13 @@ func one(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigF
 			continue
 		}
 
-		register(flag, fixed(words))
+		register(flag, completeFixedWords(words))
 	}
 }
 
-// arguments are the words of a usage line after the verb: "fence off NAME REPLICA"
+// usagePlaceholders are the words of a usage line after the verb: "fence off NAME REPLICA"
 // gives NAME, REPLICA; brackets and dots fall away.
-func arguments(use string) []string {
+func usagePlaceholders(use string) []string {
 	words := strings.Fields(use)
 	if len(words) == 0 {
 		return nil
@@ -300,8 +300,8 @@ func arguments(use string) []string {
 	return out
 }
 
-// creates: a name that is new cannot be completed.
-func creates(cmd *cobra.Command) bool {
+// isCreateCommand: a name that is new cannot be completed.
+func isCreateCommand(cmd *cobra.Command) bool {
 	for cmd.HasParent() && cmd.Parent().HasParent() {
 		cmd = cmd.Parent()
 	}
@@ -319,7 +319,7 @@ func kindsOf(cmd *cobra.Command) Kinds {
 	return Any
 }
 
-func nameOf(words, args []string) string {
+func typedServerName(words, args []string) string {
 	for i, w := range words {
 		if w == "NAME" && i < len(args) {
 			return args[i]
@@ -329,7 +329,7 @@ func nameOf(words, args []string) string {
 	return ""
 }
 
-func namespaces(
+func listNamespaces(
 	ctx context.Context,
 	f factory.Factory,
 	flags *genericclioptions.ConfigFlags,
@@ -347,7 +347,7 @@ func namespaces(
 			return nil, err
 		}
 
-		return k.namespaces(), nil
+		return k.contextNamespaces(), nil
 	}
 
 	var out []cobra.Completion

@@ -18,8 +18,8 @@ func Imports(f factory.Factory) cobra.CompletionFunc {
 			return Names(f, Any)(cmd, args, prefix)
 		}
 
-		return answer(cmd, prefix, func(ctx context.Context) (names []cobra.Completion, _ error) {
-			c, ns, err := connect(f)
+		return completeFrom(cmd, prefix, func(ctx context.Context) (names []cobra.Completion, _ error) {
+			c, ns, err := clientAndNamespace(f)
 			if err != nil {
 				return nil, err
 			}

@@ -23,13 +23,13 @@ func readKubeconfig(flags *genericclioptions.ConfigFlags) (kubeconfig, error) {
 	return kubeconfig{raw}, err
 }
 
-func (k kubeconfig) contexts() []string { return slices.Sorted(maps.Keys(k.raw.Contexts)) }
+func (k kubeconfig) contextNames() []string { return slices.Sorted(maps.Keys(k.raw.Contexts)) }
 
-func (k kubeconfig) clusters() []string { return slices.Sorted(maps.Keys(k.raw.Clusters)) }
+func (k kubeconfig) clusterNames() []string { return slices.Sorted(maps.Keys(k.raw.Clusters)) }
 
-func (k kubeconfig) users() []string { return slices.Sorted(maps.Keys(k.raw.AuthInfos)) }
+func (k kubeconfig) userNames() []string { return slices.Sorted(maps.Keys(k.raw.AuthInfos)) }
 
-func (k kubeconfig) namespaces() []string {
+func (k kubeconfig) contextNamespaces() []string {
 	seen := map[string]bool{}
 	for _, c := range k.raw.Contexts {
 		if c.Namespace != "" {

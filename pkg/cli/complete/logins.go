@@ -10,13 +10,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 )
 
-// loginsOf are the declared logins of a group or an instance.
-func loginsOf(ctx context.Context, f factory.Factory, name string) ([]cobra.Completion, error) {
+// listLogins are the declared logins of a group or an instance.
+func listLogins(ctx context.Context, f factory.Factory, name string) ([]cobra.Completion, error) {
 	if name == "" {
 		return nil, errors.New("type the name first")
 	}
 
-	c, ns, err := connect(f)
+	c, ns, err := clientAndNamespace(f)
 	if err != nil {
 		return nil, err
 	}

@@ -12,9 +12,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// orders are the ids of those that are not answered, with what each is.
-func orders(ctx context.Context, f factory.Factory) ([]cobra.Completion, error) {
-	c, ns, err := connect(f)
+// listPendingRequests are the ids of those that are not answered, with what each is.
+func listPendingRequests(ctx context.Context, f factory.Factory) ([]cobra.Completion, error) {
+	c, ns, err := clientAndNamespace(f)
 	if err != nil {
 		return nil, err
 	}

@@ -20,12 +20,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// filter tells which replicas a verb may take.
-type filter func(r v1alpha1.ReplicaStatus) bool
+// replicaFilter tells which replicas a verb may take.
+type replicaFilter func(r v1alpha1.ReplicaStatus) bool
 
-// legal is the filter of a verb: a move goes to a secondary with data, a fence is lifted
+// replicaFilterFor is the filter of a verb: a move goes to a secondary with data, a fence is lifted
 // from a fenced one; everything else takes any.
-func legal(cmd *cobra.Command) filter {
+func replicaFilterFor(cmd *cobra.Command) replicaFilter {
 	parent := ""
 	if cmd.HasParent() {
 		parent = cmd.Parent().Name()
@@ -47,15 +47,15 @@ func legal(cmd *cobra.Command) filter {
 	return func(v1alpha1.ReplicaStatus) bool { return true }
 }
 
-// replicas of a group with what is known of each; the pod of an instance.
-func replicas(ctx context.Context, f factory.Factory, name string, may filter) ([]cobra.Completion, error) {
+// listReplicas of a group with what is known of each; the pod of an instance.
+func listReplicas(ctx context.Context, f factory.Factory, name string, may replicaFilter) ([]cobra.Completion, error) {
 	if name == "" {
 		return nil, errors.New("type the name first")
 	}
 
-	g, err := group(ctx, f, name)
+	g, err := getGroup(ctx, f, name)
 	if apierrors.IsNotFound(err) {
-		c, ns, cerr := connect(f)
+		c, ns, cerr := clientAndNamespace(f)
 		if cerr != nil {
 			return nil, cerr
 		}
@@ -75,7 +75,7 @@ func replicas(ctx context.Context, f factory.Factory, name string, may filter) (
 		seen[r.Name] = r
 	}
 
-	report := ask(ctx, f, g)
+	report := fetchPrimaryReport(ctx, f, g)
 	var out []cobra.Completion
 	for i, spec := range g.Replicas() {
 		r := seen[g.ReplicaName(i)]
@@ -83,15 +83,15 @@ func replicas(ctx context.Context, f factory.Factory, name string, may filter) (
 		r.Name = g.ReplicaName(i)
 		r.AvailabilityMode = spec.AvailabilityMode
 		if may(r) {
-			out = append(out, cobra.CompletionWithDesc(r.Name, describe(r, report)))
+			out = append(out, cobra.CompletionWithDesc(r.Name, describeReplica(r, report)))
 		}
 	}
 
 	return out, nil
 }
 
-func group(ctx context.Context, f factory.Factory, name string) (*v1alpha1.SQLServerAvailabilityGroup, error) {
-	c, ns, err := connect(f)
+func getGroup(ctx context.Context, f factory.Factory, name string) (*v1alpha1.SQLServerAvailabilityGroup, error) {
+	c, ns, err := clientAndNamespace(f)
 	if err != nil {
 		return nil, err
 	}
@@ -104,8 +104,8 @@ func group(ctx context.Context, f factory.Factory, name string) (*v1alpha1.SQLSe
 	return &g, nil
 }
 
-// ask the primary's manager for the lag; without an answer the description is shorter.
-func ask(ctx context.Context, f factory.Factory, g *v1alpha1.SQLServerAvailabilityGroup) *managerapi.Report {
+// fetchPrimaryReport the primary's manager for the lag; without an answer the description is shorter.
+func fetchPrimaryReport(ctx context.Context, f factory.Factory, g *v1alpha1.SQLServerAvailabilityGroup) *managerapi.Report {
 	primary := g.Status.PrimaryReplica
 	config, err := f.RESTConfig()
 	if err != nil || primary == "" {
@@ -128,7 +128,7 @@ func ask(ctx context.Context, f factory.Factory, g *v1alpha1.SQLServerAvailabili
 	return &r
 }
 
-func describe(r v1alpha1.ReplicaStatus, report *managerapi.Report) string {
+func describeReplica(r v1alpha1.ReplicaStatus, report *managerapi.Report) string {
 	text := r.State
 	if text == "" {
 		text = "no status yet"
@@ -161,9 +161,9 @@ func describe(r v1alpha1.ReplicaStatus, report *managerapi.Report) string {
 	return text
 }
 
-// outside are the databases that a group does not have on every replica.
-func outside(ctx context.Context, f factory.Factory, name string) ([]cobra.Completion, error) {
-	g, err := group(ctx, f, name)
+// listOutsideDatabases are the databases that a group does not have on every replica.
+func listOutsideDatabases(ctx context.Context, f factory.Factory, name string) ([]cobra.Completion, error) {
+	g, err := getGroup(ctx, f, name)
 	if err != nil {
 		return nil, err
 	}
@@ -176,13 +176,13 @@ func outside(ctx context.Context, f factory.Factory, name string) ([]cobra.Compl
 	return out, nil
 }
 
-// databases of a group, declared or found.
-func databases(ctx context.Context, f factory.Factory, name string) ([]cobra.Completion, error) {
+// listDatabases of a group, declared or found.
+func listDatabases(ctx context.Context, f factory.Factory, name string) ([]cobra.Completion, error) {
 	if name == "" {
 		return nil, errors.New("type the name first")
 	}
 
-	g, err := group(ctx, f, name)
+	g, err := getGroup(ctx, f, name)
 	if err != nil {
 		return nil, err
 	}
@@ -198,7 +198,7 @@ func databases(ctx context.Context, f factory.Factory, name string) ([]cobra.Com
 		}
 	}
 
-	if report := ask(ctx, f, g); report != nil {
+	if report := fetchPrimaryReport(ctx, f, g); report != nil {
 		for _, c := range report.Copies {
 			found[c.Database] = true
 		}

@@ -49,14 +49,14 @@ func AsAdmin(ctx context.Context, c *change.Call) (*Admin, error) {
 
 // Exec runs a guarded batch on a replica.
 func (a *Admin) Exec(ctx context.Context, replica, batch string) error {
-	return a.with(ctx, replica, func(ctx context.Context, c mssql.Conn) error {
+	return a.withSession(ctx, replica, func(ctx context.Context, c mssql.Conn) error {
 		return mssql.ExecGuarded(ctx, c, batch)
 	})
 }
 
 // Database returns the row of [tsql.DatabaseFacts] on a replica, or nil.
 func (a *Admin) Database(ctx context.Context, replica, name string) (row *mssql.Row, err error) {
-	err = a.with(ctx, replica, func(ctx context.Context, c mssql.Conn) (err error) {
+	err = a.withSession(ctx, replica, func(ctx context.Context, c mssql.Conn) (err error) {
 		row, err = mssql.FirstRow(c.Query(ctx, tsql.DatabaseFacts(name)))
 		return err
 	})
@@ -64,8 +64,8 @@ func (a *Admin) Database(ctx context.Context, replica, name string) (row *mssql.
 	return row, err
 }
 
-// with opens a session. The API server and the kubelet authenticate the tunnel, so the certificate adds nothing.
-func (a *Admin) with(ctx context.Context, replica string, do func(context.Context, mssql.Conn) error) error {
+// withSession opens a session. The API server and the kubelet authenticate the tunnel, so the certificate adds nothing.
+func (a *Admin) withSession(ctx context.Context, replica string, do func(context.Context, mssql.Conn) error) error {
 	config, err := a.call.Factory.RESTConfig()
 	if err != nil {
 		return err

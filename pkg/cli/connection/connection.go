@@ -31,10 +31,10 @@ type Connection struct {
 	connstr.Target
 	// Server is the group or instance, Secret the connection Secret.
 	Server, Namespace, Secret string
-	ca                        []byte
-	// host is what the server's certificate must have.
-	host    string
-	program cmdline.Program
+	caPEM                     []byte
+	// certificateHost is what the server's certificate must have.
+	certificateHost string
+	program         cmdline.Program
 }
 
 // Read takes the connection from the Secret of a login.
@@ -84,8 +84,8 @@ func Read(ctx context.Context, c *change.Call, l *v1alpha1.SQLServerLogin, readO
 		ReadOnly:   readOnly,
 		Dir:        Bindings + out.Secret,
 	}
-	out.ca = s.Data[connstr.FileCA]
-	out.host = out.Host
+	out.caPEM = s.Data[connstr.FileCA]
+	out.certificateHost = out.Host
 
 	return out, nil
 }
@@ -104,7 +104,7 @@ func Find(ctx context.Context, c *change.Call, login string, readOnly bool) (*Co
 func (c *Connection) Outside(host string, port int32) {
 	c.Host = host
 	c.Port = port
-	c.CertificateName = c.host
+	c.CertificateName = c.certificateHost
 	c.Dir = "."
 }
 
@@ -114,7 +114,7 @@ const loginTimeout = 20 * time.Second
 // Try logs in to a pod as the application will: with the same login, database, CA and name of the server.
 func (c *Connection) Try(ctx context.Context, config *rest.Config, pod string, port int32) error {
 	roots := x509.NewCertPool()
-	if !roots.AppendCertsFromPEM(c.ca) {
+	if !roots.AppendCertsFromPEM(c.caPEM) {
 		return exit.Errorf(exit.Refused, "", "the connection Secret %s has no certificate in %s",
 			c.Secret, connstr.FileCA)
 	}
@@ -135,7 +135,7 @@ func (c *Connection) Try(ctx context.Context, config *rest.Config, pod string, p
 		Database:       c.Database,
 		ReadOnlyIntent: c.ReadOnly,
 		Password:       func(context.Context) (string, error) { return c.Password, nil },
-		TLS:            &tls.Config{RootCAs: roots, ServerName: c.host, MinVersion: tls.VersionTLS12},
+		TLS:            &tls.Config{RootCAs: roots, ServerName: c.certificateHost, MinVersion: tls.VersionTLS12},
 	})
 	if err != nil {
 		return exit.With(exit.Unexpected,

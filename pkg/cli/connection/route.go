@@ -24,18 +24,18 @@ type Route struct {
 	Namespace, Service string
 	// Port of SQL Server in its pods.
 	Port int32
-	// forward is the command that opens a local port instead.
-	forward string
-	program cmdline.Program
+	// portForwardCommand is the command that opens a local port instead.
+	portForwardCommand string
+	program            cmdline.Program
 }
 
 // RouteOf is the way to the server that takes writes, or to those that applications read from.
 func RouteOf(c *change.Call, readOnly bool) (Route, error) {
 	r := Route{
-		Client:    c.Client,
-		Namespace: c.Namespace,
-		forward:   c.Command("port-forward", c.Name),
-		program:   c.Factory.Program(),
+		Client:             c.Client,
+		Namespace:          c.Namespace,
+		portForwardCommand: c.Command("port-forward", c.Name),
+		program:            c.Factory.Program(),
 	}
 	switch {
 	case c.Instance != nil && readOnly:
@@ -60,7 +60,7 @@ func RouteOf(c *change.Call, readOnly bool) (Route, error) {
 // Host is the Service's name in the cluster, which the servers' certificates have.
 func (r Route) Host() string { return r.Service + "." + r.Namespace + ".svc" }
 
-func (r Route) service(ctx context.Context) (*corev1.Service, error) {
+func (r Route) getService(ctx context.Context) (*corev1.Service, error) {
 	s := &corev1.Service{}
 
 	err := r.Client.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: r.Service}, s)
@@ -79,7 +79,7 @@ func (r Route) service(ctx context.Context) (*corev1.Service, error) {
 
 // Pods that the Service leads to now, by name. There may be none, as during a failover.
 func (r Route) Pods(ctx context.Context) ([]string, error) {
-	s, err := r.service(ctx)
+	s, err := r.getService(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +95,7 @@ func (r Route) Pods(ctx context.Context) ([]string, error) {
 	for i := range pods.Items {
 		if p := &pods.Items[i]; p.DeletionTimestamp.IsZero() &&
 			p.Status.Phase == corev1.PodRunning &&
-			(s.Spec.PublishNotReadyAddresses || ready(p)) {
+			(s.Spec.PublishNotReadyAddresses || isPodReady(p)) {
 			out = append(out, p.Name)
 		}
 	}
@@ -105,7 +105,7 @@ func (r Route) Pods(ctx context.Context) ([]string, error) {
 	return out, nil
 }
 
-func ready(p *corev1.Pod) bool {
+func isPodReady(p *corev1.Pod) bool {
 	return slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 	})
@@ -113,7 +113,7 @@ func ready(p *corev1.Pod) bool {
 
 // External is the Service's address outside the cluster.
 func (r Route) External(ctx context.Context) (host string, port int32, err error) {
-	s, err := r.service(ctx)
+	s, err := r.getService(ctx)
 	if err != nil {
 		return "", 0, err
 	}
@@ -132,7 +132,7 @@ func (r Route) External(ctx context.Context) (host string, port int32, err error
 			r.Service)
 	}
 
-	return "", 0, exit.Errorf(exit.Refused, "set its serviceType to LoadBalancer, or open a local port: "+r.forward,
+	return "", 0, exit.Errorf(exit.Refused, "set its serviceType to LoadBalancer, or open a local port: "+r.portForwardCommand,
 		"Service %s has no external address: its type is %s",
 		r.Service, cmp.Or(s.Spec.Type, corev1.ServiceTypeClusterIP))
 }

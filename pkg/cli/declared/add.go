@@ -57,11 +57,11 @@ func (a Add[T]) Run(ctx context.Context, o *change.Call, name string) error {
 	}
 
 	return o.Do(ctx, &change.Result{Target: name}, func(ctx context.Context, r *change.Result) error {
-		return a.run(ctx, o, r)
+		return a.planAndApply(ctx, o, r)
 	})
 }
 
-func (a Add[T]) run(ctx context.Context, o *change.Call, r *change.Result) error {
+func (a Add[T]) planAndApply(ctx context.Context, o *change.Call, r *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}

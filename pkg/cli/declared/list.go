@@ -59,7 +59,7 @@ func (l List[T]) Command(f factory.Factory, s *iostreams.IOStreams) *cobra.Comma
 		Args:    arguments.OneName("group or instance"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
-			return l.run(cmd.Context(), o, out)
+			return l.printItems(cmd.Context(), o, out)
 		},
 	}
 	out.AddTo(cmd)
@@ -67,7 +67,7 @@ func (l List[T]) Command(f factory.Factory, s *iostreams.IOStreams) *cobra.Comma
 	return cmd
 }
 
-func (l List[T]) run(ctx context.Context, o *change.Call, out *ui.Output) error {
+func (l List[T]) printItems(ctx context.Context, o *change.Call, out *ui.Output) error {
 	if err := out.Validate(); err != nil {
 		return err
 	}

@@ -90,13 +90,13 @@ func FindLogin(ctx context.Context, c *change.Call, name string) (*v1alpha1.SQLS
 		"%s has %d logins: choose one with --login", c.Name, len(all))
 }
 
-// underWay lists the reasons for which a login is not ready yet but needs no action from the user.
-var underWay = []string{"LoginInProgress", "WaitingForDatabase"}
+// inProgressReasons lists the reasons for which a login is not ready yet but needs no action from the user.
+var inProgressReasons = []string{"LoginInProgress", "WaitingForDatabase"}
 
 // LoginStuck returns why a login cannot become ready without the user's action. It returns "" if the
 // login is ready or in progress.
 func LoginStuck(ready *metav1.Condition) string {
-	if ready == nil || ready.Status != metav1.ConditionFalse || slices.Contains(underWay, ready.Reason) {
+	if ready == nil || ready.Status != metav1.ConditionFalse || slices.Contains(inProgressReasons, ready.Reason) {
 		return ""
 	}
 

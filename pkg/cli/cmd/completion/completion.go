@@ -102,12 +102,12 @@ creates it. The Debian, RPM and Homebrew packages include it.`,
 		cmd.AddCommand(child)
 	}
 
-	cmd.AddCommand(newKubectl(argv0, pathList, name, s))
+	cmd.AddCommand(newKubectlCommand(argv0, pathList, name, s))
 
 	return cmd
 }
 
-func newKubectl(argv0 string, pathList []string, name string, s *iostreams.IOStreams) *cobra.Command {
+func newKubectlCommand(argv0 string, pathList []string, name string, s *iostreams.IOStreams) *cobra.Command {
 	o := &options{argv0: argv0, pathList: pathList, streams: s}
 	cmd := &cobra.Command{
 		Use:   "kubectl",
@@ -118,7 +118,7 @@ func newKubectl(argv0 string, pathList []string, name string, s *iostreams.IOStr
   # print a script that does the same; save it on PATH as kubectl_complete-mssql
   %[1]s completion kubectl`, name),
 		Args: cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error { return o.run() },
+		RunE: func(*cobra.Command, []string) error { return o.installLinkOrPrintShim() },
 	}
 	fl := cmd.Flags()
 	fl.BoolVar(&o.install, "install", false, "Create the link kubectl_complete-mssql next to the plugin")
@@ -128,7 +128,7 @@ func newKubectl(argv0 string, pathList []string, name string, s *iostreams.IOStr
 	return cmd
 }
 
-func (o *options) run() error {
+func (o *options) installLinkOrPrintShim() error {
 	if !o.install {
 		if o.dir != "" || o.force {
 			return exit.Errorf(exit.Usage, "add --install", "--dir and --force need --install")
@@ -139,7 +139,7 @@ func (o *options) run() error {
 		return err
 	}
 
-	plugin, err := o.plugin()
+	plugin, err := o.findPluginPath()
 	if err != nil {
 		return err
 	}
@@ -156,7 +156,7 @@ func (o *options) run() error {
 
 	fmt.Fprintf(o.streams.Out, "%s %s\n", link, state)
 
-	if !o.onPath(dir) {
+	if !o.isOnPath(dir) {
 		fmt.Fprintf(o.streams.ErrOut, "%s %s is not on PATH: kubectl will not find the link there\n",
 			o.streams.Mark(iostreams.MarkWarn), dir)
 	}
@@ -164,9 +164,9 @@ func (o *options) run() error {
 	return nil
 }
 
-// plugin is the path by which the program was found: under krew the link on PATH, not
+// findPluginPath is the path by which the program was found: under krew the link on PATH, not
 // the file in krew's store that an upgrade replaces.
-func (o *options) plugin() (string, error) {
+func (o *options) findPluginPath() (string, error) {
 	path := o.argv0
 	if !strings.ContainsAny(path, `/\`) {
 		found, err := exec.LookPath(path)
@@ -186,7 +186,7 @@ func (o *options) plugin() (string, error) {
 	return abs, nil
 }
 
-func (o *options) onPath(dir string) bool {
+func (o *options) isOnPath(dir string) bool {
 	for _, d := range o.pathList {
 		if filepath.Clean(d) == filepath.Clean(dir) {
 			return true

@@ -35,9 +35,9 @@ func Install(dir, plugin string, force bool) (path, state string, err error) {
 	state = "created"
 	if _, err := os.Lstat(path); err == nil {
 		switch {
-		case same(path, plugin):
+		case isSameFile(path, plugin):
 			return path, "unchanged", nil
-		case !ours(path) && !force:
+		case !belongsToPlugin(path) && !force:
 			return "", "", exit.Errorf(exit.Refused, "check it; --force replaces it",
 				"%s already exists and does not belong to the plugin", path)
 		}
@@ -47,7 +47,7 @@ func Install(dir, plugin string, force bool) (path, state string, err error) {
 		return "", "", fmt.Errorf("install the link: %w", err)
 	}
 
-	if err := place(path, target, plugin); err != nil {
+	if err := createLink(path, target, plugin); err != nil {
 		hint := ""
 		if errors.Is(err, fs.ErrPermission) {
 			hint = "run it as the owner of the directory, or choose another directory on PATH with --dir"
@@ -59,17 +59,17 @@ func Install(dir, plugin string, force bool) (path, state string, err error) {
 	return path, state, nil
 }
 
-// same tells whether the path is the plugin: through links, or as a hard link.
-func same(path, plugin string) bool {
+// isSameFile tells whether the path is the plugin: through links, or as a hard link.
+func isSameFile(path, plugin string) bool {
 	a, errA := os.Stat(path)
 	b, errB := os.Stat(plugin)
 
 	return errA == nil && errB == nil && os.SameFile(a, b)
 }
 
-// ours tells whether the path may be replaced: a link that leads to some
+// belongsToPlugin tells whether the path may be replaced: a link that leads to some
 // kubectl-mssql or nowhere, the shim, or on Windows an older copy.
-func ours(path string) bool {
+func belongsToPlugin(path string) bool {
 	if to, err := os.Readlink(path); err == nil {
 		return filepath.Base(to) == "kubectl-mssql"+exeSuffix()
 	}
@@ -83,9 +83,9 @@ func ours(path string) bool {
 	return err == nil && string(b) == Shim
 }
 
-// place makes the link under a name of its own and renames it, so that the old one
+// createLink makes the link under a name of its own and renames it, so that the old one
 // works until the new one does.
-func place(path, target, plugin string) error {
+func createLink(path, target, plugin string) error {
 	temp := fmt.Sprintf("%s.%d", path, os.Getpid())
 	defer func() { _ = os.Remove(temp) }() // gone already when the rename has worked
 
