@@ -1,5 +1,5 @@
-// Package completion is `kubectl mssql completion`: scripts for shells, and the link
-// by which kubectl itself completes `kubectl mssql …`.
+// Package completion implements `kubectl mssql completion`. It prints completion scripts for shells, and installs the
+// link through which kubectl itself completes `kubectl mssql …`.
 package completion
 
 import (
@@ -26,7 +26,7 @@ const Shim = `#!/usr/bin/env sh
 exec kubectl-mssql __complete "$@"
 `
 
-// options of `completion kubectl`.
+// options holds the flags and the dependencies of `completion kubectl`.
 type options struct {
 	install bool
 	dir     string
@@ -37,8 +37,8 @@ type options struct {
 	streams  *iostreams.IOStreams
 }
 
-// New is the command with a child for each shell. argv0 is how the program was
-// started; pathList are the directories of PATH; name is what the user types.
+// New returns the completion command, with a subcommand for each shell. argv0 is the path by which the program was
+// started, pathList has the directories of PATH, and name is what the user types to call the plugin.
 func New(argv0 string, pathList []string, name string, s *iostreams.IOStreams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "completion",
@@ -51,60 +51,74 @@ creates it. The Debian, RPM and Homebrew packages include it.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	for shell, how := range map[string]struct {
-		write func(root *cobra.Command, w io.Writer, descriptions bool) error
-		load  string
-	}{
-		"bash": {
-			write: func(r *cobra.Command, w io.Writer, d bool) error { return r.GenBashCompletionV2(w, d) },
-			load:  "source <(kubectl-mssql completion bash)",
-		},
-		"zsh": {
-			write: func(r *cobra.Command, w io.Writer, d bool) error {
-				if d {
-					return r.GenZshCompletion(w)
-				}
 
-				return r.GenZshCompletionNoDesc(w)
-			},
-			load: "source <(kubectl-mssql completion zsh)",
-		},
-		"fish": {
-			write: func(r *cobra.Command, w io.Writer, d bool) error { return r.GenFishCompletion(w, d) },
-			load:  "kubectl-mssql completion fish | source",
-		},
-		"powershell": {
-			write: func(r *cobra.Command, w io.Writer, d bool) error {
-				if d {
-					return r.GenPowerShellCompletionWithDesc(w)
-				}
-
-				return r.GenPowerShellCompletion(w)
-			},
-			load: "kubectl-mssql completion powershell | Out-String | Invoke-Expression",
-		},
-	} {
-		var bare bool
+	for shell, script := range shellScripts() {
+		var noDescriptions bool
 		child := &cobra.Command{
 			Use:     shell,
 			Short:   "Print the script for " + shell,
-			Example: "  # in this session\n  " + how.load,
+			Example: "  # in this session\n  " + script.load,
 			Args:    cobra.NoArgs,
 			RunE: func(cmd *cobra.Command, _ []string) error {
-				if err := how.write(cmd.Root(), iostreams.Verbatim(s.Out), !bare); err != nil {
+				if err := script.write(cmd.Root(), iostreams.Verbatim(s.Out), !noDescriptions); err != nil {
 					return fmt.Errorf("write the script: %w", err)
 				}
 
 				return nil
 			},
 		}
-		child.Flags().BoolVar(&bare, "no-descriptions", false, "Complete without descriptions")
+		child.Flags().BoolVar(&noDescriptions, "no-descriptions", false, "Complete without descriptions")
 		cmd.AddCommand(child)
 	}
 
 	cmd.AddCommand(newKubectlCommand(argv0, pathList, name, s))
 
 	return cmd
+}
+
+// shellScript describes the completion script for one shell.
+type shellScript struct {
+	write func(root *cobra.Command, w io.Writer, descriptions bool) error
+	// load is the command that loads the script into a running shell.
+	load string
+}
+
+// shellScripts returns the script of each supported shell, by the name of the shell.
+func shellScripts() map[string]shellScript {
+	return map[string]shellScript{
+		"bash": {
+			write: func(root *cobra.Command, w io.Writer, descriptions bool) error {
+				return root.GenBashCompletionV2(w, descriptions)
+			},
+			load: "source <(kubectl-mssql completion bash)",
+		},
+		"zsh": {
+			write: func(root *cobra.Command, w io.Writer, descriptions bool) error {
+				if descriptions {
+					return root.GenZshCompletion(w)
+				}
+
+				return root.GenZshCompletionNoDesc(w)
+			},
+			load: "source <(kubectl-mssql completion zsh)",
+		},
+		"fish": {
+			write: func(root *cobra.Command, w io.Writer, descriptions bool) error {
+				return root.GenFishCompletion(w, descriptions)
+			},
+			load: "kubectl-mssql completion fish | source",
+		},
+		"powershell": {
+			write: func(root *cobra.Command, w io.Writer, descriptions bool) error {
+				if descriptions {
+					return root.GenPowerShellCompletionWithDesc(w)
+				}
+
+				return root.GenPowerShellCompletion(w)
+			},
+			load: "kubectl-mssql completion powershell | Out-String | Invoke-Expression",
+		},
+	}
 }
 
 func newKubectlCommand(argv0 string, pathList []string, name string, s *iostreams.IOStreams) *cobra.Command {
@@ -120,10 +134,10 @@ func newKubectlCommand(argv0 string, pathList []string, name string, s *iostream
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error { return o.installLinkOrPrintShim() },
 	}
-	fl := cmd.Flags()
-	fl.BoolVar(&o.install, "install", false, "Create the link kubectl_complete-mssql next to the plugin")
-	fl.StringVar(&o.dir, "dir", "", "With --install: directory for the link; by default that of the plugin")
-	fl.BoolVar(&o.force, "force", false, "With --install: replace an existing file")
+	flags := cmd.Flags()
+	flags.BoolVar(&o.install, "install", false, "Create the link kubectl_complete-mssql next to the plugin")
+	flags.StringVar(&o.dir, "dir", "", "With --install: directory for the link; by default that of the plugin")
+	flags.BoolVar(&o.force, "force", false, "With --install: replace an existing file")
 
 	return cmd
 }
@@ -164,8 +178,8 @@ func (o *options) installLinkOrPrintShim() error {
 	return nil
 }
 
-// findPluginPath is the path by which the program was found: under krew the link on PATH, not
-// the file in krew's store that an upgrade replaces.
+// findPluginPath returns the absolute path by which the program was started. It does not resolve links: under krew, the
+// link on PATH stays, while an upgrade replaces the file in krew's store.
 func (o *options) findPluginPath() (string, error) {
 	path := o.argv0
 	if !strings.ContainsAny(path, `/\`) {

@@ -12,9 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// Install puts the link to plugin into dir and says what it did: created, replaced or
-// unchanged. A file of that name that is no link to the plugin is left alone unless
-// force is set. Windows, where links need rights, gets a hard link or a copy.
+// Install creates the link to plugin in dir. It returns the path of the link and one of "created", "replaced" and
+// "unchanged". It replaces a file that does not belong to the plugin only if force is set.
 func Install(dir, plugin string, force bool) (path, state string, err error) {
 	info, err := os.Stat(dir)
 	if err != nil {
@@ -29,7 +28,7 @@ func Install(dir, plugin string, force bool) (path, state string, err error) {
 	path = filepath.Join(dir, LinkName+exeSuffix())
 	target := plugin
 	if filepath.Dir(plugin) == filepath.Clean(dir) {
-		target = filepath.Base(plugin) // survives a move of the directory
+		target = filepath.Base(plugin) // A relative link survives a move of the directory.
 	}
 
 	state = "created"
@@ -59,7 +58,7 @@ func Install(dir, plugin string, force bool) (path, state string, err error) {
 	return path, state, nil
 }
 
-// isSameFile tells whether the path is the plugin: through links, or as a hard link.
+// isSameFile reports whether path is a symbolic or hard link to the plugin.
 func isSameFile(path, plugin string) bool {
 	a, errA := os.Stat(path)
 	b, errB := os.Stat(plugin)
@@ -67,8 +66,8 @@ func isSameFile(path, plugin string) bool {
 	return errA == nil && errB == nil && os.SameFile(a, b)
 }
 
-// belongsToPlugin tells whether the path may be replaced: a link that leads to some
-// kubectl-mssql or nowhere, the shim, or on Windows an older copy.
+// belongsToPlugin reports whether path may be replaced without --force. That is so for a link to any file named
+// kubectl-mssql, even a missing one, for the shim, and on Windows for any file, which is taken for an older copy.
 func belongsToPlugin(path string) bool {
 	if to, err := os.Readlink(path); err == nil {
 		return filepath.Base(to) == "kubectl-mssql"+exeSuffix()
@@ -83,11 +82,12 @@ func belongsToPlugin(path string) bool {
 	return err == nil && string(b) == Shim
 }
 
-// createLink makes the link under a name of its own and renames it, so that the old one
-// works until the new one does.
+// createLink creates a symbolic link to target at path. On Windows, where that needs special rights, it
+// creates a hard link to plugin or a copy. It uses a temporary name and then renames, so that the old
+// link works until the new one does.
 func createLink(path, target, plugin string) error {
 	temp := fmt.Sprintf("%s.%d", path, os.Getpid())
-	defer func() { _ = os.Remove(temp) }() // gone already when the rename has worked
+	defer func() { _ = os.Remove(temp) }() // After a successful rename there is nothing to remove.
 
 	if runtime.GOOS != "windows" {
 		if err := os.Symlink(target, temp); err != nil {
