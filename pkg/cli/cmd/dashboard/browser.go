@@ -16,7 +16,7 @@ func openBrowser(ctx context.Context, address string) error {
 	}
 
 	cmd := exec.CommandContext(context.WithoutCancel(ctx), command[0], append(command[1:], address)...)
-	detach(cmd)
+	detachProcess(cmd)
 
 	if err := cmd.Start(); err != nil {
 		return err

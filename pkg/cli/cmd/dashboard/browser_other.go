@@ -4,5 +4,5 @@ package dashboard
 
 import "os/exec"
 
-// detach has nothing to do, because the browser is not attached to the console.
-func detach(*exec.Cmd) {}
+// detachProcess has nothing to do, because the browser is not attached to the console.
+func detachProcess(*exec.Cmd) {}
