@@ -102,23 +102,23 @@ func (g *gatherer) addResources(ctx context.Context) {
 		{apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", file: "networkpolicies", about: ""},
 	}
 
-	for _, k := range kinds {
+	for _, entry := range kinds {
 		opts := []client.ListOption{client.InNamespace(g.namespace)}
 
 		// All NetworkPolicies are listed, because those that the operator did not create can block connections too.
-		if k.kind != "NetworkPolicy" {
+		if entry.kind != "NetworkPolicy" {
 			opts = append(opts, g.ownedLabels())
 		}
 
-		list, err := g.listObjects(ctx, k.apiVersion, k.kind, opts...)
+		list, err := g.listObjects(ctx, entry.apiVersion, entry.kind, opts...)
 		if err != nil {
-			g.archive.Fail(k.file, err)
+			g.archive.Fail(entry.file, err)
 			continue
 		}
 
-		g.addObjects("resources/"+k.file+".yaml", k.about, list)
+		g.addObjects("resources/"+entry.file+".yaml", entry.about, list)
 
-		if k.kind == "PersistentVolumeClaim" {
+		if entry.kind == "PersistentVolumeClaim" {
 			g.addVolumes(ctx, list)
 		}
 	}
