@@ -147,14 +147,14 @@ func (o *Options) Run(ctx context.Context) error {
 	}
 
 	interactive := o.Streams.StdinTTY && len(o.Queries)+len(o.Files) == 0
-	var s *script
+	var loaded *script
 	if !interactive {
 		var err error
-		if s, err = o.loadScript(ctx); err != nil {
+		if loaded, err = o.loadScript(ctx); err != nil {
 			return err
 		}
 
-		defer s.files.Close()
+		defer loaded.files.Close()
 	}
 
 	conn, pod, closeAll, err := o.openConnection(ctx)
@@ -175,10 +175,10 @@ func (o *Options) Run(ctx context.Context) error {
 	if interactive {
 		err = o.runInteractive(ctx, stream, pod)
 	} else {
-		err = o.runScript(ctx, stream, s)
+		err = o.runScript(ctx, stream, loaded)
 	}
 
-	return o.endSession(ctx, conn, s, err)
+	return o.endSession(ctx, conn, loaded, err)
 }
 
 // validateFormatFlags checks --output, --for-spreadsheet and --encoding.
