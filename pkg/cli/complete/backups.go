@@ -23,24 +23,24 @@ func Backups(cmd *cobra.Command, f factory.Factory) {
 						return nil, errors.New("type the name first")
 					}
 
-					c := &change.Call{Factory: f, Name: args[0]}
-					if err := c.LoadAny(ctx); err != nil {
+					call := &change.Call{Factory: f, Name: args[0]}
+					if err := call.LoadAny(ctx); err != nil {
 						return nil, err
 					}
 
-					return source(ctx, c)
+					return source(ctx, call)
 				})
 			})
 	}
-	register("database", func(ctx context.Context, c *change.Call) (names []cobra.Completion, err error) {
-		t, err := backups.Timeline(ctx, c, "")
-		for _, d := range t.Databases {
-			names = append(names, d.Name)
+	register("database", func(ctx context.Context, call *change.Call) (names []cobra.Completion, err error) {
+		timeline, err := backups.Timeline(ctx, call, "")
+		for _, database := range timeline.Databases {
+			names = append(names, database.Name)
 		}
 
 		return slices.Compact(names), err
 	})
-	register("archive", func(_ context.Context, c *change.Call) ([]cobra.Completion, error) {
-		return backups.Of(c).Status.EarlierArchives, nil
+	register("archive", func(_ context.Context, call *change.Call) ([]cobra.Completion, error) {
+		return backups.Of(call).Status.EarlierArchives, nil
 	})
 }

@@ -1,6 +1,5 @@
-// Package complete answers the Tab key: names, replicas that the verb may take, databases,
-// namespaces, contexts and the words of flags. It asks the cluster for at most two
-// seconds and says why when it has no answer.
+// Package complete provides shell completion for names, replicas, databases, namespaces, contexts and flag values.
+// It waits for the cluster for at most two seconds, and tells the user why if it has nothing to offer. Begin with Tree.
 package complete
 
 import (
@@ -20,10 +19,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Timeout of one completion.
+// Timeout limits one completion.
 const Timeout = 2 * time.Second
 
-// Kinds whose names are completed.
+// Kinds selects the kinds of resources whose names are completed.
 type Kinds int
 
 const (
@@ -32,7 +31,7 @@ const (
 	Instances
 )
 
-// Names completes the first argument.
+// Names completes the first argument with the names of groups, instances, or both.
 func Names(f factory.Factory, kinds Kinds) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) > 0 {
@@ -45,7 +44,8 @@ func Names(f factory.Factory, kinds Kinds) cobra.CompletionFunc {
 	}
 }
 
-// completeFrom runs a source with the deadline and filters by what was typed.
+// completeFrom calls source with the Timeout and returns its words that begin with prefix. If source fails, the shell
+// also shows the reason.
 func completeFrom(
 	cmd *cobra.Command,
 	prefix string,
@@ -60,18 +60,18 @@ func completeFrom(
 	defer cancel()
 
 	words, err := source(ctx)
-	out := []cobra.Completion{}
-	for _, w := range words {
-		if strings.HasPrefix(w, prefix) {
-			out = append(out, w)
+	matches := []cobra.Completion{}
+	for _, word := range words {
+		if strings.HasPrefix(word, prefix) {
+			matches = append(matches, word)
 		}
 	}
 
 	if err != nil {
-		out = cobra.AppendActiveHelp(out, "no names: "+describeFailure(err))
+		matches = cobra.AppendActiveHelp(matches, "no names: "+describeFailure(err))
 	}
 
-	return out, cobra.ShellCompDirectiveNoFileComp
+	return matches, cobra.ShellCompDirectiveNoFileComp
 }
 
 func describeFailure(err error) string {
@@ -90,47 +90,49 @@ func firstLine(err error) string {
 	return line
 }
 
+// listServerNames returns the names of the groups and instances in the namespace, each with its state. If a list fails,
+// it returns the names that it has, and the first error.
 func listServerNames(ctx context.Context, f factory.Factory, kinds Kinds) ([]cobra.Completion, error) {
-	c, ns, err := clientAndNamespace(f)
+	c, namespace, err := clientAndNamespace(f)
 	if err != nil {
 		return nil, err
 	}
 
-	var out []cobra.Completion
-	var failed error
+	var names []cobra.Completion
+	var firstErr error
 	if kinds != Instances {
 		var groups v1alpha1.SQLServerAvailabilityGroupList
-		if err := c.List(ctx, &groups, client.InNamespace(ns)); err != nil {
-			failed = err
+		if err := c.List(ctx, &groups, client.InNamespace(namespace)); err != nil {
+			firstErr = err
 		}
 
 		for i := range groups.Items {
-			g := &groups.Items[i]
-			text := "group, " + strings.ToLower(string(g.Status.Phase))
-			if g.Status.PrimaryReplica != "" {
-				text += ", primary " + g.Status.PrimaryReplica
+			group := &groups.Items[i]
+			description := "group, " + strings.ToLower(string(group.Status.Phase))
+			if group.Status.PrimaryReplica != "" {
+				description += ", primary " + group.Status.PrimaryReplica
 			}
 
-			out = append(out, cobra.CompletionWithDesc(g.Name, strings.TrimSuffix(text, ", ")))
+			names = append(names, cobra.CompletionWithDesc(group.Name, strings.TrimSuffix(description, ", ")))
 		}
 	}
 
 	if kinds != Groups {
 		var instances v1alpha1.SQLServerInstanceList
-		if err := c.List(ctx, &instances, client.InNamespace(ns)); err != nil && failed == nil {
-			failed = err
+		if err := c.List(ctx, &instances, client.InNamespace(namespace)); err != nil && firstErr == nil {
+			firstErr = err
 		}
 
 		for i := range instances.Items {
-			x := &instances.Items[i]
-			out = append(out, cobra.CompletionWithDesc(x.Name,
-				strings.TrimSuffix("instance, "+strings.ToLower(string(x.Status.Phase)), ", ")))
+			instance := &instances.Items[i]
+			names = append(names, cobra.CompletionWithDesc(instance.Name,
+				strings.TrimSuffix("instance, "+strings.ToLower(string(instance.Status.Phase)), ", ")))
 		}
 	}
 
-	slices.Sort(out)
+	slices.Sort(names)
 
-	return out, failed
+	return names, firstErr
 }
 
 func clientAndNamespace(f factory.Factory) (client.Client, string, error) {
@@ -144,13 +146,13 @@ func clientAndNamespace(f factory.Factory) (client.Client, string, error) {
 	return c, ns, err
 }
 
-// Flag completes a flag by fixed words.
+// Flag completes the value of a flag with fixed words.
 func Flag(cmd *cobra.Command, flag string, words ...cobra.Completion) {
-	// An error means that the flag is not there, or has its words already.
+	// An error means that the flag does not exist or already has a completion.
 	_ = cmd.RegisterFlagCompletionFunc(flag, completeFixedWords(words))
 }
 
-// completeFixedWords offers those of the words that begin with what was typed.
+// completeFixedWords returns a completion that offers the words that begin with what the user has typed.
 func completeFixedWords(words []cobra.Completion) cobra.CompletionFunc {
 	return func(_ *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		out := []cobra.Completion{}
@@ -164,9 +166,8 @@ func completeFixedWords(words []cobra.Completion) cobra.CompletionFunc {
 	}
 }
 
-// Tree completes every command below root by the words of its usage line, NAME and
-// REPLICA, and by the names of its flags, where the command has not said so itself. So a
-// new verb is completed without a word about it.
+// Tree adds completions to every command below root that has none of its own. They follow from the placeholders in the
+// usage line, such as NAME and REPLICA, and from the names of the flags, so a new verb needs no code for completion.
 func Tree(root *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigFlags) {
 	for _, cmd := range root.Commands() {
 		Tree(cmd, f, flags)
@@ -174,133 +175,159 @@ func Tree(root *cobra.Command, f factory.Factory, flags *genericclioptions.Confi
 	}
 }
 
+// addCompletions adds the completions for the arguments and flags of one command.
 func addCompletions(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigFlags) {
-	words := usagePlaceholders(cmd.Use)
-	if cmd.ValidArgsFunction == nil && len(cmd.ValidArgs) == 0 && len(words) > 0 && !isCreateCommand(cmd) {
-		cmd.ValidArgsFunction = func(
-			cmd *cobra.Command,
-			args []string,
-			prefix string,
-		) ([]cobra.Completion, cobra.ShellCompDirective) {
-			if len(args) >= len(words) {
-				return nil, cobra.ShellCompDirectiveNoFileComp
-			}
+	placeholders := usagePlaceholders(cmd.Use)
 
-			switch words[len(args)] {
-			case "NAME":
-				return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
-					return listServerNames(ctx, f, kindsOf(cmd))
-				})
-			case "ID":
-				return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
-					return listPendingRequests(ctx, f)
-				})
-			case "DATABASE":
-				return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
-					return listOutsideDatabases(ctx, f, typedServerName(words, args))
-				})
-			case "LOGIN":
-				return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
-					return listLogins(ctx, f, typedServerName(words, args))
-				})
-			case "REPLICA":
-				return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
-					return listReplicas(ctx, f, typedServerName(words, args), replicaFilterFor(cmd))
-				})
-			}
-
-			if choices := strings.Split(words[len(args)], "|"); len(choices) > 1 {
-				return completeFixedWords(choices)(cmd, args, prefix)
-			}
-
-			return nil, cobra.ShellCompDirectiveDefault
-		}
+	hasOwnCompletion := cmd.ValidArgsFunction != nil || len(cmd.ValidArgs) > 0
+	if !hasOwnCompletion && len(placeholders) > 0 && !isCreateCommand(cmd) {
+		cmd.ValidArgsFunction = completeArguments(f, placeholders)
 	}
 
-	byName := func(source func(ctx context.Context, name string) ([]cobra.Completion, error)) cobra.CompletionFunc {
-		return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	addServerFlagCompletions(cmd, f, placeholders)
+	addKubeconfigFlagCompletions(cmd, f, flags)
+
+	fixedValues := map[string][]cobra.Completion{
+		"color":   {"auto", "always", "never"},
+		"dry-run": {"none", "client", "server"},
+	}
+	for name, values := range fixedValues {
+		// Some commands have a --dry-run that takes no value.
+		if flag := cmd.Flags().Lookup(name); flag != nil && flag.Value.Type() == "bool" {
+			continue
+		}
+
+		registerIfDefined(cmd, name, completeFixedWords(values))
+	}
+}
+
+// completeArguments completes each argument according to its placeholder in the usage line.
+func completeArguments(f factory.Factory, placeholders []string) cobra.CompletionFunc {
+	return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		if len(args) >= len(placeholders) {
+			return nil, cobra.ShellCompDirectiveNoFileComp
+		}
+
+		placeholder := placeholders[len(args)]
+		serverName := typedServerName(placeholders, args)
+
+		switch placeholder {
+		case "NAME":
 			return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
-				return source(ctx, typedServerName(words, args))
+				return listServerNames(ctx, f, kindsOf(cmd))
+			})
+		case "ID":
+			return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+				return listPendingRequests(ctx, f)
+			})
+		case "DATABASE":
+			return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+				return listOutsideDatabases(ctx, f, serverName)
+			})
+		case "LOGIN":
+			return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+				return listLogins(ctx, f, serverName)
+			})
+		case "REPLICA":
+			return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+				return listReplicas(ctx, f, serverName, replicaFilterFor(cmd))
 			})
 		}
-	}
-	register := func(flag string, fn cobra.CompletionFunc) {
-		if cmd.Flags().Lookup(flag) != nil || cmd.PersistentFlags().Lookup(flag) != nil {
-			_ = cmd.RegisterFlagCompletionFunc(flag, fn) // fails where the command has its own
+
+		if choices := strings.Split(placeholder, "|"); len(choices) > 1 {
+			return completeFixedWords(choices)(cmd, args, prefix)
 		}
+
+		return nil, cobra.ShellCompDirectiveDefault
 	}
-	for _, flag := range []string{"to", "replica"} {
-		register(flag, byName(func(ctx context.Context, name string) ([]cobra.Completion, error) {
-			return listReplicas(ctx, f, name, replicaFilterFor(cmd))
-		}))
+}
+
+// addServerFlagCompletions completes the flags whose values depend on the group or instance that the user has named.
+func addServerFlagCompletions(cmd *cobra.Command, f factory.Factory, placeholders []string) {
+	register := func(flag string, list func(ctx context.Context, serverName string) ([]cobra.Completion, error)) {
+		registerIfDefined(cmd, flag,
+			func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
+				return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
+					return list(ctx, typedServerName(placeholders, args))
+				})
+			})
 	}
 
-	register("database", byName(func(ctx context.Context, name string) ([]cobra.Completion, error) {
-		return listDatabases(ctx, f, name)
-	}))
-	register("login", byName(func(ctx context.Context, name string) ([]cobra.Completion, error) {
-		return listLogins(ctx, f, name)
-	}))
-	register("namespace",
+	for _, flag := range []string{"to", "replica"} {
+		register(flag, func(ctx context.Context, serverName string) ([]cobra.Completion, error) {
+			return listReplicas(ctx, f, serverName, replicaFilterFor(cmd))
+		})
+	}
+
+	register("database", func(ctx context.Context, serverName string) ([]cobra.Completion, error) {
+		return listDatabases(ctx, f, serverName)
+	})
+	register("login", func(ctx context.Context, serverName string) ([]cobra.Completion, error) {
+		return listLogins(ctx, f, serverName)
+	})
+}
+
+// addKubeconfigFlagCompletions completes --namespace, --context, --cluster and --user.
+func addKubeconfigFlagCompletions(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigFlags) {
+	registerIfDefined(cmd, "namespace",
 		func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 			return completeFrom(cmd, prefix, func(ctx context.Context) ([]cobra.Completion, error) {
 				return listNamespaces(ctx, f, flags)
 			})
 		})
 
-	for flag, pick := range map[string]func(kubeconfig) []string{
+	namesByFlag := map[string]func(kubeconfig) []string{
 		"context": kubeconfig.contextNames,
 		"cluster": kubeconfig.clusterNames,
 		"user":    kubeconfig.userNames,
-	} {
-		register(flag,
+	}
+	for flag, namesIn := range namesByFlag {
+		registerIfDefined(cmd, flag,
 			func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 				return completeFrom(cmd, prefix, func(context.Context) ([]cobra.Completion, error) {
-					k, err := readKubeconfig(flags)
+					config, err := readKubeconfig(flags)
 					if err != nil {
 						return nil, err
 					}
 
-					return pick(k), nil
+					return namesIn(config), nil
 				})
 			})
 	}
+}
 
-	for flag, words := range map[string][]cobra.Completion{
-		"color":   {"auto", "always", "never"},
-		"dry-run": {"none", "client", "server"},
-	} {
-		if x := cmd.Flags().Lookup(flag); x != nil && x.Value.Type() == "bool" {
-			continue
-		}
-
-		register(flag, completeFixedWords(words))
+// registerIfDefined sets the completion of a flag, if the command has the flag and has not set a completion itself.
+func registerIfDefined(cmd *cobra.Command, flag string, completion cobra.CompletionFunc) {
+	if cmd.Flags().Lookup(flag) != nil || cmd.PersistentFlags().Lookup(flag) != nil {
+		_ = cmd.RegisterFlagCompletionFunc(flag, completion) // It fails if the flag already has a completion.
 	}
 }
 
-// usagePlaceholders are the words of a usage line after the verb: "fence off NAME REPLICA"
-// gives NAME, REPLICA; brackets and dots fall away.
+// usagePlaceholders returns the words of a usage line between the verb and the first flag, without brackets and dots.
+// For "off NAME [REPLICA] --force" it returns NAME and REPLICA.
 func usagePlaceholders(use string) []string {
 	words := strings.Fields(use)
 	if len(words) == 0 {
 		return nil
 	}
 
-	out := words[1:]
-	for i, w := range out {
-		out[i] = strings.Trim(w, "[].…")
+	placeholders := words[1:]
+	for i, word := range placeholders {
+		placeholders[i] = strings.Trim(word, "[].…")
 	}
 
-	if i := slices.IndexFunc(out, func(w string) bool {
-		return strings.HasPrefix(w, "-") || strings.EqualFold(w, "flags")
-	}); i >= 0 {
-		out = out[:i]
+	firstFlag := slices.IndexFunc(placeholders, func(word string) bool {
+		return strings.HasPrefix(word, "-") || strings.EqualFold(word, "flags")
+	})
+	if firstFlag >= 0 {
+		return placeholders[:firstFlag]
 	}
 
-	return out
+	return placeholders
 }
 
-// isCreateCommand: a name that is new cannot be completed.
+// isCreateCommand reports whether cmd is the verb create or one of its subcommands. Their NAME is new, so
+// it cannot be completed.
 func isCreateCommand(cmd *cobra.Command) bool {
 	for cmd.HasParent() && cmd.Parent().HasParent() {
 		cmd = cmd.Parent()
@@ -309,7 +336,7 @@ func isCreateCommand(cmd *cobra.Command) bool {
 	return cmd.Name() == "create"
 }
 
-// kindsOf is which resources the verb takes.
+// kindsOf returns the kinds of resources that a verb accepts.
 func kindsOf(cmd *cobra.Command) Kinds {
 	switch cmd.Name() {
 	case "failover", "switchover", "history", "cancel", "scale", "reinit":
@@ -319,9 +346,10 @@ func kindsOf(cmd *cobra.Command) Kinds {
 	return Any
 }
 
-func typedServerName(words, args []string) string {
-	for i, w := range words {
-		if w == "NAME" && i < len(args) {
+// typedServerName returns the argument that the user has typed for the placeholder NAME, or "".
+func typedServerName(placeholders, args []string) string {
+	for i, placeholder := range placeholders {
+		if placeholder == "NAME" && i < len(args) {
 			return args[i]
 		}
 	}
@@ -341,21 +369,21 @@ func listNamespaces(
 
 	var list corev1.NamespaceList
 	if err := c.List(ctx, &list); err != nil {
-		// Who may not list namespaces gets those of his contexts.
-		k, kerr := readKubeconfig(flags)
-		if kerr != nil {
+		// A user who may not list namespaces gets those that the kubeconfig names.
+		config, configErr := readKubeconfig(flags)
+		if configErr != nil {
 			return nil, err
 		}
 
-		return k.contextNamespaces(), nil
+		return config.contextNamespaces(), nil
 	}
 
-	var out []cobra.Completion
+	var names []cobra.Completion
 	for i := range list.Items {
-		out = append(out, list.Items[i].Name)
+		names = append(names, list.Items[i].Name)
 	}
 
-	slices.Sort(out)
+	slices.Sort(names)
 
-	return out, nil
+	return names, nil
 }

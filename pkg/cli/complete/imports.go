@@ -11,7 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
-// Imports completes a server, and then its databases whose import has not succeeded.
+// Imports completes the first argument with the name of a server, and the second with its databases whose
+// import has not succeeded.
 func Imports(f factory.Factory) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) != 1 {
@@ -24,11 +25,14 @@ func Imports(f factory.Factory) cobra.CompletionFunc {
 				return nil, err
 			}
 
-			var all v1alpha1.SQLServerDatabaseList
-			err = c.List(ctx, &all, client.InNamespace(ns))
-			for i := range all.Items {
-				if x := status.ImportOf(&all.Items[i]); x != nil && all.Items[i].Spec.ServerRef.Name == args[0] {
-					names = append(names, cobra.CompletionWithDesc(x.Database, x.Reason))
+			var databases v1alpha1.SQLServerDatabaseList
+			err = c.List(ctx, &databases, client.InNamespace(ns))
+			for i := range databases.Items {
+				database := &databases.Items[i]
+
+				unfinished := status.ImportOf(database)
+				if unfinished != nil && database.Spec.ServerRef.Name == args[0] {
+					names = append(names, cobra.CompletionWithDesc(unfinished.Database, unfinished.Reason))
 				}
 			}
 

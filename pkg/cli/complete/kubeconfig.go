@@ -9,7 +9,7 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 )
 
-// kubeconfig is what the files hold.
+// kubeconfig is the merged content of the kubeconfig files.
 type kubeconfig struct{ raw clientcmdapi.Config }
 
 func readKubeconfig(flags *genericclioptions.ConfigFlags) (kubeconfig, error) {
@@ -17,7 +17,7 @@ func readKubeconfig(flags *genericclioptions.ConfigFlags) (kubeconfig, error) {
 		return kubeconfig{}, errors.New("there is no kubeconfig")
 	}
 
-	// The loader knows the overrides of the command line; the names stand in the files as they are.
+	// The loader applies --kubeconfig, and RawConfig returns the names as they are in the files.
 	raw, err := flags.ToRawKubeConfigLoader().RawConfig()
 
 	return kubeconfig{raw}, err

@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 )
 
-// listLogins are the declared logins of a group or an instance.
+// listLogins returns the names of the declared logins of a group or an instance.
 func listLogins(ctx context.Context, f factory.Factory, name string) ([]cobra.Completion, error) {
 	if name == "" {
 		return nil, errors.New("type the name first")
@@ -21,11 +21,11 @@ func listLogins(ctx context.Context, f factory.Factory, name string) ([]cobra.Co
 		return nil, err
 	}
 
-	all, err := declared.Logins(ctx, c, ns, name)
-	out := make([]cobra.Completion, 0, len(all))
-	for i := range all {
-		out = append(out, all[i].LoginName())
+	logins, err := declared.Logins(ctx, c, ns, name)
+	names := make([]cobra.Completion, 0, len(logins))
+	for i := range logins {
+		names = append(names, logins[i].LoginName())
 	}
 
-	return out, err
+	return names, err
 }

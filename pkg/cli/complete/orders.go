@@ -12,36 +12,37 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// listPendingRequests are the ids of those that are not answered, with what each is.
+// listPendingRequests returns the IDs of the requests in the namespace that the operator has not answered, each with
+// its kind and its group or instance.
 func listPendingRequests(ctx context.Context, f factory.Factory) ([]cobra.Completion, error) {
-	c, ns, err := clientAndNamespace(f)
+	c, namespace, err := clientAndNamespace(f)
 	if err != nil {
 		return nil, err
 	}
 
-	var out []cobra.Completion
-	add := func(x client.Object, last *v1alpha1.LastRequestStatus) {
-		if q := server.Unanswered(server.Request(x), last); q != nil {
-			out = append(out, cobra.CompletionWithDesc(q.ID, string(q.Kind)+" of "+x.GetName()))
+	var ids []cobra.Completion
+	addIfPending := func(resource client.Object, last *v1alpha1.LastRequestStatus) {
+		if request := server.Unanswered(server.Request(resource), last); request != nil {
+			ids = append(ids, cobra.CompletionWithDesc(request.ID, string(request.Kind)+" of "+resource.GetName()))
 		}
 	}
 
 	var groups v1alpha1.SQLServerAvailabilityGroupList
-	if err := c.List(ctx, &groups, client.InNamespace(ns)); err != nil {
+	if err := c.List(ctx, &groups, client.InNamespace(namespace)); err != nil {
 		return nil, err
 	}
 
 	for i := range groups.Items {
-		add(&groups.Items[i], groups.Items[i].Status.LastRequest)
+		addIfPending(&groups.Items[i], groups.Items[i].Status.LastRequest)
 	}
 
 	var instances v1alpha1.SQLServerInstanceList
-	err = c.List(ctx, &instances, client.InNamespace(ns))
+	err = c.List(ctx, &instances, client.InNamespace(namespace))
 	for i := range instances.Items {
-		add(&instances.Items[i], instances.Items[i].Status.LastRequest)
+		addIfPending(&instances.Items[i], instances.Items[i].Status.LastRequest)
 	}
 
-	slices.Sort(out)
+	slices.Sort(ids)
 
-	return out, err
+	return ids, err
 }

@@ -20,11 +20,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// replicaFilter tells which replicas a verb may take.
+// replicaFilter reports whether a verb accepts a replica.
 type replicaFilter func(r v1alpha1.ReplicaStatus) bool
 
-// replicaFilterFor is the filter of a verb: a move goes to a secondary with data, a fence is lifted
-// from a fenced one; everything else takes any.
+// replicaFilterFor returns the filter of a verb. For example, a failover needs a secondary that has data and is not
+// fenced, and "fence off" needs a fenced replica. Most verbs accept any replica.
 func replicaFilterFor(cmd *cobra.Command) replicaFilter {
 	parent := ""
 	if cmd.HasParent() {
@@ -47,21 +47,27 @@ func replicaFilterFor(cmd *cobra.Command) replicaFilter {
 	return func(v1alpha1.ReplicaStatus) bool { return true }
 }
 
-// listReplicas of a group with what is known of each; the pod of an instance.
-func listReplicas(ctx context.Context, f factory.Factory, name string, may replicaFilter) ([]cobra.Completion, error) {
+// listReplicas returns the replicas of a group that the filter accepts, each with its state. For an
+// instance it returns its only pod.
+func listReplicas(
+	ctx context.Context,
+	f factory.Factory,
+	name string,
+	accepts replicaFilter,
+) ([]cobra.Completion, error) {
 	if name == "" {
 		return nil, errors.New("type the name first")
 	}
 
-	g, err := getGroup(ctx, f, name)
+	group, err := getGroup(ctx, f, name)
 	if apierrors.IsNotFound(err) {
-		c, ns, cerr := clientAndNamespace(f)
-		if cerr != nil {
-			return nil, cerr
+		c, ns, clientErr := clientAndNamespace(f)
+		if clientErr != nil {
+			return nil, clientErr
 		}
 
-		var i v1alpha1.SQLServerInstance
-		if c.Get(ctx, client.ObjectKey{Namespace: ns, Name: name}, &i) == nil {
+		var instance v1alpha1.SQLServerInstance
+		if c.Get(ctx, client.ObjectKey{Namespace: ns, Name: name}, &instance) == nil {
 			return []cobra.Completion{name + "-0"}, nil
 		}
 	}
@@ -70,24 +76,24 @@ func listReplicas(ctx context.Context, f factory.Factory, name string, may repli
 		return nil, err
 	}
 
-	seen := map[string]v1alpha1.ReplicaStatus{}
-	for _, r := range g.Status.ReplicaStatuses {
-		seen[r.Name] = r
+	statusByName := map[string]v1alpha1.ReplicaStatus{}
+	for _, replica := range group.Status.ReplicaStatuses {
+		statusByName[replica.Name] = replica
 	}
 
-	report := fetchPrimaryReport(ctx, f, g)
-	var out []cobra.Completion
-	for i, spec := range g.Replicas() {
-		r := seen[g.ReplicaName(i)]
+	report := fetchPrimaryReport(ctx, f, group)
+	var names []cobra.Completion
+	for i, spec := range group.Replicas() {
+		replica := statusByName[group.ReplicaName(i)]
 
-		r.Name = g.ReplicaName(i)
-		r.AvailabilityMode = spec.AvailabilityMode
-		if may(r) {
-			out = append(out, cobra.CompletionWithDesc(r.Name, describeReplica(r, report)))
+		replica.Name = group.ReplicaName(i)
+		replica.AvailabilityMode = spec.AvailabilityMode
+		if accepts(replica) {
+			names = append(names, cobra.CompletionWithDesc(replica.Name, describeReplica(replica, report)))
 		}
 	}
 
-	return out, nil
+	return names, nil
 }
 
 func getGroup(ctx context.Context, f factory.Factory, name string) (*v1alpha1.SQLServerAvailabilityGroup, error) {
@@ -104,15 +110,20 @@ func getGroup(ctx context.Context, f factory.Factory, name string) (*v1alpha1.SQ
 	return &g, nil
 }
 
-// fetchPrimaryReport the primary's manager for the lag; without an answer the description is shorter.
-func fetchPrimaryReport(ctx context.Context, f factory.Factory, g *v1alpha1.SQLServerAvailabilityGroup) *managerapi.Report {
-	primary := g.Status.PrimaryReplica
+// fetchPrimaryReport returns the report of the primary's instance manager, or nil on any failure. The report only adds
+// details such as the lag, so it gets half of the Timeout.
+func fetchPrimaryReport(
+	ctx context.Context,
+	f factory.Factory,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+) *managerapi.Report {
+	primary := group.Status.PrimaryReplica
 	config, err := f.RESTConfig()
 	if err != nil || primary == "" {
 		return nil
 	}
 
-	asker, err := cluster.NewManagers(config)
+	managers, err := cluster.NewManagers(config)
 	if err != nil {
 		return nil
 	}
@@ -120,48 +131,49 @@ func fetchPrimaryReport(ctx context.Context, f factory.Factory, g *v1alpha1.SQLS
 	ctx, cancel := context.WithTimeout(ctx, Timeout/2)
 	defer cancel()
 
-	r, err := asker.Report(ctx, g.Namespace, primary)
+	report, err := managers.Report(ctx, group.Namespace, primary)
 	if err != nil {
 		return nil
 	}
 
-	return &r
+	return &report
 }
 
-func describeReplica(r v1alpha1.ReplicaStatus, report *managerapi.Report) string {
-	text := r.State
+// describeReplica returns the text that the shell shows next to the name of a replica. The report may be nil.
+func describeReplica(replica v1alpha1.ReplicaStatus, report *managerapi.Report) string {
+	text := replica.State
 	if text == "" {
 		text = "no status yet"
 	}
 
 	switch {
-	case r.Role == "PRIMARY":
+	case replica.Role == "PRIMARY":
 		return "primary, " + text
-	case r.AvailabilityMode == v1alpha1.ConfigurationOnly:
+	case replica.AvailabilityMode == v1alpha1.ConfigurationOnly:
 		return "witness"
-	case r.AvailabilityMode == v1alpha1.AsynchronousCommit:
+	case replica.AvailabilityMode == v1alpha1.AsynchronousCommit:
 		text = "async, " + text
 	}
 
 	if report != nil {
-		if lag, known := report.Lag(r.Name); known {
+		if lag, known := report.Lag(replica.Name); known {
 			text += fmt.Sprintf(", lag %s", humanize.Duration(time.Duration(lag)*time.Second))
 		}
 	}
 
-	if r.FailoverRefusal != "" && !r.FailoverReady {
-		by := r.FailoverRefusal
-		if rule, _ := ag.SplitRefusal(by); rule != "" {
-			by = string(rule)
+	if replica.FailoverRefusal != "" && !replica.FailoverReady {
+		refusedBy := replica.FailoverRefusal
+		if rule, _ := ag.SplitRefusal(refusedBy); rule != "" {
+			refusedBy = string(rule)
 		}
 
-		text += ", refused by " + by
+		text += ", refused by " + refusedBy
 	}
 
 	return text
 }
 
-// listOutsideDatabases are the databases that a group does not have on every replica.
+// listOutsideDatabases returns the databases that a group does not have on every replica, each with the reason.
 func listOutsideDatabases(ctx context.Context, f factory.Factory, name string) ([]cobra.Completion, error) {
 	g, err := getGroup(ctx, f, name)
 	if err != nil {
@@ -176,29 +188,29 @@ func listOutsideDatabases(ctx context.Context, f factory.Factory, name string) (
 	return out, nil
 }
 
-// listDatabases of a group, declared or found.
+// listDatabases returns master and the databases that a group's spec, its status or its primary names.
 func listDatabases(ctx context.Context, f factory.Factory, name string) ([]cobra.Completion, error) {
 	if name == "" {
 		return nil, errors.New("type the name first")
 	}
 
-	g, err := getGroup(ctx, f, name)
+	group, err := getGroup(ctx, f, name)
 	if err != nil {
 		return nil, err
 	}
 
 	found := map[string]bool{"master": true}
-	for _, d := range g.Spec.Databases {
+	for _, d := range group.Spec.Databases {
 		found[d.Name] = true
 	}
 
-	for _, r := range g.Status.ReplicaStatuses {
+	for _, r := range group.Status.ReplicaStatuses {
 		for _, d := range r.Databases {
 			found[d.Name] = true
 		}
 	}
 
-	if report := fetchPrimaryReport(ctx, f, g); report != nil {
+	if report := fetchPrimaryReport(ctx, f, group); report != nil {
 		for _, c := range report.Copies {
 			found[c.Database] = true
 		}
