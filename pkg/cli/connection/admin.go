@@ -22,29 +22,34 @@ import (
 // adminTimeout bounds one session of an [Admin].
 const adminTimeout = 5 * time.Minute
 
-// Admin runs statements as sa with the rights that the user has for the verb sql. The operator takes no part.
+// Admin runs statements as sa through a tunnel, without the operator. It needs the same permissions as
+// `kubectl mssql sql`.
 type Admin struct {
 	call     *change.Call
 	port     int32
 	password string
 }
 
-// AsAdmin reads the password of sa for the server that a call has loaded.
-func AsAdmin(ctx context.Context, c *change.Call) (*Admin, error) {
-	a := &Admin{call: c, port: c.ServerSpec().Port, password: os.Getenv("MSSQL_PASSWORD")}
-	ui.WarnOfPasswordFlaw(c.Streams, "MSSQL_PASSWORD", a.password)
+// AsAdmin returns an Admin for the server that the call has loaded. The password of sa comes from MSSQL_PASSWORD, or
+// else from its Secret.
+func AsAdmin(ctx context.Context, call *change.Call) (*Admin, error) {
+	admin := &Admin{call: call, port: call.ServerSpec().Port, password: os.Getenv("MSSQL_PASSWORD")}
+	ui.WarnOfPasswordFlaw(call.Streams, "MSSQL_PASSWORD", admin.password)
 
-	secret, key := c.ServerSpec().SAPasswordSecret(c.Name)
-	if a.password == "" {
-		var s corev1.Secret
-		if err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: secret}, &s); err != nil {
-			return nil, fmt.Errorf("read the password of sa from Secret %s: %w", secret, err)
+	secretName, key := call.ServerSpec().SAPasswordSecret(call.Name)
+	if admin.password == "" {
+		var secret corev1.Secret
+		if err := call.Client.Get(ctx, client.ObjectKey{
+			Namespace: call.Namespace,
+			Name:      secretName,
+		}, &secret); err != nil {
+			return nil, fmt.Errorf("read the password of sa from Secret %s: %w", secretName, err)
 		}
 
-		a.password = textfile.SharedPassword(s.Data[key])
+		admin.password = textfile.SharedPassword(secret.Data[key])
 	}
 
-	return a, nil
+	return admin, nil
 }
 
 // Exec runs a guarded batch on a replica.
@@ -64,8 +69,9 @@ func (a *Admin) Database(ctx context.Context, replica, name string) (row *mssql.
 	return row, err
 }
 
-// withSession opens a session. The API server and the kubelet authenticate the tunnel, so the certificate adds nothing.
-func (a *Admin) withSession(ctx context.Context, replica string, do func(context.Context, mssql.Conn) error) error {
+// withSession logs in to a replica as sa and calls use with the connection. It does not verify the server's
+// certificate, because the API server and the kubelet already authenticate the tunnel.
+func (a *Admin) withSession(ctx context.Context, replica string, use func(context.Context, mssql.Conn) error) error {
 	config, err := a.call.Factory.RESTConfig()
 	if err != nil {
 		return err
@@ -80,9 +86,9 @@ func (a *Admin) withSession(ctx context.Context, replica string, do func(context
 	}
 
 	defer tunnel.Close()
-	d := &mssql.Dialer{AppName: "kubectl mssql " + a.call.Verb, LoginTimeout: loginTimeout}
+	dialer := &mssql.Dialer{AppName: "kubectl mssql " + a.call.Verb, LoginTimeout: loginTimeout}
 
-	c, err := d.Dial(ctx, tunnel.Addr(), mssql.Login{
+	conn, err := dialer.Dial(ctx, tunnel.Addr(), mssql.Login{
 		User:     "sa",
 		Password: func(context.Context) (string, error) { return a.password, nil },
 	})
@@ -90,7 +96,7 @@ func (a *Admin) withSession(ctx context.Context, replica string, do func(context
 		return fmt.Errorf("cannot log in to %s as sa: %w", replica, err)
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	return do(ctx, c)
+	return use(ctx, conn)
 }

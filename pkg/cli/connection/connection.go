@@ -32,62 +32,63 @@ type Connection struct {
 	// Server is the group or instance, Secret the connection Secret.
 	Server, Namespace, Secret string
 	caPEM                     []byte
-	// certificateHost is what the server's certificate must have.
+	// certificateHost is the name that the server's certificate must have.
 	certificateHost string
 	program         cmdline.Program
 }
 
-// Read takes the connection from the Secret of a login.
-func Read(ctx context.Context, c *change.Call, l *v1alpha1.SQLServerLogin, readOnly bool) (*Connection, error) {
-	out := &Connection{
-		Server:    c.Name,
-		Namespace: c.Namespace,
-		Secret:    l.ConnectionSecretName(),
-		program:   c.Factory.Program(),
+// Read returns the connection that the connection Secret of a login describes. With readOnly, it has the address of the
+// readable secondaries.
+func Read(ctx context.Context, call *change.Call, login *v1alpha1.SQLServerLogin, readOnly bool) (*Connection, error) {
+	conn := &Connection{
+		Server:    call.Name,
+		Namespace: call.Namespace,
+		Secret:    login.ConnectionSecretName(),
+		program:   call.Factory.Program(),
 	}
 
-	var s corev1.Secret
+	var secret corev1.Secret
 
-	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: out.Secret}, &s)
+	err := call.Client.Get(ctx, client.ObjectKey{Namespace: call.Namespace, Name: conn.Secret}, &secret)
 	if apierrors.IsNotFound(err) {
 		why := "the operator has not created it yet"
-		if r := change.ReadyOf(l); r != nil && r.Status != "True" {
-			why = r.Message
+		if ready := change.ReadyOf(login); ready != nil && ready.Status != "True" {
+			why = ready.Message
 		}
 
-		return nil, exit.Errorf(exit.Refused, c.Command("login list", c.Name),
-			"login %s has no connection Secret %s: %s", l.LoginName(), out.Secret, why)
+		return nil, exit.Errorf(exit.Refused, call.Command("login list", call.Name),
+			"login %s has no connection Secret %s: %s", login.LoginName(), conn.Secret, why)
 	}
 
 	if err != nil {
-		return nil, fmt.Errorf("read the connection Secret %s: %w", out.Secret, err)
+		return nil, fmt.Errorf("read the connection Secret %s: %w", conn.Secret, err)
 	}
 
-	prefix := ""
+	keyPrefix := ""
 	if readOnly {
-		prefix = "ro-"
+		keyPrefix = "ro-"
 	}
 
-	port, err := strconv.ParseUint(string(s.Data[prefix+"port"]), 10, 16)
-	if err != nil || len(s.Data[prefix+"host"]) == 0 {
-		return nil, exit.Errorf(exit.Refused, c.Command("login list", c.Name),
-			"the connection Secret %s has no %shost and %sport", out.Secret, prefix, prefix)
+	port, err := strconv.ParseUint(string(secret.Data[keyPrefix+"port"]), 10, 16)
+	if err != nil || len(secret.Data[keyPrefix+"host"]) == 0 {
+		return nil, exit.Errorf(exit.Refused, call.Command("login list", call.Name),
+			"the connection Secret %s has no %shost and %sport", conn.Secret, keyPrefix, keyPrefix)
 	}
 
-	out.Target = connstr.Target{
-		Host:       string(s.Data[prefix+"host"]),
+	conn.Target = connstr.Target{
+		Host:       string(secret.Data[keyPrefix+"host"]),
 		Port:       int32(port),
-		Database:   string(s.Data["database"]),
-		Login:      string(s.Data["username"]),
-		Password:   string(s.Data["password"]),
-		Integrated: l.IsWindows(),
+		Database:   string(secret.Data["database"]),
+		Login:      string(secret.Data["username"]),
+		Password:   string(secret.Data["password"]),
+		Integrated: login.IsWindows(),
 		ReadOnly:   readOnly,
-		Dir:        Bindings + out.Secret,
+		Dir:        Bindings + conn.Secret,
 	}
-	out.caPEM = s.Data[connstr.FileCA]
-	out.certificateHost = out.Host
+	conn.caPEM = secret.Data[connstr.FileCA]
+	conn.certificateHost = conn.Host
 
-	return out, nil
+	return conn, nil
 }
 
 // Find reads the connection of the login with this name, or of the only one.
@@ -100,7 +101,8 @@ func Find(ctx context.Context, c *change.Call, login string, readOnly bool) (*Co
 	return Read(ctx, c, l, readOnly)
 }
 
-// Outside changes the address to one outside the cluster, where the certificates lie in the current directory.
+// Outside changes the address to one for an application outside the cluster. That application finds the certificates in
+// its current directory, and must still expect the name inside the cluster in the certificate.
 func (c *Connection) Outside(host string, port int32) {
 	c.Host = host
 	c.Port = port
@@ -108,7 +110,7 @@ func (c *Connection) Outside(host string, port int32) {
 	c.Dir = "."
 }
 
-// loginTimeout bounds the trial of a connection.
+// loginTimeout limits a login, including the tunnel in [Connection.Try].
 const loginTimeout = 20 * time.Second
 
 // Try logs in to a pod as the application will: with the same login, database, CA and name of the server.
@@ -122,15 +124,15 @@ func (c *Connection) Try(ctx context.Context, config *rest.Config, pod string, p
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 
-	t, err := cluster.OpenTunnel(ctx, config, c.Namespace, pod, port)
+	tunnel, err := cluster.OpenTunnel(ctx, config, c.Namespace, pod, port)
 	if err != nil {
 		return err
 	}
 
-	defer t.Close()
-	d := &mssql.Dialer{AppName: "kubectl mssql connection-string"}
+	defer tunnel.Close()
+	dialer := &mssql.Dialer{AppName: "kubectl mssql connection-string"}
 
-	conn, err := d.Dial(ctx, t.Addr(), mssql.Login{
+	conn, err := dialer.Dial(ctx, tunnel.Addr(), mssql.Login{
 		User:           c.Login,
 		Database:       c.Database,
 		ReadOnlyIntent: c.ReadOnly,

@@ -11,19 +11,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/connstr"
 )
 
-// Flags choose a string.
+// Flags holds the flags that select a connection string.
 type Flags struct {
 	Driver, Login string
 	ReadOnly      bool
 }
 
-// AddTo registers them.
+// AddTo adds the flags to a command.
 func (f *Flags) AddTo(cmd *cobra.Command) {
-	fl := cmd.Flags()
-	fl.StringVar(&f.Driver, "for", string(connstr.DotNet),
+	flags := cmd.Flags()
+	flags.StringVar(&f.Driver, "for", string(connstr.DotNet),
 		"Client that reads the string: dotnet, jdbc, odbc, go, python (SQLAlchemy) or sqlcmd")
-	fl.StringVar(&f.Login, "login", "", "Login of the application; needed only where there are several")
-	fl.BoolVar(&f.ReadOnly, "read-only", false, "Connect to the readable secondaries")
+	flags.StringVar(&f.Login, "login", "", "Login of the application; needed only where there are several")
+	flags.BoolVar(&f.ReadOnly, "read-only", false, "Connect to the readable secondaries")
 
 	words := make([]cobra.Completion, 0, len(connstr.Drivers()))
 	for _, d := range connstr.Drivers() {
@@ -33,18 +33,18 @@ func (f *Flags) AddTo(cmd *cobra.Command) {
 	complete.Flag(cmd, "for", words...)
 }
 
-// Open reads the server that a call names, and finds the way to it and the client that reads the string.
-func (f *Flags) Open(ctx context.Context, c *change.Call) (connstr.Driver, Route, error) {
-	d, err := connstr.ParseDriver(f.Driver)
+// Open loads the group or instance that the call names. It returns the driver of --for and the route to the server.
+func (f *Flags) Open(ctx context.Context, call *change.Call) (connstr.Driver, Route, error) {
+	driver, err := connstr.ParseDriver(f.Driver)
 	if err != nil {
 		return "", Route{}, exit.Errorf(exit.Usage, "", "--for: %w", err)
 	}
 
-	if err := c.LoadAny(ctx); err != nil {
+	if err := call.LoadAny(ctx); err != nil {
 		return "", Route{}, err
 	}
 
-	r, err := RouteOf(c, f.ReadOnly)
+	route, err := RouteOf(call, f.ReadOnly)
 
-	return d, r, err
+	return driver, route, err
 }

@@ -21,7 +21,8 @@ func CheckPasswordSecret(
 ) error {
 	var secret corev1.Secret
 
-	switch err := c.Get(ctx, name, &secret); {
+	err := c.Get(ctx, name, &secret)
+	switch {
 	case apierrors.IsNotFound(err), apierrors.IsForbidden(err):
 		return nil
 	case err != nil:

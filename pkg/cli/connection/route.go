@@ -18,52 +18,52 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// Route leads to the same pods as a Service, from outside the cluster.
+// Route finds the pods behind a Service, so that the plugin can reach the same servers from outside the cluster.
 type Route struct {
 	Client             client.Client
 	Namespace, Service string
-	// Port of SQL Server in its pods.
+	// Port is the port of SQL Server in its pods.
 	Port int32
 	// portForwardCommand is the command that opens a local port instead.
 	portForwardCommand string
 	program            cmdline.Program
 }
 
-// RouteOf is the way to the server that takes writes, or to those that applications read from.
-func RouteOf(c *change.Call, readOnly bool) (Route, error) {
-	r := Route{
-		Client:             c.Client,
-		Namespace:          c.Namespace,
-		portForwardCommand: c.Command("port-forward", c.Name),
-		program:            c.Factory.Program(),
+// RouteOf returns the route to the server that accepts writes or, with readOnly, to the readable secondaries.
+func RouteOf(call *change.Call, readOnly bool) (Route, error) {
+	route := Route{
+		Client:             call.Client,
+		Namespace:          call.Namespace,
+		portForwardCommand: call.Command("port-forward", call.Name),
+		program:            call.Factory.Program(),
 	}
 	switch {
-	case c.Instance != nil && readOnly:
-		return r, exit.Errorf(exit.Usage, "leave out --read-only",
-			"%s is a standalone instance: it has no replicas to read from", c.Name)
-	case c.Instance != nil:
-		r.Service = c.Instance.ServiceName()
-		r.Port = c.Instance.Spec.Port
+	case call.Instance != nil && readOnly:
+		return route, exit.Errorf(exit.Usage, "leave out --read-only",
+			"%s is a standalone instance: it has no replicas to read from", call.Name)
+	case call.Instance != nil:
+		route.Service = call.Instance.ServiceName()
+		route.Port = call.Instance.Spec.Port
 	case readOnly:
-		r.Service = c.Group.ReadOnlyListenerName()
-		r.Port = c.Group.Spec.Port
+		route.Service = call.Group.ReadOnlyListenerName()
+		route.Port = call.Group.Spec.Port
 	default:
-		r.Service = c.Group.ListenerName()
-		r.Port = c.Group.Spec.Port
+		route.Service = call.Group.ListenerName()
+		route.Port = call.Group.Spec.Port
 	}
 
-	r.Port = cmp.Or(r.Port, v1alpha1.PortTDS)
+	route.Port = cmp.Or(route.Port, v1alpha1.PortTDS)
 
-	return r, nil
+	return route, nil
 }
 
-// Host is the Service's name in the cluster, which the servers' certificates have.
+// Host returns the Service's name inside the cluster, which is also in the servers' certificates.
 func (r Route) Host() string { return r.Service + "." + r.Namespace + ".svc" }
 
 func (r Route) getService(ctx context.Context) (*corev1.Service, error) {
-	s := &corev1.Service{}
+	service := &corev1.Service{}
 
-	err := r.Client.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: r.Service}, s)
+	err := r.Client.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: r.Service}, service)
 	if apierrors.IsNotFound(err) {
 		return nil, exit.Errorf(exit.NotFound, "",
 			"there is no Service %s in namespace %s: the operator has not created it, or it is turned off",
@@ -74,35 +74,37 @@ func (r Route) getService(ctx context.Context) (*corev1.Service, error) {
 		return nil, fmt.Errorf("read the Service %s: %w", r.Service, err)
 	}
 
-	return s, nil
+	return service, nil
 }
 
-// Pods that the Service leads to now, by name. There may be none, as during a failover.
+// Pods returns the sorted names of the pods that the Service currently routes to. There may be none, as
+// during a failover.
 func (r Route) Pods(ctx context.Context) ([]string, error) {
-	s, err := r.getService(ctx)
+	service, err := r.getService(ctx)
 	if err != nil {
 		return nil, err
 	}
 
 	var pods corev1.PodList
-	if err := r.Client.List(
-		ctx, &pods, client.InNamespace(r.Namespace), client.MatchingLabels(s.Spec.Selector),
-	); err != nil {
+
+	err = r.Client.List(ctx, &pods, client.InNamespace(r.Namespace), client.MatchingLabels(service.Spec.Selector))
+	if err != nil {
 		return nil, fmt.Errorf("list the pods behind the Service %s: %w", r.Service, err)
 	}
 
-	var out []string
+	var names []string
 	for i := range pods.Items {
-		if p := &pods.Items[i]; p.DeletionTimestamp.IsZero() &&
-			p.Status.Phase == corev1.PodRunning &&
-			(s.Spec.PublishNotReadyAddresses || isPodReady(p)) {
-			out = append(out, p.Name)
+		pod := &pods.Items[i]
+
+		isRunning := pod.DeletionTimestamp.IsZero() && pod.Status.Phase == corev1.PodRunning
+		if isRunning && (service.Spec.PublishNotReadyAddresses || isPodReady(pod)) {
+			names = append(names, pod.Name)
 		}
 	}
 
-	slices.Sort(out)
+	slices.Sort(names)
 
-	return out, nil
+	return names, nil
 }
 
 func isPodReady(p *corev1.Pod) bool {
@@ -111,28 +113,29 @@ func isPodReady(p *corev1.Pod) bool {
 	})
 }
 
-// External is the Service's address outside the cluster.
+// External returns the address of the Service's load balancer, or an error with a hint if it has none.
 func (r Route) External(ctx context.Context) (host string, port int32, err error) {
-	s, err := r.getService(ctx)
+	service, err := r.getService(ctx)
 	if err != nil {
 		return "", 0, err
 	}
 
-	for _, in := range s.Status.LoadBalancer.Ingress {
-		host = cmp.Or(in.Hostname, in.IP)
-		if host != "" && len(s.Spec.Ports) > 0 {
-			return host, s.Spec.Ports[0].Port, nil
+	for _, ingress := range service.Status.LoadBalancer.Ingress {
+		host = cmp.Or(ingress.Hostname, ingress.IP)
+		if host != "" && len(service.Spec.Ports) > 0 {
+			return host, service.Spec.Ports[0].Port, nil
 		}
 	}
 
-	if s.Spec.Type == corev1.ServiceTypeLoadBalancer {
+	if service.Spec.Type == corev1.ServiceTypeLoadBalancer {
 		return "", 0, exit.Errorf(exit.Refused,
 			"see "+r.program.Kubectl("describe service %s -n %s", r.Service, r.Namespace),
 			"Service %s has no external address yet",
 			r.Service)
 	}
 
-	return "", 0, exit.Errorf(exit.Refused, "set its serviceType to LoadBalancer, or open a local port: "+r.portForwardCommand,
+	return "", 0, exit.Errorf(exit.Refused,
+		"set its serviceType to LoadBalancer, or open a local port: "+r.portForwardCommand,
 		"Service %s has no external address: its type is %s",
-		r.Service, cmp.Or(s.Spec.Type, corev1.ServiceTypeClusterIP))
+		r.Service, cmp.Or(service.Spec.Type, corev1.ServiceTypeClusterIP))
 }
