@@ -16,7 +16,7 @@ type Add[T interface {
 	change.Object
 }] struct {
 	// Object returns the existing object that declares the name, or nil, and the desired object.
-	Object func(context.Context) (seen, want T, err error)
+	Object func(context.Context) (existing, desired T, err error)
 	// Plan adds the lines that are specific to the kind.
 	Plan func(*change.Result, *change.Plan, T)
 	// Beside returns the ConfigMaps that belong to the manifest, and Before writes them. Both can be nil.
@@ -28,84 +28,92 @@ type Add[T interface {
 
 // Run creates or updates the object that declares name for the call's server. With --dry-run=client and -o yaml or json
 // it prints only the manifest, for use in Git.
-func (a Add[T]) Run(ctx context.Context, o *change.Call, name string) error {
-	if o.DryRun == change.DryRunClient && o.Output.JSONOrYAML() {
-		if err := o.Validate(); err != nil {
-			return err
-		}
-
-		if err := o.LoadAny(ctx); err != nil {
-			return err
-		}
-
-		_, want, err := a.Object(ctx)
-		if err != nil {
-			return err
-		}
-
-		manifest := change.Manifest(want)
-		if a.Beside != nil {
-			var items []any
-			for _, m := range a.Beside(want) {
-				items = append(items, m)
-			}
-
-			manifest = map[string]any{"apiVersion": "v1", "kind": "List", "items": append(items, manifest)}
-		}
-
-		return o.Output.Write(o.Streams.Out, manifest, false)
+func (a Add[T]) Run(ctx context.Context, call *change.Call, name string) error {
+	if call.DryRun == change.DryRunClient && call.Output.JSONOrYAML() {
+		return a.printManifest(ctx, call)
 	}
 
-	return o.Do(ctx, &change.Result{Target: name}, func(ctx context.Context, r *change.Result) error {
-		return a.planAndApply(ctx, o, r)
+	return call.Do(ctx, &change.Result{Target: name}, func(ctx context.Context, result *change.Result) error {
+		return a.planAndApply(ctx, call, result)
 	})
 }
 
-func (a Add[T]) planAndApply(ctx context.Context, o *change.Call, r *change.Result) error {
-	if err := o.LoadAny(ctx); err != nil {
+// printManifest prints the desired object, in a List with its ConfigMaps if the kind has any.
+func (a Add[T]) printManifest(ctx context.Context, call *change.Call) error {
+	if err := call.Validate(); err != nil {
 		return err
 	}
 
-	seen, want, err := a.Object(ctx)
+	if err := call.LoadAny(ctx); err != nil {
+		return err
+	}
+
+	_, desired, err := a.Object(ctx)
 	if err != nil {
 		return err
 	}
 
-	if err := o.Held(); err != nil {
+	manifest := change.Manifest(desired)
+	if a.Beside != nil {
+		var items []any
+		for _, configMap := range a.Beside(desired) {
+			items = append(items, configMap)
+		}
+
+		manifest = map[string]any{"apiVersion": "v1", "kind": "List", "items": append(items, manifest)}
+	}
+
+	return call.Output.Write(call.Streams.Out, manifest, false)
+}
+
+// planAndApply shows the plan, creates or updates the object, and waits until the operator has reconciled it.
+func (a Add[T]) planAndApply(ctx context.Context, call *change.Call, result *change.Result) error {
+	if err := call.LoadAny(ctx); err != nil {
+		return err
+	}
+
+	existing, desired, err := a.Object(ctx)
+	if err != nil {
+		return err
+	}
+
+	if err := call.Held(); err != nil {
 		return err
 	}
 
 	var none T
+	declaration := desired.Declaration()
+	exists := existing != none
+	changed := !equality.Semantic.DeepEqual(existing, desired)
 
-	d, exists, changed := want.Declaration(), seen != none, !equality.Semantic.DeepEqual(seen, want)
-	p := &change.Plan{
-		Title: fmt.Sprintf("Add %s %s to %s/%s", d.What, r.Target, o.Namespace, o.Name),
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Add %s %s to %s/%s", declaration.What, result.Target, call.Namespace, call.Name),
 		Level: change.Reversible,
 	}
 	switch {
 	case !exists:
-		p.Add("object", "%s is created, of the kind %s", want.GetName(), d.Kind)
+		plan.Add("object", "%s is created, of the kind %s", desired.GetName(), declaration.Kind)
 	case changed:
-		p.Add("object", "%s declares it, and is changed", want.GetName())
+		plan.Add("object", "%s declares it, and is changed", desired.GetName())
 	default:
-		p.Add("object", "%s declares it", want.GetName())
+		plan.Add("object", "%s declares it", desired.GetName())
 	}
 
-	a.Plan(r, p, want)
+	a.Plan(result, plan, desired)
 
 	if exists {
-		err = o.PlanSpec(p, seen, want)
+		err = call.PlanSpec(plan, existing, desired)
 	} else {
-		err = o.PlanCreation(p, want)
+		err = call.PlanCreation(plan, desired)
 	}
 
 	if err != nil {
 		return err
 	}
 
-	applied, err := o.Apply(r, p, "", func() error {
+	applied, err := call.Apply(result, plan, "", func() error {
 		if a.Before != nil {
-			if err := a.Before(ctx, want); err != nil {
+			if err := a.Before(ctx, desired); err != nil {
 				return err
 			}
 		}
@@ -114,16 +122,16 @@ func (a Add[T]) planAndApply(ctx context.Context, o *change.Call, r *change.Resu
 		case !changed:
 			return nil
 		case !exists:
-			return o.Create(ctx, want)
+			return call.Create(ctx, desired)
 		}
 
-		return o.PatchObject(ctx, want, seen)
+		return call.PatchObject(ctx, desired, existing)
 	})
 	if !applied {
 		return err
 	}
 
-	r.Plan = p.Lines
+	result.Plan = plan.Lines
 
-	return a.Follow(ctx, r, want, exists)
+	return a.Follow(ctx, result, desired, exists)
 }

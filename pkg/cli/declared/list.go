@@ -1,6 +1,5 @@
-// Package declared holds what verbs share about the databases and logins that objects declare for a group
-// or an instance:
-// the subcommands list and add, and the lookup of logins.
+// Package declared holds the code that the verbs database and login share: their subcommands list and add, and the
+// lookup of logins. "Declared" means that a SQLServerDatabase or SQLServerLogin object describes the item.
 package declared
 
 import (
@@ -51,55 +50,56 @@ type document[T any] struct {
 
 // Command returns the subcommand list.
 func (l List[T]) Command(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o, out := &change.Call{Factory: f, Streams: s, Verb: l.What + " list"}, ui.NewOutput()
+	call := &change.Call{Factory: f, Streams: s, Verb: l.What + " list"}
+	output := ui.NewOutput()
 	cmd := &cobra.Command{
 		Use:     "list NAME",
 		Short:   l.Short,
 		Example: fmt.Sprintf("  %[1]s %[2]s list demo\n\n  %[1]s %[2]s list demo -o json", f.Name(), l.What),
 		Args:    arguments.OneName("group or instance"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Name = args[0]
-			return l.printItems(cmd.Context(), o, out)
+			call.Name = args[0]
+			return l.printItems(cmd.Context(), call, output)
 		},
 	}
-	out.AddTo(cmd)
+	output.AddTo(cmd)
 
 	return cmd
 }
 
-func (l List[T]) printItems(ctx context.Context, o *change.Call, out *ui.Output) error {
-	if err := out.Validate(); err != nil {
+func (l List[T]) printItems(ctx context.Context, call *change.Call, output *ui.Output) error {
+	if err := output.Validate(); err != nil {
 		return err
 	}
 
-	if err := o.LoadAny(ctx); err != nil {
+	if err := call.LoadAny(ctx); err != nil {
 		return err
 	}
 
-	items, err := l.Items(ctx, o)
+	items, err := l.Items(ctx, call)
 	if err != nil {
 		return err
 	}
 
 	names := make([]string, 0, len(items))
 	rows := make([][]string, 0, len(items))
-	for _, x := range items {
-		row := l.Row(x)
+	for _, item := range items {
+		row := l.Row(item)
 		names = append(names, l.What+"/"+row[0])
 		rows = append(rows, row)
 	}
 
 	switch {
-	case !out.Text():
-		return out.Write(o.Streams.Out, document[T]{
+	case !output.Text():
+		return output.Write(call.Streams.Out, document[T]{
 			APIVersion: cmdline.APIVersion,
 			Kind:       l.Kind,
 			Items:      items,
 		}, false, names...)
 	case len(rows) == 0:
-		fmt.Fprintf(o.Streams.ErrOut, "%s %s\n", o.Name, l.None)
+		fmt.Fprintf(call.Streams.ErrOut, "%s %s\n", call.Name, l.None)
 		return nil
 	}
 
-	return ui.WriteTable(o.Streams.Out, l.Header, rows)
+	return ui.WriteTable(call.Streams.Out, l.Header, rows)
 }

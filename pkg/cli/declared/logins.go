@@ -1,7 +1,6 @@
 package declared
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -22,14 +21,14 @@ func Logins(ctx context.Context, c client.Client, namespace, server string) ([]v
 		return nil, err
 	}
 
-	mine := slices.DeleteFunc(all.Items, func(l v1alpha1.SQLServerLogin) bool {
+	logins := slices.DeleteFunc(all.Items, func(l v1alpha1.SQLServerLogin) bool {
 		return l.Spec.ServerRef.Name != server
 	})
-	slices.SortFunc(mine, func(a, b v1alpha1.SQLServerLogin) int {
+	slices.SortFunc(logins, func(a, b v1alpha1.SQLServerLogin) int {
 		return strings.Compare(a.LoginName(), b.LoginName())
 	})
 
-	return mine, nil
+	return logins, nil
 }
 
 // LoginNamed finds a login by its name in SQL Server, or returns nil. Like the operator, it ignores case, but it
@@ -42,9 +41,9 @@ func LoginNamed(all []v1alpha1.SQLServerLogin, name string) *v1alpha1.SQLServerL
 	return firstLogin(all, func(l v1alpha1.SQLServerLogin) bool { return strings.EqualFold(l.LoginName(), name) })
 }
 
-func firstLogin(all []v1alpha1.SQLServerLogin, is func(v1alpha1.SQLServerLogin) bool) *v1alpha1.SQLServerLogin {
-	if i := slices.IndexFunc(all, is); i >= 0 {
-		return &all[i]
+func firstLogin(logins []v1alpha1.SQLServerLogin, matches func(v1alpha1.SQLServerLogin) bool) *v1alpha1.SQLServerLogin {
+	if i := slices.IndexFunc(logins, matches); i >= 0 {
+		return &logins[i]
 	}
 
 	return nil
@@ -52,42 +51,47 @@ func firstLogin(all []v1alpha1.SQLServerLogin, is func(v1alpha1.SQLServerLogin) 
 
 // FindLogin finds a login of the call's server by its name in SQL Server or, failing that, by the name of its object.
 // An empty name selects the only login. If no login is selected, it returns an error with a hint.
-func FindLogin(ctx context.Context, c *change.Call, name string) (*v1alpha1.SQLServerLogin, error) {
-	all, err := Logins(ctx, c.Client, c.Namespace, c.Name)
+func FindLogin(ctx context.Context, call *change.Call, name string) (*v1alpha1.SQLServerLogin, error) {
+	logins, err := Logins(ctx, call.Client, call.Namespace, call.Name)
 	if err != nil {
 		return nil, err
 	}
 
-	names := make([]string, 0, len(all))
-	for i := range all {
-		names = append(names, all[i].LoginName())
+	names := make([]string, 0, len(logins))
+	for i := range logins {
+		names = append(names, logins[i].LoginName())
 	}
 
-	if name == "" && len(all) == 1 {
-		return &all[0], nil
+	if name == "" && len(logins) == 1 {
+		return &logins[0], nil
 	}
 
-	if l := cmp.Or(LoginNamed(all, name), firstLogin(all, func(l v1alpha1.SQLServerLogin) bool {
-		return l.Name == name
-	})); name != "" && l != nil {
-		return l, nil
+	if name != "" {
+		if login := LoginNamed(logins, name); login != nil {
+			return login, nil
+		}
+
+		hasObjectName := func(login v1alpha1.SQLServerLogin) bool { return login.Name == name }
+		if login := firstLogin(logins, hasObjectName); login != nil {
+			return login, nil
+		}
 	}
 
-	const access = " --database DATABASE --role ROLE"
+	const accessFlags = " --database DATABASE --role ROLE"
 	switch {
-	case name != "" && len(all) > 0:
+	case name != "" && len(logins) > 0:
 		return nil, exit.Errorf(exit.NotFound, "logins: "+strings.Join(names, ", "), "%s has no declared login %s",
-			c.Name, name)
+			call.Name, name)
 	case name != "":
-		return nil, exit.Errorf(exit.NotFound, c.Command("login add", c.Name, name)+access,
-			"%s has no declared login %s", c.Name, name)
-	case len(all) == 0:
-		return nil, exit.Errorf(exit.NotFound, c.Command("login add", c.Name, "LOGIN")+access,
-			"%s has no declared login for applications", c.Name)
+		return nil, exit.Errorf(exit.NotFound, call.Command("login add", call.Name, name)+accessFlags,
+			"%s has no declared login %s", call.Name, name)
+	case len(logins) == 0:
+		return nil, exit.Errorf(exit.NotFound, call.Command("login add", call.Name, "LOGIN")+accessFlags,
+			"%s has no declared login for applications", call.Name)
 	}
 
 	return nil, exit.Errorf(exit.Usage, "logins: "+strings.Join(names, ", "),
-		"%s has %d logins: choose one with --login", c.Name, len(all))
+		"%s has %d logins: choose one with --login", call.Name, len(logins))
 }
 
 // inProgressReasons lists the reasons for which a login is not ready yet but needs no action from the user.

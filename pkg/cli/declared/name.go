@@ -15,25 +15,30 @@ import (
 // NewName returns the object name and the spec.name for a name that is not declared yet, as [change.ObjectName] does.
 // If another object in the namespace has that name, it appends a checksum of the server and the name. all must be an
 // empty list of the kind.
-func NewName(ctx context.Context, c *change.Call, all client.ObjectList, name string) (object, own string, err error) {
-	if err := change.ListObjects(ctx, c.Client, c.Namespace, "objects", all); err != nil {
+func NewName(
+	ctx context.Context,
+	call *change.Call,
+	all client.ObjectList,
+	name string,
+) (objectName, specName string, err error) {
+	if err := change.ListObjects(ctx, call.Client, call.Namespace, "objects", all); err != nil {
 		return "", "", err
 	}
 
-	object, own = change.ObjectName(name)
+	objectName, specName = change.ObjectName(name)
 
 	taken := false
-	err = meta.EachListItem(all, func(x runtime.Object) error {
-		o, ok := x.(client.Object)
-		taken = taken || (ok && o.GetName() == object)
+	err = meta.EachListItem(all, func(item runtime.Object) error {
+		o, ok := item.(client.Object)
+		taken = taken || (ok && o.GetName() == objectName)
 
 		return nil
 	})
 	if !taken {
-		return object, own, err
+		return objectName, specName, err
 	}
 
-	sum := sha256.Sum256([]byte(c.Name + "/" + name))
+	sum := sha256.Sum256([]byte(call.Name + "/" + name))
 
-	return object + "-" + hex.EncodeToString(sum[:4]), name, err
+	return objectName + "-" + hex.EncodeToString(sum[:4]), name, err
 }
