@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// Args turns a call as kubectl_complete-mssql into cobra's completion call, so
-// that a link of that name is the whole installation of completion.
+// Args returns the arguments for cobra. If the program was started as kubectl_complete-mssql, it turns them into a
+// completion request, so that a link of that name is all that completion needs.
 func Args(argv []string) []string {
 	if len(argv) == 0 {
 		return nil
@@ -30,7 +30,7 @@ func Args(argv []string) []string {
 	return argv[1:]
 }
 
-// Execute runs the tree, prints an error with its hint, and gives the exit code.
+// Execute runs the command that args name, prints any error with its hints, and returns the exit code.
 func Execute(ctx context.Context, root *cobra.Command, s *iostreams.IOStreams, args []string) exit.Code {
 	root.SetArgs(args)
 
@@ -62,20 +62,22 @@ func Execute(ctx context.Context, root *cobra.Command, s *iostreams.IOStreams, a
 	return code
 }
 
-// hintOf says what to do next: what the verb says, or for an API server that does not
-// answer how to find out which one was asked.
+// hintOf returns what the user can do about err: the hint that the command has attached, or advice for a failed
+// connection to the API server, or "".
 func hintOf(err error) string {
-	var e *exit.Error
+	var exitErr *exit.Error
+	var requestErr *url.Error
+	var connectionErr *net.OpError
 
-	var unanswered *url.Error
-	var broken *net.OpError
 	switch {
-	case errors.As(err, &e):
-		return e.Hint
-	case errors.As(err, &unanswered) && !errors.Is(err, context.Canceled):
+	case errors.As(err, &exitErr):
+		return exitErr.Hint
+	case errors.Is(err, context.Canceled):
+		return ""
+	case errors.As(err, &requestErr):
 		return "the API server does not respond: check --kubeconfig and --context; " +
 			"`kubectl cluster-info` must work with the same flags"
-	case (errors.As(err, &broken) || errors.Is(err, io.ErrUnexpectedEOF)) && !errors.Is(err, context.Canceled):
+	case errors.As(err, &connectionErr) || errors.Is(err, io.ErrUnexpectedEOF):
 		return "the connection to the API server broke in the middle of its answer: run the command again"
 	}
 

@@ -1,4 +1,5 @@
-// Package cli is the plugin: the root of its verbs, which are the packages below cmd.
+// Package cli is the kubectl plugin. NewRoot assembles its verbs, which are the packages below cmd, and
+// Execute runs one.
 package cli
 
 import (
@@ -64,12 +65,12 @@ const (
 	groupShell    = "shell"
 )
 
-// NewRoot builds the command tree. argv0 decides how we call ourselves: kubectl
-// starts plugins as kubectl-mssql, and people type `kubectl mssql`.
+// NewRoot builds the command tree. argv0 decides the name in help texts and hints, because kubectl starts the plugin as
+// kubectl-mssql while people type `kubectl mssql`.
 func NewRoot(argv0 string, s *iostreams.IOStreams) *cobra.Command {
 	name := DisplayName(argv0)
-	flags := genericclioptions.NewConfigFlags(true)
-	f := factory.New(flags, name)
+	kubeconfigFlags := genericclioptions.NewConfigFlags(true)
+	f := factory.New(kubeconfigFlags, name)
 
 	root := &cobra.Command{
 		Use:   "kubectl-mssql",
@@ -83,60 +84,39 @@ Every verb works in the namespace of the current context unless you set -n.`,
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: name},
 		SilenceUsage:  true,
 		SilenceErrors: true,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return nil
-			}
-
-			hint := arguments.DidYouMean(cmd, args[0]) + "%s --help lists the verbs"
-			if args[0] == "connect" { // three things that people may mean by it
-				hint = "%[1]s sql NAME for a session, %[1]s port-forward NAME for a local port, " +
-					"%[1]s connection-string NAME for an application"
-			}
-
-			return exit.Errorf(exit.Usage, fmt.Sprintf(hint, name), "unknown verb %q", args[0])
-		},
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		Args:          rejectUnknownVerb(name),
+		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
+
 	s.EscapeOutput()
 	root.SetIn(s.In)
 	root.SetOut(s.Out)
 	root.SetErr(s.ErrOut)
-	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		if e, ok := errors.AsType[*pflag.ValueRequiredError](err); ok && e.GetSpecifiedName() == "dry-run" {
-			return exit.With(exit.Usage, "use --dry-run=client or --dry-run=server", err)
-		}
+	root.SetFlagErrorFunc(explainFlagError)
 
-		if e, ok := errors.AsType[*pflag.InvalidValueError](err); ok && e.GetFlag().Name == "dry-run" {
-			return exit.Errorf(exit.Usage, "use --dry-run alone", "--dry-run of %s takes no value", cmd.CommandPath())
-		}
-
-		return exit.With(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()), err)
-	})
 	color := string(s.Color)
-	shared := pflag.NewFlagSet("options", pflag.ContinueOnError)
-	flags.AddFlags(shared)
-	shared.StringVar(&color, "color", color, "Use color: auto, always or never")
-	shared.BoolVar(&s.ASCII, "ascii", s.ASCII, "Print only ASCII characters")
-	plugin := func(cmd *cobra.Command, group string) *cobra.Command {
+	sharedFlags := pflag.NewFlagSet("options", pflag.ContinueOnError)
+	kubeconfigFlags.AddFlags(sharedFlags)
+	sharedFlags.StringVar(&color, "color", color, "Use color: auto, always or never")
+	sharedFlags.BoolVar(&s.ASCII, "ascii", s.ASCII, "Print only ASCII characters")
+
+	// pluginVerb puts a verb into a group of the help text, and gives it the shared flags and the checks before a run.
+	pluginVerb := func(cmd *cobra.Command, group string) *cobra.Command {
 		cmd.GroupID = group
-		// The kubeconfig flags hang on the plugin's verbs only: the operator and the
+
+		// Only the plugin's verbs get the kubeconfig flags, because the operator and the
 		// instance manager must not inherit --context.
-		cmd.PersistentFlags().AddFlagSet(shared)
-		before := cmd.PersistentPreRunE
+		cmd.PersistentFlags().AddFlagSet(sharedFlags)
+		ownPreRun := cmd.PersistentPreRunE
 		cmd.PersistentPreRunE = func(c *cobra.Command, args []string) error {
 			discardControllerRuntimeLogs(s)
 
-			switch m := iostreams.ColorMode(color); m {
-			case iostreams.ColorAuto, iostreams.ColorAlways, iostreams.ColorNever:
-				s.Color = m
-			default:
-				return exit.Errorf(exit.Usage, "use auto, always or never",
-					"--color must be auto, always or never, got %q", color)
+			if err := setColorMode(s, color); err != nil {
+				return err
 			}
 
-			if before != nil {
-				if err := before(c, args); err != nil {
+			if ownPreRun != nil {
+				if err := ownPreRun(c, args); err != nil {
 					return err
 				}
 			}
@@ -150,6 +130,7 @@ Every verb works in the namespace of the current context unless you set -n.`,
 
 		return cmd
 	}
+
 	root.AddGroup(
 		&cobra.Group{ID: groupOperator, Title: "Operator:"},
 		&cobra.Group{ID: groupCreate, Title: "Create:"},
@@ -160,72 +141,119 @@ Every verb works in the namespace of the current context unless you set -n.`,
 		&cobra.Group{ID: groupData, Title: "Data:"},
 		&cobra.Group{ID: groupShell, Title: "Shell:"},
 	)
+
 	root.AddCommand(
-		plugin(install.New(f, s), groupOperator),
-		plugin(upgrade.New(f, s), groupOperator),
-		plugin(uninstall.New(f, s), groupOperator),
-		plugin(check.New(f, s), groupOperator),
-		plugin(version.New(f, s), groupOperator),
-		plugin(create.New(f, s), groupCreate),
-		plugin(status.New(f, s), groupInspect),
-		plugin(status.NewList(f, s), groupInspect),
-		plugin(dashboard.New(f, s), groupInspect),
-		plugin(history.New(f, s), groupInspect),
-		plugin(events.New(f, s), groupInspect),
-		plugin(logs.New(f, s), groupInspect),
-		plugin(report.New(f, s), groupInspect),
-		plugin(explain.New(name, s), groupInspect),
-		plugin(sql.New(f, s), groupData),
-		plugin(database.New(f, s), groupData),
-		plugin(restore.New(f, s), groupData),
-		plugin(login.New(f, s), groupData),
-		plugin(backup.New(f, s), groupData),
-		plugin(connectionstring.New(f, s), groupData),
-		plugin(portforward.New(f, s), groupData),
-		plugin(failover.New(f, s), groupFailover),
-		plugin(cutover.New(f, s), groupFailover),
-		plugin(cutover.NewReopen(f, s), groupFailover),
-		plugin(restart.New(f, s), groupFailover),
-		plugin(cancel.New(f, s), groupFailover),
-		plugin(fence.New(f, s), groupFence),
-		plugin(pause.New(f, s), groupFence),
-		plugin(pause.NewResume(f, s), groupFence),
-		plugin(pause.NewMaintenance(f, s), groupFence), // hidden: the names of 0.1.0
-		plugin(resize.New(f, s), groupChange),
-		plugin(scale.New(f, s), groupChange),
-		plugin(reinit.New(f, s), groupChange),
-		plugin(rotate.New(f, s), groupChange),
+		pluginVerb(install.New(f, s), groupOperator),
+		pluginVerb(upgrade.New(f, s), groupOperator),
+		pluginVerb(uninstall.New(f, s), groupOperator),
+		pluginVerb(check.New(f, s), groupOperator),
+		pluginVerb(version.New(f, s), groupOperator),
+		pluginVerb(create.New(f, s), groupCreate),
+		pluginVerb(status.New(f, s), groupInspect),
+		pluginVerb(status.NewList(f, s), groupInspect),
+		pluginVerb(dashboard.New(f, s), groupInspect),
+		pluginVerb(history.New(f, s), groupInspect),
+		pluginVerb(events.New(f, s), groupInspect),
+		pluginVerb(logs.New(f, s), groupInspect),
+		pluginVerb(report.New(f, s), groupInspect),
+		pluginVerb(explain.New(name, s), groupInspect),
+		pluginVerb(sql.New(f, s), groupData),
+		pluginVerb(database.New(f, s), groupData),
+		pluginVerb(restore.New(f, s), groupData),
+		pluginVerb(login.New(f, s), groupData),
+		pluginVerb(backup.New(f, s), groupData),
+		pluginVerb(connectionstring.New(f, s), groupData),
+		pluginVerb(portforward.New(f, s), groupData),
+		pluginVerb(failover.New(f, s), groupFailover),
+		pluginVerb(cutover.New(f, s), groupFailover),
+		pluginVerb(cutover.NewReopen(f, s), groupFailover),
+		pluginVerb(restart.New(f, s), groupFailover),
+		pluginVerb(cancel.New(f, s), groupFailover),
+		pluginVerb(fence.New(f, s), groupFence),
+		pluginVerb(pause.New(f, s), groupFence),
+		pluginVerb(pause.NewResume(f, s), groupFence),
+		pluginVerb(pause.NewMaintenance(f, s), groupFence), // This hidden verb keeps the names of release 0.1.0.
+		pluginVerb(resize.New(f, s), groupChange),
+		pluginVerb(scale.New(f, s), groupChange),
+		pluginVerb(reinit.New(f, s), groupChange),
+		pluginVerb(rotate.New(f, s), groupChange),
 	)
+
 	shell := completion.New(argv0, filepath.SplitList(os.Getenv("PATH")), name, s)
 	shell.GroupID = groupShell
 	root.AddCommand(shell)
-	complete.Tree(root, f, flags)
+	complete.Tree(root, f, kubeconfigFlags)
 	root.SetHelpCommandGroupID(groupShell)
-	help.AddTo(root, s, shared)
+	help.AddTo(root, s, sharedFlags)
 	markArgumentErrorsAsUsage(root)
 
 	return root
 }
 
-// sendsRequests tells whether a verb sends orders to the operator, so that their versions
-// must fit. A dry run on the client's side needs no cluster and asks none.
+// rejectUnknownVerb returns the argument check of the root command, where any argument is a verb that does not exist.
+func rejectUnknownVerb(name string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		if len(args) == 0 {
+			return nil
+		}
+
+		hint := arguments.DidYouMean(cmd, args[0]) + "%s --help lists the verbs"
+		if args[0] == "connect" { // People may mean any of three verbs by it.
+			hint = "%[1]s sql NAME for a session, %[1]s port-forward NAME for a local port, " +
+				"%[1]s connection-string NAME for an application"
+		}
+
+		return exit.Errorf(exit.Usage, fmt.Sprintf(hint, name), "unknown verb %q", args[0])
+	}
+}
+
+// explainFlagError turns an error in the flags into a usage error with a hint. --dry-run gets its own hints, because it
+// takes a value in some commands and none in others.
+func explainFlagError(cmd *cobra.Command, err error) error {
+	if e, ok := errors.AsType[*pflag.ValueRequiredError](err); ok && e.GetSpecifiedName() == "dry-run" {
+		return exit.With(exit.Usage, "use --dry-run=client or --dry-run=server", err)
+	}
+
+	if e, ok := errors.AsType[*pflag.InvalidValueError](err); ok && e.GetFlag().Name == "dry-run" {
+		return exit.Errorf(exit.Usage, "use --dry-run alone", "--dry-run of %s takes no value", cmd.CommandPath())
+	}
+
+	return exit.With(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()), err)
+}
+
+// setColorMode checks the value of --color and applies it to the streams.
+func setColorMode(s *iostreams.IOStreams, color string) error {
+	switch mode := iostreams.ColorMode(color); mode {
+	case iostreams.ColorAuto, iostreams.ColorAlways, iostreams.ColorNever:
+		s.Color = mode
+	default:
+		return exit.Errorf(exit.Usage, "use auto, always or never",
+			"--color must be auto, always or never, got %q", color)
+	}
+
+	return nil
+}
+
+// sendsRequests reports whether a command sends requests to the operator, so that the versions of plugin and operator
+// must be compatible. A dry run does not count, because one on the client needs no cluster.
 func sendsRequests(group string, c *cobra.Command) bool {
 	switch group {
 	case groupOperator, groupInspect, groupData, groupShell:
 		return false
 	}
 
-	if c.Name() == "list" { // a list within a group of writing verbs
+	if c.Name() == "list" { // A list only reads, even below a verb that writes.
 		return false
 	}
 
-	dry := c.Flag("dry-run")
+	dryRun := c.Flag("dry-run")
+	isDryRun := dryRun != nil && dryRun.Value.String() != "" && dryRun.Value.String() != "false"
 
-	return c.Runnable() && (dry == nil || dry.Value.String() == "" || dry.Value.String() == "false")
+	return c.Runnable() && !isDryRun
 }
 
-// markArgumentErrorsAsUsage gives every verb's complaint about its arguments the exit code of
-// wrong usage and the way to the help.
+// markArgumentErrorsAsUsage wraps the argument check of cmd and of all its subcommands, so that an error without an
+// exit code becomes a usage error with a hint at --help.
 func markArgumentErrorsAsUsage(cmd *cobra.Command) {
 	if check := cmd.Args; check != nil {
 		cmd.Args = func(c *cobra.Command, args []string) error {
@@ -249,7 +277,8 @@ func markArgumentErrorsAsUsage(cmd *cobra.Command) {
 	}
 }
 
-// DisplayName is "kubectl mssql" when kubectl started us, else the file's own name.
+// DisplayName returns the name by which the user calls the program: "kubectl mssql" for a kubectl plugin,
+// or else the file name.
 func DisplayName(argv0 string) string {
 	base := strings.TrimSuffix(filepath.Base(argv0), ".exe")
 	if rest, ok := strings.CutPrefix(base, "kubectl-"); ok {

@@ -7,10 +7,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// discardControllerRuntimeLogs keeps controller-runtime off the terminal: without a logger it complains after 30
-// seconds, and the first one that is set stays, so that it is not set for the operator. It is
-// the whole process's, and is left alone where a verb runs within another one. klog, which
-// can be set again, is main's.
+// discardControllerRuntimeLogs keeps controller-runtime from writing to the terminal. Without a logger, that library
+// prints a complaint after 30 seconds.
+//
+// Its logger is global and can be set only once. So it is set here, for the plugin's verbs, and not for the operator,
+// nor for a verb that runs within another one. The logger of klog can be set again, so main sets it.
 func discardControllerRuntimeLogs(s *iostreams.IOStreams) {
 	if !s.Process {
 		return
