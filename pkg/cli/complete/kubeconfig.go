@@ -9,7 +9,7 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 )
 
-// kubeconfig is what the files hold.
+// kubeconfig is the merged content of the kubeconfig files.
 type kubeconfig struct{ raw clientcmdapi.Config }
 
 func readKubeconfig(flags *genericclioptions.ConfigFlags) (kubeconfig, error) {
@@ -17,19 +17,19 @@ func readKubeconfig(flags *genericclioptions.ConfigFlags) (kubeconfig, error) {
 		return kubeconfig{}, errors.New("there is no kubeconfig")
 	}
 
-	// The loader knows the overrides of the command line; the names stand in the files as they are.
+	// The loader applies --kubeconfig, and RawConfig returns the names as they are in the files.
 	raw, err := flags.ToRawKubeConfigLoader().RawConfig()
 
 	return kubeconfig{raw}, err
 }
 
-func (k kubeconfig) contexts() []string { return slices.Sorted(maps.Keys(k.raw.Contexts)) }
+func (k kubeconfig) contextNames() []string { return slices.Sorted(maps.Keys(k.raw.Contexts)) }
 
-func (k kubeconfig) clusters() []string { return slices.Sorted(maps.Keys(k.raw.Clusters)) }
+func (k kubeconfig) clusterNames() []string { return slices.Sorted(maps.Keys(k.raw.Clusters)) }
 
-func (k kubeconfig) users() []string { return slices.Sorted(maps.Keys(k.raw.AuthInfos)) }
+func (k kubeconfig) userNames() []string { return slices.Sorted(maps.Keys(k.raw.AuthInfos)) }
 
-func (k kubeconfig) namespaces() []string {
+func (k kubeconfig) contextNamespaces() []string {
 	seen := map[string]bool{}
 	for _, c := range k.raw.Contexts {
 		if c.Namespace != "" {

@@ -10,22 +10,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 )
 
-// loginsOf are the declared logins of a group or an instance.
-func loginsOf(ctx context.Context, f factory.Factory, name string) ([]cobra.Completion, error) {
+// listLogins returns the names of the declared logins of a group or an instance.
+func listLogins(ctx context.Context, f factory.Factory, name string) ([]cobra.Completion, error) {
 	if name == "" {
 		return nil, errors.New("type the name first")
 	}
 
-	c, ns, err := connect(f)
+	c, ns, err := clientAndNamespace(f)
 	if err != nil {
 		return nil, err
 	}
 
-	all, err := declared.Logins(ctx, c, ns, name)
-	out := make([]cobra.Completion, 0, len(all))
-	for i := range all {
-		out = append(out, all[i].LoginName())
+	logins, err := declared.Logins(ctx, c, ns, name)
+	names := make([]cobra.Completion, 0, len(logins))
+	for i := range logins {
+		names = append(names, logins[i].LoginName())
 	}
 
-	return out, err
+	return names, err
 }

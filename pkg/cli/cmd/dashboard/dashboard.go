@@ -1,4 +1,4 @@
-// Package dashboard is `kubectl mssql dashboard`: it serves the pages of pkg/cli/web on loopback.
+// Package dashboard implements `kubectl mssql dashboard`, which serves the pages of pkg/cli/web on loopback.
 package dashboard
 
 import (
@@ -22,24 +22,24 @@ import (
 // defaultPort is fixed, so that bookmarks keep working.
 const defaultPort = 14380
 
-// Factory also knows the context, which the commands on the pages name.
+// Factory is a factory.Factory that also knows the kubeconfig context, because the commands on the pages name it.
 type Factory interface {
 	factory.Factory
 	Pinned() (context string, p cmdline.Program)
 }
 
-// options of one call.
+// options holds the flags and the dependencies of one call.
 type options struct {
-	factory   Factory
-	streams   *iostreams.IOStreams
-	name      string
-	all, open bool
-	port      int
+	factory             Factory
+	streams             *iostreams.IOStreams
+	name                string
+	allNamespaces, open bool
+	port                int
 	// portChosen is true if the user has set --port, so that no other port will do.
 	portChosen bool
 }
 
-// New is the command.
+// New returns the dashboard command.
 func New(f Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &options{factory: f, streams: s}
 	cmd := &cobra.Command{
@@ -67,76 +67,79 @@ The address goes to standard output. Its token lets anyone on this machine see t
 
 			o.portChosen = cmd.Flags().Changed("port")
 
-			return o.run(cmd.Context())
+			return o.serveDashboard(cmd.Context())
 		},
 	}
-	cmd.Flags().BoolVarP(&o.all, "all-namespaces", "A", false, "Show the groups and instances of all namespaces")
+	cmd.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false,
+		"Show the groups and instances of all namespaces")
 	cmd.Flags().IntVar(&o.port, "port", defaultPort, "Listen on this port of 127.0.0.1; 0 for a free one")
 	cmd.Flags().BoolVar(&o.open, "open", true, "Open the address in the default browser")
 
 	return cmd
 }
 
-func (o *options) run(ctx context.Context) error {
+func (o *options) serveDashboard(ctx context.Context) error {
 	if o.port < 0 || o.port > 65535 {
 		return exit.Errorf(exit.Usage, "", "--port must be between 0 and 65535, got %d", o.port)
 	}
 
-	c, err := status.NewCollector(o.factory)
+	collector, err := status.NewCollector(o.factory)
 	if err != nil {
 		return err
 	}
 
-	if err := o.check(ctx, c); err != nil {
+	if err := o.checkFirstPage(ctx, collector); err != nil {
 		return err
 	}
 
-	l, err := o.listen(ctx)
+	listener, err := o.listenOnLoopback(ctx)
 	if err != nil {
 		return err
 	}
 
-	site := pages(c)
+	site := newSite(collector)
 	site.Context, site.Self = o.factory.Pinned()
-	if !o.all {
-		site.Namespace = c.Namespace
+	if !o.allNamespaces {
+		site.Namespace = collector.Namespace
 	}
 
-	server := web.NewServer(ctx, site, l.Addr().(*net.TCPAddr).Port)
-	path := web.Target{Namespace: c.Namespace, Name: o.name}.Path("")
+	server := web.NewServer(ctx, site, listener.Addr().(*net.TCPAddr).Port)
+	path := web.Target{Namespace: collector.Namespace, Name: o.name}.Path("")
 	fmt.Fprintf(o.streams.ErrOut, "%s the dashboard is at this address; Ctrl-C stops it\n",
 		o.streams.Mark(iostreams.MarkOK))
 	fmt.Fprintln(o.streams.Out, server.Address(path))
 
 	if o.open {
-		if err := browse(ctx, server.AddressOnce(path)); err != nil {
+		if err := openBrowser(ctx, server.AddressOnce(path)); err != nil {
 			fmt.Fprintf(o.streams.ErrOut, "%s cannot start a browser, so open the address manually: %v\n",
 				o.streams.Mark(iostreams.MarkWarn), err)
 		}
 	}
 
-	return server.Serve(l)
+	return server.Serve(listener)
 }
 
-// check fails in the terminal, with the errors of status, if the first page would have nothing to show.
-func (o *options) check(ctx context.Context, c *status.Collector) error {
+// checkFirstPage returns the error that status would report if the first page has nothing to show, so that the user
+// sees it in the terminal.
+func (o *options) checkFirstPage(ctx context.Context, c *status.Collector) error {
 	if o.name != "" {
 		return c.Exists(ctx, o.name)
 	}
 
-	return c.Listable(ctx, o.all)
+	return c.Listable(ctx, o.allNamespaces)
 }
 
-// listen takes a free port if the default one is in use, for example by the dashboard of another cluster.
-func (o *options) listen(ctx context.Context) (net.Listener, error) {
-	on := func(port int) (net.Listener, error) {
+// listenOnLoopback opens the port. If the default port is in use, for example by the dashboard of another
+// cluster, it takes a free one.
+func (o *options) listenOnLoopback(ctx context.Context) (net.Listener, error) {
+	listen := func(port int) (net.Listener, error) {
 		return (&net.ListenConfig{}).Listen(ctx, "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 	}
-	l, err := on(o.port)
+	listener, err := listen(o.port)
 	if err != nil && !o.portChosen {
 		fmt.Fprintf(o.streams.ErrOut, "%s port %d is not available, so the dashboard uses another one\n",
 			o.streams.Mark(iostreams.MarkWarn), o.port)
-		l, err = on(0)
+		listener, err = listen(0)
 	}
 
 	if err != nil {
@@ -144,5 +147,5 @@ func (o *options) listen(ctx context.Context) (net.Listener, error) {
 			fmt.Errorf("cannot open the local port: %w", err))
 	}
 
-	return l, nil
+	return listener, nil
 }

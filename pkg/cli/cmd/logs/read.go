@@ -20,41 +20,43 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// Pauses of a follower: before a log that ended is opened again, and between looks for
-// new pods.
+// With --follow, reopenDelay is the pause before a log that has ended is opened again, and findStreamsInterval is the
+// time between two searches for new pods.
 const (
-	reopenAfter = time.Second
-	findAgain   = 5 * time.Second
+	reopenDelay         = time.Second
+	findStreamsInterval = 5 * time.Second
 )
 
-// reader gives the lines of streams that pass the filters.
+// reader reads streams and filters their lines.
 type reader struct {
-	o         *Options
-	client    kubernetes.Interface
-	namespace string
-	replicas  []string
-	pattern   *regexp.Regexp
+	options      *Options
+	client       kubernetes.Interface
+	namespace    string
+	replicas     []string
+	errorPattern *regexp.Regexp
 }
 
-func (r *reader) options(s stream, follow bool, after time.Time) *corev1.PodLogOptions {
+// logOptions returns the request for a log. If after is set, the log resumes there, and --since and
+// --tail do not apply.
+func (r *reader) logOptions(s stream, follow bool, after time.Time) *corev1.PodLogOptions {
 	opts := &corev1.PodLogOptions{
 		Container:  s.container,
 		Follow:     follow,
 		Timestamps: true,
-		Previous:   r.o.Previous && !s.operator,
+		Previous:   r.options.Previous && !s.isOperator,
 	}
 	switch {
 	case !after.IsZero():
 		t := metav1.NewTime(after.Truncate(time.Second))
 		opts.SinceTime = &t
 	default:
-		if r.o.Since > 0 {
-			sec := int64(max(r.o.Since/time.Second, 1))
+		if r.options.Since > 0 {
+			sec := int64(max(r.options.Since/time.Second, 1))
 			opts.SinceSeconds = &sec
 		}
 
-		if r.o.Tail >= 0 {
-			tail := r.o.Tail
+		if r.options.Tail >= 0 {
+			tail := r.options.Tail
 			opts.TailLines = &tail
 		}
 	}
@@ -62,23 +64,26 @@ func (r *reader) options(s stream, follow bool, after time.Time) *corev1.PodLogO
 	return opts
 }
 
-// read gives every line after the instant until the log ends.
-func (r *reader) read(ctx context.Context, s stream, follow bool, after time.Time, each func(Line)) error {
-	body, err := r.client.CoreV1().Pods(s.namespace).GetLogs(s.pod, r.options(s, follow, after)).Stream(ctx)
+// readLines calls each for every line that passes the filters and is newer than after, until the log
+// ends. A zero after means all lines.
+func (r *reader) readLines(ctx context.Context, s stream, follow bool, after time.Time, each func(Line)) error {
+	body, err := r.client.CoreV1().Pods(s.namespace).GetLogs(s.pod, r.logOptions(s, follow, after)).Stream(ctx)
 	if err != nil {
 		return fmt.Errorf("%s: %w", s.source, err)
 	}
 
 	defer func() { _ = body.Close() }()
 
-	br := bufio.NewReaderSize(body, 64<<10)
-	var c classifier
+	buffered := bufio.NewReaderSize(body, 64<<10)
+	var levels classifier
 	for {
-		raw, err := br.ReadString('\n')
+		raw, err := buffered.ReadString('\n')
 		if raw != "" {
-			if l := c.classify(Parse(s.source, raw), r.pattern); r.keep(s, l, raw) &&
-				(after.IsZero() || l.At.After(after)) {
-				each(l)
+			line := levels.assignLevel(Parse(s.source, raw), r.errorPattern)
+
+			isNew := after.IsZero() || line.At.After(after)
+			if r.passesFilters(s, line, raw) && isNew {
+				each(line)
 			}
 		}
 
@@ -92,47 +97,66 @@ func (r *reader) read(ctx context.Context, s stream, follow bool, after time.Tim
 	}
 }
 
-func (r *reader) keep(s stream, l Line, raw string) bool {
+func (r *reader) passesFilters(s stream, l Line, raw string) bool {
 	switch {
-	case s.operator && !Concerns(raw, r.namespace, r.o.Name, r.replicas...):
+	case s.isOperator && !Concerns(raw, r.namespace, r.options.Name, r.replicas...):
 		return false
-	case r.o.ErrorLog && !l.Server:
+	case r.options.ErrorLog && !l.Server:
 		return false
 	}
 
-	return Keep(l, r.o.Level)
+	return Keep(l, r.options.Level)
 }
 
-// nothing tells an error that only means that there is no log yet, or none any more.
-func nothing(err error) bool { return apierrors.IsNotFound(err) || apierrors.IsBadRequest(err) }
+// isLogMissing reports whether err only means that a container has no log yet, or no longer has one.
+func isLogMissing(err error) bool { return apierrors.IsNotFound(err) || apierrors.IsBadRequest(err) }
 
-// once merges what is there in time order, and gives the time of each stream's newest
-// line. A stream that cannot be read costs one line.
-func (o *Options) once(ctx context.Context, r *reader, streams []stream, p *printer) (map[string]time.Time, error) {
-	all := make([][]Line, len(streams))
+// printExisting prints the existing lines of all streams in time order, and returns the time of the
+// newest line of each stream.
+func (o *Options) printExisting(
+	ctx context.Context,
+	logReader *reader,
+	streams []stream,
+	out *printer,
+) (map[string]time.Time, error) {
+	linesByStream := make([][]Line, len(streams))
 
 	errs := make([]error, len(streams))
 	var wg sync.WaitGroup
 	for i, s := range streams {
-		wg.Go(func() { errs[i] = r.read(ctx, s, false, time.Time{}, func(l Line) { all[i] = append(all[i], l) }) })
+		wg.Go(func() {
+			errs[i] = logReader.readLines(ctx, s, false, time.Time{}, func(l Line) {
+				linesByStream[i] = append(linesByStream[i], l)
+			})
+		})
 	}
 
 	wg.Wait()
 
 	newest := map[string]time.Time{}
 	for i, s := range streams {
-		if n := len(all[i]); n > 0 {
-			newest[s.key()] = all[i][n-1].At
+		if n := len(linesByStream[i]); n > 0 {
+			newest[s.uniqueKey()] = linesByStream[i][n-1].At
 		}
 	}
 
-	lines := slices.Concat(all...)
+	lines := slices.Concat(linesByStream...)
 	slices.SortStableFunc(lines, func(a, b Line) int { return a.At.Compare(b.At) })
 
 	for _, l := range lines {
-		p.print(l)
+		out.printLine(l)
 	}
 
+	if err := o.reportReadErrors(errs); err != nil {
+		return nil, err
+	}
+
+	return newest, nil
+}
+
+// reportReadErrors takes the result of each stream and prints a line for those that could not be read. It returns an
+// error only if all streams failed and --follow is off.
+func (o *Options) reportReadErrors(errs []error) error {
 	failed := 0
 	var forbidden error
 	for _, err := range errs {
@@ -146,32 +170,32 @@ func (o *Options) once(ctx context.Context, r *reader, streams []stream, p *prin
 			forbidden = err
 		}
 
-		if !nothing(err) || o.Previous {
+		if !isLogMissing(err) || o.Previous {
 			fmt.Fprintf(o.Streams.ErrOut, "Not available  %v\n", err)
 		}
 	}
 
 	switch {
-	case failed < len(streams) || o.Follow:
-		return newest, nil
+	case failed < len(errs) || o.Follow:
+		return nil
 	case forbidden != nil:
-		return nil, exit.With(exit.Forbidden, "ask an administrator for: get pods/log", forbidden)
+		return exit.With(exit.Forbidden, "ask an administrator for: get pods/log", forbidden)
 	}
 
-	return nil, exit.Errorf(exit.Unexpected, o.Factory.Program().Command("events", o.Name)+" may show why",
+	return exit.Errorf(exit.Unexpected, o.Factory.Program().Command("events", o.Name)+" may show why",
 		"no logs available")
 }
 
-// follow prints what is there in time order, then everything new: of these containers, of
-// their next runs, and of pods that come later.
-func (o *Options) follow(
+// followStreams prints the existing lines in time order, and then new lines as they arrive: from these containers, from
+// their later runs, and from pods that appear later.
+func (o *Options) followStreams(
 	ctx context.Context,
-	r *reader,
+	logReader *reader,
 	streams []stream,
-	p *printer,
+	out *printer,
 	find func(context.Context) ([]stream, error),
 ) error {
-	newest, err := o.once(ctx, r, streams, p)
+	newest, err := o.printExisting(ctx, logReader, streams, out)
 	if err != nil {
 		return err
 	}
@@ -181,16 +205,16 @@ func (o *Options) follow(
 	running := map[string]context.CancelFunc{}
 
 	start := func(s stream) {
-		after := newest[s.key()]
-		sctx, cancel := context.WithCancel(ctx)
-		running[s.key()] = cancel
-		wg.Go(func() { o.tail(sctx, r, s, after, p) })
+		after := newest[s.uniqueKey()]
+		streamCtx, cancel := context.WithCancel(ctx)
+		running[s.uniqueKey()] = cancel
+		wg.Go(func() { o.followStream(streamCtx, logReader, s, after, out) })
 	}
 	for _, s := range streams {
 		start(s)
 	}
 
-	ticker := o.Factory.Clock().NewTicker(findAgain)
+	ticker := o.Factory.Clock().NewTicker(findStreamsInterval)
 	defer ticker.Stop()
 
 	for {
@@ -200,26 +224,26 @@ func (o *Options) follow(
 				cancel()
 			}
 
-			return nil // Ctrl-C is how a person ends it
+			return nil // Ctrl-C is the normal way to stop.
 		case <-ticker.C():
 		}
 
-		again, err := find(ctx)
+		current, err := find(ctx)
 		if err != nil {
-			continue // the streams go on as they are
+			continue // Keep following the known streams.
 		}
 
-		now := map[string]bool{}
-		for _, s := range again {
-			now[s.key()] = true
-			if running[s.key()] == nil {
-				newest[s.key()] = time.Unix(0, 1) // of a pod that came later every line is new
+		stillExists := map[string]bool{}
+		for _, s := range current {
+			stillExists[s.uniqueKey()] = true
+			if running[s.uniqueKey()] == nil {
+				newest[s.uniqueKey()] = time.Unix(0, 1) // Every line of a new pod is new, regardless of --tail.
 				start(s)
 			}
 		}
 
 		for key, cancel := range running {
-			if !now[key] {
+			if !stillExists[key] {
 				cancel()
 				delete(running, key)
 			}
@@ -227,79 +251,81 @@ func (o *Options) follow(
 	}
 }
 
-// tail follows one container through its runs.
-func (o *Options) tail(ctx context.Context, r *reader, s stream, after time.Time, p *printer) {
-	told := ""
+// followStream prints the new lines of one container, and reopens its log whenever it ends, for example after a
+// restart. It does not repeat an error.
+func (o *Options) followStream(ctx context.Context, logReader *reader, s stream, after time.Time, out *printer) {
+	lastError := ""
 	for {
-		err := r.read(ctx, s, true, after, func(l Line) {
-			if l.At.After(after) {
-				after = l.At
+		err := logReader.readLines(ctx, s, true, after, func(line Line) {
+			if line.At.After(after) {
+				after = line.At
 			}
 
-			p.print(l)
+			out.printLine(line)
 		})
 		if ctx.Err() != nil {
 			return
 		}
 
-		if err != nil && !nothing(err) && err.Error() != told {
-			told = err.Error()
+		if err != nil && !isLogMissing(err) && err.Error() != lastError {
+			lastError = err.Error()
 			fmt.Fprintf(o.Streams.ErrOut, "Not available  %v\n", err)
 		}
 
 		select {
 		case <-ctx.Done():
 			return
-		case <-o.Factory.Clock().After(reopenAfter):
+		case <-o.Factory.Clock().After(reopenDelay):
 		}
 	}
 }
 
-// printer writes whole lines, one at a time, each source in its own colour.
+// printer writes whole lines, one at a time, with a color for each source.
 type printer struct {
-	mu     sync.Mutex
-	o      *Options
-	width  int
-	colors map[string]iostreams.Style
+	mu          sync.Mutex
+	options     *Options
+	sourceWidth int
+	colors      map[string]iostreams.Style
 }
 
 func newPrinter(o *Options, streams []stream) *printer {
-	p := &printer{o: o, colors: map[string]iostreams.Style{}}
+	p := &printer{options: o, colors: map[string]iostreams.Style{}}
 	for _, s := range streams {
-		p.width = max(p.width, len(s.source))
-		p.color(s.source)
+		p.sourceWidth = max(p.sourceWidth, len(s.source))
+		p.colorOf(s.source)
 	}
 
 	return p
 }
 
-func (p *printer) print(l Line) {
+func (p *printer) printLine(line Line) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	on := p.o.Streams.ColorOut()
+	useColor := p.options.Streams.ColorOut()
 
-	stamp := ""
-	text := iostreams.EscapeLine(l.Text)
-	if p.o.Timestamps && !l.At.IsZero() {
-		stamp = iostreams.Paint(on, iostreams.StyleDim, l.At.UTC().Format("2006-01-02T15:04:05.000Z")) + "  "
-		if l.Server {
+	timestamp := ""
+	text := iostreams.EscapeLine(line.Text)
+	if p.options.Timestamps && !line.At.IsZero() {
+		timestamp = iostreams.Paint(useColor, iostreams.StyleDim, line.At.UTC().Format("2006-01-02T15:04:05.000Z")) +
+			"  "
+		if line.Server {
 			text = withoutTime(text)
 		}
 	}
 
-	switch severity(l.Level) {
-	case 3:
-		text = iostreams.Paint(on, iostreams.StyleRed, text)
-	case 2:
-		text = iostreams.Paint(on, iostreams.StyleYellow, text)
+	switch severityRank(line.Level) {
+	case rankError:
+		text = iostreams.Paint(useColor, iostreams.StyleRed, text)
+	case rankWarning:
+		text = iostreams.Paint(useColor, iostreams.StyleYellow, text)
 	}
 
-	fmt.Fprintf(p.o.Streams.Out, "%s%s  %s\n", stamp,
-		iostreams.Paint(on, p.color(l.Source), fmt.Sprintf("%-*s", p.width, l.Source)), text)
+	fmt.Fprintf(p.options.Streams.Out, "%s%s  %s\n", timestamp,
+		iostreams.Paint(useColor, p.colorOf(line.Source), fmt.Sprintf("%-*s", p.sourceWidth, line.Source)), text)
 }
 
-// color of a source: the first ones have five different ones; the operator is not coloured.
-func (p *printer) color(source string) iostreams.Style {
+// colorOf returns the style of a source. Sources get the five colors in turn; the operator is bold instead.
+func (p *printer) colorOf(source string) iostreams.Style {
 	if source == "operator" {
 		return iostreams.StyleBold
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -20,18 +21,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// facts are what the summary is made of.
+// facts holds the objects that several parts of the report and its summary need. At most one of group and
+// instance is set.
 type facts struct {
 	group     *v1alpha1.SQLServerAvailabilityGroup
 	instance  *v1alpha1.SQLServerInstance
 	pods      []corev1.Pod
 	operators []installation.Installation
-	// declared databases and logins, as KIND/NAME.
+	// declared lists the declared databases and logins, as KIND/NAME.
 	declared []string
 }
 
-// replicas are the names of the pods that the resource wants.
-func (f *facts) replicas() []string {
+// replicaNames returns the names of the pods that the resource asks for. If the resource could not be read, it returns
+// the names of the existing pods.
+func (f *facts) replicaNames() []string {
 	switch {
 	case f.group != nil:
 		return f.group.ReplicaNames()
@@ -47,7 +50,8 @@ func (f *facts) replicas() []string {
 	return names
 }
 
-func (f *facts) spec() *v1alpha1.ServerSpec {
+// serverSpec returns the spec of the group or instance, or nil if it could not be read.
+func (f *facts) serverSpec() *v1alpha1.ServerSpec {
 	switch {
 	case f.group != nil:
 		return &f.group.Spec.ServerSpec
@@ -58,9 +62,9 @@ func (f *facts) spec() *v1alpha1.ServerSpec {
 	return nil
 }
 
-// gather reads everything. It fails only when there is nothing of that name.
-func (g *gatherer) gather(ctx context.Context) error {
-	if err := g.resource(ctx); err != nil {
+// gatherAll fills the archive. It fails only if readResource does; every other failure becomes a line in errors.txt.
+func (g *gatherer) gatherAll(ctx context.Context) error {
+	if err := g.readResource(ctx); err != nil {
 		return err
 	}
 
@@ -72,44 +76,45 @@ func (g *gatherer) gather(ctx context.Context) error {
 	g.facts.operators = slices.DeleteFunc(operators, func(i installation.Installation) bool {
 		return !i.Watches(g.namespace)
 	})
-	// Secrets first: what they hold must be known before any text goes in.
-	g.secrets(ctx)
+
+	// The redactor must know the values of the Secrets before any text is added.
+	g.learnSecrets(ctx)
 
 	var pods corev1.PodList
-	if err := g.client.List(ctx, &pods, client.InNamespace(g.namespace), g.labels()); err != nil {
+	if err := g.client.List(ctx, &pods, client.InNamespace(g.namespace), g.ownedLabels()); err != nil {
 		g.archive.Fail("pods", err)
 	}
 
 	g.facts.pods = pods.Items
-	g.declared(ctx)
-	g.parts(ctx)
+	g.addDeclaredObjects(ctx)
+	g.gatherParts(ctx)
 
 	return nil
 }
 
-// grace is how long a part may go on after the time is up.
-const grace = 5 * time.Second
+// partGracePeriod is how long gatherParts still waits for a part after the timeout of the report.
+const partGracePeriod = 5 * time.Second
 
-// parts runs all parts side by side. One that does not heed the end of its time is left
-// behind: a report with a gap is worth more than none.
-func (g *gatherer) parts(ctx context.Context) {
-	all := []struct {
+// gatherParts gathers all parts of the report concurrently. It abandons a part that ignores the timeout, because a
+// report with a gap is better than none.
+func (g *gatherer) gatherParts(ctx context.Context) {
+	parts := []struct {
 		name string
 		run  func(context.Context)
 	}{
-		{name: "objects", run: g.objects},
-		{name: "cluster", run: g.cluster},
-		{name: "events", run: g.events},
-		{name: "logs", run: g.logs},
-		{name: "operator", run: g.operator},
-		{name: "instance managers", run: g.managers},
-		{name: "servers", run: g.servers},
-		{name: "status and checks", run: g.overview},
+		{name: "objects", run: g.addResources},
+		{name: "cluster", run: g.addClusterInfo},
+		{name: "events", run: g.addResourceEvents},
+		{name: "logs", run: g.addServerLogs},
+		{name: "operator", run: g.addOperators},
+		{name: "instance managers", run: g.addManagerReports},
+		{name: "servers", run: g.addServerState},
+		{name: "status and checks", run: g.addStatusAndChecks},
 	}
 
-	finished := make(chan int, len(all))
+	finished := make(chan int, len(parts))
 	running := map[int]string{}
-	for i, part := range all {
+	for i, part := range parts {
 		running[i] = part.name
 		go func() {
 			part.run(ctx)
@@ -117,16 +122,16 @@ func (g *gatherer) parts(ctx context.Context) {
 		}()
 	}
 
-	var late <-chan time.Time
-	ended := ctx.Done()
+	var gracePeriodOver <-chan time.Time
+	timedOut := ctx.Done()
 	for len(running) > 0 {
 		select {
 		case i := <-finished:
 			delete(running, i)
-		case <-ended:
-			ended = nil
-			late = g.o.Factory.Clock().After(grace)
-		case <-late:
+		case <-timedOut:
+			timedOut = nil // A closed channel would be selected again and again.
+			gracePeriodOver = g.options.Factory.Clock().After(partGracePeriod)
+		case <-gracePeriodOver:
 			for _, name := range running {
 				g.archive.Fail(name, errors.New("not finished when the time was up"))
 			}
@@ -136,9 +141,10 @@ func (g *gatherer) parts(ctx context.Context) {
 	}
 }
 
-// resource reads the group or instance.
-func (g *gatherer) resource(ctx context.Context) error {
-	key := client.ObjectKey{Namespace: g.namespace, Name: g.o.Name}
+// readResource reads the group or instance into g.facts. It fails if neither exists or the API server fails. A missing
+// permission is only recorded, because the rest of the report is still useful.
+func (g *gatherer) readResource(ctx context.Context) error {
+	key := client.ObjectKey{Namespace: g.namespace, Name: g.options.Name}
 
 	var group v1alpha1.SQLServerAvailabilityGroup
 	groupErr := g.client.Get(ctx, key, &group)
@@ -155,17 +161,18 @@ func (g *gatherer) resource(ctx context.Context) error {
 	}
 
 	if manifests.NoSuchKind(groupErr) && manifests.NoSuchKind(instanceErr) {
-		return exit.Errorf(exit.NotFound, g.o.Factory.Program().Command("status")+" lists all groups and instances",
-			"there is no availability group or instance %s in namespace %s", g.o.Name, g.namespace)
+		return exit.Errorf(exit.NotFound,
+			g.options.Factory.Program().Command("status")+" lists all groups and instances",
+			"there is no availability group or instance %s in namespace %s", g.options.Name, g.namespace)
 	}
 
 	if ctx.Err() != nil {
-		return fmt.Errorf("read %s: %w", g.o.Name, errors.Join(groupErr, instanceErr))
+		return fmt.Errorf("read %s: %w", g.options.Name, errors.Join(groupErr, instanceErr))
 	}
 
 	for _, err := range []error{groupErr, instanceErr} {
 		if !apierrors.IsForbidden(err) && !apierrors.IsNotFound(err) {
-			return fmt.Errorf("read %s: %w", g.o.Name, err)
+			return fmt.Errorf("read %s: %w", g.options.Name, err)
 		}
 
 		if apierrors.IsForbidden(err) {
@@ -176,68 +183,72 @@ func (g *gatherer) resource(ctx context.Context) error {
 	return nil
 }
 
-func (g *gatherer) labels() client.MatchingLabels {
-	return client.MatchingLabels{v1alpha1.LabelInstance: g.o.Name, v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}
+// ownedLabels selects the objects that the operator has created for the group or instance.
+func (g *gatherer) ownedLabels() client.MatchingLabels {
+	return client.MatchingLabels{v1alpha1.LabelInstance: g.options.Name, v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}
 }
 
-// largestSecret value that is looked for in texts; larger ones are archives of other tools.
-const largestSecret = 64 << 10
+// maxSecretBytes is the size of the largest Secret value that is searched for in texts. Larger values are
+// archives of other tools.
+const maxSecretBytes = 64 << 10
 
-// secrets teaches the redactor what Secrets hold, and notes which there are, with the
-// names and sizes of their keys. Their contents go nowhere.
-func (g *gatherer) secrets(ctx context.Context) {
+// learnSecrets gives the values of all Secrets in the namespaces of the resource and of its operators to the redactor.
+// For the Secrets of the resource, it adds the names and sizes of their keys to the archive, but never their contents.
+func (g *gatherer) learnSecrets(ctx context.Context) {
 	namespaces := []string{g.namespace}
-	for _, i := range g.facts.operators {
-		if !slices.Contains(namespaces, i.Namespace) {
-			namespaces = append(namespaces, i.Namespace)
+	for _, operator := range g.facts.operators {
+		if !slices.Contains(namespaces, operator.Namespace) {
+			namespaces = append(namespaces, operator.Namespace)
 		}
 	}
 
-	var b strings.Builder
-	for _, ns := range namespaces {
-		var list corev1.SecretList
-		if err := g.client.List(ctx, &list, client.InNamespace(ns)); err != nil {
-			g.archive.Fail("Secrets of namespace "+ns+" (their values are removed only where they look like secrets)",
-				err)
+	var listing strings.Builder
+	for _, namespace := range namespaces {
+		var secrets corev1.SecretList
+		if err := g.client.List(ctx, &secrets, client.InNamespace(namespace)); err != nil {
+			what := "Secrets of namespace " + namespace +
+				" (their values are removed only where they look like secrets)"
+			g.archive.Fail(what, err)
 
 			continue
 		}
 
-		for i := range list.Items {
-			s := &list.Items[i]
-			for key, value := range s.Data {
-				if !g.dull(key, value) {
-					g.archive.redact.Learn(value)
+		for i := range secrets.Items {
+			secret := &secrets.Items[i]
+			for key, value := range secret.Data {
+				if !g.isNonSecretValue(key, value) {
+					g.archive.redactor.Learn(value)
 				}
 			}
 
-			g.archive.redact.LearnStoreKeys(s.Data[backup.CredentialsFile])
+			g.archive.redactor.LearnStoreKeys(secret.Data[backup.CredentialsFile])
 
-			if ns == g.namespace && (s.Labels[v1alpha1.LabelInstance] == g.o.Name || g.refersTo(s.Name)) {
-				fmt.Fprintf(&b, "%s (%s)\n", s.Name, s.Type)
-
-				keys := make([]string, 0, len(s.Data))
-				for k := range s.Data {
-					keys = append(keys, k)
-				}
-
-				slices.Sort(keys)
-
-				for _, k := range keys {
-					fmt.Fprintf(&b, "  %s  %d bytes\n", k, len(s.Data[k]))
-				}
+			hasResourceLabel := secret.Labels[v1alpha1.LabelInstance] == g.options.Name
+			if namespace == g.namespace && (hasResourceLabel || g.specRefersToSecret(secret.Name)) {
+				writeSecretKeys(&listing, secret)
 			}
 		}
 	}
 
-	if b.Len() > 0 {
-		g.archive.Add("resources/secrets.txt", "names and sizes of Secrets; never their contents", []byte(b.String()))
+	if listing.Len() > 0 {
+		g.archive.Add("resources/secrets.txt", "names and sizes of Secrets; never their contents",
+			[]byte(listing.String()))
 	}
 }
 
-// dull values are no secret and stand in every text: names of users, namespaces, hosts.
-func (g *gatherer) dull(key string, value []byte) bool {
-	if len(value) > largestSecret || string(value) == g.o.Name || string(value) == g.namespace {
+// writeSecretKeys writes the name and type of a Secret, and the name and size of each of its keys.
+func writeSecretKeys(b *strings.Builder, secret *corev1.Secret) {
+	fmt.Fprintf(b, "%s (%s)\n", secret.Name, secret.Type)
+
+	for _, key := range slices.Sorted(maps.Keys(secret.Data)) {
+		fmt.Fprintf(b, "  %s  %d bytes\n", key, len(secret.Data[key]))
+	}
+}
+
+// isNonSecretValue reports whether the redactor is to ignore a value of a Secret: it is too large, or it is something
+// like the name of a user, namespace or host, which is no secret and appears in every text.
+func (g *gatherer) isNonSecretValue(key string, value []byte) bool {
+	if len(value) > maxSecretBytes || string(value) == g.options.Name || string(value) == g.namespace {
 		return true
 	}
 
@@ -246,13 +257,15 @@ func (g *gatherer) dull(key string, value []byte) bool {
 	}, strings.ToLower(key))
 }
 
-func (g *gatherer) refersTo(secret string) bool {
-	spec := g.facts.spec()
+// specRefersToSecret reports whether the spec uses the Secret for the password of sa, for the keys of the
+// backup store, or to pull images.
+func (g *gatherer) specRefersToSecret(secret string) bool {
+	spec := g.facts.serverSpec()
 	if spec == nil {
 		return false
 	}
 
-	if name, _ := spec.SAPasswordSecret(g.o.Name); name == secret {
+	if name, _ := spec.SAPasswordSecret(g.options.Name); name == secret {
 		return true
 	}
 
@@ -265,28 +278,30 @@ func (g *gatherer) refersTo(secret string) bool {
 	})
 }
 
-// list reads objects of one kind as they are.
-func (g *gatherer) list(
+// listObjects returns the objects of one kind in unstructured form, sorted by name.
+func (g *gatherer) listObjects(
 	ctx context.Context,
 	apiVersion, kind string,
 	opts ...client.ListOption,
 ) ([]*unstructured.Unstructured, error) {
-	l := &unstructured.UnstructuredList{}
-	l.SetAPIVersion(apiVersion)
-	l.SetKind(kind + "List")
+	list := &unstructured.UnstructuredList{}
+	list.SetAPIVersion(apiVersion)
+	list.SetKind(kind + "List")
 
-	if err := g.client.List(ctx, l, opts...); err != nil {
+	if err := g.client.List(ctx, list, opts...); err != nil {
 		return nil, err
 	}
 
-	out := make([]*unstructured.Unstructured, len(l.Items))
-	for i := range l.Items {
-		out[i] = &l.Items[i]
-		out[i].SetAPIVersion(apiVersion)
-		out[i].SetKind(kind)
+	objects := make([]*unstructured.Unstructured, len(list.Items))
+	for i := range list.Items {
+		objects[i] = &list.Items[i]
+		objects[i].SetAPIVersion(apiVersion)
+		objects[i].SetKind(kind)
 	}
 
-	slices.SortFunc(out, func(a, b *unstructured.Unstructured) int { return strings.Compare(a.GetName(), b.GetName()) })
+	slices.SortFunc(objects, func(a, b *unstructured.Unstructured) int {
+		return strings.Compare(a.GetName(), b.GetName())
+	})
 
-	return out, nil
+	return objects, nil
 }

@@ -17,24 +17,27 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// mark stands where a secret was.
-const mark = "[redacted]"
+// redactedMark replaces each secret.
+const redactedMark = "[redacted]"
 
-// shortest secret value that is looked for literally: shorter ones are words of every text.
-const shortest = 5
+// minSecretLength is the length of the shortest value that is searched for literally. Shorter values
+// occur as words in every text.
+const minSecretLength = 5
 
-// Redactor takes secrets out of texts in two ways: values that are known, because the
-// Secrets could be read, are replaced wherever and however they stand; what looks like a
-// secret is replaced whether it is known or not. It errs on the side of taking too much.
+// minKeyLineLength is the length from which one line of a multi-line value is a secret by itself.
+const minKeyLineLength = 24
+
+// Redactor removes secrets from texts in two ways. It replaces the values that it has learned from Secrets, in any
+// common encoding. It also replaces whatever looks like a secret, known or not. In doubt it removes too much.
 //
-// Its methods may be called from any goroutine.
+// Its methods are safe for concurrent use.
 type Redactor struct {
-	mu    sync.Mutex
-	known []string
-	by    *strings.Replacer
+	mu             sync.Mutex
+	known          []string
+	cachedReplacer *strings.Replacer
 }
 
-// Learn makes a value known in every form in which it may stand in a text.
+// Learn makes the redactor remove a value, in every form in which it may appear in a text.
 func (r *Redactor) Learn(value []byte) {
 	r.learnText(string(value))
 
@@ -44,42 +47,44 @@ func (r *Redactor) Learn(value []byte) {
 	}
 }
 
+// learnText adds text to the known values, both as it is and as base64, URLs, T-SQL, connection strings
+// and JSON encode it.
 func (r *Redactor) learnText(text string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	add := func(s string) {
 		s = strings.TrimSpace(s)
-		if len(s) >= shortest && !slices.Contains(r.known, s) {
+		if len(s) >= minSecretLength && !slices.Contains(r.known, s) {
 			r.known = append(r.known, s)
-			r.by = nil
+			r.cachedReplacer = nil
 		}
 	}
 
 	forms := []string{text}
-	if strings.Contains(strings.TrimSpace(text), "\n") { // a key: its lines may stand alone
+	if strings.Contains(strings.TrimSpace(text), "\n") { // The lines of a key may also appear separately.
 		for line := range strings.SplitSeq(text, "\n") {
-			if len(strings.TrimSpace(line)) >= 24 && !strings.HasPrefix(line, "-----") {
+			if len(strings.TrimSpace(line)) >= minKeyLineLength && !strings.HasPrefix(line, "-----") {
 				forms = append(forms, line)
 			}
 		}
 	}
 
-	for _, f := range append(forms, strings.TrimRight(text, "\r\n")) {
-		if len(strings.TrimSpace(f)) < shortest {
+	for _, form := range append(forms, strings.TrimRight(text, "\r\n")) {
+		if len(strings.TrimSpace(form)) < minSecretLength {
 			continue
 		}
 
-		add(f)
-		add(base64.StdEncoding.EncodeToString([]byte(f)))
-		add(base64.RawURLEncoding.EncodeToString([]byte(f)))
-		add(url.QueryEscape(f))
-		add(url.PathEscape(f))
-		add(strings.ReplaceAll(f, "'", "''"))
-		add(strings.ReplaceAll(f, "]", "]]"))
-		add(strings.ReplaceAll(f, "}", "}}"))
+		add(form)
+		add(base64.StdEncoding.EncodeToString([]byte(form)))
+		add(base64.RawURLEncoding.EncodeToString([]byte(form)))
+		add(url.QueryEscape(form))
+		add(url.PathEscape(form))
+		add(strings.ReplaceAll(form, "'", "''"))
+		add(strings.ReplaceAll(form, "]", "]]"))
+		add(strings.ReplaceAll(form, "}", "}}"))
 
-		if q, err := json.Marshal(f); err == nil {
-			add(strings.Trim(string(q), `"`))
+		if quoted, err := json.Marshal(form); err == nil {
+			add(strings.Trim(string(quoted), `"`))
 		}
 	}
 }
@@ -97,27 +102,28 @@ func (r *Redactor) LearnStoreKeys(document []byte) {
 	}
 }
 
-func (r *Redactor) replacer() *strings.Replacer {
+// knownValuesReplacer returns a replacer for all learned values. It is rebuilt only after a new value was learned.
+func (r *Redactor) knownValuesReplacer() *strings.Replacer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	if r.by == nil {
-		// The longest first: one secret may be part of another.
+	if r.cachedReplacer == nil {
+		// The longest value comes first, because one secret may be part of another.
 		slices.SortFunc(r.known, func(a, b string) int { return len(b) - len(a) })
 
 		pairs := make([]string, 0, 2*len(r.known))
 		for _, k := range r.known {
-			pairs = append(pairs, k, mark)
+			pairs = append(pairs, k, redactedMark)
 		}
 
-		r.by = strings.NewReplacer(pairs...)
+		r.cachedReplacer = strings.NewReplacer(pairs...)
 	}
 
-	return r.by
+	return r.cachedReplacer
 }
 
-// sensitive are words that name a secret.
-const sensitive = `(?:pass(?:word|wd|phrase|code)|pwd|secret|token|api[-_.]?key|access[-_.]?key|account[-_.]?key|private[-_.]?key|shared[-_.]?access|credentials?|authorization)`
+// sensitiveWord matches the words that occur in the name of a secret.
+const sensitiveWord = `(?:pass(?:word|wd|phrase|code)|pwd|secret|token|api[-_.]?key|access[-_.]?key|account[-_.]?key|private[-_.]?key|shared[-_.]?access|credentials?|authorization)`
 
 var (
 	// A private key in PEM, also one whose line ends were escaped or cut off.
@@ -137,58 +143,58 @@ var (
 	// A password's hash as SQL Server keeps it: 70 bytes, of which the first is its version.
 	passwordHash = regexp.MustCompile(`(?:0x)?0[23]00[0-9A-Fa-f]{136}|A[gw][A-D][A-Za-z0-9+/]{91}==`)
 	// SQL Server's name for a value in braces: PWD={a;b}}c}.
-	braced = regexp.MustCompile(`(?i)\b(password|pwd)\s*=\s*\{(?:\}\}|[^}])*\}`)
+	bracedPassword = regexp.MustCompile(`(?i)\b(password|pwd)\s*=\s*\{(?:\}\}|[^}])*\}`)
 	// Up to the semicolon in a connection string, blanks included.
-	connection = regexp.MustCompile(`(?i)\b(password|pwd)(\s*=\s*)[^;"'\n\[]+;`)
+	connectionStringPassword = regexp.MustCompile(`(?i)\b(password|pwd)(\s*=\s*)[^;"'\n\[]+;`)
 	// ?sig=… of a shared access signature, and pass=….
-	short = regexp.MustCompile(`(?i)\b(sig|pass)=[^&\s;,"']+`)
+	shortParameter = regexp.MustCompile(`(?i)\b(sig|pass)=[^&\s;,"']+`)
 	// <password>x</password>
-	element = regexp.MustCompile(`(?i)(<[\w:.-]*` + sensitive + `[\w:.-]*>)[^<]+`)
+	xmlElement = regexp.MustCompile(`(?i)(<[\w:.-]*` + sensitiveWord + `[\w:.-]*>)[^<]+`)
 	// The first line of a YAML block: password: |
-	block = regexp.MustCompile(`(?i)^(\s*(?:-\s+)?)["']?[\w.\-/]*` + sensitive +
+	yamlBlockStart = regexp.MustCompile(`(?i)^(\s*(?:-\s+)?)["']?[\w.\-/]*` + sensitiveWord +
 		`[\w.\-/]*["']?\s*:\s*[|>][-+0-9]*\s*$`)
 	// key: value, key=value, "key":"value", key is value; the value quoted or to the next separator.
-	keyValue = regexp.MustCompile(`(?i)(\\*["']?[\w.\-/]*` + sensitive +
+	keyValue = regexp.MustCompile(`(?i)(\\*["']?[\w.\-/]*` + sensitiveWord +
 		`[\w.\-/]*\\*["']?)([ \t]*(?:[:=]|=>|\bis\b)[ \t]*)("(?:[^"\\]|\\.)*"|\\+"[^"]*"|'(?:''|[^'])*'|[^\s,;}&"'\]]+)`)
 	// --password value, -P value.
-	flagValue = regexp.MustCompile(`(?im)((?:^|\s)(?:--?[\w-]*` + sensitive +
+	flagValue = regexp.MustCompile(`(?im)((?:^|\s)(?:--?[\w-]*` + sensitiveWord +
 		`[\w-]*|-P))([ \t]+)([^\s"']+|"[^"]*"|'[^']*')`)
 	// A key that only names where the secret is.
-	reference = regexp.MustCompile(
+	referenceKey = regexp.MustCompile(
 		`(?i)(ref|refs|name|names|key_?name|namespace|policy|missing|expiration\w*|seconds|type|path|version|count|class|accesskeys|tokens?\s*left)\\*["']?$`,
 	)
 	// Values that say nothing.
-	harmless = regexp.MustCompile(
+	harmlessValue = regexp.MustCompile(
 		`^["']?(?:true|false|null|\{\}?|\[\]?|""|''|\d{1,4}|\[redacted\]|-|\?|<nil>|map\[)["']?$`,
 	)
 )
 
-// Text is the text without what is known or looks like a secret.
+// Text returns text without the learned values and without anything that looks like a secret.
 func (r *Redactor) Text(text []byte) []byte {
-	s := r.replacer().Replace(string(bytes.ToValidUTF8(text, []byte("?"))))
+	s := r.knownValuesReplacer().Replace(string(bytes.ToValidUTF8(text, []byte("?"))))
 	s = pemKey.ReplaceAllString(s, "[redacted private key]")
 	s = productkey.Redact(s)
-	s = ageKey.ReplaceAllString(s, mark)
-	s = pemBase64.ReplaceAllString(s, mark)
-	s = passwordHash.ReplaceAllString(s, mark)
-	s = jwt.ReplaceAllString(s, mark)
-	s = bearer.ReplaceAllString(s, "$1 "+mark)
-	s = userinfo.ReplaceAllString(s, "://"+mark+"@")
-	s = blocks(s)
-	s = element.ReplaceAllString(s, "$1"+mark)
-	s = short.ReplaceAllString(s, "$1="+mark)
-	s = braced.ReplaceAllString(s, "$1="+mark)
-	s = tsqlSecret.ReplaceAllString(s, "$1$2"+mark)
-	s = connection.ReplaceAllString(s, "$1$2"+mark+";")
-	s = flagValue.ReplaceAllString(s, "$1$2"+mark)
+	s = ageKey.ReplaceAllString(s, redactedMark)
+	s = pemBase64.ReplaceAllString(s, redactedMark)
+	s = passwordHash.ReplaceAllString(s, redactedMark)
+	s = jwt.ReplaceAllString(s, redactedMark)
+	s = bearer.ReplaceAllString(s, "$1 "+redactedMark)
+	s = userinfo.ReplaceAllString(s, "://"+redactedMark+"@")
+	s = redactYAMLBlocks(s)
+	s = xmlElement.ReplaceAllString(s, "$1"+redactedMark)
+	s = shortParameter.ReplaceAllString(s, "$1="+redactedMark)
+	s = bracedPassword.ReplaceAllString(s, "$1="+redactedMark)
+	s = tsqlSecret.ReplaceAllString(s, "$1$2"+redactedMark)
+	s = connectionStringPassword.ReplaceAllString(s, "$1$2"+redactedMark+";")
+	s = flagValue.ReplaceAllString(s, "$1$2"+redactedMark)
 	s = keyValue.ReplaceAllStringFunc(s, redactPair)
 
 	return []byte(s)
 }
 
-// blocks empties YAML blocks under a key that names a secret: the lines below it that
-// are indented deeper.
-func blocks(s string) string {
+// redactYAMLBlocks replaces the content of each YAML block scalar whose key names a secret. The content is the
+// following lines that are blank or indented deeper than the key.
+func redactYAMLBlocks(s string) string {
 	if !strings.Contains(s, "|") && !strings.Contains(s, ">") {
 		return s
 	}
@@ -198,49 +204,62 @@ func blocks(s string) string {
 	for i := 0; i < len(lines); i++ {
 		b.WriteString(lines[i])
 
-		m := block.FindStringSubmatch(strings.TrimRight(lines[i], "\r\n"))
-		if m == nil {
+		match := yamlBlockStart.FindStringSubmatch(strings.TrimRight(lines[i], "\r\n"))
+		if match == nil {
 			continue
 		}
 
-		depth := len(m[1])
-		for i+1 < len(lines) && (strings.TrimSpace(lines[i+1]) == "" || indent(lines[i+1]) > depth) {
+		keyIndent := len(match[1])
+		for i+1 < len(lines) && (strings.TrimSpace(lines[i+1]) == "" || indentWidth(lines[i+1]) > keyIndent) {
 			i++
 		}
 
-		b.WriteString(strings.Repeat(" ", depth+2) + mark + "\n")
+		b.WriteString(strings.Repeat(" ", keyIndent+2) + redactedMark + "\n")
 	}
 
 	return b.String()
 }
 
-func indent(line string) int { return len(line) - len(strings.TrimLeft(line, " \t")) }
+func indentWidth(line string) int { return len(line) - len(strings.TrimLeft(line, " \t")) }
 
+// redactPair redacts the value in a match of keyValue and keeps its quotes. It leaves the pair unchanged if the key
+// only refers to a secret or the value is harmless.
 func redactPair(pair string) string {
 	m := keyValue.FindStringSubmatch(pair)
-	if m == nil || reference.MatchString(m[1]) || harmless.MatchString(m[3]) {
+	if m == nil {
 		return pair
 	}
 
-	// A value ends before "]", also a mark of an earlier pass. "secrets is forbidden:" is how the API
-	// server refuses a request.
-	if m[3]+"]" == mark || m[2]+m[3] == " is forbidden:" {
+	key := m[1]
+	separator := m[2]
+	value := m[3]
+
+	if referenceKey.MatchString(key) || harmlessValue.MatchString(value) {
+		return pair
+	}
+
+	// The pattern ends a value before "]", so it matches the mark of an earlier pass without its last character.
+	alreadyRedacted := value+"]" == redactedMark
+	// The API server refuses a request with "secrets is forbidden:", which only looks like a pair.
+	isAPIRefusal := separator+value == " is forbidden:"
+
+	if alreadyRedacted || isAPIRefusal {
 		return pair
 	}
 
 	quote := ""
 	switch {
-	case strings.HasPrefix(m[3], `\`):
-		quote = m[3][:strings.Index(m[3], `"`)+1]
-	case strings.HasPrefix(m[3], `"`), strings.HasPrefix(m[3], `'`):
-		quote = m[3][:1]
+	case strings.HasPrefix(value, `\`):
+		quote = value[:strings.Index(value, `"`)+1]
+	case strings.HasPrefix(value, `"`), strings.HasPrefix(value, `'`):
+		quote = value[:1]
 	}
 
-	return m[1] + m[2] + quote + mark + quote
+	return key + separator + quote + redactedMark + quote
 }
 
-// plainVariables are those whose values a report needs and that hold no secret.
-func plainVariables() []string {
+// nonSecretEnvVars returns the environment variables whose values a report needs and that hold no secret.
+func nonSecretEnvVars() []string {
 	return []string{
 		"POD_NAME", "POD_NAMESPACE", "POD_UID", "POD_IP", "NODE_NAME", "TZ", "ACCEPT_EULA", "MSSQL_PID",
 		"MSSQL_TCP_PORT", "MSSQL_ENABLE_HADR",
@@ -249,83 +268,89 @@ func plainVariables() []string {
 	}
 }
 
-// Object takes out of an API object what may hold a secret by its place: data of
-// Secrets, values of environment variables, annotations of other tools (among them the
-// last applied configuration, a copy of everything), managed fields. The object is changed.
-func (r *Redactor) Object(u *unstructured.Unstructured) {
-	unstructured.RemoveNestedField(u.Object, "metadata", "managedFields")
+// Object redacts, in place, the fields of an API object that may hold a secret: the data of Secrets, the
+// values of environment variables, the annotations of other tools, the last applied configuration (a copy
+// of everything), and the managed fields.
+func (r *Redactor) Object(object *unstructured.Unstructured) {
+	unstructured.RemoveNestedField(object.Object, "metadata", "managedFields")
 
-	if u.GetKind() == "Secret" {
+	if object.GetKind() == "Secret" {
 		for _, field := range []string{"data", "stringData"} {
-			m, _, _ := unstructured.NestedMap(u.Object, field)
-			for k := range m {
-				m[k] = mark
+			data, _, _ := unstructured.NestedMap(object.Object, field)
+			for key := range data {
+				data[key] = redactedMark
 			}
 
-			if len(m) > 0 {
-				u.Object[field] = m
+			if len(data) > 0 {
+				object.Object[field] = data
 			}
 		}
 	}
 
-	walk(u.Object)
+	redactFields(object.Object)
 }
 
-func walk(v any) {
-	switch x := v.(type) {
+// redactFields walks an unstructured value and redacts annotations, environment variables and stringData at any depth.
+func redactFields(v any) {
+	switch node := v.(type) {
 	case map[string]any:
-		for key, value := range x {
+		for key, value := range node {
 			switch key {
 			case "annotations", "podAnnotations":
-				annotations(value)
+				redactAnnotations(value)
 			case "env", "additionalEnvVars":
-				variables(value)
+				redactEnvVars(value)
 			case "stringData":
-				x[key] = mark
+				node[key] = redactedMark
 			}
 
-			walk(value)
+			redactFields(value)
 		}
 	case []any:
-		for _, e := range x {
-			walk(e)
+		for _, item := range node {
+			redactFields(item)
 		}
 	}
 }
 
-func annotations(v any) {
-	m, ok := v.(map[string]any)
+// redactAnnotations redacts all annotations except those of this operator and of Kubernetes. It also redacts the last
+// applied configuration.
+func redactAnnotations(v any) {
+	annotations, ok := v.(map[string]any)
 	if !ok {
 		return
 	}
 
-	for key := range m {
+	for key := range annotations {
 		domain, name, _ := strings.Cut(key, "/")
-		known := domain == "kubectl-mssql.io" ||
-			domain == "kubernetes.io" ||
+		isOurs := domain == "kubectl-mssql.io"
+		isKubernetes := domain == "kubernetes.io" ||
 			strings.HasSuffix(domain, ".kubernetes.io") ||
 			strings.HasSuffix(domain, ".k8s.io")
-		if !known || name == "last-applied-configuration" {
-			m[key] = mark
+
+		isThirdParty := !isOurs && !isKubernetes
+		if isThirdParty || name == "last-applied-configuration" {
+			annotations[key] = redactedMark
 		}
 	}
 }
 
-func variables(v any) {
+// redactEnvVars redacts the values in a list of environment variables, except those of nonSecretEnvVars.
+func redactEnvVars(v any) {
 	list, ok := v.([]any)
 	if !ok {
 		return
 	}
 
-	for _, e := range list {
-		m, ok := e.(map[string]any)
+	for _, item := range list {
+		variable, ok := item.(map[string]any)
 		if !ok {
 			continue
 		}
 
-		name, _ := m["name"].(string)
-		if value, has := m["value"]; has && value != "" && !slices.Contains(plainVariables(), name) {
-			m["value"] = mark
+		name, _ := variable["name"].(string)
+		if value, has := variable["value"]; has && value != "" && !slices.Contains(nonSecretEnvVars(), name) {
+			variable["value"] = redactedMark
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// format of the results.
+// format is an output format for results.
 type format string
 
 const (
@@ -22,54 +22,58 @@ const (
 	formatSpreadsheet format = "spreadsheet"
 )
 
-// writer shows the answers of one run. Close ends the document.
-type writer interface {
+// resultWriter prints the results of one run in one format. Close ends the document.
+type resultWriter interface {
 	mssql.Sink
 	Close() error
 }
 
-func newWriter(f format, s *iostreams.IOStreams) writer {
-	talk := talk{s: s}
+func newWriter(outputFormat format, streams *iostreams.IOStreams) resultWriter {
+	notices := noticePrinter{streams: streams}
 
-	// The buffer can split a character, so the text writer escapes its cells itself.
-	out := bufio.NewWriter(iostreams.Verbatim(s.Out))
+	// The buffer can split a character, so the stream must not escape. The text writer escapes its cells itself.
+	out := bufio.NewWriter(iostreams.Verbatim(streams.Out))
 
-	switch f {
+	switch outputFormat {
 	case formatCSV, formatSpreadsheet:
-		return &csvWriter{talk: talk, w: out, forSpreadsheet: f == formatSpreadsheet}
+		return &csvWriter{noticePrinter: notices, out: out, forSpreadsheet: outputFormat == formatSpreadsheet}
 	case formatJSON:
-		return &jsonWriter{talk: talk, w: out}
+		return &jsonWriter{noticePrinter: notices, out: out}
 	case formatText:
 	}
 
-	return &textWriter{talk: talk, w: out}
+	return &textWriter{noticePrinter: notices, out: out}
 }
 
-// talk writes what is no data to standard error.
-type talk struct{ s *iostreams.IOStreams }
+// noticePrinter writes the server's messages and errors to standard error, apart from the data.
+type noticePrinter struct{ streams *iostreams.IOStreams }
+
+// maxInfoSeverity is the highest severity of a message that is information and not an error.
+const maxInfoSeverity = 10
 
 // Numbers of the messages that a change of database or language brings.
 const (
-	changedDatabase = 5701
-	changedLanguage = 5703
+	msgChangedDatabase = 5701
+	msgChangedLanguage = 5703
 )
 
-// Notice of the server: an error with its numbers, or a text.
-func (t talk) Notice(n mssql.Notice) error {
+// Notice prints an error with its number, severity, state and line, and any other message as plain text.
+// It drops the messages about a change of database or language.
+func (t noticePrinter) Notice(n mssql.Notice) error {
 	switch {
-	case n.Number == changedDatabase || n.Number == changedLanguage:
+	case n.Number == msgChangedDatabase || n.Number == msgChangedLanguage:
 		return nil
-	case n.Class > 10:
+	case n.Class > maxInfoSeverity:
 		head := fmt.Sprintf("Msg %d, Level %d, State %d, ", n.Number, n.Class, n.State)
 		if n.Procedure != "" {
 			head += "Procedure " + n.Procedure + ", "
 		}
 
 		head += fmt.Sprintf("Line %d:", n.Line)
-		head = iostreams.Paint(t.s.ColorErr(), iostreams.StyleRed, iostreams.EscapeLine(head))
-		fmt.Fprintf(t.s.ErrOut, "%s %s\n", head, iostreams.EscapeText(n.Text))
+		head = iostreams.Paint(t.streams.ColorErr(), iostreams.StyleRed, iostreams.EscapeLine(head))
+		fmt.Fprintf(t.streams.ErrOut, "%s %s\n", head, iostreams.EscapeText(n.Text))
 	default:
-		fmt.Fprintln(t.s.ErrOut, iostreams.EscapeText(n.Text))
+		fmt.Fprintln(t.streams.ErrOut, iostreams.EscapeText(n.Text))
 	}
 
 	return nil
@@ -78,55 +82,59 @@ func (t talk) Notice(n mssql.Notice) error {
 // csvWriter writes RFC 4180; an empty line stands between result sets. NULL is
 // nothing between the commas, an empty text is "".
 type csvWriter struct {
-	talk
-	w    *bufio.Writer
-	sets int
-	cols []mssql.Column
+	noticePrinter
+	out        *bufio.Writer
+	resultSets int
+	columns    []mssql.Column
 
 	// forSpreadsheet defuses formulas. Without it they stay, and the first one brings a warning.
 	forSpreadsheet bool
 	warned         bool
 }
 
-func (c *csvWriter) Columns(cols []mssql.Column) error {
-	if c.sets++; c.sets > 1 {
-		if _, err := c.w.WriteString("\n"); err != nil {
+// Columns begins a result set with a line of column names.
+func (c *csvWriter) Columns(columns []mssql.Column) error {
+	c.resultSets++
+	if c.resultSets > 1 {
+		if _, err := c.out.WriteString("\n"); err != nil {
 			return err
 		}
 	}
 
-	c.cols = cols
-	names := make([]any, len(cols))
-	for i, col := range cols {
-		names[i] = col.Name
+	c.columns = columns
+
+	names := make([]any, len(columns))
+	for i, column := range columns {
+		names[i] = column.Name
 	}
 
-	return c.line(names)
+	return c.writeLine(names)
 }
 
-func (c *csvWriter) Row(row []any) error { return c.line(row) }
+func (c *csvWriter) Row(row []any) error { return c.writeLine(row) }
 
-func (c *csvWriter) line(row []any) error {
-	for i, v := range row {
+func (c *csvWriter) writeLine(row []any) error {
+	for i, value := range row {
 		if i > 0 {
-			if err := c.w.WriteByte(','); err != nil {
+			if err := c.out.WriteByte(','); err != nil {
 				return err
 			}
 		}
 
-		if v == nil {
+		if value == nil {
 			continue
 		}
 
-		if _, err := c.w.WriteString(csvCell(c.checkFormula(text(v, c.cols[i]), i))); err != nil {
+		cell := c.checkFormula(formatValue(value, c.columns[i]), i)
+		if _, err := c.out.WriteString(csvCell(cell)); err != nil {
 			return err
 		}
 	}
 
-	return c.w.WriteByte('\n')
+	return c.out.WriteByte('\n')
 }
 
-// csvCell quotes what needs it.
+// csvCell quotes s if it is empty, contains a comma, a quote or a line break, or begins or ends with white space.
 func csvCell(s string) string {
 	if s != "" && !strings.ContainsAny(s, ",\"\r\n") && strings.TrimSpace(s) == s {
 		return s
@@ -135,70 +143,76 @@ func csvCell(s string) string {
 	return `"` + strings.ReplaceAll(s, `"`, `""`) + `"`
 }
 
-func (c *csvWriter) End() error           { return c.w.Flush() }
+func (c *csvWriter) End() error           { return c.out.Flush() }
 func (c *csvWriter) Affected(int64) error { return nil }
-func (c *csvWriter) Close() error         { return c.w.Flush() }
+func (c *csvWriter) Close() error         { return c.out.Flush() }
 
 // jsonWriter writes one document a run:
 // {"apiVersion":…,"kind":"QueryResult","results":[{"columns":[…],"rows":[{…}]}]}.
 // Rows keep the order of the columns; a name that comes twice gets a number.
 type jsonWriter struct {
-	talk
-	w     *bufio.Writer
-	sets  int
-	rows  int
-	inSet bool
-	cols  []mssql.Column
-	names []string
+	noticePrinter
+	out         *bufio.Writer
+	resultSets  int
+	rows        int
+	inResultSet bool
+	columns     []mssql.Column
+	names       []string
 }
 
-func (j *jsonWriter) open() error {
-	_, err := j.w.WriteString(`{"apiVersion":"cli.kubectl-mssql.io/v1","kind":"QueryResult","results":[`)
+func (j *jsonWriter) beginDocument() error {
+	_, err := j.out.WriteString(`{"apiVersion":"cli.kubectl-mssql.io/v1","kind":"QueryResult","results":[`)
 	return err
 }
 
-func (j *jsonWriter) Columns(cols []mssql.Column) error {
-	var err error
-	if j.inSet {
+// Columns begins a result set. It first ends the previous one, if an error has left that open.
+func (j *jsonWriter) Columns(columns []mssql.Column) error {
+	if j.inResultSet {
 		if err := j.End(); err != nil {
 			return err
 		}
 	}
 
-	if j.sets == 0 {
-		err = j.open()
+	var err error
+	if j.resultSets == 0 {
+		err = j.beginDocument()
 	} else {
-		err = j.w.WriteByte(',')
+		err = j.out.WriteByte(',')
 	}
 
 	if err != nil {
 		return err
 	}
 
-	j.sets, j.rows, j.cols, j.names = j.sets+1, 0, cols, unique(cols)
+	j.resultSets++
+	j.rows = 0
+	j.columns = columns
+	j.names = uniqueColumnNames(columns)
 
 	type column struct {
 		Name string `json:"name"`
 		Type string `json:"type"`
 	}
-	list := make([]column, 0, len(cols))
-	for i, c := range cols {
-		list = append(list, column{Name: j.names[i], Type: strings.ToLower(c.Type)})
+
+	header := make([]column, 0, len(columns))
+	for i, c := range columns {
+		header = append(header, column{Name: j.names[i], Type: strings.ToLower(c.Type)})
 	}
 
-	text, err := json.Marshal(list)
+	encoded, err := json.Marshal(header)
 	if err != nil {
 		return err
 	}
 
-	j.inSet = true
-	_, err = fmt.Fprintf(j.w, `{"columns":%s,"rows":[`, text)
+	j.inResultSet = true
+	_, err = fmt.Fprintf(j.out, `{"columns":%s,"rows":[`, encoded)
 
 	return err
 }
 
-// unique names: a column without one is called after its place.
-func unique(cols []mssql.Column) []string {
+// uniqueColumnNames returns a distinct JSON key for each column. A column without a name is named after its position,
+// such as column2, and a repeated name gets a number, such as id_2.
+func uniqueColumnNames(cols []mssql.Column) []string {
 	used := map[string]bool{}
 	out := make([]string, 0, len(cols))
 	for i, c := range cols {
@@ -238,7 +252,7 @@ func (j *jsonWriter) Row(row []any) error {
 			return err
 		}
 
-		value, err := json.Marshal(jsonValue(v, j.cols[i]))
+		value, err := json.Marshal(jsonValue(v, j.columns[i]))
 		if err != nil {
 			return fmt.Errorf("column %s: %w", j.names[i], err)
 		}
@@ -249,14 +263,14 @@ func (j *jsonWriter) Row(row []any) error {
 	}
 
 	b.WriteByte('}')
-	_, err := io.WriteString(j.w, b.String())
+	_, err := io.WriteString(j.out, b.String())
 
 	return err
 }
 
 func (j *jsonWriter) End() error {
-	j.inSet = false
-	_, err := j.w.WriteString("]}")
+	j.inResultSet = false
+	_, err := j.out.WriteString("]}")
 
 	return err
 }
@@ -265,21 +279,21 @@ func (j *jsonWriter) Affected(int64) error { return nil }
 
 // Close ends the document, also one that an error cut short within a result set.
 func (j *jsonWriter) Close() error {
-	if j.sets == 0 {
-		if err := j.open(); err != nil {
+	if j.resultSets == 0 {
+		if err := j.beginDocument(); err != nil {
 			return err
 		}
 	}
 
-	if j.inSet {
+	if j.inResultSet {
 		if err := j.End(); err != nil {
 			return err
 		}
 	}
 
-	if _, err := j.w.WriteString("]}\n"); err != nil {
+	if _, err := j.out.WriteString("]}\n"); err != nil {
 		return err
 	}
 
-	return j.w.Flush()
+	return j.out.Flush()
 }

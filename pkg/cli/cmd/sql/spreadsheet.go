@@ -22,7 +22,8 @@ func isFormula(cell string) bool {
 	return beginsWithOperator && !signedNumber.MatchString(cell)
 }
 
-// checkFormula returns the cell of a column as it is to be written. An apostrophe makes a spreadsheet take it for text.
+// checkFormula returns the text to write for a cell. With --for-spreadsheet it puts an apostrophe before a formula, so
+// that a spreadsheet shows it as text. Otherwise it leaves the cell unchanged and warns about the first formula.
 func (c *csvWriter) checkFormula(cell string, column int) string {
 	// In many languages, spreadsheets begin a new cell after each semicolon.
 	parts := strings.Split(cell, ";")
@@ -42,15 +43,15 @@ func (c *csvWriter) checkFormula(cell string, column int) string {
 
 	if !c.warned {
 		c.warned = true
-		fmt.Fprintf(c.s.ErrOut, "%s column %d has a cell that a spreadsheet would run as a formula; "+
-			"to open the file in one, add --for-spreadsheet\n", c.s.Mark(iostreams.MarkWarn), column+1)
+		fmt.Fprintf(c.streams.ErrOut, "%s column %d has a cell that a spreadsheet would run as a formula; "+
+			"to open the file in one, add --for-spreadsheet\n", c.streams.Mark(iostreams.MarkWarn), column+1)
 	}
 
 	return cell
 }
 
-// format returns the format of the results.
-func (o *Options) format() format {
+// outputFormat returns the format of the results.
+func (o *Options) outputFormat() format {
 	if o.ForSpreadsheet {
 		return formatSpreadsheet
 	}
