@@ -12,17 +12,17 @@ import (
 func Once(flags *pflag.FlagSet, names ...string) {
 	for _, name := range names {
 		f := flags.Lookup(name)
-		f.Value = &once{Value: f.Value, flag: f}
+		f.Value = &singleValue{Value: f.Value, flag: f}
 	}
 }
 
-type once struct {
+type singleValue struct {
 	pflag.Value
 	flag *pflag.Flag
 }
 
 // Set accepts the same value again, because shell completion parses a command line twice.
-func (o *once) Set(text string) error {
+func (o *singleValue) Set(text string) error {
 	if o.flag.Changed && text != o.String() {
 		return fmt.Errorf("it takes one value, and already has %q", o.String())
 	}

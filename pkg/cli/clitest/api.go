@@ -78,22 +78,22 @@ type Reaction func(verb string, obj *unstructured.Unstructured)
 type API struct {
 	server *httptest.Server
 
-	mu        sync.Mutex
-	objects   map[objectKey]*unstructured.Unstructured
-	version   int64
-	requests  []Request
-	refusals  []refusal
-	once      refusal
-	reactions []Reaction
-	logs      map[string]string
-	forwards  map[string]string
-	programs  map[string]Program
-	pages     map[string]string
-	delay     time.Duration
-	gates     map[string]*gate
-	watchers  map[*watcher]bool
-	changed   chan struct{}
-	absent    map[string]bool
+	mu                sync.Mutex
+	objects           map[objectKey]*unstructured.Unstructured
+	version           int64
+	requests          []Request
+	refusals          []refusal
+	refusalAfterWrite refusal
+	reactions         []Reaction
+	logs              map[string]string
+	forwards          map[string]string
+	programs          map[string]Program
+	pages             map[string]string
+	delay             time.Duration
+	gates             map[string]*gate
+	watchers          map[*watcher]bool
+	requestRecorded   chan struct{}
+	absent            map[string]bool
 }
 
 type objectKey struct{ group, resource, namespace, name string }
@@ -107,15 +107,15 @@ type refusal struct {
 func Start(t testing.TB) *API {
 	t.Helper()
 	a := &API{
-		objects:  map[objectKey]*unstructured.Unstructured{},
-		version:  100,
-		logs:     map[string]string{},
-		forwards: map[string]string{},
-		pages:    map[string]string{},
-		gates:    map[string]*gate{},
-		watchers: map[*watcher]bool{},
-		changed:  make(chan struct{}),
-		absent:   map[string]bool{},
+		objects:         map[objectKey]*unstructured.Unstructured{},
+		version:         100,
+		logs:            map[string]string{},
+		forwards:        map[string]string{},
+		pages:           map[string]string{},
+		gates:           map[string]*gate{},
+		watchers:        map[*watcher]bool{},
+		requestRecorded: make(chan struct{}),
+		absent:          map[string]bool{},
 	}
 	a.server = httptest.NewServer(a)
 	t.Cleanup(func() {
@@ -181,7 +181,7 @@ func (a *API) Add(t testing.TB, objects ...runtime.Object) {
 			t.Fatal(err)
 		}
 
-		if err := a.add(&unstructured.Unstructured{Object: m}); err != nil {
+		if err := a.addObject(&unstructured.Unstructured{Object: m}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -199,7 +199,7 @@ func (a *API) AddYAML(text string) error {
 			continue
 		}
 
-		if err := a.add(u); err != nil {
+		if err := a.addObject(u); err != nil {
 			return fmt.Errorf("document %d: %w", i+1, err)
 		}
 	}
@@ -207,7 +207,7 @@ func (a *API) AddYAML(text string) error {
 	return nil
 }
 
-func (a *API) add(u *unstructured.Unstructured) error {
+func (a *API) addObject(u *unstructured.Unstructured) error {
 	k, ok := kindOf(u.GroupVersionKind())
 	if !ok {
 		return fmt.Errorf("the fake API server does not know the kind %s", u.GroupVersionKind())
@@ -221,7 +221,7 @@ func (a *API) add(u *unstructured.Unstructured) error {
 
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.store("create", k, u, nil)
+	a.storeLocked("create", k, u, nil)
 
 	return nil
 }
@@ -250,7 +250,7 @@ func (a *API) Change(resource, namespace, name string, edit func(*unstructured.U
 			next := u.DeepCopy()
 			edit(next)
 			kind, _ := resourceOf(k.group, k.resource)
-			a.store("update", kind, next, u)
+			a.storeLocked("update", kind, next, u)
 
 			return true
 		}
@@ -270,7 +270,7 @@ func (a *API) Refuse(verb, resource string, code int32) {
 func (a *API) FailOnceAfterWrite(verb, resource string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.once = refusal{verb: verb, resource: resource, code: 500}
+	a.refusalAfterWrite = refusal{verb: verb, resource: resource, code: 500}
 }
 
 // Forbid refuses for want of a permission; a review of one's own rights says so too.
@@ -337,7 +337,7 @@ func (a *API) AwaitAll(within time.Duration, match func([]Request) bool) bool {
 	for {
 		a.mu.Lock()
 		all := slices.Clone(a.requests)
-		next := a.changed
+		next := a.requestRecorded
 		a.mu.Unlock()
 
 		if match(all) {
@@ -352,20 +352,22 @@ func (a *API) AwaitAll(within time.Duration, match func([]Request) bool) bool {
 	}
 }
 
-func (a *API) record(r Request) {
+func (a *API) recordRequest(r Request) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.requests = append(a.requests, r)
-	close(a.changed)
-	a.changed = make(chan struct{})
+	close(a.requestRecorded)
+	a.requestRecorded = make(chan struct{})
 }
 
-func (a *API) refused(r Request) (int32, bool) {
+func (a *API) findRefusal(r Request) (int32, bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	if f := a.once; f.verb == r.Verb && f.resource == r.Resource && slices.ContainsFunc(a.requests, Request.Write) {
-		a.once = refusal{}
+	if f := a.refusalAfterWrite; f.verb == r.Verb &&
+		f.resource == r.Resource &&
+		slices.ContainsFunc(a.requests, Request.Write) {
+		a.refusalAfterWrite = refusal{}
 		return f.code, true
 	}
 
@@ -378,10 +380,10 @@ func (a *API) refused(r Request) (int32, bool) {
 	return 0, false
 }
 
-// store keeps an object under the lock. old is nil for a new one.
-func (a *API) store(verb string, k kind, u, old *unstructured.Unstructured) {
+// storeLocked keeps an object under the lock. old is nil for a new one.
+func (a *API) storeLocked(verb string, k kind, u, old *unstructured.Unstructured) {
 	u.SetGroupVersionKind(k.gvk())
-	settle(u)
+	simulateControllers(u)
 
 	for _, r := range a.reactions {
 		r(verb, u)
@@ -395,7 +397,7 @@ func (a *API) store(verb string, k kind, u, old *unstructured.Unstructured) {
 		event = "ADDED"
 
 		if u.GetUID() == "" {
-			u.SetUID(uid(a.version))
+			u.SetUID(newUID(a.version))
 		}
 
 		if ts := u.GetCreationTimestamp(); ts.IsZero() {
@@ -413,7 +415,7 @@ func (a *API) store(verb string, k kind, u, old *unstructured.Unstructured) {
 		namespace: u.GetNamespace(),
 		name:      u.GetName(),
 	}] = u.DeepCopy()
-	a.notify(event, k, u)
+	a.notifyWatchersLocked(event, k, u)
 }
 
 // Page is what a GET of the path on the port of a pod answers through the API server's
@@ -444,8 +446,8 @@ type gate struct {
 	open    chan struct{}
 }
 
-// pass waits at the gate of a resource, if it has one.
-func (a *API) pass(ctx context.Context, resource string) {
+// waitAtGate waits at the gate of a resource, if it has one.
+func (a *API) waitAtGate(ctx context.Context, resource string) {
 	a.mu.Lock()
 
 	g := a.gates[resource]
@@ -466,8 +468,8 @@ func (a *API) pass(ctx context.Context, resource string) {
 	}
 }
 
-// wait for the delay.
-func (a *API) wait() {
+// waitForDelay for the delay.
+func (a *API) waitForDelay() {
 	a.mu.Lock()
 	d := a.delay
 	a.mu.Unlock()

@@ -37,7 +37,7 @@ func (a *API) serveExec(w http.ResponseWriter, r *http.Request, c call) {
 	a.mu.Unlock()
 
 	if program == nil {
-		fail(w, apierrors.NewNotFound(schema.GroupResource{Resource: "pods"}, c.Name))
+		writeError(w, apierrors.NewNotFound(schema.GroupResource{Resource: "pods"}, c.Name))
 		return
 	}
 

@@ -25,7 +25,7 @@ func (a *API) serveForward(w http.ResponseWriter, r *http.Request, c call) {
 	a.mu.Unlock()
 
 	if !ok {
-		fail(w, apierrors.NewNotFound(schema.GroupResource{Resource: "pods"}, c.Name))
+		writeError(w, apierrors.NewNotFound(schema.GroupResource{Resource: "pods"}, c.Name))
 		return
 	}
 
@@ -84,14 +84,14 @@ func streamsTo(address string) httpstream.NewStreamHandler {
 			return nil
 		}
 
-		go relay(address, s, failures[id])
+		go relayStream(address, s, failures[id])
 
 		return nil
 	}
 }
 
-// relay copies both ways until either end is closed.
-func relay(address string, data, failure httpstream.Stream) {
+// relayStream copies both ways until either end is closed.
+func relayStream(address string, data, failure httpstream.Stream) {
 	defer data.Close()
 
 	if failure != nil {

@@ -21,7 +21,7 @@ func (k kind) gvk() schema.GroupVersionKind {
 	return schema.GroupVersionKind{Group: k.group, Version: k.version, Kind: k.kind}
 }
 
-func kinds() []kind {
+func knownKinds() []kind {
 	return []kind{
 		{
 			group:        "",
@@ -305,7 +305,7 @@ func kinds() []kind {
 }
 
 func kindOf(gvk schema.GroupVersionKind) (kind, bool) {
-	for _, k := range kinds() {
+	for _, k := range knownKinds() {
 		if k.gvk() == gvk {
 			return k, true
 		}
@@ -315,7 +315,7 @@ func kindOf(gvk schema.GroupVersionKind) (kind, bool) {
 }
 
 func resourceOf(group, resource string) (kind, bool) {
-	for _, k := range kinds() {
+	for _, k := range knownKinds() {
 		if k.group == group && k.resource == resource {
 			return k, true
 		}
@@ -334,7 +334,7 @@ func (a *API) resourceList(group, version string) *metav1.APIResourceList {
 		TypeMeta:     metav1.TypeMeta{APIVersion: "v1", Kind: "APIResourceList"},
 		GroupVersion: schema.GroupVersion{Group: group, Version: version}.String(),
 	}
-	for _, k := range kinds() {
+	for _, k := range knownKinds() {
 		if k.group != group || k.version != version || a.absent[k.resource] {
 			continue
 		}
@@ -365,7 +365,7 @@ func (a *API) resourceList(group, version string) *metav1.APIResourceList {
 func (a *API) groupList() *metav1.APIGroupList {
 	out := &metav1.APIGroupList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "APIGroupList"}}
 	var seen []string
-	for _, k := range kinds() {
+	for _, k := range knownKinds() {
 		if k.group == "" || slices.Contains(seen, k.group) || a.resourceList(k.group, k.version) == nil {
 			continue
 		}
@@ -388,11 +388,11 @@ func apiGroup(group, version string) metav1.APIGroup {
 	}
 }
 
-func uid(n int64) types.UID { return types.UID(fmt.Sprintf("00000000-0000-4000-8000-%012d", n)) }
+func newUID(n int64) types.UID { return types.UID(fmt.Sprintf("00000000-0000-4000-8000-%012d", n)) }
 
-// settle does what a cluster's own controllers do at once: resource definitions are
+// simulateControllers does what a cluster's own controllers do at once: resource definitions are
 // served and deployments are up.
-func settle(u *unstructured.Unstructured) {
+func simulateControllers(u *unstructured.Unstructured) {
 	switch u.GetKind() {
 	case "CustomResourceDefinition":
 		_ = unstructured.SetNestedSlice(u.Object, []any{

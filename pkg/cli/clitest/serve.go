@@ -22,12 +22,12 @@ import (
 
 // ServeHTTP implements http.Handler.
 func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	a.wait()
+	a.waitForDelay()
 
 	parts := strings.Split(strings.Trim(r.URL.Path, "/"), "/")
 	switch {
 	case r.URL.Path == "/version":
-		answer(w, http.StatusOK, map[string]string{
+		writeJSON(w, http.StatusOK, map[string]string{
 			"major":      "1",
 			"minor":      "36",
 			"gitVersion": "v1.36.3",
@@ -39,28 +39,28 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.WriteString(w, "ok") // a client that is gone reads nothing
 		return
 	case r.URL.Path == "/api":
-		answer(w, http.StatusOK, metav1.APIVersions{
+		writeJSON(w, http.StatusOK, metav1.APIVersions{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "APIVersions"},
 			Versions: []string{"v1"},
 		})
 
 		return
 	case r.URL.Path == "/apis":
-		answer(w, http.StatusOK, a.groupList())
+		writeJSON(w, http.StatusOK, a.groupList())
 		return
 	case len(parts) == 2 && parts[0] == "apis":
 		for _, g := range a.groupList().Groups {
 			if g.Name == parts[1] {
-				answer(w, http.StatusOK, g)
+				writeJSON(w, http.StatusOK, g)
 				return
 			}
 		}
 	case len(parts) == 2 && parts[0] == "api":
-		answer(w, http.StatusOK, a.resourceList("", parts[1]))
+		writeJSON(w, http.StatusOK, a.resourceList("", parts[1]))
 		return
 	case len(parts) == 3 && parts[0] == "apis":
 		if list := a.resourceList(parts[1], parts[2]); list != nil {
-			answer(w, http.StatusOK, list)
+			writeJSON(w, http.StatusOK, list)
 			return
 		}
 	case len(parts) >= 3 && (parts[0] == "api" || parts[0] == "apis"):
@@ -74,11 +74,11 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // call is one request for a resource, understood.
 type call struct {
 	Request
-	kind kind
-	sub  string
+	kind        kind
+	subresource string
 }
 
-func parse(r *http.Request, parts []string) (call, bool) {
+func parseCall(r *http.Request, parts []string) (call, bool) {
 	c := call{Request: Request{UserAgent: r.UserAgent()}}
 	rest := parts[2:]
 	if parts[0] == "apis" {
@@ -107,8 +107,8 @@ func parse(r *http.Request, parts []string) (call, bool) {
 	}
 
 	if len(rest) > 2 {
-		c.sub = rest[2]
-		c.Resource += "/" + c.sub
+		c.subresource = rest[2]
+		c.Resource += "/" + c.subresource
 	}
 
 	q := r.URL.Query()
@@ -136,7 +136,7 @@ func parse(r *http.Request, parts []string) (call, bool) {
 }
 
 func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []string) {
-	c, ok := parse(r, parts)
+	c, ok := parseCall(r, parts)
 	a.mu.Lock()
 	absent := a.absent[c.kind.resource]
 	a.mu.Unlock()
@@ -148,9 +148,9 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 
 	if c.Verb == "delete" { // its options are in the body
 		body, err := io.ReadAll(r.Body)
-		options, bad := decode(r.Header.Get("Content-Type"), body)
+		options, bad := decodeBody(r.Header.Get("Content-Type"), body)
 		if err != nil || bad != nil {
-			fail(w, apierrors.NewBadRequest(fmt.Sprint(err, bad)))
+			writeError(w, apierrors.NewBadRequest(fmt.Sprint(err, bad)))
 			return
 		}
 
@@ -158,42 +158,42 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 		c.DryRun = c.DryRun || len(dry) > 0
 	}
 
-	a.record(c.Request)
-	a.pass(r.Context(), c.Resource)
+	a.recordRequest(c.Request)
+	a.waitAtGate(r.Context(), c.Resource)
 
 	gr := schema.GroupResource{Group: c.Group, Resource: c.Resource}
-	code, no := a.refused(c.Request)
-	if !no && c.sub == "portforward" { // over WebSockets it is a GET, and needs create as well
+	code, no := a.findRefusal(c.Request)
+	if !no && c.subresource == "portforward" { // over WebSockets it is a GET, and needs create as well
 		c.Verb = "create"
-		code, no = a.refused(c.Request)
+		code, no = a.findRefusal(c.Request)
 	}
 
 	if no {
 		switch code {
 		case http.StatusForbidden:
-			fail(w, apierrors.NewForbidden(gr, c.Name, fmt.Errorf(
+			writeError(w, apierrors.NewForbidden(gr, c.Name, fmt.Errorf(
 				"User \"test\" cannot %s resource %q in API group %q in the namespace %q",
 				c.Verb, c.Resource, c.Group, c.Namespace,
 			)))
 		case http.StatusUnauthorized:
-			fail(w, apierrors.NewUnauthorized("Unauthorized"))
+			writeError(w, apierrors.NewUnauthorized("Unauthorized"))
 		case http.StatusConflict:
-			fail(w, apierrors.NewConflict(gr, c.Name, fmt.Errorf("refused by the test")))
+			writeError(w, apierrors.NewConflict(gr, c.Name, fmt.Errorf("refused by the test")))
 		default:
-			fail(w, apierrors.NewInternalError(fmt.Errorf("refused by the test")))
+			writeError(w, apierrors.NewInternalError(fmt.Errorf("refused by the test")))
 		}
 
 		return
 	}
 
 	switch {
-	case c.sub == "log":
+	case c.subresource == "log":
 		a.serveLog(w, r, c)
-	case c.sub == "proxy":
+	case c.subresource == "proxy":
 		a.servePage(w, r, c)
-	case c.sub == "exec":
+	case c.subresource == "exec":
 		a.serveExec(w, r, c)
-	case c.sub == "portforward":
+	case c.subresource == "portforward":
 		a.serveForward(w, r, c)
 	case c.Verb == "get":
 		a.mu.Lock()
@@ -201,11 +201,11 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 		a.mu.Unlock()
 
 		if u == nil {
-			fail(w, apierrors.NewNotFound(gr, c.Name))
+			writeError(w, apierrors.NewNotFound(gr, c.Name))
 			return
 		}
 
-		answer(w, http.StatusOK, u.Object)
+		writeJSON(w, http.StatusOK, u.Object)
 	case c.Verb == "list":
 		a.serveList(w, r, c)
 	case c.Verb == "watch":
@@ -217,7 +217,7 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 	}
 }
 
-func (a *API) selected(r *http.Request, c call) func(*unstructured.Unstructured) bool {
+func (a *API) newSelector(r *http.Request, c call) func(*unstructured.Unstructured) bool {
 	q := r.URL.Query()
 
 	ls, err := labels.Parse(q.Get("labelSelector"))
@@ -252,7 +252,7 @@ func (a *API) selected(r *http.Request, c call) func(*unstructured.Unstructured)
 }
 
 func (a *API) serveList(w http.ResponseWriter, r *http.Request, c call) {
-	match := a.selected(r, c)
+	match := a.newSelector(r, c)
 	a.mu.Lock()
 
 	var found []*unstructured.Unstructured
@@ -273,7 +273,7 @@ func (a *API) serveList(w http.ResponseWriter, r *http.Request, c call) {
 		items = append(items, u.Object)
 	}
 
-	answer(w, http.StatusOK, map[string]any{
+	writeJSON(w, http.StatusOK, map[string]any{
 		"apiVersion": c.kind.gvk().GroupVersion().String(),
 		"kind":       c.kind.kind + "List",
 		"metadata":   map[string]any{"resourceVersion": fmt.Sprint(version)},
@@ -289,17 +289,17 @@ func (a *API) serveDelete(w http.ResponseWriter, c call, gr schema.GroupResource
 	if u != nil && !c.DryRun {
 		delete(a.objects, key)
 		a.version++
-		a.notify("DELETED", c.kind, u)
+		a.notifyWatchersLocked("DELETED", c.kind, u)
 	}
 
 	a.mu.Unlock()
 
 	if u == nil {
-		fail(w, apierrors.NewNotFound(gr, c.Name))
+		writeError(w, apierrors.NewNotFound(gr, c.Name))
 		return
 	}
 
-	answer(w, http.StatusOK, metav1.Status{
+	writeJSON(w, http.StatusOK, metav1.Status{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"},
 		Status:   metav1.StatusSuccess,
 	})
@@ -308,18 +308,18 @@ func (a *API) serveDelete(w http.ResponseWriter, c call, gr schema.GroupResource
 func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, gr schema.GroupResource) {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
-		fail(w, apierrors.NewBadRequest(err.Error()))
+		writeError(w, apierrors.NewBadRequest(err.Error()))
 		return
 	}
 
-	sent, err := decode(r.Header.Get("Content-Type"), body)
+	sent, err := decodeBody(r.Header.Get("Content-Type"), body)
 	if err != nil {
-		fail(w, apierrors.NewBadRequest(err.Error()))
+		writeError(w, apierrors.NewBadRequest(err.Error()))
 		return
 	}
 
 	if strings.HasSuffix(c.kind.resource, "reviews") {
-		answer(w, http.StatusCreated, a.review(c, sent))
+		writeJSON(w, http.StatusCreated, a.answerReview(c, sent))
 		return
 	}
 
@@ -335,26 +335,27 @@ func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, gr sche
 	old := a.objects[objectKey{group: c.Group, resource: c.kind.resource, namespace: c.Namespace, name: c.Name}]
 	apply := strings.HasPrefix(r.Header.Get("Content-Type"), "application/apply-patch")
 
-	refusal := admit(c, gr, sent, old, apply)
+	refusal := checkWrite(c, gr, sent, old, apply)
 	if refusal != nil {
 		a.mu.Unlock()
-		fail(w, refusal)
+		writeError(w, refusal)
 
 		return
 	}
 
 	next := sent
 	if c.Verb == "patch" && old != nil {
-		next = &unstructured.Unstructured{Object: merge(old.DeepCopy().Object, sent.Object)}
+		next = &unstructured.Unstructured{Object: applyMergePatch(old.DeepCopy().Object, sent.Object)}
 	}
 
 	if old != nil {
-		keep(next, old, c.sub)
+		keepServerFields(next, old, c.subresource)
 	}
 
 	code := http.StatusOK
 	switch {
-	case old != nil && reflect.DeepEqual(normal(next), normal(old)): // nothing changes, and no new version
+	// nothing changes, and no new version
+	case old != nil && reflect.DeepEqual(normalizedJSON(next), normalizedJSON(old)):
 		next = old
 	case c.DryRun:
 		next.SetGroupVersionKind(c.kind.gvk())
@@ -364,19 +365,19 @@ func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, gr sche
 			code = http.StatusCreated
 		}
 
-		a.store(c.Verb, c.kind, next, old)
+		a.storeLocked(c.Verb, c.kind, next, old)
 	}
 
 	out := next.DeepCopy()
 	a.mu.Unlock()
-	answer(w, code, out.Object)
+	writeJSON(w, code, out.Object)
 }
 
-// admit refuses what the API server would: what is there already, what is not there,
+// checkWrite refuses what the API server would: what is there already, what is not there,
 // and what was changed since it was read.
-func admit(c call, gr schema.GroupResource, sent, old *unstructured.Unstructured, apply bool) error {
+func checkWrite(c call, gr schema.GroupResource, sent, old *unstructured.Unstructured, apply bool) error {
 	switch {
-	case c.Verb == "create" && c.sub == "" && old != nil:
+	case c.Verb == "create" && c.subresource == "" && old != nil:
 		return apierrors.NewAlreadyExists(gr, c.Name)
 	case old == nil && (c.Verb == "update" || (c.Verb == "patch" && !apply)):
 		return apierrors.NewNotFound(gr, c.Name)
@@ -387,9 +388,9 @@ func admit(c call, gr schema.GroupResource, sent, old *unstructured.Unstructured
 	return nil
 }
 
-// keep carries over what a client cannot change, and of status and spec the one that
+// keepServerFields carries over what a client cannot change, and of status and spec the one that
 // the call is not about.
-func keep(next, old *unstructured.Unstructured, sub string) {
+func keepServerFields(next, old *unstructured.Unstructured, sub string) {
 	next.SetUID(old.GetUID())
 	next.SetCreationTimestamp(old.GetCreationTimestamp())
 	next.SetResourceVersion(old.GetResourceVersion())
@@ -411,7 +412,7 @@ func keep(next, old *unstructured.Unstructured, sub string) {
 	}
 }
 
-func normal(u *unstructured.Unstructured) any {
+func normalizedJSON(u *unstructured.Unstructured) any {
 	var v any
 	b, err := json.Marshal(u.Object)
 	if err != nil || json.Unmarshal(b, &v) != nil {
@@ -421,8 +422,8 @@ func normal(u *unstructured.Unstructured) any {
 	return v
 }
 
-// merge is RFC 7386: null removes, objects merge, everything else replaces.
-func merge(into, patch map[string]any) map[string]any {
+// applyMergePatch is RFC 7386: null removes, objects merge, everything else replaces.
+func applyMergePatch(into, patch map[string]any) map[string]any {
 	if into == nil {
 		into = map[string]any{}
 	}
@@ -433,7 +434,7 @@ func merge(into, patch map[string]any) map[string]any {
 			delete(into, k)
 		case map[string]any:
 			sub, _ := into[k].(map[string]any)
-			into[k] = merge(sub, v)
+			into[k] = applyMergePatch(sub, v)
 		default:
 			into[k] = v
 		}
@@ -442,7 +443,7 @@ func merge(into, patch map[string]any) map[string]any {
 	return into
 }
 
-func decode(contentType string, body []byte) (*unstructured.Unstructured, error) {
+func decodeBody(contentType string, body []byte) (*unstructured.Unstructured, error) {
 	u := &unstructured.Unstructured{}
 	switch {
 	case strings.Contains(contentType, "protobuf"):
@@ -477,8 +478,8 @@ func decode(contentType string, body []byte) (*unstructured.Unstructured, error)
 	return u, nil
 }
 
-// review answers who one is, and what one may do.
-func (a *API) review(c call, sent *unstructured.Unstructured) map[string]any {
+// answerReview answers who one is, and what one may do.
+func (a *API) answerReview(c call, sent *unstructured.Unstructured) map[string]any {
 	sent.SetGroupVersionKind(c.kind.gvk())
 
 	switch c.kind.kind {
@@ -494,7 +495,7 @@ func (a *API) review(c call, sent *unstructured.Unstructured) map[string]any {
 			resource += "/" + s
 		}
 
-		_, no := a.refused(Request{Verb: get("verb"), Group: get("group"), Resource: resource})
+		_, no := a.findRefusal(Request{Verb: get("verb"), Group: get("group"), Resource: resource})
 		sent.Object["status"] = map[string]any{"allowed": !no}
 	}
 
@@ -512,7 +513,7 @@ func (a *API) serveLog(w http.ResponseWriter, r *http.Request, c call) {
 	a.mu.Unlock()
 
 	if !has {
-		fail(w, apierrors.NewNotFound(schema.GroupResource{Resource: "pods"}, c.Name))
+		writeError(w, apierrors.NewNotFound(schema.GroupResource{Resource: "pods"}, c.Name))
 		return
 	}
 
@@ -534,7 +535,8 @@ func (a *API) servePage(w http.ResponseWriter, r *http.Request, c call) {
 
 	switch {
 	case !reachable:
-		fail(w, apierrors.NewServiceUnavailable("error trying to reach service: dial tcp: connect: no route to host"))
+		writeError(w,
+			apierrors.NewServiceUnavailable("error trying to reach service: dial tcp: connect: no route to host"))
 	case !has:
 		http.NotFound(w, r)
 	default:
@@ -542,13 +544,13 @@ func (a *API) servePage(w http.ResponseWriter, r *http.Request, c call) {
 	}
 }
 
-func answer(w http.ResponseWriter, code int, v any) {
+func writeJSON(w http.ResponseWriter, code int, v any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(code)
 	_ = json.NewEncoder(w).Encode(v) // a client that is gone reads nothing
 }
 
-func fail(w http.ResponseWriter, err error) {
+func writeError(w http.ResponseWriter, err error) {
 	s, ok := err.(apierrors.APIStatus)
 	if !ok {
 		s = apierrors.NewInternalError(err)
@@ -556,5 +558,5 @@ func fail(w http.ResponseWriter, err error) {
 
 	st := s.Status()
 	st.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}
-	answer(w, int(st.Code), st)
+	writeJSON(w, int(st.Code), st)
 }

@@ -15,9 +15,9 @@ type watcher struct {
 	events chan map[string]any
 }
 
-// notify tells the open watches, under the lock. A watch that does not read loses
+// notifyWatchersLocked tells the open watches, under the lock. A watch that does not read loses
 // events, which no test should do 256 times.
-func (a *API) notify(event string, k kind, u *unstructured.Unstructured) {
+func (a *API) notifyWatchersLocked(event string, k kind, u *unstructured.Unstructured) {
 	for w := range a.watchers {
 		if w.kind.group == k.group && w.kind.resource == k.resource && w.match(u) {
 			select {
@@ -29,7 +29,7 @@ func (a *API) notify(event string, k kind, u *unstructured.Unstructured) {
 }
 
 func (a *API) serveWatch(w http.ResponseWriter, r *http.Request, c call) {
-	wt := &watcher{kind: c.kind, match: a.selected(r, c), events: make(chan map[string]any, 256)}
+	wt := &watcher{kind: c.kind, match: a.newSelector(r, c), events: make(chan map[string]any, 256)}
 	a.mu.Lock()
 	if v := r.URL.Query().Get("resourceVersion"); v == "" || v == "0" {
 		var now []*unstructured.Unstructured

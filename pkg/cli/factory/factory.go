@@ -71,7 +71,7 @@ func (k *Kube) Clock() clock.WithTicker { return clock.RealClock{} }
 func (k *Kube) Namespace() (string, bool, error) {
 	ns, explicit, err := k.flags.ToRawKubeConfigLoader().Namespace()
 	if err != nil {
-		return "", false, noCluster(err)
+		return "", false, noClusterError(err)
 	}
 
 	return ns, explicit, nil
@@ -92,11 +92,11 @@ func (k *Kube) restConfig() (*rest.Config, error) {
 
 	c, err := k.flags.ToRESTConfig()
 	if err != nil {
-		return nil, noCluster(err)
+		return nil, noClusterError(err)
 	}
 
 	if c.Host == "http://localhost:8080" && k.namesNoCluster() {
-		return nil, noCluster(errors.New("neither --kubeconfig, KUBECONFIG nor ~/.kube/config names one"))
+		return nil, noClusterError(errors.New("neither --kubeconfig, KUBECONFIG nor ~/.kube/config names one"))
 	}
 
 	c.UserAgent = "kubectl-mssql/v" + version.Get().Version
@@ -107,7 +107,7 @@ func (k *Kube) restConfig() (*rest.Config, error) {
 		c.Timeout = 30 * time.Second
 	}
 
-	c.Wrap(k.listen)
+	c.Wrap(k.wrapTransport)
 	k.config = c
 
 	return c, nil
@@ -138,31 +138,31 @@ func (k *Kube) Client() (client.Client, error) {
 		return nil, err
 	}
 
-	mapper, err := restMapper(c)
+	mapper, err := newRESTMapper(c)
 	if err != nil {
-		return nil, noCluster(err)
+		return nil, noClusterError(err)
 	}
 
 	cl, err := client.New(c, client.Options{Scheme: scheme, Mapper: mapper})
 	if err != nil {
-		return nil, noCluster(err)
+		return nil, noClusterError(err)
 	}
 
 	k.client = startingClient{
 		Client: cl,
-		starting: func() bool {
+		isServerStarting: func() bool {
 			h, err := rest.HTTPClientFor(c)
-			return err == nil && starting(c, h)
+			return err == nil && isServerStarting(c, h)
 		},
 	}
 
 	return k.client, nil
 }
 
-// restMapper knows Kubernetes' own kinds without asking; each group that it had to look up
+// newRESTMapper knows Kubernetes' own kinds without asking; each group that it had to look up
 // would cost round trips. Our kinds are asked for: that is how one sees that the operator
 // is not installed.
-func restMapper(c *rest.Config) (meta.RESTMapper, error) {
+func newRESTMapper(c *rest.Config) (meta.RESTMapper, error) {
 	h, err := rest.HTTPClientFor(c)
 	if err != nil {
 		return nil, err
@@ -195,7 +195,11 @@ func restMapper(c *rest.Config) (meta.RESTMapper, error) {
 		}
 	}
 
-	return presetMapper{RESTMapper: dynamic, known: known, starting: func() bool { return starting(c, h) }}, nil
+	return presetMapper{
+		RESTMapper:       dynamic,
+		known:            known,
+		isServerStarting: func() bool { return isServerStarting(c, h) },
+	}, nil
 }
 
 // presetMapper answers for the known kinds, and leaves all others to the server, whose
@@ -204,8 +208,8 @@ func restMapper(c *rest.Config) (meta.RESTMapper, error) {
 type presetMapper struct {
 	meta.RESTMapper
 	known *meta.DefaultRESTMapper
-	// starting tells that the API server does not serve everything yet.
-	starting func() bool
+	// isServerStarting tells that the API server does not serve everything yet.
+	isServerStarting func() bool
 }
 
 // RESTMapping implements meta.RESTMapper.
@@ -215,7 +219,7 @@ func (m presetMapper) RESTMapping(gk schema.GroupKind, versions ...string) (*met
 	}
 
 	got, err := m.RESTMapper.RESTMapping(gk, versions...)
-	if meta.IsNoMatchError(err) && m.starting() {
+	if meta.IsNoMatchError(err) && m.isServerStarting() {
 		return nil, startingError()
 	}
 
@@ -236,7 +240,7 @@ func Scheme() (*runtime.Scheme, error) {
 	return s, nil
 }
 
-func noCluster(err error) error {
+func noClusterError(err error) error {
 	return exit.With(exit.Unexpected,
 		"check --kubeconfig and --context; `kubectl cluster-info` must work with the same flags",
 		fmt.Errorf("cannot reach a cluster: %w", err))

@@ -9,9 +9,9 @@ import (
 
 // serverClock keeps what the API server's answers say of the time.
 type serverClock struct {
-	mu   sync.Mutex
-	date time.Time // of the newest answer, in whole seconds
-	at   time.Time // when it came, by this machine's monotonic clock
+	mu         sync.Mutex
+	date       time.Time // of the newest answer, in whole seconds
+	receivedAt time.Time // when it came, by this machine's monotonic clock
 }
 
 // ServerTime implements Factory.
@@ -24,22 +24,22 @@ func (c *serverClock) ServerTime() (time.Time, bool) {
 	}
 
 	//nolint:forbidigo // monotonic time since the answer came; nothing waits for it
-	return c.date.Add(time.Since(c.at)), true
+	return c.date.Add(time.Since(c.receivedAt)), true
 }
 
-// listen takes the time from every answer that is the API server's own. What a proxied pod
+// wrapTransport takes the time from every answer that is the API server's own. What a proxied pod
 // answers carries the time of the pod's node.
-func (c *serverClock) listen(next http.RoundTripper) http.RoundTripper {
-	return listener{next: next, clock: c}
+func (c *serverClock) wrapTransport(next http.RoundTripper) http.RoundTripper {
+	return dateRecorder{next: next, clock: c}
 }
 
-type listener struct {
+type dateRecorder struct {
 	next  http.RoundTripper
 	clock *serverClock
 }
 
 // RoundTrip implements http.RoundTripper.
-func (l listener) RoundTrip(r *http.Request) (*http.Response, error) {
+func (l dateRecorder) RoundTrip(r *http.Request) (*http.Response, error) {
 	resp, err := l.next.RoundTrip(r)
 	if err != nil || strings.Contains(r.URL.Path, "/proxy") {
 		return resp, err
@@ -47,7 +47,7 @@ func (l listener) RoundTrip(r *http.Request) (*http.Response, error) {
 
 	if date, bad := http.ParseTime(resp.Header.Get("Date")); bad == nil {
 		l.clock.mu.Lock()
-		l.clock.date, l.clock.at = date, time.Now() //nolint:forbidigo // see ServerTime
+		l.clock.date, l.clock.receivedAt = date, time.Now() //nolint:forbidigo // see ServerTime
 		l.clock.mu.Unlock()
 	}
 
@@ -55,4 +55,4 @@ func (l listener) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // WrappedRoundTripper lets client-go find what is below.
-func (l listener) WrappedRoundTripper() http.RoundTripper { return l.next }
+func (l dateRecorder) WrappedRoundTripper() http.RoundTripper { return l.next }

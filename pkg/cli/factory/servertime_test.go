@@ -25,7 +25,7 @@ func TestServerTime_IsThatOfTheAPIServerAndOfNobodyElse(t *testing.T) {
 		t.Errorf("%s before any answer", now)
 	}
 
-	client := &http.Client{Transport: c.listen(http.DefaultTransport)}
+	client := &http.Client{Transport: c.wrapTransport(http.DefaultTransport)}
 	for _, path := range []string{"/apis", "/api/v1/namespaces/prod/pods/http:sales-0:8080/proxy/status"} {
 		resp, err := client.Get(server.URL + path)
 		if err != nil {

@@ -25,7 +25,7 @@ func startingError() error {
 // startingClient tells a resource that is not there from a kind that is not served yet.
 type startingClient struct {
 	client.Client
-	starting func() bool
+	isServerStarting func() bool
 }
 
 // Get implements client.Reader.
@@ -35,24 +35,24 @@ func (c startingClient) Get(
 	obj client.Object,
 	opts ...client.GetOption,
 ) error {
-	return c.judge(c.Client.Get(ctx, key, obj, opts...))
+	return c.explainIfStarting(c.Client.Get(ctx, key, obj, opts...))
 }
 
 // List implements client.Reader.
 func (c startingClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
-	return c.judge(c.Client.List(ctx, list, opts...))
+	return c.explainIfStarting(c.Client.List(ctx, list, opts...))
 }
 
-func (c startingClient) judge(err error) error {
-	if notServed(err) && c.starting() {
+func (c startingClient) explainIfStarting(err error) error {
+	if isKindNotServed(err) && c.isServerStarting() {
 		return startingError()
 	}
 
 	return err
 }
 
-// notServed: the answer is the web server's own 404, and speaks of no resource.
-func notServed(err error) bool {
+// isKindNotServed: the answer is the web server's own 404, and speaks of no resource.
+func isKindNotServed(err error) bool {
 	var s apierrors.APIStatus
 	if !apierrors.IsNotFound(err) || !errors.As(err, &s) || s.Status().Details == nil {
 		return false
@@ -63,13 +63,13 @@ func notServed(err error) bool {
 	})
 }
 
-// readyLimit of asking whether the API server is ready; everybody may ask.
-const readyLimit = 3 * time.Second
+// readyzTimeout of asking whether the API server is ready; everybody may ask.
+const readyzTimeout = 3 * time.Second
 
-// starting asks the API server whether it is ready. Only its own negative answer counts: a missing permission, or a
-// proxy without that endpoint, proves nothing.
-func starting(c *rest.Config, h *http.Client) bool {
-	ctx, cancel := context.WithTimeout(context.Background(), readyLimit)
+// isServerStarting asks the API server whether it is ready. Only its own negative answer counts: a missing permission,
+// or a proxy without that endpoint, proves nothing.
+func isServerStarting(c *rest.Config, h *http.Client) bool {
+	ctx, cancel := context.WithTimeout(context.Background(), readyzTimeout)
 	defer cancel()
 
 	base, _, err := rest.DefaultServerUrlFor(c)

@@ -46,7 +46,7 @@ func TestRESTMapper_AStartingAPIServerIsNotOneWithoutTheOperator(t *testing.T) {
 			}))
 			defer server.Close()
 
-			m, err := restMapper(&rest.Config{Host: server.URL})
+			m, err := newRESTMapper(&rest.Config{Host: server.URL})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -102,7 +102,7 @@ func TestStartingClient_TellsAKindThatIsNotServedFromAResourceThatIsNotThere(t *
 			defer server.Close()
 			config := &rest.Config{Host: server.URL}
 
-			m, err := restMapper(config)
+			m, err := newRESTMapper(config)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -112,7 +112,11 @@ func TestStartingClient_TellsAKindThatIsNotServedFromAResourceThatIsNotThere(t *
 				t.Fatal(err)
 			}
 
-			cl := startingClient{Client: plain, starting: func() bool { return starting(config, server.Client()) }}
+			cl := startingClient{
+				Client:           plain,
+				isServerStarting: func() bool { return isServerStarting(config, server.Client()) },
+			}
+
 			err = cl.Get(t.Context(), client.ObjectKey{Namespace: "n", Name: "x"}, &corev1.Pod{})
 			if err == nil ||
 				strings.Contains(err.Error(), "is starting") != c.starting ||

@@ -56,7 +56,7 @@ func SpecPatch(seen, want client.Object) (json.RawMessage, error) {
 		return nil, fmt.Errorf("compare the spec of %s: %w", seen.GetName(), err)
 	}
 
-	return members(text)["spec"], nil
+	return jsonMembers(text)["spec"], nil
 }
 
 // OfPatch returns the notice for a change of a spec, or nil if the spec stays or no tool manages the object.
@@ -72,15 +72,15 @@ func OfPatch(kind string, seen, want client.Object) (*Notice, error) {
 		return nil, err
 	}
 
-	effect := owner.reverts(seen)
-	if mark := owner.exemption(seen); mark != "" {
+	effect := owner.describeRevert(seen)
+	if mark := owner.findExemption(seen); mark != "" {
 		effect = "it keeps this change only while the object has " + mark
-	} else if onlyAdds(was, patch) {
+	} else if onlyAddsFields(was, patch) {
 		effect = "it keeps the new fields, but they are lost if it recreates or replaces the object"
 	}
 
-	return owner.notice(Patch, kind, seen, patch, "%s manages %s: %s. Make the same change in %s",
-		owner, seen.GetName(), effect, owner.source()), nil
+	return owner.newNotice(Patch, kind, seen, patch, "%s manages %s: %s. Make the same change in %s",
+		owner, seen.GetName(), effect, owner.manifestSource()), nil
 }
 
 // OfCreation returns the notice for a new object, or nil if no tool manages its server.
@@ -95,12 +95,12 @@ func OfCreation(kind string, o, server client.Object) (*Notice, error) {
 		return nil, err
 	}
 
-	where := owner.source()
+	where := owner.manifestSource()
 	if owner.Kind == Release {
 		where += ", and upgrade with --take-ownership: otherwise Helm refuses an object that exists"
 	}
 
-	return owner.notice(Create, kind, o, spec,
+	return owner.newNotice(Create, kind, o, spec,
 		"%s manages %s, but not the new object %s, which it neither prunes nor recreates. To manage it, add it to %s",
 		owner, server.GetName(), o.GetName(), where), nil
 }
@@ -112,11 +112,11 @@ func OfDeletion(kind string, o client.Object) *Notice {
 		return nil
 	}
 
-	return owner.notice(Delete, kind, o, nil, "%s manages %s, and can create it again. Remove it from %s",
-		owner, o.GetName(), owner.source())
+	return owner.newNotice(Delete, kind, o, nil, "%s manages %s, and can create it again. Remove it from %s",
+		owner, o.GetName(), owner.manifestSource())
 }
 
-func (o *Owner) notice(
+func (o *Owner) newNotice(
 	a Action,
 	kind string,
 	object client.Object,
@@ -165,11 +165,11 @@ func specOf(o client.Object) (json.RawMessage, error) {
 		return nil, fmt.Errorf("write the spec of %s: %w", o.GetName(), err)
 	}
 
-	return members(text)["spec"], nil
+	return jsonMembers(text)["spec"], nil
 }
 
-// members returns the members of a JSON object, and nil for any other value.
-func members(text json.RawMessage) (m map[string]json.RawMessage) {
+// jsonMembers returns the members of a JSON object, and nil for any other value.
+func jsonMembers(text json.RawMessage) (m map[string]json.RawMessage) {
 	if json.Unmarshal(text, &m) != nil {
 		return nil
 	}
@@ -177,17 +177,17 @@ func members(text json.RawMessage) (m map[string]json.RawMessage) {
 	return m
 }
 
-// onlyAdds reports whether a merge patch leaves every value as it was. No tool removes a field that its
+// onlyAddsFields reports whether a merge patch leaves every value as it was. No tool removes a field that its
 // manifest never had.
-func onlyAdds(was, patch json.RawMessage) bool {
+func onlyAddsFields(was, patch json.RawMessage) bool {
 	if was == nil {
 		return true
 	}
 
-	old := members(was)
-	changes := members(patch)
+	old := jsonMembers(was)
+	changes := jsonMembers(patch)
 	for name, change := range changes {
-		if !onlyAdds(old[name], change) {
+		if !onlyAddsFields(old[name], change) {
 			return false
 		}
 	}

@@ -80,13 +80,13 @@ func OwnerOf(o metav1.Object) *Owner {
 
 	// Argo CD before 3.0 tracks by a label that most charts set too, and it renders charts with Helm's label.
 	switch {
-	case wrote(o, "argocd-controller", "argocd-application-controller"):
-		return application(o.GetLabels()["app.kubernetes.io/instance"])
-	case wrote(o, "helm-controller"):
+	case hasFieldManager(o, "argocd-controller", "argocd-application-controller"):
+		return argoApplication(o.GetLabels()["app.kubernetes.io/instance"])
+	case hasFieldManager(o, "helm-controller"):
 		return &Owner{Tool: Flux, Kind: HelmRelease}
-	case wrote(o, "kustomize-controller"):
+	case hasFieldManager(o, "kustomize-controller"):
 		return &Owner{Tool: Flux, Kind: Kustomization}
-	case marked == nil && wrote(o, "helm"):
+	case marked == nil && hasFieldManager(o, "helm"):
 		return &Owner{Tool: Helm, Kind: Release}
 	}
 
@@ -114,14 +114,15 @@ func MarkedOwner(o metav1.Object) *Owner {
 			Name:      labels[fluxKustomize+"name"],
 		}
 	case app != "":
-		return application(app)
+		return argoApplication(app)
 	}
 
 	return helmOwner(o)
 }
 
-// application reads Argo CD's name for an Application, which is NAMESPACE_NAME for one outside Argo CD's own namespace.
-func application(instance string) *Owner {
+// argoApplication reads Argo CD's name for an Application, which is NAMESPACE_NAME for one outside Argo
+// CD's own namespace.
+func argoApplication(instance string) *Owner {
 	if namespace, name, ok := strings.Cut(instance, "_"); ok {
 		return &Owner{Tool: ArgoCD, Kind: Application, Namespace: namespace, Name: name}
 	}
@@ -143,20 +144,20 @@ func helmOwner(o metav1.Object) *Owner {
 	}
 }
 
-func wrote(o metav1.Object, managers ...string) bool {
+func hasFieldManager(o metav1.Object, managers ...string) bool {
 	return slices.ContainsFunc(o.GetManagedFields(), func(f metav1.ManagedFieldsEntry) bool {
 		return f.Subresource == "" && slices.Contains(managers, f.Manager)
 	})
 }
 
-// exemption returns the annotation or label that keeps Flux from applying an object again, or "".
-func (o *Owner) exemption(object metav1.Object) string {
+// findExemption returns the annotation or label that keeps Flux from applying an object again, or "".
+func (o *Owner) findExemption(object metav1.Object) string {
 	if o.Kind != Kustomization {
 		return ""
 	}
 
 	for _, x := range [][2]string{{"reconcile", "disabled"}, {"ssa", "Ignore"}, {"ssa", "IfNotPresent"}} {
-		if key := fluxKustomize + x[0]; has(object, key, x[1]) {
+		if key := fluxKustomize + x[0]; hasAnnotationOrLabel(object, key, x[1]) {
 			return key + "=" + x[1]
 		}
 	}
@@ -164,20 +165,20 @@ func (o *Owner) exemption(object metav1.Object) string {
 	return ""
 }
 
-// has reports whether an object has an annotation or a label; Flux accepts both.
-func has(object metav1.Object, key, value string) bool {
+// hasAnnotationOrLabel reports whether an object has an annotation or a label; Flux accepts both.
+func hasAnnotationOrLabel(object metav1.Object, key, value string) bool {
 	return strings.EqualFold(object.GetAnnotations()[key], value) || strings.EqualFold(object.GetLabels()[key], value)
 }
 
-// reverts says what the tool does when a value of its manifest was changed in the cluster.
-func (o *Owner) reverts(object metav1.Object) string {
+// describeRevert says what the tool does when a value of its manifest was changed in the cluster.
+func (o *Owner) describeRevert(object metav1.Object) string {
 	switch o.Kind {
 	case Application:
 		return "its next sync sets the values from Git again, within seconds if selfHeal is on"
 	case Kustomization:
 		return "its next reconciliation sets the values from Git again"
 	case HelmRelease:
-		if has(object, fluxHelm+"driftDetection", "disabled") {
+		if hasAnnotationOrLabel(object, fluxHelm+"driftDetection", "disabled") {
 			return "drift detection skips it, but an upgrade can set the chart's values again"
 		}
 
@@ -189,8 +190,8 @@ func (o *Owner) reverts(object metav1.Object) string {
 		"Helm 3 sets the chart's values when they change"
 }
 
-// source is where the tool's manifests are edited.
-func (o *Owner) source() string {
+// manifestSource is where the tool's manifests are edited.
+func (o *Owner) manifestSource() string {
 	if o.Kind == Release || o.Kind == HelmRelease {
 		return "the chart or its values"
 	}

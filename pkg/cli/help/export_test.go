@@ -12,9 +12,9 @@ func Named() (own map[string][]string, all []string) {
 		return out
 	}
 	own = map[string][]string{}
-	for path, list := range sections() {
+	for path, list := range sectionsByVerb() {
 		own[path] = names(list)
 	}
 
-	return own, names(general())
+	return own, names(generalSections())
 }

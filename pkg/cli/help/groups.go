@@ -13,8 +13,8 @@ import (
 // section is a title and the names of its flags, the most used first.
 type section struct{ title, flags string }
 
-// sections lists the verbs that have many flags.
-func sections() map[string][]section {
+// sectionsByVerb lists the verbs that have many flags.
+func sectionsByVerb() map[string][]section {
 	backups := section{
 		title: "Backups",
 		flags: "backup-store backup-secret backup-retention-days backup-full-schedule backup-differential-schedule " +
@@ -110,8 +110,8 @@ func sections() map[string][]section {
 	}
 }
 
-// general follows the sections of each listed verb, as far as the verb has these flags.
-func general() []section {
+// generalSections follows the sections of each listed verb, as far as the verb has these flags.
+func generalSections() []section {
 	return []section{
 		{title: "Dry run and confirmation", flags: "dry-run yes confirm reason"},
 		{title: "Waiting and output", flags: "wait timeout quiet verbose output template"},
@@ -135,9 +135,9 @@ func Groups(cmd *cobra.Command, folded func(*pflag.Flag) bool) []Group {
 	})
 
 	var out []Group
-	if own := sections()[rights.Path(cmd)]; own != nil {
+	if own := sectionsByVerb()[rights.Path(cmd)]; own != nil {
 		rest.Title = "Other flags"
-		for _, s := range slices.Concat(own, general()) {
+		for _, s := range slices.Concat(own, generalSections()) {
 			g := Group{Title: s.title}
 			for name := range strings.FieldsSeq(s.flags) {
 				if i := slices.Index(rest.Flags, cmd.Flag(name)); i >= 0 {

@@ -58,12 +58,12 @@ func AddTo(root *cobra.Command, s *iostreams.IOStreams, shared *pflag.FlagSet) {
 		w := screen{Writer: cmd.OutOrStdout(), width: min(cmp.Or(s.Width, maxWidth), maxWidth)}
 		switch {
 		case cmd == options:
-			w.text(cmd.Long)
-			w.flags(cmd, func(f *pflag.Flag) bool { return shared.Lookup(f.Name) != f })
+			w.printParagraph(cmd.Long)
+			w.printFlags(cmd, func(f *pflag.Flag) bool { return shared.Lookup(f.Name) != f })
 		case *permissions:
-			w.permissions(cmd)
+			w.printPermissions(cmd)
 		default:
-			w.command(cmd, shared)
+			w.printCommand(cmd, shared)
 		}
 	})
 }
@@ -81,18 +81,18 @@ func firstExamples(cmd *cobra.Command) string {
 	return strings.Join(out, "\n")
 }
 
-func (w screen) command(cmd *cobra.Command, shared *pflag.FlagSet) {
-	w.text(cmd.Short + ".")
+func (w screen) printCommand(cmd *cobra.Command, shared *pflag.FlagSet) {
+	w.printParagraph(cmd.Short + ".")
 
 	if cmd.Example != "" {
 		fmt.Fprintln(w, "\nExamples:")
-		w.examples(cmd.Example)
+		w.printExamples(cmd.Example)
 	}
 
 	for paragraph := range strings.SplitSeq(strings.TrimPrefix(cmd.Long, cmd.Short+"."), "\n\n") {
 		if paragraph != "" {
 			fmt.Fprintln(w)
-			w.text(paragraph)
+			w.printParagraph(paragraph)
 		}
 	}
 
@@ -116,35 +116,37 @@ func (w screen) command(cmd *cobra.Command, shared *pflag.FlagSet) {
 			}
 		}
 
-		w.table(g.Title, rows)
+		w.printTable(g.Title, rows)
 	}
 
-	w.flags(cmd, func(f *pflag.Flag) bool { return shared.Lookup(f.Name) == f })
+	w.printFlags(cmd, func(f *pflag.Flag) bool { return shared.Lookup(f.Name) == f })
 	fmt.Fprintln(w)
 
 	if cmd.HasAvailableSubCommands() {
-		w.text(fmt.Sprintf(`Use "%s --help" for the examples and flags of a verb.`, use))
+		w.printParagraph(fmt.Sprintf(`Use "%s --help" for the examples and flags of a verb.`, use))
 	} else if need, _ := rights.Of(cmd); len(need.Rules) > 0 {
-		w.text(fmt.Sprintf(`Use "%s help %s --permissions" for the permissions that it needs.`, root, rights.Path(cmd)))
+		w.printParagraph(fmt.Sprintf(`Use "%s help %s --permissions" for the permissions that it needs.`,
+			root, rights.Path(cmd)))
 	}
 
 	if cmd.Flag("kubeconfig") == shared.Lookup("kubeconfig") || !cmd.HasParent() {
-		w.text(fmt.Sprintf(`Use "%s options" for the flags of every verb, such as --namespace and --context.`, root))
+		w.printParagraph(fmt.Sprintf(`Use "%s options" for the flags of every verb, such as --namespace and --context.`,
+			root))
 	}
 }
 
-// examples breaks a command only before a flag and with a backslash, so that it can be pasted.
-func (w screen) examples(text string) {
+// printExamples breaks a command only before a flag and with a backslash, so that it can be pasted.
+func (w screen) printExamples(text string) {
 	for line := range strings.SplitSeq(strings.ReplaceAll(text, "\\\n", ""), "\n") {
 		if comment, ok := strings.CutPrefix(line, "  # "); ok {
-			w.fill("  # ", "  # ", "", strings.Fields(comment))
+			w.printWrapped("  # ", "  # ", "", strings.Fields(comment))
 		} else {
-			w.fill("  ", "    ", ` \`, strings.Split(strings.ReplaceAll(line, " -", "\n-"), "\n"))
+			w.printWrapped("  ", "    ", ` \`, strings.Split(strings.ReplaceAll(line, " -", "\n-"), "\n"))
 		}
 	}
 }
 
-func (w screen) flags(cmd *cobra.Command, folded func(*pflag.Flag) bool) {
+func (w screen) printFlags(cmd *cobra.Command, folded func(*pflag.Flag) bool) {
 	for _, g := range Groups(cmd, folded) {
 		var rows [][2]string
 		for _, f := range g.Flags {
@@ -155,12 +157,12 @@ func (w screen) flags(cmd *cobra.Command, folded func(*pflag.Flag) bool) {
 			rows = append(rows, [2]string{short + "--" + name, text})
 		}
 
-		w.table(g.Title+":", rows)
+		w.printTable(g.Title+":", rows)
 	}
 }
 
-// permissions lists those of a verb, or of all verbs below it.
-func (w screen) permissions(cmd *cobra.Command) {
+// printPermissions lists those of a verb, or of all verbs below it.
+func (w screen) printPermissions(cmd *cobra.Command) {
 	if need, ok := rights.Of(cmd); ok && !cmd.HasSubCommands() {
 		fmt.Fprintf(w, "Permissions of %s:\n", cmd.CommandPath())
 
@@ -169,19 +171,19 @@ func (w screen) permissions(cmd *cobra.Command) {
 		}
 
 		for _, r := range need.Rules {
-			w.fill("  ", "      ", "", strings.Fields(r.String()))
+			w.printWrapped("  ", "      ", "", strings.Fields(r.String()))
 		}
 	}
 
 	for _, c := range cmd.Commands() {
 		if c.IsAvailableCommand() {
-			w.permissions(c)
+			w.printPermissions(c)
 		}
 	}
 }
 
-// table prints names with their texts. The text of a name that is too long for its column starts on the next line.
-func (w screen) table(title string, rows [][2]string) {
+// printTable prints names with their texts. The text of a name that is too long for its column starts on the next line.
+func (w screen) printTable(title string, rows [][2]string) {
 	column := 0
 	for _, r := range rows {
 		column = min(max(column, len(r[0])+3), w.width*2/5)
@@ -198,14 +200,17 @@ func (w screen) table(title string, rows [][2]string) {
 			r[0] = ""
 		}
 
-		w.fill(r[0]+indent[len(r[0]):], indent, "", strings.Fields(r[1]))
+		w.printWrapped(r[0]+indent[len(r[0]):], indent, "", strings.Fields(r[1]))
 	}
 }
 
-func (w screen) text(paragraph string) { w.fill("", "", "", strings.Fields(paragraph)) }
+func (w screen) printParagraph(paragraph string) {
+	w.printWrapped("", "", "", strings.Fields(paragraph))
+}
 
-// fill appends words to a line. A full line gets the ending, and the next one starts with the indent. No word is cut.
-func (w screen) fill(line, indent, ending string, words []string) {
+// printWrapped appends words to a line. A full line gets the ending, and the next one starts with the
+// indent. No word is cut.
+func (w screen) printWrapped(line, indent, ending string, words []string) {
 	for i, word := range words {
 		word = strings.TrimSpace(word)
 		if i > 0 && utf8.RuneCountInString(line+word+ending) > w.width {

@@ -60,7 +60,7 @@ func Of(pod *corev1.Pod) (Failure, bool) {
 				Image:     cmp.Or(imageOf(pod, c.Name), c.Image),
 				Init:      i == 0,
 			}
-			f.Answer = answer(waiting.Message, f.Image)
+			f.Answer = extractAnswer(waiting.Message, f.Image)
 			switch waiting.Reason {
 			case "ErrImagePull", "ImagePullBackOff", "RegistryUnavailable":
 				f.Cause = causeOf(f.Answer)
@@ -121,21 +121,22 @@ func (f Failure) Registry() string {
 	return host
 }
 
-// wrapping matches what the kubelet, containerd and CRI-O put before the answer itself.
-var wrapping = regexp.MustCompile(
+// runtimePrefixes matches what the kubelet, containerd and CRI-O put before the answer itself.
+var runtimePrefixes = regexp.MustCompile(
 	`(?i)^(?:(?:back-off pulling image|failed to pull and unpack image|failed to resolve (?:reference|image)|` +
 		`failed to apply default image tag|couldn't parse image \w+|failed to do request|(?:head|get) "[^"]*"|errimagepull|` +
 		`initializing source \S+|pinging container registry \S+)(?: "[^"]*")?(?:: |$)|rpc error: code = \w+ desc = )+`,
 )
 
-// request matches the ways in which versions of containerd repeat their request before the registry's HTTP status.
-var request = regexp.MustCompile(
+// repeatedRequest matches the ways in which versions of containerd repeat their request before the
+// registry's HTTP status.
+var repeatedRequest = regexp.MustCompile(
 	`^(?:pulling from host \S+ failed with status code \[[^]]*\]|unexpected status from \w+ request to \S+): `,
 )
 
-func answer(message, image string) string {
-	text := wrapping.ReplaceAllString(strings.Join(strings.Fields(message), " "), "")
-	text = request.ReplaceAllString(text, "the registry answers: ")
+func extractAnswer(message, image string) string {
+	text := runtimePrefixes.ReplaceAllString(strings.Join(strings.Fields(message), " "), "")
+	text = repeatedRequest.ReplaceAllString(text, "the registry answers: ")
 	// containerd repeats the reference before "not found", with the registry that it has filled in and
 	// without the tag of a digest.
 	if reference, rest, ok := strings.Cut(text, ": "); ok && rest == "not found" && !strings.Contains(reference, " ") {
@@ -145,8 +146,8 @@ func answer(message, image string) string {
 	return strings.TrimSuffix(strings.TrimPrefix(text, image+": "), ".")
 }
 
-// causes are tried in order: Docker Hub's answer to a missing login also says that the repository may not exist.
-var causes = []struct {
+// causePatterns are tried in order: Docker Hub's answer to a missing login also says that the repository may not exist.
+var causePatterns = []struct {
 	cause Cause
 	words *regexp.Regexp
 }{
@@ -173,7 +174,7 @@ var causes = []struct {
 }
 
 func causeOf(answer string) Cause {
-	for _, c := range causes {
+	for _, c := range causePatterns {
 		if c.words.MatchString(answer) {
 			return c.cause
 		}

@@ -8,52 +8,52 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-const deploy = "build and push the image from a checkout with make deploy REGISTRY=YOUR-REGISTRY, " +
+const deployRemedy = "build and push the image from a checkout with make deploy REGISTRY=YOUR-REGISTRY, " +
 	"or name one that the nodes can pull with --image"
 
-const loadAgain = "the image was not loaded into this node; run make deploy again, and read what kind, " +
+const loadAgainRemedy = "the image was not loaded into this node; run make deploy again, and read what kind, " +
 	"k3d or minikube prints"
 
 // ForOperator is the remedy when the controllers' image cannot be pulled.
 func (f Failure) ForOperator(p cmdline.Program) string {
 	switch {
 	case strings.HasPrefix(f.Image, manifests.LoadedRepository+":"):
-		return loadAgain
+		return loadAgainRemedy
 	case strings.HasPrefix(f.Image, manifests.Repository+":") && f.Cause != Untrusted:
 		// The registry asks for a login also for a version that was never published.
-		return deploy
+		return deployRemedy
 	case f.Cause == Denied && len(f.Secrets) == 0:
 		return "the registry needs a login: add PULL_SECRET=registry to make deploy, or add --image-pull-secret " +
-			"registry after: " + f.createSecret(p, "registry")
+			"registry after: " + f.createSecretCommand(p, "registry")
 	case f.Cause == Denied:
-		return f.wrongSecret(p)
+		return f.wrongSecretRemedy(p)
 	case f.Cause == Unreachable || f.Cause == Untrusted:
-		return f.network() + "; to use another registry, " + deploy
+		return f.networkRemedy() + "; to use another registry, " + deployRemedy
 	}
 
-	return deploy
+	return deployRemedy
 }
 
 // ForServer is the remedy when a pod of a group or instance cannot pull one of its images. The resource exists by then,
 // so the remedy changes it. resource is its name for kubectl, such as sqlag/demo.
 func (f Failure) ForServer(p cmdline.Program, resource string) string {
-	setImage := patch(p, f.Namespace, resource, `"image":"IMAGE"`)
+	setImage := patchCommand(p, f.Namespace, resource, `"image":"IMAGE"`)
 	switch {
 	case strings.HasPrefix(f.Image, manifests.LoadedRepository+":"):
-		return loadAgain
+		return loadAgainRemedy
 	case f.Cause == Denied && len(f.Secrets) == 0:
 		return "the registry needs a login, and --image-pull-secret was not given; " +
 			"create a pull Secret unless it exists, and name it: " +
-			f.createSecret(p, "registry") + "; " + NameSecret(p, f.Namespace, resource, "registry")
+			f.createSecretCommand(p, "registry") + "; " + NameSecret(p, f.Namespace, resource, "registry")
 	case f.Cause == Denied:
-		return f.wrongSecret(p)
+		return f.wrongSecretRemedy(p)
 	case f.Init && (f.Cause == Unreachable || f.Cause == Untrusted):
-		return f.network() + "; the pods of SQL Server need the operator's image too"
+		return f.networkRemedy() + "; the pods of SQL Server need the operator's image too"
 	case f.Init:
 		return "the pods of SQL Server need the operator's image too; run make deploy again, or: " +
 			p.Elsewhere("upgrade", "--image", "IMAGE")
 	case f.Cause == Unreachable || f.Cause == Untrusted:
-		return f.network() + "; to use a mirror, correct the value of --image with: " + setImage
+		return f.networkRemedy() + "; to use a mirror, correct the value of --image with: " + setImage
 	}
 
 	return "correct the value of --image with: " + setImage
@@ -61,28 +61,28 @@ func (f Failure) ForServer(p cmdline.Program, resource string) string {
 
 // NameSecret is the command that gives a group or instance a pull Secret.
 func NameSecret(p cmdline.Program, namespace, resource, secret string) string {
-	return patch(p, namespace, resource, fmt.Sprintf(`"imagePullSecrets":[{"name":%q}]`, secret))
+	return patchCommand(p, namespace, resource, fmt.Sprintf(`"imagePullSecrets":[{"name":%q}]`, secret))
 }
 
-func patch(p cmdline.Program, namespace, resource, spec string) string {
+func patchCommand(p cmdline.Program, namespace, resource, spec string) string {
 	return p.Kubectl(`-n %s patch %s --type merge -p '{"spec":{%s}}'`, namespace, resource, spec)
 }
 
-func (f Failure) wrongSecret(p cmdline.Program) string {
+func (f Failure) wrongSecretRemedy(p cmdline.Program) string {
 	return fmt.Sprintf(
 		"the Secret %s in namespace %s is missing or has no valid login for %s; delete it if it exists, then run: %s",
-		strings.Join(f.Secrets, " or "), f.Namespace, f.Registry(), f.createSecret(p, f.Secrets[0]),
+		strings.Join(f.Secrets, " or "), f.Namespace, f.Registry(), f.createSecretCommand(p, f.Secrets[0]),
 	)
 }
 
-func (f Failure) createSecret(p cmdline.Program, name string) string {
+func (f Failure) createSecretCommand(p cmdline.Program, name string) string {
 	return p.Kubectl(
 		"-n %s create secret docker-registry %s --docker-server=%s --docker-username=USER --docker-password=PASSWORD",
 		f.Namespace, name, f.Registry(),
 	)
 }
 
-func (f Failure) network() string {
+func (f Failure) networkRemedy() string {
 	if f.Cause == Untrusted {
 		return "make the container runtime of the nodes trust the registry " + f.Registry()
 	}

@@ -13,10 +13,10 @@ const GracePeriod = 18 * time.Second
 
 // Watch follows the pods that a command waits for. The zero value is ready for use.
 type Watch struct {
-	failing map[types.UID]sighting
+	failing map[types.UID]ongoingFailure
 }
 
-type sighting struct {
+type ongoingFailure struct {
 	Failure
 	since time.Time
 }
@@ -36,7 +36,7 @@ const (
 // See takes the present state of the pods, and returns the failure that matters most.
 func (w *Watch) See(pods []corev1.Pod, now time.Time) (Failure, Verdict) {
 	before := w.failing
-	w.failing = map[types.UID]sighting{}
+	w.failing = map[types.UID]ongoingFailure{}
 
 	worst := Failure{}
 	verdict := Fine
@@ -46,7 +46,7 @@ func (w *Watch) See(pods []corev1.Pod, now time.Time) (Failure, Verdict) {
 			continue
 		}
 
-		s := sighting{Failure: f, since: now}
+		s := ongoingFailure{Failure: f, since: now}
 		if old, ok := before[pods[i].UID]; ok && old.Image == f.Image {
 			s.since = old.since
 			if f.Answer == "" { // while it backs off, an older kubelet no longer repeats the answer

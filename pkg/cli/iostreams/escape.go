@@ -17,14 +17,14 @@ func IsControl(r rune) bool {
 }
 
 // EscapeLine returns a text that a terminal shows on one line, and does not act on. Tabs stay.
-func EscapeLine(text string) string { return escape(text, "\t") }
+func EscapeLine(text string) string { return escapeExcept(text, "\t") }
 
 // EscapeText is [EscapeLine] for a text that can have several lines.
-func EscapeText(text string) string { return escape(text, "\t", "\n", "\r\n") }
+func EscapeText(text string) string { return escapeExcept(text, "\t", "\n", "\r\n") }
 
-// escape writes control characters, and bytes that are not UTF-8, as Go does in a string: \x1b. The allowed sequences
-// stay as they are.
-func escape(text string, allowed ...string) string {
+// escapeExcept writes control characters, and bytes that are not UTF-8, as Go does in a string: \x1b. The allowed
+// sequences stay as they are.
+func escapeExcept(text string, allowed ...string) string {
 	var escaped strings.Builder
 	copied := 0
 
@@ -95,7 +95,7 @@ func (w *escapingWriter) Write(p []byte) (int, error) {
 		allowed = append(allowed, styleCodes...)
 	}
 
-	if _, err := io.WriteString(w.to, escape(string(p), allowed...)); err != nil {
+	if _, err := io.WriteString(w.to, escapeExcept(string(p), allowed...)); err != nil {
 		return 0, err
 	}
 

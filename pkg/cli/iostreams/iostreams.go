@@ -59,7 +59,7 @@ func System() *IOStreams {
 		s.NoColor = true
 	}
 
-	s.ASCII = !utf8Locale(os.Getenv)
+	s.ASCII = !isUTF8Locale(os.Getenv)
 	if s.StdoutTTY {
 		if w, _, err := term.GetSize(int(os.Stdout.Fd())); err == nil {
 			s.Width = w
@@ -76,12 +76,12 @@ func Test() (s *IOStreams, in, out, errOut *bytes.Buffer) {
 }
 
 // ColorOut reports whether standard output has color.
-func (s *IOStreams) ColorOut() bool { return s.color(s.StdoutTTY) }
+func (s *IOStreams) ColorOut() bool { return s.hasColor(s.StdoutTTY) }
 
 // ColorErr reports whether standard error has color.
-func (s *IOStreams) ColorErr() bool { return s.color(s.StderrTTY) }
+func (s *IOStreams) ColorErr() bool { return s.hasColor(s.StderrTTY) }
 
-func (s *IOStreams) color(tty bool) bool {
+func (s *IOStreams) hasColor(tty bool) bool {
 	switch s.Color {
 	case ColorAlways:
 		return true
@@ -96,9 +96,9 @@ func (s *IOStreams) color(tty bool) bool {
 // CanPrompt reports whether the user can be asked.
 func (s *IOStreams) CanPrompt() bool { return s.StdinTTY && s.StderrTTY }
 
-// utf8Locale reads the locale as POSIX orders its variables; an unset locale counts
+// isUTF8Locale reads the locale as POSIX orders its variables; an unset locale counts
 // as UTF-8 only when nothing else is known, which is what today's systems are.
-func utf8Locale(getenv func(string) string) bool {
+func isUTF8Locale(getenv func(string) string) bool {
 	for _, name := range []string{"LC_ALL", "LC_CTYPE", "LANG"} {
 		if v := getenv(name); v != "" {
 			v = strings.ToLower(v)

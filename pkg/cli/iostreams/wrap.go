@@ -22,9 +22,9 @@ func Wrap(text string, width int, whole string) string {
 func wrapLine(l string, width int, whole string) []string {
 	indent := len(l) - len(strings.TrimLeft(l, " ")) + 4
 	var out []string
-	for visible(l) > width {
+	for visibleWidth(l) > width {
 		cut := lastSpace(l, width)
-		if from := command(l, whole); from >= 0 && cut > from {
+		if from := findCommand(l, whole); from >= 0 && cut > from {
 			cut = from
 		}
 
@@ -39,8 +39,8 @@ func wrapLine(l string, width int, whole string) []string {
 	return append(out, l)
 }
 
-// command is the byte offset of the command with these flags, or -1.
-func command(l, flags string) int {
+// findCommand is the byte offset of the command with these flags, or -1.
+func findCommand(l, flags string) int {
 	if flags == "" {
 		return -1
 	}
@@ -48,8 +48,8 @@ func command(l, flags string) int {
 	return strings.LastIndex(l[:max(0, strings.Index(l, flags))], "kubectl ")
 }
 
-// visible counts runes outside of colour codes.
-func visible(s string) int {
+// visibleWidth counts runes outside of colour codes.
+func visibleWidth(s string) int {
 	n := 0
 	esc := false
 	for _, r := range s {
@@ -103,7 +103,7 @@ func Rows(text string, width int) int {
 	}
 
 	for _, l := range lines {
-		if n := visible(l); n > width {
+		if n := visibleWidth(l); n > width {
 			rows += (n - 1) / width
 		}
 	}

@@ -108,10 +108,10 @@ func Path(cmd *cobra.Command) string {
 
 // Lookup by path; a path below a listed one has the same need.
 func Lookup(path string) (Need, bool) {
-	all := table()
+	all := needsByVerb()
 	for path != "" {
 		if n, ok := all[path]; ok {
-			return withGate(n), true
+			return withVersionCheck(n), true
 		}
 
 		i := strings.LastIndexByte(path, ' ')
@@ -125,9 +125,9 @@ func Lookup(path string) (Need, bool) {
 	return Need{}, false
 }
 
-// withGate adds what every verb that writes an order may look at first: whether the
+// withVersionCheck adds what every verb that writes an order may look at first: whether the
 // operator is of a version that understands it.
-func withGate(n Need) Need {
+func withVersionCheck(n Need) Need {
 	if n.Level == Operate {
 		n.Rules = append(slices.Clone(n.Rules),
 			optional(rule("compare the operator's version with the plugin's",
@@ -141,7 +141,7 @@ func withGate(n Need) Need {
 // Paths lists the table's commands, sorted.
 func Paths() []string {
 	var out []string
-	for p := range table() {
+	for p := range needsByVerb() {
 		out = append(out, p)
 	}
 
@@ -155,7 +155,7 @@ func Paths() []string {
 func Union(scope Scope, levels ...Level) []Rule {
 	type key struct{ group, resource string }
 	found := map[key]map[string]bool{}
-	for _, n := range table() {
+	for _, n := range needsByVerb() {
 		for _, r := range n.Rules {
 			if r.Scope != scope || !slices.Contains(levels, cmp.Or(r.At, n.Level)) {
 				continue
@@ -204,8 +204,8 @@ func optional(r Rule) Rule {
 	return r
 }
 
-// only puts a permission into the ready-made role of another level.
-func only(l Level, r Rule) Rule {
+// atLevel puts a permission into the ready-made role of another level.
+func atLevel(l Level, r Rule) Rule {
 	r.At = l
 	return r
 }

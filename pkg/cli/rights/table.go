@@ -6,13 +6,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// table holds every verb. A new verb adds its row here; tests/integration/cli fails without it,
+// needsByVerb holds every verb. A new verb adds its row here; tests/integration/cli fails without it,
 // and fails when the verb sends what its row does not hold.
-func table() map[string]Need {
+func needsByVerb() map[string]Need {
 	return map[string]Need{
 		"install": {
 			Level: Install,
-			Rules: slices.Concat(installRules("create", "patch"), preflight(), olderOperatorRules()),
+			Rules: slices.Concat(installRules("create", "patch"), preflightRules(), olderOperatorRules()),
 		},
 		"upgrade": {
 			Level: Install,
@@ -22,8 +22,8 @@ func table() map[string]Need {
 				optional(rule("count the instance managers that keep their version", "", "pods", InCluster, "list")),
 			),
 		},
-		"uninstall": {Level: Install, Rules: append(usersOfCRDs(), installRules("list", "delete")...)},
-		"check":     {Level: View, Rules: append(preflight(), checkRules()...)},
+		"uninstall": {Level: Install, Rules: append(crdUserRules(), installRules("list", "delete")...)},
+		"check":     {Level: View, Rules: append(preflightRules(), checkRules()...)},
 		"report":    {Level: Data, Rules: reportRules()},
 		"version": {
 			Level: View,
@@ -36,7 +36,7 @@ func table() map[string]Need {
 				optional(rule("read the SQL Server build of each instance",
 					v1alpha1.Group, instances, InCluster, "list")),
 				optional(rule("read the versions of the instance managers", "", "pods", InNamespace, "list")),
-				only(Install, optional(rule("the same in all namespaces", "", "pods", InCluster, "list"))),
+				atLevel(Install, optional(rule("the same in all namespaces", "", "pods", InCluster, "list"))),
 			},
 		},
 		"create ag": {
@@ -68,15 +68,15 @@ func table() map[string]Need {
 					"coordination.k8s.io", "leases", InNamespace, "get")),
 				optional(rule("read queues, lag and seeding from the instance managers",
 					"", "pods/proxy", InNamespace, "get")),
-				ifProxyFails(),
-				only(Data, overWebSockets()),
+				proxyFallbackRule(),
+				atLevel(Data, webSocketRule()),
 				optional(rule("check where the write Service routes to",
 					"discovery.k8s.io", "endpointslices", InNamespace, "list")),
 				optional(rule("detect that no operator is running", apps, "deployments", InCluster, "list")),
 				optional(rule("detect that the operator does not respond",
 					"coordination.k8s.io", "leases", InCluster, "get")),
 				optional(rule("name the taints that keep pods from nodes", "", "nodes", InCluster, "list")),
-				only(Data,
+				atLevel(Data,
 					optional(rule("see whether the recovery key is saved; only the metadata of its Secret is read",
 						"", "secrets", InNamespace, "get"))),
 				optional(rule("show the imports and problems of databases",
@@ -115,7 +115,7 @@ func table() map[string]Need {
 			Rules: []Rule{
 				rule("find the servers", "", "pods", InNamespace, "list"),
 				rule("read their logs", "", "pods/log", InNamespace, "get"),
-				only(Install, optional(rule("find the operator's pods", "", "pods", InCluster, "list"))),
+				atLevel(Install, optional(rule("find the operator's pods", "", "pods", InCluster, "list"))),
 				optional(rule("without that, find the operator", apps, "deployments", InCluster, "get", "list")),
 				optional(rule("read the options of its installation", "", "configmaps", AtOperator, "get")),
 				optional(rule("find its pods", "", "pods", AtOperator, "list")),
@@ -129,7 +129,7 @@ func table() map[string]Need {
 				readInstance("get"),
 				rule("read the password of sa; not needed with --login", "", "secrets", InNamespace, "get"),
 				rule("connect to the server", "", "pods/portforward", InNamespace, "create"),
-				overWebSockets(),
+				webSocketRule(),
 			},
 		},
 		"database list": {
@@ -149,7 +149,7 @@ func table() map[string]Need {
 				optional(readInstance("get")),
 				rule("declare the database, and ask that it joins",
 					v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch"),
-				only(Install, optional(rule("write the scripts of --init",
+				atLevel(Install, optional(rule("write the scripts of --init",
 					"", "configmaps", InNamespace, "get", "create", "update"))),
 			},
 		},
@@ -160,7 +160,7 @@ func table() map[string]Need {
 				optional(readInstance("get")),
 				rule("ask that the scripts run again",
 					v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch"),
-				only(Install, optional(rule("write the scripts of --init",
+				atLevel(Install, optional(rule("write the scripts of --init",
 					"", "configmaps", InNamespace, "get", "create", "update"))),
 			},
 		},
@@ -171,20 +171,20 @@ func table() map[string]Need {
 				optional(readInstance("get")),
 				rule("declare the database and follow it; remove the object if the import fails",
 					v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch", "delete"),
-				only(Install,
+				atLevel(Install,
 					optional(rule("files: send them to the primary", "", "pods/exec", InNamespace, "get", "create"))),
 				optional(rule("files: ask the primary's instance manager for the plan",
 					"", "pods/proxy", InNamespace, "get")),
-				ifProxyFails(), only(Data, overWebSockets()),
+				proxyFallbackRule(), atLevel(Data, webSocketRule()),
 				optional(rule("--source-url: declare the source of a group",
 					v1alpha1.Group, groups, InNamespace, "patch")),
 				optional(rule("--source-url: declare the source of an instance",
 					v1alpha1.Group, instances, InNamespace, "patch")),
-				only(Data, optional(rule(
+				atLevel(Data, optional(rule(
 					"--source, --certificate-secret: check the Secret, and count the files of the source",
 					"", "secrets", InNamespace, "get",
 				))),
-				only(Data, optional(rule("--source: read the CA certificate of the source",
+				atLevel(Data, optional(rule("--source: read the CA certificate of the source",
 					"", "configmaps", InNamespace, "get"))),
 			},
 		},
@@ -214,7 +214,7 @@ func table() map[string]Need {
 				rule("delete the object of the copy", v1alpha1.Group, databases, InNamespace, "list", "delete"),
 				rule("read the password of sa", "", "secrets", InNamespace, "get"),
 				rule("connect to the server", "", "pods/portforward", InNamespace, "create"),
-				overWebSockets(),
+				webSocketRule(),
 			},
 		},
 		"restore": {
@@ -223,10 +223,10 @@ func table() map[string]Need {
 				readGroup("get"),
 				optional(readInstance("get")),
 				rule("ask the primary's instance manager for the plan", "", "pods/proxy", InNamespace, "get"),
-				ifProxyFails(), only(Data, overWebSockets()),
-				only(Data, optional(rule("drop the copies that a dropped database has left: read the password of sa",
+				proxyFallbackRule(), atLevel(Data, webSocketRule()),
+				atLevel(Data, optional(rule("drop the copies that a dropped database has left: read the password of sa",
 					"", "secrets", InNamespace, "get"))),
-				only(Data,
+				atLevel(Data,
 					optional(rule("the same: connect to the servers", "", "pods/portforward", InNamespace, "create"))),
 				rule("declare the restored database, and follow it",
 					v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch"),
@@ -246,7 +246,7 @@ func table() map[string]Need {
 				readGroup("get"),
 				optional(readInstance("get")),
 				rule("declare the login", v1alpha1.Group, logins, InNamespace, "get", "list", "create", "patch"),
-				only(Data,
+				atLevel(Data,
 					optional(rule("check its password for a byte order mark", "", "secrets", InNamespace, "get"))),
 			},
 		},
@@ -257,7 +257,7 @@ func table() map[string]Need {
 				optional(readInstance("get")),
 				rule("read the password of sa; not needed with --target-login", "", "secrets", InNamespace, "get"),
 				rule("connect to the servers", "", "pods/portforward", InNamespace, "create"),
-				overWebSockets(),
+				webSocketRule(),
 			},
 		},
 		"rotate certificates": {
@@ -297,7 +297,7 @@ func table() map[string]Need {
 				rule("change the group's spec", v1alpha1.Group, groups, InNamespace, "patch"),
 				optional(rule("change an instance's spec", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 				optional(rule("follow the first backups", "", "pods/proxy", InNamespace, "get")),
-				ifProxyFails(), only(Data, overWebSockets()),
+				proxyFallbackRule(), atLevel(Data, webSocketRule()),
 			}, backupStoreRules()...),
 		},
 		"backup create": {
@@ -334,7 +334,7 @@ func table() map[string]Need {
 					v1alpha1.Group, groups, InNamespace, "get"),
 				optional(readInstance("get")),
 				rule("ask an instance manager what the store has", "", "pods/proxy", InNamespace, "get"),
-				ifProxyFails(), only(Data, overWebSockets()),
+				proxyFallbackRule(), atLevel(Data, webSocketRule()),
 			},
 		},
 		"backup key": {
@@ -343,7 +343,7 @@ func table() map[string]Need {
 				readGroup("get"),
 				optional(readInstance("get")),
 				rule("read the recovery key", "", "secrets", InNamespace, "get"),
-				only(Install, optional(rule("--saved: annotate its Secret", "", "secrets", InNamespace, "patch"))),
+				atLevel(Install, optional(rule("--saved: annotate its Secret", "", "secrets", InNamespace, "patch"))),
 			},
 		},
 		"backup delete": {
@@ -359,24 +359,25 @@ func table() map[string]Need {
 			Level: Operate,
 			Rules: []Rule{
 				readGroup("get"),
-				runningDatabases(), runningBackups(), ifProxyFails(),
+				runningDatabasesRule(), runningBackupsRule(), proxyFallbackRule(),
 				rule("request the failover", v1alpha1.Group, groups, InNamespace, "patch"),
 				optional(rule("--direct: check whether an operator is active; --dry-run: detect an old status",
 					"coordination.k8s.io", "leases", InCluster, "get")),
 				optional(rule("--dry-run: detect that the primary does not respond",
 					"coordination.k8s.io", "leases", InNamespace, "get")),
-				only(Data, optional(rule("--direct: update the group's Lease",
+				atLevel(Data, optional(rule("--direct: update the group's Lease",
 					"coordination.k8s.io", "leases", InNamespace, "get", "create", "update"))),
-				only(Data,
+				atLevel(Data,
 					optional(rule("--direct: read the operator's login and CA", "", "secrets", InNamespace, "get"))),
-				only(Data,
+				atLevel(Data,
 					optional(rule("--direct: read and label the pods", "", "pods", InNamespace, "get", "patch"))),
-				only(Data, optional(rule("--direct: read the PVCs", "", "persistentvolumeclaims", InNamespace, "get"))),
-				only(Data, optional(rule("--direct: read the nodes", "", "nodes", InCluster, "list"))),
-				only(Data, optional(rule("--direct: connect to servers and instance managers",
+				atLevel(Data,
+					optional(rule("--direct: read the PVCs", "", "persistentvolumeclaims", InNamespace, "get"))),
+				atLevel(Data, optional(rule("--direct: read the nodes", "", "nodes", InCluster, "list"))),
+				atLevel(Data, optional(rule("--direct: connect to servers and instance managers",
 					"", "pods/portforward", InNamespace, "create"))),
-				only(Data, overWebSockets()),
-				only(Data, optional(rule("--direct: record the failover",
+				atLevel(Data, webSocketRule()),
+				atLevel(Data, optional(rule("--direct: record the failover",
 					v1alpha1.Group, groups+"/status", InNamespace, "patch"))),
 			},
 		},
@@ -384,7 +385,7 @@ func table() map[string]Need {
 			Level: Operate,
 			Rules: []Rule{
 				readGroup("get"),
-				runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
+				runningDatabasesRule(), runningBackupsRule(), proxyFallbackRule(), atLevel(Data, webSocketRule()),
 				rule("request the restart", v1alpha1.Group, groups, InNamespace, "patch"),
 				optional(rule("restart an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 				optional(rule("tell at once that an image cannot be pulled", "", "pods", InNamespace, "list")),
@@ -412,7 +413,7 @@ func table() map[string]Need {
 				optional(rule("check that the source's operator is active",
 					"coordination.k8s.io", "leases", InCluster, "get")),
 				optional(rule("read what the source's last backups wait for", "", "pods/proxy", InNamespace, "get")),
-				ifProxyFails(), only(Data, overWebSockets()),
+				proxyFallbackRule(), atLevel(Data, webSocketRule()),
 			},
 		},
 		"reopen": {
@@ -427,7 +428,7 @@ func table() map[string]Need {
 			Level: Operate,
 			Rules: []Rule{
 				readGroup("get"),
-				runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
+				runningDatabasesRule(), runningBackupsRule(), proxyFallbackRule(), atLevel(Data, webSocketRule()),
 				rule("fence the replica", v1alpha1.Group, groups, InNamespace, "patch"),
 				optional(rule("fence an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 				optional(rule("check that an operator is active, which switches over first",
@@ -454,7 +455,7 @@ func table() map[string]Need {
 			Level: Operate,
 			Rules: []Rule{
 				readGroup("get"),
-				runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
+				runningDatabasesRule(), runningBackupsRule(), proxyFallbackRule(), atLevel(Data, webSocketRule()),
 				rule("change the replicas in the group's spec", v1alpha1.Group, groups, InNamespace, "patch"),
 				optional(rule("check whether a quota has room", "", "resourcequotas", InNamespace, "list")),
 				optional(rule("find volumes that were kept from a removal",
@@ -465,20 +466,20 @@ func table() map[string]Need {
 			Level: Operate,
 			Rules: []Rule{
 				readGroup("get"),
-				runningDatabases(),
+				runningDatabasesRule(),
 				rule("fence the replica and unfence it", v1alpha1.Group, groups, InNamespace, "patch"),
 				optional(readInstance("get")),
 				optional(rule("name its backups that are not in the store yet", "", "pods/proxy", InNamespace, "get")),
-				ifProxyFails(), only(Data, overWebSockets()),
-				only(Data, rule("delete its PVC", "", "persistentvolumeclaims", InNamespace, "list", "delete")),
-				only(Data, rule("delete its pod", "", "pods", InNamespace, "get", "delete")),
+				proxyFallbackRule(), atLevel(Data, webSocketRule()),
+				atLevel(Data, rule("delete its PVC", "", "persistentvolumeclaims", InNamespace, "list", "delete")),
+				atLevel(Data, rule("delete its pod", "", "pods", InNamespace, "get", "delete")),
 			},
 		},
 		"resize": {
 			Level: Operate,
 			Rules: []Rule{
 				readGroup("get"),
-				runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
+				runningDatabasesRule(), runningBackupsRule(), proxyFallbackRule(), atLevel(Data, webSocketRule()),
 				rule("change the group's spec", v1alpha1.Group, groups, InNamespace, "patch"),
 				optional(rule("change an instance's spec", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 				optional(rule("plan from the real sizes of the volumes",
@@ -504,7 +505,7 @@ func connectRules() []Rule {
 		rule("read the Service for applications", "", "services", InNamespace, "get"),
 		rule("find the pods that it leads to", "", "pods", InNamespace, "list"),
 		rule("connect to the server", "", "pods/portforward", InNamespace, "create"),
-		overWebSockets(),
+		webSocketRule(),
 	}
 }
 
@@ -516,29 +517,29 @@ func pauseRules(what string) []Rule {
 	}
 }
 
-// ifProxyFails follows a rule for pods/proxy.
-func ifProxyFails() Rule {
-	return only(Data, optional(rule("the same, if the API server's proxy cannot reach the pods",
+// proxyFallbackRule follows a rule for pods/proxy.
+func proxyFallbackRule() Rule {
+	return atLevel(Data, optional(rule("the same, if the API server's proxy cannot reach the pods",
 		"", "pods/portforward", InNamespace, "create")))
 }
 
-func runningDatabases() Rule {
+func runningDatabasesRule() Rule {
 	return optional(rule("name running restores, imports and init scripts",
 		v1alpha1.Group, databases, InNamespace, "list"))
 }
 
-func runningBackups() Rule {
+func runningBackupsRule() Rule {
 	return optional(rule("name a running backup, and estimate the outage", "", "pods/proxy", InNamespace, "get"))
 }
 
 // backupStoreRules are for finding mistakes in the flags of a backup policy.
 func backupStoreRules() []Rule {
 	return []Rule{
-		only(Data, optional(rule(
+		atLevel(Data, optional(rule(
 			"--backup-secret: check that it has the keys; with encryption: see whether the recovery key is saved",
 			"", "secrets", InNamespace, "get",
 		))),
-		only(Data, optional(rule("--backup-ca-configmap: check that it has a certificate",
+		atLevel(Data, optional(rule("--backup-ca-configmap: check that it has a certificate",
 			"", "configmaps", InNamespace, "get"))),
 	}
 }
@@ -546,9 +547,9 @@ func backupStoreRules() []Rule {
 // restoreFromRules are for the flags with which a new server is restored.
 func restoreFromRules() []Rule {
 	return []Rule{
-		only(Data, optional(rule("--restore-secret, --recovery-key-secret: read the store for the plan",
+		atLevel(Data, optional(rule("--restore-secret, --recovery-key-secret: read the store for the plan",
 			"", "secrets", InNamespace, "get"))),
-		only(Install,
+		atLevel(Install,
 			optional(rule("--recovery-key-file: store the key", "", "secrets", InNamespace, "get", "create"))),
 	}
 }
@@ -604,8 +605,8 @@ func installRules(writes ...string) []Rule {
 				"", "pods", InCluster, "delete")))...)
 }
 
-// preflight is what check --pre, and install before it begins, look at.
-func preflight() []Rule {
+// preflightRules is what check --pre, and install before it begins, look at.
+func preflightRules() []Rule {
 	return []Rule{
 		rule("check your permissions; every user is allowed to",
 			"authorization.k8s.io", "selfsubjectaccessreviews", InCluster, "create"),
@@ -641,16 +642,16 @@ func checkRules() []Rule {
 			"monitoring.coreos.com", "prometheusrules", InCluster, "get")),
 		optional(rule("have each server look up its account in Active Directory",
 			"", "pods/proxy", InNamespace, "get")),
-		ifProxyFails(),
-		only(Data, optional(rule(
+		proxyFallbackRule(),
+		atLevel(Data, optional(rule(
 			"read when certificates expire and whether the recovery key is saved; nothing else of a Secret is used",
 			"", "secrets", InNamespace, "get",
 		))),
 	}
 }
 
-// overWebSockets is what a port-forward needs besides create where SPDY cannot pass.
-func overWebSockets() Rule {
+// webSocketRule is what a port-forward needs besides create where SPDY cannot pass.
+func webSocketRule() Rule {
 	return optional(rule("connect over WebSockets, where a gateway does not let SPDY pass",
 		"", "pods/portforward", InNamespace, "get"))
 }
@@ -665,7 +666,7 @@ func reportRules() []Rule {
 		rule("read their logs", "", "pods/log", InNamespace, "get"),
 		rule("read the reports of the instance managers", "", "pods/proxy", InNamespace, "get"),
 		rule("read the state of the servers", "", "pods/portforward", InNamespace, "create"),
-		overWebSockets(),
+		webSocketRule(),
 		rule("events", "", "events", InNamespace, "list"),
 		rule("PVCs", "", "persistentvolumeclaims", InNamespace, "get", "list"),
 		rule("Services", "", "services", InNamespace, "list"),
@@ -686,11 +687,11 @@ func reportRules() []Rule {
 		rule("CRDs", "apiextensions.k8s.io", "customresourcedefinitions", InCluster, "get"),
 		rule("operators", apps, "deployments", InCluster, "get", "list"),
 		rule("their roles", rbac, "clusterroles", InCluster, "get"),
-		only(Install, rule("their pods", "", "pods", InCluster, "list")),
-		only(Install, rule("read their logs", "", "pods/log", InCluster, "get")),
-		only(Install, rule("their events", "", "events", InCluster, "list")),
-		only(Install, rule("their settings", "", "configmaps", InCluster, "list")),
-		only(Install, rule("remove the values of their Secrets from every text", "", "secrets", InCluster, "list")),
+		atLevel(Install, rule("their pods", "", "pods", InCluster, "list")),
+		atLevel(Install, rule("read their logs", "", "pods/log", InCluster, "get")),
+		atLevel(Install, rule("their events", "", "events", InCluster, "list")),
+		atLevel(Install, rule("their settings", "", "configmaps", InCluster, "list")),
+		atLevel(Install, rule("remove the values of their Secrets from every text", "", "secrets", InCluster, "list")),
 	} {
 		out = append(out, optional(r))
 	}
@@ -698,7 +699,7 @@ func reportRules() []Rule {
 	return out
 }
 
-func usersOfCRDs() []Rule {
+func crdUserRules() []Rule {
 	return []Rule{
 		rule("list the groups that would run without the operator", v1alpha1.Group, groups, InCluster, "list"),
 		rule("list the instances that would run without the operator", v1alpha1.Group, instances, InCluster, "list"),

@@ -91,7 +91,7 @@ func Build(g *v1alpha1.SQLServerAvailabilityGroup) Document {
 			Result:    h.Result,
 			From:      h.From,
 			To:        h.To,
-			By:        by(h.Cause),
+			By:        requesterOf(h.Cause),
 			Cause:     h.Cause,
 			RequestID: h.RequestID,
 			Epoch:     h.Epoch,
@@ -124,8 +124,8 @@ func Build(g *v1alpha1.SQLServerAvailabilityGroup) Document {
 	return d
 }
 
-// by is who requested the change: the cause of a request is advice.RequestedBy and "WHO: WHY".
-func by(cause string) string {
+// requesterOf is who requested the change: the cause of a request is advice.RequestedBy and "WHO: WHY".
+func requesterOf(cause string) string {
 	rest, ok := strings.CutPrefix(cause, advice.RequestedBy)
 	if !ok {
 		return ""

@@ -22,10 +22,10 @@ func ConfirmYesNo(s *iostreams.IOStreams, yes bool, repeat string) error {
 	}
 
 	if !s.CanPrompt() {
-		return notAsked(repeat)
+		return noTerminalError(repeat)
 	}
 
-	return ask(s, "Proceed? [y/N] ", "y", "Y", "yes")
+	return askForConfirmation(s, "Proceed? [y/N] ", "y", "Y", "yes")
 }
 
 // ConfirmTyped asks the user to type word, and returns nil if the answer matches. It does not ask if yes
@@ -41,18 +41,18 @@ func ConfirmTyped(s *iostreams.IOStreams, yes bool, given, word, question, repea
 	}
 
 	if !s.CanPrompt() {
-		return notAsked(repeat)
+		return noTerminalError(repeat)
 	}
 
-	return ask(s, question, word)
+	return askForConfirmation(s, question, word)
 }
 
-func notAsked(repeat string) error {
+func noTerminalError(repeat string) error {
 	return exit.Errorf(exit.NotConfirmed, "run the command again with "+repeat,
 		"not confirmed: there is no terminal to ask on")
 }
 
-func ask(s *iostreams.IOStreams, question string, accepted ...string) error {
+func askForConfirmation(s *iostreams.IOStreams, question string, accepted ...string) error {
 	// the end of input is a no
 	answer, err := Prompt(s, question, func() (string, error) { return bufio.NewReader(s.In).ReadString('\n') })
 	if errors.Is(err, ErrInterrupted) {

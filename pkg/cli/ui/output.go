@@ -20,8 +20,8 @@ import (
 // Output holds the flags -o and --template, and writes documents in kubectl's formats: json, yaml, name, jsonpath,
 // go-template and their -file forms. A document is a struct with apiVersion and kind whose keys are always present.
 type Output struct {
-	print *genericclioptions.PrintFlags
-	texts []string
+	printFlags  *genericclioptions.PrintFlags
+	textFormats []string
 }
 
 // NewOutput creates an Output. texts names the command's additional text formats, such as "wide".
@@ -30,18 +30,18 @@ func NewOutput(texts ...string) *Output {
 	p.NamePrintFlags = nil // a document is no Kubernetes object; Write knows the names
 	p.JSONYamlPrintFlags.ShowManagedFields = true
 
-	return &Output{print: p, texts: texts}
+	return &Output{printFlags: p, textFormats: texts}
 }
 
 // AddTo registers the flags and the completion of their values.
 func (f *Output) AddTo(cmd *cobra.Command) {
 	fl := cmd.Flags()
-	fl.StringVarP(f.print.OutputFormat, "output", "o", "", "Output format: "+strings.Join(f.Formats(), ", "))
-	fl.StringVar(f.print.TemplatePrinterFlags.TemplateArgument, "template", "",
+	fl.StringVarP(f.printFlags.OutputFormat, "output", "o", "", "Output format: "+strings.Join(f.Formats(), ", "))
+	fl.StringVar(f.printFlags.TemplatePrinterFlags.TemplateArgument, "template", "",
 		"Template text or file for -o go-template, go-template-file, jsonpath, jsonpath-file")
 	allow := true
 
-	f.print.TemplatePrinterFlags.AllowMissingKeys = &allow
+	f.printFlags.TemplatePrinterFlags.AllowMissingKeys = &allow
 	words := []cobra.Completion{}
 	for _, w := range f.Formats() {
 		if strings.HasSuffix(w, "=…") {
@@ -57,17 +57,17 @@ func (f *Output) AddTo(cmd *cobra.Command) {
 
 // Formats lists the accepted formats, for help and error messages.
 func (f *Output) Formats() []string {
-	return append(slices.Clone(f.texts), "json", "yaml", "name", "jsonpath=…", "go-template=…")
+	return append(slices.Clone(f.textFormats), "json", "yaml", "name", "jsonpath=…", "go-template=…")
 }
 
 // Format is the value of -o.
-func (f *Output) Format() string { return *f.print.OutputFormat }
+func (f *Output) Format() string { return *f.printFlags.OutputFormat }
 
 // Set selects a format without a command line.
-func (f *Output) Set(format string) { *f.print.OutputFormat = format }
+func (f *Output) Set(format string) { *f.printFlags.OutputFormat = format }
 
 // Text reports whether the output is for people: no format, or one of the command's own.
-func (f *Output) Text() bool { return f.Format() == "" || slices.Contains(f.texts, f.Format()) }
+func (f *Output) Text() bool { return f.Format() == "" || slices.Contains(f.textFormats, f.Format()) }
 
 // JSONOrYAML reports whether whole documents are written.
 func (f *Output) JSONOrYAML() bool { return f.Format() == "json" || f.Format() == "yaml" }
@@ -78,7 +78,7 @@ func (f *Output) Validate() error {
 		return nil
 	}
 
-	if _, err := f.print.ToPrinter(); err != nil {
+	if _, err := f.printFlags.ToPrinter(); err != nil {
 		if genericclioptions.IsNoCompatiblePrinterError(err) {
 			err = fmt.Errorf("unknown output format %q", f.Format())
 		}
@@ -127,7 +127,7 @@ func (f *Output) Write(w io.Writer, doc any, compact bool, names ...string) erro
 		return err
 	}
 
-	p, err := f.print.ToPrinter()
+	p, err := f.printFlags.ToPrinter()
 	if err != nil {
 		return f.Validate()
 	}

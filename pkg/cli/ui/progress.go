@@ -21,11 +21,11 @@ type Progress struct {
 	clock   clock.PassiveClock
 	quiet   bool
 
-	mu   sync.Mutex
-	spin *spinner.Spinner
-	last string
-	// now is what the spinner shows; it is read by the spinner's own goroutine.
-	now atomic.Pointer[step]
+	mu       sync.Mutex
+	spin     *spinner.Spinner
+	lastText string
+	// currentStep is what the spinner shows; it is read by the spinner's own goroutine.
+	currentStep atomic.Pointer[step]
 }
 
 type step struct {
@@ -44,17 +44,17 @@ func (r *Progress) Step(format string, args ...any) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	if r.quiet || text == r.last {
+	if r.quiet || text == r.lastText {
 		return
 	}
 
-	r.last = text
+	r.lastText = text
 	if !r.streams.StderrTTY {
-		r.print(iostreams.MarkRunning, iostreams.StyleNone, text)
+		r.printLine(iostreams.MarkRunning, iostreams.StyleNone, text)
 		return
 	}
 
-	r.now.Store(&step{text: text, since: r.clock.Now()})
+	r.currentStep.Store(&step{text: text, since: r.clock.Now()})
 
 	if r.spin != nil {
 		return
@@ -65,19 +65,19 @@ func (r *Progress) Step(format string, args ...any) {
 		set = spinner.CharSets[9]
 	}
 
-	r.spin = spinner.New(set, 120*time.Millisecond, r.screen())
+	r.spin = spinner.New(set, 120*time.Millisecond, r.spinnerOutput())
 	r.spin.PreUpdate = func(s *spinner.Spinner) {
-		if now := r.now.Load(); now != nil {
-			s.Suffix = " " + now.text + elapsed(r.clock.Since(now.since))
+		if now := r.currentStep.Load(); now != nil {
+			s.Suffix = " " + now.text + formatElapsed(r.clock.Since(now.since))
 		}
 	}
 	r.spin.Suffix = " " + text
 	r.spin.Start()
 }
 
-// screen directs the spinner to standard error. A file needs WithWriterFile: with WithWriter the spinner checks whether
-// standard output is a terminal, and stays hidden if that is piped.
-func (r *Progress) screen() spinner.Option {
+// spinnerOutput directs the spinner to standard error. A file needs WithWriterFile: with WithWriter the spinner checks
+// whether standard output is a terminal, and stays hidden if that is piped.
+func (r *Progress) spinnerOutput() spinner.Option {
 	w := iostreams.Verbatim(r.streams.ErrOut) // the spinner moves the cursor
 	if f, ok := w.(*os.File); ok {
 		return spinner.WithWriterFile(f)
@@ -86,8 +86,8 @@ func (r *Progress) screen() spinner.Option {
 	return spinner.WithWriter(w)
 }
 
-// elapsed formats the duration of a step. It returns "" for less than two seconds.
-func elapsed(d time.Duration) string {
+// formatElapsed formats the duration of a step. It returns "" for less than two seconds.
+func formatElapsed(d time.Duration) string {
 	if d < 2*time.Second {
 		return ""
 	}
@@ -97,17 +97,17 @@ func elapsed(d time.Duration) string {
 
 // Done ends the present step with a check mark.
 func (r *Progress) Done(format string, args ...any) {
-	r.line(iostreams.MarkOK, iostreams.StyleGreen, format, args...)
+	r.endStep(iostreams.MarkOK, iostreams.StyleGreen, format, args...)
 }
 
 // Warn prints a warning. It removes the spinner until the next Step.
 func (r *Progress) Warn(format string, args ...any) {
-	r.line(iostreams.MarkWarn, iostreams.StyleYellow, format, args...)
+	r.endStep(iostreams.MarkWarn, iostreams.StyleYellow, format, args...)
 }
 
 // Fail ends the present step with a cross.
 func (r *Progress) Fail(format string, args ...any) {
-	r.line(iostreams.MarkBad, iostreams.StyleRed, format, args...)
+	r.endStep(iostreams.MarkBad, iostreams.StyleRed, format, args...)
 }
 
 // Stop removes the spinner.
@@ -123,10 +123,10 @@ func (r *Progress) stopLocked() {
 		r.spin = nil
 	}
 
-	r.last = ""
+	r.lastText = ""
 }
 
-func (r *Progress) line(m iostreams.Mark, st iostreams.Style, format string, args ...any) {
+func (r *Progress) endStep(m iostreams.Mark, st iostreams.Style, format string, args ...any) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.stopLocked()
@@ -135,11 +135,11 @@ func (r *Progress) line(m iostreams.Mark, st iostreams.Style, format string, arg
 		return
 	}
 
-	r.print(m, st, iostreams.EscapeText(fmt.Sprintf(format, args...)))
+	r.printLine(m, st, iostreams.EscapeText(fmt.Sprintf(format, args...)))
 }
 
-// print writes one line, with a timestamp if standard error is not a terminal.
-func (r *Progress) print(m iostreams.Mark, st iostreams.Style, text string) {
+// printLine writes one line, with a timestamp if standard error is not a terminal.
+func (r *Progress) printLine(m iostreams.Mark, st iostreams.Style, text string) {
 	stamp := ""
 	if !r.streams.StderrTTY {
 		stamp = humanize.RFC3339(r.clock.Now()) + " "

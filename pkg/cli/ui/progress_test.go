@@ -75,7 +75,7 @@ func TestTheTimeOfAStepIsShownOnceItIsLong(t *testing.T) {
 		2 * time.Second:          "  2s",
 		61500 * time.Millisecond: "  1m1s",
 	} {
-		if got := elapsed(d); got != want {
+		if got := formatElapsed(d); got != want {
 			t.Errorf("%s: %q", d, got)
 		}
 	}

@@ -48,8 +48,8 @@ func (t Table) Keep(columns func(string) bool) Table {
 	return out
 }
 
-// escaped returns a copy in which no cell can leave its row or its column.
-func (t Table) escaped() Table {
+// withEscapedCells returns a copy in which no cell can leave its row or its column.
+func (t Table) withEscapedCells() Table {
 	rows := make([][]string, len(t.Rows))
 	for i, row := range t.Rows {
 		for _, cell := range row {
@@ -62,8 +62,8 @@ func (t Table) escaped() Table {
 	return t
 }
 
-// fit truncates cells, in the widest column first, until the rows fit the width.
-func (t Table) fit() Table {
+// fitToWidth truncates cells, in the widest column first, until the rows fit the width.
+func (t Table) fitToWidth() Table {
 	if t.Width == 0 {
 		return t
 	}
@@ -116,7 +116,7 @@ func (t Table) fit() Table {
 
 // String renders the table.
 func (t Table) String() string {
-	t = t.escaped().fit()
+	t = t.withEscapedCells().fitToWidth()
 	align := make([]tw.Align, 0, len(t.Header))
 	for _, h := range t.Header {
 		if slices.Contains(t.Right, h) {
@@ -166,14 +166,14 @@ func (t Table) String() string {
 
 	var out strings.Builder
 	for _, l := range strings.Split(strings.TrimRight(b.String(), "\n"), "\n") {
-		out.WriteString("  " + trimmed(l) + "\n")
+		out.WriteString("  " + trimTrailingSpaces(l) + "\n")
 	}
 
 	return out.String()
 }
 
-// trimmed removes the trailing spaces of a line, including those before a final color reset.
-func trimmed(l string) string {
+// trimTrailingSpaces removes the trailing spaces of a line, including those before a final color reset.
+func trimTrailingSpaces(l string) string {
 	const reset = "\x1b[0m"
 	l = strings.TrimRight(l, " ")
 	if body, ok := strings.CutSuffix(l, reset); ok {

@@ -13,10 +13,10 @@ import (
 
 // Flags holds what was typed for each kind of volume.
 type Flags struct {
-	typed map[v1alpha1.VolumeKind]*typed
+	values map[v1alpha1.VolumeKind]*flagValues
 }
 
-type typed struct{ size, maxSize, class string }
+type flagValues struct{ size, maxSize, class string }
 
 // Wish is what the flags ask of one volume. What they leave out is nil or empty.
 type Wish struct {
@@ -29,7 +29,7 @@ type Wish struct {
 func (f *Flags) AddForResize(fl *pflag.FlagSet) {
 	f.addLimits(fl)
 
-	for kind, t := range f.typed {
+	for kind, t := range f.values {
 		fl.StringVar(&t.size, kind.SizeFlag(), "", fmt.Sprintf("Size of each %s volume; it can only grow", kind))
 	}
 }
@@ -43,18 +43,18 @@ func (f *Flags) AddForCreate(fl *pflag.FlagSet) {
 		v1alpha1.VolumeTempDB: "tempdb",
 		v1alpha1.VolumeBackup: "backup files",
 	} {
-		fl.StringVar(&f.typed[kind].size, kind.SizeFlag(), "",
+		fl.StringVar(&f.values[kind].size, kind.SizeFlag(), "",
 			"Size of a separate volume for "+what+"; by default none")
-		fl.StringVar(&f.typed[kind].class, kind.SizeFlag()+"-class", "",
+		fl.StringVar(&f.values[kind].class, kind.SizeFlag()+"-class", "",
 			fmt.Sprintf("StorageClass of the %s volume; by default that of the data volume", kind))
 	}
 }
 
 func (f *Flags) addLimits(fl *pflag.FlagSet) {
-	f.typed = map[v1alpha1.VolumeKind]*typed{}
+	f.values = map[v1alpha1.VolumeKind]*flagValues{}
 	for _, kind := range v1alpha1.VolumeKinds() {
-		f.typed[kind] = &typed{}
-		fl.StringVar(&f.typed[kind].maxSize, kind.MaxSizeFlag(), "",
+		f.values[kind] = &flagValues{}
+		fl.StringVar(&f.values[kind].maxSize, kind.MaxSizeFlag(), "",
 			fmt.Sprintf("Size up to which each %s volume is expanded automatically", kind))
 	}
 }
@@ -62,8 +62,8 @@ func (f *Flags) addLimits(fl *pflag.FlagSet) {
 // Parse returns a wish for each volume that a flag concerns, in the order of api.VolumeKinds.
 func (f *Flags) Parse() (wishes []Wish, err error) {
 	for _, kind := range v1alpha1.VolumeKinds() {
-		t := f.typed[kind]
-		if t == nil || *t == (typed{}) {
+		t := f.values[kind]
+		if t == nil || *t == (flagValues{}) {
 			continue
 		}
 
