@@ -10,72 +10,72 @@ func On(namespace, kind, name string) Object {
 	return Object{namespace: namespace, kind: kind, name: name}
 }
 
-func (o Object) command(verb string, args ...string) string {
-	return kubectl(o.namespace, append([]string{verb, o.kind, o.name}, args...)...)
+func (o Object) kubectlCommand(verb string, args ...string) string {
+	return kubectlCommand(o.namespace, append([]string{verb, o.kind, o.name}, args...)...)
 }
 
-func kubectl(namespace string, args ...string) string {
+func kubectlCommand(namespace string, args ...string) string {
 	return "kubectl " + strings.Join(args, " ") + " -n " + namespace
 }
 
 // Delete deletes the object.
-func (o Object) Delete() string { return o.command("delete") }
+func (o Object) Delete() string { return o.kubectlCommand("delete") }
 
 // RemoveField removes a field of its spec.
 func (o Object) RemoveField(field string) string {
-	return o.command("patch") + ` --type merge -p '{"spec":{"` + field + `":null}}'`
+	return o.kubectlCommand("patch") + ` --type merge -p '{"spec":{"` + field + `":null}}'`
 }
 
 // Label adds a label.
-func (o Object) Label(key, value string) string { return o.command("label", key+"="+value) }
+func (o Object) Label(key, value string) string { return o.kubectlCommand("label", key+"="+value) }
 
 // Mark adds a label with the value true.
-func (o Object) Mark(key string) string { return o.command("label") + " " + key + "=true" }
+func (o Object) Mark(key string) string { return o.kubectlCommand("label") + " " + key + "=true" }
 
 // Relabel adds or replaces a label.
 func (o Object) Relabel(key, value string) string {
-	return o.command("label", key+"="+value, "--overwrite")
+	return o.kubectlCommand("label", key+"="+value, "--overwrite")
 }
 
 // Annotate adds or replaces an annotation.
 func (o Object) Annotate(key, value string) string {
-	return o.command("annotate") + " " + key + "=" + value + " --overwrite"
+	return o.kubectlCommand("annotate") + " " + key + "=" + value + " --overwrite"
 }
 
 // Confirm adds an annotation with the value true.
-func (o Object) Confirm(key string) string { return o.command("annotate", key+"=true") }
+func (o Object) Confirm(key string) string { return o.kubectlCommand("annotate", key+"=true") }
 
 // RemoveAnnotation removes an annotation.
-func (o Object) RemoveAnnotation(key string) string { return o.command("annotate", key+"-") }
+func (o Object) RemoveAnnotation(key string) string { return o.kubectlCommand("annotate", key+"-") }
 
 // Request writes a request into an annotation.
 func (o Object) Request(key, id, kind string) string {
-	return o.command("annotate", key+`='{"id":"`+id+`","kind":"`+kind+`"}'`, "--overwrite")
+	return o.kubectlCommand("annotate", key+`='{"id":"`+id+`","kind":"`+kind+`"}'`, "--overwrite")
 }
 
 // DeletePVCAndPod deletes a PVC and the pod that holds it.
 func DeletePVCAndPod(namespace, claim, pod string) string {
-	return kubectl(namespace, "delete", "pvc/"+claim, "pod/"+pod)
+	return kubectlCommand(namespace, "delete", "pvc/"+claim, "pod/"+pod)
 }
 
 // InspectPVCs shows why PVCs have no volume.
 func InspectPVCs(namespace, claims string) string {
-	return "kubectl get storageclass; " + kubectl(namespace, "describe pvc", claims)
+	return "kubectl get storageclass; " + kubectlCommand(namespace, "describe pvc", claims)
 }
 
 // SaveFile copies a file of a pod to FILE.
 func SaveFile(namespace, pod, path string) string {
-	return kubectl(namespace, "exec", pod) + " -- cat " + path + " > FILE"
+	return kubectlCommand(namespace, "exec", pod) + " -- cat " + path + " > FILE"
 }
 
 // SecretFromFile creates a Secret from FILE.
 func SecretFromFile(namespace, name, key string) string {
-	return kubectl(namespace, "create secret generic", name) + " --from-file=" + key + "=FILE"
+	return kubectlCommand(namespace, "create secret generic", name) + " --from-file=" + key + "=FILE"
 }
 
 // SecretFromLiteral creates a Secret from a value that the user fills in.
 func SecretFromLiteral(namespace, name, key string) string {
-	return kubectl(namespace, "create secret generic", name) + " --from-literal=" + key + "='…'"
+	return kubectlCommand(namespace, "create secret generic", name) + " --from-literal=" + key + "='…'"
 }
 
 // Uncordon lets a node take pods again.

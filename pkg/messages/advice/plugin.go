@@ -18,7 +18,7 @@ type Server struct{ namespace, name string }
 // For returns the builder for a group or an instance.
 func For(namespace, name string) Server { return Server{namespace: namespace, name: name} }
 
-func (s Server) command(verb string, args ...string) string {
+func (s Server) pluginCommand(verb string, args ...string) string {
 	if s != (Server{}) {
 		args = append(args, "-n", cmp.Or(s.namespace, "NAMESPACE"))
 	}
@@ -30,7 +30,7 @@ func (s Server) command(verb string, args ...string) string {
 func Explain(reason string) string { return plugin + "explain " + reason }
 
 // Create creates the server, of the kind "ag" or "instance". More flags can follow.
-func (s Server) Create(kind string) string { return s.command("create "+kind) + " --accept-eula" }
+func (s Server) Create(kind string) string { return s.pluginCommand("create "+kind) + " --accept-eula" }
 
 // CreateMoving creates an instance that moves with its volumes when its node is lost.
 func (s Server) CreateMoving(edition, image string) string {
@@ -44,7 +44,7 @@ func (s Server) CreateStandby(edition, image, source, keySecret string) string {
 }
 
 func (s Server) createInstance(edition, image string) string {
-	return s.Create("instance") + " --edition " + word(edition) + " --image " + Quote(image)
+	return s.Create("instance") + " --edition " + quoteWord(edition) + " --image " + Quote(image)
 }
 
 // StandbyName suggests a name for the standby of a server. create takes at most 13 characters.
@@ -58,52 +58,54 @@ func StandbyName(source string) string {
 }
 
 // Status shows the server.
-func (s Server) Status() string { return s.command("status") }
+func (s Server) Status() string { return s.pluginCommand("status") }
 
 // Logs prints its logs.
-func (s Server) Logs() string { return s.command("logs") }
+func (s Server) Logs() string { return s.pluginCommand("logs") }
 
 // Resume ends a pause.
-func (s Server) Resume() string { return s.command("resume") }
+func (s Server) Resume() string { return s.pluginCommand("resume") }
 
 // CutOverWithout opens a standby as planned, and gives up some databases. The user fills in the source's context.
 func (s Server) CutOverWithout(databases []string) string {
 	args := []string{"--source-context", "CONTEXT"}
 	for _, database := range databases {
-		args = append(args, "--without", word(database))
+		args = append(args, "--without", quoteWord(database))
 	}
 
-	return s.command("cutover", args...)
+	return s.pluginCommand("cutover", args...)
 }
 
 // GivesUp reports whether a message has a command of [Server.CutOverWithout] that names the database.
 func GivesUp(message, database string) bool {
-	return strings.Contains(message+" ", " --without "+word(database)+" ")
+	return strings.Contains(message+" ", " --without "+quoteWord(database)+" ")
 }
 
 // Reopen opens a server that was closed for a cutover.
-func (s Server) Reopen() string { return s.command("reopen") }
+func (s Server) Reopen() string { return s.pluginCommand("reopen") }
 
 // Restart restarts all replicas.
-func (s Server) Restart() string { return s.command("restart") }
+func (s Server) Restart() string { return s.pluginCommand("restart") }
 
 // RestartReplica restarts one.
-func (s Server) RestartReplica(replica string) string { return s.command("restart", replica) }
+func (s Server) RestartReplica(replica string) string { return s.pluginCommand("restart", replica) }
 
 // Reinit rebuilds a replica on a new volume.
-func (s Server) Reinit(replica string) string { return s.command("reinit", replica) }
+func (s Server) Reinit(replica string) string { return s.pluginCommand("reinit", replica) }
 
 // Fence fences a replica.
-func (s Server) Fence(replica string) string { return s.command("fence on", replica) }
+func (s Server) Fence(replica string) string { return s.pluginCommand("fence on", replica) }
 
 // Unfence lifts its fence.
-func (s Server) Unfence(replica string) string { return s.command("fence off", replica) }
+func (s Server) Unfence(replica string) string { return s.pluginCommand("fence off", replica) }
 
 // Failover switches over to the best secondary.
-func (s Server) Failover() string { return s.command("failover") }
+func (s Server) Failover() string { return s.pluginCommand("failover") }
 
 // FailoverTo switches over to a replica.
-func (s Server) FailoverTo(replica string) string { return s.command("failover", "--to", replica) }
+func (s Server) FailoverTo(replica string) string {
+	return s.pluginCommand("failover", "--to", replica)
+}
 
 // ForceFailover promotes a replica, whatever is lost. The namespace comes first, because [ForceTargets]
 // reads on after the flags.
@@ -113,66 +115,66 @@ func (s Server) ForceFailover(replica string) string {
 
 // Scale sets the number of replicas.
 func (s Server) Scale(replicas int) string {
-	return s.command("scale", "--replicas", strconv.Itoa(replicas))
+	return s.pluginCommand("scale", "--replicas", strconv.Itoa(replicas))
 }
 
 // Resize enlarges the volumes that the flag names.
-func (s Server) Resize(flag, size string) string { return s.command("resize", "--"+flag, size) }
+func (s Server) Resize(flag, size string) string { return s.pluginCommand("resize", "--"+flag, size) }
 
 // RotatePassword gives a login a new password.
 func (s Server) RotatePassword(login string) string {
-	return s.command("rotate password", quoteUnless(login, "_-.@"))
+	return s.pluginCommand("rotate password", quoteUnless(login, "_-.@"))
 }
 
 // ImportLogin copies a login from the source of an import.
 func (s Server) ImportLogin(login string) string {
-	return s.command("login import") + " --from HOST --login sa " + word(login)
+	return s.pluginCommand("login import") + " --from HOST --login sa " + quoteWord(login)
 }
 
 // AddDatabase adds a database to the group.
 func (s Server) AddDatabase(database string) string {
-	return s.command("database add", word(database))
+	return s.pluginCommand("database add", quoteWord(database))
 }
 
 // InitAgain runs the init scripts of a database again.
 func (s Server) InitAgain(database string) string {
-	return s.command("database init", word(database), "--again")
+	return s.pluginCommand("database init", quoteWord(database), "--again")
 }
 
 // ImportDatabase sends backup files.
-func (s Server) ImportDatabase() string { return s.command("database import", "FILE") }
+func (s Server) ImportDatabase() string { return s.pluginCommand("database import", "FILE") }
 
 // CutOverDatabase opens a database that follows its source.
 func (s Server) CutOverDatabase(database string) string {
-	return s.command("database cutover", word(database))
+	return s.pluginCommand("database cutover", quoteWord(database))
 }
 
 // BackUp takes a full backup of all databases.
-func (s Server) BackUp() string { return s.command("backup create") }
+func (s Server) BackUp() string { return s.pluginCommand("backup create") }
 
 // BackUpDatabase takes a full backup of one.
 func (s Server) BackUpDatabase(database string) string {
-	return s.BackUp() + " --database " + word(database)
+	return s.BackUp() + " --database " + quoteWord(database)
 }
 
 // ListBackups shows what can be restored.
-func (s Server) ListBackups() string { return s.command("backup list") }
+func (s Server) ListBackups() string { return s.pluginCommand("backup list") }
 
 // TestBackups runs a restore test.
-func (s Server) TestBackups() string { return s.command("backup test") }
+func (s Server) TestBackups() string { return s.pluginCommand("backup test") }
 
 // RecoveryKey prints the recovery key.
-func (s Server) RecoveryKey() string { return s.command("backup key") }
+func (s Server) RecoveryKey() string { return s.pluginCommand("backup key") }
 
 // RecoveryKeySaved records that the recovery key is stored outside the cluster.
-func (s Server) RecoveryKeySaved() string { return s.command("backup key", "--saved") }
+func (s Server) RecoveryKeySaved() string { return s.pluginCommand("backup key", "--saved") }
 
 // RotateEncryption replaces the certificate for TDE and encrypted backups.
-func (s Server) RotateEncryption() string { return s.command("rotate encryption") }
+func (s Server) RotateEncryption() string { return s.pluginCommand("rotate encryption") }
 
 // RestoreDatabase restores a database.
 func (s Server) RestoreDatabase(database string) string {
-	return s.command("restore", "--database", word(database))
+	return s.pluginCommand("restore", "--database", quoteWord(database))
 }
 
 // ReplaceDatabase restores a database in the place of the running one.
@@ -181,16 +183,16 @@ func (s Server) ReplaceDatabase(database string) string {
 }
 
 // SQL opens a session on a replica.
-func (s Server) SQL(replica string) string { return s.command("sql", "--replica", replica) }
+func (s Server) SQL(replica string) string { return s.pluginCommand("sql", "--replica", replica) }
 
 // Query runs a statement on a replica.
 func (s Server) Query(replica, statement string) string {
-	return s.command("sql") + " --replica " + replica + " -Q " + word(statement)
+	return s.pluginCommand("sql") + " --replica " + replica + " -Q " + quoteWord(statement)
 }
 
 // PlainQuery runs a statement in which a shell expands nothing. The replica is empty for an instance.
 func (s Server) PlainQuery(replica, statement string) string {
-	session := s.command("sql")
+	session := s.pluginCommand("sql")
 	if replica != "" {
 		session = s.SQL(replica)
 	}

@@ -50,31 +50,31 @@ func (e Entry) Area() Area { return Area(e.Code[len("MSSQL")] - '0') }
 // All lists every entry by code.
 func All() []Entry {
 	all := slices.Concat(
-		calm(),
-		environment(),
-		failover(),
-		replicas(),
-		logins(),
-		databases(),
-		backups(),
-		restores(),
-		imports(),
-		initScripts(),
-		recovery(),
-		disks(),
-		checks(),
-		rules(),
-		plugin(),
+		healthyEntries(),
+		environmentEntries(),
+		failoverEntries(),
+		replicaEntries(),
+		loginEntries(),
+		databaseEntries(),
+		backupEntries(),
+		restoreEntries(),
+		importEntries(),
+		initScriptEntries(),
+		recoveryEntries(),
+		diskEntries(),
+		checkEntries(),
+		ruleEntries(),
+		pluginEntries(),
 	)
-	all = append(all, summary()...)
-	all = append(all, pods()...)
-	all = append(all, versions()...)
-	all = append(all, certificates()...)
-	all = append(all, lostVolumes()...)
-	all = append(all, encryptionKeys()...)
+	all = append(all, summaryEntries()...)
+	all = append(all, podEntries()...)
+	all = append(all, versionEntries()...)
+	all = append(all, certificateEntries()...)
+	all = append(all, lostVolumeEntries()...)
+	all = append(all, encryptionKeyEntries()...)
 
-	all = append(all, scaling()...)
-	all = append(all, standby()...)
+	all = append(all, scalingEntries()...)
+	all = append(all, standbyEntries()...)
 	for i := range all {
 		if all[i].Look == nil {
 			all[i].Look = []string{}
@@ -108,7 +108,7 @@ func Find(what string) (Entry, bool) {
 	}
 
 	for _, e := range all {
-		if strings.EqualFold(joined(e.Title), joined(what)) {
+		if strings.EqualFold(withoutSpaces(e.Title), withoutSpaces(what)) {
 			return e, true
 		}
 	}
@@ -116,7 +116,7 @@ func Find(what string) (Entry, bool) {
 	return Entry{}, false
 }
 
-func joined(words string) string { return strings.ReplaceAll(words, " ", "") }
+func withoutSpaces(words string) string { return strings.ReplaceAll(words, " ", "") }
 
 // Code of a reason or rule; empty when there is none.
 func Code(name string) string {

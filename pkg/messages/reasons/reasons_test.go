@@ -32,7 +32,7 @@ func TestEveryEntryIsWholeAndItsCodeUnique(t *testing.T) {
 		}
 
 		codes[e.Code], names[strings.ToLower(e.Name)] = e.Name, e.Code
-		title := strings.ToLower(joined(e.Title))
+		title := strings.ToLower(withoutSpaces(e.Title))
 		if other, ok := titles[title]; ok || title == "" || strings.HasSuffix(title, ".") || len(e.Title) > 50 {
 			t.Errorf("%s %s has the title %q: it needs a short one of its own, without a period (%s)",
 				e.Code, e.Name, e.Title, other)

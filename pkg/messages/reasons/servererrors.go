@@ -28,11 +28,11 @@ func ServerErrorNumber(text string) (int, bool) {
 // Microsoft's, and some equal the digits of a code.
 func ServerError(number int) (Entry, bool) {
 	all := ServerErrors()
-	if i := slices.IndexFunc(all, func(e Entry) bool { return e.Code == msg(number) }); i >= 0 {
+	if i := slices.IndexFunc(all, func(e Entry) bool { return e.Code == serverErrorCode(number) }); i >= 0 {
 		return all[i], true
 	}
 
 	return Entry{}, false
 }
 
-func msg(number int) string { return "Msg " + strconv.Itoa(number) }
+func serverErrorCode(number int) string { return "Msg " + strconv.Itoa(number) }

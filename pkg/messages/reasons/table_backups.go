@@ -1,7 +1,7 @@
 package reasons
 
-// backups: taking backups, and their store. Codes from 3060 to 3079.
-func backups() []Entry {
+// backupEntries: taking backups, and their store. Codes from 3060 to 3079.
+func backupEntries() []Entry {
 	return []Entry{
 		{
 			Code:  "MSSQL3060",

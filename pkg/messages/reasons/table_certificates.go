@@ -1,7 +1,7 @@
 package reasons
 
-// certificates: expiry and rotation. Codes from 3170 to 3179.
-func certificates() []Entry {
+// certificateEntries: expiry and rotation. Codes from 3170 to 3179.
+func certificateEntries() []Entry {
 	dates := "See all dates: kubectl mssql status NAME -v"
 
 	return []Entry{

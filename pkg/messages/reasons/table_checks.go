@@ -1,7 +1,7 @@
 package reasons
 
-// checks: what `check` looks at. 50 before an installation, 51 the installation, 52 a group.
-func checks() []Entry {
+// checkEntries: what `check` looks at. 50 before an installation, 51 the installation, 52 a group.
+func checkEntries() []Entry {
 	return []Entry{
 		{
 			Code:  "MSSQL5001",

@@ -1,7 +1,7 @@
 package reasons
 
-// databases: backups of databases, and databases that are not where they belong. Codes from 3040 to 3059.
-func databases() []Entry {
+// databaseEntries: backups of databases, and databases that are not where they belong. Codes from 3040 to 3059.
+func databaseEntries() []Entry {
 	return []Entry{
 		{
 			Code:  "MSSQL3040",

@@ -1,7 +1,7 @@
 package reasons
 
-// disks explains the reasons of the condition StoragePressure.
-func disks() []Entry {
+// diskEntries explains the reasons of the condition StoragePressure.
+func diskEntries() []Entry {
 	look := []string{"kubectl mssql status NAME"}
 	const cause = "If a transaction log takes the space, bring back the replica that it waits for, " +
 		"or get its log backups going again."

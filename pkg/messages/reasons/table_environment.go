@@ -1,7 +1,7 @@
 package reasons
 
-// calm: nothing is wrong, or a change is in progress.
-func calm() []Entry {
+// healthyEntries: nothing is wrong, or a change is in progress.
+func healthyEntries() []Entry {
 	follow := []string{"kubectl mssql status NAME -w"}
 	nothing := []string{"No action needed."}
 	wait := []string{"No action needed: the operator continues by itself."}
@@ -157,8 +157,8 @@ func calm() []Entry {
 const nodeGone = "If the Node no longer exists and its machine is certainly gone: " +
 	"kubectl annotate pvc data-REPLICA kubectl-mssql.io/last-pod-"
 
-// environment: the spec, its Secrets, the cluster around it.
-func environment() []Entry {
+// environmentEntries: the spec, its Secrets, the cluster around it.
+func environmentEntries() []Entry {
 	status := []string{"kubectl mssql status NAME -v"}
 
 	return []Entry{

@@ -1,7 +1,7 @@
 package reasons
 
-// failover: who may write, who may be promoted, and what requests are refused.
-func failover() []Entry {
+// failoverEntries: who may write, who may be promoted, and what requests are refused.
+func failoverEntries() []Entry {
 	const (
 		force       = "kubectl mssql failover NAME --to REPLICA --allow-data-loss=unlimited"
 		noneToForce = "If no replica can be forced: kubectl mssql explain NoSafeCandidate"
@@ -437,8 +437,8 @@ func failover() []Entry {
 	}
 }
 
-// replicas: one replica, its copies of databases.
-func replicas() []Entry {
+// replicaEntries: one replica, its copies of databases.
+func replicaEntries() []Entry {
 	return []Entry{
 		{
 			Code:  "MSSQL3001",

@@ -1,7 +1,7 @@
 package reasons
 
-// initScripts: scripts that run once in a new database. Codes from 3590 to 3599.
-func initScripts() []Entry {
+// initScriptEntries: scripts that run once in a new database. Codes from 3590 to 3599.
+func initScriptEntries() []Entry {
 	const status = "See the message of the condition Ready: kubectl get sqldb OBJECT -o yaml"
 
 	return []Entry{

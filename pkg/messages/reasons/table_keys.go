@@ -1,7 +1,7 @@
 package reasons
 
-// encryptionKeys: the certificates and master keys of encrypted databases. Codes from 3620 to 3629.
-func encryptionKeys() []Entry {
+// encryptionKeyEntries: the certificates and master keys of encrypted databases. Codes from 3620 to 3629.
+func encryptionKeyEntries() []Entry {
 	return []Entry{
 		{
 			Code:  "MSSQL3620",

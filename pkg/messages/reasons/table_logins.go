@@ -1,7 +1,7 @@
 package reasons
 
-// logins: what keeps applications from logging in after a failover.
-func logins() []Entry {
+// loginEntries: what keeps applications from logging in after a failover.
+func loginEntries() []Entry {
 	differences := []string{
 		"The condition ServerObjectsInSync of the group names the replica, the login and the difference.",
 	}

@@ -1,7 +1,7 @@
 package reasons
 
-// lostVolumes: volumes that are lost or damaged. Codes from 3190 to 3199.
-func lostVolumes() []Entry {
+// lostVolumeEntries: volumes that are lost or damaged. Codes from 3190 to 3199.
+func lostVolumeEntries() []Entry {
 	const rebuild = "kubectl mssql reinit NAME REPLICA"
 
 	return []Entry{

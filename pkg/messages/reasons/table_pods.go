@@ -1,7 +1,7 @@
 package reasons
 
-// pods explains what keeps the pod options from taking effect, and the rotation of the operator's password.
-func pods() []Entry {
+// podEntries explains what keeps the pod options from taking effect, and the rotation of the operator's password.
+func podEntries() []Entry {
 	status := []string{"kubectl mssql status NAME"}
 
 	return []Entry{

@@ -1,7 +1,7 @@
 package reasons
 
-// recovery: restoring a whole group or instance. Codes from 3090 to 3099.
-func recovery() []Entry {
+// recoveryEntries: restoring a whole group or instance. Codes from 3090 to 3099.
+func recoveryEntries() []Entry {
 	follow := []string{"kubectl mssql status NAME"}
 	const recreate = "If spec.restoreFrom is wrong, delete the resource and create it again. " +
 		"Its volumes have no data yet, and can stay."

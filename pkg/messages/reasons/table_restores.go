@@ -1,7 +1,7 @@
 package reasons
 
-// restores: restoring a database. Codes from 3080 to 3089.
-func restores() []Entry {
+// restoreEntries: restoring a database. Codes from 3080 to 3089.
+func restoreEntries() []Entry {
 	return []Entry{
 		{
 			Code:  "MSSQL3080",

@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// rules are the safety rules R1–R22 in a sentence or two; docs/internals/failover.md
+// ruleEntries are the safety rules R1–R22 in a sentence or two; docs/internals/failover.md
 // tells how they work together.
-func rules() []Entry {
+func ruleEntries() []Entry {
 	text := [...]struct{ title, summary, do string }{
 		{
 			title: "Lease updates are compare-and-swap",
@@ -157,8 +157,8 @@ func rules() []Entry {
 	return out
 }
 
-// plugin: what the plugin itself could not do.
-func plugin() []Entry {
+// pluginEntries: what the plugin itself could not do.
+func pluginEntries() []Entry {
 	return []Entry{
 		{
 			Code:  "MSSQL6001",

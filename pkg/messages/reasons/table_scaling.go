@@ -1,7 +1,7 @@
 package reasons
 
-// scaling: the number of replicas changes, or the spec's list is not followed.
-func scaling() []Entry {
+// scalingEntries: the number of replicas changes, or the spec's list is not followed.
+func scalingEntries() []Entry {
 	status := []string{"kubectl mssql status NAME"}
 
 	return []Entry{

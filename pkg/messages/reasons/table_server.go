@@ -25,7 +25,7 @@ func ServerErrors() []Entry {
 
 	return []Entry{
 		{
-			Code:  msg(596),
+			Code:  serverErrorCode(596),
 			Name:  name,
 			Title: "Session ended by the server",
 			Summary: "SQL Server ended the session. In a group, this happens at a role change, " +
@@ -34,7 +34,7 @@ func ServerErrors() []Entry {
 			Do:   []string{retry, checkRow},
 		},
 		{
-			Code:  msg(916),
+			Code:  serverErrorCode(916),
 			Name:  name,
 			Title: "Login has no access to the database",
 			Summary: "The database has no user for this login. After a restore from another server, " +
@@ -47,7 +47,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(927),
+			Code:  serverErrorCode(927),
 			Name:  name,
 			Title: "Database is being restored",
 			Summary: "This copy of the database is RESTORING: it is being restored, imported or seeded, " +
@@ -59,7 +59,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(976),
+			Code:  serverErrorCode(976),
 			Name:  name,
 			Title: "Secondary is not readable",
 			Summary: "The connection reached a secondary that allows no queries, or whose copy of the database is " +
@@ -73,7 +73,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(978),
+			Code:  serverErrorCode(978),
 			Name:  name,
 			Title: "Secondary needs read-only intent",
 			Summary: "The connection reached a secondary that accepts only connections with " +
@@ -85,7 +85,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(979),
+			Code:  serverErrorCode(979),
 			Name:  name,
 			Title: "Primary refuses read-only intent",
 			Summary: "The connection has ApplicationIntent=ReadOnly, and reached a primary that is set to refuse " +
@@ -94,7 +94,7 @@ func ServerErrors() []Entry {
 			Do:   []string{"Remove ApplicationIntent from the connection string, or connect to the Service NAME-ro."},
 		},
 		{
-			Code:  msg(983),
+			Code:  serverErrorCode(983),
 			Name:  name,
 			Title: "Replica has no role",
 			Summary: "The replica is neither primary nor secondary: it is starting, was taken offline, " +
@@ -104,7 +104,7 @@ func ServerErrors() []Entry {
 			Do:   []string{retry, "If it lasts, follow the code that status shows.", toPrimary},
 		},
 		{
-			Code:  msg(988),
+			Code:  serverErrorCode(988),
 			Name:  name,
 			Title: "Primary cannot commit",
 			Summary: "The primary refuses access to the database, because too few secondaries are synchronized or " +
@@ -117,7 +117,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(1105),
+			Code:  serverErrorCode(1105),
 			Name:  name,
 			Title: "Data file is full",
 			Summary: "A data file cannot grow: its volume is full, or the file has reached its MAXSIZE or does not " +
@@ -129,7 +129,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:    msg(1465),
+			Code:    serverErrorCode(1465),
 			Name:    name,
 			Title:   "Recovery model is not FULL",
 			Summary: "Only a database in the FULL recovery model can join a group.",
@@ -137,7 +137,7 @@ func ServerErrors() []Entry {
 			Do:      []string{"Let the operator prepare and add it: kubectl mssql database add NAME DATABASE"},
 		},
 		{
-			Code:  msg(1468),
+			Code:  serverErrorCode(1468),
 			Name:  name,
 			Title: "Not allowed for a database in a group",
 			Summary: "A database in a group refuses SINGLE_USER, OFFLINE, READ_ONLY, another recovery model, " +
@@ -150,7 +150,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(1475),
+			Code:  serverErrorCode(1475),
 			Name:  name,
 			Title: "Database needs a backup to join",
 			Summary: "The database has had no full backup since it got the FULL recovery model, " +
@@ -159,7 +159,7 @@ func ServerErrors() []Entry {
 			Do:   []string{"Let the operator take the backups and add it: kubectl mssql database add NAME DATABASE"},
 		},
 		{
-			Code:  msg(3059),
+			Code:  serverErrorCode(3059),
 			Name:  name,
 			Title: "Backup not allowed on a secondary",
 			Summary: "A secondary does not allow this kind of backup. Before SQL Server 2025, " +
@@ -168,7 +168,7 @@ func ServerErrors() []Entry {
 			Do:   []string{"Run the backup on the primary, or add COPY_ONLY to a full backup."},
 		},
 		{
-			Code:    msg(3104),
+			Code:    serverErrorCode(3104),
 			Name:    name,
 			Title:   "Cannot restore over a database in a group",
 			Summary: "RESTORE cannot overwrite a database while it is in a group.",
@@ -179,7 +179,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:    msg(3156),
+			Code:    serverErrorCode(3156),
 			Name:    name,
 			Title:   "File cannot be restored to its path",
 			Summary: "The backup names a path that this server cannot use, such as one of Windows.",
@@ -187,7 +187,7 @@ func ServerErrors() []Entry {
 			Do:      []string{importIt, "In a RESTORE of your own, add a MOVE for each file."},
 		},
 		{
-			Code:  msg(3303),
+			Code:  serverErrorCode(3303),
 			Name:  name,
 			Title: "Commit was not confirmed",
 			Summary: "The commit was waiting for a secondary that was lost. " +
@@ -196,7 +196,7 @@ func ServerErrors() []Entry {
 			Do:   []string{checkRow},
 		},
 		{
-			Code:  msg(3702),
+			Code:  serverErrorCode(3702),
 			Name:  name,
 			Title: "Database is in use",
 			Summary: "DROP DATABASE fails while any session uses the database, including your own and idle ones in a " +
@@ -205,7 +205,7 @@ func ServerErrors() []Entry {
 			Do:   []string{"Stop the applications that use it, and run the statement from master."},
 		},
 		{
-			Code:  msg(3752),
+			Code:  serverErrorCode(3752),
 			Name:  name,
 			Title: "Cannot drop a database in a group",
 			Summary: "A database must leave the group before it can be dropped. " +
@@ -220,7 +220,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(3906),
+			Code:  serverErrorCode(3906),
 			Name:  name,
 			Title: "Database is read-only",
 			Summary: "The write reached a readable secondary, or a database that is set to READ_ONLY. " +
@@ -232,7 +232,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(4060),
+			Code:  serverErrorCode(4060),
 			Name:  name,
 			Title: "Cannot open the database of the login",
 			Summary: "The database in the connection string does not exist on this replica, is not available, " +
@@ -242,7 +242,7 @@ func ServerErrors() []Entry {
 			Do:   []string{"If it is Stranded, do not create it again: kubectl mssql explain Stranded", grant, retry},
 		},
 		{
-			Code:  msg(5069),
+			Code:  serverErrorCode(5069),
 			Name:  name,
 			Title: "ALTER DATABASE failed",
 			Summary: "This error only ends the statement. The error before it has the cause, " +
@@ -251,7 +251,7 @@ func ServerErrors() []Entry {
 			Do:   []string{"Look up the first error: kubectl mssql explain Msg 1468"},
 		},
 		{
-			Code:  msg(5070),
+			Code:  serverErrorCode(5070),
 			Name:  name,
 			Title: "Other sessions use the database",
 			Summary: "The option, such as READ_COMMITTED_SNAPSHOT, needs the database for itself. " +
@@ -265,7 +265,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(5133),
+			Code:  serverErrorCode(5133),
 			Name:  name,
 			Title: "Directory does not exist",
 			Summary: "The statement or the backup names a directory that this server does not have, " +
@@ -277,7 +277,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(9002),
+			Code:  serverErrorCode(9002),
 			Name:  name,
 			Title: "Transaction log is full",
 			Summary: "Writes to the database fail until its transaction log has space. " +
@@ -292,7 +292,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(18456),
+			Code:  serverErrorCode(18456),
 			Name:  name,
 			Title: "Login failed",
 			Summary: "The password is wrong, the login does not exist on this replica, or its database cannot be " +
@@ -305,7 +305,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(18470),
+			Code:  serverErrorCode(18470),
 			Name:  name,
 			Title: "Login is disabled",
 			Summary: "The password is right, but the login is disabled. A contained group has a second sa inside, " +
@@ -320,7 +320,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(35201),
+			Code:  serverErrorCode(35201),
 			Name:  name,
 			Title: "Replica cannot be reached",
 			Summary: "A replica timed out while connecting to the mirroring endpoint of another. " +
@@ -331,7 +331,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(35206),
+			Code:  serverErrorCode(35206),
 			Name:  name,
 			Title: "Connection between replicas timed out",
 			Summary: "A connected replica stopped responding, because its pod stopped, its node is overloaded or the " +
@@ -342,7 +342,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(35250),
+			Code:  serverErrorCode(35250),
 			Name:  name,
 			Title: "Secondary is not connected to the primary",
 			Summary: "The statement needs the primary, and this secondary has no connection to it. " +
@@ -354,7 +354,7 @@ func ServerErrors() []Entry {
 			},
 		},
 		{
-			Code:  msg(41142),
+			Code:  serverErrorCode(41142),
 			Name:  name,
 			Title: "Replica cannot become the primary",
 			Summary: "SQL Server refused a failover, because a database on the target is not synchronized or has not " +

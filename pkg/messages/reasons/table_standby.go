@@ -1,7 +1,7 @@
 package reasons
 
-// standby: a standby in another cluster, and its cutover. Codes from 3260 to 3269.
-func standby() []Entry {
+// standbyEntries: a standby in another cluster, and its cutover. Codes from 3260 to 3269.
+func standbyEntries() []Entry {
 	status := []string{"kubectl mssql status NAME"}
 
 	return []Entry{

@@ -1,7 +1,7 @@
 package reasons
 
-// summary explains the reasons that sum up the state of a server.
-func summary() []Entry {
+// summaryEntries explains the reasons that sum up the state of a server.
+func summaryEntries() []Entry {
 	follow := []string{"kubectl mssql status NAME -w"}
 
 	return []Entry{

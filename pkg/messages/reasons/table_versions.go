@@ -1,7 +1,7 @@
 package reasons
 
-// versions: a new image, and upgrades of SQL Server.
-func versions() []Entry {
+// versionEntries: a new image, and upgrades of SQL Server.
+func versionEntries() []Entry {
 	image := []string{"kubectl mssql status NAME -v"}
 
 	return []Entry{
