@@ -25,12 +25,12 @@ type Info struct {
 }
 
 // Get returns this build.
-func Get() Info { return get() }
+func Get() Info { return cachedInfo() }
 
-// get parses the build information only once, because an instance manager asks every two seconds.
-var get = sync.OnceValue(read)
+// cachedInfo parses the build information only once, because an instance manager asks every two seconds.
+var cachedInfo = sync.OnceValue(readInfo)
 
-func read() Info {
+func readInfo() Info {
 	i := Info{
 		Version:   version,
 		Commit:    commit,
@@ -39,21 +39,21 @@ func read() Info {
 		Platform:  runtime.GOOS + "/" + runtime.GOARCH,
 	}
 	if bi, ok := debug.ReadBuildInfo(); ok && i.Commit == "" {
-		i.fill(bi)
+		i.fillFromBuildInfo(bi)
 	}
 
 	return i
 }
 
 var (
-	release = regexp.MustCompile(`^v(\d+\.\d+\.\d+(?:-[0-9A-Za-z.]+)?)$`)
-	// pseudo is the version that Go gives a commit without a tag; it ends with the commit.
-	pseudo = regexp.MustCompile(`[-.]\d{14}-([0-9a-f]{12})$`)
+	releaseVersion = regexp.MustCompile(`^v(\d+\.\d+\.\d+(?:-[0-9A-Za-z.]+)?)$`)
+	// pseudoVersion is the version that Go gives a commit without a tag; it ends with the commit.
+	pseudoVersion = regexp.MustCompile(`[-.]\d{14}-([0-9a-f]{12})$`)
 )
 
-// fill takes what the linker was not told from Go itself: the commit of a checkout, or what
+// fillFromBuildInfo takes what the linker was not told from Go itself: the commit of a checkout, or what
 // `go install` at a version has downloaded.
-func (i *Info) fill(bi *debug.BuildInfo) {
+func (i *Info) fillFromBuildInfo(bi *debug.BuildInfo) {
 	for _, s := range bi.Settings {
 		if s.Key == "vcs.revision" {
 			i.Commit = s.Value
@@ -61,9 +61,9 @@ func (i *Info) fill(bi *debug.BuildInfo) {
 		}
 	}
 
-	if m := pseudo.FindStringSubmatch(bi.Main.Version); m != nil {
+	if m := pseudoVersion.FindStringSubmatch(bi.Main.Version); m != nil {
 		i.Commit = m[1]
-	} else if m := release.FindStringSubmatch(bi.Main.Version); m != nil {
+	} else if m := releaseVersion.FindStringSubmatch(bi.Main.Version); m != nil {
 		i.Version = m[1]
 	}
 }

@@ -43,7 +43,7 @@ func TestABuildKnowsItsVersionHoweverItWasMade(t *testing.T) {
 		},
 	} {
 		i := Info{Version: "0.0.0"}
-		i.fill(&debug.BuildInfo{Main: debug.Module{Version: c.module}, Settings: c.settings})
+		i.fillFromBuildInfo(&debug.BuildInfo{Main: debug.Module{Version: c.module}, Settings: c.settings})
 
 		if i.Version != c.version || i.Commit != c.commit {
 			t.Errorf("%s: version %q, commit %q", name, i.Version, i.Commit)
