@@ -134,7 +134,7 @@ func (g *SQLServerAvailabilityGroup) RestartsInPlace(primary string) string {
 	}
 
 	for i, r := range g.Replicas() {
-		if g.ReplicaName(i) != primary && synchronous(r) && r.FailoverMode != FailoverManual {
+		if g.ReplicaName(i) != primary && isSynchronous(r) && r.FailoverMode != FailoverManual {
 			return ""
 		}
 	}
@@ -146,7 +146,7 @@ func (g *SQLServerAvailabilityGroup) RestartsInPlace(primary string) string {
 // primary without data loss; empty when there is none.
 func (g *SQLServerAvailabilityGroup) SynchronousReplica(primary string) string {
 	for i, r := range g.Replicas() {
-		if g.ReplicaName(i) != primary && synchronous(r) {
+		if g.ReplicaName(i) != primary && isSynchronous(r) {
 			return g.ReplicaName(i)
 		}
 	}
@@ -154,7 +154,7 @@ func (g *SQLServerAvailabilityGroup) SynchronousReplica(primary string) string {
 	return ""
 }
 
-func synchronous(r AGReplicaSpec) bool {
+func isSynchronous(r AGReplicaSpec) bool {
 	return r.AvailabilityMode == SynchronousCommit || r.AvailabilityMode == ""
 }
 

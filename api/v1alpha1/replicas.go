@@ -119,7 +119,7 @@ func (g *SQLServerAvailabilityGroup) Reordered() string {
 	for i, r := range g.Spec.Replicas {
 		if i < len(known) &&
 			known[i].DisplayName == r.Name &&
-			(r.Name != "" || witness(known[i].AvailabilityMode) == witness(r.AvailabilityMode)) {
+			(r.Name != "" || isWitness(known[i].AvailabilityMode) == isWitness(r.AvailabilityMode)) {
 			continue
 		}
 
@@ -131,7 +131,7 @@ func (g *SQLServerAvailabilityGroup) Reordered() string {
 				(j >= len(g.Spec.Replicas) || g.Spec.Replicas[j].Name != r.Name):
 				return fmt.Sprintf("%q was replicas[%d] (%s) and is now replicas[%d] (%s)",
 					r.Name, j, g.ReplicaName(j), i, g.ReplicaName(i))
-			case witness(r.AvailabilityMode) && witness(k.AvailabilityMode):
+			case isWitness(r.AvailabilityMode) && isWitness(k.AvailabilityMode):
 				return fmt.Sprintf("the ConfigurationOnly replica was replicas[%d] (%s) and is now replicas[%d] (%s)",
 					j, g.ReplicaName(j), i, g.ReplicaName(i))
 			}
@@ -141,7 +141,7 @@ func (g *SQLServerAvailabilityGroup) Reordered() string {
 	return ""
 }
 
-func witness(m AvailabilityMode) bool { return m == ConfigurationOnly }
+func isWitness(m AvailabilityMode) bool { return m == ConfigurationOnly }
 
 // Leaves reports whether the replica with this ordinal is to be removed: the spec no longer lists it, and
 // spec.scaleDown or a person allows its removal and that of all higher ones.
@@ -155,7 +155,7 @@ func (g *SQLServerAvailabilityGroup) Leaves(ordinal int) bool {
 		return true
 	}
 
-	return g.ScaleDownConsent().covers(known, ordinal)
+	return g.ScaleDownConsent().coversOrdinal(known, ordinal)
 }
 
 // MayLoseFiles reports whether the replica with this ordinal is to be removed, and a person has given up the files that
@@ -167,11 +167,11 @@ func (g *SQLServerAvailabilityGroup) MayLoseFiles(ordinal int) bool {
 
 	consent := g.ScaleDownConsent()
 
-	return consent.AllowDataLoss && consent.covers(g.KnownReplicas(), ordinal)
+	return consent.AllowDataLoss && consent.coversOrdinal(g.KnownReplicas(), ordinal)
 }
 
-// covers reports whether the confirmation is for the replica with this ordinal, and for all higher ones.
-func (c ScaleDownConsent) covers(known []KnownReplica, ordinal int) bool {
+// coversOrdinal reports whether the confirmation is for the replica with this ordinal, and for all higher ones.
+func (c ScaleDownConsent) coversOrdinal(known []KnownReplica, ordinal int) bool {
 	listedSince := func(k KnownReplica) bool { return k.Generation >= c.Generation }
 
 	return ordinal >= c.Replicas && !slices.ContainsFunc(known[ordinal:], listedSince)
