@@ -9,12 +9,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// OneName accepts exactly one argument, the name of what is given: "group or instance".
+// OneName accepts exactly one argument, a name. The error says what it is the name of, such as "group or instance".
 func OneName(of string) cobra.PositionalArgs {
 	return Between(1, 1, of+" name")
 }
 
-// Between accepts a number of arguments; what names them: "group name, replica".
+// Between accepts from least to most arguments. The error describes them with what, such as "group name, replica".
 func Between(least, most int, what string) cobra.PositionalArgs {
 	expected := fmt.Sprintf("%d to %d arguments", least, most)
 	switch {

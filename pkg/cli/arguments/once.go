@@ -6,9 +6,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Once makes flags refuse a second value. It is for a flag that names input of which a verb can use only
-// one, such as a file:
-// if the last value won, the first would be dropped without a word.
+// Once makes the named flags refuse a second value. It is for flags that name an input of which a verb can use only
+// one, such as a file. If the last value won, the first would be dropped without a warning.
 func Once(flags *pflag.FlagSet, names ...string) {
 	for _, name := range names {
 		f := flags.Lookup(name)
@@ -16,6 +15,7 @@ func Once(flags *pflag.FlagSet, names ...string) {
 	}
 }
 
+// singleValue wraps the value of a flag, and refuses to replace it once it is set.
 type singleValue struct {
 	pflag.Value
 	flag *pflag.Flag

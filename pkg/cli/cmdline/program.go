@@ -28,12 +28,17 @@ type Program struct {
 
 // Command returns the command line for a verb. The arguments are quoted, so they may contain any character.
 func (p Program) Command(verb string, args ...string) string {
-	if !slices.Contains([]string{"install", "upgrade", "uninstall"}, verb) && !slices.Contains(args, "-A") {
-		p.Namespace = cmp.Or(p.Namespace, p.Default)
+	// For a verb about the operator, -n is the operator's namespace, so the context's namespace would be wrong.
+	isAboutOperator := slices.Contains([]string{"install", "upgrade", "uninstall"}, verb)
+	coversAllNamespaces := slices.Contains(args, "-A")
+
+	namespace := p.Namespace
+	if namespace == "" && !isAboutOperator && !coversAllNamespaces {
+		namespace = p.Default
 	}
 
-	if p.Namespace != "" {
-		args = slices.Concat(args, []string{"-n", p.Namespace})
+	if namespace != "" {
+		args = slices.Concat(args, []string{"-n", namespace})
 	}
 
 	return p.Name + " " + verb + QuoteAll(args) + p.Cluster

@@ -43,12 +43,12 @@ func (e *Error) Error() string { return e.Err.Error() }
 // Unwrap gives the cause.
 func (e *Error) Unwrap() error { return e.Err }
 
-// Errorf makes an error with a code and a hint; the hint may be empty.
+// Errorf returns an error with an exit code and a hint. The hint may be empty.
 func Errorf(code Code, hint, format string, args ...any) error {
 	return &Error{Code: code, Err: fmt.Errorf(format, args...), Hint: hint}
 }
 
-// With gives an existing error a code and a hint.
+// With adds an exit code and a hint to err. It returns nil if err is nil.
 func With(code Code, hint string, err error) error {
 	if err == nil {
 		return nil
@@ -57,7 +57,8 @@ func With(code Code, hint string, err error) error {
 	return &Error{Code: code, Err: err, Hint: hint}
 }
 
-// Silent ends with a code and prints nothing: everything was printed before.
+// Silent returns an error that only sets the exit code, for a command that has already printed its result. It returns
+// nil for OK.
 func Silent(code Code) error {
 	if code == OK {
 		return nil

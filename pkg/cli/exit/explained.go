@@ -8,15 +8,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Explained returns the first error of SQL Server behind err that explain knows, such as "Msg 976", or "". Later errors
-// of a batch often only say that it has failed.
+// Explained returns the code, such as "Msg 976", of the first SQL Server error in err that the verb explain knows, or
+// "". It takes the first because later errors of a batch often only say that the batch has failed.
 func Explained(err error) string {
-	e, ok := errors.AsType[*ag.Error](err)
+	serverErr, ok := errors.AsType[*ag.Error](err)
 	if !ok {
 		return ""
 	}
 
-	for _, number := range slices.Concat(e.All, []int32{e.Number}) {
+	for _, number := range slices.Concat(serverErr.All, []int32{serverErr.Number}) {
 		if entry, ok := reasons.ServerError(int(number)); ok {
 			return entry.Code
 		}

@@ -1,5 +1,5 @@
-// Package factory gives commands what they need from the outside, lazily: a
-// command that needs no cluster never touches a kubeconfig.
+// Package factory gives commands their Kubernetes client, namespace and clocks; begin with [Factory]. Everything is
+// created on first use, so a command that needs no cluster never reads a kubeconfig.
 package factory
 
 import (
@@ -29,17 +29,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
+// defaultRequestTimeout applies if --request-timeout is not set.
+const defaultRequestTimeout = 30 * time.Second
+
 // Factory makes clients from the kubeconfig flags.
 type Factory interface {
-	// Namespace from -n, else from the context, else "default"; explicit tells whether -n was given.
+	// Namespace returns the value of -n, or else the context's namespace, or else "default". explicit reports
+	// whether -n was given.
 	Namespace() (ns string, explicit bool, err error)
 	RESTConfig() (*rest.Config, error)
 	Client() (client.Client, error)
 	Clock() clock.WithTicker
-	// ServerTime is the API server's clock, as its newest answer told it to a second; not ok
-	// before one came. What the cluster wrote is compared with it, never with this machine's.
+	// ServerTime returns the API server's time, accurate to a second, or false before its first response. Compare
+	// timestamps from the cluster with this time, never with the local clock.
 	ServerTime() (now time.Time, ok bool)
-	// Name is how the user calls us: "kubectl mssql", or the file's name.
+	// Name returns how the user invoked the plugin: "kubectl mssql", or the name of the executable.
 	Name() string
 	// Program writes the commands of hints.
 	Program() cmdline.Program
@@ -85,32 +89,33 @@ func (k *Kube) RESTConfig() (*rest.Config, error) {
 	return k.restConfig()
 }
 
+// restConfig returns the client configuration, which it builds on the first call. The caller holds k.mu.
 func (k *Kube) restConfig() (*rest.Config, error) {
 	if k.config != nil {
 		return k.config, nil
 	}
 
-	c, err := k.flags.ToRESTConfig()
+	config, err := k.flags.ToRESTConfig()
 	if err != nil {
 		return nil, noClusterError(err)
 	}
 
-	if c.Host == "http://localhost:8080" && k.namesNoCluster() {
+	if config.Host == "http://localhost:8080" && k.namesNoCluster() {
 		return nil, noClusterError(errors.New("neither --kubeconfig, KUBECONFIG nor ~/.kube/config names one"))
 	}
 
-	c.UserAgent = "kubectl-mssql/v" + version.Get().Version
-	// One person's command is no load that the client should hold back; the API server
-	// has its own fairness. A limiter would turn a time-out into its own error.
-	c.QPS = -1
-	if c.Timeout == 0 {
-		c.Timeout = 30 * time.Second
+	config.UserAgent = "kubectl-mssql/v" + version.Get().Version
+	// Turn client-side rate limiting off. One command is little load, the API server has its own fairness, and
+	// a rate limiter would replace a timeout with an error of its own.
+	config.QPS = -1
+	if config.Timeout == 0 {
+		config.Timeout = defaultRequestTimeout
 	}
 
-	c.Wrap(k.wrapTransport)
-	k.config = c
+	config.Wrap(k.wrapTransport)
+	k.config = config
 
-	return c, nil
+	return config, nil
 }
 
 // namesNoCluster reports whether the address is the library's default, because no kubeconfig or flag names a cluster.
@@ -128,7 +133,7 @@ func (k *Kube) Client() (client.Client, error) {
 		return k.client, nil
 	}
 
-	c, err := k.restConfig()
+	config, err := k.restConfig()
 	if err != nil {
 		return nil, err
 	}
@@ -138,37 +143,37 @@ func (k *Kube) Client() (client.Client, error) {
 		return nil, err
 	}
 
-	mapper, err := newRESTMapper(c)
+	mapper, err := newRESTMapper(config)
 	if err != nil {
 		return nil, noClusterError(err)
 	}
 
-	cl, err := client.New(c, client.Options{Scheme: scheme, Mapper: mapper})
+	kubeClient, err := client.New(config, client.Options{Scheme: scheme, Mapper: mapper})
 	if err != nil {
 		return nil, noClusterError(err)
 	}
 
 	k.client = startingClient{
-		Client: cl,
+		Client: kubeClient,
 		isServerStarting: func() bool {
-			h, err := rest.HTTPClientFor(c)
-			return err == nil && isServerStarting(c, h)
+			httpClient, err := rest.HTTPClientFor(config)
+			return err == nil && isServerStarting(config, httpClient)
 		},
 	}
 
 	return k.client, nil
 }
 
-// newRESTMapper knows Kubernetes' own kinds without asking; each group that it had to look up
-// would cost round trips. Our kinds are asked for: that is how one sees that the operator
-// is not installed.
-func newRESTMapper(c *rest.Config) (meta.RESTMapper, error) {
-	h, err := rest.HTTPClientFor(c)
+// newRESTMapper returns a mapper that knows the common kinds of Kubernetes without discovery, which would cost round
+// trips for each API group. It still discovers the operator's kinds, because their absence shows that the operator is
+// not installed.
+func newRESTMapper(config *rest.Config) (meta.RESTMapper, error) {
+	httpClient, err := rest.HTTPClientFor(config)
 	if err != nil {
 		return nil, err
 	}
 
-	dynamic, err := apiutil.NewDynamicRESTMapper(c, h)
+	dynamic, err := apiutil.NewDynamicRESTMapper(config, httpClient)
 	if err != nil {
 		return nil, err
 	}
@@ -198,17 +203,16 @@ func newRESTMapper(c *rest.Config) (meta.RESTMapper, error) {
 	return presetMapper{
 		RESTMapper:       dynamic,
 		known:            known,
-		isServerStarting: func() bool { return isServerStarting(c, h) },
+		isServerStarting: func() bool { return isServerStarting(config, httpClient) },
 	}, nil
 }
 
-// presetMapper answers for the known kinds, and leaves all others to the server, whose
-// errors must not be mixed with "no match": a server that does not answer is not one
-// that lacks our kinds.
+// presetMapper maps the known kinds itself, and asks the API server about all others. It keeps the server's errors
+// apart from "no match", because an unreachable server must not look like one without the operator's CRDs.
 type presetMapper struct {
 	meta.RESTMapper
 	known *meta.DefaultRESTMapper
-	// isServerStarting tells that the API server does not serve everything yet.
+	// isServerStarting reports whether the API server does not serve everything yet.
 	isServerStarting func() bool
 }
 
@@ -226,7 +230,7 @@ func (m presetMapper) RESTMapping(gk schema.GroupKind, versions ...string) (*met
 	return got, err
 }
 
-// Scheme knows Kubernetes' kinds, CRDs and ours.
+// Scheme returns a scheme with the built-in kinds of Kubernetes, CRDs, and the operator's kinds.
 func Scheme() (*runtime.Scheme, error) {
 	s := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{

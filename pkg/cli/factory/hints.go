@@ -8,55 +8,58 @@ import (
 
 // Program implements Factory.
 func (k *Kube) Program() cmdline.Program {
-	f := k.flags
-	var cluster []string
-	for _, x := range []struct {
+	flags := k.flags
+	var clusterArgs []string
+	for _, option := range []struct {
 		flag  string
 		value *string
 	}{
-		{flag: "--context", value: f.Context},
-		{flag: "--kubeconfig", value: f.KubeConfig},
-		{flag: "--cluster", value: f.ClusterName},
-		{flag: "--user", value: f.AuthInfoName},
-		{flag: "--server", value: f.APIServer},
-		{flag: "--proxy-url", value: f.ProxyURL},
-		{flag: "--tls-server-name", value: f.TLSServerName},
-		{flag: "--certificate-authority", value: f.CAFile},
-		{flag: "--client-certificate", value: f.CertFile},
-		{flag: "--client-key", value: f.KeyFile},
-		{flag: "--as", value: f.Impersonate},
-		{flag: "--as-uid", value: f.ImpersonateUID},
+		{flag: "--context", value: flags.Context},
+		{flag: "--kubeconfig", value: flags.KubeConfig},
+		{flag: "--cluster", value: flags.ClusterName},
+		{flag: "--user", value: flags.AuthInfoName},
+		{flag: "--server", value: flags.APIServer},
+		{flag: "--proxy-url", value: flags.ProxyURL},
+		{flag: "--tls-server-name", value: flags.TLSServerName},
+		{flag: "--certificate-authority", value: flags.CAFile},
+		{flag: "--client-certificate", value: flags.CertFile},
+		{flag: "--client-key", value: flags.KeyFile},
+		{flag: "--as", value: flags.Impersonate},
+		{flag: "--as-uid", value: flags.ImpersonateUID},
 	} {
-		if x.value != nil && *x.value != "" {
-			cluster = append(cluster, x.flag, withoutPassword(*x.value))
+		if option.value != nil && *option.value != "" {
+			clusterArgs = append(clusterArgs, option.flag, withoutPassword(*option.value))
 		}
 	}
 
-	for _, x := range []struct {
+	for _, option := range []struct {
 		flag   string
 		values *[]string
-	}{{flag: "--as-group", values: f.ImpersonateGroup}, {flag: "--as-user-extra", values: f.ImpersonateUserExtra}} {
-		if x.values != nil {
-			for _, v := range *x.values {
-				cluster = append(cluster, x.flag, v)
+	}{
+		{flag: "--as-group", values: flags.ImpersonateGroup},
+		{flag: "--as-user-extra", values: flags.ImpersonateUserExtra},
+	} {
+		if option.values != nil {
+			for _, v := range *option.values {
+				clusterArgs = append(clusterArgs, option.flag, v)
 			}
 		}
 	}
 
-	if f.Insecure != nil && *f.Insecure {
-		cluster = append(cluster, "--insecure-skip-tls-verify")
+	if flags.Insecure != nil && *flags.Insecure {
+		clusterArgs = append(clusterArgs, "--insecure-skip-tls-verify")
 	}
 
-	p := cmdline.Program{Name: k.name, Cluster: cmdline.QuoteAll(cluster)}
-	if f.Namespace != nil {
-		p.Namespace = *f.Namespace
+	program := cmdline.Program{Name: k.name, Cluster: cmdline.QuoteAll(clusterArgs)}
+	if flags.Namespace != nil {
+		program.Namespace = *flags.Namespace
 	}
 
-	if p.Namespace == "" {
-		p.Default, _, _ = k.Namespace() // without a kubeconfig there is none
+	if program.Namespace == "" {
+		program.Default, _, _ = k.Namespace() // without a kubeconfig there is none
 	}
 
-	return p
+	return program
 }
 
 // withoutPassword removes the user and the password from a URL. It returns any other value unchanged.

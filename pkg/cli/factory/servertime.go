@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// serverClock keeps what the API server's answers say of the time.
+// serverClock tracks the API server's time from the Date headers of its responses.
 type serverClock struct {
 	mu         sync.Mutex
 	date       time.Time // of the newest answer, in whole seconds
@@ -27,32 +27,34 @@ func (c *serverClock) ServerTime() (time.Time, bool) {
 	return c.date.Add(time.Since(c.receivedAt)), true
 }
 
-// wrapTransport takes the time from every answer that is the API server's own. What a proxied pod
-// answers carries the time of the pod's node.
+// wrapTransport returns a transport that updates the clock from each response of the API server.
 func (c *serverClock) wrapTransport(next http.RoundTripper) http.RoundTripper {
 	return dateRecorder{next: next, clock: c}
 }
 
+// dateRecorder is a transport that records the Date header of responses in a serverClock.
 type dateRecorder struct {
 	next  http.RoundTripper
 	clock *serverClock
 }
 
-// RoundTrip implements http.RoundTripper.
-func (l dateRecorder) RoundTrip(r *http.Request) (*http.Response, error) {
-	resp, err := l.next.RoundTrip(r)
-	if err != nil || strings.Contains(r.URL.Path, "/proxy") {
+// RoundTrip implements http.RoundTripper. It ignores the response of a proxied pod, which carries the time of the pod's
+// node.
+func (d dateRecorder) RoundTrip(request *http.Request) (*http.Response, error) {
+	resp, err := d.next.RoundTrip(request)
+	if err != nil || strings.Contains(request.URL.Path, "/proxy") {
 		return resp, err
 	}
 
-	if date, bad := http.ParseTime(resp.Header.Get("Date")); bad == nil {
-		l.clock.mu.Lock()
-		l.clock.date, l.clock.receivedAt = date, time.Now() //nolint:forbidigo // see ServerTime
-		l.clock.mu.Unlock()
+	if date, parseErr := http.ParseTime(resp.Header.Get("Date")); parseErr == nil {
+		d.clock.mu.Lock()
+		d.clock.date = date
+		d.clock.receivedAt = time.Now() //nolint:forbidigo // see ServerTime
+		d.clock.mu.Unlock()
 	}
 
 	return resp, nil
 }
 
-// WrappedRoundTripper lets client-go find what is below.
-func (l dateRecorder) WrappedRoundTripper() http.RoundTripper { return l.next }
+// WrappedRoundTripper lets client-go find the underlying transport.
+func (d dateRecorder) WrappedRoundTripper() http.RoundTripper { return d.next }

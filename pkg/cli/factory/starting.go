@@ -15,14 +15,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// startingError: while an API server starts, kinds of custom resources are not there yet.
-// "The operator is not installed" and "there is no such group" would be untrue, and their
-// advice would do harm.
+// startingError returns the error for an API server that is starting, and does not serve custom resources yet. The
+// errors "the operator is not installed" and "there is no such group" would be untrue, and their advice would do harm.
 func startingError() error {
 	return exit.Errorf(exit.Unexpected, "it is not ready yet: try again in a moment", "the API server is starting")
 }
 
-// startingClient tells a resource that is not there from a kind that is not served yet.
+// startingClient is a client that distinguishes a missing object from a kind that is not served yet.
 type startingClient struct {
 	client.Client
 	isServerStarting func() bool
@@ -43,6 +42,7 @@ func (c startingClient) List(ctx context.Context, list client.ObjectList, opts .
 	return c.explainIfStarting(c.Client.List(ctx, list, opts...))
 }
 
+// explainIfStarting replaces the 404 of an API server that is still starting with [startingError].
 func (c startingClient) explainIfStarting(err error) error {
 	if isKindNotServed(err) && c.isServerStarting() {
 		return startingError()
@@ -51,7 +51,7 @@ func (c startingClient) explainIfStarting(err error) error {
 	return err
 }
 
-// isKindNotServed: the answer is the web server's own 404, and speaks of no resource.
+// isKindNotServed reports whether err is the plain 404 of an unknown URL, as opposed to that of a missing object.
 func isKindNotServed(err error) bool {
 	var s apierrors.APIStatus
 	if !apierrors.IsNotFound(err) || !errors.As(err, &s) || s.Status().Details == nil {
@@ -63,16 +63,16 @@ func isKindNotServed(err error) bool {
 	})
 }
 
-// readyzTimeout of asking whether the API server is ready; everybody may ask.
+// readyzTimeout limits the request to /readyz, for which a user needs no permission.
 const readyzTimeout = 3 * time.Second
 
-// isServerStarting asks the API server whether it is ready. Only its own negative answer counts: a missing permission,
-// or a proxy without that endpoint, proves nothing.
-func isServerStarting(c *rest.Config, h *http.Client) bool {
+// isServerStarting reports whether the API server is not ready, according to /readyz. Only a server error or a failed
+// request counts: a missing permission, or a proxy without that endpoint, proves nothing.
+func isServerStarting(config *rest.Config, httpClient *http.Client) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), readyzTimeout)
 	defer cancel()
 
-	base, _, err := rest.DefaultServerUrlFor(c)
+	base, _, err := rest.DefaultServerUrlFor(config)
 	if err != nil {
 		return false
 	}
@@ -82,9 +82,9 @@ func isServerStarting(c *rest.Config, h *http.Client) bool {
 		return false
 	}
 
-	resp, err := h.Do(req)
+	resp, err := httpClient.Do(req)
 	if err != nil {
-		return true // it answered a moment ago
+		return true // the server responded a moment ago, so it is probably restarting
 	}
 
 	defer func() { _ = resp.Body.Close() }()

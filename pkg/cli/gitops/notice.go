@@ -67,7 +67,7 @@ func OfPatch(kind string, seen, want client.Object) (*Notice, error) {
 		return nil, err
 	}
 
-	was, err := specOf(seen)
+	oldSpec, err := specOf(seen)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func OfPatch(kind string, seen, want client.Object) (*Notice, error) {
 	effect := owner.describeRevert(seen)
 	if mark := owner.findExemption(seen); mark != "" {
 		effect = "it keeps this change only while the object has " + mark
-	} else if onlyAddsFields(was, patch) {
+	} else if onlyAddsFields(oldSpec, patch) {
 		effect = "it keeps the new fields, but they are lost if it recreates or replaces the object"
 	}
 
@@ -84,13 +84,13 @@ func OfPatch(kind string, seen, want client.Object) (*Notice, error) {
 }
 
 // OfCreation returns the notice for a new object, or nil if no tool manages its server.
-func OfCreation(kind string, o, server client.Object) (*Notice, error) {
+func OfCreation(kind string, object, server client.Object) (*Notice, error) {
 	owner := OwnerOf(server)
 	if owner == nil {
 		return nil, nil
 	}
 
-	spec, err := specOf(o)
+	spec, err := specOf(object)
 	if err != nil {
 		return nil, err
 	}
@@ -100,9 +100,9 @@ func OfCreation(kind string, o, server client.Object) (*Notice, error) {
 		where += ", and upgrade with --take-ownership: otherwise Helm refuses an object that exists"
 	}
 
-	return owner.newNotice(Create, kind, o, spec,
+	return owner.newNotice(Create, kind, object, spec,
 		"%s manages %s, but not the new object %s, which it neither prunes nor recreates. To manage it, add it to %s",
-		owner, server.GetName(), o.GetName(), where), nil
+		owner, server.GetName(), object.GetName(), where), nil
 }
 
 // OfDeletion returns the notice for the deletion of an object, or nil if no tool manages it.
@@ -117,7 +117,7 @@ func OfDeletion(kind string, o client.Object) *Notice {
 }
 
 func (o *Owner) newNotice(
-	a Action,
+	action Action,
 	kind string,
 	object client.Object,
 	spec json.RawMessage,
@@ -127,7 +127,7 @@ func (o *Owner) newNotice(
 	return &Notice{
 		Tool:   o.Tool,
 		Owner:  o.Object(),
-		Action: a,
+		Action: action,
 		Effect: fmt.Sprintf(format, args...),
 		Manifest: Manifest{
 			APIVersion: v1alpha1.GroupVersion.String(),
@@ -169,28 +169,30 @@ func specOf(o client.Object) (json.RawMessage, error) {
 }
 
 // jsonMembers returns the members of a JSON object, and nil for any other value.
-func jsonMembers(text json.RawMessage) (m map[string]json.RawMessage) {
-	if json.Unmarshal(text, &m) != nil {
+func jsonMembers(text json.RawMessage) map[string]json.RawMessage {
+	var members map[string]json.RawMessage
+	if json.Unmarshal(text, &members) != nil {
 		return nil
 	}
 
-	return m
+	return members
 }
 
-// onlyAddsFields reports whether a merge patch leaves every value as it was. No tool removes a field that its
-// manifest never had.
-func onlyAddsFields(was, patch json.RawMessage) bool {
-	if was == nil {
+// onlyAddsFields reports whether a merge patch keeps every value of the original. Such a change survives, because no
+// tool removes a field that its manifest never had.
+func onlyAddsFields(original, patch json.RawMessage) bool {
+	if original == nil {
 		return true
 	}
 
-	old := jsonMembers(was)
+	originalFields := jsonMembers(original)
 	changes := jsonMembers(patch)
 	for name, change := range changes {
-		if !onlyAddsFields(old[name], change) {
+		if !onlyAddsFields(originalFields[name], change) {
 			return false
 		}
 	}
 
-	return old != nil && changes != nil
+	// Unless both are objects, the patch replaces or removes the original value.
+	return originalFields != nil && changes != nil
 }

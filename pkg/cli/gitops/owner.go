@@ -63,15 +63,11 @@ func (o *Owner) String() string {
 
 // OwnerOf returns the tool that manages an object, or nil. It trusts labels and annotations first, and
 // then field managers.
-func OwnerOf(o metav1.Object) *Owner {
-	marked := MarkedOwner(o)
+func OwnerOf(object metav1.Object) *Owner {
+	marked := MarkedOwner(object)
 	// Argo CD ignores a tracking ID that was copied from another object.
-	if id := o.GetAnnotations()[argoTracking]; marked != nil &&
-		marked.Tool == ArgoCD &&
-		id != "" &&
-		!strings.HasSuffix(id, ":"+o.GetNamespace()+"/"+o.GetName()) &&
-		strings.Count(id, "/") > 1 {
-		marked = helmOwner(o)
+	if marked != nil && marked.Tool == ArgoCD && hasCopiedTrackingID(object) {
+		marked = helmOwner(object)
 	}
 
 	if marked != nil && marked.Tool != Helm {
@@ -80,25 +76,37 @@ func OwnerOf(o metav1.Object) *Owner {
 
 	// Argo CD before 3.0 tracks by a label that most charts set too, and it renders charts with Helm's label.
 	switch {
-	case hasFieldManager(o, "argocd-controller", "argocd-application-controller"):
-		return argoApplication(o.GetLabels()["app.kubernetes.io/instance"])
-	case hasFieldManager(o, "helm-controller"):
+	case hasFieldManager(object, "argocd-controller", "argocd-application-controller"):
+		return argoApplication(object.GetLabels()["app.kubernetes.io/instance"])
+	case hasFieldManager(object, "helm-controller"):
 		return &Owner{Tool: Flux, Kind: HelmRelease}
-	case hasFieldManager(o, "kustomize-controller"):
+	case hasFieldManager(object, "kustomize-controller"):
 		return &Owner{Tool: Flux, Kind: Kustomization}
-	case marked == nil && hasFieldManager(o, "helm"):
+	case marked == nil && hasFieldManager(object, "helm"):
 		return &Owner{Tool: Helm, Kind: Release}
 	}
 
 	return marked
 }
 
+// hasCopiedTrackingID reports whether the object has a tracking ID of Argo CD that names another object. A complete ID
+// has the form APPLICATION:GROUP/KIND:NAMESPACE/NAME.
+func hasCopiedTrackingID(object metav1.Object) bool {
+	id := object.GetAnnotations()[argoTracking]
+	isComplete := strings.Count(id, "/") > 1
+	namesThisObject := strings.HasSuffix(id, ":"+object.GetNamespace()+"/"+object.GetName())
+
+	return isComplete && !namesThisObject
+}
+
 // MarkedOwner is OwnerOf by labels and annotations alone. Flux and Argo CD take precedence over Helm,
 // because they install charts.
-func MarkedOwner(o metav1.Object) *Owner {
-	labels := o.GetLabels()
-	app, _, _ := strings.Cut(o.GetAnnotations()[argoTracking], ":")
-	switch app = cmp.Or(app, labels["argocd.argoproj.io/instance"]); {
+func MarkedOwner(object metav1.Object) *Owner {
+	labels := object.GetLabels()
+	app, _, _ := strings.Cut(object.GetAnnotations()[argoTracking], ":")
+	app = cmp.Or(app, labels["argocd.argoproj.io/instance"])
+
+	switch {
 	case labels[fluxHelm+"name"] != "":
 		return &Owner{
 			Tool:      Flux,
@@ -117,7 +125,7 @@ func MarkedOwner(o metav1.Object) *Owner {
 		return argoApplication(app)
 	}
 
-	return helmOwner(o)
+	return helmOwner(object)
 }
 
 // argoApplication reads Argo CD's name for an Application, which is NAMESPACE_NAME for one outside Argo
@@ -130,20 +138,22 @@ func argoApplication(instance string) *Owner {
 	return &Owner{Tool: ArgoCD, Kind: Application, Name: instance}
 }
 
-func helmOwner(o metav1.Object) *Owner {
-	release := o.GetAnnotations()["meta.helm.sh/release-name"]
-	if release == "" && o.GetLabels()["app.kubernetes.io/managed-by"] != "Helm" {
+// helmOwner returns the Helm release that the object's labels and annotations name, or nil.
+func helmOwner(object metav1.Object) *Owner {
+	release := object.GetAnnotations()["meta.helm.sh/release-name"]
+	if release == "" && object.GetLabels()["app.kubernetes.io/managed-by"] != "Helm" {
 		return nil
 	}
 
 	return &Owner{
 		Tool:      Helm,
 		Kind:      Release,
-		Namespace: o.GetAnnotations()["meta.helm.sh/release-namespace"],
+		Namespace: object.GetAnnotations()["meta.helm.sh/release-namespace"],
 		Name:      release,
 	}
 }
 
+// hasFieldManager reports whether one of the field managers has written the object itself, not only a subresource.
 func hasFieldManager(o metav1.Object, managers ...string) bool {
 	return slices.ContainsFunc(o.GetManagedFields(), func(f metav1.ManagedFieldsEntry) bool {
 		return f.Subresource == "" && slices.Contains(managers, f.Manager)
@@ -156,9 +166,14 @@ func (o *Owner) findExemption(object metav1.Object) string {
 		return ""
 	}
 
-	for _, x := range [][2]string{{"reconcile", "disabled"}, {"ssa", "Ignore"}, {"ssa", "IfNotPresent"}} {
-		if key := fluxKustomize + x[0]; hasAnnotationOrLabel(object, key, x[1]) {
-			return key + "=" + x[1]
+	exemptions := []struct{ key, value string }{
+		{key: fluxKustomize + "reconcile", value: "disabled"},
+		{key: fluxKustomize + "ssa", value: "Ignore"},
+		{key: fluxKustomize + "ssa", value: "IfNotPresent"},
+	}
+	for _, exemption := range exemptions {
+		if hasAnnotationOrLabel(object, exemption.key, exemption.value) {
+			return exemption.key + "=" + exemption.value
 		}
 	}
 

@@ -10,10 +10,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/rights"
 )
 
-// section is a title and the names of its flags, the most used first.
+// section is a heading in the help of a verb. Its flags are names separated by spaces, the most used first.
 type section struct{ title, flags string }
 
-// sectionsByVerb lists the verbs that have many flags.
+// sectionsByVerb returns the help sections of the verbs that have many flags.
 func sectionsByVerb() map[string][]section {
 	backups := section{
 		title: "Backups",
@@ -110,7 +110,7 @@ func sectionsByVerb() map[string][]section {
 	}
 }
 
-// generalSections follows the sections of each listed verb, as far as the verb has these flags.
+// generalSections returns the sections that follow those of each verb in [sectionsByVerb].
 func generalSections() []section {
 	return []section{
 		{title: "Dry run and confirmation", flags: "dry-run yes confirm reason"},
@@ -124,31 +124,34 @@ type Group struct {
 	Flags []*pflag.Flag
 }
 
-// Groups sorts the visible flags of a command, except the folded ones. Flags that no section names come last.
-func Groups(cmd *cobra.Command, folded func(*pflag.Flag) bool) []Group {
-	rest := Group{Title: "Flags"}
-	cmd.InheritedFlags() // merges the parents' flags in
-	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if !f.Hidden && !folded(f) {
-			rest.Flags = append(rest.Flags, f)
+// Groups sorts the visible flags of a command into titled groups. It leaves out the flags for which isOmitted returns
+// true. Flags that no section names come last.
+func Groups(cmd *cobra.Command, isOmitted func(*pflag.Flag) bool) []Group {
+	ungrouped := Group{Title: "Flags"}
+	cmd.InheritedFlags() // merges the parents' flags into cmd.Flags()
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
+		if !flag.Hidden && !isOmitted(flag) {
+			ungrouped.Flags = append(ungrouped.Flags, flag)
 		}
 	})
 
-	var out []Group
-	if own := sectionsByVerb()[rights.Path(cmd)]; own != nil {
-		rest.Title = "Other flags"
-		for _, s := range slices.Concat(own, generalSections()) {
-			g := Group{Title: s.title}
-			for name := range strings.FieldsSeq(s.flags) {
-				if i := slices.Index(rest.Flags, cmd.Flag(name)); i >= 0 {
-					g.Flags = append(g.Flags, rest.Flags[i])
-					rest.Flags = slices.Delete(rest.Flags, i, i+1)
+	var groups []Group
+	if verbSections := sectionsByVerb()[rights.Path(cmd)]; verbSections != nil {
+		ungrouped.Title = "Other flags"
+		for _, section := range slices.Concat(verbSections, generalSections()) {
+			group := Group{Title: section.title}
+			for name := range strings.FieldsSeq(section.flags) {
+				if i := slices.Index(ungrouped.Flags, cmd.Flag(name)); i >= 0 {
+					group.Flags = append(group.Flags, ungrouped.Flags[i])
+					ungrouped.Flags = slices.Delete(ungrouped.Flags, i, i+1)
 				}
 			}
 
-			out = append(out, g)
+			groups = append(groups, group)
 		}
 	}
 
-	return slices.DeleteFunc(append(out, rest), func(g Group) bool { return len(g.Flags) == 0 })
+	groups = append(groups, ungrouped)
+
+	return slices.DeleteFunc(groups, func(g Group) bool { return len(g.Flags) == 0 })
 }

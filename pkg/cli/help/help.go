@@ -18,7 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/rights"
 )
 
-// maxWidth applies to wider terminals and to pipes.
+// maxWidth is the width of the help on wider terminals and in pipes.
 const maxWidth = 100
 
 // screen writes lines of at most width columns.
@@ -27,10 +27,14 @@ type screen struct {
 	width int
 }
 
-// AddTo sets up the help of a complete tree. The shared flags are listed only by the topic options, as in kubectl.
-func AddTo(root *cobra.Command, s *iostreams.IOStreams, shared *pflag.FlagSet) {
-	for _, c := range root.Commands() {
-		c.Example = cmp.Or(c.Example, firstExamples(c))
+// tableRow is a verb or a flag with its description.
+type tableRow struct{ name, description string }
+
+// AddTo sets up the help of a complete command tree. As in kubectl, only the help topic "options" lists the flags that
+// all verbs share.
+func AddTo(root *cobra.Command, streams *iostreams.IOStreams, shared *pflag.FlagSet) {
+	for _, verb := range root.Commands() {
+		verb.Example = cmp.Or(verb.Example, firstExamples(verb))
 	}
 
 	options := &cobra.Command{
@@ -41,31 +45,39 @@ func AddTo(root *cobra.Command, s *iostreams.IOStreams, shared *pflag.FlagSet) {
 	}
 	options.PersistentFlags().AddFlagSet(shared)
 	root.AddCommand(options)
+
 	root.InitDefaultHelpCmd()
 	help, _, _ := root.Find([]string{"help"})
-	help.Long, help.Example = "", "  "+help.CommandPath()+" install --permissions"
-	permissions := help.Flags().Bool("permissions", false,
+	help.Long = ""
+	help.Example = "  " + help.CommandPath() + " install --permissions"
+	showPermissions := help.Flags().Bool("permissions", false,
 		"List the permissions of the Kubernetes API that the verb needs")
-	help.Args = func(_ *cobra.Command, args []string) error {
-		if found, rest, _ := root.Find(args); len(rest) > 0 && found.HasSubCommands() {
-			hint := arguments.DidYouMean(found, rest[0]) + "see the verbs: " + found.CommandPath() + " --help"
-			return exit.Errorf(exit.Usage, hint, "%s has no verb %q", found.CommandPath(), rest[0])
-		}
+	help.Args = func(_ *cobra.Command, args []string) error { return checkVerbExists(root, args) }
 
-		return nil
-	}
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
-		w := screen{Writer: cmd.OutOrStdout(), width: min(cmp.Or(s.Width, maxWidth), maxWidth)}
+		out := screen{Writer: cmd.OutOrStdout(), width: min(cmp.Or(streams.Width, maxWidth), maxWidth)}
 		switch {
 		case cmd == options:
-			w.printParagraph(cmd.Long)
-			w.printFlags(cmd, func(f *pflag.Flag) bool { return shared.Lookup(f.Name) != f })
-		case *permissions:
-			w.printPermissions(cmd)
+			out.printParagraph(cmd.Long)
+			out.printFlags(cmd, func(f *pflag.Flag) bool { return shared.Lookup(f.Name) != f })
+		case *showPermissions:
+			out.printPermissions(cmd)
 		default:
-			w.printCommand(cmd, shared)
+			out.printCommand(cmd, shared)
 		}
 	})
+}
+
+// checkVerbExists returns a usage error if the arguments of help name an unknown verb.
+func checkVerbExists(root *cobra.Command, args []string) error {
+	found, unmatched, _ := root.Find(args)
+	if len(unmatched) == 0 || !found.HasSubCommands() {
+		return nil
+	}
+
+	hint := arguments.DidYouMean(found, unmatched[0]) + "see the verbs: " + found.CommandPath() + " --help"
+
+	return exit.Errorf(exit.Usage, hint, "%s has no verb %q", found.CommandPath(), unmatched[0])
 }
 
 // firstExamples is the first example of each verb below a command, without its comment.
@@ -81,6 +93,7 @@ func firstExamples(cmd *cobra.Command) string {
 	return strings.Join(out, "\n")
 }
 
+// printCommand prints the whole help screen of a command, without the shared flags.
 func (w screen) printCommand(cmd *cobra.Command, shared *pflag.FlagSet) {
 	w.printParagraph(cmd.Short + ".")
 
@@ -96,34 +109,35 @@ func (w screen) printCommand(cmd *cobra.Command, shared *pflag.FlagSet) {
 		}
 	}
 
-	use := cmd.UseLine()
+	usage := cmd.UseLine()
 	root := cmd.Root().CommandPath()
 	if cmd.HasAvailableSubCommands() {
-		use = cmd.CommandPath() + " [command]"
+		usage = cmd.CommandPath() + " [command]"
 	}
 
-	fmt.Fprintf(w, "\nUsage:\n  %s\n", use)
+	fmt.Fprintf(w, "\nUsage:\n  %s\n", usage)
 
 	if len(cmd.Aliases) > 0 {
 		fmt.Fprintf(w, "\nAliases:\n  %s\n", cmd.NameAndAliases())
 	}
 
-	for _, g := range slices.Concat(cmd.Groups(), []*cobra.Group{{Title: "Verbs:"}}) {
-		var rows [][2]string
-		for _, c := range cmd.Commands() {
-			if c.GroupID == g.ID && (c.IsAvailableCommand() || c.Name() == "help") {
-				rows = append(rows, [2]string{fmt.Sprintf("  %-*s", c.NamePadding(), c.Name()), c.Short})
+	for _, group := range slices.Concat(cmd.Groups(), []*cobra.Group{{Title: "Verbs:"}}) {
+		var rows []tableRow
+		for _, verb := range cmd.Commands() {
+			if verb.GroupID == group.ID && (verb.IsAvailableCommand() || verb.Name() == "help") {
+				paddedName := fmt.Sprintf("  %-*s", verb.NamePadding(), verb.Name())
+				rows = append(rows, tableRow{name: paddedName, description: verb.Short})
 			}
 		}
 
-		w.printTable(g.Title, rows)
+		w.printTable(group.Title, rows)
 	}
 
 	w.printFlags(cmd, func(f *pflag.Flag) bool { return shared.Lookup(f.Name) == f })
 	fmt.Fprintln(w)
 
 	if cmd.HasAvailableSubCommands() {
-		w.printParagraph(fmt.Sprintf(`Use "%s --help" for the examples and flags of a verb.`, use))
+		w.printParagraph(fmt.Sprintf(`Use "%s --help" for the examples and flags of a verb.`, usage))
 	} else if need, _ := rights.Of(cmd); len(need.Rules) > 0 {
 		w.printParagraph(fmt.Sprintf(`Use "%s help %s --permissions" for the permissions that it needs.`,
 			root, rights.Path(cmd)))
@@ -135,33 +149,44 @@ func (w screen) printCommand(cmd *cobra.Command, shared *pflag.FlagSet) {
 	}
 }
 
-// printExamples breaks a command only before a flag and with a backslash, so that it can be pasted.
+// printExamples prints example commands with their comments. It breaks a command only before a flag and with a
+// backslash, so that the command can be pasted.
 func (w screen) printExamples(text string) {
-	for line := range strings.SplitSeq(strings.ReplaceAll(text, "\\\n", ""), "\n") {
+	unwrapped := strings.ReplaceAll(text, "\\\n", "")
+	for line := range strings.SplitSeq(unwrapped, "\n") {
 		if comment, ok := strings.CutPrefix(line, "  # "); ok {
 			w.printWrapped("  # ", "  # ", "", strings.Fields(comment))
-		} else {
-			w.printWrapped("  ", "    ", ` \`, strings.Split(strings.ReplaceAll(line, " -", "\n-"), "\n"))
+			continue
 		}
+
+		commandAndFlags := strings.Split(strings.ReplaceAll(line, " -", "\n-"), "\n")
+		w.printWrapped("  ", "    ", ` \`, commandAndFlags)
 	}
 }
 
-func (w screen) printFlags(cmd *cobra.Command, folded func(*pflag.Flag) bool) {
-	for _, g := range Groups(cmd, folded) {
-		var rows [][2]string
-		for _, f := range g.Flags {
-			one := pflag.NewFlagSet("", pflag.ContinueOnError)
-			one.AddFlag(f)
-			short, line, _ := strings.Cut(one.FlagUsages(), "--")
-			name, text, _ := strings.Cut(line, "  ")
-			rows = append(rows, [2]string{short + "--" + name, text})
+// printFlags prints a table for each group of the command's flags.
+func (w screen) printFlags(cmd *cobra.Command, isOmitted func(*pflag.Flag) bool) {
+	for _, group := range Groups(cmd, isOmitted) {
+		var rows []tableRow
+		for _, flag := range group.Flags {
+			rows = append(rows, describeFlag(flag))
 		}
 
-		w.printTable(g.Title+":", rows)
+		w.printTable(group.Title+":", rows)
 	}
 }
 
-// printPermissions lists those of a verb, or of all verbs below it.
+// describeFlag splits the usage line that pflag prints, such as "  -o, --output string   Output format", into a row.
+func describeFlag(flag *pflag.Flag) tableRow {
+	onlyThisFlag := pflag.NewFlagSet("", pflag.ContinueOnError)
+	onlyThisFlag.AddFlag(flag)
+	shorthand, afterDashes, _ := strings.Cut(onlyThisFlag.FlagUsages(), "--")
+	nameAndType, description, _ := strings.Cut(afterDashes, "  ")
+
+	return tableRow{name: shorthand + "--" + nameAndType, description: description}
+}
+
+// printPermissions prints the permissions that a verb needs, or those of all verbs below it.
 func (w screen) printPermissions(cmd *cobra.Command) {
 	if need, ok := rights.Of(cmd); ok && !cmd.HasSubCommands() {
 		fmt.Fprintf(w, "Permissions of %s:\n", cmd.CommandPath())
@@ -182,25 +207,29 @@ func (w screen) printPermissions(cmd *cobra.Command) {
 	}
 }
 
-// printTable prints names with their texts. The text of a name that is too long for its column starts on the next line.
-func (w screen) printTable(title string, rows [][2]string) {
-	column := 0
-	for _, r := range rows {
-		column = min(max(column, len(r[0])+3), w.width*2/5)
+// printTable prints names with their descriptions, or nothing if there are no rows. The names take at most two fifths
+// of the width. The description of a longer name starts on the next line.
+func (w screen) printTable(title string, rows []tableRow) {
+	const preferredGap, minGap = 3, 2
+
+	nameWidth := 0
+	for _, row := range rows {
+		nameWidth = min(max(nameWidth, len(row.name)+preferredGap), w.width*2/5)
 	}
 
-	indent := strings.Repeat(" ", column)
-	for i, r := range rows {
-		if i == 0 {
-			fmt.Fprintf(w, "\n%s\n", title)
+	if len(rows) > 0 {
+		fmt.Fprintf(w, "\n%s\n", title)
+	}
+
+	indent := strings.Repeat(" ", nameWidth)
+	for _, row := range rows {
+		if len(row.name)+minGap > nameWidth {
+			fmt.Fprintln(w, row.name)
+			row.name = ""
 		}
 
-		if len(r[0])+2 > column {
-			fmt.Fprintln(w, r[0])
-			r[0] = ""
-		}
-
-		w.printWrapped(r[0]+indent[len(r[0]):], indent, "", strings.Fields(r[1]))
+		paddedName := row.name + indent[len(row.name):]
+		w.printWrapped(paddedName, indent, "", strings.Fields(row.description))
 	}
 }
 
@@ -208,8 +237,8 @@ func (w screen) printParagraph(paragraph string) {
 	w.printWrapped("", "", "", strings.Fields(paragraph))
 }
 
-// printWrapped appends words to a line. A full line gets the ending, and the next one starts with the
-// indent. No word is cut.
+// printWrapped prints line followed by the words, and wraps between words at the width of the screen. Each line that
+// continues gets the ending, and the next one starts with the indent.
 func (w screen) printWrapped(line, indent, ending string, words []string) {
 	for i, word := range words {
 		word = strings.TrimSpace(word)

@@ -48,36 +48,36 @@ func Of(pod *corev1.Pod) (Failure, bool) {
 	for i, statuses := range [][]corev1.ContainerStatus{
 		pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses,
 	} {
-		for _, c := range statuses {
-			waiting := c.State.Waiting
+		for _, container := range statuses {
+			waiting := container.State.Waiting
 			if waiting == nil {
 				continue
 			}
 
-			f := Failure{
+			failure := Failure{
 				Namespace: pod.Namespace,
 				Node:      pod.Spec.NodeName,
-				Image:     cmp.Or(imageOf(pod, c.Name), c.Image),
+				Image:     cmp.Or(imageOf(pod, container.Name), container.Image),
 				Init:      i == 0,
 			}
-			f.Answer = extractAnswer(waiting.Message, f.Image)
+			failure.Answer = extractAnswer(waiting.Message, failure.Image)
 			switch waiting.Reason {
 			case "ErrImagePull", "ImagePullBackOff", "RegistryUnavailable":
-				f.Cause = causeOf(f.Answer)
+				failure.Cause = causeOf(failure.Answer)
 			case "ErrImageNeverPull":
-				f.Cause = NotOnNode
-				f.Answer = "the pull policy is Never, and the image is not on the node"
+				failure.Cause = NotOnNode
+				failure.Answer = "the pull policy is Never, and the image is not on the node"
 			case "InvalidImageName":
-				f.Cause = InvalidName
+				failure.Cause = InvalidName
 			default:
 				continue
 			}
 
 			for _, s := range pod.Spec.ImagePullSecrets {
-				f.Secrets = append(f.Secrets, s.Name)
+				failure.Secrets = append(failure.Secrets, s.Name)
 			}
 
-			return f, true
+			return failure, true
 		}
 	}
 
@@ -102,7 +102,8 @@ func (f Failure) Error() string {
 		f.Node, f.Image, cmp.Or(f.Answer, "the kubelet has not reported why"))
 }
 
-// Retrying is the progress line while the node tries again. An answer that will end the command is left to its error.
+// Retrying returns the progress line for the time in which the node tries again. It omits an answer with a known cause,
+// because the command's final error prints that answer.
 func (f Failure) Retrying() string {
 	if f.Cause != Unknown {
 		return "a node could not pull an image and tries once more"
@@ -134,6 +135,8 @@ var repeatedRequest = regexp.MustCompile(
 	`^(?:pulling from host \S+ failed with status code \[[^]]*\]|unexpected status from \w+ request to \S+): `,
 )
 
+// extractAnswer returns what the registry or the network said, without the text that the kubelet and the container
+// runtime have added to the message.
 func extractAnswer(message, image string) string {
 	text := runtimePrefixes.ReplaceAllString(strings.Join(strings.Fields(message), " "), "")
 	text = repeatedRequest.ReplaceAllString(text, "the registry answers: ")
@@ -146,7 +149,8 @@ func extractAnswer(message, image string) string {
 	return strings.TrimSuffix(strings.TrimPrefix(text, image+": "), ".")
 }
 
-// causePatterns are tried in order: Docker Hub's answer to a missing login also says that the repository may not exist.
+// causePatterns map a registry's answer to its cause. The first match wins, which matters because Docker Hub's answer
+// to a missing login also says that the repository may not exist.
 var causePatterns = []struct {
 	cause Cause
 	words *regexp.Regexp

@@ -15,7 +15,7 @@ const loadAgainRemedy = "the image was not loaded into this node; run make deplo
 	"k3d or minikube prints"
 
 // ForOperator is the remedy when the controllers' image cannot be pulled.
-func (f Failure) ForOperator(p cmdline.Program) string {
+func (f Failure) ForOperator(program cmdline.Program) string {
 	switch {
 	case strings.HasPrefix(f.Image, manifests.LoadedRepository+":"):
 		return loadAgainRemedy
@@ -24,9 +24,9 @@ func (f Failure) ForOperator(p cmdline.Program) string {
 		return deployRemedy
 	case f.Cause == Denied && len(f.Secrets) == 0:
 		return "the registry needs a login: add PULL_SECRET=registry to make deploy, or add --image-pull-secret " +
-			"registry after: " + f.createSecretCommand(p, "registry")
+			"registry after: " + f.createSecretCommand(program, "registry")
 	case f.Cause == Denied:
-		return f.wrongSecretRemedy(p)
+		return f.wrongSecretRemedy(program)
 	case f.Cause == Unreachable || f.Cause == Untrusted:
 		return f.networkRemedy() + "; to use another registry, " + deployRemedy
 	}
@@ -36,22 +36,22 @@ func (f Failure) ForOperator(p cmdline.Program) string {
 
 // ForServer is the remedy when a pod of a group or instance cannot pull one of its images. The resource exists by then,
 // so the remedy changes it. resource is its name for kubectl, such as sqlag/demo.
-func (f Failure) ForServer(p cmdline.Program, resource string) string {
-	setImage := patchCommand(p, f.Namespace, resource, `"image":"IMAGE"`)
+func (f Failure) ForServer(program cmdline.Program, resource string) string {
+	setImage := patchCommand(program, f.Namespace, resource, `"image":"IMAGE"`)
 	switch {
 	case strings.HasPrefix(f.Image, manifests.LoadedRepository+":"):
 		return loadAgainRemedy
 	case f.Cause == Denied && len(f.Secrets) == 0:
 		return "the registry needs a login, and --image-pull-secret was not given; " +
 			"create a pull Secret unless it exists, and name it: " +
-			f.createSecretCommand(p, "registry") + "; " + NameSecret(p, f.Namespace, resource, "registry")
+			f.createSecretCommand(program, "registry") + "; " + NameSecret(program, f.Namespace, resource, "registry")
 	case f.Cause == Denied:
-		return f.wrongSecretRemedy(p)
+		return f.wrongSecretRemedy(program)
 	case f.Init && (f.Cause == Unreachable || f.Cause == Untrusted):
 		return f.networkRemedy() + "; the pods of SQL Server need the operator's image too"
 	case f.Init:
 		return "the pods of SQL Server need the operator's image too; run make deploy again, or: " +
-			p.Elsewhere("upgrade", "--image", "IMAGE")
+			program.Elsewhere("upgrade", "--image", "IMAGE")
 	case f.Cause == Unreachable || f.Cause == Untrusted:
 		return f.networkRemedy() + "; to use a mirror, correct the value of --image with: " + setImage
 	}

@@ -16,6 +16,7 @@ type Watch struct {
 	failing map[types.UID]ongoingFailure
 }
 
+// ongoingFailure is the failed pull of a pod, with the time at which the Watch first saw it.
 type ongoingFailure struct {
 	Failure
 	since time.Time
@@ -33,38 +34,44 @@ const (
 	Hopeless
 )
 
-// See takes the present state of the pods, and returns the failure that matters most.
+// See records the present state of the pods, and returns the failure with the worst verdict.
 func (w *Watch) See(pods []corev1.Pod, now time.Time) (Failure, Verdict) {
-	before := w.failing
+	previouslyFailing := w.failing
 	w.failing = map[types.UID]ongoingFailure{}
 
-	worst := Failure{}
-	verdict := Fine
+	worstFailure := Failure{}
+	worstVerdict := Fine
 	for i := range pods {
-		f, ok := Of(&pods[i])
-		if !ok || pods[i].DeletionTimestamp != nil {
+		pod := &pods[i]
+		failure, ok := Of(pod)
+		if !ok || pod.DeletionTimestamp != nil {
 			continue
 		}
 
-		s := ongoingFailure{Failure: f, since: now}
-		if old, ok := before[pods[i].UID]; ok && old.Image == f.Image {
-			s.since = old.since
-			if f.Answer == "" { // while it backs off, an older kubelet no longer repeats the answer
-				s.Failure = old.Failure
+		current := ongoingFailure{Failure: failure, since: now}
+		if previous, ok := previouslyFailing[pod.UID]; ok && previous.Image == failure.Image {
+			current.since = previous.since
+			if failure.Answer == "" { // while it backs off, an older kubelet no longer repeats the answer
+				current.Failure = previous.Failure
 			}
 		}
 
-		w.failing[pods[i].UID] = s
-		v := Hopeless
-		if s.Cause == Unknown || ((s.Cause == Denied || s.Cause == Unreachable) && now.Sub(s.since) < GracePeriod) {
-			v = Retrying
-		}
-
-		if v > verdict {
-			worst = s.Failure
-			verdict = v
+		w.failing[pod.UID] = current
+		if verdict := current.verdictAt(now); verdict > worstVerdict {
+			worstFailure = current.Failure
+			worstVerdict = verdict
 		}
 	}
 
-	return worst, verdict
+	return worstFailure, worstVerdict
+}
+
+// verdictAt returns Retrying while the kubelet's next attempt may succeed, and Hopeless otherwise.
+func (f ongoingFailure) verdictAt(now time.Time) Verdict {
+	mayBeTransient := f.Cause == Denied || f.Cause == Unreachable
+	if f.Cause == Unknown || (mayBeTransient && now.Sub(f.since) < GracePeriod) {
+		return Retrying
+	}
+
+	return Hopeless
 }

@@ -1,5 +1,5 @@
-// Package iostreams knows where the output goes: terminal or pipe, how wide, with
-// colour or not. Tests set all of it.
+// Package iostreams describes the standard streams of a command: terminal or pipe, how wide, and with or without
+// color. It also wraps and escapes text for them. Begin with [IOStreams], all of whose fields a test can set.
 package iostreams
 
 import (
@@ -27,7 +27,7 @@ type IOStreams struct {
 	ErrOut io.Writer
 
 	StdinTTY, StdoutTTY, StderrTTY bool
-	// Process: they are the process's own.
+	// Process is true if these are the standard streams of the process.
 	Process bool
 	// Width of the terminal in columns; 0 when the output is not a terminal.
 	Width int
@@ -40,7 +40,7 @@ type IOStreams struct {
 
 // System returns the streams of the process, set up from its environment.
 func System() *IOStreams {
-	s := &IOStreams{
+	streams := &IOStreams{
 		In:        os.Stdin,
 		Out:       os.Stdout,
 		ErrOut:    os.Stderr,
@@ -50,28 +50,24 @@ func System() *IOStreams {
 		Color:     ColorAuto,
 		Process:   true,
 	}
-	_, s.NoColor = os.LookupEnv("NO_COLOR")
-	if os.Getenv("NO_COLOR") == "" {
-		s.NoColor = false
-	}
 
-	if os.Getenv("TERM") == "dumb" {
-		s.NoColor = true
-	}
-
-	s.ASCII = !isUTF8Locale(os.Getenv)
-	if s.StdoutTTY {
+	streams.NoColor = os.Getenv("NO_COLOR") != "" || os.Getenv("TERM") == "dumb"
+	streams.ASCII = !isUTF8Locale(os.Getenv)
+	if streams.StdoutTTY {
 		if w, _, err := term.GetSize(int(os.Stdout.Fd())); err == nil {
-			s.Width = w
+			streams.Width = w
 		}
 	}
 
-	return s
+	return streams
 }
 
 // Test returns streams over buffers: no terminal, no color, no width.
-func Test() (s *IOStreams, in, out, errOut *bytes.Buffer) {
-	in, out, errOut = &bytes.Buffer{}, &bytes.Buffer{}, &bytes.Buffer{}
+func Test() (streams *IOStreams, in, out, errOut *bytes.Buffer) {
+	in = &bytes.Buffer{}
+	out = &bytes.Buffer{}
+	errOut = &bytes.Buffer{}
+
 	return &IOStreams{In: in, Out: out, ErrOut: errOut, Color: ColorAuto}, in, out, errOut
 }
 
@@ -96,8 +92,8 @@ func (s *IOStreams) hasColor(tty bool) bool {
 // CanPrompt reports whether the user can be asked.
 func (s *IOStreams) CanPrompt() bool { return s.StdinTTY && s.StderrTTY }
 
-// isUTF8Locale reads the locale as POSIX orders its variables; an unset locale counts
-// as UTF-8 only when nothing else is known, which is what today's systems are.
+// isUTF8Locale reports whether the locale uses UTF-8. It reads the variables in the precedence that POSIX defines. If
+// none is set it assumes UTF-8, as today's systems use it.
 func isUTF8Locale(getenv func(string) string) bool {
 	for _, name := range []string{"LC_ALL", "LC_CTYPE", "LANG"} {
 		if v := getenv(name); v != "" {

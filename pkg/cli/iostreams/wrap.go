@@ -2,94 +2,103 @@ package iostreams
 
 import "strings"
 
-// Wrap breaks lines that are wider than the terminal at spaces, indented below
-// their own start. Colour codes have no width. Width 0 leaves the text alone. A command with the
-// flags in whole, if there are any, is not broken: its first half, pasted, would act elsewhere.
-func Wrap(text string, width int, whole string) string {
+// continuationIndent is how much further than its first line the continuation of a line is indented.
+const continuationIndent = 4
+
+// Wrap breaks lines that are wider than width at spaces, and indents their continuations. Color codes have no width.
+// A width of 0 leaves the text unchanged.
+//
+// A kubectl command that contains clusterFlags is never broken, because its first half, if pasted, would act on another
+// cluster or namespace.
+func Wrap(text string, width int, clusterFlags string) string {
 	if width <= 0 {
 		return text
 	}
 
 	lines := strings.Split(text, "\n")
-	out := make([]string, 0, len(lines))
-	for _, l := range lines {
-		out = append(out, wrapLine(l, width, whole)...)
+	wrapped := make([]string, 0, len(lines))
+	for _, line := range lines {
+		wrapped = append(wrapped, wrapLine(line, width, clusterFlags)...)
 	}
 
-	return strings.Join(out, "\n")
+	return strings.Join(wrapped, "\n")
 }
 
-func wrapLine(l string, width int, whole string) []string {
-	indent := len(l) - len(strings.TrimLeft(l, " ")) + 4
-	var out []string
-	for visibleWidth(l) > width {
-		cut := lastSpace(l, width)
-		if from := findCommand(l, whole); from >= 0 && cut > from {
-			cut = from
+// wrapLine is [Wrap] for a single line.
+func wrapLine(line string, width int, clusterFlags string) []string {
+	indent := len(line) - len(strings.TrimLeft(line, " ")) + continuationIndent
+	var wrapped []string
+	for visibleWidth(line) > width {
+		cut := lastSpace(line, width)
+		if commandStart := findCommand(line, clusterFlags); commandStart >= 0 && cut > commandStart {
+			cut = commandStart
 		}
 
 		if cut <= indent {
 			break // a word longer than the line is not cut
 		}
 
-		out = append(out, strings.TrimRight(l[:cut], " "))
-		l = strings.Repeat(" ", indent) + strings.TrimLeft(l[cut:], " ")
+		wrapped = append(wrapped, strings.TrimRight(line[:cut], " "))
+		line = strings.Repeat(" ", indent) + strings.TrimLeft(line[cut:], " ")
 	}
 
-	return append(out, l)
+	return append(wrapped, line)
 }
 
-// findCommand is the byte offset of the command with these flags, or -1.
-func findCommand(l, flags string) int {
+// findCommand returns the byte offset of the kubectl command that has these flags, or -1.
+func findCommand(line, flags string) int {
 	if flags == "" {
 		return -1
 	}
 
-	return strings.LastIndex(l[:max(0, strings.Index(l, flags))], "kubectl ")
+	beforeFlags := line[:max(0, strings.Index(line, flags))]
+
+	return strings.LastIndex(beforeFlags, "kubectl ")
 }
 
-// visibleWidth counts runes outside of colour codes.
-func visibleWidth(s string) int {
-	n := 0
-	esc := false
-	for _, r := range s {
+// visibleWidth counts the runes outside of color codes.
+func visibleWidth(text string) int {
+	width := 0
+	inColorCode := false
+	for _, r := range text {
 		switch {
 		case r == '\x1b':
-			esc = true
-		case esc:
-			esc = r != 'm'
+			inColorCode = true
+		case inColorCode:
+			inColorCode = r != 'm'
 		default:
-			n++
+			width++
 		}
 	}
 
-	return n
+	return width
 }
 
-// lastSpace is the byte offset of the last space within the width.
-func lastSpace(s string, width int) int {
-	n := 0
+// lastSpace returns the byte offset of the last space at which the text can be broken to fit the width, or 0.
+func lastSpace(text string, width int) int {
+	column := 0
 
-	esc := false
-	at := 0
-	for i, r := range s {
+	inColorCode := false
+	offset := 0
+	for i, r := range text {
 		switch {
 		case r == '\x1b':
-			esc = true
-		case esc:
-			esc = r != 'm'
+			inColorCode = true
+		case inColorCode:
+			inColorCode = r != 'm'
 		default:
 			if r == ' ' {
-				at = i
+				offset = i
 			}
 
-			if n++; n > width {
-				return at
+			column++
+			if column > width {
+				return offset
 			}
 		}
 	}
 
-	return at
+	return offset
 }
 
 // Rows counts the rows that a text takes on a terminal of that width: a line that is

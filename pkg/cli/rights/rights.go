@@ -1,7 +1,7 @@
 // Package rights lists the permissions of the Kubernetes API that each verb of the
 // plugin needs. The help text, docs/reference/permissions.md and the roles in
-// deploy/rbac come from this one table; tests/integration/cli holds it against what the verbs
-// really send.
+// deploy/rbac come from this one table; tests/integration/cli compares it with the requests
+// that the verbs really send. Begin with needsByVerb in table.go.
 package rights
 
 import (
@@ -91,7 +91,7 @@ type Need struct {
 	Rules []Rule
 }
 
-// Of finds the need of a command; false for one that the table does not hold.
+// Of returns the permissions that a command needs, or false if the table does not list the command.
 func Of(cmd *cobra.Command) (Need, bool) { return Lookup(Path(cmd)) }
 
 // Path is the command's words without the program's name: "create ag".
@@ -106,7 +106,8 @@ func Path(cmd *cobra.Command) string {
 	return strings.Join(words, " ")
 }
 
-// Lookup by path; a path below a listed one has the same need.
+// Lookup returns the permissions that the command with this [Path] needs. A command that the table does not list has
+// the needs of its nearest listed parent.
 func Lookup(path string) (Need, bool) {
 	all := needsByVerb()
 	for path != "" {
@@ -125,8 +126,8 @@ func Lookup(path string) (Need, bool) {
 	return Need{}, false
 }
 
-// withVersionCheck adds what every verb that writes an order may look at first: whether the
-// operator is of a version that understands it.
+// withVersionCheck adds two optional permissions to a verb of the level Operate. Before such a verb writes a request,
+// it may check that the operator's version understands the request.
 func withVersionCheck(n Need) Need {
 	if n.Level == Operate {
 		n.Rules = append(slices.Clone(n.Rules),
@@ -150,38 +151,38 @@ func Paths() []string {
 	return out
 }
 
-// Union merges the rules of all commands of the given levels: one rule a resource
-// and scope, verbs in the order of the API's own lists.
+// Union merges the rules that the given levels need in one scope. It returns one rule for each resource, with the verbs
+// in the order in which Kubernetes lists them.
 func Union(scope Scope, levels ...Level) []Rule {
 	type key struct{ group, resource string }
-	found := map[key]map[string]bool{}
-	for _, n := range needsByVerb() {
-		for _, r := range n.Rules {
-			if r.Scope != scope || !slices.Contains(levels, cmp.Or(r.At, n.Level)) {
+	verbsByResource := map[key]map[string]bool{}
+	for _, need := range needsByVerb() {
+		for _, rule := range need.Rules {
+			if rule.Scope != scope || !slices.Contains(levels, cmp.Or(rule.At, need.Level)) {
 				continue
 			}
 
-			k := key{group: r.Group, resource: r.Resource}
-			if found[k] == nil {
-				found[k] = map[string]bool{}
+			resourceKey := key{group: rule.Group, resource: rule.Resource}
+			if verbsByResource[resourceKey] == nil {
+				verbsByResource[resourceKey] = map[string]bool{}
 			}
 
-			for _, v := range r.Verbs {
-				found[k][v] = true
+			for _, verb := range rule.Verbs {
+				verbsByResource[resourceKey][verb] = true
 			}
 		}
 	}
 
 	var out []Rule
-	for k, verbs := range found {
-		r := Rule{Group: k.group, Resource: k.resource, Scope: scope}
-		for _, v := range verbOrder() {
-			if verbs[v] {
-				r.Verbs = append(r.Verbs, v)
+	for resourceKey, verbs := range verbsByResource {
+		rule := Rule{Group: resourceKey.group, Resource: resourceKey.resource, Scope: scope}
+		for _, verb := range verbOrder() {
+			if verbs[verb] {
+				rule.Verbs = append(rule.Verbs, verb)
 			}
 		}
 
-		out = append(out, r)
+		out = append(out, rule)
 	}
 
 	slices.SortFunc(out, func(a, b Rule) int {
@@ -199,12 +200,13 @@ func rule(why, group, resource string, scope Scope, verbs ...string) Rule {
 	return Rule{Why: why, Group: group, Resource: resource, Scope: scope, Verbs: verbs}
 }
 
+// optional returns the rule, marked as one without which the verb still works.
 func optional(r Rule) Rule {
 	r.Optional = true
 	return r
 }
 
-// atLevel puts a permission into the ready-made role of another level.
+// atLevel returns the rule, assigned to the ready-made role of this level instead of that of its verb.
 func atLevel(l Level, r Rule) Rule {
 	r.At = l
 	return r

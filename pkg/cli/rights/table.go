@@ -6,8 +6,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// needsByVerb holds every verb. A new verb adds its row here; tests/integration/cli fails without it,
-// and fails when the verb sends what its row does not hold.
+// needsByVerb returns the permissions of every verb. A new verb needs a row here: tests/integration/cli fails without
+// one, and also when a verb sends a request that its row does not allow.
 func needsByVerb() map[string]Need {
 	return map[string]Need{
 		"install": {
@@ -495,7 +495,7 @@ func needsByVerb() map[string]Need {
 	}
 }
 
-// connectRules are for what leads to a server as a Service does, with the login of an application.
+// connectRules returns the permissions for connecting to a server as a Service would, with an application's login.
 func connectRules() []Rule {
 	return []Rule{
 		readGroup("get"),
@@ -517,7 +517,8 @@ func pauseRules(what string) []Rule {
 	}
 }
 
-// proxyFallbackRule follows a rule for pods/proxy.
+// proxyFallbackRule returns the permission to use a port-forward if the API server's proxy fails. It must follow a rule
+// for pods/proxy, to which its text refers.
 func proxyFallbackRule() Rule {
 	return atLevel(Data, optional(rule("the same, if the API server's proxy cannot reach the pods",
 		"", "pods/portforward", InNamespace, "create")))
@@ -605,7 +606,7 @@ func installRules(writes ...string) []Rule {
 				"", "pods", InCluster, "delete")))...)
 }
 
-// preflightRules is what check --pre, and install before it begins, look at.
+// preflightRules returns the permissions for the checks of check --pre, which install also runs before it begins.
 func preflightRules() []Rule {
 	return []Rule{
 		rule("check your permissions; every user is allowed to",
@@ -619,8 +620,8 @@ func preflightRules() []Rule {
 	}
 }
 
-// checkRules are what check looks at when the operator is installed. None is a must: a
-// row that cannot be seen says so.
+// checkRules returns the permissions that check uses when the operator is installed. All are optional, because check
+// reports what it cannot read.
 func checkRules() []Rule {
 	return []Rule{
 		optional(rule("read the CRDs", "apiextensions.k8s.io", "customresourcedefinitions", InCluster, "get")),
@@ -650,14 +651,14 @@ func checkRules() []Rule {
 	}
 }
 
-// webSocketRule is what a port-forward needs besides create where SPDY cannot pass.
+// webSocketRule returns the permission that a port-forward needs besides create if a gateway blocks SPDY.
 func webSocketRule() Rule {
 	return optional(rule("connect over WebSockets, where a gateway does not let SPDY pass",
 		"", "pods/portforward", InNamespace, "get"))
 }
 
-// reportRules: nothing but the resource itself is a must; what may not be read is a line
-// in errors.txt. Secrets are read so that their values can be taken out of everything else.
+// reportRules returns the permissions of report. Only reading the group or instance is required; whatever else cannot
+// be read becomes a line in errors.txt. Secrets are read so that their values can be redacted from everything else.
 func reportRules() []Rule {
 	out := []Rule{readGroup("get"), readInstance("get")}
 	for _, r := range []Rule{

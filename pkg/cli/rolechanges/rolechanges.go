@@ -63,68 +63,69 @@ type Step struct {
 	What         string    `json:"what"`
 }
 
-// Build derives the document. It is pure.
-func Build(g *v1alpha1.SQLServerAvailabilityGroup) Document {
-	d := Document{
+// Build returns the history of a group from its status.
+func Build(group *v1alpha1.SQLServerAvailabilityGroup) Document {
+	document := Document{
 		APIVersion: cmdline.APIVersion,
 		Kind:       "AvailabilityGroupHistory",
-		Namespace:  g.Namespace,
-		Name:       g.Name,
-		Primary:    g.Status.PrimaryReplica,
+		Namespace:  group.Namespace,
+		Name:       group.Name,
+		Primary:    group.Status.PrimaryReplica,
 		Items:      []Change{},
 		Outages:    []Outage{},
 	}
-	for _, o := range g.Status.Outages {
-		x := Outage{Started: o.StartedAt.UTC(), Cause: o.Cause}
-		if o.EndedAt != nil {
-			seconds := max(0, o.EndedAt.Sub(x.Started).Seconds())
-			x.Ended = humanize.Instant(o.EndedAt.Time)
-			x.Seconds = &seconds
+	for _, recorded := range group.Status.Outages {
+		outage := Outage{Started: recorded.StartedAt.UTC(), Cause: recorded.Cause}
+		if recorded.EndedAt != nil {
+			seconds := max(0, recorded.EndedAt.Sub(outage.Started).Seconds())
+			outage.Ended = humanize.Instant(recorded.EndedAt.Time)
+			outage.Seconds = &seconds
 		}
 
-		d.Outages = append(d.Outages, x)
+		document.Outages = append(document.Outages, outage)
 	}
 
-	for _, h := range g.Status.History {
-		x := Change{
-			Kind:      h.Kind,
-			Result:    h.Result,
-			From:      h.From,
-			To:        h.To,
-			By:        requesterOf(h.Cause),
-			Cause:     h.Cause,
-			RequestID: h.RequestID,
-			Epoch:     h.Epoch,
-			Started:   humanize.Instant(h.StartedAt.Time),
-			Completed: humanize.Instant(h.CompletedAt.Time),
+	for _, recorded := range group.Status.History {
+		change := Change{
+			Kind:      recorded.Kind,
+			Result:    recorded.Result,
+			From:      recorded.From,
+			To:        recorded.To,
+			By:        requesterOf(recorded.Cause),
+			Cause:     recorded.Cause,
+			RequestID: recorded.RequestID,
+			Epoch:     recorded.Epoch,
+			Started:   humanize.Instant(recorded.StartedAt.Time),
+			Completed: humanize.Instant(recorded.CompletedAt.Time),
 			Loss:      "none",
 			Steps:     []Step{},
 		}
-		if x.Kind == ag.ChangeForced {
-			x.Loss = "accepted"
+		if change.Kind == ag.ChangeForced {
+			change.Loss = "accepted"
 		}
 
-		if x.Started != nil && x.Completed != nil {
-			took := max(0, x.Completed.Sub(*x.Started).Seconds())
-			x.TookSeconds = &took
+		if change.Started != nil && change.Completed != nil {
+			took := max(0, change.Completed.Sub(*change.Started).Seconds())
+			change.TookSeconds = &took
 		}
 
-		for _, s := range h.Timeline {
+		for _, step := range recorded.Timeline {
 			after := 0.0
-			if x.Started != nil {
-				after = max(0, s.At.Sub(*x.Started).Seconds())
+			if change.Started != nil {
+				after = max(0, step.At.Sub(*change.Started).Seconds())
 			}
 
-			x.Steps = append(x.Steps, Step{At: s.At.UTC(), AfterSeconds: after, What: s.What})
+			change.Steps = append(change.Steps, Step{At: step.At.UTC(), AfterSeconds: after, What: step.What})
 		}
 
-		d.Items = append(d.Items, x)
+		document.Items = append(document.Items, change)
 	}
 
-	return d
+	return document
 }
 
-// requesterOf is who requested the change: the cause of a request is advice.RequestedBy and "WHO: WHY".
+// requesterOf returns who requested a role change, or "" if it was not requested. The cause of a requested change is
+// [advice.RequestedBy] followed by "WHO: WHY".
 func requesterOf(cause string) string {
 	rest, ok := strings.CutPrefix(cause, advice.RequestedBy)
 	if !ok {
@@ -136,7 +137,8 @@ func requesterOf(cause string) string {
 	return who
 }
 
-// KindWord shows a planned change as what it is called everywhere else; documents keep the stored word.
+// KindWord returns the kind of the change for display. A planned change is shown as "switchover", while documents keep
+// the stored value.
 func (x Change) KindWord() string {
 	if x.Kind == ag.ChangePlanned {
 		return "switchover"

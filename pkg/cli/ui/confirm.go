@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -52,18 +53,18 @@ func noTerminalError(repeat string) error {
 		"not confirmed: there is no terminal to ask on")
 }
 
-func askForConfirmation(s *iostreams.IOStreams, question string, accepted ...string) error {
-	// the end of input is a no
-	answer, err := Prompt(s, question, func() (string, error) { return bufio.NewReader(s.In).ReadString('\n') })
+// askForConfirmation prints the question, and returns an error unless the user types one of the accepted answers. The
+// end of input and Ctrl-C count as a refusal.
+func askForConfirmation(streams *iostreams.IOStreams, question string, accepted ...string) error {
+	readLine := func() (string, error) { return bufio.NewReader(streams.In).ReadString('\n') }
+
+	answer, err := Prompt(streams, question, readLine)
 	if errors.Is(err, ErrInterrupted) {
-		fmt.Fprintln(s.ErrOut)
+		fmt.Fprintln(streams.ErrOut)
 	}
 
-	answer = strings.TrimSpace(answer)
-	for _, a := range accepted {
-		if answer == a {
-			return nil
-		}
+	if slices.Contains(accepted, strings.TrimSpace(answer)) {
+		return nil
 	}
 
 	return exit.Errorf(exit.NotConfirmed, "", "not confirmed; nothing was changed")

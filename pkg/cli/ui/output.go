@@ -27,7 +27,7 @@ type Output struct {
 // NewOutput creates an Output. texts names the command's additional text formats, such as "wide".
 func NewOutput(texts ...string) *Output {
 	p := genericclioptions.NewPrintFlags("")
-	p.NamePrintFlags = nil // a document is no Kubernetes object; Write knows the names
+	p.NamePrintFlags = nil // a document is not a Kubernetes object, so Write prints the names itself
 	p.JSONYamlPrintFlags.ShowManagedFields = true
 
 	return &Output{printFlags: p, textFormats: texts}
@@ -35,24 +35,24 @@ func NewOutput(texts ...string) *Output {
 
 // AddTo registers the flags and the completion of their values.
 func (f *Output) AddTo(cmd *cobra.Command) {
-	fl := cmd.Flags()
-	fl.StringVarP(f.printFlags.OutputFormat, "output", "o", "", "Output format: "+strings.Join(f.Formats(), ", "))
-	fl.StringVar(f.printFlags.TemplatePrinterFlags.TemplateArgument, "template", "",
+	flags := cmd.Flags()
+	flags.StringVarP(f.printFlags.OutputFormat, "output", "o", "", "Output format: "+strings.Join(f.Formats(), ", "))
+	flags.StringVar(f.printFlags.TemplatePrinterFlags.TemplateArgument, "template", "",
 		"Template text or file for -o go-template, go-template-file, jsonpath, jsonpath-file")
-	allow := true
+	allowMissingKeys := true
 
-	f.printFlags.TemplatePrinterFlags.AllowMissingKeys = &allow
-	words := []cobra.Completion{}
-	for _, w := range f.Formats() {
-		if strings.HasSuffix(w, "=…") {
-			w = strings.TrimSuffix(w, "…")
+	f.printFlags.TemplatePrinterFlags.AllowMissingKeys = &allowMissingKeys
+	completions := []cobra.Completion{}
+	for _, format := range f.Formats() {
+		if strings.HasSuffix(format, "=…") {
+			format = strings.TrimSuffix(format, "…")
 		}
 
-		words = append(words, w)
+		completions = append(completions, format)
 	}
 
 	_ = cmd.RegisterFlagCompletionFunc("output",
-		cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp|cobra.ShellCompDirectiveNoSpace))
+		cobra.FixedCompletions(completions, cobra.ShellCompDirectiveNoFileComp|cobra.ShellCompDirectiveNoSpace))
 }
 
 // Formats lists the accepted formats, for help and error messages.
@@ -127,7 +127,7 @@ func (f *Output) Write(w io.Writer, doc any, compact bool, names ...string) erro
 		return err
 	}
 
-	p, err := f.printFlags.ToPrinter()
+	printer, err := f.printFlags.ToPrinter()
 	if err != nil {
 		return f.Validate()
 	}
@@ -137,16 +137,16 @@ func (f *Output) Write(w io.Writer, doc any, compact bool, names ...string) erro
 		return fmt.Errorf("write the document: %w", err)
 	}
 
-	var o unstructured.Unstructured
-	if err := json.Unmarshal(text, &o.Object); err != nil {
+	var object unstructured.Unstructured
+	if err := json.Unmarshal(text, &object.Object); err != nil {
 		return fmt.Errorf("write the document: %w", err)
 	}
 
-	if o.GetKind() == "" {
+	if object.GetKind() == "" {
 		return errors.New("write the document: it has no kind")
 	}
 
-	if err := p.PrintObj(&o, w); err != nil {
+	if err := printer.PrintObj(&object, w); err != nil {
 		return exit.With(exit.Usage, "the keys are those of -o json", err)
 	}
 

@@ -28,6 +28,14 @@ type Progress struct {
 	currentStep atomic.Pointer[step]
 }
 
+const (
+	// brailleSpinner and asciiSpinner are indexes of spinner.CharSets.
+	brailleSpinner = 14
+	asciiSpinner   = 9
+
+	spinnerInterval = 120 * time.Millisecond
+)
+
 type step struct {
 	text  string
 	since time.Time
@@ -60,15 +68,15 @@ func (r *Progress) Step(format string, args ...any) {
 		return
 	}
 
-	set := spinner.CharSets[14]
+	frames := spinner.CharSets[brailleSpinner]
 	if r.streams.ASCII {
-		set = spinner.CharSets[9]
+		frames = spinner.CharSets[asciiSpinner]
 	}
 
-	r.spin = spinner.New(set, 120*time.Millisecond, r.spinnerOutput())
+	r.spin = spinner.New(frames, spinnerInterval, r.spinnerOutput())
 	r.spin.PreUpdate = func(s *spinner.Spinner) {
-		if now := r.currentStep.Load(); now != nil {
-			s.Suffix = " " + now.text + formatElapsed(r.clock.Since(now.since))
+		if current := r.currentStep.Load(); current != nil {
+			s.Suffix = " " + current.text + formatElapsed(r.clock.Since(current.since))
 		}
 	}
 	r.spin.Suffix = " " + text
@@ -126,26 +134,27 @@ func (r *Progress) stopLocked() {
 	r.lastText = ""
 }
 
-func (r *Progress) endStep(m iostreams.Mark, st iostreams.Style, format string, args ...any) {
+// endStep removes the spinner and prints a line with the mark. A quiet Progress omits the lines that report success.
+func (r *Progress) endStep(mark iostreams.Mark, style iostreams.Style, format string, args ...any) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.stopLocked()
 
-	if r.quiet && m == iostreams.MarkOK {
+	if r.quiet && mark == iostreams.MarkOK {
 		return
 	}
 
-	r.printLine(m, st, iostreams.EscapeText(fmt.Sprintf(format, args...)))
+	r.printLine(mark, style, iostreams.EscapeText(fmt.Sprintf(format, args...)))
 }
 
 // printLine writes one line, with a timestamp if standard error is not a terminal.
-func (r *Progress) printLine(m iostreams.Mark, st iostreams.Style, text string) {
+func (r *Progress) printLine(mark iostreams.Mark, style iostreams.Style, text string) {
 	stamp := ""
 	if !r.streams.StderrTTY {
 		stamp = humanize.RFC3339(r.clock.Now()) + " "
 	}
 
 	fmt.Fprintf(
-		r.streams.ErrOut, "%s%s %s\n", stamp, iostreams.Paint(r.streams.ColorErr(), st, r.streams.Mark(m)), text,
+		r.streams.ErrOut, "%s%s %s\n", stamp, iostreams.Paint(r.streams.ColorErr(), style, r.streams.Mark(mark)), text,
 	)
 }

@@ -29,17 +29,17 @@ type Table struct {
 }
 
 // Keep returns a copy with only the columns for which the function returns true.
-func (t Table) Keep(columns func(string) bool) Table {
+func (t Table) Keep(shouldKeep func(string) bool) Table {
 	out := t
 
 	out.Header = nil
 	out.Rows = make([][]string, len(t.Rows))
-	for i, h := range t.Header {
-		if !columns(h) {
+	for i, header := range t.Header {
+		if !shouldKeep(header) {
 			continue
 		}
 
-		out.Header = append(out.Header, h)
+		out.Header = append(out.Header, header)
 		for j := range t.Rows {
 			out.Rows[j] = append(out.Rows[j], t.Rows[j][i])
 		}
@@ -62,73 +62,85 @@ func (t Table) withEscapedCells() Table {
 	return t
 }
 
-// fitToWidth truncates cells, in the widest column first, until the rows fit the width.
+// fitToWidth returns a copy whose cells are truncated, in the widest column first, until the rows fit t.Width or no
+// column can shrink further.
 func (t Table) fitToWidth() Table {
 	if t.Width == 0 {
 		return t
 	}
 
-	const least = 6
-
-	width := make([]int, len(t.Header))
-	for i, h := range t.Header {
-		width[i] = utf8.RuneCountInString(h)
-		for _, r := range t.Rows {
-			width[i] = max(width[i], utf8.RuneCountInString(r[i]))
+	widths := make([]int, len(t.Header))
+	for i, header := range t.Header {
+		widths[i] = utf8.RuneCountInString(header)
+		for _, row := range t.Rows {
+			widths[i] = max(widths[i], utf8.RuneCountInString(row[i]))
 		}
 	}
 
-	total := func() int {
-		n := 0
-		for _, w := range width {
-			n += w + 2 // the last column has no gap, but the indent has the same width
-		}
-
-		return n
-	}
-	for total() > t.Width {
-		widest := -1
-		for i, h := range t.Header {
-			if !slices.Contains(t.Whole, h) &&
-				width[i] > max(least, utf8.RuneCountInString(h)) &&
-				(widest < 0 || width[i] > width[widest]) {
-				widest = i
-			}
-		}
-
+	for rowWidth(widths) > t.Width {
+		widest := t.widestShrinkableColumn(widths)
 		if widest < 0 {
 			break
 		}
 
-		width[widest]--
+		widths[widest]--
 	}
 
-	out := t
-	out.Rows = make([][]string, len(t.Rows))
-	for j, r := range t.Rows {
-		for i, cell := range r {
-			out.Rows[j] = append(out.Rows[j], humanize.CutMiddle(cell, width[i]))
+	fitted := t
+	fitted.Rows = make([][]string, len(t.Rows))
+	for j, row := range t.Rows {
+		for i, cell := range row {
+			fitted.Rows[j] = append(fitted.Rows[j], humanize.CutMiddle(cell, widths[i]))
 		}
 	}
 
-	return out
+	return fitted
+}
+
+// rowWidth returns the width of a row with these columns, including the gaps and the indent.
+func rowWidth(columnWidths []int) int {
+	const gap = 2
+
+	total := 0
+	for _, width := range columnWidths {
+		total += width + gap // the last column has no gap, but the indent has the same width
+	}
+
+	return total
+}
+
+// widestShrinkableColumn returns the index of the widest column that may be truncated further, or -1.
+func (t Table) widestShrinkableColumn(widths []int) int {
+	const minColumnWidth = 6
+
+	widest := -1
+	for i, header := range t.Header {
+		minWidth := max(minColumnWidth, utf8.RuneCountInString(header))
+
+		canShrink := !slices.Contains(t.Whole, header) && widths[i] > minWidth
+		if canShrink && (widest < 0 || widths[i] > widths[widest]) {
+			widest = i
+		}
+	}
+
+	return widest
 }
 
 // String renders the table.
 func (t Table) String() string {
 	t = t.withEscapedCells().fitToWidth()
 	align := make([]tw.Align, 0, len(t.Header))
-	for _, h := range t.Header {
-		if slices.Contains(t.Right, h) {
+	for _, header := range t.Header {
+		if slices.Contains(t.Right, header) {
 			align = append(align, tw.AlignRight)
 		} else {
 			align = append(align, tw.AlignLeft)
 		}
 	}
 
-	var b strings.Builder
+	var rendered strings.Builder
 	padding := tw.CellPadding{Global: tw.Padding{Left: "", Right: "  ", Overwrite: true}}
-	table := tablewriter.NewTable(&b,
+	table := tablewriter.NewTable(&rendered,
 		tablewriter.WithRenderer(renderer.NewBlueprint(tw.Rendition{
 			Borders:  tw.BorderNone,
 			Settings: tw.Settings{Lines: tw.LinesNone, Separators: tw.SeparatorsNone},
@@ -147,8 +159,8 @@ func (t Table) String() string {
 		}))
 	table.Header(t.Header)
 
-	for i, r := range t.Rows {
-		cells := slices.Clone(r)
+	for i, row := range t.Rows {
+		cells := slices.Clone(row)
 		if t.Paint != nil {
 			for j := range cells {
 				cells[j] = t.Paint(t.Header[j], cells[j], i)
@@ -156,7 +168,7 @@ func (t Table) String() string {
 		}
 
 		if err := table.Append(cells); err != nil {
-			return strings.Join(r, "  ") + "\n"
+			return strings.Join(row, "  ") + "\n"
 		}
 	}
 
@@ -165,8 +177,8 @@ func (t Table) String() string {
 	}
 
 	var out strings.Builder
-	for _, l := range strings.Split(strings.TrimRight(b.String(), "\n"), "\n") {
-		out.WriteString("  " + trimTrailingSpaces(l) + "\n")
+	for _, line := range strings.Split(strings.TrimRight(rendered.String(), "\n"), "\n") {
+		out.WriteString("  " + trimTrailingSpaces(line) + "\n")
 	}
 
 	return out.String()
@@ -185,20 +197,20 @@ func trimTrailingSpaces(l string) string {
 
 // WriteTable writes a plain table that is not indented; an empty cell shows as a dash.
 func WriteTable(w io.Writer, header []string, rows [][]string) error {
-	t := Table{Header: header}
-	for _, r := range rows {
-		cells := slices.Clone(r)
+	table := Table{Header: header}
+	for _, row := range rows {
+		cells := slices.Clone(row)
 		for i := range cells {
 			if cells[i] == "" {
 				cells[i] = "-"
 			}
 		}
 
-		t.Rows = append(t.Rows, cells)
+		table.Rows = append(table.Rows, cells)
 	}
 
-	for l := range strings.Lines(t.String()) {
-		if _, err := fmt.Fprint(w, strings.TrimPrefix(l, "  ")); err != nil {
+	for line := range strings.Lines(table.String()) {
+		if _, err := fmt.Fprint(w, strings.TrimPrefix(line, "  ")); err != nil {
 			return fmt.Errorf("write a table: %w", err)
 		}
 	}

@@ -16,6 +16,7 @@ type Flags struct {
 	values map[v1alpha1.VolumeKind]*flagValues
 }
 
+// flagValues holds the unparsed values of the flags for one kind of volume.
 type flagValues struct{ size, maxSize, class string }
 
 // Wish is what the flags ask of one volume. What they leave out is nil or empty.
@@ -50,6 +51,7 @@ func (f *Flags) AddForCreate(fl *pflag.FlagSet) {
 	}
 }
 
+// addLimits initializes f.values, and adds a flag for the limit of automatic expansion of each kind of volume.
 func (f *Flags) addLimits(fl *pflag.FlagSet) {
 	f.values = map[v1alpha1.VolumeKind]*flagValues{}
 	for _, kind := range v1alpha1.VolumeKinds() {
@@ -60,23 +62,26 @@ func (f *Flags) addLimits(fl *pflag.FlagSet) {
 }
 
 // Parse returns a wish for each volume that a flag concerns, in the order of api.VolumeKinds.
-func (f *Flags) Parse() (wishes []Wish, err error) {
+func (f *Flags) Parse() ([]Wish, error) {
+	var wishes []Wish
+	var err error
+
 	for _, kind := range v1alpha1.VolumeKinds() {
-		t := f.values[kind]
-		if t == nil || *t == (flagValues{}) {
+		values := f.values[kind]
+		if values == nil || *values == (flagValues{}) {
 			continue
 		}
 
-		w := Wish{Kind: kind, Class: t.class}
-		if w.Size, err = ParseSize(kind.SizeFlag(), t.size); err != nil {
+		wish := Wish{Kind: kind, Class: values.class}
+		if wish.Size, err = ParseSize(kind.SizeFlag(), values.size); err != nil {
 			return nil, err
 		}
 
-		if w.MaxSize, err = ParseSize(kind.MaxSizeFlag(), t.maxSize); err != nil {
+		if wish.MaxSize, err = ParseSize(kind.MaxSizeFlag(), values.maxSize); err != nil {
 			return nil, err
 		}
 
-		wishes = append(wishes, w)
+		wishes = append(wishes, wish)
 	}
 
 	return wishes, nil
@@ -88,23 +93,25 @@ func ParseSize(flag, text string) (*resource.Quantity, error) {
 		return nil, nil
 	}
 
-	q, err := resource.ParseQuantity(text)
-	if err != nil || q.Sign() <= 0 {
+	size, err := resource.ParseQuantity(text)
+	if err != nil || size.Sign() <= 0 {
 		return nil, exit.Errorf(exit.Usage, "write it as --"+flag+" 50Gi",
 			"--%s must be a quantity above zero, got %q", flag, text)
 	}
 
 	const mib = 1 << 20
-	if q.Value() < mib && strings.Trim(text, "0123456789.") == "" {
+	hasNoUnit := strings.Trim(text, "0123456789.") == ""
+	if size.Value() < mib && hasNoUnit {
 		return nil, exit.Errorf(exit.Usage, "write it as --"+flag+" "+text+"Gi",
 			"--%s %s has no unit, and means bytes", flag, text)
 	}
 
-	if q.CmpInt64(q.Value()) != 0 { // Kubernetes would write 1.1Gi as 1181116006400m
-		q = *resource.NewQuantity((q.Value()+mib-1)/mib*mib, resource.BinarySI)
+	// Round a fraction of a byte up to whole MiB. Otherwise Kubernetes would write 1.1Gi as 1181116006400m.
+	if size.CmpInt64(size.Value()) != 0 {
+		size = *resource.NewQuantity((size.Value()+mib-1)/mib*mib, resource.BinarySI)
 	}
 
-	return &q, nil
+	return &size, nil
 }
 
 // CheckLimit returns an error with this exit code if a volume would be larger than its limit of automatic growth.
