@@ -1,6 +1,6 @@
-// Package clitest is a Kubernetes API server in memory, over HTTP, for tests of the
-// plugin: it stores objects, records what was asked, refuses and delays on order. It
-// knows the REST part of the API that a client needs; it validates nothing.
+// Package clitest is a fake Kubernetes API server for tests of the plugin; begin with [Start]. It keeps objects in
+// memory, records requests, and refuses or delays them if a test says so. It implements the part of the REST API that
+// a client needs, and validates nothing.
 package clitest
 
 import (
@@ -35,8 +35,8 @@ type Request struct {
 	UserAgent       string
 }
 
-// Write tells whether the call would change the cluster. Reviews and a port-forward
-// are created, but nothing stays of them.
+// Write reports whether the request would change the cluster. Reviews, port-forwards and proxied calls use the verb
+// create, but store nothing.
 func (r Request) Write() bool {
 	switch {
 	case r.DryRun, strings.HasSuffix(r.Resource, "reviews"), strings.HasSuffix(r.Resource, "/portforward"),
@@ -70,8 +70,8 @@ func (r Request) String() string {
 	return s
 }
 
-// Reaction is told of every object that was written, before the answer is sent. It
-// may change the object: what it leaves is stored.
+// Reaction is called with every object that is written, before the response is sent. Its changes to the object are
+// stored.
 type Reaction func(verb string, obj *unstructured.Unstructured)
 
 // API is the server. Its methods may be called from any goroutine.
@@ -166,22 +166,22 @@ func (a *API) Add(t testing.TB, objects ...runtime.Object) {
 		t.Fatal(err)
 	}
 
-	for _, o := range objects {
-		if o.GetObjectKind().GroupVersionKind().Empty() {
-			kinds, _, err := scheme.ObjectKinds(o)
+	for _, object := range objects {
+		if object.GetObjectKind().GroupVersionKind().Empty() {
+			kinds, _, err := scheme.ObjectKinds(object)
 			if err != nil {
 				t.Fatal(err)
 			}
 
-			o.GetObjectKind().SetGroupVersionKind(kinds[0])
+			object.GetObjectKind().SetGroupVersionKind(kinds[0])
 		}
 
-		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o)
+		fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		if err := a.addObject(&unstructured.Unstructured{Object: m}); err != nil {
+		if err := a.addObject(&unstructured.Unstructured{Object: fields}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -207,21 +207,21 @@ func (a *API) AddYAML(text string) error {
 	return nil
 }
 
-func (a *API) addObject(u *unstructured.Unstructured) error {
-	k, ok := kindOf(u.GroupVersionKind())
+func (a *API) addObject(object *unstructured.Unstructured) error {
+	objectKind, ok := kindOf(object.GroupVersionKind())
 	if !ok {
-		return fmt.Errorf("the fake API server does not know the kind %s", u.GroupVersionKind())
+		return fmt.Errorf("the fake API server does not know the kind %s", object.GroupVersionKind())
 	}
 
-	if !k.namespaced {
-		u.SetNamespace("")
-	} else if u.GetNamespace() == "" {
-		u.SetNamespace("default")
+	if !objectKind.namespaced {
+		object.SetNamespace("")
+	} else if object.GetNamespace() == "" {
+		object.SetNamespace("default")
 	}
 
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.storeLocked("create", k, u, nil)
+	a.storeLocked("create", objectKind, object, nil)
 
 	return nil
 }
@@ -273,7 +273,7 @@ func (a *API) FailOnceAfterWrite(verb, resource string) {
 	a.refusalAfterWrite = refusal{verb: verb, resource: resource, code: 500}
 }
 
-// Forbid refuses for want of a permission; a review of one's own rights says so too.
+// Forbid makes calls fail with 403. A SelfSubjectAccessReview then also reports the permission as missing.
 func (a *API) Forbid(verb, resource string) { a.Refuse(verb, resource, 403) }
 
 // Remove takes a resource out of the API: the cluster does not know its kind.
@@ -324,12 +324,12 @@ func (a *API) Forget() {
 	a.requests = nil
 }
 
-// Await returns when a request matched, or false after the time.
+// Await waits until a recorded request matches. It returns false if none does within the given time.
 func (a *API) Await(within time.Duration, match func(Request) bool) bool {
 	return a.AwaitAll(within, func(all []Request) bool { return slices.ContainsFunc(all, match) })
 }
 
-// AwaitAll returns when the requests so far match, or false after the time.
+// AwaitAll waits until the list of recorded requests matches. It returns false if it does not within the given time.
 func (a *API) AwaitAll(within time.Duration, match func([]Request) bool) bool {
 	deadline := time.NewTimer(within)
 	defer deadline.Stop()
@@ -360,115 +360,121 @@ func (a *API) recordRequest(r Request) {
 	a.requestRecorded = make(chan struct{})
 }
 
-func (a *API) findRefusal(r Request) (int32, bool) {
+// findRefusal returns the HTTP status with which the test wants the request to fail, or false if it may pass.
+func (a *API) findRefusal(request Request) (int32, bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	if f := a.refusalAfterWrite; f.verb == r.Verb &&
-		f.resource == r.Resource &&
-		slices.ContainsFunc(a.requests, Request.Write) {
+	oneTime := a.refusalAfterWrite
+	matchesOneTime := oneTime.verb == request.Verb && oneTime.resource == request.Resource
+	if matchesOneTime && slices.ContainsFunc(a.requests, Request.Write) {
 		a.refusalAfterWrite = refusal{}
-		return f.code, true
+		return oneTime.code, true
 	}
 
-	for _, f := range a.refusals {
-		if (f.verb == "*" || f.verb == r.Verb) && (f.resource == "*" || f.resource == r.Resource) {
-			return f.code, true
+	for _, refusal := range a.refusals {
+		matchesVerb := refusal.verb == "*" || refusal.verb == request.Verb
+		matchesResource := refusal.resource == "*" || refusal.resource == request.Resource
+		if matchesVerb && matchesResource {
+			return refusal.code, true
 		}
 	}
 
 	return 0, false
 }
 
-// storeLocked keeps an object under the lock. old is nil for a new one.
-func (a *API) storeLocked(verb string, k kind, u, old *unstructured.Unstructured) {
-	u.SetGroupVersionKind(k.gvk())
-	simulateControllers(u)
+// storeLocked runs the reactions, stores the object with a new resource version, and notifies the watches. old is nil
+// for a new object. The caller holds a.mu.
+func (a *API) storeLocked(verb string, objectKind kind, object, old *unstructured.Unstructured) {
+	object.SetGroupVersionKind(objectKind.gvk())
+	simulateControllers(object)
 
-	for _, r := range a.reactions {
-		r(verb, u)
+	for _, react := range a.reactions {
+		react(verb, object)
 	}
 
 	a.version++
-	u.SetResourceVersion(fmt.Sprint(a.version))
+	object.SetResourceVersion(fmt.Sprint(a.version))
 
 	event := "MODIFIED"
 	if old == nil {
 		event = "ADDED"
 
-		if u.GetUID() == "" {
-			u.SetUID(newUID(a.version))
+		if object.GetUID() == "" {
+			object.SetUID(newUID(a.version))
 		}
 
-		if ts := u.GetCreationTimestamp(); ts.IsZero() {
-			u.SetCreationTimestamp(metav1.Now())
+		if ts := object.GetCreationTimestamp(); ts.IsZero() {
+			object.SetCreationTimestamp(metav1.Now())
 		}
 
-		if u.GetGeneration() == 0 {
-			u.SetGeneration(1)
+		if object.GetGeneration() == 0 {
+			object.SetGeneration(1)
 		}
 	}
 
 	a.objects[objectKey{
-		group:     k.group,
-		resource:  k.resource,
-		namespace: u.GetNamespace(),
-		name:      u.GetName(),
-	}] = u.DeepCopy()
-	a.notifyWatchersLocked(event, k, u)
+		group:     objectKind.group,
+		resource:  objectKind.resource,
+		namespace: object.GetNamespace(),
+		name:      object.GetName(),
+	}] = object.DeepCopy()
+	a.notifyWatchersLocked(event, objectKind, object)
 }
 
-// Page is what a GET of the path on the port of a pod answers through the API server's
-// proxy; a pod without any page cannot be reached.
+// Page sets the text that a GET of the path on a pod's port returns through the API server's proxy. A pod without any
+// page is unreachable.
 func (a *API) Page(pod string, port int, path, text string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.pages[fmt.Sprintf("http:%s:%d%s", pod, port, path)] = text
 }
 
-// Delay every answer, discovery too.
+// Delay delays every response, including those of discovery.
 func (a *API) Delay(d time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.delay = d
 }
 
-// Together holds every request for the resource until n of them are under way at once: a
-// client that asks one after the other gets no answer.
+// Together blocks every request for the resource until n of them have arrived. A client that sends them one after
+// another therefore gets no response.
 func (a *API) Together(resource string, n int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.gates[resource] = &gate{missing: n, open: make(chan struct{})}
 }
 
+// gate blocks requests until the missing number of them has arrived.
 type gate struct {
 	missing int
 	open    chan struct{}
 }
 
-// waitAtGate waits at the gate of a resource, if it has one.
+// waitAtGate blocks until enough requests for the resource have arrived, if the test called [API.Together] for it.
 func (a *API) waitAtGate(ctx context.Context, resource string) {
 	a.mu.Lock()
 
-	g := a.gates[resource]
-	if g == nil {
+	resourceGate := a.gates[resource]
+	if resourceGate == nil {
 		a.mu.Unlock()
 		return
 	}
 
-	if g.missing--; g.missing == 0 {
-		close(g.open)
+	resourceGate.missing--
+	if resourceGate.missing == 0 {
+		close(resourceGate.open)
 	}
 
 	a.mu.Unlock()
 
 	select {
-	case <-g.open:
+	case <-resourceGate.open:
 	case <-ctx.Done():
 	}
 }
 
-// waitForDelay for the delay.
+// waitForDelay sleeps for the time that [API.Delay] has set.
 func (a *API) waitForDelay() {
 	a.mu.Lock()
 	d := a.delay

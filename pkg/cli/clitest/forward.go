@@ -42,8 +42,8 @@ func (a *API) serveForward(w http.ResponseWriter, r *http.Request, c call) {
 	}
 }
 
-// upgradeForward answers as an API server does: SPDY by itself, or within a WebSocket. It is
-// nil when there was no agreement; the client has been told.
+// upgradeForward upgrades the connection as an API server does, to SPDY or to SPDY within a WebSocket. It returns nil
+// if the upgrade fails, in which case the client has already received the error.
 func upgradeForward(w http.ResponseWriter, r *http.Request, streams httpstream.NewStreamHandler) httpstream.Connection {
 	if websocket.IsWebSocketUpgrade(r) {
 		upgrader := websocket.Upgrader{Subprotocols: []string{constants.WebsocketsSPDYTunnelingPortForwardV1}}

@@ -324,8 +324,7 @@ func resourceOf(group, resource string) (kind, bool) {
 	return kind{}, false
 }
 
-// resourceList is the discovery document of one group and version; nil when the
-// server serves no such one.
+// resourceList returns the discovery document of an API group and version, or nil if the server does not serve them.
 func (a *API) resourceList(group, version string) *metav1.APIResourceList {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -390,42 +389,42 @@ func apiGroup(group, version string) metav1.APIGroup {
 
 func newUID(n int64) types.UID { return types.UID(fmt.Sprintf("00000000-0000-4000-8000-%012d", n)) }
 
-// simulateControllers does what a cluster's own controllers do at once: resource definitions are
-// served and deployments are up.
-func simulateControllers(u *unstructured.Unstructured) {
-	switch u.GetKind() {
+// simulateControllers sets the status that a cluster's controllers would set soon after a write: a CRD is established,
+// and a Deployment is available.
+func simulateControllers(object *unstructured.Unstructured) {
+	switch object.GetKind() {
 	case "CustomResourceDefinition":
-		_ = unstructured.SetNestedSlice(u.Object, []any{
+		_ = unstructured.SetNestedSlice(object.Object, []any{
 			map[string]any{"type": "Established", "status": "True"},
 			map[string]any{"type": "NamesAccepted", "status": "True"},
 		}, "status", "conditions") // a map of JSON values can always be set
 
-		names, _, _ := unstructured.NestedMap(u.Object, "spec", "names")
-		_ = unstructured.SetNestedMap(u.Object, names, "status", "acceptedNames")
-		if _, has, _ := unstructured.NestedStringSlice(u.Object, "status", "storedVersions"); !has {
-			_ = unstructured.SetNestedStringSlice(u.Object, []string{"v1alpha1"}, "status", "storedVersions")
+		names, _, _ := unstructured.NestedMap(object.Object, "spec", "names")
+		_ = unstructured.SetNestedMap(object.Object, names, "status", "acceptedNames")
+		if _, has, _ := unstructured.NestedStringSlice(object.Object, "status", "storedVersions"); !has {
+			_ = unstructured.SetNestedStringSlice(object.Object, []string{"v1alpha1"}, "status", "storedVersions")
 		}
 	case "Deployment":
-		if _, has, _ := unstructured.NestedMap(u.Object, "status"); has {
+		if _, has, _ := unstructured.NestedMap(object.Object, "status"); has {
 			return
 		}
 
-		n, found, _ := unstructured.NestedInt64(u.Object, "spec", "replicas")
-		if f, isFloat, _ := unstructured.NestedFloat64(u.Object, "spec", "replicas"); isFloat {
-			n = int64(f)
+		replicas, found, _ := unstructured.NestedInt64(object.Object, "spec", "replicas")
+		if f, isFloat, _ := unstructured.NestedFloat64(object.Object, "spec", "replicas"); isFloat {
+			replicas = int64(f)
 			found = true
 		}
 
 		if !found {
-			n = 1
+			replicas = 1
 		}
 
-		_ = unstructured.SetNestedMap(u.Object, map[string]any{
+		_ = unstructured.SetNestedMap(object.Object, map[string]any{
 			"observedGeneration": int64(1 << 40),
-			"replicas":           n,
-			"updatedReplicas":    n,
-			"readyReplicas":      n,
-			"availableReplicas":  n,
+			"replicas":           replicas,
+			"updatedReplicas":    replicas,
+			"readyReplicas":      replicas,
+			"availableReplicas":  replicas,
 			"conditions":         []any{map[string]any{"type": "Available", "status": "True"}},
 		}, "status")
 	}

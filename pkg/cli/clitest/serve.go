@@ -71,68 +71,69 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	http.NotFound(w, r)
 }
 
-// call is one request for a resource, understood.
+// call is a parsed request for a resource.
 type call struct {
 	Request
 	kind        kind
 	subresource string
 }
 
+// parseCall parses a request for a resource, given the segments of its path. It returns false for an unknown resource.
 func parseCall(r *http.Request, parts []string) (call, bool) {
-	c := call{Request: Request{UserAgent: r.UserAgent()}}
+	parsed := call{Request: Request{UserAgent: r.UserAgent()}}
 	rest := parts[2:]
 	if parts[0] == "apis" {
-		c.Group = parts[1]
+		parsed.Group = parts[1]
 		rest = parts[3:]
 	}
 
 	if len(rest) >= 3 && rest[0] == "namespaces" {
-		c.Namespace = rest[1]
+		parsed.Namespace = rest[1]
 		rest = rest[2:]
 	}
 
 	if len(rest) == 0 {
-		return c, false
+		return parsed, false
 	}
 
-	k, ok := resourceOf(c.Group, rest[0])
+	resourceKind, ok := resourceOf(parsed.Group, rest[0])
 	if !ok {
-		return c, false
+		return parsed, false
 	}
 
-	c.kind = k
-	c.Resource = rest[0]
+	parsed.kind = resourceKind
+	parsed.Resource = rest[0]
 	if len(rest) > 1 {
-		c.Name = rest[1]
+		parsed.Name = rest[1]
 	}
 
 	if len(rest) > 2 {
-		c.subresource = rest[2]
-		c.Resource += "/" + c.subresource
+		parsed.subresource = rest[2]
+		parsed.Resource += "/" + parsed.subresource
 	}
 
-	q := r.URL.Query()
-	c.DryRun = q.Get("dryRun") == "All"
+	query := r.URL.Query()
+	parsed.DryRun = query.Get("dryRun") == "All"
 	switch r.Method {
 	case http.MethodGet:
-		c.Verb = "get"
-		if c.Name == "" {
-			c.Verb = "list"
-			if q.Get("watch") == "true" || q.Get("watch") == "1" {
-				c.Verb = "watch"
+		parsed.Verb = "get"
+		if parsed.Name == "" {
+			parsed.Verb = "list"
+			if query.Get("watch") == "true" || query.Get("watch") == "1" {
+				parsed.Verb = "watch"
 			}
 		}
 	case http.MethodPost:
-		c.Verb = "create"
+		parsed.Verb = "create"
 	case http.MethodPut:
-		c.Verb = "update"
+		parsed.Verb = "update"
 	case http.MethodPatch:
-		c.Verb = "patch"
+		parsed.Verb = "patch"
 	case http.MethodDelete:
-		c.Verb = "delete"
+		parsed.Verb = "delete"
 	}
 
-	return c, true
+	return parsed, true
 }
 
 func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []string) {
@@ -148,9 +149,9 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 
 	if c.Verb == "delete" { // its options are in the body
 		body, err := io.ReadAll(r.Body)
-		options, bad := decodeBody(r.Header.Get("Content-Type"), body)
-		if err != nil || bad != nil {
-			writeError(w, apierrors.NewBadRequest(fmt.Sprint(err, bad)))
+		options, decodeErr := decodeBody(r.Header.Get("Content-Type"), body)
+		if err != nil || decodeErr != nil {
+			writeError(w, apierrors.NewBadRequest(fmt.Sprint(err, decodeErr)))
 			return
 		}
 
@@ -161,24 +162,24 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 	a.recordRequest(c.Request)
 	a.waitAtGate(r.Context(), c.Resource)
 
-	gr := schema.GroupResource{Group: c.Group, Resource: c.Resource}
-	code, no := a.findRefusal(c.Request)
-	if !no && c.subresource == "portforward" { // over WebSockets it is a GET, and needs create as well
+	resource := schema.GroupResource{Group: c.Group, Resource: c.Resource}
+	code, isRefused := a.findRefusal(c.Request)
+	if !isRefused && c.subresource == "portforward" { // over WebSockets it is a GET, and needs create as well
 		c.Verb = "create"
-		code, no = a.findRefusal(c.Request)
+		code, isRefused = a.findRefusal(c.Request)
 	}
 
-	if no {
+	if isRefused {
 		switch code {
 		case http.StatusForbidden:
-			writeError(w, apierrors.NewForbidden(gr, c.Name, fmt.Errorf(
+			writeError(w, apierrors.NewForbidden(resource, c.Name, fmt.Errorf(
 				"User \"test\" cannot %s resource %q in API group %q in the namespace %q",
 				c.Verb, c.Resource, c.Group, c.Namespace,
 			)))
 		case http.StatusUnauthorized:
 			writeError(w, apierrors.NewUnauthorized("Unauthorized"))
 		case http.StatusConflict:
-			writeError(w, apierrors.NewConflict(gr, c.Name, fmt.Errorf("refused by the test")))
+			writeError(w, apierrors.NewConflict(resource, c.Name, fmt.Errorf("refused by the test")))
 		default:
 			writeError(w, apierrors.NewInternalError(fmt.Errorf("refused by the test")))
 		}
@@ -201,7 +202,7 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 		a.mu.Unlock()
 
 		if u == nil {
-			writeError(w, apierrors.NewNotFound(gr, c.Name))
+			writeError(w, apierrors.NewNotFound(resource, c.Name))
 			return
 		}
 
@@ -211,38 +212,43 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 	case c.Verb == "watch":
 		a.serveWatch(w, r, c)
 	case c.Verb == "delete":
-		a.serveDelete(w, c, gr)
+		a.serveDelete(w, c, resource)
 	default:
-		a.serveWrite(w, r, c, gr)
+		a.serveWrite(w, r, c, resource)
 	}
 }
 
+// newSelector returns a function that reports whether an object matches the request's namespace, label selector and
+// field selector.
 func (a *API) newSelector(r *http.Request, c call) func(*unstructured.Unstructured) bool {
-	q := r.URL.Query()
+	query := r.URL.Query()
 
-	ls, err := labels.Parse(q.Get("labelSelector"))
+	labelSelector, err := labels.Parse(query.Get("labelSelector"))
 	if err != nil {
-		ls = labels.Nothing()
+		labelSelector = labels.Nothing()
 	}
 
-	fs, err := fields.ParseSelector(q.Get("fieldSelector"))
+	fieldSelector, err := fields.ParseSelector(query.Get("fieldSelector"))
 	if err != nil {
-		fs = fields.Nothing()
+		fieldSelector = fields.Nothing()
 	}
 
-	return func(u *unstructured.Unstructured) bool {
-		if (c.Namespace != "" && u.GetNamespace() != c.Namespace) || !ls.Matches(labels.Set(u.GetLabels())) {
+	return func(object *unstructured.Unstructured) bool {
+		if (c.Namespace != "" && object.GetNamespace() != c.Namespace) ||
+			!labelSelector.Matches(labels.Set(object.GetLabels())) {
 			return false
 		}
 
-		for _, req := range fs.Requirements() {
-			v, _, _ := unstructured.NestedFieldNoCopy(u.Object, strings.Split(req.Field, ".")...)
+		for _, req := range fieldSelector.Requirements() {
+			v, _, _ := unstructured.NestedFieldNoCopy(object.Object, strings.Split(req.Field, ".")...)
 			text := ""
 			if v != nil {
 				text = fmt.Sprint(v)
 			}
 
-			if (text == req.Value) != (req.Operator == "=" || req.Operator == "==") {
+			isEqual := text == req.Value
+			wantsEqual := req.Operator == "=" || req.Operator == "=="
+			if isEqual != wantsEqual {
 				return false
 			}
 		}
@@ -281,21 +287,21 @@ func (a *API) serveList(w http.ResponseWriter, r *http.Request, c call) {
 	})
 }
 
-func (a *API) serveDelete(w http.ResponseWriter, c call, gr schema.GroupResource) {
+func (a *API) serveDelete(w http.ResponseWriter, c call, resource schema.GroupResource) {
 	a.mu.Lock()
 
 	key := objectKey{group: c.Group, resource: c.kind.resource, namespace: c.Namespace, name: c.Name}
-	u := a.objects[key]
-	if u != nil && !c.DryRun {
+	object := a.objects[key]
+	if object != nil && !c.DryRun {
 		delete(a.objects, key)
 		a.version++
-		a.notifyWatchersLocked("DELETED", c.kind, u)
+		a.notifyWatchersLocked("DELETED", c.kind, object)
 	}
 
 	a.mu.Unlock()
 
-	if u == nil {
-		writeError(w, apierrors.NewNotFound(gr, c.Name))
+	if object == nil {
+		writeError(w, apierrors.NewNotFound(resource, c.Name))
 		return
 	}
 
@@ -305,7 +311,7 @@ func (a *API) serveDelete(w http.ResponseWriter, c call, gr schema.GroupResource
 	})
 }
 
-func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, gr schema.GroupResource) {
+func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, resource schema.GroupResource) {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
 		writeError(w, apierrors.NewBadRequest(err.Error()))
@@ -333,9 +339,9 @@ func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, gr sche
 
 	a.mu.Lock()
 	old := a.objects[objectKey{group: c.Group, resource: c.kind.resource, namespace: c.Namespace, name: c.Name}]
-	apply := strings.HasPrefix(r.Header.Get("Content-Type"), "application/apply-patch")
+	isApply := strings.HasPrefix(r.Header.Get("Content-Type"), "application/apply-patch")
 
-	refusal := checkWrite(c, gr, sent, old, apply)
+	refusal := checkWrite(c, resource, sent, old, isApply)
 	if refusal != nil {
 		a.mu.Unlock()
 		writeError(w, refusal)
@@ -373,45 +379,48 @@ func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, gr sche
 	writeJSON(w, code, out.Object)
 }
 
-// checkWrite refuses what the API server would: what is there already, what is not there,
-// and what was changed since it was read.
-func checkWrite(c call, gr schema.GroupResource, sent, old *unstructured.Unstructured, apply bool) error {
+// checkWrite returns the error with which an API server would refuse a write: the object already exists, does not
+// exist, or has changed since the client read it. old is nil if the object does not exist.
+func checkWrite(c call, resource schema.GroupResource, sent, old *unstructured.Unstructured, isApply bool) error {
+	needsExistingObject := c.Verb == "update" || (c.Verb == "patch" && !isApply)
+
 	switch {
 	case c.Verb == "create" && c.subresource == "" && old != nil:
-		return apierrors.NewAlreadyExists(gr, c.Name)
-	case old == nil && (c.Verb == "update" || (c.Verb == "patch" && !apply)):
-		return apierrors.NewNotFound(gr, c.Name)
+		return apierrors.NewAlreadyExists(resource, c.Name)
+	case old == nil && needsExistingObject:
+		return apierrors.NewNotFound(resource, c.Name)
 	case old != nil && sent.GetResourceVersion() != "" && sent.GetResourceVersion() != old.GetResourceVersion():
-		return apierrors.NewConflict(gr, c.Name, fmt.Errorf("the object has been modified"))
+		return apierrors.NewConflict(resource, c.Name, fmt.Errorf("the object has been modified"))
 	}
 
 	return nil
 }
 
-// keepServerFields carries over what a client cannot change, and of status and spec the one that
-// the call is not about.
-func keepServerFields(next, old *unstructured.Unstructured, sub string) {
+// keepServerFields copies from old to next what the write cannot change. A write to the status subresource changes only
+// the status. Any other write changes neither the status nor the metadata that the server sets.
+func keepServerFields(next, old *unstructured.Unstructured, subresource string) {
 	next.SetUID(old.GetUID())
 	next.SetCreationTimestamp(old.GetCreationTimestamp())
 	next.SetResourceVersion(old.GetResourceVersion())
 	next.SetGeneration(old.GetGeneration())
 
-	status, had := old.Object["status"]
-	if sub == "status" {
-		own := next.Object["status"]
+	status, hadStatus := old.Object["status"]
+	if subresource == "status" {
+		sentStatus := next.Object["status"]
 		next.Object = old.DeepCopy().Object
-		next.Object["status"] = own
+		next.Object["status"] = sentStatus
 
 		return
 	}
 
 	delete(next.Object, "status")
 
-	if had {
+	if hadStatus {
 		next.Object["status"] = status
 	}
 }
 
+// normalizedJSON returns the object after a round trip through JSON, so that equal numbers have the same Go type.
 func normalizedJSON(u *unstructured.Unstructured) any {
 	var v any
 	b, err := json.Marshal(u.Object)
@@ -422,7 +431,7 @@ func normalizedJSON(u *unstructured.Unstructured) any {
 	return v
 }
 
-// applyMergePatch is RFC 7386: null removes, objects merge, everything else replaces.
+// applyMergePatch applies a JSON merge patch (RFC 7386): null removes, objects merge, and everything else replaces.
 func applyMergePatch(into, patch map[string]any) map[string]any {
 	if into == nil {
 		into = map[string]any{}
@@ -444,7 +453,7 @@ func applyMergePatch(into, patch map[string]any) map[string]any {
 }
 
 func decodeBody(contentType string, body []byte) (*unstructured.Unstructured, error) {
-	u := &unstructured.Unstructured{}
+	object := &unstructured.Unstructured{}
 	switch {
 	case strings.Contains(contentType, "protobuf"):
 		obj, gvk, err := clientgoscheme.Codecs.UniversalDeserializer().Decode(body, nil, nil)
@@ -457,28 +466,28 @@ func decodeBody(contentType string, body []byte) (*unstructured.Unstructured, er
 			return nil, err
 		}
 
-		u.Object = m
-		u.SetGroupVersionKind(*gvk)
+		object.Object = m
+		object.SetGroupVersionKind(*gvk)
 	case strings.Contains(contentType, "json-patch"):
 		return nil, fmt.Errorf("the fake API server takes no JSON patches")
 	case json.Valid(body): // the YAML parser is much slower
-		if err := json.Unmarshal(body, &u.Object); err != nil {
+		if err := json.Unmarshal(body, &object.Object); err != nil {
 			return nil, err
 		}
 	default:
-		if err := yaml.Unmarshal(body, &u.Object); err != nil {
+		if err := yaml.Unmarshal(body, &object.Object); err != nil {
 			return nil, err
 		}
 	}
 
-	if u.Object == nil {
-		u.Object = map[string]any{}
+	if object.Object == nil {
+		object.Object = map[string]any{}
 	}
 
-	return u, nil
+	return object, nil
 }
 
-// answerReview answers who one is, and what one may do.
+// answerReview returns the review with its status filled in: who the user is, or whether the user has a permission.
 func (a *API) answerReview(c call, sent *unstructured.Unstructured) map[string]any {
 	sent.SetGroupVersionKind(c.kind.gvk())
 
@@ -486,17 +495,17 @@ func (a *API) answerReview(c call, sent *unstructured.Unstructured) map[string]a
 	case "SelfSubjectReview":
 		sent.Object["status"] = map[string]any{"userInfo": map[string]any{"username": "jane@example.com"}}
 	case "SelfSubjectAccessReview":
-		get := func(f string) string {
+		attribute := func(f string) string {
 			s, _, _ := unstructured.NestedString(sent.Object, "spec", "resourceAttributes", f)
 			return s
 		}
-		resource := get("resource")
-		if s := get("subresource"); s != "" {
+		resource := attribute("resource")
+		if s := attribute("subresource"); s != "" {
 			resource += "/" + s
 		}
 
-		_, no := a.findRefusal(Request{Verb: get("verb"), Group: get("group"), Resource: resource})
-		sent.Object["status"] = map[string]any{"allowed": !no}
+		_, isRefused := a.findRefusal(Request{Verb: attribute("verb"), Group: attribute("group"), Resource: resource})
+		sent.Object["status"] = map[string]any{"allowed": !isRefused}
 	}
 
 	return sent.Object

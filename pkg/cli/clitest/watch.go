@@ -15,8 +15,8 @@ type watcher struct {
 	events chan map[string]any
 }
 
-// notifyWatchersLocked tells the open watches, under the lock. A watch that does not read loses
-// events, which no test should do 256 times.
+// notifyWatchersLocked sends an event to the open watches that match the object. A watch whose buffer of 256 events is
+// full loses the event. The caller holds a.mu.
 func (a *API) notifyWatchersLocked(event string, k kind, u *unstructured.Unstructured) {
 	for w := range a.watchers {
 		if w.kind.group == k.group && w.kind.resource == k.resource && w.match(u) {
@@ -29,28 +29,28 @@ func (a *API) notifyWatchersLocked(event string, k kind, u *unstructured.Unstruc
 }
 
 func (a *API) serveWatch(w http.ResponseWriter, r *http.Request, c call) {
-	wt := &watcher{kind: c.kind, match: a.newSelector(r, c), events: make(chan map[string]any, 256)}
+	watch := &watcher{kind: c.kind, match: a.newSelector(r, c), events: make(chan map[string]any, 256)}
 	a.mu.Lock()
 	if v := r.URL.Query().Get("resourceVersion"); v == "" || v == "0" {
-		var now []*unstructured.Unstructured
+		var existing []*unstructured.Unstructured
 		for k, u := range a.objects {
-			if k.group == c.Group && k.resource == c.kind.resource && wt.match(u) {
-				now = append(now, u)
+			if k.group == c.Group && k.resource == c.kind.resource && watch.match(u) {
+				existing = append(existing, u)
 			}
 		}
 
-		sort.Slice(now, func(i, j int) bool { return now[i].GetName() < now[j].GetName() })
+		sort.Slice(existing, func(i, j int) bool { return existing[i].GetName() < existing[j].GetName() })
 
-		for _, u := range now {
-			wt.events <- map[string]any{"type": "ADDED", "object": u.DeepCopy().Object}
+		for _, u := range existing {
+			watch.events <- map[string]any{"type": "ADDED", "object": u.DeepCopy().Object}
 		}
 	}
 
-	a.watchers[wt] = true
+	a.watchers[watch] = true
 	a.mu.Unlock()
 	defer func() {
 		a.mu.Lock()
-		delete(a.watchers, wt)
+		delete(a.watchers, watch)
 		a.mu.Unlock()
 	}()
 	w.Header().Set("Content-Type", "application/json")
@@ -63,7 +63,7 @@ func (a *API) serveWatch(w http.ResponseWriter, r *http.Request, c call) {
 		select {
 		case <-r.Context().Done():
 			return
-		case e := <-wt.events:
+		case e := <-watch.events:
 			if enc.Encode(e) != nil || flush.Flush() != nil {
 				return
 			}
