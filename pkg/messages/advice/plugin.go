@@ -1,5 +1,6 @@
 // Package advice builds the commands that the operator and the instance manager suggest, and holds the phrases that
 // code finds in messages. It uses only the standard library, so pure packages may import it.
+// The methods of [Server] and [Object] only return a command line; their comments say what that command does.
 // The plugin builds its own commands with cmdline.Program, which knows the flags of the call.
 package advice
 
@@ -18,6 +19,7 @@ type Server struct{ namespace, name string }
 // For returns the builder for a group or an instance.
 func For(namespace, name string) Server { return Server{namespace: namespace, name: name} }
 
+// pluginCommand returns the command line "kubectl mssql VERB NAME ARGS -n NAMESPACE". It does not quote the arguments.
 func (s Server) pluginCommand(verb string, args ...string) string {
 	if s != (Server{}) {
 		args = append(args, "-n", cmp.Or(s.namespace, "NAMESPACE"))
@@ -47,9 +49,12 @@ func (s Server) createInstance(edition, image string) string {
 	return s.Create("instance") + " --edition " + quoteWord(edition) + " --image " + Quote(image)
 }
 
-// StandbyName suggests a name for the standby of a server. create takes at most 13 characters.
+// StandbyName suggests a name for the standby of a server. The name differs from the source's, and has at most the 13
+// characters that create accepts.
 func StandbyName(source string) string {
-	stem := strings.TrimRight(source[:min(len(source), 10)], "-")
+	const maxStemLength = 10
+
+	stem := strings.TrimRight(source[:min(len(source), maxStemLength)], "-")
 	if source == stem+"-dr" {
 		return stem + "-d2"
 	}
@@ -66,7 +71,8 @@ func (s Server) Logs() string { return s.pluginCommand("logs") }
 // Resume ends a pause.
 func (s Server) Resume() string { return s.pluginCommand("resume") }
 
-// CutOverWithout opens a standby as planned, and gives up some databases. The user fills in the source's context.
+// CutOverWithout opens a standby in a planned cutover that abandons some databases. The user fills in the source's
+// context.
 func (s Server) CutOverWithout(databases []string) string {
 	args := []string{"--source-context", "CONTEXT"}
 	for _, database := range databases {
@@ -87,7 +93,7 @@ func (s Server) Reopen() string { return s.pluginCommand("reopen") }
 // Restart restarts all replicas.
 func (s Server) Restart() string { return s.pluginCommand("restart") }
 
-// RestartReplica restarts one.
+// RestartReplica restarts one replica.
 func (s Server) RestartReplica(replica string) string { return s.pluginCommand("restart", replica) }
 
 // Reinit rebuilds a replica on a new volume.
@@ -96,7 +102,7 @@ func (s Server) Reinit(replica string) string { return s.pluginCommand("reinit",
 // Fence fences a replica.
 func (s Server) Fence(replica string) string { return s.pluginCommand("fence on", replica) }
 
-// Unfence lifts its fence.
+// Unfence unfences a replica.
 func (s Server) Unfence(replica string) string { return s.pluginCommand("fence off", replica) }
 
 // Failover switches over to the best secondary.
@@ -107,8 +113,8 @@ func (s Server) FailoverTo(replica string) string {
 	return s.pluginCommand("failover", "--to", replica)
 }
 
-// ForceFailover promotes a replica, whatever is lost. The namespace comes first, because [ForceTargets]
-// reads on after the flags.
+// ForceFailover promotes a replica and accepts any data loss. The namespace precedes the flags, because [ForceTargets]
+// expects the alternative of [OrTo] directly after them.
 func (s Server) ForceFailover(replica string) string {
 	return s.Failover() + " --to " + replica + " --allow-data-loss=unlimited"
 }
@@ -152,7 +158,7 @@ func (s Server) CutOverDatabase(database string) string {
 // BackUp takes a full backup of all databases.
 func (s Server) BackUp() string { return s.pluginCommand("backup create") }
 
-// BackUpDatabase takes a full backup of one.
+// BackUpDatabase takes a full backup of one database.
 func (s Server) BackUpDatabase(database string) string {
 	return s.BackUp() + " --database " + quoteWord(database)
 }

@@ -10,9 +10,10 @@ import (
 // Quote quotes an argument, if necessary, so that a POSIX shell passes it on unchanged.
 func Quote(text string) string { return cmp.Or(quoteUnless(text, "_-.@:/%+="), "''") }
 
+// quoteWord is a stricter [Quote] for names and statements. It leaves an empty text empty.
 func quoteWord(text string) string { return quoteUnless(text, "_-.") }
 
-// quoteUnless quotes a text unless it has only ASCII letters, digits and these marks.
+// quoteUnless quotes a text for a shell, unless it consists only of ASCII letters, digits and the characters in marks.
 func quoteUnless(text, marks string) string {
 	if strings.Trim(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"+marks) == "" {
 		return text

@@ -65,16 +65,17 @@ func All() []Entry {
 		checkEntries(),
 		ruleEntries(),
 		pluginEntries(),
+		summaryEntries(),
+		podEntries(),
+		versionEntries(),
+		certificateEntries(),
+		lostVolumeEntries(),
+		encryptionKeyEntries(),
+		scalingEntries(),
+		standbyEntries(),
 	)
-	all = append(all, summaryEntries()...)
-	all = append(all, podEntries()...)
-	all = append(all, versionEntries()...)
-	all = append(all, certificateEntries()...)
-	all = append(all, lostVolumeEntries()...)
-	all = append(all, encryptionKeyEntries()...)
 
-	all = append(all, scalingEntries()...)
-	all = append(all, standbyEntries()...)
+	// In JSON, an empty list must be [] and not null.
 	for i := range all {
 		if all[i].Look == nil {
 			all[i].Look = []string{}
@@ -96,20 +97,20 @@ var catalog = sync.OnceValue(All)
 // Find gives the entry of a code, its number, a reason, a rule or a title, in any case of letters:
 // "MSSQL2012", "2012", "PromiseMissing", "Secondaries not detached" and "r12" are all found.
 // A title is also found when it is written like a reason: "SecondariesNotDetached".
-func Find(what string) (Entry, bool) {
-	what = strings.TrimSpace(what)
+func Find(query string) (Entry, bool) {
+	query = strings.TrimSpace(query)
 	all := catalog()
-	for _, e := range all {
-		if strings.EqualFold(e.Code, what) ||
-			strings.EqualFold(e.Name, what) ||
-			strings.TrimPrefix(e.Code, "MSSQL") == what {
-			return e, true
+	for _, entry := range all {
+		if strings.EqualFold(entry.Code, query) ||
+			strings.EqualFold(entry.Name, query) ||
+			strings.TrimPrefix(entry.Code, "MSSQL") == query {
+			return entry, true
 		}
 	}
 
-	for _, e := range all {
-		if strings.EqualFold(withoutSpaces(e.Title), withoutSpaces(what)) {
-			return e, true
+	for _, entry := range all {
+		if strings.EqualFold(withoutSpaces(entry.Title), withoutSpaces(query)) {
+			return entry, true
 		}
 	}
 
@@ -118,7 +119,7 @@ func Find(what string) (Entry, bool) {
 
 func withoutSpaces(words string) string { return strings.ReplaceAll(words, " ", "") }
 
-// Code of a reason or rule; empty when there is none.
+// Code returns the code of a reason or rule, or "" if it has none.
 func Code(name string) string {
 	e, ok := Find(name)
 	if !ok {
@@ -143,15 +144,16 @@ func CodeOr(names ...string) string {
 	return ""
 }
 
-// Near lists the entries whose code, name or title contains the text, for "did you mean".
-func Near(what string) []string {
-	what = strings.ToLower(strings.TrimSpace(what))
-	var out []string
-	for _, e := range All() {
-		if len(what) > 2 && strings.Contains(strings.ToLower(e.Code+"\n"+e.Name+"\n"+e.Title), what) {
-			out = append(out, e.Code+" "+e.Name)
+// Near returns the code and name of each entry whose code, name or title contains the text, for "did you mean". A text
+// of fewer than three characters matches nothing.
+func Near(query string) []string {
+	query = strings.ToLower(strings.TrimSpace(query))
+	var matches []string
+	for _, entry := range All() {
+		if len(query) > 2 && strings.Contains(strings.ToLower(entry.Code+"\n"+entry.Name+"\n"+entry.Title), query) {
+			matches = append(matches, entry.Code+" "+entry.Name)
 		}
 	}
 
-	return out
+	return matches
 }

@@ -19,7 +19,7 @@ func ServerErrorNumber(text string) (int, bool) {
 		return 0, false
 	}
 
-	n, err := strconv.Atoi(m[1] + m[2])
+	n, err := strconv.Atoi(m[1] + m[2]) // only one of the two groups has matched
 
 	return n, err == nil
 }
