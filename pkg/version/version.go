@@ -31,18 +31,18 @@ func Get() Info { return cachedInfo() }
 var cachedInfo = sync.OnceValue(readInfo)
 
 func readInfo() Info {
-	i := Info{
+	info := Info{
 		Version:   version,
 		Commit:    commit,
 		Date:      date,
 		GoVersion: runtime.Version(),
 		Platform:  runtime.GOOS + "/" + runtime.GOARCH,
 	}
-	if bi, ok := debug.ReadBuildInfo(); ok && i.Commit == "" {
-		i.fillFromBuildInfo(bi)
+	if buildInfo, ok := debug.ReadBuildInfo(); ok && info.Commit == "" {
+		info.fillFromBuildInfo(buildInfo)
 	}
 
-	return i
+	return info
 }
 
 var (
@@ -51,19 +51,19 @@ var (
 	pseudoVersion = regexp.MustCompile(`[-.]\d{14}-([0-9a-f]{12})$`)
 )
 
-// fillFromBuildInfo takes what the linker was not told from Go itself: the commit of a checkout, or what
-// `go install` at a version has downloaded.
-func (i *Info) fillFromBuildInfo(bi *debug.BuildInfo) {
-	for _, s := range bi.Settings {
-		if s.Key == "vcs.revision" {
-			i.Commit = s.Value
+// fillFromBuildInfo completes a build without linker flags from what Go has recorded: the commit of a
+// checkout, or the commit or version that `go install` downloaded.
+func (i *Info) fillFromBuildInfo(buildInfo *debug.BuildInfo) {
+	for _, setting := range buildInfo.Settings {
+		if setting.Key == "vcs.revision" {
+			i.Commit = setting.Value
 			return
 		}
 	}
 
-	if m := pseudoVersion.FindStringSubmatch(bi.Main.Version); m != nil {
+	if m := pseudoVersion.FindStringSubmatch(buildInfo.Main.Version); m != nil {
 		i.Commit = m[1]
-	} else if m := releaseVersion.FindStringSubmatch(bi.Main.Version); m != nil {
+	} else if m := releaseVersion.FindStringSubmatch(buildInfo.Main.Version); m != nil {
 		i.Version = m[1]
 	}
 }
