@@ -24,21 +24,21 @@ func (b *BackupSpec) Effective() BackupSpec {
 		return BackupSpec{Mode: BackupExternal}
 	}
 
-	e := *b.DeepCopy()
-	e.Mode = cmp.Or(e.Mode, BackupManaged)
-	if e.Mode != BackupManaged {
-		return BackupSpec{Mode: e.Mode, ExcludedDatabases: e.ExcludedDatabases}
+	effective := *b.DeepCopy()
+	effective.Mode = cmp.Or(effective.Mode, BackupManaged)
+	if effective.Mode != BackupManaged {
+		return BackupSpec{Mode: effective.Mode, ExcludedDatabases: effective.ExcludedDatabases}
 	}
 
-	e.FullSchedule = cmp.Or(e.FullSchedule, DefaultFullSchedule)
-	e.DifferentialSchedule = cmp.Or(e.DifferentialSchedule, DefaultDifferentialSchedule)
-	e.LogIntervalSeconds = cmp.Or(e.LogIntervalSeconds, DefaultLogIntervalSeconds)
-	e.RetentionDays = cmp.Or(e.RetentionDays, DefaultRetentionDays)
-	e.RestoreTest = cmp.Or(e.RestoreTest, &RestoreTestSpec{})
-	t := e.RestoreTest
-	t.Schedule = cmp.Or(t.Schedule, DefaultRestoreTestSchedule)
-	t.MaxSize = cmp.Or(t.MaxSize, new(resource.MustParse(DefaultRestoreTestMaxSize)))
-	t.TimeoutSeconds = cmp.Or(t.TimeoutSeconds, DefaultRestoreTestTimeoutSeconds)
+	effective.FullSchedule = cmp.Or(effective.FullSchedule, DefaultFullSchedule)
+	effective.DifferentialSchedule = cmp.Or(effective.DifferentialSchedule, DefaultDifferentialSchedule)
+	effective.LogIntervalSeconds = cmp.Or(effective.LogIntervalSeconds, DefaultLogIntervalSeconds)
+	effective.RetentionDays = cmp.Or(effective.RetentionDays, DefaultRetentionDays)
+	effective.RestoreTest = cmp.Or(effective.RestoreTest, &RestoreTestSpec{})
+	restoreTest := effective.RestoreTest
+	restoreTest.Schedule = cmp.Or(restoreTest.Schedule, DefaultRestoreTestSchedule)
+	restoreTest.MaxSize = cmp.Or(restoreTest.MaxSize, new(resource.MustParse(DefaultRestoreTestMaxSize)))
+	restoreTest.TimeoutSeconds = cmp.Or(restoreTest.TimeoutSeconds, DefaultRestoreTestTimeoutSeconds)
 
-	return e
+	return effective
 }

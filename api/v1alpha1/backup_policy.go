@@ -57,19 +57,19 @@ func (b *BackupSpec) Policy(zone string) *backup.Policy {
 		return nil
 	}
 
-	e := b.Effective()
-	p := &backup.Policy{Mode: backup.Mode(e.Mode), Excluded: e.ExcludedDatabases}
+	effective := b.Effective()
+	policy := &backup.Policy{Mode: backup.Mode(effective.Mode), Excluded: effective.ExcludedDatabases}
 	if b.Managed() {
-		p.Store = e.Store.Location()
-		p.Zone = zone
-		p.Recipient = e.RecoveryPublicKey
-		p.Full = e.FullSchedule
-		p.Differential = e.DifferentialSchedule
-		p.Encrypt = e.Encryption
-		p.LogIntervalSeconds = e.LogIntervalSeconds
-		p.MaxLogsPerDay = e.MaxLogBackupsPerDay
-		p.RetentionDays = e.RetentionDays
+		policy.Store = effective.Store.Location()
+		policy.Zone = zone
+		policy.Recipient = effective.RecoveryPublicKey
+		policy.Full = effective.FullSchedule
+		policy.Differential = effective.DifferentialSchedule
+		policy.Encrypt = effective.Encryption
+		policy.LogIntervalSeconds = effective.LogIntervalSeconds
+		policy.MaxLogsPerDay = effective.MaxLogBackupsPerDay
+		policy.RetentionDays = effective.RetentionDays
 	}
 
-	return p
+	return policy
 }

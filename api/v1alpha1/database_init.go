@@ -70,5 +70,8 @@ func (d *SQLServerDatabase) InitUnfinished() bool {
 
 // InitPending reports whether the database must not be used yet, because its init scripts may still have to run.
 func (d *SQLServerDatabase) InitPending() bool {
-	return d.InitUnfinished() || (len(d.Spec.InitScripts) > 0 && d.Status.Init == nil && !d.Status.Found)
+	// A database that the operator has already found on a server does not wait for a first run.
+	awaitsFirstRun := len(d.Spec.InitScripts) > 0 && d.Status.Init == nil && !d.Status.Found
+
+	return d.InitUnfinished() || awaitsFirstRun
 }

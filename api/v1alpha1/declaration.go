@@ -21,7 +21,7 @@ type Declaration struct {
 	Conditions         *[]metav1.Condition
 }
 
-// Declaration of the database.
+// Declaration returns the parts of the database that it has in common with a login.
 func (d *SQLServerDatabase) Declaration() Declaration {
 	return Declaration{
 		Kind:               "SQLServerDatabase",
@@ -38,7 +38,7 @@ func (d *SQLServerDatabase) Declaration() Declaration {
 	}
 }
 
-// Declaration of the login.
+// Declaration returns the parts of the login that it has in common with a database.
 func (l *SQLServerLogin) Declaration() Declaration {
 	return Declaration{
 		Kind:               "SQLServerLogin",

@@ -40,9 +40,9 @@ func (i *SQLServerInstance) ServiceName() string {
 // MaxHostName is the longest host name that SQL Server takes.
 const MaxHostName = 15
 
-// HostName of a replica's pod, which becomes @@SERVERNAME: the replica's own name,
-// or, where that is longer than SQL Server takes, its beginning and a digest. Only
-// standalone instances can have such names; an availability group's are refused.
+// HostName returns the host name of a replica's pod, which becomes @@SERVERNAME. It is the replica's name, or, if that
+// is too long for SQL Server, the start of the name and a digest. Only standalone instances can have such long names,
+// because they are refused for an availability group.
 func HostName(replica string) string {
 	if len(replica) <= MaxHostName {
 		return replica
@@ -63,7 +63,7 @@ func (g *SQLServerAvailabilityGroup) TSQLName() string {
 	return strings.ReplaceAll(g.Name, "-", "_")
 }
 
-// ListenerName of the read-write Service.
+// ListenerName returns the name of the read-write Service.
 func (g *SQLServerAvailabilityGroup) ListenerName() string {
 	if g.Spec.Listener.Name != "" {
 		return g.Spec.Listener.Name
@@ -72,7 +72,7 @@ func (g *SQLServerAvailabilityGroup) ListenerName() string {
 	return g.Name + "-rw"
 }
 
-// ReadOnlyListenerName of the read-only Service.
+// ReadOnlyListenerName returns the name of the read-only Service.
 func (g *SQLServerAvailabilityGroup) ReadOnlyListenerName() string {
 	if g.Spec.ReadOnlyListener.Name != "" {
 		return g.Spec.ReadOnlyListener.Name
@@ -81,7 +81,7 @@ func (g *SQLServerAvailabilityGroup) ReadOnlyListenerName() string {
 	return g.Name + "-ro"
 }
 
-// ReadOnlyListenerEnabled tells whether the group has a read-only Service: unless it is turned off.
+// ReadOnlyListenerEnabled reports whether the group has a read-only Service, which is the default.
 func (g *SQLServerAvailabilityGroup) ReadOnlyListenerEnabled() bool {
 	on := g.Spec.ReadOnlyListener.Enabled
 	return on == nil || *on
@@ -96,10 +96,8 @@ func (s *ServerSpec) SAPasswordSecret(owner string) (name, key string) {
 	return DefaultSAPasswordSecretName(owner), SAPasswordKey
 }
 
-// MemoryLimitMB is the server's memory.memorylimitmb for the container's limit: 80 % of
-// it, as SQL Server itself would take, but never so much that the instance manager
-// beside it has less than 128 MiB. 0 without a limit. When only a request is given
-// nothing is derived: the node's memory is the limit then.
+// MemoryLimitMB returns the setting memory.memorylimitmb for the container's memory limit; see [ServerMemoryMB]. It
+// returns 0 without a limit, even if there is a request, because the node's memory is then the limit.
 func (s *ServerSpec) MemoryLimitMB() int64 {
 	limit, ok := s.Resources.Limits[corev1.ResourceMemory]
 	if !ok {
@@ -109,13 +107,18 @@ func (s *ServerSpec) MemoryLimitMB() int64 {
 	return ServerMemoryMB(limit.Value())
 }
 
-// ServerMemoryMB is what a server may take of a container's limit in bytes.
+// ServerMemoryMB returns the MiB that SQL Server may use of a container's limit in bytes. That is 80 %, as SQL Server
+// itself would take, but it always leaves 128 MiB for the instance manager in the same container.
 func ServerMemoryMB(limit int64) int64 {
-	mib := limit / (1 << 20)
-	return min(mib*8/10, mib-128)
+	const instanceManagerMiB = 128
+
+	limitMiB := limit / (1 << 20)
+
+	return min(limitMiB*8/10, limitMiB-instanceManagerMiB)
 }
 
-// AutomaticFailoverEnabled is the effective switch: on unless turned off, and only under EXTERNAL.
+// AutomaticFailoverEnabled reports whether automatic failover is on. It is on by default, and never with the cluster
+// type NONE.
 func (g *SQLServerAvailabilityGroup) AutomaticFailoverEnabled() bool {
 	on := g.Spec.AutomaticFailover.Enabled
 	return g.Spec.ClusterType != ClusterTypeNone && (on == nil || *on)
@@ -163,12 +166,13 @@ type Timing struct {
 	Renew, Call, A, Q, L, M time.Duration
 }
 
-// D is the full wait after which a silent holder can no longer write.
+// D returns how long to wait until an unreachable primary can no longer write: the sum of its authority (A), the
+// timeout of a statement (Q), SQL Server's lease (L) and a margin (M).
 func (t Timing) D() time.Duration { return t.A + t.Q + t.L + t.M }
 
 // Effective fills what the spec leaves out from the profile.
 func (s TimingSpec) Effective() Timing {
-	t := Timing{
+	timing := Timing{
 		Renew: 2 * time.Second,
 		Call:  1500 * time.Millisecond,
 		A:     5500 * time.Millisecond,
@@ -178,36 +182,36 @@ func (s TimingSpec) Effective() Timing {
 	}
 	switch s.Profile {
 	case TimingFast:
-		t.Renew = 1500 * time.Millisecond
-		t.Call = time.Second
-		t.A = 4 * time.Second
-		t.Q = 2 * time.Second
-		t.L = 10 * time.Second
-		t.M = time.Second
+		timing.Renew = 1500 * time.Millisecond
+		timing.Call = time.Second
+		timing.A = 4 * time.Second
+		timing.Q = 2 * time.Second
+		timing.L = 10 * time.Second
+		timing.M = time.Second
 	case TimingTolerant:
-		t.A = 6 * time.Second
-		t.Q = 3 * time.Second
-		t.L = 30 * time.Second
-		t.M = 2 * time.Second
+		timing.A = 6 * time.Second
+		timing.Q = 3 * time.Second
+		timing.L = 30 * time.Second
+		timing.M = 2 * time.Second
 	case TimingBalanced, "":
 	}
 
-	set := func(d *time.Duration, v *int32, unit time.Duration) {
-		if v != nil {
-			*d = time.Duration(*v) * unit
+	override := func(field *time.Duration, value *int32, unit time.Duration) {
+		if value != nil {
+			*field = time.Duration(*value) * unit
 		}
 	}
-	set(&t.Renew, s.RenewSeconds, time.Second)
-	set(&t.A, s.AuthoritySeconds, time.Second)
-	set(&t.Q, s.StatementSeconds, time.Second)
-	set(&t.L, s.LeaseSeconds, time.Second)
-	set(&t.M, s.MarginMilliseconds, time.Millisecond)
+	override(&timing.Renew, s.RenewSeconds, time.Second)
+	override(&timing.A, s.AuthoritySeconds, time.Second)
+	override(&timing.Q, s.StatementSeconds, time.Second)
+	override(&timing.L, s.LeaseSeconds, time.Second)
+	override(&timing.M, s.MarginMilliseconds, time.Millisecond)
 
-	if t.Call >= t.Renew {
-		t.Call = t.Renew * 3 / 4
+	if timing.Call >= timing.Renew {
+		timing.Call = timing.Renew * 3 / 4
 	}
 
-	return t
+	return timing
 }
 
 // Validate checks that the numbers fit together. The CRD does the same, but only when they change.

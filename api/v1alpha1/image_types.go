@@ -27,9 +27,15 @@ func (g *SQLServerAvailabilityGroup) ManualMajorVersion() bool {
 // NeedsEverySecondary reports whether commits wait for as long as any synchronous secondary is down.
 func (g *SQLServerAvailabilityGroup) NeedsEverySecondary() bool {
 	rule := g.Status.CommitRule
-	fixed := g.Spec.Durability == DurabilityRequired || g.Spec.RequiredSynchronizedSecondariesToCommit != nil
+	isNeverLowered := g.Spec.Durability == DurabilityRequired || g.Spec.RequiredSynchronizedSecondariesToCommit != nil
+	if !isNeverLowered || rule == nil {
+		return false
+	}
 
-	return fixed && rule != nil && rule.K > 0 && int(rule.K) >= len(rule.Set)-1
+	requiredSecondaries := int(rule.K)
+	synchronousSecondaries := len(rule.Set) - 1 // the set includes the primary
+
+	return requiredSecondaries > 0 && requiredSecondaries >= synchronousSecondaries
 }
 
 // Result of the check of spec.image.

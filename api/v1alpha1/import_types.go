@@ -256,6 +256,12 @@ func (d *SQLServerDatabase) Import() *DatabaseImportStatus {
 
 // ImportAsked reports whether spec.importFrom asks for an import that the status does not show yet.
 func (d *SQLServerDatabase) ImportAsked() bool {
-	want, i := d.Spec.ImportFrom, d.Import()
-	return want != nil && (i == nil || i.Request == nil || !i.Request.Same(want))
+	wanted := d.Spec.ImportFrom
+	if wanted == nil {
+		return false
+	}
+
+	status := d.Import()
+
+	return status == nil || status.Request == nil || !status.Request.Same(wanted)
 }

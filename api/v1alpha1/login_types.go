@@ -165,7 +165,7 @@ func (l *SQLServerLogin) ConnectionSecretName() string {
 	return l.Name + "-connection"
 }
 
-// PasswordSecret is where the password lies, and whether the operator makes it.
+// PasswordSecret returns the Secret and key that hold the password, and whether the operator generates that Secret.
 func (l *SQLServerLogin) PasswordSecret() (name, key string, ours bool) {
 	if r := l.Spec.PasswordSecretRef; r != nil {
 		return r.Name, r.Key, false

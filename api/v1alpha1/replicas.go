@@ -68,17 +68,17 @@ type ScaleDownConsent struct {
 // ScaleDownConsent returns the confirmation in the annotation. It is zero if there is none, or if it is unreadable,
 // belongs to another resource or names a generation that does not exist yet.
 func (g *SQLServerAvailabilityGroup) ScaleDownConsent() ScaleDownConsent {
-	var c ScaleDownConsent
+	var consent ScaleDownConsent
 	text := g.Annotations[AnnotationScaleDown]
-	if text == "" ||
-		json.Unmarshal([]byte(text), &c) != nil ||
-		c.UID != g.UID ||
-		c.Replicas < 1 ||
-		c.Generation > g.Generation {
+	if text == "" || json.Unmarshal([]byte(text), &consent) != nil {
 		return ScaleDownConsent{}
 	}
 
-	return c
+	if consent.UID != g.UID || consent.Replicas < 1 || consent.Generation > g.Generation {
+		return ScaleDownConsent{}
+	}
+
+	return consent
 }
 
 // KnownReplicas returns the replicas that the operator has recorded, by ordinal.
@@ -100,12 +100,12 @@ func (g *SQLServerAvailabilityGroup) Replicas() []AGReplicaSpec {
 		list = nil
 	}
 
-	for _, k := range known[min(len(list), len(known)):] {
+	for _, recorded := range known[min(len(list), len(known)):] {
 		list = append(list, AGReplicaSpec{
-			Name:              k.DisplayName,
-			AvailabilityMode:  k.AvailabilityMode,
-			FailoverMode:      k.FailoverMode,
-			ReadableSecondary: k.ReadableSecondary,
+			Name:              recorded.DisplayName,
+			AvailabilityMode:  recorded.AvailabilityMode,
+			FailoverMode:      recorded.FailoverMode,
+			ReadableSecondary: recorded.ReadableSecondary,
 		})
 	}
 
@@ -116,22 +116,24 @@ func (g *SQLServerAvailabilityGroup) Replicas() []AGReplicaSpec {
 // by its position, so such a list would give one replica's settings to another, or remove the wrong one.
 func (g *SQLServerAvailabilityGroup) Reordered() string {
 	known := g.KnownReplicas()
-	for i, r := range g.Spec.Replicas {
-		if i < len(known) &&
-			known[i].DisplayName == r.Name &&
-			(r.Name != "" || isWitness(known[i].AvailabilityMode) == isWitness(r.AvailabilityMode)) {
+	for i, entry := range g.Spec.Replicas {
+		if i < len(known) && isSameReplica(known[i], entry) {
 			continue
 		}
 
-		for j, k := range known {
+		for j, recorded := range known {
+			if j == i {
+				continue
+			}
+
+			hasSameName := entry.Name != "" && recorded.DisplayName == entry.Name
+			isStillAtOldPosition := j < len(g.Spec.Replicas) && g.Spec.Replicas[j].Name == entry.Name
+
 			switch {
-			case j == i:
-			case r.Name != "" &&
-				k.DisplayName == r.Name &&
-				(j >= len(g.Spec.Replicas) || g.Spec.Replicas[j].Name != r.Name):
+			case hasSameName && !isStillAtOldPosition:
 				return fmt.Sprintf("%q was replicas[%d] (%s) and is now replicas[%d] (%s)",
-					r.Name, j, g.ReplicaName(j), i, g.ReplicaName(i))
-			case isWitness(r.AvailabilityMode) && isWitness(k.AvailabilityMode):
+					entry.Name, j, g.ReplicaName(j), i, g.ReplicaName(i))
+			case isWitness(entry.AvailabilityMode) && isWitness(recorded.AvailabilityMode):
 				return fmt.Sprintf("the ConfigurationOnly replica was replicas[%d] (%s) and is now replicas[%d] (%s)",
 					j, g.ReplicaName(j), i, g.ReplicaName(i))
 			}
@@ -139,6 +141,16 @@ func (g *SQLServerAvailabilityGroup) Reordered() string {
 	}
 
 	return ""
+}
+
+// isSameReplica reports whether an entry of the spec describes the recorded replica. Entries without a name can be told
+// apart only by whether they are the witness.
+func isSameReplica(recorded KnownReplica, entry AGReplicaSpec) bool {
+	if recorded.DisplayName != entry.Name {
+		return false
+	}
+
+	return entry.Name != "" || isWitness(recorded.AvailabilityMode) == isWitness(entry.AvailabilityMode)
 }
 
 func isWitness(m AvailabilityMode) bool { return m == ConfigurationOnly }
@@ -158,8 +170,8 @@ func (g *SQLServerAvailabilityGroup) Leaves(ordinal int) bool {
 	return g.ScaleDownConsent().coversOrdinal(known, ordinal)
 }
 
-// MayLoseFiles reports whether the replica with this ordinal is to be removed, and a person has given up the files that
-// it has outside its volumes. spec.scaleDown does not do that.
+// MayLoseFiles reports whether the replica with this ordinal is to be removed, and a person has agreed to lose the
+// files that it has outside its volumes. spec.scaleDown does not do that.
 func (g *SQLServerAvailabilityGroup) MayLoseFiles(ordinal int) bool {
 	if !g.Leaves(ordinal) {
 		return false
@@ -170,9 +182,9 @@ func (g *SQLServerAvailabilityGroup) MayLoseFiles(ordinal int) bool {
 	return consent.AllowDataLoss && consent.coversOrdinal(g.KnownReplicas(), ordinal)
 }
 
-// coversOrdinal reports whether the confirmation is for the replica with this ordinal, and for all higher ones.
+// coversOrdinal reports whether the confirmation is for the replica with this ordinal, and for all higher ones. It does
+// not cover a replica that the spec has listed in the confirmation's generation or later.
 func (c ScaleDownConsent) coversOrdinal(known []KnownReplica, ordinal int) bool {
-	listedSince := func(k KnownReplica) bool { return k.Generation >= c.Generation }
-
-	return ordinal >= c.Replicas && !slices.ContainsFunc(known[ordinal:], listedSince)
+	wasListedSinceConsent := func(replica KnownReplica) bool { return replica.Generation >= c.Generation }
+	return ordinal >= c.Replicas && !slices.ContainsFunc(known[ordinal:], wasListedSinceConsent)
 }

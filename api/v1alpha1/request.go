@@ -84,16 +84,16 @@ func ParseRequest(text string) (*Request, error) {
 		return nil, nil
 	}
 
-	var r Request
-	if err := json.Unmarshal([]byte(text), &r); err != nil {
+	var request Request
+	if err := json.Unmarshal([]byte(text), &request); err != nil {
 		return nil, fmt.Errorf("annotation %s is not a request document: %w", AnnotationRequest, err)
 	}
 
-	if r.ID == "" || r.Kind == "" {
+	if request.ID == "" || request.Kind == "" {
 		return nil, fmt.Errorf("annotation %s needs the fields id and kind", AnnotationRequest)
 	}
 
-	return &r, nil
+	return &request, nil
 }
 
 // String is the annotation's text.
@@ -137,17 +137,17 @@ type PauseNote struct {
 	Now bool `json:"now,omitempty"`
 }
 
-// Paused tells whether the annotations of a resource stop reconciling, and what is known of
-// who said so: a note that cannot be read is an empty one, since the pause counts without it.
+// Paused reports whether the annotations of a resource pause its reconciliation, and returns the note about who paused
+// it. An unreadable note is returned empty, because the pause applies without it.
 func Paused(annotations map[string]string) (PauseNote, bool) {
-	var n PauseNote
+	var note PauseNote
 	if annotations[AnnotationPaused] != "true" {
-		return n, false
+		return note, false
 	}
 
-	if err := json.Unmarshal([]byte(annotations[AnnotationPauseNote]), &n); err != nil {
+	if err := json.Unmarshal([]byte(annotations[AnnotationPauseNote]), &note); err != nil {
 		return PauseNote{}, true
 	}
 
-	return n, true
+	return note, true
 }

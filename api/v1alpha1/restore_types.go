@@ -91,10 +91,14 @@ type DatabaseRestoreStatus struct {
 
 // RestoreAsked reports whether spec.restoreFrom asks for a restore that the status does not show yet.
 func (d *SQLServerDatabase) RestoreAsked() bool {
-	want := d.Spec.RestoreFrom
-	r := d.Status.Restore
+	wanted := d.Spec.RestoreFrom
+	if wanted == nil {
+		return false
+	}
 
-	return want != nil && (r == nil || r.Request == nil || *r.Request != *want)
+	status := d.Status.Restore
+
+	return status == nil || status.Request == nil || *status.Request != *wanted
 }
 
 // Restoring reports whether the status shows a restore that has not ended.

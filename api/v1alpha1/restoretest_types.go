@@ -95,8 +95,8 @@ func (s *RestoreTestStatus) Proofs() []ProvenDatabase {
 	return slices.Concat(s.Databases, s.MoreDatabases)
 }
 
-// SetProofs divides the entries. The CRD of 0.3.0 refuses a status with more than 200 in databases, and
-// only drops the other field.
+// SetProofs stores the entries in Databases, and those that do not fit in MoreDatabases. The CRD of 0.3.0 refuses a
+// status with more than 200 entries in databases, whereas it merely drops the field that it does not know.
 func (s *RestoreTestStatus) SetProofs(all []ProvenDatabase) {
 	n := min(len(all), MostTestedDatabases)
 	s.Databases = all[:n:n]
