@@ -42,8 +42,8 @@ func run(args []string) error {
 			return err
 		}
 
-		return errors.Join(writeManifests(), replace("docs/reference/cli", docgen.Markdown(root)),
-			replace("deploy/rbac", roles),
+		return errors.Join(writeManifests(), replaceDirectory("docs/reference/cli", docgen.Markdown(root)),
+			replaceDirectory("deploy/rbac", roles),
 			os.WriteFile("docs/reference/permissions.md", []byte(docgen.Permissions(root)), 0o644))
 	case len(args) == 4 && args[0] == "man":
 		released, err := time.Parse(time.RFC3339, args[3])
@@ -51,16 +51,17 @@ func run(args []string) error {
 			return fmt.Errorf("the release's time: %w", err)
 		}
 
-		return replace(args[1], docgen.Man(root, "kubectl-mssql "+args[2], released.UTC().Format("2006-01-02")))
+		return replaceDirectory(args[1],
+			docgen.Man(root, "kubectl-mssql "+args[2], released.UTC().Format("2006-01-02")))
 	case len(args) == 2 && args[0] == "completions":
 		scripts, err := docgen.Completions(root)
 		if err != nil {
 			return err
 		}
 
-		return replace(args[1], scripts)
+		return replaceDirectory(args[1], scripts)
 	case len(args) == 2 && args[0] == "package":
-		return errors.Join(archive(args[1]), writeInstall(args[1]))
+		return errors.Join(writeChartArchive(args[1]), writeInstall(args[1]))
 	case len(args) == 2 && args[0] == "scenario":
 		return extractScenario(args[1], os.Stdout)
 	}
@@ -68,8 +69,8 @@ func run(args []string) error {
 	return errors.New(usage)
 }
 
-// replace makes the directory hold these files and no others.
-func replace(dir string, files map[string]string) error {
+// replaceDirectory makes the directory hold these files and no others.
+func replaceDirectory(dir string, files map[string]string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}

@@ -67,8 +67,8 @@ func writeChart(dir string) error {
 	return nil
 }
 
-// archive leaves one archive in dir: a release takes whatever is there.
-func archive(dir string) error {
+// writeChartArchive leaves one archive in dir: a release takes whatever is there.
+func writeChartArchive(dir string) error {
 	b, err := chart.Package()
 	if err != nil {
 		return err

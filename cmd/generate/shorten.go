@@ -56,10 +56,10 @@ func shortenFile(from, to string, kinds map[string]reflect.Type) error {
 		return fmt.Errorf("the kind %q has no Go type", kind)
 	}
 
-	versions, _ := child(crd, "spec")["versions"].([]any)
+	versions, _ := childMap(crd, "spec")["versions"].([]any)
 	for _, v := range versions {
 		version, _ := v.(map[string]any)
-		shorten(child(child(version, "schema"), "openAPIV3Schema"), kinds[kind])
+		shortenDescriptions(childMap(childMap(version, "schema"), "openAPIV3Schema"), kinds[kind])
 	}
 
 	if text, err = yaml.Marshal(crd); err != nil {
@@ -69,16 +69,17 @@ func shortenFile(from, to string, kinds map[string]reflect.Type) error {
 	return os.WriteFile(to, append([]byte("---\n"), text...), 0o644)
 }
 
-// shorten walks the schema of a Go type, and shortens the descriptions inside the types of Kubernetes that it finds.
-func shorten(schema map[string]any, typ reflect.Type) {
+// shortenDescriptions walks the schema of a Go type, and shortens the descriptions inside the types of
+// Kubernetes that it finds.
+func shortenDescriptions(schema map[string]any, typ reflect.Type) {
 	switch {
 	case schema == nil:
 	case typ.Kind() == reflect.Pointer:
-		shorten(schema, typ.Elem())
+		shortenDescriptions(schema, typ.Elem())
 	case typ.Kind() == reflect.Slice:
-		shorten(child(schema, "items"), typ.Elem())
+		shortenDescriptions(childMap(schema, "items"), typ.Elem())
 	case typ.Kind() == reflect.Map:
-		shorten(child(schema, "additionalProperties"), typ.Elem())
+		shortenDescriptions(childMap(schema, "additionalProperties"), typ.Elem())
 	case typ.Kind() == reflect.Struct:
 		shortenFields(schema, typ)
 	}
@@ -89,32 +90,32 @@ func shortenFields(schema map[string]any, typ reflect.Type) {
 		f := typ.Field(i)
 
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		field := child(child(schema, "properties"), name)
+		field := childMap(childMap(schema, "properties"), name)
 		switch {
 		case f.Anonymous && name == "":
-			shorten(schema, f.Type)
+			shortenDescriptions(schema, f.Type)
 		case strings.HasPrefix(typ.PkgPath(), "k8s.io/"):
 			if text, ok := field["description"].(string); ok {
 				field["description"] = firstSentence(text)
 			}
 
-			undescribeBelow(field)
+			removeNestedDescriptions(field)
 		default:
-			shorten(field, f.Type)
+			shortenDescriptions(field, f.Type)
 		}
 	}
 }
 
-func undescribeBelow(schema map[string]any) {
-	below := []map[string]any{child(schema, "items"), child(schema, "additionalProperties")}
-	for name := range child(schema, "properties") {
-		below = append(below, child(child(schema, "properties"), name))
+func removeNestedDescriptions(schema map[string]any) {
+	below := []map[string]any{childMap(schema, "items"), childMap(schema, "additionalProperties")}
+	for name := range childMap(schema, "properties") {
+		below = append(below, childMap(childMap(schema, "properties"), name))
 	}
 
 	for _, s := range below {
 		if s != nil {
 			delete(s, "description")
-			undescribeBelow(s)
+			removeNestedDescriptions(s)
 		}
 	}
 }
@@ -130,7 +131,7 @@ func firstSentence(text string) string {
 	return strings.Join(words, " ")
 }
 
-func child(m map[string]any, key string) map[string]any {
+func childMap(m map[string]any, key string) map[string]any {
 	c, _ := m[key].(map[string]any)
 	return c
 }

@@ -26,7 +26,7 @@ func TestShorten_ChangesOnlyDescriptionsInsideKubernetesTypes(t *testing.T) {
 		return schema
 	}
 	got := parse(`A source, e.g. a\nfield. More.`, "description: Deep,")
-	shorten(got, reflect.TypeFor[spec]())
+	shortenDescriptions(got, reflect.TypeFor[spec]())
 
 	if d := cmp.Diff(parse("A source, e.g. a field.", ""), got); d != "" {
 		t.Errorf("(-want +got)\n%s", d)

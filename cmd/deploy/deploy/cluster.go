@@ -20,12 +20,12 @@ type cluster struct {
 	context, name string
 	// operatorNamespace gets the operator. userNamespace is that of the context, where create puts a group by default.
 	operatorNamespace, userNamespace string
-	// chosen is true when the user has named the operator's namespace.
-	chosen bool
+	// isNamespaceExplicit is true when the user has named the operator's namespace.
+	isNamespaceExplicit bool
 }
 
-// connect reads the plugin's flags as the plugin will, so that both mean the same cluster.
-func connect(args []string) (cluster, error) {
+// connectToCluster reads the plugin's flags as the plugin will, so that both mean the same cluster.
+func connectToCluster(args []string) (cluster, error) {
 	config := genericclioptions.NewConfigFlags(true)
 	*config.Timeout = "15s"
 	flags := pflag.NewFlagSet("ARGS", pflag.ContinueOnError)
@@ -55,8 +55,8 @@ func connect(args []string) (cluster, error) {
 	}
 
 	c := cluster{
-		operatorNamespace: cmp.Or(*config.Namespace, manifests.DefaultNamespace),
-		chosen:            *config.Namespace != "",
+		operatorNamespace:   cmp.Or(*config.Namespace, manifests.DefaultNamespace),
+		isNamespaceExplicit: *config.Namespace != "",
 	}
 	*config.Namespace = ""
 

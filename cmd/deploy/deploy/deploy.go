@@ -46,8 +46,8 @@ type Options struct {
 
 // destination is where the nodes get the image from.
 type destination interface {
-	// deliver brings the image there, and returns the reference that pods use.
-	deliver(ctx context.Context, b builder) (string, error)
+	// deliverOperatorImage brings the image there, and returns the reference that pods use.
+	deliverOperatorImage(ctx context.Context, b builder) (string, error)
 }
 
 // builder compiles binaries and shows the progress of the work on them.
@@ -56,7 +56,7 @@ type builder struct {
 	report *ui.Progress
 }
 
-func (b builder) compile(ctx context.Context, architecture string) (string, error) {
+func (b builder) compileWithProgress(ctx context.Context, architecture string) (string, error) {
 	b.report.Step("compiling for linux/%s; the first time takes some minutes", architecture)
 	return b.Compile(ctx, architecture)
 }
@@ -69,7 +69,7 @@ func Run(ctx context.Context, o Options) error {
 	o.Registry = strings.TrimSpace(o.Registry)
 	o.PullSecret = strings.TrimSpace(o.PullSecret)
 
-	err := o.run(ctx, report)
+	err := o.runSteps(ctx, report)
 	if err != nil && ctx.Err() != nil && !exit.IsSilent(err) {
 		return exit.Errorf(exit.Interrupted, "run the same command again to continue",
 			"interrupted before the operator was changed")
@@ -78,31 +78,31 @@ func Run(ctx context.Context, o Options) error {
 	return err
 }
 
-func (o *Options) run(ctx context.Context, report *ui.Progress) error {
-	c, err := connect(o.Args)
+func (o *Options) runSteps(ctx context.Context, report *ui.Progress) error {
+	c, err := connectToCluster(o.Args)
 	if err != nil {
 		return err
 	}
 
 	report.Step("looking at the cluster of context %s", c.context)
 
-	args, err := o.command(ctx, c)
+	args, err := o.pluginArgs(ctx, c)
 	if err != nil {
 		return err
 	}
 
-	to, secret, err := o.destination(ctx, c, report)
+	to, secret, err := o.chooseDestination(ctx, c, report)
 	if err != nil {
 		return err
 	}
 
 	report.Step("checking that the cluster takes the installation")
 
-	if err := o.rehearse(ctx, args, report); err != nil {
+	if err := o.dryRunPlugin(ctx, args, report); err != nil {
 		return err
 	}
 
-	image, err := to.deliver(ctx, builder{Options: o, report: report})
+	image, err := to.deliverOperatorImage(ctx, builder{Options: o, report: report})
 	if err != nil {
 		return err
 	}
@@ -125,9 +125,9 @@ func (o *Options) run(ctx context.Context, report *ui.Progress) error {
 	return o.runPlugin(context.WithoutCancel(ctx), slices.Insert(args, 1, own...), o.Streams.Out, o.Streams.ErrOut)
 }
 
-// command is the plugin's verb with the user's flags. Where an operator runs it is upgrade, which keeps the options of
-// the last installation.
-func (o *Options) command(ctx context.Context, c cluster) ([]string, error) {
+// pluginArgs is the plugin's verb with the user's flags. Where an operator runs it is upgrade, which keeps the options
+// of the last installation.
+func (o *Options) pluginArgs(ctx context.Context, c cluster) ([]string, error) {
 	operators, err := installation.Find(ctx, c.client)
 	if err != nil {
 		return nil, exit.With(exit.Of(err),
@@ -138,7 +138,7 @@ func (o *Options) command(ctx context.Context, c cluster) ([]string, error) {
 		return i.Namespace == c.operatorNamespace
 	})
 	switch {
-	case i < 0 && len(operators) > 0 && !c.chosen:
+	case i < 0 && len(operators) > 0 && !c.isNamespaceExplicit:
 		return nil, exit.Errorf(exit.Usage,
 			fmt.Sprintf("to upgrade it, add ARGS='-n %s'; to install a second one, name its namespace in the same way",
 				operators[0].Namespace),
@@ -153,9 +153,9 @@ func (o *Options) command(ctx context.Context, c cluster) ([]string, error) {
 		installation.RefuseStepBack(&operators[i], o.Version, cmdline.Program{Name: "kubectl mssql"})
 }
 
-// rehearse has the plugin try its verb as a dry run, which finds wrong flags, missing rights and
+// dryRunPlugin has the plugin try its verb as a dry run, which finds wrong flags, missing rights and
 // operators that are in the way.
-func (o *Options) rehearse(ctx context.Context, args []string, report *ui.Progress) error {
+func (o *Options) dryRunPlugin(ctx context.Context, args []string, report *ui.Progress) error {
 	const wouldChange = 1 // the exit code of upgrade --dry-run
 	var said bytes.Buffer
 
@@ -170,8 +170,12 @@ func (o *Options) rehearse(ctx context.Context, args []string, report *ui.Progre
 	return err
 }
 
-// destination checks where the image is to go, and prepares the pull Secret if one is named.
-func (o *Options) destination(ctx context.Context, c cluster, report *ui.Progress) (destination, *pullSecret, error) {
+// chooseDestination checks where the image is to go, and prepares the pull Secret if one is named.
+func (o *Options) chooseDestination(
+	ctx context.Context,
+	c cluster,
+	report *ui.Progress,
+) (destination, *pullSecretPlan, error) {
 	if o.Registry == "" {
 		if o.PullSecret != "" {
 			return nil, nil, exit.Errorf(exit.Usage, "add REGISTRY=registry.example.com/team",
@@ -190,7 +194,7 @@ func (o *Options) destination(ctx context.Context, c cluster, report *ui.Progres
 
 	report.Step("checking that you can push to %s", r.repository)
 
-	if err := r.check(ctx, o.Logins); err != nil {
+	if err := r.checkPushAccess(ctx, o.Logins); err != nil {
 		return nil, nil, err
 	}
 

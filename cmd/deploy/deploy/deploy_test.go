@@ -459,7 +459,7 @@ func TestLogins_AreFoundWhereDockerAndPodmanStoreThem(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		if login, err := Logins(func(name string) string { return env[name] }, home).find(
+		if login, err := Logins(func(name string) string { return env[name] }, home).findLogin(
 			t.Context(), repository,
 		); err != nil || login.config.Username != c.user {
 			t.Errorf("%s: %+v, %v, want the user %q", what, login, err, c.user)

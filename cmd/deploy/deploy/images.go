@@ -20,14 +20,14 @@ type Images struct {
 
 // NewImages checks that the registry takes the user's login, or that the cluster needs no registry. It changes nothing.
 func NewImages(ctx context.Context, o Options, report *ui.Progress) (*Images, error) {
-	c, err := connect(o.Args)
+	c, err := connectToCluster(o.Args)
 	if err != nil {
 		return nil, err
 	}
 
 	c.userNamespace = c.operatorNamespace
 
-	to, _, err := o.destination(ctx, c, report)
+	to, _, err := o.chooseDestination(ctx, c, report)
 	if err != nil {
 		return nil, err
 	}
@@ -43,10 +43,10 @@ func NewImages(ctx context.Context, o Options, report *ui.Progress) (*Images, er
 // because some registries want each repository created first. dir can get an archive.
 func (i *Images) Deliver(ctx context.Context, label string, image v1.Image, dir string) (string, error) {
 	if i.registry != nil {
-		return i.registry.push(ctx, i.builder, label, image)
+		return i.registry.pushManifest(ctx, i.builder, label, image)
 	}
 
-	return i.local.load(ctx, i.builder, label, image, dir)
+	return i.local.loadImage(ctx, i.builder, label, image, dir)
 }
 
 // StorePullSecret stores the user's login in one namespace, if the options name a pull Secret.

@@ -85,9 +85,10 @@ func loaderOf(node *corev1.Node, cluster string) *local {
 	return l
 }
 
-// deliver loads the image under a tag that holds its digest: a node finds a loaded image by its tag, not by a digest.
-func (l *local) deliver(ctx context.Context, b builder) (string, error) {
-	binary, err := b.compile(ctx, l.architecture)
+// deliverOperatorImage loads the image under a tag that holds its digest: a node finds a loaded image by
+// its tag, not by a digest.
+func (l *local) deliverOperatorImage(ctx context.Context, b builder) (string, error) {
+	binary, err := b.compileWithProgress(ctx, l.architecture)
 	if err != nil {
 		return "", err
 	}
@@ -97,11 +98,11 @@ func (l *local) deliver(ctx context.Context, b builder) (string, error) {
 		return "", err
 	}
 
-	return l.load(ctx, b, b.Version, image, filepath.Dir(binary))
+	return l.loadImage(ctx, b, b.Version, image, filepath.Dir(binary))
 }
 
-// load gives the nodes an image under a tag that begins with label.
-func (l *local) load(ctx context.Context, b builder, label string, image v1.Image, dir string) (string, error) {
+// loadImage gives the nodes an image under a tag that begins with label.
+func (l *local) loadImage(ctx context.Context, b builder, label string, image v1.Image, dir string) (string, error) {
 	digest, err := image.Digest()
 	if err != nil {
 		return "", err

@@ -58,9 +58,9 @@ func (l login) Resolve(authn.Resource) (authn.Authenticator, error) {
 	return authn.FromConfig(l.config), nil
 }
 
-// find returns the first login for a repository. A file or a helper that fails is an error only when no
+// findLogin returns the first login for a repository. A file or a helper that fails is an error only when no
 // other has a login.
-func (files LoginFiles) find(ctx context.Context, repository name.Repository) (login, error) {
+func (files LoginFiles) findLogin(ctx context.Context, repository name.Repository) (login, error) {
 	type result struct {
 		login
 		err error

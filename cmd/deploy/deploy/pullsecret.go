@@ -22,8 +22,8 @@ import (
 // annotationDeployed marks the pull Secrets that make deploy created. It changes no others.
 const annotationDeployed = v1alpha1.Group + "/created-by-deploy"
 
-// pullSecret is the work that gives the nodes a login: the Secrets to create, and those to update.
-type pullSecret struct {
+// pullSecretPlan is the work that gives the nodes a login: the Secrets to create, and those to update.
+type pullSecretPlan struct {
 	host  string
 	write []*corev1.Secret
 }
@@ -36,7 +36,7 @@ type dockerConfig struct {
 // planPullSecret looks for the Secret in the operator's namespace and in the user's, if that exists, whose pods pull
 // the operator's image too.
 // Where a person has made the operator's Secret, the user's own login, which may push, is not copied anywhere.
-func planPullSecret(ctx context.Context, c cluster, name string, r *registry) (*pullSecret, error) {
+func planPullSecret(ctx context.Context, c cluster, name string, r *registry) (*pullSecretPlan, error) {
 	if problems := validation.IsDNS1123Subdomain(name); len(problems) > 0 {
 		return nil, exit.Errorf(exit.Usage, "PULL_SECRET takes a name such as registry, not a password",
 			"PULL_SECRET is not a valid name of a Secret")
@@ -48,7 +48,7 @@ func planPullSecret(ctx context.Context, c cluster, name string, r *registry) (*
 		namespaces = append(namespaces, c.userNamespace)
 	}
 
-	login, plan := r.login.config, &pullSecret{host: r.host()}
+	login, plan := r.login.config, &pullSecretPlan{host: r.host()}
 	for _, namespace := range namespaces {
 		secret := &corev1.Secret{}
 		err := c.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret)
@@ -101,7 +101,7 @@ func planPullSecret(ctx context.Context, c cluster, name string, r *registry) (*
 }
 
 // store writes the Secrets, and creates the operator's namespace for them if install has not yet.
-func (p *pullSecret) store(ctx context.Context, c client.Client, report *ui.Progress) error {
+func (p *pullSecretPlan) store(ctx context.Context, c client.Client, report *ui.Progress) error {
 	owner := client.FieldOwner(manifests.FieldManager)
 	for _, secret := range p.write {
 		var err error

@@ -77,11 +77,11 @@ func (r *registry) host() string {
 	return host
 }
 
-// check finds the user's login. It then begins an upload and cancels it, which shows that the registry
+// checkPushAccess finds the user's login. It then begins an upload and cancels it, which shows that the registry
 // answers and takes the login.
-func (r *registry) check(ctx context.Context, logins LoginFiles) error {
+func (r *registry) checkPushAccess(ctx context.Context, logins LoginFiles) error {
 	var err error
-	if r.login, err = logins.find(ctx, r.parsed); err != nil {
+	if r.login, err = logins.findLogin(ctx, r.parsed); err != nil {
 		return exit.Errorf(exit.Unexpected,
 			"repair the file or its credential helper, then run: docker login "+r.host(),
 			"cannot read your login for %s: %w", r.host(), err)
@@ -90,22 +90,22 @@ func (r *registry) check(ctx context.Context, logins LoginFiles) error {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 
-	return r.explain(remote.CheckPushPermission(r.parsed.Tag("check"), r.login, within{ctx}))
+	return r.explainError(remote.CheckPushPermission(r.parsed.Tag("check"), r.login, contextTransport{ctx}))
 }
 
-// within gives a deadline to the requests of a function that takes no context.
-type within struct{ ctx context.Context }
+// contextTransport gives a deadline to the requests of a function that takes no context.
+type contextTransport struct{ ctx context.Context }
 
-func (w within) RoundTrip(r *http.Request) (*http.Response, error) {
+func (w contextTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return remote.DefaultTransport.RoundTrip(r.WithContext(w.ctx))
 }
 
-// deliver pushes the image under a tag of its own. Pods of earlier builds still name theirs, and registries delete
-// images that have lost their tag, or refuse to move a tag.
-func (r *registry) deliver(ctx context.Context, b builder) (string, error) {
+// deliverOperatorImage pushes the image under a tag of its own. Pods of earlier builds still name theirs, and
+// registries delete images that have lost their tag, or refuse to move a tag.
+func (r *registry) deliverOperatorImage(ctx context.Context, b builder) (string, error) {
 	binaries := map[string]string{}
 	for _, a := range r.architectures {
-		binary, err := b.compile(ctx, a)
+		binary, err := b.compileWithProgress(ctx, a)
 		if err != nil {
 			return "", err
 		}
@@ -120,7 +120,7 @@ func (r *registry) deliver(ctx context.Context, b builder) (string, error) {
 		return "", err
 	}
 
-	return r.push(ctx, b, b.Version, index)
+	return r.pushManifest(ctx, b, b.Version, index)
 }
 
 // manifest is an image, or an index of images.
@@ -129,8 +129,8 @@ type manifest interface {
 	Digest() (v1.Hash, error)
 }
 
-// push uploads under a tag that begins with label.
-func (r *registry) push(ctx context.Context, b builder, label string, m manifest) (string, error) {
+// pushManifest uploads under a tag that begins with label.
+func (r *registry) pushManifest(ctx context.Context, b builder, label string, m manifest) (string, error) {
 	digest, err := m.Digest()
 	if err != nil {
 		return "", err
@@ -160,7 +160,7 @@ func (r *registry) push(ctx context.Context, b builder, label string, m manifest
 	<-shown
 
 	if err != nil {
-		return "", r.explain(err)
+		return "", r.explainError(err)
 	}
 
 	b.report.Done("pushed %s", image)
@@ -168,8 +168,8 @@ func (r *registry) push(ctx context.Context, b builder, label string, m manifest
 	return image, nil
 }
 
-// explain turns an error of the library into one sentence with a remedy.
-func (r *registry) explain(err error) error {
+// explainError turns an error of the library into one sentence with a remedy.
+func (r *registry) explainError(err error) error {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err
 	}

@@ -26,7 +26,7 @@ const (
 
 // New returns the image for one architecture, as Go names it. It holds the binary and a user that is not root.
 func New(binary, architecture string) (v1.Image, error) {
-	files, err := filesystem(binary)
+	files, err := buildLayer(binary)
 	if err != nil {
 		return nil, fmt.Errorf("build the image for %s: %w", architecture, err)
 	}
@@ -78,8 +78,8 @@ func Index(binaries map[string]string) (v1.ImageIndex, error) {
 	return index, nil
 }
 
-// filesystem returns the image's only layer as a tar archive without dates.
-func filesystem(binary string) ([]byte, error) {
+// buildLayer returns the image's only layer as a tar archive without dates.
+func buildLayer(binary string) ([]byte, error) {
 	code, err := os.ReadFile(binary)
 	if err != nil {
 		return nil, err

@@ -49,7 +49,7 @@ func Markdown() (string, error) {
 	}
 
 	for _, crd := range crds {
-		if err := kind(&b, crd, kinds[crd.Spec.Names.Kind]); err != nil {
+		if err := writeKind(&b, crd, kinds[crd.Spec.Names.Kind]); err != nil {
 			return "", err
 		}
 	}
@@ -66,7 +66,7 @@ such as ` + "`affinity`" + `, are described by ` + "`kubectl explain pod.spec`" 
 
 `
 
-func kind(b *strings.Builder, crd apiextensionsv1.CustomResourceDefinition, typ reflect.Type) error {
+func writeKind(b *strings.Builder, crd apiextensionsv1.CustomResourceDefinition, typ reflect.Type) error {
 	names := crd.Spec.Names
 	for _, v := range crd.Spec.Versions {
 		if !v.Served {
@@ -78,7 +78,7 @@ func kind(b *strings.Builder, crd apiextensionsv1.CustomResourceDefinition, typ 
 		}
 
 		root := *v.Schema.OpenAPIV3Schema
-		fmt.Fprintf(b, "\n## %s\n\n%s\n\n", names.Kind, text(root.Description))
+		fmt.Fprintf(b, "\n## %s\n\n%s\n\n", names.Kind, markdownLine(root.Description))
 		fmt.Fprintf(b, "`apiVersion: %s/%s` · `kubectl get %s`", crd.Spec.Group, v.Name, names.Plural)
 
 		for _, short := range names.ShortNames {
@@ -93,18 +93,18 @@ func kind(b *strings.Builder, crd apiextensionsv1.CustomResourceDefinition, typ 
 				continue
 			}
 
-			t := table{written: part == "spec"}
-			t.object("", schema, member(typ, part))
+			t := table{isSpec: part == "spec"}
+			t.addObject("", schema, fieldType(typ, part))
 			fmt.Fprintf(b, "\n### %s %s\n\n", names.Kind, part)
 
-			if !t.written {
+			if !t.isSpec {
 				fmt.Fprintf(b, "Written by the operator.\n\n| Field | Type | Description |\n| --- | --- | --- |\n%s",
 					t.rows.String())
 
 				continue
 			}
 
-			t.check(root)
+			t.addValidationRules(root)
 			fmt.Fprintf(b, "| Field | Type | Default | Description |\n| --- | --- | --- | --- |\n%s", t.rows.String())
 			fmt.Fprintf(b, "\nWhat the API server checks:\n\n%s", strings.Join(t.rules, ""))
 		}
@@ -115,13 +115,13 @@ func kind(b *strings.Builder, crd apiextensionsv1.CustomResourceDefinition, typ 
 
 // table collects the rows of one object and the rules of its fields.
 type table struct {
-	written bool // by users: defaults and rules matter
-	rows    strings.Builder
-	rules   []string
+	isSpec bool // by users: defaults and rules matter
+	rows   strings.Builder
+	rules  []string
 }
 
-func (t *table) object(path string, schema apiextensionsv1.JSONSchemaProps, typ reflect.Type) {
-	t.check(schema)
+func (t *table) addObject(path string, schema apiextensionsv1.JSONSchemaProps, typ reflect.Type) {
+	t.addValidationRules(schema)
 
 	for _, name := range slices.Sorted(maps.Keys(schema.Properties)) {
 		at := name
@@ -129,45 +129,45 @@ func (t *table) object(path string, schema apiextensionsv1.JSONSchemaProps, typ 
 			at = path + "." + name
 		}
 
-		t.field(at, schema.Properties[name], slices.Contains(schema.Required, name), member(typ, name))
+		t.addField(at, schema.Properties[name], slices.Contains(schema.Required, name), fieldType(typ, name))
 	}
 }
 
-func (t *table) field(path string, schema apiextensionsv1.JSONSchemaProps, required bool, typ reflect.Type) {
-	fmt.Fprintf(&t.rows, "| `%s` | %s |", path, cell(typeName(schema, typ)))
+func (t *table) addField(path string, schema apiextensionsv1.JSONSchemaProps, required bool, typ reflect.Type) {
+	fmt.Fprintf(&t.rows, "| `%s` | %s |", path, escapeCell(typeName(schema, typ)))
 
 	switch {
-	case !t.written:
+	case !t.isSpec:
 	case required:
 		t.rows.WriteString(" required |")
 	case schema.Default != nil && string(schema.Default.Raw) != "{}":
-		fmt.Fprintf(&t.rows, " `%s` |", cell(strings.Trim(string(schema.Default.Raw), `"`)))
+		fmt.Fprintf(&t.rows, " `%s` |", escapeCell(strings.Trim(string(schema.Default.Raw), `"`)))
 	default:
 		t.rows.WriteString("  |")
 	}
 
-	fmt.Fprintf(&t.rows, " %s |\n", cell(text(schema.Description)))
+	fmt.Fprintf(&t.rows, " %s |\n", escapeCell(markdownLine(schema.Description)))
 
 	inner := schema
 	element := typ
 	for inner.Type == "array" && inner.Items != nil && inner.Items.Schema != nil {
-		t.check(inner)
-		inner, element, path = *inner.Items.Schema, elem(element), path+"[]"
+		t.addValidationRules(inner)
+		inner, element, path = *inner.Items.Schema, sliceElementType(element), path+"[]"
 	}
 
-	if foreign(element) || len(inner.Properties) == 0 {
-		t.check(inner)
+	if isKubernetesStruct(element) || len(inner.Properties) == 0 {
+		t.addValidationRules(inner)
 		return
 	}
 
-	t.object(path, inner, element)
+	t.addObject(path, inner, element)
 }
 
-// check collects the messages with which the API server refuses a resource.
-func (t *table) check(schema apiextensionsv1.JSONSchemaProps) {
+// addValidationRules collects the messages with which the API server refuses a resource.
+func (t *table) addValidationRules(schema apiextensionsv1.JSONSchemaProps) {
 	for _, r := range schema.XValidations {
 		if r.Message != "" {
-			t.rules = append(t.rules, fmt.Sprintf("- %s\n", text(r.Message)))
+			t.rules = append(t.rules, fmt.Sprintf("- %s\n", markdownLine(r.Message)))
 		}
 	}
 }
@@ -175,7 +175,7 @@ func (t *table) check(schema apiextensionsv1.JSONSchemaProps) {
 func typeName(s apiextensionsv1.JSONSchemaProps, typ reflect.Type) string {
 	switch {
 	case s.Type == "array" && s.Items != nil && s.Items.Schema != nil:
-		if name := typeName(*s.Items.Schema, elem(typ)); name != "object" {
+		if name := typeName(*s.Items.Schema, sliceElementType(typ)); name != "object" {
 			return "list of " + name
 		}
 
@@ -187,7 +187,7 @@ func typeName(s apiextensionsv1.JSONSchemaProps, typ reflect.Type) string {
 		}
 
 		return strings.Join(values, ", ")
-	case foreign(typ):
+	case isKubernetesStruct(typ):
 		return "Kubernetes `" + strings.TrimPrefix(typ.String(), "*") + "`"
 	case s.Type == "object" && s.AdditionalProperties != nil:
 		return "map of strings"
@@ -206,8 +206,8 @@ func typeName(s apiextensionsv1.JSONSchemaProps, typ reflect.Type) string {
 	return s.Type
 }
 
-// foreign types are structs of Kubernetes, which has documentation of its own for them.
-func foreign(typ reflect.Type) bool {
+// isKubernetesStruct types are structs of Kubernetes, which has documentation of its own for them.
+func isKubernetesStruct(typ reflect.Type) bool {
 	for typ != nil && typ.Kind() == reflect.Pointer {
 		typ = typ.Elem()
 	}
@@ -216,8 +216,8 @@ func foreign(typ reflect.Type) bool {
 		typ.Name() != "Time" && typ.Name() != "Quantity"
 }
 
-// member is the type of the field with this name in JSON, nil where there is none.
-func member(typ reflect.Type, name string) reflect.Type {
+// fieldType is the type of the field with this name in JSON, nil where there is none.
+func fieldType(typ reflect.Type, name string) reflect.Type {
 	for typ != nil && typ.Kind() == reflect.Pointer {
 		typ = typ.Elem()
 	}
@@ -234,7 +234,7 @@ func member(typ reflect.Type, name string) reflect.Type {
 		}
 
 		if f.Anonymous && tag == "" {
-			if found := member(f.Type, name); found != nil {
+			if found := fieldType(f.Type, name); found != nil {
 				return found
 			}
 		}
@@ -243,7 +243,7 @@ func member(typ reflect.Type, name string) reflect.Type {
 	return nil
 }
 
-func elem(typ reflect.Type) reflect.Type {
+func sliceElementType(typ reflect.Type) reflect.Type {
 	for typ != nil && typ.Kind() == reflect.Pointer {
 		typ = typ.Elem()
 	}
@@ -255,8 +255,8 @@ func elem(typ reflect.Type) reflect.Type {
 	return typ.Elem()
 }
 
-func text(s string) string {
+func markdownLine(s string) string {
 	return strings.ReplaceAll(strings.Join(strings.Fields(s), " "), "<", "&lt;")
 }
 
-func cell(s string) string { return strings.ReplaceAll(s, "|", `\|`) }
+func escapeCell(s string) string { return strings.ReplaceAll(s, "|", `\|`) }

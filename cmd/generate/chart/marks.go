@@ -27,8 +27,8 @@ const (
 	markReplicas   = 918273645
 )
 
-// marked are the options with a mark for every value.
-func marked() manifests.Options {
+// markedOptions are the options with a mark for every value.
+func markedOptions() manifests.Options {
 	return manifests.Options{
 		Namespace:        markNamespace,
 		Image:            markImage,

@@ -11,7 +11,7 @@ import (
 func TestMarked_MarksEveryOption(t *testing.T) {
 	t.Parallel()
 
-	o := reflect.ValueOf(marked())
+	o := reflect.ValueOf(markedOptions())
 	for i := range o.NumField() {
 		// Patches change what they like: no value can stand for them.
 		if name := o.Type().Field(i).Name; name != "Patches" && o.Field(i).IsZero() {

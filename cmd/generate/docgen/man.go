@@ -20,25 +20,25 @@ func Man(root *cobra.Command, source, date string) map[string]string {
 			all = nil // they stand in the page of the program
 		}
 
-		out[file(p.Path)+".1"] = man(p, all, source, date)
+		out[manPageName(p.Path)+".1"] = renderManPage(p, all, source, date)
 	}
 
 	return out
 }
 
-func man(p Page, shared []Flag, source, date string) string {
+func renderManPage(p Page, shared []Flag, source, date string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, ".\\\" Generated from the command tree; do not edit.\n")
 	fmt.Fprintf(
 		&b,
 		".TH %s 1 %s %s %s\n",
-		quote(strings.ToUpper(file(p.Path))),
-		quote(date),
-		quote(source),
-		quote("SQL Server in Kubernetes"),
+		quoteRoff(strings.ToUpper(manPageName(p.Path))),
+		quoteRoff(date),
+		quoteRoff(source),
+		quoteRoff("SQL Server in Kubernetes"),
 	)
-	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", roff(file(p.Path)), roff(p.Short))
-	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", roff(p.Use))
+	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", escapeRoff(manPageName(p.Path)), escapeRoff(p.Short))
+	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", escapeRoff(p.Use))
 
 	text := p.Long
 	if text == "" {
@@ -52,11 +52,11 @@ func man(p Page, shared []Flag, source, date string) string {
 			b.WriteString(".PP\n")
 		}
 
-		b.WriteString(lines(para))
+		b.WriteString(roffLines(para))
 	}
 
 	if len(p.Aliases) > 0 {
-		fmt.Fprintf(&b, ".PP\nAlso: %s.\n", roff(strings.Join(p.Aliases, ", ")))
+		fmt.Fprintf(&b, ".PP\nAlso: %s.\n", escapeRoff(strings.Join(p.Aliases, ", ")))
 	}
 
 	for _, g := range p.Flags {
@@ -66,14 +66,14 @@ func man(p Page, shared []Flag, source, date string) string {
 	manFlags(&b, "FLAGS OF EVERY VERB", shared)
 
 	if p.Example != "" {
-		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s.fi\n", lines(p.Example))
+		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s.fi\n", roffLines(p.Example))
 	}
 
 	if p.Need != nil {
 		b.WriteString(".SH PERMISSIONS\n")
 
 		if len(p.Need.Rules) == 0 {
-			fmt.Fprintf(&b, "%s.\n", roff(p.Need.None))
+			fmt.Fprintf(&b, "%s.\n", escapeRoff(p.Need.None))
 		}
 
 		for _, r := range p.Need.Rules {
@@ -85,9 +85,9 @@ func man(p Page, shared []Flag, source, date string) string {
 			fmt.Fprintf(
 				&b,
 				".TP\n.B %s\n%s, %s%s\n",
-				roff(strings.Join(r.Verbs, ",")+" "+r.Name()),
-				roff(string(r.Scope)),
-				roff(r.Why),
+				escapeRoff(strings.Join(r.Verbs, ",")+" "+r.Name()),
+				escapeRoff(string(r.Scope)),
+				escapeRoff(r.Why),
 				note,
 			)
 		}
@@ -108,7 +108,7 @@ func man(p Page, shared []Flag, source, date string) string {
 				comma = ""
 			}
 
-			fmt.Fprintf(&b, ".BR %s (1)%s\n", roff(file(s)), comma)
+			fmt.Fprintf(&b, ".BR %s (1)%s\n", escapeRoff(manPageName(s)), comma)
 		}
 	}
 
@@ -137,16 +137,16 @@ func manFlags(b *strings.Builder, title string, flags []Flag) {
 			def = " (default " + f.Default + ")"
 		}
 
-		fmt.Fprintf(b, ".TP\n.B %s\n%s", roff(name), lines(f.Usage+def))
+		fmt.Fprintf(b, ".TP\n.B %s\n%s", escapeRoff(name), roffLines(f.Usage+def))
 	}
 }
 
-// lines writes text that keeps its line ends; a line that begins like a request of
+// roffLines writes text that keeps its line ends; a line that begins like a request of
 // the formatter is protected.
-func lines(s string) string {
+func roffLines(s string) string {
 	var b strings.Builder
 	for _, l := range strings.Split(s, "\n") {
-		l = roff(l)
+		l = escapeRoff(l)
 		if strings.HasPrefix(l, ".") || strings.HasPrefix(l, "'") {
 			l = `\&` + l
 		}
@@ -157,9 +157,9 @@ func lines(s string) string {
 	return b.String()
 }
 
-// roff escapes what the formatter would read as its own.
-func roff(s string) string {
+// escapeRoff escapes what the formatter would read as its own.
+func escapeRoff(s string) string {
 	return strings.NewReplacer(`\`, `\e`, "-", `\-`).Replace(s)
 }
 
-func quote(s string) string { return `"` + strings.ReplaceAll(roff(s), `"`, `\(dq`) + `"` }
+func quoteRoff(s string) string { return `"` + strings.ReplaceAll(escapeRoff(s), `"`, `\(dq`) + `"` }

@@ -16,15 +16,15 @@ const Notice = "<!-- Generated from the command tree by `make generate`; do not 
 // Markdown gives the files of docs/reference/cli by name.
 func Markdown(root *cobra.Command) map[string]string {
 	pages := Pages(root)
-	out := map[string]string{"README.md": toc.Add(index(pages, groups(root), SharedFlags(root)))}
+	out := map[string]string{"README.md": toc.Add(renderIndex(pages, groupTitles(root), SharedFlags(root)))}
 	for _, p := range pages[1:] {
-		out[short(p.Path)+".md"] = markdown(p)
+		out[referencePageName(p.Path)+".md"] = renderMarkdownPage(p)
 	}
 
 	return out
 }
 
-func index(pages []Page, groups []string, shared []Flag) string {
+func renderIndex(pages []Page, groups []string, shared []Flag) string {
 	var b strings.Builder
 	root := pages[0]
 	fmt.Fprintf(&b, "%s# %s\n\n%s.\n\n%s\n", Notice, root.Path, root.Short, root.Long)
@@ -47,7 +47,13 @@ func index(pages []Page, groups []string, shared []Flag) string {
 				fmt.Fprintf(&b, "\n## %s\n\n| Verb | What it does |\n| --- | --- |\n", title)
 			}
 
-			fmt.Fprintf(&b, "| [%s](%s.md) | %s |\n", short(p.Path), short(p.Path), cell(p.Short))
+			fmt.Fprintf(
+				&b,
+				"| [%s](%s.md) | %s |\n",
+				referencePageName(p.Path),
+				referencePageName(p.Path),
+				escapeCell(p.Short),
+			)
 		}
 	}
 
@@ -71,8 +77,8 @@ Exit codes are in [exit-codes.md](../exit-codes.md), permissions of all verbs in
 	return b.String()
 }
 
-// groups in the order in which the root declares them; verbs without a group come last.
-func groups(root *cobra.Command) []string {
+// groupTitles in the order in which the root declares them; verbs without a group come last.
+func groupTitles(root *cobra.Command) []string {
 	var out []string
 	for _, g := range root.Groups() {
 		out = append(out, strings.TrimSuffix(g.Title, ":"))
@@ -81,7 +87,7 @@ func groups(root *cobra.Command) []string {
 	return append(out, "")
 }
 
-func markdown(p Page) string {
+func renderMarkdownPage(p Page) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s# %s\n\n%s.\n\n```\n%s\n```\n", Notice, p.Path, strings.TrimSuffix(p.Short, "."), p.Use)
 
@@ -97,7 +103,7 @@ func markdown(p Page) string {
 		b.WriteString("\n## Verbs\n\n")
 
 		for _, c := range p.Children {
-			fmt.Fprintf(&b, "- [%s](%s.md)\n", c, short(c))
+			fmt.Fprintf(&b, "- [%s](%s.md)\n", c, referencePageName(c))
 		}
 	}
 
@@ -112,7 +118,7 @@ func markdown(p Page) string {
 
 	if p.Need != nil {
 		b.WriteString("\n## Permissions\n\n")
-		permissions(&b, *p.Need)
+		writePermissions(&b, *p.Need)
 	}
 
 	b.WriteString("\nFlags of every verb: [`kubectl mssql options`](README.md#flags-of-every-verb). Exit codes: " +
@@ -144,11 +150,11 @@ func flagTable(b *strings.Builder, flags []Flag) {
 			def = "`" + f.Default + "`"
 		}
 
-		fmt.Fprintf(b, "| %s | %s | %s |\n", cell(name), cell(def), cell(f.Usage))
+		fmt.Fprintf(b, "| %s | %s | %s |\n", escapeCell(name), escapeCell(def), escapeCell(f.Usage))
 	}
 }
 
-func permissions(b *strings.Builder, n rights.Need) {
+func writePermissions(b *strings.Builder, n rights.Need) {
 	if len(n.Rules) == 0 {
 		fmt.Fprintf(b, "%s.\n", n.None)
 		return
@@ -162,11 +168,11 @@ func permissions(b *strings.Builder, n rights.Need) {
 			why += " (optional)"
 		}
 
-		fmt.Fprintf(b, "| %s | `%s` | %s | %s |\n", strings.Join(r.Verbs, ", "), r.Name(), r.Scope, cell(why))
+		fmt.Fprintf(b, "| %s | `%s` | %s | %s |\n", strings.Join(r.Verbs, ", "), r.Name(), r.Scope, escapeCell(why))
 	}
 }
 
-// cell keeps a text inside one cell of a table.
-func cell(s string) string {
+// escapeCell keeps a text inside one cell of a table.
+func escapeCell(s string) string {
 	return strings.NewReplacer("|", "\\|", "\n", " ", "<", "&lt;").Replace(s)
 }

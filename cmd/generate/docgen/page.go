@@ -55,8 +55,8 @@ func Pages(root *cobra.Command) []Page {
 	var out []Page
 	var walk func(cmd *cobra.Command)
 	walk = func(cmd *cobra.Command) {
-		out = append(out, page(cmd, shared))
-		for _, c := range children(cmd) {
+		out = append(out, newPage(cmd, shared))
+		for _, c := range documentedChildren(cmd) {
 			walk(c)
 		}
 	}
@@ -65,9 +65,10 @@ func Pages(root *cobra.Command) []Page {
 	return out
 }
 
-// children are the commands that the help shows, in the order of their names. The help topic `options` has no page:
+// documentedChildren are the commands that the help shows, in the order of their names. The help topic
+// `options` has no page:
 // the page of the program lists its flags.
-func children(cmd *cobra.Command) []*cobra.Command {
+func documentedChildren(cmd *cobra.Command) []*cobra.Command {
 	var out []*cobra.Command
 	for _, c := range cmd.Commands() {
 		if c.Hidden || c.Deprecated != "" || c.Name() == "help" || c.IsAdditionalHelpTopicCommand() {
@@ -82,14 +83,14 @@ func children(cmd *cobra.Command) []*cobra.Command {
 	return out
 }
 
-func page(cmd *cobra.Command, shared map[string]bool) Page {
+func newPage(cmd *cobra.Command, shared map[string]bool) Page {
 	p := Page{
 		Path:    cmd.CommandPath(),
 		Use:     cmd.UseLine(),
 		Aliases: cmd.Aliases,
 		Short:   cmd.Short,
 		Long:    strings.TrimSpace(cmd.Long),
-		Example: dedent(cmd.Example),
+		Example: dedentExample(cmd.Example),
 		Group:   groupTitle(cmd),
 	}
 	if cmd.HasParent() {
@@ -99,13 +100,13 @@ func page(cmd *cobra.Command, shared map[string]bool) Page {
 	for _, g := range help.Groups(cmd, func(f *pflag.Flag) bool { return shared[f.Name] }) {
 		group := FlagGroup{Title: g.Title}
 		for _, f := range g.Flags {
-			group.Flags = append(group.Flags, flag(f))
+			group.Flags = append(group.Flags, newFlag(f))
 		}
 
 		p.Flags = append(p.Flags, group)
 	}
 
-	for _, c := range children(cmd) {
+	for _, c := range documentedChildren(cmd) {
 		p.Children = append(p.Children, c.CommandPath())
 	}
 
@@ -126,11 +127,11 @@ func SharedFlags(root *cobra.Command) []Flag {
 		cmd.PersistentFlags().VisitAll(func(f *pflag.Flag) {
 			if shared[f.Name] && !seen[f.Name] && !f.Hidden {
 				seen[f.Name] = true
-				out = append(out, flag(f))
+				out = append(out, newFlag(f))
 			}
 		})
 
-		for _, c := range children(cmd) {
+		for _, c := range documentedChildren(cmd) {
 			walk(c)
 		}
 	}
@@ -149,7 +150,7 @@ func sharedFlags() map[string]bool {
 	return shared
 }
 
-func flag(f *pflag.Flag) Flag {
+func newFlag(f *pflag.Flag) Flag {
 	value, usage := pflag.UnquoteUsage(f)
 	def := f.DefValue
 	switch {
@@ -180,8 +181,8 @@ func groupTitle(cmd *cobra.Command) string {
 	return ""
 }
 
-// dedent takes the two spaces of cobra's examples away.
-func dedent(s string) string {
+// dedentExample takes the two spaces of cobra's examples away.
+func dedentExample(s string) string {
 	lines := strings.Split(strings.Trim(s, "\n"), "\n")
 	for i, l := range lines {
 		lines[i] = strings.TrimRight(strings.TrimPrefix(l, "  "), " ")
@@ -190,10 +191,10 @@ func dedent(s string) string {
 	return strings.Join(lines, "\n")
 }
 
-// file is the page's name without its ending: "kubectl-mssql-create-ag".
-func file(path string) string { return strings.ReplaceAll(path, " ", "-") }
+// manPageName is the page's name without its ending: "kubectl-mssql-create-ag".
+func manPageName(path string) string { return strings.ReplaceAll(path, " ", "-") }
 
-// short is the name that the reference's files have: "create-ag".
-func short(path string) string {
-	return file(strings.TrimPrefix(strings.TrimPrefix(path, "kubectl mssql"), " "))
+// referencePageName is the name that the reference's files have: "create-ag".
+func referencePageName(path string) string {
+	return manPageName(strings.TrimPrefix(strings.TrimPrefix(path, "kubectl mssql"), " "))
 }

@@ -60,7 +60,7 @@ Only ` + "`database import`" + ` needs ` + "`pods/exec`" +
 		}
 
 		fmt.Fprintf(&b, "\n### %s\n\nRole: %s\n\n", p.Path, role)
-		permissions(&b, *p.Need)
+		writePermissions(&b, *p.Need)
 	}
 
 	b.WriteString("\n## The operator\n")
@@ -74,7 +74,9 @@ Only ` + "`database import`" + ` needs ` + "`pods/exec`" +
 				names = append(names, "`"+rights.Rule{Group: r.Groups[0], Resource: res}.Name()+"`")
 			}
 
-			fmt.Fprintf(&b, "| %s | %s | %s |\n", strings.Join(r.Verbs, ", "), strings.Join(names, ", "), cell(r.Why))
+			fmt.Fprintf(
+				&b, "| %s | %s | %s |\n", strings.Join(r.Verbs, ", "), strings.Join(names, ", "), escapeCell(r.Why),
+			)
 		}
 	}
 

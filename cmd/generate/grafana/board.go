@@ -23,21 +23,21 @@ type row struct {
 
 type panel = cog.Builder[dashboard.Panel]
 
-func source() common.DataSourceRef {
+func dataSource() common.DataSourceRef {
 	return common.DataSourceRef{Type: new("prometheus"), Uid: new("${datasource}")}
 }
 
-// variable offers the values of a label.
-func variable(name, title, series, label string) *dashboard.QueryVariableBuilder {
+// labelVariable offers the values of a label.
+func labelVariable(name, title, series, label string) *dashboard.QueryVariableBuilder {
 	query := "label_values(" + series + ", " + label + ")"
 
-	return dashboard.NewQueryVariableBuilder(name).Label(title).Datasource(source()).
+	return dashboard.NewQueryVariableBuilder(name).Label(title).Datasource(dataSource()).
 		Query(dashboard.StringOrMap{String: &query}).Definition(query).
 		Refresh(dashboard.VariableRefreshOnTimeRangeChanged).Sort(dashboard.VariableSortAlphabeticalAsc)
 }
 
-// several lets a variable have any number of values, and all at first.
-func several(v *dashboard.QueryVariableBuilder) *dashboard.QueryVariableBuilder {
+// allowMultipleValues lets a variable have any number of values, and all at first.
+func allowMultipleValues(v *dashboard.QueryVariableBuilder) *dashboard.QueryVariableBuilder {
 	return v.Multi(true).IncludeAll(true).AllValue(".+").Current(dashboard.VariableOption{
 		Text:  dashboard.StringOrArrayOfString{String: new("All")},
 		Value: dashboard.StringOrArrayOfString{String: new("$__all")},

@@ -10,8 +10,8 @@ import (
 
 // Write writes the dashboards into a folder.
 func Write(dir string) error {
-	for _, b := range []board{groups(), server()} {
-		if err := write(filepath.Join(dir, b.name+".json"), b); err != nil {
+	for _, b := range []board{groupsBoard(), serverBoard()} {
+		if err := writeBoard(filepath.Join(dir, b.name+".json"), b); err != nil {
 			return fmt.Errorf("write the dashboard %s: %w", b.name, err)
 		}
 	}
@@ -19,7 +19,7 @@ func Write(dir string) error {
 	return nil
 }
 
-func write(path string, b board) error {
+func writeBoard(path string, b board) error {
 	d, err := b.build()
 	if err != nil {
 		return err

@@ -44,42 +44,47 @@ func howMany(groups string) string {
 	return "count(" + groups + ") or 0 * count(" + ofGroups("group_phase", "", "") + ")"
 }
 
-func groups() board {
+func groupsBoard() board {
 	return board{
 		name:        "groups",
 		title:       "Groups",
 		description: "Availability groups: primaries, failover, replication, certificates and volumes.",
 		variables: []*dashboard.QueryVariableBuilder{
-			several(variable("namespace", "Namespace", controller+"group_phase", "namespace")),
-			several(variable("group", "Group", controller+`group_phase{namespace=~"$namespace"}`, "group")),
+			allowMultipleValues(labelVariable("namespace", "Namespace", controller+"group_phase", "namespace")),
+			allowMultipleValues(labelVariable(
+				"group", "Group", controller+`group_phase{namespace=~"$namespace"}`, "group",
+			)),
 		},
 		rows: []row{
 			{title: "Overview", panels: append(groupFigures(), groupList())},
-			failover(),
-			replication(),
-			limits(),
+			failoverRow(),
+			replicationRow(),
+			limitsRow(),
 		},
 	}
 }
 
 func groupFigures() []panel {
-	bad := func(color string) *dashboard.ThresholdsConfigBuilder { return colors(from(0, "green"), from(1, color)) }
+	bad := func(color string) *dashboard.ThresholdsConfigBuilder {
+		return colorThresholds(colorFrom(0, "green"), colorFrom(1, color))
+	}
 
 	return []panel{
-		figure("Groups", "Availability groups that the operator reports. Unknown while no controller is the leader.",
+		valuePanel("Groups",
+			"Availability groups that the operator reports. Unknown while no controller is the leader.",
 			none, "count("+ofGroups("group_phase", "", "")+")"),
-		figure("Not available", "Groups that take no writes, without standbys.", none,
+		valuePanel("Not available", "Groups that take no writes, without standbys.", none,
 			howMany(ofGroups("group_condition", "", `, condition="Available", reason!~"Standby.*|SourceSilent"`)+
 				" == 0")).Thresholds(bad("red")),
-		figure("Not healthy", "Groups in another phase than Healthy or Standby.",
+		valuePanel("Not healthy", "Groups in another phase than Healthy or Standby.",
 			none, howMany(ofGroups("group_phase", "", `, phase!~"Healthy|Standby"`))).Thresholds(bad("orange")),
-		figure("Without a safe target", "Groups in which no replica can take over without data loss.",
+		valuePanel("Without a safe target", "Groups in which no replica can take over without data loss.",
 			none, howMany(ofGroups("group_safe_targets", "", "")+" == 0")).Thresholds(bad("orange")),
-		figure("Longest lag", "How far the slowest connected replica is behind its primary.",
+		valuePanel("Longest lag", "How far the slowest connected replica is behind its primary.",
 			units.Seconds, "max("+ofReplicas("mssql_database_lag_seconds", "")+")").
-			Thresholds(colors(from(0, "green"), from(60, "orange"), from(300, "red"))),
-		figure("Fullest volume", "The fullest volume of any replica.",
-			units.PercentUnit, "max("+perGroup(usedOfVolumes())+")").Thresholds(fullness()),
+			Thresholds(colorThresholds(colorFrom(0, "green"), colorFrom(60, "orange"), colorFrom(300, "red"))),
+		valuePanel("Fullest volume", "The fullest volume of any replica.",
+			units.PercentUnit, "max("+perGroup(usedOfVolumes())+")").Thresholds(volumeUsageThresholds()),
 	}
 }
 
@@ -87,7 +92,7 @@ func groupList() panel {
 	const toServer = "/d/" + product + "-server?${datasource:queryparam}&${__url_time_range}" +
 		"&var-namespace=${__data.fields.namespace}&var-group=${__data.fields.group}&var-pod=${__value.raw}"
 
-	return list("Groups",
+	return tablePanel("Groups",
 		"Each group now. The name of the primary opens its server. The operator checks a healthy group once a minute.",
 		column{expr: ofGroups("group_phase", ", phase", "")},
 		column{
@@ -100,14 +105,14 @@ func groupList() panel {
 		column{title: "lag", unit: units.Seconds, expr: perGroup(ofReplicas("mssql_database_lag_seconds", ""))},
 		column{title: "fullest volume", unit: units.PercentUnit, expr: perGroup(usedOfVolumes())},
 	).Span(24).SortBy(sortBy("safe targets", false)).
-		OverrideByName("phase", inWords(word{value: "Healthy", text: "Healthy", color: "green"},
-			word{value: "Degraded", text: "Degraded", color: "orange"}, word{
+		OverrideByName("phase", inWords(valueLabel{value: "Healthy", text: "Healthy", color: "green"},
+			valueLabel{value: "Degraded", text: "Degraded", color: "orange"}, valueLabel{
 				value: "Paused",
 				text:  "Paused",
 				color: "orange",
 			},
-			word{value: "FailingOver", text: "FailingOver", color: "red"},
-			word{value: "Blocked", text: "Blocked", color: "red"}, word{
+			valueLabel{value: "FailingOver", text: "FailingOver", color: "red"},
+			valueLabel{value: "Blocked", text: "Blocked", color: "red"}, valueLabel{
 				value: "Failed",
 				text:  "Failed",
 				color: "red",
@@ -118,33 +123,33 @@ func groupList() panel {
 		}})
 }
 
-func failover() row {
+func failoverRow() row {
 	const group = "{{namespace}}/{{group}}"
 
 	return row{
 		title: "Failover",
 		panels: []panel{
-			states("Roles", "The role that each server reports. A gap is a pod that did not respond.",
+			timelinePanel("Roles", "The role that each server reports. A gap is a pod that did not respond.",
 				line{
 					expr:   hasRole("primary") + " or 2 * " + hasRole("secondary") + " or 3 * " + hasRole("resolving"),
 					legend: "{{namespace}}/{{pod}}",
 				},
-				words(
-					word{value: "1", text: "primary", color: "green"},
-					word{value: "2", text: "secondary", color: "blue"},
-					word{value: "3", text: "resolving", color: "red"},
+				valueMappings(
+					valueLabel{value: "1", text: "primary", color: "green"},
+					valueLabel{value: "2", text: "secondary", color: "blue"},
+					valueLabel{value: "3", text: "resolving", color: "red"},
 				)),
-			counts("Safe targets",
+			countPanel("Safe targets",
 				"Replicas that can be promoted without data loss. At 0, writes stop if the primary fails.",
 				line{expr: ofGroups("group_safe_targets", "", ""), legend: group}).Span(6),
-			counts("Required secondaries",
+			countPanel("Required secondaries",
 				"Secondaries that each commit waits for, and those that are synchronized. "+
 					"Commits are blocked while fewer are synchronized than required.",
 				line{expr: ofPrimary("mssql_required_synchronized_secondaries"), legend: group + " required"}, line{
 					expr:   ofPrimary("mssql_synchronized_secondaries"),
 					legend: group + " synchronized",
 				}).Span(6),
-			list("Last failovers",
+			tablePanel("Last failovers",
 				"The newest role change of each kind and result. kubectl mssql history has the causes and the steps.",
 				column{
 					title: "ended",
@@ -155,7 +160,7 @@ func failover() row {
 	}
 }
 
-func replication() row {
+func replicationRow() row {
 	const replica = "{{namespace}}/{{target}}"
 	queue := func(metric string) line {
 		return line{
@@ -168,35 +173,35 @@ func replication() row {
 	return row{
 		title: "Replication",
 		panels: []panel{
-			graph("Lag",
+			graphPanel("Lag",
 				"How far the slowest database of each replica is behind the primary. "+
 					"A replica that is disconnected or suspended has no value.", units.Seconds,
 				line{
 					expr:   "max by (namespace, target) (" + ofReplicas("mssql_database_lag_seconds", "") + ")",
 					legend: replica,
 				}),
-			graph("Send queue",
+			graphPanel("Send queue",
 				"Transaction log that the replica has not received. A forced failover to it loses this.",
 				units.BytesIEC, queue("mssql_database_send_queue_bytes")),
-			graph("Redo queue",
+			graphPanel("Redo queue",
 				"Transaction log that the replica has received and not applied. A failover to it waits for this.",
 				units.BytesIEC, queue("mssql_database_redo_queue_bytes")),
 		},
 	}
 }
 
-func limits() row {
+func limitsRow() row {
 	return row{
 		title: "Certificates and volumes",
 		panels: []panel{
-			list("Certificates", "Time until the first certificate of each kind expires.", column{
+			tablePanel("Certificates", "Time until the first certificate of each kind expires.", column{
 				title: "expires in",
 				unit:  units.DurationSeconds,
 				expr: `min by (namespace, server, kind) (` + controller +
 					`certificate_expiry_timestamp_seconds{namespace=~"$namespace", server=~"$group"}) - time()`,
 			}).
 				SortBy(sortBy("expires in", false)),
-			graph("Volumes", "The part in use of the fullest volume of each kind.", units.PercentUnit,
+			graphPanel("Volumes", "The part in use of the fullest volume of each kind.", units.PercentUnit,
 				line{
 					expr: `max by (namespace, group, volume) (label_replace(` + usedOfVolumes() +
 						`, "group", "$1", "pod", "(.+)-[0-9]+"))`,

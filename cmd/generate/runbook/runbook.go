@@ -50,8 +50,8 @@ This page is generated from pkg/messages/reasons; ` + "`make golden`" + ` writes
 			}
 
 			fmt.Fprintf(&b, "\n### %s\n%s · **%s.** %s\n", e.Name, e.Code, e.Title, e.Summary)
-			bullets(&b, "Look", e.Look)
-			bullets(&b, "Do", e.Do)
+			writeList(&b, "Look", e.Look)
+			writeList(&b, "Do", e.Do)
 		}
 	}
 
@@ -60,32 +60,32 @@ This page is generated from pkg/messages/reasons; ` + "`make golden`" + ` writes
 
 	for _, e := range reasons.ServerErrors() {
 		fmt.Fprintf(&b, "\n### %s\n**%s.** %s\n", e.Code, e.Title, e.Summary)
-		bullets(&b, "Look", e.Look)
-		bullets(&b, "Do", e.Do)
+		writeList(&b, "Look", e.Look)
+		writeList(&b, "Do", e.Do)
 	}
 
 	return toc.Add(b.String())
 }
 
-func bullets(b *strings.Builder, title string, lines []string) {
+func writeList(b *strings.Builder, title string, lines []string) {
 	if len(lines) == 0 {
 		return
 	}
 
 	if len(lines) == 1 {
-		fmt.Fprintf(b, "\n**%s:** %s\n", title, code(lines[0]))
+		fmt.Fprintf(b, "\n**%s:** %s\n", title, formatCommandAsCode(lines[0]))
 		return
 	}
 
 	fmt.Fprintf(b, "\n**%s:**\n\n", title)
 
 	for _, l := range lines {
-		fmt.Fprintf(b, "- %s\n", code(l))
+		fmt.Fprintf(b, "- %s\n", formatCommandAsCode(l))
 	}
 }
 
-// code sets the command of a line apart, where the line does not do it itself.
-func code(line string) string {
+// formatCommandAsCode sets the command of a line apart, where the line does not do it itself.
+func formatCommandAsCode(line string) string {
 	if strings.Contains(line, "`") {
 		return line
 	}

@@ -24,14 +24,14 @@ func TestCommandsCanBePasted(t *testing.T) {
 		"Run `kubectl mssql upgrade` once.":               "Run `kubectl mssql upgrade` once.",
 		"Create the Secret: it holds the password.":       "Create the Secret: it holds the password.",
 	} {
-		if got := code(line); got != want {
+		if got := formatCommandAsCode(line); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 
 	for _, e := range reasons.All() {
 		for _, l := range slices.Concat(e.Look, e.Do) {
-			if marked := code(l); (strings.Contains(l, "kubectl ") && !strings.Contains(marked, "`")) ||
+			if marked := formatCommandAsCode(l); (strings.Contains(l, "kubectl ") && !strings.Contains(marked, "`")) ||
 				strings.HasSuffix(marked, ".`") {
 				t.Errorf("%s %s: no command can be pasted from: %s", e.Code, e.Name, l)
 			}
