@@ -22,7 +22,7 @@ func main() {
 }
 
 func run() int {
-	o := deploy.Options{Version: version.Get().Version, Streams: iostreams.System()}
+	options := deploy.Options{Version: version.Get().Version, Streams: iostreams.System()}
 	var dir, ldflags, architectures string
 	cmd := &cobra.Command{
 		Use:           "deploy [flags] [-- FLAGS OF INSTALL]",
@@ -32,22 +32,25 @@ func run() int {
 		SilenceUsage:  true,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			home, _ := os.UserHomeDir() // without a home, the logins are those that the environment names
-			o.Args, o.Logins, o.Compile = args, deploy.Logins(os.Getenv, home), deploy.GoBuild(dir, ldflags)
-			o.Architectures = strings.Fields(strings.ReplaceAll(architectures, ",", " "))
+			options.Args = args
+			options.Logins = deploy.Logins(os.Getenv, home)
+			options.Compile = deploy.GoBuild(dir, ldflags)
+			options.Architectures = strings.Fields(strings.ReplaceAll(architectures, ",", " "))
 
-			return deploy.Run(cmd.Context(), o)
+			return deploy.Run(cmd.Context(), options)
 		},
 	}
-	fl := cmd.Flags()
-	fl.StringVar(&o.Registry, "registry", "", "Registry, with path, to push to; kind, k3d and minikube need none")
-	fl.StringVar(&o.PullSecret, "pull-secret", "",
+	flags := cmd.Flags()
+	flags.StringVar(&options.Registry, "registry", "",
+		"Registry, with path, to push to; kind, k3d and minikube need none")
+	flags.StringVar(&options.PullSecret, "pull-secret", "",
 		"Secret to pull the image with; created from your login if it does not exist")
-	fl.StringVar(&architectures, "architectures", "amd64,arm64", "Architectures to push")
-	fl.StringVar(&o.Plugin, "plugin", "bin/kubectl-mssql", "The plugin, built from the same checkout")
-	fl.StringVar(&dir, "dir", "bin/deploy", "Directory for the binaries")
-	fl.StringVar(&ldflags, "ldflags", "", "Linker flags of the binaries")
+	flags.StringVar(&architectures, "architectures", "amd64,arm64", "Architectures to push")
+	flags.StringVar(&options.Plugin, "plugin", "bin/kubectl-mssql", "The plugin, built from the same checkout")
+	flags.StringVar(&dir, "dir", "bin/deploy", "Directory for the binaries")
+	flags.StringVar(&ldflags, "ldflags", "", "Linker flags of the binaries")
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 
-	return int(cli.Execute(ctx, cmd, o.Streams, os.Args[1:]))
+	return int(cli.Execute(ctx, cmd, options.Streams, os.Args[1:]))
 }

@@ -33,14 +33,20 @@ func connectToCluster(args []string) (cluster, error) {
 	flags.ParseErrorsAllowlist.UnknownFlags = true
 	config.AddFlags(flags)
 
-	refused := [][2]string{
-		{"image", "make deploy builds the image; to install another one, run kubectl mssql install --image IMAGE"},
-		{"registry", "use REGISTRY=registry.example.com/team"},
-		{"dry-run", "make deploy would still push the image; run kubectl mssql upgrade --dry-run=server"},
+	refused := []struct{ name, hint string }{
+		{
+			name: "image",
+			hint: "make deploy builds the image; to install another one, run kubectl mssql install --image IMAGE",
+		},
+		{name: "registry", hint: "use REGISTRY=registry.example.com/team"},
+		{
+			name: "dry-run",
+			hint: "make deploy would still push the image; run kubectl mssql upgrade --dry-run=server",
+		},
 	}
-	for _, r := range refused {
-		flags.String(r[0], "", "")
-		flags.Lookup(r[0]).NoOptDefVal = "given"
+	for _, flag := range refused {
+		flags.String(flag.name, "", "")
+		flags.Lookup(flag.name).NoOptDefVal = "given"
 	}
 
 	if err := flags.Parse(args); err != nil {
@@ -48,37 +54,38 @@ func connectToCluster(args []string) (cluster, error) {
 			"cannot read ARGS: %w", err)
 	}
 
-	for _, r := range refused {
-		if flags.Changed(r[0]) {
-			return cluster{}, exit.Errorf(exit.Usage, r[1], "ARGS cannot contain --%s", r[0])
+	for _, flag := range refused {
+		if flags.Changed(flag.name) {
+			return cluster{}, exit.Errorf(exit.Usage, flag.hint, "ARGS cannot contain --%s", flag.name)
 		}
 	}
 
-	c := cluster{
+	target := cluster{
 		operatorNamespace:   cmp.Or(*config.Namespace, manifests.DefaultNamespace),
 		isNamespaceExplicit: *config.Namespace != "",
 	}
 	*config.Namespace = ""
 
-	f := factory.New(config, "kubectl mssql")
+	clients := factory.New(config, "kubectl mssql")
 	var err error
-	if c.client, err = f.Client(); err != nil {
-		return c, err
+	if target.client, err = clients.Client(); err != nil {
+		return target, err
 	}
 
-	if c.userNamespace, _, err = f.Namespace(); err != nil {
-		return c, err
+	if target.userNamespace, _, err = clients.Namespace(); err != nil {
+		return target, err
 	}
 
 	raw, err := config.ToRawKubeConfigLoader().RawConfig()
 	if err != nil {
-		return c, err
+		return target, err
 	}
 
-	c.context, c.name = cmp.Or(*config.Context, raw.CurrentContext), *config.ClusterName
-	if context := raw.Contexts[c.context]; context != nil {
-		c.name = cmp.Or(c.name, context.Cluster)
+	target.context = cmp.Or(*config.Context, raw.CurrentContext)
+	target.name = *config.ClusterName
+	if context := raw.Contexts[target.context]; context != nil {
+		target.name = cmp.Or(target.name, context.Cluster)
 	}
 
-	return c, nil
+	return target, nil
 }

@@ -78,20 +78,21 @@ func Run(ctx context.Context, o Options) error {
 	return err
 }
 
+// runSteps checks the cluster and the destination, delivers the image, and then runs the plugin.
 func (o *Options) runSteps(ctx context.Context, report *ui.Progress) error {
-	c, err := connectToCluster(o.Args)
+	target, err := connectToCluster(o.Args)
 	if err != nil {
 		return err
 	}
 
-	report.Step("looking at the cluster of context %s", c.context)
+	report.Step("looking at the cluster of context %s", target.context)
 
-	args, err := o.pluginArgs(ctx, c)
+	args, err := o.pluginArgs(ctx, target)
 	if err != nil {
 		return err
 	}
 
-	to, secret, err := o.chooseDestination(ctx, c, report)
+	imageDestination, secret, err := o.chooseDestination(ctx, target, report)
 	if err != nil {
 		return err
 	}
@@ -102,31 +103,33 @@ func (o *Options) runSteps(ctx context.Context, report *ui.Progress) error {
 		return err
 	}
 
-	image, err := to.deliverOperatorImage(ctx, builder{Options: o, report: report})
+	image, err := imageDestination.deliverOperatorImage(ctx, builder{Options: o, report: report})
 	if err != nil {
 		return err
 	}
 
-	own := []string{"--image", image}
+	imageFlags := []string{"--image", image}
 	if secret != nil {
-		if err := secret.store(ctx, c.client, report); err != nil {
+		if err := secret.store(ctx, target.client, report); err != nil {
 			return err
 		}
 
-		own = append(own, "--image-pull-secret", o.PullSecret)
+		imageFlags = append(imageFlags, "--image-pull-secret", o.PullSecret)
 	}
 
 	if o.Registry == "" {
-		own = append(own, "--image-pull-policy", "IfNotPresent")
+		imageFlags = append(imageFlags, "--image-pull-policy", "IfNotPresent")
 	}
 
 	report.Stop()
 	// An interrupt reaches the plugin from the terminal, and the plugin says what is left.
-	return o.runPlugin(context.WithoutCancel(ctx), slices.Insert(args, 1, own...), o.Streams.Out, o.Streams.ErrOut)
+	return o.runPlugin(
+		context.WithoutCancel(ctx), slices.Insert(args, 1, imageFlags...), o.Streams.Out, o.Streams.ErrOut,
+	)
 }
 
-// pluginArgs is the plugin's verb with the user's flags. Where an operator runs it is upgrade, which keeps the options
-// of the last installation.
+// pluginArgs returns the plugin's verb, followed by the user's flags. The verb is install, or upgrade if the namespace
+// already has an operator, because upgrade keeps the options of the last installation.
 func (o *Options) pluginArgs(ctx context.Context, c cluster) ([]string, error) {
 	operators, err := installation.Find(ctx, c.client)
 	if err != nil {
@@ -149,23 +152,32 @@ func (o *Options) pluginArgs(ctx context.Context, c cluster) ([]string, error) {
 
 	onlyOfInstall := func(arg string) bool { return strings.HasPrefix(arg, "--preflight") }
 
-	return append([]string{"upgrade"}, slices.DeleteFunc(slices.Clone(o.Args), onlyOfInstall)...),
+	upgradeFlags := slices.DeleteFunc(slices.Clone(o.Args), onlyOfInstall)
+
+	return append([]string{"upgrade"}, upgradeFlags...),
 		installation.RefuseStepBack(&operators[i], o.Version, cmdline.Program{Name: "kubectl mssql"})
 }
 
-// dryRunPlugin has the plugin try its verb as a dry run, which finds wrong flags, missing rights and
-// operators that are in the way.
+// dryRunPlugin runs the plugin's verb as a dry run, which finds wrong flags, missing permissions and conflicting
+// operators. It shows the plugin's messages only if the dry run fails.
 func (o *Options) dryRunPlugin(ctx context.Context, args []string, report *ui.Progress) error {
 	const wouldChange = 1 // the exit code of upgrade --dry-run
-	var said bytes.Buffer
+	var stderr bytes.Buffer
 
-	err := o.runPlugin(ctx, append(slices.Clone(args), "--dry-run=server", "--record="), io.Discard, &said)
-	if err == nil || (args[0] == "upgrade" && exit.IsSilent(err) && exit.Of(err) == wouldChange) {
+	dryRunArgs := append(slices.Clone(args), "--dry-run=server", "--record=")
+
+	err := o.runPlugin(ctx, dryRunArgs, io.Discard, &stderr)
+	if err == nil {
+		return nil
+	}
+
+	onlyReportsChanges := args[0] == "upgrade" && exit.IsSilent(err) && exit.Of(err) == wouldChange
+	if onlyReportsChanges {
 		return nil
 	}
 
 	report.Stop()
-	fmt.Fprint(o.Streams.ErrOut, said.String())
+	fmt.Fprint(o.Streams.ErrOut, stderr.String())
 
 	return err
 }
@@ -187,24 +199,24 @@ func (o *Options) chooseDestination(
 		return local, nil, err
 	}
 
-	r, err := newRegistry(o.Registry, o.Architectures)
+	imageRegistry, err := newRegistry(o.Registry, o.Architectures)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	report.Step("checking that you can push to %s", r.repository)
+	report.Step("checking that you can push to %s", imageRegistry.repository)
 
-	if err := r.checkPushAccess(ctx, o.Logins); err != nil {
+	if err := imageRegistry.checkPushAccess(ctx, o.Logins); err != nil {
 		return nil, nil, err
 	}
 
 	if o.PullSecret == "" {
-		return r, nil, nil
+		return imageRegistry, nil, nil
 	}
 
-	secret, err := planPullSecret(ctx, c, o.PullSecret, r)
+	secret, err := planPullSecret(ctx, c, o.PullSecret, imageRegistry)
 
-	return r, secret, err
+	return imageRegistry, secret, err
 }
 
 // runPlugin passes the plugin's output and exit code on.

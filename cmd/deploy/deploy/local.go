@@ -37,18 +37,18 @@ func findLocal(ctx context.Context, c cluster) (*local, error) {
 	}
 
 	for _, node := range nodes.Items {
-		l := loaderOf(&node, c.name)
-		if l == nil {
+		loader := loaderOf(&node, c.name)
+		if loader == nil {
 			continue
 		}
 
-		if _, err := exec.LookPath(l.tool); err != nil {
-			return nil, exit.Errorf(exit.Usage, "install "+l.tool+", or add REGISTRY=registry.example.com/team",
+		if _, err := exec.LookPath(loader.tool); err != nil {
+			return nil, exit.Errorf(exit.Usage, "install "+loader.tool+", or add REGISTRY=registry.example.com/team",
 				"context %s is a cluster of %[2]s, but the program %[2]s, which loads images into it, is not in PATH",
-				c.context, l.tool)
+				c.context, loader.tool)
 		}
 
-		return l, nil
+		return loader, nil
 	}
 
 	return nil, exit.Errorf(exit.Usage, "make deploy REGISTRY=registry.example.com/team",
@@ -56,10 +56,10 @@ func findLocal(ctx context.Context, c cluster) (*local, error) {
 		c.context)
 }
 
-// loaderOf tells the tool from the node where it can, because people rename contexts. cluster is the name
-// in the kubeconfig.
+// loaderOf returns the tool that loads images into the node, or nil. It prefers the node's metadata to cluster, the
+// name in the kubeconfig, because people rename contexts.
 func loaderOf(node *corev1.Node, cluster string) *local {
-	l := &local{architecture: node.Status.NodeInfo.Architecture}
+	loader := &local{architecture: node.Status.NodeInfo.Architecture}
 	// The provider ID of kind is kind://ENGINE/CLUSTER/NODE.
 	id, isKind := strings.CutPrefix(node.Spec.ProviderID, "kind://")
 	parts := strings.Split(id, "/")
@@ -68,21 +68,21 @@ func loaderOf(node *corev1.Node, cluster string) *local {
 	k3d, isK3d := strings.CutPrefix(cluster, "k3d-")
 	switch {
 	case isKind && len(parts) == 3:
-		l.tool = "kind"
-		l.args = []string{"load", "image-archive", "--name", parts[1]}
+		loader.tool = "kind"
+		loader.args = []string{"load", "image-archive", "--name", parts[1]}
 		// kind would ask Docker wherever that is installed too
-		l.env = []string{"KIND_EXPERIMENTAL_PROVIDER=" + parts[0]}
+		loader.env = []string{"KIND_EXPERIMENTAL_PROVIDER=" + parts[0]}
 	case profile != "":
-		l.tool = "minikube"
-		l.args = []string{"image", "load", "--profile", profile}
+		loader.tool = "minikube"
+		loader.args = []string{"image", "load", "--profile", profile}
 	case isK3d && strings.HasPrefix(node.Name, cluster+"-"):
-		l.tool = "k3d"
-		l.args = []string{"image", "import", "--cluster", k3d}
+		loader.tool = "k3d"
+		loader.args = []string{"image", "import", "--cluster", k3d}
 	default:
 		return nil
 	}
 
-	return l
+	return loader
 }
 
 // deliverOperatorImage loads the image under a tag that holds its digest: a node finds a loaded image by

@@ -67,7 +67,7 @@ func (files LoginFiles) findLogin(ctx context.Context, repository name.Repositor
 	}
 	found := make(chan result, 1)
 	go func() { // Docker's library gives a helper no deadline
-		var first error
+		var firstErr error
 		for _, file := range files {
 			l, err := loginIn(file, repository)
 			if l.file != "" {
@@ -75,10 +75,10 @@ func (files LoginFiles) findLogin(ctx context.Context, repository name.Repositor
 				return
 			}
 
-			first = cmp.Or(first, err)
+			firstErr = cmp.Or(firstErr, err)
 		}
 
-		found <- result{err: first}
+		found <- result{err: firstErr}
 	}()
 	ctx, cancel := context.WithTimeout(ctx, helperTimeout)
 	defer cancel()

@@ -22,7 +22,7 @@ import (
 // annotationDeployed marks the pull Secrets that make deploy created. It changes no others.
 const annotationDeployed = v1alpha1.Group + "/created-by-deploy"
 
-// pullSecretPlan is the work that gives the nodes a login: the Secrets to create, and those to update.
+// pullSecretPlan lists the pull Secrets that must be created or updated to give the nodes a login for a registry.
 type pullSecretPlan struct {
 	host  string
 	write []*corev1.Secret
@@ -33,25 +33,33 @@ type dockerConfig struct {
 	Auths map[string]authn.AuthConfig `json:"auths"`
 }
 
-// planPullSecret looks for the Secret in the operator's namespace and in the user's, if that exists, whose pods pull
-// the operator's image too.
-// Where a person has made the operator's Secret, the user's own login, which may push, is not copied anywhere.
-func planPullSecret(ctx context.Context, c cluster, name string, r *registry) (*pullSecretPlan, error) {
+// planPullSecret decides which pull Secrets to write. One is needed in the operator's namespace, and one in the user's
+// namespace, if that exists, because the pods there pull the operator's image too.
+//
+// It stops at a Secret that make deploy did not create. So if a person has provided the operator's Secret, the user's
+// own login, which may push, is not copied anywhere.
+func planPullSecret(
+	ctx context.Context,
+	target cluster,
+	name string,
+	imageRegistry *registry,
+) (*pullSecretPlan, error) {
 	if problems := validation.IsDNS1123Subdomain(name); len(problems) > 0 {
 		return nil, exit.Errorf(exit.Usage, "PULL_SECRET takes a name such as registry, not a password",
 			"PULL_SECRET is not a valid name of a Secret")
 	}
 
-	namespaces := []string{c.operatorNamespace}
-	if c.userNamespace != c.operatorNamespace &&
-		c.client.Get(ctx, client.ObjectKey{Name: c.userNamespace}, &corev1.Namespace{}) == nil {
-		namespaces = append(namespaces, c.userNamespace)
+	namespaces := []string{target.operatorNamespace}
+	if target.userNamespace != target.operatorNamespace &&
+		target.client.Get(ctx, client.ObjectKey{Name: target.userNamespace}, &corev1.Namespace{}) == nil {
+		namespaces = append(namespaces, target.userNamespace)
 	}
 
-	login, plan := r.login.config, &pullSecretPlan{host: r.host()}
+	login := imageRegistry.login.config
+	plan := &pullSecretPlan{host: imageRegistry.host()}
 	for _, namespace := range namespaces {
 		secret := &corev1.Secret{}
-		err := c.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret)
+		err := target.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret)
 		switch {
 		case apierrors.IsNotFound(err):
 			secret = &corev1.Secret{
@@ -72,9 +80,9 @@ func planPullSecret(ctx context.Context, c cluster, name string, r *registry) (*
 			return nil, exit.Errorf(exit.Usage,
 				fmt.Sprintf("leave PULL_SECRET out if the nodes need no login, or create the Secret yourself: "+
 					"kubectl -n %s create secret docker-registry %s --docker-server=%s --docker-username=USER "+
-					"--docker-password=PASSWORD", namespace, name, r.host()),
+					"--docker-password=PASSWORD", namespace, name, imageRegistry.host()),
 				"cannot create the Secret %s: you have no user name and password for %s, "+
-					"and nodes can use nothing else", name, r.host())
+					"and nodes can use nothing else", name, imageRegistry.host())
 		}
 
 		// The logins of earlier registries stay, because running pods still name images there.
@@ -84,7 +92,7 @@ func planPullSecret(ctx context.Context, c cluster, name string, r *registry) (*
 			config.Auths = map[string]authn.AuthConfig{}
 		}
 
-		config.Auths[r.host()] = authn.AuthConfig{Username: login.Username, Password: login.Password}
+		config.Auths[imageRegistry.host()] = authn.AuthConfig{Username: login.Username, Password: login.Password}
 
 		after, err := json.Marshal(config)
 		if err != nil {
@@ -100,20 +108,10 @@ func planPullSecret(ctx context.Context, c cluster, name string, r *registry) (*
 	return plan, nil
 }
 
-// store writes the Secrets, and creates the operator's namespace for them if install has not yet.
+// store writes the planned Secrets.
 func (p *pullSecretPlan) store(ctx context.Context, c client.Client, report *ui.Progress) error {
-	owner := client.FieldOwner(manifests.FieldManager)
 	for _, secret := range p.write {
-		var err error
-		if secret.ResourceVersion != "" {
-			err = c.Update(ctx, secret, owner)
-		} else if err = client.IgnoreAlreadyExists(
-			c.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: secret.Namespace}}, owner),
-		); err == nil {
-			err = c.Create(ctx, secret, owner)
-		}
-
-		if err != nil {
+		if err := createOrUpdateSecret(ctx, c, secret); err != nil {
 			return fmt.Errorf("store the Secret %s in namespace %s: %w", secret.Name, secret.Namespace, err)
 		}
 
@@ -121,4 +119,20 @@ func (p *pullSecretPlan) store(ctx context.Context, c client.Client, report *ui.
 	}
 
 	return nil
+}
+
+// createOrUpdateSecret writes a Secret. For a new one it first creates the namespace, because install may not have run
+// yet.
+func createOrUpdateSecret(ctx context.Context, c client.Client, secret *corev1.Secret) error {
+	owner := client.FieldOwner(manifests.FieldManager)
+	if secret.ResourceVersion != "" {
+		return c.Update(ctx, secret, owner)
+	}
+
+	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: secret.Namespace}}
+	if err := client.IgnoreAlreadyExists(c.Create(ctx, namespace, owner)); err != nil {
+		return err
+	}
+
+	return c.Create(ctx, secret, owner)
 }

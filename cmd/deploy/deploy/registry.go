@@ -62,10 +62,10 @@ func newRegistry(text string, architectures []string) (*registry, error) {
 	}
 
 	r := &registry{repository: text + "/kubectl-mssql", architectures: architectures}
+
 	var err error
-	if r.parsed, err = name.NewRepository(r.repository); err != nil ||
-		strings.Contains(text, "//") ||
-		strings.Contains(text, "..") {
+	r.parsed, err = name.NewRepository(r.repository)
+	if err != nil || strings.Contains(text, "//") || strings.Contains(text, "..") {
 		return nil, exit.Errorf(exit.Usage, form, "REGISTRY %q is not the name of a registry with a path", text)
 	}
 
@@ -100,8 +100,8 @@ func (w contextTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return remote.DefaultTransport.RoundTrip(r.WithContext(w.ctx))
 }
 
-// deliverOperatorImage pushes the image under a tag of its own. Pods of earlier builds still name theirs, and
-// registries delete images that have lost their tag, or refuse to move a tag.
+// deliverOperatorImage builds the image and pushes it under a new tag. A tag is never reused: pods of earlier builds
+// still name their images, and registries delete images that have lost their tag, or refuse to move a tag.
 func (r *registry) deliverOperatorImage(ctx context.Context, b builder) (string, error) {
 	binaries := map[string]string{}
 	for _, a := range r.architectures {
@@ -129,9 +129,10 @@ type manifest interface {
 	Digest() (v1.Hash, error)
 }
 
-// pushManifest uploads under a tag that begins with label.
-func (r *registry) pushManifest(ctx context.Context, b builder, label string, m manifest) (string, error) {
-	digest, err := m.Digest()
+// pushManifest uploads an image or an index, unless the registry already has it, and returns the reference that pods
+// use. The tag begins with label.
+func (r *registry) pushManifest(ctx context.Context, b builder, label string, content manifest) (string, error) {
+	digest, err := content.Digest()
 	if err != nil {
 		return "", err
 	}
@@ -142,22 +143,22 @@ func (r *registry) pushManifest(ctx context.Context, b builder, label string, m 
 	defer cancel()
 
 	options := []remote.Option{remote.WithContext(ctx), remote.WithAuthFromKeychain(r.login)}
-	if there, err := remote.Head(tag, options...); err == nil && there.Digest == digest {
+	if existing, err := remote.Head(tag, options...); err == nil && existing.Digest == digest {
 		b.report.Done("unchanged: the registry already has %s", image)
 		return image, nil
 	}
 
 	updates := make(chan v1.Update, 16)
-	shown := make(chan struct{})
+	progressDone := make(chan struct{})
 	go func() {
-		defer close(shown)
+		defer close(progressDone)
 
 		for u := range updates { // the library closes the channel
-			b.report.Step("pushing the image: %d MB sent", u.Complete/1e7*10)
+			b.report.Step("pushing the image: %d MB sent", u.Complete/1e7*10) // in steps of 10 MB
 		}
 	}()
-	err = remote.Push(tag, m, append(options, remote.WithProgress(updates))...)
-	<-shown
+	err = remote.Push(tag, content, append(options, remote.WithProgress(updates))...)
+	<-progressDone
 
 	if err != nil {
 		return "", r.explainError(err)
@@ -175,46 +176,46 @@ func (r *registry) explainError(err error) error {
 	}
 
 	logIn := fmt.Sprintf("docker login %[1]s, or podman login %[1]s", r.host())
-	var answer *transport.Error
-	if !errors.As(err, &answer) {
-		var request *url.Error
-		if errors.As(err, &request) {
-			err = request.Err
+	var registryErr *transport.Error
+	if !errors.As(err, &registryErr) {
+		var urlErr *url.Error
+		if errors.As(err, &urlErr) {
+			err = urlErr.Err
 		}
 
-		why := oneLine(err.Error())
+		cause := oneLine(err.Error())
 		if errors.Is(err, context.DeadlineExceeded) {
-			why = "it does not answer in time"
+			cause = "it does not answer in time"
 		}
 
 		hint := "check REGISTRY, and that this machine can reach it"
-		if strings.Contains(why, "x509: ") {
+		if strings.Contains(cause, "x509: ") {
 			hint = "add the registry's certificate authority to those of this machine; on Linux, " +
 				"SSL_CERT_FILE can name its file"
 		}
 
-		return exit.Errorf(exit.Unexpected, hint, "cannot reach the registry %s: %s", r.host(), why)
+		return exit.Errorf(exit.Unexpected, hint, "cannot reach the registry %s: %s", r.host(), cause)
 	}
 
-	said := fmt.Sprintf("%d %s", answer.StatusCode, http.StatusText(answer.StatusCode))
-	if len(answer.Errors) > 0 {
-		said += ", " + oneLine(cmp.Or(answer.Errors[0].Message, string(answer.Errors[0].Code)))
+	response := fmt.Sprintf("%d %s", registryErr.StatusCode, http.StatusText(registryErr.StatusCode))
+	if len(registryErr.Errors) > 0 {
+		response += ", " + oneLine(cmp.Or(registryErr.Errors[0].Message, string(registryErr.Errors[0].Code)))
 	}
 
-	denied := answer.StatusCode == http.StatusUnauthorized || answer.StatusCode == http.StatusForbidden
+	denied := registryErr.StatusCode == http.StatusUnauthorized || registryErr.StatusCode == http.StatusForbidden
 	switch {
 	case denied && r.login.file == "":
 		return exit.Errorf(exit.Forbidden, "log in first: "+logIn,
-			"cannot push to %s without a login: the registry answers %s", r.repository, said)
+			"cannot push to %s without a login: the registry answers %s", r.repository, response)
 	case denied:
 		return exit.Errorf(exit.Forbidden,
 			"check the path in REGISTRY, and replace or remove that login; to replace it: "+logIn,
-			"cannot push to %s with the login in %s: the registry answers %s", r.repository, r.login.file, said)
+			"cannot push to %s with the login in %s: the registry answers %s", r.repository, r.login.file, response)
 	}
 
 	return exit.Errorf(exit.Unexpected,
 		"check REGISTRY; some registries want the project or the repository kubectl-mssql to be created first",
-		"cannot push to %s: the registry answers %s", r.repository, said)
+		"cannot push to %s: the registry answers %s", r.repository, response)
 }
 
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }

@@ -66,20 +66,21 @@ such as ` + "`affinity`" + `, are described by ` + "`kubectl explain pod.spec`" 
 
 `
 
+// writeKind writes the section of one kind, with a table for its spec and one for its status.
 func writeKind(b *strings.Builder, crd apiextensionsv1.CustomResourceDefinition, typ reflect.Type) error {
 	names := crd.Spec.Names
-	for _, v := range crd.Spec.Versions {
-		if !v.Served {
+	for _, version := range crd.Spec.Versions {
+		if !version.Served {
 			continue
 		}
 
-		if typ == nil || v.Schema == nil || v.Schema.OpenAPIV3Schema == nil {
-			return fmt.Errorf("%s %s has no Go type or no schema", names.Kind, v.Name)
+		if typ == nil || version.Schema == nil || version.Schema.OpenAPIV3Schema == nil {
+			return fmt.Errorf("%s %s has no Go type or no schema", names.Kind, version.Name)
 		}
 
-		root := *v.Schema.OpenAPIV3Schema
+		root := *version.Schema.OpenAPIV3Schema
 		fmt.Fprintf(b, "\n## %s\n\n%s\n\n", names.Kind, markdownLine(root.Description))
-		fmt.Fprintf(b, "`apiVersion: %s/%s` · `kubectl get %s`", crd.Spec.Group, v.Name, names.Plural)
+		fmt.Fprintf(b, "`apiVersion: %s/%s` · `kubectl get %s`", crd.Spec.Group, version.Name, names.Plural)
 
 		for _, short := range names.ShortNames {
 			fmt.Fprintf(b, " or `%s`", short)
@@ -93,20 +94,21 @@ func writeKind(b *strings.Builder, crd apiextensionsv1.CustomResourceDefinition,
 				continue
 			}
 
-			t := table{isSpec: part == "spec"}
-			t.addObject("", schema, fieldType(typ, part))
+			fields := table{isSpec: part == "spec"}
+			fields.addObject("", schema, fieldType(typ, part))
 			fmt.Fprintf(b, "\n### %s %s\n\n", names.Kind, part)
 
-			if !t.isSpec {
+			if !fields.isSpec {
 				fmt.Fprintf(b, "Written by the operator.\n\n| Field | Type | Description |\n| --- | --- | --- |\n%s",
-					t.rows.String())
+					fields.rows.String())
 
 				continue
 			}
 
-			t.addValidationRules(root)
-			fmt.Fprintf(b, "| Field | Type | Default | Description |\n| --- | --- | --- | --- |\n%s", t.rows.String())
-			fmt.Fprintf(b, "\nWhat the API server checks:\n\n%s", strings.Join(t.rules, ""))
+			fields.addValidationRules(root)
+			fmt.Fprintf(b, "| Field | Type | Default | Description |\n| --- | --- | --- | --- |\n%s",
+				fields.rows.String())
+			fmt.Fprintf(b, "\nWhat the API server checks:\n\n%s", strings.Join(fields.rules, ""))
 		}
 	}
 
@@ -115,24 +117,27 @@ func writeKind(b *strings.Builder, crd apiextensionsv1.CustomResourceDefinition,
 
 // table collects the rows of one object and the rules of its fields.
 type table struct {
-	isSpec bool // by users: defaults and rules matter
+	isSpec bool // users write a spec, so its table also has defaults and rules
 	rows   strings.Builder
 	rules  []string
 }
 
+// addObject adds the rows of all fields of an object, sorted by name.
 func (t *table) addObject(path string, schema apiextensionsv1.JSONSchemaProps, typ reflect.Type) {
 	t.addValidationRules(schema)
 
 	for _, name := range slices.Sorted(maps.Keys(schema.Properties)) {
-		at := name
+		fieldPath := name
 		if path != "" {
-			at = path + "." + name
+			fieldPath = path + "." + name
 		}
 
-		t.addField(at, schema.Properties[name], slices.Contains(schema.Required, name), fieldType(typ, name))
+		t.addField(fieldPath, schema.Properties[name], slices.Contains(schema.Required, name), fieldType(typ, name))
 	}
 }
 
+// addField adds the row of a field, followed by the rows of the fields inside it. It does not descend into types of
+// Kubernetes.
 func (t *table) addField(path string, schema apiextensionsv1.JSONSchemaProps, required bool, typ reflect.Type) {
 	fmt.Fprintf(&t.rows, "| `%s` | %s |", path, escapeCell(typeName(schema, typ)))
 
@@ -152,7 +157,9 @@ func (t *table) addField(path string, schema apiextensionsv1.JSONSchemaProps, re
 	element := typ
 	for inner.Type == "array" && inner.Items != nil && inner.Items.Schema != nil {
 		t.addValidationRules(inner)
-		inner, element, path = *inner.Items.Schema, sliceElementType(element), path+"[]"
+		inner = *inner.Items.Schema
+		element = sliceElementType(element)
+		path += "[]"
 	}
 
 	if isKubernetesStruct(element) || len(inner.Properties) == 0 {
@@ -172,51 +179,55 @@ func (t *table) addValidationRules(schema apiextensionsv1.JSONSchemaProps) {
 	}
 }
 
-func typeName(s apiextensionsv1.JSONSchemaProps, typ reflect.Type) string {
+func typeName(schema apiextensionsv1.JSONSchemaProps, typ reflect.Type) string {
 	switch {
-	case s.Type == "array" && s.Items != nil && s.Items.Schema != nil:
-		if name := typeName(*s.Items.Schema, sliceElementType(typ)); name != "object" {
+	case schema.Type == "array" && schema.Items != nil && schema.Items.Schema != nil:
+		if name := typeName(*schema.Items.Schema, sliceElementType(typ)); name != "object" {
 			return "list of " + name
 		}
 
 		return "list"
-	case len(s.Enum) > 0:
+	case len(schema.Enum) > 0:
 		var values []string
-		for _, v := range s.Enum {
+		for _, v := range schema.Enum {
 			values = append(values, "`"+strings.Trim(string(v.Raw), `"`)+"`")
 		}
 
 		return strings.Join(values, ", ")
 	case isKubernetesStruct(typ):
 		return "Kubernetes `" + strings.TrimPrefix(typ.String(), "*") + "`"
-	case s.Type == "object" && s.AdditionalProperties != nil:
+	case schema.Type == "object" && schema.AdditionalProperties != nil:
 		return "map of strings"
-	case s.XIntOrString:
+	case schema.XIntOrString:
 		return "quantity"
-	case s.Minimum != nil && s.Maximum != nil:
-		return fmt.Sprintf("%s, %g to %g", s.Type, *s.Minimum, *s.Maximum)
-	case s.Minimum != nil:
-		return fmt.Sprintf("%s, at least %g", s.Type, *s.Minimum)
-	case s.MaxLength != nil:
-		return fmt.Sprintf("%s, at most %d characters", s.Type, *s.MaxLength)
-	case s.Format == "date-time":
+	case schema.Minimum != nil && schema.Maximum != nil:
+		return fmt.Sprintf("%s, %g to %g", schema.Type, *schema.Minimum, *schema.Maximum)
+	case schema.Minimum != nil:
+		return fmt.Sprintf("%s, at least %g", schema.Type, *schema.Minimum)
+	case schema.MaxLength != nil:
+		return fmt.Sprintf("%s, at most %d characters", schema.Type, *schema.MaxLength)
+	case schema.Format == "date-time":
 		return "time"
 	}
 
-	return s.Type
+	return schema.Type
 }
 
-// isKubernetesStruct types are structs of Kubernetes, which has documentation of its own for them.
+// isKubernetesStruct reports whether typ is a struct of Kubernetes, which Kubernetes documents itself. Time and
+// Quantity do not count, because they are single values in JSON.
 func isKubernetesStruct(typ reflect.Type) bool {
 	for typ != nil && typ.Kind() == reflect.Pointer {
 		typ = typ.Elem()
 	}
 
-	return typ != nil && typ.Kind() == reflect.Struct && strings.HasPrefix(typ.PkgPath(), "k8s.io/") &&
-		typ.Name() != "Time" && typ.Name() != "Quantity"
+	if typ == nil || typ.Kind() != reflect.Struct {
+		return false
+	}
+
+	return strings.HasPrefix(typ.PkgPath(), "k8s.io/") && typ.Name() != "Time" && typ.Name() != "Quantity"
 }
 
-// fieldType is the type of the field with this name in JSON, nil where there is none.
+// fieldType returns the Go type of the struct's field with this JSON name, or nil. It also searches embedded structs.
 func fieldType(typ reflect.Type, name string) reflect.Type {
 	for typ != nil && typ.Kind() == reflect.Pointer {
 		typ = typ.Elem()
@@ -255,6 +266,7 @@ func sliceElementType(typ reflect.Type) reflect.Type {
 	return typ.Elem()
 }
 
+// markdownLine joins a text into one line, and escapes what Markdown would take for HTML.
 func markdownLine(s string) string {
 	return strings.ReplaceAll(strings.Join(strings.Fields(s), " "), "<", "&lt;")
 }

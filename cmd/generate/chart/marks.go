@@ -27,7 +27,8 @@ const (
 	markReplicas   = 918273645
 )
 
-// markedOptions are the options with a mark for every value.
+// markedOptions returns installation options in which every value is a mark: a unique placeholder that is later
+// replaced with a Helm expression.
 func markedOptions() manifests.Options {
 	return manifests.Options{
 		Namespace:        markNamespace,
@@ -116,7 +117,7 @@ var blocks = []block{
 	},
 }
 
-// asValue is a key whose value the chart's value of the same name has the form of.
+// asValue returns the block for a key whose value is copied unchanged from the chart's value of the same name.
 func asValue(key string, value any) block {
 	return block{
 		key:   key,

@@ -26,23 +26,23 @@ func Man(root *cobra.Command, source, date string) map[string]string {
 	return out
 }
 
-func renderManPage(p Page, shared []Flag, source, date string) string {
+func renderManPage(page Page, shared []Flag, source, date string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, ".\\\" Generated from the command tree; do not edit.\n")
 	fmt.Fprintf(
 		&b,
 		".TH %s 1 %s %s %s\n",
-		quoteRoff(strings.ToUpper(manPageName(p.Path))),
+		quoteRoff(strings.ToUpper(manPageName(page.Path))),
 		quoteRoff(date),
 		quoteRoff(source),
 		quoteRoff("SQL Server in Kubernetes"),
 	)
-	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", escapeRoff(manPageName(p.Path)), escapeRoff(p.Short))
-	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", escapeRoff(p.Use))
+	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", escapeRoff(manPageName(page.Path)), escapeRoff(page.Short))
+	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", escapeRoff(page.Use))
 
-	text := p.Long
+	text := page.Long
 	if text == "" {
-		text = p.Short + "."
+		text = page.Short + "."
 	}
 
 	b.WriteString(".SH DESCRIPTION\n")
@@ -55,56 +55,56 @@ func renderManPage(p Page, shared []Flag, source, date string) string {
 		b.WriteString(roffLines(para))
 	}
 
-	if len(p.Aliases) > 0 {
-		fmt.Fprintf(&b, ".PP\nAlso: %s.\n", escapeRoff(strings.Join(p.Aliases, ", ")))
+	if len(page.Aliases) > 0 {
+		fmt.Fprintf(&b, ".PP\nAlso: %s.\n", escapeRoff(strings.Join(page.Aliases, ", ")))
 	}
 
-	for _, g := range p.Flags {
+	for _, g := range page.Flags {
 		manFlags(&b, strings.ToUpper(g.Title), g.Flags)
 	}
 
 	manFlags(&b, "FLAGS OF EVERY VERB", shared)
 
-	if p.Example != "" {
-		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s.fi\n", roffLines(p.Example))
+	if page.Example != "" {
+		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s.fi\n", roffLines(page.Example))
 	}
 
-	if p.Need != nil {
+	if page.Need != nil {
 		b.WriteString(".SH PERMISSIONS\n")
 
-		if len(p.Need.Rules) == 0 {
-			fmt.Fprintf(&b, "%s.\n", escapeRoff(p.Need.None))
+		if len(page.Need.Rules) == 0 {
+			fmt.Fprintf(&b, "%s.\n", escapeRoff(page.Need.None))
 		}
 
-		for _, r := range p.Need.Rules {
+		for _, rule := range page.Need.Rules {
 			note := ""
-			if r.Optional {
+			if rule.Optional {
 				note = " (optional)"
 			}
 
 			fmt.Fprintf(
 				&b,
 				".TP\n.B %s\n%s, %s%s\n",
-				escapeRoff(strings.Join(r.Verbs, ",")+" "+r.Name()),
-				escapeRoff(string(r.Scope)),
-				escapeRoff(r.Why),
+				escapeRoff(strings.Join(rule.Verbs, ",")+" "+rule.Name()),
+				escapeRoff(string(rule.Scope)),
+				escapeRoff(rule.Why),
 				note,
 			)
 		}
 	}
 
-	var see []string
-	if p.Parent != "" {
-		see = append(see, p.Parent)
+	var seeAlso []string
+	if page.Parent != "" {
+		seeAlso = append(seeAlso, page.Parent)
 	}
 
-	see = append(see, p.Children...)
-	if len(see) > 0 {
+	seeAlso = append(seeAlso, page.Children...)
+	if len(seeAlso) > 0 {
 		b.WriteString(".SH SEE ALSO\n")
 
-		for i, s := range see {
+		for i, s := range seeAlso {
 			comma := ","
-			if i == len(see)-1 {
+			if i == len(seeAlso)-1 {
 				comma = ""
 			}
 
@@ -141,8 +141,7 @@ func manFlags(b *strings.Builder, title string, flags []Flag) {
 	}
 }
 
-// roffLines writes text that keeps its line ends; a line that begins like a request of
-// the formatter is protected.
+// roffLines escapes a text of several lines for roff. It also protects lines that begin like a roff request.
 func roffLines(s string) string {
 	var b strings.Builder
 	for _, l := range strings.Split(s, "\n") {
@@ -157,7 +156,7 @@ func roffLines(s string) string {
 	return b.String()
 }
 
-// escapeRoff escapes what the formatter would read as its own.
+// escapeRoff escapes backslashes and hyphens, which roff would otherwise interpret.
 func escapeRoff(s string) string {
 	return strings.NewReplacer(`\`, `\e`, "-", `\-`).Replace(s)
 }

@@ -71,7 +71,9 @@ func Pages(root *cobra.Command) []Page {
 func documentedChildren(cmd *cobra.Command) []*cobra.Command {
 	var out []*cobra.Command
 	for _, c := range cmd.Commands() {
-		if c.Hidden || c.Deprecated != "" || c.Name() == "help" || c.IsAdditionalHelpTopicCommand() {
+		isHidden := c.Hidden || c.Deprecated != ""
+		isHelp := c.Name() == "help" || c.IsAdditionalHelpTopicCommand()
+		if isHidden || isHelp {
 			continue
 		}
 
@@ -84,7 +86,7 @@ func documentedChildren(cmd *cobra.Command) []*cobra.Command {
 }
 
 func newPage(cmd *cobra.Command, shared map[string]bool) Page {
-	p := Page{
+	page := Page{
 		Path:    cmd.CommandPath(),
 		Use:     cmd.UseLine(),
 		Aliases: cmd.Aliases,
@@ -94,7 +96,7 @@ func newPage(cmd *cobra.Command, shared map[string]bool) Page {
 		Group:   groupTitle(cmd),
 	}
 	if cmd.HasParent() {
-		p.Parent = cmd.Parent().CommandPath()
+		page.Parent = cmd.Parent().CommandPath()
 	}
 
 	for _, g := range help.Groups(cmd, func(f *pflag.Flag) bool { return shared[f.Name] }) {
@@ -103,18 +105,18 @@ func newPage(cmd *cobra.Command, shared map[string]bool) Page {
 			group.Flags = append(group.Flags, newFlag(f))
 		}
 
-		p.Flags = append(p.Flags, group)
+		page.Flags = append(page.Flags, group)
 	}
 
 	for _, c := range documentedChildren(cmd) {
-		p.Children = append(p.Children, c.CommandPath())
+		page.Children = append(page.Children, c.CommandPath())
 	}
 
-	if need, ok := rights.Of(cmd); ok && len(p.Children) == 0 {
-		p.Need = &need
+	if need, ok := rights.Of(cmd); ok && len(page.Children) == 0 {
+		page.Need = &need
 	}
 
-	return p
+	return page
 }
 
 // SharedFlags are the flags that every verb has: how to reach the cluster, and how to print.
@@ -150,21 +152,21 @@ func sharedFlags() map[string]bool {
 	return shared
 }
 
-func newFlag(f *pflag.Flag) Flag {
-	value, usage := pflag.UnquoteUsage(f)
-	def := f.DefValue
+func newFlag(flag *pflag.Flag) Flag {
+	value, usage := pflag.UnquoteUsage(flag)
+	defaultValue := flag.DefValue
 	switch {
-	case f.Name == "cache-dir":
-		def = "$HOME/.kube/cache" // the library's default contains the current user's home directory
-	case def == "[]" || (value == "" && def == "false"):
-		def = ""
+	case flag.Name == "cache-dir":
+		defaultValue = "$HOME/.kube/cache" // the library's default contains the current user's home directory
+	case defaultValue == "[]" || (value == "" && defaultValue == "false"):
+		defaultValue = ""
 	}
 
-	if f.NoOptDefVal != "" && f.Value.Type() != "bool" && f.Value.Type() != "count" {
+	if flag.NoOptDefVal != "" && flag.Value.Type() != "bool" && flag.Value.Type() != "count" {
 		value = fmt.Sprintf("[%s]", value)
 	}
 
-	return Flag{Name: f.Name, Shorthand: f.Shorthand, Value: value, Default: def, Usage: usage}
+	return Flag{Name: flag.Name, Shorthand: flag.Shorthand, Value: value, Default: defaultValue, Usage: usage}
 }
 
 func groupTitle(cmd *cobra.Command) string {

@@ -72,7 +72,8 @@ func (b board) build() (dashboard.Dashboard, error) {
 	}
 
 	for i, p := range built.Panels {
-		if id := uint32(i + 1); p.Panel != nil {
+		id := uint32(i + 1)
+		if p.Panel != nil {
 			p.Panel.Id = &id
 		} else {
 			p.RowPanel.Id = id

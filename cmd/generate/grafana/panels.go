@@ -24,7 +24,8 @@ func newQuery(i int, expr string) *prometheus.DataqueryBuilder {
 	return prometheus.NewDataqueryBuilder().RefId(refID(i)).Datasource(dataSource()).Expr(expr)
 }
 
-// overTime sets the step to the interval of SQL Server's statistics. Grafana makes $__rate_interval four times as long.
+// overTime returns range queries whose step is the interval of SQL Server's statistics. Grafana makes $__rate_interval
+// four times as long.
 func overTime(lines ...line) []cog.Builder[variants.Dataquery] {
 	var out []cog.Builder[variants.Dataquery]
 	for i, l := range lines {
@@ -44,7 +45,7 @@ func tooltipOptions(mode common.TooltipDisplayMode) *common.VizTooltipOptionsBui
 	return common.NewVizTooltipOptionsBuilder().Mode(mode).Sort(common.SortOrderDescending)
 }
 
-// graphPanel takes a third of a line.
+// graphPanel returns a time series panel that is a third of the dashboard wide.
 func graphPanel(title, description, unit string, lines ...line) *timeseries.PanelBuilder {
 	return timeseries.NewPanelBuilder().Title(title).
 		Description(description).
@@ -62,7 +63,7 @@ func countPanel(title, description string, lines ...line) *timeseries.PanelBuild
 		LineInterpolation(common.LineInterpolationStepAfter)
 }
 
-// timelinePanel takes a whole line, and has a bar for each series.
+// timelinePanel returns a state timeline of full width, with a bar for each series.
 func timelinePanel(title, description string, l line, names []dashboard.ValueMapping) *statetimeline.PanelBuilder {
 	return statetimeline.NewPanelBuilder().Title(title).
 		Description(description).
@@ -77,14 +78,15 @@ func timelinePanel(title, description string, l line, names []dashboard.ValueMap
 		Legend(legendOptions()).Tooltip(tooltipOptions(common.TooltipDisplayModeSingle))
 }
 
-// valuePanel takes a sixth of a line, and shows the present value. A value that is unknown has no color.
+// valuePanel returns a panel that shows the present value, and is a sixth of the dashboard wide. An unknown value has
+// no color.
 func valuePanel(title, description, unit, expr string) *stat.PanelBuilder {
 	return legendPanel(title, description, line{expr: expr, legend: title}).
 		Unit(unit).
 		TextMode(common.BigValueTextModeValue)
 }
 
-// legendPanel is a figure that shows its legend.
+// legendPanel is like [valuePanel], but shows the legend of the query instead of its value.
 func legendPanel(title, description string, l line) *stat.PanelBuilder {
 	return stat.NewPanelBuilder().Title(title).Description(description).Unit(none).Datasource(dataSource()).
 		WithTarget(newQuery(0, l.expr).LegendFormat(l.legend).Instant()).
@@ -93,7 +95,7 @@ func legendPanel(title, description string, l line) *stat.PanelBuilder {
 		ReduceOptions(common.NewReduceDataOptionsBuilder().Calcs([]string{"lastNotNull"}))
 }
 
-// colorFrom begins a color at a value.
+// colorFrom returns a threshold that gives this color to the value and all higher ones.
 func colorFrom(value float64, color string) dashboard.Threshold {
 	return dashboard.Threshold{Value: &value, Color: color}
 }
@@ -130,9 +132,10 @@ type organize struct {
 	Rename  map[string]string `json:"renameByName"`
 }
 
-// tablePanel takes half a line. It has a row for each set of the labels that its queries share.
+// tablePanel returns a table that is half of the dashboard wide. It has a row for each set of the labels that its
+// queries share.
 func tablePanel(title, description string, columns ...column) *table.PanelBuilder {
-	t := table.NewPanelBuilder().Title(title).
+	builder := table.NewPanelBuilder().Title(title).
 		Description(description).
 		Unit(none).
 		Datasource(dataSource()).
@@ -141,9 +144,9 @@ func tablePanel(title, description string, columns ...column) *table.PanelBuilde
 		Filterable(true).
 		Align(common.FieldTextAlignmentAuto).
 		Thresholds(colorThresholds())
-	o := organize{Exclude: map[string]bool{"Time": true}, Rename: map[string]string{}}
+	options := organize{Exclude: map[string]bool{"Time": true}, Rename: map[string]string{}}
 	for i, c := range columns {
-		t.WithTarget(newQuery(i, c.expr).Instant().Format(prometheus.PromQueryFormatTable))
+		builder.WithTarget(newQuery(i, c.expr).Instant().Format(prometheus.PromQueryFormatTable))
 
 		value := "Value"
 		if len(columns) > 1 {
@@ -151,19 +154,19 @@ func tablePanel(title, description string, columns ...column) *table.PanelBuilde
 		}
 
 		if c.title == "" {
-			o.Exclude[value] = true
+			options.Exclude[value] = true
 			continue
 		}
 
-		o.Rename[value] = c.title
-		t.OverrideByName(c.title, []dashboard.DynamicConfigValue{{Id: "unit", Value: c.unit}})
+		options.Rename[value] = c.title
+		builder.OverrideByName(c.title, []dashboard.DynamicConfigValue{{Id: "unit", Value: c.unit}})
 	}
 
 	if len(columns) > 1 {
-		t.WithTransformation(dashboard.DataTransformerConfig{Id: "merge", Options: struct{}{}})
+		builder.WithTransformation(dashboard.DataTransformerConfig{Id: "merge", Options: struct{}{}})
 	}
 
-	return t.WithTransformation(dashboard.DataTransformerConfig{Id: "organize", Options: o})
+	return builder.WithTransformation(dashboard.DataTransformerConfig{Id: "organize", Options: options})
 }
 
 func sortBy(title string, descending bool) []cog.Builder[common.TableSortByFieldState] {

@@ -37,36 +37,37 @@ This page is generated from pkg/messages/reasons; ` + "`make golden`" + ` writes
 		{area: reasons.AreaCalm, title: "Nothing to do"},
 	}
 	all := reasons.All()
-	for _, t := range titles {
+	for _, section := range titles {
 		first := true
-		for _, e := range all {
-			if e.Area() != t.area {
+		for _, entry := range all {
+			if entry.Area() != section.area {
 				continue
 			}
 
 			if first {
-				fmt.Fprintf(&b, "\n## %s\n", t.title)
+				fmt.Fprintf(&b, "\n## %s\n", section.title)
 				first = false
 			}
 
-			fmt.Fprintf(&b, "\n### %s\n%s · **%s.** %s\n", e.Name, e.Code, e.Title, e.Summary)
-			writeList(&b, "Look", e.Look)
-			writeList(&b, "Do", e.Do)
+			fmt.Fprintf(&b, "\n### %s\n%s · **%s.** %s\n", entry.Name, entry.Code, entry.Title, entry.Summary)
+			writeList(&b, "Look", entry.Look)
+			writeList(&b, "Do", entry.Do)
 		}
 	}
 
 	b.WriteString("\n## Errors of SQL Server\nWhat these errors mean in a group. " +
 		"`kubectl mssql explain Msg 976` prints the same text.\n")
 
-	for _, e := range reasons.ServerErrors() {
-		fmt.Fprintf(&b, "\n### %s\n**%s.** %s\n", e.Code, e.Title, e.Summary)
-		writeList(&b, "Look", e.Look)
-		writeList(&b, "Do", e.Do)
+	for _, entry := range reasons.ServerErrors() {
+		fmt.Fprintf(&b, "\n### %s\n**%s.** %s\n", entry.Code, entry.Title, entry.Summary)
+		writeList(&b, "Look", entry.Look)
+		writeList(&b, "Do", entry.Do)
 	}
 
 	return toc.Add(b.String())
 }
 
+// writeList writes lines under a bold title: a single one beside it, and several as a list.
 func writeList(b *strings.Builder, title string, lines []string) {
 	if len(lines) == 0 {
 		return
@@ -84,20 +85,21 @@ func writeList(b *strings.Builder, title string, lines []string) {
 	}
 }
 
-// formatCommandAsCode sets the command of a line apart, where the line does not do it itself.
+// formatCommandAsCode puts backticks around the command of a line, unless the line already has some. The command is the
+// whole line, or follows its last colon.
 func formatCommandAsCode(line string) string {
 	if strings.Contains(line, "`") {
 		return line
 	}
 
-	at := 0
+	commandStart := 0
 	if i := strings.LastIndex(line, ": "); i >= 0 {
-		at = i + len(": ")
+		commandStart = i + len(": ")
 	}
 
 	for _, program := range []string{"kubectl ", "oc ", "ALTER "} {
-		if strings.HasPrefix(line[at:], program) {
-			return line[:at] + "`" + line[at:] + "`"
+		if strings.HasPrefix(line[commandStart:], program) {
+			return line[:commandStart] + "`" + line[commandStart:] + "`"
 		}
 	}
 
