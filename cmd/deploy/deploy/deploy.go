@@ -46,8 +46,8 @@ type Options struct {
 
 // destination is where the nodes get the image from.
 type destination interface {
-	// deliver brings the image there, and returns the reference that pods use.
-	deliver(ctx context.Context, b builder) (string, error)
+	// deliverOperatorImage brings the image there, and returns the reference that pods use.
+	deliverOperatorImage(ctx context.Context, b builder) (string, error)
 }
 
 // builder compiles binaries and shows the progress of the work on them.
@@ -56,7 +56,7 @@ type builder struct {
 	report *ui.Progress
 }
 
-func (b builder) compile(ctx context.Context, architecture string) (string, error) {
+func (b builder) compileWithProgress(ctx context.Context, architecture string) (string, error) {
 	b.report.Step("compiling for linux/%s; the first time takes some minutes", architecture)
 	return b.Compile(ctx, architecture)
 }
@@ -69,7 +69,7 @@ func Run(ctx context.Context, o Options) error {
 	o.Registry = strings.TrimSpace(o.Registry)
 	o.PullSecret = strings.TrimSpace(o.PullSecret)
 
-	err := o.run(ctx, report)
+	err := o.runSteps(ctx, report)
 	if err != nil && ctx.Err() != nil && !exit.IsSilent(err) {
 		return exit.Errorf(exit.Interrupted, "run the same command again to continue",
 			"interrupted before the operator was changed")
@@ -78,56 +78,59 @@ func Run(ctx context.Context, o Options) error {
 	return err
 }
 
-func (o *Options) run(ctx context.Context, report *ui.Progress) error {
-	c, err := connect(o.Args)
+// runSteps checks the cluster and the destination, delivers the image, and then runs the plugin.
+func (o *Options) runSteps(ctx context.Context, report *ui.Progress) error {
+	target, err := connectToCluster(o.Args)
 	if err != nil {
 		return err
 	}
 
-	report.Step("looking at the cluster of context %s", c.context)
+	report.Step("looking at the cluster of context %s", target.context)
 
-	args, err := o.command(ctx, c)
+	args, err := o.pluginArgs(ctx, target)
 	if err != nil {
 		return err
 	}
 
-	to, secret, err := o.destination(ctx, c, report)
+	imageDestination, secret, err := o.chooseDestination(ctx, target, report)
 	if err != nil {
 		return err
 	}
 
 	report.Step("checking that the cluster takes the installation")
 
-	if err := o.rehearse(ctx, args, report); err != nil {
+	if err := o.dryRunPlugin(ctx, args, report); err != nil {
 		return err
 	}
 
-	image, err := to.deliver(ctx, builder{Options: o, report: report})
+	image, err := imageDestination.deliverOperatorImage(ctx, builder{Options: o, report: report})
 	if err != nil {
 		return err
 	}
 
-	own := []string{"--image", image}
+	imageFlags := []string{"--image", image}
 	if secret != nil {
-		if err := secret.store(ctx, c.client, report); err != nil {
+		if err := secret.store(ctx, target.client, report); err != nil {
 			return err
 		}
 
-		own = append(own, "--image-pull-secret", o.PullSecret)
+		imageFlags = append(imageFlags, "--image-pull-secret", o.PullSecret)
 	}
 
 	if o.Registry == "" {
-		own = append(own, "--image-pull-policy", "IfNotPresent")
+		imageFlags = append(imageFlags, "--image-pull-policy", "IfNotPresent")
 	}
 
 	report.Stop()
 	// An interrupt reaches the plugin from the terminal, and the plugin says what is left.
-	return o.runPlugin(context.WithoutCancel(ctx), slices.Insert(args, 1, own...), o.Streams.Out, o.Streams.ErrOut)
+	return o.runPlugin(
+		context.WithoutCancel(ctx), slices.Insert(args, 1, imageFlags...), o.Streams.Out, o.Streams.ErrOut,
+	)
 }
 
-// command is the plugin's verb with the user's flags. Where an operator runs it is upgrade, which keeps the options of
-// the last installation.
-func (o *Options) command(ctx context.Context, c cluster) ([]string, error) {
+// pluginArgs returns the plugin's verb, followed by the user's flags. The verb is install, or upgrade if the namespace
+// already has an operator, because upgrade keeps the options of the last installation.
+func (o *Options) pluginArgs(ctx context.Context, c cluster) ([]string, error) {
 	operators, err := installation.Find(ctx, c.client)
 	if err != nil {
 		return nil, exit.With(exit.Of(err),
@@ -138,7 +141,7 @@ func (o *Options) command(ctx context.Context, c cluster) ([]string, error) {
 		return i.Namespace == c.operatorNamespace
 	})
 	switch {
-	case i < 0 && len(operators) > 0 && !c.chosen:
+	case i < 0 && len(operators) > 0 && !c.isNamespaceExplicit:
 		return nil, exit.Errorf(exit.Usage,
 			fmt.Sprintf("to upgrade it, add ARGS='-n %s'; to install a second one, name its namespace in the same way",
 				operators[0].Namespace),
@@ -149,29 +152,42 @@ func (o *Options) command(ctx context.Context, c cluster) ([]string, error) {
 
 	onlyOfInstall := func(arg string) bool { return strings.HasPrefix(arg, "--preflight") }
 
-	return append([]string{"upgrade"}, slices.DeleteFunc(slices.Clone(o.Args), onlyOfInstall)...),
+	upgradeFlags := slices.DeleteFunc(slices.Clone(o.Args), onlyOfInstall)
+
+	return append([]string{"upgrade"}, upgradeFlags...),
 		installation.RefuseStepBack(&operators[i], o.Version, cmdline.Program{Name: "kubectl mssql"})
 }
 
-// rehearse has the plugin try its verb as a dry run, which finds wrong flags, missing rights and
-// operators that are in the way.
-func (o *Options) rehearse(ctx context.Context, args []string, report *ui.Progress) error {
+// dryRunPlugin runs the plugin's verb as a dry run, which finds wrong flags, missing permissions and conflicting
+// operators. It shows the plugin's messages only if the dry run fails.
+func (o *Options) dryRunPlugin(ctx context.Context, args []string, report *ui.Progress) error {
 	const wouldChange = 1 // the exit code of upgrade --dry-run
-	var said bytes.Buffer
+	var stderr bytes.Buffer
 
-	err := o.runPlugin(ctx, append(slices.Clone(args), "--dry-run=server", "--record="), io.Discard, &said)
-	if err == nil || (args[0] == "upgrade" && exit.IsSilent(err) && exit.Of(err) == wouldChange) {
+	dryRunArgs := append(slices.Clone(args), "--dry-run=server", "--record=")
+
+	err := o.runPlugin(ctx, dryRunArgs, io.Discard, &stderr)
+	if err == nil {
+		return nil
+	}
+
+	onlyReportsChanges := args[0] == "upgrade" && exit.IsSilent(err) && exit.Of(err) == wouldChange
+	if onlyReportsChanges {
 		return nil
 	}
 
 	report.Stop()
-	fmt.Fprint(o.Streams.ErrOut, said.String())
+	fmt.Fprint(o.Streams.ErrOut, stderr.String())
 
 	return err
 }
 
-// destination checks where the image is to go, and prepares the pull Secret if one is named.
-func (o *Options) destination(ctx context.Context, c cluster, report *ui.Progress) (destination, *pullSecret, error) {
+// chooseDestination checks where the image is to go, and prepares the pull Secret if one is named.
+func (o *Options) chooseDestination(
+	ctx context.Context,
+	c cluster,
+	report *ui.Progress,
+) (destination, *pullSecretPlan, error) {
 	if o.Registry == "" {
 		if o.PullSecret != "" {
 			return nil, nil, exit.Errorf(exit.Usage, "add REGISTRY=registry.example.com/team",
@@ -183,24 +199,24 @@ func (o *Options) destination(ctx context.Context, c cluster, report *ui.Progres
 		return local, nil, err
 	}
 
-	r, err := newRegistry(o.Registry, o.Architectures)
+	imageRegistry, err := newRegistry(o.Registry, o.Architectures)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	report.Step("checking that you can push to %s", r.repository)
+	report.Step("checking that you can push to %s", imageRegistry.repository)
 
-	if err := r.check(ctx, o.Logins); err != nil {
+	if err := imageRegistry.checkPushAccess(ctx, o.Logins); err != nil {
 		return nil, nil, err
 	}
 
 	if o.PullSecret == "" {
-		return r, nil, nil
+		return imageRegistry, nil, nil
 	}
 
-	secret, err := planPullSecret(ctx, c, o.PullSecret, r)
+	secret, err := planPullSecret(ctx, c, o.PullSecret, imageRegistry)
 
-	return r, secret, err
+	return imageRegistry, secret, err
 }
 
 // runPlugin passes the plugin's output and exit code on.

@@ -58,16 +58,16 @@ func (l login) Resolve(authn.Resource) (authn.Authenticator, error) {
 	return authn.FromConfig(l.config), nil
 }
 
-// find returns the first login for a repository. A file or a helper that fails is an error only when no
+// findLogin returns the first login for a repository. A file or a helper that fails is an error only when no
 // other has a login.
-func (files LoginFiles) find(ctx context.Context, repository name.Repository) (login, error) {
+func (files LoginFiles) findLogin(ctx context.Context, repository name.Repository) (login, error) {
 	type result struct {
 		login
 		err error
 	}
 	found := make(chan result, 1)
 	go func() { // Docker's library gives a helper no deadline
-		var first error
+		var firstErr error
 		for _, file := range files {
 			l, err := loginIn(file, repository)
 			if l.file != "" {
@@ -75,10 +75,10 @@ func (files LoginFiles) find(ctx context.Context, repository name.Repository) (l
 				return
 			}
 
-			first = cmp.Or(first, err)
+			firstErr = cmp.Or(firstErr, err)
 		}
 
-		found <- result{err: first}
+		found <- result{err: firstErr}
 	}()
 	ctx, cancel := context.WithTimeout(ctx, helperTimeout)
 	defer cancel()

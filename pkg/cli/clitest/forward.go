@@ -25,7 +25,7 @@ func (a *API) serveForward(w http.ResponseWriter, r *http.Request, c call) {
 	a.mu.Unlock()
 
 	if !ok {
-		fail(w, apierrors.NewNotFound(schema.GroupResource{Resource: "pods"}, c.Name))
+		writeError(w, apierrors.NewNotFound(schema.GroupResource{Resource: "pods"}, c.Name))
 		return
 	}
 
@@ -42,8 +42,8 @@ func (a *API) serveForward(w http.ResponseWriter, r *http.Request, c call) {
 	}
 }
 
-// upgradeForward answers as an API server does: SPDY by itself, or within a WebSocket. It is
-// nil when there was no agreement; the client has been told.
+// upgradeForward upgrades the connection as an API server does, to SPDY or to SPDY within a WebSocket. It returns nil
+// if the upgrade fails, in which case the client has already received the error.
 func upgradeForward(w http.ResponseWriter, r *http.Request, streams httpstream.NewStreamHandler) httpstream.Connection {
 	if websocket.IsWebSocketUpgrade(r) {
 		upgrader := websocket.Upgrader{Subprotocols: []string{constants.WebsocketsSPDYTunnelingPortForwardV1}}
@@ -84,14 +84,14 @@ func streamsTo(address string) httpstream.NewStreamHandler {
 			return nil
 		}
 
-		go relay(address, s, failures[id])
+		go relayStream(address, s, failures[id])
 
 		return nil
 	}
 }
 
-// relay copies both ways until either end is closed.
-func relay(address string, data, failure httpstream.Stream) {
+// relayStream copies both ways until either end is closed.
+func relayStream(address string, data, failure httpstream.Stream) {
 	defer data.Close()
 
 	if failure != nil {

@@ -21,7 +21,7 @@ func (k kind) gvk() schema.GroupVersionKind {
 	return schema.GroupVersionKind{Group: k.group, Version: k.version, Kind: k.kind}
 }
 
-func kinds() []kind {
+func knownKinds() []kind {
 	return []kind{
 		{
 			group:        "",
@@ -305,7 +305,7 @@ func kinds() []kind {
 }
 
 func kindOf(gvk schema.GroupVersionKind) (kind, bool) {
-	for _, k := range kinds() {
+	for _, k := range knownKinds() {
 		if k.gvk() == gvk {
 			return k, true
 		}
@@ -315,7 +315,7 @@ func kindOf(gvk schema.GroupVersionKind) (kind, bool) {
 }
 
 func resourceOf(group, resource string) (kind, bool) {
-	for _, k := range kinds() {
+	for _, k := range knownKinds() {
 		if k.group == group && k.resource == resource {
 			return k, true
 		}
@@ -324,8 +324,7 @@ func resourceOf(group, resource string) (kind, bool) {
 	return kind{}, false
 }
 
-// resourceList is the discovery document of one group and version; nil when the
-// server serves no such one.
+// resourceList returns the discovery document of an API group and version, or nil if the server does not serve them.
 func (a *API) resourceList(group, version string) *metav1.APIResourceList {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -334,7 +333,7 @@ func (a *API) resourceList(group, version string) *metav1.APIResourceList {
 		TypeMeta:     metav1.TypeMeta{APIVersion: "v1", Kind: "APIResourceList"},
 		GroupVersion: schema.GroupVersion{Group: group, Version: version}.String(),
 	}
-	for _, k := range kinds() {
+	for _, k := range knownKinds() {
 		if k.group != group || k.version != version || a.absent[k.resource] {
 			continue
 		}
@@ -365,7 +364,7 @@ func (a *API) resourceList(group, version string) *metav1.APIResourceList {
 func (a *API) groupList() *metav1.APIGroupList {
 	out := &metav1.APIGroupList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "APIGroupList"}}
 	var seen []string
-	for _, k := range kinds() {
+	for _, k := range knownKinds() {
 		if k.group == "" || slices.Contains(seen, k.group) || a.resourceList(k.group, k.version) == nil {
 			continue
 		}
@@ -388,44 +387,44 @@ func apiGroup(group, version string) metav1.APIGroup {
 	}
 }
 
-func uid(n int64) types.UID { return types.UID(fmt.Sprintf("00000000-0000-4000-8000-%012d", n)) }
+func newUID(n int64) types.UID { return types.UID(fmt.Sprintf("00000000-0000-4000-8000-%012d", n)) }
 
-// settle does what a cluster's own controllers do at once: resource definitions are
-// served and deployments are up.
-func settle(u *unstructured.Unstructured) {
-	switch u.GetKind() {
+// simulateControllers sets the status that a cluster's controllers would set soon after a write: a CRD is established,
+// and a Deployment is available.
+func simulateControllers(object *unstructured.Unstructured) {
+	switch object.GetKind() {
 	case "CustomResourceDefinition":
-		_ = unstructured.SetNestedSlice(u.Object, []any{
+		_ = unstructured.SetNestedSlice(object.Object, []any{
 			map[string]any{"type": "Established", "status": "True"},
 			map[string]any{"type": "NamesAccepted", "status": "True"},
 		}, "status", "conditions") // a map of JSON values can always be set
 
-		names, _, _ := unstructured.NestedMap(u.Object, "spec", "names")
-		_ = unstructured.SetNestedMap(u.Object, names, "status", "acceptedNames")
-		if _, has, _ := unstructured.NestedStringSlice(u.Object, "status", "storedVersions"); !has {
-			_ = unstructured.SetNestedStringSlice(u.Object, []string{"v1alpha1"}, "status", "storedVersions")
+		names, _, _ := unstructured.NestedMap(object.Object, "spec", "names")
+		_ = unstructured.SetNestedMap(object.Object, names, "status", "acceptedNames")
+		if _, has, _ := unstructured.NestedStringSlice(object.Object, "status", "storedVersions"); !has {
+			_ = unstructured.SetNestedStringSlice(object.Object, []string{"v1alpha1"}, "status", "storedVersions")
 		}
 	case "Deployment":
-		if _, has, _ := unstructured.NestedMap(u.Object, "status"); has {
+		if _, has, _ := unstructured.NestedMap(object.Object, "status"); has {
 			return
 		}
 
-		n, found, _ := unstructured.NestedInt64(u.Object, "spec", "replicas")
-		if f, isFloat, _ := unstructured.NestedFloat64(u.Object, "spec", "replicas"); isFloat {
-			n = int64(f)
+		replicas, found, _ := unstructured.NestedInt64(object.Object, "spec", "replicas")
+		if f, isFloat, _ := unstructured.NestedFloat64(object.Object, "spec", "replicas"); isFloat {
+			replicas = int64(f)
 			found = true
 		}
 
 		if !found {
-			n = 1
+			replicas = 1
 		}
 
-		_ = unstructured.SetNestedMap(u.Object, map[string]any{
+		_ = unstructured.SetNestedMap(object.Object, map[string]any{
 			"observedGeneration": int64(1 << 40),
-			"replicas":           n,
-			"updatedReplicas":    n,
-			"readyReplicas":      n,
-			"availableReplicas":  n,
+			"replicas":           replicas,
+			"updatedReplicas":    replicas,
+			"readyReplicas":      replicas,
+			"availableReplicas":  replicas,
 			"conditions":         []any{map[string]any{"type": "Available", "status": "True"}},
 		}, "status")
 	}

@@ -22,12 +22,12 @@ import (
 
 // ServeHTTP implements http.Handler.
 func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	a.wait()
+	a.waitForDelay()
 
 	parts := strings.Split(strings.Trim(r.URL.Path, "/"), "/")
 	switch {
 	case r.URL.Path == "/version":
-		answer(w, http.StatusOK, map[string]string{
+		writeJSON(w, http.StatusOK, map[string]string{
 			"major":      "1",
 			"minor":      "36",
 			"gitVersion": "v1.36.3",
@@ -39,28 +39,28 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.WriteString(w, "ok") // a client that is gone reads nothing
 		return
 	case r.URL.Path == "/api":
-		answer(w, http.StatusOK, metav1.APIVersions{
+		writeJSON(w, http.StatusOK, metav1.APIVersions{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "APIVersions"},
 			Versions: []string{"v1"},
 		})
 
 		return
 	case r.URL.Path == "/apis":
-		answer(w, http.StatusOK, a.groupList())
+		writeJSON(w, http.StatusOK, a.groupList())
 		return
 	case len(parts) == 2 && parts[0] == "apis":
 		for _, g := range a.groupList().Groups {
 			if g.Name == parts[1] {
-				answer(w, http.StatusOK, g)
+				writeJSON(w, http.StatusOK, g)
 				return
 			}
 		}
 	case len(parts) == 2 && parts[0] == "api":
-		answer(w, http.StatusOK, a.resourceList("", parts[1]))
+		writeJSON(w, http.StatusOK, a.resourceList("", parts[1]))
 		return
 	case len(parts) == 3 && parts[0] == "apis":
 		if list := a.resourceList(parts[1], parts[2]); list != nil {
-			answer(w, http.StatusOK, list)
+			writeJSON(w, http.StatusOK, list)
 			return
 		}
 	case len(parts) >= 3 && (parts[0] == "api" || parts[0] == "apis"):
@@ -71,72 +71,73 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	http.NotFound(w, r)
 }
 
-// call is one request for a resource, understood.
+// call is a parsed request for a resource.
 type call struct {
 	Request
-	kind kind
-	sub  string
+	kind        kind
+	subresource string
 }
 
-func parse(r *http.Request, parts []string) (call, bool) {
-	c := call{Request: Request{UserAgent: r.UserAgent()}}
+// parseCall parses a request for a resource, given the segments of its path. It returns false for an unknown resource.
+func parseCall(r *http.Request, parts []string) (call, bool) {
+	parsed := call{Request: Request{UserAgent: r.UserAgent()}}
 	rest := parts[2:]
 	if parts[0] == "apis" {
-		c.Group = parts[1]
+		parsed.Group = parts[1]
 		rest = parts[3:]
 	}
 
 	if len(rest) >= 3 && rest[0] == "namespaces" {
-		c.Namespace = rest[1]
+		parsed.Namespace = rest[1]
 		rest = rest[2:]
 	}
 
 	if len(rest) == 0 {
-		return c, false
+		return parsed, false
 	}
 
-	k, ok := resourceOf(c.Group, rest[0])
+	resourceKind, ok := resourceOf(parsed.Group, rest[0])
 	if !ok {
-		return c, false
+		return parsed, false
 	}
 
-	c.kind = k
-	c.Resource = rest[0]
+	parsed.kind = resourceKind
+	parsed.Resource = rest[0]
 	if len(rest) > 1 {
-		c.Name = rest[1]
+		parsed.Name = rest[1]
 	}
 
 	if len(rest) > 2 {
-		c.sub = rest[2]
-		c.Resource += "/" + c.sub
+		parsed.subresource = rest[2]
+		parsed.Resource += "/" + parsed.subresource
 	}
 
-	q := r.URL.Query()
-	c.DryRun = q.Get("dryRun") == "All"
+	query := r.URL.Query()
+	parsed.DryRun = query.Get("dryRun") == "All"
 	switch r.Method {
 	case http.MethodGet:
-		c.Verb = "get"
-		if c.Name == "" {
-			c.Verb = "list"
-			if q.Get("watch") == "true" || q.Get("watch") == "1" {
-				c.Verb = "watch"
+		parsed.Verb = "get"
+		if parsed.Name == "" {
+			parsed.Verb = "list"
+			if query.Get("watch") == "true" || query.Get("watch") == "1" {
+				parsed.Verb = "watch"
 			}
 		}
 	case http.MethodPost:
-		c.Verb = "create"
+		parsed.Verb = "create"
 	case http.MethodPut:
-		c.Verb = "update"
+		parsed.Verb = "update"
 	case http.MethodPatch:
-		c.Verb = "patch"
+		parsed.Verb = "patch"
 	case http.MethodDelete:
-		c.Verb = "delete"
+		parsed.Verb = "delete"
 	}
 
-	return c, true
+	return parsed, true
 }
 
 func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []string) {
-	c, ok := parse(r, parts)
+	c, ok := parseCall(r, parts)
 	a.mu.Lock()
 	absent := a.absent[c.kind.resource]
 	a.mu.Unlock()
@@ -148,9 +149,9 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 
 	if c.Verb == "delete" { // its options are in the body
 		body, err := io.ReadAll(r.Body)
-		options, bad := decode(r.Header.Get("Content-Type"), body)
-		if err != nil || bad != nil {
-			fail(w, apierrors.NewBadRequest(fmt.Sprint(err, bad)))
+		options, decodeErr := decodeBody(r.Header.Get("Content-Type"), body)
+		if err != nil || decodeErr != nil {
+			writeError(w, apierrors.NewBadRequest(fmt.Sprint(err, decodeErr)))
 			return
 		}
 
@@ -158,42 +159,42 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 		c.DryRun = c.DryRun || len(dry) > 0
 	}
 
-	a.record(c.Request)
-	a.pass(r.Context(), c.Resource)
+	a.recordRequest(c.Request)
+	a.waitAtGate(r.Context(), c.Resource)
 
-	gr := schema.GroupResource{Group: c.Group, Resource: c.Resource}
-	code, no := a.refused(c.Request)
-	if !no && c.sub == "portforward" { // over WebSockets it is a GET, and needs create as well
+	resource := schema.GroupResource{Group: c.Group, Resource: c.Resource}
+	code, isRefused := a.findRefusal(c.Request)
+	if !isRefused && c.subresource == "portforward" { // over WebSockets it is a GET, and needs create as well
 		c.Verb = "create"
-		code, no = a.refused(c.Request)
+		code, isRefused = a.findRefusal(c.Request)
 	}
 
-	if no {
+	if isRefused {
 		switch code {
 		case http.StatusForbidden:
-			fail(w, apierrors.NewForbidden(gr, c.Name, fmt.Errorf(
+			writeError(w, apierrors.NewForbidden(resource, c.Name, fmt.Errorf(
 				"User \"test\" cannot %s resource %q in API group %q in the namespace %q",
 				c.Verb, c.Resource, c.Group, c.Namespace,
 			)))
 		case http.StatusUnauthorized:
-			fail(w, apierrors.NewUnauthorized("Unauthorized"))
+			writeError(w, apierrors.NewUnauthorized("Unauthorized"))
 		case http.StatusConflict:
-			fail(w, apierrors.NewConflict(gr, c.Name, fmt.Errorf("refused by the test")))
+			writeError(w, apierrors.NewConflict(resource, c.Name, fmt.Errorf("refused by the test")))
 		default:
-			fail(w, apierrors.NewInternalError(fmt.Errorf("refused by the test")))
+			writeError(w, apierrors.NewInternalError(fmt.Errorf("refused by the test")))
 		}
 
 		return
 	}
 
 	switch {
-	case c.sub == "log":
+	case c.subresource == "log":
 		a.serveLog(w, r, c)
-	case c.sub == "proxy":
+	case c.subresource == "proxy":
 		a.servePage(w, r, c)
-	case c.sub == "exec":
+	case c.subresource == "exec":
 		a.serveExec(w, r, c)
-	case c.sub == "portforward":
+	case c.subresource == "portforward":
 		a.serveForward(w, r, c)
 	case c.Verb == "get":
 		a.mu.Lock()
@@ -201,48 +202,53 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 		a.mu.Unlock()
 
 		if u == nil {
-			fail(w, apierrors.NewNotFound(gr, c.Name))
+			writeError(w, apierrors.NewNotFound(resource, c.Name))
 			return
 		}
 
-		answer(w, http.StatusOK, u.Object)
+		writeJSON(w, http.StatusOK, u.Object)
 	case c.Verb == "list":
 		a.serveList(w, r, c)
 	case c.Verb == "watch":
 		a.serveWatch(w, r, c)
 	case c.Verb == "delete":
-		a.serveDelete(w, c, gr)
+		a.serveDelete(w, c, resource)
 	default:
-		a.serveWrite(w, r, c, gr)
+		a.serveWrite(w, r, c, resource)
 	}
 }
 
-func (a *API) selected(r *http.Request, c call) func(*unstructured.Unstructured) bool {
-	q := r.URL.Query()
+// newSelector returns a function that reports whether an object matches the request's namespace, label selector and
+// field selector.
+func (a *API) newSelector(r *http.Request, c call) func(*unstructured.Unstructured) bool {
+	query := r.URL.Query()
 
-	ls, err := labels.Parse(q.Get("labelSelector"))
+	labelSelector, err := labels.Parse(query.Get("labelSelector"))
 	if err != nil {
-		ls = labels.Nothing()
+		labelSelector = labels.Nothing()
 	}
 
-	fs, err := fields.ParseSelector(q.Get("fieldSelector"))
+	fieldSelector, err := fields.ParseSelector(query.Get("fieldSelector"))
 	if err != nil {
-		fs = fields.Nothing()
+		fieldSelector = fields.Nothing()
 	}
 
-	return func(u *unstructured.Unstructured) bool {
-		if (c.Namespace != "" && u.GetNamespace() != c.Namespace) || !ls.Matches(labels.Set(u.GetLabels())) {
+	return func(object *unstructured.Unstructured) bool {
+		if (c.Namespace != "" && object.GetNamespace() != c.Namespace) ||
+			!labelSelector.Matches(labels.Set(object.GetLabels())) {
 			return false
 		}
 
-		for _, req := range fs.Requirements() {
-			v, _, _ := unstructured.NestedFieldNoCopy(u.Object, strings.Split(req.Field, ".")...)
+		for _, req := range fieldSelector.Requirements() {
+			v, _, _ := unstructured.NestedFieldNoCopy(object.Object, strings.Split(req.Field, ".")...)
 			text := ""
 			if v != nil {
 				text = fmt.Sprint(v)
 			}
 
-			if (text == req.Value) != (req.Operator == "=" || req.Operator == "==") {
+			isEqual := text == req.Value
+			wantsEqual := req.Operator == "=" || req.Operator == "=="
+			if isEqual != wantsEqual {
 				return false
 			}
 		}
@@ -252,7 +258,7 @@ func (a *API) selected(r *http.Request, c call) func(*unstructured.Unstructured)
 }
 
 func (a *API) serveList(w http.ResponseWriter, r *http.Request, c call) {
-	match := a.selected(r, c)
+	match := a.newSelector(r, c)
 	a.mu.Lock()
 
 	var found []*unstructured.Unstructured
@@ -273,7 +279,7 @@ func (a *API) serveList(w http.ResponseWriter, r *http.Request, c call) {
 		items = append(items, u.Object)
 	}
 
-	answer(w, http.StatusOK, map[string]any{
+	writeJSON(w, http.StatusOK, map[string]any{
 		"apiVersion": c.kind.gvk().GroupVersion().String(),
 		"kind":       c.kind.kind + "List",
 		"metadata":   map[string]any{"resourceVersion": fmt.Sprint(version)},
@@ -281,45 +287,45 @@ func (a *API) serveList(w http.ResponseWriter, r *http.Request, c call) {
 	})
 }
 
-func (a *API) serveDelete(w http.ResponseWriter, c call, gr schema.GroupResource) {
+func (a *API) serveDelete(w http.ResponseWriter, c call, resource schema.GroupResource) {
 	a.mu.Lock()
 
 	key := objectKey{group: c.Group, resource: c.kind.resource, namespace: c.Namespace, name: c.Name}
-	u := a.objects[key]
-	if u != nil && !c.DryRun {
+	object := a.objects[key]
+	if object != nil && !c.DryRun {
 		delete(a.objects, key)
 		a.version++
-		a.notify("DELETED", c.kind, u)
+		a.notifyWatchersLocked("DELETED", c.kind, object)
 	}
 
 	a.mu.Unlock()
 
-	if u == nil {
-		fail(w, apierrors.NewNotFound(gr, c.Name))
+	if object == nil {
+		writeError(w, apierrors.NewNotFound(resource, c.Name))
 		return
 	}
 
-	answer(w, http.StatusOK, metav1.Status{
+	writeJSON(w, http.StatusOK, metav1.Status{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"},
 		Status:   metav1.StatusSuccess,
 	})
 }
 
-func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, gr schema.GroupResource) {
+func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, resource schema.GroupResource) {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
-		fail(w, apierrors.NewBadRequest(err.Error()))
+		writeError(w, apierrors.NewBadRequest(err.Error()))
 		return
 	}
 
-	sent, err := decode(r.Header.Get("Content-Type"), body)
+	sent, err := decodeBody(r.Header.Get("Content-Type"), body)
 	if err != nil {
-		fail(w, apierrors.NewBadRequest(err.Error()))
+		writeError(w, apierrors.NewBadRequest(err.Error()))
 		return
 	}
 
 	if strings.HasSuffix(c.kind.resource, "reviews") {
-		answer(w, http.StatusCreated, a.review(c, sent))
+		writeJSON(w, http.StatusCreated, a.answerReview(c, sent))
 		return
 	}
 
@@ -333,28 +339,29 @@ func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, gr sche
 
 	a.mu.Lock()
 	old := a.objects[objectKey{group: c.Group, resource: c.kind.resource, namespace: c.Namespace, name: c.Name}]
-	apply := strings.HasPrefix(r.Header.Get("Content-Type"), "application/apply-patch")
+	isApply := strings.HasPrefix(r.Header.Get("Content-Type"), "application/apply-patch")
 
-	refusal := admit(c, gr, sent, old, apply)
+	refusal := checkWrite(c, resource, sent, old, isApply)
 	if refusal != nil {
 		a.mu.Unlock()
-		fail(w, refusal)
+		writeError(w, refusal)
 
 		return
 	}
 
 	next := sent
 	if c.Verb == "patch" && old != nil {
-		next = &unstructured.Unstructured{Object: merge(old.DeepCopy().Object, sent.Object)}
+		next = &unstructured.Unstructured{Object: applyMergePatch(old.DeepCopy().Object, sent.Object)}
 	}
 
 	if old != nil {
-		keep(next, old, c.sub)
+		keepServerFields(next, old, c.subresource)
 	}
 
 	code := http.StatusOK
 	switch {
-	case old != nil && reflect.DeepEqual(normal(next), normal(old)): // nothing changes, and no new version
+	// nothing changes, and no new version
+	case old != nil && reflect.DeepEqual(normalizedJSON(next), normalizedJSON(old)):
 		next = old
 	case c.DryRun:
 		next.SetGroupVersionKind(c.kind.gvk())
@@ -364,54 +371,57 @@ func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, gr sche
 			code = http.StatusCreated
 		}
 
-		a.store(c.Verb, c.kind, next, old)
+		a.storeLocked(c.Verb, c.kind, next, old)
 	}
 
 	out := next.DeepCopy()
 	a.mu.Unlock()
-	answer(w, code, out.Object)
+	writeJSON(w, code, out.Object)
 }
 
-// admit refuses what the API server would: what is there already, what is not there,
-// and what was changed since it was read.
-func admit(c call, gr schema.GroupResource, sent, old *unstructured.Unstructured, apply bool) error {
+// checkWrite returns the error with which an API server would refuse a write: the object already exists, does not
+// exist, or has changed since the client read it. old is nil if the object does not exist.
+func checkWrite(c call, resource schema.GroupResource, sent, old *unstructured.Unstructured, isApply bool) error {
+	needsExistingObject := c.Verb == "update" || (c.Verb == "patch" && !isApply)
+
 	switch {
-	case c.Verb == "create" && c.sub == "" && old != nil:
-		return apierrors.NewAlreadyExists(gr, c.Name)
-	case old == nil && (c.Verb == "update" || (c.Verb == "patch" && !apply)):
-		return apierrors.NewNotFound(gr, c.Name)
+	case c.Verb == "create" && c.subresource == "" && old != nil:
+		return apierrors.NewAlreadyExists(resource, c.Name)
+	case old == nil && needsExistingObject:
+		return apierrors.NewNotFound(resource, c.Name)
 	case old != nil && sent.GetResourceVersion() != "" && sent.GetResourceVersion() != old.GetResourceVersion():
-		return apierrors.NewConflict(gr, c.Name, fmt.Errorf("the object has been modified"))
+		return apierrors.NewConflict(resource, c.Name, fmt.Errorf("the object has been modified"))
 	}
 
 	return nil
 }
 
-// keep carries over what a client cannot change, and of status and spec the one that
-// the call is not about.
-func keep(next, old *unstructured.Unstructured, sub string) {
+// keepServerFields copies from old to next what the write cannot change. A write to the status subresource changes only
+// the status. Any other write changes neither the status nor the metadata that the server sets.
+func keepServerFields(next, old *unstructured.Unstructured, subresource string) {
 	next.SetUID(old.GetUID())
 	next.SetCreationTimestamp(old.GetCreationTimestamp())
 	next.SetResourceVersion(old.GetResourceVersion())
 	next.SetGeneration(old.GetGeneration())
 
-	status, had := old.Object["status"]
-	if sub == "status" {
-		own := next.Object["status"]
+	status, hadStatus := old.Object["status"]
+	if subresource == "status" {
+		sentStatus := next.Object["status"]
 		next.Object = old.DeepCopy().Object
-		next.Object["status"] = own
+		next.Object["status"] = sentStatus
 
 		return
 	}
 
 	delete(next.Object, "status")
 
-	if had {
+	if hadStatus {
 		next.Object["status"] = status
 	}
 }
 
-func normal(u *unstructured.Unstructured) any {
+// normalizedJSON returns the object after a round trip through JSON, so that equal numbers have the same Go type.
+func normalizedJSON(u *unstructured.Unstructured) any {
 	var v any
 	b, err := json.Marshal(u.Object)
 	if err != nil || json.Unmarshal(b, &v) != nil {
@@ -421,8 +431,8 @@ func normal(u *unstructured.Unstructured) any {
 	return v
 }
 
-// merge is RFC 7386: null removes, objects merge, everything else replaces.
-func merge(into, patch map[string]any) map[string]any {
+// applyMergePatch applies a JSON merge patch (RFC 7386): null removes, objects merge, and everything else replaces.
+func applyMergePatch(into, patch map[string]any) map[string]any {
 	if into == nil {
 		into = map[string]any{}
 	}
@@ -433,7 +443,7 @@ func merge(into, patch map[string]any) map[string]any {
 			delete(into, k)
 		case map[string]any:
 			sub, _ := into[k].(map[string]any)
-			into[k] = merge(sub, v)
+			into[k] = applyMergePatch(sub, v)
 		default:
 			into[k] = v
 		}
@@ -442,8 +452,8 @@ func merge(into, patch map[string]any) map[string]any {
 	return into
 }
 
-func decode(contentType string, body []byte) (*unstructured.Unstructured, error) {
-	u := &unstructured.Unstructured{}
+func decodeBody(contentType string, body []byte) (*unstructured.Unstructured, error) {
+	object := &unstructured.Unstructured{}
 	switch {
 	case strings.Contains(contentType, "protobuf"):
 		obj, gvk, err := clientgoscheme.Codecs.UniversalDeserializer().Decode(body, nil, nil)
@@ -456,46 +466,46 @@ func decode(contentType string, body []byte) (*unstructured.Unstructured, error)
 			return nil, err
 		}
 
-		u.Object = m
-		u.SetGroupVersionKind(*gvk)
+		object.Object = m
+		object.SetGroupVersionKind(*gvk)
 	case strings.Contains(contentType, "json-patch"):
 		return nil, fmt.Errorf("the fake API server takes no JSON patches")
 	case json.Valid(body): // the YAML parser is much slower
-		if err := json.Unmarshal(body, &u.Object); err != nil {
+		if err := json.Unmarshal(body, &object.Object); err != nil {
 			return nil, err
 		}
 	default:
-		if err := yaml.Unmarshal(body, &u.Object); err != nil {
+		if err := yaml.Unmarshal(body, &object.Object); err != nil {
 			return nil, err
 		}
 	}
 
-	if u.Object == nil {
-		u.Object = map[string]any{}
+	if object.Object == nil {
+		object.Object = map[string]any{}
 	}
 
-	return u, nil
+	return object, nil
 }
 
-// review answers who one is, and what one may do.
-func (a *API) review(c call, sent *unstructured.Unstructured) map[string]any {
+// answerReview returns the review with its status filled in: who the user is, or whether the user has a permission.
+func (a *API) answerReview(c call, sent *unstructured.Unstructured) map[string]any {
 	sent.SetGroupVersionKind(c.kind.gvk())
 
 	switch c.kind.kind {
 	case "SelfSubjectReview":
 		sent.Object["status"] = map[string]any{"userInfo": map[string]any{"username": "jane@example.com"}}
 	case "SelfSubjectAccessReview":
-		get := func(f string) string {
+		attribute := func(f string) string {
 			s, _, _ := unstructured.NestedString(sent.Object, "spec", "resourceAttributes", f)
 			return s
 		}
-		resource := get("resource")
-		if s := get("subresource"); s != "" {
+		resource := attribute("resource")
+		if s := attribute("subresource"); s != "" {
 			resource += "/" + s
 		}
 
-		_, no := a.refused(Request{Verb: get("verb"), Group: get("group"), Resource: resource})
-		sent.Object["status"] = map[string]any{"allowed": !no}
+		_, isRefused := a.findRefusal(Request{Verb: attribute("verb"), Group: attribute("group"), Resource: resource})
+		sent.Object["status"] = map[string]any{"allowed": !isRefused}
 	}
 
 	return sent.Object
@@ -512,7 +522,7 @@ func (a *API) serveLog(w http.ResponseWriter, r *http.Request, c call) {
 	a.mu.Unlock()
 
 	if !has {
-		fail(w, apierrors.NewNotFound(schema.GroupResource{Resource: "pods"}, c.Name))
+		writeError(w, apierrors.NewNotFound(schema.GroupResource{Resource: "pods"}, c.Name))
 		return
 	}
 
@@ -534,7 +544,8 @@ func (a *API) servePage(w http.ResponseWriter, r *http.Request, c call) {
 
 	switch {
 	case !reachable:
-		fail(w, apierrors.NewServiceUnavailable("error trying to reach service: dial tcp: connect: no route to host"))
+		writeError(w,
+			apierrors.NewServiceUnavailable("error trying to reach service: dial tcp: connect: no route to host"))
 	case !has:
 		http.NotFound(w, r)
 	default:
@@ -542,13 +553,13 @@ func (a *API) servePage(w http.ResponseWriter, r *http.Request, c call) {
 	}
 }
 
-func answer(w http.ResponseWriter, code int, v any) {
+func writeJSON(w http.ResponseWriter, code int, v any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(code)
 	_ = json.NewEncoder(w).Encode(v) // a client that is gone reads nothing
 }
 
-func fail(w http.ResponseWriter, err error) {
+func writeError(w http.ResponseWriter, err error) {
 	s, ok := err.(apierrors.APIStatus)
 	if !ok {
 		s = apierrors.NewInternalError(err)
@@ -556,5 +567,5 @@ func fail(w http.ResponseWriter, err error) {
 
 	st := s.Status()
 	st.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}
-	answer(w, int(st.Code), st)
+	writeJSON(w, int(st.Code), st)
 }

@@ -15,17 +15,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// startingError: while an API server starts, kinds of custom resources are not there yet.
-// "The operator is not installed" and "there is no such group" would be untrue, and their
-// advice would do harm.
+// startingError returns the error for an API server that is starting, and does not serve custom resources yet. The
+// errors "the operator is not installed" and "there is no such group" would be untrue, and their advice would do harm.
 func startingError() error {
 	return exit.Errorf(exit.Unexpected, "it is not ready yet: try again in a moment", "the API server is starting")
 }
 
-// startingClient tells a resource that is not there from a kind that is not served yet.
+// startingClient is a client that distinguishes a missing object from a kind that is not served yet.
 type startingClient struct {
 	client.Client
-	starting func() bool
+	isServerStarting func() bool
 }
 
 // Get implements client.Reader.
@@ -35,24 +34,25 @@ func (c startingClient) Get(
 	obj client.Object,
 	opts ...client.GetOption,
 ) error {
-	return c.judge(c.Client.Get(ctx, key, obj, opts...))
+	return c.explainIfStarting(c.Client.Get(ctx, key, obj, opts...))
 }
 
 // List implements client.Reader.
 func (c startingClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
-	return c.judge(c.Client.List(ctx, list, opts...))
+	return c.explainIfStarting(c.Client.List(ctx, list, opts...))
 }
 
-func (c startingClient) judge(err error) error {
-	if notServed(err) && c.starting() {
+// explainIfStarting replaces the 404 of an API server that is still starting with [startingError].
+func (c startingClient) explainIfStarting(err error) error {
+	if isKindNotServed(err) && c.isServerStarting() {
 		return startingError()
 	}
 
 	return err
 }
 
-// notServed: the answer is the web server's own 404, and speaks of no resource.
-func notServed(err error) bool {
+// isKindNotServed reports whether err is the plain 404 of an unknown URL, as opposed to that of a missing object.
+func isKindNotServed(err error) bool {
 	var s apierrors.APIStatus
 	if !apierrors.IsNotFound(err) || !errors.As(err, &s) || s.Status().Details == nil {
 		return false
@@ -63,16 +63,16 @@ func notServed(err error) bool {
 	})
 }
 
-// readyLimit of asking whether the API server is ready; everybody may ask.
-const readyLimit = 3 * time.Second
+// readyzTimeout limits the request to /readyz, for which a user needs no permission.
+const readyzTimeout = 3 * time.Second
 
-// starting asks the API server whether it is ready. Only its own negative answer counts: a missing permission, or a
-// proxy without that endpoint, proves nothing.
-func starting(c *rest.Config, h *http.Client) bool {
-	ctx, cancel := context.WithTimeout(context.Background(), readyLimit)
+// isServerStarting reports whether the API server is not ready, according to /readyz. Only a server error or a failed
+// request counts: a missing permission, or a proxy without that endpoint, proves nothing.
+func isServerStarting(config *rest.Config, httpClient *http.Client) bool {
+	ctx, cancel := context.WithTimeout(context.Background(), readyzTimeout)
 	defer cancel()
 
-	base, _, err := rest.DefaultServerUrlFor(c)
+	base, _, err := rest.DefaultServerUrlFor(config)
 	if err != nil {
 		return false
 	}
@@ -82,9 +82,9 @@ func starting(c *rest.Config, h *http.Client) bool {
 		return false
 	}
 
-	resp, err := h.Do(req)
+	resp, err := httpClient.Do(req)
 	if err != nil {
-		return true // it answered a moment ago
+		return true // the server responded a moment ago, so it is probably restarting
 	}
 
 	defer func() { _ = resp.Body.Close() }()

@@ -56,7 +56,7 @@ func SpecPatch(seen, want client.Object) (json.RawMessage, error) {
 		return nil, fmt.Errorf("compare the spec of %s: %w", seen.GetName(), err)
 	}
 
-	return members(text)["spec"], nil
+	return jsonMembers(text)["spec"], nil
 }
 
 // OfPatch returns the notice for a change of a spec, or nil if the spec stays or no tool manages the object.
@@ -67,42 +67,42 @@ func OfPatch(kind string, seen, want client.Object) (*Notice, error) {
 		return nil, err
 	}
 
-	was, err := specOf(seen)
+	oldSpec, err := specOf(seen)
 	if err != nil {
 		return nil, err
 	}
 
-	effect := owner.reverts(seen)
-	if mark := owner.exemption(seen); mark != "" {
+	effect := owner.describeRevert(seen)
+	if mark := owner.findExemption(seen); mark != "" {
 		effect = "it keeps this change only while the object has " + mark
-	} else if onlyAdds(was, patch) {
+	} else if onlyAddsFields(oldSpec, patch) {
 		effect = "it keeps the new fields, but they are lost if it recreates or replaces the object"
 	}
 
-	return owner.notice(Patch, kind, seen, patch, "%s manages %s: %s. Make the same change in %s",
-		owner, seen.GetName(), effect, owner.source()), nil
+	return owner.newNotice(Patch, kind, seen, patch, "%s manages %s: %s. Make the same change in %s",
+		owner, seen.GetName(), effect, owner.manifestSource()), nil
 }
 
 // OfCreation returns the notice for a new object, or nil if no tool manages its server.
-func OfCreation(kind string, o, server client.Object) (*Notice, error) {
+func OfCreation(kind string, object, server client.Object) (*Notice, error) {
 	owner := OwnerOf(server)
 	if owner == nil {
 		return nil, nil
 	}
 
-	spec, err := specOf(o)
+	spec, err := specOf(object)
 	if err != nil {
 		return nil, err
 	}
 
-	where := owner.source()
+	where := owner.manifestSource()
 	if owner.Kind == Release {
 		where += ", and upgrade with --take-ownership: otherwise Helm refuses an object that exists"
 	}
 
-	return owner.notice(Create, kind, o, spec,
+	return owner.newNotice(Create, kind, object, spec,
 		"%s manages %s, but not the new object %s, which it neither prunes nor recreates. To manage it, add it to %s",
-		owner, server.GetName(), o.GetName(), where), nil
+		owner, server.GetName(), object.GetName(), where), nil
 }
 
 // OfDeletion returns the notice for the deletion of an object, or nil if no tool manages it.
@@ -112,12 +112,12 @@ func OfDeletion(kind string, o client.Object) *Notice {
 		return nil
 	}
 
-	return owner.notice(Delete, kind, o, nil, "%s manages %s, and can create it again. Remove it from %s",
-		owner, o.GetName(), owner.source())
+	return owner.newNotice(Delete, kind, o, nil, "%s manages %s, and can create it again. Remove it from %s",
+		owner, o.GetName(), owner.manifestSource())
 }
 
-func (o *Owner) notice(
-	a Action,
+func (o *Owner) newNotice(
+	action Action,
 	kind string,
 	object client.Object,
 	spec json.RawMessage,
@@ -127,7 +127,7 @@ func (o *Owner) notice(
 	return &Notice{
 		Tool:   o.Tool,
 		Owner:  o.Object(),
-		Action: a,
+		Action: action,
 		Effect: fmt.Sprintf(format, args...),
 		Manifest: Manifest{
 			APIVersion: v1alpha1.GroupVersion.String(),
@@ -165,32 +165,34 @@ func specOf(o client.Object) (json.RawMessage, error) {
 		return nil, fmt.Errorf("write the spec of %s: %w", o.GetName(), err)
 	}
 
-	return members(text)["spec"], nil
+	return jsonMembers(text)["spec"], nil
 }
 
-// members returns the members of a JSON object, and nil for any other value.
-func members(text json.RawMessage) (m map[string]json.RawMessage) {
-	if json.Unmarshal(text, &m) != nil {
+// jsonMembers returns the members of a JSON object, and nil for any other value.
+func jsonMembers(text json.RawMessage) map[string]json.RawMessage {
+	var members map[string]json.RawMessage
+	if json.Unmarshal(text, &members) != nil {
 		return nil
 	}
 
-	return m
+	return members
 }
 
-// onlyAdds reports whether a merge patch leaves every value as it was. No tool removes a field that its
-// manifest never had.
-func onlyAdds(was, patch json.RawMessage) bool {
-	if was == nil {
+// onlyAddsFields reports whether a merge patch keeps every value of the original. Such a change survives, because no
+// tool removes a field that its manifest never had.
+func onlyAddsFields(original, patch json.RawMessage) bool {
+	if original == nil {
 		return true
 	}
 
-	old := members(was)
-	changes := members(patch)
+	originalFields := jsonMembers(original)
+	changes := jsonMembers(patch)
 	for name, change := range changes {
-		if !onlyAdds(old[name], change) {
+		if !onlyAddsFields(originalFields[name], change) {
 			return false
 		}
 	}
 
-	return old != nil && changes != nil
+	// Unless both are objects, the patch replaces or removes the original value.
+	return originalFields != nil && changes != nil
 }

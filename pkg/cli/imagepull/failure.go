@@ -48,36 +48,36 @@ func Of(pod *corev1.Pod) (Failure, bool) {
 	for i, statuses := range [][]corev1.ContainerStatus{
 		pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses,
 	} {
-		for _, c := range statuses {
-			waiting := c.State.Waiting
+		for _, container := range statuses {
+			waiting := container.State.Waiting
 			if waiting == nil {
 				continue
 			}
 
-			f := Failure{
+			failure := Failure{
 				Namespace: pod.Namespace,
 				Node:      pod.Spec.NodeName,
-				Image:     cmp.Or(imageOf(pod, c.Name), c.Image),
+				Image:     cmp.Or(imageOf(pod, container.Name), container.Image),
 				Init:      i == 0,
 			}
-			f.Answer = answer(waiting.Message, f.Image)
+			failure.Answer = extractAnswer(waiting.Message, failure.Image)
 			switch waiting.Reason {
 			case "ErrImagePull", "ImagePullBackOff", "RegistryUnavailable":
-				f.Cause = causeOf(f.Answer)
+				failure.Cause = causeOf(failure.Answer)
 			case "ErrImageNeverPull":
-				f.Cause = NotOnNode
-				f.Answer = "the pull policy is Never, and the image is not on the node"
+				failure.Cause = NotOnNode
+				failure.Answer = "the pull policy is Never, and the image is not on the node"
 			case "InvalidImageName":
-				f.Cause = InvalidName
+				failure.Cause = InvalidName
 			default:
 				continue
 			}
 
 			for _, s := range pod.Spec.ImagePullSecrets {
-				f.Secrets = append(f.Secrets, s.Name)
+				failure.Secrets = append(failure.Secrets, s.Name)
 			}
 
-			return f, true
+			return failure, true
 		}
 	}
 
@@ -102,7 +102,8 @@ func (f Failure) Error() string {
 		f.Node, f.Image, cmp.Or(f.Answer, "the kubelet has not reported why"))
 }
 
-// Retrying is the progress line while the node tries again. An answer that will end the command is left to its error.
+// Retrying returns the progress line for the time in which the node tries again. It omits an answer with a known cause,
+// because the command's final error prints that answer.
 func (f Failure) Retrying() string {
 	if f.Cause != Unknown {
 		return "a node could not pull an image and tries once more"
@@ -121,21 +122,24 @@ func (f Failure) Registry() string {
 	return host
 }
 
-// wrapping matches what the kubelet, containerd and CRI-O put before the answer itself.
-var wrapping = regexp.MustCompile(
+// runtimePrefixes matches what the kubelet, containerd and CRI-O put before the answer itself.
+var runtimePrefixes = regexp.MustCompile(
 	`(?i)^(?:(?:back-off pulling image|failed to pull and unpack image|failed to resolve (?:reference|image)|` +
 		`failed to apply default image tag|couldn't parse image \w+|failed to do request|(?:head|get) "[^"]*"|errimagepull|` +
 		`initializing source \S+|pinging container registry \S+)(?: "[^"]*")?(?:: |$)|rpc error: code = \w+ desc = )+`,
 )
 
-// request matches the ways in which versions of containerd repeat their request before the registry's HTTP status.
-var request = regexp.MustCompile(
+// repeatedRequest matches the ways in which versions of containerd repeat their request before the
+// registry's HTTP status.
+var repeatedRequest = regexp.MustCompile(
 	`^(?:pulling from host \S+ failed with status code \[[^]]*\]|unexpected status from \w+ request to \S+): `,
 )
 
-func answer(message, image string) string {
-	text := wrapping.ReplaceAllString(strings.Join(strings.Fields(message), " "), "")
-	text = request.ReplaceAllString(text, "the registry answers: ")
+// extractAnswer returns what the registry or the network said, without the text that the kubelet and the container
+// runtime have added to the message.
+func extractAnswer(message, image string) string {
+	text := runtimePrefixes.ReplaceAllString(strings.Join(strings.Fields(message), " "), "")
+	text = repeatedRequest.ReplaceAllString(text, "the registry answers: ")
 	// containerd repeats the reference before "not found", with the registry that it has filled in and
 	// without the tag of a digest.
 	if reference, rest, ok := strings.Cut(text, ": "); ok && rest == "not found" && !strings.Contains(reference, " ") {
@@ -145,8 +149,9 @@ func answer(message, image string) string {
 	return strings.TrimSuffix(strings.TrimPrefix(text, image+": "), ".")
 }
 
-// causes are tried in order: Docker Hub's answer to a missing login also says that the repository may not exist.
-var causes = []struct {
+// causePatterns map a registry's answer to its cause. The first match wins, which matters because Docker Hub's answer
+// to a missing login also says that the repository may not exist.
+var causePatterns = []struct {
 	cause Cause
 	words *regexp.Regexp
 }{
@@ -173,7 +178,7 @@ var causes = []struct {
 }
 
 func causeOf(answer string) Cause {
-	for _, c := range causes {
+	for _, c := range causePatterns {
 		if c.words.MatchString(answer) {
 			return c.cause
 		}

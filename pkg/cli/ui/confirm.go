@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -22,10 +23,10 @@ func ConfirmYesNo(s *iostreams.IOStreams, yes bool, repeat string) error {
 	}
 
 	if !s.CanPrompt() {
-		return notAsked(repeat)
+		return noTerminalError(repeat)
 	}
 
-	return ask(s, "Proceed? [y/N] ", "y", "Y", "yes")
+	return askForConfirmation(s, "Proceed? [y/N] ", "y", "Y", "yes")
 }
 
 // ConfirmTyped asks the user to type word, and returns nil if the answer matches. It does not ask if yes
@@ -41,29 +42,29 @@ func ConfirmTyped(s *iostreams.IOStreams, yes bool, given, word, question, repea
 	}
 
 	if !s.CanPrompt() {
-		return notAsked(repeat)
+		return noTerminalError(repeat)
 	}
 
-	return ask(s, question, word)
+	return askForConfirmation(s, question, word)
 }
 
-func notAsked(repeat string) error {
+func noTerminalError(repeat string) error {
 	return exit.Errorf(exit.NotConfirmed, "run the command again with "+repeat,
 		"not confirmed: there is no terminal to ask on")
 }
 
-func ask(s *iostreams.IOStreams, question string, accepted ...string) error {
-	// the end of input is a no
-	answer, err := Prompt(s, question, func() (string, error) { return bufio.NewReader(s.In).ReadString('\n') })
+// askForConfirmation prints the question, and returns an error unless the user types one of the accepted answers. The
+// end of input and Ctrl-C count as a refusal.
+func askForConfirmation(streams *iostreams.IOStreams, question string, accepted ...string) error {
+	readLine := func() (string, error) { return bufio.NewReader(streams.In).ReadString('\n') }
+
+	answer, err := Prompt(streams, question, readLine)
 	if errors.Is(err, ErrInterrupted) {
-		fmt.Fprintln(s.ErrOut)
+		fmt.Fprintln(streams.ErrOut)
 	}
 
-	answer = strings.TrimSpace(answer)
-	for _, a := range accepted {
-		if answer == a {
-			return nil
-		}
+	if slices.Contains(accepted, strings.TrimSpace(answer)) {
+		return nil
 	}
 
 	return exit.Errorf(exit.NotConfirmed, "", "not confirmed; nothing was changed")

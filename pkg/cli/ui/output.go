@@ -20,54 +20,54 @@ import (
 // Output holds the flags -o and --template, and writes documents in kubectl's formats: json, yaml, name, jsonpath,
 // go-template and their -file forms. A document is a struct with apiVersion and kind whose keys are always present.
 type Output struct {
-	print *genericclioptions.PrintFlags
-	texts []string
+	printFlags  *genericclioptions.PrintFlags
+	textFormats []string
 }
 
 // NewOutput creates an Output. texts names the command's additional text formats, such as "wide".
 func NewOutput(texts ...string) *Output {
 	p := genericclioptions.NewPrintFlags("")
-	p.NamePrintFlags = nil // a document is no Kubernetes object; Write knows the names
+	p.NamePrintFlags = nil // a document is not a Kubernetes object, so Write prints the names itself
 	p.JSONYamlPrintFlags.ShowManagedFields = true
 
-	return &Output{print: p, texts: texts}
+	return &Output{printFlags: p, textFormats: texts}
 }
 
 // AddTo registers the flags and the completion of their values.
 func (f *Output) AddTo(cmd *cobra.Command) {
-	fl := cmd.Flags()
-	fl.StringVarP(f.print.OutputFormat, "output", "o", "", "Output format: "+strings.Join(f.Formats(), ", "))
-	fl.StringVar(f.print.TemplatePrinterFlags.TemplateArgument, "template", "",
+	flags := cmd.Flags()
+	flags.StringVarP(f.printFlags.OutputFormat, "output", "o", "", "Output format: "+strings.Join(f.Formats(), ", "))
+	flags.StringVar(f.printFlags.TemplatePrinterFlags.TemplateArgument, "template", "",
 		"Template text or file for -o go-template, go-template-file, jsonpath, jsonpath-file")
-	allow := true
+	allowMissingKeys := true
 
-	f.print.TemplatePrinterFlags.AllowMissingKeys = &allow
-	words := []cobra.Completion{}
-	for _, w := range f.Formats() {
-		if strings.HasSuffix(w, "=…") {
-			w = strings.TrimSuffix(w, "…")
+	f.printFlags.TemplatePrinterFlags.AllowMissingKeys = &allowMissingKeys
+	completions := []cobra.Completion{}
+	for _, format := range f.Formats() {
+		if strings.HasSuffix(format, "=…") {
+			format = strings.TrimSuffix(format, "…")
 		}
 
-		words = append(words, w)
+		completions = append(completions, format)
 	}
 
 	_ = cmd.RegisterFlagCompletionFunc("output",
-		cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp|cobra.ShellCompDirectiveNoSpace))
+		cobra.FixedCompletions(completions, cobra.ShellCompDirectiveNoFileComp|cobra.ShellCompDirectiveNoSpace))
 }
 
 // Formats lists the accepted formats, for help and error messages.
 func (f *Output) Formats() []string {
-	return append(slices.Clone(f.texts), "json", "yaml", "name", "jsonpath=…", "go-template=…")
+	return append(slices.Clone(f.textFormats), "json", "yaml", "name", "jsonpath=…", "go-template=…")
 }
 
 // Format is the value of -o.
-func (f *Output) Format() string { return *f.print.OutputFormat }
+func (f *Output) Format() string { return *f.printFlags.OutputFormat }
 
 // Set selects a format without a command line.
-func (f *Output) Set(format string) { *f.print.OutputFormat = format }
+func (f *Output) Set(format string) { *f.printFlags.OutputFormat = format }
 
 // Text reports whether the output is for people: no format, or one of the command's own.
-func (f *Output) Text() bool { return f.Format() == "" || slices.Contains(f.texts, f.Format()) }
+func (f *Output) Text() bool { return f.Format() == "" || slices.Contains(f.textFormats, f.Format()) }
 
 // JSONOrYAML reports whether whole documents are written.
 func (f *Output) JSONOrYAML() bool { return f.Format() == "json" || f.Format() == "yaml" }
@@ -78,7 +78,7 @@ func (f *Output) Validate() error {
 		return nil
 	}
 
-	if _, err := f.print.ToPrinter(); err != nil {
+	if _, err := f.printFlags.ToPrinter(); err != nil {
 		if genericclioptions.IsNoCompatiblePrinterError(err) {
 			err = fmt.Errorf("unknown output format %q", f.Format())
 		}
@@ -127,7 +127,7 @@ func (f *Output) Write(w io.Writer, doc any, compact bool, names ...string) erro
 		return err
 	}
 
-	p, err := f.print.ToPrinter()
+	printer, err := f.printFlags.ToPrinter()
 	if err != nil {
 		return f.Validate()
 	}
@@ -137,16 +137,16 @@ func (f *Output) Write(w io.Writer, doc any, compact bool, names ...string) erro
 		return fmt.Errorf("write the document: %w", err)
 	}
 
-	var o unstructured.Unstructured
-	if err := json.Unmarshal(text, &o.Object); err != nil {
+	var object unstructured.Unstructured
+	if err := json.Unmarshal(text, &object.Object); err != nil {
 		return fmt.Errorf("write the document: %w", err)
 	}
 
-	if o.GetKind() == "" {
+	if object.GetKind() == "" {
 		return errors.New("write the document: it has no kind")
 	}
 
-	if err := p.PrintObj(&o, w); err != nil {
+	if err := printer.PrintObj(&object, w); err != nil {
 		return exit.With(exit.Usage, "the keys are those of -o json", err)
 	}
 
