@@ -18,7 +18,7 @@ var otherFormats = []string{
 	// Stored formats, JSON fields, names and T-SQL.
 	"backup/archive.formatTime", "backup/chain.formatStopAt", "cli/backups.Exact", "cli/backups.parseClock",
 	"cli/cmd/fence.run", "cli/cmd/report.Run",
-	"cli/cmd/report.decision", "cli/cmd/restore.chooseNameAndPlan", "controller/database.recordProgress",
+	"cli/cmd/report.addDecision", "cli/cmd/restore.chooseNameAndPlan", "controller/database.recordProgress",
 	"controller/database.replacementOutcome", "controller/group.followPrimary",
 	"controller/phases/secrets.beginRotation", "controller/phases/secrets.extendAuthorityIfDue",
 	"controller/serverrestore.formatTime",
@@ -26,8 +26,8 @@ var otherFormats = []string{
 	"manifests.certificateExpires", "sql/ag.nameWith", "sql/agops.newBackupPath", "sql/adapters/kubestore.Decode",
 	"sql/tsql",
 	// Values of SQL Server, whose times have no zone.
-	"backup/foreign.addBackup", "cli/cmd/report.errorLog", "cli/cmd/report.writeResult", "cli/cmd/sql.jsonValue",
-	"cli/cmd/sql.text", "instance/backups.noteClock", "sql/agops.describeLastLogBackup",
+	"backup/foreign.addBackup", "cli/cmd/report.addReplicaErrorLogs", "cli/cmd/report.writeResult", "cli/cmd/sql.jsonValue",
+	"cli/cmd/sql.formatValue", "instance/backups.noteClock", "sql/agops.describeLastLogBackup",
 	// The value of a flag or a setting, and what is compared with it: in its unit, and not rounded.
 	"cli/backups.applyLimits", "cli/change.Validate", "cli/cmd/backup.readName", "cli/cmd/events.Run",
 	"cli/cmd/failover.lossText", "cli/cmd/resize.addMemoryLine",
@@ -35,7 +35,7 @@ var otherFormats = []string{
 	"instance/config/memlimit.DropExcessive",
 	"sql/decide.startRequestedForce", "sql/decide.whyLossExceedsLimit",
 	// Logs, in which parts of a second matter.
-	"cli/cmd/logs.print", "controller.logDone", "instance/ha/authority.JudgePending", "sql/ag.String", "sql/lease",
+	"cli/cmd/logs.printLine", "controller.logDone", "instance/ha/authority.JudgePending", "sql/ag.String", "sql/lease",
 	// The ticks of an axis, and a test helper.
 	"cli/web/chart.formatTick", "backup/chain/chaintest",
 }
