@@ -29,21 +29,21 @@ type addOptions struct {
 
 // Run adds the database.
 func (o *addOptions) Run(ctx context.Context) error {
-	add := declared.Add[*v1alpha1.SQLServerDatabase]{Object: o.object, Plan: o.plan, Follow: o.follow}
+	add := declared.Add[*v1alpha1.SQLServerDatabase]{Object: o.findObject, Plan: o.addToPlan, Follow: o.waitUntilReady}
 	if len(o.scripts.paths) > 0 {
-		add.Object = o.objectWithScripts
+		add.Object = o.findObjectWithScripts
 		add.Beside = o.scripts.configMaps
 		add.Before = func(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
-			return o.scripts.write(ctx, &o.Call, d)
+			return o.scripts.writeConfigMaps(ctx, &o.Call, d)
 		}
 	}
 
 	return add.Run(ctx, &o.Call, o.database)
 }
 
-// objectWithScripts is object with the scripts of --init.
-func (o *addOptions) objectWithScripts(ctx context.Context) (seen, want *v1alpha1.SQLServerDatabase, err error) {
-	if seen, want, err = o.object(ctx); err != nil {
+// findObjectWithScripts is object with the scripts of --init.
+func (o *addOptions) findObjectWithScripts(ctx context.Context) (seen, want *v1alpha1.SQLServerDatabase, err error) {
+	if seen, want, err = o.findObject(ctx); err != nil {
 		return nil, nil, err
 	}
 
@@ -65,14 +65,14 @@ func (o *addOptions) objectWithScripts(ctx context.Context) (seen, want *v1alpha
 	}
 
 	want = want.DeepCopy()
-	want.Spec.InitScripts = o.scripts.refs(want.Name)
+	want.Spec.InitScripts = o.scripts.scriptRefs(want.Name)
 
 	return seen, want, nil
 }
 
-// object finds the database's object, nil when there is none, and says how it must be.
-func (o *addOptions) object(ctx context.Context) (seen, want *v1alpha1.SQLServerDatabase, err error) {
-	all, err := objects(ctx, &o.Call)
+// findObject finds the database's object, nil when there is none, and says how it must be.
+func (o *addOptions) findObject(ctx context.Context) (seen, want *v1alpha1.SQLServerDatabase, err error) {
+	all, err := listDatabaseObjects(ctx, &o.Call)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -94,9 +94,9 @@ func (o *addOptions) object(ctx context.Context) (seen, want *v1alpha1.SQLServer
 	}, nil
 }
 
-func (o *addOptions) plan(_ *change.Result, p *change.Plan, d *v1alpha1.SQLServerDatabase) {
+func (o *addOptions) addToPlan(_ *change.Result, p *change.Plan, d *v1alpha1.SQLServerDatabase) {
 	p.Add("effect", "a database that exists keeps its data, owner and users; one that does not is created")
-	o.scripts.plan(p, d)
+	o.scripts.addToPlan(p, d)
 
 	if len(d.Spec.InitScripts) > 0 {
 		p.Add("scripts", "they run once, and only if the database is created")
@@ -107,17 +107,17 @@ func (o *addOptions) plan(_ *change.Result, p *change.Plan, d *v1alpha1.SQLServe
 			"a group needs the recovery model FULL and AUTO_CLOSE OFF: the database gets them if it has others")
 		p.Add("backup",
 			"an existing database without a log chain is first backed up to the server's folder for backups")
-		p.Add("after", "%s", o.backups())
+		p.Add("after", "%s", o.describeBackups())
 	}
 
 	// The real call shows the price when it asks for consent.
-	if ready := change.ReadyOf(d); ready != nil && asksFor(ready.Reason) && o.Dry() {
-		o.price(p, ready)
+	if ready := change.ReadyOf(d); ready != nil && needsConsent(ready.Reason) && o.Dry() {
+		o.addPrice(p, ready)
 	}
 }
 
-// backups says who looks after the backups of a database in the group.
-func (o *addOptions) backups() string {
+// describeBackups says who looks after the backups of a database in the group.
+func (o *addOptions) describeBackups() string {
 	const yours = "schedule full backups and log backups: only a log backup truncates the transaction log, and "
 	switch b := o.Group.Spec.Backup.Effective(); {
 	case b.Mode == v1alpha1.BackupExternal:
@@ -133,9 +133,9 @@ func (o *addOptions) backups() string {
 	return "the operator backs it up, like the other databases"
 }
 
-// price adds what a person consents to. The operator's message ends with the advice to run this command,
+// addPrice adds what a person consents to. The operator's message ends with the advice to run this command,
 // which is left out.
-func (o *addOptions) price(p *change.Plan, ready *metav1.Condition) {
+func (o *addOptions) addPrice(p *change.Plan, ready *metav1.Condition) {
 	p.Add("price", "%s", advice.BeforeAddDatabase(ready.Message))
 
 	if ready.Reason == v1alpha1.ReasonDropped || ready.Reason == v1alpha1.ReasonHistoryUnknown {
@@ -145,15 +145,15 @@ func (o *addOptions) price(p *change.Plan, ready *metav1.Condition) {
 	p.Raise(change.Outage)
 }
 
-// asksFor tells whether a reason waits for a person's yes.
-func asksFor(reason string) bool {
+// needsConsent tells whether a reason waits for a person's yes.
+func needsConsent(reason string) bool {
 	return slices.Contains([]string{
 		v1alpha1.ReasonJoinNeedsConsent, v1alpha1.ReasonRemoved, v1alpha1.ReasonDropped, v1alpha1.ReasonHistoryUnknown,
 	}, reason)
 }
 
-// blocked tells whether a person has to do something else than say yes.
-func blocked(reason string) bool {
+// needsManualFix tells whether a person has to do something else than say yes.
+func needsManualFix(reason string) bool {
 	final := []string{
 		v1alpha1.ReasonRestoreBlocked, v1alpha1.ReasonRestoreFailed, v1alpha1.ReasonDatabaseExists,
 		v1alpha1.ReasonInitBlocked, v1alpha1.ReasonInitFailed,
@@ -162,15 +162,20 @@ func blocked(reason string) bool {
 
 	return reason == v1alpha1.ReasonConflict ||
 		slices.Contains(final, reason) ||
-		(ag.NeedsPerson(reason) && !asksFor(reason))
+		(ag.NeedsPerson(reason) && !needsConsent(reason))
 }
 
-// checkedAgain is how long a condition from before this call may still name what the user has just solved.
-const checkedAgain = 20 * time.Second
+// staleConditionPeriod is how long a condition from before this call may still name what the user has just solved.
+const staleConditionPeriod = 20 * time.Second
 
-// follow waits until the database is where it belongs, and asks when that has a price. It ends when something else has
-// to be done by a person.
-func (o *addOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase, existed bool) error {
+// waitUntilReady waits until the database is where it belongs, and asks when that has a price. It ends when something
+// else has to be done by a person.
+func (o *addOptions) waitUntilReady(
+	ctx context.Context,
+	r *change.Result,
+	d *v1alpha1.SQLServerDatabase,
+	existed bool,
+) error {
 	began := o.Factory.Clock().Now()
 	t := o.StartProgress(r)
 	defer t.Stop()
@@ -189,7 +194,7 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.S
 		heard := last != nil && last.ID == id
 		answered := heard && last.Result != v1alpha1.RequestRunning
 
-		fresh := heard || (id == "" && (!existed || o.Factory.Clock().Since(began) >= checkedAgain))
+		fresh := heard || (id == "" && (!existed || o.Factory.Clock().Since(began) >= staleConditionPeriod))
 		if b := now.Status.JoinBackup; b != "" && b != before {
 			t.Warn("keep %s on the server until there is a newer full backup of database %s", b, o.database)
 		}
@@ -199,7 +204,7 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.S
 			t.Step("waiting for the operator to look for the database")
 		case id != "" && answered && last.Result != v1alpha1.RequestDone:
 			return true, exit.Errorf(exit.Refused, "", "cannot add database %s: %s", o.database, last.Message)
-		case ready.Status == metav1.ConditionTrue && (answered || (id == "" && !o.outside(now))):
+		case ready.Status == metav1.ConditionTrue && (answered || (id == "" && !o.isKeptOutsideGroup(now))):
 			for _, x := range now.Status.Differences {
 				t.Warn("%s", x)
 			}
@@ -209,14 +214,14 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.S
 			r.Message = ready.Message
 
 			return true, nil
-		case id == "" && (asksFor(ready.Reason) || ready.Status == metav1.ConditionTrue):
+		case id == "" && (needsConsent(ready.Reason) || ready.Status == metav1.ConditionTrue):
 			t.Stop()
 
 			var err error
-			if id, err = o.request(ctx, r, now, ready); err != nil {
+			if id, err = o.requestJoin(ctx, r, now, ready); err != nil {
 				return true, err
 			}
-		case fresh && blocked(ready.Reason):
+		case fresh && needsManualFix(ready.Reason):
 			return true, exit.Errorf(exit.Refused, o.Factory.Name()+" explain "+ready.Reason,
 				"cannot add database %s: %s", o.database, ready.Message)
 		case now.Status.Step != "" && now.Status.ProgressPercent > 0:
@@ -236,8 +241,8 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.S
 	})
 }
 
-// outside: the declaration leaves the database outside the group, and the user wants it in there.
-func (o *addOptions) outside(d *v1alpha1.SQLServerDatabase) bool {
+// isKeptOutsideGroup: the declaration leaves the database outside the group, and the user wants it in there.
+func (o *addOptions) isKeptOutsideGroup(d *v1alpha1.SQLServerDatabase) bool {
 	if r := d.Status.Restore; r != nil && r.Beside {
 		return true
 	}
@@ -249,15 +254,15 @@ func (o *addOptions) outside(d *v1alpha1.SQLServerDatabase) bool {
 		})
 }
 
-// request shows the price, asks, and sends the request join.
-func (o *addOptions) request(
+// requestJoin shows the price, asks, and sends the request join.
+func (o *addOptions) requestJoin(
 	ctx context.Context,
 	r *change.Result,
 	d *v1alpha1.SQLServerDatabase,
 	ready *metav1.Condition,
 ) (string, error) {
 	p := &change.Plan{Title: fmt.Sprintf("Database %s needs your consent", o.database), Level: change.Outage}
-	o.price(p, ready)
+	o.addPrice(p, ready)
 
 	if err := o.Ask(p); err != nil {
 		return "", err

@@ -56,10 +56,10 @@ func (o *cancelOptions) run(ctx context.Context, r *change.Result) error {
 
 	w := newImportWatch(&o.Call, r)
 	name := backups.Printable(d.DatabaseName())
-	defer w.trail.Stop()
+	defer w.progress.Stop()
 
-	switch w.note(d); {
-	case phaseOf(d) == v1alpha1.RestoreDone:
+	switch w.recordInResult(d); {
+	case importPhase(d) == v1alpha1.RestoreDone:
 		return exit.Errorf(exit.Refused, o.Command("database list", o.Name),
 			"cannot cancel the import of %s: it has finished", name)
 	case d.Spec.DeletionPolicy == v1alpha1.DeletionDelete:
@@ -69,15 +69,15 @@ func (o *cancelOptions) run(ctx context.Context, r *change.Result) error {
 			name)
 	}
 
-	p := cancelPlan(&o.Call, d)
+	p := planCancellation(&o.Call, d)
 	o.PlanDeletion(p, d)
 	r.Plan = p.Lines
-	_, err = o.Apply(r, p, "", func() error { return o.remove(ctx, w, d) })
+	_, err = o.Apply(r, p, "", func() error { return o.deleteImport(ctx, w, d) })
 
 	return err
 }
 
-func (o *cancelOptions) remove(ctx context.Context, w *importWatch, d *v1alpha1.SQLServerDatabase) (err error) {
+func (o *cancelOptions) deleteImport(ctx context.Context, w *importWatch, d *v1alpha1.SQLServerDatabase) (err error) {
 	if o.Dry() {
 		return o.Client.Delete(ctx, d, client.DryRunAll)
 	}
@@ -88,18 +88,18 @@ func (o *cancelOptions) remove(ctx context.Context, w *importWatch, d *v1alpha1.
 		return o.Client.Delete(ctx, d, client.Preconditions{UID: &d.UID})
 	}
 
-	if err := removeObject(ctx, &o.Call, w.trail, d); err != nil {
+	if err := removeObject(ctx, &o.Call, w.progress, d); err != nil {
 		return err
 	}
 
 	w.result.Result, w.result.Message = change.ResultDone, "the import of "+backups.Printable(d.DatabaseName())+
 		" is canceled"
-	w.trail.Done("%s", w.result.Message)
+	w.progress.Done("%s", w.result.Message)
 
 	return nil
 }
 
-func cancelPlan(c *change.Call, d *v1alpha1.SQLServerDatabase) *change.Plan {
+func planCancellation(c *change.Call, d *v1alpha1.SQLServerDatabase) *change.Plan {
 	p := &change.Plan{
 		Title: fmt.Sprintf("Cancel the import of database %s into %s/%s",
 			backups.Printable(d.DatabaseName()), c.Namespace, c.Name),

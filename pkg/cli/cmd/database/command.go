@@ -16,7 +16,7 @@ import (
 // New is the command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	return declared.New("database", "List, add and import the databases of a group or instance",
-		list.Command(f, s), newAdd(f, s), newInit(f, s),
+		listCommand.Command(f, s), newAdd(f, s), newInit(f, s),
 		newImport(f, s), newCutover(f, s), newCancel(f, s), newDrop(f, s))
 }
 
@@ -38,18 +38,18 @@ The scripts of --init are checked, and written to ConfigMaps. They run once, and
 
   # For Git
   %[1]s database add demo orders --dry-run=client -o yaml`, f.Name()),
-		Args: withScripts,
+		Args: checkArgsBeforeScripts,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			o.database = args[1]
-			if err := o.scripts.read(o.database, args[2:]); err != nil {
+			if err := o.scripts.readAndCheck(o.database, args[2:]); err != nil {
 				return err
 			}
 
 			return o.Run(cmd.Context())
 		},
 	}
-	o.scripts.addTo(cmd)
+	o.scripts.addFlags(cmd)
 	o.AddTo(cmd, 10*time.Minute)
 
 	return cmd

@@ -29,8 +29,8 @@ type cutoverOptions struct {
 	*importWatch
 	database      string
 	allowDataLoss bool
-	// shown is the statement that was printed last.
-	shown string
+	// printedStatement is the statement that was printed last.
+	printedStatement string
 }
 
 func newCutover(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
@@ -70,12 +70,12 @@ func findImport(ctx context.Context, c *change.Call, database string) (*v1alpha1
 		return nil, err
 	}
 
-	all, err := objects(ctx, c)
+	all, err := listDatabaseObjects(ctx, c)
 	if err != nil {
 		return nil, err
 	}
 
-	d := named(all, database)
+	d := findByDatabaseName(all, database)
 	if d == nil || d.Spec.ImportFrom == nil {
 		hint := c.Command("database list", c.Name)
 		if d != nil && d.Replacing() {
@@ -99,11 +99,11 @@ func (o *cutoverOptions) run(ctx context.Context, r *change.Result) error {
 	}
 
 	o.importWatch = newImportWatch(&o.Call, r)
-	defer o.trail.Stop()
-	o.note(d)
+	defer o.progress.Stop()
+	o.recordInResult(d)
 
 	name := backups.Printable(d.DatabaseName())
-	finished := phaseOf(d) == v1alpha1.RestoreDone
+	finished := importPhase(d) == v1alpha1.RestoreDone
 	switch {
 	case !d.Spec.ImportFrom.Follow:
 		return exit.Errorf(exit.Refused, o.Command("database list", o.Name),
@@ -111,20 +111,22 @@ func (o *cutoverOptions) run(ctx context.Context, r *change.Result) error {
 	case finished && o.Dry():
 		r.Result = change.ResultAlreadySo
 		r.Message = "the cutover of " + name + " has happened"
-		o.trail.Done("%s", r.Message)
+		o.progress.Done("%s", r.Message)
 
 		return nil
 	case !finished:
-		if err := o.submit(ctx, d); err != nil || o.Dry() {
+		if err := o.requestCutover(ctx, d); err != nil || o.Dry() {
 			return err
 		}
 	}
 
-	d, err = o.poll(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) { return o.step(ctx, now) })
+	d, err = o.pollImport(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
+		return o.checkCutover(ctx, now)
+	})
 	if e, is := errors.AsType[*exit.Error](err); is &&
 		r.Result == change.ResultRunning &&
-		phaseOf(d) == v1alpha1.RestoreRunning {
-		e.Hint = lines("the cutover still waits for its backup; to follow it, run the same command again",
+		importPhase(d) == v1alpha1.RestoreRunning {
+		e.Hint = joinLines("the cutover still waits for its backup; to follow it, run the same command again",
 			"to withdraw it: "+o.withdrawCommand(d))
 	}
 
@@ -139,11 +141,11 @@ func (o *cutoverOptions) withdrawCommand(d *v1alpha1.SQLServerDatabase) string {
 	return o.Factory.Program().Kubectl("annotate sqldb %s -n %s %s-", d.Name, d.Namespace, v1alpha1.AnnotationRequest)
 }
 
-// submit shows the plan and sends the request, unless the same one is running.
-func (o *cutoverOptions) submit(ctx context.Context, d *v1alpha1.SQLServerDatabase) (err error) {
-	if d.ImportAsked() || phaseOf(d) != v1alpha1.RestoreRunning || d.Import().LastBackup == nil {
+// requestCutover shows the plan and sends the request, unless the same one is running.
+func (o *cutoverOptions) requestCutover(ctx context.Context, d *v1alpha1.SQLServerDatabase) (err error) {
+	if d.ImportAsked() || importPhase(d) != v1alpha1.RestoreRunning || d.Import().LastBackup == nil {
 		return exit.Errorf(exit.Refused, "follow the import: "+o.Command("status", o.Name, "-w"),
-			"cannot cut over %s: %s", backups.Printable(d.DatabaseName()), lines(status.ImportOf(d).Text()))
+			"cannot cut over %s: %s", backups.Printable(d.DatabaseName()), joinLines(status.ImportOf(d).Text()))
 	}
 
 	running := server.Unanswered(server.Request(d), d.Status.LastRequest)
@@ -155,7 +157,7 @@ func (o *cutoverOptions) submit(ctx context.Context, d *v1alpha1.SQLServerDataba
 		return nil
 	}
 
-	p := o.plan(d)
+	p := o.planCutover(d)
 	o.result.Plan = p.Lines
 
 	q := v1alpha1.Request{
@@ -167,7 +169,7 @@ func (o *cutoverOptions) submit(ctx context.Context, d *v1alpha1.SQLServerDataba
 	}
 	sent, err := o.Apply(o.result, p, q.String(), func() error {
 		q.By = o.WhoAmI(ctx)
-		return o.send(ctx, d, q)
+		return o.writeRequest(ctx, d, q)
 	})
 	if sent {
 		o.result.RequestID = q.ID
@@ -176,10 +178,10 @@ func (o *cutoverOptions) submit(ctx context.Context, d *v1alpha1.SQLServerDataba
 	return err
 }
 
-// send repeats the request if only the status has changed meanwhile, which each new backup causes.
-func (o *cutoverOptions) send(ctx context.Context, d *v1alpha1.SQLServerDatabase, q v1alpha1.Request) error {
+// writeRequest repeats the request if only the status has changed meanwhile, which each new backup causes.
+func (o *cutoverOptions) writeRequest(ctx context.Context, d *v1alpha1.SQLServerDatabase, q v1alpha1.Request) error {
 	before := d.Annotations[v1alpha1.AnnotationRequest]
-	_, err := o.poll(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
+	_, err := o.pollImport(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		if now.Generation != d.Generation || now.Annotations[v1alpha1.AnnotationRequest] != before {
 			return false, exit.Errorf(exit.Conflict, "run the command again",
 				"cannot change the object %s: it has changed since it was read", d.Name)
@@ -195,7 +197,7 @@ func (o *cutoverOptions) send(ctx context.Context, d *v1alpha1.SQLServerDatabase
 	return err
 }
 
-func (o *cutoverOptions) plan(d *v1alpha1.SQLServerDatabase) *change.Plan {
+func (o *cutoverOptions) planCutover(d *v1alpha1.SQLServerDatabase) *change.Plan {
 	i := d.Import()
 	name := backups.Printable(d.DatabaseName())
 	server := backups.Printable(i.Server)
@@ -226,23 +228,25 @@ func (o *cutoverOptions) plan(d *v1alpha1.SQLServerDatabase) *change.Plan {
 	return p
 }
 
-func (o *cutoverOptions) step(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
+func (o *cutoverOptions) checkCutover(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
 	ready, last, name := change.ReadyOf(d), d.Status.LastRequest, backups.Printable(d.DatabaseName())
 
 	heard := last != nil && last.ID == o.result.RequestID
 	now := server.Request(d)
 	switch {
 	case ready == nil:
-	case phaseOf(d) == v1alpha1.RestoreDone:
-		o.took(d, ready.Status == metav1.ConditionTrue)
-		return o.imported(ctx, d, ready)
-	case phaseOf(d) != v1alpha1.RestoreRunning:
-		return false, exit.Errorf(exit.Unexpected, o.reopen(d), "the import of %s has failed: %s",
-			name, lines(ready.Message))
+	case importPhase(d) == v1alpha1.RestoreDone:
+		o.reportOutcome(d, ready.Status == metav1.ConditionTrue)
+		return o.checkJoin(ctx, d, ready)
+	case importPhase(d) != v1alpha1.RestoreRunning:
+		return false, exit.Errorf(exit.Unexpected, o.reopenHint(d), "the import of %s has failed: %s",
+			name, joinLines(ready.Message))
 	case heard && last.Result != v1alpha1.RequestRunning && last.Result != v1alpha1.RequestDone:
-		return false, exit.Errorf(exit.Refused, o.reopen(d), "cannot cut over %s: %s", name, lines(last.Message))
+		return false, exit.Errorf(
+			exit.Refused, o.reopenHint(d), "cannot cut over %s: %s", name, joinLines(last.Message),
+		)
 	case now == nil || now.ID != o.result.RequestID:
-		return false, exit.Errorf(exit.Conflict, o.reopen(d), "the cutover %s was withdrawn or replaced",
+		return false, exit.Errorf(exit.Conflict, o.reopenHint(d), "the cutover %s was withdrawn or replaced",
 			o.result.RequestID)
 	case heard:
 		o.showStatement(d.Import())
@@ -254,7 +258,7 @@ func (o *cutoverOptions) step(ctx context.Context, d *v1alpha1.SQLServerDatabase
 			ready = &metav1.Condition{Message: last.Message}
 		}
 
-		o.progress(d, ready)
+		o.showRestoreProgress(d, ready)
 
 		if !o.Wait {
 			o.result.Result = change.ResultRunning
@@ -263,19 +267,19 @@ func (o *cutoverOptions) step(ctx context.Context, d *v1alpha1.SQLServerDatabase
 		return !o.Wait, nil
 	}
 
-	o.trail.Step("waiting for the operator to accept request %s", o.result.RequestID)
+	o.progress.Step("waiting for the operator to accept request %s", o.result.RequestID)
 
 	return false, nil
 }
 
 // showStatement prints to standard output, so that the statement can be piped, unless that is for the result.
 func (o *cutoverOptions) showStatement(i *v1alpha1.DatabaseImportStatus) {
-	if o.allowDataLoss || i.Cutover == nil || i.Cutover.Statement == o.shown {
+	if o.allowDataLoss || i.Cutover == nil || i.Cutover.Statement == o.printedStatement {
 		return
 	}
 
-	o.shown = i.Cutover.Statement
-	o.trail.Stop()
+	o.printedStatement = i.Cutover.Statement
+	o.progress.Stop()
 
 	out := o.Streams.Out
 	if !o.Output.Text() {
@@ -286,18 +290,18 @@ func (o *cutoverOptions) showStatement(i *v1alpha1.DatabaseImportStatus) {
 		"\nRun this on %s. It closes the database there, and its file must reach the source:\n\n",
 		backups.Printable(i.Server))
 
-	for line := range strings.Lines(o.shown) {
+	for line := range strings.Lines(o.printedStatement) {
 		fmt.Fprintln(out, backups.Printable(strings.TrimSuffix(line, "\n")))
 	}
 
 	fmt.Fprintf(o.Streams.ErrOut, "\nTo go back before the cutover has ended, withdraw it, and run there: %s\n\n",
-		lines(i.Cutover.Undo))
+		joinLines(i.Cutover.Undo))
 }
 
-// reopen is the hint for a cutover that has not happened, although the other server may be closed.
-func (o *cutoverOptions) reopen(d *v1alpha1.SQLServerDatabase) string {
+// reopenHint is the hint for a cutover that has not happened, although the other server may be closed.
+func (o *cutoverOptions) reopenHint(d *v1alpha1.SQLServerDatabase) string {
 	if i := d.Import(); i != nil && i.Cutover != nil && i.Cutover.Undo != "" {
-		return lines(
+		return joinLines(
 			"if you have run the statement, this opens the database on the other server again: " + i.Cutover.Undo,
 		)
 	}
@@ -305,8 +309,8 @@ func (o *cutoverOptions) reopen(d *v1alpha1.SQLServerDatabase) string {
 	return o.Command("database list", o.Name)
 }
 
-// took says, once the database is ready, whether it has everything and how long the cutover took.
-func (o *cutoverOptions) took(d *v1alpha1.SQLServerDatabase, ready bool) {
+// reportOutcome says, once the database is ready, whether it has everything and how long the cutover took.
+func (o *cutoverOptions) reportOutcome(d *v1alpha1.SQLServerDatabase, ready bool) {
 	s, c := d.Status.Restore, d.Import().Cutover
 
 	if !ready || o.result.RequestID == "" {
@@ -314,16 +318,16 @@ func (o *cutoverOptions) took(d *v1alpha1.SQLServerDatabase, ready bool) {
 	}
 
 	if c == nil || !c.Complete {
-		o.trail.Warn(
+		o.progress.Warn(
 			"recovered without a last backup: what the other server has committed after the newest one is missing",
 		)
 	} else {
-		o.trail.Done("every commit of %s has arrived", backups.Printable(d.Import().Server))
+		o.progress.Done("every commit of %s has arrived", backups.Printable(d.Import().Server))
 	}
 
 	now, known := o.Factory.ServerTime()
 	if known && c != nil && s.CompletedAt != nil {
-		o.trail.Done("ready at %s, %s after the request and %s after the recovery",
+		o.progress.Done("ready at %s, %s after the request and %s after the recovery",
 			humanize.RFC3339(now), humanize.Age(now.Sub(c.RequestedAt.Time)), humanize.Age(now.Sub(s.CompletedAt.Time)))
 	}
 }

@@ -50,13 +50,13 @@ Any other database is refused, also a copy that was kept with database add. The 
 	return cmd
 }
 
-func (o *dropOptions) find(ctx context.Context) (*v1alpha1.SQLServerDatabase, error) {
+func (o *dropOptions) findRestoredCopy(ctx context.Context) (*v1alpha1.SQLServerDatabase, error) {
 	if err := o.LoadAny(ctx); err != nil {
 		return nil, err
 	}
 
-	all, err := objects(ctx, &o.Call)
-	switch d, name := named(all, o.database), backups.Printable(o.database); {
+	all, err := listDatabaseObjects(ctx, &o.Call)
+	switch d, name := findByDatabaseName(all, o.database), backups.Printable(o.database); {
 	case err != nil:
 		return nil, err
 	case d == nil:
@@ -81,7 +81,7 @@ func (o *dropOptions) find(ctx context.Context) (*v1alpha1.SQLServerDatabase, er
 }
 
 func (o *dropOptions) run(ctx context.Context, r *change.Result) error {
-	d, err := o.find(ctx)
+	d, err := o.findRestoredCopy(ctx)
 	if err != nil {
 		return err
 	}
@@ -107,7 +107,7 @@ func (o *dropOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	if err := o.drop(ctx, admin, s.Replica, d.DatabaseName()); err != nil {
+	if err := o.dropCopy(ctx, admin, s.Replica, d.DatabaseName()); err != nil {
 		return err
 	}
 
@@ -124,8 +124,8 @@ func (o *dropOptions) run(ctx context.Context, r *change.Result) error {
 	return nil
 }
 
-// drop leaves the last word to the server, because the object's status can be out of date.
-func (o *dropOptions) drop(ctx context.Context, admin *connection.Admin, replica, name string) error {
+// dropCopy leaves the last word to the server, because the object's status can be out of date.
+func (o *dropOptions) dropCopy(ctx context.Context, admin *connection.Admin, replica, name string) error {
 	row, err := admin.Database(ctx, replica, name)
 	if row != nil && err == nil {
 		err = admin.Exec(ctx, replica, tsql.DropRestoredCopy(name))

@@ -129,22 +129,22 @@ type importer struct {
 
 func (o *importOptions) run(ctx context.Context, r *change.Result) error {
 	store, err := o.store.Store()
-	if err = cmp.Or(err, o.complete(store)); err != nil {
+	if err = cmp.Or(err, o.completeImportFrom(store)); err != nil {
 		return err
 	}
 
 	im := &importer{importOptions: o, importWatch: newImportWatch(&o.Call, r)}
-	defer im.trail.Stop()
+	defer im.progress.Stop()
 
 	if o.from.Upload != nil {
-		return im.fromFiles(ctx)
+		return im.importFromFiles(ctx)
 	}
 
-	return im.fromSource(ctx, store)
+	return im.importFromSource(ctx, store)
 }
 
-// complete checks the flags against each other, and fills spec.importFrom.
-func (o *importOptions) complete(store *v1alpha1.StoreSpec) error {
+// completeImportFrom checks the flags against each other, and fills spec.importFrom.
+func (o *importOptions) completeImportFrom(store *v1alpha1.StoreSpec) error {
 	from := &o.from
 	if err := refuseSecretList(o.certificateSecrets); err != nil {
 		return err
@@ -183,18 +183,18 @@ func (o *importOptions) complete(store *v1alpha1.StoreSpec) error {
 	return nil
 }
 
-func (im *importer) load(ctx context.Context) (err error) {
+func (im *importer) loadAndCheck(ctx context.Context) (err error) {
 	if err := im.LoadAny(ctx); err != nil {
 		return err
 	}
 
-	im.objects, err = objects(ctx, &im.Call)
+	im.objects, err = listDatabaseObjects(ctx, &im.Call)
 
 	return cmp.Or(err, im.Held(), im.checkCertificates(ctx))
 }
 
-// lines joins texts so that each stands below the first one of an error or a hint.
-func lines(texts ...string) string {
+// joinLines joins texts so that each stands below the first one of an error or a hint.
+func joinLines(texts ...string) string {
 	var all []string
 	for line := range strings.SplitSeq(strings.Join(texts, "\n"), "\n") {
 		if line != "" {

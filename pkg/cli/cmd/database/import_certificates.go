@@ -93,7 +93,7 @@ func (im *importer) uploadID(files []upload.Local) string {
 
 	for i := range im.objects {
 		d := &im.objects[i]
-		if phase := phaseOf(d); phase != v1alpha1.RestoreRunning && phase != v1alpha1.RestoreDone {
+		if phase := importPhase(d); phase != v1alpha1.RestoreRunning && phase != v1alpha1.RestoreDone {
 			continue
 		}
 
@@ -130,7 +130,7 @@ func (im *importer) checkCertificate(ctx context.Context, name string) error {
 
 	err := im.Client.Get(ctx, client.ObjectKey{Namespace: im.Namespace, Name: name}, &secret)
 	if apierrors.IsNotFound(err) {
-		return exit.Errorf(exit.NotFound, lines(create, label), "there is no Secret %s in namespace %s",
+		return exit.Errorf(exit.NotFound, joinLines(create, label), "there is no Secret %s in namespace %s",
 			quoted, im.Namespace)
 	}
 
@@ -140,7 +140,7 @@ func (im *importer) checkCertificate(ctx context.Context, name string) error {
 
 	task, err := certfile.NewCertificateTask(secret.Data)
 	if err != nil {
-		hint := lines("delete the Secret, and run: "+create, label)
+		hint := joinLines("delete the Secret, and run: "+create, label)
 
 		return exit.Errorf(exit.Refused, hint, "cannot use Secret %s: %w", quoted, err)
 	}

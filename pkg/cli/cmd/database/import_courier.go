@@ -21,18 +21,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// look is the pause between two looks at the object.
-const look = 500 * time.Millisecond
+// progressInterval is the pause between two looks at the object.
+const progressInterval = 500 * time.Millisecond
 
 const (
-	// patience is how long sessions are repeated without progress. It covers a failover, and the lock of a session
+	// stallTimeout is how long sessions are repeated without progress. It covers a failover, and the lock of a session
 	// whose connection broke.
-	patience = 4 * upload.Silence
+	stallTimeout = 4 * upload.Silence
 	// maxFailures bounds the attempts after the pod has reported a failure.
 	maxFailures = 3
-	// lostAfter is how long the import may wait for files that were sent, before the pod is asked whether
+	// resendDelay is how long the import may wait for files that were sent, before the pod is asked whether
 	// it still has them.
-	lostAfter = 30 * time.Second
+	resendDelay = 30 * time.Second
 )
 
 // uploadReport has the figures of the files that one call has sent.
@@ -44,54 +44,55 @@ type uploadReport struct {
 	Seconds   float64 `json:"seconds"`
 }
 
-// courier sends the files to a pod in the background, and repeats sessions that break. One goroutine calls its methods.
-type courier struct {
-	call   *change.Call
-	trail  *change.Progress
-	config *rest.Config
-	sender *upload.Sender
+// uploader sends the files to a pod in the background, and repeats sessions that break. One goroutine
+// calls its methods.
+type uploader struct {
+	call     *change.Call
+	progress *change.Progress
+	config   *rest.Config
+	sender   *upload.Sender
 	// owner is empty until the object exists.
-	pod, owner string
+	pod, ownerUID string
 
 	// result and cancel are nil unless a delivery runs. trouble is why it is trying again.
-	result  chan error
-	cancel  context.CancelFunc
-	trouble atomic.Pointer[error]
-	// began is the start of the newest delivery, and arrived its end if it has succeeded. busy is the time of all
+	result     chan error
+	cancel     context.CancelFunc
+	retryCause atomic.Pointer[error]
+	// startedAt is the start of the newest delivery, and arrived its end if it has succeeded. busy is the time of all
 	// sessions, in nanoseconds.
-	began, arrived time.Time
-	busy           atomic.Int64
+	startedAt, arrivedAt time.Time
+	sessionNanos         atomic.Int64
 	// sentBefore is what earlier deliveries have sent, and sentElsewhere the part of it that went to other pods.
 	sentBefore, sentElsewhere int64
-	// tenth is the last one that was printed without a terminal, counted from 1.
-	tenth int64
+	// printedTenth is the last one that was printed without a terminal, counted from 1.
+	printedTenth int64
 }
 
-func newCourier(c *change.Call, t *change.Progress, s *upload.Sender) (*courier, error) {
+func newUploader(c *change.Call, t *change.Progress, s *upload.Sender) (*uploader, error) {
 	config, err := c.Factory.RESTConfig()
-	return &courier{call: c, trail: t, config: config, sender: s, pod: backups.Of(c).Pods[0]}, err
+	return &uploader{call: c, progress: t, config: config, sender: s, pod: backups.Of(c).Pods[0]}, err
 }
 
-func (c *courier) exec() upload.Exec { return cluster.Receiver(c.config, c.call.Namespace, c.pod) }
+func (c *uploader) podExec() upload.Exec { return cluster.Receiver(c.config, c.call.Namespace, c.pod) }
 
-func (c *courier) sendHeads(ctx context.Context) error {
-	c.start(ctx, c.sender.SendHeads)
-	return c.wait(c.showTrouble)
+func (c *uploader) sendHeads(ctx context.Context) error {
+	c.startTransfer(ctx, c.sender.SendHeads)
+	return c.waitForTransfer(c.showRetryCause)
 }
 
 // sendAll sends the files before an object exists. It stops if the primary moves, and then turns to that pod.
-func (c *courier) sendAll(ctx context.Context) (moved bool, _ error) {
-	c.startAll(ctx)
+func (c *uploader) sendAll(ctx context.Context) (moved bool, _ error) {
+	c.startSendingAll(ctx)
 
 	pod := c.pod
-	err := c.wait(func() {
+	err := c.waitForTransfer(func() {
 		if pod != c.pod {
 			return
 		}
 
-		c.show()
+		c.showProgress()
 
-		pod = c.primary(ctx)
+		pod = c.currentPrimary(ctx)
 		if pod != c.pod {
 			c.cancel()
 		}
@@ -100,13 +101,13 @@ func (c *courier) sendAll(ctx context.Context) (moved bool, _ error) {
 		return false, err
 	}
 
-	c.moveTo(ctx, pod)
+	c.switchToPod(ctx, pod)
 
 	return true, nil
 }
 
-// primary returns the group's primary, or the present pod while none is known.
-func (c *courier) primary(ctx context.Context) string {
+// currentPrimary returns the group's primary, or the present pod while none is known.
+func (c *uploader) currentPrimary(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, cluster.ManagerTimeout)
 	defer cancel()
 
@@ -118,41 +119,42 @@ func (c *courier) primary(ctx context.Context) string {
 	return cmp.Or(g.Status.PrimaryReplica, c.pod)
 }
 
-// moveTo gives up the delivery to a former primary.
-func (c *courier) moveTo(ctx context.Context, pod string) {
-	if c.stop() || c.sender.Sent.Load()+c.sender.Found.Load() > 0 {
-		c.trail.Warn("the primary is now %s, so the files are sent again from their start", pod)
-		c.remove(ctx)
+// switchToPod gives up the delivery to a former primary.
+func (c *uploader) switchToPod(ctx context.Context, pod string) {
+	if c.stopTransfer() || c.sender.Sent.Load()+c.sender.Found.Load() > 0 {
+		c.progress.Warn("the primary is now %s, so the files are sent again from their start", pod)
+		c.removeUpload(ctx)
 	}
 
-	c.pod, c.arrived, c.sentElsewhere = pod, time.Time{}, c.sender.Sent.Load()
+	c.pod, c.arrivedAt, c.sentElsewhere = pod, time.Time{}, c.sender.Sent.Load()
 }
 
-func (c *courier) startAll(ctx context.Context) {
-	owner := c.owner
-	c.trail.Step("sending the files to %s", c.pod)
-	c.start(ctx, func(ctx context.Context, exec upload.Exec) error { return c.sender.Send(ctx, exec, owner) })
+func (c *uploader) startSendingAll(ctx context.Context) {
+	owner := c.ownerUID
+	c.progress.Step("sending the files to %s", c.pod)
+	c.startTransfer(ctx, func(ctx context.Context, exec upload.Exec) error { return c.sender.Send(ctx, exec, owner) })
 }
 
-func (c *courier) start(ctx context.Context, session func(context.Context, upload.Exec) error) {
+func (c *uploader) startTransfer(ctx context.Context, session func(context.Context, upload.Exec) error) {
 	ctx, c.cancel = context.WithCancel(ctx)
-	c.result, c.began, c.arrived, c.sentBefore, c.tenth = make(chan error, 1), c.call.Factory.Clock().Now(),
+	c.result, c.startedAt, c.arrivedAt, c.sentBefore, c.printedTenth = make(chan error, 1),
+		c.call.Factory.Clock().Now(),
 		time.Time{}, c.sender.Sent.Load(), 0
-	c.trouble.Store(nil)
-	exec := c.exec()
+	c.retryCause.Store(nil)
+	exec := c.podExec()
 	result := c.result
-	go func() { result <- c.insist(ctx, func() error { return session(ctx, exec) }) }()
+	go func() { result <- c.runWithRetries(ctx, func() error { return session(ctx, exec) }) }()
 }
 
-// insist repeats a session while that can help.
-func (c *courier) insist(ctx context.Context, session func() error) error {
+// runWithRetries repeats a session while that can help.
+func (c *uploader) runWithRetries(ctx context.Context, session func() error) error {
 	clock := c.call.Factory.Clock()
 	for failures, progressed, found := 0, clock.Now(), int64(0); ; {
 		began := clock.Now()
 		err := session()
-		c.busy.Add(int64(clock.Since(began)))
+		c.sessionNanos.Add(int64(clock.Since(began)))
 		// What the pod had at the start is certain. A long session counts too, because it may be the first.
-		if now := c.sender.Found.Load(); now > found || clock.Since(began) > patience {
+		if now := c.sender.Found.Load(); now > found || clock.Since(began) > stallTimeout {
 			progressed = clock.Now()
 			found = now
 		}
@@ -162,12 +164,12 @@ func (c *courier) insist(ctx context.Context, session func() error) error {
 			failures++
 		}
 
-		if err == nil || final(err) || failures == maxFailures || clock.Since(progressed) > patience {
+		if err == nil || isPermanentFailure(err) || failures == maxFailures || clock.Since(progressed) > stallTimeout {
 			return err
 		}
 
 		if ctx.Err() == nil {
-			c.trouble.Store(&err)
+			c.retryCause.Store(&err)
 		}
 
 		select {
@@ -178,7 +180,7 @@ func (c *courier) insist(ctx context.Context, session func() error) error {
 	}
 }
 
-func final(err error) bool {
+func isPermanentFailure(err error) bool {
 	_, local := errors.AsType[*upload.FileError](err)
 	refusal, refused := errors.AsType[*upload.Refusal](err)
 
@@ -186,108 +188,108 @@ func final(err error) bool {
 		(refused && (refusal.Reason == upload.ReasonNoRoom || refusal.Reason == upload.ReasonTaken))
 }
 
-func (c *courier) wait(show func()) error {
-	ticker := c.call.Factory.Clock().NewTicker(look)
+func (c *uploader) waitForTransfer(show func()) error {
+	ticker := c.call.Factory.Clock().NewTicker(progressInterval)
 	defer ticker.Stop()
 
 	for {
 		select {
 		case err := <-c.result:
-			return c.ended(err)
+			return c.endTransfer(err)
 		case <-ticker.C():
 			show()
 		}
 	}
 }
 
-func (c *courier) ended(err error) error {
+func (c *uploader) endTransfer(err error) error {
 	c.cancel()
 	c.result = nil
 	c.cancel = nil
-	c.showTrouble()
+	c.showRetryCause()
 
-	return c.explain(err)
+	return c.explainFailure(err)
 }
 
-// stop ends a delivery, and reports whether one was running.
-func (c *courier) stop() bool {
+// stopTransfer ends a delivery, and reports whether one was running.
+func (c *uploader) stopTransfer() bool {
 	if c.result == nil {
 		return false
 	}
 
 	c.cancel()
 
-	return c.ended(<-c.result) != nil
+	return c.endTransfer(<-c.result) != nil
 }
 
-// tend keeps the files on their way to the replica that waits for them, and shows how far they are. It
+// advanceTransfer keeps the files on their way to the replica that waits for them, and shows how far they are. It
 // reports whether they are there.
-func (c *courier) tend(ctx context.Context, d *v1alpha1.SQLServerDatabase) (there bool, _ error) {
+func (c *uploader) advanceTransfer(ctx context.Context, d *v1alpha1.SQLServerDatabase) (there bool, _ error) {
 	if s := d.Status.Restore; !d.ImportAsked() && s.Replica != "" && s.Replica != c.pod {
-		c.moveTo(ctx, s.Replica)
+		c.switchToPod(ctx, s.Replica)
 	}
 
-	if c.result == nil && (c.arrived.IsZero() || c.call.Factory.Clock().Since(c.arrived) > lostAfter) {
-		c.owner = string(d.UID)
-		c.startAll(ctx)
+	if c.result == nil && (c.arrivedAt.IsZero() || c.call.Factory.Clock().Since(c.arrivedAt) > resendDelay) {
+		c.ownerUID = string(d.UID)
+		c.startSendingAll(ctx)
 	}
 
 	select {
 	case err := <-c.result:
-		if err = c.ended(err); err != nil {
+		if err = c.endTransfer(err); err != nil {
 			return false, err
 		}
 
-		c.arrived = c.call.Factory.Clock().Now()
-		c.announce()
+		c.arrivedAt = c.call.Factory.Clock().Now()
+		c.reportSent()
 	default:
 		if c.result != nil {
-			c.show()
+			c.showProgress()
 		}
 	}
 
 	return c.result == nil, nil
 }
 
-// finish ends the courier's work when the import has its files.
-func (c *courier) finish() {
+// finishTransfer ends the courier's work when the import has its files.
+func (c *uploader) finishTransfer() {
 	if c.result != nil {
-		c.stop()
-		c.announce()
+		c.stopTransfer()
+		c.reportSent()
 	}
 }
 
-func (c *courier) announce() {
+func (c *uploader) reportSent() {
 	if c.sender.Restarted.Load() {
-		c.trail.Warn("a file has changed since an earlier attempt, so it was sent again from its start")
+		c.progress.Warn("a file has changed since an earlier attempt, so it was sent again from its start")
 	}
 
 	if sent := c.sender.Sent.Load() - c.sentElsewhere; sent > 0 {
-		c.trail.Done("%s sent to %s", humanize.Size(sent), c.pod)
+		c.progress.Done("%s sent to %s", humanize.Size(sent), c.pod)
 	}
 }
 
-func (c *courier) report() *uploadReport {
+func (c *uploader) buildReport() *uploadReport {
 	return &uploadReport{
 		Bytes:     c.sender.Bytes(),
 		SentBytes: c.sender.Sent.Load(),
-		Seconds:   time.Duration(c.busy.Load()).Seconds(),
+		Seconds:   time.Duration(c.sessionNanos.Load()).Seconds(),
 	}
 }
 
-func (c *courier) showTrouble() {
-	if err := c.trouble.Swap(nil); err != nil {
-		c.trail.Warn("trying again to send the files to %s: %s", c.pod, status.Brief(*err))
+func (c *uploader) showRetryCause() {
+	if err := c.retryCause.Swap(nil); err != nil {
+		c.progress.Warn("trying again to send the files to %s: %s", c.pod, status.Brief(*err))
 	}
 }
 
-// show draws a bar on a terminal. Elsewhere it prints a line for each tenth.
-func (c *courier) show() {
-	c.showTrouble()
+// showProgress draws a bar on a terminal. Elsewhere it prints a line for each tenth.
+func (c *uploader) showProgress() {
+	c.showRetryCause()
 
 	s := c.sender
 	if s.Comparing.Load() {
-		c.trail.Step("comparing the files with what %s has of them", c.pod)
+		c.progress.Step("comparing the files with what %s has of them", c.pod)
 		return
 	}
 
@@ -299,29 +301,29 @@ func (c *courier) show() {
 		return
 	}
 
-	percent, speed := reached*100/total, float64(sent)/max(c.call.Factory.Clock().Since(c.began).Seconds(), 0.001)
+	percent, speed := reached*100/total, float64(sent)/max(c.call.Factory.Clock().Since(c.startedAt).Seconds(), 0.001)
 	text := fmt.Sprintf("%s of %s sent to %s, %s/s, about %s left",
 		humanize.Size(reached), humanize.Size(total), c.pod, humanize.Size(int64(speed)),
 		humanize.Seconds(int64(float64(total-reached)/speed)))
 	if c.call.Streams.StderrTTY {
-		c.trail.Step("%s  %s", c.trail.Bar(int(percent)), text)
-	} else if tenth := percent/10 + 1; tenth != c.tenth {
-		c.tenth = tenth
-		c.trail.Step("%d%%, %s", percent, text)
+		c.progress.Step("%s  %s", c.progress.Bar(int(percent)), text)
+	} else if tenth := percent/10 + 1; tenth != c.printedTenth {
+		c.printedTenth = tenth
+		c.progress.Step("%d%%, %s", percent, text)
 	}
 }
 
-// remove deletes the upload from the pod, as soon as a session that was just stopped has released it.
-func (c *courier) remove(ctx context.Context) {
+// removeUpload deletes the upload from the pod, as soon as a session that was just stopped has released it.
+func (c *uploader) removeUpload(ctx context.Context) {
 	const limit, pause = 5 * time.Second, 200 * time.Millisecond
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 
 	for {
-		err := upload.Remove(ctx, c.exec(), c.sender.ID, c.owner)
+		err := upload.Remove(ctx, c.podExec(), c.sender.ID, c.ownerUID)
 		if refusal, refused := errors.AsType[*upload.Refusal](err); !refused || refusal.Reason != upload.ReasonBusy {
 			if err != nil {
-				c.trail.Warn("%s may still have a part of the files, and deletes that within a day", c.pod)
+				c.progress.Warn("%s may still have a part of the files, and deletes that within a day", c.pod)
 			}
 
 			return
@@ -331,8 +333,8 @@ func (c *courier) remove(ctx context.Context) {
 	}
 }
 
-// explain gives the failure of a delivery its exit code and its hint.
-func (c *courier) explain(err error) error {
+// explainFailure gives the failure of a delivery its exit code and its hint.
+func (c *uploader) explainFailure(err error) error {
 	const again = "run the same command again; it continues where it stopped"
 
 	call := c.call

@@ -20,17 +20,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// maxNamed bounds the files that a message names.
-const maxNamed = 10
+// maxNamedFiles bounds the files that a message names.
+const maxNamedFiles = 10
 
-// fromFiles imports files of this machine.
-func (im *importer) fromFiles(ctx context.Context) error {
-	files, err := im.choose()
+// importFromFiles imports files of this machine.
+func (im *importer) importFromFiles(ctx context.Context) error {
+	files, err := im.chooseFiles()
 	if err != nil {
 		return err
 	}
 
-	if err := im.load(ctx); err != nil {
+	if err := im.loadAndCheck(ctx); err != nil {
 		return err
 	}
 
@@ -40,34 +40,36 @@ func (im *importer) fromFiles(ctx context.Context) error {
 	}
 
 	id := im.uploadID(files)
-	if im.files, err = newCourier(&im.Call, im.trail, upload.NewSender(id, files)); err != nil {
+	if im.uploader, err = newUploader(&im.Call, im.progress, upload.NewSender(id, files)); err != nil {
 		return err
 	}
 
 	i := slices.IndexFunc(im.objects, func(d v1alpha1.SQLServerDatabase) bool {
 		return d.Annotations[annotationUpload] == id &&
 			d.DeletionTimestamp == nil &&
-			(phaseOf(&d) == v1alpha1.RestoreRunning || phaseOf(&d) == v1alpha1.RestoreDone)
+			(importPhase(&d) == v1alpha1.RestoreRunning || importPhase(&d) == v1alpha1.RestoreDone)
 	})
 	if i >= 0 {
-		return im.again(ctx, &im.objects[i])
+		return im.resumeImport(ctx, &im.objects[i])
 	}
 
-	d, err := im.start(ctx)
+	d, err := im.startImport(ctx)
 	if d != nil {
-		return im.watch(ctx, d)
+		return im.followImport(ctx, d)
 	}
 
 	// What an interrupted command has sent stays for the next one, and a dry run leaves that alone.
-	if ctx.Err() == nil && im.files.sender.Sent.Load()+im.files.sender.Found.Load() > 0 && (!im.Dry() || !im.resumed) {
-		im.files.remove(ctx)
+	if ctx.Err() == nil &&
+		im.uploader.sender.Sent.Load()+im.uploader.sender.Found.Load() > 0 &&
+		(!im.Dry() || !im.resumed) {
+		im.uploader.removeUpload(ctx)
 	}
 
 	return err
 }
 
-// choose refuses what is certainly no backup, without asking the cluster.
-func (im *importer) choose() ([]upload.Local, error) {
+// chooseFiles refuses what is certainly no backup, without asking the cluster.
+func (im *importer) chooseFiles() ([]upload.Local, error) {
 	c, err := upload.Choose(im.paths)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -75,36 +77,36 @@ func (im *importer) choose() ([]upload.Local, error) {
 	case err != nil:
 		return nil, exit.With(exit.Usage, "", err)
 	case len(c.Damaged) > 0:
-		return nil, exit.Errorf(exit.Refused, "", "%s", lines(humanize.First(c.Damaged, maxNamed)...))
+		return nil, exit.Errorf(exit.Refused, "", "%s", joinLines(humanize.First(c.Damaged, maxNamedFiles)...))
 	case len(c.Files) == 0 && len(c.LeftOut) == 0:
-		return nil, exit.Errorf(exit.NotFound, "", "there are no files in %s", lines(strings.Join(im.paths, ", ")))
+		return nil, exit.Errorf(exit.NotFound, "", "there are no files in %s", joinLines(strings.Join(im.paths, ", ")))
 	case len(c.Files) == 0:
-		return nil, exit.Errorf(exit.Refused, "", "%s", lines(humanize.First(c.LeftOut, maxNamed)...))
+		return nil, exit.Errorf(exit.Refused, "", "%s", joinLines(humanize.First(c.LeftOut, maxNamedFiles)...))
 	}
 
-	for _, text := range humanize.First(c.LeftOut, maxNamed) {
-		im.trail.Warn("left out: %s", backups.Printable(text))
+	for _, text := range humanize.First(c.LeftOut, maxNamedFiles) {
+		im.progress.Warn("left out: %s", backups.Printable(text))
 	}
 
 	return c.Files, nil
 }
 
-// again continues the import that an earlier run of this command has started.
-func (im *importer) again(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
-	if phaseOf(d) == v1alpha1.RestoreRunning && len(im.secretsMissingIn(d.Spec.ImportFrom)) > 0 {
+// resumeImport continues the import that an earlier run of this command has started.
+func (im *importer) resumeImport(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
+	if importPhase(d) == v1alpha1.RestoreRunning && len(im.secretsMissingIn(d.Spec.ImportFrom)) > 0 {
 		changed, err := im.applyObject(ctx, im.newPlan(d.DatabaseName()), d, d.DeepCopy(), func() error { return nil })
 		if changed == nil {
 			return err
 		}
 
-		return im.watch(ctx, changed)
+		return im.followImport(ctx, changed)
 	}
 
 	if !im.Dry() {
-		return im.watch(ctx, d)
+		return im.followImport(ctx, d)
 	}
 
-	im.note(d)
+	im.recordInResult(d)
 	p := im.newPlan(d.DatabaseName())
 	p.Add("object", "%s has the import of these files already; the command follows it, and sends what is missing",
 		d.Name)
@@ -113,17 +115,17 @@ func (im *importer) again(ctx context.Context, d *v1alpha1.SQLServerDatabase) er
 	return nil
 }
 
-// check has SQL Server read the headers, and sends as much of the files as that needs.
-func (im *importer) check(ctx context.Context) (backup.RestorePlan, error) {
-	im.trail.Step("checking the files on %s", im.files.pod)
-	err := im.files.sendHeads(ctx)
-	im.resumed = im.files.sender.Found.Load() > 0
+// checkFiles has SQL Server read the headers, and sends as much of the files as that needs.
+func (im *importer) checkFiles(ctx context.Context) (backup.RestorePlan, error) {
+	im.progress.Step("checking the files on %s", im.uploader.pod)
+	err := im.uploader.sendHeads(ctx)
+	im.resumed = im.uploader.sender.Found.Load() > 0
 
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
 
-	plan, err := im.ask(ctx)
+	plan, err := im.fetchRestorePlan(ctx)
 	if err != nil ||
 		plan.Database != "" ||
 		len(plan.Obstacles) > 0 ||
@@ -131,21 +133,21 @@ func (im *importer) check(ctx context.Context) (backup.RestorePlan, error) {
 		return plan, err
 	}
 
-	im.trail.Warn("SQL Server needs the whole files to read their headers, so they are sent before the plan")
+	im.progress.Warn("SQL Server needs the whole files to read their headers, so they are sent before the plan")
 
-	switch moved, err := im.files.sendAll(ctx); {
+	switch moved, err := im.uploader.sendAll(ctx); {
 	case err != nil:
 		return plan, err
 	case moved: // the request for a plan also tells the new primary's instance manager of the upload
-		return im.check(ctx)
+		return im.checkFiles(ctx)
 	}
 
-	return im.ask(ctx)
+	return im.fetchRestorePlan(ctx)
 }
 
-// start checks the files, and declares the database. It returns nil after a dry run.
-func (im *importer) start(ctx context.Context) (*v1alpha1.SQLServerDatabase, error) {
-	plan, err := im.check(ctx)
+// startImport checks the files, and declares the database. It returns nil after a dry run.
+func (im *importer) startImport(ctx context.Context) (*v1alpha1.SQLServerDatabase, error) {
+	plan, err := im.checkFiles(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -154,7 +156,7 @@ func (im *importer) start(ctx context.Context) (*v1alpha1.SQLServerDatabase, err
 
 	im.request.Plan = &plan
 	im.result.Target = name
-	if err := im.refusal(plan, named(im.objects, name)); err != nil {
+	if err := im.refuseObstacles(plan, findByDatabaseName(im.objects, name)); err != nil {
 		return nil, err
 	}
 
@@ -164,17 +166,17 @@ func (im *importer) start(ctx context.Context) (*v1alpha1.SQLServerDatabase, err
 				"when the import starts")
 	}
 
-	return im.declare(ctx, name, im.describe(plan, name), func() error { return nil })
+	return im.declareDatabase(ctx, name, im.planFileImport(plan, name), func() error { return nil })
 }
 
-func (im *importer) ask(ctx context.Context) (backup.RestorePlan, error) {
+func (im *importer) fetchRestorePlan(ctx context.Context) (backup.RestorePlan, error) {
 	managers, err := backups.Managers(&im.Call)
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
 
-	plan, err := managers.ImportPlan(ctx, im.Namespace, im.files.pod, upload.PlanQuery{
-		ID:       im.files.sender.ID,
+	plan, err := managers.ImportPlan(ctx, im.Namespace, im.uploader.pod, upload.PlanQuery{
+		ID:       im.uploader.sender.ID,
 		Name:     im.newName,
 		Database: im.from.Database,
 	})
@@ -184,14 +186,14 @@ func (im *importer) ask(ctx context.Context) (backup.RestorePlan, error) {
 	} else if err != nil {
 		return plan, exit.With(cmp.Or(exit.Of(ctx.Err()), exit.Unexpected),
 			"run the same command again; if the server is not ready: "+im.Command("status", im.Name),
-			fmt.Errorf("cannot check the files on %s: %w", im.files.pod, err))
+			fmt.Errorf("cannot check the files on %s: %w", im.uploader.pod, err))
 	}
 
 	return plan, nil
 }
 
-// refusal returns the error that names all obstacles of a plan, or nil. seen is the database's object, or nil.
-func (im *importer) refusal(plan backup.RestorePlan, seen *v1alpha1.SQLServerDatabase) error {
+// refuseObstacles returns the error that names all obstacles of a plan, or nil. seen is the database's object, or nil.
+func (im *importer) refuseObstacles(plan backup.RestorePlan, seen *v1alpha1.SQLServerDatabase) error {
 	var texts, hints []string
 	for _, o := range plan.Obstacles {
 		switch {
@@ -207,18 +209,18 @@ func (im *importer) refusal(plan backup.RestorePlan, seen *v1alpha1.SQLServerDat
 		}
 
 		im.result.Reason = cmp.Or(im.result.Reason, string(o.Reason))
-		texts, hints = append(texts, o.Message), append(hints, asFlags(o.Remedy))
+		texts, hints = append(texts, o.Message), append(hints, replaceFieldsWithFlags(o.Remedy))
 	}
 
 	if len(texts) == 0 {
 		return nil
 	}
 
-	return exit.Errorf(exit.Refused, lines(slices.Compact(hints)...), "%s", lines(texts...))
+	return exit.Errorf(exit.Refused, joinLines(slices.Compact(hints)...), "%s", joinLines(texts...))
 }
 
-// asFlags names the flags of this verb where a message of the operator names fields.
-func asFlags(message string) string {
+// replaceFieldsWithFlags names the flags of this verb where a message of the operator names fields.
+func replaceFieldsWithFlags(message string) string {
 	return strings.NewReplacer(
 		"spec.importFrom.database", "--database",
 		"importFrom.database", "--database",
@@ -228,10 +230,10 @@ func asFlags(message string) string {
 	).Replace(message)
 }
 
-// describe returns the plan for people.
-func (im *importer) describe(plan backup.RestorePlan, name string) *change.Plan {
+// planFileImport returns the plan for people.
+func (im *importer) planFileImport(plan backup.RestorePlan, name string) *change.Plan {
 	p := im.newPlan(name)
-	s := im.files.sender
+	s := im.uploader.sender
 	report := cmp.Or(plan.Import, &backup.ImportReport{})
 	p.Add("files", "%s with %s, sent to %s and deleted there afterwards",
 		humanize.Count(len(s.Files), "file"), humanize.Size(s.Bytes()), plan.Replica)

@@ -20,11 +20,11 @@ import (
 const (
 	// annotationUpload holds the ID of the upload, by which the same command finds its import again.
 	annotationUpload = v1alpha1.Group + "/import-upload"
-	// tidyTimeout bounds the removal of what a failed import has left.
-	tidyTimeout = 30 * time.Second
+	// cleanupTimeout bounds the removal of what a failed import has left.
+	cleanupTimeout = 30 * time.Second
 )
 
-func named(all []v1alpha1.SQLServerDatabase, name string) *v1alpha1.SQLServerDatabase {
+func findByDatabaseName(all []v1alpha1.SQLServerDatabase, name string) *v1alpha1.SQLServerDatabase {
 	if i := slices.IndexFunc(all, func(d v1alpha1.SQLServerDatabase) bool {
 		return strings.EqualFold(d.DatabaseName(), name)
 	}); i >= 0 {
@@ -34,8 +34,8 @@ func named(all []v1alpha1.SQLServerDatabase, name string) *v1alpha1.SQLServerDat
 	return nil
 }
 
-// phaseOf returns the phase of the import that an object asks for, or "" if it asks for none.
-func phaseOf(d *v1alpha1.SQLServerDatabase) v1alpha1.RestorePhase {
+// importPhase returns the phase of the import that an object asks for, or "" if it asks for none.
+func importPhase(d *v1alpha1.SQLServerDatabase) v1alpha1.RestorePhase {
 	switch {
 	case d.Spec.ImportFrom == nil:
 		return ""
@@ -46,23 +46,23 @@ func phaseOf(d *v1alpha1.SQLServerDatabase) v1alpha1.RestorePhase {
 	return d.Status.Restore.Phase
 }
 
-// disposable reports whether deleting an object loses nothing that a person has written, and drops no database.
-func disposable(d *v1alpha1.SQLServerDatabase) bool {
+// isDisposable reports whether deleting an object loses nothing that a person has written, and drops no database.
+func isDisposable(d *v1alpha1.SQLServerDatabase) bool {
 	return metav1.HasAnnotation(d.ObjectMeta, v1alpha1.AnnotationImportReason) &&
 		d.Spec.DeletionPolicy != v1alpha1.DeletionDelete
 }
 
-// declare shows the plan, and creates the object for a database or takes the one that waits for this import. It returns
-// nil after a dry run. before runs when the plan is accepted.
-func (im *importer) declare(
+// declareDatabase shows the plan, and creates the object for a database or takes the one that waits for this import. It
+// returns nil after a dry run. before runs when the plan is accepted.
+func (im *importer) declareDatabase(
 	ctx context.Context,
 	name string,
 	p *change.Plan,
 	before func() error,
 ) (*v1alpha1.SQLServerDatabase, error) {
-	seen := named(im.objects, name)
+	seen := findByDatabaseName(im.objects, name)
 
-	want, err := im.object(ctx, seen, name)
+	want, err := im.desiredObject(ctx, seen, name)
 	if err != nil {
 		return nil, err
 	}
@@ -83,18 +83,18 @@ func (im *importer) applyObject(
 	}
 
 	replaced := seen != nil && want.UID == ""
-	if im.note(want); want.UID == "" {
+	if im.recordInResult(want); want.UID == "" {
 		p.Detail("object", "%s is created, of the kind SQLServerDatabase", want.Name)
 	} else {
 		p.Detail("object", "%s declares it", want.Name)
 	}
 
-	im.trail.Stop()
+	im.progress.Stop()
 	im.result.Plan = p.Lines
 
 	applied, err := im.Apply(im.result, p, "", func() error {
 		if replaced && !im.Dry() {
-			if err := removeObject(ctx, &im.Call, im.trail, seen); err != nil {
+			if err := removeObject(ctx, &im.Call, im.progress, seen); err != nil {
 				return err
 			}
 		}
@@ -103,7 +103,7 @@ func (im *importer) applyObject(
 		case err != nil, replaced && im.Dry():
 			return err
 		case want.UID == "":
-			return im.create(ctx, want)
+			return im.createObject(ctx, want)
 		case addsCertificates, want.Annotations[annotationUpload] != seen.Annotations[annotationUpload]:
 			if err := im.PatchObject(ctx, want, seen); err != nil {
 				return err
@@ -121,9 +121,9 @@ func (im *importer) applyObject(
 	return want, nil
 }
 
-// object returns the object as it must be. It has no UID if it must be created, which may be in the place
+// desiredObject returns the object as it must be. It has no UID if it must be created, which may be in the place
 // of a failed one.
-func (im *importer) object(
+func (im *importer) desiredObject(
 	ctx context.Context,
 	seen *v1alpha1.SQLServerDatabase,
 	name string,
@@ -146,12 +146,12 @@ func (im *importer) object(
 	case seen.DeletionTimestamp != nil:
 		err = exit.Errorf(exit.Conflict, "run the command again when it is gone",
 			"cannot import %s: its object %s is being deleted", printed, seen.Name)
-	case phaseOf(seen) == v1alpha1.RestoreFailed && disposable(seen):
+	case importPhase(seen) == v1alpha1.RestoreFailed && isDisposable(seen):
 		d.Name = seen.Name
 		d.Spec.Name = name
-	case im.continues(seen):
+	case im.isSameImport(seen):
 		d = seen.DeepCopy()
-	case phaseOf(seen) == v1alpha1.RestoreRunning, phaseOf(seen) == v1alpha1.RestoreFailed:
+	case importPhase(seen) == v1alpha1.RestoreRunning, importPhase(seen) == v1alpha1.RestoreFailed:
 		err = exit.Errorf(exit.Conflict,
 			"use --new-name, or cancel that one: "+im.Command("database cancel", im.Name, name),
 			"cannot import %s: its object %s has another import, of other files or with other flags",
@@ -161,23 +161,23 @@ func (im *importer) object(
 			"cannot import %s: %s has a database of that name, and an import never replaces one", printed, im.Name)
 	}
 
-	if im.files != nil {
-		metav1.SetMetaDataAnnotation(&d.ObjectMeta, annotationUpload, im.files.sender.ID)
+	if im.uploader != nil {
+		metav1.SetMetaDataAnnotation(&d.ObjectMeta, annotationUpload, im.uploader.sender.ID)
 	}
 
 	return d, err
 }
 
-// continues reports whether an object has the import that this call asks for.
-func (im *importer) continues(d *v1alpha1.SQLServerDatabase) bool {
-	switch phase, has := phaseOf(d), d.Spec.ImportFrom; {
+// isSameImport reports whether an object has the import that this call asks for.
+func (im *importer) isSameImport(d *v1alpha1.SQLServerDatabase) bool {
+	switch phase, has := importPhase(d), d.Spec.ImportFrom; {
 	case phase != v1alpha1.RestoreRunning && phase != v1alpha1.RestoreDone,
 		im.from.EnableBroker && !has.EnableBroker,
-		im.files == nil && im.from.ReadAll && !has.ReadAll:
+		im.uploader == nil && im.from.ReadAll && !has.ReadAll:
 		return false
 	case phase == v1alpha1.RestoreDone && len(im.secretsMissingIn(has)) > 0:
 		return false
-	case im.files == nil:
+	case im.uploader == nil:
 		// Certificates can be added, so they do not tell imports apart.
 		asked := im.from
 		asked.CertificateSecretRef = has.CertificateSecretRef
@@ -191,8 +191,8 @@ func (im *importer) continues(d *v1alpha1.SQLServerDatabase) bool {
 	}
 }
 
-// create tries the object first. An older CRD drops importFrom, and its operator then creates an empty database.
-func (im *importer) create(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
+// createObject tries the object first. An older CRD drops importFrom, and its operator then creates an empty database.
+func (im *importer) createObject(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
 	trial := d.DeepCopy()
 	if im.Client.Create(ctx, trial, client.DryRunAll) == nil && trial.Spec.ImportFrom == nil {
 		return exit.Errorf(exit.Incompatible, im.Factory.Program().Elsewhere("upgrade"),

@@ -13,13 +13,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// fromSource imports from an entry of spec.sources. store is that of --source-url, or nil.
-func (im *importer) fromSource(ctx context.Context, store *v1alpha1.StoreSpec) error {
-	if err := im.load(ctx); err != nil {
+// importFromSource imports from an entry of spec.sources. store is that of --source-url, or nil.
+func (im *importer) importFromSource(ctx context.Context, store *v1alpha1.StoreSpec) error {
+	if err := im.loadAndCheck(ctx); err != nil {
 		return err
 	}
 
-	store, isNew, err := im.source(ctx, store)
+	store, isNew, err := im.resolveSource(ctx, store)
 	if err != nil {
 		return err
 	}
@@ -34,7 +34,8 @@ func (im *importer) fromSource(ctx context.Context, store *v1alpha1.StoreSpec) e
 				"nothing restarts", im.from.Source, im.Name)
 	}
 
-	if seen := named(im.objects, name); !im.from.ReadAll && (seen == nil || phaseOf(seen) == v1alpha1.RestoreFailed) {
+	if seen := findByDatabaseName(im.objects, name); !im.from.ReadAll &&
+		(seen == nil || importPhase(seen) == v1alpha1.RestoreFailed) {
 		im.addUnread(ctx, p, store, cmp.Or(foreign.NameIn(im.from.Database), name))
 	}
 
@@ -49,7 +50,7 @@ func (im *importer) fromSource(ctx context.Context, store *v1alpha1.StoreSpec) e
 		}
 	}
 
-	d, err := im.declare(ctx, name, p, func() error {
+	d, err := im.declareDatabase(ctx, name, p, func() error {
 		if !isNew {
 			return nil
 		}
@@ -60,19 +61,19 @@ func (im *importer) fromSource(ctx context.Context, store *v1alpha1.StoreSpec) e
 		return err
 	}
 
-	return im.watch(ctx, d)
+	return im.followImport(ctx, d)
 }
 
-// source returns the store to import from, and whether it must be declared. An entry that exists is never changed,
-// because other imports may follow it.
-func (im *importer) source(
+// resolveSource returns the store to import from, and whether it must be declared. An entry that exists is never
+// changed, because other imports may follow it.
+func (im *importer) resolveSource(
 	ctx context.Context,
 	given *v1alpha1.StoreSpec,
 ) (_ *v1alpha1.StoreSpec, isNew bool, _ error) {
 	all := backups.Of(&im.Call).Spec.Sources
 	i := slices.IndexFunc(all, func(s v1alpha1.SourceSpec) bool { return s.Name == im.from.Source })
 	switch {
-	case i >= 0 && given != nil && !sameStore(given, &all[i].StoreSpec):
+	case i >= 0 && given != nil && !isSameStore(given, &all[i].StoreSpec):
 		return nil, false, exit.Errorf(exit.Conflict,
 			"choose another name for --source, or leave out the flags --source-…",
 			"%s has a source %s already, which is %s with other settings",
@@ -85,19 +86,21 @@ func (im *importer) source(
 			hints = append(hints, "or use --source "+s.Name+", which is "+backups.Describe(&s.StoreSpec))
 		}
 
-		return nil, false, exit.Errorf(exit.NotFound, lines(hints...), "%s has no source %s", im.Name, im.from.Source)
+		return nil, false, exit.Errorf(
+			exit.NotFound, joinLines(hints...), "%s has no source %s", im.Name, im.from.Source,
+		)
 	}
 
 	warnings, err := backups.CheckReferences(ctx, im.Client, im.Factory.Program(), im.Namespace, given)
 	for _, text := range warnings {
-		im.trail.Warn("%s", text)
+		im.progress.Warn("%s", text)
 	}
 
 	return given, true, err
 }
 
-// sameStore ignores what the API server fills in.
-func sameStore(a, b *v1alpha1.StoreSpec) bool {
+// isSameStore ignores what the API server fills in.
+func isSameStore(a, b *v1alpha1.StoreSpec) bool {
 	secret := func(s *v1alpha1.StoreSpec) v1alpha1.SecretReference {
 		ref, _ := s.References()
 		return *cmp.Or(ref, &v1alpha1.SecretReference{})

@@ -18,9 +18,9 @@ import (
 // listTimeout is how long this machine tries to list a source. Often only the pods can reach it.
 const listTimeout = 15 * time.Second
 
-// list uses only the source's own Secret. The keys in the environment must not go to an address that
+// listSource uses only the source's own Secret. The keys in the environment must not go to an address that
 // another person has declared.
-func (im *importer) list(ctx context.Context, source *v1alpha1.StoreSpec) (files []foreign.File, listed bool) {
+func (im *importer) listSource(ctx context.Context, source *v1alpha1.StoreSpec) (files []foreign.File, listed bool) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 
@@ -46,7 +46,7 @@ func (im *importer) addUnread(ctx context.Context, p *change.Plan, source *v1alp
 		risk = "If one of them holds this database, the import lacks its changes"
 	)
 
-	files, listed := im.list(ctx, source)
+	files, listed := im.listSource(ctx, source)
 	if !listed {
 		p.Add("unread", "files whose names suggest older backups; they are counted later, "+
 			"because this machine cannot list the source; "+all)

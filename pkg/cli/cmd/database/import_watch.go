@@ -18,29 +18,29 @@ import (
 
 // importWatch follows the object of an import until its database is where it belongs, or until a person must act.
 type importWatch struct {
-	call    *change.Call
-	result  *change.Result
-	request importRequest
-	trail   *change.Progress
-	// files is nil unless this call sends files.
-	files *courier
+	call     *change.Call
+	result   *change.Result
+	request  importRequest
+	progress *change.Progress
+	// uploader is nil unless this call sends files.
+	uploader *uploader
 	// created is true if this call has created the object, and hopeless once the import is to be removed.
-	created, hopeless bool
+	created, needsCleanup bool
 	// joinID is that of the request with which the user has agreed to the price of joining.
 	joinID string
-	// tenth is the last tenth of the restore that was printed without a terminal, counted from 1.
-	tenth int32
+	// printedTenth is the last tenth of the restore that was printed without a terminal, counted from 1.
+	printedTenth int32
 }
 
 func newImportWatch(c *change.Call, r *change.Result) *importWatch {
-	w := &importWatch{call: c, result: r, trail: c.StartProgress(r), request: importRequest{Differences: []string{}}}
+	w := &importWatch{call: c, result: r, progress: c.StartProgress(r), request: importRequest{Differences: []string{}}}
 	r.Request = &w.request
 
 	return w
 }
 
-// note enters an object into the result.
-func (w *importWatch) note(d *v1alpha1.SQLServerDatabase) {
+// recordInResult enters an object into the result.
+func (w *importWatch) recordInResult(d *v1alpha1.SQLServerDatabase) {
 	w.result.Target = d.DatabaseName()
 
 	w.request.Object = d.Name
@@ -57,27 +57,27 @@ func (w *importWatch) note(d *v1alpha1.SQLServerDatabase) {
 // awaitsFiles reports whether an upload is wanted, or is about to be.
 func awaitsFiles(d *v1alpha1.SQLServerDatabase) bool {
 	return d.ImportAsked() ||
-		(phaseOf(d) == v1alpha1.RestoreRunning &&
+		(importPhase(d) == v1alpha1.RestoreRunning &&
 			(d.Import().Stage == v1alpha1.ImportWaitingForFiles || d.Import().Stage == ""))
 }
 
 var errCanceled = errors.New("was canceled")
 
-// poll calls look with each state of an object that still asks for its import, and returns the last one.
-func (w *importWatch) poll(
+// pollImport calls look with each state of an object that still asks for its import, and returns the last one.
+func (w *importWatch) pollImport(
 	ctx context.Context,
 	d *v1alpha1.SQLServerDatabase,
 	look func(*v1alpha1.SQLServerDatabase) (bool, error),
 ) (*v1alpha1.SQLServerDatabase, error) {
-	w.note(d)
+	w.recordInResult(d)
 
-	err := change.FollowObject(ctx, w.call, w.trail, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
+	err := change.FollowObject(ctx, w.call, w.progress, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		d = now
 		if d.DeletionTimestamp != nil || d.Spec.ImportFrom == nil {
 			return false, errCanceled
 		}
 
-		w.note(d)
+		w.recordInResult(d)
 
 		return look(d)
 	})
@@ -88,17 +88,19 @@ func (w *importWatch) poll(
 	return d, err
 }
 
-// watch follows an import, and removes one that fails.
-func (w *importWatch) watch(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
-	finished := phaseOf(d) == v1alpha1.RestoreDone
+// followImport follows an import, and removes one that fails.
+func (w *importWatch) followImport(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
+	finished := importPhase(d) == v1alpha1.RestoreDone
 
-	d, err := w.poll(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) { return w.look(ctx, now) })
-	if w.files != nil {
-		w.files.stop()
+	d, err := w.pollImport(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
+		return w.checkImport(ctx, now)
+	})
+	if w.uploader != nil {
+		w.uploader.stopTransfer()
 
-		w.request.Upload = w.files.report()
-		if w.hopeless || errors.Is(err, errCanceled) {
-			w.files.remove(ctx)
+		w.request.Upload = w.uploader.buildReport()
+		if w.needsCleanup || errors.Is(err, errCanceled) {
+			w.uploader.removeUpload(ctx)
 		}
 	}
 
@@ -107,15 +109,15 @@ func (w *importWatch) watch(ctx context.Context, d *v1alpha1.SQLServerDatabase) 
 	case e == nil && finished && w.result.Result == change.ResultDone:
 		w.result.Result = change.ResultAlreadySo
 	case e == nil:
-	case w.hopeless:
-		e.Hint = lines(e.Hint, w.tidy(ctx, d))
-	case w.result.Result == change.ResultRunning && phaseOf(d) == v1alpha1.RestoreRunning:
+	case w.needsCleanup:
+		e.Hint = joinLines(e.Hint, w.cleanUpFailedImport(ctx, d))
+	case w.result.Result == change.ResultRunning && importPhase(d) == v1alpha1.RestoreRunning:
 		onward := "the import continues; to follow it, run the same command again"
-		if w.files != nil && awaitsFiles(d) && w.files.arrived.IsZero() {
+		if w.uploader != nil && awaitsFiles(d) && w.uploader.arrivedAt.IsZero() {
 			onward = "run the same command again within a day; it continues where it stopped"
 		}
 
-		e.Hint = lines(onward, "to cancel the import: "+w.cancelCommand(d))
+		e.Hint = joinLines(onward, "to cancel the import: "+w.cancelCommand(d))
 	}
 
 	return err
@@ -125,65 +127,70 @@ func (w *importWatch) cancelCommand(d *v1alpha1.SQLServerDatabase) string {
 	return w.call.Command("database cancel", w.call.Name, d.DatabaseName())
 }
 
-// tidy deletes the object of an import that has failed. It returns a hint if the object stays.
-func (w *importWatch) tidy(ctx context.Context, d *v1alpha1.SQLServerDatabase) string {
-	ctx, cancel := context.WithTimeout(ctx, tidyTimeout)
+// cleanUpFailedImport deletes the object of an import that has failed. It returns a hint if the object stays.
+func (w *importWatch) cleanUpFailedImport(ctx context.Context, d *v1alpha1.SQLServerDatabase) string {
+	ctx, cancel := context.WithTimeout(ctx, cleanupTimeout)
 	defer cancel()
 	result := w.result.Result
 	defer func() { w.result.Result = result }()
 
-	if disposable(d) && removeObject(ctx, w.call, w.trail, d) == nil {
+	if isDisposable(d) && removeObject(ctx, w.call, w.progress, d) == nil {
 		return ""
 	}
 
 	return "before another attempt, remove the object " + d.Name + ": " + w.cancelCommand(d)
 }
 
-func (w *importWatch) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
+func (w *importWatch) checkImport(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
 	ready := change.ReadyOf(d)
 
 	name := backups.Printable(d.DatabaseName())
 	blocked := ready != nil && (ready.Reason == v1alpha1.ReasonImportBlocked || ready.Reason == v1alpha1.ReasonConflict)
-	if w.files != nil && awaitsFiles(d) && !blocked {
-		there, err := w.files.tend(ctx, d)
-		w.hopeless = exit.Of(err) == exit.Refused && w.created
+	if w.uploader != nil && awaitsFiles(d) && !blocked {
+		there, err := w.uploader.advanceTransfer(ctx, d)
+		w.needsCleanup = exit.Of(err) == exit.Refused && w.created
 		if !there {
 			return false, err
 		}
-	} else if w.files != nil && phaseOf(d) != v1alpha1.RestoreFailed && !blocked {
-		w.files.finish()
+	} else if w.uploader != nil && importPhase(d) != v1alpha1.RestoreFailed && !blocked {
+		w.uploader.finishTransfer()
 	}
 
-	switch phase := phaseOf(d); {
+	switch phase := importPhase(d); {
 	case ready == nil:
-		w.trail.Step("waiting for the operator to start the import")
+		w.progress.Step("waiting for the operator to start the import")
 		return false, nil
 	case phase == v1alpha1.RestoreDone:
-		return w.imported(ctx, d, ready)
+		return w.checkJoin(ctx, d, ready)
 	case phase != v1alpha1.RestoreRunning:
-		w.hopeless = true
-		return false, exit.Errorf(exit.Refused, "", "cannot import %s: %s", name, lines(asFlags(ready.Message)))
+		w.needsCleanup = true
+
+		return false, exit.Errorf(
+			exit.Refused, "", "cannot import %s: %s", name, joinLines(replaceFieldsWithFlags(ready.Message)),
+		)
 	case blocked:
 		hint := "the operator keeps trying; to cancel the import: " + w.cancelCommand(d)
-		w.hopeless = w.created && (d.ImportAsked() || d.Status.Restore.Bytes == 0)
-		if w.hopeless {
+		w.needsCleanup = w.created && (d.ImportAsked() || d.Status.Restore.Bytes == 0)
+		if w.needsCleanup {
 			hint = ""
 		}
 
-		return false, exit.Errorf(exit.Refused, hint, "cannot import %s: %s", name, lines(asFlags(ready.Message)))
+		return false, exit.Errorf(
+			exit.Refused, hint, "cannot import %s: %s", name, joinLines(replaceFieldsWithFlags(ready.Message)),
+		)
 	case ready.Reason == v1alpha1.ReasonImportNeedsCertificate:
-		hint := lines(
+		hint := joinLines(
 			"run the same command again with one more --certificate-secret; the import keeps what it has restored",
 			"to cancel the import: "+w.cancelCommand(d),
 		)
 
-		return false, exit.Errorf(exit.Refused, hint, "%s", lines(asFlags(ready.Message)))
+		return false, exit.Errorf(exit.Refused, hint, "%s", joinLines(replaceFieldsWithFlags(ready.Message)))
 	case !d.ImportAsked() && d.Import().Stage == v1alpha1.ImportFollowing:
-		w.following(d, ready)
+		w.reportFollowing(d, ready)
 		return true, nil
 	}
 
-	w.progress(d, ready)
+	w.showRestoreProgress(d, ready)
 
 	if !w.call.Wait {
 		w.result.Result = change.ResultRunning
@@ -192,28 +199,31 @@ func (w *importWatch) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (
 	return !w.call.Wait, nil
 }
 
-// progress draws a bar on a terminal. Elsewhere it prints a line for each tenth, and for what keeps the import waiting.
-func (w *importWatch) progress(d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) {
+// showRestoreProgress draws a bar on a terminal. Elsewhere it prints a line for each tenth, and for what
+// keeps the import waiting.
+func (w *importWatch) showRestoreProgress(d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) {
 	s := d.Status.Restore
 	percent := d.Status.ProgressPercent
 	switch {
-	case ready.Reason == v1alpha1.ReasonWaitingForUpload && w.files != nil:
-		w.trail.Step("waiting for %s to read the files", w.files.pod)
+	case ready.Reason == v1alpha1.ReasonWaitingForUpload && w.uploader != nil:
+		w.progress.Step("waiting for %s to read the files", w.uploader.pod)
 	case ready.Reason != v1alpha1.ReasonImporting || d.Status.Step == "" || s == nil:
-		w.trail.Step("%s", lines(ready.Message))
+		w.progress.Step("%s", joinLines(ready.Message))
 	case s.SecondsLeft == 0:
-		w.trail.Step("%s", d.Status.Step)
+		w.progress.Step("%s", d.Status.Step)
 	case w.call.Streams.StderrTTY:
-		w.trail.Step("%s  about %s left  %s", w.trail.Bar(int(percent)), humanize.Seconds(s.SecondsLeft), d.Status.Step)
-	case percent/10+1 != w.tenth:
-		w.tenth = percent/10 + 1
-		w.trail.Step("%d%%, %s of %s restored, about %s left",
+		w.progress.Step(
+			"%s  about %s left  %s", w.progress.Bar(int(percent)), humanize.Seconds(s.SecondsLeft), d.Status.Step,
+		)
+	case percent/10+1 != w.printedTenth:
+		w.printedTenth = percent/10 + 1
+		w.progress.Step("%d%%, %s of %s restored, about %s left",
 			percent, humanize.Size(s.Bytes), humanize.Size(s.TotalBytes), humanize.Seconds(s.SecondsLeft))
 	}
 }
 
-// remarks shows what the operator has to say about the backups, unless the plan has said it.
-func (w *importWatch) remarks(d *v1alpha1.SQLServerDatabase) {
+// showNotes shows what the operator has to say about the backups, unless the plan has said it.
+func (w *importWatch) showNotes(d *v1alpha1.SQLServerDatabase) {
 	texts := slices.Clone(d.Status.Restore.Notes)
 	for _, text := range d.Import().LeftOut {
 		texts = append(texts, "left out: "+text)
@@ -223,28 +233,28 @@ func (w *importWatch) remarks(d *v1alpha1.SQLServerDatabase) {
 		if !slices.ContainsFunc(w.result.Plan, func(l change.Line) bool {
 			return l.Text == text || l.Label+": "+l.Text == text
 		}) {
-			w.trail.Warn("%s", backups.Printable(text))
+			w.progress.Warn("%s", backups.Printable(text))
 		}
 	}
 }
 
-func (w *importWatch) following(d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) {
-	w.remarks(d)
+func (w *importWatch) reportFollowing(d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) {
+	w.showNotes(d)
 
 	w.result.Result = change.ResultDone
 	w.result.Message = ready.Message
 	if ready.Reason == v1alpha1.ReasonFollowing {
-		w.trail.Done("%s", lines(ready.Message))
+		w.progress.Done("%s", joinLines(ready.Message))
 	} else {
-		w.trail.Warn("%s", lines(ready.Message))
+		w.progress.Warn("%s", joinLines(ready.Message))
 	}
 
-	w.next("watch it", w.call.Command("status", w.call.Name, "-w"))
-	w.next("cut over", w.call.Command("database cutover", w.call.Name, d.DatabaseName()))
+	w.printNextStep("watch it", w.call.Command("status", w.call.Name, "-w"))
+	w.printNextStep("cut over", w.call.Command("database cutover", w.call.Name, d.DatabaseName()))
 }
 
-// imported follows a database that is restored on its way into the group.
-func (w *importWatch) imported(
+// checkJoin follows a database that is restored on its way into the group.
+func (w *importWatch) checkJoin(
 	ctx context.Context,
 	d *v1alpha1.SQLServerDatabase,
 	ready *metav1.Condition,
@@ -255,19 +265,19 @@ func (w *importWatch) imported(
 		w.result.Message += backups.Printable(fmt.Sprintf(", up to the backup in %s of %s", b.File, b.FinishedAt))
 	}
 
-	w.trail.Done("%s", w.result.Message)
-	w.remarks(d)
+	w.progress.Done("%s", w.result.Message)
+	w.showNotes(d)
 
 	switch {
 	case ready.Status == metav1.ConditionTrue:
-		w.trail.Done("%s", ready.Message)
+		w.progress.Done("%s", ready.Message)
 	case ready.Reason == v1alpha1.ReasonJoinNeedsConsent && w.joinID == "":
-		w.trail.Stop()
+		w.progress.Stop()
 
 		if w.joinID, err = (&addOptions{
 			Call:     *c,
 			database: d.DatabaseName(),
-		}).request(ctx, &change.Result{}, d, ready); err != nil {
+		}).requestJoin(ctx, &change.Result{}, d, ready); err != nil {
 			w.result.Message = ""
 
 			return false, exit.With(exit.Of(err), "to add it: "+c.Command("database add", c.Name, d.DatabaseName()),
@@ -279,49 +289,49 @@ func (w *importWatch) imported(
 		last.ID == w.joinID &&
 		last.Result != v1alpha1.RequestRunning &&
 		last.Result != v1alpha1.RequestDone,
-		ready.Reason != v1alpha1.ReasonJoinNeedsConsent && (asksFor(ready.Reason) || blocked(ready.Reason)):
+		ready.Reason != v1alpha1.ReasonJoinNeedsConsent && (needsConsent(ready.Reason) || needsManualFix(ready.Reason)):
 		w.result.Message = ""
 
 		return false, exit.Errorf(exit.Refused, c.Factory.Name()+" explain "+ready.Reason,
-			"%s was imported, and is not ready: %s", name, lines(ready.Message))
+			"%s was imported, and is not ready: %s", name, joinLines(ready.Message))
 	case !c.Wait:
 	case d.Status.Step != "" && d.Status.Step != ag.StepBeginning:
-		w.trail.Step("%s", d.Status.Step)
+		w.progress.Step("%s", d.Status.Step)
 		return false, nil
 	default:
-		w.trail.Step("waiting for %s to be ready", name)
+		w.progress.Step("waiting for %s to be ready", name)
 		return false, nil
 	}
 
 	w.result.Result = change.ResultDone
 	w.request.Differences = append(w.request.Differences, d.Status.Differences...)
-	w.closing(d)
+	w.showNextSteps(d)
 
 	return true, nil
 }
 
-// closing names what is left to do.
-func (w *importWatch) closing(d *v1alpha1.SQLServerDatabase) {
+// showNextSteps names what is left to do.
+func (w *importWatch) showNextSteps(d *v1alpha1.SQLServerDatabase) {
 	c := w.call
 	if b := d.Status.JoinBackup; b != "" {
-		w.trail.Warn("keep %s on the server until there is a newer full backup", b)
+		w.progress.Warn("keep %s on the server until there is a newer full backup", b)
 	}
 
 	for _, text := range d.Status.Differences {
-		w.trail.Warn("%s", backups.Printable(text))
+		w.progress.Warn("%s", backups.Printable(text))
 	}
 
-	w.next("query it", c.Command("sql", c.Name, "-d", d.DatabaseName()))
+	w.printNextStep("query it", c.Command("sql", c.Name, "-d", d.DatabaseName()))
 
 	if backups.Managed(c) == nil {
-		w.next("backups", c.Command("backup list", c.Name))
+		w.printNextStep("backups", c.Command("backup list", c.Name))
 	} else {
-		w.next("back up", backups.SetUp(c.Factory.Program(), c.Name))
+		w.printNextStep("back up", backups.SetUp(c.Factory.Program(), c.Name))
 	}
 }
 
-func (w *importWatch) next(label, command string) {
-	if w.trail.Stop(); w.call.Output.Text() {
+func (w *importWatch) printNextStep(label, command string) {
+	if w.progress.Stop(); w.call.Output.Text() {
 		fmt.Fprintf(w.call.Streams.Out, "  %-9s %s\n", label, command)
 	}
 }

@@ -39,7 +39,7 @@ With --init, corrected files take the place of spec.initScripts.`,
 
   # With corrected scripts
   %[1]s database init demo orders --again --init schema.sql data.sql`, f.Name()),
-		Args: withScripts,
+		Args: checkArgsBeforeScripts,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			o.database = args[1]
@@ -49,7 +49,7 @@ With --init, corrected files take the place of spec.initScripts.`,
 					"expected --again")
 			}
 
-			if err := o.scripts.read(o.database, args[2:]); err != nil {
+			if err := o.scripts.readAndCheck(o.database, args[2:]); err != nil {
 				return err
 			}
 
@@ -57,18 +57,18 @@ With --init, corrected files take the place of spec.initScripts.`,
 		},
 	}
 	cmd.Flags().BoolVar(&o.again, "again", false, "Drop the unfinished database, and run the scripts again")
-	o.scripts.addTo(cmd)
+	o.scripts.addFlags(cmd)
 	o.AddTo(cmd, 10*time.Minute)
 
 	return cmd
 }
 
-func (o *initOptions) unfinished(ctx context.Context) (*v1alpha1.SQLServerDatabase, error) {
+func (o *initOptions) findUnfinished(ctx context.Context) (*v1alpha1.SQLServerDatabase, error) {
 	if err := o.LoadAny(ctx); err != nil {
 		return nil, err
 	}
 
-	all, err := objects(ctx, &o.Call)
+	all, err := listDatabaseObjects(ctx, &o.Call)
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +86,7 @@ func (o *initOptions) unfinished(ctx context.Context) (*v1alpha1.SQLServerDataba
 }
 
 func (o *initOptions) run(ctx context.Context, r *change.Result) error {
-	d, err := o.unfinished(ctx)
+	d, err := o.findUnfinished(ctx)
 	if err != nil {
 		return err
 	}
@@ -101,12 +101,12 @@ func (o *initOptions) run(ctx context.Context, r *change.Result) error {
 
 	p.Add("drop", "the unfinished database %s on %s, with everything in it; this cannot be undone",
 		o.database, d.Status.Init.Replica)
-	o.scripts.plan(p, d)
+	o.scripts.addToPlan(p, d)
 	p.Add("effect", "the database is created again on the primary, and all scripts run from the first")
 
 	want := d.DeepCopy()
 	if len(o.scripts.paths) > 0 {
-		want.Spec.InitScripts = o.scripts.refs(d.Name)
+		want.Spec.InitScripts = o.scripts.scriptRefs(d.Name)
 	}
 
 	if err := o.PlanSpec(p, d, want); err != nil {
@@ -128,7 +128,7 @@ func (o *initOptions) run(ctx context.Context, r *change.Result) error {
 	}
 	metav1.SetMetaDataAnnotation(&want.ObjectMeta, v1alpha1.AnnotationRequest, q.String())
 
-	if err := o.scripts.write(ctx, &o.Call, want); err != nil {
+	if err := o.scripts.writeConfigMaps(ctx, &o.Call, want); err != nil {
 		return err
 	}
 
@@ -140,10 +140,10 @@ func (o *initOptions) run(ctx context.Context, r *change.Result) error {
 	r.RequestID = id
 	r.Request = q
 
-	return o.follow(ctx, r, want)
+	return o.waitForScripts(ctx, r, want)
 }
 
-func (o *initOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase) error {
+func (o *initOptions) waitForScripts(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 
@@ -165,7 +165,7 @@ func (o *initOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.
 			r.Message = ready.Message
 
 			return true, nil
-		case blocked(ready.Reason) || asksFor(ready.Reason):
+		case needsManualFix(ready.Reason) || needsConsent(ready.Reason):
 			return false, exit.Errorf(exit.Refused, o.Factory.Name()+" explain "+ready.Reason,
 				"database %s is not ready: %s", o.database, ready.Message)
 		case d.Status.Step != "" && d.Status.Step != ag.StepBeginning:

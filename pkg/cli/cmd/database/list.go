@@ -36,7 +36,7 @@ type Item struct {
 	Import *status.Import `json:"import,omitempty"`
 }
 
-var list = declared.List[Item]{
+var listCommand = declared.List[Item]{
 	What:   "database",
 	Kind:   "DatabaseList",
 	Short:  "List the databases of a group or instance, and which of them a failover would leave behind",
@@ -44,22 +44,22 @@ var list = declared.List[Item]{
 	Row:    func(x Item) []string { return []string{x.Name, strings.Join(x.Replicas, ", "), x.DeclaredBy, x.Reason} },
 	None:   "has no databases that are declared or in the group.",
 	Items: func(ctx context.Context, c *change.Call) ([]Item, error) {
-		all, err := objects(ctx, c)
+		all, err := listDatabaseObjects(ctx, c)
 		if err != nil {
 			return nil, err
 		}
 
 		var there []managerapi.Copy
 		if c.Instance == nil && c.Group.Status.PrimaryReplica != "" {
-			if there, err = copies(ctx, c); err != nil {
+			if there, err = fetchCopies(ctx, c); err != nil {
 				fmt.Fprintf(c.Streams.ErrOut, "%s cannot ask %s which databases it has: %v\n",
 					c.Streams.Mark(iostreams.MarkWarn), c.Group.Status.PrimaryReplica, err)
 			}
 		}
 
-		found := items(c.View, there, all)
+		found := buildItems(c.View, there, all)
 		for _, x := range found {
-			for _, text := range x.remarks() {
+			for _, text := range x.listWarnings() {
 				fmt.Fprintf(c.Streams.ErrOut, "%s %s: %s\n", c.Streams.Mark(iostreams.MarkWarn), x.Name, text)
 			}
 		}
@@ -68,9 +68,9 @@ var list = declared.List[Item]{
 	},
 }
 
-// remarks are what the table has no column for: where a stranded database is, the state of an unusable one, how far an
-// import is, and the differences.
-func (x Item) remarks() []string {
+// listWarnings are what the table has no column for: where a stranded database is, the state of an unusable one, how
+// far an import is, and the differences.
+func (x Item) listWarnings() []string {
 	if x.Import != nil {
 		return []string{x.Import.Text()}
 	}
@@ -82,8 +82,8 @@ func (x Item) remarks() []string {
 	return x.Differences
 }
 
-// copies are those that the primary's instance manager sees.
-func copies(ctx context.Context, c *change.Call) ([]managerapi.Copy, error) {
+// fetchCopies are those that the primary's instance manager sees.
+func fetchCopies(ctx context.Context, c *change.Call) ([]managerapi.Copy, error) {
 	config, err := c.Factory.RESTConfig()
 	if err != nil {
 		return nil, err
@@ -100,8 +100,8 @@ func copies(ctx context.Context, c *change.Call) ([]managerapi.Copy, error) {
 	return a.Report.Copies, a.Err
 }
 
-// objects are those of the server's databases.
-func objects(ctx context.Context, c *change.Call) ([]v1alpha1.SQLServerDatabase, error) {
+// listDatabaseObjects are those of the server's databases.
+func listDatabaseObjects(ctx context.Context, c *change.Call) ([]v1alpha1.SQLServerDatabase, error) {
 	var all v1alpha1.SQLServerDatabaseList
 	err := change.ListObjects(ctx, c.Client, c.Namespace, "databases", &all)
 
@@ -110,8 +110,8 @@ func objects(ctx context.Context, c *change.Call) ([]v1alpha1.SQLServerDatabase,
 	}), err
 }
 
-// items joins what is declared, what is in the group and what is outside of it, by name.
-func items(v server.View, copies []managerapi.Copy, objects []v1alpha1.SQLServerDatabase) []Item {
+// buildItems joins what is declared, what is in the group and what is outside of it, by name.
+func buildItems(v server.View, copies []managerapi.Copy, objects []v1alpha1.SQLServerDatabase) []Item {
 	var out []Item
 
 	at := func(name string) *Item {

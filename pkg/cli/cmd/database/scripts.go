@@ -38,24 +38,24 @@ type scriptFiles struct {
 	encoding string
 	// texts are set by read.
 	texts []string
-	// passwords are the files that seem to contain one.
-	passwords []string
+	// pathsWithPasswords are the files that seem to contain one.
+	pathsWithPasswords []string
 }
 
-func (f *scriptFiles) addTo(cmd *cobra.Command) {
+func (f *scriptFiles) addFlags(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&f.paths, "init", nil,
 		"T-SQL script that runs once in the new database; more files can follow it, in their order")
 	cmd.Flags().StringVar(&f.encoding, "encoding", "",
 		"Encoding of scripts that are not UTF-8 and have no byte order mark, such as windows-1252")
 }
 
-// withScripts checks the first two arguments. Those after them are files, which read checks.
-func withScripts(cmd *cobra.Command, args []string) error {
+// checkArgsBeforeScripts checks the first two arguments. Those after them are files, which read checks.
+func checkArgsBeforeScripts(cmd *cobra.Command, args []string) error {
 	return arguments.Between(2, 2, "group or instance, database")(cmd, args[:min(len(args), 2)])
 }
 
-// read checks the files as the operator does. more are the arguments after the database, as in --init *.sql.
-func (f *scriptFiles) read(database string, more []string) error {
+// readAndCheck checks the files as the operator does. more are the arguments after the database, as in --init *.sql.
+func (f *scriptFiles) readAndCheck(database string, more []string) error {
 	switch {
 	case len(more) > 0 && len(f.paths) != 1:
 		return exit.Errorf(exit.Usage, "give the scripts after one --init, or each after its own",
@@ -72,14 +72,14 @@ func (f *scriptFiles) read(database string, more []string) error {
 
 	size := 0
 	for _, path := range f.paths {
-		text, err := f.text(path)
+		text, err := f.readText(path)
 		if err != nil {
 			return err
 		}
 
 		size += len(text)
 		if len(text) > corev1.MaxSecretSize || size > initscript.MaxBytes {
-			return tooLarge(path)
+			return tooLargeError(path)
 		}
 
 		s, err := initscript.Read(database, []byte(text))
@@ -93,20 +93,20 @@ func (f *scriptFiles) read(database string, more []string) error {
 
 		f.texts = append(f.texts, text)
 		if slices.ContainsFunc(s.Batches, setsPassword) {
-			f.passwords = append(f.passwords, path)
+			f.pathsWithPasswords = append(f.pathsWithPasswords, path)
 		}
 	}
 
 	return nil
 }
 
-func tooLarge(path string) error {
+func tooLargeError(path string) error {
 	return exit.Errorf(exit.Usage, "split it at a GO, or import a backup instead",
 		"cannot use %s: a script can have %s, as a ConfigMap can, and all scripts together %s",
 		path, humanize.Size(1<<20), humanize.Size(initscript.MaxBytes))
 }
 
-func (f *scriptFiles) text(path string) (string, error) {
+func (f *scriptFiles) readText(path string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return "", exit.With(exit.Usage, "", fmt.Errorf("read the script: %w", err))
@@ -119,7 +119,7 @@ func (f *scriptFiles) text(path string) (string, error) {
 	case err != nil:
 		return "", exit.With(exit.Usage, "", fmt.Errorf("read the script: %w", err))
 	case len(b) > initscript.MaxBytes:
-		return "", tooLarge(path)
+		return "", tooLargeError(path)
 	}
 
 	text, err := textfile.Decode(path, b, f.encoding)
@@ -140,12 +140,12 @@ func setsPassword(b initscript.Batch) bool {
 	return false
 }
 
-var notInKeys = regexp.MustCompile(`[^-._a-zA-Z0-9]+|^\.+`)
+var invalidKeyCharacters = regexp.MustCompile(`[^-._a-zA-Z0-9]+|^\.+`)
 
-// refs returns spec.initScripts for an object.
-func (f *scriptFiles) refs(object string) (refs []v1alpha1.InitScript) {
+// scriptRefs returns spec.initScripts for an object.
+func (f *scriptFiles) scriptRefs(object string) (refs []v1alpha1.InitScript) {
 	for i, path := range f.paths {
-		key := fmt.Sprintf("%.200s", notInKeys.ReplaceAllString(filepath.Base(path), "_"))
+		key := fmt.Sprintf("%.200s", invalidKeyCharacters.ReplaceAllString(filepath.Base(path), "_"))
 		refs = append(refs, v1alpha1.InitScript{
 			ConfigMapKeyRef: &v1alpha1.ScriptKey{Name: fmt.Sprintf("%.240s-init-%d", object, i+1), Key: key},
 		})
@@ -155,7 +155,7 @@ func (f *scriptFiles) refs(object string) (refs []v1alpha1.InitScript) {
 }
 
 func (f *scriptFiles) configMaps(d *v1alpha1.SQLServerDatabase) (all []*corev1.ConfigMap) {
-	for i, ref := range f.refs(d.Name) {
+	for i, ref := range f.scriptRefs(d.Name) {
 		all = append(all, &corev1.ConfigMap{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
 			ObjectMeta: metav1.ObjectMeta{
@@ -170,8 +170,8 @@ func (f *scriptFiles) configMaps(d *v1alpha1.SQLServerDatabase) (all []*corev1.C
 	return all
 }
 
-func (f *scriptFiles) plan(p *change.Plan, d *v1alpha1.SQLServerDatabase) {
-	for i, ref := range f.refs(d.Name) {
+func (f *scriptFiles) addToPlan(p *change.Plan, d *v1alpha1.SQLServerDatabase) {
+	for i, ref := range f.scriptRefs(d.Name) {
 		p.Add("script", "%s is written to ConfigMap %s", f.paths[i], ref.ConfigMapKeyRef.Name)
 	}
 
@@ -180,15 +180,15 @@ func (f *scriptFiles) plan(p *change.Plan, d *v1alpha1.SQLServerDatabase) {
 			"if %s manages these ConfigMaps too, it can set the earlier scripts again: change them there first", owner)
 	}
 
-	if len(f.passwords) > 0 {
+	if len(f.pathsWithPasswords) > 0 {
 		p.Add("warning",
 			"a ConfigMap does not keep the password in %s secret; spec.initScripts can name a Secret instead",
-			strings.Join(f.passwords, " and "))
+			strings.Join(f.pathsWithPasswords, " and "))
 	}
 }
 
-// write creates or replaces the ConfigMaps, after the API server has shown that it keeps spec.initScripts.
-func (f *scriptFiles) write(ctx context.Context, c *change.Call, d *v1alpha1.SQLServerDatabase) error {
+// writeConfigMaps creates or replaces the ConfigMaps, after the API server has shown that it keeps spec.initScripts.
+func (f *scriptFiles) writeConfigMaps(ctx context.Context, c *change.Call, d *v1alpha1.SQLServerDatabase) error {
 	if len(f.paths) == 0 {
 		return nil
 	}
