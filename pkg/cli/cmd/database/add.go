@@ -20,7 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// addOptions of one call.
+// addOptions holds the arguments and flags of `database add`.
 type addOptions struct {
 	change.Call
 	database string
@@ -41,27 +41,15 @@ func (o *addOptions) Run(ctx context.Context) error {
 	return add.Run(ctx, &o.Call, o.database)
 }
 
-// findObjectWithScripts is object with the scripts of --init.
+// findObjectWithScripts is like findObject, and puts the scripts of --init into the wanted object. It refuses a
+// database whose earlier scripts have failed, because that database must be dropped first.
 func (o *addOptions) findObjectWithScripts(ctx context.Context) (seen, want *v1alpha1.SQLServerDatabase, err error) {
 	if seen, want, err = o.findObject(ctx); err != nil {
 		return nil, nil, err
 	}
 
 	if run := want.Status.Init; run != nil && run.Phase == v1alpha1.InitFailed {
-		what := "its init scripts have failed"
-		if c := meta.FindStatusCondition(want.Status.Conditions, v1alpha1.ConditionReady); c != nil &&
-			c.Reason == v1alpha1.ReasonInitFailed {
-			what = status.FirstSentence(c.Message)
-		}
-
-		again := append([]string{o.Name, o.database, "--again", "--init"}, o.scripts.paths...)
-		if o.scripts.encoding != "" {
-			again = append(again, "--encoding", o.scripts.encoding)
-		}
-
-		return nil, nil, exit.Errorf(exit.Refused,
-			"to drop the unfinished database and run these scripts: "+o.Command("database init", again...),
-			"cannot add database %s again: %s", o.database, what)
+		return nil, nil, o.failedScriptsError(want)
 	}
 
 	want = want.DeepCopy()
@@ -70,170 +58,209 @@ func (o *addOptions) findObjectWithScripts(ctx context.Context) (seen, want *v1a
 	return seen, want, nil
 }
 
-// findObject finds the database's object, nil when there is none, and says how it must be.
+// failedScriptsError returns the refusal to add a database whose init scripts have failed. Its hint is the command
+// that runs the scripts again.
+func (o *addOptions) failedScriptsError(object *v1alpha1.SQLServerDatabase) error {
+	cause := "its init scripts have failed"
+
+	ready := meta.FindStatusCondition(object.Status.Conditions, v1alpha1.ConditionReady)
+	if ready != nil && ready.Reason == v1alpha1.ReasonInitFailed {
+		cause = status.FirstSentence(ready.Message)
+	}
+
+	initArgs := append([]string{o.Name, o.database, "--again", "--init"}, o.scripts.paths...)
+	if o.scripts.encoding != "" {
+		initArgs = append(initArgs, "--encoding", o.scripts.encoding)
+	}
+
+	return exit.Errorf(exit.Refused,
+		"to drop the unfinished database and run these scripts: "+o.Command("database init", initArgs...),
+		"cannot add database %s again: %s", o.database, cause)
+}
+
+// findObject returns the database's SQLServerDatabase as it is (seen, nil if there is none) and as it must be (want).
 func (o *addOptions) findObject(ctx context.Context) (seen, want *v1alpha1.SQLServerDatabase, err error) {
-	all, err := listDatabaseObjects(ctx, &o.Call)
+	objects, err := listDatabaseObjects(ctx, &o.Call)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	if i := slices.IndexFunc(all, func(x v1alpha1.SQLServerDatabase) bool {
-		return strings.EqualFold(x.DatabaseName(), o.database)
-	}); i >= 0 {
-		return &all[i], &all[i], nil
+	if existing := findByDatabaseName(objects, o.database); existing != nil {
+		return existing, existing, nil
 	}
 
-	name, own, err := declared.NewName(ctx, &o.Call, &v1alpha1.SQLServerDatabaseList{}, o.database)
+	objectName, specName, err := declared.NewName(ctx, &o.Call, &v1alpha1.SQLServerDatabaseList{}, o.database)
 	if err != nil {
 		return nil, nil, err
 	}
 
 	return nil, &v1alpha1.SQLServerDatabase{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: o.Namespace},
-		Spec:       v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: o.Name}, Name: own},
+		ObjectMeta: metav1.ObjectMeta{Name: objectName, Namespace: o.Namespace},
+		Spec:       v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: o.Name}, Name: specName},
 	}, nil
 }
 
-func (o *addOptions) addToPlan(_ *change.Result, p *change.Plan, d *v1alpha1.SQLServerDatabase) {
-	p.Add("effect", "a database that exists keeps its data, owner and users; one that does not is created")
-	o.scripts.addToPlan(p, d)
+// addToPlan describes in the plan what adding the database does.
+func (o *addOptions) addToPlan(_ *change.Result, plan *change.Plan, object *v1alpha1.SQLServerDatabase) {
+	plan.Add("effect", "a database that exists keeps its data, owner and users; one that does not is created")
+	o.scripts.addToPlan(plan, object)
 
-	if len(d.Spec.InitScripts) > 0 {
-		p.Add("scripts", "they run once, and only if the database is created")
+	if len(object.Spec.InitScripts) > 0 {
+		plan.Add("scripts", "they run once, and only if the database is created")
 	}
 
 	if o.Group != nil {
-		p.Add("settings",
+		plan.Add("settings",
 			"a group needs the recovery model FULL and AUTO_CLOSE OFF: the database gets them if it has others")
-		p.Add("backup",
+		plan.Add("backup",
 			"an existing database without a log chain is first backed up to the server's folder for backups")
-		p.Add("after", "%s", o.describeBackups())
+		plan.Add("after", "%s", o.describeBackups())
 	}
 
-	// The real call shows the price when it asks for consent.
-	if ready := change.ReadyOf(d); ready != nil && needsConsent(ready.Reason) && o.Dry() {
-		o.addPrice(p, ready)
+	// Only a dry run shows the price here. A real run shows it when it asks for consent.
+	if ready := change.ReadyOf(object); ready != nil && needsConsent(ready.Reason) && o.Dry() {
+		o.addPrice(plan, ready)
 	}
 }
 
-// describeBackups says who looks after the backups of a database in the group.
+// describeBackups returns the line of the plan that says who backs up the database once it is in the group.
 func (o *addOptions) describeBackups() string {
-	const yours = "schedule full backups and log backups: only a log backup truncates the transaction log, and "
-	switch b := o.Group.Spec.Backup.Effective(); {
-	case b.Mode == v1alpha1.BackupExternal:
-		return yours + "the operator schedules none"
-	case slices.ContainsFunc(b.ExcludedDatabases, func(name string) bool {
-		return strings.EqualFold(name, o.database)
-	}):
-		return yours + "it is excluded from the backups of the operator"
-	case b.Mode == v1alpha1.BackupDiscardLog:
+	const scheduleYourself = "schedule full backups and log backups: " +
+		"only a log backup truncates the transaction log, and "
+
+	policy := o.Group.Spec.Backup.Effective()
+	isThisDatabase := func(name string) bool { return strings.EqualFold(name, o.database) }
+
+	switch {
+	case policy.Mode == v1alpha1.BackupExternal:
+		return scheduleYourself + "the operator schedules none"
+	case slices.ContainsFunc(policy.ExcludedDatabases, isThisDatabase):
+		return scheduleYourself + "it is excluded from the backups of the operator"
+	case policy.Mode == v1alpha1.BackupDiscardLog:
 		return "the operator discards its transaction log, so nothing can be restored"
 	}
 
 	return "the operator backs it up, like the other databases"
 }
 
-// addPrice adds what a person consents to. The operator's message ends with the advice to run this command,
-// which is left out.
-func (o *addOptions) addPrice(p *change.Plan, ready *metav1.Condition) {
-	p.Add("price", "%s", advice.BeforeAddDatabase(ready.Message))
+// addPrice adds to the plan the consequences that the user consents to. The operator's message ends with the advice to
+// run this command, which is left out.
+func (o *addOptions) addPrice(plan *change.Plan, ready *metav1.Condition) {
+	plan.Add("price", "%s", advice.BeforeAddDatabase(ready.Message))
 
 	if ready.Reason == v1alpha1.ReasonDropped || ready.Reason == v1alpha1.ReasonHistoryUnknown {
-		p.Add("effect", "a new, empty database %s is created", o.database)
+		plan.Add("effect", "a new, empty database %s is created", o.database)
 	}
 
-	p.Raise(change.Outage)
+	plan.Raise(change.Outage)
 }
 
-// needsConsent tells whether a reason waits for a person's yes.
+// needsConsent reports whether a reason of the Ready condition means that the operator waits for the user's consent.
 func needsConsent(reason string) bool {
 	return slices.Contains([]string{
 		v1alpha1.ReasonJoinNeedsConsent, v1alpha1.ReasonRemoved, v1alpha1.ReasonDropped, v1alpha1.ReasonHistoryUnknown,
 	}, reason)
 }
 
-// needsManualFix tells whether a person has to do something else than say yes.
+// needsManualFix reports whether a reason of the Ready condition stays until the user does more than give consent.
 func needsManualFix(reason string) bool {
-	final := []string{
+	blockingReasons := []string{
+		v1alpha1.ReasonConflict,
 		v1alpha1.ReasonRestoreBlocked, v1alpha1.ReasonRestoreFailed, v1alpha1.ReasonDatabaseExists,
 		v1alpha1.ReasonInitBlocked, v1alpha1.ReasonInitFailed,
 		v1alpha1.ReasonDatabaseUnusable, v1alpha1.ReasonDatabaseOffline,
 	}
 
-	return reason == v1alpha1.ReasonConflict ||
-		slices.Contains(final, reason) ||
-		(ag.NeedsPerson(reason) && !needsConsent(reason))
+	return slices.Contains(blockingReasons, reason) || (ag.NeedsPerson(reason) && !needsConsent(reason))
+}
+
+// endedWithoutSuccess reports whether the operator has finished with a request, and has not carried it out.
+func endedWithoutSuccess(request *v1alpha1.LastRequestStatus) bool {
+	return request.Result != v1alpha1.RequestRunning && request.Result != v1alpha1.RequestDone
 }
 
 // staleConditionPeriod is how long a condition from before this call may still name what the user has just solved.
 const staleConditionPeriod = 20 * time.Second
 
-// waitUntilReady waits until the database is where it belongs, and asks when that has a price. It ends when something
-// else has to be done by a person.
+// waitUntilReady waits until the database is ready, and asks for consent if joining the group has a price. It fails
+// when the user must fix something first. existed is true if the object is older than this call.
 func (o *addOptions) waitUntilReady(
 	ctx context.Context,
-	r *change.Result,
-	d *v1alpha1.SQLServerDatabase,
+	result *change.Result,
+	object *v1alpha1.SQLServerDatabase,
 	existed bool,
 ) error {
-	began := o.Factory.Clock().Now()
-	t := o.StartProgress(r)
-	defer t.Stop()
-	// The limit also covers the request.
+	startedAt := o.Factory.Clock().Now()
+
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+
+	// The time limit also covers the join request.
 	ctx, cancel := o.Limit(ctx)
 	defer cancel()
 
-	var id, before string
+	// joinID is empty until this call has sent a join request.
+	var joinID, earlierJoinBackup string
 	if existed {
-		before = d.Status.JoinBackup
+		earlierJoinBackup = object.Status.JoinBackup
 	}
 
-	return change.FollowObject(ctx, &o.Call, t, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
-		ready := meta.FindStatusCondition(now.Status.Conditions, v1alpha1.ConditionReady)
-		last := now.Status.LastRequest
-		heard := last != nil && last.ID == id
-		answered := heard && last.Result != v1alpha1.RequestRunning
+	return change.FollowObject(ctx, &o.Call, progress, object, func(current *v1alpha1.SQLServerDatabase) (bool, error) {
+		ready := meta.FindStatusCondition(current.Status.Conditions, v1alpha1.ConditionReady)
+		lastRequest := current.Status.LastRequest
+		joinSent := joinID != ""
+		joinAccepted := lastRequest != nil && lastRequest.ID == joinID
+		joinEnded := joinAccepted && lastRequest.Result != v1alpha1.RequestRunning
 
-		fresh := heard || (id == "" && (!existed || o.Factory.Clock().Since(began) >= staleConditionPeriod))
-		if b := now.Status.JoinBackup; b != "" && b != before {
-			t.Warn("keep %s on the server until there is a newer full backup of database %s", b, o.database)
+		// The condition of an older object may still name a problem that the user has just solved.
+		conditionIsCurrent := joinAccepted
+		if !joinAccepted && !joinSent {
+			conditionIsCurrent = !existed || o.Factory.Clock().Since(startedAt) >= staleConditionPeriod
 		}
 
+		if file := current.Status.JoinBackup; file != "" && file != earlierJoinBackup {
+			progress.Warn("keep %s on the server until there is a newer full backup of database %s", file, o.database)
+		}
+
+		isReady := ready != nil && ready.Status == metav1.ConditionTrue
+		needsNoJoin := !joinSent && !o.isKeptOutsideGroup(current)
+
 		switch {
-		case ready == nil || ready.ObservedGeneration != now.Generation:
-			t.Step("waiting for the operator to look for the database")
-		case id != "" && answered && last.Result != v1alpha1.RequestDone:
-			return true, exit.Errorf(exit.Refused, "", "cannot add database %s: %s", o.database, last.Message)
-		case ready.Status == metav1.ConditionTrue && (answered || (id == "" && !o.isKeptOutsideGroup(now))):
-			for _, x := range now.Status.Differences {
-				t.Warn("%s", x)
+		case ready == nil || ready.ObservedGeneration != current.Generation:
+			progress.Step("waiting for the operator to look for the database")
+		case joinSent && joinEnded && lastRequest.Result != v1alpha1.RequestDone:
+			return true, exit.Errorf(exit.Refused, "", "cannot add database %s: %s", o.database, lastRequest.Message)
+		case isReady && (joinEnded || needsNoJoin):
+			for _, difference := range current.Status.Differences {
+				progress.Warn("%s", difference)
 			}
 
-			t.Done("%s", ready.Message)
-			r.Result = change.ResultDone
-			r.Message = ready.Message
+			progress.Done("%s", ready.Message)
+			result.Result = change.ResultDone
+			result.Message = ready.Message
 
 			return true, nil
-		case id == "" && (needsConsent(ready.Reason) || ready.Status == metav1.ConditionTrue):
-			t.Stop()
+		case !joinSent && (needsConsent(ready.Reason) || isReady):
+			// A database that is ready here is outside the group, and joins it only on request.
+			progress.Stop()
 
 			var err error
-			if id, err = o.requestJoin(ctx, r, now, ready); err != nil {
+			if joinID, err = o.requestJoin(ctx, result, current, ready); err != nil {
 				return true, err
 			}
-		case fresh && needsManualFix(ready.Reason):
+		case conditionIsCurrent && needsManualFix(ready.Reason):
 			return true, exit.Errorf(exit.Refused, o.Factory.Name()+" explain "+ready.Reason,
 				"cannot add database %s: %s", o.database, ready.Message)
-		case now.Status.Step != "" && now.Status.ProgressPercent > 0:
-			t.Step("%s (%d %%)", now.Status.Step, now.Status.ProgressPercent)
-		case now.Status.Step != "" && now.Status.Step != ag.StepBeginning:
-			t.Step("%s", now.Status.Step)
+		case current.Status.Step != "" && current.Status.ProgressPercent > 0:
+			progress.Step("%s (%d %%)", current.Status.Step, current.Status.ProgressPercent)
+		case current.Status.Step != "" && current.Status.Step != ag.StepBeginning:
+			progress.Step("%s", current.Status.Step)
 		default:
-			t.Step("%s", ready.Message)
+			progress.Step("%s", ready.Message)
 		}
 
 		if !o.Wait && ready != nil {
-			r.Result = change.ResultRunning
+			result.Result = change.ResultRunning
 			return true, nil
 		}
 
@@ -241,43 +268,45 @@ func (o *addOptions) waitUntilReady(
 	})
 }
 
-// isKeptOutsideGroup: the declaration leaves the database outside the group, and the user wants it in there.
-func (o *addOptions) isKeptOutsideGroup(d *v1alpha1.SQLServerDatabase) bool {
-	if r := d.Status.Restore; r != nil && r.Beside {
+// isKeptOutsideGroup reports whether the object keeps its database out of the group until a join is requested. That
+// holds for a restored copy, and for the join mode Manual.
+func (o *addOptions) isKeptOutsideGroup(object *v1alpha1.SQLServerDatabase) bool {
+	if restore := object.Status.Restore; restore != nil && restore.Beside {
 		return true
 	}
 
 	return o.Group != nil &&
-		d.Spec.JoinMode == v1alpha1.JoinManual &&
-		slices.ContainsFunc(o.Group.Status.OutsideDatabases, func(x v1alpha1.OutsideDatabase) bool {
-			return strings.EqualFold(x.Name, o.database)
+		object.Spec.JoinMode == v1alpha1.JoinManual &&
+		slices.ContainsFunc(o.Group.Status.OutsideDatabases, func(outside v1alpha1.OutsideDatabase) bool {
+			return strings.EqualFold(outside.Name, o.database)
 		})
 }
 
-// requestJoin shows the price, asks, and sends the request join.
+// requestJoin shows the price of joining the group, asks for consent, and sends the join request. It
+// returns the request's ID.
 func (o *addOptions) requestJoin(
 	ctx context.Context,
-	r *change.Result,
-	d *v1alpha1.SQLServerDatabase,
+	result *change.Result,
+	object *v1alpha1.SQLServerDatabase,
 	ready *metav1.Condition,
 ) (string, error) {
-	p := &change.Plan{Title: fmt.Sprintf("Database %s needs your consent", o.database), Level: change.Outage}
-	o.addPrice(p, ready)
+	plan := &change.Plan{Title: fmt.Sprintf("Database %s needs your consent", o.database), Level: change.Outage}
+	o.addPrice(plan, ready)
 
-	if err := o.Ask(p); err != nil {
+	if err := o.Ask(plan); err != nil {
 		return "", err
 	}
 
 	id := change.NewID("join")
 
-	q := v1alpha1.Request{ID: id, Kind: v1alpha1.RequestJoin, Reason: o.Reason, At: o.Now(), By: o.WhoAmI(ctx)}
-	if err := o.Request(ctx, d, q); err != nil {
+	request := v1alpha1.Request{ID: id, Kind: v1alpha1.RequestJoin, Reason: o.Reason, At: o.Now(), By: o.WhoAmI(ctx)}
+	if err := o.Request(ctx, object, request); err != nil {
 		return "", err
 	}
 
 	fmt.Fprintf(o.Streams.ErrOut, "%s requested %s\n", o.Streams.Mark(iostreams.MarkOK), id)
-	r.RequestID = id
-	r.Request = q
+	result.RequestID = id
+	result.Request = request
 
 	return id, nil
 }

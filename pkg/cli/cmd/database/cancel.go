@@ -19,7 +19,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
-// cancelOptions of one call.
+// cancelOptions holds the arguments and flags of `database cancel`.
 type cancelOptions struct {
 	change.Call
 	database string
@@ -48,74 +48,83 @@ A database whose import has finished is never dropped.`,
 	return cmd
 }
 
-func (o *cancelOptions) run(ctx context.Context, r *change.Result) error {
-	d, err := findImport(ctx, &o.Call, o.database)
+// run cancels the import, unless it has finished or deleting its object could drop a complete database.
+func (o *cancelOptions) run(ctx context.Context, result *change.Result) error {
+	object, err := findImport(ctx, &o.Call, o.database)
 	if err != nil {
 		return err
 	}
 
-	w := newImportWatch(&o.Call, r)
-	name := backups.Printable(d.DatabaseName())
-	defer w.progress.Stop()
+	watch := newImportWatch(&o.Call, result)
+	name := backups.Printable(object.DatabaseName())
+	defer watch.progress.Stop()
 
-	switch w.recordInResult(d); {
-	case importPhase(d) == v1alpha1.RestoreDone:
+	watch.recordInResult(object)
+
+	switch {
+	case importPhase(object) == v1alpha1.RestoreDone:
 		return exit.Errorf(exit.Refused, o.Command("database list", o.Name),
 			"cannot cancel the import of %s: it has finished", name)
-	case d.Spec.DeletionPolicy == v1alpha1.DeletionDelete:
+	case object.Spec.DeletionPolicy == v1alpha1.DeletionDelete:
 		return exit.Errorf(exit.Refused,
-			"if you accept that: "+o.Factory.Program().Kubectl("delete sqldb %s -n %s", d.Name, d.Namespace),
+			"if you accept that: "+o.Factory.Program().Kubectl("delete sqldb %s -n %s", object.Name, object.Namespace),
 			"cannot cancel the import of %s: its object has deletionPolicy Delete, and can drop a complete database",
 			name)
 	}
 
-	p := planCancellation(&o.Call, d)
-	o.PlanDeletion(p, d)
-	r.Plan = p.Lines
-	_, err = o.Apply(r, p, "", func() error { return o.deleteImport(ctx, w, d) })
+	plan := planCancellation(&o.Call, object)
+	o.PlanDeletion(plan, object)
+	result.Plan = plan.Lines
+	_, err = o.Apply(result, plan, "", func() error { return o.deleteImport(ctx, watch, object) })
 
 	return err
 }
 
-func (o *cancelOptions) deleteImport(ctx context.Context, w *importWatch, d *v1alpha1.SQLServerDatabase) (err error) {
+// deleteImport deletes the import's object. With --wait, it waits until the operator has cleaned up.
+func (o *cancelOptions) deleteImport(
+	ctx context.Context,
+	watch *importWatch,
+	object *v1alpha1.SQLServerDatabase,
+) error {
 	if o.Dry() {
-		return o.Client.Delete(ctx, d, client.DryRunAll)
+		return o.Client.Delete(ctx, object, client.DryRunAll)
 	}
 
-	w.result.Result = change.ResultRunning
+	watch.result.Result = change.ResultRunning
 
 	if !o.Wait {
-		return o.Client.Delete(ctx, d, client.Preconditions{UID: &d.UID})
+		return o.Client.Delete(ctx, object, client.Preconditions{UID: &object.UID})
 	}
 
-	if err := removeObject(ctx, &o.Call, w.progress, d); err != nil {
+	if err := removeObject(ctx, &o.Call, watch.progress, object); err != nil {
 		return err
 	}
 
-	w.result.Result, w.result.Message = change.ResultDone, "the import of "+backups.Printable(d.DatabaseName())+
+	watch.result.Result = change.ResultDone
+	watch.result.Message = "the import of " + backups.Printable(object.DatabaseName()) +
 		" is canceled"
-	w.progress.Done("%s", w.result.Message)
+	watch.progress.Done("%s", watch.result.Message)
 
 	return nil
 }
 
-func planCancellation(c *change.Call, d *v1alpha1.SQLServerDatabase) *change.Plan {
-	p := &change.Plan{
+func planCancellation(call *change.Call, object *v1alpha1.SQLServerDatabase) *change.Plan {
+	plan := &change.Plan{
 		Title: fmt.Sprintf("Cancel the import of database %s into %s/%s",
-			backups.Printable(d.DatabaseName()), c.Namespace, c.Name),
+			backups.Printable(object.DatabaseName()), call.Namespace, call.Name),
 		Level: change.Outage,
 	}
-	p.Add("so far", "%s", backups.Printable(status.ImportOf(d).Text()))
-	p.Add("effect",
+	plan.Add("so far", "%s", backups.Printable(status.ImportOf(object).Text()))
+	plan.Add("effect",
 		"the object %s, the unfinished database and the files that were sent are removed; "+
-			"a database that is complete by then stays", d.Name)
+			"a database that is complete by then stays", object.Name)
 
-	if i := d.Import(); i != nil && i.Cutover != nil && i.Cutover.Undo != "" {
-		p.Add("cutover", "if you have run its statement, open the database on the other server again: %s",
-			backups.Printable(i.Cutover.Undo))
+	if imported := object.Import(); imported != nil && imported.Cutover != nil && imported.Cutover.Undo != "" {
+		plan.Add("cutover", "if you have run its statement, open the database on the other server again: %s",
+			backups.Printable(imported.Cutover.Undo))
 	}
 
-	p.Add("undo", "import it again, from the start")
+	plan.Add("undo", "import it again, from the start")
 
-	return p
+	return plan
 }

@@ -1,4 +1,7 @@
-// Package database is `kubectl mssql database`: see the databases of a server, add one to its group, and import one.
+// Package database is `kubectl mssql database`: it lists, adds, imports and drops the databases of a group or instance.
+// The commands write SQLServerDatabase objects, and follow what the operator does with them.
+//
+// Begin with New, which lists the subcommands. An import starts in import.go.
 package database
 
 import (
@@ -13,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// New is the command.
+// New returns the database command with its subcommands.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	return declared.New("database", "List, add and import the databases of a group or instance",
 		listCommand.Command(f, s), newAdd(f, s), newInit(f, s),

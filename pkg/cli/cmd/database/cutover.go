@@ -23,13 +23,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// cutoverOptions of one call.
+// cutoverOptions holds the arguments and flags of `database cutover`.
 type cutoverOptions struct {
 	change.Call
 	*importWatch
 	database      string
 	allowDataLoss bool
-	// printedStatement is the statement that was printed last.
+	// printedStatement is the T-SQL for the other server that was printed last.
 	printedStatement string
 }
 
@@ -65,73 +65,75 @@ Ctrl-C leaves the cutover waiting; the same command shows the same statement aga
 }
 
 // findImport loads the server, and returns the object of a database that has spec.importFrom.
-func findImport(ctx context.Context, c *change.Call, database string) (*v1alpha1.SQLServerDatabase, error) {
-	if err := c.LoadAny(ctx); err != nil {
+func findImport(ctx context.Context, call *change.Call, database string) (*v1alpha1.SQLServerDatabase, error) {
+	if err := call.LoadAny(ctx); err != nil {
 		return nil, err
 	}
 
-	all, err := listDatabaseObjects(ctx, c)
+	objects, err := listDatabaseObjects(ctx, call)
 	if err != nil {
 		return nil, err
 	}
 
-	d := findByDatabaseName(all, database)
-	if d == nil || d.Spec.ImportFrom == nil {
-		hint := c.Command("database list", c.Name)
-		if d != nil && d.Replacing() {
+	object := findByDatabaseName(objects, database)
+	if object == nil || object.Spec.ImportFrom == nil {
+		hint := call.Command("database list", call.Name)
+		if object != nil && object.Replacing() {
 			hint = "it is being replaced; to cancel that before its swap: " +
-				backups.CancelReplacementCommand(c.Factory.Program(), d)
-		} else if d != nil && (d.RestoreAsked() || d.Restoring()) {
-			hint = "it is being restored; to cancel that: " + backups.CancelRestoreCommand(c.Factory.Program(), d)
+				backups.CancelReplacementCommand(call.Factory.Program(), object)
+		} else if object != nil && (object.RestoreAsked() || object.Restoring()) {
+			hint = "it is being restored; to cancel that: " +
+				backups.CancelRestoreCommand(call.Factory.Program(), object)
 		}
 
 		return nil, exit.Errorf(exit.NotFound, hint, "%s has no import of a database %s",
-			c.Name, backups.Printable(database))
+			call.Name, backups.Printable(database))
 	}
 
-	return d, c.Held()
+	return object, call.Held()
 }
 
-func (o *cutoverOptions) run(ctx context.Context, r *change.Result) error {
-	d, err := findImport(ctx, &o.Call, o.database)
+// run requests the cutover, unless it has happened, and follows it until the database is ready.
+func (o *cutoverOptions) run(ctx context.Context, result *change.Result) error {
+	object, err := findImport(ctx, &o.Call, o.database)
 	if err != nil {
 		return err
 	}
 
-	o.importWatch = newImportWatch(&o.Call, r)
+	o.importWatch = newImportWatch(&o.Call, result)
 	defer o.progress.Stop()
-	o.recordInResult(d)
+	o.recordInResult(object)
 
-	name := backups.Printable(d.DatabaseName())
-	finished := importPhase(d) == v1alpha1.RestoreDone
+	name := backups.Printable(object.DatabaseName())
+	finished := importPhase(object) == v1alpha1.RestoreDone
 	switch {
-	case !d.Spec.ImportFrom.Follow:
+	case !object.Spec.ImportFrom.Follow:
 		return exit.Errorf(exit.Refused, o.Command("database list", o.Name),
 			"cannot cut over %s: it was not imported with --follow, and opens by itself", name)
 	case finished && o.Dry():
-		r.Result = change.ResultAlreadySo
-		r.Message = "the cutover of " + name + " has happened"
-		o.progress.Done("%s", r.Message)
+		result.Result = change.ResultAlreadySo
+		result.Message = "the cutover of " + name + " has happened"
+		o.progress.Done("%s", result.Message)
 
 		return nil
 	case !finished:
-		if err := o.requestCutover(ctx, d); err != nil || o.Dry() {
+		if err := o.requestCutover(ctx, object); err != nil || o.Dry() {
 			return err
 		}
 	}
 
-	d, err = o.pollImport(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
-		return o.checkCutover(ctx, now)
+	object, err = o.pollImport(ctx, object, func(current *v1alpha1.SQLServerDatabase) (bool, error) {
+		return o.checkCutover(ctx, current)
 	})
-	if e, is := errors.AsType[*exit.Error](err); is &&
-		r.Result == change.ResultRunning &&
-		importPhase(d) == v1alpha1.RestoreRunning {
-		e.Hint = joinLines("the cutover still waits for its backup; to follow it, run the same command again",
-			"to withdraw it: "+o.withdrawCommand(d))
+
+	exitErr, isExitErr := errors.AsType[*exit.Error](err)
+	if isExitErr && result.Result == change.ResultRunning && importPhase(object) == v1alpha1.RestoreRunning {
+		exitErr.Hint = joinLines("the cutover still waits for its backup; to follow it, run the same command again",
+			"to withdraw it: "+o.withdrawCommand(object))
 	}
 
-	if finished && r.Result == change.ResultDone {
-		r.Result = change.ResultAlreadySo
+	if finished && result.Result == change.ResultDone {
+		result.Result = change.ResultAlreadySo
 	}
 
 	return err
@@ -141,53 +143,61 @@ func (o *cutoverOptions) withdrawCommand(d *v1alpha1.SQLServerDatabase) string {
 	return o.Factory.Program().Kubectl("annotate sqldb %s -n %s %s-", d.Name, d.Namespace, v1alpha1.AnnotationRequest)
 }
 
-// requestCutover shows the plan and sends the request, unless the same one is running.
-func (o *cutoverOptions) requestCutover(ctx context.Context, d *v1alpha1.SQLServerDatabase) (err error) {
-	if d.ImportAsked() || importPhase(d) != v1alpha1.RestoreRunning || d.Import().LastBackup == nil {
+// requestCutover shows the plan and sends the request, unless the same request is already running.
+func (o *cutoverOptions) requestCutover(ctx context.Context, object *v1alpha1.SQLServerDatabase) error {
+	if object.ImportAsked() || importPhase(object) != v1alpha1.RestoreRunning || object.Import().LastBackup == nil {
 		return exit.Errorf(exit.Refused, "follow the import: "+o.Command("status", o.Name, "-w"),
-			"cannot cut over %s: %s", backups.Printable(d.DatabaseName()), joinLines(status.ImportOf(d).Text()))
+			"cannot cut over %s: %s", backups.Printable(object.DatabaseName()),
+			joinLines(status.ImportOf(object).Text()))
 	}
 
-	running := server.Unanswered(server.Request(d), d.Status.LastRequest)
-	if running != nil &&
+	running := server.Unanswered(server.Request(object), object.Status.LastRequest)
+	sameIsRunning := running != nil &&
 		running.Kind == v1alpha1.RequestCutover &&
-		running.AllowDataLoss == o.allowDataLoss &&
-		!o.Dry() {
+		running.AllowDataLoss == o.allowDataLoss
+
+	if sameIsRunning && !o.Dry() {
 		o.result.RequestID = running.ID
 		return nil
 	}
 
-	p := o.planCutover(d)
-	o.result.Plan = p.Lines
+	plan := o.planCutover(object)
+	o.result.Plan = plan.Lines
 
-	q := v1alpha1.Request{
+	request := v1alpha1.Request{
 		ID:            change.NewID("cutover"),
 		Kind:          v1alpha1.RequestCutover,
 		AllowDataLoss: o.allowDataLoss,
 		Reason:        o.Reason,
 		At:            o.Now(),
 	}
-	sent, err := o.Apply(o.result, p, q.String(), func() error {
-		q.By = o.WhoAmI(ctx)
-		return o.writeRequest(ctx, d, q)
+	sent, err := o.Apply(o.result, plan, request.String(), func() error {
+		request.By = o.WhoAmI(ctx)
+		return o.writeRequest(ctx, object, request)
 	})
 	if sent {
-		o.result.RequestID = q.ID
+		o.result.RequestID = request.ID
 	}
 
 	return err
 }
 
-// writeRequest repeats the request if only the status has changed meanwhile, which each new backup causes.
-func (o *cutoverOptions) writeRequest(ctx context.Context, d *v1alpha1.SQLServerDatabase, q v1alpha1.Request) error {
-	before := d.Annotations[v1alpha1.AnnotationRequest]
-	_, err := o.pollImport(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
-		if now.Generation != d.Generation || now.Annotations[v1alpha1.AnnotationRequest] != before {
+// writeRequest writes the request to the object. It retries after a conflict if only the status has changed, which
+// happens with each new backup.
+func (o *cutoverOptions) writeRequest(
+	ctx context.Context,
+	object *v1alpha1.SQLServerDatabase,
+	request v1alpha1.Request,
+) error {
+	earlierRequest := object.Annotations[v1alpha1.AnnotationRequest]
+	_, err := o.pollImport(ctx, object, func(current *v1alpha1.SQLServerDatabase) (bool, error) {
+		if current.Generation != object.Generation ||
+			current.Annotations[v1alpha1.AnnotationRequest] != earlierRequest {
 			return false, exit.Errorf(exit.Conflict, "run the command again",
-				"cannot change the object %s: it has changed since it was read", d.Name)
+				"cannot change the object %s: it has changed since it was read", object.Name)
 		}
 
-		if err := o.Request(ctx, now, q); exit.Of(err) != exit.Conflict {
+		if err := o.Request(ctx, current, request); exit.Of(err) != exit.Conflict {
 			return true, err
 		}
 
@@ -197,68 +207,74 @@ func (o *cutoverOptions) writeRequest(ctx context.Context, d *v1alpha1.SQLServer
 	return err
 }
 
-func (o *cutoverOptions) planCutover(d *v1alpha1.SQLServerDatabase) *change.Plan {
-	i := d.Import()
-	name := backups.Printable(d.DatabaseName())
-	server := backups.Printable(i.Server)
-	p := &change.Plan{
-		Title: fmt.Sprintf("Cut over database %s from %s to %s/%s", name, server, o.Namespace, o.Name),
+func (o *cutoverOptions) planCutover(object *v1alpha1.SQLServerDatabase) *change.Plan {
+	imported := object.Import()
+	name := backups.Printable(object.DatabaseName())
+	otherServer := backups.Printable(imported.Server)
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Cut over database %s from %s to %s/%s", name, otherServer, o.Namespace, o.Name),
 		Level: change.Reversible,
 	}
-	p.Add("copy", "reaches the backup in %s, finished at %s by the clock of %s",
-		backups.Printable(i.LastBackup.File), i.LastBackup.FinishedAt, server)
+	plan.Add("copy", "reaches the backup in %s, finished at %s by the clock of %s",
+		backups.Printable(imported.LastBackup.File), imported.LastBackup.FinishedAt, otherServer)
 
-	if i.Gap != "" {
-		p.Add("gap", "%s", backups.Printable(strings.ReplaceAll(i.Gap, "\n", "; ")))
+	if imported.Gap != "" {
+		plan.Add("gap", "%s", backups.Printable(strings.ReplaceAll(imported.Gap, "\n", "; ")))
 	}
 
 	if o.allowDataLoss {
-		p.Level, p.Word = change.Loss, d.DatabaseName()
-		p.Add("loss", "everything that %s has committed after the newest backup that the copy can reach", server)
-		p.Add("effect", "nothing here stops %s: it can still accept writes, and those never arrive", server)
-		p.Add("undo", "none: a recovered database takes no further backup")
+		plan.Level = change.Loss
+		plan.Word = object.DatabaseName()
+		plan.Add("loss", "everything that %s has committed after the newest backup that the copy can reach",
+			otherServer)
+		plan.Add("effect", "nothing here stops %s: it can still accept writes, and those never arrive", otherServer)
+		plan.Add("undo", "none: a recovered database takes no further backup")
 
-		return p
+		return plan
 	}
 
-	p.Add("downtime", "writes stop when you run the statement on %s, until the database is ready here", server)
-	p.Add("loss", "none: the database is recovered only after the backup of that statement")
-	p.Add("undo", "until you run the statement: %s", o.withdrawCommand(d))
+	plan.Add("downtime", "writes stop when you run the statement on %s, until the database is ready here", otherServer)
+	plan.Add("loss", "none: the database is recovered only after the backup of that statement")
+	plan.Add("undo", "until you run the statement: %s", o.withdrawCommand(object))
 
-	return p
+	return plan
 }
 
-func (o *cutoverOptions) checkCutover(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
-	ready, last, name := change.ReadyOf(d), d.Status.LastRequest, backups.Printable(d.DatabaseName())
+// checkCutover shows the progress of the cutover for one state of the object, and reports whether the wait is over.
+func (o *cutoverOptions) checkCutover(ctx context.Context, object *v1alpha1.SQLServerDatabase) (done bool, err error) {
+	ready := change.ReadyOf(object)
+	lastRequest := object.Status.LastRequest
+	name := backups.Printable(object.DatabaseName())
 
-	heard := last != nil && last.ID == o.result.RequestID
-	now := server.Request(d)
+	accepted := lastRequest != nil && lastRequest.ID == o.result.RequestID
+	pendingRequest := server.Request(object)
 	switch {
-	case ready == nil:
-	case importPhase(d) == v1alpha1.RestoreDone:
-		o.reportOutcome(d, ready.Status == metav1.ConditionTrue)
-		return o.checkJoin(ctx, d, ready)
-	case importPhase(d) != v1alpha1.RestoreRunning:
-		return false, exit.Errorf(exit.Unexpected, o.reopenHint(d), "the import of %s has failed: %s",
+	case ready == nil: // The operator has not reported on the object yet.
+	case importPhase(object) == v1alpha1.RestoreDone:
+		o.reportOutcome(object, ready.Status == metav1.ConditionTrue)
+		return o.checkJoin(ctx, object, ready)
+	case importPhase(object) != v1alpha1.RestoreRunning:
+		return false, exit.Errorf(exit.Unexpected, o.reopenHint(object), "the import of %s has failed: %s",
 			name, joinLines(ready.Message))
-	case heard && last.Result != v1alpha1.RequestRunning && last.Result != v1alpha1.RequestDone:
+	case accepted && endedWithoutSuccess(lastRequest):
 		return false, exit.Errorf(
-			exit.Refused, o.reopenHint(d), "cannot cut over %s: %s", name, joinLines(last.Message),
+			exit.Refused, o.reopenHint(object), "cannot cut over %s: %s", name, joinLines(lastRequest.Message),
 		)
-	case now == nil || now.ID != o.result.RequestID:
-		return false, exit.Errorf(exit.Conflict, o.reopenHint(d), "the cutover %s was withdrawn or replaced",
+	case pendingRequest == nil || pendingRequest.ID != o.result.RequestID:
+		return false, exit.Errorf(exit.Conflict, o.reopenHint(object), "the cutover %s was withdrawn or replaced",
 			o.result.RequestID)
-	case heard:
-		o.showStatement(d.Import())
+	case accepted:
+		o.showStatement(object.Import())
 
 		if ready.Reason == v1alpha1.ReasonWaitingForLastBackup {
-			waits, _, _ := strings.Cut(ready.Message, advice.OnTheSource) // the rest repeats the statement
-			ready = &metav1.Condition{Message: waits}
-		} else if d.Import().Cutover == nil {
-			ready = &metav1.Condition{Message: last.Message}
+			// The rest of the message repeats the statement.
+			summary, _, _ := strings.Cut(ready.Message, advice.OnTheSource)
+			ready = &metav1.Condition{Message: summary}
+		} else if object.Import().Cutover == nil {
+			ready = &metav1.Condition{Message: lastRequest.Message}
 		}
 
-		o.showRestoreProgress(d, ready)
+		o.showRestoreProgress(object, ready)
 
 		if !o.Wait {
 			o.result.Result = change.ResultRunning
@@ -272,13 +288,14 @@ func (o *cutoverOptions) checkCutover(ctx context.Context, d *v1alpha1.SQLServer
 	return false, nil
 }
 
-// showStatement prints to standard output, so that the statement can be piped, unless that is for the result.
-func (o *cutoverOptions) showStatement(i *v1alpha1.DatabaseImportStatus) {
-	if o.allowDataLoss || i.Cutover == nil || i.Cutover.Statement == o.printedStatement {
+// showStatement prints the T-SQL that the user must run on the other server, unless it has been printed. It goes to
+// standard output so that it can be piped, except when -o reserves standard output for the result.
+func (o *cutoverOptions) showStatement(imported *v1alpha1.DatabaseImportStatus) {
+	if o.allowDataLoss || imported.Cutover == nil || imported.Cutover.Statement == o.printedStatement {
 		return
 	}
 
-	o.printedStatement = i.Cutover.Statement
+	o.printedStatement = imported.Cutover.Statement
 	o.progress.Stop()
 
 	out := o.Streams.Out
@@ -288,46 +305,50 @@ func (o *cutoverOptions) showStatement(i *v1alpha1.DatabaseImportStatus) {
 
 	fmt.Fprintf(o.Streams.ErrOut,
 		"\nRun this on %s. It closes the database there, and its file must reach the source:\n\n",
-		backups.Printable(i.Server))
+		backups.Printable(imported.Server))
 
 	for line := range strings.Lines(o.printedStatement) {
 		fmt.Fprintln(out, backups.Printable(strings.TrimSuffix(line, "\n")))
 	}
 
 	fmt.Fprintf(o.Streams.ErrOut, "\nTo go back before the cutover has ended, withdraw it, and run there: %s\n\n",
-		joinLines(i.Cutover.Undo))
+		joinLines(imported.Cutover.Undo))
 }
 
-// reopenHint is the hint for a cutover that has not happened, although the other server may be closed.
-func (o *cutoverOptions) reopenHint(d *v1alpha1.SQLServerDatabase) string {
-	if i := d.Import(); i != nil && i.Cutover != nil && i.Cutover.Undo != "" {
+// reopenHint returns the hint for a cutover that has not happened. The user may already have closed the database on the
+// other server, so the hint says how to open it again.
+func (o *cutoverOptions) reopenHint(object *v1alpha1.SQLServerDatabase) string {
+	if imported := object.Import(); imported != nil && imported.Cutover != nil && imported.Cutover.Undo != "" {
 		return joinLines(
-			"if you have run the statement, this opens the database on the other server again: " + i.Cutover.Undo,
+			"if you have run the statement, this opens the database on the other server again: " +
+				imported.Cutover.Undo,
 		)
 	}
 
 	return o.Command("database list", o.Name)
 }
 
-// reportOutcome says, once the database is ready, whether it has everything and how long the cutover took.
-func (o *cutoverOptions) reportOutcome(d *v1alpha1.SQLServerDatabase, ready bool) {
-	s, c := d.Status.Restore, d.Import().Cutover
+// reportOutcome says, once the database is ready, whether it has every commit and how long the cutover took.
+func (o *cutoverOptions) reportOutcome(object *v1alpha1.SQLServerDatabase, ready bool) {
+	restore := object.Status.Restore
+	cutover := object.Import().Cutover
 
 	if !ready || o.result.RequestID == "" {
 		return
 	}
 
-	if c == nil || !c.Complete {
+	if cutover == nil || !cutover.Complete {
 		o.progress.Warn(
 			"recovered without a last backup: what the other server has committed after the newest one is missing",
 		)
 	} else {
-		o.progress.Done("every commit of %s has arrived", backups.Printable(d.Import().Server))
+		o.progress.Done("every commit of %s has arrived", backups.Printable(object.Import().Server))
 	}
 
 	now, known := o.Factory.ServerTime()
-	if known && c != nil && s.CompletedAt != nil {
+	if known && cutover != nil && restore.CompletedAt != nil {
 		o.progress.Done("ready at %s, %s after the request and %s after the recovery",
-			humanize.RFC3339(now), humanize.Age(now.Sub(c.RequestedAt.Time)), humanize.Age(now.Sub(s.CompletedAt.Time)))
+			humanize.RFC3339(now), humanize.Age(now.Sub(cutover.RequestedAt.Time)),
+			humanize.Age(now.Sub(restore.CompletedAt.Time)))
 	}
 }

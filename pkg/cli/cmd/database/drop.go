@@ -22,7 +22,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// dropOptions of one call.
+// dropOptions holds the arguments and flags of `database drop`.
 type dropOptions struct {
 	change.Call
 	database string
@@ -50,16 +50,23 @@ Any other database is refused, also a copy that was kept with database add. The 
 	return cmd
 }
 
+// findRestoredCopy loads the server, and returns the database's object. It refuses a database that is not
+// a completely restored copy.
 func (o *dropOptions) findRestoredCopy(ctx context.Context) (*v1alpha1.SQLServerDatabase, error) {
 	if err := o.LoadAny(ctx); err != nil {
 		return nil, err
 	}
 
-	all, err := listDatabaseObjects(ctx, &o.Call)
-	switch d, name := findByDatabaseName(all, o.database), backups.Printable(o.database); {
-	case err != nil:
+	objects, err := listDatabaseObjects(ctx, &o.Call)
+	if err != nil {
 		return nil, err
-	case d == nil:
+	}
+
+	object := findByDatabaseName(objects, o.database)
+	name := backups.Printable(o.database)
+
+	switch {
+	case object == nil:
 		hint := o.Command("database list", o.Name)
 		if strings.Contains(o.database, "_before_") {
 			hint = "to drop a database that restore --replace has kept (add --replica if the primary has " +
@@ -68,63 +75,69 @@ func (o *dropOptions) findRestoredCopy(ctx context.Context) (*v1alpha1.SQLServer
 		}
 
 		return nil, exit.Errorf(exit.NotFound, hint, "%s has no restored copy %s", o.Name, name)
-	case d.Spec.RestoreFrom != nil && (d.RestoreAsked() || d.Restoring()):
-		return nil, exit.Errorf(exit.Refused, "to cancel it: "+backups.CancelRestoreCommand(o.Factory.Program(), d),
+	case object.Spec.RestoreFrom != nil && (object.RestoreAsked() || object.Restoring()):
+		return nil, exit.Errorf(exit.Refused,
+			"to cancel it: "+backups.CancelRestoreCommand(o.Factory.Program(), object),
 			"cannot drop %s: its restore has not ended", name)
-	case d.Status.Restore == nil || !d.Status.Restore.Beside:
+	case object.Status.Restore == nil || !object.Status.Restore.Beside:
 		return nil, exit.Errorf(exit.Refused,
 			"to drop another database, set deletionPolicy: Delete in its object, and delete that",
 			"cannot drop %s: it is not a restored copy", name)
 	default:
-		return d, nil
+		return object, nil
 	}
 }
 
-func (o *dropOptions) run(ctx context.Context, r *change.Result) error {
-	d, err := o.findRestoredCopy(ctx)
+// run asks for confirmation, drops the restored copy, and then deletes its object.
+func (o *dropOptions) run(ctx context.Context, result *change.Result) error {
+	object, err := o.findRestoredCopy(ctx)
 	if err != nil {
 		return err
 	}
 
-	s, name := d.Status.Restore, backups.Printable(d.DatabaseName())
-	p := &change.Plan{
+	restore := object.Status.Restore
+	name := backups.Printable(object.DatabaseName())
+	plan := &change.Plan{
 		Title: fmt.Sprintf("Drop database %s of %s/%s", name, o.Namespace, o.Name),
 		Level: change.Loss,
-		Word:  d.DatabaseName(),
+		Word:  object.DatabaseName(),
 	}
-	p.Add("copy", "of %s as of %s, on %s", backups.Printable(s.Database), s.RestoredTo, s.Replica)
-	p.Add("lost", "the copy and all that was written to it: it has no backups")
-	p.Add("object", "%s is deleted", d.Name)
-	o.PlanDeletion(p, d)
+	plan.Add("copy", "of %s as of %s, on %s", backups.Printable(restore.Database), restore.RestoredTo, restore.Replica)
+	plan.Add("lost", "the copy and all that was written to it: it has no backups")
+	plan.Add("object", "%s is deleted", object.Name)
+	o.PlanDeletion(plan, object)
 
 	admin, err := connection.AsAdmin(ctx, &o.Call)
 	if err != nil {
 		return err
 	}
 
-	r.Plan = p.Lines
-	if confirmed, err := o.Propose(r, p); !confirmed {
+	result.Plan = plan.Lines
+	if confirmed, err := o.Propose(result, plan); !confirmed {
 		return err
 	}
 
-	if err := o.dropCopy(ctx, admin, s.Replica, d.DatabaseName()); err != nil {
+	if err := o.dropCopy(ctx, admin, restore.Replica, object.DatabaseName()); err != nil {
 		return err
 	}
 
-	if err := o.Client.Delete(ctx, d, client.Preconditions{UID: &d.UID}); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("database %s is dropped, but its object %s cannot be deleted: %w", name, d.Name, err)
+	if err := o.Client.Delete(ctx, object, client.Preconditions{UID: &object.UID}); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("database %s is dropped, but its object %s cannot be deleted: %w", name, object.Name, err)
 	}
 
-	t := o.StartProgress(r)
-	defer t.Stop()
-	r.Result, r.Message = change.ResultDone, fmt.Sprintf("dropped database %s on %s, and deleted its object",
-		name, s.Replica)
-	t.Done("%s", r.Message)
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+
+	result.Result = change.ResultDone
+	result.Message = fmt.Sprintf("dropped database %s on %s, and deleted its object",
+		name, restore.Replica)
+	progress.Done("%s", result.Message)
 
 	return nil
 }
 
-// dropCopy leaves the last word to the server, because the object's status can be out of date.
+// dropCopy drops the database on a replica, if it exists there. The statement itself checks that the database is still
+// a restored copy, because the object's status can be out of date.
 func (o *dropOptions) dropCopy(ctx context.Context, admin *connection.Admin, replica, name string) error {
 	row, err := admin.Database(ctx, replica, name)
 	if row != nil && err == nil {

@@ -20,7 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// importOptions of one call.
+// importOptions holds the arguments and flags of `database import`.
 type importOptions struct {
 	change.Call
 	paths              []string
@@ -30,7 +30,7 @@ type importOptions struct {
 	store              backups.SourceFlags
 }
 
-// importRequest is the member request of the result of an import, a cutover or a cancellation.
+// importRequest is the field "request" in the result of an import, a cutover or a cancellation.
 type importRequest struct {
 	// Object is the SQLServerDatabase that carries out the import.
 	Object string                         `json:"object"`
@@ -88,23 +88,23 @@ With --follow the database stays RESTORING and takes each new backup in the sour
 		},
 	}
 	o.AddTo(cmd, 0)
-	fl := cmd.Flags()
-	fl.StringVarP(&o.from.Database, "database", "d", "",
+	flags := cmd.Flags()
+	flags.StringVarP(&o.from.Database, "database", "d", "",
 		"Name of the database in the backups; by default the only one in the files, or the last part of --path")
-	fl.StringVar(&o.newName, "new-name", "", "Name of the new database; by default that in the backups")
-	fl.StringArrayVar(&o.certificateSecrets, "certificate-secret", nil,
+	flags.StringVar(&o.newName, "new-name", "", "Name of the new database; by default that in the backups")
+	flags.StringArrayVar(&o.certificateSecrets, "certificate-secret", nil,
 		"Secret with a certificate for TDE or encrypted backups, "+
 			"in the keys certificate, privateKey and password; repeat it for several")
-	fl.StringVar(&o.from.Source, "source", "",
+	flags.StringVar(&o.from.Source, "source", "",
 		"Entry of the server's spec.sources to import from; --source-url declares it")
-	fl.StringVar(&o.from.Path, "path", "", "Folder or file in the source; by default all of it")
-	arguments.Once(fl, "database", "source", "path")
-	fl.BoolVar(&o.from.Follow, "follow", false, "Keep taking new backups from the source until database cutover")
-	fl.BoolVar(&o.from.EnableBroker, "enable-broker", false,
+	flags.StringVar(&o.from.Path, "path", "", "Folder or file in the source; by default all of it")
+	arguments.Once(flags, "database", "source", "path")
+	flags.BoolVar(&o.from.Follow, "follow", false, "Keep taking new backups from the source until database cutover")
+	flags.BoolVar(&o.from.EnableBroker, "enable-broker", false,
 		"Turn Service Broker on, for queues and query notifications; a group refuses that later")
-	fl.BoolVar(&o.from.ReadAll, "read-all", false,
+	flags.BoolVar(&o.from.ReadAll, "read-all", false,
 		"Download and read every file of the source, whatever its name suggests")
-	fl.BoolVar(&o.from.TrustNames, "trust-names", false,
+	flags.BoolVar(&o.from.TrustNames, "trust-names", false,
 		"Skip newer files that are named like another database's backups; if a name misleads, the import lacks data")
 	o.store.AddTo(cmd)
 
@@ -115,25 +115,27 @@ With --follow the database stays RESTORING and takes each new backup in the sour
 	return cmd
 }
 
-// importer is one run of the verb.
+// importer holds the state of one run of `database import`.
 type importer struct {
 	*importOptions
 	*importWatch
-	// objects declare the databases of the server.
+	// objects are the SQLServerDatabase objects of the server.
 	objects []v1alpha1.SQLServerDatabase
 	// resumed is true if an earlier command has sent a part of the files.
 	resumed bool
-	// thumbprints has the certificate of each Secret of --certificate-secret that the user may read.
+	// thumbprints maps each Secret of --certificate-secret that the user may read to its certificate's thumbprint.
 	thumbprints map[string]string
 }
 
-func (o *importOptions) run(ctx context.Context, r *change.Result) error {
+func (o *importOptions) run(ctx context.Context, result *change.Result) error {
 	store, err := o.store.Store()
-	if err = cmp.Or(err, o.completeImportFrom(store)); err != nil {
+	flagsErr := o.completeImportFrom(store)
+
+	if err = cmp.Or(err, flagsErr); err != nil {
 		return err
 	}
 
-	im := &importer{importOptions: o, importWatch: newImportWatch(&o.Call, r)}
+	im := &importer{importOptions: o, importWatch: newImportWatch(&o.Call, result)}
 	defer im.progress.Stop()
 
 	if o.from.Upload != nil {
@@ -143,7 +145,8 @@ func (o *importOptions) run(ctx context.Context, r *change.Result) error {
 	return im.importFromSource(ctx, store)
 }
 
-// completeImportFrom checks the flags against each other, and fills spec.importFrom.
+// completeImportFrom checks the flags against each other, and fills in the rest of spec.importFrom. store is that of
+// --source-url, or nil.
 func (o *importOptions) completeImportFrom(store *v1alpha1.StoreSpec) error {
 	from := &o.from
 	if err := refuseSecretList(o.certificateSecrets); err != nil {
@@ -152,14 +155,17 @@ func (o *importOptions) completeImportFrom(store *v1alpha1.StoreSpec) error {
 
 	setCertificateSecrets(from, o.certificateSecrets)
 
-	switch files := len(o.paths) > 0; {
-	case files && (from.Source != "" || from.Path != "" || from.Follow || store != nil):
+	hasFiles := len(o.paths) > 0
+	namesSource := from.Source != "" || from.Path != "" || store != nil
+
+	switch {
+	case hasFiles && (namesSource || from.Follow):
 		return exit.Errorf(exit.Usage, "name files, or a source",
 			"files must not be combined with --source, --source-url, --path or --follow")
-	case from.TrustNames && (files || from.ReadAll):
+	case from.TrustNames && (hasFiles || from.ReadAll):
 		return exit.Errorf(exit.Usage, "leave out --trust-names",
 			"--trust-names must not be combined with files or --read-all, which read every file")
-	case files:
+	case hasFiles:
 		from.Upload = &v1alpha1.ImportUpload{}
 		return nil
 	case from.Source == "":
@@ -167,7 +173,8 @@ func (o *importOptions) completeImportFrom(store *v1alpha1.StoreSpec) error {
 			"expected files, a folder or --source")
 	}
 
-	// The object needs a name before the headers are read. The operator refuses a name that they do not have.
+	// The object needs a name before the backup headers are read, so the name is guessed from --path. The operator
+	// refuses a name that is not in the headers.
 	if from.Database == "" && o.newName == "" {
 		from.Database = path.Base("/" + from.Path)
 		for _, extension := range []string{".bak", ".BAK"} {
@@ -183,6 +190,8 @@ func (o *importOptions) completeImportFrom(store *v1alpha1.StoreSpec) error {
 	return nil
 }
 
+// loadAndCheck reads the server and its database objects, and checks that the server can be changed and that the
+// certificates are usable.
 func (im *importer) loadAndCheck(ctx context.Context) (err error) {
 	if err := im.LoadAny(ctx); err != nil {
 		return err
@@ -190,10 +199,14 @@ func (im *importer) loadAndCheck(ctx context.Context) (err error) {
 
 	im.objects, err = listDatabaseObjects(ctx, &im.Call)
 
-	return cmp.Or(err, im.Held(), im.checkCertificates(ctx))
+	heldErr := im.Held()
+	certificateErr := im.checkCertificates(ctx)
+
+	return cmp.Or(err, heldErr, certificateErr)
 }
 
-// joinLines joins texts so that each stands below the first one of an error or a hint.
+// joinLines joins texts into one error message or hint. It drops empty lines, and indents the others to
+// align with the first.
 func joinLines(texts ...string) string {
 	var all []string
 	for line := range strings.SplitSeq(strings.Join(texts, "\n"), "\n") {

@@ -36,7 +36,7 @@ func refuseSecretList(values []string) error {
 func setCertificateSecrets(from *v1alpha1.DatabaseImportFrom, names []string) {
 	for _, name := range names {
 		switch {
-		case name == "", slices.Contains(from.CertificateSecrets(), name):
+		case name == "", slices.Contains(from.CertificateSecrets(), name): // Empty and repeated names are skipped.
 		case from.CertificateSecretRef == nil:
 			from.CertificateSecretRef = &v1alpha1.SecretReference{Name: name}
 		default:
@@ -60,7 +60,7 @@ func (im *importer) secretsMissingIn(from *v1alpha1.DatabaseImportFrom) []string
 
 // planMoreCertificates adds the missing Secrets to the object of a running import, and says so in the plan. It
 // reports whether there were any.
-func (im *importer) planMoreCertificates(p *change.Plan, seen, want *v1alpha1.SQLServerDatabase) (bool, error) {
+func (im *importer) planMoreCertificates(plan *change.Plan, seen, want *v1alpha1.SQLServerDatabase) (bool, error) {
 	missing := im.secretsMissingIn(seen.Spec.ImportFrom)
 	if len(missing) == 0 {
 		return false, nil
@@ -68,13 +68,14 @@ func (im *importer) planMoreCertificates(p *change.Plan, seen, want *v1alpha1.SQ
 
 	for _, name := range missing {
 		addCertificateSecret(want.Spec.ImportFrom, name)
-		p.Add("certificate", "that of Secret %s is added, and the import keeps what it has restored", name)
+		plan.Add("certificate", "that of Secret %s is added, and the import keeps what it has restored", name)
 	}
 
-	return true, im.PlanSpec(p, seen, want)
+	return true, im.PlanSpec(plan, seen, want)
 }
 
-// checkSecretsAreKept takes an import as the API server has returned it. An older CRD drops the additional Secrets.
+// checkSecretsAreKept returns an error if the import, as the API server has stored it, lacks a Secret of
+// --certificate-secret. An older CRD drops the additional Secrets silently.
 func (im *importer) checkSecretsAreKept(stored *v1alpha1.DatabaseImportFrom) error {
 	if stored == nil || len(im.secretsMissingIn(stored)) == 0 {
 		return nil
@@ -84,7 +85,8 @@ func (im *importer) checkSecretsAreKept(stored *v1alpha1.DatabaseImportFrom) err
 		"the operator in this cluster is older, and takes only one --certificate-secret, at the start of an import")
 }
 
-// uploadID names the upload of files. An import that has got these files keeps its ID when certificates are added.
+// uploadID returns the ID of the upload of these files, by which the same command finds its import again. An import
+// that has received the files keeps its ID when certificates are added.
 func (im *importer) uploadID(files []upload.Local) string {
 	idWith := func(secret string) string {
 		return upload.ID(files,
@@ -92,13 +94,13 @@ func (im *importer) uploadID(files []upload.Local) string {
 	}
 
 	for i := range im.objects {
-		d := &im.objects[i]
-		if phase := importPhase(d); phase != v1alpha1.RestoreRunning && phase != v1alpha1.RestoreDone {
+		object := &im.objects[i]
+		if !isImportRunningOrDone(object) {
 			continue
 		}
 
-		id := d.Annotations[annotationUpload]
-		if id == idWith(d.Spec.ImportFrom.CertificateSecret()) || id == idWith("") {
+		id := object.Annotations[annotationUpload]
+		if id == idWith(object.Spec.ImportFrom.CertificateSecret()) || id == idWith("") {
 			return id
 		}
 	}
@@ -119,18 +121,23 @@ func (im *importer) checkCertificates(ctx context.Context) error {
 	return nil
 }
 
+// checkCertificate checks that a Secret exists, holds a certificate and may be used. It records the
+// certificate's thumbprint.
 func (im *importer) checkCertificate(ctx context.Context, name string) error {
-	self := im.Factory.Program()
+	program := im.Factory.Program()
 	quoted := advice.Quote(name)
-	label := self.Kubectl("label secret %s -n %s %s=true", quoted, im.Namespace, v1alpha1.LabelUsable)
-	create := self.Kubectl("create secret generic %s -n %s --from-file=%s=FILE --from-file=%s=FILE --from-file=%s=FILE",
-		quoted, im.Namespace, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey)
+	labelCommand := program.Kubectl("label secret %s -n %s %s=true", quoted, im.Namespace, v1alpha1.LabelUsable)
+	createCommand := program.Kubectl(
+		"create secret generic %s -n %s --from-file=%s=FILE --from-file=%s=FILE --from-file=%s=FILE",
+		quoted, im.Namespace, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey,
+	)
 
 	var secret corev1.Secret
 
 	err := im.Client.Get(ctx, client.ObjectKey{Namespace: im.Namespace, Name: name}, &secret)
 	if apierrors.IsNotFound(err) {
-		return exit.Errorf(exit.NotFound, joinLines(create, label), "there is no Secret %s in namespace %s",
+		return exit.Errorf(exit.NotFound, joinLines(createCommand, labelCommand),
+			"there is no Secret %s in namespace %s",
 			quoted, im.Namespace)
 	}
 
@@ -140,13 +147,13 @@ func (im *importer) checkCertificate(ctx context.Context, name string) error {
 
 	task, err := certfile.NewCertificateTask(secret.Data)
 	if err != nil {
-		hint := joinLines("delete the Secret, and run: "+create, label)
+		hint := joinLines("delete the Secret, and run: "+createCommand, labelCommand)
 
 		return exit.Errorf(exit.Refused, hint, "cannot use Secret %s: %w", quoted, err)
 	}
 
 	if secret.Labels[v1alpha1.LabelUsable] != "true" {
-		return exit.Errorf(exit.Refused, label, "Secret %s lacks the label that lets databases use it", quoted)
+		return exit.Errorf(exit.Refused, labelCommand, "Secret %s lacks the label that lets databases use it", quoted)
 	}
 
 	im.thumbprints[name] = task.Thumbprint()
@@ -156,7 +163,7 @@ func (im *importer) checkCertificate(ctx context.Context, name string) error {
 
 // mayBringCertificate reports whether a Secret of the import can have the certificate that an obstacle names. seen is
 // the database's object, or nil.
-func (im *importer) mayBringCertificate(o backup.Obstacle, seen *v1alpha1.SQLServerDatabase) bool {
+func (im *importer) mayBringCertificate(obstacle backup.Obstacle, seen *v1alpha1.SQLServerDatabase) bool {
 	secrets := im.from.CertificateSecrets()
 	if seen != nil && seen.Spec.ImportFrom != nil {
 		secrets = append(secrets, seen.Spec.ImportFrom.CertificateSecrets()...)
@@ -165,6 +172,6 @@ func (im *importer) mayBringCertificate(o backup.Obstacle, seen *v1alpha1.SQLSer
 	return slices.ContainsFunc(secrets, func(name string) bool {
 		thumbprint, wasRead := im.thumbprints[name]
 
-		return !wasRead || o.Thumbprint == "" || strings.EqualFold(thumbprint, o.Thumbprint)
+		return !wasRead || obstacle.Thumbprint == "" || strings.EqualFold(thumbprint, obstacle.Thumbprint)
 	})
 }

@@ -21,13 +21,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// progressInterval is the pause between two looks at the object.
+// progressInterval is the time between two updates of the progress of a transfer.
 const progressInterval = 500 * time.Millisecond
 
 const (
 	// stallTimeout is how long sessions are repeated without progress. It covers a failover, and the lock of a session
 	// whose connection broke.
 	stallTimeout = 4 * upload.Silence
+	// retryDelay is the pause before a broken session is repeated.
+	retryDelay = time.Second
 	// maxFailures bounds the attempts after the pod has reported a failure.
 	maxFailures = 3
 	// resendDelay is how long the import may wait for files that were sent, before the pod is asked whether
@@ -44,27 +46,31 @@ type uploadReport struct {
 	Seconds   float64 `json:"seconds"`
 }
 
-// uploader sends the files to a pod in the background, and repeats sessions that break. One goroutine
-// calls its methods.
+// uploader sends the files to a pod in the background. A transfer is one such background job. It consists
+// of sessions, each of which is one connection to the pod, and repeats a session that breaks. Only one
+// goroutine may call the methods.
 type uploader struct {
 	call     *change.Call
 	progress *change.Progress
 	config   *rest.Config
 	sender   *upload.Sender
-	// owner is empty until the object exists.
-	pod, ownerUID string
+	// pod receives the files.
+	pod string
+	// ownerUID is the UID of the import's SQLServerDatabase. It is empty until that object exists.
+	ownerUID string
 
-	// result and cancel are nil unless a delivery runs. trouble is why it is trying again.
-	result     chan error
-	cancel     context.CancelFunc
+	// result and cancel are nil unless a transfer is running.
+	result chan error
+	cancel context.CancelFunc
+	// retryCause is the error of the last broken session, until it has been shown.
 	retryCause atomic.Pointer[error]
-	// startedAt is the start of the newest delivery, and arrived its end if it has succeeded. busy is the time of all
-	// sessions, in nanoseconds.
+	// startedAt is the start of the newest transfer, and arrivedAt is its end if it has succeeded.
 	startedAt, arrivedAt time.Time
-	sessionNanos         atomic.Int64
-	// sentBefore is what earlier deliveries have sent, and sentElsewhere the part of it that went to other pods.
+	// sessionNanos is the total duration of all sessions, in nanoseconds.
+	sessionNanos atomic.Int64
+	// sentBefore counts the bytes of earlier transfers, and sentElsewhere those of them that went to other pods.
 	sentBefore, sentElsewhere int64
-	// printedTenth is the last one that was printed without a terminal, counted from 1.
+	// printedTenth is the last tenth of the upload that was printed without a terminal, counted from 1.
 	printedTenth int64
 }
 
@@ -73,90 +79,112 @@ func newUploader(c *change.Call, t *change.Progress, s *upload.Sender) (*uploade
 	return &uploader{call: c, progress: t, config: config, sender: s, pod: backups.Of(c).Pods[0]}, err
 }
 
-func (c *uploader) podExec() upload.Exec { return cluster.Receiver(c.config, c.call.Namespace, c.pod) }
+func (u *uploader) podExec() upload.Exec { return cluster.Receiver(u.config, u.call.Namespace, u.pod) }
 
-func (c *uploader) sendHeads(ctx context.Context) error {
-	c.startTransfer(ctx, c.sender.SendHeads)
-	return c.waitForTransfer(c.showRetryCause)
+// hasReachedPod reports whether any bytes were sent, or were found on the pod from an earlier command.
+func (u *uploader) hasReachedPod() bool {
+	return u.sender.Sent.Load()+u.sender.Found.Load() > 0
 }
 
-// sendAll sends the files before an object exists. It stops if the primary moves, and then turns to that pod.
-func (c *uploader) sendAll(ctx context.Context) (moved bool, _ error) {
-	c.startSendingAll(ctx)
+// sendHeads sends the beginning of each file, where the backup header is, and waits until that is done.
+func (u *uploader) sendHeads(ctx context.Context) error {
+	u.startTransfer(ctx, u.sender.SendHeads)
+	return u.waitForTransfer(u.showRetryCause)
+}
 
-	pod := c.pod
-	err := c.waitForTransfer(func() {
-		if pod != c.pod {
-			return
+// sendAll sends the whole files before an object exists, and waits until that is done. If the primary changes
+// meanwhile, it stops, switches to the new primary's pod, and reports moved.
+func (u *uploader) sendAll(ctx context.Context) (moved bool, _ error) {
+	u.startSendingAll(ctx)
+
+	pod := u.pod
+	err := u.waitForTransfer(func() {
+		if pod != u.pod {
+			return // The transfer has been canceled already.
 		}
 
-		c.showProgress()
+		u.showProgress()
 
-		pod = c.currentPrimary(ctx)
-		if pod != c.pod {
-			c.cancel()
+		pod = u.currentPrimary(ctx)
+		if pod != u.pod {
+			u.cancel()
 		}
 	})
-	if pod == c.pod {
+	if pod == u.pod {
 		return false, err
 	}
 
-	c.switchToPod(ctx, pod)
+	u.switchToPod(ctx, pod)
 
 	return true, nil
 }
 
-// currentPrimary returns the group's primary, or the present pod while none is known.
-func (c *uploader) currentPrimary(ctx context.Context) string {
+// currentPrimary returns the group's primary, or the pod that receives the files while no primary is known.
+func (u *uploader) currentPrimary(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, cluster.ManagerTimeout)
 	defer cancel()
 
-	var g v1alpha1.SQLServerAvailabilityGroup
-	if c.call.Group == nil || c.call.Client.Get(ctx, client.ObjectKeyFromObject(c.call.Group), &g) != nil {
-		return c.pod
+	var group v1alpha1.SQLServerAvailabilityGroup
+	if u.call.Group == nil || u.call.Client.Get(ctx, client.ObjectKeyFromObject(u.call.Group), &group) != nil {
+		return u.pod
 	}
 
-	return cmp.Or(g.Status.PrimaryReplica, c.pod)
+	return cmp.Or(group.Status.PrimaryReplica, u.pod)
 }
 
-// switchToPod gives up the delivery to a former primary.
-func (c *uploader) switchToPod(ctx context.Context, pod string) {
-	if c.stopTransfer() || c.sender.Sent.Load()+c.sender.Found.Load() > 0 {
-		c.progress.Warn("the primary is now %s, so the files are sent again from their start", pod)
-		c.removeUpload(ctx)
+// switchToPod makes a new primary the receiver. It aborts the transfer to the former primary, and removes
+// the files there.
+func (u *uploader) switchToPod(ctx context.Context, pod string) {
+	if u.stopTransfer() || u.hasReachedPod() {
+		u.progress.Warn("the primary is now %s, so the files are sent again from their start", pod)
+		u.removeUpload(ctx)
 	}
 
-	c.pod, c.arrivedAt, c.sentElsewhere = pod, time.Time{}, c.sender.Sent.Load()
+	u.pod = pod
+	u.arrivedAt = time.Time{}
+	u.sentElsewhere = u.sender.Sent.Load()
 }
 
-func (c *uploader) startSendingAll(ctx context.Context) {
-	owner := c.ownerUID
-	c.progress.Step("sending the files to %s", c.pod)
-	c.startTransfer(ctx, func(ctx context.Context, exec upload.Exec) error { return c.sender.Send(ctx, exec, owner) })
+// startSendingAll starts a transfer of the whole files in the background.
+func (u *uploader) startSendingAll(ctx context.Context) {
+	owner := u.ownerUID
+	u.progress.Step("sending the files to %s", u.pod)
+	u.startTransfer(ctx, func(ctx context.Context, exec upload.Exec) error { return u.sender.Send(ctx, exec, owner) })
 }
 
-func (c *uploader) startTransfer(ctx context.Context, session func(context.Context, upload.Exec) error) {
-	ctx, c.cancel = context.WithCancel(ctx)
-	c.result, c.startedAt, c.arrivedAt, c.sentBefore, c.printedTenth = make(chan error, 1),
-		c.call.Factory.Clock().Now(),
-		time.Time{}, c.sender.Sent.Load(), 0
-	c.retryCause.Store(nil)
-	exec := c.podExec()
-	result := c.result
-	go func() { result <- c.runWithRetries(ctx, func() error { return session(ctx, exec) }) }()
+// startTransfer runs session in the background, with retries. The outcome arrives on u.result.
+func (u *uploader) startTransfer(ctx context.Context, session func(context.Context, upload.Exec) error) {
+	ctx, u.cancel = context.WithCancel(ctx)
+	u.result = make(chan error, 1)
+	u.startedAt = u.call.Factory.Clock().Now()
+	u.arrivedAt = time.Time{}
+	u.sentBefore = u.sender.Sent.Load()
+	u.printedTenth = 0
+	u.retryCause.Store(nil)
+
+	exec := u.podExec()
+	result := u.result
+	go func() { result <- u.runWithRetries(ctx, func() error { return session(ctx, exec) }) }()
 }
 
-// runWithRetries repeats a session while that can help.
-func (c *uploader) runWithRetries(ctx context.Context, session func() error) error {
-	clock := c.call.Factory.Clock()
-	for failures, progressed, found := 0, clock.Now(), int64(0); ; {
+// runWithRetries repeats a session until it succeeds, fails permanently or too often, or makes no
+// progress for stallTimeout.
+func (u *uploader) runWithRetries(ctx context.Context, session func() error) error {
+	clock := u.call.Factory.Clock()
+	failures := 0
+	lastProgress := clock.Now()
+	bytesOnPod := int64(0)
+
+	for {
 		began := clock.Now()
 		err := session()
-		c.sessionNanos.Add(int64(clock.Since(began)))
-		// What the pod had at the start is certain. A long session counts too, because it may be the first.
-		if now := c.sender.Found.Load(); now > found || clock.Since(began) > stallTimeout {
-			progressed = clock.Now()
-			found = now
+		u.sessionNanos.Add(int64(clock.Since(began)))
+
+		// Only the bytes that the pod had at the start of a session prove progress. A long session counts as progress
+		// too, because it may be the first.
+		if found := u.sender.Found.Load(); found > bytesOnPod || clock.Since(began) > stallTimeout {
+			lastProgress = clock.Now()
+			bytesOnPod = found
 		}
 
 		refusal, refused := errors.AsType[*upload.Refusal](err)
@@ -164,210 +192,229 @@ func (c *uploader) runWithRetries(ctx context.Context, session func() error) err
 			failures++
 		}
 
-		if err == nil || isPermanentFailure(err) || failures == maxFailures || clock.Since(progressed) > stallTimeout {
+		if err == nil ||
+			isPermanentFailure(err) {
+			return err
+		}
+
+		if failures == maxFailures ||
+			clock.Since(lastProgress) > stallTimeout {
 			return err
 		}
 
 		if ctx.Err() == nil {
-			c.retryCause.Store(&err)
+			u.retryCause.Store(&err)
 		}
 
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-clock.After(time.Second):
+		case <-clock.After(retryDelay):
 		}
 	}
 }
 
+// isPermanentFailure reports whether repeating a session cannot cure its error.
 func isPermanentFailure(err error) bool {
-	_, local := errors.AsType[*upload.FileError](err)
+	_, isLocalFileError := errors.AsType[*upload.FileError](err)
 	refusal, refused := errors.AsType[*upload.Refusal](err)
 
-	return local || errors.Is(err, cluster.ErrExecForbidden) || errors.Is(err, cluster.ErrOldManager) ||
-		(refused && (refusal.Reason == upload.ReasonNoRoom || refusal.Reason == upload.ReasonTaken))
+	cannotReceive := errors.Is(err, cluster.ErrExecForbidden) || errors.Is(err, cluster.ErrOldManager)
+	refusedPermanently := refused && (refusal.Reason == upload.ReasonNoRoom || refusal.Reason == upload.ReasonTaken)
+
+	return isLocalFileError || cannotReceive || refusedPermanently
 }
 
-func (c *uploader) waitForTransfer(show func()) error {
-	ticker := c.call.Factory.Clock().NewTicker(progressInterval)
+// waitForTransfer blocks until the running transfer ends, and calls show at each progressInterval.
+func (u *uploader) waitForTransfer(show func()) error {
+	ticker := u.call.Factory.Clock().NewTicker(progressInterval)
 	defer ticker.Stop()
 
 	for {
 		select {
-		case err := <-c.result:
-			return c.endTransfer(err)
+		case err := <-u.result:
+			return u.endTransfer(err)
 		case <-ticker.C():
 			show()
 		}
 	}
 }
 
-func (c *uploader) endTransfer(err error) error {
-	c.cancel()
-	c.result = nil
-	c.cancel = nil
-	c.showRetryCause()
+// endTransfer resets the state of a transfer that has ended with err, and returns the error for the user, or nil.
+func (u *uploader) endTransfer(err error) error {
+	u.cancel()
+	u.result = nil
+	u.cancel = nil
+	u.showRetryCause()
 
-	return c.explainFailure(err)
+	return u.explainFailure(err)
 }
 
-// stopTransfer ends a delivery, and reports whether one was running.
-func (c *uploader) stopTransfer() bool {
-	if c.result == nil {
+// stopTransfer cancels the running transfer, and reports whether there was one that had not succeeded yet.
+func (u *uploader) stopTransfer() bool {
+	if u.result == nil {
 		return false
 	}
 
-	c.cancel()
+	u.cancel()
 
-	return c.endTransfer(<-c.result) != nil
+	return u.endTransfer(<-u.result) != nil
 }
 
-// advanceTransfer keeps the files on their way to the replica that waits for them, and shows how far they are. It
-// reports whether they are there.
-func (c *uploader) advanceTransfer(ctx context.Context, d *v1alpha1.SQLServerDatabase) (there bool, _ error) {
-	if s := d.Status.Restore; !d.ImportAsked() && s.Replica != "" && s.Replica != c.pod {
-		c.switchToPod(ctx, s.Replica)
+// advanceTransfer starts or restarts the transfer to the replica that waits for the files, and shows its progress. It
+// does not block, and reports whether the files have arrived.
+func (u *uploader) advanceTransfer(ctx context.Context, object *v1alpha1.SQLServerDatabase) (arrived bool, _ error) {
+	if restore := object.Status.Restore; !object.ImportAsked() && restore.Replica != "" && restore.Replica != u.pod {
+		u.switchToPod(ctx, restore.Replica)
 	}
 
-	if c.result == nil && (c.arrivedAt.IsZero() || c.call.Factory.Clock().Since(c.arrivedAt) > resendDelay) {
-		c.ownerUID = string(d.UID)
-		c.startSendingAll(ctx)
+	if u.result == nil && (u.arrivedAt.IsZero() || u.call.Factory.Clock().Since(u.arrivedAt) > resendDelay) {
+		u.ownerUID = string(object.UID)
+		u.startSendingAll(ctx)
 	}
 
 	select {
-	case err := <-c.result:
-		if err = c.endTransfer(err); err != nil {
+	case err := <-u.result:
+		if err = u.endTransfer(err); err != nil {
 			return false, err
 		}
 
-		c.arrivedAt = c.call.Factory.Clock().Now()
-		c.reportSent()
+		u.arrivedAt = u.call.Factory.Clock().Now()
+		u.reportSent()
 	default:
-		if c.result != nil {
-			c.showProgress()
+		if u.result != nil {
+			u.showProgress()
 		}
 	}
 
-	return c.result == nil, nil
+	return u.result == nil, nil
 }
 
-// finishTransfer ends the courier's work when the import has its files.
-func (c *uploader) finishTransfer() {
-	if c.result != nil {
-		c.stopTransfer()
-		c.reportSent()
+// finishTransfer stops a transfer that is still running although the import has its files.
+func (u *uploader) finishTransfer() {
+	if u.result != nil {
+		u.stopTransfer()
+		u.reportSent()
 	}
 }
 
-func (c *uploader) reportSent() {
-	if c.sender.Restarted.Load() {
-		c.progress.Warn("a file has changed since an earlier attempt, so it was sent again from its start")
+// reportSent tells the user how much was sent to the pod.
+func (u *uploader) reportSent() {
+	if u.sender.Restarted.Load() {
+		u.progress.Warn("a file has changed since an earlier attempt, so it was sent again from its start")
 	}
 
-	if sent := c.sender.Sent.Load() - c.sentElsewhere; sent > 0 {
-		c.progress.Done("%s sent to %s", humanize.Size(sent), c.pod)
+	if sent := u.sender.Sent.Load() - u.sentElsewhere; sent > 0 {
+		u.progress.Done("%s sent to %s", humanize.Size(sent), u.pod)
 	}
 }
 
-func (c *uploader) buildReport() *uploadReport {
+func (u *uploader) buildReport() *uploadReport {
 	return &uploadReport{
-		Bytes:     c.sender.Bytes(),
-		SentBytes: c.sender.Sent.Load(),
-		Seconds:   time.Duration(c.sessionNanos.Load()).Seconds(),
+		Bytes:     u.sender.Bytes(),
+		SentBytes: u.sender.Sent.Load(),
+		Seconds:   time.Duration(u.sessionNanos.Load()).Seconds(),
 	}
 }
 
-func (c *uploader) showRetryCause() {
-	if err := c.retryCause.Swap(nil); err != nil {
-		c.progress.Warn("trying again to send the files to %s: %s", c.pod, status.Brief(*err))
+// showRetryCause warns once of the error that made the transfer repeat a session.
+func (u *uploader) showRetryCause() {
+	if err := u.retryCause.Swap(nil); err != nil {
+		u.progress.Warn("trying again to send the files to %s: %s", u.pod, status.Brief(*err))
 	}
 }
 
-// showProgress draws a bar on a terminal. Elsewhere it prints a line for each tenth.
-func (c *uploader) showProgress() {
-	c.showRetryCause()
+// showProgress draws a bar on a terminal. Without a terminal, it prints a line for each tenth of the upload.
+func (u *uploader) showProgress() {
+	u.showRetryCause()
 
-	s := c.sender
-	if s.Comparing.Load() {
-		c.progress.Step("comparing the files with what %s has of them", c.pod)
+	sender := u.sender
+	if sender.Comparing.Load() {
+		u.progress.Step("comparing the files with what %s has of them", u.pod)
 		return
 	}
 
-	total := s.Bytes()
-	reached := s.Reached.Load()
+	total := sender.Bytes()
+	reached := sender.Reached.Load()
 
-	sent := s.Sent.Load() - c.sentBefore
+	sent := sender.Sent.Load() - u.sentBefore
 	if sent == 0 {
 		return
 	}
 
-	percent, speed := reached*100/total, float64(sent)/max(c.call.Factory.Clock().Since(c.startedAt).Seconds(), 0.001)
+	const minSeconds = 0.001 // avoids a division by zero
+
+	percent := reached * 100 / total
+	seconds := max(u.call.Factory.Clock().Since(u.startedAt).Seconds(), minSeconds)
+	speed := float64(sent) / seconds
+
 	text := fmt.Sprintf("%s of %s sent to %s, %s/s, about %s left",
-		humanize.Size(reached), humanize.Size(total), c.pod, humanize.Size(int64(speed)),
+		humanize.Size(reached), humanize.Size(total), u.pod, humanize.Size(int64(speed)),
 		humanize.Seconds(int64(float64(total-reached)/speed)))
-	if c.call.Streams.StderrTTY {
-		c.progress.Step("%s  %s", c.progress.Bar(int(percent)), text)
-	} else if tenth := percent/10 + 1; tenth != c.printedTenth {
-		c.printedTenth = tenth
-		c.progress.Step("%d%%, %s", percent, text)
+	if u.call.Streams.StderrTTY {
+		u.progress.Step("%s  %s", u.progress.Bar(int(percent)), text)
+	} else if tenth := percent/10 + 1; tenth != u.printedTenth {
+		u.printedTenth = tenth
+		u.progress.Step("%d%%, %s", percent, text)
 	}
 }
 
 // removeUpload deletes the upload from the pod, as soon as a session that was just stopped has released it.
-func (c *uploader) removeUpload(ctx context.Context) {
+func (u *uploader) removeUpload(ctx context.Context) {
 	const limit, pause = 5 * time.Second, 200 * time.Millisecond
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 
 	for {
-		err := upload.Remove(ctx, c.podExec(), c.sender.ID, c.ownerUID)
+		err := upload.Remove(ctx, u.podExec(), u.sender.ID, u.ownerUID)
 		if refusal, refused := errors.AsType[*upload.Refusal](err); !refused || refusal.Reason != upload.ReasonBusy {
 			if err != nil {
-				c.progress.Warn("%s may still have a part of the files, and deletes that within a day", c.pod)
+				u.progress.Warn("%s may still have a part of the files, and deletes that within a day", u.pod)
 			}
 
 			return
 		}
 
-		<-c.call.Factory.Clock().After(pause)
+		<-u.call.Factory.Clock().After(pause)
 	}
 }
 
-// explainFailure gives the failure of a delivery its exit code and its hint.
-func (c *uploader) explainFailure(err error) error {
-	const again = "run the same command again; it continues where it stopped"
+// explainFailure gives the error of a transfer its exit code and its hint. It returns nil for nil.
+func (u *uploader) explainFailure(err error) error {
+	const rerunHint = "run the same command again; it continues where it stopped"
 
-	call := c.call
+	call := u.call
 	refusal, refused := errors.AsType[*upload.Refusal](err)
 	switch {
 	case err == nil:
 		return nil
 	case errors.Is(err, context.Canceled):
-		return exit.Errorf(exit.Interrupted, again, "stopped sending the files to %s", c.pod)
+		return exit.Errorf(exit.Interrupted, rerunHint, "stopped sending the files to %s", u.pod)
 	case errors.Is(err, upload.ErrChanged):
 		return exit.With(exit.Refused, "wait until it is complete, and run the command again", err)
 	case errors.Is(err, cluster.ErrOldManager):
 		return exit.Errorf(exit.Incompatible,
 			"upgrade the operator if it is older too, and then: "+call.Command("restart", call.Name),
-			"%s runs an older instance manager, which cannot receive files", c.pod)
+			"%s runs an older instance manager, which cannot receive files", u.pod)
 	case errors.Is(err, cluster.ErrExecForbidden):
 		return exit.With(exit.Forbidden,
 			"ask an administrator for get and create on pods/exec in namespace "+call.Namespace+
 				", or import from an object store with --source", err)
 	case refused && refusal.Room != nil:
-		r := refusal.Room
-		size := (r.Total+r.Needed-r.Spare)*5/4>>30 + 1
+		room := refusal.Room
+		// Suggest a quarter more than the volume needs, rounded up to whole GiB.
+		sizeGiB := (room.Total+room.Needed-room.Spare)*5/4>>30 + 1
 
 		return exit.Errorf(exit.Refused,
 			"enlarge it, with room for the database too: "+call.Command(
-				"resize", call.Name, "--"+v1alpha1.VolumeKind(r.Volume).SizeFlag(), fmt.Sprintf("%dGi", size),
+				"resize", call.Name, "--"+v1alpha1.VolumeKind(room.Volume).SizeFlag(), fmt.Sprintf("%dGi", sizeGiB),
 			),
 			"the files need %s on the %s volume of %s, which can spare %s",
-			humanize.Size(r.Needed), r.Volume, c.pod, humanize.Size(max(r.Spare, 0)))
+			humanize.Size(room.Needed), room.Volume, u.pod, humanize.Size(max(room.Spare, 0)))
 	case refused && (refusal.Reason == upload.ReasonBusy || refusal.Reason == upload.ReasonTaken):
 		return exit.Errorf(exit.Conflict, call.Command("database list", call.Name), "cannot send the files to %s: %w",
-			c.pod, err)
+			u.pod, err)
 	}
 
-	return exit.Errorf(exit.Unexpected, again, "cannot send the files to %s: %w", c.pod, err)
+	return exit.Errorf(exit.Unexpected, rerunHint, "cannot send the files to %s: %w", u.pod, err)
 }

@@ -23,7 +23,8 @@ import (
 // maxNamedFiles bounds the files that a message names.
 const maxNamedFiles = 10
 
-// importFromFiles imports files of this machine.
+// importFromFiles imports files of this machine. If an earlier run has started the import of the same files, it
+// continues that import.
 func (im *importer) importFromFiles(ctx context.Context) error {
 	files, err := im.chooseFiles()
 	if err != nil {
@@ -44,57 +45,59 @@ func (im *importer) importFromFiles(ctx context.Context) error {
 		return err
 	}
 
-	i := slices.IndexFunc(im.objects, func(d v1alpha1.SQLServerDatabase) bool {
-		return d.Annotations[annotationUpload] == id &&
-			d.DeletionTimestamp == nil &&
-			(importPhase(&d) == v1alpha1.RestoreRunning || importPhase(&d) == v1alpha1.RestoreDone)
+	i := slices.IndexFunc(im.objects, func(object v1alpha1.SQLServerDatabase) bool {
+		return object.Annotations[annotationUpload] == id &&
+			object.DeletionTimestamp == nil &&
+			isImportRunningOrDone(&object)
 	})
 	if i >= 0 {
 		return im.resumeImport(ctx, &im.objects[i])
 	}
 
-	d, err := im.startImport(ctx)
-	if d != nil {
-		return im.followImport(ctx, d)
+	object, err := im.startImport(ctx)
+	if object != nil {
+		return im.followImport(ctx, object)
 	}
 
-	// What an interrupted command has sent stays for the next one, and a dry run leaves that alone.
-	if ctx.Err() == nil &&
-		im.uploader.sender.Sent.Load()+im.uploader.sender.Found.Load() > 0 &&
-		(!im.Dry() || !im.resumed) {
+	// No import has started, so the files are removed from the pod. But what an interrupted command has sent stays for
+	// the next run, and a dry run does not remove it either.
+	keepsFiles := ctx.Err() != nil || (im.Dry() && im.resumed)
+	if !keepsFiles && im.uploader.hasReachedPod() {
 		im.uploader.removeUpload(ctx)
 	}
 
 	return err
 }
 
-// chooseFiles refuses what is certainly no backup, without asking the cluster.
+// chooseFiles returns the files to send. It refuses files that are certainly not backups, without asking the cluster.
 func (im *importer) chooseFiles() ([]upload.Local, error) {
-	c, err := upload.Choose(im.paths)
+	choice, err := upload.Choose(im.paths)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, exit.With(exit.NotFound, "files are read from this machine; for an object store, use --source", err)
 	case err != nil:
 		return nil, exit.With(exit.Usage, "", err)
-	case len(c.Damaged) > 0:
-		return nil, exit.Errorf(exit.Refused, "", "%s", joinLines(humanize.First(c.Damaged, maxNamedFiles)...))
-	case len(c.Files) == 0 && len(c.LeftOut) == 0:
+	case len(choice.Damaged) > 0:
+		return nil, exit.Errorf(exit.Refused, "", "%s", joinLines(humanize.First(choice.Damaged, maxNamedFiles)...))
+	case len(choice.Files) == 0 && len(choice.LeftOut) == 0:
 		return nil, exit.Errorf(exit.NotFound, "", "there are no files in %s", joinLines(strings.Join(im.paths, ", ")))
-	case len(c.Files) == 0:
-		return nil, exit.Errorf(exit.Refused, "", "%s", joinLines(humanize.First(c.LeftOut, maxNamedFiles)...))
+	case len(choice.Files) == 0:
+		return nil, exit.Errorf(exit.Refused, "", "%s", joinLines(humanize.First(choice.LeftOut, maxNamedFiles)...))
 	}
 
-	for _, text := range humanize.First(c.LeftOut, maxNamedFiles) {
+	for _, text := range humanize.First(choice.LeftOut, maxNamedFiles) {
 		im.progress.Warn("left out: %s", backups.Printable(text))
 	}
 
-	return c.Files, nil
+	return choice.Files, nil
 }
 
 // resumeImport continues the import that an earlier run of this command has started.
-func (im *importer) resumeImport(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
-	if importPhase(d) == v1alpha1.RestoreRunning && len(im.secretsMissingIn(d.Spec.ImportFrom)) > 0 {
-		changed, err := im.applyObject(ctx, im.newPlan(d.DatabaseName()), d, d.DeepCopy(), func() error { return nil })
+func (im *importer) resumeImport(ctx context.Context, object *v1alpha1.SQLServerDatabase) error {
+	if importPhase(object) == v1alpha1.RestoreRunning && len(im.secretsMissingIn(object.Spec.ImportFrom)) > 0 {
+		changed, err := im.applyObject(ctx, im.newPlan(object.DatabaseName()), object, object.DeepCopy(), func() error {
+			return nil
+		})
 		if changed == nil {
 			return err
 		}
@@ -103,19 +106,20 @@ func (im *importer) resumeImport(ctx context.Context, d *v1alpha1.SQLServerDatab
 	}
 
 	if !im.Dry() {
-		return im.followImport(ctx, d)
+		return im.followImport(ctx, object)
 	}
 
-	im.recordInResult(d)
-	p := im.newPlan(d.DatabaseName())
-	p.Add("object", "%s has the import of these files already; the command follows it, and sends what is missing",
-		d.Name)
-	im.ShowDryRun(p, im.result, "")
+	im.recordInResult(object)
+	plan := im.newPlan(object.DatabaseName())
+	plan.Add("object", "%s has the import of these files already; the command follows it, and sends what is missing",
+		object.Name)
+	im.ShowDryRun(plan, im.result, "")
 
 	return nil
 }
 
-// checkFiles has SQL Server read the headers, and sends as much of the files as that needs.
+// checkFiles has SQL Server read the backup headers, and returns the restore plan. It sends only as much
+// of the files as that needs.
 func (im *importer) checkFiles(ctx context.Context) (backup.RestorePlan, error) {
 	im.progress.Step("checking the files on %s", im.uploader.pod)
 	err := im.uploader.sendHeads(ctx)
@@ -126,11 +130,16 @@ func (im *importer) checkFiles(ctx context.Context) (backup.RestorePlan, error) 
 	}
 
 	plan, err := im.fetchRestorePlan(ctx)
-	if err != nil ||
-		plan.Database != "" ||
-		len(plan.Obstacles) > 0 ||
-		(!im.Dry() && im.newName+im.from.Database != "") {
+	if err != nil {
 		return plan, err
+	}
+
+	headersAreConclusive := plan.Database != "" || len(plan.Obstacles) > 0
+	// A real import can start without the headers if a flag gives the database its name.
+	canStartWithoutHeaders := !im.Dry() && im.newName+im.from.Database != ""
+
+	if headersAreConclusive || canStartWithoutHeaders {
+		return plan, nil
 	}
 
 	im.progress.Warn("SQL Server needs the whole files to read their headers, so they are sent before the plan")
@@ -138,14 +147,15 @@ func (im *importer) checkFiles(ctx context.Context) (backup.RestorePlan, error) 
 	switch moved, err := im.uploader.sendAll(ctx); {
 	case err != nil:
 		return plan, err
-	case moved: // the request for a plan also tells the new primary's instance manager of the upload
+	case moved:
+		// Start over, because the request for a plan also tells the new primary's instance manager of the upload.
 		return im.checkFiles(ctx)
 	}
 
 	return im.fetchRestorePlan(ctx)
 }
 
-// startImport checks the files, and declares the database. It returns nil after a dry run.
+// startImport checks the files, and creates the database's object. It returns nil after a dry run.
 func (im *importer) startImport(ctx context.Context) (*v1alpha1.SQLServerDatabase, error) {
 	plan, err := im.checkFiles(ctx)
 	if err != nil {
@@ -169,6 +179,7 @@ func (im *importer) startImport(ctx context.Context) (*v1alpha1.SQLServerDatabas
 	return im.declareDatabase(ctx, name, im.planFileImport(plan, name), func() error { return nil })
 }
 
+// fetchRestorePlan asks the instance manager how it would restore the files that it has received so far.
 func (im *importer) fetchRestorePlan(ctx context.Context) (backup.RestorePlan, error) {
 	managers, err := backups.Managers(&im.Call)
 	if err != nil {
@@ -195,21 +206,22 @@ func (im *importer) fetchRestorePlan(ctx context.Context) (backup.RestorePlan, e
 // refuseObstacles returns the error that names all obstacles of a plan, or nil. seen is the database's object, or nil.
 func (im *importer) refuseObstacles(plan backup.RestorePlan, seen *v1alpha1.SQLServerDatabase) error {
 	var texts, hints []string
-	for _, o := range plan.Obstacles {
+	for _, obstacle := range plan.Obstacles {
 		switch {
-		// the operator installs it later
-		case o.Reason == backup.ObstacleCertificate && im.mayBringCertificate(o, seen):
+		// The operator installs the certificate when the import starts.
+		case obstacle.Reason == backup.ObstacleCertificate && im.mayBringCertificate(obstacle, seen):
 			continue
-		case o.Reason == backup.ObstacleCertificate:
-			o.Remedy = "put each certificate into a Secret of its own, and add --certificate-secret for each"
-		case o.Reason == backup.ObstacleName && seen != nil: // the object tells more
+		case obstacle.Reason == backup.ObstacleCertificate:
+			obstacle.Remedy = "put each certificate into a Secret of its own, and add --certificate-secret for each"
+		case obstacle.Reason == backup.ObstacleName && seen != nil: // desiredObject gives a more exact error.
 			continue
-		case o.Reason == backup.ObstacleName:
-			o.Remedy = "an import never replaces a database; choose another name with --new-name"
+		case obstacle.Reason == backup.ObstacleName:
+			obstacle.Remedy = "an import never replaces a database; choose another name with --new-name"
 		}
 
-		im.result.Reason = cmp.Or(im.result.Reason, string(o.Reason))
-		texts, hints = append(texts, o.Message), append(hints, replaceFieldsWithFlags(o.Remedy))
+		im.result.Reason = cmp.Or(im.result.Reason, string(obstacle.Reason))
+		texts = append(texts, obstacle.Message)
+		hints = append(hints, replaceFieldsWithFlags(obstacle.Remedy))
 	}
 
 	if len(texts) == 0 {
@@ -219,7 +231,7 @@ func (im *importer) refuseObstacles(plan backup.RestorePlan, seen *v1alpha1.SQLS
 	return exit.Errorf(exit.Refused, joinLines(slices.Compact(hints)...), "%s", joinLines(texts...))
 }
 
-// replaceFieldsWithFlags names the flags of this verb where a message of the operator names fields.
+// replaceFieldsWithFlags replaces the fields that a message of the operator names with the flags of this command.
 func replaceFieldsWithFlags(message string) string {
 	return strings.NewReplacer(
 		"spec.importFrom.database", "--database",
@@ -230,37 +242,37 @@ func replaceFieldsWithFlags(message string) string {
 	).Replace(message)
 }
 
-// planFileImport returns the plan for people.
-func (im *importer) planFileImport(plan backup.RestorePlan, name string) *change.Plan {
-	p := im.newPlan(name)
-	s := im.uploader.sender
-	report := cmp.Or(plan.Import, &backup.ImportReport{})
-	p.Add("files", "%s with %s, sent to %s and deleted there afterwards",
-		humanize.Count(len(s.Files), "file"), humanize.Size(s.Bytes()), plan.Replica)
+// planFileImport turns the instance manager's restore plan into the plan that the user confirms.
+func (im *importer) planFileImport(restorePlan backup.RestorePlan, name string) *change.Plan {
+	plan := im.newPlan(name)
+	sender := im.uploader.sender
+	report := cmp.Or(restorePlan.Import, &backup.ImportReport{})
+	plan.Add("files", "%s with %s, sent to %s and deleted there afterwards",
+		humanize.Count(len(sender.Files), "file"), humanize.Size(sender.Bytes()), restorePlan.Replica)
 
-	if plan.Import == nil && len(plan.Obstacles) == 0 {
-		p.Add("checks", "SQL Server reads the headers once the whole files are sent")
-	} else if plan.Import == nil {
-		p.Add("checks",
+	if restorePlan.Import == nil && len(restorePlan.Obstacles) == 0 {
+		plan.Add("checks", "SQL Server reads the headers once the whole files are sent")
+	} else if restorePlan.Import == nil {
+		plan.Add("checks",
 			"the headers are encrypted; SQL Server reads them once the certificate is installed and the files are sent")
 	} else {
-		p.Add("from", "%s", backups.Printable(fmt.Sprintf(
+		plan.Add("from", "%s", backups.Printable(fmt.Sprintf(
 			"database %s of %s; the newest backup that the headers show was finished at %s by its clock",
-			plan.Database, report.Server, report.Last.Finished,
+			restorePlan.Database, report.Server, report.Last.Finished,
 		)))
-		p.Detail("space", "%s for the database on %s, which has %s free",
-			humanize.Size(plan.DatabaseBytes), plan.Replica, humanize.Size(plan.FreeBytes))
+		plan.Detail("space", "%s for the database on %s, which has %s free",
+			humanize.Size(restorePlan.DatabaseBytes), restorePlan.Replica, humanize.Size(restorePlan.FreeBytes))
 	}
 
 	for _, text := range report.LeftOut {
-		p.Add("left out", "%s", backups.Printable(text))
+		plan.Add("left out", "%s", backups.Printable(text))
 	}
 
-	for _, text := range plan.Notes {
-		p.Add("note", "%s", backups.Printable(text))
+	for _, text := range restorePlan.Notes {
+		plan.Add("note", "%s", backups.Printable(text))
 	}
 
-	im.addOutcome(p, name)
+	im.addOutcome(plan, name)
 
-	return p
+	return plan
 }

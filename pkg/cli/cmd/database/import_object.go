@@ -3,7 +3,6 @@ package database
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -24,41 +23,50 @@ const (
 	cleanupTimeout = 30 * time.Second
 )
 
-func findByDatabaseName(all []v1alpha1.SQLServerDatabase, name string) *v1alpha1.SQLServerDatabase {
-	if i := slices.IndexFunc(all, func(d v1alpha1.SQLServerDatabase) bool {
-		return strings.EqualFold(d.DatabaseName(), name)
-	}); i >= 0 {
-		return &all[i]
+// findByDatabaseName returns the object of the database with that name in any case, or nil.
+func findByDatabaseName(objects []v1alpha1.SQLServerDatabase, name string) *v1alpha1.SQLServerDatabase {
+	for i := range objects {
+		if strings.EqualFold(objects[i].DatabaseName(), name) {
+			return &objects[i]
+		}
 	}
 
 	return nil
 }
 
-// importPhase returns the phase of the import that an object asks for, or "" if it asks for none.
-func importPhase(d *v1alpha1.SQLServerDatabase) v1alpha1.RestorePhase {
+// isImportRunningOrDone reports whether an object has an import that is running or has succeeded.
+func isImportRunningOrDone(object *v1alpha1.SQLServerDatabase) bool {
+	phase := importPhase(object)
+	return phase == v1alpha1.RestoreRunning || phase == v1alpha1.RestoreDone
+}
+
+// importPhase returns the phase of an object's import, or "" if it has none. An import that the operator has not
+// started yet counts as running.
+func importPhase(object *v1alpha1.SQLServerDatabase) v1alpha1.RestorePhase {
 	switch {
-	case d.Spec.ImportFrom == nil:
+	case object.Spec.ImportFrom == nil:
 		return ""
-	case d.ImportAsked():
+	case object.ImportAsked():
 		return v1alpha1.RestoreRunning
 	}
 
-	return d.Status.Restore.Phase
+	return object.Status.Restore.Phase
 }
 
-// isDisposable reports whether deleting an object loses nothing that a person has written, and drops no database.
-func isDisposable(d *v1alpha1.SQLServerDatabase) bool {
-	return metav1.HasAnnotation(d.ObjectMeta, v1alpha1.AnnotationImportReason) &&
-		d.Spec.DeletionPolicy != v1alpha1.DeletionDelete
+// isDisposable reports whether the plugin may delete an object by itself: this command has created it, so that no work
+// of the user is lost, and its deletion drops no database.
+func isDisposable(object *v1alpha1.SQLServerDatabase) bool {
+	return metav1.HasAnnotation(object.ObjectMeta, v1alpha1.AnnotationImportReason) &&
+		object.Spec.DeletionPolicy != v1alpha1.DeletionDelete
 }
 
-// declareDatabase shows the plan, and creates the object for a database or takes the one that waits for this import. It
-// returns nil after a dry run. before runs when the plan is accepted.
+// declareDatabase shows the plan, and creates the database's object or reuses the one that waits for this import. It
+// returns nil after a dry run. beforeWrite runs once the plan is accepted.
 func (im *importer) declareDatabase(
 	ctx context.Context,
 	name string,
-	p *change.Plan,
-	before func() error,
+	plan *change.Plan,
+	beforeWrite func() error,
 ) (*v1alpha1.SQLServerDatabase, error) {
 	seen := findByDatabaseName(im.objects, name)
 
@@ -67,41 +75,50 @@ func (im *importer) declareDatabase(
 		return nil, err
 	}
 
-	return im.applyObject(ctx, p, seen, want, before)
+	return im.applyObject(ctx, plan, seen, want, beforeWrite)
 }
 
-// applyObject is the part of declare that follows the choice of the object. seen is nil if the database has none.
+// applyObject shows the plan and, once it is accepted, calls beforeWrite and writes want. seen is the
+// database's present object, or nil. If want has no UID, it is created, and seen is deleted first.
+// applyObject returns nil if nothing was applied.
 func (im *importer) applyObject(
-	ctx context.Context, p *change.Plan, seen, want *v1alpha1.SQLServerDatabase, before func() error,
+	ctx context.Context, plan *change.Plan, seen, want *v1alpha1.SQLServerDatabase, beforeWrite func() error,
 ) (_ *v1alpha1.SQLServerDatabase, err error) {
 	var addsCertificates bool
 	if want.UID != "" {
-		addsCertificates, err = im.planMoreCertificates(p, seen, want)
+		addsCertificates, err = im.planMoreCertificates(plan, seen, want)
 		if err != nil {
 			return nil, err
 		}
 	}
 
-	replaced := seen != nil && want.UID == ""
-	if im.recordInResult(want); want.UID == "" {
-		p.Detail("object", "%s is created, of the kind SQLServerDatabase", want.Name)
+	replacesFailed := seen != nil && want.UID == ""
+	im.recordInResult(want)
+
+	if want.UID == "" {
+		plan.Detail("object", "%s is created, of the kind SQLServerDatabase", want.Name)
 	} else {
-		p.Detail("object", "%s declares it", want.Name)
+		plan.Detail("object", "%s declares it", want.Name)
 	}
 
 	im.progress.Stop()
-	im.result.Plan = p.Lines
+	im.result.Plan = plan.Lines
 
-	applied, err := im.Apply(im.result, p, "", func() error {
-		if replaced && !im.Dry() {
+	applied, err := im.Apply(im.result, plan, "", func() error {
+		if replacesFailed && !im.Dry() {
 			if err := removeObject(ctx, &im.Call, im.progress, seen); err != nil {
 				return err
 			}
 		}
 
-		switch err := before(); {
-		case err != nil, replaced && im.Dry():
+		if err := beforeWrite(); err != nil {
 			return err
+		}
+
+		switch {
+		case replacesFailed && im.Dry():
+			// A dry run has not deleted the failed object, so its name is still taken.
+			return nil
 		case want.UID == "":
 			return im.createObject(ctx, want)
 		case addsCertificates, want.Annotations[annotationUpload] != seen.Annotations[annotationUpload]:
@@ -121,14 +138,14 @@ func (im *importer) applyObject(
 	return want, nil
 }
 
-// desiredObject returns the object as it must be. It has no UID if it must be created, which may be in the place
-// of a failed one.
+// desiredObject returns the database's object as it must be. The result has no UID if it must be created, which may be
+// in the place of a failed import's object. seen is the present object, or nil.
 func (im *importer) desiredObject(
 	ctx context.Context,
 	seen *v1alpha1.SQLServerDatabase,
 	name string,
 ) (*v1alpha1.SQLServerDatabase, error) {
-	d := &v1alpha1.SQLServerDatabase{
+	want := &v1alpha1.SQLServerDatabase{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace:   im.Namespace,
 			Annotations: map[string]string{v1alpha1.AnnotationImportReason: im.Reason},
@@ -136,21 +153,24 @@ func (im *importer) desiredObject(
 		Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: im.Name}, ImportFrom: &im.from},
 	}
 	if im.from.TrustNames {
-		d.Annotations[v1alpha1.AnnotationTrustNames] = "true"
+		want.Annotations[v1alpha1.AnnotationTrustNames] = "true"
 	}
 
 	var err error
-	switch printed := backups.Printable(name); {
+
+	printed := backups.Printable(name)
+
+	switch {
 	case seen == nil:
-		d.Name, d.Spec.Name, err = declared.NewName(ctx, &im.Call, &v1alpha1.SQLServerDatabaseList{}, name)
+		want.Name, want.Spec.Name, err = declared.NewName(ctx, &im.Call, &v1alpha1.SQLServerDatabaseList{}, name)
 	case seen.DeletionTimestamp != nil:
 		err = exit.Errorf(exit.Conflict, "run the command again when it is gone",
 			"cannot import %s: its object %s is being deleted", printed, seen.Name)
 	case importPhase(seen) == v1alpha1.RestoreFailed && isDisposable(seen):
-		d.Name = seen.Name
-		d.Spec.Name = name
+		want.Name = seen.Name
+		want.Spec.Name = name
 	case im.isSameImport(seen):
-		d = seen.DeepCopy()
+		want = seen.DeepCopy()
 	case importPhase(seen) == v1alpha1.RestoreRunning, importPhase(seen) == v1alpha1.RestoreFailed:
 		err = exit.Errorf(exit.Conflict,
 			"use --new-name, or cancel that one: "+im.Command("database cancel", im.Name, name),
@@ -162,38 +182,43 @@ func (im *importer) desiredObject(
 	}
 
 	if im.uploader != nil {
-		metav1.SetMetaDataAnnotation(&d.ObjectMeta, annotationUpload, im.uploader.sender.ID)
+		metav1.SetMetaDataAnnotation(&want.ObjectMeta, annotationUpload, im.uploader.sender.ID)
 	}
 
-	return d, err
+	return want, err
 }
 
-// isSameImport reports whether an object has the import that this call asks for.
-func (im *importer) isSameImport(d *v1alpha1.SQLServerDatabase) bool {
-	switch phase, has := importPhase(d), d.Spec.ImportFrom; {
-	case phase != v1alpha1.RestoreRunning && phase != v1alpha1.RestoreDone,
-		im.from.EnableBroker && !has.EnableBroker,
-		im.uploader == nil && im.from.ReadAll && !has.ReadAll:
+// isSameImport reports whether an object has the import that this call asks for, so that the call can continue it.
+func (im *importer) isSameImport(object *v1alpha1.SQLServerDatabase) bool {
+	existing := object.Spec.ImportFrom
+	isFromSource := im.uploader == nil
+
+	switch {
+	case !isImportRunningOrDone(object),
+		im.from.EnableBroker && !existing.EnableBroker,
+		isFromSource && im.from.ReadAll && !existing.ReadAll:
 		return false
-	case phase == v1alpha1.RestoreDone && len(im.secretsMissingIn(has)) > 0:
+	case importPhase(object) == v1alpha1.RestoreDone && len(im.secretsMissingIn(existing)) > 0:
 		return false
-	case im.uploader == nil:
-		// Certificates can be added, so they do not tell imports apart.
+	case isFromSource:
+		// Certificates can be added to a running import, so they do not tell imports apart.
 		asked := im.from
-		asked.CertificateSecretRef = has.CertificateSecretRef
+		asked.CertificateSecretRef = existing.CertificateSecretRef
 
-		return has.Same(&asked)
+		return existing.Same(&asked)
 	default:
-		// An object from Git names the database and the certificate itself. One that has got other files
-		// never takes these.
-		return has.Upload != nil && awaitsFiles(d) && d.Annotations[annotationUpload] == "" &&
-			(im.from.Database == "" || im.from.Database == has.Database)
+		// An object from Git names the database and the certificate itself, and waits for files. An object that has
+		// received other files never takes those of this call.
+		waitsForAnyFiles := existing.Upload != nil && awaitsFiles(object) && object.Annotations[annotationUpload] == ""
+
+		return waitsForAnyFiles && (im.from.Database == "" || im.from.Database == existing.Database)
 	}
 }
 
-// createObject tries the object first. An older CRD drops importFrom, and its operator then creates an empty database.
-func (im *importer) createObject(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
-	trial := d.DeepCopy()
+// createObject creates the object, after a dry run has shown that the API server keeps its fields. An older CRD drops
+// importFrom, and its operator would then create an empty database.
+func (im *importer) createObject(ctx context.Context, object *v1alpha1.SQLServerDatabase) error {
+	trial := object.DeepCopy()
 	if im.Client.Create(ctx, trial, client.DryRunAll) == nil && trial.Spec.ImportFrom == nil {
 		return exit.Errorf(exit.Incompatible, im.Factory.Program().Elsewhere("upgrade"),
 			"the operator in this cluster is older, and cannot import databases")
@@ -210,21 +235,26 @@ func (im *importer) createObject(ctx context.Context, d *v1alpha1.SQLServerDatab
 
 	im.created = true
 
-	err := im.Create(ctx, d)
+	err := im.Create(ctx, object)
 	if exit.Of(err) == exit.Conflict {
 		return exit.Errorf(exit.Conflict, "run the command again",
-			"cannot create the object %s: another command has just created it", d.Name)
+			"cannot create the object %s: another command has just created it", object.Name)
 	}
 
 	return err
 }
 
 // removeObject deletes an object, and waits until the operator has removed what its import has left on the server.
-func removeObject(ctx context.Context, c *change.Call, t *change.Progress, d *v1alpha1.SQLServerDatabase) error {
-	err := c.Client.Delete(ctx, d, client.Preconditions{UID: &d.UID})
+func removeObject(
+	ctx context.Context,
+	call *change.Call,
+	progress *change.Progress,
+	object *v1alpha1.SQLServerDatabase,
+) error {
+	err := call.Client.Delete(ctx, object, client.Preconditions{UID: &object.UID})
 	if err == nil {
-		err = change.FollowObject(ctx, c, t, d, func(*v1alpha1.SQLServerDatabase) (bool, error) {
-			t.Step("waiting for the operator to remove the object %s and its files", d.Name)
+		err = change.FollowObject(ctx, call, progress, object, func(*v1alpha1.SQLServerDatabase) (bool, error) {
+			progress.Step("waiting for the operator to remove the object %s and its files", object.Name)
 			return false, nil
 		})
 	}
@@ -233,5 +263,5 @@ func removeObject(ctx context.Context, c *change.Call, t *change.Progress, d *v1
 		return nil
 	}
 
-	return fmt.Errorf("delete the object %s: %w", d.Name, err)
+	return fmt.Errorf("delete the object %s: %w", object.Name, err)
 }

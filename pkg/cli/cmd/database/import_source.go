@@ -25,65 +25,67 @@ func (im *importer) importFromSource(ctx context.Context, store *v1alpha1.StoreS
 	}
 
 	name := cmp.Or(im.newName, foreign.NameIn(im.from.Database))
-	p := im.newPlan(name)
-	p.Add("from", "%s in %s, which is only read", cmp.Or(im.from.Path, "all files"), backups.Describe(store))
+	plan := im.newPlan(name)
+	plan.Add("from", "%s in %s, which is only read", cmp.Or(im.from.Path, "all files"), backups.Describe(store))
 
 	if isNew {
-		p.Add("source",
+		plan.Add("source",
 			"%s is added to spec.sources of %s, and all who may write a SQLServerDatabase can import from it; "+
 				"nothing restarts", im.from.Source, im.Name)
 	}
 
-	if seen := findByDatabaseName(im.objects, name); !im.from.ReadAll &&
-		(seen == nil || importPhase(seen) == v1alpha1.RestoreFailed) {
-		im.addUnread(ctx, p, store, cmp.Or(foreign.NameIn(im.from.Database), name))
+	seen := findByDatabaseName(im.objects, name)
+	startsImport := seen == nil || importPhase(seen) == v1alpha1.RestoreFailed
+
+	if startsImport && !im.from.ReadAll {
+		im.addUnread(ctx, plan, store, cmp.Or(foreign.NameIn(im.from.Database), name))
 	}
 
-	im.addOutcome(p, name)
+	im.addOutcome(plan, name)
 
 	entry := v1alpha1.SourceSpec{Name: im.from.Source, StoreSpec: *store}
 	if isNew {
-		if err := im.PlanServerSpec(p, func(s *v1alpha1.ServerSpec) {
+		if err := im.PlanServerSpec(plan, func(s *v1alpha1.ServerSpec) {
 			s.Sources = append(s.Sources, entry)
 		}); err != nil {
 			return err
 		}
 	}
 
-	d, err := im.declareDatabase(ctx, name, p, func() error {
+	object, err := im.declareDatabase(ctx, name, plan, func() error {
 		if !isNew {
 			return nil
 		}
 
 		return im.addSource(ctx, entry)
 	})
-	if d == nil {
+	if object == nil {
 		return err
 	}
 
-	return im.followImport(ctx, d)
+	return im.followImport(ctx, object)
 }
 
-// resolveSource returns the store to import from, and whether it must be declared. An entry that exists is never
-// changed, because other imports may follow it.
+// resolveSource returns the store to import from, and whether it must be added to spec.sources. given is the store of
+// --source-url, or nil. An existing entry is never changed, because other imports may follow it.
 func (im *importer) resolveSource(
 	ctx context.Context,
 	given *v1alpha1.StoreSpec,
 ) (_ *v1alpha1.StoreSpec, isNew bool, _ error) {
-	all := backups.Of(&im.Call).Spec.Sources
-	i := slices.IndexFunc(all, func(s v1alpha1.SourceSpec) bool { return s.Name == im.from.Source })
+	sources := backups.Of(&im.Call).Spec.Sources
+	i := slices.IndexFunc(sources, func(source v1alpha1.SourceSpec) bool { return source.Name == im.from.Source })
 	switch {
-	case i >= 0 && given != nil && !isSameStore(given, &all[i].StoreSpec):
+	case i >= 0 && given != nil && !isSameStore(given, &sources[i].StoreSpec):
 		return nil, false, exit.Errorf(exit.Conflict,
 			"choose another name for --source, or leave out the flags --source-…",
 			"%s has a source %s already, which is %s with other settings",
-			im.Name, im.from.Source, backups.Describe(&all[i].StoreSpec))
+			im.Name, im.from.Source, backups.Describe(&sources[i].StoreSpec))
 	case i >= 0:
-		return &all[i].StoreSpec, false, nil
+		return &sources[i].StoreSpec, false, nil
 	case given == nil:
 		hints := []string{"declare it: add --source-url s3://BUCKET/PREFIX --source-secret SECRET"}
-		for _, s := range all {
-			hints = append(hints, "or use --source "+s.Name+", which is "+backups.Describe(&s.StoreSpec))
+		for _, source := range sources {
+			hints = append(hints, "or use --source "+source.Name+", which is "+backups.Describe(&source.StoreSpec))
 		}
 
 		return nil, false, exit.Errorf(
@@ -99,7 +101,7 @@ func (im *importer) resolveSource(
 	return given, true, err
 }
 
-// isSameStore ignores what the API server fills in.
+// isSameStore reports whether two stores have the same location and Secret. It ignores what the API server fills in.
 func isSameStore(a, b *v1alpha1.StoreSpec) bool {
 	secret := func(s *v1alpha1.StoreSpec) v1alpha1.SecretReference {
 		ref, _ := s.References()
@@ -123,25 +125,25 @@ func (im *importer) newPlan(name string) *change.Plan {
 	}
 }
 
-// addOutcome adds what is the same for files and for a source.
-func (im *importer) addOutcome(p *change.Plan, name string) {
+// addOutcome adds the lines of the plan that are the same for files and for a source.
+func (im *importer) addOutcome(plan *change.Plan, name string) {
 	printed := backups.Printable(name)
 	switch {
 	case im.from.Follow:
-		p.Add("result", "%s stays RESTORING and takes each new backup, until: %s",
+		plan.Add("result", "%s stays RESTORING and takes each new backup, until: %s",
 			printed, im.Command("database cutover", im.Name, name))
 	case im.Group != nil:
-		p.Add("result",
+		plan.Add("result",
 			"%s is restored on the primary, and joins the group in the recovery model FULL; "+
 				"if that has a price, you are asked", printed)
 	default:
-		p.Add("result", "%s is restored on %s", printed, im.Name)
+		plan.Add("result", "%s is restored on %s", printed, im.Name)
 	}
 
 	if !im.from.Follow {
-		p.Add("missing", "what the other server has committed after its newest backup; its logins and jobs")
+		plan.Add("missing", "what the other server has committed after its newest backup; its logins and jobs")
 	}
 
-	p.Detail("effect", "no downtime, and no database is overwritten")
-	p.Add("undo", "until it has finished: %s", im.Command("database cancel", im.Name, name))
+	plan.Detail("effect", "no downtime, and no database is overwritten")
+	plan.Add("undo", "until it has finished: %s", im.Command("database cancel", im.Name, name))
 }

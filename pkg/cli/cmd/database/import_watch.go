@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// importWatch follows the object of an import until its database is where it belongs, or until a person must act.
+// importWatch follows the object of an import until its database is ready, or until the user must act.
 type importWatch struct {
 	call     *change.Call
 	result   *change.Result
@@ -24,9 +24,11 @@ type importWatch struct {
 	progress *change.Progress
 	// uploader is nil unless this call sends files.
 	uploader *uploader
-	// created is true if this call has created the object, and hopeless once the import is to be removed.
-	created, needsCleanup bool
-	// joinID is that of the request with which the user has agreed to the price of joining.
+	// created is true if this call has created the object.
+	created bool
+	// needsCleanup is true once the import cannot succeed, so that its object and files are to be removed.
+	needsCleanup bool
+	// joinID is the ID of the request with which the user has agreed to the price of joining.
 	joinID string
 	// printedTenth is the last tenth of the restore that was printed without a terminal, counted from 1.
 	printedTenth int32
@@ -39,61 +41,69 @@ func newImportWatch(c *change.Call, r *change.Result) *importWatch {
 	return w
 }
 
-// recordInResult enters an object into the result.
-func (w *importWatch) recordInResult(d *v1alpha1.SQLServerDatabase) {
-	w.result.Target = d.DatabaseName()
+// recordInResult copies the state of an object into the command's result.
+func (w *importWatch) recordInResult(object *v1alpha1.SQLServerDatabase) {
+	w.result.Target = object.DatabaseName()
 
-	w.request.Object = d.Name
-	w.request.Spec = d.Spec
-	if !d.ImportAsked() {
-		w.request.Status = d.Status.Restore
+	w.request.Object = object.Name
+	w.request.Spec = object.Spec
+	if !object.ImportAsked() {
+		w.request.Status = object.Status.Restore
 	}
 
-	if ready := change.ReadyOf(d); ready != nil {
+	if ready := change.ReadyOf(object); ready != nil {
 		w.result.Reason = ready.Reason
 	}
 }
 
-// awaitsFiles reports whether an upload is wanted, or is about to be.
-func awaitsFiles(d *v1alpha1.SQLServerDatabase) bool {
-	return d.ImportAsked() ||
-		(importPhase(d) == v1alpha1.RestoreRunning &&
-			(d.Import().Stage == v1alpha1.ImportWaitingForFiles || d.Import().Stage == ""))
+// awaitsFiles reports whether an import waits for its files, or has not got that far yet.
+func awaitsFiles(object *v1alpha1.SQLServerDatabase) bool {
+	if object.ImportAsked() {
+		return true
+	}
+
+	return importPhase(object) == v1alpha1.RestoreRunning &&
+		(object.Import().Stage == v1alpha1.ImportWaitingForFiles || object.Import().Stage == "")
 }
 
 var errCanceled = errors.New("was canceled")
 
-// pollImport calls look with each state of an object that still asks for its import, and returns the last one.
+// pollImport calls check with each state of an object until check reports that it is done, and returns the last state.
+// It fails if the import is canceled meanwhile.
 func (w *importWatch) pollImport(
 	ctx context.Context,
-	d *v1alpha1.SQLServerDatabase,
-	look func(*v1alpha1.SQLServerDatabase) (bool, error),
+	object *v1alpha1.SQLServerDatabase,
+	check func(*v1alpha1.SQLServerDatabase) (bool, error),
 ) (*v1alpha1.SQLServerDatabase, error) {
-	w.recordInResult(d)
+	w.recordInResult(object)
 
-	err := change.FollowObject(ctx, w.call, w.progress, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
-		d = now
-		if d.DeletionTimestamp != nil || d.Spec.ImportFrom == nil {
-			return false, errCanceled
-		}
+	err := change.FollowObject(ctx, w.call, w.progress, object,
+		func(current *v1alpha1.SQLServerDatabase) (bool, error) {
+			object = current
+			if object.DeletionTimestamp != nil || object.Spec.ImportFrom == nil {
+				return false, errCanceled
+			}
 
-		w.recordInResult(d)
+			w.recordInResult(object)
 
-		return look(d)
-	})
+			return check(object)
+		})
 	if errors.Is(err, errCanceled) || exit.Of(err) == exit.NotFound {
-		err = exit.Errorf(exit.Refused, "", "the import of %s %w", backups.Printable(d.DatabaseName()), errCanceled)
+		err = exit.Errorf(
+			exit.Refused, "", "the import of %s %w", backups.Printable(object.DatabaseName()), errCanceled,
+		)
 	}
 
-	return d, err
+	return object, err
 }
 
-// followImport follows an import, and removes one that fails.
-func (w *importWatch) followImport(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
-	finished := importPhase(d) == v1alpha1.RestoreDone
+// followImport waits for an import, and removes one that cannot succeed. If the wait ends early, the
+// error says how to continue.
+func (w *importWatch) followImport(ctx context.Context, object *v1alpha1.SQLServerDatabase) error {
+	wasFinished := importPhase(object) == v1alpha1.RestoreDone
 
-	d, err := w.pollImport(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
-		return w.checkImport(ctx, now)
+	object, err := w.pollImport(ctx, object, func(current *v1alpha1.SQLServerDatabase) (bool, error) {
+		return w.checkImport(ctx, current)
 	})
 	if w.uploader != nil {
 		w.uploader.stopTransfer()
@@ -104,20 +114,20 @@ func (w *importWatch) followImport(ctx context.Context, d *v1alpha1.SQLServerDat
 		}
 	}
 
-	e, _ := errors.AsType[*exit.Error](err)
+	exitErr, _ := errors.AsType[*exit.Error](err)
 	switch {
-	case e == nil && finished && w.result.Result == change.ResultDone:
+	case exitErr == nil && wasFinished && w.result.Result == change.ResultDone:
 		w.result.Result = change.ResultAlreadySo
-	case e == nil:
+	case exitErr == nil: // There is no hint to extend.
 	case w.needsCleanup:
-		e.Hint = joinLines(e.Hint, w.cleanUpFailedImport(ctx, d))
-	case w.result.Result == change.ResultRunning && importPhase(d) == v1alpha1.RestoreRunning:
-		onward := "the import continues; to follow it, run the same command again"
-		if w.uploader != nil && awaitsFiles(d) && w.uploader.arrivedAt.IsZero() {
-			onward = "run the same command again within a day; it continues where it stopped"
+		exitErr.Hint = joinLines(exitErr.Hint, w.cleanUpFailedImport(ctx, object))
+	case w.result.Result == change.ResultRunning && importPhase(object) == v1alpha1.RestoreRunning:
+		continueHint := "the import continues; to follow it, run the same command again"
+		if w.uploader != nil && awaitsFiles(object) && w.uploader.arrivedAt.IsZero() {
+			continueHint = "run the same command again within a day; it continues where it stopped"
 		}
 
-		e.Hint = joinLines(onward, "to cancel the import: "+w.cancelCommand(d))
+		exitErr.Hint = joinLines(continueHint, "to cancel the import: "+w.cancelCommand(object))
 	}
 
 	return err
@@ -128,40 +138,44 @@ func (w *importWatch) cancelCommand(d *v1alpha1.SQLServerDatabase) string {
 }
 
 // cleanUpFailedImport deletes the object of an import that has failed. It returns a hint if the object stays.
-func (w *importWatch) cleanUpFailedImport(ctx context.Context, d *v1alpha1.SQLServerDatabase) string {
+func (w *importWatch) cleanUpFailedImport(ctx context.Context, object *v1alpha1.SQLServerDatabase) string {
 	ctx, cancel := context.WithTimeout(ctx, cleanupTimeout)
 	defer cancel()
+
+	// Waiting for the deletion must not change the result of the import.
 	result := w.result.Result
 	defer func() { w.result.Result = result }()
 
-	if isDisposable(d) && removeObject(ctx, w.call, w.progress, d) == nil {
+	if isDisposable(object) && removeObject(ctx, w.call, w.progress, object) == nil {
 		return ""
 	}
 
-	return "before another attempt, remove the object " + d.Name + ": " + w.cancelCommand(d)
+	return "before another attempt, remove the object " + object.Name + ": " + w.cancelCommand(object)
 }
 
-func (w *importWatch) checkImport(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
-	ready := change.ReadyOf(d)
+// checkImport handles one state of the object: it advances the upload, shows the progress, and reports
+// whether the wait is over.
+func (w *importWatch) checkImport(ctx context.Context, object *v1alpha1.SQLServerDatabase) (done bool, err error) {
+	ready := change.ReadyOf(object)
 
-	name := backups.Printable(d.DatabaseName())
+	name := backups.Printable(object.DatabaseName())
 	blocked := ready != nil && (ready.Reason == v1alpha1.ReasonImportBlocked || ready.Reason == v1alpha1.ReasonConflict)
-	if w.uploader != nil && awaitsFiles(d) && !blocked {
-		there, err := w.uploader.advanceTransfer(ctx, d)
+	if w.uploader != nil && awaitsFiles(object) && !blocked {
+		arrived, err := w.uploader.advanceTransfer(ctx, object)
 		w.needsCleanup = exit.Of(err) == exit.Refused && w.created
-		if !there {
+		if !arrived {
 			return false, err
 		}
-	} else if w.uploader != nil && importPhase(d) != v1alpha1.RestoreFailed && !blocked {
+	} else if w.uploader != nil && importPhase(object) != v1alpha1.RestoreFailed && !blocked {
 		w.uploader.finishTransfer()
 	}
 
-	switch phase := importPhase(d); {
+	switch phase := importPhase(object); {
 	case ready == nil:
 		w.progress.Step("waiting for the operator to start the import")
 		return false, nil
 	case phase == v1alpha1.RestoreDone:
-		return w.checkJoin(ctx, d, ready)
+		return w.checkJoin(ctx, object, ready)
 	case phase != v1alpha1.RestoreRunning:
 		w.needsCleanup = true
 
@@ -169,8 +183,9 @@ func (w *importWatch) checkImport(ctx context.Context, d *v1alpha1.SQLServerData
 			exit.Refused, "", "cannot import %s: %s", name, joinLines(replaceFieldsWithFlags(ready.Message)),
 		)
 	case blocked:
-		hint := "the operator keeps trying; to cancel the import: " + w.cancelCommand(d)
-		w.needsCleanup = w.created && (d.ImportAsked() || d.Status.Restore.Bytes == 0)
+		hint := "the operator keeps trying; to cancel the import: " + w.cancelCommand(object)
+		// An import that this call has created is removed if nothing has been restored yet.
+		w.needsCleanup = w.created && (object.ImportAsked() || object.Status.Restore.Bytes == 0)
 		if w.needsCleanup {
 			hint = ""
 		}
@@ -181,16 +196,16 @@ func (w *importWatch) checkImport(ctx context.Context, d *v1alpha1.SQLServerData
 	case ready.Reason == v1alpha1.ReasonImportNeedsCertificate:
 		hint := joinLines(
 			"run the same command again with one more --certificate-secret; the import keeps what it has restored",
-			"to cancel the import: "+w.cancelCommand(d),
+			"to cancel the import: "+w.cancelCommand(object),
 		)
 
 		return false, exit.Errorf(exit.Refused, hint, "%s", joinLines(replaceFieldsWithFlags(ready.Message)))
-	case !d.ImportAsked() && d.Import().Stage == v1alpha1.ImportFollowing:
-		w.reportFollowing(d, ready)
+	case !object.ImportAsked() && object.Import().Stage == v1alpha1.ImportFollowing:
+		w.reportFollowing(object, ready)
 		return true, nil
 	}
 
-	w.showRestoreProgress(d, ready)
+	w.showRestoreProgress(object, ready)
 
 	if !w.call.Wait {
 		w.result.Result = change.ResultRunning
@@ -199,47 +214,51 @@ func (w *importWatch) checkImport(ctx context.Context, d *v1alpha1.SQLServerData
 	return !w.call.Wait, nil
 }
 
-// showRestoreProgress draws a bar on a terminal. Elsewhere it prints a line for each tenth, and for what
-// keeps the import waiting.
-func (w *importWatch) showRestoreProgress(d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) {
-	s := d.Status.Restore
-	percent := d.Status.ProgressPercent
+// showRestoreProgress draws a bar on a terminal. Without a terminal, it prints a line for each tenth of the restore,
+// and for whatever the import waits for.
+func (w *importWatch) showRestoreProgress(object *v1alpha1.SQLServerDatabase, ready *metav1.Condition) {
+	restore := object.Status.Restore
+	percent := object.Status.ProgressPercent
 	switch {
 	case ready.Reason == v1alpha1.ReasonWaitingForUpload && w.uploader != nil:
 		w.progress.Step("waiting for %s to read the files", w.uploader.pod)
-	case ready.Reason != v1alpha1.ReasonImporting || d.Status.Step == "" || s == nil:
+	case ready.Reason != v1alpha1.ReasonImporting || object.Status.Step == "" || restore == nil:
 		w.progress.Step("%s", joinLines(ready.Message))
-	case s.SecondsLeft == 0:
-		w.progress.Step("%s", d.Status.Step)
+	case restore.SecondsLeft == 0:
+		w.progress.Step("%s", object.Status.Step)
 	case w.call.Streams.StderrTTY:
 		w.progress.Step(
-			"%s  about %s left  %s", w.progress.Bar(int(percent)), humanize.Seconds(s.SecondsLeft), d.Status.Step,
+			"%s  about %s left  %s", w.progress.Bar(int(percent)), humanize.Seconds(restore.SecondsLeft),
+			object.Status.Step,
 		)
 	case percent/10+1 != w.printedTenth:
 		w.printedTenth = percent/10 + 1
 		w.progress.Step("%d%%, %s of %s restored, about %s left",
-			percent, humanize.Size(s.Bytes), humanize.Size(s.TotalBytes), humanize.Seconds(s.SecondsLeft))
+			percent, humanize.Size(restore.Bytes), humanize.Size(restore.TotalBytes),
+			humanize.Seconds(restore.SecondsLeft))
 	}
 }
 
-// showNotes shows what the operator has to say about the backups, unless the plan has said it.
-func (w *importWatch) showNotes(d *v1alpha1.SQLServerDatabase) {
-	texts := slices.Clone(d.Status.Restore.Notes)
-	for _, text := range d.Import().LeftOut {
+// showNotes shows the operator's notes about the backups, except those that the plan has shown.
+func (w *importWatch) showNotes(object *v1alpha1.SQLServerDatabase) {
+	texts := slices.Clone(object.Status.Restore.Notes)
+	for _, text := range object.Import().LeftOut {
 		texts = append(texts, "left out: "+text)
 	}
 
 	for _, text := range texts {
-		if !slices.ContainsFunc(w.result.Plan, func(l change.Line) bool {
-			return l.Text == text || l.Label+": "+l.Text == text
-		}) {
+		isInPlan := slices.ContainsFunc(w.result.Plan, func(line change.Line) bool {
+			return line.Text == text || line.Label+": "+line.Text == text
+		})
+		if !isInPlan {
 			w.progress.Warn("%s", backups.Printable(text))
 		}
 	}
 }
 
-func (w *importWatch) reportFollowing(d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) {
-	w.showNotes(d)
+// reportFollowing ends the command for an import with --follow that now takes each new backup of its source.
+func (w *importWatch) reportFollowing(object *v1alpha1.SQLServerDatabase, ready *metav1.Condition) {
+	w.showNotes(object)
 
 	w.result.Result = change.ResultDone
 	w.result.Message = ready.Message
@@ -250,23 +269,32 @@ func (w *importWatch) reportFollowing(d *v1alpha1.SQLServerDatabase, ready *meta
 	}
 
 	w.printNextStep("watch it", w.call.Command("status", w.call.Name, "-w"))
-	w.printNextStep("cut over", w.call.Command("database cutover", w.call.Name, d.DatabaseName()))
+	w.printNextStep("cut over", w.call.Command("database cutover", w.call.Name, object.DatabaseName()))
 }
 
-// checkJoin follows a database that is restored on its way into the group.
+// checkJoin handles one state of a database that has been restored and may still have to join the group. It asks for
+// consent if joining has a price, and reports whether the wait is over.
 func (w *importWatch) checkJoin(
 	ctx context.Context,
-	d *v1alpha1.SQLServerDatabase,
+	object *v1alpha1.SQLServerDatabase,
 	ready *metav1.Condition,
 ) (done bool, err error) {
-	c, name, last := w.call, backups.Printable(d.DatabaseName()), d.Status.LastRequest
-	w.result.Message = fmt.Sprintf("%s imported on %s", name, d.Status.Restore.Replica)
-	if b := d.Import().LastBackup; b != nil {
-		w.result.Message += backups.Printable(fmt.Sprintf(", up to the backup in %s of %s", b.File, b.FinishedAt))
+	call := w.call
+	name := backups.Printable(object.DatabaseName())
+	lastRequest := object.Status.LastRequest
+
+	w.result.Message = fmt.Sprintf("%s imported on %s", name, object.Status.Restore.Replica)
+	if file := object.Import().LastBackup; file != nil {
+		w.result.Message += backups.Printable(fmt.Sprintf(", up to the backup in %s of %s", file.File, file.FinishedAt))
 	}
 
 	w.progress.Done("%s", w.result.Message)
-	w.showNotes(d)
+	w.showNotes(object)
+
+	joinFailed := lastRequest != nil && lastRequest.ID == w.joinID && endedWithoutSuccess(lastRequest)
+	// This command asks only for the consent to join. It cannot resolve any other reason.
+	needsUser := ready.Reason != v1alpha1.ReasonJoinNeedsConsent &&
+		(needsConsent(ready.Reason) || needsManualFix(ready.Reason))
 
 	switch {
 	case ready.Status == metav1.ConditionTrue:
@@ -274,29 +302,26 @@ func (w *importWatch) checkJoin(
 	case ready.Reason == v1alpha1.ReasonJoinNeedsConsent && w.joinID == "":
 		w.progress.Stop()
 
-		if w.joinID, err = (&addOptions{
-			Call:     *c,
-			database: d.DatabaseName(),
-		}).requestJoin(ctx, &change.Result{}, d, ready); err != nil {
+		add := &addOptions{Call: *call, database: object.DatabaseName()}
+
+		w.joinID, err = add.requestJoin(ctx, &change.Result{}, object, ready)
+		if err != nil {
 			w.result.Message = ""
 
-			return false, exit.With(exit.Of(err), "to add it: "+c.Command("database add", c.Name, d.DatabaseName()),
+			return false, exit.With(exit.Of(err),
+				"to add it: "+call.Command("database add", call.Name, object.DatabaseName()),
 				fmt.Errorf("%s is imported, but on the primary only: %w", name, err))
 		}
 
 		return false, nil
-	case last != nil &&
-		last.ID == w.joinID &&
-		last.Result != v1alpha1.RequestRunning &&
-		last.Result != v1alpha1.RequestDone,
-		ready.Reason != v1alpha1.ReasonJoinNeedsConsent && (needsConsent(ready.Reason) || needsManualFix(ready.Reason)):
+	case joinFailed || needsUser:
 		w.result.Message = ""
 
-		return false, exit.Errorf(exit.Refused, c.Factory.Name()+" explain "+ready.Reason,
+		return false, exit.Errorf(exit.Refused, call.Factory.Name()+" explain "+ready.Reason,
 			"%s was imported, and is not ready: %s", name, joinLines(ready.Message))
-	case !c.Wait:
-	case d.Status.Step != "" && d.Status.Step != ag.StepBeginning:
-		w.progress.Step("%s", d.Status.Step)
+	case !call.Wait: // The database joins the group in the background.
+	case object.Status.Step != "" && object.Status.Step != ag.StepBeginning:
+		w.progress.Step("%s", object.Status.Step)
 		return false, nil
 	default:
 		w.progress.Step("waiting for %s to be ready", name)
@@ -304,34 +329,36 @@ func (w *importWatch) checkJoin(
 	}
 
 	w.result.Result = change.ResultDone
-	w.request.Differences = append(w.request.Differences, d.Status.Differences...)
-	w.showNextSteps(d)
+	w.request.Differences = append(w.request.Differences, object.Status.Differences...)
+	w.showNextSteps(object)
 
 	return true, nil
 }
 
-// showNextSteps names what is left to do.
-func (w *importWatch) showNextSteps(d *v1alpha1.SQLServerDatabase) {
-	c := w.call
-	if b := d.Status.JoinBackup; b != "" {
-		w.progress.Warn("keep %s on the server until there is a newer full backup", b)
+// showNextSteps tells the user what is left to do after an import.
+func (w *importWatch) showNextSteps(object *v1alpha1.SQLServerDatabase) {
+	call := w.call
+	if file := object.Status.JoinBackup; file != "" {
+		w.progress.Warn("keep %s on the server until there is a newer full backup", file)
 	}
 
-	for _, text := range d.Status.Differences {
+	for _, text := range object.Status.Differences {
 		w.progress.Warn("%s", backups.Printable(text))
 	}
 
-	w.printNextStep("query it", c.Command("sql", c.Name, "-d", d.DatabaseName()))
+	w.printNextStep("query it", call.Command("sql", call.Name, "-d", object.DatabaseName()))
 
-	if backups.Managed(c) == nil {
-		w.printNextStep("backups", c.Command("backup list", c.Name))
+	if backups.Managed(call) == nil {
+		w.printNextStep("backups", call.Command("backup list", call.Name))
 	} else {
-		w.printNextStep("back up", backups.SetUp(c.Factory.Program(), c.Name))
+		w.printNextStep("back up", backups.SetUp(call.Factory.Program(), call.Name))
 	}
 }
 
 func (w *importWatch) printNextStep(label, command string) {
-	if w.progress.Stop(); w.call.Output.Text() {
+	w.progress.Stop()
+
+	if w.call.Output.Text() {
 		fmt.Fprintf(w.call.Streams.Out, "  %-9s %s\n", label, command)
 	}
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// initOptions of one call.
+// initOptions holds the arguments and flags of `database init`.
 type initOptions struct {
 	change.Call
 	database string
@@ -63,17 +63,18 @@ With --init, corrected files take the place of spec.initScripts.`,
 	return cmd
 }
 
+// findUnfinished loads the server, and returns the database's object if its init scripts have not finished.
 func (o *initOptions) findUnfinished(ctx context.Context) (*v1alpha1.SQLServerDatabase, error) {
 	if err := o.LoadAny(ctx); err != nil {
 		return nil, err
 	}
 
-	all, err := listDatabaseObjects(ctx, &o.Call)
+	objects, err := listDatabaseObjects(ctx, &o.Call)
 	if err != nil {
 		return nil, err
 	}
 
-	i := slices.IndexFunc(all, func(d v1alpha1.SQLServerDatabase) bool {
+	i := slices.IndexFunc(objects, func(d v1alpha1.SQLServerDatabase) bool {
 		return strings.EqualFold(d.DatabaseName(), o.database) && d.InitUnfinished()
 	})
 	if i < 0 {
@@ -82,96 +83,104 @@ func (o *initOptions) findUnfinished(ctx context.Context) (*v1alpha1.SQLServerDa
 			"cannot run the init scripts again: %s has no database %s with unfinished init scripts", o.Name, o.database)
 	}
 
-	return &all[i], o.Held()
+	return &objects[i], o.Held()
 }
 
-func (o *initOptions) run(ctx context.Context, r *change.Result) error {
-	d, err := o.findUnfinished(ctx)
+// run asks for confirmation, writes the scripts, and requests that the operator runs them again.
+func (o *initOptions) run(ctx context.Context, result *change.Result) error {
+	object, err := o.findUnfinished(ctx)
 	if err != nil {
 		return err
 	}
 
-	p := &change.Plan{
+	plan := &change.Plan{
 		Title: fmt.Sprintf("Run the init scripts of database %s on %s/%s again", o.database, o.Namespace, o.Name),
 		Level: change.Outage,
 	}
-	if d.Status.Init.Phase == v1alpha1.InitRunning {
-		p.Add("stop", "a script that is still running is interrupted")
+	if object.Status.Init.Phase == v1alpha1.InitRunning {
+		plan.Add("stop", "a script that is still running is interrupted")
 	}
 
-	p.Add("drop", "the unfinished database %s on %s, with everything in it; this cannot be undone",
-		o.database, d.Status.Init.Replica)
-	o.scripts.addToPlan(p, d)
-	p.Add("effect", "the database is created again on the primary, and all scripts run from the first")
+	plan.Add("drop", "the unfinished database %s on %s, with everything in it; this cannot be undone",
+		o.database, object.Status.Init.Replica)
+	o.scripts.addToPlan(plan, object)
+	plan.Add("effect", "the database is created again on the primary, and all scripts run from the first")
 
-	want := d.DeepCopy()
+	want := object.DeepCopy()
 	if len(o.scripts.paths) > 0 {
-		want.Spec.InitScripts = o.scripts.scriptRefs(d.Name)
+		want.Spec.InitScripts = o.scripts.scriptRefs(object.Name)
 	}
 
-	if err := o.PlanSpec(p, d, want); err != nil {
+	if err := o.PlanSpec(plan, object, want); err != nil {
 		return err
 	}
 
-	if confirmed, err := o.Propose(r, p); !confirmed {
+	if confirmed, err := o.Propose(result, plan); !confirmed {
 		return err
 	}
 
 	id := change.NewID("init")
-	q := v1alpha1.Request{
+	request := v1alpha1.Request{
 		ID:     id,
 		Kind:   v1alpha1.RequestInit,
-		Target: d.Status.Init.ID,
+		Target: object.Status.Init.ID,
 		Reason: o.Reason,
 		At:     o.Now(),
 		By:     o.WhoAmI(ctx),
 	}
-	metav1.SetMetaDataAnnotation(&want.ObjectMeta, v1alpha1.AnnotationRequest, q.String())
+	metav1.SetMetaDataAnnotation(&want.ObjectMeta, v1alpha1.AnnotationRequest, request.String())
 
 	if err := o.scripts.writeConfigMaps(ctx, &o.Call, want); err != nil {
 		return err
 	}
 
-	if err := o.PatchObject(ctx, want, d); err != nil {
+	if err := o.PatchObject(ctx, want, object); err != nil {
 		return err
 	}
 
-	r.Plan = p.Lines
-	r.RequestID = id
-	r.Request = q
+	result.Plan = plan.Lines
+	result.RequestID = id
+	result.Request = request
 
-	return o.waitForScripts(ctx, r, want)
+	return o.waitForScripts(ctx, result, want)
 }
 
-func (o *initOptions) waitForScripts(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
+// waitForScripts waits until the operator has run the scripts again and the database is ready.
+func (o *initOptions) waitForScripts(
+	ctx context.Context,
+	result *change.Result,
+	object *v1alpha1.SQLServerDatabase,
+) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
 
-	return change.FollowObject(ctx, &o.Call, t, d, func(d *v1alpha1.SQLServerDatabase) (bool, error) {
-		last, ready := d.Status.LastRequest, change.ReadyOf(d)
+	return change.FollowObject(ctx, &o.Call, progress, object, func(object *v1alpha1.SQLServerDatabase) (bool, error) {
+		lastRequest := object.Status.LastRequest
+		ready := change.ReadyOf(object)
+
 		switch {
-		case last == nil || last.ID != r.RequestID:
-			t.Step("waiting for the operator to take the request")
-		case last.Result != v1alpha1.RequestRunning && last.Result != v1alpha1.RequestDone:
-			return false, exit.Errorf(exit.Refused, "", "cannot run the init scripts again: %s", last.Message)
+		case lastRequest == nil || lastRequest.ID != result.RequestID:
+			progress.Step("waiting for the operator to take the request")
+		case endedWithoutSuccess(lastRequest):
+			return false, exit.Errorf(exit.Refused, "", "cannot run the init scripts again: %s", lastRequest.Message)
 		case !o.Wait:
-			r.Result = change.ResultRunning
+			result.Result = change.ResultRunning
 			return true, nil
-		case last.Result == v1alpha1.RequestRunning || ready == nil:
-			t.Step("%s", last.Message)
+		case lastRequest.Result == v1alpha1.RequestRunning || ready == nil:
+			progress.Step("%s", lastRequest.Message)
 		case ready.Status == metav1.ConditionTrue:
-			t.Done("%s", ready.Message)
-			r.Result = change.ResultDone
-			r.Message = ready.Message
+			progress.Done("%s", ready.Message)
+			result.Result = change.ResultDone
+			result.Message = ready.Message
 
 			return true, nil
 		case needsManualFix(ready.Reason) || needsConsent(ready.Reason):
 			return false, exit.Errorf(exit.Refused, o.Factory.Name()+" explain "+ready.Reason,
 				"database %s is not ready: %s", o.database, ready.Message)
-		case d.Status.Step != "" && d.Status.Step != ag.StepBeginning:
-			t.Step("%s", d.Status.Step)
+		case object.Status.Step != "" && object.Status.Step != ag.StepBeginning:
+			progress.Step("%s", object.Status.Step)
 		default:
-			t.Step("%s", ready.Message)
+			progress.Step("%s", ready.Message)
 		}
 
 		return false, nil

@@ -22,7 +22,7 @@ import (
 // Item is one database.
 type Item struct {
 	Name string `json:"name"`
-	// Replicas that have a copy in the group; empty for a database outside of it.
+	// Replicas are those that have a copy in the group. The list is empty for a database outside the group.
 	Replicas []string `json:"replicas"`
 	// Reason is empty when the database is where it belongs.
 	Reason  string `json:"reason"`
@@ -36,31 +36,34 @@ type Item struct {
 	Import *status.Import `json:"import,omitempty"`
 }
 
+// listCommand defines `database list`.
 var listCommand = declared.List[Item]{
 	What:   "database",
 	Kind:   "DatabaseList",
 	Short:  "List the databases of a group or instance, and which of them a failover would leave behind",
 	Header: []string{"DATABASE", "REPLICAS", "DECLARED BY", "REASON"},
-	Row:    func(x Item) []string { return []string{x.Name, strings.Join(x.Replicas, ", "), x.DeclaredBy, x.Reason} },
-	None:   "has no databases that are declared or in the group.",
-	Items: func(ctx context.Context, c *change.Call) ([]Item, error) {
-		all, err := listDatabaseObjects(ctx, c)
+	Row: func(item Item) []string {
+		return []string{item.Name, strings.Join(item.Replicas, ", "), item.DeclaredBy, item.Reason}
+	},
+	None: "has no databases that are declared or in the group.",
+	Items: func(ctx context.Context, call *change.Call) ([]Item, error) {
+		objects, err := listDatabaseObjects(ctx, call)
 		if err != nil {
 			return nil, err
 		}
 
-		var there []managerapi.Copy
-		if c.Instance == nil && c.Group.Status.PrimaryReplica != "" {
-			if there, err = fetchCopies(ctx, c); err != nil {
-				fmt.Fprintf(c.Streams.ErrOut, "%s cannot ask %s which databases it has: %v\n",
-					c.Streams.Mark(iostreams.MarkWarn), c.Group.Status.PrimaryReplica, err)
+		var copies []managerapi.Copy
+		if call.Instance == nil && call.Group.Status.PrimaryReplica != "" {
+			if copies, err = fetchCopies(ctx, call); err != nil {
+				fmt.Fprintf(call.Streams.ErrOut, "%s cannot ask %s which databases it has: %v\n",
+					call.Streams.Mark(iostreams.MarkWarn), call.Group.Status.PrimaryReplica, err)
 			}
 		}
 
-		found := buildItems(c.View, there, all)
-		for _, x := range found {
-			for _, text := range x.listWarnings() {
-				fmt.Fprintf(c.Streams.ErrOut, "%s %s: %s\n", c.Streams.Mark(iostreams.MarkWarn), x.Name, text)
+		found := buildItems(call.View, copies, objects)
+		for _, item := range found {
+			for _, text := range item.listWarnings() {
+				fmt.Fprintf(call.Streams.ErrOut, "%s %s: %s\n", call.Streams.Mark(iostreams.MarkWarn), item.Name, text)
 			}
 		}
 
@@ -68,8 +71,8 @@ var listCommand = declared.List[Item]{
 	},
 }
 
-// listWarnings are what the table has no column for: where a stranded database is, the state of an unusable one, how
-// far an import is, and the differences.
+// listWarnings returns what the table has no column for: where a stranded database is, the state of an unusable one,
+// the progress of an import, and the differences.
 func (x Item) listWarnings() []string {
 	if x.Import != nil {
 		return []string{x.Import.Text()}
@@ -82,94 +85,97 @@ func (x Item) listWarnings() []string {
 	return x.Differences
 }
 
-// fetchCopies are those that the primary's instance manager sees.
-func fetchCopies(ctx context.Context, c *change.Call) ([]managerapi.Copy, error) {
-	config, err := c.Factory.RESTConfig()
+// fetchCopies returns the database copies that the primary's instance manager sees.
+func fetchCopies(ctx context.Context, call *change.Call) ([]managerapi.Copy, error) {
+	config, err := call.Factory.RESTConfig()
 	if err != nil {
 		return nil, err
 	}
 
-	asker, err := cluster.NewManagers(config)
+	managers, err := cluster.NewManagers(config)
 	if err != nil {
 		return nil, err
 	}
 
-	primary := c.Group.Status.PrimaryReplica
-	a := cluster.AskManagers(ctx, asker, c.Namespace, []string{primary})[primary]
+	primary := call.Group.Status.PrimaryReplica
+	response := cluster.AskManagers(ctx, managers, call.Namespace, []string{primary})[primary]
 
-	return a.Report.Copies, a.Err
+	return response.Report.Copies, response.Err
 }
 
-// listDatabaseObjects are those of the server's databases.
-func listDatabaseObjects(ctx context.Context, c *change.Call) ([]v1alpha1.SQLServerDatabase, error) {
+// listDatabaseObjects returns the SQLServerDatabase objects that belong to the server.
+func listDatabaseObjects(ctx context.Context, call *change.Call) ([]v1alpha1.SQLServerDatabase, error) {
 	var all v1alpha1.SQLServerDatabaseList
-	err := change.ListObjects(ctx, c.Client, c.Namespace, "databases", &all)
+	err := change.ListObjects(ctx, call.Client, call.Namespace, "databases", &all)
 
-	return slices.DeleteFunc(all.Items, func(x v1alpha1.SQLServerDatabase) bool {
-		return x.Spec.ServerRef.Name != c.Name
+	return slices.DeleteFunc(all.Items, func(object v1alpha1.SQLServerDatabase) bool {
+		return object.Spec.ServerRef.Name != call.Name
 	}), err
 }
 
-// buildItems joins what is declared, what is in the group and what is outside of it, by name.
-func buildItems(v server.View, copies []managerapi.Copy, objects []v1alpha1.SQLServerDatabase) []Item {
-	var out []Item
+// buildItems returns one item for each database that is declared, in the group or outside it, sorted by name.
+func buildItems(view server.View, copies []managerapi.Copy, objects []v1alpha1.SQLServerDatabase) []Item {
+	var items []Item
 
-	at := func(name string) *Item {
-		i := slices.IndexFunc(out, func(x Item) bool { return strings.EqualFold(x.Name, name) })
+	// itemFor returns the item of a database, and adds the item if it is missing.
+	itemFor := func(name string) *Item {
+		i := slices.IndexFunc(items, func(item Item) bool { return strings.EqualFold(item.Name, name) })
 		if i < 0 {
-			out, i = append(out, Item{Name: name, Replicas: []string{}}), len(out)
+			i = len(items)
+			items = append(items, Item{Name: name, Replicas: []string{}})
 		}
 
-		return &out[i]
+		return &items[i]
 	}
-	for _, c := range copies {
-		x := at(c.Database)
-		if c.Sync != "" {
-			x.Replicas = append(x.Replicas, c.Replica)
+	for _, replicaCopy := range copies {
+		item := itemFor(replicaCopy.Database)
+		if replicaCopy.Sync != "" {
+			item.Replicas = append(item.Replicas, replicaCopy.Replica)
 		}
 	}
 
-	if g := v.Group; g != nil {
-		for _, d := range g.Status.OutsideDatabases {
-			x := at(d.Name)
-			x.Reason = d.Reason
-			x.Message = d.Message
+	if group := view.Group; group != nil {
+		for _, database := range group.Status.OutsideDatabases {
+			item := itemFor(database.Name)
+			item.Reason = database.Reason
+			item.Message = database.Message
 		}
 
-		for _, d := range g.Spec.Databases {
-			at(d.Name).DeclaredBy = "spec.databases"
+		for _, database := range group.Spec.Databases {
+			itemFor(database.Name).DeclaredBy = "spec.databases"
 		}
 
-		if own := ag.Contained(g.Contained()); own != "" {
-			at(own.Master()).DeclaredBy = "spec.contained"
-			at(own.MSDB()).DeclaredBy = "spec.contained"
+		if contained := ag.Contained(group.Contained()); contained != "" {
+			itemFor(contained.Master()).DeclaredBy = "spec.contained"
+			itemFor(contained.MSDB()).DeclaredBy = "spec.contained"
 		}
 	}
 
 	for i := range objects {
-		x := at(objects[i].DatabaseName())
-		x.DeclaredBy = objects[i].Name
+		item := itemFor(objects[i].DatabaseName())
+		item.DeclaredBy = objects[i].Name
 
-		x.Differences = objects[i].Status.Differences
-		x.Import = status.ImportOf(&objects[i])
-		if c := meta.FindStatusCondition(objects[i].Status.Conditions, v1alpha1.ConditionReady); c != nil &&
-			c.Status != "True" &&
-			x.Reason != v1alpha1.ReasonStranded {
-			x.Reason = c.Reason
-			x.Message = c.Message
+		item.Differences = objects[i].Status.Differences
+		item.Import = status.ImportOf(&objects[i])
+
+		ready := meta.FindStatusCondition(objects[i].Status.Conditions, v1alpha1.ConditionReady)
+		if ready != nil && ready.Status != "True" && item.Reason != v1alpha1.ReasonStranded {
+			item.Reason = ready.Reason
+			item.Message = ready.Message
 		}
 	}
 
-	for _, d := range v.UnavailableDatabases() {
-		x := at(d.Name)
-		x.Reason, x.Message = d.Reason, d.Message()
+	for _, database := range view.UnavailableDatabases() {
+		item := itemFor(database.Name)
+		item.Reason = database.Reason
+		item.Message = database.Message()
 	}
 
-	slices.SortFunc(out, func(a, b Item) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(items, func(a, b Item) int { return strings.Compare(a.Name, b.Name) })
 
-	if out == nil {
-		out = []Item{}
+	if items == nil {
+		items = []Item{}
 	}
 
-	return out
+	return items
 }

@@ -28,17 +28,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// annotationScriptOf is on a ConfigMap that the plugin has written: the name of the database's object. No
-// other is overwritten.
+// annotationScriptOf marks a ConfigMap that the plugin has written, and holds the name of the database's object. A
+// ConfigMap without it is never overwritten.
 const annotationScriptOf = v1alpha1.Group + "/init-script-of"
 
 // scriptFiles are the files of --init. Each becomes a ConfigMap.
 type scriptFiles struct {
 	paths    []string
 	encoding string
-	// texts are set by read.
+	// texts are the contents of the files. readAndCheck sets them.
 	texts []string
-	// pathsWithPasswords are the files that seem to contain one.
+	// pathsWithPasswords are the files that seem to contain a password.
 	pathsWithPasswords []string
 }
 
@@ -49,22 +49,23 @@ func (f *scriptFiles) addFlags(cmd *cobra.Command) {
 		"Encoding of scripts that are not UTF-8 and have no byte order mark, such as windows-1252")
 }
 
-// checkArgsBeforeScripts checks the first two arguments. Those after them are files, which read checks.
+// checkArgsBeforeScripts checks the first two arguments. Those after them are files, which readAndCheck checks.
 func checkArgsBeforeScripts(cmd *cobra.Command, args []string) error {
 	return arguments.Between(2, 2, "group or instance, database")(cmd, args[:min(len(args), 2)])
 }
 
-// readAndCheck checks the files as the operator does. more are the arguments after the database, as in --init *.sql.
-func (f *scriptFiles) readAndCheck(database string, more []string) error {
+// readAndCheck reads the files, and checks them as the operator does. morePaths are the arguments after
+// the database, as in --init *.sql.
+func (f *scriptFiles) readAndCheck(database string, morePaths []string) error {
 	switch {
-	case len(more) > 0 && len(f.paths) != 1:
+	case len(morePaths) > 0 && len(f.paths) != 1:
 		return exit.Errorf(exit.Usage, "give the scripts after one --init, or each after its own",
-			"expected 2 arguments (group or instance, database), got %d", 2+len(more))
+			"expected 2 arguments (group or instance, database), got %d", 2+len(morePaths))
 	case f.encoding != "" && len(f.paths) == 0:
 		return exit.Errorf(exit.Usage, "", "--encoding needs --init")
 	}
 
-	f.paths = append(f.paths, more...)
+	f.paths = append(f.paths, morePaths...)
 	if len(f.paths) > initscript.MaxScripts {
 		return exit.Errorf(exit.Usage, "join some of them", "expected at most %d scripts, got %d",
 			initscript.MaxScripts, len(f.paths))
@@ -82,9 +83,9 @@ func (f *scriptFiles) readAndCheck(database string, more []string) error {
 			return tooLargeError(path)
 		}
 
-		s, err := initscript.Read(database, []byte(text))
-		if r, ok := errors.AsType[*initscript.Refusal](err); ok && r.Detail != nil {
-			err = fmt.Errorf("line %d: %w", r.Line, r.Detail)
+		script, err := initscript.Read(database, []byte(text))
+		if refusal, ok := errors.AsType[*initscript.Refusal](err); ok && refusal.Detail != nil {
+			err = fmt.Errorf("line %d: %w", refusal.Line, refusal.Detail)
 		}
 
 		if err != nil {
@@ -92,7 +93,7 @@ func (f *scriptFiles) readAndCheck(database string, more []string) error {
 		}
 
 		f.texts = append(f.texts, text)
-		if slices.ContainsFunc(s.Batches, setsPassword) {
+		if slices.ContainsFunc(script.Batches, setsPassword) {
 			f.pathsWithPasswords = append(f.pathsWithPasswords, path)
 		}
 	}
@@ -106,6 +107,7 @@ func tooLargeError(path string) error {
 		path, humanize.Size(1<<20), humanize.Size(initscript.MaxBytes))
 }
 
+// readText returns the content of a script, decoded to UTF-8.
 func (f *scriptFiles) readText(path string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -114,27 +116,28 @@ func (f *scriptFiles) readText(path string) (string, error) {
 
 	defer func() { _ = file.Close() }()
 
-	b, err := io.ReadAll(io.LimitReader(file, initscript.MaxBytes+1))
+	content, err := io.ReadAll(io.LimitReader(file, initscript.MaxBytes+1))
 	switch {
 	case err != nil:
 		return "", exit.With(exit.Usage, "", fmt.Errorf("read the script: %w", err))
-	case len(b) > initscript.MaxBytes:
+	case len(content) > initscript.MaxBytes:
 		return "", tooLargeError(path)
 	}
 
-	text, err := textfile.Decode(path, b, f.encoding)
+	text, err := textfile.Decode(path, content, f.encoding)
 
 	return text, exit.With(exit.Usage, "save it as UTF-8, or name its encoding, such as --encoding windows-1252", err)
 }
 
-func setsPassword(b initscript.Batch) bool {
-	var last sqlcmd.Word
-	for w := range sqlcmd.Words(b.Text) {
-		if w.Is("PASSWORD") && (last.Is("WITH") || last.Is("BY")) {
+// setsPassword reports whether a batch contains WITH PASSWORD or BY PASSWORD.
+func setsPassword(batch initscript.Batch) bool {
+	var previous sqlcmd.Word
+	for word := range sqlcmd.Words(batch.Text) {
+		if word.Is("PASSWORD") && (previous.Is("WITH") || previous.Is("BY")) {
 			return true
 		}
 
-		last = w
+		previous = word
 	}
 
 	return false
@@ -142,26 +145,28 @@ func setsPassword(b initscript.Batch) bool {
 
 var invalidKeyCharacters = regexp.MustCompile(`[^-._a-zA-Z0-9]+|^\.+`)
 
-// scriptRefs returns spec.initScripts for an object.
-func (f *scriptFiles) scriptRefs(object string) (refs []v1alpha1.InitScript) {
+// scriptRefs returns spec.initScripts for the object with that name.
+func (f *scriptFiles) scriptRefs(objectName string) (refs []v1alpha1.InitScript) {
 	for i, path := range f.paths {
+		// The precisions cut the key and the name, which Kubernetes limits to 253 characters.
 		key := fmt.Sprintf("%.200s", invalidKeyCharacters.ReplaceAllString(filepath.Base(path), "_"))
 		refs = append(refs, v1alpha1.InitScript{
-			ConfigMapKeyRef: &v1alpha1.ScriptKey{Name: fmt.Sprintf("%.240s-init-%d", object, i+1), Key: key},
+			ConfigMapKeyRef: &v1alpha1.ScriptKey{Name: fmt.Sprintf("%.240s-init-%d", objectName, i+1), Key: key},
 		})
 	}
 
 	return refs
 }
 
-func (f *scriptFiles) configMaps(d *v1alpha1.SQLServerDatabase) (all []*corev1.ConfigMap) {
-	for i, ref := range f.scriptRefs(d.Name) {
+// configMaps returns one ConfigMap for each script.
+func (f *scriptFiles) configMaps(object *v1alpha1.SQLServerDatabase) (all []*corev1.ConfigMap) {
+	for i, ref := range f.scriptRefs(object.Name) {
 		all = append(all, &corev1.ConfigMap{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
 			ObjectMeta: metav1.ObjectMeta{
-				Namespace:   d.Namespace,
+				Namespace:   object.Namespace,
 				Name:        ref.ConfigMapKeyRef.Name,
-				Annotations: map[string]string{annotationScriptOf: d.Name},
+				Annotations: map[string]string{annotationScriptOf: object.Name},
 			},
 			Data: map[string]string{ref.ConfigMapKeyRef.Key: f.texts[i]},
 		})
@@ -170,57 +175,62 @@ func (f *scriptFiles) configMaps(d *v1alpha1.SQLServerDatabase) (all []*corev1.C
 	return all
 }
 
-func (f *scriptFiles) addToPlan(p *change.Plan, d *v1alpha1.SQLServerDatabase) {
-	for i, ref := range f.scriptRefs(d.Name) {
-		p.Add("script", "%s is written to ConfigMap %s", f.paths[i], ref.ConfigMapKeyRef.Name)
+// addToPlan says in the plan where the scripts are written, and warns of GitOps and of passwords.
+func (f *scriptFiles) addToPlan(plan *change.Plan, object *v1alpha1.SQLServerDatabase) {
+	for i, ref := range f.scriptRefs(object.Name) {
+		plan.Add("script", "%s is written to ConfigMap %s", f.paths[i], ref.ConfigMapKeyRef.Name)
 	}
 
-	if owner := gitops.OwnerOf(d); owner != nil && len(f.paths) > 0 {
-		p.Add("script",
+	if owner := gitops.OwnerOf(object); owner != nil && len(f.paths) > 0 {
+		plan.Add("script",
 			"if %s manages these ConfigMaps too, it can set the earlier scripts again: change them there first", owner)
 	}
 
 	if len(f.pathsWithPasswords) > 0 {
-		p.Add("warning",
+		plan.Add("warning",
 			"a ConfigMap does not keep the password in %s secret; spec.initScripts can name a Secret instead",
 			strings.Join(f.pathsWithPasswords, " and "))
 	}
 }
 
 // writeConfigMaps creates or replaces the ConfigMaps, after the API server has shown that it keeps spec.initScripts.
-func (f *scriptFiles) writeConfigMaps(ctx context.Context, c *change.Call, d *v1alpha1.SQLServerDatabase) error {
+func (f *scriptFiles) writeConfigMaps(
+	ctx context.Context,
+	call *change.Call,
+	object *v1alpha1.SQLServerDatabase,
+) error {
 	if len(f.paths) == 0 {
 		return nil
 	}
 
 	// An older CRD drops the field, and its operator would create an empty database.
 	probe := &v1alpha1.SQLServerDatabase{
-		ObjectMeta: metav1.ObjectMeta{Namespace: d.Namespace, Name: fmt.Sprintf("%.230s-dry-run", d.Name)},
-		Spec:       *d.Spec.DeepCopy(),
+		ObjectMeta: metav1.ObjectMeta{Namespace: object.Namespace, Name: fmt.Sprintf("%.230s-dry-run", object.Name)},
+		Spec:       *object.Spec.DeepCopy(),
 	}
-	if c.Client.Create(ctx, probe, client.DryRunAll) == nil && len(probe.Spec.InitScripts) == 0 {
-		return exit.Errorf(exit.Refused, c.Factory.Program().Elsewhere("upgrade"),
+	if call.Client.Create(ctx, probe, client.DryRunAll) == nil && len(probe.Spec.InitScripts) == 0 {
+		return exit.Errorf(exit.Refused, call.Factory.Program().Elsewhere("upgrade"),
 			"the operator in this cluster is older and does not know init scripts")
 	}
 
-	to := c.Client
-	if c.DryRun == change.DryRunServer {
-		to = client.NewDryRunClient(to)
+	writer := call.Client
+	if call.DryRun == change.DryRunServer {
+		writer = client.NewDryRunClient(writer)
 	}
 
-	for _, want := range f.configMaps(d) {
+	for _, want := range f.configMaps(object) {
 		var seen corev1.ConfigMap
-		err := to.Get(ctx, client.ObjectKeyFromObject(want), &seen)
+		err := writer.Get(ctx, client.ObjectKeyFromObject(want), &seen)
 		switch {
 		case apierrors.IsNotFound(err):
-			err = to.Create(ctx, want)
+			err = writer.Create(ctx, want)
 		case err != nil:
-		case seen.Annotations[annotationScriptOf] != d.Name:
+		case seen.Annotations[annotationScriptOf] != object.Name:
 			return exit.Errorf(exit.Conflict, "name it in spec.initScripts, or delete it",
 				"cannot write ConfigMap %s: it exists and was not written by this command", want.Name)
 		default:
 			seen.Data = want.Data
-			err = to.Update(ctx, &seen)
+			err = writer.Update(ctx, &seen)
 		}
 
 		if err != nil {
