@@ -36,17 +36,17 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	return cmd
 }
 
-func done(s *iostreams.IOStreams, text string) {
+func printDone(s *iostreams.IOStreams, text string) {
 	fmt.Fprintf(s.ErrOut, "%s %s\n", s.Mark(iostreams.MarkOK), text)
 }
 
-func warn(s *iostreams.IOStreams, text string) {
+func printWarning(s *iostreams.IOStreams, text string) {
 	fmt.Fprintf(s.ErrOut, "%s %s\n", s.Mark(iostreams.MarkWarn), text)
 }
 
-// open opens the store that the flags name. Wrong usage, also in the name of an archive unless that is empty, is
+// openStore opens the store that the flags name. Wrong usage, also in the name of an archive unless that is empty, is
 // reported before missing keys.
-func open(access *backups.Access, id string) (*v1alpha1.StoreSpec, store.Store, error) {
+func openStore(access *backups.Access, id string) (*v1alpha1.StoreSpec, store.Store, error) {
 	spec, err := access.Spec()
 	if err == nil && id != "" {
 		err = exit.With(exit.Usage, "backup list with the same --store shows the archives", archive.CheckID(id))

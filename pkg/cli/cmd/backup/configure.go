@@ -92,7 +92,7 @@ func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
 	if sameTDE && equality.Semantic.DeepEqual(was.Effective(), next.Effective()) {
 		r.Result = change.ResultAlreadySo
 		r.Message = o.Name + " already has this backup policy"
-		done(o.Streams, r.Message)
+		printDone(o.Streams, r.Message)
 
 		return nil
 	}
@@ -115,7 +115,7 @@ func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
 	store := next.Effective().Store
 	newStore := store != nil &&
 		(was.Effective().Store == nil || was.Store.Location().Digest() != store.Location().Digest())
-	p := plan(server, next, warnings, o.needsRestart(ctx, server, next))
+	p := planPolicyChange(server, next, warnings, o.describeNeededRestart(ctx, server, next))
 	o.planEncryption(ctx, p, server.Spec, spec, newStore)
 
 	if err := o.PlanServerSpec(p, func(s *v1alpha1.ServerSpec) {
@@ -138,18 +138,19 @@ func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
 	}
 
 	if applied, err := o.Apply(r, p, "spec.backup: "+string(text), func() error {
-		return o.write(ctx, spec)
+		return o.patchSpec(ctx, spec)
 	}); !applied {
 		return err
 	}
 
 	encrypts := spec.Encrypts() && (newStore || !sameTDE || was.Encrypts() != next.Encrypts())
 
-	return o.follow(ctx, r, newStore, store != nil && !newStore && origin(was.Store) != origin(store), encrypts)
+	return o.waitForEffects(ctx, r, newStore,
+		store != nil && !newStore && credentialsOrigin(was.Store) != credentialsOrigin(store), encrypts)
 }
 
-// write patches the spec. A CRD of an older release drops the field without an error, so the answer is checked.
-func (o *configureOptions) write(ctx context.Context, next *v1alpha1.ServerSpec) error {
+// patchSpec patches the spec. A CRD of an older release drops the field without an error, so the answer is checked.
+func (o *configureOptions) patchSpec(ctx context.Context, next *v1alpha1.ServerSpec) error {
 	var stored *v1alpha1.ServerSpec
 	err := o.PatchServer(ctx, "change the backup policy of", func(s server.View) error {
 		stored = s.ServerSpec()

@@ -22,15 +22,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// mistakes are the failures of a store that waiting does not cure.
-var mistakes = []store.Reason{
+// configurationErrors are the failures of a store that waiting does not cure.
+var configurationErrors = []store.Reason{
 	store.ReasonKey, store.ReasonDenied, store.ReasonCertificate, store.ReasonNoBucket, store.ReasonRegion,
 	store.ReasonProtocol,
 	store.ReasonDNS, store.ReasonClock,
 }
 
-// follow waits for the effects of the change. encrypts is true if it gives the operator something new to encrypt.
-func (o *configureOptions) follow(ctx context.Context, r *change.Result, newStore, newSecret, encrypts bool) error {
+// waitForEffects waits for the effects of the change. encrypts is true if it gives the operator something
+// new to encrypt.
+func (o *configureOptions) waitForEffects(
+	ctx context.Context,
+	r *change.Result,
+	newStore, newSecret, encrypts bool,
+) error {
 	t := o.StartProgress(r)
 	policy := o.ServerSpec().Backup
 	defer t.Stop()
@@ -88,7 +93,9 @@ func (o *configureOptions) awaitPolicy(
 		case (!newStore && !newSecret) || !s.Spec.Backup.Managed():
 			r.Result = change.ResultDone
 		case o.Wait:
-			return o.hear(t, r, s, cluster.AskManagers(ctx, managers, o.Namespace, s.Pods[:1])[s.Pods[0]], newSecret)
+			return o.checkManagerResponse(
+				t, r, s, cluster.AskManagers(ctx, managers, o.Namespace, s.Pods[:1])[s.Pods[0]], newSecret,
+			)
 		}
 
 		t.Done("the operator has accepted the policy; to see its effect: %s", o.Command("status", o.Name))
@@ -101,8 +108,8 @@ func takesNoBackups(a cluster.Answer) bool {
 	return errors.Is(a.Err, cluster.ErrOldManager) || (a.Err == nil && a.Report.Level < ag.LevelBackups)
 }
 
-// hear judges the answer of the instance manager that takes the backups.
-func (o *configureOptions) hear(
+// checkManagerResponse judges the answer of the instance manager that takes the backups.
+func (o *configureOptions) checkManagerResponse(
 	t *change.Progress,
 	r *change.Result,
 	s backups.Server,
@@ -129,15 +136,15 @@ func (o *configureOptions) hear(
 	case summary == nil || summary.Mode != backup.ModeManaged || summary.Place != place:
 		t.Step("waiting for %s to receive the policy", pod)
 	case newSecret:
-		return o.judgeAccess(t, r, summary, origin(s.Spec.Backup.Store))
+		return o.checkNewCredentials(t, r, summary, credentialsOrigin(s.Spec.Backup.Store))
 	default:
-		return o.judge(t, r, summary)
+		return o.checkFirstBackups(t, r, summary)
 	}
 
 	return false, nil
 }
 
-func (o *configureOptions) judge(t *change.Progress, r *change.Result, s *backup.Summary) (bool, error) {
+func (o *configureOptions) checkFirstBackups(t *change.Progress, r *change.Result, s *backup.Summary) (bool, error) {
 	for _, p := range s.Problems {
 		if err := showProblem(t, r, p); err != nil {
 			return true, err
@@ -162,8 +169,8 @@ func (o *configureOptions) judge(t *change.Progress, r *change.Result, s *backup
 	return false, nil
 }
 
-// origin is that of the credentials which the operator makes for a store.
-func origin(s *v1alpha1.StoreSpec) string {
+// credentialsOrigin is that of the credentials which the operator makes for a store.
+func credentialsOrigin(s *v1alpha1.StoreSpec) string {
 	if keys, _ := s.References(); keys != nil {
 		return "Secret " + keys.Name
 	}
@@ -171,8 +178,9 @@ func origin(s *v1alpha1.StoreSpec) string {
 	return ""
 }
 
-// judgeAccess reads only the answer to the new credentials. The summary's problems can be those of the old ones.
-func (o *configureOptions) judgeAccess(
+// checkNewCredentials reads only the answer to the new credentials. The summary's problems can be those
+// of the old ones.
+func (o *configureOptions) checkNewCredentials(
 	t *change.Progress,
 	r *change.Result,
 	s *backup.Summary,
@@ -203,7 +211,7 @@ func (o *configureOptions) judgeAccess(
 
 // showProblem returns a mistake as an error, and warns of any other problem.
 func showProblem(t *change.Progress, r *change.Result, p backup.Problem) error {
-	if slices.Contains(mistakes, store.Reason(p.Reason)) {
+	if slices.Contains(configurationErrors, store.Reason(p.Reason)) {
 		r.Reason = p.Reason
 		return exit.Errorf(exit.Unexpected, p.Remedy, "the policy is set, but backups fail: %s", p.Message)
 	}

@@ -16,8 +16,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// plan lists the settings that change, and their consequences.
-func plan(server backups.Server, policy *v1alpha1.BackupSpec, warnings []string, restart string) *change.Plan {
+// planPolicyChange lists the settings that change, and their consequences.
+func planPolicyChange(
+	server backups.Server,
+	policy *v1alpha1.BackupSpec,
+	warnings []string,
+	restart string,
+) *change.Plan {
 	was := server.Spec.Backup.Effective()
 	next := policy.Effective()
 	p := &change.Plan{
@@ -25,9 +30,11 @@ func plan(server backups.Server, policy *v1alpha1.BackupSpec, warnings []string,
 		Level: change.Reversible,
 	}
 
-	before := settings(was)
-	defaults := settings((&v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{}}}).Effective())
-	for _, l := range settings(next) {
+	before := describeSettings(was)
+	defaults := describeSettings((&v1alpha1.BackupSpec{
+		Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{}},
+	}).Effective())
+	for _, l := range describeSettings(next) {
 		switch i := slices.IndexFunc(before, func(b change.Line) bool { return b.Label == l.Label }); {
 		case i < 0 && l.Text != none:
 			p.DetailIf(slices.Contains(defaults, l) && slices.Contains([]string{"TLS", "full", "diff", "key"}, l.Label),
@@ -47,7 +54,7 @@ func plan(server backups.Server, policy *v1alpha1.BackupSpec, warnings []string,
 			when)
 	}
 
-	for _, risk := range risks(was, next) {
+	for _, risk := range listRisks(was, next) {
 		p.Add("risk", "%s", risk)
 		p.Raise(change.Outage)
 	}
@@ -101,8 +108,8 @@ func (o *configureOptions) planEncryption(
 	}
 }
 
-// needsRestart names the pods that are known to be too old for the policy, or returns "".
-func (o *configureOptions) needsRestart(
+// describeNeededRestart names the pods that are known to be too old for the policy, or returns "".
+func (o *configureOptions) describeNeededRestart(
 	ctx context.Context,
 	server backups.Server,
 	policy *v1alpha1.BackupSpec,
@@ -127,7 +134,7 @@ func (o *configureOptions) needsRestart(
 
 const none = "none"
 
-func tls(endpoint string) string {
+func describeTLS(endpoint string) string {
 	if strings.HasPrefix(endpoint, "http://") {
 		return "off"
 	}
@@ -135,8 +142,8 @@ func tls(endpoint string) string {
 	return "on"
 }
 
-// settings returns a line for each setting of an effective policy.
-func settings(b v1alpha1.BackupSpec) []change.Line {
+// describeSettings returns a line for each setting of an effective policy.
+func describeSettings(b v1alpha1.BackupSpec) []change.Line {
 	p := &change.Plan{}
 	p.Add("mode", "%s", b.Mode)
 
@@ -156,7 +163,7 @@ func settings(b v1alpha1.BackupSpec) []change.Line {
 		p.Add("store", "%s", backups.Describe(b.Store))
 
 		if s := b.Store.S3; s != nil {
-			p.Add("TLS", "%s", tls(s.Endpoint))
+			p.Add("TLS", "%s", describeTLS(s.Endpoint))
 			p.Add("region", "%s", cmp.Or(s.Region, none))
 			p.Add("style", "%s", cmp.Or(s.AddressingStyle, none))
 		}
@@ -175,8 +182,8 @@ func settings(b v1alpha1.BackupSpec) []change.Line {
 	return p.Lines
 }
 
-// risks lists what is lost by a change from one effective policy to another.
-func risks(was, next v1alpha1.BackupSpec) []string {
+// listRisks lists what is lost by a change from one effective policy to another.
+func listRisks(was, next v1alpha1.BackupSpec) []string {
 	var out []string
 
 	add := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }

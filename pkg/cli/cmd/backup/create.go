@@ -77,8 +77,8 @@ It has the databases of the primary, each as of the end of its own backup.`,
 	return cmd
 }
 
-// readName checks --name and reads --keep-until.
-func (o *createOptions) readName() error {
+// parseNameFlags checks --name and reads --keep-until.
+func (o *createOptions) parseNameFlags() error {
 	if o.kind == v1alpha1.RequestBackup {
 		return nil
 	}
@@ -114,7 +114,7 @@ func (o *createOptions) readName() error {
 }
 
 func (o *createOptions) run(ctx context.Context, r *change.Result) error {
-	if err := o.readName(); err != nil {
+	if err := o.parseNameFlags(); err != nil {
 		return err
 	}
 
@@ -138,11 +138,11 @@ func (o *createOptions) run(ctx context.Context, r *change.Result) error {
 	case q != nil && o.Dry():
 		r.Result = change.ResultAlreadySo
 		r.Message = "already in progress: " + q.ID
-		done(o.Streams, r.Message)
+		printDone(o.Streams, r.Message)
 
 		return nil
 	case q == nil:
-		if q, err = o.send(ctx, r); err != nil || q == nil {
+		if q, err = o.submitRequest(ctx, r); err != nil || q == nil {
 			return err
 		}
 	}
@@ -150,10 +150,10 @@ func (o *createOptions) run(ctx context.Context, r *change.Result) error {
 	r.Request = q
 	r.RequestID = q.ID
 
-	return o.follow(ctx, r, q)
+	return o.waitForRequest(ctx, r, q)
 }
 
-func (o *createOptions) what() string {
+func (o *createOptions) describeDatabases() string {
 	if o.database == "" {
 		return "every database"
 	}
@@ -161,8 +161,8 @@ func (o *createOptions) what() string {
 	return "database " + backups.Printable(o.database)
 }
 
-// send shows the plan and writes the request. It returns nil without an error after a dry run.
-func (o *createOptions) send(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
+// submitRequest shows the plan and writes the request. It returns nil without an error after a dry run.
+func (o *createOptions) submitRequest(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
 	need := manifests.RequestAPINamedBackup
 	if o.kind == v1alpha1.RequestBackup {
 		need = manifests.RequestAPIBackup
@@ -181,7 +181,7 @@ func (o *createOptions) send(ctx context.Context, r *change.Result) (*v1alpha1.R
 			"it can no longer be restored by its name, and its files are deleted once they are older "+
 				"than the retention")
 	} else {
-		p.Add("effect", "a copy-only full backup of %s; clients keep writing", o.what())
+		p.Add("effect", "a copy-only full backup of %s; clients keep writing", o.describeDatabases())
 	}
 
 	if o.kind == v1alpha1.RequestNamedBackup {
@@ -193,7 +193,7 @@ func (o *createOptions) send(ctx context.Context, r *change.Result) (*v1alpha1.R
 	return o.Submit(ctx, r, p, "backup", v1alpha1.Request{Kind: o.kind, Target: o.database, Backup: o.named})
 }
 
-func (o *createOptions) follow(ctx context.Context, r *change.Result, q *v1alpha1.Request) error {
+func (o *createOptions) waitForRequest(ctx context.Context, r *change.Result, q *v1alpha1.Request) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 	t.Done("request %s sent", q.ID)
@@ -210,7 +210,7 @@ func (o *createOptions) follow(ctx context.Context, r *change.Result, q *v1alpha
 
 		switch {
 		case a.Result == v1alpha1.RequestDone:
-			t.Done("%s", cmp.Or(a.Message, "the full backup of "+o.what()+" is in the store"))
+			t.Done("%s", cmp.Or(a.Message, "the full backup of "+o.describeDatabases()+" is in the store"))
 			return true, nil
 		case a.Result == v1alpha1.RequestRefused:
 			return true, exit.Errorf(exit.Refused, hint, "the operator refused the %s: %s", o.noun, a.Message)
@@ -223,7 +223,7 @@ func (o *createOptions) follow(ctx context.Context, r *change.Result, q *v1alpha
 			return true, nil
 		}
 
-		t.Step("%s", cmp.Or(a.Message, "backing up "+o.what()))
+		t.Step("%s", cmp.Or(a.Message, "backing up "+o.describeDatabases()))
 
 		return false, nil
 	})

@@ -22,16 +22,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// quietTime is how long an archive must be unchanged to count as unused. A server with log backups writes at least once
-// an hour, and one without them takes a differential backup each day unless its schedule is changed.
-const quietTime = 25 * time.Hour
+// minUnusedAge is how long an archive must be unchanged to count as unused. A server with log backups writes at least
+// once an hour, and one without them takes a differential backup each day unless its schedule is changed.
+const minUnusedAge = 25 * time.Hour
 
 type deleteOptions struct {
 	change.Call
-	access          backups.Access
-	confirm         string
-	yes, quiet, dry bool
-	ignoreRecent    bool
+	access             backups.Access
+	confirm            string
+	yes, quiet, dryRun bool
+	ignoreRecent       bool
 }
 
 func newDelete(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
@@ -66,22 +66,22 @@ to, and one that has changed in the last 25 hours. If it is interrupted, run it 
 	fl.BoolVarP(&o.yes, "yes", "y", false, "With --confirm: skip the confirmation prompt")
 	fl.StringVar(&o.confirm, "confirm", "", "Name of the archive, instead of typing it")
 	fl.BoolVarP(&o.quiet, "quiet", "q", false, "Suppress progress output")
-	fl.BoolVar(&o.dry, "dry-run", false, "Show what would be deleted; change nothing")
+	fl.BoolVar(&o.dryRun, "dry-run", false, "Show what would be deleted; change nothing")
 	fl.BoolVar(&o.ignoreRecent, "ignore-recent-writes", false,
 		"Delete an archive that has changed in the last 25 hours; you must know that its server is gone")
 
 	return cmd
 }
 
-// contents is what a listing of an archive shows.
-type contents struct {
+// archiveContents is what a listing of an archive shows.
+type archiveContents struct {
 	objects int
 	bytes   int64
 	newest  time.Time
 }
 
 func (o *deleteOptions) run(ctx context.Context) error {
-	spec, opened, err := open(&o.access, o.Name)
+	spec, opened, err := openStore(&o.access, o.Name)
 	if err != nil {
 		return err
 	}
@@ -93,24 +93,24 @@ func (o *deleteOptions) run(ctx context.Context) error {
 			return err
 		}
 
-		done(o.Streams, fmt.Sprintf("nothing to delete: %s has no archive %s", backups.Describe(spec), o.Name))
+		printDone(o.Streams, fmt.Sprintf("nothing to delete: %s has no archive %s", backups.Describe(spec), o.Name))
 
 		return nil
 	} else if err != nil {
 		return err
 	}
 
-	found, err := survey(ctx, s, a)
+	found, err := measureArchive(ctx, s, a)
 	if err != nil {
 		return err
 	}
 
-	p, err := o.plan(ctx, spec, a.Info(), found)
+	p, err := o.planDeletion(ctx, spec, a.Info(), found)
 	if err != nil {
 		return err
 	}
 
-	if o.dry {
+	if o.dryRun {
 		o.ShowDryRun(p, &change.Result{}, "")
 		return nil
 	}
@@ -119,11 +119,11 @@ func (o *deleteOptions) run(ctx context.Context) error {
 		return err
 	}
 
-	return o.delete(ctx, a, s, found)
+	return o.deleteArchive(ctx, a, s, found)
 }
 
-func survey(ctx context.Context, s store.Store, a *archive.Archive) (contents, error) {
-	var c contents
+func measureArchive(ctx context.Context, s store.Store, a *archive.Archive) (archiveContents, error) {
+	var c archiveContents
 	for x, err := range s.List(ctx, store.Query{Prefix: a.Key("")}) {
 		if err != nil {
 			return c, err
@@ -139,12 +139,12 @@ func survey(ctx context.Context, s store.Store, a *archive.Archive) (contents, e
 	return c, nil
 }
 
-// plan refuses an archive that is in use, as far as the cluster and the store can tell.
-func (o *deleteOptions) plan(
+// planDeletion refuses an archive that is in use, as far as the cluster and the store can tell.
+func (o *deleteOptions) planDeletion(
 	ctx context.Context,
 	spec *v1alpha1.StoreSpec,
 	info archive.Info,
-	found contents,
+	found archiveContents,
 ) (*change.Plan, error) {
 	inCluster, err := o.checkCluster(ctx, spec, info)
 	if err != nil {
@@ -152,7 +152,7 @@ func (o *deleteOptions) plan(
 	}
 
 	age := o.Factory.Clock().Since(found.newest)
-	if age < quietTime && !o.ignoreRecent {
+	if age < minUnusedAge && !o.ignoreRecent {
 		return nil, exit.Errorf(exit.Refused, "if you know that its server is gone, add --ignore-recent-writes",
 			"cannot delete archive %s: it was written to %s ago, so a server may still use it",
 			o.Name, humanize.Age(age))
@@ -176,7 +176,12 @@ func (o *deleteOptions) plan(
 	return p, nil
 }
 
-func (o *deleteOptions) delete(ctx context.Context, a *archive.Archive, s *countingStore, found contents) error {
+func (o *deleteOptions) deleteArchive(
+	ctx context.Context,
+	a *archive.Archive,
+	s *countingStore,
+	found archiveContents,
+) error {
 	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), o.quiet)
 	defer progress.Stop()
 	s.report = func(deleted int64) {
@@ -196,7 +201,7 @@ func (o *deleteOptions) delete(ctx context.Context, a *archive.Archive, s *count
 
 	progress.Done("archive %s deleted: %s, %s", o.Name, humanize.Count(objects, "object"), humanize.Size(bytes))
 
-	left, err := survey(ctx, s, a)
+	left, err := measureArchive(ctx, s, a)
 	if left.objects > 0 {
 		progress.Warn("left in its folder, because they are new or are no backups: %s",
 			humanize.Count(left.objects, "object"))

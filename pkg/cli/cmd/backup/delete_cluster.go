@@ -28,10 +28,10 @@ func (o *deleteOptions) checkCluster(ctx context.Context, spec *v1alpha1.StoreSp
 	defer cancel()
 
 	where := "the current cluster"
-	servers, err := o.servers(ctx, "")
+	servers, err := o.listServers(ctx, "")
 	if apierrors.IsForbidden(err) && info.Namespace != "" {
 		where = "namespace " + backups.Printable(info.Namespace) + " of the current cluster"
-		servers, err = o.servers(ctx, info.Namespace)
+		servers, err = o.listServers(ctx, info.Namespace)
 	}
 
 	found := "no server in " + where + " writes to it; other clusters are not checked"
@@ -42,7 +42,9 @@ func (o *deleteOptions) checkCluster(ctx context.Context, spec *v1alpha1.StoreSp
 	for _, s := range servers {
 		name := s.GetNamespace() + "/" + s.GetName()
 		switch {
-		case s.Status.Archive == o.Name && s.Spec.Backup.Managed() && folder(s.Spec.Backup.Store) == folder(spec):
+		case s.Status.Archive == o.Name &&
+			s.Spec.Backup.Managed() &&
+			storeFolder(s.Spec.Backup.Store) == storeFolder(spec):
 			stop := o.Factory.Program().In(s.GetNamespace()).Command(
 				"backup configure", s.GetName(), "--backup-mode", string(v1alpha1.BackupExternal),
 			)
@@ -57,8 +59,9 @@ func (o *deleteOptions) checkCluster(ctx context.Context, spec *v1alpha1.StoreSp
 	return found, nil
 }
 
-// servers lists the groups and instances of a namespace, or of all. After an error, it returns those that it has found.
-func (o *deleteOptions) servers(ctx context.Context, namespace string) ([]backups.Server, error) {
+// listServers lists the groups and instances of a namespace, or of all. After an error, it returns those
+// that it has found.
+func (o *deleteOptions) listServers(ctx context.Context, namespace string) ([]backups.Server, error) {
 	c, err := o.Factory.Client()
 	if err != nil {
 		return nil, err
@@ -86,9 +89,9 @@ func (o *deleteOptions) servers(ctx context.Context, namespace string) ([]backup
 	return all, err
 }
 
-// folder returns the bucket or container of a store with its prefix. The host is left out, because this machine and the
-// pods may know the same store by different names.
-func folder(s *v1alpha1.StoreSpec) string {
+// storeFolder returns the bucket or container of a store with its prefix. The host is left out, because this machine
+// and the pods may know the same store by different names.
+func storeFolder(s *v1alpha1.StoreSpec) string {
 	l := s.Location()
 	switch {
 	case l.S3 != nil:

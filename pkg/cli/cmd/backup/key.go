@@ -69,7 +69,7 @@ func (o *keyOptions) run(ctx context.Context) error {
 	case err != nil && !apierrors.IsNotFound(err):
 		return fmt.Errorf("cannot read Secret %s: %w", name, err)
 	case o.saved && (len(key) > 0 || public):
-		return o.record(ctx, secret)
+		return o.markKeySaved(ctx, secret)
 	case len(key) == 0 && public:
 		return exit.Errorf(exit.NotFound,
 			"use your copy of the key. To record that you have one: "+o.Command("backup key", o.Name, "--saved"),
@@ -77,35 +77,36 @@ func (o *keyOptions) run(ctx context.Context) error {
 	case len(key) == 0 && missing != nil:
 		return missing
 	case len(key) == 0:
-		return o.noKey(name)
+		return o.explainMissingKey(name)
 	}
 
 	if _, err := fmt.Fprintf(o.Streams.Out, "%s\n", key); err != nil {
 		return fmt.Errorf("write the key: %w", err)
 	}
 
-	if missing == nil && o.ownKey() {
-		warn(o.Streams,
+	if missing == nil && o.usesOwnKey() {
+		printWarning(o.Streams,
 			"this key opens only earlier backups: the newer ones are encrypted for spec.backup.recoveryPublicKey")
 	}
 
 	if secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] != "true" {
-		warn(o.Streams, "store the key outside the cluster, then run: "+o.Command("backup key", o.Name, "--saved"))
+		printWarning(o.Streams,
+			"store the key outside the cluster, then run: "+o.Command("backup key", o.Name, "--saved"))
 	}
 
 	return nil
 }
 
-func (o *keyOptions) ownKey() bool {
+func (o *keyOptions) usesOwnKey() bool {
 	return backups.Of(&o.Call).Spec.Backup.Effective().RecoveryPublicKey != ""
 }
 
-func (o *keyOptions) noKey(secret string) error {
+func (o *keyOptions) explainMissingKey(secret string) error {
 	if err := backups.Managed(&o.Call); err != nil {
 		return err
 	}
 
-	if o.ownKey() {
+	if o.usesOwnKey() {
 		return exit.Errorf(exit.NotFound, "use the private half of that key, which only you have",
 			"the cluster has no recovery key of %s: spec.backup.recoveryPublicKey names your own", o.Name)
 	}
@@ -114,7 +115,7 @@ func (o *keyOptions) noKey(secret string) error {
 		"there is no recovery key in Secret %s in namespace %s", secret, o.Namespace)
 }
 
-func (o *keyOptions) record(ctx context.Context, secret *corev1.Secret) error {
+func (o *keyOptions) markKeySaved(ctx context.Context, secret *corev1.Secret) error {
 	if secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] != "true" {
 		seen := secret.DeepCopy()
 		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.AnnotationRecoveryKeySaved, "true")
@@ -134,7 +135,7 @@ func (o *keyOptions) record(ctx context.Context, secret *corev1.Secret) error {
 		}
 	}
 
-	done(o.Streams, "the recovery key of "+o.Name+" is recorded as saved")
+	printDone(o.Streams, "the recovery key of "+o.Name+" is recorded as saved")
 
 	return nil
 }

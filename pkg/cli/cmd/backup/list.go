@@ -77,9 +77,9 @@ func (o *listOptions) run(ctx context.Context) error {
 		return err
 	}
 
-	read := o.ofServer
+	read := o.readFromServer
 	if o.access.Given() {
-		read = o.ofStore
+		read = o.readFromStore
 	}
 
 	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), !o.Streams.StderrTTY)
@@ -90,25 +90,25 @@ func (o *listOptions) run(ctx context.Context) error {
 		return err
 	}
 
-	if o.database != "" && !l.hasDatabases() && l.unread() == 0 {
+	if o.database != "" && !l.hasDatabases() && l.countUnreadable() == 0 {
 		return exit.Errorf(exit.NotFound, "leave out --database to see the names",
 			"%s has no backups of a database %s", l.Store, backups.Printable(o.database))
 	}
 
-	if err := o.print(l); err != nil {
+	if err := o.printListing(l); err != nil {
 		return err
 	}
 
-	if n := l.unread(); n > 0 {
+	if n := l.countUnreadable(); n > 0 {
 		return exit.Errorf(exit.Unexpected, "", "the list is incomplete: cannot read %s", humanize.Count(n, "archive"))
 	}
 
 	return nil
 }
 
-func (o *listOptions) print(l listing) error {
+func (o *listOptions) printListing(l listing) error {
 	if o.Output.Text() {
-		_, err := io.WriteString(o.Streams.Out, o.Streams.Plain(l.text(o.Factory.Clock().Now(), o.Streams.Width)))
+		_, err := io.WriteString(o.Streams.Out, o.Streams.Plain(l.formatText(o.Factory.Clock().Now(), o.Streams.Width)))
 		return err
 	}
 
@@ -120,8 +120,8 @@ func (o *listOptions) print(l listing) error {
 	return o.Output.Write(o.Streams.Out, l, false, names...)
 }
 
-// ofServer asks the instance managers of a group or an instance.
-func (o *listOptions) ofServer(ctx context.Context, progress *ui.Progress) (listing, error) {
+// readFromServer asks the instance managers of a group or an instance.
+func (o *listOptions) readFromServer(ctx context.Context, progress *ui.Progress) (listing, error) {
 	if err := o.LoadAny(ctx); err != nil {
 		return listing{}, err
 	}
@@ -146,7 +146,7 @@ func (o *listOptions) ofServer(ctx context.Context, progress *ui.Progress) (list
 		Name:      o.Name,
 		Unusable:  []string{},
 		Databases: databasesOf(t.Timeline, o.database),
-		Named:     namedOf(t, o.database),
+		Named:     namedBackupsOf(t, o.database),
 	})
 	for i, d := range l.Archives[0].Databases {
 		l.Archives[0].Databases[i].RestoreSeconds = backups.RestoreSeconds(&s.Tests, d.Name)
@@ -165,9 +165,9 @@ func (o *listOptions) ofServer(ctx context.Context, progress *ui.Progress) (list
 	return l, nil
 }
 
-// ofStore reads the store from this machine.
-func (o *listOptions) ofStore(ctx context.Context, progress *ui.Progress) (listing, error) {
-	spec, s, err := open(&o.access, o.Name)
+// readFromStore reads the store from this machine.
+func (o *listOptions) readFromStore(ctx context.Context, progress *ui.Progress) (listing, error) {
+	spec, s, err := openStore(&o.access, o.Name)
 	if err != nil {
 		return listing{}, err
 	}
@@ -222,7 +222,7 @@ func (o *listOptions) readArchive(ctx context.Context, s store.Store, id string)
 	out.Namespace, out.Name = a.Info().Namespace, a.Info().Name
 
 	t, problems, err := a.Listing(ctx, o.database)
-	out.Databases, out.Named = databasesOf(t.Timeline, o.database), namedOf(t, o.database)
+	out.Databases, out.Named = databasesOf(t.Timeline, o.database), namedBackupsOf(t, o.database)
 	for _, p := range problems {
 		out.Unusable = append(out.Unusable, p.Error())
 	}

@@ -50,8 +50,8 @@ type listedDatabase struct {
 	// RestoreSeconds is an estimate, or null if none is known.
 	RestoreSeconds *int64 `json:"restoreSeconds"`
 
-	all     []backup.Window
-	lastLog time.Time
+	allWindows []backup.Window
+	lastLog    time.Time
 }
 
 type span struct {
@@ -83,11 +83,11 @@ func databasesOf(t backup.Timeline, name string) []listedDatabase {
 			Replica:          d.Replica,
 			Bytes:            d.Bytes,
 			RawBytes:         d.RawBytes,
-			all:              d.Windows,
+			allWindows:       d.Windows,
 			lastLog:          d.LastLog,
-			Windows:          spans(d.Windows, false),
-			Abandoned:        spans(d.Windows, true),
-			Holes:            spans(backups.Holes(d.Windows, d.LastLog), false),
+			Windows:          selectSpans(d.Windows, false),
+			Abandoned:        selectSpans(d.Windows, true),
+			Holes:            selectSpans(backups.Holes(d.Windows, d.LastLog), false),
 			LastFull:         humanize.Instant(d.LastFull),
 			LastDifferential: humanize.Instant(d.LastDifferential),
 			LastLog:          humanize.Instant(d.LastLog),
@@ -98,14 +98,14 @@ func databasesOf(t backup.Timeline, name string) []listedDatabase {
 	return out
 }
 
-// namedOf returns the named backups, or only those that have a database if that is not empty.
-func namedOf(l backup.Listing, database string) []backup.Named {
+// namedBackupsOf returns the named backups, or only those that have a database if that is not empty.
+func namedBackupsOf(l backup.Listing, database string) []backup.Named {
 	return slices.DeleteFunc(append([]backup.Named{}, l.Named...), func(n backup.Named) bool {
 		return database != "" && !slices.Contains(n.Databases, database)
 	})
 }
 
-func spans(windows []backup.Window, abandoned bool) []span {
+func selectSpans(windows []backup.Window, abandoned bool) []span {
 	out := []span{}
 	for _, w := range windows {
 		if w.Abandoned == abandoned {
@@ -116,8 +116,8 @@ func spans(windows []backup.Window, abandoned bool) []span {
 	return out
 }
 
-// unread counts the archives that cannot be read.
-func (l listing) unread() (n int) {
+// countUnreadable counts the archives that cannot be read.
+func (l listing) countUnreadable() (n int) {
 	for _, a := range l.Archives {
 		if a.Error != "" {
 			n++

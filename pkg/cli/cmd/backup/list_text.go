@@ -16,8 +16,9 @@ const barWidth = 64
 // maxUnusable is how many unusable objects of an archive are named.
 const maxUnusable = 5
 
-// text prints each archive with a time line for each database, in the zone of now. width is that of the terminal, or 0.
-func (l listing) text(now time.Time, width int) string {
+// formatText prints each archive with a time line for each database, in the zone of now. width is that of
+// the terminal, or 0.
+func (l listing) formatText(now time.Time, width int) string {
 	var b strings.Builder
 
 	bar := barWidth
@@ -28,7 +29,7 @@ func (l listing) text(now time.Time, width int) string {
 	fmt.Fprintf(&b, "Store %s · times in %s\n", l.Store, humanize.Zone(now))
 
 	for _, a := range l.Archives {
-		a.write(&b, now, bar)
+		a.writeText(&b, now, bar)
 	}
 
 	if l.hasDatabases() {
@@ -38,7 +39,7 @@ func (l listing) text(now time.Time, width int) string {
 	return b.String()
 }
 
-func (a listedArchive) write(b *strings.Builder, now time.Time, bar int) {
+func (a listedArchive) writeText(b *strings.Builder, now time.Time, bar int) {
 	title := "Archive " + backups.Printable(a.Archive)
 	if a.Name != "" {
 		title += " of " + backups.Printable(a.Namespace+"/"+a.Name)
@@ -65,13 +66,15 @@ func (a listedArchive) write(b *strings.Builder, now time.Time, bar int) {
 	}
 
 	for _, d := range a.Databases {
-		fmt.Fprintf(b, "  %s\n    %s\n", d.title(now), backups.Bar(d.all, d.lastLog, start, now, bar))
+		fmt.Fprintf(b, "  %s\n    %s\n", d.formatTitle(now), backups.Bar(d.allWindows, d.lastLog, start, now, bar))
 
 		if d.ListedFrom != nil {
 			fmt.Fprintf(b, "    %s\n", backups.Unlisted(*d.ListedFrom, now.Location()))
 		}
 
-		for _, line := range append(backups.WindowLines(d.all, d.lastLog, now), backups.RestoreTime(d.RestoreSeconds)) {
+		for _, line := range append(
+			backups.WindowLines(d.allWindows, d.lastLog, now), backups.RestoreTime(d.RestoreSeconds),
+		) {
 			fmt.Fprintf(b, "    %s\n", line)
 		}
 	}
@@ -99,7 +102,7 @@ func (a listedArchive) write(b *strings.Builder, now time.Time, bar int) {
 	}
 }
 
-func (d listedDatabase) title(now time.Time) string {
+func (d listedDatabase) formatTitle(now time.Time) string {
 	title := backups.Printable(d.Name)
 	if d.Replica != "" {
 		title += " (on " + backups.Printable(d.Replica) + ")"

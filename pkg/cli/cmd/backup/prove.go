@@ -62,7 +62,7 @@ func (o *testOptions) run(ctx context.Context, r *change.Result) error {
 	case asked != "" && asked != server.Tests.Request:
 		r.RequestID = asked
 	default:
-		if err := o.send(ctx, r, server); err != nil || dry {
+		if err := o.requestTest(ctx, r, server); err != nil || dry {
 			return err
 		}
 	}
@@ -70,16 +70,16 @@ func (o *testOptions) run(ctx context.Context, r *change.Result) error {
 	if dry {
 		r.Result = change.ResultAlreadySo
 		r.Message = "a restore test is already requested or in progress"
-		done(o.Streams, r.Message)
+		printDone(o.Streams, r.Message)
 
 		return nil
 	}
 
-	return o.follow(ctx, r)
+	return o.waitForTest(ctx, r)
 }
 
-// send shows the plan and writes the request.
-func (o *testOptions) send(ctx context.Context, r *change.Result, server backups.Server) (err error) {
+// requestTest shows the plan and writes the request.
+func (o *testOptions) requestTest(ctx context.Context, r *change.Result, server backups.Server) (err error) {
 	if err := installation.RequireRequestAPI(
 		ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup,
 	); err != nil {
@@ -99,7 +99,7 @@ func (o *testOptions) send(ctx context.Context, r *change.Result, server backups
 	return err
 }
 
-func (o *testOptions) follow(ctx context.Context, r *change.Result) error {
+func (o *testOptions) waitForTest(ctx context.Context, r *change.Result) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 	run := ""
@@ -111,7 +111,7 @@ func (o *testOptions) follow(ctx context.Context, r *change.Result) error {
 		case !s.Spec.Backup.Managed():
 			return true, exit.Errorf(exit.Conflict, "", "the operator no longer takes the backups of %s", o.Name)
 		case begun && (tests.Current == nil || (run != "" && tests.Current.ID != run)):
-			return true, o.report(t, r, tests)
+			return true, o.reportResult(t, r, tests)
 		case !begun && s.GetAnnotations()[v1alpha1.AnnotationRestoreTest] != r.RequestID:
 			return true, exit.Errorf(exit.Conflict, "run the command again", "the request %s was removed or replaced",
 				r.RequestID)
@@ -131,8 +131,8 @@ func (o *testOptions) follow(ctx context.Context, r *change.Result) error {
 	})
 }
 
-// report tells the result of the test that has ended last.
-func (o *testOptions) report(t *change.Progress, r *change.Result, tests v1alpha1.RestoreTestStatus) error {
+// reportResult tells the result of the test that has ended last.
+func (o *testOptions) reportResult(t *change.Progress, r *change.Result, tests v1alpha1.RestoreTestStatus) error {
 	last := cmp.Or(tests.Last, &v1alpha1.RestoreTestResult{
 		Result:  v1alpha1.RestoreTestSkipped,
 		Message: "the backups go to another archive now",
