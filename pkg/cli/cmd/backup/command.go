@@ -1,4 +1,6 @@
 // Package backup is `kubectl mssql backup`: set up, take, list, test and delete backups, and save the recovery key.
+//
+// Begin with New, which lists the subcommands. Each has a file of its name, except that `backup test` is in prove.go.
 package backup
 
 import (
@@ -15,7 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// New is the command with its children.
+// New returns the backup command with its subcommands.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "backup",
@@ -44,19 +46,19 @@ func printWarning(s *iostreams.IOStreams, text string) {
 	fmt.Fprintf(s.ErrOut, "%s %s\n", s.Mark(iostreams.MarkWarn), text)
 }
 
-// openStore opens the store that the flags name. Wrong usage, also in the name of an archive unless that is empty, is
-// reported before missing keys.
-func openStore(access *backups.Access, id string) (*v1alpha1.StoreSpec, store.Store, error) {
+// openStore opens the store that the flags name. It reports wrong usage before missing keys, and therefore checks
+// archiveID first, unless that is empty.
+func openStore(access *backups.Access, archiveID string) (*v1alpha1.StoreSpec, store.Store, error) {
 	spec, err := access.Spec()
-	if err == nil && id != "" {
-		err = exit.With(exit.Usage, "backup list with the same --store shows the archives", archive.CheckID(id))
+	if err == nil && archiveID != "" {
+		err = exit.With(exit.Usage, "backup list with the same --store shows the archives", archive.CheckID(archiveID))
 	}
 
 	if err != nil {
 		return nil, nil, err
 	}
 
-	s, err := access.Open(spec)
+	opened, err := access.Open(spec)
 
-	return spec, s, err
+	return spec, opened, err
 }

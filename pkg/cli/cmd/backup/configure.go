@@ -24,7 +24,7 @@ import (
 type configureOptions struct {
 	change.Call
 	policy backups.PolicyFlags
-	// keyWait says what waits for the recovery key, if that is known not to be saved.
+	// keyWait says what is pending until the recovery key is saved. It is empty unless the key is known to be unsaved.
 	keyWait string
 }
 
@@ -64,7 +64,8 @@ if it is, the command waits until all is encrypted, and otherwise it ends with t
 	return cmd
 }
 
-func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
+// run applies the flags to the server's backup policy, shows the plan, writes the spec, and waits for the effects.
+func (o *configureOptions) run(ctx context.Context, result *change.Result) error {
 	if !o.policy.Given() {
 		return exit.Errorf(exit.Usage, backups.SetUp(o.Factory.Program(), o.Name),
 			"expected at least one flag that begins with --backup- or --encrypt-")
@@ -75,24 +76,24 @@ func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
 	}
 
 	server := backups.Of(&o.Call)
-	was := server.Spec.Backup
+	oldPolicy := server.Spec.Backup
 
-	next, err := o.policy.Apply(o.Name, was)
+	newPolicy, err := o.policy.Apply(o.Name, oldPolicy)
 	if err != nil {
 		return err
 	}
 
 	spec := server.Spec.DeepCopy()
-	spec.Backup = next
+	spec.Backup = newPolicy
 	if err := o.policy.ApplyEncryption(spec); err != nil {
 		return err
 	}
 
 	sameTDE := equality.Semantic.DeepEqual(server.Spec.Encryption, spec.Encryption)
-	if sameTDE && equality.Semantic.DeepEqual(was.Effective(), next.Effective()) {
-		r.Result = change.ResultAlreadySo
-		r.Message = o.Name + " already has this backup policy"
-		printDone(o.Streams, r.Message)
+	if sameTDE && equality.Semantic.DeepEqual(oldPolicy.Effective(), newPolicy.Effective()) {
+		result.Result = change.ResultAlreadySo
+		result.Message = o.Name + " already has this backup policy"
+		printDone(o.Streams, result.Message)
 
 		return nil
 	}
@@ -101,7 +102,9 @@ func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	warnings, err := backups.CheckReferences(ctx, o.Client, o.Factory.Program(), o.Namespace, next.Effective().Store)
+	warnings, err := backups.CheckReferences(
+		ctx, o.Client, o.Factory.Program(), o.Namespace, newPolicy.Effective().Store,
+	)
 	if err == nil && spec.Encrypts() {
 		err = installation.RequireRequestAPI(
 			ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIEncryption,
@@ -112,23 +115,23 @@ func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	store := next.Effective().Store
+	store := newPolicy.Effective().Store
 	newStore := store != nil &&
-		(was.Effective().Store == nil || was.Store.Location().Digest() != store.Location().Digest())
-	p := planPolicyChange(server, next, warnings, o.describeNeededRestart(ctx, server, next))
-	o.planEncryption(ctx, p, server.Spec, spec, newStore)
+		(oldPolicy.Effective().Store == nil || oldPolicy.Store.Location().Digest() != store.Location().Digest())
+	plan := planPolicyChange(server, newPolicy, warnings, o.describeNeededRestart(ctx, server, newPolicy))
+	o.planEncryption(ctx, plan, server.Spec, spec, newStore)
 
-	if err := o.PlanServerSpec(p, func(s *v1alpha1.ServerSpec) {
-		s.Backup = next
+	if err := o.PlanServerSpec(plan, func(s *v1alpha1.ServerSpec) {
+		s.Backup = newPolicy
 		s.Encryption = spec.Encryption
 	}); err != nil {
 		return err
 	}
 
-	r.Plan = p.Lines
-	r.Request = next
+	result.Plan = plan.Lines
+	result.Request = newPolicy
 
-	text, err := json.Marshal(next)
+	text, err := json.Marshal(newPolicy)
 	if err != nil {
 		return fmt.Errorf("write the policy: %w", err)
 	}
@@ -137,24 +140,27 @@ func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
 		text = fmt.Appendf(text, ", spec.encryption.databases: %q", spec.EncryptedDatabases())
 	}
 
-	if applied, err := o.Apply(r, p, "spec.backup: "+string(text), func() error {
+	if applied, err := o.Apply(result, plan, "spec.backup: "+string(text), func() error {
 		return o.patchSpec(ctx, spec)
 	}); !applied {
 		return err
 	}
 
-	encrypts := spec.Encrypts() && (newStore || !sameTDE || was.Encrypts() != next.Encrypts())
-
-	return o.waitForEffects(ctx, r, newStore,
-		store != nil && !newStore && credentialsOrigin(was.Store) != credentialsOrigin(store), encrypts)
+	return o.waitForEffects(ctx, result, policyEffects{
+		newStore:  newStore,
+		newSecret: store != nil && !newStore && credentialsOrigin(oldPolicy.Store) != credentialsOrigin(store),
+		encrypts:  spec.Encrypts() && (newStore || !sameTDE || oldPolicy.Encrypts() != newPolicy.Encrypts()),
+	})
 }
 
-// patchSpec patches the spec. A CRD of an older release drops the field without an error, so the answer is checked.
+// patchSpec writes the backup policy and the encryption to the server. A CRD of an older release drops those fields
+// without an error, so the stored spec is checked.
 func (o *configureOptions) patchSpec(ctx context.Context, next *v1alpha1.ServerSpec) error {
 	var stored *v1alpha1.ServerSpec
-	err := o.PatchServer(ctx, "change the backup policy of", func(s server.View) error {
-		stored = s.ServerSpec()
-		stored.Backup, stored.Encryption = next.Backup.DeepCopy(), next.Encryption.DeepCopy()
+	err := o.PatchServer(ctx, "change the backup policy of", func(view server.View) error {
+		stored = view.ServerSpec()
+		stored.Backup = next.Backup.DeepCopy()
+		stored.Encryption = next.Encryption.DeepCopy()
 
 		return nil
 	})

@@ -29,139 +29,169 @@ var configurationErrors = []store.Reason{
 	store.ReasonDNS, store.ReasonClock,
 }
 
-// waitForEffects waits for the effects of the change. encrypts is true if it gives the operator something
-// new to encrypt.
-func (o *configureOptions) waitForEffects(
-	ctx context.Context,
-	r *change.Result,
-	newStore, newSecret, encrypts bool,
-) error {
-	t := o.StartProgress(r)
+// policyEffects says which parts of a changed policy have effects that the command waits for.
+type policyEffects struct {
+	// newStore is true if the backups go to a store that the server has not used before.
+	newStore bool
+	// newSecret is true if the access to the store must be checked, as after a change of its credentials.
+	newSecret bool
+	// encrypts is true if the operator has something new to encrypt.
+	encrypts bool
+}
+
+// waitForEffects waits until the changed policy applies, and reminds the user to save the recovery key.
+func (o *configureOptions) waitForEffects(ctx context.Context, result *change.Result, effects policyEffects) error {
+	progress := o.StartProgress(result)
 	policy := o.ServerSpec().Backup
-	defer t.Stop()
-	t.Done("spec.backup changed")
-	// the first backups wait for the certificate, so only the access can be checked now
-	held := newStore && policy.Encrypts()
-	err := o.awaitPolicy(ctx, t, r, newStore && !held, newSecret || held)
-	if err == nil && encrypts && o.keyWait == "" {
-		if err = backups.FollowEncryption(ctx, &o.Call, t, r, "", ""); err == nil && held {
-			err = o.awaitPolicy(ctx, t, r, true, false)
+	defer progress.Stop()
+	progress.Done("spec.backup changed")
+
+	// Encrypted first backups wait for their certificate, so only the access to the store can be checked now.
+	backupsAreDelayed := effects.newStore && policy.Encrypts()
+	err := o.awaitPolicy(ctx, progress, result, policyEffects{
+		newStore:  effects.newStore && !backupsAreDelayed,
+		newSecret: effects.newSecret || backupsAreDelayed,
+	})
+
+	if err == nil && effects.encrypts && o.keyWait == "" {
+		err = backups.FollowEncryption(ctx, &o.Call, progress, result, "", "")
+		if err == nil && backupsAreDelayed {
+			err = o.awaitPolicy(ctx, progress, result, policyEffects{newStore: true})
 		}
 	}
 
+	hasNewRecoveryKey := effects.newStore && cluster.HasRecoveryKey(policy)
+
 	switch {
 	case o.keyWait != "":
-		r.Reason = cmp.Or(r.Reason, v1alpha1.ReasonRecoveryKeyNotSaved)
-		t.Warn("%s:%s", o.keyWait, backups.SaveKey(o.Factory.Program(), o.Name))
-	case err == nil && newStore && cluster.HasRecoveryKey(policy) && !encrypts:
-		t.Warn("save the recovery key outside the cluster: %s", o.Command("backup key", o.Name))
+		result.Reason = cmp.Or(result.Reason, v1alpha1.ReasonRecoveryKeyNotSaved)
+		progress.Warn("%s:%s", o.keyWait, backups.SaveKey(o.Factory.Program(), o.Name))
+	case err == nil && hasNewRecoveryKey && !effects.encrypts:
+		progress.Warn("save the recovery key outside the cluster: %s", o.Command("backup key", o.Name))
 	}
 
 	return err
 }
 
-// awaitPolicy waits until the operator has accepted the policy and, for a new store, until the first full
-// backups are in it. For another Secret, it waits for the store's answer. For other changes, a report
-// cannot show that the new policy applies.
+// awaitPolicy waits until the operator has accepted the policy. For a new store, it also waits for the first full
+// backups, and for new credentials until the store has accepted them. It does not wait for other changes, because an
+// instance manager's report cannot show that they apply.
 func (o *configureOptions) awaitPolicy(
 	ctx context.Context,
-	t *change.Progress,
-	r *change.Result,
-	newStore, newSecret bool,
+	progress *change.Progress,
+	result *change.Result,
+	effects policyEffects,
 ) error {
 	managers, err := backups.Managers(&o.Call)
 	if err != nil {
 		return err
 	}
 
-	r.Result = change.ResultRunning
+	result.Result = change.ResultRunning
 
-	return backups.Follow(ctx, &o.Call, t, func(s backups.Server) (bool, error) {
-		if s.ObservedGeneration < s.GetGeneration() {
-			t.Step("waiting for the operator to accept the policy")
+	return backups.Follow(ctx, &o.Call, progress, func(server backups.Server) (bool, error) {
+		if server.ObservedGeneration < server.GetGeneration() {
+			progress.Step("waiting for the operator to accept the policy")
 			return false, nil
 		}
 
-		if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionConfigured); c != nil &&
-			c.Status == metav1.ConditionFalse &&
-			advice.RejectsBackupPolicy(c.Message) {
+		configured := meta.FindStatusCondition(server.Conditions, v1alpha1.ConditionConfigured)
+		if configured != nil &&
+			configured.Status == metav1.ConditionFalse &&
+			advice.RejectsBackupPolicy(configured.Message) {
 			return true, exit.Errorf(exit.Refused, "correct that, and check: "+o.Command("status", o.Name),
-				"the operator cannot use the policy: %s", c.Message)
+				"the operator cannot use the policy: %s", configured.Message)
 		}
 
 		switch {
-		case (!newStore && !newSecret) || !s.Spec.Backup.Managed():
-			r.Result = change.ResultDone
+		case (!effects.newStore && !effects.newSecret) || !server.Spec.Backup.Managed():
+			result.Result = change.ResultDone
 		case o.Wait:
-			return o.checkManagerResponse(
-				t, r, s, cluster.AskManagers(ctx, managers, o.Namespace, s.Pods[:1])[s.Pods[0]], newSecret,
-			)
+			pod := server.Pods[0]
+			response := cluster.AskManagers(ctx, managers, o.Namespace, []string{pod})[pod]
+
+			return o.checkManagerResponse(progress, result, server, response, effects.newSecret)
 		}
 
-		t.Done("the operator has accepted the policy; to see its effect: %s", o.Command("status", o.Name))
+		progress.Done("the operator has accepted the policy; to see its effect: %s", o.Command("status", o.Name))
 
 		return true, nil
 	})
 }
 
-func takesNoBackups(a cluster.Answer) bool {
-	return errors.Is(a.Err, cluster.ErrOldManager) || (a.Err == nil && a.Report.Level < ag.LevelBackups)
+// takesNoBackups reports whether a response comes from an instance manager that is too old to take backups.
+func takesNoBackups(response cluster.Answer) bool {
+	return errors.Is(response.Err, cluster.ErrOldManager) ||
+		(response.Err == nil && response.Report.Level < ag.LevelBackups)
 }
 
-// checkManagerResponse judges the answer of the instance manager that takes the backups.
+// checkManagerResponse shows the progress that the instance manager in charge of backups reports, and returns true when
+// the wait is over. With newSecret, only the access to the store is awaited.
 func (o *configureOptions) checkManagerResponse(
-	t *change.Progress,
-	r *change.Result,
-	s backups.Server,
-	a cluster.Answer,
+	progress *change.Progress,
+	result *change.Result,
+	server backups.Server,
+	response cluster.Answer,
 	newSecret bool,
 ) (bool, error) {
-	pod, place, summary := s.Pods[0], s.Spec.Backup.Store.Location().Digest(), a.Report.Backups
+	pod := server.Pods[0]
+	storeDigest := server.Spec.Backup.Store.Location().Digest()
+	summary := response.Report.Backups
+
 	switch {
-	case errors.Is(a.Err, cluster.ErrManagersForbidden):
+	case errors.Is(response.Err, cluster.ErrManagersForbidden):
 		if newSecret {
-			r.Result = change.ResultDone
+			result.Result = change.ResultDone
 		}
 
-		t.Warn("the backups are not checked, because %v; see: %s", a.Err, o.Command("status", o.Name))
+		progress.Warn("the backups are not checked, because %v; see: %s", response.Err, o.Command("status", o.Name))
 
 		return true, nil
-	case takesNoBackups(a):
+	case takesNoBackups(response):
 		return true, exit.Errorf(exit.Incompatible, "backups begin after: "+o.Command("restart", o.Name),
 			"the policy is set, but no backups are taken: %s runs an older instance manager", pod)
-	case a.Err != nil:
-		t.Step("waiting for %s to respond", pod)
-	case o.Instance == nil && a.Report.Role != ag.RolePrimary:
-		t.Step("waiting for a primary")
-	case summary == nil || summary.Mode != backup.ModeManaged || summary.Place != place:
-		t.Step("waiting for %s to receive the policy", pod)
+	case response.Err != nil:
+		progress.Step("waiting for %s to respond", pod)
+	case o.Instance == nil && response.Report.Role != ag.RolePrimary:
+		progress.Step("waiting for a primary")
+	case summary == nil || summary.Mode != backup.ModeManaged || summary.Place != storeDigest:
+		progress.Step("waiting for %s to receive the policy", pod)
 	case newSecret:
-		return o.checkNewCredentials(t, r, summary, credentialsOrigin(s.Spec.Backup.Store))
+		return o.checkNewCredentials(progress, result, summary, credentialsOrigin(server.Spec.Backup.Store))
 	default:
-		return o.checkFirstBackups(t, r, summary)
+		return o.checkFirstBackups(progress, result, summary)
 	}
 
 	return false, nil
 }
 
-func (o *configureOptions) checkFirstBackups(t *change.Progress, r *change.Result, s *backup.Summary) (bool, error) {
-	for _, p := range s.Problems {
-		if err := showProblem(t, r, p); err != nil {
+// checkFirstBackups shows the progress of the first full backups in a new store, and returns true when
+// the wait is over.
+func (o *configureOptions) checkFirstBackups(
+	progress *change.Progress,
+	result *change.Result,
+	summary *backup.Summary,
+) (bool, error) {
+	for _, problem := range summary.Problems {
+		if err := showProblem(progress, result, problem); err != nil {
 			return true, err
 		}
 	}
 
 	switch {
-	case s.Running != nil && s.Waiting > 0:
-		t.Step("%s: %s %d%%", backups.Printable(s.Running.Database), s.Running.Step, s.Running.Percent)
-	case !s.Known:
-		t.Step("waiting for %s to respond", s.Store)
-	case s.Waiting > 0:
-		t.Step("waiting for the first full backup of %s", humanize.Count(s.Waiting, "database"))
+	case summary.Running != nil && summary.Waiting > 0:
+		progress.Step(
+			"%s: %s %d%%", backups.Printable(summary.Running.Database), summary.Running.Step, summary.Running.Percent,
+		)
+	case !summary.Known:
+		progress.Step("waiting for %s to respond", summary.Store)
+	case summary.Waiting > 0:
+		progress.Step("waiting for the first full backup of %s", humanize.Count(summary.Waiting, "database"))
 	default:
-		r.Result = change.ResultDone
-		t.Done("%s backed up to %s, archive %s", humanize.Count(s.Databases, "database"), s.Store, s.Archive)
-		warnOfVersions(t, s)
+		result.Result = change.ResultDone
+		progress.Done("%s backed up to %s, archive %s",
+			humanize.Count(summary.Databases, "database"), summary.Store, summary.Archive)
+		warnOfVersions(progress, summary)
 
 		return true, nil
 	}
@@ -169,61 +199,68 @@ func (o *configureOptions) checkFirstBackups(t *change.Progress, r *change.Resul
 	return false, nil
 }
 
-// credentialsOrigin is that of the credentials which the operator makes for a store.
-func credentialsOrigin(s *v1alpha1.StoreSpec) string {
-	if keys, _ := s.References(); keys != nil {
+// credentialsOrigin returns the name under which the instance manager reports a store's credentials, or
+// "" if the store has no Secret.
+func credentialsOrigin(spec *v1alpha1.StoreSpec) string {
+	if keys, _ := spec.References(); keys != nil {
 		return "Secret " + keys.Name
 	}
 
 	return ""
 }
 
-// checkNewCredentials reads only the answer to the new credentials. The summary's problems can be those
-// of the old ones.
+// checkNewCredentials returns true when the store has accepted or rejected the credentials from origin. It ignores the
+// summary's other problems, which the old credentials may have caused.
 func (o *configureOptions) checkNewCredentials(
-	t *change.Progress,
-	r *change.Result,
-	s *backup.Summary,
+	progress *change.Progress,
+	result *change.Result,
+	summary *backup.Summary,
 	origin string,
 ) (bool, error) {
-	switch a := s.Access; {
-	case a == nil:
-		t.Warn("the new credentials are not checked, because the instance manager is older; to try them: %s",
+	switch access := summary.Access; {
+	case access == nil:
+		progress.Warn("the new credentials are not checked, because the instance manager is older; to try them: %s",
 			o.Command("backup create", o.Name))
-	case !a.Checked || a.Origin != origin:
-		t.Step("waiting for %s to accept the new credentials", s.Store)
+	case !access.Checked || access.Origin != origin:
+		progress.Step("waiting for %s to accept the new credentials", summary.Store)
 		return false, nil
 	default:
-		if p := a.Problem; p != nil {
-			if err := showProblem(t, r, *p); err != nil || p.Reason != backup.ReasonDeleteRefused {
-				return err != nil, err
+		if problem := access.Problem; problem != nil {
+			if err := showProblem(progress, result, *problem); err != nil {
+				return true, err
+			}
+
+			// A store that refuses only deletions has accepted the credentials. Other problems may still pass.
+			if problem.Reason != backup.ReasonDeleteRefused {
+				return false, nil
 			}
 		}
 
-		t.Done("%s accepts the new credentials", s.Store)
-		warnOfVersions(t, s)
+		progress.Done("%s accepts the new credentials", summary.Store)
+		warnOfVersions(progress, summary)
 	}
 
-	r.Result = change.ResultDone
+	result.Result = change.ResultDone
 
 	return true, nil
 }
 
-// showProblem returns a mistake as an error, and warns of any other problem.
-func showProblem(t *change.Progress, r *change.Result, p backup.Problem) error {
-	if slices.Contains(configurationErrors, store.Reason(p.Reason)) {
-		r.Reason = p.Reason
-		return exit.Errorf(exit.Unexpected, p.Remedy, "the policy is set, but backups fail: %s", p.Message)
+// showProblem returns an error for a problem that waiting does not cure, and only warns of any other.
+func showProblem(progress *change.Progress, result *change.Result, problem backup.Problem) error {
+	if slices.Contains(configurationErrors, store.Reason(problem.Reason)) {
+		result.Reason = problem.Reason
+		return exit.Errorf(exit.Unexpected, problem.Remedy, "the policy is set, but backups fail: %s", problem.Message)
 	}
 
-	t.Warn("%s", strings.TrimSuffix(p.Message+"; "+p.Remedy, "; "))
+	progress.Warn("%s", strings.TrimSuffix(problem.Message+"; "+problem.Remedy, "; "))
 
 	return nil
 }
 
-func warnOfVersions(t *change.Progress, s *backup.Summary) {
-	if s.Access != nil && s.Access.Versioned {
-		t.Warn("%s keeps deleted backups as old versions; retention frees no space without a lifecycle rule "+
-			"that expires those", s.Store)
+// warnOfVersions warns if the store keeps old versions of deleted objects.
+func warnOfVersions(progress *change.Progress, summary *backup.Summary) {
+	if summary.Access != nil && summary.Access.Versioned {
+		progress.Warn("%s keeps deleted backups as old versions; retention frees no space without a lifecycle rule "+
+			"that expires those", summary.Store)
 	}
 }

@@ -16,16 +16,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// planPolicyChange lists the settings that change, and their consequences.
+// planPolicyChange returns a plan with the settings that change, and their consequences. neededRestart is the result of
+// describeNeededRestart.
 func planPolicyChange(
 	server backups.Server,
 	policy *v1alpha1.BackupSpec,
 	warnings []string,
-	restart string,
+	neededRestart string,
 ) *change.Plan {
 	was := server.Spec.Backup.Effective()
 	next := policy.Effective()
-	p := &change.Plan{
+	plan := &change.Plan{
 		Title: fmt.Sprintf("Configure the backups of %s/%s", server.GetNamespace(), server.GetName()),
 		Level: change.Reversible,
 	}
@@ -34,81 +35,94 @@ func planPolicyChange(
 	defaults := describeSettings((&v1alpha1.BackupSpec{
 		Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{}},
 	}).Effective())
-	for _, l := range describeSettings(next) {
-		switch i := slices.IndexFunc(before, func(b change.Line) bool { return b.Label == l.Label }); {
-		case i < 0 && l.Text != none:
-			p.DetailIf(slices.Contains(defaults, l) && slices.Contains([]string{"TLS", "full", "diff", "key"}, l.Label),
-				l.Label, "%s", l.Text)
-		case i >= 0 && before[i].Text != l.Text:
-			p.Add(l.Label, "%s -> %s", before[i].Text, l.Text)
+	for _, line := range describeSettings(next) {
+		i := slices.IndexFunc(before, func(old change.Line) bool { return old.Label == line.Label })
+
+		switch {
+		case i < 0 && line.Text != none:
+			// A minor setting that is new and has its default is shown only with -v.
+			isMinorDefault := slices.Contains(defaults, line) &&
+				slices.Contains([]string{"TLS", "full", "diff", "key"}, line.Label)
+			plan.DetailIf(isMinorDefault, line.Label, "%s", line.Text)
+		case i >= 0 && before[i].Text != line.Text:
+			plan.Add(line.Label, "%s -> %s", before[i].Text, line.Text)
 		}
 	}
 
 	if next.Store != nil && backups.Describe(was.Store) != backups.Describe(next.Store) {
 		when := "at once"
-		if restart != "" {
+		if neededRestart != "" {
 			when = "after the restart at the latest"
 		}
 
-		p.Add("effect", "every database gets a full backup %s, which needs its compressed size free on the volume",
+		plan.Add("effect", "every database gets a full backup %s, which needs its compressed size free on the volume",
 			when)
 	}
 
 	for _, risk := range listRisks(was, next) {
-		p.Add("risk", "%s", risk)
-		p.Raise(change.Outage)
+		plan.Add("risk", "%s", risk)
+		plan.Raise(change.Outage)
 	}
 
-	for _, w := range warnings {
-		p.Add("note", "%s", w)
+	for _, warning := range warnings {
+		plan.Add("note", "%s", warning)
 	}
 
-	p.DetailIf(restart == "" && was.Store == nil, "pods", "%s", cmp.Or(restart, "none restarts"))
+	plan.DetailIf(neededRestart == "" && was.Store == nil, "pods", "%s", cmp.Or(neededRestart, "none restarts"))
 
-	return p
+	return plan
 }
 
-// planEncryption adds the changes of the encryption to a plan, and what waits for the recovery key.
+// planEncryption adds the changes of the encryption to a plan, and says what is pending until the
+// recovery key is saved.
 func (o *configureOptions) planEncryption(
 	ctx context.Context,
-	p *change.Plan,
+	plan *change.Plan,
 	was, next *v1alpha1.ServerSpec,
 	newStore bool,
 ) {
-	risk := func(text string) {
-		p.Add("risk", "%s", text)
-		p.Raise(change.Outage)
+	addRisk := func(keyWait string) {
+		plan.Add("risk", "%s", keyWait)
+		plan.Raise(change.Outage)
 	}
 	if !was.Backup.Encrypts() && next.Backup.Encrypts() {
-		p.Add("encrypt",
+		plan.Add("encrypt",
 			"all new backups, beginning with a full backup of each database; existing backups stay as they are")
 	} else if was.Backup.Encrypts() && !next.Backup.Encrypts() {
-		risk("new backups are not encrypted, except by TDE; keep the recovery key, because the existing ones need it")
+		addRisk(
+			"new backups are not encrypted, except by TDE; keep the recovery key, because the existing ones need it",
+		)
 	}
 
-	if before, after := was.EncryptedDatabases(), next.EncryptedDatabases(); !slices.Equal(before, after) {
-		p.Add("TDE", "%s -> %s", cmp.Or(strings.Join(before, ", "), none), cmp.Or(strings.Join(after, ", "), none))
-		risk("removing a name decrypts nothing; TDE rewrites every page of a database once, and also encrypts tempdb")
+	before := was.EncryptedDatabases()
+	after := next.EncryptedDatabases()
+
+	if !slices.Equal(before, after) {
+		plan.Add("TDE", "%s -> %s", cmp.Or(strings.Join(before, ", "), none), cmp.Or(strings.Join(after, ", "), none))
+		addRisk(
+			"removing a name decrypts nothing; TDE rewrites every page of a database once, and also encrypts tempdb",
+		)
 	}
 
 	if was.EncryptionSecret() != next.EncryptionSecret() {
-		p.Add("note", "spec.encryption.certificateSecretRef is removed; keep Secret %s for the existing backups",
+		plan.Add("note", "spec.encryption.certificateSecretRef is removed; keep Secret %s for the existing backups",
 			was.EncryptionSecret())
 	}
 
-	text, known := backups.KeyWait(ctx, o.Client, client.ObjectKeyFromObject(o.Object()), next, newStore)
+	keyWait, known := backups.KeyWait(ctx, o.Client, client.ObjectKeyFromObject(o.Object()), next, newStore)
 	if known {
-		o.keyWait = text
+		o.keyWait = keyWait
 	}
 
-	if text != "" && newStore && next.Backup.Encrypts() {
-		risk(text)
-	} else if text != "" {
-		p.Add("note", "%s", text)
+	if keyWait != "" && newStore && next.Backup.Encrypts() {
+		addRisk(keyWait)
+	} else if keyWait != "" {
+		plan.Add("note", "%s", keyWait)
 	}
 }
 
-// describeNeededRestart names the pods that are known to be too old for the policy, or returns "".
+// describeNeededRestart returns a sentence about the pods that are known to be too old for the policy, or
+// "" if there are none.
 func (o *configureOptions) describeNeededRestart(
 	ctx context.Context,
 	server backups.Server,
@@ -119,10 +133,10 @@ func (o *configureOptions) describeNeededRestart(
 		return ""
 	}
 
-	answers := cluster.AskManagers(ctx, managers, o.Namespace, server.Pods)
+	responses := cluster.AskManagers(ctx, managers, o.Namespace, server.Pods)
 
 	older := slices.DeleteFunc(slices.Clone(server.Pods), func(pod string) bool {
-		return !takesNoBackups(answers[pod])
+		return !takesNoBackups(responses[pod])
 	})
 	if len(older) == 0 {
 		return ""
@@ -143,12 +157,12 @@ func describeTLS(endpoint string) string {
 }
 
 // describeSettings returns a line for each setting of an effective policy.
-func describeSettings(b v1alpha1.BackupSpec) []change.Line {
-	p := &change.Plan{}
-	p.Add("mode", "%s", b.Mode)
+func describeSettings(policy v1alpha1.BackupSpec) []change.Line {
+	plan := &change.Plan{}
+	plan.Add("mode", "%s", policy.Mode)
 
-	if b.Store != nil {
-		secret, ca := b.Store.References()
+	if policy.Store != nil {
+		secret, ca := policy.Store.References()
 		keys := "the pods' cloud identity"
 		authority := none
 
@@ -160,33 +174,33 @@ func describeSettings(b v1alpha1.BackupSpec) []change.Line {
 			authority = fmt.Sprintf("key %s of ConfigMap %s", ca.Key, ca.Name)
 		}
 
-		p.Add("store", "%s", backups.Describe(b.Store))
+		plan.Add("store", "%s", backups.Describe(policy.Store))
 
-		if s := b.Store.S3; s != nil {
-			p.Add("TLS", "%s", describeTLS(s.Endpoint))
-			p.Add("region", "%s", cmp.Or(s.Region, none))
-			p.Add("style", "%s", cmp.Or(s.AddressingStyle, none))
+		if s3 := policy.Store.S3; s3 != nil {
+			plan.Add("TLS", "%s", describeTLS(s3.Endpoint))
+			plan.Add("region", "%s", cmp.Or(s3.Region, none))
+			plan.Add("style", "%s", cmp.Or(s3.AddressingStyle, none))
 		}
 
-		p.Add("keys", "%s", keys)
-		p.Add("CA", "%s", authority)
-		p.Add("full", "%s", b.FullSchedule)
-		p.Add("diff", "%s", b.DifferentialSchedule)
-		p.Add("log", "every %s", humanize.Seconds(int64(b.LogIntervalSeconds)))
-		p.Add("keep", "%s", humanize.Count(int(b.RetentionDays), "day"))
-		p.Add("key", "%s", cmp.Or(b.RecoveryPublicKey, "a recovery key that the operator creates"))
+		plan.Add("keys", "%s", keys)
+		plan.Add("CA", "%s", authority)
+		plan.Add("full", "%s", policy.FullSchedule)
+		plan.Add("diff", "%s", policy.DifferentialSchedule)
+		plan.Add("log", "every %s", humanize.Seconds(int64(policy.LogIntervalSeconds)))
+		plan.Add("keep", "%s", humanize.Count(int(policy.RetentionDays), "day"))
+		plan.Add("key", "%s", cmp.Or(policy.RecoveryPublicKey, "a recovery key that the operator creates"))
 	}
 
-	p.Add("exclude", "%s", cmp.Or(strings.Join(b.ExcludedDatabases, ", "), none))
+	plan.Add("exclude", "%s", cmp.Or(strings.Join(policy.ExcludedDatabases, ", "), none))
 
-	return p.Lines
+	return plan.Lines
 }
 
-// listRisks lists what is lost by a change from one effective policy to another.
+// listRisks returns what is lost by a change from one effective policy to another.
 func listRisks(was, next v1alpha1.BackupSpec) []string {
-	var out []string
+	var risks []string
 
-	add := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }
+	add := func(format string, args ...any) { risks = append(risks, fmt.Sprintf(format, args...)) }
 	switch {
 	case was.Mode == next.Mode:
 	case next.Mode == v1alpha1.BackupDiscardLog:
@@ -197,7 +211,7 @@ func listRisks(was, next v1alpha1.BackupSpec) []string {
 	}
 
 	if was.Store == nil {
-		return out
+		return risks
 	}
 
 	if old := backups.Describe(was.Store); old != backups.Describe(next.Store) {
@@ -220,5 +234,5 @@ func listRisks(was, next v1alpha1.BackupSpec) []string {
 		add("keep the present recovery key: the existing backups need it")
 	}
 
-	return out
+	return risks
 }

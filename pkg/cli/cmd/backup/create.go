@@ -21,7 +21,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// createOptions are those of a verb that sends a request about backups.
+// createOptions holds the flags of `backup create` and `backup release`, which both send a request about backups.
 type createOptions struct {
 	change.Call
 	kind v1alpha1.RequestKind
@@ -77,7 +77,7 @@ It has the databases of the primary, each as of the end of its own backup.`,
 	return cmd
 }
 
-// parseNameFlags checks --name and reads --keep-until.
+// parseNameFlags checks --name and parses --keep-until, if the request is about a named backup.
 func (o *createOptions) parseNameFlags() error {
 	if o.kind == v1alpha1.RequestBackup {
 		return nil
@@ -90,6 +90,7 @@ func (o *createOptions) parseNameFlags() error {
 	now := o.Factory.Clock().Now()
 	text := o.keepUntil
 	if day, err := time.Parse(time.DateOnly, text); err == nil {
+		// A date means the end of that day in the terminal's zone.
 		text = backups.Exact(time.Date(day.Year(), day.Month(), day.Day(), 23, 59, 59, 0, now.Location()))
 	}
 
@@ -113,7 +114,8 @@ func (o *createOptions) parseNameFlags() error {
 	return nil
 }
 
-func (o *createOptions) run(ctx context.Context, r *change.Result) error {
+// run sends the request, unless it is already in progress, and waits for its outcome.
+func (o *createOptions) run(ctx context.Context, result *change.Result) error {
 	if err := o.parseNameFlags(); err != nil {
 		return err
 	}
@@ -126,31 +128,30 @@ func (o *createOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	q, err := o.Attach(func(p *v1alpha1.Request) bool {
-		return p.Kind == o.kind &&
-			p.Target == o.database &&
-			p.Backup.Name == o.named.Name &&
-			p.Backup.KeepUntil.Equal(&o.named.KeepUntil)
+	// If the same request is already in progress, the command follows it and sends no other.
+	request, err := o.Attach(func(pending *v1alpha1.Request) bool {
+		isSameBackup := pending.Backup.Name == o.named.Name && pending.Backup.KeepUntil.Equal(&o.named.KeepUntil)
+		return pending.Kind == o.kind && pending.Target == o.database && isSameBackup
 	})
 	switch {
 	case err != nil:
 		return err
-	case q != nil && o.Dry():
-		r.Result = change.ResultAlreadySo
-		r.Message = "already in progress: " + q.ID
-		printDone(o.Streams, r.Message)
+	case request != nil && o.Dry():
+		result.Result = change.ResultAlreadySo
+		result.Message = "already in progress: " + request.ID
+		printDone(o.Streams, result.Message)
 
 		return nil
-	case q == nil:
-		if q, err = o.submitRequest(ctx, r); err != nil || q == nil {
+	case request == nil:
+		if request, err = o.submitRequest(ctx, result); err != nil || request == nil {
 			return err
 		}
 	}
 
-	r.Request = q
-	r.RequestID = q.ID
+	result.Request = request
+	result.RequestID = request.ID
 
-	return o.waitForRequest(ctx, r, q)
+	return o.waitForRequest(ctx, result, request)
 }
 
 func (o *createOptions) describeDatabases() string {
@@ -162,68 +163,71 @@ func (o *createOptions) describeDatabases() string {
 }
 
 // submitRequest shows the plan and writes the request. It returns nil without an error after a dry run.
-func (o *createOptions) submitRequest(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
-	need := manifests.RequestAPINamedBackup
+func (o *createOptions) submitRequest(ctx context.Context, result *change.Result) (*v1alpha1.Request, error) {
+	neededAPI := manifests.RequestAPINamedBackup
 	if o.kind == v1alpha1.RequestBackup {
-		need = manifests.RequestAPIBackup
+		neededAPI = manifests.RequestAPIBackup
 	}
 
-	if err := installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), need); err != nil {
+	if err := installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), neededAPI); err != nil {
 		return nil, err
 	}
 
-	p := &change.Plan{Title: fmt.Sprintf("Back up %s/%s", o.Namespace, o.Name), Level: change.Reversible}
+	plan := &change.Plan{Title: fmt.Sprintf("Back up %s/%s", o.Namespace, o.Name), Level: change.Reversible}
 	if o.kind == v1alpha1.RequestReleaseBackup {
-		p.Title = fmt.Sprintf("Release backup %s of %s/%s", o.named.Name, o.Namespace, o.Name)
-		p.Level = change.Loss
-		p.Word = o.named.Name
-		p.Add("effect",
+		plan.Title = fmt.Sprintf("Release backup %s of %s/%s", o.named.Name, o.Namespace, o.Name)
+		plan.Level = change.Loss
+		plan.Word = o.named.Name
+		plan.Add("effect",
 			"it can no longer be restored by its name, and its files are deleted once they are older "+
 				"than the retention")
 	} else {
-		p.Add("effect", "a copy-only full backup of %s; clients keep writing", o.describeDatabases())
+		plan.Add("effect", "a copy-only full backup of %s; clients keep writing", o.describeDatabases())
 	}
 
 	if o.kind == v1alpha1.RequestNamedBackup {
-		p.Add("name", "%s, kept until %s", o.named.Name, backups.Exact(o.named.KeepUntil.Time))
+		plan.Add("name", "%s, kept until %s", o.named.Name, backups.Exact(o.named.KeepUntil.Time))
 	}
 
-	p.Add("store", "%s", backups.Describe(backups.Of(&o.Call).Spec.Backup.Store))
+	plan.Add("store", "%s", backups.Describe(backups.Of(&o.Call).Spec.Backup.Store))
 
-	return o.Submit(ctx, r, p, "backup", v1alpha1.Request{Kind: o.kind, Target: o.database, Backup: o.named})
+	return o.Submit(ctx, result, plan, "backup", v1alpha1.Request{Kind: o.kind, Target: o.database, Backup: o.named})
 }
 
-func (o *createOptions) waitForRequest(ctx context.Context, r *change.Result, q *v1alpha1.Request) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
-	t.Done("request %s sent", q.ID)
+// waitForRequest shows the progress of the request until the operator has finished with it.
+func (o *createOptions) waitForRequest(ctx context.Context, result *change.Result, request *v1alpha1.Request) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("request %s sent", request.ID)
 
-	return o.FollowRequest(ctx, t, q, func(a v1alpha1.LastRequestStatus) (bool, error) {
-		r.Result = a.Result
-		r.Reason = a.Reason
+	return o.FollowRequest(ctx, progress, request, func(outcome v1alpha1.LastRequestStatus) (bool, error) {
+		result.Result = outcome.Result
+		result.Reason = outcome.Reason
 
-		r.Message = a.Message
+		result.Message = outcome.Message
 		hint := o.Command("status", o.Name)
-		if a.Reason != "" {
-			hint += "; " + o.Factory.Name() + " explain " + a.Reason
+		if outcome.Reason != "" {
+			hint += "; " + o.Factory.Name() + " explain " + outcome.Reason
 		}
 
 		switch {
-		case a.Result == v1alpha1.RequestDone:
-			t.Done("%s", cmp.Or(a.Message, "the full backup of "+o.describeDatabases()+" is in the store"))
+		case outcome.Result == v1alpha1.RequestDone:
+			progress.Done("%s", cmp.Or(outcome.Message, "the full backup of "+o.describeDatabases()+" is in the store"))
 			return true, nil
-		case a.Result == v1alpha1.RequestRefused:
-			return true, exit.Errorf(exit.Refused, hint, "the operator refused the %s: %s", o.noun, a.Message)
-		case a.Result == v1alpha1.RequestCancelled:
-			return true, exit.Errorf(exit.Conflict, "run the command again", "the %s %s was canceled", o.noun, q.ID)
-		case a.Result != v1alpha1.RequestRunning:
-			return true, exit.Errorf(exit.Unexpected, hint, "the %s failed: %s", o.noun, a.Message)
+		case outcome.Result == v1alpha1.RequestRefused:
+			return true, exit.Errorf(exit.Refused, hint, "the operator refused the %s: %s", o.noun, outcome.Message)
+		case outcome.Result == v1alpha1.RequestCancelled:
+			return true, exit.Errorf(
+				exit.Conflict, "run the command again", "the %s %s was canceled", o.noun, request.ID,
+			)
+		case outcome.Result != v1alpha1.RequestRunning:
+			return true, exit.Errorf(exit.Unexpected, hint, "the %s failed: %s", o.noun, outcome.Message)
 		case !o.Wait:
-			t.Done("accepted; the %s continues in the background", o.noun)
+			progress.Done("accepted; the %s continues in the background", o.noun)
 			return true, nil
 		}
 
-		t.Step("%s", cmp.Or(a.Message, "backing up "+o.describeDatabases()))
+		progress.Step("%s", cmp.Or(outcome.Message, "backing up "+o.describeDatabases()))
 
 		return false, nil
 	})

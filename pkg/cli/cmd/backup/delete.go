@@ -62,34 +62,35 @@ to, and one that has changed in the last 25 hours. If it is interrupted, run it 
 		},
 	}
 	o.access.AddTo(cmd)
-	fl := cmd.Flags()
-	fl.BoolVarP(&o.yes, "yes", "y", false, "With --confirm: skip the confirmation prompt")
-	fl.StringVar(&o.confirm, "confirm", "", "Name of the archive, instead of typing it")
-	fl.BoolVarP(&o.quiet, "quiet", "q", false, "Suppress progress output")
-	fl.BoolVar(&o.dryRun, "dry-run", false, "Show what would be deleted; change nothing")
-	fl.BoolVar(&o.ignoreRecent, "ignore-recent-writes", false,
+	flags := cmd.Flags()
+	flags.BoolVarP(&o.yes, "yes", "y", false, "With --confirm: skip the confirmation prompt")
+	flags.StringVar(&o.confirm, "confirm", "", "Name of the archive, instead of typing it")
+	flags.BoolVarP(&o.quiet, "quiet", "q", false, "Suppress progress output")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "Show what would be deleted; change nothing")
+	flags.BoolVar(&o.ignoreRecent, "ignore-recent-writes", false,
 		"Delete an archive that has changed in the last 25 hours; you must know that its server is gone")
 
 	return cmd
 }
 
-// archiveContents is what a listing of an archive shows.
+// archiveContents sums up the objects of an archive.
 type archiveContents struct {
 	objects int
 	bytes   int64
 	newest  time.Time
 }
 
+// run deletes the archive, after it has checked that the archive is unused and the user has confirmed.
 func (o *deleteOptions) run(ctx context.Context) error {
 	spec, opened, err := openStore(&o.access, o.Name)
 	if err != nil {
 		return err
 	}
 
-	s := &countingStore{Store: opened}
-	a, err := archive.Open(ctx, s, o.Name)
+	counting := &countingStore{Store: opened}
+	target, err := archive.Open(ctx, counting, o.Name)
 	if store.ReasonOf(err) == store.ReasonNotFound {
-		if err := refuseServerName(ctx, s, o.Name); err != nil {
+		if err := refuseServerName(ctx, counting, o.Name); err != nil {
 			return err
 		}
 
@@ -100,53 +101,55 @@ func (o *deleteOptions) run(ctx context.Context) error {
 		return err
 	}
 
-	found, err := measureArchive(ctx, s, a)
+	found, err := measureArchive(ctx, counting, target)
 	if err != nil {
 		return err
 	}
 
-	p, err := o.planDeletion(ctx, spec, a.Info(), found)
+	plan, err := o.planDeletion(ctx, spec, target.Info(), found)
 	if err != nil {
 		return err
 	}
 
 	if o.dryRun {
-		o.ShowDryRun(p, &change.Result{}, "")
+		o.ShowDryRun(plan, &change.Result{}, "")
 		return nil
 	}
 
-	if err := o.Ask(p); err != nil {
+	if err := o.Ask(plan); err != nil {
 		return err
 	}
 
-	return o.deleteArchive(ctx, a, s, found)
+	return o.deleteArchive(ctx, target, counting, found)
 }
 
-func measureArchive(ctx context.Context, s store.Store, a *archive.Archive) (archiveContents, error) {
-	var c archiveContents
-	for x, err := range s.List(ctx, store.Query{Prefix: a.Key("")}) {
+// measureArchive lists an archive's folder, and returns the number, total size and newest change of its objects.
+func measureArchive(ctx context.Context, opened store.Store, target *archive.Archive) (archiveContents, error) {
+	var contents archiveContents
+	for object, err := range opened.List(ctx, store.Query{Prefix: target.Key("")}) {
 		if err != nil {
-			return c, err
+			return contents, err
 		}
 
-		c.objects = c.objects + 1
-		c.bytes = c.bytes + x.Size
-		if x.Modified.After(c.newest) {
-			c.newest = x.Modified
+		contents.objects++
+		contents.bytes += object.Size
+		if object.Modified.After(contents.newest) {
+			contents.newest = object.Modified
 		}
 	}
 
-	return c, nil
+	return contents, nil
 }
 
-// planDeletion refuses an archive that is in use, as far as the cluster and the store can tell.
+// planDeletion returns the plan to confirm. It refuses an archive that is in use, as far as the cluster
+// and the store can tell.
 func (o *deleteOptions) planDeletion(
 	ctx context.Context,
 	spec *v1alpha1.StoreSpec,
 	info archive.Info,
 	found archiveContents,
 ) (*change.Plan, error) {
-	inCluster, err := o.checkCluster(ctx, spec, info)
+	clusterFinding, err := o.checkCluster(ctx, spec, info)
 	if err != nil {
 		return nil, err
 	}
@@ -158,38 +161,40 @@ func (o *deleteOptions) planDeletion(
 			o.Name, humanize.Age(age))
 	}
 
-	p := &change.Plan{
+	plan := &change.Plan{
 		Title: fmt.Sprintf("Delete archive %s in %s", o.Name, backups.Describe(spec)),
 		Level: change.Copy,
 		Word:  o.Name,
 	}
 	if info.Name != "" {
-		p.Add("server", "%s", backups.Printable(info.Namespace+"/"+info.Name))
+		plan.Add("server", "%s", backups.Printable(info.Namespace+"/"+info.Name))
 	}
 
-	p.Add("content", "%s, %s; last written to %s ago",
+	plan.Add("content", "%s, %s; last written to %s ago",
 		humanize.Count(found.objects, "object"), humanize.Size(found.bytes), humanize.Age(age))
-	p.Add("cluster", "%s", inCluster)
-	p.Add("effect", "none of its databases can be restored any more, to any time")
-	p.Add("undo", "none, unless the store keeps versions of deleted objects")
+	plan.Add("cluster", "%s", clusterFinding)
+	plan.Add("effect", "none of its databases can be restored any more, to any time")
+	plan.Add("undo", "none, unless the store keeps versions of deleted objects")
 
-	return p, nil
+	return plan, nil
 }
 
+// deleteArchive deletes the archive's objects, shows the progress, and warns of what is left in its folder.
 func (o *deleteOptions) deleteArchive(
 	ctx context.Context,
-	a *archive.Archive,
-	s *countingStore,
+	target *archive.Archive,
+	counting *countingStore,
 	found archiveContents,
 ) error {
 	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), o.quiet)
 	defer progress.Stop()
-	s.report = func(deleted int64) {
+	counting.report = func(deleted int64) {
+		// The percentage advances in steps of 5, so that a log without a terminal stays short.
 		progress.Step("deleting %s (%d%% done)",
 			humanize.Count(found.objects, "object"), deleted*20/int64(max(found.objects, 1))*5)
 	}
 
-	objects, bytes, err := a.Delete(ctx)
+	objects, bytes, err := target.Delete(ctx)
 	switch {
 	case errors.Is(err, context.Canceled):
 		return exit.Errorf(exit.Interrupted, "run the command again to delete the rest",
@@ -201,7 +206,7 @@ func (o *deleteOptions) deleteArchive(
 
 	progress.Done("archive %s deleted: %s, %s", o.Name, humanize.Count(objects, "object"), humanize.Size(bytes))
 
-	left, err := measureArchive(ctx, s, a)
+	left, err := measureArchive(ctx, counting, target)
 	if left.objects > 0 {
 		progress.Warn("left in its folder, because they are new or are no backups: %s",
 			humanize.Count(left.objects, "object"))

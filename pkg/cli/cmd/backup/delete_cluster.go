@@ -21,8 +21,8 @@ import (
 // clusterTimeout limits the search for the server that writes to an archive.
 const clusterTimeout = 10 * time.Second
 
-// checkCluster refuses an archive that a server of the current cluster writes to. Otherwise it returns what it has
-// found, or why it could not look.
+// checkCluster refuses an archive that a server of the current cluster writes to. Otherwise it returns a line for the
+// plan that says what it has found, or why it could not check.
 func (o *deleteOptions) checkCluster(ctx context.Context, spec *v1alpha1.StoreSpec, info archive.Info) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, clusterTimeout)
 	defer cancel()
@@ -34,46 +34,46 @@ func (o *deleteOptions) checkCluster(ctx context.Context, spec *v1alpha1.StoreSp
 		servers, err = o.listServers(ctx, info.Namespace)
 	}
 
-	found := "no server in " + where + " writes to it; other clusters are not checked"
+	finding := "no server in " + where + " writes to it; other clusters are not checked"
 	if err != nil {
-		found = "not checked: " + status.Brief(err)
+		finding = "not checked: " + status.Brief(err)
 	}
 
-	for _, s := range servers {
-		name := s.GetNamespace() + "/" + s.GetName()
+	for _, server := range servers {
+		name := server.GetNamespace() + "/" + server.GetName()
 		switch {
-		case s.Status.Archive == o.Name &&
-			s.Spec.Backup.Managed() &&
-			storeFolder(s.Spec.Backup.Store) == storeFolder(spec):
-			stop := o.Factory.Program().In(s.GetNamespace()).Command(
-				"backup configure", s.GetName(), "--backup-mode", string(v1alpha1.BackupExternal),
+		case server.Status.Archive == o.Name &&
+			server.Spec.Backup.Managed() &&
+			storeFolder(server.Spec.Backup.Store) == storeFolder(spec):
+			stop := o.Factory.Program().In(server.GetNamespace()).Command(
+				"backup configure", server.GetName(), "--backup-mode", string(v1alpha1.BackupExternal),
 			)
 
 			return "", exit.Errorf(exit.Refused, "delete that server first, or stop its backups: "+stop,
 				"cannot delete archive %s: %s writes to it", o.Name, name)
-		case s.Status.Archive == o.Name || slices.Contains(s.Status.EarlierArchives, o.Name):
-			found = name + " still exists, and has written to an archive of this name"
+		case server.Status.Archive == o.Name || slices.Contains(server.Status.EarlierArchives, o.Name):
+			finding = name + " still exists, and has written to an archive of this name"
 		}
 	}
 
-	return found, nil
+	return finding, nil
 }
 
-// listServers lists the groups and instances of a namespace, or of all. After an error, it returns those
-// that it has found.
+// listServers returns the groups and instances of a namespace, or of all namespaces for "". With an error, it still
+// returns those that it has found.
 func (o *deleteOptions) listServers(ctx context.Context, namespace string) ([]backups.Server, error) {
-	c, err := o.Factory.Client()
+	kube, err := o.Factory.Client()
 	if err != nil {
 		return nil, err
 	}
 
 	var groups v1alpha1.SQLServerAvailabilityGroupList
-	if err := c.List(ctx, &groups, client.InNamespace(namespace)); err != nil && !meta.IsNoMatchError(err) {
+	if err := kube.List(ctx, &groups, client.InNamespace(namespace)); err != nil && !meta.IsNoMatchError(err) {
 		return nil, err
 	}
 
 	var instances v1alpha1.SQLServerInstanceList
-	if err = c.List(ctx, &instances, client.InNamespace(namespace)); meta.IsNoMatchError(err) {
+	if err = kube.List(ctx, &instances, client.InNamespace(namespace)); meta.IsNoMatchError(err) {
 		err = nil
 	}
 
@@ -91,14 +91,14 @@ func (o *deleteOptions) listServers(ctx context.Context, namespace string) ([]ba
 
 // storeFolder returns the bucket or container of a store with its prefix. The host is left out, because this machine
 // and the pods may know the same store by different names.
-func storeFolder(s *v1alpha1.StoreSpec) string {
-	l := s.Location()
+func storeFolder(spec *v1alpha1.StoreSpec) string {
+	location := spec.Location()
 	switch {
-	case l.S3 != nil:
-		return path.Join(l.S3.Bucket, l.S3.Prefix)
-	case l.Azure != nil:
-		if u, err := url.Parse(l.Azure.ContainerURL); err == nil {
-			return path.Join(path.Base(u.Path), l.Azure.Prefix)
+	case location.S3 != nil:
+		return path.Join(location.S3.Bucket, location.S3.Prefix)
+	case location.Azure != nil:
+		if u, err := url.Parse(location.Azure.ContainerURL); err == nil {
+			return path.Join(path.Base(u.Path), location.Azure.Prefix)
 		}
 	}
 

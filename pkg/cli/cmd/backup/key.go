@@ -52,11 +52,12 @@ Only the key goes to standard output. It can still be printed after the group or
 	return cmd
 }
 
+// run prints the recovery key or, with --saved, records that it is saved.
 func (o *keyOptions) run(ctx context.Context) error {
 	// The Secret outlives the server, so a missing server matters only if the Secret is missing too.
-	missing := o.LoadAny(ctx)
-	if missing != nil && exit.Of(missing) != exit.NotFound {
-		return missing
+	serverErr := o.LoadAny(ctx)
+	if serverErr != nil && exit.Of(serverErr) != exit.NotFound {
+		return serverErr
 	}
 
 	secret := &corev1.Secret{}
@@ -64,18 +65,18 @@ func (o *keyOptions) run(ctx context.Context) error {
 	err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: name}, secret)
 
 	key := strings.TrimSpace(textfile.SecretASCII(secret.Data[v1alpha1.RecoveryKeyPrivate]))
-	public := len(secret.Data[v1alpha1.RecoveryKeyPublic]) > 0
+	hasPublicKey := len(secret.Data[v1alpha1.RecoveryKeyPublic]) > 0
 	switch {
 	case err != nil && !apierrors.IsNotFound(err):
 		return fmt.Errorf("cannot read Secret %s: %w", name, err)
-	case o.saved && (len(key) > 0 || public):
+	case o.saved && (len(key) > 0 || hasPublicKey):
 		return o.markKeySaved(ctx, secret)
-	case len(key) == 0 && public:
+	case len(key) == 0 && hasPublicKey:
 		return exit.Errorf(exit.NotFound,
 			"use your copy of the key. To record that you have one: "+o.Command("backup key", o.Name, "--saved"),
 			"Secret %s holds only the public half of the recovery key", name)
-	case len(key) == 0 && missing != nil:
-		return missing
+	case len(key) == 0 && serverErr != nil:
+		return serverErr
 	case len(key) == 0:
 		return o.explainMissingKey(name)
 	}
@@ -84,7 +85,7 @@ func (o *keyOptions) run(ctx context.Context) error {
 		return fmt.Errorf("write the key: %w", err)
 	}
 
-	if missing == nil && o.usesOwnKey() {
+	if serverErr == nil && o.usesOwnKey() {
 		printWarning(o.Streams,
 			"this key opens only earlier backups: the newer ones are encrypted for spec.backup.recoveryPublicKey")
 	}
@@ -97,10 +98,12 @@ func (o *keyOptions) run(ctx context.Context) error {
 	return nil
 }
 
+// usesOwnKey reports whether the backups are encrypted for a public key that the user has supplied.
 func (o *keyOptions) usesOwnKey() bool {
 	return backups.Of(&o.Call).Spec.Backup.Effective().RecoveryPublicKey != ""
 }
 
+// explainMissingKey returns the error that says why an existing server has no recovery key in its Secret.
 func (o *keyOptions) explainMissingKey(secret string) error {
 	if err := backups.Managed(&o.Call); err != nil {
 		return err
@@ -115,6 +118,7 @@ func (o *keyOptions) explainMissingKey(secret string) error {
 		"there is no recovery key in Secret %s in namespace %s", secret, o.Namespace)
 }
 
+// markKeySaved annotates the Secret to record that its key is stored outside the cluster.
 func (o *keyOptions) markKeySaved(ctx context.Context, secret *corev1.Secret) error {
 	if secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] != "true" {
 		seen := secret.DeepCopy()

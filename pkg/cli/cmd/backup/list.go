@@ -72,6 +72,7 @@ folder with the backups of one group or instance.
 	return cmd
 }
 
+// run reads the backups and prints them. It fails after printing if an archive cannot be read.
 func (o *listOptions) run(ctx context.Context) error {
 	if err := o.Output.Validate(); err != nil {
 		return err
@@ -83,44 +84,46 @@ func (o *listOptions) run(ctx context.Context) error {
 	}
 
 	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), !o.Streams.StderrTTY)
-	l, err := read(ctx, progress)
+	list, err := read(ctx, progress)
 	progress.Stop()
 
 	if err != nil {
 		return err
 	}
 
-	if o.database != "" && !l.hasDatabases() && l.countUnreadable() == 0 {
+	if o.database != "" && !list.hasDatabases() && list.countUnreadable() == 0 {
 		return exit.Errorf(exit.NotFound, "leave out --database to see the names",
-			"%s has no backups of a database %s", l.Store, backups.Printable(o.database))
+			"%s has no backups of a database %s", list.Store, backups.Printable(o.database))
 	}
 
-	if err := o.printListing(l); err != nil {
+	if err := o.printListing(list); err != nil {
 		return err
 	}
 
-	if n := l.countUnreadable(); n > 0 {
+	if n := list.countUnreadable(); n > 0 {
 		return exit.Errorf(exit.Unexpected, "", "the list is incomplete: cannot read %s", humanize.Count(n, "archive"))
 	}
 
 	return nil
 }
 
-func (o *listOptions) printListing(l listing) error {
+func (o *listOptions) printListing(list listing) error {
 	if o.Output.Text() {
-		_, err := io.WriteString(o.Streams.Out, o.Streams.Plain(l.formatText(o.Factory.Clock().Now(), o.Streams.Width)))
+		_, err := io.WriteString(o.Streams.Out,
+			o.Streams.Plain(list.formatText(o.Factory.Clock().Now(), o.Streams.Width)))
+
 		return err
 	}
 
 	var names []string
-	for _, a := range l.Archives {
+	for _, a := range list.Archives {
 		names = append(names, a.Archive)
 	}
 
-	return o.Output.Write(o.Streams.Out, l, false, names...)
+	return o.Output.Write(o.Streams.Out, list, false, names...)
 }
 
-// readFromServer asks the instance managers of a group or an instance.
+// readFromServer lists the backups of a group or instance by asking its instance managers.
 func (o *listOptions) readFromServer(ctx context.Context, progress *ui.Progress) (listing, error) {
 	if err := o.LoadAny(ctx); err != nil {
 		return listing{}, err
@@ -132,107 +135,113 @@ func (o *listOptions) readFromServer(ctx context.Context, progress *ui.Progress)
 
 	progress.Step("reading the backups of %s", o.Name)
 
-	t, err := backups.Timeline(ctx, &o.Call, o.database)
+	timeline, err := backups.Timeline(ctx, &o.Call, o.database)
 	if err != nil {
 		return listing{}, err
 	}
 
-	s := backups.Of(&o.Call)
+	server := backups.Of(&o.Call)
 
-	l := newListing(backups.Describe(s.Spec.Backup.Store))
-	l.Archives = append(l.Archives, listedArchive{
-		Archive:   t.Archive,
+	list := newListing(backups.Describe(server.Spec.Backup.Store))
+	list.Archives = append(list.Archives, listedArchive{
+		Archive:   timeline.Archive,
 		Namespace: o.Namespace,
 		Name:      o.Name,
 		Unusable:  []string{},
-		Databases: databasesOf(t.Timeline, o.database),
-		Named:     namedBackupsOf(t, o.database),
+		Databases: databasesOf(timeline.Timeline, o.database),
+		Named:     namedBackupsOf(timeline, o.database),
 	})
-	for i, d := range l.Archives[0].Databases {
-		l.Archives[0].Databases[i].RestoreSeconds = backups.RestoreSeconds(&s.Tests, d.Name)
+	for i, d := range list.Archives[0].Databases {
+		list.Archives[0].Databases[i].RestoreSeconds = backups.RestoreSeconds(&server.Tests, d.Name)
 	}
 
-	for _, problem := range o.droppedCertificates(ctx, s) {
+	for _, problem := range o.droppedCertificates(ctx, server) {
 		progress.Warn("%s; %s", backups.Printable(problem.Message), backups.Printable(problem.Remedy))
 	}
 
-	l.EarlierArchives = append(l.EarlierArchives, s.Status.EarlierArchives...)
-	if len(l.EarlierArchives) > 0 {
+	list.EarlierArchives = append(list.EarlierArchives, server.Status.EarlierArchives...)
+	if len(list.EarlierArchives) > 0 {
 		progress.Warn("earlier times are in other archives; to list the newest: %s",
-			backups.ListCommand(o.Factory.Program(), s.Spec.Backup.Store, l.EarlierArchives[0]))
+			backups.ListCommand(o.Factory.Program(), server.Spec.Backup.Store, list.EarlierArchives[0]))
 	}
 
-	return l, nil
+	return list, nil
 }
 
-// readFromStore reads the store from this machine.
+// readFromStore lists the named archive, or all archives, by reading the store from this machine.
 func (o *listOptions) readFromStore(ctx context.Context, progress *ui.Progress) (listing, error) {
-	spec, s, err := openStore(&o.access, o.Name)
+	spec, opened, err := openStore(&o.access, o.Name)
 	if err != nil {
 		return listing{}, err
 	}
 
-	l := newListing(backups.Describe(spec))
+	list := newListing(backups.Describe(spec))
 	ids := []string{o.Name}
 	if o.Name == "" {
-		progress.Step("listing the archives in %s", l.Store)
+		progress.Step("listing the archives in %s", list.Store)
 
-		all, err := archive.List(ctx, s)
+		all, err := archive.List(ctx, opened)
 		if err != nil {
-			return l, backups.Explain(err)
+			return list, backups.Explain(err)
 		}
 
 		if len(all) == 0 {
-			return l, exit.Errorf(exit.NotFound,
+			return list, exit.Errorf(exit.NotFound,
 				"the URL must end with the prefix of spec.backup.store, without the archive",
-				"there is no archive in %s", l.Store)
+				"there is no archive in %s", list.Store)
 		}
 
 		ids = nil
-		for _, a := range all {
-			ids = append(ids, a.ID)
+		for _, entry := range all {
+			ids = append(ids, entry.ID)
 		}
 	}
 
 	for _, id := range ids {
 		progress.Step("reading archive %s", id)
 
-		a, err := o.readArchive(ctx, s, id)
+		entry, err := o.readArchive(ctx, opened, id)
 		if _, newer := errors.AsType[*archive.NewerFormat](err); newer {
-			a.Error = err.Error()
+			entry.Error = err.Error()
 		} else if store.ReasonOf(err) == store.ReasonNotFound {
-			return l, backups.Explain(cmp.Or(refuseServerName(ctx, s, id), err))
+			return list, backups.Explain(cmp.Or(refuseServerName(ctx, opened, id), err))
 		} else if err != nil {
-			return l, backups.Explain(err)
+			return list, backups.Explain(err)
 		}
 
-		l.Archives = append(l.Archives, a)
+		list.Archives = append(list.Archives, entry)
 	}
 
-	return l, nil
+	return list, nil
 }
 
-func (o *listOptions) readArchive(ctx context.Context, s store.Store, id string) (listedArchive, error) {
-	out := listedArchive{Archive: id, Unusable: []string{}, Databases: []listedDatabase{}, Named: []backup.Named{}}
-	a, err := archive.Open(ctx, s, id)
+// readArchive returns the databases and named backups of one archive. With an error, the result still
+// names the archive.
+func (o *listOptions) readArchive(ctx context.Context, opened store.Store, id string) (listedArchive, error) {
+	listed := listedArchive{Archive: id, Unusable: []string{}, Databases: []listedDatabase{}, Named: []backup.Named{}}
+	source, err := archive.Open(ctx, opened, id)
 	if err != nil {
-		return out, err
+		return listed, err
 	}
 
-	out.Namespace, out.Name = a.Info().Namespace, a.Info().Name
+	listed.Namespace = source.Info().Namespace
+	listed.Name = source.Info().Name
 
-	t, problems, err := a.Listing(ctx, o.database)
-	out.Databases, out.Named = databasesOf(t.Timeline, o.database), namedBackupsOf(t, o.database)
+	contents, problems, err := source.Listing(ctx, o.database)
+
+	listed.Databases = databasesOf(contents.Timeline, o.database)
+	listed.Named = namedBackupsOf(contents, o.database)
 	for _, p := range problems {
-		out.Unusable = append(out.Unusable, p.Error())
+		listed.Unusable = append(listed.Unusable, p.Error())
 	}
 
-	return out, err
+	return listed, err
 }
 
-// refuseServerName returns an error that names the archives of the servers with a name, or nil if the store has none.
-func refuseServerName(ctx context.Context, s store.Store, name string) error {
-	all, err := archive.List(ctx, s)
+// refuseServerName catches a server's name that was given in the place of an archive's. It returns an error that lists
+// the archives of that server, or nil if the store has none.
+func refuseServerName(ctx context.Context, opened store.Store, name string) error {
+	all, err := archive.List(ctx, opened)
 	var found []string
 	for _, a := range all {
 		if a.Name == name {

@@ -10,12 +10,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 )
 
-// droppedCertificates returns the problems of certificates that backups need and the server lacks. The list keeps
-// their time if the archive has them, because a recovery can reach it.
-func (o *listOptions) droppedCertificates(ctx context.Context, s backups.Server) []v1alpha1.BackupProblem {
-	problems, known := o.problemsOfPrimary(ctx, s)
+// droppedCertificates returns the problems about certificates that backups need and the server no longer
+// has. The listing still shows the times of those backups if the archive has the certificates, because a
+// recovery can reach them.
+func (o *listOptions) droppedCertificates(ctx context.Context, server backups.Server) []v1alpha1.BackupProblem {
+	problems, known := o.problemsOfPrimary(ctx, server)
 	if !known {
-		problems = slices.Clone(s.Status.Problems)
+		problems = slices.Clone(server.Status.Problems)
 	}
 
 	return slices.DeleteFunc(problems, func(p v1alpha1.BackupProblem) bool {
@@ -23,17 +24,18 @@ func (o *listOptions) droppedCertificates(ctx context.Context, s backups.Server)
 	})
 }
 
-// problemsOfPrimary asks the instance manager, because the copy in the status of a quiet server can be minutes old.
+// problemsOfPrimary returns the backup problems that the primary's instance manager reports, and whether it has
+// reported. The copy in the status of an idle server can be minutes old.
 func (o *listOptions) problemsOfPrimary(
 	ctx context.Context,
-	s backups.Server,
+	server backups.Server,
 ) (_ []v1alpha1.BackupProblem, known bool) {
 	managers, err := backups.Managers(&o.Call)
-	if err != nil || len(s.Pods) == 0 {
+	if err != nil || len(server.Pods) == 0 {
 		return nil, false
 	}
 
-	primary := s.Pods[0]
+	primary := server.Pods[0]
 
 	summary := cluster.AskManagers(ctx, managers, o.Namespace, []string{primary})[primary].Report.Backups
 	if summary == nil {

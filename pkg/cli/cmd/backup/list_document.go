@@ -50,6 +50,7 @@ type listedDatabase struct {
 	// RestoreSeconds is an estimate, or null if none is known.
 	RestoreSeconds *int64 `json:"restoreSeconds"`
 
+	// allWindows and lastLog are the input of the text output.
 	allWindows []backup.Window
 	lastLog    time.Time
 }
@@ -70,46 +71,47 @@ func newListing(store string) listing {
 }
 
 // databasesOf returns the databases of a timeline, or only those with exactly this name if it is not empty.
-func databasesOf(t backup.Timeline, name string) []listedDatabase {
+func databasesOf(timeline backup.Timeline, name string) []listedDatabase {
 	out := []listedDatabase{}
-	for _, d := range t.Databases {
-		if name != "" && d.Name != name {
+	for _, database := range timeline.Databases {
+		if name != "" && database.Name != name {
 			continue
 		}
 
 		out = append(out, listedDatabase{
-			Name:             d.Name,
-			Family:           d.Family,
-			Replica:          d.Replica,
-			Bytes:            d.Bytes,
-			RawBytes:         d.RawBytes,
-			allWindows:       d.Windows,
-			lastLog:          d.LastLog,
-			Windows:          selectSpans(d.Windows, false),
-			Abandoned:        selectSpans(d.Windows, true),
-			Holes:            selectSpans(backups.Holes(d.Windows, d.LastLog), false),
-			LastFull:         humanize.Instant(d.LastFull),
-			LastDifferential: humanize.Instant(d.LastDifferential),
-			LastLog:          humanize.Instant(d.LastLog),
-			ListedFrom:       humanize.Instant(d.ListedFrom),
+			Name:             database.Name,
+			Family:           database.Family,
+			Replica:          database.Replica,
+			Bytes:            database.Bytes,
+			RawBytes:         database.RawBytes,
+			allWindows:       database.Windows,
+			lastLog:          database.LastLog,
+			Windows:          selectSpans(database.Windows, false),
+			Abandoned:        selectSpans(database.Windows, true),
+			Holes:            selectSpans(backups.Holes(database.Windows, database.LastLog), false),
+			LastFull:         humanize.Instant(database.LastFull),
+			LastDifferential: humanize.Instant(database.LastDifferential),
+			LastLog:          humanize.Instant(database.LastLog),
+			ListedFrom:       humanize.Instant(database.ListedFrom),
 		})
 	}
 
 	return out
 }
 
-// namedBackupsOf returns the named backups, or only those that have a database if that is not empty.
-func namedBackupsOf(l backup.Listing, database string) []backup.Named {
-	return slices.DeleteFunc(append([]backup.Named{}, l.Named...), func(n backup.Named) bool {
-		return database != "" && !slices.Contains(n.Databases, database)
+// namedBackupsOf returns the named backups that contain a database, or all of them if database is empty.
+func namedBackupsOf(contents backup.Listing, database string) []backup.Named {
+	return slices.DeleteFunc(append([]backup.Named{}, contents.Named...), func(named backup.Named) bool {
+		return database != "" && !slices.Contains(named.Databases, database)
 	})
 }
 
+// selectSpans returns, in UTC, either the abandoned windows or the others.
 func selectSpans(windows []backup.Window, abandoned bool) []span {
 	out := []span{}
-	for _, w := range windows {
-		if w.Abandoned == abandoned {
-			out = append(out, span{From: w.From.UTC(), Until: w.Until.UTC()})
+	for _, window := range windows {
+		if window.Abandoned == abandoned {
+			out = append(out, span{From: window.From.UTC(), Until: window.Until.UTC()})
 		}
 	}
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -16,35 +17,37 @@ const barWidth = 64
 // maxUnusable is how many unusable objects of an archive are named.
 const maxUnusable = 5
 
-// formatText prints each archive with a time line for each database, in the zone of now. width is that of
-// the terminal, or 0.
+// formatText returns each archive with a time line for each database, in the zone of now. width is that
+// of the terminal, or 0.
 func (l listing) formatText(now time.Time, width int) string {
-	var b strings.Builder
+	var out strings.Builder
 
-	bar := barWidth
+	timelineWidth := barWidth
 	if width > 0 {
-		bar = max(min(bar, width-4), 10)
+		timelineWidth = max(min(timelineWidth, width-4), 10)
 	}
 
-	fmt.Fprintf(&b, "Store %s · times in %s\n", l.Store, humanize.Zone(now))
+	fmt.Fprintf(&out, "Store %s · times in %s\n", l.Store, humanize.Zone(now))
 
 	for _, a := range l.Archives {
-		a.writeText(&b, now, bar)
+		a.writeText(&out, now, timelineWidth)
 	}
 
 	if l.hasDatabases() {
-		b.WriteString("\n█ restorable   ░ has a hole   | single backup   · no backup\n")
+		out.WriteString("\n█ restorable   ░ has a hole   | single backup   · no backup\n")
 	}
 
-	return b.String()
+	return out.String()
 }
 
-func (a listedArchive) writeText(b *strings.Builder, now time.Time, bar int) {
+// writeText writes an archive's title, databases, named backups and unusable objects.
+func (a listedArchive) writeText(out *strings.Builder, now time.Time, timelineWidth int) {
 	title := "Archive " + backups.Printable(a.Archive)
 	if a.Name != "" {
 		title += " of " + backups.Printable(a.Namespace+"/"+a.Name)
 	}
 
+	// All time lines of an archive begin at its oldest window.
 	start := now
 	bytes := int64(0)
 	for _, d := range a.Databases {
@@ -56,49 +59,57 @@ func (a listedArchive) writeText(b *strings.Builder, now time.Time, bar int) {
 
 	switch {
 	case a.Error != "":
-		fmt.Fprintf(b, "\n%s cannot be read: %s\n", title, a.Error)
+		fmt.Fprintf(out, "\n%s cannot be read: %s\n", title, a.Error)
 	case len(a.Databases) == 0:
-		fmt.Fprintf(b, "\n%s has no backups\n", title)
+		fmt.Fprintf(out, "\n%s has no backups\n", title)
 	default:
-		fmt.Fprintf(b, "\n%s · %s · %s\n", title, humanize.Count(len(a.Databases), "database"), humanize.Size(bytes))
+		fmt.Fprintf(out, "\n%s · %s · %s\n", title, humanize.Count(len(a.Databases), "database"), humanize.Size(bytes))
 		first := humanize.Stamp(start, now.Location())
-		fmt.Fprintf(b, "    %s%*s\n", first, max(bar-len(first), 4), "now")
+		fmt.Fprintf(out, "    %s%*s\n", first, max(timelineWidth-len(first), 4), "now")
 	}
 
-	for _, d := range a.Databases {
-		fmt.Fprintf(b, "  %s\n    %s\n", d.formatTitle(now), backups.Bar(d.allWindows, d.lastLog, start, now, bar))
-
-		if d.ListedFrom != nil {
-			fmt.Fprintf(b, "    %s\n", backups.Unlisted(*d.ListedFrom, now.Location()))
-		}
-
-		for _, line := range append(
-			backups.WindowLines(d.allWindows, d.lastLog, now), backups.RestoreTime(d.RestoreSeconds),
-		) {
-			fmt.Fprintf(b, "    %s\n", line)
-		}
+	for _, database := range a.Databases {
+		database.writeText(out, start, now, timelineWidth)
 	}
 
-	for _, n := range a.Named {
-		fmt.Fprintf(b, "  Named backup %s\n", backups.Printable(n.Name))
-
-		if len(n.Databases) > 0 {
-			fmt.Fprintf(b, "    taken %s · kept until %s · %s\n    %s\n",
-				humanize.Stamp(n.Taken, now.Location()), humanize.Stamp(n.KeepUntil, now.Location()),
-				humanize.Size(n.Bytes), backups.Printable(serverplan.Some(n.Databases)))
-		}
-
-		if n.Problem != "" {
-			fmt.Fprintf(b, "    ! %s\n", backups.Printable(n.Problem))
-		}
+	for _, named := range a.Named {
+		writeNamedBackup(out, named, now.Location())
 	}
 
 	for _, text := range a.Unusable[:min(len(a.Unusable), maxUnusable)] {
-		fmt.Fprintf(b, "  ! %s\n", backups.Printable(text))
+		fmt.Fprintf(out, "  ! %s\n", backups.Printable(text))
 	}
 
 	if more := len(a.Unusable) - maxUnusable; more > 0 {
-		fmt.Fprintf(b, "  ! and %d more; -o json lists them\n", more)
+		fmt.Fprintf(out, "  ! and %d more; -o json lists them\n", more)
+	}
+}
+
+// writeText writes a database's time line from start to now, and below it the times that can be restored.
+func (d listedDatabase) writeText(out *strings.Builder, start, now time.Time, width int) {
+	fmt.Fprintf(out, "  %s\n    %s\n", d.formatTitle(now), backups.Bar(d.allWindows, d.lastLog, start, now, width))
+
+	if d.ListedFrom != nil {
+		fmt.Fprintf(out, "    %s\n", backups.Unlisted(*d.ListedFrom, now.Location()))
+	}
+
+	lines := append(backups.WindowLines(d.allWindows, d.lastLog, now), backups.RestoreTime(d.RestoreSeconds))
+	for _, line := range lines {
+		fmt.Fprintf(out, "    %s\n", line)
+	}
+}
+
+func writeNamedBackup(out *strings.Builder, named backup.Named, zone *time.Location) {
+	fmt.Fprintf(out, "  Named backup %s\n", backups.Printable(named.Name))
+
+	if len(named.Databases) > 0 {
+		fmt.Fprintf(out, "    taken %s · kept until %s · %s\n    %s\n",
+			humanize.Stamp(named.Taken, zone), humanize.Stamp(named.KeepUntil, zone),
+			humanize.Size(named.Bytes), backups.Printable(serverplan.Some(named.Databases)))
+	}
+
+	if named.Problem != "" {
+		fmt.Fprintf(out, "    ! %s\n", backups.Printable(named.Problem))
 	}
 }
 

@@ -45,7 +45,8 @@ If the command is interrupted, the test continues; run it again to follow it.`,
 	return cmd
 }
 
-func (o *testOptions) run(ctx context.Context, r *change.Result) error {
+// run requests a restore test, unless one is already requested or running, and waits for its result.
+func (o *testOptions) run(ctx context.Context, result *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
@@ -55,112 +56,122 @@ func (o *testOptions) run(ctx context.Context, r *change.Result) error {
 	}
 
 	server := backups.Of(&o.Call)
-	dry := o.Dry()
+	isDryRun := o.Dry()
 	switch asked := server.GetAnnotations()[v1alpha1.AnnotationRestoreTest]; {
 	case server.Tests.Current != nil:
-		r.RequestID = server.Tests.Request
+		result.RequestID = server.Tests.Request
 	case asked != "" && asked != server.Tests.Request:
-		r.RequestID = asked
+		result.RequestID = asked
 	default:
-		if err := o.requestTest(ctx, r, server); err != nil || dry {
+		if err := o.requestTest(ctx, result, server); err != nil || isDryRun {
 			return err
 		}
 	}
 
-	if dry {
-		r.Result = change.ResultAlreadySo
-		r.Message = "a restore test is already requested or in progress"
-		printDone(o.Streams, r.Message)
+	if isDryRun {
+		result.Result = change.ResultAlreadySo
+		result.Message = "a restore test is already requested or in progress"
+		printDone(o.Streams, result.Message)
 
 		return nil
 	}
 
-	return o.waitForTest(ctx, r)
+	return o.waitForTest(ctx, result)
 }
 
 // requestTest shows the plan and writes the request.
-func (o *testOptions) requestTest(ctx context.Context, r *change.Result, server backups.Server) (err error) {
+func (o *testOptions) requestTest(ctx context.Context, result *change.Result, server backups.Server) error {
 	if err := installation.RequireRequestAPI(
 		ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup,
 	); err != nil {
 		return err
 	}
 
-	p := &change.Plan{Title: fmt.Sprintf("Test the backups of %s/%s", o.Namespace, o.Name), Level: change.Reversible}
-	p.Add("effect", "up to %s of databases get a marker, and are restored and checked; clients keep writing",
+	plan := &change.Plan{Title: fmt.Sprintf("Test the backups of %s/%s", o.Namespace, o.Name), Level: change.Reversible}
+	plan.Add("effect", "up to %s of databases get a marker, and are restored and checked; clients keep writing",
 		server.Spec.Backup.Effective().RestoreTest.MaxSize)
-	p.Add("needs", "one more server of the edition %s with a volume, until the test ends",
+	plan.Add("needs", "one more server of the edition %s with a volume, until the test ends",
 		cmp.Or(server.Spec.Edition, "Developer"))
-	r.Plan, r.RequestID = p.Lines, change.NewID("test")
-	_, err = o.Apply(r, p, "", func() error {
-		return o.Annotate(ctx, "request a restore test of", v1alpha1.AnnotationRestoreTest, r.RequestID)
+	result.Plan = plan.Lines
+	result.RequestID = change.NewID("test")
+	_, err := o.Apply(result, plan, "", func() error {
+		return o.Annotate(ctx, "request a restore test of", v1alpha1.AnnotationRestoreTest, result.RequestID)
 	})
 
 	return err
 }
 
-func (o *testOptions) waitForTest(ctx context.Context, r *change.Result) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
-	run := ""
+// waitForTest shows the progress of the requested restore test until it ends.
+func (o *testOptions) waitForTest(ctx context.Context, result *change.Result) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
 
-	return backups.Follow(ctx, &o.Call, t, func(s backups.Server) (bool, error) {
-		tests := s.Tests
-		begun := run != "" || tests.Request == r.RequestID
+	// testID is the ID of the test once it has been seen running.
+	testID := ""
+
+	return backups.Follow(ctx, &o.Call, progress, func(server backups.Server) (bool, error) {
+		tests := server.Tests
+		begun := testID != "" || tests.Request == result.RequestID
+		noLongerRunning := tests.Current == nil || (testID != "" && tests.Current.ID != testID)
+
 		switch {
-		case !s.Spec.Backup.Managed():
+		case !server.Spec.Backup.Managed():
 			return true, exit.Errorf(exit.Conflict, "", "the operator no longer takes the backups of %s", o.Name)
-		case begun && (tests.Current == nil || (run != "" && tests.Current.ID != run)):
-			return true, o.reportResult(t, r, tests)
-		case !begun && s.GetAnnotations()[v1alpha1.AnnotationRestoreTest] != r.RequestID:
+		case begun && noLongerRunning:
+			return true, o.reportResult(progress, result, tests)
+		case !begun && server.GetAnnotations()[v1alpha1.AnnotationRestoreTest] != result.RequestID:
 			return true, exit.Errorf(exit.Conflict, "run the command again", "the request %s was removed or replaced",
-				r.RequestID)
+				result.RequestID)
 		case !o.Wait && (tests.Current != nil || tests.Waiting != ""):
-			r.Result = v1alpha1.RequestRunning
-			t.Done("accepted; the test continues in the background")
+			result.Result = v1alpha1.RequestRunning
+			progress.Done("accepted; the test continues in the background")
 
 			return true, nil
 		case begun:
-			run = tests.Current.ID
-			t.Step("%s", backups.Printable(tests.Current.Message))
+			testID = tests.Current.ID
+			progress.Step("%s", backups.Printable(tests.Current.Message))
 		default:
-			t.Step("%s", cmp.Or(tests.Waiting, "waiting for the operator to begin the test"))
+			progress.Step("%s", cmp.Or(tests.Waiting, "waiting for the operator to begin the test"))
 		}
 
 		return false, nil
 	})
 }
 
-// reportResult tells the result of the test that has ended last.
-func (o *testOptions) reportResult(t *change.Progress, r *change.Result, tests v1alpha1.RestoreTestStatus) error {
+// reportResult shows the result of the latest restore test, and returns an error unless the test has succeeded.
+func (o *testOptions) reportResult(
+	progress *change.Progress,
+	result *change.Result,
+	tests v1alpha1.RestoreTestStatus,
+) error {
 	last := cmp.Or(tests.Last, &v1alpha1.RestoreTestResult{
 		Result:  v1alpha1.RestoreTestSkipped,
 		Message: "the backups go to another archive now",
 	})
 
-	r.Message = last.Message
+	result.Message = last.Message
 	message := backups.Printable(last.Message)
 	if last.Result == v1alpha1.RestoreTestSkipped {
-		r.Result = v1alpha1.RequestRefused
-		r.Reason = v1alpha1.ReasonRestoreUnproven
+		result.Result = v1alpha1.RequestRefused
+		result.Reason = v1alpha1.ReasonRestoreUnproven
 
 		return exit.Errorf(exit.Refused, "remove the cause, and run the command again",
 			"the restore test was skipped: %s", message)
 	}
 
 	if last.Result != v1alpha1.RestoreTestSucceeded {
-		r.Result = v1alpha1.RequestFailed
-		r.Reason = v1alpha1.ReasonRestoreUnproven
+		result.Result = v1alpha1.RequestFailed
+		result.Reason = v1alpha1.ReasonRestoreUnproven
 
-		return exit.Errorf(exit.Unexpected, o.Factory.Name()+" explain "+r.Reason, "the restore test failed: %s",
+		return exit.Errorf(exit.Unexpected, o.Factory.Name()+" explain "+result.Reason, "the restore test failed: %s",
 			message)
 	}
 
-	r.Result = v1alpha1.RequestDone
-	t.Done("proven in %s: %s", humanize.Age(last.CompletedAt.Sub(last.StartedAt.Time)), message)
+	result.Result = v1alpha1.RequestDone
+	progress.Done("proven in %s: %s", humanize.Age(last.CompletedAt.Sub(last.StartedAt.Time)), message)
 
 	for _, line := range backups.Unproven(tests.Proofs()) {
-		t.Warn("%s", line)
+		progress.Warn("%s", line)
 	}
 
 	return nil
