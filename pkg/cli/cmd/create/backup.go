@@ -17,9 +17,9 @@ import (
 )
 
 // BackupLines returns the lines of spec.backup, for the template.
-func (o serverOptions) BackupLines() ([]string, error) { return lines(o.Backup) }
+func (o serverOptions) BackupLines() ([]string, error) { return marshalToLines(o.Backup) }
 
-func lines[T any](stanza *T) ([]string, error) {
+func marshalToLines[T any](stanza *T) ([]string, error) {
 	text, err := yaml.Marshal(stanza)
 	return strings.Split(strings.TrimSuffix(string(text), "\n"), "\n"), err
 }
@@ -40,12 +40,12 @@ func (o *options) checkBackup(ctx context.Context, c client.Reader) error {
 // recovery key. c can be nil.
 func (o *options) checkEncryption(ctx context.Context, c client.Reader, obj client.Object) error {
 	spec := server.Of(obj).ServerSpec()
-	if !o.createKey || !o.keepsKey() { // the key of a file is stored as saved
+	if !o.createKey || !o.reusesRecoveryKey() { // the key of a file is stored as saved
 		o.keyWait, _ = backups.KeyWait(ctx, c, client.ObjectKeyFromObject(obj), spec, true)
 	}
 
 	if o.keyWait != "" {
-		o.warn("%s", o.keyWait)
+		o.printWarning("%s", o.keyWait)
 	}
 
 	if c == nil || !spec.Encrypts() {
@@ -57,8 +57,8 @@ func (o *options) checkEncryption(ctx context.Context, c client.Reader, obj clie
 	)
 }
 
-// hintBackup names the next step toward backups that can be restored.
-func (o *options) hintBackup() {
+// printBackupHints names the next step toward backups that can be restored.
+func (o *options) printBackupHints() {
 	self := o.factory.Program()
 	name := o.group.Name
 	policy := o.group.Backup
@@ -78,7 +78,7 @@ func (o *options) hintBackup() {
 		hint("see whether the backups reach the store: " + self.Command("status", name))
 	}
 
-	if cluster.HasRecoveryKey(policy) && !o.keepsKey() && !policy.Encrypts() && o.group.Encryption == nil {
+	if cluster.HasRecoveryKey(policy) && !o.reusesRecoveryKey() && !policy.Encrypts() && o.group.Encryption == nil {
 		hint("save the recovery key outside the cluster: " + self.Command("backup key", name))
 	}
 }

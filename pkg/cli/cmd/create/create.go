@@ -36,16 +36,16 @@ import (
 
 // options of one call.
 type options struct {
-	volumes  volumeflags.Flags
-	group    groupOptions
-	policy   backups.PolicyFlags
-	dryRun   string
-	output   string
-	wait     bool
-	timeout  time.Duration
-	quiet    bool
-	verbose  bool
-	instance bool
+	volumes    volumeflags.Flags
+	group      groupOptions
+	policy     backups.PolicyFlags
+	dryRun     string
+	output     string
+	wait       bool
+	timeout    time.Duration
+	quiet      bool
+	verbose    bool
+	isInstance bool
 
 	restore backups.RestoreFlags
 	// key is the recovery key, if it is known. createKey is true if no Secret has it yet.
@@ -114,13 +114,13 @@ func newGroup(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	fl.StringVar(&o.group.Profile, "profile", "Balanced", "Timing of failure detection: Balanced, Fast or Tolerant")
 	fl.StringVar(&o.group.Required, "durability", "Preferred",
 		"What happens without enough secondaries. Preferred: commits continue; Required: they wait")
-	o.serverFlags(cmd)
+	o.addServerFlags(cmd)
 
 	return cmd
 }
 
 func newInstance(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o := &options{factory: f, streams: s, instance: true}
+	o := &options{factory: f, streams: s, isInstance: true}
 	cmd := &cobra.Command{
 		Use:     "instance NAME",
 		Aliases: []string{"sqli"},
@@ -129,7 +129,7 @@ func newInstance(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		Args:    arguments.OneName("new resource"),
 		RunE:    func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), args[0]) },
 	}
-	o.serverFlags(cmd)
+	o.addServerFlags(cmd)
 	cmd.Flags().BoolVar(&o.group.Moves, "move-on-node-loss", false,
 		"Move to another node if this one is lost; the StorageClass needs the annotation "+
 			v1alpha1.AnnotationDetachFences)
@@ -141,7 +141,7 @@ func newInstance(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	return cmd
 }
 
-func (o *options) serverFlags(cmd *cobra.Command) {
+func (o *options) addServerFlags(cmd *cobra.Command) {
 	fl := cmd.Flags()
 	g := &o.group
 	fl.BoolVar(&g.AcceptEULA, "accept-eula", false, "Accept Microsoft's license terms for SQL Server")
@@ -174,14 +174,14 @@ func (o *options) serverFlags(cmd *cobra.Command) {
 	fl.BoolVarP(&o.verbose, "verbose", "v", false, "List each database in the plan of a restore")
 }
 
-var nameForm = regexp.MustCompile(`^[a-z]([-a-z0-9]*[a-z0-9])?$`)
+var namePattern = regexp.MustCompile(`^[a-z]([-a-z0-9]*[a-z0-9])?$`)
 
-// validate says early and in one sentence what the API server would refuse.
-func (o *options) validate() error {
+// validateFlags says early and in one sentence what the API server would refuse.
+func (o *options) validateFlags() error {
 	g := &o.group
 	usage := func(hint, format string, args ...any) error { return exit.Errorf(exit.Usage, hint, format, args...) }
 	switch {
-	case !nameForm.MatchString(g.Name):
+	case !namePattern.MatchString(g.Name):
 		return usage("start with a letter, then use a-z, 0-9 and -", "%q is not a valid name", g.Name)
 	case len(g.Name) > 13:
 		return usage("choose a name of at most 13 characters",
@@ -235,7 +235,7 @@ func (o *options) validate() error {
 			"SQL Server does not start with less than 2000 MB of memory, --memory is %s", g.Memory)
 	}
 
-	if o.instance {
+	if o.isInstance {
 		return g.validateWindow()
 	}
 
@@ -275,7 +275,7 @@ func (o *options) validate() error {
 
 func (o *options) run(ctx context.Context, name string) error {
 	o.group.Name = name
-	if err := cmp.Or(o.validate(), o.restore.ShareStore()); err != nil {
+	if err := cmp.Or(o.validateFlags(), o.restore.ShareStore()); err != nil {
 		return err
 	}
 
@@ -328,8 +328,8 @@ func (o *options) run(ctx context.Context, name string) error {
 			return err
 		}
 
-		if err := o.fitQuota(ctx, c); err != nil {
-			return explain(err, o.factory.Program(), name)
+		if err := o.addCPULimitForQuota(ctx, c); err != nil {
+			return explainAPIError(err, o.factory.Program(), name)
 		}
 
 		o.warnOfImmovableVolumes(ctx, c)
@@ -337,10 +337,10 @@ func (o *options) run(ctx context.Context, name string) error {
 
 	var text []byte
 	var obj client.Object
-	if o.instance {
-		text, obj, err = wrap(o.group.serverOptions.instanceManifest())
+	if o.isInstance {
+		text, obj, err = asClientObject(o.group.serverOptions.instanceManifest())
 	} else {
-		text, obj, err = wrap(o.group.manifest())
+		text, obj, err = asClientObject(o.group.groupManifest())
 	}
 
 	if err != nil {
@@ -348,7 +348,7 @@ func (o *options) run(ctx context.Context, name string) error {
 	}
 
 	if unused := server.BeyondEdition(server.Of(obj).ServerSpec(), ""); unused != "" && !o.quiet {
-		o.warn("%s", unused)
+		o.printWarning("%s", unused)
 	}
 
 	if err := o.checkEncryption(ctx, c, obj); err != nil {
@@ -369,8 +369,8 @@ func (o *options) run(ctx context.Context, name string) error {
 		return err
 	}
 
-	if err := send(ctx, c, obj, opts...); err != nil {
-		return explain(err, o.factory.Program(), name)
+	if err := createObject(ctx, c, obj, opts...); err != nil {
+		return explainAPIError(err, o.factory.Program(), name)
 	}
 
 	if o.dryRun == "server" {
@@ -379,31 +379,31 @@ func (o *options) run(ctx context.Context, name string) error {
 			return err
 		}
 
-		fmt.Fprintf(o.streams.Out, "%s/%s created (server dry run)\n", kindWord(o.instance), name)
+		fmt.Fprintf(o.streams.Out, "%s/%s created (server dry run)\n", resourceKind(o.isInstance), name)
 
 		return nil
 	}
 
-	fmt.Fprintf(o.streams.Out, "%s/%s created\n", kindWord(o.instance), name)
+	fmt.Fprintf(o.streams.Out, "%s/%s created\n", resourceKind(o.isInstance), name)
 
 	if o.keyWait != "" {
-		defer o.warn("%s:%s", o.keyWait, backups.SaveKey(o.factory.Program(), name))
+		defer o.printWarning("%s:%s", o.keyWait, backups.SaveKey(o.factory.Program(), name))
 	}
 
 	if o.wait {
-		if err := o.waitUp(ctx, c, obj); err != nil {
+		if err := o.waitUntilUp(ctx, c, obj); err != nil {
 			return err
 		}
 	}
 
-	o.hintBackup()
+	o.printBackupHints()
 
 	return nil
 }
 
-// send creates the object. The CRD of release 0.1.0 does not know where readers go without a secondary, that of 0.2.0
-// lacks spec.rollout, and the group works without both.
-func send(ctx context.Context, c client.Client, obj client.Object, opts ...client.CreateOption) error {
+// createObject creates the object. The CRD of release 0.1.0 does not know where readers go without a secondary, that of
+// 0.2.0 lacks spec.rollout, and the group works without both.
+func createObject(ctx context.Context, c client.Client, obj client.Object, opts ...client.CreateOption) error {
 	err := c.Create(ctx, obj, opts...)
 
 	g, ok := obj.(*v1alpha1.SQLServerAvailabilityGroup)
@@ -423,11 +423,11 @@ func send(ctx context.Context, c client.Client, obj client.Object, opts ...clien
 	return c.Create(ctx, obj, opts...)
 }
 
-func wrap[T client.Object](text []byte, obj T, err error) ([]byte, client.Object, error) {
+func asClientObject[T client.Object](text []byte, obj T, err error) ([]byte, client.Object, error) {
 	return text, obj, err
 }
 
-func kindWord(instance bool) string {
+func resourceKind(instance bool) string {
 	if instance {
 		return "sqlserverinstance"
 	}
@@ -435,7 +435,7 @@ func kindWord(instance bool) string {
 	return "sqlserveravailabilitygroup"
 }
 
-func explain(err error, program cmdline.Program, name string) error {
+func explainAPIError(err error, program cmdline.Program, name string) error {
 	switch {
 	case meta.IsNoMatchError(err) ||
 		(apierrors.IsNotFound(err) &&
@@ -460,8 +460,8 @@ func explain(err error, program cmdline.Program, name string) error {
 	return err
 }
 
-// waitUp follows the status until the object is up, cannot come up, or time is over.
-func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object) error {
+// waitUntilUp follows the status until the object is up, cannot come up, or time is over.
+func (o *options) waitUntilUp(ctx context.Context, c client.Client, obj client.Object) error {
 	report := ui.NewProgress(o.streams, o.factory.Clock(), o.quiet)
 	defer report.Stop()
 	clk := o.factory.Clock()
@@ -501,14 +501,14 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 			c.Reason == v1alpha1.ReasonInvalidSpec &&
 			phase == v1alpha1.PhasePending {
 			remove := o.factory.Program().Kubectl(
-				"-n %s delete %s/%s", obj.GetNamespace(), kindWord(o.instance), obj.GetName(),
+				"-n %s delete %s/%s", obj.GetNamespace(), resourceKind(o.isInstance), obj.GetName(),
 			)
 
 			return exit.Errorf(exit.Unexpected, "remove it before you create it again: "+remove,
 				"%s cannot start: %s", obj.GetName(), c.Message)
 		}
 
-		restoring, err := o.restoreStep(restore)
+		restoring, err := o.describeRestoreProgress(restore)
 		if err != nil {
 			return err
 		}
@@ -519,7 +519,7 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 		case (phase == v1alpha1.PhaseHealthy || phase == v1alpha1.PhaseRunning) &&
 			(restore == nil || restore.Phase == v1alpha1.ServerRestoreDone):
 			if restore != nil {
-				o.restored(report, restore)
+				o.reportRestored(report, restore)
 			}
 
 			report.Done(
@@ -528,7 +528,7 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 
 			if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionMoveReady); c != nil &&
 				c.Status == metav1.ConditionFalse {
-				o.warn("it cannot move if its node is lost: %s", c.Message)
+				o.printWarning("it cannot move if its node is lost: %s", c.Message)
 			}
 
 			return nil
@@ -553,7 +553,8 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 		switch failure, verdict := images.See(imagepull.ServerPods(ctx, c, obj), clk.Now()); verdict {
 		case imagepull.Hopeless:
 			return exit.With(
-				exit.Timeout, failure.ForServer(o.factory.Program(), kindWord(o.instance)+"/"+obj.GetName()), failure,
+				exit.Timeout, failure.ForServer(o.factory.Program(), resourceKind(o.isInstance)+"/"+obj.GetName()),
+				failure,
 			)
 		case imagepull.Retrying:
 			report.Step("%s", failure.Retrying())

@@ -88,7 +88,7 @@ func TestValidate_RefusesWhatCannotWork(t *testing.T) {
 		o := valid()
 		tc.change(o)
 
-		err := o.validate()
+		err := o.validateFlags()
 		if err == nil || !strings.Contains(err.Error()+hint(err), tc.want) {
 			t.Errorf("%s: got %v, want a refusal with %q", name, err, tc.want)
 		}
@@ -98,7 +98,7 @@ func TestValidate_RefusesWhatCannotWork(t *testing.T) {
 		}
 	}
 
-	if err := valid().validate(); err != nil {
+	if err := valid().validateFlags(); err != nil {
 		t.Errorf("the defaults are refused: %v", err)
 	}
 }
@@ -121,7 +121,7 @@ func TestManifest_IsWhatWillBeApplied(t *testing.T) {
 	o.group.SASecret = "mine/PASSWORD"
 	o.group.PullSecrets = []string{"mirror", "other"}
 
-	text, g, err := o.group.manifest()
+	text, g, err := o.group.groupManifest()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
@@ -171,7 +171,7 @@ func FuzzManifest_NoValueBreaksOut(f *testing.F) {
 		o.group.Databases = []string{database}
 		o.group.Image = image
 
-		text, g, err := o.group.manifest()
+		text, g, err := o.group.groupManifest()
 		if err != nil {
 			return // a text that YAML cannot carry is refused, not misread
 		}

@@ -44,16 +44,17 @@ func (o *options) checkEdition() error {
 	case e.Absent:
 		return exit.Errorf(exit.Usage, "choose another --edition, or name an image of another version with --image",
 			"cannot create %s: %s has no edition %s", g.Name, ag.ProductName(version), e.Name)
-	case !o.instance && !e.HasGroups():
-		return exit.Errorf(exit.Unexpected, o.insteadOfGroup(), "cannot create group %s: %s", g.Name, e.WhyNoGroups())
+	case !o.isInstance && !e.HasGroups():
+		return exit.Errorf(exit.Unexpected, o.suggestInstanceCommands(), "cannot create group %s: %s",
+			g.Name, e.WhyNoGroups())
 	}
 
 	return nil
 }
 
-// insteadOfGroup returns the commands for an instance that moves with its volumes and for its standby. They have those
-// of the user's flags that an instance takes too.
-func (o *options) insteadOfGroup() string {
+// suggestInstanceCommands returns the commands for an instance that moves with its volumes and for its standby. They
+// have those of the user's flags that an instance takes too.
+func (o *options) suggestInstanceCommands() string {
 	g, self, known := &o.group, o.factory.Program().In(o.group.Namespace), newInstance(o.factory, o.streams).Flags()
 	moving := []string{g.Name, "--move-on-node-loss"}
 	standby := []string{advice.StandbyName(g.Name), "--restore-follow", "--restore-server", g.Name}
@@ -62,13 +63,13 @@ func (o *options) insteadOfGroup() string {
 			return
 		}
 
-		moving = append(moving, written(f.Name, f)...)
+		moving = append(moving, flagArguments(f.Name, f)...)
 		kind, rest, _ := strings.Cut(f.Name, "-")
 		switch source := "restore-" + strings.Replace(rest, "store", "from", 1); {
 		case kind == "backup" && known.Lookup(source) != nil:
-			standby = append(standby, written(source, f)...)
+			standby = append(standby, flagArguments(source, f)...)
 		case !slices.Contains([]string{"backup", "restore", "recovery", "encrypt"}, kind):
-			standby = append(standby, written(f.Name, f)...)
+			standby = append(standby, flagArguments(f.Name, f)...)
 		}
 	})
 
@@ -94,8 +95,8 @@ func (o *options) insteadOfGroup() string {
 	return strings.Join(append(lines, "  "+self.Command("create instance", standby...)), "\n       ")
 }
 
-// written returns the arguments that give the value of f to the flag with this name.
-func written(name string, f *pflag.Flag) (args []string) {
+// flagArguments returns the arguments that give the value of f to the flag with this name.
+func flagArguments(name string, f *pflag.Flag) (args []string) {
 	values := []string{f.Value.String()}
 	if list, ok := f.Value.(pflag.SliceValue); ok {
 		values = list.GetSlice()

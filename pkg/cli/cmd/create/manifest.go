@@ -272,8 +272,8 @@ spec:
 {{- end}}
 `
 
-func render(text string, data any) ([]byte, error) {
-	t, err := template.New("manifest").Funcs(template.FuncMap{"q": quote}).Parse(serverTemplate)
+func renderManifest(text string, data any) ([]byte, error) {
+	t, err := template.New("manifest").Funcs(template.FuncMap{"q": quoteYAML}).Parse(serverTemplate)
 	if err != nil {
 		return nil, fmt.Errorf("parse the manifest's template: %w", err)
 	}
@@ -290,8 +290,8 @@ func render(text string, data any) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// quote writes a YAML string that no value can break out of.
-func quote(s string) (string, error) {
+// quoteYAML writes a YAML string that no value can break out of.
+func quoteYAML(s string) (string, error) {
 	b, err := yaml.Marshal(s)
 	if err != nil {
 		return "", err
@@ -306,8 +306,8 @@ func quote(s string) (string, error) {
 }
 
 // GroupManifest is the commented manifest, and the same as an object.
-func (o groupOptions) manifest() ([]byte, *v1alpha1.SQLServerAvailabilityGroup, error) {
-	text, err := render(groupTemplate, o)
+func (o groupOptions) groupManifest() ([]byte, *v1alpha1.SQLServerAvailabilityGroup, error) {
+	text, err := renderManifest(groupTemplate, o)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -321,7 +321,7 @@ func (o groupOptions) manifest() ([]byte, *v1alpha1.SQLServerAvailabilityGroup, 
 }
 
 func (o serverOptions) instanceManifest() ([]byte, *v1alpha1.SQLServerInstance, error) {
-	text, err := render(instanceTemplate, o)
+	text, err := renderManifest(instanceTemplate, o)
 	if err != nil {
 		return nil, nil, err
 	}

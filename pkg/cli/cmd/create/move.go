@@ -33,7 +33,8 @@ func (o *options) warnOfImmovableVolumes(ctx context.Context, c client.Reader) {
 	for _, class := range classes.Items {
 		// The name of a CSI driver cannot have a slash. That of an in-tree provisioner always has one.
 		if slices.Contains(used, class.Name) && strings.Contains(class.Provisioner, "/") {
-			o.warn("%s cannot move if its node is lost: the provisioner of StorageClass %s, %s, is not a CSI driver. "+
+			o.printWarning("%s cannot move if its node is lost: the provisioner of StorageClass %s, %s, "+
+				"is not a CSI driver. "+
 				"The class cannot change later: before you store data, create the instance on a class of a CSI driver",
 				o.group.Name, class.Name, class.Provisioner)
 		}

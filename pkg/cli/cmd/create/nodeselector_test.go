@@ -13,7 +13,7 @@ func TestNodeSelector_IsWrittenForBothKinds(t *testing.T) {
 	o := valid()
 	o.group.NodeSelector = want
 
-	_, group, err := o.group.manifest()
+	_, group, err := o.group.groupManifest()
 	if err != nil || !maps.Equal(group.Spec.NodeSelector, want) {
 		t.Errorf("the group is %+v, %v", group, err)
 	}
@@ -43,7 +43,7 @@ func TestNodeSelector_MustConsistOfLabels(t *testing.T) {
 		o := valid()
 		o.group.NodeSelector = map[string]string{test.key: test.value}
 
-		if err := o.validate(); (err == nil) != test.valid {
+		if err := o.validateFlags(); (err == nil) != test.valid {
 			t.Errorf("%q=%q: %v", test.key, test.value, err)
 		}
 	}

@@ -15,16 +15,16 @@ func TestPreferredPrimaries_AreSynchronousReplicasAndKeepTheirOrder(t *testing.T
 
 	o.group.Async = 1
 	o.group.Preferred = []string{"demo-2"}
-	if o.validate() == nil {
+	if o.validateFlags() == nil {
 		t.Error("an asynchronous replica is accepted")
 	}
 
 	o.group.Preferred = []string{"demo-1", "demo-0"}
-	if err := o.validate(); err != nil {
+	if err := o.validateFlags(); err != nil {
 		t.Fatal(err)
 	}
 
-	text, err := render(groupTemplate, o.group)
+	text, err := renderManifest(groupTemplate, o.group)
 	if err != nil {
 		t.Fatal(err)
 	}

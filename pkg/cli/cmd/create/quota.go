@@ -10,19 +10,19 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// leastCores is what Microsoft requires for SQL Server on Linux (FG 7.1).
-const leastCores = "2"
+// minCores is what Microsoft requires for SQL Server on Linux (FG 7.1).
+const minCores = "2"
 
-// fitQuota gives the servers a CPU limit where the namespace requires one, because Kubernetes rejects their pods
-// otherwise. Elsewhere they get none: a limit slows SQL Server down while the node has time to spare. Users who
+// addCPULimitForQuota gives the servers a CPU limit where the namespace requires one, because Kubernetes rejects their
+// pods otherwise. Elsewhere they get none: a limit slows SQL Server down while the node has time to spare. Users who
 // cannot read quotas see in the status what is missing.
-func (o *options) fitQuota(ctx context.Context, c client.Client) error {
+func (o *options) addCPULimitForQuota(ctx context.Context, c client.Client) error {
 	g := &o.group
 	if g.CPULimit != "" {
 		return nil
 	}
 
-	quota, err := quotaOnCPU(ctx, c, g.Namespace)
+	quota, err := findQuotaRequiringCPULimit(ctx, c, g.Namespace)
 	if apierrors.IsForbidden(err) {
 		return nil
 	}
@@ -31,8 +31,8 @@ func (o *options) fitQuota(ctx context.Context, c client.Client) error {
 		return err
 	}
 
-	g.CPULimit = leastCores
-	if cpu := resource.MustParse(g.CPU); cpu.Cmp(resource.MustParse(leastCores)) > 0 {
+	g.CPULimit = minCores
+	if cpu := resource.MustParse(g.CPU); cpu.Cmp(resource.MustParse(minCores)) > 0 {
 		g.CPULimit = g.CPU
 	}
 
@@ -45,9 +45,9 @@ func (o *options) fitQuota(ctx context.Context, c client.Client) error {
 	return nil
 }
 
-// quotaOnCPU names the ResourceQuota that rejects pods without a CPU limit; empty when there is none, or when a
-// LimitRange fills in the limit.
-func quotaOnCPU(ctx context.Context, c client.Client, namespace string) (string, error) {
+// findQuotaRequiringCPULimit names the ResourceQuota that rejects pods without a CPU limit; empty when there is none,
+// or when a LimitRange fills in the limit.
+func findQuotaRequiringCPULimit(ctx context.Context, c client.Client, namespace string) (string, error) {
 	var quotas corev1.ResourceQuotaList
 	if err := c.List(ctx, &quotas, client.InNamespace(namespace)); err != nil {
 		return "", err

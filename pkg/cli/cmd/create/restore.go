@@ -27,9 +27,9 @@ import (
 const maxKeyBytes = 64 << 10
 
 // RestoreLines returns the lines of spec.restoreFrom, for the template.
-func (o serverOptions) RestoreLines() ([]string, error) { return lines(o.RestoreFrom) }
+func (o serverOptions) RestoreLines() ([]string, error) { return marshalToLines(o.RestoreFrom) }
 
-func (o *options) warn(format string, args ...any) {
+func (o *options) printWarning(format string, args ...any) {
 	fmt.Fprintf(o.streams.ErrOut, "%s %s\n", o.streams.Mark(iostreams.MarkWarn), fmt.Sprintf(format, args...))
 }
 
@@ -53,12 +53,12 @@ func (o *options) readRestoreFlags() (err error) {
 	// The new server continues with this key, so that one key opens its old and its new backups.
 	name := v1alpha1.RecoverySecretName(g.Name)
 	if !cluster.HasRecoveryKey(g.Backup) {
-		name = otherKeySecret(g.Name)
+		name = restoreKeySecretName(g.Name)
 	}
 
 	g.RestoreFrom.RecoveryKeySecretRef = &v1alpha1.SecretReference{Name: name}
 	if o.dryRun == "client" {
-		o.warn("the manifest does not have the recovery key; before you apply it: %s",
+		o.printWarning("the manifest does not have the recovery key; before you apply it: %s",
 			o.factory.Program().Kubectl("create secret generic %s -n %s --from-file=%s=FILE",
 				name, g.Namespace, v1alpha1.RecoveryKeyPrivate))
 	}
@@ -66,7 +66,7 @@ func (o *options) readRestoreFlags() (err error) {
 	return nil
 }
 
-func otherKeySecret(server string) string { return server + "-restore-key" }
+func restoreKeySecretName(server string) string { return server + "-restore-key" }
 
 // readKey returns errors without the file's name, in case a user has passed the key in its place.
 func readKey(file string) (serverset.Key, error) {
@@ -92,10 +92,10 @@ func (o *options) checkRestore(ctx context.Context, c client.Reader) error {
 	}
 
 	if backups.URL(&from.Store) != backups.URL(o.group.Backup.Effective().Store) ||
-		!sameSecret(&from.Store, o.group.Backup.Effective().Store) {
+		!usesSameSecret(&from.Store, o.group.Backup.Effective().Store) {
 		warnings, err := backups.CheckReferences(ctx, c, o.factory.Program(), o.group.Namespace, &from.Store)
 		for _, w := range warnings {
-			o.warn("%s", w)
+			o.printWarning("%s", w)
 		}
 
 		if err != nil {
@@ -110,7 +110,7 @@ func (o *options) checkRestore(ctx context.Context, c client.Reader) error {
 	return o.showPlan(ctx, c)
 }
 
-func sameSecret(a, b *v1alpha1.StoreSpec) bool {
+func usesSameSecret(a, b *v1alpha1.StoreSpec) bool {
 	one, _ := a.References()
 	two, _ := b.References()
 
@@ -125,7 +125,7 @@ func (o *options) findKeySecret(ctx context.Context, c client.Reader) error {
 		return nil
 	}
 
-	for _, name := range []string{ref.Name, otherKeySecret(o.group.Name)} {
+	for _, name := range []string{ref.Name, restoreKeySecretName(o.group.Name)} {
 		var secret corev1.Secret
 
 		err := c.Get(ctx, client.ObjectKey{Namespace: o.group.Namespace, Name: name}, &secret)
@@ -135,7 +135,7 @@ func (o *options) findKeySecret(ctx context.Context, c client.Reader) error {
 			o.createKey = true
 			return nil
 		case o.key == nil && apierrors.IsForbidden(err):
-			o.warn("Secret %s is not checked: you are not allowed to read it", name)
+			o.printWarning("Secret %s is not checked: you are not allowed to read it", name)
 			return nil
 		case apierrors.IsNotFound(err):
 			return exit.Errorf(exit.NotFound, "use --recovery-key-file", "there is no Secret %s in namespace %s",
@@ -163,8 +163,8 @@ func (o *options) storeKey(ctx context.Context, c client.Client, server client.O
 	}
 
 	trial, _ := server.DeepCopyObject().(client.Object)
-	if err := send(ctx, c, trial, client.FieldValidation("Strict"), client.DryRunAll); err != nil {
-		return explain(err, o.factory.Program(), o.group.Name)
+	if err := createObject(ctx, c, trial, client.FieldValidation("Strict"), client.DryRunAll); err != nil {
+		return explainAPIError(err, o.factory.Program(), o.group.Name)
 	}
 
 	secret := &corev1.Secret{
@@ -184,8 +184,8 @@ func (o *options) storeKey(ctx context.Context, c client.Client, server client.O
 	return nil
 }
 
-// keepsKey reports whether the new server's backups use the recovery key that the user already has.
-func (o *options) keepsKey() bool {
+// reusesRecoveryKey reports whether the new server's backups use the recovery key that the user already has.
+func (o *options) reusesRecoveryKey() bool {
 	from := o.group.RestoreFrom
 
 	return from != nil &&
@@ -193,8 +193,9 @@ func (o *options) keepsKey() bool {
 		from.RecoveryKeySecretRef.Name == v1alpha1.RecoverySecretName(o.group.Name)
 }
 
-// restoreStep returns the line of progress while a restore is unfinished, or the error for one that needs a person.
-func (o *options) restoreStep(r *v1alpha1.ServerRestoreStatus) (step string, err error) {
+// describeRestoreProgress returns the line of progress while a restore is unfinished, or the error for
+// one that needs a person.
+func (o *options) describeRestoreProgress(r *v1alpha1.ServerRestoreStatus) (step string, err error) {
 	name, self := o.group.Name, o.factory.Program()
 	switch {
 	case r == nil:
@@ -211,15 +212,15 @@ func (o *options) restoreStep(r *v1alpha1.ServerRestoreStatus) (step string, err
 			"%s is not restored: %s", name, r.Message)
 	case r.Phase == v1alpha1.ServerRestoreRunning:
 		return backups.RestoreProgress(r), nil
-	case r.Phase == v1alpha1.ServerRestoreJoining && !o.instance:
+	case r.Phase == v1alpha1.ServerRestoreJoining && !o.isInstance:
 		return "the data is back; the databases are joining the group", nil
 	}
 
 	return "", nil
 }
 
-// restored says what a finished restore has brought back.
-func (o *options) restored(report *ui.Progress, r *v1alpha1.ServerRestoreStatus) {
+// reportRestored says what a finished restore has brought back.
+func (o *options) reportRestored(report *ui.Progress, r *v1alpha1.ServerRestoreStatus) {
 	report.Done("restored %s from archive %s to %s",
 		humanize.Count(int(r.RestoredDatabases), "database"), r.Archive,
 		backups.InZone(r.RestoredTo, o.factory.Clock().Now()))

@@ -32,7 +32,7 @@ func (o *options) showPlan(ctx context.Context, c client.Reader) error {
 
 	s, err := backups.OpenAsPods(ctx, c, o.group.Namespace, &from.Store)
 	if err == nil {
-		err = reach(ctx, s)
+		err = probeStore(ctx, s)
 	}
 
 	switch reason := store.ReasonOf(err); {
@@ -42,7 +42,7 @@ func (o *options) showPlan(ctx context.Context, c client.Reader) error {
 		return exit.With(exit.Of(backups.Explain(err)),
 			"check --restore-from, --restore-region and the Secret in --restore-secret", err)
 	case err != nil:
-		o.warn("no plan is shown, because this machine cannot read the store (%v); "+
+		o.printWarning("no plan is shown, because this machine cannot read the store (%v); "+
 			"the server checks everything before it restores", err)
 
 		return nil
@@ -70,7 +70,7 @@ func (o *options) showPlan(ctx context.Context, c client.Reader) error {
 	// it takes longer with each database, and each request has a deadline
 	plan, objects, err := serverplan.Make(ctx, s, request)
 	if err != nil {
-		return refusal(err)
+		return explainPlanError(err)
 	}
 
 	if err := o.checkRoom(plan); err != nil {
@@ -84,8 +84,8 @@ func (o *options) showPlan(ctx context.Context, c client.Reader) error {
 	return o.printPlan(plan, objects)
 }
 
-// reach sends one request.
-func reach(ctx context.Context, s store.Store) error {
+// probeStore sends one request.
+func probeStore(ctx context.Context, s store.Store) error {
 	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
 
@@ -96,13 +96,13 @@ func reach(ctx context.Context, s store.Store) error {
 	return nil
 }
 
-// fits leaves a tenth of the volume free, as the instance manager does.
-func fits(bytes int64, storage string) bool {
+// fitsOnVolume leaves a tenth of the volume free, as the instance manager does.
+func fitsOnVolume(bytes int64, storage string) bool {
 	size := resource.MustParse(storage)
 	return bytes <= size.Value()-size.Value()/10
 }
 
-func refusal(err error) error {
+func explainPlanError(err error) error {
 	r, ok := errors.AsType[*serverplan.Refusal](err)
 	switch {
 	case !ok:
@@ -139,7 +139,7 @@ func (o *options) printPlan(plan serverplan.Plan, objects serverplan.Objects) er
 		fmt.Fprintf(w, "  Admins     %s\n", backups.Printable(strings.Join(names, ", ")))
 	}
 
-	fmt.Fprintf(w, "  Server     %s\n", o.objectsText(objects))
+	fmt.Fprintf(w, "  Server     %s\n", o.describeServerObjects(objects))
 
 	if b := o.group.Backup; b == nil {
 		fmt.Fprintf(w, "  Backups    none; to back up to this store, add --%s\n", backups.SameStoreFlag)
@@ -154,7 +154,7 @@ func (o *options) printPlan(plan serverplan.Plan, objects serverplan.Objects) er
 
 	for _, d := range plan.Databases {
 		if d.Failure != "" {
-			o.warn("%s cannot be restored, so the server will wait for your decision: %s",
+			o.printWarning("%s cannot be restored, so the server will wait for your decision: %s",
 				backups.Printable(d.Name), backups.Printable(d.Failure))
 		}
 	}
@@ -162,7 +162,8 @@ func (o *options) printPlan(plan serverplan.Plan, objects serverplan.Objects) er
 	if b := o.group.Backup; b.Managed() &&
 		!b.Encrypts() &&
 		slices.ContainsFunc(plan.Databases, func(d serverplan.Database) bool { return d.Encrypted }) {
-		o.warn("the source has encrypted backups or TDE; without --encrypt-backups, the new backups are encrypted " +
+		o.printWarning("the source has encrypted backups or TDE; without --encrypt-backups, " +
+			"the new backups are encrypted " +
 			"only by TDE, where a database has it")
 	}
 
@@ -171,7 +172,7 @@ func (o *options) printPlan(plan serverplan.Plan, objects serverplan.Objects) er
 	}
 
 	for _, note := range o.takeNewNotes(plan.Notes) {
-		o.warn("%s", backups.Printable(note))
+		o.printWarning("%s", backups.Printable(note))
 	}
 
 	return nil
@@ -212,7 +213,7 @@ func (o *options) printDatabases(plan serverplan.Plan) error {
 	return nil
 }
 
-func (o *options) objectsText(objects serverplan.Objects) string {
+func (o *options) describeServerObjects(objects serverplan.Objects) string {
 	logins := 0
 	for _, l := range objects.AllLogins() {
 		if l.Kind != ag.LoginRole {

@@ -364,7 +364,9 @@ func TestRestore_PrintsANoteOnce(t *testing.T) {
 	}
 
 	must(t, o.printPlan(serverplan.Plan{Notes: []string{note}}, serverplan.Objects{}))
-	o.restored(ui.NewProgress(streams, o.factory.Clock(), false), &v1alpha1.ServerRestoreStatus{Notes: []string{note}})
+	o.reportRestored(ui.NewProgress(streams, o.factory.Clock(), false), &v1alpha1.ServerRestoreStatus{
+		Notes: []string{note},
+	})
 
 	if text := out.String() + errOut.String(); strings.Count(text, note) != 1 {
 		t.Errorf("it prints %s", text)

@@ -33,7 +33,7 @@ func TestSend_WorksWithTheCRDOfAnEarlierRelease(t *testing.T) {
 		},
 	}).Build()
 
-	_, g, err := valid().group.manifest()
+	_, g, err := valid().group.groupManifest()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +42,7 @@ func TestSend_WorksWithTheCRDOfAnEarlierRelease(t *testing.T) {
 		t.Fatalf("the manifest has fallback %q", g.Spec.ReadOnlyListener.Fallback)
 	}
 
-	if err := send(t.Context(), c, g); err != nil {
+	if err := createObject(t.Context(), c, g); err != nil {
 		t.Fatal(err)
 	}
 
@@ -51,14 +51,14 @@ func TestSend_WorksWithTheCRDOfAnEarlierRelease(t *testing.T) {
 		t.Error(err)
 	}
 
-	if _, g, err = valid().group.manifest(); err != nil || !g.ManualMajorVersion() {
+	if _, g, err = valid().group.groupManifest(); err != nil || !g.ManualMajorVersion() {
 		t.Fatalf("the manifest has rollout %v: %v", g.Spec.Rollout, err)
 	}
 
 	// as with the CRD of 0.2.0
 	g.Name = "other"
 	g.Spec.ReadOnlyListener.Fallback = ""
-	if err := send(t.Context(), c, g); err != nil {
+	if err := createObject(t.Context(), c, g); err != nil {
 		t.Error(err)
 	}
 }

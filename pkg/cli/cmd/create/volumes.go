@@ -65,17 +65,17 @@ func (o *options) checkRoom(plan serverplan.Plan) error {
 	for _, w := range o.group.Volumes {
 		if w.Kind == v1alpha1.VolumeLog {
 			need -= plan.LogBytes()
-			if err := fit("transaction logs", plan.LogBytes(), w.Kind, w.Size.String()); err != nil {
+			if err := checkVolumeSize("transaction logs", plan.LogBytes(), w.Kind, w.Size.String()); err != nil {
 				return err
 			}
 		}
 	}
 
-	return fit("databases", need, v1alpha1.VolumeData, o.group.Storage)
+	return checkVolumeSize("databases", need, v1alpha1.VolumeData, o.group.Storage)
 }
 
-func fit(what string, need int64, kind v1alpha1.VolumeKind, size string) error {
-	if fits(need, size) {
+func checkVolumeSize(what string, need int64, kind v1alpha1.VolumeKind, size string) error {
+	if fitsOnVolume(need, size) {
 		return nil
 	}
 

@@ -70,7 +70,8 @@ func TestWait_EndsWhenWaitingCannotHelp(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		if err = o.waitUp(t.Context(), c, group()); err == nil || !strings.Contains(err.Error()+" |"+hint(err), want) {
+		if err = o.waitUntilUp(t.Context(), c, group()); err == nil ||
+			!strings.Contains(err.Error()+" |"+hint(err), want) {
 			t.Errorf("got %v | %s, want %s", err, hint(err), want)
 		}
 	}
@@ -92,14 +93,19 @@ func TestWait_SaysThatAnInstanceCannotMove(t *testing.T) {
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.KubeConfig = ptr.To(a.Kubeconfig(t, t.TempDir(), "sales"))
 	streams, _, _, errOut := iostreams.Test()
-	o := &options{factory: factory.New(flags, "kubectl mssql"), streams: streams, timeout: time.Minute, instance: true}
+	o := &options{
+		factory:    factory.New(flags, "kubectl mssql"),
+		streams:    streams,
+		timeout:    time.Minute,
+		isInstance: true,
+	}
 
 	c, err := o.factory.Client()
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	if err = o.waitUp(t.Context(), c, i); err != nil ||
+	if err = o.waitUntilUp(t.Context(), c, i); err != nil ||
 		!strings.Contains(errOut.String(), "cannot move if its node is lost: the volume is local") {
 		t.Errorf("got %v: %s", err, errOut)
 	}

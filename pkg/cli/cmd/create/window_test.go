@@ -25,11 +25,11 @@ func TestRestartWindow_IsCheckedAndWritten(t *testing.T) {
 		{length: time.Hour, refusal: "needs --restart-window"},
 	} {
 		o := valid()
-		o.instance = true
+		o.isInstance = true
 
 		o.group.Window = c.schedule
 		o.group.WindowLength = c.length
-		if err := o.validate(); c.refusal != "" {
+		if err := o.validateFlags(); c.refusal != "" {
 			if exit.Of(err) != exit.Usage || !strings.Contains(err.Error(), c.refusal) {
 				t.Errorf("%+v: %v", c, err)
 			}
