@@ -19,15 +19,16 @@ import (
 // BackupLines returns the lines of spec.backup, for the template.
 func (o serverOptions) BackupLines() ([]string, error) { return marshalToLines(o.Backup) }
 
+// marshalToLines returns a part of the spec as lines of YAML.
 func marshalToLines[T any](stanza *T) ([]string, error) {
 	text, err := yaml.Marshal(stanza)
 	return strings.Split(strings.TrimSuffix(string(text), "\n"), "\n"), err
 }
 
 // checkBackup refuses a policy whose Secret or ConfigMap the operator cannot use.
-func (o *options) checkBackup(ctx context.Context, c client.Reader) error {
+func (o *options) checkBackup(ctx context.Context, kube client.Reader) error {
 	warnings, err := backups.CheckReferences(
-		ctx, c, o.factory.Program(), o.group.Namespace, o.group.Backup.Effective().Store,
+		ctx, kube, o.factory.Program(), o.group.Namespace, o.group.Backup.Effective().Store,
 	)
 	for _, w := range warnings {
 		fmt.Fprintf(o.streams.ErrOut, "%s %s\n", o.streams.Mark(iostreams.MarkWarn), w)
@@ -36,30 +37,33 @@ func (o *options) checkBackup(ctx context.Context, c client.Reader) error {
 	return err
 }
 
-// checkEncryption refuses an operator that would ignore encryption, and warns of what waits for the
-// recovery key. c can be nil.
-func (o *options) checkEncryption(ctx context.Context, c client.Reader, obj client.Object) error {
-	spec := server.Of(obj).ServerSpec()
-	if !o.createKey || !o.reusesRecoveryKey() { // the key of a file is stored as saved
-		o.keyWait, _ = backups.KeyWait(ctx, c, client.ObjectKeyFromObject(obj), spec, true)
+// checkEncryption refuses an operator that would ignore encryption, and warns of what is pending until the recovery key
+// is saved. kube is nil with --dry-run=client.
+func (o *options) checkEncryption(ctx context.Context, kube client.Reader, object client.Object) error {
+	spec := server.Of(object).ServerSpec()
+
+	// A key that comes from a file is stored as already saved, so nothing waits for it.
+	keyIsSaved := o.createKey && o.reusesRecoveryKey()
+	if !keyIsSaved {
+		o.keyWait, _ = backups.KeyWait(ctx, kube, client.ObjectKeyFromObject(object), spec, true)
 	}
 
 	if o.keyWait != "" {
 		o.printWarning("%s", o.keyWait)
 	}
 
-	if c == nil || !spec.Encrypts() {
+	if kube == nil || !spec.Encrypts() {
 		return nil
 	}
 
 	return installation.RequireRequestAPI(
-		ctx, c, obj.GetNamespace(), o.factory.Program(), manifests.RequestAPIEncryption,
+		ctx, kube, object.GetNamespace(), o.factory.Program(), manifests.RequestAPIEncryption,
 	)
 }
 
 // printBackupHints names the next step toward backups that can be restored.
 func (o *options) printBackupHints() {
-	self := o.factory.Program()
+	program := o.factory.Program()
 	name := o.group.Name
 	policy := o.group.Backup
 	hint := func(text string) {
@@ -71,14 +75,16 @@ func (o *options) printBackupHints() {
 	}
 
 	if policy == nil {
-		hint("no backups are taken; to set them up: " + o.restore.SetUp(self, name))
+		hint("no backups are taken; to set them up: " + o.restore.SetUp(program, name))
 	}
 
 	if policy.Managed() {
-		hint("see whether the backups reach the store: " + self.Command("status", name))
+		hint("see whether the backups reach the store: " + program.Command("status", name))
 	}
 
-	if cluster.HasRecoveryKey(policy) && !o.reusesRecoveryKey() && !policy.Encrypts() && o.group.Encryption == nil {
-		hint("save the recovery key outside the cluster: " + self.Command("backup key", name))
+	// With encryption, the user gets the more urgent warning of o.keyWait instead.
+	encrypts := policy.Encrypts() || o.group.Encryption != nil
+	if cluster.HasRecoveryKey(policy) && !o.reusesRecoveryKey() && !encrypts {
+		hint("save the recovery key outside the cluster: " + program.Command("backup key", name))
 	}
 }

@@ -1,4 +1,7 @@
-// Package create is `kubectl mssql create ag` and `create instance`.
+// Package create is `kubectl mssql create ag` and `create instance`. It turns the flags into a commented manifest,
+// checks that against the cluster, creates the object, and waits until the server is up.
+//
+// Begin with options.run. The templates of the manifests are in manifest.go.
 package create
 
 import (
@@ -34,7 +37,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// options of one call.
+// options holds the flags and the state of one run of `create ag` or `create instance`.
 type options struct {
 	volumes    volumeflags.Flags
 	group      groupOptions
@@ -51,7 +54,7 @@ type options struct {
 	// key is the recovery key, if it is known. createKey is true if no Secret has it yet.
 	key       serverset.Key
 	createKey bool
-	// keyWait says what waits until the recovery key is saved, or is "".
+	// keyWait says what is pending until the recovery key is saved, or is "".
 	keyWait string
 	// shownNotes has the notes about the restore that were printed.
 	shownNotes []string
@@ -63,7 +66,7 @@ type options struct {
 	streams *iostreams.IOStreams
 }
 
-// New is the command with its two children.
+// New returns the create command with its two subcommands.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "create",
@@ -101,18 +104,19 @@ func newGroup(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		Args: arguments.OneName("new resource"),
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), args[0]) },
 	}
-	fl := cmd.Flags()
-	fl.IntVar(&o.group.Replicas, "replicas", 3, "Number of replicas with data")
-	fl.IntVar(&o.group.Async, "async", 0, "Number of them that are asynchronous")
-	fl.BoolVar(&o.group.Witness, "witness", false, "Add a configuration-only replica as third vote")
-	fl.BoolVar(&o.group.Contained, "contained", false,
+	flagSet := cmd.Flags()
+	flagSet.IntVar(&o.group.Replicas, "replicas", 3, "Number of replicas with data")
+	flagSet.IntVar(&o.group.Async, "async", 0, "Number of them that are asynchronous")
+	flagSet.BoolVar(&o.group.Witness, "witness", false, "Add a configuration-only replica as third vote")
+	flagSet.BoolVar(&o.group.Contained, "contained", false,
 		"Give the group its own master and msdb, with its logins and jobs; needs SQL Server 2022 or later")
-	fl.BoolVar(&o.group.Readable, "readable", true, "Allow clients to read from secondaries")
-	fl.StringSliceVar(&o.group.Databases, "database", nil, "Database to create in the group; can be repeated")
-	fl.StringSliceVar(&o.group.Preferred, "preferred-primary", nil,
+	flagSet.BoolVar(&o.group.Readable, "readable", true, "Allow clients to read from secondaries")
+	flagSet.StringSliceVar(&o.group.Databases, "database", nil, "Database to create in the group; can be repeated")
+	flagSet.StringSliceVar(&o.group.Preferred, "preferred-primary", nil,
 		"Replica that should be the primary, such as demo-1; can be repeated, most preferred first")
-	fl.StringVar(&o.group.Profile, "profile", "Balanced", "Timing of failure detection: Balanced, Fast or Tolerant")
-	fl.StringVar(&o.group.Required, "durability", "Preferred",
+	flagSet.StringVar(&o.group.Profile, "profile", "Balanced",
+		"Timing of failure detection: Balanced, Fast or Tolerant")
+	flagSet.StringVar(&o.group.Required, "durability", "Preferred",
 		"What happens without enough secondaries. Preferred: commits continue; Required: they wait")
 	o.addServerFlags(cmd)
 
@@ -141,77 +145,118 @@ func newInstance(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	return cmd
 }
 
+// addServerFlags adds the flags that groups and instances share.
 func (o *options) addServerFlags(cmd *cobra.Command) {
-	fl := cmd.Flags()
-	g := &o.group
-	fl.BoolVar(&g.AcceptEULA, "accept-eula", false, "Accept Microsoft's license terms for SQL Server")
-	fl.StringVar(&g.Image, "image", "", "Image of SQL Server; by default "+ServerImage)
-	fl.StringVar(&g.PullPolicy, "image-pull-policy", "", "Pull policy of the image: Always, IfNotPresent or Never")
-	fl.StringSliceVar(&g.PullSecrets, "image-pull-secret", nil,
+	flagSet := cmd.Flags()
+	group := &o.group
+	flagSet.BoolVar(&group.AcceptEULA, "accept-eula", false, "Accept Microsoft's license terms for SQL Server")
+	flagSet.StringVar(&group.Image, "image", "", "Image of SQL Server; by default "+ServerImage)
+	flagSet.StringVar(&group.PullPolicy, "image-pull-policy", "",
+		"Pull policy of the image: Always, IfNotPresent or Never")
+	flagSet.StringSliceVar(&group.PullSecrets, "image-pull-secret", nil,
 		"Secret of the same namespace to pull the images of SQL Server and the operator with; can be repeated")
-	fl.StringVar(&g.Edition, "edition", "Developer", "Edition of SQL Server")
-	fl.StringVar(&g.Storage, "storage", "10Gi", "Size of each data volume")
-	fl.StringVar(&g.StorageClass, "storage-class", "", "StorageClass; by default that of the cluster")
-	o.volumes.AddForCreate(fl)
-	fl.StringVar(&g.Memory, "memory", "2Gi", "Memory of each server, at least 2000Mi")
-	fl.StringVar(&g.CPU, "cpu", "250m", "CPU request of each server")
-	fl.StringVar(&g.CPULimit, "cpu-limit", "",
+	flagSet.StringVar(&group.Edition, "edition", "Developer", "Edition of SQL Server")
+	flagSet.StringVar(&group.Storage, "storage", "10Gi", "Size of each data volume")
+	flagSet.StringVar(&group.StorageClass, "storage-class", "", "StorageClass; by default that of the cluster")
+	o.volumes.AddForCreate(flagSet)
+	flagSet.StringVar(&group.Memory, "memory", "2Gi", "Memory of each server, at least 2000Mi")
+	flagSet.StringVar(&group.CPU, "cpu", "250m", "CPU request of each server")
+	flagSet.StringVar(&group.CPULimit, "cpu-limit", "",
 		"CPU limit of each server; by default none, or at least 2 where a ResourceQuota requires one")
-	fl.StringToStringVar(&g.NodeSelector, "node-selector", nil, "Labels of the nodes that the servers can run on")
-	fl.StringVar(&g.SASecret, "sa-secret", "",
+	flagSet.StringToStringVar(&group.NodeSelector, "node-selector", nil,
+		"Labels of the nodes that the servers can run on")
+	flagSet.StringVar(&group.SASecret, "sa-secret", "",
 		"Secret with the password of sa, as NAME or NAME/KEY; created by default")
 	o.policy.AddTo(cmd)
 	o.restore.AddTo(cmd)
-	o.flags = fl
-	o.timeoutGiven = func() bool { return fl.Changed("timeout") }
-	fl.StringVar(&o.dryRun, "dry-run", "",
+	o.flags = flagSet
+	o.timeoutGiven = func() bool { return flagSet.Changed("timeout") }
+	flagSet.StringVar(&o.dryRun, "dry-run", "",
 		"Change nothing. client: print the manifest; server: have the API server validate it")
-	fl.StringVarP(&o.output, "output", "o", "", "Output format with --dry-run: yaml")
-	fl.BoolVar(&o.wait, "wait", true, "Wait until it is ready")
-	fl.DurationVar(&o.timeout, "timeout", 10*time.Minute,
+	flagSet.StringVarP(&o.output, "output", "o", "", "Output format with --dry-run: yaml")
+	flagSet.BoolVar(&o.wait, "wait", true, "Wait until it is ready")
+	flagSet.DurationVar(&o.timeout, "timeout", 10*time.Minute,
 		"Time to wait, 0 for no limit, which is the default for a restore; the operator continues after it")
-	fl.BoolVarP(&o.quiet, "quiet", "q", false, "Suppress progress output")
-	fl.BoolVarP(&o.verbose, "verbose", "v", false, "List each database in the plan of a restore")
+	flagSet.BoolVarP(&o.quiet, "quiet", "q", false, "Suppress progress output")
+	flagSet.BoolVarP(&o.verbose, "verbose", "v", false, "List each database in the plan of a restore")
 }
 
 var namePattern = regexp.MustCompile(`^[a-z]([-a-z0-9]*[a-z0-9])?$`)
 
-// validateFlags says early and in one sentence what the API server would refuse.
+// validateFlags reports early, and in one sentence, what the API server would refuse.
 func (o *options) validateFlags() error {
-	g := &o.group
-	usage := func(hint, format string, args ...any) error { return exit.Errorf(exit.Usage, hint, format, args...) }
+	if err := o.validateNameAndOutput(); err != nil {
+		return err
+	}
+
+	if err := o.validateServerFlags(); err != nil {
+		return err
+	}
+
+	if o.isInstance {
+		return o.group.validateWindow()
+	}
+
+	return o.group.validateGroupFlags()
+}
+
+// Limits of SQL Server.
+const (
+	// maxNameLength leaves room for "-0" in the 15 characters of a server's name.
+	maxNameLength          = 13
+	maxReplicas            = 9
+	maxSynchronousReplicas = 5
+	// maxSynchronousWithWitness is the limit of a group with a configuration-only replica.
+	maxSynchronousWithWitness = 2
+)
+
+func usageErrorf(hint, format string, args ...any) error {
+	return exit.Errorf(exit.Usage, hint, format, args...)
+}
+
+// validateNameAndOutput checks the name, --accept-eula, --dry-run and -o.
+func (o *options) validateNameAndOutput() error {
+	name := o.group.Name
+
 	switch {
-	case !namePattern.MatchString(g.Name):
-		return usage("start with a letter, then use a-z, 0-9 and -", "%q is not a valid name", g.Name)
-	case len(g.Name) > 13:
-		return usage("choose a name of at most 13 characters",
+	case !namePattern.MatchString(name):
+		return usageErrorf("start with a letter, then use a-z, 0-9 and -", "%q is not a valid name", name)
+	case len(name) > maxNameLength:
+		return usageErrorf("choose a name of at most 13 characters",
 			"the name %q is too long: the first server would be %s-0, and SQL Server allows at most 15 characters",
-			g.Name, g.Name)
-	case !g.AcceptEULA:
-		return usage("add --accept-eula after you have read them: https://go.microsoft.com/fwlink/?LinkId=746388",
+			name, name)
+	case !o.group.AcceptEULA:
+		return usageErrorf("add --accept-eula after you have read them: https://go.microsoft.com/fwlink/?LinkId=746388",
 			"SQL Server runs only if you accept Microsoft's license terms")
 	case o.dryRun != "" && o.dryRun != "client" && o.dryRun != "server":
-		return usage("use --dry-run=client or --dry-run=server", "--dry-run must be client or server, got %q", o.dryRun)
+		return usageErrorf("use --dry-run=client or --dry-run=server",
+			"--dry-run must be client or server, got %q", o.dryRun)
 	case o.output != "" && o.output != "yaml":
-		return usage("use -o yaml", "unknown output format %q", o.output)
+		return usageErrorf("use -o yaml", "unknown output format %q", o.output)
 	case o.output != "" && o.dryRun == "":
-		return usage("add --dry-run=client", "-o yaml needs --dry-run")
+		return usageErrorf("add --dry-run=client", "-o yaml needs --dry-run")
 	}
 
-	if g.PullPolicy != "" &&
-		g.PullPolicy != string(corev1.PullAlways) &&
-		g.PullPolicy != string(corev1.PullIfNotPresent) &&
-		g.PullPolicy != string(corev1.PullNever) {
-		return usage("use Always, IfNotPresent or Never", "unknown image pull policy %q", g.PullPolicy)
+	return nil
+}
+
+// validateServerFlags checks the flags that groups and instances share. It also parses the edition and the volumes.
+func (o *options) validateServerFlags() error {
+	group := &o.group
+
+	switch corev1.PullPolicy(group.PullPolicy) {
+	case "", corev1.PullAlways, corev1.PullIfNotPresent, corev1.PullNever:
+	default:
+		return usageErrorf("use Always, IfNotPresent or Never", "unknown image pull policy %q", group.PullPolicy)
 	}
 
-	for flag, v := range map[string]string{"memory": g.Memory, "cpu": g.CPU} {
-		if _, err := resource.ParseQuantity(v); err != nil {
-			return usage("write it as 10Gi or 500m", "--%s %q is not a quantity: %v", flag, v, err)
+	for flag, value := range map[string]string{"memory": group.Memory, "cpu": group.CPU} {
+		if _, err := resource.ParseQuantity(value); err != nil {
+			return usageErrorf("write it as 10Gi or 500m", "--%s %q is not a quantity: %v", flag, value, err)
 		}
 	}
 
-	if err := validateNodeSelector(g.NodeSelector); err != nil {
+	if err := validateNodeSelector(group.NodeSelector); err != nil {
 		return err
 	}
 
@@ -219,61 +264,106 @@ func (o *options) validateFlags() error {
 		return err
 	}
 
-	if g.CPULimit != "" {
-		limit, err := resource.ParseQuantity(g.CPULimit)
+	if group.CPULimit != "" {
+		limit, err := resource.ParseQuantity(group.CPULimit)
 		if err != nil {
-			return usage("write it as 2 or 1500m", "--cpu-limit %q is not a quantity: %v", g.CPULimit, err)
+			return usageErrorf("write it as 2 or 1500m", "--cpu-limit %q is not a quantity: %v", group.CPULimit, err)
 		}
 
-		if limit.Cmp(resource.MustParse(g.CPU)) < 0 {
-			return usage("", "--cpu-limit %s is less than --cpu %s", g.CPULimit, g.CPU)
+		if limit.Cmp(resource.MustParse(group.CPU)) < 0 {
+			return usageErrorf("", "--cpu-limit %s is less than --cpu %s", group.CPULimit, group.CPU)
 		}
 	}
 
-	if m := resource.MustParse(g.Memory); m.Cmp(resource.MustParse("2000Mi")) < 0 {
-		return usage("use at least --memory 2000Mi",
-			"SQL Server does not start with less than 2000 MB of memory, --memory is %s", g.Memory)
-	}
-
-	if o.isInstance {
-		return g.validateWindow()
-	}
-
-	switch {
-	case g.Replicas < 1 || g.Replicas > 9:
-		return usage("choose 1 to 9", "an availability group has 1 to 9 replicas, not %d", g.Replicas)
-	case g.Async < 0 || g.Async >= g.Replicas:
-		return usage("keep at least one synchronous replica",
-			"--async %d leaves no synchronous replica of %d", g.Async, g.Replicas)
-	case g.Replicas-g.Async > 5:
-		return usage("make some of them asynchronous with --async",
-			"at most five synchronous replicas, not %d", g.Replicas-g.Async)
-	case g.Witness && g.Replicas-g.Async > 2:
-		return usage("leave out --witness", "a witness is allowed with at most two synchronous replicas (Msg 47108)")
-	case g.Witness && g.Replicas >= 9:
-		return usage("", "a witness would be the tenth replica")
-	}
-
-	if err := g.validatePreferred(); err != nil {
-		return err
-	}
-
-	switch g.Profile {
-	case "Balanced", "Fast", "Tolerant":
-	default:
-		return usage("use Balanced, Fast or Tolerant", "unknown profile %q", g.Profile)
-	}
-
-	switch g.Required {
-	case "Preferred", "Required":
-	default:
-		return usage("use Preferred or Required", "unknown durability %q", g.Required)
+	if memory := resource.MustParse(group.Memory); memory.Cmp(resource.MustParse("2000Mi")) < 0 {
+		return usageErrorf("use at least --memory 2000Mi",
+			"SQL Server does not start with less than 2000 MB of memory, --memory is %s", group.Memory)
 	}
 
 	return nil
 }
 
+// validateGroupFlags checks the flags that only a group has.
+func (o groupOptions) validateGroupFlags() error {
+	synchronous := o.Replicas - o.Async
+
+	switch {
+	case o.Replicas < 1 || o.Replicas > maxReplicas:
+		return usageErrorf("choose 1 to 9", "an availability group has 1 to 9 replicas, not %d", o.Replicas)
+	case o.Async < 0 || o.Async >= o.Replicas:
+		return usageErrorf("keep at least one synchronous replica",
+			"--async %d leaves no synchronous replica of %d", o.Async, o.Replicas)
+	case synchronous > maxSynchronousReplicas:
+		return usageErrorf("make some of them asynchronous with --async",
+			"at most five synchronous replicas, not %d", synchronous)
+	case o.Witness && synchronous > maxSynchronousWithWitness:
+		return usageErrorf("leave out --witness",
+			"a witness is allowed with at most two synchronous replicas (Msg 47108)")
+	case o.Witness && o.Replicas >= maxReplicas:
+		return usageErrorf("", "a witness would be the tenth replica")
+	}
+
+	if err := o.validatePreferred(); err != nil {
+		return err
+	}
+
+	switch o.Profile {
+	case "Balanced", "Fast", "Tolerant":
+	default:
+		return usageErrorf("use Balanced, Fast or Tolerant", "unknown profile %q", o.Profile)
+	}
+
+	switch o.Required {
+	case "Preferred", "Required":
+	default:
+		return usageErrorf("use Preferred or Required", "unknown durability %q", o.Required)
+	}
+
+	return nil
+}
+
+// run checks the flags and the cluster, renders the manifest, and creates the group or instance.
 func (o *options) run(ctx context.Context, name string) error {
+	if err := o.completeFromFlags(name); err != nil {
+		return err
+	}
+
+	// kube stays nil with --dry-run=client, which needs no cluster.
+	var kube client.Client
+	if o.dryRun != "client" {
+		var err error
+		if kube, err = o.factory.Client(); err != nil {
+			return err
+		}
+
+		if err := o.checkCluster(ctx, kube); err != nil {
+			return err
+		}
+	}
+
+	manifest, object, err := o.buildManifest()
+	if err != nil {
+		return err
+	}
+
+	if unused := server.BeyondEdition(server.Of(object).ServerSpec(), ""); unused != "" && !o.quiet {
+		o.printWarning("%s", unused)
+	}
+
+	if err := o.checkEncryption(ctx, kube, object); err != nil {
+		return err
+	}
+
+	if o.dryRun == "client" {
+		_, err := iostreams.Verbatim(o.streams.Out).Write(manifest)
+		return err
+	}
+
+	return o.createAndWait(ctx, kube, object, manifest)
+}
+
+// completeFromFlags checks the flags without asking the cluster, and fills in the rest of o.group.
+func (o *options) completeFromFlags(name string) error {
 	o.group.Name = name
 	if err := cmp.Or(o.validateFlags(), o.restore.ShareStore()); err != nil {
 		return err
@@ -290,92 +380,76 @@ func (o *options) run(ctx context.Context, name string) error {
 	}
 
 	o.group.Backup = policy
-
 	o.group.Encryption = spec.Encryption
-	ns, _, err := o.factory.Namespace()
+
+	// --dry-run=client works without a kubeconfig.
+	namespace, _, err := o.factory.Namespace()
 	if err != nil && o.dryRun != "client" {
 		return err
 	}
 
-	if ns == "" {
-		ns = "default"
-	}
+	o.group.Namespace = cmp.Or(namespace, "default")
 
-	o.group.Namespace = ns
 	if err := o.readRestoreFlags(); err != nil {
 		return err
 	}
 
-	if err := o.checkEdition(); err != nil {
+	return o.checkEdition()
+}
+
+// checkCluster checks what the flags refer to in the cluster, and adds a CPU limit if a quota requires one.
+func (o *options) checkCluster(ctx context.Context, kube client.Client) error {
+	if err := o.checkSAPassword(ctx, kube); err != nil {
 		return err
 	}
 
-	var c client.Client
-	if o.dryRun != "client" {
-		if c, err = o.factory.Client(); err != nil {
-			return err
-		}
-
-		if err := o.checkSAPassword(ctx, c); err != nil {
-			return err
-		}
-
-		if err := o.checkBackup(ctx, c); err != nil {
-			return err
-		}
-
-		if err := o.checkRestore(ctx, c); err != nil {
-			return err
-		}
-
-		if err := o.addCPULimitForQuota(ctx, c); err != nil {
-			return explainAPIError(err, o.factory.Program(), name)
-		}
-
-		o.warnOfImmovableVolumes(ctx, c)
+	if err := o.checkBackup(ctx, kube); err != nil {
+		return err
 	}
 
-	var text []byte
-	var obj client.Object
+	if err := o.checkRestore(ctx, kube); err != nil {
+		return err
+	}
+
+	if err := o.addCPULimitForQuota(ctx, kube); err != nil {
+		return explainAPIError(err, o.factory.Program(), o.group.Name)
+	}
+
+	o.warnOfImmovableVolumes(ctx, kube)
+
+	return nil
+}
+
+// buildManifest returns the commented manifest of the group or instance, and the same as an object.
+func (o *options) buildManifest() ([]byte, client.Object, error) {
 	if o.isInstance {
-		text, obj, err = asClientObject(o.group.serverOptions.instanceManifest())
-	} else {
-		text, obj, err = asClientObject(o.group.groupManifest())
+		return o.group.instanceManifest()
 	}
 
-	if err != nil {
-		return err
-	}
+	return o.group.groupManifest()
+}
 
-	if unused := server.BeyondEdition(server.Of(obj).ServerSpec(), ""); unused != "" && !o.quiet {
-		o.printWarning("%s", unused)
-	}
-
-	if err := o.checkEncryption(ctx, c, obj); err != nil {
-		return err
-	}
-
-	if o.dryRun == "client" {
-		_, err := iostreams.Verbatim(o.streams.Out).Write(text)
-		return err
-	}
+// createAndWait creates the object and, with --wait, waits until it is up. With --dry-run=server, the API server only
+// validates the object.
+func (o *options) createAndWait(ctx context.Context, kube client.Client, object client.Object, manifest []byte) error {
+	name := o.group.Name
 
 	opts := []client.CreateOption{client.FieldOwner("kubectl-mssql"), client.FieldValidation("Strict")}
 	if o.dryRun == "server" {
 		opts = append(opts, client.DryRunAll)
 	}
 
-	if err := o.storeKey(ctx, c, obj); err != nil {
+	if err := o.storeKey(ctx, kube, object); err != nil {
 		return err
 	}
 
-	if err := createObject(ctx, c, obj, opts...); err != nil {
+	if err := createObject(ctx, kube, object, opts...); err != nil {
 		return explainAPIError(err, o.factory.Program(), name)
 	}
 
 	if o.dryRun == "server" {
 		if o.output == "yaml" {
-			_, err := iostreams.Verbatim(o.streams.Out).Write(text)
+			_, err := iostreams.Verbatim(o.streams.Out).Write(manifest)
 			return err
 		}
 
@@ -387,11 +461,12 @@ func (o *options) run(ctx context.Context, name string) error {
 	fmt.Fprintf(o.streams.Out, "%s/%s created\n", resourceKind(o.isInstance), name)
 
 	if o.keyWait != "" {
+		// The reminder comes last, also if the wait fails.
 		defer o.printWarning("%s:%s", o.keyWait, backups.SaveKey(o.factory.Program(), name))
 	}
 
 	if o.wait {
-		if err := o.waitUntilUp(ctx, c, obj); err != nil {
+		if err := o.waitUntilUp(ctx, kube, object); err != nil {
 			return err
 		}
 	}
@@ -401,57 +476,55 @@ func (o *options) run(ctx context.Context, name string) error {
 	return nil
 }
 
-// createObject creates the object. The CRD of release 0.1.0 does not know where readers go without a secondary, that of
-// 0.2.0 lacks spec.rollout, and the group works without both.
-func createObject(ctx context.Context, c client.Client, obj client.Object, opts ...client.CreateOption) error {
-	err := c.Create(ctx, obj, opts...)
+// createObject creates the object. If an older CRD rejects a field that a group can do without, it tries again without
+// that field. The CRD of release 0.1.0 lacks spec.readOnlyListener.fallback, and that of 0.2.0 still
+// lacks spec.rollout.
+func createObject(ctx context.Context, kube client.Client, object client.Object, opts ...client.CreateOption) error {
+	err := kube.Create(ctx, object, opts...)
 
-	g, ok := obj.(*v1alpha1.SQLServerAvailabilityGroup)
-	unknown := func(field string) bool {
-		return ok && apierrors.IsBadRequest(err) && strings.Contains(err.Error(), `unknown field "`+field+`"`)
-	}
+	group, isGroup := object.(*v1alpha1.SQLServerAvailabilityGroup)
 	switch {
-	case unknown("spec.readOnlyListener.fallback"):
-		g.Spec.ReadOnlyListener.Fallback = ""
-		g.Spec.Rollout = nil
-	case unknown("spec.rollout"):
-		g.Spec.Rollout = nil
+	case isGroup && isUnknownField(err, "spec.readOnlyListener.fallback"):
+		group.Spec.ReadOnlyListener.Fallback = ""
+		group.Spec.Rollout = nil
+	case isGroup && isUnknownField(err, "spec.rollout"):
+		group.Spec.Rollout = nil
 	default:
 		return err
 	}
 
-	return c.Create(ctx, obj, opts...)
+	return kube.Create(ctx, object, opts...)
 }
 
-func asClientObject[T client.Object](text []byte, obj T, err error) ([]byte, client.Object, error) {
-	return text, obj, err
+// isUnknownField reports whether the API server has rejected an object because its CRD lacks the field.
+func isUnknownField(err error, field string) bool {
+	return apierrors.IsBadRequest(err) && strings.Contains(err.Error(), `unknown field "`+field+`"`)
 }
 
-func resourceKind(instance bool) string {
-	if instance {
+// resourceKind returns the kind as kubectl prints it.
+func resourceKind(isInstance bool) string {
+	if isInstance {
 		return "sqlserverinstance"
 	}
 
 	return "sqlserveravailabilitygroup"
 }
 
+// explainAPIError gives an error of the API server its exit code and its hint.
 func explainAPIError(err error, program cmdline.Program, name string) error {
+	isUnknownResource := apierrors.IsNotFound(err) &&
+		!apierrors.IsAlreadyExists(err) &&
+		strings.Contains(err.Error(), "the server could not find the requested resource")
+
 	switch {
-	case meta.IsNoMatchError(err) ||
-		(apierrors.IsNotFound(err) &&
-			!apierrors.IsAlreadyExists(err) &&
-			strings.Contains(err.Error(), "the server could not find the requested resource")):
+	case meta.IsNoMatchError(err) || isUnknownResource:
 		return exit.With(exit.NotFound, "install it first: "+program.In("").Install(),
 			errors.New("the operator is not installed in this cluster"))
 	case apierrors.IsAlreadyExists(err):
 		return exit.With(exit.Conflict, "change it with kubectl edit; to see it: "+program.Command("status", name), err)
-	case apierrors.IsBadRequest(err) &&
-		(strings.Contains(err.Error(), `unknown field "spec.backup"`) ||
-			strings.Contains(err.Error(), `unknown field "spec.restoreFrom"`)):
+	case isUnknownField(err, "spec.backup") || isUnknownField(err, "spec.restoreFrom"):
 		return backups.Unsupported(program)
-	case apierrors.IsBadRequest(err) &&
-		(strings.Contains(err.Error(), `unknown field "spec.encryption"`) ||
-			strings.Contains(err.Error(), `unknown field "spec.backup.encryption"`)):
+	case isUnknownField(err, "spec.encryption") || isUnknownField(err, "spec.backup.encryption"):
 		return backups.CannotEncrypt(program)
 	case apierrors.IsInvalid(err) || apierrors.IsBadRequest(err):
 		return exit.With(exit.Usage, "", err)
@@ -460,115 +533,123 @@ func explainAPIError(err error, program cmdline.Program, name string) error {
 	return err
 }
 
-// waitUntilUp follows the status until the object is up, cannot come up, or time is over.
-func (o *options) waitUntilUp(ctx context.Context, c client.Client, obj client.Object) error {
-	report := ui.NewProgress(o.streams, o.factory.Clock(), o.quiet)
-	defer report.Stop()
-	clk := o.factory.Clock()
-	begin := clk.Now()
+// waitUntilUp reads the status once a second and shows it, until the server is up, cannot start, or the
+// time limit is reached.
+func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object client.Object) error {
+	progress := ui.NewProgress(o.streams, o.factory.Clock(), o.quiet)
+	defer progress.Stop()
+	clock := o.factory.Clock()
+	startedAt := clock.Now()
 
+	// A restore can take any time, so the default time limit does not apply to it.
 	if o.timeout > 0 && (o.group.RestoreFrom == nil || o.timeoutGiven()) {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, o.timeout)
 		defer cancel()
 	}
 
-	ticker := clk.NewTicker(time.Second)
+	ticker := clock.NewTicker(time.Second)
 	defer ticker.Stop()
-	status := o.factory.Program().Command("status", obj.GetName())
-	follow := "the operator continues in the background; to watch: " +
-		o.factory.Program().Command("status", obj.GetName(), "-w")
+	statusCommand := o.factory.Program().Command("status", object.GetName())
+	watchHint := "the operator continues in the background; to watch: " +
+		o.factory.Program().Command("status", object.GetName(), "-w")
 
-	last := "waiting for the operator"
+	lastStep := "waiting for the operator"
 	var images imagepull.Watch
 	for {
-		err := c.Get(ctx, client.ObjectKeyFromObject(obj), obj)
+		err := kube.Get(ctx, client.ObjectKeyFromObject(object), object)
 		if err != nil && ctx.Err() == nil {
 			if apierrors.IsNotFound(err) {
-				return exit.Errorf(exit.NotFound, "", "%s was deleted while it was being created", obj.GetName())
+				return exit.Errorf(exit.NotFound, "", "%s was deleted while it was being created", object.GetName())
 			}
 
-			report.Step("cannot read the status: %v", err)
+			progress.Step("cannot read the status: %v", err)
 		}
 
-		shown := server.Of(obj).Status()
-		phase := shown.Phase
-		reason := shown.Reason
-		conditions := shown.Conditions
-		restore := shown.Restore
+		status := server.Of(object).Status()
+		phase := status.Phase
+		reason := status.Reason
+		conditions := status.Conditions
+		restore := status.Restore
 
-		if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured); c != nil &&
-			c.Reason == v1alpha1.ReasonInvalidSpec &&
-			phase == v1alpha1.PhasePending {
-			remove := o.factory.Program().Kubectl(
-				"-n %s delete %s/%s", obj.GetNamespace(), resourceKind(o.isInstance), obj.GetName(),
+		configured := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured)
+		if configured != nil && configured.Reason == v1alpha1.ReasonInvalidSpec && phase == v1alpha1.PhasePending {
+			deleteCommand := o.factory.Program().Kubectl(
+				"-n %s delete %s/%s", object.GetNamespace(), resourceKind(o.isInstance), object.GetName(),
 			)
 
-			return exit.Errorf(exit.Unexpected, "remove it before you create it again: "+remove,
-				"%s cannot start: %s", obj.GetName(), c.Message)
+			return exit.Errorf(exit.Unexpected, "remove it before you create it again: "+deleteCommand,
+				"%s cannot start: %s", object.GetName(), configured.Message)
 		}
 
-		restoring, err := o.describeRestoreProgress(restore)
+		restoreProgress, err := o.describeRestoreProgress(restore)
 		if err != nil {
 			return err
 		}
 
+		isUp := phase == v1alpha1.PhaseHealthy || phase == v1alpha1.PhaseRunning
+		hasItsData := restore == nil || restore.Phase == v1alpha1.ServerRestoreDone
+
 		switch {
-		case restoring != "" && phase != v1alpha1.PhaseFailed && firstProblem(conditions) == "":
-			last = restoring
-		case (phase == v1alpha1.PhaseHealthy || phase == v1alpha1.PhaseRunning) &&
-			(restore == nil || restore.Phase == v1alpha1.ServerRestoreDone):
+		case restoreProgress != "" && phase != v1alpha1.PhaseFailed && firstProblem(conditions) == "":
+			lastStep = restoreProgress
+		case isUp && hasItsData:
 			if restore != nil {
-				o.reportRestored(report, restore)
+				o.reportRestored(progress, restore)
 			}
 
-			report.Done(
-				"%s is %s after %s", obj.GetName(), strings.ToLower(string(phase)), humanize.Age(clk.Since(begin)),
+			progress.Done(
+				"%s is %s after %s", object.GetName(), strings.ToLower(string(phase)),
+				humanize.Age(clock.Since(startedAt)),
 			)
 
-			if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionMoveReady); c != nil &&
-				c.Status == metav1.ConditionFalse {
-				o.printWarning("it cannot move if its node is lost: %s", c.Message)
+			moveReady := meta.FindStatusCondition(conditions, v1alpha1.ConditionMoveReady)
+			if moveReady != nil && moveReady.Status == metav1.ConditionFalse {
+				o.printWarning("it cannot move if its node is lost: %s", moveReady.Message)
 			}
 
 			return nil
 		case phase == v1alpha1.PhaseStandby:
-			report.Done("%s is a standby of %s after %s; to open it: %s",
-				obj.GetName(), restore.Archive, humanize.Age(clk.Since(begin)),
-				o.factory.Program().Command("cutover", obj.GetName()))
+			progress.Done("%s is a standby of %s after %s; to open it: %s",
+				object.GetName(), restore.Archive, humanize.Age(clock.Since(startedAt)),
+				o.factory.Program().Command("cutover", object.GetName()))
 
 			return nil
 		case phase == v1alpha1.PhaseFailed:
-			report.Fail("%s", reason)
-			return exit.Errorf(exit.Unexpected, "see "+status, "%s cannot start: %s", obj.GetName(), reason)
+			progress.Fail("%s", reason)
+			return exit.Errorf(exit.Unexpected, "see "+statusCommand, "%s cannot start: %s", object.GetName(), reason)
 		case phase != "":
-			last = string(phase)
+			lastStep = string(phase)
 			if reason != "" {
-				last += ": " + reason
-			} else if m := firstProblem(conditions); m != "" {
-				last += ": " + m
+				lastStep += ": " + reason
+			} else if problem := firstProblem(conditions); problem != "" {
+				lastStep += ": " + problem
 			}
 		}
 
-		switch failure, verdict := images.See(imagepull.ServerPods(ctx, c, obj), clk.Now()); verdict {
+		// An image that cannot be pulled shows only in the pods, not in the object's status.
+		failure, verdict := images.See(imagepull.ServerPods(ctx, kube, object), clock.Now())
+		switch verdict {
 		case imagepull.Hopeless:
 			return exit.With(
-				exit.Timeout, failure.ForServer(o.factory.Program(), resourceKind(o.isInstance)+"/"+obj.GetName()),
+				exit.Timeout, failure.ForServer(o.factory.Program(), resourceKind(o.isInstance)+"/"+object.GetName()),
 				failure,
 			)
 		case imagepull.Retrying:
-			report.Step("%s", failure.Retrying())
+			progress.Step("%s", failure.Retrying())
 		case imagepull.Fine:
-			report.Step("%s", last)
+			progress.Step("%s", lastStep)
 		}
 
 		select {
 		case <-ctx.Done():
 			if errors.Is(ctx.Err(), context.Canceled) {
-				return exit.Errorf(exit.Interrupted, follow, "interrupted at %q", last)
+				return exit.Errorf(exit.Interrupted, watchHint, "interrupted at %q", lastStep)
 			}
 
-			return exit.Errorf(exit.Timeout, follow, "not ready after %s: %s", humanize.Duration(o.timeout), last)
+			return exit.Errorf(
+				exit.Timeout, watchHint, "not ready after %s: %s", humanize.Duration(o.timeout), lastStep,
+			)
 		case <-ticker.C():
 		}
 	}

@@ -25,7 +25,8 @@ func (o *options) parseEdition() error {
 	i := slices.IndexFunc(editions, func(e string) bool {
 		return strings.EqualFold(e, cmp.Or(o.group.Edition, editions[0]))
 	})
-	if i < 0 { // not quoted: it may be a product key
+	if i < 0 {
+		// The error does not repeat the value, which may be a product key.
 		return exit.Errorf(exit.Usage, "use one of "+strings.Join(editions, ", "),
 			"--edition must name an edition of SQL Server")
 	}
@@ -35,78 +36,87 @@ func (o *options) parseEdition() error {
 	return nil
 }
 
-// checkEdition refuses an edition that the image's version does not have, or that cannot run a group. It repeats flags
-// in its hints, so it must follow the checks that keep keys out of them.
+// checkEdition refuses an edition that the image's version does not have, or that cannot run a group. Its hint repeats
+// the user's flags, so it must run after the checks that refuse a secret key in a flag.
 func (o *options) checkEdition() error {
-	g := &o.group
-	version := ag.VersionOfTag(cmp.Or(g.Image, ServerImage))
-	switch e := ag.EditionOf(g.Edition, version); {
-	case e.Absent:
+	group := &o.group
+	version := ag.VersionOfTag(cmp.Or(group.Image, ServerImage))
+	switch edition := ag.EditionOf(group.Edition, version); {
+	case edition.Absent:
 		return exit.Errorf(exit.Usage, "choose another --edition, or name an image of another version with --image",
-			"cannot create %s: %s has no edition %s", g.Name, ag.ProductName(version), e.Name)
-	case !o.isInstance && !e.HasGroups():
+			"cannot create %s: %s has no edition %s", group.Name, ag.ProductName(version), edition.Name)
+	case !o.isInstance && !edition.HasGroups():
 		return exit.Errorf(exit.Unexpected, o.suggestInstanceCommands(), "cannot create group %s: %s",
-			g.Name, e.WhyNoGroups())
+			group.Name, edition.WhyNoGroups())
 	}
 
 	return nil
 }
 
-// suggestInstanceCommands returns the commands for an instance that moves with its volumes and for its standby. They
-// have those of the user's flags that an instance takes too.
+// suggestInstanceCommands returns the hint for an edition without groups. The hint has the commands for an instance
+// that moves with its volumes, and for its standby. They repeat those of the user's flags that an instance takes too.
 func (o *options) suggestInstanceCommands() string {
-	g, self, known := &o.group, o.factory.Program().In(o.group.Namespace), newInstance(o.factory, o.streams).Flags()
-	moving := []string{g.Name, "--move-on-node-loss"}
-	standby := []string{advice.StandbyName(g.Name), "--restore-follow", "--restore-server", g.Name}
-	o.flags.Visit(func(f *pflag.Flag) {
-		if known.Lookup(f.Name) == nil || f.Name == backups.SameStoreFlag { // that one has set the other flags
+	group := &o.group
+	program := o.factory.Program().In(o.group.Namespace)
+	instanceFlags := newInstance(o.factory, o.streams).Flags()
+
+	instanceArgs := []string{group.Name, "--move-on-node-loss"}
+	standbyArgs := []string{advice.StandbyName(group.Name), "--restore-follow", "--restore-server", group.Name}
+	o.flags.Visit(func(flag *pflag.Flag) {
+		// The flag for the same store is skipped, because it has already set the backup flags.
+		if instanceFlags.Lookup(flag.Name) == nil || flag.Name == backups.SameStoreFlag {
 			return
 		}
 
-		moving = append(moving, flagArguments(f.Name, f)...)
-		kind, rest, _ := strings.Cut(f.Name, "-")
-		switch source := "restore-" + strings.Replace(rest, "store", "from", 1); {
-		case kind == "backup" && known.Lookup(source) != nil:
-			standby = append(standby, flagArguments(source, f)...)
-		case !slices.Contains([]string{"backup", "restore", "recovery", "encrypt"}, kind):
-			standby = append(standby, flagArguments(f.Name, f)...)
+		instanceArgs = append(instanceArgs, flagArguments(flag.Name, flag)...)
+
+		// The standby restores from where the instance backs up, so --backup-X becomes --restore-X, and
+		// --backup-store becomes --restore-from.
+		prefix, rest, _ := strings.Cut(flag.Name, "-")
+		restoreFlag := "restore-" + strings.Replace(rest, "store", "from", 1)
+
+		switch {
+		case prefix == "backup" && instanceFlags.Lookup(restoreFlag) != nil:
+			standbyArgs = append(standbyArgs, flagArguments(restoreFlag, flag)...)
+		case !slices.Contains([]string{"backup", "restore", "recovery", "encrypt"}, prefix):
+			standbyArgs = append(standbyArgs, flagArguments(flag.Name, flag)...)
 		}
 	})
 
 	lines := []string{
 		"create an instance that moves to another node when its own is lost; its StorageClass needs the annotation " +
 			v1alpha1.AnnotationDetachFences + ":",
-		"  " + self.Command("create instance", moving...),
+		"  " + program.Command("create instance", instanceArgs...),
 	}
-	for _, name := range g.Databases {
-		lines = append(lines, "  "+self.Command("database add", g.Name, name))
+	for _, name := range group.Databases {
+		lines = append(lines, "  "+program.Command("database add", group.Name, name))
 	}
 
 	lines = append(lines, "against the loss of its disk, add a standby after the first backup:")
-	if !g.Backup.Managed() {
-		lines = append(lines, "  "+backups.SetUp(self, g.Name))
-		standby = append(standby, "--restore-from", "s3://BUCKET/PREFIX", "--restore-secret", "SECRET")
+	if !group.Backup.Managed() {
+		lines = append(lines, "  "+backups.SetUp(program, group.Name))
+		standbyArgs = append(standbyArgs, "--restore-from", "s3://BUCKET/PREFIX", "--restore-secret", "SECRET")
 	}
 
-	if !g.Backup.Managed() || cluster.HasRecoveryKey(g.Backup) {
-		standby = append(standby, "--recovery-key-secret", v1alpha1.RecoverySecretName(g.Name))
+	if !group.Backup.Managed() || cluster.HasRecoveryKey(group.Backup) {
+		standbyArgs = append(standbyArgs, "--recovery-key-secret", v1alpha1.RecoverySecretName(group.Name))
 	}
 
-	return strings.Join(append(lines, "  "+self.Command("create instance", standby...)), "\n       ")
+	return strings.Join(append(lines, "  "+program.Command("create instance", standbyArgs...)), "\n       ")
 }
 
-// flagArguments returns the arguments that give the value of f to the flag with this name.
-func flagArguments(name string, f *pflag.Flag) (args []string) {
-	values := []string{f.Value.String()}
-	if list, ok := f.Value.(pflag.SliceValue); ok {
+// flagArguments returns the command-line arguments that pass the value of flag to the flag with this name.
+func flagArguments(name string, flag *pflag.Flag) (args []string) {
+	values := []string{flag.Value.String()}
+	if list, ok := flag.Value.(pflag.SliceValue); ok {
 		values = list.GetSlice()
 	}
 
-	for _, v := range values {
-		if v == f.NoOptDefVal && v != "" {
+	for _, value := range values {
+		if value == flag.NoOptDefVal && value != "" {
 			args = append(args, "--"+name)
 		} else {
-			args = append(args, "--"+name+"="+v)
+			args = append(args, "--"+name+"="+value)
 		}
 	}
 

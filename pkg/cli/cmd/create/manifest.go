@@ -24,8 +24,8 @@ type serverOptions struct {
 	PullSecrets     []string
 	NodeSelector    map[string]string
 	Edition         string
-	Moves           bool
-	Window          string
+	Moves           bool   // --move-on-node-loss
+	Window          string // --restart-window
 	WindowLength    time.Duration
 	Storage         string
 	StorageClass    string
@@ -50,12 +50,14 @@ func (o serverOptions) saKey() string {
 	return v1alpha1.SAPasswordKey
 }
 
-// SAName and SAKey are for the template.
+// SAName returns the name of the Secret of --sa-secret, for the template.
 func (o serverOptions) SAName() string { return o.saName() }
 
-// SAKey is the key inside the Secret.
+// SAKey returns the key in the Secret of --sa-secret, for the template.
 func (o serverOptions) SAKey() string { return o.saKey() }
 
+// groupOptions are the flags of a group, and the data of its template. An instance uses only the embedded
+// serverOptions.
 type groupOptions struct {
 	serverOptions
 	Replicas  int
@@ -107,8 +109,8 @@ func (o groupOptions) ReplicaList() []replica {
 	return list
 }
 
-// ServerImage is what create writes without --image. A tag that moves would let the replicas of
-// one group run different builds, and a pod that comes back upgrade its databases unasked.
+// ServerImage is the image that create writes without --image. Its tag is fixed: with a moving tag, the replicas of one
+// group could run different builds, and a recreated pod could upgrade its databases unasked.
 const ServerImage = "mcr.microsoft.com/mssql/server:2025-CU10-ubuntu-24.04"
 
 const serverTemplate = `{{define "server"}}  # You accept Microsoft's license terms for SQL Server.
@@ -272,64 +274,66 @@ spec:
 {{- end}}
 `
 
+// renderManifest executes the template of a group or an instance, which includes serverTemplate.
 func renderManifest(text string, data any) ([]byte, error) {
-	t, err := template.New("manifest").Funcs(template.FuncMap{"q": quoteYAML}).Parse(serverTemplate)
+	parsed, err := template.New("manifest").Funcs(template.FuncMap{"q": quoteYAML}).Parse(serverTemplate)
 	if err != nil {
 		return nil, fmt.Errorf("parse the manifest's template: %w", err)
 	}
 
-	if t, err = t.New("main").Parse(text); err != nil {
+	if parsed, err = parsed.New("main").Parse(text); err != nil {
 		return nil, fmt.Errorf("parse the manifest's template: %w", err)
 	}
 
-	var b bytes.Buffer
-	if err := t.Execute(&b, data); err != nil {
+	var out bytes.Buffer
+	if err := parsed.Execute(&out, data); err != nil {
 		return nil, fmt.Errorf("write the manifest: %w", err)
 	}
 
-	return b.Bytes(), nil
+	return out.Bytes(), nil
 }
 
-// quoteYAML writes a YAML string that no value can break out of.
+// quoteYAML returns s as a YAML string on one line, so that no value can change the structure of the manifest.
 func quoteYAML(s string) (string, error) {
-	b, err := yaml.Marshal(s)
+	marshaled, err := yaml.Marshal(s)
 	if err != nil {
 		return "", err
 	}
 
-	one := strings.TrimSuffix(string(b), "\n")
-	if strings.Contains(one, "\n") { // a block scalar: fall back to JSON, which YAML contains
+	scalar := strings.TrimSuffix(string(marshaled), "\n")
+	if strings.Contains(scalar, "\n") { // a block scalar: fall back to JSON, which YAML contains
 		return fmt.Sprintf("%q", s), nil
 	}
 
-	return one, nil
+	return scalar, nil
 }
 
-// GroupManifest is the commented manifest, and the same as an object.
+// groupManifest returns the commented manifest of a group, and the same as an object.
 func (o groupOptions) groupManifest() ([]byte, *v1alpha1.SQLServerAvailabilityGroup, error) {
 	text, err := renderManifest(groupTemplate, o)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	var g v1alpha1.SQLServerAvailabilityGroup
-	if err := yaml.UnmarshalStrict(text, &g); err != nil {
+	var group v1alpha1.SQLServerAvailabilityGroup
+	if err := yaml.UnmarshalStrict(text, &group); err != nil {
 		return nil, nil, fmt.Errorf("the manifest does not parse: %w", err)
 	}
 
-	return text, &g, nil
+	return text, &group, nil
 }
 
+// instanceManifest returns the commented manifest of an instance, and the same as an object.
 func (o serverOptions) instanceManifest() ([]byte, *v1alpha1.SQLServerInstance, error) {
 	text, err := renderManifest(instanceTemplate, o)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	var i v1alpha1.SQLServerInstance
-	if err := yaml.UnmarshalStrict(text, &i); err != nil {
+	var instance v1alpha1.SQLServerInstance
+	if err := yaml.UnmarshalStrict(text, &instance); err != nil {
 		return nil, nil, fmt.Errorf("the manifest does not parse: %w", err)
 	}
 
-	return text, &i, nil
+	return text, &instance, nil
 }

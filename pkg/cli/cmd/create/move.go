@@ -9,15 +9,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// warnOfImmovableVolumes names the StorageClasses on which --move-on-node-loss can never work. The operator says so
-// too, but only when the class can no longer change. Without the right to list classes, that has to do.
-func (o *options) warnOfImmovableVolumes(ctx context.Context, c client.Reader) {
+// warnOfImmovableVolumes names the StorageClasses on which --move-on-node-loss can never work. The operator warns too,
+// but only when the class can no longer change. Users who may not list classes get only that warning.
+func (o *options) warnOfImmovableVolumes(ctx context.Context, kube client.Reader) {
 	if !o.group.Moves {
 		return
 	}
 
 	var classes storagev1.StorageClassList
-	if err := c.List(ctx, &classes); err != nil {
+	if err := kube.List(ctx, &classes); err != nil {
 		return
 	}
 

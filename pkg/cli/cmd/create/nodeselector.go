@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// validateNodeSelector refuses what is no label. The API server would notice it only in the first pod, when the
-// resource and its volumes exist.
+// validateNodeSelector refuses invalid labels. The API server would notice them only in the first pod, when the
+// resource and its volumes already exist.
 func validateNodeSelector(selector map[string]string) error {
 	const hint = "write it as KEY=VALUE,KEY=VALUE without spaces, such as kubernetes.io/arch=amd64"
 

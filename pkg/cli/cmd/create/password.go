@@ -12,12 +12,12 @@ import (
 
 // checkSAPassword refuses a password of sa with a byte order mark. Without --sa-secret, the operator uses a Secret of
 // the default name if there is one.
-func (o *options) checkSAPassword(ctx context.Context, c client.Reader) error {
-	g := &o.group
+func (o *options) checkSAPassword(ctx context.Context, kube client.Reader) error {
+	group := &o.group
 	secret := client.ObjectKey{
-		Namespace: g.Namespace,
-		Name:      cmp.Or(g.saName(), v1alpha1.DefaultSAPasswordSecretName(g.Name)),
+		Namespace: group.Namespace,
+		Name:      cmp.Or(group.saName(), v1alpha1.DefaultSAPasswordSecretName(group.Name)),
 	}
 
-	return connection.CheckPasswordSecret(ctx, c, o.streams, secret, g.saKey())
+	return connection.CheckPasswordSecret(ctx, kube, o.streams, secret, group.saKey())
 }

@@ -8,7 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// validatePreferred refuses names that are no synchronous replicas: the operator switches over to no others.
+// validatePreferred refuses a preferred primary that is not a synchronous replica, because the operator
+// switches over only to those.
 func (o groupOptions) validatePreferred() error {
 	var synchronous []string
 	for i := range o.Replicas - o.Async {

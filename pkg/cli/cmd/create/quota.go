@@ -16,13 +16,13 @@ const minCores = "2"
 // addCPULimitForQuota gives the servers a CPU limit where the namespace requires one, because Kubernetes rejects their
 // pods otherwise. Elsewhere they get none: a limit slows SQL Server down while the node has time to spare. Users who
 // cannot read quotas see in the status what is missing.
-func (o *options) addCPULimitForQuota(ctx context.Context, c client.Client) error {
-	g := &o.group
-	if g.CPULimit != "" {
+func (o *options) addCPULimitForQuota(ctx context.Context, kube client.Client) error {
+	group := &o.group
+	if group.CPULimit != "" {
 		return nil
 	}
 
-	quota, err := findQuotaRequiringCPULimit(ctx, c, g.Namespace)
+	quota, err := findQuotaRequiringCPULimit(ctx, kube, group.Namespace)
 	if apierrors.IsForbidden(err) {
 		return nil
 	}
@@ -31,33 +31,33 @@ func (o *options) addCPULimitForQuota(ctx context.Context, c client.Client) erro
 		return err
 	}
 
-	g.CPULimit = minCores
-	if cpu := resource.MustParse(g.CPU); cpu.Cmp(resource.MustParse(minCores)) > 0 {
-		g.CPULimit = g.CPU
+	group.CPULimit = minCores
+	if cpu := resource.MustParse(group.CPU); cpu.Cmp(resource.MustParse(minCores)) > 0 {
+		group.CPULimit = group.CPU
 	}
 
 	if !o.quiet {
 		fmt.Fprintf(o.streams.ErrOut,
 			"each server gets a CPU limit of %s, because ResourceQuota %s requires one; --cpu-limit sets another\n",
-			g.CPULimit, quota)
+			group.CPULimit, quota)
 	}
 
 	return nil
 }
 
-// findQuotaRequiringCPULimit names the ResourceQuota that rejects pods without a CPU limit; empty when there is none,
-// or when a LimitRange fills in the limit.
-func findQuotaRequiringCPULimit(ctx context.Context, c client.Client, namespace string) (string, error) {
+// findQuotaRequiringCPULimit returns the name of a ResourceQuota that rejects pods without a CPU limit. It returns ""
+// if there is none, or if a LimitRange fills in the limit.
+func findQuotaRequiringCPULimit(ctx context.Context, kube client.Client, namespace string) (string, error) {
 	var quotas corev1.ResourceQuotaList
-	if err := c.List(ctx, &quotas, client.InNamespace(namespace)); err != nil {
+	if err := kube.List(ctx, &quotas, client.InNamespace(namespace)); err != nil {
 		return "", err
 	}
 
 	name := ""
-	for _, q := range quotas.Items {
+	for _, quota := range quotas.Items {
 		// A scope selector is for pods of certain priority classes.
-		if _, limited := q.Spec.Hard[corev1.ResourceLimitsCPU]; limited && q.Spec.ScopeSelector == nil {
-			name = q.Name
+		if _, limited := quota.Spec.Hard[corev1.ResourceLimitsCPU]; limited && quota.Spec.ScopeSelector == nil {
+			name = quota.Name
 		}
 	}
 
@@ -66,13 +66,13 @@ func findQuotaRequiringCPULimit(ctx context.Context, c client.Client, namespace 
 	}
 
 	var ranges corev1.LimitRangeList
-	if err := c.List(ctx, &ranges, client.InNamespace(namespace)); err != nil {
+	if err := kube.List(ctx, &ranges, client.InNamespace(namespace)); err != nil {
 		return "", err
 	}
 
-	for _, r := range ranges.Items {
-		for _, l := range r.Spec.Limits {
-			if _, filled := l.Default[corev1.ResourceCPU]; filled && l.Type == corev1.LimitTypeContainer {
+	for _, limitRange := range ranges.Items {
+		for _, limit := range limitRange.Spec.Limits {
+			if _, filled := limit.Default[corev1.ResourceCPU]; filled && limit.Type == corev1.LimitTypeContainer {
 				return "", nil
 			}
 		}

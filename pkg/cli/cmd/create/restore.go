@@ -35,12 +35,14 @@ func (o *options) printWarning(format string, args ...any) {
 
 // readRestoreFlags fills in spec.restoreFrom, and reads the key file.
 func (o *options) readRestoreFlags() (err error) {
-	g := &o.group
-	if g.RestoreFrom, err = o.restore.Spec(g.Name, o.factory.Clock().Now()); err != nil || g.RestoreFrom == nil {
+	group := &o.group
+
+	group.RestoreFrom, err = o.restore.Spec(group.Name, o.factory.Clock().Now())
+	if err != nil || group.RestoreFrom == nil {
 		return err
 	}
 
-	g.IgnoredArchive = o.restore.IgnoredArchive
+	group.IgnoredArchive = o.restore.IgnoredArchive
 	if o.restore.KeyFile == "" {
 		return nil
 	}
@@ -51,49 +53,53 @@ func (o *options) readRestoreFlags() (err error) {
 	}
 
 	// The new server continues with this key, so that one key opens its old and its new backups.
-	name := v1alpha1.RecoverySecretName(g.Name)
-	if !cluster.HasRecoveryKey(g.Backup) {
-		name = restoreKeySecretName(g.Name)
+	secretName := v1alpha1.RecoverySecretName(group.Name)
+	if !cluster.HasRecoveryKey(group.Backup) {
+		secretName = restoreKeySecretName(group.Name)
 	}
 
-	g.RestoreFrom.RecoveryKeySecretRef = &v1alpha1.SecretReference{Name: name}
+	group.RestoreFrom.RecoveryKeySecretRef = &v1alpha1.SecretReference{Name: secretName}
 	if o.dryRun == "client" {
 		o.printWarning("the manifest does not have the recovery key; before you apply it: %s",
 			o.factory.Program().Kubectl("create secret generic %s -n %s --from-file=%s=FILE",
-				name, g.Namespace, v1alpha1.RecoveryKeyPrivate))
+				secretName, group.Namespace, v1alpha1.RecoveryKeyPrivate))
 	}
 
 	return nil
 }
 
+// restoreKeySecretName returns the name of the Secret for a recovery key that the new server needs only
+// for its restore.
 func restoreKeySecretName(server string) string { return server + "-restore-key" }
 
-// readKey returns errors without the file's name, in case a user has passed the key in its place.
+// readKey reads a recovery key from a file. Its errors omit the file's name, in case the user has passed
+// the key itself in its place.
 func readKey(file string) (serverset.Key, error) {
-	f, err := os.Open(file) //nolint:gosec // the user names it
+	opened, err := os.Open(file) //nolint:gosec // the user names it
 	var data []byte
 	if err == nil {
-		defer func() { _ = f.Close() }()
-		data, err = io.ReadAll(io.LimitReader(f, maxKeyBytes))
+		defer func() { _ = opened.Close() }()
+		data, err = io.ReadAll(io.LimitReader(opened, maxKeyBytes))
 	}
 
-	if path, ok := errors.AsType[*os.PathError](err); ok {
-		return nil, path.Err
+	if pathErr, ok := errors.AsType[*os.PathError](err); ok {
+		return nil, pathErr.Err
 	}
 
 	return serverset.ParseKey(string(data))
 }
 
 // checkRestore refuses a restore that cannot begin, and shows its plan.
-func (o *options) checkRestore(ctx context.Context, c client.Reader) error {
+func (o *options) checkRestore(ctx context.Context, kube client.Reader) error {
 	from := o.group.RestoreFrom
 	if from == nil {
 		return nil
 	}
 
-	if backups.URL(&from.Store) != backups.URL(o.group.Backup.Effective().Store) ||
-		!usesSameSecret(&from.Store, o.group.Backup.Effective().Store) {
-		warnings, err := backups.CheckReferences(ctx, c, o.factory.Program(), o.group.Namespace, &from.Store)
+	// checkBackup has already checked the store of the new server's own backups.
+	backupStore := o.group.Backup.Effective().Store
+	if backups.URL(&from.Store) != backups.URL(backupStore) || !usesSameSecret(&from.Store, backupStore) {
+		warnings, err := backups.CheckReferences(ctx, kube, o.factory.Program(), o.group.Namespace, &from.Store)
 		for _, w := range warnings {
 			o.printWarning("%s", w)
 		}
@@ -103,23 +109,27 @@ func (o *options) checkRestore(ctx context.Context, c client.Reader) error {
 		}
 	}
 
-	if err := o.findKeySecret(ctx, c); err != nil {
+	if err := o.findKeySecret(ctx, kube); err != nil {
 		return err
 	}
 
-	return o.showPlan(ctx, c)
+	return o.showPlan(ctx, kube)
 }
 
 func usesSameSecret(a, b *v1alpha1.StoreSpec) bool {
-	one, _ := a.References()
-	two, _ := b.References()
+	secretOfA, _ := a.References()
+	secretOfB, _ := b.References()
 
-	return one == two || (one != nil && two != nil && *one == *two)
+	if secretOfA == nil || secretOfB == nil {
+		return secretOfA == secretOfB
+	}
+
+	return *secretOfA == *secretOfB
 }
 
-// findKeySecret reads the Secret that a user has named, or chooses one for the key of a file. No Secret
-// is ever overwritten.
-func (o *options) findKeySecret(ctx context.Context, c client.Reader) error {
+// findKeySecret reads the recovery key from the Secret that the user has named. For a key from a file, it instead
+// chooses a Secret that is missing or already has that key, so that no Secret is ever overwritten.
+func (o *options) findKeySecret(ctx context.Context, kube client.Reader) error {
 	ref := o.group.RestoreFrom.RecoveryKeySecretRef
 	if ref == nil {
 		return nil
@@ -128,9 +138,12 @@ func (o *options) findKeySecret(ctx context.Context, c client.Reader) error {
 	for _, name := range []string{ref.Name, restoreKeySecretName(o.group.Name)} {
 		var secret corev1.Secret
 
-		err := c.Get(ctx, client.ObjectKey{Namespace: o.group.Namespace, Name: name}, &secret)
-		has, bad := serverset.ParseKey(string(secret.Data[v1alpha1.RecoveryKeyPrivate]))
-		switch ref.Name = name; {
+		err := kube.Get(ctx, client.ObjectKey{Namespace: o.group.Namespace, Name: name}, &secret)
+		storedKey, parseErr := serverset.ParseKey(string(secret.Data[v1alpha1.RecoveryKeyPrivate]))
+		ref.Name = name
+
+		// o.key is nil if the user has named a Secret, and is set if the key comes from a file.
+		switch {
 		case o.key != nil && apierrors.IsNotFound(err):
 			o.createKey = true
 			return nil
@@ -142,11 +155,11 @@ func (o *options) findKeySecret(ctx context.Context, c client.Reader) error {
 				name, o.group.Namespace)
 		case err != nil:
 			return fmt.Errorf("read Secret %s: %w", name, err)
-		case o.key == nil && bad != nil:
+		case o.key == nil && parseErr != nil:
 			return exit.Errorf(exit.Usage, "use --recovery-key-file", "cannot use the entry %s of Secret %s: %v",
-				v1alpha1.RecoveryKeyPrivate, name, bad)
-		case o.key == nil || has.Text() == o.key.Text():
-			o.key = has
+				v1alpha1.RecoveryKeyPrivate, name, parseErr)
+		case o.key == nil || storedKey.Text() == o.key.Text():
+			o.key = storedKey
 			return nil
 		}
 	}
@@ -156,14 +169,15 @@ func (o *options) findKeySecret(ctx context.Context, c client.Reader) error {
 		"Secret %s has another recovery key", ref.Name)
 }
 
-// storeKey creates the Secret for the key of a file, once the API server would accept the server.
-func (o *options) storeKey(ctx context.Context, c client.Client, server client.Object) error {
+// storeKey creates the Secret for a recovery key from a file, after a dry run has shown that the API
+// server accepts the server.
+func (o *options) storeKey(ctx context.Context, kube client.Client, server client.Object) error {
 	if !o.createKey || o.dryRun != "" {
 		return nil
 	}
 
 	trial, _ := server.DeepCopyObject().(client.Object)
-	if err := createObject(ctx, c, trial, client.FieldValidation("Strict"), client.DryRunAll); err != nil {
+	if err := createObject(ctx, kube, trial, client.FieldValidation("Strict"), client.DryRunAll); err != nil {
 		return explainAPIError(err, o.factory.Program(), o.group.Name)
 	}
 
@@ -175,7 +189,7 @@ func (o *options) storeKey(ctx context.Context, c client.Client, server client.O
 		},
 		Data: map[string][]byte{v1alpha1.RecoveryKeyPrivate: []byte(o.key.Text())},
 	}
-	if err := c.Create(ctx, secret, client.FieldOwner("kubectl-mssql")); err != nil {
+	if err := kube.Create(ctx, secret, client.FieldOwner("kubectl-mssql")); err != nil {
 		return fmt.Errorf("cannot store the recovery key in Secret %s: %w", secret.Name, err)
 	}
 
@@ -193,26 +207,28 @@ func (o *options) reusesRecoveryKey() bool {
 		from.RecoveryKeySecretRef.Name == v1alpha1.RecoverySecretName(o.group.Name)
 }
 
-// describeRestoreProgress returns the line of progress while a restore is unfinished, or the error for
-// one that needs a person.
-func (o *options) describeRestoreProgress(r *v1alpha1.ServerRestoreStatus) (step string, err error) {
-	name, self := o.group.Name, o.factory.Program()
+// describeRestoreProgress returns a line of progress while a restore is unfinished, and otherwise "". It returns an
+// error for a restore that needs the user.
+func (o *options) describeRestoreProgress(restore *v1alpha1.ServerRestoreStatus) (step string, err error) {
+	name := o.group.Name
+	program := o.factory.Program()
+
 	switch {
-	case r == nil:
+	case restore == nil:
 		return "", nil
-	case r.Phase == v1alpha1.ServerRestoreSkipped:
+	case restore.Phase == v1alpha1.ServerRestoreSkipped:
 		return "", exit.Errorf(exit.Conflict,
 			"it starts with the data that it has; to restore all the same, choose another name",
-			"nothing is restored: %s", r.Message)
-	case r.Reason == v1alpha1.ReasonStandby:
+			"nothing is restored: %s", restore.Message)
+	case restore.Reason == v1alpha1.ReasonStandby:
 		return "", nil
-	case r.Reason != v1alpha1.ReasonRestoringServer && r.Reason != v1alpha1.ReasonServerRestored:
+	case restore.Reason != v1alpha1.ReasonRestoringServer && restore.Reason != v1alpha1.ReasonServerRestored:
 		return "", exit.Errorf(exit.Refused,
-			"the operator keeps checking; to watch: "+self.Command("status", name, "-w"),
-			"%s is not restored: %s", name, r.Message)
-	case r.Phase == v1alpha1.ServerRestoreRunning:
-		return backups.RestoreProgress(r), nil
-	case r.Phase == v1alpha1.ServerRestoreJoining && !o.isInstance:
+			"the operator keeps checking; to watch: "+program.Command("status", name, "-w"),
+			"%s is not restored: %s", name, restore.Message)
+	case restore.Phase == v1alpha1.ServerRestoreRunning:
+		return backups.RestoreProgress(restore), nil
+	case restore.Phase == v1alpha1.ServerRestoreJoining && !o.isInstance:
 		return "the data is back; the databases are joining the group", nil
 	}
 
@@ -220,17 +236,18 @@ func (o *options) describeRestoreProgress(r *v1alpha1.ServerRestoreStatus) (step
 }
 
 // reportRestored says what a finished restore has brought back.
-func (o *options) reportRestored(report *ui.Progress, r *v1alpha1.ServerRestoreStatus) {
-	report.Done("restored %s from archive %s to %s",
-		humanize.Count(int(r.RestoredDatabases), "database"), r.Archive,
-		backups.InZone(r.RestoredTo, o.factory.Clock().Now()))
+func (o *options) reportRestored(progress *ui.Progress, restore *v1alpha1.ServerRestoreStatus) {
+	progress.Done("restored %s from archive %s to %s",
+		humanize.Count(int(restore.RestoredDatabases), "database"), restore.Archive,
+		backups.InZone(restore.RestoredTo, o.factory.Clock().Now()))
 
-	for _, note := range o.takeNewNotes(r.Notes) {
-		report.Warn("%s", backups.Printable(note))
+	for _, note := range o.takeNewNotes(restore.Notes) {
+		progress.Warn("%s", backups.Printable(note))
 	}
 }
 
-// takeNewNotes returns the notes that were not printed yet, each once. The result of a restore repeats its plan's.
+// takeNewNotes returns the notes that were not printed yet, and marks them as printed. The result of a restore repeats
+// the notes of its plan.
 func (o *options) takeNewNotes(notes []string) []string {
 	shown := len(o.shownNotes)
 

@@ -26,13 +26,14 @@ import (
 // reachTimeout is how long this machine tries to reach the store. Often only the pods can.
 const reachTimeout = 10 * time.Second
 
-// showPlan plans the restore as the instance manager will, if this machine can read the store.
-func (o *options) showPlan(ctx context.Context, c client.Reader) error {
+// showPlan plans the restore as the instance manager will, and prints the plan. If this machine cannot
+// read the store, it only warns.
+func (o *options) showPlan(ctx context.Context, kube client.Reader) error {
 	from := o.group.RestoreFrom
 
-	s, err := backups.OpenAsPods(ctx, c, o.group.Namespace, &from.Store)
+	opened, err := backups.OpenAsPods(ctx, kube, o.group.Namespace, &from.Store)
 	if err == nil {
-		err = probeStore(ctx, s)
+		err = probeStore(ctx, opened)
 	}
 
 	switch reason := store.ReasonOf(err); {
@@ -60,15 +61,16 @@ func (o *options) showPlan(ctx context.Context, c client.Reader) error {
 		},
 	}
 
-	request.Contained = ag.ContainedIf(o.group.Contained,
-		(&v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: o.group.Name}}).TSQLName())
+	group := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: o.group.Name}}
+
+	request.Contained = ag.ContainedIf(o.group.Contained, group.TSQLName())
 	request.At, _ = time.Parse(time.RFC3339, from.PointInTime) // zero if there is none
 	if name, named := strings.CutPrefix(from.PointInTime, backup.NamePrefix); named {
 		request.Backup = name
 	}
 
-	// it takes longer with each database, and each request has a deadline
-	plan, objects, err := serverplan.Make(ctx, s, request)
+	// Planning has no overall time limit, because it takes longer with each database. Each request has its own.
+	plan, objects, err := serverplan.Make(ctx, opened, request)
 	if err != nil {
 		return explainPlanError(err)
 	}
@@ -84,91 +86,97 @@ func (o *options) showPlan(ctx context.Context, c client.Reader) error {
 	return o.printPlan(plan, objects)
 }
 
-// probeStore sends one request.
-func probeStore(ctx context.Context, s store.Store) error {
+// probeStore sends one request to find out whether this machine can read the store.
+func probeStore(ctx context.Context, opened store.Store) error {
 	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
 
-	for _, err := range s.List(ctx, store.Query{Folders: true}) {
+	for _, err := range opened.List(ctx, store.Query{Folders: true}) {
 		return err
 	}
 
 	return nil
 }
 
-// fitsOnVolume leaves a tenth of the volume free, as the instance manager does.
+// fitsOnVolume reports whether the bytes leave a tenth of the volume free, as the instance manager requires.
 func fitsOnVolume(bytes int64, storage string) bool {
 	size := resource.MustParse(storage)
 	return bytes <= size.Value()-size.Value()/10
 }
 
+// explainPlanError gives the error of a restore plan its exit code and its hint.
 func explainPlanError(err error) error {
-	r, ok := errors.AsType[*serverplan.Refusal](err)
+	refusal, isRefusal := errors.AsType[*serverplan.Refusal](err)
 	switch {
-	case !ok:
+	case !isRefusal:
 		return backups.Explain(err)
-	case r.Newer != "":
+	case refusal.Newer != "":
 		return exit.Errorf(exit.Refused,
 			fmt.Sprintf(
 				"restore that one with --restore-archive %[1]s, or the older one with --restore-ignore-archive %[1]s",
-				r.Newer,
-			), "%s", r.Message)
-	case r.Reason == backup.ObstacleArchive, r.Reason == backup.ObstacleDatabase:
-		return exit.Errorf(exit.NotFound, r.Remedy, "%s", r.Message)
+				refusal.Newer,
+			), "%s", refusal.Message)
+	case refusal.Reason == backup.ObstacleArchive, refusal.Reason == backup.ObstacleDatabase:
+		return exit.Errorf(exit.NotFound, refusal.Remedy, "%s", refusal.Message)
 	}
 
-	return exit.Errorf(exit.Refused, r.Remedy, "%s", r.Message)
+	return exit.Errorf(exit.Refused, refusal.Remedy, "%s", refusal.Message)
 }
 
+// printPlan prints what the restore brings back, and warns of what it cannot.
 func (o *options) printPlan(plan serverplan.Plan, objects serverplan.Objects) error {
-	w, now, from := o.streams.ErrOut, o.factory.Clock().Now(), o.group.RestoreFrom
+	out := o.streams.ErrOut
+	now := o.factory.Clock().Now()
+	from := o.group.RestoreFrom
 	download, files := plan.Bytes()
-	fmt.Fprintf(w, "Restore of %s from archive %s in %s\n", o.group.Name, plan.Archive, backups.Describe(&from.Store))
-	fmt.Fprintf(w, "  Moment     %s, %s ago\n",
+	fmt.Fprintf(out, "Restore of %s from archive %s in %s\n", o.group.Name, plan.Archive, backups.Describe(&from.Store))
+	fmt.Fprintf(out, "  Moment     %s, %s ago\n",
 		humanize.Stamp(plan.Until, now.Location()), humanize.Age(now.Sub(plan.Until)))
 
-	more := "   (-v lists them)"
+	verboseHint := "   (-v lists them)"
 	if o.verbose {
-		more = ""
+		verboseHint = ""
 	}
 
-	fmt.Fprintf(w, "  Databases  %d: %s to download, %s on each server%s\n",
-		len(plan.Databases), humanize.Size(download), humanize.Size(files), more)
+	fmt.Fprintf(out, "  Databases  %d: %s to download, %s on each server%s\n",
+		len(plan.Databases), humanize.Size(download), humanize.Size(files), verboseHint)
 
 	if names := objects.Administrators(); len(names) > 0 {
-		fmt.Fprintf(w, "  Admins     %s\n", backups.Printable(strings.Join(names, ", ")))
+		fmt.Fprintf(out, "  Admins     %s\n", backups.Printable(strings.Join(names, ", ")))
 	}
 
-	fmt.Fprintf(w, "  Server     %s\n", o.describeServerObjects(objects))
+	fmt.Fprintf(out, "  Server     %s\n", o.describeServerObjects(objects))
 
-	if b := o.group.Backup; b == nil {
-		fmt.Fprintf(w, "  Backups    none; to back up to this store, add --%s\n", backups.SameStoreFlag)
-	} else if b.Managed() {
-		fmt.Fprintf(w, "  Backups    go to a new archive in %s; %s is only read\n",
-			backups.Describe(b.Store), plan.Archive)
+	if policy := o.group.Backup; policy == nil {
+		fmt.Fprintf(out, "  Backups    none; to back up to this store, add --%s\n", backups.SameStoreFlag)
+	} else if policy.Managed() {
+		fmt.Fprintf(out, "  Backups    go to a new archive in %s; %s is only read\n",
+			backups.Describe(policy.Store), plan.Archive)
 	}
 
 	if err := o.printDatabases(plan); err != nil {
 		return err
 	}
 
-	for _, d := range plan.Databases {
-		if d.Failure != "" {
+	for _, database := range plan.Databases {
+		if database.Failure != "" {
 			o.printWarning("%s cannot be restored, so the server will wait for your decision: %s",
-				backups.Printable(d.Name), backups.Printable(d.Failure))
+				backups.Printable(database.Name), backups.Printable(database.Failure))
 		}
 	}
 
-	if b := o.group.Backup; b.Managed() &&
-		!b.Encrypts() &&
-		slices.ContainsFunc(plan.Databases, func(d serverplan.Database) bool { return d.Encrypted }) {
+	sourceIsEncrypted := slices.ContainsFunc(plan.Databases, func(database serverplan.Database) bool {
+		return database.Encrypted
+	})
+	if policy := o.group.Backup; policy.Managed() && !policy.Encrypts() && sourceIsEncrypted {
 		o.printWarning("the source has encrypted backups or TDE; without --encrypt-backups, " +
 			"the new backups are encrypted " +
 			"only by TDE, where a database has it")
 	}
 
 	if o.key == nil && from.RecoveryKeySecretRef != nil {
-		return nil // the notes assume that there is no key
+		// The server will have a key that this machine could not read, and the plan's notes assume that there is none.
+		return nil
 	}
 
 	for _, note := range o.takeNewNotes(plan.Notes) {
@@ -180,43 +188,45 @@ func (o *options) printPlan(plan serverplan.Plan, objects serverplan.Objects) er
 
 // printDatabases lists each database with -v, and otherwise only those that stop before the moment of the plan.
 func (o *options) printDatabases(plan serverplan.Plan) error {
-	w, zone := o.streams.ErrOut, o.factory.Clock().Now().Location()
+	out := o.streams.ErrOut
+	zone := o.factory.Clock().Now().Location()
 
 	var rows [][]string
 	var earlier []string
-	for _, d := range plan.Databases {
-		if d.Failure != "" {
+	for _, database := range plan.Databases {
+		if database.Failure != "" {
 			continue
 		}
 
-		name := backups.Printable(d.Name)
+		name := backups.Printable(database.Name)
 
-		until := humanize.Stamp(d.Until, zone)
-		rows = append(rows, []string{name, until, humanize.Size(d.Bytes), humanize.Size(d.FileBytes)})
-		if d.Until.Unix() < plan.Until.Unix() {
+		until := humanize.Stamp(database.Until, zone)
+		rows = append(rows, []string{name, until, humanize.Size(database.Bytes), humanize.Size(database.FileBytes)})
+		if database.Until.Unix() < plan.Until.Unix() {
 			earlier = append(earlier, name+" ("+until+")")
 		}
 	}
 
 	if o.verbose {
-		fmt.Fprintln(w)
-		defer fmt.Fprintln(w)
+		fmt.Fprintln(out)
+		defer fmt.Fprintln(out)
 
-		return ui.WriteTable(w, []string{"DATABASE", "RESTORED TO", "DOWNLOAD", "SIZE"}, rows)
+		return ui.WriteTable(out, []string{"DATABASE", "RESTORED TO", "DOWNLOAD", "SIZE"}, rows)
 	}
 
 	if len(earlier) > 0 {
-		fmt.Fprintf(w, "  Earlier    these end before that moment, as idle databases do: %s\n",
+		fmt.Fprintf(out, "  Earlier    these end before that moment, as idle databases do: %s\n",
 			serverplan.Some(earlier))
 	}
 
 	return nil
 }
 
+// describeServerObjects returns the line of the plan that counts the logins, jobs and certificates.
 func (o *options) describeServerObjects(objects serverplan.Objects) string {
 	logins := 0
-	for _, l := range objects.AllLogins() {
-		if l.Kind != ag.LoginRole {
+	for _, login := range objects.AllLogins() {
+		if login.Kind != ag.LoginRole {
 			logins++
 		}
 	}

@@ -6,17 +6,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// firstProblem is the message of the condition that a person must act on.
+// firstProblem returns the message of the first condition that the user must act on, or "".
 func firstProblem(conditions []metav1.Condition) string {
-	for _, c := range conditions {
-		if c.Type == v1alpha1.ConditionConfigured && c.Status == metav1.ConditionFalse {
-			return c.Message
+	for _, condition := range conditions {
+		if condition.Type == v1alpha1.ConditionConfigured && condition.Status == metav1.ConditionFalse {
+			return condition.Message
 		}
 	}
 
-	for _, c := range conditions {
-		if c.Type == v1alpha1.ConditionBootstrapFailed && c.Status == metav1.ConditionTrue {
-			return c.Message
+	for _, condition := range conditions {
+		if condition.Type == v1alpha1.ConditionBootstrapFailed && condition.Status == metav1.ConditionTrue {
+			return condition.Message
 		}
 	}
 

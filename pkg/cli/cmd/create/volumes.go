@@ -15,42 +15,44 @@ import (
 
 // parseVolumes reads the flags for the volumes and for their growth.
 func (o *options) parseVolumes() error {
-	g := &o.group
+	group := &o.group
 
-	size, err := volumeflags.ParseSize("storage", g.Storage)
+	size, err := volumeflags.ParseSize("storage", group.Storage)
 	if err != nil {
 		return err
 	}
 
-	wishes, err := o.volumes.Parse()
+	volumes, err := o.volumes.Parse()
 	if err != nil {
 		return err
 	}
 
-	if len(wishes) == 0 || wishes[0].Kind != v1alpha1.VolumeData {
-		wishes = slices.Insert(wishes, 0, volumeflags.Wish{Kind: v1alpha1.VolumeData})
+	// The data volume always exists, and comes first.
+	if len(volumes) == 0 || volumes[0].Kind != v1alpha1.VolumeData {
+		volumes = slices.Insert(volumes, 0, volumeflags.Wish{Kind: v1alpha1.VolumeData})
 	}
 
-	wishes[0].Size = size
-	g.Volumes = nil
-	for _, w := range wishes {
+	volumes[0].Size = size
+	group.Volumes = nil
+	for _, volume := range volumes {
 		switch {
-		case w.Size == nil:
-			return exit.Errorf(exit.Usage, "add --"+w.Kind.SizeFlag()+" SIZE", "the %s volume needs a size", w.Kind)
-		case w.Size.Cmp(resource.MustParse("1Gi")) < 0:
-			return exit.Errorf(exit.Usage, "use at least --"+w.Kind.SizeFlag()+" 1Gi",
-				"the %s volume cannot be as small as %s", w.Kind, w.Size)
-		case w.Kind == v1alpha1.VolumeData:
-			g.Storage = w.Size.String()
-			g.MaxStorage = w.MaxSize
+		case volume.Size == nil:
+			return exit.Errorf(exit.Usage, "add --"+volume.Kind.SizeFlag()+" SIZE", "the %s volume needs a size",
+				volume.Kind)
+		case volume.Size.Cmp(resource.MustParse("1Gi")) < 0:
+			return exit.Errorf(exit.Usage, "use at least --"+volume.Kind.SizeFlag()+" 1Gi",
+				"the %s volume cannot be as small as %s", volume.Kind, volume.Size)
+		case volume.Kind == v1alpha1.VolumeData:
+			group.Storage = volume.Size.String()
+			group.MaxStorage = volume.MaxSize
 		default:
-			g.Volumes = append(g.Volumes, w)
+			group.Volumes = append(group.Volumes, volume)
 		}
 
 		if err := volumeflags.CheckLimit(exit.Usage, v1alpha1.Volume{
-			Kind:    w.Kind,
-			Size:    *w.Size,
-			MaxSize: w.MaxSize,
+			Kind:    volume.Kind,
+			Size:    *volume.Size,
+			MaxSize: volume.MaxSize,
 		}); err != nil {
 			return err
 		}
@@ -62,10 +64,12 @@ func (o *options) parseVolumes() error {
 // checkRoom refuses a restore whose files do not fit on the volumes.
 func (o *options) checkRoom(plan serverplan.Plan) error {
 	_, need := plan.Bytes()
-	for _, w := range o.group.Volumes {
-		if w.Kind == v1alpha1.VolumeLog {
+	for _, volume := range o.group.Volumes {
+		if volume.Kind == v1alpha1.VolumeLog {
 			need -= plan.LogBytes()
-			if err := checkVolumeSize("transaction logs", plan.LogBytes(), w.Kind, w.Size.String()); err != nil {
+			if err := checkVolumeSize(
+				"transaction logs", plan.LogBytes(), volume.Kind, volume.Size.String(),
+			); err != nil {
 				return err
 			}
 		}
@@ -74,11 +78,16 @@ func (o *options) checkRoom(plan serverplan.Plan) error {
 	return checkVolumeSize("databases", need, v1alpha1.VolumeData, o.group.Storage)
 }
 
+// checkVolumeSize returns an error with a suggested size unless need bytes fit on a volume. what names
+// the files in the message.
 func checkVolumeSize(what string, need int64, kind v1alpha1.VolumeKind, size string) error {
 	if fitsOnVolume(need, size) {
 		return nil
 	}
 
-	return exit.Errorf(exit.Refused, fmt.Sprintf("use at least --%s %dGi", kind.SizeFlag(), need*3/2>>30+1),
+	// Suggest half as much again as is needed, rounded up to whole GiB.
+	suggestedGiB := need*3/2>>30 + 1
+
+	return exit.Errorf(exit.Refused, fmt.Sprintf("use at least --%s %dGi", kind.SizeFlag(), suggestedGiB),
 		"the %s need %s, and --%s is %s", what, humanize.Size(need), kind.SizeFlag(), size)
 }

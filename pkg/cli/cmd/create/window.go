@@ -8,7 +8,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// WindowSeconds is for the template.
+// WindowSeconds returns the length of the restart window, for the template.
 func (o serverOptions) WindowSeconds() int { return int(cmp.Or(o.WindowLength, time.Hour).Seconds()) }
 
 func (o serverOptions) validateWindow() error {
