@@ -32,14 +32,14 @@ func (o *addOptions) Run(ctx context.Context) error {
 	}
 
 	return declared.Add[*v1alpha1.SQLServerLogin]{
-		Object: o.object,
-		Plan:   o.plan,
-		Follow: o.follow,
+		Object: o.findObject,
+		Plan:   o.addToPlan,
+		Follow: o.waitUntilReady,
 	}.Run(ctx, &o.Call, o.login)
 }
 
-// object finds the login's object, nil when there is none, and says how it must be.
-func (o *addOptions) object(ctx context.Context) (seen, want *v1alpha1.SQLServerLogin, err error) {
+// findObject finds the login's object, nil when there is none, and says how it must be.
+func (o *addOptions) findObject(ctx context.Context) (seen, want *v1alpha1.SQLServerLogin, err error) {
 	all, err := declared.Logins(ctx, o.Client, o.Namespace, o.Name)
 	if err != nil {
 		return nil, nil, err
@@ -72,7 +72,7 @@ func (o *addOptions) object(ctx context.Context) (seen, want *v1alpha1.SQLServer
 		}
 	}
 
-	want.Spec.Databases = grant(want.Spec.Databases, o.databases, o.roles)
+	want.Spec.Databases = addDatabaseRoles(want.Spec.Databases, o.databases, o.roles)
 
 	return seen, want, o.checkPassword(ctx, want)
 }
@@ -89,8 +89,8 @@ func (o *addOptions) checkPassword(ctx context.Context, l *v1alpha1.SQLServerLog
 	return connection.CheckPasswordSecret(ctx, o.Client, o.Streams, secret, key)
 }
 
-// grant adds databases, and roles in each of them, to those that are there.
-func grant(have []v1alpha1.LoginDatabase, databases, roles []string) []v1alpha1.LoginDatabase {
+// addDatabaseRoles adds databases, and roles in each of them, to those that are there.
+func addDatabaseRoles(have []v1alpha1.LoginDatabase, databases, roles []string) []v1alpha1.LoginDatabase {
 	for _, name := range databases {
 		i := slices.IndexFunc(have, func(d v1alpha1.LoginDatabase) bool { return d.Name == name })
 		if i < 0 {
@@ -107,12 +107,12 @@ func grant(have []v1alpha1.LoginDatabase, databases, roles []string) []v1alpha1.
 	return have
 }
 
-func (o *addOptions) plan(r *change.Result, p *change.Plan, l *v1alpha1.SQLServerLogin) {
+func (o *addOptions) addToPlan(r *change.Result, p *change.Plan, l *v1alpha1.SQLServerLogin) {
 	if l.LoginName() != o.login {
 		p.Add("login", "%s, which differs from %s only in case", l.LoginName(), o.login)
 	}
 
-	if access := databasesOf(l.Spec.Databases); access != "" {
+	if access := formatDatabases(l.Spec.Databases); access != "" {
 		p.Add("access", "%s", access)
 	}
 
@@ -120,8 +120,8 @@ func (o *addOptions) plan(r *change.Result, p *change.Plan, l *v1alpha1.SQLServe
 	r.Plan = p.Lines // also when the object cannot be written
 }
 
-// follow waits until an application can use the login.
-func (o *addOptions) follow(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin, _ bool) error {
+// waitUntilReady waits until an application can use the login.
+func (o *addOptions) waitUntilReady(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin, _ bool) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 

@@ -18,7 +18,7 @@ import (
 // New is the command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	return declared.New("login", "List the logins of applications, add one, or import some",
-		list.Command(f, s), newAdd(f, s), newImport(f, s))
+		listCommand.Command(f, s), newAdd(f, s), newImport(f, s))
 }
 
 func newAdd(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {

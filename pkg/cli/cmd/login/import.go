@@ -63,7 +63,7 @@ as with the verb sql: as sa with the password in its Secret, or with MSSQL_PASSW
 		},
 	}
 	fl := cmd.Flags()
-	o.source.addTo(fl)
+	o.source.addFlags(fl)
 	fl.StringVar(&o.target.login, "target-login", "sa", "Login on the target; a member of sysadmin")
 	fl.BoolVar(&o.all, "all", false, "Import all SQL logins but sa")
 	fl.BoolVar(&o.overwrite, "overwrite", false,
@@ -78,7 +78,7 @@ func (o *importOptions) run(ctx context.Context, r *change.Result) error {
 		return exit.Errorf(exit.Usage, "", "expected either the names of logins or --all")
 	}
 
-	if err := o.source.check(); err != nil {
+	if err := o.source.parseFlags(); err != nil {
 		return err
 	}
 
@@ -86,16 +86,16 @@ func (o *importOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	if err := o.target.prepare(ctx); err != nil {
+	if err := o.target.resolveConnection(ctx); err != nil {
 		return err
 	}
 
-	from, err := o.source.read(ctx, o.Streams)
+	from, err := o.source.readLogins(ctx, o.Streams)
 	if err != nil {
 		return err
 	}
 
-	to, err := o.target.read(ctx, o.target.primary)
+	to, err := o.target.readLogins(ctx, o.target.primary)
 	if err != nil {
 		return err
 	}
@@ -109,7 +109,7 @@ func (o *importOptions) run(ctx context.Context, r *change.Result) error {
 
 	steps := loginimport.Plan(from, to, o.names, o.overwrite)
 
-	p, err := o.plan(steps)
+	p, err := o.planImport(steps)
 	if err != nil {
 		return err
 	}
@@ -120,13 +120,13 @@ func (o *importOptions) run(ctx context.Context, r *change.Result) error {
 
 	r.Plan = p.Lines
 
-	return o.apply(ctx, r, steps)
+	return o.importLogins(ctx, r, steps)
 }
 
 // maxShown is how many logins the plan lists without -v, besides those that change or have notes.
 const maxShown = 5
 
-func (o *importOptions) plan(steps []loginimport.Step) (*change.Plan, error) {
+func (o *importOptions) planImport(steps []loginimport.Step) (*change.Plan, error) {
 	p := &change.Plan{
 		Title: fmt.Sprintf("Import %s from %s to %s/%s",
 			humanize.Count(len(steps), "login"), o.source.from, o.Namespace, o.Name),
@@ -161,12 +161,12 @@ func (o *importOptions) plan(steps []loginimport.Step) (*change.Plan, error) {
 	return p, nil
 }
 
-func (o *importOptions) apply(ctx context.Context, r *change.Result, steps []loginimport.Step) error {
+func (o *importOptions) importLogins(ctx context.Context, r *change.Result, steps []loginimport.Step) error {
 	t := o.StartProgress(r)
 	defer t.Stop()
 	changed := 0
 
-	err := o.target.with(ctx, o.target.primary, func(c mssql.Conn) error {
+	err := o.target.withSession(ctx, o.target.primary, func(c mssql.Conn) error {
 		for _, s := range steps {
 			if s.Action == loginimport.Keep {
 				continue
@@ -178,7 +178,7 @@ func (o *importOptions) apply(ctx context.Context, r *change.Result, steps []log
 
 			if err != nil {
 				return exit.Errorf(exit.Unexpected, "the command can be repeated",
-					"cannot import login %s after %d others: %s", s.Name, changed, withoutText(err))
+					"cannot import login %s after %d others: %s", s.Name, changed, redactServerError(err))
 			}
 
 			changed++
@@ -190,7 +190,7 @@ func (o *importOptions) apply(ctx context.Context, r *change.Result, steps []log
 		return err
 	}
 
-	where, err := o.spread(ctx, t, steps)
+	where, err := o.waitForSecondaries(ctx, t, steps)
 	if err != nil {
 		return err
 	}
@@ -206,8 +206,8 @@ func (o *importOptions) apply(ctx context.Context, r *change.Result, steps []log
 	return nil
 }
 
-// withoutText leaves out the server's own words, which can quote the statement and so the hash.
-func withoutText(err error) string {
+// redactServerError leaves out the server's own words, which can quote the statement and so the hash.
+func redactServerError(err error) string {
 	if e := mssql.AsError(err); len(e.All) > 0 {
 		return fmt.Sprintf("SQL Server answered with Msg %d", e.All[0])
 	}
@@ -215,9 +215,13 @@ func withoutText(err error) string {
 	return err.Error()
 }
 
-// spread waits until the other replicas have copied the logins, and says where they are.
-func (o *importOptions) spread(ctx context.Context, t *change.Progress, steps []loginimport.Step) (string, error) {
-	lacking, where := o.target.secondaries()
+// waitForSecondaries waits until the other replicas have copied the logins, and says where they are.
+func (o *importOptions) waitForSecondaries(
+	ctx context.Context,
+	t *change.Progress,
+	steps []loginimport.Step,
+) (string, error) {
+	lacking, where := o.target.secondariesThatCopy()
 	if len(lacking) == 0 {
 		return where, nil
 	}
@@ -233,7 +237,7 @@ func (o *importOptions) spread(ctx context.Context, t *change.Progress, steps []
 
 	for {
 		lacking = slices.DeleteFunc(lacking, func(replica string) bool {
-			s, err := o.target.read(ctx, replica)
+			s, err := o.target.readLogins(ctx, replica)
 			return err == nil && !slices.ContainsFunc(steps, func(x loginimport.Step) bool { return !s.Has(x.Want) })
 		})
 		if len(lacking) == 0 {

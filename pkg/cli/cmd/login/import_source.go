@@ -28,14 +28,14 @@ const sourcePasswordVariable = "MSSQL_SOURCE_PASSWORD"
 // source is the server that has the logins.
 type source struct {
 	from, login, passwordFile, caFile, certificateName string
-	trust, oldTLS                                      bool
+	trustCertificate, oldTLS                           bool
 
 	// address and tls are set by check.
 	address string
 	tls     *tls.Config
 }
 
-func (s *source) addTo(fl *pflag.FlagSet) {
+func (s *source) addFlags(fl *pflag.FlagSet) {
 	fl.StringVar(&s.from, "from", "", "Server that has the logins, as HOST or HOST,PORT")
 	fl.StringVar(&s.login, "login", "sa", "Login on the source; it needs CONTROL SERVER to read password hashes")
 	fl.StringVar(&s.passwordFile, "password-file", "", "File with the password of --login")
@@ -44,14 +44,14 @@ func (s *source) addTo(fl *pflag.FlagSet) {
 	fl.StringVar(&s.certificateName, "source-certificate-name", "",
 		"Name in the source's certificate, if it is not that of --from")
 	arguments.Once(fl, "from", "password-file", "source-ca-file")
-	fl.BoolVar(&s.trust, "trust-source-certificate", false,
+	fl.BoolVar(&s.trustCertificate, "trust-source-certificate", false,
 		"Accept any certificate of the source; an attacker on the network can then read its password and the hashes")
 	fl.BoolVar(&s.oldTLS, "allow-old-tls", false,
 		"Allow TLS 1.0 and its ciphers, for a source of 2014 or older that lacks updates")
 }
 
-// check refuses the flags before anything is asked.
-func (s *source) check() error {
+// parseFlags refuses the flags before anything is asked.
+func (s *source) parseFlags() error {
 	host, port, _ := strings.Cut(strings.TrimPrefix(s.from, "tcp:"), ",")
 	if h, p, err := net.SplitHostPort(host); err == nil && port == "" {
 		host = h
@@ -69,7 +69,7 @@ func (s *source) check() error {
 		return exit.Errorf(exit.Usage, "", "--from must be HOST or HOST,PORT, got %q", s.from)
 	}
 
-	if s.trust && (s.caFile != "" || s.certificateName != "") {
+	if s.trustCertificate && (s.caFile != "" || s.certificateName != "") {
 		return exit.Errorf(exit.Usage, "",
 			"--trust-source-certificate cannot be combined with --source-ca-file or --source-certificate-name")
 	}
@@ -77,7 +77,7 @@ func (s *source) check() error {
 	s.address = net.JoinHostPort(host, port)
 	s.tls = &tls.Config{
 		ServerName:         cmp.Or(s.certificateName, host),
-		InsecureSkipVerify: s.trust,
+		InsecureSkipVerify: s.trustCertificate,
 		MinVersion:         tls.VersionTLS12,
 	} //nolint:gosec // only on request
 	if s.oldTLS {
@@ -142,7 +142,7 @@ func readPasswordFile(streams *iostreams.IOStreams, path string) (string, error)
 	return password, nil
 }
 
-func (s *source) password(streams *iostreams.IOStreams) (string, error) {
+func (s *source) readPassword(streams *iostreams.IOStreams) (string, error) {
 	if s.passwordFile != "" {
 		return readPasswordFile(streams, s.passwordFile)
 	}
@@ -155,8 +155,8 @@ func (s *source) password(streams *iostreams.IOStreams) (string, error) {
 	return ui.Password(streams, s.login+" on "+s.from, sourcePasswordVariable)
 }
 
-func (s *source) read(ctx context.Context, streams *iostreams.IOStreams) (loginimport.Server, error) {
-	password, err := s.password(streams)
+func (s *source) readLogins(ctx context.Context, streams *iostreams.IOStreams) (loginimport.Server, error) {
+	password, err := s.readPassword(streams)
 	if err != nil {
 		return loginimport.Server{}, err
 	}
@@ -165,7 +165,7 @@ func (s *source) read(ctx context.Context, streams *iostreams.IOStreams) (logini
 	defer cancel()
 	d := &mssql.Dialer{AppName: appName}
 
-	c, err := d.Dial(ctx, s.address, mssql.Login{User: s.login, Password: given(password), TLS: s.tls})
+	c, err := d.Dial(ctx, s.address, mssql.Login{User: s.login, Password: fixedPassword(password), TLS: s.tls})
 	if err != nil {
 		code := exit.Of(err)
 		hint := tlsHint(err)

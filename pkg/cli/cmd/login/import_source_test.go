@@ -22,7 +22,7 @@ func TestSourcePassword_IsTheSameOrItsFlawIsNamed(t *testing.T) {
 
 		streams, _, _, warnings := iostreams.Test()
 
-		got, err := from.password(streams)
+		got, err := from.readPassword(streams)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -26,7 +26,7 @@ const (
 	targetPasswordVariable = "MSSQL_PASSWORD"
 )
 
-func given(password string) func(context.Context) (string, error) {
+func fixedPassword(password string) func(context.Context) (string, error) {
 	return func(context.Context) (string, error) { return password, nil }
 }
 
@@ -41,7 +41,7 @@ type target struct {
 	contained         ag.Contained
 }
 
-func (t *target) prepare(ctx context.Context) (err error) {
+func (t *target) resolveConnection(ctx context.Context) (err error) {
 	var secret, key string
 	if g := t.Group; g != nil {
 		t.primary, t.port, t.contained = g.Status.PrimaryReplica, g.Spec.Port, ag.Contained(g.Contained())
@@ -71,8 +71,8 @@ func (t *target) prepare(ctx context.Context) (err error) {
 	return err
 }
 
-// secondaries returns the replicas that copy the primary's logins, and where the logins are once they have.
-func (t *target) secondaries() (names []string, where string) {
+// secondariesThatCopy returns the replicas that copy the primary's logins, and where the logins are once they have.
+func (t *target) secondariesThatCopy() (names []string, where string) {
 	switch {
 	case t.Group == nil:
 		return nil, "they are on " + t.primary
@@ -93,9 +93,9 @@ func (t *target) secondaries() (names []string, where string) {
 	return names, "they are on every replica"
 }
 
-// with opens a session with a replica. The API server and the kubelet authenticate the tunnel, so the
+// withSession opens a session with a replica. The API server and the kubelet authenticate the tunnel, so the
 // certificate adds nothing.
-func (t *target) with(ctx context.Context, replica string, do func(mssql.Conn) error) error {
+func (t *target) withSession(ctx context.Context, replica string, do func(mssql.Conn) error) error {
 	config, err := t.Factory.RESTConfig()
 	if err != nil {
 		return err
@@ -111,7 +111,7 @@ func (t *target) with(ctx context.Context, replica string, do func(mssql.Conn) e
 
 	defer tunnel.Close()
 
-	login := mssql.Login{User: t.login, Password: given(t.password)}
+	login := mssql.Login{User: t.login, Password: fixedPassword(t.password)}
 	if t.contained != "" {
 		login.Database = t.contained.Master()
 	}
@@ -136,8 +136,8 @@ func (t *target) with(ctx context.Context, replica string, do func(mssql.Conn) e
 	return do(c)
 }
 
-func (t *target) read(ctx context.Context, replica string) (s loginimport.Server, err error) {
-	err = t.with(ctx, replica, func(c mssql.Conn) error {
+func (t *target) readLogins(ctx context.Context, replica string) (s loginimport.Server, err error) {
+	err = t.withSession(ctx, replica, func(c mssql.Conn) error {
 		ctx, cancel := context.WithTimeout(ctx, callTimeout)
 		defer cancel()
 

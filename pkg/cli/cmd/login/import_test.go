@@ -28,7 +28,7 @@ func TestImport_ThePlanIsShortAndHidesNoChangedLogin(t *testing.T) {
 		Call: change.Call{Factory: factory.New(genericclioptions.NewConfigFlags(false), "m"), Streams: s},
 	}
 
-	p, err := o.plan(steps)
+	p, err := o.planImport(steps)
 	if err != nil {
 		t.Fatal(err)
 	}

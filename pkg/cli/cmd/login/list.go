@@ -28,25 +28,25 @@ type Item struct {
 	Message string `json:"message"`
 }
 
-var list = declared.List[Item]{
+var listCommand = declared.List[Item]{
 	What:   "login",
 	Kind:   "LoginList",
 	Short:  "List the declared logins of a group or instance, with their databases and connection Secrets",
 	Header: []string{"LOGIN", "DATABASES", "SECRET", "REASON"},
-	Row:    func(x Item) []string { return []string{x.Name, x.access(), x.Secret, x.Reason} },
+	Row:    func(x Item) []string { return []string{x.Name, x.describeAccess(), x.Secret, x.Reason} },
 	None:   "has no declared logins. Logins that were created with T-SQL are not listed.",
 	Items: func(ctx context.Context, c *change.Call) ([]Item, error) {
 		all, err := declared.Logins(ctx, c.Client, c.Namespace, c.Name)
 		out := make([]Item, 0, len(all))
 		for i := range all {
-			out = append(out, item(&all[i]))
+			out = append(out, newItem(&all[i]))
 		}
 
 		return out, err
 	},
 }
 
-func item(l *v1alpha1.SQLServerLogin) Item {
+func newItem(l *v1alpha1.SQLServerLogin) Item {
 	x := Item{
 		Name:       l.LoginName(),
 		DeclaredBy: l.Name,
@@ -82,17 +82,18 @@ func item(l *v1alpha1.SQLServerLogin) Item {
 	return x
 }
 
-// access is what the login really has. Where that is not known, it is what the login should have, marked as such.
-func (x Item) access() string {
+// describeAccess is what the login really has. Where that is not known, it is what the login should have,
+// marked as such.
+func (x Item) describeAccess() string {
 	if x.ActualDatabases == nil && len(x.Databases) > 0 {
-		return "declared: " + databasesOf(x.Databases)
+		return "declared: " + formatDatabases(x.Databases)
 	}
 
-	return databasesOf(x.ActualDatabases)
+	return formatDatabases(x.ActualDatabases)
 }
 
-// databasesOf is "orders (db_datareader, db_datawriter), crm".
-func databasesOf(all []v1alpha1.LoginDatabase) string {
+// formatDatabases is "orders (db_datareader, db_datawriter), crm".
+func formatDatabases(all []v1alpha1.LoginDatabase) string {
 	out := make([]string, 0, len(all))
 	for _, d := range all {
 		text := d.Name
