@@ -13,9 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// keep takes the options without which the operator would not start, or would get more rights, from an earlier
-// installation. It says what it keeps and what it drops.
-func (o *Options) keep(
+// keepEarlierOptions takes the options without which the operator would not start, or would get more rights, from an
+// earlier installation. It says what it keeps and what it drops.
+func (o *Options) keepEarlierOptions(
 	ctx context.Context,
 	c client.Reader,
 	present *installation.Installation,
@@ -67,7 +67,7 @@ func (o *Options) keep(
 			strings.Join(dropped, " "))
 	}
 
-	if narrower(o.Render.WatchNamespaces, last.WatchNamespaces) {
+	if dropsNamespace(o.Render.WatchNamespaces, last.WatchNamespaces) {
 		report.Warn("install leaves the operator its rights in the namespaces that it no longer watches; "+
 			"to remove them afterwards: %s", program.Command("upgrade"))
 	}
@@ -75,8 +75,8 @@ func (o *Options) keep(
 	return nil
 }
 
-// narrower reports whether a namespace is no longer watched. An empty list means all.
-func narrower(now, before []string) bool {
+// dropsNamespace reports whether a namespace is no longer watched. An empty list means all.
+func dropsNamespace(now, before []string) bool {
 	return len(now) > 0 &&
 		(len(before) == 0 || slices.ContainsFunc(before, func(ns string) bool { return !slices.Contains(now, ns) }))
 }

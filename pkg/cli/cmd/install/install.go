@@ -149,7 +149,7 @@ func (o *Options) Run(ctx context.Context) error {
 	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
 	defer report.Stop()
 
-	if err := o.before(ctx, c, report); err != nil {
+	if err := o.prepareInstall(ctx, c, report); err != nil {
 		return err
 	}
 
@@ -158,7 +158,7 @@ func (o *Options) Run(ctx context.Context) error {
 		return err
 	}
 
-	changed, err := o.apply(ctx, c, objects)
+	changed, err := o.applyObjects(ctx, c, objects)
 	if err != nil {
 		return installation.Explain(err)
 	}
@@ -204,8 +204,8 @@ func (o *Options) Run(ctx context.Context) error {
 	return nil
 }
 
-// apply sends the objects and prints one line for each.
-func (o *Options) apply(
+// applyObjects sends the objects and prints one line for each.
+func (o *Options) applyObjects(
 	ctx context.Context,
 	c client.Client,
 	objects []*unstructured.Unstructured,
@@ -225,9 +225,9 @@ func (o *Options) apply(
 	return changed, err
 }
 
-// before refuses to fight with another tool, keeps options of an earlier installation, and looks at what
+// prepareInstall refuses to fight with another tool, keeps options of an earlier installation, and looks at what
 // check --pre looks at.
-func (o *Options) before(ctx context.Context, c client.Client, report *ui.Progress) error {
+func (o *Options) prepareInstall(ctx context.Context, c client.Client, report *ui.Progress) error {
 	if err := installation.NeedMonitoring(c, o.Render); err != nil {
 		return err
 	}
@@ -250,7 +250,7 @@ func (o *Options) before(ctx context.Context, c client.Client, report *ui.Progre
 	}
 
 	// Only now: a kept image would hide that the plugin, with its CRDs, is older than the operator.
-	if err := o.keep(ctx, c, present, report); err != nil {
+	if err := o.keepEarlierOptions(ctx, c, present, report); err != nil {
 		return err
 	}
 
@@ -285,12 +285,12 @@ func (o *Options) before(ctx context.Context, c client.Client, report *ui.Progre
 		Render:    o.Render,
 	}
 
-	return o.judge(ch.Pre(ctx), report)
+	return o.reportPreflight(ch.Pre(ctx), report)
 }
 
-// judge prints what the preflight found. A missing right or another operator stops the
+// reportPreflight prints what the preflight found. A missing right or another operator stops the
 // installation; what only SQL Server itself will need is told, and left to the user.
-func (o *Options) judge(rows []check.Row, report *ui.Progress) error {
+func (o *Options) reportPreflight(rows []check.Row, report *ui.Progress) error {
 	var stopped *check.Row
 	code := exit.Refused
 
@@ -299,7 +299,7 @@ func (o *Options) judge(rows []check.Row, report *ui.Progress) error {
 		switch {
 		case r.Status == check.OK:
 			continue
-		case r.Status == check.Fail && stops(r.Code) && !(o.ForceConflicts && r.Code == check.CodeForeignOwner):
+		case r.Status == check.Fail && blocksInstall(r.Code) && !(o.ForceConflicts && r.Code == check.CodeForeignOwner):
 			report.Fail("%s: %s (%s)", r.Name, r.Message, r.Code)
 
 			if stopped == nil {
@@ -329,8 +329,8 @@ func (o *Options) judge(rows []check.Row, report *ui.Progress) error {
 		"cannot install the operator, nothing was changed: %s: %s", stopped.Name, stopped.Message)
 }
 
-// stops tells whether a failed check makes the installation itself fail or do harm.
-func stops(code string) bool {
+// blocksInstall tells whether a failed check makes the installation itself fail or do harm.
+func blocksInstall(code string) bool {
 	switch code {
 	case check.CodeUnreachable, check.CodeOldKubernetes, check.CodePermission, check.CodeForeignOwner,
 		check.CodeCRDConflict, check.CodeOtherOperator, check.CodeNamespaceGone:
