@@ -8,33 +8,33 @@ import (
 const (
 	// around a change, this many lines are shown.
 	contextLines = 3
-	// largestTable bounds the comparison; texts that differ more are shown as replaced.
-	largestTable = 16 << 20
+	// maxTableCells bounds the comparison; texts that differ more are shown as replaced.
+	maxTableCells = 16 << 20
 )
 
-type op struct {
+type diffLine struct {
 	kind byte // ' ', '-', '+'
 	text string
 }
 
-// unified is the difference of two texts in the usual form; empty when they are equal.
-func unified(name, before, after string) string {
+// unifiedDiff is the difference of two texts in the usual form; empty when they are equal.
+func unifiedDiff(name, before, after string) string {
 	if before == after {
 		return ""
 	}
 
-	ops := compare(lines(before), lines(after))
+	ops := diffLines(splitLines(before), splitLines(after))
 	var b strings.Builder
 	fmt.Fprintf(&b, "--- %s (in the cluster)\n+++ %s (new)\n", name, name)
 
-	for _, h := range hunks(ops) {
-		h.write(&b, ops)
+	for _, h := range groupIntoHunks(ops) {
+		h.writeTo(&b, ops)
 	}
 
 	return b.String()
 }
 
-func lines(text string) []string {
+func splitLines(text string) []string {
 	if text == "" {
 		return nil
 	}
@@ -42,22 +42,22 @@ func lines(text string) []string {
 	return strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 }
 
-// compare finds the lines that both have, by the longest common subsequence.
-func compare(a, b []string) []op {
-	var head, tail []op
+// diffLines finds the lines that both have, by the longest common subsequence.
+func diffLines(a, b []string) []diffLine {
+	var head, tail []diffLine
 	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
-		head = append(head, op{kind: ' ', text: a[0]})
+		head = append(head, diffLine{kind: ' ', text: a[0]})
 		a = a[1:]
 		b = b[1:]
 	}
 
 	for len(a) > 0 && len(b) > 0 && a[len(a)-1] == b[len(b)-1] {
-		tail = append(tail, op{kind: ' ', text: a[len(a)-1]})
+		tail = append(tail, diffLine{kind: ' ', text: a[len(a)-1]})
 		a = a[:len(a)-1]
 		b = b[:len(b)-1]
 	}
 
-	ops := append(head, middle(a, b)...)
+	ops := append(head, diffBySubsequence(a, b)...)
 	for i := len(tail) - 1; i >= 0; i-- {
 		ops = append(ops, tail[i])
 	}
@@ -65,15 +65,15 @@ func compare(a, b []string) []op {
 	return ops
 }
 
-func middle(a, b []string) []op {
-	var ops []op
-	if len(a)*len(b) > largestTable {
+func diffBySubsequence(a, b []string) []diffLine {
+	var ops []diffLine
+	if len(a)*len(b) > maxTableCells {
 		for _, l := range a {
-			ops = append(ops, op{kind: '-', text: l})
+			ops = append(ops, diffLine{kind: '-', text: l})
 		}
 
 		for _, l := range b {
-			ops = append(ops, op{kind: '+', text: l})
+			ops = append(ops, diffLine{kind: '+', text: l})
 		}
 
 		return ops
@@ -96,14 +96,14 @@ func middle(a, b []string) []op {
 	for i < len(a) || j < len(b) {
 		switch {
 		case i < len(a) && j < len(b) && a[i] == b[j]:
-			ops = append(ops, op{kind: ' ', text: a[i]})
+			ops = append(ops, diffLine{kind: ' ', text: a[i]})
 			i = i + 1
 			j = j + 1
 		case j == len(b) || (i < len(a) && common[(i+1)*width+j] >= common[i*width+j+1]):
-			ops = append(ops, op{kind: '-', text: a[i]})
+			ops = append(ops, diffLine{kind: '-', text: a[i]})
 			i++
 		default:
-			ops = append(ops, op{kind: '+', text: b[j]})
+			ops = append(ops, diffLine{kind: '+', text: b[j]})
 			j++
 		}
 	}
@@ -114,7 +114,7 @@ func middle(a, b []string) []op {
 // hunk is a range of operations.
 type hunk struct{ from, to int }
 
-func hunks(ops []op) []hunk {
+func groupIntoHunks(ops []diffLine) []hunk {
 	var out []hunk
 	for i, o := range ops {
 		if o.kind == ' ' {
@@ -133,7 +133,7 @@ func hunks(ops []op) []hunk {
 	return out
 }
 
-func (h hunk) write(b *strings.Builder, ops []op) {
+func (h hunk) writeTo(b *strings.Builder, ops []diffLine) {
 	oldLine := 1
 	newLine := 1
 	for _, o := range ops[:h.from] {

@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// stored refuses when objects are stored in a version that the new definitions lack.
-func stored(ctx context.Context, c client.Reader, objects []*unstructured.Unstructured) error {
+// checkStoredVersions refuses when objects are stored in a version that the new definitions lack.
+func checkStoredVersions(ctx context.Context, c client.Reader, objects []*unstructured.Unstructured) error {
 	for _, u := range objects {
 		if u.GetKind() != "CustomResourceDefinition" {
 			continue
@@ -34,7 +34,7 @@ func stored(ctx context.Context, c client.Reader, objects []*unstructured.Unstru
 			return fmt.Errorf("read the definition %s: %w", u.GetName(), err)
 		}
 
-		if err := decode(u, &next); err != nil {
+		if err := decodeObject(u, &next); err != nil {
 			return err
 		}
 
@@ -54,7 +54,7 @@ func stored(ctx context.Context, c client.Reader, objects []*unstructured.Unstru
 	return nil
 }
 
-func decode(u *unstructured.Unstructured, into any) error {
+func decodeObject(u *unstructured.Unstructured, into any) error {
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, into); err != nil {
 		return fmt.Errorf("read the new %s: %w", manifests.Describe(u), err)
 	}

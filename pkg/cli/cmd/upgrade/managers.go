@@ -13,8 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// databasesLine says what an upgrade to a version means for the servers in the watched namespaces; none means all.
-func databasesLine(ctx context.Context, c client.Reader, watched []string, to string) string {
+// describeEffectOnServers says what an upgrade to a version means for the servers in the watched
+// namespaces; none means all.
+func describeEffectOnServers(ctx context.Context, c client.Reader, watched []string, to string) string {
 	const line = "databases   none restarts"
 
 	if len(watched) == 0 {

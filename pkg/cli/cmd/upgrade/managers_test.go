@@ -40,7 +40,7 @@ func TestThePlanCountsTheManagersThatKeepTheirVersion(t *testing.T) {
 		"databases   none restarts; 1 instance manager stays at 1.4.0 until its next restart":             {"a", "a"},
 		"databases   none restarts": {"empty"},
 	} {
-		if got := databasesLine(t.Context(), c, watched, "1.6.0"); got != want {
+		if got := describeEffectOnServers(t.Context(), c, watched, "1.6.0"); got != want {
 			t.Errorf("namespaces %v: got %q, want %q", watched, got, want)
 		}
 	}

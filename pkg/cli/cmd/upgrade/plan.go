@@ -19,9 +19,9 @@ type change struct {
 	before, after string
 }
 
-// local compares without asking the API server to apply anything: what is rendered is
+// compareLocally compares without asking the API server to apply anything: what is rendered is
 // laid over what is there.
-func local(ctx context.Context, c client.Client, objects []*unstructured.Unstructured) ([]change, error) {
+func compareLocally(ctx context.Context, c client.Client, objects []*unstructured.Unstructured) ([]change, error) {
 	var out []change
 	for _, u := range objects {
 		live := &unstructured.Unstructured{Object: map[string]any{"apiVersion": u.GetAPIVersion(), "kind": u.GetKind()}}
@@ -34,7 +34,7 @@ func local(ctx context.Context, c client.Client, objects []*unstructured.Unstruc
 
 		after := manifests.Bare(u)
 		if live != nil {
-			merged, _ := overlay(manifests.Bare(live).Object, after.Object).(map[string]any)
+			merged, _ := overlayValue(manifests.Bare(live).Object, after.Object).(map[string]any)
 			after = &unstructured.Unstructured{Object: merged}
 		}
 
@@ -49,8 +49,13 @@ func local(ctx context.Context, c client.Client, objects []*unstructured.Unstruc
 	return out, nil
 }
 
-// remote has the API server apply without storing.
-func remote(ctx context.Context, c client.Client, objects []*unstructured.Unstructured, force bool) ([]change, error) {
+// compareOnServer has the API server apply without storing.
+func compareOnServer(
+	ctx context.Context,
+	c client.Client,
+	objects []*unstructured.Unstructured,
+	force bool,
+) ([]change, error) {
 	applied, err := manifests.Apply(ctx, c, objects, manifests.ApplyOptions{DryRun: true, ForceConflicts: force})
 	if err != nil {
 		return nil, err
@@ -94,9 +99,9 @@ func compareObjects(u, live, after *unstructured.Unstructured) (change, error) {
 	return ch, nil
 }
 
-// overlay lays b over a. Lists of named things are matched by name, in b's order, so
+// overlayValue lays b over a. Lists of named things are matched by name, in b's order, so
 // that defaults of the API server inside them survive; other lists are replaced.
-func overlay(a, b any) any {
+func overlayValue(a, b any) any {
 	switch y := b.(type) {
 	case map[string]any:
 		x, ok := a.(map[string]any)
@@ -111,7 +116,7 @@ func overlay(a, b any) any {
 
 		for k, v := range y {
 			if old, ok := x[k]; ok {
-				out[k] = overlay(old, v)
+				out[k] = overlayValue(old, v)
 			} else {
 				out[k] = v
 			}
@@ -135,20 +140,20 @@ func overlay(a, b any) any {
 		for i, v := range y {
 			out[i] = v
 			if n, ok := nameOf(v); ok && named[n] != nil {
-				out[i] = overlay(named[n], v)
+				out[i] = overlayValue(named[n], v)
 			} else if !ok && len(x) == len(y) {
-				out[i] = overlay(x[i], v)
+				out[i] = overlayValue(x[i], v)
 			}
 		}
 
 		return out
 	}
 
-	return normal(a, b)
+	return overlayScalar(a, b)
 }
 
-// normal keeps the old value when both are the same number in different Go types.
-func normal(a, b any) any {
+// overlayScalar keeps the old value when both are the same number in different Go types.
+func overlayScalar(a, b any) any {
 	if fmt.Sprint(a) == fmt.Sprint(b) {
 		return a
 	}

@@ -97,9 +97,9 @@ change, 1 if something would, and 2 or more for an error.`,
 func (o *Options) Run(ctx context.Context) error {
 	switch o.DryRun {
 	case "":
-		return o.run(ctx)
+		return o.planAndUpgrade(ctx)
 	case "client", "server":
-		err := o.run(ctx)
+		err := o.planAndUpgrade(ctx)
 		if err != nil && !exit.IsSilent(err) && exit.Of(err) == exit.Unexpected {
 			hint := ""
 			var e *exit.Error
@@ -117,7 +117,7 @@ func (o *Options) Run(ctx context.Context) error {
 		"--dry-run must be client or server, got %q", o.DryRun)
 }
 
-func (o *Options) run(ctx context.Context) error {
+func (o *Options) planAndUpgrade(ctx context.Context) error {
 	c, err := o.Factory.Client()
 	if err != nil {
 		return err
@@ -140,7 +140,7 @@ func (o *Options) run(ctx context.Context) error {
 		}
 	}
 
-	next, to, err := o.next(present)
+	next, to, err := o.nextOptions(present)
 	if err != nil {
 		return err
 	}
@@ -166,11 +166,11 @@ func (o *Options) run(ctx context.Context) error {
 		return err
 	}
 
-	if err := stored(ctx, c, objects); err != nil {
+	if err := checkStoredVersions(ctx, c, objects); err != nil {
 		return installation.Explain(err)
 	}
 
-	left, skipped, err := o.leftovers(ctx, c, objects)
+	left, skipped, err := o.findLeftovers(ctx, c, objects)
 	if err != nil {
 		return err
 	}
@@ -180,22 +180,22 @@ func (o *Options) run(ctx context.Context) error {
 	}
 
 	if next.Image != present.Image && !o.Quiet {
-		fmt.Fprintln(o.Streams.ErrOut, databasesLine(ctx, c, next.WatchNamespaces, to))
+		fmt.Fprintln(o.Streams.ErrOut, describeEffectOnServers(ctx, c, next.WatchNamespaces, to))
 	}
 
 	if o.DryRun != "" {
-		return o.show(ctx, c, objects, left)
+		return o.showDiff(ctx, c, objects, left)
 	}
 
 	if next.Image == present.Image && manifests.Pinned(next.Image) {
 		to = present.Version
 	}
 
-	return o.carryOut(ctx, c, present, next, to, objects, left)
+	return o.applyUpgrade(ctx, c, present, next, to, objects, left)
 }
 
-// next are the options to be applied, and the version that they bring.
-func (o *Options) next(present *installation.Installation) (manifests.Options, string, error) {
+// nextOptions are the options to be applied, and the version that they bring.
+func (o *Options) nextOptions(present *installation.Installation) (manifests.Options, string, error) {
 	if present.Settings == nil {
 		fmt.Fprintln(o.Streams.ErrOut, present.UnknownOptions())
 	}
@@ -228,7 +228,7 @@ func (o *Options) next(present *installation.Installation) (manifests.Options, s
 	return options, to, nil
 }
 
-func (o *Options) leftovers(
+func (o *Options) findLeftovers(
 	ctx context.Context,
 	c client.Client,
 	objects []*unstructured.Unstructured,
@@ -240,14 +240,14 @@ func (o *Options) leftovers(
 	return installation.Leftovers(ctx, c, o.Namespace, objects)
 }
 
-// show prints the difference.
-func (o *Options) show(ctx context.Context, c client.Client, objects, left []*unstructured.Unstructured) error {
+// showDiff prints the difference.
+func (o *Options) showDiff(ctx context.Context, c client.Client, objects, left []*unstructured.Unstructured) error {
 	var changes []change
 	var err error
 	if o.DryRun == "client" {
-		changes, err = local(ctx, c, objects)
+		changes, err = compareLocally(ctx, c, objects)
 	} else {
-		changes, err = remote(ctx, c, objects, o.ForceConflicts)
+		changes, err = compareOnServer(ctx, c, objects, o.ForceConflicts)
 	}
 
 	if err != nil {
@@ -257,17 +257,17 @@ func (o *Options) show(ctx context.Context, c client.Client, objects, left []*un
 	differs := len(left) > 0
 	for _, ch := range changes {
 		name := manifests.Describe(ch.object)
-		if text := unified(name, ch.before, ch.after); text != "" {
+		if text := unifiedDiff(name, ch.before, ch.after); text != "" {
 			differs = true
 
-			if _, err := fmt.Fprint(o.Streams.Out, o.paint(text)); err != nil {
+			if _, err := fmt.Fprint(o.Streams.Out, o.colorDiff(text)); err != nil {
 				return fmt.Errorf("print the difference: %w", err)
 			}
 		}
 	}
 
 	for _, u := range left {
-		fmt.Fprintf(o.Streams.Out, "%s\n", o.paint("--- "+manifests.Describe(u)+" (would be removed)"))
+		fmt.Fprintf(o.Streams.Out, "%s\n", o.colorDiff("--- "+manifests.Describe(u)+" (would be removed)"))
 	}
 
 	if !differs {
@@ -278,7 +278,7 @@ func (o *Options) show(ctx context.Context, c client.Client, objects, left []*un
 	return exit.Silent(exit.Code(1))
 }
 
-func (o *Options) paint(text string) string {
+func (o *Options) colorDiff(text string) string {
 	if !o.Streams.ColorOut() {
 		return text
 	}
@@ -300,9 +300,9 @@ func (o *Options) paint(text string) string {
 	return strings.Join(rows, "\n")
 }
 
-// carryOut applies, waits, and then removes leftovers: the old controllers may still
+// applyUpgrade applies, waits, and then removes leftovers: the old controllers may still
 // need them while the new ones start.
-func (o *Options) carryOut(
+func (o *Options) applyUpgrade(
 	ctx context.Context,
 	c client.Client,
 	present *installation.Installation,

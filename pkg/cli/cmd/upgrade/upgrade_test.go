@@ -402,15 +402,15 @@ func TestUnified_ShowsChangesWithTheirSurroundings(t *testing.T) {
  m
 +n
 `
-	if diff := cmp.Diff(want, unified("x", before, after)); diff != "" {
+	if diff := cmp.Diff(want, unifiedDiff("x", before, after)); diff != "" {
 		t.Error(diff)
 	}
 
-	if unified("x", before, before) != "" {
+	if unifiedDiff("x", before, before) != "" {
 		t.Error("equal texts differ")
 	}
 
-	if got := unified("x", "", "a\n"); !strings.Contains(got, "+a") {
+	if got := unifiedDiff("x", "", "a\n"); !strings.Contains(got, "+a") {
 		t.Errorf("a new object: %q", got)
 	}
 }
@@ -423,7 +423,7 @@ func FuzzUnified_TellsBothTexts(f *testing.F) {
 		}
 
 		var a, b []string
-		for _, o := range compare(lines(before), lines(after)) {
+		for _, o := range diffLines(splitLines(before), splitLines(after)) {
 			if o.kind != '+' {
 				a = append(a, o.text)
 			}
@@ -433,11 +433,11 @@ func FuzzUnified_TellsBothTexts(f *testing.F) {
 			}
 		}
 
-		if diff := cmp.Diff(lines(before), a); diff != "" {
+		if diff := cmp.Diff(splitLines(before), a); diff != "" {
 			t.Errorf("the old text: %s", diff)
 		}
 
-		if diff := cmp.Diff(lines(after), b); diff != "" {
+		if diff := cmp.Diff(splitLines(after), b); diff != "" {
 			t.Errorf("the new text: %s", diff)
 		}
 	})
@@ -461,7 +461,7 @@ func TestOverlay_KeepsDefaultsInsideNamedLists(t *testing.T) {
 		"containers": []any{map[string]any{"name": "c", "image": "new", "defaulted": true}},
 		"args":       []any{"a"},
 	}
-	if diff := cmp.Diff(want, overlay(live, next)); diff != "" {
+	if diff := cmp.Diff(want, overlayValue(live, next)); diff != "" {
 		t.Error(diff)
 	}
 }
