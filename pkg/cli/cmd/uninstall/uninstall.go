@@ -84,7 +84,7 @@ func (o *Options) Run(ctx context.Context) error {
 		return err
 	}
 
-	present, err := existing(ctx, c)
+	present, err := listCustomResources(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -94,18 +94,18 @@ func (o *Options) Run(ctx context.Context) error {
 			"cannot remove the CRDs: they are in use by %s", strings.Join(all, ", "))
 	}
 
-	targets, err := o.targets(ctx, c)
+	targets, err := o.findObjectsToRemove(ctx, c)
 	if err != nil {
 		return err
 	}
 
-	o.plan(targets, present)
+	o.printPlan(targets, present)
 
 	if o.DryRun {
 		return nil
 	}
 
-	if err := o.confirm(); err != nil {
+	if err := o.askForConfirmation(); err != nil {
 		return err
 	}
 
@@ -122,20 +122,20 @@ func (o *Options) Run(ctx context.Context) error {
 	waiting, cancel := context.WithTimeout(ctx, goneTimeout)
 	defer cancel()
 
-	if left := waitGone(waiting, c, targets); left != nil {
+	if left := waitUntilGone(waiting, c, targets); left != nil {
 		report.Warn("%s is still being deleted; wait until it is gone before you install again",
 			manifests.Describe(left))
 	}
 
-	report.Done("operator removed; %s", kept(present.servers))
+	report.Done("operator removed; %s", describeKeptServers(present.servers))
 
 	return nil
 }
 
-// targets are what is to be removed, in the reverse order of installation: what is
+// findObjectsToRemove are what is to be removed, in the reverse order of installation: what is
 // rendered with the options of the last install, and what earlier ones have left.
 // The CRDs are included only if the user asked for that and no other operator uses them.
-func (o *Options) targets(ctx context.Context, c client.Client) ([]*unstructured.Unstructured, error) {
+func (o *Options) findObjectsToRemove(ctx context.Context, c client.Client) ([]*unstructured.Unstructured, error) {
 	present, err := installation.Get(ctx, c, o.Namespace)
 	if err != nil {
 		return nil, installation.Explain(err)
@@ -230,7 +230,7 @@ func boolInt(b bool) int {
 	return 0
 }
 
-func kept(servers []string) string {
+func describeKeptServers(servers []string) string {
 	if len(servers) == 0 {
 		return "there were no groups or instances"
 	}
@@ -238,7 +238,7 @@ func kept(servers []string) string {
 	return fmt.Sprintf("%s keep running without automatic failover", strings.Join(servers, ", "))
 }
 
-func (o *Options) plan(targets []*unstructured.Unstructured, present users) {
+func (o *Options) printPlan(targets []*unstructured.Unstructured, present customResources) {
 	var names []string
 	for _, u := range targets {
 		if o.Verbose || u.GetKind() == "CustomResourceDefinition" {
@@ -272,14 +272,14 @@ func (o *Options) plan(targets []*unstructured.Unstructured, present users) {
 				"a changed policy or store key does not reach it\n", strings.Join(present.backedUp, ", "))
 	}
 
-	if len(present.held) > 0 {
+	if len(present.withFinalizer) > 0 {
 		fmt.Fprintf(o.Streams.ErrOut, "  held   %s: cannot be deleted until the operator is back\n",
-			strings.Join(present.held, ", "))
+			strings.Join(present.withFinalizer, ", "))
 	}
 }
 
-// confirm asks for y, or for the namespace's name when resource definitions go.
-func (o *Options) confirm() error {
+// askForConfirmation asks for y, or for the namespace's name when resource definitions go.
+func (o *Options) askForConfirmation() error {
 	if o.DeleteCRDs {
 		return ui.ConfirmTyped(o.Streams, o.Yes, o.Confirm, o.Namespace,
 			fmt.Sprintf("Type the namespace %s to remove the CRDs too: ", o.Namespace),
@@ -289,11 +289,11 @@ func (o *Options) confirm() error {
 	return ui.ConfirmYesNo(o.Streams, o.Yes, "--yes")
 }
 
-// users are what needs the CRDs, as "sqlag/ns/name".
-type users struct {
+// customResources are what needs the CRDs, as "sqlag/ns/name".
+type customResources struct {
 	// servers are groups and instances, declared are databases and logins. Those of them that are held have a
 	// finalizer, which only the operator takes away.
-	servers, declared, held []string
+	servers, declared, withFinalizer []string
 	// backedUp are the servers whose backups the operator manages.
 	backedUp []string
 }
@@ -310,7 +310,7 @@ func policyOf(o runtime.Object) *v1alpha1.BackupSpec {
 	return nil
 }
 
-func existing(ctx context.Context, c client.Client) (u users, err error) {
+func listCustomResources(ctx context.Context, c client.Client) (u customResources, err error) {
 	for _, x := range []struct {
 		short, what string
 		list        client.ObjectList
@@ -345,7 +345,7 @@ func existing(ctx context.Context, c client.Client) (u users, err error) {
 			if slices.ContainsFunc(o.GetFinalizers(), func(f string) bool {
 				return f == v1alpha1.FinalizerDatabase || f == v1alpha1.FinalizerLogin
 			}) {
-				u.held = append(u.held, name)
+				u.withFinalizer = append(u.withFinalizer, name)
 			}
 
 			return nil

@@ -14,10 +14,14 @@ import (
 // goneTimeout outlasts the grace period of the controllers' pods.
 const goneTimeout = time.Minute
 
-// waitGone returns the first of the deleted objects that still exists when ctx ends, or nil. Kubernetes
+// waitUntilGone returns the first of the deleted objects that still exists when ctx ends, or nil. Kubernetes
 // keeps an object until its dependents are gone, and an install that finds it in that time applies to an
 // object that is about to vanish.
-func waitGone(ctx context.Context, c client.Reader, deleted []*unstructured.Unstructured) *unstructured.Unstructured {
+func waitUntilGone(
+	ctx context.Context,
+	c client.Reader,
+	deleted []*unstructured.Unstructured,
+) *unstructured.Unstructured {
 	for _, u := range deleted {
 		err := wait.PollUntilContextCancel(ctx, 250*time.Millisecond, true, func(ctx context.Context) (bool, error) {
 			live := &unstructured.Unstructured{}

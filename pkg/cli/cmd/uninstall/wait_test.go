@@ -36,19 +36,19 @@ func TestWaitGone_OutlastsAnObjectThatIsStillBeingDeleted(t *testing.T) {
 
 	deleted := []*unstructured.Unstructured{{}}
 	r := &terminating{reads: 2, end: func() {}}
-	if left := waitGone(t.Context(), r, deleted); left != nil || r.reads >= 0 {
+	if left := waitUntilGone(t.Context(), r, deleted); left != nil || r.reads >= 0 {
 		t.Errorf("it returned %v with %d reads to go", left, r.reads)
 	}
 
 	r = &terminating{reads: 1, end: func() {}, err: apierrors.NewServiceUnavailable("restarting")}
-	if waitGone(t.Context(), r, deleted) != nil || r.reads >= 0 {
+	if waitUntilGone(t.Context(), r, deleted) != nil || r.reads >= 0 {
 		t.Error("a failed read ended the wait")
 	}
 
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 
-	if waitGone(ctx, &terminating{reads: 1, end: cancel}, deleted) == nil {
+	if waitUntilGone(ctx, &terminating{reads: 1, end: cancel}, deleted) == nil {
 		t.Error("an object that was not seen to go is not named")
 	}
 }
