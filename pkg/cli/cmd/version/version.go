@@ -42,7 +42,7 @@ Without a cluster, only the version of the plugin is shown, and why the others a
 
 			doc := check.NewVersions()
 			if !clientOnly {
-				collect(cmd, f, doc)
+				readClusterVersions(cmd, f, doc)
 			}
 
 			if short {
@@ -53,7 +53,7 @@ Without a cluster, only the version of the plugin is shown, and why the others a
 				return writeShort(s, doc)
 			}
 
-			return write(s, output, doc, clientOnly)
+			return writeVersions(s, output, doc, clientOnly)
 		},
 	}
 	cmd.Flags().BoolVar(&clientOnly, "client", false, "Show only the version of the plugin; needs no cluster")
@@ -63,8 +63,8 @@ Without a cluster, only the version of the plugin is shown, and why the others a
 	return cmd
 }
 
-// collect never fails: what keeps the cluster from being seen is in the document.
-func collect(cmd *cobra.Command, f factory.Factory, doc *check.Versions) {
+// readClusterVersions never fails: what keeps the cluster from being seen is in the document.
+func readClusterVersions(cmd *cobra.Command, f factory.Factory, doc *check.Versions) {
 	config, err := f.RESTConfig()
 	if err != nil {
 		doc.Errors = append(doc.Errors, err.Error())
@@ -111,7 +111,7 @@ func writeShort(s *iostreams.IOStreams, doc *check.Versions) error {
 	return nil
 }
 
-func write(s *iostreams.IOStreams, output string, doc *check.Versions, clientOnly bool) error {
+func writeVersions(s *iostreams.IOStreams, output string, doc *check.Versions, clientOnly bool) error {
 	switch output {
 	case "json":
 		enc := json.NewEncoder(iostreams.Verbatim(s.Out))
@@ -135,7 +135,7 @@ func write(s *iostreams.IOStreams, output string, doc *check.Versions, clientOnl
 		return nil
 	}
 
-	if _, err := fmt.Fprint(s.Out, screen(doc)); err != nil {
+	if _, err := fmt.Fprint(s.Out, formatVersions(doc)); err != nil {
 		return fmt.Errorf("write the version: %w", err)
 	}
 
@@ -161,7 +161,7 @@ func write(s *iostreams.IOStreams, output string, doc *check.Versions, clientOnl
 	return nil
 }
 
-func screen(doc *check.Versions) string {
+func formatVersions(doc *check.Versions) string {
 	var b strings.Builder
 	p := doc.Plugin
 	fmt.Fprintf(&b, "plugin      %s  %s  %s\n", p.Version, p.Platform, p.GoVersion)
@@ -200,14 +200,14 @@ func screen(doc *check.Versions) string {
 		}
 
 		fmt.Fprintf(&b, "server      %s/%s  SQL Server %s  managers %s\n",
-			s.Namespace, s.Name, build, managers(s.Managers))
+			s.Namespace, s.Name, build, describeManagers(s.Managers))
 	}
 
 	return b.String()
 }
 
-// managers is one version when all agree, else each replica with its own.
-func managers(list []check.ManagerVersion) string {
+// describeManagers is one version when all agree, else each replica with its own.
+func describeManagers(list []check.ManagerVersion) string {
 	if len(list) == 0 {
 		return "?"
 	}
