@@ -18,7 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// addOptions of one call.
+// addOptions holds the arguments and flags of `login add`.
 type addOptions struct {
 	change.Call
 	login            string
@@ -38,27 +38,27 @@ func (o *addOptions) Run(ctx context.Context) error {
 	}.Run(ctx, &o.Call, o.login)
 }
 
-// findObject finds the login's object, nil when there is none, and says how it must be.
+// findObject returns the login's SQLServerLogin as it is (seen, nil if there is none) and as it must be (want).
 func (o *addOptions) findObject(ctx context.Context) (seen, want *v1alpha1.SQLServerLogin, err error) {
-	all, err := declared.Logins(ctx, o.Client, o.Namespace, o.Name)
+	logins, err := declared.Logins(ctx, o.Client, o.Namespace, o.Name)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	seen = declared.LoginNamed(all, o.login)
+	seen = declared.LoginNamed(logins, o.login)
 	if seen != nil {
 		want = seen.DeepCopy()
 	} else {
-		name, own, err := declared.NewName(ctx, &o.Call, &v1alpha1.SQLServerLoginList{}, o.login)
+		objectName, specName, err := declared.NewName(ctx, &o.Call, &v1alpha1.SQLServerLoginList{}, o.login)
 		if err != nil {
 			return nil, nil, err
 		}
 
 		want = &v1alpha1.SQLServerLogin{
-			ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: o.Namespace},
+			ObjectMeta: metav1.ObjectMeta{Name: objectName, Namespace: o.Namespace},
 			Spec: v1alpha1.SQLServerLoginSpec{
 				ServerRef: v1alpha1.ServerReference{Name: o.Name},
-				Name:      own,
+				Name:      specName,
 				Rights:    v1alpha1.RightsExact,
 			},
 		}
@@ -78,81 +78,91 @@ func (o *addOptions) findObject(ctx context.Context) (seen, want *v1alpha1.SQLSe
 }
 
 // checkPassword refuses a password with a byte order mark in the Secret that the login uses, or is going to use.
-func (o *addOptions) checkPassword(ctx context.Context, l *v1alpha1.SQLServerLogin) error {
-	if l.IsWindows() {
+func (o *addOptions) checkPassword(ctx context.Context, login *v1alpha1.SQLServerLogin) error {
+	if login.IsWindows() {
 		return nil
 	}
 
-	name, key, _ := l.PasswordSecret()
+	name, key, _ := login.PasswordSecret()
 	secret := client.ObjectKey{Namespace: o.Namespace, Name: name}
 
 	return connection.CheckPasswordSecret(ctx, o.Client, o.Streams, secret, key)
 }
 
-// addDatabaseRoles adds databases, and roles in each of them, to those that are there.
-func addDatabaseRoles(have []v1alpha1.LoginDatabase, databases, roles []string) []v1alpha1.LoginDatabase {
+// addDatabaseRoles returns access with the missing databases added, and with the roles added in each of
+// those databases.
+func addDatabaseRoles(access []v1alpha1.LoginDatabase, databases, roles []string) []v1alpha1.LoginDatabase {
 	for _, name := range databases {
-		i := slices.IndexFunc(have, func(d v1alpha1.LoginDatabase) bool { return d.Name == name })
+		i := slices.IndexFunc(access, func(d v1alpha1.LoginDatabase) bool { return d.Name == name })
 		if i < 0 {
-			have, i = append(have, v1alpha1.LoginDatabase{Name: name}), len(have)
+			i = len(access)
+			access = append(access, v1alpha1.LoginDatabase{Name: name})
 		}
 
-		for _, r := range roles {
-			if !slices.Contains(have[i].Roles, r) {
-				have[i].Roles = append(have[i].Roles, r)
+		for _, role := range roles {
+			if !slices.Contains(access[i].Roles, role) {
+				access[i].Roles = append(access[i].Roles, role)
 			}
 		}
 	}
 
-	return have
+	return access
 }
 
-func (o *addOptions) addToPlan(r *change.Result, p *change.Plan, l *v1alpha1.SQLServerLogin) {
-	if l.LoginName() != o.login {
-		p.Add("login", "%s, which differs from %s only in case", l.LoginName(), o.login)
+// addToPlan describes in the plan the login's access and its connection Secret.
+func (o *addOptions) addToPlan(result *change.Result, plan *change.Plan, login *v1alpha1.SQLServerLogin) {
+	if login.LoginName() != o.login {
+		plan.Add("login", "%s, which differs from %s only in case", login.LoginName(), o.login)
 	}
 
-	if access := formatDatabases(l.Spec.Databases); access != "" {
-		p.Add("access", "%s", access)
+	if access := formatDatabases(login.Spec.Databases); access != "" {
+		plan.Add("access", "%s", access)
 	}
 
-	p.Add("secret", "%s, for the application to connect", l.ConnectionSecretName())
-	r.Plan = p.Lines // also when the object cannot be written
+	plan.Add("secret", "%s, for the application to connect", login.ConnectionSecretName())
+
+	// The result has the plan even if the object cannot be written.
+	result.Plan = plan.Lines
 }
 
 // waitUntilReady waits until an application can use the login.
-func (o *addOptions) waitUntilReady(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin, _ bool) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
+func (o *addOptions) waitUntilReady(
+	ctx context.Context,
+	result *change.Result,
+	login *v1alpha1.SQLServerLogin,
+	_ bool,
+) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
 
-	return change.FollowObject(ctx, &o.Call, t, l, func(now *v1alpha1.SQLServerLogin) (bool, error) {
-		ready := change.ReadyOf(now)
+	return change.FollowObject(ctx, &o.Call, progress, login, func(current *v1alpha1.SQLServerLogin) (bool, error) {
+		ready := change.ReadyOf(current)
 		switch {
 		case !o.Wait:
-			r.Result = change.ResultRunning
-			t.Done("object %s is in place; the operator continues in the background", now.Name)
+			result.Result = change.ResultRunning
+			progress.Done("object %s is in place; the operator continues in the background", current.Name)
 
 			return true, nil
 		case ready == nil:
-			t.Step("waiting for the operator to check the login")
+			progress.Step("waiting for the operator to check the login")
 		case ready.Status == metav1.ConditionTrue:
-			r.Result = change.ResultDone
-			r.Message = ready.Message
-			t.Done("%s", ready.Message)
+			result.Result = change.ResultDone
+			result.Message = ready.Message
+			progress.Done("%s", ready.Message)
 
-			for _, difference := range now.Status.Differences {
-				t.Warn("%s", difference)
+			for _, difference := range current.Status.Differences {
+				progress.Warn("%s", difference)
 			}
 
-			t.Done("applications connect with Secret %s, mounted at %s",
-				now.ConnectionSecretName(), connection.Bindings+now.ConnectionSecretName())
+			progress.Done("applications connect with Secret %s, mounted at %s",
+				current.ConnectionSecretName(), connection.Bindings+current.ConnectionSecretName())
 
 			return true, nil
 		case declared.LoginStuck(ready) != "":
 			return true, exit.Errorf(exit.Refused, o.Command("login list", o.Name), "login %s is not ready: %s",
 				o.login, ready.Message)
 		default:
-			t.Step("%s", ready.Message)
+			progress.Step("%s", ready.Message)
 		}
 
 		return false, nil

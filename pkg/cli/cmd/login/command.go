@@ -1,4 +1,7 @@
-// Package login is `kubectl mssql login`: see the logins of applications, and add one.
+// Package login is `kubectl mssql login`: it lists and adds the logins of applications as SQLServerLogin objects, and
+// imports logins from another server with T-SQL.
+//
+// Begin with New, which lists the subcommands.
 package login
 
 import (
@@ -15,7 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// New is the command.
+// New returns the login command with its subcommands.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	return declared.New("login", "List the logins of applications, add one, or import some",
 		listCommand.Command(f, s), newAdd(f, s), newImport(f, s))

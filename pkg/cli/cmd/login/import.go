@@ -19,7 +19,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// importOptions of one call.
+// importOptions holds the arguments and flags of `login import`.
 type importOptions struct {
 	change.Call
 	source         source
@@ -29,7 +29,7 @@ type importOptions struct {
 }
 
 const (
-	// callTimeout limits a login, and each batch.
+	// callTimeout limits the time to log in, and that of each batch.
 	callTimeout = 30 * time.Second
 	// maxNames bounds the arguments; --all has no limit.
 	maxNames = 1000
@@ -62,18 +62,19 @@ as with the verb sql: as sa with the password in its Secret, or with MSSQL_PASSW
 			return o.Do(cmd.Context(), &change.Result{Target: o.source.from}, o.run)
 		},
 	}
-	fl := cmd.Flags()
-	o.source.addFlags(fl)
-	fl.StringVar(&o.target.login, "target-login", "sa", "Login on the target; a member of sysadmin")
-	fl.BoolVar(&o.all, "all", false, "Import all SQL logins but sa")
-	fl.BoolVar(&o.overwrite, "overwrite", false,
+	flags := cmd.Flags()
+	o.source.addFlags(flags)
+	flags.StringVar(&o.target.login, "target-login", "sa", "Login on the target; a member of sysadmin")
+	flags.BoolVar(&o.all, "all", false, "Import all SQL logins but sa")
+	flags.BoolVar(&o.overwrite, "overwrite", false,
 		"Give logins that were imported before the source's password and settings again")
 	o.AddTo(cmd, time.Minute)
 
 	return cmd
 }
 
-func (o *importOptions) run(ctx context.Context, r *change.Result) error {
+// run reads the logins of both servers, shows the plan, and imports the logins once the user has confirmed.
+func (o *importOptions) run(ctx context.Context, result *change.Result) error {
 	if o.all == (len(o.names) > 0) {
 		return exit.Errorf(exit.Usage, "", "expected either the names of logins or --all")
 	}
@@ -90,63 +91,62 @@ func (o *importOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 
-	from, err := o.source.readLogins(ctx, o.Streams)
+	sourceLogins, err := o.source.readLogins(ctx, o.Streams)
 	if err != nil {
 		return err
 	}
 
-	to, err := o.target.readLogins(ctx, o.target.primary)
+	targetLogins, err := o.target.readLogins(ctx, o.target.primary)
 	if err != nil {
 		return err
 	}
 
 	if o.all {
-		o.names = from.SQLLogins()
+		o.names = sourceLogins.SQLLogins()
 		if len(o.names) == 0 {
 			return exit.Errorf(exit.NotFound, "", "%s shows %s no SQL login but sa", o.source.from, o.source.login)
 		}
 	}
 
-	steps := loginimport.Plan(from, to, o.names, o.overwrite)
+	steps := loginimport.Plan(sourceLogins, targetLogins, o.names, o.overwrite)
 
-	p, err := o.planImport(steps)
+	plan, err := o.planImport(steps)
 	if err != nil {
 		return err
 	}
 
-	if confirmed, err := o.Propose(r, p); !confirmed {
+	if confirmed, err := o.Propose(result, plan); !confirmed {
 		return err
 	}
 
-	r.Plan = p.Lines
+	result.Plan = plan.Lines
 
-	return o.importLogins(ctx, r, steps)
+	return o.importLogins(ctx, result, steps)
 }
 
 // maxShown is how many logins the plan lists without -v, besides those that change or have notes.
 const maxShown = 5
 
+// planImport returns the plan to confirm, or an error if any login cannot be imported.
 func (o *importOptions) planImport(steps []loginimport.Step) (*change.Plan, error) {
-	p := &change.Plan{
+	plan := &change.Plan{
 		Title: fmt.Sprintf("Import %s from %s to %s/%s",
 			humanize.Count(len(steps), "login"), o.source.from, o.Namespace, o.Name),
 		Level: change.Reversible,
 	}
 	var refused []string
-	for i, s := range steps {
-		if s.Action == loginimport.Refuse {
-			refused = append(refused, s.Name+" "+s.Notes[0])
+	for i, step := range steps {
+		if step.Action == loginimport.Refuse {
+			refused = append(refused, step.Name+" "+step.Notes[0])
 		}
 
-		p.DetailIf(
-			i >= maxShown && s.Action != loginimport.Change && len(s.Notes) == 0,
-			string(s.Action),
-			"%s",
-			strings.Join(append([]string{s.Name}, s.Notes...), "; it "),
-		)
+		isDetail := i >= maxShown && step.Action != loginimport.Change && len(step.Notes) == 0
+		text := strings.Join(append([]string{step.Name}, step.Notes...), "; it ")
+		plan.DetailIf(isDetail, string(step.Action), "%s", text)
 
-		if s.Action != loginimport.Keep {
-			p.Raise(change.Outage) // it lets people in, or changes the password of a login in use
+		if step.Action != loginimport.Keep {
+			// The step grants access, or changes the password of a login that is in use.
+			plan.Raise(change.Outage)
 		}
 	}
 
@@ -155,30 +155,31 @@ func (o *importOptions) planImport(steps []loginimport.Step) (*change.Plan, erro
 			"cannot import the logins:\n%s", strings.Join(refused, "\n"))
 	}
 
-	p.Add("source", "is only read")
-	p.Add("undo", "DROP LOGIN on the primary removes a new login; a replaced password cannot be brought back")
+	plan.Add("source", "is only read")
+	plan.Add("undo", "DROP LOGIN on the primary removes a new login; a replaced password cannot be brought back")
 
-	return p, nil
+	return plan, nil
 }
 
-func (o *importOptions) importLogins(ctx context.Context, r *change.Result, steps []loginimport.Step) error {
-	t := o.StartProgress(r)
-	defer t.Stop()
+// importLogins creates or changes the logins on the primary, and waits until the secondaries have them.
+func (o *importOptions) importLogins(ctx context.Context, result *change.Result, steps []loginimport.Step) error {
+	progress := o.StartProgress(result)
+	defer progress.Stop()
 	changed := 0
 
-	err := o.target.withSession(ctx, o.target.primary, func(c mssql.Conn) error {
-		for _, s := range steps {
-			if s.Action == loginimport.Keep {
+	err := o.target.withSession(ctx, o.target.primary, func(conn mssql.Conn) error {
+		for _, step := range steps {
+			if step.Action == loginimport.Keep {
 				continue
 			}
 
 			ctx, cancel := context.WithTimeout(ctx, callTimeout)
-			err := c.Exec(ctx, s.Statement().Text())
+			err := conn.Exec(ctx, step.Statement().Text())
 			cancel()
 
 			if err != nil {
 				return exit.Errorf(exit.Unexpected, "the command can be repeated",
-					"cannot import login %s after %d others: %s", s.Name, changed, redactServerError(err))
+					"cannot import login %s after %d others: %s", step.Name, changed, redactServerError(err))
 			}
 
 			changed++
@@ -190,23 +191,25 @@ func (o *importOptions) importLogins(ctx context.Context, r *change.Result, step
 		return err
 	}
 
-	where, err := o.waitForSecondaries(ctx, t, steps)
+	where, err := o.waitForSecondaries(ctx, progress, steps)
 	if err != nil {
 		return err
 	}
 
-	r.Result, r.Message = change.ResultDone, fmt.Sprintf("logins imported: %d, there before: %d; %s",
+	result.Result = change.ResultDone
+	result.Message = fmt.Sprintf("logins imported: %d, there before: %d; %s",
 		changed, len(steps)-changed, where)
 	if changed == 0 {
-		r.Result = change.ResultAlreadySo
+		result.Result = change.ResultAlreadySo
 	}
 
-	t.Done("%s", r.Message)
+	progress.Done("%s", result.Message)
 
 	return nil
 }
 
-// redactServerError leaves out the server's own words, which can quote the statement and so the hash.
+// redactServerError returns the text of an error. Of an error from SQL Server it gives only the number, because the
+// message can quote the statement, and so the password hash.
 func redactServerError(err error) string {
 	if e := mssql.AsError(err); len(e.All) > 0 {
 		return fmt.Sprintf("SQL Server answered with Msg %d", e.All[0])
@@ -215,10 +218,11 @@ func redactServerError(err error) string {
 	return err.Error()
 }
 
-// waitForSecondaries waits until the other replicas have copied the logins, and says where they are.
+// waitForSecondaries waits until the other replicas have copied the logins. It returns a sentence that
+// says where the logins are.
 func (o *importOptions) waitForSecondaries(
 	ctx context.Context,
-	t *change.Progress,
+	progress *change.Progress,
 	steps []loginimport.Step,
 ) (string, error) {
 	lacking, where := o.target.secondariesThatCopy()
@@ -235,16 +239,20 @@ func (o *importOptions) waitForSecondaries(
 	ticker := o.Factory.Clock().NewTicker(time.Second)
 	defer ticker.Stop()
 
+	hasAllLogins := func(replica string) bool {
+		server, err := o.target.readLogins(ctx, replica)
+		isMissing := func(step loginimport.Step) bool { return !server.Has(step.Want) }
+
+		return err == nil && !slices.ContainsFunc(steps, isMissing)
+	}
+
 	for {
-		lacking = slices.DeleteFunc(lacking, func(replica string) bool {
-			s, err := o.target.readLogins(ctx, replica)
-			return err == nil && !slices.ContainsFunc(steps, func(x loginimport.Step) bool { return !s.Has(x.Want) })
-		})
+		lacking = slices.DeleteFunc(lacking, hasAllLogins)
 		if len(lacking) == 0 {
 			return where, nil
 		}
 
-		t.Step("waiting for %s to copy the logins", strings.Join(lacking, " and "))
+		progress.Step("waiting for %s to copy the logins", strings.Join(lacking, " and "))
 
 		select {
 		case <-ticker.C():

@@ -30,28 +30,29 @@ type source struct {
 	from, login, passwordFile, caFile, certificateName string
 	trustCertificate, oldTLS                           bool
 
-	// address and tls are set by check.
+	// address and tls are set by parseFlags.
 	address string
 	tls     *tls.Config
 }
 
-func (s *source) addFlags(fl *pflag.FlagSet) {
-	fl.StringVar(&s.from, "from", "", "Server that has the logins, as HOST or HOST,PORT")
-	fl.StringVar(&s.login, "login", "sa", "Login on the source; it needs CONTROL SERVER to read password hashes")
-	fl.StringVar(&s.passwordFile, "password-file", "", "File with the password of --login")
-	fl.StringVar(&s.caFile, "source-ca-file", "",
+func (s *source) addFlags(flags *pflag.FlagSet) {
+	flags.StringVar(&s.from, "from", "", "Server that has the logins, as HOST or HOST,PORT")
+	flags.StringVar(&s.login, "login", "sa", "Login on the source; it needs CONTROL SERVER to read password hashes")
+	flags.StringVar(&s.passwordFile, "password-file", "", "File with the password of --login")
+	flags.StringVar(&s.caFile, "source-ca-file", "",
 		"PEM file with the authority of the source's certificate; this machine's authorities by default")
-	fl.StringVar(&s.certificateName, "source-certificate-name", "",
+	flags.StringVar(&s.certificateName, "source-certificate-name", "",
 		"Name in the source's certificate, if it is not that of --from")
-	arguments.Once(fl, "from", "password-file", "source-ca-file")
-	fl.BoolVar(&s.trustCertificate, "trust-source-certificate", false,
+	arguments.Once(flags, "from", "password-file", "source-ca-file")
+	flags.BoolVar(&s.trustCertificate, "trust-source-certificate", false,
 		"Accept any certificate of the source; an attacker on the network can then read its password and the hashes")
-	fl.BoolVar(&s.oldTLS, "allow-old-tls", false,
+	flags.BoolVar(&s.oldTLS, "allow-old-tls", false,
 		"Allow TLS 1.0 and its ciphers, for a source of 2014 or older that lacks updates")
 }
 
-// parseFlags refuses the flags before anything is asked.
+// parseFlags checks the flags of the source and sets its address and TLS settings, before any server is contacted.
 func (s *source) parseFlags() error {
+	// --from has SQL Server's form [tcp:]HOST[\INSTANCE][,PORT], or is HOST:PORT.
 	host, port, _ := strings.Cut(strings.TrimPrefix(s.from, "tcp:"), ",")
 	if h, p, err := net.SplitHostPort(host); err == nil && port == "" {
 		host = h
@@ -75,6 +76,12 @@ func (s *source) parseFlags() error {
 	}
 
 	s.address = net.JoinHostPort(host, port)
+
+	return s.configureTLS(host)
+}
+
+// configureTLS sets s.tls from the flags about the source's certificate and TLS version.
+func (s *source) configureTLS(host string) error {
 	s.tls = &tls.Config{
 		ServerName:         cmp.Or(s.certificateName, host),
 		InsecureSkipVerify: s.trustCertificate,
@@ -120,7 +127,8 @@ func readAuthorities(path string) (*x509.CertPool, error) {
 	return roots, nil
 }
 
-// readPasswordFile only warns of what [textfile.SecretLine] refuses, because an old server can have any password.
+// readPasswordFile returns the password in a file. It only warns of what [textfile.SecretLine] refuses, because an old
+// server can have any password.
 func readPasswordFile(streams *iostreams.IOStreams, path string) (string, error) {
 	content, err := os.ReadFile(path)
 	if err != nil {
@@ -142,19 +150,21 @@ func readPasswordFile(streams *iostreams.IOStreams, path string) (string, error)
 	return password, nil
 }
 
+// readPassword takes the source's password from --password-file, the environment or the terminal, in that order.
 func (s *source) readPassword(streams *iostreams.IOStreams) (string, error) {
 	if s.passwordFile != "" {
 		return readPasswordFile(streams, s.passwordFile)
 	}
 
-	if v := os.Getenv(sourcePasswordVariable); v != "" {
-		ui.WarnOfPasswordFlaw(streams, sourcePasswordVariable, v)
-		return v, nil
+	if password := os.Getenv(sourcePasswordVariable); password != "" {
+		ui.WarnOfPasswordFlaw(streams, sourcePasswordVariable, password)
+		return password, nil
 	}
 
 	return ui.Password(streams, s.login+" on "+s.from, sourcePasswordVariable)
 }
 
+// readLogins logs in to the source, and returns its logins.
 func (s *source) readLogins(ctx context.Context, streams *iostreams.IOStreams) (loginimport.Server, error) {
 	password, err := s.readPassword(streams)
 	if err != nil {
@@ -163,9 +173,9 @@ func (s *source) readLogins(ctx context.Context, streams *iostreams.IOStreams) (
 
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	d := &mssql.Dialer{AppName: appName}
+	dialer := &mssql.Dialer{AppName: appName}
 
-	c, err := d.Dial(ctx, s.address, mssql.Login{User: s.login, Password: fixedPassword(password), TLS: s.tls})
+	conn, err := dialer.Dial(ctx, s.address, mssql.Login{User: s.login, Password: fixedPassword(password), TLS: s.tls})
 	if err != nil {
 		code := exit.Of(err)
 		hint := tlsHint(err)
@@ -178,9 +188,9 @@ func (s *source) readLogins(ctx context.Context, streams *iostreams.IOStreams) (
 			fmt.Errorf("cannot log in to %s as %s: %w", s.from, s.login, err))
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	server, err := loginimport.Read(ctx, c)
+	server, err := loginimport.Read(ctx, conn)
 	if err != nil {
 		err = fmt.Errorf("cannot read the logins of %s: %w", s.from, err)
 	}
@@ -188,7 +198,8 @@ func (s *source) readLogins(ctx context.Context, streams *iostreams.IOStreams) (
 	return server, err
 }
 
-// tlsHint goes by the text, which is all that the driver keeps of the cause.
+// tlsHint returns the hint for a failed TLS handshake, or "". It looks at the error's text, which is all that the
+// driver keeps of the cause.
 func tlsHint(err error) string {
 	switch text := err.Error(); {
 	case strings.Contains(text, "certificate"):

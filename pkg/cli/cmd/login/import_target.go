@@ -35,24 +35,29 @@ type target struct {
 	*change.Call
 	login string
 
-	// These are set by prepare. The logins of a contained group are in its own master.
+	// These are set by resolveConnection. The logins of a contained group are in its own master.
 	primary, password string
 	port              int32
 	contained         ag.Contained
 }
 
+// resolveConnection finds the primary, its port, and the password of the login on the target.
 func (t *target) resolveConnection(ctx context.Context) (err error) {
-	var secret, key string
-	if g := t.Group; g != nil {
-		t.primary, t.port, t.contained = g.Status.PrimaryReplica, g.Spec.Port, ag.Contained(g.Contained())
-		secret, key = g.Spec.SAPasswordSecret(g.Name)
+	var secretName, key string
+	if group := t.Group; group != nil {
+		t.primary = group.Status.PrimaryReplica
+		t.port = group.Spec.Port
+		t.contained = ag.Contained(group.Contained())
+		secretName, key = group.Spec.SAPasswordSecret(group.Name)
 	} else {
 		t.primary = t.Instance.ReplicaName()
 		t.port = t.Instance.Spec.Port
-		secret, key = t.Instance.Spec.SAPasswordSecret(t.Name)
+		secretName, key = t.Instance.Spec.SAPasswordSecret(t.Name)
 	}
 
-	switch t.password = os.Getenv(targetPasswordVariable); {
+	t.password = os.Getenv(targetPasswordVariable)
+
+	switch {
 	case t.primary == "":
 		return exit.Errorf(exit.Refused, t.Command("status", t.Name, "-w"), "%s has no primary now", t.Name)
 	case t.password != "":
@@ -60,18 +65,19 @@ func (t *target) resolveConnection(ctx context.Context) (err error) {
 	case t.login != "sa":
 		t.password, err = ui.Password(t.Streams, t.login+" on "+t.Name, targetPasswordVariable)
 	default:
-		var s corev1.Secret
-		if err := t.Client.Get(ctx, client.ObjectKey{Namespace: t.Namespace, Name: secret}, &s); err != nil {
-			return fmt.Errorf("read the password of sa from Secret %s: %w", secret, err)
+		var secret corev1.Secret
+		if err := t.Client.Get(ctx, client.ObjectKey{Namespace: t.Namespace, Name: secretName}, &secret); err != nil {
+			return fmt.Errorf("read the password of sa from Secret %s: %w", secretName, err)
 		}
 
-		t.password = textfile.SharedPassword(s.Data[key])
+		t.password = textfile.SharedPassword(secret.Data[key])
 	}
 
 	return err
 }
 
-// secondariesThatCopy returns the replicas that copy the primary's logins, and where the logins are once they have.
+// secondariesThatCopy returns the replicas that copy the primary's logins, and a sentence that says where
+// the logins are afterwards.
 func (t *target) secondariesThatCopy() (names []string, where string) {
 	switch {
 	case t.Group == nil:
@@ -82,10 +88,9 @@ func (t *target) secondariesThatCopy() (names []string, where string) {
 		return nil, "they are on " + t.primary + " only, because spec.serverObjects.logins is Report"
 	}
 
-	for i, r := range t.Group.Replicas() {
-		if name := t.Group.ReplicaNames()[i]; name != t.primary &&
-			!t.Group.Leaves(i) &&
-			r.AvailabilityMode != v1alpha1.ConfigurationOnly {
+	for i, replica := range t.Group.Replicas() {
+		name := t.Group.ReplicaNames()[i]
+		if name != t.primary && !t.Group.Leaves(i) && replica.AvailabilityMode != v1alpha1.ConfigurationOnly {
 			names = append(names, name)
 		}
 	}
@@ -93,9 +98,9 @@ func (t *target) secondariesThatCopy() (names []string, where string) {
 	return names, "they are on every replica"
 }
 
-// withSession opens a session with a replica. The API server and the kubelet authenticate the tunnel, so the
-// certificate adds nothing.
-func (t *target) withSession(ctx context.Context, replica string, do func(mssql.Conn) error) error {
+// withSession logs in to a replica through a port-forward, and calls use with the session. The server's certificate is
+// not checked, because the API server and the kubelet authenticate the tunnel.
+func (t *target) withSession(ctx context.Context, replica string, use func(mssql.Conn) error) error {
 	config, err := t.Factory.RESTConfig()
 	if err != nil {
 		return err
@@ -116,37 +121,37 @@ func (t *target) withSession(ctx context.Context, replica string, do func(mssql.
 		login.Database = t.contained.Master()
 	}
 
-	c, err := (&mssql.Dialer{AppName: appName}).Dial(ctx, tunnel.Addr(), login)
+	conn, err := (&mssql.Dialer{AppName: appName}).Dial(ctx, tunnel.Addr(), login)
 	if err != nil {
 		return exit.With(exit.Of(err), "--target-login names another login",
 			fmt.Errorf("cannot log in to %s as %s: %w", replica, t.login, err))
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
 	if t.contained != "" {
-		if row, err := mssql.FirstRow(c.Query(ctx, tsql.Inside())); err != nil ||
-			row == nil ||
-			!row.Bool(tsql.InsideColumn) {
+		row, err := mssql.FirstRow(conn.Query(ctx, tsql.Inside()))
+		if err != nil || row == nil || !row.Bool(tsql.InsideColumn) {
 			return cmp.Or(err, exit.Errorf(exit.Refused, t.Command("status", t.Name),
 				"the session on %s is not inside the contained group", replica))
 		}
 	}
 
-	return do(c)
+	return use(conn)
 }
 
-func (t *target) readLogins(ctx context.Context, replica string) (s loginimport.Server, err error) {
-	err = t.withSession(ctx, replica, func(c mssql.Conn) error {
+// readLogins returns the logins of a replica.
+func (t *target) readLogins(ctx context.Context, replica string) (logins loginimport.Server, err error) {
+	err = t.withSession(ctx, replica, func(conn mssql.Conn) error {
 		ctx, cancel := context.WithTimeout(ctx, callTimeout)
 		defer cancel()
 
-		if s, err = loginimport.Read(ctx, c); err != nil {
+		if logins, err = loginimport.Read(ctx, conn); err != nil {
 			return fmt.Errorf("cannot read the logins of %s: %w", replica, err)
 		}
 
 		return nil
 	})
 
-	return s, err
+	return logins, err
 }

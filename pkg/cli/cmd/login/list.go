@@ -20,7 +20,7 @@ type Item struct {
 	Rights    v1alpha1.LoginRights     `json:"rights"`
 	// ActualDatabases are those in which the login has a user, with its roles; nil while they are not known.
 	ActualDatabases []v1alpha1.LoginDatabase `json:"actualDatabases"`
-	// Secret that applications mount; empty before the login can be used.
+	// Secret is the one that applications mount. It is empty before the login can be used.
 	Secret string `json:"secret"`
 	Ready  bool   `json:"ready"`
 	// Reason and Message are empty when it is ready.
@@ -28,62 +28,63 @@ type Item struct {
 	Message string `json:"message"`
 }
 
+// listCommand defines `login list`.
 var listCommand = declared.List[Item]{
 	What:   "login",
 	Kind:   "LoginList",
 	Short:  "List the declared logins of a group or instance, with their databases and connection Secrets",
 	Header: []string{"LOGIN", "DATABASES", "SECRET", "REASON"},
-	Row:    func(x Item) []string { return []string{x.Name, x.describeAccess(), x.Secret, x.Reason} },
+	Row:    func(item Item) []string { return []string{item.Name, item.describeAccess(), item.Secret, item.Reason} },
 	None:   "has no declared logins. Logins that were created with T-SQL are not listed.",
-	Items: func(ctx context.Context, c *change.Call) ([]Item, error) {
-		all, err := declared.Logins(ctx, c.Client, c.Namespace, c.Name)
-		out := make([]Item, 0, len(all))
+	Items: func(ctx context.Context, call *change.Call) ([]Item, error) {
+		all, err := declared.Logins(ctx, call.Client, call.Namespace, call.Name)
+		items := make([]Item, 0, len(all))
 		for i := range all {
-			out = append(out, newItem(&all[i]))
+			items = append(items, newItem(&all[i]))
 		}
 
-		return out, err
+		return items, err
 	},
 }
 
-func newItem(l *v1alpha1.SQLServerLogin) Item {
-	x := Item{
-		Name:       l.LoginName(),
-		DeclaredBy: l.Name,
-		Databases:  l.Spec.Databases,
-		Rights:     cmp.Or(l.Spec.Rights, v1alpha1.RightsAdditive),
+func newItem(login *v1alpha1.SQLServerLogin) Item {
+	item := Item{
+		Name:       login.LoginName(),
+		DeclaredBy: login.Name,
+		Databases:  login.Spec.Databases,
+		Rights:     cmp.Or(login.Spec.Rights, v1alpha1.RightsAdditive),
 	}
-	if x.Databases == nil {
-		x.Databases = []v1alpha1.LoginDatabase{}
+	if item.Databases == nil {
+		item.Databases = []v1alpha1.LoginDatabase{}
 	}
 
-	if r := l.Status.Rights; r != nil && r.Known {
-		x.ActualDatabases = make([]v1alpha1.LoginDatabase, 0, len(r.Databases))
+	if r := login.Status.Rights; r != nil && r.Known {
+		item.ActualDatabases = make([]v1alpha1.LoginDatabase, 0, len(r.Databases))
 		for _, d := range r.Databases {
-			x.ActualDatabases = append(x.ActualDatabases, v1alpha1.LoginDatabase(d))
+			item.ActualDatabases = append(item.ActualDatabases, v1alpha1.LoginDatabase(d))
 		}
 	}
 
-	if b := l.Status.Binding; b != nil {
-		x.Secret = b.Name
+	if b := login.Status.Binding; b != nil {
+		item.Secret = b.Name
 	}
 
-	switch r := change.ReadyOf(l); {
+	switch r := change.ReadyOf(login); {
 	case r == nil:
-		x.Reason = "NotChecked"
-		x.Message = "the operator has not checked the login yet"
+		item.Reason = "NotChecked"
+		item.Message = "the operator has not checked the login yet"
 	case r.Status == "True":
-		x.Ready = true
+		item.Ready = true
 	default:
-		x.Reason = r.Reason
-		x.Message = r.Message
+		item.Reason = r.Reason
+		item.Message = r.Message
 	}
 
-	return x
+	return item
 }
 
-// describeAccess is what the login really has. Where that is not known, it is what the login should have,
-// marked as such.
+// describeAccess returns the databases and roles that the login really has. If those are unknown, it returns the
+// declared ones, marked as such.
 func (x Item) describeAccess() string {
 	if x.ActualDatabases == nil && len(x.Databases) > 0 {
 		return "declared: " + formatDatabases(x.Databases)
@@ -92,17 +93,17 @@ func (x Item) describeAccess() string {
 	return formatDatabases(x.ActualDatabases)
 }
 
-// formatDatabases is "orders (db_datareader, db_datawriter), crm".
-func formatDatabases(all []v1alpha1.LoginDatabase) string {
-	out := make([]string, 0, len(all))
-	for _, d := range all {
-		text := d.Name
-		if len(d.Roles) > 0 {
-			text += " (" + strings.Join(d.Roles, ", ") + ")"
+// formatDatabases returns a text such as "orders (db_datareader, db_datawriter), crm".
+func formatDatabases(databases []v1alpha1.LoginDatabase) string {
+	texts := make([]string, 0, len(databases))
+	for _, database := range databases {
+		text := database.Name
+		if len(database.Roles) > 0 {
+			text += " (" + strings.Join(database.Roles, ", ") + ")"
 		}
 
-		out = append(out, text)
+		texts = append(texts, text)
 	}
 
-	return strings.Join(out, ", ")
+	return strings.Join(texts, ", ")
 }
