@@ -13,43 +13,43 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// keepEarlierOptions takes the options without which the operator would not start, or would get more rights, from an
-// earlier installation. It says what it keeps and what it drops.
+// keepEarlierOptions takes from an earlier installation the options without which the operator would not start, or
+// would get more rights. It tells the user which options it keeps and which it drops.
 func (o *Options) keepEarlierOptions(
 	ctx context.Context,
-	c client.Reader,
-	present *installation.Installation,
-	report *ui.Progress,
+	kube client.Reader,
+	installed *installation.Installation,
+	progress *ui.Progress,
 ) error {
 	program := o.Factory.Program()
 
-	last, err := installation.Earlier(ctx, c, o.Render.Namespace, present, program)
-	if last == nil {
+	earlier, err := installation.Earlier(ctx, kube, o.Render.Namespace, installed, program)
+	if earlier == nil {
 		return err
 	}
 
-	if present != nil && present.Settings == nil {
-		report.Warn("%s", present.UnknownOptions())
+	if installed != nil && installed.Settings == nil {
+		progress.Warn("%s", installed.UnknownOptions())
 	}
 
-	last.Image, _ = installation.NextImage(last.Image)
+	earlier.Image, _ = installation.NextImage(earlier.Image)
 	var kept, dropped []string
-	for _, option := range installation.AsFlags(*last) {
+	for _, option := range installation.AsFlags(*earlier) {
 		if o.flags.Given(option.Name) || (option.Name == "image" && o.flags.Given("registry")) {
 			continue
 		}
 
 		switch option.Name {
 		case "image":
-			o.Render.Image = last.Image
-			if manifests.ImageVersion(last.Image) != version.Get().Version {
-				report.Warn("the operator is not upgraded, because its image names one build; for another one, " +
+			o.Render.Image = earlier.Image
+			if manifests.ImageVersion(earlier.Image) != version.Get().Version {
+				progress.Warn("the operator is not upgraded, because its image names one build; for another one, " +
 					"use --image or make deploy")
 			}
 		case "image-pull-secret":
-			o.Render.ImagePullSecrets = last.ImagePullSecrets
+			o.Render.ImagePullSecrets = earlier.ImagePullSecrets
 		case "watch-namespaces":
-			o.Render.WatchNamespaces = last.WatchNamespaces
+			o.Render.WatchNamespaces = earlier.WatchNamespaces
 		default:
 			dropped = append(dropped, option.String())
 			continue
@@ -59,24 +59,30 @@ func (o *Options) keepEarlierOptions(
 	}
 
 	if len(kept) > 0 {
-		report.Done("kept from the last installation: %s", strings.Join(kept, " "))
+		progress.Done("kept from the last installation: %s", strings.Join(kept, " "))
 	}
 
 	if len(dropped) > 0 {
-		report.Warn("install drops these options of the last installation, which upgrade would keep: %s",
+		progress.Warn("install drops these options of the last installation, which upgrade would keep: %s",
 			strings.Join(dropped, " "))
 	}
 
-	if dropsNamespace(o.Render.WatchNamespaces, last.WatchNamespaces) {
-		report.Warn("install leaves the operator its rights in the namespaces that it no longer watches; "+
+	if dropsNamespace(o.Render.WatchNamespaces, earlier.WatchNamespaces) {
+		progress.Warn("install leaves the operator its rights in the namespaces that it no longer watches; "+
 			"to remove them afterwards: %s", program.Command("upgrade"))
 	}
 
 	return nil
 }
 
-// dropsNamespace reports whether a namespace is no longer watched. An empty list means all.
+// dropsNamespace reports whether a namespace that was watched before is no longer watched now. An empty
+// list means all namespaces.
 func dropsNamespace(now, before []string) bool {
-	return len(now) > 0 &&
-		(len(before) == 0 || slices.ContainsFunc(before, func(ns string) bool { return !slices.Contains(now, ns) }))
+	if len(now) == 0 {
+		return false
+	}
+
+	isDropped := func(namespace string) bool { return !slices.Contains(now, namespace) }
+
+	return len(before) == 0 || slices.ContainsFunc(before, isDropped)
 }

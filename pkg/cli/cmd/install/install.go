@@ -1,4 +1,5 @@
-// Package install is `kubectl mssql install`: it brings the operator into a cluster.
+// Package install is `kubectl mssql install`: it renders the operator's manifests, checks the cluster, and applies
+// them. Begin with Options.Run.
 package install
 
 import (
@@ -19,7 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// Options of install.
+// Options holds the flags of install.
 type Options struct {
 	Render         manifests.Options
 	DryRun         string
@@ -37,7 +38,7 @@ type Options struct {
 	flags installation.Flags
 }
 
-// New is the command.
+// New returns the install command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Render: manifests.Default(), Factory: f, Streams: s}
 	cmd := &cobra.Command{
@@ -86,17 +87,17 @@ running, without automatic failover.`,
 			return o.Run(cmd.Context())
 		},
 	}
-	fl := cmd.Flags()
-	o.flags.Add(fl)
-	fl.StringVar(&o.DryRun, "dry-run", "",
+	flagSet := cmd.Flags()
+	o.flags.Add(flagSet)
+	flagSet.StringVar(&o.DryRun, "dry-run", "",
 		"Change nothing. client: print the manifests; server: have the API server validate them")
-	fl.StringVarP(&o.Output, "output", "o", "", "Output format with --dry-run=client: yaml")
-	fl.BoolVar(&o.Wait, "wait", true, "Wait until the controllers are ready")
-	fl.DurationVar(&o.Timeout, "timeout", 5*time.Minute, "Time to wait for the controllers")
-	fl.BoolVar(&o.ForceConflicts, "force-conflicts", false, "Take over fields that another tool owns")
-	fl.BoolVar(&o.Preflight, "preflight", true, "Run the checks of check --pre first")
-	fl.StringVar(&o.Record, "record", "", "Write the applied manifests to this file")
-	fl.BoolVarP(&o.Quiet, "quiet", "q", false, "Suppress progress output")
+	flagSet.StringVarP(&o.Output, "output", "o", "", "Output format with --dry-run=client: yaml")
+	flagSet.BoolVar(&o.Wait, "wait", true, "Wait until the controllers are ready")
+	flagSet.DurationVar(&o.Timeout, "timeout", 5*time.Minute, "Time to wait for the controllers")
+	flagSet.BoolVar(&o.ForceConflicts, "force-conflicts", false, "Take over fields that another tool owns")
+	flagSet.BoolVar(&o.Preflight, "preflight", true, "Run the checks of check --pre first")
+	flagSet.StringVar(&o.Record, "record", "", "Write the applied manifests to this file")
+	flagSet.BoolVarP(&o.Quiet, "quiet", "q", false, "Suppress progress output")
 
 	return cmd
 }
@@ -123,33 +124,21 @@ func (o *Options) Validate() error {
 	return nil
 }
 
-// Run renders, applies and waits.
+// Run checks the cluster, applies the manifests, and waits for the controllers.
 func (o *Options) Run(ctx context.Context) error {
 	if o.DryRun == "client" {
-		objects, err := manifests.Render(o.Render)
-		if err != nil {
-			return err
-		}
-
-		text, err := manifests.YAML(objects)
-		if err != nil {
-			return err
-		}
-
-		_, err = iostreams.Verbatim(o.Streams.Out).Write(text)
-
-		return err
+		return o.printManifests()
 	}
 
-	c, err := o.Factory.Client()
+	kube, err := o.Factory.Client()
 	if err != nil {
 		return err
 	}
 
-	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
-	defer report.Stop()
+	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
+	defer progress.Stop()
 
-	if err := o.prepareInstall(ctx, c, report); err != nil {
+	if err := o.prepareInstall(ctx, kube, progress); err != nil {
 		return err
 	}
 
@@ -158,13 +147,13 @@ func (o *Options) Run(ctx context.Context) error {
 		return err
 	}
 
-	changed, err := o.applyObjects(ctx, c, objects)
+	changed, err := o.applyObjects(ctx, kube, objects)
 	if err != nil {
 		return installation.Explain(err)
 	}
 
 	if o.DryRun != "" {
-		report.Done("dry run: nothing was changed")
+		progress.Done("dry run: nothing was changed")
 		return nil
 	}
 
@@ -173,92 +162,115 @@ func (o *Options) Run(ctx context.Context) error {
 	}
 
 	if o.Wait {
-		if err := installation.Wait(ctx, c, o.Factory, o.Render.Namespace, o.Timeout, report); err != nil {
+		if err := installation.Wait(ctx, kube, o.Factory, o.Render.Namespace, o.Timeout, progress); err != nil {
 			return err
 		}
 	}
 
-	installation.WarnOfPullSecrets(ctx, c, o.Render, o.Factory.Program(), report)
+	installation.WarnOfPullSecrets(ctx, kube, o.Render, o.Factory.Program(), progress)
 
 	switch {
 	case changed == 0:
-		report.Done("unchanged: the operator is already installed in namespace %s", o.Render.Namespace)
+		progress.Done("unchanged: the operator is already installed in namespace %s", o.Render.Namespace)
 		return nil
 	case o.Wait:
-		report.Done("operator installed in namespace %s", o.Render.Namespace)
+		progress.Done("operator installed in namespace %s", o.Render.Namespace)
 	default:
-		report.Done("manifests applied; the controllers are starting in namespace %s", o.Render.Namespace)
+		progress.Done("manifests applied; the controllers are starting in namespace %s", o.Render.Namespace)
 	}
 
 	if !o.Quiet {
-		p := o.Factory.Program()
-		create := []string{"demo", "--replicas", "3", "--accept-eula"}
-		for _, secret := range o.Render.ImagePullSecrets {
-			create = append(create, "--image-pull-secret", secret)
-		}
-
-		fmt.Fprintf(o.Streams.ErrOut, "\nNext\n  %s\n  %s\n  %s\n",
-			p.Elsewhere("check"), p.Elsewhere("create ag", create...), p.Elsewhere("status"))
+		o.printNextSteps()
 	}
 
 	return nil
 }
 
-// applyObjects sends the objects and prints one line for each.
+// printManifests writes the manifests to standard output, without asking the cluster.
+func (o *Options) printManifests() error {
+	objects, err := manifests.Render(o.Render)
+	if err != nil {
+		return err
+	}
+
+	text, err := manifests.YAML(objects)
+	if err != nil {
+		return err
+	}
+
+	_, err = iostreams.Verbatim(o.Streams.Out).Write(text)
+
+	return err
+}
+
+// printNextSteps suggests the commands that lead to a first group.
+func (o *Options) printNextSteps() {
+	createArgs := []string{"demo", "--replicas", "3", "--accept-eula"}
+	for _, secret := range o.Render.ImagePullSecrets {
+		createArgs = append(createArgs, "--image-pull-secret", secret)
+	}
+
+	program := o.Factory.Program()
+	fmt.Fprintf(o.Streams.ErrOut, "\nNext\n  %s\n  %s\n  %s\n",
+		program.Elsewhere("check"), program.Elsewhere("create ag", createArgs...), program.Elsewhere("status"))
+}
+
+// applyObjects applies the objects, prints one line for each, and returns how many have changed.
 func (o *Options) applyObjects(
 	ctx context.Context,
-	c client.Client,
+	kube client.Client,
 	objects []*unstructured.Unstructured,
 ) (changed int, err error) {
-	_, err = manifests.Apply(ctx, c, objects, manifests.ApplyOptions{
+	_, err = manifests.Apply(ctx, kube, objects, manifests.ApplyOptions{
 		ForceConflicts: o.ForceConflicts,
 		DryRun:         o.DryRun == "server",
-		Report: func(a manifests.Applied) {
-			if a.Result != manifests.Unchanged {
+		Report: func(applied manifests.Applied) {
+			if applied.Result != manifests.Unchanged {
 				changed++
 			}
 
-			fmt.Fprint(o.Streams.Out, installation.Line(a.Object, string(a.Result)))
+			fmt.Fprint(o.Streams.Out, installation.Line(applied.Object, string(applied.Result)))
 		},
 	})
 
 	return changed, err
 }
 
-// prepareInstall refuses to fight with another tool, keeps options of an earlier installation, and looks at what
-// check --pre looks at.
-func (o *Options) prepareInstall(ctx context.Context, c client.Client, report *ui.Progress) error {
-	if err := installation.NeedMonitoring(c, o.Render); err != nil {
+// prepareInstall runs before anything is changed. It refuses a downgrade and an operator that another tool manages,
+// keeps options of an earlier installation, and runs the checks of check --pre.
+func (o *Options) prepareInstall(ctx context.Context, kube client.Client, progress *ui.Progress) error {
+	if err := installation.NeedMonitoring(kube, o.Render); err != nil {
 		return err
 	}
 
-	present, err := installation.Get(ctx, c, o.Render.Namespace)
+	installed, err := installation.Get(ctx, kube, o.Render.Namespace)
 	if err != nil {
 		return installation.Explain(err)
 	}
 
 	if !o.ForceConflicts {
-		if err := installation.RefuseForeign(present); err != nil {
+		if err := installation.RefuseForeign(installed); err != nil {
 			return err
 		}
 	}
 
 	if err := installation.RefuseStepBack(
-		present, manifests.ImageVersion(o.Render.Image), o.Factory.Program(),
+		installed, manifests.ImageVersion(o.Render.Image), o.Factory.Program(),
 	); err != nil {
 		return err
 	}
 
-	// Only now: a kept image would hide that the plugin, with its CRDs, is older than the operator.
-	if err := o.keepEarlierOptions(ctx, c, present, report); err != nil {
+	// This must follow the check for a downgrade, because a kept image would hide that the plugin, with its CRDs, is
+	// older than the operator.
+	if err := o.keepEarlierOptions(ctx, kube, installed, progress); err != nil {
 		return err
 	}
 
-	if err := installation.KeepVolumes(ctx, c, o.Render); err != nil {
+	if err := installation.KeepVolumes(ctx, kube, o.Render); err != nil {
 		return err
 	}
 
-	if err := installation.KeepDefinitions(ctx, c, o.Render.Namespace); err != nil {
+	if err := installation.KeepDefinitions(ctx, kube, o.Render.Namespace); err != nil {
 		return err
 	}
 
@@ -271,65 +283,68 @@ func (o *Options) prepareInstall(ctx context.Context, c client.Client, report *u
 		return err
 	}
 
-	ns, _, err := o.Factory.Namespace()
+	namespace, _, err := o.Factory.Namespace()
 	if err != nil {
 		return err
 	}
 
-	report.Step("checking the cluster")
-	ch := check.Checker{
-		Client:    c,
+	progress.Step("checking the cluster")
+	checker := check.Checker{
+		Client:    kube,
 		Server:    check.AskServer(config, o.Factory.Clock()),
-		Namespace: ns,
+		Namespace: namespace,
 		Self:      o.Factory.Program(),
 		Render:    o.Render,
 	}
 
-	return o.reportPreflight(ch.Pre(ctx), report)
+	return o.reportPreflight(checker.Pre(ctx), progress)
 }
 
-// reportPreflight prints what the preflight found. A missing right or another operator stops the
-// installation; what only SQL Server itself will need is told, and left to the user.
-func (o *Options) reportPreflight(rows []check.Row, report *ui.Progress) error {
-	var stopped *check.Row
-	code := exit.Refused
+// reportPreflight prints the findings of the preflight checks. It returns an error for one that blocks the
+// installation, such as a missing right or another operator. What only SQL Server itself will need is just a warning.
+func (o *Options) reportPreflight(rows []check.Row, progress *ui.Progress) error {
+	var firstBlocker *check.Row
 
 	for i := range rows {
-		r := rows[i]
-		switch {
-		case r.Status == check.OK:
-			continue
-		case r.Status == check.Fail && blocksInstall(r.Code) && !(o.ForceConflicts && r.Code == check.CodeForeignOwner):
-			report.Fail("%s: %s (%s)", r.Name, r.Message, r.Code)
+		row := rows[i]
+		isOverridden := o.ForceConflicts && row.Code == check.CodeForeignOwner
 
-			if stopped == nil {
-				stopped = &rows[i]
+		switch {
+		case row.Status == check.OK:
+			continue
+		case row.Status == check.Fail && blocksInstall(row.Code) && !isOverridden:
+			progress.Fail("%s: %s (%s)", row.Name, row.Message, row.Code)
+
+			if firstBlocker == nil {
+				firstBlocker = &rows[i]
 			}
 		default:
-			report.Warn("%s: %s (%s)", r.Name, r.Message, r.Code)
+			progress.Warn("%s: %s (%s)", row.Name, row.Message, row.Code)
 		}
 
-		if r.Hint != "" && !o.Quiet {
-			fmt.Fprintf(o.Streams.ErrOut, "    hint: %s\n", r.Hint)
+		if row.Hint != "" && !o.Quiet {
+			fmt.Fprintf(o.Streams.ErrOut, "    hint: %s\n", row.Hint)
 		}
 	}
 
-	if stopped == nil {
+	if firstBlocker == nil {
 		return nil
 	}
 
-	switch stopped.Code {
+	code := exit.Refused
+	switch firstBlocker.Code {
 	case check.CodePermission:
 		code = exit.Forbidden
 	case check.CodeUnreachable:
 		code = exit.Unexpected
 	}
 
-	return exit.Errorf(code, "see "+o.Factory.Name()+" explain "+stopped.Code+"; --preflight=false skips these checks",
-		"cannot install the operator, nothing was changed: %s: %s", stopped.Name, stopped.Message)
+	return exit.Errorf(code,
+		"see "+o.Factory.Name()+" explain "+firstBlocker.Code+"; --preflight=false skips these checks",
+		"cannot install the operator, nothing was changed: %s: %s", firstBlocker.Name, firstBlocker.Message)
 }
 
-// blocksInstall tells whether a failed check makes the installation itself fail or do harm.
+// blocksInstall reports whether a failed check makes the installation itself fail or do harm.
 func blocksInstall(code string) bool {
 	switch code {
 	case check.CodeUnreachable, check.CodeOldKubernetes, check.CodePermission, check.CodeForeignOwner,
