@@ -6,32 +6,32 @@ import (
 )
 
 const (
-	// around a change, this many lines are shown.
+	// contextLines is the number of unchanged lines that are shown around a change.
 	contextLines = 3
-	// maxTableCells bounds the comparison; texts that differ more are shown as replaced.
+	// maxTableCells bounds the memory of the comparison. Texts that need a larger table are shown as replaced.
 	maxTableCells = 16 << 20
 )
 
 type diffLine struct {
-	kind byte // ' ', '-', '+'
+	kind byte // ' ' for unchanged, '-' for removed, '+' for added
 	text string
 }
 
-// unifiedDiff is the difference of two texts in the usual form; empty when they are equal.
+// unifiedDiff returns the difference of two texts in the unified format, or "" if they are equal.
 func unifiedDiff(name, before, after string) string {
 	if before == after {
 		return ""
 	}
 
-	ops := diffLines(splitLines(before), splitLines(after))
-	var b strings.Builder
-	fmt.Fprintf(&b, "--- %s (in the cluster)\n+++ %s (new)\n", name, name)
+	diff := diffLines(splitLines(before), splitLines(after))
+	var out strings.Builder
+	fmt.Fprintf(&out, "--- %s (in the cluster)\n+++ %s (new)\n", name, name)
 
-	for _, h := range groupIntoHunks(ops) {
-		h.writeTo(&b, ops)
+	for _, h := range groupIntoHunks(diff) {
+		h.writeTo(&out, diff)
 	}
 
-	return b.String()
+	return out.String()
 }
 
 func splitLines(text string) []string {
@@ -42,48 +42,52 @@ func splitLines(text string) []string {
 	return strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 }
 
-// diffLines finds the lines that both have, by the longest common subsequence.
-func diffLines(a, b []string) []diffLine {
+// diffLines returns the lines of both texts, each marked as unchanged, removed or added. It sets the common beginning
+// and end aside, so that the costly comparison sees only the middle.
+func diffLines(before, after []string) []diffLine {
 	var head, tail []diffLine
-	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
-		head = append(head, diffLine{kind: ' ', text: a[0]})
-		a = a[1:]
-		b = b[1:]
+	for len(before) > 0 && len(after) > 0 && before[0] == after[0] {
+		head = append(head, diffLine{kind: ' ', text: before[0]})
+		before = before[1:]
+		after = after[1:]
 	}
 
-	for len(a) > 0 && len(b) > 0 && a[len(a)-1] == b[len(b)-1] {
-		tail = append(tail, diffLine{kind: ' ', text: a[len(a)-1]})
-		a = a[:len(a)-1]
-		b = b[:len(b)-1]
+	for len(before) > 0 && len(after) > 0 && before[len(before)-1] == after[len(after)-1] {
+		tail = append(tail, diffLine{kind: ' ', text: before[len(before)-1]})
+		before = before[:len(before)-1]
+		after = after[:len(after)-1]
 	}
 
-	ops := append(head, diffBySubsequence(a, b)...)
+	diff := append(head, diffBySubsequence(before, after)...)
 	for i := len(tail) - 1; i >= 0; i-- {
-		ops = append(ops, tail[i])
+		diff = append(diff, tail[i])
 	}
 
-	return ops
+	return diff
 }
 
-func diffBySubsequence(a, b []string) []diffLine {
-	var ops []diffLine
-	if len(a)*len(b) > maxTableCells {
-		for _, l := range a {
-			ops = append(ops, diffLine{kind: '-', text: l})
+// diffBySubsequence compares two texts by their longest common subsequence.
+func diffBySubsequence(before, after []string) []diffLine {
+	var diff []diffLine
+	if len(before)*len(after) > maxTableCells {
+		for _, line := range before {
+			diff = append(diff, diffLine{kind: '-', text: line})
 		}
 
-		for _, l := range b {
-			ops = append(ops, diffLine{kind: '+', text: l})
+		for _, line := range after {
+			diff = append(diff, diffLine{kind: '+', text: line})
 		}
 
-		return ops
+		return diff
 	}
 
-	width := len(b) + 1
-	common := make([]int32, (len(a)+1)*width)
-	for i := len(a) - 1; i >= 0; i-- {
-		for j := len(b) - 1; j >= 0; j-- {
-			if a[i] == b[j] {
+	// common[i*width+j] is the length of the longest common subsequence of the old lines from i and the
+	// new ones from j.
+	width := len(after) + 1
+	common := make([]int32, (len(before)+1)*width)
+	for i := len(before) - 1; i >= 0; i-- {
+		for j := len(after) - 1; j >= 0; j-- {
+			if before[i] == after[j] {
 				common[i*width+j] = common[(i+1)*width+j+1] + 1
 			} else {
 				common[i*width+j] = max(common[(i+1)*width+j], common[i*width+j+1])
@@ -93,74 +97,68 @@ func diffBySubsequence(a, b []string) []diffLine {
 
 	i := 0
 	j := 0
-	for i < len(a) || j < len(b) {
+	for i < len(before) || j < len(after) {
 		switch {
-		case i < len(a) && j < len(b) && a[i] == b[j]:
-			ops = append(ops, diffLine{kind: ' ', text: a[i]})
-			i = i + 1
-			j = j + 1
-		case j == len(b) || (i < len(a) && common[(i+1)*width+j] >= common[i*width+j+1]):
-			ops = append(ops, diffLine{kind: '-', text: a[i]})
+		case i < len(before) && j < len(after) && before[i] == after[j]:
+			diff = append(diff, diffLine{kind: ' ', text: before[i]})
+			i++
+			j++
+		case j == len(after) || (i < len(before) && common[(i+1)*width+j] >= common[i*width+j+1]):
+			diff = append(diff, diffLine{kind: '-', text: before[i]})
 			i++
 		default:
-			ops = append(ops, diffLine{kind: '+', text: b[j]})
+			diff = append(diff, diffLine{kind: '+', text: after[j]})
 			j++
 		}
 	}
 
-	return ops
+	return diff
 }
 
-// hunk is a range of operations.
+// hunk is a range of a diff's lines that is printed together, from inclusive and to exclusive.
 type hunk struct{ from, to int }
 
-func groupIntoHunks(ops []diffLine) []hunk {
-	var out []hunk
-	for i, o := range ops {
-		if o.kind == ' ' {
+// groupIntoHunks returns the changed lines with their context. Ranges that touch are merged.
+func groupIntoHunks(diff []diffLine) []hunk {
+	var hunks []hunk
+	for i, line := range diff {
+		if line.kind == ' ' {
 			continue
 		}
 
 		from := max(0, i-contextLines)
-		to := min(len(ops), i+contextLines+1)
-		if n := len(out); n > 0 && from <= out[n-1].to {
-			out[n-1].to = to
+		to := min(len(diff), i+contextLines+1)
+		if n := len(hunks); n > 0 && from <= hunks[n-1].to {
+			hunks[n-1].to = to
 		} else {
-			out = append(out, hunk{from: from, to: to})
+			hunks = append(hunks, hunk{from: from, to: to})
 		}
 	}
 
-	return out
+	return hunks
 }
 
-func (h hunk) writeTo(b *strings.Builder, ops []diffLine) {
-	oldLine := 1
-	newLine := 1
-	for _, o := range ops[:h.from] {
-		if o.kind != '+' {
-			oldLine++
-		}
-
-		if o.kind != '-' {
-			newLine++
-		}
-	}
-
-	oldCount := 0
-	newCount := 0
-	for _, o := range ops[h.from:h.to] {
-		if o.kind != '+' {
+// countLines returns how many of the lines belong to the old text, and how many to the new one.
+func countLines(lines []diffLine) (oldCount, newCount int) {
+	for _, line := range lines {
+		if line.kind != '+' {
 			oldCount++
 		}
 
-		if o.kind != '-' {
+		if line.kind != '-' {
 			newCount++
 		}
 	}
 
-	fmt.Fprintf(b, "@@ -%d,%d +%d,%d @@\n", oldLine, oldCount, newLine, newCount)
+	return oldCount, newCount
+}
 
-	for _, o := range ops[h.from:h.to] {
-		fmt.Fprintf(b, "%c%s\n", o.kind, o.text)
+func (h hunk) writeTo(out *strings.Builder, diff []diffLine) {
+	oldSkipped, newSkipped := countLines(diff[:h.from])
+	oldCount, newCount := countLines(diff[h.from:h.to])
+	fmt.Fprintf(out, "@@ -%d,%d +%d,%d @@\n", oldSkipped+1, oldCount, newSkipped+1, newCount)
+
+	for _, line := range diff[h.from:h.to] {
+		fmt.Fprintf(out, "%c%s\n", line.kind, line.text)
 	}
 }

@@ -16,25 +16,25 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// checkStoredVersions refuses when objects are stored in a version that the new definitions lack.
-func checkStoredVersions(ctx context.Context, c client.Reader, objects []*unstructured.Unstructured) error {
-	for _, u := range objects {
-		if u.GetKind() != "CustomResourceDefinition" {
+// checkStoredVersions refuses the upgrade if objects are stored in an API version that the new CRDs lack.
+func checkStoredVersions(ctx context.Context, kube client.Reader, objects []*unstructured.Unstructured) error {
+	for _, object := range objects {
+		if object.GetKind() != "CustomResourceDefinition" {
 			continue
 		}
 
 		var live, next apiextensionsv1.CustomResourceDefinition
 
-		err := c.Get(ctx, client.ObjectKey{Name: u.GetName()}, &live)
+		err := kube.Get(ctx, client.ObjectKey{Name: object.GetName()}, &live)
 		if apierrors.IsNotFound(err) {
 			continue
 		}
 
 		if err != nil {
-			return fmt.Errorf("read the definition %s: %w", u.GetName(), err)
+			return fmt.Errorf("read the definition %s: %w", object.GetName(), err)
 		}
 
-		if err := decodeObject(u, &next); err != nil {
+		if err := decodeObject(object, &next); err != nil {
 			return err
 		}
 
@@ -47,7 +47,7 @@ func checkStoredVersions(ctx context.Context, c client.Reader, objects []*unstru
 			return exit.Errorf(exit.Refused,
 				"rewrite all objects in a version that is kept, then remove the old one from status.storedVersions",
 				"objects of %s are stored as %s, which this version does not define",
-				u.GetName(), strings.Join(lost, ", "))
+				object.GetName(), strings.Join(lost, ", "))
 		}
 	}
 

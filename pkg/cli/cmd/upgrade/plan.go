@@ -19,155 +19,172 @@ type change struct {
 	before, after string
 }
 
-// compareLocally compares without asking the API server to apply anything: what is rendered is
-// laid over what is there.
-func compareLocally(ctx context.Context, c client.Client, objects []*unstructured.Unstructured) ([]change, error) {
-	var out []change
-	for _, u := range objects {
-		live := &unstructured.Unstructured{Object: map[string]any{"apiVersion": u.GetAPIVersion(), "kind": u.GetKind()}}
-		err := c.Get(ctx, client.ObjectKeyFromObject(u), live)
+// compareLocally predicts the changes without asking the API server to apply anything. It lays each
+// rendered object over the live one.
+func compareLocally(ctx context.Context, kube client.Client, objects []*unstructured.Unstructured) ([]change, error) {
+	var changes []change
+	for _, object := range objects {
+		live := &unstructured.Unstructured{
+			Object: map[string]any{"apiVersion": object.GetAPIVersion(), "kind": object.GetKind()},
+		}
+		err := kube.Get(ctx, client.ObjectKeyFromObject(object), live)
 		if apierrors.IsNotFound(err) {
 			live = nil
 		} else if err != nil {
-			return nil, fmt.Errorf("read %s: %w", manifests.Describe(u), err)
+			return nil, fmt.Errorf("read %s: %w", manifests.Describe(object), err)
 		}
 
-		after := manifests.Bare(u)
+		after := manifests.Bare(object)
 		if live != nil {
 			merged, _ := overlayValue(manifests.Bare(live).Object, after.Object).(map[string]any)
 			after = &unstructured.Unstructured{Object: merged}
 		}
 
-		ch, err := compareObjects(u, live, after)
+		compared, err := compareObjects(object, live, after)
 		if err != nil {
 			return nil, err
 		}
 
-		out = append(out, ch)
+		changes = append(changes, compared)
 	}
 
-	return out, nil
+	return changes, nil
 }
 
-// compareOnServer has the API server apply without storing.
+// compareOnServer finds the changes by a dry run of the apply on the API server.
 func compareOnServer(
 	ctx context.Context,
-	c client.Client,
+	kube client.Client,
 	objects []*unstructured.Unstructured,
 	force bool,
 ) ([]change, error) {
-	applied, err := manifests.Apply(ctx, c, objects, manifests.ApplyOptions{DryRun: true, ForceConflicts: force})
+	applied, err := manifests.Apply(ctx, kube, objects, manifests.ApplyOptions{DryRun: true, ForceConflicts: force})
 	if err != nil {
 		return nil, err
 	}
 
-	out := make([]change, 0, len(applied))
-	for _, a := range applied {
-		ch, err := compareObjects(a.Object, a.Before, manifests.Bare(a.Object))
+	changes := make([]change, 0, len(applied))
+	for _, outcome := range applied {
+		compared, err := compareObjects(outcome.Object, outcome.Before, manifests.Bare(outcome.Object))
 		if err != nil {
 			return nil, err
 		}
 
-		out = append(out, ch)
+		changes = append(changes, compared)
 	}
 
-	return out, nil
+	return changes, nil
 }
 
+// compareObjects returns an object's YAML before and after the upgrade. live is nil if the object does not exist yet.
 func compareObjects(u, live, after *unstructured.Unstructured) (change, error) {
-	ch := change{object: u, result: manifests.Created}
+	compared := change{object: u, result: manifests.Created}
 	text, err := yaml.Marshal(after.Object)
 	if err != nil {
-		return ch, fmt.Errorf("write %s: %w", manifests.Describe(u), err)
+		return compared, fmt.Errorf("write %s: %w", manifests.Describe(u), err)
 	}
 
-	ch.after = string(text)
+	compared.after = string(text)
 	if live == nil {
-		return ch, nil
+		return compared, nil
 	}
 
 	if text, err = yaml.Marshal(manifests.Bare(live).Object); err != nil {
-		return ch, fmt.Errorf("write %s: %w", manifests.Describe(u), err)
+		return compared, fmt.Errorf("write %s: %w", manifests.Describe(u), err)
 	}
 
-	ch.before = string(text)
-	ch.result = manifests.Configured
-	if ch.before == ch.after {
-		ch.result = manifests.Unchanged
+	compared.before = string(text)
+	compared.result = manifests.Configured
+	if compared.before == compared.after {
+		compared.result = manifests.Unchanged
 	}
 
-	return ch, nil
+	return compared, nil
 }
 
-// overlayValue lays b over a. Lists of named things are matched by name, in b's order, so
-// that defaults of the API server inside them survive; other lists are replaced.
-func overlayValue(a, b any) any {
-	switch y := b.(type) {
+// overlayValue returns the live JSON value with the rendered one laid over it, so that the defaults of the API server
+// survive.
+func overlayValue(live, rendered any) any {
+	switch rendered := rendered.(type) {
 	case map[string]any:
-		x, ok := a.(map[string]any)
-		if !ok {
-			return b
+		if liveMap, ok := live.(map[string]any); ok {
+			return overlayMap(liveMap, rendered)
 		}
 
-		out := make(map[string]any, len(x))
-		for k, v := range x {
-			out[k] = v
-		}
-
-		for k, v := range y {
-			if old, ok := x[k]; ok {
-				out[k] = overlayValue(old, v)
-			} else {
-				out[k] = v
-			}
-		}
-
-		return out
+		return rendered
 	case []any:
-		x, ok := a.([]any)
-		if !ok {
-			return b
+		if liveList, ok := live.([]any); ok {
+			return overlayList(liveList, rendered)
 		}
 
-		named := map[string]any{}
-		for _, v := range x {
-			if n, ok := nameOf(v); ok {
-				named[n] = v
-			}
-		}
-
-		out := make([]any, len(y))
-		for i, v := range y {
-			out[i] = v
-			if n, ok := nameOf(v); ok && named[n] != nil {
-				out[i] = overlayValue(named[n], v)
-			} else if !ok && len(x) == len(y) {
-				out[i] = overlayValue(x[i], v)
-			}
-		}
-
-		return out
+		return rendered
 	}
 
-	return overlayScalar(a, b)
+	return overlayScalar(live, rendered)
 }
 
-// overlayScalar keeps the old value when both are the same number in different Go types.
-func overlayScalar(a, b any) any {
-	if fmt.Sprint(a) == fmt.Sprint(b) {
-		return a
+// overlayMap returns the keys of both maps, and overlays the values of those that both have.
+func overlayMap(live, rendered map[string]any) map[string]any {
+	merged := make(map[string]any, len(live))
+	for key, value := range live {
+		merged[key] = value
 	}
 
-	return b
+	for key, value := range rendered {
+		if liveValue, ok := live[key]; ok {
+			merged[key] = overlayValue(liveValue, value)
+		} else {
+			merged[key] = value
+		}
+	}
+
+	return merged
 }
 
-func nameOf(v any) (string, bool) {
-	m, ok := v.(map[string]any)
+// overlayList returns the rendered items in their order, each laid over its live counterpart if it has one. Items with
+// a name are matched by it. Others are matched by position, but only if both lists have the same length.
+func overlayList(live, rendered []any) []any {
+	liveByName := map[string]any{}
+	for _, item := range live {
+		if name, hasName := nameOf(item); hasName {
+			liveByName[name] = item
+		}
+	}
+
+	merged := make([]any, len(rendered))
+	for i, item := range rendered {
+		name, hasName := nameOf(item)
+
+		switch {
+		case hasName && liveByName[name] != nil:
+			merged[i] = overlayValue(liveByName[name], item)
+		case !hasName && len(live) == len(rendered):
+			merged[i] = overlayValue(live[i], item)
+		default:
+			merged[i] = item
+		}
+	}
+
+	return merged
+}
+
+// overlayScalar returns the rendered value, or the live one if both are the same number in different Go types.
+func overlayScalar(live, rendered any) any {
+	if fmt.Sprint(live) == fmt.Sprint(rendered) {
+		return live
+	}
+
+	return rendered
+}
+
+// nameOf returns the field "name" of a list's item, and whether it has one.
+func nameOf(item any) (string, bool) {
+	fields, ok := item.(map[string]any)
 	if !ok {
 		return "", false
 	}
 
-	n, ok := m["name"].(string)
+	name, ok := fields["name"].(string)
 
-	return n, ok
+	return name, ok
 }

@@ -1,5 +1,5 @@
 // Package upgrade is `kubectl mssql upgrade`: it brings the operator to the plugin's
-// version with the options of the last install.
+// version with the options of the last install. Begin with Options.Run.
 package upgrade
 
 import (
@@ -22,7 +22,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// Options of upgrade.
+// Options holds the flags of upgrade.
 type Options struct {
 	Namespace      string
 	DryRun         string
@@ -35,13 +35,13 @@ type Options struct {
 
 	// ImageGiven is true when Change names the image, which may be the one that runs.
 	ImageGiven bool
-	// Change puts options that were given over those of the last install; nil for none.
+	// Change overrides the options of the last install with those that were given. It can be nil.
 	Change  func(*manifests.Options) error
 	Factory factory.Factory
 	Streams *iostreams.IOStreams
 }
 
-// New is the command.
+// New returns the upgrade command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Namespace: manifests.DefaultNamespace, Factory: f, Streams: s}
 	var flags installation.Flags
@@ -74,26 +74,27 @@ change, 1 if something would, and 2 or more for an error.`,
 				o.Namespace = ns.Value.String()
 			}
 
-			o.Change, o.ImageGiven = flags.Apply, cmd.Flags().Changed("image")
+			o.Change = flags.Apply
+			o.ImageGiven = cmd.Flags().Changed("image")
 
 			return o.Run(cmd.Context())
 		},
 	}
-	fl := cmd.Flags()
-	flags.Add(fl)
-	fl.StringVar(&o.DryRun, "dry-run", "",
+	flagSet := cmd.Flags()
+	flags.Add(flagSet)
+	flagSet.StringVar(&o.DryRun, "dry-run", "",
 		"Print the difference and change nothing. client: compare locally; server: as the API server would apply it")
-	fl.BoolVar(&o.Wait, "wait", true, "Wait until the controllers are ready")
-	fl.DurationVar(&o.Timeout, "timeout", 5*time.Minute, "Time to wait for the controllers")
-	fl.BoolVar(&o.ForceConflicts, "force-conflicts", false, "Take over fields that another tool owns")
-	fl.BoolVar(&o.Prune, "prune", true, "Remove objects that the new version no longer needs")
-	fl.StringVar(&o.Record, "record", "", "Write the applied manifests to this file")
-	fl.BoolVarP(&o.Quiet, "quiet", "q", false, "Suppress progress output")
+	flagSet.BoolVar(&o.Wait, "wait", true, "Wait until the controllers are ready")
+	flagSet.DurationVar(&o.Timeout, "timeout", 5*time.Minute, "Time to wait for the controllers")
+	flagSet.BoolVar(&o.ForceConflicts, "force-conflicts", false, "Take over fields that another tool owns")
+	flagSet.BoolVar(&o.Prune, "prune", true, "Remove objects that the new version no longer needs")
+	flagSet.StringVar(&o.Record, "record", "", "Write the applied manifests to this file")
+	flagSet.BoolVarP(&o.Quiet, "quiet", "q", false, "Suppress progress output")
 
 	return cmd
 }
 
-// Run is the whole upgrade.
+// Run upgrades the operator or, with --dry-run, prints the difference.
 func (o *Options) Run(ctx context.Context) error {
 	switch o.DryRun {
 	case "":
@@ -102,12 +103,13 @@ func (o *Options) Run(ctx context.Context) error {
 		err := o.planAndUpgrade(ctx)
 		if err != nil && !exit.IsSilent(err) && exit.Of(err) == exit.Unexpected {
 			hint := ""
-			var e *exit.Error
-			if errors.As(err, &e) {
-				hint = e.Hint
+			var exitErr *exit.Error
+			if errors.As(err, &exitErr) {
+				hint = exitErr.Hint
 			}
 
-			return exit.With(exit.Usage, hint, err) // 1 says that something would change
+			// In a dry run, exit code 1 means that something would change, so an error must not use it.
+			return exit.With(exit.Usage, hint, err)
 		}
 
 		return err
@@ -117,43 +119,45 @@ func (o *Options) Run(ctx context.Context) error {
 		"--dry-run must be client or server, got %q", o.DryRun)
 }
 
+// planAndUpgrade renders the new manifests and checks that they are safe to apply. It then applies them, or prints the
+// difference in a dry run.
 func (o *Options) planAndUpgrade(ctx context.Context) error {
-	c, err := o.Factory.Client()
+	kube, err := o.Factory.Client()
 	if err != nil {
 		return err
 	}
 
-	present, err := installation.Get(ctx, c, o.Namespace)
+	installed, err := installation.Get(ctx, kube, o.Namespace)
 	if err != nil {
 		return installation.Explain(err)
 	}
 
-	if present == nil {
+	if installed == nil {
 		return exit.Errorf(exit.NotFound,
 			o.Factory.Program().Install()+"; if the operator is in another namespace, add -n",
 			"no operator is installed in namespace %s", o.Namespace)
 	}
 
 	if !o.ForceConflicts {
-		if err := installation.RefuseForeign(present); err != nil {
+		if err := installation.RefuseForeign(installed); err != nil {
 			return err
 		}
 	}
 
-	next, to, err := o.nextOptions(present)
+	next, newVersion, err := o.nextOptions(installed)
 	if err != nil {
 		return err
 	}
 
-	if err := installation.RefuseStepBack(present, to, o.Factory.Program()); err != nil {
+	if err := installation.RefuseStepBack(installed, newVersion, o.Factory.Program()); err != nil {
 		return err
 	}
 
-	if err := installation.KeepVolumes(ctx, c, next); err != nil {
+	if err := installation.KeepVolumes(ctx, kube, next); err != nil {
 		return err
 	}
 
-	if err := installation.KeepDefinitions(ctx, c, o.Namespace); err != nil {
+	if err := installation.KeepDefinitions(ctx, kube, o.Namespace); err != nil {
 		return err
 	}
 
@@ -162,47 +166,47 @@ func (o *Options) planAndUpgrade(ctx context.Context) error {
 		return exit.With(exit.Usage, "", err)
 	}
 
-	if err := installation.NeedMonitoring(c, next); err != nil {
+	if err := installation.NeedMonitoring(kube, next); err != nil {
 		return err
 	}
 
-	if err := checkStoredVersions(ctx, c, objects); err != nil {
+	if err := checkStoredVersions(ctx, kube, objects); err != nil {
 		return installation.Explain(err)
 	}
 
-	left, skipped, err := o.findLeftovers(ctx, c, objects)
+	leftovers, skipped, err := o.findLeftovers(ctx, kube, objects)
 	if err != nil {
 		return err
 	}
 
-	for _, s := range skipped {
-		fmt.Fprintf(o.Streams.ErrOut, "cannot be read, so nothing of it is removed: %s\n", s)
+	for _, unreadable := range skipped {
+		fmt.Fprintf(o.Streams.ErrOut, "cannot be read, so nothing of it is removed: %s\n", unreadable)
 	}
 
-	if next.Image != present.Image && !o.Quiet {
-		fmt.Fprintln(o.Streams.ErrOut, describeEffectOnServers(ctx, c, next.WatchNamespaces, to))
+	if next.Image != installed.Image && !o.Quiet {
+		fmt.Fprintln(o.Streams.ErrOut, describeEffectOnServers(ctx, kube, next.WatchNamespaces, newVersion))
 	}
 
 	if o.DryRun != "" {
-		return o.showDiff(ctx, c, objects, left)
+		return o.showDiff(ctx, kube, objects, leftovers)
 	}
 
-	if next.Image == present.Image && manifests.Pinned(next.Image) {
-		to = present.Version
+	if next.Image == installed.Image && manifests.Pinned(next.Image) {
+		newVersion = installed.Version
 	}
 
-	return o.applyUpgrade(ctx, c, present, next, to, objects, left)
+	return o.applyUpgrade(ctx, kube, installed, next, newVersion, objects, leftovers)
 }
 
-// nextOptions are the options to be applied, and the version that they bring.
-func (o *Options) nextOptions(present *installation.Installation) (manifests.Options, string, error) {
-	if present.Settings == nil {
-		fmt.Fprintln(o.Streams.ErrOut, present.UnknownOptions())
+// nextOptions returns the options to apply, and the version that they bring.
+func (o *Options) nextOptions(installed *installation.Installation) (manifests.Options, string, error) {
+	if installed.Settings == nil {
+		fmt.Fprintln(o.Streams.ErrOut, installed.UnknownOptions())
 	}
 
-	options := present.Options()
+	options := installed.Options()
 
-	image, kept := installation.NextImage(options.Image)
+	image, keepsImage := installation.NextImage(options.Image)
 	options.Image = image
 	if o.Change != nil {
 		if err := o.Change(&options); err != nil {
@@ -210,54 +214,61 @@ func (o *Options) nextOptions(present *installation.Installation) (manifests.Opt
 		}
 	}
 
-	to := manifests.ImageVersion(options.Image)
-	if kept && options.Image == image {
-		why := "the tag of image %s is not a version: the image is kept; use --image for another one\n"
+	newVersion := manifests.ImageVersion(options.Image)
+	if keepsImage && options.Image == image {
+		noticeFormat := "the tag of image %s is not a version: the image is kept; use --image for another one\n"
 		if manifests.Pinned(image) {
-			why = "image %s names one build: it is kept, and so is the operator's version; to upgrade the operator, " +
+			noticeFormat = "image %s names one build: it is kept, and so is the operator's version; " +
+				"to upgrade the operator, " +
 				"use --image or make deploy\n"
 		}
 
 		if !o.ImageGiven {
-			fmt.Fprintf(o.Streams.ErrOut, why, image)
+			fmt.Fprintf(o.Streams.ErrOut, noticeFormat, image)
 		}
 
-		to = version.Get().Version
+		newVersion = version.Get().Version
 	}
 
-	return options, to, nil
+	return options, newVersion, nil
 }
 
+// findLeftovers returns the objects that the new version no longer needs, and what could not be read. It returns
+// nothing with --prune=false.
 func (o *Options) findLeftovers(
 	ctx context.Context,
-	c client.Client,
+	kube client.Client,
 	objects []*unstructured.Unstructured,
-) (left []*unstructured.Unstructured, skipped []string, err error) {
+) (leftovers []*unstructured.Unstructured, skipped []string, err error) {
 	if !o.Prune {
 		return nil, nil, nil
 	}
 
-	return installation.Leftovers(ctx, c, o.Namespace, objects)
+	return installation.Leftovers(ctx, kube, o.Namespace, objects)
 }
 
-// showDiff prints the difference.
-func (o *Options) showDiff(ctx context.Context, c client.Client, objects, left []*unstructured.Unstructured) error {
+// showDiff prints what the upgrade would change.
+func (o *Options) showDiff(
+	ctx context.Context,
+	kube client.Client,
+	objects, leftovers []*unstructured.Unstructured,
+) error {
 	var changes []change
 	var err error
 	if o.DryRun == "client" {
-		changes, err = compareLocally(ctx, c, objects)
+		changes, err = compareLocally(ctx, kube, objects)
 	} else {
-		changes, err = compareOnServer(ctx, c, objects, o.ForceConflicts)
+		changes, err = compareOnServer(ctx, kube, objects, o.ForceConflicts)
 	}
 
 	if err != nil {
 		return installation.Explain(err)
 	}
 
-	differs := len(left) > 0
-	for _, ch := range changes {
-		name := manifests.Describe(ch.object)
-		if text := unifiedDiff(name, ch.before, ch.after); text != "" {
+	differs := len(leftovers) > 0
+	for _, compared := range changes {
+		name := manifests.Describe(compared.object)
+		if text := unifiedDiff(name, compared.before, compared.after); text != "" {
 			differs = true
 
 			if _, err := fmt.Fprint(o.Streams.Out, o.colorDiff(text)); err != nil {
@@ -266,8 +277,8 @@ func (o *Options) showDiff(ctx context.Context, c client.Client, objects, left [
 		}
 	}
 
-	for _, u := range left {
-		fmt.Fprintf(o.Streams.Out, "%s\n", o.colorDiff("--- "+manifests.Describe(u)+" (would be removed)"))
+	for _, leftover := range leftovers {
+		fmt.Fprintf(o.Streams.Out, "%s\n", o.colorDiff("--- "+manifests.Describe(leftover)+" (would be removed)"))
 	}
 
 	if !differs {
@@ -275,6 +286,7 @@ func (o *Options) showDiff(ctx context.Context, c client.Client, objects, left [
 		return nil
 	}
 
+	// As with diff, exit code 1 means that there are differences.
 	return exit.Silent(exit.Code(1))
 }
 
@@ -284,50 +296,50 @@ func (o *Options) colorDiff(text string) string {
 	}
 
 	rows := strings.Split(text, "\n")
-	for i, r := range rows {
+	for i, row := range rows {
 		switch {
-		case strings.HasPrefix(r, "---"), strings.HasPrefix(r, "+++"):
-			rows[i] = iostreams.Paint(true, iostreams.StyleBold, r)
-		case strings.HasPrefix(r, "-"):
-			rows[i] = iostreams.Paint(true, iostreams.StyleRed, r)
-		case strings.HasPrefix(r, "+"):
-			rows[i] = iostreams.Paint(true, iostreams.StyleGreen, r)
-		case strings.HasPrefix(r, "@@"):
-			rows[i] = iostreams.Paint(true, iostreams.StyleDim, r)
+		case strings.HasPrefix(row, "---"), strings.HasPrefix(row, "+++"):
+			rows[i] = iostreams.Paint(true, iostreams.StyleBold, row)
+		case strings.HasPrefix(row, "-"):
+			rows[i] = iostreams.Paint(true, iostreams.StyleRed, row)
+		case strings.HasPrefix(row, "+"):
+			rows[i] = iostreams.Paint(true, iostreams.StyleGreen, row)
+		case strings.HasPrefix(row, "@@"):
+			rows[i] = iostreams.Paint(true, iostreams.StyleDim, row)
 		}
 	}
 
 	return strings.Join(rows, "\n")
 }
 
-// applyUpgrade applies, waits, and then removes leftovers: the old controllers may still
-// need them while the new ones start.
+// applyUpgrade applies the objects, waits for the new controllers, and only then removes the leftovers, because the old
+// controllers may need them while the new ones start.
 func (o *Options) applyUpgrade(
 	ctx context.Context,
-	c client.Client,
-	present *installation.Installation,
+	kube client.Client,
+	installed *installation.Installation,
 	next manifests.Options,
-	to string,
-	objects, left []*unstructured.Unstructured,
+	newVersion string,
+	objects, leftovers []*unstructured.Unstructured,
 ) error {
-	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
-	defer report.Stop()
+	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
+	defer progress.Stop()
 
-	from := present.Version
-	if from == "" {
-		from = "an unknown version"
+	oldVersion := installed.Version
+	if oldVersion == "" {
+		oldVersion = "an unknown version"
 	}
 
 	changed := 0
 
-	_, err := manifests.Apply(ctx, c, objects, manifests.ApplyOptions{
+	_, err := manifests.Apply(ctx, kube, objects, manifests.ApplyOptions{
 		ForceConflicts: o.ForceConflicts,
-		Report: func(a manifests.Applied) {
-			if a.Result != manifests.Unchanged {
+		Report: func(applied manifests.Applied) {
+			if applied.Result != manifests.Unchanged {
 				changed++
 			}
 
-			fmt.Fprint(o.Streams.Out, installation.Line(a.Object, string(a.Result)))
+			fmt.Fprint(o.Streams.Out, installation.Line(applied.Object, string(applied.Result)))
 		},
 	})
 	if err != nil {
@@ -338,26 +350,28 @@ func (o *Options) applyUpgrade(
 		return err
 	}
 
-	installation.WarnOfPullSecrets(ctx, c, next, o.Factory.Program(), report)
+	installation.WarnOfPullSecrets(ctx, kube, next, o.Factory.Program(), progress)
 
 	if !o.Wait {
-		for _, u := range left {
-			fmt.Fprint(o.Streams.Out, installation.Line(u, "no longer needed; the next upgrade that waits removes it"))
+		for _, leftover := range leftovers {
+			fmt.Fprint(o.Streams.Out,
+				installation.Line(leftover, "no longer needed; the next upgrade that waits removes it"))
 		}
 
-		report.Done("manifests applied; the controllers are starting in namespace %s", o.Namespace)
+		progress.Done("manifests applied; the controllers are starting in namespace %s", o.Namespace)
 
 		return nil
 	}
 
-	if err := installation.Wait(ctx, c, o.Factory, o.Namespace, o.Timeout, report); err != nil {
+	if err := installation.Wait(ctx, kube, o.Factory, o.Namespace, o.Timeout, progress); err != nil {
 		return err
 	}
 
-	if err := installation.Remove(ctx, c, left, func(u *unstructured.Unstructured, result string) {
+	reportRemoval := func(object *unstructured.Unstructured, result string) {
 		changed++
-		fmt.Fprint(o.Streams.Out, installation.Line(u, result))
-	}); err != nil {
+		fmt.Fprint(o.Streams.Out, installation.Line(object, result))
+	}
+	if err := installation.Remove(ctx, kube, leftovers, reportRemoval); err != nil {
 		return errors.Join(
 			fmt.Errorf("the operator is upgraded, but some old objects could not be removed"),
 			installation.Explain(err),
@@ -365,22 +379,22 @@ func (o *Options) applyUpgrade(
 	}
 
 	if changed == 0 {
-		report.Done("unchanged: the operator in namespace %s already has version %s", o.Namespace, to)
+		progress.Done("unchanged: the operator in namespace %s already has version %s", o.Namespace, newVersion)
 		return nil
 	}
 
-	if to == present.Version {
-		report.Done("operator in namespace %s updated; its version is still %s", o.Namespace, from)
+	if newVersion == installed.Version {
+		progress.Done("operator in namespace %s updated; its version is still %s", o.Namespace, oldVersion)
 		return nil
 	}
 
-	report.Done("operator in namespace %s upgraded: %s -> %s", o.Namespace, from, to)
+	progress.Done("operator in namespace %s upgraded: %s -> %s", o.Namespace, oldVersion, newVersion)
 
 	if !o.Quiet {
-		p := o.Factory.Program()
+		program := o.Factory.Program()
 		fmt.Fprintf(o.Streams.ErrOut,
 			"\nSQL Server was not restarted; pods keep the old instance manager until you restart them.\n"+
-				"Next\n  %s\n  %s\n", p.Elsewhere("check"), p.Elsewhere("restart", "NAME"))
+				"Next\n  %s\n  %s\n", program.Elsewhere("check"), program.Elsewhere("restart", "NAME"))
 	}
 
 	return nil
