@@ -1,5 +1,5 @@
-// Package uninstall is `kubectl mssql uninstall`: it takes the operator away and
-// leaves what belongs to the user.
+// Package uninstall is `kubectl mssql uninstall`: it removes the operator, and keeps what belongs to the
+// user. Begin with Options.Run.
 package uninstall
 
 import (
@@ -23,7 +23,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// Options of uninstall.
+// Options holds the flags of uninstall.
 type Options struct {
 	Namespace       string
 	WatchNamespaces []string
@@ -38,7 +38,7 @@ type Options struct {
 	Streams *iostreams.IOStreams
 }
 
-// New is the command.
+// New returns the uninstall command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Namespace: manifests.DefaultNamespace, Factory: f, Streams: s}
 	cmd := &cobra.Command{
@@ -62,44 +62,44 @@ without automatic failover.`,
 			return o.Run(cmd.Context())
 		},
 	}
-	fl := cmd.Flags()
-	fl.BoolVar(&o.DryRun, "dry-run", false, "Show what would be removed; change nothing")
-	fl.BoolVarP(&o.Yes, "yes", "y", false, "Skip the confirmation prompt")
-	fl.StringSliceVar(&o.WatchNamespaces, "watch-namespaces", nil,
+	flags := cmd.Flags()
+	flags.BoolVar(&o.DryRun, "dry-run", false, "Show what would be removed; change nothing")
+	flags.BoolVarP(&o.Yes, "yes", "y", false, "Skip the confirmation prompt")
+	flags.StringSliceVar(&o.WatchNamespaces, "watch-namespaces", nil,
 		"Namespaces in which the operator has Roles; by default those of the last installation")
-	fl.BoolVar(&o.DeleteCRDs, "delete-crds", false,
+	flags.BoolVar(&o.DeleteCRDs, "delete-crds", false,
 		"Also remove the CRDs; refused while a group, an instance, a database or a login exists")
-	fl.StringVar(&o.Confirm, "confirm", "",
+	flags.StringVar(&o.Confirm, "confirm", "",
 		"With --delete-crds: name of the operator's namespace, instead of typing it")
-	fl.BoolVarP(&o.Quiet, "quiet", "q", false, "Suppress progress output")
-	fl.BoolVarP(&o.Verbose, "verbose", "v", false, "List every object in the plan")
+	flags.BoolVarP(&o.Quiet, "quiet", "q", false, "Suppress progress output")
+	flags.BoolVarP(&o.Verbose, "verbose", "v", false, "List every object in the plan")
 
 	return cmd
 }
 
-// Run asks, removes and lists what stays.
+// Run shows the plan, asks for confirmation, removes the operator, and says what keeps running.
 func (o *Options) Run(ctx context.Context) error {
-	c, err := o.Factory.Client()
+	kube, err := o.Factory.Client()
 	if err != nil {
 		return err
 	}
 
-	present, err := listCustomResources(ctx, c)
+	resources, err := listCustomResources(ctx, kube)
 	if err != nil {
 		return err
 	}
 
-	if all := slices.Concat(present.servers, present.declared); o.DeleteCRDs && len(all) > 0 {
+	if all := slices.Concat(resources.servers, resources.declared); o.DeleteCRDs && len(all) > 0 {
 		return exit.Errorf(exit.Refused, "delete them first, or leave out --delete-crds",
 			"cannot remove the CRDs: they are in use by %s", strings.Join(all, ", "))
 	}
 
-	targets, err := o.findObjectsToRemove(ctx, c)
+	targets, err := o.findObjectsToRemove(ctx, kube)
 	if err != nil {
 		return err
 	}
 
-	o.printPlan(targets, present)
+	o.printPlan(targets, resources)
 
 	if o.DryRun {
 		return nil
@@ -109,49 +109,49 @@ func (o *Options) Run(ctx context.Context) error {
 		return err
 	}
 
-	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
-	defer report.Stop()
-	report.Step("removing the operator")
+	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
+	defer progress.Stop()
+	progress.Step("removing the operator")
 
-	if err := installation.Remove(ctx, c, targets, func(u *unstructured.Unstructured, result string) {
-		fmt.Fprint(o.Streams.Out, installation.Line(u, result))
-	}); err != nil {
+	reportRemoval := func(object *unstructured.Unstructured, result string) {
+		fmt.Fprint(o.Streams.Out, installation.Line(object, result))
+	}
+	if err := installation.Remove(ctx, kube, targets, reportRemoval); err != nil {
 		return installation.Explain(err)
 	}
 
-	waiting, cancel := context.WithTimeout(ctx, goneTimeout)
+	waitCtx, cancel := context.WithTimeout(ctx, goneTimeout)
 	defer cancel()
 
-	if left := waitUntilGone(waiting, c, targets); left != nil {
-		report.Warn("%s is still being deleted; wait until it is gone before you install again",
-			manifests.Describe(left))
+	if remaining := waitUntilGone(waitCtx, kube, targets); remaining != nil {
+		progress.Warn("%s is still being deleted; wait until it is gone before you install again",
+			manifests.Describe(remaining))
 	}
 
-	report.Done("operator removed; %s", describeKeptServers(present.servers))
+	progress.Done("operator removed; %s", describeKeptServers(resources.servers))
 
 	return nil
 }
 
-// findObjectsToRemove are what is to be removed, in the reverse order of installation: what is
-// rendered with the options of the last install, and what earlier ones have left.
-// The CRDs are included only if the user asked for that and no other operator uses them.
-func (o *Options) findObjectsToRemove(ctx context.Context, c client.Client) ([]*unstructured.Unstructured, error) {
-	present, err := installation.Get(ctx, c, o.Namespace)
+// findObjectsToRemove returns what earlier installations have left, and then the objects of the last one in the reverse
+// order of installation. The CRDs are included only if the user has asked for that and no other operator uses them.
+func (o *Options) findObjectsToRemove(ctx context.Context, kube client.Client) ([]*unstructured.Unstructured, error) {
+	installed, err := installation.Get(ctx, kube, o.Namespace)
 	if err != nil {
 		return nil, installation.Explain(err)
 	}
 
-	if present != nil && present.Owner != nil {
+	if installed != nil && installed.Owner != nil {
 		return nil, exit.Errorf(exit.Refused, "remove it with that tool, which would otherwise recreate it",
-			"the operator in namespace %s is managed by %s", o.Namespace, present.Owner)
+			"the operator in namespace %s is managed by %s", o.Namespace, installed.Owner)
 	}
 
 	render := manifests.Default()
-	if present != nil && present.Settings != nil {
-		render = present.Settings.Options
-		render.Patches = nil // names and namespaces are what counts
-	} else if present != nil {
-		render.WatchNamespaces = present.WatchNamespaces()
+	if installed != nil && installed.Settings != nil {
+		render = installed.Settings.Options
+		render.Patches = nil // Only the names and namespaces of the objects matter here.
+	} else if installed != nil {
+		render.WatchNamespaces = installed.WatchNamespaces()
 	}
 
 	render.Namespace = o.Namespace
@@ -165,69 +165,75 @@ func (o *Options) findObjectsToRemove(ctx context.Context, c client.Client) ([]*
 	}
 
 	if o.DeleteCRDs {
-		others, err := installation.Find(ctx, c)
-		if err != nil {
-			return nil, installation.Explain(err)
-		}
-
-		for _, i := range others {
-			if i.Namespace != o.Namespace {
-				return nil, exit.Errorf(exit.Refused, "leave out --delete-crds",
-					"cannot remove the CRDs: the operator in namespace %s uses them too", i.Namespace)
-			}
+		if err := o.refuseSharedCRDs(ctx, kube); err != nil {
+			return nil, err
 		}
 	}
 
-	left, skipped, err := installation.Leftovers(ctx, c, o.Namespace, objects)
+	leftovers, skipped, err := installation.Leftovers(ctx, kube, o.Namespace, objects)
 	if err != nil {
 		return nil, err
 	}
 
-	for _, s := range skipped {
-		fmt.Fprintf(o.Streams.ErrOut, "cannot be read, so leftovers may remain: %s\n", s)
+	for _, unreadable := range skipped {
+		fmt.Fprintf(o.Streams.ErrOut, "cannot be read, so leftovers may remain: %s\n", unreadable)
 	}
 
-	if present != nil && !o.Quiet {
-		options := ""
-		for _, f := range installation.AsFlags(present.Options()) {
-			options += " " + f.String()
-		}
-
-		if options != "" {
-			fmt.Fprintf(o.Streams.ErrOut,
-				"The stored options are removed too. To install the operator again, repeat them:%s\n", options)
-		}
+	if installed != nil && !o.Quiet {
+		o.printStoredOptions(installed)
 	}
 
-	var out []*unstructured.Unstructured
-	for i := len(objects) - 1; i >= 0; i-- {
-		switch objects[i].GetKind() {
-		case "Namespace":
-		case "CustomResourceDefinition":
-			if o.DeleteCRDs {
-				out = append(out, objects[i])
-			}
-		default:
-			out = append(out, objects[i])
-		}
-	}
-
-	if o.DeleteCRDs { // the operator first, the definitions last
-		slices.SortStableFunc(out, func(a, b *unstructured.Unstructured) int {
-			return boolInt(a.GetKind() ==
-				"CustomResourceDefinition") - boolInt(b.GetKind() == "CustomResourceDefinition")
-		})
-	}
-
-	return append(left, out...), nil
+	return append(leftovers, o.orderForRemoval(objects)...), nil
 }
 
-func boolInt(b bool) int {
-	if b {
-		return 1
+// refuseSharedCRDs returns an error if an operator in another namespace uses the CRDs too.
+func (o *Options) refuseSharedCRDs(ctx context.Context, kube client.Client) error {
+	operators, err := installation.Find(ctx, kube)
+	if err != nil {
+		return installation.Explain(err)
 	}
 
-	return 0
+	for _, operator := range operators {
+		if operator.Namespace != o.Namespace {
+			return exit.Errorf(exit.Refused, "leave out --delete-crds",
+				"cannot remove the CRDs: the operator in namespace %s uses them too", operator.Namespace)
+		}
+	}
+
+	return nil
+}
+
+// printStoredOptions prints the flags of the installation, which are lost when it is removed.
+func (o *Options) printStoredOptions(installed *installation.Installation) {
+	options := ""
+	for _, flag := range installation.AsFlags(installed.Options()) {
+		options += " " + flag.String()
+	}
+
+	if options != "" {
+		fmt.Fprintf(o.Streams.ErrOut,
+			"The stored options are removed too. To install the operator again, repeat them:%s\n", options)
+	}
+}
+
+// orderForRemoval returns the rendered objects in reverse order, without the namespace. The CRDs come
+// last, and only with --delete-crds.
+func (o *Options) orderForRemoval(rendered []*unstructured.Unstructured) []*unstructured.Unstructured {
+	var operatorObjects, crds []*unstructured.Unstructured
+
+	for _, object := range slices.Backward(rendered) {
+		switch object.GetKind() {
+		case "Namespace": // It may hold objects of the user.
+		case "CustomResourceDefinition":
+			if o.DeleteCRDs {
+				crds = append(crds, object)
+			}
+		default:
+			operatorObjects = append(operatorObjects, object)
+		}
+	}
+
+	return append(operatorObjects, crds...)
 }
 
 func describeKeptServers(servers []string) string {
@@ -238,11 +244,12 @@ func describeKeptServers(servers []string) string {
 	return fmt.Sprintf("%s keep running without automatic failover", strings.Join(servers, ", "))
 }
 
-func (o *Options) printPlan(targets []*unstructured.Unstructured, present customResources) {
+// printPlan says what is removed, what is kept, and what the servers lose without the operator.
+func (o *Options) printPlan(targets []*unstructured.Unstructured, resources customResources) {
 	var names []string
-	for _, u := range targets {
-		if o.Verbose || u.GetKind() == "CustomResourceDefinition" {
-			names = append(names, manifests.Describe(u))
+	for _, target := range targets {
+		if o.Verbose || target.GetKind() == "CustomResourceDefinition" {
+			names = append(names, manifests.Describe(target))
 		}
 	}
 
@@ -261,24 +268,24 @@ func (o *Options) printPlan(targets []*unstructured.Unstructured, present custom
 
 	fmt.Fprintf(o.Streams.ErrOut, "  keep   %s\n", stays)
 
-	if len(present.servers) > 0 {
+	if len(resources.servers) > 0 {
 		fmt.Fprintf(o.Streams.ErrOut, "  runs   %s: without automatic failover until the operator is back\n",
-			strings.Join(present.servers, ", "))
+			strings.Join(resources.servers, ", "))
 	}
 
-	if len(present.backedUp) > 0 {
+	if len(resources.backedUp) > 0 {
 		fmt.Fprintf(o.Streams.ErrOut,
 			"  backup %s: the store and the recovery keys stay, and a running primary continues its schedule; "+
-				"a changed policy or store key does not reach it\n", strings.Join(present.backedUp, ", "))
+				"a changed policy or store key does not reach it\n", strings.Join(resources.backedUp, ", "))
 	}
 
-	if len(present.withFinalizer) > 0 {
+	if len(resources.withFinalizer) > 0 {
 		fmt.Fprintf(o.Streams.ErrOut, "  held   %s: cannot be deleted until the operator is back\n",
-			strings.Join(present.withFinalizer, ", "))
+			strings.Join(resources.withFinalizer, ", "))
 	}
 }
 
-// askForConfirmation asks for y, or for the namespace's name when resource definitions go.
+// askForConfirmation asks for a yes or, if the CRDs are removed too, for the name of the namespace.
 func (o *Options) askForConfirmation() error {
 	if o.DeleteCRDs {
 		return ui.ConfirmTyped(o.Streams, o.Yes, o.Confirm, o.Namespace,
@@ -289,11 +296,14 @@ func (o *Options) askForConfirmation() error {
 	return ui.ConfirmYesNo(o.Streams, o.Yes, "--yes")
 }
 
-// customResources are what needs the CRDs, as "sqlag/ns/name".
+// customResources names the objects that need the CRDs, each in the form "sqlag/namespace/name".
 type customResources struct {
-	// servers are groups and instances, declared are databases and logins. Those of them that are held have a
-	// finalizer, which only the operator takes away.
-	servers, declared, withFinalizer []string
+	// servers are the groups and instances.
+	servers []string
+	// declared are the databases and logins.
+	declared []string
+	// withFinalizer are the objects with a finalizer that only the operator removes.
+	withFinalizer []string
 	// backedUp are the servers whose backups the operator manages.
 	backedUp []string
 }
@@ -310,8 +320,9 @@ func policyOf(o runtime.Object) *v1alpha1.BackupSpec {
 	return nil
 }
 
-func listCustomResources(ctx context.Context, c client.Client) (u customResources, err error) {
-	for _, x := range []struct {
+// listCustomResources returns the groups, instances, databases and logins of all namespaces.
+func listCustomResources(ctx context.Context, kube client.Client) (found customResources, err error) {
+	kinds := []struct {
 		short, what string
 		list        client.ObjectList
 		names       *[]string
@@ -320,40 +331,42 @@ func listCustomResources(ctx context.Context, c client.Client) (u customResource
 			short: "sqlag",
 			what:  "availability groups",
 			list:  &v1alpha1.SQLServerAvailabilityGroupList{},
-			names: &u.servers,
+			names: &found.servers,
 		},
-		{short: "sqli", what: "instances", list: &v1alpha1.SQLServerInstanceList{}, names: &u.servers},
-		{short: "sqldb", what: "databases", list: &v1alpha1.SQLServerDatabaseList{}, names: &u.declared},
-		{short: "sqllogin", what: "logins", list: &v1alpha1.SQLServerLoginList{}, names: &u.declared},
-	} {
-		if err := c.List(ctx, x.list); err != nil && !manifests.NoSuchKind(err) {
-			return u, fmt.Errorf("list %s: %w", x.what, err)
+		{short: "sqli", what: "instances", list: &v1alpha1.SQLServerInstanceList{}, names: &found.servers},
+		{short: "sqldb", what: "databases", list: &v1alpha1.SQLServerDatabaseList{}, names: &found.declared},
+		{short: "sqllogin", what: "logins", list: &v1alpha1.SQLServerLoginList{}, names: &found.declared},
+	}
+
+	for _, kind := range kinds {
+		if err := kube.List(ctx, kind.list); err != nil && !manifests.NoSuchKind(err) {
+			return found, fmt.Errorf("list %s: %w", kind.what, err)
 		}
 
-		err := meta.EachListItem(x.list, func(item runtime.Object) error {
-			o, err := meta.Accessor(item)
+		err := meta.EachListItem(kind.list, func(item runtime.Object) error {
+			object, err := meta.Accessor(item)
 			if err != nil {
 				return err
 			}
 
-			name := x.short + "/" + o.GetNamespace() + "/" + o.GetName()
-			*x.names = append(*x.names, name)
+			name := kind.short + "/" + object.GetNamespace() + "/" + object.GetName()
+			*kind.names = append(*kind.names, name)
 			if policyOf(item).Managed() {
-				u.backedUp = append(u.backedUp, name)
+				found.backedUp = append(found.backedUp, name)
 			}
 
-			if slices.ContainsFunc(o.GetFinalizers(), func(f string) bool {
-				return f == v1alpha1.FinalizerDatabase || f == v1alpha1.FinalizerLogin
-			}) {
-				u.withFinalizer = append(u.withFinalizer, name)
+			finalizers := object.GetFinalizers()
+			if slices.Contains(finalizers, v1alpha1.FinalizerDatabase) ||
+				slices.Contains(finalizers, v1alpha1.FinalizerLogin) {
+				found.withFinalizer = append(found.withFinalizer, name)
 			}
 
 			return nil
 		})
 		if err != nil {
-			return u, fmt.Errorf("read the list of %s: %w", x.what, err)
+			return found, fmt.Errorf("read the list of %s: %w", kind.what, err)
 		}
 	}
 
-	return u, nil
+	return found, nil
 }

@@ -14,31 +14,43 @@ import (
 // goneTimeout outlasts the grace period of the controllers' pods.
 const goneTimeout = time.Minute
 
+// gonePollInterval is the time between two checks of a deleted object.
+const gonePollInterval = 250 * time.Millisecond
+
 // waitUntilGone returns the first of the deleted objects that still exists when ctx ends, or nil. Kubernetes
 // keeps an object until its dependents are gone, and an install that finds it in that time applies to an
 // object that is about to vanish.
 func waitUntilGone(
 	ctx context.Context,
-	c client.Reader,
+	kube client.Reader,
 	deleted []*unstructured.Unstructured,
 ) *unstructured.Unstructured {
-	for _, u := range deleted {
-		err := wait.PollUntilContextCancel(ctx, 250*time.Millisecond, true, func(ctx context.Context) (bool, error) {
-			live := &unstructured.Unstructured{}
-			live.SetGroupVersionKind(u.GroupVersionKind())
-			// One that the user may not read is not waited for, nor one that another tool has created again.
-			err := c.Get(ctx, client.ObjectKeyFromObject(u), live)
-			over := apierrors.IsNotFound(err) ||
-				meta.IsNoMatchError(err) ||
-				apierrors.IsForbidden(err) ||
-				apierrors.IsUnauthorized(err)
-
-			return ctx.Err() == nil && (over || (err == nil && live.GetDeletionTimestamp() == nil)), nil
+	for _, object := range deleted {
+		err := wait.PollUntilContextCancel(ctx, gonePollInterval, true, func(ctx context.Context) (bool, error) {
+			return isDeletionOver(ctx, kube, object), nil
 		})
 		if err != nil {
-			return u
+			return object
 		}
 	}
 
 	return nil
+}
+
+// isDeletionOver reports whether there is no reason to wait any longer for a deleted object. That is so if it is gone,
+// if the user may not read it, or if another tool has created it again.
+func isDeletionOver(ctx context.Context, kube client.Reader, deleted *unstructured.Unstructured) bool {
+	live := &unstructured.Unstructured{}
+	live.SetGroupVersionKind(deleted.GroupVersionKind())
+
+	err := kube.Get(ctx, client.ObjectKeyFromObject(deleted), live)
+	if ctx.Err() != nil {
+		return false
+	}
+
+	isGone := apierrors.IsNotFound(err) || meta.IsNoMatchError(err)
+	isUnreadable := apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err)
+	isRecreated := err == nil && live.GetDeletionTimestamp() == nil
+
+	return isGone || isUnreadable || isRecreated
 }
