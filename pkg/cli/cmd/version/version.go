@@ -1,4 +1,5 @@
-// Package version is `kubectl mssql version`.
+// Package version is `kubectl mssql version`: it prints the versions of the plugin, the operators and the servers.
+// Package check collects them.
 package version
 
 import (
@@ -16,7 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// New is the command.
+// New returns the version command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	var output string
 	var clientOnly, short bool
@@ -40,9 +41,9 @@ Without a cluster, only the version of the plugin is shown, and why the others a
 				return exit.Errorf(exit.Usage, "use -o json or -o yaml", "unknown output format %q", output)
 			}
 
-			doc := check.NewVersions()
+			versions := check.NewVersions()
 			if !clientOnly {
-				readClusterVersions(cmd, f, doc)
+				readClusterVersions(cmd, f, versions)
 			}
 
 			if short {
@@ -50,10 +51,10 @@ Without a cluster, only the version of the plugin is shown, and why the others a
 					return exit.Errorf(exit.Usage, "use only one of them", "--short and -o cannot be combined")
 				}
 
-				return writeShort(s, doc)
+				return writeShort(s, versions)
 			}
 
-			return writeVersions(s, output, doc, clientOnly)
+			return writeVersions(s, output, versions, clientOnly)
 		},
 	}
 	cmd.Flags().BoolVar(&clientOnly, "client", false, "Show only the version of the plugin; needs no cluster")
@@ -63,79 +64,81 @@ Without a cluster, only the version of the plugin is shown, and why the others a
 	return cmd
 }
 
-// readClusterVersions never fails: what keeps the cluster from being seen is in the document.
-func readClusterVersions(cmd *cobra.Command, f factory.Factory, doc *check.Versions) {
+// readClusterVersions adds the versions in the cluster to the document. It never fails, and records in the document why
+// the cluster cannot be read.
+func readClusterVersions(cmd *cobra.Command, f factory.Factory, versions *check.Versions) {
 	config, err := f.RESTConfig()
 	if err != nil {
-		doc.Errors = append(doc.Errors, err.Error())
+		versions.Errors = append(versions.Errors, err.Error())
 		return
 	}
 
-	ns, _, err := f.Namespace()
+	namespace, _, err := f.Namespace()
 	if err != nil {
-		doc.Errors = append(doc.Errors, err.Error())
+		versions.Errors = append(versions.Errors, err.Error())
 		return
 	}
 
-	c, err := f.Client()
+	kube, err := f.Client()
 	if err != nil {
-		doc.Errors = append(doc.Errors, err.Error())
+		versions.Errors = append(versions.Errors, err.Error())
 		return
 	}
 
 	managers, err := cluster.NewManagers(config)
 	if err != nil {
-		doc.Errors = append(doc.Errors, err.Error())
+		versions.Errors = append(versions.Errors, err.Error())
 		return
 	}
 
-	doc.Read(cmd.Context(), c, check.AskServer(config, f.Clock()), managers, ns)
+	versions.Read(cmd.Context(), kube, check.AskServer(config, f.Clock()), managers, namespace)
 }
 
 // writeShort writes one line for the plugin and for each operator.
-func writeShort(s *iostreams.IOStreams, doc *check.Versions) error {
-	text := "plugin " + doc.Plugin.Version + "\n"
-	for _, op := range doc.Operators {
-		v := op.Version
-		if v == "" {
-			v = op.Image
+func writeShort(streams *iostreams.IOStreams, versions *check.Versions) error {
+	text := "plugin " + versions.Plugin.Version + "\n"
+	for _, operator := range versions.Operators {
+		version := operator.Version
+		if version == "" {
+			version = operator.Image
 		}
 
-		text += "operator " + v + " " + op.Namespace + "\n"
+		text += "operator " + version + " " + operator.Namespace + "\n"
 	}
 
-	if _, err := fmt.Fprint(s.Out, text); err != nil {
+	if _, err := fmt.Fprint(streams.Out, text); err != nil {
 		return fmt.Errorf("write the version: %w", err)
 	}
 
 	return nil
 }
 
-func writeVersions(s *iostreams.IOStreams, output string, doc *check.Versions, clientOnly bool) error {
+// writeVersions prints the versions as JSON, YAML or text. With text, errors and warnings go to standard error.
+func writeVersions(streams *iostreams.IOStreams, output string, versions *check.Versions, clientOnly bool) error {
 	switch output {
 	case "json":
-		enc := json.NewEncoder(iostreams.Verbatim(s.Out))
-		enc.SetIndent("", "  ")
+		encoder := json.NewEncoder(iostreams.Verbatim(streams.Out))
+		encoder.SetIndent("", "  ")
 
-		if err := enc.Encode(doc); err != nil {
+		if err := encoder.Encode(versions); err != nil {
 			return fmt.Errorf("write the version: %w", err)
 		}
 
 		return nil
 	case "yaml":
-		text, err := yaml.Marshal(doc)
+		text, err := yaml.Marshal(versions)
 		if err != nil {
 			return fmt.Errorf("write the version: %w", err)
 		}
 
-		if _, err = iostreams.Verbatim(s.Out).Write(text); err != nil {
+		if _, err = iostreams.Verbatim(streams.Out).Write(text); err != nil {
 			return fmt.Errorf("write the version: %w", err)
 		}
 
 		return nil
 	}
 
-	if _, err := fmt.Fprint(s.Out, formatVersions(doc)); err != nil {
+	if _, err := fmt.Fprint(streams.Out, formatVersions(versions)); err != nil {
 		return fmt.Errorf("write the version: %w", err)
 	}
 
@@ -143,87 +146,90 @@ func writeVersions(s *iostreams.IOStreams, output string, doc *check.Versions, c
 		return nil
 	}
 
-	for _, e := range doc.Errors {
-		fmt.Fprintf(s.ErrOut, "unavailable %s\n", e)
+	for _, message := range versions.Errors {
+		fmt.Fprintf(streams.ErrOut, "unavailable %s\n", message)
 	}
 
-	if len(doc.Operators) == 0 && len(doc.Errors) == 0 {
-		fmt.Fprintln(s.ErrOut, "operator    not installed")
+	if len(versions.Operators) == 0 && len(versions.Errors) == 0 {
+		fmt.Fprintln(streams.ErrOut, "operator    not installed")
 	}
 
-	for _, op := range doc.Operators {
-		if op.Skew != "" {
-			fmt.Fprintf(s.ErrOut, "%s %s\n",
-				iostreams.Paint(s.ColorErr(), iostreams.StyleYellow, s.Mark(iostreams.MarkWarn)), op.Skew)
+	for _, operator := range versions.Operators {
+		if operator.Skew != "" {
+			fmt.Fprintf(streams.ErrOut, "%s %s\n",
+				iostreams.Paint(streams.ColorErr(), iostreams.StyleYellow, streams.Mark(iostreams.MarkWarn)),
+				operator.Skew)
 		}
 	}
 
 	return nil
 }
 
-func formatVersions(doc *check.Versions) string {
-	var b strings.Builder
-	p := doc.Plugin
-	fmt.Fprintf(&b, "plugin      %s  %s  %s\n", p.Version, p.Platform, p.GoVersion)
+// formatVersions returns the text output, with one line for each component.
+func formatVersions(versions *check.Versions) string {
+	var out strings.Builder
+	plugin := versions.Plugin
+	fmt.Fprintf(&out, "plugin      %s  %s  %s\n", plugin.Version, plugin.Platform, plugin.GoVersion)
 
-	if doc.Kubernetes != "" {
-		fmt.Fprintf(&b, "kubernetes  %s\n", strings.TrimPrefix(doc.Kubernetes, "v"))
+	if versions.Kubernetes != "" {
+		fmt.Fprintf(&out, "kubernetes  %s\n", strings.TrimPrefix(versions.Kubernetes, "v"))
 	}
 
-	for _, op := range doc.Operators {
-		v := op.Version
-		if v == "" {
-			v = op.Image
+	for _, operator := range versions.Operators {
+		version := operator.Version
+		if version == "" {
+			version = operator.Image
 		}
 
-		line := fmt.Sprintf("operator    %s  %d/%d ready in namespace %s", v, op.Ready, op.Replicas, op.Namespace)
-		if len(op.WatchNamespaces) > 0 {
-			line += ", watches " + strings.Join(op.WatchNamespaces, ", ")
+		line := fmt.Sprintf("operator    %s  %d/%d ready in namespace %s",
+			version, operator.Ready, operator.Replicas, operator.Namespace)
+		if len(operator.WatchNamespaces) > 0 {
+			line += ", watches " + strings.Join(operator.WatchNamespaces, ", ")
 		}
 
-		if op.ManagedBy != "" {
-			line += ", managed by " + op.ManagedBy
+		if operator.ManagedBy != "" {
+			line += ", managed by " + operator.ManagedBy
 		}
 
-		b.WriteString(line + "\n")
+		out.WriteString(line + "\n")
 	}
 
-	for _, d := range doc.Definitions {
-		fmt.Fprintf(&b, "crd         %s  served %s, stored %s\n",
-			d.Name, strings.Join(d.Served, ", "), strings.Join(d.StoredVersions, ", "))
+	for _, crd := range versions.Definitions {
+		fmt.Fprintf(&out, "crd         %s  served %s, stored %s\n",
+			crd.Name, strings.Join(crd.Served, ", "), strings.Join(crd.StoredVersions, ", "))
 	}
 
-	for _, s := range doc.Servers {
-		build := s.SQLServer
+	for _, server := range versions.Servers {
+		build := server.SQLServer
 		if build == "" {
 			build = "?"
 		}
 
-		fmt.Fprintf(&b, "server      %s/%s  SQL Server %s  managers %s\n",
-			s.Namespace, s.Name, build, describeManagers(s.Managers))
+		fmt.Fprintf(&out, "server      %s/%s  SQL Server %s  managers %s\n",
+			server.Namespace, server.Name, build, describeManagers(server.Managers))
 	}
 
-	return b.String()
+	return out.String()
 }
 
-// describeManagers is one version when all agree, else each replica with its own.
-func describeManagers(list []check.ManagerVersion) string {
-	if len(list) == 0 {
+// describeManagers returns one version if all instance managers have it, and otherwise each replica with its own.
+func describeManagers(managers []check.ManagerVersion) string {
+	if len(managers) == 0 {
 		return "?"
 	}
 
 	same := true
-	for _, m := range list {
-		same = same && m.Version == list[0].Version
+	for _, manager := range managers {
+		same = same && manager.Version == managers[0].Version
 	}
 
 	if same {
-		return list[0].Version
+		return managers[0].Version
 	}
 
-	texts := make([]string, len(list))
-	for i, m := range list {
-		texts[i] = m.Replica + " " + m.Version
+	texts := make([]string, len(managers))
+	for i, manager := range managers {
+		texts[i] = manager.Replica + " " + manager.Version
 	}
 
 	return strings.Join(texts, ", ")
