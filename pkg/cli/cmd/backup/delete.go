@@ -189,7 +189,7 @@ func (o *deleteOptions) deleteArchive(
 	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), o.quiet)
 	defer progress.Stop()
 	counting.report = func(deleted int64) {
-		// The percentage advances in steps of 5, so that a log without a terminal stays short.
+		// The percentage is a multiple of 5, so that a log without a terminal stays short.
 		progress.Step("deleting %s (%d%% done)",
 			humanize.Count(found.objects, "object"), deleted*20/int64(max(found.objects, 1))*5)
 	}
