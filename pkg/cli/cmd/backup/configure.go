@@ -146,10 +146,12 @@ func (o *configureOptions) run(ctx context.Context, result *change.Result) error
 		return err
 	}
 
+	encryptionChanges := !sameTDE || oldPolicy.Encrypts() != newPolicy.Encrypts()
+
 	return o.waitForEffects(ctx, result, policyEffects{
 		newStore:  newStore,
 		newSecret: store != nil && !newStore && credentialsOrigin(oldPolicy.Store) != credentialsOrigin(store),
-		encrypts:  spec.Encrypts() && (newStore || !sameTDE || oldPolicy.Encrypts() != newPolicy.Encrypts()),
+		encrypts:  spec.Encrypts() && (newStore || encryptionChanges),
 	})
 }
 
