@@ -52,11 +52,12 @@ Only the key goes to standard output. It can still be printed after the group or
 	return cmd
 }
 
+// run prints the recovery key or, with --saved, records that it is saved.
 func (o *keyOptions) run(ctx context.Context) error {
 	// The Secret outlives the server, so a missing server matters only if the Secret is missing too.
-	missing := o.LoadAny(ctx)
-	if missing != nil && exit.Of(missing) != exit.NotFound {
-		return missing
+	serverErr := o.LoadAny(ctx)
+	if serverErr != nil && exit.Of(serverErr) != exit.NotFound {
+		return serverErr
 	}
 
 	secret := &corev1.Secret{}
@@ -64,48 +65,51 @@ func (o *keyOptions) run(ctx context.Context) error {
 	err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: name}, secret)
 
 	key := strings.TrimSpace(textfile.SecretASCII(secret.Data[v1alpha1.RecoveryKeyPrivate]))
-	public := len(secret.Data[v1alpha1.RecoveryKeyPublic]) > 0
+	hasPublicKey := len(secret.Data[v1alpha1.RecoveryKeyPublic]) > 0
 	switch {
 	case err != nil && !apierrors.IsNotFound(err):
 		return fmt.Errorf("cannot read Secret %s: %w", name, err)
-	case o.saved && (len(key) > 0 || public):
-		return o.record(ctx, secret)
-	case len(key) == 0 && public:
+	case o.saved && (len(key) > 0 || hasPublicKey):
+		return o.markKeySaved(ctx, secret)
+	case len(key) == 0 && hasPublicKey:
 		return exit.Errorf(exit.NotFound,
 			"use your copy of the key. To record that you have one: "+o.Command("backup key", o.Name, "--saved"),
 			"Secret %s holds only the public half of the recovery key", name)
-	case len(key) == 0 && missing != nil:
-		return missing
+	case len(key) == 0 && serverErr != nil:
+		return serverErr
 	case len(key) == 0:
-		return o.noKey(name)
+		return o.explainMissingKey(name)
 	}
 
 	if _, err := fmt.Fprintf(o.Streams.Out, "%s\n", key); err != nil {
 		return fmt.Errorf("write the key: %w", err)
 	}
 
-	if missing == nil && o.ownKey() {
-		warn(o.Streams,
+	if serverErr == nil && o.usesOwnKey() {
+		printWarning(o.Streams,
 			"this key opens only earlier backups: the newer ones are encrypted for spec.backup.recoveryPublicKey")
 	}
 
 	if secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] != "true" {
-		warn(o.Streams, "store the key outside the cluster, then run: "+o.Command("backup key", o.Name, "--saved"))
+		printWarning(o.Streams,
+			"store the key outside the cluster, then run: "+o.Command("backup key", o.Name, "--saved"))
 	}
 
 	return nil
 }
 
-func (o *keyOptions) ownKey() bool {
+// usesOwnKey reports whether the backups are encrypted for a public key that the user has supplied.
+func (o *keyOptions) usesOwnKey() bool {
 	return backups.Of(&o.Call).Spec.Backup.Effective().RecoveryPublicKey != ""
 }
 
-func (o *keyOptions) noKey(secret string) error {
+// explainMissingKey returns the error that says why an existing server has no recovery key in its Secret.
+func (o *keyOptions) explainMissingKey(secret string) error {
 	if err := backups.Managed(&o.Call); err != nil {
 		return err
 	}
 
-	if o.ownKey() {
+	if o.usesOwnKey() {
 		return exit.Errorf(exit.NotFound, "use the private half of that key, which only you have",
 			"the cluster has no recovery key of %s: spec.backup.recoveryPublicKey names your own", o.Name)
 	}
@@ -114,7 +118,8 @@ func (o *keyOptions) noKey(secret string) error {
 		"there is no recovery key in Secret %s in namespace %s", secret, o.Namespace)
 }
 
-func (o *keyOptions) record(ctx context.Context, secret *corev1.Secret) error {
+// markKeySaved annotates the Secret to record that its key is stored outside the cluster.
+func (o *keyOptions) markKeySaved(ctx context.Context, secret *corev1.Secret) error {
 	if secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] != "true" {
 		seen := secret.DeepCopy()
 		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.AnnotationRecoveryKeySaved, "true")
@@ -134,7 +139,7 @@ func (o *keyOptions) record(ctx context.Context, secret *corev1.Secret) error {
 		}
 	}
 
-	done(o.Streams, "the recovery key of "+o.Name+" is recorded as saved")
+	printDone(o.Streams, "the recovery key of "+o.Name+" is recorded as saved")
 
 	return nil
 }

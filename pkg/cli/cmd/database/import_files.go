@@ -20,17 +20,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// maxNamed bounds the files that a message names.
-const maxNamed = 10
+// maxNamedFiles bounds the files that a message names.
+const maxNamedFiles = 10
 
-// fromFiles imports files of this machine.
-func (im *importer) fromFiles(ctx context.Context) error {
-	files, err := im.choose()
+// importFromFiles imports files of this machine. If an earlier run has started the import of the same files, it
+// continues that import.
+func (im *importer) importFromFiles(ctx context.Context) error {
+	files, err := im.chooseFiles()
 	if err != nil {
 		return err
 	}
 
-	if err := im.load(ctx); err != nil {
+	if err := im.loadAndCheck(ctx); err != nil {
 		return err
 	}
 
@@ -40,112 +41,123 @@ func (im *importer) fromFiles(ctx context.Context) error {
 	}
 
 	id := im.uploadID(files)
-	if im.files, err = newCourier(&im.Call, im.trail, upload.NewSender(id, files)); err != nil {
+	if im.uploader, err = newUploader(&im.Call, im.progress, upload.NewSender(id, files)); err != nil {
 		return err
 	}
 
-	i := slices.IndexFunc(im.objects, func(d v1alpha1.SQLServerDatabase) bool {
-		return d.Annotations[annotationUpload] == id &&
-			d.DeletionTimestamp == nil &&
-			(phaseOf(&d) == v1alpha1.RestoreRunning || phaseOf(&d) == v1alpha1.RestoreDone)
+	i := slices.IndexFunc(im.objects, func(object v1alpha1.SQLServerDatabase) bool {
+		return object.Annotations[annotationUpload] == id &&
+			object.DeletionTimestamp == nil &&
+			isImportRunningOrDone(&object)
 	})
 	if i >= 0 {
-		return im.again(ctx, &im.objects[i])
+		return im.resumeImport(ctx, &im.objects[i])
 	}
 
-	d, err := im.start(ctx)
-	if d != nil {
-		return im.watch(ctx, d)
+	object, err := im.startImport(ctx)
+	if object != nil {
+		return im.followImport(ctx, object)
 	}
 
-	// What an interrupted command has sent stays for the next one, and a dry run leaves that alone.
-	if ctx.Err() == nil && im.files.sender.Sent.Load()+im.files.sender.Found.Load() > 0 && (!im.Dry() || !im.resumed) {
-		im.files.remove(ctx)
+	// No import has started, so the files are removed from the pod. But what an interrupted command has sent stays for
+	// the next run, and a dry run does not remove it either.
+	keepsFiles := ctx.Err() != nil || (im.Dry() && im.resumed)
+	if !keepsFiles && im.uploader.hasReachedPod() {
+		im.uploader.removeUpload(ctx)
 	}
 
 	return err
 }
 
-// choose refuses what is certainly no backup, without asking the cluster.
-func (im *importer) choose() ([]upload.Local, error) {
-	c, err := upload.Choose(im.paths)
+// chooseFiles returns the files to send. It refuses files that are certainly not backups, without asking the cluster.
+func (im *importer) chooseFiles() ([]upload.Local, error) {
+	choice, err := upload.Choose(im.paths)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, exit.With(exit.NotFound, "files are read from this machine; for an object store, use --source", err)
 	case err != nil:
 		return nil, exit.With(exit.Usage, "", err)
-	case len(c.Damaged) > 0:
-		return nil, exit.Errorf(exit.Refused, "", "%s", lines(humanize.First(c.Damaged, maxNamed)...))
-	case len(c.Files) == 0 && len(c.LeftOut) == 0:
-		return nil, exit.Errorf(exit.NotFound, "", "there are no files in %s", lines(strings.Join(im.paths, ", ")))
-	case len(c.Files) == 0:
-		return nil, exit.Errorf(exit.Refused, "", "%s", lines(humanize.First(c.LeftOut, maxNamed)...))
+	case len(choice.Damaged) > 0:
+		return nil, exit.Errorf(exit.Refused, "", "%s", joinLines(humanize.First(choice.Damaged, maxNamedFiles)...))
+	case len(choice.Files) == 0 && len(choice.LeftOut) == 0:
+		return nil, exit.Errorf(exit.NotFound, "", "there are no files in %s", joinLines(strings.Join(im.paths, ", ")))
+	case len(choice.Files) == 0:
+		return nil, exit.Errorf(exit.Refused, "", "%s", joinLines(humanize.First(choice.LeftOut, maxNamedFiles)...))
 	}
 
-	for _, text := range humanize.First(c.LeftOut, maxNamed) {
-		im.trail.Warn("left out: %s", backups.Printable(text))
+	for _, text := range humanize.First(choice.LeftOut, maxNamedFiles) {
+		im.progress.Warn("left out: %s", backups.Printable(text))
 	}
 
-	return c.Files, nil
+	return choice.Files, nil
 }
 
-// again continues the import that an earlier run of this command has started.
-func (im *importer) again(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
-	if phaseOf(d) == v1alpha1.RestoreRunning && len(im.secretsMissingIn(d.Spec.ImportFrom)) > 0 {
-		changed, err := im.applyObject(ctx, im.newPlan(d.DatabaseName()), d, d.DeepCopy(), func() error { return nil })
+// resumeImport continues the import that an earlier run of this command has started.
+func (im *importer) resumeImport(ctx context.Context, object *v1alpha1.SQLServerDatabase) error {
+	if importPhase(object) == v1alpha1.RestoreRunning && len(im.secretsMissingIn(object.Spec.ImportFrom)) > 0 {
+		changed, err := im.applyObject(ctx, im.newPlan(object.DatabaseName()), object, object.DeepCopy(), func() error {
+			return nil
+		})
 		if changed == nil {
 			return err
 		}
 
-		return im.watch(ctx, changed)
+		return im.followImport(ctx, changed)
 	}
 
 	if !im.Dry() {
-		return im.watch(ctx, d)
+		return im.followImport(ctx, object)
 	}
 
-	im.note(d)
-	p := im.newPlan(d.DatabaseName())
-	p.Add("object", "%s has the import of these files already; the command follows it, and sends what is missing",
-		d.Name)
-	im.ShowDryRun(p, im.result, "")
+	im.recordInResult(object)
+	plan := im.newPlan(object.DatabaseName())
+	plan.Add("object", "%s has the import of these files already; the command follows it, and sends what is missing",
+		object.Name)
+	im.ShowDryRun(plan, im.result, "")
 
 	return nil
 }
 
-// check has SQL Server read the headers, and sends as much of the files as that needs.
-func (im *importer) check(ctx context.Context) (backup.RestorePlan, error) {
-	im.trail.Step("checking the files on %s", im.files.pod)
-	err := im.files.sendHeads(ctx)
-	im.resumed = im.files.sender.Found.Load() > 0
+// checkFiles has SQL Server read the backup headers, and returns the restore plan. It sends only as much
+// of the files as that needs.
+func (im *importer) checkFiles(ctx context.Context) (backup.RestorePlan, error) {
+	im.progress.Step("checking the files on %s", im.uploader.pod)
+	err := im.uploader.sendHeads(ctx)
+	im.resumed = im.uploader.sender.Found.Load() > 0
 
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
 
-	plan, err := im.ask(ctx)
-	if err != nil ||
-		plan.Database != "" ||
-		len(plan.Obstacles) > 0 ||
-		(!im.Dry() && im.newName+im.from.Database != "") {
+	plan, err := im.fetchRestorePlan(ctx)
+	if err != nil {
 		return plan, err
 	}
 
-	im.trail.Warn("SQL Server needs the whole files to read their headers, so they are sent before the plan")
+	headersAreConclusive := plan.Database != "" || len(plan.Obstacles) > 0
+	// A real import can start without the headers if a flag gives the database its name.
+	canStartWithoutHeaders := !im.Dry() && im.newName+im.from.Database != ""
 
-	switch moved, err := im.files.sendAll(ctx); {
+	if headersAreConclusive || canStartWithoutHeaders {
+		return plan, nil
+	}
+
+	im.progress.Warn("SQL Server needs the whole files to read their headers, so they are sent before the plan")
+
+	switch moved, err := im.uploader.sendAll(ctx); {
 	case err != nil:
 		return plan, err
-	case moved: // the request for a plan also tells the new primary's instance manager of the upload
-		return im.check(ctx)
+	case moved:
+		// Start over, because the request for a plan also tells the new primary's instance manager of the upload.
+		return im.checkFiles(ctx)
 	}
 
-	return im.ask(ctx)
+	return im.fetchRestorePlan(ctx)
 }
 
-// start checks the files, and declares the database. It returns nil after a dry run.
-func (im *importer) start(ctx context.Context) (*v1alpha1.SQLServerDatabase, error) {
-	plan, err := im.check(ctx)
+// startImport checks the files, and creates the database's object. It returns nil after a dry run.
+func (im *importer) startImport(ctx context.Context) (*v1alpha1.SQLServerDatabase, error) {
+	plan, err := im.checkFiles(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -154,7 +166,7 @@ func (im *importer) start(ctx context.Context) (*v1alpha1.SQLServerDatabase, err
 
 	im.request.Plan = &plan
 	im.result.Target = name
-	if err := im.refusal(plan, named(im.objects, name)); err != nil {
+	if err := im.refuseObstacles(plan, findByDatabaseName(im.objects, name)); err != nil {
 		return nil, err
 	}
 
@@ -164,17 +176,18 @@ func (im *importer) start(ctx context.Context) (*v1alpha1.SQLServerDatabase, err
 				"when the import starts")
 	}
 
-	return im.declare(ctx, name, im.describe(plan, name), func() error { return nil })
+	return im.declareDatabase(ctx, name, im.planFileImport(plan, name), func() error { return nil })
 }
 
-func (im *importer) ask(ctx context.Context) (backup.RestorePlan, error) {
+// fetchRestorePlan asks the instance manager how it would restore the files that it has received so far.
+func (im *importer) fetchRestorePlan(ctx context.Context) (backup.RestorePlan, error) {
 	managers, err := backups.Managers(&im.Call)
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}
 
-	plan, err := managers.ImportPlan(ctx, im.Namespace, im.files.pod, upload.PlanQuery{
-		ID:       im.files.sender.ID,
+	plan, err := managers.ImportPlan(ctx, im.Namespace, im.uploader.pod, upload.PlanQuery{
+		ID:       im.uploader.sender.ID,
 		Name:     im.newName,
 		Database: im.from.Database,
 	})
@@ -184,41 +197,42 @@ func (im *importer) ask(ctx context.Context) (backup.RestorePlan, error) {
 	} else if err != nil {
 		return plan, exit.With(cmp.Or(exit.Of(ctx.Err()), exit.Unexpected),
 			"run the same command again; if the server is not ready: "+im.Command("status", im.Name),
-			fmt.Errorf("cannot check the files on %s: %w", im.files.pod, err))
+			fmt.Errorf("cannot check the files on %s: %w", im.uploader.pod, err))
 	}
 
 	return plan, nil
 }
 
-// refusal returns the error that names all obstacles of a plan, or nil. seen is the database's object, or nil.
-func (im *importer) refusal(plan backup.RestorePlan, seen *v1alpha1.SQLServerDatabase) error {
+// refuseObstacles returns the error that names all obstacles of a plan, or nil. seen is the database's object, or nil.
+func (im *importer) refuseObstacles(plan backup.RestorePlan, seen *v1alpha1.SQLServerDatabase) error {
 	var texts, hints []string
-	for _, o := range plan.Obstacles {
+	for _, obstacle := range plan.Obstacles {
 		switch {
-		// the operator installs it later
-		case o.Reason == backup.ObstacleCertificate && im.mayBringCertificate(o, seen):
+		// The operator installs the certificate when the import starts.
+		case obstacle.Reason == backup.ObstacleCertificate && im.mayBringCertificate(obstacle, seen):
 			continue
-		case o.Reason == backup.ObstacleCertificate:
-			o.Remedy = "put each certificate into a Secret of its own, and add --certificate-secret for each"
-		case o.Reason == backup.ObstacleName && seen != nil: // the object tells more
+		case obstacle.Reason == backup.ObstacleCertificate:
+			obstacle.Remedy = "put each certificate into a Secret of its own, and add --certificate-secret for each"
+		case obstacle.Reason == backup.ObstacleName && seen != nil: // desiredObject gives a more exact error.
 			continue
-		case o.Reason == backup.ObstacleName:
-			o.Remedy = "an import never replaces a database; choose another name with --new-name"
+		case obstacle.Reason == backup.ObstacleName:
+			obstacle.Remedy = "an import never replaces a database; choose another name with --new-name"
 		}
 
-		im.result.Reason = cmp.Or(im.result.Reason, string(o.Reason))
-		texts, hints = append(texts, o.Message), append(hints, asFlags(o.Remedy))
+		im.result.Reason = cmp.Or(im.result.Reason, string(obstacle.Reason))
+		texts = append(texts, obstacle.Message)
+		hints = append(hints, replaceFieldsWithFlags(obstacle.Remedy))
 	}
 
 	if len(texts) == 0 {
 		return nil
 	}
 
-	return exit.Errorf(exit.Refused, lines(slices.Compact(hints)...), "%s", lines(texts...))
+	return exit.Errorf(exit.Refused, joinLines(slices.Compact(hints)...), "%s", joinLines(texts...))
 }
 
-// asFlags names the flags of this verb where a message of the operator names fields.
-func asFlags(message string) string {
+// replaceFieldsWithFlags replaces the fields that a message of the operator names with the flags of this command.
+func replaceFieldsWithFlags(message string) string {
 	return strings.NewReplacer(
 		"spec.importFrom.database", "--database",
 		"importFrom.database", "--database",
@@ -228,37 +242,37 @@ func asFlags(message string) string {
 	).Replace(message)
 }
 
-// describe returns the plan for people.
-func (im *importer) describe(plan backup.RestorePlan, name string) *change.Plan {
-	p := im.newPlan(name)
-	s := im.files.sender
-	report := cmp.Or(plan.Import, &backup.ImportReport{})
-	p.Add("files", "%s with %s, sent to %s and deleted there afterwards",
-		humanize.Count(len(s.Files), "file"), humanize.Size(s.Bytes()), plan.Replica)
+// planFileImport turns the instance manager's restore plan into the plan that the user confirms.
+func (im *importer) planFileImport(restorePlan backup.RestorePlan, name string) *change.Plan {
+	plan := im.newPlan(name)
+	sender := im.uploader.sender
+	report := cmp.Or(restorePlan.Import, &backup.ImportReport{})
+	plan.Add("files", "%s with %s, sent to %s and deleted there afterwards",
+		humanize.Count(len(sender.Files), "file"), humanize.Size(sender.Bytes()), restorePlan.Replica)
 
-	if plan.Import == nil && len(plan.Obstacles) == 0 {
-		p.Add("checks", "SQL Server reads the headers once the whole files are sent")
-	} else if plan.Import == nil {
-		p.Add("checks",
+	if restorePlan.Import == nil && len(restorePlan.Obstacles) == 0 {
+		plan.Add("checks", "SQL Server reads the headers once the whole files are sent")
+	} else if restorePlan.Import == nil {
+		plan.Add("checks",
 			"the headers are encrypted; SQL Server reads them once the certificate is installed and the files are sent")
 	} else {
-		p.Add("from", "%s", backups.Printable(fmt.Sprintf(
+		plan.Add("from", "%s", backups.Printable(fmt.Sprintf(
 			"database %s of %s; the newest backup that the headers show was finished at %s by its clock",
-			plan.Database, report.Server, report.Last.Finished,
+			restorePlan.Database, report.Server, report.Last.Finished,
 		)))
-		p.Detail("space", "%s for the database on %s, which has %s free",
-			humanize.Size(plan.DatabaseBytes), plan.Replica, humanize.Size(plan.FreeBytes))
+		plan.Detail("space", "%s for the database on %s, which has %s free",
+			humanize.Size(restorePlan.DatabaseBytes), restorePlan.Replica, humanize.Size(restorePlan.FreeBytes))
 	}
 
 	for _, text := range report.LeftOut {
-		p.Add("left out", "%s", backups.Printable(text))
+		plan.Add("left out", "%s", backups.Printable(text))
 	}
 
-	for _, text := range plan.Notes {
-		p.Add("note", "%s", backups.Printable(text))
+	for _, text := range restorePlan.Notes {
+		plan.Add("note", "%s", backups.Printable(text))
 	}
 
-	im.addOutcome(p, name)
+	im.addOutcome(plan, name)
 
-	return p
+	return plan
 }
