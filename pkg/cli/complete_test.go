@@ -206,7 +206,7 @@ func TestCompletion_SaysWhyItHasNoAnswer(t *testing.T) {
 func TestCompletion_WaitsTwoSecondsAtMost(t *testing.T) {
 	t.Parallel()
 	a := demo(t)
-	a.Together("sqlserveravailabilitygroups", 1000) // never answers
+	a.RequireConcurrent("sqlserveravailabilitygroups", 1000) // never answers
 
 	out, took := tab(t, a, "history", "")
 	if !strings.Contains(out, "_activeHelp_ no names: no response from the cluster within 2s") || took < time.Second {

@@ -55,7 +55,7 @@ func Execute(ctx context.Context, root *cobra.Command, s *iostreams.IOStreams, a
 		fmt.Fprintf(s.ErrOut, "hint:  %s\n", iostreams.EscapeText(hint))
 	}
 
-	if number := exit.Explained(err); number != "" {
+	if number := exit.ExplainableCode(err); number != "" {
 		fmt.Fprintf(s.ErrOut, "hint:  %s explain %s\n", root.DisplayName(), number)
 	}
 

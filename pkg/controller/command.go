@@ -50,7 +50,7 @@ func newRunCommand(streams genericiooptions.IOStreams, forward ForwardFunc) *cob
 				return err
 			}
 
-			if err := kubestore.NoticeDeadAPIServer(); err != nil {
+			if err := kubestore.SetShortAPIServerTimeouts(); err != nil {
 				return err
 			}
 

@@ -35,7 +35,7 @@ func TestOptionsThatCannotWorkAreRefusedTogether(t *testing.T) {
 	o.OperatorPullPolicy = "Sometimes"
 	o.LogFormat = "xml"
 	o.Namespaces = []string{"a", " "}
-	o.RestInterval = 0
+	o.IdleInterval = 0
 
 	err := o.Validate()
 	if !contains(err, "--rest-interval", "--operator-image", "--operator-image-pull-policy", "--log-level",

@@ -48,9 +48,9 @@ func newManagerWithElection(cfg *rest.Config, options Options, managerOptions ct
 	managerOptions.LeaderElectionResourceLockInterface = lock
 	managerOptions.BaseContext = lock.Context
 	managerOptions.RetryPeriod = ptr.To(leader.RetryPeriod)
-	managerOptions.RenewDeadline = ptr.To(leader.GiveUpAfter)
+	managerOptions.RenewDeadline = ptr.To(leader.RenewDeadline)
 	// the lock stores leader.Duration in its place
-	managerOptions.LeaseDuration = ptr.To(leader.GiveUpAfter + leader.Duration)
+	managerOptions.LeaseDuration = ptr.To(leader.RenewDeadline + leader.Duration)
 
 	mgr, err := ctrl.NewManager(cfg, managerOptions)
 	if err != nil {

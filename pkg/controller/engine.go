@@ -49,7 +49,7 @@ func newSystem(mgr ctrl.Manager, options Options, clk clock.Clock, groupSchedule
 		KeepManagers: true,
 		Dial:         dial,
 		FailoverOnly: leader.InDoubt,
-		RestInterval: options.RestInterval,
+		IdleInterval: options.IdleInterval,
 		PollBySQL:    options.PollBySQL,
 		Wake:         groupScheduler.Wake,
 		OnPoll:       groupScheduler.Metrics.CountChangePoll,

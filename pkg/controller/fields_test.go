@@ -308,7 +308,7 @@ func madeOfGroup(t *testing.T, spec, before map[string]any, live bool) map[strin
 			t.Fatalf("the samples are wrong: %v, %v", err, sc.Problems)
 		}
 
-		p, err := kubestore.Policy(g)
+		p, err := kubestore.PolicyFromGroup(g)
 		if err != nil {
 			t.Fatal(err)
 		}

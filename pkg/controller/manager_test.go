@@ -62,7 +62,7 @@ func startControllerThen(
 
 	var pacer *scheduler.Scheduler
 	if e, ok := engine.(*restingEngine); ok {
-		pacer = &scheduler.Scheduler{Rest: e, Metrics: m}
+		pacer = &scheduler.Scheduler{IdleWatcher: e, Metrics: m}
 		e.pacer = pacer
 	}
 

@@ -38,8 +38,8 @@ type Options struct {
 	// returns the function for that.
 	PortForward bool
 	Forward     ForwardFunc
-	// RestInterval is the time between two passes over a healthy group. With minIdleInterval, no group becomes idle.
-	RestInterval time.Duration
+	// IdleInterval is the time between two passes over a healthy group. With minIdleInterval, no group becomes idle.
+	IdleInterval time.Duration
 	// PollBySQL makes the change polls of idle groups use SQL queries, as if their instance managers were
 	// from an earlier release.
 	PollBySQL bool
@@ -69,7 +69,7 @@ func DefaultOptions(getenv func(string) string) Options {
 		LogLevel:           "info",
 		LogFormat:          "json",
 		Identity:           getenv("POD_NAME"),
-		RestInterval:       time.Minute,
+		IdleInterval:       time.Minute,
 	}
 	if options.Identity == "" {
 		if host, err := os.Hostname(); err == nil {
@@ -98,7 +98,7 @@ func (o *Options) AddFlags(flags *pflag.FlagSet) {
 		"Reach pods through the API server, for development outside the cluster")
 	flags.StringVar(&o.LogLevel, "log-level", o.LogLevel, "Log level: error, warn, info or debug")
 	flags.StringVar(&o.LogFormat, "log-format", o.LogFormat, "Log format: json or text")
-	flags.DurationVar(&o.RestInterval, "rest-interval", o.RestInterval,
+	flags.DurationVar(&o.IdleInterval, "rest-interval", o.IdleInterval,
 		"Time between two reconciliations of a healthy group while nothing changes; 2s turns resting off")
 	flags.BoolVar(&o.PollBySQL, "glance-by-sql", o.PollBySQL,
 		"Watch resting groups with SQL queries, as for instance managers of earlier releases")
@@ -129,10 +129,10 @@ func (o *Options) Validate() error {
 		errs = append(errs, fmt.Errorf("--log-format is %q; it must be json or text", o.LogFormat))
 	}
 
-	if o.RestInterval < minIdleInterval || o.RestInterval > maxIdleInterval {
+	if o.IdleInterval < minIdleInterval || o.IdleInterval > maxIdleInterval {
 		errs = append(errs,
 			fmt.Errorf("--rest-interval is %s; it must be between %s and %s",
-				o.RestInterval, minIdleInterval, maxIdleInterval))
+				o.IdleInterval, minIdleInterval, maxIdleInterval))
 	}
 
 	if o.LeaderElect && o.LeaderNamespace == "" {

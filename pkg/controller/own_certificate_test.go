@@ -119,7 +119,7 @@ func TestAUsersCertificateReachesServersAndClients(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	names := desired.For(a.group(t, ns, "shop")).OwnNames()
+	names := desired.For(a.group(t, ns, "shop")).UserCertificateNames()
 	cert, key, err := company.Issue(certs.Leaf{
 		CommonName: "shop",
 		DNSNames:   names,

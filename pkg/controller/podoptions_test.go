@@ -219,7 +219,13 @@ func TestRotatePassword_KeepsTheOldOneUntilTheServerHasTheNew(t *testing.T) {
 	inServer := first
 	manager := ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.LevelLogins}
 	x.r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.ManagerStatus, error) { return manager, nil }
-	x.r.Phases.Password.Has = func(_ context.Context, _ ag.Key, _ string, _ ag.Pod, password string) (bool, error) {
+	x.r.Phases.Password.HasPassword = func(
+		_ context.Context,
+		_ ag.Key,
+		_ string,
+		_ ag.Pod,
+		password string,
+	) (bool, error) {
 		return password == inServer, nil
 	}
 	refused := func(id, says, keeps string) {

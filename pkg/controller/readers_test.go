@@ -173,7 +173,7 @@ func TestAnUpgradedOperatorKeepsTheReaders(t *testing.T) {
 	// As release 0.1.0 left it: the Service selects by role and readable, and no pod has the new label.
 	svc := g.service(t, g.ns, "shop-ro")
 
-	released := desired.For(g.group(t, g.ns, "shop")).ReleasedReaders()
+	released := desired.For(g.group(t, g.ns, "shop")).LegacyReaderSelector()
 	svc.Spec.Selector = released
 	if err := g.cli.Update(t.Context(), svc); err != nil {
 		t.Fatal(err)

@@ -132,7 +132,7 @@ func (l *restoreLab) expect(open bool, reason string, says ...string) {
 	} else {
 		g := l.group(l.t, l.ns, "shop")
 		conditions, service.Name = g.Status.Conditions, g.ListenerName()
-		if p, err := kubestore.Policy(g); err != nil || p.Restoring == open {
+		if p, err := kubestore.PolicyFromGroup(g); err != nil || p.Restoring == open {
 			l.t.Errorf("the engine's policy: %+v, %v", p, err)
 		}
 	}

@@ -154,7 +154,7 @@ func Setup(mgr ctrl.Manager, options Options, clk clock.Clock) error {
 	groupScheduler := &scheduler.Scheduler{Metrics: operatorMetrics}
 
 	system := newSystem(mgr, options, clk, groupScheduler)
-	groupScheduler.Rest = system.Rest
+	groupScheduler.IdleWatcher = system.IdleWatcher
 
 	closeOnShutdown := manager.RunnableFunc(func(ctx context.Context) error {
 		<-ctx.Done()
@@ -167,7 +167,7 @@ func Setup(mgr ctrl.Manager, options Options, clk clock.Clock) error {
 	}
 
 	alarm := leasewatch.Alarm{
-		Unattended: groupScheduler.Unattended,
+		Unattended: groupScheduler.GroupsWithoutPasses,
 		Live:       mgr.GetAPIReader(),
 		Wake:       groupScheduler.WakeOverdue,
 	}
@@ -222,7 +222,7 @@ func setupReconcilers(
 	runner := phases.New(kubeClient, podSettings(options))
 	runner.Backups.Tasks = access.tasks
 	runner.Encryption.Tasks = access.tasks
-	runner.Password.Has = access.password
+	runner.Password.HasPassword = access.password
 	runner.StrayFiles = access.files
 
 	groups := &group.Reconciler{

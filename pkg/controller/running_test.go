@@ -99,7 +99,7 @@ func (w *rolling) wantPaused(want bool) {
 	w.t.Helper()
 
 	g := w.group(w.t, w.ns, "shop")
-	if policy, err := kubestore.Policy(g); err != nil ||
+	if policy, err := kubestore.PolicyFromGroup(g); err != nil ||
 		policy.Paused != want ||
 		(g.Status.Phase == v1alpha1.PhasePaused) != want {
 		w.t.Errorf("phase %s, the engine is paused: %t, want %t (%v)", g.Status.Phase, policy.Paused, want, err)

@@ -46,7 +46,7 @@ func runInPermittedNamespaces(
 	changed := make(chan bool, 1)
 	go func() {
 		defer cancel()
-		changed <- watch.Changes(ctx, options.Namespaces)
+		changed <- watch.WaitForChange(ctx, options.Namespaces)
 	}()
 
 	if len(options.Namespaces) > 0 {

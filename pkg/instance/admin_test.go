@@ -62,7 +62,7 @@ func TestAdmin_APrimaryWithoutFreeWorkerThreadsKeepsItsRole(t *testing.T) {
 		}
 
 		b.sql.with(func(s *benchServer) { s.busy = false })
-		b.m.EnterLogin(t.Context(), nil) // the login check gets through again
+		b.m.RecordLoginCheck(t.Context(), nil) // the login check gets through again
 		b.run(5 * time.Second)
 		used := 0
 		b.sql.with(func(s *benchServer) {
@@ -196,7 +196,7 @@ func TestAdmin_APrimaryThatRefusesOnlyTheManagerIsNotKilled(t *testing.T) {
 func TestReady_AServerThatRefusesOnlyTheManager(t *testing.T) {
 	t.Parallel()
 	inBench(t, func(t *testing.T, b *bench) {
-		b.m.EnterLogin(t.Context(), nil)
+		b.m.RecordLoginCheck(t.Context(), nil)
 		b.run(time.Minute)
 
 		for _, tt := range []struct {
@@ -214,7 +214,7 @@ func TestReady_AServerThatRefusesOnlyTheManager(t *testing.T) {
 				ready: true,
 			},
 		} {
-			b.m.EnterLogin(t.Context(), tt.err)
+			b.m.RecordLoginCheck(t.Context(), tt.err)
 
 			if err := monitor.Ready(b.m.View.Snapshot(), b.clock.Now().Mono); (err == nil) != tt.ready {
 				t.Errorf("after %v: ready says %v", tt.err, err)

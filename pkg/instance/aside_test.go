@@ -19,7 +19,7 @@ import (
 func askAside(t *testing.T, b *bench, replica string) ag.TaskAnswer {
 	t.Helper()
 
-	for begin := time.Now(); time.Since(begin) < commitrule.StepAsideTimeout; b.run(commitrule.AsideEvery) {
+	for begin := time.Now(); time.Since(begin) < commitrule.StepAsideTimeout; b.run(commitrule.AsideRepeatInterval) {
 		a, err := handler{b.m}.Task(context.Background(), ag.Task{
 			ID:    "step-aside/x",
 			Kind:  ag.TaskStepAside,
@@ -71,7 +71,7 @@ func TestStepAside_ThePrimaryGoesOnWithoutTheReplica(t *testing.T) {
 						t.Errorf("k is %d, recorded %d", s.k, b.api.record().Rule.K)
 					}
 				})
-				b.run(2 * commitrule.AsideFor)
+				b.run(2 * commitrule.AsideRequestLifetime)
 				b.sql.with(func(s *benchServer) {
 					if s.k != 1 {
 						t.Errorf("k is %d after the replica has not stopped", s.k)
@@ -167,9 +167,9 @@ func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 
 // restart is another run of the server in the same manager.
 func restart(b *bench) {
-	b.m.commitRule.ResetAside()
+	b.m.commitRule.ResetStepAside()
 	b.m.View.Reset(nil)
-	b.m.EnterLogin(context.Background(), nil)
+	b.m.RecordLoginCheck(context.Background(), nil)
 }
 
 func TestStop_CopiesOfAStaleReplicaAreTheControllers(t *testing.T) {
@@ -242,7 +242,7 @@ func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
 		{name: "it has restarted", meanwhile: func(*bench) {}, k: 1},
 		{
 			name:      "it is about to stop again",
-			meanwhile: func(b *bench) { b.m.commitRule.LetAside(ag.AsideTask{Replica: "ag1-1"}) },
+			meanwhile: func(b *bench) { b.m.commitRule.HandleAsideRequest(ag.AsideTask{Replica: "ag1-1"}) },
 			k:         0,
 		},
 		{

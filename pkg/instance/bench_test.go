@@ -707,7 +707,7 @@ func (a *benchAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Auth
 		return ag.Authority{}, err
 	}
 
-	if !kubestore.SameButRenewed(before, a.record()) {
+	if !kubestore.DiffersOnlyByRenewals(before, a.record()) {
 		return ag.Authority{}, kubestore.ErrSwapLost
 	}
 
@@ -754,7 +754,7 @@ func (p *benchPeers) Failsafe(
 	return managerapi.FailsafeAnswer{Granted: p.answer[peer.Name], Reason: "as the test wants"}, nil
 }
 
-func (p *benchPeers) Tell(_ context.Context, _ managerapi.Peer, s managerapi.Seen) error {
+func (p *benchPeers) SendSeen(_ context.Context, _ managerapi.Peer, s managerapi.Seen) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.told = append(p.told, s)

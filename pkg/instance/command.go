@@ -73,7 +73,7 @@ func newRunCommand(streams genericiooptions.IOStreams) *cobra.Command {
 				runtime.MemProfileRate = 0
 			}
 
-			if err := kubestore.NoticeDeadAPIServer(); err != nil {
+			if err := kubestore.SetShortAPIServerTimeouts(); err != nil {
 				return err
 			}
 

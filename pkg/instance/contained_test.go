@@ -43,7 +43,7 @@ func (n *newServers) makeContained() {
 	n.cluster.MakeGroup(n.t, simserver.Group{Options: "CONTAINED, CLUSTER_TYPE = EXTERNAL, DB_FAILOVER = ON"})
 
 	for i := range n.managers {
-		n.run(i, tsql.HandOver("ag1", local.OperatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
+		n.run(i, tsql.SetGroupOwner("ag1", local.OperatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
 	}
 
 	n.leads(0)
@@ -52,7 +52,7 @@ func (n *newServers) makeContained() {
 func (n *newServers) leads(i int) {
 	n.t.Helper()
 	n.until("the replica holds the Lease as the primary", func() bool {
-		return n.managers[i].View.Snapshot().Local.Role == ag.RolePrimary && n.managers[i].guard.Holds()
+		return n.managers[i].View.Snapshot().Local.Role == ag.RolePrimary && n.managers[i].guard.HoldsLease()
 	})
 }
 

@@ -21,7 +21,7 @@ func (g *databaseGroup) waits(i int, d ag.DatabaseTask, reason, says string) {
 		g.t.Fatalf("%+v is done", d)
 	}
 
-	if got, text := ag.PersonNeeded(a.Error.Message); got != reason || !strings.Contains(text, says) {
+	if got, text := ag.SplitPersonError(a.Error.Message); got != reason || !strings.Contains(text, says) {
 		g.t.Errorf("%+v: got %q, want %s and %q", d, a.Error.Message, reason, says)
 	}
 }
@@ -58,7 +58,7 @@ func TestDatabases_NoSpellingReachesASystemDatabase(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		g := startDatabaseGroup(t, 1, true)
-		c, _, err := g.managers[0].DialStrongest(t.Context())
+		c, _, err := g.managers[0].DialSysadminOrOperator(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

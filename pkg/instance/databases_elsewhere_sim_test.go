@@ -26,7 +26,7 @@ func TestDatabases_NoEmptyOneTakesThePlaceOfOneOnAnotherReplica(t *testing.T) {
 			got := ""
 			text := ""
 			if a.Error != nil {
-				got, text = ag.PersonNeeded(a.Error.Message)
+				got, text = ag.SplitPersonError(a.Error.Message)
 			}
 
 			for _, s := range says {

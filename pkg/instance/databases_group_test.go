@@ -112,7 +112,7 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool, prepare ...func
 			m.Config.External = false
 		}
 
-		g.run(i, tsql.HandOver("ag1", local.OperatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
+		g.run(i, tsql.SetGroupOwner("ag1", local.OperatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
 	}
 
 	ctx, cancel := context.WithCancel(context.Background())
@@ -177,7 +177,7 @@ func (g *databaseGroup) manage(i int) *manager {
 	m = b.m
 
 	g.managers = append(g.managers, m)
-	c, err := m.KeepOwnLogin(g.t.Context())
+	c, err := m.EnsureOwnLogin(g.t.Context())
 	if err != nil {
 		g.t.Fatal(err)
 	}
@@ -395,13 +395,13 @@ func (g *databaseGroup) promotion(to int) ag.Authority {
 
 	a := g.record(g.managers[to], g.epoch()+1)
 
-	start := ag.TermStart{Epoch: a.Epoch, Previous: a.Epoch - 1}
+	start := ag.EpochStart{Epoch: a.Epoch, Previous: a.Epoch - 1}
 	for _, row := range results[0].All() {
 		start.Positions += ag.Position(row.Text("name"), row.Text("lsn"))
 	}
 
 	a.Notes = &ag.Notes{
-		Succession: ag.Succession{Epoch: a.Epoch, Holder: a.Holder.Identity(), Starts: []ag.TermStart{start}},
+		Succession: ag.Succession{Epoch: a.Epoch, Holder: a.Holder.Identity(), Starts: []ag.EpochStart{start}},
 	}
 
 	return a

@@ -320,7 +320,7 @@ func TestDatabases_OfAStandaloneInstance(t *testing.T) {
 			a := g.declare(0, d)
 			got := ""
 			if a.Error != nil {
-				got, _ = ag.PersonNeeded(a.Error.Message)
+				got, _ = ag.SplitPersonError(a.Error.Message)
 			}
 
 			if got != reason || (a.State == ag.TaskDone) != (reason == "") || count() != databases {

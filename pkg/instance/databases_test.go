@@ -177,7 +177,9 @@ func TestDatabases_ThePrimaryPutsTheLastOnesSettingsInForce(t *testing.T) {
 			b.t.Errorf("recorded %+v", r)
 		}
 
-		if got := b.m.buildStatus().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{{Database: "orders", Percent: 100}}) {
+		if got := b.m.buildStatus().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{
+			{Database: "orders", Percent: 100},
+		}) {
 			b.t.Errorf("logs that nobody backs up: %+v", got)
 		}
 
@@ -264,7 +266,9 @@ func TestDatabases_LogsOfAStandaloneServerAreMeasured(t *testing.T) {
 	inDatabaseRounds(t, &databaseServer{}, (*databases.Maintainer).LogLoop, func(*bench) {}, func(b *bench) {
 		b.run(databases.LogsEvery + time.Second)
 
-		if got := b.m.buildStatus().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{{Database: "orders", Percent: 100}}) {
+		if got := b.m.buildStatus().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{
+			{Database: "orders", Percent: 100},
+		}) {
 			b.t.Errorf("logs that nobody backs up: %+v", got)
 		}
 	})
@@ -308,8 +312,8 @@ func TestDatabases_TheRecordIsCompleteOnceAllHaveAnswered(t *testing.T) {
 	inDatabases(t, s, func(b *bench) { b.peers.databasesErr = errors.New("no route to host") }, func(b *bench) {
 		b.run(time.Minute)
 
-		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); objectsync.Declared(
-			objectsync.Wish{}, f,
+		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); objectsync.PlanDeclaredDatabase(
+			objectsync.Declaration{}, f,
 		) != objectsync.StepWait {
 			b.t.Errorf("nobody has answered: %+v", f)
 		}
@@ -319,8 +323,8 @@ func TestDatabases_TheRecordIsCompleteOnceAllHaveAnswered(t *testing.T) {
 		b.peers.mu.Unlock()
 		b.run(time.Minute)
 
-		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); objectsync.Declared(
-			objectsync.Wish{}, f,
+		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); objectsync.PlanDeclaredDatabase(
+			objectsync.Declaration{}, f,
 		) != objectsync.StepCreate {
 			b.t.Errorf("all have answered: %+v", f)
 		}
@@ -338,7 +342,7 @@ func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 			t.Fatalf("k is %d, %v", k(), err)
 		}
 
-		b.run(3 * commitrule.AsideFor)
+		b.run(3 * commitrule.AsideRequestLifetime)
 
 		if k() != 0 || b.api.record().Rule.K != 0 {
 			t.Errorf("k is %d before the database has joined", k())
@@ -350,7 +354,7 @@ func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 		}
 
 		done()
-		b.run(commitrule.AsideFor)
+		b.run(commitrule.AsideRequestLifetime)
 
 		if k() != 0 {
 			t.Errorf("k is %d while another database still joins", k())
@@ -367,6 +371,6 @@ func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 
 // enterDatabase adds a database to the record, as an earlier primary would have.
 func (b *bench) enterDatabase(d ag.RecordedDatabase) error {
-	record := objectsync.Enter(b.m.databases.Record(), d)
+	record := objectsync.RecordDatabase(b.m.databases.Record(), d)
 	return b.m.Objects.Update(func(o *volume.Objects) { o.Databases = record })
 }

@@ -29,7 +29,7 @@ func (m *manager) detachedVolumeLoop(ctx context.Context) {
 
 		pause = volumeInterval
 
-		if err := volume.Detached(m.Options); err != nil {
+		if err := volume.CheckAttached(m.Options); err != nil {
 			m.volumeGone <- exit.Errorf(exit.Volume,
 				"sqlservr was killed: the data volume cannot be written, and may be detached from this node: %v", err)
 

@@ -163,7 +163,7 @@ func TestFailsafe_AnswersByWhatTheOwnServerFollows(t *testing.T) {
 			}
 			r := managerapi.FailsafeRequest{AGUID: b.m.Config.UID, GroupID: "group-1", Epoch: 5, Holder: asker}
 			tt.change(b, &reading, &r)
-			b.m.View.Saw(reading)
+			b.m.View.RecordReading(reading)
 
 			a, err := (handler{b.m}).Failsafe(context.Background(), r)
 			if err != nil || a.Granted != tt.want || !strings.Contains(a.Reason, tt.reason) {

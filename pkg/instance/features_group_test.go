@@ -173,7 +173,7 @@ func (g *featureGroup) createAvailabilityGroup() {
 	g.cluster.MakeGroup(g.t, simserver.Group{Options: options})
 
 	for i := range g.managers {
-		g.run(i, tsql.HandOver("ag1", local.OperatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
+		g.run(i, tsql.SetGroupOwner("ag1", local.OperatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
 	}
 
 	g.leads(0)
@@ -259,7 +259,7 @@ func (g *featureGroup) column(replica int, database, query string) (values []str
 	ctx, cancel := context.WithTimeout(g.t.Context(), local.LoginTimeout)
 	defer cancel()
 
-	c, err := g.managers[replica].DialFor(database)(ctx)
+	c, err := g.managers[replica].DialerForDatabase(database)(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -38,11 +38,11 @@ func (m *manager) buildStatus() ag.ManagerStatus {
 	view := m.View.Snapshot()
 
 	// The run, its leases and its server.
-	status := m.guard.State().Manager(now)
+	status := m.guard.State().ManagerStatus(now)
 	status.Version = version.Get().Version
 	status.Level = ag.ManagerLevel
 	status.HasVolumeLock = m.lock != nil
-	status.ServesUntil = m.ServesUntil()
+	status.ServesUntil = m.CertificateExpiry()
 	status.Server = string(view.Phase)
 	status.Problems = view.Problems
 	status.CutOffFrom = view.CutOffFrom
@@ -107,10 +107,10 @@ func (m *manager) addStorageStatus(status *ag.ManagerStatus) {
 
 	status.Volumes = m.meter.Volumes()
 	for i, volume := range status.Volumes {
-		status.Volumes[i].AwaitedBytes = m.site.Awaited(volume.Kind)
+		status.Volumes[i].AwaitedBytes = m.site.AwaitedSize(volume.Kind)
 	}
 
-	status.Restores = m.Objects.Get().Apart()
+	status.Restores = m.Objects.Get().Unmanaged()
 	status.Recovered = m.recoverer.ToJoin()
 }
 
@@ -130,7 +130,9 @@ func (h handler) Failsafe(_ context.Context, r managerapi.FailsafeRequest) (mana
 }
 
 // Seen implements managerapi.Handler.
-func (h handler) Seen(_ context.Context, r managerapi.Seen) error { return h.m.guard.Hear(r) }
+func (h handler) Seen(_ context.Context, r managerapi.Seen) error {
+	return h.m.guard.RecordPeerEpoch(r)
+}
 
 // Databases implements managerapi.Handler.
 func (h handler) Databases(context.Context) ag.DatabaseRecord {
@@ -143,7 +145,7 @@ func (h handler) Databases(context.Context) ag.DatabaseRecord {
 // Database implements managerapi.Handler. It describes this replica's copy of one database to another replica.
 func (h handler) Database(ctx context.Context, request managerapi.DatabaseRequest) (ag.PeerDatabase, error) {
 	if request.Joins {
-		h.m.seeder.Joins(request.Name)
+		h.m.seeder.MarkJoining(request.Name)
 	}
 
 	database, err := h.m.databases.Describe(ctx, request.Name)

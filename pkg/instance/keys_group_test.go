@@ -28,7 +28,7 @@ func (g *databaseGroup) keys(i int) ag.Keys {
 
 	m := g.managers[i]
 	if err := m.WithSysadmin(g.t.Context(), func(c mssql.Conn) error {
-		return m.keys.Keep(g.t.Context(), c, "")
+		return m.keys.MarkNeeded(g.t.Context(), c, "")
 	}); err != nil {
 		g.t.Fatal(err)
 	}

@@ -159,14 +159,14 @@ func assembleManager(server *local.Server, file *volume.StateFile, initial lease
 func (m *manager) assembleDatabases(deps externalDeps) {
 	m.databases = databases.NewMaintainer(m.Server, databases.Deps{
 		LeaseState:         m.guard.State,
-		Holds:              m.guard.Holds,
+		HoldsLease:         m.guard.HoldsLease,
 		WithoutSecondaries: m.commitRule.WithoutSecondaries,
 		Busy:               m.tasks.Databases,
 	})
 
 	m.keys = keys.New(m.Server)
-	m.databases.Certified = func(ctx context.Context, name string) error {
-		return m.keys.Await(ctx, name, m.databases.Others)
+	m.databases.AwaitCertificate = func(ctx context.Context, name string) error {
+		return m.keys.AwaitCertificate(ctx, name, m.databases.AskOtherReplicas)
 	}
 
 	m.copier = serverobjects.NewCopier(m.Server, m.guard.State, deps.objectLister)
@@ -176,10 +176,10 @@ func (m *manager) assembleDatabases(deps externalDeps) {
 func (m *manager) assembleBackups() {
 	m.backups = backups.NewScheduler(m.Server, m.site, backups.Deps{LeaseState: m.guard.State, Busy: m.tasks.Databases})
 	m.encryptor = encryption.New(m.Server, encryption.Deps{
-		Certificates: m.keys.Names,
-		OwesFull:     m.backups.OwesFullWithTDE,
-		HasPlainFull: m.backups.HasFullWithoutTDE,
-		Joining:      m.tasks.Databases,
+		Certificates:    m.keys.Names,
+		NeedsFullBackup: m.backups.OwesFullWithTDE,
+		HasPlainFull:    m.backups.HasFullWithoutTDE,
+		Joining:         m.tasks.Databases,
 	})
 	m.backups.DeclaredTDE = m.encryptor.Encrypted
 	m.backups.Keys = m.keys.Status
@@ -190,8 +190,8 @@ func (m *manager) assembleRestores(deps externalDeps) {
 	m.restorer = restore.New(m.Server, restore.Deps{
 		Site:       m.backups.WatchedSite(),
 		BackUpLog:  m.backups.BackUpLog,
-		Others:     m.databases.Others,
-		Restored:   m.databases.Restored,
+		Others:     m.databases.AskOtherReplicas,
+		Restored:   m.databases.RecordRestored,
 		RemoveFile: deps.removeFile,
 		BackUp:     m.backups.BackUp,
 	})
@@ -200,8 +200,8 @@ func (m *manager) assembleRestores(deps externalDeps) {
 	m.scripts = initscripts.New(m.Server, m.databases.Create)
 	m.restoreTester = restoretest.New(m.Server, restoretest.Deps{
 		Testable:  m.backups.Testable,
-		Databases: m.backups.Databases,
-		Recheck:   m.backups.Recheck,
+		Databases: m.backups.UserDatabaseCount,
+		Recheck:   m.backups.RecheckFiles,
 		BackUpLog: m.backups.BackUpLog,
 	})
 	m.replacer = m.newReplacer()
@@ -213,9 +213,9 @@ func (m *manager) assembleRestores(deps externalDeps) {
 		Backups:   m.backups.Summary,
 	})
 	m.databases.Copies = m.seeder
-	m.databases.Hear = m.seeder.Hear
+	m.databases.OnWantedCopies = m.seeder.StartCopies
 	m.backups.Copying = m.seeder.Copying
-	m.backups.Joining = m.seeder.Joining
+	m.backups.Joining = m.seeder.IsJoining
 }
 
 // assembleMonitoring creates the part that serves probes and metrics, and the remaining parts that watch the server.
@@ -245,22 +245,22 @@ func (m *manager) assembleMonitoring() {
 // assembleRecovery creates the parts that back up the logins, jobs and certificates, and that restore a whole server.
 func (m *manager) assembleRecovery() {
 	m.recoverer = serverrestore.New(m.Server, serverrestore.Deps{
-		Site:    m.site,
-		Restore: m.restorer.Ask,
-		Follow:  m.restorer.Follow,
-		Lost:    m.databases.Lost,
+		Site:               m.site,
+		Restore:            m.restorer.Ask,
+		Follow:             m.restorer.Follow,
+		RecordLostDatabase: m.databases.RecordLost,
 	})
-	m.copier.Restored = m.recoverer.ObjectOf
-	m.databases.Recovered = m.recoverer.Consents
+	m.copier.Restored = m.recoverer.LoginObjectName
+	m.databases.Recovered = m.recoverer.AllowsJoin
 	m.copier.Restoring = m.recoverer.AwaitsLogins
 	m.databases.Admit = m.copier.Admit
 
 	saver := serverbackup.NewSaver(m.Server, serverbackup.Deps{
 		Epoch:    func() int64 { return m.guard.State().GrantedEpoch },
-		ObjectOf: func(sid string) string { return cmp.Or(m.copier.ObjectOf(sid), m.recoverer.ObjectOf(sid)) },
+		ObjectOf: func(sid string) string { return cmp.Or(m.copier.ObjectOf(sid), m.recoverer.LoginObjectName(sid)) },
 		Restores: func() ag.Restores { return m.Objects.Get().Copies() },
 	})
-	m.backups.OnRound("ServerObjectsNotSaved", "save the logins, jobs and certificates", saver.Save)
+	m.backups.RegisterHook("ServerObjectsNotSaved", "save the logins, jobs and certificates", saver.Save)
 	m.backups.SaveCertificate = saver.SaveCertificate
 	m.assembleClosing(saver)
 }
@@ -268,13 +268,13 @@ func (m *manager) assembleRecovery() {
 // newReplacer returns the part that replaces a database with a restored one.
 func (m *manager) newReplacer() *replace.Replacer {
 	return replace.New(m.Server, replace.Deps{
-		LeaseState: m.guard.State,
-		Holds:      m.guard.Holds,
-		Restore:    m.restorer.Ask,
-		BackUp:     m.backups.BackUp,
-		Retire:     m.databases.Retire,
-		Holding:    m.databases.Holding,
-		Restored:   m.databases.Restored,
+		LeaseState:           m.guard.State,
+		HoldsLease:           m.guard.HoldsLease,
+		Restore:              m.restorer.Ask,
+		BackUp:               m.backups.BackUp,
+		Retire:               m.databases.Retire,
+		ReplicasWithDatabase: m.databases.FindReplicasWithDatabase,
+		Restored:             m.databases.RecordRestored,
 	})
 }
 

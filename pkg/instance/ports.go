@@ -72,7 +72,7 @@ func (f clockFunc) Now() lease.Instant { return f() }
 // NewLoops creates a run without a supervisor. It fails if ports.Remembered cannot be read, or if the state file cannot
 // be written.
 func NewLoops(ports Ports) (*Loops, error) {
-	files, err := volume.Recall(ports.Remembered, ports.Remember, ports.Config.UID)
+	files, err := volume.OpenInMemory(ports.Remembered, ports.Remember, ports.Config.UID)
 	if err != nil {
 		return nil, err
 	}
@@ -120,7 +120,7 @@ func NewLoops(ports Ports) (*Loops, error) {
 }
 
 // ServerAccepts records that the server accepts logins.
-func (l *Loops) ServerAccepts() { l.m.EnterLogin(context.Background(), nil) }
+func (l *Loops) ServerAccepts() { l.m.RecordLoginCheck(context.Background(), nil) }
 
 // Stop begins a stop, as SIGTERM does. The caller must call the returned function repeatedly. Each call returns the
 // next step with its reason: wait for the switchover, or stop or kill the server.
@@ -134,7 +134,7 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 		case lease.StopWait:
 			l.m.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
 		case lease.StopAside:
-			l.m.commitRule.BeginAside(context.Background())
+			l.m.commitRule.BeginStepAside(context.Background())
 			step = lease.StopWait
 		case lease.StopServer:
 			if signaledAt == 0 {
@@ -148,12 +148,13 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 	}
 }
 
-// Simulated returns the loops that the simulation runs. Start each in its own goroutine.
-func (l *Loops) Simulated() []func(context.Context) { return l.loopsInSet(simulated) }
+// SimulatedLoops returns the loops that the simulation runs. Start each in its own goroutine.
+func (l *Loops) SimulatedLoops() []func(context.Context) { return l.loopsInSet(simulated) }
 
-// Duties returns the loops that a replica of a group needs besides [Loops.Simulated] to work with a real operator. They
-// create and copy logins, and fill the status. A caller that runs them must not call [Loops.ServerAccepts].
-func (l *Loops) Duties() []func(context.Context) { return l.loopsInSet(operatorSupport) }
+// OperatorSupportLoops returns the loops that a replica of a group needs besides [Loops.Simulated] to work with a real
+// operator. They create and copy logins, and fill the status. A caller that runs them must not call
+// [Loops.ServerAccepts].
+func (l *Loops) OperatorSupportLoops() []func(context.Context) { return l.loopsInSet(operatorSupport) }
 
 // QueueLoop runs only the loop of [Loops.Duties] that measures the send and redo queues.
 func (l *Loops) QueueLoop(ctx context.Context) { l.m.monitor.QueueLoop(ctx) }

@@ -71,7 +71,7 @@ func TestMetrics_OfARunningPrimary(t *testing.T) {
 
 		// A server that does not answer any more: its last numbers are not shown for ever.
 		b.sql.with(func(s *benchServer) { s.frozen = true })
-		b.run(monitor.CopiesAge + monitor.CopiesInterval)
+		b.run(monitor.MaxCopiesAge + monitor.CopiesInterval)
 
 		families, err = b.m.monitor.Registry.Gather()
 		if err != nil {

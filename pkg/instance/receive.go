@@ -29,7 +29,7 @@ func Receive(ctx context.Context, options config.Options, streams genericiooptio
 		return err
 	}
 
-	sqlservr.DemoteSelf()
+	sqlservr.LowerOwnPriority()
 	syscall.Umask(0o002)
 	signal.Ignore(syscall.SIGPIPE) // after a broken connection, what has arrived must still be recorded
 

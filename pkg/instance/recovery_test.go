@@ -127,10 +127,11 @@ func (n *newServers) start() {
 func (n *newServers) restart() {
 	n.stop()
 	old := n.managers[0]
-	n.managers[0] = assembleManager(old.Server, old.stateFile, initialLeaseState(old.Server, old.stateFile), externalDeps{
-		api:   old.api,
-		spool: old.site.Ports,
-	})
+	n.managers[0] = assembleManager(old.Server, old.stateFile, initialLeaseState(old.Server, old.stateFile),
+		externalDeps{
+			api:   old.api,
+			spool: old.site.Ports,
+		})
 	n.start()
 }
 
@@ -566,11 +567,11 @@ func groupComesBack(t *testing.T, lost lostServer) {
 	n.cluster.MakeGroup(t, simserver.Group{Options: "CLUSTER_TYPE = EXTERNAL, DB_FAILOVER = ON"})
 
 	for i := range n.managers {
-		n.run(i, tsql.HandOver("ag1", local.OperatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
+		n.run(i, tsql.SetGroupOwner("ag1", local.OperatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
 	}
 
 	n.until("the first replica holds the Lease as the primary", func() bool {
-		return n.managers[0].View.Snapshot().Local.Role == ag.RolePrimary && n.managers[0].guard.Holds()
+		return n.managers[0].View.Snapshot().Local.Role == ag.RolePrimary && n.managers[0].guard.HoldsLease()
 	})
 	n.declared(0, "orders")
 	n.expect(map[string]string{jobEnabled: "0"})

@@ -515,7 +515,7 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 	var slow atomic.Bool
 	var stalls atomic.Int32
 	inBenchWith(t, func(b *bench) {
-		files, err := volume.Recall(nil, func(string, []byte) error {
+		files, err := volume.OpenInMemory(nil, func(string, []byte) error {
 			if slow.Load() {
 				stalls.Add(1)
 				time.Sleep(25 * time.Second)

@@ -35,7 +35,7 @@ func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 		b.run(10 * time.Second) // no reading of the loop's own yet
 
 		r := askReport(t, b)
-		if r.MeasuredAgoSeconds == nil || *r.MeasuredAgoSeconds > monitor.CopiesFresh.Seconds() {
+		if r.MeasuredAgoSeconds == nil || *r.MeasuredAgoSeconds > monitor.CopiesReuseAge.Seconds() {
 			t.Fatalf("the reading is not fresh: %+v", r)
 		}
 

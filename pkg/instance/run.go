@@ -61,7 +61,7 @@ func Run(ctx context.Context, options config.Options, streams genericiooptions.I
 		return &exit.Error{Code: exit.Config, Err: err}
 	}
 
-	if err := sqlservr.LeaveNoCoreFiles(); err != nil {
+	if err := sqlservr.DisableCoreDumps(); err != nil {
 		log.Warn("A crash may leave a core file", "err", err.Error())
 	}
 
@@ -153,18 +153,18 @@ func newManager(
 	client := &managerapi.Client{
 		Credentials: options.Credentials(),
 		Dial:        (&local.CachingDialer{}).Dial,
-		Kept:        &managerapi.Kept{},
+		Pool:        &managerapi.ConnPool{},
 	}
 	server.Peers = client
 	deps := externalDeps{
 		connect:            endpointprobe.ConnectTCP,
-		objectLister:       &managerapi.Follower{Client: client},
+		objectLister:       &managerapi.ObjectsClient{Client: client},
 		removeFile:         os.Remove,
 		answersChangePolls: true,
 	}
 
 	reaper := sqlservr.NewReaper()
-	reaper.Until = server.Until
+	reaper.Until = server.UntilNextRound
 	if err := reaper.RelaxTimers(); err != nil {
 		log.Debug("The instance manager takes more CPU than it must", "err", err.Error())
 	}
@@ -296,7 +296,7 @@ func (m *manager) runUntilExit(ctx context.Context, signals <-chan os.Signal) er
 		"probes", probeListener.Addr().String(), "managers", managerListener.Addr().String(),
 		"highestEpoch", m.stateFile.Get().Authority.Epoch)
 
-	awaited.Go(func() { m.reaper.Collect(loopCtx) })
+	awaited.Go(func() { m.reaper.ReapLoop(loopCtx) })
 	awaited.Go(func() { m.serveProbes(loopCtx, probeListener) })
 	awaited.Go(func() { m.serveManagerAPI(loopCtx, managerListener) })
 	m.startLoops(loopCtx, &awaited)

@@ -127,7 +127,7 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 				}
 
 				b.peers.task = task.Refused("it is not the primary")
-				b.m.commitRule.BeginAside(t.Context())
+				b.m.commitRule.BeginStepAside(t.Context())
 				b.run(time.Second)
 
 				if step, why := lease.PlanStop(b.m.stopInput(

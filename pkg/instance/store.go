@@ -22,14 +22,16 @@ import (
 // and outside process 1 (B5). The child runs this very program, even if its file was replaced, and inherits the
 // variables of the cloud identity and the proxy.
 func newTransfers(reaper *sqlservr.Reaper) *transfer.Child {
-	return transfer.NewChild(reaper.Helper([]string{"/proc/self/exe", "instance", "transfer"}, os.Environ()))
+	return transfer.NewChild(reaper.HelperStarter([]string{"/proc/self/exe", "instance", "transfer"}, os.Environ()))
 }
 
 // newSpoolAndMounts returns the spool on the pod's volumes, and the reconciler of the volumes that can be
 // added and removed.
 func newSpoolAndMounts(server *local.Server, transfers *transfer.Child) (spool.Ports, *mounts.Reconciler) {
 	ports := newSpoolPorts(server, transfers)
-	deps := mounts.Deps{Waiting: func(d spool.Disk) (int, error) { return backups.Waiting(d, ports.Policy()) }}
+	deps := mounts.Deps{
+		Waiting: func(d spool.Disk) (int, error) { return backups.CountPendingUploads(d, ports.Policy()) },
+	}
 	if server.Options.Mounts(v1alpha1.VolumeBackup) {
 		deps.Spool = spool.NewSplit(server.Options)
 		ports.Disk = deps.Spool
@@ -74,7 +76,7 @@ func newSpoolPorts(server *local.Server, transfers *transfer.Child) spool.Ports 
 		},
 		Connect: func(location backup.Location, credentials backup.Credentials) (spool.Remote, error) {
 			opened, err := cloud.Open(location, credentials)
-			return spool.Remote{Store: opened, Mover: spool.Through(transfers.For(location, credentials))}, err
+			return spool.Remote{Store: opened, Mover: spool.NewMover(transfers.For(location, credentials))}, err
 		},
 	}
 }

@@ -118,7 +118,7 @@ func (m *manager) forwardSignal(process *sqlservr.Process, sig os.Signal) {
 // startServer checks the volumes and the version, writes the files that can change between two starts, and starts
 // sqlservr.
 func (m *manager) startServer() (*sqlservr.Process, error) {
-	if err := volume.CheckOthers(m.Options, m.Config, m.Identity.Pod); err != nil {
+	if err := volume.CheckExtraVolumes(m.Options, m.Config, m.Identity.Pod); err != nil {
 		return nil, err
 	}
 
@@ -169,7 +169,7 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 	// Discard kill and restart requests that were meant for the previous process.
 	drainChannel(m.kills)
 	drainChannel(m.RestartRequests())
-	m.commitRule.ResetAside()
+	m.commitRule.ResetStepAside()
 	m.BeginStart(problems, tlsPaths.Cert)
 
 	stdin, err := os.Open(os.DevNull)
@@ -202,7 +202,7 @@ func (m *manager) validSAPassword() (string, error) {
 		return "", err
 	}
 
-	if err := local.CheckPolicy(password); err != nil {
+	if err := local.CheckPasswordPolicy(password); err != nil {
 		return "", err
 	}
 
@@ -266,7 +266,7 @@ func (m *manager) stopServer(
 		case lease.StopWait:
 			m.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
 		case lease.StopAside:
-			m.commitRule.BeginAside(ctx)
+			m.commitRule.BeginStepAside(ctx)
 		case lease.StopServer:
 			if signaledAt == 0 {
 				signaledAt = max(m.Clock.Now().Mono, requestedAt+1) // never 0, which means "not yet"
@@ -322,7 +322,7 @@ func (m *manager) stopInput(requestedAt, signaledAt time.Duration, handover bool
 	}
 
 	input.Server.Running = true // the caller detects the exit through Process.Ended
-	input.Aside = m.commitRule.NeedsAside(view)
+	input.Aside = m.commitRule.MustWaitForStepAside(view)
 	if signaledAt > 0 {
 		input.Stopping = max(now-signaledAt, 1) // never 0, which means "not yet"
 	}
@@ -387,7 +387,7 @@ func (m *manager) killServer(process *sqlservr.Process, why *exit.Error) error {
 // killRemainingProcesses kills what is left of sqlservr after its first process has exited, and waits up
 // to killTimeout for that.
 func (m *manager) killRemainingProcesses(process *sqlservr.Process) {
-	process.Sweep()
+	process.KillRemainingGroup()
 	m.markStopped()
 	m.awaitExit(process)
 }

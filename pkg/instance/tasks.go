@@ -88,7 +88,9 @@ var taskKinds = map[ag.TaskKind]taskKind{
 		answer: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.copier.SyncNow(t.ID) },
 	},
 	ag.TaskStepAside: {
-		answer: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.commitRule.LetAside(*t.Aside) },
+		answer: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer {
+			return m.commitRule.HandleAsideRequest(*t.Aside)
+		},
 	},
 	ag.TaskBackup: {
 		needsSpool: true,
@@ -138,7 +140,7 @@ func (h handler) Task(ctx context.Context, request ag.Task) (ag.TaskAnswer, erro
 		return answer(ctx, h.m, request), nil
 	}
 
-	return h.m.tasks.Ask(request), nil
+	return h.m.tasks.StartOrPoll(request), nil
 }
 
 // whyNotRunTask returns why this run must not carry out a task, or "" if it can.
@@ -191,7 +193,7 @@ func (m *manager) installCertificate(ctx context.Context, request ag.Certificate
 			return err
 		}
 
-		return m.keys.Keep(ctx, conn, thumbprint)
+		return m.keys.MarkNeeded(ctx, conn, thumbprint)
 	})
 }
 
@@ -229,7 +231,7 @@ func (m *manager) runDatabaseTask(
 
 // createOrJoinGroup creates the group on this server if request.Create is set, and otherwise joins the server to it.
 func (m *manager) createOrJoinGroup(ctx context.Context, request ag.MemberTask, progress func(string, int)) error {
-	if why := volume.OtherMachineKey(m.Options, m.Config, m.Identity.Pod); why != "" {
+	if why := volume.DescribeMachineKeyMismatch(m.Options, m.Config, m.Identity.Pod); why != "" {
 		return &ag.Error{Kind: ag.ErrPerson, Message: why}
 	}
 
@@ -237,7 +239,7 @@ func (m *manager) createOrJoinGroup(ctx context.Context, request ag.MemberTask, 
 		m.copier.AwaitLogins(ctx, progress)
 	}
 
-	conn, owner, err := m.DialStrongest(ctx)
+	conn, owner, err := m.DialSysadminOrOperator(ctx)
 	if err != nil {
 		return err
 	}

@@ -42,7 +42,7 @@ func (m *manager) admitProgram(program volume.Program) error {
 		remedy = ", or rebuild a secondary: " + advice.For(m.Identity.Namespace, resourceName).Reinit(m.Identity.Pod)
 	}
 
-	if err := m.stateFile.Get().Server.Admits(program, remedy); err != nil {
+	if err := m.stateFile.Get().Server.CheckUpgrade(program, remedy); err != nil {
 		return err
 	}
 
@@ -57,8 +57,8 @@ func (m *manager) admitProgram(program volume.Program) error {
 	return nil
 }
 
-// Admit runs the version check that precedes each start, for a server of the given version.
-func (l *Loops) Admit(version string) error {
+// CheckVersion runs the version check that precedes each start, for a server of the given version.
+func (l *Loops) CheckVersion(version string) error {
 	return l.m.admitProgram(volume.Program{Version: version})
 }
 

@@ -21,9 +21,9 @@ type Client struct {
 	Credentials Credentials
 	// Dial connects; nil is a plain TCP dial. The plugin puts a port-forward here.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-	// Kept, if set, keeps the connections of Status, PollChanges and Databases. Other calls always open a new one, so
+	// Pool, if set, keeps the connections of Status, PollChanges and Databases. Other calls always open a new one, so
 	// that a request with an effect is never sent twice.
-	Kept *Kept
+	Pool *ConnPool
 }
 
 // StatusError is a response with a status other than 200, which means that the manager was reached and refused.
@@ -37,8 +37,8 @@ func (e *StatusError) Error() string {
 	return fmt.Sprintf("the instance manager refused (%d %s): %s", e.Status, http.StatusText(e.Status), e.Message)
 }
 
-// Unsupported reports whether an error means that the instance manager is too old for the request.
-func Unsupported(err error) bool {
+// IsUnsupported reports whether an error means that the instance manager is too old for the request.
+func IsUnsupported(err error) bool {
 	var status *StatusError
 	return errors.As(err, &status) && status.Status == http.StatusNotFound
 }
@@ -74,8 +74,8 @@ func (c *Client) Failsafe(ctx context.Context, peer Peer, request FailsafeReques
 	return answer, err
 }
 
-// Tell sends the manager the highest epoch and rule number that the caller knows (R4).
-func (c *Client) Tell(ctx context.Context, peer Peer, seen Seen) error {
+// SendSeen sends the manager the highest epoch and rule number that the caller knows (R4).
+func (c *Client) SendSeen(ctx context.Context, peer Peer, seen Seen) error {
 	return c.callOnNewConn(ctx, peer, http.MethodPost, PathSeen, seen, &struct{}{})
 }
 
@@ -142,7 +142,7 @@ func (c *Client) roundTrip(ctx context.Context, peer Peer, method, path string, 
 
 	resp, err := transport.RoundTrip(req)
 	if err != nil {
-		c.Kept.closeIdle(peer) // a kept connection must not hide that new ones fail
+		c.Pool.closeIdle(peer) // a kept connection must not hide that new ones fail
 		return err
 	}
 

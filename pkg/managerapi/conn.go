@@ -41,7 +41,7 @@ type reply struct {
 
 // getJSON sends a GET request and decodes the response. It uses a kept connection if the client keeps any.
 func (c *Client) getJSON(ctx context.Context, peer Peer, request getRequest, into any) error {
-	if c.Kept == nil {
+	if c.Pool == nil {
 		return c.callOnNewConn(ctx, peer, http.MethodGet, request.target, nil, into)
 	}
 
@@ -65,7 +65,7 @@ func (c *Client) getWithPool(ctx context.Context, peer Peer, request getRequest)
 		return reply{}, err
 	}
 
-	if kept := c.Kept.takeIdle(peer, material.Roots); kept != nil {
+	if kept := c.Pool.takeIdle(peer, material.Roots); kept != nil {
 		timeout := kept.responseTimeout
 		if request.isLongPoll {
 			timeout = 0
@@ -99,13 +99,13 @@ func (c *Client) getOnConn(
 	response, err := connection.sendGet(ctx, peer, request.target, timeout)
 	switch {
 	case err == nil:
-		c.Kept.putIdle(peer, connection)
+		c.Pool.putIdle(peer, connection)
 		return response, nil
 	case request.isLongPoll && errors.Is(err, errNoResponse) && errors.Is(ctx.Err(), context.Canceled):
-		go c.Kept.drainAndKeep(peer, connection)
+		go c.Pool.drainAndKeep(peer, connection)
 	default:
 		connection.close()
-		c.Kept.closeIdle(peer)
+		c.Pool.closeIdle(peer)
 	}
 
 	if ctx.Err() != nil {
@@ -117,7 +117,7 @@ func (c *Client) getOnConn(
 
 // drainAndKeep reads the response to a canceled change poll and keeps the connection, which saves the handshake for a
 // new one.
-func (k *Kept) drainAndKeep(peer Peer, connection *conn) {
+func (k *ConnPool) drainAndKeep(peer Peer, connection *conn) {
 	_ = connection.tls.SetDeadline(time.Now().Add(ag.ChangePollTimeout)) // if this fails, so does the read
 	if _, err := connection.readResponse(); err != nil {
 		connection.close()

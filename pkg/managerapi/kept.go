@@ -17,9 +17,9 @@ const (
 	maxIdlePerPod = 2
 )
 
-// Kept holds idle connections to managers, by name, address and pod UID. It is safe for concurrent use, and its zero
-// value is ready. The connections must support deadlines. An idle one costs no goroutine.
-type Kept struct {
+// ConnPool holds idle connections to managers, by name, address and pod UID. It is safe for concurrent use, and its
+// zero value is ready. The connections must support deadlines. An idle one costs no goroutine.
+type ConnPool struct {
 	mu   sync.Mutex
 	idle map[Peer][]*conn
 	// sweeper is nil while nothing is idle.
@@ -29,7 +29,7 @@ type Kept struct {
 
 // takeIdle removes and returns the most recently used connection to peer, or nil. It closes those that have expired or
 // were verified with other root certificates.
-func (k *Kept) takeIdle(peer Peer, roots *x509.CertPool) *conn {
+func (k *ConnPool) takeIdle(peer Peer, roots *x509.CertPool) *conn {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
@@ -50,7 +50,7 @@ func (k *Kept) takeIdle(peer Peer, roots *x509.CertPool) *conn {
 }
 
 // putIdle keeps a connection for reuse, or closes it if it cannot be reused or enough are kept.
-func (k *Kept) putIdle(peer Peer, connection *conn) {
+func (k *ConnPool) putIdle(peer Peer, connection *conn) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
@@ -72,7 +72,7 @@ func (k *Kept) putIdle(peer Peer, connection *conn) {
 }
 
 // closeIdle closes the idle connections to a manager. k may be nil.
-func (k *Kept) closeIdle(peer Peer) {
+func (k *ConnPool) closeIdle(peer Peer) {
 	if k == nil {
 		return
 	}
@@ -84,7 +84,7 @@ func (k *Kept) closeIdle(peer Peer) {
 
 // closeExpired closes the connections that are too old or were idle for too long, such as those to pods that are no
 // longer asked. It schedules itself again while any remain.
-func (k *Kept) closeExpired() {
+func (k *ConnPool) closeExpired() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
@@ -100,7 +100,7 @@ func (k *Kept) closeExpired() {
 }
 
 // closeIf closes and removes the idle connections to peer that shouldClose selects. The caller must hold k.mu.
-func (k *Kept) closeIf(peer Peer, shouldClose func(*conn) bool) {
+func (k *ConnPool) closeIf(peer Peer, shouldClose func(*conn) bool) {
 	list := slices.DeleteFunc(k.idle[peer], func(c *conn) bool {
 		if !shouldClose(c) {
 			return false
@@ -119,7 +119,7 @@ func (k *Kept) closeIf(peer Peer, shouldClose func(*conn) bool) {
 }
 
 // Close closes the idle connections, and those in use when their calls end.
-func (k *Kept) Close() {
+func (k *ConnPool) Close() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 

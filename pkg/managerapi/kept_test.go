@@ -19,7 +19,7 @@ import (
 // countingManager answers glances from a counter.
 type countingManager struct {
 	fakeManager
-	counter *managerapi.Counter
+	counter *managerapi.ChangeCounter
 }
 
 func (m countingManager) PollChanges(ctx context.Context, change int64) ag.ChangePoll {
@@ -31,7 +31,7 @@ type link struct {
 	t       *testing.T
 	client  *managerapi.Client
 	peer    managerapi.Peer
-	counter *managerapi.Counter
+	counter *managerapi.ChangeCounter
 	began   time.Time
 	// stuck stops the manager's readings, refusing its new connections.
 	stuck, refusing atomic.Bool
@@ -102,10 +102,10 @@ func onLink(t *testing.T, test func(*testing.T, *link)) {
 		l.client = &managerapi.Client{
 			Credentials: a.material(managerapi.ControllerName),
 			Dial:        l.dial,
-			Kept:        &managerapi.Kept{},
+			Pool:        &managerapi.ConnPool{},
 		}
 		now := func() time.Duration { return time.Since(l.began) }
-		l.counter = managerapi.NewCounter("n1", now)
+		l.counter = managerapi.NewChangeCounter("n1", now)
 		s := &managerapi.Server{
 			Handler:     countingManager{counter: l.counter},
 			Credentials: a.material("ag-0"),
@@ -121,7 +121,7 @@ func onLink(t *testing.T, test func(*testing.T, *link)) {
 				}
 			}
 		})
-		defer func() { l.client.Kept.Close(); cancel(); wg.Wait(); time.Sleep(time.Minute) }()
+		defer func() { l.client.Pool.Close(); cancel(); wg.Wait(); time.Sleep(time.Minute) }()
 		synctest.Wait()
 		test(t, l)
 	})

@@ -255,7 +255,7 @@ func TestServer_AnswersOnlyThoseWhoMayAsk(t *testing.T) {
 			name: "the handler's error is told",
 			who:  a.material("ag-1"),
 			call: func(c *managerapi.Client) error {
-				return c.Tell(ctx, peer, managerapi.Seen{AGUID: "g", Epoch: 1})
+				return c.SendSeen(ctx, peer, managerapi.Seen{AGUID: "g", Epoch: 1})
 			},
 			want: "disk full",
 		},
@@ -506,8 +506,8 @@ func TestObjects_AreForReplicasOnly(t *testing.T) {
 	a := newAuthority(t)
 
 	peer := serve(t, a)
-	as := func(name string) *managerapi.Follower {
-		f := &managerapi.Follower{Client: &managerapi.Client{Credentials: a.material(name)}}
+	as := func(name string) *managerapi.ObjectsClient {
+		f := &managerapi.ObjectsClient{Client: &managerapi.Client{Credentials: a.material(name)}}
 		t.Cleanup(f.Close)
 
 		return f

@@ -63,15 +63,16 @@ func (s *Server) handleObjects(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// Follower repeatedly requests the server objects of one manager, on one connection. It is not safe for concurrent use.
-type Follower struct {
+// ObjectsClient repeatedly requests the server objects of one manager, on one connection. It is not safe
+// for concurrent use.
+type ObjectsClient struct {
 	Client    *Client
 	peer      Peer
 	transport *http.Transport
 }
 
 // Close ends the connection.
-func (f *Follower) Close() {
+func (f *ObjectsClient) Close() {
 	if f.transport != nil {
 		f.transport.CloseIdleConnections()
 		f.transport = nil
@@ -80,7 +81,7 @@ func (f *Follower) Close() {
 
 // Objects returns the manager's list, or nil if request.Revision is still current. After an error the next call
 // connects again.
-func (f *Follower) Objects(ctx context.Context, peer Peer, request ObjectsRequest) (list []byte, err error) {
+func (f *ObjectsClient) Objects(ctx context.Context, peer Peer, request ObjectsRequest) (list []byte, err error) {
 	if f.transport == nil || f.peer != peer {
 		f.Close()
 		f.peer = peer
@@ -96,7 +97,7 @@ func (f *Follower) Objects(ctx context.Context, peer Peer, request ObjectsReques
 	return list, nil
 }
 
-func (f *Follower) requestObjects(ctx context.Context, peer Peer, request ObjectsRequest) ([]byte, error) {
+func (f *ObjectsClient) requestObjects(ctx context.Context, peer Peer, request ObjectsRequest) ([]byte, error) {
 	query := url.Values{"epoch": {strconv.FormatInt(request.Epoch, 10)}, "revision": {request.Revision}}
 	if request.Fresh {
 		query.Set("fresh", "true")

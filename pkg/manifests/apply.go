@@ -142,12 +142,12 @@ func isUnchanged(before, after *unstructured.Unstructured, dryRun bool) bool {
 		return after.GetResourceVersion() == before.GetResourceVersion()
 	}
 
-	return equality.Semantic.DeepEqual(Bare(before).Object, Bare(after).Object)
+	return equality.Semantic.DeepEqual(WithoutServerFields(before).Object, WithoutServerFields(after).Object)
 }
 
-// Bare returns a copy of an object without what Kubernetes maintains itself: versions, field owners and status. Two
-// such copies differ only in what people have written.
-func Bare(u *unstructured.Unstructured) *unstructured.Unstructured {
+// WithoutServerFields returns a copy of an object without what Kubernetes maintains itself: versions, field owners and
+// status. Two such copies differ only in what people have written.
+func WithoutServerFields(u *unstructured.Unstructured) *unstructured.Unstructured {
 	bare := u.DeepCopy()
 	for _, field := range []string{
 		"managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "selfLink",
@@ -227,7 +227,7 @@ func waitEstablished(ctx context.Context, c client.Client, objects []*unstructur
 					return false, client.IgnoreNotFound(err)
 				}
 
-				return Established(&crd), nil
+				return IsEstablished(&crd), nil
 			})
 		if err != nil {
 			return fmt.Errorf("wait until the API server serves %s: %w", u.GetName(), err)
@@ -237,8 +237,8 @@ func waitEstablished(ctx context.Context, c client.Client, objects []*unstructur
 	return nil
 }
 
-// Established reports whether the API server serves the kind of a CRD.
-func Established(crd *apiextensionsv1.CustomResourceDefinition) bool {
+// IsEstablished reports whether the API server serves the kind of a CRD.
+func IsEstablished(crd *apiextensionsv1.CustomResourceDefinition) bool {
 	for _, cond := range crd.Status.Conditions {
 		if cond.Type == apiextensionsv1.Established {
 			return cond.Status == apiextensionsv1.ConditionTrue
@@ -248,5 +248,5 @@ func Established(crd *apiextensionsv1.CustomResourceDefinition) bool {
 	return false
 }
 
-// NoSuchKind reports whether an error means that the cluster lacks the operator's CRDs.
-func NoSuchKind(err error) bool { return meta.IsNoMatchError(err) || apierrors.IsNotFound(err) }
+// IsNoSuchKind reports whether an error means that the cluster lacks the operator's CRDs.
+func IsNoSuchKind(err error) bool { return meta.IsNoMatchError(err) || apierrors.IsNotFound(err) }

@@ -81,9 +81,11 @@ var buildSuffix = regexp.MustCompile(`_[0-9a-f]{12}$`)
 // BuildTag is the tag of one build of a version. hex is the image's digest without the name of its algorithm.
 func BuildTag(version, hex string) string { return version + "_" + hex[:12] }
 
-// Pinned reports whether an image names one build, by its digest or by a BuildTag, so that no other
+// IsPinned reports whether an image names one build, by its digest or by a BuildTag, so that no other
 // version can be derived from it.
-func Pinned(image string) bool { return strings.Contains(image, "@") || buildSuffix.MatchString(image) }
+func IsPinned(image string) bool {
+	return strings.Contains(image, "@") || buildSuffix.MatchString(image)
+}
 
 // ImageVersion is the image's tag without a leading v and without the suffix of a BuildTag; empty when there is no tag.
 func ImageVersion(image string) string {

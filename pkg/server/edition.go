@@ -10,9 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// BeyondEdition describes the CPU and memory of a spec that its edition cannot use, or returns "". If version is empty,
-// it is taken from the tag of the image.
-func BeyondEdition(spec *v1alpha1.ServerSpec, version string) string {
+// DescribeUnusedResources describes the CPU and memory of a spec that its edition cannot use, or returns "". If version
+// is empty, it is taken from the tag of the image.
+func DescribeUnusedResources(spec *v1alpha1.ServerSpec, version string) string {
 	if version == "" {
 		version = ag.VersionOfTag(spec.Image)
 	}

@@ -62,7 +62,7 @@ func TestBeyondEdition(t *testing.T) {
 			want:    "Web uses at most 64GB for its buffer pool, and SQL Server gets 100GB of memory",
 		},
 	} {
-		if got := BeyondEdition(&c.spec, c.version); got != c.want {
+		if got := DescribeUnusedResources(&c.spec, c.version); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}

@@ -270,7 +270,7 @@ func (v View) Problems() []Problem {
 		problems = append(problems, problem)
 	}
 
-	if v.ForeignKeytab() {
+	if v.HasForeignKeytab() {
 		names := strings.Join((*v.StatusFields().ActiveDirectory).ServicePrincipals, ", ")
 		text := "the keytab has " + names + ", and no name of a Service of this server or of tls.dnsNames. " +
 			"Check that it is the right keytab, or add a name that clients use to tls.dnsNames"
@@ -284,9 +284,9 @@ func (v View) Problems() []Problem {
 	return append(problems, v.findDifferentBuilds()...)
 }
 
-// ForeignKeytab reports whether the keytab has service principal names, and none of them is for a host name of this
+// HasForeignKeytab reports whether the keytab has service principal names, and none of them is for a host name of this
 // server.
-func (v View) ForeignKeytab() bool {
+func (v View) HasForeignKeytab() bool {
 	names := cmp.Or(*v.StatusFields().ActiveDirectory, &v1alpha1.ActiveDirectoryStatus{}).ServicePrincipals
 
 	return len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool {
@@ -367,9 +367,9 @@ func (v View) findDifferentBuilds() []Problem {
 	return []Problem{{Reason: "DifferentBuilds", Message: text, Topic: "builds"}}
 }
 
-// NoteProblems sets or removes the condition ProblemFound, which kubectl get shows. The rest of the
+// SetProblemCondition sets or removes the condition ProblemFound, which kubectl get shows. The rest of the
 // status must be complete.
-func (v View) NoteProblems(now time.Time) {
+func (v View) SetProblemCondition(now time.Time) {
 	var reasons []string
 	for _, p := range v.Problems() {
 		if !slices.Contains(reasons, p.Reason) {

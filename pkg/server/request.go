@@ -23,8 +23,8 @@ func Unanswered(request *v1alpha1.Request, last *v1alpha1.LastRequestStatus) *v1
 	return request
 }
 
-// Pending returns the server's request if it has no final result yet, or nil.
-func (v View) Pending() *v1alpha1.Request {
+// PendingRequest returns the server's request if it has no final result yet, or nil.
+func (v View) PendingRequest() *v1alpha1.Request {
 	request := Unanswered(Request(v.Object()), v.Status().LastRequest)
 	if request == nil || v.Group == nil {
 		return request

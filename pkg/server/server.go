@@ -69,9 +69,9 @@ func (v View) ReplicaNames() []string {
 	return v.Group.ReplicaNames()
 }
 
-// Grant returns the primary according to the status, or "", and its epoch. For an instance it returns the only server
-// and epoch 0.
-func (v View) Grant() (primary string, epoch int64) {
+// PrimaryAndEpoch returns the primary according to the status, or "", and its epoch. For an instance it returns the
+// only server and epoch 0.
+func (v View) PrimaryAndEpoch() (primary string, epoch int64) {
 	if v.Instance != nil {
 		return v.Instance.ReplicaName(), 0
 	}

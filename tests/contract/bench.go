@@ -504,7 +504,7 @@ func (a *AG) renewing() (stop func()) {
 
 func (a *AG) owned(i int) {
 	a.b.Until("the catalog shows the group", func() bool { return a.Role(i) != none })
-	a.b.Do(i, tsql.HandOver(a.Name, productLogin), tsql.GrantCreateAnyDatabase(a.Name))
+	a.b.Do(i, tsql.SetGroupOwner(a.Name, productLogin), tsql.GrantCreateAnyDatabase(a.Name))
 }
 
 // Join makes a secondary of a replica that the primary knows. Where JOIN leaves it RESOLVING, it is told its role.

@@ -115,7 +115,7 @@ func encryption() []Claim {
 			Try: func(b *Bench) Answer {
 				public, private := b.exportCertificate(b.newCertificate())
 				prove := func(password ag.Password) Reply {
-					return b.Try(0, tsql.ProveKeyedCertificate(public, private, password, keyPassword).Text())
+					return b.Try(0, tsql.VerifyKeyedCertificate(public, private, password, keyPassword).Text())
 				}
 				first := prove(keyPassword)
 				again := prove(keyPassword)

@@ -560,7 +560,7 @@ func roles() []Claim {
 				a := b.Make(Group{Databases: 1})
 				b.Do(2, tsql.Leave(tsql.Guard{Group: a.Name}))
 
-				if left := b.Get(2, tsql.Left(a.Name)); left != "0" {
+				if left := b.Get(2, tsql.RemainingGroupTies(a.Name)); left != "0" {
 					return reads("later", "JOIN meanwhile: %v",
 						b.Try(2, withoutGuard(tsql.Join(a.Name, true), "ALTER AVAILABILITY")))
 				}

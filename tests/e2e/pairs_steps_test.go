@@ -67,7 +67,7 @@ func settledWith(replicas int) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 		return healthy(g) &&
 			len(s.ReplicaStatuses) == replicas &&
 			s.SafeTargets == strconv.Itoa(replicas-1) &&
-			server.Of(g).Pending() == nil &&
+			server.Of(g).PendingRequest() == nil &&
 			s.CommitRule != nil &&
 			s.CommitRule.K == 1 &&
 			len(s.CommitRule.Set) == replicas &&

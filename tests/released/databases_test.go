@@ -41,10 +41,10 @@ func TestDatabases_JoinByThemselves(t *testing.T) {
 				},
 			)
 			j := agops.Joining{
-				Dial:  func(context.Context) (mssql.Conn, error) { return server, nil },
-				Clock: clocktesting.NewFakeClock(time.Unix(0, 0)),
-				Task:  ag.DatabaseTask{Group: "ag1", Name: "app"},
-				Say:   func(string, int) {},
+				Dial:           func(context.Context) (mssql.Conn, error) { return server, nil },
+				Clock:          clocktesting.NewFakeClock(time.Unix(0, 0)),
+				Task:           ag.DatabaseTask{Group: "ag1", Name: "app"},
+				ReportProgress: func(string, int) {},
 			}
 
 			_, err := j.Run(t.Context())

@@ -189,7 +189,7 @@ func keepResource(t *testing.T, r *Release, u *unstructured.Unstructured) {
 	next.Memory = nil
 	next.History = nil
 	next.LastRequest = nil
-	kubestore.SetMemory(next, kubestore.Memory(&g.Status))
+	kubestore.SetMemory(next, kubestore.MemoryFromStatus(&g.Status))
 	r.KeepMembers(u.GetKind()+".status", encoded(t, g.Status), encoded(t, next))
 }
 

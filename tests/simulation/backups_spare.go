@@ -74,7 +74,7 @@ func (b *backups) startSpare(policy *backup.Policy) (*spare, error) {
 
 	s.handler = loops.Handler()
 	w.mu.Lock()
-	for _, round := range loops.Simulated() {
+	for _, round := range loops.SimulatedLoops() {
 		s.spawn(round)
 	}
 

@@ -32,7 +32,7 @@ func rotated(t *testing.T, p plan) result {
 	r := simulate(t, p, passwords(t), true)
 	var lacks []string
 	for _, x := range r.seen.Replicas {
-		if created, _ := rotation.Created(
+		if created, _ := rotation.CreationTime(
 			x.Local.EndpointCertificate, x.Name,
 		); created.Before(r.status.Certificates.Since()) {
 			lacks = append(lacks, fmt.Sprintf("%s offers %q", x.Name, x.Local.EndpointCertificate))
@@ -180,7 +180,7 @@ func TestCertificates_FallBackToTheOldOne(t *testing.T) {
 	m := r.status.Memory.Rotation
 
 	x := r.seen.Replicas[2]
-	created, _ := rotation.Created(x.Local.EndpointCertificate, x.Name)
+	created, _ := rotation.CreationTime(x.Local.EndpointCertificate, x.Name)
 	if r.failed() ||
 		m == nil ||
 		!strings.Contains(m.Error, "ag1-2 did not connect within 1m0s") ||

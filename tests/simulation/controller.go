@@ -80,11 +80,11 @@ func (c *cluster) engine(link *links, identity string, overdue func(ag.Key, stri
 			Servers:  pooled{link},
 			Managers: link,
 			Clock:    rc,
-			Slow:     &observe.SlowViews{},
+			Slow:     &observe.SlowServers{},
 			Overdue:  overdue,
 		},
 		Store: pausingStore{
-			Store: kubestore.Store{Reader: cached, Client: cached, Records: &kubestore.Records{}},
+			Store: kubestore.Store{Reader: cached, Client: cached, Records: &kubestore.RecordCache{}},
 			c:     c,
 		},
 		Executor: agops.SQLExecutor{
@@ -238,7 +238,7 @@ func (k *controller) passes(ctx context.Context, p *proc, identity string) {
 				State: ag.WritesUnknown,
 				Why:   "the servers could not be checked, or the group does not exist yet",
 			})
-		case !r.Overtaken():
+		case !r.IsOutdated():
 			k.publish(p, r.Writes())
 		}
 
@@ -332,7 +332,7 @@ func (l *links) Status(ctx context.Context, _ ag.Key, replica string, _ ag.Pod) 
 }
 
 // Seal implements agops.Managers.
-func (l *links) Seal(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, o agops.SealOrder) error {
+func (l *links) Seal(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, o agops.SealRequest) error {
 	a, err := askManager(ctx, l.p, l.c.node(replica), func(h managerapi.Handler) (managerapi.SealAnswer, error) {
 		return h.Seal(ctx, managerapi.SealRequest{AGUID: o.AGUID, Epoch: o.Epoch, Version: o.Version})
 	})

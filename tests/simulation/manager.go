@@ -96,7 +96,7 @@ func (n *node) startManager() (*manager, error) {
 	}
 
 	n.manager = m
-	for _, round := range loops.Simulated() {
+	for _, round := range loops.SimulatedLoops() {
 		m.spawn(round)
 	}
 
@@ -249,8 +249,8 @@ func (p peers) Failsafe(
 		})
 }
 
-// Tell passes on what was seen (R4).
-func (p peers) Tell(ctx context.Context, to managerapi.Peer, s managerapi.Seen) error {
+// SendSeen passes on what was seen (R4).
+func (p peers) SendSeen(ctx context.Context, to managerapi.Peer, s managerapi.Seen) error {
 	_, err := askManager(ctx, p.m.proc, p.m.node.c.node(to.Name), func(h managerapi.Handler) (struct{}, error) {
 		return struct{}{}, h.Seen(ctx, s)
 	})

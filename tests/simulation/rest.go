@@ -216,7 +216,7 @@ func (q *queue) deliver() {
 
 	if a.lease != q.lease && a.lease != nil {
 		if record, why := kubestore.Decode(a.lease, ""); why == "" {
-			q.engine.Sighted(record)
+			q.engine.NoteLeaseEvent(record)
 		}
 
 		q.renewed = q.w.now()

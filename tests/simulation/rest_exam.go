@@ -88,9 +88,9 @@ func (c *cluster) recordPass(r *agops.Report, err error) {
 // what lasts for less than its own readings are apart, so only states count that passes have seen for numberWithin.
 type numberExam struct {
 	// now is the state from since until seen, and settled the last one that has lasted, with its number.
-	now         observe.Stable
+	now         observe.StableState
 	since, seen time.Time
-	settled     *observe.Stable
+	settled     *observe.StableState
 	number      ag.ChangePoll
 }
 
@@ -113,7 +113,7 @@ func (c *cluster) examineNumber(snapshot ag.Snapshot, replica *ag.Replica) {
 		return
 	}
 
-	state := observe.StableOf(snapshot, replica.Name)
+	state := observe.StableStateOf(snapshot, replica.Name)
 	tracked := c.resting.numbers[replica.Name]
 	if tracked == nil {
 		tracked = &numberExam{}

@@ -100,7 +100,7 @@ func (c *cluster) keepPods() {
 	c.config.Replicas = config.ForGroup(c.api.group, 0).Replicas
 	for _, n := range c.nodes {
 		switch member := c.has(n); {
-		case !member && !n.removed && l.report.Scaling().Gone(n.name):
+		case !member && !n.removed && l.report.Scaling().IsRemoved(n.name):
 			c.w.fact(n.name, "is removed")
 			n.removed = true
 			n.deletePod()

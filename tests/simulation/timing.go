@@ -80,7 +80,7 @@ func (i *injector) retimes(f fault) bool {
 
 // rollTiming replaces a pod whose manager reports another timing, after a pass of the acting controller. mu is held.
 func (c *cluster) rollTiming(r agops.Report) {
-	if !c.lengthened || c.api.away > 0 || r.Overtaken() || (c.upgrade != nil && len(c.upgrade.outdated()) > 0) {
+	if !c.lengthened || c.api.away > 0 || r.IsOutdated() || (c.upgrade != nil && len(c.upgrade.outdated()) > 0) {
 		return
 	}
 

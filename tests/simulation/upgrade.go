@@ -103,7 +103,8 @@ func (u *upgrade) admits(n *node, m *manager) (time.Duration, bool) {
 		return 0, true
 	}
 
-	if err := m.loops.Admit(versionOf(n.config.Major)); err != nil && !u.c.omit.Has(ag.RuleCheckVersionBeforeStart) {
+	if err := m.loops.CheckVersion(versionOf(n.config.Major)); err != nil &&
+		!u.c.omit.Has(ag.RuleCheckVersionBeforeStart) {
 		u.c.w.fact(n.name, "%v", err)
 		return 0, false
 	}
@@ -153,7 +154,7 @@ func (u *upgrade) outdated() (names []string) {
 
 // passed is the upkeep after a pass of the acting controller.
 func (u *upgrade) passed(r agops.Report) {
-	if u == nil || u.c.api.away > 0 || r.Overtaken() {
+	if u == nil || u.c.api.away > 0 || r.IsOutdated() {
 		return
 	}
 
@@ -219,7 +220,7 @@ func (c *cluster) replaceNext(r agops.Report, facts workload.RolloutFacts) {
 	if next, _ := workload.NextRollout(facts); next != "" && !r.Snapshot.Find(next).Recovering() {
 		if to := r.Snapshot.Find(facts.Successor); next == facts.Holder &&
 			to != nil &&
-			c.moveWait.Holds(r.Authority.Epoch, r.Snapshot.Find(next), to, r.Now) != "" {
+			c.moveWait.WhyWait(r.Authority.Epoch, r.Snapshot.Find(next), to, r.Now) != "" {
 			return
 		}
 

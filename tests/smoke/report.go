@@ -48,7 +48,7 @@ type entry struct {
 // add takes a text, without its secrets, in place of an earlier one of that name.
 func (r *report) add(name string, text []byte) {
 	r.entries = slices.DeleteFunc(r.entries, func(e entry) bool { return e.name == name })
-	r.entries = append(r.entries, entry{name: name, content: r.redact.Text(text)})
+	r.entries = append(r.entries, entry{name: name, content: r.redact.RedactText(text)})
 }
 
 func (r *report) count(o outcome) (n int) {
@@ -81,7 +81,7 @@ func (r *report) summary() []byte {
 	for _, res := range r.results {
 		if res.outcome != passed {
 			text = fmt.Appendf(
-				text, "\n## %s (%s)\n\n```\n%s\n```\n", res.name, res.outcome, r.redact.Text([]byte(res.why)),
+				text, "\n## %s (%s)\n\n```\n%s\n```\n", res.name, res.outcome, r.redact.RedactText([]byte(res.why)),
 			)
 		}
 	}

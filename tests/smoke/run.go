@@ -56,7 +56,7 @@ func (r *run) all(ctx context.Context, steps []step) error {
 		}
 
 		if res.outcome != passed {
-			fmt.Fprintf(r.Streams.Out, "%s: %s\n", res.outcome, r.report.redact.Text([]byte(res.why)))
+			fmt.Fprintf(r.Streams.Out, "%s: %s\n", res.outcome, r.report.redact.RedactText([]byte(res.why)))
 		}
 
 		if err := r.report.write(); err != nil {

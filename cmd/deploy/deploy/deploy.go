@@ -155,7 +155,7 @@ func (o *Options) pluginArgs(ctx context.Context, c cluster) ([]string, error) {
 	upgradeFlags := slices.DeleteFunc(slices.Clone(o.Args), onlyOfInstall)
 
 	return append([]string{"upgrade"}, upgradeFlags...),
-		installation.RefuseStepBack(&operators[i], o.Version, cmdline.Program{Name: "kubectl mssql"})
+		installation.RefuseDowngrade(&operators[i], o.Version, cmdline.Program{Name: "kubectl mssql"})
 }
 
 // dryRunPlugin runs the plugin's verb as a dry run, which finds wrong flags, missing permissions and conflicting

@@ -34,7 +34,7 @@ This page is generated from pkg/messages/reasons; ` + "`make golden`" + ` writes
 		{area: reasons.AreaCheck, title: "Checks"},
 		{area: reasons.AreaPlugin, title: "The plugin"},
 		{area: reasons.AreaRule, title: "Safety rules"},
-		{area: reasons.AreaCalm, title: "Nothing to do"},
+		{area: reasons.AreaHealthy, title: "Nothing to do"},
 	}
 	all := reasons.All()
 	for _, section := range titles {

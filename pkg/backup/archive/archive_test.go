@@ -360,13 +360,13 @@ func TestIntruder(t *testing.T) {
 	s.Epoch = 1
 	s.Run = "run0"
 	f.put(s)
-	expect(t, "the last primary's late set", must(f.Intruder(t.Context(), w)), nil)
+	expect(t, "the last primary's late set", must(f.FindIntruder(t.Context(), w)), nil)
 	s.ID = "l2"
 	s.Epoch = 2
 	f.put(s)
-	expect(t, "a clone's set", must(f.Intruder(t.Context(), w)).Key, f.key("catalog", "l2"))
+	expect(t, "a clone's set", must(f.FindIntruder(t.Context(), w)).Key, f.key("catalog", "l2"))
 	check(f.PutTerm(t.Context(), chain.Term{Epoch: 3, Since: hour(71), Run: "clone"}))
-	expect(t, "a clone's term", must(f.Intruder(t.Context(), w)).Epoch, 3)
+	expect(t, "a clone's term", must(f.FindIntruder(t.Context(), w)).Epoch, 3)
 }
 
 func TestListAndDelete(t *testing.T) {

@@ -14,9 +14,9 @@ import (
 // has opened after a forced failover. Both are backed up, and the name then means the group's database. The end of the
 // group's backups does not show that its database is gone, because they can be idle or failing.
 
-// BesideGroup reports whether the name of a database outside the group belonged to the group's database at a moment.
+// IsBesideGroup reports whether the name of a database outside the group belonged to the group's database at a moment.
 // The zero time means the latest moment.
-func (a *Archive) BesideGroup(ctx context.Context, d Database, at time.Time) (bool, error) {
+func (a *Archive) IsBesideGroup(ctx context.Context, d Database, at time.Time) (bool, error) {
 	if d.Server == "" {
 		return false, nil
 	}
@@ -29,7 +29,7 @@ func (a *Archive) BesideGroup(ctx context.Context, d Database, at time.Time) (bo
 	return a.newReader().isBesideGroup(ctx, d, at, folders)
 }
 
-// isBesideGroup is [Archive.BesideGroup] for a caller that has listed the folders of the archive already.
+// isBesideGroup is [Archive.IsBesideGroup] for a caller that has listed the folders of the archive already.
 func (r *reader) isBesideGroup(ctx context.Context, outside Database, at time.Time, folders []string) (bool, error) {
 	if outside.Server == "" {
 		return false, nil
@@ -260,7 +260,7 @@ func (r *reader) withoutCopiesBesideGroup(
 	return left, nil
 }
 
-// markWindowsBesideGroup sets [backup.Window.BesideGroup] in each window of a timeline, by the state at
+// markWindowsBesideGroup sets [backup.Window.IsBesideGroup] in each window of a timeline, by the state at
 // the window's end.
 func (r *reader) markWindowsBesideGroup(ctx context.Context, timeline backup.Timeline, folders []string) error {
 	for _, listed := range timeline.Databases {
@@ -291,7 +291,7 @@ func (a *Archive) withoutListedBesideGroup(ctx context.Context, all []Listed, at
 
 	for _, l := range all {
 		if slices.ContainsFunc(all, func(other Listed) bool { return other.Name == l.Name && other.Server == "" }) {
-			beside, err := a.BesideGroup(ctx, l.Database, at)
+			beside, err := a.IsBesideGroup(ctx, l.Database, at)
 			if err != nil {
 				return nil, err
 			}

@@ -97,10 +97,10 @@ func (u *CertificateUses) addFull(set outlinedSet) {
 // Thumbprints returns those of all certificates that some backup needs, in order.
 func (u *CertificateUses) Thumbprints() []string { return slices.Sorted(maps.Keys(u.byThumbprint)) }
 
-// FreeFrom returns the moment from which no restore needs the certificate with a thumbprint, which must be one of
+// UnneededFrom returns the moment from which no restore needs the certificate with a thumbprint, which must be one of
 // [CertificateUses.Thumbprints]. That moment is the finish of a full backup. It returns false if a restore to the
 // latest moment still needs the certificate.
-func (u *CertificateUses) FreeFrom(thumbprint string) (time.Time, bool) {
+func (u *CertificateUses) UnneededFrom(thumbprint string) (time.Time, bool) {
 	last := u.byThumbprint[thumbprint].last
 
 	for i := range u.fulls {

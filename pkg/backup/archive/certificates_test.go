@@ -140,7 +140,7 @@ func TestCertificateUses_ADifferentialKeepsTheCertificateOfItsBaseInUse(t *testi
 		uses.Add(s)
 	}
 	freeFrom := func() time.Time {
-		from, _ := uses.FreeFrom("aa")
+		from, _ := uses.UnneededFrom("aa")
 		return from
 	}
 
@@ -167,7 +167,7 @@ func TestCertificateUses_AFullBackupThatRestoresPassOverFreesNoCertificate(t *te
 	expect(t, "the first backup of the plan", strings.Fields(f.steps("shop", time.Time{}))[0], "f000")
 
 	uses := must(f.CertificateUses(t.Context(), archive.DatabaseOf(beside)))
-	_, isFree := uses.FreeFrom("aa")
+	_, isFree := uses.UnneededFrom("aa")
 
 	expect(t, "the first certificate is free", isFree, false)
 }
@@ -191,7 +191,7 @@ func TestCertificateUses_AFullBackupThatRestoresPassOverBeforeAHoleFreesNoCertif
 	expect(t, "the first backup of the plan before the hole", strings.Fields(f.steps("shop", hour(4)))[0], "f000")
 
 	uses := must(f.CertificateUses(t.Context(), archive.DatabaseOf(beside)))
-	freeFrom, _ := uses.FreeFrom("aa")
+	freeFrom, _ := uses.UnneededFrom("aa")
 
 	expect(t, "the first certificate is free from", freeFrom, hour(6))
 }

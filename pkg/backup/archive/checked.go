@@ -152,14 +152,14 @@ func (t *CheckedTail) Add(set chain.Set) {
 	}
 }
 
-// Behind reports whether an earlier reading of the tail had newer backups, as it does when a manifest was deleted.
-func (t *CheckedTail) Behind(earlier *CheckedTail) bool {
+// IsBehind reports whether an earlier reading of the tail had newer backups, as it does when a manifest was deleted.
+func (t *CheckedTail) IsBehind(earlier *CheckedTail) bool {
 	return t.lastDataBackupEnd().Before(earlier.lastDataBackupEnd()) || t.Until().Before(earlier.Until())
 }
 
-// Unchanged reports whether the store is proven to have the sets of a census. It takes five requests, and
+// MatchesCensus reports whether the store is proven to have the sets of a census. It takes five requests, and
 // two more for each 1,000 logs.
-func (a *Archive) Unchanged(ctx context.Context, c Census) bool {
+func (a *Archive) MatchesCensus(ctx context.Context, c Census) bool {
 	if c.since.IsZero() {
 		return false
 	}

@@ -62,7 +62,7 @@ func (a *Archive) cutLostCertificates(
 				continue
 			}
 
-			freeFrom, _ := uses.FreeFrom(thumbprint)
+			freeFrom, _ := uses.UnneededFrom(thumbprint)
 			database.Windows = withoutTime(database.Windows, uses.byThumbprint[thumbprint].freeUntil, freeFrom)
 			problems = append(problems, a.newProblem(setsFolder+folder, lost))
 		}

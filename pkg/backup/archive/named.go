@@ -54,8 +54,9 @@ func (n *Named) databaseNames() []string {
 	return names
 }
 
-// NameTaken reports whether a request has already written its named backup. It fails if another request has the name.
-func (a *Archive) NameTaken(ctx context.Context, name, request string) (bool, error) {
+// HasNamedFromRequest reports whether a request has already written its named backup. It fails if another
+// request has the name.
+func (a *Archive) HasNamedFromRequest(ctx context.Context, name, request string) (bool, error) {
 	existing, err := a.readNamed(ctx, name)
 
 	switch {
@@ -75,7 +76,7 @@ func (a *Archive) NameTaken(ctx context.Context, name, request string) (bool, er
 
 // PutNamed gives a name to full backups that are in the store. If a request is repeated, its first sets keep the name.
 func (a *Archive) PutNamed(ctx context.Context, name, request string, keepUntil time.Time, sets []chain.Set) error {
-	if taken, err := a.NameTaken(ctx, name, request); taken || err != nil {
+	if taken, err := a.HasNamedFromRequest(ctx, name, request); taken || err != nil {
 		return err
 	}
 

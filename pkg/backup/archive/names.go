@@ -61,8 +61,8 @@ type Database struct {
 // systemDatabases are backed up for manual use. The operator never restores them.
 var systemDatabases = []string{"master", "model", "msdb"}
 
-// System reports whether the database is master, model or msdb.
-func (d Database) System() bool { return slices.Contains(systemDatabases, d.Name) }
+// IsSystem reports whether the database is master, model or msdb.
+func (d Database) IsSystem() bool { return slices.Contains(systemDatabases, d.Name) }
 
 // DatabaseOf returns the database of a set.
 func DatabaseOf(s chain.Set) Database {

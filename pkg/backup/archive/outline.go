@@ -204,7 +204,7 @@ func (r *reader) postponeTermStart(ctx context.Context, history *outline, term *
 // splitMergedLogs splits each piece of merged log backups of which only a part belongs to a line, such as the last
 // backups of a dying primary. It lists the backups of such a piece again.
 func (r *reader) splitMergedLogs(ctx context.Context, history *outline, within scope) error {
-	cuts := chain.Cuts(history.chainArchive())
+	cuts := chain.BranchPoints(history.chainArchive())
 
 	// A log backup of the next primary can also begin inside a merged piece.
 	for i := range history.pieces {

@@ -142,7 +142,7 @@ func chooseAttempt(attempts []attempt, req Request) (attempt, error) {
 	})
 	for _, other := range attempts {
 		if best.failure != nil && other.failure != nil {
-			best.failure.Nearer(other.failure)
+			best.failure.MergeNearestMoments(other.failure)
 		}
 
 		bothOutsideGroup := best.database.Server != "" && other.database.Server != ""

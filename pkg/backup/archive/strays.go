@@ -108,10 +108,10 @@ type Intruder struct {
 	Time  time.Time
 }
 
-// Intruder looks for signs that another server writes to this archive, which only one may do (B2): a term document or a
-// set of another process, in the writer's epoch or a later one. It returns nil if there is none. The objects of a
+// FindIntruder looks for signs that another server writes to this archive, which only one may do (B2): a term document
+// or a set of another process, in the writer's epoch or a later one. It returns nil if there is none. The objects of a
 // legitimate next primary look the same, so the result counts only if the writer is still the primary after the call.
-func (a *Archive) Intruder(ctx context.Context, writer Writer) (*Intruder, error) {
+func (a *Archive) FindIntruder(ctx context.Context, writer Writer) (*Intruder, error) {
 	r := a.newReader()
 	isFromIntruder := func(run string, epoch int64, at time.Time) bool {
 		return run != tagOf(writer.Run) && epoch >= writer.Epoch && at.After(writer.Since)

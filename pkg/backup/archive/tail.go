@@ -221,7 +221,7 @@ func insertKeepingNewest(sets []chain.Set, s chain.Set) []chain.Set {
 
 // holeBefore returns why a log backup continues none of the restorable sets, or nil if it continues one.
 func (t *Tail) holeBefore(log chain.Set) *chain.Hole {
-	return chain.Continues(chain.Archive{Sets: t.restorable, Terms: t.terms}, log)
+	return chain.FindHoleBefore(chain.Archive{Sets: t.restorable, Terms: t.terms}, log)
 }
 
 // Hole returns why the newest logs cannot be restored, or nil if they can (B3). A differential or full backup closes

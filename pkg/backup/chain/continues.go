@@ -27,9 +27,10 @@ func (h *Hole) String() string {
 	return fmt.Sprintf("%s after %s", h.Reason.Cause(), humanize.Exact(h.From))
 }
 
-// Continues returns nil if a new log backup can be restored after one of the sets in restorable, and otherwise the hole
-// before it. The newest few sets that are known to be restorable are enough, with the terms since the oldest of them.
-func Continues(restorable Archive, next Set) *Hole {
+// FindHoleBefore returns nil if a new log backup can be restored after one of the sets in restorable, and
+// otherwise the hole before it. The newest few sets that are known to be restorable are enough, with the
+// terms since the oldest of them.
+func FindHoleBefore(restorable Archive, next Set) *Hole {
 	// The new backup is passed as refused, so that it is evidence of its term and fork, but not one of h.sets.
 	sets := append(slices.Clip(restorable.Sets), next)
 	h := newHistory(Archive{Sets: sets, Terms: restorable.Terms}, []string{next.ID})

@@ -378,9 +378,9 @@ func (h *history) isOnLine(line *line, set *Set) bool {
 	return (h.withoutRule.forks || meetsForkRule) && (h.withoutRule.terms || meetsTermRule)
 }
 
-// Cuts returns the LSNs at which one line can leave another, in ascending order. A caller can merge consecutive log
-// backups of one term and one fork into a single set, if their last LSNs are all on the same side of each cut.
-func Cuts(archive Archive) []LSN {
+// BranchPoints returns the LSNs at which one line can leave another, in ascending order. A caller can merge consecutive
+// log backups of one term and one fork into a single set, if their last LSNs are all on the same side of each cut.
+func BranchPoints(archive Archive) []LSN {
 	h := newHistory(archive, nil)
 
 	var cuts []LSN

@@ -314,7 +314,7 @@ func TestContinues(t *testing.T) {
 		},
 	} {
 		var got chain.Reason
-		if hole := chain.Continues(known, c.next); hole != nil {
+		if hole := chain.FindHoleBefore(known, c.next); hole != nil {
 			got = hole.Reason
 		}
 

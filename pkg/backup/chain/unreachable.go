@@ -76,9 +76,9 @@ func (e *Unreachable) Error() string {
 	return text
 }
 
-// Nearer takes over Before and After from the error of another database with the same name, where they are nearer to
-// the requested moment.
-func (e *Unreachable) Nearer(other *Unreachable) {
+// MergeNearestMoments takes over Before and After from the error of another database with the same name, where they are
+// nearer to the requested moment.
+func (e *Unreachable) MergeNearestMoments(other *Unreachable) {
 	e.Before = laterOf(e.Before, other.Before)
 	if e.After.IsZero() || (!other.After.IsZero() && other.After.Before(e.After)) {
 		e.After = other.After

@@ -36,5 +36,5 @@ func (w Windows) At(now time.Time) Window {
 	return Window{Start: start, End: start.Add(w.length)}
 }
 
-// Open reports whether a time lies in the window.
-func (w Window) Open(now time.Time) bool { return !now.Before(w.Start) && now.Before(w.End) }
+// IsOpenAt reports whether a time lies in the window.
+func (w Window) IsOpenAt(now time.Time) bool { return !now.Before(w.Start) && now.Before(w.End) }

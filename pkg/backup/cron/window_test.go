@@ -27,7 +27,7 @@ func TestWindows_AreOpenFromTheirStartUntilTheirEnd(t *testing.T) {
 		now, err := time.Parse(time.RFC3339, text)
 		if got := w.At(now); err != nil ||
 			got.Start.UTC().Format(time.RFC3339) != want.start ||
-			got.Open(now) != want.open ||
+			got.IsOpenAt(now) != want.open ||
 			got.End.Sub(got.Start) != time.Hour {
 			t.Errorf("at %s: %v, want %v (%v)", text, got, want, err)
 		}

@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 )
 
-// TailBytes is how much of a file's end [CutShort] looks at: several of the largest blocks.
+// TailBytes is how much of a file's end [IsCutShort] looks at: several of the largest blocks.
 const TailBytes = 256 << 10
 
 const (
@@ -16,10 +16,10 @@ const (
 	blockHeader = 52
 )
 
-// CutShort reports whether a file is certainly an incomplete backup: it begins with a valid block of Microsoft Tape
+// IsCutShort reports whether a file is certainly an incomplete backup: it begins with a valid block of Microsoft Tape
 // Format, and has no mark for the end of a set near its end. Compressed backups have no documented format, and never
 // count. Neither does a file that is filled up with so many empty blocks that the mark can lie before its tail.
-func CutShort(head, tail []byte, size int64) bool {
+func IsCutShort(head, tail []byte, size int64) bool {
 	isTapeFormat := len(head) >= blockHeader && bytes.HasPrefix(head, []byte("TAPE"))
 	trailingZeros := len(tail) - len(bytes.TrimRight(tail, "\x00"))
 	isPadded := size%smallestBlock == 0 && trailingZeros >= TailBytes/2

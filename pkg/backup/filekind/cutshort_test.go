@@ -27,20 +27,20 @@ func FuzzCutShort_GoesByTheChecksumAndTheEndMark(f *testing.F) {
 		at := int(place) % blockHeader
 
 		mayBeWhole := bytes.Contains(tail, []byte("ESET")) || len(tail) >= TailBytes/2
-		if !mayBeWhole && !CutShort(head, tail, size) {
+		if !mayBeWhole && !IsCutShort(head, tail, size) {
 			t.Error("a backup without its end mark passes")
 		}
 
-		if CutShort(head, slices.Concat(tail, []byte("ESET"), content), size) {
+		if IsCutShort(head, slices.Concat(tail, []byte("ESET"), content), size) {
 			t.Error("a backup with its end mark is refused")
 		}
 
-		if CutShort(head[:at], tail, size) {
+		if IsCutShort(head[:at], tail, size) {
 			t.Error("a file without a whole header is refused")
 		}
 
 		head[at]++
-		if CutShort(head, tail, size) {
+		if IsCutShort(head, tail, size) {
 			t.Error("a file of another format is refused")
 		}
 	})

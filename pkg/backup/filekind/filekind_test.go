@@ -98,7 +98,7 @@ func TestCutShort_OnlyWhereTheFormatProvesIt(t *testing.T) {
 		"has another checksum":     {head: "TAPE" + strings.Repeat("\x00", 60), tail: "rows", size: 70001, want: false},
 		"is compressed":            {head: "MSSQLBAK" + string(valid), tail: "rows", size: 70001, want: false},
 	} {
-		if got := CutShort([]byte(c.head), []byte(c.tail), c.size); got != c.want {
+		if got := IsCutShort([]byte(c.head), []byte(c.tail), c.size); got != c.want {
 			t.Errorf("a file that %s: %t", name, got)
 		}
 	}

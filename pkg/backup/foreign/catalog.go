@@ -35,8 +35,8 @@ func (b *Backup) flawObstacle(remedy string) []backup.Obstacle {
 	return newObstacle(backup.ObstacleFile, remedy, "%s", b.Flaw)
 }
 
-// Named returns how reports name the backup.
-func (b *Backup) Named() backup.ImportedSet {
+// ToImportedSet returns how reports name the backup.
+func (b *Backup) ToImportedSet() backup.ImportedSet {
 	return backup.ImportedSet{File: b.File, Finished: b.Finished, LSN: b.LastLSN.String()}
 }
 
@@ -169,8 +169,8 @@ func isSystemDatabase(name string) bool {
 	return slices.Contains([]string{"master", "model", "msdb", "tempdb"}, strings.ToLower(name))
 }
 
-// Locked returns one obstacle for each certificate that SQL Server needs to show the headers of a file.
-func (c *Catalog) Locked() (all []backup.Obstacle) {
+// CertificateObstacles returns one obstacle for each certificate that SQL Server needs to show the headers of a file.
+func (c *Catalog) CertificateObstacles() (all []backup.Obstacle) {
 	var seen []string
 	for _, f := range c.doubtful {
 		if f.Locked != "" && !slices.Contains(seen, f.Locked) && len(all) < maxNamed {

@@ -20,8 +20,8 @@ func (b *Backup) historySelector() string { return fmt.Sprintf("%s@%.8s", b.Data
 
 var forkSuffix = regexp.MustCompile(`@[0-9A-Fa-f]{8}$`)
 
-// NameIn returns the name of the database in a value of importFrom.database.
-func NameIn(wanted string) string { return forkSuffix.ReplaceAllString(wanted, "") }
+// DatabaseNameIn returns the name of the database in a value of importFrom.database.
+func DatabaseNameIn(wanted string) string { return forkSuffix.ReplaceAllString(wanted, "") }
 
 // withoutPadding removes the spaces at the end of a database's name, which are invisible in a list of names.
 func withoutPadding(name string) string { return strings.TrimRight(name, " ") }
@@ -64,8 +64,8 @@ func (c *Catalog) Choose(wanted, newName string) (*Database, []backup.Obstacle) 
 	name := cmp.Or(wanted, newName)
 	switch {
 	case len(c.historiesMatching(name)) > 0: // The files have a database with that name.
-	case len(c.Locked()) > 0 && (len(names) == 0 || wanted != ""):
-		return nil, c.Locked()
+	case len(c.CertificateObstacles()) > 0 && (len(names) == 0 || wanted != ""):
+		return nil, c.CertificateObstacles()
 	case len(names) == 0:
 		return nil, c.explainNoUserDatabase()
 	case wanted != "":
@@ -116,7 +116,7 @@ func (c *Catalog) Continue(wanted string, last chain.Set) *Database {
 	for _, match := range []func(*Backup) bool{isLastSet, hasSameForkAndName, isNextLog} {
 		if h, _ := c.findBackup(match); h != nil {
 			database := c.newDatabase(h, last.Database)
-			database.selectedByUser = wanted != NameIn(wanted)
+			database.selectedByUser = wanted != DatabaseNameIn(wanted)
 
 			return database
 		}

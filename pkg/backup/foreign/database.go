@@ -258,13 +258,15 @@ func (d *Database) unreadableFilesSince(since time.Time) (all []backup.Obstacle)
 	return all
 }
 
-// NoTail returns the message of a cutover that still waits for the tail-log backup with a name.
-func NoTail(name string) string { return "the files have no log backup named '" + name + "' yet" }
+// MissingTailMessage returns the message of a cutover that still waits for the tail-log backup with a name.
+func MissingTailMessage(name string) string {
+	return "the files have no log backup named '" + name + "' yet"
+}
 
-// Awaits returns what a cutover without data loss still waits for. It returns "" if a database that was restored up to
-// the set last has every commit of its source. That needs the tail-log backup called name, which must have closed the
-// source and be the newest backup of all.
-func (d *Database) Awaits(name string, last chain.Set) string {
+// WhyNotReadyForCutover returns what a cutover without data loss still waits for. It returns "" if a database that was
+// restored up to the set last has every commit of its source. That needs the tail-log backup called name, which must
+// have closed the source and be the newest backup of all.
+func (d *Database) WhyNotReadyForCutover(name string, last chain.Set) string {
 	isTail := func(b *Backup) bool { return b.Kind == chain.Log && b.Name == name }
 	var tail *Backup
 	for _, b := range d.backups {
@@ -280,7 +282,7 @@ func (d *Database) Awaits(name string, last chain.Set) string {
 				b.File, b.Source, remedyImportInstead(h))
 		}
 
-		return NoTail(name)
+		return MissingTailMessage(name)
 	}
 
 	newerIndex := slices.IndexFunc(d.backups, func(b *Backup) bool {

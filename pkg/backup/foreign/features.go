@@ -22,9 +22,9 @@ type Target struct {
 // oldestMajor is SQL Server 2005. No supported version restores backups of an older one.
 const oldestMajor = 9
 
-// Features compares the database that steps restore with what the target server supports. It returns the obstacles that
-// prevent the import, and notes on what will differ from the source.
-func (d *Database) Features(steps []chain.Step, target Target) (obstacles []backup.Obstacle, notes []string) {
+// CheckFeatures compares the database that steps restore with what the target server supports. It returns the obstacles
+// that prevent the import, and notes on what will differ from the source.
+func (d *Database) CheckFeatures(steps []chain.Step, target Target) (obstacles []backup.Obstacle, notes []string) {
 	first := d.Backup(steps[0].Set.ID)
 	last := d.Backup(steps[len(steps)-1].Set.ID)
 

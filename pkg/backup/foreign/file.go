@@ -81,8 +81,8 @@ func isCutShort(bytes, stated int64) bool {
 	return bytes < stated-stated/sizeToleranceDivisor-sizeToleranceBytes
 }
 
-// Short reports whether a file without other stripes is too small for its sets up to a position.
-func (f *File) Short(position int) bool {
+// IsCutShort reports whether a file without other stripes is too small for its sets up to a position.
+func (f *File) IsCutShort(position int) bool {
 	return f.Stripes <= 1 && isCutShort(f.Bytes, f.statedBytes(position))
 }
 
@@ -97,9 +97,9 @@ func (f *File) statedBytes(position int) (total int64) {
 	return total / int64(max(f.Stripes, 1))
 }
 
-// Explained reports whether the known sets account for the file's size. If they do not, the file holds more sets. A
-// small set can still go unnoticed behind a large one.
-func (f *File) Explained() bool {
+// IsSizeExplained reports whether the known sets account for the file's size. If they do not, the file holds more sets.
+// A small set can still go unnoticed behind a large one.
+func (f *File) IsSizeExplained() bool {
 	const slack = 256 << 10
 
 	stated := f.statedBytes(math.MaxInt)

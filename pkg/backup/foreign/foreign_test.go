@@ -60,7 +60,7 @@ func plan(t Target, files ...File) (steps []string, text string) {
 	}
 
 	if len(steps) > 0 {
-		obstacles, _ = d.Features(r.Steps, t)
+		obstacles, _ = d.CheckFeatures(r.Steps, t)
 		obstacles = append(obstacles, d.Incomplete(r.Steps[len(steps)-1].Set)...)
 	}
 
@@ -220,7 +220,7 @@ func TestAwaits_TheLastBackupMustBeRestoredAndTheNewest(t *testing.T) {
 		},
 	} {
 		d, _ := NewCatalog(append(c.more, full, tail)).Choose("", "")
-		if got := d.Awaits("cutover 1", d.Backup(c.at).Set); !strings.Contains(got, want) ||
+		if got := d.WhyNotReadyForCutover("cutover 1", d.Backup(c.at).Set); !strings.Contains(got, want) ||
 			(got == "") != (want == "") {
 			t.Errorf("got %q, want %q", got, want)
 		}

@@ -171,7 +171,7 @@ func TestChoose_KnowsADatabaseByItsHistory(t *testing.T) {
 			r, obstacles := d.Plan()
 			got = fmt.Sprint(obstacles)
 			if len(obstacles) == 0 {
-				_, notes := d.Features(r.Steps, Target{})
+				_, notes := d.CheckFeatures(r.Steps, Target{})
 				got = fmt.Sprintln(d.Name, keys(r.Steps), d.Gap(r.Steps[len(r.Steps)-1].Set), notes, d.LeftOut())
 			}
 		}
@@ -255,7 +255,7 @@ func TestContinue_StaysWithItsHistory(t *testing.T) {
 		next := chain.Next(d.Archive(), d.Locate(at), nil)
 		gap := strings.Trim(fmt.Sprint(d.Gap(next.Head)), "[]")
 
-		awaits := d.Awaits("cutover 1", next.Head)
+		awaits := d.WhyNotReadyForCutover("cutover 1", next.Head)
 		says := func(got, want string) bool { return strings.Contains(got, want) && (got == "") == (want == "") }
 		if fmt.Sprint(keys(next.Steps)) != c.steps || !says(gap, c.gap) || !says(awaits, c.awaits) {
 			t.Errorf("%s: steps %v, gap %q, awaits %q", name, keys(next.Steps), gap, awaits)

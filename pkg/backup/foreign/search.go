@@ -176,7 +176,7 @@ func (s *searchState) findCandidates(catalog *Catalog, database *Database, name 
 // chooseNextFiles plans a restore with the headers that are known, and returns the files that can complete or improve
 // that plan. The Note of the result is only the clause that [Search.Step] embeds in its own.
 func (s *searchState) chooseNextFiles(catalog *Catalog, database *Database) (reading Reading) {
-	name := cmp.Or(NameIn(s.Wanted), s.NewName)
+	name := cmp.Or(DatabaseNameIn(s.Wanted), s.NewName)
 
 	// A database that was chosen as the only one is a guess until all files are read, or all have its name.
 	lacksDatabaseName := func(f *File) bool { return !hasWord(strings.ToLower(f.Key), strings.ToLower(database.Name)) }
@@ -212,7 +212,8 @@ func (s *searchState) chooseNextFiles(catalog *Catalog, database *Database) (rea
 	unreadCandidates := unreadFiles(s.candidates, nil)
 
 	switch {
-	case hasNoPlan && anyFileHasName && len(catalog.Locked()) > 0: // The user must add a certificate first.
+	// The user must add a certificate first.
+	case hasNoPlan && anyFileHasName && len(catalog.CertificateObstacles()) > 0:
 	case lacksFullBackup && len(unreadCandidates) > 0:
 		reading.Next = likelyFullBackup(unreadCandidates)
 	case hasNoPlan && len(unreadCandidates) > 0:

@@ -105,7 +105,7 @@ func (d *Database) NextLogBackup(situation Situation) (Choice, bool) {
 	canBackUpLog := d.State == "" && d.HasLogs() && !d.NextLog.IsZero()
 
 	switch {
-	case !canBackUpLog, d.LogsPaused(situation), d.LogFailure.Waits(situation.Now):
+	case !canBackUpLog, d.LogsPaused(situation), d.LogFailure.IsBackingOff(situation.Now):
 		return choice, false
 	case d.waitsForSeededCopy(situation) && !d.owesFirstLogOfTerm(situation):
 		return choice, false
@@ -156,8 +156,9 @@ func (d *Database) NeedsNoLog() bool {
 	return storeHasNoFull && !d.DataUnderway && !d.Renamed
 }
 
-// OwesEncrypted reports whether a full backup is due because the newest one lacks the encryption that new ones have.
-func (d *Database) OwesEncrypted(situation Situation) bool {
+// NeedsEncryptedFull reports whether a full backup is due because the newest one lacks the encryption
+// that new ones have.
+func (d *Database) NeedsEncryptedFull(situation Situation) bool {
 	if d.History == nil || d.History.Empty() || d.State != "" {
 		return false
 	}
@@ -214,7 +215,7 @@ func (d *Database) NextDataBackup(situation Situation) (Choice, bool) {
 
 	serverTakesBackups := situation.Mode == backup.ModeManaged && !situation.Held && !situation.Store.Failing()
 	databaseIsReady := d.State == "" && history != nil && !d.DataUnderway
-	if !serverTakesBackups || !databaseIsReady || d.DataFailure.Waits(situation.Now) {
+	if !serverTakesBackups || !databaseIsReady || d.DataFailure.IsBackingOff(situation.Now) {
 		return Choice{}, false
 	}
 
@@ -234,7 +235,7 @@ func (d *Database) NextDataBackup(situation Situation) (Choice, bool) {
 	switch {
 	case restoredSinceLastFull:
 		return d.FullBackup(situation, First), true
-	case d.OwesEncrypted(situation), d.Certificates.OwesFull:
+	case d.NeedsEncryptedFull(situation), d.Certificates.OwesFull:
 		return d.FullBackup(situation, Encryption), true
 	case isDue(history.Full.Start, situation.Slots.Full, situation.Now):
 		return d.FullBackup(situation, Scheduled), true
@@ -320,7 +321,7 @@ func (d *Database) holeGracePeriod() time.Duration {
 }
 
 // hadForcedFailoverAfter reports whether the database has gone through a forced failover since a backup.
-func (d *Database) hadForcedFailoverAfter(situation Situation, taken Mark) bool {
+func (d *Database) hadForcedFailoverAfter(situation Situation, taken SetSummary) bool {
 	return d.Grouped && situation.Forced != nil && taken.Epoch < situation.Forced.Epoch
 }
 
@@ -336,8 +337,9 @@ func (d *Database) owesFullAfterForcedFailover(situation Situation) bool {
 	return situation.Slots.Differential.After(failoverTime) || situation.Now.Sub(failoverTime) >= day
 }
 
-// Took records a backup that has succeeded. endBefore is the end of the log in the facts on which it was chosen.
-func (d *Database) Took(choice Choice, set chain.Set, endBefore chain.LSN) {
+// RecordBackup records a backup that has succeeded. endBefore is the end of the log in the facts on which
+// it was chosen.
+func (d *Database) RecordBackup(choice Choice, set chain.Set, endBefore chain.LSN) {
 	if choice.Kind == chain.Log {
 		d.LastLog = TakenLog{At: set.Start, Last: set.LastLSN, EndBefore: endBefore}
 		d.LogFailure = Failure{}
@@ -363,9 +365,9 @@ func (d *Database) Took(choice Choice, set chain.Set, endBefore chain.LSN) {
 	}
 }
 
-// Order sorts backups so that the most urgent comes first (B5). It sorts by cause, and then by the longest time since
-// the last backup. Among filling logs, the fullest comes first. The space into which logs can grow is free.
-func Order(choices []Choice, free int64) {
+// SortByUrgency sorts backups so that the most urgent comes first (B5). It sorts by cause, and then by the longest time
+// since the last backup. Among filling logs, the fullest comes first. The space into which logs can grow is free.
+func SortByUrgency(choices []Choice, free int64) {
 	lastBackupTime := func(c Choice) time.Time {
 		if c.Kind == chain.Log {
 			return c.Database.LastLog.At
@@ -390,8 +392,8 @@ func Order(choices []Choice, free int64) {
 	})
 }
 
-// Starves reports whether the running data backup of the database must be canceled, because it keeps a nearly full log
-// from being truncated (B8).
-func (d *Database) Starves(situation Situation) bool {
+// MustCancelDataBackup reports whether the running data backup of the database must be canceled, because it keeps a
+// nearly full log from being truncated (B8).
+func (d *Database) MustCancelDataBackup(situation Situation) bool {
 	return !situation.omitsRule("B8") && d.Log.HeldByBackup && d.Log.Percent(situation.Free) >= fullPercent
 }

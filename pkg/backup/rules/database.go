@@ -194,8 +194,10 @@ const (
 // Failing reports whether the last attempt failed.
 func (f Failure) Failing() bool { return !f.Since.IsZero() }
 
-// Waits reports whether it is too early for the next attempt. A clock that went back does not prolong the pause.
-func (f Failure) Waits(now time.Time) bool { return now.Before(f.Retry) && f.Retry.Sub(now) <= f.pause }
+// IsBackingOff reports whether it is too early for the next attempt. A clock that went back does not prolong the pause.
+func (f Failure) IsBackingOff(now time.Time) bool {
+	return now.Before(f.Retry) && f.Retry.Sub(now) <= f.pause
+}
 
 // Record notes a failed attempt, and doubles the pause before the next one. Attempts that fail within one
 // pause count once.
@@ -208,7 +210,7 @@ func (f *Failure) Record(now time.Time, reason, message, remedy string) {
 		f.Since = now
 	}
 
-	if !f.Waits(now) {
+	if !f.IsBackingOff(now) {
 		f.pause = min(max(2*f.pause, FirstPause), LongestPause)
 		f.Retry = now.Add(f.pause)
 	}

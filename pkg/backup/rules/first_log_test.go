@@ -19,7 +19,10 @@ func TestNextLogBackup_FirstOfATermDoesNotWaitForACopy(t *testing.T) {
 	}
 
 	withLogOf := func(epoch int64) *rules.History {
-		return &rules.History{Full: rules.Mark{Start: earlier}, Log: rules.Mark{Start: earlier, Epoch: epoch}}
+		return &rules.History{
+			Full: rules.SetSummary{Start: earlier},
+			Log:  rules.SetSummary{Start: earlier, Epoch: epoch},
+		}
 	}
 
 	for name, c := range map[string]struct {

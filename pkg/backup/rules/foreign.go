@@ -65,5 +65,7 @@ func (d *Database) LogsPaused(situation Situation) bool {
 // ForeignAge is how old the knowledge about other software's backups may be when the choice of a backup depends on it.
 const ForeignAge = time.Minute
 
-// Surprised reports whether a log backup that this instance manager did not take can be the newest one.
-func (d *Database) Surprised() bool { return !d.NextLog.IsZero() && d.NextLog != d.LastLog.Last }
+// MayHaveForeignLogBackup reports whether a log backup that this instance manager did not take can be the newest one.
+func (d *Database) MayHaveForeignLogBackup() bool {
+	return !d.NextLog.IsZero() && d.NextLog != d.LastLog.Last
+}

@@ -25,7 +25,7 @@ type sample struct {
 const minRateSpan = 5 * time.Minute
 
 // observeLog updates, from the previous and the current facts, when the log was last backed up and changed. It also
-// takes a sample of the used space for [Database.UntilFull].
+// takes a sample of the used space for [Database.TimeUntilLogFull].
 func (g *Growth) observeLog(previous, current Facts, at time.Time) {
 	switch {
 	case g.Moved.IsZero() && !current.Log.BackedUp.IsZero():
@@ -85,9 +85,9 @@ func (d *Database) observeRate(current Facts, at time.Time) {
 	growth.rate += (float64(written) - growth.rate*elapsed.Seconds()) / growth.rateSpan.Seconds()
 }
 
-// UntilFull returns how long it takes the log to fill at its recent rate, with free bytes on its volume. It returns
-// false if the log does not grow, or was not observed for long enough.
-func (d *Database) UntilFull(free int64) (time.Duration, bool) {
+// TimeUntilLogFull returns how long it takes the log to fill at its recent rate, with free bytes on its volume. It
+// returns false if the log does not grow, or was not observed for long enough.
+func (d *Database) TimeUntilLogFull(free int64) (time.Duration, bool) {
 	const maxResult = 3650 * day // A slow rate must not overflow the duration.
 
 	elapsed := d.Growth.newest.at.Sub(d.Growth.older.at)
@@ -110,7 +110,7 @@ func (d *Database) isLogUnattended(situation Situation) bool {
 		return false
 	}
 
-	untilFull, grows := d.UntilFull(situation.Free)
+	untilFull, grows := d.TimeUntilLogFull(situation.Free)
 
 	return d.Log.Unsaved >= 1<<30 || (grows && untilFull < day)
 }

@@ -12,7 +12,7 @@ type History struct {
 	From, Until time.Time
 	Span        Span
 	// Full, Differential and Log describe the newest set of each kind.
-	Full, Differential, Log Mark
+	Full, Differential, Log SetSummary
 	// HasBase reports whether the archive has the full backup with a GUID.
 	HasBase func(guid string) bool
 	// Hole says why the newest log cannot be restored, or is nil.
@@ -42,8 +42,8 @@ func (h *History) restorableSpan(tolerance time.Duration) (from, until time.Time
 	return h.Until, h.Until
 }
 
-// Mark is what the rules need of a set.
-type Mark struct {
+// SetSummary is what the rules need of a set.
+type SetSummary struct {
 	Start, Finish time.Time
 	Last          chain.LSN
 	Bytes, Epoch  int64
@@ -57,13 +57,13 @@ type Mark struct {
 	Encrypted, TDE bool
 }
 
-// MarkOf describes a set, which can be nil.
-func MarkOf(s *chain.Set) Mark {
+// SummaryOfSet describes a set, which can be nil.
+func SummaryOfSet(s *chain.Set) SetSummary {
 	if s == nil {
-		return Mark{}
+		return SetSummary{}
 	}
 
-	return Mark{
+	return SetSummary{
 		Start:     s.Start,
 		Finish:    s.Finish,
 		Last:      s.LastLSN,
@@ -81,7 +81,7 @@ func MarkOf(s *chain.Set) Mark {
 func (h *History) Empty() bool { return h.Full.Start.IsZero() }
 
 // lastDataBackup is the newest full or differential backup.
-func (h *History) lastDataBackup() Mark {
+func (h *History) lastDataBackup() SetSummary {
 	if h.Differential.Start.After(h.Full.Start) {
 		return h.Differential
 	}

@@ -16,8 +16,8 @@ func TestObserve_AnIdleLogIsRestorableOnlyAfterASoundBackup(t *testing.T) {
 		d.LastLog.Last = next
 		d.SetHistory(History{
 			Until: then,
-			Full:  Mark{Start: then},
-			Log:   MarkOf(&chain.Set{LastLSN: next, Damaged: damaged}),
+			Full:  SetSummary{Start: then},
+			Log:   SummaryOfSet(&chain.Set{LastLSN: next, Damaged: damaged}),
 		}, then)
 
 		facts := Facts{NextLog: next}

@@ -47,7 +47,7 @@ func (f Failure) Problem(severity backup.Severity) backup.Problem {
 // withLogUsage adds to a problem how full the transaction log is, and when it will be full.
 func (d *Database) withLogUsage(situation Situation, problem backup.Problem) backup.Problem {
 	problem.LogPercent = d.Log.Percent(situation.Free)
-	if untilFull, grows := d.UntilFull(situation.Free); grows {
+	if untilFull, grows := d.TimeUntilLogFull(situation.Free); grows {
 		problem.LogFullAt = d.SeenAt.Add(untilFull).Truncate(time.Minute)
 	}
 

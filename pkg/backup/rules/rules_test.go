@@ -40,8 +40,8 @@ func slots(t testing.TB, p backup.Policy, at time.Time, databases ...*Database) 
 // healthy returns a database for which nothing is due.
 func healthy(t testing.TB) (*Database, Situation) {
 	t.Helper()
-	mark := func(ago time.Duration) Mark {
-		return Mark{Start: now.Add(-ago), Finish: now.Add(-ago), Last: lsn(9), Epoch: 3}
+	mark := func(ago time.Duration) SetSummary {
+		return SetSummary{Start: now.Add(-ago), Finish: now.Add(-ago), Last: lsn(9), Epoch: 3}
 	}
 	d := &Database{
 		Facts: Facts{
@@ -580,7 +580,7 @@ func TestManyDatabases(t *testing.T) {
 		choices = append(choices, c)
 	}
 
-	if Order(choices, s.Free); choices[0].Database != databases[8] ||
+	if SortByUrgency(choices, s.Free); choices[0].Database != databases[8] ||
 		choices[1].Database != databases[7] ||
 		choices[2].Database != databases[2999] {
 		t.Error("the fullest log must come first, and then the longest wait")
@@ -604,8 +604,8 @@ func TestFailure_PausesFromTwentySecondsToTenMinutes(t *testing.T) {
 		f.Record(at, "", "", "")
 
 		//nolint:durationcheck // a number of seconds
-		if f.Retry.Sub(at) != want*time.Second || f.Since != now || !f.Waits(at) ||
-			f.Waits(at.Add(-day)) {
+		if f.Retry.Sub(at) != want*time.Second || f.Since != now || !f.IsBackingOff(at) ||
+			f.IsBackingOff(at.Add(-day)) {
 			t.Fatalf("%+v, want %d s", f, want)
 		}
 
@@ -620,7 +620,7 @@ func TestStarves(t *testing.T) {
 
 	held := *d
 	held.Log.HeldByBackup = true
-	if d.Starves(s) || !held.Starves(s) {
+	if d.MustCancelDataBackup(s) || !held.MustCancelDataBackup(s) {
 		t.Error("only a backup that holds the log gives way to it")
 	}
 }

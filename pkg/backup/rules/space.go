@@ -41,7 +41,7 @@ type Cost struct {
 type Forecast struct {
 	// Least is the lowest estimate. It comes from attempts that were canceled for lack of space.
 	Least    Cost
-	lastFull Mark
+	lastFull SetSummary
 	log      Log
 	// logRate is the bytes of log that are written in a second.
 	logRate float64
@@ -101,9 +101,9 @@ func (f Forecast) Cost(pageBytes int64, compressed bool) Cost {
 	return cost
 }
 
-// GaveWay records a data backup that was canceled for lack of space. The next one is expected to take a quarter more
-// space and time than this one took, or was expected to take.
-func (d *Database) GaveWay(kind chain.Kind, expected, took Cost) {
+// RecordCanceledForSpace records a data backup that was canceled for lack of space. The next one is expected to take a
+// quarter more space and time than this one took, or was expected to take.
+func (d *Database) RecordCanceledForSpace(kind chain.Kind, expected, took Cost) {
 	if d.minCost == nil {
 		d.minCost = map[chain.Kind]Cost{}
 	}
@@ -111,8 +111,9 @@ func (d *Database) GaveWay(kind chain.Kind, expected, took Cost) {
 	d.minCost[kind] = Cost{File: max(expected.File, took.File) * 5 / 4, Takes: max(expected.Takes, took.Takes) * 5 / 4}
 }
 
-// LogLacks returns how many bytes the spool lacks for a log backup that waits for space, or has failed for lack of it.
-func (d *Database) LogLacks(situation Situation) int64 {
+// BytesLackingForLogBackup returns how many bytes the spool lacks for a log backup that waits for space,
+// or has failed for lack of it.
+func (d *Database) BytesLackingForLogBackup(situation Situation) int64 {
 	if !d.HasLogs() {
 		return 0
 	}
@@ -126,11 +127,11 @@ func (d *Database) LogLacks(situation Situation) int64 {
 	return max(0, needed-situation.SpoolFree)
 }
 
-// Crowds reports whether a data backup of a size must be deleted from the spool before the store has it. That is so if
-// its space is needed for the backup of a filling log, or for the reserve of the volume.
-func Crowds(backupBytes int64, situation Situation, databases []*Database) bool {
+// MustEvictFromSpool reports whether a data backup of a size must be deleted from the spool before the store has it.
+// That is so if its space is needed for the backup of a filling log, or for the reserve of the volume.
+func MustEvictFromSpool(backupBytes int64, situation Situation, databases []*Database) bool {
 	for _, database := range databases {
-		lacking := database.LogLacks(situation)
+		lacking := database.BytesLackingForLogBackup(situation)
 		deletingWouldHelp := lacking > 0 && lacking <= backupBytes
 		if deletingWouldHelp && database.Log.Percent(situation.Free) >= fillingPercent {
 			return true

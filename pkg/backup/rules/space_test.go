@@ -10,7 +10,7 @@ import (
 func TestCost(t *testing.T) {
 	t.Parallel()
 	d, s := healthy(t)
-	d.History.Full = Mark{Start: s.Now, Finish: s.Now.Add(100 * time.Second), Raw: 10_000, Bytes: 2500}
+	d.History.Full = SetSummary{Start: s.Now, Finish: s.Now.Add(100 * time.Second), Raw: 10_000, Bytes: 2500}
 	d.Log = Log{Size: 400, Used: 100}
 	d.Growth.rate = 8
 	want := func(what string, kind chain.Kind, ordered bool, pages int64, want Cost) {
@@ -23,11 +23,11 @@ func TestCost(t *testing.T) {
 	usual := Cost{File: 2700, Takes: 100 * time.Second, Log: 600}
 	want("as the last one", chain.Full, false, 10_000, usual)
 	want("pages unknown", chain.Full, false, 0, usual)
-	d.GaveWay(chain.Full, usual, Cost{File: 4000, Takes: time.Second})
+	d.RecordCanceledForSpace(chain.Full, usual, Cost{File: 4000, Takes: time.Second})
 	want("after a cancellation", chain.Full, false, 10_000, Cost{File: 5000, Takes: 125 * time.Second, Log: 822})
 	want("another kind", chain.Differential, false, 2500, Cost{File: 675, Takes: 25 * time.Second})
 	want("ordered", chain.Full, true, 10_000, Cost{File: 2500, Takes: 100 * time.Second})
-	d.Took(Choice{Kind: chain.Full}, chain.Set{}, chain.LSN{})
+	d.RecordBackup(Choice{Kind: chain.Full}, chain.Set{}, chain.LSN{})
 	want("after a success", chain.Full, false, 10_000, usual)
 }
 
@@ -44,7 +44,7 @@ func TestCrowds_OnAVolumeForBackups(t *testing.T) {
 		want         bool
 	}{{used: 60, backup: 500, want: false}, {used: 70, backup: 500, want: true}, {used: 70, backup: 49, want: false}} {
 		d.Log = (Log{Size: 100, Used: c.used, Unsaved: c.used})
-		if Crowds(c.backup, s, []*Database{d}) != c.want {
+		if MustEvictFromSpool(c.backup, s, []*Database{d}) != c.want {
 			t.Errorf("%+v", c)
 		}
 	}

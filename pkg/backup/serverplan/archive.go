@@ -111,7 +111,7 @@ func remedyListingArchives(all []archive.Summary) string {
 		return "it has no backups at all there, so check the bucket and the prefix"
 	}
 
-	return "name one of these archives: " + Some(texts)
+	return "name one of these archives: " + ListNames(texts)
 }
 
 // checkNewer refuses the chosen archive if the new server's name already has a newer one, unless the request ignores

@@ -65,7 +65,7 @@ func (o Objects) AllLogins() []ag.Login { return o.For(false).Logins }
 // isSystemDatabase reports whether a database is one of SQL Server's own: of the server, of the archive's contained
 // group, or of the new one.
 func (p *planner) isSystemDatabase(l archive.Listed) bool {
-	return l.System() || p.isGroupSystemDatabase(l.Name)
+	return l.IsSystem() || p.isGroupSystemDatabase(l.Name)
 }
 
 func (p *planner) isGroupSystemDatabase(database string) bool {

@@ -121,7 +121,7 @@ func (p *planner) existingDatabases(listed []archive.Listed) []*candidate {
 
 	dropped = slices.DeleteFunc(dropped, func(name string) bool { return hasCandidateNamed(candidates, name) })
 	if len(dropped) > 0 && len(p.request.Databases) == 0 {
-		p.addNote("these databases had been dropped or renamed by then, and are not restored: %s", Some(dropped))
+		p.addNote("these databases had been dropped or renamed by then, and are not restored: %s", ListNames(dropped))
 	}
 
 	return candidates
@@ -254,7 +254,7 @@ func (p *planner) selectRequested(candidates []*candidate, listed []archive.List
 			return nil, newRefusal(
 				backup.ObstacleDatabase,
 				fmt.Sprintf("archive %s has no backup of a database %s from that time", p.Archive, name),
-				"it has "+Some(names),
+				"it has "+ListNames(names),
 			)
 		}
 	}
@@ -469,7 +469,7 @@ func (p *planner) prependSummaryNotes(candidates []*candidate) {
 
 	prepend := func(names []string, text string) {
 		if len(names) > 0 {
-			p.Notes = slices.Insert(p.Notes, 0, text+": "+Some(names))
+			p.Notes = slices.Insert(p.Notes, 0, text+": "+ListNames(names))
 		}
 	}
 

@@ -54,7 +54,7 @@ func readContents(ctx context.Context, s store.Store, summary archive.Summary) (
 		contents.hasFirstBackups = contents.hasFirstBackups || l.First.Sub(summary.Created) <= firstBackupWithin
 		if objects.Containment().System(l.Name) {
 			contents.groupSystemDatabases++
-		} else if !l.System() {
+		} else if !l.IsSystem() {
 			contents.userDatabases = append(contents.userDatabases, l)
 		}
 	}
@@ -90,7 +90,7 @@ func (c archiveContents) String() string {
 		humanize.Exact(c.Created.Truncate(time.Second)),
 		humanize.Exact(c.Newest.Truncate(time.Second)),
 		humanize.Size(bytes),
-		Some(names),
+		ListNames(names),
 	)
 }
 
@@ -144,7 +144,7 @@ func checkDescent(
 				"archive %s has none of the databases of the earlier archive %s, as when %s was created again empty",
 				chosen.ID, archives[chosenIndex+1].ID, chosen.Name,
 			),
-			"choose one with --restore-archive or restoreFrom.archive: "+Some(texts))
+			"choose one with --restore-archive or restoreFrom.archive: "+ListNames(texts))
 	}
 
 	for _, c := range archives[:chosenIndex] {
@@ -156,10 +156,15 @@ func checkDescent(
 	return unrelated, nil
 }
 
-// Unrestored describes the earlier archives under a server's name whose databases the server has not got back. own is
-// the server's archive, and families are those of its databases. The result is empty if another archive has one of
-// these families, or if there is no earlier archive.
-func Unrestored(ctx context.Context, s store.Store, own archive.Info, families []string) (string, error) {
+// DescribeUnrestoredArchives describes the earlier archives under a server's name whose databases the server has not
+// got back. own is the server's archive, and families are those of its databases. The result is empty if another
+// archive has one of these families, or if there is no earlier archive.
+func DescribeUnrestoredArchives(
+	ctx context.Context,
+	s store.Store,
+	own archive.Info,
+	families []string,
+) (string, error) {
 	idPrefix := own.ID[:strings.LastIndex(own.ID, "-")+1]
 
 	all, err := archive.ListSome(ctx, s, func(id string) bool {
@@ -181,5 +186,5 @@ func Unrestored(ctx context.Context, s store.Store, own archive.Info, families [
 		}
 	}
 
-	return Some(texts), err
+	return ListNames(texts), err
 }

@@ -91,7 +91,7 @@ func (p *planner) noteMissingKey() {
 	}
 
 	if len(names) > 0 {
-		p.addNote("without the recovery key, these logins get random passwords, so set new ones: %s", Some(names))
+		p.addNote("without the recovery key, these logins get random passwords, so set new ones: %s", ListNames(names))
 	}
 
 	if o := p.objects; o.Jobs+o.Certificates > 0 {

@@ -181,5 +181,5 @@ func (p *planner) addNote(format string, args ...any) {
 	p.Notes = append(p.Notes, fmt.Sprintf(format, args...))
 }
 
-// Some lists the first names, and counts the others.
-func Some(names []string) string { return humanize.Some(names, 10) }
+// ListNames lists the first names, and counts the others.
+func ListNames(names []string) string { return humanize.Some(names, 10) }

@@ -42,16 +42,17 @@ func Survey(ctx context.Context, a *archive.Archive, request Request) (Plan, Obj
 	}
 
 	if len(excluded) > 0 {
-		p.addNote("these databases are excluded from backups or not online, and are not restored: %s", Some(excluded))
+		p.addNote("these databases are excluded from backups or not online, and are not restored: %s",
+			ListNames(excluded))
 	}
 
 	return p.Plan, p.objects, nil
 }
 
-// Fate compares a database of an earlier survey, was, with this survey and its objects. The database is gone only if
-// another one has taken its name, or if the server set no longer lists it among those that get backups. Otherwise now
-// is what is known about it.
-func (p Plan) Fate(objects Objects, was Database) (now Database, gone bool) {
+// CompareWithEarlier compares a database of an earlier survey, was, with this survey and its objects. The database is
+// gone only if another one has taken its name, or if the server set no longer lists it among those that get backups.
+// Otherwise now is what is known about it.
+func (p Plan) CompareWithEarlier(objects Objects, was Database) (now Database, gone bool) {
 	i := slices.IndexFunc(p.Databases, func(d Database) bool { return d.Name == was.Name })
 	if i < 0 {
 		isStillListed := slices.ContainsFunc(objects.Databases, func(d serverset.Database) bool {

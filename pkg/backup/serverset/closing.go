@@ -26,8 +26,8 @@ func EndOf(s chain.Set) End {
 	return End{Database: s.Database, Family: s.Family, Epoch: s.Epoch, Fork: s.LastFork, LSN: s.LastLSN}
 }
 
-// Within reports whether a database that was restored up to the set last has reached this end.
-func (e End) Within(last chain.Set) bool {
+// IsReachedBy reports whether a database that was restored up to the set last has reached this end.
+func (e End) IsReachedBy(last chain.Set) bool {
 	isSameDatabase := last.Database == e.Database && strings.EqualFold(last.Family, e.Family)
 	hasReachedEnd := last.Epoch >= e.Epoch && !last.LastLSN.Less(e.LSN)
 

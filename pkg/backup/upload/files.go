@@ -133,7 +133,7 @@ func (c *Choice) addFile(path string) error {
 	switch kind := filekind.Of(head); {
 	case kind.Problem() != "":
 		c.LeftOut = append(c.LeftOut, path+" "+kind.Problem())
-	case filekind.CutShort(head, tail, size):
+	case filekind.IsCutShort(head, tail, size):
 		c.Damaged = append(c.Damaged, fmt.Sprintf("%s is cut short after %d bytes; copy it again", path, size))
 	default:
 		c.Files = append(c.Files, Local{

@@ -24,7 +24,7 @@ func (q PlanQuery) Values() url.Values {
 	return url.Values{"upload": {q.ID}, "name": {q.Name}, "database": {q.Database}}
 }
 
-// PlanQueryIn is the reverse of [PlanQuery.Values].
-func PlanQueryIn(v url.Values) PlanQuery {
+// ParsePlanQuery is the reverse of [PlanQuery.Values].
+func ParsePlanQuery(v url.Values) PlanQuery {
 	return PlanQuery{ID: v.Get("upload"), Name: v.Get("name"), Database: v.Get("database")}
 }

@@ -17,8 +17,8 @@ import (
 const (
 	// PieceBytes is the largest piece.
 	PieceBytes = 1 << 20
-	// Silence is how long each side waits for a byte from the other.
-	Silence = 30 * time.Second
+	// ResponseTimeout is how long each side waits for a byte from the other.
+	ResponseTimeout = 30 * time.Second
 	// MaxFiles bounds the files of an upload.
 	MaxFiles = 10000
 )
@@ -116,8 +116,8 @@ func (h PieceHeader) Put(b []byte) {
 	binary.BigEndian.PutUint32(b[8:], h.CRC)
 }
 
-// HeaderIn is the reverse of [PieceHeader.Put].
-func HeaderIn(b []byte) PieceHeader {
+// ParsePieceHeader is the reverse of [PieceHeader.Put].
+func ParsePieceHeader(b []byte) PieceHeader {
 	return PieceHeader{
 		File:  binary.BigEndian.Uint32(b),
 		Bytes: binary.BigEndian.Uint32(b[4:]),

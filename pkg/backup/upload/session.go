@@ -15,7 +15,7 @@ import (
 type Exec func(ctx context.Context, stdin io.Reader, stdout io.Writer) error
 
 var (
-	errNoResponse = fmt.Errorf("the pod has not responded for %s", humanize.Duration(Silence))
+	errNoResponse = fmt.Errorf("the pod has not responded for %s", humanize.Duration(ResponseTimeout))
 	errEnded      = errors.New("the connection has ended")
 )
 
@@ -57,7 +57,7 @@ func openSession(ctx context.Context, exec Exec) *session {
 // readReplies records the receiver's marks until the session ends. It returns nil after the reply Done. It stops the
 // session if no reply arrives for the time [Silence].
 func (s *session) readReplies(replies io.Reader) error {
-	watchdog := time.AfterFunc(Silence, func() { s.stop(errNoResponse) })
+	watchdog := time.AfterFunc(ResponseTimeout, func() { s.stop(errNoResponse) })
 	defer watchdog.Stop()
 
 	decoder := json.NewDecoder(replies)
@@ -76,7 +76,7 @@ func (s *session) readReplies(replies io.Reader) error {
 			s.firstReply <- reply
 		}
 
-		watchdog.Reset(Silence)
+		watchdog.Reset(ResponseTimeout)
 
 		for i, m := range reply.Held {
 			s.held[i] = m

@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 )
 
-// SetUp returns the command that turns on the backups of a server, with placeholders.
-func SetUp(self cmdline.Program, name string) string {
+// SetUpCommand returns the command that turns on the backups of a server, with placeholders.
+func SetUpCommand(self cmdline.Program, name string) string {
 	return self.Command("backup configure", name, "--backup-store", "s3://BUCKET/PREFIX", "--backup-secret", "SECRET")
 }
 

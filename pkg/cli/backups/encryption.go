@@ -61,13 +61,13 @@ func (f *PolicyFlags) ApplyEncryption(spec *v1alpha1.ServerSpec) error {
 
 // CannotEncrypt is the error for a cluster whose operator or CRDs do not know encryption.
 func CannotEncrypt(self cmdline.Program) error {
-	return exit.Errorf(exit.Incompatible, "upgrade it: "+self.Elsewhere("upgrade"),
+	return exit.Errorf(exit.Incompatible, "upgrade it: "+self.CommandWithoutNamespace("upgrade"),
 		"the operator in this cluster is older and encrypts nothing")
 }
 
-// KeyWait says what the encryption of a spec has to wait for, or returns "". known is false if the Secret of the
-// recovery key cannot be read. reader can be nil. newArchive is true if the store has no backups of the server yet.
-func KeyWait(
+// DescribeWaitForKey says what the encryption of a spec has to wait for, or returns "". known is false if the Secret of
+// the recovery key cannot be read. reader can be nil. newArchive is true if the store has no backups of the server yet.
+func DescribeWaitForKey(
 	ctx context.Context,
 	reader client.Reader,
 	key client.ObjectKey,
@@ -94,8 +94,9 @@ func KeyWait(
 	return "encryption begins only when the recovery key is saved outside the cluster", known
 }
 
-// SaveKey returns the two commands that save the recovery key and record that it is saved, each on its own line.
-func SaveKey(self cmdline.Program, name string) string {
+// SaveKeyCommands returns the two commands that save the recovery key and record that it is saved, each
+// on its own line.
+func SaveKeyCommands(self cmdline.Program, name string) string {
 	return "\n    " + self.Command("backup key", name) + " > " + name + "-recovery.key\n    " +
 		self.Command("backup key", name, "--saved")
 }

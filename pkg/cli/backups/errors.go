@@ -20,9 +20,9 @@ var specToFlags = strings.NewReplacer(
 	"store.s3.addressingStyle", "--addressing-style", "the node", "this machine",
 )
 
-// Unsupported is the error for a cluster whose CRDs do not have spec.backup.
-func Unsupported(self cmdline.Program) error {
-	return exit.Errorf(exit.Incompatible, "upgrade it: "+self.Elsewhere("upgrade"),
+// UnsupportedError is the error for a cluster whose CRDs do not have spec.backup.
+func UnsupportedError(self cmdline.Program) error {
+	return exit.Errorf(exit.Incompatible, "upgrade it: "+self.CommandWithoutNamespace("upgrade"),
 		"the operator in this cluster is older and takes no backups")
 }
 

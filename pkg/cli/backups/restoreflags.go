@@ -113,10 +113,11 @@ func (f *RestoreFlags) ShareStore() error {
 	return nil
 }
 
-// SetUp returns the command that turns on backups to the store of the restore, or with placeholders if there is none.
-func (f *RestoreFlags) SetUp(self cmdline.Program, server string) string {
+// SetUpCommand returns the command that turns on backups to the store of the restore, or with
+// placeholders if there is none.
+func (f *RestoreFlags) SetUpCommand(self cmdline.Program, server string) string {
 	if !f.Given() {
-		return SetUp(self, server)
+		return SetUpCommand(self, server)
 	}
 
 	args := []string{server}

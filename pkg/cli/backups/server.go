@@ -100,14 +100,14 @@ func Follow(
 	})
 }
 
-// Managed returns a Refused error unless the operator takes the backups of the server that a call has loaded.
-func Managed(call *change.Call) error {
+// CheckManaged returns a Refused error unless the operator takes the backups of the server that a call has loaded.
+func CheckManaged(call *change.Call) error {
 	mode := Of(call).Spec.Backup.Effective().Mode
 	if mode == v1alpha1.BackupManaged {
 		return nil
 	}
 
-	return exit.Errorf(exit.Refused, "set them up: "+SetUp(call.Factory.Program(), call.Name),
+	return exit.Errorf(exit.Refused, "set them up: "+SetUpCommand(call.Factory.Program(), call.Name),
 		"the operator takes no backups of %s: its backup mode is %s", call.Name, mode)
 }
 
@@ -172,8 +172,8 @@ func (s Server) Timeline(
 		fmt.Errorf("cannot list the backups of %s: %w", s.GetName(), firstErr))
 }
 
-// Unlisted is the line for a database whose older backups were not read.
-func Unlisted(before time.Time, zone *time.Location) string {
+// DescribeUnlisted is the line for a database whose older backups were not read.
+func DescribeUnlisted(before time.Time, zone *time.Location) string {
 	return "backups before " + humanize.Stamp(before, zone) +
 		" are not listed or counted; backup list with --database shows them"
 }

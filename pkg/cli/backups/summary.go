@@ -75,11 +75,11 @@ func Effect(problem status.BackupProblem, writable bool, now time.Time) string {
 		}
 	}
 
-	return Clauses(writes, log)
+	return JoinClauses(writes, log)
 }
 
-// Clauses joins two clauses, of which either can be empty.
-func Clauses(first, second string) string {
+// JoinClauses joins two clauses, of which either can be empty.
+func JoinClauses(first, second string) string {
 	if first == "" || second == "" {
 		return first + second
 	}

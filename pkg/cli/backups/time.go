@@ -206,9 +206,9 @@ func momentsAtWallClock(wall time.Time, zone *time.Location) (moments []time.Tim
 	return moments
 }
 
-// Elsewhere returns what the typed time means in another zone, or zero if that is the same moment or the
+// InOtherZone returns what the typed time means in another zone, or zero if that is the same moment or the
 // zone was typed too.
-func (m Time) Elsewhere(zone string) time.Time {
+func (m Time) InOtherZone(zone string) time.Time {
 	there, err := time.LoadLocation(zone)
 	if m.wall.IsZero() || err != nil {
 		return time.Time{}

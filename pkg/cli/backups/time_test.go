@@ -88,8 +88,8 @@ func TestMoment_Elsewhere(t *testing.T) {
 		{text: "2026-12-17T14:00:00+01:00", zone: "UTC", differs: false},
 		{text: "10m ago", zone: "UTC", differs: false},
 	} {
-		if m, _ := ParseTime("--at", x.text, berlin(t)); m.Elsewhere(x.zone).IsZero() == x.differs {
-			t.Errorf("%+v: got %s", x, m.Elsewhere(x.zone))
+		if m, _ := ParseTime("--at", x.text, berlin(t)); m.InOtherZone(x.zone).IsZero() == x.differs {
+			t.Errorf("%+v: got %s", x, m.InOtherZone(x.zone))
 		}
 	}
 }

@@ -27,7 +27,8 @@ func (c *Call) FollowRequest(
 		answer := view.Answer(request.ID)
 		if isUnknownKind(request, answer, view.Status().Conditions) {
 			return true, exit.Errorf(exit.Incompatible,
-				"remove the request: "+c.Command("cancel", request.ID)+" && "+c.Factory.Program().Elsewhere("upgrade"),
+				"remove the request: "+c.Command("cancel", request.ID)+" && "+
+					c.Factory.Program().CommandWithoutNamespace("upgrade"),
 				"the operator is too old for requests of the kind %s", request.Kind)
 		}
 

@@ -228,8 +228,8 @@ func (c *Call) explainAPIError(err error, action, verb string) error {
 	return fmt.Errorf("%s %s %s: %w", action, c.resourceNoun(), c.Name, err)
 }
 
-// Replica returns a NotFound error if name is not a replica of the group.
-func (c *Call) Replica(name string) error {
+// CheckReplicaExists returns a NotFound error if name is not a replica of the group.
+func (c *Call) CheckReplicaExists(name string) error {
 	if slices.Contains(c.Group.ReplicaNames(), name) {
 		return nil
 	}

@@ -87,8 +87,8 @@ func (t *Progress) Operation(group *v1alpha1.SQLServerAvailabilityGroup) {
 	t.Step("%s: %s -> %s", operation.Phase, cmp.Or(operation.From, "none"), cmp.Or(operation.Target, "none"))
 }
 
-// Look inspects the current group. It returns true when the change is complete, or an error to stop waiting.
-type Look func(g *v1alpha1.SQLServerAvailabilityGroup) (done bool, err error)
+// DoneFunc inspects the current group. It returns true when the change is complete, or an error to stop waiting.
+type DoneFunc func(g *v1alpha1.SQLServerAvailabilityGroup) (done bool, err error)
 
 // FollowServer polls the group or instance until isDone returns true or an error, and keeps Group up to date. The
 // timeout and Ctrl-C stop the polling, but never the operation in the cluster.
@@ -102,7 +102,7 @@ func (c *Call) FollowServer(ctx context.Context, progress *Progress, isDone func
 }
 
 // Follow is FollowServer for a verb that has loaded a group.
-func (c *Call) Follow(ctx context.Context, progress *Progress, isDone Look) error {
+func (c *Call) Follow(ctx context.Context, progress *Progress, isDone DoneFunc) error {
 	return c.FollowServer(ctx, progress, func(s server.View) (bool, error) { return isDone(s.Group) })
 }
 
@@ -125,7 +125,7 @@ func pollUntilDone[T client.Object](
 	read func(context.Context) (T, error),
 	isDone func(T) (bool, error),
 ) error {
-	ctx, cancel := call.Limit(ctx)
+	ctx, cancel := call.WithTimeout(ctx)
 	defer cancel()
 	ticker := call.Factory.Clock().NewTicker(pollInterval)
 	defer ticker.Stop()
@@ -151,14 +151,14 @@ func pollUntilDone[T client.Object](
 
 		select {
 		case <-ctx.Done():
-			return call.Detached(ctx, progress)
+			return call.DetachedError(ctx, progress)
 		case <-ticker.C():
 		}
 	}
 }
 
-// Limit returns a context that expires after --timeout, if that is set.
-func (c *Call) Limit(ctx context.Context) (context.Context, context.CancelFunc) {
+// WithTimeout returns a context that expires after --timeout, if that is set.
+func (c *Call) WithTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	if c.Timeout > 0 {
 		return context.WithTimeoutCause(ctx, c.Timeout, errTimeout)
 	}
@@ -168,9 +168,10 @@ func (c *Call) Limit(ctx context.Context) (context.Context, context.CancelFunc) 
 
 var errTimeout = errors.New("timeout")
 
-// Detached returns the error for a watch that stopped before the operation completed, and marks the result as running.
+// DetachedError returns the error for a watch that stopped before the operation completed, and marks the
+// result as running.
 // ctx must come from Limit, so that a timeout can be told from Ctrl-C.
-func (c *Call) Detached(ctx context.Context, progress *Progress) error {
+func (c *Call) DetachedError(ctx context.Context, progress *Progress) error {
 	progress.result.Result = ResultRunning
 	hint := c.detachedHint(progress)
 

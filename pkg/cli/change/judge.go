@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Without describes what happens to the group if one replica is taken away, according to the group's status.
-type Without struct {
+// RemovalEffect describes what happens to the group if one replica is taken away, according to the group's status.
+type RemovalEffect struct {
 	// Primary is true if the replica is the primary. Headless is true if the group has no primary.
 	Primary, Headless bool
 	// Successors are the other replicas that can take over without data loss.
@@ -32,9 +32,9 @@ type Without struct {
 	Leaving []string
 }
 
-// Judge computes the effect of taking one replica out of the group, according to the group's status.
-func Judge(group *v1alpha1.SQLServerAvailabilityGroup, replica string) Without {
-	effect := Without{
+// EffectOfRemoving computes the effect of taking one replica out of the group, according to the group's status.
+func EffectOfRemoving(group *v1alpha1.SQLServerAvailabilityGroup, replica string) RemovalEffect {
+	effect := RemovalEffect{
 		Headless: group.Status.PrimaryReplica == "",
 		Primary:  group.Status.PrimaryReplica == replica,
 		Required: group.Spec.Durability == v1alpha1.DurabilityRequired ||
@@ -152,15 +152,15 @@ func IsSynchronized(replica *v1alpha1.ReplicaStatus) bool {
 }
 
 // Stalls reports whether commits would wait for secondaries that are missing.
-func (w Without) Stalls() bool { return !w.Headless && w.Synchronized < w.K }
+func (w RemovalEffect) Stalls() bool { return !w.Headless && w.Synchronized < w.K }
 
 // NoQuorum reports whether fewer than a majority of the voters would remain, so that the
 // primary could not commit changes of its configuration. One of two voters is not a majority
 // either; a group of two is judged by its last candidate instead.
-func (w Without) NoQuorum() bool { return !w.Headless && w.Voters > 2 && w.Left < w.Voters/2+1 }
+func (w RemovalEffect) NoQuorum() bool { return !w.Headless && w.Voters > 2 && w.Left < w.Voters/2+1 }
 
 // Describe returns a sentence about the effect on writes, or "" if there is none.
-func (w Without) Describe() string {
+func (w RemovalEffect) Describe() string {
 	if !w.Stalls() {
 		return ""
 	}
@@ -179,9 +179,9 @@ func (w Without) Describe() string {
 		text, humanize.Seconds(int64(w.RelaxAfter)))
 }
 
-// Order returns the replicas in the order of a rolling restart: the asynchronous secondaries, then the other
+// RestartOrder returns the replicas in the order of a rolling restart: the asynchronous secondaries, then the other
 // secondaries, each by descending ordinal, and then the primary.
-func Order(group *v1alpha1.SQLServerAvailabilityGroup) []string {
+func RestartOrder(group *v1alpha1.SQLServerAvailabilityGroup) []string {
 	names := group.ReplicaNames()
 	var order []string
 	for _, asynchronous := range []bool{true, false} {
@@ -200,9 +200,9 @@ func Order(group *v1alpha1.SQLServerAvailabilityGroup) []string {
 	return order
 }
 
-// OrderText returns the order of a rolling restart as a phrase, with the switchover if there is one.
-func OrderText(group *v1alpha1.SQLServerAvailabilityGroup) string {
-	order := Order(group)
+// DescribeRestartOrder returns the order of a rolling restart as a phrase, with the switchover if there is one.
+func DescribeRestartOrder(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	order := RestartOrder(group)
 	if len(order) == 1 || group.Status.PrimaryReplica == "" {
 		return strings.Join(order, ", then ")
 	}

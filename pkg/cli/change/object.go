@@ -116,7 +116,7 @@ func (c *Call) explainObjectError(err error, object Object, verb string) error {
 				verb, strings.ToLower(declaration.Kind), v1alpha1.Group, c.Namespace),
 			fmt.Errorf("cannot %s the object %s: %w", verb, object.GetName(), err))
 	case meta.IsNoMatchError(err):
-		return exit.Errorf(exit.Refused, c.Factory.Program().Elsewhere("upgrade"),
+		return exit.Errorf(exit.Refused, c.Factory.Program().CommandWithoutNamespace("upgrade"),
 			"the operator in this cluster is older and does not know %ss", declaration.What)
 	}
 

@@ -15,11 +15,11 @@ import (
 // and running jobs that are interrupted.
 func (c *Call) AddLeftBehind(plan *Plan) {
 	group := c.Group
-	if left := LeftBehind(group); left != "" {
+	if left := DescribeDatabasesLeftBehind(group); left != "" {
 		plan.Add("missing", "%s; add them first: %s", left, c.Command("database add", group.Name, "DATABASE"))
 	}
 
-	if left := ObjectsBehind(group); left != "" {
+	if left := DescribeDifferingObjects(group); left != "" {
 		plan.Add("differs", "%s", left)
 	}
 
@@ -28,22 +28,22 @@ func (c *Call) AddLeftBehind(plan *Plan) {
 		plan.Add("keys", "%s", keys.Message)
 	}
 
-	if jobs := CutOff(group); jobs != "" {
+	if jobs := DescribeInterruptedJobs(group); jobs != "" {
 		plan.Add("jobs", "%s", jobs)
 	}
 }
 
-// AddMove adds what a rollout does to writes and, if it moves the primary, what stays behind. primaryNamed is true if
-// the user has named the primary, which then moves at once.
-func (c *Call) AddMove(ctx context.Context, plan *Plan, primaryNamed bool) {
-	plan.Add("effect", "%s", c.MoveEffect())
+// AddRolloutEffect adds what a rollout does to writes and, if it moves the primary, what stays behind. primaryNamed is
+// true if the user has named the primary, which then moves at once.
+func (c *Call) AddRolloutEffect(ctx context.Context, plan *Plan, primaryNamed bool) {
+	plan.Add("effect", "%s", c.DescribeRolloutEffect())
 
 	primary := c.Group.Status.PrimaryReplica
 	if c.Group.RestartsInPlace(primary) != "" {
 		return
 	}
 
-	if targets := Judge(c.Group, primary).Successors; primaryNamed {
+	if targets := EffectOfRemoving(c.Group, primary).Successors; primaryNamed {
 		c.AddOutage(ctx, plan, targets...)
 	} else {
 		c.addRolloutOutage(ctx, plan, targets)
@@ -52,8 +52,9 @@ func (c *Call) AddMove(ctx context.Context, plan *Plan, primaryNamed bool) {
 	c.AddLeftBehind(plan)
 }
 
-// LeftBehind names the databases that are on the primary only, so that the next one does not have them.
-func LeftBehind(group *v1alpha1.SQLServerAvailabilityGroup) string {
+// DescribeDatabasesLeftBehind names the databases that are on the primary only, so that the next one does
+// not have them.
+func DescribeDatabasesLeftBehind(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	ignoredReasons := []string{
 		v1alpha1.ReasonJoining, v1alpha1.ReasonInitFailed, v1alpha1.ReasonStranded, v1alpha1.ReasonDropped,
 		v1alpha1.ReasonHistoryUnknown,
@@ -110,8 +111,8 @@ func (c *Call) RestoredOn(ctx context.Context, replica string) (names []string) 
 	return names
 }
 
-// CutOff names the jobs that a switchover interrupts.
-func CutOff(g *v1alpha1.SQLServerAvailabilityGroup) string {
+// DescribeInterruptedJobs names the jobs that a switchover interrupts.
+func DescribeInterruptedJobs(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if g.Status.RunningJobs == nil {
 		return ""
 	}
@@ -120,9 +121,9 @@ func CutOff(g *v1alpha1.SQLServerAvailabilityGroup) string {
 		strings.Join(g.Status.RunningJobs.Names, ", ")
 }
 
-// ObjectsBehind describes the logins and jobs that differ between replicas, which the next primary may
+// DescribeDifferingObjects describes the logins and jobs that differ between replicas, which the next primary may
 // lack. It returns "" if none is known.
-func ObjectsBehind(group *v1alpha1.SQLServerAvailabilityGroup) string {
+func DescribeDifferingObjects(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	switch inSync := Condition(group, v1alpha1.ConditionServerObjectsInSync); {
 	case inSync.Status == metav1.ConditionFalse:
 		return inSync.Message

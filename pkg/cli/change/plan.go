@@ -71,7 +71,7 @@ func (p *Plan) Raise(l Level) { p.Level = max(p.Level, l) }
 
 // WritePlan prints a plan. Its commands are not wrapped.
 func (c *Call) WritePlan(w io.Writer, plan *Plan) {
-	commandFlags := c.Factory.Program().Place()
+	commandFlags := c.Factory.Program().TrailingFlags()
 	title := plan.Title
 
 	lines := slices.DeleteFunc(slices.Clone(plan.Lines), func(line Line) bool { return line.detail && !c.Verbose })
@@ -159,8 +159,9 @@ func (c *Call) ShowDryRun(plan *Plan, result *Result, request string) {
 	}
 }
 
-// Expected estimates how long writes will be down, from the latest switchover, as a phrase that begins with "for".
-func Expected(group *v1alpha1.SQLServerAvailabilityGroup) string {
+// DescribeExpectedOutage estimates how long writes will be down, from the latest switchover, as a phrase
+// that begins with "for".
+func DescribeExpectedOutage(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	for _, change := range group.Status.History {
 		if change.Kind == ag.ChangePlanned && change.Result == ag.ChangeDone && !change.CompletedAt.IsZero() {
 			return fmt.Sprintf("for about %s, as in the last switchover",
@@ -171,8 +172,8 @@ func Expected(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	return "for a few seconds"
 }
 
-// MoveEffect describes what a rollout does to writes.
-func (c *Call) MoveEffect() string {
+// DescribeRolloutEffect describes what a rollout does to writes.
+func (c *Call) DescribeRolloutEffect() string {
 	group := c.Group
 	if why := group.RestartsInPlace(group.Status.PrimaryReplica); why != "" {
 		text := fmt.Sprintf(
@@ -193,5 +194,5 @@ func (c *Call) MoveEffect() string {
 	}
 
 	return fmt.Sprintf("one switchover: writes stop %s; sessions on %s are closed",
-		Expected(group), group.Status.PrimaryReplica)
+		DescribeExpectedOutage(group), group.Status.PrimaryReplica)
 }

@@ -50,8 +50,9 @@ func (c *Call) Now() *metav1.Time {
 	return &t
 }
 
-// Seen returns the request with the state that the user was shown, and with the reason, the time and the user's name.
-func (c *Call) Seen(ctx context.Context, request v1alpha1.Request) v1alpha1.Request {
+// StampRequest returns the request with the state that the user was shown, and with the reason, the time
+// and the user's name.
+func (c *Call) StampRequest(ctx context.Context, request v1alpha1.Request) v1alpha1.Request {
 	if c.Group != nil {
 		request.ExpectedPrimary = c.Group.Status.PrimaryReplica
 		request.ExpectedSequence = Sequence(c.Group)
@@ -65,8 +66,8 @@ func (c *Call) Seen(ctx context.Context, request v1alpha1.Request) v1alpha1.Requ
 	return request
 }
 
-// Place writes the request to the group or the instance.
-func (c *Call) Place(ctx context.Context, request v1alpha1.Request) error {
+// WriteRequest writes the request to the group or the instance.
+func (c *Call) WriteRequest(ctx context.Context, request v1alpha1.Request) error {
 	return c.Annotate(ctx, "request a "+string(request.Kind)+" of", v1alpha1.AnnotationRequest, request.String())
 }
 
@@ -79,21 +80,21 @@ func (c *Call) Submit(
 	prefix string,
 	request v1alpha1.Request,
 ) (*v1alpha1.Request, error) {
-	request = c.Seen(ctx, request)
+	request = c.StampRequest(ctx, request)
 	request.ID = NewID(prefix)
 	request.ExpectedPrimary = ""
 	request.ExpectedSequence = 0
 	c.anySequence = true
 
 	build := func() v1alpha1.Request { return request }
-	write := func(built v1alpha1.Request) error { return c.Place(ctx, built) }
+	write := func(built v1alpha1.Request) error { return c.WriteRequest(ctx, built) }
 
 	return c.Send(result, plan, build, write)
 }
 
-// Held returns a Refused error if the resource is paused. A request would otherwise stay pending and run
+// CheckNotPaused returns a Refused error if the resource is paused. A request would otherwise stay pending and run
 // unexpectedly after resume.
-func (c *Call) Held() error {
+func (c *Call) CheckNotPaused() error {
 	note, paused := v1alpha1.Paused(c.Meta().Annotations)
 	if !paused {
 		return nil

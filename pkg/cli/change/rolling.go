@@ -28,10 +28,10 @@ func DataReplicas(group *v1alpha1.SQLServerAvailabilityGroup) int {
 	return count
 }
 
-// Rolling reports the progress of a rollout: the replicas that have caught up with their new pod, the switchover, and
-// what is in progress. updated lists the replicas that have a new pod, and previousPrimary is the primary from before
-// the rollout. Rolling returns the current primary.
-func Rolling(
+// ReportRollout reports the progress of a rollout: the replicas that have caught up with their new pod, the switchover,
+// and what is in progress. updated lists the replicas that have a new pod, and previousPrimary is the primary from
+// before the rollout. Rolling returns the current primary.
+func ReportRollout(
 	progress *Progress,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	updated []string,
@@ -66,8 +66,8 @@ func RolledOut(rollingChange metav1.Condition) bool {
 	return rollingChange.Status == metav1.ConditionFalse || rollingChange.Reason == v1alpha1.ReasonDrainWaits
 }
 
-// Joining says how far a replica with a new pod is. Its state is "lost" until its server responds.
-func Joining(replica *v1alpha1.ReplicaStatus) string {
+// DescribeJoiningReplica says how far a replica with a new pod is. Its state is "lost" until its server responds.
+func DescribeJoiningReplica(replica *v1alpha1.ReplicaStatus) string {
 	text := replica.Name + " is " + replica.State
 	if replica.State == "lost" {
 		text = "waiting for " + replica.Name + " to respond"

@@ -51,7 +51,7 @@ func (c *Call) readWork(ctx context.Context) {
 	}
 
 	c.intent.facts.Databases = databases.Items
-	primary, _ := c.Grant()
+	primary, _ := c.PrimaryAndEpoch()
 	affected := c.intent.change.Replicas // nil means all replicas
 	affectsPrimary := affected == nil || slices.Contains(affected, primary)
 
@@ -111,10 +111,10 @@ func (c *Call) checkWorkAllows(work running.Work, change running.Change) error {
 	return exit.Errorf(exit.Conflict, hint, "%s; %s", work.Message, verdict.Reason)
 }
 
-// Attach returns a pending request of the group or the instance that equals the one to be sent, so that it is followed
-// instead of sent again. A different pending request is a conflict, unless it yields.
-func (c *Call) Attach(isSame func(*v1alpha1.Request) bool) (*v1alpha1.Request, error) {
-	if pending := c.Pending(); pending == nil || isSame(pending) {
+// FindSamePendingRequest returns a pending request of the group or the instance that equals the one to be sent, so that
+// it is followed instead of sent again. A different pending request is a conflict, unless it yields.
+func (c *Call) FindSamePendingRequest(isSame func(*v1alpha1.Request) bool) (*v1alpha1.Request, error) {
+	if pending := c.PendingRequest(); pending == nil || isSame(pending) {
 		return pending, nil
 	}
 
@@ -138,7 +138,7 @@ func (c *Call) AddRunning(plan *Plan) {
 		case running.Waits:
 			plan.Add("waits", "%s; this waits for up to %s. If it is interrupted, %s. To interrupt it: %s",
 				text, humanize.Duration(verdict.Limit), verdict.Reason, c.interruptCommand(work))
-		case running.GoesOn, running.Refused:
+		case running.Proceeds, running.Refused:
 			plan.Add("running", "%s", text)
 		}
 	}
@@ -159,7 +159,7 @@ func (c *Call) interruptCommand(work running.Work) string {
 	}
 
 	restart := c.Command("restart", c.Name, cmp.Or(work.Replica, "REPLICA"))
-	if pending := c.Pending(); pending != nil {
+	if pending := c.PendingRequest(); pending != nil {
 		return c.Command("cancel", pending.ID) + " && " + restart
 	}
 

@@ -23,7 +23,7 @@ func (ch *Checker) checkBackups(ctx context.Context, s *section, server backups.
 	self := ch.programFor(server)
 
 	policy := server.Spec.Backup
-	setUpCommand := backups.SetUp(self, server.GetName())
+	setUpCommand := backups.SetUpCommand(self, server.GetName())
 	switch policy.Effective().Mode {
 	case v1alpha1.BackupManaged:
 		judgeManagedBackups(s, server, self)
@@ -62,7 +62,7 @@ func (ch *Checker) checkBackups(ctx context.Context, s *section, server backups.
 func judgeManagedBackups(s *section, server backups.Server, self cmdline.Program) {
 	addUnknown := func(reason, why string) {
 		s.addNote(
-			reasons.CodeOr(reason, v1alpha1.ReasonBackupsUnknown),
+			reasons.FirstCode(reason, v1alpha1.ReasonBackupsUnknown),
 			"backups",
 			"unknown: "+why,
 			self.Command("status", server.GetName()),
@@ -136,7 +136,7 @@ func judgeBackupProblems(s *section, server backups.Server, self cmdline.Program
 		hint = problems[0].Remedy + "; " + hint
 	}
 
-	s.addWarning(reasons.CodeOr(c.Reason, v1alpha1.ReasonBackupsFailing), "backup health", c.Message, hint)
+	s.addWarning(reasons.FirstCode(c.Reason, v1alpha1.ReasonBackupsFailing), "backup health", c.Message, hint)
 }
 
 // judgeRecoveryKey reports whether the user has recorded that the recovery key is saved outside the cluster. readErr is
@@ -147,7 +147,7 @@ func judgeRecoveryKey(s *section, name string, saved bool, readErr error, self c
 	case apierrors.IsNotFound(readErr):
 		s.addNote(CodeKeyNotSaved, row, "there is no Secret "+secret+" yet", self.Command("status", name))
 	case readErr != nil:
-		s.addNote(CodeUnseen, row, "unknown: cannot read Secret "+secret+": "+readErr.Error(), "")
+		s.addNote(CodeCannotCheck, row, "unknown: cannot read Secret "+secret+": "+readErr.Error(), "")
 	case saved:
 		s.addOK(row, "recorded as saved outside the cluster; the copy is not checked")
 	default:

@@ -21,7 +21,7 @@ import (
 type Checker struct {
 	Client client.Client
 	// Server asks the API server for its version and clock.
-	Server func(context.Context) (Server, error)
+	Server func(context.Context) (APIServerInfo, error)
 	// LookUpAccount has the SQL Server in a pod look up its Active Directory account. If it is nil, no server is asked.
 	LookUpAccount func(ctx context.Context, namespace, pod string) error
 	// Namespace is where groups will be created, or where they are checked.

@@ -31,7 +31,7 @@ const (
 
 // checkAPIServer checks the version of the API server, and this machine's clock against it. It returns false if the API
 // server does not respond, and the caller must then skip the other sections.
-func (ch *Checker) checkAPIServer(ctx context.Context) ([]Row, Server, bool) {
+func (ch *Checker) checkAPIServer(ctx context.Context) ([]Row, APIServerInfo, bool) {
 	ctx, cancel := context.WithTimeout(ctx, sectionTimeout)
 	defer cancel()
 

@@ -16,7 +16,7 @@ const (
 	CodeOtherOperator  = "MSSQL5012"
 	CodeNamespaceGone  = "MSSQL5013"
 	CodeOpenShift      = "MSSQL5014"
-	CodeUnseen         = "MSSQL5099"
+	CodeCannotCheck    = "MSSQL5099"
 
 	CodeNotInstalled  = "MSSQL5101"
 	CodeSkew          = "MSSQL5102"

@@ -20,7 +20,8 @@ func (ch *Checker) checkActiveDirectory(ctx context.Context, s *section, resourc
 		return
 	}
 
-	if len(directory.ServicePrincipals) > 0 && !view.ForeignKeytab() { // a foreign keytab is already among the problems
+	// a foreign keytab is already among the problems
+	if len(directory.ServicePrincipals) > 0 && !view.HasForeignKeytab() {
 		s.addOK(principalsRow, "in the keytab: "+strings.Join(directory.ServicePrincipals, ", "))
 	}
 

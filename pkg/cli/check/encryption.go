@@ -26,7 +26,7 @@ func judgeEncryption(s *section, resource client.Object, self cmdline.Program) (
 			reasons.Code(v1alpha1.ReasonEncrypting), "encryption", "in progress: "+encryption.Message, statusCommand,
 		)
 	case encryption.State == status.EncryptionUnknown:
-		s.addWarning(CodeUnseen, "encryption", "unknown: "+encryption.Message, statusCommand)
+		s.addWarning(CodeCannotCheck, "encryption", "unknown: "+encryption.Message, statusCommand)
 	default:
 		return backups.Encrypted(server.Of(resource)).Reason
 	}

@@ -98,7 +98,7 @@ func (ch *Checker) checkExistingCRD(ctx context.Context, s *section, name string
 		return
 	}
 
-	if lost := Lost(crd.Status.StoredVersions, served); len(lost) > 0 {
+	if lost := UndefinedStoredVersions(crd.Status.StoredVersions, served); len(lost) > 0 {
 		s.addFailure(CodeCRDConflict, plural,
 			fmt.Sprintf("objects are stored as %s, which this version does not have", strings.Join(lost, ", ")),
 			"use a plugin of the version that created them, or newer")
@@ -114,8 +114,8 @@ func (ch *Checker) checkExistingCRD(ctx context.Context, s *section, name string
 	s.addOK(plural, "installed, stored as "+strings.Join(crd.Status.StoredVersions, ", "))
 }
 
-// Lost lists the stored versions that the CRD no longer has.
-func Lost(stored, defined []string) []string {
+// UndefinedStoredVersions lists the stored versions that the CRD no longer has.
+func UndefinedStoredVersions(stored, defined []string) []string {
 	var out []string
 	for _, v := range stored {
 		if !slices.Contains(defined, v) {

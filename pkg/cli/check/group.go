@@ -30,7 +30,7 @@ import (
 
 // checkServers checks the groups and instances of a namespace, or of all namespaces if it is "". A name limits the
 // check to one group or instance.
-func (ch *Checker) checkServers(ctx context.Context, server Server, namespace, name string) []Row {
+func (ch *Checker) checkServers(ctx context.Context, server APIServerInfo, namespace, name string) []Row {
 	// This section has the rows that concern no single server.
 	overall := &section{title: "Groups and instances"}
 
@@ -49,12 +49,12 @@ func (ch *Checker) checkServers(ctx context.Context, server Server, namespace, n
 
 	var databases v1alpha1.SQLServerDatabaseList
 	if err := ch.listIfDefined(ctx, &databases, namespace); err != nil && hasServers {
-		declared.addNote(CodeUnseen, "declared databases", "cannot be checked: "+err.Error(), "")
+		declared.addNote(CodeCannotCheck, "declared databases", "cannot be checked: "+err.Error(), "")
 	}
 
 	var logins v1alpha1.SQLServerLoginList
 	if err := ch.listIfDefined(ctx, &logins, namespace); err != nil && hasServers {
-		declared.addNote(CodeUnseen, "declared logins", "cannot be checked: "+err.Error(), "")
+		declared.addNote(CodeCannotCheck, "declared logins", "cannot be checked: "+err.Error(), "")
 	}
 
 	operators, operatorsErr := installation.Find(ctx, ch.Client)
@@ -128,7 +128,7 @@ func (ch *Checker) checkServers(ctx context.Context, server Server, namespace, n
 // listIfDefined lists the objects of one kind in a namespace. A kind whose CRD is not installed is no error.
 func (ch *Checker) listIfDefined(ctx context.Context, list client.ObjectList, namespace string) error {
 	err := ch.Client.List(ctx, list, client.InNamespace(namespace))
-	if err != nil && !manifests.NoSuchKind(err) {
+	if err != nil && !manifests.IsNoSuchKind(err) {
 		return err
 	}
 
@@ -337,7 +337,7 @@ func judgeFieldManagers(s *section, fields []metav1.ManagedFieldsEntry) {
 func (ch *Checker) checkLease(
 	ctx context.Context,
 	s *section,
-	server Server,
+	server APIServerInfo,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 ) {
 	if !group.Status.InitializationComplete {
@@ -409,7 +409,7 @@ func judgeLease(
 func (ch *Checker) checkServerResources(
 	ctx context.Context,
 	s *section,
-	server Server,
+	server APIServerInfo,
 	owner client.Object,
 	spec *v1alpha1.ServerSpec,
 	replicas []string,
@@ -549,7 +549,7 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Pr
 		})
 		if isReady {
 			ready++
-		} else if why := installation.PodWaits(pod); why != "" {
+		} else if why := installation.WhyPodWaits(pod); why != "" {
 			s.addWarning(CodeNotReady, "pod "+pod.Name, why,
 				self.Kubectl("-n %s describe pod %s", pod.Namespace, pod.Name))
 		}
@@ -585,7 +585,7 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Pr
 		s.addWarning(CodeSpread, "spread", strings.Join(shared, "; "),
 			"the loss of one node stops all of them; add nodes or relax affinity")
 	case len(podsByNode) < len(replicas):
-		s.addNote(CodeUnseen, "spread",
+		s.addNote(CodeCannotCheck, "spread",
 			fmt.Sprintf("unknown: only %d of %d replicas have a node", len(podsByNode), len(replicas)), "")
 	default:
 		s.addOK("spread", fmt.Sprintf("%d replicas on %d nodes", len(pods), len(podsByNode)))

@@ -22,7 +22,7 @@ const (
 )
 
 // checkNodes checks that at least one node can run SQL Server, and that the nodes' clocks agree.
-func (ch *Checker) checkNodes(ctx context.Context, _ Server) []Row {
+func (ch *Checker) checkNodes(ctx context.Context, _ APIServerInfo) []Row {
 	s := &section{title: "Nodes"}
 	var list corev1.NodeList
 	if err := ch.Client.List(ctx, &list); err != nil {

@@ -52,7 +52,7 @@ func (ch *Checker) checkCRDs(ctx context.Context) []Row {
 		case mustMatchPlugin && len(missingFields(own, &crd)) > 0:
 			s.addWarning(CodeCRDOutdated, plural,
 				"older than the operator; the API server drops "+strings.Join(missingFields(own, &crd), ", "),
-				ch.Self.Elsewhere("upgrade")+", or upgrade the installation that owns the CRDs")
+				ch.Self.CommandWithoutNamespace("upgrade")+", or upgrade the installation that owns the CRDs")
 		default:
 			judgeCRD(s, plural, &crd, ch.Self)
 		}
@@ -73,7 +73,7 @@ func (ch *Checker) hasOperatorOfPluginVersion(ctx context.Context) bool {
 // missingFields returns the fields of the plugin's CRD that the installed CRD lacks.
 func missingFields(own *unstructured.Unstructured, crd *apiextensionsv1.CustomResourceDefinition) []string {
 	served, err := runtime.DefaultUnstructuredConverter.ToUnstructured(crd)
-	if err != nil || !manifests.Established(crd) {
+	if err != nil || !manifests.IsEstablished(crd) {
 		return nil
 	}
 
@@ -90,7 +90,7 @@ func missingFields(own *unstructured.Unstructured, crd *apiextensionsv1.CustomRe
 // judgeCRD checks that the API server serves a CRD, and that the CRD still has every version in which objects are
 // stored.
 func judgeCRD(s *section, plural string, crd *apiextensionsv1.CustomResourceDefinition, self cmdline.Program) {
-	if !manifests.Established(crd) {
+	if !manifests.IsEstablished(crd) {
 		why := "the API server does not serve it"
 		for _, c := range crd.Status.Conditions {
 			if c.Status != apiextensionsv1.ConditionTrue && c.Message != "" {
@@ -111,7 +111,7 @@ func judgeCRD(s *section, plural string, crd *apiextensionsv1.CustomResourceDefi
 		}
 	}
 
-	if lost := Lost(crd.Status.StoredVersions, defined); len(lost) > 0 {
+	if lost := UndefinedStoredVersions(crd.Status.StoredVersions, defined); len(lost) > 0 {
 		s.addFailure(CodeStoredVersion, plural,
 			"stored as "+strings.Join(lost, ", ")+", a version that the CRD no longer has",
 			"rewrite all objects before the next upgrade")
@@ -128,7 +128,7 @@ func judgeCRD(s *section, plural string, crd *apiextensionsv1.CustomResourceDefi
 }
 
 // checkOperators checks every installation that is found.
-func (ch *Checker) checkOperators(ctx context.Context, server Server) []Row {
+func (ch *Checker) checkOperators(ctx context.Context, server APIServerInfo) []Row {
 	found, err := installation.Find(ctx, ch.Client)
 	if err != nil {
 		s := &section{title: "Operator"}
@@ -156,7 +156,7 @@ func (ch *Checker) checkOperators(ctx context.Context, server Server) []Row {
 // controllers, its leader and its roles.
 func (ch *Checker) checkOperator(
 	ctx context.Context,
-	server Server,
+	server APIServerInfo,
 	operator installation.Installation,
 	all []installation.Installation,
 ) []Row {
@@ -213,7 +213,7 @@ func (ch *Checker) checkControllers(ctx context.Context, s *section, operator in
 		manifests.LabelPart: manifests.LabelPartValue,
 	}); err == nil {
 		for _, pod := range pods.Items {
-			if why := installation.PodWaits(&pod); why != "" {
+			if why := installation.WhyPodWaits(&pod); why != "" {
 				text += "; " + pod.Name + ": " + why
 			}
 		}
@@ -229,7 +229,7 @@ func (ch *Checker) checkControllers(ctx context.Context, s *section, operator in
 }
 
 // checkLeader checks who holds the leader Lease and whether it was renewed recently, by the API server's clock.
-func (ch *Checker) checkLeader(ctx context.Context, s *section, server Server, namespace string) {
+func (ch *Checker) checkLeader(ctx context.Context, s *section, server APIServerInfo, namespace string) {
 	var lease coordinationv1.Lease
 
 	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &lease)

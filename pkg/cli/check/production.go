@@ -41,7 +41,7 @@ func ForProduction(rows []Row) []Row {
 
 		if r := &rows[i]; r.Status == OK && r.Name == rowNone {
 			r.Status = Warn
-			r.Code = CodeUnseen
+			r.Code = CodeCannotCheck
 			r.Hint = "name the namespace with -n, or check all of them with -A"
 		}
 	}
@@ -76,7 +76,7 @@ func judgeEdition(s *section, edition v1alpha1.Edition, version string, isGroup 
 func judgeWastedResources(s *section, resource client.Object, self cmdline.Program) {
 	view := server.Of(resource)
 	explain := self.Name + " explain "
-	if text := server.BeyondEdition(view.ServerSpec(), view.Status().Version); text != "" {
+	if text := server.DescribeUnusedResources(view.ServerSpec(), view.Status().Version); text != "" {
 		s.addAdvice(CodeBeyondEdition, "edition limits", text, explain+CodeBeyondEdition)
 	}
 
@@ -190,7 +190,7 @@ func (a *alertRules) checkAlerts(ctx context.Context, s *section, namespace stri
 	i := slices.IndexFunc(a.operators, func(i installation.Installation) bool { return i.Watches(namespace) })
 	switch {
 	case a.operatorsErr != nil:
-		s.addNote(CodeUnseen, "alerts", "unknown: "+a.operatorsErr.Error(), "")
+		s.addNote(CodeCannotCheck, "alerts", "unknown: "+a.operatorsErr.Error(), "")
 		return
 	case i < 0:
 		s.addNote(CodeNoAlerts, "alerts", "none: no operator watches namespace "+namespace, explain)
@@ -210,7 +210,7 @@ func (a *alertRules) checkAlerts(ctx context.Context, s *section, namespace stri
 		s.addNote(CodeNoAlerts, "alerts", "the operator's alerts are not installed: there is no "+rule,
 			"add them with upgrade --monitoring; "+explain)
 	default:
-		s.addNote(CodeUnseen, "alerts", fmt.Sprintf("unknown: cannot read %s: %v", rule, err), "")
+		s.addNote(CodeCannotCheck, "alerts", fmt.Sprintf("unknown: cannot read %s: %v", rule, err), "")
 	}
 }
 

@@ -112,5 +112,5 @@ func (s *section) addFailure(code, name, message, hint string) {
 
 // addReadError adds a row for something that could not be read. Such a row is neither OK nor a failure.
 func (s *section) addReadError(name string, err error) {
-	s.addWarning(CodeUnseen, name, "cannot be checked: "+err.Error(), "")
+	s.addWarning(CodeCannotCheck, name, "cannot be checked: "+err.Error(), "")
 }

@@ -99,7 +99,7 @@ func NewVersions() *Versions {
 func (d *Versions) Read(
 	ctx context.Context,
 	c client.Client,
-	askServer func(context.Context) (Server, error),
+	askServer func(context.Context) (APIServerInfo, error),
 	managers cluster.Asker,
 	namespace string,
 ) {
@@ -208,7 +208,7 @@ func serverVersions(
 
 	for _, list := range []client.ObjectList{&groups, &instances} {
 		if err := listAnywhere(ctx, c, list, namespace); err != nil {
-			if manifests.NoSuchKind(err) {
+			if manifests.IsNoSuchKind(err) {
 				return versions, nil
 			}
 

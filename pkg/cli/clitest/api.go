@@ -35,9 +35,9 @@ type Request struct {
 	UserAgent       string
 }
 
-// Write reports whether the request would change the cluster. Reviews, port-forwards and proxied calls use the verb
+// IsWrite reports whether the request would change the cluster. Reviews, port-forwards and proxied calls use the verb
 // create, but store nothing.
-func (r Request) Write() bool {
+func (r Request) IsWrite() bool {
 	switch {
 	case r.DryRun, strings.HasSuffix(r.Resource, "reviews"), strings.HasSuffix(r.Resource, "/portforward"),
 		strings.HasSuffix(r.Resource, "/proxy"):
@@ -314,7 +314,7 @@ func (a *API) Requests() []Request {
 
 // Writes returns the requests that changed something, or tried to.
 func (a *API) Writes() []Request {
-	return slices.DeleteFunc(a.Requests(), func(r Request) bool { return !r.Write() })
+	return slices.DeleteFunc(a.Requests(), func(r Request) bool { return !r.IsWrite() })
 }
 
 // Forget drops the record of requests.
@@ -367,7 +367,7 @@ func (a *API) findRefusal(request Request) (int32, bool) {
 
 	oneTime := a.refusalAfterWrite
 	matchesOneTime := oneTime.verb == request.Verb && oneTime.resource == request.Resource
-	if matchesOneTime && slices.ContainsFunc(a.requests, Request.Write) {
+	if matchesOneTime && slices.ContainsFunc(a.requests, Request.IsWrite) {
 		a.refusalAfterWrite = refusal{}
 		return oneTime.code, true
 	}
@@ -437,9 +437,9 @@ func (a *API) Delay(d time.Duration) {
 	a.delay = d
 }
 
-// Together blocks every request for the resource until n of them have arrived. A client that sends them one after
-// another therefore gets no response.
-func (a *API) Together(resource string, n int) {
+// RequireConcurrent blocks every request for the resource until n of them have arrived. A client that sends them one
+// after another therefore gets no response.
+func (a *API) RequireConcurrent(resource string, n int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.gates[resource] = &gate{missing: n, open: make(chan struct{})}

@@ -61,8 +61,8 @@ type LeaderLease struct {
 	Limit time.Duration
 }
 
-// Silent reports whether the Lease is known to have expired, which means that no controller is active.
-func (l LeaderLease) Silent() bool { return l.Known && l.Age > l.Limit }
+// IsExpired reports whether the Lease is known to have expired, which means that no controller is active.
+func (l LeaderLease) IsExpired() bool { return l.Known && l.Age > l.Limit }
 
 // ReadLeaderLease reads the leader Lease in the operator's namespace. After an error Known is false.
 func ReadLeaderLease(

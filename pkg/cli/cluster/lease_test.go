@@ -83,7 +83,7 @@ func TestLock_IsSilentOnceAnotherControllerWouldHaveTakenOver(t *testing.T) {
 		},
 		"it could not be read": {lock: LeaderLease{Age: time.Hour}, want: false},
 	} {
-		if got := c.lock.Silent(); got != c.want {
+		if got := c.lock.IsExpired(); got != c.want {
 			t.Errorf("%s: silent %v, want %v", name, got, c.want)
 		}
 	}

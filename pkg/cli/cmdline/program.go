@@ -44,9 +44,9 @@ func (p Program) Command(verb string, args ...string) string {
 	return p.Name + " " + verb + QuoteAll(args) + p.Cluster
 }
 
-// Place returns the flags that every command ends with, or "", so that line wrapping can keep such a command whole. It
-// has -n only if no other flag is set, because commands about the operator leave -n out.
-func (p Program) Place() string {
+// TrailingFlags returns the flags that every command ends with, or "", so that line wrapping can keep such a command
+// whole. It has -n only if no other flag is set, because commands about the operator leave -n out.
+func (p Program) TrailingFlags() string {
 	if namespace := cmp.Or(p.Namespace, p.Default); p.Cluster == "" && namespace != "" {
 		return QuoteAll([]string{"-n", namespace})
 	}
@@ -60,9 +60,10 @@ func (p Program) In(namespace string) Program {
 	return p
 }
 
-// Elsewhere is Command without the -n of the current run, for a verb whose -n means something else. For install,
-// upgrade and uninstall, -n is the operator's namespace; for all other verbs it is that of the groups and instances.
-func (p Program) Elsewhere(verb string, args ...string) string {
+// CommandWithoutNamespace is Command without the -n of the current run, for a verb whose -n means
+// something else. For install, upgrade and uninstall, -n is the operator's namespace; for all other verbs
+// it is that of the groups and instances.
+func (p Program) CommandWithoutNamespace(verb string, args ...string) string {
 	return p.In("").Command(verb, args...)
 }
 

@@ -101,9 +101,9 @@ func Find(ctx context.Context, c *change.Call, login string, readOnly bool) (*Co
 	return Read(ctx, c, l, readOnly)
 }
 
-// Outside changes the address to one for an application outside the cluster. That application finds the certificates in
-// its current directory, and must still expect the name inside the cluster in the certificate.
-func (c *Connection) Outside(host string, port int32) {
+// UseExternalAddress changes the address to one for an application outside the cluster. That application finds the
+// certificates in its current directory, and must still expect the name inside the cluster in the certificate.
+func (c *Connection) UseExternalAddress(host string, port int32) {
 	c.Host = host
 	c.Port = port
 	c.CertificateName = c.certificateHost
@@ -113,8 +113,8 @@ func (c *Connection) Outside(host string, port int32) {
 // loginTimeout limits a login, including the tunnel in [Connection.Try].
 const loginTimeout = 20 * time.Second
 
-// Try logs in to a pod as the application will: with the same login, database, CA and name of the server.
-func (c *Connection) Try(ctx context.Context, config *rest.Config, pod string, port int32) error {
+// TryLogin logs in to a pod as the application will: with the same login, database, CA and name of the server.
+func (c *Connection) TryLogin(ctx context.Context, config *rest.Config, pod string, port int32) error {
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(c.caPEM) {
 		return exit.Errorf(exit.Refused, "", "the connection Secret %s has no certificate in %s",

@@ -33,8 +33,9 @@ func (f *Flags) AddTo(cmd *cobra.Command) {
 	complete.Flag(cmd, "for", words...)
 }
 
-// Open loads the group or instance that the call names. It returns the driver of --for and the route to the server.
-func (f *Flags) Open(ctx context.Context, call *change.Call) (connstr.Driver, Route, error) {
+// LoadDriverAndRoute loads the group or instance that the call names. It returns the driver of --for and
+// the route to the server.
+func (f *Flags) LoadDriverAndRoute(ctx context.Context, call *change.Call) (connstr.Driver, Route, error) {
 	driver, err := connstr.ParseDriver(f.Driver)
 	if err != nil {
 		return "", Route{}, exit.Errorf(exit.Usage, "", "--for: %w", err)

@@ -8,9 +8,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/connstr"
 )
 
-// Needs returns what an application needs besides its connection string, one item a line: files,
+// Requirements returns what an application needs besides its connection string, one item a line: files,
 // environment variables and properties.
-func (c *Connection) Needs(driver connstr.Driver) []string {
+func (c *Connection) Requirements(driver connstr.Driver) []string {
 	var needs []string
 	add := func(format string, args ...any) { needs = append(needs, fmt.Sprintf(format, args...)) }
 
@@ -64,7 +64,7 @@ func (c *Connection) Print(s *iostreams.IOStreams, driver connstr.Driver) error 
 
 	fmt.Fprintln(s.ErrOut, "The application also needs:")
 
-	for _, need := range c.Needs(driver) {
+	for _, need := range c.Requirements(driver) {
 		fmt.Fprintf(s.ErrOut, "  %s\n", need)
 	}
 

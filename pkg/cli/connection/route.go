@@ -113,8 +113,8 @@ func isPodReady(p *corev1.Pod) bool {
 	})
 }
 
-// External returns the address of the Service's load balancer, or an error with a hint if it has none.
-func (r Route) External(ctx context.Context) (host string, port int32, err error) {
+// ExternalAddress returns the address of the Service's load balancer, or an error with a hint if it has none.
+func (r Route) ExternalAddress(ctx context.Context) (host string, port int32, err error) {
 	service, err := r.getService(ctx)
 	if err != nil {
 		return "", 0, err

@@ -19,11 +19,11 @@ type Add[T interface {
 	Object func(context.Context) (existing, desired T, err error)
 	// Plan adds the lines that are specific to the kind.
 	Plan func(*change.Result, *change.Plan, T)
-	// Beside returns the ConfigMaps that belong to the manifest, and Before writes them. Both can be nil.
-	Beside func(T) []*corev1.ConfigMap
-	Before func(context.Context, T) error
-	// Follow waits until the operator has reconciled the object.
-	Follow func(ctx context.Context, r *change.Result, o T, existed bool) error
+	// ConfigMaps returns the ConfigMaps that belong to the manifest, and Before writes them. Both can be nil.
+	ConfigMaps      func(T) []*corev1.ConfigMap
+	WriteConfigMaps func(context.Context, T) error
+	// WaitForOperator waits until the operator has reconciled the object.
+	WaitForOperator func(ctx context.Context, r *change.Result, o T, existed bool) error
 }
 
 // Run creates or updates the object that declares name for the call's server. With --dry-run=client and -o yaml or json
@@ -54,9 +54,9 @@ func (a Add[T]) printManifest(ctx context.Context, call *change.Call) error {
 	}
 
 	manifest := change.Manifest(desired)
-	if a.Beside != nil {
+	if a.ConfigMaps != nil {
 		var items []any
-		for _, configMap := range a.Beside(desired) {
+		for _, configMap := range a.ConfigMaps(desired) {
 			items = append(items, configMap)
 		}
 
@@ -77,7 +77,7 @@ func (a Add[T]) planAndApply(ctx context.Context, call *change.Call, result *cha
 		return err
 	}
 
-	if err := call.Held(); err != nil {
+	if err := call.CheckNotPaused(); err != nil {
 		return err
 	}
 
@@ -112,8 +112,8 @@ func (a Add[T]) planAndApply(ctx context.Context, call *change.Call, result *cha
 	}
 
 	applied, err := call.Apply(result, plan, "", func() error {
-		if a.Before != nil {
-			if err := a.Before(ctx, desired); err != nil {
+		if a.WriteConfigMaps != nil {
+			if err := a.WriteConfigMaps(ctx, desired); err != nil {
 				return err
 			}
 		}
@@ -133,5 +133,5 @@ func (a Add[T]) planAndApply(ctx context.Context, call *change.Call, result *cha
 
 	result.Plan = plan.Lines
 
-	return a.Follow(ctx, result, desired, exists)
+	return a.WaitForOperator(ctx, result, desired, exists)
 }

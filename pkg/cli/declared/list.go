@@ -31,14 +31,14 @@ func New(what, short string, subcommands ...*cobra.Command) *cobra.Command {
 
 // List describes the subcommand list.
 type List[T any] struct {
-	// What is the noun for an item, Kind is the kind of the document, and Short is the help line.
-	What, Kind, Short string
+	// Noun is the noun for an item, Kind is the kind of the document, and Short is the help line.
+	Noun, Kind, Short string
 	Items             func(context.Context, *change.Call) ([]T, error)
 	// Header holds the column titles, and Row returns the cells of an item. The first cell must be the item's name.
 	Header []string
 	Row    func(T) []string
-	// None is printed after the server's name if it has no items.
-	None string
+	// EmptyMessage is printed after the server's name if it has no items.
+	EmptyMessage string
 }
 
 // document is the machine-readable output of list.
@@ -50,12 +50,12 @@ type document[T any] struct {
 
 // Command returns the subcommand list.
 func (l List[T]) Command(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	call := &change.Call{Factory: f, Streams: s, Verb: l.What + " list"}
+	call := &change.Call{Factory: f, Streams: s, Verb: l.Noun + " list"}
 	output := ui.NewOutput()
 	cmd := &cobra.Command{
 		Use:     "list NAME",
 		Short:   l.Short,
-		Example: fmt.Sprintf("  %[1]s %[2]s list demo\n\n  %[1]s %[2]s list demo -o json", f.Name(), l.What),
+		Example: fmt.Sprintf("  %[1]s %[2]s list demo\n\n  %[1]s %[2]s list demo -o json", f.Name(), l.Noun),
 		Args:    arguments.OneName("group or instance"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			call.Name = args[0]
@@ -85,7 +85,7 @@ func (l List[T]) printItems(ctx context.Context, call *change.Call, output *ui.O
 	rows := make([][]string, 0, len(items))
 	for _, item := range items {
 		row := l.Row(item)
-		names = append(names, l.What+"/"+row[0])
+		names = append(names, l.Noun+"/"+row[0])
 		rows = append(rows, row)
 	}
 
@@ -97,7 +97,7 @@ func (l List[T]) printItems(ctx context.Context, call *change.Call, output *ui.O
 			Items:      items,
 		}, false, names...)
 	case len(rows) == 0:
-		fmt.Fprintf(call.Streams.ErrOut, "%s %s\n", call.Name, l.None)
+		fmt.Fprintf(call.Streams.ErrOut, "%s %s\n", call.Name, l.EmptyMessage)
 		return nil
 	}
 

@@ -97,9 +97,9 @@ func FindLogin(ctx context.Context, call *change.Call, name string) (*v1alpha1.S
 // inProgressReasons lists the reasons for which a login is not ready yet but needs no action from the user.
 var inProgressReasons = []string{"LoginInProgress", "WaitingForDatabase"}
 
-// LoginStuck returns why a login cannot become ready without the user's action. It returns "" if the
+// WhyLoginIsStuck returns why a login cannot become ready without the user's action. It returns "" if the
 // login is ready or in progress.
-func LoginStuck(ready *metav1.Condition) string {
+func WhyLoginIsStuck(ready *metav1.Condition) string {
 	if ready == nil || ready.Status != metav1.ConditionFalse || slices.Contains(inProgressReasons, ready.Reason) {
 		return ""
 	}

@@ -8,9 +8,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Explained returns the code, such as "Msg 976", of the first SQL Server error in err that the verb explain knows, or
-// "". It takes the first because later errors of a batch often only say that the batch has failed.
-func Explained(err error) string {
+// ExplainableCode returns the code, such as "Msg 976", of the first SQL Server error in err that the verb explain
+// knows, or "". It takes the first because later errors of a batch often only say that the batch has failed.
+func ExplainableCode(err error) string {
 	serverErr, ok := errors.AsType[*ag.Error](err)
 	if !ok {
 		return ""

@@ -21,10 +21,10 @@ func TestProgram_NamesTheNamespaceOfTheContext(t *testing.T) {
 
 	p := New(genericclioptions.NewConfigFlags(true), "kubectl mssql").Program()
 	for got, want := range map[string]string{
-		p.Command("fence off", "demo", "demo-2"): "fence off demo demo-2 -n prod",
-		p.In("test").Command("status"):           "status -n test",
-		p.Elsewhere("dashboard", "-A"):           "dashboard -A",
-		p.Command("uninstall"):                   "uninstall", // its -n is the operator's namespace
+		p.Command("fence off", "demo", "demo-2"):     "fence off demo demo-2 -n prod",
+		p.In("test").Command("status"):               "status -n test",
+		p.CommandWithoutNamespace("dashboard", "-A"): "dashboard -A",
+		p.Command("uninstall"):                       "uninstall", // its -n is the operator's namespace
 	} {
 		if got != "kubectl mssql "+want {
 			t.Errorf("got %s, want %s", got, want)
@@ -82,7 +82,8 @@ func TestProgram_LeadsToTheSamePlace(t *testing.T) {
 		t.Errorf("the two ways to install lead to different places: %s", both)
 	}
 
-	if other := p.Elsewhere("install"); strings.Contains(other, "-n data") || !strings.Contains(other, "--context") {
+	if other := p.CommandWithoutNamespace("install"); strings.Contains(other, "-n data") ||
+		!strings.Contains(other, "--context") {
 		t.Error(other)
 	}
 }

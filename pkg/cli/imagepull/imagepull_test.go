@@ -183,7 +183,7 @@ func TestWatch_GivesUpOnlyOnWhatLasts(t *testing.T) {
 		var f Failure
 		var got Verdict
 		for i, p := range c.pods {
-			f, got = w.See([]corev1.Pod{p}, time.Unix(0, 0).Add(time.Duration(i)*GracePeriod/2))
+			f, got = w.Observe([]corev1.Pod{p}, time.Unix(0, 0).Add(time.Duration(i)*GracePeriod/2))
 		}
 
 		if got != c.want || (got == Hopeless && f.Answer == "") {

@@ -51,7 +51,7 @@ func (f Failure) ForServer(program cmdline.Program, resource string) string {
 		return f.networkRemedy() + "; the pods of SQL Server need the operator's image too"
 	case f.Init:
 		return "the pods of SQL Server need the operator's image too; run make deploy again, or: " +
-			program.Elsewhere("upgrade", "--image", "IMAGE")
+			program.CommandWithoutNamespace("upgrade", "--image", "IMAGE")
 	case f.Cause == Unreachable || f.Cause == Untrusted:
 		return f.networkRemedy() + "; to use a mirror, correct the value of --image with: " + setImage
 	}

@@ -34,8 +34,8 @@ const (
 	Hopeless
 )
 
-// See records the present state of the pods, and returns the failure with the worst verdict.
-func (w *Watch) See(pods []corev1.Pod, now time.Time) (Failure, Verdict) {
+// Observe records the present state of the pods, and returns the failure with the worst verdict.
+func (w *Watch) Observe(pods []corev1.Pod, now time.Time) (Failure, Verdict) {
 	previouslyFailing := w.failing
 	w.failing = map[types.UID]ongoingFailure{}
 

@@ -10,11 +10,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// KeepDefinitions refuses to install this plugin's CRDs if an operator in another namespace is at least
+// RefuseOlderCRDs refuses to install this plugin's CRDs if an operator in another namespace is at least
 // one minor version newer. All operators of a cluster share the CRDs, and older CRDs would drop the
 // fields that the newer operator has stored.
 // Versions that cannot be parsed and operators that cannot be listed are ignored.
-func KeepDefinitions(ctx context.Context, reader client.Reader, namespace string) error {
+func RefuseOlderCRDs(ctx context.Context, reader client.Reader, namespace string) error {
 	pluginVersion, err := Parse(version.Get().Version)
 	if err != nil {
 		return nil //nolint:nilerr // nothing to compare with

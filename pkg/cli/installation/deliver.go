@@ -33,7 +33,7 @@ func Explain(err error) error {
 	case err == nil:
 		return nil
 	case apierrors.IsConflict(err):
-		owners := Others(err)
+		owners := DescribeOtherOwners(err)
 		if owners == "" {
 			return exit.With(exit.Conflict, "another tool owns these fields; --force-conflicts takes them over", err)
 		}
@@ -49,8 +49,8 @@ func Explain(err error) error {
 	return err
 }
 
-// Others lists the other owners of a conflict: "helm (spec.replicas), alice (data.x)".
-func Others(err error) string {
+// DescribeOtherOwners lists the other owners of a conflict: "helm (spec.replicas), alice (data.x)".
+func DescribeOtherOwners(err error) string {
 	var managers []string
 	fields := map[string][]string{}
 	for _, conflict := range manifests.Conflicts(err) {
@@ -80,11 +80,11 @@ func RefuseForeign(present *Installation) error {
 		"the operator in namespace %s is managed by %s", present.Namespace, present.Owner)
 }
 
-// RefuseStepBack refuses a downgrade: the older operator does not know what the newer one has stored, and
+// RefuseDowngrade refuses a downgrade: the older operator does not know what the newer one has stored, and
 // its CRDs drop it.
 // Any upgrade is allowed, because every version reads what earlier ones have stored. Versions that cannot be parsed,
 // such as custom tags, are allowed too. To downgrade deliberately, the user uninstalls first.
-func RefuseStepBack(present *Installation, to string, program cmdline.Program) error {
+func RefuseDowngrade(present *Installation, to string, program cmdline.Program) error {
 	if present == nil || !isOlder(to, present.Version) {
 		return nil
 	}
@@ -120,9 +120,9 @@ func Record(path string, objects []*unstructured.Unstructured) error {
 	return nil
 }
 
-// NeedMonitoring refuses options for the Prometheus operator in a cluster that does not
+// RequireMonitoringKinds refuses options for the Prometheus operator in a cluster that does not
 // know its kinds, before anything is applied.
-func NeedMonitoring(kube client.Client, options manifests.Options) error {
+func RequireMonitoringKinds(kube client.Client, options manifests.Options) error {
 	if !options.Monitoring {
 		return nil
 	}

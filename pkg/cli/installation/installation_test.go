@@ -399,7 +399,7 @@ func TestPodWaits_QuotesTheKubeletAndTheScheduler(t *testing.T) {
 		},
 		"nothing is known of it": {status: corev1.PodStatus{}, want: ""},
 	} {
-		if got := PodWaits(&corev1.Pod{Status: tc.status}); got != tc.want {
+		if got := WhyPodWaits(&corev1.Pod{Status: tc.status}); got != tc.want {
 			t.Errorf("%s: %q", name, got)
 		}
 	}
@@ -430,7 +430,7 @@ func TestRefuseStepBack(t *testing.T) {
 		"from a tag that is no version": {from: "dev", to: "3.0.0", good: true},
 		"to a tag that is no version":   {from: "1.3.0", to: "dev", good: true},
 	} {
-		err := RefuseStepBack(&Installation{Version: tc.from}, tc.to, cmdline.Program{Name: "kubectl mssql"})
+		err := RefuseDowngrade(&Installation{Version: tc.from}, tc.to, cmdline.Program{Name: "kubectl mssql"})
 		if (err == nil) != tc.good {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -441,7 +441,7 @@ func TestRefuseStepBack(t *testing.T) {
 		}
 	}
 
-	if err := RefuseStepBack(nil, "0.1.0", cmdline.Program{Name: "kubectl mssql"}); err != nil {
+	if err := RefuseDowngrade(nil, "0.1.0", cmdline.Program{Name: "kubectl mssql"}); err != nil {
 		t.Errorf("nothing is installed: %v", err)
 	}
 }

@@ -58,9 +58,9 @@ func Leftovers(
 
 		err := kube.List(ctx, list, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue})
 		switch {
-		case manifests.NoSuchKind(err) && slices.Contains(manifests.MonitoringKinds(), gvk):
+		case manifests.IsNoSuchKind(err) && slices.Contains(manifests.MonitoringKinds(), gvk):
 			continue // most clusters do not have these kinds
-		case apierrors.IsForbidden(err) || manifests.NoSuchKind(err):
+		case apierrors.IsForbidden(err) || manifests.IsNoSuchKind(err):
 			skipped = append(skipped, fmt.Sprintf("%s: %v", gvk.Kind, err))
 			continue
 		case err != nil:
@@ -150,7 +150,7 @@ func Remove(
 	for _, object := range objects {
 		result := "deleted"
 		if err := kube.Delete(ctx, object, client.PropagationPolicy("Foreground")); err != nil {
-			if !manifests.NoSuchKind(err) { // the object's CRD may have been deleted first
+			if !manifests.IsNoSuchKind(err) { // the object's CRD may have been deleted first
 				errs = append(errs, fmt.Errorf("delete %s: %w", manifests.Describe(object), err))
 				continue
 			}

@@ -60,7 +60,7 @@ func (i Installation) Options() manifests.Options {
 // custom build and stays; kept is true then.
 func NextImage(image string) (next string, kept bool) {
 	tag := manifests.ImageVersion(image)
-	if _, err := Parse(tag); err != nil || manifests.Pinned(image) {
+	if _, err := Parse(tag); err != nil || manifests.IsPinned(image) {
 		return image, true
 	}
 
@@ -79,9 +79,9 @@ func (i Installation) UnknownOptions() string {
 		"--network-policy and --patch, which you must repeat", i.SettingsError)
 }
 
-// Earlier returns the options of the last install in a namespace, or nil if there was none. They outlive a Deployment
-// that was deleted without uninstall, for which present is nil.
-func Earlier(
+// EarlierOptions returns the options of the last install in a namespace, or nil if there was none. They outlive a
+// Deployment that was deleted without uninstall, for which present is nil.
+func EarlierOptions(
 	ctx context.Context,
 	reader client.Reader,
 	namespace string,

@@ -44,7 +44,7 @@ func (p *pullTracker) checkPods(
 		return err == nil
 	})
 
-	return p.watch.See(pods, now)
+	return p.watch.Observe(pods, now)
 }
 
 func failsToPull(pod corev1.Pod) bool {

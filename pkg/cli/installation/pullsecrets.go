@@ -77,7 +77,8 @@ func WarnOfPullSecrets(
 		var groups v1alpha1.SQLServerAvailabilityGroupList
 		var instances v1alpha1.SQLServerInstanceList
 		for _, list := range []client.ObjectList{&groups, &instances} {
-			if err := reader.List(ctx, list, client.InNamespace(namespace)); err != nil && !manifests.NoSuchKind(err) {
+			if err := reader.List(ctx, list, client.InNamespace(namespace)); err != nil &&
+				!manifests.IsNoSuchKind(err) {
 				report.Warn(
 					"cannot tell whether the groups and instances name a pull Secret for the operator's image: %v", err,
 				)

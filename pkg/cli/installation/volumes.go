@@ -18,9 +18,9 @@ import (
 // firstWithVolumes is below every version that knows spec.storage.volumes, including prereleases.
 const firstWithVolumes = "0.3.0-0"
 
-// KeepVolumes refuses an operator that would replace pods with pods that lack their volumes for logs,
+// RefuseOperatorWithoutVolumes refuses an operator that would replace pods with pods that lack their volumes for logs,
 // tempdb and backups.
-func KeepVolumes(ctx context.Context, reader client.Reader, next manifests.Options) error {
+func RefuseOperatorWithoutVolumes(ctx context.Context, reader client.Reader, next manifests.Options) error {
 	nextVersion := manifests.ImageVersion(next.Image)
 	if !isOlder(nextVersion, firstWithVolumes) {
 		return nil

@@ -54,7 +54,9 @@ func Wait(
 
 			status := deployment.Status
 			onlyUpdatedPods := status.UpdatedReplicas == wanted && status.Replicas == wanted
-			if status.ObservedGeneration >= deployment.Generation && onlyUpdatedPods && status.AvailableReplicas == wanted {
+			if status.ObservedGeneration >= deployment.Generation &&
+				onlyUpdatedPods &&
+				status.AvailableReplicas == wanted {
 				return nil
 			}
 
@@ -136,7 +138,7 @@ func controllerPods(ctx context.Context, c client.Client, namespace string) []co
 // waitingReason returns the reason of the first pod that is not running.
 func waitingReason(pods []corev1.Pod) string {
 	for _, p := range pods {
-		if why := PodWaits(&p); why != "" {
+		if why := WhyPodWaits(&p); why != "" {
 			return p.Name + ": " + why
 		}
 	}
@@ -144,8 +146,8 @@ func waitingReason(pods []corev1.Pod) string {
 	return ""
 }
 
-// PodWaits is why a pod does not run yet, as the kubelet or the scheduler reports it; empty if there is no problem.
-func PodWaits(pod *corev1.Pod) string {
+// WhyPodWaits is why a pod does not run yet, as the kubelet or the scheduler reports it; empty if there is no problem.
+func WhyPodWaits(pod *corev1.Pod) string {
 	for _, list := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
 		for _, container := range list {
 			if waiting := container.State.Waiting; waiting != nil && !isOrdinaryWait(waiting.Reason) {

@@ -137,9 +137,9 @@ func requesterOf(cause string) string {
 	return who
 }
 
-// KindWord returns the kind of the change for display. A planned change is shown as "switchover", while documents keep
-// the stored value.
-func (x Change) KindWord() string {
+// DisplayKind returns the kind of the change for display. A planned change is shown as "switchover", while documents
+// keep the stored value.
+func (x Change) DisplayKind() string {
 	if x.Kind == ag.ChangePlanned {
 		return "switchover"
 	}

@@ -62,7 +62,7 @@ type Input struct {
 	// Budget is read only with -v, and Events only with -vv.
 	Budget *Budget
 	Events []cluster.Event
-	Errors []Unseen
+	Errors []ReadError
 	// Taints holds the node taints that prevent scheduling. It is nil unless a pod is pending because of one.
 	Taints *Taints
 	// Declared holds the objects of databases, and Logins those of logins. Both may include those of other servers.
@@ -176,7 +176,7 @@ func pauseOf(view server.View) *Pause {
 
 	pause := &Pause{By: note.By, Reason: note.Reason}
 	if !running.Paused(view) {
-		pause.waitsFor = running.Replaced(view)
+		pause.waitsFor = running.ReplicaBeingReplaced(view)
 	}
 
 	if note.Since != nil {
@@ -246,15 +246,15 @@ func (d *Document) setPrimaryHistory(in Input) {
 			}
 
 			d.PrimarySince = humanize.Instant(promotedAt)
-			d.PrimaryBy = Kind(change.Kind)
+			d.PrimaryBy = RoleChangeName(change.Kind)
 		}
 
 		return
 	}
 }
 
-// Kind returns the display name of a kind of role change, or the kind itself if it is unknown.
-func Kind(kind string) string {
+// RoleChangeName returns the display name of a kind of role change, or the kind itself if it is unknown.
+func RoleChangeName(kind string) string {
 	words := map[string]string{
 		ag.ChangePlanned:   "planned switchover",
 		"switchover":       "planned switchover",

@@ -94,14 +94,14 @@ func NewCollector(source Source) (*Collector, error) {
 	}, nil
 }
 
-// Seen is the result of Look. Exactly one of Group and Instance is set.
-type Seen struct {
+// Snapshot is the result of Look. Exactly one of Group and Instance is set.
+type Snapshot struct {
 	Group    *Document
 	Instance *InstanceDocument
 }
 
 // ExitCode returns the exit code that status --exit-code uses.
-func (s Seen) ExitCode() int {
+func (s Snapshot) ExitCode() int {
 	if s.Group != nil {
 		return s.Group.ExitCode
 	}
@@ -110,7 +110,7 @@ func (s Seen) ExitCode() int {
 }
 
 // Level returns the severity of the state.
-func (s Seen) Level() Level {
+func (s Snapshot) Level() Level {
 	if s.Group != nil {
 		return s.Group.Level
 	}
@@ -119,7 +119,7 @@ func (s Seen) Level() Level {
 }
 
 // Phase returns the phase of the document.
-func (s Seen) Phase() string {
+func (s Snapshot) Phase() string {
 	if s.Group != nil {
 		return s.Group.Phase
 	}
@@ -128,7 +128,7 @@ func (s Seen) Phase() string {
 }
 
 // Behind reports whether the spec has changed since the operator last wrote the status.
-func (s Seen) Behind() bool {
+func (s Snapshot) Behind() bool {
 	if s.Group != nil {
 		return s.Group.specUnprocessed
 	}
@@ -152,7 +152,7 @@ type relatedObjects struct {
 	recoveryKeySaved *bool
 	databases        []v1alpha1.SQLServerDatabase
 	logins           []v1alpha1.SQLServerLogin
-	readErrors       []Unseen
+	readErrors       []ReadError
 }
 
 // recordFailedRead records that a request to the API server has failed.
@@ -162,28 +162,32 @@ func (a *relatedObjects) recordFailedRead(source, verb, resource, namespace stri
 
 // recordReadError adds an entry for the document's errors. It keeps the entries sorted by source, so that their order
 // does not depend on which read fails first.
-func (a *relatedObjects) recordReadError(entry Unseen) {
+func (a *relatedObjects) recordReadError(entry ReadError) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.readErrors = append(a.readErrors, entry)
-	slices.SortStableFunc(a.readErrors, func(a, b Unseen) int { return strings.Compare(a.Source, b.Source) })
+	slices.SortStableFunc(a.readErrors, func(a, b ReadError) int { return strings.Compare(a.Source, b.Source) })
 }
 
 // describeFailedRead describes a failed read. If a permission is missing, it names the verb and the resource.
-func describeFailedRead(source, verb, resource, namespace string, err error) Unseen {
+func describeFailedRead(source, verb, resource, namespace string, err error) ReadError {
 	if apierrors.IsForbidden(err) {
-		return Unseen{
+		return ReadError{
 			Code:    reasons.Code("Forbidden"),
 			Message: fmt.Sprintf("%s: you are not allowed to %s %s in namespace %s", source, verb, resource, namespace),
 			Source:  source,
 		}
 	}
 
-	return Unseen{Code: reasons.Code("NotMeasured"), Message: fmt.Sprintf("%s: %s", source, Brief(err)), Source: source}
+	return ReadError{
+		Code:    reasons.Code("NotMeasured"),
+		Message: fmt.Sprintf("%s: %s", source, ShortError(err)),
+		Source:  source,
+	}
 }
 
-// Brief returns the first line of an error, or a plain phrase for an exceeded deadline.
-func Brief(err error) string {
+// ShortError returns the first line of an error, or a plain phrase for an exceeded deadline.
+func ShortError(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return "no response in time"
 	}
@@ -195,7 +199,7 @@ func Brief(err error) string {
 
 // Look reads the group or instance of that name with its related objects, and then asks all its instance managers in
 // parallel. It fails only if the resource itself cannot be read.
-func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
+func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()
 
@@ -223,7 +227,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 		cancel()
 		wg.Wait()
 
-		return Seen{}, err
+		return Snapshot{}, err
 	}
 
 	var pods []string
@@ -273,7 +277,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 		document.Imports = importsInto(name, related.databases)
 		document.Running = runningOn(instance, related.databases, reports)
 
-		return Seen{Instance: &document}, nil
+		return Snapshot{Instance: &document}, nil
 	}
 
 	input := Input{
@@ -315,7 +319,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	document.Imports = importsInto(name, related.databases)
 	document.Running = runningOn(group, related.databases, reports)
 
-	return Seen{Group: &document}, nil
+	return Snapshot{Group: &document}, nil
 }
 
 // hasFailed reports whether an instance manager was asked and gave no report.
@@ -526,15 +530,15 @@ func (c *Collector) collectReports(
 		case errors.Is(response.Err, cluster.ErrManagersForbidden):
 			forbidden = true
 		case response.Err != nil:
-			related.readErrors = append(related.readErrors, Unseen{
+			related.readErrors = append(related.readErrors, ReadError{
 				Code:    reasons.Code("NotMeasured"),
-				Message: pod + ": " + Brief(response.Err),
+				Message: pod + ": " + ShortError(response.Err),
 				Source:  "manager/" + pod,
 			})
 		default:
 			reports[pod] = response.Report
 			if response.Report.MeasureProblem != "" && response.Report.Role != "" {
-				related.readErrors = append(related.readErrors, Unseen{
+				related.readErrors = append(related.readErrors, ReadError{
 					Code:    reasons.Code("NotMeasured"),
 					Message: pod + ": " + response.Report.MeasureProblem,
 					Source:  "manager/" + pod,
@@ -544,7 +548,7 @@ func (c *Collector) collectReports(
 	}
 
 	if forbidden {
-		related.readErrors = append(related.readErrors, Unseen{
+		related.readErrors = append(related.readErrors, ReadError{
 			Code: reasons.Code("Forbidden"),
 			Message: fmt.Sprintf("queues, lag and seeding: %s in namespace %s",
 				cluster.ErrManagersForbidden, c.Namespace),

@@ -22,7 +22,7 @@ func TestTheReferenceNamesEveryKeyOfTheDocument(t *testing.T) {
 		Lease{},
 		Waiting{},
 		Finding{},
-		Unseen{},
+		ReadError{},
 		Backups{},
 		BackupProblem{},
 		Volume{},

@@ -96,7 +96,7 @@ type Document struct {
 	Conditions          []Condition `json:"conditions"`
 	// Certificates are absent until the operator has listed them.
 	Certificates []Certificate `json:"certificates,omitempty"`
-	Errors       []Unseen      `json:"errors"`
+	Errors       []ReadError   `json:"errors"`
 	ExitCode     int           `json:"exitCode"`
 	// Settings holds the mssql.conf settings from the spec.
 	Settings map[string]string `json:"settings"`
@@ -364,8 +364,8 @@ type Condition struct {
 	Since   *time.Time `json:"since"`
 }
 
-// Unseen describes a source that could not be read.
-type Unseen struct {
+// ReadError describes a source that could not be read.
+type ReadError struct {
 	Code    string `json:"code"`
 	Message string `json:"message"`
 	// Source names what was asked: "pods", "lease", "manager/demo-1".
@@ -403,7 +403,7 @@ type InstanceDocument struct {
 	Conditions []Condition `json:"conditions"`
 	// Certificates are absent until the operator has listed them.
 	Certificates []Certificate `json:"certificates,omitempty"`
-	Errors       []Unseen      `json:"errors"`
+	Errors       []ReadError   `json:"errors"`
 	ExitCode     int           `json:"exitCode"`
 	// Events lists the events, oldest first. It is empty without -vv.
 	Events  []cluster.Event `json:"events"`
@@ -459,7 +459,7 @@ func newDocument() Document {
 		Findings:            []Finding{},
 		Problems:            []Problem{},
 		Conditions:          []Condition{},
-		Errors:              []Unseen{},
+		Errors:              []ReadError{},
 		Settings:            map[string]string{},
 		Events:              []cluster.Event{},
 		SharedNodes:         []SharedNode{},

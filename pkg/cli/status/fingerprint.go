@@ -10,7 +10,7 @@ import (
 
 // Fingerprint returns a text that changes when the state does. It leaves out queue sizes, ages and other numbers that
 // change all the time, so that a watch can skip a result that shows nothing new.
-func (s Seen) Fingerprint() string {
+func (s Snapshot) Fingerprint() string {
 	if s.Instance != nil {
 		return instanceFingerprint(*s.Instance)
 	}

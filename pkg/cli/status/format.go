@@ -8,8 +8,8 @@ import (
 
 func formatFraction(a, b int) string { return fmt.Sprintf("%d/%d", a, b) }
 
-// PhaseWord returns the display name of a phase: "Failover blocked" for Blocked.
-func PhaseWord(phase string) string {
+// PhaseDisplayName returns the display name of a phase: "Failover blocked" for Blocked.
+func PhaseDisplayName(phase string) string {
 	switch v1alpha1.Phase(phase) {
 	case v1alpha1.PhaseSwitchingOver:
 		return "Switching over"

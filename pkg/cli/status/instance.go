@@ -29,7 +29,7 @@ type InstanceInput struct {
 	Plugin   string
 	Self     cmdline.Program
 	Events   []cluster.Event // with -vv
-	Errors   []Unseen
+	Errors   []ReadError
 	Taints   *Taints
 	Declared []v1alpha1.SQLServerDatabase
 	Logins   []v1alpha1.SQLServerLogin
@@ -58,7 +58,7 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 		Operator:           in.Operator,
 		Problems:           []Problem{},
 		Conditions:         conditionsOf(instance.Status.Conditions),
-		Errors:             append([]Unseen{}, in.Errors...),
+		Errors:             append([]ReadError{}, in.Errors...),
 		ObservedGeneration: instance.Status.ObservedGeneration,
 		specUnprocessed:    isSpecUnprocessed(instance.Status.ObservedGeneration, instance.Generation),
 		Paused:             pauseOf(server.Of(instance)),

@@ -19,10 +19,10 @@ import (
 
 // ListDocument is the machine-readable list, worst first.
 type ListDocument struct {
-	APIVersion string    `json:"apiVersion"`
-	Kind       string    `json:"kind"`
-	Items      []ListRow `json:"items"`
-	Errors     []Unseen  `json:"errors"`
+	APIVersion string      `json:"apiVersion"`
+	Kind       string      `json:"kind"`
+	Items      []ListRow   `json:"items"`
+	Errors     []ReadError `json:"errors"`
 	// ExitCode is the highest exit code of the items.
 	ExitCode int `json:"exitCode"`
 }
@@ -78,7 +78,7 @@ func (c *Collector) List(ctx context.Context, allNamespaces bool) (ListDocument,
 	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()
 	opts := c.listOptions(allNamespaces)
-	doc := ListDocument{APIVersion: cmdline.APIVersion, Kind: KindList, Items: []ListRow{}, Errors: []Unseen{}}
+	doc := ListDocument{APIVersion: cmdline.APIVersion, Kind: KindList, Items: []ListRow{}, Errors: []ReadError{}}
 	var related relatedObjects
 	var wg sync.WaitGroup
 	wg.Go(func() { c.readOperator(ctx, &related) })
@@ -233,14 +233,14 @@ func (c *Collector) listOptions(allNamespaces bool) []client.ListOption {
 }
 
 // describeFailedList describes a list that has failed.
-func (c *Collector) describeFailedList(source string, allNamespaces bool, err error) Unseen {
+func (c *Collector) describeFailedList(source string, allNamespaces bool, err error) ReadError {
 	if apierrors.IsForbidden(err) {
-		return Unseen{
+		return ReadError{
 			Code:    reasons.Code("Forbidden"),
 			Message: fmt.Sprintf("%s: you are not allowed to list them in %s", source, c.Where(allNamespaces)),
 			Source:  source,
 		}
 	}
 
-	return Unseen{Code: reasons.Code("NotMeasured"), Message: source + ": " + Brief(err), Source: source}
+	return ReadError{Code: reasons.Code("NotMeasured"), Message: source + ": " + ShortError(err), Source: source}
 }

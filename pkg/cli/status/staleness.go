@@ -29,7 +29,9 @@ type Doubt struct {
 	SilentSeconds *float64 `json:"silentSeconds"`
 }
 
-func (x Doubt) reasonText() string { return x.Message + " (last: " + PhaseWord(x.LastPhase) + ")" }
+func (x Doubt) reasonText() string {
+	return x.Message + " (last: " + PhaseDisplayName(x.LastPhase) + ")"
+}
 
 // isStatusUntrusted reports whether the document is built from the servers' reports, because the
 // resource's status cannot be trusted.
@@ -76,7 +78,7 @@ func (in Input) doubtAboutOperator() *Doubt {
 
 // doubtAboutLeaderLease returns a doubt if the renewal of the leader Lease is overdue, or nil.
 func doubtAboutLeaderLease(lease cluster.LeaderLease) *Doubt {
-	if !lease.Silent() {
+	if !lease.IsExpired() {
 		return nil
 	}
 
@@ -176,7 +178,7 @@ func (d *Document) addOutdatedProblem(in Input) {
 	}
 
 	d.addProblem(ReasonOutdated,
-		doubt.Message+"; the last reported state ("+PhaseWord(doubt.LastPhase)+") may be out of date", fix...)
+		doubt.Message+"; the last reported state ("+PhaseDisplayName(doubt.LastPhase)+") may be out of date", fix...)
 }
 
 // detectOutdatedStatus sets the phase of an instance to Unknown if the operator has no heartbeat, or if the pod or its

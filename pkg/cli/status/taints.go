@@ -40,11 +40,11 @@ func (c *Collector) readTaints(ctx context.Context, pods []corev1.Pod) *Taints {
 		return &Taints{}
 	}
 
-	return Untolerated(nodes.Items, pods[i].Spec.Tolerations)
+	return UntoleratedTaints(nodes.Items, pods[i].Spec.Tolerations)
 }
 
-// Untolerated groups the nodes by the taints that a pod with these tolerations does not tolerate.
-func Untolerated(nodes []corev1.Node, tolerations []corev1.Toleration) *Taints {
+// UntoleratedTaints groups the nodes by the taints that a pod with these tolerations does not tolerate.
+func UntoleratedTaints(nodes []corev1.Node, tolerations []corev1.Toleration) *Taints {
 	var order []string
 	nodesByTaints := map[string][]string{}
 	for _, node := range nodes {

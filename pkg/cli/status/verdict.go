@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// AlmostFull is the use of a volume, in percent, from which the verdict names it.
-const AlmostFull = 95
+// AlmostFullPercent is the use of a volume, in percent, from which the verdict names it.
+const AlmostFullPercent = 95
 
 // Verdict is the first line of status, which must make sense on its own: phase, reason, writes and safe targets.
 type Verdict struct {
@@ -47,7 +47,7 @@ func (v *Verdict) addPart(format string, args ...any) {
 
 // Verdict returns the first line. Unless wide is set, it uses the shorter words of a narrow terminal.
 func (d *Document) Verdict(now time.Time, wide bool) Verdict {
-	verdict := Verdict{Word: PhaseWord(d.Phase)}
+	verdict := Verdict{Word: PhaseDisplayName(d.Phase)}
 	switch v1alpha1.Phase(d.Phase) {
 	case v1alpha1.PhaseHealthy:
 		switch {
@@ -160,7 +160,7 @@ func (v *Verdict) addRisks(volumes []Volume, fullVolume, unavailableDatabase str
 	}
 
 	if len(volumes) > 0 && fullVolume == "" {
-		if fullest := slices.MaxFunc(volumes, ByUse); fullest.UsedPercent >= AlmostFull {
+		if fullest := slices.MaxFunc(volumes, CompareByUsedPercent); fullest.UsedPercent >= AlmostFullPercent {
 			v.addPart("%s volume %d%% full", fullest.Name, fullest.UsedPercent)
 		}
 	}
@@ -170,8 +170,8 @@ func (v *Verdict) addRisks(volumes []Volume, fullVolume, unavailableDatabase str
 	}
 }
 
-// ByUse orders volumes by their used share.
-func ByUse(a, b Volume) int { return cmp.Compare(a.UsedPercent, b.UsedPercent) }
+// CompareByUsedPercent orders volumes by their used share.
+func CompareByUsedPercent(a, b Volume) int { return cmp.Compare(a.UsedPercent, b.UsedPercent) }
 
 // safeTargetsText says how many replicas can take over without data loss.
 func (d *Document) safeTargetsText(wide bool) string {

@@ -19,8 +19,8 @@ type Flags struct {
 // flagValues holds the unparsed values of the flags for one kind of volume.
 type flagValues struct{ size, maxSize, class string }
 
-// Wish is what the flags ask of one volume. What they leave out is nil or empty.
-type Wish struct {
+// VolumeRequest is what the flags ask of one volume. What they leave out is nil or empty.
+type VolumeRequest struct {
 	Kind          v1alpha1.VolumeKind
 	Size, MaxSize *resource.Quantity
 	Class         string
@@ -62,8 +62,8 @@ func (f *Flags) addLimits(fl *pflag.FlagSet) {
 }
 
 // Parse returns a wish for each volume that a flag concerns, in the order of api.VolumeKinds.
-func (f *Flags) Parse() ([]Wish, error) {
-	var wishes []Wish
+func (f *Flags) Parse() ([]VolumeRequest, error) {
+	var wishes []VolumeRequest
 	var err error
 
 	for _, kind := range v1alpha1.VolumeKinds() {
@@ -72,7 +72,7 @@ func (f *Flags) Parse() ([]Wish, error) {
 			continue
 		}
 
-		wish := Wish{Kind: kind, Class: values.class}
+		wish := VolumeRequest{Kind: kind, Class: values.class}
 		if wish.Size, err = ParseSize(kind.SizeFlag(), values.size); err != nil {
 			return nil, err
 		}

@@ -127,14 +127,14 @@ func describeFailure(err error) string {
 		return "The API server refuses your credentials, which may have expired. Log in again. " +
 			"If that changes your kubeconfig, restart the dashboard."
 	case errors.As(err, &exitErr) && exitErr.Hint != "":
-		return status.Brief(err) + " (hint: " + exitErr.Hint + ")"
+		return status.ShortError(err) + " (hint: " + exitErr.Hint + ")"
 	case errors.As(err, &requestErr): // the inner error leaves out the long URL
-		return notResponding + status.Brief(requestErr.Err)
+		return notResponding + status.ShortError(requestErr.Err)
 	case errors.As(err, &networkErr):
-		return notResponding + status.Brief(networkErr)
+		return notResponding + status.ShortError(networkErr)
 	}
 
-	return status.Brief(err)
+	return status.ShortError(err)
 }
 
 // feeds has a feed for each address that a tab shows.

@@ -115,7 +115,7 @@ func (s *Server) serveGroupPage(w http.ResponseWriter, r *http.Request) {
 		s.notFound(w, r)
 	case s.site.Namespace != "" && target.Namespace != s.site.Namespace:
 		http.Error(w, "This dashboard shows only namespace "+s.site.Namespace+". To see all namespaces, run: "+
-			s.site.Self.Elsewhere("dashboard", "-A"), http.StatusNotFound)
+			s.site.Self.CommandWithoutNamespace("dashboard", "-A"), http.StatusNotFound)
 	default:
 		s.servePage(w, r, s.site.Pages[pageIndex], target)
 	}

@@ -43,7 +43,7 @@ func (r *Reconciler) installCertificates(
 
 		faultsBefore := len(result.faults)
 		for _, replica := range replicas {
-			replicaServer, err := server.On(ctx, r.Client, replica)
+			replicaServer, err := server.ForReplica(ctx, r.Client, replica)
 			if err != nil {
 				return result, err
 			}
@@ -101,7 +101,7 @@ func (r *Reconciler) sendCertificate(
 		return errors.New(replicaServer.Why)
 	}
 
-	answer, err := replicaServer.Ask(ctx, r.Tasks, db, "/certificate", ag.Task{
+	answer, err := replicaServer.SendTask(ctx, r.Tasks, db, "/certificate", ag.Task{
 		Kind:        ag.TaskCertificate,
 		Certificate: &task,
 	})

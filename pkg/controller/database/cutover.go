@@ -31,7 +31,7 @@ type cutover struct {
 
 func newCutover(pass restorePass) cutover {
 	c := cutover{restorePass: pass}
-	if request, _ := declared.Request(pass.db); request != nil && request.Kind == v1alpha1.RequestCutover {
+	if request, _ := declared.PendingRequest(pass.db); request != nil && request.Kind == v1alpha1.RequestCutover {
 		c.request = request
 	}
 
@@ -40,7 +40,7 @@ func newCutover(pass restorePass) cutover {
 
 // refuseCutover returns the result of a cutover request for a database that does not follow a source.
 func refuseCutover(db *v1alpha1.SQLServerDatabase, request *v1alpha1.Request) *v1alpha1.LastRequestStatus {
-	return declared.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonNotFollowing,
+	return declared.RequestResult(request, v1alpha1.RequestRefused, v1alpha1.ReasonNotFollowing,
 		fmt.Sprintf("database %s does not follow a source; a cutover ends an import with importFrom.follow",
 			db.DatabaseName()))
 }
@@ -103,21 +103,25 @@ func (c cutover) addToOutcome(result outcome, report *backup.ImportReport) outco
 	case c.request == nil:
 		return c.endWithoutRequest(result, report)
 	case c.status.Phase == v1alpha1.RestoreDone && importStatus.Cutover != nil:
-		result.request = declared.Answer(c.request, v1alpha1.RequestDone, "", result.ready.Message)
+		result.request = declared.RequestResult(c.request, v1alpha1.RequestDone, "", result.ready.Message)
 	case !c.followsSource() && !c.isWithdrawn():
 		result.request = refuseCutover(c.db, c.request)
 	case c.status.Phase != v1alpha1.RestoreRunning:
-		result.request = declared.Answer(c.request, v1alpha1.RequestFailed, result.ready.Reason, result.ready.Message)
+		result.request = declared.RequestResult(
+			c.request, v1alpha1.RequestFailed, result.ready.Reason, result.ready.Message,
+		)
 	case importStatus.Cutover == nil:
-		result.request = declared.Answer(c.request, v1alpha1.RequestRunning, result.ready.Reason,
+		result.request = declared.RequestResult(c.request, v1alpha1.RequestRunning, result.ready.Reason,
 			"the cutover begins when the copy keeps up with its source: "+result.ready.Message)
 		result.requeueAfter = min(result.requeueAfter, taskPollInterval)
 	default:
 		if report.Following {
-			result.ready = declared.No(v1alpha1.ReasonWaitingForLastBackup, c.waitingMessage(report))
+			result.ready = declared.NotReady(v1alpha1.ReasonWaitingForLastBackup, c.waitingMessage(report))
 		}
 
-		result.request = declared.Answer(c.request, v1alpha1.RequestRunning, result.ready.Reason, result.ready.Message)
+		result.request = declared.RequestResult(
+			c.request, v1alpha1.RequestRunning, result.ready.Reason, result.ready.Message,
+		)
 		result.requeueAfter = min(result.requeueAfter, cutoverPollInterval)
 	}
 
@@ -133,7 +137,7 @@ func (c cutover) waitingMessage(report *backup.ImportReport) string {
 	cutoverStatus := c.status.Import.Cutover
 
 	return fmt.Sprintf("%s"+advice.OnTheSource+", run this statement, and copy its file to the others: %s",
-		cmp.Or(report.Waits, foreign.NoTail(cutoverStatus.BackupName)), cutoverStatus.Statement)
+		cmp.Or(report.Waits, foreign.MissingTailMessage(cutoverStatus.BackupName)), cutoverStatus.Statement)
 }
 
 // endWithoutRequest ends a cutover whose request was removed. The cutover stays in the status until the replica
@@ -157,7 +161,7 @@ func (c cutover) endWithoutRequest(result outcome, report *backup.ImportReport) 
 	}
 
 	if last != nil && last.Kind == string(v1alpha1.RequestCutover) && last.Result == v1alpha1.RequestRunning {
-		result.request = declared.Answer(&v1alpha1.Request{
+		result.request = declared.RequestResult(&v1alpha1.Request{
 			ID:   last.ID,
 			Kind: v1alpha1.RequestCutover,
 		}, requestResult, "", message)

@@ -32,7 +32,7 @@ func (r *Reconciler) beginImport(db *v1alpha1.SQLServerDatabase, server declared
 	from := db.Spec.ImportFrom
 
 	return outcome{
-		ready: declared.No(v1alpha1.ReasonImporting, "the import is starting on "+server.Primary),
+		ready: declared.NotReady(v1alpha1.ReasonImporting, "the import is starting on "+server.Primary),
 		restore: &v1alpha1.DatabaseRestoreStatus{
 			ID:        fmt.Sprintf("%s-%d", db.UID, db.Generation),
 			Phase:     v1alpha1.RestoreRunning,
@@ -177,7 +177,7 @@ func (r *Reconciler) cleanUpFormerReplica(ctx context.Context, pass restorePass,
 		return
 	}
 
-	replicaServer, err := pass.server.On(ctx, r.Client, *former)
+	replicaServer, err := pass.server.ForReplica(ctx, r.Client, *former)
 	if err != nil {
 		return
 	}
@@ -233,7 +233,7 @@ func (p restorePass) refineRunningImport(result outcome, report *backup.ImportRe
 	switch {
 	case report.AwaitsFiles:
 		importStatus.Stage = v1alpha1.ImportWaitingForFiles
-		result.ready = declared.No(v1alpha1.ReasonWaitingForUpload,
+		result.ready = declared.NotReady(v1alpha1.ReasonWaitingForUpload,
 			fmt.Sprintf("%s waits for the backup files of database %s; to send them: %s",
 				p.status.Replica, name, advice.For(p.db.Namespace, p.server.Key.Name).ImportDatabase()))
 	case report.Following:
@@ -245,10 +245,10 @@ func (p restorePass) refineRunningImport(result outcome, report *backup.ImportRe
 		p.status.SecondsLeft = 0
 
 		has := fmt.Sprintf("database %s on %s has the backups up to %s", name, p.status.Replica, p.describeLastBackup())
-		result.ready = declared.No(v1alpha1.ReasonFollowing,
+		result.ready = declared.NotReady(v1alpha1.ReasonFollowing,
 			has+"; to open it: "+advice.For(p.db.Namespace, p.server.Key.Name).CutOverDatabase(name))
 		if why := cmp.Or(report.Problem, report.Gap); why != "" {
-			result.ready = declared.No(v1alpha1.ReasonImportGap, has+", and cannot continue: "+why)
+			result.ready = declared.NotReady(v1alpha1.ReasonImportGap, has+", and cannot continue: "+why)
 		}
 	case p.status.TotalBytes > 0:
 		importStatus.Stage = v1alpha1.ImportRestoring
@@ -275,7 +275,7 @@ func (p restorePass) importedOutcome(report *backup.ImportReport) outcome {
 	}
 
 	return outcome{
-		ready:        declared.No(v1alpha1.ReasonJoining, message),
+		ready:        declared.NotReady(v1alpha1.ReasonJoining, message),
 		restore:      p.status,
 		found:        true,
 		requeueAfter: nextStepDelay,

@@ -136,7 +136,10 @@ func TestImport_ReadsOnlyADeclaredSource_AndActsOnce(t *testing.T) {
 		t.Errorf("task %+v, status %+v", task, d.Status.Restore)
 	}
 
-	i.m.Answer = ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NeedPerson(ag.ReasonDropped, "it is not on this server")}
+	i.m.Answer = ag.TaskAnswer{
+		State: ag.TaskFailed,
+		Error: ag.NewPersonError(ag.ReasonDropped, "it is not on this server"),
+	}
 	i.wants(i.pass("orders"), "False", "Dropped", "kubectl mssql failover demo --to demo-0 -n data")
 }
 

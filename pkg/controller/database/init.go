@@ -81,7 +81,7 @@ func (r *Reconciler) reconcileInit(
 	if isJoinRequest(request) {
 		ready := result.ready
 		if ready.Reason == v1alpha1.ReasonInitFailed || ready.Reason == v1alpha1.ReasonInitBlocked {
-			result.request = declared.Answer(request, v1alpha1.RequestFailed, ready.Reason, ready.Message)
+			result.request = declared.RequestResult(request, v1alpha1.RequestFailed, ready.Reason, ready.Message)
 		} else {
 			result.request = joinRequestResult(request, outcome{ready: ready, step: result.step})
 		}
@@ -131,7 +131,7 @@ func (p *initPass) beginRun(id string) outcome {
 }
 
 func (p *initPass) notReadyOutcome(reason, message string, again time.Duration) outcome {
-	return outcome{ready: declared.No(reason, message), init: &p.status, requeueAfter: again}
+	return outcome{ready: declared.NotReady(reason, message), init: &p.status, requeueAfter: again}
 }
 
 // hasPrimaryChanged reports whether the replica of the run is no longer the primary.
@@ -139,7 +139,7 @@ func (p *initPass) hasPrimaryChanged() bool { return p.status.Replica != p.serve
 
 // sendTask sends a task to the replica of the run, or polls it.
 func (p *initPass) sendTask(ctx context.Context, init ag.InitTask) (ag.TaskAnswer, error) {
-	replicaServer, err := p.server.On(ctx, p.reconciler.Client, p.status.Replica)
+	replicaServer, err := p.server.ForReplica(ctx, p.reconciler.Client, p.status.Replica)
 	if err != nil {
 		return ag.TaskAnswer{}, err
 	}
@@ -160,11 +160,12 @@ func (p *initPass) sendTask(ctx context.Context, init ag.InitTask) (ag.TaskAnswe
 		kind = ag.TaskInitWithKey
 	}
 
-	return replicaServer.Ask(ctx, p.reconciler.Tasks, p.db, fmt.Sprintf("/init/%s/%t", init.Run, init.Drop), ag.Task{
-		Kind:     kind,
-		Database: &task,
-		Init:     &init,
-	})
+	return replicaServer.SendTask(ctx, p.reconciler.Tasks, p.db, fmt.Sprintf("/init/%s/%t", init.Run, init.Drop),
+		ag.Task{
+			Kind:     kind,
+			Database: &task,
+			Init:     &init,
+		})
 }
 
 // pollRun asks the replica of the run for the state of the database, and sends the scripts if there is no database yet.
@@ -180,7 +181,7 @@ func (p *initPass) pollRun(ctx context.Context) (outcome, error) {
 	answer, err := p.sendTask(ctx, ag.InitTask{Stop: withdrawn})
 	report := cmp.Or(answer.Init, &ag.InitReport{})
 	formerPrimaryUnreachable := err != nil && p.hasPrimaryChanged()
-	nothingLeftToStop := report.State != "" || tasks.TooOld(answer, err) || formerPrimaryUnreachable
+	nothingLeftToStop := report.State != "" || tasks.IsManagerTooOld(answer, err) || formerPrimaryUnreachable
 
 	switch {
 	case withdrawn && nothingLeftToStop:
@@ -202,7 +203,7 @@ func (p *initPass) pollRun(ctx context.Context) (outcome, error) {
 			fmt.Sprintf("database %s is empty, and its init scripts cannot run: spec.databases of %s lists it, "+
 				"so it was created before this object. Run the scripts in it yourself, or remove spec.initScripts to "+
 				"use it as it is",
-				p.db.DatabaseName(), p.server.Key.Name), declared.AfterFailure)
+				p.db.DatabaseName(), p.server.Key.Name), declared.RetryDelay)
 		result.found = true
 
 		return result, nil
@@ -225,7 +226,7 @@ func (p *initPass) pollRun(ctx context.Context) (outcome, error) {
 	case report.State == ag.InitAbsent:
 		init, why, err := p.reconciler.buildInitTask(ctx, p.db)
 		if err != nil || why != "" {
-			return p.notReadyOutcome(v1alpha1.ReasonInitBlocked, why, declared.AfterFailure), err
+			return p.notReadyOutcome(v1alpha1.ReasonInitBlocked, why, declared.RetryDelay), err
 		}
 
 		return p.outcomeWithoutReport(p.sendTask(ctx, init)), nil
@@ -238,7 +239,7 @@ func (p *initPass) pollRun(ctx context.Context) (outcome, error) {
 func (p *initPass) outcomeWithoutReport(answer ag.TaskAnswer, err error) outcome {
 	ready := storedReadyCondition(p.db)
 	switch {
-	case tasks.TooOld(answer, err):
+	case tasks.IsManagerTooOld(answer, err):
 		what := "run init scripts"
 		if p.db.Spec.MasterKeyPasswordSecretRef != nil {
 			what = "create a master key before init scripts"
@@ -247,7 +248,7 @@ func (p *initPass) outcomeWithoutReport(answer ag.TaskAnswer, err error) outcome
 		return p.notReadyOutcome(v1alpha1.ReasonInitBlocked,
 			fmt.Sprintf("%s runs an older instance manager, which cannot %s; to update it: %s",
 				p.status.Replica, what, advice.For(p.db.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)),
-			declared.AfterFailure)
+			declared.RetryDelay)
 	case err != nil && p.hasPrimaryChanged():
 		return p.notReadyOutcome(v1alpha1.ReasonInitFailed,
 			fmt.Sprintf("the init scripts were sent to %s, which is no longer the primary and does not respond, "+
@@ -298,7 +299,7 @@ func (p *initPass) endRun(phase v1alpha1.InitPhase, found bool, message string) 
 func (p *initPass) failRun(what string) outcome {
 	p.status.Phase = v1alpha1.InitFailed
 	result := p.notReadyOutcome(
-		v1alpha1.ReasonInitFailed, what+". "+initFailureAdvice(p.db, p.hasPrimaryChanged()), declared.ForPerson,
+		v1alpha1.ReasonInitFailed, what+". "+initFailureAdvice(p.db, p.hasPrimaryChanged()), declared.UserActionDelay,
 	)
 	if p.db.Status.Init.Phase != v1alpha1.InitFailed {
 		result.event = event{
@@ -322,7 +323,7 @@ func (p *initPass) dropAndRerun(ctx context.Context) (outcome, error) {
 			ready:        storedReadyCondition(p.db),
 			requeueAfter: inspectionPollInterval,
 			stale:        true,
-			request:      declared.Answer(request, result, "", message),
+			request:      declared.RequestResult(request, result, "", message),
 		}
 	}
 	if !p.db.InitUnfinished() || request.Target != p.db.Status.Init.ID || len(p.db.Spec.InitScripts) == 0 {
@@ -348,10 +349,10 @@ func (p *initPass) dropAndRerun(ctx context.Context) (outcome, error) {
 	case err != nil:
 		//nolint:nilerr // the answer tells it
 		return respond(v1alpha1.RequestRunning, "waiting for "+p.status.Replica+" to respond"), nil
-	case answer.State == ag.TaskRunning, answer.State == ag.TaskRefused && !tasks.TooOld(answer, nil):
+	case answer.State == ag.TaskRunning, answer.State == ag.TaskRefused && !tasks.IsManagerTooOld(answer, nil):
 		return respond(v1alpha1.RequestRunning, "dropping the unfinished database "+name+" on "+p.status.Replica), nil
 	case answer.Error != nil:
-		_, why := ag.PersonNeeded(answer.Error.Error())
+		_, why := ag.SplitPersonError(answer.Error.Error())
 		return respond(v1alpha1.RequestFailed, why), nil //nolint:nilerr // the answer tells it
 	// A database from this request's own run is accepted: the cache was behind, and the drop has already happened.
 	case answer.Init == nil || (answer.Init.State != ag.InitAbsent && answer.Init.Run != request.ID):
@@ -361,7 +362,7 @@ func (p *initPass) dropAndRerun(ctx context.Context) (outcome, error) {
 
 	o := p.beginRun(request.ID)
 	message += "; the init scripts start again on " + p.server.Primary
-	o.request = declared.Answer(request, v1alpha1.RequestDone, "", message)
+	o.request = declared.RequestResult(request, v1alpha1.RequestDone, "", message)
 	o.event = event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseDropped, message: message}
 
 	return o, nil

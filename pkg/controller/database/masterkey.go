@@ -34,7 +34,9 @@ func (r *Reconciler) masterKeyPassword(
 ) (_ ag.Password, version, why string, _ error) {
 	name := db.Spec.MasterKeyPasswordSecretRef.Name
 
-	secret, why, err := declared.Usable(ctx, r.Client, r.Live, db.Namespace, name, v1alpha1.MasterKeyPasswordKey)
+	secret, why, err := declared.UsableSecretObject(
+		ctx, r.Client, r.Live, db.Namespace, name, v1alpha1.MasterKeyPasswordKey,
+	)
 	if err != nil || why != "" {
 		return "", "", why, err
 	}
@@ -63,7 +65,7 @@ func (r *Reconciler) withMasterKey(
 
 	key, err := r.ensureMasterKey(ctx, db, server, seen)
 	if err != nil {
-		key.ready = declared.Unknown(v1alpha1.ReasonNotChecked, err.Error())
+		key.ready = declared.ReadyUnknown(v1alpha1.ReasonNotChecked, err.Error())
 	}
 
 	result.key = &key
@@ -71,9 +73,9 @@ func (r *Reconciler) withMasterKey(
 	switch key.ready.Status {
 	case metav1.ConditionFalse:
 		result.differences = slices.Insert(result.differences, 0, key.ready.Message)
-		result.requeueAfter = min(result.requeueAfter, declared.ForPerson)
+		result.requeueAfter = min(result.requeueAfter, declared.UserActionDelay)
 	case metav1.ConditionUnknown:
-		result.requeueAfter = min(result.requeueAfter, declared.AfterFailure)
+		result.requeueAfter = min(result.requeueAfter, declared.RetryDelay)
 	case metav1.ConditionTrue:
 	}
 
@@ -92,7 +94,8 @@ func (r *Reconciler) ensureMasterKey(
 	password, version, why, err := r.masterKeyPassword(ctx, db)
 	if err != nil || why != "" {
 		return keyOutcome{
-			ready: declared.No(v1alpha1.ReasonMasterKeyBlocked, "cannot read the password of the master key: "+why),
+			ready: declared.NotReady(v1alpha1.ReasonMasterKeyBlocked,
+				"cannot read the password of the master key: "+why),
 		}, err
 	}
 
@@ -110,7 +113,7 @@ func (r *Reconciler) ensureMasterKey(
 				continue
 			}
 
-			replicaServer, err := server.On(ctx, r.Client, replica)
+			replicaServer, err := server.ForReplica(ctx, r.Client, replica)
 			if err != nil {
 				return keyOutcome{}, err
 			}
@@ -125,7 +128,7 @@ func (r *Reconciler) ensureMasterKey(
 		sum := sha256.Sum256(fmt.Appendf(nil, "%q %v", inputs, key))
 		message := "the password opens the master key, and is stored on every server that has the database"
 
-		return keyOutcome{ready: declared.Yes(message + flawNote(password)), checked: hex.EncodeToString(sum[:8])}
+		return keyOutcome{ready: declared.Ready(message + flawNote(password)), checked: hex.EncodeToString(sum[:8])}
 	}
 	if o := readyOutcome(seen); seen != nil && o.checked == db.Status.MasterKeyChecked {
 		return o, nil
@@ -173,28 +176,31 @@ func (r *Reconciler) sendMasterKey(
 ) (_ *ag.MasterKeyReport, fault *metav1.Condition) {
 	cannot := "cannot store the password of the master key on " + replicaServer.Primary + ": "
 	if replicaServer.Why != "" {
-		return nil, new(declared.Unknown(v1alpha1.ReasonServerUnavailable, cannot+replicaServer.Why))
+		return nil, new(declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, cannot+replicaServer.Why))
 	}
 
-	answer, err := replicaServer.Ask(ctx, r.Tasks, db, "/master-key", ag.Task{Kind: ag.TaskMasterKey, MasterKey: &task})
+	answer, err := replicaServer.SendTask(ctx, r.Tasks, db, "/master-key", ag.Task{
+		Kind:      ag.TaskMasterKey,
+		MasterKey: &task,
+	})
 	switch taskErr := cmp.Or(answer.Error, &ag.Error{Message: "it gave no reason"}); {
-	case tasks.TooOld(answer, err):
-		return nil, new(declared.No(v1alpha1.ReasonManagerOutdated,
+	case tasks.IsManagerTooOld(answer, err):
+		return nil, new(declared.NotReady(v1alpha1.ReasonManagerOutdated,
 			fmt.Sprintf("%s runs an older instance manager, which does not know master keys; to update it: %s",
 				replicaServer.Primary,
 				advice.For(db.Namespace, replicaServer.Key.Name).RestartReplica(replicaServer.Primary))))
 	case err != nil:
-		return nil, new(declared.Unknown(v1alpha1.ReasonServerUnavailable, cannot+err.Error()))
+		return nil, new(declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, cannot+err.Error()))
 	case answer.State == ag.TaskDone:
 		return answer.MasterKey, nil
 	case taskErr.Kind == ag.ErrPerson:
-		_, message := ag.PersonNeeded(taskErr.Message)
-		return nil, new(declared.No(v1alpha1.ReasonMasterKeyBlocked, message))
+		_, message := ag.SplitPersonError(taskErr.Message)
+		return nil, new(declared.NotReady(v1alpha1.ReasonMasterKeyBlocked, message))
 	case taskErr.Kind == ag.ErrMsg:
-		return nil, new(declared.No(v1alpha1.ReasonMasterKeyPasswordMissing,
+		return nil, new(declared.NotReady(v1alpha1.ReasonMasterKeyPasswordMissing,
 			cannot+taskErr.Error()+"; the operator tries again every minute, and after a failover"))
 	default:
-		return nil, new(declared.Unknown(v1alpha1.ReasonServerUnavailable, cannot+taskErr.Error()))
+		return nil, new(declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, cannot+taskErr.Error()))
 	}
 }
 

@@ -73,7 +73,7 @@ func (w *keyWorld) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod, t
 		if !t.MasterKey.Copy && t.MasterKey.Password != keyPassword {
 			return ag.TaskAnswer{
 				State: ag.TaskFailed,
-				Error: ag.NeedPerson(ag.ReasonMasterKeyBlocked, "it does not open"),
+				Error: ag.NewPersonError(ag.ReasonMasterKeyBlocked, "it does not open"),
 			}, nil
 		}
 	}

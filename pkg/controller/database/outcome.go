@@ -47,8 +47,8 @@ type event struct{ kind, reason, message string }
 
 // storedReadyCondition returns the object's stored condition Ready.
 func storedReadyCondition(db *v1alpha1.SQLServerDatabase) metav1.Condition {
-	return declared.Current(db,
-		declared.Unknown(v1alpha1.ReasonJoining, "the operator has not checked the database yet"))
+	return declared.StoredReady(db,
+		declared.ReadyUnknown(v1alpha1.ReasonJoining, "the operator has not checked the database yet"))
 }
 
 // needsPerson reports whether a condition stays False until a person acts.
@@ -59,22 +59,22 @@ func needsPerson(c metav1.Condition) bool {
 // databaseTaskOutcome converts the instance manager's response to a task into an outcome.
 func databaseTaskOutcome(answer ag.TaskAnswer, err error, server declared.Server, task ag.DatabaseTask) outcome {
 	switch {
-	case managerapi.Unsupported(err):
+	case managerapi.IsUnsupported(err):
 		return outcome{
-			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
+			ready: declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
 				"%s runs an older instance manager, which does not know databases: %s",
 				server.Primary, advice.For(server.Key.Namespace, server.Key.Name).RestartReplica(server.Primary))),
-			requeueAfter: declared.ForPerson,
+			requeueAfter: declared.UserActionDelay,
 		}
 	case err != nil:
 		return outcome{
-			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable,
+			ready: declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable,
 				fmt.Sprintf("the instance manager of %s does not respond: %v", server.Primary, err)),
-			requeueAfter: declared.AfterFailure,
+			requeueAfter: declared.RetryDelay,
 		}
 	case answer.State == ag.TaskRunning:
 		return outcome{
-			ready:        declared.No(v1alpha1.ReasonJoining, "in progress on "+server.Primary),
+			ready:        declared.NotReady(v1alpha1.ReasonJoining, "in progress on "+server.Primary),
 			step:         answer.Step,
 			percent:      answer.Percent,
 			requeueAfter: taskPollInterval,
@@ -83,18 +83,18 @@ func databaseTaskOutcome(answer ag.TaskAnswer, err error, server declared.Server
 		return succeededOutcome(server, task)
 	case answer.Error == nil:
 		return outcome{
-			ready:        declared.No(v1alpha1.ReasonDatabasesMissing, server.Primary+" gave no reason"),
-			requeueAfter: declared.AfterFailure,
+			ready:        declared.NotReady(v1alpha1.ReasonDatabasesMissing, server.Primary+" gave no reason"),
+			requeueAfter: declared.RetryDelay,
 		}
 	}
 
-	reason, message := ag.PersonNeeded(answer.Error.Message)
+	reason, message := ag.SplitPersonError(answer.Error.Message)
 	switch {
 	case reason != "":
-		result := outcome{ready: declared.No(reason, message), requeueAfter: declared.ForPerson}
+		result := outcome{ready: declared.NotReady(reason, message), requeueAfter: declared.UserActionDelay}
 		switch reason {
 		case v1alpha1.ReasonHistoryUnknown, v1alpha1.ReasonOnAnotherReplica:
-			result.requeueAfter = declared.AfterFailure // this depends on another replica, whose state may change soon
+			result.requeueAfter = declared.RetryDelay // this depends on another replica, whose state may change soon
 		default:
 			result.found = reason != v1alpha1.ReasonDropped
 		}
@@ -102,22 +102,22 @@ func databaseTaskOutcome(answer ag.TaskAnswer, err error, server declared.Server
 		return result
 	case answer.State == ag.TaskRefused || answer.Error.Kind == ag.ErrUnreachable:
 		return outcome{
-			ready:        declared.No(v1alpha1.ReasonJoining, answer.Error.Message),
-			requeueAfter: declared.AfterFailure,
+			ready:        declared.NotReady(v1alpha1.ReasonJoining, answer.Error.Message),
+			requeueAfter: declared.RetryDelay,
 		}
 	}
 
 	return outcome{
-		ready:        declared.No(v1alpha1.ReasonDatabasesMissing, answer.Error.Error()),
-		requeueAfter: declared.AfterFailure,
+		ready:        declared.NotReady(v1alpha1.ReasonDatabasesMissing, answer.Error.Error()),
+		requeueAfter: declared.RetryDelay,
 	}
 }
 
 // succeededOutcome returns the outcome of a task that has succeeded on the primary. Other replicas may
 // still lack the database.
 func succeededOutcome(server declared.Server, task ag.DatabaseTask) outcome {
-	result := outcome{found: true, requeueAfter: declared.AtRest}
-	result.ready = declared.Yes(fmt.Sprintf("database %s is in availability group %s", task.Name, server.Key.Name))
+	result := outcome{found: true, requeueAfter: declared.IdleDelay}
+	result.ready = declared.Ready(fmt.Sprintf("database %s is in availability group %s", task.Name, server.Key.Name))
 	if task.Group == "" {
 		result.ready.Message = fmt.Sprintf("database %s is on %s", task.Name, server.Primary)
 	}
@@ -128,19 +128,19 @@ func succeededOutcome(server declared.Server, task ag.DatabaseTask) outcome {
 		// Replicas are named only for a database outside the group. After a join, such an entry is out of date.
 		case task.Outside && len(outside.Replicas) > 0 && task.Agreed:
 			result.step = "waiting for the group to report the database"
-			result.ready = declared.No(v1alpha1.ReasonJoining, result.step)
+			result.ready = declared.NotReady(v1alpha1.ReasonJoining, result.step)
 			result.requeueAfter = taskPollInterval
 		case task.Outside && len(outside.Replicas) > 0:
 			result.ready.Message = fmt.Sprintf("database %s is on %s only, as joinMode Manual says",
 				task.Name, server.Primary)
 		case outside.Reason == v1alpha1.ReasonCopyInTheWay:
-			result.ready = declared.No(outside.Reason, outside.Message)
-			result.requeueAfter = declared.ForPerson
+			result.ready = declared.NotReady(outside.Reason, outside.Message)
+			result.requeueAfter = declared.UserActionDelay
 		case outside.Message != "":
-			result.ready = declared.No(v1alpha1.ReasonJoining, "not on every replica yet: "+outside.Message)
+			result.ready = declared.NotReady(v1alpha1.ReasonJoining, "not on every replica yet: "+outside.Message)
 			result.requeueAfter = taskPollInterval
 		default:
-			result.ready = declared.No(v1alpha1.ReasonJoining, "not on every replica yet")
+			result.ready = declared.NotReady(v1alpha1.ReasonJoining, "not on every replica yet")
 			result.requeueAfter = taskPollInterval
 		}
 	}
@@ -157,9 +157,9 @@ func joinRequestResult(request *v1alpha1.Request, result outcome) *v1alpha1.Last
 	isReadyOrSeeding := ready.Status == metav1.ConditionTrue || ready.Reason == v1alpha1.ReasonJoining
 	switch {
 	case result.found && result.step == "" && isReadyOrSeeding:
-		return declared.Answer(request, v1alpha1.RequestDone, "", "the database is in the group")
+		return declared.RequestResult(request, v1alpha1.RequestDone, "", "the database is in the group")
 	case ready.Reason == v1alpha1.ReasonCopyInTheWay, ready.Reason == v1alpha1.ReasonOnAnotherReplica:
-		return declared.Answer(request, v1alpha1.RequestFailed, ready.Reason, ready.Message)
+		return declared.RequestResult(request, v1alpha1.RequestFailed, ready.Reason, ready.Message)
 	}
 
 	message := ready.Message
@@ -167,7 +167,7 @@ func joinRequestResult(request *v1alpha1.Request, result outcome) *v1alpha1.Last
 		message = result.step
 	}
 
-	return declared.Answer(request, v1alpha1.RequestRunning, "", message)
+	return declared.RequestResult(request, v1alpha1.RequestRunning, "", message)
 }
 
 // fillStatus writes the outcome into the status.
@@ -195,7 +195,7 @@ func (o outcome) fillStatus(db *v1alpha1.SQLServerDatabase, now time.Time) {
 
 	status.Init = cmp.Or(o.init, status.Init)
 	fillMasterKey(db, o.key, metav1.NewTime(now))
-	declared.Fill(db, o.ready, o.request, now)
+	declared.FillStatus(db, o.ready, o.request, now)
 
 	if o.stale {
 		ready := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady)

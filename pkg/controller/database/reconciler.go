@@ -43,12 +43,12 @@ func newList() client.ObjectList { return &v1alpha1.SQLServerDatabaseList{} }
 
 // SetupWithManager registers the reconciler.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	return declared.Queue(mgr, &v1alpha1.SQLServerDatabase{}, newList).Complete(leader.Only(r))
+	return declared.Queue(mgr, &v1alpha1.SQLServerDatabase{}, newList).Complete(leader.OnlyWhileLeading(r))
 }
 
 // Reconcile runs one pass over one database.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	return declared.Over(
+	return declared.Reconcile(
 		ctx, r.Client, req, &v1alpha1.SQLServerDatabase{}, newList(), r.reconcileDatabase, r.finalizeDatabase,
 	)
 }
@@ -67,7 +67,7 @@ func (r *Reconciler) reconcileDatabase(
 	if isSystemDatabase(server, db.DatabaseName()) {
 		why := db.DatabaseName() +
 			" is a system database of the contained group, and no object can declare it. Delete this object"
-		conflict := outcome{ready: declared.No(v1alpha1.ReasonConflict, why), requeueAfter: declared.AtRest}
+		conflict := outcome{ready: declared.NotReady(v1alpha1.ReasonConflict, why), requeueAfter: declared.IdleDelay}
 
 		return r.writeOutcome(ctx, db, server, conflict)
 	}
@@ -80,7 +80,7 @@ func (r *Reconciler) reconcileDatabase(
 		return r.reconcileRestore(ctx, db, server)
 	}
 
-	if request, err := declared.Request(db); err == nil && isInitDue(db, server, request) {
+	if request, err := declared.PendingRequest(db); err == nil && isInitDue(db, server, request) {
 		return r.reconcileInit(ctx, db, server, request)
 	}
 
@@ -93,14 +93,14 @@ func outcomeIfBlocked(db *v1alpha1.SQLServerDatabase, server declared.Server) (o
 	switch {
 	case server.Older != "":
 		return outcome{
-			ready: declared.No(v1alpha1.ReasonConflict,
+			ready: declared.NotReady(v1alpha1.ReasonConflict,
 				fmt.Sprintf("the object %s is older and declares database %s too", server.Older, db.DatabaseName())),
-			requeueAfter: declared.AtRest,
+			requeueAfter: declared.IdleDelay,
 		}, true
 	case server.Why != "":
 		return outcome{
-			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, server.Why),
-			requeueAfter: declared.AfterFailure,
+			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.Why),
+			requeueAfter: declared.RetryDelay,
 		}, true
 	}
 
@@ -114,10 +114,13 @@ func (r *Reconciler) ensureDatabase(
 	db *v1alpha1.SQLServerDatabase,
 	server declared.Server,
 ) outcome {
-	request, err := declared.Request(db)
+	request, err := declared.PendingRequest(db)
 	switch {
 	case err != nil:
-		return outcome{ready: declared.No(v1alpha1.ReasonInvalidAnnotation, err.Error()), requeueAfter: declared.AtRest}
+		return outcome{
+			ready:        declared.NotReady(v1alpha1.ReasonInvalidAnnotation, err.Error()),
+			requeueAfter: declared.IdleDelay,
+		}
 	case request != nil && request.Kind == v1alpha1.RequestCutover:
 		return outcome{
 			ready:        storedReadyCondition(db),
@@ -128,7 +131,7 @@ func (r *Reconciler) ensureDatabase(
 		return outcome{
 			ready:        storedReadyCondition(db),
 			requeueAfter: taskPollInterval,
-			request: declared.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,
+			request: declared.RequestResult(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,
 				fmt.Sprintf("a database has no request %q; it has %q and %q",
 					request.Kind, v1alpha1.RequestJoin, v1alpha1.RequestRestore)),
 		}
@@ -145,9 +148,9 @@ func (r *Reconciler) ensureDatabase(
 	for _, unavailable := range server.UnavailableDatabases() {
 		if request == nil && strings.EqualFold(unavailable.Name, db.DatabaseName()) {
 			return outcome{
-				ready:        declared.No(unavailable.Reason, unavailable.Message()),
+				ready:        declared.NotReady(unavailable.Reason, unavailable.Message()),
 				found:        true,
-				requeueAfter: declared.AtRest,
+				requeueAfter: declared.IdleDelay,
 			}
 		}
 	}
@@ -180,7 +183,7 @@ func (r *Reconciler) runDatabaseTask(
 		idSuffix = "/" + joinRequest.ID
 	}
 
-	answer, err := server.Ask(ctx, r.Tasks, db, idSuffix, ag.Task{Kind: ag.TaskDatabase, Database: &task})
+	answer, err := server.SendTask(ctx, r.Tasks, db, idSuffix, ag.Task{Kind: ag.TaskDatabase, Database: &task})
 
 	// Every check starts as a running task, even if nothing has changed, so keep the condition until there is a result.
 	isRoutineCheck := err == nil && answer.State == ag.TaskRunning && joinRequest == nil
@@ -196,7 +199,7 @@ func (r *Reconciler) runDatabaseTask(
 	result.differences = append(r.initDifferences(ctx, db, answer.Init), answer.Differences...)
 	if len(certificateFaults) > 0 {
 		result.differences = append(certificateFaults, result.differences...)
-		result.requeueAfter = min(result.requeueAfter, declared.ForPerson)
+		result.requeueAfter = min(result.requeueAfter, declared.UserActionDelay)
 	}
 
 	if task.Keyed && result.ended {
@@ -242,15 +245,15 @@ func (r *Reconciler) finalizeDatabase(
 		return 0, nil
 	case server.Why != "":
 		return r.writeOutcome(ctx, db, server, outcome{
-			ready:        declared.No(v1alpha1.ReasonServerUnavailable, server.Why),
-			requeueAfter: declared.AfterFailure,
+			ready:        declared.NotReady(v1alpha1.ReasonServerUnavailable, server.Why),
+			requeueAfter: declared.RetryDelay,
 		})
 	}
 
 	task := newDatabaseTask(db, server)
 
 	task.Delete = true
-	answer, err := server.Ask(ctx, r.Tasks, db, "/delete", ag.Task{Kind: ag.TaskDatabase, Database: &task})
+	answer, err := server.SendTask(ctx, r.Tasks, db, "/delete", ag.Task{Kind: ag.TaskDatabase, Database: &task})
 	if err != nil || answer.State != ag.TaskDone {
 		result := databaseTaskOutcome(answer, err, server, task)
 		result.ready.Status = metav1.ConditionFalse // with Unknown, hasManagedDatabase could be false next time
@@ -292,7 +295,7 @@ func (r *Reconciler) writeOutcome(
 	before := db.DeepCopy()
 	result.fillStatus(db, r.Clock.Now())
 
-	written, err := declared.Write(ctx, r.Client, before, db)
+	written, err := declared.WriteStatus(ctx, r.Client, before, db)
 	if event := result.event; written && event.reason != "" {
 		message := fmt.Sprintf("%.900s", event.message) // the API server refuses longer ones
 		r.Recorder.Eventf(db, nil, event.kind, event.reason, "Reconcile", "%s", message)

@@ -73,7 +73,7 @@ func (w *world) wants(d *v1alpha1.SQLServerDatabase, status metav1.ConditionStat
 func TestReconcile_TellsWhatTheManagerSays(t *testing.T) {
 	t.Parallel()
 
-	person := ag.NeedPerson(ag.ReasonDropped, "it was dropped")
+	person := ag.NewPersonError(ag.ReasonDropped, "it was dropped")
 	for name, x := range map[string]struct {
 		answer       ag.TaskAnswer
 		err          error
@@ -103,7 +103,7 @@ func TestReconcile_TellsWhatTheManagerSays(t *testing.T) {
 		"on another replica": {
 			answer: ag.TaskAnswer{
 				State: ag.TaskFailed,
-				Error: ag.NeedPerson(ag.ReasonOnAnotherReplica, "demo-1 has it"),
+				Error: ag.NewPersonError(ag.ReasonOnAnotherReplica, "demo-1 has it"),
 			},
 			status: "False",
 			reason: "OnAnotherReplica",
@@ -188,7 +188,7 @@ func TestReconcile_TheOlderOfTwoObjectsCounts(t *testing.T) {
 func TestReconcile_OnlyDeletionPolicyDeleteDropsADatabase(t *testing.T) {
 	t.Parallel()
 	remove := func(d *v1alpha1.SQLServerDatabase) { d.Spec.DeletionPolicy = v1alpha1.DeletionDelete }
-	inUse := ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NeedPerson(ag.ReasonInUse, "2 sessions")}
+	inUse := ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NewPersonError(ag.ReasonInUse, "2 sessions")}
 
 	w := newWorld(
 		t,
@@ -363,7 +363,10 @@ func TestReconcile_AtRestNothingIsWritten(t *testing.T) {
 func TestReconcile_AConditionForAPersonDoesNotFlicker(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, database("orders"))
-	w.m.Answer = ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NeedPerson(ag.ReasonOnAnotherReplica, "demo-1 has it")}
+	w.m.Answer = ag.TaskAnswer{
+		State: ag.TaskFailed,
+		Error: ag.NewPersonError(ag.ReasonOnAnotherReplica, "demo-1 has it"),
+	}
 
 	rested := w.pass("orders")
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Step: ag.StepBeginning}

@@ -26,7 +26,7 @@ const swapPollInterval = 500 * time.Millisecond
 // pendingReplaceRequest returns the object's request to replace its database with an earlier state (the request kind
 // "restore"). It returns nil if there is no such request, or if the request has a final result.
 func pendingReplaceRequest(db *v1alpha1.SQLServerDatabase) *v1alpha1.Request {
-	if request, _ := declared.Request(db); request != nil && request.Kind == v1alpha1.RequestRestore {
+	if request, _ := declared.PendingRequest(db); request != nil && request.Kind == v1alpha1.RequestRestore {
 		return request
 	}
 
@@ -46,7 +46,7 @@ func (r *Reconciler) reconcileReplacement(
 
 	if server.Why != "" {
 		return r.writeOutcome(ctx, db, server, outcome{
-			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, server.Why),
+			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.Why),
 			requeueAfter: taskPollInterval,
 		})
 	}
@@ -56,7 +56,7 @@ func (r *Reconciler) reconcileReplacement(
 		return 0, err
 	}
 
-	answer, err := server.Ask(ctx, r.Tasks, db, "/replace", ag.Task{Kind: ag.TaskReplace, Replace: &task})
+	answer, err := server.SendTask(ctx, r.Tasks, db, "/replace", ag.Task{Kind: ag.TaskReplace, Replace: &task})
 
 	return r.writeOutcome(ctx, db, server, replacementOutcome(db, server, task, answer, err))
 }
@@ -100,7 +100,7 @@ func (r *Reconciler) acceptReplacement(
 		return outcome{
 			ready:        storedReadyCondition(db),
 			requeueAfter: nextStepDelay,
-			request:      declared.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonRestoreBlocked, why),
+			request:      declared.RequestResult(request, v1alpha1.RequestRefused, v1alpha1.ReasonRestoreBlocked, why),
 		}
 	}
 
@@ -109,10 +109,10 @@ func (r *Reconciler) acceptReplacement(
 
 	return outcome{
 		// With found, no empty database ever takes the place of one that was lost in between.
-		ready:        declared.No(v1alpha1.ReasonReplacing, message),
+		ready:        declared.NotReady(v1alpha1.ReasonReplacing, message),
 		found:        true,
 		requeueAfter: nextStepDelay,
-		request:      declared.Answer(request, v1alpha1.RequestRunning, "", message),
+		request:      declared.RequestResult(request, v1alpha1.RequestRunning, "", message),
 		replacement: &v1alpha1.DatabaseReplacementStatus{
 			ID:          request.ID,
 			Phase:       v1alpha1.RestoreRunning,
@@ -168,12 +168,12 @@ func replacementOutcome(
 	}
 
 	switch {
-	case tasks.TooOld(answer, err) && status.Stage == "":
+	case tasks.IsManagerTooOld(answer, err) && status.Stage == "":
 		return endReplacement(status, v1alpha1.RestoreFailed, v1alpha1.RequestFailed, v1alpha1.ReasonRestoreBlocked,
 			fmt.Sprintf("%s runs an older instance manager, so nothing was changed; to update it: %s",
 				server.Primary, advice.For(server.Key.Namespace, server.Key.Name).RestartReplica(server.Primary)))
 	case err != nil:
-		result.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable,
+		result.ready = declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable,
 			fmt.Sprintf("the instance manager of %s does not respond: %v", server.Primary, err))
 	case answer.State == ag.TaskDone && report.Canceled:
 		return endReplacement(status, v1alpha1.RestoreCanceled, v1alpha1.RequestCancelled, "",
@@ -186,9 +186,9 @@ func replacementOutcome(
 			status, v1alpha1.RestoreFailed, v1alpha1.RequestFailed, v1alpha1.ReasonRestoreFailed, answer.Error.Message,
 		)
 	case answer.Error != nil:
-		result.ready = declared.No(v1alpha1.ReasonReplacing, answer.Error.Message)
+		result.ready = declared.NotReady(v1alpha1.ReasonReplacing, answer.Error.Message)
 	default:
-		running := declared.No(v1alpha1.ReasonReplacing, "replacing database "+name+" on "+server.Primary)
+		running := declared.NotReady(v1alpha1.ReasonReplacing, "replacing database "+name+" on "+server.Primary)
 		result.ready = unlessStalled(running, answer.Restore)
 		result.step = answer.Step
 		result.percent = answer.Percent
@@ -223,9 +223,9 @@ func endReplacement(
 	request := &v1alpha1.Request{ID: status.ID, Kind: v1alpha1.RequestRestore}
 
 	return outcome{
-		ready:        declared.No(v1alpha1.ReasonJoining, message),
+		ready:        declared.NotReady(v1alpha1.ReasonJoining, message),
 		replacement:  status,
-		request:      declared.Answer(request, requestResult, reason, message),
+		request:      declared.RequestResult(request, requestResult, reason, message),
 		event:        endEvent,
 		requeueAfter: nextStepDelay,
 	}

@@ -70,15 +70,15 @@ func (r *Reconciler) beginRestore(db *v1alpha1.SQLServerDatabase, server declare
 
 	if err != nil {
 		return outcome{
-			ready:        declared.No(v1alpha1.ReasonRestoreBlocked, err.Error()),
-			requeueAfter: declared.AfterFailure,
+			ready:        declared.NotReady(v1alpha1.ReasonRestoreBlocked, err.Error()),
+			requeueAfter: declared.RetryDelay,
 		}, false
 	}
 
 	now := metav1.NewTime(r.Clock.Now())
 
 	return outcome{
-		ready: declared.No(v1alpha1.ReasonRestoring, "the restore is starting on "+server.Primary),
+		ready: declared.NotReady(v1alpha1.ReasonRestoring, "the restore is starting on "+server.Primary),
 		restore: &v1alpha1.DatabaseRestoreStatus{
 			ID:        fmt.Sprintf("%s-%d", db.UID, db.Generation),
 			Phase:     v1alpha1.RestoreRunning,
@@ -159,12 +159,12 @@ func (r *Reconciler) pollRestore(
 	}
 	if server.Why != "" {
 		return outcome{
-			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, server.Why),
-			requeueAfter: declared.AfterFailure,
+			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.Why),
+			requeueAfter: declared.RetryDelay,
 		}, nil
 	}
 
-	replicaServer, err := server.On(ctx, r.Client, pass.status.Replica)
+	replicaServer, err := server.ForReplica(ctx, r.Client, pass.status.Replica)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -193,7 +193,7 @@ func (r *Reconciler) sendRestoreTask(
 		return ag.TaskAnswer{}, errors.New(replicaServer.Why)
 	}
 
-	return replicaServer.Ask(ctx, r.Tasks, db, "/restore", ag.Task{Kind: ag.TaskRestore, Restore: &task})
+	return replicaServer.SendTask(ctx, r.Tasks, db, "/restore", ag.Task{Kind: ag.TaskRestore, Restore: &task})
 }
 
 // restorePass is one pass over a running restore.
@@ -268,9 +268,9 @@ func (p restorePass) buildTask() (ag.RestoreTask, error) {
 func (p restorePass) outcomeOfAnswer(canceling bool, answer ag.TaskAnswer, err error) outcome {
 	report := cmp.Or(answer.Restore, &backup.RestoreReport{})
 	switch {
-	case tasks.TooOld(answer, err) && canceling:
+	case tasks.IsManagerTooOld(answer, err) && canceling:
 		return p.stoppedOutcome("")
-	case tasks.TooOld(answer, err):
+	case tasks.IsManagerTooOld(answer, err):
 		return p.blockedOutcome(fmt.Sprintf("%s runs an older instance manager, which cannot restore; to update it: %s",
 			p.status.Replica, advice.For(p.server.Key.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)))
 	case err != nil:
@@ -278,7 +278,7 @@ func (p restorePass) outcomeOfAnswer(canceling bool, answer ag.TaskAnswer, err e
 	case answer.State == ag.TaskRunning:
 		p.recordProgress(report)
 		message := fmt.Sprintf("%s database %s on %s", p.statusWording().doing, p.db.DatabaseName(), p.status.Replica)
-		ready := unlessStalled(declared.No(p.statusWording().running, message), report)
+		ready := unlessStalled(declared.NotReady(p.statusWording().running, message), report)
 
 		return outcome{
 			ready:        ready,
@@ -300,7 +300,7 @@ func (p restorePass) outcomeOfAnswer(canceling bool, answer ag.TaskAnswer, err e
 		return p.failedOutcome(p.statusWording().failed, why)
 	}
 
-	return outcome{ready: declared.No(p.statusWording().running, why), requeueAfter: taskPollInterval}
+	return outcome{ready: declared.NotReady(p.statusWording().running, why), requeueAfter: taskPollInterval}
 }
 
 // unreachableOutcome returns the outcome when the restore's replica does not respond. A user who has withdrawn the
@@ -320,7 +320,7 @@ func (p restorePass) unreachableOutcome(err error) outcome {
 	}
 
 	return outcome{
-		ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, message),
+		ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, message),
 		requeueAfter: 3 * taskPollInterval,
 	}
 }
@@ -370,7 +370,7 @@ func (p restorePass) finishedOutcome(report *backup.RestoreReport) outcome {
 		p.db.DatabaseName(), p.status.Replica, p.status.Database, p.status.RestoredTo)
 
 	return outcome{
-		ready:        declared.No(v1alpha1.ReasonJoining, message),
+		ready:        declared.NotReady(v1alpha1.ReasonJoining, message),
 		restore:      p.status,
 		found:        true,
 		requeueAfter: nextStepDelay,
@@ -395,12 +395,12 @@ func (p restorePass) stoppedOutcome(caveat string) outcome {
 		}
 
 		message += "was canceled" + caveat
-		result.ready = declared.No(p.statusWording().failed, message)
+		result.ready = declared.NotReady(p.statusWording().failed, message)
 	} else {
 		p.status.Replica = p.server.Primary
 		p.status.RestoredTo = ""
 		message += "had not finished when the primary changed, and starts again on " + p.server.Primary
-		result.ready = declared.No(p.statusWording().running, message)
+		result.ready = declared.NotReady(p.statusWording().running, message)
 	}
 
 	result.event = event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message}
@@ -453,9 +453,9 @@ func (p restorePass) blockedOutcome(message string) outcome {
 
 	p.status.RestoredTo = ""
 	result := outcome{
-		ready:        declared.No(p.statusWording().blocked, message),
+		ready:        declared.NotReady(p.statusWording().blocked, message),
 		restore:      p.status,
-		requeueAfter: declared.AfterFailure,
+		requeueAfter: declared.RetryDelay,
 	}
 	if p.status.Import != nil {
 		p.status.Import.Stage = v1alpha1.ImportBlocked
@@ -470,7 +470,7 @@ func (p restorePass) failedOutcome(reason, message string) outcome {
 	p.markEnded(v1alpha1.RestoreFailed)
 
 	return outcome{
-		ready:        declared.No(reason, message),
+		ready:        declared.NotReady(reason, message),
 		restore:      p.status,
 		requeueAfter: nextStepDelay,
 		event:        event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message},

@@ -163,7 +163,7 @@ func TestRestore_ActsOnce(t *testing.T) {
 	}
 
 	r.primary("demo-1")
-	r.m.Answer = ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NeedPerson(ag.ReasonDropped, "it was dropped")}
+	r.m.Answer = ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NewPersonError(ag.ReasonDropped, "it was dropped")}
 	r.wants(r.pass("orders"), "False", "Dropped", "was restored on demo-0")
 	r.wantsSent("demo-0 restore", "demo-0 database", "demo-1 database")
 
@@ -288,7 +288,7 @@ func TestRestore_ThatIsWithdrawnLeavesNoEmptyDatabase(t *testing.T) {
 	r := newRestoring(t)
 	r.m.Answer = ag.TaskAnswer{
 		State: ag.TaskFailed,
-		Error: ag.NeedPerson(ag.ReasonHistoryUnknown, "the server is probably new"),
+		Error: ag.NewPersonError(ag.ReasonHistoryUnknown, "the server is probably new"),
 	}
 	r.restoreFrom(nil)
 	r.wants(r.pass("orders"), "False", "HistoryUnknown", "did not finish")

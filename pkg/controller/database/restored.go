@@ -18,14 +18,14 @@ func outcomeIfHeldByRestore(
 	server declared.Server,
 	request *v1alpha1.Request,
 ) (outcome, bool) {
-	result := outcome{requeueAfter: declared.AtRest}
+	result := outcome{requeueAfter: declared.IdleDelay}
 	switch restore := db.Status.Restore; {
 	case restore == nil:
 		return result, false
 	case restore.Phase == v1alpha1.RestoreFailed && hasBackupSource(db):
 		result.ready = storedReadyCondition(db)
 	case isCopyOnFormerPrimary(db, server):
-		result.ready = declared.No(v1alpha1.ReasonOnAnotherReplica,
+		result.ready = declared.NotReady(v1alpha1.ReasonOnAnotherReplica,
 			fmt.Sprintf("database %s was restored on %s, which is no longer the primary. It stays there, and is not "+
 				"restored again. To query it: %s; to add it to the group, first run: %s",
 				db.DatabaseName(), restore.Replica,
@@ -36,7 +36,9 @@ func outcomeIfHeldByRestore(
 	}
 
 	if request != nil {
-		result.request = declared.Answer(request, v1alpha1.RequestRefused, result.ready.Reason, result.ready.Message)
+		result.request = declared.RequestResult(
+			request, v1alpha1.RequestRefused, result.ready.Reason, result.ready.Message,
+		)
 	}
 
 	return result, true

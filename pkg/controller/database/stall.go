@@ -30,5 +30,5 @@ func unlessStalled(running metav1.Condition, report *backup.RestoreReport) metav
 
 	cause := humanize.Shorten(report.Stall.Message, maxStallBytes)
 
-	return declared.No(reason, fmt.Sprintf("%s makes no progress: %s", running.Message, cause))
+	return declared.NotReady(reason, fmt.Sprintf("%s makes no progress: %s", running.Message, cause))
 }

@@ -27,12 +27,12 @@ import (
 
 // Delays until the next pass.
 const (
-	// AfterFailure applies after a server did not respond or a statement failed.
-	AfterFailure = 15 * time.Second
-	// ForPerson applies while a person must act, or while the object depends on something that is not watched.
-	ForPerson = time.Minute
-	// AtRest applies to an idle object, for which any relevant change triggers a pass anyway.
-	AtRest = 10 * time.Minute
+	// RetryDelay applies after a server did not respond or a statement failed.
+	RetryDelay = 15 * time.Second
+	// UserActionDelay applies while a person must act, or while the object depends on something that is not watched.
+	UserActionDelay = time.Minute
+	// IdleDelay applies to an idle object, for which any relevant change triggers a pass anyway.
+	IdleDelay = 10 * time.Minute
 )
 
 const (
@@ -53,13 +53,13 @@ type Object interface {
 // until the next pass.
 type Step[T Object] func(ctx context.Context, o T, s Server) (again time.Duration, err error)
 
-// Over runs one pass over the object that req names, using object and all as empty buffers. It maintains the
+// Reconcile runs one pass over the object that req names, using object and all as empty buffers. It maintains the
 // finalizer, and calls reconcileObject unless the object is being deleted. The items of all are those of the cache, and
 // must not be changed.
 //
 // For a deleted object it calls finalize, if deletionPolicy is Delete and no other object declares the same thing, or
 // if its work is unfinished. The finalizer stays until finalize returns no delay and no error.
-func Over[T interface {
+func Reconcile[T interface {
 	Object
 	DeepCopy() T
 }](
@@ -130,10 +130,10 @@ func Over[T interface {
 	return ctrl.Result{RequeueAfter: addJitter(delay, object.GetUID())}, err
 }
 
-// addJitter shortens the delay AtRest by up to a tenth, so that the objects of a fleet are not all checked
+// addJitter shortens the delay IdleDelay by up to a tenth, so that the objects of a fleet are not all checked
 // at the same moment.
 func addJitter(delay time.Duration, uid types.UID) time.Duration {
-	if delay != AtRest {
+	if delay != IdleDelay {
 		return delay
 	}
 
@@ -175,9 +175,9 @@ func objectsOfServer(server string, all client.ObjectList) []Object {
 	return out
 }
 
-// Ask sends a task to the primary's instance manager, or polls it if it was already sent. Different tasks for the same
-// object and generation must have different suffixes.
-func (s Server) Ask(
+// SendTask sends a task to the primary's instance manager, or polls it if it was already sent. Different tasks for the
+// same object and generation must have different suffixes.
+func (s Server) SendTask(
 	ctx context.Context,
 	sender tasks.Sender,
 	object Object,
@@ -191,7 +191,7 @@ func (s Server) Ask(
 	task.AGUID = s.UID
 	task.Epoch = s.Epoch
 
-	return tasks.Ask(ctx, sender, tasks.Target{Key: s.Key, Replica: s.Primary, Pod: s.Pod}, task)
+	return tasks.Send(ctx, sender, tasks.Target{Key: s.Key, Replica: s.Primary, Pod: s.Pod}, task)
 }
 
 // findOlder returns the name of the first duplicate that takes precedence over the object, or "". The older object

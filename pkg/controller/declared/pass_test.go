@@ -15,12 +15,14 @@ func TestSpread_ChecksAtRestComeApartAndNeverLate(t *testing.T) {
 	inSecond := map[time.Duration]int{}
 	for i := range 300 {
 		uid := types.UID("uid-" + strconv.Itoa(i))
-		again := addJitter(AtRest, uid)
-		if inSecond[again/time.Second]++; again > AtRest || again < AtRest*9/10 || inSecond[again/time.Second] > 20 {
+		again := addJitter(IdleDelay, uid)
+		if inSecond[again/time.Second]++; again > IdleDelay ||
+			again < IdleDelay*9/10 ||
+			inSecond[again/time.Second] > 20 {
 			t.Fatalf("%s is checked after %s, with %d others", uid, again, inSecond[again/time.Second])
 		}
 
-		if addJitter(ForPerson, uid) != ForPerson {
+		if addJitter(UserActionDelay, uid) != UserActionDelay {
 			t.Fatal("another delay has changed")
 		}
 	}

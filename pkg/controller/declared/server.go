@@ -66,7 +66,7 @@ func FindServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Ser
 	target.UID = string(target.Meta().UID)
 	target.Gone = target.Meta().DeletionTimestamp != nil
 
-	target.Primary, target.Epoch = target.Grant()
+	target.Primary, target.Epoch = target.PrimaryAndEpoch()
 	target.Why = target.whyNoTasks(target.Meta().Annotations)
 	if target.Why != "" {
 		return target, nil
@@ -77,8 +77,8 @@ func FindServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Ser
 	return target.withPod(ctx, c)
 }
 
-// On returns a server whose tasks go to a given replica instead of the primary.
-func (s Server) On(ctx context.Context, c client.Reader, replica string) (Server, error) {
+// ForReplica returns a server whose tasks go to a given replica instead of the primary.
+func (s Server) ForReplica(ctx context.Context, c client.Reader, replica string) (Server, error) {
 	if replica == s.Primary {
 		return s, nil
 	}
@@ -139,7 +139,9 @@ func affectsDeclaredObjects(e event.UpdateEvent) bool {
 	}
 
 	primaryChanged := oldGroup.Status.PrimaryReplica != newGroup.Status.PrimaryReplica
-	databasesChanged := !equality.Semantic.DeepEqual(oldGroup.Status.OutsideDatabases, newGroup.Status.OutsideDatabases) ||
+	databasesChanged := !equality.Semantic.DeepEqual(
+		oldGroup.Status.OutsideDatabases, newGroup.Status.OutsideDatabases,
+	) ||
 		primarySequenceNumber(oldGroup) != primarySequenceNumber(newGroup)
 
 	return primaryChanged || databasesChanged || MissingPasswords(oldGroup) != MissingPasswords(newGroup)

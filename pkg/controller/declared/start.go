@@ -58,8 +58,8 @@ func (t *Start) Delay(object Object, target Server) time.Duration {
 
 // isSettled reports whether an object was ready when it was last checked, and neither it nor its server shows a change.
 func isSettled(object Object, server Server) bool {
-	ready := Current(object, metav1.Condition{})
-	request, err := Request(object)
+	ready := StoredReady(object, metav1.Condition{})
+	request, err := PendingRequest(object)
 
 	wasReady := ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == object.GetGeneration()
 	hasWork := request != nil || err != nil || object.Declaration().Unfinished

@@ -31,7 +31,7 @@ func newStarting() *starting {
 	}
 	s.start = &Start{Clock: s.clock, GroupsWait: func() bool { return s.groupsWait }}
 	s.server.Group.Status.Phase = v1alpha1.PhaseHealthy
-	Fill(s.db, Yes("ready"), nil, s.clock.Now())
+	FillStatus(s.db, Ready("ready"), nil, s.clock.Now())
 
 	return s
 }
@@ -69,11 +69,13 @@ func TestStart_DoesNotPostponeWhatMayNeedWork(t *testing.T) {
 		return func(s *starting) { metav1.SetMetaDataAnnotation(&s.db.ObjectMeta, v1alpha1.AnnotationRequest, request) }
 	}
 	for name, change := range map[string]func(*starting){
-		"no group waits":        func(s *starting) { s.groupsWait = false },
-		"checked before":        func(s *starting) { s.groupsWait = false; s.delay(); s.groupsWait = true },
-		"after a minute":        func(s *starting) { s.delay(); s.db.UID = "other"; s.clock.Step(time.Minute) },
-		"a new object":          func(s *starting) { s.db.Status.Conditions = nil },
-		"not ready":             func(s *starting) { Fill(s.db, No(v1alpha1.ReasonConflict, ""), nil, s.clock.Now()) },
+		"no group waits": func(s *starting) { s.groupsWait = false },
+		"checked before": func(s *starting) { s.groupsWait = false; s.delay(); s.groupsWait = true },
+		"after a minute": func(s *starting) { s.delay(); s.db.UID = "other"; s.clock.Step(time.Minute) },
+		"a new object":   func(s *starting) { s.db.Status.Conditions = nil },
+		"not ready": func(s *starting) {
+			FillStatus(s.db, NotReady(v1alpha1.ReasonConflict, ""), nil, s.clock.Now())
+		},
 		"a changed spec":        func(s *starting) { s.db.Generation++ },
 		"a request":             annotate(`{"id":"r1","kind":"join"}`),
 		"an unreadable request": annotate("{"),

@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// Yes returns a True condition Ready: the server has what the object declares.
-func Yes(message string) metav1.Condition {
+// Ready returns a True condition Ready: the server has what the object declares.
+func Ready(message string) metav1.Condition {
 	return metav1.Condition{
 		Type:    v1alpha1.ConditionReady,
 		Status:  metav1.ConditionTrue,
@@ -24,8 +24,8 @@ func Yes(message string) metav1.Condition {
 	}
 }
 
-// No returns a False condition Ready.
-func No(reason, message string) metav1.Condition {
+// NotReady returns a False condition Ready.
+func NotReady(reason, message string) metav1.Condition {
 	return metav1.Condition{
 		Type:    v1alpha1.ConditionReady,
 		Status:  metav1.ConditionFalse,
@@ -34,8 +34,8 @@ func No(reason, message string) metav1.Condition {
 	}
 }
 
-// Unknown returns the condition Ready for an object whose server cannot be checked.
-func Unknown(reason, message string) metav1.Condition {
+// ReadyUnknown returns the condition Ready for an object whose server cannot be checked.
+func ReadyUnknown(reason, message string) metav1.Condition {
 	return metav1.Condition{
 		Type:    v1alpha1.ConditionReady,
 		Status:  metav1.ConditionUnknown,
@@ -44,8 +44,8 @@ func Unknown(reason, message string) metav1.Condition {
 	}
 }
 
-// Current returns the object's stored condition Ready, or first if it has none yet.
-func Current(object Object, first metav1.Condition) metav1.Condition {
+// StoredReady returns the object's stored condition Ready, or first if it has none yet.
+func StoredReady(object Object, first metav1.Condition) metav1.Condition {
 	if c := meta.FindStatusCondition(*object.Declaration().Conditions, v1alpha1.ConditionReady); c != nil {
 		return *c
 	}
@@ -53,14 +53,14 @@ func Current(object Object, first metav1.Condition) metav1.Condition {
 	return first
 }
 
-// Request returns the request in the object's annotation, or nil if there is none or it has a final result.
-func Request(object Object) (*v1alpha1.Request, error) {
+// PendingRequest returns the request in the object's annotation, or nil if there is none or it has a final result.
+func PendingRequest(object Object) (*v1alpha1.Request, error) {
 	request, err := v1alpha1.ParseRequest(object.GetAnnotations()[v1alpha1.AnnotationRequest])
 	return server.Unanswered(request, *object.Declaration().LastRequest), err
 }
 
-// Answer returns the value of status.lastRequest for a request.
-func Answer(request *v1alpha1.Request, result, reason, message string) *v1alpha1.LastRequestStatus {
+// RequestResult returns the value of status.lastRequest for a request.
+func RequestResult(request *v1alpha1.Request, result, reason, message string) *v1alpha1.LastRequestStatus {
 	return &v1alpha1.LastRequestStatus{
 		ID:      request.ID,
 		Kind:    string(request.Kind),
@@ -70,9 +70,9 @@ func Answer(request *v1alpha1.Request, result, reason, message string) *v1alpha1
 	}
 }
 
-// Fill sets the status fields that both kinds have: the conditions and, if answer is not nil, the result
+// FillStatus sets the status fields that both kinds have: the conditions and, if answer is not nil, the result
 // of the request.
-func Fill(object Object, ready metav1.Condition, answer *v1alpha1.LastRequestStatus, now time.Time) {
+func FillStatus(object Object, ready metav1.Condition, answer *v1alpha1.LastRequestStatus, now time.Time) {
 	declaration := object.Declaration()
 
 	at := metav1.NewTime(now)
@@ -91,8 +91,8 @@ func Fill(object Object, ready metav1.Condition, answer *v1alpha1.LastRequestSta
 	conditions.Declared(declaration, now)
 }
 
-// Write writes the status if it has changed. written is false if it has not, or if the object no longer exists.
-func Write(ctx context.Context, c client.Client, before, after client.Object) (written bool, err error) {
+// WriteStatus writes the status if it has changed. written is false if it has not, or if the object no longer exists.
+func WriteStatus(ctx context.Context, c client.Client, before, after client.Object) (written bool, err error) {
 	if equality.Semantic.DeepEqual(before, after) {
 		return false, nil
 	}

@@ -28,7 +28,7 @@ func UsableSecret(
 			" is only for the password of a master key; name another key", nil
 	}
 
-	secret, why, err := Usable(ctx, cached, live, namespace, name, keys...)
+	secret, why, err := UsableSecretObject(ctx, cached, live, namespace, name, keys...)
 	if secret == nil {
 		return nil, why, err
 	}
@@ -36,8 +36,8 @@ func UsableSecret(
 	return secret.Data, "", nil
 }
 
-// Usable is [UsableSecret] for the whole object, and also for the password of a master key.
-func Usable(
+// UsableSecretObject is [UsableSecret] for the whole object, and also for the password of a master key.
+func UsableSecretObject(
 	ctx context.Context,
 	cached, live client.Reader,
 	namespace, name string,

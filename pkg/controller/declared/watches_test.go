@@ -110,7 +110,7 @@ func TestQueue_AServerWakesItsObjects(t *testing.T) {
 			err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, within, true,
 				func(ctx context.Context) (bool, error) {
 					err := api.Get(ctx, client.ObjectKeyFromObject(o), o)
-					return strings.Contains(declared.Current(o, declared.Unknown("", "")).Message, text), err
+					return strings.Contains(declared.StoredReady(o, declared.ReadyUnknown("", "")).Message, text), err
 				})
 			if err != nil {
 				t.Fatalf("%s does not say %q: %v, %+v", o.GetName(), text, err, o.Declaration().Conditions)
@@ -131,7 +131,7 @@ func TestQueue_AServerWakesItsObjects(t *testing.T) {
 	i := &v1alpha1.SQLServerInstance{}
 	i.Spec.AcceptEula, i.Spec.Storage.DataVolumeSize = "Y", resource.MustParse("1Gi")
 	create("single", i)
-	says("single-0 is not running", declared.AfterFailure/2)
+	says("single-0 is not running", declared.RetryDelay/2)
 }
 
 func TestQueue_AUsersSecretWakesItsLogin(t *testing.T) {
@@ -164,7 +164,7 @@ func TestQueue_AUsersSecretWakesItsLogin(t *testing.T) {
 	published := func(password string) {
 		t.Helper()
 
-		err := wait.PollUntilContextTimeout(t.Context(), time.Second, declared.AtRest/4, false,
+		err := wait.PollUntilContextTimeout(t.Context(), time.Second, declared.IdleDelay/4, false,
 			func(ctx context.Context) (bool, error) {
 				s := &corev1.Secret{}
 				err := api.Get(ctx, client.ObjectKey{Namespace: "default", Name: l.ConnectionSecretName()}, s)

@@ -115,9 +115,9 @@ func (s Server) DNSNames(replica, domain string) []string {
 	return names
 }
 
-// OwnNames returns the DNS names that a user's certificate must have: those that the operator verifies,
+// UserCertificateNames returns the DNS names that a user's certificate must have: those that the operator verifies,
 // and those that clients use.
-func (s Server) OwnNames() []string {
+func (s Server) UserCertificateNames() []string {
 	var names []string
 	for _, replica := range s.Replicas {
 		names = append(names, s.HostName(replica))

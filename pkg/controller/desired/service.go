@@ -116,9 +116,9 @@ func (s Server) standaloneService(name string, spec v1alpha1.ServiceSpec) *corev
 	return svc
 }
 
-// LeadsTo returns the role of the pods that a Service of this resource routes to. Services with the same
+// TargetRole returns the role of the pods that a Service of this resource routes to. Services with the same
 // role can replace each other.
-func LeadsTo(svc *corev1.Service) v1alpha1.ServiceRole {
+func TargetRole(svc *corev1.Service) v1alpha1.ServiceRole {
 	selector := svc.Spec.Selector
 	switch {
 	case selector[v1alpha1.LabelServesReads] != "", selector[v1alpha1.LabelReadable] != "":
@@ -130,9 +130,9 @@ func LeadsTo(svc *corev1.Service) v1alpha1.ServiceRole {
 	return v1alpha1.ServiceRoleAny
 }
 
-// ReleasedReaders returns the selector of the read-only Service in release 0.1.0. An existing Service keeps it until
-// the pods have had the label serves-reads for a while.
-func (s Server) ReleasedReaders() map[string]string {
+// LegacyReaderSelector returns the selector of the read-only Service in release 0.1.0. An existing Service keeps it
+// until the pods have had the label serves-reads for a while.
+func (s Server) LegacyReaderSelector() map[string]string {
 	selector := s.Selector()
 	selector[v1alpha1.LabelRole] = v1alpha1.RoleSecondary
 	selector[v1alpha1.LabelReadable] = "true"

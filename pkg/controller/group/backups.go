@@ -12,9 +12,9 @@ func backupView(facts status.GroupFacts) backups.View {
 	}
 
 	return backups.View{
-		Primary:  facts.Holder(),
-		Epoch:    facts.Report.Authority.Epoch,
-		Moving:   facts.Operation() != nil,
-		Replicas: facts.Report.Snapshot.Replicas,
+		Primary:      facts.Holder(),
+		Epoch:        facts.Report.Authority.Epoch,
+		RoleChanging: facts.Operation() != nil,
+		Replicas:     facts.Report.Snapshot.Replicas,
 	}
 }

@@ -69,8 +69,10 @@ func (r *Reconciler) applyDisruptionBudget(
 	}
 
 	budget.Spec.MinAvailable = ptr.To(intstr.FromInt(chosen.MinAvailable))
-	if chosen.Held != "" {
-		metav1.SetMetaDataAnnotation(&budget.ObjectMeta, v1alpha1.AnnotationEvictionsHeld, chosen.Held)
+	if chosen.WhyAllEvictionsBlocked != "" {
+		metav1.SetMetaDataAnnotation(
+			&budget.ObjectMeta, v1alpha1.AnnotationEvictionsHeld, chosen.WhyAllEvictionsBlocked,
+		)
 	}
 
 	return r.ApplyOrReport(ctx, sc, budget, false)
@@ -90,10 +92,10 @@ func budgetFacts(facts status.GroupFacts) placement.BudgetFacts {
 			result.Missing = append(result.Missing, name)
 		}
 
-		result.Drained = result.Drained || (ready && facts.Scope.Drained(name))
+		result.Drained = result.Drained || (ready && facts.Scope.IsOnDrainingNode(name))
 	}
 
-	result.Last = canEvictLastCandidate(facts.Scope, replicas)
+	result.LastSynchronizedAtRisk = canEvictLastCandidate(facts.Scope, replicas)
 	if !facts.Initialized() {
 		return result
 	}
@@ -156,7 +158,7 @@ func canEvictLastCandidate(sc *scope.Scope, replicas []ag.Replica) bool {
 			continue
 		}
 
-		if !sc.Drained(replica.Name) {
+		if !sc.IsOnDrainingNode(replica.Name) {
 			return false
 		}
 

@@ -49,9 +49,9 @@ func (r *Reconciler) collectFacts(
 	if report != nil {
 		facts.Scope.NoteManagers(report.Snapshot)
 
-		if facts.AnyOutside() {
+		if facts.HasDatabasesOutside() {
 			// The error is ignored: without the databases, a reason in the status is only less exact.
-			facts.Databases, _ = r.Phases.Databases(ctx, facts.Scope)
+			facts.Databases, _ = r.Phases.ListDatabases(ctx, facts.Scope)
 		}
 	}
 

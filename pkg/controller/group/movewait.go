@@ -37,7 +37,7 @@ func (m *switchoverWaits) whyPrimaryWaits(facts status.GroupFacts, next, restart
 	}
 
 	wait := m.waits[facts.Group.UID]
-	why := wait.Holds(facts.Report.Authority.Epoch, primary, successor, facts.Report.Now)
+	why := wait.WhyWait(facts.Report.Authority.Epoch, primary, successor, facts.Report.Now)
 	m.waits[facts.Group.UID] = wait // Holds has updated the copy
 
 	return why

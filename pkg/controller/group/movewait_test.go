@@ -20,15 +20,16 @@ func TestARolloutWaitsForAShortRedoQueue(t *testing.T) {
 		State:       ag.DatabaseOnline,
 		RedoQueueKB: 20 << 20,
 	}}
-	if why := r.switchoverWaits.whyPrimaryWaits(f, "shop-0", "shop-0") + r.switchoverWaits.whyPrimaryWaits(f, "shop-2", ""); why != "" {
+	if why := r.switchoverWaits.whyPrimaryWaits(f, "shop-0", "shop-0") +
+		r.switchoverWaits.whyPrimaryWaits(f, "shop-2", ""); why != "" {
 		t.Errorf("a named primary or a secondary waits: %s", why)
 	}
 
 	for range ag.MoveWaitLimit / time.Minute {
 		if err := r.advanceRollout(t.Context(), f.Scope, f.Group, f.Report); err != nil ||
-			f.Scope.Next != "" ||
-			!strings.Contains(f.Scope.Waits, "redo queue of shop-1") {
-			t.Fatalf("replaces %q, waits because %q: %v", f.Scope.Next, f.Scope.Waits, err)
+			f.Scope.Replacing != "" ||
+			!strings.Contains(f.Scope.WhyRolloutWaits, "redo queue of shop-1") {
+			t.Fatalf("replaces %q, waits because %q: %v", f.Scope.Replacing, f.Scope.WhyRolloutWaits, err)
 		}
 
 		f.Report.Now = f.Report.Now.Add(time.Minute)

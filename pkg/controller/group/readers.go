@@ -22,7 +22,7 @@ func (r *Reconciler) updateReadableLabels(ctx context.Context, sc *scope.Scope, 
 	}
 
 	var errs []error
-	for _, mark := range readers.Readable(sc.Pods, report.Snapshot) {
+	for _, mark := range readers.PlanReadableLabels(sc.Pods, report.Snapshot) {
 		_, err := r.patchReaderLabel(ctx, sc, v1alpha1.LabelReadable, mark)
 		errs = append(errs, err)
 	}
@@ -43,15 +43,15 @@ func (r *Reconciler) routeReaders(
 	}
 
 	now := r.Clock.Now()
-	for _, mark := range r.readerMemory.Lead(group, sc.Pods, report.Snapshot, now) {
+	for _, mark := range r.readerMemory.PlanLabels(group, sc.Pods, report.Snapshot, now) {
 		if done, err := r.patchReaderLabel(ctx, sc, v1alpha1.LabelServesReads, mark); err != nil || !done {
 			return err
 		}
 	}
 
-	r.readerMemory.Led(group.UID, now)
+	r.readerMemory.NoteLabelsApplied(group.UID, now)
 
-	if r.readerMemory.Returning(group.UID) {
+	if r.readerMemory.HasReturningSecondary(group.UID) {
 		sc.Requeue(scope.RouteRecheck)
 	}
 
@@ -65,7 +65,7 @@ func (r *Reconciler) patchReaderLabel(
 	ctx context.Context,
 	sc *scope.Scope,
 	label string,
-	mark readers.Mark,
+	mark readers.LabelChange,
 ) (bool, error) {
 	pod := sc.Pods[mark.Replica]
 	labeled := pod.DeepCopy()

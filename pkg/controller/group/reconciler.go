@@ -100,7 +100,7 @@ func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvail
 	// Until the first upkeep has finished, only the engine's report on an initialized group is worth a status.
 	hasFindings := !facts.Unchecked || (report != nil && facts.Initialized())
 	if hasFindings {
-		if !r.Scheduler.Defers(ag.Key(client.ObjectKeyFromObject(group)), report, stepEnd) {
+		if !r.Scheduler.DefersStatus(ag.Key(client.ObjectKeyFromObject(group)), report, stepEnd) {
 			statusWasCurrent, writeErr = r.writeStatus(ctx, facts)
 		}
 
@@ -109,7 +109,7 @@ func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvail
 
 	pass := scheduler.Pass{GroupFacts: facts, Complete: upkeepIsFresh && statusWasCurrent}
 	if report == nil {
-		result := r.Scheduler.After(ctx, pass, facts.Scope.RequeueAfter)
+		result := r.Scheduler.ScheduleNextPass(ctx, pass, facts.Scope.RequeueAfter)
 
 		err := kube.IgnoreCanceled(ctx, errors.Join(facts.Err, writeErr))
 		if err != nil {
@@ -130,7 +130,7 @@ func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvail
 		delay = min(delay, facts.Scope.RequeueAfter)
 	}
 
-	return r.Scheduler.After(ctx, pass, delay), nil
+	return r.Scheduler.ScheduleNextPass(ctx, pass, delay), nil
 }
 
 // runUpkeep reconciles the group's Kubernetes objects: it runs the phases, routes readers and writers, applies the
@@ -189,7 +189,7 @@ func (r *Reconciler) runUpkeep(
 
 	facts := status.GroupFacts{Group: group, Scope: sc, Report: latestReport()}
 
-	return sc, errors.Join(err, r.Phases.EndStep(ctx, sc, facts.Back))
+	return sc, errors.Join(err, r.Phases.EndRolloutStep(ctx, sc, facts.HasRejoined))
 }
 
 // forgetGroup drops all in-memory state of a deleted group.
@@ -295,7 +295,7 @@ func fillStatus(facts status.GroupFacts, group *v1alpha1.SQLServerAvailabilityGr
 	}.Fill(server.Of(group))
 	encryption.Fill(facts.Scope.Encryption, server.Of(group), facts.Now)
 	facts.Scope.Directory.Fill(server.Of(group), facts.Now)
-	server.Of(group).NoteProblems(facts.Now)
+	server.Of(group).SetProblemCondition(facts.Now)
 }
 
 // withStatus returns a copy of the group that has the given status.
@@ -338,7 +338,7 @@ func specWithoutTimes(lease *coordinationv1.Lease) *coordinationv1.LeaseSpec {
 // its findings with a stale cache.
 func (r *Reconciler) idleStatusChanges() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		return r.Scheduler.Calm(ag.Key(client.ObjectKeyFromObject(e.ObjectNew)))
+		return r.Scheduler.MayBeIdle(ag.Key(client.ObjectKeyFromObject(e.ObjectNew)))
 	}}
 }
 

@@ -51,8 +51,8 @@ func (r *Reconciler) advanceRollout(
 	}
 	sc.RefuseRestartThatLosesFiles(managerStatusOf)
 
-	outdated := sc.SparingFiles(sc.Replaceable(), managerStatusOf)
-	if len(sc.Outdated) == 0 || sc.PauseAsked || sc.Fatal {
+	outdated := sc.ReplaceableWithoutFileLoss(sc.Replaceable(), managerStatusOf)
+	if len(sc.Outdated) == 0 || sc.PauseRequested || sc.Fatal {
 		return nil
 	}
 
@@ -81,15 +81,15 @@ func (r *Reconciler) replaceFirstUnready(
 			continue
 		}
 
-		if workload.Ready(pod) || r.Phases.FirstStart(sc, pod) {
+		if workload.Ready(pod) || r.Phases.MustWaitForFirstStart(sc, pod) {
 			continue
 		}
 
-		if mustWait, err := r.Phases.Holds(ctx, sc, pod, report.Snapshot.Find(name)); mustWait {
+		if mustWait, err := r.Phases.MustWaitForWork(ctx, sc, pod, report.Snapshot.Find(name)); mustWait {
 			return err
 		}
 
-		return r.Phases.Replace(ctx, sc, pod)
+		return r.Phases.ReplacePod(ctx, sc, pod)
 	}
 
 	return nil
@@ -100,19 +100,19 @@ func rolloutFacts(facts status.GroupFacts, outdated []string) workload.RolloutFa
 	sc := facts.Scope
 
 	rollout := workload.RolloutFacts{
-		Replicas:   sc.Server.Replicas,
-		Outdated:   outdated,
-		Busy:       whyRolloutMustWait(facts),
-		Recovering: len(facts.Report.Memory.Recoveries) > 0,
-		Holder:     facts.Holder(),
-		Successor:  facts.Report.Decision.Successor,
-		Alone:      countDataReplicas(facts.Report.Snapshot) == 1,
-		InPlace:    whyPrimaryNeedsRestartRequest(facts.Group, facts.Holder()),
-		Allowed:    slices.Contains(sc.Restarts, facts.Holder()),
-		Unhealthy:  withStartFailure(facts.Unhealthy(), sc),
+		Replicas:                sc.Server.Replicas,
+		Outdated:                outdated,
+		Busy:                    whyRolloutMustWait(facts),
+		Recovering:              len(facts.Report.Memory.Recoveries) > 0,
+		Holder:                  facts.Holder(),
+		Successor:               facts.Report.Decision.Successor,
+		Alone:                   countDataReplicas(facts.Report.Snapshot) == 1,
+		WhyNoSwitchover:         whyPrimaryNeedsRestartRequest(facts.Group, facts.Holder()),
+		PrimaryRestartRequested: slices.Contains(sc.PendingRestarts, facts.Holder()),
+		Unhealthy:               withStartFailure(facts.WhyUnhealthy(), sc),
 	}
 	if sc.Restart != nil {
-		rollout.Ordered = sc.Restart.Target
+		rollout.RestartTarget = sc.Restart.Target
 	}
 
 	for _, name := range sc.Server.Replicas {
@@ -134,7 +134,7 @@ func upgradeFacts(facts status.GroupFacts) images.Upgrade {
 		Operation: facts.Operation() != nil,
 	}
 	for name, pod := range facts.Scope.Pods {
-		upgrade.Images[name] = images.Of(pod)
+		upgrade.Images[name] = images.OfPod(pod)
 		if workload.Diagnose(pod) != nil {
 			upgrade.Failing = append(upgrade.Failing, name)
 		}
@@ -153,7 +153,7 @@ func (r *Reconciler) replaceNext(
 ) error {
 	next, whyNone := workload.NextRollout(rollout)
 	if whyNone != "" {
-		sc.Waits = whyNone
+		sc.WhyRolloutWaits = whyNone
 	}
 
 	for sc.Pods[next] != nil {
@@ -162,7 +162,7 @@ func (r *Reconciler) replaceNext(
 			break
 		}
 
-		mustWait, err := r.Phases.Holds(ctx, sc, sc.Pods[next], facts.Report.Snapshot.Find(next))
+		mustWait, err := r.Phases.MustWaitForWork(ctx, sc, sc.Pods[next], facts.Report.Snapshot.Find(next))
 		if !mustWait {
 			break
 		}
@@ -177,17 +177,17 @@ func (r *Reconciler) replaceNext(
 		next, _ = workload.NextRollout(rollout)
 	}
 
-	if why := r.switchoverWaits.whyPrimaryWaits(facts, next, rollout.Ordered); why != "" {
+	if why := r.switchoverWaits.whyPrimaryWaits(facts, next, rollout.RestartTarget); why != "" {
 		next = ""
-		sc.Waits = why
+		sc.WhyRolloutWaits = why
 	}
 
-	sc.Next = next
+	sc.Replacing = next
 	if sc.Pods[next] == nil {
 		return nil
 	}
 
-	return r.Phases.Replace(ctx, sc, sc.Pods[next])
+	return r.Phases.ReplacePod(ctx, sc, sc.Pods[next])
 }
 
 // withStartFailure extends unhealthy, the reason why the group is unhealthy, with the first problem of a server that
@@ -231,7 +231,9 @@ func whyRolloutMustWait(facts status.GroupFacts) string {
 		return "the new endpoint certificate of " + trial.Replica + " is being tested"
 	}
 
-	if facts.Scope.Drained(facts.Holder()) && report.Decision.PrimaryStays == "" && facts.Unhealthy() == "" {
+	if facts.Scope.IsOnDrainingNode(facts.Holder()) &&
+		report.Decision.PrimaryStays == "" &&
+		facts.WhyUnhealthy() == "" {
 		return "the primary is about to leave a node that is being drained"
 	}
 

@@ -16,7 +16,7 @@ func TestARolloutWaitsForTheOperatorsOwnLastChange(t *testing.T) {
 	f.Scope.Outdated = []string{"shop-0"}
 	f.Report.Outcomes = []ag.Outcome{{}}
 
-	f.Scope.Next, f.Scope.Waits = workload.NextRollout(workload.RolloutFacts{
+	f.Scope.Replacing, f.Scope.WhyRolloutWaits = workload.NextRollout(workload.RolloutFacts{
 		Replicas:  f.Scope.Server.Replicas,
 		Outdated:  f.Scope.Outdated,
 		Busy:      whyRolloutMustWait(f),

@@ -22,8 +22,8 @@ func (r *Reconciler) retireRemovedReplicas(
 	var errs []error
 	for ordinal := len(sc.Server.Replicas); ordinal < scaling.MaxReplicas; ordinal++ {
 		name := group.ReplicaName(ordinal)
-		isGone := report != nil && report.Scaling().Gone(name)
-		errs = append(errs, r.Phases.Retire(ctx, sc, name, isGone))
+		isGone := report != nil && report.Scaling().IsRemoved(name)
+		errs = append(errs, r.Phases.RetireReplica(ctx, sc, name, isGone))
 	}
 
 	return errors.Join(errs...)
@@ -32,7 +32,7 @@ func (r *Reconciler) retireRemovedReplicas(
 // whyRemovalDelaysRollout returns why a rollout must wait for the removal of a replica, or "". A blocked removal does
 // not delay the rollout, because a new pod may be what unblocks the removal.
 func whyRemovalDelaysRollout(report *agops.Report) string {
-	removal := report.Scaling().Next()
+	removal := report.Scaling().NextRemovalStep()
 	if removal.Replica != "" && !removal.Blocked && removal.Step != scaling.SwitchOver {
 		return removal.Replica + " is being removed"
 	}

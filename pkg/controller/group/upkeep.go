@@ -140,7 +140,7 @@ func (u *upkeeps) startUnlessRunning(
 	}
 
 	// The run outlives the pass that starts it.
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), kube.PassLimit)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), kube.PassTimeout)
 	state.group = group
 	state.cancel = cancel
 
@@ -156,7 +156,7 @@ func (u *upkeeps) startUnlessRunning(
 		defer close(done)
 		defer cancel()
 
-		ctx, stop := leader.While(ctx)
+		ctx, stop := leader.WhileLeading(ctx)
 		defer stop()
 
 		result := runUpkeepSafely(ctx, group, run, latestReport)

@@ -42,8 +42,8 @@ func WithdrawAvailable(
 	}
 
 	updated := group.DeepCopy()
-	status.MarkDoubtful(&updated.Status, writes, now, unready...)
-	server.Of(updated).NoteProblems(now)
+	status.MarkWritesUncertain(&updated.Status, writes, now, unready...)
+	server.Of(updated).SetProblemCondition(now)
 
 	return writer.Status().Patch(
 		ctx,

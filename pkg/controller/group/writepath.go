@@ -82,7 +82,7 @@ func (r *Reconciler) followPrimary(ctx context.Context, facts status.GroupFacts)
 	nudgeIsDue := path.isNudgeDue(facts.Now)
 
 	for _, service := range facts.Scope.Server.Services() {
-		if desired.LeadsTo(service) != v1alpha1.ServiceRolePrimary {
+		if desired.TargetRole(service) != v1alpha1.ServiceRolePrimary {
 			continue
 		}
 

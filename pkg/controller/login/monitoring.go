@@ -43,7 +43,7 @@ type Monitoring struct {
 func (r *Monitoring) SetupWithManager(mgr ctrl.Manager) error {
 	return declared.ServerQueue(mgr, "monitoring-login", v1alpha1.ConditionMonitoringLoginReady).
 		WatchesRawSource(r.secrets.asSource(r.Live)).
-		Complete(leader.Only(r))
+		Complete(leader.OnlyWhileLeading(r))
 }
 
 // Reconcile runs one pass over one server.
@@ -60,7 +60,8 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, nil
 	}
 
-	ready := declared.Unknown(v1alpha1.ReasonLoginInProgress, "the operator has not checked the monitoring login yet")
+	ready := declared.ReadyUnknown(v1alpha1.ReasonLoginInProgress,
+		"the operator has not checked the monitoring login yet")
 	delay := taskPollInterval
 	if stored != nil && stored.ObservedGeneration == server.Meta().Generation {
 		if ready, delay, err = r.ensureLogin(ctx, server, *stored); err != nil {
@@ -85,7 +86,7 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{RequeueAfter: delay}, nil
 	}
 
-	next.NoteProblems(now)
+	next.SetProblemCondition(now)
 	// The patch replaces all conditions, so it must not undo what the server's own reconciler has just written.
 	err = r.Status().Patch(
 		ctx,
@@ -102,7 +103,9 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 
 // monitoringBlocked returns the results of ensureLogin for a fault that a user must fix.
 func monitoringBlocked(format string, args ...any) (metav1.Condition, time.Duration, error) {
-	return declared.No(v1alpha1.ReasonMonitoringLoginBlocked, fmt.Sprintf(format, args...)), declared.ForPerson, nil
+	return declared.NotReady(
+		v1alpha1.ReasonMonitoringLoginBlocked, fmt.Sprintf(format, args...),
+	), declared.UserActionDelay, nil
 }
 
 // ensureLogin has the primary apply the monitoring login, or drop it if the spec no longer has one. It returns the
@@ -140,14 +143,14 @@ func (r *Monitoring) ensureLogin(
 	}
 
 	unavailable := func(why string) (metav1.Condition, time.Duration, error) {
-		return declared.Unknown(v1alpha1.ReasonServerUnavailable,
-			"cannot check the monitoring login: "+why), declared.AfterFailure, nil
+		return declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable,
+			"cannot check the monitoring login: "+why), declared.RetryDelay, nil
 	}
 	if server.Why != "" {
 		return unavailable(server.Why)
 	}
 
-	answer, err := tasks.Ask(ctx, r.Tasks, tasks.Target{
+	answer, err := tasks.Send(ctx, r.Tasks, tasks.Target{
 		Key:     server.Key,
 		Replica: server.Primary,
 		Pod:     server.Pod,
@@ -159,21 +162,21 @@ func (r *Monitoring) ensureLogin(
 		Login: &task,
 	})
 	switch {
-	case tasks.TooOld(answer, err):
+	case tasks.IsManagerTooOld(answer, err):
 		return monitoringBlocked("%s%s runs an older instance manager. To update it: %s",
 			failurePrefix, server.Primary,
 			advice.For(server.Key.Namespace, server.Key.Name).RestartReplica(server.Primary))
 	case err != nil:
 		return unavailable("the instance manager of " + server.Primary + " does not respond")
 	case answer.Error != nil && (answer.Error.Kind == ag.ErrPerson || answer.Error.Kind == ag.ErrMsg):
-		_, message := ag.PersonNeeded(answer.Error.Message)
+		_, message := ag.SplitPersonError(answer.Error.Message)
 		return monitoringBlocked("%s%s", failurePrefix, message)
 	case answer.Error != nil:
 		return unavailable(answer.Error.Message)
 	case answer.State != ag.TaskDone || answer.Login == nil: // every check starts as a running task
 		return stored, taskPollInterval, nil
 	case len(answer.Login.Behind) > 0:
-		return declared.Unknown(v1alpha1.ReasonLoginInProgress,
+		return declared.ReadyUnknown(v1alpha1.ReasonLoginInProgress,
 			"waiting for "+strings.Join(answer.Login.Behind, ", ")+
 				" to copy the monitoring login"), databaseWaitInterval, nil
 	case spec == nil:
@@ -181,10 +184,10 @@ func (r *Monitoring) ensureLogin(
 	}
 
 	message := "monitoring tools can log in as " + spec.Name
-	delay := declared.AtRest
+	delay := declared.IdleDelay
 	if unreachable := answer.Login.Silent; len(unreachable) > 0 {
 		message += "; " + strings.Join(unreachable, ", ") + " does not respond, and gets the login later"
-		delay = declared.ForPerson
+		delay = declared.UserActionDelay
 	}
 
 	return usableCondition(message, flaw), delay, nil

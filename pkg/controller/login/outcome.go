@@ -34,8 +34,8 @@ type outcome struct {
 
 // storedReadyCondition returns the object's stored condition Ready.
 func storedReadyCondition(login *v1alpha1.SQLServerLogin) metav1.Condition {
-	return declared.Current(login,
-		declared.Unknown(v1alpha1.ReasonLoginInProgress, "the operator has not checked the login yet"))
+	return declared.StoredReady(login,
+		declared.ReadyUnknown(v1alpha1.ReasonLoginInProgress, "the operator has not checked the login yet"))
 }
 
 // loginTaskOutcome converts the instance manager's response to a task into an outcome.
@@ -47,24 +47,24 @@ func loginTaskOutcome(
 	passwords passwordState,
 ) outcome {
 	switch {
-	case login.IsWindows() && tasks.TooOld(answer, err):
+	case login.IsWindows() && tasks.IsManagerTooOld(answer, err):
 		return outcome{
-			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable,
+			ready: declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable,
 				server.Primary+" has yet to restart with spec.activeDirectory"),
-			requeueAfter: declared.AfterFailure,
+			requeueAfter: declared.RetryDelay,
 		}
-	case managerapi.Unsupported(err):
+	case managerapi.IsUnsupported(err):
 		return outcome{
-			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
+			ready: declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
 				"%s runs an older instance manager, which does not know logins: %s",
 				server.Primary, advice.For(login.Namespace, server.Key.Name).RestartReplica(server.Primary))),
-			requeueAfter: declared.ForPerson,
+			requeueAfter: declared.UserActionDelay,
 		}
 	case err != nil:
 		return outcome{
-			ready: declared.Unknown(v1alpha1.ReasonServerUnavailable,
+			ready: declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable,
 				fmt.Sprintf("the instance manager of %s does not respond: %v", server.Primary, err)),
-			requeueAfter: declared.AfterFailure,
+			requeueAfter: declared.RetryDelay,
 		}
 	case answer.State == ag.TaskRunning:
 		// Every check starts as a running task, even if nothing has changed, so keep the condition until
@@ -75,7 +75,7 @@ func loginTaskOutcome(
 		}
 
 		return outcome{
-			ready:        declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+server.Primary),
+			ready:        declared.NotReady(v1alpha1.ReasonLoginInProgress, "in progress on "+server.Primary),
 			step:         answer.Step,
 			requeueAfter: taskPollInterval,
 		}
@@ -83,22 +83,22 @@ func loginTaskOutcome(
 		return succeededOutcome(*answer.Login, login, server, passwords)
 	case answer.Error == nil:
 		return outcome{
-			ready:        declared.No(v1alpha1.ReasonStatementFailed, server.Primary+" gave no reason"),
-			requeueAfter: declared.AfterFailure,
+			ready:        declared.NotReady(v1alpha1.ReasonStatementFailed, server.Primary+" gave no reason"),
+			requeueAfter: declared.RetryDelay,
 		}
 	}
 
-	result := outcome{taskResult: answer.Login, requeueAfter: declared.AfterFailure}
-	reason, message := ag.PersonNeeded(answer.Error.Message)
+	result := outcome{taskResult: answer.Login, requeueAfter: declared.RetryDelay}
+	reason, message := ag.SplitPersonError(answer.Error.Message)
 	switch {
 	case reason != "":
-		result.ready = declared.No(reason, message+remedyFor(reason, login, server))
+		result.ready = declared.NotReady(reason, message+remedyFor(reason, login, server))
 		result.refused = answer.Login == nil
-		result.requeueAfter = declared.ForPerson
+		result.requeueAfter = declared.UserActionDelay
 	case answer.Error.Kind == ag.ErrMsg:
-		result.ready = declared.No(v1alpha1.ReasonStatementFailed, answer.Error.Error())
+		result.ready = declared.NotReady(v1alpha1.ReasonStatementFailed, answer.Error.Error())
 	default:
-		result.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable, answer.Error.Message)
+		result.ready = declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, answer.Error.Message)
 	}
 
 	return result
@@ -133,39 +133,39 @@ func succeededOutcome(
 	server declared.Server,
 	passwords passwordState,
 ) outcome {
-	result := outcome{taskResult: &taskResult, applied: true, requeueAfter: declared.AtRest}
+	result := outcome{taskResult: &taskResult, applied: true, requeueAfter: declared.IdleDelay}
 	switch {
 	case taskResult.LookedUp:
 		return outcome{
 			taskResult:   &taskResult,
-			ready:        declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+server.Primary),
+			ready:        declared.NotReady(v1alpha1.ReasonLoginInProgress, "in progress on "+server.Primary),
 			requeueAfter: taskPollInterval,
 		}
 	case len(taskResult.Missing) > 0:
-		result.ready = declared.No(v1alpha1.ReasonWaitingForDatabase,
+		result.ready = declared.NotReady(v1alpha1.ReasonWaitingForDatabase,
 			fmt.Sprintf("waiting for database %s %s",
 				strings.Join(taskResult.Missing, ", "), describeDatabaseLocation(server)))
 		result.requeueAfter = databaseWaitInterval
 
 		return result
 	case passwords.mustWaitFor(taskResult.Behind):
-		result.ready = declared.No(v1alpha1.ReasonLoginInProgress,
+		result.ready = declared.NotReady(v1alpha1.ReasonLoginInProgress,
 			"waiting for "+strings.Join(taskResult.Behind, ", ")+" to copy the login")
 		result.requeueAfter = taskPollInterval
 
 		return result
 	case len(taskResult.Silent) > 0:
-		result.requeueAfter = declared.ForPerson
+		result.requeueAfter = declared.UserActionDelay
 	}
 
 	result.usable = true
 	if taskResult.Rights == nil && hasUnrevokedGrants(login) {
-		result.ready = declared.No(v1alpha1.ReasonManagerOutdated,
+		result.ready = declared.NotReady(v1alpha1.ReasonManagerOutdated,
 			fmt.Sprintf("login %s keeps roles that are no longer declared, because %s runs an older instance manager, "+
 				"which revokes nothing: %s",
 				login.LoginName(), server.Primary,
 				advice.For(login.Namespace, server.Key.Name).RestartReplica(server.Primary)))
-		result.requeueAfter = declared.ForPerson
+		result.requeueAfter = declared.UserActionDelay
 
 		return result
 	}
@@ -205,10 +205,10 @@ func isLoginSyncOff(server declared.Server) bool {
 // usableCondition returns the condition for a login that can be used. flaw is that of its password, or nil.
 func usableCondition(message string, flaw *passwordflaw.Flaw) metav1.Condition {
 	if flaw == nil {
-		return declared.Yes(message)
+		return declared.Ready(message)
 	}
 
-	ready := declared.Yes(message + "; " + flaw.InUse("the login"))
+	ready := declared.Ready(message + "; " + flaw.InUse("the login"))
 	ready.Reason = v1alpha1.ReasonInvisibleCharacter
 
 	return ready
@@ -235,12 +235,12 @@ func (o outcome) withRequestResult(request *v1alpha1.Request, passwords password
 	switch {
 	case request == nil:
 	case o.published && hasRotationBegun(passwords.passwordSecret, request):
-		o.request = declared.Answer(request, v1alpha1.RequestDone, "",
+		o.request = declared.RequestResult(request, v1alpha1.RequestDone, "",
 			"the login and its Secrets have the new password")
 	case o.refused:
-		o.request = declared.Answer(request, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
+		o.request = declared.RequestResult(request, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
 	default:
-		o.request = declared.Answer(request, v1alpha1.RequestRunning, "", o.ready.Message)
+		o.request = declared.RequestResult(request, v1alpha1.RequestRunning, "", o.ready.Message)
 		if o.published {
 			o.requeueAfter = taskPollInterval // the login was adopted in this pass; the next one rotates its password
 		}
@@ -268,7 +268,7 @@ func (o outcome) fillStatus(login *v1alpha1.SQLServerLogin, now time.Time) {
 		status.Binding = &v1alpha1.LoginBinding{Name: login.ConnectionSecretName()}
 	}
 
-	declared.Fill(login, o.ready, o.request, now)
+	declared.FillStatus(login, o.ready, o.request, now)
 }
 
 // maxDifferences is the maximum length of status.differences.

@@ -115,7 +115,7 @@ func (s *server) Task(_ context.Context, _ ag.Key, _ string, _ ag.Pod, t ag.Task
 	what := ""
 
 	r := ag.LoginResult{Missing: s.missing}
-	step := objectsync.ApplicationLogin(*l, f)
+	step := objectsync.PlanApplicationLogin(*l, f)
 	switch {
 	case step == objectsync.LoginCreate, step == objectsync.LoginPassword:
 		what = "ALTER LOGIN"

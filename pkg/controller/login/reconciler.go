@@ -69,7 +69,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return declared.Queue(mgr, &v1alpha1.SQLServerLogin{}, newList).
 		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(loginOfSecret)).
 		WatchesRawSource(r.secrets.asSource(r.Live)).
-		Complete(leader.Only(r))
+		Complete(leader.OnlyWhileLeading(r))
 }
 
 // loginOfSecret maps a Secret to the login for which the operator created it.
@@ -85,7 +85,10 @@ func loginOfSecret(_ context.Context, o client.Object) []reconcile.Request {
 // Reconcile runs one pass over one login.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	r.secrets.stopWatching(req.NamespacedName)
-	return declared.Over(ctx, r.Client, req, &v1alpha1.SQLServerLogin{}, newList(), r.reconcileLogin, r.finalizeLogin)
+
+	return declared.Reconcile(
+		ctx, r.Client, req, &v1alpha1.SQLServerLogin{}, newList(), r.reconcileLogin, r.finalizeLogin,
+	)
 }
 
 // reconcileLogin runs the pass over an object that is not being deleted, and returns the delay until the next one. An
@@ -114,11 +117,11 @@ func (r *Reconciler) ensureLogin(
 	login *v1alpha1.SQLServerLogin,
 	server declared.Server,
 ) (outcome, error) {
-	request, err := declared.Request(login)
+	request, err := declared.PendingRequest(login)
 	if err != nil {
 		return outcome{
-			ready:        declared.No(v1alpha1.ReasonInvalidAnnotation, err.Error()),
-			requeueAfter: declared.AtRest,
+			ready:        declared.NotReady(v1alpha1.ReasonInvalidAnnotation, err.Error()),
+			requeueAfter: declared.IdleDelay,
 		}, nil
 	}
 
@@ -128,7 +131,8 @@ func (r *Reconciler) ensureLogin(
 
 	if name, err := r.findInitializingDatabase(ctx, login); err != nil || name != "" {
 		return outcome{
-			ready:        declared.No(v1alpha1.ReasonInitializing, "waiting for the init scripts of database "+name),
+			ready: declared.NotReady(v1alpha1.ReasonInitializing,
+				"waiting for the init scripts of database "+name),
 			requeueAfter: databaseWaitInterval,
 		}, err
 	}
@@ -139,7 +143,7 @@ func (r *Reconciler) ensureLogin(
 	}
 
 	if problem != nil {
-		refusal := outcome{ready: *problem, refused: true, requeueAfter: declared.ForPerson}
+		refusal := outcome{ready: *problem, refused: true, requeueAfter: declared.UserActionDelay}
 		return refusal.withRequestResult(request, passwords), nil
 	}
 
@@ -165,12 +169,14 @@ func outcomeIfBlocked(
 		return outcome{
 			ready:        storedReadyCondition(login),
 			requeueAfter: taskPollInterval,
-			request:      declared.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation, why),
+			request: declared.RequestResult(
+				request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation, why,
+			),
 		}, true
 	}
 
 	refuse := func(reason, message string) outcome {
-		refusal := outcome{ready: declared.No(reason, message), refused: true, requeueAfter: declared.AtRest}
+		refusal := outcome{ready: declared.NotReady(reason, message), refused: true, requeueAfter: declared.IdleDelay}
 		return refusal.withRequestResult(request, passwordState{})
 	}
 
@@ -189,8 +195,8 @@ func outcomeIfBlocked(
 		return refuse(v1alpha1.ReasonConflict, conflict), true
 	case server.Why != "":
 		return outcome{
-			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, server.Why),
-			requeueAfter: declared.AfterFailure,
+			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.Why),
+			requeueAfter: declared.RetryDelay,
 		}, true
 	}
 
@@ -223,10 +229,10 @@ func (r *Reconciler) applyLogin(
 		// An older instance manager has adopted sa under this name. Once its SID is in the status, later
 		// passes send no task.
 		refusal := outcome{
-			ready:        declared.No(v1alpha1.ReasonLoginRefused, renamedSAMessage(login)),
+			ready:        declared.NotReady(v1alpha1.ReasonLoginRefused, renamedSAMessage(login)),
 			taskResult:   answer.Login,
 			refused:      true,
-			requeueAfter: declared.AtRest,
+			requeueAfter: declared.IdleDelay,
 		}
 
 		return refusal.withRequestResult(request, passwords), nil
@@ -281,7 +287,7 @@ func (r *Reconciler) sendLoginTask(
 		task.Unused = login.Status.AppliedGeneration == 0
 	}
 
-	return server.Ask(ctx, r.Tasks, login, "/"+version, ag.Task{Kind: kind, Login: &task})
+	return server.SendTask(ctx, r.Tasks, login, "/"+version, ag.Task{Kind: kind, Login: &task})
 }
 
 // finalizeLogin drops the login of a deleted object, if its server still exists, and then deletes its Secrets. If the
@@ -312,8 +318,8 @@ func (r *Reconciler) finalizeLogin(
 		return 0, nil
 	case server.Why != "":
 		return r.writeOutcome(ctx, login, outcome{
-			ready:        declared.Unknown(v1alpha1.ReasonServerUnavailable, server.Why),
-			requeueAfter: declared.AfterFailure,
+			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.Why),
+			requeueAfter: declared.RetryDelay,
 		})
 	}
 
@@ -368,7 +374,7 @@ func (r *Reconciler) writeOutcome(
 ) (time.Duration, error) {
 	was := login.DeepCopy()
 	result.fillStatus(login, r.Clock.Now())
-	_, err := declared.Write(ctx, r.Client, was, login)
+	_, err := declared.WriteStatus(ctx, r.Client, was, login)
 
 	return result.requeueAfter, err
 }

@@ -28,7 +28,7 @@ func has(r ag.LoginResult) ag.TaskAnswer {
 }
 
 func person(reason string) ag.TaskAnswer {
-	return ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NeedPerson(reason, "the cause")}
+	return ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NewPersonError(reason, "the cause")}
 }
 
 // world is the group demo with its primary, an instance, and who reconciles logins.

@@ -160,7 +160,7 @@ func TestReconcile_ANewPasswordDoesNotWaitForADatabase(t *testing.T) {
 	t.Parallel()
 
 	failed := has(ag.LoginResult{})
-	failed.State, failed.Error = ag.TaskFailed, ag.NeedPerson(ag.ReasonRoleRefused, "the cause")
+	failed.State, failed.Error = ag.TaskFailed, ag.NewPersonError(ag.ReasonRoleRefused, "the cause")
 	for reason, a := range map[string]ag.TaskAnswer{
 		"WaitingForDatabase": has(ag.LoginResult{Missing: []string{"orders"}}),
 		"RoleRefused":        failed,

@@ -149,7 +149,7 @@ func (r *Reconciler) loadPasswords(
 
 // newProblem returns a False condition Ready with a formatted message.
 func newProblem(reason, format string, args ...any) *metav1.Condition {
-	return new(declared.No(reason, fmt.Sprintf(format, args...)))
+	return new(declared.NotReady(reason, fmt.Sprintf(format, args...)))
 }
 
 // loadConnectionSecret checks the Secret names and the metadata in the spec, and returns the connection Secret, which
@@ -330,9 +330,9 @@ func (r *Reconciler) publishConnection(
 	}
 
 	if ca.Data[connstr.FileCA] == "" {
-		result.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable,
+		result.ready = declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable,
 			"the certificate authority of "+server.Key.Name+" does not exist yet")
-		result.requeueAfter = declared.AfterFailure
+		result.requeueAfter = declared.RetryDelay
 
 		return nil
 	}

@@ -27,7 +27,7 @@ func (s *Runner) expandClaim(
 	}
 
 	generation := sc.Resource.GetGeneration()
-	if recentRefusal := s.expansionRefusals.Standing(claim.UID, generation, s.Clock.Now()); recentRefusal != nil {
+	if recentRefusal := s.expansionRefusals.ActiveRefusal(claim.UID, generation, s.Clock.Now()); recentRefusal != nil {
 		return recentRefusal
 	}
 

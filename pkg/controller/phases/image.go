@@ -47,7 +47,7 @@ func (s *Runner) phaseImage(ctx context.Context, sc *scope.Scope) error {
 
 // imageFacts returns what package images needs to judge spec.image.
 func (s *Runner) imageFacts(ctx context.Context, sc *scope.Scope) images.Facts {
-	recorded := sc.Recorded()
+	recorded := sc.RecordedImage()
 
 	rollout := meta.FindStatusCondition(recorded.Conditions, v1alpha1.ConditionRollingChange)
 	rolledOut := rollout != nil &&
@@ -57,7 +57,7 @@ func (s *Runner) imageFacts(ctx context.Context, sc *scope.Scope) images.Facts {
 	facts := images.Facts{
 		Wanted:    sc.Server.Spec.Image,
 		Recorded:  recorded.Image,
-		Started:   scope.Started(sc.Server),
+		Started:   scope.HasStarted(sc.Server),
 		Primary:   images.Server{Version: recorded.Version},
 		Edition:   sc.Server.Spec.Edition,
 		Manual:    sc.ManualMajorVersion(),
@@ -66,11 +66,11 @@ func (s *Runner) imageFacts(ctx context.Context, sc *scope.Scope) images.Facts {
 	for _, name := range sc.Server.Replicas {
 		pod := s.cachedOwnPod(ctx, sc, name)
 		if workload.Ready(pod) {
-			facts.Ready = append(facts.Ready, images.Of(pod))
+			facts.Ready = append(facts.Ready, images.OfPod(pod))
 		}
 
 		if name == recorded.Primary {
-			facts.Primary.Image = images.Of(pod)
+			facts.Primary.Image = images.OfPod(pod)
 			facts.Primary.Ready = workload.Ready(pod)
 		}
 	}
@@ -112,7 +112,7 @@ func (s *Runner) probeImage(ctx context.Context, sc *scope.Scope, acceptedImage 
 	case !metav1.IsControlledBy(existing, sc.Resource):
 		return images.Finding{Done: true, Unchecked: "pod " + want.Name + " belongs to another owner"}, nil
 	case existing.Annotations[v1alpha1.AnnotationDigest] == want.Annotations[v1alpha1.AnnotationDigest]:
-		return images.Read(existing, s.Clock.Now()), nil
+		return images.ReadProbe(existing, s.Clock.Now()), nil
 	case !sc.Paused: // the pod probes an earlier spec
 		return pending, s.removeProbe(ctx, sc, existing)
 	}

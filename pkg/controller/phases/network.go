@@ -138,7 +138,7 @@ func (s *Runner) isServiceStillNeeded(
 
 	for _, service := range wanted {
 		// A replacement is a Service that is not headless and routes to the same role.
-		if service.Spec.ClusterIP == corev1.ClusterIPNone || desired.LeadsTo(service) != desired.LeadsTo(old) {
+		if service.Spec.ClusterIP == corev1.ClusterIPNone || desired.TargetRole(service) != desired.TargetRole(old) {
 			continue
 		}
 
@@ -167,7 +167,7 @@ func (s *Runner) keepOldReaderSelector(ctx context.Context, sc *scope.Scope, svc
 		return client.IgnoreNotFound(err)
 	}
 
-	if released := sc.Server.ReleasedReaders(); maps.Equal(live.Spec.Selector, released) {
+	if released := sc.Server.LegacyReaderSelector(); maps.Equal(live.Spec.Selector, released) {
 		svc.Spec.Selector = released
 		sc.Requeue(scope.RouteRecheck)
 	}

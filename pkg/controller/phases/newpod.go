@@ -104,7 +104,7 @@ func (s *Runner) checkScheduler(sc *scope.Scope, pod *corev1.Pod) {
 
 // checkSpecUsable reports whether pods may be created from the spec. If not, it records why, and blocks the rollout.
 func (s *Runner) checkSpecUsable(ctx context.Context, sc *scope.Scope) (bool, error) {
-	problem, err := podcheck.Spec(ctx, s.Live, sc.Server)
+	problem, err := podcheck.CheckSpec(ctx, s.Live, sc.Server)
 	if problem != nil {
 		refusePods(sc, problem.Reason, problem.Message)
 	}
@@ -112,9 +112,9 @@ func (s *Runner) checkSpecUsable(ctx context.Context, sc *scope.Scope) (bool, er
 	return problem == nil && err == nil, err
 }
 
-// Replaceable reports whether the API server would accept the successor of an outdated pod that runs. If
+// CheckReplaceable reports whether the API server would accept the successor of an outdated pod that runs. If
 // not, it records why.
-func (s *Runner) Replaceable(ctx context.Context, sc *scope.Scope, old *corev1.Pod) (bool, error) {
+func (s *Runner) CheckReplaceable(ctx context.Context, sc *scope.Scope, old *corev1.Pod) (bool, error) {
 	if !workload.Runs(old) || !slices.Contains(sc.Outdated, old.Name) {
 		return true, nil
 	}
@@ -128,7 +128,7 @@ func (s *Runner) Replaceable(ctx context.Context, sc *scope.Scope, old *corev1.P
 		return false, err
 	}
 
-	switch err := podcheck.Replacement(ctx, s.Client, old, successor); {
+	switch err := podcheck.CheckReplacement(ctx, s.Client, old, successor); {
 	case kube.Rejected(err):
 		refusePods(sc, v1alpha1.ReasonPodRefused,
 			"the API server would reject a new pod, so the running ones stay: "+err.Error()+quotaRemedy(err))
@@ -144,8 +144,8 @@ func (s *Runner) Replaceable(ctx context.Context, sc *scope.Scope, old *corev1.P
 // refusePods records why a new pod could not start. That blocks the creation of pods and the rollout.
 func refusePods(sc *scope.Scope, reason, message string) {
 	sc.Refuse(reason, message)
-	sc.Next = ""
-	sc.Waits = "a new pod could not start"
+	sc.Replacing = ""
+	sc.WhyRolloutWaits = "a new pod could not start"
 	sc.Window.Scheduled = ""
 	sc.Requeue(scope.InputRecheck)
 }

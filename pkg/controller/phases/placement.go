@@ -31,13 +31,13 @@ func (s *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
 			return fmt.Errorf("read node %s: %w", pod.Spec.NodeName, err)
 		}
 
-		if kubestore.Draining(&node) {
+		if kubestore.IsDraining(&node) {
 			sc.Draining = append(sc.Draining, node.Name)
 		}
 	}
 
 	// The nodes and volumes are read only for replicas that share a node or cannot be scheduled.
-	affected := slices.Concat(slices.Collect(maps.Values(placement.Sharing(sc.Pods)))...)
+	affected := slices.Concat(slices.Collect(maps.Values(placement.ReplicasBySharedNode(sc.Pods)))...)
 	for _, problem := range sc.Problems {
 		if isAboutUnschedulablePod(sc, problem) {
 			affected = append(affected, problem.Replica)

@@ -17,10 +17,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// Retire handles what is left of a replica that the group no longer has. If gone is true, it deletes the pod and then
-// the Secret with the replica's certificate. It never deletes a PVC. Instead it records on the PVC how the pod ended,
-// because a volume can be used again only if its last server has provably stopped (safety rule R8).
-func (s *Runner) Retire(ctx context.Context, sc *scope.Scope, replica string, gone bool) error {
+// RetireReplica handles what is left of a replica that the group no longer has. If gone is true, it deletes the pod and
+// then the Secret with the replica's certificate. It never deletes a PVC. Instead it records on the PVC how the pod
+// ended, because a volume can be used again only if its last server has provably stopped (safety rule R8).
+func (s *Runner) RetireReplica(ctx context.Context, sc *scope.Scope, replica string, gone bool) error {
 	// Only the cache is read, because for most names nothing exists.
 	readCached := func(name string, into client.Object) bool {
 		return s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, into) == nil

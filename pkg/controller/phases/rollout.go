@@ -25,8 +25,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Databases returns the objects of the server's databases, which the caller must not change.
-func (s *Runner) Databases(ctx context.Context, sc *scope.Scope) ([]v1alpha1.SQLServerDatabase, error) {
+// ListDatabases returns the objects of the server's databases, which the caller must not change.
+func (s *Runner) ListDatabases(ctx context.Context, sc *scope.Scope) ([]v1alpha1.SQLServerDatabase, error) {
 	var all v1alpha1.SQLServerDatabaseList
 	if err := s.List(ctx, &all, client.InNamespace(sc.Server.Namespace), client.UnsafeDisableDeepCopy); err != nil &&
 		!meta.IsNoMatchError(err) {
@@ -38,11 +38,16 @@ func (s *Runner) Databases(ctx context.Context, sc *scope.Scope) ([]v1alpha1.SQL
 	}), nil
 }
 
-// Holds reports whether the replacement of an outdated pod must wait for running work, such as a backup, and records
-// why. The wait has a time limit. observed is the latest state of the pod's server, or nil. A requested restart does
-// not wait, and neither does a pod that must stop so that one of its volumes can grow or be deleted.
-func (s *Runner) Holds(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, observed *ag.Replica) (bool, error) {
-	neverWaiting := slices.Concat(sc.Restarts, sc.Remount, sc.Releasing)
+// MustWaitForWork reports whether the replacement of an outdated pod must wait for running work, such as a backup, and
+// records why. The wait has a time limit. observed is the latest state of the pod's server, or nil. A requested restart
+// does not wait, and neither does a pod that must stop so that one of its volumes can grow or be deleted.
+func (s *Runner) MustWaitForWork(
+	ctx context.Context,
+	sc *scope.Scope,
+	pod *corev1.Pod,
+	observed *ag.Replica,
+) (bool, error) {
+	neverWaiting := slices.Concat(sc.PendingRestarts, sc.Remount, sc.Releasing)
 	if !workload.Runs(pod) || slices.Contains(neverWaiting, pod.Name) {
 		return false, nil
 	}
@@ -54,13 +59,13 @@ func (s *Runner) Holds(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, ob
 	facts.Awaited = alreadyWaiting && workload.Ready(pod)
 
 	var err error
-	if facts.Databases, err = s.Databases(ctx, sc); err != nil {
+	if facts.Databases, err = s.ListDatabases(ctx, sc); err != nil {
 		return true, err
 	}
 
 	change := running.Change{Kind: running.Rollout, Replicas: []string{pod.Name}}
 
-	work, maxWait := running.Hold(running.Now(facts), change)
+	work, maxWait := running.LongestWait(running.Now(facts), change)
 	if maxWait == 0 {
 		return false, nil
 	}
@@ -84,7 +89,7 @@ func (s *Runner) Holds(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, ob
 		return false, nil
 	}
 
-	sc.Waits = describeWaitForWork(sc, pod, work.Message, now, deadline)
+	sc.WhyRolloutWaits = describeWaitForWork(sc, pod, work.Message, now, deadline)
 	sc.Requeue(scope.InputRecheck)
 
 	return true, nil
@@ -102,7 +107,7 @@ func runningWorkFacts(sc *scope.Scope, replica string, observed *ag.Replica) run
 		Uploading: map[string]bool{replica: observed.Manager.Uploading},
 	}
 	if reach := observed.Manager.Reach; reach != ag.ReachOK && reach != ag.ReachUnknown {
-		facts.Silent = replica
+		facts.Unreachable = replica
 	}
 
 	if observed.Recovering() {
@@ -119,12 +124,12 @@ func runningWorkFacts(sc *scope.Scope, replica string, observed *ag.Replica) run
 // describeWaitForWork returns the message that says for which work a pod waits, until when, and how to interrupt it.
 func describeWaitForWork(sc *scope.Scope, pod *corev1.Pod, work string, now, deadline time.Time) string {
 	cancelFirst := ""
-	if request := sc.Server.Pending(); request != nil {
+	if request := sc.Server.PendingRequest(); request != nil {
 		cancelFirst = ", cancel the request " + request.ID + " and run"
 	}
 
 	until := humanize.RFC3339(deadline) + " at the latest"
-	if window := sc.Window.This; window.Open(now) && !deadline.Before(window.End) {
+	if window := sc.Window.This; window.IsOpenAt(now) && !deadline.Before(window.End) {
 		until = "the restart window closes at " + humanize.RFC3339(window.End) + ", and then for the next window"
 	}
 
@@ -132,10 +137,10 @@ func describeWaitForWork(sc *scope.Scope, pod *corev1.Pod, work string, now, dea
 		advice.For(pod.Namespace, sc.Server.Name).RestartReplica(pod.Name))
 }
 
-// Replace deletes an outdated pod, unless its successor could not start or files would be lost. It first records the
+// ReplacePod deletes an outdated pod, unless its successor could not start or files would be lost. It first records the
 // step in status.rollout, so that a pause cannot leave the replica down.
-func (s *Runner) Replace(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) error {
-	if ok, err := s.Replaceable(ctx, sc, pod); !ok {
+func (s *Runner) ReplacePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) error {
+	if ok, err := s.CheckReplaceable(ctx, sc, pod); !ok {
 		return err
 	}
 
@@ -156,10 +161,10 @@ func (s *Runner) Replace(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) 
 	return s.deletePod(ctx, sc, pod, sc.ReplaceReason(pod.Name))
 }
 
-// EndStep removes status.rollout, the record of the current step of a rollout, once that step has ended. A step that
-// has deleted a pod ends when isBack accepts the new pod, or when that is overdue. A step that is still waiting ends
-// when the resource is paused or no pod is outdated.
-func (s *Runner) EndStep(ctx context.Context, sc *scope.Scope, isBack func(*corev1.Pod) bool) error {
+// EndRolloutStep removes status.rollout, the record of the current step of a rollout, once that step has ended. A step
+// that has deleted a pod ends when isBack accepts the new pod, or when that is overdue. A step that is still waiting
+// ends when the resource is paused or no pod is outdated.
+func (s *Runner) EndRolloutStep(ctx context.Context, sc *scope.Scope, isBack func(*corev1.Pod) bool) error {
 	step := sc.Server.Status().Rollout
 	if step == nil {
 		return nil
@@ -171,7 +176,7 @@ func (s *Runner) EndStep(ctx context.Context, sc *scope.Scope, isBack func(*core
 
 	var ended bool
 	if step.DeletedAt == nil {
-		ended = sc.PauseAsked || (len(sc.Outdated) == 0 && !sc.Fatal)
+		ended = sc.PauseRequested || (len(sc.Outdated) == 0 && !sc.Fatal)
 	} else {
 		pod := sc.Pods[step.Replica]
 		newPodIsBack := pod != nil && string(pod.UID) != step.PodUID && isBack(pod)

@@ -38,11 +38,13 @@ func TestARolloutWaitsForAnUploadThatHasNoObjectYet(t *testing.T) {
 	}}
 	for _, uploading := range []bool{true, false} {
 		sc := scope.New(desired.For(i), i)
-		held, err := s.Holds(t.Context(), sc, pod, &ag.Replica{
+		held, err := s.MustWaitForWork(t.Context(), sc, pod, &ag.Replica{
 			Manager: ag.ManagerStatus{Reach: ag.ReachOK, Uploading: uploading},
 		})
-		if err != nil || held != uploading || strings.Contains(sc.Waits, "being sent to shop-0") != uploading {
-			t.Errorf("uploading %t: held %t, %q, %v", uploading, held, sc.Waits, err)
+		if err != nil ||
+			held != uploading ||
+			strings.Contains(sc.WhyRolloutWaits, "being sent to shop-0") != uploading {
+			t.Errorf("uploading %t: held %t, %q, %v", uploading, held, sc.WhyRolloutWaits, err)
 		}
 	}
 }

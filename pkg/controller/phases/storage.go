@@ -108,7 +108,7 @@ func (s *Runner) reconcileClaim(ctx context.Context, sc *scope.Scope, replica st
 // createClaim creates a PVC that is as large as the largest of its kind, because the replica gets the
 // same databases as the others.
 func (s *Runner) createClaim(ctx context.Context, sc *scope.Scope, replica string, volume v1alpha1.Volume) error {
-	if sc.Fatal || sc.Paused || sc.Withholds(replica, volume.Kind) {
+	if sc.Fatal || sc.Paused || sc.MustNotCreateClaim(replica, volume.Kind) {
 		return nil
 	}
 
@@ -185,7 +185,7 @@ func (s *Runner) growClaim(
 	volume v1alpha1.Volume,
 	claim *corev1.PersistentVolumeClaim,
 ) error {
-	wanted := disks.Wanted(volume, sc.Disks(sc.Measured))
+	wanted := disks.WantedSize(volume, sc.Disks(sc.Measured))
 	volumeName := scope.VolumeName(replica, volume.Kind)
 	requested := claim.Spec.Resources.Requests[corev1.ResourceStorage]
 	capacity, bound := claim.Status.Capacity[corev1.ResourceStorage]

@@ -39,8 +39,8 @@ func (s *Runner) mustKeepForStrayFiles(ctx context.Context, sc *scope.Scope, pod
 		return false
 	}
 
-	sc.Next = ""
-	sc.Waits = "files outside the volumes are lost with the pod of " + pod.Name
+	sc.Replacing = ""
+	sc.WhyRolloutWaits = "files outside the volumes are lost with the pod of " + pod.Name
 	sc.Requeue(scope.AfterWrite)
 
 	return true

@@ -119,7 +119,7 @@ func (s *Runner) inspectPod(
 
 	restartRequested := sc.RestartRefused == nil && scope.RestartDue(sc.Restart, pod)
 	if restartRequested {
-		sc.Restarts = append(sc.Restarts, replica)
+		sc.PendingRestarts = append(sc.PendingRestarts, replica)
 	}
 
 	if err := s.releaseUnmounted(ctx, sc, pod); err != nil {
@@ -227,7 +227,7 @@ func (s *Runner) readNodeOfPod(ctx context.Context, facts workload.PodFacts) (wo
 	}
 
 	cached, err := readNode(ctx, s.Client, name)
-	if err != nil || !cached.Exists || !cached.CouldProve(facts) {
+	if err != nil || !cached.Exists || !cached.CouldProveStop(facts) {
 		return cached, err
 	}
 
@@ -397,7 +397,7 @@ func (s *Runner) removeSchedulingGate(ctx context.Context, pod *corev1.Pod) erro
 // RemovePod deletes the pod with this UID, never a newer one of the same name, and records an event with the reason
 // why. It keeps an outdated pod that runs if the API server would reject its successor.
 func (s *Runner) RemovePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, why string) error {
-	if ok, err := s.Replaceable(ctx, sc, pod); !ok {
+	if ok, err := s.CheckReplaceable(ctx, sc, pod); !ok {
 		return err
 	}
 
@@ -448,12 +448,12 @@ func (s *Runner) newPodMayFixPull(sc *scope.Scope, pod *corev1.Pod, trouble *wor
 	return pullFails && pod.Annotations[v1alpha1.AnnotationPullDigest] != s.pullDigest(sc)
 }
 
-// FirstStart reports whether an outdated pod must be kept for now because its server is starting for the first time. If
-// so, it records the reason in the scope and asks for another pass.
-func (s *Runner) FirstStart(sc *scope.Scope, pod *corev1.Pod) bool {
-	remaining := workload.FirstStart(pod, s.Clock.Now())
+// MustWaitForFirstStart reports whether an outdated pod must be kept for now because its server is starting for the
+// first time. If so, it records the reason in the scope and asks for another pass.
+func (s *Runner) MustWaitForFirstStart(sc *scope.Scope, pod *corev1.Pod) bool {
+	remaining := workload.RemainingFirstStart(pod, s.Clock.Now())
 	if remaining > 0 {
-		sc.Waits = pod.Name + " is starting for the first time"
+		sc.WhyRolloutWaits = pod.Name + " is starting for the first time"
 		sc.Requeue(remaining)
 	}
 

@@ -68,13 +68,16 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 			)).
 			WithOptions(controller.Options{
 				MaxConcurrentReconciles: maxConcurrentTests + 1,
-				ReconciliationTimeout:   kube.PassLimit,
+				ReconciliationTimeout:   kube.PassTimeout,
 				NewQueue:                queues.New,
 				RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](
 					testPollInterval, waitPollInterval,
 				),
 			}).
-			Complete(leader.Only(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+			Complete(leader.OnlyWhileLeading(reconcile.Func(func(
+				ctx context.Context,
+				req ctrl.Request,
+			) (ctrl.Result, error) {
 				empty, _ := kind.DeepCopyObject().(client.Object)
 				delay, err := r.Pass(ctx, req.NamespacedName, empty)
 

@@ -37,7 +37,7 @@ func sourceOf(object client.Object) source {
 		s.backups = *shown.Backup
 	}
 
-	s.primary, s.epoch = s.Grant()
+	s.primary, s.epoch = s.PrimaryAndEpoch()
 	s.observed = shown.ObservedGeneration == object.GetGeneration()
 	s.serving = shown.Phase == v1alpha1.PhaseRunning
 

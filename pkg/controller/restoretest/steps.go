@@ -286,7 +286,7 @@ func (p *pass) sendTask(
 		return ag.TaskAnswer{}, fmt.Errorf("waiting for pod %s to run", replica)
 	}
 
-	answer, err := tasks.Ask(ctx, p.Tasks, target,
+	answer, err := tasks.Send(ctx, p.Tasks, target,
 		ag.Task{
 			ID:    fmt.Sprintf("proof/%s/%d/%s", task.Step, epoch, desired.DigestOf(task)),
 			Kind:  ag.TaskProof,

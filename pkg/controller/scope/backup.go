@@ -30,10 +30,10 @@ type Encryption struct {
 	Condition metav1.Condition
 	// Approved is a certificate that may be used from now on, or zero.
 	Approved ag.NewestCertificate
-	// Brought is the thumbprint of the certificate in the user's Secret, or "".
-	Brought string
-	// Plain is true if something unencrypted was written after status.encryption.since.
-	Plain bool
+	// UserThumbprint is the thumbprint of the certificate in the user's Secret, or "".
+	UserThumbprint string
+	// WroteUnencrypted is true if something unencrypted was written after status.encryption.since.
+	WroteUnencrypted bool
 	// AllBackups is true if every new backup and every newest full backup is encrypted, with or without TDE.
 	AllBackups bool
 	// CertificateUse is the value for status.encryption.certificateUse.

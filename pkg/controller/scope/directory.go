@@ -65,10 +65,10 @@ func (s *Scope) withoutLastKeytabs(replicas []string) []string {
 	replaceable := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool {
 		return workload.Ready(s.Pods[name]) &&
 			desired.MountsDirectory(s.Pods[name]) &&
-			!slices.Contains(s.Restarts, name)
+			!slices.Contains(s.PendingRestarts, name)
 	})
 	if len(replaceable) == 0 && len(replicas) > 0 {
-		s.Waits = "a new pod would have no keytab"
+		s.WhyRolloutWaits = "a new pod would have no keytab"
 	}
 
 	return replaceable

@@ -13,24 +13,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// Recorded is what the status of a group or an instance says about its image.
-type Recorded struct {
+// RecordedImage is what the status of a group or an instance says about its image.
+type RecordedImage struct {
 	Image v1alpha1.ImageStatus
 	// Primary is the replica that was primary last, and Version its version.
 	Primary, Version string
 	Conditions       []metav1.Condition
 }
 
-// Recorded returns the part of the stored status that concerns the image.
-func (s *Scope) Recorded() Recorded {
+// RecordedImage returns the part of the stored status that concerns the image.
+func (s *Scope) RecordedImage() RecordedImage {
 	stored := s.Server.Status()
 
-	recorded := Recorded{
+	recorded := RecordedImage{
 		Image:      *cmp.Or(stored.Image, &v1alpha1.ImageStatus{}),
 		Version:    stored.Version,
 		Conditions: stored.Conditions,
 	}
-	recorded.Primary, _ = s.Server.Grant()
+	recorded.Primary, _ = s.Server.PrimaryAndEpoch()
 	if group := s.Server.Group; group != nil {
 		recorded.Primary = images.LastPrimary(&group.Status)
 	}
@@ -47,7 +47,7 @@ func (s *Scope) NoteImage(verdict images.Verdict) {
 // ServerFor returns the Server from which a new pod of the replica is built. It differs from s.Server only in the
 // image, and only during an upgrade to a newer major version.
 func (s *Scope) ServerFor(replica string) desired.Server {
-	primary := s.Recorded().Primary
+	primary := s.RecordedImage().Primary
 
 	previousImage := s.Image.Image.Previous
 	switch {
@@ -89,15 +89,17 @@ func withImage(server desired.Server, image string) desired.Server {
 // is not accepted, other changes wait too, so that no server restarts for half of a manifest. A pod is then replaced
 // only if it is not ready, must be remounted or has a restart request. If that leaves no replica, it sets Waits.
 func (s *Scope) replaceableDespiteImage(outdated []string) []string {
-	if !s.Image.Holds() {
+	if !s.Image.BlocksRollout() {
 		return outdated
 	}
 
 	names := slices.DeleteFunc(slices.Clone(outdated), func(name string) bool {
-		return workload.Ready(s.Pods[name]) && !slices.Contains(s.Restarts, name) && !slices.Contains(s.Remount, name)
+		return workload.Ready(s.Pods[name]) &&
+			!slices.Contains(s.PendingRestarts, name) &&
+			!slices.Contains(s.Remount, name)
 	})
 	if len(names) == 0 && len(outdated) > 0 {
-		s.Waits = "spec.image is not accepted"
+		s.WhyRolloutWaits = "spec.image is not accepted"
 	}
 
 	return names

@@ -46,11 +46,11 @@ func (l *LostVolume) Message() string {
 	return what + ". " + l.Next
 }
 
-// Withholds reports whether a missing PVC of this kind must not be created now. Once a server has run, an empty data or
-// log volume needs the explicit finding that the replica may start empty.
-func (s *Scope) Withholds(replica string, kind v1alpha1.VolumeKind) bool {
+// MustNotCreateClaim reports whether a missing PVC of this kind must not be created now. Once a server has run, an
+// empty data or log volume needs the explicit finding that the replica may start empty.
+func (s *Scope) MustNotCreateClaim(replica string, kind v1alpha1.VolumeKind) bool {
 	holdsDatabases := kind == v1alpha1.VolumeData || kind == v1alpha1.VolumeLog
-	return holdsDatabases && Started(s.Server) && !slices.Contains(s.StartsEmpty, replica)
+	return holdsDatabases && HasStarted(s.Server) && !slices.Contains(s.StartsEmpty, replica)
 }
 
 // withoutLostVolumes leaves out the replicas that have a lost volume, because deleting such a replica's pod would
@@ -58,7 +58,7 @@ func (s *Scope) Withholds(replica string, kind v1alpha1.VolumeKind) bool {
 func (s *Scope) withoutLostVolumes(replicas []string) []string {
 	intact := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool { return s.Lost[name] != nil })
 	if len(intact) == 0 && len(replicas) > 0 {
-		s.Waits = "the volume of " + replicas[0] + " is lost or being deleted"
+		s.WhyRolloutWaits = "the volume of " + replicas[0] + " is lost or being deleted"
 	}
 
 	return intact

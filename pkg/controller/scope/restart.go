@@ -14,7 +14,7 @@ import (
 // GroupRestart returns the restart request in the group's annotation, or nil if there is none or it has a final result.
 // The inputs phase reports an annotation that cannot be parsed.
 func GroupRestart(group *v1alpha1.SQLServerAvailabilityGroup) *v1alpha1.Request {
-	request := server.Of(group).Pending()
+	request := server.Of(group).PendingRequest()
 	if request == nil || request.Kind != v1alpha1.RequestRestart {
 		return nil
 	}

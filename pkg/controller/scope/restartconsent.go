@@ -14,7 +14,7 @@ import (
 // RefuseRestartThatLosesFiles refuses a restart request without allowDataLoss if a pod that it has yet to replace has
 // files of databases outside its volumes. managerOf returns the status of a replica's instance manager.
 func (s *Scope) RefuseRestartThatLosesFiles(managerOf func(replica string) ag.ManagerStatus) {
-	for _, replica := range s.Restarts {
+	for _, replica := range s.PendingRestarts {
 		if s.MayLoseFiles(replica) || s.Pods[replica].DeletionTimestamp != nil {
 			continue
 		}
@@ -33,8 +33,10 @@ func (s *Scope) RefuseRestartThatLosesFiles(managerOf func(replica string) ag.Ma
 		}
 
 		// If one of these replicas is also outdated for another reason, the next pass finds it again.
-		s.Outdated = slices.DeleteFunc(s.Outdated, func(name string) bool { return slices.Contains(s.Restarts, name) })
-		s.Restarts = nil
+		s.Outdated = slices.DeleteFunc(s.Outdated, func(name string) bool {
+			return slices.Contains(s.PendingRestarts, name)
+		})
+		s.PendingRestarts = nil
 
 		return
 	}
@@ -42,7 +44,7 @@ func (s *Scope) RefuseRestartThatLosesFiles(managerOf func(replica string) ag.Ma
 
 // MayLoseFiles reports whether a person has requested the restart of a replica, and accepted the loss of its files.
 func (s *Scope) MayLoseFiles(replica string) bool {
-	return s.Restart != nil && s.Restart.AllowDataLoss && slices.Contains(s.Restarts, replica)
+	return s.Restart != nil && s.Restart.AllowDataLoss && slices.Contains(s.PendingRestarts, replica)
 }
 
 // lastKnownStrayFiles describes the files that a replica loses with its pod, or returns "". If its instance manager

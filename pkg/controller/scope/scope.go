@@ -30,8 +30,8 @@ type Scope struct {
 	Resource server.Object
 	// Paused is true if the resource is paused: the pass reads its objects but does not change them.
 	Paused bool
-	// PauseAsked is true if a pause is requested, even while the pause still waits for a replica to come back.
-	PauseAsked bool
+	// PauseRequested is true if a pause is requested, even while the pause still waits for a replica to come back.
+	PauseRequested bool
 
 	// Set by the reconciler, before the phases run.
 
@@ -123,8 +123,8 @@ type Scope struct {
 	Retiring []*corev1.Pod
 	// Outdated lists the replicas whose pods must be replaced, for example for new settings or a requested restart.
 	Outdated []string
-	// Restarts lists the replicas whose pods the restart request has yet to replace.
-	Restarts []string
+	// PendingRestarts lists the replicas whose pods the restart request has yet to replace.
+	PendingRestarts []string
 	// Remount lists the replicas whose file system grows only when the volume is mounted again.
 	Remount []string
 	// NodesDown lists the nodes of pods that are neither Ready nor marked out of service.
@@ -144,10 +144,10 @@ type Scope struct {
 
 	// Set by the reconciler when it decides on the rollout and on the disruption budget.
 
-	// Next is the replica whose pod is being replaced, or "".
-	Next string
-	// Waits is why no outdated pod can be replaced now, or "". Every check that blocks a rollout sets it.
-	Waits string
+	// Replacing is the replica whose pod is being replaced, or "".
+	Replacing string
+	// WhyRolloutWaits is why no outdated pod can be replaced now, or "". Every check that blocks a rollout sets it.
+	WhyRolloutWaits string
 	// EvictionsBlocked is why the disruption budget allows no eviction, or "".
 	EvictionsBlocked string
 
@@ -159,8 +159,8 @@ type Scope struct {
 	Fatal bool
 	// RequeueAfter is the shortest delay passed to Requeue or Poll, or zero if there was none.
 	RequeueAfter time.Duration
-	// Due is the shortest delay passed to Requeue, or zero if there was none.
-	Due time.Duration
+	// RequeueDeadline is the shortest delay passed to Requeue, or zero if there was none.
+	RequeueDeadline time.Duration
 }
 
 // New returns an empty Scope for one pass over the resource.
@@ -169,7 +169,7 @@ func New(s desired.Server, obj server.Object) *Scope {
 		Server:              s,
 		Resource:            obj,
 		Paused:              running.Paused(server.Of(obj)),
-		PauseAsked:          obj.GetAnnotations()[v1alpha1.AnnotationPaused] == "true",
+		PauseRequested:      obj.GetAnnotations()[v1alpha1.AnnotationPaused] == "true",
 		Certificates:        map[string]string{},
 		certificateIssuedAt: map[string]time.Time{},
 		Services:            map[string]time.Time{},
@@ -184,8 +184,8 @@ func New(s desired.Server, obj server.Object) *Scope {
 func (s *Scope) Requeue(d time.Duration) {
 	s.Poll(d)
 
-	if d > 0 && (s.Due == 0 || d < s.Due) {
-		s.Due = d
+	if d > 0 && (s.RequeueDeadline == 0 || d < s.RequeueDeadline) {
+		s.RequeueDeadline = d
 	}
 }
 
@@ -232,10 +232,10 @@ func (s *Scope) Replaceable() []string {
 	// While the Secret of sa is lost, ready pods hold the last copies of the password. They are replaced only if a
 	// person has requested their restart.
 	replaceable := slices.DeleteFunc(slices.Clone(outdated), func(name string) bool {
-		return workload.Ready(s.Pods[name]) && !slices.Contains(s.Restarts, name)
+		return workload.Ready(s.Pods[name]) && !slices.Contains(s.PendingRestarts, name)
 	})
 	if len(replaceable) == 0 && len(s.Outdated) > 0 {
-		s.Waits = "Secret " + s.LostSecret + " does not have the password of sa"
+		s.WhyRolloutWaits = "Secret " + s.LostSecret + " does not have the password of sa"
 	}
 
 	return s.withoutLostVolumes(replaceable)
@@ -256,8 +256,8 @@ func (s *Scope) Running() ignoredsettings.Running {
 	}
 }
 
-// Drained reports whether the pod of a replica is on a node that is being drained.
-func (s *Scope) Drained(replica string) bool {
+// IsOnDrainingNode reports whether the pod of a replica is on a node that is being drained.
+func (s *Scope) IsOnDrainingNode(replica string) bool {
 	pod := s.Pods[replica]
 	return pod != nil && slices.Contains(s.Draining, pod.Spec.NodeName)
 }
@@ -294,7 +294,7 @@ func (s *Scope) ReplaceReason(replica string) string {
 		return "its volume grows only when it is mounted again"
 	}
 
-	if slices.Contains(s.Restarts, replica) {
+	if slices.Contains(s.PendingRestarts, replica) {
 		return "a restart was requested by " + cmp.Or(s.Restart.By, "unknown")
 	}
 
@@ -317,8 +317,8 @@ func (s *Scope) NoteLostPassword(reason, secret, what, remedy string) {
 	})
 }
 
-// Started reports whether a server of the resource has ever run successfully.
-func Started(s desired.Server) bool {
+// HasStarted reports whether a server of the resource has ever run successfully.
+func HasStarted(s desired.Server) bool {
 	groupStarted := s.Group != nil && s.Group.Status.InitializationComplete
 	instanceStarted := s.Instance != nil && s.Instance.Status.Version != ""
 

@@ -34,7 +34,7 @@ func (s *Scope) describeStrayFiles(replica string, manager ag.ManagerStatus) str
 	// An older instance manager lists no files, and passes every setting on to SQL Server, so the spec must tell.
 	settings, _ := config.UsableSettings(s.Server.Spec.MSSQLConf)
 	for _, location := range config.Locations() {
-		if path := settings[location.Setting]; mountsOf(pod).Loses(path) {
+		if path := settings[location.Setting]; mountsOf(pod).IsLostWithPod(path) {
 			return fmt.Sprintf("%s in mssqlConf is %s, which is on no persistent volume. "+
 				"Move the files that are there before you remove the setting, because they are lost with the pod. "+
 				"The view sys.master_files lists those of databases",
@@ -63,14 +63,19 @@ func mountsOf(pod *corev1.Pod) config.Mounts {
 	return mounts
 }
 
-// SparingFiles returns the replicas whose pods can be replaced without the loss of files, or for which a person has
-// accepted that loss. If there are none, it sets Waits. managerOf returns the status of a replica's instance manager.
-func (s *Scope) SparingFiles(replicas []string, managerOf func(replica string) ag.ManagerStatus) []string {
+// ReplaceableWithoutFileLoss returns the replicas whose pods can be replaced without the loss of files,
+// or for which a person has accepted that loss. If there are none, it sets Waits. managerOf returns the
+// status of a replica's instance manager.
+func (s *Scope) ReplaceableWithoutFileLoss(
+	replicas []string,
+	managerOf func(replica string) ag.ManagerStatus,
+) []string {
 	replaceable := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool {
 		return !s.MayLoseFiles(name) && s.describeStrayFiles(name, managerOf(name)) != ""
 	})
 	if len(replaceable) == 0 && len(replicas) > 0 {
-		s.Waits = fmt.Sprintf("files outside the volumes are lost with the pod of %s; see the condition Configured. "+
+		s.WhyRolloutWaits = fmt.Sprintf("files outside the volumes are lost with the pod of %s; "+
+			"see the condition Configured. "+
 			"To restart anyway: %s",
 			strings.Join(replicas, ", "),
 			advice.For(s.Server.Namespace, s.Server.Name).RestartReplica(replicas[len(replicas)-1]))

@@ -42,23 +42,24 @@ func TestStrayFiles_AreNamedAndKeepTheirPod(t *testing.T) {
 	}
 
 	of := func(name string) ag.ManagerStatus { return managers[name] }
-	if got := sc.SparingFiles(sc.Server.Replicas, of); !slices.Equal(got, []string{"demo-2"}) || sc.Waits != "" {
-		t.Errorf("replaces %v, and waits for %q", got, sc.Waits)
+	if got := sc.ReplaceableWithoutFileLoss(sc.Server.Replicas, of); !slices.Equal(got, []string{"demo-2"}) ||
+		sc.WhyRolloutWaits != "" {
+		t.Errorf("replaces %v, and waits for %q", got, sc.WhyRolloutWaits)
 	}
 
-	if got := sc.SparingFiles([]string{"demo-0"}, of); len(got) > 0 ||
-		!strings.Contains(sc.Waits, "kubectl mssql restart demo demo-0 -n prod") {
-		t.Errorf("replaces %v, and waits for %q", got, sc.Waits)
+	if got := sc.ReplaceableWithoutFileLoss([]string{"demo-0"}, of); len(got) > 0 ||
+		!strings.Contains(sc.WhyRolloutWaits, "kubectl mssql restart demo demo-0 -n prod") {
+		t.Errorf("replaces %v, and waits for %q", got, sc.WhyRolloutWaits)
 	}
 
-	sc.Restarts = []string{"demo-0"}
+	sc.PendingRestarts = []string{"demo-0"}
 	sc.Restart = &v1alpha1.Request{}
-	if got := sc.SparingFiles([]string{"demo-0"}, of); len(got) > 0 {
+	if got := sc.ReplaceableWithoutFileLoss([]string{"demo-0"}, of); len(got) > 0 {
 		t.Error("a request without a consent gives up the files")
 	}
 
 	sc.Restart.AllowDataLoss = true
-	if got := sc.SparingFiles([]string{"demo-0"}, of); len(got) != 1 {
+	if got := sc.ReplaceableWithoutFileLoss([]string{"demo-0"}, of); len(got) != 1 {
 		t.Error("a requested restart waits")
 	}
 }

@@ -51,12 +51,12 @@ func (s *Scope) NoteWindow(now time.Time) {
 // when the certificate that its server presents expires, or zero if a restart would not bring a later one.
 func (s *Scope) AwaitsWindow(replica string, expires, now time.Time) bool {
 	window := &s.Window
-	if *window == (RestartWindow{}) || window.This.Open(now) {
+	if *window == (RestartWindow{}) || window.This.IsOpenAt(now) {
 		return false
 	}
 
 	// A requested restart does not wait, and a pod that is not ready has no clients to disturb.
-	if slices.Contains(s.Restarts, replica) || !workload.Ready(s.Pods[replica]) {
+	if slices.Contains(s.PendingRestarts, replica) || !workload.Ready(s.Pods[replica]) {
 		return false
 	}
 
@@ -68,7 +68,7 @@ func (s *Scope) AwaitsWindow(replica string, expires, now time.Time) bool {
 
 	restartCommand := advice.For(s.Server.Namespace, s.Server.Name).Restart()
 	if window.Invalid {
-		s.Waits = "spec.restartWindow is invalid. To restart now: " + restartCommand
+		s.WhyRolloutWaits = "spec.restartWindow is invalid. To restart now: " + restartCommand
 		return true
 	}
 
@@ -103,7 +103,7 @@ const RestartAhead = 7 * 24 * time.Hour
 func (w RestartWindow) WorkDeadline(since, now time.Time, limit time.Duration) time.Time {
 	// Work can make a restart miss one window. In the next window the work has only until the middle, so that a backup
 	// on the same schedule cannot block a change forever.
-	if w.This.Open(now) && since.Before(w.This.Start) {
+	if w.This.IsOpenAt(now) && since.Before(w.This.Start) {
 		halfWindow := w.This.End.Sub(w.This.Start) / 2
 		return w.This.Start.Add(min(limit, halfWindow))
 	}

@@ -162,7 +162,7 @@ func (p pass) restoredStatus(phase v1alpha1.ServerRestorePhase) *v1alpha1.Server
 	status.Message = fmt.Sprintf("restored %s from archive %s to %s",
 		humanize.Count(status.RestoredDatabases, "database"), status.Archive, status.RestoredTo)
 	if status.RestoredDatabases < status.TotalDatabases {
-		status.Message += ", but not " + serverplan.Some(failedDatabaseNames(status))
+		status.Message += ", but not " + serverplan.ListNames(failedDatabaseNames(status))
 	}
 
 	if phase == v1alpha1.ServerRestoreDone {
@@ -238,7 +238,7 @@ func describeFailures(status *v1alpha1.ServerRestoreStatus) string {
 	}
 
 	return fmt.Sprintf(
-		"%s (%s: %s)", serverplan.Some(failedDatabaseNames(status)), status.Databases[0].Name,
+		"%s (%s: %s)", serverplan.ListNames(failedDatabaseNames(status)), status.Databases[0].Name,
 		status.Databases[0].Message,
 	)
 }

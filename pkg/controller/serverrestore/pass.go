@@ -277,7 +277,7 @@ func (p pass) sendTask(ctx context.Context, replica string, task ag.RecoverTask)
 		return backup.RecoveryReport{}, errors.New("waiting for " + replica + " to start")
 	}
 
-	answer, err := tasks.Ask(ctx, p.Tasks, target, ag.Task{
+	answer, err := tasks.Send(ctx, p.Tasks, target, ag.Task{
 		ID:      "recover " + string(p.server.UID),
 		Kind:    ag.TaskRecover,
 		AGUID:   string(p.server.UID),

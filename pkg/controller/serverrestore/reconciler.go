@@ -48,10 +48,13 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 				predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
 			WithOptions(controller.Options{
 				MaxConcurrentReconciles: workers,
-				ReconciliationTimeout:   kube.PassLimit,
+				ReconciliationTimeout:   kube.PassTimeout,
 				NewQueue:                queues.New,
 			}).
-			Complete(leader.Only(reconcile.Func(func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+			Complete(leader.OnlyWhileLeading(reconcile.Func(func(
+				ctx context.Context,
+				req ctrl.Request,
+			) (ctrl.Result, error) {
 				empty, _ := kind.DeepCopyObject().(client.Object)
 				delay, err := r.Pass(ctx, req.NamespacedName, empty)
 

@@ -47,7 +47,7 @@ func (r *Reconciler) observeManager(
 		return manager
 	}
 
-	sc.Requeue(disks.Recheck(manager, hasAutomaticGrowth(instance)))
+	sc.Requeue(disks.RecheckInterval(manager, hasAutomaticGrowth(instance)))
 	sc.NoteManager(pod.Name, manager)
 
 	wantedSettings := config.OptionsDigest(instance.Spec.ServerSettings)

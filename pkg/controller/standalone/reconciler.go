@@ -128,9 +128,9 @@ func (r *Reconciler) reconcileObjects(
 		}
 	}
 
-	err = errors.Join(err, r.Phases.EndStep(ctx, sc, workload.Ready))
+	err = errors.Join(err, r.Phases.EndRolloutStep(ctx, sc, workload.Ready))
 
-	if request := sc.Server.Pending(); request != nil && request.Kind == v1alpha1.RequestRotateCertificates {
+	if request := sc.Server.PendingRequest(); request != nil && request.Kind == v1alpha1.RequestRotateCertificates {
 		sc.Requeue(scope.AfterWrite)
 	}
 
@@ -170,7 +170,7 @@ func (r *Reconciler) collectFacts(
 // replaceOutdated deletes the instance's pod if it is outdated. There is no other replica to switch over to, so the
 // server is down until the new pod is ready. now is the time for which the scope has the restart window.
 func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope, now time.Time) error {
-	if sc.PauseAsked || sc.Fatal {
+	if sc.PauseRequested || sc.Fatal {
 		return nil
 	}
 
@@ -184,28 +184,28 @@ func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope, now t
 	}
 	sc.RefuseRestartThatLosesFiles(managerStatusOf)
 
-	for _, name := range sc.SparingFiles(sc.Replaceable(), managerStatusOf) {
+	for _, name := range sc.ReplaceableWithoutFileLoss(sc.Replaceable(), managerStatusOf) {
 		pod := sc.Pods[name]
 		if pod == nil || pod.DeletionTimestamp != nil {
 			continue
 		}
 
 		neverRan := sc.Server.Instance.Status.Version == ""
-		if neverRan && r.Phases.FirstStart(sc, pod) {
+		if neverRan && r.Phases.MustWaitForFirstStart(sc, pod) {
 			continue
 		}
 
 		// An upgrade to a new major version starts only with a restart request.
-		restartRequested := slices.Contains(sc.Restarts, name)
+		restartRequested := slices.Contains(sc.PendingRestarts, name)
 		if sc.Image.Image.Previous != "" && !restartRequested {
-			sc.Waits = images.AwaitsRestart(sc.Image.Image, pod.Namespace, sc.Server.Name)
+			sc.WhyRolloutWaits = images.ManualUpgradeMessage(sc.Image.Image, pod.Namespace, sc.Server.Name)
 			continue
 		}
 
 		observed := &ag.Replica{Manager: managerStatusOf(name)}
-		certificateSuperseded := expiry.Facts{Scope: sc, Manager: observed.Manager}.Superseded(name)
+		certificateSuperseded := expiry.Facts{Scope: sc, Manager: observed.Manager}.SupersededCertificateExpiry(name)
 		if sc.AwaitsWindow(name, certificateSuperseded, now) {
-			_, err := r.Phases.Replaceable(ctx, sc, pod) // report now what would fail in the window
+			_, err := r.Phases.CheckReplaceable(ctx, sc, pod) // report now what would fail in the window
 			return err
 		}
 
@@ -218,13 +218,13 @@ func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope, now t
 			observed.Local.Err, _ = errors.AsType[*ag.Error](err)
 		}
 
-		if mustWait, err := r.Phases.Holds(ctx, sc, pod, observed); mustWait {
+		if mustWait, err := r.Phases.MustWaitForWork(ctx, sc, pod, observed); mustWait {
 			return err
 		}
 
-		sc.Next = name
+		sc.Replacing = name
 
-		return r.Phases.Replace(ctx, sc, pod)
+		return r.Phases.ReplacePod(ctx, sc, pod)
 	}
 
 	return nil
@@ -293,7 +293,7 @@ func fillStatus(facts status.InstanceFacts, instance *v1alpha1.SQLServerInstance
 	}.Fill(server.Of(instance))
 	encryption.Fill(facts.Scope.Encryption, server.Of(instance), facts.Now)
 	facts.Scope.Directory.Fill(server.Of(instance), facts.Now)
-	server.Of(instance).NoteProblems(facts.Now)
+	server.Of(instance).SetProblemCondition(facts.Now)
 }
 
 // VersionFunc asks the server in a pod of a standalone instance for its product version.
@@ -301,5 +301,7 @@ type VersionFunc func(ctx context.Context, key ag.Key, pod string, address ag.Po
 
 // SetupWithManager registers the reconciler and its watches with the manager.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	return r.Watch(mgr, "instance", &v1alpha1.SQLServerInstance{}, v1alpha1.ComponentInstance).Complete(leader.Only(r))
+	return r.Watch(
+		mgr, "instance", &v1alpha1.SQLServerInstance{}, v1alpha1.ComponentInstance,
+	).Complete(leader.OnlyWhileLeading(r))
 }

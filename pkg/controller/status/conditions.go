@@ -242,13 +242,13 @@ func judgeRollingChange(f GroupFacts) Verdict {
 	switch {
 	case f.Scope.Paused:
 		return trueVerdict(v1alpha1.ReasonRolloutWaits, message+"; the group is paused")
-	case f.Scope.PauseAsked:
+	case f.Scope.PauseRequested:
 		return trueVerdict(v1alpha1.ReasonRolloutInProgress,
 			message+"; the pause begins when the stopped replica is back")
-	case f.Scope.Next != "":
-		return trueVerdict(v1alpha1.ReasonRolloutInProgress, message+"; "+f.Scope.Next+" is being replaced")
-	case f.Scope.Waits != "":
-		return trueVerdict(v1alpha1.ReasonRolloutWaits, message+"; waiting because "+f.Scope.Waits)
+	case f.Scope.Replacing != "":
+		return trueVerdict(v1alpha1.ReasonRolloutInProgress, message+"; "+f.Scope.Replacing+" is being replaced")
+	case f.Scope.WhyRolloutWaits != "":
+		return trueVerdict(v1alpha1.ReasonRolloutWaits, message+"; waiting because "+f.Scope.WhyRolloutWaits)
 	}
 
 	return trueVerdict(v1alpha1.ReasonRolloutInProgress, message)
@@ -557,7 +557,7 @@ func missingCopiesVerdict(f GroupFacts, missing []string) Verdict {
 			continue
 		}
 
-		reasonForPerson, text := ag.PersonNeeded(step.LastError)
+		reasonForPerson, text := ag.SplitPersonError(step.LastError)
 		if reasonForPerson != "" { // a person must act, so this reason takes precedence
 			reason = reasonForPerson
 		}

@@ -34,7 +34,7 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 	outside = absentDatabases(f, primary, strays)
 	total = len(outside)
 
-	undeclared := objectsync.Undeclared(f.Report.Policy, primary)
+	undeclared := objectsync.UndeclaredOutsideGroup(f.Report.Policy, primary)
 	for _, db := range primary.Local.UserDatabases {
 		if !belongsInGroup(f, primary, db) {
 			continue
@@ -51,7 +51,7 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 		case slices.Contains(undeclared, db) && !objectsync.JoinsUndeclared(f.Report.Policy, db):
 			entry.Reason = v1alpha1.ReasonOnPrimaryOnly
 		case !db.Grouped, lacksCopy(f, db.Name):
-			if replica, reason, why := agops.KeptFrom(f.Report.Memory, db.Name); replica != "" {
+			if replica, reason, why := agops.FindBlockedCopy(f.Report.Memory, db.Name); replica != "" {
 				entry.Reason = cmp.Or(reason, entry.Reason)
 				entry.Message = "on " + replica + ", " + why
 			}
@@ -84,12 +84,12 @@ func belongsInGroup(f GroupFacts, primary *ag.Replica, db ag.UserDatabase) bool 
 		return true
 	}
 
-	return !objectsync.Ignored(f.Report.Policy.IgnoredDatabases, db.Name) &&
+	return !objectsync.MatchesNameList(f.Report.Policy.IgnoredDatabases, db.Name) &&
 		!slices.Contains(primary.Manager.Restores.Beside, db.Name)
 }
 
-// AnyOutside reports whether a database is missing on a replica.
-func (f GroupFacts) AnyOutside() bool {
+// HasDatabasesOutside reports whether a database is missing on a replica.
+func (f GroupFacts) HasDatabasesOutside() bool {
 	outside, _, _ := outsideDatabases(f)
 	return len(outside) > 0
 }

@@ -21,7 +21,7 @@ func strayDatabases(f GroupFacts) strays {
 	var found strays
 
 	add := func(database, replica string) {
-		if !objectsync.Ignored(f.Report.Policy.IgnoredDatabases, database) {
+		if !objectsync.MatchesNameList(f.Report.Policy.IgnoredDatabases, database) {
 			found = append(found, stray{database: database, replica: replica})
 		}
 	}

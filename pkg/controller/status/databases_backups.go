@@ -28,7 +28,8 @@ func judgeDatabasesBackedUp(f GroupFacts) (Verdict, bool) {
 	backups := backupFacts{primary: *primary.Manager.Backups}
 	for _, db := range primary.Local.UserDatabases {
 		needsBackup := db.Grouped ||
-			(!objectsync.Ignored(f.Report.Policy.IgnoredDatabases, db.Name) && !primary.Manager.Restores.Has(db.Name))
+			(!objectsync.MatchesNameList(f.Report.Policy.IgnoredDatabases, db.Name) &&
+				!primary.Manager.Restores.Has(db.Name))
 		if needsBackup {
 			backups.databases = append(backups.databases, db.Name)
 		}

@@ -27,7 +27,7 @@ func TestDatabasesReady_NamesWhatAPersonHasToDo(t *testing.T) {
 	f.Report.Snapshot.Replicas[1].Remote.SeedingFailed = []string{"other"}
 	f.Report.Memory.Setup = []ag.SetupStep{{
 		Step:      "add database archive",
-		LastError: ag.NeedPerson(ag.ReasonJoinNeedsConsent, "run %s", "ALTER").Error(),
+		LastError: ag.NewPersonError(ag.ReasonJoinNeedsConsent, "run %s", "ALTER").Error(),
 	}}
 	if v := judgeDatabasesReady(f); v.reason != v1alpha1.ReasonJoinNeedsConsent ||
 		!strings.Contains(v.message, "add database archive: run ALTER") {
@@ -152,7 +152,7 @@ func TestDatabasesJoined_NamesWhatIsInTheWay(t *testing.T) {
 
 	f.Report.Memory.Setup = []ag.SetupStep{{
 		Step:      "make way for my crm shop-1",
-		LastError: ag.NeedPerson(ag.ReasonCopyInTheWay, "drop it or rename it").Message,
+		LastError: ag.NewPersonError(ag.ReasonCopyInTheWay, "drop it or rename it").Message,
 	}}
 	want := v1alpha1.OutsideDatabase{
 		Name:    "my crm",

@@ -28,7 +28,7 @@ func drainStatus(
 	drain := &v1alpha1.DrainStatus{Reason: v1alpha1.ReasonNodeDraining}
 	var texts []string
 	for _, name := range sc.Server.Replicas {
-		if !sc.Drained(name) {
+		if !sc.IsOnDrainingNode(name) {
 			continue
 		}
 

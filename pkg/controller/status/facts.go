@@ -16,7 +16,7 @@ const bootstrapLimit = 3
 
 // GroupFacts holds all inputs of a group's status.
 type GroupFacts struct {
-	// Databases holds the group's SQLServerDatabase objects. The caller reads them only if AnyOutside is true.
+	// Databases holds the group's SQLServerDatabase objects. The caller reads them only if HasDatabasesOutside is true.
 	Databases []v1alpha1.SQLServerDatabase
 
 	Group *v1alpha1.SQLServerAvailabilityGroup
@@ -101,11 +101,11 @@ func (f GroupFacts) bootstrapFailure() *ag.SetupStep {
 // Overtaken reports whether the Lease record changed while the engine observed the servers. The facts are then
 // inconsistent, and the caller must not write the status.
 func (f GroupFacts) Overtaken() bool {
-	return f.Report != nil && f.Report.Overtaken()
+	return f.Report != nil && f.Report.IsOutdated()
 }
 
-// Unhealthy returns why the group is not healthy, or "" if it is. It requires a Report.
-func (f GroupFacts) Unhealthy() string {
+// WhyUnhealthy returns why the group is not healthy, or "" if it is. It requires a Report.
+func (f GroupFacts) WhyUnhealthy() string {
 	if v := judgeHealthy(f); v.reason != v1alpha1.ReasonAllGood {
 		return v.message
 	}
@@ -113,9 +113,10 @@ func (f GroupFacts) Unhealthy() string {
 	return ""
 }
 
-// Back reports whether the server in a new pod has rejoined the group and caught up, or is fenced and so never will.
+// HasRejoined reports whether the server in a new pod has rejoined the group and caught up, or is fenced
+// and so never will.
 // It is false while an operation, such as a failover, is in progress.
-func (f GroupFacts) Back(pod *corev1.Pod) bool {
+func (f GroupFacts) HasRejoined(pod *corev1.Pod) bool {
 	if f.Report == nil || f.Operation() != nil {
 		return false
 	}

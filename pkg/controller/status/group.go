@@ -68,7 +68,7 @@ func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 func fillAuthority(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	if outside, _, known := outsideDatabases(f); known {
 		status.OutsideDatabases = outside[:min(len(outside), maxOutside)]
-		undeclared := objectsync.NotDeclared(f.Report.Policy, f.Report.Snapshot.Find(f.Holder()))
+		undeclared := objectsync.UndeclaredInGroup(f.Report.Policy, f.Report.Snapshot.Find(f.Holder()))
 		status.UndeclaredDatabases = undeclared[:min(len(undeclared), maxOutside)]
 	}
 
@@ -293,7 +293,7 @@ func setupText(f GroupFacts) string {
 	}
 
 	for _, step := range f.Report.Memory.Setup {
-		_, text := ag.PersonNeeded(step.LastError)
+		_, text := ag.SplitPersonError(step.LastError)
 		if text == "" {
 			continue
 		}

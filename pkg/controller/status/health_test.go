@@ -154,7 +154,7 @@ func TestALaggingReplicaIsNamedWithoutAWritePerMeasurement(t *testing.T) {
 			t.Errorf("%d s: got %s, %q, written: %v", tt.lag, s.Phase, s.Reason, written)
 		}
 
-		if why := f.Unhealthy(); why != "" {
+		if why := f.WhyUnhealthy(); why != "" {
 			t.Errorf("%d s: a rollout waits because %s", tt.lag, why)
 		}
 	}

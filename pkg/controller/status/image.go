@@ -33,7 +33,7 @@ func addImage(verdicts map[string]Verdict, sc *scope.Scope, before []metav1.Cond
 	}
 
 	verdicts[v1alpha1.ConditionImageReady] = Verdict{status: image.Status, reason: image.Reason, message: image.Message}
-	if !image.Holds() || len(sc.Outdated) > 0 {
+	if !image.BlocksRollout() || len(sc.Outdated) > 0 {
 		return
 	}
 

@@ -200,10 +200,11 @@ func judgeInstanceRollingChange(f InstanceFacts) Verdict {
 		return trueVerdict(v1alpha1.ReasonRolloutWaits, name+" must be replaced; the instance is paused")
 	case f.Scope.Window.Scheduled != "":
 		return trueVerdict(v1alpha1.ReasonRestartScheduled, f.Scope.Window.Scheduled)
-	case len(f.Scope.Outdated) > 0 && f.Scope.Waits != "":
-		return trueVerdict(v1alpha1.ReasonRolloutWaits, name+" must be replaced; waiting because "+f.Scope.Waits)
+	case len(f.Scope.Outdated) > 0 && f.Scope.WhyRolloutWaits != "":
+		return trueVerdict(v1alpha1.ReasonRolloutWaits,
+			name+" must be replaced; waiting because "+f.Scope.WhyRolloutWaits)
 	// The pass has failed before it checked the restart window, so the stored verdict stays.
-	case stored.Reason == v1alpha1.ReasonRestartScheduled && f.Err != nil && f.Scope.Next == "":
+	case stored.Reason == v1alpha1.ReasonRestartScheduled && f.Err != nil && f.Scope.Replacing == "":
 		return trueVerdict(stored.Reason, stored.Message)
 	case len(f.Scope.Outdated) > 0:
 		return trueVerdict(v1alpha1.ReasonRolloutInProgress, name+" is being replaced")
@@ -217,7 +218,7 @@ func judgeInstanceRollingChange(f InstanceFacts) Verdict {
 // judgeMoveReady returns the verdict for MoveReady, which says whether an instance can move if its node is lost.
 func judgeMoveReady(sc *scope.Scope) Verdict {
 	switch {
-	case sc.PauseAsked:
+	case sc.PauseRequested:
 		return falseVerdict(v1alpha1.ReasonPaused, "the instance does not move while it is paused")
 	case sc.Move.Obstacle != "":
 		return falseVerdict(v1alpha1.ReasonMoveBlocked, "the instance cannot leave a lost node: "+sc.Move.Obstacle)

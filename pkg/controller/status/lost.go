@@ -129,7 +129,7 @@ func withMissingCopies(f GroupFacts, verdict Verdict) Verdict {
 // hasNoDatabases reports whether a replica is known to have no databases: its server is blank, or its volume
 // is gone and no server responds.
 func hasNoDatabases(replica *ag.Replica) bool {
-	if agops.Blank(replica) {
+	if agops.IsBlank(replica) {
 		return true
 	}
 

@@ -17,14 +17,14 @@ func TestARollingChangeIsToldUntilTheLastNewPodIsInStep(t *testing.T) {
 	f := threeInStep()
 
 	f.Scope.Outdated = []string{"shop-0", "shop-1"}
-	f.Scope.Next = "shop-1"
+	f.Scope.Replacing = "shop-1"
 	if status, reason, message := of(f); status != "True" || reason != v1alpha1.ReasonRolloutInProgress ||
 		message != "1 of 3 pods updated; remaining: shop-0, shop-1; shop-1 is being replaced" {
 		t.Errorf("under way: %s, %s, %s", status, reason, message)
 	}
 
-	f.Scope.Next = ""
-	f.Scope.Waits = "shop-2 is not ready"
+	f.Scope.Replacing = ""
+	f.Scope.WhyRolloutWaits = "shop-2 is not ready"
 	if _, reason, message := of(f); reason != v1alpha1.ReasonRolloutWaits ||
 		!strings.Contains(message, "waiting because shop-2 is not ready") {
 		t.Errorf("waiting: %s, %s", reason, message)

@@ -25,7 +25,7 @@ func judgeScaling(f GroupFacts) (Verdict, bool) {
 	}
 
 	progress := f.Report.Scaling()
-	if removal := progress.Next(); removal.Replica != "" {
+	if removal := progress.NextRemovalStep(); removal.Replica != "" {
 		return judgeRemoval(f, removal), true
 	}
 
@@ -46,7 +46,7 @@ func judgeScaling(f GroupFacts) (Verdict, bool) {
 	}
 
 	wasAdding := wasScaling && strings.HasPrefix(stored.Message, advice.Adding)
-	if progress.Adding() != "" || wasAdding {
+	if progress.NextReplicaToAdd() != "" || wasAdding {
 		return judgeAddition(f)
 	}
 
@@ -111,7 +111,7 @@ func judgeRetainedCopies(f GroupFacts) (Verdict, bool) {
 	}
 
 	for _, db := range primary.Local.Databases {
-		replica, reason, _ := agops.KeptFrom(f.Report.Memory, db.Name)
+		replica, reason, _ := agops.FindBlockedCopy(f.Report.Memory, db.Name)
 		if reason == ag.ReasonCopyInTheWay && f.Report.Memory.Returning(replica) {
 			return trueVerdict(v1alpha1.ReasonCopyInTheWay, fmt.Sprintf("the volume of %s is from before its removal, "+
 				"and its copy of database %s cannot follow the primary. "+

@@ -124,10 +124,10 @@ func (st storageFacts) fillUseAndPressure(conditions *[]metav1.Condition, genera
 	stored := FindCondition(*conditions, v1alpha1.ConditionStoragePressure)
 
 	server := disks.Server{
-		Namespace: st.scope.Server.Namespace,
-		Name:      st.scope.Server.Name,
-		Paused:    st.scope.Paused,
-		Pressed:   stored.Status == metav1.ConditionTrue && stored.Reason != v1alpha1.ReasonDatabaseNearLimit,
+		Namespace:   st.scope.Server.Namespace,
+		Name:        st.scope.Server.Name,
+		Paused:      st.scope.Paused,
+		HadPressure: stored.Status == metav1.ConditionTrue && stored.Reason != v1alpha1.ReasonDatabaseNearLimit,
 	}
 	measuredCount := map[string]int{}
 	for _, volume := range st.scope.Disks(st.measured) {
@@ -138,7 +138,7 @@ func (st storageFacts) fillUseAndPressure(conditions *[]metav1.Condition, genera
 
 		disks.ShowUse(shown, st.before(volume.Replica, volume.Spec.Kind), volume.Use, st.now)
 
-		server.Volumes = append(server.Volumes, disks.Seen{
+		server.Volumes = append(server.Volumes, disks.ObservedVolume{
 			Volume:      volume,
 			Status:      *shown,
 			LogWaitsFor: logWaitsFor(st.measured, volume.Replica),

@@ -31,7 +31,7 @@ func judgeOrphanedUsers(users ag.Users, ignoredDatabases []string) Verdict {
 	var texts []string
 	count := 0
 	for _, db := range users.Orphans {
-		if objectsync.Ignored(ignoredDatabases, db.Database) {
+		if objectsync.MatchesNameList(ignoredDatabases, db.Database) {
 			continue
 		}
 

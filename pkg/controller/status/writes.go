@@ -85,10 +85,10 @@ func fillOutages(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	}
 }
 
-// MarkDoubtful sets Available to Unknown and Healthy to False, because writes may be failing. Conditions that do not
-// follow from these stay.
+// MarkWritesUncertain sets Available to Unknown and Healthy to False, because writes may be failing. Conditions that do
+// not follow from these stay.
 // The replicas in unready no longer count as safe targets.
-func MarkDoubtful(
+func MarkWritesUncertain(
 	status *v1alpha1.SQLServerAvailabilityGroupStatus,
 	writes ag.Writes,
 	now time.Time,

@@ -214,7 +214,7 @@ func TestADoubtWithdrawsTheSafeTargets(t *testing.T) {
 		{replica: "shop-1", left: "1", ready: metav1.ConditionTrue},
 		{replica: "shop-2", left: "0", ready: metav1.ConditionFalse},
 	} {
-		MarkDoubtful(&s, ag.Writes{State: ag.WritesSlow, Why: "commits are blocked"}, statustest.Now,
+		MarkWritesUncertain(&s, ag.Writes{State: ag.WritesSlow, Why: "commits are blocked"}, statustest.Now,
 			ag.Readiness{Replica: step.replica, Rule: "R12", Message: "database new is SYNCHRONIZING"})
 
 		if c := FindCondition(s.Conditions, v1alpha1.ConditionFailoverReady); s.SafeTargets != step.left ||

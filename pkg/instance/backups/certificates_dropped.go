@@ -205,7 +205,7 @@ func (a *archiver) judgeCertificates() {
 				continue
 			}
 
-			switch from, free := db.certificateUses.FreeFrom(thumbprint); {
+			switch from, free := db.certificateUses.UnneededFrom(thumbprint); {
 			case !free:
 				verdict.NewestUnusable = true
 				verdict.OwesFull = verdict.OwesFull || a.wasDroppedSinceFull(db, thumbprint)
@@ -289,7 +289,7 @@ func (a *archiver) describeRestoreLimit(thumbprint string) string {
 			continue
 		}
 
-		if from, _ := db.certificateUses.FreeFrom(thumbprint); from.After(limit) {
+		if from, _ := db.certificateUses.UnneededFrom(thumbprint); from.After(limit) {
 			limit = from
 		}
 	}
@@ -313,7 +313,7 @@ func (a *archiver) databasesThatNeed(thumbprint string) (newest, older []string)
 				continue
 			}
 
-			if _, free := db.certificateUses.FreeFrom(thumbprint); free {
+			if _, free := db.certificateUses.UnneededFrom(thumbprint); free {
 				older = append(older, db.Name)
 			} else {
 				newest = append(newest, db.Name)

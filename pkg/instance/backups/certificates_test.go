@@ -62,7 +62,7 @@ func (w *world) withSaver() (n *node, encrypt func(name string)) {
 			ObjectOf: func(string) string { return "" },
 			Restores: func() (none ag.Restores) { return none },
 		})
-		k.OnRound("NotSaved", "save", saver.Save)
+		k.RegisterHook("NotSaved", "save", saver.Save)
 		k.SaveCertificate = saver.SaveCertificate
 	}
 	n.sql("CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Mast3r;Key'")

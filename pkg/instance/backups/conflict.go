@@ -196,7 +196,7 @@ func (a *archiver) searchForOtherWriterIfDue() {
 	}
 
 	a.startBackgroundJob(search, writerSearchInterval, writerSearchInterval, func(ctx context.Context) func() {
-		object, err := arch.Intruder(ctx, self)
+		object, err := arch.FindIntruder(ctx, self)
 		if object != nil {
 			err = a.confirmAuthority(ctx, self.Epoch, acceptFailsafeProof)
 			if err == nil {

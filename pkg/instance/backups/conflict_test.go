@@ -242,7 +242,7 @@ func TestGroupWithoutALease_AReplacedPrimaryReturns(t *testing.T) {
 			w.t.Errorf("%+v", s)
 		}
 
-		n.server.View.Saw(local.State{Role: ag.RoleSecondary})
+		n.server.View.RecordReading(local.State{Role: ag.RoleSecondary})
 		w.problem(time.Minute, backup.SeverityNote, "TermWithheld")
 
 		if len(w.store.Keys()) != keys || n.summary().SpoolFiles > 0 {

@@ -77,12 +77,12 @@ func (w *sealed) connect(n *node, k *Scheduler) {
 	})
 	s := &sealer{keys: keys.New(k.Server)}
 	s.Encryptor = encryption.New(k.Server, encryption.Deps{
-		Certificates: s.keys.Names,
-		OwesFull:     k.OwesFullWithTDE,
-		HasPlainFull: k.HasFullWithoutTDE,
-		Joining:      k.deps.Busy,
+		Certificates:    s.keys.Names,
+		NeedsFullBackup: k.OwesFullWithTDE,
+		HasPlainFull:    k.HasFullWithoutTDE,
+		Joining:         k.deps.Busy,
 	})
-	k.OnRound("NotSaved", "save", saver.Save)
+	k.RegisterHook("NotSaved", "save", saver.Save)
 	k.SaveCertificate = saver.SaveCertificate
 	k.DeclaredTDE = s.Encrypted
 	k.Keys = s.keys.Status

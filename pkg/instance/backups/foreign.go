@@ -115,7 +115,7 @@ func (a *archiver) ensureForeignIsCurrent(db *database, kind chain.Kind) bool {
 	if kind == chain.Log {
 		// Any earlier reading will do, unless the database shows a log backup that this server did not take.
 		wasReadSinceSurvey := a.foreignSurvey >= a.currentSurvey
-		isCurrent = wasReadSinceSurvey || (!db.Surprised() && wasEverRead)
+		isCurrent = wasReadSinceSurvey || (!db.MayHaveForeignLogBackup() && wasEverRead)
 	} else {
 		isCurrent = wasEverRead && a.foreignScope == a.surveyedScope && a.monotonicNow()-a.foreignAt < rules.ForeignAge
 	}

@@ -86,13 +86,15 @@ func (a *archiver) planBackups() {
 
 		// A canceled backup stops counting as a failure once it is no longer needed.
 		needsNoDataBackup := !dataIsDue && !db.DataUnderway
-		if needsNoDataBackup && db.DataFailure.Reason == rules.ReasonCanceled && !db.DataFailure.Waits(situation.Now) {
+		if needsNoDataBackup &&
+			db.DataFailure.Reason == rules.ReasonCanceled &&
+			!db.DataFailure.IsBackingOff(situation.Now) {
 			db.DataFailure = rules.Failure{}
 		}
 	}
 
-	rules.Order(a.wantedLogs, situation.Free)
-	rules.Order(a.wantedData, situation.Free)
+	rules.SortByUrgency(a.wantedLogs, situation.Free)
+	rules.SortByUrgency(a.wantedData, situation.Free)
 }
 
 // wouldDisturbCopies reports whether a scheduled backup must wait for the secondaries that are restoring its database.
@@ -208,7 +210,7 @@ func (a *archiver) tryBeginJob(choice rules.Choice, req *request) bool {
 		db.nextDataFromSurvey = backupInProgress
 		timeout = dataBackupTimeout
 		job.forecast = db.Forecast(choice.Kind, req != nil && req.scheduled)
-		job.reserve = rules.Reserve(a.space.Of(v1alpha1.VolumeBackup).Total, a.active)
+		job.reserve = rules.Reserve(a.space.SpaceFor(v1alpha1.VolumeBackup).Total, a.active)
 		a.Log.Info("Backup was started", "database", db.Name, "kind", string(choice.Kind), "copyOnly", choice.CopyOnly,
 			"why", choice.Why.String())
 	}
@@ -358,11 +360,11 @@ func (a *archiver) recordJobResult(ended *job, spooled *entry, err error) {
 
 	switch {
 	case err == nil && spooled == nil: // The log was discarded.
-		db.Took(ended.Choice, chain.Set{Start: a.now()}, chain.LSN{})
+		db.RecordBackup(ended.Choice, chain.Set{Start: a.now()}, chain.LSN{})
 		return
 	case err == nil:
 		spooled.request = ended.request
-		db.Took(ended.Choice, spooled.set, ended.facts.Log.End)
+		db.RecordBackup(ended.Choice, spooled.set, ended.facts.Log.End)
 
 		return
 	case errors.Is(err, errRestoredCopy):
@@ -387,7 +389,7 @@ func (a *archiver) recordJobFailure(job *job, err error) error {
 	wasCanceledForSpace := job.costAtCancel.Takes > 0
 	mayHaveFilledVolume := isData && hasMessage(err, msgCannotWrite) && job.expected.File < job.facts.DataBytes
 	if wasCanceledForSpace || mayHaveFilledVolume {
-		job.db.GaveWay(job.Kind, job.expected, job.costAtCancel)
+		job.db.RecordCanceledForSpace(job.Kind, job.expected, job.costAtCancel)
 	}
 
 	failure := &job.db.LogFailure

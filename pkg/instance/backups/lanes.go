@@ -38,7 +38,7 @@ func (a *archiver) hasCapacityFor(kind chain.Kind, dataBytes int64) bool {
 		stillNeeded := (cost.File + cost.Log) / 100 * int64(100-job.percent)
 		dataMayBegin = dataMayBegin &&
 			!mustWaitFor(&job.set) &&
-			stillNeeded+dataBytes <= a.space.Of(v1alpha1.VolumeBackup).Spare()
+			stillNeeded+dataBytes <= a.space.SpaceFor(v1alpha1.VolumeBackup).Spare()
 	}
 
 	if kind == chain.Log {

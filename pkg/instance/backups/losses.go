@@ -37,7 +37,7 @@ func (a *archiver) checkFiles(db *database) {
 	a.runningReadings++
 	db.nextCheck = a.monotonicNow() + fileCheckInterval
 	a.startBackgroundJob(&db.readJob, 0, storeTimeout, func(ctx context.Context) func() {
-		unchanged := arch.Unchanged(ctx, census)
+		unchanged := arch.MatchesCensus(ctx, census)
 
 		return func() {
 			a.runningReadings--
@@ -47,8 +47,8 @@ func (a *archiver) checkFiles(db *database) {
 	})
 }
 
-// Recheck has the files of all databases checked now. It does not wait.
-func (s *Scheduler) Recheck() {
+// RecheckFiles has the files of all databases checked now. It does not wait.
+func (s *Scheduler) RecheckFiles() {
 	s.postToLoop(func() {
 		for _, db := range s.archiver.databases {
 			db.nextCheck = 0
@@ -90,7 +90,7 @@ func (a *archiver) detectLoss(db *database, tail *archive.CheckedTail) {
 	switch {
 	case tail.Lost != nil && (!hadLostFile || previous.Lost.Key != tail.Lost.Key):
 		db.loss = tail.Lost
-	case previous != nil && tail.Behind(previous):
+	case previous != nil && tail.IsBehind(previous):
 		db.loss = errors.New("a manifest of " + db.Name + " or a term document is no longer in the store")
 	default:
 		// Nothing new is lost. A reading leaves out a log backup from before the last data backup, so

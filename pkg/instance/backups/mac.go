@@ -33,7 +33,7 @@ func macOf(a *archive.Archive, key backup.ManifestKey, set chain.Set) string {
 // backup. That is so after an upgrade from 0.4.0, and after the key was lost.
 func (a *archiver) lacksProvenFull(db *database) bool {
 	key := a.manifestKey()
-	isCopiedFromStore := a.Config.Group != "" && !db.System && db.DataBytes > agops.JoinsAtOnce
+	isCopiedFromStore := a.Config.Group != "" && !db.System && db.DataBytes > agops.MaxSizeWithoutConsent
 
 	if key == "" || !isCopiedFromStore || db.tail.Full == nil {
 		return false

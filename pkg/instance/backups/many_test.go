@@ -156,7 +156,7 @@ func TestTimeline_AKnownLossEndsTheCachedAnswer(t *testing.T) {
 		n.list("")
 		n.fault("'slowbackup', @rate = '1'")
 		w.store.Remove(archiveID + "/" + w.sets("orders")[0].Files[0].Key)
-		n.Recheck()
+		n.RecheckFiles()
 		w.problem(timelinePause/2, backup.SeverityNote, "ObjectsLost")
 
 		if l, _ := n.list(""); len(l.Databases) == 4 && len(l.Databases[3].Windows) > 0 {

@@ -34,7 +34,7 @@ func (s *Scheduler) runNamedTask(ctx context.Context, req *request, task ag.Name
 	}
 
 	// A name that an earlier attempt of the same request has stored is a success. One of another request is refused.
-	isTaken, err := arch.NameTaken(ctx, task.Name, task.Request)
+	isTaken, err := arch.HasNamedFromRequest(ctx, task.Name, task.Request)
 	if isTaken || err != nil {
 		existing, readErr := arch.Named(ctx, task.Name)
 

@@ -197,8 +197,8 @@ func (a *archiver) findFolderOfOtherArchive() (found, err error) {
 	return nil, err
 }
 
-// Waiting counts the files on a disk that are still to be uploaded under a policy, which can be nil.
-func Waiting(disk spool.Disk, policy *backup.Policy) (count int, _ error) {
+// CountPendingUploads counts the files on a disk that are still to be uploaded under a policy, which can be nil.
+func CountPendingUploads(disk spool.Disk, policy *backup.Policy) (count int, _ error) {
 	if policy == nil || policy.Mode != backup.ModeManaged {
 		return 0, nil
 	}
@@ -305,4 +305,4 @@ func (a *archiver) recoverEntries() {
 }
 
 // isAvailable reports whether a worker may take the entry: none has it, and the pause after its last failure is over.
-func (e *entry) isAvailable(now time.Time) bool { return !e.busy && !e.failure.Waits(now) }
+func (e *entry) isAvailable(now time.Time) bool { return !e.busy && !e.failure.IsBackingOff(now) }

@@ -143,9 +143,9 @@ func (a *archiver) updateHistoryFromTail(db *database) {
 	db.SetHistory(rules.History{
 		From:         tail.From,
 		Until:        tail.Until(),
-		Full:         rules.MarkOf(tail.Full),
-		Differential: rules.MarkOf(tail.Differential),
-		Log:          rules.MarkOf(tail.Log),
+		Full:         rules.SummaryOfSet(tail.Full),
+		Differential: rules.SummaryOfSet(tail.Differential),
+		Log:          rules.SummaryOfSet(tail.Log),
 		HasBase:      tail.HasBase,
 		Hole:         tail.Hole(),
 		Span: rules.Span{
@@ -182,7 +182,7 @@ func (a *archiver) adoptStrayLogs(db *database, strays []archive.Stray) {
 		}
 
 		hasValidKey := stray.ID != "" && archive.DataKey(set) == stray.Key
-		if !hasValidKey || stray.Bytes > a.space.Of(v1alpha1.VolumeBackup).Spare() {
+		if !hasValidKey || stray.Bytes > a.space.SpaceFor(v1alpha1.VolumeBackup).Spare() {
 			continue
 		}
 

@@ -170,7 +170,7 @@ func (a *archiver) reportOn(db *rules.Database, situation rules.Situation) datab
 		result.fullHasTDE = history.Full.TDE || hasNoBackups
 	}
 
-	if remaining, grows := db.UntilFull(situation.Free); grows {
+	if remaining, grows := db.TimeUntilLogFull(situation.Free); grows {
 		result.untilFull = max(remaining, time.Second)
 	}
 

@@ -88,7 +88,7 @@ func (s *Scheduler) BackUpLast(ctx context.Context) ([]chain.Set, error) {
 }
 
 // AskTask begins a task of the kind backup, or reports its progress.
-func (s *Scheduler) AskTask(t ag.Task) ag.TaskAnswer { return s.tasks.Ask(t) }
+func (s *Scheduler) AskTask(t ag.Task) ag.TaskAnswer { return s.tasks.StartOrPoll(t) }
 
 // TaskLoop carries out the tasks until ctx ends. They continue if no caller asks about them (B5).
 func (s *Scheduler) TaskLoop(ctx context.Context) {

@@ -111,7 +111,7 @@ func (s *Scheduler) Loop(ctx context.Context) {
 	defer timer.Stop()
 
 	for ctx.Err() == nil {
-		timer.Reset(s.Until(s.runStep(ctx)))
+		timer.Reset(s.UntilNextRound(s.runStep(ctx)))
 
 		select {
 		case <-ctx.Done():

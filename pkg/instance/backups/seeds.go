@@ -39,7 +39,7 @@ func (a *archiver) computeSeeds(situation rules.Situation) ag.Seeds {
 
 		isBackedUp := a.isManaged() && db.skipReason == ""
 		isCandidate := isBackedUp && db.Grouped && !a.Config.Containment().System(db.Name)
-		if isCandidate && db.DataBytes > agops.JoinsAtOnce && len(seeds.Large) < maxLarge {
+		if isCandidate && db.DataBytes > agops.MaxSizeWithoutConsent && len(seeds.Large) < maxLarge {
 			seeds.Large = append(seeds.Large, ag.WantedCopy{Name: db.Name, Family: db.Family})
 		}
 	}

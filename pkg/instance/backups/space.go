@@ -72,9 +72,12 @@ func (a *archiver) checkSpace(ctx context.Context, conn mssql.Conn, job *job) er
 	need := spool.Need{v1alpha1.VolumeBackup: job.expected.File, v1alpha1.VolumeLog: logGrowth}
 	reserve := spool.Need{v1alpha1.VolumeBackup: job.reserve}
 
-	for _, volume := range []v1alpha1.VolumeKind{volumes.For(v1alpha1.VolumeLog), volumes.For(v1alpha1.VolumeBackup)} {
-		needed := need.On(volumes, volume)
-		available := volumes[volume].Free - reserve.On(volumes, volume)
+	for _, volume := range []v1alpha1.VolumeKind{
+		volumes.VolumeFor(v1alpha1.VolumeLog),
+		volumes.VolumeFor(v1alpha1.VolumeBackup),
+	} {
+		needed := need.BytesOn(volumes, volume)
+		available := volumes[volume].Free - reserve.BytesOn(volumes, volume)
 
 		if needed > available {
 			job.sizes[string(volume)] = volumes[volume].Total + needed - available
@@ -148,7 +151,7 @@ func (a *archiver) watchSpace() {
 				message: job.String() + " was canceled before it filled the volume",
 				remedy:  a.resizeCommand(v1alpha1.VolumeBackup),
 			})
-		case job.db.Starves(situation):
+		case job.db.MustCancelDataBackup(situation):
 			a.cancelForLackOfSpace(job, &explainedError{
 				reason:  rules.ReasonLogFull,
 				message: job.String() + " was canceled because its transaction log was 90% full",
@@ -162,7 +165,7 @@ func (a *archiver) watchSpace() {
 			continue
 		}
 
-		if entry.evicted || (isMeasured && rules.Crowds(entry.bytes, situation, a.active)) {
+		if entry.evicted || (isMeasured && rules.MustEvictFromSpool(entry.bytes, situation, a.active)) {
 			a.evictEntry(entry)
 		}
 	}
@@ -210,7 +213,7 @@ func (a *archiver) evictEntry(entry *entry) {
 				remedy: a.resizeCommand(v1alpha1.VolumeBackup),
 			}
 			if db := a.databaseOf(set); db != nil {
-				db.GaveWay(set.Kind, rules.Cost{}, rules.Cost{File: entry.bytes})
+				db.RecordCanceledForSpace(set.Kind, rules.Cost{}, rules.Cost{File: entry.bytes})
 				db.DataFailure.Record(a.now(), explained.reason, explained.message, explained.remedy)
 			}
 
@@ -226,13 +229,13 @@ func (a *archiver) evictEntry(entry *entry) {
 // of [backup.Summary.NeededSizes].
 func (a *archiver) neededSizes(situation rules.Situation) map[string]int64 {
 	sizes := map[string]int64{}
-	spoolVolume := string(a.space.For(v1alpha1.VolumeBackup))
+	spoolVolume := string(a.space.VolumeFor(v1alpha1.VolumeBackup))
 	for _, db := range a.databases {
 		for kind, size := range db.neededSizes {
 			sizes[kind] = max(sizes[kind], size)
 		}
 
-		if missingBytes := db.LogLacks(situation); missingBytes > 0 && db.skipReason == "" {
+		if missingBytes := db.BytesLackingForLogBackup(situation); missingBytes > 0 && db.skipReason == "" {
 			sizes[spoolVolume] = max(sizes[spoolVolume], situation.SpoolTotal+missingBytes)
 		}
 	}

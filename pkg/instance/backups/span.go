@@ -23,7 +23,7 @@ type spanReading struct {
 func (a *archiver) beginSpans() {
 	for _, db := range a.databases {
 		canRead := db.span.wanted && a.runningReadings < maxParallelReadings && db.HasLogs()
-		if canRead && !db.span.failure.Waits(a.now()) && a.isDue(&db.span.readJob) {
+		if canRead && !db.span.failure.IsBackingOff(a.now()) && a.isDue(&db.span.readJob) {
 			a.readSpan(db)
 		}
 	}
@@ -45,7 +45,7 @@ func (a *archiver) readSpan(db *database) {
 
 		besideGroup := false
 		if err == nil {
-			besideGroup, err = arch.BesideGroup(ctx, id, time.Time{})
+			besideGroup, err = arch.IsBesideGroup(ctx, id, time.Time{})
 		}
 
 		recordUses := func() {}

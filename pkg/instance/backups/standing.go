@@ -158,7 +158,7 @@ func isForcedGrant(leaseState lease.State) bool {
 		return false
 	}
 
-	wasForced := record.Noted() && record.Notes.Term.Forced
+	wasForced := record.HasCurrentNotes() && record.Notes.Term.Forced
 	isBeingForced := record.Operation != nil && record.Operation.Kind == ag.OperationForced
 
 	return wasForced || isBeingForced

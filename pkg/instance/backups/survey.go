@@ -242,11 +242,11 @@ func (a *archiver) updateDatabase(db *database, found surveyedDatabase, surveyed
 	logWasBackedUp := db.NextLog != found.NextLog
 
 	db.id = found.id
-	db.Restored = a.Objects.Get().Restores.Recovered(found.Name)
+	db.Restored = a.Objects.Get().Restores.LastRecoveredAt(found.Name)
 	db.Observe(found.Facts, surveyedAt)
 
 	// A log backup that this server cannot account for may be one of other software, so msdb is read at once.
-	if logWasBackedUp && db.Surprised() && db.nextLogFromSurvey <= a.surveysBegun {
+	if logWasBackedUp && db.MayHaveForeignLogBackup() && db.nextLogFromSurvey <= a.surveysBegun {
 		a.foreignJob.next = 0
 	}
 
@@ -290,7 +290,7 @@ func (a *archiver) whySkipped(db *database, busy, ignored []string) string {
 		return "it is " + db.State
 	case db.Grouped || db.System || !a.isManaged():
 		return ""
-	case db.restored, a.Objects.Get().Apart().Has(db.Name):
+	case db.restored, a.Objects.Get().Unmanaged().Has(db.Name):
 		return "it is a restored copy, or is left over from the group"
 	case db.History != nil && !db.History.Empty():
 		return ""

@@ -189,7 +189,7 @@ func readDatabase(row mssql.Row) surveyedDatabase {
 		},
 	}
 	db.Log.HeldByBackup = row.Text("log_reuse_wait_desc") == "ACTIVE_BACKUP_OR_RESTORE"
-	switch state := mssql.Word(row, "state", ag.DatabaseStates); {
+	switch state := mssql.EnumValue(row, "state", ag.DatabaseStates); {
 	case row.Bool("is_in_standby"):
 		db.State = stateStandby
 	case state != ag.DatabaseOnline:

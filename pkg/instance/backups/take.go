@@ -169,7 +169,7 @@ func (r *explainedError) Error() string { return r.message }
 // resizeCommand returns the command that enlarges the volume for the files of a kind.
 func (a *archiver) resizeCommand(kind v1alpha1.VolumeKind) string {
 	volumes, _ := a.site.Volumes() // without them, the data volume is named
-	return advice.For(a.Config.Namespace, a.Config.Name).Resize(volumes.For(kind).SizeFlag(), "SIZE")
+	return advice.For(a.Config.Namespace, a.Config.Name).Resize(volumes.VolumeFor(kind).SizeFlag(), "SIZE")
 }
 
 // isPostponed reports whether a backup failed only because the database's state has changed since the survey, or

@@ -95,7 +95,7 @@ func (a *archiver) readTerm(
 	var opened []rules.Opened
 
 	err := a.WithSysadmin(ctx, func(conn mssql.Conn) error {
-		rows, err := queryRows(ctx, conn, tsql.TermStart())
+		rows, err := queryRows(ctx, conn, tsql.PromotionPoints())
 		for _, row := range rows {
 			db := rules.Opened{
 				Name:     row.Text("name"),

@@ -44,7 +44,7 @@ func TestPrimary_ThatIsPromotedAgainNeedsNoPositions(t *testing.T) {
 		w.record.Epoch++
 		w.record.Notes.Succession = ag.Succession{
 			Epoch:  2,
-			Starts: []ag.TermStart{{Epoch: 2, Previous: 1, Again: true}},
+			Starts: []ag.EpochStart{{Epoch: 2, Previous: 1, Again: true}},
 		}
 		n.start()
 		w.caughtUp(2 * time.Minute)

@@ -33,5 +33,7 @@ func (s *Scheduler) Testable() ([]backup.Testable, error) {
 	return found, nil
 }
 
-// Databases returns, from memory, how many user databases the server has, without restored copies.
-func (s *Scheduler) Databases() int { return cmp.Or(s.published.Load(), &report{}).userDatabaseCount }
+// UserDatabaseCount returns, from memory, how many user databases the server has, without restored copies.
+func (s *Scheduler) UserDatabaseCount() int {
+	return cmp.Or(s.published.Load(), &report{}).userDatabaseCount
+}

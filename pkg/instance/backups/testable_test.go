@@ -25,8 +25,8 @@ func (n *node) prove(step ag.ProofStep, marker string, databases ...backup.Proof
 	n.w.t.Helper()
 	p := restoretest.New(n.server, restoretest.Deps{
 		Testable:  n.Testable,
-		Databases: n.Databases,
-		Recheck:   n.Recheck,
+		Databases: n.UserDatabaseCount,
+		Recheck:   n.RecheckFiles,
 		BackUpLog: n.BackUpLog,
 	})
 	ctx, cancel := context.WithCancel(context.Background())

@@ -183,7 +183,7 @@ func (s *Scheduler) listTimeline(database string) <-chan struct{} {
 			close(done)
 
 			// The listing may show a loss, and the status must not disagree with it.
-			return s.Recheck
+			return s.RecheckFiles
 		})
 	})
 

@@ -36,7 +36,7 @@ func (a *archiver) noteUnrestored(job *backgroundJob) {
 	}
 
 	a.startBackgroundJob(job, daily, storeTimeout, func(ctx context.Context) func() {
-		earlier, err := serverplan.Unrestored(ctx, ownStore, info, families)
+		earlier, err := serverplan.DescribeUnrestoredArchives(ctx, ownStore, info, families)
 		a.LogOnce("backups: earlier archives", err)
 
 		return func() {

@@ -55,7 +55,7 @@ type storeState struct {
 // refreshCredentials connects to the store with the current credentials. When they have changed, the archive is opened
 // again and all that has failed is retried at once (B9).
 func (a *archiver) refreshCredentials() {
-	own, err := a.site.Of(&a.policy)
+	own, err := a.site.StoreFor(&a.policy)
 	switch {
 	case err != nil:
 		a.recordStoreOutage("store", err)
@@ -91,7 +91,7 @@ func (a *archiver) recordStoreOutage(kind string, err error) {
 // arrive during the pause after an earlier one.
 func (a *archiver) recordStoreFailure(failure *rules.Failure, kind string, err error) {
 	reason := string(store.ReasonOf(err))
-	if !failure.Waits(a.now()) {
+	if !failure.IsBackingOff(a.now()) {
 		a.failures.WithLabelValues(kind, reason).Inc()
 	}
 
@@ -130,7 +130,7 @@ func (a *archiver) startStoreWork() {
 	a.endConflict()
 
 	canUseStore := a.own.Store != nil && a.scanned && !a.hasConflict()
-	if !canUseStore || a.storeFailure.Waits(a.now()) {
+	if !canUseStore || a.storeFailure.IsBackingOff(a.now()) {
 		return
 	}
 

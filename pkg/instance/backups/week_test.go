@@ -41,7 +41,7 @@ func (w *world) expand(limit string) (free int64) {
 		})
 	}
 
-	size := disks.Wanted(spec, volumes)
+	size := disks.WantedSize(spec, volumes)
 	for _, n := range w.nodes {
 		n.files.SetCapacity(size.Value())
 	}

@@ -193,7 +193,7 @@ func (w *world) createGroup() {
 			"ALTER AVAILABILITY GROUP ag1 GRANT CREATE ANY DATABASE")
 	}
 
-	w.record = ag.Authority{Epoch: 1, LastPrimary: "ag1-0", Notes: &ag.Notes{Term: ag.Term{Epoch: 1}}}
+	w.record = ag.Authority{Epoch: 1, LastPrimary: "ag1-0", Notes: &ag.Notes{Term: ag.EpochInfo{Epoch: 1}}}
 }
 
 // create adds a database with the table t, in FULL recovery, and to the group if there is one.
@@ -272,7 +272,7 @@ func (n *node) start() {
 	s.DialContained = n.dialInside
 	s.Starts.Store(1)
 
-	c, err := s.KeepOwnLogin(w.t.Context())
+	c, err := s.EnsureOwnLogin(w.t.Context())
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -285,7 +285,7 @@ func (n *node) start() {
 		LeaseState: func() lease.State { return n.leaseState(s, started) },
 	})
 	if n.hook != nil {
-		k.OnRound("HookFailed", "run the hook", n.hook)
+		k.RegisterHook("HookFailed", "run the hook", n.hook)
 	}
 
 	if n.prepare != nil {
@@ -403,7 +403,7 @@ func (n *node) leaseState(s *local.Server, started lease.Instant) lease.State {
 func (n *node) seeRole() {
 	if n.w.replicas > 0 {
 		role := ag.Role(n.ask("SELECT role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1"))
-		n.server.View.Saw(local.State{Role: role, Received: n.server.Clock.Now().Mono})
+		n.server.View.RecordReading(local.State{Role: role, Received: n.server.Clock.Now().Mono})
 	}
 }
 
@@ -471,11 +471,11 @@ func (w *world) failOver(to *node, epochs int64, forced bool) {
 		w.record = ag.Authority{
 			Epoch:       epoch,
 			LastPrimary: to.name,
-			Notes:       &ag.Notes{Term: ag.Term{Epoch: epoch, Forced: forced}},
+			Notes:       &ag.Notes{Term: ag.EpochInfo{Epoch: epoch, Forced: forced}},
 		}
 
 		s := &w.record.Notes.Succession
-		*s = (ag.Succession{Epoch: epoch, Starts: []ag.TermStart{start}})
+		*s = (ag.Succession{Epoch: epoch, Starts: []ag.EpochStart{start}})
 		if w.noted != nil {
 			w.noted(s)
 		}
@@ -484,14 +484,14 @@ func (w *world) failOver(to *node, epochs int64, forced bool) {
 }
 
 // termStartJob is what the controller reads on a replica before it promotes it.
-func (n *node) termStart(epoch, previous int64) ag.TermStart {
+func (n *node) termStart(epoch, previous int64) ag.EpochStart {
 	results, err := n.try("SELECT DB_NAME(database_id) AS name, " +
 		"last_hardened_lsn FROM sys.dm_hadr_database_replica_states WHERE is_local = 1")
 	if err != nil {
 		n.w.t.Fatal(err)
 	}
 
-	start := ag.TermStart{Epoch: epoch, Previous: previous, Replica: n.name, At: time.Now()}
+	start := ag.EpochStart{Epoch: epoch, Previous: previous, Replica: n.name, At: time.Now()}
 	for _, row := range results[0].All() {
 		start.Positions += ag.Position(row.Text("name"), row.Text("last_hardened_lsn"))
 	}

@@ -32,8 +32,9 @@ type Mounts map[string]bool
 // drivePrefix matches the C: by which SQL Server on Linux also knows the root directory.
 var drivePrefix = regexp.MustCompile(`^[A-Za-z]:`)
 
-// Loses reports whether a file is lost with the pod. It returns false for a path that is not absolute, such as a URL.
-func (m Mounts) Loses(file string) bool {
+// IsLostWithPod reports whether a file is lost with the pod. It returns false for a path that is not
+// absolute, such as a URL.
+func (m Mounts) IsLostWithPod(file string) bool {
 	file = strings.ReplaceAll(drivePrefix.ReplaceAllString(strings.TrimSpace(file), ""), `\`, "/")
 	if !path.IsAbs(file) {
 		return false

@@ -67,8 +67,8 @@ func UndocumentedSettings(conf map[string]string) []string {
 	return undocumented
 }
 
-// Successor returns the present name of a setting that Microsoft has documented under another one, or "".
-func Successor(key string) string {
+// CurrentSettingName returns the present name of a setting that Microsoft has documented under another one, or "".
+func CurrentSettingName(key string) string {
 	return map[string]string{
 		"network.enablekdcfromkrb5": "network.enablekdcfromkrb5conf",
 		"sqlagent.errorfile":        "sqlagent.errorlogfile",

@@ -46,8 +46,9 @@ func (c *certificateCheck) recordConfigured(path string) {
 	}
 }
 
-// ServesUntil returns the expiry of the certificate with which the server was started. It is zero if there is none.
-func (srv *Server) ServesUntil() time.Time {
+// CertificateExpiry returns the expiry of the certificate with which the server was started. It is zero
+// if there is none.
+func (srv *Server) CertificateExpiry() time.Time {
 	srv.certificate.mu.Lock()
 	defer srv.certificate.mu.Unlock()
 

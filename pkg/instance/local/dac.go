@@ -174,9 +174,9 @@ func (d *dacFallback) recordRenewal(err error) (abandon bool) {
 	return d.renewalFailures >= maxRenewalFailures
 }
 
-// Rest closes the session if it uses the administrator connection, so that people can use that connection
+// ReleaseDAC closes the session if it uses the administrator connection, so that people can use that connection
 // between two rounds.
-func (s *Session) Rest() {
+func (s *Session) ReleaseDAC() {
 	if s.dac != nil && s.dac.inUse {
 		s.Close()
 	}

@@ -42,20 +42,20 @@ type Databases struct {
 // slowReading is the duration from which a reading of the databases counts as slow.
 const slowReading = 500 * time.Millisecond
 
-// DatabasesAge is the age after which a reading of the databases is stale.
-const DatabasesAge = 45 * time.Second
+// MaxDatabasesAge is the age after which a reading of the databases is stale.
+const MaxDatabasesAge = 45 * time.Second
 
 // Fresh reports whether the reading is recent enough to describe the present.
 func (d Databases) Fresh(now time.Duration) bool {
-	return d.AskedAt > 0 && now-d.AskedAt <= DatabasesAge
+	return d.AskedAt > 0 && now-d.AskedAt <= MaxDatabasesAge
 }
 
 // Unusable lists all local databases of the group that cannot be used.
 func (d Databases) Unusable() []string { return slices.Concat(d.Sick, d.Starting) }
 
-// LongestReading is the longest timeout for reading the databases. Servers with many databases have taken
+// MaxReadingTimeout is the longest timeout for reading the databases. Servers with many databases have taken
 // more than 90 s.
-const LongestReading = 3 * time.Minute
+const MaxReadingTimeout = 3 * time.Minute
 
 // DatabaseReader reads the group's databases for one loop, in the background and on its own session, so that a slow
 // query delays neither the renewal of the write lease nor other checks.
@@ -102,7 +102,7 @@ func (r *DatabaseReader) startReading(ctx context.Context, state State) {
 			r.session.Close()
 
 			if timedOut := srv.Clock.Now().Mono-began >= r.timeout; timedOut {
-				r.timeout = min(timeoutGrowth*r.timeout, LongestReading)
+				r.timeout = min(timeoutGrowth*r.timeout, MaxReadingTimeout)
 			}
 		} else {
 			srv.View.recordDatabases(state)
@@ -152,9 +152,9 @@ func (s *Session) ReadDatabases(ctx context.Context, state *State) error {
 	return nil
 }
 
-// Look keeps the databases in the view up to date without waiting. It collects a reading that has ended, and starts the
-// next one if that is due. It returns the error of the collected reading.
-func (r *DatabaseReader) Look(ctx context.Context, state State) error {
+// RefreshInBackground keeps the databases in the view up to date without waiting. It collects a reading that has ended,
+// and starts the next one if that is due. It returns the error of the collected reading.
+func (r *DatabaseReader) RefreshInBackground(ctx context.Context, state State) error {
 	var collected databasesResult
 	select {
 	case collected = <-r.pending:
@@ -212,8 +212,8 @@ func (r *DatabaseReader) Await(ctx context.Context, state *State) (bool, error) 
 // Busy reports whether a reading has begun whose result neither Look nor Await has collected yet.
 func (r *DatabaseReader) Busy() bool { return r.pending != nil }
 
-// Rest closes the session, unless a reading is in progress.
-func (r *DatabaseReader) Rest() {
+// CloseIfIdle closes the session, unless a reading is in progress.
+func (r *DatabaseReader) CloseIfIdle() {
 	if r.pending == nil {
 		r.session.Close()
 	}
@@ -248,7 +248,7 @@ func (s *State) parseDatabases(replicas, copies mssql.Result) {
 	for _, row := range copies.All() {
 		replica := strings.ToLower(row.Text("replica_server_name"))
 		database := row.Text("database_name")
-		syncState := mssql.Word(row, "synchronization_state", ag.SyncStates)
+		syncState := mssql.EnumValue(row, "synchronization_state", ag.SyncStates)
 
 		hasCopy[replica] = true
 		if syncState != ag.SyncSynchronized {
@@ -261,7 +261,7 @@ func (s *State) parseDatabases(replicas, copies mssql.Result) {
 		}
 
 		if row.Bool("is_local") {
-			s.addLocalCopy(database, syncState, mssql.Word(row, "database_state", ag.DatabaseStates))
+			s.addLocalCopy(database, syncState, mssql.EnumValue(row, "database_state", ag.DatabaseStates))
 		}
 	}
 

@@ -101,7 +101,7 @@ func (srv *Server) dialInsideAs(ctx context.Context, login, password string) (ms
 		return nil, err
 	}
 
-	results, err := conn.Query(ctx, tsql.Inside())
+	results, err := conn.Query(ctx, tsql.IsInsideContainedGroup())
 	if err != nil {
 		_ = conn.Close()
 		return nil, err
@@ -121,9 +121,9 @@ func (srv *Server) dialInsideAs(ctx context.Context, login, password string) (ms
 // NewInsideSession returns a session that logs in with [Server.DialInside] on first use.
 func (srv *Server) NewInsideSession() *SysadminSession { return SessionOf(srv.DialInside) }
 
-// DialFor returns a function that opens a sysadmin session in which the logins of the database's users and owner are
-// visible. For a database of a contained group, that is a session inside the group.
-func (srv *Server) DialFor(database string) func(context.Context) (mssql.Conn, error) {
+// DialerForDatabase returns a function that opens a sysadmin session in which the logins of the database's users and
+// owner are visible. For a database of a contained group, that is a session inside the group.
+func (srv *Server) DialerForDatabase(database string) func(context.Context) (mssql.Conn, error) {
 	return func(ctx context.Context) (mssql.Conn, error) {
 		conn, err := srv.DialSysadmin(ctx)
 		if err != nil || !srv.Config.Contained {

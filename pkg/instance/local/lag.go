@@ -24,7 +24,7 @@ func summarizeLag(copies mssql.Result, connected map[string]bool) lease.LagReadi
 		}
 
 		lag := reading.Replicas[replica]
-		syncState := mssql.Word(row, "synchronization_state", ag.SyncStates)
+		syncState := mssql.EnumValue(row, "synchronization_state", ag.SyncStates)
 
 		switch {
 		case syncState == ag.SyncNotSynchronizing, row.Bool("is_suspended"):

@@ -22,9 +22,9 @@ import (
 // These constants time the login check. It runs often until the server accepts a login, and less often afterwards,
 // because each login costs the server a password hash.
 const (
-	LoginWhileStarting = time.Second
-	LoginInterval      = 10 * time.Second
-	LoginTimeout       = 5 * time.Second
+	StartupLoginInterval = time.Second
+	LoginInterval        = 10 * time.Second
+	LoginTimeout         = 5 * time.Second
 	// setupTimeout limits the setup batches. It is long, because a server that has just started is still recovering its
 	// databases.
 	setupTimeout = 30 * time.Second
@@ -53,21 +53,21 @@ func (srv *Server) LoginLoop(ctx context.Context) {
 func (srv *Server) runLoginRound(ctx context.Context, token string) time.Duration {
 	if srv.checkOnKeptSession(ctx, token) {
 		srv.LogOnce("password of sa", srv.FollowSASecret(ctx))
-		return srv.Until(LoginInterval)
+		return srv.UntilNextRound(LoginInterval)
 	}
 
 	err := srv.checkLogin(ctx, token)
-	srv.EnterLogin(ctx, err)
+	srv.RecordLoginCheck(ctx, err)
 
 	if err != nil {
-		return LoginWhileStarting
+		return StartupLoginInterval
 	}
 
-	return srv.Until(LoginInterval)
+	return srv.UntilNextRound(LoginInterval)
 }
 
-// EnterLogin records the result of a login check in the view, and logs it if it has changed.
-func (srv *Server) EnterLogin(ctx context.Context, err error) {
+// RecordLoginCheck records the result of a login check in the view, and logs it if it has changed.
+func (srv *Server) RecordLoginCheck(ctx context.Context, err error) {
 	if ctx.Err() != nil {
 		return
 	}
@@ -144,7 +144,7 @@ func (srv *Server) checkLogin(ctx context.Context, token string) error {
 // testOwnLogin tries the instance manager's own login, and recreates it if it is refused. If sa is refused too, it
 // publishes the problem.
 func (srv *Server) testOwnLogin(ctx context.Context) {
-	conn, err := srv.KeepOwnLogin(ctx)
+	conn, err := srv.EnsureOwnLogin(ctx)
 	if err == nil {
 		_ = conn.Close()
 	} else if isLoginRefused(err) {
@@ -202,7 +202,7 @@ func checkEcho(ctx context.Context, conn mssql.Conn, token string) error {
 // setUpAfterStart runs once for each start of sqlservr. It creates the logins of the instance manager and the operator,
 // limits the memory, and checks the server's name. If only kubectl_mssql can log in, it only checks the name.
 func (srv *Server) setUpAfterStart(ctx context.Context) error {
-	sysadmin, err := srv.KeepOwnLogin(ctx)
+	sysadmin, err := srv.EnsureOwnLogin(ctx)
 	if isLoginRefused(err) {
 		return srv.setUpWithoutSysadmin(ctx, err)
 	}
@@ -417,9 +417,9 @@ func (srv *Server) renameAndRestart(ctx context.Context, conn mssql.Conn, curren
 // errRestarting means that the server was renamed and is not ready until it has restarted.
 var errRestarting = errors.New("the server restarts under its new name")
 
-// DialStrongest logs in as sysadmin, and returns in owner the login that must own what the session creates. If that
-// fails, it logs in as the operator's login, and owner is empty.
-func (srv *Server) DialStrongest(ctx context.Context) (conn mssql.Conn, owner string, err error) {
+// DialSysadminOrOperator logs in as sysadmin, and returns in owner the login that must own what the session creates. If
+// that fails, it logs in as the operator's login, and owner is empty.
+func (srv *Server) DialSysadminOrOperator(ctx context.Context) (conn mssql.Conn, owner string, err error) {
 	conn, err = srv.DialSysadmin(ctx)
 	if err == nil {
 		return conn, OperatorLogin, nil
@@ -433,6 +433,6 @@ func (srv *Server) DialStrongest(ctx context.Context) (conn mssql.Conn, owner st
 	return conn, "", err
 }
 
-// ReadyAge is the maximum age of the last successful login check for /ready. It tolerates brief login failures before
-// the pod is removed from its Services.
-const ReadyAge = 2*LoginInterval + LoginTimeout
+// MaxReadyAge is the maximum age of the last successful login check for /ready. It tolerates brief login failures
+// before the pod is removed from its Services.
+const MaxReadyAge = 2*LoginInterval + LoginTimeout

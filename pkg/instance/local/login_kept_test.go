@@ -98,7 +98,7 @@ func TestLoginCheck_LogsInOnceAMinuteOn2025(t *testing.T) {
 func TestLoginCheck_LogsInAtOnceAfterTrouble(t *testing.T) {
 	for name, trouble := range map[string]func(*checkedServer){
 		"its own session fails":    func(s *checkedServer) { s.newest.cut = true },
-		"another session fails":    func(s *checkedServer) { s.View.Missed("timeout") },
+		"another session fails":    func(s *checkedServer) { s.View.RecordNoResponse("timeout") },
 		"bad diagnostics":          func(s *checkedServer) { s.View.Diagnostics.Failures = 1 },
 		"diagnostics are shut out": func(s *checkedServer) { s.View.Diagnostics.Error = "logon trigger" },
 		"administrator connection": func(s *checkedServer) { s.View.AdminAt = s.Clock.Now().Mono },
@@ -126,9 +126,9 @@ func TestLoginCheck_LogsInAtOnceAfterTrouble(t *testing.T) {
 func TestLoginCheck_AKeptSessionHidesRefusedLoginsForAMinuteAtMost(t *testing.T) {
 	withChecks(t, "17.0.1000.7", func(t *testing.T, s *checkedServer) {
 		s.sql.down = true
-		s.logins(costlyLoginInterval + ReadyAge - LoginInterval)
+		s.logins(costlyLoginInterval + MaxReadyAge - LoginInterval)
 
-		if v := s.View.Snapshot(); s.Clock.Now().Mono-v.CheckedAt() <= ReadyAge || v.LoginProblem == "" {
+		if v := s.View.Snapshot(); s.Clock.Now().Mono-v.CheckedAt() <= MaxReadyAge || v.LoginProblem == "" {
 			t.Errorf("the last check is %s old, and the problem is %q",
 				s.Clock.Now().Mono-v.CheckedAt(), v.LoginProblem)
 		}
@@ -139,7 +139,7 @@ func TestLoginCheck_RecreatesARefusedOwnLoginOn2025(t *testing.T) {
 	withChecks(t, "17.0.1000.7", func(t *testing.T, s *checkedServer) {
 		delete(s.sql.passwords, ManagerLogin)
 
-		if _, err := s.DialOwn(t.Context()); err == nil {
+		if _, err := s.DialOwnLogin(t.Context()); err == nil {
 			t.Fatal("a dropped login works")
 		}
 

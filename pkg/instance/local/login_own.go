@@ -31,8 +31,8 @@ func isLoginRefused(err error) bool {
 	return errors.As(err, &e) && e.Kind == ag.ErrLogin
 }
 
-// DialOwn logs in with the instance manager's own login.
-func (srv *Server) DialOwn(ctx context.Context) (mssql.Conn, error) {
+// DialOwnLogin logs in with the instance manager's own login.
+func (srv *Server) DialOwnLogin(ctx context.Context) (mssql.Conn, error) {
 	ownLogin := srv.Login.Get()
 	if ownLogin.Password == "" {
 		srv.ownLoginRefused.Store(true)
@@ -51,7 +51,7 @@ func (srv *Server) DialOwn(ctx context.Context) (mssql.Conn, error) {
 // DialSysadmin opens a sysadmin session with the instance manager's own login, or as sa if that login is refused. If
 // both are refused, it returns the error of the own login.
 func (srv *Server) DialSysadmin(ctx context.Context) (mssql.Conn, error) {
-	conn, ownErr := srv.DialOwn(ctx)
+	conn, ownErr := srv.DialOwnLogin(ctx)
 	if !isLoginRefused(ownErr) {
 		return conn, ownErr
 	}
@@ -73,13 +73,13 @@ var errOwnLogin = errors.New(advice.OwnLoginFailed + "the instance manager canno
 	", and sa not with the password of its Secret. " +
 	"Enable sa with that password for a minute; it can be disabled again afterwards")
 
-// KeepOwnLogin returns a session of the instance manager's own login. If the server refuses that login, KeepOwnLogin
-// creates it as sa. If that fails, as when the password cannot be stored, it returns the session of sa. The caller must
-// close the session.
-func (srv *Server) KeepOwnLogin(ctx context.Context) (mssql.Conn, error) {
+// EnsureOwnLogin returns a session of the instance manager's own login. If the server refuses that login,
+// EnsureOwnLogin creates it as sa. If that fails, as when the password cannot be stored, it returns the session of sa.
+// The caller must close the session.
+func (srv *Server) EnsureOwnLogin(ctx context.Context) (mssql.Conn, error) {
 	srv.ownLoginTriedAt = srv.Clock.Now().Mono
 
-	conn, err := srv.DialOwn(ctx)
+	conn, err := srv.DialOwnLogin(ctx)
 	if err == nil {
 		srv.View.Update(func(v *View) { v.OwnLoginProblem = "" })
 	}
@@ -103,7 +103,7 @@ func (srv *Server) KeepOwnLogin(ctx context.Context) (mssql.Conn, error) {
 	srv.View.Update(func(v *View) { v.OwnLoginProblem = "" })
 	srv.Log.Info("Login of the manager was made", "login", ManagerLogin)
 
-	return srv.DialOwn(ctx)
+	return srv.DialOwnLogin(ctx)
 }
 
 // createOwnLogin creates the instance manager's login with a random password. It stores the password on the volume
@@ -154,14 +154,14 @@ func (srv *Server) FollowSASecret(ctx context.Context) error {
 		return nil
 	}
 
-	if err := CheckPolicy(wanted); err != nil {
+	if err := CheckPasswordPolicy(wanted); err != nil {
 		return err
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
 
-	conn, err := srv.DialOwn(ctx)
+	conn, err := srv.DialOwnLogin(ctx)
 	if err != nil {
 		return fmt.Errorf("follow the changed password of sa: %w", err)
 	}
@@ -172,7 +172,7 @@ func (srv *Server) FollowSASecret(ctx context.Context) error {
 		return err
 	}
 
-	return srv.Login.Applied(ownLogin, wantedHash)
+	return srv.Login.RecordSAPassword(ownLogin, wantedHash)
 }
 
 // getsSAPasswordFromPrimary reports whether this server must leave the password of sa to the synchronization of logins
@@ -219,10 +219,10 @@ func (srv *Server) setSAPassword(ctx context.Context, sysadmin mssql.Conn, passw
 	return nil
 }
 
-// NoteSASecret records the Secret of sa as applied, if sa on this secondary has received the Secret's password from the
-// primary. Otherwise this server would apply the Secret once it is the primary, and overwrite a password that a person
-// has set since. localLogins are the logins of this server.
-func (srv *Server) NoteSASecret(localLogins []ag.Login) {
+// RecordSASecretIfApplied records the Secret of sa as applied, if sa on this secondary has received the Secret's
+// password from the primary. Otherwise this server would apply the Secret once it is the primary, and overwrite a
+// password that a person has set since. localLogins are the logins of this server.
+func (srv *Server) RecordSASecretIfApplied(localLogins []ag.Login) {
 	wanted, err := ReadPassword(srv.Options.SAPasswordFile)
 	if err != nil {
 		return
@@ -236,8 +236,8 @@ func (srv *Server) NoteSASecret(localLogins []ag.Login) {
 	}
 
 	i := slices.IndexFunc(localLogins, func(login ag.Login) bool { return login.SID == ag.SIDOfSA })
-	if i >= 0 && localLogins[i].Hash.Of(wanted) {
-		srv.LogOnce("password of sa", srv.Login.Applied(ownLogin, wantedHash))
+	if i >= 0 && localLogins[i].Hash.Matches(wanted) {
+		srv.LogOnce("password of sa", srv.Login.RecordSAPassword(ownLogin, wantedHash))
 	}
 }
 

@@ -130,7 +130,7 @@ func TestOwnLogin_OnlyThePrimaryFollowsTheSecretOfSA(t *testing.T) {
 	mustCheck(t, m)
 
 	if err := m.Objects.Update(func(o *volume.Objects) {
-		o.BelongTo(m.Config.UID)
+		o.SetOwner(m.Config.UID)
 		o.Logins.Begun = true
 		o.Logins.Complete = true
 	}); err != nil {

@@ -381,7 +381,7 @@ func TestCheckPolicy_RefusesWhatTheServerWould(t *testing.T) {
 		"abcdefgh":                false,
 		strings.Repeat("aB1", 43): false,
 	} {
-		if got := CheckPolicy(password) == nil; got != ok {
+		if got := CheckPasswordPolicy(password) == nil; got != ok {
 			t.Errorf("%q: accepted %t, want %t", password, got, ok)
 		}
 	}

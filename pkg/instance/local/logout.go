@@ -17,9 +17,9 @@ const (
 	logoutPause    = 200 * time.Millisecond
 )
 
-// AfterLogout runs drop, which drops a login, and repeats it for a few seconds while the login is still logged in. A
-// session ends on the server a moment after its connection was closed.
-func AfterLogout(ctx context.Context, drop func() error) error {
+// RetryWhileLoggedIn runs drop, which drops a login, and repeats it for a few seconds while the login is still logged
+// in. A session ends on the server a moment after its connection was closed.
+func RetryWhileLoggedIn(ctx context.Context, drop func() error) error {
 	for attempt := 1; ; attempt++ {
 		err := drop()
 

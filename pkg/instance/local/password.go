@@ -68,9 +68,9 @@ func (srv *Server) saPassword() (string, error) {
 	return password, err
 }
 
-// CheckPolicy returns an error if password violates SQL Server's password policy on Linux. With such a password for sa,
-// the server exits at its first start without a clear message.
-func CheckPolicy(password string) error {
+// CheckPasswordPolicy returns an error if password violates SQL Server's password policy on Linux. With such a password
+// for sa, the server exits at its first start without a clear message.
+func CheckPasswordPolicy(password string) error {
 	const (
 		minLength  = 8
 		maxLength  = 128

@@ -54,7 +54,7 @@ func TestWithoutItsSecretAServerStartsOnAnEmptyVolume(t *testing.T) {
 	}
 
 	password, err := m.FirstSAPassword()
-	if err != nil || CheckPolicy(password) != nil {
+	if err != nil || CheckPasswordPolicy(password) != nil {
 		t.Fatalf("no password for the first start: %v", err)
 	}
 

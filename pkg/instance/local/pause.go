@@ -13,10 +13,10 @@ func (srv *Server) AlignPauses() {
 	srv.pausesAligned = true
 }
 
-// Until returns how long a loop with this interval pauses before its next round. After [Server.AlignPauses], that is
-// the time until the next multiple of the interval, so that the loops wake together: waking the process costs more than
-// most rounds.
-func (srv *Server) Until(interval time.Duration) time.Duration {
+// UntilNextRound returns how long a loop with this interval pauses before its next round. After [Server.AlignPauses],
+// that is the time until the next multiple of the interval, so that the loops wake together: waking the process costs
+// more than most rounds.
+func (srv *Server) UntilNextRound(interval time.Duration) time.Duration {
 	if !srv.pausesAligned {
 		return interval
 	}
@@ -29,5 +29,5 @@ func (srv *Server) Until(interval time.Duration) time.Duration {
 // Pause waits until the next round of a loop with this interval; see [Server.Until]. It returns false if ctx ends
 // first.
 func (srv *Server) Pause(ctx context.Context, interval time.Duration) bool {
-	return Sleep(ctx, srv.Until(interval))
+	return Sleep(ctx, srv.UntilNextRound(interval))
 }

@@ -14,7 +14,7 @@ func TestPause_AlignedLoopsWakeTogetherAndNeverLater(t *testing.T) {
 		srv := &Server{Clock: testClock{time.Now()}}
 		time.Sleep(123 * time.Millisecond)
 
-		if got := srv.Until(2 * time.Second); got != 2*time.Second {
+		if got := srv.UntilNextRound(2 * time.Second); got != 2*time.Second {
 			t.Errorf("a pause that is not aligned lasts %s", got)
 		}
 

@@ -15,7 +15,7 @@ import (
 // PeerClient calls the instance managers of the other replicas.
 type PeerClient interface {
 	Failsafe(ctx context.Context, p managerapi.Peer, r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error)
-	Tell(ctx context.Context, p managerapi.Peer, s managerapi.Seen) error
+	SendSeen(ctx context.Context, p managerapi.Peer, s managerapi.Seen) error
 	Task(ctx context.Context, p managerapi.Peer, t ag.Task) (ag.TaskAnswer, error)
 	Databases(ctx context.Context, p managerapi.Peer) (ag.DatabaseRecord, error)
 	Database(ctx context.Context, p managerapi.Peer, r managerapi.DatabaseRequest) (ag.PeerDatabase, error)

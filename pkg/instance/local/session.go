@@ -86,8 +86,9 @@ func (s *Session) Read(ctx context.Context) (State, error) {
 	return state, err
 }
 
-// OldestAlter returns how long the oldest ALTER AVAILABILITY GROUP has been running on the server, or 0 if none runs.
-func (s *Session) OldestAlter(ctx context.Context) (time.Duration, error) {
+// OldestAlterAge returns how long the oldest ALTER AVAILABILITY GROUP has been running on the server, or
+// 0 if none runs.
+func (s *Session) OldestAlterAge(ctx context.Context) (time.Duration, error) {
 	conn, err := s.Open(ctx)
 	if err != nil {
 		return 0, err
@@ -104,9 +105,9 @@ func (s *Session) OldestAlter(ctx context.Context) (time.Duration, error) {
 	return time.Duration(row.Int("alter_ms")) * time.Millisecond, nil
 }
 
-// Renew renews SQL Server's write lease. sentAt is the time at which the caller recorded the renewal as sent. The
-// server rejects the statement if it runs more than the statement timeout after that (R5).
-func (s *Session) Renew(ctx context.Context, reading State, sentAt time.Duration) error {
+// RenewWriteLease renews SQL Server's write lease. sentAt is the time at which the caller recorded the renewal as sent.
+// The server rejects the statement if it runs more than the statement timeout after that (R5).
+func (s *Session) RenewWriteLease(ctx context.Context, reading State, sentAt time.Duration) error {
 	conn, err := s.Open(ctx)
 	if err != nil {
 		return err
@@ -134,9 +135,9 @@ func (srv *Server) NewLeaseSession(serverForKillRules func(Facts) lease.Server) 
 	return &Session{srv: srv, dac: &dacFallback{serverForKillRules: serverForKillRules}}
 }
 
-// Renewed records the result of a renewal of the write lease. It returns true if renewals keep failing over the
+// RecordRenewal records the result of a renewal of the write lease. It returns true if renewals keep failing over the
 // administrator connection, so that the caller must close the session.
-func (s *Session) Renewed(err error) (abandon bool) { return s.dac.recordRenewal(err) }
+func (s *Session) RecordRenewal(err error) (abandon bool) { return s.dac.recordRenewal(err) }
 
 // isSingleRow reports whether a query has returned exactly one result set with exactly one row.
 func isSingleRow(results []mssql.Result) bool {

@@ -118,9 +118,9 @@ func (s *State) parseGroup(row mssql.Row) {
 	s.GroupID = row.Text("group_id")
 	s.Sequence = row.Int("sequence_number")
 	s.K = int32(row.Int("required_to_commit")) //nolint:gosec // at most eight
-	s.Role = mssql.Word(row, "role", ag.Roles)
+	s.Role = mssql.EnumValue(row, "role", ag.Roles)
 	s.FailoverPending = s.Role == ag.RoleResolving &&
-		mssql.Word(row, "operational_state", ag.OperationalStates) == ag.OperationalPendingFailover
+		mssql.EnumValue(row, "operational_state", ag.OperationalStates) == ag.OperationalPendingFailover
 	s.Primary = row.Text("primary_replica")
 	s.Pending = time.Duration(row.Int("commit_pending_seconds")) * time.Second
 
@@ -143,7 +143,7 @@ func (s *State) parseReplicas(replicas mssql.Result) {
 	for _, row := range replicas.All() {
 		s.Configured = append(s.Configured, ag.ConfiguredReplica{
 			Server: row.Text("replica_server_name"),
-			Mode:   mssql.Word(row, "availability_mode", ag.Modes),
+			Mode:   mssql.EnumValue(row, "availability_mode", ag.Modes),
 		})
 	}
 }

@@ -159,8 +159,9 @@ func (v Facts) ForLease() lease.Server {
 	return s
 }
 
-// Saw records a reading of the local server's state, and notes when the server gained or lost the primary role.
-func (v *View) Saw(reading State) {
+// RecordReading records a reading of the local server's state, and notes when the server gained or lost
+// the primary role.
+func (v *View) RecordReading(reading State) {
 	defer v.Read.Signal()
 
 	v.Update(func(v *View) {
@@ -234,8 +235,8 @@ func (v *View) recordRefusal(now time.Duration) time.Duration {
 	return now - v.loginsRefusedAt
 }
 
-// Missed records that the local server did not respond.
-func (v *View) Missed(why string) {
+// RecordNoResponse records that the local server did not respond.
+func (v *View) RecordNoResponse(why string) {
 	v.Update(func(v *View) {
 		v.LocalKnown = false
 		v.LocalProblem = why
@@ -281,6 +282,6 @@ type Copies struct {
 	Endpoint   bool
 }
 
-// NewPrimaryFor is how long a primary counts as just promoted. Loops that clients wait for run more often
+// NewPrimaryPeriod is how long a primary counts as just promoted. Loops that clients wait for run more often
 // in that time, and others pause.
-const NewPrimaryFor = 30 * time.Second
+const NewPrimaryPeriod = 30 * time.Second

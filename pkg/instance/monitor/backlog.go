@@ -95,7 +95,7 @@ func readBacklog(ctx context.Context, session *local.Session, includeReverts boo
 	batch := tsql.Backlog()
 	expectedSets := tsql.BacklogSets
 	if includeReverts {
-		batch += "\n" + tsql.Reverting()
+		batch += "\n" + tsql.UndoProgress()
 		expectedSets++
 	}
 

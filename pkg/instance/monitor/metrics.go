@@ -67,7 +67,7 @@ func newViewCollector(m *Monitor) *viewCollector {
 			{
 				desc: desc("mssql_up", "1 if the last login and query succeeded."),
 				value: alwaysKnown(func(facts local.Facts, m *Monitor) float64 {
-					return boolToFloat(facts.Accepted && m.Clock.Now().Mono-facts.CheckedAt() <= local.ReadyAge)
+					return boolToFloat(facts.Accepted && m.Clock.Now().Mono-facts.CheckedAt() <= local.MaxReadyAge)
 				}),
 			},
 			{
@@ -291,10 +291,10 @@ func (c copyMetrics) describeAll(ch chan<- *prometheus.Desc) {
 	}
 }
 
-// emitAll emits the metrics of the last reading, unless it is older than CopiesAge. It leaves out unknown values.
+// emitAll emits the metrics of the last reading, unless it is older than MaxCopiesAge. It leaves out unknown values.
 func (c copyMetrics) emitAll(facts local.Facts, now time.Duration, emit func(*prometheus.Desc, float64, ...string)) {
 	reading := facts.Copies
-	if !reading.Known || now-reading.At > CopiesAge {
+	if !reading.Known || now-reading.At > MaxCopiesAge {
 		return
 	}
 

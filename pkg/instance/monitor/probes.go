@@ -52,7 +52,7 @@ func Ready(facts local.Facts, now time.Duration) error {
 		return fmt.Errorf("the server is %s", facts.Phase)
 	case !facts.Accepted:
 		return errors.New(cmp.Or(facts.LoginProblem, "no login has succeeded yet"))
-	case now-max(facts.CheckedAt(), facts.ShutOutAt) > local.ReadyAge:
+	case now-max(facts.CheckedAt(), facts.ShutOutAt) > local.MaxReadyAge:
 		return fmt.Errorf("no login has succeeded for %s: %s", humanize.Age(now-facts.AcceptedAt), facts.LoginProblem)
 	}
 

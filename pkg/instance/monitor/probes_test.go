@@ -124,7 +124,7 @@ func TestProbes_EachStateOfAServer(t *testing.T) {
 			v: with(func(v *local.Facts) {
 				v.Local.Role = ag.RolePrimary
 				v.Local.Sick = []string{"db: SUSPECT"}
-				v.Local.AskedAt = now - local.DatabasesAge - 1
+				v.Local.AskedAt = now - local.MaxDatabasesAge - 1
 			}),
 			startup: "",
 			live:    "",

@@ -16,21 +16,21 @@ import (
 )
 
 // CopiesInterval is the interval between readings for metrics. copiesTimeout is the initial timeout of a
-// reading, which grows up to local.LongestReading. CopiesAge is the age after which a reading is omitted,
+// reading, which grows up to local.LongestReading. MaxCopiesAge is the age after which a reading is omitted,
 // because stale values look like a constant lag.
 const (
 	CopiesInterval = 15 * time.Second
 	copiesTimeout  = 5 * time.Second
-	CopiesAge      = 3 * CopiesInterval
+	MaxCopiesAge   = 3 * CopiesInterval
 )
 
-// CopiesFresh is the age up to which a status request uses the last reading, which limits the load that
+// CopiesReuseAge is the age up to which a status request uses the last reading, which limits the load that
 // requests can cause.
 // After that it waits up to reportWait for a new one, which must leave time to respond within
 // the plugin's timeout of 2 s.
 const (
-	CopiesFresh = 2 * time.Second
-	reportWait  = time.Second
+	CopiesReuseAge = 2 * time.Second
+	reportWait     = time.Second
 )
 
 // QueueLoop reads the send and redo queues and the backlog on its own session, until ctx ends. It does so at intervals,
@@ -60,7 +60,7 @@ func (m *Monitor) QueueLoop(ctx context.Context) {
 }
 
 // refreshCopies reads the state of the database copies into the view, unless the last reading is younger than
-// CopiesFresh. It returns the timeout for the next reading.
+// CopiesReuseAge. It returns the timeout for the next reading.
 func (m *Monitor) refreshCopies(ctx context.Context, session *local.Session, timeout time.Duration) time.Duration {
 	view := m.View.Snapshot()
 	if !view.Accepted || !view.Serving() {
@@ -69,7 +69,7 @@ func (m *Monitor) refreshCopies(ctx context.Context, session *local.Session, tim
 	}
 
 	began := m.Clock.Now().Mono
-	if view.Copies.Known && began-view.Copies.At < CopiesFresh {
+	if view.Copies.Known && began-view.Copies.At < CopiesReuseAge {
 		return timeout
 	}
 
@@ -86,7 +86,7 @@ func (m *Monitor) refreshCopies(ctx context.Context, session *local.Session, tim
 
 		// A reading that has timed out gets more time in the next attempt.
 		if m.Clock.Now().Mono-began >= timeout {
-			timeout = min(4*timeout, local.LongestReading)
+			timeout = min(4*timeout, local.MaxReadingTimeout)
 		}
 
 		return timeout
@@ -147,7 +147,7 @@ func (m *Monitor) readCopies(ctx context.Context, session *local.Session, timeou
 
 	for _, row := range results[1].All() {
 		reading.Endpoint = true
-		reading.EndpointUp = mssql.Word(row, "state", ag.EndpointStates) == ag.EndpointStarted
+		reading.EndpointUp = mssql.EnumValue(row, "state", ag.EndpointStates) == ag.EndpointStarted
 		reading.CertExpiry = row.Time("expiry_date")
 	}
 
@@ -161,10 +161,10 @@ func newCopy(row mssql.Row) managerapi.Copy {
 	dbCopy := managerapi.Copy{
 		Replica:       strings.ToLower(row.Text("replica_server_name")),
 		Database:      row.Text("database_name"),
-		State:         string(mssql.Word(row, "database_state", ag.DatabaseStates)),
-		Sync:          mssql.Word(row, "synchronization_state", ag.SyncStates),
+		State:         string(mssql.EnumValue(row, "database_state", ag.DatabaseStates)),
+		Sync:          mssql.EnumValue(row, "synchronization_state", ag.SyncStates),
 		Suspended:     row.Bool("is_suspended"),
-		SuspendReason: mssql.Word(row, "suspend_reason", ag.SuspendReasons),
+		SuspendReason: mssql.EnumValue(row, "suspend_reason", ag.SuspendReasons),
 		SendQueue:     nullableInt(row, "log_send_queue_size", kilobyte),
 		RedoQueue:     nullableInt(row, "redo_queue_size", kilobyte),
 		RedoRate:      row.Int("redo_rate") * kilobyte,

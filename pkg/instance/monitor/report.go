@@ -48,7 +48,7 @@ func (m *Monitor) buildReport() managerapi.Report {
 		Backlog:  Backlog(&facts, now),
 	}
 
-	hasRecentLogin := facts.Accepted && now-facts.CheckedAt() <= local.ReadyAge
+	hasRecentLogin := facts.Accepted && now-facts.CheckedAt() <= local.MaxReadyAge
 	if hasRecentLogin {
 		report.Problem = ""
 	}
@@ -113,10 +113,10 @@ func (m *Monitor) addOptionalParts(report *managerapi.Report) {
 }
 
 // addCopies adds the last reading of the database copies and the mirroring endpoint to a report. It omits a reading
-// older than CopiesAge, because stale values look like a constant lag.
+// older than MaxCopiesAge, because stale values look like a constant lag.
 func addCopies(report *managerapi.Report, facts *local.Facts, now time.Duration) {
 	reading := facts.Copies
-	if !reading.Known || now-reading.At > CopiesAge {
+	if !reading.Known || now-reading.At > MaxCopiesAge {
 		report.MeasureProblem = cmp.Or(facts.CopiesProblem, report.Problem, "the server was not checked yet")
 		return
 	}

@@ -175,7 +175,7 @@ func (s *archivedBackups) listDatabaseNames(ctx context.Context) ([]string, erro
 	all, _, err := s.archive.Databases(ctx)
 	var names []string
 	for _, d := range all {
-		if !d.System() && !d.Staged {
+		if !d.IsSystem() && !d.Staged {
 			names = append(names, d.Name)
 		}
 	}

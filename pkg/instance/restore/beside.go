@@ -33,7 +33,7 @@ func (r *Restorer) reviewLoop(ctx context.Context) {
 			switch {
 			case r.isAbandoned(note, began):
 				r.Ask(ag.RestoreTask{Identity: note.Identity, Cancel: true})
-			case !note.Ended.IsZero() && note.Beside():
+			case !note.Ended.IsZero() && note.IsInspectionCopy():
 				_, err := r.reviewBesideCopy(ctx, note.Identity, nil)
 				failures = errors.Join(failures, err)
 			}
@@ -73,7 +73,7 @@ func (r *Restorer) BeforeTask(ctx context.Context, task ag.DatabaseTask) (beside
 				Kind:    ag.ErrUnreachable,
 				Message: fmt.Sprintf("database %s is being restored on %s", note.Name, r.Identity.Pod),
 			}
-		case note.Beside() && !beside:
+		case note.IsInspectionCopy() && !beside:
 			if beside, err = r.reviewBesideCopy(ctx, note.Identity, &task); err != nil {
 				return beside, err
 			}
@@ -94,7 +94,7 @@ func (r *Restorer) reviewBesideCopy(
 	defer r.reviewing.Unlock()
 
 	was, _ := r.findNote(identity)
-	if !was.Beside() {
+	if !was.IsInspectionCopy() {
 		return false, nil
 	}
 

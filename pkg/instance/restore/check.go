@@ -133,7 +133,7 @@ func (t Target) whyEditionCannotOpen(set *chain.Set) string {
 func (t Target) spaceObstacles(needs spool.Need) (obstacles []backup.Obstacle) {
 	for _, kind := range v1alpha1.VolumeKinds() {
 		space := t.Volumes[kind]
-		bytes := needs.On(t.Volumes, kind)
+		bytes := needs.BytesOn(t.Volumes, kind)
 
 		// The margin is a tenth of the bytes, and at least a tenth of the volume or 1 GiB, whichever is less.
 		margin := max(bytes/10, min(space.Total/10, 1<<30))
@@ -143,8 +143,8 @@ func (t Target) spaceObstacles(needs spool.Need) (obstacles []backup.Obstacle) {
 		}
 
 		total := space.Total + need - space.Free
-		largest := spool.Need{v1alpha1.VolumeBackup: needs[v1alpha1.VolumeBackup]}.On(t.Volumes, kind)
-		obstacles = append(obstacles, t.Site.NoSpace(kind, total, fmt.Sprintf(
+		largest := spool.Need{v1alpha1.VolumeBackup: needs[v1alpha1.VolumeBackup]}.BytesOn(t.Volumes, kind)
+		obstacles = append(obstacles, t.Site.SpaceObstacle(kind, total, fmt.Sprintf(
 			"the restore needs %s on the %s volume of %s (%s for the database, %s for its largest backup, "+
 				"%s to spare), and %s are free",
 			humanize.Size(need), kind, t.Replica, humanize.Size(bytes-largest), humanize.Size(largest),

@@ -37,9 +37,9 @@ func (r *Restorer) Copy(ctx context.Context, conn mssql.Conn, identity string) (
 	return Copy{Exists: true, Grouped: db.isGrouped, Reached: db.redoStart}, err
 }
 
-// Reaches returns the last LSN to which the server's own archive restores a database. If there is no way, the error is
-// an archive.PlanError. If a secondary would refuse a backup on the way, it wraps an archive.UnprovenError.
-func (r *Restorer) Reaches(ctx context.Context, source backup.Source) (chain.LSN, error) {
+// LastRestorableLSN returns the last LSN to which the server's own archive restores a database. If there is no way, the
+// error is an archive.PlanError. If a secondary would refuse a backup on the way, it wraps an archive.UnprovenError.
+func (r *Restorer) LastRestorableLSN(ctx context.Context, source backup.Source) (chain.LSN, error) {
 	backups, err := r.openBackups(ctx, source, ag.RestoreCopy)
 	if err != nil {
 		return chain.LSN{}, err

@@ -183,7 +183,7 @@ func (j *job) configureDatabase(
 		}
 
 		if err != nil {
-			_, text := ag.PersonNeeded(describeError(err))
+			_, text := ag.SplitPersonError(describeError(err))
 			remarks = append(remarks, fmt.Sprintf("cannot %s in database %s: %s", setting.what, db.name, text))
 		}
 	}

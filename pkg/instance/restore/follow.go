@@ -35,21 +35,21 @@ type Follow struct {
 	EnableBroker bool
 	// Round makes the job poll at once whenever it changes. [Standing.Round] shows when that poll has ended.
 	Round string
-	// Ends is asked after each poll that leaves the database usable, also after one that has failed. If
+	// ShouldRecover is asked after each poll that leaves the database usable, also after one that has failed. If
 	// it returns true, the database is recovered. It is called from another goroutine, and only with a
 	// poll that began after it was given.
-	Ends func(Standing) bool
+	ShouldRecover func(FollowStatus) bool
 }
 
-// Standing is how far a database that follows has come.
-type Standing struct {
+// FollowStatus is how far a database that follows has come.
+type FollowStatus struct {
 	// Usable is true if the database can be recovered as it is. Last is then the newest set that it contains.
 	Usable bool
 	Last   chain.Set
-	// Looked is when the last poll began, and Round is that of the [Follow] then. Both are zero until a
+	// PolledAt is when the last poll began, and Round is that of the [Follow] then. Both are zero until a
 	// poll has ended in this run.
-	Looked time.Time
-	Round  string
+	PolledAt time.Time
+	Round    string
 	// Newer and Reason are those of a [chain.Continuation]: there are newer backups to which no way leads.
 	Newer  time.Time
 	Reason chain.Reason
@@ -58,8 +58,8 @@ type Standing struct {
 }
 
 // Current reports whether the database had all backups at the last poll.
-func (s Standing) Current() bool {
-	lastPollSucceeded := !s.Looked.IsZero() && s.Problem == ""
+func (s FollowStatus) Current() bool {
+	lastPollSucceeded := !s.PolledAt.IsZero() && s.Problem == ""
 
 	return s.Usable && lastPollSucceeded && s.Newer.IsZero()
 }
@@ -70,13 +70,13 @@ type follower struct {
 
 	mu       sync.Mutex
 	request  Follow
-	standing Standing
+	standing FollowStatus
 }
 
 // Follow starts or continues a restore that follows its backups. It does not wait. The answer is as that of
 // [Restorer.Ask], and is Running until the database is recovered. After a restart of the instance manager, the restore
 // continues with the next call.
-func (r *Restorer) Follow(request Follow) (ag.TaskAnswer, Standing) {
+func (r *Restorer) Follow(request Follow) (ag.TaskAnswer, FollowStatus) {
 	shared := r.findOrAddFollower(request)
 
 	shared.mu.Lock()
@@ -106,7 +106,7 @@ func (r *Restorer) findOrAddFollower(request Follow) *follower {
 
 	added := &follower{wake: local.NewWake(), request: request}
 	if note, _ := r.findNote(request.Identity); note.Following.Position != nil {
-		added.standing = Standing{Usable: note.Following.Applying == nil, Last: note.Following.Position.Last}
+		added.standing = FollowStatus{Usable: note.Following.Applying == nil, Last: note.Following.Position.Last}
 	}
 
 	r.followers[request.Identity] = added
@@ -114,14 +114,14 @@ func (r *Restorer) findOrAddFollower(request Follow) *follower {
 	return added
 }
 
-func (f *follower) readState() (Follow, Standing) {
+func (f *follower) readState() (Follow, FollowStatus) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
 	return f.request, f.standing
 }
 
-func (f *follower) publishStanding(s Standing) {
+func (f *follower) publishStanding(s FollowStatus) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.standing = s

@@ -20,14 +20,14 @@ type Foreign interface {
 	InSpool(file chain.File) string
 	// FileName returns the name by which the user knows a file.
 	FileName(file chain.File) string
-	// Vet runs the statement that restores a set from its devices. It reports a set that is to blame as
+	// RunVerified runs the statement that restores a set from its devices. It reports a set that is to blame as
 	// damaged, as a download does.
-	Vet(ctx context.Context, c mssql.Conn, set *chain.Set, devices []string, statement func() error) error
-	// Tidy is called after each poll, and deletes what that has put into the spool.
-	Tidy()
-	// Hopeless is asked after each poll that does not end the restore. An error makes it fail, and
+	RunVerified(ctx context.Context, c mssql.Conn, set *chain.Set, devices []string, statement func() error) error
+	// RemoveDownloads is called after each poll, and deletes what that has put into the spool.
+	RemoveDownloads()
+	// CheckCanFinish is asked after each poll that does not end the restore. An error makes it fail, and
 	// removes its database.
-	Hopeless(Standing) error
+	CheckCanFinish(FollowStatus) error
 	// Record adds to the report that is kept when the database has all its backups.
 	Record(*backup.RestoreReport)
 }
@@ -73,7 +73,7 @@ func (j *job) fileName(file chain.File) string {
 // runVetted runs the statement that restores a set. The backups of another server run it through [Foreign.Vet].
 func (s *stepRunner) runVetted(ctx context.Context, set *chain.Set, devices []string, statement func() error) error {
 	if foreign := s.foreignBackups(); foreign != nil {
-		return foreign.Vet(ctx, s.conn, set, devices, statement)
+		return foreign.RunVerified(ctx, s.conn, set, devices, statement)
 	}
 
 	return statement()
@@ -82,8 +82,8 @@ func (s *stepRunner) runVetted(ctx context.Context, set *chain.Set, devices []st
 // Running reports whether a restore has a job that has not ended.
 func (r *Restorer) Running(identity string) bool { return r.isActive(identity) }
 
-// Begun reports whether a restore is running, or has left a note.
-func (r *Restorer) Begun(identity string) bool {
+// HasBegun reports whether a restore is running, or has left a note.
+func (r *Restorer) HasBegun(identity string) bool {
 	_, noted := r.findNote(identity)
 	return noted || r.isActive(identity)
 }

@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	// LookEvery is the pause between two polls of a restore that follows its backups.
-	LookEvery = 30 * time.Second
+	// PollInterval is the pause between two polls of a restore that follows its backups.
+	PollInterval = 30 * time.Second
 	// costlyRetryInterval is the pause before costly work is repeated: a plan from a full backup, or a
 	// statement that has failed.
 	costlyRetryInterval = 5 * time.Minute
@@ -57,7 +57,7 @@ func (j *job) followBackups(ctx context.Context) error {
 
 		// When the instance manager stops, the downloads stay, so that its next run can resume them.
 		if foreign := j.foreignBackups(); foreign != nil && (ctx.Err() == nil || j.canceled.Err() != nil) {
-			foreign.Tidy()
+			foreign.RemoveDownloads()
 		}
 
 		if ctx.Err() != nil {
@@ -69,11 +69,11 @@ func (j *job) followBackups(ctx context.Context) error {
 		}
 
 		standing := poll.standingAfter(err)
-		standing.Looked = began
+		standing.PolledAt = began
 		standing.Round = request.Round
 		j.follower.publishStanding(standing)
 
-		if standing.Usable && request.Ends(standing) {
+		if standing.Usable && request.ShouldRecover(standing) {
 			err = j.markFollowingComplete(request)
 			if err == nil {
 				return nil
@@ -81,7 +81,7 @@ func (j *job) followBackups(ctx context.Context) error {
 		}
 
 		if foreign := j.foreignBackups(); foreign != nil {
-			if err := foreign.Hopeless(standing); err != nil {
+			if err := foreign.CheckCanFinish(standing); err != nil {
 				return err
 			}
 		}
@@ -133,9 +133,9 @@ func (p *poller) isFatal(err error) bool {
 }
 
 // standingAfter returns how far the database has come after a poll that ended with err.
-func (p *poller) standingAfter(err error) Standing {
+func (p *poller) standingAfter(err error) FollowStatus {
 	following := p.note.Following
-	standing := Standing{
+	standing := FollowStatus{
 		Usable: following.Position != nil && following.Applying == nil,
 		Newer:  p.lastContinuation.Newer,
 		Reason: p.lastContinuation.Reason,
@@ -161,7 +161,7 @@ func (p *poller) announcePause(err error) time.Duration {
 		p.meter.clearRetries()
 		p.meter.showActivity("waiting for the next backup")
 
-		return LookEvery
+		return PollInterval
 	}
 
 	pause := p.pauseBeforeRetry(err)
@@ -182,7 +182,7 @@ func (p *poller) pauseBeforeRetry(err error) time.Duration {
 		return costlyRetryInterval
 	}
 
-	return LookEvery
+	return PollInterval
 }
 
 // pollOnce opens a session and applies the new backups. When a set is unusable, it tries again without that set.
@@ -389,7 +389,7 @@ func (p *poller) resetPosition(why string) error {
 	}
 
 	p.note = next
-	p.follower.publishStanding(Standing{})
+	p.follower.publishStanding(FollowStatus{})
 	p.Log.Warn("Restore starts again from a full backup", "database", next.Name, "reason", why)
 
 	return nil

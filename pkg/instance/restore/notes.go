@@ -45,7 +45,7 @@ func (r *Restorer) replaceNote(identity string, replacement ...volume.RestoreNot
 	now := r.now()
 	isObsolete := func(note volume.RestoreNote) bool {
 		// The note of a side-by-side copy stays for as long as the copy does.
-		hasExpired := !note.Ended.IsZero() && !note.Beside() && now.Sub(note.Ended) > noteRetention
+		hasExpired := !note.Ended.IsZero() && !note.IsInspectionCopy() && now.Sub(note.Ended) > noteRetention
 
 		return note.Identity == identity || hasExpired
 	}

@@ -34,7 +34,7 @@ type Deps struct {
 	// BackUp does the same for another kind of backup. If it is nil, a restore that needs one is refused.
 	BackUp func(ctx context.Context, database string, kind chain.Kind, forGroup bool) (chain.Set, error)
 	// Others asks the other replicas what they have under a name.
-	Others func(ctx context.Context, name string) []objectsync.Elsewhere
+	Others func(ctx context.Context, name string) []objectsync.PeerReport
 	// Restored records that a database has been recovered, before the restore counts as finished.
 	Restored func(name, family string) error
 	// RemoveFile deletes a file of the server. It can be nil.

@@ -72,7 +72,7 @@ func (r *Restorer) ServePlan(w http.ResponseWriter, req *http.Request) {
 
 // CountOnGrowth turns the obstacles of a plan into notes if expanding the volumes removes them all.
 func CountOnGrowth(plan *backup.RestorePlan) {
-	if spool.Grows(plan.Obstacles) {
+	if spool.GrowthResolves(plan.Obstacles) {
 		for _, o := range plan.Obstacles {
 			plan.Notes = append(slices.Clip(plan.Notes),
 				"the operator first expands the volumes, which cannot be undone: "+o.Message)
@@ -102,7 +102,7 @@ func (r *Restorer) Plan(ctx context.Context, query managerapi.PlanQuery) (backup
 	CountOnGrowth(&assessed.RestorePlan)
 
 	// Name the live database that a replacement would replace.
-	live, err := queryRows(ctx, conn, tsql.Identities(assessed.Database))
+	live, err := queryRows(ctx, conn, tsql.DatabaseIdentities(assessed.Database))
 	if err != nil {
 		return backup.RestorePlan{}, err
 	}

@@ -74,7 +74,7 @@ func readDatabase(ctx context.Context, conn mssql.Conn, batch string) (*database
 		name:             row.Text(tsql.DatabaseName),
 		family:           row.Text(tsql.DatabaseFamily),
 		saLogin:          row.Text(tsql.DatabaseSA),
-		state:            mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates),
+		state:            mssql.EnumValue(row, tsql.DatabaseState, ag.DatabaseStates),
 		isSimple:         row.Int(tsql.DatabaseModel) == modelSimple,
 		isGrouped:        row.Bool(tsql.DatabaseGrouped),
 		trustworthy:      row.Bool(tsql.DatabaseTrustworthy),
@@ -97,7 +97,7 @@ func (r *Restorer) readTarget(ctx context.Context, conn mssql.Conn, identity str
 	}
 
 	// The restore's own downloads count as free space, because they are either used or deleted.
-	kind := target.Volumes.For(v1alpha1.VolumeBackup)
+	kind := target.Volumes.VolumeFor(v1alpha1.VolumeBackup)
 	target.Volumes[kind] = spool.Space{
 		Total: target.Volumes[kind].Total,
 		Free:  target.Volumes[kind].Free + r.downloadedBytes(identity),
@@ -131,7 +131,7 @@ func (r *Restorer) readTargetSpace(identity string) (Target, error) {
 	volumes, err := r.deps.Site.Volumes()
 	reserved := r.reservedBytes(identity)
 	for kind, space := range volumes {
-		space.Free -= reserved.On(volumes, kind)
+		space.Free -= reserved.BytesOn(volumes, kind)
 		volumes[kind] = space
 	}
 
@@ -141,7 +141,7 @@ func (r *Restorer) readTargetSpace(identity string) (Target, error) {
 // reservedInSpool returns the bytes that the files of databases are about to take on the volume of the spool.
 func (r *Restorer) reservedInSpool() int64 {
 	volumes, _ := r.deps.Site.Volumes() // without them, all files count
-	return r.reservedBytes("").On(volumes, volumes.For(v1alpha1.VolumeBackup))
+	return r.reservedBytes("").BytesOn(volumes, volumes.VolumeFor(v1alpha1.VolumeBackup))
 }
 
 // queryRows returns the first result set of a batch.

@@ -36,14 +36,14 @@ func TestStall_IsReportedAfterAMinuteOfFailures(t *testing.T) {
 	now := time.Unix(1000, 0)
 	m := meterAt(&now)
 
-	m.recordRetry(errDenied, LookEvery)
+	m.recordRetry(errDenied, PollInterval)
 
 	if stall := m.progressAnswer().Restore.Stall; stall != nil {
 		t.Errorf("the first failure is a stall: %+v", stall)
 	}
 
-	now = now.Add(LookEvery)
-	m.recordRetry(errDenied, LookEvery)
+	now = now.Add(PollInterval)
+	m.recordRetry(errDenied, PollInterval)
 
 	if stall := m.progressAnswer().Restore.Stall; stall == nil || !strings.Contains(stall.Message, errDenied.Remedy) {
 		t.Errorf("after a minute: %+v", stall)

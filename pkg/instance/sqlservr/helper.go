@@ -22,12 +22,14 @@ const (
 	ioPriorityOfThread = 1
 )
 
-// Helper returns a function that starts argv as a process that yields to SQL Server: it has a low priority for
+// HelperStarter returns a function that starts argv as a process that yields to SQL Server: it has a low priority for
 // processor and disk, and is the kernel's first choice when memory runs out.
 //
 // Of that function's results, wait blocks until the process has exited and says how it did. kill ends only that
 // process, unlike [Process.Kill], and does nothing after its exit.
-func (r *Reaper) Helper(argv, env []string) func(stdin, stdout *os.File) (wait func() string, kill func(), err error) {
+func (r *Reaper) HelperStarter(
+	argv, env []string,
+) func(stdin, stdout *os.File) (wait func() string, kill func(), err error) {
 	return func(stdin, stdout *os.File) (func() string, func(), error) {
 		process, err := r.Start(argv, env, "", []*os.File{stdin, stdout, os.Stderr})
 		if err != nil {
@@ -62,9 +64,9 @@ func (p *Process) lowerPriority() {
 	_ = os.WriteFile(fmt.Sprintf("/proc/%d/oom_score_adj", p.PID), []byte("1000"), 0)
 }
 
-// DemoteSelf gives the calling process the low priorities of a process that [Reaper.Helper] starts. It addresses each
-// thread, because a process that the kubelet has started need not lead its process group.
-func DemoteSelf() {
+// LowerOwnPriority gives the calling process the low priorities of a process that [Reaper.Helper] starts. It addresses
+// each thread, because a process that the kubelet has started need not lead its process group.
+func LowerOwnPriority() {
 	threads, _ := os.ReadDir("/proc/self/task")
 	for _, thread := range threads {
 		if id, err := strconv.Atoi(thread.Name()); err == nil {

@@ -14,7 +14,7 @@ func TestHelper_YieldsToTheServerAndIsReaped(t *testing.T) {
 	collected := make(chan struct{})
 	go func() {
 		defer close(collected)
-		r.Collect(t.Context())
+		r.ReapLoop(t.Context())
 	}()
 	t.Cleanup(func() { <-collected }) // it must not reap the children of other tests
 	childIn, stdin, _ := os.Pipe()
@@ -22,7 +22,7 @@ func TestHelper_YieldsToTheServerAndIsReaped(t *testing.T) {
 	defer stdin.Close()
 	defer stdout.Close()
 	const script = `read go; read score </proc/$$/oom_score_adj; read stat </proc/$$/stat; set -- $stat; echo "$score ${19}"; read never`
-	wait, kill, err := r.Helper([]string{"/bin/sh", "-c", script}, nil)(childIn, childOut)
+	wait, kill, err := r.HelperStarter([]string{"/bin/sh", "-c", script}, nil)(childIn, childOut)
 	childIn.Close()
 	childOut.Close()
 

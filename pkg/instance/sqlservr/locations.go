@@ -60,5 +60,5 @@ func mustDropLocation(mounts config.Mounts, location config.Location, path strin
 	_, err := os.Stat(path)
 	isExistingFile := location.IsFile && err == nil
 
-	return mounts.Loses(path) && !isExistingFile
+	return mounts.IsLostWithPod(path) && !isExistingFile
 }

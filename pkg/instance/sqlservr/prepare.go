@@ -59,7 +59,7 @@ const confName = "mssql.conf"
 // InstallConf writes mssql.conf, with a memory limit that fits the container, and the Active Directory settings for a
 // keytab that the pod mounts.
 func InstallConf(options config.Options, cfg config.Config, paths config.TLSPaths) error {
-	cfg.MemoryLimitMB = memlimit.Fit(cfg.MemoryLimitMB, os.ReadFile)
+	cfg.MemoryLimitMB = memlimit.FitToContainer(cfg.MemoryLimitMB, os.ReadFile)
 
 	if activeDirectory := directory.Mounted(options.DirectoryDir); activeDirectory != nil {
 		// The two sets of settings cannot clash, because admission refuses such a spec.

@@ -98,9 +98,9 @@ func raiseOpenFileLimit() error {
 	return nil
 }
 
-// LeaveNoCoreFiles disables core dumps for this process and its children. A dump contains passwords, and can be larger
+// DisableCoreDumps disables core dumps for this process and its children. A dump contains passwords, and can be larger
 // than the free space on the node's disk.
-func LeaveNoCoreFiles() error {
+func DisableCoreDumps() error {
 	var limit syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_CORE, &limit); err != nil {
 		return fmt.Errorf("read the limit of core files: %w", err)
@@ -175,9 +175,9 @@ func (p *Process) Kill() {
 	}
 }
 
-// Sweep kills the rest of sqlservr's process group after its first process has exited. Otherwise the child process can
-// survive and keep the volume's lock, unless the container exits too.
-func (p *Process) Sweep() {
+// KillRemainingGroup kills the rest of sqlservr's process group after its first process has exited. Otherwise the child
+// process can survive and keep the volume's lock, unless the container exits too.
+func (p *Process) KillRemainingGroup() {
 	p.reaper.mu.Lock()
 	defer p.reaper.mu.Unlock()
 	_ = syscall.Kill(-p.PID, syscall.SIGKILL) // Usually no process is left, and the call fails with ESRCH.
@@ -252,8 +252,8 @@ func BecomeSubreaper() error {
 	return nil
 }
 
-// Collect reaps children on every SIGCHLD and at every reapInterval, until ctx ends.
-func (r *Reaper) Collect(ctx context.Context) {
+// ReapLoop reaps children on every SIGCHLD and at every reapInterval, until ctx ends.
+func (r *Reaper) ReapLoop(ctx context.Context) {
 	childExited := make(chan os.Signal, 1)
 	signal.Notify(childExited, syscall.SIGCHLD)
 	defer signal.Stop(childExited)

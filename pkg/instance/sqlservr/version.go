@@ -38,7 +38,7 @@ func (r *Reaper) Version(program string, environ []string) (string, error) {
 		return "", err
 	}
 
-	defer process.Sweep()
+	defer process.KillRemainingGroup()
 
 	// Closing the pipe also ends the read if the program hangs.
 	timer := time.AfterFunc(versionTimeout, func() { _ = readEnd.Close() })

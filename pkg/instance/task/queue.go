@@ -65,9 +65,9 @@ func NewQueue() *Queue {
 	}
 }
 
-// Ask starts a task, or returns its progress if it is running. A final answer is returned only once, and the next
-// request starts the task again. A task that must wait is not queued: a later request starts it.
-func (q *Queue) Ask(request ag.Task) ag.TaskAnswer {
+// StartOrPoll starts a task, or returns its progress if it is running. A final answer is returned only once, and the
+// next request starts the task again. A task that must wait is not queued: a later request starts it.
+func (q *Queue) StartOrPoll(request ag.Task) ag.TaskAnswer {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 

@@ -9,9 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// Detached writes one byte synchronously to the data volume. It returns the error if that shows that the device is
+// CheckAttached writes one byte synchronously to the data volume. It returns the error if that shows that the device is
 // gone, and otherwise nil.
-func Detached(options config.Options) error {
+func CheckAttached(options config.Options) error {
 	f, err := os.OpenFile(filepath.Join(options.StateDir(), "attached"), os.O_WRONLY|os.O_CREATE|os.O_SYNC, 0o600)
 	if err == nil {
 		_, err = f.Write([]byte{'\n'})

@@ -16,9 +16,9 @@ type Files struct {
 	Login   *LoginFile
 }
 
-// Recall returns files that are not on a disk, for the simulation. texts holds what earlier runs have written, by file
-// name, and write must make a text durable before it returns.
-func Recall(texts map[string][]byte, write func(name string, text []byte) error, agUID string) (Files, error) {
+// OpenInMemory returns files that are not on a disk, for the simulation. texts holds what earlier runs have written, by
+// file name, and write must make a text durable before it returns.
+func OpenInMemory(texts map[string][]byte, write func(name string, text []byte) error, agUID string) (Files, error) {
 	objects := newObjectsFile(ObjectsFileName, write)
 	if err := objects.loadText(texts[ObjectsFileName]); err != nil {
 		return Files{}, err

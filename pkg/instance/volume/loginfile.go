@@ -81,9 +81,10 @@ func (f *LoginFile) Put(next Login) error {
 	return nil
 }
 
-// Applied records that sa has the password of its Secret, whose [Login.SecretMark] is mark. It does nothing if the
-// instance manager's login was recreated since the caller read own, because the mark depends on that login's password.
-func (f *LoginFile) Applied(own Login, mark string) error {
+// RecordSAPassword records that sa has the password of its Secret, whose [Login.SecretMark] is mark. It
+// does nothing if the instance manager's login was recreated since the caller read own, because the mark
+// depends on that login's password.
+func (f *LoginFile) RecordSAPassword(own Login, mark string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 

@@ -66,9 +66,9 @@ func InstallMachineKey(options config.Options, cfg config.Config) error {
 	return nil
 }
 
-// OtherMachineKey returns a message for the user if the volume has another machine key than its contained group. It
-// returns "" if the keys are equal, or if either cannot be read.
-func OtherMachineKey(options config.Options, cfg config.Config, replica string) string {
+// DescribeMachineKeyMismatch returns a message for the user if the volume has another machine key than its contained
+// group. It returns "" if the keys are equal, or if either cannot be read.
+func DescribeMachineKeyMismatch(options config.Options, cfg config.Config, replica string) string {
 	if !cfg.Contained {
 		return ""
 	}

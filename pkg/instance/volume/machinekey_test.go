@@ -31,7 +31,7 @@ func TestMachineKey_IsInstalledOnceAndNeverReplaced(t *testing.T) {
 
 		err := InstallMachineKey(o, c)
 		has, _ := os.ReadFile(filepath.Join(o.DataDir, "secrets", "machine-key"))
-		if told := OtherMachineKey(o, c, "shop-0"); err != nil ||
+		if told := DescribeMachineKeyMismatch(o, c, "shop-0"); err != nil ||
 			string(has) != "first" ||
 			(told == "") != (key == "first") {
 			t.Errorf("with the %s key: %v, the volume has %s: %s", key, err, has, told)
@@ -39,7 +39,7 @@ func TestMachineKey_IsInstalledOnceAndNeverReplaced(t *testing.T) {
 	}
 
 	o.MachineKeyDir = t.TempDir()
-	if InstallMachineKey(o, c) != nil || OtherMachineKey(o, c, "shop-0") != "" {
+	if InstallMachineKey(o, c) != nil || DescribeMachineKeyMismatch(o, c, "shop-0") != "" {
 		t.Error("a volume that has the key needs the Secret")
 	}
 }

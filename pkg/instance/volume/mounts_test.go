@@ -38,7 +38,7 @@ func TestReadMounts_KnowsWhatIsLostWithThePod(t *testing.T) {
 		"/var/opt/mssql/../a":          true,
 		"/var/opt/mssql-volumes/log/a": true,
 	} {
-		if mounts.Loses(path) != lost {
+		if mounts.IsLostWithPod(path) != lost {
 			t.Errorf("%s: lost is %t", path, !lost)
 		}
 	}

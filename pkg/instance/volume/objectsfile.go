@@ -58,9 +58,9 @@ type Objects struct {
 	Checksum string `json:"checksum,omitempty"`
 }
 
-// BelongTo makes the resource with this UID the owner of the records. If they belonged to another resource, it clears
+// SetOwner makes the resource with this UID the owner of the records. If they belonged to another resource, it clears
 // the logins, jobs and messages.
-func (r *Objects) BelongTo(uid string) {
+func (r *Objects) SetOwner(uid string) {
 	if r.Group != uid {
 		r.Group = uid
 		r.Logins = objectsync.Record{}

@@ -22,11 +22,11 @@ import (
 // create or remove a directory.
 const pairPrefix = ".log-volume-"
 
-// CheckOthers checks the volumes besides the data volume. It returns an error unless SQL Server can write to all of
-// them, and the data volume either has its own log volume or never had one. That matters because a database does not
+// CheckExtraVolumes checks the volumes besides the data volume. It returns an error unless SQL Server can write to all
+// of them, and the data volume either has its own log volume or never had one. That matters because a database does not
 // open without its transaction log, and a secondary would lack commits that it has acknowledged. A new log volume is
 // marked as belonging to the data volume.
-func CheckOthers(options config.Options, cfg config.Config, replica string) error {
+func CheckExtraVolumes(options config.Options, cfg config.Config, replica string) error {
 	for _, kind := range options.Volumes {
 		if err := checkWritable(options.VolumeDir(kind)); err != nil {
 			return exit.Errorf(exit.Volume, "SQL Server cannot write to its %s volume (PVC %s): %w",

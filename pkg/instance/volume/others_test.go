@@ -37,7 +37,7 @@ func TestCheckOthers_StartsADataVolumeOnlyWithItsOwnLogVolume(t *testing.T) {
 
 	started := func(withLogs bool) config.Options {
 		o := newPair(t)
-		if err := CheckOthers(o, group, "demo-1"); err != nil {
+		if err := CheckExtraVolumes(o, group, "demo-1"); err != nil {
 			t.Fatal(err)
 		}
 
@@ -84,7 +84,7 @@ func TestCheckOthers_StartsADataVolumeOnlyWithItsOwnLogVolume(t *testing.T) {
 		},
 	} {
 		for range 2 { // a refusal must change nothing, and a new pair must be recognized
-			err := CheckOthers(c.o, group, "demo-1")
+			err := CheckExtraVolumes(c.o, group, "demo-1")
 			if (c.want == "" && err != nil) ||
 				(c.want != "" && (exit.CodeOf(err) != exit.Volume || !strings.Contains(err.Error(), c.want))) {
 				t.Errorf("%s: got %v, want %q", name, err, c.want)

@@ -64,9 +64,9 @@ func (r Objects) Copies() ag.Restores {
 	return names
 }
 
-// Apart returns the databases that must neither join the group nor get backups. Those are the databases of
+// Unmanaged returns the databases that must neither join the group nor get backups. Those are the databases of
 // [Objects.Copies], and the ones that an unfinished replacement may have taken out of the group.
-func (r Objects) Apart() ag.Restores {
+func (r Objects) Unmanaged() ag.Restores {
 	names := r.Copies()
 	for _, note := range r.Replacements {
 		isSwapping := note.Ended.IsZero() && !note.SwapUntil.IsZero()

@@ -57,8 +57,9 @@ type Following struct {
 	Restarts int `json:"restarts,omitempty"`
 }
 
-// Beside reports whether the note's database is a copy for inspection, which neither joins the group nor gets backups.
-func (n RestoreNote) Beside() bool {
+// IsInspectionCopy reports whether the note's database is a copy for inspection, which neither joins the
+// group nor gets backups.
+func (n RestoreNote) IsInspectionCopy() bool {
 	return n.Outcome == ag.RestoreBeside && !n.Released && n.Failure == nil
 }
 
@@ -73,7 +74,7 @@ func (notes RestoreNotes) Names() ag.Restores {
 		isCopyForSecondary := note.Outcome == ag.RestoreCopy && note.Failure == nil
 
 		switch {
-		case note.Beside():
+		case note.IsInspectionCopy():
 			names.Beside = append(names.Beside, note.Name)
 		case note.Ended.IsZero() || isCopyForSecondary:
 			names.Running = append(names.Running, note.Name)
@@ -83,8 +84,8 @@ func (notes RestoreNotes) Names() ag.Restores {
 	return names
 }
 
-// Recovered returns when a restore last opened a database of that name, or the zero time if none has.
-func (notes RestoreNotes) Recovered(name string) (last time.Time) {
+// LastRecoveredAt returns when a restore last opened a database of that name, or the zero time if none has.
+func (notes RestoreNotes) LastRecoveredAt(name string) (last time.Time) {
 	for _, note := range notes {
 		if note.Name == name && note.Outcome != ag.RestoreCopy && note.Report.Finished.After(last) {
 			last = note.Report.Finished

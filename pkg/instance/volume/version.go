@@ -14,10 +14,10 @@ type Program struct {
 	Fingerprint string `json:"fingerprint,omitempty"`
 }
 
-// Admits returns an error if next is an older major version than p, the build that has opened the volume. remedy is
-// appended to the error, and says what else a user can do. An unknown version is admitted, because SQL Server itself
+// CheckUpgrade returns an error if next is an older major version than p, the build that has opened the volume. remedy
+// is appended to the error, and says what else a user can do. An unknown version is admitted, because SQL Server itself
 // refuses files that are too new.
-func (p Program) Admits(next Program, remedy string) error {
+func (p Program) CheckUpgrade(next Program, remedy string) error {
 	if !ag.NewerMajor(p.Version, next.Version) {
 		return nil
 	}

@@ -17,7 +17,7 @@ import (
 type Area int
 
 const (
-	AreaCalm        Area = 0 // nothing is wrong
+	AreaHealthy     Area = 0 // nothing is wrong
 	AreaEnvironment Area = 1 // the spec, the cluster around it
 	AreaFailover    Area = 2 // who may write and who may be promoted
 	AreaReplica     Area = 3 // a replica, its copies of databases
@@ -129,8 +129,8 @@ func Code(name string) string {
 	return e.Code
 }
 
-// CodeOr is the code of the first of these names that has one.
-func CodeOr(names ...string) string {
+// FirstCode is the code of the first of these names that has one.
+func FirstCode(names ...string) string {
 	for _, n := range names {
 		if n == "" {
 			continue
@@ -144,9 +144,9 @@ func CodeOr(names ...string) string {
 	return ""
 }
 
-// Near returns the code and name of each entry whose code, name or title contains the text, for "did you mean". A text
-// of fewer than three characters matches nothing.
-func Near(query string) []string {
+// FindSimilar returns the code and name of each entry whose code, name or title contains the text, for "did you mean".
+// A text of fewer than three characters matches nothing.
+func FindSimilar(query string) []string {
 	query = strings.ToLower(strings.TrimSpace(query))
 	var matches []string
 	for _, entry := range All() {

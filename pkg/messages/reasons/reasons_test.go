@@ -94,7 +94,7 @@ func TestFind_TakesCodesNumbersReasonsAndRules(t *testing.T) {
 		t.Error("an unknown word was found")
 	}
 
-	if got := CodeOr("", "NoSuchReason", "LogHeld"); got != "MSSQL3004" {
+	if got := FirstCode("", "NoSuchReason", "LogHeld"); got != "MSSQL3004" {
 		t.Errorf("got %q", got)
 	}
 }
@@ -120,7 +120,7 @@ func TestFind_TakesTitles(t *testing.T) {
 		}
 	}
 
-	if near := Near("truncation"); len(near) != 1 || near[0] != "MSSQL3004 LogHeld" {
+	if near := FindSimilar("truncation"); len(near) != 1 || near[0] != "MSSQL3004 LogHeld" {
 		t.Errorf("got %v", near)
 	}
 }

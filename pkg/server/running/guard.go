@@ -49,7 +49,7 @@ type Change struct {
 type Outcome int
 
 const (
-	GoesOn Outcome = iota
+	Proceeds Outcome = iota
 	Waits
 	Refused
 	Interrupts
@@ -154,9 +154,9 @@ func affectsWork(change Change, work Work) bool {
 	return work.Kind == Seeding && movesPrimary
 }
 
-// Hold returns the work for which a change waits longest, and the limit of that wait. The limit is 0 if the change
-// waits for nothing.
-func Hold(running []Work, change Change) (work Work, limit time.Duration) {
+// LongestWait returns the work for which a change waits longest, and the limit of that wait. The limit is 0 if the
+// change waits for nothing.
+func LongestWait(running []Work, change Change) (work Work, limit time.Duration) {
 	for _, candidate := range running {
 		if verdict := Guard(candidate, change); verdict.Limit > limit {
 			work = candidate

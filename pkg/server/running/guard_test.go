@@ -63,14 +63,14 @@ func TestGuard_AllOrderedPairs(t *testing.T) {
 		hit := slices.Contains(long, w.Kind) && slices.Contains(stops, c.Kind) && !elsewhere
 		override := Guard(w, Change{Kind: Restart, Replicas: []string{"a"}})
 		for fault, found := range map[string]bool{
-			"no reason":               v.Outcome != GoesOn && v.Reason == "",
+			"no reason":               v.Outcome != Proceeds && v.Reason == "",
 			"only a wait has a limit": (v.Outcome == Waits) != (v.Limit > 0) || v.Limit > 6*time.Hour,
 			"a wait for idle work":    v.Outcome == Waits && w.Idle,
 			"a failover is held up": c.Kind == Failover &&
 				held &&
 				w.Kind != RoleChange &&
 				w.Kind != Switchover,
-			"work is stopped without a word": hit && v.Outcome == GoesOn,
+			"work is stopped without a word": hit && v.Outcome == Proceeds,
 			"a request is lost without a word": w.Request &&
 				c.Request &&
 				v.Outcome != Refused &&

@@ -46,15 +46,15 @@ type Facts struct {
 	// Awaited is true if work was seen before on a server that is still up. A missing response then does not
 	// count as the end of that work.
 	Awaited bool
-	// Silent names a replica whose instance manager has not responded.
-	Silent string
+	// Unreachable names a replica whose instance manager has not responded.
+	Unreachable string
 }
 
 // Now returns the running work in a stable order, the pending request first.
 func Now(facts Facts) []Work {
 	all := slices.Concat(workOfRequest(facts.Server), workOfServer(facts.Server), workOfReplicas(facts))
 
-	primary, _ := facts.Server.Grant()
+	primary, _ := facts.Server.PrimaryAndEpoch()
 	var databases []Work
 	for i := range facts.Databases {
 		if database := &facts.Databases[i]; database.Spec.ServerRef.Name == facts.Server.Meta().Name {
@@ -69,7 +69,7 @@ func Now(facts Facts) []Work {
 
 // workOfRequest returns the server's pending request as work, or nil if there is none.
 func workOfRequest(view server.View) []Work {
-	request := view.Pending()
+	request := view.PendingRequest()
 	if request == nil {
 		return nil
 	}
@@ -93,7 +93,7 @@ func workOfRequest(view server.View) []Work {
 	case v1alpha1.RequestBackup, v1alpha1.RequestNamedBackup, v1alpha1.RequestReleaseBackup:
 		work.Kind = Backup
 		target = "of " + cmp.Or(request.Target, "all databases")
-		work.Replica, _ = view.Grant()
+		work.Replica, _ = view.PrimaryAndEpoch()
 		work.Idle = work.Idle || meta.IsStatusConditionFalse(view.Status().Conditions, v1alpha1.ConditionBackupsHealthy)
 	default:
 	}
@@ -127,7 +127,7 @@ func workOfServer(view server.View) (all []Work) {
 		all = append(all, Work{Kind: Rollout, Message: "a rollout is in progress"})
 	}
 
-	if name := Replaced(view); name != "" {
+	if name := ReplicaBeingReplaced(view); name != "" {
 		all = append(all, Work{
 			Kind:    PodReplacement,
 			Replica: name,
@@ -195,7 +195,7 @@ func workOfReplicas(facts Facts) (all []Work) {
 			})
 		}
 
-		if facts.Awaited && name == facts.Silent {
+		if facts.Awaited && name == facts.Unreachable {
 			all = append(all, Work{
 				Kind:    Backup,
 				Replica: name,
@@ -269,8 +269,8 @@ func conditionOrZero(all []metav1.Condition, kind string) metav1.Condition {
 	return metav1.Condition{}
 }
 
-// Replaced returns the replica whose pod a rollout has deleted and that is not back yet, or "".
-func Replaced(v server.View) string {
+// ReplicaBeingReplaced returns the replica whose pod a rollout has deleted and that is not back yet, or "".
+func ReplicaBeingReplaced(v server.View) string {
 	if rollout := v.Status().Rollout; rollout != nil {
 		return rollout.Replica
 	}
@@ -282,5 +282,5 @@ func Replaced(v server.View) string {
 // pause waits for that replica. The operator ends the wait by removing status.rollout.
 func Paused(view server.View) bool {
 	pause, requested := v1alpha1.Paused(view.Meta().Annotations)
-	return requested && (pause.Now || Replaced(view) == "")
+	return requested && (pause.Now || ReplicaBeingReplaced(view) == "")
 }

@@ -233,9 +233,9 @@ func (c CommitRule) Has(replica string) bool {
 	return false
 }
 
-// AnswersNeeded returns how many synchronous replicas must respond before a promotion, so that one of them is sure to
+// ResponsesNeeded returns how many synchronous replicas must respond before a promotion, so that one of them is sure to
 // have every acknowledged commit (R13). For Ns replicas in the set, that is Ns − min(k, floor(Ns/2)), and at least 1.
-func (c CommitRule) AnswersNeeded() int {
+func (c CommitRule) ResponsesNeeded() int {
 	replicas := len(c.Set)
 	k := max(int(c.K), 0)
 

@@ -6,13 +6,13 @@ import (
 	"strings"
 )
 
-// Newer compares two replicas when no record of the Lease says which one has more commits. The result is positive if a
-// is newer. The configuration sequence number decides first, but a replica with suspended copies has the newest
-// configuration too. So next comes which one was the primary, and then which one has more transaction log.
-func Newer(a, b *Replica) int {
+// CompareReplicas compares two replicas when no record of the Lease says which one has more commits. The result is
+// positive if a is newer. The configuration sequence number decides first, but a replica with suspended copies has the
+// newest configuration too. So next comes which one was the primary, and then which one has more transaction log.
+func CompareReplicas(a, b *Replica) int {
 	return cmp.Or(
 		cmp.Compare(a.Local.Sequence, b.Local.Sequence),
-		compareBools(a.NamesItself(), b.NamesItself()),
+		compareBools(a.IsPrimaryInOwnConfiguration(), b.IsPrimaryInOwnConfiguration()),
 		compareBools(b.Behind(a), a.Behind(b)),
 	)
 }
@@ -29,8 +29,10 @@ func compareBools(a, b bool) int {
 	return -1
 }
 
-// NamesItself reports whether the replica's own copy of the configuration names it as the primary.
-func (r *Replica) NamesItself() bool { return strings.EqualFold(r.Local.PrimaryName, r.Name) }
+// IsPrimaryInOwnConfiguration reports whether the replica's own copy of the configuration names it as the primary.
+func (r *Replica) IsPrimaryInOwnConfiguration() bool {
+	return strings.EqualFold(r.Local.PrimaryName, r.Name)
+}
 
 // Behind reports whether r lacks a database of the other replica, or has hardened less of its transaction log. Copies
 // on different recovery forks cannot be compared, and do not count.
@@ -47,13 +49,13 @@ func (r *Replica) Behind(other *Replica) bool {
 
 		ownCopy := &r.Local.Databases[i]
 
-		return !OtherFork(ownCopy, &otherCopy) && CompareLSN(ownCopy.HardenedLSN, otherCopy.HardenedLSN) < 0
+		return !AreOnDifferentForks(ownCopy, &otherCopy) && CompareLSN(ownCopy.HardenedLSN, otherCopy.HardenedLSN) < 0
 	})
 }
 
-// OtherFork reports whether two copies are known to be on different recovery forks, which means that a forced failover
-// lies between them (FG 4.9). Either copy may be nil.
-func OtherFork(a, b *Database) bool {
+// AreOnDifferentForks reports whether two copies are known to be on different recovery forks, which means that a forced
+// failover lies between them (FG 4.9). Either copy may be nil.
+func AreOnDifferentForks(a, b *Database) bool {
 	if a == nil || b == nil {
 		return false
 	}

@@ -123,28 +123,28 @@ const (
 	SymptomAhead Symptom = "Ahead"
 )
 
-// Rung is a step in the repair of a replica. The constants are in the order in which the steps are tried.
-type Rung string
+// RepairStep is a step in the repair of a replica. The constants are in the order in which the steps are tried.
+type RepairStep string
 
 const (
-	RungWait   Rung = "Wait"
-	RungReseat Rung = "Reseat"
+	RungWait   RepairStep = "Wait"
+	RungReseat RepairStep = "Reseat"
 	// RungReseatAgain repeats a re-seat that was refused with Msg 41104. It does not count as a step of its own.
-	RungReseatAgain Rung = "ReseatAgain"
-	RungOffline     Rung = "Offline"
+	RungReseatAgain RepairStep = "ReseatAgain"
+	RungOffline     RepairStep = "Offline"
 	// RungEndpointOne restarts the replica's mirroring endpoint.
-	RungEndpointOne Rung = "EndpointOne"
+	RungEndpointOne RepairStep = "EndpointOne"
 	// RungBoth restarts the replica's endpoint and, if that is allowed, the primary's.
-	RungBoth   Rung = "Both"
-	RungRejoin Rung = "Rejoin"
+	RungBoth   RepairStep = "Both"
+	RungRejoin RepairStep = "Rejoin"
 	// RungResume resumes suspended copies. It is outside the order of the other steps.
-	RungResume  Rung = "Resume"
-	RungReseed  Rung = "Reseed"
-	RungBlocked Rung = "Blocked"
+	RungResume  RepairStep = "Resume"
+	RungReseed  RepairStep = "Reseed"
+	RungBlocked RepairStep = "Blocked"
 )
 
 // Text describes the step for people.
-func (r Rung) Text() string {
+func (r RepairStep) Text() string {
 	switch r {
 	case RungWait:
 		return "waiting for it to reconnect"

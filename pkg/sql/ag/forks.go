@@ -21,7 +21,7 @@ func (s Snapshot) Forked() (database string, sides [][]string) {
 		}
 
 		for _, side := range forks[name] {
-			slices.SortStableFunc(side, func(a, b string) int { return Newer(s.Find(b), s.Find(a)) })
+			slices.SortStableFunc(side, func(a, b string) int { return CompareReplicas(s.Find(b), s.Find(a)) })
 			sides = append(sides, side)
 		}
 

@@ -232,8 +232,9 @@ func (c Certificate) Lacking(snapshot Snapshot) (names []string) {
 	return names
 }
 
-// Unfit returns why the replica cannot open a database of the group: it lacks a certificate. Otherwise it returns "".
-func (all Certificates) Unfit(replica *Replica) string {
+// WhyUnfit returns why the replica cannot open a database of the group: it lacks a certificate. Otherwise
+// it returns "".
+func (all Certificates) WhyUnfit(replica *Replica) string {
 	for _, certificate := range all {
 		if certificate.Grouped && replica.lacksCertificate(certificate) {
 			return "it lacks " + certificate.String()
@@ -243,8 +244,8 @@ func (all Certificates) Unfit(replica *Replica) string {
 	return ""
 }
 
-// Awaited returns why the replica must wait for a certificate before it gets copies of databases, or "".
-func (all Certificates) Awaited(replica *Replica) string {
+// WhyAwaited returns why the replica must wait for a certificate before it gets copies of databases, or "".
+func (all Certificates) WhyAwaited(replica *Replica) string {
 	for _, certificate := range all {
 		// A certificate that only backups need is awaited until copying it has failed once. The replica can then be
 		// seeded instead of restored.
@@ -271,10 +272,10 @@ func (all Certificates) Awaited(replica *Replica) string {
 // Progress returns the state of copying the certificate to a replica that lacks it, for a message.
 func (c Certificate) Progress() string { return cmp.Or(c.Error, "the operator is copying it") }
 
-// LastCopy returns a reason if the replica has the last copy of a certificate, or "". Its volume must then be kept,
+// WhyLastCopy returns a reason if the replica has the last copy of a certificate, or "". Its volume must then be kept,
 // because nothing is discarded that may hold what no other replica has (I4). Only the other replicas for which stays
 // returns true count as having a copy. stuck is true if copying that certificate has failed.
-func (all Certificates) LastCopy(replica string, stays func(other string) bool) (why string, stuck bool) {
+func (all Certificates) WhyLastCopy(replica string, stays func(other string) bool) (why string, stuck bool) {
 	isOtherLastingHolder := func(holder string) bool { return holder != replica && stays(holder) }
 
 	for _, certificate := range all {
@@ -288,7 +289,7 @@ func (all Certificates) LastCopy(replica string, stays func(other string) bool) 
 	return "", false
 }
 
-// KeepsKeys returns a test for [Certificates.LastCopy]. A replica passes it if it has just reported, and is neither
+// KeepsKeys returns a test for [Certificates.WhyLastCopy]. A replica passes it if it has just reported, and is neither
 // stopping nor being removed. The volume of any other replica may be the next to be replaced.
 func (s Snapshot) KeepsKeys(policy Policy) func(replica string) bool {
 	return func(name string) bool {

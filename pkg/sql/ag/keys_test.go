@@ -182,10 +182,11 @@ func TestCertificates_Track(t *testing.T) {
 		b := s.Find("b")
 		w := s.Find("w")
 		if got != c.want ||
-			(now.Unfit(b) != "") != c.unfit ||
-			(now.Awaited(b) != "") != c.awaited ||
-			now.Unfit(w)+now.Awaited(w) != "" {
-			t.Errorf("%s: got %q, want %q; unfit: %q; awaited: %q", name, got, c.want, now.Unfit(b), now.Awaited(b))
+			(now.WhyUnfit(b) != "") != c.unfit ||
+			(now.WhyAwaited(b) != "") != c.awaited ||
+			now.WhyUnfit(w)+now.WhyAwaited(w) != "" {
+			t.Errorf("%s: got %q, want %q; unfit: %q; awaited: %q",
+				name, got, c.want, now.WhyUnfit(b), now.WhyAwaited(b))
 		}
 	}
 }

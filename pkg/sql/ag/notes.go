@@ -17,24 +17,24 @@ type Notes struct {
 	LeftOut []string `json:"leftOut,omitempty"`
 	// Term is the epoch in which the notes were last updated. If that is not the current epoch, a process that does not
 	// know the notes has granted the Lease since.
-	Term Term `json:"term"`
+	Term EpochInfo `json:"term"`
 	// Succession is read with [Authority.Succession].
 	Succession Succession `json:"succession,omitzero"`
 }
 
-// Term describes the epoch of one primary.
-type Term struct {
+// EpochInfo describes the epoch of one primary.
+type EpochInfo struct {
 	Epoch int64 `json:"epoch"`
 	// Forced is true if the epoch began with a forced failover, which suspends the copies of all other replicas (FG
 	// 4.9).
 	Forced bool `json:"forced,omitempty"`
 }
 
-// Noted reports whether the notes were updated with the current grant.
-func (a Authority) Noted() bool { return a.Notes != nil && a.Notes.Term.Epoch == a.Epoch }
+// HasCurrentNotes reports whether the notes were updated with the current grant.
+func (a Authority) HasCurrentNotes() bool { return a.Notes != nil && a.Notes.Term.Epoch == a.Epoch }
 
-// Names reports whether the replica is in MayHoldMore or Unchecked. The notes may be nil.
-func (n *Notes) Names(replica string) bool {
+// MayHoldLostCommits reports whether the replica is in MayHoldMore or Unchecked. The notes may be nil.
+func (n *Notes) MayHoldLostCommits(replica string) bool {
 	return n != nil && (slices.Contains(n.MayHoldMore, replica) || slices.Contains(n.Unchecked, replica))
 }
 

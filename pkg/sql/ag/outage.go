@@ -126,9 +126,9 @@ type MoveWait struct {
 	Last  time.Time `json:"last"`
 }
 
-// Holds returns why a switchover to the target should wait for a shorter outage, or "". It also starts or continues the
-// wait, which ends after [MoveWaitLimit]. An outage of unknown length is no reason to wait.
-func (w *MoveWait) Holds(epoch int64, primary, target *Replica, now time.Time) string {
+// WhyWait returns why a switchover to the target should wait for a shorter outage, or "". It also starts or continues
+// the wait, which ends after [MoveWaitLimit]. An outage of unknown length is no reason to wait.
+func (w *MoveWait) WhyWait(epoch int64, primary, target *Replica, now time.Time) string {
 	outage := EstimateOutage(target.Name, target.Local.Databases, primary.Manager.Backlog)
 	if !outage.Long() {
 		return ""

@@ -35,8 +35,9 @@ func (h PasswordHash) Known() bool {
 	return len(h) == hashHeaderSize+sha512.Size && (h[0] == hashVersionSHA512 || h[0] == hashVersionPBKDF2)
 }
 
-// Of reports whether this is a hash of the password. Comparing two hashes cannot tell that, because their salts differ.
-func (h PasswordHash) Of(password string) bool {
+// Matches reports whether this is a hash of the password. Comparing two hashes cannot tell that, because
+// their salts differ.
+func (h PasswordHash) Matches(password string) bool {
 	if !h.Known() {
 		return false
 	}

@@ -263,12 +263,12 @@ type Failure struct {
 
 // Recovery is the progress of the repair of one replica.
 type Recovery struct {
-	Replica       string    `json:"replica"`
-	Symptom       Symptom   `json:"symptom"`
-	Since         time.Time `json:"since"`
-	LastAttemptAt time.Time `json:"lastAttemptAt,omitempty"`
-	Rung          Rung      `json:"rung"`
-	Attempts      int32     `json:"attempts"`
+	Replica       string     `json:"replica"`
+	Symptom       Symptom    `json:"symptom"`
+	Since         time.Time  `json:"since"`
+	LastAttemptAt time.Time  `json:"lastAttemptAt,omitempty"`
+	Rung          RepairStep `json:"rung"`
+	Attempts      int32      `json:"attempts"`
 	// Resumes counts the attempts to resume its copies. They do not count as repair steps.
 	Resumes int32 `json:"resumes,omitempty"`
 	LastMsg int32 `json:"lastMsg,omitempty"`

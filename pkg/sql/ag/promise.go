@@ -14,9 +14,9 @@ func (p Promises) Has(replica string, epoch int64) bool {
 	return p.Epoch == epoch && slices.Contains(p.Replicas, replica)
 }
 
-// Answered returns the replicas that have given the promise, according to the error with which the action ended. An
-// error that names no replicas counts as a failure of all.
-func (a Promise) Answered(err *Error) []string {
+// ConfirmedReplicas returns the replicas that have given the promise, according to the error with which the action
+// ended. An error that names no replicas counts as a failure of all.
+func (a Promise) ConfirmedReplicas(err *Error) []string {
 	switch {
 	case err == nil:
 		return a.Replicas
@@ -27,9 +27,9 @@ func (a Promise) Answered(err *Error) []string {
 	return withoutNames(a.Replicas, err.Failed)
 }
 
-// Promised returns the swap with only the promises that were really given. A swap is planned as if every replica that
-// the preceding [Promise] asks will respond, so those that did not are removed.
-func (a Swap) Promised(asked, answered []string) Swap {
+// WithConfirmedPromises returns the swap with only the promises that were really given. A swap is planned as if every
+// replica that the preceding [Promise] asks will respond, so those that did not are removed.
+func (a Swap) WithConfirmedPromises(asked, answered []string) Swap {
 	operation := a.Next.Operation
 	if operation == nil || len(asked) == len(answered) {
 		return a

@@ -37,7 +37,7 @@ func TestOnlyWhoHasAnsweredIsRecorded(t *testing.T) {
 					Promises: ag.Promises{Epoch: 7, Replicas: []string{"ag1-0", "ag1-1", "ag1-2"}},
 				},
 			}
-			swap := ag.Swap{Next: next}.Promised(asked.Replicas, asked.Answered(c.err))
+			swap := ag.Swap{Next: next}.WithConfirmedPromises(asked.Replicas, asked.ConfirmedReplicas(c.err))
 			if diff := cmp.Diff(c.want, swap.Next.Operation.Promises.Replicas); diff != "" {
 				t.Error(diff)
 			}

@@ -24,8 +24,8 @@ func (m Memory) Returning(replica string) bool {
 	return slices.ContainsFunc(m.Replicas, func(k KnownReplica) bool { return k.Name == replica && k.Returning })
 }
 
-// Lists returns the entry of a server in this replica's copy of the group's configuration, or nil.
-func (r *Replica) Lists(server string) *ConfiguredReplica {
+// FindConfigured returns the entry of a server in this replica's copy of the group's configuration, or nil.
+func (r *Replica) FindConfigured(server string) *ConfiguredReplica {
 	for i, c := range r.Local.Configured {
 		if strings.EqualFold(c.Server, server) {
 			return &r.Local.Configured[i]
@@ -35,9 +35,10 @@ func (r *Replica) Lists(server string) *ConfiguredReplica {
 	return nil
 }
 
-// Omits reports whether this replica's copy of the group's configuration was read and does not have the server.
-func (r *Replica) Omits(server string) bool {
-	return len(r.Local.Configured) > 0 && r.Lists(server) == nil
+// IsMissingFromConfiguration reports whether this replica's copy of the group's configuration was read
+// and does not have the server.
+func (r *Replica) IsMissingFromConfiguration(server string) bool {
+	return len(r.Local.Configured) > 0 && r.FindConfigured(server) == nil
 }
 
 // Leaves reports whether the replica is to be removed from the group.

@@ -29,9 +29,10 @@ type Node struct {
 	Draining bool `json:"draining,omitempty"`
 }
 
-// Ended returns how this node proves that the run has ended (R8), or "". The node proves it if it has rebooted, or if a
-// person has marked it as out of service while it is not Ready. Kubernetes heeds that mark under the same condition.
-func (n Node) Ended(run Run) string {
+// WhyRunEnded returns how this node proves that the run has ended (R8), or "". The node proves it if it
+// has rebooted, or if a person has marked it as out of service while it is not Ready. Kubernetes heeds
+// that mark under the same condition.
+func (n Node) WhyRunEnded(run Run) string {
 	if n.Name == "" || n.Name != run.Node {
 		return ""
 	}
@@ -301,8 +302,8 @@ type Local struct {
 // the write lease shows as the same command, but is shorter.
 const LongAlter = 4 * time.Second
 
-// Answered reports whether the server has responded, and reported its role in the group.
-func (l Local) Answered() bool { return l.Reach == ReachOK && l.Role != RoleUnknown }
+// Responded reports whether the server has responded, and reported its role in the group.
+func (l Local) Responded() bool { return l.Reach == ReachOK && l.Role != RoleUnknown }
 
 // RoleReading is what a server with slow views can report at once. It is only used to validate a complete reading, and
 // no rule is based on it.

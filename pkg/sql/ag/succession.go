@@ -18,11 +18,11 @@ type Succession struct {
 	// Previous is the newest earlier epoch that may have had a primary.
 	Previous int64 `json:"previous,omitempty"`
 	// Starts describe the last few epochs that may have had a primary, the oldest first.
-	Starts []TermStart `json:"starts,omitempty"`
+	Starts []EpochStart `json:"starts,omitempty"`
 }
 
-// TermStart is the state of a replica just before it became the primary of an epoch.
-type TermStart struct {
+// EpochStart is the state of a replica just before it became the primary of an epoch.
+type EpochStart struct {
 	Epoch int64 `json:"epoch" keep:"id"`
 	// Previous is the epoch whose transaction log the replica had up to Positions, or zero if that is not proven.
 	Previous int64  `json:"previous,omitempty"`
@@ -51,12 +51,12 @@ func (a Authority) Succession() (Succession, bool) {
 }
 
 // Start returns the start of an epoch, if it is recorded.
-func (s Succession) Start(epoch int64) (TermStart, bool) {
-	if i := slices.IndexFunc(s.Starts, func(t TermStart) bool { return t.Epoch == epoch }); i >= 0 {
+func (s Succession) Start(epoch int64) (EpochStart, bool) {
+	if i := slices.IndexFunc(s.Starts, func(t EpochStart) bool { return t.Epoch == epoch }); i >= 0 {
 		return s.Starts[i], true
 	}
 
-	return TermStart{}, false
+	return EpochStart{}, false
 }
 
 // Positions has an LSN for each database, as a concatenation of [Position] entries. It is one text with hashes in place

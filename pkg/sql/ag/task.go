@@ -196,7 +196,7 @@ type TaskAnswer struct {
 }
 
 // ErrPerson is the kind of an error that only a person can solve. Its message begins with the reason, as conditions
-// spell it, because a status has only one text for both (see [PersonNeeded]).
+// spell it, because a status has only one text for both (see [SplitPersonError]).
 const ErrPerson ErrorKind = "Person"
 
 // The reasons for which a database needs action by a person.
@@ -218,14 +218,14 @@ const (
 	ReasonNoSpace = "NoSpace"
 )
 
-// NeedPerson returns an error that only a person can solve.
-func NeedPerson(reason, format string, args ...any) *Error {
+// NewPersonError returns an error that only a person can solve.
+func NewPersonError(reason, format string, args ...any) *Error {
 	return &Error{Kind: ErrPerson, Message: reason + ": " + fmt.Sprintf(format, args...)}
 }
 
-// PersonNeeded splits the text of an error from [NeedPerson] into its reason and its message. For any other text, the
-// reason is empty.
-func PersonNeeded(text string) (reason, message string) {
+// SplitPersonError splits the text of an error from [NewPersonError] into its reason and its message. For any other
+// text, the reason is empty.
+func SplitPersonError(text string) (reason, message string) {
 	if before, after, _ := strings.Cut(text, ": "); NeedsPerson(before) {
 		return before, after
 	}

@@ -22,7 +22,7 @@ type Watch struct {
 	// Reads are the consecutive reads of the Lease that have found this value of Renewals.
 	Reads Reads `json:"reads,omitzero"`
 	// Unfenced has, for each entry of Authority.Unfenced, when it was first seen and when its failover wait began.
-	Unfenced []Sighting `json:"unfenced,omitempty"`
+	Unfenced []GrantSighting `json:"unfenced,omitempty"`
 	// Operation is "<id>/<phase>/<epoch>" of the operation in progress.
 	Operation string `json:"operation,omitempty"`
 	// OperationSeen is when the operation was first seen, and OperationPhase is when its current phase was.
@@ -124,8 +124,8 @@ type RecoverySighting struct {
 	Seen    time.Duration `json:"seen"`
 }
 
-// Sighting is what this process has seen of one entry of Authority.Unfenced.
-type Sighting struct {
+// GrantSighting is what this process has seen of one entry of Authority.Unfenced.
+type GrantSighting struct {
 	Epoch int64 `json:"epoch"`
 	// Seen is when the entry was first seen in the Lease.
 	Seen time.Duration `json:"seen"`

@@ -107,13 +107,13 @@ func canReuseSystemDatabases(ctx context.Context, conn mssql.Conn, group ag.Cont
 		}
 
 		leftOver = append(leftOver, name)
-		if mssql.Word(*row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseOnline {
+		if mssql.EnumValue(*row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseOnline {
 			online = append(online, name)
 		}
 	}
 
 	if len(leftOver) > 0 && len(online) < systemDatabaseCount {
-		return false, ag.NeedPerson(ag.ReasonCopyInTheWay,
+		return false, ag.NewPersonError(ag.ReasonCopyInTheWay,
 			"an earlier contained group has left %s on %s, and its logins and jobs can be used again only if both %s "+
 				"and %s are online. "+
 				"Restore or recover both there; or, if you need nothing in them, drop what is left",
@@ -141,7 +141,7 @@ func (j *Joining) refuseSystemDatabase(ctx context.Context) error {
 	}
 
 	if j.Contained.System(name) {
-		return ag.NeedPerson(ag.ReasonNameTaken,
+		return ag.NewPersonError(ag.ReasonNameTaken,
 			"%s is a system database of the contained group, which the operator neither adds nor drops", name)
 	}
 
@@ -155,9 +155,9 @@ func (j *Joining) copyLoginsIntoGroup(ctx context.Context, name string) error {
 		return nil
 	}
 
-	refused, err := j.Admit(ctx, name)
+	refused, err := j.CopyLogins(ctx, name)
 	if err == nil && len(refused) > 0 && !j.Task.Agreed {
-		return ag.NeedPerson(ag.ReasonJoinNeedsConsent,
+		return ag.NewPersonError(ag.ReasonJoinNeedsConsent,
 			"logins would lose access to database %s when it joins: %s. To add it all the same: %s",
 			name, strings.Join(refused, "; "), j.addCommand())
 	}

@@ -32,7 +32,7 @@ func (r *record) Lookup(name, family string) objectsync.Found {
 func (r *record) Enter(d ag.RecordedDatabase) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.now = objectsync.Enter(r.now, d)
+	r.now = objectsync.RecordDatabase(r.now, d)
 
 	return nil
 }
@@ -40,7 +40,7 @@ func (r *record) Enter(d ag.RecordedDatabase) error {
 func (r *record) Leave(name, family string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.now = objectsync.Leave(r.now, name, family)
+	r.now = objectsync.RecordTemporaryRemoval(r.now, name, family)
 
 	return nil
 }
@@ -48,7 +48,7 @@ func (r *record) Leave(name, family string) error {
 func (r *record) Delete(name, family string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.now = objectsync.Delete(r.now, name, family, time.Now())
+	r.now = objectsync.RecordDeletion(r.now, name, family, time.Now())
 
 	return nil
 }
@@ -57,7 +57,7 @@ func (r *record) Delete(name, family string) error {
 func waits(reason string) func(agops.Report) bool {
 	return func(r agops.Report) bool {
 		return slices.ContainsFunc(r.Memory.Setup, func(s ag.SetupStep) bool {
-			got, _ := ag.PersonNeeded(s.LastError)
+			got, _ := ag.SplitPersonError(s.LastError)
 			return got == reason
 		})
 	}
@@ -128,7 +128,7 @@ func TestOnServersAnUndeclaredDatabaseJoinsOnlyWhereTheGroupSaysSo(t *testing.T)
 		r := b.until("it to be seen", e, 10*time.Second, func(r agops.Report) bool {
 			return len(r.Snapshot.Find("ag1-0").Local.UserDatabases) == 2
 		})
-		for _, d := range objectsync.Undeclared(ag.Policy{
+		for _, d := range objectsync.UndeclaredOutsideGroup(ag.Policy{
 			IgnoredDatabases: []string{"tmp_*"},
 		}, r.Snapshot.Find("ag1-0")) {
 			if d.Name != "crm" || !d.MultiUser || !d.Full || d.State != ag.DatabaseOnline || d.AgeMinutes > 1 {
@@ -372,7 +372,7 @@ func TestOnServersACopyThatWasInTheGroupIsNotDropped(t *testing.T) {
 					b.asSA(1, "EXEC mssqlsim.fault @kind = 'logtaken', @on = '1'")
 				} else {
 					b.mu.Lock()
-					b.auth.Notes = &ag.Notes{MayHoldMore: notes, Term: ag.Term{Epoch: b.auth.Epoch}}
+					b.auth.Notes = &ag.Notes{MayHoldMore: notes, Term: ag.EpochInfo{Epoch: b.auth.Epoch}}
 					b.mu.Unlock()
 				}
 
@@ -423,7 +423,7 @@ func TestOnServersACopyCountsWhereTheOthersAreToo(t *testing.T) {
 
 			defer func() { _ = c.Close() }()
 
-			results, err := c.Query(t.Context(), tsql.FirstCopy("ag1", "b"))
+			results, err := c.Query(t.Context(), tsql.JoinProgress("ag1", "b"))
 			if err != nil {
 				t.Fatal(err)
 			}

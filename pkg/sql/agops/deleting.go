@@ -41,7 +41,7 @@ func (j *Joining) deleteDatabase(ctx context.Context) (backup string, err error)
 		return backup, err
 	}
 
-	j.Say("dropping database "+db.name, 0)
+	j.ReportProgress("dropping database "+db.name, 0)
 
 	if db.grouped {
 		if err := j.execBatch(ctx, databaseTimeout, tsql.RemoveDatabase(j.Task.Group, db.name)); err != nil {
@@ -60,7 +60,7 @@ func (j *Joining) refuseWhileInUse(ctx context.Context, name string) error {
 	}
 
 	if users != nil && users.Int(tsql.UsersColumn) > 0 {
-		return ag.NeedPerson(ag.ReasonInUse,
+		return ag.NewPersonError(ag.ReasonInUse,
 			"database %s is used by %d sessions, and is dropped once they have ended. "+
 				"To keep it, set deletionPolicy to Retain", name, users.Int(tsql.UsersColumn))
 	}
@@ -90,6 +90,6 @@ func (j *Joining) refuseDuringScan(ctx context.Context, name string) error {
 		return err
 	}
 
-	return ag.NeedPerson(ag.ReasonInUse,
+	return ag.NewPersonError(ag.ReasonInUse,
 		"database %s is dropped once SQL Server allows that: it %s", name, encryptionscan.Describe(name, *scan))
 }

@@ -230,7 +230,7 @@ func (e *Engine) makeDecision(ctx context.Context, report *Report, loaded Loaded
 
 	// The FAILOVER of an earlier pass may have returned since.
 	if late := e.failovers.collectLateOutcome(uid, loaded.Authority, report.Snapshot); late != nil {
-		loaded.Memory = decide.Record(loaded.Memory, late, report.Now)
+		loaded.Memory = decide.RecordOutcomes(loaded.Memory, late, report.Now)
 	}
 
 	loaded.Memory.Certificates = e.trackCertificates(report)
@@ -264,7 +264,7 @@ func (e *Engine) applyDecision(ctx context.Context, report *Report, passBegan ti
 	e.copyObjectsBeforeSwitchover(ctx, report)
 	e.executeActions(ctx, report, report.Decision.Actions)
 
-	withOutcomes := decide.Record(report.Memory, report.Outcomes, report.Now)
+	withOutcomes := decide.RecordOutcomes(report.Memory, report.Outcomes, report.Now)
 	if err := e.saveMemoryDespiteCancel(ctx, report, withOutcomes); err != nil {
 		return absorbConflict(report, err)
 	}
@@ -364,13 +364,13 @@ func (e *Engine) stepSetup(ctx context.Context, report *Report, request *ag.Requ
 	}
 
 	e.setup.resolveDatabaseNames(ctx, report)
-	stalled := repair.Stalled(e.watchOf(report.Policy.UID), e.clock.Since(e.started))
+	stalled := repair.FindStalledSeedings(e.watchOf(report.Policy.UID), e.clock.Since(e.started))
 
 	plan := e.setup.Plan(report.Policy, report.Memory, report.Snapshot, report.Authority, stalled, report.Now)
 	report.Setup = plan.Report
 
 	if !report.Memory.Initialized {
-		refusals := decide.Refuse(&plan.Memory, request, plan.Report.Blocks, report.Now)
+		refusals := decide.RefuseRequestBeforeCreation(&plan.Memory, request, plan.Report.Blocks, report.Now)
 		report.Events = append(report.Events, refusals...)
 	}
 
@@ -438,7 +438,7 @@ func (e *Engine) executeActions(ctx context.Context, report *Report, actions []a
 
 		var failure *ag.Error
 		if swap, ok := action.(ag.Swap); ok {
-			swap = swap.Promised(askedToPromise, promised)
+			swap = swap.WithConfirmedPromises(askedToPromise, promised)
 			action = swap
 			failure = e.executeSwap(ctx, report, &pass, swap, started)
 		} else {
@@ -451,7 +451,7 @@ func (e *Engine) executeActions(ctx context.Context, report *Report, actions []a
 
 		if promise, ok := action.(ag.Promise); ok {
 			askedToPromise = promise.Replicas
-			promised = promise.Answered(failure)
+			promised = promise.ConfirmedReplicas(failure)
 
 			if len(promised) > 0 {
 				continue
@@ -585,9 +585,9 @@ func normalizeMemory(memory ag.Memory) ag.Memory {
 	return memory
 }
 
-// Look reads the record of one group and notes its renewals, without acting. A controller that is not the leader calls
-// it, so that the time for which it has watched the Lease counts in its first pass as the leader.
-func (e *Engine) Look(ctx context.Context, key ag.Key) error {
+// ReadRecord reads the record of one group and notes its renewals, without acting. A controller that is not the leader
+// calls it, so that the time for which it has watched the Lease counts in its first pass as the leader.
+func (e *Engine) ReadRecord(ctx context.Context, key ag.Key) error {
 	began := e.clock.Since(e.started)
 
 	loaded, err := e.store.Load(ctx, key)
@@ -601,14 +601,14 @@ func (e *Engine) Look(ctx context.Context, key ag.Key) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
-	e.watches[uid] = decide.Look(e.watches[uid], loaded.Authority, readTime, loaded.Policy.Timing.Renew)
+	e.watches[uid] = decide.UpdateWatch(e.watches[uid], loaded.Authority, readTime, loaded.Policy.Timing.Renew)
 
 	return nil
 }
 
-// Sighted notes a record that arrived as a watch event of the Lease. A late event is harmless: the waits that depend
-// on it only start later.
-func (e *Engine) Sighted(record ag.Authority) {
+// NoteLeaseEvent notes a record that arrived as a watch event of the Lease. A late event is harmless: the waits that
+// depend on it only start later.
+func (e *Engine) NoteLeaseEvent(record ag.Authority) {
 	if !record.Exists || record.AGUID == "" {
 		return
 	}
@@ -623,7 +623,7 @@ func (e *Engine) Sighted(record ag.Authority) {
 		return // The event is about a grant that is known to be over.
 	}
 
-	e.watches[record.AGUID] = decide.Look(watch, record, ag.Clock{Began: now, Ended: now}, 0)
+	e.watches[record.AGUID] = decide.UpdateWatch(watch, record, ag.Clock{Began: now, Ended: now}, 0)
 }
 
 // watchOf returns what this process has seen of a group over time, such as the last renewal of its Lease.
@@ -660,7 +660,7 @@ func (e *Engine) resetSeedingTimer(uid, replica string) {
 	defer e.mu.Unlock()
 
 	watch := e.watches[uid]
-	watch.Seedings = repair.Restarted(watch, replica, e.clock.Since(e.started))
+	watch.Seedings = repair.WithRestartedSeeding(watch, replica, e.clock.Since(e.started))
 	e.watches[uid] = watch
 }
 

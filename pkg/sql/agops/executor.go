@@ -469,7 +469,7 @@ func (x SQLExecutor) sealManagers(ctx context.Context, pass Pass, action ag.Seal
 	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
 	defer cancel()
 
-	request := SealOrder{AGUID: pass.Policy.UID, Epoch: action.Epoch, Version: action.Version}
+	request := SealRequest{AGUID: pass.Policy.UID, Epoch: action.Epoch, Version: action.Version}
 	failures := make([]error, len(action.Replicas))
 
 	var wait sync.WaitGroup

@@ -32,7 +32,7 @@ func (s *scripted) Connect(_ context.Context, _ ag.Key, replica string, _ ag.Pod
 	return s.conns[replica], nil
 }
 
-func (s *scripted) Seal(_ context.Context, _ ag.Key, replica string, _ ag.Pod, _ agops.SealOrder) error {
+func (s *scripted) Seal(_ context.Context, _ ag.Key, replica string, _ ag.Pod, _ agops.SealRequest) error {
 	return s.sealed[replica]
 }
 
@@ -368,8 +368,10 @@ func TestRoleChangesCarryExpiryAndGuard(t *testing.T) {
 // left is the answer to how much still ties the server to a group that it has left.
 func left(n int64) mssqltest.Rule {
 	return mssqltest.Rule{
-		Contains: tsql.Left("ag1"),
-		Answer:   mssqltest.Answer{Results: []mssql.Result{mssqltest.Table([]string{tsql.LeftColumn}, []any{n})}},
+		Contains: tsql.RemainingGroupTies("ag1"),
+		Answer: mssqltest.Answer{
+			Results: []mssql.Result{mssqltest.Table([]string{tsql.RemainingTiesColumn}, []any{n})},
+		},
 	}
 }
 
@@ -412,8 +414,8 @@ func TestARejoinWaitsForWhatDropDoes(t *testing.T) {
 	sent := s.sent("ag1-1")
 	want := []string{
 		"DROP AVAILABILITY GROUP",
-		tsql.LeftColumn,
-		tsql.LeftColumn,
+		tsql.RemainingTiesColumn,
+		tsql.RemainingTiesColumn,
 		"DROP DATABASE [app]",
 		"JOIN WITH",
 		"JOIN WITH",

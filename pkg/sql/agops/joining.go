@@ -16,10 +16,10 @@ import (
 )
 
 const (
-	// JoinsAtOnce is the size in bytes up to which a database joins without a person's consent. A replica
+	// MaxSizeWithoutConsent is the size in bytes up to which a database joins without a person's consent. A replica
 	// cannot be promoted until it has a copy of every database (Msg 41142), so a larger database would keep
 	// the whole group from failing over for too long.
-	JoinsAtOnce = 1 << 30
+	MaxSizeWithoutConsent = 1 << 30
 	// firstCopyTimeout is how long a group may be without failover for databases that join.
 	firstCopyTimeout = 30 * time.Second
 	// windowEntryPeriod is how long after the first joining database another one may still be added.
@@ -65,19 +65,19 @@ type Joining struct {
 	// Recovered is true if the database came back with the whole server. If it still exists, it joins as
 	// if a person had asked.
 	Recovered bool
-	// Say reports the current step, and how many percent of it are done.
-	Say func(step string, percent int)
+	// ReportProgress reports the current step, and how many percent of it are done.
+	ReportProgress func(step string, percent int)
 	// Record remembers the group's earlier databases. If it is nil, there were none.
 	Record DatabaseRecord
-	// Others asks the other replicas what they have under a name. It is nil if there are no others.
-	Others func(ctx context.Context, name string) []objectsync.Elsewhere
-	// Certified waits until the other replicas have the certificate of a database, if it has one. It can be nil.
-	Certified func(ctx context.Context, name string) error
-	// Alone lets commits proceed without the secondaries until done is called. Otherwise a database with too few
-	// copies is unavailable (Msg 988). It is nil if commits require no secondary.
-	Alone func(context.Context) (done func(), err error)
-	// Free returns the free bytes on the volume of the backups. It is nil if they are unknown.
-	Free func() (int64, error)
+	// AskOtherReplicas asks the other replicas what they have under a name. It is nil if there are no others.
+	AskOtherReplicas func(ctx context.Context, name string) []objectsync.PeerReport
+	// AwaitCertificate waits until the other replicas have the certificate of a database, if it has one. It can be nil.
+	AwaitCertificate func(ctx context.Context, name string) error
+	// CommitWithoutSecondaries lets commits proceed without the secondaries until done is called. Otherwise a database
+	// with too few copies is unavailable (Msg 988). It is nil if commits require no secondary.
+	CommitWithoutSecondaries func(context.Context) (done func(), err error)
+	// FreeBytes returns the free bytes on the volume of the backups. It is nil if they are unknown.
+	FreeBytes func() (int64, error)
 	// SizeFlag is the flag of the verb resize for that volume; empty means that of the data volume.
 	SizeFlag string
 	// Owner, if set, limits Run to creating the database, as the login that Owner returns. The database
@@ -88,10 +88,10 @@ type Joining struct {
 	// Contained is empty unless the group is contained. Admit then copies the logins of a database's users into the
 	// group, and says which it could not copy. DialInside opens a session inside the group.
 	Contained  ag.Contained
-	Admit      func(ctx context.Context, database string) (refused []string, err error)
+	CopyLogins func(ctx context.Context, database string) (refused []string, err error)
 	DialInside func(context.Context) (mssql.Conn, error)
 	// Window is shared by all databases that join this group. It is nil if only one joins at a time.
-	Window *Window
+	Window *JoinWindow
 	// Differences is set by Run. It lists how the database differs from its declaration.
 	Differences []string
 	// Missing is set by Run. It is the reason why a database that existed before is not recreated, or "".
@@ -199,13 +199,16 @@ func (j *Joining) addDatabase(ctx context.Context, protectFailover bool) (backup
 
 	staysOutside := j.Task.Outside || j.Task.Group == ""
 
-	switch objectsync.Declared(objectsync.Wish{Outside: staysOutside, Agreed: j.Task.Agreed}, history) {
+	switch objectsync.PlanDeclaredDatabase(objectsync.Declaration{
+		Outside: staysOutside,
+		Agreed:  j.Task.Agreed,
+	}, history) {
 	case objectsync.StepNothing:
 		return "", j.recordDatabase(db, history)
 	case objectsync.StepRemoved:
 		return "", j.removedError(db.name)
 	case objectsync.StepSettle:
-		return "", ag.NeedPerson(ag.ReasonJoinNeedsConsent,
+		return "", ag.NewPersonError(ag.ReasonJoinNeedsConsent,
 			"database %s was restored or created in the place of one that was in the group: "+
 				"it joins when it is ten minutes old, "+
 				"and cannot be restored over after that. To add it now: %s", db.name, j.addCommand())
@@ -213,7 +216,7 @@ func (j *Joining) addDatabase(ctx context.Context, protectFailover bool) (backup
 		// The plugin of release 0.2.0 also asks for consent when it sees this reason.
 		j.Missing = ag.ReasonHistoryUnknown
 
-		return "", ag.NeedPerson(j.Missing,
+		return "", ag.NewPersonError(j.Missing,
 			"database %s existed before, but this server has neither the database nor a record of it: "+
 				"the server is probably new, "+
 				"for example recreated on empty volumes. Restore it from a backup, or create an empty one: %s",
@@ -221,13 +224,13 @@ func (j *Joining) addDatabase(ctx context.Context, protectFailover bool) (backup
 	case objectsync.StepDropped:
 		j.Missing = ag.ReasonDropped
 
-		return "", ag.NeedPerson(ag.ReasonDropped,
+		return "", ag.NewPersonError(ag.ReasonDropped,
 			"database %s existed and is not on this server: it was dropped, or was outside the group when the "+
 				"primary moved. "+
 				"%sNo empty one takes its place until a person asks for it: %s",
 			j.Task.Name, j.restoreAdvice(), j.addCommand())
 	case objectsync.StepWait:
-		return "", ag.NeedPerson(ag.ReasonHistoryUnknown,
+		return "", ag.NewPersonError(ag.ReasonHistoryUnknown,
 			"whether a person has dropped database %s is not known until every replica has answered. "+
 				"To create it now: %s", j.Task.Name, j.addCommand())
 	case objectsync.StepCreate:
@@ -306,8 +309,8 @@ func (j *Joining) addExistingDatabase(
 		return backup, err
 	}
 
-	if j.Alone != nil {
-		requireSecondariesAgain, err := j.Alone(ctx)
+	if j.CommitWithoutSecondaries != nil {
+		requireSecondariesAgain, err := j.CommitWithoutSecondaries(ctx)
 		if err != nil {
 			return backup, err
 		}
@@ -334,13 +337,13 @@ func (j *Joining) checkPreconditions(
 		return err
 	}
 
-	if j.Certified != nil {
-		if err := j.Certified(ctx, db.name); err != nil {
+	if j.AwaitCertificate != nil {
+		if err := j.AwaitCertificate(ctx, db.name); err != nil {
 			return err
 		}
 	}
 
-	if protectFailover && db.bytes > JoinsAtOnce {
+	if protectFailover && db.bytes > MaxSizeWithoutConsent {
 		if err := j.checkLargeDatabase(ctx, db); err != nil {
 			return err
 		}
@@ -357,10 +360,10 @@ func (j *Joining) refuseUnopenable(ctx context.Context, name string) error {
 		return nil // The following statements report any other problem.
 	}
 
-	if j.Others != nil {
-		for _, other := range j.Others(ctx, name) {
+	if j.AskOtherReplicas != nil {
+		for _, other := range j.AskOtherReplicas(ctx, name) {
 			if other.Opens {
-				return ag.NeedPerson(ag.ReasonCopyInTheWay,
+				return ag.NewPersonError(ag.ReasonCopyInTheWay,
 					"database %s on the primary cannot be opened: it is being restored, "+
 						"or was left when it was taken out of a group. "+
 						"%s has a database %s that opens, and may have newer data. "+
@@ -370,7 +373,7 @@ func (j *Joining) refuseUnopenable(ctx context.Context, name string) error {
 		}
 	}
 
-	return ag.NeedPerson(ag.ReasonCopyInTheWay,
+	return ag.NewPersonError(ag.ReasonCopyInTheWay,
 		"database %s on the primary cannot be opened: it is being restored, or was left when it was taken "+
 			"out of a group. "+
 			"When no restore is running, either use what it has: RESTORE DATABASE %s WITH RECOVERY; or remove it: "+
@@ -380,7 +383,7 @@ func (j *Joining) refuseUnopenable(ctx context.Context, name string) error {
 
 // removedError says that a person took the database out of the group, and how to add it again.
 func (j *Joining) removedError(name string) error {
-	return ag.NeedPerson(ag.ReasonRemoved,
+	return ag.NewPersonError(ag.ReasonRemoved,
 		"a person took database %s out of the group, and it stays out until it is added: %s", name, j.addCommand())
 }
 
@@ -432,7 +435,7 @@ func (j *Joining) addToGroup(ctx context.Context, db *database, protectFailover 
 
 	defer func() { leaveWindow() }() // The closure is needed, because leaveWindow may be replaced below.
 
-	j.Say("adding database "+db.name+" to group "+j.Task.Group, 0)
+	j.ReportProgress("adding database "+db.name+" to group "+j.Task.Group, 0)
 	addStatement := tsql.AddDatabase(j.Task.Group, db.name)
 
 	err = j.execBatch(ctx, firstCopyTimeout, addStatement)
@@ -477,7 +480,7 @@ func (j *Joining) addToGroup(ctx context.Context, db *database, protectFailover 
 // a group requires.
 func (j *Joining) createDatabase(ctx context.Context, joinsGroup bool) (*database, error) {
 	name := j.Task.Name
-	j.Say("creating database "+name, 0)
+	j.ReportProgress("creating database "+name, 0)
 
 	spec, err := j.newDatabaseSpec(ctx)
 	if err != nil {
@@ -527,7 +530,7 @@ func (j *Joining) createDatabase(ctx context.Context, joinsGroup bool) (*databas
 func (j *Joining) newDatabaseSpec(ctx context.Context) (tsql.NewDatabase, error) {
 	spec := tsql.NewDatabase{Collation: j.Task.Collation}
 
-	if tsql.NeedsFiles(j.Task.Name) {
+	if tsql.NeedsExplicitFileNames(j.Task.Name) {
 		folders, err := j.queryRow(ctx, tsql.DefaultFolders())
 		if err != nil {
 			return spec, err

@@ -44,7 +44,7 @@ func (j *Joining) checkBackoff(db *database) error {
 
 	// After a failure for lack of space, the next attempt waits until there is space or the backup is not needed.
 	if isNoSpaceError(last.err) {
-		free, err := j.Free()
+		free, err := j.FreeBytes()
 		if err == nil && free < db.bytes && !db.canBackUpLog() {
 			return last.err
 		}
@@ -66,7 +66,7 @@ func (j *Joining) checkBackoff(db *database) error {
 
 // isNoSpaceError reports whether err says that the volume had no space for a backup.
 func isNoSpaceError(err error) bool {
-	reason, _ := ag.PersonNeeded(err.Error())
+	reason, _ := ag.SplitPersonError(err.Error())
 	return reason == ag.ReasonNoSpace
 }
 
@@ -87,7 +87,7 @@ func (j *Joining) recordAttempt(db *database, err error) {
 	j.Window.recordAttempt(attempt{database: db.name, deletes: j.Task.Delete}, j.Clock.Now(), err)
 }
 
-func (w *Window) lastFailure(key attempt) failure {
+func (w *JoinWindow) lastFailure(key attempt) failure {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
@@ -95,7 +95,7 @@ func (w *Window) lastFailure(key attempt) failure {
 }
 
 // recordAttempt counts a failure. A success clears the earlier failures.
-func (w *Window) recordAttempt(key attempt, now time.Time, err error) {
+func (w *JoinWindow) recordAttempt(key attempt, now time.Time, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 

@@ -40,11 +40,11 @@ func refused(statement string, number int32, logChain bool) (*agops.Joining, *cl
 	}
 
 	return &agops.Joining{
-		Dial:   func(context.Context) (mssql.Conn, error) { return c, nil },
-		Clock:  clk,
-		Task:   ag.DatabaseTask{Group: "ag1", Name: "app"},
-		Say:    func(string, int) {},
-		Window: &agops.Window{},
+		Dial:           func(context.Context) (mssql.Conn, error) { return c, nil },
+		Clock:          clk,
+		Task:           ag.DatabaseTask{Group: "ag1", Name: "app"},
+		ReportProgress: func(string, int) {},
+		Window:         &agops.JoinWindow{},
 	}, clk, sent
 }
 
@@ -88,7 +88,7 @@ func TestJoining_ABackupWithoutRoomIsNotRepeatedBeforeThereIsSome(t *testing.T) 
 	j, clk, tries := refused("BACKUP DATABASE", 3202, false)
 	free := int64(1 << 20)
 
-	j.Free = func() (int64, error) { return free, nil }
+	j.FreeBytes = func() (int64, error) { return free, nil }
 	for _, j.Task.Agreed = range []bool{false, true} {
 		for range 60 {
 			if _, err := j.Run(t.Context()); !strings.HasPrefix(mssql.AsError(err).Message, ag.ReasonNoSpace) {

@@ -54,16 +54,16 @@ func (j *Joining) backUpLog(ctx context.Context, db *database) (string, error) {
 // explainNoSpace replaces the write error of a backup with advice, if the volume has less free space than the database
 // is large. It returns any other error unchanged.
 func (j *Joining) explainNoSpace(db *database, err error) error {
-	if j.Free == nil || !hasMessage(err, msgBackupWrite) {
+	if j.FreeBytes == nil || !hasMessage(err, msgBackupWrite) {
 		return err
 	}
 
-	free, freeErr := j.Free()
+	free, freeErr := j.FreeBytes()
 	if freeErr != nil || free >= db.bytes {
 		return err
 	}
 
-	return ag.NeedPerson(ag.ReasonNoSpace,
+	return ag.NewPersonError(ag.ReasonNoSpace,
 		"database %s needs a backup before it joins. It has %s, and the volume has %s left. "+
 			"Grow the volumes: %s; or take a full backup of your own to another place",
 		db.name, humanize.Size(db.bytes), humanize.Size(free),

@@ -13,10 +13,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Window limits the time for which joining databases keep a group from failing over. Databases that join together
+// JoinWindow limits the time for which joining databases keep a group from failing over. Databases that join together
 // share one period of firstCopyTimeout: by its end, a replica that can be promoted has them all, or they are taken out
 // again. The zero value is ready for use.
-type Window struct {
+type JoinWindow struct {
 	mu sync.Mutex
 	// open counts the databases that are joining, and began is when the first of them entered.
 	open  int
@@ -27,7 +27,7 @@ type Window struct {
 
 // tryEnter lets a database join in the current period, and returns when that period began. It returns false if the
 // period is older than windowEntryPeriod, because too little of it would be left.
-func (w *Window) tryEnter(now time.Time) (began time.Time, ok bool) {
+func (w *JoinWindow) tryEnter(now time.Time) (began time.Time, ok bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
@@ -44,7 +44,7 @@ func (w *Window) tryEnter(now time.Time) (began time.Time, ok bool) {
 	return w.began, true
 }
 
-func (w *Window) leave() {
+func (w *JoinWindow) leave() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.open--
@@ -62,7 +62,7 @@ func (j *Joining) enterWindow(ctx context.Context) (began time.Time, leave func(
 			return began, j.Window.leave, nil
 		}
 
-		j.Say("waiting until another database has joined group "+j.Task.Group, 0)
+		j.ReportProgress("waiting until another database has joined group "+j.Task.Group, 0)
 
 		if !sleepWithinDeadline(ctx, j.Clock, copyPollInterval) {
 			return time.Time{}, func() {}, ctx.Err()
@@ -99,7 +99,7 @@ func (j *Joining) consentError(db *database) error {
 		text += "; before it: " + strings.Join(preparations, " ")
 	}
 
-	return ag.NeedPerson(ag.ReasonJoinNeedsConsent, "%s", strings.TrimSuffix(text, ";"))
+	return ag.NewPersonError(ag.ReasonJoinNeedsConsent, "%s", strings.TrimSuffix(text, ";"))
 }
 
 // awaitFirstCopy waits until a replica that can be promoted has a synchronized copy of the database. If none has one
@@ -110,7 +110,7 @@ func (j *Joining) awaitFirstCopy(ctx context.Context, db *database, began time.T
 
 	var shortestQueue int64
 	for {
-		row, err := j.queryRow(ctx, tsql.FirstCopy(j.Task.Group, db.name))
+		row, err := j.queryRow(ctx, tsql.JoinProgress(j.Task.Group, db.name))
 		if err == nil && row != nil {
 			if !row.Bool(tsql.DatabaseGrouped) {
 				return j.removedError(db.name)
@@ -125,13 +125,13 @@ func (j *Joining) awaitFirstCopy(ctx context.Context, db *database, began time.T
 			queue := row.Int(tsql.CopyQueue)
 			queueShrank := queue > 0 && (shortestQueue == 0 || queue < shortestQueue)
 
-			if db.bytes > JoinsAtOnce && queueShrank {
+			if db.bytes > MaxSizeWithoutConsent && queueShrank {
 				shortestQueue = queue
 				began = j.Clock.Now()
 			}
 
 			step := progress.recordReading(db.name, row.Int(tsql.CopyCopied), row.Int(tsql.CopyTotal), j.Clock.Now())
-			j.Say(step, progress.percent)
+			j.ReportProgress(step, progress.percent)
 		}
 
 		if j.Clock.Since(began) >= firstCopyTimeout && !j.Task.Agreed {

@@ -50,7 +50,7 @@ func TestSeedingProgress_TellsWhenItHasStalled(t *testing.T) {
 func TestWindow_IsOfAllThatJoin(t *testing.T) {
 	t.Parallel()
 	now := time.Unix(1800000000, 0)
-	var w Window
+	var w JoinWindow
 
 	first, ok := w.tryEnter(now)
 	second, also := w.tryEnter(now.Add(windowEntryPeriod))
@@ -111,14 +111,14 @@ func TestFirstCopy_ALargeDatabaseStaysWhileItsQueueShrinks(t *testing.T) {
 	}{
 		{bytes: 2 << 40, floor: 0, removed: false},
 		{bytes: 2 << 40, floor: 100, removed: true},
-		{bytes: JoinsAtOnce, floor: 0, removed: true},
+		{bytes: MaxSizeWithoutConsent, floor: 0, removed: true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			q := &sendQueue{kb: 200, floor: c.floor}
 			j := Joining{
-				Clock: clock.RealClock{},
-				Say:   func(string, int) {},
-				Dial:  func(context.Context) (mssql.Conn, error) { return q, nil },
+				Clock:          clock.RealClock{},
+				ReportProgress: func(string, int) {},
+				Dial:           func(context.Context) (mssql.Conn, error) { return q, nil },
 			}
 			if err := j.awaitFirstCopy(
 				t.Context(), &database{name: "orders", bytes: c.bytes}, time.Now(),
@@ -136,7 +136,7 @@ func (restoringCopies) CatchUp(context.Context, string, string) error { return C
 
 func TestLarge_ARecoveredDatabaseJoinsAtOnce(t *testing.T) {
 	t.Parallel()
-	j := Joining{Recovered: true, Copies: restoringCopies{}, Say: func(string, int) {}}
+	j := Joining{Recovered: true, Copies: restoringCopies{}, ReportProgress: func(string, int) {}}
 
 	d := &database{fullRecovery: true, hasLogChain: true}
 	j.Task.Agreed = true

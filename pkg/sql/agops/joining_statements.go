@@ -25,7 +25,7 @@ func (j *Joining) readDatabase(ctx context.Context) (*database, error) {
 		name:         row.Text(tsql.DatabaseName),
 		saLogin:      row.Text(tsql.DatabaseSA),
 		backupFolder: row.Text(tsql.BackupFolder),
-		state:        mssql.Word(*row, tsql.DatabaseState, ag.DatabaseStates),
+		state:        mssql.EnumValue(*row, tsql.DatabaseState, ag.DatabaseStates),
 		fullRecovery: row.Int(tsql.DatabaseModel) == recoveryModelFull,
 		autoClose:    row.Bool(tsql.DatabaseAutoClose),
 		hasLogChain:  row.Bool(tsql.DatabaseLogChain),
@@ -78,11 +78,13 @@ func (j *Joining) withSession(
 
 // runBackup runs a BACKUP statement without a timeout of its own, and reports its progress under the name step.
 func (j *Joining) runBackup(ctx context.Context, step, batch string) error {
-	j.Say(step, 0)
+	j.ReportProgress(step, 0)
 
 	return j.withSession(ctx, 0, func(ctx context.Context, conn mssql.Conn) error {
 		if streamer, ok := conn.(mssql.Streamer); ok {
-			return streamer.Stream(ctx, batch, backupProgress{onPercent: func(percent int) { j.Say(step, percent) }})
+			return streamer.Stream(ctx, batch, backupProgress{
+				onPercent: func(percent int) { j.ReportProgress(step, percent) },
+			})
 		}
 
 		return conn.Exec(ctx, batch)

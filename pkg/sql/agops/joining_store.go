@@ -56,9 +56,9 @@ func (j *Joining) checkLargeDatabase(ctx context.Context, db *database) error {
 		return ctx.Err()
 	}
 
-	_, consentRequest := ag.PersonNeeded(j.consentError(db).Error())
+	_, consentRequest := ag.SplitPersonError(j.consentError(db).Error())
 
-	return ag.NeedPerson(ag.ReasonJoinNeedsConsent,
+	return ag.NewPersonError(ag.ReasonJoinNeedsConsent,
 		"the secondaries cannot restore it from the backup store (%v), and %s", err, consentRequest)
 }
 
@@ -70,7 +70,7 @@ func (j *Joining) catchUpCopies(ctx context.Context, db *database) error {
 		)
 	}
 
-	j.Say("checking the copies of database "+db.name, 0)
+	j.ReportProgress("checking the copies of database "+db.name, 0)
 
 	return j.Copies.CatchUp(ctx, db.name, db.family)
 }

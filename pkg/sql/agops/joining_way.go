@@ -14,14 +14,14 @@ import (
 // refuseIfOnOtherReplica returns an error if another replica has, or may have, a database of this name. An empty one
 // must not be created then: people would find the new database, and the one with their data could no longer join.
 func (j *Joining) refuseIfOnOtherReplica(ctx context.Context) error {
-	if j.Others == nil {
+	if j.AskOtherReplicas == nil {
 		return nil
 	}
 
-	existing, unreachable := objectsync.Taken(j.Others(ctx, j.Task.Name))
+	existing, unreachable := objectsync.FindNameConflict(j.AskOtherReplicas(ctx, j.Task.Name))
 	switch {
 	case existing != nil:
-		return ag.NeedPerson(ag.ReasonOnAnotherReplica,
+		return ag.NewPersonError(ag.ReasonOnAnotherReplica,
 			"%s has a database %s outside the group, and the primary has none, so no empty one is created. "+
 				"To keep it, make %s the primary and add it there: %s && %s. "+
 				"If you do not need it, run on %s: DROP DATABASE %s; or give it another name: "+
@@ -30,7 +30,7 @@ func (j *Joining) refuseIfOnOtherReplica(ctx context.Context) error {
 			j.addCommand(),
 			existing.Replica, tsql.Ident(existing.Name), tsql.Ident(existing.Name), tsql.Ident(existing.Name+"_old"))
 	case len(unreachable) > 0 && !j.Task.Agreed:
-		return ag.NeedPerson(ag.ReasonHistoryUnknown,
+		return ag.NewPersonError(ag.ReasonHistoryUnknown,
 			"%s, so it is not known whether that replica has a database %s outside the group. "+
 				"The database is created when every replica has responded. To create it now: %s",
 			strings.Join(unreachable, "; "), j.Task.Name, j.addCommand())
@@ -43,12 +43,12 @@ func (j *Joining) refuseIfOnOtherReplica(ctx context.Context) error {
 // it replaces. Such a copy cannot follow the restored database, and it can hold commits that no backup has, so only a
 // person drops it.
 func (j *Joining) refuseIfOldCopiesRemain(ctx context.Context, name string, history objectsync.Found) error {
-	if !history.Restored || j.Others == nil {
+	if !history.Restored || j.AskOtherReplicas == nil {
 		return nil
 	}
 
 	var replicas, commands []string
-	for _, other := range j.Others(ctx, name) {
+	for _, other := range j.AskOtherReplicas(ctx, name) {
 		if other.Name != "" && !other.Empty {
 			replicas = append(replicas, other.Replica)
 			commands = append(commands,
@@ -60,7 +60,7 @@ func (j *Joining) refuseIfOldCopiesRemain(ctx context.Context, name string, hist
 		return nil
 	}
 
-	return ag.NeedPerson(ag.ReasonCopyInTheWay,
+	return ag.NewPersonError(ag.ReasonCopyInTheWay,
 		"database %s is restored, and joins the group when its old copy on %s is gone. "+
 			"That copy may have later commits than the "+
 			"restored database. If you need nothing in it, run: %s",
@@ -75,7 +75,7 @@ func (j *Joining) resolveNameConflict(ctx context.Context) error {
 		return err
 	}
 
-	j.Say("making way for the copy of database "+db.name, 0)
+	j.ReportProgress("making way for the copy of database "+db.name, 0)
 
 	if db.state == ag.DatabaseRestoring {
 		return j.joinRestoringCopy(ctx, db.name)
@@ -125,7 +125,7 @@ func nameConflictError(name string, cause error) error {
 	if hasMessage(cause, msgNotInRole) {
 		// Outside of a group only REMOVE DATABASE leaves such a copy. It cannot be read, and nothing tells
 		// whether the primary's database is still the one that it was copied from.
-		return ag.NeedPerson(ag.ReasonCopyInTheWay,
+		return ag.NewPersonError(ag.ReasonCopyInTheWay,
 			"the copy that was left when database %s was taken out of a group keeps the new one from coming. "+
 				"When the primary has the data that you want, run there: DROP DATABASE %s", name, tsql.Ident(name))
 	}
@@ -135,7 +135,7 @@ func nameConflictError(name string, cause error) error {
 		why = cause.Error()
 	}
 
-	return ag.NeedPerson(ag.ReasonCopyInTheWay, "a database %s outside the group keeps its copy from coming (%s). "+
+	return ag.NewPersonError(ag.ReasonCopyInTheWay, "a database %s outside the group keeps its copy from coming (%s). "+
 		"When nothing in it is needed, run there: DROP DATABASE %s; else give it another name: "+
 		"ALTER DATABASE %s MODIFY NAME = %s",
 		name, why, tsql.Ident(name), tsql.Ident(name), tsql.Ident(name+"_old"))
@@ -163,7 +163,7 @@ func (j *Joining) dropCopyThatLacksLog(ctx context.Context, name string) error {
 		}
 	}
 
-	return ag.NeedPerson(ag.ReasonCopyInTheWay,
+	return ag.NewPersonError(ag.ReasonCopyInTheWay,
 		"the copy of database %s here "+advice.LacksLog+"%s. If you need nothing in it, "+
 			"pause your log backups until the database is on every replica, and run there: DROP DATABASE %s",
 		name, j.describeLastLogBackup(ctx), tsql.Ident(name))
@@ -172,11 +172,11 @@ func (j *Joining) dropCopyThatLacksLog(ctx context.Context, name string) error {
 // describeLastLogBackup returns the part of a sentence that says who took the newest log backup, where and when. It
 // returns "" if no replica remembers one.
 func (j *Joining) describeLastLogBackup(ctx context.Context) string {
-	if j.Others == nil {
+	if j.AskOtherReplicas == nil {
 		return ""
 	}
 
-	replica, backup := objectsync.LastLogBackup(j.Others(ctx, j.Task.Name))
+	replica, backup := objectsync.LastLogBackup(j.AskOtherReplicas(ctx, j.Task.Name))
 	if replica == "" {
 		return ""
 	}
@@ -196,7 +196,7 @@ func (j *Joining) awaitJoined(ctx context.Context, name string) error {
 		}
 
 		if j.Clock.Since(began) >= copyJoinTimeout {
-			return ag.NeedPerson(ag.ReasonCopyInTheWay,
+			return ag.NewPersonError(ag.ReasonCopyInTheWay,
 				"the server says that its copy of database %s has joined, and it has not: "+
 					"it holds on to one that was dropped, until it is restarted: %s",
 				name, j.serverCommands().RestartReplica(j.Replica))

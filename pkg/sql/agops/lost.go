@@ -37,7 +37,7 @@ func isRuleMemberWithoutCopies(snapshot ag.Snapshot, authority ag.Authority, pri
 		return s.Replica == replica.Name && s.Sequence > 0
 	})
 
-	return wasMember && Blank(replica)
+	return wasMember && IsBlank(replica)
 }
 
 // isCopyAbandoned reports whether a replica stays out of the commit rule because of its volume: the volume is lost or
@@ -63,8 +63,8 @@ func isConnected(replica *ag.Replica) bool {
 // Hold says why a replica's copy must not be abandoned now. The zero value means that it can be.
 type Hold struct {
 	Why string
-	// Person is true if waiting does not help, so that a person must act.
-	Person bool
+	// NeedsPerson is true if waiting does not help, so that a person must act.
+	NeedsPerson bool
 }
 
 // LastCopy is the Why of a replica without which the group would lose its databases.
@@ -99,13 +99,13 @@ func whyCopyIsNeeded(snapshot ag.Snapshot, primary, replica *ag.Replica) Hold {
 
 	hasData := replica.Mode != ag.ModeConfigurationOnly
 	if hasData && otherDataSecondaries == 0 && primary.Pod.VolumeLoss != ag.VolumePresent {
-		return Hold{Why: LastCopy, Person: true}
+		return Hold{Why: LastCopy, NeedsPerson: true}
 	}
 
 	// This check comes last, so that a person who accepts this loss loses nothing else.
 	for _, db := range replica.Local.UserDatabases {
 		if !db.Grouped && db.State != ag.DatabaseRestoring {
-			return Hold{Why: fmt.Sprintf("it has database %s, which is not in the group", db.Name), Person: true}
+			return Hold{Why: fmt.Sprintf("it has database %s, which is not in the group", db.Name), NeedsPerson: true}
 		}
 	}
 
@@ -143,17 +143,17 @@ func (r *Report) VolumeHold(name string) Hold {
 		return Hold{Why: "there is no primary"}
 	}
 
-	if why, stuck := r.Memory.Certificates.LastCopy(name, r.Snapshot.KeepsKeys(r.Policy)); why != "" {
-		return Hold{Why: why, Person: stuck}
+	if why, stuck := r.Memory.Certificates.WhyLastCopy(name, r.Snapshot.KeepsKeys(r.Policy)); why != "" {
+		return Hold{Why: why, NeedsPerson: stuck}
 	}
 
 	if replica.Name == primary.Name {
 		return r.primaryHold(primary)
 	}
 
-	if why := r.Pass().Irreplaceable(name); why != "" {
+	if why := r.Pass().WhyIrreplaceable(name); why != "" {
 		// If the cause is an earlier primary that is not fenced yet, the hold ends without a person.
-		return Hold{Why: why, Person: len(r.Authority.Unfenced) == 0}
+		return Hold{Why: why, NeedsPerson: len(r.Authority.Unfenced) == 0}
 	}
 
 	if isConnected(replica) && !replica.Pod.Exists {
@@ -186,8 +186,8 @@ func (r *Report) primaryHold(primary *ag.Replica) Hold {
 
 	if r.Decision.Successor == "" {
 		return Hold{
-			Why:    "it is the primary, and no replica takes over automatically",
-			Person: !r.Policy.AutoFailover || !r.Policy.Handover,
+			Why:         "it is the primary, and no replica takes over automatically",
+			NeedsPerson: !r.Policy.AutoFailover || !r.Policy.Handover,
 		}
 	}
 
@@ -209,7 +209,7 @@ func (r *Report) ruleHold(primary, replica *ag.Replica) Hold {
 
 	hasNoSpare := countSynchronized(r.Snapshot, primary.Name) <= int(primary.Local.RequiredToCommit)
 	if hasFixedRequirement(r.Policy) && isSynchronized(replica) && hasNoSpare {
-		return Hold{Why: "commits require it, so writes would stop until it is seeded again", Person: true}
+		return Hold{Why: "commits require it, so writes would stop until it is seeded again", NeedsPerson: true}
 	}
 
 	return Hold{}
@@ -221,8 +221,8 @@ func hasFixedRequirement(policy ag.Policy) bool {
 	return policy.Required || policy.K >= 0
 }
 
-// Blank reports whether a replica's server responds, and has neither the group nor any database.
-func Blank(replica *ag.Replica) bool {
+// IsBlank reports whether a replica's server responds, and has neither the group nor any database.
+func IsBlank(replica *ag.Replica) bool {
 	return replica.Local.Reach == ag.ReachOK &&
 		replica.Local.Role == ag.RoleNone &&
 		len(replica.Local.UserDatabases) == 0

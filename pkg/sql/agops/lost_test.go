@@ -20,7 +20,7 @@ func wholeGroup(n int) *Report {
 			Epoch:       1,
 			Holder:      ag.Run{Replica: "a", PodUID: "a", Nonce: "a"},
 			LastPrimary: "a",
-			Notes:       &ag.Notes{Term: ag.Term{Epoch: 1}},
+			Notes:       &ag.Notes{Term: ag.EpochInfo{Epoch: 1}},
 		},
 		Memory:   ag.Memory{Initialized: true},
 		Decision: ag.Decision{Successor: "b"},
@@ -318,7 +318,7 @@ func TestLostVolume_WhoLeavesTheCommitRuleAndWhoseCopyIsGivenUp(t *testing.T) {
 			change(r)
 		}
 
-		if h := r.VolumeHold(c.of); h.Person != c.person ||
+		if h := r.VolumeHold(c.of); h.NeedsPerson != c.person ||
 			!strings.Contains(h.Why, c.hold) ||
 			(h.Why == "") != (c.hold == "") {
 			t.Errorf("%s: the hold is %+v, want %q (person: %t)", name, h, c.hold, c.person)

@@ -52,7 +52,7 @@ func MakeMember(
 	if isSysadmin {
 		reportStep("handing group " + task.Group + " to " + owner)
 
-		if err := execWhenGroupVisible(ctx, conn, clk, tsql.HandOver(task.Group, owner)); err != nil {
+		if err := execWhenGroupVisible(ctx, conn, clk, tsql.SetGroupOwner(task.Group, owner)); err != nil {
 			return err
 		}
 	}

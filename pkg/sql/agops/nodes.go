@@ -28,7 +28,7 @@ func (e *Engine) refreshNodes(ctx context.Context, authority ag.Authority, snaps
 
 	snapshot.Nodes = slices.Clone(snapshot.Nodes)
 	for i, cached := range snapshot.Nodes {
-		provesEnd := slices.ContainsFunc(mayWrite, func(run ag.Run) bool { return cached.Ended(run) != "" })
+		provesEnd := slices.ContainsFunc(mayWrite, func(run ag.Run) bool { return cached.WhyRunEnded(run) != "" })
 		if !provesEnd {
 			continue
 		}

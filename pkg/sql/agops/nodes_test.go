@@ -88,7 +88,7 @@ func TestANodeProvesTheEndOfARunOnlyFromItsSource(t *testing.T) {
 			}
 			e.refreshNodes(context.Background(), ag.Authority{Holder: holder}, &s)
 
-			if ended := s.Nodes[0].Ended(holder) != ""; ended != c.ended {
+			if ended := s.Nodes[0].WhyRunEnded(holder) != ""; ended != c.ended {
 				t.Errorf("proves the end: %v, want %v (%+v)", ended, c.ended, s.Nodes[0])
 			}
 

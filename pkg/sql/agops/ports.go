@@ -38,9 +38,9 @@ type Servers interface {
 	Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error)
 }
 
-// SealOrder asks an instance manager to persist a seal: from then on, it does not confirm an earlier primary in the
+// SealRequest asks an instance manager to persist a seal: from then on, it does not confirm an earlier primary in the
 // failsafe (R22).
-type SealOrder struct {
+type SealRequest struct {
 	AGUID string
 	// Epoch is the lowest epoch whose holder still gets a failsafe confirmation.
 	Epoch int64
@@ -50,7 +50,7 @@ type SealOrder struct {
 
 // Managers sends seals to instance managers. Seal returns nil only when the seal is on the disk.
 type Managers interface {
-	Seal(ctx context.Context, key ag.Key, replica string, pod ag.Pod, request SealOrder) error
+	Seal(ctx context.Context, key ag.Key, replica string, pod ag.Pod, request SealRequest) error
 }
 
 // Tasks asks instance managers for work on their own servers. It returns at once.

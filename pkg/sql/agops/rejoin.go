@@ -59,12 +59,12 @@ func (x SQLExecutor) rejoinReplica(
 // hasLeftGroup reports whether the server has finished dropping the group. The error is never nil, and matters only
 // with false: it is what [SQLExecutor.retryUntilDone] returns when the time is over.
 func hasLeftGroup(ctx context.Context, conn mssql.Conn, group string) (bool, error) {
-	results, err := conn.Query(ctx, tsql.Left(group))
+	results, err := conn.Query(ctx, tsql.RemainingGroupTies(group))
 	if err != nil {
 		return false, err
 	}
 
-	left := len(results) == 1 && len(results[0].Rows) == 1 && results[0].Row(0).Int(tsql.LeftColumn) == 0
+	left := len(results) == 1 && len(results[0].Rows) == 1 && results[0].Row(0).Int(tsql.RemainingTiesColumn) == 0
 
 	return left, &ag.Error{
 		Kind:    ag.ErrMsg,

@@ -105,7 +105,7 @@ func TestCertificates_TheVolumeWithTheLastCopyIsKept(t *testing.T) {
 		}
 
 		if h := r.VolumeHold(c.of); strings.Contains(h.Why, "last copy of certificate 0xAA") != c.kept ||
-			h.Person != c.person {
+			h.NeedsPerson != c.person {
 			t.Errorf("%s: %+v", name, h)
 		}
 	}

@@ -46,7 +46,7 @@ func (e *Engine) renewTrust(ctx context.Context, report *Report) {
 	// The observer's open sessions are reused. A new process does this for every group, and a login costs SQL Server
 	// 2025 about 0.3 s of processor time.
 	setup := *e.setup
-	setup.Servers = cmp.Or(setup.Kept, setup.Servers)
+	setup.Servers = cmp.Or(setup.OpenSessions, setup.Servers)
 
 	started := e.clock.Now()
 	err := setup.exchangeTrust(ctx, report)

@@ -110,14 +110,14 @@ func (s rotationSteps) ensureSuccessor(ctx context.Context, conn mssql.Conn, own
 		return certificate{}, err
 	}
 
-	var stored []rotation.Stored
+	var stored []rotation.StoredCertificate
 	for _, cert := range facts.certificates {
 		if cert.hasPrivateKey {
-			stored = append(stored, rotation.Stored{Name: cert.name, Expiry: cert.expiry})
+			stored = append(stored, rotation.StoredCertificate{Name: cert.name, Expiry: cert.expiry})
 		}
 	}
 
-	name := rotation.Successor(owner, stored, s.report.Policy, s.report.Now)
+	name := rotation.SuccessorName(owner, stored, s.report.Policy, s.report.Now)
 	if err := conn.Exec(ctx, createCertificate(name, owner.Name, s.report.Now)); err != nil {
 		return certificate{}, err
 	}
@@ -169,7 +169,7 @@ func (s rotationSteps) dropObsolete(ctx context.Context, step rotation.Step) err
 
 		var drops []string
 		for _, cert := range facts.certificates {
-			if rotation.Obsolete(cert.name, s.report.Snapshot, step.UpTo) {
+			if rotation.IsObsolete(cert.name, s.report.Snapshot, step.UpTo) {
 				drops = append(drops, tsql.DropTrust(cert.name))
 			}
 		}

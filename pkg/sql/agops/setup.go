@@ -17,9 +17,9 @@ import (
 // that already exists. It never drops a group that is in use.
 type Setup struct {
 	Servers Servers
-	// Kept lends the sessions that the observer keeps open, for statements that leave no state in a session.
+	// OpenSessions lends the sessions that the observer keeps open, for statements that leave no state in a session.
 	// If it is nil, Servers is used.
-	Kept Servers
+	OpenSessions Servers
 	// Tasks has instance managers do what only a member of sysadmin may do. If it is nil, Servers is used.
 	Tasks Tasks
 	// Objects lists the SQLServerDatabase objects, which take precedence over spec.databases. It may be nil.
@@ -132,7 +132,7 @@ type draftPlan struct {
 // awaitsCertificate reports whether a replica must get a certificate before it gets copies. If so, it adds a block,
 // once for each replica.
 func (d *draftPlan) awaitsCertificate(replica *ag.Replica) bool {
-	message := d.certificates.Awaited(replica)
+	message := d.certificates.WhyAwaited(replica)
 	if message == "" {
 		return false
 	}

@@ -94,7 +94,7 @@ func mayTry(attempts []ag.SetupStep, step SetupStep, now time.Time, initialized 
 
 // delayAfter returns the pause between an attempt and the next one.
 func delayAfter(attempt ag.SetupStep) time.Duration {
-	if reason, _ := ag.PersonNeeded(attempt.LastError); reason != "" {
+	if reason, _ := ag.SplitPersonError(attempt.LastError); reason != "" {
 		return manualActionDelay
 	}
 
@@ -108,7 +108,7 @@ func delayAfter(attempt ag.SetupStep) time.Duration {
 // explainBackoff says why a step is not tried for the remaining time. The block has a Reason only if a
 // person should act.
 func explainBackoff(step SetupStep, last ag.SetupStep, remaining time.Duration) ag.Block {
-	if reason, message := ag.PersonNeeded(last.LastError); reason != "" {
+	if reason, message := ag.SplitPersonError(last.LastError); reason != "" {
 		return ag.Block{Reason: reason, Replica: step.replica, Message: message}
 	}
 

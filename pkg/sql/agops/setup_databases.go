@@ -65,7 +65,7 @@ func planDatabases(
 // the policy adds, those that were recovered with the whole server, and those that are in the group already.
 func wantedDatabases(policy ag.Policy, primary *ag.Replica) []string {
 	names := slices.Clone(policy.Databases)
-	for _, db := range objectsync.Undeclared(policy, primary) {
+	for _, db := range objectsync.UndeclaredOutsideGroup(policy, primary) {
 		if objectsync.JoinsUndeclared(policy, db) && !slices.Contains(primary.Manager.Removed, db.Name) {
 			names = append(names, db.Name)
 		}
@@ -192,7 +192,7 @@ func (s *Setup) omitDatabasesWithObjects(ctx context.Context, key ag.Key, policy
 		names = policy.Databases
 	}
 
-	return objectsync.LeaveToObjects(policy, names)
+	return objectsync.WithDatabaseObjects(policy, names)
 }
 
 // planCopies plans for each secondary that lacks a copy of a database of the group. It restarts a seeding that has
@@ -210,7 +210,7 @@ func planCopies(draft *draftPlan, snapshot ag.Snapshot, primary *ag.Replica, nam
 		})
 
 		// The primary may list a dropped copy as joined, also after a reseed whose seeding never starts.
-		overdue := isStalled && repair.CopyDropped(replica, name)
+		overdue := isStalled && repair.IsCopyDropped(replica, name)
 		if joined && !overdue {
 			continue
 		}
@@ -320,9 +320,9 @@ func (s *Setup) respellOnSecondary(ctx context.Context, report *Report, replica 
 	}
 }
 
-// KeptFrom returns a replica on which a name conflict blocks the copy of a database, with the cause. reason is empty if
-// the conflict resolves without a person. All results are empty if there is no such replica.
-func KeptFrom(memory ag.Memory, database string) (replica, reason, why string) {
+// FindBlockedCopy returns a replica on which a name conflict blocks the copy of a database, with the cause. reason is
+// empty if the conflict resolves without a person. All results are empty if there is no such replica.
+func FindBlockedCopy(memory ag.Memory, database string) (replica, reason, why string) {
 	for _, attempt := range memory.Setup {
 		name, ok := strings.CutPrefix(attempt.Step, string(stepResolveConflict)+" "+database+" ")
 		if !ok || strings.Contains(name, " ") { // With a space, the entry is about a database with a longer name.
@@ -330,7 +330,7 @@ func KeptFrom(memory ag.Memory, database string) (replica, reason, why string) {
 		}
 
 		if attempt.LastError != "" && !attempt.UnderWay() {
-			reason, why = ag.PersonNeeded(attempt.LastError)
+			reason, why = ag.SplitPersonError(attempt.LastError)
 			return name, reason, why
 		}
 	}
@@ -437,9 +437,9 @@ func (s *Setup) runDatabaseTaskInPass(
 		Dial: func(ctx context.Context) (mssql.Conn, error) {
 			return s.Servers.Connect(ctx, report.Key, step.replica, replica.Pod)
 		},
-		Clock: s.Clock,
-		Task:  task,
-		Say:   func(string, int) {},
+		Clock:          s.Clock,
+		Task:           task,
+		ReportProgress: func(string, int) {},
 	}
 
 	if task.Copy {
@@ -455,7 +455,7 @@ func (s *Setup) runDatabaseTaskInPass(
 // dropped, seeding is restarted, because SQL Server has abandoned it.
 func (s *Setup) resolveNameConflict(ctx context.Context, report *Report, step SetupStep) error {
 	if mayHoldLostCommits(report.Authority, step.replica) {
-		return ag.NeedPerson(ag.ReasonCopyInTheWay,
+		return ag.NewPersonError(ag.ReasonCopyInTheWay,
 			"database %s is outside the group here, and may have commits that a forced failover lost. "+
 				"Save what you need from it, then run: %s",
 			step.database, report.Policy.Commands().Reinit(step.replica))

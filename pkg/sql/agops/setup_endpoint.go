@@ -18,7 +18,7 @@ func planDroppedEndpoints(draft *draftPlan, snapshot ag.Snapshot) {
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
 
-		hasGroup := replica.Local.Answered() && replica.Local.Role != ag.RoleNone
+		hasGroup := replica.Local.Responded() && replica.Local.Role != ag.RoleNone
 		if hasGroup && replica.Local.Endpoint == ag.EndpointMissing && !replica.Fenced {
 			draft.addStep(SetupStep{kind: stepRecreateEndpoint, replica: replica.Name})
 		}

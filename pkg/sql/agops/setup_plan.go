@@ -120,7 +120,7 @@ func compareAsPrimary(a, b *ag.Replica) int {
 		return 1
 	}
 
-	return ag.Newer(a, b)
+	return ag.CompareReplicas(a, b)
 }
 
 // whyNotAdoptable returns why a group without a primary cannot be adopted, or "". Every replica that may have been the
@@ -142,9 +142,9 @@ func whyNotAdoptable(policy ag.Policy, snapshot ag.Snapshot, members []*ag.Repli
 		}
 	}
 
-	newest := slices.MaxFunc(members, ag.Newer)
+	newest := slices.MaxFunc(members, ag.CompareReplicas)
 	for _, member := range members {
-		if newest.Omits(member.Name) {
+		if newest.IsMissingFromConfiguration(member.Name) {
 			continue // This replica was removed, and its volume has the configuration from before that.
 		}
 
@@ -301,7 +301,7 @@ func firstGrant(policy ag.Policy, snapshot ag.Snapshot, authority ag.Authority, 
 			Target: run.Replica,
 		},
 		Rule:  ag.CommitRule{Number: rule, Set: []ag.Member{ruleMemberOf(snapshot, run.Replica)}},
-		Notes: &ag.Notes{Term: ag.Term{Epoch: epoch}},
+		Notes: &ag.Notes{Term: ag.EpochInfo{Epoch: epoch}},
 	}
 }
 
@@ -391,7 +391,7 @@ func recordForAdoption(
 		GroupID:      primary.Local.GroupID,
 		NoWriteLease: !primary.Local.LeaseEnabled,
 		// New notes replace those of an earlier resource, whose epoch may be the same.
-		Notes: &ag.Notes{Term: ag.Term{Epoch: epoch}},
+		Notes: &ag.Notes{Term: ag.EpochInfo{Epoch: epoch}},
 	}
 	for _, declared := range policy.Replicas {
 		if declared.Name != primary.Name && declared.Mode != ag.ModeConfigurationOnly {
@@ -653,7 +653,7 @@ func shouldLeaveRuleForReseed(
 	}
 
 	// The number of required secondaries must be the same with and without the replica.
-	want := lease.RuleWant{K: policy.K}
+	want := lease.RuleSpec{K: policy.K}
 
 	return lease.TargetK(want, remaining) == lease.TargetK(want, remaining+1)
 }
@@ -774,7 +774,7 @@ func countsForCommits(primary, replica *ag.Replica) bool {
 
 // configurationOf returns a server's entry in the primary's configuration of the group, or nil.
 func configurationOf(primary *ag.Replica, server string) *ag.ConfiguredReplica {
-	return primary.Lists(server)
+	return primary.FindConfigured(server)
 }
 
 // countSynchronized counts the synchronous secondaries whose databases are all SYNCHRONIZED.

@@ -21,7 +21,7 @@ func databasesFromStore(policy ag.Policy, snapshot ag.Snapshot, primary, replica
 // holdsLog reports whether the primary may still keep log for the copies of an empty replica. Only REMOVE
 // REPLICA is known to end that.
 func holdsLog(replica *ag.Replica) bool {
-	return Blank(replica) &&
+	return IsBlank(replica) &&
 		replica.Remote != nil &&
 		slices.ContainsFunc(replica.Remote.Databases, func(d ag.Database) bool { return d.Joined })
 }
@@ -69,7 +69,7 @@ func seedingStoppedError(policy ag.Policy, primary *ag.Replica, name string) err
 		flag = "log-storage"
 	}
 
-	return ag.NeedPerson(ag.ReasonNoSpace,
+	return ag.NewPersonError(ag.ReasonNoSpace,
 		"seeding of database %s was stopped, because it kept the transaction log on %s from being truncated until "+
 			"that was 90%% full. "+
 			"It starts again in six hours, or when the log has a fifth more room. Raise the log's MAXSIZE, "+

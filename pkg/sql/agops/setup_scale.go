@@ -49,7 +49,7 @@ func withReplicas(memory ag.Memory, policy ag.Policy) ag.Memory {
 // policy lacks. The pass has not observed those, and must start again.
 func (e *Engine) rememberReplicas(ctx context.Context, report *Report) (mustRestart bool, err error) {
 	memory := report.Memory
-	memory.Replicas = report.Scaling().Known()
+	memory.Replicas = report.Scaling().KnownReplicas()
 
 	foundMore := len(memory.Replicas) > len(report.Policy.Replicas)
 	if !memory.Initialized && !foundMore {
@@ -68,14 +68,14 @@ func (e *Engine) rememberReplicas(ctx context.Context, report *Report) (mustRest
 
 // planRemoval plans the next step in removing a replica that the spec no longer has.
 func planRemoval(draft *draftPlan, group scaling.Group) {
-	next := group.Next()
+	next := group.NextRemovalStep()
 	if next.Replica == "" {
 		return
 	}
 
 	step := SetupStep{replica: next.Replica}
 	switch next.Step {
-	case scaling.Wait, scaling.SwitchOver, scaling.Unlabel, scaling.LeaveRule:
+	case scaling.Wait, scaling.SwitchOver, scaling.Unlabel, scaling.LeaveCommitRule:
 		// The decision and planLeave take these steps.
 		draft.addWait("removing %s: %s", next.Replica, next.Text)
 		return
@@ -131,12 +131,12 @@ func RemovalFailure(memory ag.Memory, replica string) string {
 // planScaling plans for a secondary that is being removed from the group or added to it. It returns true if it has
 // handled the replica, and false if planMember is to plan for it.
 func planScaling(draft *draftPlan, group scaling.Group, replica *ag.Replica) (handled bool) {
-	configured := group.Primary.Lists(replica.Name)
+	configured := group.Primary.FindConfigured(replica.Name)
 
 	switch {
 	case configured != nil && mayHoldLostCommits(group.Authority, replica.Name):
 		return false // The replica loses that mark only as a full member.
-	case group.StandsIn(replica):
+	case group.IsNeededAsSubstitute(replica):
 		return false // The replica becomes synchronous again, and enters the commit rule as a new one does (R16).
 	case group.Policy.Leaves(replica.Name):
 		return !mustRejoinForQuorum(group, configured, replica)
@@ -152,12 +152,12 @@ func planScaling(draft *draftPlan, group scaling.Group, replica *ag.Replica) (ha
 	// A replica that returns after its removal still has the old configuration. ADD REPLICA gives it a new ID, with
 	// which that configuration cannot connect.
 	hasFormerGroup := scaling.HasGroup(replica) && replica.Local.GroupID == group.Primary.Local.GroupID
-	if hasFormerGroup && !group.Authority.Notes.Names(replica.Name) {
+	if hasFormerGroup && !group.Authority.Notes.MayHoldLostCommits(replica.Name) {
 		draft.addStep(SetupStep{kind: stepDropGroup, replica: replica.Name})
 		return true
 	}
 
-	if predecessor := group.Before(replica); predecessor != "" {
+	if predecessor := group.ReplicaToAwaitBefore(replica); predecessor != "" {
 		draft.addWait("%s is added when %s has caught up", replica.Name, predecessor)
 		return true
 	}
@@ -178,7 +178,7 @@ func mustRejoinForQuorum(group scaling.Group, configured *ag.ConfiguredReplica, 
 		return false
 	}
 
-	next := group.Next()
+	next := group.NextRemovalStep()
 	isRemovedNow := next.Replica == replica.Name && !next.Blocked
 
 	return !isRemovedNow
@@ -193,7 +193,7 @@ func mustBeRemovedBeforeRestore(group scaling.Group, configured *ag.ConfiguredRe
 
 	restoresFromStore := len(databasesFromStore(group.Policy, group.Snapshot, group.Primary, replica)) > 0
 
-	return restoresFromStore && group.Before(replica) == ""
+	return restoresFromStore && group.ReplicaToAwaitBefore(replica) == ""
 }
 
 // removeReplica takes a replica out of the primary's configuration, unless that has changed since the pass read it.
@@ -293,7 +293,7 @@ func forgetReplica(report *Report, step SetupStep) SetupResult {
 // replica needs no exchange of certificates.
 func (s *Setup) isRemoved(report *Report, replica string) bool {
 	primary := report.Snapshot.Find(s.primaryName(report))
-	return primary != nil && report.Policy.Leaves(replica) && primary.Omits(replica)
+	return primary != nil && report.Policy.Leaves(replica) && primary.IsMissingFromConfiguration(replica)
 }
 
 // forgetReleased takes a replica out of the memory after the last step of its removal. Replicas are removed from the

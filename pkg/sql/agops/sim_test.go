@@ -56,7 +56,7 @@ type bench struct {
 	own     []string             // databases with an object of their own
 	// alone is called before a database joins, and what it gives afterwards.
 	alone  func(context.Context) (func(), error)
-	window agops.Window // of the primary's manager
+	window agops.JoinWindow // of the primary's manager
 }
 
 func startBench(t *testing.T, n int, databases ...string) *bench {
@@ -383,7 +383,7 @@ func (b *bench) Status(_ context.Context, _ ag.Key, replica string, pod ag.Pod) 
 	}, nil
 }
 
-func (b *bench) Seal(context.Context, ag.Key, string, ag.Pod, agops.SealOrder) error { return nil }
+func (b *bench) Seal(context.Context, ag.Key, string, ag.Pod, agops.SealRequest) error { return nil }
 
 // Task does at once what an instance manager does in the background.
 func (b *bench) Task(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
@@ -443,14 +443,14 @@ func (b *bench) join(replica string, t ag.Task) ag.TaskAnswer {
 			Dial: func(ctx context.Context) (mssql.Conn, error) {
 				return b.dial(ctx, b.index(replica), "sa", simserver.SAPassword)
 			},
-			Clock:    clock.RealClock{},
-			Task:     *t.Database,
-			Sysadmin: true,
-			Record:   b.record,
-			Alone:    b.alone,
-			Window:   &b.window,
-			Free:     func() (int64, error) { return 1 << 20, nil },
-			Say: func(step string, percent int) {
+			Clock:                    clock.RealClock{},
+			Task:                     *t.Database,
+			Sysadmin:                 true,
+			Record:                   b.record,
+			CommitWithoutSecondaries: b.alone,
+			Window:                   &b.window,
+			FreeBytes:                func() (int64, error) { return 1 << 20, nil },
+			ReportProgress: func(step string, percent int) {
 				tell(ag.TaskAnswer{State: ag.TaskRunning, Step: step, Percent: percent})
 			},
 		}

@@ -49,12 +49,12 @@ func (f trustFacts) findCertificate(name string) *certificate {
 
 // readTrust reads whether a server has a master key, and its certificates and their logins.
 func readTrust(ctx context.Context, conn mssql.Conn) (trustFacts, error) {
-	results, err := conn.Query(ctx, tsql.Trust())
+	results, err := conn.Query(ctx, tsql.EndpointTrust())
 	if err != nil {
 		return trustFacts{}, err
 	}
 
-	if len(results) != tsql.TrustSets {
+	if len(results) != tsql.EndpointTrustSets {
 		return trustFacts{}, &ag.Error{
 			Kind:    ag.ErrUnknown,
 			Message: "the server answered the question for its certificates with the wrong number of result sets",

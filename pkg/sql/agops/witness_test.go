@@ -26,7 +26,7 @@ func silence(
 	e := w.engine()
 	last := w.clock.Now()
 	if standby != nil {
-		e.Sighted(w.auth.Clone())
+		e.NoteLeaseEvent(w.auth.Clone())
 	}
 
 	for w.clock.Since(last) < actsAfter {
@@ -65,7 +65,7 @@ func silence(
 func TestTheWaitIsNotBegunAnewByAnotherController(t *testing.T) {
 	t.Parallel()
 	look := func(e *agops.Engine) {
-		if err := e.Look(context.Background(), key); err != nil {
+		if err := e.ReadRecord(context.Background(), key); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -100,11 +100,11 @@ func TestAnEventNeverMakesAnElapsedTimeLonger(t *testing.T) {
 		case since <= 12*time.Second:
 			late := w.auth.Clone()
 			late.Renewals = (since - 8*time.Second).String()
-			e.Sighted(late)
+			e.NoteLeaseEvent(late)
 		}
 
 		old := ag.Authority{Exists: true, AGUID: w.policy.UID, Epoch: w.auth.Epoch - 1}
-		e.Sighted(old)
+		e.NoteLeaseEvent(old)
 	}, 12*time.Second)
 	if promoted < 8*time.Second+d {
 		t.Errorf("promoted %s after the last renewal, which is less than %s", promoted-8*time.Second, d)

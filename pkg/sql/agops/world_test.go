@@ -382,7 +382,7 @@ func (c conn) Query(_ context.Context, batch string) ([]mssql.Result, error) {
 		}
 
 		return []mssql.Result{r}, nil
-	case batch == tsql.Trust():
+	case batch == tsql.EndpointTrust():
 		keys := int64(0)
 		if s.masterKey {
 			keys = 1
@@ -595,7 +595,7 @@ func (s *server) execute(batch string) ([]mssql.Result, error) {
 
 // Managers and Kube.
 
-func (w *world) Seal(context.Context, ag.Key, string, ag.Pod, agops.SealOrder) error { return nil }
+func (w *world) Seal(context.Context, ag.Key, string, ag.Pod, agops.SealRequest) error { return nil }
 
 func (w *world) Unpublish(context.Context, ag.Key, string) error { return nil } // nothing is cached here
 

@@ -28,6 +28,6 @@ func (r *Report) Writes() ag.Writes {
 	return writes
 }
 
-// Overtaken reports whether the record changed while the pass observed the servers. Such a pass has decided nothing,
+// IsOutdated reports whether the record changed while the pass observed the servers. Such a pass has decided nothing,
 // so a status built from it would have no reasons. The next pass is due at once.
-func (r *Report) Overtaken() bool { return r.Conflict && len(r.Decision.Readiness) == 0 }
+func (r *Report) IsOutdated() bool { return r.Conflict && len(r.Decision.Readiness) == 0 }

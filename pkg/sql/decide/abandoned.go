@@ -19,7 +19,7 @@ const abandonedHistoryCost = "a forced failover has left it behind: all commits 
 // hasAbandonedHistory reports whether a forced failover has left this replica behind, and it has not caught up since.
 // A Lease that was recreated without a primary does not tell which replica that was.
 func (v *view) hasAbandonedHistory(replica *ag.Replica) bool {
-	return v.authority.LastPrimary != "" && v.mayHoldMore(replica) && !v.wasNewestPrimary(replica)
+	return v.authority.LastPrimary != "" && v.mayHoldLostCommits(replica) && !v.wasNewestPrimary(replica)
 }
 
 // awaitChoiceOfHistory blocks the automatic forced failover if it could choose an abandoned history.
@@ -47,7 +47,7 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 			return false // It has every commit of the current history, so nothing is chosen.
 		case v.hasAbandonedHistory(replica):
 			abandoned = append(abandoned, replica)
-		case v.isUnchecked(replica) || v.mayHoldMore(replica):
+		case v.isUnchecked(replica) || v.mayHoldLostCommits(replica):
 			unknown = append(unknown, replica)
 		default:
 			current = append(current, replica)

@@ -44,7 +44,7 @@ func TestThePolicyNeverChoosesBetweenTwoHistories(t *testing.T) {
 			in.Authority.Notes = &ag.Notes{
 				MayHoldMore: tt.leftBehind,
 				Unchecked:   tt.unchecked,
-				Term:        ag.Term{Epoch: in.Authority.Epoch, Forced: true},
+				Term:        ag.EpochInfo{Epoch: in.Authority.Epoch, Forced: true},
 			}
 
 			if r := in.Snapshot.Find(tt.unreachable); r != nil {
@@ -82,7 +82,7 @@ func TestAReplicaThatWasLeftBehindSaysWhatItsPromotionLoses(t *testing.T) {
 
 	in := settledInput(t)
 	in.Authority.Stale = []string{"mssql-1", "mssql-2"}
-	in.Authority.Notes = &ag.Notes{MayHoldMore: []string{"mssql-1"}, Term: ag.Term{Epoch: in.Authority.Epoch}}
+	in.Authority.Notes = &ag.Notes{MayHoldMore: []string{"mssql-1"}, Term: ag.EpochInfo{Epoch: in.Authority.Epoch}}
 
 	for _, r := range Decide(in).Readiness {
 		if got, want := strings.Contains(r.Message, abandonedHistoryCost), r.Replica == "mssql-1"; got != want {

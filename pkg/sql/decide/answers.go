@@ -144,8 +144,8 @@ func (v *view) whyCannotWin(replica *ag.Replica, requestedByPerson bool) refusal
 		return newRefusal("R12", "its pod is terminating")
 	case suspectDatabase(replica) != "" && !v.wasLastPrimary(replica):
 		return newRefusal("R12", "database %s is SUSPECT there", suspectDatabase(replica))
-	case v.input.Memory.Certificates.Unfit(replica) != "" && !v.wasLastPrimary(replica):
-		return newRefusal("R12", "%s", v.input.Memory.Certificates.Unfit(replica))
+	case v.input.Memory.Certificates.WhyUnfit(replica) != "" && !v.wasLastPrimary(replica):
+		return newRefusal("R12", "%s", v.input.Memory.Certificates.WhyUnfit(replica))
 	case runOf(replica).Zero():
 		return newRefusal("R12", "its instance manager does not answer: no run can be granted the Lease")
 	}
@@ -175,7 +175,7 @@ func (v *view) wasLastPrimary(replica *ag.Replica) bool {
 	// taken offline, that no longer tells, and its nomination does instead.
 	op := v.authority.Operation
 
-	return replica.NamesItself() || (op != nil && op.Target == replica.Name)
+	return replica.IsPrimaryInOwnConfiguration() || (op != nil && op.Target == replica.Name)
 }
 
 // serverRefusalTimeout is how long a replica is not promoted again after SQL Server has refused it as not synchronized

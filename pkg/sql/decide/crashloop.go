@@ -57,7 +57,7 @@ func (v *view) isHolderRestartingInPlace() bool {
 	// A node that is up refuses connections to a container that is down, so timeouts point to the node.
 	nodeIsUnreachable := holder.Local.Reach == ag.ReachTimeout && holder.Manager.Reach == ag.ReachTimeout
 	nodeIsLost := slices.ContainsFunc(v.snapshot.Nodes, func(node ag.Node) bool {
-		return node.Name == run.Node && (!node.Ready || node.Ended(run) != "")
+		return node.Name == run.Node && (!node.Ready || node.WhyRunEnded(run) != "")
 	})
 
 	if nodeIsUnreachable || nodeIsLost {

@@ -139,7 +139,9 @@ func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replic
 	next.Operation.Before = 0
 	next.Operation.Aborted = why
 	next.Operation.Target = oldPrimary.Name
-	next.Operation.Deadline = next.Operation.StartedAt.Add(timeBetween(op.StartedAt, v.now) + recoverySlack*second)
+	next.Operation.Deadline = next.Operation.StartedAt.Add(
+		timeBetween(op.StartedAt, v.now) + recoverySlackSeconds*second,
+	)
 	promotion := v.promotionStatement(op, &next, oldPrimary)
 
 	d.addAction(ag.Swap{Next: next, Why: why + "; " + oldPrimary.Name + " is promoted again"})
@@ -299,7 +301,7 @@ func (v *view) whyTargetIsIncomplete(target, oldPrimary *ag.Replica) string {
 // Each acknowledged commit is on k secondaries. If a quorum of secondaries responds, one of those k is among them. So
 // a target that is behind none of them has the commit too.
 func (v *view) hasAcknowledgedCommits(target, oldPrimary *ag.Replica) bool {
-	enoughRespond := len(v.countedSecondaries(oldPrimary)) >= v.authority.Rule.AnswersNeeded()
+	enoughRespond := len(v.countedSecondaries(oldPrimary)) >= v.authority.Rule.ResponsesNeeded()
 	return enoughRespond && v.secondaryAheadOf(target, oldPrimary) == ""
 }
 

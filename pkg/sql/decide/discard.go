@@ -15,7 +15,7 @@ func (v *view) whyCopiesAreNeeded(replica, primary *ag.Replica) string {
 		return ""
 	}
 
-	if v.mayHoldMore(replica) {
+	if v.mayHoldLostCommits(replica) {
 		return fmt.Sprintf("another replica was forced to primary, and what that has lost may be on %s alone. "+
 			"When you need nothing on it: %s",
 			replica.Name, v.commands().Reinit(replica.Name))
@@ -26,7 +26,7 @@ func (v *view) whyCopiesAreNeeded(replica, primary *ag.Replica) string {
 		return ""
 	}
 
-	isUnexplainedAhead := repair.Ahead(replica, primary) && !v.sequenceIsExplained(replica)
+	isUnexplainedAhead := repair.IsAheadOfPrimary(replica, primary) && !v.sequenceIsExplained(replica)
 	if isUnexplainedAhead && !v.wroteNothingMissingOn(replica, primary) {
 		return fmt.Sprintf("no promotion of the record explains its configuration (sequence number %d, "+
 			"the primary's %d): it may have been promoted manually, and hold what the primary does not. "+

@@ -17,8 +17,8 @@ func TestACopyThatMayHoldMoreIsNotGivenUp(t *testing.T) {
 	planned := ag.RoleChange{Kind: "planned", From: "mssql-1", To: "mssql-2", Result: "done"}
 	onto := ag.RoleChange{Kind: "forced", From: "mssql-1", To: "mssql-1", Result: "done"}
 
-	listed := &ag.Notes{MayHoldMore: []string{"mssql-0"}, Term: ag.Term{Epoch: 1}}
-	earlier := &ag.Notes{Term: ag.Term{Epoch: 0}}
+	listed := &ag.Notes{MayHoldMore: []string{"mssql-0"}, Term: ag.EpochInfo{Epoch: 1}}
+	earlier := &ag.Notes{Term: ag.EpochInfo{Epoch: 0}}
 	for name, tt := range map[string]struct {
 		notes   *ag.Notes
 		history []ag.RoleChange
@@ -33,7 +33,7 @@ func TestACopyThatMayHoldMoreIsNotGivenUp(t *testing.T) {
 			want:    false,
 		},
 		"not noted": {
-			notes:   &ag.Notes{Term: ag.Term{Epoch: 1}},
+			notes:   &ag.Notes{Term: ag.EpochInfo{Epoch: 1}},
 			history: []ag.RoleChange{forced},
 			stale:   []string{"mssql-0"},
 			want:    true,
@@ -105,7 +105,7 @@ func TestACopyThatMayHoldMoreIsNotGivenUp(t *testing.T) {
 				t.Errorf("its copies may be given up: %v (%s), want %v", why == "", why, tt.want)
 			}
 
-			if more := v.mayHoldMore(r); more == tt.want {
+			if more := v.mayHoldLostCommits(r); more == tt.want {
 				t.Errorf("they may hold more: %v", more)
 			}
 		})

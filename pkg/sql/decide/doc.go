@@ -42,12 +42,12 @@
 //  5. Unless the old primary is proven dead, Ns − k secondaries must also promise, which leaves it fewer than k to
 //     commit with (R11, promise.go). With k = 0 a primary needs no secondary, and only steps 1 to 4 stop it.
 //  6. A delayed FAILOVER cannot create a second primary later. Each statement expires (R5), and the target of an
-//     abandoned promotion is fenced like a primary (R21, promoting.go, givenup.go, waitingfailover.go).
+//     abandoned promotion is fenced like a primary (R21, promoting.go, abandonedpromotion.go, waitingfailover.go).
 //
 // A group without a write lease, such as one with clusterType NONE, is never fenced by waiting. A forced failover
 // skips step 5. If a person requests it, it needs only the target's seal in step 4, so an old primary that is cut off
 // together with a secondary can keep writing. A paused virtual machine, whose clocks stop, can outlast the wait. The
-// operator cannot prevent a manual promotion, and deals with it afterwards (splitbrain.go, byhand.go, unseen.go).
+// operator cannot prevent a manual promotion, and deals with it afterwards (splitbrain.go, manual.go, unseen.go).
 //
 // # Why the promoted replica has every acknowledged commit
 //
@@ -58,7 +58,7 @@
 //     has that mark. This is an assumption about SQL Server.
 //  3. A replica counts only if it responds, runs on its recorded volume and is not stale (R12, answers.go, members.go).
 //  4. Ns − min(k, Ns/2) replicas must count, so that each commit is on at least one of them, and one of them has the
-//     newest committed configuration (R13, hasQuorum in elect.go). One is enough if commits wait for all secondaries.
+//     newest committed configuration (R13, checkQuorum in elect.go). One is enough if commits wait for all secondaries.
 //     With a witness, a majority of the voters is enough too.
 //  5. The winner has the highest sequence number (R12, elect.go), is not one that the primary has left behind
 //     (leftout.go), and is not behind another candidate in the transaction log. SQL Server checks once more, and
@@ -92,7 +92,7 @@
 //	operation                               a role change, continued in demoting, failover, forced, promoting, renew
 //	primary, isolated, request, handover, drain, failback    what starts a role change
 //	authority                               a lost Lease
-//	splitbrain, byhand, unseen, givenup     manual promotions, and promotions that take effect late
+//	splitbrain, manual, unseen, abandonedpromotion    manual promotions, and promotions that take effect late
 //	notes, abandoned, discard               copies that may have commits which no other replica has
 //	recover                                 the repair of replicas, with package repair
 //	maintain, labels, readiness, lag, waiting, advice, explain    upkeep, and texts for people

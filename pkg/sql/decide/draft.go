@@ -107,8 +107,8 @@ func (d *draft) reportFinding(replica string, symptom ag.Symptom, format string,
 	d.addFinding(ag.Finding{Replica: replica, Symptom: symptom, Message: fmt.Sprintf(format, args...)})
 }
 
-// findNoSuccessor adds the finding that no replica can take over from the primary.
-func (d *draft) findNoSuccessor(primary, why string) {
+// reportNoSuccessor adds the finding that no replica can take over from the primary.
+func (d *draft) reportNoSuccessor(primary, why string) {
 	d.addFinding(ag.Finding{
 		Replica:     primary,
 		Symptom:     ag.SymptomNone,

@@ -75,7 +75,7 @@ func ruleDrain(v *view, d *draft) bool {
 	}
 
 	// A long redo queue or a large open transaction would prolong the outage, so the switchover waits for them.
-	d.result.PrimaryStays = d.result.Watch.Move.Holds(v.authority.Epoch, primary, v.snapshot.Find(target), v.now)
+	d.result.PrimaryStays = d.result.Watch.Move.WhyWait(v.authority.Epoch, primary, v.snapshot.Find(target), v.now)
 	if d.result.PrimaryStays != "" {
 		return false
 	}

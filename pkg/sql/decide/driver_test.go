@@ -45,7 +45,7 @@ func (w *world) pass() []string {
 	}
 
 	if w.standby {
-		w.watch = Look(in.Watch, in.Authority, in.Clock, in.Policy.Timing.Renew)
+		w.watch = UpdateWatch(in.Watch, in.Authority, in.Clock, in.Policy.Timing.Renew)
 		return nil
 	}
 
@@ -59,7 +59,7 @@ func (w *world) pass() []string {
 	var asked, answered []string
 	for _, a := range d.Actions {
 		if x, ok := a.(ag.Swap); ok {
-			a = x.Promised(asked, answered)
+			a = x.WithConfirmedPromises(asked, answered)
 		}
 
 		err := w.execute(a)
@@ -72,7 +72,7 @@ func (w *world) pass() []string {
 
 		outcomes = append(outcomes, ag.Outcome{Action: a, Err: err, StartedAt: in.Now})
 		if p, ok := a.(ag.Promise); ok {
-			asked, answered = p.Replicas, p.Answered(err)
+			asked, answered = p.Replicas, p.ConfirmedReplicas(err)
 			if len(answered) > 0 {
 				continue
 			}
@@ -83,7 +83,7 @@ func (w *world) pass() []string {
 		}
 	}
 
-	w.memory = Record(w.memory, outcomes, in.Now)
+	w.memory = RecordOutcomes(w.memory, outcomes, in.Now)
 	w.memory.Swaps = max(w.memory.Swaps, w.lease.Swaps)
 
 	return lines

@@ -57,7 +57,7 @@ func (v *view) holdElection(options electionOptions) election {
 
 	counted := result.countReplicas(v, options)
 	witness, witnessRefusal := v.countedWitness()
-	result.quorum, result.hasQuorum = v.hasQuorum(len(counted), witnessRefusal.isZero())
+	result.quorum, result.hasQuorum = v.checkQuorum(len(counted), witnessRefusal.isZero())
 
 	highest := maxSequence(counted)
 	if witness != nil && witnessRefusal.isZero() {
@@ -163,11 +163,11 @@ func (e *election) addRefusal(name string, refused refusal) {
 	}
 }
 
-// hasQuorum returns how many replicas an election needs, and whether it has them. So many synchronous replicas must
+// checkQuorum returns how many replicas an election needs, and whether it has them. So many synchronous replicas must
 // count that one of them is sure to know of every acknowledged commit (R13). In a group with a witness, a majority of
 // the synchronous replicas and the witness is enough too.
-func (v *view) hasQuorum(synchronous int, witnessCounts bool) (needed int, ok bool) {
-	needed = v.authority.Rule.AnswersNeeded()
+func (v *view) checkQuorum(synchronous int, witnessCounts bool) (needed int, ok bool) {
+	needed = v.authority.Rule.ResponsesNeeded()
 	if v.omits(ag.RuleEnoughReplicasRespond) {
 		needed = 1
 	}
@@ -274,8 +274,8 @@ func (e *election) eligibleCandidates(
 		}
 
 		// The newest configuration may be the very one that marks this replica as not synchronized.
-		if unmarkedDatabase(replica) != "" && e.hasQuorum {
-			quorumNeedsWitness := len(counted) < v.authority.Rule.AnswersNeeded()
+		if notFailoverReadyDatabase(replica) != "" && e.hasQuorum {
+			quorumNeedsWitness := len(counted) < v.authority.Rule.ResponsesNeeded()
 			if quorumNeedsWitness || (!options.primaryIsLive && v.isLeftOut(replica, counted)) {
 				e.addRefusal(replica.Name, refuseNotFailoverReady(replica))
 				continue

@@ -10,7 +10,7 @@ import (
 // isReachable reports whether the replica's SQL Server has reported its role and the state of the group. Like
 // isPrimary and hasOtherRole, it is false for nil.
 func isReachable(r *ag.Replica) bool {
-	return r != nil && r.Local.Answered()
+	return r != nil && r.Local.Responded()
 }
 
 func isPrimary(r *ag.Replica) bool { return isReachable(r) && r.Local.Role == ag.RolePrimary }
@@ -21,11 +21,11 @@ func hasOtherRole(r *ag.Replica) bool { return isReachable(r) && r.Local.Role !=
 
 // allDatabasesOnline reports whether no database of the group on this replica has failed or is still recovering.
 func allDatabasesOnline(r *ag.Replica) bool {
-	return badDatabase(r) == "" && recoveringDatabase(r) == ""
+	return failedDatabase(r) == "" && recoveringDatabase(r) == ""
 }
 
-// badDatabase returns the name of the first copy in a failed state, which recovery does not end (FG 3.9), or "".
-func badDatabase(r *ag.Replica) string {
+// failedDatabase returns the name of the first copy in a failed state, which recovery does not end (FG 3.9), or "".
+func failedDatabase(r *ag.Replica) string {
 	for _, d := range r.Local.Databases {
 		switch d.State {
 		case ag.DatabaseSuspect, ag.DatabaseRecoveryPending, ag.DatabaseEmergency, ag.DatabaseOffline:
@@ -38,7 +38,7 @@ func badDatabase(r *ag.Replica) string {
 }
 
 // lostDatabase returns the name of the first copy in a state that only a person can repair, or "". The other states
-// of badDatabase can be transient while a new primary starts its databases.
+// of failedDatabase can be transient while a new primary starts its databases.
 func lostDatabase(r *ag.Replica) string {
 	for _, d := range r.Local.Databases {
 		if d.State == ag.DatabaseSuspect || d.State == ag.DatabaseEmergency {

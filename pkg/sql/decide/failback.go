@@ -34,7 +34,7 @@ func ruleFailback(v *view, d *draft) bool {
 	}
 
 	// A long redo queue or a large open transaction would prolong the outage, so the switchover waits for them.
-	if why := d.result.Watch.Move.Holds(v.authority.Epoch, primary, v.snapshot.Find(target), v.now); why != "" {
+	if why := d.result.Watch.Move.WhyWait(v.authority.Epoch, primary, v.snapshot.Find(target), v.now); why != "" {
 		d.reportFinding(target, ag.SymptomNone, "it is the preferred primary; %s", why)
 		return false
 	}

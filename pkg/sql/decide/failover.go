@@ -8,9 +8,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// recoverySlack is how many seconds an operation may take beyond the failover wait. It covers the passes and the
+// recoverySlackSeconds is how many seconds an operation may take beyond the failover wait. It covers the passes and the
 // recovery of the databases, which took up to 25 s in slow promotions (FG 4.6).
-const recoverySlack = 60
+const recoverySlackSeconds = 60
 
 // startFailover begins a failover to the winner of the first election. The winner is only nominated: the election is
 // repeated before any replica is promoted (R10).
@@ -47,7 +47,7 @@ func (v *view) nominateWinner(
 		grant.previousEndedBy = ag.ProofDeath
 	}
 
-	timeLimit := v.timing.D() + recoverySlack*second
+	timeLimit := v.timing.D() + recoverySlackSeconds*second
 	next := v.grantLease(grant)
 	next.Operation = v.newOperation(
 		kind, ag.PhaseFencing, v.authority.LastPrimary, winner.Name, cause, timeLimit, request,

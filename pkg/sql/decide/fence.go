@@ -50,7 +50,7 @@ func (v *view) proofOfDeath(run ag.Run) string {
 	}
 
 	for _, node := range v.snapshot.Nodes {
-		if why := node.Ended(run); why != "" {
+		if why := node.WhyRunEnded(run); why != "" {
 			return why
 		}
 	}
@@ -142,7 +142,7 @@ func (v *view) fenceOf(grant ag.Grant) fence {
 
 // fenceByFailoverWait returns the fence of a grant that only time can end. The failover wait counts from the last
 // moment at which the run can have renewed the Lease or been confirmed by the failsafe (R9).
-func (v *view) fenceByFailoverWait(grant ag.Grant, sighting ag.Sighting) fence {
+func (v *view) fenceByFailoverWait(grant ag.Grant, sighting ag.GrantSighting) fence {
 	wait := v.timing.D()
 	lastConfirmation := v.lastFailsafeConfirmation(sighting)
 
@@ -176,14 +176,14 @@ func (v *view) fenceByFailoverWait(grant ag.Grant, sighting ag.Sighting) fence {
 }
 
 // sightingOf returns when this process first saw the revoked grant of this epoch. The default is the end of this pass.
-func (v *view) sightingOf(epoch int64) ag.Sighting {
+func (v *view) sightingOf(epoch int64) ag.GrantSighting {
 	for _, sighting := range v.watch.Unfenced {
 		if sighting.Epoch == epoch {
 			return sighting
 		}
 	}
 
-	return ag.Sighting{Epoch: epoch, Seen: v.input.Clock.Ended, From: v.input.Clock.Ended}
+	return ag.GrantSighting{Epoch: epoch, Seen: v.input.Clock.Ended, From: v.input.Clock.Ended}
 }
 
 // isProvenNeverPrimary reports whether the FAILOVER that was sent under this grant has not taken effect and never will.
@@ -207,7 +207,7 @@ func (v *view) isProvenNeverPrimary(grant ag.Grant) bool {
 
 // proofOfDemotion returns the evidence that the run of a revoked grant is not PRIMARY and cannot become it, or "". The
 // server must report another role after every statement that was sent under the grant has expired (R5).
-func (v *view) proofOfDemotion(grant ag.Grant, sighting ag.Sighting) string {
+func (v *view) proofOfDemotion(grant ag.Grant, sighting ag.GrantSighting) string {
 	// An extension of the write lease expires one statement timeout after it was sent. A FAILOVER lasts longer,
 	// because it can be sent up to one timeout after its swap.
 	expiry := v.timing.Q
@@ -244,7 +244,7 @@ func (v *view) proofOfDemotion(grant ag.Grant, sighting ag.Sighting) string {
 
 // lastFailsafeConfirmation returns the latest moment, on the clock of this process, at which a responding instance
 // manager can have confirmed the run of a revoked grant, and so let it extend its write lease.
-func (v *view) lastFailsafeConfirmation(sighting ag.Sighting) time.Duration {
+func (v *view) lastFailsafeConfirmation(sighting ag.GrantSighting) time.Duration {
 	const longAgo = time.Duration(math.MinInt64 / 2) // This is before the process began, and cannot overflow.
 
 	latest := longAgo
@@ -321,12 +321,12 @@ func (v *view) whyWaitProvesNothing(grant ag.Grant) string {
 		}
 	}
 
-	return v.mayWriteWithText(cmp.Or(grant.Run.Replica, "an unknown holder"), unsealed)
+	return v.failsafePartnersText(cmp.Or(grant.Run.Replica, "an unknown holder"), unsealed)
 }
 
-// mayWriteWithText returns a sentence that says with which replicas a holder can keep writing through the failsafe.
+// failsafePartnersText returns a sentence that says with which replicas a holder can keep writing through the failsafe.
 // It returns "" if the unsealed replicas are too few to confirm the holder.
-func (v *view) mayWriteWithText(holder string, unsealed []string) string {
+func (v *view) failsafePartnersText(holder string, unsealed []string) string {
 	// The failsafe needs k confirmations. With k = 0, it needs those of all other synchronous replicas.
 	needed := int(v.authority.Rule.K)
 	if needed <= 0 {

@@ -64,7 +64,7 @@ func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *
 		grant.previousEndedBy = ag.ProofDeath
 	}
 
-	timeLimit := v.timing.D() + recoverySlack*second
+	timeLimit := v.timing.D() + recoverySlackSeconds*second
 	next := v.grantLease(grant)
 	next.Operation = v.newOperation(
 		ag.OperationForced, ag.PhaseFencing, v.authority.LastPrimary, target.Name, cause, timeLimit, request,
@@ -278,7 +278,7 @@ func (v *view) failsafeValidUntil() time.Time {
 		}
 
 		switch {
-		case manager.Answered():
+		case manager.HasConfirmedFailsafe():
 			until = laterOf(until, v.now.Add(v.timing.A-manager.LastFailsafeAgo))
 		case !holderIsDead:
 			// A manager does not remember the confirmations of its previous run. Unless the holder's death tells
@@ -314,7 +314,7 @@ func (v *view) whyHolderMayStillWrite() string {
 		}
 	}
 
-	return v.mayWriteWithText(holder.Replica, unreachable)
+	return v.failsafePartnersText(holder.Replica, unreachable)
 }
 
 // losesLess reports whether forcing the replica probably loses fewer commits than forcing other. It compares the

@@ -100,12 +100,12 @@ func TestCopiesTellOfAForceThatNoNoteKnows(t *testing.T) {
 			}
 
 			in.Policy.External = !tt.none
-			in.Authority.Notes = &ag.Notes{Term: ag.Term{Epoch: in.Authority.Epoch, Forced: tt.forced}}
+			in.Authority.Notes = &ag.Notes{Term: ag.EpochInfo{Epoch: in.Authority.Epoch, Forced: tt.forced}}
 			if tt.unchecked {
 				in.Authority.Notes.Unchecked = []string{r.Name}
 			}
 
-			if got := newView(in).mayHoldMore(r); got != tt.kept {
+			if got := newView(in).mayHoldLostCommits(r); got != tt.kept {
 				t.Errorf("kept for a person: %t, want %t", got, tt.kept)
 			}
 		})

@@ -258,7 +258,7 @@ func (r *reader) memory(in *Input) {
 	}
 
 	for _, g := range in.Authority.Unfenced {
-		in.Watch.Unfenced = append(in.Watch.Unfenced, ag.Sighting{
+		in.Watch.Unfenced = append(in.Watch.Unfenced, ag.GrantSighting{
 			Epoch: g.Epoch,
 			Seen:  time.Duration(r.pick(60)) * time.Second,
 			From:  time.Duration(r.pick(60)) * time.Second,

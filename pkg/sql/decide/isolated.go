@@ -86,7 +86,9 @@ func (v *view) secondaryEqualToPrimary(primary *ag.Replica) *ag.Replica {
 
 	for _, secondary := range v.countedSecondaries(primary) {
 		mayTakeOver := v.whyCannotWinAutomatically(secondary).isZero() && v.whyPrimaryIsDisputed().isZero()
-		if mayTakeOver && unmarkedDatabase(secondary) == "" && v.whyTargetIsIncomplete(secondary, primary) == "" {
+		if mayTakeOver &&
+			notFailoverReadyDatabase(secondary) == "" &&
+			v.whyTargetIsIncomplete(secondary, primary) == "" {
 			return secondary
 		}
 	}

@@ -26,7 +26,7 @@ func ruleLabels(v *view, d *draft) bool {
 
 	// After a manual failover there is no operation that asks for the next pass while the databases come ONLINE.
 	if confirmed := v.confirmedPrimary(); confirmed != nil && primaryName == "" {
-		changedRecently := timeBetween(v.input.Memory.LastRoleChangeAt, v.now) < recoverySlack*second
+		changedRecently := timeBetween(v.input.Memory.LastRoleChangeAt, v.now) < recoverySlackSeconds*second
 		if v.authority.Operation == nil && changedRecently {
 			d.checkAgainSoon("the databases of %s to come ONLINE", confirmed.Name)
 		}

@@ -246,7 +246,7 @@ func (v *view) whyReportMayBeOutdated(report *ag.LagReport) string {
 	recordedInDoubt := slices.DeleteFunc(slices.Clone(inDoubt), isUnrecorded)
 
 	tooFewByReport := len(report.Peers)-ruledOut < report.Need
-	if tooFewByReport && v.mayWriteWithText(report.Replica, recordedInDoubt) == "" {
+	if tooFewByReport && v.failsafePartnersText(report.Replica, recordedInDoubt) == "" {
 		return ""
 	}
 

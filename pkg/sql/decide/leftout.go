@@ -14,9 +14,9 @@ import (
 // what the secondary lacks. It also needs the mark if the replicas that have more may not win, because log positions
 // are compared only among the candidates.
 
-// unmarkedDatabase returns the name of a copy that the replica's own configuration does not mark as synchronized
-// (is_failover_ready), or "".
-func unmarkedDatabase(replica *ag.Replica) string {
+// notFailoverReadyDatabase returns the name of a copy that the replica's own configuration does not mark as
+// synchronized (is_failover_ready), or "".
+func notFailoverReadyDatabase(replica *ag.Replica) string {
 	for _, db := range replica.Local.Databases {
 		if !db.FailoverReady {
 			return db.Name
@@ -30,7 +30,7 @@ func unmarkedDatabase(replica *ag.Replica) string {
 func refuseNotFailoverReady(replica *ag.Replica) refusal {
 	return newRefusal("R13",
 		"by its own configuration database %s is not synchronized here: the last primary continued without it",
-		unmarkedDatabase(replica))
+		notFailoverReadyDatabase(replica))
 }
 
 // isLeftOut reports whether the replica is not marked as synchronized, while one of the others has more transaction
@@ -39,7 +39,7 @@ func refuseNotFailoverReady(replica *ag.Replica) refusal {
 // Equal log positions do not clear the replica. They may be of two recovery forks, and a former primary may show the
 // position of its slowest secondary.
 func (v *view) isLeftOut(replica *ag.Replica, others []*ag.Replica) bool {
-	if unmarkedDatabase(replica) == "" {
+	if notFailoverReadyDatabase(replica) == "" {
 		return false
 	}
 
@@ -54,7 +54,7 @@ func (v *view) isLeftOut(replica *ag.Replica, others []*ag.Replica) bool {
 		}
 
 		otherWasPrimary := slices.Contains(v.possiblePrimaries(), other.Name)
-		otherIsMarked := unmarkedDatabase(other) == "" && other.Local.Sequence >= replica.Local.Sequence
+		otherIsMarked := notFailoverReadyDatabase(other) == "" && other.Local.Sequence >= replica.Local.Sequence
 
 		return otherWasPrimary || otherIsMarked
 	})
@@ -71,7 +71,7 @@ func (v *view) leftOutAt(sequences []ag.ReplicaSequence) []string {
 
 		leftOut := v.wasLeftOut(recorded.Replica)
 		if responds && replica.Local.Sequence == recorded.Sequence && len(replica.Local.Databases) > 0 {
-			leftOut = unmarkedDatabase(replica) != ""
+			leftOut = notFailoverReadyDatabase(replica) != ""
 		}
 
 		if leftOut {
@@ -102,6 +102,6 @@ func (v *view) wasLeftOut(name string) bool {
 // the replica's copy.
 func positionsAreIncomparable(replica, other *ag.Replica) bool {
 	return slices.ContainsFunc(other.Local.Databases, func(db ag.Database) bool {
-		return db.HardenedLSN == "" || ag.OtherFork(findDatabase(replica.Local.Databases, db.Name), &db)
+		return db.HardenedLSN == "" || ag.AreOnDifferentForks(findDatabase(replica.Local.Databases, db.Name), &db)
 	})
 }

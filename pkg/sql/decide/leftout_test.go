@@ -53,7 +53,7 @@ func TestASecondaryThatWasLeftOutDoesNotWinBesideTheLastPrimary(t *testing.T) {
 			change: func(in *Input, _, _ *ag.Database) {
 				in.Authority.Notes = &ag.Notes{
 					MayHoldMore: []string{"mssql-1"},
-					Term:        ag.Term{Epoch: in.Authority.Epoch},
+					Term:        ag.EpochInfo{Epoch: in.Authority.Epoch},
 				}
 			},
 			winner: "",

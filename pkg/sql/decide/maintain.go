@@ -141,7 +141,7 @@ func (v *view) updateRecordedNotes(update *leaseUpdate, primary *ag.Replica) {
 	current := v.notesUnderPrimary(primary)
 
 	switch {
-	case !v.authority.Noted():
+	case !v.authority.HasCurrentNotes():
 		update.next.Notes = current
 		update.addChange("which copies may hold lost commits")
 	case len(current.MayHoldMore) < len(recorded.MayHoldMore):
@@ -175,7 +175,7 @@ func ruleEndpoints(v *view, d *draft) bool {
 		replica := &v.snapshot.Replicas[i]
 
 		isStopped := isReachable(replica) && replica.Local.Endpoint == ag.EndpointStopped
-		wasRemoved := primary.Omits(replica.Name)
+		wasRemoved := primary.IsMissingFromConfiguration(replica.Name)
 
 		if isStopped && !replica.Fenced && !wasRemoved {
 			stopped = append(stopped, replica.Name)

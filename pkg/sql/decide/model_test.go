@@ -312,7 +312,7 @@ func (w *world) bootstrap() {
 		}
 	}
 
-	k := lease.TargetK(lease.RuleWant{K: w.policy.K}, sync)
+	k := lease.TargetK(lease.RuleSpec{K: w.policy.K}, sync)
 	for _, s := range w.servers {
 		s.cfg = config{seq: w.firstNumber(), k: k, synced: append([]string(nil), synced...)}
 		s.role = ag.RoleSecondary
@@ -333,7 +333,7 @@ func (w *world) bootstrap() {
 		LastPrimary: p.name,
 		GroupID:     groupID,
 		Renewals:    "0",
-		Notes:       &ag.Notes{Term: ag.Term{Epoch: 1}},
+		Notes:       &ag.Notes{Term: ag.EpochInfo{Epoch: 1}},
 	}
 	w.lease.Rule = ag.CommitRule{Number: 1, K: k}
 	for _, s := range w.servers {
@@ -812,11 +812,11 @@ func (w *world) managerBeat(s *server) {
 	srv := w.serverView(s)
 	if w.canAPI(s.name) {
 		var st lease.Standing
-		s.mgr, st = s.mgr.Learn(w.lease, w.now)
+		s.mgr, st = s.mgr.ApplyRecord(w.lease, w.now)
 		if st == lease.StandingHolder && s.mgr.MayRenewLease(srv).OK && w.now >= s.renewAt {
 			w.lease.Renewals = fmt.Sprintf("%d", int(w.now/time.Second))
 			w.bump()
-			s.mgr = s.mgr.Renewed(w.lease, w.now)
+			s.mgr = s.mgr.RecordLeaseRenewal(w.lease, w.now)
 			s.renewAt = w.now + w.policy.Timing.Renew
 		}
 	} else {
@@ -825,7 +825,7 @@ func (w *world) managerBeat(s *server) {
 
 	s.disk = s.mgr.Persisted
 	if s.frozen {
-		if v := s.mgr.Kill(lease.KillInput{Now: w.now, Server: srv}); v.OK {
+		if v := s.mgr.ShouldKill(lease.KillInput{Now: w.now, Server: srv}); v.OK {
 			w.kill(s, 20*time.Second)
 		}
 
@@ -852,26 +852,26 @@ func (w *world) serverView(s *server) lease.Server {
 }
 
 func (w *world) askPeers(s *server) {
-	q, ok := s.mgr.Ask(groupID)
+	q, ok := s.mgr.NewFailsafeQuestion(groupID)
 	if !ok || s.mgr.Record == nil {
 		return
 	}
 
-	ask, need := lease.Peers(s.name, w.configured(), min(s.cfg.k, s.mgr.Record.Rule.K))
-	var answers []lease.Answer
+	ask, need := lease.FailsafePeers(s.name, w.configured(), min(s.cfg.k, s.mgr.Record.Rule.K))
+	var answers []lease.FailsafeAnswer
 	for _, name := range ask {
 		f := w.find(name)
 		if f == nil || !w.alive(f) || !w.linked(s.name, name) {
 			continue
 		}
 
-		var a lease.Answer
-		f.mgr, a = f.mgr.AnswerFailsafe(q, lease.Follows{Role: f.role, GroupID: groupID}, w.now)
+		var a lease.FailsafeAnswer
+		f.mgr, a = f.mgr.AnswerFailsafe(q, lease.LocalServer{Role: f.role, GroupID: groupID}, w.now)
 		f.disk = f.mgr.Persisted
 		answers = append(answers, a)
 	}
 
-	s.mgr, _ = s.mgr.FailsafeProven(q, w.now, ask, need, answers)
+	s.mgr, _ = s.mgr.RecordFailsafeAnswers(q, w.now, ask, need, answers)
 }
 
 func (w *world) configured() []ag.ConfiguredReplica {
@@ -896,8 +896,8 @@ func (w *world) keep(s *server) {
 		}
 	}
 
-	want := lease.RuleWant{Required: w.policy.Required, K: w.policy.K, RelaxAfter: w.policy.RelaxAfter}
-	seen := lease.RuleSeen{
+	want := lease.RuleSpec{Required: w.policy.Required, K: w.policy.K, RelaxAfter: w.policy.RelaxAfter}
+	seen := lease.RuleObservation{
 		Record:        w.lease.Rule,
 		ServerK:       s.cfg.k,
 		Self:          s.name,

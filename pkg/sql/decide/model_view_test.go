@@ -67,7 +67,7 @@ func (w *world) replica(s, primary *server) ag.Replica {
 
 	switch {
 	case reach:
-		r.Manager = s.mgr.Manager(w.now)
+		r.Manager = s.mgr.ManagerStatus(w.now)
 		r.Manager.StartedAt = epochStart.Add(s.started)
 		r.Manager.HasVolumeLock = true
 		w.probe(s, &r.Manager)

@@ -19,7 +19,7 @@ import (
 // then sends the FORCE, they lack that loss, and their old epoch shows it.
 func (v *view) notesAreCurrent() bool {
 	record := v.authority
-	if record.Noted() {
+	if record.HasCurrentNotes() {
 		return true
 	}
 
@@ -31,9 +31,9 @@ func isForcePending(op *ag.Operation) bool {
 	return op != nil && op.Kind == ag.OperationForced && op.Phase == ag.PhaseFencing
 }
 
-// mayHoldMore reports whether the replica may be the only place with commits that a forced failover has lost. That
-// lasts until the replica has caught up with the new primary.
-func (v *view) mayHoldMore(replica *ag.Replica) bool {
+// mayHoldLostCommits reports whether the replica may be the only place with commits that a forced failover has lost.
+// That lasts until the replica has caught up with the new primary.
+func (v *view) mayHoldLostCommits(replica *ag.Replica) bool {
 	if v.omits(ag.RuleKeepLostCommits) {
 		return false
 	}
@@ -83,7 +83,10 @@ func (v *view) isUnchecked(replica *ag.Replica) bool {
 func (v *view) wasLeftBehindByForce(replica *ag.Replica) bool {
 	return slices.ContainsFunc(replica.Local.Databases, func(db ag.Database) bool {
 		onPrimary := v.copyOnPrimary(db.Name)
-		return isSuspendedByForce(replica, db) || suspendReasonIsHidden(replica, db) || ag.OtherFork(onPrimary, &db)
+
+		return isSuspendedByForce(replica, db) ||
+			suspendReasonIsHidden(replica, db) ||
+			ag.AreOnDifferentForks(onPrimary, &db)
 	})
 }
 
@@ -106,7 +109,7 @@ func (v *view) wasSuspendedByUnseenForce(replica *ag.Replica) bool {
 			return true
 		}
 
-		return suspendReasonIsHidden(replica, db) && ag.OtherFork(onPrimary, &db)
+		return suspendReasonIsHidden(replica, db) && ag.AreOnDifferentForks(onPrimary, &db)
 	})
 }
 
@@ -151,7 +154,7 @@ func (v *view) copyOnPrimary(name string) *ag.Database {
 
 // wasForcedInThisEpoch reports whether the notes say that FORCE was sent under the present grant.
 func (v *view) wasForcedInThisEpoch() bool {
-	return v.authority.Noted() && v.authority.Notes.Term.Forced
+	return v.authority.HasCurrentNotes() && v.authority.Notes.Term.Forced
 }
 
 // historyHasForcedFailover reports whether the history of role changes has a forced failover to another replica.
@@ -161,8 +164,9 @@ func (v *view) historyHasForcedFailover() bool {
 	})
 }
 
-// anotherMayHoldMore reports whether the notes say that a replica other than the named one may hold lost commits.
-func (v *view) anotherMayHoldMore(except string) bool {
+// anotherMayHoldLostCommits reports whether the notes say that a replica other than the named one may
+// hold lost commits.
+func (v *view) anotherMayHoldLostCommits(except string) bool {
 	if v.omits(ag.RuleKeepLostCommits) || v.omits(ag.RuleLostCommitsFollowOnlyForced) {
 		return false
 	}
@@ -179,7 +183,7 @@ func (v *view) mustForce(op *ag.Operation, target *ag.Replica) bool {
 		return true
 	}
 
-	return v.policy.External && target.Name == v.authority.LastPrimary && v.anotherMayHoldMore(target.Name)
+	return v.policy.External && target.Name == v.authority.LastPrimary && v.anotherMayHoldLostCommits(target.Name)
 }
 
 // isForceUnfinished reports whether FORCE was sent to this replica in this epoch, and it has not been seen PRIMARY yet.
@@ -211,7 +215,7 @@ func (v *view) followingWouldOverwrite(replica *ag.Replica) bool {
 		len(replica.Local.UserDatabases) == 0 &&
 		!slices.ContainsFunc(replica.Local.Databases, hasKnownState)
 
-	if !v.policy.External || !v.mayHoldMore(replica) || isEmpty {
+	if !v.policy.External || !v.mayHoldLostCommits(replica) || isEmpty {
 		return false
 	}
 
@@ -227,7 +231,7 @@ func (v *view) carryNotes(next *ag.Authority) {
 
 	next.Notes = next.Notes.Clone()
 	if next.Notes.Term.Epoch != next.Epoch {
-		next.Notes.Term = ag.Term{Epoch: next.Epoch}
+		next.Notes.Term = ag.EpochInfo{Epoch: next.Epoch}
 	}
 }
 
@@ -251,15 +255,15 @@ func (v *view) noteForce(next *ag.Authority, target *ag.Replica) {
 		_, wasPromotedManually := v.recordedManualPromotion(replica.Name)
 		hasNotFollowed := v.policy.External && slices.Contains(v.authority.Stale, replica.Name)
 
-		return wasPromotedManually || v.mayHoldMore(replica) || hasNotFollowed
+		return wasPromotedManually || v.mayHoldLostCommits(replica) || hasNotFollowed
 	})
 	next.Notes.Term.Forced = true
 }
 
-// buildNotes returns notes for this epoch that list the replicas for which mayHoldMore is true. Of the other replicas,
-// those that are unchecked stay so.
+// buildNotes returns notes for this epoch that list the replicas for which mayHoldLostCommits is true. Of the other
+// replicas, those that are unchecked stay so.
 func (v *view) buildNotes(epoch int64, mayHoldMore func(*ag.Replica) bool) *ag.Notes {
-	notes := &ag.Notes{Term: ag.Term{Epoch: epoch}}
+	notes := &ag.Notes{Term: ag.EpochInfo{Epoch: epoch}}
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
@@ -281,7 +285,7 @@ func (v *view) buildNotes(epoch int64, mayHoldMore func(*ag.Replica) bool) *ag.N
 // that is missing elsewhere.
 func (v *view) notesUnderPrimary(primary *ag.Replica) *ag.Notes {
 	notes := v.buildNotes(v.authority.Epoch, func(replica *ag.Replica) bool {
-		return replica.Name != primary.Name && v.mayHoldMore(replica) && !v.followsPrimary(replica)
+		return replica.Name != primary.Name && v.mayHoldLostCommits(replica) && !v.followsPrimary(replica)
 	})
 	notes.Unchecked = slices.DeleteFunc(notes.Unchecked, func(name string) bool {
 		return name == primary.Name || v.followsPrimary(v.snapshot.Find(name))

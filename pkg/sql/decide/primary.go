@@ -306,7 +306,7 @@ func (v *view) confirmingManager() string {
 	for i := range v.snapshot.Replicas {
 		manager := v.snapshot.Replicas[i].Manager
 
-		hasConfirmed := manager.Reach == ag.ReachOK && manager.LastFailsafeAgo >= 0 && manager.Answered()
+		hasConfirmed := manager.Reach == ag.ReachOK && manager.LastFailsafeAgo >= 0 && manager.HasConfirmedFailsafe()
 		if hasConfirmed && manager.LastFailsafeAgo <= v.timing.A {
 			return v.snapshot.Replicas[i].Name
 		}
@@ -395,11 +395,11 @@ func (v *view) timeUntilStorageFailover(
 	return remaining
 }
 
-// stuckDatabase returns the first database in a state that does not end by itself, or "". Unlike [badDatabase], it
+// stuckDatabase returns the first database in a state that does not end by itself, or "". Unlike [failedDatabase], it
 // ignores a database that is RECOVERY_PENDING while its recovery advances.
 func stuckDatabase(primary *ag.Replica) string {
 	if !primary.Manager.Backlog.Advancing() {
-		return badDatabase(primary)
+		return failedDatabase(primary)
 	}
 
 	isRecovering := func(db ag.Database) bool {
@@ -410,12 +410,12 @@ func stuckDatabase(primary *ag.Replica) string {
 	filtered := *primary
 	filtered.Local.Databases = slices.DeleteFunc(slices.Clone(primary.Local.Databases), isRecovering)
 
-	return badDatabase(&filtered)
+	return failedDatabase(&filtered)
 }
 
 // hasHealthyCopy reports whether the replica has a copy of the database, and none of its copies is in a bad state.
 func (v *view) hasHealthyCopy(replica *ag.Replica, database string) bool {
-	if replica == nil || badDatabase(replica) != "" {
+	if replica == nil || failedDatabase(replica) != "" {
 		return false
 	}
 

@@ -215,7 +215,7 @@ func (v *view) witnessMayStillFollow() bool {
 // An old primary can still write after the failover wait if its machine was paused together with its clocks.
 func (v *view) rivalPrimary(replica, primary *ag.Replica) string {
 	if replica.Local.Role != ag.RoleResolving ||
-		!repair.CutOff(replica, primary) ||
+		!repair.IsCutOff(replica, primary) ||
 		v.omits(ag.RulePromiseLastsUntilReachable) {
 		return ""
 	}

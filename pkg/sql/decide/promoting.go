@@ -254,7 +254,7 @@ func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) bool
 // extendDeadline sets the deadline of next, the continuation of op, so that it has the time of a whole failover left.
 func (v *view) extendDeadline(op, next *ag.Operation) {
 	spent := max(timeBetween(op.StartedAt, v.now), v.timeSince(v.watch.OperationSeen))
-	next.Deadline = next.StartedAt.Add(spent + v.timing.D() + recoverySlack*second)
+	next.Deadline = next.StartedAt.Add(spent + v.timing.D() + recoverySlackSeconds*second)
 }
 
 // confirmNewPrimary records that the target has become PRIMARY. The operation ends at once if all of the target's
@@ -289,7 +289,7 @@ func (v *view) continuePublishing(d *draft, op *ag.Operation) bool {
 		}
 
 		d.reportFinding(target.Name, ag.SymptomNone, "database %s is not ONLINE yet",
-			cmp.Or(recoveringDatabase(target), badDatabase(target)))
+			cmp.Or(recoveringDatabase(target), failedDatabase(target)))
 		d.checkAgainSoon("the databases of %s to be ONLINE", target.Name)
 
 		return true
@@ -307,7 +307,7 @@ func (v *view) continuePublishing(d *draft, op *ag.Operation) bool {
 // isLate reports whether the operation is overdue, or its current phase alone has taken the time of a whole failover.
 // The second limit is needed because a new controller counts the deadline from the start, with all its extensions.
 func (v *view) isLate(op *ag.Operation) bool {
-	return v.isOverdue(op) || v.timeInPhase() >= v.timing.D()+recoverySlack*second
+	return v.isOverdue(op) || v.timeInPhase() >= v.timing.D()+recoverySlackSeconds*second
 }
 
 // revokeRefusedTarget takes the Lease from a target that has refused FAILOVER with Msg 41142 (not synchronized). That

@@ -10,9 +10,10 @@ import (
 // maxHistory is how many role changes are remembered.
 const maxHistory = 10
 
-// Record returns a copy of the memory with the outcomes of one pass's actions, so that the next decision knows them.
+// RecordOutcomes returns a copy of the memory with the outcomes of one pass's actions, so that the next
+// decision knows them.
 // The outcomes are those of the actions that were tried, in order.
-func Record(memory ag.Memory, outcomes []ag.Outcome, now time.Time) ag.Memory {
+func RecordOutcomes(memory ag.Memory, outcomes []ag.Outcome, now time.Time) ag.Memory {
 	memory = cloneMemory(memory)
 
 	for _, outcome := range outcomes {

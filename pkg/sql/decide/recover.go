@@ -79,7 +79,7 @@ func (v *view) assessForRepair(replica *repair.Replica, observed, primary *ag.Re
 	replica.Synchronized = v.whyNotSynchronized(replica.Replica).isZero()
 
 	replica.Contested = v.isContested(observed)
-	replica.MayHoldMore = v.mayHoldMore(observed)
+	replica.MayHoldMore = v.mayHoldLostCommits(observed)
 	replica.Overwritten = v.followingWouldOverwrite(observed)
 	replica.Rival = v.rivalPrimary(observed, primary)
 
@@ -88,15 +88,15 @@ func (v *view) assessForRepair(replica *repair.Replica, observed, primary *ag.Re
 		whyNeeded = "it keeps its copies until all databases of the primary are ONLINE: " + notOnlineText(primary)
 	}
 
-	replica.Needed = cmp.Or(whyNeeded, v.input.Memory.Certificates.Unfit(observed))
+	replica.Needed = cmp.Or(whyNeeded, v.input.Memory.Certificates.WhyUnfit(observed))
 }
 
 func (v *view) seedingProgress() []ag.SeedingSighting {
-	return repair.Seedings(v.snapshot, v.watch, v.input.Clock)
+	return repair.TrackSeedings(v.snapshot, v.watch, v.input.Clock)
 }
 
 func (v *view) recoveryProgress() []ag.RecoverySighting {
-	return repair.Recovering(v.snapshot, v.watch, v.input.Clock)
+	return repair.TrackRecoveries(v.snapshot, v.watch, v.input.Clock)
 }
 
 // ruleSeeding remembers, in this process only, how far each seeding and each recovery of databases has progressed.

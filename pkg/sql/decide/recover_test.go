@@ -106,7 +106,7 @@ func TestARebuiltReplicaFollowsAlthoughItIsListedAsHoldingMore(t *testing.T) {
 	for _, rebuilt := range []bool{false, true} {
 		in := settledInput(t)
 		r := &in.Snapshot.Replicas[1]
-		in.Authority.Notes = &ag.Notes{MayHoldMore: []string{r.Name}, Term: ag.Term{Epoch: in.Authority.Epoch}}
+		in.Authority.Notes = &ag.Notes{MayHoldMore: []string{r.Name}, Term: ag.EpochInfo{Epoch: in.Authority.Epoch}}
 		in.Memory.Recoveries = []ag.Recovery{{
 			Replica: r.Name,
 			Symptom: ag.SymptomResolving,

@@ -33,7 +33,7 @@ const (
 	selfPromotionWindow = 2 * time.Hour
 	// repairStepsBeforeSelfPromotion is how many repair steps are tried first on a replica that does not follow. By
 	// then it was re-seated, and its endpoint and the primary's were restarted once.
-	repairStepsBeforeSelfPromotion = repair.OneRound
+	repairStepsBeforeSelfPromotion = repair.StepsThroughFirstRound
 )
 
 // ruleSelfPromotion promotes the primary again if its commits are blocked, because a change of the configuration has no
@@ -210,7 +210,7 @@ func (v *view) mayKnowOfLaterPromotion(primary *ag.Replica) bool {
 		// Only the Lease record still shows the later configuration of a replica that has rejoined since.
 		wasAhead := v.recordedSequence(replica.Name) > primary.Local.Sequence
 
-		return repair.Ahead(&replica, primary) || wasAhead || v.currentReplicaCannotFollow(&replica, primary)
+		return repair.IsAheadOfPrimary(&replica, primary) || wasAhead || v.currentReplicaCannotFollow(&replica, primary)
 	})
 }
 
@@ -224,7 +224,7 @@ func (v *view) currentReplicaCannotFollow(replica, primary *ag.Replica) bool {
 
 	isCurrent := replica.Mode == ag.ModeSynchronous && replica.Local.Sequence == primary.Local.Sequence
 
-	return isCurrent && replica.Local.Role == ag.RoleResolving && !repair.CutOff(replica, primary)
+	return isCurrent && replica.Local.Role == ag.RoleResolving && !repair.IsCutOff(replica, primary)
 }
 
 // hadRoundOfRepairs reports whether the replica is still being repaired after the steps that precede a self-promotion.

@@ -317,7 +317,7 @@ func TestAPrimaryThatTurnsReplicasAwayIsDesertedAfterTheRecordWasLost(t *testing
 		r := in.Snapshot.Replicas
 		r[0].Local.RequiredToCommit, r[1].Local.Role, r[1].Remote.Connected, r[2].Remote.Connected = 0,
 			ag.RoleResolving, false, false
-		in.Authority.Notes = &ag.Notes{Unchecked: []string{"mssql-1"}, Term: ag.Term{Epoch: in.Authority.Epoch}}
+		in.Authority.Notes = &ag.Notes{Unchecked: []string{"mssql-1"}, Term: ag.EpochInfo{Epoch: in.Authority.Epoch}}
 		in.Memory.Recoveries = []ag.Recovery{{Replica: "mssql-1", Attempts: repairStepsBeforeSelfPromotion}}
 		change(&in, &r[1])
 

@@ -7,10 +7,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Irreplaceable returns why no automatic step may discard the volume of this secondary, which could hold the only copy
-// of a commit (I4). It returns "" if the primary is proven to have everything that the group's databases hold there.
+// WhyIrreplaceable returns why no automatic step may discard the volume of this secondary, which could
+// hold the only copy of a commit (I4). It returns "" if the primary is proven to have everything that the
+// group's databases hold there.
 // It also works for a replica that does not respond.
-func (p Pass) Irreplaceable(name string) string {
+func (p Pass) WhyIrreplaceable(name string) string {
 	v := newView(Input{Now: p.Now, Authority: p.Authority, Snapshot: p.Snapshot, Policy: p.Policy, Memory: p.Memory})
 
 	replica := v.snapshot.Find(name)
@@ -22,7 +23,7 @@ func (p Pass) Irreplaceable(name string) string {
 		return "no primary is known to have all of its data"
 	case !allDatabasesOnline(primary) || len(primary.Manager.Damaged) > 0:
 		return fmt.Sprintf("a database on the primary %s is not ONLINE or has damaged pages", primary.Name)
-	case v.mayHoldMore(replica):
+	case v.mayHoldLostCommits(replica):
 		return "it may have commits that a forced failover lost"
 	case promotedManually || v.whyCopiesAreNeeded(replica, primary) != "":
 		return "it may have been promoted manually, and have commits that the primary lacks"

@@ -355,10 +355,10 @@ func recordRequestResult(
 	}}
 }
 
-// Refuse refuses a failover request for a group that has not been created, and returns the events to emit. There is
-// nothing to promote, and a request that waited would be carried out by surprise later. The first of the blocks, if
-// there is one, gives the reason.
-func Refuse(memory *ag.Memory, request *ag.Request, blocks []ag.Block, now time.Time) []ag.Event {
+// RefuseRequestBeforeCreation refuses a failover request for a group that has not been created, and returns the events
+// to emit. There is nothing to promote, and a request that waited would be carried out by surprise later. The first of
+// the blocks, if there is one, gives the reason.
+func RefuseRequestBeforeCreation(memory *ag.Memory, request *ag.Request, blocks []ag.Block, now time.Time) []ag.Event {
 	if request == nil || request.Kind != requestFailover || request.ID == memory.HandledRequest {
 		return nil
 	}

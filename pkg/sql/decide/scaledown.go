@@ -21,7 +21,7 @@ func ruleScaleDown(v *view, d *draft) bool {
 		Authority: v.authority,
 		Primary:   primary,
 	}
-	if group.Next().Step != scaling.SwitchOver {
+	if group.NextRemovalStep().Step != scaling.SwitchOver {
 		return false
 	}
 
@@ -29,12 +29,12 @@ func ruleScaleDown(v *view, d *draft) bool {
 		return !v.policy.Leaves(r.Name) && nodeStays(r) && !r.Upgrades(primary)
 	})
 	if target == "" || !v.policy.External {
-		d.findNoSuccessor(primary.Name, v.whyNoSuccessor())
+		d.reportNoSuccessor(primary.Name, v.whyNoSuccessor())
 		return false
 	}
 
 	if why := v.whySwitchoverMustWait(primary, v.snapshot.Find(target)); why != "" {
-		d.findNoSuccessor(primary.Name, "the switchover waits: "+why)
+		d.reportNoSuccessor(primary.Name, "the switchover waits: "+why)
 		return false
 	}
 
@@ -85,7 +85,7 @@ func (v *view) whyNoSuccessor() string {
 // refuseLeavingReplica refuses to promote a replica that is being removed and is no longer synchronous by its own
 // configuration. The Lease lists it until it has left the group (R17), but commits do not wait for it.
 func (v *view) refuseLeavingReplica(replica *ag.Replica) refusal {
-	ownEntry := replica.Lists(replica.Name)
+	ownEntry := replica.FindConfigured(replica.Name)
 	isNoLongerSynchronous := ownEntry != nil && ownEntry.Mode != ag.ModeSynchronous
 
 	if v.policy.Leaves(replica.Name) && isNoLongerSynchronous && !v.wasLastPrimary(replica) {
@@ -99,7 +99,9 @@ func (v *view) refuseLeavingReplica(replica *ag.Replica) refusal {
 // configuration without it, so its sequence number does not show that a secondary has fallen behind.
 func (v *view) refuseFormerWitness(witness *ag.Replica) refusal {
 	missingInNewerConfiguration := slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool {
-		return isReachable(&r) && r.Local.Sequence >= witness.Local.Sequence && r.Omits(witness.Name)
+		return isReachable(&r) &&
+			r.Local.Sequence >= witness.Local.Sequence &&
+			r.IsMissingFromConfiguration(witness.Name)
 	})
 
 	mayHaveBeenRemoved := missingInNewerConfiguration || v.input.Memory.Returning(witness.Name)
@@ -126,8 +128,8 @@ func (v *view) mayHaveOutdatedVolume(replica *ag.Replica) bool {
 func (v *view) wasRemovedBefore(replica, holder *ag.Replica) bool {
 	newest := holder
 	if newest == nil {
-		newest = scaling.Newest(v.snapshot)
+		newest = scaling.FindNewestConfiguration(v.snapshot)
 	}
 
-	return newest != nil && newest.Name != replica.Name && newest.Omits(replica.Name)
+	return newest != nil && newest.Name != replica.Name && newest.IsMissingFromConfiguration(replica.Name)
 }

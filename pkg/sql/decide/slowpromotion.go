@@ -136,7 +136,7 @@ func (v *view) promotionIsOutOfTime(op *ag.Operation) bool {
 	}
 
 	// Without such a sign, only a later attempt gets more time, and only while its FAILOVER may still be running.
-	firstLimit := v.timing.D() + recoverySlack*second
+	firstLimit := v.timing.D() + recoverySlackSeconds*second
 	limit := v.doubledPerAttempt(firstLimit)
 	isFirstAttempt := limit == firstLimit
 

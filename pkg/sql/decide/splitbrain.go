@@ -291,7 +291,7 @@ func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 	}
 
 	_, witnessRefusal := v.countedWitness()
-	if needed, ok := v.hasQuorum(counted, witnessRefusal.isZero()); !ok {
+	if needed, ok := v.checkQuorum(counted, witnessRefusal.isZero()); !ok {
 		return newRefusal("R13", "no quorum: %d of %d required replicas available", counted, needed)
 	}
 

@@ -33,7 +33,7 @@ func (v *view) noteSuccession(next *ag.Authority) {
 	isNewEpoch := next.Epoch != v.authority.Epoch
 	if isNewEpoch {
 		if v.hadNoPrimary() {
-			isOfEndingEpoch := func(start ag.TermStart) bool { return start.Epoch == v.authority.Epoch }
+			isOfEndingEpoch := func(start ag.EpochStart) bool { return start.Epoch == v.authority.Epoch }
 			succession.Starts = slices.DeleteFunc(succession.Starts, isOfEndingEpoch)
 		} else {
 			succession.Previous = v.authority.Epoch
@@ -105,13 +105,13 @@ func (v *view) hadNoPrimary() bool {
 // termStart returns the start of the new holder's epoch, which says up to where the holder has the log of the previous
 // primary. An LSN alone does not say that: a replica that has not followed that primary can have other log at the same
 // LSNs.
-func (v *view) termStart(succession ag.Succession, next *ag.Authority, holder *ag.Replica) ag.TermStart {
-	start := ag.TermStart{
+func (v *view) termStart(succession ag.Succession, next *ag.Authority, holder *ag.Replica) ag.EpochStart {
+	start := ag.EpochStart{
 		Epoch:    succession.Epoch,
 		Previous: succession.Previous,
 		Replica:  holder.Name,
 		At:       v.now,
-		Forced:   next.Noted() && next.Notes.Term.Forced,
+		Forced:   next.HasCurrentNotes() && next.Notes.Term.Forced,
 	}
 	if !isPrimary(holder) {
 		start.Sequence = holder.Local.Sequence
@@ -131,7 +131,8 @@ func (v *view) termStart(succession ag.Succession, next *ag.Authority, holder *a
 		start.Previous = 0 // It is not known which replica wrote last.
 	case holder.Name == writers[newest] && v.whyNotOnOwnVolume(holder).isZero():
 		start.Again = true
-	case start.Forced && (slices.Contains(v.authority.Stale, holder.Name) || v.authority.Notes.Names(holder.Name)):
+	case start.Forced &&
+		(slices.Contains(v.authority.Stale, holder.Name) || v.authority.Notes.MayHoldLostCommits(holder.Name)):
 		start.Previous = 0 // The holder may have the log of an earlier primary.
 	case hasPrevious:
 		hasFollowed = !hasUnconfirmed && holder.Local.Sequence > previous.Sequence
@@ -171,7 +172,7 @@ func receivedLSN(db ag.Database) string {
 
 // keptStarts returns the newest starts, without the log positions for which the Lease has no room. The oldest starts
 // lose their positions first.
-func (v *view) keptStarts(starts []ag.TermStart) []ag.TermStart {
+func (v *view) keptStarts(starts []ag.EpochStart) []ag.EpochStart {
 	kept := slices.Clone(starts[max(0, len(starts)-maxStarts):])
 
 	isIdle := v.confirmedPrimary() != nil && v.authority.Operation == nil

@@ -28,12 +28,12 @@ func nominated(t *testing.T) (Input, *ag.Replica) {
 	to.Local.Databases[0].HardenedLSN = "200"
 	a.Epoch, a.Holder, a.Operation = 3, runOf(to), &ag.Operation{Phase: ag.PhaseFencing}
 	a.Notes = &ag.Notes{
-		Term: ag.Term{Epoch: 3},
+		Term: ag.EpochInfo{Epoch: 3},
 		Succession: ag.Succession{
 			Epoch:    3,
 			Holder:   a.Holder.Identity(),
 			Previous: 2,
-			Starts: []ag.TermStart{
+			Starts: []ag.EpochStart{
 				{
 					Epoch:     2,
 					Previous:  1,
@@ -162,7 +162,7 @@ func TestTheLeaseStaysSmallWith800Databases(t *testing.T) {
 	}
 	one := promotedRecord(in)
 	start := one.Notes.Succession.Starts[1]
-	in.Authority.Notes.Succession.Starts = slices.Repeat([]ag.TermStart{start}, 10)
+	in.Authority.Notes.Succession.Starts = slices.Repeat([]ag.EpochStart{start}, 10)
 
 	many := promotedRecord(in)
 	starts := many.Notes.Succession.Starts

@@ -110,7 +110,7 @@ func (v *view) showsUnseenPromotion(replica *ag.Replica, highestKnown, finalSequ
 
 	// A replica that had missed the last promotion gets no higher count by its own. But it calls itself the primary.
 	return replica.Local.Sequence >= finalSequence &&
-		replica.NamesItself() &&
+		replica.IsPrimaryInOwnConfiguration() &&
 		!slices.Contains(v.possiblePrimaries(), replica.Name)
 }
 
@@ -188,7 +188,7 @@ func (v *view) synchronousReplicaWithNewestConfiguration() *ag.Replica {
 			continue
 		}
 
-		if newest == nil || ag.Newer(replica, newest) > 0 {
+		if newest == nil || ag.CompareReplicas(replica, newest) > 0 {
 			newest = replica
 		}
 	}
@@ -200,7 +200,7 @@ func (v *view) synchronousReplicaWithNewestConfiguration() *ag.Replica {
 // sequence number. Their log positions do not tell which one was committed, because a former primary may show the
 // position of its slowest secondary.
 func haveSameSequenceAsPrimary(a, b *ag.Replica) bool {
-	bothWerePrimary := a.NamesItself() && b.NamesItself()
+	bothWerePrimary := a.IsPrimaryInOwnConfiguration() && b.IsPrimaryInOwnConfiguration()
 	return a.Name != b.Name && a.Local.Sequence == b.Local.Sequence && bothWerePrimary
 }
 

@@ -23,15 +23,16 @@ const (
 
 // updateWatch returns the watch after this pass has read the Lease.
 func (v *view) updateWatch() ag.Watch {
-	return Look(v.input.Watch, v.authority, v.input.Clock, v.timing.Renew)
+	return UpdateWatch(v.input.Watch, v.authority, v.input.Clock, v.timing.Renew)
 }
 
-// Look returns the watch after one more reading of the Lease, which began and ended at the times in clock. Whatever
-// is new in the record counts as first seen at the end of the reading. Whatever was seen before keeps its time.
+// UpdateWatch returns the watch after one more reading of the Lease, which began and ended at the times
+// in clock. Whatever is new in the record counts as first seen at the end of the reading. Whatever was
+// seen before keeps its time.
 //
 // A caller that receives the Lease's events calls Look for each of them with a renewInterval of 0, so that an event
 // does not count as a reading of its own.
-func Look(old ag.Watch, record ag.Authority, clock ag.Clock, renewInterval time.Duration) ag.Watch {
+func UpdateWatch(old ag.Watch, record ag.Authority, clock ag.Clock, renewInterval time.Duration) ag.Watch {
 	now := clock.Ended
 
 	watch := old
@@ -59,8 +60,8 @@ func hasSeenRenewal(watch ag.Watch, epoch int64, renewals string, now time.Durat
 }
 
 // sightRevokedGrant returns when this process first saw a revoked grant, and from when its failover wait counts.
-func sightRevokedGrant(old ag.Watch, grant ag.Grant, now time.Duration) ag.Sighting {
-	sighting := ag.Sighting{Epoch: grant.Epoch, Seen: now, From: now}
+func sightRevokedGrant(old ag.Watch, grant ag.Grant, now time.Duration) ag.GrantSighting {
+	sighting := ag.GrantSighting{Epoch: grant.Epoch, Seen: now, From: now}
 
 	// grant.Renewals is the last renewal before the grant was revoked. If this process has seen that very renewal
 	// earlier, the holder has not renewed since, and the wait can count from then.

@@ -63,7 +63,7 @@ func TestLearn(t *testing.T) {
 			a := lease3()
 			tt.change(&a)
 
-			next, got := s.Learn(a, 12*time.Second)
+			next, got := s.ApplyRecord(a, 12*time.Second)
 			if got != tt.want {
 				t.Fatalf("standing %s, want %s", got, tt.want)
 			}
@@ -84,11 +84,11 @@ func TestLearn_AnOvertakenAnswerChangesNothing(t *testing.T) {
 	s := holder()
 	newer := lease3()
 	newer.Epoch, newer.Holder = 4, other()
-	s, _ = s.Learn(newer, 20*time.Second)
+	s, _ = s.ApplyRecord(newer, 20*time.Second)
 
 	late := newer
 	late.Holder = self()
-	if _, st := s.Learn(late, 15*time.Second); st != StandingOther {
+	if _, st := s.ApplyRecord(late, 15*time.Second); st != StandingOther {
 		t.Errorf("an answer to an older question made it %s", st)
 	}
 }
@@ -99,7 +99,7 @@ func TestLearn_ANewEpochVoidsTheProofOfTheOld(t *testing.T) {
 	a := lease3()
 	a.Epoch = 5
 
-	s, st := s.Learn(a, 12*time.Second)
+	s, st := s.ApplyRecord(a, 12*time.Second)
 	if st != StandingHolder || s.Proof.Valid {
 		t.Fatalf("standing %s with proof %+v: a proof of epoch 3 is none in epoch 5", st, s.Proof)
 	}
@@ -108,7 +108,7 @@ func TestLearn_ANewEpochVoidsTheProofOfTheOld(t *testing.T) {
 		t.Error("the write lease may be renewed without a proof of this epoch")
 	}
 
-	s = s.Renewed(a, 13*time.Second)
+	s = s.RecordLeaseRenewal(a, 13*time.Second)
 	if v := s.MayRenewWriteLease(primary(), 14*time.Second); !v.OK {
 		t.Errorf("a renewal of this epoch is a proof: %s", v.Why)
 	}
@@ -121,7 +121,7 @@ func TestRestart_HasNoAuthority(t *testing.T) {
 	run.Nonce = "n2"
 
 	next := NewState(run, uid, timing(), at(0), s.Persisted)
-	next, st := next.Learn(lease3(), time.Second)
+	next, st := next.ApplyRecord(lease3(), time.Second)
 	if st != StandingOther || next.MayRenewLease(primary()).OK || next.MayRenewWriteLease(primary(), time.Second).OK {
 		t.Errorf("a restarted run has authority: %s", st)
 	}
@@ -169,7 +169,7 @@ func TestMayRenewLease(t *testing.T) {
 			a := lease3()
 
 			a.Operation = tt.op
-			s := holder().Renewed(a, 11*time.Second)
+			s := holder().RecordLeaseRenewal(a, 11*time.Second)
 			if v := s.MayRenewLease(tt.server); v.OK != tt.want {
 				t.Errorf("%+v, want %v", v, tt.want)
 			}
@@ -204,7 +204,7 @@ func TestMayRenewWriteLease_OfANomineeNotBeforeItsPromotion(t *testing.T) {
 			t.Parallel()
 			a := lease3()
 			a.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: tt.phase}
-			s := holder().Renewed(a, 11*time.Second)
+			s := holder().RecordLeaseRenewal(a, 11*time.Second)
 
 			v := s.MayRenewWriteLease(Server{Running: true, Role: tt.role}, 12*time.Second)
 			if v.OK != tt.want || v.OK == v.Expected {
@@ -242,7 +242,7 @@ func TestMayRenewWriteLease_CountsFromWhenTheProofWasSent(t *testing.T) {
 	}
 
 	// An older answer that arrives late does not make the proof older.
-	if late := s.Renewed(lease3(), 8*time.Second); late.Proof.Sent != 10*time.Second {
+	if late := s.RecordLeaseRenewal(lease3(), 8*time.Second); late.Proof.Sent != 10*time.Second {
 		t.Errorf("a late answer moved the proof to %s", late.Proof.Sent)
 	}
 
@@ -292,16 +292,16 @@ func TestClockJump(t *testing.T) {
 			}
 
 			// What was asked before the jump is no proof, what is asked after it is.
-			if s := next.Renewed(lease3(), 10500*time.Millisecond); s.Proof.Valid {
+			if s := next.RecordLeaseRenewal(lease3(), 10500*time.Millisecond); s.Proof.Valid {
 				t.Error("a renewal sent before the jump counts")
 			}
 
-			after := next.Renewed(lease3(), 12*time.Second)
+			after := next.RecordLeaseRenewal(lease3(), 12*time.Second)
 			if !after.Proof.Valid || after.MayRenewWriteLease(primary(), 12*time.Second).OK {
 				t.Error("after a jump the remaining write lease is to be read before it is renewed")
 			}
 
-			if v := after.Kill(KillInput{
+			if v := after.ShouldKill(KillInput{
 				Now:            12 * time.Second,
 				Server:         primary(),
 				RemainingKnown: true,
@@ -312,7 +312,7 @@ func TestClockJump(t *testing.T) {
 
 			ok := after.JumpChecked(14*time.Second, 12*time.Second)
 			if !ok.MayRenewWriteLease(primary(), 12*time.Second).OK ||
-				ok.Kill(KillInput{
+				ok.ShouldKill(KillInput{
 					Now:            12 * time.Second,
 					Server:         primary(),
 					RemainingKnown: true,
@@ -388,7 +388,7 @@ func TestKill(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			if v := base.Kill(tt.in); v.OK != tt.want {
+			if v := base.ShouldKill(tt.in); v.OK != tt.want {
 				t.Errorf("%+v, want %v", v, tt.want)
 			}
 		})
@@ -423,7 +423,7 @@ func TestStepDown(t *testing.T) {
 			want: true,
 		},
 		"a new proof": {
-			s:    proven.Renewed(*proven.Record, 29*time.Second),
+			s:    proven.RecordLeaseRenewal(*proven.Record, 29*time.Second),
 			now:  31 * time.Second,
 			role: ag.RolePrimary,
 			want: false,
@@ -450,7 +450,11 @@ func TestStepDown(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			if v := tt.s.StepDown(Server{Running: true, Role: tt.role, LastRole: tt.role}, tt.now); v.OK != tt.want {
+			if v := tt.s.ShouldTakeOffline(Server{
+				Running:  true,
+				Role:     tt.role,
+				LastRole: tt.role,
+			}, tt.now); v.OK != tt.want {
 				t.Errorf("%+v, want %v", v, tt.want)
 			}
 		})
@@ -493,7 +497,7 @@ func TestKill_AfterAClockJump(t *testing.T) {
 			t.Parallel()
 
 			in := KillInput{Now: 30 * time.Second, Server: primary(), RemainingKnown: true, Remaining: tt.remaining}
-			if v := tt.s.Kill(in); v.OK != tt.want {
+			if v := tt.s.ShouldKill(in); v.OK != tt.want {
 				t.Errorf("%+v, want %v", v, tt.want)
 			}
 		})
@@ -581,7 +585,7 @@ func TestAManagerSaysWhenItBegan(t *testing.T) {
 		Instant{Mono: time.Second, Wall: began},
 		Persisted{},
 	)
-	m := s.Manager(11 * time.Second)
+	m := s.ManagerStatus(11 * time.Second)
 	if !m.StartedAt.Equal(began) || m.StartedAgo != 10*time.Second {
 		t.Errorf("it says that it began at %s, %s ago; want %s, 10s ago", m.StartedAt, m.StartedAgo, began)
 	}

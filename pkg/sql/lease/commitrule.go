@@ -39,8 +39,8 @@ func (s RuleStep) String() string {
 	return fmt.Sprintf("record k=%d of [%s]: %s", s.Rule.K, strings.Join(s.Rule.Names(), " "), s.Why)
 }
 
-// RuleWant is what the spec says about the commit rule.
-type RuleWant struct {
+// RuleSpec is what the spec says about the commit rule.
+type RuleSpec struct {
 	// Required is true if k must not be lowered for missing secondaries.
 	Required bool
 	// K is the explicit number of required secondaries, or −1.
@@ -51,9 +51,9 @@ type RuleWant struct {
 	Omit ag.Omit
 }
 
-// RuleSeen is the input of one plan. The primary's instance manager has just read all of it: Record and Stale from the
-// Lease, and the state of the replicas from its own server.
-type RuleSeen struct {
+// RuleObservation is the input of one plan. The primary's instance manager has just read all of it: Record and Stale
+// from the Lease, and the state of the replicas from its own server.
+type RuleObservation struct {
 	Record ag.CommitRule
 	// ServerK is the k that the server applies.
 	ServerK int32
@@ -101,7 +101,7 @@ const (
 
 // TargetK returns the k of a healthy group with that many synchronous replicas (Ns). It is the spec's explicit number,
 // or else max(1, floor(Ns/2)), and never more than there are secondaries.
-func TargetK(want RuleWant, synchronousCount int) int32 {
+func TargetK(want RuleSpec, synchronousCount int) int32 {
 	secondaries := int32(max(synchronousCount-1, 0))
 	if want.K >= 0 {
 		return min(want.K, secondaries)
@@ -117,7 +117,7 @@ func TargetK(want RuleWant, synchronousCount int) int32 {
 // the Lease calls it.
 //
 // Elections rely on the Lease, so the Lease must never claim more copies of a commit than exist (R14–R19).
-func (m CommitRuleMemory) Plan(want RuleWant, seen RuleSeen, now time.Duration) (CommitRuleMemory, []RuleStep) {
+func (m CommitRuleMemory) Plan(want RuleSpec, seen RuleObservation, now time.Duration) (CommitRuleMemory, []RuleStep) {
 	members, unlisted := seen.compareWithRecord()
 	targetK := TargetK(want, seen.countRemainingSynchronous())
 	synchronized := seen.countStayingSynchronized()
@@ -161,7 +161,7 @@ func (m CommitRuleMemory) Plan(want RuleWant, seen RuleSeen, now time.Duration) 
 
 // chooseK returns the k that the server should have now. That is targetK, unless too few secondaries are synchronized
 // and the spec allows commits to continue without them.
-func (m CommitRuleMemory) chooseK(want RuleWant, seen RuleSeen, targetK int32, now time.Duration) int32 {
+func (m CommitRuleMemory) chooseK(want RuleSpec, seen RuleObservation, targetK int32, now time.Duration) int32 {
 	synchronized := seen.countStayingSynchronized()
 
 	isFixedBySpec := want.Required || want.K >= 0
@@ -180,7 +180,7 @@ func (m CommitRuleMemory) chooseK(want RuleWant, seen RuleSeen, targetK int32, n
 }
 
 // planLowering returns the steps that lower k: first in the Lease, and then on the server (R14, R18).
-func planLowering(want RuleWant, seen RuleSeen, k int32, why string) []RuleStep {
+func planLowering(want RuleSpec, seen RuleObservation, k int32, why string) []RuleStep {
 	if seen.isStuckInMinority() && !want.Omit.Has(ag.FeatureKeepKInMinority) {
 		// The ALTER would wait for its quorum, and the lower record would keep the other replicas from being elected.
 		return nil
@@ -197,7 +197,7 @@ func planLowering(want RuleWant, seen RuleSeen, k int32, why string) []RuleStep 
 }
 
 // planRaising returns the step that raises k on the server. The Lease follows in a later plan (R15).
-func planRaising(want RuleWant, seen RuleSeen, k int32, why string) []RuleStep {
+func planRaising(want RuleSpec, seen RuleObservation, k int32, why string) []RuleStep {
 	if want.Omit.Has(ag.RuleRaiseKOnServerFirst) {
 		return []RuleStep{
 			newRecordStep(seen.Record, k, seen.Record.Set, "before it is in force"),
@@ -210,7 +210,7 @@ func planRaising(want RuleWant, seen RuleSeen, k int32, why string) []RuleStep {
 
 // planRemoval returns the step that removes from the record the replicas that have left the group. It returns nil
 // until the remaining secondaries meet the recorded k by themselves (R17).
-func planRemoval(want RuleWant, seen RuleSeen, departed []string) []RuleStep {
+func planRemoval(want RuleSpec, seen RuleObservation, departed []string) []RuleStep {
 	synchronized := int32(len(seen.synchronizedAmong(seen.synchronousReplicas())))
 	if synchronized < seen.Record.K && !want.Omit.Has(ag.RuleLeaveBeforeRemoval) {
 		return nil
@@ -223,7 +223,7 @@ func planRemoval(want RuleWant, seen RuleSeen, departed []string) []RuleStep {
 
 // trackShortage records since when too few secondaries are synchronized, and whether there have been enough at any
 // time since the last promotion.
-func (m CommitRuleMemory) trackShortage(seen RuleSeen, hasShortage bool, now time.Duration) CommitRuleMemory {
+func (m CommitRuleMemory) trackShortage(seen RuleObservation, hasShortage bool, now time.Duration) CommitRuleMemory {
 	isNewPromotion := seen.PromotedKnown && m.PromotedAt != seen.PromotedAt
 	if isNewPromotion {
 		m.Met = false
@@ -255,7 +255,7 @@ func (m CommitRuleMemory) trackUnlisted(unlisted []string, now time.Duration) Co
 
 // mayRelax reports whether too few secondaries have been synchronized for long enough to lower k. A new primary that
 // has never had enough of them waits only briefly, because its databases are unavailable until then.
-func (m CommitRuleMemory) mayRelax(want RuleWant, seen RuleSeen, now time.Duration) bool {
+func (m CommitRuleMemory) mayRelax(want RuleSpec, seen RuleObservation, now time.Duration) bool {
 	isUnmetSincePromotion := seen.PromotedKnown && !m.Met
 	if isUnmetSincePromotion && !want.Omit.Has(ag.RuleNewPrimaryLowersKPromptly) {
 		return now-seen.PromotedAt >= secondariesGracePeriod
@@ -281,7 +281,7 @@ func newRecordStep(old ag.CommitRule, k int32, members []ag.Member, why string) 
 // isStuckInMinority reports whether this server waits for a quorum without a majority of the voters connected, while
 // the other voters are enough to elect a new primary. After a forced failover neither holds, so k is lowered without
 // those replicas.
-func (s RuleSeen) isStuckInMinority() bool {
+func (s RuleObservation) isStuckInMinority() bool {
 	voters := 0
 	connected := 1 // this server
 	electors := 0
@@ -316,7 +316,7 @@ func containsServer(list []string, server string) bool {
 }
 
 // countStayingSynchronized counts the secondaries that are SYNCHRONIZED and are not about to stop.
-func (s RuleSeen) countStayingSynchronized() int32 {
+func (s RuleObservation) countStayingSynchronized() int32 {
 	n := int32(0)
 	for _, name := range s.synchronizedAmong(s.synchronousReplicas()) {
 		if !containsServer(s.Aside, name) {
@@ -328,17 +328,19 @@ func (s RuleSeen) countStayingSynchronized() int32 {
 }
 
 // countRemainingSynchronous counts the synchronous replicas that are not leaving, including the primary.
-func (s RuleSeen) countRemainingSynchronous() int {
+func (s RuleObservation) countRemainingSynchronous() int {
 	return len(slices.DeleteFunc(s.synchronousReplicas(), func(name string) bool {
 		return containsServer(s.Leaving, name)
 	}))
 }
 
-// EnoughWithoutAside reports whether the server's k is met without the secondaries that are about to stop.
-func (s RuleSeen) EnoughWithoutAside() bool { return s.ServerK <= s.countStayingSynchronized() }
+// IsMetWithoutStopping reports whether the server's k is met without the secondaries that are about to stop.
+func (s RuleObservation) IsMetWithoutStopping() bool {
+	return s.ServerK <= s.countStayingSynchronized()
+}
 
 // synchronousReplicas lists the synchronous replicas of the server's configuration, the primary itself included.
-func (s RuleSeen) synchronousReplicas() []string {
+func (s RuleObservation) synchronousReplicas() []string {
 	var names []string
 	for _, c := range s.Configured {
 		if c.Mode == ag.ModeSynchronous {
@@ -350,7 +352,7 @@ func (s RuleSeen) synchronousReplicas() []string {
 }
 
 // synchronizedAmong returns those of the named replicas that are SYNCHRONIZED secondaries.
-func (s RuleSeen) synchronizedAmong(names []string) []string {
+func (s RuleObservation) synchronizedAmong(names []string) []string {
 	var synchronized []string
 	for _, name := range names {
 		if !strings.EqualFold(name, s.Self) && containsServer(s.Synchronized, name) {
@@ -363,7 +365,7 @@ func (s RuleSeen) synchronizedAmong(names []string) []string {
 
 // compareWithRecord compares the server's synchronous replicas with those in the Lease. It returns the union of both,
 // and the recorded replicas that the server does not list.
-func (s RuleSeen) compareWithRecord() (union []ag.Member, unlisted []string) {
+func (s RuleObservation) compareWithRecord() (union []ag.Member, unlisted []string) {
 	synchronous := s.synchronousReplicas()
 
 	union = append(union, s.Record.Set...)

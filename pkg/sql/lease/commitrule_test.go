@@ -41,7 +41,7 @@ func TestTargetK(t *testing.T) {
 		{k: 9, ns: 3, want: 2},
 		{k: 1, ns: 1, want: 0},
 	} {
-		if got := TargetK(RuleWant{K: tt.k}, tt.ns); got != tt.want {
+		if got := TargetK(RuleSpec{K: tt.k}, tt.ns); got != tt.want {
 			t.Errorf("explicit %d of %d replicas: %d, want %d", tt.k, tt.ns, got, tt.want)
 		}
 	}
@@ -49,8 +49,8 @@ func TestTargetK(t *testing.T) {
 
 func TestPlan(t *testing.T) {
 	t.Parallel()
-	preferred := RuleWant{K: -1, RelaxAfter: 15 * time.Second}
-	required := RuleWant{K: -1, Required: true, RelaxAfter: 15 * time.Second}
+	preferred := RuleSpec{K: -1, RelaxAfter: 15 * time.Second}
+	required := RuleSpec{K: -1, Required: true, RelaxAfter: 15 * time.Second}
 	long := CommitRuleMemory{Counting: true, Short: 0}
 	two := three()[:2]
 	lowered := []string{
@@ -60,14 +60,14 @@ func TestPlan(t *testing.T) {
 
 	tests := map[string]struct {
 		keeper CommitRuleMemory
-		want   RuleWant
-		seen   RuleSeen
+		want   RuleSpec
+		seen   RuleObservation
 		plan   []string
 	}{
 		"cut off from both secondaries: the record keeps them electable": {
 			keeper: long,
 			want:   preferred,
-			seen: RuleSeen{
+			seen: RuleObservation{
 				Record:       rule(1, all3...),
 				ServerK:      1,
 				Configured:   three(),
@@ -79,13 +79,13 @@ func TestPlan(t *testing.T) {
 		"alone after a forced promotion, which needs no quorum": {
 			keeper: long,
 			want:   preferred,
-			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), Disconnected: all3[1:]},
+			seen:   RuleObservation{Record: rule(1, all3...), ServerK: 1, Configured: three(), Disconnected: all3[1:]},
 			plan:   lowered,
 		},
 		"cut off, and the others could elect nobody": {
 			keeper: long,
 			want:   preferred,
-			seen: RuleSeen{
+			seen: RuleObservation{
 				Record:       rule(1, all3...),
 				ServerK:      1,
 				Configured:   three(),
@@ -98,7 +98,7 @@ func TestPlan(t *testing.T) {
 		"a majority is connected, and none of it synchronized": {
 			keeper: long,
 			want:   preferred,
-			seen: RuleSeen{
+			seen: RuleObservation{
 				Record:       rule(1, all3...),
 				ServerK:      1,
 				Configured:   three(),
@@ -110,7 +110,7 @@ func TestPlan(t *testing.T) {
 		"all in order": {
 			keeper: CommitRuleMemory{},
 			want:   preferred,
-			seen: RuleSeen{
+			seen: RuleObservation{
 				Record:       rule(1, all3...),
 				ServerK:      1,
 				Configured:   three(),
@@ -121,13 +121,13 @@ func TestPlan(t *testing.T) {
 		"a secondary is lost: not yet": {
 			keeper: CommitRuleMemory{},
 			want:   preferred,
-			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three()},
+			seen:   RuleObservation{Record: rule(1, all3...), ServerK: 1, Configured: three()},
 			plan:   nil,
 		},
 		"R14: lowered after relaxAfter, recorded first": {
 			keeper: long,
 			want:   preferred,
-			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three()},
+			seen:   RuleObservation{Record: rule(1, all3...), ServerK: 1, Configured: three()},
 			plan: []string{
 				"record k=0 of [mssql-0 mssql-1 mssql-2]: R14: about to lower",
 				"alter k=0: 0 of 1 SYNCHRONIZED",
@@ -136,7 +136,7 @@ func TestPlan(t *testing.T) {
 		"R18: recorded again in the same step although it is recorded": {
 			keeper: long,
 			want:   preferred,
-			seen:   RuleSeen{Record: rule(0, all3...), ServerK: 1, Configured: three()},
+			seen:   RuleObservation{Record: rule(0, all3...), ServerK: 1, Configured: three()},
 			plan: []string{
 				"record k=0 of [mssql-0 mssql-1 mssql-2]: R14: about to lower",
 				"alter k=0: 0 of 1 SYNCHRONIZED",
@@ -145,13 +145,13 @@ func TestPlan(t *testing.T) {
 		"Required never lowers": {
 			keeper: long,
 			want:   required,
-			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three()},
+			seen:   RuleObservation{Record: rule(1, all3...), ServerK: 1, Configured: three()},
 			plan:   nil,
 		},
 		"R15: ALTER first": {
 			keeper: CommitRuleMemory{},
 			want:   preferred,
-			seen: RuleSeen{
+			seen: RuleObservation{
 				Record:       rule(0, all3...),
 				ServerK:      0,
 				Configured:   three(),
@@ -162,7 +162,7 @@ func TestPlan(t *testing.T) {
 		"R15: recorded when it is in force and met": {
 			keeper: CommitRuleMemory{},
 			want:   preferred,
-			seen: RuleSeen{
+			seen: RuleObservation{
 				Record:       rule(0, all3...),
 				ServerK:      1,
 				Configured:   three(),
@@ -173,13 +173,13 @@ func TestPlan(t *testing.T) {
 		"R15: not recorded when it is in force and not met": {
 			keeper: CommitRuleMemory{},
 			want:   preferred,
-			seen:   RuleSeen{Record: rule(0, all3...), ServerK: 1, Configured: three()},
+			seen:   RuleObservation{Record: rule(0, all3...), ServerK: 1, Configured: three()},
 			plan:   nil,
 		},
 		"R16: a replica that joined is recorded before anything else": {
 			keeper: CommitRuleMemory{},
 			want:   preferred,
-			seen: RuleSeen{
+			seen: RuleObservation{
 				Record:       rule(1, "mssql-0", "mssql-1"),
 				ServerK:      1,
 				Configured:   three(),
@@ -190,25 +190,35 @@ func TestPlan(t *testing.T) {
 		"R17: one that left is recorded when the rest meets k": {
 			keeper: CommitRuleMemory{Leaving: "mssql-2", LeavingSince: 50 * time.Second},
 			want:   preferred,
-			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: two, Synchronized: []string{"MSSQL-1"}},
-			plan:   []string{"record k=1 of [mssql-0 mssql-1]: R17: a replica left"},
+			seen: RuleObservation{
+				Record:       rule(1, all3...),
+				ServerK:      1,
+				Configured:   two,
+				Synchronized: []string{"MSSQL-1"},
+			},
+			plan: []string{"record k=1 of [mssql-0 mssql-1]: R17: a replica left"},
 		},
 		"R17: one that is recorded and not listed may be on its way": {
 			keeper: CommitRuleMemory{Leaving: "mssql-2", LeavingSince: 51 * time.Second},
 			want:   preferred,
-			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: two, Synchronized: []string{"MSSQL-1"}},
-			plan:   nil,
+			seen: RuleObservation{
+				Record:       rule(1, all3...),
+				ServerK:      1,
+				Configured:   two,
+				Synchronized: []string{"MSSQL-1"},
+			},
+			plan: nil,
 		},
 		"R17: not while the rest does not": {
 			keeper: CommitRuleMemory{Leaving: "mssql-2"},
 			want:   preferred,
-			seen:   RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: two},
+			seen:   RuleObservation{Record: rule(1, all3...), ServerK: 1, Configured: two},
 			plan:   nil,
 		},
 		"one that leaves does not count, whatever the durability": {
 			keeper: CommitRuleMemory{},
-			want:   RuleWant{K: 2, Required: true, RelaxAfter: 15 * time.Second},
-			seen: RuleSeen{
+			want:   RuleSpec{K: 2, Required: true, RelaxAfter: 15 * time.Second},
+			seen: RuleObservation{
 				Record:       rule(2, all3...),
 				ServerK:      2,
 				Configured:   three(),
@@ -224,7 +234,7 @@ func TestPlan(t *testing.T) {
 		"R19: a value below the record lowers the record first": {
 			keeper: CommitRuleMemory{},
 			want:   preferred,
-			seen: RuleSeen{
+			seen: RuleObservation{
 				Record:       rule(1, all3...),
 				ServerK:      0,
 				Configured:   three(),
@@ -234,8 +244,8 @@ func TestPlan(t *testing.T) {
 		},
 		"an explicit 0 is kept": {
 			keeper: CommitRuleMemory{},
-			want:   RuleWant{K: 0},
-			seen: RuleSeen{
+			want:   RuleSpec{K: 0},
+			seen: RuleObservation{
 				Record:       rule(0, all3...),
 				ServerK:      0,
 				Configured:   three(),
@@ -246,7 +256,7 @@ func TestPlan(t *testing.T) {
 		"after a promotion k is lowered at once: until it is met nobody can read or write": {
 			keeper: CommitRuleMemory{},
 			want:   preferred,
-			seen: RuleSeen{
+			seen: RuleObservation{
 				Record:        rule(1, all3...),
 				ServerK:       1,
 				Configured:    three(),
@@ -261,7 +271,7 @@ func TestPlan(t *testing.T) {
 		"followers that are there already get a moment": {
 			keeper: CommitRuleMemory{},
 			want:   preferred,
-			seen: RuleSeen{
+			seen: RuleObservation{
 				Record:        rule(1, all3...),
 				ServerK:       1,
 				Configured:    three(),
@@ -273,7 +283,7 @@ func TestPlan(t *testing.T) {
 		"where it was met since, a shortage is a lost secondary": {
 			keeper: CommitRuleMemory{Met: true, PromotedAt: 80 * time.Second, Counting: true, Short: 100 * time.Second},
 			want:   preferred,
-			seen: RuleSeen{
+			seen: RuleObservation{
 				Record:        rule(1, all3...),
 				ServerK:       1,
 				Configured:    three(),
@@ -284,8 +294,8 @@ func TestPlan(t *testing.T) {
 		},
 		"Required is never lowered, after a promotion either": {
 			keeper: CommitRuleMemory{},
-			want:   RuleWant{K: -1, Required: true, RelaxAfter: 15 * time.Second},
-			seen: RuleSeen{
+			want:   RuleSpec{K: -1, Required: true, RelaxAfter: 15 * time.Second},
+			seen: RuleObservation{
 				Record:        rule(1, all3...),
 				ServerK:       1,
 				Configured:    three(),
@@ -325,8 +335,8 @@ func TestPlan(t *testing.T) {
 
 func TestPlan_AShortageIsForgottenWhenItEnds(t *testing.T) {
 	t.Parallel()
-	want := RuleWant{K: -1, RelaxAfter: 15 * time.Second}
-	seen := RuleSeen{Self: "mssql-0", Record: rule(1, all3...), ServerK: 1, Configured: three()}
+	want := RuleSpec{K: -1, RelaxAfter: 15 * time.Second}
+	seen := RuleObservation{Self: "mssql-0", Record: rule(1, all3...), ServerK: 1, Configured: three()}
 	k, _ := CommitRuleMemory{}.Plan(want, seen, 0)
 	full := seen
 	full.Synchronized = []string{"mssql-1"}
@@ -347,8 +357,8 @@ func TestPlan_AShortageIsForgottenWhenItEnds(t *testing.T) {
 func TestKeeperHoldsTheRecord(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		want := RuleWant{K: -1, Required: rapid.Bool().Draw(t, "required"), RelaxAfter: 5 * time.Second}
-		seen := RuleSeen{Self: "mssql-0", Record: rule(1, all3...), ServerK: 1, Configured: three()}
+		want := RuleSpec{K: -1, Required: rapid.Bool().Draw(t, "required"), RelaxAfter: 5 * time.Second}
+		seen := RuleObservation{Self: "mssql-0", Record: rule(1, all3...), ServerK: 1, Configured: three()}
 
 		keeper := CommitRuleMemory{}
 		var story []string

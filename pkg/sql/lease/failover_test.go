@@ -26,7 +26,7 @@ func TestStepDown_EndsOnlyAPromotionThatOutlastsItsAuthority(t *testing.T) {
 		"of a grant that is not known yet": {state: proven, now: 200 * s, want: false},
 		"after an earlier one has ended":   {state: own.SawFailover(false, 110*s), now: 200 * s, want: false},
 	} {
-		if got := c.state.SawFailover(true, c.now).StepDown(
+		if got := c.state.SawFailover(true, c.now).ShouldTakeOffline(
 			Server{Running: true, Role: ag.RoleResolving}, c.now,
 		); got.OK != c.want {
 			t.Errorf("%s: got %+v, want %t", name, got, c.want)

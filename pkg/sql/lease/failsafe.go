@@ -9,9 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Question is the failsafe request: a holder that cannot reach the API server asks the other instance managers to
-// confirm that it may keep writing.
-type Question struct {
+// FailsafeQuestion is the failsafe request: a holder that cannot reach the API server asks the other instance managers
+// to confirm that it may keep writing.
+type FailsafeQuestion struct {
 	AGUID   string `json:"agUID"`
 	GroupID string `json:"groupID"`
 	Epoch   int64  `json:"epoch"`
@@ -20,8 +20,8 @@ type Question struct {
 	Lag *ag.LagReport `json:"lag,omitempty"`
 }
 
-// Answer is one instance manager's response to a [Question].
-type Answer struct {
+// FailsafeAnswer is one instance manager's response to a [Question].
+type FailsafeAnswer struct {
 	Replica string `json:"replica"`
 	OK      bool   `json:"ok"`
 	Why     string `json:"why,omitempty"`
@@ -30,41 +30,45 @@ type Answer struct {
 	Later *Tell `json:"later,omitempty"`
 }
 
-// Follows is what the instance manager that answers a [Question] sees of its own server.
-type Follows struct {
+// LocalServer is what the instance manager that answers a [Question] sees of its own server.
+type LocalServer struct {
 	Role    ag.Role
 	GroupID string
 	// Primary is the replica to which the server is connected as a secondary, or "" if that is unknown.
 	Primary string
 }
 
-// Ask returns the failsafe question of this run. It returns false unless the run holds the Lease in the newest epoch
-// that it knows.
-func (s State) Ask(groupID string) (Question, bool) {
+// NewFailsafeQuestion returns the failsafe question of this run. It returns false unless the run holds the Lease in the
+// newest epoch that it knows.
+func (s State) NewFailsafeQuestion(groupID string) (FailsafeQuestion, bool) {
 	if s.GrantedEpoch == 0 || s.GrantedEpoch != s.Persisted.Epoch {
-		return Question{}, false
+		return FailsafeQuestion{}, false
 	}
 
-	return Question{AGUID: s.AGUID, GroupID: groupID, Epoch: s.GrantedEpoch, Holder: s.Self}, true
+	return FailsafeQuestion{AGUID: s.AGUID, GroupID: groupID, Epoch: s.GrantedEpoch, Holder: s.Self}, true
 }
 
 // AnswerFailsafe decides whether this replica confirms that the asking holder may keep writing. It records the time of
 // a confirmation, because the failover wait counts from it.
-func (s State) AnswerFailsafe(question Question, ownServer Follows, now time.Duration) (State, Answer) {
+func (s State) AnswerFailsafe(
+	question FailsafeQuestion,
+	ownServer LocalServer,
+	now time.Duration,
+) (State, FailsafeAnswer) {
 	if why := s.whyNotConfirm(question, ownServer); why != "" {
-		return s, Answer{Replica: s.Self.Replica, Why: why, Later: s.findLaterGrant(question)}
+		return s, FailsafeAnswer{Replica: s.Self.Replica, Why: why, Later: s.findLaterGrant(question)}
 	}
 
 	s.Answered = true
 	s.AnsweredAt = now
-	s.Heard = s.Heard.Hear(question.Lag)
+	s.Heard = s.Heard.Receive(question.Lag)
 
-	return s, Answer{Replica: s.Self.Replica, OK: true}
+	return s, FailsafeAnswer{Replica: s.Self.Replica, OK: true}
 }
 
 // whyNotConfirm returns why this replica must not confirm the asking holder, or "". A replica stops confirming a holder
 // as soon as it knows that another replica is, or is about to be, promoted (R22).
-func (s State) whyNotConfirm(question Question, ownServer Follows) string {
+func (s State) whyNotConfirm(question FailsafeQuestion, ownServer LocalServer) string {
 	known := s.Persisted
 	areGroupsKnown := ownServer.GroupID != "" && question.GroupID != ""
 
@@ -104,7 +108,7 @@ func (s State) knowsOtherHolder(run ag.Run) bool {
 // findLaterGrant returns the grant that has replaced the asking holder with another run, or nil. A seal does not count,
 // because the grant that it announces may have failed. Nor does a Lease that was recreated for the same holder, or
 // without a holder.
-func (s State) findLaterGrant(question Question) *Tell {
+func (s State) findLaterGrant(question FailsafeQuestion) *Tell {
 	isReplaced := question.AGUID == s.AGUID && question.Epoch < s.Persisted.Epoch && s.knowsOtherHolder(question.Holder)
 	if !isReplaced || s.Omit.Has(ag.RuleSealBeforePromotion) || s.Omit.Has(ag.FeatureRefusalNamesLaterEpoch) {
 		return nil
@@ -113,12 +117,12 @@ func (s State) findLaterGrant(question Question) *Tell {
 	return &Tell{AGUID: s.AGUID, Epoch: s.Persisted.Epoch, Holder: s.Persisted.Holder}
 }
 
-// Peers returns the replicas that a holder asks when it cannot reach the API server, and how many must confirm it. With
-// k of at least 1, it needs k synchronous secondaries. With k = 0, it needs all of them and the witness. A holder with
-// k = 0 and no such peers needs none, so it never goes offline for lack of an API server.
+// FailsafePeers returns the replicas that a holder asks when it cannot reach the API server, and how many must confirm
+// it. With k of at least 1, it needs k synchronous secondaries. With k = 0, it needs all of them and the witness. A
+// holder with k = 0 and no such peers needs none, so it never goes offline for lack of an API server.
 //
 // The caller passes the replicas that its own server lists now, and the smaller of the recorded k and the server's k.
-func Peers(self string, configured []ag.ConfiguredReplica, k int32) (peers []string, needed int) {
+func FailsafePeers(self string, configured []ag.ConfiguredReplica, k int32) (peers []string, needed int) {
 	for _, replica := range configured {
 		if strings.EqualFold(replica.Server, self) {
 			continue
@@ -137,11 +141,13 @@ func Peers(self string, configured []ag.ConfiguredReplica, k int32) (peers []str
 	return peers, len(peers)
 }
 
-// Counted returns how many of the peers have confirmed the holder. Each peer counts once.
-func Counted(peers []string, answers []Answer) int {
+// CountConfirmations returns how many of the peers have confirmed the holder. Each peer counts once.
+func CountConfirmations(peers []string, answers []FailsafeAnswer) int {
 	confirmed := 0
 	for _, peer := range peers {
-		if slices.ContainsFunc(answers, func(a Answer) bool { return a.OK && strings.EqualFold(a.Replica, peer) }) {
+		if slices.ContainsFunc(answers, func(a FailsafeAnswer) bool {
+			return a.OK && strings.EqualFold(a.Replica, peer)
+		}) {
 			confirmed++
 		}
 	}
@@ -149,24 +155,24 @@ func Counted(peers []string, answers []Answer) int {
 	return confirmed
 }
 
-// FailsafeProven records the answers to a failsafe question, and reports whether they prove this run's authority to
-// write. They do if enough peers have confirmed it, and this run still holds the epoch for which it asked.
-func (s State) FailsafeProven(
-	question Question,
+// RecordFailsafeAnswers records the answers to a failsafe question, and reports whether they prove this run's authority
+// to write. They do if enough peers have confirmed it, and this run still holds the epoch for which it asked.
+func (s State) RecordFailsafeAnswers(
+	question FailsafeQuestion,
 	sentAt time.Duration,
 	peers []string,
 	needed int,
-	answers []Answer,
+	answers []FailsafeAnswer,
 ) (State, bool) {
 	// One answer that names a later epoch outweighs any number of confirmations. Those come from replicas that were cut
 	// off together with this holder when a person forced a failover.
 	for _, answer := range answers {
 		if answer.Later != nil && !s.Omit.Has(ag.FeatureRefusalNamesLaterEpoch) {
-			s = s.Hear(*answer.Later)
+			s = s.MergeHighestSeen(*answer.Later)
 		}
 	}
 
-	if Counted(peers, answers) < needed {
+	if CountConfirmations(peers, answers) < needed {
 		return s, false
 	}
 

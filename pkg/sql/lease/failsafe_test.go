@@ -12,7 +12,7 @@ import (
 // peer is the manager of mssql-1, which has seen epoch 3 of mssql-0.
 func peer() State {
 	s := NewState(other(), uid, timing(), at(0), Persisted{})
-	s, _ = s.Learn(lease3(), time.Second)
+	s, _ = s.ApplyRecord(lease3(), time.Second)
 
 	return s
 }
@@ -25,89 +25,89 @@ func TestAnswerFailsafe(t *testing.T) {
 		t.Fatalf("the seal was refused: %s", answer.Why)
 	}
 
-	q := Question{AGUID: uid, GroupID: "g1", Epoch: 3, Holder: self()}
+	q := FailsafeQuestion{AGUID: uid, GroupID: "g1", Epoch: 3, Holder: self()}
 	tests := map[string]struct {
 		state State
-		ask   func(*Question)
-		own   Follows
+		ask   func(*FailsafeQuestion)
+		own   LocalServer
 		want  bool
 	}{
 		"the holder of the newest epoch": {
 			state: peer(),
-			ask:   func(*Question) {},
-			own:   Follows{Role: ag.RoleSecondary, GroupID: "G1"},
+			ask:   func(*FailsafeQuestion) {},
+			own:   LocalServer{Role: ag.RoleSecondary, GroupID: "G1"},
 			want:  true,
 		},
 		"a later epoch than this one has seen": {
 			state: peer(),
-			ask:   func(q *Question) { q.Epoch = 4 },
-			own:   Follows{},
+			ask:   func(q *FailsafeQuestion) { q.Epoch = 4 },
+			own:   LocalServer{},
 			want:  true,
 		},
 		"another custom resource": {
 			state: peer(),
-			ask:   func(q *Question) { q.AGUID = "x" },
-			own:   Follows{},
+			ask:   func(q *FailsafeQuestion) { q.AGUID = "x" },
+			own:   LocalServer{},
 			want:  false,
 		},
 		"another group": {
 			state: peer(),
-			ask:   func(*Question) {},
-			own:   Follows{GroupID: "g2"},
+			ask:   func(*FailsafeQuestion) {},
+			own:   LocalServer{GroupID: "g2"},
 			want:  false,
 		},
 		"an older epoch": {
 			state: peer(),
-			ask:   func(q *Question) { q.Epoch = 2 },
-			own:   Follows{},
+			ask:   func(q *FailsafeQuestion) { q.Epoch = 2 },
+			own:   LocalServer{},
 			want:  false,
 		},
 		"not the holder of that epoch": {
 			state: peer(),
-			ask:   func(q *Question) { q.Holder = ag.Run{Replica: "mssql-2", PodUID: "p", Nonce: "n"} },
-			own:   Follows{},
+			ask:   func(q *FailsafeQuestion) { q.Holder = ag.Run{Replica: "mssql-2", PodUID: "p", Nonce: "n"} },
+			own:   LocalServer{},
 			want:  false,
 		},
 		"an earlier run of the holder's pod": {
 			state: peer(),
-			ask:   func(q *Question) { q.Holder.Nonce = "n0" },
-			own:   Follows{},
+			ask:   func(q *FailsafeQuestion) { q.Holder.Nonce = "n0" },
+			own:   LocalServer{},
 			want:  false,
 		},
 		"nobody": {
 			state: peer(),
-			ask:   func(q *Question) { q.Holder = ag.Run{}; q.Epoch = 9 },
-			own:   Follows{},
+			ask:   func(q *FailsafeQuestion) { q.Holder = ag.Run{}; q.Epoch = 9 },
+			own:   LocalServer{},
 			want:  false,
 		},
 		"its own server follows another primary": {
 			state: peer(),
-			ask:   func(*Question) {},
-			own:   Follows{Primary: "mssql-2"},
+			ask:   func(*FailsafeQuestion) {},
+			own:   LocalServer{Primary: "mssql-2"},
 			want:  false,
 		},
 		"its own server follows the asking one": {
 			state: peer(),
-			ask:   func(*Question) {},
-			own:   Follows{Primary: "MSSQL-0"},
+			ask:   func(*FailsafeQuestion) {},
+			own:   LocalServer{Primary: "MSSQL-0"},
 			want:  true,
 		},
 		"its own server is PRIMARY": {
 			state: peer(),
-			ask:   func(*Question) {},
-			own:   Follows{Role: ag.RolePrimary},
+			ask:   func(*FailsafeQuestion) {},
+			own:   LocalServer{Role: ag.RolePrimary},
 			want:  false,
 		},
 		"sealed below the epoch that comes": {
 			state: sealed,
-			ask:   func(*Question) {},
-			own:   Follows{},
+			ask:   func(*FailsafeQuestion) {},
+			own:   LocalServer{},
 			want:  false,
 		},
 		"sealed, and the question is of that epoch": {
 			state: sealed,
-			ask:   func(q *Question) { q.Epoch = 4 },
-			own:   Follows{},
+			ask:   func(q *FailsafeQuestion) { q.Epoch = 4 },
+			own:   LocalServer{},
 			want:  true,
 		},
 	}
@@ -122,7 +122,7 @@ func TestAnswerFailsafe(t *testing.T) {
 				t.Fatalf("%+v, want %v", got, tt.want)
 			}
 
-			if m := next.Manager(11 * time.Second); (tt.want && m.LastFailsafeAgo != 2*time.Second) ||
+			if m := next.ManagerStatus(11 * time.Second); (tt.want && m.LastFailsafeAgo != 2*time.Second) ||
 				(!tt.want && m.LastFailsafeAgo != -1) {
 				t.Errorf("last answer %s ago", m.LastFailsafeAgo)
 			}
@@ -139,21 +139,21 @@ func TestSeal(t *testing.T) {
 	t.Run("stays while the version is the one it names", func(t *testing.T) {
 		t.Parallel()
 
-		if next, _ := s.Learn(lease3(), 3*time.Second); next.Persisted.Seal == nil {
+		if next, _ := s.ApplyRecord(lease3(), 3*time.Second); next.Persisted.Seal == nil {
 			t.Error("it fell")
 		}
 	})
 	t.Run("falls when a later version has a lower epoch", func(t *testing.T) {
 		t.Parallel()
 
-		if next, _ := s.Learn(lost, 3*time.Second); next.Persisted.Seal != nil {
+		if next, _ := s.ApplyRecord(lost, 3*time.Second); next.Persisted.Seal != nil {
 			t.Error("it stayed: the swap that it belongs to has lost")
 		}
 	})
 	t.Run("stays when that version was read before it was taken", func(t *testing.T) {
 		t.Parallel()
 
-		if next, _ := s.Learn(lost, 1500*time.Millisecond); next.Persisted.Seal == nil {
+		if next, _ := s.ApplyRecord(lost, 1500*time.Millisecond); next.Persisted.Seal == nil {
 			t.Error("it fell by an answer to an older question")
 		}
 	})
@@ -161,7 +161,11 @@ func TestSeal(t *testing.T) {
 		t.Parallel()
 
 		next := NewState(other(), uid, timing(), at(0), s.Persisted)
-		if _, a := next.AnswerFailsafe(Question{AGUID: uid, Epoch: 3, Holder: self()}, Follows{}, time.Second); a.OK {
+		if _, a := next.AnswerFailsafe(FailsafeQuestion{
+			AGUID:  uid,
+			Epoch:  3,
+			Holder: self(),
+		}, LocalServer{}, time.Second); a.OK {
 			t.Error("a restarted manager answers against its seal")
 		}
 	})
@@ -225,7 +229,7 @@ func TestPeers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			ask, need := Peers("mssql-0", tt.configured, tt.k)
+			ask, need := FailsafePeers("mssql-0", tt.configured, tt.k)
 			if diff := cmp.Diff(tt.ask, ask); diff != "" || need != tt.need {
 				t.Errorf("need %d of %v, want %d of %v", need, ask, tt.need, tt.ask)
 			}
@@ -237,38 +241,38 @@ func TestFailsafeProven(t *testing.T) {
 	t.Parallel()
 	s := holder()
 
-	q, ok := s.Ask("g1")
+	q, ok := s.NewFailsafeQuestion("g1")
 	if !ok {
 		t.Fatal("the holder may not ask")
 	}
 
 	ask := []string{"mssql-1", "mssql-2"}
-	yes := []Answer{{Replica: "MSSQL-1", OK: true}}
-	if next, ok := s.FailsafeProven(q, 20*time.Second, ask, 1, yes); !ok ||
+	yes := []FailsafeAnswer{{Replica: "MSSQL-1", OK: true}}
+	if next, ok := s.RecordFailsafeAnswers(q, 20*time.Second, ask, 1, yes); !ok ||
 		!next.Proof.Failsafe ||
 		next.Proof.Sent != 20*time.Second {
 		t.Errorf("one of one: %v %+v", ok, next.Proof)
 	}
 
-	twice := []Answer{
+	twice := []FailsafeAnswer{
 		{Replica: "mssql-1", OK: true},
 		{Replica: "mssql-1", OK: true},
 		{Replica: "mssql-7", OK: true},
 		{Replica: "mssql-2"},
 	}
-	if _, ok := s.FailsafeProven(q, 20*time.Second, ask, 2, twice); ok {
+	if _, ok := s.RecordFailsafeAnswers(q, 20*time.Second, ask, 2, twice); ok {
 		t.Error("the same one twice, a stranger and a no made two")
 	}
 
 	granted := lease3()
 	granted.Epoch, granted.Holder = 4, other()
 
-	moved, _ := s.Learn(granted, 19*time.Second)
-	if _, ok := moved.FailsafeProven(q, 20*time.Second, ask, 1, yes); ok {
+	moved, _ := s.ApplyRecord(granted, 19*time.Second)
+	if _, ok := moved.RecordFailsafeAnswers(q, 20*time.Second, ask, 1, yes); ok {
 		t.Error("answers to a question of an epoch that is over are a proof")
 	}
 
-	if _, ok := peer().Ask("g1"); ok {
+	if _, ok := peer().NewFailsafeQuestion("g1"); ok {
 		t.Error("a run that does not hold the Lease may ask")
 	}
 }
@@ -276,7 +280,7 @@ func TestFailsafeProven(t *testing.T) {
 // A person has forced mssql-2 while mssql-0 and mssql-1 were cut off. The network is back, and the API server is not.
 func TestFailsafeProven_NotAfterARefusalNamesALaterEpoch(t *testing.T) {
 	t.Parallel()
-	q, _ := holder().Ask("g1")
+	q, _ := holder().NewFailsafeQuestion("g1")
 
 	forced := ag.Run{Replica: "mssql-2", PodUID: "p2", Nonce: "n2"}
 	sealed, _ := peer().TakeSeal(Seal{AGUID: uid, Epoch: 4, Version: "v10"}, 2*time.Second)
@@ -285,32 +289,33 @@ func TestFailsafeProven_NotAfterARefusalNamesALaterEpoch(t *testing.T) {
 		goesOn  bool
 	}{
 		"it has seen the grant": {
-			refuses: sealed.Hear(Tell{AGUID: uid, Epoch: 4, Holder: forced}),
+			refuses: sealed.MergeHighestSeen(Tell{AGUID: uid, Epoch: 4, Holder: forced}),
 			goesOn:  false,
 		},
 		"it is sealed, and saw no grant": {refuses: sealed, goesOn: true},
 		"the Lease was made anew for it": {
-			refuses: peer().Hear(Tell{AGUID: uid, Epoch: 4, Holder: self()}),
+			refuses: peer().MergeHighestSeen(Tell{AGUID: uid, Epoch: 4, Holder: self()}),
 			goesOn:  true,
 		},
-		"the new Lease has no holder": {refuses: peer().Hear(Tell{AGUID: uid, Epoch: 4}), goesOn: true},
+		"the new Lease has no holder": {refuses: peer().MergeHighestSeen(Tell{AGUID: uid, Epoch: 4}), goesOn: true},
 		"it belongs to another resource": {
 			refuses: NewState(forced, "x", timing(), at(0), Persisted{AGUID: "x", Epoch: 9, Holder: forced}),
 			goesOn:  true,
 		},
 	} {
-		_, no := tt.refuses.AnswerFailsafe(q, Follows{}, 20*time.Second)
+		_, no := tt.refuses.AnswerFailsafe(q, LocalServer{}, 20*time.Second)
 		if no.OK {
 			t.Fatalf("%s: the old holder was confirmed", name)
 		}
 
 		no.Replica = "mssql-2"
 
-		s, proven := holder().FailsafeProven(q, 20*time.Second, []string{"mssql-1", "mssql-2"}, 1, []Answer{
-			{Replica: "mssql-1", OK: true},
-			no,
-		})
-		if _, asks := s.Ask("g1"); proven != tt.goesOn || asks != tt.goesOn {
+		s, proven := holder().RecordFailsafeAnswers(q, 20*time.Second, []string{"mssql-1", "mssql-2"}, 1,
+			[]FailsafeAnswer{
+				{Replica: "mssql-1", OK: true},
+				no,
+			})
+		if _, asks := s.NewFailsafeQuestion("g1"); proven != tt.goesOn || asks != tt.goesOn {
 			t.Errorf("%s: proven %t, asks again %t, want %t", name, proven, asks, tt.goesOn)
 		}
 	}
@@ -319,25 +324,25 @@ func TestFailsafeProven_NotAfterARefusalNamesALaterEpoch(t *testing.T) {
 func TestHear(t *testing.T) {
 	t.Parallel()
 
-	s := peer().Hear(Tell{AGUID: uid, Epoch: 5, Rule: 9, Holder: self()})
+	s := peer().MergeHighestSeen(Tell{AGUID: uid, Epoch: 5, Rule: 9, Holder: self()})
 	if s.Persisted.Epoch != 5 || s.Persisted.Rule != 9 {
 		t.Errorf("not remembered: %+v", s.Persisted)
 	}
 
-	if _, st := s.Learn(lease3(), 9*time.Second); st != StandingNoProof {
+	if _, st := s.ApplyRecord(lease3(), 9*time.Second); st != StandingNoProof {
 		t.Errorf("an older Lease is %s", st)
 	}
 
-	moment := peer().Hear(Tell{AGUID: uid, Epoch: 3, Rule: 7, Swaps: 21})
-	if _, st := moment.Learn(lease3(), 9*time.Second); st != StandingNoProof || moment.Tell().Swaps != 21 {
-		t.Errorf("a Lease of an earlier moment is %s; passed on as %+v", st, moment.Tell())
+	moment := peer().MergeHighestSeen(Tell{AGUID: uid, Epoch: 3, Rule: 7, Swaps: 21})
+	if _, st := moment.ApplyRecord(lease3(), 9*time.Second); st != StandingNoProof || moment.HighestSeen().Swaps != 21 {
+		t.Errorf("a Lease of an earlier moment is %s; passed on as %+v", st, moment.HighestSeen())
 	}
 
-	if f := peer().Hear(Tell{AGUID: "x", Epoch: 50, Rule: 90}); f.Persisted.Epoch != 3 {
+	if f := peer().MergeHighestSeen(Tell{AGUID: "x", Epoch: 50, Rule: 90}); f.Persisted.Epoch != 3 {
 		t.Error("another resource's numbers were remembered")
 	}
 
-	if l := s.Hear(Tell{AGUID: uid, Epoch: 4, Rule: 8}); l.Persisted.Epoch != 5 || l.Persisted.Rule != 9 {
+	if l := s.MergeHighestSeen(Tell{AGUID: uid, Epoch: 4, Rule: 8}); l.Persisted.Epoch != 5 || l.Persisted.Rule != 9 {
 		t.Error("the highest numbers went back")
 	}
 }
@@ -348,14 +353,14 @@ func TestAnswerFailsafe_NotWhileItsMemoryIsDamaged(t *testing.T) {
 	t.Parallel()
 	s := NewState(other(), uid, timing(), at(0), Persisted{AGUID: uid, Damaged: true})
 
-	q := Question{AGUID: uid, Epoch: 3, Holder: self()}
+	q := FailsafeQuestion{AGUID: uid, Epoch: 3, Holder: self()}
 	held := ag.Authority{Exists: true, AGUID: uid, Epoch: 3, Holder: self()}
 	for _, tt := range []struct {
 		read time.Duration
 		want bool
 	}{{read: 0, want: false}, {read: timing().D() - time.Second, want: false}, {read: timing().D(), want: true}} {
-		s, _ = s.Learn(held, tt.read)
-		if _, a := s.AnswerFailsafe(q, Follows{}, tt.read); a.OK != tt.want {
+		s, _ = s.ApplyRecord(held, tt.read)
+		if _, a := s.AnswerFailsafe(q, LocalServer{}, tt.read); a.OK != tt.want {
 			t.Errorf("%s after the start: %t (%s)", tt.read, a.OK, a.Why)
 		}
 	}

@@ -48,9 +48,10 @@ type KillInput struct {
 	Diagnostics                       *ag.Diagnostics
 }
 
-// Kill decides whether sqlservr must be killed now, because it is unhealthy or might write without authority. A killed
-// server comes back as RESOLVING (FG 0.3 no. 2), so a kill ends the primary role, and the container's exit proves it.
-func (s State) Kill(input KillInput) Verdict {
+// ShouldKill decides whether sqlservr must be killed now, because it is unhealthy or might write without
+// authority. A killed server comes back as RESOLVING (FG 0.3 no. 2), so a kill ends the primary role, and
+// the container's exit proves it.
+func (s State) ShouldKill(input KillInput) Verdict {
 	if !input.Server.Running {
 		return Verdict{Why: "the server does not run"}
 	}
@@ -141,11 +142,12 @@ func (s State) SawFailover(pending bool, now time.Duration) State {
 	return s
 }
 
-// StepDown decides whether the server must be taken offline now, because its authority to write is about to end (R7).
+// ShouldTakeOffline decides whether the server must be taken offline now, because its authority to write
+// is about to end (R7).
 // The expiry of the write lease is not enough: it ends neither the role PRIMARY nor, perhaps, the old sessions.
 //
 // While proofs keep arriving, that moment never comes, and an expired write lease is simply renewed.
-func (s State) StepDown(server Server, now time.Duration) Verdict {
+func (s State) ShouldTakeOffline(server Server, now time.Duration) Verdict {
 	if !server.Running || server.NoWriteLease || s.Omit.Has(ag.RuleStopExpiredPrimary) {
 		return Verdict{}
 	}
@@ -165,8 +167,9 @@ func (s State) StepDown(server Server, now time.Duration) Verdict {
 	return Verdict{OK: true, Why: "R7: nothing proves the authority to write any more", NotAfter: deadline}
 }
 
-// NextLook returns the next time at which the result of [State.StepDown] or [State.Kill] may change, if there is one.
-func (s State) NextLook(now time.Duration) (time.Duration, bool) {
+// NextCheckAt returns the next time at which the result of [State.ShouldTakeOffline] or [State.Kill] may
+// change, if there is one.
+func (s State) NextCheckAt(now time.Duration) (time.Duration, bool) {
 	deadline, known := s.writeDeadline()
 	stepDownAt := deadline - s.Timing.Q
 

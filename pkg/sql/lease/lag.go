@@ -29,9 +29,9 @@ type ReplicaLag struct {
 	Lacks bool
 }
 
-// Lags tracks how far the holder's secondaries are behind, to bound the loss of a forced failover (ADR 0053). The zero
-// value is ready for use.
-type Lags struct {
+// LagTracker tracks how far the holder's secondaries are behind, to bound the loss of a forced failover (ADR 0053). The
+// zero value is ready for use.
+type LagTracker struct {
 	// epoch is the last epoch in which this run was PRIMARY.
 	epoch int64
 	// askedAt and databases are those of the last reading that was applied.
@@ -57,7 +57,7 @@ const (
 //
 // The report is nil until the server has been PRIMARY in this epoch, and never afterwards. So a replica that is yet to
 // be promoted does not overwrite the report of the last primary.
-func (l *Lags) Report(state State, role ag.Role, reading LagReading, now Instant) *ag.LagReport {
+func (l *LagTracker) Report(state State, role ag.Role, reading LagReading, now Instant) *ag.LagReport {
 	l.recordClockJump(now)
 
 	if role == ag.RolePrimary && state.GrantedEpoch != l.epoch {
@@ -84,7 +84,7 @@ func (l *Lags) Report(state State, role ag.Role, reading LagReading, now Instant
 
 // applyReading updates the time until which each secondary has every commit. A secondary that is disconnected or
 // receives no changes keeps its old time, so that its lag grows.
-func (l *Lags) applyReading(reading LagReading) {
+func (l *LagTracker) applyReading(reading LagReading) {
 	isNewDatabase := func(name string) bool { return !slices.Contains(l.databases, name) }
 	if slices.ContainsFunc(reading.Databases, isNewDatabase) {
 		clear(l.completeUntil) // A new database brings commits of any age.
@@ -110,7 +110,7 @@ func (l *Lags) applyReading(reading LagReading) {
 
 // hiddenLag returns how much lag the server may not see, because its clock was set back after a commit that the replica
 // lacks.
-func (l *Lags) hiddenLag(replica string) time.Duration {
+func (l *LagTracker) hiddenLag(replica string) time.Duration {
 	completeUntil, known := l.completeUntil[replica]
 
 	var hidden time.Duration
@@ -124,7 +124,7 @@ func (l *Lags) hiddenLag(replica string) time.Duration {
 }
 
 // recordClockJump records by how much the wall clock was set back since the last call, if it was.
-func (l *Lags) recordClockJump(now Instant) {
+func (l *LagTracker) recordClockJump(now Instant) {
 	setBack := -wallClockDrift(l.lastInstant, now)
 	if !l.lastInstant.Wall.IsZero() && setBack > minJump {
 		l.jumps = append(l.jumps, jumpBack{seenAt: now.Mono, size: setBack})
@@ -151,8 +151,8 @@ type Heard struct {
 // when this run read the first. Two are too few, because an API server can apply a renewal long after it was sent.
 const reportsUntilComplete = 3
 
-// Hear keeps the report if it is newer than the one before. The report may be nil.
-func (h Heard) Hear(report *ag.LagReport) Heard {
+// Receive keeps the report if it is newer than the one before. The report may be nil.
+func (h Heard) Receive(report *ag.LagReport) Heard {
 	if !report.Newer(h.newest) {
 		return h
 	}
@@ -160,7 +160,7 @@ func (h Heard) Hear(report *ag.LagReport) Heard {
 	return Heard{newest: report, count: min(h.count+1, reportsUntilComplete)}
 }
 
-// Told returns the newest report in the form that the instance manager's status has.
-func (h Heard) Told() ag.HeardLag {
+// Status returns the newest report in the form that the instance manager's status has.
+func (h Heard) Status() ag.HeardLag {
 	return ag.HeardLag{Report: h.newest, Complete: h.count >= reportsUntilComplete}
 }

@@ -43,7 +43,7 @@ func TestLags_NeverSayLessThanAReplicaLacks(t *testing.T) {
 			{at: 142 * s, jump: -30 * s, replica: behind(0), want: 2},
 		},
 	} {
-		var l Lags
+		var l LagTracker
 		for _, r := range readings {
 			in := LagReading{AskedAt: r.at, Databases: []string{"a"}}
 			if r.second {
@@ -74,7 +74,7 @@ func TestLags_NeverSayLessThanAReplicaLacks(t *testing.T) {
 func TestLags_OnlyAPrimaryReportsAndThenAlways(t *testing.T) {
 	t.Parallel()
 
-	var l Lags
+	var l LagTracker
 	for i, tt := range []struct {
 		epoch int64
 		role  ag.Role
@@ -104,13 +104,13 @@ func TestHeard_IsCompleteAfterThreeReportsInOrder(t *testing.T) {
 		{Epoch: 1, At: 7},
 		nil,
 	} {
-		h = h.Hear(r)
-		if h.Told().Complete {
+		h = h.Receive(r)
+		if h.Status().Complete {
 			t.Fatalf("complete after report %d", i)
 		}
 	}
 
-	if got := h.Hear(&ag.LagReport{Epoch: 2, At: 1}).Told(); !got.Complete || got.Report.Epoch != 2 {
+	if got := h.Receive(&ag.LagReport{Epoch: 2, At: 1}).Status(); !got.Complete || got.Report.Epoch != 2 {
 		t.Errorf("got %+v", got)
 	}
 }

@@ -54,10 +54,10 @@ func (s State) MayRenewLease(server Server) Verdict {
 	return Verdict{OK: true, Why: "holder and PRIMARY"}
 }
 
-// Renewed records a successful renewal of the Lease, whose request was sent at sentAt. It is a proof of authority if
-// this run is the holder, and the clock has not jumped since (R6).
-func (s State) Renewed(record ag.Authority, sentAt time.Duration) State {
-	s, standing := s.Learn(record, sentAt)
+// RecordLeaseRenewal records a successful renewal of the Lease, whose request was sent at sentAt. It is a proof of
+// authority if this run is the holder, and the clock has not jumped since (R6).
+func (s State) RecordLeaseRenewal(record ag.Authority, sentAt time.Duration) State {
+	s, standing := s.ApplyRecord(record, sentAt)
 	if standing != StandingHolder || sentAt < s.JumpedAt {
 		return s
 	}

@@ -131,9 +131,9 @@ const (
 	StandingHolder Standing = "Holder"
 )
 
-// Learn updates the state with a record of the Lease, which a request sent at sentAt has read or written. It also
+// ApplyRecord updates the state with a record of the Lease, which a request sent at sentAt has read or written. It also
 // returns whether this run holds the Lease.
-func (s State) Learn(record ag.Authority, sentAt time.Duration) (State, Standing) {
+func (s State) ApplyRecord(record ag.Authority, sentAt time.Duration) (State, Standing) {
 	if !s.isCredible(record) {
 		// The last proof stays, and the failsafe may still be used: losing the Lease must not stop the databases.
 		s.Incredible = true
@@ -175,7 +175,7 @@ func (s State) storeRecord(record ag.Authority, sentAt time.Duration) State {
 	s.Record = &clone
 	s.RecordSent = sentAt
 	s.Incredible = false
-	s.Heard = s.Heard.Hear(record.Lag)
+	s.Heard = s.Heard.Receive(record.Lag)
 
 	s.Persisted.Epoch = record.Epoch
 	s.Persisted.Rule = record.Rule.Number
@@ -219,9 +219,9 @@ func (s State) standingIn(record ag.Authority) Standing {
 	return StandingOther
 }
 
-// Hear raises the highest numbers seen to those that another instance manager has seen, so that this one also
-// recognizes an older Lease (R4).
-func (s State) Hear(peer Tell) State {
+// MergeHighestSeen raises the highest numbers seen to those that another instance manager has seen, so that this one
+// also recognizes an older Lease (R4).
+func (s State) MergeHighestSeen(peer Tell) State {
 	if peer.AGUID != s.AGUID {
 		return s
 	}
@@ -247,8 +247,8 @@ type Tell struct {
 	Holder ag.Run `json:"holder"`
 }
 
-// Tell returns the highest numbers that this run has seen, for the other instance managers.
-func (s State) Tell() Tell {
+// HighestSeen returns the highest numbers that this run has seen, for the other instance managers.
+func (s State) HighestSeen() Tell {
 	return Tell{
 		AGUID:  s.AGUID,
 		Epoch:  s.Persisted.Epoch,
@@ -258,8 +258,8 @@ func (s State) Tell() Tell {
 	}
 }
 
-// Manager returns an instance manager's status with the fields that come from this state.
-func (s State) Manager(now time.Duration) ag.ManagerStatus {
+// ManagerStatus returns an instance manager's status with the fields that come from this state.
+func (s State) ManagerStatus(now time.Duration) ag.ManagerStatus {
 	status := ag.ManagerStatus{
 		Reach:           ag.ReachOK,
 		Nonce:           s.Self.Nonce,
@@ -272,7 +272,7 @@ func (s State) Manager(now time.Duration) ag.ManagerStatus {
 		LastFailsafeAgo: -1, // never
 		BootID:          s.Self.BootID,
 		Timing:          s.Timing,
-		Lag:             s.Heard.Told(),
+		Lag:             s.Heard.Status(),
 	}
 	if s.GrantedEpoch > 0 {
 		status.GrantedAgo = now - s.GrantedAt

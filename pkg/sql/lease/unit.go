@@ -72,10 +72,10 @@ func (s State) WriteLeaseGuessed(left, now time.Duration) State {
 	return s.WriteLeaseSeen(left, now)
 }
 
-// LongerThanRenewed decides whether to kill a server that has refused a renewal because its write lease already lasts
-// longer (Msg 47119). It must be killed if the clock has jumped since the grant (R6). Once the unit of the write lease
-// is known, [State.Kill] decides that instead.
-func (s State) LongerThanRenewed() Verdict {
+// ShouldKillAfterRefusedRenewal decides whether to kill a server that has refused a renewal because its write lease
+// already lasts longer (Msg 47119). It must be killed if the clock has jumped since the grant (R6). Once the unit of
+// the write lease is known, [State.Kill] decides that instead.
+func (s State) ShouldKillAfterRefusedRenewal() Verdict {
 	if s.LeaseUnit > 0 || s.JumpedAt == 0 || s.JumpedAt < s.GrantedAt {
 		return Verdict{}
 	}

@@ -47,7 +47,7 @@ func lease3() ag.Authority {
 // holder is a run that has renewed the Lease at second 10.
 func holder() State {
 	s := NewState(self(), uid, timing(), at(0), Persisted{})
-	return s.Renewed(lease3(), 10*time.Second)
+	return s.RecordLeaseRenewal(lease3(), 10*time.Second)
 }
 
 func primary() Server {

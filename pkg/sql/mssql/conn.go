@@ -119,9 +119,10 @@ func (r Row) Time(column string) time.Time {
 	return t
 }
 
-// Word translates a numeric code in a column to its name, by using the code as an index into names (such as ag.Roles).
+// EnumValue translates a numeric code in a column to its name, by using the code as an index into names
+// (such as ag.Roles).
 // For NULL and for a code that is not in the list it returns "", which means unknown.
-func Word[T ~string](row Row, column string, names []T) T {
+func EnumValue[T ~string](row Row, column string, names []T) T {
 	code := row.Int(column)
 	if row.Null(column) || code < 0 || code >= int64(len(names)) {
 		return ""

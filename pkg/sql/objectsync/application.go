@@ -69,8 +69,8 @@ func (f FoundLogin) Refusal(task ag.LoginTask) LoginStep {
 	return ""
 }
 
-// ApplicationLogin returns what to do so that an application has the login that the task describes.
-func ApplicationLogin(task ag.LoginTask, found FoundLogin) LoginStep {
+// PlanApplicationLogin returns what to do so that an application has the login that the task describes.
+func PlanApplicationLogin(task ag.LoginTask, found FoundLogin) LoginStep {
 	if refusal := found.Refusal(task); refusal != "" {
 		return refusal
 	}
@@ -142,10 +142,10 @@ type UserChange struct {
 	Refused string
 }
 
-// ApplicationUser returns what must change for the user of an application's login in one database. A user that is
+// PlanApplicationUser returns what must change for the user of an application's login in one database. A user that is
 // missing, or that a restore has orphaned, gets the declared roles. An existing user gets missing roles only if
 // addMissingRoles is true, because a person may have removed them on purpose.
-func ApplicationUser(want ag.LoginDatabase, addMissingRoles bool, login string, found FoundUser) UserChange {
+func PlanApplicationUser(want ag.LoginDatabase, addMissingRoles bool, login string, found FoundUser) UserChange {
 	if found.Owner || found.Taken {
 		return UserChange{}
 	}

@@ -7,10 +7,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Revoked returns what a login with "rights: Exact" loses in one database: the roles that the operator has granted and
-// that are no longer declared. declared is nil for a database that the spec does not name. The user there is then
-// dropped too, but only if the operator has created it, and no person has granted it anything.
-func Revoked(declared *ag.LoginDatabase, granted ag.LoginGrant, found FoundUser) (roles []string, dropUser bool) {
+// RightsToRevoke returns what a login with "rights: Exact" loses in one database: the roles that the operator has
+// granted and that are no longer declared. declared is nil for a database that the spec does not name. The user there
+// is then dropped too, but only if the operator has created it, and no person has granted it anything.
+func RightsToRevoke(
+	declared *ag.LoginDatabase,
+	granted ag.LoginGrant,
+	found FoundUser,
+) (roles []string, dropUser bool) {
 	if found.User == "" {
 		return nil, false
 	}

@@ -29,7 +29,7 @@ func normalizeRune(char rune) rune {
 // ReservedLogin reports whether the name of a login belongs to SQL Server or to the operator, however it is spelled.
 func ReservedLogin(name string) bool {
 	name = normalizeName(name)
-	return name == "sa" || !Copied(name)
+	return name == "sa" || !IsCopiedLogin(name)
 }
 
 // ownerEquivalentRoles can do what the owner of their database can: db_securityadmin gives itself every right, and

@@ -69,7 +69,7 @@ func TestApplicationLogin(t *testing.T) {
 			want: LoginForeign,
 		},
 	} {
-		if got := ApplicationLogin(x.t, x.f); got != x.want {
+		if got := PlanApplicationLogin(x.t, x.f); got != x.want {
 			t.Errorf("%s: %s, want %s", name, got, x.want)
 		}
 	}
@@ -124,7 +124,7 @@ func TestApplicationUser(t *testing.T) {
 			want: UserChange{Create: true, Roles: []string{"db_datareader"}, Refused: "auditors"},
 		},
 	} {
-		if diff := cmp.Diff(x.want, ApplicationUser(want, x.apply, "web", x.f)); diff != "" {
+		if diff := cmp.Diff(x.want, PlanApplicationUser(want, x.apply, "web", x.f)); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
 	}

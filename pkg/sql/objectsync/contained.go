@@ -6,10 +6,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Admitted returns the logins that must be copied from a server (outside) into its contained group (inside): those that
-// the group lacks, and whose SID is among userSIDs, the SIDs of a database's users. User-defined server roles are
-// copied with their members, so that a login has the same rights and the same denials inside.
-func Admitted(outside, inside []ag.Login, userSIDs []string) []ag.Login {
+// LoginsToCopyInside returns the logins that must be copied from a server (outside) into its contained group (inside):
+// those that the group lacks, and whose SID is among userSIDs, the SIDs of a database's users. User-defined server
+// roles are copied with their members, so that a login has the same rights and the same denials inside.
+func LoginsToCopyInside(outside, inside []ag.Login, userSIDs []string) []ag.Login {
 	var needed []ag.Login
 
 	isMissingInside := func(login ag.Login) bool {

@@ -31,7 +31,7 @@ func TestAdmitted(t *testing.T) {
 	}
 	inside := []ag.Login{login("renamed", "BB"), login("other", "DD", "sysadmin")}
 
-	got := Admitted(outside, inside, []string{ag.SIDOfSA, "AA", "BB", "EE"})
+	got := LoginsToCopyInside(outside, inside, []string{ag.SIDOfSA, "AA", "BB", "EE"})
 	var names []string
 	for _, l := range got {
 		names = append(names, l.Name)
@@ -69,7 +69,7 @@ func TestTheSystemDatabasesOfAContainedGroupNeedNoDeclaration(t *testing.T) {
 	}
 	for contained, want := range map[bool]int{true: 0, false: 1} {
 		p := ag.Policy{Group: "shop", Contained: contained}
-		if a, b := NotDeclared(p, primary), Undeclared(p, primary); len(a) != want || len(b) != want {
+		if a, b := UndeclaredInGroup(p, primary), UndeclaredOutsideGroup(p, primary); len(a) != want || len(b) != want {
 			t.Errorf("contained %v: %v, %v", contained, a, b)
 		}
 	}

@@ -1,7 +1,7 @@
 package objectsync
 
-// Wish is what the declaration of a database asks for.
-type Wish struct {
+// Declaration is what the declaration of a database asks for.
+type Declaration struct {
 	// Outside is true if the database is to stay outside the group until a person adds it.
 	Outside bool
 	// Agreed is true if a person has requested this database by name, and accepts the consequences.
@@ -49,9 +49,9 @@ const (
 	StepSettle Step = "settle"
 )
 
-// Declared returns what to do about one declared database. It never undoes what a person has done, such as dropping the
-// database or removing it from the group, unless a person requests that.
-func Declared(wish Wish, found Found) Step {
+// PlanDeclaredDatabase returns what to do about one declared database. It never undoes what a person has done, such as
+// dropping the database or removing it from the group, unless a person requests that.
+func PlanDeclaredDatabase(wish Declaration, found Found) Step {
 	switch {
 	case found.Grouped:
 		return StepNothing

@@ -7,110 +7,120 @@ func TestDeclared_FoundAndDone(t *testing.T) {
 
 	for _, x := range []struct {
 		name string
-		wish Wish
+		wish Declaration
 		f    Found
 		want Step
 	}{
-		{name: "on no server and never seen", wish: Wish{}, f: Found{Complete: true}, want: StepCreate},
-		{name: "on no server, and the record may lack it", wish: Wish{}, f: Found{}, want: StepWait},
-		{name: "the same, and a person asks for it", wish: Wish{Agreed: true}, f: Found{}, want: StepCreate},
+		{name: "on no server and never seen", wish: Declaration{}, f: Found{Complete: true}, want: StepCreate},
+		{name: "on no server, and the record may lack it", wish: Declaration{}, f: Found{}, want: StepWait},
+		{name: "the same, and a person asks for it", wish: Declaration{Agreed: true}, f: Found{}, want: StepCreate},
 		{
 			name: "on the primary, never in the group",
-			wish: Wish{},
+			wish: Declaration{},
 			f:    Found{Exists: true, Complete: true},
 			want: StepJoin,
 		},
-		{name: "the same, and the record may lack it", wish: Wish{}, f: Found{Exists: true}, want: StepJoin},
+		{name: "the same, and the record may lack it", wish: Declaration{}, f: Found{Exists: true}, want: StepJoin},
 		{
 			name: "created by the operator, not joined yet",
-			wish: Wish{},
+			wish: Declaration{},
 			f:    Found{Exists: true, Known: true, Complete: true},
 			want: StepJoin,
 		},
 		{
 			name: "in the group",
-			wish: Wish{},
+			wish: Declaration{},
 			f:    Found{Exists: true, Grouped: true, Known: true, Joined: true},
 			want: StepNothing,
 		},
 		{
 			name: "taken out of the group",
-			wish: Wish{},
+			wish: Declaration{},
 			f:    Found{Exists: true, Known: true, Joined: true, Complete: true},
 			want: StepRemoved,
 		},
 		{
 			name: "taken out, and a person asks for it",
-			wish: Wish{Agreed: true},
+			wish: Declaration{Agreed: true},
 			f:    Found{Exists: true, Known: true, Joined: true, Complete: true},
 			want: StepJoin,
 		},
 		{
 			name: "restored just now in the place of another one",
-			wish: Wish{},
+			wish: Declaration{},
 			f:    Found{Exists: true, Replaces: true, AgeMinutes: 9, Complete: true},
 			want: StepSettle,
 		},
 		{
 			name: "the same, and a person asks for it",
-			wish: Wish{Agreed: true},
+			wish: Declaration{Agreed: true},
 			f:    Found{Exists: true, Replaces: true},
 			want: StepJoin,
 		},
 		{
 			name: "the same, ten minutes later",
-			wish: Wish{},
+			wish: Declaration{},
 			f:    Found{Exists: true, Replaces: true, AgeMinutes: 10, Complete: true},
 			want: StepJoin,
 		},
-		{name: "seen before, on a new server", wish: Wish{}, f: Found{Seen: true, Complete: true}, want: StepLost},
+		{
+			name: "seen before, on a new server",
+			wish: Declaration{},
+			f:    Found{Seen: true, Complete: true},
+			want: StepLost,
+		},
 		{
 			name: "the same, and a person asks for it",
-			wish: Wish{Agreed: true},
+			wish: Declaration{Agreed: true},
 			f:    Found{Seen: true, Complete: true},
 			want: StepCreate,
 		},
 		{
 			name: "seen before, and dropped",
-			wish: Wish{},
+			wish: Declaration{},
 			f:    Found{Seen: true, Known: true, Complete: true},
 			want: StepDropped,
 		},
-		{name: "dropped", wish: Wish{}, f: Found{Known: true, Joined: true, Complete: true}, want: StepDropped},
-		{name: "dropped before it had joined", wish: Wish{}, f: Found{Known: true, Complete: true}, want: StepDropped},
+		{name: "dropped", wish: Declaration{}, f: Found{Known: true, Joined: true, Complete: true}, want: StepDropped},
+		{
+			name: "dropped before it had joined",
+			wish: Declaration{},
+			f:    Found{Known: true, Complete: true},
+			want: StepDropped,
+		},
 		{
 			name: "dropped, and a person asks for it",
-			wish: Wish{Agreed: true},
+			wish: Declaration{Agreed: true},
 			f:    Found{Known: true, Joined: true, Complete: true},
 			want: StepCreate,
 		},
-		{name: "outside, on no server", wish: Wish{Outside: true}, f: Found{Complete: true}, want: StepCreate},
+		{name: "outside, on no server", wish: Declaration{Outside: true}, f: Found{Complete: true}, want: StepCreate},
 		{
 			name: "outside, where it belongs",
-			wish: Wish{Outside: true},
+			wish: Declaration{Outside: true},
 			f:    Found{Exists: true, Known: true, Complete: true},
 			want: StepNothing,
 		},
 		{
 			name: "outside, on the former primary only",
-			wish: Wish{Outside: true},
+			wish: Declaration{Outside: true},
 			f:    Found{Known: true, Complete: true},
 			want: StepDropped,
 		},
 		{
 			name: "outside, and a person adds it",
-			wish: Wish{Outside: true, Agreed: true},
+			wish: Declaration{Outside: true, Agreed: true},
 			f:    Found{Exists: true},
 			want: StepJoin,
 		},
 		{
 			name: "outside, but in the group",
-			wish: Wish{Outside: true},
+			wish: Declaration{Outside: true},
 			f:    Found{Exists: true, Grouped: true},
 			want: StepNothing,
 		},
 	} {
-		if got := Declared(x.wish, x.f); got != x.want {
+		if got := PlanDeclaredDatabase(x.wish, x.f); got != x.want {
 			t.Errorf("%s: %s, want %s", x.name, got, x.want)
 		}
 	}

@@ -6,18 +6,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Elsewhere is what another replica reports about a database name.
-type Elsewhere struct {
+// PeerReport is what another replica reports about a database name.
+type PeerReport struct {
 	Replica string
 	// Silent says why it is unknown what the replica has. It is "" if the replica has responded.
 	Silent string
 	ag.PeerDatabase
 }
 
-// Taken returns the first replica with a database that keeps the primary from creating one of that name, or nil. It
-// also lists the replicas for which that is unknown, each with the reason. An empty database that the operator has
-// created is no obstacle, because it is replaced automatically.
-func Taken(others []Elsewhere) (taken *Elsewhere, unknown []string) {
+// FindNameConflict returns the first replica with a database that keeps the primary from creating one of that name, or
+// nil. It also lists the replicas for which that is unknown, each with the reason. An empty database that the operator
+// has created is no obstacle, because it is replaced automatically.
+func FindNameConflict(others []PeerReport) (taken *PeerReport, unknown []string) {
 	for i := range others {
 		other := &others[i]
 		switch {
@@ -51,7 +51,7 @@ func WasDeleted(record ag.DatabaseRecord, database ag.PeerDatabase) bool {
 }
 
 // LastLogBackup returns the newest log backup of all these replicas, and the replica on which it was taken.
-func LastLogBackup(others []Elsewhere) (replica string, last ag.LogBackup) {
+func LastLogBackup(others []PeerReport) (replica string, last ag.LogBackup) {
 	for _, other := range others {
 		if backup := other.LogBackup; backup != nil && backup.At.After(last.At) {
 			replica = other.Replica

@@ -10,28 +10,28 @@ import (
 
 func TestTaken_ByADatabaseThatAPersonMayMiss(t *testing.T) {
 	t.Parallel()
-	has := func(replica string, empty bool) Elsewhere {
-		return Elsewhere{Replica: replica, PeerDatabase: ag.PeerDatabase{Name: "crm", Empty: empty}}
+	has := func(replica string, empty bool) PeerReport {
+		return PeerReport{Replica: replica, PeerDatabase: ag.PeerDatabase{Name: "crm", Empty: empty}}
 	}
 
-	none := Elsewhere{Replica: "shop-1"}
-	away := Elsewhere{Replica: "shop-2", Silent: "does not respond"}
+	none := PeerReport{Replica: "shop-1"}
+	away := PeerReport{Replica: "shop-2", Silent: "does not respond"}
 	for name, x := range map[string]struct {
-		others []Elsewhere
+		others []PeerReport
 		taken  string
 		silent []string
 	}{
 		"no other replica": {},
-		"no other has it":  {others: []Elsewhere{none}},
+		"no other has it":  {others: []PeerReport{none}},
 		"one has it, one is away": {
-			others: []Elsewhere{away, none, has("shop-0", false)},
+			others: []PeerReport{away, none, has("shop-0", false)},
 			taken:  "shop-0",
 			silent: []string{"shop-2 does not respond"},
 		},
-		"what the operator left":   {others: []Elsewhere{has("shop-0", true), none}},
-		"nobody else, one is away": {others: []Elsewhere{none, away}, silent: []string{"shop-2 does not respond"}},
+		"what the operator left":   {others: []PeerReport{has("shop-0", true), none}},
+		"nobody else, one is away": {others: []PeerReport{none, away}, silent: []string{"shop-2 does not respond"}},
 	} {
-		taken, silent := Taken(x.others)
+		taken, silent := FindNameConflict(x.others)
 		got := ""
 		if taken != nil {
 			got = taken.Replica
@@ -70,15 +70,15 @@ func TestWasDeleted_ByTheOperatorAlone(t *testing.T) {
 func TestLastLogBackup_OfAllReplicas(t *testing.T) {
 	t.Parallel()
 
-	at := func(replica, by string, hour int) Elsewhere {
-		return Elsewhere{
+	at := func(replica, by string, hour int) PeerReport {
+		return PeerReport{
 			Replica: replica,
 			PeerDatabase: ag.PeerDatabase{
 				LogBackup: &ag.LogBackup{By: by, At: time.Date(2026, 1, 2, hour, 0, 0, 0, time.UTC)},
 			},
 		}
 	}
-	if replica, b := LastLogBackup([]Elsewhere{
+	if replica, b := LastLogBackup([]PeerReport{
 		at("shop-0", "ann", 13),
 		at("shop-1", "bob", 14),
 		{Replica: "shop-2"},
@@ -86,7 +86,7 @@ func TestLastLogBackup_OfAllReplicas(t *testing.T) {
 		t.Errorf("%s on %s", b.By, replica)
 	}
 
-	if replica, _ := LastLogBackup([]Elsewhere{{Replica: "shop-2"}}); replica != "" {
+	if replica, _ := LastLogBackup([]PeerReport{{Replica: "shop-2"}}); replica != "" {
 		t.Errorf("there is none, and not on %s", replica)
 	}
 }

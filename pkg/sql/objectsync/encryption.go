@@ -92,8 +92,8 @@ func PlanTDE(policy ag.EncryptionPolicy, databases []TDE, inGroup bool, ignored 
 	for _, db := range databases {
 		// A database that the operator leaves alone is reported only if the policy names it exactly, not by a pattern.
 		missingFromGroup := inGroup && !db.Grouped
-		leftAlone := db.Apart || (missingFromGroup && Ignored(ignored, db.Name))
-		matchesPolicy := Ignored(policy.Databases, db.Name)
+		leftAlone := db.Apart || (missingFromGroup && MatchesNameList(ignored, db.Name))
+		matchesPolicy := MatchesNameList(policy.Databases, db.Name)
 
 		if !matchesPolicy || (leftAlone && !containsFold(policy.Databases, db.Name)) {
 			continue
@@ -171,7 +171,7 @@ func UnmatchedPatterns(policy ag.EncryptionPolicy, databases []TDE) (patterns []
 func isPattern(name string) bool { return strings.HasSuffix(name, "*") }
 
 func matchesAny(nameOrPattern string, databases []TDE) bool {
-	return slices.ContainsFunc(databases, func(d TDE) bool { return Ignored([]string{nameOrPattern}, d.Name) })
+	return slices.ContainsFunc(databases, func(d TDE) bool { return MatchesNameList([]string{nameOrPattern}, d.Name) })
 }
 
 // isChanging reports whether SQL Server is encrypting or decrypting the database, or changing its key.

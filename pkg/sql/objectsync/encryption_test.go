@@ -23,7 +23,7 @@ func TestNewestCertificate(t *testing.T) {
 
 		names[thumbprint] = objectsync.CertificateName(names[newest], string(rune('Z'-i)))
 		newest = objectsync.NewestCertificate(ag.EncryptionPolicy{}, names)
-		if newest != thumbprint || !objectsync.Copied(names[newest]) {
+		if newest != thumbprint || !objectsync.IsCopiedLogin(names[newest]) {
 			t.Fatalf("after %s the newest is %s", names[thumbprint], names[newest])
 		}
 	}

@@ -11,9 +11,9 @@ import (
 // maxNameLength is the longest name that SQL Server accepts, in UTF-16 code units.
 const maxNameLength = 128
 
-// Coming returns the names of the wanted logins and roles that this server does not have yet, in lower case unless the
-// server is case-sensitive.
-func (s Server) Coming(wanted []ag.Login) map[string]bool {
+// MissingNames returns the names of the wanted logins and roles that this server does not have yet, in lower case
+// unless the server is case-sensitive.
+func (s Server) MissingNames(wanted []ag.Login) map[string]bool {
 	existing := make(map[string]bool, len(s.Logins))
 	for _, login := range s.Logins {
 		existing[s.foldName(login.Name)] = true
@@ -29,8 +29,9 @@ func (s Server) Coming(wanted []ag.Login) map[string]bool {
 	return coming
 }
 
-// Fit returns the login without the parts that this server cannot give it yet. coming is the result of [Server.Coming].
-func (s Server) Fit(login ag.Login, coming map[string]bool) ag.Login {
+// FitLogin returns the login without the parts that this server cannot give it yet. coming is the result
+// of [Server.Coming].
+func (s Server) FitLogin(login ag.Login, coming map[string]bool) ag.Login {
 	// A login whose default database is missing cannot log in, so it gets master until that database is here.
 	isDefaultDatabase := func(name string) bool { return s.foldName(name) == s.foldName(login.Database) }
 	if login.Kind != ag.LoginRole && !slices.ContainsFunc(s.Databases, isDefaultDatabase) {
@@ -52,15 +53,15 @@ func (s Server) Fit(login ag.Login, coming map[string]bool) ag.Login {
 	return login
 }
 
-// Home is the intended default database of a login. It is recorded while this server lacks that database, and the login
-// has master instead.
-type Home struct {
+// IntendedDatabase is the intended default database of a login. It is recorded while this server lacks that database,
+// and the login has master instead.
+type IntendedDatabase struct {
 	SID      string `json:"sid" keep:"id"`
 	Database string `json:"database"`
 }
 
-// AtHome returns the logins with their intended default databases in place of the substitute, master.
-func (r Record) AtHome(logins []ag.Login) []ag.Login {
+// WithIntendedDatabases returns the logins with their intended default databases in place of the substitute, master.
+func (r Record) WithIntendedDatabases(logins []ag.Login) []ag.Login {
 	homeBySID := make(map[string]string, len(r.Homes))
 	for _, home := range r.Homes {
 		homeBySID[home.SID] = home.Database
@@ -82,16 +83,16 @@ func (r Record) AtHome(logins []ag.Login) []ag.Login {
 
 // keepUnappliedHomes returns the entries whose login still has master as its default database. The other logins were
 // dropped, or given another default database, by a person.
-func keepUnappliedHomes(homes []Home, logins []ag.Login) []Home {
-	return slices.DeleteFunc(slices.Clone(homes), func(home Home) bool {
+func keepUnappliedHomes(homes []IntendedDatabase, logins []ag.Login) []IntendedDatabase {
+	return slices.DeleteFunc(slices.Clone(homes), func(home IntendedDatabase) bool {
 		stillHasMaster := func(login ag.Login) bool { return login.SID == home.SID && login.Database == "master" }
 		return !slices.ContainsFunc(logins, stillHasMaster)
 	})
 }
 
-// AsideName returns the new name of a login that must give up its name to a login with another SID. The old name is cut
-// short if the suffix would not fit otherwise.
-func AsideName(login ag.Login) string {
+// ReplacedLoginName returns the new name of a login that must give up its name to a login with another SID. The old
+// name is cut short if the suffix would not fit otherwise.
+func ReplacedLoginName(login ag.Login) string {
 	const sidDigits = 8
 
 	suffix := " (replaced " + strings.ToLower(login.SID[:min(len(login.SID), sidDigits)]) + ")"

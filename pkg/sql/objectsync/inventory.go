@@ -37,21 +37,21 @@ func (u Uncopied) Differences(primary Uncopied, alreadyReported []string) []stri
 
 	var differences []string
 
-	missing := slices.DeleteFunc(Lacking(onPrimary, onSecondary), func(name string) bool {
+	missing := slices.DeleteFunc(MissingFrom(onPrimary, onSecondary), func(name string) bool {
 		return slices.ContainsFunc(alreadyReported, func(object string) bool { return name == InMaster(object) })
 	})
 	if len(missing) > 0 {
 		differences = append(differences,
-			"lacks "+Some(missing)+", which nothing copies: set it up there too"+serverSettingsHint(missing))
+			"lacks "+JoinNames(missing)+", which nothing copies: set it up there too"+serverSettingsHint(missing))
 	}
 
 	if !primary.Known {
 		return differences
 	}
 
-	if extra := Lacking(onSecondary, onPrimary); len(extra) > 0 {
+	if extra := MissingFrom(onSecondary, onPrimary); len(extra) > 0 {
 		differences = append(differences,
-			"has "+Some(extra)+", which the primary lacks and nothing copies: "+
+			"has "+JoinNames(extra)+", which the primary lacks and nothing copies: "+
 				"set it up on the primary too, or remove it"+
 				serverSettingsHint(extra))
 	}

@@ -11,7 +11,7 @@ import (
 
 // Jobs describes how SQL Server Agent jobs are named and compared. The comparison ignores whether a job is enabled,
 // because a job is to run on the primary only.
-var Jobs = Sort[ag.Job]{
+var Jobs = ObjectKind[ag.Job]{
 	Name:        func(job ag.Job) string { return job.Name },
 	Differences: jobDifferences,
 }
@@ -43,7 +43,7 @@ func jobDifferences(a, b ag.Job) []string {
 
 // Messages describes how the user-defined messages of sp_addmessage are named and compared. On a server that lacks one,
 // RAISERROR fails with Msg 18054.
-var Messages = Sort[ag.UserMessage]{
+var Messages = ObjectKind[ag.UserMessage]{
 	Name: func(m ag.UserMessage) string { return fmt.Sprintf("message %d (%s)", m.Number, m.Language) },
 	Differences: func(a, b ag.UserMessage) []string {
 		if a == b {
@@ -63,16 +63,16 @@ func StartsWithAgent(job ag.Job) bool {
 	return job.Local && len(job.Steps) > 0 && slices.ContainsFunc(job.Schedules, isAtAgentStart)
 }
 
-// CopiedJob reports whether a job of this name is copied between servers. The jobs that each server creates for itself
-// are not.
-func CopiedJob(name string) bool {
+// IsCopiedJob reports whether a job of this name is copied between servers. The jobs that each server
+// creates for itself are not.
+func IsCopiedJob(name string) bool {
 	return !strings.HasPrefix(strings.ToLower(name), capturePrefix) &&
 		!strings.EqualFold(name, "syspolicy_purge_history")
 }
 
-// Rest returns the jobs to disable on a secondary, and its record with the jobs to enable if it becomes the primary
-// (Waiting). primaryJobs is nil while the primary does not respond.
-func Rest(localJobs []ag.Job, record Record, primaryJobs []ag.Job) (next Record, disable []string) {
+// PlanJobsOnSecondary returns the jobs to disable on a secondary, and its record with the jobs to enable if it becomes
+// the primary (Waiting). primaryJobs is nil while the primary does not respond.
+func PlanJobsOnSecondary(localJobs []ag.Job, record Record, primaryJobs []ag.Job) (next Record, disable []string) {
 	known := identitySet(record.Known)
 	primaryByID := indexByIdentity(primaryJobs, Jobs.newRef)
 
@@ -103,9 +103,9 @@ func Rest(localJobs []ag.Job, record Record, primaryJobs []ag.Job) (next Record,
 	return next, disable
 }
 
-// Due returns the jobs of a primary as the next primary is to run them. A job that is still waiting to be enabled after
-// a promotion counts as enabled, because no person has disabled it.
-func Due(jobs []ag.Job, record Record) []ag.Job {
+// JobsForNextPrimary returns the jobs of a primary as the next primary is to run them. A job that is still waiting to
+// be enabled after a promotion counts as enabled, because no person has disabled it.
+func JobsForNextPrimary(jobs []ag.Job, record Record) []ag.Job {
 	jobs = slices.Clone(jobs)
 	for i := range jobs {
 		jobs[i].Enabled = jobs[i].Enabled || slices.Contains(record.Waiting, jobs[i].Name)
@@ -114,8 +114,8 @@ func Due(jobs []ag.Job, record Record) []ag.Job {
 	return jobs
 }
 
-// Running returns the jobs of a secondary, enabled as they would be if it were the primary.
-func Running(jobs []ag.Job, record Record) []ag.Job {
+// JobsAsIfPrimary returns the jobs of a secondary, enabled as they would be if it were the primary.
+func JobsAsIfPrimary(jobs []ag.Job, record Record) []ag.Job {
 	jobs = slices.Clone(jobs)
 	for i := range jobs {
 		jobs[i].Enabled = slices.Contains(record.Waiting, jobs[i].Name)
@@ -130,9 +130,9 @@ var (
 	asksForNone      = regexp.MustCompile(`(?i)@OverrideBackupPreference\s*=\s*N?'Y'`)
 )
 
-// AskForBackups returns the names of the enabled jobs that back up only on the replica that the group prefers for
-// backups.
-func AskForBackups(jobs []ag.Job) []string {
+// JobsUsingBackupPreference returns the names of the enabled jobs that back up only on the replica that
+// the group prefers for backups.
+func JobsUsingBackupPreference(jobs []ag.Job) []string {
 	followsPreference := func(step ag.JobStep) bool {
 		return asksForPreferred.MatchString(step.Command) && !asksForNone.MatchString(step.Command)
 	}

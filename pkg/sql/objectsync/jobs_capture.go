@@ -38,10 +38,10 @@ const (
 	CleanupUnknown
 	// CleanupAdd creates the job with the settings of the last primary.
 	CleanupAdd
-	// CleanupRuns lets the existing job run with the settings of the last primary.
-	CleanupRuns
-	// CleanupRests keeps the existing job from running, because none was running on the last primary.
-	CleanupRests
+	// CleanupEnable lets the existing job run with the settings of the last primary.
+	CleanupEnable
+	// CleanupDisable keeps the existing job from running, because none was running on the last primary.
+	CleanupDisable
 )
 
 // Cleanup returns what a new primary does about a database's cleanup job, and the settings for that job. No changes may
@@ -58,10 +58,10 @@ func (c Capture) Cleanup(database string, existsHere bool) (CleanupStep, ag.Capt
 	case !existsHere:
 		return CleanupAdd, want
 	case ranOnLastPrimary:
-		return CleanupRuns, want
+		return CleanupEnable, want
 	}
 
-	return CleanupRests, want
+	return CleanupDisable, want
 }
 
 // CaptureJobs returns the names of a database's capture and cleanup jobs among the jobs of a server. A name is "" if

@@ -30,14 +30,14 @@ func TestCapture_CleanupKeepsWhatTheLastPrimaryKept(t *testing.T) {
 		last      objectsync.Capture
 		none, has objectsync.CleanupStep // where the new primary has none, or has one
 	}{
-		"it ran":          {last: told(cleanup), none: objectsync.CleanupAdd, has: objectsync.CleanupRuns},
-		"it was disabled": {last: told(disabled), none: objectsync.CleanupStays, has: objectsync.CleanupRests},
-		"there was none":  {last: told(), none: objectsync.CleanupStays, has: objectsync.CleanupRests},
+		"it ran":          {last: told(cleanup), none: objectsync.CleanupAdd, has: objectsync.CleanupEnable},
+		"it was disabled": {last: told(disabled), none: objectsync.CleanupStays, has: objectsync.CleanupDisable},
+		"there was none":  {last: told(), none: objectsync.CleanupStays, has: objectsync.CleanupDisable},
 		"it is not known": {last: objectsync.Capture{}, none: objectsync.CleanupUnknown, has: objectsync.CleanupStays},
 		"another database": {
 			last: told(ag.CaptureJob{Database: "crm", Kind: "cleanup"}),
 			none: objectsync.CleanupStays,
-			has:  objectsync.CleanupRests,
+			has:  objectsync.CleanupDisable,
 		},
 	} {
 		none, _ := x.last.Cleanup("orders", false)

@@ -11,9 +11,9 @@ import (
 // maxUsedObjects limits how many objects of its master a primary reports.
 const maxUsedObjects = 100
 
-// Used returns the objects in master (schema.name) whose name occurs in a step of a job. Maintenance solutions are
-// installed in master, which is not copied, so each server needs its own.
-func Used(jobs []ag.Job, masterObjects []string) []string {
+// MasterObjectsUsedByJobs returns the objects in master (schema.name) whose name occurs in a step of a job. Maintenance
+// solutions are installed in master, which is not copied, so each server needs its own.
+func MasterObjectsUsedByJobs(jobs []ag.Job, masterObjects []string) []string {
 	if len(masterObjects) == 0 {
 		return nil
 	}
@@ -40,7 +40,7 @@ func Used(jobs []ag.Job, masterObjects []string) []string {
 	return used
 }
 
-// Lacking returns the wanted names that are not among the present ones, ignoring case.
-func Lacking(wanted, present []string) []string {
+// MissingFrom returns the wanted names that are not among the present ones, ignoring case.
+func MissingFrom(wanted, present []string) []string {
 	return slices.DeleteFunc(slices.Clone(wanted), func(name string) bool { return containsFold(present, name) })
 }

@@ -15,16 +15,16 @@ func TestUsed_OnlyWhatJobsNameInMasterIsMissed(t *testing.T) {
 		job("old", "SELECT * FROM sp_Blitz2", true),
 	}
 
-	used := objectsync.Used(jobs, []string{"dbo.CommandLog", "dbo.DatabaseBackup", "dbo.sp_Blitz"})
+	used := objectsync.MasterObjectsUsedByJobs(jobs, []string{"dbo.CommandLog", "dbo.DatabaseBackup", "dbo.sp_Blitz"})
 	if !slices.Equal(used, []string{"dbo.DatabaseBackup"}) {
 		t.Errorf("jobs use %q", used)
 	}
 
-	if l := objectsync.Lacking(used, []string{"DBO.DatabaseBackup"}); len(l) > 0 {
+	if l := objectsync.MissingFrom(used, []string{"DBO.DatabaseBackup"}); len(l) > 0 {
 		t.Errorf("a server that has it lacks %q", l)
 	}
 
-	if l := objectsync.Lacking(used, []string{"dbo.CommandLog"}); !slices.Equal(l, used) {
+	if l := objectsync.MissingFrom(used, []string{"dbo.CommandLog"}); !slices.Equal(l, used) {
 		t.Errorf("a server without it lacks %q", l)
 	}
 }

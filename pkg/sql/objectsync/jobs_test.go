@@ -16,7 +16,7 @@ func job(name, command string, enabled bool) ag.Job {
 
 func TestJobs_Plan(t *testing.T) {
 	t.Parallel()
-	source := objectsync.Named[ag.Job]{
+	source := objectsync.ObjectList[ag.Job]{
 		Complete: true,
 		Objects:  []ag.Job{job("nightly", "a", true), job("hourly", "b", true), job("weekly", "c", false)},
 		Dropped:  []objectsync.Ref{{Name: "old", Role: "old"}},
@@ -35,7 +35,7 @@ func TestJobs_Plan(t *testing.T) {
 	incomplete := source
 	incomplete.Complete = false
 	for name, x := range map[string]struct {
-		source objectsync.Named[ag.Job]
+		source objectsync.ObjectList[ag.Job]
 		record objectsync.Record
 		mode   objectsync.Mode
 		want   []string
@@ -119,13 +119,13 @@ func TestRest_JobsStayAsTheUserLeftThem(t *testing.T) {
 	for turn := range 10 {
 		other := 1 - primary
 		var off []string
-		records[other], off = objectsync.Rest(servers[other], records[other], servers[primary])
+		records[other], off = objectsync.PlanJobsOnSecondary(servers[other], records[other], servers[primary])
 		set(other, off, false)
 
 		if turn == 4 { // a person, just before a crash: the secondary has seen it
 			set(primary, []string{"nightly"}, false)
 			set(primary, []string{"paused"}, true)
-			records[other], _ = objectsync.Rest(servers[other], records[other], servers[primary])
+			records[other], _ = objectsync.PlanJobsOnSecondary(servers[other], records[other], servers[primary])
 		}
 
 		want := []string{"nightly"}
@@ -134,7 +134,7 @@ func TestRest_JobsStayAsTheUserLeftThem(t *testing.T) {
 		}
 
 		// The old primary does not know yet who is the next one.
-		records[primary], off = objectsync.Rest(servers[primary], records[primary], nil)
+		records[primary], off = objectsync.PlanJobsOnSecondary(servers[primary], records[primary], nil)
 		set(primary, off, false)
 		set(other, records[other].Waiting, true)
 
@@ -170,8 +170,11 @@ func TestDue_AJobThatWaitsIsNotDisabled(t *testing.T) {
 		{Name: "paused", Role: "paused"},
 	}
 
-	primary := objectsync.Due(here, objectsync.Record{Waiting: []string{"nightly"}})
-	next, _ := objectsync.Rest(here, objectsync.Record{Known: known, Waiting: []string{"nightly", "hourly"}}, primary)
+	primary := objectsync.JobsForNextPrimary(here, objectsync.Record{Waiting: []string{"nightly"}})
+	next, _ := objectsync.PlanJobsOnSecondary(here, objectsync.Record{
+		Known:   known,
+		Waiting: []string{"nightly", "hourly"},
+	}, primary)
 	if !slices.Equal(next.Waiting, []string{"nightly", "hourly"}) {
 		t.Errorf("the next primary runs %q", next.Waiting)
 	}

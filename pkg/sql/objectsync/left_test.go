@@ -33,7 +33,7 @@ func TestLogins_ThatWereLeftFollowTheNextChange(t *testing.T) {
 		return told(r)
 	}
 
-	primary, _ = primary.Watch(objectsync.Watched{FirstSinceStart: true, Now: []ag.Login{web, app}, Epoch: 1})
+	primary, _ = primary.WithReading(objectsync.Reading{FirstSinceStart: true, Now: []ag.Login{web, app}, Epoch: 1})
 	left := []string{"app differs in password", "web differs in password"}
 	if d := cmp.Diff(left, compare(1, web, app)); d != "" {
 		t.Fatal(d)
@@ -41,7 +41,7 @@ func TestLogins_ThatWereLeftFollowTheNextChange(t *testing.T) {
 
 	changed := login("web", "A1", password("new"))
 
-	primary, _ = primary.Watch(objectsync.Watched{
+	primary, _ = primary.WithReading(objectsync.Reading{
 		Before: []ag.Login{web, app},
 		Now:    []ag.Login{changed, app},
 		Epoch:  1,
@@ -58,7 +58,7 @@ func TestLogins_ThatWereLeftFollowTheNextChange(t *testing.T) {
 		Left:  []objectsync.Ref{{Name: "web", SID: "A1"}, {Name: "app", SID: "B2"}},
 	}
 
-	primary, _ = primary.Watch(objectsync.Watched{FirstSinceStart: true, Now: []ag.Login{changed, app}, Epoch: 2})
+	primary, _ = primary.WithReading(objectsync.Reading{FirstSinceStart: true, Now: []ag.Login{changed, app}, Epoch: 2})
 	if d := cmp.Diff(follows, compare(2, changed, app)); d != "" {
 		t.Error(d)
 	}
@@ -69,30 +69,30 @@ func TestJobs_ThatWereLeftFollowTheNextChange(t *testing.T) {
 	was := job("nightly", "a", true)
 	now := job("nightly", "b", true)
 	here := []ag.Job{job("nightly", "old", true)}
-	primary, _ := objectsync.Jobs.Watch(objectsync.Record{}, objectsync.Watched{
+	primary, _ := objectsync.Jobs.RecordReading(objectsync.Record{}, objectsync.Reading{
 		FirstSinceStart: true,
 		Epoch:           1,
 	}, nil, []ag.Job{was})
 
 	changes, differences, secondary := objectsync.Jobs.Plan(
-		objectsync.Jobs.Tell(primary, []ag.Job{was}), 1, here, objectsync.Record{}, objectsync.Sync,
+		objectsync.Jobs.ListForPeers(primary, []ag.Job{was}), 1, here, objectsync.Record{}, objectsync.Sync,
 	)
 	if len(changes) != 0 || len(differences) != 1 {
 		t.Fatalf("at first: %d changes, %v", len(changes), differences)
 	}
 
-	primary, _ = objectsync.Jobs.Watch(
-		primary, objectsync.Watched{Epoch: 1, Proven: true}, []ag.Job{was}, []ag.Job{now},
+	primary, _ = objectsync.Jobs.RecordReading(
+		primary, objectsync.Reading{Epoch: 1, Proven: true}, []ag.Job{was}, []ag.Job{now},
 	)
 
 	changes, differences, secondary = objectsync.Jobs.Plan(
-		objectsync.Jobs.Tell(primary, []ag.Job{now}), 1, here, secondary, objectsync.Sync,
+		objectsync.Jobs.ListForPeers(primary, []ag.Job{now}), 1, here, secondary, objectsync.Sync,
 	)
 	if len(changes) != 1 || len(differences) != 0 {
 		t.Errorf("after a change on the primary: %d changes, %v", len(changes), differences)
 	}
 
-	if _, off := objectsync.Rest(here, secondary, []ag.Job{now}); len(off) != 1 {
+	if _, off := objectsync.PlanJobsOnSecondary(here, secondary, []ag.Job{now}); len(off) != 1 {
 		t.Error("the job goes on running on two servers")
 	}
 }

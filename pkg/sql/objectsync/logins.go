@@ -72,7 +72,7 @@ type Record struct {
 	// Unsent are the logins that were changed here as the primary, and that not every replica has confirmed yet.
 	Unsent []Ref `json:"unsent,omitempty"`
 	// Homes are the default databases of logins that this server lacks.
-	Homes []Home `json:"homes,omitempty"`
+	Homes []IntendedDatabase `json:"homes,omitempty"`
 	// Notices are messages for people. They are stored so that a restart does not lose them.
 	Notices []ag.LoginNotice `json:"notices,omitempty"`
 	// Waiting are the jobs that are disabled here, and are enabled once this server is the primary.
@@ -118,9 +118,9 @@ func indexByIdentity[T any](objects []T, newRef func(T, int64) Ref) map[string]T
 
 func indexLogins(logins []ag.Login) map[string]ag.Login { return indexByIdentity(logins, newLoginRef) }
 
-// Copied reports whether a login of this name is copied from the primary to the other replicas. The logins of the
-// system and of this operator are not, because they belong to one server.
-func Copied(name string) bool {
+// IsCopiedLogin reports whether a login of this name is copied from the primary to the other replicas. The logins of
+// the system and of this operator are not, because they belong to one server.
+func IsCopiedLogin(name string) bool {
 	for _, prefix := range []string{"##", `nt authority\`, `nt service\`, `builtin\`, "kubectl_mssql"} {
 		if strings.HasPrefix(strings.ToLower(name), prefix) {
 			return false
@@ -130,8 +130,8 @@ func Copied(name string) bool {
 	return true
 }
 
-// Watched is one reading of the logins of a primary.
-type Watched struct {
+// Reading is one reading of the logins of a primary.
+type Reading struct {
 	// Before is the previous reading.
 	Before []ag.Login
 	// FirstSinceStart is true if there was no previous reading since the server has started.
@@ -143,13 +143,13 @@ type Watched struct {
 	Proven bool
 }
 
-// Watch returns the primary's record, updated with a reading of its logins.
+// WithReading returns the primary's record, updated with a reading of its logins.
 //
 // A login that disappears from a running server was dropped by a person, and the other servers drop it too. A login
 // that is missing after a start was not, because master may have been restored: the record is then incomplete, and the
 // login is recovered from the other servers. notPropagated names logins that no other server drops, because too many
 // have disappeared at once, or because this server is not proven to be the rightful primary.
-func (r Record) Watch(reading Watched) (next Record, notPropagated []string) {
+func (r Record) WithReading(reading Reading) (next Record, notPropagated []string) {
 	areEqual := func(a, b ag.Login) bool { return len(Differences(a, b)) == 0 }
 
 	next, notPropagated = recordReading(r, reading, reading.Before, reading.Now, newLoginRef, areEqual)
@@ -162,7 +162,7 @@ func (r Record) Watch(reading Watched) (next Record, notPropagated []string) {
 // the present reading.
 func recordReading[T any](
 	record Record,
-	reading Watched,
+	reading Reading,
 	before, now []T,
 	newRef func(T, int64) Ref,
 	areEqual func(a, b T) bool,
@@ -217,7 +217,7 @@ func maxPropagatedDrops(total int) int { return max(10, total/5) }
 
 // findDisappeared returns references, sorted by name, to the objects of the previous reading that the present one
 // lacks. Each has the time of the present reading.
-func findDisappeared[T any](beforeByID, nowByID map[string]T, reading Watched, newRef func(T, int64) Ref) []Ref {
+func findDisappeared[T any](beforeByID, nowByID map[string]T, reading Reading, newRef func(T, int64) Ref) []Ref {
 	var gone []Ref
 	for id, object := range beforeByID {
 		if _, exists := nowByID[id]; !exists {

@@ -9,10 +9,10 @@ import (
 // monitoringRights lacks CONNECT ANY DATABASE, which would open whatever a database grants to its role public.
 var monitoringRights = []string{"CONNECT SQL", "VIEW ANY DEFINITION", "VIEW SERVER STATE"}
 
-// Monitoring returns what the login for monitoring tools must become: it has exactly the monitoringRights and no server
-// role, or no rights if it is to be deleted. What a person has denied stays denied, and denied lists the
+// WantedMonitoringLogin returns what the login for monitoring tools must become: it has exactly the monitoringRights
+// and no server role, or no rights if it is to be deleted. What a person has denied stays denied, and denied lists the
 // monitoringRights among that.
-func Monitoring(current ag.Login, task ag.LoginTask) (want ag.Login, denied []string) {
+func WantedMonitoringLogin(current ag.Login, task ag.LoginTask) (want ag.Login, denied []string) {
 	want = current
 	want.Roles = nil
 	want.Permissions = slices.DeleteFunc(slices.Clone(current.Permissions), func(permission ag.ServerPermission) bool {

@@ -7,18 +7,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Sort describes a kind of object that is identified by its name on every server: jobs, or user-defined messages. The
-// rules are those of logins: nothing is dropped just because another server lacks it, and an object that differed
+// ObjectKind describes a kind of object that is identified by its name on every server: jobs, or user-defined messages.
+// The rules are those of logins: nothing is dropped just because another server lacks it, and an object that differed
 // before the record began is left alone.
-type Sort[T any] struct {
+type ObjectKind[T any] struct {
 	Name func(T) string
 	// Differences names the parts in which two objects of the same name differ.
 	Differences func(a, b T) []string
 }
 
-// Named is what an instance manager sends to the others about its objects of one kind. The fields other than Objects
-// are those of its [Record].
-type Named[T any] struct {
+// ObjectList is what an instance manager sends to the others about its objects of one kind. The fields other than
+// Objects are those of its [Record].
+type ObjectList[T any] struct {
 	Complete bool  `json:"complete,omitempty"`
 	Objects  []T   `json:"objects,omitempty"`
 	Dropped  []Ref `json:"dropped,omitempty"`
@@ -27,18 +27,22 @@ type Named[T any] struct {
 }
 
 // IsZero reports whether there is nothing to send, so that the JSON of a [List] omits it.
-func (n Named[T]) IsZero() bool {
+func (n ObjectList[T]) IsZero() bool {
 	return !n.Complete && len(n.Objects) == 0 && len(n.Dropped) == 0 && len(n.Left) == 0
 }
 
 // newRef returns the reference to an object, which is identified by its name in lower case.
-func (s Sort[T]) newRef(object T, epoch int64) Ref {
+func (s ObjectKind[T]) newRef(object T, epoch int64) Ref {
 	name := s.Name(object)
 	return Ref{Name: name, Role: strings.ToLower(name), Epoch: epoch}
 }
 
-// Watch returns the primary's record, updated with a reading of its objects, as [Record.Watch] does for logins.
-func (s Sort[T]) Watch(record Record, reading Watched, before, now []T) (next Record, notPropagated []string) {
+// RecordReading returns the primary's record, updated with a reading of its objects, as [Record.Watch] does for logins.
+func (s ObjectKind[T]) RecordReading(
+	record Record,
+	reading Reading,
+	before, now []T,
+) (next Record, notPropagated []string) {
 	areEqual := func(a, b T) bool { return len(s.Differences(a, b)) == 0 }
 
 	next, notPropagated = recordReading(record, reading, before, now, s.newRef, areEqual)
@@ -47,9 +51,9 @@ func (s Sort[T]) Watch(record Record, reading Watched, before, now []T) (next Re
 	return next, notPropagated
 }
 
-// Tell returns what this instance manager sends to the others about its objects.
-func (s Sort[T]) Tell(record Record, objects []T) Named[T] {
-	return Named[T]{
+// ListForPeers returns what this instance manager sends to the others about its objects.
+func (s ObjectKind[T]) ListForPeers(record Record, objects []T) ObjectList[T] {
+	return ObjectList[T]{
 		Complete: record.Complete,
 		Objects:  objects,
 		Dropped:  record.Dropped,
@@ -60,7 +64,7 @@ func (s Sort[T]) Tell(record Record, objects []T) Named[T] {
 
 // Recover returns the objects that a primary lacks after a start, that other replicas have, and that no person has
 // dropped. It also returns the record for the time after they are recreated, which is complete.
-func (s Sort[T]) Recover(record Record, own []T, others []Named[T]) (lost []T, next Record) {
+func (s ObjectKind[T]) Recover(record Record, own []T, others []ObjectList[T]) (lost []T, next Record) {
 	present := indexByIdentity(own, s.newRef)
 	for _, other := range others {
 		if !other.Complete {
@@ -88,8 +92,8 @@ type Change[T any] struct{ Old, New *T }
 
 // Plan returns the changes that make a secondary's objects (local) like the primary's (source), the differences that
 // remain and are reported to people, and the secondary's next record. epoch is the primary's.
-func (s Sort[T]) Plan(
-	source Named[T],
+func (s ObjectKind[T]) Plan(
+	source ObjectList[T],
 	epoch int64,
 	local []T,
 	record Record,

@@ -16,9 +16,9 @@ const (
 	maxNamesPerNotice = 20
 )
 
-// Some joins names for a message. Of a long list it shows the first ones, and the number of the rest. A single further
-// name is shown rather than counted.
-func Some(names []string) string {
+// JoinNames joins names for a message. Of a long list it shows the first ones, and the number of the rest. A single
+// further name is shown rather than counted.
+func JoinNames(names []string) string {
 	const maxShown = 5
 	if len(names) > maxShown+1 {
 		return humanize.Some(names, maxShown)
@@ -27,9 +27,10 @@ func Some(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// Tell returns the record with a new notice about these logins, if there are any, and without the expired notices.
-func (r Record) Tell(now time.Time, reason string, names []string) Record {
-	r.Notices = r.Told(now)
+// WithNotice returns the record with a new notice about these logins, if there are any, and without the
+// expired notices.
+func (r Record) WithNotice(now time.Time, reason string, names []string) Record {
+	r.Notices = r.CurrentNotices(now)
 	if len(names) == 0 {
 		return r
 	}
@@ -41,9 +42,9 @@ func (r Record) Tell(now time.Time, reason string, names []string) Record {
 	return r
 }
 
-// Told returns the notices that have not expired. A notice can be from the future if the clock was set back, and the
-// same limit applies in that direction.
-func (r Record) Told(now time.Time) []ag.LoginNotice {
+// CurrentNotices returns the notices that have not expired. A notice can be from the future if the clock was set back,
+// and the same limit applies in that direction.
+func (r Record) CurrentNotices(now time.Time) []ag.LoginNotice {
 	var current []ag.LoginNotice
 	for _, notice := range r.Notices {
 		if now.Sub(notice.At).Abs() < noticeRetention {

@@ -32,8 +32,8 @@ type List struct {
 	Logins   []ag.Login `json:"logins,omitempty"`
 	Dropped  []Ref      `json:"dropped,omitempty"`
 	// Jobs and Messages each have their own list of dropped objects.
-	Jobs     Named[ag.Job]         `json:"jobs,omitzero"`
-	Messages Named[ag.UserMessage] `json:"messages,omitzero"`
+	Jobs     ObjectList[ag.Job]         `json:"jobs,omitzero"`
+	Messages ObjectList[ag.UserMessage] `json:"messages,omitzero"`
 	// Capture are the jobs of change data capture of a primary, which no other server runs.
 	Capture Capture `json:"capture,omitzero"`
 	// Master are objects in a primary's master that its jobs use. Nothing copies them.
@@ -74,8 +74,8 @@ const (
 	Alter  Verb = "alter"
 	// Drop drops a login that a person has dropped on the primary, and disables it for as long as the drop is refused.
 	Drop Verb = "drop"
-	// Aside frees the name of a login that has another SID than the primary's.
-	Aside Verb = "aside"
+	// RenameAside frees the name of a login that has another SID than the primary's.
+	RenameAside Verb = "aside"
 )
 
 // Action is one change of a login. Actions are carried out in their order, and one that fails does not stop the others.
@@ -111,7 +111,7 @@ func Plan(source List, server Server, record Record, mode Mode) Result {
 		localByID:    indexLogins(server.Logins),
 		wantedByID:   indexLogins(source.Logins),
 		renamedAside: map[string]bool{},
-		coming:       server.Coming(source.Logins),
+		coming:       server.MissingNames(source.Logins),
 	}
 	for _, login := range server.Logins {
 		p.localByName[server.foldName(login.Name)] = login
@@ -171,7 +171,7 @@ type planner struct {
 	renamedAside map[string]bool
 	// left and homes become the fields Left and Homes of the next record.
 	left   []Ref
-	homes  []Home
+	homes  []IntendedDatabase
 	result Result
 }
 
@@ -211,7 +211,7 @@ func (p *planner) planLogin(onPrimary ag.Login) {
 
 	want := p.fitToServer(onPrimary, local)
 	if want.Database != onPrimary.Database && onPrimary.SID != ag.SIDOfSA {
-		p.homes = append(p.homes, Home{SID: onPrimary.SID, Database: onPrimary.Database})
+		p.homes = append(p.homes, IntendedDatabase{SID: onPrimary.SID, Database: onPrimary.Database})
 	}
 
 	differingParts := Differences(local, want)
@@ -269,7 +269,7 @@ func (p *planner) freeName(nameHolder, want ag.Login) {
 		isSubset(nameHolder.Permissions, want.Permissions)
 
 	p.result.Actions = append(p.result.Actions, Action{
-		Do:      Aside,
+		Do:      RenameAside,
 		Local:   nameHolder,
 		MayDrop: !primaryHasIt && (wasDropped || isRedundant),
 		Disable: !primaryHasIt,
@@ -309,7 +309,7 @@ func (p *planner) fitToServer(onPrimary, local ag.Login) ag.Login {
 		return local
 	}
 
-	return p.server.Fit(onPrimary, p.coming)
+	return p.server.FitLogin(onPrimary, p.coming)
 }
 
 // nextRecord returns this server's record for the time after the planned actions.

@@ -234,30 +234,30 @@ func TestWatch_BelievesInDropsOnlyAsFarAsAPersonMakesThem(t *testing.T) {
 
 	begun := objectsync.Record{Begun: true, Complete: true, Epoch: 3}
 	for name, x := range map[string]struct {
-		w             objectsync.Watched
+		w             objectsync.Reading
 		dropped, held int
 		complete      bool
 	}{
 		"some": {
-			w:        objectsync.Watched{Before: many, Now: many[12:], Proven: true},
+			w:        objectsync.Reading{Before: many, Now: many[12:], Proven: true},
 			dropped:  12,
 			held:     0,
 			complete: true,
 		},
 		"too many": {
-			w:        objectsync.Watched{Before: many, Now: many[13:], Proven: true},
+			w:        objectsync.Reading{Before: many, Now: many[13:], Proven: true},
 			dropped:  0,
 			held:     13,
 			complete: true,
 		},
 		"without proof": {
-			w:        objectsync.Watched{Before: many, Now: many[1:]},
+			w:        objectsync.Reading{Before: many, Now: many[1:]},
 			dropped:  0,
 			held:     1,
 			complete: true,
 		},
 		"missing after a start": {
-			w:        objectsync.Watched{FirstSinceStart: true, Now: many[1:], Proven: true},
+			w:        objectsync.Reading{FirstSinceStart: true, Now: many[1:], Proven: true},
 			dropped:  0,
 			held:     0,
 			complete: false,
@@ -266,8 +266,8 @@ func TestWatch_BelievesInDropsOnlyAsFarAsAPersonMakesThem(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			r, _ := begun.Watch(objectsync.Watched{FirstSinceStart: true, Now: many, Epoch: 3})
-			r, held := r.Watch(x.w)
+			r, _ := begun.WithReading(objectsync.Reading{FirstSinceStart: true, Now: many, Epoch: 3})
+			r, held := r.WithReading(x.w)
 			if len(r.Dropped) != x.dropped || len(held) != x.held || r.Complete != x.complete {
 				t.Errorf("dropped %d, held %d, complete %t", len(r.Dropped), len(held), r.Complete)
 			}
@@ -295,7 +295,7 @@ func TestAsideName_IsNotTooLong(t *testing.T) {
 		strings.Repeat("x", 128): strings.Repeat("x", 108) + " (replaced 1a2b3c4d)",
 		strings.Repeat("🐟", 64):  strings.Repeat("🐟", 54) + " (replaced 1a2b3c4d)",
 	} {
-		if got := objectsync.AsideName(login(name, "1A2B3C4D5E")); got != want {
+		if got := objectsync.ReplacedLoginName(login(name, "1A2B3C4D5E")); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}

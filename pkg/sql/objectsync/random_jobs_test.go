@@ -40,25 +40,25 @@ type agents struct {
 	safe map[string]bool
 }
 
-func (g *agents) tell(i int) objectsync.Named[ag.Job] {
+func (g *agents) tell(i int) objectsync.ObjectList[ag.Job] {
 	a := g.servers[i]
 	if i == g.primary {
-		return objectsync.Jobs.Tell(a.record, slices.Clone(a.jobs))
+		return objectsync.Jobs.ListForPeers(a.record, slices.Clone(a.jobs))
 	}
 
-	return objectsync.Jobs.Tell(a.record, objectsync.Running(a.jobs, a.record))
+	return objectsync.Jobs.ListForPeers(a.record, objectsync.JobsAsIfPrimary(a.jobs, a.record))
 }
 
 func (g *agents) watch() {
 	p := g.servers[g.primary]
-	p.record, _ = objectsync.Jobs.Watch(p.record, objectsync.Watched{
+	p.record, _ = objectsync.Jobs.RecordReading(p.record, objectsync.Reading{
 		FirstSinceStart: p.fresh,
 		Epoch:           g.epoch,
 		At:              g.at,
 		Proven:          true,
 	}, p.before, p.jobs)
 	if !p.record.Complete {
-		var others []objectsync.Named[ag.Job]
+		var others []objectsync.ObjectList[ag.Job]
 
 		silent := false
 		complete := false
@@ -107,7 +107,7 @@ func (g *agents) follow(i int) (differences []ag.LoginDifference) {
 	next.Complete = source.Complete
 	next.Follows = true
 	var off []string
-	a.record, off = objectsync.Rest(a.jobs, next, source.Objects)
+	a.record, off = objectsync.PlanJobsOnSecondary(a.jobs, next, source.Objects)
 	a.enable(off, false)
 
 	return differences
@@ -161,7 +161,7 @@ func (g *agents) act(t *rapid.T, n int) {
 	case "failover":
 		if other != g.primary {
 			var off []string
-			p.record, off = objectsync.Rest(p.jobs, p.record, nil)
+			p.record, off = objectsync.PlanJobsOnSecondary(p.jobs, p.record, nil)
 			p.record.Follows = true
 			p.enable(off, false)
 			g.primary = other

@@ -57,7 +57,7 @@ func (s *server) carry(a objectsync.Action, busy bool) {
 		}
 	case objectsync.Drop:
 		drop()
-	case objectsync.Aside:
+	case objectsync.RenameAside:
 		if !a.MayDrop || !drop() {
 			l := a.Local
 			l.Name += " (replaced " + l.SID + ")"
@@ -94,7 +94,7 @@ func (g *group) answer(i int) objectsync.List {
 // watch is a round of the primary's manager.
 func (g *group) watch() {
 	p := g.servers[g.primary]
-	w := objectsync.Watched{
+	w := objectsync.Reading{
 		Before:          p.before,
 		FirstSinceStart: p.fresh,
 		Now:             p.list(),
@@ -102,7 +102,7 @@ func (g *group) watch() {
 		At:              g.at,
 		Proven:          true,
 	}
-	p.record, _ = p.record.Watch(w)
+	p.record, _ = p.record.WithReading(w)
 
 	p.before = w.Now
 	p.fresh = false

@@ -34,9 +34,9 @@ func Lookup(record ag.DatabaseRecord, name, family string) Found {
 	return found
 }
 
-// Enter returns the record with a new or updated entry for a database that was created or has joined the group. An
-// entry without an epoch says nothing about the database's settings, so the recorded ones stay.
-func Enter(record ag.DatabaseRecord, entry ag.RecordedDatabase) ag.DatabaseRecord {
+// RecordDatabase returns the record with a new or updated entry for a database that was created or has joined the
+// group. An entry without an epoch says nothing about the database's settings, so the recorded ones stay.
+func RecordDatabase(record ag.DatabaseRecord, entry ag.RecordedDatabase) ag.DatabaseRecord {
 	record.Databases = slices.Clone(record.Databases)
 
 	if i := indexOfDatabase(record, entry.Name, entry.Family); i >= 0 {
@@ -75,20 +75,20 @@ func forgetOldestGone(record ag.DatabaseRecord, isGone func(ag.RecordedDatabase)
 	return record
 }
 
-// Restored returns the record with a fresh entry for a database that the operator has just restored. Earlier entries of
-// that name are removed: no person has taken the new database out of the group, and it must not get the owner and the
-// settings of the old one.
-func Restored(record ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
+// RecordRestore returns the record with a fresh entry for a database that the operator has just restored. Earlier
+// entries of that name are removed: no person has taken the new database out of the group, and it must not get the
+// owner and the settings of the old one.
+func RecordRestore(record ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
 	record.Databases = slices.DeleteFunc(slices.Clone(record.Databases), func(entry ag.RecordedDatabase) bool {
 		return entry.Name == name || (entry.Family == family && strings.EqualFold(entry.Name, name))
 	})
 
-	return Enter(record, ag.RecordedDatabase{Name: name, Family: family, Restored: true})
+	return RecordDatabase(record, ag.RecordedDatabase{Name: name, Family: family, Restored: true})
 }
 
-// Leave returns the record after the operator itself has taken a database out of the group, to add it again later. The
-// entry loses its mark Joined, so that this does not look like a removal by a person.
-func Leave(record ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
+// RecordTemporaryRemoval returns the record after the operator itself has taken a database out of the group, to add it
+// again later. The entry loses its mark Joined, so that this does not look like a removal by a person.
+func RecordTemporaryRemoval(record ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
 	record.Databases = slices.Clone(record.Databases)
 	if i := indexOfDatabase(record, name, family); i >= 0 {
 		record.Databases[i].Joined = false
@@ -97,9 +97,9 @@ func Leave(record ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
 	return record
 }
 
-// Delete returns the record with a database marked as dropped by the operator itself. Its name is then free again, even
-// if a person has dropped earlier databases of that name, whose entries are removed.
-func Delete(record ag.DatabaseRecord, name, family string, now time.Time) ag.DatabaseRecord {
+// RecordDeletion returns the record with a database marked as dropped by the operator itself. Its name is then free
+// again, even if a person has dropped earlier databases of that name, whose entries are removed.
+func RecordDeletion(record ag.DatabaseRecord, name, family string, now time.Time) ag.DatabaseRecord {
 	record.Databases = slices.Clone(record.Databases)
 
 	i := indexOfDatabase(record, name, family)
@@ -116,18 +116,25 @@ func Delete(record ag.DatabaseRecord, name, family string, now time.Time) ag.Dat
 	return record
 }
 
-// Restore names a database whose settings (Now) must be set back to those that it had on the last primary (Was).
-type Restore struct {
+// SettingsToRestore names a database whose settings (Now) must be set back to those that it had on the
+// last primary (Was).
+type SettingsToRestore struct {
 	Name     string
 	Was, Now ag.DatabaseSettings
 	Family   string
 }
 
-// Look returns the primary's record, updated with the group's databases and their settings as the server shows them
-// now. If a database's settings differ from those under the last primary, its entry stays, and the database is returned
-// so that the old settings are applied first. busy names databases on which tasks are running, which are skipped.
-func Look(record ag.DatabaseRecord, epoch int64, seen []ag.SeenDatabase, busy []string) (ag.DatabaseRecord, []Restore) {
-	var toRestore []Restore
+// RecordSeenDatabases returns the primary's record, updated with the group's databases and their settings
+// as the server shows them now. If a database's settings differ from those under the last primary, its
+// entry stays, and the database is returned so that the old settings are applied first. busy names
+// databases on which tasks are running, which are skipped.
+func RecordSeenDatabases(
+	record ag.DatabaseRecord,
+	epoch int64,
+	seen []ag.SeenDatabase,
+	busy []string,
+) (ag.DatabaseRecord, []SettingsToRestore) {
+	var toRestore []SettingsToRestore
 	for _, db := range seen {
 		if !db.Grouped || db.Family == "" || containsFold(busy, db.Name) {
 			continue
@@ -139,7 +146,7 @@ func Look(record ag.DatabaseRecord, epoch int64, seen []ag.SeenDatabase, busy []
 
 			isFromOtherPrimary := entry.Epoch != 0 && entry.Epoch != epoch
 			if isFromOtherPrimary && entry.DatabaseSettings != db.DatabaseSettings {
-				toRestore = append(toRestore, Restore{
+				toRestore = append(toRestore, SettingsToRestore{
 					Name:   db.Name,
 					Family: db.Family,
 					Was:    entry.DatabaseSettings,
@@ -158,7 +165,7 @@ func Look(record ag.DatabaseRecord, epoch int64, seen []ag.SeenDatabase, busy []
 			DatabaseSettings: db.DatabaseSettings,
 		}
 		if i < 0 || record.Databases[i] != current {
-			record = Enter(record, current)
+			record = RecordDatabase(record, current)
 		}
 	}
 
@@ -173,9 +180,9 @@ func Look(record ag.DatabaseRecord, epoch int64, seen []ag.SeenDatabase, busy []
 	return forgetOldestGone(record, isGone), toRestore
 }
 
-// Follow returns a secondary's record after it has received the primary's. A complete record replaces the secondary's
-// own, and an incomplete one only adds to it. A record of another group or of an earlier epoch is ignored.
-func Follow(own, primary ag.DatabaseRecord) ag.DatabaseRecord {
+// AdoptPrimaryRecord returns a secondary's record after it has received the primary's. A complete record replaces the
+// secondary's own, and an incomplete one only adds to it. A record of another group or of an earlier epoch is ignored.
+func AdoptPrimaryRecord(own, primary ag.DatabaseRecord) ag.DatabaseRecord {
 	if primary.AGUID != own.AGUID || primary.Epoch < own.Epoch {
 		return own
 	}
@@ -201,7 +208,7 @@ func Merge(own, other ag.DatabaseRecord) ag.DatabaseRecord {
 	for _, entry := range other.Databases {
 		i := indexOfDatabase(own, entry.Name, entry.Family)
 		if i < 0 || own.Databases[i].Epoch < entry.Epoch {
-			own = Enter(own, entry)
+			own = RecordDatabase(own, entry)
 		}
 	}
 
@@ -221,8 +228,8 @@ func indexOfDatabase(record ag.DatabaseRecord, name, family string) int {
 // maxRemoved limits how many removed databases an instance manager names in its status.
 const maxRemoved = 50
 
-// Removed returns the names of the databases on a server that were in the group and are not any more.
-func Removed(record ag.DatabaseRecord, seen []ag.SeenDatabase) []string {
+// RemovedFromGroup returns the names of the databases on a server that were in the group and are not any more.
+func RemovedFromGroup(record ag.DatabaseRecord, seen []ag.SeenDatabase) []string {
 	var names []string
 	for _, db := range seen {
 		if !db.Grouped && Lookup(record, db.Name, db.Family).Joined && len(names) < maxRemoved {

@@ -22,7 +22,7 @@ var (
 func TestRecord_KnowsWhatWasInTheGroup(t *testing.T) {
 	t.Parallel()
 
-	r, restore := Look(ag.DatabaseRecord{AGUID: "u", Complete: true}, 5,
+	r, restore := RecordSeenDatabases(ag.DatabaseRecord{AGUID: "u", Complete: true}, 5,
 		[]ag.SeenDatabase{
 			seen("Orders", "f1", true, ofAnn),
 			seen("scratch", "f2", false, ofSA),
@@ -47,7 +47,7 @@ func TestRecord_KnowsWhatWasInTheGroup(t *testing.T) {
 		}
 	}
 
-	if got := Removed(r, []ag.SeenDatabase{
+	if got := RemovedFromGroup(r, []ag.SeenDatabase{
 		seen("Orders", "f1", false, ofAnn),
 		seen("scratch", "f2", false, ofSA),
 	}); !cmp.Equal(got, []string{"Orders"}) {
@@ -58,17 +58,17 @@ func TestRecord_KnowsWhatWasInTheGroup(t *testing.T) {
 		t.Errorf("another one in its place: %+v", f)
 	}
 
-	if f := Lookup(Leave(r, "ORDERS", "f1"), "orders", ""); !f.Known || f.Joined {
+	if f := Lookup(RecordTemporaryRemoval(r, "ORDERS", "f1"), "orders", ""); !f.Known || f.Joined {
 		t.Errorf("what the operator itself has taken out may not join again: %+v", f)
 	}
 
 	// a person has dropped the first one, and asked for another
-	again := Enter(r, ag.RecordedDatabase{Name: "orders", Family: "f4"})
-	if f := Lookup(Delete(again, "orders", "f4", time.Unix(1, 0)), "orders", ""); f.Known {
+	again := RecordDatabase(r, ag.RecordedDatabase{Name: "orders", Family: "f4"})
+	if f := Lookup(RecordDeletion(again, "orders", "f4", time.Unix(1, 0)), "orders", ""); f.Known {
 		t.Errorf("the name is not free once the operator has deleted the last one: %+v", f)
 	}
 
-	if f := Lookup(Delete(r, "orders", "f1", time.Unix(1, 0)), "orders", ""); f.Known {
+	if f := Lookup(RecordDeletion(r, "orders", "f1", time.Unix(1, 0)), "orders", ""); f.Known {
 		t.Errorf("what the operator itself has deleted may be created again: %+v", f)
 	}
 }
@@ -76,26 +76,28 @@ func TestRecord_KnowsWhatWasInTheGroup(t *testing.T) {
 func TestLook_TheNewPrimaryGetsTheSettingsOfTheLastOne(t *testing.T) {
 	t.Parallel()
 
-	r, _ := Look(ag.DatabaseRecord{AGUID: "u"}, 5, []ag.SeenDatabase{seen("orders", "f1", true, ofAnn)}, nil)
-	r, restore := Look(r, 6, []ag.SeenDatabase{seen("orders", "f1", true, ofSA)}, nil)
+	r, _ := RecordSeenDatabases(ag.DatabaseRecord{AGUID: "u"}, 5, []ag.SeenDatabase{
+		seen("orders", "f1", true, ofAnn),
+	}, nil)
+	r, restore := RecordSeenDatabases(r, 6, []ag.SeenDatabase{seen("orders", "f1", true, ofSA)}, nil)
 	if len(restore) != 1 || restore[0].Was != ofAnn || r.Databases[0].DatabaseSettings != ofAnn {
 		t.Fatalf("restore %+v, record %+v", restore, r)
 	}
 
-	r, restore = Look(r, 6, []ag.SeenDatabase{seen("orders", "f1", true, ofAnn)}, nil)
+	r, restore = RecordSeenDatabases(r, 6, []ag.SeenDatabase{seen("orders", "f1", true, ofAnn)}, nil)
 	if len(restore) > 0 || r.Databases[0].Epoch != 6 {
 		t.Fatalf("they are in force: %+v, %+v", restore, r)
 	}
 
-	r, restore = Look(r, 6, []ag.SeenDatabase{seen("orders", "f1", true, ofSA)}, nil)
+	r, restore = RecordSeenDatabases(r, 6, []ag.SeenDatabase{seen("orders", "f1", true, ofSA)}, nil)
 	if len(restore) > 0 || r.Databases[0].DatabaseSettings != ofSA {
 		t.Errorf("what a person changes later stays: %+v, %+v", restore, r)
 	}
 
 	// A task has entered it, and nobody has read its settings yet.
-	r = Enter(ag.DatabaseRecord{AGUID: "u"}, ag.RecordedDatabase{Name: "new", Family: "f2", Joined: true})
+	r = RecordDatabase(ag.DatabaseRecord{AGUID: "u"}, ag.RecordedDatabase{Name: "new", Family: "f2", Joined: true})
 
-	_, restore = Look(r, 6, []ag.SeenDatabase{seen("new", "f2", true, ofAnn)}, nil)
+	_, restore = RecordSeenDatabases(r, 6, []ag.SeenDatabase{seen("new", "f2", true, ofAnn)}, nil)
 	if len(restore) > 0 {
 		t.Errorf("settings that nobody has read are restored: %+v", restore)
 	}
@@ -108,8 +110,8 @@ func TestRecord_ACopyUnderAnotherNameIsADatabaseOfItsOwn(t *testing.T) {
 		return []ag.SeenDatabase{seen("orders", "f1", true, orders), seen("orders_test", "f1", true, copied)}
 	}
 
-	r, _ := Look(ag.DatabaseRecord{AGUID: "u", Complete: true}, 5, both(ofSA, ofAnn), nil)
-	_, restore := Look(r, 6, both(ofAnn, ofSA), nil)
+	r, _ := RecordSeenDatabases(ag.DatabaseRecord{AGUID: "u", Complete: true}, 5, both(ofSA, ofAnn), nil)
+	_, restore := RecordSeenDatabases(r, 6, both(ofAnn, ofSA), nil)
 	if len(restore) != 2 || restore[0].Name != "orders" || restore[0].Was != ofSA || restore[1].Was != ofAnn {
 		t.Errorf("the new primary gives them %+v", restore)
 	}
@@ -118,14 +120,14 @@ func TestRecord_ACopyUnderAnotherNameIsADatabaseOfItsOwn(t *testing.T) {
 		t.Errorf("merged: %+v", merged)
 	}
 
-	gone := Delete(Leave(r, "Orders_Test", "f1"), "Orders_Test", "f1", time.Unix(1, 0))
+	gone := RecordDeletion(RecordTemporaryRemoval(r, "Orders_Test", "f1"), "Orders_Test", "f1", time.Unix(1, 0))
 	if !Lookup(gone, "orders", "f1").Joined || Lookup(gone, "orders_test", "f1").Known {
 		t.Errorf("after the end of the copy: %+v", gone)
 	}
 
 	// A person takes orders out of the group, renames it and adds it again: no empty orders takes the old name.
-	renamed, _ := Look(r, 5, []ag.SeenDatabase{seen("sales", "f1", true, ofSA)}, nil)
-	if f := Lookup(renamed, "orders", ""); Declared(Wish{}, f) != StepDropped ||
+	renamed, _ := RecordSeenDatabases(r, 5, []ag.SeenDatabase{seen("sales", "f1", true, ofSA)}, nil)
+	if f := Lookup(renamed, "orders", ""); PlanDeclaredDatabase(Declaration{}, f) != StepDropped ||
 		!Lookup(renamed, "sales", "f1").Joined {
 		t.Errorf("after the new name: %+v", renamed)
 	}
@@ -145,16 +147,16 @@ func TestFollowAndMerge(t *testing.T) {
 		name      string
 		got, want ag.DatabaseRecord
 	}{
-		{name: "a complete one is taken over", got: Follow(own, primary), want: primary},
+		{name: "a complete one is taken over", got: AdoptPrimaryRecord(own, primary), want: primary},
 		{
 			name: "of another resource",
-			got:  Follow(own, ag.DatabaseRecord{AGUID: "v", Epoch: 9, Complete: true}),
+			got:  AdoptPrimaryRecord(own, ag.DatabaseRecord{AGUID: "v", Epoch: 9, Complete: true}),
 			want: own,
 		},
-		{name: "of an earlier primary", got: Follow(primary, own), want: primary},
+		{name: "of an earlier primary", got: AdoptPrimaryRecord(primary, own), want: primary},
 		{
 			name: "one that is not complete adds",
-			got:  Follow(own, ag.DatabaseRecord{AGUID: "u", Epoch: 5, Databases: primary.Databases}),
+			got:  AdoptPrimaryRecord(own, ag.DatabaseRecord{AGUID: "u", Epoch: 5, Databases: primary.Databases}),
 			want: ag.DatabaseRecord{AGUID: "u", Epoch: 4, Databases: []ag.RecordedDatabase{newer, other}},
 		},
 		{
@@ -182,18 +184,18 @@ func TestRecord_ForgetsOnlyDatabasesThatAreGone(t *testing.T) {
 		seen[i] = ag.SeenDatabase{Name: fmt.Sprint(i), Family: fmt.Sprint(i), Grouped: true}
 	}
 
-	all, _ := Look(ag.DatabaseRecord{}, 1, seen, nil)
+	all, _ := RecordSeenDatabases(ag.DatabaseRecord{}, 1, seen, nil)
 	if len(all.Databases) != len(seen) {
 		t.Fatalf("%d of %d live databases are recorded", len(all.Databases), len(seen))
 	}
 
-	dropped, _ := Look(all, 1, []ag.SeenDatabase{{Name: "0"}}, nil) // it is offline, and shows no family
+	dropped, _ := RecordSeenDatabases(all, 1, []ag.SeenDatabase{{Name: "0"}}, nil) // it is offline, and shows no family
 	for i := 1; i < len(seen); i++ {
 		all.Databases[i].Deleted = true
 	}
 
 	for _, r := range []ag.DatabaseRecord{dropped, all} {
-		r = Enter(r, ag.RecordedDatabase{Name: "new"})
+		r = RecordDatabase(r, ag.RecordedDatabase{Name: "new"})
 		if len(r.Databases) != maxGoneDatabases+2 || r.Databases[0].Name != "0" || r.Databases[1].Name != "3" {
 			t.Errorf("%d databases, the first are %v", len(r.Databases), r.Databases[:2])
 		}

@@ -11,13 +11,15 @@ import (
 // installers, which create, drop and restore databases in their first minutes.
 const settledAfterMinutes = 10
 
-// Undeclared returns the databases on the primary that are in no group, and that nothing accounts for: they are not
-// declared, not ignored, not being restored, and no system databases of a contained group. The declared names in the
-// policy are spelled as the primary spells them.
-func Undeclared(policy ag.Policy, primary *ag.Replica) []ag.UserDatabase {
+// UndeclaredOutsideGroup returns the databases on the primary that are in no group, and that nothing accounts for: they
+// are not declared, not ignored, not being restored, and no system databases of a contained group. The declared names
+// in the policy are spelled as the primary spells them.
+func UndeclaredOutsideGroup(policy ag.Policy, primary *ag.Replica) []ag.UserDatabase {
 	var undeclared []ag.UserDatabase
 	for _, db := range primary.Local.UserDatabases {
-		if db.Grouped || slices.Contains(policy.Databases, db.Name) || Ignored(policy.IgnoredDatabases, db.Name) {
+		if db.Grouped ||
+			slices.Contains(policy.Databases, db.Name) ||
+			MatchesNameList(policy.IgnoredDatabases, db.Name) {
 			continue
 		}
 
@@ -31,11 +33,11 @@ func Undeclared(policy ag.Policy, primary *ag.Replica) []ag.UserDatabase {
 	return undeclared
 }
 
-// NotJoined counts the databases on the primary that a failover would leave behind, except for the ignored ones.
-func NotJoined(seen []ag.SeenDatabase, ignored []string) int {
+// CountNotJoined counts the databases on the primary that a failover would leave behind, except for the ignored ones.
+func CountNotJoined(seen []ag.SeenDatabase, ignored []string) int {
 	count := 0
 	for _, db := range seen {
-		if !db.Grouped && !Ignored(ignored, db.Name) {
+		if !db.Grouped && !MatchesNameList(ignored, db.Name) {
 			count++
 		}
 	}
@@ -43,9 +45,9 @@ func NotJoined(seen []ag.SeenDatabase, ignored []string) int {
 	return count
 }
 
-// NotDeclared returns the databases in the group that nothing declares. They stay in the group. If the policy lets
-// undeclared databases join, it returns none.
-func NotDeclared(policy ag.Policy, primary *ag.Replica) []string {
+// UndeclaredInGroup returns the databases in the group that nothing declares. They stay in the group. If the policy
+// lets undeclared databases join, it returns none.
+func UndeclaredInGroup(policy ag.Policy, primary *ag.Replica) []string {
 	var names []string
 	for _, db := range primary.Local.UserDatabases {
 		if !db.Grouped || policy.JoinUndeclared || policy.Containment().System(db.Name) {
@@ -60,9 +62,9 @@ func NotDeclared(policy ag.Policy, primary *ag.Replica) []string {
 	return names
 }
 
-// Ignored reports whether a name matches an entry of a list such as spec.ignoredDatabases. An entry is a name, or a
-// prefix followed by *. Case does not matter.
-func Ignored(patterns []string, name string) bool {
+// MatchesNameList reports whether a name matches an entry of a list such as spec.ignoredDatabases. An entry is a name,
+// or a prefix followed by *. Case does not matter.
+func MatchesNameList(patterns []string, name string) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		if prefix, ok := strings.CutSuffix(pattern, "*"); ok {
 			return strings.HasPrefix(strings.ToLower(name), strings.ToLower(prefix))
@@ -72,9 +74,9 @@ func Ignored(patterns []string, name string) bool {
 	})
 }
 
-// LeaveToObjects returns the policy with the named databases marked as having a SQLServerDatabase of their own. Such an
-// object takes precedence, so they are removed from the list that comes from spec.databases.
-func LeaveToObjects(policy ag.Policy, names []string) ag.Policy {
+// WithDatabaseObjects returns the policy with the named databases marked as having a SQLServerDatabase of their own.
+// Such an object takes precedence, so they are removed from the list that comes from spec.databases.
+func WithDatabaseObjects(policy ag.Policy, names []string) ag.Policy {
 	policy.OwnObjects = names
 	policy.Databases = slices.DeleteFunc(slices.Clone(policy.Databases), func(name string) bool {
 		return HasObject(policy, name)

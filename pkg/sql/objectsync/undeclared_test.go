@@ -18,7 +18,7 @@ func TestUndeclared_NamesWhatIsOnThePrimaryOnly(t *testing.T) {
 
 	primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: "billing", Grouped: true})
 	var got []string
-	for _, d := range Undeclared(p, primary) {
+	for _, d := range UndeclaredOutsideGroup(p, primary) {
 		got = append(got, d.Name)
 	}
 
@@ -54,7 +54,7 @@ func TestJoinsUndeclared_WaitsUntilItsInstallerIsDone(t *testing.T) {
 func TestLeaveToObjects_AnObjectRulesOverTheShortForm(t *testing.T) {
 	t.Parallel()
 
-	p := LeaveToObjects(ag.Policy{
+	p := WithDatabaseObjects(ag.Policy{
 		Databases:      []string{"Orders", "billing"},
 		JoinUndeclared: true,
 	}, []string{"orders", "crm"})
@@ -73,12 +73,12 @@ func TestLeaveToObjects_AnObjectRulesOverTheShortForm(t *testing.T) {
 	primary := &ag.Replica{Local: ag.Local{UserDatabases: []ag.UserDatabase{
 		{Name: "orders", Grouped: true}, {Name: "Billing", Grouped: true}, {Name: "old", Grouped: true}, {Name: "web"},
 	}}}
-	if got := NotDeclared(p, primary); got != nil {
+	if got := UndeclaredInGroup(p, primary); got != nil {
 		t.Errorf("what joins by itself is not declared either: %q", got)
 	}
 
 	p.JoinUndeclared = false
-	if got := NotDeclared(p, primary); !slices.Equal(got, []string{"old"}) {
+	if got := UndeclaredInGroup(p, primary); !slices.Equal(got, []string{"old"}) {
 		t.Errorf("not declared: %q", got)
 	}
 }

@@ -33,7 +33,9 @@ func (p *pass) whyNotReseed(replica *Replica) string {
 // canRejoinHelp reports whether the replica's configuration of the group may be the cause of its symptom. If the cause
 // is only the network to the primary, JOIN would fail too, and the replica would no longer count toward the quorum.
 func (p *pass) canRejoinHelp(replica *Replica) bool {
-	return replica.Local.Role == ag.RoleResolving || Ahead(replica.Replica, p.Primary) || isConnected(replica.Replica)
+	return replica.Local.Role == ag.RoleResolving ||
+		IsAheadOfPrimary(replica.Replica, p.Primary) ||
+		isConnected(replica.Replica)
 }
 
 // otherRejoiningReplica returns the name of another replica that was rejoined recently and has not recovered yet, or

@@ -80,7 +80,7 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 		return p.reseedOutdated(replica, recovery)
 	}
 
-	needsNetwork := recovery.Attempts > 0 && replica.Rival == "" && CutOff(replica.Replica, p.Primary)
+	needsNetwork := recovery.Attempts > 0 && replica.Rival == "" && IsCutOff(replica.Replica, p.Primary)
 	if needsNetwork && !p.Omit.Has(ag.RuleRepairsAreLimited) {
 		p.awaitNetwork(replica, recovery)
 		return false
@@ -143,7 +143,7 @@ func (p *pass) takeNextStepIfDue(replica *Replica, recovery *ag.Recovery) bool {
 
 // checkRejoinAllowed reports whether the replica may be rejoined or reseeded now, as rung says. If not, it adds the
 // block or the wait that explains why.
-func (p *pass) checkRejoinAllowed(replica *Replica, recovery *ag.Recovery, rung ag.Rung) bool {
+func (p *pass) checkRejoinAllowed(replica *Replica, recovery *ag.Recovery, rung ag.RepairStep) bool {
 	why := p.whyNotRejoin(replica)
 	if rung == ag.RungReseed {
 		why = p.whyNotReseed(replica)

@@ -9,7 +9,7 @@ import (
 
 // step is one repair step: what is done, and how long its effect is awaited before the next step.
 type step struct {
-	rung  ag.Rung
+	rung  ag.RepairStep
 	pause time.Duration
 }
 
@@ -40,9 +40,9 @@ const (
 
 	openingSteps  = 3
 	stepsPerRound = 3
-	// OneRound is the number of steps up to the end of the first round, including the opening steps.
-	OneRound                = openingSteps + stepsPerRound
-	stepsThroughSecondRound = OneRound + stepsPerRound
+	// StepsThroughFirstRound is the number of steps up to the end of the first round, including the opening steps.
+	StepsThroughFirstRound  = openingSteps + stepsPerRound
+	stepsThroughSecondRound = StepsThroughFirstRound + stepsPerRound
 	// rejoinStepIndex and reseedStepIndex are positions in standardSteps. A re-seat lies between them.
 	rejoinStepIndex = openingSteps + stepsPerRound*offlineRounds
 	reseedStepIndex = rejoinStepIndex + 2
@@ -126,12 +126,14 @@ func (p *pass) nextStandardStep(replica *Replica, recovery *ag.Recovery, taken i
 
 	// If the primary's endpoint must not be restarted, only a rejoin is left to clear Msg 41104 (FG 4.7).
 	refusesReseat := replica.Local.Role == ag.RoleResolving && recovery.LastMsg == ag.MsgResourcePreviousError
-	staysRefused := refusesReseat && !p.mayRestartPrimaryEndpoint() && taken >= OneRound
+	staysRefused := refusesReseat && !p.mayRestartPrimaryEndpoint() && taken >= StepsThroughFirstRound
 
 	// A connected copy that is still stuck after two rounds, or after one while commits need it, suffers neither from
 	// the network nor from Msg 41104. Most likely the primary's transaction log no longer reaches back to the end of
 	// the copy (Msg 1412, FG 4.9), which no view shows.
-	isNeededAfterOneRound := taken >= OneRound && replica.Mode == ag.ModeSynchronous && p.areCommitsBlocked()
+	isNeededAfterOneRound := taken >= StepsThroughFirstRound &&
+		replica.Mode == ag.ModeSynchronous &&
+		p.areCommitsBlocked()
 	lacksLog := hasStuckCopy(replica) && (taken >= stepsThroughSecondRound || isNeededAfterOneRound)
 
 	// If a joined copy was dropped, SQL Server seeds a new one only after a rejoin.
@@ -155,12 +157,12 @@ func (p *pass) nextStandardStep(replica *Replica, recovery *ag.Recovery, taken i
 func hasDroppedCopy(replica *ag.Replica) bool {
 	return replica.Remote != nil &&
 		slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
-			return CopyDropped(replica, db.Name)
+			return IsCopyDropped(replica, db.Name)
 		})
 }
 
-// CopyDropped reports whether the primary still lists a joined copy of a database that the secondary no longer has.
-func CopyDropped(replica *ag.Replica, database string) bool {
+// IsCopyDropped reports whether the primary still lists a joined copy of a database that the secondary no longer has.
+func IsCopyDropped(replica *ag.Replica, database string) bool {
 	if replica.Local.Reach != ag.ReachOK || !isConnectedSecondary(replica) {
 		return false
 	}

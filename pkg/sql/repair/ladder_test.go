@@ -11,8 +11,8 @@ import (
 // How many steps a replica has behind it is stored, and read by later releases.
 func TestTheStepsOfTheLadderKeepTheirNumbers(t *testing.T) {
 	t.Parallel()
-	rungs := func(steps []step) []ag.Rung {
-		var out []ag.Rung
+	rungs := func(steps []step) []ag.RepairStep {
+		var out []ag.RepairStep
 		for _, s := range steps {
 			out = append(out, s.rung)
 		}
@@ -20,7 +20,7 @@ func TestTheStepsOfTheLadderKeepTheirNumbers(t *testing.T) {
 		return out
 	}
 
-	want := []ag.Rung{ag.RungReseat, ag.RungEndpointOne, ag.RungReseat}
+	want := []ag.RepairStep{ag.RungReseat, ag.RungEndpointOne, ag.RungReseat}
 	for range 5 {
 		want = append(want, ag.RungOffline, ag.RungBoth, ag.RungReseat)
 	}
@@ -30,7 +30,7 @@ func TestTheStepsOfTheLadderKeepTheirNumbers(t *testing.T) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
 
-	ahead := []ag.Rung{
+	ahead := []ag.RepairStep{
 		ag.RungReseat, ag.RungRejoin, ag.RungReseat, ag.RungRejoin, ag.RungReseat, ag.RungRejoin, ag.RungReseat,
 		ag.RungRejoin, ag.RungReseat,
 	}
@@ -86,7 +86,7 @@ func TestAReplicaThatIsRefusedIsRejoinedSoonerWhereThePrimarysEndpointStays(t *t
 		})
 		g.Replicas[2].Synchronized = healthy
 
-		g.Memory = ill(ag.SymptomResolving, OneRound, 0)
+		g.Memory = ill(ag.SymptomResolving, StepsThroughFirstRound, 0)
 		g.Memory.Recoveries[0].LastMsg = ag.MsgResourcePreviousError
 		if got := text(Next(g)); strings.Contains(got, "rejoin mssql-1") != healthy {
 			t.Errorf("another secondary is synchronized %t: %q", healthy, got)
@@ -104,7 +104,7 @@ func TestAPersonIsAskedSoonWhereOnlyTheRejoinIsLeft(t *testing.T) {
 		sick.Needed = "it is needed"
 	})
 
-	g.Memory = ill(ag.SymptomResolving, OneRound, 0)
+	g.Memory = ill(ag.SymptomResolving, StepsThroughFirstRound, 0)
 	g.Memory.Recoveries[0].LastMsg = ag.MsgResourcePreviousError
 	if p := Next(g); len(p.Actions) > 0 || !strings.Contains(text(p), "it is needed") {
 		t.Errorf("got %q", text(p))

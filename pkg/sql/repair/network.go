@@ -13,10 +13,10 @@ const (
 	cutOffReseatPause = time.Minute
 )
 
-// CutOff reports whether the replica's instance manager cannot connect to the primary's endpoint, and the two servers
+// IsCutOff reports whether the replica's instance manager cannot connect to the primary's endpoint, and the two servers
 // have no connection either. It needs the instance manager's report, which release 0.1.0 does not send, because SQL
 // Server's views show an offline replica just like one that is cut off.
-func CutOff(replica, primary *ag.Replica) bool {
+func IsCutOff(replica, primary *ag.Replica) bool {
 	return replica.Manager.CutOffFrom == primary.Name && !isConnected(replica)
 }
 

@@ -68,9 +68,10 @@ func describeRecoveringCopies(replica *ag.Replica) string {
 	return strings.Join(copies, ", ")
 }
 
-// Recovering returns an entry for each replica on which SQL Server recovers copies, with the time of the last progress.
+// TrackRecoveries returns an entry for each replica on which SQL Server recovers copies, with the time of
+// the last progress.
 // watch has the entries of the previous pass.
-func Recovering(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.RecoverySighting {
+func TrackRecoveries(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.RecoverySighting {
 	var sightings []ag.RecoverySighting
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
@@ -87,7 +88,7 @@ func Recovering(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.Recov
 
 			// A recovery that a repair step has interrupted keeps its time, so that its timeout does not start over.
 			// The timeout does start over for a server that was down.
-			wasInterrupted := sighting.Copies == "" && replica.Local.Answered() && !isReceivingAllCopies(replica)
+			wasInterrupted := sighting.Copies == "" && replica.Local.Responded() && !isReceivingAllCopies(replica)
 			if previous.Copies == sighting.Copies || wasInterrupted {
 				sighting = previous
 			}

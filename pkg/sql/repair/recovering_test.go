@@ -28,7 +28,7 @@ func TestAReplicaThatRecoversIsNotInterrupted(t *testing.T) {
 			at := func(after time.Duration) Plan {
 				g.Now = now.Add(after)
 				g.Clock = ag.Clock{Began: after, Ended: after}
-				g.Recovering = Recovering(snap, w, g.Clock)
+				g.Recovering = TrackRecoveries(snap, w, g.Clock)
 				w.Recoveries = g.Recovering
 				p := Next(g)
 				g.Memory.Recoveries = p.Recoveries
@@ -93,7 +93,7 @@ func threeHours(g Group, each func(*ag.Replica)) (all string) {
 		each(g.Replicas[1].Replica)
 		g.Now = now.Add(after)
 		g.Clock = ag.Clock{Began: after, Ended: after}
-		g.Recovering = Recovering(
+		g.Recovering = TrackRecoveries(
 			ag.Snapshot{Replicas: []ag.Replica{*g.Replicas[1].Replica}}, ag.Watch{Recoveries: g.Recovering}, g.Clock,
 		)
 		p := Next(g)
@@ -188,10 +188,12 @@ func TestASeedingAdvancesWithoutAStream(t *testing.T) {
 		for i := range 20 {
 			at := time.Duration(i) * 30 * time.Second
 			step(r.Remote.Databases, i)
-			w.Seedings = Seedings(ag.Snapshot{Replicas: []ag.Replica{*r.Replica}}, w, ag.Clock{Began: at, Ended: at})
+			w.Seedings = TrackSeedings(ag.Snapshot{
+				Replicas: []ag.Replica{*r.Replica},
+			}, w, ag.Clock{Began: at, Ended: at})
 		}
 
-		if len(Stalled(w, 10*time.Minute)) != 0 || len(Stalled(w, time.Hour)) != 1 {
+		if len(FindStalledSeedings(w, 10*time.Minute)) != 0 || len(FindStalledSeedings(w, time.Hour)) != 1 {
 			t.Errorf("%s: %+v", name, w.Seedings)
 		}
 	}

@@ -258,7 +258,7 @@ func TestTheLadderIsShorterWhileTheDatabasesAreClosed(t *testing.T) {
 		rec.LastMsg = ag.MsgResourcePreviousError
 
 		behind := group(func(r *Replica) { r.Remote.Databases[0].Sync = ag.SyncNotSynchronizing })
-		behind.Memory = ill(ag.SymptomNotSynchronizing, OneRound, 0)
+		behind.Memory = ill(ag.SymptomNotSynchronizing, StepsThroughFirstRound, 0)
 		for i, g := range []Group{latched, behind} {
 			g.Primary.Local.RequiredToCommit = k
 			g.Replicas[1].Synchronized = false

@@ -94,7 +94,7 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 		p.addWait(resumePause, "data movement of %s to resume", replica.Name)
 	}
 
-	if !resumed && p.Memory.Certificates.Unfit(replica.Replica) != "" {
+	if !resumed && p.Memory.Certificates.WhyUnfit(replica.Replica) != "" {
 		// The replica lacks a certificate. Earlier attempts must not delay the attempt after the certificate arrives.
 		recovery.Resumes = 0
 	}
@@ -148,8 +148,8 @@ func (p *pass) whyNotResume(replica *Replica, db ag.Database) string {
 			"If it does not follow then: " + p.Policy.Commands().Reinit(replica.Name)
 	case db.SuspendReason == ag.SuspendedByUser:
 		return "a person has suspended it: resume it when that is no longer wanted"
-	case db.SuspendReason != ag.SuspendedByPartner && p.Memory.Certificates.Unfit(replica.Replica) != "":
-		return p.Memory.Certificates.Unfit(replica.Replica)
+	case db.SuspendReason != ag.SuspendedByPartner && p.Memory.Certificates.WhyUnfit(replica.Replica) != "":
+		return p.Memory.Certificates.WhyUnfit(replica.Replica)
 	case db.SuspendReason == ag.SuspendedBeforeRestart:
 		return fmt.Sprintf("it was suspended before its server restarted, perhaps by a person, "+
 			"and SQL Server no longer shows why. "+

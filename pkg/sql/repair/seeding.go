@@ -44,9 +44,9 @@ func (p *pass) isBeingSeeded(replica *Replica) bool {
 	})
 }
 
-// Seedings returns an entry for each replica that is being seeded or should be, with the time of the last progress
+// TrackSeedings returns an entry for each replica that is being seeded or should be, with the time of the last progress
 // (Seen) and the timeout (Patience). watch has the entries of this process's previous pass.
-func Seedings(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.SeedingSighting {
+func TrackSeedings(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.SeedingSighting {
 	var sightings []ag.SeedingSighting
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
@@ -130,9 +130,9 @@ func hasNoPartialCopy(replica *ag.Replica) bool {
 	return replica.Local.Reach == ag.ReachOK && !slices.ContainsFunc(replica.Remote.Databases, isPartial)
 }
 
-// Stalled returns the replicas that lack a copy and have received nothing for so long that their seeding must be
-// restarted. now is the time on the clock of the watch.
-func Stalled(watch ag.Watch, now time.Duration) []string {
+// FindStalledSeedings returns the replicas that lack a copy and have received nothing for so long that their seeding
+// must be restarted. now is the time on the clock of the watch.
+func FindStalledSeedings(watch ag.Watch, now time.Duration) []string {
 	// SQL Server runs a limited number of seedings, and the others show nothing while they wait. So they get more time
 	// while any stream is running.
 	anyStreamRuns := slices.ContainsFunc(watch.Seedings, func(sighting ag.SeedingSighting) bool {
@@ -150,8 +150,9 @@ func Stalled(watch ag.Watch, now time.Duration) []string {
 	return stalled
 }
 
-// Restarted returns the seedings of the watch with a fresh entry for a replica whose seeding was just restarted.
-func Restarted(watch ag.Watch, replica string, now time.Duration) []ag.SeedingSighting {
+// WithRestartedSeeding returns the seedings of the watch with a fresh entry for a replica whose seeding
+// was just restarted.
+func WithRestartedSeeding(watch ag.Watch, replica string, now time.Duration) []ag.SeedingSighting {
 	others := slices.DeleteFunc(slices.Clone(watch.Seedings), func(sighting ag.SeedingSighting) bool {
 		return sighting.Replica == replica
 	})

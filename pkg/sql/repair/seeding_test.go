@@ -53,8 +53,8 @@ func TestALargeCopyGetsTheTimeToBeMade(t *testing.T) {
 		remote.SeededBytes = x.copied
 
 		remote.SeedingSize = x.size
-		w.Seedings = Seedings(snap, w, ag.Clock{Began: x.after, Ended: x.after})
-		if got := slices.Contains(Stalled(w, x.after), "mssql-1"); got != x.stalled {
+		w.Seedings = TrackSeedings(snap, w, ag.Clock{Began: x.after, Ended: x.after})
+		if got := slices.Contains(FindStalledSeedings(w, x.after), "mssql-1"); got != x.stalled {
 			t.Errorf("%s: stalled %t after %s", x.name, got, x.after)
 		}
 	}
@@ -85,13 +85,13 @@ func TestASeedingThatNeverStartsIsRestartedEarlyOnce(t *testing.T) {
 		{name: "in vain", after: 8 * time.Minute, queued: true, stalled: true},
 	} {
 		snap.Replicas[1].Remote.Seeding = x.queued
-		w.Seedings = Seedings(snap, w, ag.Clock{Began: x.after, Ended: x.after})
-		if got := slices.Contains(Stalled(w, x.after), "mssql-1"); got != x.stalled {
+		w.Seedings = TrackSeedings(snap, w, ag.Clock{Began: x.after, Ended: x.after})
+		if got := slices.Contains(FindStalledSeedings(w, x.after), "mssql-1"); got != x.stalled {
 			t.Errorf("%s: stalled %t after %s", x.name, got, x.after)
 		}
 
 		if x.stalled {
-			w.Seedings = Restarted(w, "mssql-1", x.after)
+			w.Seedings = WithRestartedSeeding(w, "mssql-1", x.after)
 		}
 	}
 }
@@ -140,13 +140,13 @@ func TestADroppedCopyThatThePrimaryStillListsIsAwaited(t *testing.T) {
 		r.Local.Role = ag.RoleSecondary
 		r.Local.UserDatabases = x.has
 		r.Remote = &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app", Joined: true}}}
-		w := ag.Watch{Seedings: Seedings(ag.Snapshot{Replicas: []ag.Replica{r}}, ag.Watch{}, ag.Clock{})}
+		w := ag.Watch{Seedings: TrackSeedings(ag.Snapshot{Replicas: []ag.Replica{r}}, ag.Watch{}, ag.Clock{})}
 
-		if early := Stalled(w, seedingStartTimeout-time.Second); len(early) > 0 {
+		if early := FindStalledSeedings(w, seedingStartTimeout-time.Second); len(early) > 0 {
 			t.Errorf("%s: %v stalled before the seeding could start", x.name, early)
 		}
 
-		if got := slices.Contains(Stalled(w, seedingStartTimeout), r.Name); got != x.stalled {
+		if got := slices.Contains(FindStalledSeedings(w, seedingStartTimeout), r.Name); got != x.stalled {
 			t.Errorf("%s: stalled %t, want %t", x.name, got, x.stalled)
 		}
 	}

@@ -101,10 +101,10 @@ func (p *pass) findSymptom(replica *Replica) (symptom ag.Symptom, known bool) {
 		return ag.SymptomNone, false
 	case replica.Name == p.Primary.Name || replica.Fenced || isStopping(replica.Replica):
 		return ag.SymptomNone, true
-	case p.Primary.Omits(replica.Name):
+	case p.Primary.IsMissingFromConfiguration(replica.Name):
 		// The replica was removed from the group, or has yet to be added.
 		return ag.SymptomNone, true
-	case !replica.Local.Answered():
+	case !replica.Local.Responded():
 		return ag.SymptomNone, false
 	case role == ag.RoleSecondary && p.Memory.Rotation.Trial.Interrupts(replica.Name, p.Epoch, p.Now):
 		// The certificate rotation reconnects the replica, or restores the old certificate.
@@ -115,7 +115,7 @@ func (p *pass) findSymptom(replica *Replica) (symptom ag.Symptom, known bool) {
 	case role == ag.RolePrimary:
 		// A second primary is not a case for repair steps.
 		return ag.SymptomNone, false
-	case Ahead(replica.Replica, p.Primary):
+	case IsAheadOfPrimary(replica.Replica, p.Primary):
 		return ag.SymptomAhead, true
 	case role == ag.RoleResolving && p.isBusyRecovering(replica):
 		return ag.SymptomRecovering, true
@@ -174,10 +174,10 @@ func (p *pass) symptomOfNotSynchronizing(replica *Replica) ag.Symptom {
 	return ag.SymptomNotSynchronizing
 }
 
-// Ahead reports whether the replica has a newer configuration than the primary, as after a later promotion, and does
-// not follow the primary. An asynchronous replica misses configuration changes, so it is ahead only if it was the
-// primary itself, or has followed a later primary.
-func Ahead(replica, primary *ag.Replica) bool {
+// IsAheadOfPrimary reports whether the replica has a newer configuration than the primary, as after a later promotion,
+// and does not follow the primary. An asynchronous replica misses configuration changes, so it is ahead only if it was
+// the primary itself, or has followed a later primary.
+func IsAheadOfPrimary(replica, primary *ag.Replica) bool {
 	hasNewerConfiguration := primary.Local.Sequence > 0 && replica.Local.Sequence > primary.Local.Sequence
 
 	return hasNewerConfiguration && replica.Remote != nil && !isReceivingAllCopies(replica)

@@ -14,9 +14,9 @@ func Responds(replica *ag.Replica) bool {
 	return replica.Local.Reach == ag.ReachOK && replica.Local.EndpointCertificate != ""
 }
 
-// Servers returns a text that identifies the present runs of the servers that respond. If the text changes after a
-// certificate was prepared, a server may not trust that certificate, so it is prepared again.
-func Servers(snapshot ag.Snapshot) string {
+// IdentifyServerRuns returns a text that identifies the present runs of the servers that respond. If the text changes
+// after a certificate was prepared, a server may not trust that certificate, so it is prepared again.
+func IdentifyServerRuns(snapshot ag.Snapshot) string {
 	var runs []string
 	for i := range snapshot.Replicas {
 		if replica := &snapshot.Replicas[i]; Responds(replica) {
@@ -77,7 +77,7 @@ func (in Input) replicasDueForRenewal() []*ag.Replica {
 
 	return slices.DeleteFunc(candidates, func(replica *ag.Replica) bool {
 		local := &replica.Local
-		return !Due(local.EndpointCertificate, replica.Name, local.EndpointCertExpiry, in.Policy, in.Now)
+		return !IsDue(local.EndpointCertificate, replica.Name, local.EndpointCertExpiry, in.Policy, in.Now)
 	})
 }
 

@@ -27,9 +27,9 @@ func Name(server string, created time.Time) string {
 	return fmt.Sprintf("%s%s_%d", Prefix, server, created.Unix())
 }
 
-// Created returns when the server created the certificate of this name. It reports false if the name is not one that
-// [Name] returns for that server.
-func Created(name, server string) (time.Time, bool) {
+// CreationTime returns when the server created the certificate of this name. It reports false if the name is not one
+// that [Name] returns for that server.
+func CreationTime(name, server string) (time.Time, bool) {
 	digits, hasPrefix := strings.CutPrefix(strings.ToLower(name), strings.ToLower(Prefix+server+"_"))
 
 	seconds, err := strconv.ParseUint(digits, 10, 40)
@@ -40,35 +40,35 @@ func Created(name, server string) (time.Time, bool) {
 	return time.Unix(int64(seconds), 0).UTC(), true //nolint:gosec // 40 bits
 }
 
-// Due reports whether a certificate of the server must be replaced, on request or because it expires soon. A
+// IsDue reports whether a certificate of the server must be replaced, on request or because it expires soon. A
 // certificate that the operator has not created is never due.
-func Due(name, server string, expiry time.Time, policy ag.Policy, now time.Time) bool {
-	created, isOurs := Created(name, server)
+func IsDue(name, server string, expiry time.Time, policy ag.Policy, now time.Time) bool {
+	created, isOurs := CreationTime(name, server)
 	expiresSoon := !expiry.IsZero() && expiry.Sub(now) < RenewAhead
 
 	return isOurs && (created.Before(policy.RotateBefore) || expiresSoon)
 }
 
-// Stored is a certificate with its private key on a server.
-type Stored struct {
+// StoredCertificate is a certificate with its private key on a server.
+type StoredCertificate struct {
 	Name   string
 	Expiry time.Time
 }
 
-// Successor returns the name of the certificate that replaces the one in use on a replica. It reuses a stored
+// SuccessorName returns the name of the certificate that replaces the one in use on a replica. It reuses a stored
 // certificate that an earlier attempt has left, unless that one is due itself. The time in a new name is after that of
 // every stored certificate, and not before the request for the rotation, even if the clock is behind.
-func Successor(replica *ag.Replica, stored []Stored, policy ag.Policy, now time.Time) string {
-	inUseCreated, _ := Created(replica.Local.EndpointCertificate, replica.Name)
+func SuccessorName(replica *ag.Replica, stored []StoredCertificate, policy ag.Policy, now time.Time) string {
+	inUseCreated, _ := CreationTime(replica.Local.EndpointCertificate, replica.Name)
 
 	timeInName := now
 	for _, certificate := range stored {
-		created, isOurs := Created(certificate.Name, replica.Name)
+		created, isOurs := CreationTime(certificate.Name, replica.Name)
 		if !isOurs {
 			continue
 		}
 
-		if created.After(inUseCreated) && !Due(certificate.Name, replica.Name, certificate.Expiry, policy, now) {
+		if created.After(inUseCreated) && !IsDue(certificate.Name, replica.Name, certificate.Expiry, policy, now) {
 			return certificate.Name
 		}
 
@@ -84,12 +84,12 @@ func Successor(replica *ag.Replica, stored []Stored, policy ag.Policy, now time.
 	return Name(replica.Name, timeInName)
 }
 
-// Obsolete reports whether a replica created the named certificate no later than upTo, and offers another one now. The
-// time limit protects the certificate of a replica that was rebuilt after the snapshot.
-func Obsolete(name string, snapshot ag.Snapshot, upTo time.Time) bool {
+// IsObsolete reports whether a replica created the named certificate no later than upTo, and offers another one now.
+// The time limit protects the certificate of a replica that was rebuilt after the snapshot.
+func IsObsolete(name string, snapshot ag.Snapshot, upTo time.Time) bool {
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
-		if created, ok := Created(name, replica.Name); ok {
+		if created, ok := CreationTime(name, replica.Name); ok {
 			return !created.After(upTo) &&
 				replica.Local.EndpointCertificate != "" &&
 				!strings.EqualFold(name, replica.Local.EndpointCertificate)

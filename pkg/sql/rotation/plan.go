@@ -137,7 +137,7 @@ func (p *planner) renewNextCertificate() {
 	}
 
 	prepared := p.plan.Seen.prepared
-	servers := Servers(p.Snapshot)
+	servers := IdentifyServerRuns(p.Snapshot)
 
 	isPrepared := prepared.replica == replica.Name &&
 		prepared.servers == servers &&

@@ -66,9 +66,9 @@ func play(in *Input, passes int, result func(Step) *ag.Error) (steps []string, l
 		switch r := in.Snapshot.Find(s.Replica); {
 		case in.Ended.Err != nil:
 		case s.Kind == Prepare:
-			in.Ended.Certificate = Successor(r, nil, in.Policy, in.Now)
+			in.Ended.Certificate = SuccessorName(r, nil, in.Policy, in.Now)
 		case s.Certificate != "":
-			at, _ := Created(s.Certificate, r.Name)
+			at, _ := CreationTime(s.Certificate, r.Name)
 			r.Local.EndpointCertificate = s.Certificate
 			r.Local.EndpointCertExpiry = at.AddDate(10, 0, 0)
 		}
@@ -260,7 +260,7 @@ func TestOnlyOldCertificatesOfTheGroupAreObsolete(t *testing.T) {
 		Name("demo-10", created):          false,
 		"kubectl_mssql_demo-1_tde":        false,
 	} {
-		if Obsolete(name, in.Snapshot, in.Now) != want {
+		if IsObsolete(name, in.Snapshot, in.Now) != want {
 			t.Errorf("%s: want %t", name, want)
 		}
 	}
@@ -270,16 +270,18 @@ func TestTheSuccessorIsOneThatACrashHasLeftIfThatIsFit(t *testing.T) {
 	t.Parallel()
 
 	in := healthy(1)
-	r, spare := &in.Snapshot.Replicas[0], Stored{
+	r, spare := &in.Snapshot.Replicas[0], StoredCertificate{
 		Name:   Name("demo-0", in.Now.Add(-day)),
 		Expiry: in.Now.AddDate(10, 0, 0),
 	}
-	if got := Successor(r, []Stored{spare}, in.Policy, in.Now); got != spare.Name {
+	if got := SuccessorName(r, []StoredCertificate{spare}, in.Policy, in.Now); got != spare.Name {
 		t.Errorf("got %s", got)
 	}
 
 	in.Policy.RotateBefore = in.Now.Add(time.Minute) // by a clock that is ahead
-	if got := Successor(r, []Stored{spare}, in.Policy, in.Now); Due(got, r.Name, spare.Expiry, in.Policy, in.Now) {
+	if got := SuccessorName(
+		r, []StoredCertificate{spare}, in.Policy, in.Now,
+	); IsDue(got, r.Name, spare.Expiry, in.Policy, in.Now) {
 		t.Errorf("%s is due at once", got)
 	}
 }

@@ -19,11 +19,11 @@ type Group struct {
 	Primary *ag.Replica
 }
 
-// Gone reports whether a pod of this name is proven to be no replica of the group, so that it can be deleted: neither
-// the primary's configuration, nor the commit rule in the Lease, nor the snapshot has it.
-func (g Group) Gone(replica string) bool {
+// IsRemoved reports whether a pod of this name is proven to be no replica of the group, so that it can be deleted:
+// neither the primary's configuration, nor the commit rule in the Lease, nor the snapshot has it.
+func (g Group) IsRemoved(replica string) bool {
 	return g.Primary != nil &&
-		g.Primary.Omits(replica) &&
+		g.Primary.IsMissingFromConfiguration(replica) &&
 		!g.Authority.Rule.Has(replica) &&
 		g.Snapshot.Find(replica) == nil
 }
@@ -34,7 +34,7 @@ func isConnected(replica *ag.Replica) bool { return replica.Remote != nil && rep
 // isUp reports whether the replica can be counted on for a vote. A connection alone does not prove that, because the
 // primary shows a dead replica as connected for some seconds.
 func isUp(replica *ag.Replica) bool {
-	return isConnected(replica) && replica.Local.Answered() && !replica.Pod.Terminating
+	return isConnected(replica) && replica.Local.Responded() && !replica.Pod.Terminating
 }
 
 // areAllCopiesIn reports whether the replica is connected, and has a copy of each of the primary's databases that is in
@@ -71,17 +71,18 @@ func HasGroup(replica *ag.Replica) bool {
 	return replica.Local.Reach == ag.ReachOK && replica.Local.Role != ag.RoleNone
 }
 
-// Newest returns the replica with the newest configuration of the group. It returns nil unless every replica that can
-// have been the primary responds, because a volume from before a removal has a configuration too, and could win.
-func Newest(snapshot ag.Snapshot) *ag.Replica {
+// FindNewestConfiguration returns the replica with the newest configuration of the group. It returns nil
+// unless every replica that can have been the primary responds, because a volume from before a removal
+// has a configuration too, and could win.
+func FindNewestConfiguration(snapshot ag.Snapshot) *ag.Replica {
 	var newest *ag.Replica
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
-		if replica.Mode == ag.ModeSynchronous && !replica.Local.Answered() {
+		if replica.Mode == ag.ModeSynchronous && !replica.Local.Responded() {
 			return nil
 		}
 
-		if HasGroup(replica) && (newest == nil || ag.Newer(replica, newest) > 0) {
+		if HasGroup(replica) && (newest == nil || ag.CompareReplicas(replica, newest) > 0) {
 			newest = replica
 		}
 	}

@@ -7,9 +7,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Known returns the replicas that the group's stored state (ag.Memory) must list: those of the policy, and those with
-// higher ordinals that only the servers or the Lease know, as after the loss of the status.
-func (g Group) Known() []ag.KnownReplica {
+// KnownReplicas returns the replicas that the group's stored state (ag.Memory) must list: those of the policy, and
+// those with higher ordinals that only the servers or the Lease know, as after the loss of the status.
+func (g Group) KnownReplicas() []ag.KnownReplica {
 	known := slices.Clone(g.Policy.Known)
 	if len(known) == 0 {
 		return g.Memory.Replicas
@@ -37,7 +37,7 @@ func (g Group) isReturning(known ag.KnownReplica, ordinal int) bool {
 		}
 
 		// A server that has yet to be added shows whether its volume has remains of the group.
-		if g.Primary.Omits(known.Name) && replica.Local.Reach == ag.ReachOK {
+		if g.Primary.IsMissingFromConfiguration(known.Name) && replica.Local.Reach == ag.ReachOK {
 			isRestoring := func(db ag.UserDatabase) bool { return db.State == ag.DatabaseRestoring }
 			return HasGroup(replica) || slices.ContainsFunc(replica.Local.UserDatabases, isRestoring)
 		}
@@ -55,7 +55,7 @@ func (g Group) isReturning(known ag.KnownReplica, ordinal int) bool {
 func (g Group) findUnrecordedReplicas(firstOrdinal int) []ag.KnownReplica {
 	source := g.Primary
 	if source == nil && !g.Authority.Exists {
-		source = Newest(g.Snapshot)
+		source = FindNewestConfiguration(g.Snapshot)
 	}
 
 	var candidates []ag.KnownReplica
@@ -70,8 +70,8 @@ func (g Group) findUnrecordedReplicas(firstOrdinal int) []ag.KnownReplica {
 		}
 
 		switch {
-		case source != nil && source.Lists(candidate.Name) != nil:
-			configured := source.Lists(candidate.Name)
+		case source != nil && source.FindConfigured(candidate.Name) != nil:
+			configured := source.FindConfigured(candidate.Name)
 			candidate.Mode = configured.Mode
 			candidate.Readable = configured.Readable
 			throughLastFound = len(candidates) + 1
@@ -86,9 +86,9 @@ func (g Group) findUnrecordedReplicas(firstOrdinal int) []ag.KnownReplica {
 	return candidates[:throughLastFound]
 }
 
-// Before returns the replica that must catch up before newcomer is added, or "". Replicas are seeded one at a time,
-// because each seeding reads every database on the primary.
-func (g Group) Before(newcomer *ag.Replica) string {
+// ReplicaToAwaitBefore returns the replica that must catch up before newcomer is added, or "". Replicas are seeded one
+// at a time, because each seeding reads every database on the primary.
+func (g Group) ReplicaToAwaitBefore(newcomer *ag.Replica) string {
 	if len(g.Primary.Local.Databases) == 0 {
 		return ""
 	}
@@ -101,7 +101,7 @@ func (g Group) Before(newcomer *ag.Replica) string {
 
 		// A witness waits for the synchronous replicas. Beside the primary alone, it would have to vote for its own
 		// addition.
-		configured := g.Primary.Lists(other.Name)
+		configured := g.Primary.FindConfigured(other.Name)
 		notYetSynchronous := other.Mode == ag.ModeSynchronous && (configured == nil || configured.Mode != other.Mode)
 		if newcomer.Mode == ag.ModeConfigurationOnly && notYetSynchronous {
 			return other.Name
@@ -127,15 +127,15 @@ func (g Group) isCatchingUp(replica *ag.Replica, configured *ag.ConfiguredReplic
 	return hasNotJoined || g.Memory.Returning(replica.Name) || isStillAsynchronous
 }
 
-// Adding returns the lowest replica that the primary has yet to add to a group with databases, or "".
-func (g Group) Adding() string {
+// NextReplicaToAdd returns the lowest replica that the primary has yet to add to a group with databases, or "".
+func (g Group) NextReplicaToAdd() string {
 	if g.Primary == nil || len(g.Primary.Local.Databases) == 0 {
 		return ""
 	}
 
 	for i := range g.Snapshot.Replicas {
 		name := g.Snapshot.Replicas[i].Name
-		if g.Primary.Omits(name) && !g.Policy.Leaves(name) {
+		if g.Primary.IsMissingFromConfiguration(name) && !g.Policy.Leaves(name) {
 			return name
 		}
 	}

@@ -25,8 +25,8 @@ const (
 	LowerRequired
 	// MakeAsynchronous lets commits proceed without the replica.
 	MakeAsynchronous
-	// LeaveRule takes the replica out of the commit rule that is recorded in the Lease (R17).
-	LeaveRule
+	// LeaveCommitRule takes the replica out of the commit rule that is recorded in the Lease (R17).
+	LeaveCommitRule
 	// Remove takes the replica out of the primary's configuration.
 	Remove
 	// DropGroup drops the group on the replica's own server.
@@ -48,8 +48,8 @@ type Removal struct {
 	Required int32
 }
 
-// Next returns the next step of the removal of replicas.
-func (g Group) Next() Removal {
+// NextRemovalStep returns the next step of the removal of replicas.
+func (g Group) NextRemovalStep() Removal {
 	leaving := g.nextReplicaToRemove()
 	if leaving == nil {
 		return Removal{}
@@ -84,7 +84,7 @@ func (g Group) nextReplicaToRemove() *ag.Replica {
 			continue
 		}
 
-		inConfiguration := !g.Primary.Omits(replica.Name)
+		inConfiguration := !g.Primary.IsMissingFromConfiguration(replica.Name)
 		switch {
 		case !isUp(replica) && (inConfiguration || g.Authority.Rule.Has(replica.Name)):
 			down = replica
@@ -112,7 +112,7 @@ func (g Group) nextStepFor(leaving *ag.Replica) Removal {
 	}
 
 	// A replica that is no longer in the configuration still waits for a pending change, which can be its own removal.
-	configured := g.Primary.Lists(leaving.Name)
+	configured := g.Primary.FindConfigured(leaving.Name)
 	if configured != nil || g.Primary.Local.CommitPendingFor > 0 {
 		if obstacle := g.whyNotChangeConfiguration(); obstacle.Text != "" {
 			return obstacle
@@ -127,7 +127,7 @@ func (g Group) nextStepFor(leaving *ag.Replica) Removal {
 	case configured != nil && configured.Mode == ag.ModeSynchronous:
 		return g.stepForSynchronousReplica(leaving)
 	case g.Authority.Rule.Has(leaving.Name):
-		return Removal{Step: LeaveRule, Text: "recording that commits do not wait for it"}
+		return Removal{Step: LeaveCommitRule, Text: "recording that commits do not wait for it"}
 	case configured != nil && configured.Mode == ag.ModeConfigurationOnly && g.countSynchronousReplicas() < 2:
 		return blockedRemoval("%s. To continue, %s", LoneWitness, AddVoter)
 	case configured != nil:
@@ -213,7 +213,7 @@ func (g Group) whyReplicaMustStay(leaving *ag.Replica) Removal {
 		return Removal{Text: "waiting for its instance manager to check where database " + database + " has its files"}
 	}
 
-	if why, stuck := g.Memory.Certificates.LastCopy(leaving.Name, g.Snapshot.KeepsKeys(g.Policy)); why != "" {
+	if why, stuck := g.Memory.Certificates.WhyLastCopy(leaving.Name, g.Snapshot.KeepsKeys(g.Policy)); why != "" {
 		return Removal{
 			Blocked: stuck,
 			Text: why + ". If you do not need that certificate, drop it there. If the replica is down, run: " +
@@ -259,7 +259,7 @@ func (g Group) whyMayHaveOwnCommits(leaving *ag.Replica) Removal {
 	}
 
 	// Notes from an earlier epoch do not prove that the replica has no such commits.
-	if !authority.Noted() {
+	if !authority.HasCurrentNotes() {
 		return Removal{Text: "waiting for the operator to check which replicas may have commits that the primary lacks"}
 	}
 
@@ -269,7 +269,7 @@ func (g Group) whyMayHaveOwnCommits(leaving *ag.Replica) Removal {
 // findDatabaseOutsideGroup returns a database that only this replica has and that is not ignored, or "".
 func (g Group) findDatabaseOutsideGroup(replica *ag.Replica) string {
 	for _, db := range replica.Local.UserDatabases {
-		if g.isOnlyCopy(db) && !objectsync.Ignored(g.Policy.IgnoredDatabases, db.Name) {
+		if g.isOnlyCopy(db) && !objectsync.MatchesNameList(g.Policy.IgnoredDatabases, db.Name) {
 			return db.Name
 		}
 	}
@@ -305,10 +305,11 @@ func (g Group) whyNotChangeConfiguration() Removal {
 	return g.whyNoQuorum()
 }
 
-// StandsIn reports whether a leaving replica that was already made asynchronous is to be synchronous again. That is so
-// while its removal waits for a replica that stays, because commits and failovers need a substitute meanwhile.
-func (g Group) StandsIn(replica *ag.Replica) bool {
-	configured := g.Primary.Lists(replica.Name)
+// IsNeededAsSubstitute reports whether a leaving replica that was already made asynchronous is to be
+// synchronous again. That is so while its removal waits for a replica that stays, because commits and
+// failovers need a substitute meanwhile.
+func (g Group) IsNeededAsSubstitute(replica *ag.Replica) bool {
+	configured := g.Primary.FindConfigured(replica.Name)
 
 	wasMadeAsynchronous := replica.Mode == ag.ModeSynchronous &&
 		configured != nil &&
@@ -336,7 +337,7 @@ func (g Group) lacksSecondVoter() bool {
 		return replica.Name != g.Primary.Name &&
 			g.isVoter(&replica) &&
 			isConnected(&replica) &&
-			replica.Local.Answered()
+			replica.Local.Responded()
 	}
 
 	return g.Policy.External &&
@@ -347,7 +348,7 @@ func (g Group) lacksSecondVoter() bool {
 // isVoter reports whether the primary's configuration has the replica as a synchronous replica or a witness. Only those
 // vote on a change of the configuration.
 func (g Group) isVoter(replica *ag.Replica) bool {
-	configured := g.Primary.Lists(replica.Name)
+	configured := g.Primary.FindConfigured(replica.Name)
 	return configured != nil && configured.Mode != ag.ModeAsynchronous
 }
 
@@ -359,7 +360,7 @@ func (g Group) waitForStayingReplicas() Removal {
 			continue
 		}
 
-		if obstacle := g.whyNotSynchronized(replica, g.Primary.Lists(replica.Name)); obstacle.Text != "" {
+		if obstacle := g.whyNotSynchronized(replica, g.Primary.FindConfigured(replica.Name)); obstacle.Text != "" {
 			return obstacle
 		}
 	}

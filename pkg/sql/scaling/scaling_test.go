@@ -141,7 +141,7 @@ func TestNext(t *testing.T) {
 			stay:    2,
 			change:  func(g G) { g.Primary.Local.Configured[2].Mode = ag.ModeAsynchronous },
 			replica: "g-2",
-			step:    scaling.LeaveRule,
+			step:    scaling.LeaveCommitRule,
 			blocked: "",
 		},
 		"not recorded": {
@@ -363,7 +363,7 @@ func TestNext(t *testing.T) {
 		g := group(c.n, c.stay)
 		c.change(g)
 
-		if x := g.Next(); x.Replica != c.replica ||
+		if x := g.NextRemovalStep(); x.Replica != c.replica ||
 			x.Step != c.step ||
 			x.Blocked != (c.blocked != "") ||
 			!strings.Contains(x.Text, c.blocked) {
@@ -417,7 +417,7 @@ func TestKnown_FindsReplicasThatTheStatusHasLost(t *testing.T) {
 		shorten(g, 2)
 		c.change(g)
 
-		known := g.Known()
+		known := g.KnownReplicas()
 		if last := known[len(known)-1]; len(known) != c.want ||
 			(c.want > 2 && last != (ag.KnownReplica{Name: "g-3", Mode: ag.ModeSynchronous, Generation: 8})) {
 			t.Errorf("%s: %+v", name, known)
@@ -430,22 +430,22 @@ func TestGone_NeedsThePrimaryAndTheLease(t *testing.T) {
 	g := group(3, 3)
 	shorten(g, 2)
 
-	if g.Gone("g-2") {
+	if g.IsRemoved("g-2") {
 		t.Error("gone although the primary lists it")
 	}
 
 	g.Primary.Local.Configured = g.Primary.Local.Configured[:2]
-	if g.Gone("g-2") {
+	if g.IsRemoved("g-2") {
 		t.Error("gone although the Lease records it")
 	}
 
 	g.Authority.Rule.Set = g.Authority.Rule.Set[:2]
-	if !g.Gone("g-2") {
+	if !g.IsRemoved("g-2") {
 		t.Error("not gone")
 	}
 
 	g.Primary = nil
-	if g.Gone("g-2") {
+	if g.IsRemoved("g-2") {
 		t.Error("gone without a primary")
 	}
 }
@@ -455,14 +455,14 @@ func TestAReplicaReturnsUntilItFollowsAndHoldsUpTheNext(t *testing.T) {
 	g := group(3, 3)
 
 	g.Memory.Replicas, at(g, 1).Remote.Databases[0].Sync = g.Memory.Replicas[:1], ag.SyncNotSynchronizing
-	g.Memory.Replicas = g.Known()
-	if !g.Memory.Returning("g-1") || g.Before(at(g, 2)) != "g-1" {
+	g.Memory.Replicas = g.KnownReplicas()
+	if !g.Memory.Returning("g-1") || g.ReplicaToAwaitBefore(at(g, 2)) != "g-1" {
 		t.Errorf("before it follows: %+v", g.Memory.Replicas)
 	}
 
 	g.Policy.Known, at(g, 1).Remote.Databases[0].Sync = g.Memory.Replicas, ag.SyncSynchronized
-	g.Memory.Replicas = g.Known()
-	if g.Memory.Returning("g-1") || g.Before(at(g, 2)) != "" {
+	g.Memory.Replicas = g.KnownReplicas()
+	if g.Memory.Returning("g-1") || g.ReplicaToAwaitBefore(at(g, 2)) != "" {
 		t.Errorf("after it: %+v", g.Memory.Replicas)
 	}
 }
@@ -501,7 +501,7 @@ func TestStandsIn(t *testing.T) {
 	} {
 		g := group(4, 3)
 		g.Primary.Local.Configured[3].Mode = ag.ModeAsynchronous
-		if c.change(g); g.StandsIn(at(g, 3)) != c.want {
+		if c.change(g); g.IsNeededAsSubstitute(at(g, 3)) != c.want {
 			t.Errorf("%s: want %t", name, c.want)
 		}
 	}

@@ -24,7 +24,7 @@ func (g Group) losesFilesWithoutConsent(replica *ag.Replica) bool {
 	}
 
 	// A server that is stopped cannot tell which databases it has.
-	mayHaveOnlyCopy := !replica.Local.Answered() || slices.ContainsFunc(replica.Local.UserDatabases, g.isOnlyCopy)
+	mayHaveOnlyCopy := !replica.Local.Responded() || slices.ContainsFunc(replica.Local.UserDatabases, g.isOnlyCopy)
 
 	return mayHaveOnlyCopy && !g.mayLoseFiles(replica)
 }

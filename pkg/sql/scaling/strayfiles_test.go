@@ -43,7 +43,7 @@ func TestRemoval_LosesFilesOnlyWithAConsent(t *testing.T) {
 			at(g, 2).Manager.StrayFiles = []string{"/tmp/scratch.mdf"}
 			c.change(g)
 
-			next := g.Next()
+			next := g.NextRemovalStep()
 			if !c.waits {
 				if next.Step != scaling.MakeAsynchronous {
 					t.Errorf("the removal does not continue: %+v", next)
@@ -86,7 +86,7 @@ func TestRemoval_TrustsNoListOfFilesThatIsOlderThanADatabase(t *testing.T) {
 		}
 		at(g, 2).FilesNotRead = c.notRead
 
-		if next := g.Next(); next.Step != c.want {
+		if next := g.NextRemovalStep(); next.Step != c.want {
 			t.Errorf("%s: the next step is %+v, want %d", name, next, c.want)
 		}
 	}

@@ -42,9 +42,9 @@ func GoLine(line string) (int, error) {
 	return 0, fmt.Errorf("expected GO, or GO with a number from 1 to %d, got %s", maxRepeat, line)
 }
 
-// Go is [GoLine] for a line that begins in state s. As in Management Studio, comments may stand before GO; they are
-// returned, and belong to the batch that it ends.
-func (s State) Go(line string) (comments string, count int, err error) {
+// ParseGoLine is [GoLine] for a line that begins in state s. As in Management Studio, comments may stand before GO;
+// they are returned, and belong to the batch that it ends.
+func (s State) ParseGoLine(line string) (comments string, count int, err error) {
 	// Skip blanks and block comments up to the first other character. A line that begins in a string is no GO line.
 	for i := 0; i < len(line) && (s.InCode() || s.kind == kindBlockComment); {
 		next, size := s.consumeToken(line[i:])

@@ -92,10 +92,10 @@ type Reader struct {
 	firstUndefinedAt Place
 }
 
-// Each passes each batch of the scripts to handleBatch while it reads them. The end of a script ends a batch. An error
-// of handleBatch stops the reading, and is returned as it is. If handleBatch is nil, Each only checks the scripts and
-// keeps no text. A script is valid only if Each has reached its end without an error.
-func (r *Reader) Each(handleBatch func(Batch, Places) error, scripts ...Source) error {
+// ForEachBatch passes each batch of the scripts to handleBatch while it reads them. The end of a script ends a batch.
+// An error of handleBatch stops the reading, and is returned as it is. If handleBatch is nil, Each only checks the
+// scripts and keeps no text. A script is valid only if Each has reached its end without an error.
+func (r *Reader) ForEachBatch(handleBatch func(Batch, Places) error, scripts ...Source) error {
 	r.handleBatch = handleBatch
 	for _, script := range scripts {
 		if r.ended {
@@ -122,15 +122,16 @@ func (r *Reader) At() Place { return r.position }
 
 // Read returns the batches of a script. The name is for errors.
 func (r *Reader) Read(name, script string) (batches []Batch, err error) {
-	if err := r.Each(r.collectInto(&batches), Text(name, script)); err != nil {
+	if err := r.ForEachBatch(r.collectInto(&batches), Text(name, script)); err != nil {
 		return nil, err
 	}
 
 	return batches, nil
 }
 
-// Part reads a script that is not complete yet. It returns the batches that end with GO, and the text after the last.
-func (r *Reader) Part(name, script string) (batches []Batch, rest string, err error) {
+// ReadPartial reads a script that is not complete yet. It returns the batches that end with GO, and the
+// text after the last.
+func (r *Reader) ReadPartial(name, script string) (batches []Batch, rest string, err error) {
 	r.handleBatch = r.collectInto(&batches)
 	if err := r.readFile(Text(name, script), nil); err != nil {
 		return nil, "", err
@@ -228,7 +229,7 @@ func (r *Reader) readLine(line string, includeStack []string) error {
 	}
 
 	// If a GO line or a command is invalid, an undefined variable in it is the likely cause, and is reported instead.
-	comments, count, err := r.state.Go(expanded)
+	comments, count, err := r.state.ParseGoLine(expanded)
 	if err != nil {
 		return cmp.Or(r.Variables.Undefined(undefinedName), err)
 	}

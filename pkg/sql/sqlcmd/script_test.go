@@ -320,7 +320,7 @@ func TestEach_RefusesABatchAboveTheLimitInUTF16(t *testing.T) {
 		"😀😀\n":                 "a.sql, line 1: the batch that begins here is larger",
 		":setvar a 1234\n$(a)": "a.sql, line 2: the batch that begins here is larger",
 	} {
-		err := (&Reader{Variables: &Variables{}, MaxBatch: 8}).Each(nil, Text("a.sql", script))
+		err := (&Reader{Variables: &Variables{}, MaxBatch: 8}).ForEachBatch(nil, Text("a.sql", script))
 		if (err == nil) != (want == "") || (err != nil && !strings.HasPrefix(err.Error(), want)) {
 			t.Errorf("%q: %v", script, err)
 		}

@@ -6,10 +6,10 @@ import (
 	"unicode"
 )
 
-// Incomplete reports whether a text that ends with a semicolon is only part of a statement: it is inside BEGIN and END,
-// or in a procedure, function or trigger, which extends to the next GO. If such a text were sent alone, the following
-// lines would run outside their condition or procedure.
-func Incomplete(text string) bool {
+// IsIncompleteStatement reports whether a text that ends with a semicolon is only part of a statement: it is inside
+// BEGIN and END, or in a procedure, function or trigger, which extends to the next GO. If such a text were sent alone,
+// the following lines would run outside their condition or procedure.
+func IsIncompleteStatement(text string) bool {
 	words := upperCaseWords(text)
 
 	// CREATE OR ALTER is treated like ALTER.

@@ -26,7 +26,7 @@ func TestIncomplete_KnowsWhatEndsOnlyPartOfAStatement(t *testing.T) {
 		"CREATE PARTITION FUNCTION f (int) AS RANGE FOR VALUES (1);": false,
 		"DROP PROCEDURE p;":                                          false,
 	} {
-		if got := Incomplete(text); got != want {
+		if got := IsIncompleteStatement(text); got != want {
 			t.Errorf("%q: %v", text, got)
 		}
 	}
@@ -65,11 +65,11 @@ func FuzzIncomplete_CountsOnlyTheBlocksOfTheCode(f *testing.F) {
 			}
 		}
 
-		if got := Incomplete(text); got != (open > 0) {
+		if got := IsIncompleteStatement(text); got != (open > 0) {
 			t.Errorf("%q has %d open blocks, and Incomplete is %t", text, open, got)
 		}
 
-		if !Incomplete("/* " + inComment + " */ CREATE OR ALTER PROC p AS " + noise) {
+		if !IsIncompleteStatement("/* " + inComment + " */ CREATE OR ALTER PROC p AS " + noise) {
 			t.Errorf("a procedure with the body %q is complete before GO", noise)
 		}
 	})

@@ -36,15 +36,15 @@ func CreateApplicationLogin(name, password, sid string) Secret {
 	return secretBatch("CREATE LOGIN " + Ident(name) + " WITH " + with + ", CHECK_POLICY = ON, CHECK_EXPIRATION = OFF")
 }
 
-// Columns of [OpenDatabase].
+// Columns of [ReadDatabaseAccess].
 const (
 	DatabaseOnline  = "online"
 	DatabaseTrusted = "trusted"
 )
 
-// OpenDatabase reads whether a user database is online, and whether it is TRUSTWORTHY with a sysadmin as its owner,
-// which extends the rights of its code to the whole server. It returns no row if there is no such database.
-func OpenDatabase(name string) string {
+// ReadDatabaseAccess reads whether a user database is online, and whether it is TRUSTWORTHY with a sysadmin as its
+// owner, which extends the rights of its code to the whole server. It returns no row if there is no such database.
+func ReadDatabaseAccess(name string) string {
 	return batch(`SELECT d.name,
   CASE WHEN d.state = 0 THEN 1 ELSE 0 END AS online,
   CASE WHEN d.is_trustworthy_on = 1 AND IS_SRVROLEMEMBER(N'sysadmin', SUSER_SNAME(d.owner_sid)) = 1 THEN 1 ELSE 0 END AS trusted

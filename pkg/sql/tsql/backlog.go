@@ -29,8 +29,9 @@ GROUP BY d.name`,
 // BacklogSets is the number of result sets of [Backlog].
 const BacklogSets = 2
 
-// Reverting reads how much transaction log each copy of a database has to undo, and how much of that is left (FG 3.11).
-func Reverting() string {
+// UndoProgress reads how much transaction log each copy of a database has to undo, and how much of that
+// is left (FG 3.11).
+func UndoProgress() string {
 	return batch(`SELECT instance_name AS name,
   MAX(CASE WHEN counter_name = N'Total Log requiring undo' THEN cntr_value ELSE 0 END) AS total_kb,
   MAX(CASE WHEN counter_name = N'Log remaining for undo' THEN cntr_value ELSE 0 END) AS left_kb

@@ -75,10 +75,10 @@ WHERE s.is_source = 1 AND s.performed_seeding = 1
     WHERE c.group_database_id = s.ag_db_id AND c.replica_id = r.replica_id AND (c.synchronization_state IN (1, 2) OR c.is_suspended = 1))`
 }
 
-// TermStart reads, on a primary, the LSN and the recovery fork at which each open database of the group stood when this
-// replica was promoted. It leaves out first_recovery_fork_guid, which is not documented to be the parent of the current
-// fork; the first log backup shows the parent.
-func TermStart() string {
+// PromotionPoints reads, on a primary, the LSN and the recovery fork at which each open database of the group stood
+// when this replica was promoted. It leaves out first_recovery_fork_guid, which is not documented to be the parent of
+// the current fork; the first log backup shows the parent.
+func PromotionPoints() string {
 	return batch(setLockTimeout, `SELECT d.name,
   `+lsnText("s.recovery_lsn")+` AS start_lsn,
   `+lsnText(recoveryStatusColumn("last_log_backup_lsn", "d.state = 0"))+` AS next_log,

@@ -37,10 +37,10 @@ func ImportKeyedCertificate(name string, public, private []byte, password ag.Pas
 		")")
 }
 
-// ProveKeyedCertificate fails unless [ImportKeyedCertificate] would accept the key. It tries the import in tempdb,
+// VerifyKeyedCertificate fails unless [ImportKeyedCertificate] would accept the key. It tries the import in tempdb,
 // because master can have the certificate already, and rolls it back. temporaryPassword is a new password that protects
 // the key in place of a master key.
-func ProveKeyedCertificate(public, private []byte, password, temporaryPassword ag.Password) Secret {
+func VerifyKeyedCertificate(public, private []byte, password, temporaryPassword ag.Password) Secret {
 	return secretBatch("USE tempdb", "SET XACT_ABORT ON", "BEGIN TRANSACTION",
 		"CREATE CERTIFICATE kubectl_mssql_proof FROM BINARY = "+Binary(public)+
 			" WITH PRIVATE KEY (BINARY = "+Binary(private)+", DECRYPTION BY PASSWORD = "+Literal(string(password))+

@@ -20,9 +20,9 @@ func containmentOptions(g Group) []string {
 // InsideColumn is the column of [Inside].
 const InsideColumn = "inside"
 
-// Inside reads whether the session is inside a contained group. It fails before SQL Server 2022, whose view lacks the
-// column.
-func Inside() string {
+// IsInsideContainedGroup reads whether the session is inside a contained group. It fails before SQL Server 2022, whose
+// view lacks the column.
+func IsInsideContainedGroup() string {
 	return batch("SELECT CASE WHEN s.contained_availability_group_id IS NULL THEN 0 ELSE 1 END AS inside FROM " +
 		"sys.dm_exec_sessions AS s WHERE s.session_id = @@SPID")
 }

@@ -87,9 +87,9 @@ func DefaultFolders() string {
 // validFileName matches the database names that can also be file names.
 var validFileName = regexp.MustCompile(`^[A-Za-z0-9_ .-]{1,100}$`)
 
-// NeedsFiles reports whether a database name is not a valid file name, so that the files of the database need explicit
-// names.
-func NeedsFiles(name string) bool { return !validFileName.MatchString(name) }
+// NeedsExplicitFileNames reports whether a database name is not a valid file name, so that the files of
+// the database need explicit names.
+func NeedsExplicitFileNames(name string) bool { return !validFileName.MatchString(name) }
 
 // NewDatabase holds the options of [CreateDatabase].
 type NewDatabase struct {
@@ -97,7 +97,7 @@ type NewDatabase struct {
 	Owner string
 	// Collation is empty for the collation of the server.
 	Collation string
-	// DataFolder and LogFolder are set only if the files need explicit names; see [NeedsFiles].
+	// DataFolder and LogFolder are set only if the files need explicit names; see [NeedsExplicitFileNames].
 	DataFolder, LogFolder string
 }
 

@@ -79,9 +79,9 @@ func DenyCreateAnyDatabase(group string) string {
 	return guardIsReplica(group).Wrap(alterGroup(group, "DENY CREATE ANY DATABASE"))
 }
 
-// HandOver makes another login the owner of the group on this server. That login can then change the group without
+// SetGroupOwner makes another login the owner of the group on this server. That login can then change the group without
 // being a member of sysadmin. It can be repeated.
-func HandOver(group, login string) string {
+func SetGroupOwner(group, login string) string {
 	return guardIsReplica(group).Wrap(
 		"ALTER AUTHORIZATION ON AVAILABILITY GROUP::" + Ident(group) + " TO " + Ident(login),
 	)
@@ -145,17 +145,17 @@ func Leave(guard Guard) string {
 	return guard.Wrap(alterGroup(guard.Group, "OFFLINE"), dropGroup(guard.Group))
 }
 
-// LeftColumn names the column of [Left].
-const LeftColumn = "remaining"
+// RemainingTiesColumn names the column of [Left].
+const RemainingTiesColumn = "remaining"
 
-// Left counts what still ties this server to a group that it has left: the group itself, and
+// RemainingGroupTies counts what still ties this server to a group that it has left: the group itself, and
 // copies of its databases. Those of another group do not count.
-func Left(group string) string {
+func RemainingGroupTies(group string) string {
 	return batch("SELECT (SELECT COUNT(*) FROM sys.availability_groups WHERE name = " + Literal(group) + ")" +
 		" + (SELECT COUNT(*) FROM sys.databases AS d WHERE d.replica_id IS NOT NULL" +
 		" AND NOT EXISTS (SELECT 1 FROM sys.availability_replicas AS r JOIN sys.availability_groups AS g ON " +
 		"g.group_id = r.group_id" +
-		" WHERE r.replica_id = d.replica_id)) AS " + LeftColumn)
+		" WHERE r.replica_id = d.replica_id)) AS " + RemainingTiesColumn)
 }
 
 // DropCopy drops a copy that [Leave] has left in the state RESTORING, so that automatic seeding can use its name (FG

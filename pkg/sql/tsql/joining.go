@@ -116,7 +116,7 @@ func RemoveDatabase(group, name string) string {
 		";"
 }
 
-// Columns of [FirstCopy].
+// Columns of [JoinProgress].
 const (
 	CopySecondaries  = "secondaries"
 	CopySynchronized = "synchronized"
@@ -125,11 +125,11 @@ const (
 	CopyTotal        = "total_bytes"
 )
 
-// FirstCopy reads, on the primary, how far a joining database is from having a synchronized copy. It counts the
+// JoinProgress reads, on the primary, how far a joining database is from having a synchronized copy. It counts the
 // synchronous secondaries, and the secondaries that could be promoted with the database. Such a secondary has a
 // SYNCHRONIZED copy of this database, and of every database that is SYNCHRONIZED on any other secondary. It also reads
 // the progress of the furthest seeding, and the shortest send queue of a copy that is catching up.
-func FirstCopy(group, name string) string {
+func JoinProgress(group, name string) string {
 	maxOfSeedings := func(column string) string {
 		return "(SELECT MAX(p." + column + ") FROM sys.dm_hadr_physical_seeding_stats AS p WHERE " +
 			inServerCollation("p.local_database_name") + " = d.name)"

@@ -151,9 +151,9 @@ LEFT JOIN sys.dm_hadr_database_replica_states AS s ON s.replica_id = r.replica_i
 // ObserveSets is the number of result sets of [Observe].
 const ObserveSets = 7
 
-// Trust reads what a server has for authenticating endpoints (FG 2), in three result sets: the master key, the
+// EndpointTrust reads what a server has for authenticating endpoints (FG 2), in three result sets: the master key, the
 // certificates, and the logins created from certificates.
-func Trust() string {
+func EndpointTrust() string {
 	return batch(
 		"SET NOCOUNT ON",
 		`SELECT COUNT(*) AS master_keys FROM sys.symmetric_keys WHERE name = N'##MS_DatabaseMasterKey##'`,
@@ -164,8 +164,8 @@ ORDER BY name`,
 	)
 }
 
-// TrustSets is the number of result sets of [Trust].
-const TrustSets = 3
+// EndpointTrustSets is the number of result sets of [Trust].
+const EndpointTrustSets = 3
 
 // Ping returns the given token in one row, for probes (FG 7.7).
 func Ping(token string) string { return "SELECT " + Literal(token) + " AS token;" }

@@ -29,10 +29,10 @@ func Configure(option string, value int64) string {
 // which turns off the server's checks.
 func Reconfigure() string { return batch("RECONFIGURE") }
 
-// LastingFilePath is the column of [LastingFiles].
-const LastingFilePath = "physical_name"
+// PersistentFilePath is the column of [PersistentFiles].
+const PersistentFilePath = "physical_name"
 
-// LastingFiles reads the paths of the files of all databases but tempdb, which each start creates again.
-func LastingFiles() string {
+// PersistentFiles reads the paths of the files of all databases but tempdb, which each start creates again.
+func PersistentFiles() string {
 	return batch("SELECT physical_name FROM sys.master_files WHERE database_id <> 2 ORDER BY database_id, file_id")
 }

@@ -21,8 +21,8 @@ const (
 	IdentityMultiUser = "multi_user"
 )
 
-// Identities reads the GUIDs and settings of the user databases with the given names, in one statement.
-func Identities(names ...string) string {
+// DatabaseIdentities reads the GUIDs and settings of the user databases with the given names, in one statement.
+func DatabaseIdentities(names ...string) string {
 	var asked string
 	ids := make([]string, len(names))
 	for i, name := range names {
@@ -127,15 +127,15 @@ func (r Replacement) retireOld(from string) string {
 	return renameInSingleUserMode(from, r.Kept, makeReadOnly, r.switchBroker(r.Kept, false))
 }
 
-// SettleOld finishes a swap that was interrupted after it renamed the old database: it makes that database read-only
+// FinishOld finishes a swap that was interrupted after it renamed the old database: it makes that database read-only
 // and ends its single-user mode.
-func (r Replacement) SettleOld() string {
+func (r Replacement) FinishOld() string {
 	return runOrRefuse(isOutsideGroup(r.Kept, r.Old), stopAtFirstError(r.retireOld(r.Kept)))
 }
 
-// SettleNew finishes a swap that was interrupted after it renamed the new database: it ends the single-user mode, and
+// FinishNew finishes a swap that was interrupted after it renamed the new database: it ends the single-user mode, and
 // makes the database read-only if it belongs in a group.
-func (r Replacement) SettleNew() string {
+func (r Replacement) FinishNew() string {
 	return runOrRefuse(isOutsideGroup(r.Name, r.New), stopAtFirstError(r.putInPlace(r.Name)))
 }
 

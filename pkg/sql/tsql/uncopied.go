@@ -6,10 +6,10 @@ const (
 	UncopiedName = "name"
 )
 
-// Uncopied lists the server objects and settings that applications may need but that the operator does not copy to
-// other replicas, because their secrets cannot be read or they may be meant for one server. It returns one result set
-// for each kind that the server supports.
-func Uncopied() string {
+// UncopiedObjects lists the server objects and settings that applications may need but that the operator does not copy
+// to other replicas, because their secrets cannot be read or they may be meant for one server. It returns one result
+// set for each kind that the server supports.
+func UncopiedObjects() string {
 	list := func(kind, from string) string { return "SELECT " + Literal(kind) + " AS kind,\n  name\n" + from }
 	listIfExists := func(object, kind, where string) string {
 		return sqlIf("OBJECT_ID("+Literal(object)+") IS NOT NULL", list(kind, "FROM "+object+where))

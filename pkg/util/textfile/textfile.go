@@ -56,8 +56,8 @@ func Decode(name string, b []byte, encodingName string) (string, error) {
 	return text.String(), nil
 }
 
-// Known returns an error unless [Decode] can read the encoding with this name.
-func Known(name string) error {
+// CheckEncoding returns an error unless [Decode] can read the encoding with this name.
+func CheckEncoding(name string) error {
 	_, err := findEncoding(name)
 	return err
 }

@@ -129,12 +129,12 @@ func TestDecode_RefusesAnEncodingThatItDoesNotKnow(t *testing.T) {
 	t.Parallel()
 
 	for _, name := range []string{"klingon", "replacement"} {
-		if err := Known(name); err == nil || !strings.Contains(err.Error(), `unknown encoding "`+name+`"`) {
+		if err := CheckEncoding(name); err == nil || !strings.Contains(err.Error(), `unknown encoding "`+name+`"`) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 
-	if err := Known("latin1"); err != nil {
+	if err := CheckEncoding("latin1"); err != nil {
 		t.Error(err)
 	}
 }

@@ -40,7 +40,7 @@ type container struct {
 	clock   stoppableClock
 	server  *simserver.Server
 	loops   *instance.Loops
-	lists   *managerapi.Follower
+	lists   *managerapi.ObjectsClient
 
 	// kill ends ctx, and with it the container.
 	ctx     context.Context
@@ -86,7 +86,7 @@ func (p *pod) startContainer(ctx context.Context, nonce string) (*container, err
 	}
 
 	c.ctx, c.kill = context.WithCancel(ctx)
-	c.stopRounds = c.start(append(c.loops.Simulated(), c.loops.Duties()...))
+	c.stopRounds = c.start(append(c.loops.SimulatedLoops(), c.loops.OperatorSupportLoops()...))
 	c.serving.Go(func() { c.serveManager(listener) })
 	c.serving.Go(c.supervise)
 
@@ -177,7 +177,7 @@ func (c *container) newLoops() (*instance.Loops, error) {
 
 	dial := p.farm.dialerOf(p)
 	peers := &managerapi.Client{Credentials: c.options.Credentials(), Dial: dial}
-	c.lists = &managerapi.Follower{Client: peers}
+	c.lists = &managerapi.ObjectsClient{Client: peers}
 
 	return instance.NewLoops(instance.Ports{
 		Options: c.options,

@@ -150,11 +150,11 @@ func (c finishingConn) Exec(ctx context.Context, batch string) error {
 	return c.Conn.Exec(ctx, batch)
 }
 
-type finishingLister struct{ *managerapi.Follower }
+type finishingLister struct{ *managerapi.ObjectsClient }
 
 func (l finishingLister) Objects(ctx context.Context, p managerapi.Peer, r managerapi.ObjectsRequest) ([]byte, error) {
 	ctx, cancel := finishing(ctx)
 	defer cancel()
 
-	return l.Follower.Objects(ctx, p, r)
+	return l.ObjectsClient.Objects(ctx, p, r)
 }

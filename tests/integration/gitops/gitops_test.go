@@ -111,44 +111,44 @@ func TestToolsFollowDatabasesAndLogins(t *testing.T) {
 			want  string
 		}{
 			{
-				ready: declared.No(v1alpha1.ReasonServerUnavailable, "no group"),
+				ready: declared.NotReady(v1alpha1.ReasonServerUnavailable, "no group"),
 				want:  "Progressing:ServerUnavailable | InProgress | Progressing",
 			},
 			{
-				ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, "no primary"),
+				ready: declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, "no primary"),
 				want:  "Progressing:ServerUnavailable | InProgress | Progressing",
 			},
 			{
-				ready: declared.No(v1alpha1.ReasonWaitingForDatabase, "no database"),
+				ready: declared.NotReady(v1alpha1.ReasonWaitingForDatabase, "no database"),
 				want:  "Progressing:WaitingForDatabase | InProgress | Progressing",
 			},
 			{
-				ready: declared.No(v1alpha1.ReasonInitializing, "scripts run"),
+				ready: declared.NotReady(v1alpha1.ReasonInitializing, "scripts run"),
 				want:  "Progressing:Initializing | InProgress | Progressing",
 			},
 			{
-				ready: declared.No(v1alpha1.ReasonFollowing, "until a cutover"),
+				ready: declared.NotReady(v1alpha1.ReasonFollowing, "until a cutover"),
 				want:  "Progressing:Following | InProgress | Progressing",
 			},
 			{
-				ready: declared.No(v1alpha1.ReasonImportGap, "a backup is missing"),
+				ready: declared.NotReady(v1alpha1.ReasonImportGap, "a backup is missing"),
 				want:  "Degraded:ImportGap | InProgress | Degraded",
 			},
 			{
-				ready: declared.No(v1alpha1.ReasonImportFailed, "damaged"),
+				ready: declared.NotReady(v1alpha1.ReasonImportFailed, "damaged"),
 				want:  "Degraded:ImportFailed | Failed | Degraded",
 			},
 			{
-				ready: declared.No(v1alpha1.ReasonInitFailed, "a script failed"),
+				ready: declared.NotReady(v1alpha1.ReasonInitFailed, "a script failed"),
 				want:  "Degraded:InitFailed | Failed | Degraded",
 			},
 			{
-				ready: declared.No(v1alpha1.ReasonLoginRefused, "too many rights"),
+				ready: declared.NotReady(v1alpha1.ReasonLoginRefused, "too many rights"),
 				want:  "Degraded:LoginRefused | Failed | Degraded",
 			},
-			{ready: declared.Yes("it is there"), want: "Ready | Current | Healthy"},
+			{ready: declared.Ready("it is there"), want: "Ready | Current | Healthy"},
 		} {
-			declared.Fill(o, step.ready, nil, statustest.Now)
+			declared.FillStatus(o, step.ready, nil, statustest.Now)
 
 			if got := toolsSay(t, o.Declaration().Kind, o); got != step.want {
 				t.Errorf("%s: %s, want %s", o.Declaration().Kind, got, step.want)

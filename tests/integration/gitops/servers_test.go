@@ -303,7 +303,7 @@ func TestToolsWaitForAChangedSpecAndForDoubtfulWrites(t *testing.T) {
 		t.Errorf("a changed spec: %s, want %s", got, want)
 	}
 
-	status.MarkDoubtful(&f.Group.Status, ag.Writes{State: ag.WritesSlow, Why: "a commit waits"}, f.Now)
+	status.MarkWritesUncertain(&f.Group.Status, ag.Writes{State: ag.WritesSlow, Why: "a commit waits"}, f.Now)
 
 	if got, want := toolsSay(t, "SQLServerAvailabilityGroup", f.Group),
 		"Degraded:CommitsSlow | InProgress | Degraded"; got != want {

@@ -353,7 +353,7 @@ func (c *container) role(conn mssql.Conn) (ag.Role, time.Duration) {
 
 	row := results[1].Row(0)
 
-	return mssql.Word(row, "role", ag.Roles), time.Duration(row.Int("lease_ticks")) * time.Millisecond
+	return mssql.EnumValue(row, "role", ag.Roles), time.Duration(row.Int("lease_ticks")) * time.Millisecond
 }
 
 // primary makes the container's server the primary of a group, as the operator does:

@@ -17,7 +17,7 @@ func (w *world) grown(ask func() ag.TaskAnswer) (a ag.TaskAnswer, expansions int
 	w.t.Helper()
 	w.Until("the task ends", func() bool {
 		a = ask()
-		if size, was := w.Site.Awaited("data"), w.Disk.Limit.Load(); size > was.Total &&
+		if size, was := w.Site.AwaitedSize("data"), w.Disk.Limit.Load(); size > was.Total &&
 			strings.Contains(a.Step, "waiting for the operator to expand") {
 			size += size / 4
 			w.Disk.Limit.Store(&spool.Space{Total: size, Free: was.Free + size - was.Total})
@@ -27,7 +27,7 @@ func (w *world) grown(ask func() ag.TaskAnswer) (a ag.TaskAnswer, expansions int
 		return a.State != ag.TaskRunning
 	})
 
-	if size := w.Site.Awaited("data"); size > 0 {
+	if size := w.Site.AwaitedSize("data"); size > 0 {
 		w.t.Errorf("%d bytes are still awaited", size)
 	}
 

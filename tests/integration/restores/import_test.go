@@ -229,11 +229,11 @@ func TestImport_NamesWhatLinuxLacks(t *testing.T) {
 	m.ship("stream", "f")
 	m.says(m.await(importOf("stream"), done), "FILESTREAM or memory-optimized tables (docs)")
 	j := agops.Joining{
-		Dial:     m.DialSysadmin,
-		Clock:    clock.RealClock{},
-		Sysadmin: true,
-		Say:      func(string, int) {},
-		Task:     ag.DatabaseTask{Name: "stream", Imported: true},
+		Dial:           m.DialSysadmin,
+		Clock:          clock.RealClock{},
+		Sysadmin:       true,
+		ReportProgress: func(string, int) {},
+		Task:           ag.DatabaseTask{Name: "stream", Imported: true},
 	}
 	_, err := j.Run(t.Context())
 	m.Must(err)

@@ -37,7 +37,8 @@ func TestCopy_RefusesABackupWithoutAMAC_WhichOtherRestoresTake(t *testing.T) {
 
 	w.clean("copy")
 
-	if _, err := w.Reaches(t.Context(), backup.Source{Database: "orders"}); !errors.Is(err, archive.ErrNoMAC) {
+	if _, err := w.LastRestorableLSN(t.Context(),
+		backup.Source{Database: "orders"}); !errors.Is(err, archive.ErrNoMAC) {
 		t.Errorf("the primary would ask for copies: %v", err)
 	}
 

@@ -19,7 +19,7 @@ import (
 func TestPlan_ChangesNothingAndIsLimited(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, ".L.D.L.")
-	w.Others = []objectsync.Elsewhere{{Replica: "ag1-2", PeerDatabase: ag.PeerDatabase{Name: "copy"}}}
+	w.Others = []objectsync.PeerReport{{Replica: "ag1-2", PeerDatabase: ag.PeerDatabase{Name: "copy"}}}
 	before := w.memory.Keys()
 	w.memory.ResetRequests()
 	get := func() *httptest.ResponseRecorder {

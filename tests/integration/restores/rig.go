@@ -44,7 +44,7 @@ type Rig struct {
 	Archive  *archive.Archive
 	// Remote is the way to the store, and Others what the other replicas have. Change them only before a restore.
 	Remote spool.Remote
-	Others []objectsync.Elsewhere
+	Others []objectsync.PeerReport
 	Disk   *Disk
 	Site   *spool.Site
 	// Sets are the backups that were taken.
@@ -121,7 +121,7 @@ func (r *Rig) Start() {
 	server, _ := instancetest.NewServer(r.T, r.dir)
 	server.Dial = server.Loopback(int32(r.Node.Port)) //nolint:gosec // a port
 	r.Must(os.WriteFile(server.Options.SAPasswordFile, []byte(simserver.SAPassword), 0o600))
-	c, err := server.KeepOwnLogin(r.T.Context())
+	c, err := server.EnsureOwnLogin(r.T.Context())
 	r.Must(err)
 	r.conn = c
 	site := spool.NewSite(spool.Ports{
@@ -139,7 +139,7 @@ func (r *Rig) Start() {
 		BackUp: func(_ context.Context, name string, kind chain.Kind, _ bool) (chain.Set, error) {
 			return r.take(name, kind)
 		},
-		Others:     func(context.Context, string) []objectsync.Elsewhere { return r.Others },
+		Others:     func(context.Context, string) []objectsync.PeerReport { return r.Others },
 		Restored:   func(string, string) error { return nil },
 		RemoveFile: os.Remove,
 	})

@@ -18,7 +18,8 @@ var otherSearches = []string{
 	"backup/store/cloud.identityCode", "backup/store/cloud.messageContainsAny", "cli.Execute",
 	"cli/cluster.isForbidden",
 	"cli/cluster.fetchThroughTunnel",
-	"cli/cmd/create.send", "cli/cmd/create.explain", "cli/complete.describeFailure", "cli/status.mentionsUnnamedTaints",
+	"cli/cmd/create.isUnknownField", "cli/cmd/create.explain", "cli/complete.describeFailure",
+	"cli/status.mentionsUnnamedTaints",
 	"controller/infra/kube.Rejected",
 	"controller/phases.quotaRemedy", "controller/phases/podcheck.fitsWithout",
 	"controller/policy/workload.withoutVolume", "instance/restore/imports.missingThumbprint",
@@ -31,7 +32,8 @@ var otherSearches = []string{
 	// The number that a message has shown last, so that a small change of it does not rewrite the status.
 	"controller/status.lagText",
 	// The user's input, and names of settings.
-	"cli/backups.ParseTime", "cli/cmd/restore.describeSource", "cli/cmd/restore.hasSameRestore", "cli/cmd/sql.runClientCommand",
+	"cli/backups.ParseTime", "cli/cmd/restore.describeSource", "cli/cmd/restore.hasSameRestore",
+	"cli/cmd/sql.runClientCommand",
 	"instance/config.OptionKey", "sql/objectsync.serverSettingsHint",
 	// Layout: where a line breaks, and that a subject or a cause is not printed twice.
 	"cli/iostreams.command", "cli/cmd/status.printFindings", "cli/status.addProblems",

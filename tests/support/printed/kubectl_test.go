@@ -182,7 +182,7 @@ func (u user) files(t *testing.T) {
 		connstr.ODBC: "the certificate",
 		connstr.JDBC: "the trust store",
 	} {
-		file, line, _ := strings.Cut(c.Needs(d)[0], ": ")
+		file, line, _ := strings.Cut(c.Requirements(d)[0], ": ")
 		u.Run(t, line)
 
 		if got, err := os.ReadFile(filepath.Join(u.Dir, file)); err != nil || string(got) != want {

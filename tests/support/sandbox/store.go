@@ -178,7 +178,7 @@ func (s *Sandbox) WaitForStore(ctx context.Context) error {
 			return false, nil
 		}
 
-		if failure, verdict := pulls.See(pods.Items, time.Now()); verdict == imagepull.Hopeless {
+		if failure, verdict := pulls.Observe(pods.Items, time.Now()); verdict == imagepull.Hopeless {
 			return false, exit.With(exit.Unexpected,
 				"the nodes must reach REGISTRY under the same name; if they need your login there, "+
 					"add PULL_SECRET=registry", failure)

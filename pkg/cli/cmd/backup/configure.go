@@ -67,7 +67,7 @@ if it is, the command waits until all is encrypted, and otherwise it ends with t
 // run applies the flags to the server's backup policy, shows the plan, writes the spec, and waits for the effects.
 func (o *configureOptions) run(ctx context.Context, result *change.Result) error {
 	if !o.policy.Given() {
-		return exit.Errorf(exit.Usage, backups.SetUp(o.Factory.Program(), o.Name),
+		return exit.Errorf(exit.Usage, backups.SetUpCommand(o.Factory.Program(), o.Name),
 			"expected at least one flag that begins with --backup- or --encrypt-")
 	}
 
@@ -98,7 +98,7 @@ func (o *configureOptions) run(ctx context.Context, result *change.Result) error
 		return nil
 	}
 
-	if err := o.Held(); err != nil {
+	if err := o.CheckNotPaused(); err != nil {
 		return err
 	}
 
@@ -167,7 +167,7 @@ func (o *configureOptions) patchSpec(ctx context.Context, next *v1alpha1.ServerS
 		return nil
 	})
 	if err == nil && stored.Backup == nil && next.Backup != nil {
-		return backups.Unsupported(o.Factory.Program())
+		return backups.UnsupportedError(o.Factory.Program())
 	}
 
 	if err == nil && stored.Encrypts() != next.Encrypts() {

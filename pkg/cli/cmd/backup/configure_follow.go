@@ -65,7 +65,7 @@ func (o *configureOptions) waitForEffects(ctx context.Context, result *change.Re
 	switch {
 	case o.keyWait != "":
 		result.Reason = cmp.Or(result.Reason, v1alpha1.ReasonRecoveryKeyNotSaved)
-		progress.Warn("%s:%s", o.keyWait, backups.SaveKey(o.Factory.Program(), o.Name))
+		progress.Warn("%s:%s", o.keyWait, backups.SaveKeyCommands(o.Factory.Program(), o.Name))
 	case err == nil && hasNewRecoveryKey && !effects.encrypts:
 		progress.Warn("save the recovery key outside the cluster: %s", o.Command("backup key", o.Name))
 	}

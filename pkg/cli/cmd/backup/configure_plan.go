@@ -109,7 +109,7 @@ func (o *configureOptions) planEncryption(
 			was.EncryptionSecret())
 	}
 
-	keyWait, known := backups.KeyWait(ctx, o.Client, client.ObjectKeyFromObject(o.Object()), next, newStore)
+	keyWait, known := backups.DescribeWaitForKey(ctx, o.Client, client.ObjectKeyFromObject(o.Object()), next, newStore)
 	if known {
 		o.keyWait = keyWait
 	}

@@ -124,12 +124,12 @@ func (o *createOptions) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	if err := cmp.Or(backups.Managed(&o.Call), o.Held()); err != nil {
+	if err := cmp.Or(backups.CheckManaged(&o.Call), o.CheckNotPaused()); err != nil {
 		return err
 	}
 
 	// If the same request is already in progress, the command follows it and sends no other.
-	request, err := o.Attach(func(pending *v1alpha1.Request) bool {
+	request, err := o.FindSamePendingRequest(func(pending *v1alpha1.Request) bool {
 		isSameBackup := pending.Backup.Name == o.named.Name && pending.Backup.KeepUntil.Equal(&o.named.KeepUntil)
 		return pending.Kind == o.kind && pending.Target == o.database && isSameBackup
 	})

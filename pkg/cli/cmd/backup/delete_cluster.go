@@ -36,7 +36,7 @@ func (o *deleteOptions) checkCluster(ctx context.Context, spec *v1alpha1.StoreSp
 
 	finding := "no server in " + where + " writes to it; other clusters are not checked"
 	if err != nil {
-		finding = "not checked: " + status.Brief(err)
+		finding = "not checked: " + status.ShortError(err)
 	}
 
 	for _, server := range servers {

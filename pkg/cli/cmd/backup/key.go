@@ -105,7 +105,7 @@ func (o *keyOptions) usesOwnKey() bool {
 
 // explainMissingKey returns the error that says why an existing server has no recovery key in its Secret.
 func (o *keyOptions) explainMissingKey(secret string) error {
-	if err := backups.Managed(&o.Call); err != nil {
+	if err := backups.CheckManaged(&o.Call); err != nil {
 		return err
 	}
 

@@ -129,7 +129,7 @@ func (o *listOptions) readFromServer(ctx context.Context, progress *ui.Progress)
 		return listing{}, err
 	}
 
-	if err := backups.Managed(&o.Call); err != nil {
+	if err := backups.CheckManaged(&o.Call); err != nil {
 		return listing{}, err
 	}
 

@@ -90,7 +90,7 @@ func (d listedDatabase) writeText(out *strings.Builder, start, now time.Time, wi
 	fmt.Fprintf(out, "  %s\n    %s\n", d.formatTitle(now), backups.Bar(d.allWindows, d.lastLog, start, now, width))
 
 	if d.ListedFrom != nil {
-		fmt.Fprintf(out, "    %s\n", backups.Unlisted(*d.ListedFrom, now.Location()))
+		fmt.Fprintf(out, "    %s\n", backups.DescribeUnlisted(*d.ListedFrom, now.Location()))
 	}
 
 	lines := append(backups.WindowLines(d.allWindows, d.lastLog, now), backups.RestoreTime(d.RestoreSeconds))
@@ -105,7 +105,7 @@ func writeNamedBackup(out *strings.Builder, named backup.Named, zone *time.Locat
 	if len(named.Databases) > 0 {
 		fmt.Fprintf(out, "    taken %s · kept until %s · %s\n    %s\n",
 			humanize.Stamp(named.Taken, zone), humanize.Stamp(named.KeepUntil, zone),
-			humanize.Size(named.Bytes), backups.Printable(serverplan.Some(named.Databases)))
+			humanize.Size(named.Bytes), backups.Printable(serverplan.ListNames(named.Databases)))
 	}
 
 	if named.Problem != "" {

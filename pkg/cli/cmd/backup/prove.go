@@ -51,7 +51,7 @@ func (o *testOptions) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	if err := cmp.Or(backups.Managed(&o.Call), o.Held()); err != nil {
+	if err := cmp.Or(backups.CheckManaged(&o.Call), o.CheckNotPaused()); err != nil {
 		return err
 	}
 

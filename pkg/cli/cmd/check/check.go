@@ -179,7 +179,7 @@ func (o *Options) newChecker() (*check.Checker, error) {
 
 	return &check.Checker{
 		Client:        kubeClient,
-		Server:        check.AskServer(config, o.Factory.Clock()),
+		Server:        check.NewAPIServerReader(config, o.Factory.Clock()),
 		Namespace:     namespace,
 		Self:          o.Factory.Program(),
 		Render:        render,

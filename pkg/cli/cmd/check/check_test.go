@@ -68,7 +68,7 @@ func rows() []check.Row {
 			Name:    "expansion",
 			Status:  check.Warn,
 			Message: "cannot be checked: forbidden: storageclasses",
-			Code:    check.CodeUnseen,
+			Code:    check.CodeCannotCheck,
 		},
 	}
 }
@@ -211,7 +211,7 @@ func TestCheck_ExitCodes(t *testing.T) {
 			},
 			args: []string{"--pre"},
 			code: exit.OK,
-			want: check.CodeUnseen,
+			want: check.CodeCannotCheck,
 		},
 		"nothing is installed": {
 			prepare: nil,

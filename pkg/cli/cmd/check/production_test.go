@@ -145,13 +145,13 @@ func TestProduction_AlertsAreOKOnlyWhenTheRuleWasSeen(t *testing.T) {
 		"no right to the rule": {
 			monitoring: true,
 			prepare:    func(a *clitest.API) { a.Forbid("get", "prometheusrules") },
-			code:       check.CodeUnseen,
+			code:       check.CodeCannotCheck,
 			says:       "unknown: cannot read",
 		},
 		"no right to operator": {
 			monitoring: true,
 			prepare:    func(a *clitest.API) { a.Forbid("*", "deployments") },
-			code:       check.CodeUnseen,
+			code:       check.CodeCannotCheck,
 			says:       "unknown: ",
 		},
 	} {

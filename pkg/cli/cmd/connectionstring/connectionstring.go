@@ -57,7 +57,7 @@ Applications in the cluster need no string if they mount the connection Secret, 
 }
 
 func (o *options) printConnectionString(ctx context.Context) error {
-	driver, route, err := o.Open(ctx, &o.Call)
+	driver, route, err := o.LoadDriverAndRoute(ctx, &o.Call)
 	if err != nil {
 		return err
 	}
@@ -68,12 +68,12 @@ func (o *options) printConnectionString(ctx context.Context) error {
 	}
 
 	if o.external {
-		host, port, err := route.External(ctx)
+		host, port, err := route.ExternalAddress(ctx)
 		if err != nil {
 			return err
 		}
 
-		details.Outside(host, port)
+		details.UseExternalAddress(host, port)
 	}
 
 	if details.Integrated {
@@ -114,5 +114,5 @@ func (o *options) tryLogin(
 			"Service %s leads to no server now", route.Service)
 	}
 
-	return pods[0], details.Try(ctx, config, pods[0], route.Port)
+	return pods[0], details.TryLogin(ctx, config, pods[0], route.Port)
 }

@@ -45,7 +45,7 @@ func (o *options) checkEncryption(ctx context.Context, kube client.Reader, objec
 	// A key that comes from a file is stored as already saved, so nothing waits for it.
 	keyIsSaved := o.createKey && o.reusesRecoveryKey()
 	if !keyIsSaved {
-		o.keyWait, _ = backups.KeyWait(ctx, kube, client.ObjectKeyFromObject(object), spec, true)
+		o.keyWait, _ = backups.DescribeWaitForKey(ctx, kube, client.ObjectKeyFromObject(object), spec, true)
 	}
 
 	if o.keyWait != "" {
@@ -75,7 +75,7 @@ func (o *options) printBackupHints() {
 	}
 
 	if policy == nil {
-		hint("no backups are taken; to set them up: " + o.restore.SetUp(program, name))
+		hint("no backups are taken; to set them up: " + o.restore.SetUpCommand(program, name))
 	}
 
 	if policy.Managed() {

@@ -346,7 +346,7 @@ func (o *options) run(ctx context.Context, name string) error {
 		return err
 	}
 
-	if unused := server.BeyondEdition(server.Of(object).ServerSpec(), ""); unused != "" && !o.quiet {
+	if unused := server.DescribeUnusedResources(server.Of(object).ServerSpec(), ""); unused != "" && !o.quiet {
 		o.printWarning("%s", unused)
 	}
 
@@ -462,7 +462,7 @@ func (o *options) createAndWait(ctx context.Context, kube client.Client, object 
 
 	if o.keyWait != "" {
 		// The reminder comes last, also if the wait fails.
-		defer o.printWarning("%s:%s", o.keyWait, backups.SaveKey(o.factory.Program(), name))
+		defer o.printWarning("%s:%s", o.keyWait, backups.SaveKeyCommands(o.factory.Program(), name))
 	}
 
 	if o.wait {
@@ -523,7 +523,7 @@ func explainAPIError(err error, program cmdline.Program, name string) error {
 	case apierrors.IsAlreadyExists(err):
 		return exit.With(exit.Conflict, "change it with kubectl edit; to see it: "+program.Command("status", name), err)
 	case isUnknownField(err, "spec.backup") || isUnknownField(err, "spec.restoreFrom"):
-		return backups.Unsupported(program)
+		return backups.UnsupportedError(program)
 	case isUnknownField(err, "spec.encryption") || isUnknownField(err, "spec.backup.encryption"):
 		return backups.CannotEncrypt(program)
 	case apierrors.IsInvalid(err) || apierrors.IsBadRequest(err):
@@ -628,7 +628,7 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 		}
 
 		// An image that cannot be pulled shows only in the pods, not in the object's status.
-		failure, verdict := images.See(imagepull.ServerPods(ctx, kube, object), clock.Now())
+		failure, verdict := images.Observe(imagepull.ServerPods(ctx, kube, object), clock.Now())
 		switch verdict {
 		case imagepull.Hopeless:
 			return exit.With(

@@ -94,7 +94,7 @@ func (o *options) suggestInstanceCommands() string {
 
 	lines = append(lines, "against the loss of its disk, add a standby after the first backup:")
 	if !group.Backup.Managed() {
-		lines = append(lines, "  "+backups.SetUp(program, group.Name))
+		lines = append(lines, "  "+backups.SetUpCommand(program, group.Name))
 		standbyArgs = append(standbyArgs, "--restore-from", "s3://BUCKET/PREFIX", "--restore-secret", "SECRET")
 	}
 

@@ -30,7 +30,7 @@ type serverOptions struct {
 	Storage         string
 	StorageClass    string
 	MaxStorage      *resource.Quantity
-	Volumes         []volumeflags.Wish // besides the data volume
+	Volumes         []volumeflags.VolumeRequest // besides the data volume
 	Memory, CPU     string
 	CPULimit        string // none when empty
 	SASecret        string // name or name/key

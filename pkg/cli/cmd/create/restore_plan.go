@@ -216,7 +216,7 @@ func (o *options) printDatabases(plan serverplan.Plan) error {
 
 	if len(earlier) > 0 {
 		fmt.Fprintf(out, "  Earlier    these end before that moment, as idle databases do: %s\n",
-			serverplan.Some(earlier))
+			serverplan.ListNames(earlier))
 	}
 
 	return nil

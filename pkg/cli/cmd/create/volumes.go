@@ -29,7 +29,7 @@ func (o *options) parseVolumes() error {
 
 	// The data volume always exists, and comes first.
 	if len(volumes) == 0 || volumes[0].Kind != v1alpha1.VolumeData {
-		volumes = slices.Insert(volumes, 0, volumeflags.Wish{Kind: v1alpha1.VolumeData})
+		volumes = slices.Insert(volumes, 0, volumeflags.VolumeRequest{Kind: v1alpha1.VolumeData})
 	}
 
 	volumes[0].Size = size

@@ -91,11 +91,11 @@ func (o *options) run(ctx context.Context, result *change.Result) error {
 		return o.followEarlierCutover(ctx, result)
 	}
 
-	if err := cmp.Or(o.checkStandby(standby), o.Held()); err != nil {
+	if err := cmp.Or(o.checkStandby(standby), o.CheckNotPaused()); err != nil {
 		return err
 	}
 
-	if _, err := o.Attach(func(request *v1alpha1.Request) bool {
+	if _, err := o.FindSamePendingRequest(func(request *v1alpha1.Request) bool {
 		return request.Kind == v1alpha1.RequestCutover
 	}); err != nil {
 		return err

@@ -64,7 +64,7 @@ func (c *plannedCutover) checkLastBackupsPossible(ctx context.Context) (unsure b
 func (c *plannedCutover) isSourceOperatorDown(ctx context.Context) bool {
 	isDownIn := func(namespace string) bool {
 		lock, err := cluster.ReadLeaderLease(ctx, c.source.Client, namespace, c.source.Factory)
-		return err == nil && lock.Silent()
+		return err == nil && lock.IsExpired()
 	}
 
 	var operators appsv1.DeploymentList

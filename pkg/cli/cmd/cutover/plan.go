@@ -48,7 +48,7 @@ func (o *options) forcedPlan() *change.Plan {
 
 	if len(earlier) > 0 {
 		plan.Add("earlier", "the backups of these databases end earlier, as those of idle ones do: %s",
-			serverplan.Some(earlier))
+			serverplan.ListNames(earlier))
 	}
 
 	if standby.Restore.Reason != v1alpha1.ReasonStandby {
@@ -83,7 +83,8 @@ func (o *options) plannedPlan(source *change.Call, leftBehind []string) *change.
 	if len(leftBehind) > 0 {
 		plan.Level = change.Loss
 		plan.Word = o.Name
-		plan.Add("loss", "all of %s: left behind on the closed source", backups.Printable(serverplan.Some(leftBehind)))
+		plan.Add("loss", "all of %s: left behind on the closed source",
+			backups.Printable(serverplan.ListNames(leftBehind)))
 		plan.Add("kept",
 			"what was committed through those Services in the databases of %s, which opens only when it has "+
 				"their last backups", o.Name)
@@ -99,7 +100,7 @@ func (o *options) plannedPlan(source *change.Call, leftBehind []string) *change.
 			"before its session is ended. Such a commit can be lost, so stop them first")
 
 	if names := standby.Spec.RestoreFrom.Databases; len(names) > 0 {
-		plan.Add("missing", "all databases of the source except %s", backups.Printable(serverplan.Some(names)))
+		plan.Add("missing", "all databases of the source except %s", backups.Printable(serverplan.ListNames(names)))
 	}
 
 	o.addStandbyEffects(plan, standby)
@@ -115,7 +116,7 @@ func (o *options) addStandbyEffects(plan *change.Plan, standby backups.Server) {
 		return lacksDatabase(standby, name)
 	})
 	if len(dropped) > 0 {
-		plan.Add("given up", "%s: dropped from the standby", backups.Printable(serverplan.Some(dropped)))
+		plan.Add("given up", "%s: dropped from the standby", backups.Printable(serverplan.ListNames(dropped)))
 		plan.Level = change.Loss
 		plan.Word = o.Name
 	}

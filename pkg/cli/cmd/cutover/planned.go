@@ -140,7 +140,7 @@ func (c *plannedCutover) checkSource(ctx context.Context) (v1alpha1.Closure, err
 
 	sourceName := c.source.Namespace + "/" + c.source.Name
 	statusHint := "see " + c.source.Command("status", c.source.Name)
-	if err := cmp.Or(backups.Managed(c.source), c.source.Held()); err != nil {
+	if err := cmp.Or(backups.CheckManaged(c.source), c.source.CheckNotPaused()); err != nil {
 		return v1alpha1.Closure{}, err
 	}
 
@@ -223,14 +223,14 @@ func (c *plannedCutover) closeSource(ctx context.Context) error {
 // sendRequest writes a cutover request to the standby. With hold, the standby only restores the last backups; without
 // it, the standby opens.
 func (c *plannedCutover) sendRequest(ctx context.Context, hold bool) error {
-	request := c.Seen(ctx, c.newRequest(c.closure.ID, hold))
+	request := c.StampRequest(ctx, c.newRequest(c.closure.ID, hold))
 	request.ID = change.NewID("cutover")
 	request.Cutover.Without = c.loss.databases
 	request.Cutover.WithoutUnlisted = c.loss.unlisted
 	c.result.Request = request
 	c.result.RequestID = request.ID
 
-	return c.Place(ctx, request)
+	return c.WriteRequest(ctx, request)
 }
 
 var errReopened = errors.New("the source was reopened or closed by another command, so the standby is not opened")

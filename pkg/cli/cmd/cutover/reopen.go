@@ -60,7 +60,7 @@ func (o *reopenOptions) run(ctx context.Context, result *change.Result) error {
 		return nil
 	}
 
-	if err := o.Held(); err != nil {
+	if err := o.CheckNotPaused(); err != nil {
 		return err
 	}
 

@@ -40,7 +40,7 @@ func (c *plannedCutover) isExcludedAtSource(name string) bool {
 // standby learns of databases from the archive that the source's status does not list, and names them only in the
 // command that it prints.
 func (c *plannedCutover) isNamedByStandby(name string) bool {
-	if q := c.Pending(); q != nil && q.Cutover != nil && slices.Contains(q.Cutover.Without, name) {
+	if q := c.PendingRequest(); q != nil && q.Cutover != nil && slices.Contains(q.Cutover.Without, name) {
 		return true
 	}
 

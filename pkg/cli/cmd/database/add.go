@@ -29,11 +29,15 @@ type addOptions struct {
 
 // Run adds the database.
 func (o *addOptions) Run(ctx context.Context) error {
-	add := declared.Add[*v1alpha1.SQLServerDatabase]{Object: o.findObject, Plan: o.addToPlan, Follow: o.waitUntilReady}
+	add := declared.Add[*v1alpha1.SQLServerDatabase]{
+		Object:          o.findObject,
+		Plan:            o.addToPlan,
+		WaitForOperator: o.waitUntilReady,
+	}
 	if len(o.scripts.paths) > 0 {
 		add.Object = o.findObjectWithScripts
-		add.Beside = o.scripts.configMaps
-		add.Before = func(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
+		add.ConfigMaps = o.scripts.configMaps
+		add.WriteConfigMaps = func(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
 			return o.scripts.writeConfigMaps(ctx, &o.Call, d)
 		}
 	}
@@ -196,7 +200,7 @@ func (o *addOptions) waitUntilReady(
 	defer progress.Stop()
 
 	// The time limit also covers the join request.
-	ctx, cancel := o.Limit(ctx)
+	ctx, cancel := o.WithTimeout(ctx)
 	defer cancel()
 
 	// joinID is empty until this call has sent a join request.

@@ -90,7 +90,7 @@ func findImport(ctx context.Context, call *change.Call, database string) (*v1alp
 			call.Name, backups.Printable(database))
 	}
 
-	return object, call.Held()
+	return object, call.CheckNotPaused()
 }
 
 // run requests the cutover, unless it has happened, and follows it until the database is ready.

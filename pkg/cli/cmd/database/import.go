@@ -199,7 +199,7 @@ func (im *importer) loadAndCheck(ctx context.Context) (err error) {
 
 	im.objects, err = listDatabaseObjects(ctx, &im.Call)
 
-	heldErr := im.Held()
+	heldErr := im.CheckNotPaused()
 	certificateErr := im.checkCertificates(ctx)
 
 	return cmp.Or(err, heldErr, certificateErr)

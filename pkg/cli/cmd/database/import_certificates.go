@@ -81,7 +81,7 @@ func (im *importer) checkSecretsAreKept(stored *v1alpha1.DatabaseImportFrom) err
 		return nil
 	}
 
-	return exit.Errorf(exit.Incompatible, im.Factory.Program().Elsewhere("upgrade"),
+	return exit.Errorf(exit.Incompatible, im.Factory.Program().CommandWithoutNamespace("upgrade"),
 		"the operator in this cluster is older, and takes only one --certificate-secret, at the start of an import")
 }
 

@@ -162,7 +162,7 @@ func (im *importer) startImport(ctx context.Context) (*v1alpha1.SQLServerDatabas
 		return nil, err
 	}
 
-	name := cmp.Or(im.newName, plan.Database, foreign.NameIn(im.from.Database))
+	name := cmp.Or(im.newName, plan.Database, foreign.DatabaseNameIn(im.from.Database))
 
 	im.request.Plan = &plan
 	im.result.Target = name

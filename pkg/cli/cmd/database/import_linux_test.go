@@ -64,7 +64,7 @@ func newReceivingFrom(t *testing.T, plan backup.RestorePlan, first func(*v1alpha
 
 	var sessions atomic.Int32
 	for _, pod := range []string{"sales-0", "sales-1"} {
-		disk := roomy{spool.In(t.TempDir())}
+		disk := roomy{spool.OnVolume(t.TempDir())}
 		w.disks[pod] = disk
 		w.Exec(pod, func(ctx context.Context, in io.Reader, out io.Writer) error {
 			if w.wrap != nil {

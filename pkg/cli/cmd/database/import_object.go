@@ -220,12 +220,12 @@ func (im *importer) isSameImport(object *v1alpha1.SQLServerDatabase) bool {
 func (im *importer) createObject(ctx context.Context, object *v1alpha1.SQLServerDatabase) error {
 	trial := object.DeepCopy()
 	if im.Client.Create(ctx, trial, client.DryRunAll) == nil && trial.Spec.ImportFrom == nil {
-		return exit.Errorf(exit.Incompatible, im.Factory.Program().Elsewhere("upgrade"),
+		return exit.Errorf(exit.Incompatible, im.Factory.Program().CommandWithoutNamespace("upgrade"),
 			"the operator in this cluster is older, and cannot import databases")
 	}
 
 	if from := trial.Spec.ImportFrom; im.from.EnableBroker && from != nil && !from.EnableBroker {
-		return exit.Errorf(exit.Incompatible, im.Factory.Program().Elsewhere("upgrade"),
+		return exit.Errorf(exit.Incompatible, im.Factory.Program().CommandWithoutNamespace("upgrade"),
 			"the operator in this cluster is older, and does not know --enable-broker")
 	}
 

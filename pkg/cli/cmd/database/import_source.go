@@ -24,7 +24,7 @@ func (im *importer) importFromSource(ctx context.Context, store *v1alpha1.StoreS
 		return err
 	}
 
-	name := cmp.Or(im.newName, foreign.NameIn(im.from.Database))
+	name := cmp.Or(im.newName, foreign.DatabaseNameIn(im.from.Database))
 	plan := im.newPlan(name)
 	plan.Add("from", "%s in %s, which is only read", cmp.Or(im.from.Path, "all files"), backups.Describe(store))
 
@@ -38,7 +38,7 @@ func (im *importer) importFromSource(ctx context.Context, store *v1alpha1.StoreS
 	startsImport := seen == nil || importPhase(seen) == v1alpha1.RestoreFailed
 
 	if startsImport && !im.from.ReadAll {
-		im.addUnread(ctx, plan, store, cmp.Or(foreign.NameIn(im.from.Database), name))
+		im.addUnread(ctx, plan, store, cmp.Or(foreign.DatabaseNameIn(im.from.Database), name))
 	}
 
 	im.addOutcome(plan, name)

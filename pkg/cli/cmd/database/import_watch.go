@@ -348,10 +348,10 @@ func (w *importWatch) showNextSteps(object *v1alpha1.SQLServerDatabase) {
 
 	w.printNextStep("query it", call.Command("sql", call.Name, "-d", object.DatabaseName()))
 
-	if backups.Managed(call) == nil {
+	if backups.CheckManaged(call) == nil {
 		w.printNextStep("backups", call.Command("backup list", call.Name))
 	} else {
-		w.printNextStep("back up", backups.SetUp(call.Factory.Program(), call.Name))
+		w.printNextStep("back up", backups.SetUpCommand(call.Factory.Program(), call.Name))
 	}
 }
 

@@ -83,7 +83,7 @@ func (o *initOptions) findUnfinished(ctx context.Context) (*v1alpha1.SQLServerDa
 			"cannot run the init scripts again: %s has no database %s with unfinished init scripts", o.Name, o.database)
 	}
 
-	return &objects[i], o.Held()
+	return &objects[i], o.CheckNotPaused()
 }
 
 // run asks for confirmation, writes the scripts, and requests that the operator runs them again.

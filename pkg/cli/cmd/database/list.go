@@ -38,14 +38,14 @@ type Item struct {
 
 // listCommand defines `database list`.
 var listCommand = declared.List[Item]{
-	What:   "database",
+	Noun:   "database",
 	Kind:   "DatabaseList",
 	Short:  "List the databases of a group or instance, and which of them a failover would leave behind",
 	Header: []string{"DATABASE", "REPLICAS", "DECLARED BY", "REASON"},
 	Row: func(item Item) []string {
 		return []string{item.Name, strings.Join(item.Replicas, ", "), item.DeclaredBy, item.Reason}
 	},
-	None: "has no databases that are declared or in the group.",
+	EmptyMessage: "has no databases that are declared or in the group.",
 	Items: func(ctx context.Context, call *change.Call) ([]Item, error) {
 		objects, err := listDatabaseObjects(ctx, call)
 		if err != nil {

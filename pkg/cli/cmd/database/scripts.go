@@ -209,7 +209,7 @@ func (f *scriptFiles) writeConfigMaps(
 		Spec:       *object.Spec.DeepCopy(),
 	}
 	if call.Client.Create(ctx, probe, client.DryRunAll) == nil && len(probe.Spec.InitScripts) == 0 {
-		return exit.Errorf(exit.Refused, call.Factory.Program().Elsewhere("upgrade"),
+		return exit.Errorf(exit.Refused, call.Factory.Program().CommandWithoutNamespace("upgrade"),
 			"the operator in this cluster is older and does not know init scripts")
 	}
 

@@ -98,7 +98,7 @@ func findEntries(program, query string) (entries []reasons.Entry, _ error) {
 	}
 
 	hint := program + " explain lists all codes"
-	if near := reasons.Near(query); len(near) > 0 {
+	if near := reasons.FindSimilar(query); len(near) > 0 {
 		hint = "did you mean " + strings.Join(near, ", ") + "?"
 	}
 

@@ -157,7 +157,7 @@ func overwriteStatus(group *v1alpha1.SQLServerAvailabilityGroup, report agops.Re
 			Role:           string(x.Local.Role),
 			SequenceNumber: x.Local.Sequence,
 			Fenced:         x.Fenced,
-			Reachable:      x.Local.Answered(),
+			Reachable:      x.Local.Responded(),
 		}
 		if x.Mode == ag.ModeSynchronous {
 			out.AvailabilityMode = v1alpha1.SynchronousCommit

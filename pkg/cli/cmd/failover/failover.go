@@ -123,12 +123,12 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	}
 
 	if o.To != "" {
-		if err := o.Replica(o.To); err != nil {
+		if err := o.CheckReplicaExists(o.To); err != nil {
 			return err
 		}
 	}
 
-	if err := o.Held(); err != nil {
+	if err := o.CheckNotPaused(); err != nil {
 		return err
 	}
 
@@ -158,7 +158,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return nil
 	}
 
-	pending, err := o.Attach(o.isSameRequest)
+	pending, err := o.FindSamePendingRequest(o.isSameRequest)
 	if err != nil {
 		return err
 	}
@@ -255,7 +255,7 @@ func parseMaxLoss(text string) (int, error) {
 
 // newRequest returns the failover request for this call's flags, with a new ID.
 func (o *Options) newRequest(ctx context.Context) v1alpha1.Request {
-	return o.Seen(ctx, v1alpha1.Request{
+	return o.StampRequest(ctx, v1alpha1.Request{
 		ID:             o.NewID(),
 		Kind:           v1alpha1.RequestFailover,
 		Target:         o.requestTarget(),
@@ -273,7 +273,7 @@ func (o *Options) confirmAndSend(ctx context.Context, result *change.Result) (*v
 	}
 
 	request := o.newRequest(ctx)
-	if err := o.Place(ctx, request); err != nil {
+	if err := o.WriteRequest(ctx, request); err != nil {
 		return nil, err
 	}
 

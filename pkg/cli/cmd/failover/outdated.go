@@ -23,7 +23,7 @@ func (o *Options) whyStatusOutdated(ctx context.Context) string {
 	defer cancel()
 
 	leaderLease, err := cluster.ReadLeaderLease(ctx, o.Client, o.OperatorNamespace, o.Factory)
-	if err == nil && leaderLease.Silent() {
+	if err == nil && leaderLease.IsExpired() {
 		return fmt.Sprintf("no heartbeat from the operator for %s", humanize.Age(leaderLease.Age))
 	}
 

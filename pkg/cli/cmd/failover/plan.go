@@ -69,7 +69,7 @@ func (o *Options) buildPlan(ctx context.Context) *change.Plan {
 func (o *Options) addSwitchoverEffects(ctx context.Context, plan *change.Plan) {
 	group := o.Group
 	from := cmp.Or(group.Status.PrimaryReplica, "the last primary")
-	plan.Add("effect", "writes stop %s; sessions on %s are closed", change.Expected(group), from)
+	plan.Add("effect", "writes stop %s; sessions on %s are closed", change.DescribeExpectedOutage(group), from)
 
 	// With an unreachable primary this is a failover, which waits for no timeout.
 	if primary := change.StatusOf(group, group.Status.PrimaryReplica); primary != nil && primary.Reachable {
@@ -319,7 +319,7 @@ func (o *Options) dryRun(ctx context.Context, result *change.Result) error {
 	}
 
 	if o.DryRun == change.DryRunServer {
-		if err := o.Place(ctx, request); err != nil {
+		if err := o.WriteRequest(ctx, request); err != nil {
 			return err
 		}
 	}

@@ -54,12 +54,12 @@ func (o *Options) loadAndDispatch(ctx context.Context, result *change.Result, on
 	}
 
 	if o.Instance == nil {
-		if err := o.Replica(o.Target); err != nil {
+		if err := o.CheckReplicaExists(o.Target); err != nil {
 			return err
 		}
 	}
 
-	if err := o.Held(); err != nil {
+	if err := o.CheckNotPaused(); err != nil {
 		return err
 	}
 
@@ -119,7 +119,7 @@ func (o *Options) fenceReplica(ctx context.Context, result *change.Result) error
 		return err
 	}
 
-	impact := change.Judge(o.Group, o.Target)
+	impact := change.EffectOfRemoving(o.Group, o.Target)
 	if err := o.refuseUnsafeFence(ctx, impact); err != nil {
 		return err
 	}
@@ -163,7 +163,7 @@ func (o *Options) applyFence(
 
 // refuseUnsafeFence returns an error if the fence would stop writes, or leave no replica to take over
 // from a fenced primary.
-func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.Without) error {
+func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.RemovalEffect) error {
 	group := o.Group
 	statusHint := o.Command("status", o.Name) + " shows every replica"
 	switch {
@@ -190,7 +190,7 @@ func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.Without) 
 // right to read the leader Lease, it refuses nothing.
 func (o *Options) requireActiveOperator(ctx context.Context) error {
 	leaderLease, err := cluster.ReadLeaderLease(ctx, o.Client, o.OperatorNamespace, o.Factory)
-	if err != nil || !leaderLease.Silent() {
+	if err != nil || !leaderLease.IsExpired() {
 		return nil //nolint:nilerr // the check is optional, and an unreadable Lease proves nothing
 	}
 
@@ -200,7 +200,7 @@ func (o *Options) requireActiveOperator(ctx context.Context) error {
 }
 
 // buildPlan returns the plan that the user confirms, from the impact of losing the target replica.
-func (o *Options) buildPlan(ctx context.Context, impact change.Without) *change.Plan {
+func (o *Options) buildPlan(ctx context.Context, impact change.RemovalEffect) *change.Plan {
 	group := o.Group
 	plan := &change.Plan{
 		Title: fmt.Sprintf("Fence %s/%s: %s", group.Namespace, group.Name, o.Target),
@@ -212,7 +212,7 @@ func (o *Options) buildPlan(ctx context.Context, impact change.Without) *change.
 	if impact.Primary {
 		plan.Add("checks", "can take over without data loss: %s", strings.Join(impact.Successors, ", "))
 		plan.Add("effect", "a switchover comes first, writes stop %s; then SQL Server on %s is stopped",
-			change.Expected(group), o.Target)
+			change.DescribeExpectedOutage(group), o.Target)
 		o.AddOutage(ctx, plan, impact.Successors...)
 		o.AddLeftBehind(plan)
 		plan.Raise(change.Outage)
@@ -353,7 +353,7 @@ func (o *Options) unfenceReplica(ctx context.Context, result *change.Result) err
 
 			return true, nil
 		default:
-			progress.Step("%s", change.Joining(replica))
+			progress.Step("%s", change.DescribeJoiningReplica(replica))
 		}
 
 		return false, nil

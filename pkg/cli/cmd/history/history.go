@@ -174,7 +174,7 @@ func formatChanges(changes []rolechanges.Change, width int, paint func(iostreams
 	for _, change := range slices.Backward(changes) {
 		table.Rows = append(table.Rows, []string{
 			formatChangeTime(change),
-			cmp.Or(change.KindWord(), "-"),
+			cmp.Or(change.DisplayKind(), "-"),
 			cmp.Or(change.From, "-"),
 			cmp.Or(change.To, "-"),
 			change.Took(),
@@ -220,7 +220,7 @@ func (o *Options) writeChangeWithSteps(
 		b,
 		"%s  %s  %s -> %s  %s\n",
 		formatChangeTime(change),
-		paint(iostreams.StyleBold, status.Kind(change.Kind)),
+		paint(iostreams.StyleBold, status.RoleChangeName(change.Kind)),
 		cmp.Or(change.From, "none"),
 		cmp.Or(change.To, "-"),
 		cmp.Or(change.Result, "-"),

@@ -23,7 +23,7 @@ func (o *Options) keepEarlierOptions(
 ) error {
 	program := o.Factory.Program()
 
-	earlier, err := installation.Earlier(ctx, kube, o.Render.Namespace, installed, program)
+	earlier, err := installation.EarlierOptions(ctx, kube, o.Render.Namespace, installed, program)
 	if earlier == nil {
 		return err
 	}

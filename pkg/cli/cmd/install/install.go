@@ -212,7 +212,8 @@ func (o *Options) printNextSteps() {
 
 	program := o.Factory.Program()
 	fmt.Fprintf(o.Streams.ErrOut, "\nNext\n  %s\n  %s\n  %s\n",
-		program.Elsewhere("check"), program.Elsewhere("create ag", createArgs...), program.Elsewhere("status"))
+		program.CommandWithoutNamespace("check"), program.CommandWithoutNamespace("create ag", createArgs...),
+		program.CommandWithoutNamespace("status"))
 }
 
 // applyObjects applies the objects, prints one line for each, and returns how many have changed.
@@ -239,7 +240,7 @@ func (o *Options) applyObjects(
 // prepareInstall runs before anything is changed. It refuses a downgrade and an operator that another tool manages,
 // keeps options of an earlier installation, and runs the checks of check --pre.
 func (o *Options) prepareInstall(ctx context.Context, kube client.Client, progress *ui.Progress) error {
-	if err := installation.NeedMonitoring(kube, o.Render); err != nil {
+	if err := installation.RequireMonitoringKinds(kube, o.Render); err != nil {
 		return err
 	}
 
@@ -254,7 +255,7 @@ func (o *Options) prepareInstall(ctx context.Context, kube client.Client, progre
 		}
 	}
 
-	if err := installation.RefuseStepBack(
+	if err := installation.RefuseDowngrade(
 		installed, manifests.ImageVersion(o.Render.Image), o.Factory.Program(),
 	); err != nil {
 		return err
@@ -266,11 +267,11 @@ func (o *Options) prepareInstall(ctx context.Context, kube client.Client, progre
 		return err
 	}
 
-	if err := installation.KeepVolumes(ctx, kube, o.Render); err != nil {
+	if err := installation.RefuseOperatorWithoutVolumes(ctx, kube, o.Render); err != nil {
 		return err
 	}
 
-	if err := installation.KeepDefinitions(ctx, kube, o.Render.Namespace); err != nil {
+	if err := installation.RefuseOlderCRDs(ctx, kube, o.Render.Namespace); err != nil {
 		return err
 	}
 
@@ -291,7 +292,7 @@ func (o *Options) prepareInstall(ctx context.Context, kube client.Client, progre
 	progress.Step("checking the cluster")
 	checker := check.Checker{
 		Client:    kube,
-		Server:    check.AskServer(config, o.Factory.Clock()),
+		Server:    check.NewAPIServerReader(config, o.Factory.Clock()),
 		Namespace: namespace,
 		Self:      o.Factory.Program(),
 		Render:    o.Render,

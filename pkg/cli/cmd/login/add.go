@@ -32,9 +32,9 @@ func (o *addOptions) Run(ctx context.Context) error {
 	}
 
 	return declared.Add[*v1alpha1.SQLServerLogin]{
-		Object: o.findObject,
-		Plan:   o.addToPlan,
-		Follow: o.waitUntilReady,
+		Object:          o.findObject,
+		Plan:            o.addToPlan,
+		WaitForOperator: o.waitUntilReady,
 	}.Run(ctx, &o.Call, o.login)
 }
 
@@ -158,7 +158,7 @@ func (o *addOptions) waitUntilReady(
 				current.ConnectionSecretName(), connection.Bindings+current.ConnectionSecretName())
 
 			return true, nil
-		case declared.LoginStuck(ready) != "":
+		case declared.WhyLoginIsStuck(ready) != "":
 			return true, exit.Errorf(exit.Refused, o.Command("login list", o.Name), "login %s is not ready: %s",
 				o.login, ready.Message)
 		default:

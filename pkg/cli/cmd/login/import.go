@@ -234,7 +234,7 @@ func (o *importOptions) waitForSecondaries(
 		return "the other replicas were not checked", nil
 	}
 
-	ctx, cancel := o.Limit(ctx)
+	ctx, cancel := o.WithTimeout(ctx)
 	defer cancel()
 	ticker := o.Factory.Clock().NewTicker(time.Second)
 	defer ticker.Stop()

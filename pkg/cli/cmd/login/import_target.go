@@ -130,7 +130,7 @@ func (t *target) withSession(ctx context.Context, replica string, use func(mssql
 	defer func() { _ = conn.Close() }()
 
 	if t.contained != "" {
-		row, err := mssql.FirstRow(conn.Query(ctx, tsql.Inside()))
+		row, err := mssql.FirstRow(conn.Query(ctx, tsql.IsInsideContainedGroup()))
 		if err != nil || row == nil || !row.Bool(tsql.InsideColumn) {
 			return cmp.Or(err, exit.Errorf(exit.Refused, t.Command("status", t.Name),
 				"the session on %s is not inside the contained group", replica))

@@ -30,12 +30,14 @@ type Item struct {
 
 // listCommand defines `login list`.
 var listCommand = declared.List[Item]{
-	What:   "login",
+	Noun:   "login",
 	Kind:   "LoginList",
 	Short:  "List the declared logins of a group or instance, with their databases and connection Secrets",
 	Header: []string{"LOGIN", "DATABASES", "SECRET", "REASON"},
-	Row:    func(item Item) []string { return []string{item.Name, item.describeAccess(), item.Secret, item.Reason} },
-	None:   "has no declared logins. Logins that were created with T-SQL are not listed.",
+	Row: func(item Item) []string {
+		return []string{item.Name, item.describeAccess(), item.Secret, item.Reason}
+	},
+	EmptyMessage: "has no declared logins. Logins that were created with T-SQL are not listed.",
 	Items: func(ctx context.Context, call *change.Call) ([]Item, error) {
 		all, err := declared.Logins(ctx, call.Client, call.Namespace, call.Name)
 		items := make([]Item, 0, len(all))

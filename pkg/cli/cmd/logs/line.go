@@ -101,8 +101,10 @@ func severityRank(level string) int {
 	return rankInfo
 }
 
-// Keep reports whether a line is at least as severe as minLevel, the value of --level.
-func Keep(l Line, minLevel string) bool { return severityRank(l.Level) >= severityRank(minLevel) }
+// IsAtLeastLevel reports whether a line is at least as severe as minLevel, the value of --level.
+func IsAtLeastLevel(l Line, minLevel string) bool {
+	return severityRank(l.Level) >= severityRank(minLevel)
+}
 
 // classifier recognizes errors in SQL Server's error log, whose lines have no level. An error takes two lines: the
 // first has its number and severity, and the next one, from the same session, has its text.
@@ -168,9 +170,9 @@ func withoutTime(text string) string {
 	return text
 }
 
-// Concerns reports whether a log line of the operator is about a group or instance. That is so if the line names no
-// other namespace, and one of its values is the name of the resource or of a replica, with or without "namespace/".
-func Concerns(raw, namespace, name string, replicas ...string) bool {
+// IsAboutResource reports whether a log line of the operator is about a group or instance. That is so if the line names
+// no other namespace, and one of its values is the name of the resource or of a replica, with or without "namespace/".
+func IsAboutResource(raw, namespace, name string, replicas ...string) bool {
 	jsonStart := strings.IndexByte(raw, '{')
 	if jsonStart < 0 {
 		return false

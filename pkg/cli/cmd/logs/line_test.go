@@ -39,11 +39,11 @@ func TestParse_ReadsOurJSONAndLeavesTextAlone(t *testing.T) {
 func TestKeep_ErrorsPassEveryFilter(t *testing.T) {
 	t.Parallel()
 
-	if !Keep(Line{Level: "error"}, "error") ||
-		Keep(Line{Level: "info"}, "error") ||
-		Keep(Line{}, "error") ||
-		Keep(Line{Level: "debug"}, "info") ||
-		!Keep(Line{}, "info") {
+	if !IsAtLeastLevel(Line{Level: "error"}, "error") ||
+		IsAtLeastLevel(Line{Level: "info"}, "error") ||
+		IsAtLeastLevel(Line{}, "error") ||
+		IsAtLeastLevel(Line{Level: "debug"}, "info") ||
+		!IsAtLeastLevel(Line{}, "info") {
 		t.Error("the filter by level is wrong")
 	}
 }
@@ -82,7 +82,7 @@ func TestConcerns_FindsTheGroupAndItsReplicasOnly(t *testing.T) {
 		`{"msg":"x","replica":"demo-7"}`:                                              false,
 		`no JSON about "demo"`:                                                        false,
 	} {
-		if got := Concerns(raw, "prod", "demo", "demo-0", "demo-1"); got != want {
+		if got := IsAboutResource(raw, "prod", "demo", "demo-0", "demo-1"); got != want {
 			t.Errorf("%s: %v, want %v", raw, got, want)
 		}
 	}

@@ -99,13 +99,13 @@ func (r *reader) readLines(ctx context.Context, s stream, follow bool, after tim
 
 func (r *reader) passesFilters(s stream, l Line, raw string) bool {
 	switch {
-	case s.isOperator && !Concerns(raw, r.namespace, r.options.Name, r.replicas...):
+	case s.isOperator && !IsAboutResource(raw, r.namespace, r.options.Name, r.replicas...):
 		return false
 	case r.options.ErrorLog && !l.Server:
 		return false
 	}
 
-	return Keep(l, r.options.Level)
+	return IsAtLeastLevel(l, r.options.Level)
 }
 
 // isLogMissing reports whether err only means that a container has no log yet, or no longer has one.

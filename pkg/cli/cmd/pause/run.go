@@ -78,7 +78,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		if running.Paused(o.View) {
 			result.Message = change.PausedText(note)
 		} else if paused {
-			result.Message = "to be paused when " + running.Replaced(o.View) + " is back"
+			result.Message = "to be paused when " + running.ReplicaBeingReplaced(o.View) + " is back"
 		}
 
 		result.Result = change.ResultAlreadySo
@@ -184,9 +184,9 @@ func (o *Options) waitForPhase(ctx context.Context, result *change.Result) error
 
 	return o.FollowServer(ctx, progress, func(view server.View) (bool, error) {
 		switch {
-		case o.pausing && !running.Paused(view) && running.Replaced(view) != "":
+		case o.pausing && !running.Paused(view) && running.ReplicaBeingReplaced(view) != "":
 			progress.Step("the pause begins when %s is back; to leave it down: %s",
-				running.Replaced(view), o.Command(o.Verb, o.Name, "--now"))
+				running.ReplicaBeingReplaced(view), o.Command(o.Verb, o.Name, "--now"))
 
 			return false, nil
 		case !o.isPhaseReached(view.Status().Phase):

@@ -64,7 +64,7 @@ output if the group has a declared login; with another login, such as sa, connec
 // forwardPort opens the local port, prints a connection string for it if there is one, and relays
 // connections until ctx ends.
 func (o *options) forwardPort(ctx context.Context) error {
-	driver, route, err := o.Open(ctx, &o.Call)
+	driver, route, err := o.LoadDriverAndRoute(ctx, &o.Call)
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func (o *options) forwardPort(ctx context.Context) error {
 		fmt.Fprintf(o.Streams.ErrOut, "%s no connection string: %v\n", o.Streams.Mark(iostreams.MarkWarn), whyNoString)
 	} else {
 		if addr, ok := listener.Addr().(*net.TCPAddr); ok {
-			details.Outside(addr.IP.String(), int32(addr.Port))
+			details.UseExternalAddress(addr.IP.String(), int32(addr.Port))
 		}
 
 		if err := details.Print(o.Streams, driver); err != nil {

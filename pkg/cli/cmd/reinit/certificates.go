@@ -8,7 +8,7 @@ import (
 
 // describeLastCertificate describes an encryption certificate whose last copy is on the target's volume, or returns "".
 func (o *Options) describeLastCertificate() string {
-	why, _ := kubestore.Memory(&o.Group.Status).Certificates.LastCopy(o.Target, func(other string) bool {
+	why, _ := kubestore.MemoryFromStatus(&o.Group.Status).Certificates.WhyLastCopy(o.Target, func(other string) bool {
 		s := change.StatusOf(o.Group, other)
 		return s != nil && s.Reachable
 	})

@@ -110,11 +110,11 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 			"cannot reinitialize %s: it is a standalone instance, and no other replica has its data", o.Name)
 	}
 
-	if err := o.Replica(o.Target); err != nil {
+	if err := o.CheckReplicaExists(o.Target); err != nil {
 		return err
 	}
 
-	if err := o.Held(); err != nil {
+	if err := o.CheckNotPaused(); err != nil {
 		return err
 	}
 
@@ -140,7 +140,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	}
 
 	o.wasAlreadyOut = o.isAlreadyOut(fence)
-	impact := change.Judge(o.Group, o.Target)
+	impact := change.EffectOfRemoving(o.Group, o.Target)
 	if err := o.refuseUnsafeReinit(impact); err != nil {
 		return err
 	}
@@ -174,7 +174,7 @@ func (o *Options) resumeReinit(
 	ctx context.Context,
 	result *change.Result,
 	fence *v1alpha1.FencedReplica,
-	impact change.Without,
+	impact change.RemovalEffect,
 ) (done bool, err error) {
 	fmt.Fprintf(o.Streams.ErrOut, "%s already in progress: %s\n",
 		o.Streams.Mark(iostreams.MarkOK), change.FenceText(*fence))
@@ -237,7 +237,7 @@ func (o *Options) findFence(group *v1alpha1.SQLServerAvailabilityGroup) (*v1alph
 
 // refuseUnsafeReinit returns an error if the target's copy must not be deleted, because no other copy is known to be
 // complete or because writes would stop.
-func (o *Options) refuseUnsafeReinit(impact change.Without) error {
+func (o *Options) refuseUnsafeReinit(impact change.RemovalEffect) error {
 	group := o.Group
 	statusHint := o.Command("status", o.Name) + " shows every replica"
 	switch {
@@ -302,7 +302,7 @@ const (
 // buildPlan returns the plan that the user confirms, and records which losses it mentions for recheckBeforeDeletion. If
 // the target is already fenced, the other replicas are often not ready to take over only because the target does not
 // respond, so only their copies count then.
-func (o *Options) buildPlan(impact change.Without, fenced bool) *change.Plan {
+func (o *Options) buildPlan(impact change.RemovalEffect, fenced bool) *change.Plan {
 	group := o.Group
 
 	plan := &change.Plan{
@@ -380,7 +380,7 @@ func (o *Options) buildPlan(impact change.Without, fenced bool) *change.Plan {
 // confirmed the plan for an earlier state. It refuses a loss that the plan did not mention. doneSoFar
 // tells the user what was already deleted.
 func (o *Options) recheckBeforeDeletion(doneSoFar string) error {
-	impact := change.Judge(o.Group, o.Target)
+	impact := change.EffectOfRemoving(o.Group, o.Target)
 	err := o.refuseUnsafeReinit(impact)
 	switch {
 	case err != nil:
@@ -408,7 +408,7 @@ func (o *Options) recheckBeforeDeletion(doneSoFar string) error {
 func (o *Options) confirmAndFence(
 	ctx context.Context,
 	result *change.Result,
-	impact change.Without,
+	impact change.RemovalEffect,
 ) (done bool, err error) {
 	if len(o.oldVolumes) == 0 {
 		return true, exit.Errorf(exit.Refused, o.Command("events", o.Name),
@@ -715,7 +715,7 @@ func (o *Options) reportSeeding(
 		return true
 	}
 
-	progress.Step("%s", change.Joining(replica))
+	progress.Step("%s", change.DescribeJoiningReplica(replica))
 
 	return false
 }

@@ -34,7 +34,7 @@ func (o *Options) describeLostBackups(ctx context.Context) string {
 	switch {
 	case answer.Err != nil:
 		return fmt.Sprintf("unknown whether %s has backups that are not in the store yet (%s); if so, they are %s",
-			o.Target, status.Brief(answer.Err), effect)
+			o.Target, status.ShortError(answer.Err), effect)
 	case summary == nil || summary.SpoolFiles == 0:
 		return ""
 	default:

@@ -37,19 +37,22 @@ func newArchive(root string, r *Redactor, at time.Time) *Archive {
 // Add redacts text and stores it at path. The description is its line in the index; it is empty for a file in a folder
 // that the README describes as a whole.
 func (a *Archive) Add(path, description string, text []byte) {
-	a.addRedacted(path, description, a.redactor.Text(text))
+	a.addRedacted(path, description, a.redactor.RedactText(text))
 }
 
 // addRedacted stores a text that the caller has already redacted.
 func (a *Archive) addRedacted(path, description string, redacted []byte) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.files[safePath(path)] = archiveFile{text: redacted, description: string(a.redactor.Text([]byte(description)))}
+	a.files[safePath(path)] = archiveFile{
+		text:        redacted,
+		description: string(a.redactor.RedactText([]byte(description))),
+	}
 }
 
-// Fail records what could not be gathered, and why. The report continues without it.
-func (a *Archive) Fail(what string, err error) {
-	line := string(a.redactor.Text([]byte(fmt.Sprintf("%s: %v", what, err))))
+// RecordFailure records what could not be gathered, and why. The report continues without it.
+func (a *Archive) RecordFailure(what string, err error) {
+	line := string(a.redactor.RedactText([]byte(fmt.Sprintf("%s: %v", what, err))))
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.failures = append(a.failures, strings.Join(strings.Fields(line), " "))

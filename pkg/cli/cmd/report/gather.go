@@ -70,7 +70,7 @@ func (g *gatherer) gatherAll(ctx context.Context) error {
 
 	operators, err := installation.Find(ctx, g.client)
 	if err != nil {
-		g.archive.Fail("operators", err)
+		g.archive.RecordFailure("operators", err)
 	}
 
 	g.facts.operators = slices.DeleteFunc(operators, func(i installation.Installation) bool {
@@ -82,7 +82,7 @@ func (g *gatherer) gatherAll(ctx context.Context) error {
 
 	var pods corev1.PodList
 	if err := g.client.List(ctx, &pods, client.InNamespace(g.namespace), g.ownedLabels()); err != nil {
-		g.archive.Fail("pods", err)
+		g.archive.RecordFailure("pods", err)
 	}
 
 	g.facts.pods = pods.Items
@@ -133,7 +133,7 @@ func (g *gatherer) gatherParts(ctx context.Context) {
 			gracePeriodOver = g.options.Factory.Clock().After(partGracePeriod)
 		case <-gracePeriodOver:
 			for _, name := range running {
-				g.archive.Fail(name, errors.New("not finished when the time was up"))
+				g.archive.RecordFailure(name, errors.New("not finished when the time was up"))
 			}
 
 			return
@@ -160,7 +160,7 @@ func (g *gatherer) readResource(ctx context.Context) error {
 		return nil
 	}
 
-	if manifests.NoSuchKind(groupErr) && manifests.NoSuchKind(instanceErr) {
+	if manifests.IsNoSuchKind(groupErr) && manifests.IsNoSuchKind(instanceErr) {
 		return exit.Errorf(exit.NotFound,
 			g.options.Factory.Program().Command("status")+" lists all groups and instances",
 			"there is no availability group or instance %s in namespace %s", g.options.Name, g.namespace)
@@ -176,7 +176,7 @@ func (g *gatherer) readResource(ctx context.Context) error {
 		}
 
 		if apierrors.IsForbidden(err) {
-			g.archive.Fail("the resource itself", err)
+			g.archive.RecordFailure("the resource itself", err)
 		}
 	}
 
@@ -208,7 +208,7 @@ func (g *gatherer) learnSecrets(ctx context.Context) {
 		if err := g.client.List(ctx, &secrets, client.InNamespace(namespace)); err != nil {
 			what := "Secrets of namespace " + namespace +
 				" (their values are removed only where they look like secrets)"
-			g.archive.Fail(what, err)
+			g.archive.RecordFailure(what, err)
 
 			continue
 		}

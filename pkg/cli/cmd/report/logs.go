@@ -107,7 +107,7 @@ func (g *gatherer) addContainerLog(ctx context.Context, folder, namespace, pod, 
 
 	stream, err := g.clientset.CoreV1().Pods(namespace).GetLogs(pod, opts).Stream(ctx)
 	if err != nil {
-		g.archive.Fail(what, err)
+		g.archive.RecordFailure(what, err)
 		return
 	}
 
@@ -115,7 +115,7 @@ func (g *gatherer) addContainerLog(ctx context.Context, folder, namespace, pod, 
 
 	text, err := io.ReadAll(io.LimitReader(stream, maxLogBytes))
 	if err != nil {
-		g.archive.Fail(what+" (cut off)", err)
+		g.archive.RecordFailure(what+" (cut off)", err)
 	}
 
 	g.archive.Add(path, "", text)
@@ -133,7 +133,7 @@ func (g *gatherer) addOperator(ctx context.Context, operator installation.Instal
 	folder := "operator/" + operator.Namespace
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&operator.Deployment)
 	if err != nil {
-		g.archive.Fail(folder, err)
+		g.archive.RecordFailure(folder, err)
 	} else {
 		u := &unstructured.Unstructured{Object: fields}
 		u.SetAPIVersion("apps/v1")
@@ -149,7 +149,7 @@ func (g *gatherer) addOperator(ctx context.Context, operator installation.Instal
 		Namespace: operator.Namespace,
 		Name:      manifests.Name,
 	}, lease); err != nil {
-		g.archive.Fail("the leader Lease in "+operator.Namespace, err)
+		g.archive.RecordFailure("the leader Lease in "+operator.Namespace, err)
 	} else {
 		g.addObjects(folder+"/leader.yaml", "which controller is active", []*unstructured.Unstructured{lease})
 	}
@@ -158,7 +158,7 @@ func (g *gatherer) addOperator(ctx context.Context, operator installation.Instal
 	if list, err := g.listObjects(
 		ctx, "v1", "ConfigMap", client.InNamespace(operator.Namespace), operatorLabels,
 	); err != nil {
-		g.archive.Fail("settings of the operator in "+operator.Namespace, err)
+		g.archive.RecordFailure("settings of the operator in "+operator.Namespace, err)
 	} else {
 		g.addObjects(folder+"/settings.yaml", "the options of the installation",
 			slices.DeleteFunc(list, manifests.IsDashboard))
@@ -166,7 +166,7 @@ func (g *gatherer) addOperator(ctx context.Context, operator installation.Instal
 
 	list, err := g.listObjects(ctx, "v1", "Pod", client.InNamespace(operator.Namespace), operatorLabels)
 	if err != nil {
-		g.archive.Fail("pods of the operator in "+operator.Namespace, err)
+		g.archive.RecordFailure("pods of the operator in "+operator.Namespace, err)
 		return
 	}
 
@@ -176,7 +176,7 @@ func (g *gatherer) addOperator(ctx context.Context, operator installation.Instal
 	for _, u := range list {
 		var pod corev1.Pod
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &pod); err != nil {
-			g.archive.Fail(manifests.Describe(u), err)
+			g.archive.RecordFailure(manifests.Describe(u), err)
 			continue
 		}
 

@@ -33,11 +33,11 @@ func (g *gatherer) addObjects(path, about string, objects []*unstructured.Unstru
 	var b bytes.Buffer
 	for _, object := range objects {
 		redacted := object.DeepCopy()
-		g.archive.redactor.Object(redacted)
+		g.archive.redactor.RedactObject(redacted)
 
 		text, err := yaml.Marshal(redacted.Object)
 		if err != nil {
-			g.archive.Fail(manifests.Describe(object), err)
+			g.archive.RecordFailure(manifests.Describe(object), err)
 			continue
 		}
 
@@ -51,7 +51,7 @@ func (g *gatherer) addObjects(path, about string, objects []*unstructured.Unstru
 func (g *gatherer) addJSON(path, about string, v any) {
 	text, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
-		g.archive.Fail(path, err)
+		g.archive.RecordFailure(path, err)
 		return
 	}
 
@@ -112,7 +112,7 @@ func (g *gatherer) addResources(ctx context.Context) {
 
 		list, err := g.listObjects(ctx, entry.apiVersion, entry.kind, opts...)
 		if err != nil {
-			g.archive.Fail(entry.file, err)
+			g.archive.RecordFailure(entry.file, err)
 			continue
 		}
 
@@ -128,7 +128,7 @@ func (g *gatherer) addResources(ctx context.Context) {
 func (g *gatherer) addOwnResource(resource client.Object, kind string) {
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(resource)
 	if err != nil {
-		g.archive.Fail(kind, err)
+		g.archive.RecordFailure(kind, err)
 		return
 	}
 
@@ -147,7 +147,7 @@ func (g *gatherer) addLease(ctx context.Context) {
 
 	name := v1alpha1.LeaseName(g.options.Name)
 	if err := g.client.Get(ctx, client.ObjectKey{Namespace: g.namespace, Name: name}, lease); err != nil {
-		g.archive.Fail("Lease "+name, err)
+		g.archive.RecordFailure("Lease "+name, err)
 		return
 	}
 
@@ -164,8 +164,8 @@ func (g *gatherer) addDeclaredObjects(ctx context.Context) {
 	} {
 		list, err := g.listObjects(ctx, v1alpha1.GroupVersion.String(), kind, client.InNamespace(g.namespace))
 		if err != nil {
-			if !manifests.NoSuchKind(err) { // An older installation does not have these kinds.
-				g.archive.Fail(about, err)
+			if !manifests.IsNoSuchKind(err) { // An older installation does not have these kinds.
+				g.archive.RecordFailure(about, err)
 			}
 
 			continue
@@ -197,7 +197,7 @@ func (g *gatherer) addVolumes(ctx context.Context, claims []*unstructured.Unstru
 		volume.SetKind("PersistentVolume")
 
 		if err := g.client.Get(ctx, client.ObjectKey{Name: name}, volume); err != nil {
-			g.archive.Fail("PersistentVolume "+name, err)
+			g.archive.RecordFailure("PersistentVolume "+name, err)
 			continue
 		}
 
@@ -210,14 +210,14 @@ func (g *gatherer) addVolumes(ctx context.Context, claims []*unstructured.Unstru
 // addClusterInfo adds the storage classes and a summary of the nodes.
 func (g *gatherer) addClusterInfo(ctx context.Context) {
 	if list, err := g.listObjects(ctx, "storage.k8s.io/v1", "StorageClass"); err != nil {
-		g.archive.Fail("storage classes", err)
+		g.archive.RecordFailure("storage classes", err)
 	} else {
 		g.addObjects("cluster/storageclasses.yaml", "the storage classes", list)
 	}
 
 	var nodes corev1.NodeList
 	if err := g.client.List(ctx, &nodes); err != nil {
-		g.archive.Fail("nodes", err)
+		g.archive.RecordFailure("nodes", err)
 		return
 	}
 
@@ -275,7 +275,7 @@ func (g *gatherer) addEvents(
 ) {
 	var list corev1.EventList
 	if err := g.client.List(ctx, &list, client.InNamespace(namespace)); err != nil {
-		g.archive.Fail("events of namespace "+namespace, err)
+		g.archive.RecordFailure("events of namespace "+namespace, err)
 		return
 	}
 
@@ -325,12 +325,12 @@ func (g *gatherer) addStatusAndChecks(ctx context.Context) {
 	self.Cluster = "" // The files and contexts of this machine mean nothing where the archive is read.
 
 	if err := g.addStatus(ctx, self); err != nil {
-		g.archive.Fail("status", err)
+		g.archive.RecordFailure("status", err)
 	}
 
-	ask := check.AskServer(g.config, g.options.Factory.Clock())
+	ask := check.NewAPIServerReader(g.config, g.options.Factory.Clock())
 	if managers, err := cluster.NewManagers(g.config); err != nil {
-		g.archive.Fail("versions", err)
+		g.archive.RecordFailure("versions", err)
 	} else {
 		v := check.NewVersions()
 		v.Read(ctx, g.client, ask, managers, g.namespace)

@@ -18,7 +18,7 @@ import (
 const pageFile = "dashboard.html"
 
 // addDashboardPage adds the dashboard's pages Overview and History as one file.
-func (g *gatherer) addDashboardPage(ctx context.Context, seen status.Seen, self cmdline.Program) {
+func (g *gatherer) addDashboardPage(ctx context.Context, seen status.Snapshot, self cmdline.Program) {
 	target := web.Target{Namespace: g.namespace, Name: g.options.Name, Self: self.In(g.namespace)}
 	now := g.options.Factory.Clock().Now().UTC()
 
@@ -32,12 +32,12 @@ func (g *gatherer) addDashboardPage(ctx context.Context, seen status.Seen, self 
 		web.Section{Title: "History", Style: history.Style, View: historyView},
 	)
 	if err := errors.Join(overviewErr, historyErr, err); err != nil {
-		g.archive.Fail(pageFile, err)
+		g.archive.RecordFailure(pageFile, err)
 		return
 	}
 
 	g.archive.addRedacted(pageFile, "the state and the history as pictures, for a browser",
-		g.archive.redactor.HTML(string(text)))
+		g.archive.redactor.RedactHTML(string(text)))
 }
 
 var (
@@ -47,16 +47,16 @@ var (
 	htmlValue = regexp.MustCompile(`"[^"]*"`)
 )
 
-// HTML redacts the output of html/template. It unescapes and redacts each text and each attribute value separately,
-// because escaping hides a secret from Text, and Text would mistake markup for a part of a secret.
-func (r *Redactor) HTML(page string) []byte {
+// RedactHTML redacts the output of html/template. It unescapes and redacts each text and each attribute value
+// separately, because escaping hides a secret from Text, and Text would mistake markup for a part of a secret.
+func (r *Redactor) RedactHTML(page string) []byte {
 	redactEscaped := func(escaped string) string {
 		text := html.UnescapeString(escaped)
 		if len(text) < minSecretLength {
 			return escaped
 		}
 
-		return html.EscapeString(string(r.Text([]byte(text))))
+		return html.EscapeString(string(r.RedactText([]byte(text))))
 	}
 
 	return []byte(htmlPiece.ReplaceAllStringFunc(page, func(piece string) string {

@@ -8,7 +8,7 @@ func TestHTML_FindsEscapedSecretsAndKeepsTheMarkup(t *testing.T) {
 	r.Learn([]byte("a&b'c+<d>"))
 
 	const style = `<style>a > b { --token: 1px }</style>`
-	got := r.HTML(style +
+	got := r.RedactHTML(style +
 		`<p title="a&amp;b&#39;c&#43;&lt;d&gt;">it is a&amp;b&#39;c&#43;&lt;d&gt;</p><p>password=&#34;x y z&#34;</p><p>--password hunter2</p><p>&lt;img&gt;</p>`)
 	if want := style +
 		`<p title="[redacted]">it is [redacted]</p><p>password=&#34;[redacted]&#34;</p><p>--password [redacted]</p><p>&lt;img&gt;</p>`; string(got) != want {

@@ -6,7 +6,7 @@ import "testing"
 func TestRedactor_RemovesAProductKeyThatItDoesNotKnow(t *testing.T) {
 	t.Parallel()
 
-	if got := string(new(Redactor).Text(
+	if got := string(new(Redactor).RedactText(
 		[]byte("rejected AAAAA-22222-BBBBB-33333-CCCCC."),
 	)); got != "rejected [redacted]." {
 		t.Errorf("got %q", got)

@@ -169,8 +169,8 @@ var (
 	)
 )
 
-// Text returns text without the learned values and without anything that looks like a secret.
-func (r *Redactor) Text(text []byte) []byte {
+// RedactText returns text without the learned values and without anything that looks like a secret.
+func (r *Redactor) RedactText(text []byte) []byte {
 	s := r.knownValuesReplacer().Replace(string(bytes.ToValidUTF8(text, []byte("?"))))
 	s = pemKey.ReplaceAllString(s, "[redacted private key]")
 	s = productkey.Redact(s)
@@ -268,10 +268,10 @@ func nonSecretEnvVars() []string {
 	}
 }
 
-// Object redacts, in place, the fields of an API object that may hold a secret: the data of Secrets, the
+// RedactObject redacts, in place, the fields of an API object that may hold a secret: the data of Secrets, the
 // values of environment variables, the annotations of other tools, the last applied configuration (a copy
 // of everything), and the managed fields.
-func (r *Redactor) Object(object *unstructured.Unstructured) {
+func (r *Redactor) RedactObject(object *unstructured.Unstructured) {
 	unstructured.RemoveNestedField(object.Object, "metadata", "managedFields")
 
 	if object.GetKind() == "Secret" {

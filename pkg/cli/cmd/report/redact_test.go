@@ -47,7 +47,7 @@ func TestText_TakesOutWhatLooksLikeASecret(t *testing.T) {
 		"a private key that was cut off": key[:60],
 		"a private key in base64":        base64.StdEncoding.EncodeToString([]byte(key)),
 	} {
-		got := string((&Redactor{}).Text([]byte(text)))
+		got := string((&Redactor{}).RedactText([]byte(text)))
 		for _, bad := range []string{
 			planted,
 			planted[:7],
@@ -85,7 +85,7 @@ func TestText_LeavesWhatAReaderNeeds(t *testing.T) {
 		`roles.rbac.authorization.k8s.io is forbidden: User "a" cannot list`,
 		"password: [redacted] by an earlier pass",
 	} {
-		if got := string((&Redactor{}).Text([]byte(text))); got != text {
+		if got := string((&Redactor{}).RedactText([]byte(text))); got != text {
 			t.Errorf("%q became %q", text, got)
 		}
 	}
@@ -107,12 +107,12 @@ func TestLearn_FindsAKnownValueInEveryForm(t *testing.T) {
 		"in T-SQL":                 `p''a"s}s]w/o&r d+Ω`,
 		"in braces":                `p'a"s}}s]w/o&r d+Ω`,
 	} {
-		if got := string(r.Text([]byte("before " + text + " after"))); got != "before [redacted] after" {
+		if got := string(r.RedactText([]byte("before " + text + " after"))); got != "before [redacted] after" {
 			t.Errorf("%s: %q", name, got)
 		}
 	}
 
-	if got := string(r.Text([]byte("abc"))); got != "abc" {
+	if got := string(r.RedactText([]byte("abc"))); got != "abc" {
 		t.Errorf("a short value was replaced: %q", got)
 	}
 }
@@ -122,7 +122,7 @@ func TestLearn_FindsTheLinesOfAKey(t *testing.T) {
 	r := &Redactor{}
 	r.Learn([]byte("-----BEGIN X-----\nMHcCAQEEIPlantedKeyMaterial0123456789\n-----END X-----\n"))
 
-	if got := string(r.Text([]byte(
+	if got := string(r.RedactText([]byte(
 		"line MHcCAQEEIPlantedKeyMaterial0123456789 alone",
 	))); strings.Contains(got, "Planted") {
 		t.Error(got)
@@ -156,7 +156,7 @@ spec:
 		t.Fatal(err)
 	}
 
-	(&Redactor{}).Object(u)
+	(&Redactor{}).RedactObject(u)
 
 	out, err := yaml.Marshal(u.Object)
 	if err != nil {
@@ -182,7 +182,7 @@ spec:
 			"stringData": map[string]any{"b": "planted"},
 		},
 	}
-	(&Redactor{}).Object(secret)
+	(&Redactor{}).RedactObject(secret)
 
 	if out, err := yaml.Marshal(secret.Object); err != nil || strings.Contains(string(out), "planted") {
 		t.Errorf("%v\n%s", err, out)
@@ -199,8 +199,9 @@ func FuzzText_NeverLeavesAKnownValue(f *testing.F) {
 		r := &Redactor{}
 		r.Learn([]byte(value))
 
-		got := string(r.Text([]byte(before + value + after)))
-		if strings.Contains(got, strings.TrimSpace(value)) && !strings.Contains(redactedMark, strings.TrimSpace(value)) {
+		got := string(r.RedactText([]byte(before + value + after)))
+		if strings.Contains(got, strings.TrimSpace(value)) &&
+			!strings.Contains(redactedMark, strings.TrimSpace(value)) {
 			t.Errorf("%q is left in %q", value, got)
 		}
 	})

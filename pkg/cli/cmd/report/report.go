@@ -122,7 +122,7 @@ func (o *Options) Run(ctx context.Context) error {
 	}
 
 	if gatherCtx.Err() != nil {
-		g.archive.Fail("gathering",
+		g.archive.RecordFailure("gathering",
 			fmt.Errorf("not finished after %s; use a longer --timeout", humanize.Duration(o.Timeout)))
 	}
 

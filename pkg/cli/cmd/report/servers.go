@@ -30,13 +30,13 @@ const serverTimeout = 20 * time.Second
 func (g *gatherer) addManagerReports(ctx context.Context) {
 	managers, err := cluster.NewManagers(g.config)
 	if err != nil {
-		g.archive.Fail("instance managers", err)
+		g.archive.RecordFailure("instance managers", err)
 		return
 	}
 
 	for replica, response := range cluster.AskManagers(ctx, managers, g.namespace, g.facts.replicaNames()) {
 		if response.Err != nil {
-			g.archive.Fail("instance manager of "+replica, response.Err)
+			g.archive.RecordFailure("instance manager of "+replica, response.Err)
 			continue
 		}
 
@@ -68,7 +68,7 @@ func (g *gatherer) addServerState(ctx context.Context) {
 	key := ag.Key{Namespace: g.namespace, Name: g.options.Name}
 	observed, err := system.Look(ctx, key, g.options.Factory.Clock())
 	if err != nil {
-		g.archive.Fail("reading the state of the servers", err)
+		g.archive.RecordFailure("reading the state of the servers", err)
 		return
 	}
 
@@ -77,7 +77,7 @@ func (g *gatherer) addServerState(ctx context.Context) {
 	var wg sync.WaitGroup
 	for _, replica := range observed.Snapshot.Replicas {
 		if replica.Local.Reach != ag.ReachOK {
-			g.archive.Fail("server of "+replica.Name,
+			g.archive.RecordFailure("server of "+replica.Name,
 				fmt.Errorf("%s: %w", replica.Local.Reach, orUnknown(replica.Local.Err)))
 		}
 
@@ -144,7 +144,7 @@ func (g *gatherer) addDecision(observed agops.Report) {
 		},
 	})
 	if err != nil {
-		g.archive.Fail("decision/scenario.txt", err)
+		g.archive.RecordFailure("decision/scenario.txt", err)
 		return
 	}
 
@@ -161,7 +161,7 @@ func (g *gatherer) addQueryResults(
 ) {
 	conn, err := system.Servers.Connect(ctx, key, replica.Name, replica.Pod)
 	if err != nil {
-		g.archive.Fail("queries to "+replica.Name, err)
+		g.archive.RecordFailure("queries to "+replica.Name, err)
 		return
 	}
 
@@ -170,7 +170,7 @@ func (g *gatherer) addQueryResults(
 	var b strings.Builder
 	for _, query := range []struct{ title, batch string }{
 		{title: "Group, replicas, copies, databases, endpoint, seeding", batch: tsql.Observe(group)},
-		{title: "Certificates and logins of the endpoints", batch: tsql.Trust()},
+		{title: "Certificates and logins of the endpoints", batch: tsql.EndpointTrust()},
 		{title: "sp_server_diagnostics", batch: tsql.Diagnostics()},
 	} {
 		fmt.Fprintf(&b, "== %s\n", query.title)
@@ -181,7 +181,7 @@ func (g *gatherer) addQueryResults(
 		}
 
 		if err != nil {
-			g.archive.Fail("query "+query.title+" on "+replica.Name, err)
+			g.archive.RecordFailure("query "+query.title+" on "+replica.Name, err)
 			break
 		}
 	}
@@ -224,14 +224,16 @@ func writeResult(b *strings.Builder, r mssql.Result) {
 func (g *gatherer) addErrorLogs(ctx context.Context) {
 	spec := g.facts.serverSpec()
 	if spec == nil {
-		g.archive.Fail("error logs", fmt.Errorf("the resource could not be read, so the password of sa is unknown"))
+		g.archive.RecordFailure("error logs",
+			fmt.Errorf("the resource could not be read, so the password of sa is unknown"))
+
 		return
 	}
 
 	name, key := spec.SAPasswordSecret(g.options.Name)
 	var secret corev1.Secret
 	if err := g.client.Get(ctx, types.NamespacedName{Namespace: g.namespace, Name: name}, &secret); err != nil {
-		g.archive.Fail("error log files", fmt.Errorf(
+		g.archive.RecordFailure("error log files", fmt.Errorf(
 			"%w. Only sa can read them; logs/POD/%s.log has the same lines since the container started",
 			err, v1alpha1.ContainerName,
 		))
@@ -254,7 +256,7 @@ func (g *gatherer) addErrorLogs(ctx context.Context) {
 			defer cancel()
 
 			if err := g.addReplicaErrorLogs(ctx, replica, port, password); err != nil {
-				g.archive.Fail("error log of "+replica, err)
+				g.archive.RecordFailure("error log of "+replica, err)
 			}
 		})
 	}

@@ -125,23 +125,23 @@ func (o *Options) planRollout(
 	case primary == "":
 		plan.Add("effect", "there is no primary: pods are replaced as soon as there is one")
 	case group.RestartsInPlace(primary) != "":
-		o.AddMove(ctx, plan, false)
+		o.AddRolloutEffect(ctx, plan, false)
 		plan.Add("waits", "primary %s is not replaced before you move the primary or run %s",
 			primary, o.Command("restart", group.Name, primary))
-	case len(change.Judge(group, primary).Successors) == 0:
+	case len(change.EffectOfRemoving(group, primary).Successors) == 0:
 		plan.Add("effect",
 			"secondaries first; primary %s is replaced when a replica can take over without data loss; now none can",
 			primary)
 		o.AddLeftBehind(plan)
 	default:
-		o.AddMove(ctx, plan, false)
+		o.AddRolloutEffect(ctx, plan, false)
 	}
 
-	plan.Add("order", "%s", change.OrderText(group))
-	change.AddFailoverGap(plan, group, change.Order(group))
+	plan.Add("order", "%s", change.DescribeRestartOrder(group))
+	change.AddFailoverGap(plan, group, change.RestartOrder(group))
 
-	for _, name := range change.Order(group) {
-		impact := change.Judge(group, name)
+	for _, name := range change.RestartOrder(group) {
+		impact := change.EffectOfRemoving(group, name)
 		if text := impact.Describe(); text != "" && !impact.Primary {
 			plan.Add("writes", "while %s is down: %s", name, text)
 			break
@@ -175,7 +175,7 @@ func (o *Options) addMemoryLine(plan *change.Plan, desired *v1alpha1.ServerSpec)
 
 // addEditionLine adds to the plan which of the resources the edition does not use.
 func addEditionLine(plan *change.Plan, desired *v1alpha1.ServerSpec, version string) {
-	if text := server.BeyondEdition(desired, version); text != "" {
+	if text := server.DescribeUnusedResources(desired, version); text != "" {
 		plan.Add("edition", "%s", text)
 	}
 }

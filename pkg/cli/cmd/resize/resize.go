@@ -29,7 +29,7 @@ type Options struct {
 	Volumes     volumeflags.Flags
 
 	cpu, memory *resource.Quantity
-	volumes     []volumeflags.Wish
+	volumes     []volumeflags.VolumeRequest
 }
 
 // New returns the resize command.
@@ -80,7 +80,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	if err := o.Held(); err != nil {
+	if err := o.CheckNotPaused(); err != nil {
 		return err
 	}
 
@@ -93,7 +93,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	}
 
 	result.From = o.Group.Status.PrimaryReplica
-	result.Order = change.Order(o.Group)
+	result.Order = change.RestartOrder(o.Group)
 
 	desired := o.Group.DeepCopy()
 	o.applyToSpec(&desired.Spec.ServerSpec)
@@ -292,7 +292,7 @@ func (o *Options) followGroup(ctx context.Context, result *change.Result) error 
 		}
 
 		if o.cpu != nil || o.memory != nil {
-			result.To = change.Rolling(progress, group, result.Order, result.From)
+			result.To = change.ReportRollout(progress, group, result.Order, result.From)
 		}
 
 		if !o.isGroupResized(group) {

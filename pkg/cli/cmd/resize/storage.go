@@ -26,7 +26,7 @@ func volumeOf(spec *v1alpha1.StorageSpec, kind v1alpha1.VolumeKind) (v1alpha1.Vo
 
 // applyVolume writes the requested size and limit of one volume into a spec. It does nothing if the spec
 // lacks that volume.
-func applyVolume(spec *v1alpha1.StorageSpec, wanted volumeflags.Wish) {
+func applyVolume(spec *v1alpha1.StorageSpec, wanted volumeflags.VolumeRequest) {
 	// The data volume has fields of its own in the spec; all other volumes are below spec.storage.volumes.
 	size := &spec.DataVolumeSize
 	other := spec.Volumes.Of(wanted.Kind)
@@ -83,7 +83,7 @@ func (o *Options) storagePatch() map[string]any {
 
 // compareVolume reports whether the requested size, and the requested limit of growth, differ from those
 // of the volume in the spec.
-func compareVolume(wanted volumeflags.Wish, volume v1alpha1.Volume) (sizeChanges, limitChanges bool) {
+func compareVolume(wanted volumeflags.VolumeRequest, volume v1alpha1.Volume) (sizeChanges, limitChanges bool) {
 	sizeChanges = wanted.Size != nil && volume.Size.Cmp(*wanted.Size) != 0
 	limitChanges = wanted.MaxSize != nil && (volume.MaxSize == nil || volume.MaxSize.Cmp(*wanted.MaxSize) != 0)
 
@@ -91,7 +91,7 @@ func compareVolume(wanted volumeflags.Wish, volume v1alpha1.Volume) (sizeChanges
 }
 
 func (o *Options) storageDiffers(spec *v1alpha1.ServerSpec) bool {
-	return slices.ContainsFunc(o.volumes, func(wanted volumeflags.Wish) bool {
+	return slices.ContainsFunc(o.volumes, func(wanted volumeflags.VolumeRequest) bool {
 		volume, _ := volumeOf(&spec.Storage, wanted.Kind)
 		sizeChanges, limitChanges := compareVolume(wanted, volume)
 

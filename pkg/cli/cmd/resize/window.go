@@ -27,7 +27,7 @@ func (o *Options) windowLine(instance *v1alpha1.SQLServerInstance) (string, erro
 			"cannot resize %s, because its restart window never opens: %v", instance.Name, err)
 	case err != nil:
 		return "a restart waits until you correct spec.restartWindow, or run: " + restartCommand, nil //nolint:nilerr // the plan says it
-	case windows.At(now).Open(now) || instance.Status.Phase != v1alpha1.PhaseRunning:
+	case windows.At(now).IsOpenAt(now) || instance.Status.Phase != v1alpha1.PhaseRunning:
 		return "", nil
 	default:
 		return "a restart waits for the window that opens at " + humanize.RFC3339(windows.At(now).Start) +

@@ -19,7 +19,7 @@ func (o *Options) checkImagePulls(
 	resource client.Object,
 ) error {
 	pods := imagepull.ServerPods(ctx, o.Client, resource)
-	failure, verdict := o.images.See(pods, o.Factory.Clock().Now())
+	failure, verdict := o.images.Observe(pods, o.Factory.Clock().Now())
 
 	switch verdict {
 	case imagepull.Hopeless:

@@ -78,7 +78,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	if err := o.Held(); err != nil {
+	if err := o.CheckNotPaused(); err != nil {
 		return err
 	}
 
@@ -87,7 +87,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	}
 
 	if o.Target != "" {
-		if err := o.Replica(o.Target); err != nil {
+		if err := o.CheckReplicaExists(o.Target); err != nil {
 			return err
 		}
 	}
@@ -95,7 +95,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	result.From = o.Group.Status.PrimaryReplica
 	result.Order = o.restartOrder()
 
-	pending, err := o.Attach(func(p *v1alpha1.Request) bool {
+	pending, err := o.FindSamePendingRequest(func(p *v1alpha1.Request) bool {
 		return p.Kind == v1alpha1.RequestRestart && p.Target == o.Target
 	})
 	if err != nil {
@@ -125,7 +125,7 @@ func (o *Options) restartOrder() []string {
 		return []string{o.Target}
 	}
 
-	return change.Order(o.Group)
+	return change.RestartOrder(o.Group)
 }
 
 // confirmAndSend shows the plan, asks for confirmation and sends the request. It returns nil without an
@@ -138,7 +138,7 @@ func (o *Options) confirmAndSend(
 	losesFiles := o.AddLossOfFiles(plan, "restart")
 
 	newRequest := func() v1alpha1.Request {
-		request := o.Seen(ctx, v1alpha1.Request{
+		request := o.StampRequest(ctx, v1alpha1.Request{
 			ID:      change.NewID("re"),
 			Kind:    v1alpha1.RequestRestart,
 			Target:  o.Target,
@@ -150,7 +150,9 @@ func (o *Options) confirmAndSend(
 		return request
 	}
 
-	return o.Send(result, plan, newRequest, func(request v1alpha1.Request) error { return o.Place(ctx, request) })
+	return o.Send(result, plan, newRequest, func(request v1alpha1.Request) error {
+		return o.WriteRequest(ctx, request)
+	})
 }
 
 // checkAndPlan returns the plan for the restart in a group, or an error if the restart is not safe.
@@ -173,7 +175,7 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 		Word:  group.Name,
 	}
 	if o.Target == "" && len(o.restartOrder()) > 1 {
-		plan.Add("order", "%s", change.OrderText(group))
+		plan.Add("order", "%s", change.DescribeRestartOrder(group))
 	}
 
 	restartsPrimary := o.Target == "" || o.Target == group.Status.PrimaryReplica
@@ -182,7 +184,7 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 		plan.Add("effect", "writes stop until SQL Server has restarted: there is no other replica")
 		plan.Raise(change.Outage)
 	case restartsPrimary:
-		o.AddMove(ctx, plan, o.Target != "")
+		o.AddRolloutEffect(ctx, plan, o.Target != "")
 		plan.Raise(change.Outage)
 	default:
 		plan.Add("effect", "its readers are disconnected; writes continue")
@@ -198,7 +200,7 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 
 	mentioned := map[string]bool{}
 	for _, name := range o.restartOrder() {
-		impact := change.Judge(group, name)
+		impact := change.EffectOfRemoving(group, name)
 		if text := impact.Describe(); text != "" && !impact.Primary && !mentioned[text] {
 			mentioned[text] = true
 			plan.Add("writes", "while %s is down: %s", name, text)
@@ -245,7 +247,7 @@ func (o *Options) refuseUnsafeRestart(ctx context.Context) error {
 
 	restartsPrimary := primary != "" && (o.Target == "" || o.Target == primary)
 	needsSwitchover := restartsPrimary && change.DataReplicas(group) > 1 && group.RestartsInPlace(primary) == ""
-	if needsSwitchover && len(change.Judge(group, primary).Successors) == 0 {
+	if needsSwitchover && len(change.EffectOfRemoving(group, primary).Successors) == 0 {
 		return exit.Errorf(exit.Refused,
 			o.Command("failover", o.Name, "--dry-run")+" shows which rule refuses each replica",
 			"cannot restart primary %s: no replica can take over without data loss: %s",
@@ -305,7 +307,7 @@ func (o *Options) followRestart(ctx context.Context, result *change.Result, id s
 			return true, nil
 		}
 
-		result.To = change.Rolling(progress, group, result.Order, result.From)
+		result.To = change.ReportRollout(progress, group, result.Order, result.From)
 		if answer.Result == v1alpha1.RequestDone && o.isRestartComplete(group) {
 			progress.Done("%s restarted", strings.Join(result.Order, ", "))
 			return true, nil

@@ -155,7 +155,7 @@ func (f *follower) dropLeftovers(
 		return err
 	}
 
-	if restored == nil || mssql.Word(*restored, tsql.DatabaseState, ag.DatabaseStates) != ag.DatabaseOnline {
+	if restored == nil || mssql.EnumValue(*restored, tsql.DatabaseState, ag.DatabaseStates) != ag.DatabaseOnline {
 		return fmt.Errorf("the restored database is no longer online on %s", restoreStatus.Replica)
 	}
 

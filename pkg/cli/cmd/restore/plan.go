@@ -95,7 +95,7 @@ func (r *restore) describeRestore(
 // describeSource adds which backups are restored, and what that needs.
 func (r *restore) describeSource(userPlan *change.Plan, plan backup.RestorePlan) {
 	now := r.Factory.Clock().Now()
-	if inServerZone := r.moment.Elsewhere(plan.Zone); !inServerZone.IsZero() {
+	if inServerZone := r.moment.InOtherZone(plan.Zone); !inServerZone.IsZero() {
 		userPlan.Add("zone",
 			"that is %s on the server, whose zone is %s. If you meant %s on the server's clock, which is %s here, "+
 				"answer no and use --at %s",
@@ -132,7 +132,7 @@ func (r *restore) describeSource(userPlan *change.Plan, plan backup.RestorePlan)
 func (r *restore) describeTDE(userPlan *change.Plan, plan backup.RestorePlan, outsideGroup bool) {
 	spec := r.ServerSpec()
 	status := r.Status().Encryption
-	wantsTDE := objectsync.Ignored(spec.EncryptedDatabases(), r.database)
+	wantsTDE := objectsync.MatchesNameList(spec.EncryptedDatabases(), r.database)
 
 	isForDatabase := func(c v1alpha1.EncryptionCertificate) bool { return strings.EqualFold(c.Database, r.database) }
 	hasCertificate := r.Group != nil &&
@@ -233,7 +233,7 @@ func (r *restore) describeBackupChain(plan backup.RestorePlan) string {
 // refuseAmbiguousTime refuses an --at that means another moment in the server's zone, unless the user
 // reads the plan first.
 func (r *restore) refuseAmbiguousTime(plan backup.RestorePlan) error {
-	inServerZone := r.moment.Elsewhere(plan.Zone)
+	inServerZone := r.moment.InOtherZone(plan.Zone)
 	if inServerZone.IsZero() || r.Dry() {
 		return nil
 	}
@@ -284,7 +284,7 @@ func (r *restore) refuseObstacles(plan backup.RestorePlan) error {
 				remedies = append(remedies, "the nearest later moment: "+r.commandAt(obstacle.After.In(zone)))
 			}
 
-			if inServerZone := r.moment.Elsewhere(plan.Zone); !inServerZone.IsZero() {
+			if inServerZone := r.moment.InOtherZone(plan.Zone); !inServerZone.IsZero() {
 				remedies = append(remedies, "if you meant the server's zone, "+plan.Zone+": "+r.commandAt(inServerZone))
 			}
 

@@ -153,7 +153,7 @@ func (r *restore) loadServerAndDatabases(ctx context.Context) error {
 		return database.Spec.ServerRef.Name != r.Name
 	})
 
-	return errors.Join(backups.Managed(&r.Call), r.Held())
+	return errors.Join(backups.CheckManaged(&r.Call), r.CheckNotPaused())
 }
 
 // findObject returns the first SQLServerDatabase of the server that matches, or nil.

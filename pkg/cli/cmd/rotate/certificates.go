@@ -52,11 +52,13 @@ func (o *certificateOptions) run(ctx context.Context, result *change.Result) err
 		return err
 	}
 
-	if err := o.Held(); err != nil {
+	if err := o.CheckNotPaused(); err != nil {
 		return err
 	}
 
-	request, err := o.Attach(func(p *v1alpha1.Request) bool { return p.Kind == v1alpha1.RequestRotateCertificates })
+	request, err := o.FindSamePendingRequest(func(p *v1alpha1.Request) bool {
+		return p.Kind == v1alpha1.RequestRotateCertificates
+	})
 	switch {
 	case err != nil:
 		return err

@@ -52,7 +52,7 @@ func (o *options) rotateEncryption(ctx context.Context, result *change.Result) e
 
 	if err := cmp.Or(
 		installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIEncryption),
-		o.Held(),
+		o.CheckNotPaused(),
 		o.checkCanRotateEncryption(oldCertificate),
 	); err != nil {
 		return err
@@ -113,7 +113,7 @@ func (o *options) checkCanRotateEncryption(certificate string) error {
 		return refuse(watchHint,
 			"none is in use yet; "+cmp.Or(encrypted.Message, "the operator has not processed the spec"))
 	case encrypted.Reason == v1alpha1.ReasonRecoveryKeyNotSaved:
-		return refuse("save it:"+backups.SaveKey(o.Factory.Program(), o.Name),
+		return refuse("save it:"+backups.SaveKeyCommands(o.Factory.Program(), o.Name),
 			"the recovery key is not saved outside the cluster")
 	// The last rotation is not finished. The user may only want to watch it again, so start no other.
 	case encrypted.Reason == v1alpha1.ReasonEncrypting && replaced != "" && replaced != certificate:

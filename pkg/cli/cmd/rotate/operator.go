@@ -23,11 +23,13 @@ func (o *options) rotateOperatorPassword(ctx context.Context, result *change.Res
 		return err
 	}
 
-	if err := o.Held(); err != nil {
+	if err := o.CheckNotPaused(); err != nil {
 		return err
 	}
 
-	request, err := o.Attach(func(p *v1alpha1.Request) bool { return p.Kind == v1alpha1.RequestRotatePassword })
+	request, err := o.FindSamePendingRequest(func(p *v1alpha1.Request) bool {
+		return p.Kind == v1alpha1.RequestRotatePassword
+	})
 	inProgress := request != nil || o.Status().PasswordRotation != nil
 	switch {
 	case err != nil:

@@ -82,7 +82,7 @@ func (o *options) rotateLoginPassword(ctx context.Context, result *change.Result
 	}
 
 	o.login = login.LoginName() // the argument may be the name of its object
-	if err := o.Held(); err != nil {
+	if err := o.CheckNotPaused(); err != nil {
 		return err
 	}
 

@@ -38,7 +38,7 @@ func whyScalingPending(group *v1alpha1.SQLServerAvailabilityGroup, isRemoval boo
 		case change.Condition(group, v1alpha1.ConditionRecoveryBlocked).Status == metav1.ConditionTrue:
 			return change.Condition(group, v1alpha1.ConditionRecoveryBlocked).Message
 		case replica != nil && replica.State != "":
-			return change.Joining(replica)
+			return change.DescribeJoiningReplica(replica)
 		default:
 			return name + " is being created"
 		}

@@ -108,7 +108,7 @@ func (o *Options) planDown(ctx context.Context) *change.Plan {
 
 	isLeaving := func(name string) bool { return slices.Contains(leaving, name) }
 	if primary := group.Status.PrimaryReplica; isLeaving(primary) {
-		o.AddOutage(ctx, plan, slices.DeleteFunc(change.Judge(group, primary).Successors, isLeaving)...)
+		o.AddOutage(ctx, plan, slices.DeleteFunc(change.EffectOfRemoving(group, primary).Successors, isLeaving)...)
 	}
 
 	o.losesFiles = o.mayRemoveOnlyCopy() && o.AddLossOfFiles(plan, "removal")
@@ -200,7 +200,8 @@ func (o *Options) describeDowntime() string {
 		return "one switchover, which you must request: " + o.Command("failover", o.Name, "--to", group.ReplicaName(0))
 	}
 
-	return fmt.Sprintf("one switchover: writes stop %s; sessions on %s are closed", change.Expected(group), primary)
+	return fmt.Sprintf("one switchover: writes stop %s; sessions on %s are closed",
+		change.DescribeExpectedOutage(group), primary)
 }
 
 func failsOverAutomatically(r v1alpha1.AGReplicaSpec) bool {

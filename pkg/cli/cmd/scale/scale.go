@@ -80,7 +80,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	if err := o.Held(); err != nil {
+	if err := o.CheckNotPaused(); err != nil {
 		return err
 	}
 

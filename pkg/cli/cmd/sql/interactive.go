@@ -166,7 +166,7 @@ func (o *Options) readAndRunLines(ctx context.Context, editor lineReader, conn m
 			}
 		}
 
-		comments, count, err := state.Go(line)
+		comments, count, err := state.ParseGoLine(line)
 		if err != nil {
 			o.printError(err)
 			continue
@@ -200,7 +200,7 @@ func endsWithCompleteStatement(batch []string) bool {
 
 	return strings.HasSuffix(lastLine, ";") &&
 		stateAfter(batch).InCode() &&
-		!sqlcmd.Incomplete(strings.Join(batch, "\n"))
+		!sqlcmd.IsIncompleteStatement(strings.Join(batch, "\n"))
 }
 
 // runTypedBatch expands the variables in text and runs the result count times. It prints any error.
@@ -257,7 +257,7 @@ func (o *Options) runClientCommand(
 		o.includeFile(ctx, conn, line, batch)
 	case strings.HasPrefix(word, ":setvar "):
 		reader := &sqlcmd.Reader{Variables: &o.variables}
-		if err := reader.Each(nil, sqlcmd.Text(typedInputName, line)); err != nil {
+		if err := reader.ForEachBatch(nil, sqlcmd.Text(typedInputName, line)); err != nil {
 			o.printError(err)
 		}
 	case strings.HasPrefix(word, ":") && !strings.HasPrefix(word, "::"):
@@ -279,7 +279,7 @@ func (o *Options) includeFile(ctx context.Context, conn mssql.Streamer, line str
 	reader.ExitQueries = false
 	warnings := o.collectUnexpandedWarnings(&o.variables, func() string { return reader.At().String() })
 
-	complete, remainder, err := reader.Part(typedInputName, strings.Join(append(*batch, line), "\n"))
+	complete, remainder, err := reader.ReadPartial(typedInputName, strings.Join(append(*batch, line), "\n"))
 	if err != nil {
 		o.printError(err)
 		return
@@ -337,7 +337,7 @@ func (o *Options) runInteractiveBatch(
 	case !isBatchError(err):
 		o.printError(err)
 	default: // The writer has printed the server's error, so only the hint is missing.
-		if number := exit.Explained(err); number != "" {
+		if number := exit.ExplainableCode(err); number != "" {
 			fmt.Fprintf(o.Streams.ErrOut, "hint:  %s explain %s\n", o.program, number)
 		}
 	}

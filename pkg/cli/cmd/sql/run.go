@@ -50,7 +50,7 @@ func (o *Options) runScript(ctx context.Context, conn mssql.Streamer, s *script)
 		return nil
 	}
 
-	err := newScriptReader(s.files, &o.variables).Each(runBatch, s.sources...)
+	err := newScriptReader(s.files, &o.variables).ForEachBatch(runBatch, s.sources...)
 
 	// The error of a batch already names its place. After any other error, the user must learn how far the script ran.
 	stoppedBetweenBatches := err != nil && sendErr == nil

@@ -116,7 +116,7 @@ func (o *Options) inputPaths() (paths []string) {
 func (o *Options) checkScript(s *script) error {
 	r := newScriptReader(s.files, o.variables.Clone())
 	warnings := o.collectUnexpandedWarnings(r.Variables, func() string { return r.At().String() })
-	if err := r.Each(nil, s.sources...); err != nil {
+	if err := r.ForEachBatch(nil, s.sources...); err != nil {
 		return err
 	}
 

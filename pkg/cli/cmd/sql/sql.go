@@ -194,7 +194,7 @@ func (o *Options) validateFormatFlags() error {
 	}
 
 	if o.Encoding != "" {
-		if err := textfile.Known(o.Encoding); err != nil {
+		if err := textfile.CheckEncoding(o.Encoding); err != nil {
 			return exit.With(exit.Usage,
 				"use a name such as windows-1252, utf-16le or shift_jis, or a code page such as 850", err)
 		}

@@ -351,7 +351,7 @@ func TestBackups_TheRemedyInTheConditionIsSaidOnce(t *testing.T) {
 func TestBackups_AWatchIgnoresEachNewLogBackup(t *testing.T) {
 	t.Parallel()
 	in := backedUp()
-	fingerprint := func() string { return status.Seen{Group: new(status.Build(in))}.Fingerprint() }
+	fingerprint := func() string { return status.Snapshot{Group: new(status.Build(in))}.Fingerprint() }
 	first := fingerprint()
 	primarySummary(&in).Until = now
 

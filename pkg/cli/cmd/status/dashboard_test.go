@@ -12,21 +12,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web/overview"
 )
 
-func allSeen() map[string]status.Seen {
-	all := map[string]status.Seen{}
+func allSeen() map[string]status.Snapshot {
+	all := map[string]status.Snapshot{}
 	for name, in := range screens() {
-		all[name] = status.Seen{Group: new(status.Build(in))}
+		all[name] = status.Snapshot{Group: new(status.Build(in))}
 	}
 
 	for name, in := range instances() {
-		all["instance "+name] = status.Seen{Instance: new(status.BuildInstance(in))}
+		all["instance "+name] = status.Snapshot{Instance: new(status.BuildInstance(in))}
 	}
 
 	return all
 }
 
 // pageText returns the words of the dashboard's page.
-func pageText(t *testing.T, seen status.Seen) string {
+func pageText(t *testing.T, seen status.Snapshot) string {
 	t.Helper()
 
 	v, err := overview.GroupView(seen, web.Target{Self: program}, now)

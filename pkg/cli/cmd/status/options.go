@@ -113,7 +113,7 @@ type screen interface {
 // serverScreen is the screen of one group or instance.
 type serverScreen struct {
 	options *Options
-	seen    status.Seen
+	seen    status.Snapshot
 	now     time.Time
 }
 
@@ -156,7 +156,7 @@ func (s *serverScreen) stateFingerprint() string { return s.seen.Fingerprint() }
 func (s *serverScreen) isSpecUnprocessed() bool { return s.seen.Behind() }
 
 func (s *serverScreen) overallState() (status.Level, exit.Code, string) {
-	description := fmt.Sprintf("%s is %s", s.options.Name, strings.ToLower(status.PhaseWord(s.seen.Phase())))
+	description := fmt.Sprintf("%s is %s", s.options.Name, strings.ToLower(status.PhaseDisplayName(s.seen.Phase())))
 
 	groupIsFull := s.seen.Group != nil && s.seen.Group.FullVolume != ""
 	instanceIsFull := s.seen.Instance != nil && s.seen.Instance.FullVolume != ""

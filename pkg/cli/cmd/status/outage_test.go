@@ -34,7 +34,7 @@ func TestRecoveries_ShowProgressAndWhatIsUnknown(t *testing.T) {
 		t.Error(screen.buffer.String())
 	}
 
-	if (status.Seen{Group: at(40)}).Fingerprint() != (status.Seen{Group: at(41)}).Fingerprint() {
+	if (status.Snapshot{Group: at(40)}).Fingerprint() != (status.Snapshot{Group: at(41)}).Fingerprint() {
 		t.Error("a watch prints each measurement")
 	}
 }

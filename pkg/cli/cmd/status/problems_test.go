@@ -164,7 +164,7 @@ func shownThrough(t *testing.T, calls interceptor.Funcs, v server.View, more ...
 		t.Fatal(err)
 	}
 
-	v.NoteProblems(now)
+	v.SetProblemCondition(now)
 	objects := fake.NewClientBuilder().WithScheme(scheme).
 		WithObjectTracker(clienttesting.NewObjectTracker(scheme, nil)).
 		WithObjects(append(more, v.Object())...).
@@ -197,10 +197,10 @@ func shownThrough(t *testing.T, calls interceptor.Funcs, v server.View, more ...
 	ch := check.Checker{
 		Client: objects,
 		Self:   program,
-		Server: func(context.Context) (check.Server, error) { return check.Server{}, nil },
+		Server: func(context.Context) (check.APIServerInfo, error) { return check.APIServerInfo{}, nil },
 	}
 	for _, r := range ch.Installed(t.Context(), "prod", "") {
-		if r.Status == check.Warn && r.Code != "" && r.Code != check.CodeUnseen {
+		if r.Status == check.Warn && r.Code != "" && r.Code != check.CodeCannotCheck {
 			all["check"] += r.Message + "\n"
 		}
 	}

@@ -193,7 +193,7 @@ func lose(in status.Input, name string, since time.Duration, waiting string) {
 	p := in.Pods[name]
 	p.Ready, p.ReadySince, p.Waiting = false, before(since), waiting
 	in.Pods[name] = p
-	in.Errors = append(in.Errors, status.Unseen{
+	in.Errors = append(in.Errors, status.ReadError{
 		Code:    "MSSQL6001",
 		Message: name + ": no response in time",
 		Source:  "manager/" + name,
@@ -298,7 +298,7 @@ func failingOverScreen() status.Input {
 		false
 	st.ReplicaStatuses[2].State, st.ReplicaStatuses[2].Connected = "disconnected", false
 	lose(in, "sales-0", 31*time.Second, "container ended: Error, exit code 137")
-	in.Errors = append(in.Errors, status.Unseen{
+	in.Errors = append(in.Errors, status.ReadError{
 		Code:    "MSSQL6001",
 		Message: "sales-0: no response in time",
 		Source:  "manager/sales-0",
@@ -605,7 +605,7 @@ func allDownScreen() status.Input {
 	in.Reports = map[string]managerapi.Report{}
 	for _, name := range []string{"sales-0", "sales-1", "sales-2"} {
 		lose(in, name, time.Minute, "")
-		in.Errors = append(in.Errors, status.Unseen{
+		in.Errors = append(in.Errors, status.ReadError{
 			Code:    "MSSQL6001",
 			Message: name + ": no response in time",
 			Source:  "manager/" + name,
@@ -622,7 +622,7 @@ func fewRightsScreen() status.Input {
 	in.Reports = nil
 	in.Lease = nil
 	in.Operator = nil
-	in.Errors = []status.Unseen{
+	in.Errors = []status.ReadError{
 		{Code: "MSSQL6002", Message: "pods: you are not allowed to list pods in namespace prod", Source: "pods"},
 		{
 			Code: "MSSQL6002",
@@ -639,7 +639,7 @@ func fewRightsScreen() status.Input {
 func oneUnreachableScreen() status.Input {
 	_, in := group()
 	delete(in.Reports, "sales-0")
-	in.Errors = append(in.Errors, status.Unseen{
+	in.Errors = append(in.Errors, status.ReadError{
 		Code:    "MSSQL6001",
 		Message: "sales-0: the API server cannot reach its instance manager",
 		Source:  "manager/sales-0",
@@ -729,7 +729,7 @@ func unschedulableScreen(read bool) status.Input {
 			Message:          cause,
 		})
 		in.Pods[name] = status.PodFacts{Created: before(time.Minute), Waiting: "pod Pending: " + scheduler}
-		in.Errors = append(in.Errors, status.Unseen{
+		in.Errors = append(in.Errors, status.ReadError{
 			Code:    "MSSQL6001",
 			Message: name + ": the API server cannot reach its instance manager",
 			Source:  "manager/" + name,
@@ -746,7 +746,7 @@ func unschedulableScreen(read bool) status.Input {
 		node := func(name string, taints ...corev1.Taint) corev1.Node {
 			return corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.NodeSpec{Taints: taints}}
 		}
-		in.Taints = status.Untolerated([]corev1.Node{
+		in.Taints = status.UntoleratedTaints([]corev1.Node{
 			node("node-a", corev1.Taint{
 				Key:    "node-role.kubernetes.io/control-plane",
 				Effect: corev1.TaintEffectNoSchedule,

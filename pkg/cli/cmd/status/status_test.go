@@ -185,7 +185,7 @@ func TestStatus_OfNineReplicasAsksAllAtOnce(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	sales(t, a, 9)
-	a.Together("pods/proxy", 9) // one after the other would get no answer
+	a.RequireConcurrent("pods/proxy", 9) // one after the other would get no answer
 
 	out, errOut, err := run(t, a, "sales")
 	if err != nil {

@@ -90,7 +90,7 @@ type textPrinter struct {
 // flushTo writes the collected text, wrapped to the width of the terminal.
 func (t *textPrinter) flushTo(w io.Writer) error {
 	_, err := io.WriteString(w,
-		iostreams.Wrap(t.streams.Plain(t.buffer.String()), t.options.Width, t.options.Self.Place()))
+		iostreams.Wrap(t.streams.Plain(t.buffer.String()), t.options.Width, t.options.Self.TrailingFlags()))
 
 	return err
 }

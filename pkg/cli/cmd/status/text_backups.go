@@ -44,7 +44,7 @@ func (t *textPrinter) printEncryption(encryption *status.Encryption) {
 func (t *textPrinter) printHanging(label string, indent int, text string) {
 	text = iostreams.EscapeText(text)
 	for part := range strings.SplitSeq(
-		iostreams.Wrap(text, max(t.options.Width-indent, 0), t.options.Self.Place()), "\n",
+		iostreams.Wrap(text, max(t.options.Width-indent, 0), t.options.Self.TrailingFlags()), "\n",
 	) {
 		t.printLine("%s%s", label, strings.TrimLeft(part, " "))
 		label = strings.Repeat(" ", indent)
@@ -129,7 +129,7 @@ func (t *textPrinter) printBackupProblems(state status.Backups, writable bool) {
 		}
 
 		if i == firstRetried && state.NextTry != nil && state.NextTry.After(t.options.Now) {
-			fix = backups.Clauses(fix, "next try in "+humanize.Age(state.NextTry.Sub(t.options.Now)))
+			fix = backups.JoinClauses(fix, "next try in "+humanize.Age(state.NextTry.Sub(t.options.Now)))
 		}
 
 		if effect := backups.Effect(problem, writable && i == 0, t.options.Now); effect != "" {

@@ -95,13 +95,13 @@ func listReason(item status.ListRow) string {
 	problems := strings.Join(item.Problems, ", ")
 
 	if item.Level == status.LevelOK {
-		reason = backups.Clauses(problems, reason)
+		reason = backups.JoinClauses(problems, reason)
 	} else {
-		reason = backups.Clauses(reason, problems)
+		reason = backups.JoinClauses(reason, problems)
 	}
 
 	if item.BackupsFailing {
-		reason = backups.Clauses("backups failing", reason)
+		reason = backups.JoinClauses("backups failing", reason)
 	}
 
 	return reason
@@ -134,7 +134,7 @@ func (l *listScreen) overallState() (status.Level, exit.Code, string) {
 	}
 
 	worst := l.doc.Items[0]
-	phase := strings.ToLower(status.PhaseWord(worst.Phase))
+	phase := strings.ToLower(status.PhaseDisplayName(worst.Phase))
 
 	return worst.Level, code, fmt.Sprintf("%s/%s is %s", worst.Namespace, worst.Name, phase)
 }

@@ -43,7 +43,7 @@ func (t *textPrinter) printVolumes(volumes []status.Volume, replicas []status.Re
 // volumeRow describes the fullest of the volumes of one kind, and when the first of them will be full. It modifies the
 // slice.
 func volumeRow(volumes []status.Volume, nameReplica bool) string {
-	fullest := slices.MaxFunc(volumes, status.ByUse)
+	fullest := slices.MaxFunc(volumes, status.CompareByUsedPercent)
 	row := fmt.Sprintf("%s %d%% of %s", fullest.Name, fullest.UsedPercent, humanize.Size(fullest.SizeBytes))
 	if nameReplica {
 		row += " on " + fullest.Replica

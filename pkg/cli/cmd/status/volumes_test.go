@@ -58,7 +58,9 @@ func TestVolumes_ShowTheFullestTheForecastAndWhatIsUnknown(t *testing.T) {
 	}
 
 	in.Reports["demo-1"] = report(53, 2)
-	if later := status.Build(in); (status.Seen{Group: &d}).Fingerprint() != (status.Seen{Group: &later}).Fingerprint() {
+	if later := status.Build(in); (status.Snapshot{Group: &d}).Fingerprint() != (status.Snapshot{
+		Group: &later,
+	}).Fingerprint() {
 		t.Error("a watch prints each measurement")
 	}
 
@@ -166,7 +168,7 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 
 	if _, _, what := (&serverScreen{
 		options: &Options{},
-		seen:    status.Seen{Instance: &d},
+		seen:    status.Snapshot{Instance: &d},
 	}).overallState(); !strings.Contains(what, "full volume") {
 		t.Errorf("--exit-code says %q", what)
 	}

@@ -62,7 +62,7 @@ func (o *Options) watchScreens(ctx context.Context, readScreen func(context.Cont
 			return err
 		default:
 			// A watch survives a failed read, because the API server may recover.
-			fmt.Fprintf(o.Streams.ErrOut, "Not available  %s\n", status.Brief(err))
+			fmt.Fprintf(o.Streams.ErrOut, "Not available  %s\n", status.ShortError(err))
 			watch.lastHeight = 0 // the next screen goes below this message instead of erasing it
 		}
 

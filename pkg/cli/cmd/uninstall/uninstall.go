@@ -339,7 +339,7 @@ func listCustomResources(ctx context.Context, kube client.Client) (found customR
 	}
 
 	for _, kind := range kinds {
-		if err := kube.List(ctx, kind.list); err != nil && !manifests.NoSuchKind(err) {
+		if err := kube.List(ctx, kind.list); err != nil && !manifests.IsNoSuchKind(err) {
 			return found, fmt.Errorf("list %s: %w", kind.what, err)
 		}
 

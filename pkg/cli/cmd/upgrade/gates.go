@@ -43,7 +43,7 @@ func checkStoredVersions(ctx context.Context, kube client.Reader, objects []*uns
 			defined = append(defined, v.Name)
 		}
 
-		if lost := check.Lost(live.Status.StoredVersions, defined); len(lost) > 0 {
+		if lost := check.UndefinedStoredVersions(live.Status.StoredVersions, defined); len(lost) > 0 {
 			return exit.Errorf(exit.Refused,
 				"rewrite all objects in a version that is kept, then remove the old one from status.storedVersions",
 				"objects of %s are stored as %s, which this version does not define",

@@ -34,9 +34,9 @@ func compareLocally(ctx context.Context, kube client.Client, objects []*unstruct
 			return nil, fmt.Errorf("read %s: %w", manifests.Describe(object), err)
 		}
 
-		after := manifests.Bare(object)
+		after := manifests.WithoutServerFields(object)
 		if live != nil {
-			merged, _ := overlayValue(manifests.Bare(live).Object, after.Object).(map[string]any)
+			merged, _ := overlayValue(manifests.WithoutServerFields(live).Object, after.Object).(map[string]any)
 			after = &unstructured.Unstructured{Object: merged}
 		}
 
@@ -65,7 +65,7 @@ func compareOnServer(
 
 	changes := make([]change, 0, len(applied))
 	for _, outcome := range applied {
-		compared, err := compareObjects(outcome.Object, outcome.Before, manifests.Bare(outcome.Object))
+		compared, err := compareObjects(outcome.Object, outcome.Before, manifests.WithoutServerFields(outcome.Object))
 		if err != nil {
 			return nil, err
 		}
@@ -89,7 +89,7 @@ func compareObjects(u, live, after *unstructured.Unstructured) (change, error) {
 		return compared, nil
 	}
 
-	if text, err = yaml.Marshal(manifests.Bare(live).Object); err != nil {
+	if text, err = yaml.Marshal(manifests.WithoutServerFields(live).Object); err != nil {
 		return compared, fmt.Errorf("write %s: %w", manifests.Describe(u), err)
 	}
 

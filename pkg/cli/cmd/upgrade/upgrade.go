@@ -149,15 +149,15 @@ func (o *Options) planAndUpgrade(ctx context.Context) error {
 		return err
 	}
 
-	if err := installation.RefuseStepBack(installed, newVersion, o.Factory.Program()); err != nil {
+	if err := installation.RefuseDowngrade(installed, newVersion, o.Factory.Program()); err != nil {
 		return err
 	}
 
-	if err := installation.KeepVolumes(ctx, kube, next); err != nil {
+	if err := installation.RefuseOperatorWithoutVolumes(ctx, kube, next); err != nil {
 		return err
 	}
 
-	if err := installation.KeepDefinitions(ctx, kube, o.Namespace); err != nil {
+	if err := installation.RefuseOlderCRDs(ctx, kube, o.Namespace); err != nil {
 		return err
 	}
 
@@ -166,7 +166,7 @@ func (o *Options) planAndUpgrade(ctx context.Context) error {
 		return exit.With(exit.Usage, "", err)
 	}
 
-	if err := installation.NeedMonitoring(kube, next); err != nil {
+	if err := installation.RequireMonitoringKinds(kube, next); err != nil {
 		return err
 	}
 
@@ -191,7 +191,7 @@ func (o *Options) planAndUpgrade(ctx context.Context) error {
 		return o.showDiff(ctx, kube, objects, leftovers)
 	}
 
-	if next.Image == installed.Image && manifests.Pinned(next.Image) {
+	if next.Image == installed.Image && manifests.IsPinned(next.Image) {
 		newVersion = installed.Version
 	}
 
@@ -217,7 +217,7 @@ func (o *Options) nextOptions(installed *installation.Installation) (manifests.O
 	newVersion := manifests.ImageVersion(options.Image)
 	if keepsImage && options.Image == image {
 		noticeFormat := "the tag of image %s is not a version: the image is kept; use --image for another one\n"
-		if manifests.Pinned(image) {
+		if manifests.IsPinned(image) {
 			noticeFormat = "image %s names one build: it is kept, and so is the operator's version; " +
 				"to upgrade the operator, " +
 				"use --image or make deploy\n"
@@ -394,7 +394,8 @@ func (o *Options) applyUpgrade(
 		program := o.Factory.Program()
 		fmt.Fprintf(o.Streams.ErrOut,
 			"\nSQL Server was not restarted; pods keep the old instance manager until you restart them.\n"+
-				"Next\n  %s\n  %s\n", program.Elsewhere("check"), program.Elsewhere("restart", "NAME"))
+				"Next\n  %s\n  %s\n", program.CommandWithoutNamespace("check"),
+			program.CommandWithoutNamespace("restart", "NAME"))
 	}
 
 	return nil

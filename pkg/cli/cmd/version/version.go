@@ -91,7 +91,7 @@ func readClusterVersions(cmd *cobra.Command, f factory.Factory, versions *check.
 		return
 	}
 
-	versions.Read(cmd.Context(), kube, check.AskServer(config, f.Clock()), managers, namespace)
+	versions.Read(cmd.Context(), kube, check.NewAPIServerReader(config, f.Clock()), managers, namespace)
 }
 
 // writeShort writes one line for the plugin and for each operator.

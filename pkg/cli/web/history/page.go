@@ -84,5 +84,5 @@ func whyNoEvents(err error, namespace string) string {
 		return fmt.Sprintf("you are not allowed to list events in namespace %s", namespace)
 	}
 
-	return status.Brief(err)
+	return status.ShortError(err)
 }

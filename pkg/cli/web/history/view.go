@@ -107,7 +107,7 @@ func newChange(recorded rolechanges.Change, zone *time.Location) change {
 	shown := change{
 		Change: recorded,
 		When:   "unknown time",
-		Title:  cmp.Or(status.Kind(recorded.Kind), "role change"),
+		Title:  cmp.Or(status.RoleChangeName(recorded.Kind), "role change"),
 		Level:  "ok",
 		Phases: phasesOf(recorded),
 	}

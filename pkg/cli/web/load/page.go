@@ -93,7 +93,7 @@ func scrapeAll(
 		case errors.Is(err, cluster.ErrManagersForbidden):
 			unseen = append(unseen, fmt.Sprintf("Metrics: %s in namespace %s", err, namespace))
 		case err != nil:
-			unseen = append(unseen, pod+": "+status.Brief(err))
+			unseen = append(unseen, pod+": "+status.ShortError(err))
 		default:
 			scrapes[pod] = results[i]
 			if len(results[i][batchRequests]) == 0 {

@@ -56,7 +56,7 @@ func newProblems(list []status.Problem, backupStatus status.Backups, now time.Ti
 		if reported.OfBackups() && len(backupStatus.Problems) > 0 {
 			worst := backupStatus.Problems[0]
 
-			shown.Message = backups.Clauses(backups.ProblemText(worst, now), backups.Effect(worst, false, now))
+			shown.Message = backups.JoinClauses(backups.ProblemText(worst, now), backups.Effect(worst, false, now))
 			shown.Remedy = worst.Remedy
 			if more := len(backupStatus.Problems) - 1 + backupStatus.MoreProblems; more > 0 {
 				shown.Message += fmt.Sprintf(" (and %d more)", more)

@@ -213,14 +213,18 @@ func sampledWithin(samples map[client.ObjectKey]sample, now time.Time) string {
 	return humanize.Age(oldest.Truncate(15*time.Second) + 15*time.Second)
 }
 
-func (f *fleet) describeUnreadSources(errs []status.Unseen, samples map[client.ObjectKey]sample) (messages []string) {
+func (f *fleet) describeUnreadSources(
+	errs []status.ReadError,
+	samples map[client.ObjectKey]sample,
+) (messages []string) {
 	for _, e := range errs {
 		messages = append(messages, e.Message)
 	}
 
 	if groups := f.mirrors.groups; groups.watchErr != nil && groups.current != nil {
 		messages = append(messages,
-			"changes appear late in a large fleet, because groups cannot be watched: "+status.Brief(groups.watchErr))
+			"changes appear late in a large fleet, because groups cannot be watched: "+
+				status.ShortError(groups.watchErr))
 	}
 
 	forbidden := map[string]bool{}

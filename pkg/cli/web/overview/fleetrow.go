@@ -43,7 +43,7 @@ type fullness struct {
 
 // Tone is the level of the bar.
 func (f fullness) Tone() string {
-	if f.Percent >= status.AlmostFull {
+	if f.Percent >= status.AlmostFullPercent {
 		return toneError
 	}
 
@@ -57,7 +57,7 @@ func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
 			ListRow: item,
 			Key:     item.Namespace + "/" + item.Name,
 			Path:    web.Target{Namespace: item.Namespace, Name: item.Name}.Path(""),
-			Word:    status.PhaseWord(item.Phase),
+			Word:    status.PhaseDisplayName(item.Phase),
 			Safe:    "–",
 		},
 	}
@@ -154,7 +154,7 @@ func (r *fleetRow) showSample(sampled sample, now time.Time) {
 
 // sortRank is 1 for a row that needs no attention, and otherwise 0.
 func (r fleetRow) sortRank() int {
-	if r.Level == status.LevelOK && r.Volume.Percent < status.AlmostFull {
+	if r.Level == status.LevelOK && r.Volume.Percent < status.AlmostFullPercent {
 		return 1
 	}
 

@@ -57,7 +57,7 @@ func Group(base *status.Collector) web.Page {
 				if err := data.Topology.readZones(ctx, collector.Client); apierrors.IsForbidden(err) {
 					data.unseen = append(data.unseen, "zones: you are not allowed to list nodes")
 				} else if err != nil {
-					data.unseen = append(data.unseen, "zones: "+status.Brief(err))
+					data.unseen = append(data.unseen, "zones: "+status.ShortError(err))
 				}
 
 				return data.renderView()
@@ -67,7 +67,7 @@ func Group(base *status.Collector) web.Page {
 }
 
 // GroupView renders the Group page from what was seen at a time. It draws no zones, because the status has none.
-func GroupView(seen status.Seen, t web.Target, now time.Time) (web.View, error) {
+func GroupView(seen status.Snapshot, t web.Target, now time.Time) (web.View, error) {
 	return newGroupData(seen, t, now).renderView()
 }
 
@@ -111,7 +111,7 @@ type groupData struct {
 	unseen []string
 }
 
-func newGroupData(seen status.Seen, target web.Target, now time.Time) *groupData {
+func newGroupData(seen status.Snapshot, target web.Target, now time.Time) *groupData {
 	data := &groupData{Target: target, Phase: seen.Phase()}
 	if doc := seen.Group; doc != nil {
 		data.Primary = doc.Primary
@@ -142,7 +142,7 @@ func (p *groupData) setCommonFields(
 	backupStatus status.Backups,
 	problems []status.Problem,
 	volumes []status.Volume,
-	errs []status.Unseen,
+	errs []status.ReadError,
 	now time.Time,
 ) {
 	p.Level = p.Verdict.Level

@@ -88,7 +88,7 @@ func (r *reader) readView(ctx context.Context) (web.View, error) {
 	var backupStatus status.Backups
 
 	var contained ag.Contained
-	var unseen []status.Unseen
+	var unseen []status.ReadError
 	if group := seen.Group; group != nil {
 		backupStatus = group.Backups
 		contained = ag.ContainedIf(group.Contained, group.Group)
@@ -103,14 +103,14 @@ func (r *reader) readView(ctx context.Context) (web.View, error) {
 
 	shown := r.listing
 	shown.Databases = slices.DeleteFunc(slices.Clone(shown.Databases), func(d backup.DatabaseTimeline) bool {
-		return archive.Database{Name: d.Name}.System() || contained.System(d.Name) // restore refuses them
+		return archive.Database{Name: d.Name}.IsSystem() || contained.System(d.Name) // restore refuses them
 	})
 
 	return renderView(backupStatus, shown, r.target, r.collector.Source.Clock().Now)
 }
 
 // refreshListing starts a request for the timeline if one is due, and waits briefly for the one that is underway.
-func (r *reader) refreshListing(ctx context.Context, backupStatus status.Backups, unseen []status.Unseen) {
+func (r *reader) refreshListing(ctx context.Context, backupStatus status.Backups, unseen []status.ReadError) {
 	clock := r.collector.Source.Clock()
 	state := fmt.Sprint(backupStatus.Archive, backupStatus.State, backupStatus.Databases, backupStatus.Waiting,
 		backupStatus.From, backupStatus.Until, backupStatus.LastFull)
@@ -150,7 +150,7 @@ func (r *reader) refreshListing(ctx context.Context, backupStatus status.Backups
 	}
 }
 
-func (r *reader) fetchListing(unseen []status.Unseen) (fetched listing) {
+func (r *reader) fetchListing(unseen []status.ReadError) (fetched listing) {
 	ctx, cancel := context.WithTimeout(r.pageCtx, listingAge)
 	defer cancel()
 
@@ -176,10 +176,10 @@ func (r *reader) fetchListing(unseen []status.Unseen) (fetched listing) {
 
 // respondingFirst moves the pods whose instance manager has just failed to the end. A request to a dead
 // node takes minutes.
-func respondingFirst(pods []string, unseen []status.Unseen) []string {
+func respondingFirst(pods []string, unseen []status.ReadError) []string {
 	var responding, failed []string
 	for _, pod := range pods {
-		if slices.ContainsFunc(unseen, func(u status.Unseen) bool { return u.Source == "manager/"+pod }) {
+		if slices.ContainsFunc(unseen, func(u status.ReadError) bool { return u.Source == "manager/"+pod }) {
 			failed = append(failed, pod)
 		} else {
 			responding = append(responding, pod)

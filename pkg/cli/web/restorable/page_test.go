@@ -119,7 +119,7 @@ func TestLook_SaysWhichRightIsMissing(t *testing.T) {
 func TestRespondingFirst(t *testing.T) {
 	t.Parallel()
 
-	got := respondingFirst([]string{"demo-0", "demo-1", "demo-2"}, []status.Unseen{
+	got := respondingFirst([]string{"demo-0", "demo-1", "demo-2"}, []status.ReadError{
 		{Source: "lease"},
 		{Source: "manager/demo-0"},
 	})

@@ -88,7 +88,7 @@ func renderView(
 		Title:       verdicts[backupStatus.State].title,
 		Says:        backups.Restorable(backupStatus, now),
 		Zone:        humanize.Zone(now),
-		SetUp:       backups.SetUp(target.Self, target.Name),
+		SetUp:       backups.SetUpCommand(target.Self, target.Name),
 		ListCommand: target.Self.Command("backup list", target.Name),
 	}
 	for _, reported := range backupStatus.Problems {
@@ -126,7 +126,7 @@ func (d *data) drawListing(listed listing, now time.Time) {
 	d.Earlier = listed.earlier
 	d.EarlierCommand = listed.earlierCommand
 	if listed.err != nil {
-		d.NoListing = status.Brief(listed.err)
+		d.NoListing = status.ShortError(listed.err)
 		if coded, ok := errors.AsType[*exit.Error](listed.err); ok {
 			d.Hint = coded.Hint
 		}
@@ -224,7 +224,7 @@ func newRow(database backup.DatabaseTimeline, axis chart.Axis, now time.Time) ro
 
 	if !database.ListedFrom.IsZero() {
 		drawn.Size = "more than " + drawn.Size
-		drawn.Lines = slices.Insert(drawn.Lines, 0, backups.Unlisted(database.ListedFrom, zone))
+		drawn.Lines = slices.Insert(drawn.Lines, 0, backups.DescribeUnlisted(database.ListedFrom, zone))
 	}
 
 	return drawn

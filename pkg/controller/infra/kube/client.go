@@ -70,7 +70,7 @@ func (w endsWatcher) Start(ctx context.Context) error {
 		}
 
 		if pod, ok := o.(*corev1.Pod); ok {
-			w.ends.Vanished(pod)
+			w.ends.NoteDeleted(pod)
 		}
 	}})
 	if err != nil {

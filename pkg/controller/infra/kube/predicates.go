@@ -39,7 +39,7 @@ func nodeHealth() predicate.Predicate {
 
 			healthChanged := workload.ViewNode(before) != workload.ViewNode(after)
 
-			return healthChanged || kubestore.Draining(before) != kubestore.Draining(after)
+			return healthChanged || kubestore.IsDraining(before) != kubestore.IsDraining(after)
 		},
 		GenericFunc: func(event.GenericEvent) bool { return false },
 	}

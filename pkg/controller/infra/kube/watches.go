@@ -25,8 +25,8 @@ const (
 	// workers is the number of concurrent passes for one kind. A pass spends most of its time waiting for servers, and
 	// a lost node can take dozens of primaries with it.
 	workers = 64
-	// PassLimit is the deadline of a whole pass. Every call in a pass has a shorter deadline of its own.
-	PassLimit = 2 * time.Minute
+	// PassTimeout is the deadline of a whole pass. Every call in a pass has a shorter deadline of its own.
+	PassTimeout = 2 * time.Minute
 	// minRetryDelay and maxRetryDelay bound the back-off after a failed pass. A longer one would delay
 	// the next failover.
 	minRetryDelay = time.Second
@@ -47,7 +47,7 @@ func (h podHandler) Delete(
 	q workqueue.TypedRateLimitingInterface[reconcile.Request],
 ) {
 	if pod, ok := e.Object.(*corev1.Pod); ok {
-		h.ends.Vanished(pod)
+		h.ends.NoteDeleted(pod)
 	}
 
 	h.EventHandler.Delete(ctx, e, q)
@@ -56,7 +56,7 @@ func (h podHandler) Delete(
 func controllerOptions() controller.Options {
 	return controller.Options{
 		MaxConcurrentReconciles: workers,
-		ReconciliationTimeout:   PassLimit,
+		ReconciliationTimeout:   PassTimeout,
 		NewQueue:                queues.New,
 		RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](
 			minRetryDelay, maxRetryDelay,

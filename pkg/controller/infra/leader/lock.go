@@ -19,8 +19,8 @@ const (
 	Duration = 7 * time.Second
 	// RetryPeriod is the pause between two requests.
 	RetryPeriod = time.Second
-	// GiveUpAfter is how long a leader stays without any renewal. Its metrics must not hide that no controller works.
-	GiveUpAfter = 2 * time.Minute
+	// RenewDeadline is how long a leader stays without any renewal. Its metrics must not hide that no controller works.
+	RenewDeadline = 2 * time.Minute
 	// heldFor is how long after a renewal was sent no other controller can lead, less a margin.
 	heldFor = Duration - time.Second
 	// A request gets shortTimeout, so that a lost one delays no takeover, or longTimeout if the last of
@@ -93,7 +93,7 @@ func (l *Lock) writeRecord(
 	}
 
 	// Candidates use the duration in the record, so shorten it. The duration that client-go is configured with must be
-	// longer than GiveUpAfter.
+	// longer than RenewDeadline.
 	record.LeaseDurationSeconds = min(record.LeaseDurationSeconds, int(Duration/time.Second))
 	sent := l.clock.Now()
 	// client-go can send the same record twice, and candidates restart their wait only for a record that differs.

@@ -51,7 +51,7 @@ func TestWorkEndsBeforeAnotherControllerCanLead(t *testing.T) {
 	withLock(t, func(t *testing.T, s *stored, l *Lock, renew func() error) {
 		passes := 0
 
-		r := Only(reconcile.Func(func(ctx context.Context, _ reconcile.Request) (reconcile.Result, error) {
+		r := OnlyWhileLeading(reconcile.Func(func(ctx context.Context, _ reconcile.Request) (reconcile.Result, error) {
 			passes++
 			renew() // the first renewal's end must not cancel the pass
 			<-ctx.Done()

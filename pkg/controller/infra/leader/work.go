@@ -20,8 +20,8 @@ func InDoubt(ctx context.Context) bool {
 	return ok && l.heldContext() == nil
 }
 
-// While returns a context that is canceled as soon as another controller may lead.
-func While(ctx context.Context) (context.Context, context.CancelFunc) {
+// WhileLeading returns a context that is canceled as soon as another controller may lead.
+func WhileLeading(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	lock, ok := ctx.Value(lockKey{}).(*Lock)
 	if !ok {
@@ -42,10 +42,11 @@ func While(ctx context.Context) (context.Context, context.CancelFunc) {
 	}
 }
 
-// Only lets a reconciler work only while no other controller can lead. A pass that is skipped or canceled is repeated.
-func Only(r reconcile.Reconciler) reconcile.Reconciler {
+// OnlyWhileLeading lets a reconciler work only while no other controller can lead. A pass that is skipped
+// or canceled is repeated.
+func OnlyWhileLeading(r reconcile.Reconciler) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-		leading, cancel := While(ctx)
+		leading, cancel := WhileLeading(ctx)
 		defer cancel()
 
 		if leading.Err() == nil {

@@ -23,10 +23,10 @@ import (
 
 // Witness records observations of the groups' Leases. *agops.Engine implements it.
 type Witness interface {
-	// Sighted records a Lease record that a watch event has delivered.
-	Sighted(a ag.Authority)
-	// Look reads the Lease record of one group from the API server.
-	Look(ctx context.Context, key ag.Key) error
+	// NoteLeaseEvent records a Lease record that a watch event has delivered.
+	NoteLeaseEvent(a ag.Authority)
+	// ReadRecord reads the Lease record of one group from the API server.
+	ReadRecord(ctx context.Context, key ag.Key) error
 	Forget(uid string)
 }
 
@@ -144,7 +144,7 @@ func (w *Watcher) recordLease(o any) {
 		return // an invalid record proves nothing
 	}
 
-	w.witness.Sighted(record)
+	w.witness.NoteLeaseEvent(record)
 	known.last = record
 	known.changedAt = w.clock.Now()
 	w.leases[key] = known
@@ -202,7 +202,7 @@ func (w *Watcher) readUntilElected(ctx context.Context) {
 		case <-w.clock.After(readInterval):
 		}
 
-		readAll(ctx, w.unrenewedGroups(), w.witness.Look)
+		readAll(ctx, w.unrenewedGroups(), w.witness.ReadRecord)
 	}
 }
 

@@ -22,13 +22,13 @@ type fakeWitness struct {
 	forgotten []string
 }
 
-func (f *fakeWitness) Sighted(a ag.Authority) {
+func (f *fakeWitness) NoteLeaseEvent(a ag.Authority) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.sighted = append(f.sighted, a.AGUID+" "+a.Renewals)
 }
 
-func (f *fakeWitness) Look(_ context.Context, key ag.Key) error {
+func (f *fakeWitness) ReadRecord(_ context.Context, key ag.Key) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.looked = append(f.looked, key)

@@ -48,10 +48,10 @@ func (w Watch) Served(ctx context.Context) []string {
 
 var errNoRights = errors.New("the operator may not list availability groups there")
 
-// Changes blocks until the usable namespaces differ from served, and returns true. It returns false when
+// WaitForChange blocks until the usable namespaces differ from served, and returns true. It returns false when
 // ctx is done. Two consecutive checks must agree, because an API server that has just started can refuse
 // what it allows a moment later.
-func (w Watch) Changes(ctx context.Context, served []string) bool {
+func (w Watch) WaitForChange(ctx context.Context, served []string) bool {
 	differed := false
 
 	return wait.PollUntilContextCancel(ctx, w.Every, false, func(ctx context.Context) (bool, error) {

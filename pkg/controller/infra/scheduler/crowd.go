@@ -18,13 +18,13 @@ type outage struct {
 	reported bool
 }
 
-// Defers reports whether a pass must leave the write of the group's status to a later pass.
+// DefersStatus reports whether a pass must leave the write of the group's status to a later pass.
 //
 // When a zone is lost, the API server is the bottleneck, and status writes are its largest cost. So while more than
 // maxActiveTurns groups have lost their primaries, each writes its status only once its server is being promoted, when
 // it must wait anyway, or after maxStatusDeferral. A switchover, a block and the end of a failover are never deferred,
 // nor is the engine's memory.
-func (p *Scheduler) Defers(key ag.Key, report *agops.Report, now time.Time) bool {
+func (p *Scheduler) DefersStatus(key ag.Key, report *agops.Report, now time.Time) bool {
 	if p == nil {
 		return false
 	}

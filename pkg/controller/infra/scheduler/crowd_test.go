@@ -83,11 +83,11 @@ func TestDefers_OnlyTheProgressOfManyFailovers(t *testing.T) {
 		p := &Scheduler{}
 		began := time.Now()
 		for i := range c.others {
-			p.Defers(ag.Key{Name: strconv.Itoa(i)}, suspected, began)
+			p.DefersStatus(ag.Key{Name: strconv.Itoa(i)}, suspected, began)
 		}
 
 		for i, x := range c.passes {
-			if got := p.Defers(ag.Key{Name: "shop"}, x.report, began.Add(x.at)); got != x.deferred {
+			if got := p.DefersStatus(ag.Key{Name: "shop"}, x.report, began.Add(x.at)); got != x.deferred {
 				t.Errorf("%s, pass %d: deferred is %t, want %t", name, i, got, x.deferred)
 			}
 		}
@@ -100,13 +100,13 @@ func TestDefers_CountsOnlyFailoversInProgress(t *testing.T) {
 	w := newWorld(t)
 	suspected := &agops.Report{Memory: ag.Memory{PrimaryFailure: &ag.Failure{}}}
 	for i := range maxActiveTurns + 1 {
-		w.Defers(ag.Key{Name: strconv.Itoa(i)}, suspected, time.Now())
+		w.DefersStatus(ag.Key{Name: strconv.Itoa(i)}, suspected, time.Now())
 	}
 
 	w.Forget(ag.Key{Name: "0"})
-	w.Defers(ag.Key{Name: "1"}, &agops.Report{}, time.Now())
+	w.DefersStatus(ag.Key{Name: "1"}, &agops.Report{}, time.Now())
 
-	if w.Defers(ag.Key{Name: "shop"}, suspected, time.Now()) {
+	if w.DefersStatus(ag.Key{Name: "shop"}, suspected, time.Now()) {
 		t.Error("a deleted group or a finished failover still counts")
 	}
 }

@@ -47,7 +47,7 @@ func (p Pass) whyNotIdle() string {
 	// change polls do not compare the lag
 	case group.ReadOnlyListenerEnabled() && group.Spec.ReadOnlyListener.MaxLagSeconds != nil:
 		return "readOnlyListener.maxLagSeconds is set"
-	case scope.Due > 0 && scope.Due <= activeInterval:
+	case scope.RequeueDeadline > 0 && scope.RequeueDeadline <= activeInterval:
 		return "one of its objects must be checked again"
 	}
 
@@ -67,7 +67,7 @@ func (p Pass) idleDuration(limit time.Duration, changed time.Time) time.Duration
 		}
 	}
 
-	limits := []time.Duration{limit, max(p.Now.Sub(changed), activeInterval), p.Scope.Due}
+	limits := []time.Duration{limit, max(p.Now.Sub(changed), activeInterval), p.Scope.RequeueDeadline}
 	if failing := p.Backups.Failing; failing != nil && *failing { // a person may be correcting the store's Secret
 		limits = append(limits, p.Scope.RequeueAfter)
 	}
@@ -78,7 +78,7 @@ func (p Pass) idleDuration(limit time.Duration, changed time.Time) time.Duration
 		})
 	})
 	for i := range p.Report.Snapshot.Replicas {
-		if again := disks.Recheck(p.Report.Snapshot.Replicas[i].Manager, grows); again < time.Minute {
+		if again := disks.RecheckInterval(p.Report.Snapshot.Replicas[i].Manager, grows); again < time.Minute {
 			limits = append(limits, again)
 		}
 	}

@@ -49,8 +49,8 @@ func TestAdmit_GroupsTakeTurnsInTheOrderInWhichTheyCame(t *testing.T) {
 		}
 	}
 
-	if got := w.shown(t); got != [3]float64{0, 0, 4} || len(w.Unattended()) != 4 || !w.GroupsWait() {
-		t.Errorf("gauges %v, and the Leases of %v are watched", got, w.Unattended())
+	if got := w.shown(t); got != [3]float64{0, 0, 4} || len(w.GroupsWithoutPasses()) != 4 || !w.GroupsWait() {
+		t.Errorf("gauges %v, and the Leases of %v are watched", got, w.GroupsWithoutPasses())
 	}
 
 	if w.Admit(numbered(22), true, now) != nil {
@@ -130,16 +130,16 @@ func TestAdmit_ALeaseThatIsLongOverdueEndsTheWait(t *testing.T) {
 	w.pass(t, healthy())
 	w.fill(t)
 
-	if w.admits(healthy().Group) || w.Unattended()[shop] != 3*time.Second {
-		t.Fatalf("a resting group whose routine pass is due: Leases %v", w.Unattended())
+	if w.admits(healthy().Group) || w.GroupsWithoutPasses()[shop] != 3*time.Second {
+		t.Fatalf("a resting group whose routine pass is due: Leases %v", w.GroupsWithoutPasses())
 	}
 
-	if w.WakeOverdue(shop, 5*time.Second); w.admits(healthy().Group) || w.Unattended()[shop] != 6*time.Second {
-		t.Fatalf("after one late renewal: Leases %v", w.Unattended())
+	if w.WakeOverdue(shop, 5*time.Second); w.admits(healthy().Group) || w.GroupsWithoutPasses()[shop] != 6*time.Second {
+		t.Fatalf("after one late renewal: Leases %v", w.GroupsWithoutPasses())
 	}
 
-	if w.WakeOverdue(shop, 6*time.Second); !w.admits(healthy().Group) || len(w.Unattended()) > 0 {
-		t.Errorf("the group still waits: Leases %v", w.Unattended())
+	if w.WakeOverdue(shop, 6*time.Second); !w.admits(healthy().Group) || len(w.GroupsWithoutPasses()) > 0 {
+		t.Errorf("the group still waits: Leases %v", w.GroupsWithoutPasses())
 	}
 }
 
@@ -246,8 +246,8 @@ func TestAdmit_ALeaseThatNothingRenewsIsNeverOverdue(t *testing.T) {
 
 	g := healthy().Group
 	g.Spec.ClusterType = v1alpha1.ClusterTypeNone
-	if w.fill(t); w.admits(g) || len(w.Unattended()) > 0 {
-		t.Errorf("the Leases of %v are watched", w.Unattended())
+	if w.fill(t); w.admits(g) || len(w.GroupsWithoutPasses()) > 0 {
+		t.Errorf("the Leases of %v are watched", w.GroupsWithoutPasses())
 	}
 }
 

@@ -46,17 +46,17 @@ func Find(ctx context.Context, c client.Reader, key ag.Key, replica string, port
 	}, client.IgnoreNotFound(err)
 }
 
-// Ask sends a task, or polls it if it was already sent. It does not wait for the task to finish.
-func Ask(ctx context.Context, sender Sender, target Target, task ag.Task) (ag.TaskAnswer, error) {
+// Send sends a task, or polls it if it was already sent. It does not wait for the task to finish.
+func Send(ctx context.Context, sender Sender, target Target, task ag.Task) (ag.TaskAnswer, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
 	return sender.Task(ctx, target.Key, target.Replica, target.Pod, task)
 }
 
-// TooOld reports whether the response to a task means that the instance manager is too old to know that task.
-func TooOld(answer ag.TaskAnswer, err error) bool {
-	if managerapi.Unsupported(err) {
+// IsManagerTooOld reports whether the response to a task means that the instance manager is too old to know that task.
+func IsManagerTooOld(answer ag.TaskAnswer, err error) bool {
+	if managerapi.IsUnsupported(err) {
 		return true
 	}
 

@@ -3,5 +3,5 @@
 // turns their reports into conditions; and it passes on the request backup.
 //
 // Nothing here blocks the creation of pods or waits for a server. The choices (archive.go, policy.go, health.go,
-// progress.go) make no calls. Begin reading at Ensure in keeper.go, and at Observe in observe.go.
+// progress.go) make no calls. Begin reading at Ensure in reconciler.go, and at Observe in observe.go.
 package backups

@@ -78,7 +78,7 @@ func (f facts) healthReport() scope.BackupReport {
 
 	// A problem is not solved just because it cannot be checked, so it stays while no primary responds.
 	wasUnhealthy := previous != nil && previous.Status == metav1.ConditionFalse
-	primaryIsDown := f.respondingPrimary() == nil && scope.Started(f.server)
+	primaryIsDown := f.respondingPrimary() == nil && scope.HasStarted(f.server)
 	if isUnknown && wasUnhealthy && primaryIsDown {
 		healthy = *previous
 		report.Status = f.backupStatus(sums, nil, before.Backup)
@@ -92,7 +92,7 @@ func (f facts) healthReport() scope.BackupReport {
 	healthy.Type = v1alpha1.ConditionBackupsHealthy
 	report.Conditions = append(f.databasesBackedUp(sums, healthy), healthy)
 
-	if f.backupsWanted() && scope.Started(f.server) {
+	if f.backupsWanted() && scope.HasStarted(f.server) {
 		failing := healthy.Reason == v1alpha1.ReasonBackupsFailing || sums.whyUnknown != ""
 		report.Failing = &failing
 	}
@@ -132,7 +132,7 @@ func (f facts) whyUnknown() string {
 	switch {
 	case f.backupsWanted() && !isManaged(f.Policy):
 		return "the instance managers do not have the backup policy yet"
-	case f.Primary == "" || f.Moving:
+	case f.Primary == "" || f.RoleChanging:
 		return "the backups cannot be checked, because there is no primary now"
 	case primary == nil:
 		return "the backups cannot be checked, because " + f.Primary + " does not respond"

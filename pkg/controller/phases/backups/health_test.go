@@ -120,7 +120,7 @@ func TestBackupsHealthy(t *testing.T) {
 			full:   "",
 		},
 		"a failover": {
-			change: func(f *facts) { f.Moving = true },
+			change: func(f *facts) { f.RoleChanging = true },
 			want:   "Unknown BackupsUnknown",
 			says:   "",
 			full:   "",
@@ -274,7 +274,9 @@ func TestALogBackupChangesNothingInTheStatus(t *testing.T) {
 	s.Problems[0].LogPercent = 61
 	s.Running = &backup.Progress{Percent: 5}
 
-	if after := f.healthReport(); !reflect.DeepEqual(before, after) || after.Status.LastFullTime == nil || !*after.Failing {
+	if after := f.healthReport(); !reflect.DeepEqual(before, after) ||
+		after.Status.LastFullTime == nil ||
+		!*after.Failing {
 		t.Errorf("before %+v\nafter %+v", before, after)
 	}
 }

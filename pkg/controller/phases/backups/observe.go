@@ -17,16 +17,18 @@ type View struct {
 	// Primary is the replica that holds the grant, or the server of an instance. Epoch is that of the grant.
 	Primary string
 	Epoch   int64
-	// Moving is true during a failover or a switchover.
-	Moving   bool
-	Replicas []ag.Replica
+	// RoleChanging is true during a failover or a switchover.
+	RoleChanging bool
+	Replicas     []ag.Replica
 }
 
 // respondingPrimary returns the primary if its instance manager responds and no role change is in
 // progress, and otherwise nil.
 func (v View) respondingPrimary() *ag.Replica {
 	for i := range v.Replicas {
-		if replica := &v.Replicas[i]; replica.Name == v.Primary && replica.Manager.Reach == ag.ReachOK && !v.Moving {
+		if replica := &v.Replicas[i]; replica.Name == v.Primary &&
+			replica.Manager.Reach == ag.ReachOK &&
+			!v.RoleChanging {
 			return replica
 		}
 	}

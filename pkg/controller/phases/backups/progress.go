@@ -202,7 +202,7 @@ func (f facts) whatRequestAwaits() string {
 		return "until " + f.server.Name + " is resumed"
 	case !isManaged(f.Policy):
 		return "for the backup policy to apply"
-	case f.Primary == "" || f.Moving:
+	case f.Primary == "" || f.RoleChanging:
 		return "for a primary"
 	case primary == nil:
 		return "for " + f.Primary + " to respond"

@@ -24,7 +24,12 @@ func (p *progress) round(f facts, state ag.TaskState) []string {
 	_, calls := p.nextStep(f)
 	for _, c := range calls {
 		asked = append(asked, c.key.replica)
-		p.recordAnswer(c.key, ag.TaskAnswer{State: state, Step: "orders", Percent: 47, Error: &ag.Error{Message: "403"}}, f.now)
+		p.recordAnswer(c.key, ag.TaskAnswer{
+			State:   state,
+			Step:    "orders",
+			Percent: 47,
+			Error:   &ag.Error{Message: "403"},
+		}, f.now)
 	}
 
 	return asked
@@ -75,11 +80,11 @@ func TestARequestContinuesOnTheNextPrimary(t *testing.T) {
 	p := requested("")
 	p.round(f, ag.TaskFailed) // canceled, before the operator sees why
 	expect(t, p, f, v1alpha1.RequestRunning, "403")
-	f.Moving = true
+	f.RoleChanging = true
 	f.now = now.Add(time.Minute)
 	expect(t, p, f, v1alpha1.RequestRunning, "waiting for a primary")
 
-	f.Moving, f.Primary, f.Epoch, f.of(0).Databases = false, "shop-1", 5, 0
+	f.RoleChanging, f.Primary, f.Epoch, f.of(0).Databases = false, "shop-1", 5, 0
 	if got := p.round(f, ag.TaskDone); !slices.Equal(got, []string{"shop-1"}) {
 		t.Errorf("asked %v", got)
 	}

@@ -30,7 +30,7 @@ func (k *Reconciler) advanceRequest(ctx context.Context, sc *scope.Scope, f fact
 	failoverIsRunning := last != nil &&
 		last.Result == v1alpha1.RequestRunning &&
 		last.Kind == string(v1alpha1.RequestFailover)
-	if failoverIsRunning && f.Moving {
+	if failoverIsRunning && f.RoleChanging {
 		return nil // the engine still needs status.lastRequest
 	}
 
@@ -64,7 +64,7 @@ func (k *Reconciler) sendTasks(ctx context.Context, key ag.Key, request *progres
 	var calling sync.WaitGroup
 	for _, call := range calls {
 		calling.Go(func() {
-			answer, err := tasks.Ask(ctx, k.Tasks, tasks.Target{
+			answer, err := tasks.Send(ctx, k.Tasks, tasks.Target{
 				Key:     key,
 				Replica: call.key.replica,
 				Pod:     call.pod,

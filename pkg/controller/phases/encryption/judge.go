@@ -71,8 +71,8 @@ func (f facts) archiveEncryption() (_ backup.Encryption, known bool) {
 // every data replica has it, and a copy exists outside the cluster.
 func (f facts) judgeEncryption() scope.Encryption {
 	found := scope.Encryption{
-		Brought:   f.userCertificate.thumbprint,
-		Condition: metav1.Condition{Type: v1alpha1.ConditionEncrypted, Status: metav1.ConditionFalse},
+		UserThumbprint: f.userCertificate.thumbprint,
+		Condition:      metav1.Condition{Type: v1alpha1.ConditionEncrypted, Status: metav1.ConditionFalse},
 	}
 	condition := &found.Condition
 
@@ -88,7 +88,7 @@ func (f facts) judgeEncryption() scope.Encryption {
 		found.AllBackups = archive.Certificate != "" && archive.Plain == 0
 	}
 
-	found.Plain = f.wroteUnencrypted()
+	found.WroteUnencrypted = f.wroteUnencrypted()
 
 	newest := cmp.Or(f.primary.Manager.Keys, &ag.Keys{}).Newest
 	needsApproval := newest.Thumbprint != f.policy.Certificate

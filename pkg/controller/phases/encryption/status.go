@@ -29,7 +29,7 @@ func Fill(found scope.Encryption, view server.View, now time.Time) {
 	status := *cmp.Or(*fields.Encryption, &v1alpha1.EncryptionStatus{})
 	fillCertificates(&status, found, spec)
 
-	if found.Plain || mayDeclareMore(found, view) {
+	if found.WroteUnencrypted || mayDeclareMore(found, view) {
 		status.Since = nil
 	}
 
@@ -77,7 +77,7 @@ func fillCertificates(status *v1alpha1.EncryptionStatus, found scope.Encryption,
 		status.Expires = new(metav1.NewTime(approved.Expires).Rfc3339Copy())
 	}
 
-	status.SecretCertificate = cmp.Or(found.Brought, status.SecretCertificate)
+	status.SecretCertificate = cmp.Or(found.UserThumbprint, status.SecretCertificate)
 	if spec.EncryptionSecret() == "" {
 		status.SecretCertificate = ""
 	}

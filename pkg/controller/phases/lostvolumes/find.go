@@ -52,7 +52,7 @@ type replica struct {
 
 // Find records in the scope which replicas have lost their volumes. A resource that has never run has none to lose.
 func (k *Reconciler) Find(ctx context.Context, sc *scope.Scope) error {
-	if !scope.Started(sc.Server) {
+	if !scope.HasStarted(sc.Server) {
 		return nil
 	}
 

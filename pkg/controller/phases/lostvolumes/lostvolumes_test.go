@@ -52,7 +52,7 @@ func newWorld(t *testing.T) *world {
 	w.group, _, w.report = statustest.HealthyGroup()
 	size := &v1alpha1.VolumeSpec{Size: resource.MustParse("1Gi")}
 	w.group.Spec.Storage.Volumes = &v1alpha1.VolumesSpec{Log: size, TempDB: size}
-	w.report.Authority.Notes = &ag.Notes{Term: ag.Term{Epoch: w.report.Authority.Epoch}}
+	w.report.Authority.Notes = &ag.Notes{Term: ag.EpochInfo{Epoch: w.report.Authority.Epoch}}
 	a := &w.report.Snapshot.Replicas[0]
 	c := &w.report.Snapshot.Replicas[2]
 	a.Pod.Exists = true
@@ -270,7 +270,7 @@ func TestANodeThatIsGone(t *testing.T) {
 		w.clock.SetTime(statustest.Now.Add(time.Hour + NodeGracePeriod))
 		w.expect("is replacing", false, "tempdb")
 
-		if sc := w.pass(); sc.Withholds("shop-2", v1alpha1.VolumeData) || w.claim("tempdb-shop-2") != nil {
+		if sc := w.pass(); sc.MustNotCreateClaim("shop-2", v1alpha1.VolumeData) || w.claim("tempdb-shop-2") != nil {
 			t.Error("the replica gets no new volumes")
 		}
 	})
@@ -329,8 +329,8 @@ func TestDataAndLogVolumeAreOneUnit(t *testing.T) {
 			w.report.Authority.Notes.MayHoldMore = []string{"shop-2"}
 			w.expect("keeps its PVCs, because it may have commits", true, c.left...)
 
-			if sc := w.pass(); !sc.Withholds("shop-2", v1alpha1.VolumeData) ||
-				!sc.Withholds("shop-2", v1alpha1.VolumeLog) {
+			if sc := w.pass(); !sc.MustNotCreateClaim("shop-2", v1alpha1.VolumeData) ||
+				!sc.MustNotCreateClaim("shop-2", v1alpha1.VolumeLog) {
 				t.Error("an empty volume is created beside the other one")
 			}
 
@@ -340,7 +340,7 @@ func TestDataAndLogVolumeAreOneUnit(t *testing.T) {
 			w.group.Annotations = nil
 			w.expect("is replacing", false, "tempdb")
 
-			if w.pass().Withholds("shop-2", v1alpha1.VolumeData) {
+			if w.pass().MustNotCreateClaim("shop-2", v1alpha1.VolumeData) {
 				t.Error("the replica gets no new volumes")
 			}
 		})
@@ -383,11 +383,11 @@ func TestAnEmptyVolumeIsWithheld(t *testing.T) {
 		w.right = false
 		w.deleteClaims("data-shop-2", "log-shop-2")
 
-		if w.pass().Withholds("shop-2", v1alpha1.VolumeData) {
+		if w.pass().MustNotCreateClaim("shop-2", v1alpha1.VolumeData) {
 			t.Fatal("withheld without a cause")
 		}
 
-		if change(w); !w.pass().Withholds("shop-2", v1alpha1.VolumeData) {
+		if change(w); !w.pass().MustNotCreateClaim("shop-2", v1alpha1.VolumeData) {
 			t.Errorf("not withheld %s", name)
 		}
 	}

@@ -107,7 +107,7 @@ func planStep(
 	rebuildAt := lost.Since.Add(NodeGracePeriod)
 	anythingLeft := hasClaims || hasPod
 
-	lost.Blocked = (hold.Person && anythingLeft) || nodeGone
+	lost.Blocked = (hold.NeedsPerson && anythingLeft) || nodeGone
 	switch {
 	case !anythingLeft:
 		if lost.Next == "" && primaryUp {
@@ -120,10 +120,10 @@ func planStep(
 			"The group loses its databases when that pod stops. "+
 			"Back them up now, and add a replica: %s",
 			hold.Why, advice.For(group.Namespace, group.Name).Scale(len(group.Replicas())+1))
-	case hold.Person && hasClaims:
+	case hold.NeedsPerson && hasClaims:
 		lost.Next = fmt.Sprintf("The operator keeps its PVCs, because %s. If you need nothing on them: %s",
 			hold.Why, reinitCommand(group, name))
-	case hold.Person:
+	case hold.NeedsPerson:
 		lost.Next = fmt.Sprintf("The operator keeps its pod, because %s. "+
 			"The replica loses its data when that pod stops. If that is acceptable: %s",
 			hold.Why, advice.On(group.Namespace, "pod", name).Delete())
@@ -156,8 +156,8 @@ func holdForOutsideDatabase(group *v1alpha1.SQLServerAvailabilityGroup, name str
 	for _, database := range group.Status.OutsideDatabases {
 		if slices.Contains(database.Replicas, name) {
 			return agops.Hold{
-				Why:    fmt.Sprintf("it has database %s, which is not in the group", database.Name),
-				Person: true,
+				Why:         fmt.Sprintf("it has database %s, which is not in the group", database.Name),
+				NeedsPerson: true,
 			}
 		}
 	}

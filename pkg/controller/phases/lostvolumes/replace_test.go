@@ -17,7 +17,7 @@ func TestPlan_NeverAdvisesToDeleteTheLastCopy(t *testing.T) {
 	g, _, _ := statustest.HealthyGroup()
 	for _, remains := range [][]*corev1.PersistentVolumeClaim{nil, {{}}} {
 		lost := &scope.LostVolume{Pod: &corev1.Pod{}, Remains: remains}
-		next := planStep(g, "shop-0", lost, true, agops.Hold{Why: agops.LastCopy, Person: true}, statustest.Now)
+		next := planStep(g, "shop-0", lost, true, agops.Hold{Why: agops.LastCopy, NeedsPerson: true}, statustest.Now)
 		if next != stepNone || !lost.Blocked || !strings.Contains(lost.Next, "kubectl mssql scale shop --replicas 4") ||
 			strings.Contains(lost.Next, "delete pod") || strings.Contains(lost.Next, "reinit") {
 			t.Errorf("step %d: %+v", next, lost)

@@ -34,24 +34,24 @@ type Decision struct {
 	Reschedule bool
 	// NeedsNode says that the instance is down for lack of a node, and that Karpenter does not see this from its pod.
 	NeedsNode bool
-	// Again is the time until the next decision.
-	Again time.Duration
+	// RecheckAfter is the time until the next decision.
+	RecheckAfter time.Duration
 }
 
 // Decide returns the next step. A move has three stages: the pod on the lost node is deleted, Kubernetes detaches its
 // volumes, and a new pod is scheduled.
 func Decide(facts Facts) Decision {
 	d := Decision{
-		Record: facts.Last,
-		Mounts: slices.DeleteFunc(slices.Clone(facts.Mounts), facts.isUnmounted),
-		Again:  idleRecheck,
+		Record:       facts.LastPod,
+		Mounts:       slices.DeleteFunc(slices.Clone(facts.Mounts), facts.isUnmounted),
+		RecheckAfter: idleRecheck,
 	}
 	staleNodes := facts.staleNodes()
 
 	podIsUnscheduled := facts.Pod != nil && facts.Pod.Spec.NodeName == ""
 	if podIsUnscheduled {
 		d.Reschedule = facts.Pod.Annotations[v1alpha1.AnnotationAvoids] != strings.Join(staleNodes, ",")
-		d.Again = scope.InputRecheck
+		d.RecheckAfter = scope.InputRecheck
 		d.NeedsNode = len(staleNodes) > 0 && !d.Reschedule && fitsNoNode(facts.Pod)
 	}
 
@@ -71,18 +71,18 @@ func Decide(facts Facts) Decision {
 	case facts.Pod != nil && !podIsUnscheduled:
 		d.noteAttachments(facts)
 
-		d.Obstacle = cmp.Or(d.Obstacle, facts.Hold, facts.whyOutageIsWidespread())
-		if !workload.ViewNode(facts.Nodes[facts.Last.Node]).Ready {
+		d.Obstacle = cmp.Or(d.Obstacle, facts.WhyBlocked, facts.whyOutageIsWidespread())
+		if !workload.ViewNode(facts.Nodes[facts.LastPod.Node]).Ready {
 			d.decideOnLostNode(facts)
 		}
 
-	case facts.Pod == nil && facts.Last.Node != "" && facts.Last.Ended == "": // the old server may still run
+	case facts.Pod == nil && facts.LastPod.Node != "" && facts.LastPod.Ended == "": // the old server may still run
 		d.awaitDetach(facts)
 	case podIsUnscheduled && len(staleNodes) > 0:
 		d.Step = "the new pod is waiting for a node" + facts.staleNodesSuffix()
 	}
 
-	d.Obstacle = cmp.Or(d.Obstacle, facts.Hold, facts.whyNoTargetNode())
+	d.Obstacle = cmp.Or(d.Obstacle, facts.WhyBlocked, facts.whyNoTargetNode())
 	d.Recorded = len(d.Record.Attachments) > 0
 
 	return d
@@ -90,7 +90,7 @@ func Decide(facts Facts) Decision {
 
 // whyNoTargetNode returns why the instance has no node to move to, or "".
 func (f Facts) whyNoTargetNode() string {
-	if slices.ContainsFunc(f.Cluster, f.couldTakeOver) {
+	if slices.ContainsFunc(f.AllNodes, f.couldTakeOver) {
 		return ""
 	}
 
@@ -101,7 +101,7 @@ func (f Facts) whyNoTargetNode() string {
 // staleNodesSuffix returns a sentence that names the other nodes which the pod must avoid until they reboot, or "".
 func (f Facts) staleNodesSuffix() string {
 	nodes := slices.DeleteFunc(f.staleNodes(), func(name string) bool {
-		return f.Nodes[name] == nil || name == f.Last.Node
+		return f.Nodes[name] == nil || name == f.LastPod.Node
 	})
 	if len(nodes) == 0 {
 		return ""
@@ -126,14 +126,14 @@ func (d *Decision) noteAttachments(facts Facts) {
 	}
 
 	// The first record of a running pod waits until its instance manager has shown that it is new enough.
-	awaitsManager := workload.Runs(facts.Pod) && !managerResponds && len(facts.Last.Attachments) == 0
+	awaitsManager := workload.Runs(facts.Pod) && !managerResponds && len(facts.LastPod.Attachments) == 0
 
-	node := workload.ViewNode(facts.Nodes[facts.Last.Node])
-	mount := workload.Mount{Node: facts.Last.Node, BootID: node.BootID, ReadySince: node.ReadySince}
+	node := workload.ViewNode(facts.Nodes[facts.LastPod.Node])
+	mount := workload.Mount{Node: facts.LastPod.Node, BootID: node.BootID, ReadySince: node.ReadySince}
 
 	for _, volume := range facts.Volumes {
 		if !node.Exists || !isAttached(facts.Attachments[volume.Attachment]) || awaitsManager {
-			d.Again = scope.InputRecheck
+			d.RecheckAfter = scope.InputRecheck
 			return
 		}
 
@@ -154,7 +154,7 @@ func (d *Decision) noteAttachments(facts Facts) {
 func (d *Decision) checkDetachIsProof(facts Facts) bool {
 	if len(d.Record.Attachments) == 0 {
 		d.Obstacle = cmp.Or(d.Obstacle,
-			"the operator never saw the volumes of this pod attached to node "+facts.Last.Node+
+			"the operator never saw the volumes of this pod attached to node "+facts.LastPod.Node+
 				", so a detach proves nothing")
 	}
 
@@ -168,12 +168,12 @@ func (d *Decision) checkDetachIsProof(facts Facts) bool {
 // decideOnLostNode decides whether to delete a pod by force whose node is gone or NotReady. It must not add obstacles
 // that appear only now, because the condition MoveReady must show each one before the node is lost.
 func (d *Decision) decideOnLostNode(facts Facts) {
-	d.Again = moveRecheck
+	d.RecheckAfter = moveRecheck
 	if !d.checkDetachIsProof(facts) {
 		return
 	}
 
-	node := facts.Last.Node
+	node := facts.LastPod.Node
 	nodeMayReturn := facts.Nodes[node] != nil
 	gracePeriod := time.Duration(facts.Spec.AfterSeconds) * time.Second
 
@@ -190,7 +190,7 @@ func (d *Decision) decideOnLostNode(facts Facts) {
 	case nodeMayReturn && facts.NotReadyFor < gracePeriod:
 		d.Step = fmt.Sprintf("node %s is not Ready; the instance moves if that lasts for %s",
 			node, humanize.Age(gracePeriod))
-		d.Again = min(moveRecheck, gracePeriod-facts.NotReadyFor)
+		d.RecheckAfter = min(moveRecheck, gracePeriod-facts.NotReadyFor)
 	case managerResponds && !deletionIsOverdue:
 		d.Step = "node " + node +
 			" is not Ready, but the instance manager there responds; the instance moves when that ends, " +
@@ -208,33 +208,33 @@ func (d *Decision) decideOnLostNode(facts Facts) {
 // awaitDetach decides after the pod is gone. Once all recorded attachments are gone too, it records that the old server
 // has ended, which allows a new pod on another node. Until then it says what the move waits for.
 func (d *Decision) awaitDetach(facts Facts) {
-	d.Again = moveRecheck
+	d.RecheckAfter = moveRecheck
 	if !d.checkDetachIsProof(facts) {
 		// The next pod starts on that node, where the lock on the data volume keeps out a second server.
-		if !slices.Contains(facts.staleNodes(), facts.Last.Node) {
+		if !slices.Contains(facts.staleNodes(), facts.LastPod.Node) {
 			d.Record.Attachments = nil
 		}
 
 		return
 	}
 
-	for _, recorded := range facts.Last.Attachments {
+	for _, recorded := range facts.LastPod.Attachments {
 		switch attachment := facts.Attachments[recorded.Name]; {
 		case attachment == nil:
 			continue
 		case attachment.DeletionTimestamp != nil:
-			d.Step = "the storage driver is detaching the volumes from node " + facts.Last.Node +
+			d.Step = "the storage driver is detaching the volumes from node " + facts.LastPod.Node +
 				". Never remove the attachment's finalizer: " +
 				"two servers could destroy the volume. If it takes long: " + advice.DescribeAttachment(attachment.Name)
-		case workload.ViewNode(facts.Nodes[facts.Last.Node]).Ready:
-			d.Step = "waiting for node " + facts.Last.Node + " to stop the old server and unmount its volumes. " +
+		case workload.ViewNode(facts.Nodes[facts.LastPod.Node]).Ready:
+			d.Step = "waiting for node " + facts.LastPod.Node + " to stop the old server and unmount its volumes. " +
 				"If it takes long, delete other pods that use them, or restart the node"
 		default:
-			d.Step = "waiting for Kubernetes to detach the volumes from node " + facts.Last.Node +
+			d.Step = "waiting for Kubernetes to detach the volumes from node " + facts.LastPod.Node +
 				". It does so six minutes after the pod's deletion, unless the cluster has turned that off"
-			if facts.Nodes[facts.Last.Node] != nil {
+			if facts.Nodes[facts.LastPod.Node] != nil {
 				d.Step += ". If the machine is certainly powered off, end the wait: " +
-					advice.TaintOutOfService(facts.Last.Node)
+					advice.TaintOutOfService(facts.LastPod.Node)
 			}
 		}
 
@@ -242,5 +242,5 @@ func (d *Decision) awaitDetach(facts Facts) {
 	}
 
 	d.Record.Ended = "its volumes were detached from its node"
-	d.Step = "the volumes are detached from node " + facts.Last.Node + "; creating the new pod"
+	d.Step = "the volumes are detached from node " + facts.LastPod.Node + "; creating the new pod"
 }

@@ -19,7 +19,7 @@ func running() Facts {
 	f := Facts{
 		Now:     time.Unix(1e9, 0),
 		Spec:    &v1alpha1.NodeLossSpec{Action: v1alpha1.NodeLossMove, AfterSeconds: 60},
-		Last:    workload.LastPod{UID: "pod", Node: "a"},
+		LastPod: workload.LastPod{UID: "pod", Node: "a"},
 		Manager: ag.ManagerStatus{PodUID: "pod", Level: ag.LevelMoves},
 		Pod:     &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "pod"}, Spec: corev1.PodSpec{NodeName: "a"}},
 		Volumes: []Volume{{
@@ -40,7 +40,7 @@ func running() Facts {
 	f.Classes["disk"].Annotations = map[string]string{v1alpha1.AnnotationDetachFences: "true"}
 	f.Attachments["va"].Finalizers = []string{"attacher"}
 	for _, name := range []string{"a", "b"} {
-		f.Cluster = append(f.Cluster, corev1.Node{
+		f.AllNodes = append(f.AllNodes, corev1.Node{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"zone": name}},
 			Status: corev1.NodeStatus{
 				Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}},
@@ -48,7 +48,7 @@ func running() Facts {
 		})
 	}
 
-	f.Nodes = map[string]*corev1.Node{"a": &f.Cluster[0]}
+	f.Nodes = map[string]*corev1.Node{"a": &f.AllNodes[0]}
 
 	return f
 }
@@ -79,7 +79,7 @@ func TestDecide_OnlyFitVolumesMove(t *testing.T) {
 			obstacle: "no other node",
 			moves:    true,
 			change: func(f *Facts) {
-				f.Cluster[1].Spec.Taints = []corev1.Taint{{Key: "gpu", Effect: corev1.TaintEffectNoSchedule}}
+				f.AllNodes[1].Spec.Taints = []corev1.Taint{{Key: "gpu", Effect: corev1.TaintEffectNoSchedule}}
 			},
 		},
 		{
@@ -115,7 +115,7 @@ func TestDecide_OnlyFitVolumesMove(t *testing.T) {
 			t.Errorf("want %q, got %+v", c.obstacle, d)
 		}
 
-		f.Last = d.Record
+		f.LastPod = d.Record
 
 		f.Nodes = nil
 		f.Manager = ag.ManagerStatus{}
@@ -166,8 +166,8 @@ func TestDecide_AMountEndsWithARebootOrAnOrdinaryDetach(t *testing.T) {
 
 func TestDecide_APodThatHasEndedOnALostNodeIsDeleted(t *testing.T) {
 	f := running()
-	f.Last = Decide(f).Record
-	f.Last.Ended = "reported"
+	f.LastPod = Decide(f).Record
+	f.LastPod.Ended = "reported"
 	f.Nodes["a"].Status.Conditions = nil
 
 	f.Manager = ag.ManagerStatus{}
@@ -176,7 +176,7 @@ func TestDecide_APodThatHasEndedOnALostNodeIsDeleted(t *testing.T) {
 		t.Errorf("%+v", d)
 	}
 
-	f.Cluster[1].Spec.Unschedulable = true
+	f.AllNodes[1].Spec.Unschedulable = true
 	if d := Decide(f); d.Force {
 		t.Errorf("without another node: %+v", d)
 	}

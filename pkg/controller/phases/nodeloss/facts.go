@@ -19,10 +19,10 @@ import (
 type Facts struct {
 	Now  time.Time
 	Spec *v1alpha1.NodeLossSpec
-	// Hold is why no move may begin now, or "".
-	Hold   string
-	Last   workload.LastPod
-	Mounts []workload.Mount
+	// WhyBlocked is why no move may begin now, or "".
+	WhyBlocked string
+	LastPod    workload.LastPod
+	Mounts     []workload.Mount
 	// Pod is the pod of Last. Placement is the spec of a new pod, for where it may run.
 	Pod       *corev1.Pod
 	Placement corev1.PodSpec
@@ -35,8 +35,8 @@ type Facts struct {
 	Nodes       map[string]*corev1.Node
 	// NotReadyFor is how long this process has seen the node of Pod NotReady without a break.
 	NotReadyFor time.Duration
-	// Cluster has all nodes, from the cache.
-	Cluster []corev1.Node
+	// AllNodes has all nodes, from the cache.
+	AllNodes []corev1.Node
 }
 
 // Volume is one of the instance's own volumes.
@@ -127,7 +127,7 @@ func (f Facts) couldTakeOver(node corev1.Node) bool {
 
 	takesPods := !node.Spec.Unschedulable && workload.ViewNode(&node).Ready
 
-	return takesPods && node.Name != f.Last.Node && !slices.Contains(f.staleNodes(), node.Name)
+	return takesPods && node.Name != f.LastPod.Node && !slices.Contains(f.staleNodes(), node.Name)
 }
 
 // volumeAffinities returns the node affinity of each volume that has one.

@@ -64,16 +64,21 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStat
 		return nil
 	}
 
-	facts := Facts{Spec: instance.Spec.NodeLoss, Last: last, Manager: manager, Placement: sc.Server.BasePodSpec(false)}
+	facts := Facts{
+		Spec:      instance.Spec.NodeLoss,
+		LastPod:   last,
+		Manager:   manager,
+		Placement: sc.Server.BasePodSpec(false),
+	}
 	if facts.Mounts, err = workload.ParseMounts(claim); err != nil {
 		return err
 	}
 
 	switch {
-	case sc.PauseAsked:
-		facts.Hold = "the instance is paused"
+	case sc.PauseRequested:
+		facts.WhyBlocked = "the instance is paused"
 	case sc.Fatal:
-		facts.Hold = "a new pod could not be created; see the condition Configured"
+		facts.WhyBlocked = "a new pod could not be created; see the condition Configured"
 	}
 
 	if err := m.readFacts(ctx, sc, &facts); err != nil {
@@ -89,7 +94,7 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStat
 
 	decision := Decide(facts)
 	sc.NoteMove(decision.Move)
-	sc.Requeue(decision.Again)
+	sc.Requeue(decision.RecheckAfter)
 
 	if sc.Paused {
 		return nil
@@ -131,7 +136,7 @@ func (m *Mover) applyDecision(
 		}
 	}
 
-	if !decision.Record.Equal(facts.Last) {
+	if !decision.Record.Equal(facts.LastPod) {
 		if err := m.RecordPod(ctx, claim, decision.Record); err != nil {
 			return err
 		}
@@ -151,7 +156,7 @@ func (m *Mover) applyDecision(
 	}
 
 	m.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventPodReplaced, "Delete",
-		"deleted pod %s by force, to move it from the lost node %s", pod.Name, facts.Last.Node)
+		"deleted pod %s by force, to move it from the lost node %s", pod.Name, facts.LastPod.Node)
 
 	return nil
 }
@@ -186,7 +191,7 @@ func (m *Mover) readFacts(ctx context.Context, sc *scope.Scope, facts *Facts) er
 		return err
 	}
 
-	nodes := []string{facts.Last.Node}
+	nodes := []string{facts.LastPod.Node}
 	for _, mount := range facts.Mounts {
 		nodes = append(nodes, mount.Node)
 	}
@@ -209,11 +214,11 @@ func (m *Mover) readFacts(ctx context.Context, sc *scope.Scope, facts *Facts) er
 		return err
 	}
 
-	facts.Cluster = allNodes.Items
+	facts.AllNodes = allNodes.Items
 	facts.Now = m.Clock.Now()
 
-	nodeIsReady := workload.ViewNode(facts.Nodes[facts.Last.Node]).Ready
-	facts.NotReadyFor = m.trackNotReady(facts.Last.Node, nodeIsReady, facts.Now)
+	nodeIsReady := workload.ViewNode(facts.Nodes[facts.LastPod.Node]).Ready
+	facts.NotReadyFor = m.trackNotReady(facts.LastPod.Node, nodeIsReady, facts.Now)
 
 	return nil
 }
@@ -244,7 +249,7 @@ func (m *Mover) readVolumes(ctx context.Context, sc *scope.Scope, facts *Facts) 
 		}
 
 		if volume.PV != nil && volume.PV.Spec.CSI != nil {
-			volume.Attachment = attachmentName(volume.PV.Spec.CSI, facts.Last.Node)
+			volume.Attachment = attachmentName(volume.PV.Spec.CSI, facts.LastPod.Node)
 		}
 
 		facts.Volumes = append(facts.Volumes, volume)
@@ -256,7 +261,7 @@ func (m *Mover) readVolumes(ctx context.Context, sc *scope.Scope, facts *Facts) 
 // storageObjectNames returns the names of the StorageClasses and VolumeAttachments that the records on the PVC and the
 // volumes refer to. They may contain duplicates.
 func (f Facts) storageObjectNames() (classes, attachments []string) {
-	recorded := f.Last.Attachments
+	recorded := f.LastPod.Attachments
 	for _, mount := range f.Mounts {
 		recorded = slices.Concat(recorded, mount.Attachments)
 	}

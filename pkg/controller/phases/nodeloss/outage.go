@@ -23,9 +23,9 @@ const taintShutDown = "node.cloudprovider.kubernetes.io/shutdown"
 func (f Facts) whyOutageIsWidespread() string {
 	var own, ready, lost int
 
-	for i := range f.Cluster {
-		switch node := &f.Cluster[i]; {
-		case node.Name == f.Last.Node:
+	for i := range f.AllNodes {
+		switch node := &f.AllNodes[i]; {
+		case node.Name == f.LastPod.Node:
 			own++
 		case workload.ViewNode(node).Ready:
 			ready++

@@ -20,20 +20,20 @@ func addNotReadyNodes(f *Facts, count int, ago time.Duration, taints ...corev1.T
 	}
 
 	for range count {
-		f.Cluster = append(f.Cluster, corev1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("spare-", len(f.Cluster))},
+		f.AllNodes = append(f.AllNodes, corev1.Node{
+			ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("spare-", len(f.AllNodes))},
 			Spec:       corev1.NodeSpec{Taints: taints},
 			Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{condition}},
 		})
 	}
 
-	f.Nodes["a"] = &f.Cluster[0]
+	f.Nodes["a"] = &f.AllNodes[0]
 }
 
 // loseNode records what the instance at rest records, and then has its node NotReady for long enough.
 func loseNode(f *Facts) {
 	decision := Decide(*f)
-	f.Last = decision.Record
+	f.LastPod = decision.Record
 	f.Mounts = decision.Mounts
 
 	f.Nodes["a"].Status.Conditions[0].Status = corev1.ConditionUnknown
@@ -72,18 +72,18 @@ func TestDecide_TheObstacleAtRestIsThatOfTheMove(t *testing.T) {
 		func(f *Facts) { addNotReadyNodes(f, 1, time.Minute) },
 		func(f *Facts) { addNotReadyNodes(f, 2, time.Minute) },
 		func(f *Facts) { addNotReadyNodes(f, 15, 72*time.Hour) },
-		func(f *Facts) { f.Cluster[1].Spec.Unschedulable = true },
-		func(f *Facts) { f.Hold = "the instance is paused" },
+		func(f *Facts) { f.AllNodes[1].Spec.Unschedulable = true },
+		func(f *Facts) { f.WhyBlocked = "the instance is paused" },
 		func(f *Facts) { f.Classes["disk"].Annotations = nil },
 		func(f *Facts) { f.Volumes[0].PV.Spec.CSI = nil },
 		func(f *Facts) {
 			for _, name := range []string{"c", "d"} {
-				ready := f.Cluster[1].DeepCopy()
+				ready := f.AllNodes[1].DeepCopy()
 				ready.Name = name
-				f.Cluster = append(f.Cluster, *ready)
+				f.AllNodes = append(f.AllNodes, *ready)
 			}
 
-			f.Nodes["a"] = &f.Cluster[0]
+			f.Nodes["a"] = &f.AllNodes[0]
 		},
 	}
 

@@ -39,9 +39,9 @@ func PlatformChoosesUser(ctx context.Context, c *kube.Client, namespace string) 
 	return ns.Annotations[annotationUserRange] != "", nil
 }
 
-// Replacement asks the API server, with a dry run, whether it would accept next once old is gone. It returns the error
-// with which the pod would be refused or the dry run has failed; kube.Rejected tells them apart.
-func Replacement(ctx context.Context, c client.Writer, old, next *corev1.Pod) error {
+// CheckReplacement asks the API server, with a dry run, whether it would accept next once old is gone. It returns the
+// error with which the pod would be refused or the dry run has failed; kube.Rejected tells them apart.
+func CheckReplacement(ctx context.Context, c client.Writer, old, next *corev1.Pod) error {
 	err := c.Create(ctx, next, client.DryRunAll, client.FieldOwner(kube.FieldManager))
 	// The API server checks the name last, so a pod whose name is taken has passed validation and admission.
 	if err == nil || apierrors.IsAlreadyExists(err) {

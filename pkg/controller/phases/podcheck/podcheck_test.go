@@ -84,7 +84,7 @@ func TestSpec_RefusesWhatIsMissingOrReserved(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		p, err := Spec(t.Context(), api, desired.For(g))
+		p, err := CheckSpec(t.Context(), api, desired.For(g))
 		if err != nil ||
 			(p == nil) != (says == "") ||
 			(p != nil &&

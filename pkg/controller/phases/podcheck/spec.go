@@ -26,9 +26,9 @@ var safeSysctls = []string{
 	"net.ipv4.tcp_keepalive_time", "net.ipv4.tcp_keepalive_intvl", "net.ipv4.tcp_keepalive_probes",
 }
 
-// Spec returns the first reason why no pod must be created from the spec, or nil. It reads each object
+// CheckSpec returns the first reason why no pod must be created from the spec, or nil. It reads each object
 // that the pod options name.
-func Spec(ctx context.Context, from client.Reader, server desired.Server) (*scope.Problem, error) {
+func CheckSpec(ctx context.Context, from client.Reader, server desired.Server) (*scope.Problem, error) {
 	if securityContext := server.Spec.PodSecurityContext; securityContext != nil {
 		for _, sysctl := range securityContext.Sysctls {
 			if !slices.Contains(safeSysctls, sysctl.Name) {

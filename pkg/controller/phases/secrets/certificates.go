@@ -38,7 +38,7 @@ func (s *Reconciler) EnsureCertificates(ctx context.Context, sc *scope.Scope) er
 	}
 
 	// No server must begin with a certificate that its clients do not trust.
-	if sc.Expiries.AuthorityProblem != "" && !scope.Started(sc.Server) {
+	if sc.Expiries.AuthorityProblem != "" && !scope.HasStarted(sc.Server) {
 		return nil
 	}
 
@@ -107,7 +107,7 @@ func (s *Reconciler) ensureAuthority(ctx context.Context, sc *scope.Scope) (*cer
 			return nil, err
 		}
 
-		if scope.Started(sc.Server) {
+		if scope.HasStarted(sc.Server) {
 			s.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
 				"Secret %s was missing, and was created again with a new certificate authority, "+
 					"which each server uses after its next restart. "+

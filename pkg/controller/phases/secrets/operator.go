@@ -86,7 +86,7 @@ func (s *Reconciler) ensureOperatorSecret(ctx context.Context, sc *scope.Scope) 
 	}
 
 	created, err := s.createSecret(ctx, sc.Server.OperatorSecret(password))
-	if created && scope.Started(sc.Server) {
+	if created && scope.HasStarted(sc.Server) {
 		s.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
 			"Secret %s was missing, and was created again with %s", name, recreatedWith)
 	}

@@ -44,7 +44,7 @@ func (s *Reconciler) readUserCertificate(ctx context.Context, sc *scope.Scope) (
 		secret.Data[desired.KeyTLSCert],
 		secret.Data[desired.KeyTLSKey],
 		secret.Data[desired.KeyCA],
-		sc.Server.OwnNames(),
+		sc.Server.UserCertificateNames(),
 		s.Clock.Now(),
 	)
 	if err != nil {

@@ -64,7 +64,7 @@ func whyRotationRefused(
 	switch {
 	case request.Target != "":
 		return "the request names a target, but all servers have the same password: remove the target"
-	case !scope.Started(resource):
+	case !scope.HasStarted(resource):
 		return "the servers have not finished their first start: try again when they run"
 	case len(secret.Data[desired.KeyPassword]) == 0 || secret.Annotations[v1alpha1.AnnotationLogin] != "":
 		return "Secret " + secret.Name + " is not usable: see the condition Configured"

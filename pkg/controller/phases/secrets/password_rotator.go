@@ -37,7 +37,7 @@ type HasPasswordFunc func(ctx context.Context, key ag.Key, replica string, pod a
 // controller that is killed at any point continues from there.
 type PasswordRotator struct {
 	*kube.Client
-	Has HasPasswordFunc
+	HasPassword HasPasswordFunc
 }
 
 // Advance starts a requested rotation or continues one, and records the result in the scope. servers is what is known
@@ -191,7 +191,7 @@ func (r *PasswordRotator) replicasWithoutPassword(
 		}
 
 		checks.Go(func() {
-			hasPassword, err := r.Has(ctx, key, server.Name, server.Pod, password)
+			hasPassword, err := r.HasPassword(ctx, key, server.Name, server.Pod, password)
 			if err != nil {
 				log := ctrl.LoggerFrom(ctx).V(1)
 				log.Info("cannot check the operator's password", "replica", server.Name, "error", err.Error())

@@ -90,14 +90,14 @@ func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 
 		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonWeakPassword, Message: message})
 		// A weak password blocks only the first start. Later, an evicted pod must still be recreated.
-		sc.Fatal = sc.Fatal || !scope.Started(sc.Server)
+		sc.Fatal = sc.Fatal || !scope.HasStarted(sc.Server)
 	}
 }
 
 // hasPassword reports whether a server may already have a password of sa: a server has run, or a pod was created on one
 // of the volumes, perhaps by an earlier resource of the same name.
 func (s *Reconciler) hasPassword(ctx context.Context, sc *scope.Scope) (bool, error) {
-	if scope.Started(sc.Server) {
+	if scope.HasStarted(sc.Server) {
 		return true, nil
 	}
 

@@ -57,7 +57,7 @@ func (s *Reconciler) readUserAuthority(ctx context.Context, sc *scope.Scope) (*s
 		sc.Requeue(scope.InputRecheck)
 
 		sc.Expiries.AuthorityProblem = fmt.Sprintf("Secret %s in spec.tls.authoritySecretName %s", name, why)
-		if scope.Started(sc.Server) {
+		if scope.HasStarted(sc.Server) {
 			sc.AddProblem(scope.Problem{
 				Reason:  reason,
 				Message: "the servers keep their present certificates, because " + sc.Expiries.AuthorityProblem,
@@ -122,7 +122,7 @@ func (s *Reconciler) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *sign
 		UsersAuthority: authority,
 		allowed:        append(listed, namespacePattern, namespacePattern+"."+s.ClusterDomain),
 	}
-	needed := slices.DeleteFunc(sc.Server.OwnNames(), func(name string) bool {
+	needed := slices.DeleteFunc(sc.Server.UserCertificateNames(), func(name string) bool {
 		return slices.Contains(sc.Server.Spec.TLS.DNSNames, name)
 	})
 	if lacking := result.unsignableNames(needed); len(lacking) > 0 {

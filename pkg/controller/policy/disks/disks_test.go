@@ -258,7 +258,7 @@ func TestWanted(t *testing.T) {
 			spec.MaxSize = ptr.To(resource.MustParse(c.limit))
 		}
 
-		if got := Wanted(spec, c.volumes); got.Cmp(resource.MustParse(c.want)) != 0 {
+		if got := WantedSize(spec, c.volumes); got.Cmp(resource.MustParse(c.want)) != 0 {
 			t.Errorf("%s: %s, want %s", name, &got, c.want)
 		}
 	}
@@ -281,13 +281,13 @@ func (w *watcher) see(v Volume, at time.Time) (metav1.ConditionStatus, string, s
 	ShowUse(s, w.shown, v.Use, at)
 
 	w.Namespace, w.Name, w.shown, w.Volumes, w.Unmeasured = "db", "demo", s,
-		[]Seen{{Volume: v, Status: *s, LogWaitsFor: w.waits}}, nil
+		[]ObservedVolume{{Volume: v, Status: *s, LogWaitsFor: w.waits}}, nil
 	if v.Use == nil {
 		w.Unmeasured = []string{"demo-0 does not respond"}
 	}
 
 	status, reason, message := w.Pressure()
-	w.Pressed = status == metav1.ConditionTrue
+	w.HadPressure = status == metav1.ConditionTrue
 
 	return status, reason, message
 }
@@ -444,7 +444,7 @@ func TestPressure_PrefersTheVolumeThatNeedsAPerson(t *testing.T) {
 
 	s := Server{
 		Name: "demo",
-		Volumes: []Seen{
+		Volumes: []ObservedVolume{
 			{Volume: growing, Status: v1alpha1.VolumeStatus{UsedPercent: ptr.To[int32](95)}},
 			{Volume: stuck, Status: v1alpha1.VolumeStatus{UsedPercent: ptr.To[int32](85)}},
 		},
@@ -465,12 +465,12 @@ func TestRefusals_PauseLongerEachTime(t *testing.T) {
 		r.Add("a", 1, at, quota)
 
 		at = at.Add(time.Duration(pause) * time.Second)
-		if !errors.Is(r.Standing("a", 1, at.Add(-time.Second)), quota) || r.Standing("a", 1, at) != nil {
+		if !errors.Is(r.ActiveRefusal("a", 1, at.Add(-time.Second)), quota) || r.ActiveRefusal("a", 1, at) != nil {
 			t.Errorf("the pause is not %d s", pause)
 		}
 	}
 
-	if r.Standing("b", 1, now) != nil || r.Standing("a", 2, now) != nil {
+	if r.ActiveRefusal("b", 1, now) != nil || r.ActiveRefusal("a", 2, now) != nil {
 		t.Error("another PVC, or a changed spec, waits too")
 	}
 }
@@ -480,10 +480,10 @@ func TestRecheck(t *testing.T) {
 	of := func(v Volume) ag.ManagerStatus { return ag.ManagerStatus{Volumes: []ag.VolumeUse{*v.Use}} }
 
 	got := [...]time.Duration{
-		Recheck(ag.ManagerStatus{}, true),
-		Recheck(of(volume(9, 10)), false),
-		Recheck(of(volume(9, 10)), true),
-		Recheck(of(volume(9, 10).fullIn(expansionLeadTime)), false),
+		RecheckInterval(ag.ManagerStatus{}, true),
+		RecheckInterval(of(volume(9, 10)), false),
+		RecheckInterval(of(volume(9, 10)), true),
+		RecheckInterval(of(volume(9, 10).fullIn(expansionLeadTime)), false),
 	}
 	if got != [...]time.Duration{0, time.Minute, 15 * time.Second, 5 * time.Second} {
 		t.Error(got)

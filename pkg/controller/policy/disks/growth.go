@@ -27,9 +27,9 @@ const (
 	gib = 1 << 30
 )
 
-// Wanted returns the size that all PVCs of one kind need. Without a maxSize, that is the size in the spec. It ignores
-// the volumes of other kinds.
-func Wanted(spec v1alpha1.Volume, volumes []Volume) resource.Quantity {
+// WantedSize returns the size that all PVCs of one kind need. Without a maxSize, that is the size in the spec. It
+// ignores the volumes of other kinds.
+func WantedSize(spec v1alpha1.Volume, volumes []Volume) resource.Quantity {
 	if spec.MaxSize == nil {
 		return spec.Size
 	}
@@ -99,9 +99,9 @@ func isFullWithin(use ag.VolumeUse, limit time.Duration) bool {
 
 func roundUpToGiB(bytes float64) int64 { return int64(math.Ceil(bytes/gib)) * gib }
 
-// Recheck returns how soon a server should be asked for its measurements again, or 0 if it has none. grows is true if
-// one of its volumes has a maxSize.
-func Recheck(manager ag.ManagerStatus, grows bool) time.Duration {
+// RecheckInterval returns how soon a server should be asked for its measurements again, or 0 if it has none. grows is
+// true if one of its volumes has a maxSize.
+func RecheckInterval(manager ag.ManagerStatus, grows bool) time.Duration {
 	const (
 		soon            = 3 * expansionLeadTime
 		urgentInterval  = 5 * time.Second

@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Seen is a volume with the facts that the message of the condition StoragePressure needs.
-type Seen struct {
+// ObservedVolume is a volume with the facts that the message of the condition StoragePressure needs.
+type ObservedVolume struct {
 	Volume
 	// Status is the volume's status after ShowUse. The message takes its numbers from there, so that it does not change
 	// more often than the status.
@@ -30,18 +30,18 @@ type Seen struct {
 type Server struct {
 	Namespace, Name string
 	Paused          bool
-	// Pressed is true if the condition was True.
-	Pressed bool
-	Volumes []Seen
+	// HadPressure is true if the condition was True.
+	HadPressure bool
+	Volumes     []ObservedVolume
 	// Unmeasured has a sentence for each replica with a volume whose use is unknown.
 	Unmeasured []string
 }
 
 // Pressure returns the status, reason and message of the condition StoragePressure.
 func (s Server) Pressure() (status metav1.ConditionStatus, reason, message string) {
-	var almostFull []Seen
+	var almostFull []ObservedVolume
 	for _, volume := range s.Volumes {
-		if volume.usedPercent() >= highPercent || (s.Pressed && volume.usedPercent() >= lowPercent) {
+		if volume.usedPercent() >= highPercent || (s.HadPressure && volume.usedPercent() >= lowPercent) {
 			almostFull = append(almostFull, volume)
 		}
 	}
@@ -61,7 +61,7 @@ func (s Server) Pressure() (status metav1.ConditionStatus, reason, message strin
 
 // usedPercent returns the measured use, or the last known use, because a full volume is not solved by a
 // server that no longer responds.
-func (v Seen) usedPercent() float64 {
+func (v ObservedVolume) usedPercent() float64 {
 	if v.Use != nil {
 		return v.Use.Percent()
 	}
@@ -71,15 +71,15 @@ func (v Seen) usedPercent() float64 {
 
 // describePressure describes one of the volumes that are almost full, and names the others. It prefers a volume that
 // needs a person, and then the fullest.
-func (s Server) describePressure(almostFull []Seen) (reason, message string) {
-	rank := func(volume Seen) int32 {
+func (s Server) describePressure(almostFull []ObservedVolume) (reason, message string) {
+	rank := func(volume ObservedVolume) int32 {
 		if s.outlookFor(volume).automatic {
 			return ptr.Deref(volume.Status.UsedPercent, 0)
 		}
 
 		return ptr.Deref(volume.Status.UsedPercent, 0) + 100 // outranks every volume that grows automatically
 	}
-	worst := slices.MaxFunc(almostFull, func(a, b Seen) int { return cmp.Compare(rank(a), rank(b)) })
+	worst := slices.MaxFunc(almostFull, func(a, b ObservedVolume) int { return cmp.Compare(rank(a), rank(b)) })
 	next := s.outlookFor(worst)
 
 	parts := []string{worst.describeUse(), next.text}
@@ -103,7 +103,7 @@ func (s Server) describePressure(almostFull []Seen) (reason, message string) {
 }
 
 // describeUse says how full the volume is, and when it will be full if that is known.
-func (v Seen) describeUse() string {
+func (v ObservedVolume) describeUse() string {
 	text := fmt.Sprintf("the %s volume of %s (%s) ", v.Spec.Kind, v.Replica, v.Status.Capacity)
 	switch percent := ptr.Deref(v.Status.UsedPercent, 0); {
 	case v.Use == nil:
@@ -120,7 +120,7 @@ func (v Seen) describeUse() string {
 
 // describeHeldLog returns a sentence if transaction log on the volume waits for other replicas. The
 // amount is in steps of 10%.
-func (v Seen) describeHeldLog() []string {
+func (v ObservedVolume) describeHeldLog() []string {
 	if v.Use == nil || v.Use.HeldLogBytes == 0 || len(v.LogWaitsFor) == 0 {
 		return nil
 	}
@@ -142,7 +142,7 @@ type outlook struct {
 }
 
 // outlookFor returns whether a volume that is almost full will grow, and if not, why and what a person can do.
-func (s Server) outlookFor(volume Seen) outlook {
+func (s Server) outlookFor(volume ObservedVolume) outlook {
 	const (
 		filling         = v1alpha1.ReasonVolumeFilling
 		unsupported     = v1alpha1.ReasonExpansionUnsupported

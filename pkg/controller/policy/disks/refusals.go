@@ -26,9 +26,9 @@ type refusal struct {
 	backoff    time.Duration
 }
 
-// Standing returns the error of the last refusal for a PVC while no new attempt is due. It returns nil once the backoff
-// has passed or the spec has another generation.
-func (r *Refusals) Standing(claim types.UID, generation int64, now time.Time) error {
+// ActiveRefusal returns the error of the last refusal for a PVC while no new attempt is due. It returns nil once the
+// backoff has passed or the spec has another generation.
+func (r *Refusals) ActiveRefusal(claim types.UID, generation int64, now time.Time) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 

@@ -58,7 +58,7 @@ func checkRunningServers(running Running) []string {
 func checkMSSQLConf(running Running) []string {
 	var ignored, unknown []string
 	for _, key := range config.UndocumentedSettings(running.Server.Spec.MSSQLConf) {
-		if successor := config.Successor(key); successor != "" {
+		if successor := config.CurrentSettingName(key); successor != "" {
 			ignored = append(ignored, fmt.Sprintf(
 				"mssqlConf has %s, which Microsoft no longer documents. Its successor is %s", key, successor))
 		} else {

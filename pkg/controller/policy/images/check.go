@@ -49,8 +49,8 @@ type Verdict struct {
 	Reason, Message string
 }
 
-// Holds reports whether the verdict blocks a rollout, because spec.image is refused or is still being checked.
-func (v Verdict) Holds() bool {
+// BlocksRollout reports whether the verdict blocks a rollout, because spec.image is refused or is still being checked.
+func (v Verdict) BlocksRollout() bool {
 	return v.Status == metav1.ConditionFalse || v.Status == metav1.ConditionUnknown
 }
 

@@ -291,7 +291,7 @@ func TestRead(t *testing.T) {
 		}
 
 		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: v1alpha1.ContainerName, State: c.state}}
-		got := Read(pod, born.Add(c.age))
+		got := ReadProbe(pod, born.Add(c.age))
 		if c.want.PullFailure != "" && strings.Contains(got.PullFailure, c.want.PullFailure) {
 			got.PullFailure = c.want.PullFailure
 		}

@@ -32,8 +32,8 @@ type Finding struct {
 
 var productVersion = regexp.MustCompile(`^\d+(\.\d+){3}$`)
 
-// Read returns what the probe pod has found out so far.
-func Read(pod *corev1.Pod, now time.Time) Finding {
+// ReadProbe returns what the probe pod has found out so far.
+func ReadProbe(pod *corev1.Pod, now time.Time) Finding {
 	finding := Finding{Pod: pod.Name}
 	exitMessage := ""
 	for _, container := range pod.Status.ContainerStatuses {
@@ -67,8 +67,8 @@ func Read(pod *corev1.Pod, now time.Time) Finding {
 	return finding
 }
 
-// Of returns the image that the operator has asked for in a pod, or "" for nil.
-func Of(pod *corev1.Pod) string {
+// OfPod returns the image that the operator has asked for in a pod, or "" for nil.
+func OfPod(pod *corev1.Pod) string {
 	if pod == nil {
 		return ""
 	}

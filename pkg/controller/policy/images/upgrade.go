@@ -47,8 +47,8 @@ func ForPrimary(image v1alpha1.ImageStatus, manual bool, restart *v1alpha1.Reque
 	return image.Accepted
 }
 
-// AwaitsRestart returns the message that a server without a replica to take over is upgraded only on request.
-func AwaitsRestart(image v1alpha1.ImageStatus, namespace, name string) string {
+// ManualUpgradeMessage returns the message that a server without a replica to take over is upgraded only on request.
+func ManualUpgradeMessage(image v1alpha1.ImageStatus, namespace, name string) string {
 	if image.Version == "" {
 		return fmt.Sprintf("the version in image %s could not be checked, and an upgrade to a newer major version "+
 			"cannot be undone. "+
@@ -89,7 +89,7 @@ func (u Upgrade) Apply(rollout workload.RolloutFacts, outdated []string) workloa
 	rollout.Broken = slices.DeleteFunc(slices.Clone(rollout.Broken), func(name string) bool {
 		return u.Image.Previous != "" && u.Images[name] == u.Image.Previous && !slices.Contains(u.Failing, name)
 	})
-	rollout.Kept = u.awaitingPerson(rollout)
+	rollout.AwaitingPerson = u.awaitingPerson(rollout)
 
 	return rollout
 }
@@ -141,8 +141,8 @@ func (u Upgrade) awaitingPerson(rollout workload.RolloutFacts) map[string]string
 			"the switchover to %s cannot be undone, and spec.rollout.majorVersion is Manual. To switch over: %s",
 			ag.ProductName(successor.Local.Version), advice.For(group.Namespace, group.Name).Failover(),
 		)
-	case rollout.Alone && u.Image.Previous != "" && !rollout.Allowed:
-		kept[rollout.Holder] = AwaitsRestart(u.Image, group.Namespace, group.Name)
+	case rollout.Alone && u.Image.Previous != "" && !rollout.PrimaryRestartRequested:
+		kept[rollout.Holder] = ManualUpgradeMessage(u.Image, group.Namespace, group.Name)
 	}
 
 	return kept

@@ -48,8 +48,8 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 			runs:  []string{v2022, v2025},
 			change: func(u *Upgrade, f *workload.RolloutFacts) {
 				manual(u, f)
-				f.Allowed = true
-				f.Ordered = "db-0"
+				f.PrimaryRestartRequested = true
+				f.RestartTarget = "db-0"
 			},
 			next:  "",
 			waits: "kubectl mssql failover db",
@@ -78,7 +78,7 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 		"Manual, alone, requested": {
 			image:  v2025,
 			runs:   []string{v2022},
-			change: func(u *Upgrade, f *workload.RolloutFacts) { manual(u, f); f.Allowed = true },
+			change: func(u *Upgrade, f *workload.RolloutFacts) { manual(u, f); f.PrimaryRestartRequested = true },
 			next:   "db-0",
 			waits:  "",
 		},

@@ -23,7 +23,7 @@ type BudgetFacts struct {
 	Unknown bool
 	// Drained is true if a ready pod is on a node that is being drained. Last is true if the next eviction can take the
 	// last replica that is synchronized.
-	Drained, Last bool
+	Drained, LastSynchronizedAtRisk bool
 	// Rebuild is set while only one replica is synchronized.
 	Rebuild Rebuild
 }
@@ -33,8 +33,8 @@ type Budget struct {
 	MinAvailable int
 	// Keep is true if the budget must stay as it is. MinAvailable is then not valid.
 	Keep bool
-	// Held is why the operator blocks all evictions, or "".
-	Held string
+	// WhyAllEvictionsBlocked is why the operator blocks all evictions, or "".
+	WhyAllEvictionsBlocked string
 	// Blocked is why no ready pod can be evicted now, or "" if one can.
 	Blocked string
 }
@@ -67,27 +67,27 @@ func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
 		// The usual budget of one eviction applies.
 	case f.Operation != "":
 		budget.MinAvailable = f.Replicas
-		budget.Held = "the operator holds evictions during the " + f.Operation
+		budget.WhyAllEvictionsBlocked = "the operator holds evictions during the " + f.Operation
 	case f.Unknown:
 		budget.Keep = true
 		budget.Blocked = "no primary reports the state of the replicas, so the disruption budget stays as it is"
 	case len(f.Rebuild.Replicas) > 0:
 		budget.MinAvailable = f.Replicas
-		budget.Held = fmt.Sprintf("only one replica is synchronized: "+
+		budget.WhyAllEvictionsBlocked = fmt.Sprintf("only one replica is synchronized: "+
 			"the operator holds evictions for the copies on %s, "+
 			"until they catch up or make no progress for %s",
 			humanize.Names(f.Rebuild.Replicas), humanize.Duration(HoldLimit))
 	default:
 		budget.MinAvailable = f.Replicas
-		budget.Held = fmt.Sprintf(
+		budget.WhyAllEvictionsBlocked = fmt.Sprintf(
 			"the operator holds evictions until %s can take over, for at most %s after all pods are ready",
 			humanize.Names(f.Behind), humanize.Age(HoldLimit))
 	}
 
 	if len(f.Missing) > 0 {
 		budget.Blocked = missingText(f)
-	} else if budget.Held != "" {
-		budget.Blocked = budget.Held
+	} else if budget.WhyAllEvictionsBlocked != "" {
+		budget.Blocked = budget.WhyAllEvictionsBlocked
 	}
 
 	return budget
@@ -132,7 +132,9 @@ func (t *Timers) shouldAllowExtraEviction(f BudgetFacts, now time.Time) bool {
 }
 
 // canSpareReplica reports whether a synchronized replica still runs after one more eviction.
-func (f BudgetFacts) canSpareReplica() bool { return !f.Last && f.Replicas-len(f.Missing) > 1 }
+func (f BudgetFacts) canSpareReplica() bool {
+	return !f.LastSynchronizedAtRisk && f.Replicas-len(f.Missing) > 1
+}
 
 // missingText explains that missing replicas block evictions, and whether that ends by itself.
 func missingText(f BudgetFacts) string {

@@ -90,13 +90,13 @@ func TestBudget(t *testing.T) {
 		"the last replica with data, beside a witness": {
 			{
 				after:   0,
-				facts:   BudgetFacts{Replicas: 3, Missing: one, Drained: true, Last: true},
+				facts:   BudgetFacts{Replicas: 3, Missing: one, Drained: true, LastSynchronizedAtRisk: true},
 				stay:    2,
 				blocked: "never allows",
 			},
 			{
 				after:   time.Hour,
-				facts:   BudgetFacts{Replicas: 3, Missing: one, Drained: true, Last: true},
+				facts:   BudgetFacts{Replicas: 3, Missing: one, Drained: true, LastSynchronizedAtRisk: true},
 				stay:    2,
 				blocked: "never allows",
 			},

@@ -24,8 +24,8 @@ type Layout struct {
 	Nodes []corev1.Node
 }
 
-// Sharing returns the replicas of each node that runs several.
-func Sharing(pods map[string]*corev1.Pod) map[string][]string {
+// ReplicasBySharedNode returns the replicas of each node that runs several.
+func ReplicasBySharedNode(pods map[string]*corev1.Pod) map[string][]string {
 	replicasByNode := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(pods)) {
 		if pod := pods[name]; pod.Spec.NodeName != "" && pod.DeletionTimestamp == nil {
@@ -42,7 +42,7 @@ func Sharing(pods map[string]*corev1.Pod) map[string][]string {
 // reason why there is none. It does not know how much room a node has.
 func (l Layout) SharedNodes() []v1alpha1.SharedNode {
 	var out []v1alpha1.SharedNode
-	sharing := Sharing(l.Pods)
+	sharing := ReplicasBySharedNode(l.Pods)
 	for _, node := range slices.Sorted(maps.Keys(sharing)) {
 		shared := v1alpha1.SharedNode{Name: node, Replicas: sharing[node]}
 		for _, name := range slices.Backward(shared.Replicas) {
@@ -99,7 +99,7 @@ func (l Layout) isFreeNode(node *corev1.Node) bool {
 		}
 	}
 
-	return workload.ViewNode(node).Ready && !kubestore.Draining(node)
+	return workload.ViewNode(node).Ready && !kubestore.IsDraining(node)
 }
 
 // AwaitedNode explains a pod that is pending because its volumes can be used only on nodes that are being drained. It
@@ -109,7 +109,7 @@ func (l Layout) AwaitedNode(replica string) string {
 	var nodes []string
 	for i := range l.Nodes {
 		if node := &l.Nodes[i]; volumes.usableOn(node) {
-			if !kubestore.Draining(node) {
+			if !kubestore.IsDraining(node) {
 				return ""
 			}
 

@@ -67,24 +67,24 @@ func (m *Memory) Settled(group types.UID, now time.Time) bool {
 	return !labeled.IsZero() && now.Sub(labeled) >= LabelsSettle
 }
 
-// Returning reports whether the result of Lead is going to change with time alone, because a secondary
+// HasReturningSecondary reports whether the result of Lead is going to change with time alone, because a secondary
 // waits for ReturnsAfter.
-func (m *Memory) Returning(group types.UID) bool { return m.historyOf(group).returning }
+func (m *Memory) HasReturningSecondary(group types.UID) bool { return m.historyOf(group).returning }
 
-// Mark is an instruction to set or remove a label on a replica's pod.
-type Mark struct {
+// LabelChange is an instruction to set or remove a label on a replica's pod.
+type LabelChange struct {
 	Replica string
 	On      bool
 }
 
-// Lead returns the changes to the label serves-reads. Apply them in order: additions come first, so that the Service
-// always has an endpoint. Call Led once all are applied.
-func (m *Memory) Lead(
+// PlanLabels returns the changes to the label serves-reads. Apply them in order: additions come first, so that the
+// Service always has an endpoint. Call Led once all are applied.
+func (m *Memory) PlanLabels(
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	pods map[string]*corev1.Pod,
 	snap ag.Snapshot,
 	now time.Time,
-) []Mark {
+) []LabelChange {
 	previous := m.historyOf(group.UID)
 
 	f := gatherFacts(group.Spec.ReadOnlyListener, pods, snap, previous, now)
@@ -102,11 +102,11 @@ func (m *Memory) Lead(
 	m.storeHistory(group.UID, next)
 
 	// The first round adds labels, and the second removes them.
-	var marks []Mark
+	var marks []LabelChange
 	for _, on := range []bool{true, false} {
 		for _, candidate := range f.Replicas {
 			if chosen[candidate.Name] == on && candidate.Serves != on {
-				marks = append(marks, Mark{Replica: candidate.Name, On: on})
+				marks = append(marks, LabelChange{Replica: candidate.Name, On: on})
 			}
 		}
 	}
@@ -114,8 +114,8 @@ func (m *Memory) Lead(
 	return marks
 }
 
-// Led records that the pods have the labels that Lead chose.
-func (m *Memory) Led(group types.UID, now time.Time) {
+// NoteLabelsApplied records that the pods have the labels that Lead chose.
+func (m *Memory) NoteLabelsApplied(group types.UID, now time.Time) {
 	if current := m.historyOf(group); current.labeledAt.IsZero() {
 		current.labeledAt = now
 		m.storeHistory(group, current)

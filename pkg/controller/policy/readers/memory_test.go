@@ -51,7 +51,7 @@ func newReadingGroup() *readingGroup {
 // lead carries out what the memory says, and tells it.
 func (g *readingGroup) lead(m *Memory, now time.Time) string {
 	var done []string
-	for _, mark := range m.Lead(&g.group, g.pods, g.snap, now) {
+	for _, mark := range m.PlanLabels(&g.group, g.pods, g.snap, now) {
 		text := "-" + mark.Replica
 		delete(g.pods[mark.Replica].Labels, v1alpha1.LabelServesReads)
 
@@ -63,7 +63,7 @@ func (g *readingGroup) lead(m *Memory, now time.Time) string {
 		done = append(done, text)
 	}
 
-	m.Led(g.group.UID, now)
+	m.NoteLabelsApplied(g.group.UID, now)
 
 	return strings.Join(done, " ")
 }
@@ -101,7 +101,7 @@ func TestServicesSelectByTheLabelOnceThePodsHaveHadItForAWhile(t *testing.T) {
 	g := newReadingGroup()
 	m := &Memory{}
 	now := time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
-	m.Lead(&g.group, g.pods, g.snap, now)
+	m.PlanLabels(&g.group, g.pods, g.snap, now)
 
 	if m.Settled("g", now.Add(time.Hour)) {
 		t.Error("settled, although the labels were never written")

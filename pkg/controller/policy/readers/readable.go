@@ -10,10 +10,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Readable returns the changes to the label readable after a change of readableSecondary. It covers replicas that stay
-// secondaries; a role change sets the label by itself.
-func Readable(pods map[string]*corev1.Pod, snap ag.Snapshot) []Mark {
-	var marks []Mark
+// PlanReadableLabels returns the changes to the label readable after a change of readableSecondary. It covers replicas
+// that stay secondaries; a role change sets the label by itself.
+func PlanReadableLabels(pods map[string]*corev1.Pod, snap ag.Snapshot) []LabelChange {
+	var marks []LabelChange
 	for i := range snap.Replicas {
 		secondary := &snap.Replicas[i]
 
@@ -29,7 +29,7 @@ func Readable(pods map[string]*corev1.Pod, snap ag.Snapshot) []Mark {
 			continue
 		}
 
-		marks = append(marks, Mark{Replica: secondary.Name, On: readable})
+		marks = append(marks, LabelChange{Replica: secondary.Name, On: readable})
 	}
 
 	return marks

@@ -159,10 +159,10 @@ func ViewNode(node *corev1.Node) NodeView {
 	return view
 }
 
-// CouldProve reports whether the node has the out-of-service taint or a boot ID other than the recorded one. Either can
-// prove that the recorded pod has stopped, now or once it is recorded, so the caller must not trust a cached copy of
-// such a node.
-func (n NodeView) CouldProve(f PodFacts) bool {
+// CouldProveStop reports whether the node has the out-of-service taint or a boot ID other than the
+// recorded one. Either can prove that the recorded pod has stopped, now or once it is recorded, so the
+// caller must not trust a cached copy of such a node.
+func (n NodeView) CouldProveStop(f PodFacts) bool {
 	if n.OutOfService {
 		return true
 	}

@@ -21,8 +21,8 @@ const maxEnds = 4096
 // NewEnds returns an empty Ends.
 func NewEnds() *Ends { return &Ends{seen: map[types.UID]End{}} }
 
-// Vanished records the last status of a pod from its deletion event.
-func (e *Ends) Vanished(pod *corev1.Pod) {
+// NoteDeleted records the last status of a pod from its deletion event.
+func (e *Ends) NoteDeleted(pod *corev1.Pod) {
 	if pod == nil {
 		return
 	}

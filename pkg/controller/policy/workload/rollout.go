@@ -14,9 +14,9 @@ import (
 // copy ruins them.
 const firstStartTime = time.Minute
 
-// FirstStart returns how much of firstStartTime remains for a server that is running but not ready. It returns 0 once
-// the container has restarted, because new settings may be what the server needs.
-func FirstStart(pod *corev1.Pod, now time.Time) time.Duration {
+// RemainingFirstStart returns how much of firstStartTime remains for a server that is running but not ready. It returns
+// 0 once the container has restarted, because new settings may be what the server needs.
+func RemainingFirstStart(pod *corev1.Pod, now time.Time) time.Duration {
 	for _, container := range pod.Status.ContainerStatuses {
 		isFirstRun := container.State.Running != nil && container.RestartCount == 0
 		if container.Name == v1alpha1.ContainerName && isFirstRun && !Ready(pod) {
@@ -32,8 +32,8 @@ func FirstStart(pod *corev1.Pod, now time.Time) time.Duration {
 type RolloutFacts struct {
 	// Replicas lists all replicas by ordinal, and Outdated those whose pods must be replaced.
 	Replicas, Outdated []string
-	// Ordered is the target of a restart request, or "".
-	Ordered string
+	// RestartTarget is the target of a restart request, or "".
+	RestartTarget string
 	// Broken lists the replicas whose pods are not ready.
 	Broken []string
 	// Unhealthy is why the group is not writable with every replica synchronized; empty when it is.
@@ -48,16 +48,16 @@ type RolloutFacts struct {
 	Holder, Successor string
 	// Alone is true if the primary is the only replica with data.
 	Alone bool
-	// InPlace says why the settings let no replica take over, and what a person can do. It is "" if one can.
-	InPlace string
-	// Allowed is true if a person has requested a restart of the primary.
-	Allowed bool
+	// WhyNoSwitchover says why the settings let no replica take over, and what a person can do. It is "" if one can.
+	WhyNoSwitchover string
+	// PrimaryRestartRequested is true if a person has requested a restart of the primary.
+	PrimaryRestartRequested bool
 	// Asynchronous lists the replicas for which commits never wait.
 	Asynchronous []string
 	// Stranded lists the outdated replicas that cannot follow the primary until their pods are replaced.
 	Stranded []string
-	// Kept holds, by replica, why its pod is not replaced until a person acts.
-	Kept map[string]string
+	// AwaitingPerson holds, by replica, why its pod is not replaced until a person acts.
+	AwaitingPerson map[string]string
 }
 
 // NextRollout returns the replica whose pod to replace now, or else what the rollout is waiting for.
@@ -82,7 +82,7 @@ func NextRollout(f RolloutFacts) (replica, waits string) {
 
 	secondaries, whyKept := f.replaceableSecondaries()
 	for _, name := range secondaries {
-		if slices.Contains(f.Broken, name) || name == f.Ordered {
+		if slices.Contains(f.Broken, name) || name == f.RestartTarget {
 			return name, ""
 		}
 	}
@@ -102,10 +102,10 @@ func NextRollout(f RolloutFacts) (replica, waits string) {
 		return "", whyKept
 	case !slices.Contains(f.Outdated, f.Holder):
 		return "", "the primary is not known"
-	case f.Successor != "", f.InPlace != "" && f.Allowed:
+	case f.Successor != "", f.WhyNoSwitchover != "" && f.PrimaryRestartRequested:
 		return f.Holder, ""
-	case f.InPlace != "":
-		return "", f.InPlace
+	case f.WhyNoSwitchover != "":
+		return "", f.WhyNoSwitchover
 	}
 
 	return "", "no replica can take over from " + f.Holder + " without data loss"
@@ -121,13 +121,13 @@ func (f RolloutFacts) replaceableSecondaries() (names []string, whyKept string) 
 				continue
 			}
 
-			if f.Kept[name] == "" {
+			if f.AwaitingPerson[name] == "" {
 				names = append(names, name)
 			} else if whyKept == "" {
-				whyKept = f.Kept[name]
+				whyKept = f.AwaitingPerson[name]
 			}
 		}
 	}
 
-	return names, cmp.Or(whyKept, f.Kept[f.Holder])
+	return names, cmp.Or(whyKept, f.AwaitingPerson[f.Holder])
 }

@@ -68,28 +68,28 @@ func TestPodsAreReplacedOneAtATimeSecondariesFirstAndThePrimaryLast(t *testing.T
 		},
 		"a secondary that a person named": {
 			f: RolloutFacts{
-				Replicas:   all,
-				Outdated:   all[1:2],
-				Ordered:    "shop-1",
-				Recovering: true,
-				Unhealthy:  behind,
-				Holder:     "shop-0",
+				Replicas:      all,
+				Outdated:      all[1:2],
+				RestartTarget: "shop-1",
+				Recovering:    true,
+				Unhealthy:     behind,
+				Holder:        "shop-0",
 			},
 			want:  "shop-1",
 			waits: "",
 		},
 		"a named primary without a target": {
-			f:     RolloutFacts{Replicas: all, Outdated: all[:1], Ordered: "shop-0", Holder: "shop-0"},
+			f:     RolloutFacts{Replicas: all, Outdated: all[:1], RestartTarget: "shop-0", Holder: "shop-0"},
 			want:  "",
 			waits: "no replica can take over from shop-0 without data loss",
 		},
 		"a named primary with a target": {
 			f: RolloutFacts{
-				Replicas:  all,
-				Outdated:  all[:1],
-				Ordered:   "shop-0",
-				Holder:    "shop-0",
-				Successor: "shop-1",
+				Replicas:      all,
+				Outdated:      all[:1],
+				RestartTarget: "shop-0",
+				Holder:        "shop-0",
+				Successor:     "shop-1",
 			},
 			want:  "shop-0",
 			waits: "",
@@ -126,34 +126,34 @@ func TestPodsAreReplacedOneAtATimeSecondariesFirstAndThePrimaryLast(t *testing.T
 			waits: behind,
 		},
 		"the settings let nobody take over": {
-			f:     RolloutFacts{Replicas: all, Outdated: all[:1], Holder: "shop-0", InPlace: "it is NONE"},
+			f:     RolloutFacts{Replicas: all, Outdated: all[:1], Holder: "shop-0", WhyNoSwitchover: "it is NONE"},
 			want:  "",
 			waits: "it is NONE",
 		},
 		"a person accepts that": {
 			f: RolloutFacts{
-				Replicas: all,
-				Outdated: all[:1],
-				Holder:   "shop-0",
-				InPlace:  "it is NONE",
-				Allowed:  true,
+				Replicas:                all,
+				Outdated:                all[:1],
+				Holder:                  "shop-0",
+				WhyNoSwitchover:         "it is NONE",
+				PrimaryRestartRequested: true,
 			},
 			want:  "shop-0",
 			waits: "",
 		},
 		"a person accepts it, but first comes a secondary": {
 			f: RolloutFacts{
-				Replicas: all,
-				Outdated: all[:2],
-				Holder:   "shop-0",
-				InPlace:  "it is NONE",
-				Allowed:  true,
+				Replicas:                all,
+				Outdated:                all[:2],
+				Holder:                  "shop-0",
+				WhyNoSwitchover:         "it is NONE",
+				PrimaryRestartRequested: true,
 			},
 			want:  "shop-1",
 			waits: "",
 		},
 		"nobody takes over now, though a person asks": {
-			f:     RolloutFacts{Replicas: all, Outdated: all[:1], Holder: "shop-0", Allowed: true},
+			f:     RolloutFacts{Replicas: all, Outdated: all[:1], Holder: "shop-0", PrimaryRestartRequested: true},
 			want:  "",
 			waits: "no replica can take over from shop-0 without data loss",
 		},
@@ -202,7 +202,7 @@ func TestFirstStart_HasAMinuteAndNoSecondTry(t *testing.T) {
 		"it has ended and was started":      {pod: testPod("a", "n", started(time.Second, 1)), want: 0},
 		"it is ready: nothing is in danger": {pod: testPod("a", "n", started(time.Second, 0), ready), want: 0},
 	} {
-		if got := FirstStart(c.pod, now); got != c.want {
+		if got := RemainingFirstStart(c.pod, now); got != c.want {
 			t.Errorf("%s: %s left, want %s", name, got, c.want)
 		}
 	}

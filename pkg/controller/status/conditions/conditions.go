@@ -76,8 +76,8 @@ func (s summary) writeConditions(list *[]metav1.Condition, generation int64, now
 	set(v1alpha1.ConditionStalled, s.stall, cause{})
 }
 
-// Has reports whether a condition type is one that this package derives.
-func Has(conditionType string) bool {
+// IsDerived reports whether a condition type is one that this package derives.
+func IsDerived(conditionType string) bool {
 	switch conditionType {
 	case v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded, v1alpha1.ConditionReconciling,
 		v1alpha1.ConditionStalled:

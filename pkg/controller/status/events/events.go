@@ -64,7 +64,7 @@ func isReportedElsewhere(conditionType string) bool {
 		return true
 	}
 
-	return conditions.Has(conditionType)
+	return conditions.IsDerived(conditionType)
 }
 
 // Transitions returns the events for conditions whose status changed, for faults whose cause changed, and for a new

@@ -160,7 +160,10 @@ func (f Facts) remedyFor(cert v1alpha1.CertificateExpiry) string {
 // ends before the certificate that it serves expires.
 func (f Facts) isRenewedInWindow(served v1alpha1.CertificateExpiry) bool {
 	windowEnd := f.Scope.Window.This.End
-	return !f.Superseded(served.Name).IsZero() && served.Expires.After(windowEnd) && !windowEnd.IsZero()
+
+	return !f.SupersededCertificateExpiry(served.Name).IsZero() &&
+		served.Expires.After(windowEnd) &&
+		!windowEnd.IsZero()
 }
 
 // endpointRemedy says how the endpoint certificate of a replica gets replaced.
@@ -170,7 +173,7 @@ func (f Facts) endpointRemedy(replica string) string {
 		return "the operator replaces it when " + replica + " responds"
 	}
 
-	if _, ours := rotation.Created(observed.Local.EndpointCertificate, replica); !ours {
+	if _, ours := rotation.CreationTime(observed.Local.EndpointCertificate, replica); !ours {
 		return "the operator has not created " + observed.Local.EndpointCertificate +
 			", and does not replace it. Replace it manually"
 	}

@@ -131,7 +131,7 @@ func (f Facts) MarkRestarts() bool {
 	sc := f.Scope
 	limit := f.Now.Add(scope.RestartAhead)
 	// An open window may be the last chance to restart before the expiry, so look ahead to the end of the next window.
-	if window := sc.Window; window.This.Open(f.Now) && window.Following.End.After(limit) {
+	if window := sc.Window; window.This.IsOpenAt(f.Now) && window.Following.End.After(limit) {
 		limit = window.Following.End
 	}
 
@@ -158,9 +158,9 @@ func (f Facts) MarkRestarts() bool {
 	return len(sc.Expiries.Restarts) > 0
 }
 
-// Superseded returns when the TDS certificate that a server presents expires, or zero unless its Secret
-// has one that lasts longer.
-func (f Facts) Superseded(name string) time.Time {
+// SupersededCertificateExpiry returns when the TDS certificate that a server presents expires, or zero unless its
+// Secret has one that lasts longer.
+func (f Facts) SupersededCertificateExpiry(name string) time.Time {
 	served := firstKnown(f.observedReplica(name).Manager.ServesUntil,
 		expiryOf(f.Scope.Server.Status().Certificates, v1alpha1.CertificateTDS, name))
 	if !f.Scope.Expiries.Secrets[name].TDS.After(served) {

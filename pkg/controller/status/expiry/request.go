@@ -101,7 +101,7 @@ func (f Facts) rotationSummary() string {
 
 	for _, name := range f.Scope.Server.Replicas {
 		offered := f.observedReplica(name).Local.EndpointCertificate
-		if _, ours := rotation.Created(offered, name); offered != "" && !ours {
+		if _, ours := rotation.CreationTime(offered, name); offered != "" && !ours {
 			parts = append(parts,
 				name+" keeps the endpoint certificate "+offered+", which the operator has not created")
 		}

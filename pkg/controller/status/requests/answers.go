@@ -39,7 +39,7 @@ func restartResult(update statusUpdate, request *v1alpha1.Request) *requestStatu
 		return nil
 	}
 
-	pending := slices.Clone(sc.Restarts)
+	pending := slices.Clone(sc.PendingRestarts)
 	for _, name := range sc.Server.Replicas {
 		isTarget := request.Target == "" || request.Target == name
 		if isTarget && !slices.Contains(pending, name) && !workload.Ready(sc.Pods[name]) {

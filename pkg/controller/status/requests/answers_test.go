@@ -28,7 +28,7 @@ func TestARestartIsAnsweredWhenEveryPodThatItNamesWasMadeForItAndIsReady(t *test
 		f.Scope.RestartRefused = scope.RestartRefusal(f.Scope.Restart, g)
 		for _, name := range f.Scope.Server.Replicas {
 			if p := f.Scope.Pods[name]; p != nil && scope.RestartDue(f.Scope.Restart, p) {
-				f.Scope.Restarts = append(f.Scope.Restarts, name)
+				f.Scope.PendingRestarts = append(f.Scope.PendingRestarts, name)
 			}
 		}
 

@@ -136,7 +136,7 @@ func result(resource, old, next, circumstance string) string {
 func work(sc *scope.Scope) *v1alpha1.LastRequestStatus {
 	if g := sc.Server.Group; g != nil {
 		sc.Restart = scope.GroupRestart(g)
-		sc.Restarts = []string{"shop-1"}
+		sc.PendingRestarts = []string{"shop-1"}
 	} else {
 		sc.Restart = scope.InstanceRestart(sc.Server.Instance)
 	}

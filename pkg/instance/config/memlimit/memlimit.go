@@ -11,10 +11,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/cgroup"
 )
 
-// Fit returns the wanted limit in megabytes, lowered to what this container allows. The container can
+// FitToContainer returns the wanted limit in megabytes, lowered to what this container allows. The container can
 // have less memory than the spec says: the pod may be older, or an autoscaler may have set its limit.
 // sqlservr does not see every limit itself.
-func Fit(wanted int64, readFile func(string) ([]byte, error)) int64 {
+func FitToContainer(wanted int64, readFile func(string) ([]byte, error)) int64 {
 	limit, ok := cgroup.MemoryLimit(readFile)
 	if !ok {
 		return wanted
@@ -62,7 +62,7 @@ func OfProcess(cfg config.Config, readFile func(string) ([]byte, error)) int64 {
 		return megabytes
 	}
 
-	return Fit(cfg.MemoryLimitMB, readFile)
+	return FitToContainer(cfg.MemoryLimitMB, readFile)
 }
 
 // noMaxMemory is the default of max server memory, which means unlimited.

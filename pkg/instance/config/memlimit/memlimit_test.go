@@ -39,7 +39,7 @@ func TestMemoryLimit_StaysWithinWhatTheContainerHas(t *testing.T) {
 
 			return nil, os.ErrNotExist
 		}
-		if got := Fit(c.wanted, read); got != c.want {
+		if got := FitToContainer(c.wanted, read); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)
 		}
 	}

@@ -127,7 +127,7 @@ func (k *kubeAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Autho
 	const renewalsMatter = false
 
 	leases := kubestore.Leases{Reader: k.client, Writer: k.client}
-	owner := kubestore.Owner{
+	owner := kubestore.LeaseOwner{
 		Key:   ag.Key{Namespace: k.cfg.Namespace, Name: k.cfg.Name},
 		UID:   k.cfg.UID,
 		Lease: k.cfg.Timing.L.Duration,

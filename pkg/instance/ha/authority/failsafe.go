@@ -30,7 +30,7 @@ func (g *Guard) askPeersToConfirm(ctx context.Context) bool {
 		return false
 	}
 
-	question, mayAsk := state.Ask(facts.Local.GroupID)
+	question, mayAsk := state.NewFailsafeQuestion(facts.Local.GroupID)
 	if !mayAsk {
 		return false
 	}
@@ -42,7 +42,7 @@ func (g *Guard) askPeersToConfirm(ctx context.Context) bool {
 
 	confirmed := false
 	g.updateState(func(s lease.State) lease.State {
-		s, confirmed = s.FailsafeProven(question, sentAt.Mono, peers, required, answers)
+		s, confirmed = s.RecordFailsafeAnswers(question, sentAt.Mono, peers, required, answers)
 		return s
 	})
 
@@ -51,7 +51,7 @@ func (g *Guard) askPeersToConfirm(ctx context.Context) bool {
 	if !confirmed {
 		result = "error"
 		problem = fmt.Errorf("%d of %d required instance managers confirmed this primary%s",
-			lease.Counted(peers, answers), required, describeRefusals(answers))
+			lease.CountConfirmations(peers, answers), required, describeRefusals(answers))
 	}
 
 	g.counters.failsafeRounds.WithLabelValues(result).Inc()
@@ -68,11 +68,11 @@ func (g *Guard) failsafePeers(facts local.Facts, state lease.State) (peers []str
 		requiredSecondaries = min(requiredSecondaries, state.Record.Rule.K)
 	}
 
-	return lease.Peers(g.Identity.Pod, facts.Local.Configured, requiredSecondaries)
+	return lease.FailsafePeers(g.Identity.Pod, facts.Local.Configured, requiredSecondaries)
 }
 
 // describeRefusals returns "; REPLICA: REASON" for each replica that did not confirm, as the end of a message.
-func describeRefusals(answers []lease.Answer) string {
+func describeRefusals(answers []lease.FailsafeAnswer) string {
 	text := ""
 	for _, answer := range answers {
 		if !answer.OK {
@@ -85,11 +85,15 @@ func describeRefusals(answers []lease.Answer) string {
 
 // collectFailsafeAnswers sends the question to all peers in parallel, and returns one answer for each of them. A
 // failed call counts as a refusal.
-func (g *Guard) collectFailsafeAnswers(ctx context.Context, question lease.Question, peers []string) []lease.Answer {
+func (g *Guard) collectFailsafeAnswers(
+	ctx context.Context,
+	question lease.FailsafeQuestion,
+	peers []string,
+) []lease.FailsafeAnswer {
 	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
 	defer cancel()
 
-	answers := make([]lease.Answer, len(peers))
+	answers := make([]lease.FailsafeAnswer, len(peers))
 	var wg sync.WaitGroup
 	for i, replica := range peers {
 		wg.Go(func() { answers[i] = g.askOnePeer(ctx, question, replica) })
@@ -101,7 +105,7 @@ func (g *Guard) collectFailsafeAnswers(ctx context.Context, question lease.Quest
 }
 
 // askOnePeer asks the instance manager of one replica to confirm this primary.
-func (g *Guard) askOnePeer(ctx context.Context, question lease.Question, replica string) lease.Answer {
+func (g *Guard) askOnePeer(ctx context.Context, question lease.FailsafeQuestion, replica string) lease.FailsafeAnswer {
 	response, err := g.Peers.Failsafe(ctx, g.Peer(replica), managerapi.FailsafeRequest{
 		AGUID:   question.AGUID,
 		GroupID: question.GroupID,
@@ -110,10 +114,10 @@ func (g *Guard) askOnePeer(ctx context.Context, question lease.Question, replica
 		Lag:     question.Lag,
 	})
 	if err != nil {
-		return lease.Answer{Replica: replica, OK: false, Why: err.Error()}
+		return lease.FailsafeAnswer{Replica: replica, OK: false, Why: err.Error()}
 	}
 
-	answer := lease.Answer{Replica: replica, OK: response.Granted, Why: response.Reason}
+	answer := lease.FailsafeAnswer{Replica: replica, OK: response.Granted, Why: response.Reason}
 	if laterGrant := response.Later; laterGrant != nil {
 		answer.Later = &lease.Tell{AGUID: laterGrant.AGUID, Epoch: laterGrant.Epoch, Holder: laterGrant.Holder}
 	}
@@ -128,7 +132,7 @@ const tellTimeout = 5 * time.Second
 // managers, in the background. They then refuse older holders sooner (R4). A lost message does no harm, because they
 // read the same numbers in the Lease.
 func (g *Guard) broadcastEpoch(state lease.State) {
-	highest := state.Tell()
+	highest := state.HighestSeen()
 	for _, replica := range g.Replicas() {
 		if replica.Name == g.Identity.Pod {
 			continue
@@ -138,7 +142,7 @@ func (g *Guard) broadcastEpoch(state lease.State) {
 			ctx, cancel := context.WithTimeout(context.Background(), tellTimeout)
 			defer cancel()
 
-			err := g.Peers.Tell(ctx, g.Peer(replica.Name), managerapi.Seen{
+			err := g.Peers.SendSeen(ctx, g.Peer(replica.Name), managerapi.Seen{
 				AGUID:  highest.AGUID,
 				Epoch:  highest.Epoch,
 				Rule:   highest.Rule,
@@ -175,14 +179,14 @@ func (g *Guard) Seal(request managerapi.SealRequest) (lease.SealAnswer, error) {
 // AnswerFailsafe responds to a primary that asks for confirmation because it cannot reach the API server.
 func (g *Guard) AnswerFailsafe(request managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
 	follows := followedPrimary(g.View.Snapshot())
-	question := lease.Question{
+	question := lease.FailsafeQuestion{
 		AGUID:   request.AGUID,
 		GroupID: request.GroupID,
 		Epoch:   request.Epoch,
 		Holder:  request.Holder,
 		Lag:     request.Lag,
 	}
-	var answer lease.Answer
+	var answer lease.FailsafeAnswer
 
 	_, err := g.store.updateDurably(func(s lease.State) lease.State {
 		s, answer = s.AnswerFailsafe(question, follows, g.Clock.Now().Mono)
@@ -209,12 +213,12 @@ func (g *Guard) AnswerFailsafe(request managerapi.FailsafeRequest) (managerapi.F
 
 // followedPrimary returns the local server's role and group, and the primary that it follows as a secondary. The
 // result is empty if the server does not respond.
-func followedPrimary(facts local.Facts) lease.Follows {
+func followedPrimary(facts local.Facts) lease.LocalServer {
 	if !facts.LocalKnown {
-		return lease.Follows{}
+		return lease.LocalServer{}
 	}
 
-	follows := lease.Follows{Role: facts.Local.Role, GroupID: facts.Local.GroupID}
+	follows := lease.LocalServer{Role: facts.Local.Role, GroupID: facts.Local.GroupID}
 	if facts.Local.Role == ag.RoleSecondary { // A RESOLVING replica may name a former primary.
 		follows.Primary = facts.Local.Primary
 	}
@@ -222,11 +226,11 @@ func followedPrimary(facts local.Facts) lease.Follows {
 	return follows
 }
 
-// Hear records the epoch that another instance manager has seen, so that this one refuses older holders too (R4). It
-// returns when the epoch is on the disk.
-func (g *Guard) Hear(seen managerapi.Seen) error {
+// RecordPeerEpoch records the epoch that another instance manager has seen, so that this one refuses older holders too
+// (R4). It returns when the epoch is on the disk.
+func (g *Guard) RecordPeerEpoch(seen managerapi.Seen) error {
 	g.updateState(func(s lease.State) lease.State {
-		return s.Hear(lease.Tell{
+		return s.MergeHighestSeen(lease.Tell{
 			AGUID:  seen.AGUID,
 			Epoch:  seen.Epoch,
 			Rule:   seen.Rule,

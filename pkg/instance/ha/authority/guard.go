@@ -24,7 +24,7 @@ type Guard struct {
 	// leaseDecoder caches the decoded Lease.
 	leaseDecoder kubestore.Decoder
 	// lags remembers how far the secondaries were behind. Only LeaseLoop uses it, so it needs no lock.
-	lags lease.Lags
+	lags lease.LagTracker
 }
 
 // NewGuard returns a guard that begins with the state initial, and stores in file what must survive a restart.

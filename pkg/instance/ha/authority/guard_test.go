@@ -23,7 +23,7 @@ func TestAuthority_ASealIsAnsweredOnceItIsStored(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
 		server, _ := instancetest.NewServer(t, dir)
-		files, err := volume.Recall(nil, func(string, []byte) error {
+		files, err := volume.OpenInMemory(nil, func(string, []byte) error {
 			time.Sleep(10 * time.Second)
 			return nil
 		}, server.Config.UID)

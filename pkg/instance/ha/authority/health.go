@@ -195,7 +195,7 @@ func (g *Guard) recordHealthCheck(diagnostics ag.Diagnostics, failures int) {
 		maxFailures = 0
 	}
 
-	mustKill := g.State().Kill(lease.KillInput{
+	mustKill := g.State().ShouldKill(lease.KillInput{
 		Now:               now,
 		Server:            server,
 		Diagnostics:       &diagnostics,

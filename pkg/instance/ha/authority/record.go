@@ -13,15 +13,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Holds reports whether the newest Lease record is valid and names this run as the holder.
-func (g *Guard) Holds() bool {
+// HoldsLease reports whether the newest Lease record is valid and names this run as the holder.
+func (g *Guard) HoldsLease() bool {
 	state := g.State()
 	return state.Record != nil && !state.Incredible && state.Record.Holder.Same(state.Self)
 }
 
-// Promoting reports whether a switchover or failover is promoting this run's server.
-func (g *Guard) Promoting() bool {
-	if !g.Holds() {
+// IsBeingPromoted reports whether a switchover or failover is promoting this run's server.
+func (g *Guard) IsBeingPromoted() bool {
+	if !g.HoldsLease() {
 		return false
 	}
 
@@ -30,9 +30,9 @@ func (g *Guard) Promoting() bool {
 	return operation != nil && (operation.Phase == ag.PhasePromoting || operation.Phase == ag.PhasePublishing)
 }
 
-// Settled returns the Lease record if this run holds the Lease and no switchover or failover is in progress, and
-// otherwise nil.
-func (g *Guard) Settled(ctx context.Context) (*ag.Authority, error) {
+// RecordIfNoOperation returns the Lease record if this run holds the Lease and no switchover or failover is in
+// progress, and otherwise nil.
+func (g *Guard) RecordIfNoOperation(ctx context.Context) (*ag.Authority, error) {
 	record := g.State().Record
 	if record != nil && record.Operation != nil {
 		// The operation may have ended since. Clients are waiting, so read the Lease now, ahead of LeaseLoop.
@@ -47,7 +47,7 @@ func (g *Guard) Settled(ctx context.Context) (*ag.Authority, error) {
 		record = g.State().Record
 	}
 
-	if record == nil || record.Operation != nil || !g.Holds() {
+	if record == nil || record.Operation != nil || !g.HoldsLease() {
 		return nil, nil
 	}
 
@@ -82,9 +82,10 @@ func (g *Guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.Com
 	return nil
 }
 
-// JudgePending handles a configuration change that has waited for its quorum for more than 60 s. If this run can prove
-// its authority to write, JudgePending only reports the wait. Otherwise it takes the group offline.
-func (g *Guard) JudgePending(ctx context.Context, session *local.Session, reading local.State) error {
+// HandlePendingConfigChange handles a configuration change that has waited for its quorum for more than
+// 60 s. If this run can prove its authority to write, HandlePendingConfigChange only reports the wait.
+// Otherwise it takes the group offline.
+func (g *Guard) HandlePendingConfigChange(ctx context.Context, session *local.Session, reading local.State) error {
 	action := g.State().PendingCommit(reading.Pending, g.Clock.Now().Mono)
 	g.View.Update(func(v *local.View) { v.CommitPending = action != lease.PendingNothing })
 

@@ -38,7 +38,7 @@ func (g *Guard) LeaseLoop(ctx context.Context) {
 
 		elapsed := g.Clock.Now().Mono - began
 
-		wait := min(g.Timing().Renew-elapsed, g.Until(g.Timing().Renew))
+		wait := min(g.Timing().Renew-elapsed, g.UntilNextRound(g.Timing().Renew))
 		if !done && unfinishedRounds <= maxQuickRetries {
 			wait = retryPause
 		}
@@ -191,10 +191,10 @@ func (g *Guard) applyRecord(record ag.Authority, whyInvalid string, sentAt time.
 	after, err := g.store.updateAndStoreLater(func(s lease.State) lease.State {
 		before = s
 		if renewed {
-			s = s.Renewed(record, sentAt)
+			s = s.RecordLeaseRenewal(record, sentAt)
 		}
 
-		s, standing = s.Learn(record, sentAt)
+		s, standing = s.ApplyRecord(record, sentAt)
 		if s.GrantedEpoch != before.GrantedEpoch && facts.LastRole != ag.RolePrimary {
 			// Forget the write lease of an earlier grant. Otherwise a candidate that misses one response
 			// during its promotion is killed.

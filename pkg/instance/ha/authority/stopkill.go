@@ -27,7 +27,7 @@ func (g *Guard) killIfStopOutlastsLease(facts local.Facts) {
 	server := facts.ForLease()
 	server.Role = ag.RolePrimary
 
-	mustKill := g.State().Kill(lease.KillInput{Now: g.Clock.Now().Mono, Server: server})
+	mustKill := g.State().ShouldKill(lease.KillInput{Now: g.Clock.Now().Mono, Server: server})
 	if mustKill.OK {
 		g.kill(exit.Errorf(exit.LeaseKill,
 			"sqlservr was killed: its clean stop took longer than its authority to write, "+

@@ -30,7 +30,7 @@ func (g *Guard) killIfFailoverOutlastsLease(ctx context.Context, session *local.
 		return nil
 	}
 
-	statementAge, err := session.OldestAlter(ctx)
+	statementAge, err := session.OldestAlterAge(ctx)
 	if err != nil {
 		return err
 	}

@@ -28,25 +28,25 @@ func (g *Guard) WriteLeaseLoop(ctx context.Context) {
 	for {
 		began := g.Clock.Now().Mono
 		err := g.runWriteLeaseRound(ctx, session)
-		session.Rest()
+		session.ReleaseDAC()
 
 		if facts := g.View.Snapshot(); facts.LocalKnown && ctx.Err() == nil {
-			g.LogOnce("databases of the group", databases.Look(ctx, facts.Local))
+			g.LogOnce("databases of the group", databases.RefreshInBackground(ctx, facts.Local))
 		}
 
 		now := g.Clock.Now().Mono
-		wait := min(g.Timing().Renew-(now-began), g.Until(g.Timing().Renew))
+		wait := min(g.Timing().Renew-(now-began), g.UntilNextRound(g.Timing().Renew))
 		if err != nil {
 			session.Close()
 
 			wait = retryPause
 			if !g.View.Snapshot().Accepted {
-				wait = local.LoginWhileStarting // The server is still starting, so retry less often.
+				wait = local.StartupLoginInterval // The server is still starting, so retry less often.
 			}
 		}
 
 		// Do not sleep past the moment at which the server may have to be taken offline or killed.
-		if deadline, ok := g.State().NextLook(now); ok {
+		if deadline, ok := g.State().NextCheckAt(now); ok {
 			wait = min(wait, deadline-now)
 		}
 
@@ -64,7 +64,7 @@ func (g *Guard) runWriteLeaseRound(ctx context.Context, session *local.Session) 
 	facts := g.View.Snapshot()
 	neverResponded := !facts.Accepted && facts.LastRole == ag.RoleUnknown
 	if !facts.Serving() || neverResponded {
-		g.View.Missed(facts.LoginProblem)
+		g.View.RecordNoResponse(facts.LoginProblem)
 		g.killIfStopOutlastsLease(facts)
 
 		return nil
@@ -78,7 +78,7 @@ func (g *Guard) runWriteLeaseRound(ctx context.Context, session *local.Session) 
 	}
 
 	if err != nil {
-		g.View.Missed(err.Error())
+		g.View.RecordNoResponse(err.Error())
 		g.LogOnce("own server", err)
 		g.applyKillRules(nil)
 
@@ -86,11 +86,11 @@ func (g *Guard) runWriteLeaseRound(ctx context.Context, session *local.Session) 
 	}
 
 	g.LogOnce("own server", nil)
-	g.View.Saw(reading)
+	g.View.RecordReading(reading)
 
 	reading, err = g.takeOfflineIfUnproven(ctx, session, reading)
 	if err != nil {
-		g.View.Missed(err.Error())
+		g.View.RecordNoResponse(err.Error())
 		g.applyKillRules(nil)
 
 		return err
@@ -126,7 +126,7 @@ func (g *Guard) takeOfflineIfUnproven(
 	now := g.Clock.Now().Mono
 	g.updateState(func(s lease.State) lease.State { return s.SawFailover(reading.FailoverPending, now) })
 
-	mustGoOffline := g.State().StepDown(g.View.Snapshot().ForLease(), now)
+	mustGoOffline := g.State().ShouldTakeOffline(g.View.Snapshot().ForLease(), now)
 	if !mustGoOffline.OK {
 		return reading, nil
 	}
@@ -157,7 +157,7 @@ func (g *Guard) takeOfflineIfUnproven(
 
 	readingAfter, err := session.Read(ctx)
 	if err == nil {
-		g.View.Saw(readingAfter)
+		g.View.RecordReading(readingAfter)
 	}
 
 	return readingAfter, err
@@ -209,7 +209,7 @@ func (g *Guard) applyKillRules(reading *local.State) {
 		input.Remaining, input.RemainingKnown = g.recordReportedWriteLease(*reading)
 	}
 
-	mustKill := g.State().Kill(input)
+	mustKill := g.State().ShouldKill(input)
 	if mustKill.OK {
 		g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: %s", mustKill.Why))
 		return
@@ -298,7 +298,7 @@ func (g *Guard) renewWriteLease(ctx context.Context, session *local.Session, rea
 		return nil
 	}
 
-	err := session.Renew(ctx, reading, sentAt)
+	err := session.RenewWriteLease(ctx, reading, sentAt)
 
 	return g.handleRenewalResult(session, err)
 }
@@ -315,7 +315,7 @@ func (g *Guard) handleRenewalResult(session *local.Session, err error) error {
 		// The server already has a longer write lease. That is harmless, unless a clock jump has extended it (R6).
 		err = nil
 
-		if mustKill := g.State().LongerThanRenewed(); mustKill.OK {
+		if mustKill := g.State().ShouldKillAfterRefusedRenewal(); mustKill.OK {
 			g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: %s", mustKill.Why))
 		}
 	case errors.As(err, &sqlErr) && sqlErr.Has(ag.MsgLeaseNotEnabled):
@@ -334,7 +334,7 @@ func (g *Guard) handleRenewalResult(session *local.Session, err error) error {
 	g.counters.writeLeaseRenewals.WithLabelValues(result).Inc()
 	g.LogOnce("write lease", err)
 
-	if adminConnectionFails := session.Renewed(err); adminConnectionFails {
+	if adminConnectionFails := session.RecordRenewal(err); adminConnectionFails {
 		return err
 	}
 

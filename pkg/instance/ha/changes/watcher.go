@@ -29,12 +29,12 @@ const (
 type Watcher struct {
 	*local.Server
 	status  func() ag.ManagerStatus
-	counter *managerapi.Counter
+	counter *managerapi.ChangeCounter
 
 	// batch is the query of a reading. Only Loop uses it and lastReading.
 	batch string
 	// lastReading is nil after a reading has failed.
-	lastReading *observe.Stable
+	lastReading *observe.StableState
 }
 
 // New returns a watcher whose loop the caller starts. status must return the instance manager's status without the
@@ -49,7 +49,7 @@ func New(server *local.Server, status func() ag.ManagerStatus) *Watcher {
 	return &Watcher{
 		Server:  server,
 		status:  status,
-		counter: managerapi.NewCounter(server.Run.Nonce, now),
+		counter: managerapi.NewChangeCounter(server.Run.Nonce, now),
 		batch:   tsql.Observe(server.Config.Group),
 	}
 }
@@ -101,7 +101,7 @@ func (w *Watcher) Loop(ctx context.Context) {
 
 // countIfChanged raises the count if the reading differs from the last one. A failed reading is nil. The first failure
 // counts as a change, and so does the first success after it.
-func (w *Watcher) countIfChanged(reading *observe.Stable) {
+func (w *Watcher) countIfChanged(reading *observe.StableState) {
 	succeeded := reading != nil
 	lastSucceeded := w.lastReading != nil
 
@@ -113,7 +113,7 @@ func (w *Watcher) countIfChanged(reading *observe.Stable) {
 }
 
 // tryReadState returns the server's state, or nil if the server is not running or the query fails.
-func (w *Watcher) tryReadState(ctx context.Context, session *local.Session) *observe.Stable {
+func (w *Watcher) tryReadState(ctx context.Context, session *local.Session) *observe.StableState {
 	if facts := w.View.Snapshot(); !facts.Accepted || !facts.Serving() {
 		session.Close()
 		return nil
@@ -138,19 +138,19 @@ func (w *Watcher) tryReadState(ctx context.Context, session *local.Session) *obs
 
 // queryState returns the parts of the server's state and of the instance manager's status that stay the same in a
 // healthy group.
-func (w *Watcher) queryState(ctx context.Context, session *local.Session) (observe.Stable, error) {
+func (w *Watcher) queryState(ctx context.Context, session *local.Session) (observe.StableState, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
 	conn, err := session.Open(ctx)
 	if err != nil {
-		return observe.Stable{}, err
+		return observe.StableState{}, err
 	}
 
 	results, err := conn.Query(ctx, w.batch)
 	if err != nil {
-		return observe.Stable{}, err
+		return observe.StableState{}, err
 	}
 
-	return observe.StableFrom(results, w.Identity.Pod, w.status())
+	return observe.StableStateFromResults(results, w.Identity.Pod, w.status())
 }

@@ -29,16 +29,16 @@ import (
 const (
 	// StepAsideTimeout is the longest time for which stepping aside delays a stop.
 	StepAsideTimeout = 5 * time.Second
-	// AsideFor is how long a primary excludes a replica from the commit rule after its last request.
-	AsideFor = time.Minute
+	// AsideRequestLifetime is how long a primary excludes a replica from the commit rule after its last request.
+	AsideRequestLifetime = time.Minute
 	// stopNoticedWithin is the time after its last request from which a replica that still reads as synchronized counts
 	// for commits again. Had it stopped, the primary would have noticed within the session timeout of 10 s.
 	stopNoticedWithin = 12 * time.Second
 	// leaveNoticedWithin is the same time for a replica that is to become asynchronous or leave the group. Its mode
 	// changes right after its last request, unless the change was canceled.
 	leaveNoticedWithin = 8 * time.Second
-	// AsideEvery is the interval at which a request to step aside is repeated.
-	AsideEvery = 100 * time.Millisecond
+	// AsideRepeatInterval is the interval at which a request to step aside is repeated.
+	AsideRepeatInterval = 100 * time.Millisecond
 )
 
 // asideTimeoutWithoutStop returns how long to wait for a secondary to step aside when no stop is being delayed. It
@@ -68,7 +68,7 @@ type asideRequests struct {
 
 // asideRequest is the request of one secondary that commits do not wait for it.
 type asideRequest struct {
-	// expiresAt is AsideFor after the request was last repeated.
+	// expiresAt is AsideRequestLifetime after the request was last repeated.
 	expiresAt time.Duration
 	// leaves is true if the replica is to stop being synchronous, and not only to restart.
 	leaves bool
@@ -103,7 +103,7 @@ func (a *asideRequests) addOrRenew(task ag.AsideTask, now time.Duration) ag.Task
 		a.newRequest.Signal()
 	}
 
-	request.expiresAt = now + AsideFor
+	request.expiresAt = now + AsideRequestLifetime
 	request.seenUnsynchronized = false
 	a.byReplica[replica] = request
 
@@ -175,7 +175,7 @@ func (a *asideRequests) removeReturned(synchronized []string, now time.Duration)
 // isObsolete reports whether a replica that reads as synchronized no longer needs its request. Right after a request,
 // the replica is synchronized only because it has not stopped or left yet.
 func (r asideRequest) isObsolete(now time.Duration) bool {
-	lastRequestedAt := r.expiresAt - AsideFor
+	lastRequestedAt := r.expiresAt - AsideRequestLifetime
 	age := now - lastRequestedAt
 
 	if r.leaves {
@@ -223,9 +223,9 @@ func (a *asideRequests) removeAll() {
 	clear(a.byReplica)
 }
 
-// LetAside handles, on the primary, a request to take a secondary out of the commit rule. RuleLoop does the work, and
-// the caller repeats the request until the answer is final.
-func (r *Reconciler) LetAside(request ag.AsideTask) ag.TaskAnswer {
+// HandleAsideRequest handles, on the primary, a request to take a secondary out of the commit rule. RuleLoop does the
+// work, and the caller repeats the request until the answer is final.
+func (r *Reconciler) HandleAsideRequest(request ag.AsideTask) ag.TaskAnswer {
 	record := r.authority.State().Record
 	switch {
 	case !r.mayMaintainRule():
@@ -248,7 +248,7 @@ func (r *Reconciler) requireReturnedSecondaries(synchronized []string) {
 // expectsReplacement reports whether the controller can make a connected asynchronous replica synchronous, in the place
 // of a secondary that is about to stop. That change needs the vote of the stopping secondary. Its request to step aside
 // is therefore not refused, so that it waits, for StepAsideTimeout at most.
-func (r *Reconciler) expectsReplacement(seen lease.RuleSeen) bool {
+func (r *Reconciler) expectsReplacement(seen lease.RuleObservation) bool {
 	noneIsStopping := len(seen.Aside) == len(seen.Leaving)
 	if noneIsStopping || r.joining.hasDatabases() {
 		return false
@@ -282,9 +282,9 @@ func (r *Reconciler) isSynchronousSecondary(facts local.Facts) bool {
 	})
 }
 
-// BeginAside lets this secondary step aside in the background, so that its stop does not block commits. It does so once
-// for each start of the server. The stop can continue when NeedsAside returns false.
-func (r *Reconciler) BeginAside(ctx context.Context) {
+// BeginStepAside lets this secondary step aside in the background, so that its stop does not block commits. It does so
+// once for each start of the server. The stop can continue when MustWaitForStepAside returns false.
+func (r *Reconciler) BeginStepAside(ctx context.Context) {
 	if !r.asideProgress.CompareAndSwap(asideNotStarted, asideInProgress) {
 		return
 	}
@@ -346,7 +346,7 @@ func (r *Reconciler) stepAside(ctx context.Context) error {
 			return errors.New(answer.Error.Message)
 		}
 
-		if !local.Sleep(ctx, AsideEvery) {
+		if !local.Sleep(ctx, AsideRepeatInterval) {
 			return fmt.Errorf("%s still waits for this replica: %w", primary.Name, ctx.Err())
 		}
 	}
@@ -432,7 +432,7 @@ func (r *Reconciler) resumeLocalDatabases(ctx context.Context, session *local.Se
 		return nil
 	}
 
-	mayHaveDiverged := slices.Contains(record.Stale, r.Identity.Pod) || record.Notes.Names(r.Identity.Pod)
+	mayHaveDiverged := slices.Contains(record.Stale, r.Identity.Pod) || record.Notes.MayHoldLostCommits(r.Identity.Pod)
 	if mayHaveDiverged {
 		return nil
 	}
@@ -480,7 +480,7 @@ func (r *Reconciler) resumeSuspendedCopies(
 			continue
 		}
 
-		syncState := mssql.Word(row, "synchronization_state", ag.SyncStates)
+		syncState := mssql.EnumValue(row, "synchronization_state", ag.SyncStates)
 		suspended := row.Bool("is_suspended")
 		if !suspended && (syncState == ag.SyncSynchronizing || syncState == ag.SyncSynchronized) {
 			continue // The database has resumed.
@@ -507,14 +507,14 @@ func (r *Reconciler) forgetSuspended(databases []string) error {
 	})
 }
 
-// ResetAside allows this server to step aside again. It must be called before each start of sqlservr.
-func (r *Reconciler) ResetAside() { r.asideProgress.Store(asideNotStarted) }
+// ResetStepAside allows this server to step aside again. It must be called before each start of sqlservr.
+func (r *Reconciler) ResetStepAside() { r.asideProgress.Store(asideNotStarted) }
 
 // SteppingAside reports whether this server has begun to step aside since it started.
 func (r *Reconciler) SteppingAside() bool { return r.asideProgress.Load() != asideNotStarted }
 
-// NeedsAside reports whether a stop must wait, because this server has yet to step aside or is doing so.
-func (r *Reconciler) NeedsAside(facts local.Facts) bool {
+// MustWaitForStepAside reports whether a stop must wait, because this server has yet to step aside or is doing so.
+func (r *Reconciler) MustWaitForStepAside(facts local.Facts) bool {
 	if r.asideProgress.Load() == asideFinished {
 		return false
 	}

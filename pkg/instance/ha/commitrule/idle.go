@@ -16,9 +16,9 @@ import (
 // checkpointTimeout limits the wait for CHECKPOINT in all idle databases. The server completes one that has begun.
 const checkpointTimeout = 2 * time.Second
 
-// WakeLoop runs checkpointIdleDatabases on the primary of a group without a Lease, until ctx ends. In a group with a
-// Lease, RuleLoop does that.
-func (r *Reconciler) WakeLoop(ctx context.Context) {
+// CheckpointLoop runs checkpointIdleDatabases on the primary of a group without a Lease, until ctx ends. In a group
+// with a Lease, RuleLoop does that.
+func (r *Reconciler) CheckpointLoop(ctx context.Context) {
 	if r.Config.Group == "" {
 		return
 	}

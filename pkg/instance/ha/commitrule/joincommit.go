@@ -41,7 +41,7 @@ func (j *joiningCount) removeDatabase(afterLast func()) {
 }
 
 // asideRenewInterval is how often WithoutSecondaries renews its requests to exclude the secondaries from commits.
-const asideRenewInterval = AsideFor / 3
+const asideRenewInterval = AsideRequestLifetime / 3
 
 // WithoutSecondaries lets commits proceed without the secondaries while a database joins the group, until done is
 // called. If the policy requires secondaries it does nothing, and the joining database is unavailable meanwhile.
@@ -70,7 +70,7 @@ func (r *Reconciler) WithoutSecondaries(ctx context.Context) (done func(), err e
 		return func() {}, err
 	}
 
-	// The requests expire after AsideFor, and a join can take longer.
+	// The requests expire after AsideRequestLifetime, and a join can take longer.
 	ctx, stopRenewing := context.WithCancel(ctx)
 	go func() {
 		for local.Sleep(ctx, asideRenewInterval) {
@@ -93,7 +93,7 @@ func (r *Reconciler) waitUntilAside(ctx context.Context, secondaries []string) e
 			return err
 		}
 
-		if !local.Sleep(ctx, AsideEvery) {
+		if !local.Sleep(ctx, AsideRepeatInterval) {
 			return &ag.Error{Kind: ag.ErrUnreachable, Message: "commits do not go on without the secondaries yet"}
 		}
 	}
@@ -103,7 +103,7 @@ func (r *Reconciler) waitUntilAside(ctx context.Context, secondaries []string) e
 // requests has no final answer yet, and returns an error if one is refused.
 func (r *Reconciler) requestAsideFor(secondaries []string) (anyPending bool, err error) {
 	for _, name := range secondaries {
-		answer := r.LetAside(ag.AsideTask{Replica: name})
+		answer := r.HandleAsideRequest(ag.AsideTask{Replica: name})
 		switch answer.State {
 		case ag.TaskRunning:
 			anyPending = true

@@ -70,7 +70,7 @@ func (l *ruleLoop) forgetPrimaryState() {
 	l.ruleMemory = lease.CommitRuleMemory{}
 	l.alterFailures = 0
 	l.session.Close()
-	l.databases.Rest()
+	l.databases.CloseIfIdle()
 	l.reconciler.asideRequests.removeAll()
 	l.reconciler.View.Update(func(v *local.View) { v.CommitPending = false })
 }
@@ -98,19 +98,19 @@ func (l *ruleLoop) timeUntilNextRound() time.Duration {
 
 	// Commits on a new primary are blocked until the commit rule is met or lowered.
 	newPrimaryIsBlocked := facts.PrimaryKnown && !l.ruleMemory.Met &&
-		r.Clock.Now().Mono-facts.PrimaryAt < local.NewPrimaryFor
+		r.Clock.Now().Mono-facts.PrimaryAt < local.NewPrimaryPeriod
 	_, _, asideIsPending := r.asideRequests.listCurrent(r.Clock.Now().Mono)
 	awaitsSlowServer := l.isWaitingForSlowServer(facts)
 
 	switch {
-	case r.authority.Promoting(), asideIsPending, awaitsSlowServer:
+	case r.authority.IsBeingPromoted(), asideIsPending, awaitsSlowServer:
 		return urgentInterval
 	case newPrimaryIsBlocked && r.mayMaintainRule():
 		return urgentInterval
 	case l.ruleMemory.Met:
 		// The pause is aligned with those of the other loops only once the rule is met. Before that, an aligned round
 		// could always come just before the loop that reads the Lease learns of a promotion.
-		return r.Until(r.Timing().Renew)
+		return r.UntilNextRound(r.Timing().Renew)
 	}
 
 	return r.Timing().Renew
@@ -129,13 +129,13 @@ func (l *ruleLoop) isWaitingForSlowServer(facts local.Facts) bool {
 // mayMaintainRule reports whether this run holds the Lease and its server is PRIMARY or being promoted.
 func (r *Reconciler) mayMaintainRule() bool {
 	facts := r.View.Snapshot()
-	if !facts.Serving() || !r.authority.Holds() {
+	if !facts.Serving() || !r.authority.HoldsLease() {
 		return false
 	}
 
 	isPrimary := facts.LocalKnown && facts.Local.Role == ag.RolePrimary
 
-	return isPrimary || r.authority.Promoting()
+	return isPrimary || r.authority.IsBeingPromoted()
 }
 
 // runRound reads the server's state, and changes the commit rule if that is needed and safe.
@@ -177,7 +177,7 @@ func (l *ruleLoop) runRound(ctx context.Context) error {
 		return nil
 	}
 
-	record, err := r.authority.Settled(ctx)
+	record, err := r.authority.RecordIfNoOperation(ctx)
 	if record == nil || err != nil {
 		return err // During a switchover or failover, that operation sets the rule.
 	}
@@ -202,9 +202,9 @@ func (l *ruleLoop) readPrimary(ctx context.Context) (reading local.State, usable
 		return reading, false, nil
 	}
 
-	r.View.Saw(reading)
+	r.View.RecordReading(reading)
 
-	if err := r.authority.JudgePending(ctx, l.session, reading); err != nil {
+	if err := r.authority.HandlePendingConfigChange(ctx, l.session, reading); err != nil {
 		return reading, false, err
 	}
 
@@ -221,7 +221,7 @@ func (l *ruleLoop) readPrimary(ctx context.Context) (reading local.State, usable
 func (l *ruleLoop) planSteps(record *ag.Authority, reading local.State, aside, leaving []string) []lease.RuleStep {
 	r := l.reconciler
 	facts := r.View.Snapshot()
-	seen := lease.RuleSeen{
+	seen := lease.RuleObservation{
 		Record:        record.Rule,
 		ServerK:       reading.K,
 		Self:          r.Identity.Pod,
@@ -235,7 +235,7 @@ func (l *ruleLoop) planSteps(record *ag.Authority, reading local.State, aside, l
 		Stale:         record.Stale,
 		Pending:       reading.Pending > 0,
 	}
-	want := lease.RuleWant{
+	want := lease.RuleSpec{
 		Required:   r.Config.Commit.Required,
 		K:          r.Config.Commit.K,
 		RelaxAfter: r.Config.Commit.RelaxAfter.Duration,
@@ -248,7 +248,7 @@ func (l *ruleLoop) planSteps(record *ag.Authority, reading local.State, aside, l
 	// K is negative unless the spec names the number of required secondaries.
 	policyForbidsLowering := want.Required || want.K >= 0
 	switch {
-	case seen.EnoughWithoutAside():
+	case seen.IsMetWithoutStopping():
 		r.asideRequests.answerPending(aside, ag.TaskAnswer{State: ag.TaskDone})
 	case len(steps) == 0 && policyForbidsLowering && !r.expectsReplacement(seen):
 		refusal := task.Refused("each commit must wait for %d secondaries, and fewer would remain", seen.ServerK)

@@ -17,8 +17,8 @@ func TestProber_IsIdleUntilAReadingShowsNoPrimary(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := &Prober{Server: &local.Server{}}
 		p.View.Read = local.NewWake()
-		time.AfterFunc(time.Second, func() { p.View.Saw(local.State{Role: ag.RoleSecondary}) })
-		time.AfterFunc(time.Minute, func() { p.View.Saw(local.State{Role: ag.RoleResolving}) })
+		time.AfterFunc(time.Second, func() { p.View.RecordReading(local.State{Role: ag.RoleSecondary}) })
+		time.AfterFunc(time.Minute, func() { p.View.RecordReading(local.State{Role: ag.RoleResolving}) })
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
 

@@ -48,7 +48,7 @@ func (m *Meter) readHeldLog(ctx context.Context) (int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, heldLogTimeout)
 	defer cancel()
 
-	conn, _, err := m.DialStrongest(ctx)
+	conn, _, err := m.DialSysadminOrOperator(ctx)
 	if err != nil {
 		return 0, err
 	}

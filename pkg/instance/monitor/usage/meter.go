@@ -69,7 +69,7 @@ func (m *Meter) Loop(ctx context.Context) {
 func (m *Meter) measureVolume(kind v1alpha1.VolumeKind) error {
 	dir := m.Options.VolumeDir(kind)
 
-	spooled := allocatedBytes(string(spool.In(dir)))
+	spooled := allocatedBytes(string(spool.OnVolume(dir)))
 	var stat unix.Statfs_t
 	if err := unix.Statfs(dir, &stat); err != nil {
 		return fmt.Errorf("measure the file system of %s: %w", dir, err)

@@ -19,10 +19,10 @@ import (
 // peerTimeout limits one request to another instance manager, which queries its server.
 const peerTimeout = 3 * time.Second
 
-// Others asks the other replicas what they have under a database name. It ignores an unreachable replica
+// AskOtherReplicas asks the other replicas what they have under a database name. It ignores an unreachable replica
 // that has never been in the group.
-func (m *Maintainer) Others(ctx context.Context, name string) []objectsync.Elsewhere {
-	var reports []objectsync.Elsewhere
+func (m *Maintainer) AskOtherReplicas(ctx context.Context, name string) []objectsync.PeerReport {
+	var reports []objectsync.PeerReport
 	members := m.View.Snapshot().Local.Configured
 	for _, replica := range m.Replicas() {
 		if replica.Name == m.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly {
@@ -30,7 +30,7 @@ func (m *Maintainer) Others(ctx context.Context, name string) []objectsync.Elsew
 		}
 
 		database, err := m.askPeer(ctx, replica.Name, name)
-		replicaReport := objectsync.Elsewhere{Replica: replica.Name, PeerDatabase: database}
+		replicaReport := objectsync.PeerReport{Replica: replica.Name, PeerDatabase: database}
 		mayBeMember := len(members) == 0 || slices.ContainsFunc(members, func(member ag.ConfiguredReplica) bool {
 			return strings.EqualFold(member.Server, replica.Name)
 		})
@@ -41,7 +41,7 @@ func (m *Maintainer) Others(ctx context.Context, name string) []objectsync.Elsew
 		case err == nil && (objectsync.WasDeleted(record{m}.load(), database) || isBeingSeeded):
 			// Neither the leftover of a deleted database nor a copy that is being seeded occupies the name.
 			replicaReport.Name = ""
-		case managerapi.Unsupported(err):
+		case managerapi.IsUnsupported(err):
 			replicaReport.Silent = "runs an older instance manager (to update it: " +
 				advice.For(m.Config.Namespace, m.Config.Name).RestartReplica(replica.Name) + ")"
 		case err != nil && mayBeMember:
@@ -66,7 +66,7 @@ func (m *Maintainer) askPeer(ctx context.Context, replica, name string) (ag.Peer
 
 // Describe reports what this server has under a database name, for the instance manager of another replica.
 func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase, error) {
-	conn, _, err := m.DialStrongest(ctx)
+	conn, _, err := m.DialSysadminOrOperator(ctx)
 	if err != nil {
 		return ag.PeerDatabase{}, err
 	}
@@ -83,7 +83,7 @@ func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase
 		database.Name = row.Text(tsql.DatabaseName)
 		database.Family = row.Text(tsql.DatabaseFamily)
 		if !row.Bool(tsql.DatabaseGrouped) &&
-			mssql.Word(*row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseOnline {
+			mssql.EnumValue(*row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseOnline {
 			// A copy left behind after its database was removed from a group reports ONLINE, but does not open. The
 			// query alone does not show that, because it can have its answer before it looks into the database.
 			emptiness, err := mssql.FirstRow(conn.Query(ctx, tsql.OwnAndEmpty(database.Name)))

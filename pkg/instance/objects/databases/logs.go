@@ -47,7 +47,7 @@ func (m *Maintainer) measureOwnLogs(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 
-	conn, _, err := m.DialStrongest(ctx)
+	conn, _, err := m.DialSysadminOrOperator(ctx)
 	if err != nil {
 		return err
 	}

@@ -22,8 +22,8 @@ import (
 // kill the server.
 type Deps struct {
 	LeaseState func() lease.State
-	// Holds reports whether the Lease names this run of the instance manager as its holder.
-	Holds func() bool
+	// HoldsLease reports whether the Lease names this run of the instance manager as its holder.
+	HoldsLease func() bool
 	// WithoutSecondaries lets commits proceed without the secondaries until done is called.
 	WithoutSecondaries func(ctx context.Context) (done func(), err error)
 	// Busy returns the databases on which tasks are working.
@@ -35,17 +35,17 @@ type Maintainer struct {
 	*local.Server
 	deps Deps
 	// joinWindow limits the time for which joining databases prevent a failover.
-	joinWindow agops.Window
+	joinWindow agops.JoinWindow
 	// Recovered reports whether a task is about a database that came back with the whole server. It can be nil.
 	Recovered func(ag.DatabaseTask) bool
 	// Admit copies the logins of a database's users into a contained group. Only such a group needs it.
 	Admit func(ctx context.Context, database string) (refused []string, err error)
-	// Certified returns nil once no replica is known to lack the certificate of a database. See [agops.Joining].
-	Certified func(ctx context.Context, database string) error
+	// AwaitCertificate returns nil once no replica is known to lack the certificate of a database. See [agops.Joining].
+	AwaitCertificate func(ctx context.Context, database string) error
 	// Copies brings large databases to the secondaries, and Hear gets the copies that the primary wants.
 	// Both can be nil.
-	Copies agops.StoreCopies
-	Hear   func([]ag.WantedCopy)
+	Copies         agops.StoreCopies
+	OnWantedCopies func([]ag.WantedCopy)
 }
 
 // NewMaintainer returns a maintainer whose loops the caller starts.
@@ -81,7 +81,7 @@ func (m *Maintainer) joinOrCreate(
 	creator func(context.Context) (string, error),
 	progress func(string, int),
 ) (answer ag.TaskAnswer, err error) {
-	conn, sysadminLogin, err := m.DialStrongest(ctx)
+	conn, sysadminLogin, err := m.DialSysadminOrOperator(ctx)
 	if err != nil {
 		return answer, err
 	}
@@ -93,28 +93,28 @@ func (m *Maintainer) joinOrCreate(
 		Resource:  m.Config.Name,
 		Replica:   m.Identity.Pod,
 		Dial: func(ctx context.Context) (mssql.Conn, error) {
-			conn, _, err := m.DialStrongest(ctx)
+			conn, _, err := m.DialSysadminOrOperator(ctx)
 			return conn, err
 		},
-		Clock:      clock.RealClock{},
-		Task:       task,
-		Sysadmin:   sysadminLogin != "",
-		Say:        progress,
-		Restorable: policy != nil && policy.Mode == backup.ModeManaged,
-		Record:     record{m},
-		Others:     m.Others,
-		Alone:      m.deps.WithoutSecondaries,
-		Free:       m.freeSpace,
-		Window:     &m.joinWindow,
-		Copies:     m.Copies,
+		Clock:                    clock.RealClock{},
+		Task:                     task,
+		Sysadmin:                 sysadminLogin != "",
+		ReportProgress:           progress,
+		Restorable:               policy != nil && policy.Mode == backup.ModeManaged,
+		Record:                   record{m},
+		AskOtherReplicas:         m.AskOtherReplicas,
+		CommitWithoutSecondaries: m.deps.WithoutSecondaries,
+		FreeBytes:                m.freeSpace,
+		Window:                   &m.joinWindow,
+		Copies:                   m.Copies,
 	}
 	joining.Owner = creator
-	joining.Certified = m.Certified
+	joining.AwaitCertificate = m.AwaitCertificate
 	joining.LogBackups = joining.Restorable &&
 		!slices.ContainsFunc(policy.Excluded, func(name string) bool { return strings.EqualFold(name, task.Name) })
 	joining.SizeFlag = m.Options.VolumeFor(v1alpha1.VolumeBackup).SizeFlag()
 	joining.Contained = m.Config.Containment()
-	joining.Admit = m.Admit
+	joining.CopyLogins = m.Admit
 	joining.DialInside = m.DialInside
 	joining.Recovered = m.Recovered != nil && m.Recovered(task)
 	answer.Backup, err = joining.Run(ctx)

@@ -31,7 +31,7 @@ type blockedOwner struct {
 func (h blockedOwners) checkTrigger(
 	ctx context.Context,
 	conn mssql.Conn,
-	database objectsync.Restore,
+	database objectsync.SettingsToRestore,
 	login string,
 	now time.Duration,
 ) (blocked bool, err error) {
@@ -60,21 +60,24 @@ func (h blockedOwners) checkTrigger(
 
 // filterDue returns pending without the blocked databases that were checked recently. It also forgets the blocked
 // databases whose owner is now correct.
-func (h blockedOwners) filterDue(pending []objectsync.Restore, now time.Duration) []objectsync.Restore {
+func (h blockedOwners) filterDue(
+	pending []objectsync.SettingsToRestore,
+	now time.Duration,
+) []objectsync.SettingsToRestore {
 	maps.DeleteFunc(h, func(name string, _ blockedOwner) bool {
-		return !slices.ContainsFunc(pending, func(database objectsync.Restore) bool {
+		return !slices.ContainsFunc(pending, func(database objectsync.SettingsToRestore) bool {
 			return database.Name == name && database.Now.Owner != database.Was.Owner
 		})
 	})
 
-	return slices.DeleteFunc(pending, func(database objectsync.Restore) bool {
+	return slices.DeleteFunc(pending, func(database objectsync.SettingsToRestore) bool {
 		entry, blocked := h[database.Name]
 		return blocked && entry.owner == database.Now.Owner && now-entry.checkedAt < restoreRetryDelay
 	})
 }
 
 // wasChangedByUser reports whether a user has changed the owner of a blocked database since it was last checked.
-func (h blockedOwners) wasChangedByUser(database objectsync.Restore) bool {
+func (h blockedOwners) wasChangedByUser(database objectsync.SettingsToRestore) bool {
 	entry, blocked := h[database.Name]
 	return blocked && entry.owner != database.Now.Owner
 }

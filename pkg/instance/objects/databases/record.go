@@ -74,29 +74,34 @@ func (r record) Lookup(name, family string) objectsync.Found {
 
 // Enter implements agops.DatabaseRecord.
 func (r record) Enter(d ag.RecordedDatabase) error {
-	return r.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Enter(x, d) })
+	return r.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.RecordDatabase(x, d) })
 }
 
 // Leave implements agops.DatabaseRecord.
 func (r record) Leave(name, family string) error {
-	return r.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Leave(x, name, family) })
+	return r.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
+		return objectsync.RecordTemporaryRemoval(x, name, family)
+	})
 }
 
 // Delete implements agops.DatabaseRecord.
 func (r record) Delete(name, family string) error {
 	now := r.maintainer.Clock.Now().Wall
-	return r.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Delete(x, name, family, now) })
-}
 
-// Restored records a database that the operator has just restored, so that it can join like a new one.
-func (m *Maintainer) Restored(name, family string) error {
-	return record{m}.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
-		return objectsync.Restored(x, name, family)
+	return r.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
+		return objectsync.RecordDeletion(x, name, family, now)
 	})
 }
 
-// Lost records a database that existed and could not be restored, so that no empty one is created in its place.
-func (m *Maintainer) Lost(name, family string) error {
+// RecordRestored records a database that the operator has just restored, so that it can join like a new one.
+func (m *Maintainer) RecordRestored(name, family string) error {
+	return record{m}.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
+		return objectsync.RecordRestore(x, name, family)
+	})
+}
+
+// RecordLost records a database that existed and could not be restored, so that no empty one is created in its place.
+func (m *Maintainer) RecordLost(name, family string) error {
 	return record{m}.Enter(ag.RecordedDatabase{Name: name, Family: family})
 }
 
@@ -176,7 +181,7 @@ func (k *recordUpdater) runRound(ctx context.Context, readDue bool) error {
 	defer cancel()
 
 	switch {
-	case view.Local.Role == ag.RolePrimary && (k.maintainer.deps.Holds() || !k.maintainer.HasLease()):
+	case view.Local.Role == ag.RolePrimary && (k.maintainer.deps.HoldsLease() || !k.maintainer.HasLease()):
 		return k.runPrimaryRound(ctx, view, readDue)
 	case view.Local.Role == ag.RoleSecondary && readDue:
 		return k.copyFromPrimary(ctx, view.Local.Primary)
@@ -195,7 +200,7 @@ func (k *recordUpdater) runPrimaryRound(ctx context.Context, view local.Facts, r
 	}
 
 	now := k.maintainer.Clock.Now().Mono
-	isNewPrimary := view.PrimaryKnown && now-view.PrimaryAt < local.NewPrimaryFor
+	isNewPrimary := view.PrimaryKnown && now-view.PrimaryAt < local.NewPrimaryPeriod
 	if readDue || isNewPrimary {
 		if err := k.updateFromServer(ctx); err != nil {
 			return err
@@ -228,13 +233,13 @@ func (k *recordUpdater) updateFromServer(ctx context.Context) error {
 	// A task may have begun or ended during the query, so the tasks from before and after it both count.
 	busy = append(busy, k.maintainer.deps.Busy()...)
 	epoch := k.currentEpoch()
-	var toRestore []objectsync.Restore
+	var toRestore []objectsync.SettingsToRestore
 	err = k.record.applyChange(func(r ag.DatabaseRecord) ag.DatabaseRecord {
-		r, toRestore = objectsync.Look(r, epoch, seen, busy)
+		r, toRestore = objectsync.RecordSeenDatabases(r, epoch, seen, busy)
 		return r
 	})
-	removed := objectsync.Removed(k.record.load(), seen)
-	notJoined := objectsync.NotJoined(seen, k.maintainer.CurrentConfig().IgnoredDatabases)
+	removed := objectsync.RemovedFromGroup(k.record.load(), seen)
+	notJoined := objectsync.CountNotJoined(seen, k.maintainer.CurrentConfig().IgnoredDatabases)
 	k.maintainer.View.Update(func(v *local.View) {
 		v.Removed = removed
 		v.NotJoined = &notJoined
@@ -267,7 +272,7 @@ func (k *recordUpdater) readDatabases(ctx context.Context) ([]ag.SeenDatabase, e
 	}
 
 	var seen []ag.SeenDatabase
-	restores := k.maintainer.Objects.Get().Apart()
+	restores := k.maintainer.Objects.Get().Unmanaged()
 	for _, row := range rows {
 		belongsToRestore := !row.Bool(tsql.DatabaseGrouped) && restores.Has(row.Text(tsql.DatabaseName))
 		if belongsToRestore || k.maintainer.Config.Containment().System(row.Text(tsql.DatabaseName)) {
@@ -299,7 +304,7 @@ func (k *recordUpdater) mergePeerRecords(ctx context.Context) error {
 		}
 
 		peerRecord, err := k.maintainer.Peers.Databases(ctx, k.maintainer.Peer(replica.Name))
-		if err != nil && !managerapi.Unsupported(err) {
+		if err != nil && !managerapi.IsUnsupported(err) {
 			unreachable = append(unreachable, replica.Name)
 			continue
 		}
@@ -331,8 +336,8 @@ func (k *recordUpdater) copyFromPrimary(ctx context.Context, primary string) err
 		return err
 	}
 
-	if k.maintainer.Hear != nil && primaryRecord.AGUID == k.maintainer.Config.UID {
-		k.maintainer.Hear(primaryRecord.Wanted)
+	if k.maintainer.OnWantedCopies != nil && primaryRecord.AGUID == k.maintainer.Config.UID {
+		k.maintainer.OnWantedCopies(primaryRecord.Wanted)
 	}
 
 	primaryRecord.Wanted = nil
@@ -343,7 +348,7 @@ func (k *recordUpdater) copyFromPrimary(ctx context.Context, primary string) err
 			current.Epoch = min(current.Epoch, primaryRecord.Epoch)
 		}
 
-		return objectsync.Follow(current, primaryRecord)
+		return objectsync.AdoptPrimaryRecord(current, primaryRecord)
 	})
 	if err != nil {
 		return err
@@ -384,7 +389,7 @@ func (k *recordUpdater) dropDeletedCopies(ctx context.Context, primaryRecord ag.
 
 // dropLeftoverCopy drops this secondary's copy of a database that was deleted on the primary.
 func (m *Maintainer) dropLeftoverCopy(ctx context.Context, database ag.RecordedDatabase) error {
-	conn, _, err := m.DialStrongest(ctx)
+	conn, _, err := m.DialSysadminOrOperator(ctx)
 	if err != nil {
 		return err
 	}

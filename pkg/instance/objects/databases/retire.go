@@ -21,13 +21,13 @@ func (m *Maintainer) Retire(name, family string) (ag.RecordedDatabase, error) {
 	entry := ag.RecordedDatabase{Name: name, Family: family, Deleted: true, DeletedAt: m.Clock.Now().Wall.UTC()}
 
 	return entry, record{m}.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
-		return objectsync.Enter(x, entry)
+		return objectsync.RecordDatabase(x, entry)
 	})
 }
 
-// Holding returns the other replicas that respond and have a database under a name, in any state. known is false if
-// there are other replicas, and none responds.
-func (m *Maintainer) Holding(ctx context.Context, name string) (replicas []string, known bool) {
+// FindReplicasWithDatabase returns the other replicas that respond and have a database under a name, in any state.
+// known is false if there are other replicas, and none responds.
+func (m *Maintainer) FindReplicasWithDatabase(ctx context.Context, name string) (replicas []string, known bool) {
 	others := 0
 	for _, replica := range m.Replicas() {
 		if replica.Name != m.Identity.Pod && replica.Mode != ag.ModeConfigurationOnly {

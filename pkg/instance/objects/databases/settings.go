@@ -23,8 +23,12 @@ const OwnerLoginTimeout = 10 * time.Minute
 // created it, and has TRUSTWORTHY and DB_CHAINING off. While only the owner's login is missing, the other settings are
 // not applied again, because people may have changed them. After OwnerLoginTimeout the database keeps its
 // current owner.
-func (k *recordUpdater) restoreSettings(ctx context.Context, databases []objectsync.Restore, epoch int64) error {
-	conn, _, err := k.maintainer.DialStrongest(ctx)
+func (k *recordUpdater) restoreSettings(
+	ctx context.Context,
+	databases []objectsync.SettingsToRestore,
+	epoch int64,
+) error {
+	conn, _, err := k.maintainer.DialSysadminOrOperator(ctx)
 	if err != nil {
 		return err
 	}
@@ -73,7 +77,7 @@ func (k *recordUpdater) restoreDatabase(
 	ctx context.Context,
 	conn mssql.Conn,
 	inside *local.SysadminSession,
-	database objectsync.Restore,
+	database objectsync.SettingsToRestore,
 	now time.Duration,
 ) (loginMissing bool, errs []error) {
 	_, waitsForLogin := k.ownerless[database.Name]

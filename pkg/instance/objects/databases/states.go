@@ -41,7 +41,7 @@ func (s *survey) readStates(ctx context.Context) {
 		ag.DatabaseSuspect, ag.DatabaseRecoveryPending, ag.DatabaseEmergency, ag.DatabaseRecovering, ag.DatabaseOffline,
 	} {
 		for _, row := range rows {
-			if mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates) == state && len(notOnline) < maxNotOnline {
+			if mssql.EnumValue(row, tsql.DatabaseState, ag.DatabaseStates) == state && len(notOnline) < maxNotOnline {
 				notOnline = append(notOnline, ag.NotOnline{Name: row.Text(tsql.DatabaseName), State: state})
 			}
 		}

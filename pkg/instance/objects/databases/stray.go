@@ -44,14 +44,14 @@ func (m *Maintainer) recordStrayFiles(ctx context.Context, conn mssql.Conn) erro
 		return err
 	}
 
-	rows, err := mssql.Rows(conn.Query(ctx, tsql.LastingFiles()))
+	rows, err := mssql.Rows(conn.Query(ctx, tsql.PersistentFiles()))
 	if err != nil {
 		return err
 	}
 
 	var stray []string
 	for _, row := range rows {
-		if path := row.Text(tsql.LastingFilePath); mounts.Loses(path) && len(stray) < maxStrayFiles {
+		if path := row.Text(tsql.PersistentFilePath); mounts.IsLostWithPod(path) && len(stray) < maxStrayFiles {
 			stray = append(stray, path)
 		}
 	}

@@ -39,8 +39,9 @@ const (
 type Deps struct {
 	// Certificates reads the names of the server's certificates by thumbprint, and reports them to the operator.
 	Certificates func(context.Context, mssql.Conn) (map[string]string, error)
-	// OwesFull reports whether the store may have a full backup of a database, and none from after its encryption.
-	OwesFull func(database string) bool
+	// NeedsFullBackup reports whether the store may have a full backup of a database, and none from after
+	// its encryption.
+	NeedsFullBackup func(database string) bool
 	// HasPlainFull reports whether the newest full backup of a database is known to be from before its encryption.
 	HasPlainFull func(database string) bool
 	// Joining returns the databases on which tasks are working.
@@ -215,7 +216,7 @@ func (e *Encryptor) runRound(
 			e.failed[plan.Name] = lastFailure
 		}
 
-		result.addDatabase(plan.PendingDatabase, lastFailure.err, e.deps.OwesFull(plan.Name), backedUp)
+		result.addDatabase(plan.PendingDatabase, lastFailure.err, e.deps.NeedsFullBackup(plan.Name), backedUp)
 	}
 
 	result.Plain = new(e.countPlain(result.Pending, databases))
@@ -355,7 +356,7 @@ func (e *Encryptor) readDatabases(
 ) (all []objectsync.TDE, halted map[string]string, _ error) {
 	rows, err := mssql.Rows(conn.Query(ctx, tsql.EncryptionStates()))
 	objects := e.Objects.Get()
-	apart := objects.Apart()
+	apart := objects.Unmanaged()
 
 	joining := e.deps.Joining()
 	halted = map[string]string{}

@@ -116,5 +116,5 @@ func dropLogin(ctx context.Context, c mssql.Conn) error {
 		return err
 	}
 
-	return local.AfterLogout(ctx, func() error { return c.Exec(ctx, tsql.DropEncryptionLogin()) })
+	return local.RetryWhileLoggedIn(ctx, func() error { return c.Exec(ctx, tsql.DropEncryptionLogin()) })
 }

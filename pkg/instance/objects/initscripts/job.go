@@ -71,7 +71,7 @@ func (j *job) readDatabase(ctx context.Context) (*database, error) {
 		sa:               row.Text(tsql.DatabaseSA),
 		ownedByInitLogin: row.Text(tsql.InitOwner) == j.login,
 		grouped:          row.Bool(tsql.DatabaseGrouped),
-		restoring:        mssql.Word(row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseRestoring,
+		restoring:        mssql.EnumValue(row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseRestoring,
 	}
 	// A database that is still recovering must not pass for one without a record, so its error is returned.
 	if db.ownedByInitLogin || !db.restoring {
@@ -133,7 +133,7 @@ func (j *job) dropDatabase(ctx context.Context) error {
 	}
 
 	if len(users) > 0 && users[0].Int(tsql.UsersColumn) > 0 {
-		return ag.NeedPerson(ag.ReasonInUse,
+		return ag.NewPersonError(ag.ReasonInUse,
 			"database %s is used by %d sessions, so it was not dropped; close them first",
 			j.name, users[0].Int(tsql.UsersColumn))
 	}

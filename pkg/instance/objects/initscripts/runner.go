@@ -62,7 +62,7 @@ func (r *Runner) Ask(t ag.Task) ag.TaskAnswer {
 		r.mu.Unlock()
 	}
 
-	return r.queue.Ask(t)
+	return r.queue.StartOrPoll(t)
 }
 
 // Loop carries out tasks, and cleans up after each start of the server, until ctx ends.

@@ -35,7 +35,7 @@ func (j *job) cleanUp(ctx context.Context) error {
 		return err
 	}
 
-	return local.AfterLogout(ctx, func() error {
+	return local.RetryWhileLoggedIn(ctx, func() error {
 		return j.execAsSysadmin(ctx, tsql.DropLogin(ag.Login{Name: j.login}))
 	})
 }

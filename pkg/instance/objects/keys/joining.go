@@ -18,12 +18,12 @@ import (
 // certificate, before it says so.
 const certificateCopyTimeout = 20 * time.Second
 
-// Await returns nil once no other replica is known to lack the certificate of a database that is about to join. It
-// waits for up to certificateCopyTimeout.
-func (k *Reader) Await(
+// AwaitCertificate returns nil once no other replica is known to lack the certificate of a database that is about to
+// join. It waits for up to certificateCopyTimeout.
+func (k *Reader) AwaitCertificate(
 	ctx context.Context,
 	database string,
-	askOthers func(context.Context, string) []objectsync.Elsewhere,
+	askOthers func(context.Context, string) []objectsync.PeerReport,
 ) error {
 	if k.Status() == nil { // the operator knows of no certificate either
 		return nil
@@ -53,7 +53,7 @@ func (k *Reader) Await(
 		case k.Status().Lacks(need.Thumbprint): // it is inside a contained group, which replicates it
 			return nil
 		default:
-			return ag.NeedPerson(ag.ReasonCertificateMissing,
+			return ag.NewPersonError(ag.ReasonCertificateMissing,
 				"the database joins when %s has reached %s. To see why it has not: %s",
 				need, strings.Join(lacking, " and "), advice.For(k.Config.Namespace, k.Config.Name).Status())
 		}

@@ -44,11 +44,11 @@ func ReportMasterKey(ctx context.Context, srv *local.Server, database string) (*
 
 // CheckPasswordPolicy refuses a password with which SQL Server would create no key.
 func CheckPasswordPolicy(password ag.Password) error {
-	if local.CheckPolicy(string(password)) == nil {
+	if local.CheckPasswordPolicy(string(password)) == nil {
 		return nil
 	}
 
-	return ag.NeedPerson(ag.ReasonMasterKeyBlocked,
+	return ag.NewPersonError(ag.ReasonMasterKeyBlocked,
 		"the password is too weak for a new master key; put one into the Secret that has 8 to 128 characters "+
 			"from three of these classes: uppercase letters, lowercase letters, digits, symbols")
 }
@@ -101,10 +101,10 @@ func createMasterKey(ctx context.Context, srv *local.Server, task ag.MasterKeyTa
 	}
 
 	err := leastprivilege.Exec(
-		ctx, srv.DialFor(task.Database), task.Database, tsql.CreateDatabaseMasterKey(task.Password),
+		ctx, srv.DialerForDatabase(task.Database), task.Database, tsql.CreateDatabaseMasterKey(task.Password),
 	)
 	if mssql.AsError(err).Has(tsql.MsgKeyTrigger) {
-		return ag.NeedPerson(ag.ReasonMasterKeyBlocked,
+		return ag.NewPersonError(ag.ReasonMasterKeyBlocked,
 			"database %s has a DDL trigger for CREATE_MASTER_KEY, which may read the password, so no key was created; "+
 				"disable the trigger until the key exists, or create the key yourself", task.Database)
 	}
@@ -118,7 +118,7 @@ func proveMasterKeyPassword(ctx context.Context, srv *local.Server, task ag.Mast
 		return c.Exec(ctx, tsql.ProveMasterKeyPassword(task.Database, task.Password).Text())
 	})
 	if mssql.AsError(err).Has(msgWrongPassword) {
-		return ag.NeedPerson(ag.ReasonMasterKeyBlocked,
+		return ag.NewPersonError(ag.ReasonMasterKeyBlocked,
 			"the password in the Secret does not open the master key of database %s, so nothing was changed; "+
 				"put the key's password into the Secret, or add the new one to the key with ALTER MASTER KEY ADD "+
 				"ENCRYPTION BY PASSWORD", task.Database)

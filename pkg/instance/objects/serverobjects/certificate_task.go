@@ -49,7 +49,7 @@ func proveKey(ctx context.Context, conn mssql.Conn, task ag.CertificateTask) err
 	}
 
 	err = conn.Exec(ctx,
-		tsql.ProveKeyedCertificate(task.DER(), task.PrivateKey, task.Password, ag.Password(oneTimePassword)).Text())
+		tsql.VerifyKeyedCertificate(task.DER(), task.PrivateKey, task.Password, ag.Password(oneTimePassword)).Text())
 	if e := mssql.AsError(err); e != nil && e.Number != 0 { // its text can quote a password
 		return fmt.Errorf("the private key or its password does not fit the certificate (Msg %d)%s",
 			e.Number, certfile.PasswordHint(task.Password))

@@ -65,7 +65,7 @@ func (cp *Copier) Admit(ctx context.Context, database string) (refused []string,
 		sids = append(sids, hexOf(u.Bytes("sid")))
 	}
 
-	needed := objectsync.Admitted(outsideLogins, insideLogins, sids)
+	needed := objectsync.LoginsToCopyInside(outsideLogins, insideLogins, sids)
 	hashes := map[string]string{}
 
 	if len(needed) == 0 {
@@ -108,7 +108,7 @@ func (cp *Copier) InsideLoop(ctx context.Context) {
 		view := cp.View.Snapshot()
 		now := cp.Clock.Now().Mono
 		sa := cp.publishedSA()
-		cp.machineKeyProblem.Store(new(volume.OtherMachineKey(cp.Options, cp.Config, cp.Identity.Pod)))
+		cp.machineKeyProblem.Store(new(volume.DescribeMachineKeyMismatch(cp.Options, cp.Config, cp.Identity.Pod)))
 
 		isPrimary := view.LocalKnown && view.Local.Role == ag.RolePrimary
 		if !view.Accepted || !view.Serving() || !isPrimary {

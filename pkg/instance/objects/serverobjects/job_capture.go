@@ -38,7 +38,7 @@ func (jc *jobCopier) rememberCapture(capture objectsync.Capture) error {
 	}
 
 	return jc.Objects.Update(func(o *volume.Objects) {
-		o.BelongTo(jc.Config.UID)
+		o.SetOwner(jc.Config.UID)
 		o.Capture = capture
 	})
 }
@@ -52,7 +52,7 @@ func (jc *jobCopier) setUpChangeCapture(ctx context.Context, conn mssql.Conn, se
 	var errs []error
 	if len(seen.notOnline) > 0 {
 		errs = append(errs, fmt.Errorf("change data capture waits for databases that cannot be used yet: %s",
-			objectsync.Some(seen.notOnline)))
+			objectsync.JoinNames(seen.notOnline)))
 	}
 
 	for _, database := range seen.captured {
@@ -124,13 +124,13 @@ func (jc *jobCopier) setUpCleanupJob(
 			strings.ReplaceAll(tsql.AddCaptureJob(want), "\n", " "))
 	case objectsync.CleanupAdd:
 		return conn.Exec(ctx, tsql.AddCaptureJob(want))
-	case objectsync.CleanupRuns:
+	case objectsync.CleanupEnable:
 		enable = true
 
 		if err := updateCaptureJob(ctx, conn, seen, want); err != nil {
 			return err
 		}
-	case objectsync.CleanupRests:
+	case objectsync.CleanupDisable:
 	}
 
 	if seen.enabled[job] == enable {

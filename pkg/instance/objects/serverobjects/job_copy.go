@@ -79,7 +79,7 @@ func (jc *jobCopier) rememberJobs(jobs, messages objectsync.Record) error {
 	}
 
 	return jc.Objects.Update(func(o *volume.Objects) {
-		o.BelongTo(jc.Config.UID)
+		o.SetOwner(jc.Config.UID)
 		o.Jobs = jobs
 		o.Messages = messages
 	})
@@ -90,7 +90,7 @@ func (jc *jobCopier) rememberJobs(jobs, messages objectsync.Record) error {
 func (jc *jobCopier) watchJobs(
 	ctx context.Context,
 	conn mssql.Conn,
-	watched objectsync.Watched,
+	watched objectsync.Reading,
 	list *objectsync.List,
 	fresh bool,
 ) error {
@@ -151,10 +151,10 @@ func (jc *jobCopier) watchJobs(
 		}
 	}
 
-	list.Jobs = objectsync.Jobs.Tell(jobs, objectsync.Due(state.seen.jobs, jobs))
-	list.Messages = objectsync.Messages.Tell(messages, state.seen.messages)
+	list.Jobs = objectsync.Jobs.ListForPeers(jobs, objectsync.JobsForNextPrimary(state.seen.jobs, jobs))
+	list.Messages = objectsync.Messages.ListForPeers(messages, state.seen.messages)
 	list.Capture = jc.lastCapture()
-	list.Master = objectsync.Used(state.seen.jobs, state.seen.master)
+	list.Master = objectsync.MasterObjectsUsedByJobs(state.seen.jobs, state.seen.master)
 	list.Uncopied = state.uncopied.Names
 	list.Inventory = state.uncopied.Inventory
 
@@ -165,17 +165,17 @@ func (jc *jobCopier) watchJobs(
 // mode it resets the record, except for Waiting and Follows.
 func updateNamedRecord[T any](
 	jc *jobCopier,
-	sort objectsync.Sort[T],
+	sort objectsync.ObjectKind[T],
 	mode objectsync.Mode,
 	record objectsync.Record,
-	watched objectsync.Watched,
+	watched objectsync.Reading,
 	before, now []T,
 ) objectsync.Record {
 	if mode == objectsync.Report {
 		return objectsync.Record{Waiting: record.Waiting, Follows: record.Follows}
 	}
 
-	record, vanished := sort.Watch(record, watched, before, now)
+	record, vanished := sort.RecordReading(record, watched, before, now)
 	if len(vanished) > 0 {
 		jc.Log.Warn("Jobs or messages have disappeared, and stay on the other replicas: too many at once, "+
 			"or this primary may be none any more", "names", vanished)
@@ -201,8 +201,8 @@ func (jc *jobCopier) recoverJobs(
 		)
 	}
 
-	var theirJobs []objectsync.Named[ag.Job]
-	var theirMessages []objectsync.Named[ag.UserMessage]
+	var theirJobs []objectsync.ObjectList[ag.Job]
+	var theirMessages []objectsync.ObjectList[ag.UserMessage]
 	for _, other := range others {
 		theirJobs = append(theirJobs, other.Jobs)
 		theirMessages = append(theirMessages, other.Messages)
@@ -317,8 +317,8 @@ func (jc *jobCopier) followJobs(
 	}
 
 	jobs, _ = jc.jobRecords()
-	ownList.Jobs = objectsync.Jobs.Tell(jobs, objectsync.Running(seen.jobs, jobs))
-	ownList.Messages = objectsync.Messages.Tell(messages, seen.messages)
+	ownList.Jobs = objectsync.Jobs.ListForPeers(jobs, objectsync.JobsAsIfPrimary(seen.jobs, jobs))
+	ownList.Messages = objectsync.Messages.ListForPeers(messages, seen.messages)
 
 	for _, d := range unresolvedJobs {
 		jobDiffs = append(jobDiffs, d.Login+" "+d.What)
@@ -337,9 +337,9 @@ func (jc *jobCopier) compareUncopied(
 	primaryList objectsync.List,
 	seen serverJobs,
 ) (differences []string) {
-	lacks := objectsync.Lacking(primaryList.Master, seen.master)
+	lacks := objectsync.MissingFrom(primaryList.Master, seen.master)
 	if len(lacks) > 0 && len(seen.master) < tsql.MaxInMaster { // at that limit, the local list may be incomplete
-		differences = append(differences, "master lacks "+objectsync.Some(lacks)+", which jobs use")
+		differences = append(differences, "master lacks "+objectsync.JoinNames(lacks)+", which jobs use")
 	}
 
 	if len(primaryList.Uncopied) == 0 && !primaryList.Inventory.Known {

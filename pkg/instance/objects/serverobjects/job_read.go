@@ -58,7 +58,7 @@ func readJobs(ctx context.Context, conn mssql.Conn) (serverJobs, error) {
 	for _, row := range results[0].All() {
 		name := row.Text("name")
 		server.enabled[name] = row.Bool("enabled")
-		if !objectsync.CopiedJob(name) {
+		if !objectsync.IsCopiedJob(name) {
 			continue
 		}
 
@@ -97,7 +97,7 @@ func readJobs(ctx context.Context, conn mssql.Conn) (serverJobs, error) {
 
 	for _, row := range results[3].All() {
 		server.running = append(server.running, row.Text("name"))
-		if row.Int("seconds") >= longRunningSeconds && objectsync.CopiedJob(row.Text("name")) {
+		if row.Int("seconds") >= longRunningSeconds && objectsync.IsCopiedJob(row.Text("name")) {
 			server.longRunning = append(server.longRunning, row.Text("name"))
 		}
 	}
@@ -113,7 +113,7 @@ func readJobs(ctx context.Context, conn mssql.Conn) (serverJobs, error) {
 	}
 
 	if len(results[6].Rows) > 0 {
-		server.idle = objectsync.AskForBackups(server.jobs)
+		server.idle = objectsync.JobsUsingBackupPreference(server.jobs)
 	}
 
 	for _, row := range results[5].All() {

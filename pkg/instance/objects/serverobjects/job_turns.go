@@ -35,7 +35,7 @@ func enableJobs(ctx context.Context, conn mssql.Conn, seen *serverJobs, waiting 
 	}
 
 	if err != nil {
-		err = fmt.Errorf("enable jobs that ran on the last primary (%s): %w", objectsync.Some(failed), err)
+		err = fmt.Errorf("enable jobs that ran on the last primary (%s): %w", objectsync.JoinNames(failed), err)
 	}
 
 	return failed, err
@@ -97,7 +97,7 @@ func (jc *jobCopier) disableJobs(
 	jobs, messages objectsync.Record,
 	primaryJobs []ag.Job,
 ) error {
-	jobs, disable := objectsync.Rest(seen.jobs, jobs, primaryJobs)
+	jobs, disable := objectsync.PlanJobsOnSecondary(seen.jobs, jobs, primaryJobs)
 	jobs.Follows = true
 	if err := jc.rememberJobs(jobs, messages); err != nil {
 		return err
@@ -113,7 +113,7 @@ func (jc *jobCopier) disableJobs(
 	}
 
 	if firstErr != nil {
-		return fmt.Errorf("disable jobs that run on the primary only (%s): %w", objectsync.Some(refused), firstErr)
+		return fmt.Errorf("disable jobs that run on the primary only (%s): %w", objectsync.JoinNames(refused), firstErr)
 	}
 
 	return nil

@@ -14,7 +14,7 @@ import (
 // replicas. The argument master lists the user-created objects in the master database. An error must not
 // stop logins and jobs from being copied.
 func readUncopied(ctx context.Context, conn mssql.Conn, master []string) (objectsync.Uncopied, error) {
-	results, err := conn.Query(ctx, tsql.Uncopied())
+	results, err := conn.Query(ctx, tsql.UncopiedObjects())
 	if err != nil {
 		return objectsync.Uncopied{}, err
 	}
@@ -42,7 +42,7 @@ func readUncopied(ctx context.Context, conn mssql.Conn, master []string) (object
 func kindsAndNames(results []mssql.Result) (names []string) {
 	for _, r := range results {
 		for _, row := range r.All() {
-			if name := row.Text(tsql.UncopiedName); objectsync.Copied(name) {
+			if name := row.Text(tsql.UncopiedName); objectsync.IsCopiedLogin(name) {
 				names = append(names, row.Text(tsql.UncopiedKind)+" "+name)
 			}
 		}

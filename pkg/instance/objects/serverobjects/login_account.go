@@ -30,11 +30,11 @@ func (a applicationLogin) ensureWindowsLogin(
 	switch {
 	case login.Name == "": // the login does not exist, and is created below
 	case !strings.HasPrefix(login.SID, sidOfDomain) || !belongsToObject:
-		return login, "", ag.NeedPerson(ag.ReasonNameTaken,
+		return login, "", ag.NewPersonError(ag.ReasonNameTaken,
 			"login %s exists, and the operator never takes over a Windows login. Manage it with T-SQL, or drop it",
 			login.Name)
 	case !restored && task.Unused && login.hasServerRights:
-		return login, "", ag.NeedPerson(ag.ReasonLoginRefused,
+		return login, "", ag.NewPersonError(ag.ReasonLoginRefused,
 			"login %s has a server role or a permission on the server. "+
 				"Take these rights away until the object is ready", login.Name)
 	default:
@@ -46,7 +46,7 @@ func (a applicationLogin) ensureWindowsLogin(
 		case err != nil:
 			return login, "", err
 		case found.Dropped:
-			return login, "", ag.NeedPerson(ag.ReasonDropped, "login %s existed and was dropped on the server",
+			return login, "", ag.NewPersonError(ag.ReasonDropped, "login %s existed and was dropped on the server",
 				task.Name)
 		}
 	}
@@ -78,14 +78,14 @@ func (a applicationLogin) lookUpSID(ctx context.Context) (string, error) {
 	}
 
 	if row == nil || len(row.Bytes("sid")) == 0 {
-		return "", ag.NeedPerson(ag.ReasonAccountNotFound,
+		return "", ag.NewPersonError(ag.ReasonAccountNotFound,
 			"%s does not find %s in the directory. Check the name, that the pod has its keytab, "+
 				"and that it reaches a domain controller", a.copier.Identity.Pod, name)
 	}
 
 	sid := strings.ToUpper(hex.EncodeToString(row.Bytes("sid")))
 	if !strings.HasPrefix(sid, sidOfDomain) {
-		return "", ag.NeedPerson(ag.ReasonLoginRefused,
+		return "", ag.NewPersonError(ag.ReasonLoginRefused,
 			"%s is a built-in account or group, and no object can have it. Name one of the domain", name)
 	}
 
@@ -93,7 +93,7 @@ func (a applicationLogin) lookUpSID(ctx context.Context) (string, error) {
 	case err != nil:
 		return "", err
 	case other != "":
-		return "", ag.NeedPerson(ag.ReasonNameTaken,
+		return "", ag.NewPersonError(ag.ReasonNameTaken,
 			"%s has the login %s, and the operator never takes over a Windows login. Manage it with T-SQL, or drop it",
 			name, other)
 	case !a.task.Unused: // the object had this login, so what it owns was given to it
@@ -102,7 +102,7 @@ func (a applicationLogin) lookUpSID(ctx context.Context) (string, error) {
 
 	right, err := a.findDormantRight(ctx, row.Bytes("sid"))
 	if right != "" {
-		return "", ag.NeedPerson(ag.ReasonLoginRefused,
+		return "", ag.NewPersonError(ag.ReasonLoginRefused,
 			"%s %s, and a login would give it those rights. Remove them, or create the login with T-SQL", name, right)
 	}
 

@@ -189,7 +189,7 @@ func (cp *Copier) saveLoginRecord(record objectsync.Record) error {
 	}
 
 	return cp.Objects.Update(func(o *volume.Objects) {
-		o.BelongTo(cp.Config.UID)
+		o.SetOwner(cp.Config.UID)
 		o.Logins = record
 	})
 }

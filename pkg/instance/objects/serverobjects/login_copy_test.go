@@ -122,7 +122,7 @@ func startLoginGroup(t *testing.T, change ...func(*simserver.Config)) *loginGrou
 		t.Cleanup(s.Close)
 		g.sessions = append(g.sessions, s)
 
-		c, err := m.KeepOwnLogin(t.Context())
+		c, err := m.EnsureOwnLogin(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -148,8 +148,8 @@ func (g *loginGroup) renew() {
 	for _, m := range g.managers {
 		now := m.Clock.Now().Mono
 		m.learn(func(s lease.State) lease.State {
-			s, _ = s.Learn(g.lease, now)
-			return s.Renewed(g.lease, now)
+			s, _ = s.ApplyRecord(g.lease, now)
+			return s.RecordLeaseRenewal(g.lease, now)
 		})
 	}
 }
@@ -182,7 +182,7 @@ func (g *loginGroup) roundOf(i int) {
 		g.t.Fatal(err)
 	}
 
-	m.View.Saw(reading)
+	m.View.RecordReading(reading)
 
 	if _, err := m.copyLogins(g.t.Context(), g.sessions[i], g.fresh); err != nil {
 		g.t.Logf("%s: %v", m.Identity.Pod, err)
@@ -513,7 +513,7 @@ func TestLogins_SADisabledAndRenamedStaysSo(t *testing.T) {
 		g.sessions[2].Close()
 		g.managers[2].Starts.Add(1)
 
-		c, err := g.managers[2].KeepOwnLogin(t.Context())
+		c, err := g.managers[2].EnsureOwnLogin(t.Context())
 		if err != nil {
 			t.Fatalf("without sa: %v", err)
 		}

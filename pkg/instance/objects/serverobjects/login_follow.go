@@ -44,7 +44,7 @@ func (cp *Copier) followLogins(ctx context.Context, session *local.SysadminSessi
 		Fresh:    fresh,
 	})
 	switch {
-	case managerapi.Unsupported(err):
+	case managerapi.IsUnsupported(err):
 		cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = true })
 
 		return fmt.Errorf("%s runs an older instance manager, which does not tell its logins: restart that replica",
@@ -110,7 +110,7 @@ func (cp *Copier) applyPrimaryList(ctx context.Context, session *local.SysadminS
 		}
 
 		for _, reason := range slices.Sorted(maps.Keys(results.notices)) {
-			plan.Record = plan.Record.Tell(cp.Clock.Now().Wall, reason, results.notices[reason])
+			plan.Record = plan.Record.WithNotice(cp.Clock.Now().Wall, reason, results.notices[reason])
 		}
 
 		clear(results.notices)
@@ -172,7 +172,7 @@ func (cp *Copier) finishComparison(
 	ownList := objectsync.List{
 		Epoch:    record.Epoch,
 		Complete: record.Complete,
-		Logins:   record.AtHome(knownLogins),
+		Logins:   record.WithIntendedDatabases(knownLogins),
 		Dropped:  record.Dropped,
 	}
 
@@ -182,7 +182,7 @@ func (cp *Copier) finishComparison(
 	}
 
 	cp.publishList(ownList)
-	cp.NoteSASecret(here.Logins)
+	cp.RecordSASecretIfApplied(here.Logins)
 	cp.recordStatus(len(knownLogins), record.Complete, append(differences, messages...), jobs)
 	cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = true })
 
@@ -259,7 +259,7 @@ func (cp *Copier) alignSAHash(theirs, ours []ag.Login) {
 	}
 
 	password, err := local.ReadPassword(cp.Options.SAPasswordFile)
-	if err == nil && theirs[i].Hash.Of(password) && ours[j].Hash.Of(password) {
+	if err == nil && theirs[i].Hash.Matches(password) && ours[j].Hash.Matches(password) {
 		ours[j].Hash = theirs[i].Hash
 	}
 }
@@ -338,12 +338,12 @@ func (cp *Copier) applyAction(
 		cp.Log.Info("LoginDropped: a person has dropped it on the primary", "login", action.Local.Name)
 
 		return ag.NoticeDropped, action.Local.Name, nil
-	case objectsync.Aside:
+	case objectsync.RenameAside:
 		if action.MayDrop && exec(tsql.DropLogin(action.Local)) == nil {
 			return "", "", nil
 		}
 
-		asideName := objectsync.AsideName(action.Local)
+		asideName := objectsync.ReplacedLoginName(action.Local)
 		if err := exec(tsql.RenameLogin(action.Local, asideName)); err != nil {
 			return "", "", err
 		}

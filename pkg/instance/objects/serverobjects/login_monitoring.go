@@ -55,7 +55,7 @@ func (a applicationLogin) reconcileMonitoring(ctx context.Context, copied bool, 
 		return err
 	}
 
-	want, denied := objectsync.Monitoring(have, a.task)
+	want, denied := objectsync.WantedMonitoringLogin(have, a.task)
 	if len(objectsync.Differences(have, want)) > 0 {
 		if err := execSecret(ctx, a.conn, tsql.ChangeLogin(have, want)); err != nil {
 			return err
@@ -71,10 +71,10 @@ func (a applicationLogin) reconcileMonitoring(ctx context.Context, copied bool, 
 
 	switch {
 	case !a.task.Delete && len(denied) > 0:
-		return ag.NeedPerson(ag.ReasonLoginRefused, "login %s is denied %s. Revoke that with T-SQL",
+		return ag.NewPersonError(ag.ReasonLoginRefused, "login %s is denied %s. Revoke that with T-SQL",
 			want.Name, strings.Join(denied, " and "))
 	case !a.task.Delete && want.Disabled:
-		return ag.NeedPerson(ag.ReasonLoginRefused, "login %s is disabled. Enable it with T-SQL", want.Name)
+		return ag.NewPersonError(ag.ReasonLoginRefused, "login %s is disabled. Enable it with T-SQL", want.Name)
 	// A secondary cannot drop a login that is in use, so the login must lose its rights on all replicas first.
 	case !a.task.Delete, copied && len(result.Behind) > 0:
 		return nil
@@ -82,7 +82,7 @@ func (a applicationLogin) reconcileMonitoring(ctx context.Context, copied bool, 
 
 	err = a.exec(ctx, tsql.DropLogin(want))
 	if e := mssql.AsError(err); slices.ContainsFunc(loginInUse, e.Has) {
-		return ag.NeedPerson(ag.ReasonInUse,
+		return ag.NewPersonError(ag.ReasonInUse,
 			"login %s has lost its rights on the server, and is dropped when it is no longer in use: %s",
 			want.Name, e.Message)
 	}
@@ -128,7 +128,7 @@ func (a applicationLogin) ensureMonitoringLogin(ctx context.Context, have ag.Log
 	}
 
 	if nameTaken {
-		return have, ag.NeedPerson(ag.ReasonNameTaken,
+		return have, ag.NewPersonError(ag.ReasonNameTaken,
 			"the server has another login or role %s, which the operator does not take over. "+
 				"Drop it, or choose another spec.monitoringLogin.name", named.Name)
 	}

@@ -27,7 +27,7 @@ func monitor(t *testing.T, m *testReplica, task ag.LoginTask, want string) *ag.L
 	r, err := m.runMonitoringTask(t.Context(), task)
 	reason := ""
 	if err != nil {
-		reason, _ = ag.PersonNeeded(mssql.AsError(err).Message)
+		reason, _ = ag.SplitPersonError(mssql.AsError(err).Message)
 	}
 
 	if reason != want || (want == "" && err != nil) {

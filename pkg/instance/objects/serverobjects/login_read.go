@@ -47,7 +47,7 @@ func readLogins(ctx context.Context, conn mssql.Conn) (objectsync.Server, error)
 	index := map[int64]int{}
 	for _, row := range results[0].All() {
 		name := row.Text("name")
-		if !objectsync.Copied(name) {
+		if !objectsync.IsCopiedLogin(name) {
 			continue
 		}
 
@@ -75,7 +75,7 @@ func readLogins(ctx context.Context, conn mssql.Conn) (objectsync.Server, error)
 		i, ok := index[row.Int("grantee_principal_id")]
 		on := row.Text("on_name")
 
-		isOnUncopiedPrincipal := row.Int("class") == classPrincipal && (on == "" || !objectsync.Copied(on))
+		isOnUncopiedPrincipal := row.Int("class") == classPrincipal && (on == "" || !objectsync.IsCopiedLogin(on))
 		if !ok || isOnUncopiedPrincipal {
 			continue
 		}

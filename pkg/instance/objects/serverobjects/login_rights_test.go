@@ -178,7 +178,7 @@ func TestLogins_ANewReplicaTakesOverTheStateOfSA(t *testing.T) {
 
 		m.Login = own
 
-		c, err := m.KeepOwnLogin(t.Context())
+		c, err := m.EnsureOwnLogin(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -194,7 +194,7 @@ func TestLogins_ANewReplicaTakesOverTheStateOfSA(t *testing.T) {
 			t.Fatalf("on the primary it is %q", got)
 		}
 
-		here, err := m.DialOwn(t.Context())
+		here, err := m.DialOwnLogin(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -18,14 +18,14 @@ import (
 )
 
 // AskLoginTask begins a task for a login, or reports its progress.
-func (cp *Copier) AskLoginTask(t ag.Task) ag.TaskAnswer { return cp.loginTasks.Ask(t) }
+func (cp *Copier) AskLoginTask(t ag.Task) ag.TaskAnswer { return cp.loginTasks.StartOrPoll(t) }
 
 // LoginTaskLoop carries out the tasks for logins, one at a time, until ctx ends. A task does not wait for the
 // secondaries: the operator repeats it until all replicas have the login.
 func (cp *Copier) LoginTaskLoop(ctx context.Context) { cp.serveLogins(ctx, cp.loginTasks) }
 
 // AskWindowsTask is AskLoginTask for a Windows login.
-func (cp *Copier) AskWindowsTask(t ag.Task) ag.TaskAnswer { return cp.windowsTasks.Ask(t) }
+func (cp *Copier) AskWindowsTask(t ag.Task) ag.TaskAnswer { return cp.windowsTasks.StartOrPoll(t) }
 
 // WindowsTaskLoop carries out the tasks for Windows logins, one at a time, until ctx ends.
 func (cp *Copier) WindowsTaskLoop(ctx context.Context) { cp.serveLogins(ctx, cp.windowsTasks) }
@@ -196,31 +196,31 @@ func (a applicationLogin) ensureSQLLogin(ctx context.Context, login serverLogin)
 
 	password := string(a.task.Password)
 	var statement tsql.Secret
-	switch objectsync.ApplicationLogin(a.task, found) {
+	switch objectsync.PlanApplicationLogin(a.task, found) {
 	case objectsync.LoginNothing:
 		return login, nil
 	case objectsync.LoginDropped:
-		return login, ag.NeedPerson(ag.ReasonDropped,
+		return login, ag.NewPersonError(ag.ReasonDropped,
 			"login %s existed and was dropped on the server: the operator does not create it again until a "+
 				"person asks for it", name)
 	case objectsync.LoginNoLogin:
-		return login, ag.NeedPerson(ag.ReasonNameTaken,
+		return login, ag.NewPersonError(ag.ReasonNameTaken,
 			"the server has a role, or a login without a password, that is called %s", name)
 	case objectsync.LoginReserved:
-		return login, ag.NeedPerson(ag.ReasonLoginRefused,
+		return login, ag.NewPersonError(ag.ReasonLoginRefused,
 			"login %s is sa, or another login of SQL Server or of the operator: no object can have it. "+
 				"Choose another name", name)
 	case objectsync.LoginPowerful:
-		return login, ag.NeedPerson(ag.ReasonLoginRefused,
+		return login, ag.NewPersonError(ag.ReasonLoginRefused,
 			"login %s exists and has a server role or a permission on the server, so the operator does not "+
 				"take it over. "+
 				"Choose another name, or take these rights away until the object is ready", name)
 	case objectsync.LoginOtherName:
-		return login, ag.NeedPerson(ag.ReasonNameTaken,
+		return login, ag.NewPersonError(ag.ReasonNameTaken,
 			"the server takes the name %s for its login %s. Write it as the server does, or choose another name",
 			name, login.Name)
 	case objectsync.LoginForeign:
-		return login, ag.NeedPerson(ag.ReasonPasswordDiffers,
+		return login, ag.NewPersonError(ag.ReasonPasswordDiffers,
 			"login %s exists with another password than the one in its Secret, so the operator does not change it",
 			name)
 	case objectsync.LoginCreate:
@@ -251,7 +251,7 @@ func (a applicationLogin) inspectLogin(
 
 	if !found.Exists && a.task.SID != "" {
 		if name, _ := a.nameOf(ctx, a.task.SID); name != "" {
-			return found, ag.NeedPerson(ag.ReasonRenamed, "login %s was renamed to %s", a.task.Name, name)
+			return found, ag.NewPersonError(ag.ReasonRenamed, "login %s was renamed to %s", a.task.Name, name)
 		}
 
 		found.Dropped, err = a.copier.wasDroppedByUser(a.task.SID)
@@ -280,7 +280,7 @@ func (a applicationLogin) inspectLogin(
 // wrong password leaves a failed login in the error log.
 func (a applicationLogin) hasPassword(ctx context.Context, login ag.Login, password ag.Password) (bool, error) {
 	if login.Hash.Known() {
-		return a.copier.verified.isPasswordOf(login, password, login.Hash.Of), nil
+		return a.copier.verified.isPasswordOf(login, password, login.Hash.Matches), nil
 	}
 
 	return a.copier.ApplicationPasswordWorks(ctx, login.Name, string(password))
@@ -324,7 +324,7 @@ func (a applicationLogin) redactRefusal(err error) error {
 	}
 
 	if slices.ContainsFunc(weakPassword, e.Has) {
-		return ag.NeedPerson(ag.ReasonWeakPassword, "SQL Server refuses the password of login %s: %s",
+		return ag.NewPersonError(ag.ReasonWeakPassword, "SQL Server refuses the password of login %s: %s",
 			a.task.Name, e.Message)
 	}
 
@@ -341,7 +341,7 @@ func (a applicationLogin) dropLogin(ctx context.Context, login serverLogin) (*ag
 	if login.SID == a.task.SID && !login.toFoundLogin().Reserved() {
 		err := a.exec(ctx, tsql.DropLogin(login.Login))
 		if e := mssql.AsError(err); slices.ContainsFunc(loginInUse, e.Has) {
-			return nil, ag.NeedPerson(ag.ReasonInUse, "login %s is not dropped yet: %s", login.Name, e.Message)
+			return nil, ag.NewPersonError(ag.ReasonInUse, "login %s is not dropped yet: %s", login.Name, e.Message)
 		}
 
 		if err != nil {

@@ -46,7 +46,7 @@ func startApplicationServer(t *testing.T, batches ...string) *applicationServer 
 	m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
 	write(t, m.Options.SAPasswordFile, simserver.SAPassword)
 
-	c, err := m.KeepOwnLogin(t.Context())
+	c, err := m.EnsureOwnLogin(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,7 +94,7 @@ func (s *applicationServer) waits(t ag.LoginTask, want string) {
 		return
 	}
 
-	if reason, _ := ag.PersonNeeded(mssql.AsError(err).Message); reason != want {
+	if reason, _ := ag.SplitPersonError(mssql.AsError(err).Message); reason != want {
 		s.t.Errorf("%s: %v, want %s", t.Name, err, want)
 	}
 }
@@ -464,7 +464,7 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 			return a.State == ag.TaskFailed && a.Error.Kind == ag.ErrPerson
 		})
 
-		if reason, _ := ag.PersonNeeded(last.Error.Message); reason != ag.ReasonDropped {
+		if reason, _ := ag.SplitPersonError(last.Error.Message); reason != ag.ReasonDropped {
 			t.Errorf("a dropped login: %v", last.Error)
 		}
 

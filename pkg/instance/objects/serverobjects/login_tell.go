@@ -82,7 +82,7 @@ func (cp *Copier) Compared() bool {
 // Status returns the state of the copied objects for the operator, or nil if there is nothing to report. A non-empty
 // problem argument replaces the error of the last round.
 func (cp *Copier) Status(now lease.Instant, problem string) *ag.ServerObjects {
-	notices := cp.LoginRecord().Told(now.Wall)
+	notices := cp.LoginRecord().CurrentNotices(now.Wall)
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
 

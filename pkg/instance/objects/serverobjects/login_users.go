@@ -35,7 +35,7 @@ func (a applicationLogin) findDatabases(
 	granted []ag.LoginGrant,
 ) (all []*loginDatabase, missing []string, err error) {
 	find := func(name string) (*loginDatabase, error) {
-		row, err := mssql.FirstRow(a.query(ctx, tsql.OpenDatabase(name)))
+		row, err := mssql.FirstRow(a.query(ctx, tsql.ReadDatabaseAccess(name)))
 		if err != nil || row == nil {
 			return nil, err
 		}
@@ -144,19 +144,20 @@ func (a applicationLogin) reconcileUser(
 	}
 
 	if found.Taken && database.declared != nil {
-		return ag.NeedPerson(ag.ReasonNameTaken, "database %s has a user or role %s that does not belong to the login",
+		return ag.NewPersonError(ag.ReasonNameTaken,
+			"database %s has a user or role %s that does not belong to the login",
 			database.name, login.Name)
 	}
 
 	var change objectsync.UserChange
 	if database.declared != nil {
-		change = objectsync.ApplicationUser(*database.declared, a.task.Apply, login.Name, found)
+		change = objectsync.PlanApplicationUser(*database.declared, a.task.Apply, login.Name, found)
 	}
 
 	var revoked []string
 	var drop bool
 	if a.task.Exact {
-		revoked, drop = objectsync.Revoked(database.declared, database.granted, found)
+		revoked, drop = objectsync.RightsToRevoke(database.declared, database.granted, found)
 	}
 
 	var err error
@@ -182,7 +183,7 @@ func (a applicationLogin) reconcileUser(
 	reportUser(database, login.Name, found, result)
 
 	if err == nil && change.Refused != "" {
-		return ag.NeedPerson(ag.ReasonRoleRefused,
+		return ag.NewPersonError(ag.ReasonRoleRefused,
 			"with role %s in database %s login %s could take over the whole server, "+
 				"because the database is TRUSTWORTHY and belongs to a member of sysadmin. "+
 				"Choose another role, or run: ALTER DATABASE %s SET TRUSTWORTHY OFF",
@@ -230,7 +231,7 @@ func reportUser(database *loginDatabase, login string, found objectsync.FoundUse
 		return
 	case database.declared != nil:
 		result.Differences = append(result.Differences,
-			objectsync.ApplicationUser(*database.declared, false, login, found).Differences...)
+			objectsync.PlanApplicationUser(*database.declared, false, login, found).Differences...)
 	case len(actual.Roles) > 0:
 		result.Differences = append(result.Differences,
 			"user "+found.User+" is still in role "+strings.Join(actual.Roles, ", ")+" of database "+database.name+

@@ -30,7 +30,7 @@ func (cp *Copier) watchLogins(ctx context.Context, session *local.SysadminSessio
 
 	began := cp.Clock.Now()
 	leaseState := cp.leaseState()
-	watched := objectsync.Watched{
+	watched := objectsync.Reading{
 		Before:          cp.logins.before,
 		FirstSinceStart: cp.logins.before == nil,
 		Epoch:           leaseState.GrantedEpoch,
@@ -70,7 +70,7 @@ func (cp *Copier) watchLogins(ctx context.Context, session *local.SysadminSessio
 func (cp *Copier) readLoginsIfChanged(
 	ctx context.Context,
 	conn mssql.Conn,
-	watched objectsync.Watched,
+	watched objectsync.Reading,
 	list *objectsync.List,
 	fresh bool,
 ) (changed bool, problem, err error) {
@@ -104,7 +104,7 @@ func (cp *Copier) readLoginsIfChanged(
 	cp.logins.readDuration = cp.Clock.Now().Mono - now
 	watched.Now = own.Logins
 	begun := record.Begun || cp.LoginMode() != objectsync.Report
-	record, vanished := record.Watch(watched)
+	record, vanished := record.WithReading(watched)
 	// Report mode does not begin the record, so logins that differ are kept when copying is turned on
 	record.Begun = begun
 
@@ -129,7 +129,7 @@ func (cp *Copier) readLoginsIfChanged(
 	list.Epoch = watched.Epoch
 	list.Primary = true
 	list.Complete = record.Complete
-	list.Logins = record.AtHome(own.Logins)
+	list.Logins = record.WithIntendedDatabases(own.Logins)
 	list.Dropped = record.Dropped
 	list.Left = record.Left
 	list.Changed = record.Changed
@@ -167,8 +167,8 @@ func (cp *Copier) restoreDefaultDatabases(
 	record objectsync.Record,
 	own objectsync.Server,
 ) {
-	for i, login := range record.AtHome(own.Logins) {
-		if login.Database == own.Logins[i].Database || own.Fit(login, nil).Database != login.Database {
+	for i, login := range record.WithIntendedDatabases(own.Logins) {
+		if login.Database == own.Logins[i].Database || own.FitLogin(login, nil).Database != login.Database {
 			continue
 		}
 
@@ -215,7 +215,7 @@ func (cp *Copier) recoverLogins(
 // recreateLogins recreates the lost logins and logs any failure. It creates all of them before it grants their
 // rights on each other.
 func (cp *Copier) recreateLogins(ctx context.Context, conn mssql.Conn, lost []ag.Login, own objectsync.Server) {
-	coming := own.Coming(lost)
+	coming := own.MissingNames(lost)
 	slices.SortStableFunc(lost, ag.DirectoryLast)
 
 	failed := func(login ag.Login, err error) bool {
@@ -226,11 +226,11 @@ func (cp *Copier) recreateLogins(ctx context.Context, conn mssql.Conn, lost []ag
 		return err != nil
 	}
 	lost = slices.DeleteFunc(lost, func(login ag.Login) bool {
-		return failed(login, cp.logins.creator.createLogin(ctx, conn, cp.DialSysadmin, own.Fit(login, coming)))
+		return failed(login, cp.logins.creator.createLogin(ctx, conn, cp.DialSysadmin, own.FitLogin(login, coming)))
 	})
 	for _, login := range lost {
-		created := own.Fit(login, coming)
-		withAllRights := own.Fit(login, nil)
+		created := own.FitLogin(login, coming)
+		withAllRights := own.FitLogin(login, nil)
 		if len(objectsync.Differences(created, withAllRights)) == 0 ||
 			!failed(login, execSecret(ctx, conn, tsql.ChangeLogin(created, withAllRights))) {
 			cp.Log.Info("Login was brought back", "login", login.Name)
@@ -249,7 +249,7 @@ func (cp *Copier) askOthers(ctx context.Context, epoch int64) (others []objectsy
 		switch {
 		case err == nil:
 			others = append(others, list)
-		case !managerapi.Unsupported(err):
+		case !managerapi.IsUnsupported(err):
 			unreachable = append(unreachable, replica.Name)
 		}
 	}

@@ -99,7 +99,7 @@ func readCertificates(ctx context.Context, c mssql.Conn) ([]serverset.Certificat
 	rows, err := firstRows(ctx, c, "the certificates", tsql.KeyedCertificates())
 	var all []serverset.Certificate
 	for _, row := range rows {
-		if name := row.Text(tsql.CertificateName); objectsync.Copied(name) {
+		if name := row.Text(tsql.CertificateName); objectsync.IsCopiedLogin(name) {
 			all = append(all, serverset.Certificate{
 				Name:       name,
 				Thumbprint: hexOf(row.Bytes(tsql.CertificateThumbprint)),
@@ -143,7 +143,7 @@ func ExportCertificates(
 	if len(missing) > 0 {
 		err = fmt.Errorf(
 			"SQL Server does not export the private key of certificate %s; save it with BACKUP CERTIFICATE",
-			objectsync.Some(missing),
+			objectsync.JoinNames(missing),
 		)
 	}
 

@@ -24,7 +24,7 @@ const (
 // one, after that round.
 func (cp *Copier) awaitRound(ctx context.Context, wait time.Duration) chan struct{} {
 	if wait <= watchInterval { // a longer pause limits the load on the server, and must not end early
-		wait = cp.Until(wait)
+		wait = cp.UntilNextRound(wait)
 	}
 
 	timer := time.NewTimer(wait)

@@ -212,7 +212,7 @@ func (b *importBackups) planAndCheck(ctx context.Context) (plan chain.Restore, o
 		return plan, nil, fmt.Errorf("cannot read the features of the server: %w", err)
 	}
 
-	features, notes := source.Features(plan.Steps, foreign.Target{
+	features, notes := source.CheckFeatures(plan.Steps, foreign.Target{
 		Replica:                 b.restorer.Identity.Pod,
 		Grouped:                 b.restorer.Config.Group != "",
 		Follow:                  b.task.Import.Follow,
@@ -234,7 +234,7 @@ func (b *importBackups) updateReport(source *foreign.Database, last chain.Set) {
 		Server:   b.shared.snapshot().report.Server,
 	}
 	if found := source.Backup(last.ID); found != nil {
-		report.Last = found.Named()
+		report.Last = found.ToImportedSet()
 		report.Server = found.Source
 	}
 
@@ -294,15 +294,15 @@ func (b *importBackups) FileName(file chain.File) string {
 	return file.Key
 }
 
-// Tidy implements [restore.Foreign].
-func (b *importBackups) Tidy() {
+// RemoveDownloads implements [restore.Foreign].
+func (b *importBackups) RemoveDownloads() {
 	b.restorer.LogOnce("downloads of an import",
 		errors.Join(b.library.keepOnly(nil), b.library.disk.Remove(b.library.folder)))
 }
 
-// Vet implements [restore.Foreign]. A set that continues the database is verified first, because half of it would leave
-// the database unusable.
-func (b *importBackups) Vet(
+// RunVerified implements [restore.Foreign]. A set that continues the database is verified first, because half of it
+// would leave the database unusable.
+func (b *importBackups) RunVerified(
 	ctx context.Context,
 	conn mssql.Conn,
 	set *chain.Set,
@@ -341,7 +341,7 @@ func (b *importBackups) Vet(
 // source is nil if the files have no backups of the database. behind is true if more backups can be applied at once.
 // Otherwise gap says why newer backups cannot be applied, if there are any.
 func (b *importBackups) compareWithFiles(
-	standing restore.Standing,
+	standing restore.FollowStatus,
 ) (source *foreign.Database, gap []backup.Obstacle, behind bool) {
 	if b.position == nil {
 		b.position = &chain.Position{}
@@ -370,7 +370,7 @@ func (b *importBackups) compareWithFiles(
 
 // shouldRecover reports whether the database is recovered now, and publishes what a cutover still waits for. It is the
 // import's [restore.Follow.Ends].
-func (b *importBackups) shouldRecover(standing restore.Standing) bool {
+func (b *importBackups) shouldRecover(standing restore.FollowStatus) bool {
 	source, gap, behind := b.compareWithFiles(standing)
 	pollFailed := standing.Problem != ""
 
@@ -383,7 +383,7 @@ func (b *importBackups) shouldRecover(standing restore.Standing) bool {
 	case source == nil:
 		waitsFor = "the source has no backups of " + standing.Last.Database
 	default:
-		waitsFor = source.Awaits(cutover.BackupName, source.Locate(*b.position).Last)
+		waitsFor = source.WhyNotReadyForCutover(cutover.BackupName, source.Locate(*b.position).Last)
 	}
 
 	var recovers bool
@@ -410,9 +410,9 @@ func (b *importBackups) shouldRecover(standing restore.Standing) bool {
 	return recovers
 }
 
-// Hopeless implements [restore.Foreign]. An import without follow fails if a backup that the checks
+// CheckCanFinish implements [restore.Foreign]. An import without follow fails if a backup that the checks
 // counted on cannot be restored.
-func (b *importBackups) Hopeless(standing restore.Standing) error {
+func (b *importBackups) CheckCanFinish(standing restore.FollowStatus) error {
 	if b.task.Import.Follow || !standing.Usable || standing.Problem != "" {
 		return nil
 	}

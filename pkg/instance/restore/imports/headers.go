@@ -137,7 +137,7 @@ func readHeaders(ctx context.Context, conn mssql.Conn, file *foreign.File, spool
 // then the obstacle.
 func verifyShort(ctx context.Context, conn mssql.Conn, file *foreign.File, path string) error {
 	for i := range file.Headers {
-		if header := &file.Headers[i]; !header.Inexact && file.Short(header.Position) {
+		if header := &file.Headers[i]; !header.Inexact && file.IsCutShort(header.Position) {
 			_, err := queryRows(ctx, conn, tsql.VerifyBackup([]string{path}, header.Position))
 			header.Inexact = err == nil || missingThumbprint(err) != ""
 			if err != nil && !isAboutFile(err) {

@@ -204,7 +204,7 @@ func (m *Importer) openUpload(imported *entry, task ag.RestoreTask) (_ ag.TaskAn
 	}
 
 	upload = cmp.Or(upload, &uploads.Upload{})
-	if (len(upload.Files) == 0 || !upload.Complete()) && !m.restorer.Begun(task.Identity) {
+	if (len(upload.Files) == 0 || !upload.Complete()) && !m.restorer.HasBegun(task.Identity) {
 		report := &backup.RestoreReport{Import: &backup.ImportReport{AwaitsFiles: true}}
 		return ag.TaskAnswer{State: ag.TaskRunning, Step: "waiting for the files", Restore: report}, true
 	}
@@ -239,13 +239,13 @@ func (m *Importer) askRestorer(imported *entry, task ag.RestoreTask) ag.TaskAnsw
 	// The restore polls at once whenever Round changes, so also when a certificate has been installed.
 	certificates := fmt.Sprint(task.Import.Certificates)
 	answer, standing := m.restorer.Follow(restore.Follow{
-		Identity:     task.Identity,
-		Name:         task.Name,
-		Source:       cmp.Or(task.Source.Database, task.Name),
-		Backups:      imported.importBackups,
-		Round:        fmt.Sprint(cutoverRoundPrefix(task.Import.Cutover), imported.extraPolls, certificates),
-		Ends:         imported.shouldRecover,
-		EnableBroker: task.Import.EnableBroker,
+		Identity:      task.Identity,
+		Name:          task.Name,
+		Source:        cmp.Or(task.Source.Database, task.Name),
+		Backups:       imported.importBackups,
+		Round:         fmt.Sprint(cutoverRoundPrefix(task.Import.Cutover), imported.extraPolls, certificates),
+		ShouldRecover: imported.shouldRecover,
+		EnableBroker:  task.Import.EnableBroker,
 	})
 	state := imported.shared.snapshot()
 	report := *cmp.Or(answer.Restore, &backup.RestoreReport{})
@@ -266,7 +266,7 @@ func (m *Importer) askRestorer(imported *entry, task ag.RestoreTask) ag.TaskAnsw
 	report.Stall = cmp.Or(state.stall, report.Stall)
 
 	if report.Import == nil {
-		hasPolled := !standing.Looked.IsZero() && !isRetrying
+		hasPolled := !standing.PolledAt.IsZero() && !isRetrying
 		isKeepingUp := standing.Usable && hasPolled && !state.ending
 		state.report.Following = task.Import.Follow && isKeepingUp
 		report.Import = &state.report
@@ -305,24 +305,24 @@ func (m *Importer) Plan(
 		Import:   &ag.ImportTask{},
 	})
 	backups.shared.update(func(state *importState) { state.origin = uploadOrigin{Upload: upload, disk: m.site.Disk} })
-	defer backups.Tidy()
+	defer backups.RemoveDownloads()
 
 	if err := backups.refreshLibrary(ctx); err != nil {
 		return backup.RestorePlan{}, err
 	}
 
-	chosen := foreign.NameIn(database)
+	chosen := foreign.DatabaseNameIn(database)
 	if source, _ := backups.chooseDatabase(); source != nil {
 		chosen = source.Name
 	}
 
-	if locked := backups.library.buildCatalog().Locked(); len(locked) > 0 {
+	if locked := backups.library.buildCatalog().CertificateObstacles(); len(locked) > 0 {
 		// All else is checked when the certificate is there. Until then the caller's name for the database is trusted.
 		return backup.RestorePlan{Replica: m.restorer.Identity.Pod, Database: chosen, Obstacles: locked}, nil
 	}
 
 	if backups.library.hasDoubtfulIncompleteFile() {
-		return m.restorer.PlanOf(ctx, cmp.Or(name, foreign.NameIn(database)), chain.Restore{}, 0)
+		return m.restorer.PlanOf(ctx, cmp.Or(name, foreign.DatabaseNameIn(database)), chain.Restore{}, 0)
 	}
 
 	plan, obstacles, err := backups.planAndCheck(ctx)

@@ -117,7 +117,7 @@ func (l *library) readFileWithRetries(
 	defer l.showStall(nil)
 
 	var retries restore.Retries
-	for pause := time.Second; ; pause = min(2*pause, restore.LookEvery) {
+	for pause := time.Second; ; pause = min(2*pause, restore.PollInterval) {
 		err := l.readFile(ctx, conn, from, file)
 		if hasBegun || !isTransient(err) {
 			return err
@@ -281,7 +281,7 @@ func (l *library) readFile(ctx context.Context, conn mssql.Conn, from origin, fi
 	}
 
 	if !spooled.isComplete && updated.Locked == "" {
-		mayHaveMoreSets := len(updated.Headers) > 0 && !updated.Explained()
+		mayHaveMoreSets := len(updated.Headers) > 0 && !updated.IsSizeExplained()
 		if updated.Doubtful || mayHaveMoreSets {
 			l.readAgain[updated.Key] = true
 		}

@@ -37,7 +37,12 @@ func TestLibrary_ReportsALongOutageWhileItReadsHeaders(t *testing.T) {
 			var last *backup.Stall
 			var hasStalled bool
 
-			l := library{disk: spool.In(t.TempDir()), folder: "headers", showActivity: func(string) {}, now: time.Now}
+			l := library{
+				disk:         spool.OnVolume(t.TempDir()),
+				folder:       "headers",
+				showActivity: func(string) {},
+				now:          time.Now,
+			}
 			l.showStall = func(stall *backup.Stall) {
 				last = stall
 				hasStalled = hasStalled || stall != nil

@@ -71,11 +71,12 @@ func (o storeOrigin) openFile(ctx context.Context, f foreign.File, path string) 
 	}
 
 	volumes, err := o.site.Volumes()
-	if space := volumes.Of(v1alpha1.VolumeBackup); err == nil && missingBytes > max(space.Spare(), upload.HeadBytes) {
-		kind := volumes.For(v1alpha1.VolumeBackup)
+	if space := volumes.SpaceFor(v1alpha1.VolumeBackup); err == nil &&
+		missingBytes > max(space.Spare(), upload.HeadBytes) {
+		kind := volumes.VolumeFor(v1alpha1.VolumeBackup)
 
 		return spooledFile{}, noRoomError{
-			o.site.NoSpace(kind, space.SizeFor(missingBytes),
+			o.site.SpaceObstacle(kind, space.SizeFor(missingBytes),
 				fmt.Sprintf("the %s volume has no room for a file of %s", kind, humanize.Size(f.Bytes))),
 		}
 	}

@@ -188,7 +188,9 @@ func (r recorded) checkBackupFile() {
 	missed := 0
 	end := bytes.Index(content, []byte("ESET"))
 	for n := 4096; n <= end; n += 4096 {
-		if !filekind.CutShort(content[:min(n, filekind.HeadBytes)], content[max(n-filekind.TailBytes, 0):n], int64(n)) {
+		if !filekind.IsCutShort(
+			content[:min(n, filekind.HeadBytes)], content[max(n-filekind.TailBytes, 0):n], int64(n),
+		) {
 			missed++
 		}
 	}

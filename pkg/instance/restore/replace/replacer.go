@@ -31,16 +31,17 @@ const (
 // Deps holds what a Replacer needs from the rest of the instance manager.
 type Deps struct {
 	LeaseState func() lease.State
-	// Holds reports whether the Lease names this run of the instance manager as its holder.
-	Holds   func() bool
-	Restore func(ag.RestoreTask) ag.TaskAnswer
+	// HoldsLease reports whether the Lease names this run of the instance manager as its holder.
+	HoldsLease func() bool
+	Restore    func(ag.RestoreTask) ag.TaskAnswer
 	// BackUp returns when the store has a new backup. With forGroup it continues the history of the group's databases.
 	BackUp func(ctx context.Context, database string, kind chain.Kind, forGroup bool) (chain.Set, error)
 	// Retire has the secondaries drop their copies of a database that has left the group, and returns the
 	// record's entry for it.
 	Retire func(name, family string) (ag.RecordedDatabase, error)
-	// Holding returns the responding replicas that have a database under a name. known is false if none responds.
-	Holding func(ctx context.Context, name string) (replicas []string, known bool)
+	// ReplicasWithDatabase returns the responding replicas that have a database under a name. known is
+	// false if none responds.
+	ReplicasWithDatabase func(ctx context.Context, name string) (replicas []string, known bool)
 	// Restored records that a name belongs to a restored database now.
 	Restored func(name, family string) error
 }

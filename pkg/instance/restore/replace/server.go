@@ -49,7 +49,7 @@ func (r *Replacer) batchDeadline(ctx context.Context) (time.Time, error) {
 
 // readDatabases returns one database for each name, in the same order. A name that no database has gets the zero value.
 func (r *Replacer) readDatabases(ctx context.Context, names ...string) ([]database, error) {
-	rows, err := r.SysadminRows(ctx, readTimeout, tsql.Identities(names...))
+	rows, err := r.SysadminRows(ctx, readTimeout, tsql.DatabaseIdentities(names...))
 	found := make([]database, len(names))
 	for _, row := range rows {
 		if i := slices.Index(names, row.Text(tsql.IdentityAsked)); i >= 0 {
@@ -95,7 +95,7 @@ func (r *Replacer) currentRole() (serverRole, int64) {
 	case !view.LocalKnown:
 	case view.Local.Role == ag.RoleSecondary:
 		return roleSecondary, 0
-	case view.Local.Role == ag.RolePrimary && (!r.HasLease() || r.deps.Holds()):
+	case view.Local.Role == ag.RolePrimary && (!r.HasLease() || r.deps.HoldsLease()):
 		return rolePrimary, r.deps.LeaseState().GrantedEpoch
 	}
 

@@ -35,9 +35,9 @@ func (j *job) executeStep(ctx context.Context, next step, why string, state fact
 	case stepSwap:
 		return j.swapDatabases(ctx, state)
 	case stepSettleOld:
-		return j.execBatch(ctx, j.buildStatements().SettleOld())
+		return j.execBatch(ctx, j.buildStatements().FinishOld())
 	case stepSettleNew:
-		return j.execBatch(ctx, j.buildStatements().SettleNew())
+		return j.execBatch(ctx, j.buildStatements().FinishNew())
 	case stepJoin:
 		return j.joinGroup(ctx, state)
 	case stepFinish:
@@ -273,7 +273,7 @@ func (j *job) dropLeftover(ctx context.Context, state facts) error {
 
 // joinGroup adds the new database once no old copy keeps it from being seeded.
 func (j *job) joinGroup(ctx context.Context, state facts) error {
-	holding, known := j.deps.Holding(ctx, state.live.name)
+	holding, known := j.deps.ReplicasWithDatabase(ctx, state.live.name)
 	if !known {
 		return j.reportPending("%s is read-only until another replica responds", state.live.name)
 	}
@@ -327,7 +327,7 @@ func (j *job) finishReplacement(ctx context.Context, state facts) error {
 			return j.updateNote(func(note *volume.ReplaceNote) { note.Joined = true })
 		}
 
-		rows, err := j.SysadminRows(ctx, readTimeout, tsql.FirstCopy(j.Config.Group, state.live.name))
+		rows, err := j.SysadminRows(ctx, readTimeout, tsql.JoinProgress(j.Config.Group, state.live.name))
 		if err != nil || len(rows) == 0 {
 			return cmp.Or(err, errPending)
 		}
@@ -437,7 +437,7 @@ func (j *job) discardNewDatabase(ctx context.Context, state facts) error {
 	}
 
 	if state.kept.hasGUID(j.note.Old) && !j.note.Keeps {
-		return j.execThenPause(ctx, j.buildStatements().SettleOld())
+		return j.execThenPause(ctx, j.buildStatements().FinishOld())
 	}
 
 	return j.updateNote(func(note *volume.ReplaceNote) { note.Ended = j.now() })

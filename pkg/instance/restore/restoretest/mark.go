@@ -68,7 +68,7 @@ func (p *Tester) setMarker(ctx context.Context, database, marker string) (bool, 
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 
-	err := leastprivilege.Exec(ctx, p.DialFor(database), database, tsql.SetMarker(marker))
+	err := leastprivilege.Exec(ctx, p.DialerForDatabase(database), database, tsql.SetMarker(marker))
 	if isRefusedByServer(err) || (err != nil && mssql.AsError(err).Kind == ag.ErrPerson) {
 		p.Log.Warn("Database is tested without a marker", "database", database, "err", err.Error())
 		return false, nil

@@ -157,10 +157,10 @@ func (r *Recoverer) checkSpace(ctx context.Context, plan serverplan.Plan) error 
 	need := spool.Need{v1alpha1.VolumeData: files - plan.LogBytes(), v1alpha1.VolumeLog: plan.LogBytes()}
 	var obstacles []backup.Obstacle
 	for _, kind := range v1alpha1.VolumeKinds() {
-		bytes := need.On(volumes, kind)
+		bytes := need.BytesOn(volumes, kind)
 		space := volumes[kind]
 		if bytes > max(space.Spare(), 0) {
-			obstacles = append(obstacles, r.deps.Site.NoSpace(kind, space.SizeFor(bytes),
+			obstacles = append(obstacles, r.deps.Site.SpaceObstacle(kind, space.SizeFor(bytes),
 				fmt.Sprintf("the databases need %s, and the %s volume of %s has room for %s",
 					humanize.Size(bytes), kind, r.Identity.Pod, humanize.Size(max(space.Spare(), 0)))))
 		}

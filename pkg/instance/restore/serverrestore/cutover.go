@@ -162,7 +162,7 @@ func (f *follower) whyDatabaseNotReady(db serverplan.Database) string {
 			"; to give it up, run the cutover again with --without"
 	}
 
-	if !slices.ContainsFunc(lastBackups, func(end serverset.End) bool { return end.Within(standing.Last) }) {
+	if !slices.ContainsFunc(lastBackups, func(end serverset.End) bool { return end.IsReachedBy(standing.Last) }) {
 		return db.Name + " does not have its last backup yet" + withPrefix(": ", whyBehind(standing))
 	}
 

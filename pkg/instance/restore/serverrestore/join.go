@@ -78,7 +78,7 @@ func (r *Recoverer) recordPlacedDatabases(ctx context.Context) error {
 		isStillOutside := slices.ContainsFunc(localDatabases, func(d serverset.Database) bool {
 			return d.Name == name && !d.Grouped
 		})
-		mustStayOutside := objectsync.Ignored(ignored, name) ||
+		mustStayOutside := objectsync.MatchesNameList(ignored, name) ||
 			slices.ContainsFunc(keptOutside, func(other string) bool { return strings.EqualFold(other, name) })
 
 		// A database that has yet to join is not placed.
@@ -106,7 +106,7 @@ func (r *Recoverer) describeUnfinishedWork() (notes []string) {
 	if len(names) > 0 {
 		notes = append(notes,
 			"the primary changed before these databases had joined the group, so only "+r.Identity.Pod+" has them: "+
-				serverplan.Some(names)+"; make it the primary again, and add each of them: "+
+				serverplan.ListNames(names)+"; make it the primary again, and add each of them: "+
 				advice.For(r.Config.Namespace, r.Config.Name).AddDatabase(names[0]))
 	}
 

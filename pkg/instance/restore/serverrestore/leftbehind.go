@@ -56,5 +56,5 @@ func (r *Recoverer) askForConsent(left []string) string {
 	return fmt.Sprintf("the cutover would leave these databases of the source behind: %s. "+
 		"They are excluded from backups, not online, or not in spec.restoreFrom.databases. "+
 		"To give them up, run this with a plugin newer than 0.4.0: %s",
-		serverplan.Some(left), advice.For(r.Config.Namespace, r.Config.Name).CutOverWithout(without))
+		serverplan.ListNames(left), advice.For(r.Config.Namespace, r.Config.Name).CutOverWithout(without))
 }

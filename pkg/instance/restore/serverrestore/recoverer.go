@@ -40,9 +40,10 @@ type Deps struct {
 	// Restore starts, continues or cancels the restore of one database, and does not wait.
 	Restore func(ag.RestoreTask) ag.TaskAnswer
 	// Follow is Restore for a database of a standby.
-	Follow func(restore.Follow) (ag.TaskAnswer, restore.Standing)
-	// Lost records a database that existed and is not restored, so that no empty one is created in its place.
-	Lost func(name, family string) error
+	Follow func(restore.Follow) (ag.TaskAnswer, restore.FollowStatus)
+	// RecordLostDatabase records a database that existed and is not restored, so that no empty one is
+	// created in its place.
+	RecordLostDatabase func(name, family string) error
 }
 
 // Recoverer carries out the task recover. It is safe for concurrent use.
@@ -80,7 +81,7 @@ type Recoverer struct {
 // New returns a Recoverer that makes progress only while Loop runs.
 func New(server *local.Server, deps Deps) *Recoverer {
 	r := &Recoverer{Server: server, deps: deps, wake: local.NewWake(), progress: map[int]*ag.TaskAnswer{}}
-	r.follower = follower{standings: map[string]restore.Standing{}, failedAt: map[string]time.Time{}}
+	r.follower = follower{standings: map[string]restore.FollowStatus{}, failedAt: map[string]time.Time{}}
 	if deps.Site.Disk != nil {
 		found, err := readRecord(deps.Site.Disk)
 		r.record.Store(found)
@@ -297,9 +298,10 @@ func (r *Recoverer) ToJoin() (names []string) {
 	return names
 }
 
-// Consents reports whether the task is about a restored database that may join the group whatever its size, because the
-// user who asked for the recovery has asked for that. If the task keeps the database outside, Consents records that.
-func (r *Recoverer) Consents(task ag.DatabaseTask) bool {
+// AllowsJoin reports whether the task is about a restored database that may join the group whatever its
+// size, because the user who asked for the recovery has asked for that. If the task keeps the database
+// outside, Consents records that.
+func (r *Recoverer) AllowsJoin(task ag.DatabaseTask) bool {
 	rec := r.record.Load()
 	if rec == nil {
 		return false
@@ -321,8 +323,8 @@ func (r *Recoverer) Consents(task ag.DatabaseTask) bool {
 	return !task.Outside
 }
 
-// ObjectOf returns the name of the SQLServerLogin that had a restored login, or "".
-func (r *Recoverer) ObjectOf(sid string) string {
+// LoginObjectName returns the name of the SQLServerLogin that had a restored login, or "".
+func (r *Recoverer) LoginObjectName(sid string) string {
 	if rec := r.record.Load(); rec != nil {
 		return rec.Objects[sid]
 	}

@@ -304,12 +304,12 @@ func (r *Recoverer) endRestoring(ctx context.Context) error {
 	rec := r.record.Load()
 	var err error
 	for _, db := range rec.Plan.Excluded {
-		err = errors.Join(err, r.deps.Lost(db.Name, db.Family))
+		err = errors.Join(err, r.deps.RecordLostDatabase(db.Name, db.Family))
 	}
 
 	for i, db := range rec.Plan.Databases {
 		if !rec.Results[i].isRestored() {
-			err = errors.Join(err, r.deps.Lost(db.Name, db.Family))
+			err = errors.Join(err, r.deps.RecordLostDatabase(db.Name, db.Family))
 		}
 	}
 

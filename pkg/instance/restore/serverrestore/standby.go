@@ -61,7 +61,7 @@ type follower struct {
 	// certificates has the thumbprints that the survey has searched all sets for.
 	certificates []string
 	// standings and failedAt are keyed by the name of a database.
-	standings map[string]restore.Standing
+	standings map[string]restore.FollowStatus
 	failedAt  map[string]time.Time
 	cutover   cutover
 }
@@ -118,7 +118,7 @@ func (r *Recoverer) connectSource(task ag.RecoverTask) error {
 // because it must stop neither the databases nor a cutover with data loss.
 func (r *Recoverer) watchSource(ctx context.Context, task ag.RecoverTask) {
 	follower := &r.follower
-	if r.now().Sub(follower.listedAt) < restore.LookEvery && follower.cutover.listedIn == follower.cutover.round {
+	if r.now().Sub(follower.listedAt) < restore.PollInterval && follower.cutover.listedIn == follower.cutover.round {
 		return
 	}
 
@@ -239,7 +239,7 @@ func (r *Recoverer) isSurveyDue(rec *record, newestSetKey string, thumbprints []
 func (r *record) withSurvey(found serverplan.Plan, objects serverplan.Objects) *record {
 	next := r.clone()
 	for i, before := range r.Plan.Databases {
-		after, gone := found.Fate(objects, before)
+		after, gone := found.CompareWithEarlier(objects, before)
 		next.Plan.Databases[i] = after
 		next.Results[i].Gone = gone || r.Results[i].Gone
 	}
@@ -351,15 +351,15 @@ func (r *Recoverer) askToFollow(rec *record, i int) ag.TaskAnswer {
 	}
 
 	answer, standing := r.deps.Follow(restore.Follow{
-		Identity: identity,
-		Name:     db.Name,
-		Source:   db.Name,
-		Round:    round,
-		Backups:  followedBackups{source: follower.source, database: db, isCutOver: isOpened},
-		Ends:     func(restore.Standing) bool { return isOpened() },
+		Identity:      identity,
+		Name:          db.Name,
+		Source:        db.Name,
+		Round:         round,
+		Backups:       followedBackups{source: follower.source, database: db, isCutOver: isOpened},
+		ShouldRecover: func(restore.FollowStatus) bool { return isOpened() },
 	})
 	if answer.State == ag.TaskFailed {
-		standing = restore.Standing{}
+		standing = restore.FollowStatus{}
 	}
 
 	follower.standings[db.Name] = standing

@@ -24,7 +24,7 @@ import (
 const idleLogEvery = time.Hour
 
 // whyBehind says why a database does not have all backups, or returns "".
-func whyBehind(standing restore.Standing) string {
+func whyBehind(standing restore.FollowStatus) string {
 	if standing.Problem != "" || standing.Newer.IsZero() {
 		return standing.Problem
 	}
@@ -39,7 +39,7 @@ func whyBehind(standing restore.Standing) string {
 
 // backupRemedy returns the advice to take a backup that bridges a gap in the log chain, or "" if the database is behind
 // because of a failure. source is NAMESPACE/NAME, or empty.
-func backupRemedy(source, database string, standing restore.Standing) string {
+func backupRemedy(source, database string, standing restore.FollowStatus) string {
 	if standing.Problem != "" {
 		return ""
 	}
@@ -165,14 +165,14 @@ func (r *Recoverer) standbyState(rec *record) (state backup.StandbyState, proble
 				described.Name+": "+whyBehind(standing)+backupRemedy(rec.Standby.Source, described.Name, standing))
 		case !standing.Current():
 			loading = true
-		case standing.Last.RecoveryModel != chain.Simple && standing.Looked.Sub(described.Until) > maxBackupAge:
+		case standing.Last.RecoveryModel != chain.Simple && standing.PolledAt.Sub(described.Until) > maxBackupAge:
 			staleArchive = cmp.Or(staleArchive,
 				fmt.Sprintf("the archive has no backup of %s since %s",
 					described.Name, humanize.RFC3339(described.Until)))
 		}
 
-		if standing.Looked.Before(oldestPoll) {
-			oldestPoll = standing.Looked
+		if standing.PolledAt.Before(oldestPoll) {
+			oldestPoll = standing.PolledAt
 		}
 	}
 

@@ -56,8 +56,8 @@ func TestStandby_CountsAsSyncedWhileItsSourceMayBeIdle(t *testing.T) {
 			progress: map[int]*ag.TaskAnswer{0: {State: ag.TaskRunning}},
 			follower: follower{
 				listedAt: now,
-				standings: map[string]restore.Standing{
-					"orders": {Usable: true, Last: last, Looked: now, Newer: c.newer},
+				standings: map[string]restore.FollowStatus{
+					"orders": {Usable: true, Last: last, PolledAt: now, Newer: c.newer},
 				},
 			},
 		}

@@ -121,16 +121,16 @@ func (s *Seeder) Copying(name string) bool {
 	return wanted && s.Clock.Now().Mono <= request.expiresAt
 }
 
-// Joins notes that a copy is about to join. That holds for half a minute.
-func (s *Seeder) Joins(name string) {
+// MarkJoining notes that a copy is about to join. That holds for half a minute.
+func (s *Seeder) MarkJoining(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.joining[name] = s.Clock.Now().Mono + 30*time.Second
 }
 
-// Joining reports whether a copy is about to join. A scheduled log backup must then wait, because it would truncate
+// IsJoining reports whether a copy is about to join. A scheduled log backup must then wait, because it would truncate
 // transaction log that the copy needs (1478).
-func (s *Seeder) Joining(name string) bool {
+func (s *Seeder) IsJoining(name string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -181,7 +181,7 @@ func (s *Seeder) querySecondaries(ctx context.Context, name string) (secondaries
 				synchronous: replica.Mode == ag.ModeSynchronous,
 				CopyState:   *reply.Copy,
 			})
-		case err == nil, managerapi.Unsupported(err):
+		case err == nil, managerapi.IsUnsupported(err):
 			anyUnsupported = true
 		}
 	}
@@ -304,7 +304,7 @@ func (s *Seeder) advanceTarget(ctx context.Context, name string, request *copyRe
 // lastLSNInStore returns the LSN up to which the store can restore a database. If the store has no usable full backup,
 // the error says that one is awaited, or names the problem that keeps it from being taken.
 func (s *Seeder) lastLSNInStore(ctx context.Context, name, family string) (chain.LSN, error) {
-	reached, err := s.deps.Restorer.Reaches(ctx, backup.Source{Database: name, Family: family})
+	reached, err := s.deps.Restorer.LastRestorableLSN(ctx, backup.Source{Database: name, Family: family})
 
 	_, noPlan := errors.AsType[*archive.PlanError](err)
 	if noPlan || store.ReasonOf(err) == store.ReasonNotFound {

@@ -55,8 +55,8 @@ func identityOf(name, family string) string { return identityPrefix + family + "
 
 func (j *job) restoreIdentity() string { return identityOf(j.name, j.family) }
 
-// Hear starts the copies that the primary wants. It does not wait.
-func (s *Seeder) Hear(wanted []ag.WantedCopy) {
+// StartCopies starts the copies that the primary wants. It does not wait.
+func (s *Seeder) StartCopies(wanted []ag.WantedCopy) {
 	for _, w := range wanted {
 		s.addJob(w.Name, w.Family)
 	}
@@ -104,7 +104,7 @@ func (s *Seeder) Loop(ctx context.Context) {
 		}
 	}
 
-	s.Hear(s.Objects.Get().Rebuilds)
+	s.StartCopies(s.Objects.Get().Rebuilds)
 	var working sync.WaitGroup
 	defer working.Wait()
 
@@ -276,7 +276,7 @@ func (j *job) readFacts(ctx context.Context, conn mssql.Conn) (seen facts, state
 		return seen, state, err
 	}
 
-	groupRow, err := mssql.FirstRow(conn.Query(ctx, tsql.GroupHas(j.Config.Group, j.name)))
+	groupRow, err := mssql.FirstRow(conn.Query(ctx, tsql.GroupHasDatabase(j.Config.Group, j.name)))
 	if err != nil {
 		return seen, state, err
 	}
@@ -286,7 +286,7 @@ func (j *job) readFacts(ctx context.Context, conn mssql.Conn) (seen facts, state
 	seen.hasJoined = localCopy.Grouped
 	seen.reached = localCopy.Reached
 
-	seen.receivesLog = seen.isInGroup && groupRow.Int(tsql.FlowingColumn) > 0
+	seen.receivesLog = seen.isInGroup && groupRow.Int(tsql.ReceivesLogColumn) > 0
 	seen.finishedOnce = j.finishedOnce
 	seen.joinRefused = j.joinRefused
 	seen.noMoreLogs = !localCopy.Reached.IsZero() && localCopy.Reached == j.extendedFrom

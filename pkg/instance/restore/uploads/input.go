@@ -65,7 +65,7 @@ func (in *timeoutReader) Read(p []byte) (int, error) {
 		}
 
 		in.current = nil
-		silence := time.NewTimer(upload.Silence)
+		silence := time.NewTimer(upload.ResponseTimeout)
 		defer silence.Stop()
 
 		select {

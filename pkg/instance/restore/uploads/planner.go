@@ -29,7 +29,7 @@ type Planner struct {
 func (p *Planner) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	const maxNameBytes = 4 * 128
 
-	query := upload.PlanQueryIn(req.URL.Query())
+	query := upload.ParsePlanQuery(req.URL.Query())
 	found, _ := ByID(p.Disk, query.ID)
 	if found == nil || max(len(query.Name), len(query.Database)) > maxNameBytes {
 		http.Error(w, "expected an upload of this pod, and names of at most 128 characters", http.StatusBadRequest)

@@ -40,7 +40,7 @@ type pod struct {
 
 func newPod(t *testing.T) *pod {
 	t.Helper()
-	p := &pod{Directory: spool.In(t.TempDir()), t: t}
+	p := &pod{Directory: spool.OnVolume(t.TempDir()), t: t}
 	p.free.Store(total)
 
 	return p
@@ -270,7 +270,7 @@ func TestUpload_TwoAtOnce(t *testing.T) {
 	s := command(t, dir)
 	p.wantComplete(s, s.Send(t.Context(), p.at(piece/2, func() error {
 		// The receiver reads ahead, so it may not have recorded the owner yet.
-		if err := wait.PollUntilContextTimeout(t.Context(), time.Millisecond, upload.Silence, true,
+		if err := wait.PollUntilContextTimeout(t.Context(), time.Millisecond, upload.ResponseTimeout, true,
 			func(context.Context) (bool, error) {
 				u, err := OwnedBy(p, "uid")
 				return u != nil, err

@@ -114,7 +114,7 @@ func (t *transfer) receivePieces(in io.Reader, files []File) error {
 			return errSenderGone
 		}
 
-		header := upload.HeaderIn(buffer)
+		header := upload.ParsePieceHeader(buffer)
 		if header.Bytes == 0 {
 			return nil
 		}

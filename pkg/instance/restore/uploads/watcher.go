@@ -15,7 +15,7 @@ import (
 const (
 	// activeFor is how long after its last byte an upload counts as running. It covers a broken
 	// connection and the next attempt.
-	activeFor = 2 * upload.Silence
+	activeFor = 2 * upload.ResponseTimeout
 	// activePollInterval is the pause between two checks while an upload runs.
 	activePollInterval = time.Second
 )

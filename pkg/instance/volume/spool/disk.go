@@ -60,10 +60,10 @@ func (s Space) SizeFor(bytes int64) int64 { return s.Total + (bytes-s.Spare())*1
 type Directory string
 
 // OnDataVolume returns the spool of a container.
-func OnDataVolume(o config.Options) Directory { return In(o.DataDir) }
+func OnDataVolume(o config.Options) Directory { return OnVolume(o.DataDir) }
 
-// In returns the spool on the volume that is mounted at dir.
-func In(dir string) Directory { return Directory(filepath.Join(dir, "spool")) }
+// OnVolume returns the spool on the volume that is mounted at dir.
+func OnVolume(dir string) Directory { return Directory(filepath.Join(dir, "spool")) }
 
 // Path implements [Disk].
 func (d Directory) Path(name string) string { return filepath.Join(string(d), name) }

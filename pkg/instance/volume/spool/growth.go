@@ -15,10 +15,10 @@ import (
 // growthTimeout is the time that the operator and a slow CSI driver get for an expansion.
 const growthTimeout = 10 * time.Minute
 
-// NoSpace returns the obstacle for a volume whose file system must grow to size bytes. If automatic
+// SpaceObstacle returns the obstacle for a volume whose file system must grow to size bytes. If automatic
 // growth can reach that size, the obstacle has Volume and GrowsTo set. Its remedy tells the user how to
 // enlarge the volume or raise its limit.
-func (s *Site) NoSpace(kind v1alpha1.VolumeKind, size int64, message string) backup.Obstacle {
+func (s *Site) SpaceObstacle(kind v1alpha1.VolumeKind, size int64, message string) backup.Obstacle {
 	const gib = 1 << 30
 
 	var growthLimit int64
@@ -45,9 +45,9 @@ func (s *Site) NoSpace(kind v1alpha1.VolumeKind, size int64, message string) bac
 	return obstacle
 }
 
-// Grows reports whether there are obstacles and automatic growth of a volume removes all of them. An expansion cannot
-// be undone, so none is requested for work that something else blocks.
-func Grows(obstacles []backup.Obstacle) bool {
+// GrowthResolves reports whether there are obstacles and automatic growth of a volume removes all of them. An expansion
+// cannot be undone, so none is requested for work that something else blocks.
+func GrowthResolves(obstacles []backup.Obstacle) bool {
 	return len(obstacles) > 0 && !slices.ContainsFunc(obstacles, func(o backup.Obstacle) bool { return o.GrowsTo == 0 })
 }
 
@@ -56,7 +56,7 @@ func Grows(obstacles []backup.Obstacle) bool {
 // obstacles remain; after a timeout it extends the remedy of that obstacle. showActivity tells the user what is being
 // waited for, and gets "" at the end.
 func (s *Site) AwaitGrowth(ctx context.Context, obstacles []backup.Obstacle, showActivity func(string)) bool {
-	if !Grows(obstacles) {
+	if !GrowthResolves(obstacles) {
 		return false
 	}
 
@@ -117,8 +117,8 @@ func (s *Site) removeAwaited(obstacle *backup.Obstacle) {
 	s.awaited = slices.DeleteFunc(s.awaited, func(other *backup.Obstacle) bool { return other == obstacle })
 }
 
-// Awaited returns the largest size that [Site.AwaitGrowth] waits for on a volume, or zero.
-func (s *Site) Awaited(kind string) (size int64) {
+// AwaitedSize returns the largest size that [Site.AwaitGrowth] waits for on a volume, or zero.
+func (s *Site) AwaitedSize(kind string) (size int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 

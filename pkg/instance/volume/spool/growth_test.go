@@ -38,10 +38,10 @@ func TestAwaitGrowth_EndsWithTheSpaceOrThePatience(t *testing.T) {
 
 				return Volumes{v1alpha1.VolumeData: c.later}, nil
 			}
-			all := append([]backup.Obstacle{s.NoSpace(v1alpha1.VolumeData, 15*gib, "no room")}, c.other...)
+			all := append([]backup.Obstacle{s.SpaceObstacle(v1alpha1.VolumeData, 15*gib, "no room")}, c.other...)
 			if again := s.AwaitGrowth(t.Context(), all, func(string) {}); again != c.again ||
 				time.Since(began) != c.took ||
-				s.Awaited("data") != 0 {
+				s.AwaitedSize("data") != 0 {
 				t.Errorf("%s: %t after %s", name, again, time.Since(began))
 			}
 

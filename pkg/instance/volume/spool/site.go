@@ -103,11 +103,11 @@ const ReasonNoCredentials store.Reason = "NoCredentials"
 
 // Own returns the store of the current policy, or [ErrNoStore]. It opens the store again if the store or its
 // credentials have changed.
-func (s *Site) Own() (Own, error) { return s.Of(s.Policy()) }
+func (s *Site) Own() (Own, error) { return s.StoreFor(s.Policy()) }
 
-// Of is [Site.Own] for a policy that the caller has just read. Credentials name their store, so comparing them also
-// detects a change of the store.
-func (s *Site) Of(policy *backup.Policy) (Own, error) {
+// StoreFor is [Site.Own] for a policy that the caller has just read. Credentials name their store, so comparing them
+// also detects a change of the store.
+func (s *Site) StoreFor(policy *backup.Policy) (Own, error) {
 	if policy == nil || policy.Mode != backup.ModeManaged {
 		return Own{}, ErrNoStore
 	}
@@ -162,8 +162,8 @@ func (s *Site) credentialsFor(location backup.Location) (backup.Credentials, err
 	return backup.Credentials{}, failure
 }
 
-// Through returns a [Mover] that moves files with a mover of package transfer.
-func Through(m transfer.Mover) Mover { return transferMover{m} }
+// NewMover returns a [Mover] that moves files with a mover of package transfer.
+func NewMover(m transfer.Mover) Mover { return transferMover{m} }
 
 // transferMover adapts a transfer.Mover to [Mover].
 type transferMover struct{ transfer transfer.Mover }
@@ -182,5 +182,5 @@ func (m transferMover) Download(ctx context.Context, object chain.File, path str
 
 // InProcess returns a remote whose files pass through the calling process, for tests.
 func InProcess(s store.Store) Remote {
-	return Remote{Store: s, Mover: Through(transfer.Direct{Store: s})}
+	return Remote{Store: s, Mover: NewMover(transfer.Direct{Store: s})}
 }

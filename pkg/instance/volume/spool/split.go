@@ -33,7 +33,7 @@ type Split struct {
 
 // NewSplit returns the spool of a container that mounts a backup volume.
 func NewSplit(o config.Options) *Split {
-	return &Split{data: OnDataVolume(o), backup: In(o.VolumeDir(v1alpha1.VolumeBackup))}
+	return &Split{data: OnDataVolume(o), backup: OnVolume(o.VolumeDir(v1alpha1.VolumeBackup))}
 }
 
 // SetLeaving records whether the backup volume was removed from the spec. If so, new files go to the data volume.

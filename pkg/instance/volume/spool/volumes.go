@@ -11,9 +11,9 @@ import (
 // and the backup volume while it takes new files.
 type Volumes map[v1alpha1.VolumeKind]Space
 
-// For returns the volume that holds the files of a kind. That is the volume of that kind if there is one, and otherwise
-// the data volume.
-func (v Volumes) For(kind v1alpha1.VolumeKind) v1alpha1.VolumeKind {
+// VolumeFor returns the volume that holds the files of a kind. That is the volume of that kind if there is one, and
+// otherwise the data volume.
+func (v Volumes) VolumeFor(kind v1alpha1.VolumeKind) v1alpha1.VolumeKind {
 	if _, has := v[kind]; has {
 		return kind
 	}
@@ -21,17 +21,17 @@ func (v Volumes) For(kind v1alpha1.VolumeKind) v1alpha1.VolumeKind {
 	return v1alpha1.VolumeData
 }
 
-// Of returns the space of the volume that holds the files of a kind.
-func (v Volumes) Of(kind v1alpha1.VolumeKind) Space { return v[v.For(kind)] }
+// SpaceFor returns the space of the volume that holds the files of a kind.
+func (v Volumes) SpaceFor(kind v1alpha1.VolumeKind) Space { return v[v.VolumeFor(kind)] }
 
 // Need is the space that new files are about to take, in bytes for each kind of file. Files of the kind backup are in
 // the spool.
 type Need map[v1alpha1.VolumeKind]int64
 
-// On returns how many of the needed bytes fall on one of the volumes.
-func (n Need) On(volumes Volumes, volume v1alpha1.VolumeKind) (bytes int64) {
+// BytesOn returns how many of the needed bytes fall on one of the volumes.
+func (n Need) BytesOn(volumes Volumes, volume v1alpha1.VolumeKind) (bytes int64) {
 	for kind, needed := range n {
-		if volumes.For(kind) == volume {
+		if volumes.VolumeFor(kind) == volume {
 			bytes += needed
 		}
 	}

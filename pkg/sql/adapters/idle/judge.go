@@ -223,7 +223,7 @@ func whyPodPreventsIdle(replica *ag.Replica) string {
 
 func whyServerPreventsIdle(replica *ag.Replica) string {
 	switch {
-	case !replica.Local.Answered():
+	case !replica.Local.Responded():
 		return "does not respond"
 	case replica.Local.CommitPendingFor > 0:
 		return "is changing the group's configuration"
@@ -240,7 +240,7 @@ func whyManagerPreventsIdle(manager ag.ManagerStatus, timing ag.Timing) string {
 		return "is stopping, or has not resumed its databases since"
 	case manager.Diagnostics != nil && manager.Diagnostics.Failures > 0:
 		return "has failed a health check"
-	case manager.Answered() && manager.LastFailsafeAgo <= timing.A:
+	case manager.HasConfirmedFailsafe() && manager.LastFailsafeAgo <= timing.A:
 		return "has confirmed a primary that cannot reach the API server"
 	case len(manager.Restores.Running) > 0:
 		return "is restoring a database"

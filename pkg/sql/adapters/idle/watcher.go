@@ -28,7 +28,7 @@ const (
 
 // Reader reads one replica in full. [observe.Observer] implements it.
 type Reader interface {
-	Replica(ctx context.Context, key ag.Key, group string, s ag.Snapshot, name string) observe.Stable
+	ReadReplica(ctx context.Context, key ag.Key, group string, s ag.Snapshot, name string) observe.StableState
 }
 
 // Managers sends change polls to instance managers that count the changes of their replicas.
@@ -75,7 +75,7 @@ type groupState struct {
 	policy   ag.Policy
 	snapshot ag.Snapshot
 	// stableStates is what each replica reported in that pass, by the replica's name.
-	stableStates map[string]observe.Stable
+	stableStates map[string]observe.StableState
 
 	// The Watcher's mutex guards the following fields.
 
@@ -111,13 +111,13 @@ func (w *Watcher) Passed(report *agops.Report) Verdict {
 		key:           report.Key,
 		policy:        report.Policy,
 		snapshot:      report.Snapshot,
-		stableStates:  map[string]observe.Stable{},
+		stableStates:  map[string]observe.StableState{},
 		responseDueAt: map[string]time.Time{},
 		superseded:    make(chan struct{}),
 	}
 	for i := range report.Snapshot.Replicas {
 		name := report.Snapshot.Replicas[i].Name
-		group.stableStates[name] = observe.StableOf(report.Snapshot, name)
+		group.stableStates[name] = observe.StableStateOf(report.Snapshot, name)
 	}
 
 	if whyNotIdle := w.recordPass(group); whyNotIdle != "" {
@@ -165,7 +165,7 @@ func (w *Watcher) recordPass(group *groupState) string {
 func (g *groupState) hasSameState(other *groupState) bool {
 	sameChangeCount := func(a, b ag.Replica) bool { return a.Manager.Change == b.Manager.Change }
 
-	return maps.EqualFunc(g.stableStates, other.stableStates, observe.Stable.Equal) &&
+	return maps.EqualFunc(g.stableStates, other.stableStates, observe.StableState.Equal) &&
 		slices.EqualFunc(g.snapshot.Replicas, other.snapshot.Replicas, sameChangeCount)
 }
 

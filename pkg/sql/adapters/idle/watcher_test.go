@@ -23,7 +23,7 @@ const ms = time.Millisecond
 type scene struct {
 	*idle.Watcher
 	glance func(context.Context, ag.ChangePoll) (ag.ChangePoll, error)
-	read   func(context.Context, *observe.Stable)
+	read   func(context.Context, *observe.StableState)
 
 	mu      sync.Mutex
 	glances int
@@ -74,8 +74,14 @@ func (s *scene) PollChanges(
 	return same, nil
 }
 
-func (s *scene) Replica(ctx context.Context, _ ag.Key, _ string, snapshot ag.Snapshot, name string) observe.Stable {
-	now := observe.StableOf(snapshot, name)
+func (s *scene) ReadReplica(
+	ctx context.Context,
+	_ ag.Key,
+	_ string,
+	snapshot ag.Snapshot,
+	name string,
+) observe.StableState {
+	now := observe.StableStateOf(snapshot, name)
 	if s.read != nil {
 		s.read(ctx, &now)
 	}
@@ -178,11 +184,11 @@ func TestWhatAManagersAnswerWakes(t *testing.T) {
 func TestAReplicaWithoutTheNumberIsRead(t *testing.T) {
 	t.Parallel()
 
-	for cause, read := range map[idle.Cause]func(context.Context, *observe.Stable){
+	for cause, read := range map[idle.Cause]func(context.Context, *observe.StableState){
 		"":           nil,
-		idle.Changed: func(_ context.Context, s *observe.Stable) { s.Local.Sequence++ },
-		idle.Failed:  func(_ context.Context, s *observe.Stable) { s.Manager.Reach = ag.ReachRefused },
-		idle.Unreachable: func(ctx context.Context, s *observe.Stable) {
+		idle.Changed: func(_ context.Context, s *observe.StableState) { s.Local.Sequence++ },
+		idle.Failed:  func(_ context.Context, s *observe.StableState) { s.Manager.Reach = ag.ReachRefused },
+		idle.Unreachable: func(ctx context.Context, s *observe.StableState) {
 			<-ctx.Done()
 			s.Local.Reach = ag.ReachTimeout
 		},

@@ -13,9 +13,10 @@ const (
 	pingTimeoutSeconds     = "2"
 )
 
-// NoticeDeadAPIServer makes every Kubernetes client of this process reconnect when its API server has not responded for
-// five seconds. It must be called before the first client is created. Environment variables that are already set win.
-func NoticeDeadAPIServer() error {
+// SetShortAPIServerTimeouts makes every Kubernetes client of this process reconnect when its API server
+// has not responded for five seconds. It must be called before the first client is created. Environment
+// variables that are already set win.
+func SetShortAPIServerTimeouts() error {
 	for name, value := range map[string]string{
 		"HTTP2_READ_IDLE_TIMEOUT_SECONDS": readIdleTimeoutSeconds,
 		"HTTP2_PING_TIMEOUT_SECONDS":      pingTimeoutSeconds,

@@ -78,7 +78,7 @@ func TestASilentAPIServerIsGivenUpWithinSeconds(t *testing.T) {
 	t.Setenv("HTTP2_READ_IDLE_TIMEOUT_SECONDS", "")
 	t.Setenv("HTTP2_PING_TIMEOUT_SECONDS", "")
 
-	if err := kubestore.NoticeDeadAPIServer(); err != nil {
+	if err := kubestore.SetShortAPIServerTimeouts(); err != nil {
 		t.Fatal(err)
 	}
 

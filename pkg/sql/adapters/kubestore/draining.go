@@ -12,8 +12,8 @@ const (
 	taintKarpenter         = "karpenter.sh/disrupted"
 )
 
-// Draining reports whether a node is cordoned, or marked for removal by an autoscaler.
-func Draining(node *corev1.Node) bool {
+// IsDraining reports whether a node is cordoned, or marked for removal by an autoscaler.
+func IsDraining(node *corev1.Node) bool {
 	return node.Spec.Unschedulable || slices.ContainsFunc(node.Spec.Taints, func(taint corev1.Taint) bool {
 		return taint.Key == taintClusterAutoscaler || taint.Key == taintKarpenter
 	})

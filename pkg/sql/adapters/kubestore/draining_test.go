@@ -23,7 +23,7 @@ func TestDraining(t *testing.T) {
 		}
 	}
 
-	if !Draining(&corev1.Node{Spec: corev1.NodeSpec{Unschedulable: true}}) {
+	if !IsDraining(&corev1.Node{Spec: corev1.NodeSpec{Unschedulable: true}}) {
 		t.Error("a cordoned node is not being drained")
 	}
 }

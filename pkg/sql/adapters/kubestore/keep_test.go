@@ -310,7 +310,7 @@ func TestTheMemoryKeepsWhatLaterReleasesRemember(t *testing.T) {
 	// A scheme without the type keeps members as an API server with a later definition does.
 	c := fake.NewClientBuilder().WithScheme(runtime.NewScheme()).WithObjects(g).WithStatusSubresource(g).Build()
 	s := kubestore.Store{Reader: c, Client: c}
-	next := kubestore.Memory(&status)
+	next := kubestore.MemoryFromStatus(&status)
 	next.Recoveries = append([]ag.Recovery{{Replica: "new", Since: start}}, next.Recoveries...)
 	next.Recoveries[1].Attempts++
 	next.Refusals[0].Sequence++
@@ -319,7 +319,7 @@ func TestTheMemoryKeepsWhatLaterReleasesRemember(t *testing.T) {
 
 	next.Setup[0].Attempts++
 	next.HandledRequest = ""
-	if err := s.Save(ctx, owner.Key, kubestore.Memory(&status), next); err != nil {
+	if err := s.Save(ctx, owner.Key, kubestore.MemoryFromStatus(&status), next); err != nil {
 		t.Fatal(err)
 	}
 
@@ -341,14 +341,14 @@ func TestTheMemoryKeepsWhatLaterReleasesRemember(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if x := kubestore.Memory(&got); len(x.Recoveries) != 3 ||
+	if x := kubestore.MemoryFromStatus(&got); len(x.Recoveries) != 3 ||
 		len(x.History) != 3 ||
 		x.HandledRequest != "" ||
 		x.Blocks[1].Message != "other" {
 		t.Errorf("read back %+v", x)
 	}
 
-	if err := s.Save(ctx, owner.Key, kubestore.Memory(&status), next); !errors.Is(err, agops.ErrChanged) {
+	if err := s.Save(ctx, owner.Key, kubestore.MemoryFromStatus(&status), next); !errors.Is(err, agops.ErrChanged) {
 		t.Errorf("a memory that is older than the stored one was saved: %v", err)
 	}
 }

@@ -67,7 +67,7 @@ func scheme(t *testing.T) *runtime.Scheme {
 	return s
 }
 
-var owner = kubestore.Owner{Key: ag.Key{Namespace: "ns", Name: "ag1"}, UID: "uid-1", Lease: 15 * time.Second}
+var owner = kubestore.LeaseOwner{Key: ag.Key{Namespace: "ns", Name: "ag1"}, UID: "uid-1", Lease: 15 * time.Second}
 
 func TestRecordSurvivesTheLease(t *testing.T) {
 	t.Parallel()
@@ -481,7 +481,7 @@ func TestMemorySurvivesTheStatus(t *testing.T) {
 		var s v1alpha1.SQLServerAvailabilityGroupStatus
 		kubestore.SetMemory(&s, m)
 
-		if d := cmp.Diff(m, kubestore.Memory(&s)); d != "" {
+		if d := cmp.Diff(m, kubestore.MemoryFromStatus(&s)); d != "" {
 			rt.Fatalf("memory (-written +read)\n%s", d)
 		}
 	})
@@ -492,7 +492,7 @@ func TestPolicyRefusesAnUnreadableListOfFencedReplicas(t *testing.T) {
 
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	g.Annotations = map[string]string{v1alpha1.AnnotationFenced: "ag1-1"}
-	if _, err := kubestore.Policy(g); err == nil {
+	if _, err := kubestore.PolicyFromGroup(g); err == nil {
 		t.Error("an unreadable annotation was taken for an empty list")
 	}
 }
@@ -512,7 +512,7 @@ func TestPolicyOfASpec(t *testing.T) {
 		{AvailabilityMode: v1alpha1.AsynchronousCommit, FailoverMode: v1alpha1.FailoverManual, ReadableSecondary: true},
 	}
 
-	p, err := kubestore.Policy(g)
+	p, err := kubestore.PolicyFromGroup(g)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -601,12 +601,12 @@ func TestRecordsOfGroupsAreApart(t *testing.T) {
 	}
 
 	c := fake.NewClientBuilder().WithScheme(scheme(t)).WithObjects(leaseOf("ag1", 4), leaseOf("ag2", 7)).Build()
-	s := kubestore.Leases{Reader: c, Writer: c, Records: &kubestore.Records{}}
+	s := kubestore.Leases{Reader: c, Writer: c, Records: &kubestore.RecordCache{}}
 	for _, want := range []struct {
 		name  string
 		epoch int64
 	}{{name: "ag1", epoch: 4}, {name: "ag2", epoch: 7}, {name: "ag1", epoch: 4}} {
-		a, why, err := s.Read(context.Background(), kubestore.Owner{
+		a, why, err := s.Read(context.Background(), kubestore.LeaseOwner{
 			Key: ag.Key{Namespace: "ns", Name: want.name},
 			UID: "uid-1",
 		})

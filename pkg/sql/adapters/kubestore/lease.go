@@ -124,8 +124,8 @@ func whyRecordDoesNotFit(lease *coordinationv1.Lease, record *ag.Authority, agUI
 	return ""
 }
 
-// Records keeps a [Decoder] for each availability group whose Lease is read. It is safe for concurrent use.
-type Records struct {
+// RecordCache keeps a [Decoder] for each availability group whose Lease is read. It is safe for concurrent use.
+type RecordCache struct {
 	mu       sync.Mutex
 	decoders map[ag.Key]*Decoder
 }
@@ -135,7 +135,7 @@ type Records struct {
 const maxRecords = 8192
 
 // decodeLease decodes a Lease with the group's own Decoder. A nil Records decodes without a cache.
-func (r *Records) decodeLease(key ag.Key, lease *coordinationv1.Lease, agUID string) (ag.Authority, string) {
+func (r *RecordCache) decodeLease(key ag.Key, lease *coordinationv1.Lease, agUID string) (ag.Authority, string) {
 	if r == nil {
 		return Decode(lease, agUID)
 	}
@@ -223,10 +223,10 @@ func Renew(lease *coordinationv1.Lease, run ag.Run, now time.Time) error {
 	return nil
 }
 
-// SameButRenewed reports whether two readings of a Lease differ at most by renewals, which a compare-and-swap may
-// ignore (R1). It compares the stored text of the record and the notes, so a change in a field that only a later
+// DiffersOnlyByRenewals reports whether two readings of a Lease differ at most by renewals, which a compare-and-swap
+// may ignore (R1). It compares the stored text of the record and the notes, so a change in a field that only a later
 // release understands counts too.
-func SameButRenewed(a, b ag.Authority) bool {
+func DiffersOnlyByRenewals(a, b ag.Authority) bool {
 	return a.Stored != "" && a.Stored == b.Stored
 }
 

@@ -10,9 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// Memory reads from the status what earlier passes have left for the next one. The status stores times in
+// MemoryFromStatus reads from the status what earlier passes have left for the next one. The status stores times in
 // whole seconds.
-func Memory(status *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
+func MemoryFromStatus(status *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 	memory := ag.Memory{Initialized: status.InitializationComplete}
 	for _, change := range status.History {
 		memory.History = append(memory.History, ag.RoleChange{
@@ -73,7 +73,7 @@ func readMemoryStatus(stored *v1alpha1.MemoryStatus, memory *ag.Memory) {
 			Symptom:       ag.Symptom(recovery.Symptom),
 			Since:         toUTC(recovery.Since),
 			LastAttemptAt: fromOptionalTime(recovery.LastAttemptAt),
-			Rung:          ag.Rung(recovery.Rung),
+			Rung:          ag.RepairStep(recovery.Rung),
 			Attempts:      recovery.Attempts,
 			Resumes:       recovery.Resumes,
 			LastMsg:       recovery.LastMsg,

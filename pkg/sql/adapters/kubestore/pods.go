@@ -139,7 +139,7 @@ func (n Nodes) Node(ctx context.Context, name string) (ag.Node, error) {
 }
 
 func convertNode(node *corev1.Node) ag.Node {
-	out := ag.Node{Name: node.Name, BootID: node.Status.NodeInfo.BootID, Draining: Draining(node)}
+	out := ag.Node{Name: node.Name, BootID: node.Status.NodeInfo.BootID, Draining: IsDraining(node)}
 	for _, condition := range node.Status.Conditions {
 		if condition.Type == corev1.NodeReady {
 			out.Ready = condition.Status == corev1.ConditionTrue

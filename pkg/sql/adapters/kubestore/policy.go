@@ -11,10 +11,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Policy converts the group's spec, and the annotations that fence replicas or pause the group, to the form that
-// decisions use. An unreadable list of fenced replicas is an error, because treating it as empty could promote a
+// PolicyFromGroup converts the group's spec, and the annotations that fence replicas or pause the group, to the form
+// that decisions use. An unreadable list of fenced replicas is an error, because treating it as empty could promote a
 // replica that a person has fenced.
-func Policy(group *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
+func PolicyFromGroup(group *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
 	fences, err := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return ag.Policy{}, err
@@ -159,8 +159,9 @@ func Mode(mode v1alpha1.AvailabilityMode) ag.Mode {
 	return ag.ModeSynchronous
 }
 
-// Request returns the request in the group's annotation, or nil if there is none. It may have been handled already.
-func Request(group *v1alpha1.SQLServerAvailabilityGroup) (*ag.Request, error) {
+// RequestFromGroup returns the request in the group's annotation, or nil if there is none. It may have
+// been handled already.
+func RequestFromGroup(group *v1alpha1.SQLServerAvailabilityGroup) (*ag.Request, error) {
 	request, err := v1alpha1.ParseRequest(group.Annotations[v1alpha1.AnnotationRequest])
 	if request == nil || err != nil {
 		return nil, err

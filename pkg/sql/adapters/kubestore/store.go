@@ -28,13 +28,13 @@ type Store struct {
 	Reader client.Reader
 	Client client.Client
 	// Records caches the parsed records. With nil, every read parses the record again.
-	Records *Records
+	Records *RecordCache
 }
 
 var _ agops.Store = Store{}
 
-// ErrGone means that the group's resource no longer exists.
-var ErrGone = errors.New("the availability group resource does not exist")
+// ErrGroupNotFound means that the group's resource no longer exists.
+var ErrGroupNotFound = errors.New("the availability group resource does not exist")
 
 func (s Store) leaseClient() Leases {
 	return Leases{Reader: s.Reader, Writer: s.Client, Records: s.Records}
@@ -51,7 +51,7 @@ func (s Store) getGroup(ctx context.Context, key ag.Key) (*v1alpha1.SQLServerAva
 
 func wrapReadError(key ag.Key, err error) error {
 	if apierrors.IsNotFound(err) {
-		return fmt.Errorf("%s/%s: %w", key.Namespace, key.Name, ErrGone)
+		return fmt.Errorf("%s/%s: %w", key.Namespace, key.Name, ErrGroupNotFound)
 	}
 
 	return fmt.Errorf("read availability group %s/%s: %w", key.Namespace, key.Name, err)
@@ -65,15 +65,15 @@ func (s Store) Load(ctx context.Context, key ag.Key) (agops.Loaded, error) {
 		return agops.Loaded{}, err
 	}
 
-	policy, err := Policy(group)
+	policy, err := PolicyFromGroup(group)
 	if err != nil {
 		return agops.Loaded{}, fmt.Errorf("%s/%s: %w", key.Namespace, key.Name, err)
 	}
 
-	loaded := agops.Loaded{Policy: policy, Memory: Memory(&group.Status)}
+	loaded := agops.Loaded{Policy: policy, Memory: MemoryFromStatus(&group.Status)}
 
 	// An unreadable request is ignored here. The controller reports it to the user.
-	if request, err := Request(group); err == nil {
+	if request, err := RequestFromGroup(group); err == nil {
 		loaded.Request = request
 	}
 
@@ -82,8 +82,8 @@ func (s Store) Load(ctx context.Context, key ag.Key) (agops.Loaded, error) {
 	return loaded, err
 }
 
-func leaseOwnerOf(key ag.Key, policy ag.Policy) Owner {
-	return Owner{Key: key, UID: policy.UID, Lease: policy.Timing.L}
+func leaseOwnerOf(key ag.Key, policy ag.Policy) LeaseOwner {
+	return LeaseOwner{Key: key, UID: policy.UID, Lease: policy.Timing.L}
 }
 
 // Save implements agops.Store. It replaces the memory in the status with after, provided that the stored memory still
@@ -144,7 +144,7 @@ func statusHasMemory(status *v1alpha1.SQLServerAvailabilityGroupStatus, memory a
 	var expected, present v1alpha1.SQLServerAvailabilityGroupStatus
 
 	SetMemory(&expected, memory)
-	SetMemory(&present, Memory(status))
+	SetMemory(&present, MemoryFromStatus(status))
 
 	return equality.Semantic.DeepEqual(expected, present)
 }
@@ -189,7 +189,7 @@ func (s Store) Swap(ctx context.Context, key ag.Key, before ag.Authority, swap a
 		return ag.Authority{}, err
 	}
 
-	policy, err := Policy(group)
+	policy, err := PolicyFromGroup(group)
 	if err != nil {
 		return ag.Authority{}, err
 	}

@@ -24,11 +24,11 @@ type Leases struct {
 	Reader client.Reader
 	Writer client.Writer
 	// Records caches the parsed records. With nil, every read parses the record again.
-	Records *Records
+	Records *RecordCache
 }
 
-// Owner identifies the availability group that a Lease belongs to.
-type Owner struct {
+// LeaseOwner identifies the availability group that a Lease belongs to.
+type LeaseOwner struct {
 	Key ag.Key
 	UID string
 	// Lease is the length of the write lease (L). The Lease object shows it only for people.
@@ -41,7 +41,7 @@ var ErrSwapLost = errors.New("the record has changed since it was read")
 
 // Read reads the authority from the API server, never from a cache. If the Lease proves nothing (see [Decode]), the
 // second result is the reason.
-func (s Leases) Read(ctx context.Context, owner Owner) (ag.Authority, string, error) {
+func (s Leases) Read(ctx context.Context, owner LeaseOwner) (ag.Authority, string, error) {
 	lease, err := s.getLease(ctx, owner)
 	if err != nil {
 		return ag.Authority{}, "", err
@@ -53,7 +53,7 @@ func (s Leases) Read(ctx context.Context, owner Owner) (ag.Authority, string, er
 }
 
 // getLease returns the owner's Lease, or nil if it does not exist.
-func (s Leases) getLease(ctx context.Context, owner Owner) (*coordinationv1.Lease, error) {
+func (s Leases) getLease(ctx context.Context, owner LeaseOwner) (*coordinationv1.Lease, error) {
 	name := types.NamespacedName{Namespace: owner.Key.Namespace, Name: v1alpha1.LeaseName(owner.Key.Name)}
 
 	var lease coordinationv1.Lease
@@ -85,7 +85,7 @@ const maxSwapAttempts = 5
 // proves nothing (R4), so a caller that has seen a higher count must put it into next.
 func (s Leases) Swap(
 	ctx context.Context,
-	owner Owner,
+	owner LeaseOwner,
 	before, next ag.Authority,
 	renewalsMatter bool,
 ) (ag.Authority, error) {
@@ -154,7 +154,7 @@ func isRecordUnchanged(before, current ag.Authority, renewalsMatter bool) bool {
 		return true
 	}
 
-	wasOnlyRenewed := before.Exists && current.Exists && SameButRenewed(before, current)
+	wasOnlyRenewed := before.Exists && current.Exists && DiffersOnlyByRenewals(before, current)
 
 	return wasOnlyRenewed && !renewalsMatter
 }
@@ -167,7 +167,7 @@ func (s Leases) createOrUpdate(ctx context.Context, lease *coordinationv1.Lease)
 	return s.Writer.Update(ctx, lease)
 }
 
-func newLease(owner Owner) *coordinationv1.Lease {
+func newLease(owner LeaseOwner) *coordinationv1.Lease {
 	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
 		Namespace: owner.Key.Namespace,
 		Name:      v1alpha1.LeaseName(owner.Key.Name),
@@ -179,7 +179,7 @@ func newLease(owner Owner) *coordinationv1.Lease {
 
 // bindToOwner gives a Lease without a valid record the owner's labels and owner reference. A recreated resource thus
 // takes over the Lease of its predecessor, which the garbage collector would otherwise delete.
-func bindToOwner(lease *coordinationv1.Lease, owner Owner) {
+func bindToOwner(lease *coordinationv1.Lease, owner LeaseOwner) {
 	delete(lease.Annotations, AnnotationLag) // The lag report belongs to the invalid record.
 
 	if lease.Labels == nil {

@@ -21,7 +21,7 @@ func TestMemory_KeepsLongerTimings(t *testing.T) {
 	var s v1alpha1.SQLServerAvailabilityGroupStatus
 	kubestore.SetMemory(&s, ag.Memory{Timings: want})
 
-	if d := cmp.Diff(want, kubestore.Memory(&s).Timings); d != "" {
+	if d := cmp.Diff(want, kubestore.MemoryFromStatus(&s).Timings); d != "" {
 		t.Errorf("timings (-written +read)\n%s", d)
 	}
 }

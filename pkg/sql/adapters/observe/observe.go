@@ -44,7 +44,7 @@ type Observer struct {
 	Timeouts *Timeouts
 	// Slow lets a pass wait for servers whose database views are slow; see [Observer.Complete]. With nil, such servers
 	// count as unreachable.
-	Slow *SlowViews
+	Slow *SlowServers
 	// Overdue returns for how long a replica's response to a change poll has been overdue, or 0. That time is
 	// subtracted from Timeout, up to half of it. With nil, nothing is subtracted.
 	Overdue func(key ag.Key, replica string) time.Duration
@@ -166,9 +166,9 @@ func (o Observer) startReadingReplica(
 	})
 }
 
-// Again reads the primary's server once more. It returns a copy of the snapshot with what the primary now reports
-// about itself and about the other replicas.
-func (o Observer) Again(
+// RereadPrimary reads the primary's server once more. It returns a copy of the snapshot with what the primary now
+// reports about itself and about the other replicas.
+func (o Observer) RereadPrimary(
 	ctx context.Context,
 	key ag.Key,
 	policy ag.Policy,
@@ -210,9 +210,15 @@ func (o Observer) Again(
 	return snapshot
 }
 
-// Replica reads the server and the instance manager of one replica of a snapshot again, and returns the stable part of
-// what they report. Only ctx limits the time.
-func (o Observer) Replica(ctx context.Context, key ag.Key, group string, snapshot ag.Snapshot, name string) Stable {
+// ReadReplica reads the server and the instance manager of one replica of a snapshot again, and returns the stable part
+// of what they report. Only ctx limits the time.
+func (o Observer) ReadReplica(
+	ctx context.Context,
+	key ag.Key,
+	group string,
+	snapshot ag.Snapshot,
+	name string,
+) StableState {
 	snapshot.Replicas = slices.Clone(snapshot.Replicas)
 	views := make([]remoteView, len(snapshot.Replicas))
 
@@ -226,7 +232,7 @@ func (o Observer) Replica(ctx context.Context, key ag.Key, group string, snapsho
 
 	applyPrimaryView(&snapshot, views, name)
 
-	return StableOf(snapshot, name)
+	return StableStateOf(snapshot, name)
 }
 
 func (o Observer) replicaTimeout(policy ag.Policy) time.Duration {

@@ -115,8 +115,8 @@ func parseGroup(result mssql.Result, local *ag.Local) {
 		local.GroupID = row.Text("group_id")
 		local.ReplicaID = row.Text("replica_id")
 		local.External = row.Int("cluster_type") == clusterExternal
-		local.Role = mssql.Word(row, "role", ag.Roles)
-		local.OperationalState = mssql.Word(row, "operational_state", ag.OperationalStates)
+		local.Role = mssql.EnumValue(row, "role", ag.Roles)
+		local.OperationalState = mssql.EnumValue(row, "operational_state", ag.OperationalStates)
 		local.PrimaryName = row.Text("primary_replica")
 		local.Sequence = row.Int("sequence_number")
 		local.RequiredToCommit = int32(row.Int("required_to_commit"))
@@ -139,7 +139,7 @@ func parseGroup(result mssql.Result, local *ag.Local) {
 func parseEndpoint(result mssql.Result, local *ag.Local) {
 	for _, row := range result.All() {
 		local.EndpointName = row.Text("name")
-		local.Endpoint = mssql.Word(row, "state", ag.EndpointStates)
+		local.Endpoint = mssql.EnumValue(row, "state", ag.EndpointStates)
 		local.EndpointCertificate = row.Text("certificate")
 		local.EndpointCertExpiry = row.Time("expiry_date")
 	}
@@ -153,7 +153,7 @@ func parseReplicas(result mssql.Result, local *ag.Local) remoteView {
 		server := row.Text("replica_server_name")
 		local.Configured = append(local.Configured, ag.ConfiguredReplica{
 			Server:     server,
-			Mode:       mssql.Word(row, "availability_mode", ag.Modes),
+			Mode:       mssql.EnumValue(row, "availability_mode", ag.Modes),
 			URL:        row.Text("endpoint_url"),
 			Readable:   row.Int("secondary_allow") >= allowIntent,
 			IntentOnly: row.Int("secondary_allow") == allowIntent,
@@ -165,8 +165,8 @@ func parseReplicas(result mssql.Result, local *ag.Local) remoteView {
 		view.servers = append(view.servers, server)
 		view.remotes = append(view.remotes, ag.Remote{
 			Connected:        row.Bool("connected_state"),
-			Role:             mssql.Word(row, "role", ag.Roles),
-			Health:           mssql.Word(row, "synchronization_health", ag.Healths),
+			Role:             mssql.EnumValue(row, "role", ag.Roles),
+			Health:           mssql.EnumValue(row, "synchronization_health", ag.Healths),
 			LastConnectError: int32(row.Int("last_connect_error_number")),
 			LastConnectText:  row.Text("last_connect_error_description"),
 		})
@@ -207,12 +207,12 @@ func parseCopy(row mssql.Row) ag.Database {
 
 	database := ag.Database{
 		Name:          row.Text("database_name"),
-		State:         mssql.Word(row, "database_state", ag.DatabaseStates),
-		Sync:          mssql.Word(row, "synchronization_state", ag.SyncStates),
+		State:         mssql.EnumValue(row, "database_state", ag.DatabaseStates),
+		Sync:          mssql.EnumValue(row, "synchronization_state", ag.SyncStates),
 		Joined:        isJoined,
 		FailoverReady: row.Bool("is_failover_ready"),
 		Suspended:     row.Bool("is_suspended"),
-		SuspendReason: mssql.Word(row, "suspend_reason", ag.SuspendReasons),
+		SuspendReason: mssql.EnumValue(row, "suspend_reason", ag.SuspendReasons),
 		HardenedLSN:   row.Text("hardened_lsn"),
 		SendQueueKB:   row.Int("log_send_queue_size"),
 		RedoQueueKB:   row.Int("redo_queue_size"),
@@ -238,7 +238,7 @@ type databaseDetails struct {
 func parseUserDatabases(result mssql.Result, local *ag.Local) []databaseDetails {
 	var details []databaseDetails
 	for _, row := range result.All() {
-		state := mssql.Word(row, "state", ag.DatabaseStates)
+		state := mssql.EnumValue(row, "state", ag.DatabaseStates)
 		isMultiUser := !row.Null("user_access") && row.Int("user_access") == accessMultiUser
 
 		local.UserDatabases = append(local.UserDatabases, ag.UserDatabase{

@@ -25,9 +25,9 @@ const (
 	maxSlowReadAttempts = 3
 )
 
-// SlowViews remembers the slow servers: those that report their role at once, but need longer than a pass usually
+// SlowServers remembers the slow servers: those that report their role at once, but need longer than a pass usually
 // waits for the system views that describe their databases. The zero value is ready for use, and serves many groups.
-type SlowViews struct {
+type SlowServers struct {
 	mu      sync.Mutex
 	servers map[string]slowServer // by pod UID
 }
@@ -42,8 +42,8 @@ type slowServer struct {
 }
 
 // lookUp returns what is known about the server in a pod, after it has dropped the entries that have expired.
-// A nil SlowViews treats every server as hung, so that none is waited for.
-func (v *SlowViews) lookUp(podUID string, now time.Time) slowServer {
+// A nil SlowServers treats every server as hung, so that none is waited for.
+func (v *SlowServers) lookUp(podUID string, now time.Time) slowServer {
 	if v == nil {
 		return slowServer{hung: true}
 	}
@@ -60,7 +60,7 @@ func (v *SlowViews) lookUp(podUID string, now time.Time) slowServer {
 	return v.servers[podUID]
 }
 
-func (v *SlowViews) remember(podUID string, server slowServer) {
+func (v *SlowServers) remember(podUID string, server slowServer) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 

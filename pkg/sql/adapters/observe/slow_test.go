@@ -106,7 +106,7 @@ func TestSlowViews_CountOnlyWhenWholeAndCurrent(t *testing.T) {
 					Managers: server,
 					Clock:    clock.RealClock{},
 					Timeouts: observe.NewTimeouts(clock.RealClock{}),
-					Slow:     &observe.SlowViews{},
+					Slow:     &observe.SlowServers{},
 				}
 
 				p := ag.Policy{
@@ -119,7 +119,7 @@ func TestSlowViews_CountOnlyWhenWholeAndCurrent(t *testing.T) {
 					began = time.Now()
 
 					seen, err := o.Observe(t.Context(), ag.Key{}, p, "")
-					if err != nil || seen.Replicas[0].Local.Answered() {
+					if err != nil || seen.Replicas[0].Local.Responded() {
 						t.Fatalf("pass %d: the role alone counts as an answer, or: %v", i, err)
 					}
 

@@ -10,10 +10,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Stable is what one replica has reported, without the values that change while nothing happens: clocks, log positions,
-// queues and counters. Comparing two of them shows whether an idle group needs a pass. A field that is added to a
-// snapshot is compared too, unless a function in this file clears it.
-type Stable struct {
+// StableState is what one replica has reported, without the values that change while nothing happens: clocks, log
+// positions, queues and counters. Comparing two of them shows whether an idle group needs a pass. A field that is added
+// to a snapshot is compared too, unless a function in this file clears it.
+type StableState struct {
 	Local ag.Local
 	// Others is what a primary reports about the other replicas, by name. It is nil while several replicas are PRIMARY,
 	// because a snapshot has the view of one at most. Such a group is never idle.
@@ -21,14 +21,14 @@ type Stable struct {
 	Manager ag.ManagerStatus
 }
 
-// StableOf returns the stable part of what a replica's server and instance manager have reported in a snapshot.
-func StableOf(snapshot ag.Snapshot, name string) Stable {
+// StableStateOf returns the stable part of what a replica's server and instance manager have reported in a snapshot.
+func StableStateOf(snapshot ag.Snapshot, name string) StableState {
 	replica := snapshot.Find(name)
 	if replica == nil {
-		return Stable{}
+		return StableState{}
 	}
 
-	stable := Stable{Local: stableLocal(replica.Local), Manager: stableManager(replica.Manager)}
+	stable := StableState{Local: stableLocal(replica.Local), Manager: stableManager(replica.Manager)}
 	if replica.Local.Role != ag.RolePrimary || len(snapshot.Primaries()) > 1 {
 		return stable
 	}
@@ -43,11 +43,12 @@ func StableOf(snapshot ag.Snapshot, name string) Stable {
 	return stable
 }
 
-// StableFrom returns the stable part of a server's results for [tsql.Observe] and of its instance manager's status.
+// StableStateFromResults returns the stable part of a server's results for [tsql.Observe] and of its
+// instance manager's status.
 // The instance manager calls it for its own server, and counts a change whenever the result differs from the last one.
-func StableFrom(results []mssql.Result, replica string, manager ag.ManagerStatus) (Stable, error) {
+func StableStateFromResults(results []mssql.Result, replica string, manager ag.ManagerStatus) (StableState, error) {
 	if len(results) != tsql.ObserveSets {
-		return Stable{}, errResultSets
+		return StableState{}, errResultSets
 	}
 
 	local, view := parseObservation(results, replica)
@@ -56,11 +57,11 @@ func StableFrom(results []mssql.Result, replica string, manager ag.ManagerStatus
 		snapshot.Replicas = append(snapshot.Replicas, ag.Replica{Name: server, Remote: &view.remotes[i]})
 	}
 
-	return StableOf(snapshot, replica), nil
+	return StableStateOf(snapshot, replica), nil
 }
 
 // Equal reports whether the server and the instance manager have both reported the same as in other.
-func (s Stable) Equal(other Stable) bool { return reflect.DeepEqual(s, other) }
+func (s StableState) Equal(other StableState) bool { return reflect.DeepEqual(s, other) }
 
 // slowCommitThreshold is how long a commit must wait for secondaries before a pass doubts that writes succeed.
 const slowCommitThreshold = time.Second
@@ -126,7 +127,9 @@ const volumeStepPercent = 5
 // stableManager removes the ages, counters and progress from an instance manager's status, and rounds the use of its
 // volumes. It copies whatever it changes behind a pointer or in a slice, because the snapshot shares those.
 func stableManager(status ag.ManagerStatus) ag.ManagerStatus {
-	status.LastFailsafeAgo = boolAsDuration(status.Answered() && status.LastFailsafeAgo <= recentFailsafeAge)
+	status.LastFailsafeAgo = boolAsDuration(
+		status.HasConfirmedFailsafe() && status.LastFailsafeAgo <= recentFailsafeAge,
+	)
 	status.StartedAgo = 0
 	status.GrantedAgo = 0
 	status.Change = 0

@@ -122,8 +122,8 @@ func TestStableDropsOnlyWhatChangesWhileNothingHappens(t *testing.T) {
 		after := primaryAndSecondary()
 		tt.change(&after.Replicas[0].Local, &after.Replicas[0].Manager, after.Replicas[1].Remote)
 
-		if differs := !observe.StableOf(before, "ag1-0").Equal(
-			observe.StableOf(after, "ag1-0"),
+		if differs := !observe.StableStateOf(before, "ag1-0").Equal(
+			observe.StableStateOf(after, "ag1-0"),
 		); differs != tt.differs {
 			t.Errorf("%s: differs = %t", name, differs)
 		}
@@ -137,14 +137,14 @@ func TestStableDropsOnlyWhatChangesWhileNothingHappens(t *testing.T) {
 func TestStableCountsTheLogOfAFailingBackupInSteps(t *testing.T) {
 	t.Parallel()
 
-	with := func(percent int) observe.Stable {
+	with := func(percent int) observe.StableState {
 		s := primaryAndSecondary()
 		s.Replicas[0].Manager.Archive.Problems = []backup.Problem{{
 			LogPercent: percent,
 			LogFullAt:  time.Unix(int64(percent), 0),
 		}}
 
-		return observe.StableOf(s, "ag1-0")
+		return observe.StableStateOf(s, "ag1-0")
 	}
 	if !with(41).Equal(with(44)) || with(44).Equal(with(45)) {
 		t.Error("only a multiple of 5 % is a difference")
@@ -190,7 +190,7 @@ func TestStableGivesNoPrimaryTheViewOfAnother(t *testing.T) {
 
 	s := primaryAndSecondary()
 	s.Replicas[1].Local.Role = ag.RolePrimary
-	if others := observe.StableOf(s, "ag1-1").Others; others != nil {
+	if others := observe.StableStateOf(s, "ag1-1").Others; others != nil {
 		t.Errorf("ag1-1 is said to report %+v", others)
 	}
 }

@@ -11,9 +11,9 @@ import (
 // reading would close the primary's pooled session, so a slow pass would cost the next one a login.
 type finishingReader struct{ observer observe.Observer }
 
-// Again implements [PrimaryReader]. It returns the snapshot unchanged if ctx ends first. The observer limits the time
-// of the reading.
-func (r finishingReader) Again(
+// RereadPrimary implements [PrimaryReader]. It returns the snapshot unchanged if ctx ends first. The observer limits
+// the time of the reading.
+func (r finishingReader) RereadPrimary(
 	ctx context.Context,
 	key ag.Key,
 	policy ag.Policy,
@@ -21,7 +21,7 @@ func (r finishingReader) Again(
 	primary string,
 ) ag.Snapshot {
 	result := make(chan ag.Snapshot, 1)
-	go func() { result <- r.observer.Again(context.WithoutCancel(ctx), key, policy, snapshot, primary) }()
+	go func() { result <- r.observer.RereadPrimary(context.WithoutCancel(ctx), key, policy, snapshot, primary) }()
 
 	select {
 	case next := <-result:

@@ -52,7 +52,7 @@ func TestThePassEndsDuringTheLookoutsReading(t *testing.T) {
 				ctx, cancel := context.WithCancel(t.Context())
 				time.AfterFunc(pass, cancel)
 				began := time.Now()
-				reader.Again(ctx, ag.Key{Namespace: "ns", Name: "a"}, ag.Policy{Group: "a"}, snapshot, "a-0")
+				reader.RereadPrimary(ctx, ag.Key{Namespace: "ns", Name: "a"}, ag.Policy{Group: "a"}, snapshot, "a-0")
 
 				if took := time.Since(began); took != pass {
 					t.Errorf("the pass has waited until %s for the reading", took)

@@ -42,7 +42,7 @@ type Options struct {
 	// Progress, if set, is called for every action that was attempted.
 	Progress func(agops.Done)
 	// Doubt, if set, is called during a long pass when commits may have begun to fail.
-	Doubt Doubt
+	Doubt DoubtFunc
 	// Rotate makes the engine replace endpoint certificates. Only the controller sets it.
 	Rotate bool
 	// FailoverOnly is passed on to [agops.Options].
@@ -50,9 +50,9 @@ type Options struct {
 	// KeepManagers keeps the connections to instance managers between passes. They must support deadlines, which a
 	// port-forward does not promise.
 	KeepManagers bool
-	// RestInterval, Wake, PollBySQL and OnPoll are passed on to [idle.Options] as Interval, Wake, BySQL and OnPoll.
+	// IdleInterval, Wake, PollBySQL and OnPoll are passed on to [idle.Options] as Interval, Wake, BySQL and OnPoll.
 	// Without the first two, no group is idle.
-	RestInterval time.Duration
+	IdleInterval time.Duration
 	Wake         func(ag.Key, idle.Cause)
 	PollBySQL    bool
 	OnPoll       func(bySQL bool)
@@ -69,12 +69,12 @@ type System struct {
 	Servers  agops.Servers
 	Tasks    agops.Tasks
 	Store    kubestore.Store
-	// Rest watches the idle groups. It must be told of every pass, or no group becomes idle.
-	Rest *idle.Watcher
+	// IdleWatcher watches the idle groups. It must be told of every pass, or no group becomes idle.
+	IdleWatcher *idle.Watcher
 
 	connector          serverConnector
 	sessions           *sessionPool
-	managerConnections *managerapi.Kept
+	managerConnections *managerapi.ConnPool
 	identity           string
 	// endChangePolls cancels the change polls of all groups.
 	endChangePolls context.CancelFunc
@@ -100,7 +100,7 @@ func New(options Options) *System {
 
 	managers := managerConnector{dial: options.Dial, credentials: credentials}
 	if options.KeepManagers {
-		managers.keptConnections = &managerapi.Kept{}
+		managers.keptConnections = &managerapi.ConnPool{}
 	}
 
 	watcher, endChangePolls := newWatcher(options, sessions, managers)
@@ -110,19 +110,19 @@ func New(options Options) *System {
 		Managers:   managers,
 		Clock:      options.Clock,
 		Timeouts:   observe.NewTimeouts(options.Clock),
-		Slow:       &observe.SlowViews{},
+		Slow:       &observe.SlowServers{},
 		Overdue:    watcher.Overdue,
 		StrayFiles: managers.StrayFiles,
 	}
-	store := kubestore.Store{Reader: options.Reader, Client: options.Client, Records: &kubestore.Records{}}
+	store := kubestore.Store{Reader: options.Reader, Client: options.Client, Records: &kubestore.RecordCache{}}
 
 	setup := &agops.Setup{
-		Servers: servers,
-		Kept:    sessions,
-		Tasks:   managers,
-		Objects: kubestore.DatabaseObjects{Reader: options.Client},
-		Clock:   options.Clock,
-		Random:  fillRandom,
+		Servers:      servers,
+		OpenSessions: sessions,
+		Tasks:        managers,
+		Objects:      kubestore.DatabaseObjects{Reader: options.Client},
+		Clock:        options.Clock,
+		Random:       fillRandom,
 	}
 
 	var rotator *agops.Rotator
@@ -155,7 +155,7 @@ func New(options Options) *System {
 		Servers:            servers,
 		Tasks:              managers,
 		Store:              store,
-		Rest:               watcher,
+		IdleWatcher:        watcher,
 		connector:          servers,
 		sessions:           sessions,
 		managerConnections: managers.keptConnections,

@@ -80,7 +80,7 @@ type managerConnector struct {
 	dial        DialPod
 	credentials *credentialCache
 	// keptConnections is nil if each call opens a new connection.
-	keptConnections *managerapi.Kept
+	keptConnections *managerapi.ConnPool
 	// useCachedCredentials uses the credentials of the last pass, however old, so that change polls need no API server.
 	useCachedCredentials bool
 }
@@ -107,7 +107,7 @@ func (m managerConnector) newClient(
 	client := &managerapi.Client{
 		Credentials: managerapi.Material{Certificate: creds.clientCertificate, Roots: creds.roots},
 		Dial:        dialer.DialContext,
-		Kept:        m.keptConnections,
+		Pool:        m.keptConnections,
 	}
 	peer := managerapi.Peer{
 		Name:    replica,
@@ -168,7 +168,7 @@ func (m managerConnector) Seal(
 	key ag.Key,
 	replica string,
 	pod ag.Pod,
-	request agops.SealOrder,
+	request agops.SealRequest,
 ) error {
 	client, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {

@@ -68,7 +68,7 @@ func confineToDatabase(ctx context.Context, conn mssql.Conn, database string) er
 	owner := row.Text(tsql.EnteredOwner)
 
 	if isTrustworthy && hasDDLTrigger {
-		return ag.NeedPerson(ag.ReasonDatabaseUnsafe,
+		return ag.NewPersonError(ag.ReasonDatabaseUnsafe,
 			"the operator changes nothing in database %s, because the database is TRUSTWORTHY and its DDL trigger "+
 				"%s can then use rights on the whole server. "+
 				"Disable the trigger for the time of the change, or run: %s",
@@ -96,7 +96,7 @@ func confineToDatabase(ctx context.Context, conn mssql.Conn, database string) er
 		}
 	}
 
-	return ag.NeedPerson(ag.ReasonDatabaseUnsafe,
+	return ag.NewPersonError(ag.ReasonDatabaseUnsafe,
 		"the operator changes nothing in database %s, because it works there as the owner, "+
 			"and the database names another owner than this server does, as after a restore (Msg %d). "+
 			"Check its DDL triggers, which may run with your rights, and give it an owner, for example: %s",

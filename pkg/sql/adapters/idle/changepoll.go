@@ -122,7 +122,7 @@ func (w *Watcher) pollBySQL(ctx context.Context, group *groupState, replica *ag.
 	ctx, cancel := w.beginPoll(ctx, group, replica.Name, 0)
 	defer cancel()
 
-	current := w.options.Reader.Replica(ctx, group.key, group.policy.Group, group.snapshot, replica.Name)
+	current := w.options.Reader.ReadReplica(ctx, group.key, group.policy.Group, group.snapshot, replica.Name)
 	if current.Local.Reach != ag.ReachOK || current.Manager.Reach != ag.ReachOK {
 		return causeOfFailedPoll(ctx)
 	}

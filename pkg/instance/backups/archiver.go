@@ -217,11 +217,11 @@ func (a *archiver) recordProblem(reason string, severity backup.Severity, what, 
 
 // currentSituation collects the facts about the server and the store that package rules decides on.
 func (a *archiver) currentSituation() rules.Situation {
-	spoolVolume := a.space.Of(v1alpha1.VolumeBackup)
+	spoolVolume := a.space.SpaceFor(v1alpha1.VolumeBackup)
 	certificate, awaitsCertificate := a.currentEncryptor()
 
 	return rules.Situation{
-		Free:       a.space.Of(v1alpha1.VolumeLog).Free,
+		Free:       a.space.SpaceFor(v1alpha1.VolumeLog).Free,
 		SpoolFree:  spoolVolume.Free,
 		SpoolTotal: spoolVolume.Total,
 		Backlog:    a.logBacklog() > a.slots.Interval,

@@ -44,16 +44,16 @@ type backgroundJobs struct {
 	storeRights
 }
 
-// hook is work that another package has registered with [Scheduler.OnRound].
+// hook is work that another package has registered with [Scheduler.RegisterHook].
 type hook struct {
 	reason, what string
 	run          func(context.Context, spool.Own) error
 }
 
-// OnRound registers work for the instance manager of an instance or of the primary. The work runs when the server takes
-// over, after each round of full backups, and at each log interval. A failure is shown under the reason as
-// "cannot WHAT: …", and the work is tried again. Call OnRound before Loop.
-func (s *Scheduler) OnRound(reason, what string, run func(context.Context, spool.Own) error) {
+// RegisterHook registers work for the instance manager of an instance or of the primary. The work runs when the server
+// takes over, after each round of full backups, and at each log interval. A failure is shown under the reason as
+// "cannot WHAT: …", and the work is tried again. Call RegisterHook before Loop.
+func (s *Scheduler) RegisterHook(reason, what string, run func(context.Context, spool.Own) error) {
 	s.hooks = append(s.hooks, hook{reason: reason, what: what, run: run})
 }
 

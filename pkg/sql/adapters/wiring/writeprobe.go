@@ -27,12 +27,12 @@ const (
 
 // PrimaryReader reads the primary's server again, into a copy of a snapshot.
 type PrimaryReader interface {
-	Again(ctx context.Context, key ag.Key, p ag.Policy, s ag.Snapshot, primary string) ag.Snapshot
+	RereadPrimary(ctx context.Context, key ag.Key, p ag.Policy, s ag.Snapshot, primary string) ag.Snapshot
 }
 
-// Doubt is called during a pass when commits may have begun to fail. It gets the new state of writes, and the replicas
-// that can no longer take over.
-type Doubt func(ctx context.Context, key ag.Key, w ag.Writes, unready []ag.Readiness)
+// DoubtFunc is called during a pass when commits may have begun to fail. It gets the new state of writes, and the
+// replicas that can no longer take over.
+type DoubtFunc func(ctx context.Context, key ag.Key, w ag.Writes, unready []ag.Readiness)
 
 // WriteProbe wraps an engine so that the status does not keep saying "writes OK" wrongly during a long pass. A pass may
 // wait for seconds for an unreachable replica or for a statement, and the status is written only at its end. Meanwhile
@@ -41,7 +41,7 @@ type WriteProbe struct {
 	*agops.Engine
 	reader      PrimaryReader
 	clock       clock.Clock
-	reportDoubt Doubt
+	reportDoubt DoubtFunc
 
 	mu             sync.Mutex
 	writableGroups map[ag.Key]writableGroup
@@ -57,7 +57,7 @@ type writableGroup struct {
 
 // NewWriteProbe adds a write probe to an engine. reportDoubt is called at most once during a pass. With nil, the engine
 // runs without the probe.
-func NewWriteProbe(engine *agops.Engine, reader PrimaryReader, clk clock.Clock, reportDoubt Doubt) *WriteProbe {
+func NewWriteProbe(engine *agops.Engine, reader PrimaryReader, clk clock.Clock, reportDoubt DoubtFunc) *WriteProbe {
 	return &WriteProbe{
 		Engine:         engine,
 		reader:         reader,
@@ -110,7 +110,7 @@ func (p *WriteProbe) Step(ctx context.Context, key ag.Key) (agops.Report, error)
 	}
 
 	// A pass during which the Lease changed has decided nothing, so the previous pass remains the one to compare with.
-	if !report.Overtaken() {
+	if !report.IsOutdated() {
 		p.recordPass(&report, err, group.usualDuration, p.clock.Since(began))
 	}
 
@@ -212,7 +212,7 @@ func (p *WriteProbe) probePrimary(ctx context.Context, key ag.Key, group writabl
 		// The last pass is judged again, with a new reading of the primary in its snapshot.
 		pass := group.lastPass
 
-		pass.Snapshot = p.reader.Again(ctx, key, pass.Policy, pass.Snapshot, pass.Holder())
+		pass.Snapshot = p.reader.RereadPrimary(ctx, key, pass.Policy, pass.Snapshot, pass.Holder())
 		if ctx.Err() != nil {
 			return probeResult{isPrimaryLate: p.clock.Since(askedAt) >= pause, confirmedAt: confirmedAt}
 		}

@@ -17,12 +17,12 @@ import (
 // methods. None of them can kill the server.
 type Authority interface {
 	State() lease.State
-	Holds() bool
-	Promoting() bool
+	HoldsLease() bool
+	IsBeingPromoted() bool
 	ReadLease(ctx context.Context) (*coordinationv1.Lease, error)
-	Settled(ctx context.Context) (*ag.Authority, error)
+	RecordIfNoOperation(ctx context.Context) (*ag.Authority, error)
 	RecordRule(ctx context.Context, before ag.Authority, rule ag.CommitRule) error
-	JudgePending(ctx context.Context, s *local.Session, reading local.State) error
+	HandlePendingConfigChange(ctx context.Context, s *local.Session, reading local.State) error
 }
 
 // Reconciler maintains the commit rule on the primary, and takes a secondary out of it before that secondary stops.

@@ -110,8 +110,8 @@ func (k *Reader) Names(ctx context.Context, c mssql.Conn) (map[string]string, er
 	return k.readKeys(ctx, c)
 }
 
-// Keep marks a certificate that the server has as needed on every replica, and updates the status at once.
-func (k *Reader) Keep(ctx context.Context, c mssql.Conn, thumbprint string) error {
+// MarkNeeded marks a certificate that the server has as needed on every replica, and updates the status at once.
+func (k *Reader) MarkNeeded(ctx context.Context, c mssql.Conn, thumbprint string) error {
 	_, err := k.readKeys(ctx, c, thumbprint)
 	return err
 }
@@ -212,7 +212,7 @@ func truncateList[T any](l []T) []T { return l[:min(len(l), maxKeys)] }
 func parseKeys(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 	names = map[string]string{}
 	for _, row := range sets[0].All() {
-		if name := row.Text(tsql.CertificateName); objectsync.Copied(name) {
+		if name := row.Text(tsql.CertificateName); objectsync.IsCopiedLogin(name) {
 			keys.Held = append(keys.Held, thumbprintOf(row))
 			names[thumbprintOf(row)] = name
 		}

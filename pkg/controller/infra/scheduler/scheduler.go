@@ -32,8 +32,8 @@ const (
 // causeLeaseOverdue is the cause of a wake by a Lease that is not renewed.
 const causeLeaseOverdue idle.Cause = "lease"
 
-// Rester watches idle groups for changes. *idle.Watcher implements it.
-type Rester interface {
+// IdleWatcher watches idle groups for changes. *idle.Watcher implements it.
+type IdleWatcher interface {
 	Passed(*agops.Report) idle.Verdict
 	Stop(ag.Key)
 }
@@ -41,9 +41,9 @@ type Rester interface {
 // Scheduler decides when each group gets its next pass. It is safe for concurrent use. With a nil Scheduler, no group
 // is idle or waits for its turn.
 type Scheduler struct {
-	// Rest watches the idle groups. It must be set before the first pass.
-	Rest    Rester
-	Metrics *metrics.Metrics
+	// IdleWatcher watches the idle groups. It must be set before the first pass.
+	IdleWatcher IdleWatcher
+	Metrics     *metrics.Metrics
 
 	mu        sync.Mutex
 	queue     priorityqueue.PriorityQueue[reconcile.Request]
@@ -131,9 +131,9 @@ func (p *Scheduler) wakeGroup(key ag.Key, cause idle.Cause, isUrgent func(*group
 	p.enqueue(key, priorityUrgent)
 }
 
-// Unattended returns the groups that get no passes at present, each with the time after which a renewal
+// GroupsWithoutPasses returns the groups that get no passes at present, each with the time after which a renewal
 // of its Lease is overdue.
-func (p *Scheduler) Unattended() map[ag.Key]time.Duration {
+func (p *Scheduler) GroupsWithoutPasses() map[ag.Key]time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -151,17 +151,17 @@ func (p *Scheduler) Unattended() map[ag.Key]time.Duration {
 	return out
 }
 
-// Calm reports whether a group is idle, or may become idle after a pass that has already begun.
-func (p *Scheduler) Calm(key ag.Key) bool {
+// MayBeIdle reports whether a group is idle, or may become idle after a pass that has already begun.
+func (p *Scheduler) MayBeIdle(key ag.Key) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
 	return p.groups[key] != nil && p.groups[key].mayBeIdle
 }
 
-// After must follow every pass. It decides whether the group is now idle, and returns the delay and the priority of
-// the next pass. The delay is activeDelay unless the group is idle.
-func (p *Scheduler) After(ctx context.Context, pass Pass, activeDelay time.Duration) ctrl.Result {
+// ScheduleNextPass must follow every pass. It decides whether the group is now idle, and returns the delay and the
+// priority of the next pass. The delay is activeDelay unless the group is idle.
+func (p *Scheduler) ScheduleNextPass(ctx context.Context, pass Pass, activeDelay time.Duration) ctrl.Result {
 	if p == nil {
 		return ctrl.Result{RequeueAfter: activeDelay}
 	}
@@ -176,9 +176,9 @@ func (p *Scheduler) After(ctx context.Context, pass Pass, activeDelay time.Durat
 	state := p.stateOf(key)
 	state.mayBeIdle = verdict.Why == ""
 	if state.mayBeIdle {
-		verdict = p.Rest.Passed(pass.Report)
+		verdict = p.IdleWatcher.Passed(pass.Report)
 	} else {
-		p.Rest.Stop(key)
+		p.IdleWatcher.Stop(key)
 	}
 
 	if state.wasEdited(pass.Group) {
@@ -211,7 +211,7 @@ func (p *Scheduler) Forget(key ag.Key) {
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.Rest.Stop(key)
+	p.IdleWatcher.Stop(key)
 
 	if state := p.groups[key]; state != nil {
 		p.setGroupFlags(state, false, false)

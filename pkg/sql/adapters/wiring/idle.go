@@ -14,7 +14,7 @@ func newWatcher(options Options, sessions *sessionPool, managers managerConnecto
 	managers.useCachedCredentials = true
 
 	return idle.New(idle.Options{
-		Interval: options.RestInterval,
+		Interval: options.IdleInterval,
 		Wake:     options.Wake,
 		BySQL:    options.PollBySQL,
 		OnPoll:   options.OnPoll,

@@ -61,7 +61,7 @@ func newWorld(t *testing.T) *world {
 		t.Fatal(err)
 	}
 
-	w.Scheduler = &Scheduler{Rest: w, Metrics: m, queue: recorder{w: w}}
+	w.Scheduler = &Scheduler{IdleWatcher: w, Metrics: m, queue: recorder{w: w}}
 
 	return w
 }
@@ -89,7 +89,7 @@ func (w *world) shown(t *testing.T) (gauges [3]float64) {
 func (w *world) pass(t *testing.T, p Pass) {
 	t.Helper()
 	w.Admit(p.Group, true, p.Now)
-	w.After(t.Context(), p, time.Second)
+	w.ScheduleNextPass(t.Context(), p, time.Second)
 	w.Done(shop, p.Now)
 }
 
@@ -228,13 +228,13 @@ func TestAfter_AGroupRestsUnlessTheOperatorHasWorkForIt(t *testing.T) {
 		w.pass(t, healthy())
 		c.change(&p)
 
-		got := w.After(t.Context(), p, awake)
+		got := w.ScheduleNextPass(t.Context(), p, awake)
 		if rests := c.priority == priorityRoutine; got.RequeueAfter != c.after ||
 			*got.Priority != c.priority ||
 			w.glancing != rests ||
-			(len(w.Unattended()) == 1) != rests {
+			(len(w.GroupsWithoutPasses()) == 1) != rests {
 			t.Errorf("%s: after %s with priority %d, glances %v, Leases %v; want %s and %d",
-				name, got.RequeueAfter, *got.Priority, w.glancing, w.Unattended(), c.after, c.priority)
+				name, got.RequeueAfter, *got.Priority, w.glancing, w.GroupsWithoutPasses(), c.after, c.priority)
 		}
 	}
 }
@@ -243,12 +243,12 @@ func TestAfter_RestsGrowAfterAChangeOfTheSpec(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	p := healthy()
-	w.After(t.Context(), p, time.Second)
+	w.ScheduleNextPass(t.Context(), p, time.Second)
 
 	p.Group.Generation++
 	var rests []int
 	for range 8 {
-		after := w.After(t.Context(), p, time.Second).RequeueAfter
+		after := w.ScheduleNextPass(t.Context(), p, time.Second).RequeueAfter
 		rests = append(rests, int(after.Seconds()))
 		p.Now = p.Now.Add(after)
 	}
@@ -263,23 +263,23 @@ func TestWakeAndForget_EndTheRest(t *testing.T) {
 	w := newWorld(t)
 	w.pass(t, healthy())
 
-	if got := w.shown(t); got != [3]float64{1, 1} || w.Unattended()[shop] != 3*time.Second {
-		t.Errorf("at rest: watched and resting %v, Leases %v", got, w.Unattended())
+	if got := w.shown(t); got != [3]float64{1, 1} || w.GroupsWithoutPasses()[shop] != 3*time.Second {
+		t.Errorf("at rest: watched and resting %v, Leases %v", got, w.GroupsWithoutPasses())
 	}
 
 	w.WakeOverdue(shop, 3*time.Second)
 
 	if got := w.shown(t); got != [3]float64{1, 0} ||
-		len(w.Unattended()) > 0 ||
+		len(w.GroupsWithoutPasses()) > 0 ||
 		!slices.Equal(w.queued, []string{"shop 10"}) {
-		t.Errorf("woken: watched and resting %v, Leases %v, queued %q", got, w.Unattended(), w.queued)
+		t.Errorf("woken: watched and resting %v, Leases %v, queued %q", got, w.GroupsWithoutPasses(), w.queued)
 	}
 
-	w.After(t.Context(), healthy(), time.Second)
+	w.ScheduleNextPass(t.Context(), healthy(), time.Second)
 	w.Forget(shop)
 
-	if got := w.shown(t); got != [3]float64{} || len(w.Unattended()) > 0 || w.glancing {
-		t.Errorf("deleted: watched and resting %v, Leases %v, glances %v", got, w.Unattended(), w.glancing)
+	if got := w.shown(t); got != [3]float64{} || len(w.GroupsWithoutPasses()) > 0 || w.glancing {
+		t.Errorf("deleted: watched and resting %v, Leases %v, glances %v", got, w.GroupsWithoutPasses(), w.glancing)
 	}
 }
 

@@ -57,7 +57,7 @@ func TestAPromotionThatNoReplicaOwnsUpToIsFollowed(t *testing.T) {
 			tt.change(in.Snapshot.Find("mssql-3"), in.Snapshot.Find("mssql-2"))
 
 			got := ""
-			if x := newView(in).endedManualPromotions(); x != nil {
+			if x := newView(in).findEndedManualPromotion(); x != nil {
 				got = x.Name
 			}
 

@@ -174,7 +174,7 @@ func (k *Reconciler) installCertificate(ctx context.Context, sc *scope.Scope, re
 		Pod:     replica.Pod,
 	}
 
-	answer, err := tasks.Ask(ctx, k.Tasks, target, task)
+	answer, err := tasks.Send(ctx, k.Tasks, target, task)
 	if err == nil && answer.State != ag.TaskDone {
 		return cmp.Or(answer.Error, &ag.Error{Message: replica.Name + " gave no reason"})
 	}

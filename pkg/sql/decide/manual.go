@@ -76,7 +76,7 @@ func (v *view) hasUnrecordedPromotion(replica *ag.Replica) bool {
 	recorded := v.recordedSequence(replica.Name)
 	hasSameCount := promotionCount(replica.Local.Sequence) == promotionCount(holderSequence)
 	hasRisen := recorded > 0 && replica.Local.Sequence > recorded
-	claimsPrimaryRole := isPrimary(replica) || replica.NamesItself()
+	claimsPrimaryRole := isPrimary(replica) || replica.IsPrimaryInOwnConfiguration()
 
 	return hasSameCount && hasRisen && claimsPrimaryRole
 }
@@ -219,9 +219,9 @@ func manualPromotionAfter(promoted *ag.Replica, before int64) ag.ManualPromotion
 	return entry
 }
 
-// endedManualPromotions returns a replica that was promoted manually and lost the role again before the operator saw
+// findEndedManualPromotion returns a replica that was promoted manually and lost the role again before the operator saw
 // it, for example because its write lease expired. It returns nil if there is none, or none that is safe to choose.
-func (v *view) endedManualPromotions() *ag.Replica {
+func (v *view) findEndedManualPromotion() *ag.Replica {
 	if len(v.authority.Manual) > 0 {
 		return nil
 	}
@@ -241,7 +241,7 @@ func (v *view) endedManualPromotions() *ag.Replica {
 			continue
 		}
 
-		if replica.NamesItself() {
+		if replica.IsPrimaryInOwnConfiguration() {
 			return replica
 		}
 
@@ -324,7 +324,7 @@ func (v *view) settleManualPromotion(d *draft) bool {
 
 	holderName := v.authority.Holder.Replica
 
-	if promoted := v.endedManualPromotions(); promoted != nil {
+	if promoted := v.findEndedManualPromotion(); promoted != nil {
 		v.recordManualPromotion(d, promoted,
 			"was primary for a while after a manual promotion: its configuration is of a later promotion than that of "+
 				holderName)

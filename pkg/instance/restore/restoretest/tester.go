@@ -63,7 +63,7 @@ func (p *Tester) Ask(request ag.Task) ag.TaskAnswer {
 		return p.done
 	}
 
-	answer := p.tasks.Ask(request)
+	answer := p.tasks.StartOrPoll(request)
 	answer.Advances = p.advances.Load()
 	if answer.State == ag.TaskDone {
 		p.doneID = request.ID

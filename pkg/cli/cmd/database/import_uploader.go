@@ -27,7 +27,7 @@ const progressInterval = 500 * time.Millisecond
 const (
 	// stallTimeout is how long sessions are repeated without progress. It covers a failover, and the lock of a session
 	// whose connection broke.
-	stallTimeout = 4 * upload.Silence
+	stallTimeout = 4 * upload.ResponseTimeout
 	// retryDelay is the pause before a broken session is repeated.
 	retryDelay = time.Second
 	// maxFailures bounds the attempts after the pod has reported a failure.
@@ -320,7 +320,7 @@ func (u *uploader) buildReport() *uploadReport {
 // showRetryCause warns once of the error that made the transfer repeat a session.
 func (u *uploader) showRetryCause() {
 	if err := u.retryCause.Swap(nil); err != nil {
-		u.progress.Warn("trying again to send the files to %s: %s", u.pod, status.Brief(*err))
+		u.progress.Warn("trying again to send the files to %s: %s", u.pod, status.ShortError(*err))
 	}
 }
 

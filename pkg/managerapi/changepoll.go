@@ -52,8 +52,8 @@ func (s *Server) handleStatus(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, s.Handler.PollChanges(r.Context(), change))
 }
 
-// Counter counts the changes for [Handler.PollChanges], and lets callers wait for the next one. It begins at 1.
-type Counter struct {
+// ChangeCounter counts the changes for [Handler.PollChanges], and lets callers wait for the next one. It begins at 1.
+type ChangeCounter struct {
 	nonce string
 	now   func() time.Duration
 
@@ -64,10 +64,10 @@ type Counter struct {
 	wakeUp chan struct{}
 }
 
-// NewCounter returns a counter for the run of the instance manager that nonce identifies. now is a monotonic clock. The
-// reading counts as stale until Measured is called.
-func NewCounter(nonce string, now func() time.Duration) *Counter {
-	return &Counter{
+// NewChangeCounter returns a counter for the run of the instance manager that nonce identifies. now is a monotonic
+// clock. The reading counts as stale until Measured is called.
+func NewChangeCounter(nonce string, now func() time.Duration) *ChangeCounter {
+	return &ChangeCounter{
 		nonce:      nonce,
 		now:        now,
 		change:     1,
@@ -77,20 +77,20 @@ func NewCounter(nonce string, now func() time.Duration) *Counter {
 }
 
 // Raise counts a change, and ends the change polls that wait.
-func (c *Counter) Raise() {
+func (c *ChangeCounter) Raise() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.change++
 	c.wakeWaiters()
 }
 
-func (c *Counter) wakeWaiters() {
+func (c *ChangeCounter) wakeWaiters() {
 	close(c.wakeUp)
 	c.wakeUp = make(chan struct{})
 }
 
 // Measured records the time of the newest reading. Call it after Raise for that reading.
-func (c *Counter) Measured(at time.Duration) {
+func (c *ChangeCounter) Measured(at time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.measuredAt = max(c.measuredAt, at)
@@ -98,13 +98,13 @@ func (c *Counter) Measured(at time.Duration) {
 }
 
 // Now returns the current count without waiting.
-func (c *Counter) Now() ag.ChangePoll {
+func (c *ChangeCounter) Now() ag.ChangePoll {
 	g, _ := c.readState()
 	return g
 }
 
 // readState returns the current count, and a channel that is closed at the next change or reading.
-func (c *Counter) readState() (_ ag.ChangePoll, wakeUp <-chan struct{}) {
+func (c *ChangeCounter) readState() (_ ag.ChangePoll, wakeUp <-chan struct{}) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
@@ -113,7 +113,7 @@ func (c *Counter) readState() (_ ag.ChangePoll, wakeUp <-chan struct{}) {
 
 // Wait blocks as [Handler.PollChanges] describes. A reading in the second half of ag.ChangePollHold also ends the wait,
 // so that responses are sent right after the readings, when the process is awake anyway.
-func (c *Counter) Wait(ctx context.Context, change int64) ag.ChangePoll {
+func (c *ChangeCounter) Wait(ctx context.Context, change int64) ag.ChangePoll {
 	began := c.now()
 	for {
 		poll, wakeUp := c.readState()
