@@ -39,15 +39,20 @@
 //  4. The failsafe cannot prolong the write lease beyond that wait. The instance managers are sealed before the grant
 //     (R22, grant.go). The wait counts from their last confirmation, and is a proof only if the unsealed ones are
 //     too few to confirm the old primary (fence.go).
-//  5. Unless the old primary is proven dead, Ns − k secondaries must also promise, which leaves it fewer than k to
-//     commit with (R11, promise.go). With k = 0 a primary needs no secondary, and only steps 1 to 4 stop it.
-//  6. A delayed FAILOVER cannot create a second primary later. Each statement expires (R5), and the target of an
+//  5. Unless the old primary is proven dead or is itself the nominee, Ns − k secondaries must also promise, which
+//     leaves it fewer than k to commit with (R11, promise.go). With k = 0 all secondaries promise, but a primary
+//     needs none of them, and only steps 1 to 4 stop it.
+//  6. A delayed FAILOVER must not create a second primary later. Each statement expires (R5), and the target of an
 //     abandoned promotion is fenced like a primary (R21, promoting.go, abandonedpromotion.go, waitingfailover.go).
+//     On an unreachable target, only its instance manager can end the statement, and one of 0.4.0 or older does not.
 //
-// A group without a write lease, such as one with clusterType NONE, is never fenced by waiting. A forced failover
-// skips step 5. If a person requests it, it needs only the target's seal in step 4, so an old primary that is cut off
-// together with a secondary can keep writing. A paused virtual machine, whose clocks stop, can outlast the wait. The
-// operator cannot prevent a manual promotion, and deals with it afterwards (splitbrain.go, manual.go, unseen.go).
+// A group that is known to have no write lease, such as one with clusterType NONE, is not fenced by waiting. For an
+// adopted group, only the Lease records that.
+//
+// A forced failover skips step 5. If a person requests it, it needs only the target's seal in step 4, so
+// an old primary that is cut off together with a secondary can keep writing. A paused virtual machine,
+// whose clocks stop, can outlast the wait. The operator cannot prevent a manual promotion, and deals with
+// it afterwards (splitbrain.go, manual.go, unseen.go).
 //
 // # Why the promoted replica has every acknowledged commit
 //
@@ -55,14 +60,15 @@
 //     Lease never claims more copies than exist (R14 to R19, package lease, and weakerCommitRule in grant.go).
 //  2. Before a primary acknowledges anything without a synchronous secondary, it commits a configuration that marks
 //     this secondary as not synchronized. A secondary that lacks commits therefore has a lower sequence number, or
-//     has that mark. This is an assumption about SQL Server.
+//     has that mark. This is one of the four assumptions about SQL Server that failover.md lists.
 //  3. A replica counts only if it responds, runs on its recorded volume and is not stale (R12, answers.go, members.go).
 //  4. Ns − min(k, Ns/2) replicas must count, so that each commit is on at least one of them, and one of them has the
 //     newest committed configuration (R13, checkQuorum in elect.go). One is enough if commits wait for all secondaries.
 //     With a witness, a majority of the voters is enough too.
 //  5. The winner has the highest sequence number (R12, elect.go), is not one that the primary has left behind
-//     (leftout.go), and is not behind another candidate in the transaction log. SQL Server checks once more, and
-//     refuses a replica that is not synchronized (Msg 41142).
+//     (leftout.go), and is not behind another candidate in the transaction log, unless each of them is behind in
+//     some database. SQL Server checks once more, and refuses a replica that is not synchronized (Msg 41142). It
+//     does not check a promotion that is sent as FORCE, as all are with clusterType NONE.
 //  6. The old primary may still commit after the first election, which therefore only chooses a nominee. The election
 //     is repeated in every pass, up to the one that finds the old primary fenced and promotes (R10, failover.go).
 //
