@@ -16,14 +16,17 @@ import (
 const abandonedHistoryCost = "a forced failover has left it behind: all commits since then are lost, " +
 	"and those that were given up return"
 
-// hasAbandonedHistory reports whether a forced failover has left this replica behind, and it has not caught up since.
-// A Lease that was recreated without a primary does not tell which replica that was.
+// hasAbandonedHistory reports whether the replica still has the data from before a forced failover to another replica.
+// That lasts until the replica has caught up with the new primary.
 func (v *view) hasAbandonedHistory(replica *ag.Replica) bool {
+	// A Lease record that was recreated without a primary does not show which replica was forced. No history counts as
+	// abandoned then.
 	return v.authority.LastPrimary != "" && v.mayHoldLostCommits(replica) && !v.wasNewestPrimary(replica)
 }
 
-// awaitChoiceOfHistory blocks the automatic forced failover if it could choose an abandoned history.
-// It reports whether a person has to choose.
+// awaitChoiceOfHistory keeps allowDataLoss from forcing a replica that an earlier forced failover may have left behind.
+// Such a replica has the abandoned history: it lacks every commit since that failover. The result is true if a person
+// has to choose the replica, and false if the automatic forced failover may proceed.
 func (v *view) awaitChoiceOfHistory(d *draft) bool {
 	if v.omits(ag.RuleNoReturnToAbandonedHistory) {
 		return false
@@ -44,10 +47,11 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 		case v.policyOf(replica.Name) == nil || !v.whyCannotForce(replica).isZero():
 			continue
 		case v.wasNewestPrimary(replica):
-			return false // It has every commit of the current history, so nothing is chosen.
+			return false // This replica has every commit of the current history, so no choice is needed.
 		case v.hasAbandonedHistory(replica):
 			abandoned = append(abandoned, replica)
 		case v.isUnchecked(replica) || v.mayHoldLostCommits(replica):
+			// The Lease record does not show which of the two histories this replica has.
 			unknown = append(unknown, replica)
 		default:
 			current = append(current, replica)
@@ -74,11 +78,13 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 	return true
 }
 
-// recordEarlyForce records the new history if a person has forced the target with T-SQL while the operation still waits
-// for the fence. If the target is lost afterwards, the old primary must not be promoted again as if nothing had
-// happened. It reports whether it has changed the Lease record.
+// recordEarlyForce handles a person who has forced the target to PRIMARY with T-SQL, while the operation still waits
+// for proof that the old primary cannot write (the fence). It records that forced failover in the Lease at once.
+// Otherwise, if the target were lost, the old primary could be promoted again as if nothing had happened. It reports
+// whether it has changed the Lease record.
 func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) bool {
-	if !isPrimary(target) || slices.Contains(v.possiblePrimaries(), target.Name) {
+	isUnrecordedPrimary := isPrimary(target) && !slices.Contains(v.possiblePrimaries(), target.Name)
+	if !isUnrecordedPrimary {
 		return false
 	}
 
@@ -93,16 +99,18 @@ func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) 
 	return true
 }
 
-// cancelForced ends a forced failover whose target cannot be promoted.
+// cancelForced ends a forced failover whose target cannot be promoted. It returns true if no other rule may act in this
+// pass.
 //
-// The person who has requested it may also have forced the target with T-SQL, for example while the API server was
-// down. A target that responds shows that in its configuration. One that does not respond counts as forced, so that
-// only a person can return to the old history.
+// The person who requested the failover may also have forced the target with T-SQL, for example while the API server
+// was down. A reachable target would show that in its configuration. An unreachable target is assumed to have been
+// forced, so that only a person can return to the data of the old primary.
 func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why string) bool {
 	requestedByPerson := op.RequestID != ""
 	isUnreachable := target != nil && !isReachable(target)
 
-	if !requestedByPerson || !isUnreachable || slices.Contains(v.possiblePrimaries(), target.Name) {
+	mayBeUnrecordedPrimary := requestedByPerson && isUnreachable && !slices.Contains(v.possiblePrimaries(), target.Name)
+	if !mayBeUnrecordedPrimary {
 		return v.cancelOperation(d, op, why)
 	}
 
@@ -112,7 +120,9 @@ func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why 
 	return v.cancelWith(d, op, v.withNewHistoryOn(target), ag.ReasonNoSafeCandidate, why)
 }
 
-// withNewHistoryOn returns a copy of the Lease record in which this replica was forced to primary.
+// withNewHistoryOn returns a copy of the Lease record that says that the target was forced to primary. The target
+// becomes the newest possible primary. The other replicas become stale, so they count in no election until they catch
+// up.
 func (v *view) withNewHistoryOn(target *ag.Replica) ag.Authority {
 	next := v.authority.Clone()
 	next.MaybePrimary = append(next.MaybePrimary, target.Name)
@@ -122,7 +132,8 @@ func (v *view) withNewHistoryOn(target *ag.Replica) ag.Authority {
 	return next
 }
 
-// historyAdvice names the replicas that have a history, and the command that continues with it.
+// historyAdvice returns a sentence that names the replicas, and the command that forces a failover to the best of them.
+// history is "current" for the data since an earlier forced failover, or "abandoned" for the data that it left behind.
 func (v *view) historyAdvice(history string, replicas []*ag.Replica) string {
 	if len(replicas) == 0 {
 		return fmt.Sprintf("No replica with the %s history can be promoted now", history)

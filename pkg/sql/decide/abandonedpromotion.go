@@ -2,9 +2,10 @@ package decide
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
-// ruleAbandonedPromotions ends abandoned promotions while the group has a confirmed primary and no operation. A
-// FAILOVER that SQL Server has accepted can take effect long after another replica was promoted, and then draw the
-// other replicas' votes away from the primary. The rule claims the pass if it takes a replica offline.
+// ruleAbandonedPromotions stops any FAILOVER that the operator has sent and then abandoned. Such a statement can take
+// effect long after another replica was promoted, and draw the other replicas' votes away from the primary. The rule
+// acts only while the group has a confirmed primary and no role change is in progress. It returns true if it takes a
+// replica offline, and no other rule then acts in this pass.
 func ruleAbandonedPromotions(v *view, d *draft) bool {
 	if v.confirmedPrimary() == nil || v.authority.Operation != nil {
 		return false
@@ -13,9 +14,10 @@ func ruleAbandonedPromotions(v *view, d *draft) bool {
 	return v.endAbandonedPromotion(d)
 }
 
-// endAbandonedPromotion takes one target of an abandoned promotion offline as soon as it responds, and records that in
-// the Lease. It reports whether it did.
+// endAbandonedPromotion finds a replica on which an abandoned FAILOVER may still be running, and takes that replica
+// offline to stop the statement. It records that in the Lease, and reports whether it found such a replica.
 func (v *view) endAbandonedPromotion(d *draft) bool {
+	// A pass may change the Lease record once and have one disruptive action. This step needs both.
 	if d.swapped || d.disrupted {
 		return false
 	}
@@ -26,7 +28,13 @@ func (v *view) endAbandonedPromotion(d *draft) bool {
 		}
 
 		target := v.snapshot.Find(abandoned.Run.Replica)
-		if !isCertainlyRun(target, abandoned.Run) || !hasOtherRole(target) || mayBeRun(target, v.authority.Holder) {
+
+		// Only the container lifetime (run) that received the FAILOVER can still be executing it. The target is left
+		// alone if it is unreachable, is PRIMARY, or may hold the Lease again.
+		canTakeOffline := isCertainlyRun(target, abandoned.Run) &&
+			hasOtherRole(target) &&
+			!mayBeRun(target, v.authority.Holder)
+		if !canTakeOffline {
 			continue
 		}
 
@@ -54,15 +62,17 @@ func (v *view) abandonedPromotionHasEnded(abandoned ag.AbandonedPromotion) bool 
 		return false
 	}
 
-	// Another run, in the same pod or a new one, has another SQL Server process, which starts as RESOLVING
-	// (FG 0.3 no. 2).
+	// The nonce identifies one lifetime of the container (a run). A new run has a new SQL Server process, which starts
+	// as RESOLVING (FG 0.3 no. 2).
 	isAnotherRun := hasKnownNonce(target.Manager) && target.Manager.Nonce != abandoned.Run.Nonce
 
+	// The lock on the data volume is exclusive. If the new run holds it, the old run no longer does.
 	return isAnotherRun && target.Manager.HasVolumeLock
 }
 
-// isStillBeingFenced reports whether the grant of an abandoned promotion is still listed as unfenced. Its FAILOVER may
-// not have expired then, and the fencing phase is responsible for ending it.
+// isStillBeingFenced reports whether the Lease record still lists the target of an abandoned promotion as a former
+// holder that may be able to write (Unfenced). The FAILOVER may not have expired then, and the fencing phase of a
+// failover is responsible for stopping it.
 func (v *view) isStillBeingFenced(abandoned ag.AbandonedPromotion) bool {
 	for _, grant := range v.authority.Unfenced {
 		if grant.Epoch == abandoned.Epoch {
@@ -73,9 +83,9 @@ func (v *view) isStillBeingFenced(abandoned ag.AbandonedPromotion) bool {
 	return false
 }
 
-// updateAbandonedPromotions returns the list of abandoned promotions for the next Lease record, and whether it differs.
-// A promotion that has ended gets its target's final sequence number. It is dropped once its target has caught up with
-// the primary, and no voter has a higher number that the entry would have to explain.
+// updateAbandonedPromotions returns the list of abandoned promotions for the next Lease record, and whether the list
+// has changed. An abandoned promotion is a FAILOVER whose result the operator did not wait for. Its entry explains why
+// a replica may have a higher sequence number than the primary.
 func (v *view) updateAbandonedPromotions(
 	primary *ag.Replica,
 	list []ag.AbandonedPromotion,
@@ -84,11 +94,13 @@ func (v *view) updateAbandonedPromotions(
 
 	for _, abandoned := range list {
 		target := v.snapshot.Find(abandoned.Run.Replica)
+		// Drop the entry once there is no higher sequence number left to explain.
 		if primaryHasHighestSequence && target != nil && v.hasCaughtUp(target) {
 			changed = true
 			continue
 		}
 
+		// Once the FAILOVER can no longer take effect, record the number that it has left. After is 0 until then.
 		reportsSequence := isReachable(target) && target.Local.Sequence > 0
 		if abandoned.After == 0 && v.abandonedPromotionHasEnded(abandoned) && reportsSequence {
 			abandoned.Ended = true

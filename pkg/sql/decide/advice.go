@@ -10,12 +10,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// recoveryAdvice returns the safest way out of an election without a winner, as a suffix for its message. That is to
-// bring back the replicas that were or may have been primary. If they are back and that is not enough, because SQL
-// Server refuses them or they are asynchronous, it advises a forced failover.
+// recoveryAdvice returns the safest way out of an election without a winner, as a suffix for its message. The first
+// choice is to bring back the unreachable replicas that were or may have been primary. It advises a forced failover if
+// all of them are back already, or if one is asynchronous.
 func (v *view) recoveryAdvice(options electionOptions) string {
 	if options.primaryIsLive {
-		return ""
+		return "" // A healthy primary is writing, so there is nothing to recover.
 	}
 
 	var missing []string
@@ -52,6 +52,8 @@ func (v *view) bringBackAdvice(missing string) string {
 		return "; bring back " + missing + ": that unblocks this without data loss" + v.lastResortAdvice()
 	}
 
+	// The holder of the Lease was sent a forced FAILOVER, but has not been seen PRIMARY. That failover will continue,
+	// so the advice must not say that no data is lost.
 	text := fmt.Sprintf(
 		"; the forced failover to %s was interrupted, and continues with data loss when you bring back %s",
 		holder, missing,
@@ -74,6 +76,7 @@ func (v *view) forcedRecoveryAdvice() string {
 		force = prefix + "force a failover"
 	}
 
+	// The list has the newest primary last.
 	for _, name := range slices.Backward(v.possiblePrimaries()) {
 		replica := v.snapshot.Find(name)
 		if v.whyCannotForce(replica).isZero() && v.isAsynchronousOrOnOwnVolume(replica) {
@@ -97,8 +100,9 @@ func (v *view) lastResortAdvice() string {
 	return v.ungroupedCopyAdvice("; if that is not possible, ")
 }
 
-// ungroupedCopyAdvice tells a person what to do if no replica can be forced, but one has copies outside the group, as
-// in the middle of a rejoin. Such copies can join only under a primary. It returns "" if there is no such replica.
+// ungroupedCopyAdvice returns the advice for a group in which no replica can be forced, but a replica has database
+// copies outside the group, as in the middle of a rejoin. Such copies can join only under a primary, so the advice is
+// to move the data to a new group. The text begins with prefix, and is "" if there are no such copies.
 func (v *view) ungroupedCopyAdvice(prefix string) string {
 	const maxNamedDatabases = 3
 
@@ -138,11 +142,14 @@ func (v *view) mostCompleteReplica() *ag.Replica {
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if !v.whyCannotForce(replica).isZero() || v.mayHaveOutdatedVolume(replica) {
+
+		mayBeSuggested := v.whyCannotForce(replica).isZero() && !v.mayHaveOutdatedVolume(replica)
+		if !mayBeSuggested {
 			continue
 		}
 
-		if !v.whyNotCounted(replica).isZero() && len(replica.Local.Databases) == 0 {
+		countsInElection := v.whyNotCounted(replica).isZero()
+		if !countsInElection && len(replica.Local.Databases) == 0 {
 			continue
 		}
 
@@ -159,7 +166,7 @@ func (v *view) mostCompleteReplica() *ag.Replica {
 func (v *view) looksMoreComplete(replica, other *ag.Replica) bool {
 	counts := v.whyNotCounted(replica).isZero()
 	if counts != v.whyNotCounted(other).isZero() {
-		return counts
+		return counts // Exactly one of the two counts, and that one is preferred.
 	}
 
 	if replica.Local.Sequence != other.Local.Sequence {

@@ -27,8 +27,9 @@ func newRefusal(rule ag.Rule, format string, args ...any) refusal {
 	return refusal{rule: rule, why: fmt.Sprintf(format, args...)}
 }
 
-// whyNotCounted returns why the replica does not count in an election, or no refusal. A replica counts toward the
-// quorum, and with its sequence number, if it passes whyNotOnOwnVolume and is not stale (R12).
+// whyNotCounted returns why the replica does not count in an election, or a zero refusal if it counts. Only a replica
+// that counts adds to the quorum and has its sequence number compared. It must be synchronous, respond with the data
+// volume that the Lease records for it, and not be stale (R12).
 func (v *view) whyNotCounted(replica *ag.Replica) refusal {
 	if refused := v.whyNotOnOwnVolume(replica); !refused.isZero() {
 		return refused
@@ -42,8 +43,10 @@ func (v *view) whyNotCounted(replica *ag.Replica) refusal {
 	return refusal{}
 }
 
-// whyNotOnOwnVolume returns no refusal if the replica is a recorded synchronous replica that responds with the data
-// that the Lease records for it. The replica may be stale: R13 asks no more than this of the last primary.
+// whyNotOnOwnVolume checks that the replica is synchronous, is in the commit rule of the Lease, responds, and has the
+// data volume that the Lease records for it. It returns the first objection, or a zero refusal.
+//
+// A stale replica passes this check, because R13 asks no more than this of the last primary.
 func (v *view) whyNotOnOwnVolume(replica *ag.Replica) refusal {
 	if replica == nil {
 		return newRefusal("R12", "it is not in the spec")
@@ -66,7 +69,8 @@ func (v *view) whyNotOnOwnVolume(replica *ag.Replica) refusal {
 	return v.whyNotTrusted(replica)
 }
 
-// respondsOnOwnVolume reports whether whyNotOnOwnVolume has no objection. It is false for nil.
+// respondsOnOwnVolume reports whether the replica is a synchronous replica of the commit rule that responds with the
+// data volume that the Lease records for it. It is false for nil.
 func (v *view) respondsOnOwnVolume(replica *ag.Replica) bool {
 	return v.whyNotOnOwnVolume(replica).isZero()
 }
@@ -114,8 +118,11 @@ func (v *view) whyNotThisReplica(replica *ag.Replica) refusal {
 	return refusal{}
 }
 
-// asOwnerOfVolume returns the replica with the name and mode of the replica whose volume its pod has mounted. What a
-// volume in the wrong pod shows can forbid a promotion, although it never counts in favor of one.
+// asOwnerOfVolume handles a pod that has mounted the volume of another replica. For example, if the server in pod db-1
+// calls itself db-2, the result is what was observed in db-1, with the name and mode of db-2. A replica on its own
+// volume is returned unchanged.
+//
+// What a volume in the wrong pod shows can forbid a promotion, but never counts in favor of one.
 func (v *view) asOwnerOfVolume(replica ag.Replica) ag.Replica {
 	for i := range v.snapshot.Replicas {
 		if owner := &v.snapshot.Replicas[i]; isSameServer(replica.Local.ServerName, owner.Name) {
@@ -132,6 +139,7 @@ func (v *view) asOwnerOfVolume(replica ag.Replica) ag.Replica {
 // A replica with failoverMode Manual may win if a person has requested the role change. It may also win if it was the
 // last primary: a person has chosen it before, and promoting it again moves nothing.
 func (v *view) whyCannotWin(replica *ag.Replica, requestedByPerson bool) refusal {
+	// spec.Auto means failoverMode Automatic. Fenced means that the user keeps the SQL Server of this replica stopped.
 	spec := v.policyOf(replica.Name)
 	switch {
 	case spec == nil:
@@ -146,6 +154,7 @@ func (v *view) whyCannotWin(replica *ag.Replica, requestedByPerson bool) refusal
 		return newRefusal("R12", "database %s is SUSPECT there", suspectDatabase(replica))
 	case v.input.Memory.Certificates.WhyUnfit(replica) != "" && !v.wasLastPrimary(replica):
 		return newRefusal("R12", "%s", v.input.Memory.Certificates.WhyUnfit(replica))
+	// The Lease is granted to one lifetime of the container (a run), which only the instance manager can identify.
 	case runOf(replica).Zero():
 		return newRefusal("R12", "its instance manager does not answer: no run can be granted the Lease")
 	}
@@ -171,8 +180,9 @@ func (v *view) wasLastPrimary(replica *ag.Replica) bool {
 		return slices.Contains(primaries, replica.Name)
 	}
 
-	// A recreated Lease record names no primary, so the replica's own configuration is asked. Once the replica is
-	// taken offline, that no longer tells, and its nomination does instead.
+	// A Lease record that was recreated names no primary, so the replica's own configuration decides. That
+	// configuration stops naming the replica as primary once the replica is taken offline. From then on, it is enough
+	// that the replica is the target of the role change in progress.
 	op := v.authority.Operation
 
 	return replica.IsPrimaryInOwnConfiguration() || (op != nil && op.Target == replica.Name)
@@ -194,7 +204,8 @@ func (v *view) currentServerRefusal(replica *ag.Replica) (ag.Refusal, bool) {
 	return ag.Refusal{}, false
 }
 
-// countedWitness returns the witness or nil, and a refusal if no witness counts in an election.
+// countedWitness returns the witness (the configuration-only replica), or nil if there is none. The refusal is zero if
+// the witness counts in an election. A witness that does not count is returned too, so that messages can name it.
 func (v *view) countedWitness() (*ag.Replica, refusal) {
 	witness := v.witnessReplica()
 	switch {
@@ -208,7 +219,8 @@ func (v *view) countedWitness() (*ag.Replica, refusal) {
 		return witness, refused
 	}
 
-	// A witness that has missed the last promotion cannot tell which secondaries that primary has left behind.
+	// A sequence number includes a count of promotions. A witness with a lower count than the last primary has missed
+	// that promotion, and cannot know which secondaries have fallen behind since.
 	lastPrimary := v.authority.LastPrimary
 	if promotionCount(v.recordedSequence(lastPrimary)) > promotionCount(witness.Local.Sequence) {
 		return witness, newRefusal("R13", "it has not voted since %s became primary", lastPrimary)
@@ -226,7 +238,7 @@ func modeText(m ag.Mode) string {
 		return "AsynchronousCommit: it may lack commits"
 	case ag.ModeConfigurationOnly:
 		return "ConfigurationOnly: it has no databases"
-	case ag.ModeUnknown:
+	case ag.ModeUnknown: // It gets the same text as any other value.
 	}
 
 	return "of unknown availability mode"

@@ -6,11 +6,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleAuthority recreates a Lease that proves nothing, because it is missing, is older than one that was seen before,
-// or belongs to another custom resource (R4). It claims every pass until that is done.
+// ruleAuthority recreates the Lease record (the authority) if it cannot be trusted: the Lease is missing, is older than
+// one that was seen before, or belongs to another custom resource (R4). It returns true until the record is recreated,
+// so that no other rule acts meanwhile.
 //
-// It waits until it is clear which replica may write: either exactly one replica reports PRIMARY, or all synchronous
-// replicas report another role. Only a request for a forced failover ends the wait for a missing replica.
+// The rule waits until it is clear which replica may write: either exactly one replica reports PRIMARY, or all
+// synchronous replicas report another role. Only a request for a forced failover ends the wait for a missing replica.
 func ruleAuthority(v *view, d *draft) bool {
 	why := v.whyRecordIsLost()
 	if why == "" {
@@ -30,6 +31,7 @@ func ruleAuthority(v *view, d *draft) bool {
 		}
 	case 1:
 		holder = primaries[0]
+		// The Lease names one lifetime of the container (a run), which only the instance manager can identify.
 		if runOf(holder).Zero() {
 			d.addBlock(ag.ReasonAuthorityLost, "R4", holder.Name,
 				"%s, and the instance manager of the PRIMARY does not respond", why)
@@ -50,16 +52,17 @@ func ruleAuthority(v *view, d *draft) bool {
 	return true
 }
 
-// canForceWithoutRecord reports whether a person has requested a forced failover that can begin under a recreated Lease
-// record. That record lists the unknown holder as unfenced, so the promotion waits for the whole failover wait.
+// canForceWithoutRecord reports whether a person has requested a forced failover that can begin although the Lease
+// record is lost. The recreated record will assume that an unknown primary may still write. The promotion therefore
+// waits until the write lease of that primary must have expired.
 func (v *view) canForceWithoutRecord() bool {
-	// The loss cannot be measured, so a request that limits it does not qualify.
+	// Without the record the data loss cannot be measured, so a request with a limit on the loss does not qualify.
 	request := v.pendingForceRequest()
 	if request == nil || request.MaxLossSeconds != 0 {
 		return false
 	}
 
-	// An unknown holder cannot be proven dead, so waiting must be able to fence it.
+	// An unknown primary cannot be proven dead. Only the expiry of its write lease can stop it.
 	if !v.canFenceByWaiting() {
 		return false
 	}
@@ -67,7 +70,9 @@ func (v *view) canForceWithoutRecord() bool {
 	return v.withRecreatedRecord().whyCannotForce(v.snapshot.Find(request.Target)).isZero()
 }
 
-// canFenceByWaiting reports whether the group has a working write lease, so that the failover wait stops a primary.
+// canFenceByWaiting reports whether waiting is enough to stop an unreachable primary. That needs a working write lease:
+// the timer in SQL Server after whose expiry a primary acknowledges no commit. A group with clusterType NONE (External
+// is false) has no write lease.
 func (v *view) canFenceByWaiting() bool { return v.policy.External && !v.authority.NoWriteLease }
 
 // withRecreatedRecord returns the view as it would be after the Lease record was recreated without a holder.
@@ -79,6 +84,8 @@ func (v *view) withRecreatedRecord() *view {
 func (v *view) lostRecordAdvice(missing string) string {
 	text := "; bring back " + missing + ": that unblocks this without data loss"
 
+	// A forced failover would run under the recreated record, so its target is chosen under that record. It is offered
+	// only if waiting can stop the missing replica, which may be the primary.
 	recreated := v.withRecreatedRecord()
 	if v.canFenceByWaiting() {
 		if best := recreated.mostCompleteReplica(); best != nil {
@@ -90,8 +97,8 @@ func (v *view) lostRecordAdvice(missing string) string {
 	return text + "; if its volume is lost, start it with an empty one"
 }
 
-// whyRecordIsLost returns why the Lease proves nothing, or "". It must exist, belong to this custom resource, and be no
-// older than any Lease that was seen before (R4).
+// whyRecordIsLost returns why the Lease record cannot be trusted, or "". The Lease must exist, belong to this custom
+// resource, and be no older than any Lease that was seen before (R4).
 func (v *view) whyRecordIsLost() string {
 	switch {
 	case !v.authority.Exists:
@@ -108,6 +115,8 @@ func (v *view) whyRecordIsLost() string {
 			continue
 		}
 
+		// The epoch and the number of the commit rule only grow. If an instance manager has seen a higher one, the
+		// Lease has gone back in time.
 		if manager.HighestEpoch > v.authority.Epoch || manager.HighestRule > v.authority.Rule.Number {
 			return fmt.Sprintf(
 				"the Lease (epoch %d, rule %d) is older than what the manager of %s has seen (epoch %d, rule %d)",
@@ -119,16 +128,18 @@ func (v *view) whyRecordIsLost() string {
 	return v.whyRecordLooksRestored()
 }
 
-// whyRecordLooksRestored returns a reason if the Lease record counts fewer swaps than an instance manager or a
-// controller has seen, and otherwise "". This detects a backup from an earlier moment of the same epoch (R4).
+// whyRecordLooksRestored returns why the Lease seems to have been restored from a backup, or "" (R4). Swaps counts the
+// changes of the Lease record. A count below one that an instance manager or a controller has seen reveals a backup,
+// even if the epoch is the same.
 func (v *view) whyRecordLooksRestored() string {
 	if v.omits(ag.RuleOlderLeaseProvesNothing) || v.omits(ag.RuleFewerSwapsMeanOlderLease) {
 		return ""
 	}
 
-	// A record without a count was written by a release that did not count.
 	seen := max(v.snapshot.HighestSwaps(), v.input.Memory.Swaps)
-	if v.authority.Swaps <= 0 || v.authority.Swaps >= seen {
+	hasCount := v.authority.Swaps > 0 // Older releases of the operator did not count.
+
+	if !hasCount || v.authority.Swaps >= seen {
 		return ""
 	}
 
@@ -162,8 +173,9 @@ func (v *view) replicaWithUnknownRole() string {
 
 // recreatedRecord returns the record that replaces a lost Lease. holder is the replica that reports PRIMARY, or nil.
 //
-// The record assumes the least. Its counters are above all that were seen. Its commit rule has all synchronous replicas
-// and k = 0, so that all of them must count in an election. If there is a holder, all others are stale.
+// The record makes the most cautious assumptions. Its counters continue from the highest that were seen. Its commit
+// rule lists all synchronous replicas and assumes that commits waited for no secondary (K is 0), so an election needs
+// all of them. If there is a holder, the others are stale: they count in no election until they have caught up.
 func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 	epoch, ruleNumber := v.highestEpochAndRuleSeen()
 	next := ag.Authority{
@@ -188,13 +200,15 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 		}
 	}
 
-	// The notes were lost too. After a forced failover, any replica but the primary may hold the lost commits.
+	// The notes list the replicas that may hold commits which a forced failover has lost. That list is gone too. So if
+	// there was a forced failover, every replica but the primary is listed.
 	next.Notes = v.buildNotes(next.Epoch, func(replica *ag.Replica) bool {
 		return v.historyHasForcedFailover() && (holder == nil || replica.Name != holder.Name)
 	})
 
 	if holder == nil {
-		// The unknown holder of the lost Lease may still have a valid write lease.
+		// The unknown holder of the lost Lease may still be writing. Listing it as unfenced makes the next promotion
+		// wait until its write lease has expired.
 		next.Unfenced = []ag.Grant{{Epoch: next.Epoch - 1, TakenAt: v.now, Promoted: true}}
 		return next
 	}
@@ -202,6 +216,8 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 	next.Holder = runOf(holder)
 	next.LastPrimary = holder.Name
 	next.GroupID = holder.Local.GroupID
+	// Unchecked lists the replicas that an unrecorded forced failover may have left behind. The primary is not one of
+	// them.
 	next.Notes.Unchecked = withoutName(next.Notes.Unchecked, holder.Name)
 
 	return next

@@ -12,11 +12,12 @@ import (
 // (docs/adr/0076-crash-loop-delay.md). The delay postpones the election and chooses among equal candidates. It does not
 // change which replicas may win.
 
-// crashLoopDelay returns how much longer the election waits for the holder to restart. The result is not positive if
-// the election does not wait.
+// crashLoopDelay returns how much longer the election waits for a crashed primary (the holder of the Lease) to restart.
+// The election waits only if that primary crashed soon after an automatic promotion. A result of zero or less means no
+// wait.
 func (v *view) crashLoopDelay(memory *ag.Memory) time.Duration {
-	// If the restarted container exits too, the proof of the holder's death is lost. Only with a write lease can the
-	// failover wait take its place.
+	// Waiting has a risk: if the restarted container exits too, the proof that the primary is dead is lost. A failover
+	// must then rely on the expiry of the write lease, so a group without one does not wait.
 	if !v.policy.AutoFailover || !v.canFenceByWaiting() {
 		return 0
 	}
@@ -28,6 +29,7 @@ func (v *view) crashLoopDelay(memory *ag.Memory) time.Duration {
 	lastChange := memory.History[0]
 	wasAutomatic := lastChange.Kind == ag.ChangeAutomatic && lastChange.RequestID == ""
 	promotedThisHolder := lastChange.Epoch == v.authority.Epoch
+	// HeadlessSince is when the group lost its primary. MinBetween is minTimeBetweenFailoversSeconds.
 	crashedSoonAfter := timeBetween(lastChange.CompletedAt, memory.HeadlessSince) < v.policy.MinBetween
 
 	if !wasAutomatic || !promotedThisHolder || !crashedSoonAfter {
@@ -46,6 +48,7 @@ func (v *view) isHolderRestartingInPlace() bool {
 		return false
 	}
 
+	// run names the pod and the node in which the container ran when it was granted the Lease.
 	run := v.authority.Holder
 	pod := holder.Pod
 
@@ -69,8 +72,9 @@ func (v *view) isHolderRestartingInPlace() bool {
 	return mayBePromoted && lostDatabase(holder) == ""
 }
 
-// awaitRestart nominates the holder's replica as soon as it wins an election. Until then it nominates no other replica,
-// and reports the remaining delay as a block.
+// awaitRestart gives a crashed primary time to restart. If that replica wins an election, its promotion begins. Until
+// then no other replica is chosen, and a block tells people how long the delay lasts. The result is true if no other
+// rule may act in this pass.
 func (v *view) awaitRestart(d *draft, cause string, remaining time.Duration) bool {
 	holder := v.authority.Holder.Replica
 	failoverHint := ". To fail over now: " + v.commands().Failover()
@@ -95,8 +99,9 @@ func (v *view) awaitRestart(d *draft, cause string, remaining time.Duration) boo
 	return true
 }
 
-// restartedNominee returns the name of the last primary if it was nominated again and the crash loop delay is enabled,
-// and otherwise "". The repeated election prefers it, so that an equal candidate does not take its place.
+// restartedNominee returns the target of an operation that promotes the last primary again, as after a crash. The
+// election is repeated in every pass and prefers this replica, so that an equal candidate does not take its place. The
+// result is "" for any other operation, for an aborted switchover, and if the crash loop delay is off.
 func (v *view) restartedNominee(op *ag.Operation) string {
 	if v.policy.CrashLoopDelay > 0 && isSelfPromotion(op) && op.Aborted == "" {
 		return op.Target

@@ -35,8 +35,9 @@ type Input struct {
 	Omit ag.Omit
 }
 
-// Decide chooses the next step for the group. It runs the ordered rules until one of them claims the pass, and then
-// all upkeep rules. It never changes its input.
+// Decide chooses the next step for the group. It runs the ordered rules by priority, until one returns true to claim
+// this round (a pass) for itself. The upkeep rules, such as those for labels and readiness, run afterwards. Decide
+// never changes its input.
 func Decide(in Input) ag.Decision {
 	v := newView(in)
 	d := newDraft(v)
@@ -47,6 +48,7 @@ func Decide(in Input) ag.Decision {
 		}
 	}
 
+	// Not even the upkeep rules run for a group that is paused or not initialized yet.
 	if d.stopped {
 		return d.finishedDecision()
 	}

@@ -9,7 +9,8 @@ import (
 )
 
 // startSwitchover begins every planned change of the primary. It records the operation in the Lease, removes the
-// primary's role label and takes the primary offline. The operation is overdue after limit.
+// primary's role label and takes the primary offline. The operation is overdue after limit. It always returns true: no
+// other rule acts in this pass.
 func (v *view) startSwitchover(
 	d *draft,
 	kind ag.OperationKind,
@@ -52,13 +53,14 @@ func (v *view) demotePrimary(d *draft, primary *ag.Replica, why string) {
 	d.checkAgainSoon("%s to be offline", primary.Name)
 }
 
-// continueDemoting takes the next step in phase demoting, in which the old primary still holds the Lease and is being
-// taken offline.
+// continueDemoting takes the next step in the first phase of a switchover. The old primary still holds the Lease and is
+// being taken offline. The result is true if no other rule may act in this pass.
 func (v *view) continueDemoting(d *draft, op *ag.Operation) bool {
 	oldPrimary := v.leaseHolder()
 	target := v.snapshot.Find(op.Target)
 
 	state := v.holderState()
+	// Another role counts as offline only if the container may still be the one that was granted the Lease.
 	isOffline := state == holderNotPrimary && mayBeRun(oldPrimary, v.authority.Holder)
 
 	switch {
@@ -67,6 +69,8 @@ func (v *view) continueDemoting(d *draft, op *ag.Operation) bool {
 	case state == holderWriting && v.isOverdue(op):
 		return v.cancelOperation(d, op, "the primary was not offline in time")
 	case state == holderWriting:
+		// The primary still writes, so check the target again before interrupting it. A primary that is only to be
+		// promoted again (a self-promotion) is its own target, and need not pass this check.
 		if refused := v.whyNoSwitchoverTo(target); !refused.isZero() && !isSelfPromotion(op) {
 			return v.cancelOperation(d, op, fmt.Sprintf("%s: %s: %s", op.Target, refused.rule, refused.why))
 		}
@@ -82,6 +86,7 @@ func (v *view) continueDemoting(d *draft, op *ag.Operation) bool {
 		return v.cancelOperation(d, op, "the primary did not answer in time")
 	}
 
+	// The state of the old primary is unknown, and there is time left to wait for it.
 	d.reportFinding(v.authority.Holder.Replica, ag.SymptomNone, "%s", unreachableText(oldPrimary))
 	d.checkAgainSoon("%s to answer", v.authority.Holder.Replica)
 
@@ -90,13 +95,14 @@ func (v *view) continueDemoting(d *draft, op *ag.Operation) bool {
 
 // completeSwitchover promotes the target once the old primary is confirmed offline. It compares both replicas again
 // first, because the target must have every commit that the old primary has acknowledged (R20). If the target cannot
-// take over, a substitute does, or the switchover is aborted.
+// take over, a substitute does, or the switchover is aborted. The result is true if no other rule may act in this pass.
 func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target *ag.Replica) bool {
 	obstacle := v.whyTargetIsUnfit(target)
 	if obstacle == "" {
 		obstacle = v.whyTargetIsIncomplete(target, oldPrimary)
 		if obstacle != "" && !v.allReadAfterDemotion() {
-			// The target may only seem incomplete, because it was read before the old primary went offline.
+			// The target may only seem to lack commits, because it was read before the old primary went offline.
+			// Remember when the old primary was first seen offline, and compare again in a later pass.
 			if d.result.Watch.Offline == 0 {
 				d.result.Watch.Offline = v.input.Clock.Ended
 			}
@@ -115,11 +121,13 @@ func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target
 		return v.abortSwitchover(d, op, oldPrimary, obstacle)
 	}
 
-	// With clusterType NONE there is no lease to give back to the old primary, so an overdue switchover continues.
+	// Only clusterType EXTERNAL aborts an overdue switchover. With clusterType NONE there is no lease to give back to
+	// the old primary, so the switchover continues.
 	if v.isOverdue(op) && v.policy.External {
 		return v.abortSwitchover(d, op, oldPrimary, "the time for the move is over")
 	}
 
+	// An open fence means that an even earlier holder of the Lease may still write. The promotion must wait.
 	if _, isOpen := v.longestOpenFence(v.fencesOfOldHolders()); isOpen {
 		return v.continueAsFailover(d, op, target)
 	}
@@ -127,18 +135,20 @@ func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target
 	return v.promoteSwitchoverTarget(d, op, oldPrimary, target)
 }
 
-// abortSwitchover promotes the old primary again, which is offline and has never lost the Lease.
+// abortSwitchover promotes the old primary again, which is offline and has never lost the Lease. It always returns
+// true: no other rule acts in this pass.
 func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replica, why string) bool {
 	if v.awaitEarlierHolders(d, oldPrimary) {
 		return true
 	}
 
 	next := v.authority.Clone()
-	next.Unfenced = nil
+	next.Unfenced = nil // The check above has shown that no earlier holder can write.
 	next.Operation = v.withStep(op, ag.PhasePromoting, "%s; %s is promoted again", why, oldPrimary.Name)
-	next.Operation.Before = 0
+	next.Operation.Before = 0 // The sequence number of a former primary does not show which commits it has.
 	next.Operation.Aborted = why
 	next.Operation.Target = oldPrimary.Name
+	// The old deadline may have passed, so the promotion gets a new one, counted from now.
 	next.Operation.Deadline = next.Operation.StartedAt.Add(
 		timeBetween(op.StartedAt, v.now) + recoverySlackSeconds*second,
 	)
@@ -154,11 +164,13 @@ func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replic
 }
 
 // promoteSwitchoverTarget grants the Lease to the target and sends it FAILOVER in the same pass. The caller has checked
-// that the target has every commit, and that no earlier holder can write.
+// that the target has every commit, and that no earlier holder can write. It always returns true: no other rule acts in
+// this pass.
 func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, target *ag.Replica) bool {
 	next := v.grantLease(grantOptions{to: target, previousEndedBy: ag.ProofDemoted, planned: true})
 	next.Unfenced = nil
 	next.Rule = v.weakerCommitRule(target)
+	// The target may be PRIMARY from now on. It goes to the end of the list, where the newest one belongs.
 	next.MaybePrimary = append(withoutName(next.MaybePrimary, target.Name), target.Name)
 	next.Operation = v.withStep(op, ag.PhasePromoting,
 		"%s is offline; %s has every commit (configuration %d); promoting %s",
@@ -167,6 +179,8 @@ func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, t
 
 	const reliesOnLastPrimary, force, lossless = false, false, true
 
+	// The order matters. First the instance managers agree to stop confirming earlier holders (the seal, R22). Only if
+	// enough of them agree is the Lease record changed, and FAILOVER comes last.
 	d.addAction(v.sealManagers(target, next.Epoch, reliesOnLastPrimary))
 	d.addAction(ag.Swap{Next: next, Why: oldPrimary.Name + " is offline and " + target.Name + " has every commit"})
 	d.addAction(v.failoverStatement(target, next.Epoch, force, lossless))
@@ -176,8 +190,9 @@ func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, t
 	return true
 }
 
-// substituteTarget returns a replica that has every commit of a primary that is about to stop, or nil. Promoting that
-// primary again would only add a second outage. A target that a person has chosen is never replaced.
+// substituteTarget returns another target for a handover whose planned target cannot take over, or nil. A handover
+// moves the role away from a primary that is about to stop, so promoting that primary again would only add a second
+// outage. The substitute must have every commit. A target that a person has chosen is never replaced.
 func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Replica {
 	whyStopping, _ := v.whyPrimaryIsStopping(primary)
 	if op.Kind != ag.OperationHandover || whyStopping == "" || v.isOverdue(op) {
@@ -188,6 +203,8 @@ func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Repli
 
 	for _, replica := range v.countedSecondaries(primary) {
 		mayTakeOver := replica.Mode == ag.ModeSynchronous && v.whyCannotWinAutomatically(replica).isZero()
+		// Promoting a newer major version upgrades the databases for good. That is acceptable only if the planned
+		// target would have done the same.
 		unplannedUpgrade := replica.Upgrades(primary) && (planned == nil || replica.Upgrades(planned))
 
 		if mayTakeOver && !unplannedUpgrade && v.whyTargetIsIncomplete(replica, primary) == "" {
@@ -209,7 +226,8 @@ func (v *view) whyCannotWinOnRequest(replica *ag.Replica) refusal {
 	return v.whyCannotWin(replica, true)
 }
 
-// changeTarget records another target for the operation. The next pass compares it with the old primary again.
+// changeTarget records another target for the operation. The next pass compares it with the old primary again. It
+// always returns true: no other rule acts in this pass.
 func (v *view) changeTarget(d *draft, op *ag.Operation, target *ag.Replica, why string) bool {
 	why += "; " + target.Name + " takes over instead"
 
@@ -223,21 +241,25 @@ func (v *view) changeTarget(d *draft, op *ag.Operation, target *ag.Replica, why 
 	return true
 }
 
-// awaitEarlierHolders delays the new promotion of the old primary until every holder before it is proven unable to
-// write (R9). It reports whether the promotion must wait.
+// awaitEarlierHolders reports whether the old primary must wait before it is promoted again. It must wait until every
+// earlier holder of the Lease is proven unable to write (R9). An earlier holder that still reports PRIMARY is taken
+// offline.
 func (v *view) awaitEarlierHolders(d *draft, oldPrimary *ag.Replica) bool {
 	fences := v.fencesOfOldHolders()
 	return v.takeOldPrimaryOffline(d, fences, oldPrimary.Name) || v.awaitFence(d, fences)
 }
 
 // continueAsFailover grants the Lease to the target of a switchover without promoting it yet, because an earlier holder
-// may still write. The operation continues in phase fencing, as a failover does.
+// may still write. The operation continues in phase fencing, as a failover does. It always returns true: no other rule
+// acts in this pass.
 func (v *view) continueAsFailover(d *draft, op *ag.Operation, target *ag.Replica) bool {
 	next := v.grantLease(grantOptions{to: target, previousEndedBy: ag.ProofDemoted, planned: true})
 	next.Operation = v.withStep(op, ag.PhaseFencing, "%s nominated; an earlier holder is not fenced yet", target.Name)
 
 	const reliesOnLastPrimary = false
 
+	// The instance managers must agree to stop confirming earlier holders (the seal, R22) before the Lease record
+	// changes.
 	d.addAction(v.sealManagers(target, next.Epoch, reliesOnLastPrimary))
 	d.addAction(ag.Swap{Next: next, Why: target.Name + " nominated; an earlier holder is not fenced yet"})
 	d.checkAgainSoon("the fence")
@@ -265,6 +287,7 @@ func (v *view) whyTargetIsUnfit(target *ag.Replica) string {
 // allReadAfterDemotion reports whether every replica was read after the old primary was seen offline. That is not so
 // in the first pass that sees it offline, which may have read the other replicas earlier.
 func (v *view) allReadAfterDemotion() bool {
+	// Offline is when the old primary was first seen offline, or 0. Began is when the reads of this pass began.
 	return v.watch.Offline > 0 && v.input.Clock.Began >= v.watch.Offline
 }
 
@@ -280,14 +303,16 @@ func (v *view) whyTargetIsIncomplete(target, oldPrimary *ag.Replica) string {
 	}
 
 	if target.Behind(oldPrimary) {
+		// Being behind is harmless if no client was told of the commits at the end of the old primary's log.
 		lacksOnlyUnacknowledgedLog := v.allReadAfterDemotion() && v.hasAcknowledgedCommits(target, oldPrimary)
 		if !lacksOnlyUnacknowledgedLog {
 			return fmt.Sprintf("R20: %s is behind %s in some database", target.Name, oldPrimary.Name)
 		}
 	}
 
-	// The old primary may report the log position of its slowest secondary as its own, so the target is compared with
-	// the other secondaries too. With clusterType NONE, SQL Server does not refuse a target that is behind.
+	// With clusterType NONE (External is false), SQL Server does not refuse a target that is behind. The comparison
+	// above can miss that, because the old primary may report the log position of its slowest secondary as its own. So
+	// the target is compared with the other secondaries too.
 	if ahead := v.secondaryAheadOf(target, oldPrimary); ahead != "" && !v.policy.External {
 		return fmt.Sprintf("R20: %s is behind %s in some database", target.Name, ahead)
 	}
@@ -296,10 +321,11 @@ func (v *view) whyTargetIsIncomplete(target, oldPrimary *ag.Replica) string {
 }
 
 // hasAcknowledgedCommits reports whether the target has every acknowledged commit, even if the old primary has more
-// log. The end of that log may be commits that were never acknowledged, or may come from OFFLINE itself.
+// log. The end of that log may hold commits that were never acknowledged, or records that taking the primary offline
+// has written.
 //
-// Each acknowledged commit is on k secondaries. If a quorum of secondaries responds, one of those k is among them. So
-// a target that is behind none of them has the commit too.
+// Each acknowledged commit is on as many secondaries as the commit rule requires. If enough secondaries respond, at
+// least one of them has the commit. A target that is behind none of them has the commit too.
 func (v *view) hasAcknowledgedCommits(target, oldPrimary *ag.Replica) bool {
 	enoughRespond := len(v.countedSecondaries(oldPrimary)) >= v.authority.Rule.ResponsesNeeded()
 	return enoughRespond && v.secondaryAheadOf(target, oldPrimary) == ""

@@ -24,6 +24,8 @@ type draft struct {
 	labeled []string
 }
 
+// newDraft returns a decision without actions. It starts from copies of what is carried from one pass to the next:
+// Memory, which is stored, and Watch, which only this process keeps.
 func newDraft(v *view) *draft {
 	memory := cloneMemory(v.input.Memory)
 	memory.Timings = v.managerTimings
@@ -44,14 +46,16 @@ func (d *draft) addAction(action ag.Action) bool {
 
 		d.swapped = true
 
-		// The notes are updated here, so that no rule that changes the record can forget them.
+		// A swap replaces the Lease record. The notes in the record, such as which replicas may hold lost commits, are
+		// updated here so that no rule can forget them.
 		d.view.carryNotes(&swap.Next)
 		d.view.noteLeftOut(&swap.Next)
 		d.view.noteSuccession(&swap.Next)
 		action = swap
 	}
 
-	// A seal with too few instance managers is bound to fail, so people are told why.
+	// A seal asks the instance managers to stop confirming the old primary. With too few of them it is bound to fail.
+	// The action is still added, and a block tells people why the failover does not proceed.
 	if seal, isSeal := action.(ag.Seal); isSeal && len(seal.Replicas) < seal.Need {
 		d.addBlock(ag.ReasonManagersNotSealed, "R22", "",
 			"%d instance managers must agree to a failover, and only that of %s responds",

@@ -26,13 +26,16 @@ const (
 )
 
 // ruleDrain switches over to a replica on a node that stays, when the node of the primary is being drained. This
-// switchover is not urgent, so it waits until it disturbs nothing. If the pod is evicted first, ruleHandover acts.
+// switchover is not urgent, so it waits until it disturbs nothing. If the pod is evicted first, ruleHandover acts. It
+// returns true if it starts the switchover.
 func ruleDrain(v *view, d *draft) bool {
 	primary := v.confirmedPrimary()
 	if primary == nil {
 		return false
 	}
 
+	// drain is carried from pass to pass. It says since when this drain is seen, and how many switchovers it has
+	// caused.
 	drain := &d.result.Watch.Drain
 	if !primary.Pod.NodeDraining {
 		*drain = ag.DrainSighting{}
@@ -40,7 +43,8 @@ func ruleDrain(v *view, d *draft) bool {
 	}
 
 	if drain.Replica != primary.Name {
-		// The attempts still count: an aborted switchover may end on another node that is being drained.
+		// The time starts again for another primary, but Attempts is kept: an aborted switchover may end on another
+		// node that is being drained.
 		drain.Replica = primary.Name
 		drain.Since = v.input.Clock.Ended
 	}
@@ -57,7 +61,8 @@ func ruleDrain(v *view, d *draft) bool {
 
 	if whyItStays != "" {
 		if drain.Attempts == 0 && v.wholePoolIsDraining() {
-			// Tools also uncordon a pool one node after the other, so the time starts again when the first node stays.
+			// Every node is cordoned, and tools uncordon them one after the other. Restart the time, so that the
+			// primary does not leave just before its own node is uncordoned.
 			*drain = ag.DrainSighting{}
 		}
 
@@ -90,6 +95,7 @@ func ruleDrain(v *view, d *draft) bool {
 // longer than drainSettleTime.
 func (v *view) drainPause(primary *ag.Replica, attempts int) (pause time.Duration, why string) {
 	if attempts > 0 {
+		// The pause doubles with each attempt.
 		return drainRetryPause << (attempts - 1),
 			"the last switchover did not move it to a node that stays, and the operator will try again"
 	}
@@ -114,8 +120,8 @@ func (v *view) wholePoolIsDraining() bool {
 	})
 }
 
-// targetOnStayingNode returns the best target for a switchover that is on a node that stays and upgrades no database,
-// or "".
+// targetOnStayingNode returns the best target for a switchover, or "". The target's node must not be being drained. The
+// target must not run a newer major version either, because its promotion would upgrade the databases for good.
 func (v *view) targetOnStayingNode() string {
 	primary := v.leaseHolder()
 	isSuitable := func(r *ag.Replica) bool { return nodeStays(r) && !r.Upgrades(primary) }
@@ -129,8 +135,8 @@ func (v *view) targetOnStayingNode() string {
 		return best.Name
 	}
 
-	// During a drain, the best target is a preferred primary, or else the replica that started last. When all nodes are
-	// drained in turn, its node has already had its turn.
+	// The primary's node is being drained. Unless the spec prefers the best target, look for one whose container
+	// started later. When all nodes are drained in turn, the node of the youngest container has already had its turn.
 	for !slices.Contains(v.policy.Preferred, best.Name) {
 		startedLater := func(r *ag.Replica) bool {
 			isYounger := r.Pod.Container.StartedAt.After(best.Pod.Container.StartedAt)
@@ -160,6 +166,7 @@ func (v *view) returningTarget(primary *ag.Replica) string {
 		// The pod that replaces a terminating one is not scheduled to a node that is being drained.
 		willBeOnStayingNode := nodeStays(replica) || replica.Pod.Terminating
 
+		// A refusal is what is looked for here: there is no need to wait for a replica that can take over now.
 		if mayTakeOver && willBeOnStayingNode && !v.whyNoSwitchoverTo(replica).isZero() {
 			return replica.Name
 		}
@@ -223,6 +230,7 @@ func (v *view) whyNoDrainTarget(primary *ag.Replica) string {
 // interrupt, and for anything that could abort it. The primary must report the target as synchronized.
 func (v *view) whySwitchoverMustWait(primary, target *ag.Replica) string {
 	switch {
+	// Unfenced lists the earlier holders of the Lease that may still be able to write.
 	case len(v.authority.Unfenced) > 0:
 		return "an earlier primary is not confirmed stopped yet"
 	case !allDatabasesOnline(primary):
@@ -233,6 +241,7 @@ func (v *view) whySwitchoverMustWait(primary, target *ag.Replica) string {
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
+		// Remote is what the primary reports about this replica.
 		if replica.Remote == nil {
 			continue
 		}

@@ -49,9 +49,9 @@ type electionOptions struct {
 
 // holdElection chooses the replica to promote. It changes nothing.
 //
-// There are two ways to be sure that the winner has every acknowledged commit. Either a quorum of the synchronous
-// replicas counts (R13) and the winner has the newest configuration among them (R12), or the last primary responds
-// and the winner has everything that the last primary has.
+// There are two ways to be sure that the winner has every acknowledged commit. In the first, a quorum of the
+// synchronous replicas responds with trusted data (R13), and the winner has the highest sequence number among them
+// (R12). In the second, the last primary responds, and the winner has everything that the last primary has.
 func (v *view) holdElection(options electionOptions) election {
 	var result election
 
@@ -77,7 +77,7 @@ func (v *view) holdElection(options electionOptions) election {
 	}
 
 	if result.winner == "" && last != nil {
-		result.hasQuorum = true
+		result.hasQuorum = true // The last primary has every commit, so it takes the place of a quorum.
 		result.reliesOnLastPrimary = true
 
 		candidates = result.replicasWithAllCommitsOf(v, options, counted, last)
@@ -88,7 +88,8 @@ func (v *view) holdElection(options electionOptions) election {
 		result.winner = v.bestCandidate(options, candidates, last)
 	}
 
-	// Neither way is safe if a manual promotion may have left two histories.
+	// After a manual promotion, two replicas may each have commits that the other lacks. Neither way is safe then, so
+	// any winner is withdrawn.
 	if refused := v.whyPersonMustChoose(nil); !refused.isZero() {
 		if len(refused.forceTargets) == 0 && !options.primaryIsLive {
 			refused.why += "; bring back the replica that is missing" + v.lastResortAdvice()
@@ -109,7 +110,8 @@ func (v *view) holdElection(options electionOptions) election {
 	return result
 }
 
-// countReplicas returns the synchronous replicas that count. It records their names, and the refusals of the others.
+// countReplicas returns the synchronous replicas that count in the election, because they respond with trusted data. It
+// stores their names in e, and for each other synchronous replica the reason why it does not count.
 func (e *election) countReplicas(v *view, options electionOptions) []*ag.Replica {
 	var counted []*ag.Replica
 
@@ -131,8 +133,9 @@ func (e *election) countReplicas(v *view, options electionOptions) []*ag.Replica
 	return counted
 }
 
-// replicasWithAllCommitsOf returns the candidates of an election that relies on the last primary: that replica itself,
-// and the counted replicas with its configuration and all of its transaction log, as far as they may win.
+// replicasWithAllCommitsOf returns the candidates of an election that relies on the last primary instead of a quorum.
+// They are the last primary itself, and each counted replica with the same sequence number and no less transaction log.
+// A replica that may not be promoted is left out, and the reason is stored in e.
 func (e *election) replicasWithAllCommitsOf(
 	v *view,
 	options electionOptions,
@@ -147,6 +150,7 @@ func (e *election) replicasWithAllCommitsOf(
 		case !refused.isZero():
 			e.addRefusal(replica.Name, refused)
 		case !options.primaryIsLive && v.isLeftOut(replica, []*ag.Replica{last}):
+			// The replica is not marked as synchronized, so the last primary may have committed without it.
 			e.addRefusal(replica.Name, refuseNotFailoverReady(replica))
 		case replica.Name == last.Name || (replica.Local.Sequence == last.Local.Sequence && !replica.Behind(last)):
 			candidates = append(candidates, replica)
@@ -163,9 +167,10 @@ func (e *election) addRefusal(name string, refused refusal) {
 	}
 }
 
-// checkQuorum returns how many replicas an election needs, and whether it has them. So many synchronous replicas must
-// count that one of them is sure to know of every acknowledged commit (R13). In a group with a witness, a majority of
-// the synchronous replicas and the witness is enough too.
+// checkQuorum returns how many replicas an election needs, and whether it has them. synchronous is the number of
+// synchronous replicas that count. That number must be so high that one of them is sure to know of every acknowledged
+// commit (R13). In a group with a witness, a majority of the voters is enough too. The voters are the synchronous
+// replicas and the witness.
 func (v *view) checkQuorum(synchronous int, witnessCounts bool) (needed int, ok bool) {
 	needed = v.authority.Rule.ResponsesNeeded()
 	if v.omits(ag.RuleEnoughReplicasRespond) {
@@ -190,9 +195,9 @@ func (v *view) checkQuorum(synchronous int, witnessCounts bool) (needed int, ok 
 	return needed, false
 }
 
-// lastPrimaryOnOwnVolume returns the newest replica that was or may have been primary, provided that all such replicas
-// respond on their own volumes. Otherwise it returns nil. That replica has every acknowledged commit, because it was
-// elected when no earlier primary could write any more.
+// lastPrimaryOnOwnVolume returns the newest replica that was or may have been primary. That replica has every
+// acknowledged commit, because it was elected when no earlier primary could write any more. The result is nil unless
+// every possible primary responds with the data volume that the Lease records for it.
 func (v *view) lastPrimaryOnOwnVolume(options electionOptions) *ag.Replica {
 	if v.omits(ag.RuleLastPrimarySuffices) {
 		return nil
@@ -215,12 +220,13 @@ func (v *view) lastPrimaryOnOwnVolume(options electionOptions) *ag.Replica {
 		return nil
 	}
 
-	// A record that was recreated without a holder has no last primary. The argument still holds for a replica that
-	// was promoted under that record, because all replicas had to respond for its election (R4).
+	// A Lease record that was lost and recreated may name no last primary. A replica that the operator has promoted
+	// since then still qualifies, because all replicas had to respond for its election (R4).
 	if v.authority.LastPrimary == "" && !v.wasPromotedUnderRecord(newest.Name) {
 		return nil
 	}
 
+	// A person has promoted another replica since, which may have commits that this one lacks.
 	if v.hasUnknownLaterPromotion(highest) {
 		return nil
 	}
@@ -228,9 +234,11 @@ func (v *view) lastPrimaryOnOwnVolume(options electionOptions) *ag.Replica {
 	return newest
 }
 
-// hasUnknownLaterPromotion reports whether a replica has a configuration from a later promotion than highestKnown,
-// which the Lease record does not explain. A person has then promoted a replica without the operator seeing it, and
-// the last primary lacks what that replica has acknowledged.
+// hasUnknownLaterPromotion reports whether a person has promoted a replica without the operator seeing it. The last
+// primary then lacks what that replica has acknowledged.
+//
+// A sequence number includes a count of promotions. The sign is therefore a replica with a higher count than in the
+// sequence number highestKnown, for which the Lease record has no explanation.
 func (v *view) hasUnknownLaterPromotion(highestKnown int64) bool {
 	if v.omits(ag.RuleLaterPromotionOutranksLastPrimary) {
 		return false
@@ -273,7 +281,9 @@ func (e *election) eligibleCandidates(
 			continue
 		}
 
-		// The newest configuration may be the very one that marks this replica as not synchronized.
+		// The highest sequence number is not enough: the newest configuration may be the very one that marks this
+		// replica as not synchronized. Such a replica is refused if too few replicas with data respond to compare it
+		// with, or if the comparison shows that the primary may have committed without it.
 		if notFailoverReadyDatabase(replica) != "" && e.hasQuorum {
 			quorumNeedsWitness := len(counted) < v.authority.Rule.ResponsesNeeded()
 			if quorumNeedsWitness || (!options.primaryIsLive && v.isLeftOut(replica, counted)) {
@@ -297,9 +307,9 @@ func (e *election) eligibleCandidates(
 	return candidates
 }
 
-// ineligibleReplicaAhead returns a counted replica that may not win but has more transaction log than the candidate,
-// or nil. That matters only while the Lease record knows no last primary: the replica that is ahead may have been the
-// primary, and may have acknowledged commits without any secondary.
+// ineligibleReplicaAhead returns a replica that has more transaction log than the candidate but may not be promoted
+// itself, or nil. The check applies only if the Lease record names no former primary, as after the Lease was lost. The
+// replica that is ahead may then have been the primary, and may have acknowledged commits without any secondary.
 func (v *view) ineligibleReplicaAhead(
 	options electionOptions,
 	candidate *ag.Replica,
@@ -326,6 +336,7 @@ func (v *view) ineligibleReplicaAhead(
 // log, and takes options.prefer if that is one of them. Otherwise the oldest major version wins, and then
 // mostConvenientCandidate decides. last is the last primary if the election relies on it, and otherwise nil.
 func (v *view) bestCandidate(options electionOptions, candidates []*ag.Replica, last *ag.Replica) string {
+	// While a primary is writing, log positions keep moving and cannot be compared.
 	if !options.primaryIsLive {
 		candidates = v.candidatesWithMostLog(candidates, last)
 	}
@@ -349,6 +360,8 @@ func (v *view) candidatesWithMostLog(candidates []*ag.Replica, last *ag.Replica)
 		}
 	}
 
+	// Each candidate can be behind another one: A in one database, and B in a second. All of them stay if the commit
+	// rule guarantees that what they lack was never acknowledged.
 	if len(notBehind) == 0 && v.isMutualLagHarmless() {
 		return candidates
 	}
@@ -360,6 +373,7 @@ func (v *view) candidatesWithMostLog(candidates []*ag.Replica, last *ag.Replica)
 // drained, then one with clearly less to redo, then the spec's preference, and then the lowest ordinal. The replica
 // to avoid wins only if no other is left. The result is "" if there are no candidates.
 func (v *view) mostConvenientCandidate(candidates []*ag.Replica, avoid string) string {
+	// A node stays if it is not being drained. If no candidate has such a node, drains are ignored.
 	anyNodeStays := slices.ContainsFunc(candidates, func(r *ag.Replica) bool { return nodeStays(r) && r.Name != avoid })
 	isSuitable := func(r *ag.Replica) bool { return r.Name != avoid && (!anyNodeStays || nodeStays(r)) }
 
@@ -376,6 +390,7 @@ func (v *view) mostConvenientCandidate(candidates []*ag.Replica, avoid string) s
 		}
 	}
 
+	// Only the replica to avoid is left.
 	if choice == "" && len(candidates) > 0 {
 		return candidates[0].Name
 	}
@@ -383,9 +398,11 @@ func (v *view) mostConvenientCandidate(candidates []*ag.Replica, avoid string) s
 	return choice
 }
 
-// isMutualLagHarmless reports whether any candidate may win although each is behind another one in some database.
-// That is so if commits wait for at most half of the synchronous replicas, or for all secondaries. Every acknowledged
-// commit is then on every synchronized replica of the newest configuration, so what one lacks was never acknowledged.
+// isMutualLagHarmless reports whether any candidate may win when each is behind another one in some database.
+//
+// The answer depends on K, the number of secondaries that a commit waits for. If K is at most half of the synchronous
+// replicas, or is all secondaries, every acknowledged commit is on every synchronized replica of the newest
+// configuration. What a candidate lacks was then never acknowledged.
 func (v *view) isMutualLagHarmless() bool {
 	synchronous := len(v.authority.Rule.Set)
 	required := int(v.authority.Rule.K)
