@@ -78,8 +78,9 @@ func unreachableText(r *ag.Replica) string {
 	return "it does not respond (" + string(r.Local.Reach) + ")"
 }
 
-// runOf returns the current run of the replica, as a grant records it. The result is zero if the replica's instance
-// manager did not respond, or belongs to another pod than the observed one.
+// runOf returns the replica's current run, that is, this lifetime of its SQL Server container. A run is identified by
+// the pod's UID and by a random value of the instance manager, the nonce. The result is zero if the instance manager
+// did not respond, or belongs to another pod than the observed one.
 func runOf(replica *ag.Replica) ag.Run {
 	manager := replica.Manager
 	pod := replica.Pod
@@ -123,6 +124,7 @@ func isContainerOfManager(replica *ag.Replica) bool {
 	managerStart := replica.Manager.StartedAt.Truncate(second)
 	delay := managerStart.Sub(container.StartedAt)
 
+	// The container did not start before the manager, so it is no earlier container. One second allows for rounding.
 	if delay <= 0 {
 		return delay >= -second
 	}
@@ -132,7 +134,8 @@ func isContainerOfManager(replica *ag.Replica) bool {
 	return delay <= maxManagerStartDelay && replica.Pod.Ready && replica.Pod.ReadySince.After(managerStart)
 }
 
-// mayBeRun reports whether the replica may still be in this run, because nothing that was observed contradicts it.
+// mayBeRun reports whether the replica may still be in this run (one lifetime of its container). Only a different pod
+// or a different nonce of the instance manager rules that out, so an unreachable replica passes.
 func mayBeRun(replica *ag.Replica, run ag.Run) bool {
 	if replica == nil || run.Zero() || replica.Name != run.Replica {
 		return false
@@ -189,9 +192,9 @@ func (v *view) holderState() primaryState {
 		return holderDead
 	case mayBeRun(replica, run) && hasOtherRole(replica):
 		return holderNotPrimary
+	// The container has restarted, and the new server is not PRIMARY. It lacks the lock on the data volume, or the
+	// holder would have been proven dead above.
 	case hasOtherRole(replica) && replica.Pod.UID == run.PodUID:
-		// Another run of the same pod responds. It lacks the lock on the volume, so the holder is not proven dead,
-		// but the pod's server is not PRIMARY.
 		return holderNotPrimary
 	}
 

@@ -8,6 +8,8 @@ import (
 
 // ruleFailback switches over to a more preferred replica, once the group is healthy and the last role change is older
 // than the stability window.
+//
+// It reports whether it has taken the step of this pass. External means clusterType EXTERNAL, as opposed to NONE.
 func ruleFailback(v *view, d *draft) bool {
 	if !v.policy.External || !v.policy.AutoFailover {
 		return false
@@ -19,6 +21,7 @@ func ruleFailback(v *view, d *draft) bool {
 	}
 
 	target := v.morePreferredReplica(primary)
+	// The group is not healthy while a former primary is not proven unable to write, or a replica is under repair.
 	isStillRecovering := len(v.authority.Unfenced) > 0 || len(d.result.Memory.Recoveries) > 0
 
 	if target == "" || isStillRecovering {
@@ -58,6 +61,7 @@ func (v *view) morePreferredReplica(primary *ag.Replica) string {
 			continue
 		}
 
+		// A replica with a newer major version would upgrade the databases, which cannot be undone.
 		if !replica.Upgrades(primary) && v.whyNoSwitchoverTo(replica).isZero() && nodeStays(replica) {
 			return name
 		}

@@ -12,8 +12,9 @@ import (
 // recovery of the databases, which took up to 25 s in slow promotions (FG 4.6).
 const recoverySlackSeconds = 60
 
-// startFailover begins a failover to the winner of the first election. The winner is only nominated: the election is
-// repeated before any replica is promoted (R10).
+// startFailover begins a failover to the winner of the first election. The winner is only nominated: it gets the Lease,
+// but is not promoted yet. The election is repeated before any replica is promoted (R10). The result is that of
+// nominateWinner.
 func (v *view) startFailover(
 	d *draft,
 	elected election,
@@ -27,8 +28,10 @@ func (v *view) startFailover(
 	return v.nominateWinner(d, elected, kind, cause, request, forMissedRenewals)
 }
 
-// nominateWinner seals the instance managers, grants the Lease to the winner, and records an operation in the fencing
-// phase. With forMissedRenewals, the grant fails if the holder renews the Lease in the meantime.
+// nominateWinner gives the Lease to the winner without promoting it yet, and records an operation in the fencing phase.
+// With forMissedRenewals, that write fails if the present holder renews the Lease in the meantime.
+//
+// It always returns true, so that only the upkeep rules still run in this pass.
 func (v *view) nominateWinner(
 	d *draft,
 	elected election,
@@ -38,6 +41,7 @@ func (v *view) nominateWinner(
 	forMissedRenewals bool,
 ) bool {
 	winner := v.snapshot.Find(elected.winner)
+	// The winner was already sent a forced FAILOVER and may lack commits, so this is no lossless failover.
 	if v.isForceUnfinished(winner.Name) {
 		return v.finishForced(d, winner, request)
 	}
@@ -47,12 +51,14 @@ func (v *view) nominateWinner(
 		grant.previousEndedBy = ag.ProofDeath
 	}
 
-	timeLimit := v.timing.D() + recoverySlackSeconds*second
+	timeLimit := v.timing.D() + recoverySlackSeconds*second // D is the failover wait.
 	next := v.grantLease(grant)
 	next.Operation = v.newOperation(
 		kind, ag.PhaseFencing, v.authority.LastPrimary, winner.Name, cause, timeLimit, request,
 	)
 
+	// The seal tells the instance managers to stop confirming the old primary. It comes first: if too few accept it,
+	// the Lease is not written (R22).
 	d.addAction(v.sealManagers(winner, next.Epoch, elected.reliesOnLastPrimary))
 	d.addAction(ag.Swap{
 		Next:           next,
@@ -69,6 +75,8 @@ func (v *view) nominateWinner(
 // continueFencing takes the next step of a failover whose nominee holds the Lease and is not promoted yet. The nominee
 // is promoted in the first pass in which it wins the election again (R10), every earlier holder is proven unable to
 // write (R8, R9), and enough secondaries have stopped following the old primary (R11).
+//
+// The result is true if no other rule but upkeep may act in this pass.
 func (v *view) continueFencing(d *draft, op *ag.Operation) bool {
 	if op.Kind == ag.OperationForced {
 		return v.continueForcedFencing(d, op)
@@ -78,6 +86,7 @@ func (v *view) continueFencing(d *draft, op *ag.Operation) bool {
 	failedTarget := v.failedTarget(op)
 	v = v.withoutIneffectivePromotions()
 
+	// A fence is open while a former holder of the Lease may still write. With none open, there is no primary.
 	fences := v.fencesOfOldHolders()
 	if _, anyIsOpen := v.longestOpenFence(fences); !anyIsOpen {
 		v.noteNoPrimary(d)
@@ -99,6 +108,7 @@ func (v *view) continueFencing(d *draft, op *ag.Operation) bool {
 	}
 
 	winner := v.snapshot.Find(elected.winner)
+	// Another replica has won this time, or the nominee has restarted since it got the Lease.
 	if elected.winner != v.authority.Holder.Replica || !isCertainlyRun(winner, v.authority.Holder) {
 		return v.nominateAnother(d, op, elected, winner)
 	}
@@ -106,9 +116,9 @@ func (v *view) continueFencing(d *draft, op *ag.Operation) bool {
 	return v.fenceAndPromote(d, op, elected, fences)
 }
 
-// withoutIneffectivePromotions returns a view whose Lease record omits the abandoned promotions that provably never
-// took effect. Their targets are then neither possible primaries nor stale: they were neither before the promotion,
-// and became stale only because it was abandoned.
+// withoutIneffectivePromotions returns a view whose Lease record omits each abandoned promotion that provably never
+// took effect. Abandoning a promotion lists its target as a possible primary and as stale, in case the FAILOVER worked.
+// If it did not, both entries are removed, so the target counts in elections again.
 func (v *view) withoutIneffectivePromotions() *view {
 	corrected := v
 
@@ -124,8 +134,9 @@ func (v *view) withoutIneffectivePromotions() *view {
 	return corrected
 }
 
-// repeatElection holds the election again during the fencing phase, because the old primary may have acknowledged
-// commits since the nomination (R10).
+// repeatElection holds the election again during the fencing phase. The old primary may have acknowledged more commits
+// since the first election, so another replica may be the best now (R10). The replica named by avoid wins only if there
+// is no other candidate.
 func (v *view) repeatElection(op *ag.Operation, avoid string) election {
 	elected := v.holdElection(electionOptions{
 		requestedByPerson: op.RequestID != "",
@@ -134,6 +145,7 @@ func (v *view) repeatElection(op *ag.Operation, avoid string) election {
 		onlyLastPrimary:   v.mayOnlyRepromote(op),
 	})
 
+	// Only tests take this branch. They keep the first winner, to show why the election is repeated.
 	if v.omits(ag.RuleElectAgainAfterFence) {
 		if target := v.snapshot.Find(op.Target); target != nil && !runOf(target).Zero() {
 			elected.winner = op.Target
@@ -143,8 +155,9 @@ func (v *view) repeatElection(op *ag.Operation, avoid string) election {
 	return elected
 }
 
-// continueWithoutWinner handles a repeated election that no replica wins. The operation stays blocked, unless a person
-// or the policy forces a failover, or it may only promote the last primary and is canceled.
+// continueWithoutWinner handles a repeated election that no replica wins. A person's request or the allowDataLoss
+// policy can then force a failover. An operation that may only promote the last primary again is canceled. Otherwise
+// the operation stays blocked. A true result ends the pass, except for upkeep.
 func (v *view) continueWithoutWinner(d *draft, op *ag.Operation, elected election) bool {
 	if request := v.forceRequestedMeanwhile(op); request != nil {
 		return v.startRequestedForce(d, request, nil)
@@ -161,11 +174,15 @@ func (v *view) continueWithoutWinner(d *draft, op *ag.Operation, elected electio
 	return true
 }
 
-// fenceAndPromote takes the next step for a nominee that has won the repeated election. It takes earlier holders
-// offline, collects the secondaries' promises (R11), waits until every revoked grant is fenced (R9), and then promotes.
+// fenceAndPromote takes the next step toward promoting the replica that holds the Lease and has won the repeated
+// election. It takes earlier holders offline. It collects promises, in which secondaries confirm that they no longer
+// follow the old primary (R11). It waits until no earlier holder can write (R9), and then promotes.
+//
+// A true result ends the pass, except for upkeep.
 func (v *view) fenceAndPromote(d *draft, op *ag.Operation, elected election, fences []fence) bool {
 	nominee := v.snapshot.Find(elected.winner)
 
+	// Each of these returns true if it has added an action. The next pass continues from its effect.
 	if v.takeOldPrimaryOffline(d, fences, nominee.Name) ||
 		v.retractOffline(d, op) ||
 		v.takeAbandonedTargetOffline(d, op, fences) {
@@ -185,6 +202,7 @@ func (v *view) fenceAndPromote(d *draft, op *ag.Operation, elected election, fen
 		}
 	}
 
+	// Too few promises are reported as a block only after this wait, in which missing replicas may return.
 	if v.awaitFence(d, fences) {
 		return true
 	}
@@ -215,8 +233,9 @@ func (v *view) forceRequestedMeanwhile(op *ag.Operation) *ag.Request {
 	return request
 }
 
-// prematurePrimary returns a replica that reports PRIMARY during the fencing phase and is no known earlier holder, or
-// nil. That can be the nominee. If the Lease was lost and its holder is unknown, it can be any replica.
+// prematurePrimary returns a replica that is PRIMARY too early, during the fencing phase, or nil. Usually that is the
+// nominee, which holds the Lease but has not been sent FAILOVER. If the Lease was lost and its holder is unknown, it
+// can be any replica that is not listed as an earlier holder.
 func (v *view) prematurePrimary() *ag.Replica {
 	for _, primary := range v.replicasInPrimaryRole() {
 		if isCertainlyRun(primary, v.authority.Holder) || (v.hasUnknownHolder() && !v.isUnfenced(primary.Name)) {
@@ -227,9 +246,12 @@ func (v *view) prematurePrimary() *ag.Replica {
 	return nil
 }
 
-// prematureNominee returns the name of the nominee if it was found PRIMARY too early under a Lease record that was
-// recreated without a holder, and otherwise "". The election prefers this nominee to an equal replica. Replacing the
-// nominee would make it stale, and under such a record an election needs every replica to count.
+// prematureNominee returns the name of the nominee (the replica that holds the Lease and awaits promotion) in one
+// special case, and otherwise "". The Lease was lost and recreated without a last primary, and the nominee was then
+// found PRIMARY too early.
+//
+// The election prefers this nominee to an equal replica. If it were replaced, it would become stale and no longer
+// count. But after a lost Lease, an election needs every replica to count.
 func (v *view) prematureNominee() string {
 	nominee := v.authority.Holder.Replica
 	if v.authority.LastPrimary == "" && slices.Contains(v.authority.MaybePrimary, nominee) {
@@ -243,6 +265,8 @@ func (v *view) prematureNominee() string {
 // nothing, and the next pass repeats the election.
 //
 // The replica may have acknowledged commits, so it is recorded as a possible primary and does not become stale.
+//
+// It always returns true, so that only the upkeep rules still run in this pass.
 func (v *view) demotePrematurePrimary(d *draft, op *ag.Operation, premature *ag.Replica) bool {
 	if premature.Name != v.authority.LastPrimary && !slices.Contains(v.authority.MaybePrimary, premature.Name) {
 		next := v.authority.Clone()
@@ -267,6 +291,7 @@ func (v *view) demotePrematurePrimary(d *draft, op *ag.Operation, premature *ag.
 // failedTarget returns the replica whose promotion this operation has tried and aborted, or "". The election avoids it
 // while there is another candidate.
 func (v *view) failedTarget(op *ag.Operation) string {
+	// Each promotion appends its target to MaybePrimary, so the last entry is the latest attempt.
 	if op.Aborted != "" && len(v.authority.MaybePrimary) > 0 {
 		return v.authority.MaybePrimary[len(v.authority.MaybePrimary)-1]
 	}
@@ -274,7 +299,8 @@ func (v *view) failedTarget(op *ag.Operation) string {
 	return ""
 }
 
-// longestOpenFence returns the fence without a proof that takes longest to get one, and whether there is any.
+// longestOpenFence returns the earlier holder that will take longest to be proven unable to write, and whether any
+// still lacks that proof. A fence is the state of this proof for one holder, and is open until the proof exists.
 func (v *view) longestOpenFence(fences []fence) (fence, bool) {
 	var longest fence
 	found := false
@@ -284,6 +310,7 @@ func (v *view) longestOpenFence(fences []fence) (fence, bool) {
 			continue
 		}
 
+		// For an open fence, 0 does not mean that the wait is over. It means that no wait is long enough.
 		waitingCannotHelp := current.remaining == 0
 		if !found || current.remaining > longest.remaining || waitingCannotHelp {
 			longest = current
@@ -303,6 +330,7 @@ func (v *view) awaitFence(d *draft, fences []fence) bool {
 	}
 
 	replica := open.grant.Run.Replica
+	// An earlier FAILOVER is still waiting on that server, and could make it PRIMARY later (R21).
 	if v.abandonedFailoverWaits(open.grant) {
 		v.blockOnAbandonedFailover(d, replica)
 		return true
@@ -386,9 +414,12 @@ func (v *view) takeAbandonedTargetOffline(d *draft, op *ag.Operation, fences []f
 	return false
 }
 
-// isAbandonedTargetDueForOffline reports whether FAILOVER was sent under this revoked grant, and an OFFLINE now is both
-// useful and sure to end it.
+// isAbandonedTargetDueForOffline reports whether this earlier holder of the Lease should be taken offline now, to end a
+// FAILOVER that the operator sent to it (grant.Promoted) and then abandoned. That is done once (grant.Offline), and
+// only when the OFFLINE is sure to end the FAILOVER.
 func (v *view) isAbandonedTargetDueForOffline(old fence) bool {
+	// OFFLINE is needed while nothing proves that the target cannot write. If the failover wait has proven that,
+	// OFFLINE only tidies up, and is tried for a limited time.
 	isUseful := old.proof == ag.ProofNone || (old.proof == ag.ProofTime && v.timeInPhase() <= offlineTimeout)
 	if !isUseful || !old.grant.Promoted || old.grant.Offline {
 		return false
@@ -407,6 +438,8 @@ func (v *view) isAbandonedTargetDueForOffline(old fence) bool {
 
 // returnLease aborts the failover and grants the Lease back to the last primary, which responds again and is still
 // PRIMARY. It is called only if no other replica wins the election.
+//
+// It always returns true, so that only the upkeep rules still run in this pass.
 func (v *view) returnLease(d *draft, op *ag.Operation) bool {
 	last := v.snapshot.Find(v.authority.LastPrimary)
 
@@ -437,8 +470,10 @@ func (v *view) nomineeReportsOtherRole() bool {
 	return isCertainlyRun(nominee, v.authority.Holder) && hasOtherRole(nominee)
 }
 
-// nominateAnother passes the Lease from the nominee to the winner of the repeated election, which is another replica
-// or a new run of the same one. Grants that were proven fenced stay so.
+// nominateAnother passes the Lease to the winner of the repeated election. The winner is another replica than the one
+// that holds the Lease, or the same replica after a restart. Proofs that earlier holders cannot write are kept.
+//
+// It always returns true, so that only the upkeep rules still run in this pass.
 func (v *view) nominateAnother(d *draft, op *ag.Operation, elected election, winner *ag.Replica) bool {
 	grant := grantOptions{to: winner}
 	switch {
@@ -457,6 +492,7 @@ func (v *view) nominateAnother(d *draft, op *ag.Operation, elected election, win
 	next.Operation = v.withStep(op, ag.PhaseFencing, "%s: nominated", why)
 	next.Operation.Target = winner.Name
 
+	// The instance managers must stop confirming earlier holders before the Lease is written (R22).
 	d.addAction(v.sealManagers(winner, next.Epoch, elected.reliesOnLastPrimary))
 	d.addAction(ag.Swap{Next: next, Why: why})
 	d.checkAgainSoon("the grant to %s", winner.Name)
@@ -464,10 +500,13 @@ func (v *view) nominateAnother(d *draft, op *ag.Operation, elected election, win
 	return true
 }
 
-// sendPromotion moves the operation to the promoting phase, and sends FAILOVER right after that swap, because the
-// statement's expiry counts from the swap (R5). The caller has made sure that every revoked grant is fenced.
+// sendPromotion moves the operation to the promoting phase, and sends FAILOVER right after that write of the Lease,
+// because the statement's expiry counts from the write (R5). The caller has made sure that no earlier holder can write.
 //
-// If too few instance managers are sealed (R22), it seals them instead. With onlyOwnSeal, the target's is enough.
+// Enough instance managers must be sealed, which means that they no longer confirm an old primary (R22). If too few
+// are, it seals them instead of promoting. With onlyOwnSeal, the target's manager is enough.
+//
+// It always returns true, so that only the upkeep rules still run in this pass.
 func (v *view) sendPromotion(d *draft, op *ag.Operation, target *ag.Replica, onlyOwnSeal bool, fences []fence) bool {
 	if why := v.whySealsAreMissing(target, v.authority.Epoch, onlyOwnSeal); why != "" {
 		d.addAction(v.sealManagers(target, v.authority.Epoch, onlyOwnSeal))
@@ -496,6 +535,7 @@ func (v *view) sendPromotion(d *draft, op *ag.Operation, target *ag.Replica, onl
 		next.MaybePrimary = append(keepLastOccurrences(next.MaybePrimary), target.Name)
 	}
 
+	// The new phase is written before FAILOVER is sent, so any controller knows that the target may be PRIMARY.
 	next.Operation = v.withStep(op, ag.PhasePromoting, "promote %s%s", target.Name, fencedText(fences))
 	next.Operation.Before = v.sequenceBeforePromotion(op, target)
 

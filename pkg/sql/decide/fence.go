@@ -24,6 +24,7 @@ func (v *view) proofOfDeath(run ag.Run) string {
 	}
 
 	replica := v.snapshot.Find(run.Replica)
+	// Only tests take this branch, to show why being unreachable must not count as death.
 	if v.omits(ag.RuleUnreachableIsNotDead) && !isReachable(replica) {
 		return "it does not respond"
 	}
@@ -40,6 +41,7 @@ func (v *view) proofOfDeath(run ag.Run) string {
 			container.TerminatedReason != statusUnknown:
 			cause := cmp.Or(container.TerminatedReason, fmt.Sprintf("exit code %d", container.ExitCode))
 			return "its container has ended (" + cause + ")"
+		// The first case did not match, so this is a newer run in the same pod, and it has the lock.
 		case hasKnownNonce(manager) && manager.PodUID == run.PodUID && manager.HasVolumeLock:
 			return "its container has restarted"
 		}
@@ -58,9 +60,10 @@ func (v *view) proofOfDeath(run ag.Run) string {
 	return ""
 }
 
-// laterPodHoldsVolume reports whether a newer pod of the run's replica holds the lock on the recorded data volume.
-// That proves the run dead. Such a pod is created only after the old one is proven to have stopped, or on the same
-// node, where the lock keeps two servers apart (docs/adr/0014-pods-and-volumes.md).
+// laterPodHoldsVolume reports whether a newer pod of the same replica holds the lock on the recorded data volume. That
+// proves that this run (one lifetime of the SQL Server container) has ended. A newer pod is created only after the old
+// one is proven to have stopped, or on the same node, where the lock keeps two servers apart
+// (docs/adr/0014-pods-and-volumes.md).
 func (v *view) laterPodHoldsVolume(run ag.Run) bool {
 	replica := v.snapshot.Find(run.Replica)
 	if replica == nil {
@@ -103,10 +106,12 @@ func (v *view) fencesOfOldHolders() []fence {
 	return fences
 }
 
-// fenceOf looks for a proof that the run of a revoked grant can no longer write: its death (R8), a proof that the
-// Lease has recorded, its demotion, or the end of the failover wait (R9).
+// fenceOf looks for a proof that a former holder of the Lease, described by grant, can no longer write. The proofs are
+// its death (R8), one that the Lease has recorded, its report of another role, and the end of the failover wait (R9).
+// Without a proof, the result says why there is none. (omits is true only in tests.)
 func (v *view) fenceOf(grant ag.Grant) fence {
-	// Death replaces a recorded proof, because it makes the secondaries' promises unnecessary (R11).
+	// Death is checked before a recorded proof, because it is stronger: the secondaries then need not confirm that they
+	// have stopped following the old primary (R11).
 	if why := v.proofOfDeath(grant.Run); why != "" {
 		return fence{grant: grant, proof: ag.ProofDeath, why: why}
 	}
@@ -140,8 +145,9 @@ func (v *view) fenceOf(grant ag.Grant) fence {
 	return v.fenceByFailoverWait(grant, sighting)
 }
 
-// fenceByFailoverWait returns the fence of a grant that only time can end. The failover wait counts from the last
-// moment at which the run can have renewed the Lease or been confirmed by the failsafe (R9).
+// fenceByFailoverWait returns whether a former holder of the Lease has been waited out, or how much of the failover
+// wait remains (R9). The wait counts from the later of two moments: its last possible renewal of the Lease
+// (sighting.From), and its last confirmation by another instance manager (the failsafe).
 func (v *view) fenceByFailoverWait(grant ag.Grant, sighting ag.GrantSighting) fence {
 	wait := v.timing.D()
 	lastConfirmation := v.lastFailsafeConfirmation(sighting)
@@ -175,7 +181,8 @@ func (v *view) fenceByFailoverWait(grant ag.Grant, sighting ag.GrantSighting) fe
 	}
 }
 
-// sightingOf returns when this process first saw the revoked grant of this epoch. The default is the end of this pass.
+// sightingOf returns when this process first saw that the holder of this epoch had lost the Lease. If it has not seen
+// that before, the result is the end of this pass, so that no time counts as waited yet.
 func (v *view) sightingOf(epoch int64) ag.GrantSighting {
 	for _, sighting := range v.watch.Unfenced {
 		if sighting.Epoch == epoch {
@@ -186,9 +193,9 @@ func (v *view) sightingOf(epoch int64) ag.GrantSighting {
 	return ag.GrantSighting{Epoch: epoch, Seen: v.input.Clock.Ended, From: v.input.Clock.Ended}
 }
 
-// isProvenNeverPrimary reports whether the FAILOVER that was sent under this grant has not taken effect and never will.
-// A promotion raises the sequence number (FG 5.1), so the target must still have the number from before, after an
-// OFFLINE or the death of its server has ended the statement.
+// isProvenNeverPrimary reports whether the FAILOVER that was sent to this former holder of the Lease has not taken
+// effect and never will. A promotion raises the sequence number (FG 5.1). So the target must still have its earlier
+// number (grant.Before), after an OFFLINE or the death of its server has ended the statement.
 func (v *view) isProvenNeverPrimary(grant ag.Grant) bool {
 	if !grant.Promoted || grant.Before <= 0 {
 		return false
@@ -201,12 +208,14 @@ func (v *view) isProvenNeverPrimary(grant ag.Grant) bool {
 
 	wasTakenOffline := grant.Offline && isCertainlyRun(target, grant.Run)
 
-	// Only a recorded death counts. It was known before this snapshot, so the number comes from a later server.
+	// The death must be recorded in the Lease, so that it happened before this snapshot. The sequence number was then
+	// read from the restarted server, when the FAILOVER could no longer change it.
 	return wasTakenOffline || (grant.Proven == ag.ProofDeath && v.respondsOnOwnVolume(target))
 }
 
-// proofOfDemotion returns the evidence that the run of a revoked grant is not PRIMARY and cannot become it, or "". The
-// server must report another role after every statement that was sent under the grant has expired (R5).
+// proofOfDemotion returns the evidence that a former holder of the Lease is not PRIMARY and cannot become it, or "".
+// Its server must report another role, after every statement that was sent to it as the holder has expired (R5).
+// grant.Promoted means that one of those statements was a FAILOVER.
 func (v *view) proofOfDemotion(grant ag.Grant, sighting ag.GrantSighting) string {
 	// An extension of the write lease expires one statement timeout after it was sent. A FAILOVER lasts longer,
 	// because it can be sent up to one timeout after its swap.
@@ -243,7 +252,8 @@ func (v *view) proofOfDemotion(grant ag.Grant, sighting ag.GrantSighting) string
 }
 
 // lastFailsafeConfirmation returns the latest moment, on the clock of this process, at which a responding instance
-// manager can have confirmed the run of a revoked grant, and so let it extend its write lease.
+// manager can have confirmed a former holder of the Lease. Such a confirmation (the failsafe) lets a primary keep
+// writing without the API server.
 func (v *view) lastFailsafeConfirmation(sighting ag.GrantSighting) time.Duration {
 	const longAgo = time.Duration(math.MinInt64 / 2) // This is before the process began, and cannot overflow.
 
@@ -255,13 +265,14 @@ func (v *view) lastFailsafeConfirmation(sighting ag.GrantSighting) time.Duration
 			continue
 		}
 
-		// A manager does not remember the confirmations of its previous run, so its start counts as one.
+		// LastFailsafeAgo is negative if the manager has confirmed nothing since it started. It may have done so just
+		// before that start, so the start counts as a confirmation.
 		ago := replica.Manager.StartedAgo
 		if replica.Manager.LastFailsafeAgo >= 0 {
 			ago = replica.Manager.LastFailsafeAgo
 		}
 
-		// Once a manager is sealed, its confirmations are for later holders.
+		// A sealed manager refuses to confirm this holder, so it cannot have done so after it was seen sealed.
 		confirmedAt := v.input.Clock.Ended - ago
 		for _, seal := range sighting.Sealed {
 			if seal.Replica == replica.Name {
@@ -275,7 +286,8 @@ func (v *view) lastFailsafeConfirmation(sighting ag.GrantSighting) time.Duration
 	return latest
 }
 
-// trackSeals records in the watch when each instance manager was first seen sealed against each revoked grant.
+// trackSeals remembers, for each former holder of the Lease, when each instance manager was first seen sealed against
+// it. A sealed manager no longer confirms that holder, so its later confirmations do not prolong the failover wait.
 func (v *view) trackSeals() {
 	for i := range v.watch.Unfenced {
 		sighting := &v.watch.Unfenced[i]
@@ -287,6 +299,7 @@ func (v *view) trackSeals() {
 				return seal.Replica == replica.Name
 			})
 
+			// A seal refuses the epochs below its own, so it takes the next epoch to refuse this holder.
 			if !isTracked && isSealed(replica.Manager, sighting.Epoch+1) {
 				sighting.Sealed = append(sighting.Sealed, ag.SealSighting{
 					Replica: replica.Name,
@@ -297,8 +310,9 @@ func (v *view) trackSeals() {
 	}
 }
 
-// whyWaitProvesNothing returns why the failover wait cannot fence this grant, or "". An old primary can keep writing
-// for any length of time if it is cut off together with enough instance managers that are not sealed (R22).
+// whyWaitProvesNothing returns why a former holder of the Lease may still write after the failover wait, or "" if the
+// wait is enough. A primary keeps writing for as long as enough other instance managers confirm it. A manager stops
+// doing so once it is sealed with a later epoch (R22). (omits is true only in tests.)
 func (v *view) whyWaitProvesNothing(grant ag.Grant) string {
 	// A person who requests a forced failover accepts this risk, which the plan of the request states.
 	op := v.authority.Operation
@@ -308,6 +322,7 @@ func (v *view) whyWaitProvesNothing(grant ag.Grant) string {
 		return ""
 	}
 
+	// There is no old primary to stop if this holder never was primary, or holds the Lease again.
 	if !v.mayHaveBeenPrimary(grant) || grant.Run.Same(v.authority.Holder) || v.omits(ag.RuleSealBeforePromotion) {
 		return ""
 	}
@@ -324,10 +339,12 @@ func (v *view) whyWaitProvesNothing(grant ag.Grant) string {
 	return v.failsafePartnersText(cmp.Or(grant.Run.Replica, "an unknown holder"), unsealed)
 }
 
-// failsafePartnersText returns a sentence that says with which replicas a holder can keep writing through the failsafe.
-// It returns "" if the unsealed replicas are too few to confirm the holder.
+// failsafePartnersText returns a sentence that names the replicas whose confirmations let a holder keep writing without
+// the API server (the failsafe). unsealed are the replicas that may still confirm it. The result is "" if they are too
+// few.
 func (v *view) failsafePartnersText(holder string, unsealed []string) string {
-	// The failsafe needs k confirmations. With k = 0, it needs those of all other synchronous replicas.
+	// The holder needs as many confirmations as secondaries that a commit waits for (K). If K is 0, it needs those of
+	// all other synchronous replicas.
 	needed := int(v.authority.Rule.K)
 	if needed <= 0 {
 		needed = len(withoutName(v.authority.Rule.Names(), holder))
@@ -345,6 +362,8 @@ func (v *view) failsafePartnersText(holder string, unsealed []string) string {
 }
 
 // isSealed reports whether the instance manager is known to refuse failsafe confirmations to holders below this epoch.
+//
+// A manager refuses them after it was told to (SealedEpoch), or has seen that epoch itself (HighestEpoch).
 func isSealed(manager ag.ManagerStatus, epoch int64) bool {
 	return manager.Reach == ag.ReachOK && max(manager.SealedEpoch, manager.HighestEpoch) >= epoch
 }

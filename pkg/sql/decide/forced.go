@@ -56,6 +56,9 @@ func isInGroup(replica *ag.Replica, database string) bool {
 
 // startForced grants the Lease to the target of a forced failover. A person's request or the policy has accepted the
 // data loss. There is no election, but the promotion still waits until the old primary is fenced.
+//
+// Only the instance manager of the target must be sealed (stop confirming the old primary). It always returns true, so
+// that only the upkeep rules still run in this pass.
 func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *ag.Request) bool {
 	const onlyOwnSeal = true
 
@@ -90,10 +93,12 @@ func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *
 
 // finishForced forces the target of an interrupted forced failover again, after that target has won an election.
 // A plain FAILOVER would lose the same commits, but would neither suspend the other copies nor record the loss.
+//
+// A true result ends the pass, except for upkeep.
 func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) bool {
 	cause := "the forced failover to " + target.Name + " was interrupted"
 
-	// A request that has led to an election accepts no data loss.
+	// This request has led to an election, so it does not allow data loss and cannot finish a forced failover.
 	if request != nil {
 		return d.answerRequest(request, ResultRefused, ag.ReasonNoSafeCandidate,
 			"%s, and cannot be finished without data loss%s", cause, v.forceAdvice(target.Name))
@@ -109,8 +114,9 @@ func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) b
 	return v.startForced(d, target, cause, nil)
 }
 
-// continueForcedFencing takes the next step in the fencing phase of a forced failover. It promotes the target once
-// every earlier holder is fenced, without an election and without promises.
+// continueForcedFencing takes the next step in the fencing phase of a forced failover. It promotes the target once no
+// earlier holder of the Lease can write. Unlike a normal failover, it holds no election and does not wait for the
+// secondaries to leave the old primary. A true result ends the pass, except for upkeep.
 func (v *view) continueForcedFencing(d *draft, op *ag.Operation) bool {
 	const onlyOwnSeal = true
 
@@ -143,17 +149,19 @@ func (v *view) continueForcedFencing(d *draft, op *ag.Operation) bool {
 }
 
 // forceByPolicy starts a forced failover under allowDataLoss, and reports whether it did. This is the only way in which
-// the operator accepts data loss by itself. No client must have been able to write, and no replica to be promoted, for
-// forceFailoverGracePeriodSeconds.
+// the operator accepts data loss by itself. The group must have been blocked, with no commit possible, for
+// forceFailoverGracePeriodSeconds (policy.ForceAfter).
 func (v *view) forceByPolicy(d *draft) bool {
 	if !v.policy.AllowDataLoss || v.input.Memory.BlockedSince.IsZero() {
 		return false
 	}
 
+	// Automatic failover is off, and the operation may promote no replica but the last primary.
 	if op := v.authority.Operation; op != nil && v.mayOnlyRepromote(op) {
 		return false
 	}
 
+	// A person must choose if the replicas have diverged and the operator could pick the abandoned side.
 	if v.awaitChoiceOfHistory(d) {
 		return false
 	}
@@ -199,6 +207,7 @@ func (v *view) chooseReplicaToForce(d *draft) *ag.Replica {
 			continue
 		}
 
+		// The newest primary lacks no commit, so neither the limit nor a comparison is needed.
 		if v.wasNewestPrimary(replica) {
 			return replica
 		}
@@ -240,6 +249,7 @@ func (v *view) lastPossibleCommit(d *draft) time.Time {
 	op := v.authority.Operation
 	latest := laterOf(v.input.Memory.BlockedSince, v.failsafeValidUntil())
 
+	// HeadlessSince is since when the group is known to have had no primary, or zero.
 	switch {
 	case !memory.HeadlessSince.IsZero():
 		return laterOf(latest, memory.HeadlessSince) // Since then there has certainly been no primary.
@@ -264,8 +274,9 @@ func (v *view) lastPossibleCommit(d *draft) time.Time {
 	return laterOf(latest, lastRenewal.Add(v.timing.D()))
 }
 
-// failsafeValidUntil returns until when failsafe confirmations may have authorized a holder that could not reach the
-// API server, even one that has died since.
+// failsafeValidUntil returns until when the holder of the Lease may have been allowed to write through the failsafe, in
+// which other instance managers confirm a primary that cannot reach the API server. Each confirmation is valid for
+// timing.A. It counts even if the holder has died since.
 func (v *view) failsafeValidUntil() time.Time {
 	var until time.Time
 
@@ -298,8 +309,9 @@ func laterOf(a, b time.Time) time.Time {
 	return b
 }
 
-// whyHolderMayStillWrite returns why the present holder could not be fenced if it lost the Lease now, or "". That is so
-// if it is unreachable together with enough instance managers to confirm it, because those cannot be sealed (R22).
+// whyHolderMayStillWrite returns why the present holder could keep writing even if it lost the Lease now, or "". A
+// primary keeps writing while enough other instance managers confirm it. If the operator can reach neither the holder
+// nor those managers, it cannot tell them to stop (R22).
 func (v *view) whyHolderMayStillWrite() string {
 	holder := v.authority.Holder
 	if holder.Zero() || v.holderState() != holderUnreachable || v.omits(ag.RuleAutomaticForceNeedsSeals) {
@@ -327,8 +339,8 @@ func (v *view) losesLess(replica, other *ag.Replica) bool {
 		return isSynchronous
 	}
 
-	// A replica that has followed the last primary beats a stale one whose own promotion was passed over, although
-	// that promotion may have given it the higher sequence number.
+	// A stale replica has not caught up with the last primary, so the one that is not stale wins. This is checked
+	// before the sequence number, which an abandoned promotion may have raised on the stale replica.
 	isStale := slices.Contains(v.authority.Stale, replica.Name)
 	otherIsStale := slices.Contains(v.authority.Stale, other.Name)
 	eitherIsLastPrimary := v.authority.LastPrimary == replica.Name || v.authority.LastPrimary == other.Name

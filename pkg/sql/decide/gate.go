@@ -3,6 +3,8 @@ package decide
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
 // ruleGate stops all later rules, including upkeep, while the group is paused or has not been created yet.
+//
+// It reports whether it has stopped them.
 func ruleGate(v *view, d *draft) bool {
 	switch {
 	case v.policy.Paused:

@@ -21,9 +21,12 @@ type grantOptions struct {
 	forMissedRenewals bool
 }
 
-// grantLease returns the next Lease record, in which the current run of options.to is the holder in a new epoch.
-// The revoked grant is listed as unfenced, so that the next promotion waits for a proof that it has ended (R9). Unless
-// the change is planned, every other replica that was or may have been primary becomes stale.
+// grantLease returns the next Lease record, in which options.to holds the Lease in a new epoch. It does not write the
+// record.
+//
+// The present holder is listed as unfenced, so that the next promotion waits for a proof that it cannot write (R9).
+// Unless the change is planned, every other replica that was or may have been primary becomes stale: it counts in no
+// election until it has caught up.
 func (v *view) grantLease(options grantOptions) ag.Authority {
 	next := v.authority.Clone()
 
@@ -32,6 +35,8 @@ func (v *view) grantLease(options grantOptions) ag.Authority {
 		next.Unfenced[i].Proven = old.proof
 	}
 
+	// Two kinds of holder need no such wait: one that a switchover has taken offline, and one that SQL Server has
+	// refused to promote.
 	wasDemotedAsPlanned := options.previousEndedBy == ag.ProofDemoted && options.planned
 	neverWasPrimary := options.previousEndedBy == ag.ProofRefused
 
@@ -54,8 +59,9 @@ func (v *view) grantLease(options grantOptions) ag.Authority {
 	return next
 }
 
-// recordRevokedGrant lists the present holder's grant as unfenced in the next record. If the holder is being promoted,
-// it also records that promotion as abandoned, because the FAILOVER may still take effect (R21).
+// recordRevokedGrant lists the present holder in the next record as unfenced: it loses the Lease, but may still be able
+// to write. If it was already sent FAILOVER, that promotion is also recorded as abandoned, because the statement may
+// still take effect (R21). (omits is true only in tests.)
 func (v *view) recordRevokedGrant(next *ag.Authority, options grantOptions) {
 	holder := v.authority.Holder
 	revoked := ag.Grant{
@@ -87,12 +93,14 @@ func (v *view) recordRevokedGrant(next *ag.Authority, options grantOptions) {
 	next.Unfenced = append(next.Unfenced, revoked)
 }
 
-// weakerCommitRule returns the commit rule to record when the target is promoted. The target will commit by its own
-// configuration, and the Lease must never claim more copies of a commit than exist. So the result has the lower k and
-// the synchronous replicas of both the recorded rule and that configuration.
+// weakerCommitRule returns the commit rule to record when the target is promoted. The rule names the synchronous
+// replicas (Set), and how many secondaries each commit waits for (K).
 //
-// It is recorded with the promoting phase, the first in which the target can acknowledge anything. Until then, an
-// election looks for commits that were made under the old rule.
+// The target will commit by its own configuration, which may differ from the recorded rule. The Lease must never claim
+// more copies of a commit than exist. So the result takes the lower K of the two, and the replicas of both.
+//
+// It is not recorded before the promoting phase, because until then an election looks for commits that were made under
+// the old rule.
 func (v *view) weakerCommitRule(target *ag.Replica) ag.CommitRule {
 	rule := ag.CommitRule{
 		Number: v.authority.Rule.Number,
@@ -148,11 +156,12 @@ func (v *view) sealManagers(target *ag.Replica, epoch int64, onlyOwnSeal bool) a
 	return seal
 }
 
-// sealsNeeded returns how many instance managers must be sealed so that too few are left to confirm the old primary
-// (R22). That is Ns − k. With k = 0 the failsafe needs all of them, so one seal is enough.
+// sealsNeeded returns how many instance managers must be sealed, that is, refuse to confirm the old primary (R22). The
+// old primary needs the required number of confirmations to keep writing. With three synchronous replicas and one
+// required, both others must refuse. With none required, it needs all others, so one seal is enough.
 //
-// Callers set onlyOwnSeal if the target needs no other replica, as when the election relies on the last primary or
-// the failover is forced.
+// Callers set onlyOwnSeal if the target needs no other replica, as when the election relies on the last primary or the
+// failover is forced.
 func (v *view) sealsNeeded(onlyOwnSeal bool) int {
 	synchronous := len(v.authority.Rule.Set)
 	required := int(v.authority.Rule.K)
@@ -164,8 +173,9 @@ func (v *view) sealsNeeded(onlyOwnSeal bool) int {
 	return max(synchronous-required, 1)
 }
 
-// whySealsAreMissing returns why the snapshot does not show the seals that the target's promotion needs, or "". The
-// target's own instance manager must be sealed, and sealsNeeded managers of synchronous replicas in all (R22).
+// whySealsAreMissing returns why too few instance managers are sealed for the target's promotion, or "". A sealed
+// manager no longer confirms a primary of an earlier epoch. The target's own manager must be sealed, and in total as
+// many managers of synchronous replicas as sealsNeeded returns (R22).
 func (v *view) whySealsAreMissing(target *ag.Replica, epoch int64, onlyOwnSeal bool) string {
 	if v.omits(ag.RuleSealBeforePromotion) {
 		return ""

@@ -9,6 +9,8 @@ import (
 
 // ruleHandover switches over before the primary stops, because its pod is terminating or a person has fenced it. If no
 // replica can take over without data loss, the primary stops cleanly, and its exit is the proof for a failover.
+//
+// It reports whether it has taken the step of this pass.
 func ruleHandover(v *view, d *draft) bool {
 	primary := v.confirmedPrimary()
 	if primary == nil {
@@ -36,7 +38,7 @@ func ruleHandover(v *view, d *draft) bool {
 // switchover may take.
 func (v *view) whyPrimaryIsStopping(primary *ag.Replica) (why string, limit time.Duration) {
 	switch {
-	case primary.Fenced: // A person has asked for this, so it does not depend on preStopFailover.
+	case primary.Fenced: // A person has asked for this, so policy.Handover (preStopFailover) does not matter.
 		why = primary.Name + " was fenced"
 		if spec := v.policyOf(primary.Name); spec != nil && spec.FencedWhy != "" {
 			why += " " + spec.FencedWhy

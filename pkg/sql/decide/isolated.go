@@ -26,6 +26,8 @@ const (
 // ruleIsolated replaces a primary that holds the Lease but cannot commit, because it is cut off from a majority of the
 // replicas, while those can reach each other. This is an ordinary failover in which the primary is no candidate. It is
 // taken offline or, if the operator cannot reach it either, fenced by the failover wait.
+//
+// It reports whether it has taken the step of this pass. External means clusterType EXTERNAL, as opposed to NONE.
 func ruleIsolated(v *view, d *draft) bool {
 	primary := v.leaseHolder()
 
@@ -41,6 +43,7 @@ func ruleIsolated(v *view, d *draft) bool {
 		return false
 	}
 
+	// The first pass that sees the isolation starts the grace period, and each later one carries that time forward.
 	isolatedSince := cmp.Or(v.watch.Isolated, v.input.Clock.Ended)
 	d.result.Watch.Isolated = isolatedSince
 
@@ -67,8 +70,9 @@ func ruleIsolated(v *view, d *draft) bool {
 		return v.nominateWinner(d, elected, ag.OperationFailover, cause, nil, forMissedRenewals)
 	}
 
-	// By the Lease record, commits may have waited for no secondary. Only a comparison with the primary itself can then
-	// prove that another replica has them all. A switchover repeats that comparison when the primary is offline (R20).
+	// No replica has won, which can happen if commits waited for no secondary. Only a comparison with the primary
+	// itself can then prove that another replica has them all. A switchover repeats that comparison when the primary is
+	// offline (R20).
 	if target := v.secondaryEqualToPrimary(primary); target != nil {
 		d.result.Memory.IsolatedAt = v.now
 		return v.startSwitchover(d, ag.OperationHandover, target.Name, cause, v.policy.SwitchoverMax, nil)
@@ -124,9 +128,12 @@ func (v *view) holderIsIsolated(holder *ag.Replica) bool {
 	}
 
 	if v.holderState() == holderUnreachable {
-		// The holder only renews its Lease, so the other instance managers must report the cut. The failover wait needs
-		// a write lease, and the cut blocks commits only if they wait for a secondary.
+		// The operator cannot ask the holder, so the other instance managers must report the cut. Counted is 1 while
+		// the holder's last renewal of the Lease is recent, and grows when it stops renewing.
 		stillRenews := v.watch.Reads.Counted == 1
+
+		// Only the expiry of SQL Server's write lease can stop an unreachable primary. And the cut blocks commits only
+		// if they wait for a secondary (K > 0).
 		canBeReplaced := !v.authority.NoWriteLease && v.authority.Rule.K > 0
 
 		return stillRenews && canBeReplaced && cutOff > len(voters)/2
@@ -158,6 +165,7 @@ func (v *view) successorsReachMajority(primary *ag.Replica, successors []string)
 			return 0, false
 		}
 
+		// This successor does not report the primary's port as closed, so the replicas may still reconnect.
 		if manager.CutOffFrom != primary.Name {
 			gracePeriod = portOpenGracePeriod
 		}

@@ -4,11 +4,14 @@ import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
 // ruleLabels sets the role labels of the pods, by which the Services find them. The old primary loses its label before
 // the new primary gets it, so that the write Service never routes to two pods.
+//
+// It is an upkeep rule, which never ends the pass, so it returns false.
 func ruleLabels(v *view, d *draft) bool {
 	primaryName := v.primaryToLabel()
 	primary := v.snapshot.Find(primaryName)
 	lacksLabel := primary != nil && primary.Pod.Exists && primary.Pod.RoleLabel != ag.RolePrimary
 
+	// Only tests take this branch, to show what the wrong order causes.
 	if v.omits(ag.RuleRemoveOldLabelFirst) && lacksLabel {
 		d.setLabel(primaryName, ag.RolePrimary)
 	}
@@ -43,6 +46,7 @@ func (v *view) primaryToLabel() string {
 		return ""
 	}
 
+	// In these phases the holder is being taken offline, or an earlier primary may still write.
 	if op := v.authority.Operation; op != nil && (op.Phase == ag.PhaseDemoting || op.Phase == ag.PhaseFencing) {
 		return ""
 	}
@@ -62,6 +66,7 @@ func (v *view) labelNonPrimary(d *draft, replica *ag.Replica) {
 	mayBeHolder := mayBeRun(replica, v.authority.Holder)
 	isBeingRemoved := v.policy.Leaves(replica.Name) && !mayBeHolder
 
+	// The first matching case wins. RoleUnknown takes the pod out of the Services that select by role.
 	want := replica.Pod.RoleLabel
 
 	switch {

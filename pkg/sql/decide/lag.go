@@ -15,7 +15,10 @@ import (
 // of the primary's instance manager.
 
 // ruleLag remembers, in this process only, the lag that the primary last showed for each replica. Once the primary is
-// no longer seen writing, it remembers until when that primary can have been allowed to write.
+// no longer seen writing, it remembers until when that primary was allowed to write (watch.NotWriting). Together they
+// bound what a forced failover would lose.
+//
+// It is an upkeep rule, which never ends the pass, so it returns false.
 func ruleLag(v *view, d *draft) bool {
 	watch := &d.result.Watch
 	if v.holderState() != holderWriting {
@@ -64,9 +67,9 @@ func (v *view) currentLagOf(replica *ag.Replica) (seconds int64, known bool) {
 	return max(seconds, reported), known
 }
 
-// lastProofOfAuthority returns the latest moment, on this process's clock, at which the primary that it saw last can
-// have obtained permission to write, and whether that primary was dead by then. A primary that the operator cannot see
-// keeps writing for as long as it renews the Lease, or other replicas confirm it.
+// lastProofOfAuthority returns the latest moment at which the last observed primary can have obtained permission to
+// write, on this process's clock. died reports whether that primary was dead by then. A primary obtains this permission
+// by renewing the Lease, or from other replicas that confirm it, even while the operator cannot see it.
 func (v *view) lastProofOfAuthority() (until time.Duration, died bool) {
 	now := v.input.Clock.Ended
 	holderIsDead := v.proofOfDeath(v.authority.Holder) != ""
@@ -78,7 +81,8 @@ func (v *view) lastProofOfAuthority() (until time.Duration, died bool) {
 
 	until = v.watch.NotWriting
 
-	// A death that was seen earlier settles it, unless a later run may have been promoted since.
+	// An earlier pass saw the primary dead. Its result stays valid, unless the Lease now has a living holder that may
+	// have been promoted.
 	if v.watch.Died && (holderIsDead || !holderMayHaveWritten) {
 		return until, true
 	}
@@ -88,11 +92,13 @@ func (v *view) lastProofOfAuthority() (until time.Duration, died bool) {
 	}
 
 	if validUntil := v.failsafeValidUntil(); !validUntil.IsZero() {
-		// The last confirmation by another replica was given A before it expires.
+		// A confirmation by another replica is valid for timing.A, so it was given that long before validUntil. This
+		// also converts wall time to this process's clock.
 		confirmedAt := now - v.now.Sub(validUntil) - v.timing.A
 		until = max(until, confirmedAt)
 	}
 
+	// Replicas that the operator cannot reach may be confirming the primary right now.
 	if v.whyHolderMayStillWrite() != "" {
 		until = now
 	}
@@ -106,6 +112,8 @@ func (v *view) whyLossExceedsLimit(replica *ag.Replica) string {
 		return ""
 	}
 
+	// There are two upper bounds: one from the primary's reports, one from this process's observations. The lower of
+	// the known ones counts.
 	maxLoss, whyUnknown := v.reportedLoss(replica.Name)
 	if observed, known := v.observedLoss(replica.Name); known && (whyUnknown != "" || observed < maxLoss) {
 		maxLoss = observed
@@ -211,15 +219,18 @@ func (v *view) mayHaveWriterAfter(report *ag.LagReport) bool {
 		return true
 	}
 
-	// Another promotion of the same replica shows in its recorded sequence number, if there is one.
+	// The same replica may have been promoted again, which raises its sequence number. If the Lease records no number
+	// for it, that cannot be ruled out.
 	recorded := v.recordedSequence(report.Replica)
 
 	return !record.Rule.Has(report.Replica) || recorded == 0 || recorded > report.Sequence
 }
 
-// whyReportMayBeOutdated returns how the primary can have kept writing after this report, or "". That takes
-// confirmations from enough peers, none of which can tell of them now. Both the report's own list of peers and the
-// Lease record must rule that out.
+// whyReportMayBeOutdated returns how the primary can have kept writing after this lag report, or "". Without the API
+// server, a primary keeps writing if report.Need of its peers confirm it, and it sends them a new report each time. So
+// a newer report can exist only if that many peers cannot be checked now.
+//
+// The peers are counted twice, by the report's own list and by the Lease record. Both counts must be too low.
 func (v *view) whyReportMayBeOutdated(report *ag.LagReport) string {
 	if report.Need == 0 {
 		return report.Replica + " can keep writing without the API server and without any other replica"

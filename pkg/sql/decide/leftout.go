@@ -33,11 +33,12 @@ func refuseNotFailoverReady(replica *ag.Replica) refusal {
 		notFailoverReadyDatabase(replica))
 }
 
-// isLeftOut reports whether the replica is not marked as synchronized, while one of the others has more transaction
-// log, was primary, or is marked.
+// isLeftOut reports whether the primary has continued to commit without this replica. Two things must hold. The
+// replica's own configuration does not mark it as synchronized (is_failover_ready). And one of the others has more
+// transaction log, was primary, or has that mark.
 //
-// Equal log positions do not clear the replica. They may be of two recovery forks, and a former primary may show the
-// position of its slowest secondary.
+// Equal log positions do not prove that the replica is complete. They may be of two recovery forks, and a former
+// primary may show the position of its slowest secondary.
 func (v *view) isLeftOut(replica *ag.Replica, others []*ag.Replica) bool {
 	if notFailoverReadyDatabase(replica) == "" {
 		return false
@@ -60,8 +61,9 @@ func (v *view) isLeftOut(replica *ag.Replica, others []*ag.Replica) bool {
 	})
 }
 
-// leftOutAt returns the replicas that are not marked as synchronized in the configuration with their recorded sequence
-// number. For a replica that does not show this configuration now, it repeats what the notes say.
+// leftOutAt returns the replicas that the primary has continued without, as of the given sequence number of each. A
+// replica that responds with exactly that number shows this itself: its configuration does not mark it as synchronized.
+// For any other replica, the answer that is stored in the Lease is kept.
 func (v *view) leftOutAt(sequences []ag.ReplicaSequence) []string {
 	var names []string
 
@@ -82,7 +84,8 @@ func (v *view) leftOutAt(sequences []ag.ReplicaSequence) []string {
 	return names
 }
 
-// noteLeftOut updates the notes' list of left-out replicas to match the sequence numbers of the next record.
+// noteLeftOut updates the list of replicas that the primary has continued without, to match the sequence numbers of the
+// next Lease record. The list is in next.Notes, which is cloned so that the present record stays unchanged.
 func (v *view) noteLeftOut(next *ag.Authority) {
 	next.Notes = next.Notes.Clone()
 	if next.Notes != nil {
@@ -90,8 +93,9 @@ func (v *view) noteLeftOut(next *ag.Authority) {
 	}
 }
 
-// wasLeftOut reports whether the notes say that the primary continued without this replica, although its recorded
-// sequence number may be the newest. The notes keep this because a promotion replaces the configuration that shows it.
+// wasLeftOut reports whether the Lease says that the primary continued to commit without this replica. The replica may
+// have the newest sequence number all the same. The Lease stores this fact because a promotion replaces the
+// configuration that shows it.
 func (v *view) wasLeftOut(name string) bool {
 	return v.authority.Notes != nil &&
 		slices.Contains(v.authority.Notes.LeftOut, name) &&

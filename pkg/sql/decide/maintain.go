@@ -19,9 +19,12 @@ func (u *leaseUpdate) addChange(description string) { u.changes = append(u.chang
 
 // ruleRecord keeps the Lease record up to date while a primary writes and no operation runs. A later failover depends
 // on it: which replica was the primary, which replicas have caught up, and which volumes they are on.
+//
+// It is an upkeep rule, which never ends the pass, so it returns false.
 func ruleRecord(v *view, d *draft) bool {
 	primary := v.confirmedPrimary()
 
+	// d.swapped means that an earlier rule already writes the Lease in this pass.
 	mayWriteLease := v.authority.Exists && v.authority.Operation == nil && !d.swapped
 	if primary == nil || !mayWriteLease {
 		return false
@@ -49,6 +52,7 @@ func ruleRecord(v *view, d *draft) bool {
 func (v *view) updateRecordedPrimary(update *leaseUpdate, primary *ag.Replica) {
 	next := &update.next
 
+	// A manual promotion stays in the record only while its replica may have commits that this primary lacks.
 	next.Manual, next.MaybePrimary = v.openManualPromotions(primary)
 	if len(next.Manual) != len(v.authority.Manual) {
 		update.addChange("no other has commits of its own")
@@ -140,6 +144,8 @@ func (v *view) updateRecordedNotes(update *leaseUpdate, primary *ag.Replica) {
 	recorded := v.authority.Notes
 	current := v.notesUnderPrimary(primary)
 
+	// MayHoldMore lists those replicas, and Unchecked the ones for which it is not known yet. The first three cases
+	// store the same notes, and differ only in the description of the change.
 	switch {
 	case !v.authority.HasCurrentNotes():
 		update.next.Notes = current
@@ -151,8 +157,8 @@ func (v *view) updateRecordedNotes(update *leaseUpdate, primary *ag.Replica) {
 		update.next.Notes = current
 		update.addChange("which copies may hold lost commits")
 
-	// Every write of the Lease refreshes these two parts of the notes (see [draft.addAction]), so they only need a
-	// reason for a write.
+	// The last two cases assign nothing. Every write of the Lease refreshes these parts of the notes (see
+	// [draft.addAction]), so it is enough to cause a write.
 	case len(update.changes) == 0 && !slices.Equal(v.leftOutAt(update.next.Sequences), recorded.LeftOut):
 		update.addChange("which replicas are synchronized")
 	case v.positionsExpired():
@@ -162,6 +168,8 @@ func (v *view) updateRecordedNotes(update *leaseUpdate, primary *ag.Replica) {
 
 // ruleEndpoints starts mirroring endpoints that were left stopped, once the primary serves clients and every earlier
 // holder is fenced.
+//
+// It is an upkeep rule, which never ends the pass, so it returns false.
 func ruleEndpoints(v *view, d *draft) bool {
 	primary := v.confirmedPrimary()
 
@@ -190,6 +198,8 @@ func ruleEndpoints(v *view, d *draft) bool {
 }
 
 // ruleMemory stores the blocks that the status shows, and forgets what no longer applies.
+//
+// It is an upkeep rule, which never ends the pass, so it returns false.
 func ruleMemory(v *view, d *draft) bool {
 	memory := &d.result.Memory
 	isWritable := v.confirmedPrimary() != nil && !d.hasBlock(ag.ReasonCommitPending)
@@ -202,6 +212,7 @@ func ruleMemory(v *view, d *draft) bool {
 	v.rememberBlocks(d, isWritable)
 
 	if isWritable {
+		// These are the FAILOVER statements that SQL Server has refused. They no longer matter under a working primary.
 		memory.Refusals = nil
 	} else {
 		memory.Refusals = v.unexpiredServerRefusals(memory.Refusals)
@@ -229,7 +240,8 @@ func (v *view) rememberBlocks(d *draft, isWritable bool) {
 		}
 	}
 
-	// Unlike other blocks, the delay after repeated crashes is not kept once it is over.
+	// delaysElection matches the block that delays an election after repeated crashes of the primary. Unlike other
+	// blocks, it is not kept once the delay is over.
 	memory.Blocks = slices.DeleteFunc(memory.Blocks, delaysElection)
 	delayIndex := slices.IndexFunc(blocks, delaysElection)
 

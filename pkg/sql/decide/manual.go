@@ -30,8 +30,9 @@ func (v *view) isOfAnotherPromotion(replica *ag.Replica) bool {
 	return replica.Name != primary.Name && replica.Local.Sequence > primary.Local.Sequence
 }
 
-// hasUnrecordedPromotion reports whether the replica is or was PRIMARY by a promotion that the Lease record does not
-// know. The replica must be on its recorded volume, have no revoked grant, and show no sign of having been forced.
+// hasUnrecordedPromotion reports whether a person has run FAILOVER on this replica, and the Lease record does not know
+// of it yet. The replica must be on its recorded volume. It must not be an earlier holder that awaits fencing, or show
+// signs of a forced failover. External means clusterType EXTERNAL, as opposed to NONE.
 func (v *view) hasUnrecordedPromotion(replica *ag.Replica) bool {
 	if !v.policy.External || !v.authority.Exists {
 		return false
@@ -53,8 +54,8 @@ func (v *view) hasUnrecordedPromotion(replica *ag.Replica) bool {
 
 	isOfLaterPromotion := promotionCount(replica.Local.Sequence) > promotionCount(holderSequence)
 
-	// A stale replica may have its role or its number from its own past. It needs two of three signs: the role, the
-	// number, and the primary's mark as synchronized.
+	// A stale replica may have been primary earlier, which would explain its role or its number. So it needs two of
+	// three signs: it is PRIMARY, its number is of a later promotion, and the primary marks it as synchronized.
 	if slices.Contains(v.authority.Stale, replica.Name) {
 		if v.hasAbandonedPromotion(replica.Name) {
 			return false
@@ -102,8 +103,8 @@ func (v *view) isMarkedSynchronized(replica *ag.Replica) bool {
 // handleManualPrimaries takes the next step if one of the primaries without the Lease was promoted manually. It first
 // records the promotion, and in a later pass lets the holder yield to that replica if this is safe.
 //
-// claimed is the result for the rule. handled is false if ruleTwoPrimaries must decide by itself, because no replica
-// was promoted manually, or because the holder is known not to be PRIMARY.
+// claimed is true if only upkeep may follow in this pass. handled is false if ruleTwoPrimaries must decide by itself,
+// because no replica was promoted manually, or because the holder is known not to be PRIMARY.
 func (v *view) handleManualPrimaries(d *draft, withoutLease []*ag.Replica) (claimed, handled bool) {
 	index := slices.IndexFunc(withoutLease, func(replica *ag.Replica) bool {
 		_, isRecorded := v.recordedManualPromotion(replica.Name)
@@ -130,7 +131,7 @@ func (v *view) handleManualPrimaries(d *draft, withoutLease []*ag.Replica) (clai
 }
 
 // handleManualPrimaryBesideHolder takes the next step for a manually promoted PRIMARY while the holder may be PRIMARY
-// too, or an operation is in progress. It reports whether it claims the pass.
+// too, or an operation is in progress. A true result ends the pass, except for upkeep.
 func (v *view) handleManualPrimaryBesideHolder(d *draft, promoted *ag.Replica) bool {
 	holderName := v.authority.Holder.Replica
 
@@ -198,11 +199,13 @@ func (v *view) recordManualPromotion(d *draft, promoted *ag.Replica, why string)
 	d.checkAgainSoon("the holder to be taken offline")
 }
 
-// manualPromotionOf returns the entry for a manual promotion, based on the replica's recorded sequence number.
+// manualPromotionOf returns the Lease entry for a replica that a person has promoted with T-SQL. entry.Before is the
+// last sequence number at which the replica is known to have been synchronized, or 0.
 func (v *view) manualPromotionOf(promoted *ag.Replica) ag.ManualPromotion {
 	entry := manualPromotionAfter(promoted, v.recordedSequence(promoted.Name))
 
-	// The number of a replica that was left out still orders the promotions, but does not prove it synchronized.
+	// The primary had continued without this replica, so the recorded number does not prove it synchronized. The number
+	// is cleared only now, because it was still needed above to tell which promotion came later.
 	if v.wasLeftOut(promoted.Name) {
 		entry.Before = 0
 	}
@@ -210,8 +213,9 @@ func (v *view) manualPromotionOf(promoted *ag.Replica) ag.ManualPromotion {
 	return entry
 }
 
-// manualPromotionAfter returns the entry for a manual promotion of a replica whose sequence number was before. The
-// entry is unordered if the replica's present number does not show a promotion since then.
+// manualPromotionAfter returns the Lease entry for a replica that a person has promoted with T-SQL, and whose sequence
+// number until then is given by before. The entry is Unordered if the present number shows no promotion since then. The
+// numbers then cannot tell which of two primaries is the later one.
 func manualPromotionAfter(promoted *ag.Replica, before int64) ag.ManualPromotion {
 	entry := ag.ManualPromotion{Replica: promoted.Name, Before: before}
 	entry.Unordered = !wasPromotedSince(promoted, entry)
@@ -252,8 +256,9 @@ func (v *view) findEndedManualPromotion() *ag.Replica {
 		return suspects[0]
 	}
 
-	// If the promoted replica is among the suspects, and the primary has acknowledged nothing without any of them,
-	// the promoted one lacked nothing. A suspect that is behind no other one can then stand for it.
+	// It is not known which suspect was promoted. One of them can stand for it if two things hold: the primary marks
+	// all of them as synchronized, and no replica outside the list can have been promoted. A suspect that is behind no
+	// other one then has every commit.
 	anyIsUnmarked := slices.ContainsFunc(suspects, func(r *ag.Replica) bool { return !v.isMarkedSynchronized(r) })
 	if anyIsUnmarked || !v.noOtherWasPromoted(suspects) {
 		return nil
@@ -314,9 +319,9 @@ func (v *view) remainingWaitForManualFailover(state primaryState, since time.Tim
 	return manualFailoverGracePeriod - timeBetween(since, v.now)
 }
 
-// settleManualPromotion handles a manual promotion whose replica is no longer PRIMARY, while the holder still is. The
-// holder yields all the same if that is safe: its secondaries have followed the promoted replica, and what that replica
-// has acknowledged must be kept. It reports whether it claims the pass.
+// settleManualPromotion handles a replica that a person promoted with T-SQL and that is no longer PRIMARY, while the
+// holder of the Lease still is. If it is safe, the holder is taken offline all the same. Its secondaries have followed
+// the promoted replica, and the commits of that replica must be kept. A true result ends the pass, except for upkeep.
 func (v *view) settleManualPromotion(d *draft) bool {
 	if v.authority.Operation != nil || v.holderState() != holderWriting {
 		return false
@@ -394,9 +399,11 @@ func (v *view) refuseUntilChosen(first, other, format string, args ...any) refus
 	}
 }
 
-// isContested reports whether the replica has a recorded manual promotion that its sequence number does not show, and
-// now is neither PRIMARY nor a secondary. If it were re-seated, the primary would accept it without an error, and the
-// commits that it has acknowledged would be rolled back (FG 4.8). So it stays as it is unless a proof settles the case.
+// isContested reports whether a manually promoted replica may have commits of its own that the sequence numbers do not
+// reveal (entry.Unordered), and is now neither PRIMARY nor SECONDARY.
+//
+// Such a replica is not repaired until a proof settles the case. If it were made a secondary again, the primary would
+// accept it without an error, and its own commits would be rolled back (FG 4.8).
 func (v *view) isContested(replica *ag.Replica) bool {
 	entry, isRecorded := v.recordedManualPromotion(replica.Name)
 	if !isRecorded || !entry.Unordered {
@@ -406,10 +413,12 @@ func (v *view) isContested(replica *ag.Replica) bool {
 	return hasOtherRole(replica) && replica.Local.Role != ag.RoleSecondary
 }
 
-// yieldToManualPrimary takes the holder offline, so that a later pass grants the Lease to the manually
-// promoted replica.
-// If the holder has continued without that replica, it takes the replica offline instead. Neither becomes stale. In
-// any other case it reports a block and waits.
+// yieldToManualPrimary chooses between the holder of the Lease and a replica that a person has promoted with T-SQL. If
+// it is safe, the holder is taken offline, and a later pass gives the Lease to the promoted replica. If the holder has
+// continued without that replica, the replica is taken offline instead. Neither becomes stale. In any other case it
+// reports a block and waits.
+//
+// It always returns true, so that only the upkeep rules still run in this pass.
 func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) bool {
 	holder := v.leaseHolder()
 	entry, _ := v.recordedManualPromotion(promoted.Name)
@@ -423,6 +432,8 @@ func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) bool {
 		return true
 	}
 
+	// entry.Before is the last sequence number at which the promoted replica was known to be synchronized. A higher
+	// number on the holder means that it has changed its configuration since, and may have committed alone.
 	holderHasContinued := holder.Local.Sequence > entry.Before &&
 		!v.acknowledgedNothingWithout(promoted, holder.Name, entry)
 	if holderHasContinued {
@@ -445,9 +456,9 @@ func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) bool {
 	return true
 }
 
-// whyHolderDoesNotYield returns why the holder, which is PRIMARY, must not give way to a manually promoted replica, or
-// "". It may yield if it has acknowledged nothing without that replica, and so many replicas follow the promoted one
-// that it cannot do so any more (R13).
+// whyHolderDoesNotYield returns why the holder of the Lease must stay PRIMARY and not give way to a manually promoted
+// replica, or "". The holder may give way if two things hold (R13). It has acknowledged no commit that the promoted
+// replica lacks. And so many secondaries follow the promoted replica that the holder can no longer commit.
 func (v *view) whyHolderDoesNotYield(promoted *ag.Replica, entry ag.ManualPromotion) string {
 	if refused := v.whyNotCounted(promoted); !refused.isZero() {
 		return refused.why
@@ -483,8 +494,8 @@ func (v *view) whyHolderDoesNotYield(promoted *ag.Replica, entry ag.ManualPromot
 }
 
 // keptConfigurationSince reports whether the old primary still has the configuration in which the manually promoted
-// replica was synchronized. It has then acknowledged nothing without that replica, because a primary changes its
-// configuration before it does so.
+// replica was last synchronized (entry.Before, or 0 if unknown). A primary changes its configuration before it commits
+// without a synchronized secondary. So an unchanged number proves that the promoted replica lacks nothing.
 func keptConfigurationSince(oldPrimary *ag.Replica, entry ag.ManualPromotion) bool {
 	return entry.Before != 0 && oldPrimary.Local.Sequence == entry.Before
 }
@@ -535,7 +546,8 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 	lastName := v.authority.LastPrimary
 	last := v.snapshot.Find(lastName)
 
-	// The last primary has died, and no later configuration is recorded for it than the one that the replica left.
+	// The last primary has died, and its last recorded configuration is one in which the promoted replica was
+	// synchronized (entry.Before).
 	if v.lastPrimaryIsDead() && entry.Before >= v.recordedSequence(lastName) && !entry.Unordered {
 		return refusal{}
 	}
@@ -544,6 +556,8 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 		return newRefusal("R12", "%s was promoted manually beside %s, which is PRIMARY", entry.Replica, lastName)
 	}
 
+	// If the numbers do not show the manual promotion (entry.Unordered), an election could choose the last primary and
+	// discard the promoted replica's commits.
 	lastMayWinElection := v.whyNotCounted(last).isZero() && last.Local.Sequence >= promoted.Local.Sequence
 	if lastMayWinElection && entry.Unordered && !v.lastPrimaryHasFollowed(last, promoted, entry) {
 		return v.refuseUntilChosen(entry.Replica, lastName,
@@ -581,6 +595,7 @@ func (v *view) targetPromotedBefore(promoted *ag.Replica, entry ag.ManualPromoti
 		return ""
 	}
 
+	// MaybePrimary is in the order of the promotions, so the entries before this position are the earlier ones.
 	position := slices.Index(v.authority.MaybePrimary, promoted.Name)
 	if position < 0 {
 		return ""
@@ -601,9 +616,9 @@ func (v *view) targetPromotedBefore(promoted *ag.Replica, entry ag.ManualPromoti
 	return ""
 }
 
-// acknowledgedNothingWithout reports whether oldPrimary, which was primary at the manual promotion, cannot have
-// acknowledged a commit that the promoted replica lacks. Every commit waits for k secondaries, so that is proven if
-// fewer than k other replicas can have committed with it.
+// acknowledgedNothingWithout reports whether the manually promoted replica is proven to have every commit that
+// oldPrimary has acknowledged. Each commit waits for a required number of secondaries. If fewer than that can have
+// committed with oldPrimary besides the promoted replica, every commit needed the promoted replica.
 func (v *view) acknowledgedNothingWithout(promoted *ag.Replica, oldPrimary string, entry ag.ManualPromotion) bool {
 	required := int(v.authority.Rule.K)
 	if old := v.snapshot.Find(oldPrimary); isReachable(old) {
@@ -615,8 +630,8 @@ func (v *view) acknowledgedNothingWithout(promoted *ag.Replica, oldPrimary strin
 		return true // The group has too few other replicas.
 	}
 
-	// The next proof compares with entry.Before. That is certainly a number from before the manual promotion only if
-	// its promotion count is lower than the present one.
+	// The next proof needs the replica's sequence number from before the manual promotion. entry.Before is certainly
+	// such a number only if it is known and the present number is of a later promotion.
 	if entry.Before <= 0 || !wasPromotedSince(promoted, entry) {
 		return false
 	}
@@ -629,9 +644,10 @@ func wasPromotedSince(promoted *ag.Replica, entry ag.ManualPromotion) bool {
 	return promotionCount(promoted.Local.Sequence) > promotionCount(entry.Before)
 }
 
-// possibleCommitPartners returns the synchronous replicas that may have hardened commits of oldPrimary without the
-// promoted replica. Such a partner has accepted a configuration without that replica, whose sequence number is above
-// entry.Before (FG 5.1). A replica that cannot show its number may be one too.
+// possibleCommitPartners returns the synchronous replicas with which oldPrimary may have committed while leaving out
+// the manually promoted replica. entry.Before is the last sequence number at which the promoted replica was
+// synchronized. Leaving it out takes a newer configuration, so a partner has a higher number (FG 5.1). A replica whose
+// number cannot be checked counts as a partner too.
 func (v *view) possibleCommitPartners(promoted *ag.Replica, oldPrimary string, entry ag.ManualPromotion) []string {
 	var partners []string
 

@@ -43,7 +43,8 @@ func (v *view) highestSequences() []ag.ReplicaSequence {
 			continue
 		}
 
-		// After a manual promotion, only the number from before tells whether the replica had every commit.
+		// A number above the primary's comes from a manual promotion. The earlier number is kept, because only that one
+		// tells whether the replica had every commit.
 		if v.isOfAnotherPromotion(replica) {
 			continue
 		}
@@ -65,9 +66,9 @@ func (v *view) highestSequences() []ag.ReplicaSequence {
 	return sequences
 }
 
-// lowerRecordedSequence returns a copy of the list with the replica's present sequence number, even if that is lower.
-// It is for a replica that the primary has seen synchronized: a higher number that the replica had from another
-// configuration no longer means anything then.
+// lowerRecordedSequence returns a copy of the list with the replica's present sequence number, even if that is lower
+// than the recorded one. Callers use it for the primary and for replicas that have caught up with it. A higher number
+// from a discarded configuration no longer matters for those.
 func lowerRecordedSequence(list []ag.ReplicaSequence, replica *ag.Replica) []ag.ReplicaSequence {
 	sequences := append([]ag.ReplicaSequence(nil), list...)
 	for i := range sequences {
@@ -112,9 +113,9 @@ func (v *view) markAllStaleExcept(next *ag.Authority, primary *ag.Replica) {
 	}
 }
 
-// markAbsentStale marks the synchronous replicas that took no part in the election as stale in the next record. Such a
-// replica may have followed an earlier primary further than the winner has. Its sequence number and transaction log
-// would then win the next election, although it lacks the winner's commits.
+// markAbsentStale marks the synchronous replicas that took no part in the election as stale in the next record, so that
+// they count in no election until they have caught up. An absent replica may have more log of the old primary than the
+// winner. It could then win the next election, although it lacks the winner's new commits.
 func (v *view) markAbsentStale(next *ag.Authority, winner *ag.Replica) {
 	// No replica is ahead of a primary that is promoted again.
 	if v.isOnlyPossiblePrimary(winner.Name) || v.omits(ag.RuleAbsentBecomesStale) {
@@ -132,6 +133,7 @@ func (v *view) markAbsentStale(next *ag.Authority, winner *ag.Replica) {
 // Only a replica whose sequence number is seen to be from an earlier promotion is spared. Any other may have its number
 // from another manual promotion, and would win the next election without the commits of this primary.
 func (v *view) markRivalsStale(next *ag.Authority, primary *ag.Replica) {
+	// External means clusterType EXTERNAL, as opposed to NONE.
 	if !v.policy.External {
 		return
 	}

@@ -12,11 +12,12 @@ import (
 // A process of an older release can grant the Lease without updating the notes. So the notes name the epoch in which
 // they were last updated (Notes.Term), and the functions here fall back on other evidence if that is an earlier one.
 
-// notesAreCurrent reports whether the notes describe this epoch, or the previous one while a forced
-// failover is fencing.
+// notesAreCurrent reports whether the Lease's notes, which list the replicas that may hold lost commits, are up to
+// date. Notes.Term.Epoch is the epoch of their last update, and must normally be the present one.
 //
-// The grant that begins a forced failover leaves the notes' epoch as it is. If a process that does not know the notes
-// then sends the FORCE, they lack that loss, and their old epoch shows it.
+// While a forced failover is fencing, the previous epoch is accepted too. The notes are left in that epoch on purpose
+// until the forced FAILOVER is sent. An older release could send it without updating the notes, and the old epoch then
+// reveals that they are incomplete.
 func (v *view) notesAreCurrent() bool {
 	record := v.authority
 	if record.HasCurrentNotes() {
@@ -38,7 +39,7 @@ func (v *view) mayHoldLostCommits(replica *ag.Replica) bool {
 		return false
 	}
 
-	// The replica's copies can show a FORCE of which the notes know nothing.
+	// The databases themselves can show a forced failover that the Lease's notes do not list.
 	if (v.isUnchecked(replica) && v.wasLeftBehindByForce(replica)) || v.wasSuspendedByUnseenForce(replica) {
 		return true
 	}
@@ -48,21 +49,22 @@ func (v *view) mayHoldLostCommits(replica *ag.Replica) bool {
 		return isListed
 	}
 
-	// The process that granted the Lease last did not know the notes, but did record which replicas have caught up.
-	// A full history may have dropped a forced failover.
+	// The notes are outdated, because an older release granted the Lease last. So every replica that has not caught up
+	// is suspect if there was a forced failover. A full history may have dropped the entry of one.
 	mayHaveForced := v.historyHasForcedFailover() || len(v.input.Memory.History) >= maxHistory
 
 	return mayHaveForced && v.isNotKnownToFollow(replica)
 }
 
-// isNotKnownToFollow reports whether the Lease record leaves open that the replica has not caught up with the last
-// primary. The record tracks that only for synchronous replicas.
+// isNotKnownToFollow reports whether the replica may not have caught up with the last primary. The Lease record lists
+// such a synchronous replica as stale. It does not track asynchronous replicas, so the result is always true for them.
 func (v *view) isNotKnownToFollow(replica *ag.Replica) bool {
 	return slices.Contains(v.authority.Stale, replica.Name) || replica.Mode == ag.ModeAsynchronous
 }
 
-// isUnchecked reports whether there may have been a forced failover that the notes lack, and the replica has not
-// followed a primary since.
+// isUnchecked reports whether the replica may have been left behind by a forced failover that the Lease does not
+// record. That is possible if the Lease was lost, or an older release did not update its notes on lost commits. It
+// lasts until the replica follows a primary again.
 func (v *view) isUnchecked(replica *ag.Replica) bool {
 	if v.omits(ag.RuleDetectUnrecordedForce) {
 		return false
@@ -78,7 +80,7 @@ func (v *view) isUnchecked(replica *ag.Replica) bool {
 }
 
 // wasLeftBehindByForce reports whether a copy on the replica shows a sign of a forced failover: it is suspended for
-// that reason or a hidden one, or is on another recovery fork than the primary's copy (FG 4.9). Both signs are needed,
+// that reason or a hidden one, or is on another recovery fork than the primary's copy (FG 4.9). Either is enough,
 // because a copy that has not started shows no fork, and one that has not connected to the primary is not suspended.
 func (v *view) wasLeftBehindByForce(replica *ag.Replica) bool {
 	return slices.ContainsFunc(replica.Local.Databases, func(db ag.Database) bool {
@@ -90,8 +92,9 @@ func (v *view) wasLeftBehindByForce(replica *ag.Replica) bool {
 	})
 }
 
-// wasSuspendedByUnseenForce reports whether a FORCE has suspended a copy on the replica, although the operator has sent
-// none in this epoch. A person has then sent one before the operator promoted the present primary.
+// wasSuspendedByUnseenForce reports whether a forced failover that the operator did not see has suspended a database on
+// the replica. If the operator has forced none in this epoch, a person must have done so before the present primary was
+// promoted. External means clusterType EXTERNAL, as opposed to NONE.
 func (v *view) wasSuspendedByUnseenForce(replica *ag.Replica) bool {
 	if !v.policy.External || v.wasForcedInThisEpoch() || v.omits(ag.RuleDetectUnrecordedForce) {
 		return false
@@ -152,7 +155,8 @@ func (v *view) copyOnPrimary(name string) *ag.Database {
 	return nil
 }
 
-// wasForcedInThisEpoch reports whether the notes say that FORCE was sent under the present grant.
+// wasForcedInThisEpoch reports whether the operator has sent a forced FAILOVER to the present holder of the Lease.
+// Notes.Term is what the Lease records about the present epoch.
 func (v *view) wasForcedInThisEpoch() bool {
 	return v.authority.HasCurrentNotes() && v.authority.Notes.Term.Forced
 }
@@ -201,6 +205,7 @@ func (v *view) promotionStatement(op *ag.Operation, next *ag.Authority, target *
 		v.noteForce(next, target)
 	}
 
+	// force and lossless can both be true: the last primary is sometimes forced only to suspend the other copies.
 	lossless := op.Kind != ag.OperationForced
 
 	return v.failoverStatement(target, next.Epoch, force, lossless)
@@ -222,8 +227,9 @@ func (v *view) followingWouldOverwrite(replica *ag.Replica) bool {
 	return !v.wasForcedInThisEpoch() && !v.omits(ag.RuleLostCommitsFollowOnlyForced)
 }
 
-// carryNotes moves current notes to the epoch of the next record, so that they stay current. It does not while a FORCE
-// is pending; see notesAreCurrent.
+// carryNotes keeps the Lease's notes on lost commits valid in the next record, by setting their epoch (Notes.Term) to
+// that record's. Outdated notes stay outdated. It also does nothing while a forced FAILOVER has yet to be sent: if an
+// older release sends it, the old epoch reveals that the notes lack that loss.
 func (v *view) carryNotes(next *ag.Authority) {
 	if !v.notesAreCurrent() || next.Notes == nil || isForcePending(next.Operation) {
 		return
@@ -238,6 +244,7 @@ func (v *view) carryNotes(next *ag.Authority) {
 // noteForce notes in the next record that the target is promoted with FORCE, and which replicas may hold commits that
 // are lost by it. Usually those are all others.
 func (v *view) noteForce(next *ag.Authority, target *ag.Replica) {
+	// MaybePrimary has every replica that was promoted since the last primary, and Manual those that a person promoted.
 	onlyManualPromotionsSince := len(v.authority.MaybePrimary) <= len(v.authority.Manual)
 	repromotesLastPrimary := target.Name == v.authority.LastPrimary && onlyManualPromotionsSince
 
@@ -250,8 +257,8 @@ func (v *view) noteForce(next *ag.Authority, target *ag.Replica) {
 			return true
 		}
 
-		// The last primary lacks nothing that its secondaries have. But a replica that was promoted manually may hold
-		// more, and so may one that has never followed it: this FORCE hides the signs of an earlier, unseen one.
+		// The last primary lacks nothing that its secondaries have. But a manually promoted replica may hold more. So
+		// may a stale one: it may have been left behind by an unseen forced failover, whose signs this one hides.
 		_, wasPromotedManually := v.recordedManualPromotion(replica.Name)
 		hasNotFollowed := v.policy.External && slices.Contains(v.authority.Stale, replica.Name)
 
@@ -260,8 +267,8 @@ func (v *view) noteForce(next *ag.Authority, target *ag.Replica) {
 	next.Notes.Term.Forced = true
 }
 
-// buildNotes returns notes for this epoch that list the replicas for which mayHoldLostCommits is true. Of the other
-// replicas, those that are unchecked stay so.
+// buildNotes returns the Lease's notes on lost commits for this epoch. MayHoldMore lists the replicas for which
+// mayHoldMore is true. Unchecked lists those of the others that an unrecorded forced failover may have left behind.
 func (v *view) buildNotes(epoch int64, mayHoldMore func(*ag.Replica) bool) *ag.Notes {
 	notes := &ag.Notes{Term: ag.EpochInfo{Epoch: epoch}}
 
@@ -281,8 +288,8 @@ func (v *view) buildNotes(epoch int64, mayHoldMore func(*ag.Replica) bool) *ag.N
 	return notes
 }
 
-// notesUnderPrimary returns the notes without the primary and the replicas that follow it, because those hold no commit
-// that is missing elsewhere.
+// notesUnderPrimary returns the Lease's lists of replicas that may hold lost commits, updated for a working primary.
+// The primary and the replicas that follow it are dropped, because they hold no commit that is missing elsewhere.
 func (v *view) notesUnderPrimary(primary *ag.Replica) *ag.Notes {
 	notes := v.buildNotes(v.authority.Epoch, func(replica *ag.Replica) bool {
 		return replica.Name != primary.Name && v.mayHoldLostCommits(replica) && !v.followsPrimary(replica)

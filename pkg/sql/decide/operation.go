@@ -10,6 +10,8 @@ import (
 
 // ruleOperation continues, finishes or cancels the operation that the Lease records. An operation of another process is
 // left alone until its deadline, after which any process may end it (R2).
+//
+// It returns false if there is no operation. A true result ends the pass, except for upkeep.
 func ruleOperation(v *view, d *draft) bool {
 	op := v.authority.Operation
 	if op == nil {
@@ -62,6 +64,8 @@ func (v *view) isOverdue(op *ag.Operation) bool {
 func (v *view) timeInPhase() time.Duration { return v.timeSince(v.watch.OperationPhase) }
 
 // continueCreating waits while the bootstrap creates the group, and finishes the operation when its target is PRIMARY.
+//
+// It always returns true, so that only the upkeep rules still run in this pass.
 func (v *view) continueCreating(d *draft, op *ag.Operation) bool {
 	if target := v.snapshot.Find(op.Target); isPrimary(target) && mayBeRun(target, v.authority.Holder) {
 		return v.finishOperation(d, op, target)
@@ -77,6 +81,8 @@ func (v *view) continueCreating(d *draft, op *ag.Operation) bool {
 }
 
 // cancelOperation ends an operation without a role change. Its request, if it has one, fails with NoSafeCandidate.
+//
+// It always returns true, so that only the upkeep rules still run in this pass.
 func (v *view) cancelOperation(d *draft, op *ag.Operation, why string) bool {
 	return v.cancelFor(d, op, ag.ReasonNoSafeCandidate, why)
 }
@@ -104,6 +110,8 @@ func (v *view) cancelWith(d *draft, op *ag.Operation, next ag.Authority, reason,
 
 // finishOperation ends an operation that has led to a primary: its target or, after an abort, another replica. It
 // removes the operation from the Lease, adds it to the history and answers its request.
+//
+// It always returns true, so that only the upkeep rules still run in this pass.
 func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) bool {
 	next := v.withConfirmedPrimary(primary)
 	next.Operation = nil
@@ -111,6 +119,7 @@ func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) 
 	outcome := ag.ChangeDone
 	result := v.doneResult(op, primary.Name)
 
+	// op.Aborted is the reason for an abort. The history says "aborted" only if the old primary is back in its role.
 	if op.Aborted != "" {
 		if primary.Name == op.From {
 			outcome = ag.ChangeAborted
