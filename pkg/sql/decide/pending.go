@@ -19,8 +19,9 @@ const (
 	minRequestPasses = 2
 )
 
-// rulePending watches a failover request until its operation runs. It ends a request that has waited too long, or whose
-// situation has changed. The later rules do not see a request that it has answered.
+// rulePending refuses or fails a failover request that has waited too long for its operation to start. It also refuses
+// a request that accepts data loss if the group has changed meanwhile. It always returns false, so the later rules run,
+// but they do not see a request that was answered here.
 func rulePending(v *view, d *draft) bool {
 	request := v.unansweredFailoverRequest()
 	if request == nil {
@@ -32,6 +33,8 @@ func rulePending(v *view, d *draft) bool {
 	hasOperation := op != nil && op.RequestID == request.ID
 	markedRunning := v.isMarkedRunning(request)
 
+	// The sighting is what this process remembers about the request: the state of the group when the request was first
+	// seen, and how long the request has waited.
 	sighting := v.input.Watch.Request
 	if sighting.ID != request.ID {
 		sighting = ag.RequestSighting{
@@ -54,8 +57,9 @@ func rulePending(v *view, d *draft) bool {
 
 	switch {
 	case hasOperation || (markedRunning && op != nil):
-		sighting.Passes = 0 // The request is not waiting.
+		sighting.Passes = 0 // An operation is running, so the request is not waiting.
 	case markedRunning:
+		// The status says Running, but the operation is gone. ruleRequest gets some time to find out how it ended.
 		if waitedTooLong {
 			reason, why := v.requestObstacle()
 			d.dismissRequest(request, ResultFailed, reason, "the failover was interrupted: "+why)
@@ -134,14 +138,15 @@ func (v *view) consentSituation() string {
 	return situation.String()
 }
 
-// losslessWinner returns the replica that the operator would promote by itself without data loss, or "". The target of
-// an unfinished forced failover is not one: it can win an election although it lacks commits.
+// losslessWinner returns the replica that the operator would promote by itself without data loss, or "". There is none
+// with clusterType NONE (External is false), or while the Lease record is lost.
 func (v *view) losslessWinner() string {
 	if !v.policy.External || v.whyRecordIsLost() != "" {
 		return ""
 	}
 
 	winner := v.holdElection(electionOptions{onlyLastPrimary: !v.policy.AutoFailover}).winner
+	// The target of an unfinished forced failover can win an election although it lacks commits.
 	if winner == "" || v.isForceUnfinished(winner) {
 		return ""
 	}
@@ -157,6 +162,7 @@ func (v *view) wasBlocked() bool {
 		case ag.ReasonNoSafeCandidate, ag.ReasonNotEnoughAnswers, ag.ReasonAllCandidatesRefused, ag.ReasonAuthorityLost:
 			return true
 		case ag.ReasonAutomaticFailoverOff:
+			// A primary that is merely unreachable may still be running, so this block does not count then.
 			return v.holderState() != holderUnreachable
 		}
 
@@ -164,9 +170,9 @@ func (v *view) wasBlocked() bool {
 	})
 }
 
-// whyConsentIsOutdated returns why a new request that accepts data loss rests on a status that is no longer true, or
-// "". The memory is the status that the person saw, however long ago a controller last wrote it. primary is nil if no
-// primary is confirmed.
+// whyConsentIsOutdated checks a new request that accepts data loss. The person decided on the basis of the stored
+// status (input.Memory), which may be old. If the group has recovered since, the function returns how, and otherwise
+// "". primary is nil if no primary is confirmed.
 func (v *view) whyConsentIsOutdated(primary *ag.Replica) string {
 	if primary == nil {
 		if winner := v.losslessWinner(); winner != "" && v.wasBlocked() {
@@ -176,6 +182,7 @@ func (v *view) whyConsentIsOutdated(primary *ag.Replica) string {
 		return ""
 	}
 
+	// There is a primary now. The consent is outdated if the status showed none that worked.
 	memory := v.input.Memory
 	hadNoPrimary := !memory.HeadlessSince.IsZero()
 	wasUnreachable := memory.PrimaryFailure != nil && memory.PrimaryFailure.Renewals != storageFailureMarker
@@ -191,9 +198,11 @@ func noLossNeededText(winner string) string {
 	return "the loss was accepted while no replica could be promoted without it, and now " + winner + " can"
 }
 
-// cancelUnneededForce cancels a requested forced failover whose statement has not been sent yet, if a replica can now
-// be promoted without data loss. It reports whether it has canceled the operation.
+// cancelUnneededForce cancels a requested forced failover before its FAILOVER is sent, if the data loss has become
+// unnecessary. For example, a replica with every commit has come back. It reports whether it has canceled the
+// operation.
 func (v *view) cancelUnneededForce(d *draft, op *ag.Operation) bool {
+	// rulePending has noted the state of the group when the request was first seen.
 	sighting := d.result.Watch.Request
 
 	lossWasNeeded := op.RequestID != "" && sighting.ID == op.RequestID && sighting.LossNeeded
@@ -201,8 +210,8 @@ func (v *view) cancelUnneededForce(d *draft, op *ag.Operation) bool {
 		return false
 	}
 
-	// The replicas that respond must have changed, because granting the Lease to the target can by itself change which
-	// replica would win.
+	// The primary or the set of responding replicas must have changed. A new winner alone is no sign of recovery,
+	// because giving the Lease to the forced target can itself change who wins.
 	if sighting.Situation == v.consentSituation() {
 		return false
 	}

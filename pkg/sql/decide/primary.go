@@ -35,6 +35,8 @@ const storageFailureMarker = "storage"
 
 // rulePrimary starts an automatic failover if the holder of the Lease is dead, is no longer PRIMARY, has been
 // unreachable for too long, or has lost its storage.
+//
+// It returns true to end the pass, and false to let the later rules run.
 func rulePrimary(v *view, d *draft) bool {
 	memory := &d.result.Memory
 	holder := v.authority.Holder.Replica
@@ -47,6 +49,7 @@ func rulePrimary(v *view, d *draft) bool {
 		return v.failOverOnLostStorage(d)
 	}
 
+	// An unreachable primary may still be writing. In every other state the group certainly has no primary.
 	if state != holderUnreachable {
 		v.noteNoPrimary(d)
 	}
@@ -59,7 +62,9 @@ func rulePrimary(v *view, d *draft) bool {
 	// With automatic failover off, only the last primary may be promoted again, because that moves nothing. It may
 	// have restarted, or its instance manager may have taken it offline when its write lease expired (R7).
 	onlyLastPrimary := !v.policy.AutoFailover
-	if !v.policy.External || (onlyLastPrimary && !v.canRepromoteLastPrimary(state)) {
+	isClusterTypeNone := !v.policy.External
+
+	if isClusterTypeNone || (onlyLastPrimary && !v.canRepromoteLastPrimary(state)) {
 		d.addBlock(ag.ReasonAutomaticFailoverOff, "", holder,
 			"there is no primary (%s) and automatic failover is off: bring %s back, or promote another replica%s",
 			cause, cmp.Or(holder, "the last primary"), v.promoteOtherCommand())
@@ -67,6 +72,7 @@ func rulePrimary(v *view, d *draft) bool {
 		return false
 	}
 
+	// Without SQL Server's write lease, no timer stops an unreachable primary, so waiting proves nothing.
 	if state == holderUnreachable && v.authority.NoWriteLease {
 		d.addBlock(ag.ReasonWriteLeaseUnusable, "R9", holder,
 			"%s, and the group has no working write lease: only proof of its end lets another be promoted", cause)
@@ -81,7 +87,8 @@ func rulePrimary(v *view, d *draft) bool {
 	elected := v.holdElection(electionOptions{onlyLastPrimary: onlyLastPrimary})
 	if elected.winner == "" {
 		v.blockOnElection(d, elected)
-		return v.forceByPolicy(d)
+
+		return v.forceByPolicy(d) // This does nothing unless the spec allows data loss.
 	}
 
 	if remaining := v.remainingWaitForManualFailover(state, memory.HeadlessSince); remaining > 0 {
@@ -103,8 +110,8 @@ func (v *view) canRepromoteLastPrimary(state primaryState) bool {
 	return v.holdElection(electionOptions{onlyLastPrimary: true}).winner != ""
 }
 
-// promoteOtherCommand returns the end of a message that tells a person how to promote another replica. With
-// clusterType NONE that takes a forced failover.
+// promoteOtherCommand returns the end of a message that tells a person how to promote another replica. With clusterType
+// EXTERNAL that is an ordinary failover. With clusterType NONE it takes a forced failover.
 func (v *view) promoteOtherCommand() string {
 	if v.policy.External {
 		return ": " + v.commands().Failover()
@@ -117,8 +124,9 @@ func (v *view) promoteOtherCommand() string {
 	return v.ungroupedCopyAdvice("; ")
 }
 
-// noteNoPrimary remembers since when the group has certainly had no primary. It keeps an earlier time, unless a replica
-// was promoted after that time: that replica may have written until now without being seen.
+// noteNoPrimary sets memory.HeadlessSince, the time since which the group has certainly had no primary. A time that is
+// already set normally stays. It is reset to now if FAILOVER was sent after it, because the target may have been
+// primary meanwhile without being seen.
 func (v *view) noteNoPrimary(d *draft) {
 	memory := &d.result.Memory
 	op := v.authority.Operation
@@ -144,20 +152,22 @@ func (v *view) causeForFailover(d *draft, state primaryState) (cause string, isD
 	case holderNotPrimary:
 		return fmt.Sprintf("%s says %s", holder, v.leaseHolder().Local.Role), true
 	case holderUnreachable, holderWriting:
+		// These states prove no failure. The holder counts as down only after it has been unreachable for some time.
 	}
 
 	return v.trackUnreachablePrimary(d)
 }
 
-// trackUnreachablePrimary measures how long the primary has neither responded nor renewed the Lease, while this
-// observer's own reads of the Lease succeeded. It reports whether the primary counts as down by now, and why.
+// trackUnreachablePrimary reports whether an unreachable primary counts as down by now, and why. The primary must have
+// neither responded nor renewed the Lease for some time, while the operator could read the Lease. The failed checks,
+// called strikes, are counted in memory.PrimaryFailure.
 func (v *view) trackUnreachablePrimary(d *draft) (cause string, isDown bool) {
 	memory := &d.result.Memory
 	holder := v.authority.Holder.Replica
 	evidence := unreachableText(v.leaseHolder())
 
 	if previous := memory.PrimaryFailure; previous != nil && previous.Renewals != v.authority.Renewals {
-		// The primary is alive although this observer cannot reach it, so the count starts again.
+		// The Lease was renewed since the last check. So the primary is alive, and the count starts again.
 		memory.PrimaryFailure = &ag.Failure{
 			Since:        v.now,
 			LastStrikeAt: v.now,
@@ -197,8 +207,9 @@ func (v *view) trackUnreachablePrimary(d *draft) (cause string, isDown bool) {
 // strikeInterval returns the least time between two checks that both count as strikes.
 func (v *view) strikeInterval() time.Duration { return strikeRenewals * v.timing.Renew }
 
-// countUnreachableStrike returns the failure of an unreachable primary after this pass's check. It begins a new failure
-// if there was none, or if the last strike is too old for this one to be in a row with it.
+// countUnreachableStrike adds this pass's failed check (a strike) to the record of an unreachable primary, and returns
+// the new record. Only strikes in a row count. So the record starts again, and isNew is true, if there is no previous
+// one or its last strike is too old.
 func (v *view) countUnreachableStrike(previous *ag.Failure) (failure *ag.Failure, isNew bool) {
 	maxGap := max(strikeGapRenewals*v.timing.Renew, minStrikeGap)
 	if slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool { return r.Local.Slow != nil }) {
@@ -210,6 +221,7 @@ func (v *view) countUnreachableStrike(previous *ag.Failure) (failure *ag.Failure
 		return &ag.Failure{Since: v.now, LastStrikeAt: v.now, Strikes: 1, Renewals: v.authority.Renewals}, true
 	}
 
+	// Checks in quick succession count as one strike.
 	next := *previous
 	if timeBetween(previous.LastStrikeAt, v.now) >= v.strikeInterval() {
 		next.Strikes = min(previous.Strikes+1, maxRecordedStrikes)
@@ -219,20 +231,22 @@ func (v *view) countUnreachableStrike(previous *ag.Failure) (failure *ag.Failure
 	return &next, false
 }
 
-// timeUntilConfirmedDown returns how much longer an unreachable primary is only suspected. The result is not positive
-// once the failover threshold has passed and enough checks have failed.
+// timeUntilConfirmedDown returns how much longer an unreachable primary is only suspected. Zero or less means that it
+// is down. That takes both the failover threshold and minStrikes failed checks (strikes).
 func (v *view) timeUntilConfirmedDown(failure *ag.Failure) time.Duration {
 	suspectedFor := timeBetween(failure.Since, v.now)
 
-	// Readings of the Lease from before the suspicion count too, also those that were made while another controller
-	// was the leader. So a change of the leader does not restart the count.
+	// watch.Reads is the series of reads that found the Lease unrenewed. It can begin before the suspicion, even while
+	// another controller was the leader. So a change of the leader does not restart the wait.
 	downFor := max(suspectedFor, v.timeSince(v.watch.Reads.From))
+	// Once the primary can no longer write, there is no point in waiting for a longer threshold.
 	remaining := min(v.policy.Threshold, v.maxWriteTimeAfterRenewal()) - downFor
 
 	switch {
 	case failure.Strikes >= minStrikes:
 		return remaining
 	case v.watch.Reads.Counted < minStrikes:
+		// There are too few strikes, and too few reads of the Lease to stand in for them. Wait for another check.
 		return max(remaining, v.strikeInterval())
 	case suspectedFor < second:
 		// Enough readings have found the Lease unrenewed. A controller that was not the leader yet may have made them
@@ -243,8 +257,9 @@ func (v *view) timeUntilConfirmedDown(failure *ag.Failure) time.Duration {
 	return remaining
 }
 
-// awaitFailsafeHold delays the failover for a limited time while the unreachable primary keeps writing, because other
-// replicas confirm it (the failsafe). It reports whether the failover must wait.
+// awaitFailsafeHold reports whether the failover must wait because the unreachable primary is still writing. A primary
+// that is cut off from the API server may do so while other replicas confirm it (the failsafe). The wait ends
+// policy.FailsafeHold after the first failed check.
 func (v *view) awaitFailsafeHold(d *draft, failure *ag.Failure) bool {
 	confirmedBy := v.confirmingManager()
 	remaining := v.policy.FailsafeHold - timeBetween(failure.Since, v.now)
@@ -279,15 +294,19 @@ func (v *view) awaitMinTimeBetweenFailovers(d *draft) bool {
 	return true
 }
 
-// maxWriteTimeAfterRenewal returns how long a primary can write after its last renewal of the Lease. Then its write
-// lease has expired, and its own instance manager stops the server (R7). No replica can write from then on, so neither
-// the failover threshold nor the minimum time between failovers delays a failover beyond it. A promotion still needs
-// the whole failover wait as proof (R9).
+// maxWriteTimeAfterRenewal returns how long a primary can write after its last renewal of the Kubernetes Lease. For the
+// time A, its instance manager may still extend SQL Server's write lease. The last extension lasts for the time L. Then
+// the instance manager stops the server (R7).
+//
+// No replica can write from then on, so neither the failover threshold nor the minimum time between failovers delays a
+// failover any longer. The promotion itself still needs the whole failover wait as proof (R9).
 func (v *view) maxWriteTimeAfterRenewal() time.Duration { return v.timing.A + v.timing.L }
 
 // reportFailsafeWrites tells people if the primary has stopped renewing the Lease, and keeps writing only because other
 // replicas confirm it (the failsafe).
 func (v *view) reportFailsafeWrites(d *draft) {
+	// watch.Seen is when the last renewal was first seen. A renewal alone lets the primary extend its write lease for
+	// the time A.
 	renewedRecently := v.timeSince(v.watch.Seen) < v.timing.A
 	if v.authority.Operation != nil || renewedRecently {
 		return
@@ -300,12 +319,14 @@ func (v *view) reportFailsafeWrites(d *draft) {
 	}
 }
 
-// confirmingManager returns a replica whose instance manager has confirmed the primary (the failsafe) so recently that
-// the primary may still extend its write lease on that basis, or "".
+// confirmingManager returns the name of a replica whose instance manager has recently told the primary that it may keep
+// writing without the API server (the failsafe), or "". Recently means within timing.A, the time for which one
+// confirmation lets the primary extend its write lease.
 func (v *view) confirmingManager() string {
 	for i := range v.snapshot.Replicas {
 		manager := v.snapshot.Replicas[i].Manager
 
+		// LastFailsafeAgo is negative if the instance manager has never confirmed.
 		hasConfirmed := manager.Reach == ag.ReachOK && manager.LastFailsafeAgo >= 0 && manager.HasConfirmedFailsafe()
 		if hasConfirmed && manager.LastFailsafeAgo <= v.timing.A {
 			return v.snapshot.Replicas[i].Name
@@ -353,8 +374,10 @@ func (v *view) failOverOnLostStorage(d *draft) bool {
 	return v.startFailover(d, elected, ag.OperationFailover, primary.Name+": "+evidence, nil)
 }
 
-// countStorageStrike remembers that this pass has found a stuck database on the primary, and returns the failure.
+// countStorageStrike counts one more check (a strike) that has found a stuck database on the primary. It stores the
+// updated failure record in the memory, and returns it.
 func (v *view) countStorageStrike(d *draft, primary *ag.Replica, evidence string) *ag.Failure {
+	// PrimaryFailure also serves for an unreachable primary. The marker in Renewals tells the two kinds apart.
 	failure := ag.Failure{Since: v.now, LastStrikeAt: v.now, Renewals: storageFailureMarker}
 	if previous := d.result.Memory.PrimaryFailure; previous != nil && previous.Renewals == storageFailureMarker {
 		failure = *previous
@@ -362,6 +385,7 @@ func (v *view) countStorageStrike(d *draft, primary *ag.Replica, evidence string
 		d.addEvent(ag.EventWarning, ag.EventSuspected, "%s: %s", primary.Name, evidence)
 	}
 
+	// Checks in quick succession count as one strike.
 	if failure.Strikes == 0 || timeBetween(failure.LastStrikeAt, v.now) >= v.strikeInterval() {
 		failure.Strikes = min(failure.Strikes+1, maxRecordedStrikes)
 		failure.LastStrikeAt = v.now
@@ -373,7 +397,9 @@ func (v *view) countStorageStrike(d *draft, primary *ag.Replica, evidence string
 	return &failure
 }
 
-// timeUntilStorageFailover returns how much longer a primary with a stuck database keeps its role.
+// timeUntilStorageFailover returns how much longer a primary with a stuck database keeps its role. That is the longest
+// of three waits: the failover threshold, the minimum time between failovers, and the time that a new primary gets to
+// start its databases.
 func (v *view) timeUntilStorageFailover(
 	primary *ag.Replica,
 	failure *ag.Failure,
@@ -388,7 +414,7 @@ func (v *view) timeUntilStorageFailover(
 	remaining = max(remaining, v.policy.MinBetween-sinceRoleChange)
 
 	if lostDatabase(primary) == "" {
-		// The state may still pass, because a new primary needs time to start its databases.
+		// The database is not known to be lost. It may only be slow to start after the promotion.
 		remaining = max(remaining, databaseStartTimeout-sinceRoleChange)
 	}
 

@@ -11,10 +11,10 @@ import (
 )
 
 // hasPromised reports whether the replica has stopped following its primary, and will not follow it again by itself.
-// It must have confirmed an OFFLINE in this epoch (docs/adr/0012-promise.md) and be RESOLVING, which it remains across
-// a restart (FG 0.3 no. 2).
+// This is called a promise (docs/adr/0012-promise.md). The replica must have confirmed an OFFLINE statement in this
+// epoch, and be RESOLVING. It then stays RESOLVING even across a restart (FG 0.3 no. 2).
 //
-// RESOLVING alone is no promise. A secondary may enter that role when it loses its primary, and leave it when the
+// RESOLVING alone is not enough. A secondary may enter that role when it loses its primary, and leave it when the
 // primary returns (FG 11 no. 9, docs/adr/0023-promises-are-answers.md).
 func (v *view) hasPromised(replica *ag.Replica) bool {
 	if !isReachable(replica) || replica.Local.Role != ag.RoleResolving {
@@ -45,9 +45,12 @@ type promiseStatus struct {
 	waitingFor string
 }
 
-// checkPromises returns whether the promises allow the nominee's promotion, and which replicas to ask next (R11).
-// The nominee and enough synchronous replicas must have promised, a witness that responds must have promised too, and
-// no replica that responds may have broken its promise.
+// checkPromises returns whether enough secondaries have left the old primary for the nominee to be promoted, and which
+// ones to take offline next (R11). The nominee is the replica that is about to be promoted. A replica "has promised"
+// once it has confirmed that it is offline, so that the old primary cannot commit with it.
+//
+// The nominee and enough synchronous replicas must have promised. So must a witness that responds. And no replica that
+// has promised may be following again.
 func (v *view) checkPromises(nominee *ag.Replica, fences []fence) promiseStatus {
 	oldPrimary := v.oldPrimaryThatMayRun(nominee, fences)
 	if oldPrimary == "" || v.omits(ag.RuleSecondariesPromise) {
@@ -93,8 +96,8 @@ func (v *view) checkPromises(nominee *ag.Replica, fences []fence) promiseStatus 
 	status.waitingFor = fmt.Sprintf("synchronous secondaries to stop following %s: %d of %d needed have",
 		oldPrimary, promised, needed)
 
-	// The first round asks only the RESOLVING replicas if they suffice, so that readers on the others keep their
-	// connections.
+	// In the first round of an epoch, only the RESOLVING replicas are taken offline if that is enough. Readers on the
+	// other secondaries then keep their connections.
 	isFirstRound := v.authority.Operation.Promises.Epoch != v.authority.Epoch
 	if isFirstRound && v.wouldPromisesSuffice(nominee, resolving) {
 		status.toAsk = resolving
@@ -103,12 +106,14 @@ func (v *view) checkPromises(nominee *ag.Replica, fences []fence) promiseStatus 
 	return status
 }
 
-// oldPrimaryThatMayRun returns a name, for messages, of the newest earlier holder other than the nominee that may have
-// been PRIMARY and is not proven dead. It returns "" if there is none.
+// oldPrimaryThatMayRun returns the name of a former primary that may still be running, or "" if there is none. fences
+// lists the former holders of the Lease, each with the evidence that it cannot write. The nominee, which is about to be
+// promoted, does not count. Of several names the newest is returned, because it only serves for messages.
 func (v *view) oldPrimaryThatMayRun(nominee *ag.Replica, fences []fence) string {
 	name := ""
 
 	for _, old := range fences {
+		// A holder is harmless if its container has died, or if SQL Server refused to promote it.
 		isHarmless := old.proof == ag.ProofDeath || old.proof == ag.ProofRefused
 		if !isHarmless && old.grant.Run.Replica != nominee.Name && v.mayHaveBeenPrimary(old.grant) {
 			name = cmp.Or(old.grant.Run.Replica, "the old primary")
@@ -118,16 +123,19 @@ func (v *view) oldPrimaryThatMayRun(nominee *ag.Replica, fences []fence) string 
 	return name
 }
 
-// promisesNeeded returns how many synchronous secondaries must stop following a primary so that fewer than k are left
-// to commit with it (R11). That is Ns − k, but at least one, and otherwise no more than there are secondaries.
+// promisesNeeded returns how many synchronous secondaries must be taken offline so that the old primary cannot commit
+// (R11). With Ns synchronous replicas, including the primary, and commits that wait for k secondaries, that is Ns − k.
+// For example, with Ns = 3 and k = 1 both secondaries are needed.
 func (v *view) promisesNeeded() int {
 	synchronous := len(v.authority.Rule.Set)
 	required := int(v.authority.Rule.K)
 
+	// With k = 0 the formula would ask for more secondaries than exist. At least one is always needed.
 	return max(min(synchronous-required, synchronous-1), 1)
 }
 
-// wouldPromisesSuffice reports whether no other replica needs to be asked once the named RESOLVING ones have promised.
+// wouldPromisesSuffice reports whether it is enough to take only the named RESOLVING replicas offline before the
+// nominee is promoted. They count together with the replicas that have already confirmed being offline (have promised).
 func (v *view) wouldPromisesSuffice(nominee *ag.Replica, resolving []string) bool {
 	promised := 0
 
@@ -140,7 +148,8 @@ func (v *view) wouldPromisesSuffice(nominee *ag.Replica, resolving []string) boo
 			continue
 		}
 
-		// Whatever the count, the nominee, the witness and a replica that has broken its promise must be asked.
+		// This replica would stay online. Whatever the count, that is not allowed for the nominee, for the witness, or
+		// for a replica that was taken offline and follows again.
 		mustBeAsked := follower.Name == nominee.Name ||
 			follower.Mode == ag.ModeConfigurationOnly ||
 			v.hasConfirmedOffline(follower)
@@ -174,8 +183,9 @@ func mayFollow(replica *ag.Replica) bool {
 	return isReachable(replica) && (replica.Local.Role == ag.RoleSecondary || replica.Local.Role == ag.RoleResolving)
 }
 
-// requestPromises takes the replicas in status.toAsk offline, all at once, and records in the Lease which have
-// confirmed that. It runs during the failover wait, and does not wait for its end.
+// requestPromises takes the replicas in status.toAsk offline, all at once, so that the old primary cannot commit with
+// them. Each confirmation, called a promise, is recorded in the Lease. This happens during the failover wait, not after
+// it.
 func (v *view) requestPromises(d *draft, op *ag.Operation, status promiseStatus) {
 	promises := ag.Promises{Epoch: v.authority.Epoch}
 
@@ -191,7 +201,8 @@ func (v *view) requestPromises(d *draft, op *ag.Operation, status promiseStatus)
 		strings.Join(status.toAsk, ", "), status.oldPrimary)
 	next.Operation.Promises = promises
 
-	// When the swap is carried out, it records only those of the asked replicas that have confirmed.
+	// The list above assumes that every replica confirms. The actions run in order, and the write of the Lease (the
+	// swap) leaves out the replicas that have not confirmed.
 	d.addAction(ag.Promise{Replicas: status.toAsk})
 	d.addAction(ag.Swap{Next: next, Why: "stopped following " + status.oldPrimary})
 
@@ -202,17 +213,19 @@ func (v *view) requestPromises(d *draft, op *ag.Operation, status promiseStatus)
 	d.checkAgainSoon("%s", status.waitingFor)
 }
 
-// witnessMayStillFollow reports whether there is a witness that responds, may follow a primary and has not promised.
+// witnessMayStillFollow reports whether a witness responds and could still vote for the old primary, because it has not
+// confirmed being offline (promised). It is false for a group without a witness.
 func (v *view) witnessMayStillFollow() bool {
 	witness := v.witnessReplica()
 	return mayFollow(witness) && !v.hasPromised(witness)
 }
 
-// rivalPrimary returns the name of an old primary that a RESOLVING replica might follow if it were
-// re-seated now, or "".
+// rivalPrimary returns the name of an old primary that a RESOLVING replica might follow by mistake if it were re-seated
+// now, or "".
 //
-// SET (ROLE = SECONDARY) names no primary, so a replica that cannot reach the new primary follows whichever it finds.
-// An old primary can still write after the failover wait if its machine was paused together with its clocks.
+// A re-seat runs SET (ROLE = SECONDARY), which names no primary. So a replica that cannot reach the new primary follows
+// whichever it finds. An old primary can still write after the failover wait if its machine was paused together with
+// its clocks.
 func (v *view) rivalPrimary(replica, primary *ag.Replica) string {
 	if replica.Local.Role != ag.RoleResolving ||
 		!repair.IsCutOff(replica, primary) ||
@@ -220,6 +233,7 @@ func (v *view) rivalPrimary(replica, primary *ag.Replica) string {
 		return ""
 	}
 
+	// Former primaries are listed as stale. One is ruled out only if it responds with a role other than PRIMARY.
 	for _, name := range v.authority.Stale {
 		if old := v.snapshot.Find(name); old != nil && name != primary.Name && !hasOtherRole(old) {
 			return name

@@ -10,8 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// continuePromoting takes the next step in phase promoting, in which the target holds the Lease and FAILOVER was, or
-// may have been, sent to it. Unless the target is PRIMARY by now, it waits, repeats FAILOVER or abandons the target.
+// continuePromoting takes the next step in phase promoting. The target holds the Lease, and FAILOVER was, or may have
+// been, sent to it. If the target is PRIMARY by now, that is recorded. Otherwise the function waits, repeats FAILOVER
+// or abandons the target. The result is true if the later rules must not run in this pass.
 func (v *view) continuePromoting(d *draft, op *ag.Operation) bool {
 	holder := v.authority.Holder
 	target := v.snapshot.Find(holder.Replica)
@@ -23,6 +24,7 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) bool {
 		d.result.Memory.HeadlessSince = time.Time{} // The target may already be PRIMARY and write without being seen.
 	}
 
+	// The Lease was given to one lifetime of the container (a run), so the target must not have restarted since.
 	if isPrimary(target) && mayBeRun(target, holder) {
 		return v.confirmNewPrimary(d, op, target)
 	}
@@ -42,7 +44,8 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) bool {
 		return v.abandonTarget(d, op, "the target's run has ended: "+death, ag.ProofDeath)
 	}
 
-	// An earlier, abandoned target that is reachable again is taken offline, so that it cannot take the votes.
+	// An earlier target may have been abandoned with its FAILOVER unfinished. If it responds again, it is taken
+	// offline, so that it cannot take the votes that the present target needs.
 	if v.endAbandonedPromotion(d) {
 		return true
 	}
@@ -55,15 +58,18 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) bool {
 	return v.handleUnfinishedPromotion(d, op, target, response)
 }
 
-// handleUnfinishedPromotion decides about a target that is not PRIMARY, although the first FAILOVER of this phase has
-// taken effect or expired by now. The response to FAILOVER is nil if none is known.
+// handleUnfinishedPromotion waits, repeats FAILOVER or abandons a target that is still not PRIMARY, although the first
+// FAILOVER has taken effect or expired by now. response is the outcome of the last FAILOVER, or nil if it is unknown.
+// The result is true if the later rules must not run in this pass.
 func (v *view) handleUnfinishedPromotion(d *draft, op *ag.Operation, target *ag.Replica, response *ag.Promotion) bool {
 	if v.promotionIsOutOfTime(op) {
 		v.countTimeout(d)
 		v.abandonTarget(d, op, "it did not become PRIMARY in time", ag.ProofNone)
 
-		// If the Lease has not changed, no other replica could be elected, and the target may get another attempt.
-		if d.swapped || !v.isWorthRepeating(target, response) {
+		// abandonTarget plans a write of the Lease (a swap) only if it can proceed, as with another candidate.
+		// Without one, the target keeps the Lease and may get another attempt.
+		wasAbandoned := d.swapped
+		if wasAbandoned || !v.isWorthRepeating(target, response) {
 			return true
 		}
 
@@ -86,7 +92,9 @@ func (v *view) handleUnfinishedPromotion(d *draft, op *ag.Operation, target *ag.
 
 	// FAILOVER is repeated only if the last one is not under way, and the target responds.
 	mayBeUnderWay := v.isFailoverPending() || wasAccepted || timedOutRecently
-	if mayBeUnderWay || !hasOtherRole(target) {
+	targetResponds := hasOtherRole(target)
+
+	if mayBeUnderWay || !targetResponds {
 		v.reportPendingPromotion(d)
 		return true
 	}
@@ -118,6 +126,7 @@ func (v *view) promotionError(target *ag.Replica) string {
 	response := v.promotionResponse(target)
 
 	serverReturnedError := response != nil && response.Kind == ag.ErrMsg
+	// The error matters only while the target responds, is not PRIMARY, and is not carrying out a FAILOVER.
 	if !serverReturnedError || !hasOtherRole(target) || v.isFailoverPending() {
 		return ""
 	}
@@ -139,8 +148,9 @@ func (v *view) promotionError(target *ag.Replica) string {
 	return why
 }
 
-// isWorthRepeating reports whether FAILOVER is sent again to a target that has run out of time, when no other replica
-// can be elected. The cause of its last failure may have gone since.
+// isWorthRepeating reports whether to send FAILOVER again to a target whose promotion has run out of time. The caller
+// has found no other candidate. A repetition is worthwhile if the last FAILOVER failed long enough ago for the cause to
+// have gone, and the target is still a safe choice.
 func (v *view) isWorthRepeating(target *ag.Replica, response *ag.Promotion) bool {
 	failedLongAgo := response != nil && !response.Accepted && timeBetween(response.At, v.now) >= promotionTimeout
 	if !failedLongAgo {
@@ -197,8 +207,9 @@ func (v *view) unreachableVotersText() string {
 	return "; not answering:" + names
 }
 
-// statementExpiry returns how long after a write of the Lease the FAILOVER that follows it has certainly taken effect
-// or expired. It is sent at most q after the write, and expires q after it was sent. m is the margin for clocks.
+// statementExpiry returns how long after a write of the Lease the FAILOVER that follows the write has certainly taken
+// effect or expired. The statement timeout Q counts twice: FAILOVER is sent at most Q after the write, and expires Q
+// after it was sent. M is the margin for clocks that run at different speeds.
 func (v *view) statementExpiry() time.Duration { return 2*v.timing.Q + v.timing.M }
 
 // promotionResponse returns how the target responded to FAILOVER in this epoch, or nil if no response is known.
@@ -215,9 +226,10 @@ func (v *view) promotionResponse(target *ag.Replica) *ag.Promotion {
 	return response
 }
 
-// promoteAgain repeats a FAILOVER that did not reach the server, expired, or failed with an error other than Msg 41142.
-// It writes the Lease first, because a FAILOVER may be sent only within q after such a write.
+// promoteAgain repeats a FAILOVER that did not reach the server, expired, or failed with an error other than Msg 41142
+// (not synchronized). The result is true if the later rules must not run in this pass.
 func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) bool {
+	// The Lease was given to one lifetime of the container (a run), and is not valid for a restarted one.
 	if !isCertainlyRun(target, v.authority.Holder) {
 		return v.abandonTarget(d, op, "the target restarted", ag.ProofNone)
 	}
@@ -244,6 +256,7 @@ func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) bool
 	next.Operation = v.withStep(next.Operation, ag.PhasePromoting, "%s", step)
 	lossless := op.Kind != ag.OperationForced
 
+	// The Lease is written first, because FAILOVER may be sent only within timing.Q after such a write.
 	d.addAction(ag.Swap{Next: next, Why: "promote " + target.Name + " again"})
 	d.addAction(v.failoverStatement(target, v.authority.Epoch, v.mustForce(op, target), lossless))
 	d.checkAgainSoon("%s to become PRIMARY", target.Name)
@@ -251,14 +264,19 @@ func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) bool
 	return true
 }
 
-// extendDeadline sets the deadline of next, the continuation of op, so that it has the time of a whole failover left.
+// extendDeadline gives an operation the time of a whole failover from now on. op is the operation as recorded, and next
+// is its updated copy, which gets the new deadline.
 func (v *view) extendDeadline(op, next *ag.Operation) {
+	// StartedAt may come from another controller's clock, and isOverdue counts on this process's own. The longer of the
+	// two times leaves enough on both.
 	spent := max(timeBetween(op.StartedAt, v.now), v.timeSince(v.watch.OperationSeen))
 	next.Deadline = next.StartedAt.Add(spent + v.timing.D() + recoverySlackSeconds*second)
 }
 
 // confirmNewPrimary records that the target has become PRIMARY. The operation ends at once if all of the target's
 // databases are ONLINE, and otherwise enters phase publishing.
+//
+// The result is true if the later rules must not run in this pass.
 func (v *view) confirmNewPrimary(d *draft, op *ag.Operation, target *ag.Replica) bool {
 	if allDatabasesOnline(target) {
 		return v.finishOperation(d, op, target)
@@ -277,13 +295,14 @@ func (v *view) confirmNewPrimary(d *draft, op *ag.Operation, target *ag.Replica)
 }
 
 // continuePublishing takes the next step in phase publishing, in which the target was seen PRIMARY and its databases
-// are coming ONLINE. The operation finishes when the target can serve clients, has lost a database, or is overdue: a
-// running primary does not lose its role here because one database stays down.
+// are coming ONLINE. The result is true if the later rules must not run in this pass.
 func (v *view) continuePublishing(d *draft, op *ag.Operation) bool {
 	holder := v.authority.Holder
 	target := v.snapshot.Find(holder.Replica)
 
 	if isPrimary(target) && mayBeRun(target, holder) {
+		// The operation also finishes if a database is lost or time is up. A running primary does not lose its role
+		// here because one database stays down.
 		if v.isServing(target) || lostDatabase(target) != "" || v.isOverdue(op) {
 			return v.finishOperation(d, op, target)
 		}
@@ -295,6 +314,7 @@ func (v *view) continuePublishing(d *draft, op *ag.Operation) bool {
 		return true
 	}
 
+	// The target has lost the role, has died, or has not responded for too long.
 	if hasOtherRole(target) || v.proofOfDeath(holder) != "" || v.isLate(op) {
 		return v.cancelOperation(d, op, cmp.Or(holder.Replica, "the target")+" is no longer PRIMARY")
 	}
@@ -304,19 +324,23 @@ func (v *view) continuePublishing(d *draft, op *ag.Operation) bool {
 	return true
 }
 
-// isLate reports whether the operation is overdue, or its current phase alone has taken the time of a whole failover.
-// The second limit is needed because a new controller counts the deadline from the start, with all its extensions.
+// isLate reports whether the operation is overdue, or its current phase alone has taken the time of a whole failover
+// (timing.D plus some slack).
+//
+// The second limit matters after a change of the controller. The new controller starts the operation's whole allowance
+// again, including every extension, so isOverdue alone could take very long.
 func (v *view) isLate(op *ag.Operation) bool {
 	return v.isOverdue(op) || v.timeInPhase() >= v.timing.D()+recoverySlackSeconds*second
 }
 
-// revokeRefusedTarget takes the Lease from a target that has refused FAILOVER with Msg 41142 (not synchronized). That
-// error proves that the promotion never took effect. The target still counts in the new election, so another replica
-// wins only if its sequence number equals the highest.
+// revokeRefusedTarget takes the Lease from a target that has refused FAILOVER with Msg 41142 (not synchronized), and
+// gives it to another replica if one can be elected. The result is true if the later rules must not run in this pass.
 func (v *view) revokeRefusedTarget(d *draft, op *ag.Operation, target *ag.Replica) bool {
+	// The error proves that the promotion never took effect. So the election uses a Lease record without it.
 	undone := v.withRecord(func(a *ag.Authority) { undoPromotion(a, withoutVoidPromotion(a, op, target.Name)) })
 	why := target.Name + " answered FAILOVER with Msg 41142: it is not synchronized"
 
+	// The target still counts in this election. Another replica wins only if its sequence number equals the highest.
 	elected := undone.holdElection(electionOptions{
 		requestedByPerson: op.RequestID != "",
 		onlyLastPrimary:   v.mayOnlyRepromote(op),
@@ -338,15 +362,18 @@ func (v *view) revokeRefusedTarget(d *draft, op *ag.Operation, target *ag.Replic
 	return true
 }
 
-// abandonTarget fails over away from the target as from a primary, because it may have been one (R21). The target
-// becomes stale, and must be fenced unless proof shows that it cannot write. If no other replica can be elected, the
-// target keeps the Lease.
+// abandonTarget tries to replace a target whose promotion has failed. The target may have been PRIMARY unseen, so it is
+// treated like a failed primary (R21): it becomes stale, and its successor waits until it cannot write. proof is
+// existing evidence of that, such as its death, or ProofNone.
+//
+// If no other replica can be elected or forced, the target keeps the Lease. The result is true if the later rules must
+// not run in this pass.
 func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Proof) bool {
 	withoutTarget := v.withStaleTarget()
 
 	elected := withoutTarget.electNextTarget(op)
 	if v.omits(ag.RuleFenceAbandonedTarget) {
-		elected.winner = op.From
+		elected.winner = op.From // Only tests get here, to show what goes wrong without R21.
 	}
 
 	if elected.winner != "" {
@@ -375,8 +402,8 @@ func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Pr
 	return true
 }
 
-// withStaleTarget returns a view in which the operation's target, the holder, is stale. The next candidate must win in
-// that view, where the sequence number of the abandoned target does not count.
+// withStaleTarget returns a copy of the view in which the operation's target, which holds the Lease, is marked stale. A
+// stale replica does not count in elections. So in that view a successor need not match the target's sequence number.
 func (v *view) withStaleTarget() *view {
 	return v.withRecord(func(a *ag.Authority) { a.Stale = withName(a.Stale, a.Holder.Replica) })
 }
@@ -400,8 +427,9 @@ func (v *view) withRecord(change func(*ag.Authority)) *view {
 	return &changed
 }
 
-// nominateNextTarget grants the Lease to the winner of the election that follows a failed promotion, and returns the
-// operation to phase fencing. proof is what shows that the previous target cannot write, or ProofNone.
+// nominateNextTarget gives the Lease to the winner of the election that follows a failed promotion. The operation
+// returns to phase fencing, where it waits until the previous target cannot write. proof is existing evidence of that,
+// or ProofNone. It always returns true, which ends the pass for the later rules.
 func (v *view) nominateNextTarget(d *draft, op *ag.Operation, elected election, why string, proof ag.Proof) bool {
 	target := v.snapshot.Find(elected.winner)
 
@@ -417,6 +445,8 @@ func (v *view) nominateNextTarget(d *draft, op *ag.Operation, elected election, 
 	next.Operation.Target = target.Name
 	v.extendDeadline(op, next.Operation)
 
+	// The seal comes before the write of the Lease (R22). Sealed instance managers no longer confirm an earlier holder,
+	// which could otherwise keep writing through the failsafe.
 	d.addAction(v.sealManagers(target, next.Epoch, elected.reliesOnLastPrimary))
 	d.addAction(ag.Swap{Next: next, Why: why + "; " + target.Name + " nominated"})
 	d.addEvent(ag.EventWarning, ag.EventAborted, "%s; %s is nominated", why, target.Name)

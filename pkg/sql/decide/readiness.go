@@ -11,6 +11,8 @@ import (
 
 // ruleReadiness reports for every replica whether it would be promoted now, and if not, which rule refuses it. It uses
 // the code that decides a real failover, and assumes that a running primary is lost.
+//
+// It always returns false, because it never ends the pass.
 func ruleReadiness(v *view, d *draft) bool {
 	primary := v.confirmedPrimary()
 
@@ -31,9 +33,11 @@ func ruleReadiness(v *view, d *draft) bool {
 	return false
 }
 
-// handoverTarget returns the replica that would take over if the primary's pod were deleted, or "". With
-// preStopFailover that is the target of a switchover. Without, it is a replica that can be promoted as soon as SQL
-// Server has stopped.
+// handoverTarget returns the replica that would take over if the primary's pod were deleted, or "". None would with
+// clusterType NONE (External is false).
+//
+// With preStopFailover (policy.Handover), the primary first switches over, so the result is the target of a switchover.
+// Otherwise it is the first replica that is ready to be promoted once SQL Server has stopped.
 func (v *view) handoverTarget(primary *ag.Replica, readiness []ag.Readiness) string {
 	if primary == nil || !v.policy.External {
 		return ""
@@ -53,7 +57,7 @@ func (v *view) handoverTarget(primary *ag.Replica, readiness []ag.Readiness) str
 }
 
 // readinessOf returns whether the replica would be promoted automatically, and whether it can be forced. primary is nil
-// if no primary is confirmed, and elected is an election without it.
+// if no primary is confirmed. elected is the result of an election that assumes the primary to be lost.
 func (v *view) readinessOf(replica, primary *ag.Replica, elected election) ag.Readiness {
 	readiness := ag.Readiness{Replica: replica.Name}
 	if refused := v.whyCannotForce(replica); !refused.isZero() {
@@ -102,7 +106,9 @@ func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected electi
 		return refused
 	}
 
-	// That only a person may choose the replica is reported last, because it suggests that the replica lacks nothing.
+	// A replica may be one that only a person can choose, for example with failoverMode Manual. That reason is kept for
+	// last, because it suggests that the replica lacks nothing else. The automatic election refuses such a replica in
+	// any case, so its verdict is used only for the others.
 	onlyOnRequest := v.whyCannotWinAutomatically(replica)
 	if onlyOnRequest.isZero() {
 		if refused, _ := elected.refusalOf(replica.Name); !refused.isZero() {
@@ -131,6 +137,7 @@ func (v *view) whyGroupWouldNotPromote(replica, primary *ag.Replica, elected ele
 		return refused
 	}
 
+	// Without a primary the election is a real one, and only its winner would be promoted.
 	if primary == nil && elected.winner != replica.Name {
 		return newRefusal("R12", "%s", cmp.Or(wouldWinText(elected.winner), elected.why))
 	}
@@ -147,8 +154,9 @@ func (v *view) whyGroupWouldNotPromote(replica, primary *ag.Replica, elected ele
 	return refusal{}
 }
 
-// NoLongerReady returns the replicas that the decision found ready, but that the primary does not show as synchronized
-// in a snapshot that is newer than the decision. It returns none if the primary does not respond.
+// NoLongerReady checks the decision against p.Snapshot, which must be newer than the decision. It returns the corrected
+// readiness of each replica that was ready, but that the primary no longer shows as synchronized. It returns none if
+// the primary does not respond.
 func (p Pass) NoLongerReady() []ag.Readiness {
 	primary := p.Snapshot.Find(p.Holder())
 	if primary == nil || primary.Local.Reach != ag.ReachOK || primary.Local.Role != ag.RolePrimary {
@@ -202,7 +210,8 @@ func wouldWinText(winner string) string {
 	return winner + " would win"
 }
 
-// readinessText says in one line why each secondary that is not ready could not replace this primary.
+// readinessText says in one line why the secondaries could not replace the named primary. Secondaries that are ready
+// are left out.
 func (v *view) readinessText(primaryName string) string {
 	primary := v.confirmedPrimary()
 	elected := v.holdElection(electionOptions{assumeLost: []string{primaryName}, primaryIsLive: true})

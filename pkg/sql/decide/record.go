@@ -93,7 +93,8 @@ func recordPromote(memory *ag.Memory, action ag.Promote, err *ag.Error, now time
 	}
 }
 
-// recordAttempt remembers the error number of a repair step on the replica. [Decide] has already counted the attempt.
+// recordAttempt stores the error number of a repair step in the replica's entry of memory.Recoveries. err is nil if the
+// step has succeeded. [Decide] has already counted the attempt.
 func recordAttempt(memory *ag.Memory, replica string, err *ag.Error) {
 	for i := range memory.Recoveries {
 		recovery := &memory.Recoveries[i]
@@ -103,10 +104,13 @@ func recordAttempt(memory *ag.Memory, replica string, err *ag.Error) {
 
 		switch {
 		case err != nil && err.Has(ag.MsgResourcePreviousError):
+			// One statement can return several errors. Msg 41104 is stored in preference to the others.
 			recovery.LastMsg = ag.MsgResourcePreviousError
 		case err != nil:
 			recovery.LastMsg = err.Number
-		case recovery.LastMsg != repair.MsgOlderVersion: // A successful step clears every other error.
+		case recovery.LastMsg != repair.MsgOlderVersion:
+			// The step has succeeded, which clears the error. Only MsgOlderVersion stays: package repair needs it to
+			// resume the copies after the replica's upgrade.
 			recovery.LastMsg = 0
 		}
 	}

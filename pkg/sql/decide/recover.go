@@ -52,8 +52,9 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 		group.Primary = v.confirmedPrimary()
 	}
 
-	// No replica is repaired before the primary serves clients and every earlier holder is fenced. Nor is one repaired
-	// in a pass that already has a disruptive action.
+	// Helping allows repair steps. Without it, replicas are only diagnosed. Repairs wait until the primary serves
+	// clients and every former primary is proven unable to write (none is Unfenced). They also wait if this pass
+	// already has a disruptive action.
 	primaryIsEstablished := group.Primary != nil && v.isServing(group.Primary) && len(v.authority.Unfenced) == 0
 	group.Helping = primaryIsEstablished && !d.disrupted
 
@@ -71,13 +72,16 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 	return group
 }
 
-// assessForRepair fills in what decides which repair steps are safe for the replica. observed is the same replica with
-// all its databases, also those that the primary has not opened: whatever protects data must consider them too.
+// assessForRepair fills in the fields of replica that tell package repair which steps are safe. [repair.Replica]
+// explains each field.
+//
+// replica lists only the databases that the primary has opened. observed is the same replica with all its databases.
 func (v *view) assessForRepair(replica *repair.Replica, observed, primary *ag.Replica) {
 	replica.Foreign = v.whyNotThisReplica(replica.Replica).why
 	replica.Stale = slices.Contains(v.authority.Stale, replica.Name)
 	replica.Synchronized = v.whyNotSynchronized(replica.Replica).isZero()
 
+	// These fields protect data, so they consider all databases.
 	replica.Contested = v.isContested(observed)
 	replica.MayHoldMore = v.mayHoldLostCommits(observed)
 	replica.Overwritten = v.followingWouldOverwrite(observed)
@@ -99,7 +103,8 @@ func (v *view) recoveryProgress() []ag.RecoverySighting {
 	return repair.TrackRecoveries(v.snapshot, v.watch, v.input.Clock)
 }
 
-// ruleSeeding remembers, in this process only, how far each seeding and each recovery of databases has progressed.
+// ruleSeeding remembers, in this process only, how far each seeding and each recovery of databases has progressed. It
+// always returns false, because it never ends the pass.
 func ruleSeeding(v *view, d *draft) bool {
 	d.result.Watch.Seedings = v.seedingProgress()
 	d.result.Watch.Recoveries = v.recoveryProgress()

@@ -36,12 +36,13 @@ const (
 	repairStepsBeforeSelfPromotion = repair.StepsThroughFirstRound
 )
 
-// ruleSelfPromotion promotes the primary again if its commits are blocked, because a change of the configuration has no
-// quorum or because its secondaries do not follow it. The primary acknowledges nothing then, so nothing is lost.
+// ruleSelfPromotion takes the primary offline and promotes it again (a self-promotion) if its commits are blocked. They
+// are blocked if a change of the configuration has no quorum, or if the secondaries do not follow. The primary
+// acknowledges nothing then, so nothing is lost. The result reports whether a self-promotion was started.
 //
-// A self-promotion helps in two cases. With two replicas and k = 0 recorded, it needs no other replica (FG 11 no. 34).
-// And where a majority responds but does not follow, the primary may have learned of a later promotion and no longer
-// trust its own. In all other cases the rule only reports the block, with the command that ends it.
+// A self-promotion helps in two cases. With two replicas and no required secondary (k = 0), it needs no other replica
+// (FG 11 no. 34). And if a majority responds but does not follow, the primary may have learned of a later promotion, so
+// that it needs a newer one of its own. In other cases the rule only reports the block, with the command that ends it.
 func ruleSelfPromotion(v *view, d *draft) bool {
 	primary := v.confirmedPrimary()
 	if primary == nil || !v.policy.External {
@@ -55,6 +56,7 @@ func ruleSelfPromotion(v *view, d *draft) bool {
 
 	cause, whyItHelps := v.causeForSelfPromotion(primary)
 	if cause == "" {
+		// No timeout has passed yet. But a wait that returns right after a self-promotion is reported early.
 		if v.waitsAfterSelfPromotion(primary) {
 			v.reportBlockedCommits(d, primary, fmt.Sprintf(
 				"a configuration change is waiting for quorum again, and promoting it %s has not helped",
@@ -77,9 +79,10 @@ func ruleSelfPromotion(v *view, d *draft) bool {
 	return v.startSelfPromotion(d, primary, ag.OperationSwitchover, cause+": "+whyItHelps, nil)
 }
 
-// causeForSelfPromotion returns what blocks the primary's commits, or "". whyItHelps says why a self-promotion can end
-// that, and is "" if it cannot.
+// causeForSelfPromotion returns what blocks the primary's commits, or "". whyItHelps says why taking the primary
+// offline and promoting it again (a self-promotion) can unblock them. It is "" if that would not help.
 func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps string) {
+	// This text is empty unless a majority of the replicas responds and yet does not follow the primary.
 	unfollowingMajority := v.unfollowingMajorityText(primary)
 
 	if v.configurationCommitIsStuck(primary) {
@@ -94,6 +97,8 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 		return cause, unfollowingMajority
 	}
 
+	// Here the block is only suspected, as no system view shows it. So it is a cause only if a self-promotion can
+	// succeed.
 	if v.passedOverReplicaDoesNotFollow(primary) {
 		whyItHelps = cmp.Or(unfollowingMajority, v.whySelfPromotionCanSucceed(primary))
 		if whyItHelps != "" {
@@ -107,19 +112,21 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 	return "", ""
 }
 
-// holdBackSelfPromotion limits how often a self-promotion that has not helped is repeated. It reports whether the next
-// one must wait, or is not tried at all, and then adds a block.
+// holdBackSelfPromotion limits how often the primary is promoted again when that has not unblocked its commits. It
+// returns true, and adds a block, if the next attempt must wait or no attempts are left.
 func (v *view) holdBackSelfPromotion(d *draft, primary *ag.Replica, cause string) bool {
 	attempts := v.recentSelfPromotions()
 	if attempts == 0 {
 		return false
 	}
 
-	pause := selfPromotionPause << (attempts - 1)
+	pause := selfPromotionPause << (attempts - 1) // The pause doubles with each attempt.
 
 	remaining := pause - timeBetween(v.input.Memory.LastRoleChangeAt, v.now)
 	if v.anyWasPassedOver(primary) {
-		remaining = 0 // The next self-promotion is certain to help, so it need not wait.
+		// A replica does not follow because its configuration looks newer than the primary's. Another promotion is
+		// certain to end that, so it need not wait.
+		remaining = 0
 	}
 
 	hasAttemptsLeft := attempts < maxSelfPromotions
@@ -169,8 +176,9 @@ func (v *view) waitsAfterSelfPromotion(primary *ag.Replica) bool {
 	return justPromotedAgain && primary.Local.CommitPendingFor >= selfPromotionTimeout
 }
 
-// acknowledgesNothing reports whether the primary's commits may be blocked in a way that a self-promotion can end. It
-// covers every case in which [view.reportBlockedCommits] suggests that command, so that the request is accepted.
+// acknowledgesNothing reports whether the primary's commits may be blocked in a way that promoting it again can end. A
+// person's forced failover to the current primary is accepted then. So this function must cover every case in which
+// [view.reportBlockedCommits] suggests that command.
 func (v *view) acknowledgesNothing(primary *ag.Replica) bool {
 	if v.configurationCommitIsStuck(primary) || v.noSecondaryIsConnected(primary) {
 		return true
@@ -179,9 +187,11 @@ func (v *view) acknowledgesNothing(primary *ag.Replica) bool {
 	return v.passedOverReplicaDoesNotFollow(primary) || v.waitsAfterSelfPromotion(primary)
 }
 
-// noSecondaryIsConnected reports whether the primary shows every synchronous secondary as disconnected, and that blocks
-// its commits. It blocks them if they wait for a secondary, or if the primary may have learned of a later promotion.
+// noSecondaryIsConnected reports whether the primary's commits are blocked because every synchronous secondary is
+// disconnected.
 func (v *view) noSecondaryIsConnected(primary *ag.Replica) bool {
+	// Disconnected secondaries block nothing if commits need none of them. The exception is a primary that has learned
+	// of a later promotion, whose commits wait regardless.
 	commitsNeedSecondary := primary.Local.RequiredToCommit >= 1
 	if !commitsNeedSecondary && !v.mayKnowOfLaterPromotion(primary) {
 		return false
@@ -190,6 +200,8 @@ func (v *view) noSecondaryIsConnected(primary *ag.Replica) bool {
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
 
+		// Remote is what the primary reports about the replica. Without it, the replica is not known to be
+		// disconnected.
 		mayBeConnected := replica.Remote == nil || replica.Remote.Connected
 		if replica.Name != primary.Name && replica.Mode == ag.ModeSynchronous && mayBeConnected {
 			return false
@@ -199,25 +211,28 @@ func (v *view) noSecondaryIsConnected(primary *ag.Replica) bool {
 	return true
 }
 
-// mayKnowOfLaterPromotion reports whether a replica may have told the primary of a later promotion, after which the
-// primary's commits wait forever.
+// mayKnowOfLaterPromotion reports whether a replica may have told the primary that another replica was promoted after
+// it. A primary that has learned this lets its commits wait forever.
 func (v *view) mayKnowOfLaterPromotion(primary *ag.Replica) bool {
 	return slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
 		if !isReachable(&replica) {
 			return false
 		}
 
-		// Only the Lease record still shows the later configuration of a replica that has rejoined since.
+		// A replica that has rejoined has lost its higher sequence number, but the Lease record still has it.
 		wasAhead := v.recordedSequence(replica.Name) > primary.Local.Sequence
 
 		return repair.IsAheadOfPrimary(&replica, primary) || wasAhead || v.currentReplicaCannotFollow(&replica, primary)
 	})
 }
 
-// currentReplicaCannotFollow reports whether a synchronous replica with the primary's current configuration stays
-// RESOLVING after a whole round of repair steps, although it is not known to be cut off. After the Lease was lost, that
-// is the only remaining sign that the replica once had the configuration of a later promotion.
+// currentReplicaCannotFollow reports whether a synchronous replica stays RESOLVING for no visible reason: it has the
+// primary's sequence number, is not known to be cut off, and a whole round of repair steps has not helped.
+//
+// Such a replica may once have had the configuration of a later promotion. Normally the Lease record would show that.
+// After the Lease was lost, this behavior is the only remaining sign.
 func (v *view) currentReplicaCannotFollow(replica, primary *ag.Replica) bool {
+	// A replica is unchecked if it has not followed a primary since the Lease's information about it was lost.
 	if !v.hadRoundOfRepairs(replica) || !v.isUnchecked(replica) {
 		return false
 	}
@@ -227,13 +242,16 @@ func (v *view) currentReplicaCannotFollow(replica, primary *ag.Replica) bool {
 	return isCurrent && replica.Local.Role == ag.RoleResolving && !repair.IsCutOff(replica, primary)
 }
 
-// hadRoundOfRepairs reports whether the replica is still being repaired after the steps that precede a self-promotion.
+// hadRoundOfRepairs reports whether the replica is still being repaired although the first round of steps was tried: a
+// re-seat, and a restart of its endpoint and of the primary's.
 func (v *view) hadRoundOfRepairs(replica *ag.Replica) bool {
 	recovery := v.input.Memory.Recovery(replica.Name)
 	return recovery != nil && recovery.Attempts >= repairStepsBeforeSelfPromotion
 }
 
-// whySelfPromotionNeedsNoOther returns why a self-promotion succeeds without any other replica, or "" if it needs one.
+// whySelfPromotionNeedsNoOther returns why the primary can be promoted again without the vote of another replica, or ""
+// if it needs one. No vote is needed with two synchronous replicas (Rule.Set), no witness, and commits that wait for no
+// secondary (Rule.K) (FG 11 no. 34).
 func (v *view) whySelfPromotionNeedsNoOther() string {
 	if len(v.authority.Rule.Set) == 2 && v.witnessReplica() == nil && v.authority.Rule.K == 0 {
 		return "with two replicas and no required secondary it needs no other replica"
@@ -246,7 +264,8 @@ func (v *view) whySelfPromotionNeedsNoOther() string {
 // steps. It returns "" unless they form a majority with the primary.
 func (v *view) unfollowingMajorityText(primary *ag.Replica) string {
 	doesNotFollow := func(replica *ag.Replica) bool {
-		// A replica that was ahead of the primary counts at once. It has rejoined since, with the primary's number.
+		// A replica counts without those repairs if the Lease records a higher sequence number for it than the
+		// primary's. Its own number no longer shows that once it has rejoined.
 		return v.hadRoundOfRepairs(replica) || v.recordedSequence(replica.Name) > primary.Local.Sequence
 	}
 
@@ -263,9 +282,9 @@ func (v *view) whySelfPromotionCanSucceed(primary *ag.Replica) string {
 	return v.respondingMajorityText(primary, "%d of %d replicas answer", func(*ag.Replica) bool { return true })
 }
 
-// respondingMajorityText counts the other voters that respond, would take part in a self-promotion and pass the filter.
-// A voter that was passed over need not pass the filter. If they form a majority with the primary, it returns format
-// filled with their number and the number of all other voters. Otherwise it returns "".
+// respondingMajorityText returns a text if enough replicas respond to vote for a new promotion of the primary, and
+// otherwise "". Enough means a majority together with the primary. filter narrows which voters count. format gets two
+// numbers: the voters that count, and all voters other than the primary.
 func (v *view) respondingMajorityText(primary *ag.Replica, format string, filter func(*ag.Replica) bool) string {
 	others := 0
 	responding := 0
@@ -277,10 +296,13 @@ func (v *view) respondingMajorityText(primary *ag.Replica, format string, filter
 
 		others++
 
+		// A voter must respond, be in the group (have a role), and not be PRIMARY itself.
 		if !hasOtherRole(voter) || voter.Local.Role == ag.RoleNone {
 			continue
 		}
 
+		// A voter with a higher sequence number than the primary's normally does not count. A voter that was passed
+		// over does, whatever the filter says: it is ahead only until the primary's next promotion.
 		isNotAhead := voter.Local.Sequence <= primary.Local.Sequence
 		if (isNotAhead && filter(voter)) || v.wasPassedOver(voter, primary) {
 			responding++
@@ -296,25 +318,30 @@ func (v *view) respondingMajorityText(primary *ag.Replica, format string, filter
 	return fmt.Sprintf(format, responding, others)
 }
 
-// wasPassedOver reports whether a person has chosen the primary over this replica, and the replica's configuration
-// still looks newer. Two promotions that knew nothing of each other can have the same promotion count. The replica with
-// more changes since then never follows the other one, until that one is promoted again.
+// wasPassedOver reports whether a person has chosen the primary over this replica, while the replica's configuration
+// still looks newer than the primary's.
+//
+// The sequence number consists of a count of promotions and a count of other changes. Two promotions that knew nothing
+// of each other can reach the same count of promotions. If the replica has had more changes since, its number is
+// higher. It then refuses to follow until the primary is promoted again.
 func (v *view) wasPassedOver(replica, primary *ag.Replica) bool {
-	// Asynchronous replicas and witnesses are never recorded as stale.
+	// A synchronous replica that was not chosen is recorded as stale. Asynchronous replicas and witnesses never are, so
+	// any of them may be affected.
 	mayBeLeftBehind := slices.Contains(v.authority.Stale, replica.Name) || replica.Mode != ag.ModeSynchronous
 	samePromotionCount := promotionCount(replica.Local.Sequence) == promotionCount(primary.Local.Sequence)
 
 	return mayBeLeftBehind && samePromotionCount && replica.Local.Sequence > primary.Local.Sequence
 }
 
-// anyWasPassedOver reports whether [view.wasPassedOver] holds for any replica. A self-promotion is certain to end that.
+// anyWasPassedOver reports whether some replica cannot follow because its configuration looks newer than that of the
+// primary, which a person has chosen over it. See [view.wasPassedOver].
 func (v *view) anyWasPassedOver(primary *ag.Replica) bool {
 	return slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool { return v.wasPassedOver(&r, primary) })
 }
 
-// passedOverReplicaDoesNotFollow reports whether a replica has not followed the primary for a while although it was
-// told to, after it was passed over, or was promoted manually and has rejoined. It may have told the primary of its
-// own sequence number. The primary then acknowledges nothing, although no system view shows that anything waits.
+// passedOverReplicaDoesNotFollow reports whether a replica that once competed with the primary still does not follow
+// it, despite repair steps. Such a replica may have told the primary of its higher sequence number. The primary then
+// acknowledges no commit, although no system view shows a wait.
 func (v *view) passedOverReplicaDoesNotFollow(primary *ag.Replica) bool {
 	return slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
 		recovery := v.input.Memory.Recovery(replica.Name)
@@ -322,10 +349,12 @@ func (v *view) passedOverReplicaDoesNotFollow(primary *ag.Replica) bool {
 			return false
 		}
 
+		// Either a person chose the primary over this replica, whose configuration looks newer.
 		if v.wasPassedOver(&replica, primary) && recovery.Attempts > 0 {
 			return true
 		}
 
+		// Or a person once promoted this replica with T-SQL, and it is no longer PRIMARY.
 		_, promotedManually := v.recordedManualPromotion(replica.Name)
 
 		return promotedManually && hasOtherRole(&replica) && v.hadRoundOfRepairs(&replica)
@@ -375,6 +404,8 @@ func (v *view) recentSelfPromotions() int {
 
 // startSelfPromotion records the operation and takes the primary offline, in order to promote it again. The primary
 // keeps the Lease throughout.
+//
+// It always returns true, which ends the pass for the later rules. request is nil if the operator acts by itself.
 func (v *view) startSelfPromotion(
 	d *draft,
 	primary *ag.Replica,
@@ -401,15 +432,16 @@ func (v *view) startSelfPromotion(
 // isSelfPromotion reports whether the operation's target is the replica that was the primary before it.
 func isSelfPromotion(op *ag.Operation) bool { return op.From != "" && op.From == op.Target }
 
-// completeSelfPromotion promotes the primary again once it is offline. No other replica was told to become PRIMARY
-// meanwhile, so there is nothing to compare.
+// completeSelfPromotion sends FAILOVER to a primary that was taken offline in order to be promoted again. Unlike a
+// switchover, it compares no transaction logs, because no other replica was told to become PRIMARY meanwhile. It always
+// returns true, which ends the pass for the later rules.
 func (v *view) completeSelfPromotion(d *draft, op *ag.Operation, primary *ag.Replica) bool {
 	if v.awaitEarlierHolders(d, primary) {
 		return true
 	}
 
 	next := v.authority.Clone()
-	next.Unfenced = nil
+	next.Unfenced = nil // The check above has shown that no earlier holder of the Lease can write.
 	next.Operation = v.withStep(op, ag.PhasePromoting, "%s is offline; promote it again", primary.Name)
 	v.extendDeadline(op, next.Operation)
 

@@ -14,12 +14,16 @@ const requestFailover = "failover"
 
 // ruleRequest carries out a person's request to change the primary, or refuses it and says why. Depending on the
 // request and on the primary, that is a switchover, a failover or a forced failover.
+//
+// It returns true to end the pass, as when it starts an operation. After a refusal it returns false, so the later rules
+// run.
 func ruleRequest(v *view, d *draft) bool {
 	request := v.unansweredFailoverRequest()
 	if request == nil {
 		return false
 	}
 
+	// The status says Running, but ruleOperation, which comes first, had no operation to continue.
 	if v.isMarkedRunning(request) {
 		return v.settleInterruptedRequest(d, request)
 	}
@@ -40,7 +44,7 @@ func ruleRequest(v *view, d *draft) bool {
 
 	if request.AllowDataLoss {
 		if why := v.whyConsentIsOutdated(primary); why != "" {
-			d.result.Memory.Blocks = nil // These blocks are over, and must not refuse the next request too.
+			d.result.Memory.Blocks = nil // Otherwise the outdated blocks would refuse the next request too.
 			return d.answerRequest(request, ResultRefused, ag.ReasonStaleView, "%s. %s", why, checkGroupAdvice(v))
 		}
 
@@ -96,6 +100,8 @@ func (v *view) whyExpectationIsOutdated(request *ag.Request, primary *ag.Replica
 // handleRequestForCurrentPrimary handles a request whose target is the primary already. Usually there is nothing to do.
 // But a forced failover to the primary itself is how a person unblocks its commits, or chooses it over a replica that
 // was promoted manually.
+//
+// It reports whether it has started an operation. That needs clusterType EXTERNAL.
 func (v *view) handleRequestForCurrentPrimary(d *draft, request *ag.Request, primary *ag.Replica) bool {
 	wantsNewPromotion := request.AllowDataLoss && (v.acknowledgesNothing(primary) || v.manualPromotionIsOpen())
 	if wantsNewPromotion && v.policy.External {
@@ -112,6 +118,7 @@ func (v *view) pendingForceRequest() *ag.Request {
 		return nil
 	}
 
+	// An unanswered request that already has a result is marked Running, so it has been started.
 	if last := v.input.Memory.LastResult; last != nil && last.ID == request.ID {
 		return nil
 	}
@@ -121,9 +128,11 @@ func (v *view) pendingForceRequest() *ag.Request {
 
 // settleInterruptedRequest answers a request whose operation has ended without a recorded result, because the process
 // that ran it was interrupted. The request has succeeded if its target is the primary now.
+//
+// It always returns false, so that the later rules run.
 func (v *view) settleInterruptedRequest(d *draft, request *ag.Request) bool {
 	primary := v.confirmedPrimary()
-	chosenTarget := v.input.Memory.LastResult.Target
+	chosenTarget := v.input.Memory.LastResult.Target // The operator chooses one if the request names none.
 
 	if primary != nil && (primary.Name == request.Target || primary.Name == chosenTarget) {
 		return d.answerRequest(request, ResultDone, "", "%s is primary", primary.Name)
@@ -139,6 +148,8 @@ func (v *view) settleInterruptedRequest(d *draft, request *ag.Request) bool {
 
 // startRequestedSwitchover switches over from a running primary to the requested replica, or to the best one if the
 // request names none. It refuses the request if that could lose data.
+//
+// It returns false after a refusal, so that the later rules run.
 func (v *view) startRequestedSwitchover(d *draft, request *ag.Request, primary *ag.Replica) bool {
 	target := request.Target
 	if target == "" {
@@ -158,9 +169,12 @@ func (v *view) startRequestedSwitchover(d *draft, request *ag.Request, primary *
 	return v.startSwitchover(d, ag.OperationSwitchover, target, requestCause(request), v.policy.SwitchoverMax, request)
 }
 
-// switchoverTarget returns the best replica for a running primary to switch over to, or "". It avoids a node that is
-// being drained, because the primary would have to move again. Even more it avoids a newer major version, because an
-// upgrade of the databases cannot be undone.
+// switchoverTarget returns the best replica for a running primary to switch over to, or "". It prefers, in this order:
+//
+//  1. a replica without either drawback below;
+//  2. one on a node that is being drained, from where the primary would have to move again;
+//  3. one with a newer major version, which upgrades the databases irreversibly;
+//  4. one with both drawbacks.
 func (v *view) switchoverTarget() string {
 	if name := v.targetOnStayingNode(); name != "" {
 		return name
@@ -179,7 +193,8 @@ func (v *view) switchoverTarget() string {
 }
 
 // targetAmong returns the best target for a switchover among the replicas that pass the filter and have failoverMode
-// Automatic, or "". The best one is the replica that would win a failover, unless it upgrades the databases.
+// Automatic (spec.Auto), or "". The replica that would win a failover is preferred, unless its newer major version
+// would upgrade the databases.
 func (v *view) targetAmong(filter func(*ag.Replica) bool) string {
 	primary := v.leaseHolder()
 	winner := v.holdElection(electionOptions{assumeLost: []string{primary.Name}, primaryIsLive: true}).winner
@@ -209,9 +224,11 @@ func (v *view) targetAmong(filter func(*ag.Replica) bool) string {
 	return best
 }
 
-// isBetterSwitchoverTarget reports whether the replica is a better target than the best one so far, which may be nil.
-// An older major version counts first. Then it counts to be the winner of the election, or to have clearly less redo.
+// isBetterSwitchoverTarget reports whether the replica is a better target than best, the best one so far, which may be
+// nil. The older major version always wins, because an upgrade of the databases cannot be undone. With equal versions
+// the replica wins if it is the winner of the election, or has clearly less log to redo.
 func isBetterSwitchoverTarget(replica, best *ag.Replica, winner string) bool {
+	// a.Upgrades(b) means that a has a newer major version than b.
 	if best == nil || best.Upgrades(replica) {
 		return true
 	}
@@ -219,8 +236,9 @@ func isBetterSwitchoverTarget(replica, best *ag.Replica, winner string) bool {
 	return (replica.Name == winner || best.RedoesLonger(replica)) && !replica.Upgrades(best)
 }
 
-// startRequestedFailover starts a failover that a person requests while the primary is unreachable or there is none.
-// It does not wait until the primary counts as down, but all other rules hold.
+// startRequestedFailover starts a failover that a person requests while the primary is unreachable or there is none. It
+// skips the wait until the primary counts as down, but no safety check. It returns false if it refuses the request, as
+// it always does with clusterType NONE (External is false).
 func (v *view) startRequestedFailover(d *draft, request *ag.Request) bool {
 	if !v.policy.External {
 		return d.answerRequest(request, ResultRefused, ag.ReasonAutomaticFailoverOff,
@@ -245,6 +263,8 @@ func (v *view) startRequestedFailover(d *draft, request *ag.Request) bool {
 
 // startRequestedForce starts the forced failover of a request that accepts data loss, or refuses the request. primary
 // is nil if no primary is confirmed.
+//
+// It returns false after a refusal, so that the later rules run.
 func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Replica) bool {
 	if request.Target == "" {
 		return d.answerRequest(request, ResultRefused, ag.ReasonUnknownReplica,

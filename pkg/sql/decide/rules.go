@@ -44,7 +44,8 @@ func upkeepRules() []rule {
 	}
 }
 
-// onlyWhileLeading wraps a rule so that it is skipped while another controller may be the leader.
+// onlyWhileLeading wraps a rule so that it is skipped while another controller may be the leader, which is what
+// input.FailoverOnly means.
 func onlyWhileLeading(run func(*view, *draft) bool) func(*view, *draft) bool {
 	return func(v *view, d *draft) bool { return !v.input.FailoverOnly && run(v, d) }
 }
