@@ -7,7 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/scaling"
 )
 
-// ruleScaleDown switches over from a primary that is to be removed, once the replicas that stay are synchronized.
+// ruleScaleDown switches over from a primary that a scale-down will remove, once the replicas that stay are
+// synchronized. It returns true if it claims the pass, so that no later rule acts.
 func ruleScaleDown(v *view, d *draft) bool {
 	primary := v.confirmedPrimary()
 	if primary == nil || !v.policy.Leaves(primary.Name) || !allDatabasesOnline(primary) {
@@ -28,6 +29,7 @@ func ruleScaleDown(v *view, d *draft) bool {
 	target := v.targetAmong(func(r *ag.Replica) bool {
 		return !v.policy.Leaves(r.Name) && nodeStays(r) && !r.Upgrades(primary)
 	})
+	// With clusterType NONE (not External), this switchover is never automatic.
 	if target == "" || !v.policy.External {
 		d.reportNoSuccessor(primary.Name, v.whyNoSuccessor())
 		return false
@@ -38,7 +40,8 @@ func ruleScaleDown(v *view, d *draft) bool {
 		return false
 	}
 
-	// The switchover does not directly follow a failover or an aborted switchover.
+	// After a failover or an aborted switchover, the minimum time between failovers must pass first. history[0] is the
+	// newest role change.
 	if history := v.input.Memory.History; len(history) > 0 {
 		lastWasCleanSwitchover := history[0].Kind == ag.ChangePlanned && history[0].Result == ag.ChangeDone
 		remaining := v.policy.MinBetween - timeBetween(v.input.Memory.LastRoleChangeAt, v.now)
@@ -65,6 +68,7 @@ func (v *view) whyNoSuccessor() string {
 		}
 
 		refused := v.whyNoSwitchoverTo(replica)
+		// A switchover to this replica is allowed. What remains is why the operator does not choose it by itself.
 		if refused.isZero() {
 			switch {
 			case replica.Upgrades(v.leaseHolder()):
@@ -82,8 +86,9 @@ func (v *view) whyNoSuccessor() string {
 	return why
 }
 
-// refuseLeavingReplica refuses to promote a replica that is being removed and is no longer synchronous by its own
-// configuration. The Lease lists it until it has left the group (R17), but commits do not wait for it.
+// refuseLeavingReplica refuses to promote a replica that a scale-down has already made asynchronous. The Lease lists it
+// as synchronous until it has left the group (R17), but commits no longer wait for it, so it may lack some. The last
+// primary is exempt, because it has every commit. A zero result means no objection.
 func (v *view) refuseLeavingReplica(replica *ag.Replica) refusal {
 	ownEntry := replica.FindConfigured(replica.Name)
 	isNoLongerSynchronous := ownEntry != nil && ownEntry.Mode != ag.ModeSynchronous
@@ -95,8 +100,9 @@ func (v *view) refuseLeavingReplica(replica *ag.Replica) refusal {
 	return refusal{}
 }
 
-// refuseFormerWitness refuses to count a witness that may have been removed. The other replicas then change the
-// configuration without it, so its sequence number does not show that a secondary has fallen behind.
+// refuseFormerWitness refuses to count a witness toward the quorum if it may have been removed from the group. Such a
+// witness misses later changes of the configuration. Its sequence number (the version of its configuration) then cannot
+// reveal that a secondary has fallen behind. A zero result means no objection.
 func (v *view) refuseFormerWitness(witness *ag.Replica) refusal {
 	missingInNewerConfiguration := slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool {
 		return isReachable(&r) &&
@@ -112,19 +118,22 @@ func (v *view) refuseFormerWitness(witness *ag.Replica) refusal {
 	return refusal{}
 }
 
-// mayHaveOutdatedVolume reports whether the replica is returning to the group, and may have a volume from before its
-// removal. No block suggests forcing such a replica.
+// mayHaveOutdatedVolume reports whether the replica was removed from the group, is being added again, and may still
+// have its old volume. The operator never suggests a forced failover to such a replica.
 func (v *view) mayHaveOutdatedVolume(replica *ag.Replica) bool {
+	// authority.Rule lists the synchronous replicas in the Lease.
 	isReturning := v.input.Memory.Returning(replica.Name) && !v.authority.Rule.Has(replica.Name)
 
+	// The sequence number is the version of the group's configuration. 0 means that none is recorded.
 	primarySequence := v.recordedSequence(v.authority.LastPrimary)
 	mayHaveOlderConfiguration := primarySequence == 0 || replica.Local.Sequence < primarySequence
 
 	return isReturning && mayHaveOlderConfiguration
 }
 
-// wasRemovedBefore reports whether the group's newest configuration lacks this replica, which is then new or has a
-// volume from before its removal. A recreated Lease record leaves it out. holder is nil if there is no primary.
+// wasRemovedBefore reports whether the group's newest configuration lacks this replica. The replica is then new, or has
+// a volume from before its removal, so a recreated Lease record leaves it out. holder is the primary, whose
+// configuration is the newest, or nil if there is no primary.
 func (v *view) wasRemovedBefore(replica, holder *ag.Replica) bool {
 	newest := holder
 	if newest == nil {

@@ -18,15 +18,17 @@ func (v *view) isServing(primary *ag.Replica) bool {
 		return true
 	}
 
-	// A primary with only some databases ONLINE serves those, after a short wait for the others.
+	// A primary with only some databases ONLINE serves those. During a role change, it must first reach the last phase
+	// (publishing) and wait briefly for the other databases.
 	if op := v.authority.Operation; op != nil {
-		// A slow reading of the primary's databases has already taken that time.
+		// If the query for the primary's databases was slow, that query has already used up the wait.
 		hasWaited := v.timeInPhase() >= publishGracePeriod || primary.Local.Slow != nil
 		if op.Phase != ag.PhasePublishing || !hasWaited {
 			return false
 		}
 	}
 
+	// Unfenced lists the former holders of the Lease that a failover has not finished with.
 	return anyDatabaseOnline(primary) && len(v.authority.Unfenced) == 0 && v.whyDatabaseNeverOpens(primary) == ""
 }
 
@@ -52,9 +54,11 @@ func notOnlineText(replica *ag.Replica) string {
 	return humanize.Some(databasesNotOnline(replica), maxListed)
 }
 
-// withServedDatabasesOnly returns the replica without what a partly ONLINE primary reports about the databases that it
-// has not opened itself. No secondary can synchronize those, and repairing a secondary for them would interrupt the
-// other databases. primary may be nil.
+// withServedDatabasesOnly returns the replica without the databases that are not ONLINE on the primary. It removes them
+// from a copy of replica.Remote, which is what the primary reports about this replica. No secondary can synchronize
+// those databases, and repairing a secondary for them would interrupt the others.
+//
+// The replica is returned unchanged unless the primary has some, but not all, databases ONLINE. primary may be nil.
 func withServedDatabasesOnly(replica, primary *ag.Replica) *ag.Replica {
 	isPartlyOnline := primary != nil && !allDatabasesOnline(primary) && anyDatabaseOnline(primary)
 	if !isPartlyOnline || replica.Remote == nil {

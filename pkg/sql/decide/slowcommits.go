@@ -7,8 +7,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleSlowCommits notices commits that wait for secondaries, for [Pass.Writes] to report. It remembers a slow commit
-// for one more pass: a client that times out and retries begins a new wait, which that pass may find still short.
+// ruleSlowCommits notices commits that wait for secondaries, for [Pass.Writes] to report. It only observes, so it
+// always returns false. v.watch has the observations of the last pass, and d.result.Watch gets those for the next one.
+//
+// A slow commit still counts in the next pass. A client that times out and retries begins a new wait, and the next pass
+// may see that wait while it is still short.
 func ruleSlowCommits(v *view, d *draft) bool {
 	const thisAndNextPass = 2
 
@@ -24,8 +27,8 @@ func ruleSlowCommits(v *view, d *draft) bool {
 
 	watch.Unacknowledged = v.unacknowledgedCopies(primary)
 
-	// If a client canceled its commit before any pass saw it wait, that commit shows only as log that is not
-	// acknowledged, and in the locks that it keeps.
+	// A client may cancel its commit before any pass sees it wait. Two signs of that commit remain: log that a
+	// secondary has not acknowledged, and locks that other sessions wait for.
 	logIsOverdue := slices.ContainsFunc(watch.Unacknowledged, func(u ag.Unacknowledged) bool {
 		return v.timeSince(u.Since) >= slowCommitThreshold
 	})
@@ -59,7 +62,8 @@ func (v *view) unacknowledgedCopies(primary *ag.Replica) []ag.Unacknowledged {
 				continue
 			}
 
-			// A primary may show the lowest position of its secondaries as its own, so the secondary's counts too.
+			// acknowledged is what the primary has heard from the secondary. The primary may report its slowest
+			// secondary's position as its own, which hides the gap. More log on the secondary itself reveals it too.
 			if hardenedBeyond(primary, acknowledged) || hardenedBeyond(secondary, acknowledged) {
 				copies = append(copies, v.unacknowledgedEntry(secondary.Name, acknowledged))
 			}
@@ -82,7 +86,7 @@ func (v *view) unacknowledgedEntry(replica string, db ag.Database) ag.Unacknowle
 	return entry
 }
 
-// hardenedBeyond reports whether the replica has hardened more log of that database than the given copy shows.
+// hardenedBeyond reports whether the replica has written (hardened) the log of database db past db.HardenedLSN.
 func hardenedBeyond(replica *ag.Replica, db ag.Database) bool {
 	own := findDatabase(replica.Local.Databases, db.Name)
 	return own != nil && ag.CompareLSN(own.HardenedLSN, db.HardenedLSN) > 0
@@ -95,8 +99,8 @@ func commitIsStalled(primary *ag.Replica, lastSlowLog string) bool {
 		return true
 	}
 
-	// A slow commit that its client has canceled is no longer seen waiting. But it keeps its locks, other sessions wait
-	// for those, and nothing has been written to the log since.
+	// When a client cancels a slow commit, CommitWait no longer shows it. The commit is still stuck if sessions wait
+	// for locks, and the log has not grown since the commit was last seen.
 	return primary.Local.LockWait > 0 && lastSlowLog != "" && lastSlowLog == logEndsText(primary)
 }
 

@@ -17,10 +17,14 @@ const (
 	maxDoublings = 6
 )
 
-// isFailoverPending reports whether the holder's server shows that it is carrying out a FAILOVER.
+// isFailoverPending reports whether the Lease holder, which is the target of the promotion, is still
+// executing FAILOVER.
 func (v *view) isFailoverPending() bool {
 	target := v.leaseHolder()
-	if !hasOtherRole(target) || !mayBeRun(target, v.authority.Holder) {
+
+	// The target must respond, not be PRIMARY yet, and not be known to have restarted since it got the Lease.
+	awaitsPromotion := hasOtherRole(target) && mayBeRun(target, v.authority.Holder)
+	if !awaitsPromotion {
 		return false
 	}
 
@@ -29,8 +33,9 @@ func (v *view) isFailoverPending() bool {
 	return target.Local.FailoverWaits || state == ag.OperationalPendingFailover || state == ag.OperationalPending
 }
 
-// trackPromotion notes in the watch when the target of a promotion last made progress: a shorter redo queue, or one
-// more database ONLINE. It resets the count of timeouts when the group has a primary again.
+// trackPromotion records in v.watch, which is kept between passes, when the replica that is being promoted last made
+// progress. Progress is a shorter redo queue, or one more database ONLINE. Once the group has a primary again, the
+// count of promotions that timed out is reset.
 func (v *view) trackPromotion() {
 	op := v.authority.Operation
 	if op == nil && v.confirmedPrimary() != nil {
@@ -40,7 +45,10 @@ func (v *view) trackPromotion() {
 	target := v.leaseHolder()
 
 	isPromoting := op != nil && op.Phase == ag.PhasePromoting
-	if !isPromoting || !hasOtherRole(target) || !mayBeRun(target, v.authority.Holder) {
+
+	// The target must respond, not be PRIMARY yet, and not be known to have restarted since it got the Lease.
+	awaitsPromotion := isPromoting && hasOtherRole(target) && mayBeRun(target, v.authority.Holder)
+	if !awaitsPromotion {
 		return
 	}
 
@@ -68,9 +76,9 @@ func (v *view) trackPromotion() {
 	}
 }
 
-// lowerToNewMinimum keeps the lowest value so far in minimum, and reports whether value is below an earlier one. Only
-// that is progress, so that values which go up and down cannot keep a promotion alive. Zero means unknown, as it does
-// for the server.
+// lowerToNewMinimum stores value in minimum if it is the lowest so far, and reports whether it has beaten an earlier
+// minimum. For 9, 7, 8, 7 only the first 7 returns true, so a value that goes up and down does not look like progress.
+// Zero means unknown, both in minimum and in a value from the server.
 func lowerToNewMinimum(minimum *int64, value int64) (hasFallen bool) {
 	if value <= 0 {
 		return false
@@ -95,16 +103,19 @@ func (v *view) doubledPerAttempt(firstLimit time.Duration) time.Duration {
 	return firstLimit << min(earlier, maxDoublings)
 }
 
-// countTimeout counts the current attempt as timed out, once per epoch, if more time might have been enough for it.
+// countTimeout records that the current promotion has timed out, which doubles the time limits of the next attempt. It
+// does so only if FAILOVER may still be running, because more time would not help a statement that has failed.
 func (v *view) countTimeout(d *draft) {
 	timeouts := &d.result.Watch.Timeouts
+	// Each new holder of the Lease has a new epoch, so the comparison keeps one attempt from counting twice.
 	if timeouts.Epoch != v.authority.Epoch && v.promotionMayBeRunning() {
 		timeouts.Count++
 		timeouts.Epoch = v.authority.Epoch
 	}
 }
 
-// promotionMayBeRunning reports whether the target responds, and nothing shows that its FAILOVER has ended.
+// promotionMayBeRunning reports whether the Lease holder may still be executing FAILOVER. Either its server shows that,
+// or it responds and shows no outcome: it is not PRIMARY, is not offline, and has returned no error.
 func (v *view) promotionMayBeRunning() bool {
 	if v.isFailoverPending() {
 		return true
@@ -117,7 +128,9 @@ func (v *view) promotionMayBeRunning() bool {
 		v.promotionError(target) == ""
 }
 
-// promotionIsOutOfTime reports whether the promotion is to be abandoned.
+// promotionIsOutOfTime reports whether the operator should stop waiting for the target of op to become PRIMARY. That is
+// never so before the normal time limit (isLate). After that limit, a promotion that shows signs of life
+// gets more time.
 func (v *view) promotionIsOutOfTime(op *ag.Operation) bool {
 	if !v.isLate(op) {
 		return false
@@ -135,7 +148,8 @@ func (v *view) promotionIsOutOfTime(op *ag.Operation) bool {
 		return v.timeSince(promotion.Progressed) >= v.doubledPerAttempt(stallTimeout)
 	}
 
-	// Without such a sign, only a later attempt gets more time, and only while its FAILOVER may still be running.
+	// Without a sign of life, the first attempt ends here. A later attempt gets a doubled limit, but only while its
+	// FAILOVER may still be running. D is the failover wait.
 	firstLimit := v.timing.D() + recoverySlackSeconds*second
 	limit := v.doubledPerAttempt(firstLimit)
 	isFirstAttempt := limit == firstLimit
@@ -144,7 +158,8 @@ func (v *view) promotionIsOutOfTime(op *ag.Operation) bool {
 }
 
 // abortsAtDeadline reports whether the operation is aborted at its deadline (maxSwitchoverDelaySeconds) even if it
-// makes progress. That is so for a switchover whose old primary is waiting to take its role back.
+// makes progress. That is so for a switchover, because the old primary can take its role back. There is no such way
+// back if the switchover was aborted already, or if it promotes the primary itself again.
 func abortsAtDeadline(op *ag.Operation) bool {
 	return op.Kind == ag.OperationSwitchover && op.Aborted == "" && !isSelfPromotion(op)
 }

@@ -4,9 +4,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// AwaitsSlowViews reports whether a pass should wait for the replicas that have reported their role, but not yet the
-// state of their databases, because their system views are slow. Without the wait they count as unreachable. A pass
-// waits only if its next step needs them, so that they do not delay a failover.
+// AwaitsSlowViews reports whether the caller should wait for slow replicas before it decides. A slow replica has
+// reported its role, but its system views have not yet returned the state of its databases. Without the wait it counts
+// as unreachable. The result is true only if the next step needs such a replica, so that it does not delay a failover.
 func AwaitsSlowViews(in Input) bool {
 	if !in.Snapshot.Partial() {
 		return false
@@ -35,8 +35,10 @@ func AwaitsSlowViews(in Input) bool {
 	case op == nil && v.confirmedPrimary() != nil:
 		return len(Decide(in).Actions) == 0 // The wait delays nothing if there is nothing to do.
 	case op == nil || op.Phase == ag.PhaseFencing:
+		// A new primary is needed. Waiting helps only if the replicas that have responded cannot elect one.
 		return v.holdElection(electionOptions{onlyLastPrimary: !v.policy.AutoFailover}).winner == ""
 	case op.Phase == ag.PhaseDemoting:
+		// A switchover needs the log positions of its target.
 		return isSlow(v.snapshot.Find(op.Target))
 	}
 

@@ -8,7 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleTwoPrimaries deals with strays: replicas that report PRIMARY but do not hold the Lease. It discards no data.
+// ruleTwoPrimaries deals with strays: replicas that report PRIMARY but do not hold the Lease. It discards no data, and
+// returns true if it claims the pass, so that no later rule acts.
 //
 //   - A stray from a later promotion than the holder's was promoted by a person (see [view.handleManualPrimaries]).
 //   - A stray that is the only PRIMARY gets the Lease if the rules allow it, and is reported otherwise.
@@ -19,6 +20,7 @@ func ruleTwoPrimaries(v *view, d *draft) bool {
 		return v.settleManualPromotion(d)
 	}
 
+	// The role change in progress deals with these strays, and its rule runs next.
 	if v.areHandledByFencing(strays) || v.restartedDuringDemotion(strays) {
 		return false
 	}
@@ -41,6 +43,7 @@ func ruleTwoPrimaries(v *view, d *draft) bool {
 		return true
 	}
 
+	// The stray may have log that the real primary lacks. Marking it stale keeps it out of elections.
 	if !slices.Contains(v.authority.Stale, stray.Name) && v.authority.Exists {
 		next := v.authority.Clone()
 		next.Stale = withName(next.Stale, stray.Name)
@@ -68,8 +71,9 @@ func (v *view) demotePrimaryWithoutLease(d *draft, stray *ag.Replica) {
 	d.checkAgainSoon("%s to be offline", stray.Name)
 }
 
-// areHandledByFencing reports whether an operation in phase fencing already deals with all these replicas, which are
-// PRIMARY without the Lease. It deals with earlier holders, and with any replica if an earlier holder is unknown.
+// areHandledByFencing reports whether the failover in progress will itself stop all strays, the replicas that are
+// PRIMARY without the Lease. Its phase fencing stops the former holders of the Lease (isUnfenced). If one former holder
+// is unknown, any stray could be that holder, so the phase covers them all.
 func (v *view) areHandledByFencing(strays []*ag.Replica) bool {
 	op := v.authority.Operation
 	if op == nil || op.Phase != ag.PhaseFencing {
@@ -85,15 +89,19 @@ func (v *view) areHandledByFencing(strays []*ag.Replica) bool {
 	return true
 }
 
-// restartedDuringDemotion reports whether the primary of a switchover has restarted and is PRIMARY again, as it is
-// with clusterType NONE. The switchover is then canceled first, so that this replica is followed. If it were taken
-// offline instead, only a forced failover could give the group a primary.
+// restartedDuringDemotion reports whether the old primary of a switchover has restarted and come back as PRIMARY. That
+// happens with clusterType NONE (not External). strays are the replicas that are PRIMARY without the Lease.
+//
+// The caller then lets the switchover be canceled, so that this replica can stay primary. If it were taken offline
+// instead, only a forced failover could give the group a primary.
 func (v *view) restartedDuringDemotion(strays []*ag.Replica) bool {
 	op := v.authority.Operation
 	if op == nil || op.Phase != ag.PhaseDemoting || v.policy.External {
 		return false
 	}
 
+	// The Lease belongs to one lifetime of a container. So after a restart the holder is dead, and the
+	// same replica is a stray.
 	return len(strays) == 1 && strays[0].Name == v.authority.Holder.Replica && v.holderState() == holderDead
 }
 
@@ -107,9 +115,10 @@ func (v *view) holderIsNotPrimary(state primaryState) bool {
 	return state == holderNone || state == holderDead || state == holderNotPrimary
 }
 
-// primaryToDemote chooses which of the replicas that are PRIMARY without the Lease is taken offline in this pass.
-// Beside a holder that is PRIMARY, all of them are in turn. Otherwise it chooses the one with the lowest sequence
-// number, and returns nil for a tie.
+// primaryToDemote chooses which stray (a replica that is PRIMARY without the Lease) to take offline in this pass.
+//
+// If the Lease holder is PRIMARY too, every stray must go, so the order does not matter. Otherwise the stray with the
+// oldest configuration (the lowest sequence number) goes. For a tie the result is nil, and a person must choose.
 func (v *view) primaryToDemote(strays []*ag.Replica) *ag.Replica {
 	if len(strays) == 1 || v.holderState() == holderWriting {
 		return strays[0]
@@ -135,13 +144,16 @@ func (v *view) primaryToDemote(strays []*ag.Replica) *ag.Replica {
 	return lowest
 }
 
-// acceptManualPrimary decides about a replica that a person has promoted with T-SQL, while the holder is not PRIMARY.
-// The replica gets the Lease if it has the highest sequence number among a quorum (R12, R13) and was not forced, or if
-// a person confirms it by requesting a forced failover to it.
+// acceptManualPrimary decides about a replica that a person has promoted with T-SQL, while the Lease holder is not
+// PRIMARY. It always returns true, which ends the search for a rule that acts in this pass.
+//
+// The replica gets the Lease if it would pass an election (R12, R13) and shows no sign of a forced failover. Otherwise
+// it may lack commits, and a person must confirm it by requesting a forced failover to it.
 func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) bool {
 	forceEvidence := v.evidenceOfForce(promoted)
 	if !v.policy.External && v.isCompleteLastPrimary(promoted) {
-		// With clusterType NONE every promotion is forced, so the operator's own promotions leave the same traces.
+		// With clusterType NONE (not External) every promotion is forced, even the operator's own. So on the last
+		// primary, the signs of force prove nothing.
 		forceEvidence = ""
 	}
 
@@ -157,6 +169,7 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) bool {
 		return true
 	}
 
+	// The Lease names one lifetime of a container (a run), which only the instance manager can identify.
 	if runOf(promoted).Zero() {
 		d.addBlock(ag.ReasonPrimaryNotFollowed, "R12", promoted.Name,
 			"it was promoted manually, and its instance manager does not answer")
@@ -194,7 +207,9 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) bool {
 
 // grantLeaseToManualPrimary grants the Lease to a replica that is PRIMARY already, and adds the role change to the
 // history. confirmation is the request with which a person has accepted data loss for that replica, or nil.
+// It always returns true, which ends the search for a rule that acts in this pass.
 func (v *view) grantLeaseToManualPrimary(d *draft, promoted *ag.Replica, confirmation *ag.Request) bool {
+	// The previous holder can no longer write: it has either lost the primary role or died.
 	options := grantOptions{to: promoted, previousEndedBy: ag.ProofDemoted}
 	if v.proofOfDeath(v.authority.Holder) != "" {
 		options.previousEndedBy = ag.ProofDeath
@@ -256,9 +271,11 @@ func (v *view) grantLeaseToManualPrimary(d *draft, promoted *ag.Replica, confirm
 	return true
 }
 
-// whyNotAccepted returns why a replica that is PRIMARY already may not get the Lease, or a zero refusal. As in an
-// election, no replica may have a higher sequence number (R12), and enough replicas must respond (R13).
+// whyNotAccepted returns why a replica that is PRIMARY already may not get the Lease, or a zero refusal if it may. As
+// in an election, no replica may have a newer configuration, that is, a higher sequence number (R12). And enough
+// replicas must respond (R13).
 func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
+	// The last primary has every commit, so it needs no comparison and no quorum.
 	if v.isCompleteLastPrimary(promoted) {
 		return refusal{}
 	}
@@ -298,8 +315,8 @@ func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 	return refusal{}
 }
 
-// isCompleteLastPrimary reports whether the replica is the last primary, on its recorded volume, and no manual
-// promotion is recorded. It then has every commit by definition.
+// isCompleteLastPrimary reports whether the replica is certain to have every acknowledged commit. That is so if it was
+// the last primary, still has the same volume, and no person is recorded to have promoted a replica with T-SQL.
 func (v *view) isCompleteLastPrimary(replica *ag.Replica) bool {
 	last := v.lastPrimaryOnOwnVolume(electionOptions{})
 	return last != nil && last.Name == replica.Name && len(v.authority.Manual) == 0
@@ -318,7 +335,8 @@ func (v *view) evidenceOfForce(promoted *ag.Replica) string {
 			own := findDatabase(promoted.Local.Databases, db.Name)
 			sameFork := own != nil && own.RecoveryFork != "" && own.RecoveryFork == db.RecoveryFork
 
-			// A restart hides why a copy was suspended. Only an equal recovery fork then rules out a forced failover.
+			// After a restart, SQL Server no longer shows why a copy was suspended. A forced failover begins a new
+			// branch of the log (a recovery fork), so it is ruled out only if both copies are on the same branch.
 			mayHideForce := suspendReasonIsHidden(other, db) && !sameFork
 			if (db.Suspended && isSuspendedByFork(db)) || mayHideForce {
 				return fmt.Sprintf("database %s on %s is suspended: %s", db.Name, other.Name, db.SuspendReason)
@@ -329,15 +347,20 @@ func (v *view) evidenceOfForce(promoted *ag.Replica) string {
 	return ""
 }
 
-// markOthersStale records all other replicas as stale after a person has forced this one with T-SQL, while that forced
-// failover awaits confirmation. It writes the Lease only if that makes another replica stale.
+// markOthersStale marks all other replicas as stale after a person has forced this one to PRIMARY with T-SQL. They may
+// have commits that it lacks. The Lease is written only if a replica becomes stale. The result is always true, which
+// ends the search for a rule that acts in this pass.
 func (v *view) markOthersStale(d *draft, forced *ag.Replica) bool {
 	next := v.authority.Clone()
 	v.markAllStaleExcept(&next, forced)
 
 	if len(next.Stale) != len(v.authority.Stale) {
 		v.noteForce(&next, forced)
-		next.Notes.Term.Forced = false // The current epoch itself did not begin with a forced failover.
+
+		// noteForce also marks the current holder's period (Term) as begun by force. That is wrong here, because the
+		// forced replica does not get the Lease until a person confirms it.
+		next.Notes.Term.Forced = false
+
 		d.addAction(ag.Swap{Next: next, Why: forced.Name + " was forced manually: the others are stale"})
 	}
 

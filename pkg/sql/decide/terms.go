@@ -34,20 +34,23 @@ func (v *view) isNewestPossiblePrimary(name string) bool {
 	return len(primaries) > 0 && primaries[len(primaries)-1] == name
 }
 
-// mayHaveBeenPrimary reports whether the run of a revoked grant was or may have been PRIMARY. A mere nominee was not.
+// mayHaveBeenPrimary reports whether a former holder of the Lease, which grant describes, was or may have been PRIMARY.
+// A replica that got the Lease but was never sent FAILOVER was not. grant.Promoted means that FAILOVER
+// may have been sent.
 func (v *view) mayHaveBeenPrimary(grant ag.Grant) bool {
 	name := grant.Run.Replica
 	return grant.Promoted || name == v.authority.LastPrimary || slices.Contains(v.authority.MaybePrimary, name)
 }
 
-// wasFailoverSentToHolder reports whether the operation has reached the phases that begin with the holder's FAILOVER.
+// wasFailoverSentToHolder reports whether the role change in progress may have sent FAILOVER to the Lease holder. The
+// statement is sent in phase promoting, which phase publishing follows.
 func (v *view) wasFailoverSentToHolder() bool {
 	op := v.authority.Operation
 	return op != nil && (op.Phase == ag.PhasePromoting || op.Phase == ag.PhasePublishing)
 }
 
-// wasPromotedUnderRecord reports whether the Lease record shows that the operator has sent FAILOVER to this replica,
-// under a revoked grant or under the present one.
+// wasPromotedUnderRecord reports whether the Lease record shows that the operator may have sent FAILOVER to this
+// replica: as a former holder of the Lease (Unfenced), in a promotion that was abandoned, or as the present holder.
 func (v *view) wasPromotedUnderRecord(name string) bool {
 	for _, grant := range v.authority.Unfenced {
 		if grant.Promoted && grant.Run.Replica == name {
@@ -58,12 +61,14 @@ func (v *view) wasPromotedUnderRecord(name string) bool {
 	return v.hasAbandonedPromotion(name) || (v.wasFailoverSentToHolder() && v.authority.Holder.Replica == name)
 }
 
-// isUnfenced reports whether the replica has lost the Lease, and no promotion has followed yet.
+// isUnfenced reports whether the replica is listed as a former holder of the Lease that must be proven unable to write.
+// It stays in that list until the next promotion, even if the proof exists already.
 func (v *view) isUnfenced(name string) bool {
 	return slices.ContainsFunc(v.authority.Unfenced, func(grant ag.Grant) bool { return grant.Run.Replica == name })
 }
 
-// hasUnknownHolder reports whether an unfenced grant names no run, because its Lease was lost.
+// hasUnknownHolder reports whether an unidentified former holder of the Lease may still write. When a lost Lease is
+// recreated, that holder is listed in Unfenced with an empty Run (the identity of its container).
 func (v *view) hasUnknownHolder() bool {
 	return slices.ContainsFunc(v.authority.Unfenced, func(grant ag.Grant) bool { return grant.Run.Zero() })
 }
@@ -76,16 +81,20 @@ func (v *view) hasAbandonedPromotion(name string) bool {
 	})
 }
 
-// sequenceIsExplained reports whether the replica's sequence number comes from a promotion that the operator sent
-// and abandoned. Every earlier holder was fenced before the present one was promoted, so no commit of
-// that configuration was acknowledged. A person must judge any other origin, such as a manual FAILOVER.
+// sequenceIsExplained reports whether the replica's configuration sequence number can come from a promotion that the
+// operator itself began and then abandoned.
+//
+// Such a number is harmless. Every earlier Lease holder was fenced before the present one was promoted, so no commit
+// was acknowledged under that configuration. A person must judge any other origin, such as a manual FAILOVER.
 func (v *view) sequenceIsExplained(replica *ag.Replica) bool {
 	for _, abandoned := range v.authority.Abandoned {
+		// After is the number that the abandoned target ended with (0 if unknown), so it explains any number up to it.
 		if abandoned.After >= replica.Local.Sequence {
 			return true
 		}
 
-		// The target has not come back to report its number. One promotion raises the count by one (FG 5.1).
+		// The target has not come back to report its number. Its promotion can have raised the count of promotions,
+		// which is part of the number, by one at most (FG 5.1).
 		outcomeIsUnknown := abandoned.After == 0 && !isReachable(v.snapshot.Find(abandoned.Run.Replica))
 		if outcomeIsUnknown && promotionCount(replica.Local.Sequence) <= promotionCount(abandoned.Before)+1 {
 			return true
@@ -118,16 +127,17 @@ func (v *view) withConfirmedPrimary(primary *ag.Replica) ag.Authority {
 	return next
 }
 
-// undoPromotion removes a promotion that never took effect from the record. remaining is MaybePrimary without it.
-// The newest primary that remains is no longer stale: it became stale only because it was to be replaced, and that has
-// not happened.
+// undoPromotion removes a promotion that never took effect from the Lease record. remaining is record.MaybePrimary (the
+// replicas that may have been primary since the last known one) without the target of that promotion.
 func undoPromotion(record *ag.Authority, remaining []string) {
+	// The target had to stay in the list, so there is nothing to undo.
 	if len(remaining) == len(record.MaybePrimary) {
 		return
 	}
 
 	record.MaybePrimary = remaining
 
+	// The previous primary was marked stale only because it was to be replaced, and that has not happened.
 	newest := record.LastPrimary
 	if len(remaining) > 0 {
 		newest = remaining[len(remaining)-1]
@@ -136,12 +146,14 @@ func undoPromotion(record *ag.Authority, remaining []string) {
 	record.Stale = withoutName(record.Stale, newest)
 }
 
-// withoutVoidPromotion returns MaybePrimary as it was before a promotion of target that never took effect. The newest
-// replica that remains again counts as having every commit.
+// withoutVoidPromotion returns record.MaybePrimary (the replicas that may have been primary since the last known one)
+// without the entry for a promotion of target that never took effect. The newest replica that remains again counts as
+// having every commit. In doubt, the list is returned unchanged.
 func withoutVoidPromotion(record *ag.Authority, op *ag.Operation, target string) []string {
 	list := record.MaybePrimary
 
-	// Before is set only if the target cannot have been primary earlier.
+	// op.Before, the target's sequence number before the promotion, is set only if the target cannot have been primary
+	// earlier. All its entries can then go.
 	if op.Before > 0 {
 		return withoutName(list, target)
 	}
@@ -151,8 +163,8 @@ func withoutVoidPromotion(record *ag.Authority, op *ag.Operation, target string)
 		return list
 	}
 
-	// The target may have been primary by an earlier promotion, and that must stay on record. It does if the target
-	// is the last primary or is listed twice.
+	// The target may have been primary earlier, and that must stay on record. So its last entry is removed only if
+	// LastPrimary or another entry still names it.
 	if target == record.LastPrimary || slices.Contains(list[:last], target) {
 		return list[:last]
 	}
@@ -187,8 +199,8 @@ func withoutAbandonedPromotion(list []ag.AbandonedPromotion, replica string) []a
 	return kept
 }
 
-// openManualPromotions returns the recorded manual promotions of other replicas that have not caught up with this
-// primary since, and the names of those replicas.
+// openManualPromotions returns the manual promotions (a person's FAILOVER in T-SQL) that are not settled yet, and the
+// names of the promoted replicas. One is settled once its replica is this primary, or has caught up with this primary.
 func (v *view) openManualPromotions(primary *ag.Replica) (entries []ag.ManualPromotion, names []string) {
 	for _, manual := range v.authority.Manual {
 		replica := v.snapshot.Find(manual.Replica)

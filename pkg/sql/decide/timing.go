@@ -7,16 +7,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// longerTimings returns the timings of the instance managers that may keep a write lease for longer than the policy
-// says. That can happen because a manager reads its timing only when it starts.
+// longerTimings lists the instance managers whose write lease can last longer than the policy says, with their timings.
+// That can happen because a manager reads its timing only when it starts.
 //
-// A manager of level 0 reports no timing. It runs with the values that the spec had at its start, and those are never
-// shortened.
+// A manager of the oldest protocol level (0) reports no timing. It runs with the values that the spec had at its start,
+// and those are never shortened.
 func (v *view) longerTimings() []ag.RunTiming {
 	var timings []ag.RunTiming
 
 	for i := range v.snapshot.Replicas {
 		manager := v.snapshot.Replicas[i].Manager
+		// The nonce identifies one start of the manager. Longest takes the maximum of each duration, so its result
+		// differs from the policy if any of the manager's durations is longer.
 		if hasKnownNonce(manager) && v.policy.Timing.Longest(manager.Timing) != v.policy.Timing {
 			timings = append(timings, ag.RunTiming{
 				PodUID: manager.PodUID,
@@ -26,8 +28,8 @@ func (v *view) longerTimings() []ag.RunTiming {
 		}
 	}
 
-	// The manager that a failover waits for usually no longer responds. So its timing is remembered for as long as
-	// it may hold a write lease.
+	// A failover usually waits for a manager that no longer responds. So a timing from an earlier pass stays in the
+	// list for as long as its manager may hold a write lease.
 	for _, remembered := range v.input.Memory.Timings {
 		isListed := slices.ContainsFunc(timings, func(listed ag.RunTiming) bool {
 			return listed.PodUID == remembered.PodUID && listed.Nonce == remembered.Nonce
@@ -42,8 +44,9 @@ func (v *view) longerTimings() []ag.RunTiming {
 	return timings
 }
 
-// mayHoldWriteLease reports whether the run with this timing is the holder, or has a revoked grant that is still
-// listed as unfenced. If the Lease is lost or an earlier holder is unknown, any run may hold a write lease.
+// mayHoldWriteLease reports whether the container that reported this timing may have a valid write lease, the timer
+// that lets SQL Server commit. Only the holder of the Kubernetes Lease and its former holders (Unfenced) can have one.
+// If the Lease is lost, or a former holder is unknown (its Run is zero), any container may.
 func (v *view) mayHoldWriteLease(timing ag.RunTiming) bool {
 	run := ag.Run{PodUID: timing.PodUID, Nonce: timing.Nonce}
 	if v.whyRecordIsLost() != "" || v.authority.Holder.Same(run) {
@@ -53,8 +56,8 @@ func (v *view) mayHoldWriteLease(timing ag.RunTiming) bool {
 	return slices.ContainsFunc(v.authority.Unfenced, func(g ag.Grant) bool { return g.Run.Zero() || g.Run.Same(run) })
 }
 
-// longestTiming returns the longest timing of the policy and of all runs that may hold a write lease. Every wait for
-// a write lease to expire is computed from it (R9).
+// longestTiming returns the longest durations among the policy and all instance managers that may hold a write lease.
+// Every wait for a write lease to expire is computed from them, so that no wait ends too early (R9).
 func (v *view) longestTiming() ag.Timing {
 	longest := v.policy.Timing
 	for _, manager := range v.managerTimings {

@@ -10,8 +10,9 @@ import (
 // This file detects promotions of which the Lease record knows nothing. Such a promotion may have been a FORCE that
 // lost commits, so a person must choose the primary.
 
-// whyPersonMustChoose returns why a person must choose the primary after a manual promotion, or no refusal. An election
-// passes nil. Before the operator accepts a replica that is PRIMARY already, it passes that replica.
+// whyPersonMustChoose returns why the operator may not choose the primary after a FAILOVER that a person ran with
+// T-SQL, or a zero refusal if it may. seenPrimary is a replica that is PRIMARY already and is about to get the Lease.
+// In an election it is nil.
 func (v *view) whyPersonMustChoose(seenPrimary *ag.Replica) refusal {
 	if refused := v.whyPrimaryIsDisputed(); !refused.isZero() {
 		return refused
@@ -20,14 +21,15 @@ func (v *view) whyPersonMustChoose(seenPrimary *ag.Replica) refusal {
 	return v.refuseAfterUnseenPromotion(seenPrimary)
 }
 
-// refuseAfterUnseenPromotion returns a refusal if a manual promotion that the operator did not see may
-// have lost commits.
+// refuseAfterUnseenPromotion returns a refusal if a person may have forced a failover that the operator did not see,
+// and that lost commits. If seenPrimary is not nil, only that replica is suspected.
 //
-// Every replica that has followed the promoted one has its configuration, so it is no longer known which one was
-// promoted. If one of them had fallen behind the last primary before, that one may have been forced. It then lacks what
-// the last primary has acknowledged since, and its followers have rolled that back. If seenPrimary is not nil, only
-// that replica is suspected.
+// For example, db-1 falls behind the primary db-0, and a person forces db-1. Then db-2 follows db-1 and rolls back the
+// commits that db-1 lacks. Both now have the same configuration, so it does not show which one was promoted. Therefore
+// any replica is suspected that has a configuration from an unknown promotion and had fallen behind before.
 func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
+	// The check is for clusterType EXTERNAL. Manual lists the promotions that the operator did see, which
+	// whyPrimaryIsDisputed judges.
 	if !v.policy.External || len(v.authority.Manual) > 0 || v.omits(ag.RuleUnseenPromotionBlocksElection) {
 		return refusal{}
 	}
@@ -59,7 +61,9 @@ func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
 			continue
 		}
 
-		if !v.showsUnseenPromotion(replica, highestKnown, finalSequence) || !v.hadFallenBehind(replica, finalSequence) {
+		mayLackCommits := v.showsUnseenPromotion(replica, highestKnown, finalSequence) &&
+			v.hadFallenBehind(replica, finalSequence)
+		if !mayLackCommits {
 			continue
 		}
 
@@ -76,8 +80,8 @@ func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
 	return refusal{}
 }
 
-// finalSequenceOfLastPrimary returns the highest sequence number that the last primary is known to have reached by
-// itself. Its present number does not count if it has that from following seenPrimary, which may be nil.
+// finalSequenceOfLastPrimary returns the highest configuration sequence number that the last primary is known to have
+// reached while it was primary. seenPrimary is a replica that is PRIMARY now, or nil.
 func (v *view) finalSequenceOfLastPrimary(seenPrimary *ag.Replica) int64 {
 	recorded := v.recordedSequence(v.authority.LastPrimary)
 
@@ -86,6 +90,7 @@ func (v *view) finalSequenceOfLastPrimary(seenPrimary *ag.Replica) int64 {
 		return recorded
 	}
 
+	// The last primary may have got so high a number by following seenPrimary, so only the Lease's number counts.
 	if seenPrimary != nil && last.Local.Sequence >= seenPrimary.Local.Sequence {
 		return recorded
 	}
@@ -94,7 +99,8 @@ func (v *view) finalSequenceOfLastPrimary(seenPrimary *ag.Replica) int64 {
 }
 
 // showsUnseenPromotion reports whether a synchronous replica that is not stale has a configuration from a promotion
-// that the Lease record does not know.
+// that the Lease record does not know. highestKnown is the highest sequence number of any recorded primary, and
+// finalSequence is the last one that the last primary reached.
 func (v *view) showsUnseenPromotion(replica *ag.Replica, highestKnown, finalSequence int64) bool {
 	if replica.Mode != ag.ModeSynchronous || !v.respondsWithTrustedSequence(replica) {
 		return false
@@ -108,20 +114,22 @@ func (v *view) showsUnseenPromotion(replica *ag.Replica, highestKnown, finalSequ
 		return true
 	}
 
-	// A replica that had missed the last promotion gets no higher count by its own. But it calls itself the primary.
+	// A promotion raises the replica's own count by one. So a replica that had missed the previous promotion only draws
+	// level. It still shows, because its configuration names it as primary, and the Lease record does not.
 	return replica.Local.Sequence >= finalSequence &&
 		replica.IsPrimaryInOwnConfiguration() &&
 		!slices.Contains(v.possiblePrimaries(), replica.Name)
 }
 
-// hadFallenBehind reports whether the Lease shows that the last primary had continued without this replica. Either the
-// replica's recorded sequence number is below the last primary's final one, or it was left out at that very number.
+// hadFallenBehind reports whether the Lease shows that the last primary had continued to commit without this replica.
+// finalSequence is the version (sequence number) of that primary's last configuration.
 func (v *view) hadFallenBehind(replica *ag.Replica, finalSequence int64) bool {
 	recorded := v.recordedSequence(replica.Name)
 	if recorded <= 0 {
-		return false
+		return false // The Lease has no number for this replica.
 	}
 
+	// The replica had the last configuration, but that very configuration may have marked it as not synchronized.
 	if recorded == finalSequence {
 		return replica.Local.Sequence > recorded && v.wasLeftOut(replica.Name)
 	}
@@ -129,9 +137,9 @@ func (v *view) hadFallenBehind(replica *ag.Replica, finalSequence int64) bool {
 	return recorded < finalSequence
 }
 
-// refuseIfForcedUnrecorded returns a refusal if the Lease record knows no last primary, and a replica may have been
-// forced. That replica lacks commits that others have, and they lack what it has acknowledged since, whatever the
-// sequence numbers say.
+// refuseIfForcedUnrecorded is for a Lease record that names no last primary. It returns a refusal if a forced failover
+// may have happened. The forced replica would lack older commits, and the other replicas would lack its newer ones.
+// Sequence numbers cannot settle that, so a person must choose.
 func (v *view) refuseIfForcedUnrecorded() refusal {
 	if refused := v.refuseIfForked(); !refused.isZero() {
 		return refused
@@ -196,15 +204,16 @@ func (v *view) synchronousReplicaWithNewestConfiguration() *ag.Replica {
 	return newest
 }
 
-// haveSameSequenceAsPrimary reports whether two replicas have each, as primary, created a configuration with the same
-// sequence number. Their log positions do not tell which one was committed, because a former primary may show the
-// position of its slowest secondary.
+// haveSameSequenceAsPrimary reports whether two replicas each name themselves as primary, in configurations with the
+// same sequence number. It is then unknown which configuration was committed. The log positions cannot settle that,
+// because a former primary may report the position of its slowest secondary.
 func haveSameSequenceAsPrimary(a, b *ag.Replica) bool {
 	bothWerePrimary := a.IsPrimaryInOwnConfiguration() && b.IsPrimaryInOwnConfiguration()
 	return a.Name != b.Name && a.Local.Sequence == b.Local.Sequence && bothWerePrimary
 }
 
-// refuseIfForked returns a refusal if the copies of a database are on two recovery forks.
+// refuseIfForked returns a refusal if the log of a database has split into two branches (recovery forks), as it does in
+// a forced failover. Each side lists the replicas on one branch, and a person is offered the first replica of each.
 func (v *view) refuseIfForked() refusal {
 	database, sides := v.snapshot.Forked()
 	if database == "" {
@@ -216,8 +225,9 @@ func (v *view) refuseIfForked() refusal {
 		strings.Join(sides[0], ", "), strings.Join(sides[1], ", "), database)
 }
 
-// closestToLastPrimary returns the name of the last primary. If that is unreachable, it prefers a replica that counts
-// and has the last primary's final configuration.
+// closestToLastPrimary names the replica that a person should choose to keep the last primary's commits. That is the
+// last primary itself if it responds. Otherwise it is a replica that counts in an election and has that primary's final
+// configuration (finalSequence). If there is none, it is the last primary after all.
 func (v *view) closestToLastPrimary(last *ag.Replica, finalSequence int64) string {
 	if isReachable(last) {
 		return v.authority.LastPrimary

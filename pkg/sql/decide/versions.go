@@ -26,8 +26,9 @@ func (v *view) refuseOlderVersion(replica *ag.Replica) refusal {
 		ag.ProductName(replica.Local.Version), ag.ProductName(v.primaryVersion()))
 }
 
-// withOldestVersion returns the candidates that have the oldest major version, because a newer one would upgrade the
-// databases, which cannot be undone. The replica named avoid does not displace candidates with a newer version.
+// withOldestVersion returns the candidates for promotion that have the oldest major version of SQL Server. A newer one
+// would upgrade the databases, which cannot be undone. avoid names a replica that the caller would rather not promote,
+// so its older version excludes no other candidate.
 func withOldestVersion(candidates []*ag.Replica, avoid string) []*ag.Replica {
 	hasOlderRival := func(candidate *ag.Replica) bool {
 		return slices.ContainsFunc(candidates, func(other *ag.Replica) bool {

@@ -20,13 +20,14 @@ const (
 	commitsBlockedPrefix = "commits are blocked: "
 )
 
-// ruleCommitsWait adds a block when commits have waited for a while, because fewer secondaries are SYNCHRONIZED than
-// they require. That is the durability that the user has asked for, but a person must not have to guess it. The rule
-// only reports: the repair steps bring the secondaries back.
+// ruleCommitsWait tells people (with a block) when commits have waited for a while, because too few secondaries are
+// SYNCHRONIZED. The wait follows from the durability in the spec, but its cause is not obvious. The rule only reports,
+// so it always returns false. The repair steps bring the secondaries back.
 func ruleCommitsWait(v *view, d *draft) bool {
 	op := v.authority.Operation
 	if op != nil && op.Target == v.authority.LastPrimary {
-		return false // While the last primary is promoted again, the wait of its commits keeps counting.
+		// The same primary is being promoted again. Returning here keeps the timer below from being reset.
+		return false
 	}
 
 	primary := v.confirmedPrimary()
@@ -42,6 +43,7 @@ func ruleCommitsWait(v *view, d *draft) bool {
 		return false
 	}
 
+	// CommitsWait is the time at which the wait was first seen, or 0.
 	if watch.CommitsWait == 0 {
 		watch.CommitsWait = v.input.Clock.Ended
 	}
@@ -70,7 +72,7 @@ func (v *view) allowedCommitWait() time.Duration {
 }
 
 // durabilityIsFixed reports whether the number of required secondaries is never lowered, because the spec has
-// durability Required or sets the number itself.
+// durability Required or sets the number itself (K, which is −1 if unset).
 func (v *view) durabilityIsFixed() bool { return v.policy.Required || v.policy.K >= 0 }
 
 // whyDatabaseNeverOpens returns why a database can never open on this primary, or "". That happens when a person has
@@ -130,7 +132,8 @@ func (v *view) whyCommitsWait(primary *ag.Replica) string {
 	remedy := "the durability can be lowered in the spec"
 
 	switch {
-	case !v.policy.External: // The message gives a value, because removing the field leaves the number as it is.
+	case !v.policy.External:
+		// This is clusterType NONE. The message gives a value, because removing the field leaves the number as it is.
 		remedy = fmt.Sprintf("with clusterType NONE, only spec.requiredSynchronizedSecondariesToCommit changes that "+
 			"number: set it to %d", synchronized)
 	case !v.durabilityIsFixed():

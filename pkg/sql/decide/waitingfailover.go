@@ -9,14 +9,16 @@ import (
 // closed and its replica is taken offline, and begin the promotion later. If another replica has become primary by
 // then, the late one deposes it or lacks its commits. So no other replica is promoted while the statement waits (R21).
 
-// abandonedFailoverWaits reports whether the FAILOVER that was sent under this earlier grant of the Lease still waits,
-// although its replica was taken offline.
+// abandonedFailoverWaits reports whether a former Lease holder, which grant describes, is still executing the FAILOVER
+// that the operator sent to it. The statement can survive although the replica was taken offline, and promote it later.
 func (v *view) abandonedFailoverWaits(grant ag.Grant) bool {
+	// Either no FAILOVER was sent, or the same container holds the Lease again and may become primary.
 	if !grant.Promoted || grant.Run.Same(v.authority.Holder) {
 		return false
 	}
 
 	replica := v.snapshot.Find(grant.Run.Replica)
+	// A restart ends the statement. And only a replica that responds and is not PRIMARY yet can show that it waits.
 	if !mayBeRun(replica, grant.Run) || !hasOtherRole(replica) {
 		return false
 	}
@@ -24,9 +26,9 @@ func (v *view) abandonedFailoverWaits(grant ag.Grant) bool {
 	return replica.Local.FailoverWaits && replica.Local.OperationalState == ag.OperationalOffline
 }
 
-// retractOffline corrects a Lease record that says that OFFLINE has ended a promotion, although its FAILOVER still
-// waits. The replica is then taken offline again when the statement has stopped waiting. The result reports whether
-// the record was changed.
+// retractOffline corrects the Lease record if it wrongly says that taking a replica offline has ended its abandoned
+// promotion. The replica's FAILOVER in fact still waits. Clearing the marks Offline and Ended makes the operator take
+// the replica offline again once the statement has stopped waiting. The result reports whether the record is changed.
 func (v *view) retractOffline(d *draft, op *ag.Operation) bool {
 	for i, grant := range v.authority.Unfenced {
 		if !grant.Offline || !v.abandonedFailoverWaits(grant) {

@@ -26,12 +26,12 @@ func (v *view) updateWatch() ag.Watch {
 	return UpdateWatch(v.input.Watch, v.authority, v.input.Clock, v.timing.Renew)
 }
 
-// UpdateWatch returns the watch after one more reading of the Lease, which began and ended at the times
-// in clock. Whatever is new in the record counts as first seen at the end of the reading. Whatever was
-// seen before keeps its time.
+// UpdateWatch returns the watch, which records when this process first saw each part of the Lease record, after one
+// more reading of the Lease. clock says when the reading began and ended. Whatever is new in the record counts as first
+// seen at the end of the reading. Whatever was seen before keeps its time.
 //
-// A caller that receives the Lease's events calls Look for each of them with a renewInterval of 0, so that an event
-// does not count as a reading of its own.
+// A caller that receives the Lease's events calls UpdateWatch for each of them with a renewInterval of 0, so that an
+// event does not count as a reading of its own.
 func UpdateWatch(old ag.Watch, record ag.Authority, clock ag.Clock, renewInterval time.Duration) ag.Watch {
 	now := clock.Ended
 
@@ -41,11 +41,13 @@ func UpdateWatch(old ag.Watch, record ag.Authority, clock ag.Clock, renewInterva
 	watch.Seen = now
 	watch.Reads = ag.Reads{From: now, Last: now, Counted: 1, CountedAt: now}
 
+	// The holder has not renewed the Lease since the last reading, so the time without a renewal keeps counting.
 	if hasSeenRenewal(old, record.Epoch, record.Renewals, now) {
 		watch.Seen = old.Seen
 		watch.Reads = countReading(old.Reads, watch.Reads, clock, renewInterval)
 	}
 
+	// Unfenced lists the former holders of the Lease. Each has its own failover wait.
 	watch.Unfenced = nil
 	for _, grant := range record.Unfenced {
 		watch.Unfenced = append(watch.Unfenced, sightRevokedGrant(old, grant, now))
@@ -54,12 +56,14 @@ func UpdateWatch(old ag.Watch, record ag.Authority, clock ag.Clock, renewInterva
 	return withOperationSighting(watch, record, now)
 }
 
-// hasSeenRenewal reports whether the newest renewal that the watch knows is this one.
+// hasSeenRenewal reports whether the watch already knows this renewal of the Lease as the newest one. epoch identifies
+// the holder, and renewals changes with each renewal. A time of first sight that lies after now is not trusted.
 func hasSeenRenewal(watch ag.Watch, epoch int64, renewals string, now time.Duration) bool {
 	return watch.Epoch == epoch && watch.Renewals == renewals && watch.Seen <= now
 }
 
-// sightRevokedGrant returns when this process first saw a revoked grant, and from when its failover wait counts.
+// sightRevokedGrant returns two times for a former holder of the Lease, which grant describes. Seen is when this
+// process first saw that the holder had lost the Lease. From is when the failover wait for that holder began.
 func sightRevokedGrant(old ag.Watch, grant ag.Grant, now time.Duration) ag.GrantSighting {
 	sighting := ag.GrantSighting{Epoch: grant.Epoch, Seen: now, From: now}
 
@@ -79,8 +83,9 @@ func sightRevokedGrant(old ag.Watch, grant ag.Grant, now time.Duration) ag.Grant
 	return sighting
 }
 
-// withOperationSighting returns the watch with the times at which the operation and its phase were first seen. What
-// was observed during a phase is dropped when the phase or the epoch changes.
+// withOperationSighting returns the watch with the times at which this process first saw the role change in progress
+// (OperationSeen) and its current phase (OperationPhase). The observations of a phase (Offline, Promotion) are dropped
+// when the phase changes, or when the Lease gets a new holder and so a new epoch.
 func withOperationSighting(old ag.Watch, record ag.Authority, now time.Duration) ag.Watch {
 	watch := old
 	watch.Operation = ""
@@ -112,15 +117,16 @@ func withOperationSighting(old ag.Watch, record ag.Authority, now time.Duration)
 	return watch
 }
 
-// countReading adds a reading to a series of consecutive readings that have all found the same renewal. After too
-// long a gap it returns newSeries instead. A reading is counted only if the holder had time to renew since the last
-// counted one.
+// countReading adds one reading of the Lease to a series of readings that have all found no new renewal. The count
+// shows how often the holder was seen to miss a renewal. newSeries consists of this reading alone.
 func countReading(series, newSeries ag.Reads, clock ag.Clock, renewInterval time.Duration) ag.Reads {
 	maxGap := max(maxReadingGapRenewals*renewInterval, minAllowedReadingGap)
+	// The series starts again after a long gap. An outage of the API server may have kept the holder from renewing too.
 	if series.Counted == 0 || series.Last > clock.Ended || clock.Began-series.Last > maxGap {
 		return newSeries
 	}
 
+	// A reading counts only if the holder has had time to renew since the last counted one.
 	if renewInterval > 0 && clock.Began-series.CountedAt >= strikeRenewals*renewInterval {
 		series.Counted = min(series.Counted+1, maxCountedReadings)
 		series.CountedAt = clock.Ended

@@ -34,7 +34,7 @@ type Pass struct {
 }
 
 // Holder returns the replica that may write, or "". That is the holder of the Lease. For a group with clusterType NONE
-// and no Lease, it is the only replica that is PRIMARY.
+// (not External) and no Lease, it is the only replica that is PRIMARY.
 func (p Pass) Holder() string {
 	if p.Authority.Exists || p.Policy.External {
 		return p.Authority.Holder.Replica
@@ -119,8 +119,8 @@ func (p Pass) writesOfPrimary(primary *ag.Replica) ag.Writes {
 	return ag.Writes{State: ag.WritesOK, Why: name + " is the primary"}
 }
 
-// outageWithoutPrimary returns the state of a group without a usable primary. The outage counts from the earliest sign
-// of it in the memory.
+// outageWithoutPrimary returns the state of a group without a usable primary. The outage counts from when earlier
+// passes first found no primary (HeadlessSince) or a failing one (PrimaryFailure), whichever came first.
 func (p Pass) outageWithoutPrimary(why string) ag.Writes {
 	signs := []time.Time{p.Memory.HeadlessSince}
 	if failure := p.Memory.PrimaryFailure; failure != nil {
@@ -137,12 +137,14 @@ func (p Pass) outageWithoutPrimary(why string) ag.Writes {
 	return ag.Writes{State: ag.WritesNoPrimary, Why: why, Since: since}
 }
 
-// writesOfUnreachableHolder is [Pass.Writes] for a holder that does not respond. One failed check is no outage, unless
-// a role change runs, or the holder is suspected or has exited.
+// writesOfUnreachableHolder is [Pass.Writes] for a Lease holder that does not respond. One failed check only makes the
+// state unknown. It is an outage if a role change runs, the holder is suspected to have failed, or the group is already
+// known to have no primary.
 func (p Pass) writesOfUnreachableHolder(holder *ag.Replica) ag.Writes {
 	reach := string(holder.Local.Reach)
 
-	// If the holder renewed the Lease a moment ago, it may be only the operator that cannot reach it.
+	// Each renewal of the Lease resets this count of readings to 1. A holder that has just renewed is alive, and
+	// perhaps only the operator cannot reach it.
 	justRenewed := p.Decision.Watch.Reads.Counted == 1
 	isSuspected := p.Memory.PrimaryFailure != nil && !justRenewed
 	hasNoPrimary := !p.Memory.HeadlessSince.IsZero()
@@ -182,8 +184,8 @@ func (p Pass) hasPrimaryLabel(replica *ag.Replica) bool {
 	return role == ag.RolePrimary
 }
 
-// whyCommitsAreBlocked returns why the primary acknowledges no commit, or "". A block of the decision comes first. But
-// the decision adds its blocks only after a grace period, so the primary's own state counts too.
+// whyCommitsAreBlocked returns why the primary acknowledges no commit, or "". It prefers a reason that the decision has
+// already reported (a block). The decision does so only after a grace period, so the primary's state is checked too.
 func (p Pass) whyCommitsAreBlocked(primary *ag.Replica) string {
 	for _, block := range p.Decision.Blocks {
 		if block.BlocksCommits() && block.Replica == primary.Name {
@@ -201,6 +203,7 @@ func (p Pass) whyCommitsAreBlocked(primary *ag.Replica) string {
 
 	switch {
 	case facts.LeaseExpired:
+		// An expired write lease stops all databases whatever the secondaries do, so no details are added.
 		return why
 	case why != "":
 		return why + affectedDatabasesText(unavailable, len(local.Databases)) +
@@ -220,6 +223,7 @@ func (p Pass) whyCommitsAreBlocked(primary *ag.Replica) string {
 func (p Pass) commitFactsOf(primary *ag.Replica) (facts ag.CommitFacts, unavailable []string) {
 	local := primary.Local
 
+	// Synchronized begins at an upper bound, which the loop below lowers.
 	facts = ag.CommitFacts{
 		Databases:    len(local.Databases),
 		LeaseExpired: local.LeaseEnabled && local.LeaseRemaining == 0,
@@ -248,7 +252,8 @@ func (p Pass) commitsAreSlow(primary *ag.Replica) bool {
 	pending := primary.Local.CommitPendingFor
 	configurationWaits := pending >= slowConfigurationThreshold || (pending > 0 && p.lacksVoter(primary))
 
-	// A commit that its client has canceled shows only in the locks that it keeps.
+	// A commit that its client has canceled shows only in the locks that it keeps. Lock waits alone are normal, so they
+	// count only if another replica has been promoted since.
 	canceledCommitMayWait := primary.Local.LockWait >= slowCommitThreshold && p.isSuperseded(primary)
 
 	return commitWaits || configurationWaits || canceledCommitMayWait
@@ -262,7 +267,7 @@ func (p Pass) isSuperseded(primary *ag.Replica) bool {
 	})
 }
 
-// promotionCount returns the part of a configuration sequence number that each promotion raises.
+// promotionCount returns the upper 32 bits of a configuration sequence number, which each promotion raises by one.
 func promotionCount(sequence int64) int64 { return sequence >> 32 }
 
 // countSynchronized counts the secondaries on which the database is synchronized.
@@ -312,8 +317,8 @@ func (p Pass) lacksVoter(primary *ag.Replica) bool {
 	return false
 }
 
-// disconnectedText continues a message with the voters that run but have no connection to the primary. It returns "" if
-// there are none.
+// disconnectedText continues a message with the synchronous replicas and witnesses (the voters) whose SQL Server runs,
+// but has no connection to the primary. It returns "" if there are none.
 func disconnectedText(policy ag.Policy, snapshot ag.Snapshot, primary *ag.Replica) string {
 	var names []string
 
