@@ -99,8 +99,9 @@ const (
 	joinGracePeriod = 60 * time.Second
 )
 
-// TargetK returns the k of a healthy group with that many synchronous replicas (Ns). It is the spec's explicit number,
-// or else max(1, floor(Ns/2)), and never more than there are secondaries.
+// TargetK returns how many secondaries must have each commit (k) in a healthy group. synchronousCount includes the
+// primary. The result is the spec's number, or half of synchronousCount if the spec has none (want.K is -1): 1 for two
+// or three replicas, 2 for four or five. It never exceeds the number of secondaries.
 func TargetK(want RuleSpec, synchronousCount int) int32 {
 	secondaries := int32(max(synchronousCount-1, 0))
 	if want.K >= 0 {
@@ -112,11 +113,13 @@ func TargetK(want RuleSpec, synchronousCount int) int32 {
 	return min(max(1, half), secondaries)
 }
 
-// Plan returns the updated memory, and the steps that bring the commit rule in the Lease and on the server closer to
-// the spec. It returns no steps if nothing can or must change now. Only the instance manager of the PRIMARY that holds
-// the Lease calls it.
+// Plan returns the updated memory, and the steps that bring the commit rule closer to the spec. The commit rule is k
+// and the list of synchronous replicas. The server applies it (seen.ServerK), and the Lease has a record of it
+// (seen.Record). Plan returns no steps if nothing can or must change now. Only the primary that holds the Lease calls
+// it.
 //
-// Elections rely on the Lease, so the Lease must never claim more copies of a commit than exist (R14–R19).
+// A failover relies on the record, so the record must never claim more copies of a commit than exist (R14–R19). That is
+// why k is lowered first in the Lease, but raised first on the server.
 func (m CommitRuleMemory) Plan(want RuleSpec, seen RuleObservation, now time.Duration) (CommitRuleMemory, []RuleStep) {
 	members, unlisted := seen.compareWithRecord()
 	targetK := TargetK(want, seen.countRemainingSynchronous())
@@ -152,6 +155,7 @@ func (m CommitRuleMemory) Plan(want RuleSpec, seen RuleObservation, now time.Dur
 	case seen.Record.K < seen.ServerK && synchronized >= seen.ServerK:
 		// The record is raised only after the server has the higher k, and enough secondaries meet it (R15).
 		return m, []RuleStep{newRecordStep(seen.Record, seen.ServerK, seen.Record.Set, "R15: in force and met")}
+	// A recorded replica that the server has not listed for this long is not about to join. It has left.
 	case len(unlisted) > 0 && now-m.LeavingSince >= joinGracePeriod:
 		return m, planRemoval(want, seen, unlisted)
 	}
@@ -159,8 +163,8 @@ func (m CommitRuleMemory) Plan(want RuleSpec, seen RuleObservation, now time.Dur
 	return m, nil
 }
 
-// chooseK returns the k that the server should have now. That is targetK, unless too few secondaries are synchronized
-// and the spec allows commits to continue without them.
+// chooseK returns the k that the server should have now. That is targetK, the k of a healthy group, unless too few
+// secondaries are synchronized and the spec allows commits to continue without them.
 func (m CommitRuleMemory) chooseK(want RuleSpec, seen RuleObservation, targetK int32, now time.Duration) int32 {
 	synchronized := seen.countStayingSynchronized()
 
@@ -169,7 +173,7 @@ func (m CommitRuleMemory) chooseK(want RuleSpec, seen RuleObservation, targetK i
 		return targetK
 	}
 
-	// A secondary that has announced its stop is not waited for.
+	// The two counts differ if a synchronized secondary has announced that it stops. Then k is lowered at once.
 	isSecondaryStopping := synchronized < int32(len(seen.synchronizedAmong(seen.synchronousReplicas())))
 	if isSecondaryStopping || m.mayRelax(want, seen, now) {
 		return synchronized
@@ -179,10 +183,13 @@ func (m CommitRuleMemory) chooseK(want RuleSpec, seen RuleObservation, targetK i
 	return max(min(seen.ServerK, targetK), synchronized)
 }
 
-// planLowering returns the steps that lower k: first in the Lease, and then on the server (R14, R18).
+// planLowering returns the steps that lower k: first in the Lease's record, and then on the server (R14, R18). In the
+// other order, a failover in between would count on more copies of a commit than exist. want.Omit is empty except in
+// tests.
 func planLowering(want RuleSpec, seen RuleObservation, k int32, why string) []RuleStep {
 	if seen.isStuckInMinority() && !want.Omit.Has(ag.FeatureKeepKInMinority) {
-		// The ALTER would wait for its quorum, and the lower record would keep the other replicas from being elected.
+		// This primary is cut off from most replicas, so its ALTER would only wait for a quorum. And a lower k in the
+		// Lease would keep the operator from promoting one of the other replicas.
 		return nil
 	}
 
@@ -196,8 +203,10 @@ func planLowering(want RuleSpec, seen RuleObservation, k int32, why string) []Ru
 	}
 }
 
-// planRaising returns the step that raises k on the server. The Lease follows in a later plan (R15).
+// planRaising returns the step that raises k on the server. The Lease follows in a later plan, so that it never claims
+// more copies of a commit than exist (R15).
 func planRaising(want RuleSpec, seen RuleObservation, k int32, why string) []RuleStep {
+	// Only tests take this branch, to show what the unsafe order does.
 	if want.Omit.Has(ag.RuleRaiseKOnServerFirst) {
 		return []RuleStep{
 			newRecordStep(seen.Record, k, seen.Record.Set, "before it is in force"),
@@ -237,13 +246,14 @@ func (m CommitRuleMemory) trackShortage(seen RuleObservation, hasShortage bool, 
 		m.Met = true
 	case !m.Counting:
 		m.Counting = true
-		m.Short = now
+		m.Short = now // The shortage begins now.
 	}
 
 	return m
 }
 
-// trackUnlisted records since when exactly these recorded replicas are missing from the server's configuration.
+// trackUnlisted remembers the replicas that the Lease records but the server does not list (m.Leaving). Any change of
+// that list restarts the time after which they count as having left the group.
 func (m CommitRuleMemory) trackUnlisted(unlisted []string, now time.Duration) CommitRuleMemory {
 	if names := strings.Join(unlisted, " "); names != m.Leaving {
 		m.Leaving = names
@@ -256,21 +266,22 @@ func (m CommitRuleMemory) trackUnlisted(unlisted []string, now time.Duration) Co
 // mayRelax reports whether too few secondaries have been synchronized for long enough to lower k. A new primary that
 // has never had enough of them waits only briefly, because its databases are unavailable until then.
 func (m CommitRuleMemory) mayRelax(want RuleSpec, seen RuleObservation, now time.Duration) bool {
+	// PromotedKnown is false if the server became primary before this instance manager started.
 	isUnmetSincePromotion := seen.PromotedKnown && !m.Met
 	if isUnmetSincePromotion && !want.Omit.Has(ag.RuleNewPrimaryLowersKPromptly) {
 		return now-seen.PromotedAt >= secondariesGracePeriod
 	}
 
+	// Counting is true during a shortage of synchronized secondaries, and Short is when that shortage began.
 	return m.Counting && now-m.Short >= want.RelaxAfter
 }
 
-// newRecordStep returns a step that writes k and the members to the Lease.
-//
-// The rule gets the next number only if it changes. A step that is repeated because its ALTER hangs must still be
-// confirmed by the API server (R18), but a new number each time would make every other compare-and-swap of the record
-// fail forever (R1).
+// newRecordStep returns a step that writes k and the synchronous replicas (members) to the Lease, in place of old.
 func newRecordStep(old ag.CommitRule, k int32, members []ag.Member, why string) RuleStep {
 	next := ag.CommitRule{Number: old.Number, K: max(k, 0), Set: append([]ag.Member(nil), members...)}
+	// The rule's version number rises only if the rule changes. While an ALTER hangs, every plan repeats this step,
+	// because the API server must confirm it each time (R18). A new number each time would make every other writer's
+	// compare-and-swap of the Lease fail forever (R1).
 	if next.K != old.K || !slices.Equal(next.Set, old.Set) {
 		next.Number++
 	}
@@ -278,13 +289,15 @@ func newRecordStep(old ag.CommitRule, k int32, members []ag.Member, why string) 
 	return RuleStep{Kind: StepRecord, Why: why, Rule: next}
 }
 
-// isStuckInMinority reports whether this server waits for a quorum without a majority of the voters connected, while
-// the other voters are enough to elect a new primary. After a forced failover neither holds, so k is lowered without
-// those replicas.
+// isStuckInMinority reports whether this primary is cut off from a majority that could replace it. The voters are the
+// synchronous replicas and the witness. An example is a primary of three replicas that has lost both secondaries.
+//
+// After a forced failover, the replicas that were left behind are stale. The result is then false, so that k is lowered
+// without them.
 func (s RuleObservation) isStuckInMinority() bool {
 	voters := 0
 	connected := 1 // this server
-	electors := 0
+	electors := 0  // the other voters that are not stale
 
 	for _, replica := range s.Configured {
 		if replica.Mode == ag.ModeAsynchronous {
@@ -306,7 +319,11 @@ func (s RuleObservation) isStuckInMinority() bool {
 		}
 	}
 
-	return s.Pending && connected <= voters/2 && electors > voters/2
+	isInMinority := connected <= voters/2
+	othersCanElect := electors > voters/2
+
+	// Pending is true while a change of the group's configuration waits for its quorum.
+	return s.Pending && isInMinority && othersCanElect
 }
 
 // containsServer reports whether the list has this server. It ignores case, because SQL Server shows names in either
@@ -315,7 +332,7 @@ func containsServer(list []string, server string) bool {
 	return slices.ContainsFunc(list, func(name string) bool { return strings.EqualFold(name, server) })
 }
 
-// countStayingSynchronized counts the secondaries that are SYNCHRONIZED and are not about to stop.
+// countStayingSynchronized counts the secondaries that are SYNCHRONIZED and are not about to stop (s.Aside).
 func (s RuleObservation) countStayingSynchronized() int32 {
 	n := int32(0)
 	for _, name := range s.synchronizedAmong(s.synchronousReplicas()) {

@@ -11,6 +11,9 @@
 // manager's own monotonic clock, except Instant.Wall, which is compared only with itself (R6). A, q, L, m and D are
 // the times of [ag.Timing].
 //
+// A run is one lifetime of the container, and the holder is the run to which the Lease is granted. The epoch counts the
+// grants. A proof is a renewal of the Lease, or a confirmation by other replicas, that lets the holder keep writing.
+//
 // A State is a value, and its methods return the next one. The caller keeps one State under a mutex. If
 // State.Persisted has changed, the caller must write it to the data volume and sync it before it sends a response.
 package lease

@@ -20,7 +20,7 @@ type FailsafeQuestion struct {
 	Lag *ag.LagReport `json:"lag,omitempty"`
 }
 
-// FailsafeAnswer is one instance manager's response to a [Question].
+// FailsafeAnswer is one instance manager's response to a [FailsafeQuestion].
 type FailsafeAnswer struct {
 	Replica string `json:"replica"`
 	OK      bool   `json:"ok"`
@@ -30,7 +30,7 @@ type FailsafeAnswer struct {
 	Later *Tell `json:"later,omitempty"`
 }
 
-// LocalServer is what the instance manager that answers a [Question] sees of its own server.
+// LocalServer is what the instance manager that answers a [FailsafeQuestion] sees of its own server.
 type LocalServer struct {
 	Role    ag.Role
 	GroupID string
@@ -38,8 +38,9 @@ type LocalServer struct {
 	Primary string
 }
 
-// NewFailsafeQuestion returns the failsafe question of this run. It returns false unless the run holds the Lease in the
-// newest epoch that it knows.
+// NewFailsafeQuestion returns the request with which a primary that cannot reach the API server asks the other replicas
+// to confirm that it may keep writing. The bool is false if this instance manager must not ask: it does not hold the
+// Lease (GrantedEpoch is 0), or it knows that the Lease was granted again since (Persisted.Epoch is higher).
 func (s State) NewFailsafeQuestion(groupID string) (FailsafeQuestion, bool) {
 	if s.GrantedEpoch == 0 || s.GrantedEpoch != s.Persisted.Epoch {
 		return FailsafeQuestion{}, false
@@ -48,8 +49,9 @@ func (s State) NewFailsafeQuestion(groupID string) (FailsafeQuestion, bool) {
 	return FailsafeQuestion{AGUID: s.AGUID, GroupID: groupID, Epoch: s.GrantedEpoch, Holder: s.Self}, true
 }
 
-// AnswerFailsafe decides whether this replica confirms that the asking holder may keep writing. It records the time of
-// a confirmation, because the failover wait counts from it.
+// AnswerFailsafe responds to a holder of the Lease that cannot reach the API server, and asks whether it may keep
+// writing. A confirmation extends the holder's time to write. Its time is therefore recorded: the failover wait counts
+// from it.
 func (s State) AnswerFailsafe(
 	question FailsafeQuestion,
 	ownServer LocalServer,
@@ -61,13 +63,17 @@ func (s State) AnswerFailsafe(
 
 	s.Answered = true
 	s.AnsweredAt = now
+	// Keep the holder's report of how far its secondaries lag, which it cannot write to the Lease now.
 	s.Heard = s.Heard.Receive(question.Lag)
 
 	return s, FailsafeAnswer{Replica: s.Self.Replica, OK: true}
 }
 
-// whyNotConfirm returns why this replica must not confirm the asking holder, or "". A replica stops confirming a holder
-// as soon as it knows that another replica is, or is about to be, promoted (R22).
+// whyNotConfirm returns why this replica must not confirm that the asking holder of the Lease may keep writing, or "".
+// A replica stops confirming as soon as it knows that another replica is, or is about to be, promoted (R22).
+//
+// The epoch counts the grants of the Lease, so a question with a lower epoch comes from a former holder. A seal is this
+// replica's stored promise to refuse all holders below an epoch. It is given just before the Lease is granted again.
 func (s State) whyNotConfirm(question FailsafeQuestion, ownServer LocalServer) string {
 	known := s.Persisted
 	areGroupsKnown := ownServer.GroupID != "" && question.GroupID != ""
@@ -81,6 +87,7 @@ func (s State) whyNotConfirm(question FailsafeQuestion, ownServer LocalServer) s
 		return fmt.Sprintf(
 			"what this replica had promised is lost: it answers again when it has run for %s and read the Lease",
 			s.Timing.D())
+	// Only tests turn this rule off, which skips all checks below.
 	case s.Omit.Has(ag.RuleSealBeforePromotion):
 		return ""
 	case known.Seal != nil && question.Epoch < known.Seal.Epoch:
@@ -100,14 +107,17 @@ func (s State) whyNotConfirm(question FailsafeQuestion, ownServer LocalServer) s
 	return ""
 }
 
-// knowsOtherHolder reports whether the Lease was last seen granted to another run than the given one.
+// knowsOtherHolder reports whether the last known holder of the Lease differs from run, which identifies one lifetime
+// of a container. It is false if no holder is known.
 func (s State) knowsOtherHolder(run ag.Run) bool {
 	return !s.Persisted.Holder.Zero() && !s.Persisted.Holder.Same(run)
 }
 
-// findLaterGrant returns the grant that has replaced the asking holder with another run, or nil. A seal does not count,
-// because the grant that it announces may have failed. Nor does a Lease that was recreated for the same holder, or
-// without a holder.
+// findLaterGrant returns the epoch and the new holder if the Lease was granted to another container after the asking
+// one. It returns nil otherwise. The asker learns from the result that it was replaced.
+//
+// A grant that was only announced (a seal) does not count, because it may have failed. Nor does a Lease that was
+// recreated for the same holder, or without a holder.
 func (s State) findLaterGrant(question FailsafeQuestion) *Tell {
 	isReplaced := question.AGUID == s.AGUID && question.Epoch < s.Persisted.Epoch && s.knowsOtherHolder(question.Holder)
 	if !isReplaced || s.Omit.Has(ag.RuleSealBeforePromotion) || s.Omit.Has(ag.FeatureRefusalNamesLaterEpoch) {
@@ -155,8 +165,9 @@ func CountConfirmations(peers []string, answers []FailsafeAnswer) int {
 	return confirmed
 }
 
-// RecordFailsafeAnswers records the answers to a failsafe question, and reports whether they prove this run's authority
-// to write. They do if enough peers have confirmed it, and this run still holds the epoch for which it asked.
+// RecordFailsafeAnswers records how the other replicas answered a primary that cannot reach the API server. The bool is
+// true if the answers let the primary keep writing, as a renewal of the Lease would. That takes confirmations from at
+// least needed peers, and no sign that the Lease was granted again since the question.
 func (s State) RecordFailsafeAnswers(
 	question FailsafeQuestion,
 	sentAt time.Duration,
@@ -164,8 +175,9 @@ func (s State) RecordFailsafeAnswers(
 	needed int,
 	answers []FailsafeAnswer,
 ) (State, bool) {
-	// One answer that names a later epoch outweighs any number of confirmations. Those come from replicas that were cut
-	// off together with this holder when a person forced a failover.
+	// An answer may name a later grant of the Lease. Merging it raises Persisted.Epoch, so isNewestGrant below is false
+	// however many peers have confirmed. Those peers were cut off together with this primary when a person forced a
+	// failover.
 	for _, answer := range answers {
 		if answer.Later != nil && !s.Omit.Has(ag.FeatureRefusalNamesLaterEpoch) {
 			s = s.MergeHighestSeen(*answer.Later)

@@ -35,7 +35,7 @@ func DiagnosticsBad(result ag.Diagnostics, threshold Threshold) bool {
 	return threshold == ThresholdQueryProcessing && result.QueryProcessing >= diagnosticsStateError
 }
 
-// KillInput is what [State.Kill] needs to know about the server.
+// KillInput is what [State.ShouldKill] needs to know about the server.
 type KillInput struct {
 	Now    time.Duration
 	Server Server
@@ -48,9 +48,12 @@ type KillInput struct {
 	Diagnostics                       *ag.Diagnostics
 }
 
-// ShouldKill decides whether sqlservr must be killed now, because it is unhealthy or might write without
-// authority. A killed server comes back as RESOLVING (FG 0.3 no. 2), so a kill ends the primary role, and
-// the container's exit proves it.
+// ShouldKill decides whether sqlservr must be killed now. The verdict's OK is true for a kill. The causes are too many
+// failed health checks, a write lease that a clock jump has extended, and a primary that has outlasted its time to
+// write.
+//
+// A killed server comes back as RESOLVING (FG 0.3 no. 2), so the container's exit proves that the primary role has
+// ended.
 func (s State) ShouldKill(input KillInput) Verdict {
 	if !input.Server.Running {
 		return Verdict{Why: "the server does not run"}
@@ -63,6 +66,7 @@ func (s State) ShouldKill(input KillInput) Verdict {
 		}
 	}
 
+	// The two remaining checks depend on the write lease.
 	if input.Server.NoWriteLease {
 		return Verdict{Why: "the group has no external write lease"}
 	}
@@ -78,8 +82,11 @@ func (s State) ShouldKill(input KillInput) Verdict {
 	return Verdict{}
 }
 
-// whyKillAfterClockJump returns a reason if a clock jump has made the write lease last longer than it may (R6), or "".
+// whyKillAfterClockJump returns a reason if a jump of the wall clock has made the write lease last too long (R6), or
+// "". The server might then still write after a failover. Too long means longer than one full write lease (Timing.L),
+// or beyond the end that the known renewals explain (MayLastUntil).
 func (s State) whyKillAfterClockJump(input KillInput) string {
+	// Either no jump waits for this check, or the server has not reported its remaining write lease.
 	if !s.JumpUnchecked || !input.RemainingKnown {
 		return ""
 	}
@@ -99,8 +106,9 @@ func (s State) whyKillAfterClockJump(input KillInput) string {
 	return ""
 }
 
-// whyKillWithoutAuthority returns a reason if the server is, or may be, still PRIMARY although its authority to write
-// has ended (R7), or "".
+// whyKillWithoutAuthority returns a reason if the server is, or may be, still PRIMARY although its time to write has
+// ended (R7). It returns "" otherwise. That time, its "authority", ends when renewals or confirmations of the Lease
+// stop. The caller has already tried to take a responding server offline.
 func (s State) whyKillWithoutAuthority(server Server, now time.Duration) string {
 	if s.Omit.Has(ag.RuleStopExpiredPrimary) {
 		return ""
@@ -122,12 +130,14 @@ func (s State) whyKillWithoutAuthority(server Server, now time.Duration) string 
 	return ""
 }
 
-// writeDeadline returns the time from which the server must not write on the authority of this run.
+// writeDeadline returns the time from which the server must no longer write. Normally that is ProvenUntil, which each
+// renewal of the Lease, or confirmation by other replicas, moves forward. known is false if there has been neither, and
+// nothing is known about the write lease.
 func (s State) writeDeadline() (deadline time.Duration, known bool) {
 	hasBeenProven := s.ProvenUntil > 0
 
-	// Before the first proof, and while an operation may promote this replica, the write lease may have been renewed
-	// without a proof of this run. What the server reports of it then counts too.
+	// A promotion renews the write lease without this instance manager. So the write lease's own end counts too, before
+	// the first renewal or confirmation and during a switchover or failover.
 	if s.WriteLease.Known && (!hasBeenProven || s.hasOperation()) {
 		return max(s.ProvenUntil, s.WriteLease.MayLastUntil), true
 	}
@@ -135,30 +145,31 @@ func (s State) writeDeadline() (deadline time.Duration, known bool) {
 	return s.ProvenUntil, hasBeenProven
 }
 
-// SawFailover records whether a FAILOVER is pending on the server. It counts as this run's own once it was seen pending
-// while the run had a fresh proof of authority.
+// SawFailover records whether the server is carrying out a FAILOVER statement. OwnFailover becomes true if the
+// statement is seen shortly after this instance manager has renewed the Lease or was confirmed, and stays true until
+// the statement ends. [State.ShouldTakeOffline] uses it to end a promotion that takes too long.
 func (s State) SawFailover(pending bool, now time.Duration) State {
 	s.OwnFailover = pending && (s.OwnFailover || s.hasFreshProof(now))
 	return s
 }
 
-// ShouldTakeOffline decides whether the server must be taken offline now, because its authority to write
-// is about to end (R7).
-// The expiry of the write lease is not enough: it ends neither the role PRIMARY nor, perhaps, the old sessions.
+// ShouldTakeOffline decides whether the server must be taken offline now (the verdict's OK), because its time to write
+// is about to end (R7). That happens when neither renewals of the Lease nor confirmations by other replicas arrive any
+// more. While they do arrive, an expired write lease is simply renewed.
 //
-// While proofs keep arriving, that moment never comes, and an expired write lease is simply renewed.
+// The expiry of the write lease is not enough: it ends neither the role PRIMARY nor, perhaps, the old sessions.
 func (s State) ShouldTakeOffline(server Server, now time.Duration) Verdict {
 	if !server.Running || server.NoWriteLease || s.Omit.Has(ag.RuleStopExpiredPrimary) {
 		return Verdict{}
 	}
 
-	// A promotion that outlasts its authority is ended too. It could otherwise finish beside the next primary.
+	// A server whose FAILOVER is still pending is taken offline too. It could otherwise become a second primary.
 	isBeingPromoted := s.OwnFailover && s.ProvenUntil > 0
 	if server.Role != ag.RolePrimary && !isBeingPromoted {
 		return Verdict{}
 	}
 
-	// OFFLINE is sent q before the deadline, because a statement may take that long.
+	// OFFLINE is sent Timing.Q before the deadline, because a statement may take that long.
 	deadline, known := s.writeDeadline()
 	if !known || now < deadline-s.Timing.Q {
 		return Verdict{}
@@ -167,11 +178,11 @@ func (s State) ShouldTakeOffline(server Server, now time.Duration) Verdict {
 	return Verdict{OK: true, Why: "R7: nothing proves the authority to write any more", NotAfter: deadline}
 }
 
-// NextCheckAt returns the next time at which the result of [State.ShouldTakeOffline] or [State.Kill] may
+// NextCheckAt returns the next time at which the result of [State.ShouldTakeOffline] or [State.ShouldKill] may
 // change, if there is one.
 func (s State) NextCheckAt(now time.Duration) (time.Duration, bool) {
 	deadline, known := s.writeDeadline()
-	stepDownAt := deadline - s.Timing.Q
+	stepDownAt := deadline - s.Timing.Q // OFFLINE is sent one statement timeout early. A kill is due at the deadline.
 
 	switch {
 	case known && stepDownAt > now:
@@ -183,8 +194,9 @@ func (s State) NextCheckAt(now time.Duration) (time.Duration, bool) {
 	return 0, false
 }
 
-// JumpChecked records the remaining write lease that was read after a clock jump. If it is at most L, the jump has done
-// no harm, and renewals can continue.
+// JumpChecked records the remaining write lease that was read after a jump of the wall clock. If no more than one full
+// write lease (Timing.L) remains, the jump has done no harm, and renewals can continue. Otherwise the state is
+// unchanged, and [State.ShouldKill] demands a kill.
 func (s State) JumpChecked(remaining, now time.Duration) State {
 	if remaining <= s.Timing.L {
 		s.JumpUnchecked = false
@@ -197,9 +209,10 @@ func (s State) JumpChecked(remaining, now time.Duration) State {
 // CommitPendingMax is how long a change of the group's configuration may wait for its commit (FG 5.4).
 const CommitPendingMax = 60 * time.Second
 
-// PendingCommit decides what to do about a change of the group's configuration that has not committed yet. After
-// [CommitPendingMax] it is reported as a condition while this run's authority is proven. Without a proof, the server is
-// taken offline.
+// PendingCommit decides what to do about a change of the group's configuration that has waited for its quorum for
+// pendingFor. Up to [CommitPendingMax], nothing is done. After that, the wait is only reported as a status condition if
+// this instance manager has just renewed the Lease or was confirmed by other replicas. If not, the server is taken
+// offline.
 func (s State) PendingCommit(pendingFor, now time.Duration) Pending {
 	switch {
 	case pendingFor <= CommitPendingMax:

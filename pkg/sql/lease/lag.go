@@ -52,14 +52,15 @@ const (
 	maxJumps = 16
 )
 
-// Report applies the newest reading, and returns the report to send with a renewal or a failsafe question. The caller
-// adds what it knows of the server's configuration.
+// Report applies the newest reading, and returns by how many seconds each secondary is behind. The primary sends that
+// report with each renewal of the Lease, or request for confirmation. The caller adds the server's configuration.
 //
-// The report is nil until the server has been PRIMARY in this epoch, and never afterwards. So a replica that is yet to
-// be promoted does not overwrite the report of the last primary.
+// The report is nil unless the server has been PRIMARY under the current grant of the Lease. So a replica that is yet
+// to be promoted does not overwrite the report of the last primary.
 func (l *LagTracker) Report(state State, role ag.Role, reading LagReading, now Instant) *ag.LagReport {
 	l.recordClockJump(now)
 
+	// The server is PRIMARY for the first time under this grant (epoch), so tracking starts over.
 	if role == ag.RolePrimary && state.GrantedEpoch != l.epoch {
 		l.epoch = state.GrantedEpoch
 		l.completeUntil = map[string]time.Duration{}
@@ -95,26 +96,27 @@ func (l *LagTracker) applyReading(reading LagReading) {
 
 	for _, replica := range slices.Sorted(maps.Keys(reading.Replicas)) {
 		switch lag := reading.Replicas[replica]; {
-		case lag.Lacks:
+		case lag.Lacks: // The secondary lacks a whole database, so its lag is unknown.
 			delete(l.completeUntil, replica)
 		case lag.Stands:
-			// The old time stays.
+			// A copy receives no changes, so the old time stays.
 		case lag.Behind:
 			reportedLag := time.Duration(lag.Seconds+1) * time.Second // The server rounds down.
 			l.completeUntil[replica] = reading.AskedAt - reportedLag - l.hiddenLag(replica)
-		default:
+		default: // All copies are SYNCHRONIZED.
 			l.completeUntil[replica] = reading.AskedAt
 		}
 	}
 }
 
-// hiddenLag returns how much lag the server may not see, because its clock was set back after a commit that the replica
-// lacks.
+// hiddenLag returns by how much the server may understate the replica's lag. SQL Server measures lag with the wall
+// clock, so setting that clock back by 10 s hides 10 s of lag.
 func (l *LagTracker) hiddenLag(replica string) time.Duration {
 	completeUntil, known := l.completeUntil[replica]
 
 	var hidden time.Duration
 	for _, jump := range l.jumps {
+		// A jump no longer matters once the replica is known to have every commit from before it.
 		if !known || jump.seenAt > completeUntil {
 			hidden += jump.size
 		}
@@ -151,7 +153,8 @@ type Heard struct {
 // when this run read the first. Two are too few, because an API server can apply a renewal long after it was sent.
 const reportsUntilComplete = 3
 
-// Receive keeps the report if it is newer than the one before. The report may be nil.
+// Receive returns h with the report, if that is newer than the one that h has. The report may be nil. It also counts
+// the newer reports, up to the number at which [Heard.Status] says Complete.
 func (h Heard) Receive(report *ag.LagReport) Heard {
 	if !report.Newer(h.newest) {
 		return h
@@ -160,7 +163,8 @@ func (h Heard) Receive(report *ag.LagReport) Heard {
 	return Heard{newest: report, count: min(h.count+1, reportsUntilComplete)}
 }
 
-// Status returns the newest report in the form that the instance manager's status has.
+// Status returns the newest lag report for the instance manager's status. Complete is true if so many reports have
+// arrived that this instance manager was certainly running before the newest one was made.
 func (h Heard) Status() ag.HeardLag {
 	return ag.HeardLag{Report: h.newest, Complete: h.count >= reportsUntilComplete}
 }

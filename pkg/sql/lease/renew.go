@@ -30,9 +30,9 @@ type Verdict struct {
 	Expected bool
 }
 
-// MayRenewLease decides whether this run may renew the Lease (R3). It must be the holder in the newest credible record,
-// and its server must be PRIMARY unless an operation is in progress. A server that does not respond may still be
-// PRIMARY, so its instance manager keeps renewing until it kills the server.
+// MayRenewLease decides whether this instance manager may renew the Lease (R3). The Lease, as last read, must be valid
+// and name this container as its holder. The server must also be PRIMARY, except during a switchover or failover (an
+// operation). The first case that matches decides.
 func (s State) MayRenewLease(server Server) Verdict {
 	switch {
 	case s.Record == nil:
@@ -45,6 +45,7 @@ func (s State) MayRenewLease(server Server) Verdict {
 		return Verdict{OK: true, Why: "holder, " + string(s.Record.Operation.Kind) + " in flight"}
 	case !server.Running:
 		return Verdict{Why: "the server does not run and no operation is in flight"}
+	// A server that does not respond may still be PRIMARY, so renewals continue until the server is killed.
 	case server.Role == ag.RoleUnknown:
 		return Verdict{OK: true, Why: "holder, the server does not answer"}
 	case server.Role != ag.RolePrimary && !s.Omit.Has(ag.RuleOnlyPrimaryRenews):
@@ -54,8 +55,9 @@ func (s State) MayRenewLease(server Server) Verdict {
 	return Verdict{OK: true, Why: "holder and PRIMARY"}
 }
 
-// RecordLeaseRenewal records a successful renewal of the Lease, whose request was sent at sentAt. It is a proof of
-// authority if this run is the holder, and the clock has not jumped since (R6).
+// RecordLeaseRenewal records a successful renewal of the Lease, whose request was sent at sentAt. The renewal becomes
+// the new Proof, which allows the next renewals of SQL Server's write lease. It does not if the Lease names another
+// holder, or if the wall clock has jumped since sentAt (R6).
 func (s State) RecordLeaseRenewal(record ag.Authority, sentAt time.Duration) State {
 	s, standing := s.ApplyRecord(record, sentAt)
 	if standing != StandingHolder || sentAt < s.JumpedAt {
@@ -65,17 +67,21 @@ func (s State) RecordLeaseRenewal(record ag.Authority, sentAt time.Duration) Sta
 	return s.withProof(Proof{Valid: true, Sent: sentAt, Epoch: record.Epoch})
 }
 
-// withProof returns the state with this proof of authority, unless it already has a newer one.
+// withProof returns the state with this proof, unless it already has a newer one. A proof is a renewal of the Lease, or
+// a confirmation by other replicas, and extends the time in which the server may write.
 func (s State) withProof(proof Proof) State {
 	if !s.Proof.Valid || proof.Sent > s.Proof.Sent {
 		s.Proof = proof
+		// The write lease may be renewed for A after the proof. That statement can take Q, and the write lease then
+		// lasts for L.
 		s.ProvenUntil = max(s.ProvenUntil, proof.Sent+s.Timing.A+s.Timing.Q+s.Timing.L)
 	}
 
 	return s
 }
 
-// hasFreshProof reports whether the newest proof of authority was sent at most A ago.
+// hasFreshProof reports whether the last renewal of the Lease, or confirmation by other replicas, is recent enough to
+// allow a renewal of the write lease. Timing.A is that limit.
 func (s State) hasFreshProof(now time.Duration) bool {
 	return s.Proof.Valid && now-s.Proof.Sent <= s.Timing.A
 }
@@ -84,8 +90,10 @@ func (s State) hasFreshProof(now time.Duration) bool {
 func (s State) hasOperation() bool { return s.Record != nil && s.Record.Operation != nil }
 
 // MayRenewWriteLease decides whether a statement that is sent now may renew SQL Server's write lease. That needs a
-// proof of authority from the current epoch that was sent at most A ago, and a server that is PRIMARY or is being
-// promoted. The verdict's NotAfter is when that proof becomes too old. The statement itself expires after q.
+// proof: a renewal of the Kubernetes Lease, or a confirmation by other replicas. The proof must belong to the current
+// grant of the Lease (epoch), and be at most Timing.A old. The server must also be PRIMARY, or be in its promotion.
+//
+// The verdict's NotAfter is when the proof becomes too old. The statement itself expires after Timing.Q.
 func (s State) MayRenewWriteLease(server Server, now time.Duration) Verdict {
 	proofAge := now - s.Proof.Sent
 

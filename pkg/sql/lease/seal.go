@@ -25,8 +25,11 @@ type SealAnswer struct {
 	SealedEpoch int64 `json:"sealedEpoch,omitempty"`
 }
 
-// TakeSeal accepts or refuses the seal of a process that is about to grant the Lease. The caller must write the
-// returned state's Persisted to the volume before it sends an acceptance.
+// TakeSeal accepts or refuses a seal. A seal is a promise to confirm no primary whose grant of the Lease has an epoch
+// below seal.Epoch. It is requested just before the Lease is granted in that epoch, so that the old primary cannot keep
+// writing on this replica's confirmations (R22).
+//
+// The caller must write the returned state's Persisted to the volume before it sends an acceptance.
 func (s State) TakeSeal(seal Seal, now time.Duration) (State, SealAnswer) {
 	switch {
 	case seal.AGUID != s.AGUID:
@@ -51,15 +54,18 @@ func (s State) TakeSeal(seal Seal, now time.Duration) (State, SealAnswer) {
 	return s, SealAnswer{OK: true, SealedEpoch: seal.Epoch}
 }
 
-// dropLostSeal removes the seal if the grant that it announced can no longer succeed: the Lease, read after the seal
-// was taken, has changed its version without reaching the seal's epoch. A seal whose epoch has begun stays, because it
-// refuses only what the record refuses too.
+// dropLostSeal removes the seal if the grant of the Lease that it announced can no longer succeed. The seal is this
+// replica's promise not to confirm the old primary. A seal whose grant has succeeded stays, because the Lease's new
+// epoch rules out the old primary anyway.
 func (s State) dropLostSeal(record ag.Authority, sentAt time.Duration) State {
 	seal := s.Persisted.Seal
+	// A Lease that was read before the seal was accepted says nothing about the grant.
 	if seal == nil || sentAt < s.SealedAt {
 		return s
 	}
 
+	// The grant is a compare-and-swap on seal.Version. The Lease has another version but not the new epoch, so that
+	// swap must fail.
 	if record.Epoch < seal.Epoch && record.Version != seal.Version {
 		s.Persisted.Seal = nil
 	}

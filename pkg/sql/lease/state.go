@@ -34,6 +34,7 @@ func (p Persisted) Equal(other Persisted) bool {
 		return false
 	}
 
+	// Clear the pointers in these local copies, because == would compare their addresses.
 	p.Seal = nil
 	other.Seal = nil
 
@@ -101,8 +102,9 @@ type State struct {
 	Omit ag.Omit
 }
 
-// NewState returns the state at the start of a run. It has no proof of authority, because a restarted container must
-// not write until it is granted the Lease again (R3). What was persisted for another custom resource is discarded.
+// NewState returns the state of an instance manager that has just started. That state does not allow writes, because a
+// restarted container must first be granted the Lease again (R3). persisted comes from the data volume, and is
+// discarded if it belongs to another custom resource than agUID.
 func NewState(self ag.Run, agUID string, timing ag.Timing, started Instant, persisted Persisted) State {
 	if persisted.AGUID != agUID {
 		persisted = Persisted{AGUID: agUID}
@@ -131,15 +133,18 @@ const (
 	StandingHolder Standing = "Holder"
 )
 
-// ApplyRecord updates the state with a record of the Lease, which a request sent at sentAt has read or written. It also
-// returns whether this run holds the Lease.
+// ApplyRecord updates the state with the content of the Lease (record), which a request sent at sentAt has read or
+// written. The Standing says whether the record names this container as the holder, names another or none, or is not
+// valid.
 func (s State) ApplyRecord(record ag.Authority, sentAt time.Duration) (State, Standing) {
 	if !s.isCredible(record) {
-		// The last proof stays, and the failsafe may still be used: losing the Lease must not stop the databases.
+		// The Lease is missing or outdated, which must not stop the databases. So the last renewal (Proof) stays, and
+		// other replicas may still confirm this primary.
 		s.Incredible = true
 		return s, StandingNoProof
 	}
 
+	// Responses can arrive out of order. Keep the record of the request that was sent last.
 	isOvertaken := s.Record != nil && sentAt < s.RecordSent
 	if isOvertaken {
 		return s, s.standingIn(*s.Record)
@@ -159,7 +164,7 @@ func (s State) ApplyRecord(record ag.Authority, sentAt time.Duration) (State, St
 
 	s = s.notePromotion(record, sentAt)
 	if s.GrantedEpoch != record.Epoch {
-		// This is a new grant, in which the proofs of another epoch do not count.
+		// The Lease was newly granted to this container. Renewals under an earlier grant do not count.
 		s.GrantedEpoch = record.Epoch
 		s.GrantedAt = sentAt
 		s.Proof = Proof{}
@@ -169,7 +174,8 @@ func (s State) ApplyRecord(record ag.Authority, sentAt time.Duration) (State, St
 	return s, standing
 }
 
-// storeRecord makes a credible record the newest one, and copies what later runs must know of it to Persisted.
+// storeRecord keeps a valid record of the Lease as the newest one. It copies the record's counters and holder to
+// Persisted, so that an older Lease is recognized even after a restart.
 func (s State) storeRecord(record ag.Authority, sentAt time.Duration) State {
 	clone := record.Clone()
 	s.Record = &clone
@@ -182,7 +188,9 @@ func (s State) storeRecord(record ag.Authority, sentAt time.Duration) State {
 	s.Persisted.Holder = record.Holder
 	s.Persisted.Swaps = max(s.Persisted.Swaps, record.Swaps)
 
-	// After one failover wait, the grant of any seal that an earlier run has lost was either made or abandoned.
+	// Damaged means that the stored state was lost, perhaps with a promise not to confirm the old primary (a seal). One
+	// failover wait (D) after the start, the grant behind such a promise was either made, and is in this record, or
+	// abandoned.
 	if sentAt-s.Started >= s.Timing.D() {
 		s.Persisted.Damaged = false
 	}
@@ -190,8 +198,9 @@ func (s State) storeRecord(record ag.Authority, sentAt time.Duration) State {
 	return s
 }
 
-// isCredible reports whether the record can prove anything: it exists, belongs to this custom resource, and is not
-// older than one that was seen before (R4).
+// isCredible reports whether the record of the Lease can be trusted: it exists, belongs to this custom resource, and is
+// not older than one that was seen before (R4). A Lease from a backup could otherwise make an old primary the current
+// one. Persisted has the highest counters that were seen.
 func (s State) isCredible(record ag.Authority) bool {
 	if s.Omit.Has(ag.RuleOlderLeaseProvesNothing) {
 		return record.Exists
@@ -204,13 +213,14 @@ func (s State) isCredible(record ag.Authority) bool {
 	return record.Epoch >= s.Persisted.Epoch && record.Rule.Number >= s.Persisted.Rule && !s.isRestored(record)
 }
 
-// isRestored reports whether the record counts fewer changes than one that was seen before, as a Lease from a backup
-// does. A record with a count of 0 was written by a release that did not count.
+// isRestored reports whether the Lease has a lower count of changes (Swaps) than was seen before, as a Lease from a
+// backup does. A count of 0 is exempt, because it was written by a release that did not count.
 func (s State) isRestored(record ag.Authority) bool {
 	return record.Swaps > 0 && record.Swaps < s.Persisted.Swaps && !s.Omit.Has(ag.RuleFewerSwapsMeanOlderLease)
 }
 
-// standingIn returns whether the record names this run as the holder.
+// standingIn returns StandingHolder if the record of the Lease names this container as the holder, and StandingOther if
+// it names another or none.
 func (s State) standingIn(record ag.Authority) Standing {
 	if record.Holder.Same(s.Self) {
 		return StandingHolder
@@ -219,8 +229,9 @@ func (s State) standingIn(record ag.Authority) Standing {
 	return StandingOther
 }
 
-// MergeHighestSeen raises the highest numbers seen to those that another instance manager has seen, so that this one
-// also recognizes an older Lease (R4).
+// MergeHighestSeen takes over the Lease's counters from another instance manager, where they are higher than those seen
+// here. They count the grants (Epoch), the changes of the commit rule (Rule), and the changes of the record (Swaps). A
+// Lease with a lower counter is then recognized as outdated here too (R4).
 func (s State) MergeHighestSeen(peer Tell) State {
 	if peer.AGUID != s.AGUID {
 		return s
@@ -247,7 +258,8 @@ type Tell struct {
 	Holder ag.Run `json:"holder"`
 }
 
-// HighestSeen returns the highest numbers that this run has seen, for the other instance managers.
+// HighestSeen returns the highest counters that this instance manager has seen in the Lease, and the last known holder.
+// They are sent to the other instance managers, which use them to recognize an outdated Lease.
 func (s State) HighestSeen() Tell {
 	return Tell{
 		AGUID:  s.AGUID,

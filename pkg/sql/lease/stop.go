@@ -52,6 +52,7 @@ const apiTimeout = 5 * time.Second
 // it asks the primary to commit without it.
 func PlanStop(input StopInput) (StopStep, string) {
 	step, why := planServerStop(input)
+	// Stopping is 0 until the clean stop has begun. Aside is true for a synchronous secondary that has yet to ask.
 	if step == StopServer && input.Stopping == 0 && input.Aside {
 		return StopAside, "the primary is to go on without this replica"
 	}
@@ -59,16 +60,16 @@ func PlanStop(input StopInput) (StopStep, string) {
 	return step, why
 }
 
-// planServerStop decides whether the server stops now. A holder that may be PRIMARY first waits for a switchover, for
-// at most HandoverMax. Without a target or an API server it stops at once, and its exit is the proof that allows a
-// failover.
+// planServerStop decides whether the server stops now after SIGTERM, and says why. A server that may be PRIMARY and
+// holds the Lease first waits for a switchover (the handover), for at most HandoverMax. It does not wait if no
+// switchover is possible. The container's exit then proves that it cannot write, which allows a failover.
 func planServerStop(input StopInput) (StopStep, string) {
 	switch {
 	case !input.Server.Running:
 		return StopExit, "the server has stopped"
 	case input.Stopping > 0 && input.Stopping > input.StopMax:
 		return StopKill, "the clean stop took more than " + input.StopMax.String()
-	case input.Stopping > 0:
+	case input.Stopping > 0: // The clean stop has already begun.
 		return StopServer, "stopping"
 	case !input.Handover:
 		return StopServer, "hand-over is switched off"

@@ -21,8 +21,9 @@ func (s State) WriteLeaseRenewed(now time.Duration) State {
 	return s
 }
 
-// MeasureUnit finds out in which unit the server reports its remaining write lease. Soon after a renewal by this run,
-// about L must remain, and the possible units lie so far apart that only one gives that result.
+// MeasureUnit finds out the undocumented unit of ticks, the remaining write lease that the server reports, and stores
+// it in LeaseUnit. Soon after a renewal, most of a full write lease (Timing.L) must remain. The possible units differ
+// by a factor of ten or more, so only one of them gives such a result.
 func (s State) MeasureUnit(ticks int64, now time.Duration) State {
 	if s.LeaseUnit > 0 {
 		return s
@@ -45,10 +46,11 @@ func (s State) MeasureUnit(ticks int64, now time.Duration) State {
 	return s
 }
 
-// WriteLeaseLeft converts the remaining write lease that the server reports to a duration. While the unit is unknown,
-// it returns false and the largest guess that is at most L. Such a guess gets no server killed, and only a promotion
-// can have renewed the write lease by then.
+// WriteLeaseLeft converts the remaining write lease that the server reports (ticks) to a duration. known is false if
+// the unit of ticks has not been measured yet. The duration is then the largest guess that is at most one full write
+// lease (Timing.L). Such a guess gets no server killed, and only a promotion can have renewed the write lease by then.
 func (s State) WriteLeaseLeft(ticks int64) (left time.Duration, known bool) {
+	// An expired write lease is 0 in any unit. The max only avoids a division by zero.
 	if s.LeaseUnit > 0 || ticks <= 0 {
 		return ticksToDuration(ticks, max(s.LeaseUnit, 1)), true
 	}
@@ -73,9 +75,10 @@ func (s State) WriteLeaseGuessed(left, now time.Duration) State {
 }
 
 // ShouldKillAfterRefusedRenewal decides whether to kill a server that has refused a renewal because its write lease
-// already lasts longer (Msg 47119). It must be killed if the clock has jumped since the grant (R6). Once the unit of
-// the write lease is known, [State.Kill] decides that instead.
+// already lasts longer (Msg 47119). The verdict is OK, for a kill, if the wall clock has jumped since this container
+// was granted the Lease: the jump may have extended the write lease (R6).
 func (s State) ShouldKillAfterRefusedRenewal() Verdict {
+	// Once the unit is known in which the server reports its write lease, [State.ShouldKill] decides from that report.
 	if s.LeaseUnit > 0 || s.JumpedAt == 0 || s.JumpedAt < s.GrantedAt {
 		return Verdict{}
 	}

@@ -11,8 +11,9 @@ import (
 // its replica is offline. The operator cannot see that on a server that it cannot reach, and promotes another replica
 // after the failover wait. So the instance manager kills a server whose FAILOVER still waits by then (R7).
 
-// MustCheckFailover reports whether the caller must look for a FAILOVER that still waits on the server, because one may
-// have been sent there under an authority that is about to end.
+// MustCheckFailover reports whether the caller must now look for a FAILOVER statement that still waits on the server.
+// That is so if this replica may have been sent one, and the failover wait is nearly over. The operator may then
+// promote another replica, and a FAILOVER that completed afterwards would make a second primary.
 func (s State) MustCheckFailover(server Server, now time.Duration) bool {
 	if s.Omit.Has(ag.RuleStopExpiredPrimary) || s.Omit.Has(ag.FeatureEndWaitingFailover) {
 		return false
@@ -25,7 +26,8 @@ func (s State) MustCheckFailover(server Server, now time.Duration) bool {
 
 	promotingSince := s.PromotingSince
 
-	// A seal precedes each grant. Until this run reads that grant, it may itself be the one that is promoted.
+	// A seal announces the next grant of the Lease, but not to whom. Until this instance manager has read that grant,
+	// it must assume that its own server is the one being promoted.
 	if seal := s.Persisted.Seal; seal != nil && seal.Epoch > s.Persisted.Epoch {
 		promotingSince = max(promotingSince, s.SealedAt)
 	}
@@ -34,6 +36,7 @@ func (s State) MustCheckFailover(server Server, now time.Duration) bool {
 		return false
 	}
 
+	// A + Q + L is the failover wait without its margin. The check begins one statement timeout (Q) before the end.
 	authorityEnds := max(s.ProvenUntil, promotingSince+s.Timing.A+s.Timing.Q+s.Timing.L)
 
 	return now >= authorityEnds-s.Timing.Q
@@ -41,6 +44,9 @@ func (s State) MustCheckFailover(server Server, now time.Duration) bool {
 
 // CheckedFailover decides whether the server must be killed because a FAILOVER still waits there. The age is that of
 // the oldest ALTER AVAILABILITY GROUP that runs on the server, or 0 if none does.
+//
+// The verdict's OK is true for a kill. A younger statement than [ag.LongAlter] may be just a renewal of the write
+// lease.
 func (s State) CheckedFailover(age time.Duration) (State, Verdict) {
 	if age >= ag.LongAlter {
 		why := fmt.Sprintf("R7: its FAILOVER has waited for %s, and nothing proves the authority to become primary",
@@ -49,7 +55,8 @@ func (s State) CheckedFailover(age time.Duration) (State, Verdict) {
 		return s, Verdict{OK: true, Why: why}
 	}
 
-	// Only the holder is sent a FAILOVER.
+	// No FAILOVER waits, and none will come, because only the holder of the Lease is sent one (GrantedEpoch is 0 for
+	// all others). So the checks can end.
 	if age == 0 && s.GrantedEpoch == 0 {
 		s.PromotingSince = 0
 	}
@@ -64,7 +71,8 @@ func (s State) Promoted() State {
 	return s
 }
 
-// notePromotion remembers when this run first read that it is being promoted.
+// notePromotion remembers when this instance manager first read in the Lease that its server is being promoted. The
+// caller has checked that this container is the holder. [State.MustCheckFailover] counts from that time.
 func (s State) notePromotion(record ag.Authority, now time.Duration) State {
 	if s.PromotingSince == 0 && record.Operation != nil && record.Operation.Phase == ag.PhasePromoting {
 		s.PromotingSince = now

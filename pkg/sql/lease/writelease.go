@@ -10,8 +10,8 @@ type WriteLease struct {
 	MayLastUntil time.Duration
 }
 
-// WriteLeaseSent records a renewal that is about to be sent. It may take effect up to q later, and the write lease then
-// lasts for L.
+// WriteLeaseSent records a renewal of the write lease that is about to be sent. It assumes the latest possible end: the
+// statement takes its whole timeout (Timing.Q), and the write lease then lasts for Timing.L.
 func (s State) WriteLeaseSent(now time.Duration) State {
 	return s.extendWriteLease(now + s.Timing.Q + s.Timing.L)
 }
@@ -31,7 +31,8 @@ func (s State) extendWriteLease(until time.Duration) State {
 	return s
 }
 
-// WriteLeaseOver reports whether the write lease must have expired by now, even if the clocks run at different speeds.
+// WriteLeaseOver reports whether the write lease must have expired by now, with the margin Timing.M for
+// clocks that run at different speeds.
 func (s State) WriteLeaseOver(now time.Duration) bool {
 	return s.WriteLease.Known && now > s.WriteLease.MayLastUntil+s.Timing.M
 }

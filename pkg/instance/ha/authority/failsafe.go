@@ -14,17 +14,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// askPeersToConfirm runs one round of the failsafe: it asks the other instance managers to confirm this primary, which
-// cannot prove its authority through the Lease (docs/internals/failover.md). It reports whether enough of them did.
+// askPeersToConfirm asks the other instance managers to confirm that this primary may keep writing. This "failsafe"
+// takes the place of a renewal while the Lease is unreachable or not valid (docs/internals/failover.md). The result is
+// true if enough of them confirmed, and false also if this server is not entitled to ask.
 func (g *Guard) askPeersToConfirm(ctx context.Context) bool {
 	facts := g.View.Snapshot()
 	state := g.State()
 
+	// A server that is not in service, or does not respond, gets no confirmation.
 	if !facts.Serving() || !facts.LocalKnown {
 		return false
 	}
 
-	// Outside a switchover or failover, only a server that is PRIMARY may extend its authority (R3).
+	// Outside a switchover or failover, only a server that is PRIMARY may extend its time to write (R3).
 	operationInProgress := state.Record != nil && state.Record.Operation != nil
 	if facts.Local.Role != ag.RolePrimary && !operationInProgress {
 		return false
@@ -128,9 +130,10 @@ func (g *Guard) askOnePeer(ctx context.Context, question lease.FailsafeQuestion,
 // tellTimeout limits each call that broadcastEpoch makes.
 const tellTimeout = 5 * time.Second
 
-// broadcastEpoch sends the highest epoch, rule number and swap count that this run has seen to the other instance
-// managers, in the background. They then refuse older holders sooner (R4). A lost message does no harm, because they
-// read the same numbers in the Lease.
+// broadcastEpoch sends the highest counters that this instance manager has seen in the Lease to the other instance
+// managers, in the background. One of them is the epoch, which counts the grants of the Lease. The others then refuse
+// to confirm a former primary sooner (R4). A lost message does no harm, because they read the same counters in the
+// Lease.
 func (g *Guard) broadcastEpoch(state lease.State) {
 	highest := state.HighestSeen()
 	for _, replica := range g.Replicas() {
@@ -156,8 +159,10 @@ func (g *Guard) broadcastEpoch(state lease.State) {
 	}
 }
 
-// Seal handles a request to promise that this instance manager no longer confirms an older primary in the failsafe
-// (R22). The promise is on the disk before Seal returns. If Seal returns an error, no promise was given.
+// Seal handles the request that precedes a new grant of the Lease. By accepting it, this instance manager promises that
+// it no longer confirms an older primary that cannot reach the API server (R22). The promise (the seal) is on the disk
+// before Seal returns, so that it survives a restart. No promise was given if there is an error, or if the answer is
+// not OK.
 func (g *Guard) Seal(request managerapi.SealRequest) (lease.SealAnswer, error) {
 	seal := lease.Seal{AGUID: request.AGUID, Epoch: request.Epoch, Version: request.Version}
 	var answer lease.SealAnswer
@@ -178,7 +183,7 @@ func (g *Guard) Seal(request managerapi.SealRequest) (lease.SealAnswer, error) {
 
 // AnswerFailsafe responds to a primary that asks for confirmation because it cannot reach the API server.
 func (g *Guard) AnswerFailsafe(request managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
-	follows := followedPrimary(g.View.Snapshot())
+	ownServer := followedPrimary(g.View.Snapshot())
 	question := lease.FailsafeQuestion{
 		AGUID:   request.AGUID,
 		GroupID: request.GroupID,
@@ -189,7 +194,7 @@ func (g *Guard) AnswerFailsafe(request managerapi.FailsafeRequest) (managerapi.F
 	var answer lease.FailsafeAnswer
 
 	_, err := g.store.updateDurably(func(s lease.State) lease.State {
-		s, answer = s.AnswerFailsafe(question, follows, g.Clock.Now().Mono)
+		s, answer = s.AnswerFailsafe(question, ownServer, g.Clock.Now().Mono)
 		return s
 	})
 	if err != nil {
@@ -218,16 +223,17 @@ func followedPrimary(facts local.Facts) lease.LocalServer {
 		return lease.LocalServer{}
 	}
 
-	follows := lease.LocalServer{Role: facts.Local.Role, GroupID: facts.Local.GroupID}
+	ownServer := lease.LocalServer{Role: facts.Local.Role, GroupID: facts.Local.GroupID}
 	if facts.Local.Role == ag.RoleSecondary { // A RESOLVING replica may name a former primary.
-		follows.Primary = facts.Local.Primary
+		ownServer.Primary = facts.Local.Primary
 	}
 
-	return follows
+	return ownServer
 }
 
-// RecordPeerEpoch records the epoch that another instance manager has seen, so that this one refuses older holders too
-// (R4). It returns when the epoch is on the disk.
+// RecordPeerEpoch records the Lease's counters that another instance manager has seen, such as the number of grants
+// (the epoch). This instance manager then refuses to confirm a former primary too (R4). It returns when the counters
+// are on the disk.
 func (g *Guard) RecordPeerEpoch(seen managerapi.Seen) error {
 	g.updateState(func(s lease.State) lease.State {
 		return s.MergeHighestSeen(lease.Tell{

@@ -26,6 +26,7 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 	for local.Sleep(ctx, g.Config.Health.Interval.Duration) {
 		facts := g.View.Snapshot()
 		running := facts.Phase == local.PhaseRunning || facts.Phase == local.PhaseHandover
+		// Accepted is false until a login has succeeded. A server that is starting or stopping is not checked.
 		if !facts.Accepted || !running {
 			failures = 0
 			session.Close()
@@ -53,7 +54,8 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 		case local.IsShutOut(err):
 			// The server responds and only refuses this login, so the check counts as neither good nor bad.
 		case err != nil && g.View.Snapshot().AdminAt > askedAt:
-			// The same holds if the server has a free worker thread only for the administrator connection.
+			// The check failed, but the server has since responded over the administrator connection. It only lacks a
+			// free worker thread, so this too counts as neither good nor bad.
 		default:
 			failures++
 		}
@@ -184,6 +186,7 @@ func (g *Guard) recordHealthCheck(diagnostics ag.Diagnostics, failures int) {
 	}
 
 	server := g.serverForKillRules(g.View.Snapshot())
+	// Only a possible primary is killed, and only in a group with clusterType EXTERNAL, which alone has leases.
 	if !g.Config.External || !local.MaybePrimary(server) {
 		return
 	}

@@ -9,8 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// buildLagReport returns how far the secondaries are behind, or nil if there is nothing to report. The report is sent
-// at sentAt with a renewal of the Lease or with a failsafe question. Only LeaseLoop may call it.
+// buildLagReport returns how far the secondaries are behind, or nil if there is nothing to report. The operator uses
+// the report to bound the loss of a forced failover. It is sent at sentAt, with a renewal of the Lease or a request for
+// confirmation. Only LeaseLoop may call buildLagReport, because g.lags has no lock.
 func (g *Guard) buildLagReport(sentAt lease.Instant) *ag.LagReport {
 	if g.Omit.Has(ag.FeatureReportLag) {
 		return nil
@@ -25,6 +26,7 @@ func (g *Guard) buildLagReport(sentAt lease.Instant) *ag.LagReport {
 	}
 
 	report.Sequence = facts.Local.Sequence
+	// Name the replicas whose confirmations would let this primary keep writing without the API server.
 	report.Peers, report.Need = g.failsafePeers(facts, state)
 	for i, name := range report.Peers {
 		report.Peers[i] = strings.ToLower(name)

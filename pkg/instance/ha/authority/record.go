@@ -13,13 +13,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// HoldsLease reports whether the newest Lease record is valid and names this run as the holder.
+// HoldsLease reports whether the Lease, as last read, names this container as the holder. It is false if that read
+// found the Lease missing, outdated, or of another resource (Incredible).
 func (g *Guard) HoldsLease() bool {
 	state := g.State()
 	return state.Record != nil && !state.Incredible && state.Record.Holder.Same(state.Self)
 }
 
-// IsBeingPromoted reports whether a switchover or failover is promoting this run's server.
+// IsBeingPromoted reports whether a switchover or failover (the operation in the Lease) is promoting this server. Its
+// target is the replica that holds the Lease.
 func (g *Guard) IsBeingPromoted() bool {
 	if !g.HoldsLease() {
 		return false
@@ -30,7 +32,7 @@ func (g *Guard) IsBeingPromoted() bool {
 	return operation != nil && (operation.Phase == ag.PhasePromoting || operation.Phase == ag.PhasePublishing)
 }
 
-// RecordIfNoOperation returns the Lease record if this run holds the Lease and no switchover or failover is in
+// RecordIfNoOperation returns the Lease record if this container holds the Lease and no switchover or failover is in
 // progress, and otherwise nil.
 func (g *Guard) RecordIfNoOperation(ctx context.Context) (*ag.Authority, error) {
 	record := g.State().Record
@@ -54,19 +56,22 @@ func (g *Guard) RecordIfNoOperation(ctx context.Context) (*ag.Authority, error) 
 	return record, nil
 }
 
-// RecordRule writes the commit rule into the Lease, provided that the Lease still has the record before. The caller
-// may rely on the new rule only if the error is nil (R18).
+// RecordRule writes the commit rule (k and the synchronous replicas) into the Lease. The write is a compare-and-swap:
+// it fails unless the Lease's record still equals before. The caller may rely on the new rule only if the error is nil
+// (R18).
 func (g *Guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.CommitRule) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*g.Timing().Call)
 	defer cancel()
 
 	next := before.Clone()
 	next.Rule = rule
-	// The swap count must exceed every count seen so far, or the new record would be taken for an old one (R4).
+	// Swaps counts the changes of the record. Continue from the highest count seen so far, or the new record would be
+	// taken for an old one (R4).
 	next.Swaps = max(next.Swaps, g.State().Persisted.Swaps)
 
 	sentAt := g.Clock.Now().Mono
 	written, err := g.api.Swap(ctx, before, next)
+	// Only tests turn this rule off, to show why an unconfirmed write must count as failed.
 	if err != nil && g.Omit.Has(ag.RuleSwapNeedsConfirmation) {
 		return nil
 	}
@@ -82,9 +87,9 @@ func (g *Guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.Com
 	return nil
 }
 
-// HandlePendingConfigChange handles a configuration change that has waited for its quorum for more than
-// 60 s. If this run can prove its authority to write, HandlePendingConfigChange only reports the wait.
-// Otherwise it takes the group offline.
+// HandlePendingConfigChange handles a configuration change that has waited for its quorum for more than 60 s. It only
+// reports the wait if this instance manager has just renewed the Lease, or was confirmed by other replicas. Otherwise
+// it takes the group offline on this server.
 func (g *Guard) HandlePendingConfigChange(ctx context.Context, session *local.Session, reading local.State) error {
 	action := g.State().PendingCommit(reading.Pending, g.Clock.Now().Mono)
 	g.View.Update(func(v *local.View) { v.CommitPending = action != lease.PendingNothing })
@@ -114,6 +119,7 @@ func (g *Guard) HandlePendingConfigChange(ctx context.Context, session *local.Se
 	g.Log.Warn("Taking the group offline: a configuration change has no quorum, and this server cannot prove that it "+
 		"holds the Lease", "pending", reading.Pending.String())
 
+	// The server runs the statement only if it is still PRIMARY and the statement has not expired (R5).
 	guard := tsql.Guard{
 		Group: g.Config.Group,
 		Roles: []ag.Role{ag.RolePrimary},

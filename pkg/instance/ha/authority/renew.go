@@ -20,7 +20,7 @@ import (
 // fails at once.
 const retryPause = 200 * time.Millisecond
 
-// LeaseLoop reads the Lease at every renew interval, or renews it while this run is the holder, until ctx ends. It is
+// LeaseLoop reads the Lease at every renew interval, or renews it while this container holds it, until ctx ends. It is
 // separate from WriteLeaseLoop, so that a slow API server and a slow SQL Server do not delay each other's renewals.
 func (g *Guard) LeaseLoop(ctx context.Context) {
 	var newest *coordinationv1.Lease
@@ -38,6 +38,7 @@ func (g *Guard) LeaseLoop(ctx context.Context) {
 
 		elapsed := g.Clock.Now().Mono - began
 
+		// UntilNextRound may shorten the pause, so that the loops of this process wake together.
 		wait := min(g.Timing().Renew-elapsed, g.UntilNextRound(g.Timing().Renew))
 		if !done && unfinishedRounds <= maxQuickRetries {
 			wait = retryPause
@@ -53,7 +54,9 @@ func (g *Guard) LeaseLoop(ctx context.Context) {
 // authority; in a long outage they only add load.
 const maxQuickRetries = 10
 
-// renewOrReadLease runs one round of LeaseLoop: it renews the Lease if this run is allowed to, and reads it otherwise.
+// renewOrReadLease runs one round of LeaseLoop: it renews the Lease if this instance manager is allowed to, and reads
+// it otherwise. If the renewal fails, it asks the other replicas to confirm this primary instead.
+//
 // It returns the newest known Lease. done is false if the caller should run the next round at once.
 func (g *Guard) renewOrReadLease(
 	ctx context.Context,
@@ -70,7 +73,7 @@ func (g *Guard) renewOrReadLease(
 	renewed, err := g.renewLease(ctx, newest, sentAt)
 	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
 		// A conflict is no failure: read the changed record now, and renew at once in the next round
-		// if this run still may.
+		// if that is still allowed.
 		newest, _ = g.readAndApplyLease(ctx, newest)
 		return newest, false
 	}
@@ -86,11 +89,15 @@ func (g *Guard) renewOrReadLease(
 		return renewed, true
 	}
 
+	// The write succeeded, but the record is outdated or names another holder, so it does not count as a renewal.
 	return renewed, g.askPeersToConfirm(ctx)
 }
 
-// readAndApplyLease reads the Lease and updates this run's state. If the Lease is unreachable or not valid, it falls
-// back to the failsafe. Its results are those of renewOrReadLease.
+// readAndApplyLease reads the Lease and updates the state with it. If the Lease is unreachable or not valid, it asks
+// the other replicas to confirm this primary instead.
+//
+// It returns the Lease that it read, or newest if the read failed. done is false if the caller should run the next
+// round at once.
 func (g *Guard) readAndApplyLease(
 	ctx context.Context,
 	newest *coordinationv1.Lease,
@@ -107,17 +114,17 @@ func (g *Guard) readAndApplyLease(
 
 	switch g.applyLease(current, sentAt.Mono, notRenewed) {
 	case lease.StandingNoProof:
-		// A deleted or outdated Lease must not take the databases down (R4). The operator recreates it. A run
-		// without a grant has no authority to keep, and so no reason to retry at once.
+		// A deleted or outdated Lease must not take the databases down (R4). The operator recreates it. Only the holder
+		// retries at once. GrantedEpoch is 0 on all other replicas.
 		confirmed := g.askPeersToConfirm(ctx)
 		return current, confirmed || g.State().GrantedEpoch == 0
 	case lease.StandingHolder:
-		// Reading a grant does not prove authority. Only a renewal does, so one follows at once.
 		facts := g.View.Snapshot()
+		// This container holds the Lease. Only a renewal lets its server write, so one follows at once.
 		renewalDue := facts.Serving() && g.State().MayRenewLease(facts.ForLease()).OK
 
 		return current, !renewalDue
-	case lease.StandingOther: // Another run holds the Lease, so there is nothing to renew.
+	case lease.StandingOther: // Another container holds the Lease, or none does, so there is nothing to renew.
 	}
 
 	return current, true
@@ -180,9 +187,11 @@ func (g *Guard) applyLease(leaseObject *coordinationv1.Lease, sentAt time.Durati
 	return g.applyRecord(record, whyInvalid, sentAt, renewed)
 }
 
-// applyRecord updates this run's state with a Lease record, and returns whether the record names this run, names
-// another run, or proves nothing. The record counts from sentAt, when its request was sent, so that a slow response
-// cannot extend the authority to write. whyInvalid is empty unless the Lease could not be decoded.
+// applyRecord updates the state with the content of the Lease (record). The Standing says whether the record names this
+// container as the holder, names another or none, or is not valid.
+//
+// renewed is true if the record is the response to a renewal. A renewal counts from sentAt, when its request was sent,
+// so that a slow response cannot extend the time to write. whyInvalid is empty unless the Lease could not be decoded.
 func (g *Guard) applyRecord(record ag.Authority, whyInvalid string, sentAt time.Duration, renewed bool) lease.Standing {
 	var standing lease.Standing
 	var before lease.State
@@ -196,8 +205,8 @@ func (g *Guard) applyRecord(record ag.Authority, whyInvalid string, sentAt time.
 
 		s, standing = s.ApplyRecord(record, sentAt)
 		if s.GrantedEpoch != before.GrantedEpoch && facts.LastRole != ag.RolePrimary {
-			// Forget the write lease of an earlier grant. Otherwise a candidate that misses one response
-			// during its promotion is killed.
+			// The Lease was gained or lost, so forget the write lease from an earlier time as primary. Its end in the
+			// past would get a server killed that misses one response during its promotion.
 			s.WriteLease = lease.WriteLease{}
 		}
 
@@ -216,6 +225,7 @@ func (g *Guard) applyRecord(record ag.Authority, whyInvalid string, sentAt time.
 	sawHigherNumbers := before.Persisted.Epoch != after.Persisted.Epoch ||
 		before.Persisted.Rule != after.Persisted.Rule ||
 		before.Persisted.Swaps != after.Persisted.Swaps
+	// Only the holder of the Lease (GrantedEpoch > 0) informs the other instance managers.
 	if sawHigherNumbers && after.GrantedEpoch > 0 {
 		g.broadcastEpoch(after)
 	}
@@ -223,8 +233,8 @@ func (g *Guard) applyRecord(record ag.Authority, whyInvalid string, sentAt time.
 	return standing
 }
 
-// logInvalidLease logs why a record proves nothing. If why is empty, the record was decoded, but is older than the
-// highest numbers that this instance manager has seen.
+// logInvalidLease logs why the Lease is not valid. If why is empty, the Lease was decoded, but one of its counters is
+// lower than the highest that this instance manager has seen.
 func (g *Guard) logInvalidLease(record ag.Authority, why string, highest lease.Persisted) {
 	if why == "" {
 		why = fmt.Sprintf("epoch %d, rule %d or change %d is older than already seen (%d, %d, %d)",
@@ -234,7 +244,8 @@ func (g *Guard) logInvalidLease(record ag.Authority, why string, highest lease.P
 	g.LogOnce("Lease", fmt.Errorf("the Lease is not valid: %s", why))
 }
 
-// logGrantChange logs that this run has gained or lost the Lease. An epoch of 0 means that it does not hold the Lease.
+// logGrantChange logs that this container has gained or lost the Lease. The epochs are the numbers of the grant that it
+// held before and holds now. 0 means that it does not hold the Lease.
 func (g *Guard) logGrantChange(epochBefore, epochAfter int64) {
 	if epochBefore == epochAfter {
 		return

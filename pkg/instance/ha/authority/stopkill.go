@@ -9,13 +9,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// killIfStopOutlastsLease kills a primary that is still stopping when its authority to write has ended (R7). SQL
-// Server waits for running statements, so a long batch can keep committing after the leases have expired and another
-// replica was promoted.
+// killIfStopOutlastsLease kills a primary that is still stopping when its time to write has ended (R7). A stopping
+// server no longer renews the Lease, so another replica may be promoted. But SQL Server waits for running statements,
+// and a long batch could keep committing beside the new primary.
 func (g *Guard) killIfStopOutlastsLease(facts local.Facts) {
 	// A stopping server accepts no logins, so its last reported role counts.
 	stoppingAsPrimary := facts.Phase == local.PhaseStopping && facts.LastRole == ag.RolePrimary
-	if !stoppingAsPrimary || !g.Config.External {
+	hasLeases := g.Config.External // Only clusterType EXTERNAL has leases.
+
+	if !stoppingAsPrimary || !hasLeases {
 		return
 	}
 
@@ -25,7 +27,7 @@ func (g *Guard) killIfStopOutlastsLease(facts local.Facts) {
 	}
 
 	server := facts.ForLease()
-	server.Role = ag.RolePrimary
+	server.Role = ag.RolePrimary // The server cannot report its role any more.
 
 	mustKill := g.State().ShouldKill(lease.KillInput{Now: g.Clock.Now().Mono, Server: server})
 	if mustKill.OK {

@@ -47,6 +47,7 @@ func (s *store) updateDurably(change func(lease.State) lease.State) (lease.State
 	defer s.writeMu.Unlock()
 
 	for {
+		// If the change affects the persistent part, the first pass only computes what must be written.
 		next, applied := s.applyIfStored(change)
 		if applied {
 			return next, nil
@@ -62,6 +63,8 @@ func (s *store) updateDurably(change func(lease.State) lease.State) (lease.State
 
 // applyIfStored computes the changed state, and makes it the current one only if the disk already has its persistent
 // part.
+//
+// If applied is false, nothing has changed, and the caller must write next.Persisted and try again.
 func (s *store) applyIfStored(change func(lease.State) lease.State) (next lease.State, applied bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

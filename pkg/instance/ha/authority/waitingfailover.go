@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// killIfFailoverOutlastsLease kills a server on which a FAILOVER statement is still waiting when this run's authority
-// to write ends (R7). The statement could otherwise make the server PRIMARY after another replica was promoted.
+// killIfFailoverOutlastsLease kills a server on which a FAILOVER statement is still waiting shortly before the failover
+// wait ends (R7). The statement could otherwise make the server PRIMARY after another replica was promoted.
 func (g *Guard) killIfFailoverOutlastsLease(ctx context.Context, session *local.Session, reading local.State) error {
 	if reading.Role == ag.RolePrimary {
 		// The FAILOVER has completed, so it no longer needs to be watched.
@@ -21,7 +21,8 @@ func (g *Guard) killIfFailoverOutlastsLease(ctx context.Context, session *local.
 		return nil
 	}
 
-	// A promotion that has begun is ended by takeOfflineIfUnproven, which needs no kill.
+	// FailoverPending means that the server has begun to carry out the FAILOVER. takeOfflineIfUnproven ends that
+	// without a kill. And only a group with clusterType EXTERNAL has leases.
 	if reading.FailoverPending || !g.Config.External {
 		return nil
 	}

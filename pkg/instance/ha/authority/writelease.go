@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// WriteLeaseLoop reads the local server's state, kills a server that may write without authority (R6, R7), and renews
-// SQL Server's write lease, until ctx ends.
+// WriteLeaseLoop renews SQL Server's write lease at every renew interval, until ctx ends. Each round first reads the
+// server's state, and takes offline or kills a server that might write when it no longer may (R6, R7).
 func (g *Guard) WriteLeaseLoop(ctx context.Context) {
 	session := g.NewLeaseSession(g.serverForKillRules)
 	defer session.Close()
@@ -28,7 +28,7 @@ func (g *Guard) WriteLeaseLoop(ctx context.Context) {
 	for {
 		began := g.Clock.Now().Mono
 		err := g.runWriteLeaseRound(ctx, session)
-		session.ReleaseDAC()
+		session.ReleaseDAC() // Leave the dedicated administrator connection to people between two rounds.
 
 		if facts := g.View.Snapshot(); facts.LocalKnown && ctx.Err() == nil {
 			g.LogOnce("databases of the group", databases.RefreshInBackground(ctx, facts.Local))
@@ -63,6 +63,7 @@ func (g *Guard) runWriteLeaseRound(ctx context.Context, session *local.Session) 
 
 	facts := g.View.Snapshot()
 	neverResponded := !facts.Accepted && facts.LastRole == ag.RoleUnknown
+	// The server is starting, stopping or down, so it is not queried. Accepted is false until a login has succeeded.
 	if !facts.Serving() || neverResponded {
 		g.View.RecordNoResponse(facts.LoginProblem)
 		g.killIfStopOutlastsLease(facts)
@@ -80,7 +81,7 @@ func (g *Guard) runWriteLeaseRound(ctx context.Context, session *local.Session) 
 	if err != nil {
 		g.View.RecordNoResponse(err.Error())
 		g.LogOnce("own server", err)
-		g.applyKillRules(nil)
+		g.applyKillRules(nil) // A server that does not respond may still have to be killed.
 
 		return err
 	}
@@ -112,14 +113,15 @@ func (g *Guard) runWriteLeaseRound(ctx context.Context, session *local.Session) 
 // after a pause of the machine.
 const minOfflineTimeout = time.Second
 
-// takeOfflineIfUnproven takes the group offline when the authority to write is no longer proven, and returns the
-// server's state afterwards. A server that is still PRIMARY is then killed by applyKillRules.
+// takeOfflineIfUnproven takes the group offline on this server when its time to write is about to end. That happens
+// when the Lease is neither renewed nor confirmed by other replicas any more. It returns the server's state afterwards,
+// or reading if nothing was done. applyKillRules then kills a server that is still PRIMARY.
 func (g *Guard) takeOfflineIfUnproven(
 	ctx context.Context,
 	session *local.Session,
 	reading local.State,
 ) (local.State, error) {
-	if !g.Config.External {
+	if !g.Config.External { // Only clusterType EXTERNAL has leases.
 		return reading, nil
 	}
 
@@ -141,6 +143,7 @@ func (g *Guard) takeOfflineIfUnproven(
 		return reading, err
 	}
 
+	// The server runs the statement only if it still has one of these roles and the statement has not expired (R5).
 	guard := tsql.Guard{
 		Group: g.Config.Group,
 		Roles: []ag.Role{ag.RolePrimary},
@@ -184,9 +187,9 @@ func (g *Guard) updateState(change func(lease.State) lease.State) {
 	g.LogOnce("memory", err)
 }
 
-// serverForKillRules returns the server as the kill rules must see it. A server that does not respond while this run
-// holds the Lease counts as PRIMARY: it may have been promoted since its last response, and no other replica can take
-// over while the Lease is renewed.
+// serverForKillRules returns the server's state for the decision whether to kill it. While this container holds the
+// Lease (GrantedEpoch > 0), a server that does not respond is treated as if it had last reported PRIMARY. It may have
+// been promoted since its last response, and no other replica can take over while the Lease is renewed.
 func (g *Guard) serverForKillRules(facts local.Facts) lease.Server {
 	server := facts.ForLease()
 	if server.Role == ag.RoleUnknown && g.State().GrantedEpoch > 0 {
@@ -199,7 +202,7 @@ func (g *Guard) serverForKillRules(facts local.Facts) lease.Server {
 // applyKillRules has the server killed if a clock jump has extended its write lease (R6), or if it may still be PRIMARY
 // after its write lease must have expired (R7). reading is nil if the server did not respond.
 func (g *Guard) applyKillRules(reading *local.State) {
-	if !g.Config.External {
+	if !g.Config.External { // Only clusterType EXTERNAL has leases.
 		return
 	}
 
@@ -215,7 +218,8 @@ func (g *Guard) applyKillRules(reading *local.State) {
 		return
 	}
 
-	// The server is allowed to keep running. If the clock has jumped, this reading may complete the check for that.
+	// The server may keep running. After a clock jump, JumpUnchecked blocks renewals of the write lease. The rest of
+	// this function lifts that block if the reading allows it.
 	if reading == nil {
 		return
 	}
@@ -244,20 +248,20 @@ func (g *Guard) applyKillRules(reading *local.State) {
 	}
 }
 
-// recordReportedWriteLease records the remaining write lease that the server has reported, and returns it. While the
-// unit of the server's number is not known, the result is a guess and known is false.
+// recordReportedWriteLease records the remaining write lease that the server has reported, and returns it. The server
+// reports ticks of an undocumented unit. Until that unit is measured, the result is a guess and known is false.
 //
-// The server's report overrides the recorded state, because the batch that promoted the server also renewed the write
-// lease, without this instance manager.
+// The report can extend the recorded end of the write lease, because the batch that promoted the server also renewed
+// the write lease, without this instance manager.
 func (g *Guard) recordReportedWriteLease(reading local.State) (remaining time.Duration, known bool) {
 	g.updateState(func(s lease.State) lease.State {
 		s = s.MeasureUnit(reading.LeaseTicks, reading.Received)
 		remaining, known = s.WriteLeaseLeft(reading.LeaseTicks)
 
 		switch {
-		case remaining == 0 || reading.Role != ag.RolePrimary:
+		case remaining == 0 || reading.Role != ag.RolePrimary: // There is no write lease to record.
 			return s
-		case s.JumpUnchecked: // A clock jump may have extended the reported write lease.
+		case s.JumpUnchecked: // A clock jump may have extended the write lease, so the report is not trusted.
 			return s
 		case !known:
 			return s.WriteLeaseGuessed(remaining, reading.Received)
@@ -269,8 +273,9 @@ func (g *Guard) recordReportedWriteLease(reading local.State) (remaining time.Du
 	return remaining, known
 }
 
-// renewWriteLease sends one renewal, if authority is proven at the moment of sending. An error means that the session
-// must be closed.
+// renewWriteLease sends one renewal of SQL Server's write lease, if that is allowed at the moment of sending. It is
+// allowed shortly after the Kubernetes Lease was renewed, or other replicas confirmed this primary. A renewal that is
+// not allowed is no error. An error means that the session must be closed.
 func (g *Guard) renewWriteLease(ctx context.Context, session *local.Session, reading local.State) error {
 	facts := g.View.Snapshot()
 	if !facts.Serving() || reading.Role == ag.RoleNone {
@@ -290,8 +295,11 @@ func (g *Guard) renewWriteLease(ctx context.Context, session *local.Session, rea
 	})
 
 	if !mayRenew.OK {
+		// Warn only if a renewal was due: this container holds the Lease, and the refusal is not a normal one.
 		holdsLease := g.State().GrantedEpoch > 0
-		if holdsLease && !facts.NoWriteLease && !mayRenew.Expected {
+		isNormalRefusal := facts.NoWriteLease || mayRenew.Expected
+
+		if holdsLease && !isNormalRefusal {
 			g.LogOnce("write lease", fmt.Errorf("the write lease is not renewed: %s", mayRenew.Why))
 		}
 
@@ -339,7 +347,8 @@ func (g *Guard) handleRenewalResult(session *local.Session, err error) error {
 	}
 
 	if errors.As(err, &sqlErr) && (sqlErr.Kind == ag.ErrMsg || sqlErr.Kind == ag.ErrExpired) {
-		// The session is fine; the next round retries after the usual pause.
+		// The server refused the statement, or it had expired. The session is fine, and the next round
+		// retries after the usual pause.
 		return nil
 	}
 
