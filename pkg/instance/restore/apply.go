@@ -76,6 +76,7 @@ type stepRunner struct {
 
 // applySteps downloads and applies the steps, beginning at the index first.
 func (j *job) applySteps(ctx context.Context, conn mssql.Conn, steps []chain.Step, first int) error {
+	// Only an attempt that begins with the full backup creates the database.
 	databaseExists := first > 0 || steps[0].Set.Kind != chain.Full
 
 	layout, err := newLayout(ctx, conn, j.task.Name, j.tag, databaseExists)
@@ -113,6 +114,7 @@ func (j *job) applySteps(ctx context.Context, conn mssql.Conn, steps []chain.Ste
 
 		isResuming := i == first && i > 0
 		if isResuming && mssql.AsError(err).Has(msgLogTooEarly) {
+			// SQL Server says that the database is already past this log backup.
 			err = nil // The set was applied just before the interruption.
 		}
 
@@ -131,6 +133,7 @@ func (j *job) applySteps(ctx context.Context, conn mssql.Conn, steps []chain.Ste
 		}
 	}
 
+	// An index past the last step shows all steps as done.
 	j.meter.recordStep(len(steps), false, 0)
 
 	return nil
@@ -165,7 +168,9 @@ func (s *stepRunner) applyStep(ctx context.Context, i int) (reached bool, err er
 	return reached, err
 }
 
-// sendRestore sends the RESTORE statement of step i. It reports whether the requested point in time has been reached.
+// sendRestore sends the RESTORE statement of step i, which reads the backup files in devices. reached is
+// true if the database has stopped at the requested time (STOPAT) before the last step, so that the
+// caller must skip the remaining steps.
 func (s *stepRunner) sendRestore(ctx context.Context, i int, devices []string) (reached bool, err error) {
 	step := &s.steps[i]
 
@@ -199,10 +204,12 @@ func (s *stepRunner) sendRestore(ctx context.Context, i int, devices []string) (
 		return false, err
 	case step.Set.Kind != chain.Log:
 		s.reservedSpace.Store(nil) // The database's files exist now.
+		// The note, the job's record on the disk, counts full and differential backups for a later resume.
 		s.note.DataSteps = i + 1
 
 		return false, s.saveNote(s.note)
 	case step.StopAt == "" || listener.needsNext || i == len(s.steps)-1:
+		// There is no time to stop at, or that time lies in a later backup, or no step is left to skip.
 		return false, nil
 	}
 
@@ -213,8 +220,8 @@ func (s *stepRunner) sendRestore(ctx context.Context, i int, devices []string) (
 	return db != nil && db.redoStart.Less(step.Set.LastLSN), err
 }
 
-// claimFiles checks the space again, now that the sizes of the files are known. Then it saves their paths in the note,
-// which marks the database as created by this job.
+// claimFiles checks the space again, now that the sizes of the database's files are known. Then it saves their paths in
+// the note, the job's record on the disk. Later statements recognize the job's database by those paths.
 func (s *stepRunner) claimFiles(ctx context.Context, moves []tsql.Move, bytes spool.Need) error {
 	if len(moves) == 0 {
 		return errors.New("the backup lists no files")
@@ -227,6 +234,7 @@ func (s *stepRunner) claimFiles(ctx context.Context, moves []tsql.Move, bytes sp
 
 	obstacles := target.spaceObstacles(bytes)
 	if s.awaitGrowth(ctx, obstacles) {
+		// The job has waited for larger volumes, so check again.
 		return s.claimFiles(ctx, moves, bytes)
 	}
 

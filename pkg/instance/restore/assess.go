@@ -79,6 +79,7 @@ func (r *Restorer) assessRestore(
 		return assessed.refuseSystemDatabase(), nil
 	}
 
+	// The target is this server: its version, certificates and free space.
 	target, err := r.readTarget(ctx, conn, task.Identity)
 	if err != nil {
 		return nil, err
@@ -143,8 +144,9 @@ func (r *Restorer) assessRestore(
 	return assessed, nil
 }
 
-// checkSteps returns what keeps the server from restoring the steps. If it lacks a certificate, the remedy says
-// whether the archive has that.
+// checkSteps returns the obstacles that keep the target server from restoring the steps. If the server lacks a
+// certificate, the check runs a second time with the list of certificates in the archive, so that the remedy can say
+// whether the archive has the missing one.
 func (a *assessment) checkSteps(ctx context.Context, target Target) []backup.Obstacle {
 	obstacles := Check(a.steps, target)
 	if !slices.ContainsFunc(obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleCertificate }) {
@@ -157,11 +159,12 @@ func (a *assessment) checkSteps(ctx context.Context, target Target) []backup.Obs
 	return Check(a.steps, target)
 }
 
-// resolveSpelling returns the database name that a request means, in its exact letter case. For a database that the
-// server has, the server's collation decides. Otherwise the archive must have exactly one name that
-// differs only in case.
+// resolveSpelling returns the requested database name in its exact letter case, such as "Shop" for "shop". live is the
+// database that the server's collation finds under the requested name, or nil. Without a live database, the archive
+// must have exactly one name that differs only in case. If no match is found, the name stays as requested.
 func (a *assessment) resolveSpelling(source backup.Source, live *database) string {
 	restoresToPresent := a.liveDatabase != nil && source.At.IsZero()
+	// a.Databases has the names in the archive. It is set only if the requested spelling has no backups.
 	alike := slices.DeleteFunc(slices.Clone(a.Databases), func(name string) bool {
 		return !strings.EqualFold(name, source.Database)
 	})
@@ -188,8 +191,9 @@ func isSystem(name string) bool {
 	return slices.Contains([]string{"master", "model", "msdb", "tempdb"}, strings.ToLower(name))
 }
 
-// checkName adds an obstacle if the new name is taken, on this server or on another replica. A copy on another replica
-// that does not open is only listed as a leftover.
+// checkName adds an obstacle if the name for the restored database is taken, on this server or on another
+// replica. If another replica has a database of that name that cannot be opened, that is no obstacle: the
+// replica is only listed in Leftovers.
 func (r *Restorer) checkName(ctx context.Context, conn mssql.Conn, assessed *assessment, task ag.RestoreTask) error {
 	const useOtherName = "restore under " + advice.OtherName
 	switch db, err := findDatabase(ctx, conn, task.Name); {
@@ -208,6 +212,7 @@ func (r *Restorer) checkName(ctx context.Context, conn mssql.Conn, assessed *ass
 			"%s already has a database %s, and a restore never overwrites one",
 			r.Identity.Pod, db.name)
 	case task.Outcome != ag.RestoreCopy:
+		// The name is free here. A secondary's copy skips this check, because the primary has the same database.
 		for _, elsewhere := range r.deps.Others(ctx, task.Name) {
 			if elsewhere.Opens && !elsewhere.Empty {
 				assessed.addObstacle(backup.ObstacleName, useOtherName, "%s has a database %s outside the group",
@@ -244,7 +249,8 @@ func (a *assessment) chooseSteps(ctx context.Context, source backup.Source) {
 	plan, err := a.backups.Plan(ctx, at, nil)
 	failure, noPlan := errors.AsType[*archive.PlanError](err)
 	if noPlan && a.canBackUpLive(source) {
-		// A new log backup may reach the time that the archive does not.
+		// The archive does not reach the requested time, but a new log backup of the live database may.
+		// start is the plan that such a backup would continue. LogFirst asks for that backup.
 		start, ok := a.planBeforeNextLog(ctx, failure)
 		if ok && a.canLogBackupExtend(start) && start.Until.Before(at) {
 			a.usePlan(start)
@@ -264,8 +270,10 @@ func (a *assessment) chooseSteps(ctx context.Context, source backup.Source) {
 		a.addObstacle(backup.ObstacleFile, "", "%v", err)
 	case err != nil:
 		a.addStoreObstacle(err)
+		// Without a requested time, the goal is the present state of the live database.
 	case at.IsZero() && a.liveDatabase != nil:
 		a.usePlanToPresent(plan)
+		// NotBefore is the earliest end that the caller accepts. The next two cases refuse a plan that ends sooner.
 	case source.Backup != "" && plan.Until.Before(source.NotBefore.Truncate(time.Millisecond)):
 		a.addObstacle(backup.ObstacleDatabase, "choose another backup, or leave out notBefore",
 			"backup %s is from %s, before %s",
@@ -286,6 +294,7 @@ func (a *assessment) canBackUpLive(source backup.Source) bool {
 // addUnreachableObstacles explains why no plan exists: either the backups do not reach the requested time, or the
 // archive has no backups of the database.
 func (a *assessment) addUnreachableObstacles(ctx context.Context, planErr *archive.PlanError) {
+	// The archive has backups of the database, or files that it cannot read.
 	if planErr.Reason != chain.NoBackups || len(planErr.Problems) > 0 {
 		obstacle := backup.Obstacle{
 			Reason:  backup.ObstacleTime,
@@ -309,6 +318,7 @@ func (a *assessment) addUnreachableObstacles(ctx context.Context, planErr *archi
 		return
 	}
 
+	// The archive has no backups under this name, so tell the user which names it has.
 	names, err := a.backups.listDatabaseNames(ctx)
 	if err != nil {
 		a.addStoreObstacle(err)

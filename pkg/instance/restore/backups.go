@@ -42,7 +42,8 @@ type archivedBackups struct {
 	checkSteps func([]chain.Step) error
 }
 
-// openArchivedBackups opens the archive of a source. Without a foreign store it opens only the server's own archives.
+// openArchivedBackups opens the archive that source names. If source has no Store, the server's own store is used, and
+// the archive must be the server's current archive (the default) or one of its earlier archives.
 func openArchivedBackups(ctx context.Context, site *spool.Site, source backup.Source) (*archivedBackups, error) {
 	backups := &archivedBackups{source: source}
 	var remote spool.Remote
@@ -75,6 +76,7 @@ func openArchivedBackups(ctx context.Context, site *spool.Site, source backup.So
 		remote = own.Remote
 		backups.policy = &own.Policy
 		backups.mover = func() (spool.Mover, error) {
+			// Look the store up for each download, because its credentials can change.
 			current, err := site.Own()
 			return current.Mover, err
 		}
@@ -148,8 +150,8 @@ func (s *archivedBackups) isExcluded() bool {
 	})
 }
 
-// renamedTo finds the last database that had the source's name before the time at. If the backups under that name had
-// ended by then, it returns the name to which the database was renamed. Otherwise it returns "".
+// renamedTo returns the name that the source database had at the time at, if it had been renamed by then. Otherwise it
+// returns "". For example, if Shop became Store on Monday, the result for Shop on Tuesday is "Store".
 func (s *archivedBackups) renamedTo(ctx context.Context, at time.Time) (name string) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
@@ -157,7 +159,7 @@ func (s *archivedBackups) renamedTo(ctx context.Context, at time.Time) (name str
 	all, _, _ := s.archive.Databases(ctx) // without them, a refusal only lacks this advice
 	for _, db := range all {
 		if db.Name == s.source.Database && db.First.Before(at) {
-			name = ""
+			name = "" // Several databases can have had the name, and only the last one counts.
 			if db.Last.Before(at) {
 				name = db.RenamedTo
 			}
@@ -190,7 +192,8 @@ func isObjectUnusable(err error) bool {
 	}, store.ReasonOf(err))
 }
 
-// isStoreUnreachable reports whether an error is a failure of the whole store, which can pass.
+// isStoreUnreachable reports whether err is a failure of the whole object store, which can be temporary. A failure of
+// one object does not count, and neither does the lack of a plan.
 func isStoreUnreachable(err error) bool {
 	_, ofStore := errors.AsType[*store.Error](err)
 	_, ofPlan := errors.AsType[*archive.PlanError](err)

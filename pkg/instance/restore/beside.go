@@ -23,8 +23,9 @@ const (
 	abandonAfter = 24 * time.Hour
 )
 
-// reviewLoop keeps the notes true when people rename, drop or adopt a side-by-side copy, and cancels restores that are
-// no longer asked for. It sends nothing to a server without such notes.
+// reviewLoop periodically checks the notes, the records of restores on the data volume. It cancels interrupted restores
+// that are no longer requested. It also updates the note of a side-by-side copy (a database restored for inspection)
+// that a user has renamed, dropped or added to the group. Without such notes, it sends nothing to SQL Server.
 func (r *Restorer) reviewLoop(ctx context.Context) {
 	began := r.Clock.Now().Mono
 	for local.Sleep(ctx, reviewInterval) {
@@ -43,9 +44,10 @@ func (r *Restorer) reviewLoop(ctx context.Context) {
 	}
 }
 
-// isAbandoned reports whether a restore was interrupted, and has not been requested again for abandonAfter since
-// loopBegan. A database that follows its backups is never abandoned once it has a full backup.
+// isAbandoned reports whether the unfinished restore that note records is no longer wanted: the review loop, which
+// started at loopBegan, has run for abandonAfter, and no job is working on the restore.
 func (r *Restorer) isAbandoned(note volume.RestoreNote, loopBegan time.Duration) bool {
+	// Following.Position is set once a log-shipping restore has its full backup. Such a restore is never abandoned.
 	if !note.Ended.IsZero() || note.Following.Position != nil {
 		return false
 	}
@@ -53,11 +55,13 @@ func (r *Restorer) isAbandoned(note volume.RestoreNote, loopBegan time.Duration)
 	return r.Clock.Now().Mono-loopBegan >= abandonAfter && !r.isActive(note.Identity)
 }
 
-// BeforeTask must be called before a database task. It fails while that database is being restored. It
-// turns a side-by-side copy into an ordinary database if the task wants it in the group, and otherwise
-// reports whether the database is such a copy.
+// BeforeTask must be called before a task that creates, joins or deletes a database. It returns an error while that
+// database is being restored. beside is true if the database is a side-by-side copy, which was restored for inspection
+// only. If the task wants such a copy in the group, the copy becomes an ordinary database, and beside is false.
 func (r *Restorer) BeforeTask(ctx context.Context, task ag.DatabaseTask) (beside bool, err error) {
 	for _, note := range r.Objects.Get().Restores {
+		// A note is the record of one restore. task.Copy means that this server is a secondary. The copy that was
+		// restored for a secondary stays RESTORING after its restore has ended, until it joins the group.
 		isCopyAwaitingJoin := task.Copy && note.Outcome == ag.RestoreCopy && note.Failure == nil
 
 		switch {
@@ -83,8 +87,10 @@ func (r *Restorer) BeforeTask(ctx context.Context, task ag.DatabaseTask) (beside
 	return beside, nil
 }
 
-// reviewBesideCopy compares the note of a side-by-side copy with the server. With a task, it also releases the copy if
-// the task wants it in the group, and reports whether the task's database is still such a copy.
+// reviewBesideCopy updates the note (the stored record) of a side-by-side copy, a database restored for inspection, if
+// a user has renamed or released the copy. Released means that it is no longer such a copy. task can be nil. If task
+// wants the copy in the group, the copy is released here. beside is true if the task's database is still the
+// side-by-side copy, and also if an error leaves that open.
 func (r *Restorer) reviewBesideCopy(
 	ctx context.Context,
 	identity string,
@@ -140,15 +146,19 @@ func (r *Restorer) reviewBesideCopy(
 
 // wantsDatabaseInGroup reports whether a task is about to make its database an ordinary database of the group.
 func wantsDatabaseInGroup(task *ag.DatabaseTask) bool {
+	// Copy means that the task runs on a secondary.
 	if task.Copy || task.Delete {
 		return false
 	}
 
+	// Agreed means that a user has requested the database by name. That overrides Outside, which keeps it
+	// out of the group.
 	return task.Agreed || !task.Outside
 }
 
-// readBesideCopy returns the present name of a side-by-side copy, and whether a user has dropped it, added it to
-// the group or removed its mark.
+// readBesideCopy returns the current name of the side-by-side copy that note records. released is true if
+// the database is no longer a copy for inspection: a user has dropped it, added it to the group, or
+// removed the extended property that marks it.
 func (r *Restorer) readBesideCopy(
 	ctx context.Context,
 	conn mssql.Conn,
@@ -161,18 +171,20 @@ func (r *Restorer) readBesideCopy(
 	case db.isGrouped:
 		return db.name, true, nil
 	case !note.Marked || db.state != ag.DatabaseOnline:
+		// The property was never set, or cannot be read now, so its absence would prove nothing.
 		return db.name, false, nil
 	}
 
 	marks, err := queryRows(ctx, conn, tsql.IsRestoredCopy(db.name))
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
-		return db.name, false, nil // for example, it is in single-user mode
+		return db.name, false, nil // SQL Server refuses the query, for example in single-user mode.
 	}
 
 	return db.name, len(marks) == 0, err
 }
 
-// adoptBesideCopy gives a copy the recovery model of its source, and removes its mark.
+// adoptBesideCopy turns a side-by-side copy into an ordinary database. The restore has set the copy to SIMPLE recovery,
+// so it gets FULL unless its source had SIMPLE too. Then the extended property that marks it is removed.
 func (r *Restorer) adoptBesideCopy(ctx context.Context, conn mssql.Conn, note volume.RestoreNote) error {
 	if !note.Simple {
 		if err := execBatch(ctx, conn, tsql.SetRecoveryFull(note.Name)); err != nil {

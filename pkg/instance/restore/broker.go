@@ -26,8 +26,9 @@ func (j *job) recordBrokerSetting(steps []chain.Step) {
 	}
 }
 
-// restoreBrokerSetting turns Service Broker on again, or says why it is off. A side-by-side copy and a restore test
-// must not deliver the messages of their source, and a replacement does this in its swap.
+// restoreBrokerSetting turns Service Broker on in the restored database if it was on in the source,
+// because RESTORE turns it off. If the setting is unknown or SQL Server refuses it, the remarks tell the
+// user, and the restore still succeeds.
 func (j *job) restoreBrokerSetting(ctx context.Context, conn mssql.Conn, name string) (remarks []string, err error) {
 	isReplacement := slices.ContainsFunc(j.Objects.Get().Replacements, func(note volume.ReplaceNote) bool {
 		return note.Restore == j.task.Identity
@@ -41,6 +42,8 @@ func (j *job) restoreBrokerSetting(ctx context.Context, conn mssql.Conn, name st
 	}
 
 	note := j.note
+	// A side-by-side copy and a restore test must not deliver the messages of their source. A restore that replaces a
+	// live database gets the setting later, when the two databases are swapped.
 	mustNotEnable := note.Outcome != ag.RestoreOrdinary || j.Config.RestoreTest || isReplacement
 	wasOffInSource := note.Broker != nil && !*note.Broker
 
@@ -55,6 +58,7 @@ func (j *job) restoreBrokerSetting(ctx context.Context, conn mssql.Conn, name st
 
 	switch err := execBatch(ctx, conn, tsql.EnableBroker(name)); {
 	case err == nil, isServerUnreachable(err), ctx.Err() != nil:
+		// This is nil on success. An interruption is returned as an error, not as a remark.
 		return nil, errors.Join(err, ctx.Err())
 	case mssql.AsError(err).Has(msgBrokerTaken):
 		return remarkOff("another copy on this server has it on", "NEW_BROKER"), nil

@@ -63,6 +63,7 @@ func Check(steps []chain.Step, target Target) (obstacles []backup.Obstacle) {
 			})
 		}
 
+		// The server needs the certificate of the database's encryption (TDE), and that of the backup's own.
 		for _, thumbprint := range []string{set.TDE, set.Encryptor} {
 			if thumbprint != "" &&
 				!slices.ContainsFunc(target.Certificates, func(c string) bool {
@@ -82,6 +83,7 @@ func Check(steps []chain.Step, target Target) (obstacles []backup.Obstacle) {
 		}
 	}
 
+	// A download needs room for the largest backup. Files that need no download take only their Pending bytes.
 	need := spaceForFiles(steps)
 	need[v1alpha1.VolumeBackup] = largestBackup(steps)
 	if target.Pending != nil {
@@ -142,6 +144,7 @@ func (t Target) spaceObstacles(needs spool.Need) (obstacles []backup.Obstacle) {
 			continue
 		}
 
+		// total is the size to which the volume would have to grow.
 		total := space.Total + need - space.Free
 		largest := spool.Need{v1alpha1.VolumeBackup: needs[v1alpha1.VolumeBackup]}.BytesOn(t.Volumes, kind)
 		obstacles = append(obstacles, t.Site.SpaceObstacle(kind, total, fmt.Sprintf(
@@ -155,7 +158,7 @@ func (t Target) spaceObstacles(needs spool.Need) (obstacles []backup.Obstacle) {
 	return obstacles
 }
 
-// spaceForFiles is the largest size that the database's data files and its log files reach.
+// spaceForFiles returns the largest sizes that the database's data files and its log files reach during the steps.
 func spaceForFiles(steps []chain.Step) spool.Need {
 	var data, logs int64
 	for i := range steps {

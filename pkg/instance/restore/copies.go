@@ -25,7 +25,8 @@ type Copy struct {
 	Reached chain.LSN
 }
 
-// Copy reads the database that a restore has created.
+// Copy returns the state of the database that the restore with this identity has created. The result is the zero value
+// if there is no such database.
 func (r *Restorer) Copy(ctx context.Context, conn mssql.Conn, identity string) (Copy, error) {
 	note, _ := r.findNote(identity)
 
@@ -37,8 +38,9 @@ func (r *Restorer) Copy(ctx context.Context, conn mssql.Conn, identity string) (
 	return Copy{Exists: true, Grouped: db.isGrouped, Reached: db.redoStart}, err
 }
 
-// LastRestorableLSN returns the last LSN to which the server's own archive restores a database. If there is no way, the
-// error is an archive.PlanError. If a secondary would refuse a backup on the way, it wraps an archive.UnprovenError.
+// LastRestorableLSN returns the last LSN to which a secondary can restore a database from the server's own archive. If
+// no chain of backups exists, the error is an archive.PlanError. If a backup in the chain cannot be authenticated, the
+// error wraps an archive.UnprovenError.
 func (r *Restorer) LastRestorableLSN(ctx context.Context, source backup.Source) (chain.LSN, error) {
 	backups, err := r.openBackups(ctx, source, ag.RestoreCopy)
 	if err != nil {
@@ -53,12 +55,14 @@ func (r *Restorer) LastRestorableLSN(ctx context.Context, source backup.Source) 
 	return plan.Steps[len(plan.Steps)-1].Set.LastLSN, nil
 }
 
-// planAlongLogs returns a plan that continues a secondary's copy with log backups, skipping newer full and differential
-// backups. It returns newest, with which the copy starts again, only if a gap in the log chain or an unauthenticated
-// backup separates the copy from the log backups of newest.
+// planAlongLogs returns a plan that continues a secondary's partly restored copy with log backups. newest is the
+// archive's plan for the latest time. It can begin with a newer full or differential backup, and the copy would then
+// have to start again. So newest is returned only if it fits the copy, or if log backups cannot continue the copy
+// because of a gap or an unauthenticated backup.
 func (j *job) planAlongLogs(ctx context.Context, newest archive.Plan) (plan archive.Plan, err error) {
 	plan = newest
 	avoided := slices.Clone(j.refusedSets)
+	// Exclude one full or differential backup after another, until the plan begins with the sets that the copy has.
 	for err == nil && !j.beginsWithAppliedSets(plan.Steps) {
 		lastDataSet := plan.Steps[countDataSteps(plan.Steps)-1].Set
 		avoided = append(avoided, lastDataSet.ID)
@@ -80,7 +84,9 @@ func (j *job) planAlongLogs(ctx context.Context, newest archive.Plan) (plan arch
 	return plan, err
 }
 
-// Reopen makes a finished copy unfinished, so that its task applies the log backups that the store has got since.
+// Reopen marks the finished restore of a secondary's copy as unfinished. The next [Restorer.Ask] then applies the log
+// backups that have reached the store since. Reopen does nothing for another kind of restore, or for one that is
+// running or has failed.
 func (r *Restorer) Reopen(identity string) error {
 	note, noted := r.findNote(identity)
 	isCopy := noted && note.Outcome == ag.RestoreCopy
@@ -108,12 +114,17 @@ func (r *Restorer) Release(identity string) (done bool, err error) {
 	return true, r.deleteNote(identity)
 }
 
-// Discard drops a copy that has not joined a group, finished or not, and forgets its restore. Call it until it is done.
+// Discard drops a secondary's copy that has not joined the group, and forgets its restore. That happens in the
+// background, so call Discard until done is true.
 func (r *Restorer) Discard(identity string) (done bool, err error) {
-	if note, noted := r.findNote(identity); (!noted || note.Failure != nil) && !r.isActive(identity) {
+	// The note is the stored record of the restore. A failed restore has already cleaned up after itself.
+	note, noted := r.findNote(identity)
+	nothingToDrop := !noted || note.Failure != nil
+	if nothingToDrop && !r.isActive(identity) {
 		return r.Release(identity)
 	}
 
+	// Only an unfinished restore can be canceled, and the cancellation drops its database.
 	if err = r.Reopen(identity); err == nil {
 		r.Ask(ag.RestoreTask{Identity: identity, Cancel: true})
 	}

@@ -56,9 +56,10 @@ type fetcher struct {
 // stepRange has the indexes of the first and the last step that need a file.
 type stepRange struct{ first, last int }
 
-// prepareFolder deletes all files from the job's folder, except those that earlier attempts have downloaded for the
-// steps from first on. It keeps nothing beyond a step that has no file yet, because that step may need the space.
+// prepareFolder empties the job's folder in the spool, but keeps what earlier attempts have downloaded for the steps
+// from the index first on.
 func (f *fetcher) prepareFolder(first int) error {
+	// Every file starts as obsolete. The loop takes those that a step needs off the list.
 	obsolete, err := f.disk.List(f.folder)
 	for step := first; step < len(f.steps); step++ {
 		countBefore := len(obsolete)
@@ -68,6 +69,7 @@ func (f *fetcher) prepareFolder(first int) error {
 			})
 		}
 
+		// This step has no file yet. The files of later steps are deleted, because this step may need their space.
 		if len(obsolete) == countBefore {
 			break
 		}
@@ -80,7 +82,8 @@ func (f *fetcher) prepareFolder(first int) error {
 	return errors.Join(err, f.disk.Prepare(f.folder))
 }
 
-// startDownloads downloads from a step on. stop ends the downloads and waits for them.
+// startDownloads downloads the files of the steps in the background, beginning at the index first. stop cancels the
+// downloads and waits for them.
 func (f *fetcher) startDownloads(ctx context.Context, first int) (stop func()) {
 	f.ready = make([]chan error, len(f.steps))
 	f.released = make(chan struct{}, len(f.steps))
@@ -88,6 +91,7 @@ func (f *fetcher) startDownloads(ctx context.Context, first int) (stop func()) {
 		f.ready[i] = make(chan error, 1)
 	}
 
+	// One file can hold the sets of several steps. The first of them downloads it, and the last one deletes it.
 	f.uses = map[string]stepRange{}
 	for i := first; i < len(f.steps); i++ {
 		for _, file := range f.steps[i].Set.Files {
@@ -144,6 +148,8 @@ func (f *fetcher) dispatchDownloads(ctx context.Context, first int, downloads *s
 	}
 }
 
+// hasRoomFor reports whether the spool can take that many more bytes, besides the running downloads and the space
+// reserved for database files.
 func (f *fetcher) hasRoomFor(bytes int64) bool {
 	underWay := f.bytesInFlight.Load() // first, so that a download that ends in between counts twice instead of never
 	space, err := f.disk.Space()
@@ -189,6 +195,7 @@ func (f *fetcher) downloadWithRetries(ctx context.Context, download func() error
 		return err
 	}
 
+	// The meter shows the retry as the job's activity. The last download that stops retrying clears that text.
 	f.stalled.Add(1)
 	defer func() {
 		if f.stalled.Add(-1) == 0 {

@@ -46,7 +46,8 @@ func fileKeyOf(row mssql.Row) fileKey {
 	return fileKey{id: row.Int(tsql.FileID), logical: row.Text(tsql.FileLogical)}
 }
 
-// newLayout reads the server's folders and, if the database is begun, its files.
+// newLayout returns the layout for the files of the database name. It reads the server's default folders, and the files
+// that the database already has if databaseExists. tag makes the file names unique to this restore.
 func newLayout(ctx context.Context, conn mssql.Conn, name, tag string, databaseExists bool) (*fileLayout, error) {
 	folders, err := queryRows(ctx, conn, tsql.DefaultFolders())
 	if err != nil {
@@ -103,6 +104,7 @@ func (l *fileLayout) planMoves(
 		bytes[kind] += max(size, row.Int(tsql.FileBytes))
 
 		move := tsql.Move{Logical: key.logical, Path: l.pathFor(key.id, row.Text(tsql.FileType))}
+		// File 1 is the primary data file. It comes first, because its path later identifies the database.
 		if key.id == 1 {
 			moves = append([]tsql.Move{move}, moves...)
 		} else {
@@ -126,7 +128,7 @@ func (l *fileLayout) pathFor(id int64, kind string) string {
 	switch {
 	case kind == "L":
 		return path.Join(l.logFolder, name+".ldf")
-	case kind != "D": // a folder, such as that of memory-optimized tables
+	case kind != "D": // Other types are folders, as for memory-optimized tables, and get no extension.
 	case id == 1:
 		name += ".mdf"
 	default:

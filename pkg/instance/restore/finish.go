@@ -20,9 +20,11 @@ import (
 // errKeepDatabase is the failure of a restore whose database must stay, because applications can have written to it.
 var errKeepDatabase = errors.New("the database does not open, and is not dropped")
 
-// finishRestore gives a database that has all its backups the outcome that the task asks for. It can be repeated.
+// finishRestore completes a restore whose backups are all applied. It recovers and configures the database, deletes the
+// downloads, and saves the end in the note, the job's record on the disk. It is safe to repeat after an interruption.
 func (j *job) finishRestore(ctx context.Context, conn mssql.Conn) error {
 	note := j.note
+	// A secondary's copy must stay RESTORING, so that it can join the group.
 	if note.Outcome != ag.RestoreCopy {
 		j.meter.showActivity("recovering database %s", note.Name)
 
@@ -36,7 +38,8 @@ func (j *job) finishRestore(ctx context.Context, conn mssql.Conn) error {
 			return err
 		}
 
-		// Service Broker can start the activation procedures of queues, so the database must lose its rights first.
+		// Service Broker can start the activation procedures of queues. So it comes after configureDatabase, which
+		// removes the rights that the database had on its source server.
 		broker, err := j.restoreBrokerSetting(ctx, conn, db.name)
 		if err != nil {
 			return err
@@ -74,6 +77,7 @@ func (j *job) recoverDatabase(ctx context.Context, conn mssql.Conn) (*database, 
 			return nil, err
 		}
 
+		// The last argument keeps change data capture (KEEP_CDC), except on a small edition.
 		if err = (&restoreListener{}).run(ctx, conn,
 			tsql.RecoverRestored(db.name, firstFile(j.note), !target.edition().Small)); err != nil {
 			return nil, &stepError{what: "the last step (RESTORE WITH RECOVERY)", err: err}
@@ -98,12 +102,14 @@ func (j *job) recoverDatabase(ctx context.Context, conn mssql.Conn) (*database, 
 }
 
 // configureDatabase removes the rights that a recovered database had on its source server, and marks a side-by-side
-// copy. The data is restored by now, so a setting that the database refuses becomes a remark instead of a failure.
+// copy with an extended property. marked is true if that property was set. The data is restored by now, so a setting
+// that the database refuses becomes a remark instead of a failure.
 func (j *job) configureDatabase(
 	ctx context.Context,
 	conn mssql.Conn,
 	db *database,
 ) (remarks []string, marked bool, err error) {
+	// db comes from a query that lacks AUTO_CLOSE, the name of sa and the family, so read those too.
 	facts, err := findDatabase(ctx, conn, db.name)
 	if err != nil {
 		return nil, false, err
@@ -201,8 +207,8 @@ func (j *job) configureDatabase(
 	return remarks, marked, nil
 }
 
-// changeOwner changes the owner of a database. That needs rights on the server, so it must not run a trigger
-// of the database.
+// changeOwner makes login the owner of a database. It refuses if the change would fire a DDL trigger of that database,
+// because the trigger's code would run as sysadmin.
 func changeOwner(ctx context.Context, conn mssql.Conn, name, login string) error {
 	triggers, err := queryRows(ctx, conn, tsql.OwnerTrigger(name))
 	if err != nil {
@@ -235,15 +241,18 @@ func (r *Restorer) removeRestoredMark(ctx context.Context, conn mssql.Conn, name
 	return r.execInDatabase(ctx, name, tsql.UnmarkRestored())
 }
 
-// dropUnfinished drops the unfinished database and its files. It returns [errNotOurs] for one that has been opened.
+// dropUnfinished drops the database that this job has begun to restore, and deletes leftover files. It returns
+// [errNotOurs] if the database has been opened in the meantime.
 func (j *job) dropUnfinished(ctx context.Context, conn mssql.Conn) error {
 	db, err := findCreatedDatabase(ctx, conn, j.note)
 	if err != nil {
 		return err
 	}
 
+	// DataSteps counts the applied full and differential backups, so 0 means that the full backup never finished.
 	interrupted := j.note.DataSteps == 0
 	if db != nil {
+		// Save this before the drop. Otherwise a later attempt would conclude that a user has dropped the database.
 		j.note.DataSteps = 0
 		_ = j.saveNote(j.note) // on a full volume the database must still be dropped
 		if err := (&restoreListener{}).run(ctx, conn, tsql.DropUnfinished(db.name, firstFile(j.note))); err != nil {
@@ -265,7 +274,9 @@ func (j *job) dropUnfinished(ctx context.Context, conn mssql.Conn) error {
 	return nil
 }
 
-// abandonRestore removes what a failed or canceled job has created, and records the failure.
+// abandonRestore removes the downloads and the unfinished database of a job that has failed with cause,
+// or was canceled. A failure is saved in the note, the job's record on the disk. A canceled job deletes
+// its note, and answers Done.
 func (j *job) abandonRestore(ctx context.Context, cause error) ag.TaskAnswer {
 	j.reservedSpace.Store(nil)
 	j.meter.showActivity("removing the unfinished database")
@@ -275,6 +286,7 @@ func (j *job) abandonRestore(ctx context.Context, cause error) ag.TaskAnswer {
 		cleanupErr = errors.Join(cleanupErr, j.retryWhileUnreachable(ctx, j.dropUnfinished))
 	}
 
+	// The instance manager is stopping. Nothing is recorded, so the restore stays unfinished.
 	if ctx.Err() != nil {
 		return j.meter.progressAnswer()
 	}
@@ -298,6 +310,7 @@ func (j *job) abandonRestore(ctx context.Context, cause error) ag.TaskAnswer {
 	}
 
 	note := j.note
+	// The note is still empty if the job has failed before its first plan.
 	note.Identity = j.task.Identity
 
 	note.Ended = j.now()

@@ -25,7 +25,7 @@ type Followed interface {
 // change from one call to the next. To cancel it, use [Restorer.Ask].
 //
 // Until the database has its full backup, it is refused or fails like any restore. From then on a failure is only a
-// [Standing.Problem], and is tried again. The database is dropped only to start again from a full backup
+// [FollowStatus.Problem], and is tried again. The database is dropped only to start again from a full backup
 // that leads further.
 type Follow struct {
 	// Identity and Name are those of an [ag.RestoreTask]. Source is the name of the database in the backups.
@@ -33,7 +33,7 @@ type Follow struct {
 	Backups                Followed
 	// EnableBroker turns Service Broker on after the recovery, whatever the backups say.
 	EnableBroker bool
-	// Round makes the job poll at once whenever it changes. [Standing.Round] shows when that poll has ended.
+	// Round makes the job poll at once whenever it changes. [FollowStatus.Round] shows when that poll has ended.
 	Round string
 	// ShouldRecover is asked after each poll that leaves the database usable, also after one that has failed. If
 	// it returns true, the database is recovered. It is called from another goroutine, and only with a
@@ -57,7 +57,8 @@ type FollowStatus struct {
 	Problem string
 }
 
-// Current reports whether the database had all backups at the last poll.
+// Current reports whether the database can be recovered, and had all backups at the last poll. It is false if that poll
+// has found newer backups that do not continue the database (Newer).
 func (s FollowStatus) Current() bool {
 	lastPollSucceeded := !s.PolledAt.IsZero() && s.Problem == ""
 
@@ -73,13 +74,14 @@ type follower struct {
 	standing FollowStatus
 }
 
-// Follow starts or continues a restore that follows its backups. It does not wait. The answer is as that of
-// [Restorer.Ask], and is Running until the database is recovered. After a restart of the instance manager, the restore
-// continues with the next call.
+// Follow starts or continues a restore that keeps applying new backups, as in log shipping. It does not wait. The
+// answer is like that of [Restorer.Ask], and stays Running until the database is recovered. After a restart of the
+// instance manager, the restore continues with the next call.
 func (r *Restorer) Follow(request Follow) (ag.TaskAnswer, FollowStatus) {
 	shared := r.findOrAddFollower(request)
 
 	shared.mu.Lock()
+	// A caller changes Round to ask for an immediate poll of the backups.
 	if shared.request.Round != request.Round {
 		shared.wake.Signal()
 	}
@@ -95,7 +97,9 @@ func (r *Restorer) Follow(request Follow) (ag.TaskAnswer, FollowStatus) {
 	return answer, standing
 }
 
-// findOrAddFollower returns the follower of a request. A new one starts at the position that the note has.
+// findOrAddFollower returns the state that a log-shipping job shares with its caller, and creates it at
+// the first request. A new follower takes its status from the note, the restore's record on the disk, so
+// that the status survives a restart.
 func (r *Restorer) findOrAddFollower(request Follow) *follower {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -106,6 +110,7 @@ func (r *Restorer) findOrAddFollower(request Follow) *follower {
 
 	added := &follower{wake: local.NewWake(), request: request}
 	if note, _ := r.findNote(request.Identity); note.Following.Position != nil {
+		// While a set is only partly applied (Applying), the database cannot be recovered.
 		added.standing = FollowStatus{Usable: note.Following.Applying == nil, Last: note.Following.Position.Last}
 	}
 
@@ -121,6 +126,7 @@ func (f *follower) readState() (Follow, FollowStatus) {
 	return f.request, f.standing
 }
 
+// publishStanding stores the status that [Restorer.Follow] returns from now on.
 func (f *follower) publishStanding(s FollowStatus) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -32,8 +32,8 @@ type Foreign interface {
 	Record(*backup.RestoreReport)
 }
 
-// HeadersFolder is the folder of the spool for what [Foreign] backups download themselves. It outlasts a restart as
-// that of the job does.
+// HeadersFolder returns the folder in the spool for the files that [Foreign] backups download themselves. Like the
+// job's own folder, it survives a restart if a download in it can resume.
 func (r *Restorer) HeadersFolder(identity string) string {
 	return folderPrefix + "headers-" + tagOf(r.Identity.Pod, identity)
 }
@@ -48,8 +48,8 @@ func (j *job) foreignBackups() Foreign {
 		return nil
 	}
 
-	order, _ := j.follower.readState()
-	foreign, _ := order.Backups.(Foreign)
+	request, _ := j.follower.readState()
+	foreign, _ := request.Backups.(Foreign)
 
 	return foreign
 }
@@ -70,7 +70,7 @@ func (j *job) fileName(file chain.File) string {
 	return file.Key
 }
 
-// runVetted runs the statement that restores a set. The backups of another server run it through [Foreign.Vet].
+// runVetted runs the statement that restores a set. The backups of another server run it through [Foreign.RunVerified].
 func (s *stepRunner) runVetted(ctx context.Context, set *chain.Set, devices []string, statement func() error) error {
 	if foreign := s.foreignBackups(); foreign != nil {
 		return foreign.RunVerified(ctx, s.conn, set, devices, statement)
@@ -82,14 +82,15 @@ func (s *stepRunner) runVetted(ctx context.Context, set *chain.Set, devices []st
 // Running reports whether a restore has a job that has not ended.
 func (r *Restorer) Running(identity string) bool { return r.isActive(identity) }
 
-// HasBegun reports whether a restore is running, or has left a note.
+// HasBegun reports whether a restore is running, or has left its record (its note) on the data volume.
 func (r *Restorer) HasBegun(identity string) bool {
 	_, noted := r.findNote(identity)
 	return noted || r.isActive(identity)
 }
 
-// PlanOf describes a plan of [Foreign] backups, with what keeps this server from restoring it under a name. The plan
-// and the name can be empty. The files are in the spool already, except for pending bytes.
+// PlanOf returns the summary of a plan for another server's backups, with the obstacles that keep this server from
+// restoring them as the database name. The plan and the name can be empty. The backup files need no download, and
+// pending is how many of their bytes have not reached the spool yet.
 func (r *Restorer) PlanOf(
 	ctx context.Context,
 	name string,

@@ -70,8 +70,10 @@ func (r refusal) Error() string {
 	return strings.Join(texts, "\n")
 }
 
-// run carries out the job. When ctx ends first, the job stays as it is on the disk, and the answer is not final.
+// run carries out the restore: it applies the backups, then recovers the database, and cleans up after a failure. If
+// ctx ends first, because the instance manager stops, nothing is cleaned up and the answer is still Running.
 func (j *job) run(ctx context.Context) ag.TaskAnswer {
+	// The note is the job's record on the disk. If there is one, this job resumes an interrupted restore.
 	if note, found := j.findNote(j.task.Identity); found {
 		j.note = note
 		j.started.Store(true)
@@ -137,6 +139,7 @@ func (j *job) applyAllBackups(ctx context.Context) error {
 	for {
 		err := j.retryWhileUnreachable(ctx, j.planAndApply)
 
+		// The loop repeats only after a bad backup set, which planAndApply has added to refusedSets.
 		failure := asBadSetError(err)
 		if failure == nil {
 			return err
@@ -191,6 +194,7 @@ func (j *job) retryWhileUnreachable(ctx context.Context, work func(context.Conte
 func (j *job) planAndApply(ctx context.Context, conn mssql.Conn) error {
 	var steps []chain.Step
 	var err error
+	// started means that an earlier attempt has passed the checks and chosen the time to restore to.
 	if j.started.Load() {
 		steps, err = j.planAgain(ctx)
 	} else {
@@ -206,6 +210,7 @@ func (j *job) planAndApply(ctx context.Context, conn mssql.Conn) error {
 		return err
 	}
 
+	// The database's files do not exist yet, so keep other restores from counting on their space.
 	if first == 0 {
 		j.reservedSpace.Store(new(spaceForFiles(steps)))
 	}
@@ -224,6 +229,7 @@ func (j *job) planAndApply(ctx context.Context, conn mssql.Conn) error {
 		return err
 	}
 
+	// The note is the job's record on the disk. Complete counts in memory only once it is saved.
 	completed := j.note
 	completed.Complete = true
 	if err := j.saveNote(completed); err != nil {
@@ -242,6 +248,7 @@ func (j *job) planFirstTime(ctx context.Context, conn mssql.Conn) ([]chain.Step,
 
 	assessed, err := j.assessRestore(ctx, conn, j.task, mayBackUpFirst)
 	if err == nil && j.awaitGrowth(ctx, assessed.Obstacles) {
+		// The job has waited for larger volumes, so check again.
 		return j.planFirstTime(ctx, conn)
 	}
 
@@ -283,6 +290,7 @@ func (j *job) awaitGrowth(ctx context.Context, obstacles []backup.Obstacle) bool
 func (j *job) planAgain(ctx context.Context) ([]chain.Step, error) {
 	j.meter.showActivity("checking the backups")
 
+	// After a restart, reopen the archive and database that the first plan has saved in the job's note.
 	if j.backups == nil {
 		source := j.task.Source
 		source.Archive = j.note.Report.Archive
@@ -320,8 +328,9 @@ func (j *job) planAgain(ctx context.Context) ([]chain.Step, error) {
 	return plan.Steps, nil
 }
 
-// planToSameTime returns a plan that ends at until, the time of the first plan, even if the archive has newer backups
-// by now. Only a secondary's copy goes further. A plan that keeps the applied sets is preferred.
+// planToSameTime returns a plan for a restore that resumes. The plan ends at until, where the first plan ended, even if
+// the archive has newer backups by now. Only a secondary's copy goes further. A plan that begins with the sets already
+// applied is preferred, because any other plan makes the restore start again.
 func (j *job) planToSameTime(ctx context.Context, until time.Time) (archive.Plan, error) {
 	plan, err := j.backups.Plan(ctx, j.task.Source.At, j.refusedSets)
 	if err != nil {
@@ -334,6 +343,7 @@ func (j *job) planToSameTime(ctx context.Context, until time.Time) (archive.Plan
 	case j.task.Outcome == ag.RestoreCopy:
 		return j.planAlongLogs(ctx, plan)
 	case plan.Until.After(until):
+		// The archive has grown. If the new plan only adds steps to the old one, cut those off.
 		count := j.note.Steps
 		extendsOldPlan := count > 0 && j.beginsWithAppliedSets(plan.Steps)
 		if extendsOldPlan && plan.Steps[count-1].Set.Reach().Equal(until) {
@@ -367,13 +377,14 @@ func (j *job) recordPlan(steps []chain.Step, until time.Time, notes []string) {
 	j.note.Simple = steps[len(steps)-1].Set.RecoveryModel == chain.Simple
 }
 
-// beginsWithAppliedSets reports whether steps begin with all sets that the database can contain.
+// beginsWithAppliedSets reports whether steps begin with all backup sets that the database may already contain, so that
+// the restore can resume with steps. The job's note has the number of those sets, and a hash of their IDs.
 func (j *job) beginsWithAppliedSets(steps []chain.Step) bool {
 	return len(steps) >= j.note.Steps && digestSteps(steps[:j.note.Steps]) == j.note.Digest
 }
 
-// prepareResume returns the index of the first step that the database does not have, and counts the attempt in the
-// job's note.
+// prepareResume returns the index of the first step that the database does not have. It counts the attempt in the note,
+// the job's record on the disk, and fails after maxTries attempts at the same step.
 func (j *job) prepareResume(ctx context.Context, conn mssql.Conn, steps []chain.Step) (int, error) {
 	first, err := j.findFirstStepOrDrop(ctx, conn, steps)
 	if err != nil {
@@ -395,6 +406,7 @@ func (j *job) prepareResume(ctx context.Context, conn mssql.Conn, steps []chain.
 
 	note.Steps = len(steps)
 	note.Digest = digestSteps(steps)
+	// The note is first saved when it names the database's files, which is just before the first RESTORE.
 	if len(note.Files) == 0 {
 		return first, nil
 	}
@@ -409,6 +421,7 @@ func (j *job) findFirstStepOrDrop(ctx context.Context, conn mssql.Conn, steps []
 	switch {
 	case err != nil:
 		return 0, err
+		// DataSteps, in the job's stored note, counts the full and differential backups that are applied.
 	case db == nil && j.note.DataSteps > 0:
 		return 0, fmt.Errorf("database %s was dropped while it was being restored", j.task.Name)
 	case db != nil && db.state == ag.DatabaseOnline:
@@ -420,7 +433,8 @@ func (j *job) findFirstStepOrDrop(ctx context.Context, conn mssql.Conn, steps []
 		return 0, j.dropUnfinished(ctx, conn)
 	}
 
-	// The note counts only full and differential backups. The database's LSN tells which log backups it has.
+	// Once all full and differential backups are applied, skip each log backup that ends at or before redoStart, the
+	// LSN at which the database continues.
 	first := j.note.DataSteps
 	for first >= countDataSteps(steps) && first < len(steps) && !db.redoStart.Less(steps[first].Set.LastLSN) {
 		first++

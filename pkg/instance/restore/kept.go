@@ -26,7 +26,8 @@ func (r *Restorer) downloadedBytes(identity string) (bytes int64) {
 	return bytes
 }
 
-// clearSpool deletes the folders of an earlier run, and returns those that stay because a download in them can resume.
+// clearSpool deletes the folders that restores have left in the spool before the instance manager restarted. A folder
+// with a download journal stays, because that download can resume. The result names the folders that stay.
 func (r *Restorer) clearSpool() (kept []string) {
 	disk := r.deps.Site.Disk
 	folders, err := disk.List("")

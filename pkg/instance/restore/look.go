@@ -44,7 +44,8 @@ type poller struct {
 	plannedForNewer, plannedAt time.Time
 }
 
-// followBackups polls for new backups and applies them, until [Follow.Ends] asks for the recovery or an error is fatal.
+// followBackups polls for new backups and applies them, until [Follow.ShouldRecover] asks for the
+// recovery or an error is fatal.
 func (j *job) followBackups(ctx context.Context) error {
 	poll := &poller{job: j}
 	for {
@@ -56,6 +57,7 @@ func (j *job) followBackups(ctx context.Context) error {
 		err := poll.pollOnce(ctx)
 
 		// When the instance manager stops, the downloads stay, so that its next run can resume them.
+		// A cancellation ends ctx too, but then the downloads are deleted.
 		if foreign := j.foreignBackups(); foreign != nil && (ctx.Err() == nil || j.canceled.Err() != nil) {
 			foreign.RemoveDownloads()
 		}
@@ -68,12 +70,13 @@ func (j *job) followBackups(ctx context.Context) error {
 			return err
 		}
 
-		standing := poll.standingAfter(err)
-		standing.PolledAt = began
-		standing.Round = request.Round
-		j.follower.publishStanding(standing)
+		// Tell the caller how far the database has come, and which of its requests (Round) this poll has served.
+		status := poll.standingAfter(err)
+		status.PolledAt = began
+		status.Round = request.Round
+		j.follower.publishStanding(status)
 
-		if standing.Usable && request.ShouldRecover(standing) {
+		if status.Usable && request.ShouldRecover(status) {
 			err = j.markFollowingComplete(request)
 			if err == nil {
 				return nil
@@ -81,7 +84,7 @@ func (j *job) followBackups(ctx context.Context) error {
 		}
 
 		if foreign := j.foreignBackups(); foreign != nil {
-			if err := foreign.CheckCanFinish(standing); err != nil {
+			if err := foreign.CheckCanFinish(status); err != nil {
 				return err
 			}
 		}
@@ -120,21 +123,24 @@ func (p *poller) isFatal(err error) bool {
 		return true
 	}
 
+	// Position is set once the full backup is applied. A restart from a newer full backup clears it again.
 	hadFullBackup := p.note.Following.Position != nil || p.note.Following.Restarts > 0
 	if err == nil || hadFullBackup {
 		return false
 	}
 
 	if _, refused := errors.AsType[refusal](err); refused {
+		// A refusal is final only before the restore has first passed its checks.
 		return !p.started.Load()
 	}
 
 	return !isServerUnreachable(err) && !isStoreUnreachable(err)
 }
 
-// standingAfter returns how far the database has come after a poll that ended with err.
+// standingAfter returns the status of a log-shipping restore after a poll that ended with err.
 func (p *poller) standingAfter(err error) FollowStatus {
 	following := p.note.Following
+	// The database can be recovered if it has its full backup (Position), and no set is partly applied (Applying).
 	standing := FollowStatus{
 		Usable: following.Position != nil && following.Applying == nil,
 		Newer:  p.lastContinuation.Newer,
@@ -176,7 +182,7 @@ func (p *poller) pauseBeforeRetry(err error) time.Duration {
 		return 2 * minRetryPause
 	}
 
-	// Repeating a full backup or an interrupted statement is costly.
+	// It is costly to repeat the full backup (no Position yet) or a partly applied set (Applying).
 	_, stepFailed := errors.AsType[*stepError](err)
 	if stepFailed && (p.note.Following.Position == nil || p.note.Following.Applying != nil) {
 		return costlyRetryInterval
@@ -206,6 +212,8 @@ func (p *poller) pollOnce(ctx context.Context) (err error) {
 // applyNewBackups creates the database if it has no full backup yet. Otherwise it applies the backups that continue
 // the database, and considers starting again if there are newer backups that do not.
 func (p *poller) applyNewBackups(ctx context.Context) error {
+	// Position is how far the database has come, or nil before its full backup. Applying is a set whose
+	// statement was interrupted.
 	following := &p.note.Following
 
 	db, err := findCreatedDatabase(ctx, p.conn, p.note)
@@ -247,6 +255,7 @@ func (p *poller) applyNewBackups(ctx context.Context) error {
 		return err
 	}
 
+	// Newer is set if there are later backups that do not continue the database.
 	if next.Newer.IsZero() {
 		return nil
 	}
@@ -257,6 +266,7 @@ func (p *poller) applyNewBackups(ctx context.Context) error {
 // checkAndCreate checks the name and the backups, and creates the database unless there is an obstacle.
 func (p *poller) checkAndCreate(ctx context.Context) error {
 	assessed := &assessment{}
+	// Once the restore has started, the database of that name can be the job's own.
 	if !p.started.Load() {
 		if err := p.checkName(ctx, p.conn, assessed, p.task); err != nil {
 			return err
@@ -283,7 +293,7 @@ func (p *poller) checkAndCreate(ctx context.Context) error {
 	return p.createFromPlan(ctx, plan)
 }
 
-// createFromPlan restores a plan in the place of whatever the job has restored so far.
+// createFromPlan drops whatever the job has restored so far, and restores the plan from its full backup.
 func (p *poller) createFromPlan(ctx context.Context, plan archive.Plan) error {
 	if !p.started.Load() {
 		p.note = volume.RestoreNote{
@@ -318,8 +328,10 @@ func (p *poller) repeatInterruptedStep(ctx context.Context) error {
 	return errors.Join(err, p.saveNote(p.note))
 }
 
-// restartIfFurther recreates the database if a plan from a full backup reaches a later time than the database has.
+// restartIfFurther handles newer backups that do not continue the database. If a plan from a full backup reaches a
+// later time than the database has, it drops the database and restores that plan.
 func (p *poller) restartIfFurther(ctx context.Context) error {
+	// Planning is costly, so a fruitless search is repeated only after a pause, or when a newer backup appears.
 	plannedRecently := p.plannedForNewer.Equal(p.lastContinuation.Newer) &&
 		p.now().Sub(p.plannedAt) < costlyRetryInterval
 	if plannedRecently {
@@ -425,6 +437,7 @@ func (p *poller) checkAndApply(ctx context.Context, steps []chain.Step) error {
 	err := p.checkSteps(ctx, steps, createsDatabase)
 	obstacles, _ := errors.AsType[refusal](err)
 	if p.awaitGrowth(ctx, obstacles) {
+		// The job has waited for larger volumes, so check again.
 		return p.checkAndApply(ctx, steps)
 	}
 
@@ -447,6 +460,7 @@ func (p *poller) checkAndApply(ctx context.Context, steps []chain.Step) error {
 
 		defer release()
 	} else {
+		// The database can already be recovered, so an unreachable store must not block the job.
 		p.backups = failFastBackups{p.source}
 	}
 
@@ -454,10 +468,12 @@ func (p *poller) checkAndApply(ctx context.Context, steps []chain.Step) error {
 	if failure := asBadSetError(err); failure != nil {
 		p.Log.Warn("Backup cannot be used", "database", p.task.Name, "err", err.Error())
 
+		// Avoid this set from now on, and remember only the most recent bad sets.
 		if createsDatabase || isObjectUnusable(err) {
 			p.refusedSets = p.refusedSets[max(len(p.refusedSets)-maxRefusedSets, 0):]
 			p.refusedSets = append(p.refusedSets, steps[failure.index].Set.ID)
 		} else {
+			// The file is intact, but SQL Server says that it does not continue the database.
 			p.logRejected = true
 		}
 	}
@@ -465,7 +481,8 @@ func (p *poller) checkAndApply(ctx context.Context, steps []chain.Step) error {
 	return err
 }
 
-// savePosition saves head, the last set of a continuation, as the database's position, unless nothing has changed.
+// savePosition saves on the disk that head is the newest backup set in the database. head can be new even if the poll
+// has applied no step, because a log backup that adds nothing is not restored.
 func (p *poller) savePosition(head chain.Set) error {
 	if len(p.lastContinuation.Steps) == 0 && head.ID == p.note.Following.Position.Last.ID {
 		return nil

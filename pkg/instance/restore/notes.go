@@ -18,6 +18,7 @@ import (
 // prevents a repetition.
 const noteRetention = 30 * 24 * time.Hour
 
+// findNote returns the note of a restore, which is its record on the data volume, and whether there is one.
 func (r *Restorer) findNote(identity string) (volume.RestoreNote, bool) {
 	for _, note := range r.Objects.Get().Restores {
 		if note.Identity == identity {
@@ -40,7 +41,8 @@ func (r *Restorer) deleteNote(identity string) error {
 	return r.replaceNote(identity)
 }
 
-// replaceNote replaces the note of a restore, or deletes it if no replacement is given. It also deletes expired notes.
+// replaceNote replaces the note (the stored record) of a restore, or deletes it if no replacement is given. It also
+// deletes the notes of restores that ended more than noteRetention ago.
 func (r *Restorer) replaceNote(identity string, replacement ...volume.RestoreNote) error {
 	now := r.now()
 	isObsolete := func(note volume.RestoreNote) bool {
@@ -59,7 +61,8 @@ func (r *Restorer) replaceNote(identity string, replacement ...volume.RestoreNot
 // firstFile returns the name of the primary data file, which identifies the database that a restore has created.
 func firstFile(note volume.RestoreNote) string { return path.Base(note.Files[0]) }
 
-// findCreatedDatabase returns the database that a restore has created, under whichever name, or nil.
+// findCreatedDatabase returns the database that the restore in note has created, or nil. It finds the database by its
+// primary data file, because a user can rename the database, or create another one with its name.
 func findCreatedDatabase(ctx context.Context, conn mssql.Conn, note volume.RestoreNote) (*database, error) {
 	if len(note.Files) == 0 {
 		return nil, nil

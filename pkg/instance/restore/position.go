@@ -7,15 +7,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// runTrackingPosition runs the statement that restores a set, and updates the position of a job that follows.
+// runTrackingPosition runs the statement that restores a backup set. For a log-shipping job (one with a follower), it
+// also tracks how far the database has come.
 //
-// Such a job first saves in its note which set it is applying. After a crash the database can contain any part of that
-// set, and a later failover of the source can leave that part out of the source's history.
+// Before the statement, such a job saves the set as Applying in its note, its record on the disk. After a crash, the
+// database can contain any part of that set, so exactly that set must be repeated. Another set may not do: a failover
+// of the source can leave that part out of the source's history.
 func (j *job) runTrackingPosition(set *chain.Set, statement func() error) error {
 	if j.follower == nil {
 		return statement()
 	}
 
+	// Applying is still set if an earlier statement for this set was interrupted.
 	isRepetition := j.note.Following.Applying != nil
 	if set.Kind != chain.Full && !isRepetition {
 		next := j.note
@@ -42,9 +45,11 @@ func (j *job) runTrackingPosition(set *chain.Set, statement func() error) error 
 	return err
 }
 
-// advancePosition notes in memory that the database contains a set.
+// advancePosition records that the database now contains a backup set. It changes the job's note only in memory, and
+// the caller saves the note.
 func (j *job) advancePosition(set *chain.Set) {
 	at := chain.Position{Last: *set, Base: set.SetGUID}
+	// Base identifies the full backup that created the database, so only the first set determines it.
 	if was := j.note.Following.Position; was != nil {
 		at.Base = was.Base
 	}

@@ -28,13 +28,15 @@ const (
 	longestFullPause  = 24 * time.Hour
 )
 
-// canHaveNewCommits reports whether a database can have commits that a new backup would save. A damaged database can,
-// in its transaction log. db is nil if the database does not exist.
+// canHaveNewCommits reports whether a database can have commits that a new backup would save. db is nil
+// if the database does not exist.
 func (r *Restorer) canHaveNewCommits(ctx context.Context, db *database) (bool, error) {
 	switch {
 	case db == nil || r.Objects.Get().Copies().Has(db.name):
+		// Copies are the extra databases of restores and replacements, which applications do not use.
 		return false, nil
 	case db.state != ag.DatabaseOnline:
+		// The transaction log of a damaged database can still be backed up.
 		return db.hasLog(), nil
 	case db.isGrouped || r.Config.Group == "":
 		return true, nil
@@ -52,14 +54,16 @@ func (r *Restorer) canHaveNewCommits(ctx context.Context, db *database) (bool, e
 		return false, err
 	}
 
+	// Only the error of such a copy means no.
 	return err == nil || !mssql.AsError(err).Has(msgNotInRole), nil
 }
 
-// canLogBackupExtend reports whether a log backup of the running database is expected to continue a plan
-// for the latest moment.
+// canLogBackupExtend reports whether a new log backup of the live database is expected to continue latest, the plan for
+// the latest time in the archive.
 func (a *assessment) canLogBackupExtend(latest archive.Plan) bool {
 	db := a.liveDatabase
 
+	// Newer is set if the archive has later backups that the plan cannot reach, so the log chain is broken.
 	if !db.hasLog() || !latest.Newer.IsZero() {
 		return false
 	}
@@ -68,20 +72,24 @@ func (a *assessment) canLogBackupExtend(latest archive.Plan) bool {
 	return db.family == "" || strings.EqualFold(db.family, latest.Steps[0].Set.Family)
 }
 
-// planBeforeNextLog is for a requested time that the archive does not reach. It returns the plan that a new log backup
-// would continue to that time. It returns false if the time lies before the newest log backup, or on a recovery fork
-// that the database has left.
+// planBeforeNextLog returns the plan that a new log backup would continue to the requested time. failure says why the
+// archive does not reach that time yet. The bool is false if no new log backup can help: for example, the time lies
+// before the newest log backup, or on a recovery fork that the database has left.
 func (a *assessment) planBeforeNextLog(ctx context.Context, failure *archive.PlanError) (archive.Plan, bool) {
+	// Passed means that no future log backup can cover the time.
 	if failure.Passed || (failure.Reason != chain.TooLate && failure.Reason != chain.MissingLog) {
 		return archive.Plan{}, false
 	}
 
 	latest, err := a.backups.Plan(ctx, time.Time{}, nil)
+	// TooLate means that the time lies after all backups, so the new log backup continues the latest plan.
 	if err != nil || failure.Reason == chain.TooLate {
 		return latest, err == nil
 	}
 
-	// A full or differential backup after the moment makes the log that is not backed up yet look missing.
+	// The reason is MissingLog: the time lies in a gap from failure.Before to failure.After. If the
+	// archive ends with a full or differential backup, the log of that gap may just not be backed up yet.
+	// If it ends with a log backup, the gap is real.
 	if failure.Before.IsZero() || failure.After.IsZero() || latest.Steps[len(latest.Steps)-1].Set.Kind == chain.Log {
 		return archive.Plan{}, false
 	}
@@ -94,6 +102,7 @@ func (a *assessment) planBeforeNextLog(ctx context.Context, failure *archive.Pla
 // needsLogBackupToBeExact reports whether a plan can lack commits that were made while its last backup ran, and a log
 // backup of the running database would add them.
 func (a *assessment) needsLogBackupToBeExact(plan archive.Plan, source backup.Source) bool {
+	// UnprovenAfter is set if the plan can lack such commits. A backup requested by name is restored as it is.
 	if plan.UnprovenAfter.IsZero() || source.Backup != "" || a.liveDatabase == nil {
 		return false
 	}
@@ -163,6 +172,7 @@ func (j *job) backUpAndReassess(ctx context.Context, conn mssql.Conn, before *as
 			return err
 		})
 
+		// A full backup is pointless if there is a plan now, or if the store cannot be read.
 		if err != nil || len(after.steps) > 0 || after.hasObstacle(backup.ObstacleStore) {
 			return after, err
 		}

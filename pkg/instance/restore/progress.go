@@ -112,7 +112,8 @@ func (m *progressMeter) recordStep(step int, applying bool, percent int) {
 	m.applying = applying
 	m.applied = float64(percent) / 100
 
-	// A data backup can take hours. A log that fails halfway is tried again so soon that it must stay stalled.
+	// Progress within a full or differential backup ends a reported stall, because that step can take hours. Progress
+	// within a log backup does not: one that keeps failing halfway would clear the stall at each retry.
 	if percent > 0 && m.steps[step].Set.Kind != chain.Log {
 		m.retries = Retries{}
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // openBackups opens the backups for a restore with an outcome. A secondary's copy becomes production data without
-// anyone having asked for a restore, so it is made only from backups that the group is proven to have written.
+// anyone having asked for a restore. So its backups are authenticated: their MAC must show that the group wrote them.
 func (r *Restorer) openBackups(
 	ctx context.Context,
 	source backup.Source,
@@ -25,6 +25,7 @@ func (r *Restorer) openBackups(
 		return nil, err
 	}
 
+	// Omit turns safety rules off, and is empty except in tests.
 	if outcome == ag.RestoreCopy && !r.Omit.Has(ag.FeatureCheckMAC) {
 		backups.checkSteps = func(steps []chain.Step) error { return r.authenticateSteps(backups.archive, steps) }
 	}

@@ -96,6 +96,7 @@ func (r *Restorer) Ask(task ag.RestoreTask) ag.TaskAnswer {
 		delete(r.followers, task.Identity)
 	}
 
+	// queued is the job in memory, which a restart loses. The note is the restore's record on the disk.
 	queued := r.entries[task.Identity]
 	note, hasNote := r.findNote(task.Identity)
 	hasEnded := hasNote && !note.Ended.IsZero()
@@ -105,6 +106,7 @@ func (r *Restorer) Ask(task ag.RestoreTask) ag.TaskAnswer {
 	case queued != nil && queued.ended.IsZero():
 		// The job is still running.
 	case hasEnded && (note.Failure == nil || !task.Cancel):
+		// The result stands. A successful restore cannot be canceled afterward.
 		return finalAnswer(note)
 	case task.Cancel && !hasNote:
 		if wasCanceled || r.downloadedBytes(task.Identity) <= 0 {
@@ -114,6 +116,7 @@ func (r *Restorer) Ask(task ag.RestoreTask) ag.TaskAnswer {
 		// There is no database yet, but a canceled job must delete the downloads.
 		queued = r.enqueueJob(task, ag.TaskAnswer{})
 	case task.Cancel && hasEnded:
+		// The restore has failed, and has already cleaned up.
 		return ag.TaskAnswer{State: ag.TaskDone}
 	case task.Cancel:
 		// A canceled job drops the database of the interrupted restore.
@@ -122,6 +125,7 @@ func (r *Restorer) Ask(task ag.RestoreTask) ag.TaskAnswer {
 	case queued == nil || wasCanceled:
 		queued = r.enqueueJob(task, ag.TaskAnswer{})
 	case queued.answer.State == ag.TaskRefused && now.Sub(queued.ended) >= recheckRefusalAfter:
+		// Check a refused restore again. The new job inherits lastFull, which limits how often it takes a full backup.
 		lastFull := queued.job.lastFull
 		queued = r.enqueueJob(task, queued.answer)
 		queued.job.lastFull = lastFull
@@ -192,6 +196,7 @@ func (r *Restorer) reservedBytes(except string) spool.Need {
 
 // Loop runs the restores until ctx ends, and then waits for them to stop.
 func (r *Restorer) Loop(ctx context.Context) {
+	// Downloads from before a restart are kept for a while. The sweep deletes those that no restore is using.
 	keptFolders := r.clearSpool()
 	sweep := time.NewTicker(downloadRetention)
 	defer sweep.Stop()

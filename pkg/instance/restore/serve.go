@@ -34,7 +34,8 @@ type planLimiter struct {
 	next time.Duration
 }
 
-// ServePlan answers [managerapi.PathRestorePlan].
+// ServePlan answers [managerapi.PathRestorePlan] with what a restore would do. Its callers are not authenticated, so it
+// limits their load: one plan at a time, and after each a pause as long as the plan took.
 func (r *Restorer) ServePlan(w http.ResponseWriter, req *http.Request) {
 	query, err := managerapi.ParsePlanQuery(req.URL.Query())
 	if err != nil {
@@ -121,7 +122,7 @@ func (r *Restorer) Plan(ctx context.Context, query managerapi.PlanQuery) (backup
 	// Add the time ranges to which the database can be restored.
 	assessed.Zone = cmp.Or(assessed.backups.policy.Zone, "UTC")
 	timeline, _, err := assessed.backups.archive.TimelineOf(ctx, assessed.Database)
-	// A server that has the certificates can restore what the archive alone cannot.
+	// Cut the ranges whose certificates the archive has lost, but only if this server lacks a certificate too.
 	if err == nil && assessed.hasObstacle(backup.ObstacleCertificate) {
 		_, err = assessed.backups.archive.CutLostCertificates(ctx, &timeline)
 	}

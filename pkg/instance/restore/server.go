@@ -169,7 +169,8 @@ type restoreListener struct {
 	refused, needsNext bool
 }
 
-// run sends a guarded statement that has no time limit. It returns errNotOurs if the guard has refused the statement.
+// run sends a RESTORE or DROP statement, without a time limit. The batch has a guard, a condition in T-SQL that the
+// database is the one this restore has created. run returns errNotOurs if the guard has refused the statement.
 func (l *restoreListener) run(ctx context.Context, conn mssql.Conn, batch string) (err error) {
 	if s, streams := conn.(mssql.Streamer); streams {
 		err = s.Stream(ctx, batch, l)
@@ -182,7 +183,7 @@ func (l *restoreListener) run(ctx context.Context, conn mssql.Conn, batch string
 	}
 
 	if err != nil && mssql.AsError(err).Has(msgNoHistory) && !isServerUnreachable(err) {
-		return nil // only the row in msdb is missing
+		return nil // The statement has worked, and only its history row in msdb is missing.
 	}
 
 	return err
@@ -210,14 +211,15 @@ func (*restoreListener) Row([]any) error      { return nil }
 func (*restoreListener) End() error           { return nil }
 func (*restoreListener) Affected(int64) error { return nil }
 
-// isServerUnreachable reports whether an error comes from the connection or from a server that is stopping, and
-// not from the restore.
+// isServerUnreachable reports whether err is a temporary failure of SQL Server, after which a restore tries again: a
+// failed connection, a shutdown, a lock timeout or a deadlock.
 func isServerUnreachable(err error) bool {
 	e, ofServer := errors.AsType[*ag.Error](err)
 	switch {
 	case !ofServer || e.Kind == ag.ErrPerson:
 		return false
 	case e.Kind == ag.ErrMsg:
+		// SQL Server has answered with an error message. Only these messages are temporary.
 		return slices.ContainsFunc([]int32{msgSessionEnded, msgShuttingDown, msgLockTimeout, msgDeadlock}, e.Has)
 	}
 
