@@ -25,8 +25,8 @@ type loopSet int
 
 const (
 	podOnly         loopSet = iota
-	simulated               // also in [Loops.Simulated]
-	operatorSupport         // also in [Loops.Duties]
+	simulated               // also in [Loops.SimulatedLoops]
+	operatorSupport         // also in [Loops.OperatorSupportLoops]
 )
 
 // allLoops returns all background loops in the order of their start. The simulation's digests depend on that order.

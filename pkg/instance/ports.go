@@ -39,7 +39,7 @@ type Ports struct {
 	Reach func(ctx context.Context, address string) error
 	// Peers calls the other instance managers.
 	Peers local.PeerClient
-	// Lists asks them for their logins and jobs. Only [Loops.Duties] need it.
+	// Lists asks them for their logins and jobs. Only [Loops.OperatorSupportLoops] need it.
 	Lists serverobjects.Lister
 	// Spool is the disk and the store for backups. With the zero value, the run has no loops for them.
 	Spool spool.Ports
@@ -151,15 +151,15 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 // SimulatedLoops returns the loops that the simulation runs. Start each in its own goroutine.
 func (l *Loops) SimulatedLoops() []func(context.Context) { return l.loopsInSet(simulated) }
 
-// OperatorSupportLoops returns the loops that a replica of a group needs besides [Loops.Simulated] to work with a real
-// operator. They create and copy logins, and fill the status. A caller that runs them must not call
+// OperatorSupportLoops returns the loops that a replica of a group needs besides [Loops.SimulatedLoops] to work with a
+// real operator. They create and copy logins, and fill the status. A caller that runs them must not call
 // [Loops.ServerAccepts].
 func (l *Loops) OperatorSupportLoops() []func(context.Context) { return l.loopsInSet(operatorSupport) }
 
-// QueueLoop runs only the loop of [Loops.Duties] that measures the send and redo queues.
+// QueueLoop runs only the loop of [Loops.OperatorSupportLoops] that measures the send and redo queues.
 func (l *Loops) QueueLoop(ctx context.Context) { l.m.monitor.QueueLoop(ctx) }
 
-// KeyLoop runs only the loop of [Loops.Duties] that reads certificates and master keys.
+// KeyLoop runs only the loop of [Loops.OperatorSupportLoops] that reads certificates and master keys.
 func (l *Loops) KeyLoop(ctx context.Context) { l.m.keys.Loop(ctx) }
 
 // loopsInSet returns the enabled loops of one set. A simulated standalone server also gets the loops of a group.

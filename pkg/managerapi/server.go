@@ -24,7 +24,7 @@ import (
 type Handler interface {
 	Status(ctx context.Context) ag.ManagerStatus
 	// PollChanges is the only call that delays its response. It waits until the count of changes differs from change,
-	// the last reading is stale, ctx ends, or ag.ChangePollHold has passed. See [Counter].
+	// the last reading is stale, ctx ends, or ag.ChangePollHold has passed. See [ChangeCounter].
 	PollChanges(ctx context.Context, change int64) ag.ChangePoll
 	Seal(ctx context.Context, r SealRequest) (SealAnswer, error)
 	Failsafe(ctx context.Context, r FailsafeRequest) (FailsafeAnswer, error)

@@ -260,7 +260,7 @@ func (r *reader) withoutCopiesBesideGroup(
 	return left, nil
 }
 
-// markWindowsBesideGroup sets [backup.Window.IsBesideGroup] in each window of a timeline, by the state at
+// markWindowsBesideGroup sets [backup.Window.BesideGroup] in each window of a timeline, by the state at
 // the window's end.
 func (r *reader) markWindowsBesideGroup(ctx context.Context, timeline backup.Timeline, folders []string) error {
 	for _, listed := range timeline.Databases {

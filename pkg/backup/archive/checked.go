@@ -19,7 +19,7 @@ type CheckedTail struct {
 	Census Census
 }
 
-// Census is the number of complete sets in the newest chain of a database. [Archive.Unchanged] compares
+// Census is the number of complete sets in the newest chain of a database. [Archive.MatchesCensus] compares
 // it with the store.
 type Census struct {
 	folder string

@@ -1,5 +1,5 @@
 // Package chain chooses the backups that restore a database to a moment. It is pure: it reads no store and no clock.
-// Begin reading at [Plan]. [Windows], [Next], [Continues] and [Keep] ask other questions about the same [Archive].
+// Begin reading at [Plan]. [Windows], [Next], [FindHoleBefore] and [Keep] ask other questions about the same [Archive].
 //
 // The package uses these words:
 //   - A set is one backup: full, differential or log. Its reach is the latest moment to which it restores.

@@ -55,7 +55,7 @@ func openSession(ctx context.Context, exec Exec) *session {
 }
 
 // readReplies records the receiver's marks until the session ends. It returns nil after the reply Done. It stops the
-// session if no reply arrives for the time [Silence].
+// session if no reply arrives for the time [ResponseTimeout].
 func (s *session) readReplies(replies io.Reader) error {
 	watchdog := time.AfterFunc(ResponseTimeout, func() { s.stop(errNoResponse) })
 	defer watchdog.Stop()

@@ -451,7 +451,8 @@ type gate struct {
 	open    chan struct{}
 }
 
-// waitAtGate blocks until enough requests for the resource have arrived, if the test called [API.Together] for it.
+// waitAtGate blocks until enough requests for the resource have arrived, if the test called
+// [API.RequireConcurrent] for it.
 func (a *API) waitAtGate(ctx context.Context, resource string) {
 	a.mu.Lock()
 

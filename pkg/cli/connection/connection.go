@@ -110,7 +110,7 @@ func (c *Connection) UseExternalAddress(host string, port int32) {
 	c.Dir = "."
 }
 
-// loginTimeout limits a login, including the tunnel in [Connection.Try].
+// loginTimeout limits a login, including the tunnel in [Connection.TryLogin].
 const loginTimeout = 20 * time.Second
 
 // TryLogin logs in to a pod as the application will: with the same login, database, CA and name of the server.

@@ -2,7 +2,7 @@
 // declares something on a server. This package finds that server and its primary, handles finalizers and duplicates,
 // sends tasks to the instance manager, and writes the common part of the status.
 //
-// Begin reading at [Over], which runs one pass.
+// Begin reading at [Reconcile], which runs one pass.
 package declared
 
 import (

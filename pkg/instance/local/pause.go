@@ -26,8 +26,8 @@ func (srv *Server) UntilNextRound(interval time.Duration) time.Duration {
 	return interval - elapsed%interval
 }
 
-// Pause waits until the next round of a loop with this interval; see [Server.Until]. It returns false if ctx ends
-// first.
+// Pause waits until the next round of a loop with this interval; see [Server.UntilNextRound]. It returns
+// false if ctx ends first.
 func (srv *Server) Pause(ctx context.Context, interval time.Duration) bool {
 	return Sleep(ctx, srv.UntilNextRound(interval))
 }

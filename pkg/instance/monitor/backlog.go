@@ -80,7 +80,7 @@ func isRecovering(c managerapi.Copy) bool {
 	return c.State == string(ag.DatabaseRecovering) || c.Sync == ag.SyncInitializing
 }
 
-// backlogRows are the results of [tsql.Backlog] and [tsql.Reverting].
+// backlogRows are the results of [tsql.Backlog] and [tsql.UndoProgress].
 type backlogRows struct{ transactions, requests, reverts []mssql.Row }
 
 func readBacklog(ctx context.Context, session *local.Session, includeReverts bool) (rows backlogRows, err error) {

@@ -64,8 +64,8 @@ func (p *Process) lowerPriority() {
 	_ = os.WriteFile(fmt.Sprintf("/proc/%d/oom_score_adj", p.PID), []byte("1000"), 0)
 }
 
-// LowerOwnPriority gives the calling process the low priorities of a process that [Reaper.Helper] starts. It addresses
-// each thread, because a process that the kubelet has started need not lead its process group.
+// LowerOwnPriority gives the calling process the low priorities of a process that [Reaper.HelperStarter] starts. It
+// addresses each thread, because a process that the kubelet has started need not lead its process group.
 func LowerOwnPriority() {
 	threads, _ := os.ReadDir("/proc/self/task")
 	for _, thread := range threads {

@@ -11,7 +11,7 @@ import (
 // other lacks.
 //
 // The side with fewer replicas comes first, because no replica has followed the forced primary for long. Within a side,
-// the [Newer] replica comes first.
+// the [CompareReplicas] replica comes first.
 func (s Snapshot) Forked() (database string, sides [][]string) {
 	forks := s.groupReplicasByFork()
 

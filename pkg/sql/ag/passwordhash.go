@@ -29,7 +29,7 @@ const (
 	hashIterations = 100_000
 )
 
-// Known reports whether the hash has a format that [PasswordHash.Of] can check. Servers before 2012 used another
+// Known reports whether the hash has a format that [PasswordHash.Matches] can check. Servers before 2012 used another
 // version, and a future server may use a new one.
 func (h PasswordHash) Known() bool {
 	return len(h) == hashHeaderSize+sha512.Size && (h[0] == hashVersionSHA512 || h[0] == hashVersionPBKDF2)

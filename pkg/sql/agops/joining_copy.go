@@ -50,8 +50,8 @@ func (w *JoinWindow) leave() {
 	w.open--
 }
 
-// enterWindow waits until the [Window] lets the database join. It returns since when the group may be unable to fail
-// over, and the function that leaves the window. A join that a person has agreed to does not wait.
+// enterWindow waits until the [JoinWindow] lets the database join. It returns since when the group may be unable to
+// fail over, and the function that leaves the window. A join that a person has agreed to does not wait.
 func (j *Joining) enterWindow(ctx context.Context) (began time.Time, leave func(), err error) {
 	if j.Window == nil || j.Task.Agreed {
 		return j.Clock.Now(), func() {}, nil

@@ -30,7 +30,7 @@ func (s Server) MissingNames(wanted []ag.Login) map[string]bool {
 }
 
 // FitLogin returns the login without the parts that this server cannot give it yet. coming is the result
-// of [Server.Coming].
+// of [Server.MissingNames].
 func (s Server) FitLogin(login ag.Login, coming map[string]bool) ag.Login {
 	// A login whose default database is missing cannot log in, so it gets master until that database is here.
 	isDefaultDatabase := func(name string) bool { return s.foldName(name) == s.foldName(login.Database) }

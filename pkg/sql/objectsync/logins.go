@@ -2,13 +2,14 @@
 // kept the same on its replicas. It is pure: the instance managers read the servers, and carry out the decisions.
 //
 // SQL Server keeps logins and jobs on each server separately, so after a failover an application would meet a server
-// that does not know it. Therefore the primary's instance manager records changes of its logins ([Record.Watch] in
-// logins.go), and the other instance managers fetch its list and make their logins equal ([Plan] in plan.go). A login
-// is never dropped just because another server lacks it, only because it has disappeared from a running primary. Jobs
-// and messages follow the same rules (named.go).
+// that does not know it. Therefore the primary's instance manager records changes of its logins ([Record.WithReading]
+// in logins.go), and the other instance managers fetch its list and make their logins equal ([Plan] in plan.go). A
+// login is never dropped just because another server lacks it, only because it has disappeared from a running primary.
+// Jobs and messages follow the same rules (named.go).
 //
 // For databases, it decides which join the group, which stay outside, and which are reported to a person: begin with
-// [Declared] in declared.go, and record.go. For the logins that applications declare, begin with application.go.
+// [PlanDeclaredDatabase] in declared.go, and record.go. For the logins that applications declare, begin
+// with application.go.
 package objectsync
 
 import (
@@ -158,8 +159,8 @@ func (r Record) WithReading(reading Reading) (next Record, notPropagated []strin
 	return next, notPropagated
 }
 
-// recordReading implements [Record.Watch] for any kind of object. before and now are the objects of the previous and
-// the present reading.
+// recordReading implements [Record.WithReading] for any kind of object. before and now are the objects of the previous
+// and the present reading.
 func recordReading[T any](
 	record Record,
 	reading Reading,

@@ -37,7 +37,8 @@ func (s ObjectKind[T]) newRef(object T, epoch int64) Ref {
 	return Ref{Name: name, Role: strings.ToLower(name), Epoch: epoch}
 }
 
-// RecordReading returns the primary's record, updated with a reading of its objects, as [Record.Watch] does for logins.
+// RecordReading returns the primary's record, updated with a reading of its objects, as
+// [Record.WithReading] does for logins.
 func (s ObjectKind[T]) RecordReading(
 	record Record,
 	reading Reading,

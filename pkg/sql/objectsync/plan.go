@@ -164,7 +164,7 @@ type planner struct {
 
 	// localByName and localByID index the logins of this server, and wantedByID those of the primary.
 	localByName, localByID, wantedByID map[string]ag.Login
-	// coming is the result of [Server.Coming].
+	// coming is the result of [Server.MissingNames].
 	coming map[string]bool
 
 	// renamedAside has the identities of the logins that give up their names.

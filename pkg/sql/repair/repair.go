@@ -4,8 +4,8 @@
 // It does not decide which replica may write: it cannot grant the Lease, fence or promote (tests/repo/arch). The caller
 // also tells it whether a copy may hold commits that no other replica has.
 //
-// An [ag.Recovery] is the stored state of one replica's repair, and a rung ([ag.Rung]) is a kind of repair step. Of an
-// [ag.Replica], Local is what its own server reports, and Remote is what the primary reports about it.
+// An [ag.Recovery] is the stored state of one replica's repair, and a rung ([ag.RepairStep]) is a kind of repair step.
+// Of an [ag.Replica], Local is what its own server reports, and Remote is what the primary reports about it.
 //
 // Begin with [Next] in repair.go. Then read symptom.go (what is wrong), ladder.go (the steps), help.go (which step is
 // next) and discard.go (the last steps, which can discard a copy). The other files handle one special case each.
@@ -34,9 +34,9 @@ type Group struct {
 	Primary *ag.Replica
 	// Helping is true if replicas may be repaired in this pass. Otherwise they are only diagnosed.
 	Helping bool
-	// Seedings is the result of [Seedings] for this pass.
+	// Seedings is the result of [TrackSeedings] for this pass.
 	Seedings []ag.SeedingSighting
-	// Recovering is the result of [Recovering] for this pass.
+	// Recovering is the result of [TrackRecoveries] for this pass.
 	Recovering []ag.RecoverySighting
 	// Omit turns rules off. It is empty except in tests that prove that a rule is needed.
 	Omit ag.Omit

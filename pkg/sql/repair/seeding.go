@@ -62,7 +62,7 @@ func TrackSeedings(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.Se
 	return sightings
 }
 
-// observeSeeding returns the entry of one replica for [Seedings].
+// observeSeeding returns the entry of one replica for [TrackSeedings].
 func observeSeeding(replica *ag.Replica, watch ag.Watch, clock ag.Clock) ag.SeedingSighting {
 	current := ag.SeedingSighting{
 		Replica:  replica.Name,

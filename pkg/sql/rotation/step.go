@@ -31,7 +31,7 @@ type Step struct {
 	// Aside is true if the secondary's instance manager does the reconnect, after it has asked the primary to stop
 	// waiting for this secondary.
 	Aside bool
-	// UpTo is the latest creation time of a certificate that Drop removes. See [Obsolete].
+	// UpTo is the latest creation time of a certificate that Drop removes. See [IsObsolete].
 	UpTo time.Time
 
 	// servers and rotateBefore are the servers' runs and the request for which Prepare prepares a certificate.
@@ -82,7 +82,8 @@ type Seen struct {
 // preparedCertificate is a new certificate of a replica that the other servers trust already.
 type preparedCertificate struct {
 	replica, certificate string
-	// servers is the result of [Servers], and rotateBefore the policy's request, at the time of the preparation.
+	// servers is the result of [IdentifyServerRuns], and rotateBefore the policy's request, at the time
+	// of the preparation.
 	servers      string
 	rotateBefore time.Time
 }

@@ -2,6 +2,7 @@
 // that is being removed. It is pure: no clock, no I/O. Every step follows from what a pass has seen, so any process can
 // continue a removal.
 //
-// Begin with [Group.Next] in leave.go for removals, and with [Group.Known] in known.go for additions. Package agops
-// carries out the steps, and package decide switches the primary away from a replica that leaves.
+// Begin with [Group.NextRemovalStep] in leave.go for removals, and with [Group.KnownReplicas] in known.go
+// for additions. Package agops carries out the steps, and package decide switches the primary away from a
+// replica that leaves.
 package scaling

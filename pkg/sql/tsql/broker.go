@@ -1,6 +1,6 @@
 package tsql
 
-// BrokerOn is a column of [BackupRecord] and [Identities]: whether Service Broker is on.
+// BrokerOn is a column of [BackupRecord] and [DatabaseIdentities]: whether Service Broker is on.
 const BrokerOn = "broker"
 
 // EnableBroker turns Service Broker on, keeping its identifier and conversations, and ends the other sessions in the
@@ -25,8 +25,8 @@ func switchBroker(name string, on bool) string {
 }
 
 // switchBroker returns the statement that turns Service Broker on or off, or "" if the replacement does not move
-// Service Broker. The statement ignores errors, because a refusal must not keep the database unavailable. [Identities]
-// shows the result.
+// Service Broker. The statement ignores errors, because a refusal must not keep the database unavailable.
+// [DatabaseIdentities] shows the result.
 func (r Replacement) switchBroker(name string, on bool) string {
 	if !r.Broker {
 		return ""

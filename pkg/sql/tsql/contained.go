@@ -17,7 +17,7 @@ func containmentOptions(g Group) []string {
 	return nil
 }
 
-// InsideColumn is the column of [Inside].
+// InsideColumn is the column of [IsInsideContainedGroup].
 const InsideColumn = "inside"
 
 // IsInsideContainedGroup reads whether the session is inside a contained group. It fails before SQL Server 2022, whose

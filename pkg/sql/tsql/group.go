@@ -140,12 +140,12 @@ func SetCommitRule(guard Guard, k int32) string {
 }
 
 // Leave takes this server out of the group: it takes the replica offline and drops its local metadata (FG 1.7). The
-// DROP takes effect only after the statement has returned; [Left] shows when.
+// DROP takes effect only after the statement has returned; [RemainingGroupTies] shows when.
 func Leave(guard Guard) string {
 	return guard.Wrap(alterGroup(guard.Group, "OFFLINE"), dropGroup(guard.Group))
 }
 
-// RemainingTiesColumn names the column of [Left].
+// RemainingTiesColumn names the column of [RemainingGroupTies].
 const RemainingTiesColumn = "remaining"
 
 // RemainingGroupTies counts what still ties this server to a group that it has left: the group itself, and

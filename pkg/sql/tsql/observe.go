@@ -164,7 +164,7 @@ ORDER BY name`,
 	)
 }
 
-// EndpointTrustSets is the number of result sets of [Trust].
+// EndpointTrustSets is the number of result sets of [EndpointTrust].
 const EndpointTrustSets = 3
 
 // Ping returns the given token in one row, for probes (FG 7.7).

@@ -8,7 +8,7 @@ import (
 // A replacement identifies its two databases by database_guid, which RESTORE generates for each new database
 // and a rename keeps.
 
-// Columns of [Identities]. It also has [DatabaseName], [DatabaseFamily], [DatabaseGrouped], [DatabaseModel],
+// Columns of [DatabaseIdentities]. It also has [DatabaseName], [DatabaseFamily], [DatabaseGrouped], [DatabaseModel],
 // [DatabaseLogChain], [DatabaseOwner], [DatabaseTrustworthy] and [DatabaseChaining].
 const (
 	// IdentityAsked is the name as the caller spelled it.

@@ -42,7 +42,8 @@ var byteOrderMarks = []struct{ bytes, encoding string }{
 const utf8Name = "UTF-8"
 
 // Decode returns the text of a file without its byte order mark. That mark decides the encoding. Without one, the
-// encoding is encodingName, or UTF-8 if that is "". name is for messages. The error is an [*Error], or that of [Known].
+// encoding is encodingName, or UTF-8 if that is "". name is for messages. The error is an [*Error], or
+// that of [CheckEncoding].
 func Decode(name string, b []byte, encodingName string) (string, error) {
 	var text strings.Builder
 	for line, err := range Lines(name, bytes.NewReader(b), encodingName) {

@@ -4,5 +4,5 @@
 // Change polls, overdue Leases and Kubernetes events start a pass. Groups that are not urgent take turns, so that an
 // overload does not cause more load.
 //
-// Begin reading at [Scheduler.Admit] and [Scheduler.After], which surround each pass.
+// Begin reading at [Scheduler.Admit] and [Scheduler.ScheduleNextPass], which surround each pass.
 package scheduler

@@ -369,7 +369,7 @@ func (b *importBackups) compareWithFiles(
 }
 
 // shouldRecover reports whether the database is recovered now, and publishes what a cutover still waits for. It is the
-// import's [restore.Follow.Ends].
+// import's [restore.Follow.ShouldRecover].
 func (b *importBackups) shouldRecover(standing restore.FollowStatus) bool {
 	source, gap, behind := b.compareWithFiles(standing)
 	pollFailed := standing.Problem != ""

@@ -51,10 +51,10 @@ func GrowthResolves(obstacles []backup.Obstacle) bool {
 	return len(obstacles) > 0 && !slices.ContainsFunc(obstacles, func(o backup.Obstacle) bool { return o.GrowsTo == 0 })
 }
 
-// AwaitGrowth waits for the operator to expand the volume of the first obstacle, if [Grows] holds. The operator learns
-// of the wait through [Site.Awaited]. AwaitGrowth returns true if the caller should repeat its checks, and false if the
-// obstacles remain; after a timeout it extends the remedy of that obstacle. showActivity tells the user what is being
-// waited for, and gets "" at the end.
+// AwaitGrowth waits for the operator to expand the volume of the first obstacle, if [GrowthResolves] holds. The
+// operator learns of the wait through [Site.AwaitedSize]. AwaitGrowth returns true if the caller should repeat its
+// checks, and false if the obstacles remain; after a timeout it extends the remedy of that obstacle. showActivity tells
+// the user what is being waited for, and gets "" at the end.
 func (s *Site) AwaitGrowth(ctx context.Context, obstacles []backup.Obstacle, showActivity func(string)) bool {
 	if !GrowthResolves(obstacles) {
 		return false
@@ -101,7 +101,7 @@ func (s *Site) AwaitGrowth(ctx context.Context, obstacles []backup.Obstacle, sho
 	return false
 }
 
-// addAwaited makes [Site.Awaited] report the size that an obstacle needs.
+// addAwaited makes [Site.AwaitedSize] report the size that an obstacle needs.
 func (s *Site) addAwaited(obstacle *backup.Obstacle) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

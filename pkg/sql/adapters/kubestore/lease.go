@@ -130,8 +130,8 @@ type RecordCache struct {
 	decoders map[ag.Key]*Decoder
 }
 
-// maxRecords limits the number of groups in [Records]. At the limit all are dropped, which only costs one more parse
-// for each group.
+// maxRecords limits the number of groups in [RecordCache]. At the limit all are dropped, which only costs one more
+// parse for each group.
 const maxRecords = 8192
 
 // decodeLease decodes a Lease with the group's own Decoder. A nil Records decodes without a cache.
