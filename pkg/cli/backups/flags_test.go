@@ -48,6 +48,7 @@ func TestParseURL(t *testing.T) {
 		"https://s3.example.com/sql":         "not a host of Azure",
 		"https://acct.blob.core.windows.net": "names no container",
 		"s3://id:hush@sql":                   "must not contain",
+
 		"https://acct.blob.core.windows.net/sql?sig=hush": "must not contain",
 	} {
 		if _, err := backups.ParseURL(url); exit.Of(err) != exit.Usage ||

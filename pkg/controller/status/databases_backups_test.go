@@ -107,7 +107,10 @@ func TestDatabasesBackedUp_RestsOnTheHistoryOfEveryReplica(t *testing.T) {
 		replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", Grouped: true}, {Name: "tmp_1"}}
 		tc.change(replicas)
 
-		if v, known := judgeDatabasesBackedUp(f); !known || v.status != tc.status || !strings.Contains(v.message, tc.says) {
+		if v, known := judgeDatabasesBackedUp(
+			f,
+		); !known || v.status != tc.status ||
+			!strings.Contains(v.message, tc.says) {
 			t.Errorf("%s: got %+v, %t", name, v, known)
 		}
 	}

@@ -44,7 +44,7 @@ func (srv *Server) DialInside(ctx context.Context) (mssql.Conn, error) {
 
 	// Without its password the shared login cannot be created, so the caller gets this session.
 	if passwordErr != nil {
-		return creatorConn, nil //nolint:nilerr // the session works without the shared login
+		return creatorConn, nil // The session works without the shared login.
 	}
 
 	defer func() { _ = creatorConn.Close() }()

@@ -14,7 +14,8 @@ const JoiningFile = "-joining-"
 func FullBackups(ephemeral ...string) string {
 	orInEphemeralDir := ""
 	for _, dir := range ephemeral {
-		orInEphemeralDir += "\n      OR CHARINDEX(" + Literal(dir+"/") + ", REPLACE(m.physical_device_name, N'//', N'/')) = 1"
+		prefix := Literal(dir + "/")
+		orInEphemeralDir += "\n      OR CHARINDEX(" + prefix + ", REPLACE(m.physical_device_name, N'//', N'/')) = 1"
 	}
 
 	return batch("SET NOCOUNT ON", `SELECT d.name,

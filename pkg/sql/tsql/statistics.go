@@ -29,6 +29,8 @@ func Statistics(counters []string) string {
 		names[i] = Literal(c)
 	}
 
+	nameList := strings.Join(names, ", ")
+
 	return batch(
 		"SET NOCOUNT ON",
 		"SET DEADLOCK_PRIORITY -10",
@@ -42,7 +44,7 @@ FROM sys.dm_os_process_memory`,
 FROM sys.dm_os_sys_memory`,
 		`SELECT RTRIM(object_name) AS object_name, RTRIM(counter_name) AS counter_name, RTRIM(instance_name) AS instance_name, cntr_value
 FROM sys.dm_os_performance_counters
-WHERE counter_name IN (`+strings.Join(names, ", ")+`)`,
+WHERE counter_name IN (`+nameList+`)`,
 		`SELECT database_id, name, state_desc, log_reuse_wait_desc FROM sys.databases ORDER BY database_id`,
 		`SELECT database_id, COUNT(*) AS sessions FROM sys.dm_exec_sessions WHERE is_user_process = 1 GROUP BY database_id`,
 		`SELECT database_id, SUM(num_of_reads) AS num_of_reads, SUM(io_stall_read_ms) AS io_stall_read_ms,

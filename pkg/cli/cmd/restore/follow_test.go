@@ -15,7 +15,10 @@ func TestDue_ALogGetsEachQuarterAndEachOtherStep(t *testing.T) {
 		r := &restore{options: &options{Call: change.Call{Streams: &iostreams.IOStreams{StderrTTY: terminal}}}}
 		lines := 0
 		for i := range int32(100) {
-			if r.shouldPrintStep(fmt.Sprintf("%s log backup %d of 100", []string{"downloading", "restoring"}[i%2], i), i) {
+			if r.shouldPrintStep(
+				fmt.Sprintf("%s log backup %d of 100", []string{"downloading", "restoring"}[i%2], i),
+				i,
+			) {
 				lines++
 			}
 		}

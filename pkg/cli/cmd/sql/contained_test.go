@@ -35,7 +35,12 @@ func TestOtherSide_DoesNotBlameTheLoginForADatabase(t *testing.T) {
 	t.Parallel()
 
 	o := Options{contained: "my_shop", Database: "my-shop_master"}
-	if hint := o.containedLoginHint(&ag.Error{Kind: ag.ErrLogin, Number: 4060}); !strings.Contains(hint, "my_shop_master") ||
+	if hint := o.containedLoginHint(
+		&ag.Error{Kind: ag.ErrLogin, Number: 4060},
+	); !strings.Contains(
+		hint,
+		"my_shop_master",
+	) ||
 		strings.Contains(hint, "--outside") {
 		t.Errorf("got %q", hint)
 	}

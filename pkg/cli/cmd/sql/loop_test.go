@@ -138,7 +138,12 @@ func TestLoop_SendsBatchesAsPeopleTypeThem(t *testing.T) {
 
 		o := &Options{Output: "text", Streams: s, LookupEnv: func(string) (string, bool) { return "", false }}
 		r := &recorder{}
-		if err := o.readAndRunLines(t.Context(), &typist{lines: strings.Split(tc.typed, "\n")}, r, "demo-0"); err != nil {
+		if err := o.readAndRunLines(
+			t.Context(),
+			&typist{lines: strings.Split(tc.typed, "\n")},
+			r,
+			"demo-0",
+		); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 

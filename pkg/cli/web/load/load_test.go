@@ -102,7 +102,13 @@ func TestPlots_ShowNoValueThatMayBeTooLow(t *testing.T) {
 	t.Parallel()
 
 	values := func(scrapes map[string]scrape, title string) (all []string) {
-		d := newData(new(recording).addScrapes(start, scrapes), []string{"demo-0", "demo-1", "demo-2"}, scrapes, nil, start)
+		d := newData(
+			new(recording).addScrapes(start, scrapes),
+			[]string{"demo-0", "demo-1", "demo-2"},
+			scrapes,
+			nil,
+			start,
+		)
 		if i := slices.IndexFunc(d.Plots, func(p plot) bool { return p.Title == title }); i >= 0 {
 			for _, l := range d.Plots[i].Lines {
 				all = append(all, l.Now)

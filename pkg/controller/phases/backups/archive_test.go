@@ -154,7 +154,8 @@ func TestOneHistoryHasOneArchive(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", name, all, c.want)
 		}
 
-		if (got.whyNew != "") != (got.Archive == fresh) || got.ConflictAt.IsZero() == (name == "another cluster writes") {
+		if (got.whyNew != "") != (got.Archive == fresh) ||
+			got.ConflictAt.IsZero() == (name == "another cluster writes") {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

@@ -106,7 +106,11 @@ func TestFill_ForgetsSinceWhenAllIsEncryptedOnlyForABackupThatIsKnownToBePlain(t
 		instance.Status.Encryption = &v1alpha1.EncryptionStatus{Certificate: "AA", Since: new(metav1.Unix(1, 0))}
 		instance.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionEncrypted, Status: "True"}}
 
-		f := facts{server: server.Of(instance), primary: &ag.Replica{}, userCertificate: secretReading{thumbprint: "AA"}}
+		f := facts{
+			server:          server.Of(instance),
+			primary:         &ag.Replica{},
+			userCertificate: secretReading{thumbprint: "AA"},
+		}
 		f.policy = ag.EncryptionPolicy{FromSecret: true, Certificate: "AA"}
 		f.backup.Policy = &backup.Policy{}
 		f.primary.Manager = ag.ManagerStatus{

@@ -20,6 +20,7 @@ func TestRead_RefusesWithALineAndWithoutTheText(t *testing.T) {
 		":setvar a b\nSELECT '$(hidden)'\n":               2,
 		"SELECT 1\nGO hidden\n":                           2,
 		"SELECT 1\nSELECT 'hidden\xe9'":                   2,
+
 		":setvar a xx\n" + strings.Repeat(":setvar a $(a)$(a)\n", 40): 23,
 	} {
 		_, err := Read("shop", []byte(script))
