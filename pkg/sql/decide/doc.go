@@ -49,7 +49,7 @@
 // A group that is known to have no write lease, such as one with clusterType NONE, is not fenced by waiting. For an
 // adopted group, only the Lease records that.
 //
-// A forced failover skips step 5. If a person requests it, it needs only the target's seal in step 4, so
+// A forced failover skips step 5. If a person requests it, it needs only the target's seal (step 4), so
 // an old primary that is cut off together with a secondary can keep writing. A paused virtual machine,
 // whose clocks stop, can outlast the wait. The operator cannot prevent a manual promotion, and deals with
 // it afterwards (splitbrain.go, manual.go, unseen.go).

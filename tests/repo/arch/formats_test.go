@@ -48,7 +48,7 @@ var otherFormats = []string{
 	// The value of a flag or a setting, and what is compared with it: in its unit, and not rounded.
 	"cli/backups.applyLimits",
 	"cli/change.Validate",
-	"cli/cmd/backup.readName",
+	"cli/cmd/backup.parseNameFlags",
 	"cli/cmd/events.Run",
 	"cli/cmd/failover.lossText",
 	"cli/cmd/resize.addMemoryLine",
@@ -62,7 +62,7 @@ var otherFormats = []string{
 	// Logs, in which parts of a second matter.
 	"cli/cmd/logs.printLine",
 	"controller.logDone",
-	"instance/ha/authority.JudgePending",
+	"instance/ha/authority.HandlePendingConfigChange",
 	"sql/ag.String",
 	"sql/lease",
 	// The ticks of an axis, and a test helper.

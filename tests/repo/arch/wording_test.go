@@ -18,7 +18,7 @@ var otherSearches = []string{
 	"backup/store/cloud.identityCode", "backup/store/cloud.messageContainsAny", "cli.Execute",
 	"cli/cluster.isForbidden",
 	"cli/cluster.fetchThroughTunnel",
-	"cli/cmd/create.isUnknownField", "cli/cmd/create.explain", "cli/complete.describeFailure",
+	"cli/cmd/create.isUnknownField", "cli/cmd/create.explainAPIError", "cli/complete.describeFailure",
 	"cli/status.mentionsUnnamedTaints",
 	"controller/infra/kube.Rejected",
 	"controller/phases.quotaRemedy", "controller/phases/podcheck.fitsWithout",
@@ -26,7 +26,7 @@ var otherSearches = []string{
 	"instance/objects/serverobjects.execSecret", "instance/objects/serverobjects.redactRefusal",
 	"instance/sqlservr.findNodeProblem",
 	"instance/volume.ReadMounts", "manifests.Conflicts",
-	"controller/policy/images.Read",
+	"controller/policy/images.ReadProbe",
 	// Keys of objects in the store.
 	"backup/archive.pruneFolder", "backup/archive.noteIfFromLaterRelease",
 	// The number that a message has shown last, so that a small change of it does not rewrite the status.
@@ -36,7 +36,7 @@ var otherSearches = []string{
 	"cli/cmd/sql.runClientCommand",
 	"instance/config.OptionKey", "sql/objectsync.serverSettingsHint",
 	// Layout: where a line breaks, and that a subject or a cause is not printed twice.
-	"cli/iostreams.command", "cli/cmd/status.printFindings", "cli/status.addProblems",
+	"cli/iostreams.findCommand", "cli/cmd/status.printFindings", "cli/status.addProblems",
 	"cli/status.addSharedReplicaProblem",
 	"cli/status.Text",
 	"cli/web/overview.takeoverNotes", "controller/phases/backups.allProblems", "controller/status.asClause",
