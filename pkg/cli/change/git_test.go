@@ -234,7 +234,7 @@ func TestAVerbThatForgetsGitCannotChangeASpec(t *testing.T) {
 func TestVerbsPatchOnlyThroughTheCall(t *testing.T) {
 	t.Parallel()
 	others := map[string]string{"../cmd/backup/key.go": "a Secret", "../cmd/database/scripts.go": "ConfigMaps"}
-	direct := regexp.MustCompile(`\.(Update\(\s*ctx|Patch\(\s*ctx,\s[^"]*client\.|Apply\(\s*ctx,\s+[^c\s])`)
+	direct := regexp.MustCompile(`\.(Update\(\s*ctx|Patch\(\s*ctx,\s[^"]*client\.|Apply\(\s*ctx)`)
 	verbs, _ := filepath.Glob("../cmd/*/*.go")
 
 	shared, _ := filepath.Glob("../*/*.go")
@@ -244,6 +244,9 @@ func TestVerbsPatchOnlyThroughTheCall(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
+		// The installation is applied as a whole, and has no spec to check.
+		text = []byte(strings.ReplaceAll(string(text), "manifests.Apply(", ""))
 
 		file = filepath.ToSlash(file)
 		if strings.HasSuffix(file, "_test.go") || strings.HasPrefix(file, "../change/") || !direct.Match(text) {
