@@ -204,14 +204,18 @@ func finishOfBackupDuring(h hole, sets []chain.Set) time.Time {
 	return time.Time{}
 }
 
-// lostItsBridge reports whether the full backup that had ended a hole of a forced failover was deleted, so recently
-// that the primary need not have replaced it yet.
+// lostItsBridge reports whether the data backup that had ended a hole of a forced failover was deleted or has lost its
+// base, so recently that the primary need not have replaced it yet.
 func (b *backups) lostItsBridge(h hole, sets []chain.Set) bool {
 	isOfThisDatabase := len(sets) > 0 && sets[0].Database == b.deleted.Database
 
 	isLaterFullBackup := b.deleted.Kind == chain.Full && b.deleted.Start.After(h.at)
+	isBaseOfLaterBackup := slices.ContainsFunc(sets, func(s chain.Set) bool {
+		return s.Start.After(h.at) && b.needsDeleted(s)
+	})
+	isLost := isOfThisDatabase && (isLaterFullBackup || isBaseOfLaterBackup)
 
-	return h.cause == refusedFork && isOfThisDatabase && isLaterFullBackup && b.mayMissDeletion()
+	return h.cause == refusedFork && isLost && b.mayMissDeletion()
 }
 
 // selfSufficientUntil returns the time until which a log backup needs no later one. That is its end, unless a later
