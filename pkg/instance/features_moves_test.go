@@ -75,6 +75,16 @@ func (s *featureStory) cutOver() {
 	}
 
 	s.standby.task.Cutover = &backup.Cutover{ID: "open", Closure: closure.ID}
+	if s.replaced != nil {
+		// The database that a replacement has kept is not backed up, so it stays behind only with a consent.
+		s.standby.awaitReport("asking for the consent", func(r backup.RecoveryReport) bool {
+			return r.Standby != nil && r.Standby.NeedsConsent
+		})
+
+		s.standby.task.Cutover = &backup.Cutover{ID: "open", Closure: closure.ID}
+		s.standby.task.Cutover.Without = []string{s.replaced.keptCopy}
+	}
+
 	report := s.standby.awaitReport("the cutover", func(r backup.RecoveryReport) bool {
 		return r.Stage == backup.RecoveryJoining
 	})
@@ -254,12 +264,13 @@ func (s *featureStory) replaceDatabase() {
 	s.synchronized(s.primary)
 
 	s.replaced = &undone{database: s.database, row: s.rows[kept], rowBefore: s.rows[kept-1]}
+	s.replaced.keptCopy = task.KeptName()
 	s.rows = s.rows[:kept]
 	s.expectColumn(s.primary, task.KeptName(), "SELECT MAX(v) FROM dbo.t", s.replaced.row)
 }
 
 // undone is the row that a replacement has taken back.
-type undone struct{ database, row, rowBefore string }
+type undone struct{ database, row, rowBefore, keptCopy string }
 
 func (s *featureStory) checkReplace() {
 	u := s.replaced
