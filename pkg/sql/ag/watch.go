@@ -52,6 +52,8 @@ type Watch struct {
 	SlowCommits int `json:"slowCommits,omitempty"`
 	// SlowLog is where the primary's transaction logs ended when a slow commit was last seen.
 	SlowLog string `json:"slowLog,omitempty"`
+	// Stall is set while commits on the primary stall without a visible cause.
+	Stall Stall `json:"stall,omitzero"`
 	// Unacknowledged are the synchronized copies for whose acknowledgement the primary waits.
 	Unacknowledged []Unacknowledged `json:"unacknowledged,omitempty"`
 	// Drain is set while the node of the primary is being drained.
@@ -60,6 +62,14 @@ type Watch struct {
 	Move MoveWait `json:"move,omitzero"`
 	// Request is the failover request that has no final answer yet.
 	Request RequestSighting `json:"request,omitzero"`
+}
+
+// Stall says when commits on the primary were seen to wait although nothing that they need was missing.
+type Stall struct {
+	FirstSeen time.Duration `json:"firstSeen"`
+	LastSeen  time.Duration `json:"lastSeen"`
+	// Sequence is the primary's configuration sequence number during that time.
+	Sequence int64 `json:"sequence"`
 }
 
 // Unacknowledged says since when a copy has not acknowledged the log after an LSN.

@@ -109,6 +109,10 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 		}
 	}
 
+	if v.commitsStallWithoutCause(primary) {
+		return v.selfPromotionForStall(primary)
+	}
+
 	return "", ""
 }
 
@@ -180,7 +184,9 @@ func (v *view) waitsAfterSelfPromotion(primary *ag.Replica) bool {
 // person's forced failover to the current primary is accepted then. So this function must cover every case in which
 // [view.reportBlockedCommits] suggests that command.
 func (v *view) acknowledgesNothing(primary *ag.Replica) bool {
-	if v.configurationCommitIsStuck(primary) || v.noSecondaryIsConnected(primary) {
+	if v.configurationCommitIsStuck(primary) ||
+		v.noSecondaryIsConnected(primary) ||
+		v.commitsStallWithoutCause(primary) {
 		return true
 	}
 

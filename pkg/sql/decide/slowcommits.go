@@ -21,11 +21,13 @@ func ruleSlowCommits(v *view, d *draft) bool {
 	if primary == nil {
 		watch.SlowCommits = 0
 		watch.Unacknowledged = nil
+		watch.Stall = ag.Stall{}
 
 		return false
 	}
 
 	watch.Unacknowledged = v.unacknowledgedCopies(primary)
+	watch.Stall = v.observeUnexplainedStall(primary, len(watch.Unacknowledged) > 0)
 
 	// A client may cancel its commit before any pass sees it wait. Two signs of that commit remain: log that a
 	// secondary has not acknowledged, and locks that other sessions wait for.

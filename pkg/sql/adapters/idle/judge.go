@@ -149,6 +149,8 @@ func whyMemoryPreventsIdle(report *agops.Report) string {
 	switch {
 	case memory.PrimaryFailure != nil || watch.CommitsWait != 0 || watch.Isolated != 0:
 		return "the primary is suspected"
+	case watch.Stall.LastSeen > watch.Stall.FirstSeen:
+		return "commits may still be stalled"
 	case len(memory.Recoveries) > 0:
 		return memory.Recoveries[0].Replica + " is being repaired"
 	case watch.Request.ID != "":

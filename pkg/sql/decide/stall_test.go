@@ -1,0 +1,159 @@
+package decide
+
+import (
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// stallResult is what the last of a series of passes over a primary with waiting commits has decided.
+type stallResult struct {
+	promotedAgain bool
+	writes        ag.WriteState
+	blocked       bool
+}
+
+// runStalledPasses decides every four seconds for a minute, or until the primary is promoted again. The first pass sees
+// a commit wait. Later ones see only a client that waits for that commit's locks, and the last two see no client.
+func runStalledPasses(in *Input, eachPass func(pass int, primary *ag.Replica)) stallResult {
+	const passes = 15
+
+	primary := in.Snapshot.Find("mssql-0")
+
+	var result stallResult
+
+	for pass := range passes {
+		primary.Local.CommitWait = 0
+		primary.Local.LockWait = 0
+
+		switch {
+		case pass == 0:
+			primary.Local.CommitWait = 2 * second
+		case pass < passes-2:
+			primary.Local.LockWait = 2 * second
+		}
+
+		eachPass(pass, primary)
+
+		v := newView(*in)
+		d := newDraft(v)
+
+		if ruleSelfPromotion(v, d) {
+			return stallResult{promotedAgain: true}
+		}
+
+		ruleSlowCommits(v, d)
+
+		decision := d.finishedDecision()
+		report := Pass{Policy: in.Policy, Snapshot: in.Snapshot, Authority: in.Authority, Decision: decision}
+		result = stallResult{writes: report.Writes().State, blocked: d.hasBlock(ag.ReasonCommitPending)}
+
+		in.Watch = decision.Watch
+		in.Clock = ag.Clock{Began: in.Clock.Ended + 4*time.Second, Ended: in.Clock.Ended + 4*time.Second}
+	}
+
+	return result
+}
+
+// A person has forced another replica, which told the primary of its promotion and is gone since.
+func TestCommitsThatStallWithoutAVisibleCauseAreUnblockedOrReported(t *testing.T) {
+	t.Parallel()
+
+	loseSecondaries := func(in *Input) {
+		in.Snapshot.Find("mssql-0").Local.RequiredToCommit = 0
+		in.Authority.Rule.K = 0
+
+		for _, name := range []string{"mssql-1", "mssql-2"} {
+			in.Snapshot.Find(name).Remote = &ag.Remote{}
+			in.Snapshot.Find(name).Local = ag.Local{Reach: ag.ReachTimeout}
+		}
+	}
+	keepTwoReplicas := func(in *Input) {
+		loseSecondaries(in)
+
+		in.Authority.Rule.Set = in.Authority.Rule.Set[:2]
+		in.Snapshot.Find("mssql-2").Mode = ag.ModeAsynchronous
+	}
+	writeSlowly := func(pass int, primary *ag.Replica) {
+		primary.Local.CommitWait = 2 * second
+		primary.Local.Databases[0].HardenedLSN = strconv.Itoa(pass + 1)
+	}
+	blocked := stallResult{writes: ag.WritesBlocked, blocked: true}
+
+	tests := map[string]struct {
+		prepare  func(in *Input)
+		eachPass func(pass int, primary *ag.Replica)
+		want     stallResult
+	}{
+		"two replicas need no other vote": {prepare: keepTwoReplicas, want: stallResult{promotedAgain: true}},
+		"new commits stall too": {
+			prepare:  keepTwoReplicas,
+			eachPass: writeSlowly,
+			want:     stallResult{promotedAgain: true},
+		},
+		"automatic failover is off": {
+			prepare: func(in *Input) {
+				keepTwoReplicas(in)
+
+				in.Policy.AutoFailover = false
+			},
+			want: blocked,
+		},
+		"no majority responds":      {prepare: loseSecondaries, want: blocked},
+		"secondaries are connected": {want: blocked},
+		"secondaries are only slow": {eachPass: writeSlowly, want: stallResult{writes: ag.WritesSlow}},
+		"a secondary does not acknowledge": {
+			prepare: func(in *Input) { in.Snapshot.Find("mssql-2").Remote.Databases[0].HardenedLSN = "1" },
+			want:    stallResult{writes: ag.WritesOK},
+		},
+		"the configuration still changes": {
+			prepare:  keepTwoReplicas,
+			eachPass: func(_ int, primary *ag.Replica) { primary.Local.Sequence++ },
+			want:     stallResult{writes: ag.WritesOK},
+		},
+		"the commit ends": {
+			prepare: keepTwoReplicas,
+			eachPass: func(pass int, primary *ag.Replica) {
+				if pass == 3 {
+					primary.Local.Databases[0].HardenedLSN += "0"
+				}
+			},
+			want: stallResult{writes: ag.WritesOK},
+		},
+	}
+	for name, tt := range tests {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			in := settledInput(t)
+			if tt.prepare != nil {
+				tt.prepare(&in)
+			}
+
+			if tt.eachPass == nil {
+				tt.eachPass = func(int, *ag.Replica) {}
+			}
+
+			got := runStalledPasses(&in, tt.eachPass)
+			if got != tt.want {
+				t.Fatalf("got %+v, want %+v", got, tt.want)
+			}
+
+			if !got.blocked {
+				return
+			}
+
+			// The command that the block names must be accepted.
+			in.Request = &ag.Request{ID: "r1", Kind: "failover", Target: "mssql-0", AllowDataLoss: true}
+			v := newView(in)
+			d := newDraft(v)
+			ruleRequest(v, d)
+
+			if result := d.result.Memory.LastResult; result != nil && result.Reason == ag.ReasonAlreadyPrimary {
+				t.Errorf("the request was refused: %+v", result)
+			}
+		})
+	}
+}
