@@ -64,12 +64,13 @@ type Watch struct {
 	Request RequestSighting `json:"request,omitzero"`
 }
 
-// Stall says when commits on the primary were seen to wait although nothing that they need was missing.
+// Stall is a wait of the primary's commits that has no visible cause.
 type Stall struct {
-	FirstSeen time.Duration `json:"firstSeen"`
-	LastSeen  time.Duration `json:"lastSeen"`
-	// Sequence is the primary's configuration sequence number during that time.
-	Sequence int64 `json:"sequence"`
+	// Since is when the wait was first seen, and Sightings counts the first passes that saw it.
+	Since     time.Duration `json:"since"`
+	Sightings int           `json:"sightings"`
+	// Progress describes how far replication had come at that time. The stall is over once that changes.
+	Progress string `json:"progress"`
 }
 
 // Unacknowledged says since when a copy has not acknowledged the log after an LSN.

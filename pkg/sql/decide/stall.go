@@ -3,7 +3,7 @@ package decide
 import (
 	"fmt"
 	"slices"
-	"time"
+	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -11,19 +11,23 @@ import (
 
 // A primary that has learned of a later promotion lets its commits wait forever, and no system view says why. The
 // replica that told it may be gone before the operator has seen it. This file recognizes such a primary by its behavior
-// alone: its commits stall, and nothing that they need is missing.
+// alone: its commits wait for secondaries (a stall), although nothing that they need is missing.
+//
+// Lock waits and the primary's own log position are no evidence here. Sessions wait for locks on any healthy server,
+// and a primary may report the position of its slowest secondary.
 
 const (
-	// unexplainedStallTimeout is how long commits must be seen to stall without a visible cause before they count as
-	// blocked. It is three times the default timeout after which SQL Server stops waiting for a lost secondary.
+	// unexplainedStallTimeout is how long a stall must last before commits count as blocked. It is three times the
+	// default timeout after which SQL Server stops waiting for a lost secondary.
 	unexplainedStallTimeout = 30 * second
-	// stallRetention is how long a stall still counts after a pass last saw it. A stall is visible only while a client
-	// waits, and clients pause between their attempts.
-	stallRetention = time.Minute
+	// minStallSightings is how many passes must have seen a commit wait. One pass can be mistaken, because it reads the
+	// wait a moment before the state that explains it.
+	minStallSightings = 2
 )
 
-// observeUnexplainedStall returns since when the primary's commits stall without a visible cause, for the next pass. It
-// returns the zero value if they do not. hasUnacknowledgedLog says that a secondary has not confirmed all of the log.
+// observeUnexplainedStall returns the stall of the primary's commits, for the next pass. It returns the zero value if
+// there is none, or if the wait has a visible cause. hasUnacknowledgedLog says that a secondary has not confirmed all
+// of the primary's log.
 func (v *view) observeUnexplainedStall(primary *ag.Replica, hasUnacknowledgedLog bool) ag.Stall {
 	waitsForQuorum := primary.Local.CommitPendingFor > 0
 	lacksSecondaries := v.whyCommitsWait(primary) != ""
@@ -33,64 +37,89 @@ func (v *view) observeUnexplainedStall(primary *ag.Replica, hasUnacknowledgedLog
 	}
 
 	stall := v.ongoingStall(primary)
-	if !commitIsStalled(primary, v.watch.SlowLog) {
+
+	progress, canSeeProgress := v.replicationProgress(primary)
+	if primary.Local.CommitWait < slowCommitThreshold || !canSeeProgress {
 		return stall
 	}
 
-	now := v.input.Clock.Ended
-	if stall == (ag.Stall{}) {
-		stall = ag.Stall{FirstSeen: now, Sequence: primary.Local.Sequence}
+	if stall.Sightings == 0 {
+		stall = ag.Stall{Since: v.input.Clock.Ended, Progress: progress}
 	}
 
-	stall.LastSeen = now
+	stall.Sightings = min(stall.Sightings+1, minStallSightings)
 
 	return stall
 }
 
 // ongoingStall returns the stall that earlier passes saw, or the zero value if the primary has made progress since.
+// A stall does not end merely because no commit waits now: the clients may have given up.
 func (v *view) ongoingStall(primary *ag.Replica) ag.Stall {
-	stall := v.watch.Stall
-
-	// A primary that has learned of a later promotion cannot change the group's configuration any more.
-	if stall.Sequence != primary.Local.Sequence || v.timeSince(stall.LastSeen) > stallRetention {
+	if progress, _ := v.replicationProgress(primary); progress != v.watch.Stall.Progress {
 		return ag.Stall{}
 	}
 
-	// A growing log usually means that commits complete. The exception is a commit that waits although no secondary is
-	// connected: new clients then write to the log too, before their own commits stall.
-	logHasGrown := v.watch.SlowLog != logEndsText(primary)
-	waitsAlone := primary.Local.CommitWait >= slowCommitThreshold && !v.anySynchronousSecondaryIsConnected(primary)
+	return v.watch.Stall
+}
 
-	if logHasGrown && !waitsAlone {
-		return ag.Stall{}
+// replicationProgress returns a text that changes whenever a waiting commit can have ended. A commit ends when a
+// secondary acknowledges it, which advances that secondary's log position. Or it ends when the primary stops waiting
+// for a lost secondary, which raises the configuration sequence number.
+//
+// isKnown is false if the primary does not show the log position of a connected secondary.
+func (v *view) replicationProgress(primary *ag.Replica) (progress string, isKnown bool) {
+	parts := []string{fmt.Sprint(primary.Local.Sequence)}
+
+	for _, secondary := range v.connectedSynchronousSecondaries(primary) {
+		if len(secondary.Remote.Databases) == 0 {
+			return "", false
+		}
+
+		for _, db := range secondary.Remote.Databases {
+			if db.HardenedLSN == "" {
+				return "", false
+			}
+
+			parts = append(parts, secondary.Name+"/"+db.Name+"/"+db.HardenedLSN)
+		}
 	}
 
-	return stall
+	slices.Sort(parts)
+
+	return strings.Join(parts, " "), true
 }
 
 // commitsStallWithoutCause reports whether the primary's commits have stalled for so long without a visible cause that
 // the primary has probably learned of a later promotion.
 func (v *view) commitsStallWithoutCause(primary *ag.Replica) bool {
 	stall := v.ongoingStall(primary)
-	return stall.LastSeen-stall.FirstSeen >= unexplainedStallTimeout
+	return stall.Sightings >= minStallSightings && v.timeSince(stall.Since) >= unexplainedStallTimeout
 }
 
-// selfPromotionForStall is [view.causeForSelfPromotion] for commits that stall without a visible cause.
+// selfPromotionForStall describes a stall without a visible cause. whyItHelps says why the operator may promote the
+// primary again by itself, and is "" if a person must decide.
 func (v *view) selfPromotionForStall(primary *ag.Replica) (cause, whyItHelps string) {
 	cause = fmt.Sprintf("commits have stalled for more than %s without a visible cause, "+
 		"as they do after another replica was promoted manually", humanize.Duration(unexplainedStallTimeout))
 
-	// The commits may wait for the disk of a connected secondary, which no promotion helps. So a person decides.
-	if v.anySynchronousSecondaryIsConnected(primary) {
+	// The commits may wait for the disk of a connected secondary, which no promotion helps.
+	if len(v.connectedSynchronousSecondaries(primary)) > 0 {
 		return cause, ""
 	}
 
 	return cause, v.whySelfPromotionCanSucceed(primary)
 }
 
-// anySynchronousSecondaryIsConnected reports whether the primary shows a synchronous secondary as connected.
-func (v *view) anySynchronousSecondaryIsConnected(primary *ag.Replica) bool {
-	return slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
-		return replica.Name != primary.Name && replica.Mode == ag.ModeSynchronous && isConnectedToPrimary(&replica)
-	})
+// connectedSynchronousSecondaries returns the synchronous secondaries that the primary shows as connected.
+func (v *view) connectedSynchronousSecondaries(primary *ag.Replica) []*ag.Replica {
+	var connected []*ag.Replica
+
+	for i := range v.snapshot.Replicas {
+		replica := &v.snapshot.Replicas[i]
+		if replica.Name != primary.Name && replica.Mode == ag.ModeSynchronous && isConnectedToPrimary(replica) {
+			connected = append(connected, replica)
+		}
+	}
+
+	return connected
 }

@@ -15,10 +15,10 @@ type stallResult struct {
 	blocked       bool
 }
 
-// runStalledPasses decides every four seconds for a minute, or until the primary is promoted again. The first pass sees
-// a commit wait. Later ones see only a client that waits for that commit's locks, and the last two see no client.
-func runStalledPasses(in *Input, eachPass func(pass int, primary *ag.Replica)) stallResult {
-	const passes = 15
+// runStalledPasses decides every four seconds for two minutes, or until the primary is promoted again. Two passes see
+// a commit wait. Later ones see only a client that waits for that commit's locks, and soon no client at all.
+func runStalledPasses(in *Input, eachPass func(pass int, in *Input, primary *ag.Replica)) stallResult {
+	const passes = 30
 
 	primary := in.Snapshot.Find("mssql-0")
 
@@ -29,13 +29,13 @@ func runStalledPasses(in *Input, eachPass func(pass int, primary *ag.Replica)) s
 		primary.Local.LockWait = 0
 
 		switch {
-		case pass == 0:
+		case pass < 2:
 			primary.Local.CommitWait = 2 * second
-		case pass < passes-2:
+		case pass < 5:
 			primary.Local.LockWait = 2 * second
 		}
 
-		eachPass(pass, primary)
+		eachPass(pass, in, primary)
 
 		v := newView(*in)
 		d := newDraft(v)
@@ -76,15 +76,34 @@ func TestCommitsThatStallWithoutAVisibleCauseAreUnblockedOrReported(t *testing.T
 		in.Authority.Rule.Set = in.Authority.Rule.Set[:2]
 		in.Snapshot.Find("mssql-2").Mode = ag.ModeAsynchronous
 	}
-	writeSlowly := func(pass int, primary *ag.Replica) {
+	setHardenedLSN := func(in *Input, lsn string) {
+		for i := range in.Snapshot.Replicas {
+			replica := &in.Snapshot.Replicas[i]
+			for j := range replica.Local.Databases {
+				replica.Local.Databases[j].HardenedLSN = lsn
+			}
+
+			if isConnectedToPrimary(replica) {
+				replica.Remote.Databases[0].HardenedLSN = lsn
+			}
+		}
+	}
+	writeSlowly := func(pass int, in *Input, primary *ag.Replica) {
 		primary.Local.CommitWait = 2 * second
-		primary.Local.Databases[0].HardenedLSN = strconv.Itoa(pass + 1)
+
+		setHardenedLSN(in, strconv.Itoa(pass+1))
+	}
+	waitOnlyForLocks := func(pass int, _ *Input, primary *ag.Replica) {
+		if pass > 0 {
+			primary.Local.CommitWait = 0
+			primary.Local.LockWait = time.Minute
+		}
 	}
 	blocked := stallResult{writes: ag.WritesBlocked, blocked: true}
 
 	tests := map[string]struct {
 		prepare  func(in *Input)
-		eachPass func(pass int, primary *ag.Replica)
+		eachPass func(pass int, in *Input, primary *ag.Replica)
 		want     stallResult
 	}{
 		"two replicas need no other vote": {prepare: keepTwoReplicas, want: stallResult{promotedAgain: true}},
@@ -110,17 +129,36 @@ func TestCommitsThatStallWithoutAVisibleCauseAreUnblockedOrReported(t *testing.T
 		},
 		"the configuration still changes": {
 			prepare:  keepTwoReplicas,
-			eachPass: func(_ int, primary *ag.Replica) { primary.Local.Sequence++ },
+			eachPass: func(_ int, _ *Input, primary *ag.Replica) { primary.Local.Sequence++ },
 			want:     stallResult{writes: ag.WritesOK},
 		},
-		"the commit ends": {
-			prepare: keepTwoReplicas,
-			eachPass: func(pass int, primary *ag.Replica) {
+		"the commit is acknowledged": {
+			eachPass: func(pass int, in *Input, _ *ag.Replica) {
 				if pass == 3 {
-					primary.Local.Databases[0].HardenedLSN += "0"
+					setHardenedLSN(in, "21")
 				}
 			},
 			want: stallResult{writes: ag.WritesOK},
+		},
+		"the primary shows no log positions": {
+			prepare: func(in *Input) { setHardenedLSN(in, "") },
+			want:    stallResult{writes: ag.WritesOK},
+		},
+		"one slow commit, and then ordinary lock waits": {
+			prepare:  keepTwoReplicas,
+			eachPass: waitOnlyForLocks,
+			want:     stallResult{writes: ag.WritesSlow},
+		},
+		"a client retries with new rows, and is mostly seen early in its wait": {
+			prepare: keepTwoReplicas,
+			eachPass: func(pass int, in *Input, primary *ag.Replica) {
+				writeSlowly(pass, in, primary)
+
+				if pass%3 != 0 {
+					primary.Local.CommitWait = time.Millisecond
+				}
+			},
+			want: stallResult{promotedAgain: true},
 		},
 	}
 	for name, tt := range tests {
@@ -128,12 +166,14 @@ func TestCommitsThatStallWithoutAVisibleCauseAreUnblockedOrReported(t *testing.T
 			t.Parallel()
 
 			in := settledInput(t)
+			setHardenedLSN(&in, "20")
+
 			if tt.prepare != nil {
 				tt.prepare(&in)
 			}
 
 			if tt.eachPass == nil {
-				tt.eachPass = func(int, *ag.Replica) {}
+				tt.eachPass = func(int, *Input, *ag.Replica) {}
 			}
 
 			got := runStalledPasses(&in, tt.eachPass)

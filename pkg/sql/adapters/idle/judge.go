@@ -149,7 +149,7 @@ func whyMemoryPreventsIdle(report *agops.Report) string {
 	switch {
 	case memory.PrimaryFailure != nil || watch.CommitsWait != 0 || watch.Isolated != 0:
 		return "the primary is suspected"
-	case watch.Stall.LastSeen > watch.Stall.FirstSeen:
+	case watch.Stall.Sightings > 1:
 		return "commits may still be stalled"
 	case len(memory.Recoveries) > 0:
 		return memory.Recoveries[0].Replica + " is being repaired"

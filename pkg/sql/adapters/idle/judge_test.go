@@ -79,7 +79,7 @@ func TestWhatKeepsAGroupAwake(t *testing.T) {
 		{why: "certificates", change: func(r *report, _ *replica) { r.Rotation.Pending = []string{"ag1-1"} }},
 		{why: "certificates", change: func(r *report, _ *replica) { r.Rotation.Doing = "dropping" }},
 		{why: "waiting for secondaries", change: func(r *report, _ *replica) { r.Decision.Watch.SlowCommits = 1 }},
-		{why: "stalled", change: func(r *report, _ *replica) { r.Decision.Watch.Stall.LastSeen = time.Second }},
+		{why: "stalled", change: func(r *report, _ *replica) { r.Decision.Watch.Stall.Sightings = 2 }},
 		{
 			why:    "a doubt",
 			change: func(r *report, _ *replica) { r.Doubt = &ag.Writes{State: ag.WritesUnknown, Why: "a doubt"} },
