@@ -47,7 +47,7 @@ func TestEvictionsWaitForAReplicaThatIsCatchingUp(t *testing.T) {
 	}
 	must(2, "all are synchronized")
 	second := &report.Snapshot.Replicas[2]
-	second.Remote.Connected = false
+	second.SeenByPrimary.Connected = false
 	clock.Step(time.Hour)
 	must(3, "a replica was evicted an hour ago")
 
@@ -56,23 +56,23 @@ func TestEvictionsWaitForAReplicaThatIsCatchingUp(t *testing.T) {
 		a.run(t, ns, fmt.Sprintf("shop-%d", i), node)
 	}
 
-	second.Remote.Connected = true
-	second.Remote.Databases[0].Sync = ag.SyncSynchronizing
+	second.SeenByPrimary.Connected = true
+	second.SeenByPrimary.Databases[0].Sync = ag.SyncSynchronizing
 	clock.Step(placement.HoldLimit - time.Second)
 	must(3, "its pod is ready and its copy is behind")
-	remote := []*ag.Remote{report.Snapshot.Replicas[1].Remote, second.Remote}
-	report.Snapshot.Replicas[1].Remote = nil
-	second.Remote = nil
+	remote := []*ag.Remote{report.Snapshot.Replicas[1].SeenByPrimary, second.SeenByPrimary}
+	report.Snapshot.Replicas[1].SeenByPrimary = nil
+	second.SeenByPrimary = nil
 	must(3, "the primary did not answer")
-	report.Snapshot.Replicas[1].Remote = remote[0]
-	second.Remote = remote[1]
+	report.Snapshot.Replicas[1].SeenByPrimary = remote[0]
+	second.SeenByPrimary = remote[1]
 	clock.Step(time.Second)
 	must(2, "it has had its time")
-	second.Remote.Databases[0].Sync = ag.SyncSynchronized
+	second.SeenByPrimary.Databases[0].Sync = ag.SyncSynchronized
 	must(2, "it has caught up")
-	second.Remote.Databases[0].Sync = ag.SyncSynchronizing
+	second.SeenByPrimary.Databases[0].Sync = ag.SyncSynchronizing
 	must(3, "it is behind again")
 	second.Mode = ag.ModeAsynchronous
-	second.Remote.Connected = false
+	second.SeenByPrimary.Connected = false
 	must(2, "an asynchronous replica is cut off")
 }

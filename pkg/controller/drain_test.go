@@ -53,7 +53,7 @@ func TestADrainThatAPendingReplicaBlocksIsExplainedAndEnds(t *testing.T) {
 	ns := a.namespace(t)
 	a.createGroup(t, ns, "shop", goodPassword)
 	report := healthyReport("shop-0")
-	report.Snapshot.Replicas[2].Remote.Connected = false
+	report.Snapshot.Replicas[2].SeenByPrimary.Connected = false
 	r, rec := groupReconciler(a.cli, a.cli, &fakeEngine{
 		answer: func(ag.Key) (agops.Report, error) { return report, nil },
 	})

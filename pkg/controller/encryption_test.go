@@ -37,9 +37,9 @@ func newEncryptionLab(t *testing.T) *encryptionLab {
 		newest := l.copied
 		if r.Name == "shop-0" && c.Encryption != nil {
 			newest, m.Encryption = l.newest, &ag.Encryption{
-				Policy:    c.Encryption.Digest(),
-				Encrypted: 1,
-				Pending:   l.pending,
+				PolicyDigest: c.Encryption.Digest(),
+				Encrypted:    1,
+				Pending:      l.pending,
 			}
 		}
 

@@ -323,7 +323,7 @@ func madeOfGroup(t *testing.T, spec, before map[string]any, live bool) map[strin
 	for i, now := range f.Report.Policy.Replicas {
 		r := &f.Report.Snapshot.Replicas[i]
 		r.Mode = now.Mode
-		r.Auto = now.Auto
+		r.AutoFailover = now.AutoFailover
 		r.Readable = now.Readable
 	}
 
@@ -333,11 +333,11 @@ func madeOfGroup(t *testing.T, spec, before map[string]any, live bool) map[strin
 
 	primary.Manager = ag.ManagerStatus{Reach: ag.ReachOK, Nonce: holder.Nonce, PodUID: holder.PodUID}
 	primary.Local.UserDatabases = []ag.UserDatabase{
-		{Name: "orders", State: ag.DatabaseOnline, Grouped: true},
-		{Name: "extra", State: ag.DatabaseOnline, MultiUser: true, Full: true, AgeMinutes: 60},
+		{Name: "orders", State: ag.DatabaseOnline, InGroup: true},
+		{Name: "extra", State: ag.DatabaseOnline, MultiUser: true, FullRecovery: true, AgeMinutes: 60},
 	}
 	for _, r := range was.Replicas {
-		primary.Local.Configured = append(primary.Local.Configured, ag.ConfiguredReplica{
+		primary.Local.ConfiguredReplicas = append(primary.Local.ConfiguredReplicas, ag.ConfiguredReplica{
 			Server:   r.Name,
 			Mode:     r.Mode,
 			Readable: r.Readable,

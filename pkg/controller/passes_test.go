@@ -604,7 +604,7 @@ func TestReadersFollowAChangeOfReadableSecondary(t *testing.T) {
 		rep.Snapshot.Replicas[0].Local = ag.Local{
 			Reach: ag.ReachOK,
 			Role:  ag.RolePrimary,
-			Configured: []ag.ConfiguredReplica{
+			ConfiguredReplicas: []ag.ConfiguredReplica{
 				{Server: "shop-0", Readable: open},
 				{Server: "shop-1", Readable: open},
 				{Server: "shop-2", Readable: open},

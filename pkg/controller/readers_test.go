@@ -94,9 +94,9 @@ func (g *readingGroup) report() agops.Report {
 	for _, name := range []string{"shop-1", "shop-2"} {
 		d := ag.Database{Name: "orders", Joined: true, Sync: ag.SyncSynchronized, Suspended: g.stale[name]}
 		rep.Snapshot.Replicas = append(rep.Snapshot.Replicas, ag.Replica{
-			Name:     name,
-			Readable: true,
-			Remote:   &ag.Remote{Connected: true, Databases: []ag.Database{d}},
+			Name:          name,
+			Readable:      true,
+			SeenByPrimary: &ag.Remote{Connected: true, Databases: []ag.Database{d}},
 		})
 	}
 

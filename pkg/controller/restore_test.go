@@ -293,7 +293,7 @@ func TestEveryFieldOfRestoreFromReachesTheInstanceManager(t *testing.T) {
 		!got.EnableJobs ||
 		string(got.Key) != l.key ||
 		got.Store.SecretAccessKey != "hush" ||
-		got.Own.For.S3.Bucket != "own" {
+		got.OwnStore.For.S3.Bucket != "own" {
 		t.Errorf("%+v", got)
 	}
 

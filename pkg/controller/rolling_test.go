@@ -24,20 +24,20 @@ func healthyReport(holder string) agops.Report {
 		x := &r.Snapshot.Replicas[i]
 
 		x.Local.Role = ag.RoleSecondary
-		x.Remote = &ag.Remote{
+		x.SeenByPrimary = &ag.Remote{
 			Connected: true,
 			Databases: []ag.Database{{Name: "orders", State: ag.DatabaseOnline, Sync: ag.SyncSynchronized}},
 		}
 		if x.Name == holder {
 			x.Local.Role = ag.RolePrimary
 			x.Pod.RoleLabel = ag.RolePrimary
-			x.Remote = nil
+			x.SeenByPrimary = nil
 			x.Local.Databases = []ag.Database{{Name: "orders", State: ag.DatabaseOnline, Sync: ag.SyncSynchronized}}
 
 			continue
 		}
 
-		r.Decision.Readiness = append(r.Decision.Readiness, ag.Readiness{Replica: x.Name, Ready: true})
+		r.Decision.Readiness = append(r.Decision.Readiness, ag.Readiness{Replica: x.Name, CanBePromoted: true})
 		r.Decision.Successor = x.Name
 	}
 

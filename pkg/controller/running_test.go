@@ -114,7 +114,7 @@ func TestRunning_APauseLetsTheReplacedReplicaComeBack(t *testing.T) {
 			r := w.report.Snapshot.Find("shop-2")
 			// only the engine ends that
 			r.Local.Role = ag.RoleResolving
-			r.Remote.Connected = false
+			r.SeenByPrimary.Connected = false
 			w.restart("shop-2")
 			w.wantPaused(false)
 			w.report = healthyReport("shop-0")

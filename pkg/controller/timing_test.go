@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -110,7 +111,7 @@ func TestTiming_OnlyManagersWithAShorterOneAreReplaced(t *testing.T) {
 			m := &report.Snapshot.Find(pod.Name).Manager
 			m.PodUID = string(pod.UID)
 			if profile, ok := runs[pod.Name]; ok {
-				m.Timing = ag.Timing(v1alpha1.TimingSpec{Profile: profile}.Effective())
+				m.Timing = config.NewTiming(v1alpha1.TimingSpec{Profile: profile}.Effective()).AG()
 			}
 		}
 

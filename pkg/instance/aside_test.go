@@ -67,8 +67,8 @@ func TestStepAside_ThePrimaryGoesOnWithoutTheReplica(t *testing.T) {
 				}
 
 				b.sql.with(func(s *benchServer) {
-					if s.k != tt.k || b.api.record().Rule.K > s.k {
-						t.Errorf("k is %d, recorded %d", s.k, b.api.record().Rule.K)
+					if s.k != tt.k || b.api.record().CommitRule.RequiredSecondaries > s.k {
+						t.Errorf("k is %d, recorded %d", s.k, b.api.record().CommitRule.RequiredSecondaries)
 					}
 				})
 				b.run(2 * commitrule.AsideRequestLifetime)
@@ -147,7 +147,7 @@ func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 			}
 		})
 
-		if got := b.m.buildStatus().Suspended; !slices.Equal(got, []string{"db"}) {
+		if got := b.m.buildStatus().SuspendedCopies; !slices.Equal(got, []string{"db"}) {
 			t.Errorf("status names %q", got)
 		}
 
@@ -177,7 +177,7 @@ func TestStop_CopiesOfAStaleReplicaAreTheControllers(t *testing.T) {
 	inBenchWith(t, asSecondary, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second)
 		stop(t, b)
-		b.api.change(func(a *ag.Authority) { a.Stale = []string{"ag1-0"} })
+		b.api.change(func(a *ag.Authority) { a.StaleReplicas = []string{"ag1-0"} })
 		restart(b)
 		b.run(time.Minute)
 		b.sql.with(func(s *benchServer) {
@@ -217,13 +217,13 @@ func TestStepAside_EndsWhenTheReplicaStaysSynchronized(t *testing.T) {
 
 		b.run(10 * time.Second)
 
-		if k := b.api.record().Rule.K; k != 0 {
+		if k := b.api.record().CommitRule.RequiredSecondaries; k != 0 {
 			t.Errorf("within the session timeout the recorded k is %d, want 0", k)
 		}
 
 		b.run(10 * time.Second)
 
-		if k := b.api.record().Rule.K; k != 1 {
+		if k := b.api.record().CommitRule.RequiredSecondaries; k != 1 {
 			t.Errorf("after 20 s the recorded k is %d, want 1", k)
 		}
 	})
@@ -278,7 +278,7 @@ func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
 				synchronized(true)
 				b.run(10 * time.Second)
 
-				if k := b.api.record().Rule.K; k != tt.k {
+				if k := b.api.record().CommitRule.RequiredSecondaries; k != tt.k {
 					t.Errorf("10 s after its return the recorded k is %d, want %d", k, tt.k)
 				}
 			})

@@ -113,10 +113,10 @@ func newBenchOf(t testing.TB, dir string) *bench {
 		Holder:      server.Run,
 		Epoch:       5,
 		LastPrimary: "ag1-0",
-		Rule: ag.CommitRule{
-			Number: 3,
-			K:      1,
-			Set:    []ag.Member{{Replica: "ag1-0"}, {Replica: "ag1-1"}, {Replica: "ag1-2"}},
+		CommitRule: ag.CommitRule{
+			Number:              3,
+			RequiredSecondaries: 1,
+			Members:             []ag.Member{{Replica: "ag1-0"}, {Replica: "ag1-1"}, {Replica: "ag1-2"}},
 		},
 	})
 	server.Peers = b.peers
@@ -712,7 +712,7 @@ func (a *benchAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Auth
 	}
 
 	a.put(next)
-	a.with(func(a *benchAPI) { a.swaps = append(a.swaps, next.Rule) })
+	a.with(func(a *benchAPI) { a.swaps = append(a.swaps, next.CommitRule) })
 
 	return a.record(), nil
 }

@@ -102,18 +102,18 @@ func (n *newServers) webLogin(i int, password ag.Password) (a ag.TaskAnswer) {
 			AGUID: n.managers[i].Config.UID,
 			Epoch: n.epoch(),
 			Login: &ag.LoginTask{
-				Name:       "web",
-				Password:   password,
-				ObjectName: "shop-web",
-				Apply:      true,
-				Databases:  []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}},
+				Name:            "web",
+				Password:        password,
+				ObjectName:      "shop-web",
+				AddMissingRoles: true,
+				Databases:       []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}},
 			},
 		})
 
 		return a.State == ag.TaskDone || a.State == ag.TaskFailed
 	})
 
-	if a.State != ag.TaskDone || len(a.Login.Behind)+len(a.Login.Missing) > 0 {
+	if a.State != ag.TaskDone || len(a.Login.ReplicasBehind)+len(a.Login.MissingDatabases) > 0 {
 		n.t.Fatalf("%+v: %v", a.Login, a.Error)
 	}
 

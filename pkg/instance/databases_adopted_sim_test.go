@@ -86,7 +86,7 @@ func TestDatabases_OneThatIsGoneSaysWhy(t *testing.T) {
 		missing := func(want ...ag.MissingDatabase) {
 			t.Helper()
 
-			if got := g.managers[0].buildStatus().Missing; !slices.Equal(got, want) {
+			if got := g.managers[0].buildStatus().MissingDatabases; !slices.Equal(got, want) {
 				t.Errorf("the manager reports %+v, want %+v", got, want)
 			}
 		}

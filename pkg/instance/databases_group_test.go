@@ -195,10 +195,10 @@ func (g *databaseGroup) record(m *manager, epoch int64) ag.Authority {
 		Holder:      m.Run,
 		Epoch:       epoch,
 		LastPrimary: m.Identity.Pod,
-		Rule:        ag.CommitRule{Number: epoch * 1000},
+		CommitRule:  ag.CommitRule{Number: epoch * 1000},
 	}
 	for _, r := range m.Config.Replicas {
-		a.Rule.Set = append(a.Rule.Set, ag.Member{Replica: r.Name})
+		a.CommitRule.Members = append(a.CommitRule.Members, ag.Member{Replica: r.Name})
 	}
 
 	return a

@@ -196,7 +196,7 @@ func TestDatabases_ThePrimaryPutsTheLastOnesSettingsInForce(t *testing.T) {
 			b.t.Errorf("not joined after it was taken out: %v", n)
 		}
 
-		if got := b.m.buildStatus().Removed; !slices.Equal(got, []string{"orders"}) {
+		if got := b.m.buildStatus().RemovedDatabases; !slices.Equal(got, []string{"orders"}) {
 			b.t.Errorf("taken out by a person: %q", got)
 		}
 	})
@@ -344,7 +344,7 @@ func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 
 		b.run(3 * commitrule.AsideRequestLifetime)
 
-		if k() != 0 || b.api.record().Rule.K != 0 {
+		if k() != 0 || b.api.record().CommitRule.RequiredSecondaries != 0 {
 			t.Errorf("k is %d before the database has joined", k())
 		}
 

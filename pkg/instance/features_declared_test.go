@@ -85,7 +85,7 @@ func (s *featureStory) checkTDE() {
 		encryptor := s.manager().encryptor
 
 		report := encryptor.Status()
-		isCurrent := report != nil && report.Policy == s.encryption.Digest()
+		isCurrent := report != nil && report.PolicyDigest == s.encryption.Digest()
 		if !isCurrent || len(report.Pending) > 0 || !encryptor.Encrypted(s.database) {
 			return fmt.Errorf("the primary says %+v", report)
 		}

@@ -72,16 +72,16 @@ func (s *featureStory) applyWindowsLogin(isNew bool) {
 	answer := s.finish(s.primary, ag.Task{
 		Kind: ag.TaskWindowsLogin,
 		Login: &ag.LoginTask{
-			Name:       windowsAccount,
-			SID:        windowsSID,
-			ObjectName: "reporting",
-			Unused:     isNew,
-			Apply:      isNew,
-			Databases:  databases,
+			Name:            windowsAccount,
+			SID:             windowsSID,
+			ObjectName:      "reporting",
+			Unused:          isNew,
+			AddMissingRoles: isNew,
+			Databases:       databases,
 		},
 	})
 
-	if result := answer.Login; result.LookedUp || len(result.Missing)+len(result.Differences) > 0 {
+	if result := answer.Login; result.LookedUp || len(result.MissingDatabases)+len(result.Differences) > 0 {
 		s.t.Errorf("the login is not as declared: %+v", result)
 	}
 }

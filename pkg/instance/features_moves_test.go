@@ -257,8 +257,8 @@ func (s *featureStory) replaceDatabase() {
 		At:       time.Now(),
 	}
 	s.finish(s.primary, ag.Task{Kind: ag.TaskReplace, Replace: task}, func(a ag.TaskAnswer) {
-		if a.Replace != nil && a.Replace.Needs != "" && !task.Allowed.Includes(a.Replace.Needs) {
-			task.Allowed = a.Replace.Needs
+		if a.Replace != nil && a.Replace.AwaitedStage != "" && !task.AllowedStage.Includes(a.Replace.AwaitedStage) {
+			task.AllowedStage = a.Replace.AwaitedStage
 		}
 	})
 	s.synchronized(s.primary)
@@ -293,7 +293,7 @@ func (s *featureStory) rebuildFromStore() {
 
 	grow := fmt.Sprintf("ALTER DATABASE %s MODIFY FILE (NAME = %[1]s, SIZE = 1100MB)", s.database)
 	s.await("growing the database between two backups", func() error { return s.try(0, grow) })
-	s.until("the database counts as large", func() bool { return len(s.manager().buildStatus().Seeds.Large) > 0 })
+	s.until("the database counts as large", func() bool { return len(s.manager().buildStatus().Seeds.FromStore) > 0 })
 
 	s.run(0, "ALTER AVAILABILITY GROUP [ag1] SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 0)",
 		tsql.RemoveReplica("ag1", node.Name))
@@ -320,7 +320,7 @@ func (s *featureStory) rebuildFromStore() {
 			External:  true,
 			Contained: s.contained,
 			Replica:   replica,
-			FromStore: s.manager().buildStatus().Seeds.Large,
+			FromStore: s.manager().buildStatus().Seeds.FromStore,
 		},
 	})
 	s.synchronized(0)

@@ -21,7 +21,7 @@ func (h handler) Status(context.Context) ag.ManagerStatus {
 	poll := h.m.changes.Now()
 
 	status := h.m.buildStatus()
-	status.Change = poll.Change
+	status.ChangeCounter = poll.Change
 	status.MeasuredAgo = poll.MeasuredAgo
 
 	return status
@@ -43,10 +43,10 @@ func (m *manager) buildStatus() ag.ManagerStatus {
 	status.Level = ag.ManagerLevel
 	status.HasVolumeLock = m.lock != nil
 	status.ServesUntil = m.CertificateExpiry()
-	status.Server = string(view.Phase)
+	status.ServerState = string(view.Phase)
 	status.Problems = view.Problems
 	status.CutOffFrom = view.CutOffFrom
-	status.Reaches = view.Reaches
+	status.ReachablePeers = view.Reaches
 
 	// A replica of a group reports this problem in status.Objects instead.
 	if view.OwnLoginProblem != "" && m.Config.Group == "" {
@@ -54,22 +54,22 @@ func (m *manager) buildStatus() ag.ManagerStatus {
 	}
 
 	if view.Alive && m.commitRule.SteppingAside() {
-		status.Server = ag.ServerStopping
+		status.ServerState = ag.ServerStopping
 	}
 
 	// The databases, keys and settings.
-	status.Suspended = m.Objects.Get().Suspended
-	status.Removed = view.Removed
+	status.SuspendedCopies = m.Objects.Get().Suspended
+	status.RemovedDatabases = view.Removed
 	status.UnsavedLogs = view.UnsavedLogs
 	status.Backups = view.Backups
-	status.Missing = view.Missing
+	status.MissingDatabases = view.Missing
 	status.Users = view.Users
 	status.Collation = view.Collation
 	status.Product = view.Product
 	status.Keys = m.keys.Status()
 	status.Encryption = m.encryptor.Status()
 	status.Backlog = monitor.Backlog(&view, now)
-	status.Damaged = view.Damaged
+	status.DamagedDatabases = view.Damaged
 	status.NotOnline = view.NotOnline
 	status.StatesUnread = !view.StatesRead
 	status.Settings = m.settings.Status()
@@ -111,7 +111,7 @@ func (m *manager) addStorageStatus(status *ag.ManagerStatus) {
 	}
 
 	status.Restores = m.Objects.Get().Unmanaged()
-	status.Recovered = m.recoverer.ToJoin()
+	status.RecoveredDatabases = m.recoverer.ToJoin()
 }
 
 // Seal implements managerapi.Handler.

@@ -164,7 +164,7 @@ func TestKeys_AMasterKeyOpensAfterAFailoverWithTheAdvisedStatement(t *testing.T)
 		g.run(0, "USE orders; CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Key;Passw0rd'", use)
 
 		keys := g.keys(0).MasterKeys
-		if len(keys) != 1 || keys[0].Database != "orders" || len(g.keys(1).Passwords) > 0 {
+		if len(keys) != 1 || keys[0].Database != "orders" || len(g.keys(1).FamiliesWithCredential) > 0 {
 			t.Fatalf("the primary reports %+v, and the secondary %+v", keys, g.keys(1))
 		}
 
@@ -173,7 +173,7 @@ func TestKeys_AMasterKeyOpensAfterAFailoverWithTheAdvisedStatement(t *testing.T)
 		g.run(1, strings.Replace(tsql.StoreMasterKeyPasswordManually("orders"), "N'PASSWORD'", "N'Key;Passw0rd'", 1))
 		g.works("the master key", func() error { return g.try(1, use) })
 
-		if has := g.keys(1).Passwords; !slices.Equal(has, []string{keys[0].Family}) {
+		if has := g.keys(1).FamiliesWithCredential; !slices.Equal(has, []string{keys[0].Family}) {
 			t.Errorf("the passwords are those of %q, want %s", has, keys[0].Family)
 		}
 	})

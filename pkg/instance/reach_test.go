@@ -54,7 +54,7 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 			{name: "offline", change: func() { cut.Store(true) }, want: "ag1-1", tried: true},
 			{
 				name:   "after a failover",
-				change: func() { b.api.change(func(a *ag.Authority) { a.Stale = []string{"ag1-2"} }) },
+				change: func() { b.api.change(func(a *ag.Authority) { a.StaleReplicas = []string{"ag1-2"} }) },
 				want:   "ag1-1",
 				tried:  true,
 			},
@@ -77,7 +77,7 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 					step.name, got, tries.Load(), step.want, step.tried)
 			}
 
-			if got := b.m.buildStatus().Reaches; slices.Equal(got, []string{"ag1-2"}) != step.tried {
+			if got := b.m.buildStatus().ReachablePeers; slices.Equal(got, []string{"ag1-2"}) != step.tried {
 				t.Errorf("%s: reaches %v", step.name, got)
 			}
 		}

@@ -549,8 +549,8 @@ func groupComesBack(t *testing.T, lost lostServer) {
 	task := lost.task()
 	task.EnableJobs = true
 	if r := n.recover(0, task, backup.RecoveryJoining); r.Certificates != 1 ||
-		!slices.Equal(n.managers[0].buildStatus().Recovered, []string{"orders", "stock"}) {
-		t.Fatalf("%+v; to join: %q", r, n.managers[0].buildStatus().Recovered)
+		!slices.Equal(n.managers[0].buildStatus().RecoveredDatabases, []string{"orders", "stock"}) {
+		t.Fatalf("%+v; to join: %q", r, n.managers[0].buildStatus().RecoveredDatabases)
 	}
 
 	if r := n.recover(0, task, backup.RecoveryJoining); !strings.Contains(strings.Join(r.Notes, "\n"),
@@ -578,7 +578,7 @@ func groupComesBack(t *testing.T, lost lostServer) {
 	n.declared(0, "stock")
 	n.recover(0, ag.RecoverTask{Step: ag.RecoverFinish}, backup.RecoveryDone)
 
-	if n.expect(map[string]string{jobEnabled: "1"}); len(n.managers[0].buildStatus().Recovered) > 0 {
+	if n.expect(map[string]string{jobEnabled: "1"}); len(n.managers[0].buildStatus().RecoveredDatabases) > 0 {
 		t.Error("databases are still to join")
 	}
 }

@@ -230,7 +230,7 @@ func TestRenewal_APrimaryOfLongAgoIsPromotedAgain(t *testing.T) {
 		}
 
 		b.sql.with(func(s *benchServer) {
-			s.frozen, s.role, s.leaseUntil = false, ag.RolePrimary, time.Now().Add(b.m.Timing().L)
+			s.frozen, s.role, s.leaseUntil = false, ag.RolePrimary, time.Now().Add(b.m.Timing().WriteLease)
 		})
 		b.run(20 * time.Second)
 
@@ -241,7 +241,7 @@ func TestRenewal_APrimaryOfLongAgoIsPromotedAgain(t *testing.T) {
 		b.api.with(func(a *benchAPI) {
 			for _, r := range a.renewals {
 				if r.After(granted) {
-					if d := r.Sub(granted); d > b.m.Timing().Renew+time.Second {
+					if d := r.Sub(granted); d > b.m.Timing().RenewInterval+time.Second {
 						t.Errorf("the first renewal came %s after the grant", d)
 					}
 
@@ -275,7 +275,7 @@ func TestRenewal_WithoutProofEndsInTime(t *testing.T) {
 				timing := b.m.Timing()
 				b.sql.with(func(s *benchServer) {
 					last := s.renewals[len(s.renewals)-1]
-					if age := last.Sub(lastProof); age > timing.A {
+					if age := last.Sub(lastProof); age > timing.ProofValidity {
 						t.Errorf("the write lease was renewed on a proof that was %s old", age)
 					}
 
@@ -283,9 +283,9 @@ func TestRenewal_WithoutProofEndsInTime(t *testing.T) {
 						t.Errorf("the server is %s", s.role)
 					}
 
-					if end := s.leaseUntil.Sub(lastProof); end > timing.D()-timing.M {
+					if end := s.leaseUntil.Sub(lastProof); end > timing.FailoverWait()-timing.ClockMargin {
 						t.Errorf("the server could write until %s after the last proof, more than %s",
-							end, timing.D()-timing.M)
+							end, timing.FailoverWait()-timing.ClockMargin)
 					}
 
 					if resolves {
@@ -296,7 +296,8 @@ func TestRenewal_WithoutProofEndsInTime(t *testing.T) {
 						t.Fatalf("OFFLINE was sent %d times", len(s.offlines))
 					}
 
-					if after := s.offlines[0].Sub(lastProof); after < timing.A+timing.L || after > timing.D()-timing.M {
+					if after := s.offlines[0].Sub(lastProof); after < timing.ProofValidity+timing.WriteLease ||
+						after > timing.FailoverWait()-timing.ClockMargin {
 						t.Errorf("OFFLINE was sent %s after the last proof", after)
 					}
 				})
@@ -331,7 +332,7 @@ func TestRenewal_OtherManagersCarryAPrimaryThroughAnOutage(t *testing.T) {
 				b.m.Config.Commit.Required = true
 			}, func(t *testing.T, b *bench) {
 				b.sql.with(func(s *benchServer) { s.k = tt.k })
-				b.api.change(func(a *ag.Authority) { a.Rule.K = tt.k })
+				b.api.change(func(a *ag.Authority) { a.CommitRule.RequiredSecondaries = tt.k })
 				b.run(10 * time.Second)
 				b.peers.say(true, tt.yes...)
 				b.api.with(func(a *benchAPI) { a.down = true })
@@ -368,7 +369,7 @@ func TestRenewal_ALostLeaseIsNotTheDatabases(t *testing.T) {
 		{name: "restored from a backup", harm: func(b *bench) { b.api.change(func(a *ag.Authority) { a.Epoch = 2 }) }},
 		{
 			name: "restored with an older rule",
-			harm: func(b *bench) { b.api.change(func(a *ag.Authority) { a.Rule.Number = 1 }) },
+			harm: func(b *bench) { b.api.change(func(a *ag.Authority) { a.CommitRule.Number = 1 }) },
 		},
 	}
 	for _, tt := range tests {
@@ -450,8 +451,8 @@ func TestRenewal_GoesOnWhileTheStatesOfDatabasesTakeLong(t *testing.T) {
 		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{} })
 		b.run(5 * time.Minute)
 		b.sql.with(func(s *benchServer) {
-			if s.k != 0 || b.api.record().Rule.K != 0 {
-				t.Errorf("without secondaries k is %d, recorded %d", s.k, b.api.record().Rule.K)
+			if s.k != 0 || b.api.record().CommitRule.RequiredSecondaries != 0 {
+				t.Errorf("without secondaries k is %d, recorded %d", s.k, b.api.record().CommitRule.RequiredSecondaries)
 			}
 		})
 	})
@@ -532,9 +533,9 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 	}, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second)
 		slow.Store(true)
-		b.api.change(func(a *ag.Authority) { a.Rule.Number++ })
+		b.api.change(func(a *ag.Authority) { a.CommitRule.Number++ })
 		b.run(10 * time.Second)
-		b.api.change(func(a *ag.Authority) { a.Rule.Number++ })
+		b.api.change(func(a *ag.Authority) { a.CommitRule.Number++ })
 		b.run(time.Minute)
 
 		if n := stalls.Load(); n != 2 {
@@ -556,7 +557,7 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 			t.Errorf("killed: %v", k)
 		}
 
-		if got, want := b.m.stateFile.Get().Authority.Rule, b.api.record().Rule.Number; got != want {
+		if got, want := b.m.stateFile.Get().Authority.Rule, b.api.record().CommitRule.Number; got != want {
 			t.Errorf("the disk has rule number %d, not %d", got, want)
 		}
 	})
@@ -589,7 +590,7 @@ func TestKill_APrimaryThatOFFLINEDoesNotEnd(t *testing.T) {
 			t.Fatal("it was not killed")
 		}
 
-		if after := killedAt.Sub(lastProof); after > timing.D() {
+		if after := killedAt.Sub(lastProof); after > timing.FailoverWait() {
 			t.Errorf("killed %s after the last proof", after)
 		}
 	})
@@ -838,7 +839,7 @@ func TestKeeper_RecordsBeforeItLowersAndRaisesBeforeItRecords(t *testing.T) {
 		b.run(10 * time.Second)
 		order := func() (k int32, recorded int32) {
 			b.sql.with(func(s *benchServer) { k = s.k })
-			return k, b.api.record().Rule.K
+			return k, b.api.record().CommitRule.RequiredSecondaries
 		}
 		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{} })
 
@@ -884,8 +885,8 @@ func TestKeeper_RecordsBeforeItLowersAndRaisesBeforeItRecords(t *testing.T) {
 			}
 		}
 
-		if got := b.m.stateFile.Get().Authority.Rule; got != b.api.record().Rule.Number {
-			t.Errorf("persisted rule number %d, recorded %d", got, b.api.record().Rule.Number)
+		if got := b.m.stateFile.Get().Authority.Rule; got != b.api.record().CommitRule.Number {
+			t.Errorf("persisted rule number %d, recorded %d", got, b.api.record().CommitRule.Number)
 		}
 	})
 }
@@ -916,7 +917,7 @@ func TestKeeper_AwaitsTheAnswerToALowering(t *testing.T) {
 		})
 
 		for end := time.Now().Add(time.Minute); time.Now().Before(end); b.run(50 * time.Millisecond) {
-			recorded := b.api.record().Rule.K
+			recorded := b.api.record().CommitRule.RequiredSecondaries
 			b.sql.with(func(s *benchServer) {
 				if s.settle(); s.k < recorded {
 					t.Fatalf("k is %d, recorded %d: %q", s.k, recorded, s.done)
@@ -924,7 +925,7 @@ func TestKeeper_AwaitsTheAnswerToALowering(t *testing.T) {
 			})
 		}
 
-		if recorded := b.api.record().Rule.K; recorded != 1 {
+		if recorded := b.api.record().CommitRule.RequiredSecondaries; recorded != 1 {
 			t.Errorf("recorded k is %d a minute after a secondary is back", recorded)
 		}
 	})

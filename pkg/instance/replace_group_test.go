@@ -298,8 +298,8 @@ func (r *replacement) drive(stop func(ag.TaskAnswer) bool) (a ag.TaskAnswer) {
 			return true
 		}
 
-		if a.Replace != nil && a.Replace.Needs != "" && !r.task.Allowed.Includes(a.Replace.Needs) {
-			r.task.Allowed = a.Replace.Needs
+		if a.Replace != nil && a.Replace.AwaitedStage != "" && !r.task.AllowedStage.Includes(a.Replace.AwaitedStage) {
+			r.task.AllowedStage = a.Replace.AwaitedStage
 		}
 
 		return false
@@ -309,7 +309,7 @@ func (r *replacement) drive(stop func(ag.TaskAnswer) bool) (a ag.TaskAnswer) {
 }
 
 func needs(stage ag.ReplaceStage) func(ag.TaskAnswer) bool {
-	return func(a ag.TaskAnswer) bool { return a.Replace != nil && a.Replace.Needs == stage }
+	return func(a ag.TaskAnswer) bool { return a.Replace != nil && a.Replace.AwaitedStage == stage }
 }
 
 // cut drives until the batch with a text is sent. Only some statements reach the server instead, and the
@@ -442,7 +442,9 @@ func TestReplace_InAGroupUnderAWriter(t *testing.T) {
 			t.Errorf("it belongs to %s", owner)
 		}
 
-		if got := r.managers[0].buildStatus().Restores; !slices.Equal(got.Beside, []string{r.task.KeptName()}) ||
+		if got := r.managers[0].buildStatus().Restores; !slices.Equal(
+			got.InspectionCopies, []string{r.task.KeptName()},
+		) ||
 			len(got.Running) > 0 {
 			t.Errorf("left alone: %+v", got)
 		}
@@ -466,7 +468,7 @@ func TestReplace_InAGroupUnderAWriter(t *testing.T) {
 		r.task.Identity = "the same request again"
 		r.task.At = time.Now().Add(time.Hour)
 
-		r.task.Allowed = ""
+		r.task.AllowedStage = ""
 		r.task.Cancel = false
 		if a := r.drive(nil); a.State != ag.TaskFailed {
 			t.Errorf("got %+v", a)
@@ -613,7 +615,7 @@ func TestReplace_TheNextPrimaryContinuesAtEachStep(t *testing.T) {
 				// it has taken one.
 				if !x.swapped {
 					r.until("the backups are old enough", func() bool {
-						return time.Since(backedUp) > r.managers[1].Timing().Q+3*time.Second
+						return time.Since(backedUp) > r.managers[1].Timing().StatementTimeout+3*time.Second
 					})
 				}
 

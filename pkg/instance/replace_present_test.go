@@ -27,7 +27,7 @@ func TestReplace_ToNowKeepsAllRowsAfterAForeignLogBackup(t *testing.T) {
 					// A new primary dates its term back, and backups from after that date do not count.
 					taken := time.Now()
 					r.until("the backups are old enough", func() bool {
-						return time.Since(taken) > r.managers[1].Timing().Q+3*time.Second
+						return time.Since(taken) > r.managers[1].Timing().StatementTimeout+3*time.Second
 					})
 
 					for _, x := range interruptions {

@@ -171,7 +171,7 @@ func TestRestore_ACopyIsLeftAloneUntilAPersonAddsIt(t *testing.T) {
 
 		if a := g.declare(0, ag.DatabaseTask{Name: "copy", Outside: true, Seen: true}); a.State != ag.TaskDone ||
 			!a.Beside ||
-			!slices.Equal(g.managers[0].buildStatus().Restores.Beside, []string{"copy"}) {
+			!slices.Equal(g.managers[0].buildStatus().Restores.InspectionCopies, []string{"copy"}) {
 			t.Errorf("got %+v, and the status %+v", a, g.managers[0].buildStatus().Restores)
 		}
 

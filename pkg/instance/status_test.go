@@ -21,7 +21,7 @@ func TestStatus_TellsVersionLevelBootAndTiming(t *testing.T) {
 			t.Errorf("got version %q, level %d, boot ID %q", s.Version, s.Level, s.BootID)
 		}
 
-		if want := b.m.Config.Timing.AG(); s.Timing != want || want.L == 0 {
+		if want := b.m.Config.Timing.AG(); s.Timing != want || want.WriteLease == 0 {
 			t.Errorf("got timing %+v, runs with %+v", s.Timing, want)
 		}
 

@@ -230,7 +230,7 @@ func TestStop_APrimaryThatDoesNotEndIsKilledBeforeAnotherMayWrite(t *testing.T) 
 				case !tt.killed:
 				case k == nil || k.Code != exit.LeaseKill:
 					t.Errorf("killed: %v", k)
-				case after < timing.A+timing.L || after > timing.D():
+				case after < timing.ProofValidity+timing.WriteLease || after > timing.FailoverWait():
 					t.Errorf("killed %s after the last proof", after)
 				}
 			})

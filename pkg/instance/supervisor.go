@@ -330,7 +330,7 @@ func (m *manager) stopInput(requestedAt, signaledAt time.Duration, handover bool
 	if m.HasLease() {
 		state := m.guard.State()
 
-		input.Holder = state.Record != nil && state.Record.Holder.Same(state.Self)
+		input.Holder = state.Record != nil && state.Record.Holder.IsSameRun(state.Self)
 		input.APIAway = now - view.APIOK
 		switch {
 		case state.Record == nil:

@@ -259,7 +259,7 @@ func (m *manager) createOrJoinGroup(ctx context.Context, request ag.MemberTask, 
 
 	reportStep := func(step string) { progress(step, 0) }
 
-	err = agops.MakeMember(ctx, conn, clock.RealClock{}, request, m.Timing().Q, owner, reportStep)
+	err = agops.MakeMember(ctx, conn, clock.RealClock{}, request, m.Timing().StatementTimeout, owner, reportStep)
 	if err == nil && request.Create {
 		err = m.databases.BeginRecord()
 	}

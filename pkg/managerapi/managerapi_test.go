@@ -100,7 +100,7 @@ func (a *authority) material(name string) managerapi.Material {
 type fakeManager struct{ sealed, told chan struct{} }
 
 func (fakeManager) Status(context.Context) ag.ManagerStatus {
-	return ag.ManagerStatus{Nonce: "n1", PodUID: "u1", HighestEpoch: 7, Server: "running", LastFailsafeAgo: -1}
+	return ag.ManagerStatus{Nonce: "n1", PodUID: "u1", HighestEpoch: 7, ServerState: "running", LastFailsafeAgo: -1}
 }
 
 func (fakeManager) PollChanges(context.Context, int64) ag.ChangePoll {

@@ -132,7 +132,7 @@ func (r FailsafeRequest) Validate() error {
 		return fmt.Errorf("failsafe: agUID is empty")
 	case r.Epoch <= 0:
 		return fmt.Errorf("failsafe: epoch is %d; it must be above zero", r.Epoch)
-	case r.Holder.Zero() || r.Holder.Replica == "":
+	case r.Holder.IsEmpty() || r.Holder.Replica == "":
 		return fmt.Errorf("failsafe: holder does not identify a server")
 	}
 

@@ -202,7 +202,7 @@ func nodeFaults() []faultCase {
 				// The server itself does not go on alone: a change of its configuration needs most of
 				// the group. The primary keeps its role, and does not lower the record without a majority.
 				s.watchFor(t, 40*time.Second, "k lowered without a majority", func() bool {
-					return s.authority(t).Rule.K == 1
+					return s.authority(t).CommitRule.RequiredSecondaries == 1
 				})
 
 				for _, r := range s.secondaries {
@@ -214,7 +214,7 @@ func nodeFaults() []faultCase {
 				}
 
 				return func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-					return s.stayed(g) && s.authority(t).Rule.K == 1
+					return s.stayed(g) && s.authority(t).CommitRule.RequiredSecondaries == 1
 				}
 			},
 		},

@@ -75,11 +75,13 @@ func (s *scene) statusSays(t *testing.T, want string) {
 func (s *scene) reportsLag(t *testing.T) {
 	var first *ag.LagReport
 	s.waitAuthority(t, "a report of both secondaries", time.Minute, func(a ag.Authority) bool {
-		first = a.Lag
-		return first != nil && first.Replica == s.primary && len(first.Behind) == 2
+		first = a.LagReport
+		return first != nil && first.Replica == s.primary && len(first.SecondsBehind) == 2
 	})
-	s.waitAuthority(t, "a later report", time.Minute, func(a ag.Authority) bool { return a.Lag.Newer(first) })
-	t.Logf("report: %+v", *s.authority(t).Lag)
+	s.waitAuthority(t, "a later report", time.Minute, func(a ag.Authority) bool {
+		return a.LagReport.IsNewerThan(first)
+	})
+	t.Logf("report: %+v", *s.authority(t).LagReport)
 	var since time.Time
 	version := ""
 	eventually(t, "without a write to the status for two health checks", time.Second, 2*time.Minute, func() bool {

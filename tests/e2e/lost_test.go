@@ -33,7 +33,7 @@ func TestDayTwoLostVolume(t *testing.T) {
 		old := e.claimOfReplica(t, victim)
 		e.kubectl(t, "delete", "-n", namespace, "--wait=false", "pvc/"+old.Name, "pv/"+old.Spec.VolumeName).must(t, 0)
 		s.waitAuthority(t, victim+" out of the commit rule", time.Minute, func(a ag.Authority) bool {
-			return !a.Rule.Has(victim)
+			return !a.CommitRule.Has(victim)
 		})
 		s.killController(t)
 		e.waitGroup(t, s.group, victim+" seeding, and "+other+" ready to take over",

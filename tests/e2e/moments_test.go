@@ -54,7 +54,7 @@ func (s *scene) waitGranted(t *testing.T, epoch int64) {
 func (s *scene) waitPublished(t *testing.T) string {
 	t.Helper()
 	s.waitAuthority(t, "end of the operation", 3*time.Minute, func(a ag.Authority) bool {
-		return a.Operation == nil && !a.Holder.Zero()
+		return a.Operation == nil && !a.Holder.IsEmpty()
 	})
 
 	return s.authority(t).Holder.Replica

@@ -430,7 +430,9 @@ func (s *scene) waitAuthority(t *testing.T, what string, timeout time.Duration, 
 // waitRule waits until each commit waits for k secondaries.
 func (s *scene) waitRule(t *testing.T, k int32, timeout time.Duration) {
 	t.Helper()
-	s.waitAuthority(t, fmt.Sprintf("k = %d", k), timeout, func(a ag.Authority) bool { return a.Rule.K == k })
+	s.waitAuthority(t, fmt.Sprintf("k = %d", k), timeout, func(a ag.Authority) bool {
+		return a.CommitRule.RequiredSecondaries == k
+	})
 }
 
 func (s *scene) waitOperation(t *testing.T) {

@@ -111,7 +111,7 @@ func (s *scene) sample(ctx context.Context, t *testing.T) map[string]string {
 	out := map[string]string{}
 	if a := s.authority(t); a.Exists {
 		text := fmt.Sprintf("holder %s, epoch %d, k=%d, %d unfenced",
-			a.Holder.Replica, a.Epoch, a.Rule.K, len(a.Unfenced))
+			a.Holder.Replica, a.Epoch, a.CommitRule.RequiredSecondaries, len(a.UnfencedGrants))
 		if a.Operation != nil {
 			text += fmt.Sprintf(", %s %s", a.Operation.Kind, a.Operation.Phase)
 		}

@@ -154,7 +154,7 @@ func keepRecords(t *testing.T, r *Release) {
 			decoded(t, []byte(again.Annotations[v1alpha1.Group+"/authority"])))
 
 		if len(f) > 4 {
-			r.KeepRead("Lease lag", []byte(f[4]), record.Lag, nil)
+			r.KeepRead("Lease lag", []byte(f[4]), record.LagReport, nil)
 		}
 
 		if len(f) > 3 && f[3] != "" {

@@ -39,7 +39,7 @@ func rotated(t *testing.T, p plan) result {
 		}
 
 		suspended := slices.ContainsFunc(x.Local.Databases, func(d ag.Database) bool { return d.Suspended })
-		if suspended || (x.Local.Role != ag.RolePrimary && (x.Remote == nil || !x.Remote.Connected)) {
+		if suspended || (x.Local.Role != ag.RolePrimary && (x.SeenByPrimary == nil || !x.SeenByPrimary.Connected)) {
 			lacks = append(lacks, x.Name+" does not follow")
 		}
 	}
@@ -186,7 +186,7 @@ func TestCertificates_FallBackToTheOldOne(t *testing.T) {
 		!strings.Contains(m.Error, "ag1-2 did not connect within 1m0s") ||
 		!strings.Contains(m.Error, "handshake failed") ||
 		!created.Before(r.status.Certificates.Since()) ||
-		!x.Remote.Connected ||
+		!x.SeenByPrimary.Connected ||
 		r.gap > 2*time.Second ||
 		repaired(r) {
 		t.Fatalf("memory %+v, %s offers %s, longest gap %s\n%s",
@@ -264,7 +264,7 @@ func TestCertificates_AnAbsentReplicaHoldsUpTheOthersUntilTheLastWeek(t *testing
 		if r.failed() ||
 			r.promotions > 1 ||
 			x.Local.EndpointCertExpiry.Year() < 2019 ||
-			(x.Local.Role != ag.RolePrimary && !x.Remote.Connected) {
+			(x.Local.Role != ag.RolePrimary && !x.SeenByPrimary.Connected) {
 			t.Fatalf("%s offers a certificate until %s\n%s", x.Name, x.Local.EndpointCertExpiry, r.text())
 		}
 	}
@@ -283,7 +283,7 @@ func TestCertificates_ExpiredOnesAreReplaced(t *testing.T) {
 	for _, x := range r.seen.Replicas {
 		if r.failed() ||
 			r.certificates.refused == 0 ||
-			(x.Local.Role != ag.RolePrimary && (x.Remote == nil || !x.Remote.Connected)) {
+			(x.Local.Role != ag.RolePrimary && (x.SeenByPrimary == nil || !x.SeenByPrimary.Connected)) {
 			t.Fatalf("%s does not follow\n%s", x.Name, r.text())
 		}
 	}

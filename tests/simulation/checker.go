@@ -341,12 +341,12 @@ func (k *checker) traceLastReport() {
 
 	for i := range leader.report.Snapshot.Replicas {
 		replica := &leader.report.Snapshot.Replicas[i]
-		k.c.w.fact("SEEN", "%s: %+v; as the primary sees it: %+v", replica.Name, replica.Local, replica.Remote)
+		k.c.w.fact("SEEN", "%s: %+v; as the primary sees it: %+v", replica.Name, replica.Local, replica.SeenByPrimary)
 	}
 
 	authority := leader.report.Authority
 	k.c.w.fact("SEEN", "by hand %v, given up %v, sequences %v, no write lease %t, recoveries %+v",
-		authority.Manual, authority.Abandoned, authority.Sequences, authority.NoWriteLease,
+		authority.ManualPromotions, authority.AbandonedPromotions, authority.Sequences, authority.NoWriteLease,
 		leader.report.Memory.Recoveries)
 	k.c.w.fact("SEEN", "setup: %+v", leader.report.Setup)
 

@@ -207,10 +207,10 @@ func (c *cluster) recordChanged(by *proc, before, after ag.Authority) {
 	}
 
 	c.check.healing.record = after
-	unfenced := make([]string, len(after.Unfenced))
-	for i, g := range after.Unfenced {
+	unfenced := make([]string, len(after.UnfencedGrants))
+	for i, g := range after.UnfencedGrants {
 		unfenced[i] = fmt.Sprintf("%s@%d%s", g.Run.Nonce, g.Epoch,
-			map[bool]string{true: "!", false: ""}[g.Proven != ""])
+			map[bool]string{true: "!", false: ""}[g.ProofOfEnd != ""])
 	}
 
 	confirmed := before.Operation != nil &&
@@ -223,13 +223,14 @@ func (c *cluster) recordChanged(by *proc, before, after ag.Authority) {
 
 	c.w.fact("lease", "by %s: holder %s, epoch %d, %s, k %d of %v (rule %d), unfenced %v, stale %v, last %s, maybe %v",
 		by.name, after.Holder.Nonce, after.Epoch,
-		phase(after), after.Rule.K, after.Rule.Names(), after.Rule.Number, unfenced, after.Stale, after.LastPrimary,
+		phase(after), after.CommitRule.RequiredSecondaries, after.CommitRule.Names(), after.CommitRule.Number, unfenced,
+		after.StaleReplicas, after.LastPrimary,
 		after.MaybePrimary)
 
 	switch {
 	case before.Epoch != after.Epoch:
 		c.faults.trigger("grant")
-	case before.Rule.Number != after.Rule.Number:
+	case before.CommitRule.Number != after.CommitRule.Number:
 		c.faults.trigger("rule")
 	}
 

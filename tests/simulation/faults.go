@@ -513,7 +513,7 @@ func (i *injector) twoLocks() bool {
 
 	a, _ := kubestore.Decode(i.c.api.lease, "")
 
-	return a.Exists && a.Rule.K > 0
+	return a.Exists && a.CommitRule.RequiredSecondaries > 0
 }
 
 // untroubled tells whether a person who looks at the replica sees a complete, connected copy.

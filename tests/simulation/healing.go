@@ -70,11 +70,11 @@ func (h *healing) checkLoop() {
 
 	target := h.targetK()
 
-	recorded := int(h.record.Rule.K)
+	recorded := int(h.record.CommitRule.RequiredSecondaries)
 	onlyKIsWrong := lacks == "" && (required != target || recorded != target)
 	if onlyKIsWrong {
 		lacks = fmt.Sprintf("k is %d on the primary and %d in the Lease, and its target is %d",
-			required, h.record.Rule.K, target)
+			required, h.record.CommitRule.RequiredSecondaries, target)
 	}
 
 	isDisturbed := h.record.Operation != nil || now < min(h.faultsEndAt, schedule.heal)
@@ -128,7 +128,7 @@ func (h *healing) targetK() int {
 	}
 
 	if c.scaling.begun { // a machine that never returns may be in the group or not
-		return min(max(1, len(h.record.Rule.Set)/2), living-1)
+		return min(max(1, len(h.record.CommitRule.Members)/2), living-1)
 	}
 
 	return min(max(1, c.topology.synchronousReplicas()/2), living-1)

@@ -117,7 +117,7 @@ func TestADroppedEndpointIsRecreated(t *testing.T) {
 				}
 
 				for _, x := range r.seen.Replicas[1:] {
-					if x.Remote == nil || !x.Remote.Connected {
+					if x.SeenByPrimary == nil || !x.SeenByPrimary.Connected {
 						t.Errorf("%s is not connected\n%s", x.Name, r.text())
 					}
 				}
@@ -150,7 +150,7 @@ func TestASecondaryThatCannotConnectIsCountedAndJoinsLater(t *testing.T) {
 		t.Errorf("during the cut: %d attempts, %+v", s.BootstrapAttempts, s.Memory.Setup)
 	}
 
-	if s := r.status; s.BootstrapAttempts != 0 || !r.seen.Replicas[2].Remote.Connected {
+	if s := r.status; s.BootstrapAttempts != 0 || !r.seen.Replicas[2].SeenByPrimary.Connected {
 		t.Errorf("after it: %d attempts, %+v", s.BootstrapAttempts, s.Memory.Setup)
 	}
 }

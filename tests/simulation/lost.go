@@ -84,9 +84,11 @@ func (n *node) mayLoseVolume() bool {
 
 	lacks, required := k.healing.whyNotSynchronized()
 	witnessed := slices.Contains(n.c.topology.modes, witness)
-	isComplete := lacks == "" && len(record.Stale) == 0 && len(record.Rule.Set) == n.c.topology.synchronousReplicas()
+	isComplete := lacks == "" &&
+		len(record.StaleReplicas) == 0 &&
+		len(record.CommitRule.Members) == n.c.topology.synchronousReplicas()
 
-	canFailOver := witnessed || (required > 0 && record.Rule.K > 0)
+	canFailOver := witnessed || (required > 0 && record.CommitRule.RequiredSecondaries > 0)
 
 	return isComplete && canFailOver && k.onlyOn(n) == 0
 }

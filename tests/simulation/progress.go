@@ -159,6 +159,6 @@ func (e *workExam) exceedsDelay(p piece) bool {
 	op := e.k.healing.record.Operation
 	limit := time.Duration(e.k.c.api.group.Spec.MaxSwitchoverDelaySeconds) * time.Second
 
-	return p.Kind == engine.WorkPromotion && op != nil && op.Kind == ag.OperationSwitchover && op.Aborted != "" &&
+	return p.Kind == engine.WorkPromotion && op != nil && op.Kind == ag.OperationSwitchover && op.AbortReason != "" &&
 		p.node.name != op.From && time.Since(op.StartedAt) >= limit
 }

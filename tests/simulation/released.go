@@ -288,7 +288,7 @@ func (i *injector) laterRelease() {
 
 	i.facts++
 
-	record.Swaps++
+	record.ChangeCount++
 	l := copyLease(a.lease)
 	if err := kubestore.Encode(l, record, i.c.config.Timing.L.Duration); err != nil {
 		i.c.violation("a later release cannot write the record: %v", err)

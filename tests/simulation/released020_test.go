@@ -39,14 +39,14 @@ func TestManagersOf020ReplaceMostOf010AboveTheirThreshold(t *testing.T) {
 func TestAManagerOf020AnswersAsThatRelease(t *testing.T) {
 	t.Parallel()
 	want := ag.ManagerStatus{
-		Version:     "0.2.0",
-		Level:       2,
-		Nonce:       "run",
-		BootID:      "boot",
-		Timing:      ag.Timing{L: time.Second},
-		CutOffFrom:  "ag-0",
-		Suspended:   []string{"orders"},
-		UnsavedLogs: []ag.UnsavedLog{{Database: "orders", Percent: 60}},
+		Version:         "0.2.0",
+		Level:           2,
+		Nonce:           "run",
+		BootID:          "boot",
+		Timing:          ag.Timing{WriteLease: time.Second},
+		CutOffFrom:      "ag-0",
+		SuspendedCopies: []string{"orders"},
+		UnsavedLogs:     []ag.UnsavedLog{{Database: "orders", Percent: 60}},
 	}
 	today := want
 

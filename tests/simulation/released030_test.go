@@ -46,12 +46,12 @@ func TestManagersOf030AreDrawnOnlyAboveTheirThreshold(t *testing.T) {
 func TestAManagerOf030AnswersAsThatRelease(t *testing.T) {
 	t.Parallel()
 	want := ag.ManagerStatus{
-		Version:     "0.3.0",
-		Level:       3,
-		Nonce:       "run",
-		Reaches:     []string{"ag-0"},
-		Change:      7,
-		Diagnostics: &ag.Diagnostics{System: 1},
+		Version:        "0.3.0",
+		Level:          3,
+		Nonce:          "run",
+		ReachablePeers: []string{"ag-0"},
+		ChangeCounter:  7,
+		Diagnostics:    &ag.Diagnostics{System: 1},
 	}
 	today := want
 

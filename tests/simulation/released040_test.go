@@ -49,12 +49,12 @@ func TestAManagerOf040AnswersAsThatRelease(t *testing.T) {
 	t.Parallel()
 
 	want := ag.ManagerStatus{
-		Version:   "0.4.0",
-		Level:     4,
-		Nonce:     "run",
-		Change:    7,
-		Uploading: true,
-		Backlog:   &ag.Backlog{},
+		Version:       "0.4.0",
+		Level:         4,
+		Nonce:         "run",
+		ChangeCounter: 7,
+		Uploading:     true,
+		Backlog:       &ag.Backlog{},
 	}
 	today := want
 	today.Version = "9.0.0"

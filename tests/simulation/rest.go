@@ -146,7 +146,7 @@ func (q *queue) passed(r *agops.Report, err error) time.Duration {
 	if v.For > 0 {
 		q.w.say(q.name, "rests for %s", v.For.Round(time.Second))
 		q.restsSince = q.w.now()
-		q.renew = r.Policy.Timing.Renew
+		q.renew = r.Policy.Timing.RenewInterval
 	} else if v.Why != "" && q.c.faults.plan.rest > 2*time.Second {
 		q.w.say(q.name, "awake: %s", v.Why)
 	}

@@ -73,10 +73,10 @@ const stuckNumber = 1
 func (g *glanceFaults) status(m ag.ManagerStatus) ag.ManagerStatus {
 	switch {
 	case g.uncounted:
-		m.Change = 0
+		m.ChangeCounter = 0
 		m.MeasuredAgo = 0
-	case g.stuck && m.Change > 0:
-		m.Change = stuckNumber
+	case g.stuck && m.ChangeCounter > 0:
+		m.ChangeCounter = stuckNumber
 		m.MeasuredAgo = 0
 	}
 

@@ -147,7 +147,7 @@ func (h *healing) unscaled(v groupView) string {
 	for _, n := range c.nodes {
 		_, connected := v.connected[n.name]
 		switch {
-		case !c.has(n) && (connected || h.record.Rule.Has(n.name) || !n.removed):
+		case !c.has(n) && (connected || h.record.CommitRule.Has(n.name) || !n.removed):
 			return n.name + " is not in the status, but still in the group, or has a pod"
 		case g.Leaves(n.index) &&
 			!slices.ContainsFunc(c.nodes, func(o *node) bool {
@@ -160,7 +160,7 @@ func (h *healing) unscaled(v groupView) string {
 			!g.Leaves(n.index) &&
 			!n.gone &&
 			c.topology.modes[n.index] == synchronous &&
-			!h.record.Rule.Has(n.name):
+			!h.record.CommitRule.Has(n.name):
 			return n.name + " is not in the recorded set"
 		}
 	}

@@ -43,11 +43,11 @@ func (c scalingCase) run(t *testing.T) {
 
 	record, _ := kubestore.Decode(r.lease, "")
 	if n := len(r.status.Memory.Replicas); n != c.replicas ||
-		len(record.Rule.Set) > n ||
+		len(record.CommitRule.Members) > n ||
 		(c.promotions > 0 && r.promotions != c.promotions) ||
 		(c.gap > 0 && r.gap > c.gap) {
 		t.Fatalf("%d replicas, recorded %v, %d promotions, longest gap %s\n%s",
-			n, record.Rule.Names(), r.promotions, r.gap, r.text())
+			n, record.CommitRule.Names(), r.promotions, r.gap, r.text())
 	}
 
 	for _, want := range c.traced {

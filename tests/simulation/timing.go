@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -122,7 +123,7 @@ type pausingStore struct {
 func (s pausingStore) Load(ctx context.Context, key ag.Key) (agops.Loaded, error) {
 	l, err := s.Store.Load(ctx, key)
 	if s.c.readsOldTiming.Load() {
-		l.Policy.Timing = ag.Timing(v1alpha1.TimingSpec{}.Effective())
+		l.Policy.Timing = config.NewTiming(v1alpha1.TimingSpec{}.Effective()).AG()
 	}
 
 	return l, err

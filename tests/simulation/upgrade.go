@@ -208,8 +208,8 @@ func (c *cluster) rolloutFacts(r agops.Report, outdated []string) workload.Rollo
 	}
 
 	// The reconciler always waits for this. The other classes do not, which is harder on the handover.
-	ready := slices.ContainsFunc(r.Decision.Readiness, func(x ag.Readiness) bool { return x.Ready })
-	if c.faults.plan.size != nil && len(r.Authority.Rule.Set) > 1 && !ready {
+	ready := slices.ContainsFunc(r.Decision.Readiness, func(x ag.Readiness) bool { return x.CanBePromoted })
+	if c.faults.plan.size != nil && len(r.Authority.CommitRule.Members) > 1 && !ready {
 		facts.Unhealthy = "no replica can take over"
 	}
 
@@ -232,9 +232,9 @@ func (c *cluster) replaceNext(r agops.Report, facts workload.RolloutFacts) {
 
 func caughtUp(r *ag.Replica) bool {
 	return r.Local.Role == ag.RoleSecondary &&
-		r.Remote != nil &&
-		r.Remote.Connected &&
-		!slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool {
+		r.SeenByPrimary != nil &&
+		r.SeenByPrimary.Connected &&
+		!slices.ContainsFunc(r.SeenByPrimary.Databases, func(d ag.Database) bool {
 			return r.Mode != ag.ModeConfigurationOnly &&
 				d.Sync != ag.SyncSynchronized &&
 				(r.Mode == ag.ModeSynchronous || d.Sync != ag.SyncSynchronizing)

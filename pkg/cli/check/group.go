@@ -382,7 +382,7 @@ func judgeLease(
 	written, hasWriteTime := cluster.LastWritten(lease.ManagedFields)
 	age := now.Sub(written).Round(time.Second)
 	switch {
-	case authority.Holder.Zero():
+	case authority.Holder.IsEmpty():
 		s.addFailure(CodeNotRenewed, "Lease", "it has no holder: writes are down", self.Command("status", group.Name))
 	case hasWriteTime && !now.IsZero() && age > limit:
 		s.addFailure(

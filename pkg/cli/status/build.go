@@ -280,16 +280,16 @@ func (d *Document) setLease(in Input) {
 		authority := in.Lease.Authority
 		lease.Holder = authority.Holder.Replica
 		lease.Epoch = authority.Epoch
-		lease.K = authority.Rule.K
-		lease.Rule = authority.Rule.Number
+		lease.K = authority.CommitRule.RequiredSecondaries
+		lease.Rule = authority.CommitRule.Number
 
 		lease.Problem = in.Lease.Problem
-		lease.Set = append(lease.Set, authority.Rule.Names()...)
-		for _, unfenced := range authority.Unfenced {
+		lease.Set = append(lease.Set, authority.CommitRule.Names()...)
+		for _, unfenced := range authority.UnfencedGrants {
 			lease.Unfenced = append(lease.Unfenced, unfenced.Run.Replica)
 		}
 
-		lease.Stale = append(lease.Stale, authority.Stale...)
+		lease.Stale = append(lease.Stale, authority.StaleReplicas...)
 		lease.Renewed = humanize.Instant(in.Lease.Renewed)
 		if in.Lease.SilentKnown {
 			lease.Silent = inSeconds(in.Lease.Silent)

@@ -131,12 +131,12 @@ func replaceTask(db *v1alpha1.SQLServerDatabase) (ag.ReplaceTask, error) {
 	)
 
 	return ag.ReplaceTask{
-		Identity: string(db.UID) + "/" + status.ID,
-		At:       status.RequestedAt.Time,
-		Allowed:  ag.ReplaceStage(status.Stage),
-		Source:   source,
-		Live:     backup.LiveDatabase{GUID: status.Request.DatabaseGUID, InGroup: status.Request.InGroup},
-		Cancel:   db.DeletionTimestamp != nil || request == nil || request.ID != status.ID,
+		Identity:     string(db.UID) + "/" + status.ID,
+		At:           status.RequestedAt.Time,
+		AllowedStage: ag.ReplaceStage(status.Stage),
+		Source:       source,
+		Live:         backup.LiveDatabase{GUID: status.Request.DatabaseGUID, InGroup: status.Request.InGroup},
+		Cancel:       db.DeletionTimestamp != nil || request == nil || request.ID != status.ID,
 	}, err
 }
 
@@ -194,8 +194,8 @@ func replacementOutcome(
 		result.percent = answer.Percent
 
 		// The primary waits for permission to enter its next stage. Store the stage, so that the next task allows it.
-		if report.Needs != "" && !task.Allowed.Includes(report.Needs) {
-			status.Stage = string(report.Needs)
+		if report.AwaitedStage != "" && !task.AllowedStage.Includes(report.AwaitedStage) {
+			status.Stage = string(report.AwaitedStage)
 			result.requeueAfter = nextStepDelay
 		}
 	}

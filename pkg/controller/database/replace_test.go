@@ -54,9 +54,9 @@ func TestReplace_AStageIsStoredBeforeItIsAllowed(t *testing.T) {
 
 	allowed := ag.ReplaceStage("")
 	for _, stage := range []ag.ReplaceStage{ag.ReplaceSwap, ag.ReplaceOpen, ag.ReplaceSwap} {
-		r.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Replace: &ag.ReplaceReport{Needs: stage}}
+		r.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Replace: &ag.ReplaceReport{AwaitedStage: stage}}
 		d := r.once()
-		if task := r.m.Last().Replace; task.Allowed != allowed ||
+		if task := r.m.Last().Replace; task.AllowedStage != allowed ||
 			task.Cancel ||
 			task.Live.GUID != "G" ||
 			!task.Source.At.Equal(restoredTo) ||

@@ -105,7 +105,9 @@ func budgetFacts(facts status.GroupFacts) placement.BudgetFacts {
 	}
 
 	result.Rebuild = rebuildProgress(facts.Scope, replicas)
-	result.Unknown = !slices.ContainsFunc(replicas, func(replica ag.Replica) bool { return replica.Remote != nil })
+	result.Unknown = !slices.ContainsFunc(replicas, func(replica ag.Replica) bool {
+		return replica.SeenByPrimary != nil
+	})
 	for _, replica := range replicas {
 		if isCatchingUp(replica) {
 			result.Behind = append(result.Behind, replica.Name)
@@ -131,7 +133,7 @@ func rebuildProgress(sc *scope.Scope, replicas []ag.Replica) placement.Rebuild {
 
 	for _, replica := range replicas {
 		// Remote is the primary's view of a secondary.
-		if replica.Remote == nil || replica.Fenced || replica.Mode == ag.ModeConfigurationOnly {
+		if replica.SeenByPrimary == nil || replica.Fenced || replica.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
 
@@ -139,7 +141,7 @@ func rebuildProgress(sc *scope.Scope, replicas []ag.Replica) placement.Rebuild {
 			return placement.Rebuild{}
 		}
 
-		catchingUp := slices.DeleteFunc(slices.Clone(replica.Remote.Databases), func(database ag.Database) bool {
+		catchingUp := slices.DeleteFunc(slices.Clone(replica.SeenByPrimary.Databases), func(database ag.Database) bool {
 			return database.Suspended || status.DatabaseCaughtUp(&replica, database)
 		})
 		progress.Add(&replica, catchingUp)
@@ -170,12 +172,12 @@ func canEvictLastCandidate(sc *scope.Scope, replicas []ag.Replica) bool {
 
 // isCatchingUp reports whether a synchronous, unfenced secondary is disconnected or not yet synchronized.
 func isCatchingUp(replica ag.Replica) bool {
-	if replica.Mode != ag.ModeSynchronous || replica.Fenced || replica.Remote == nil {
+	if replica.Mode != ag.ModeSynchronous || replica.Fenced || replica.SeenByPrimary == nil {
 		return false
 	}
 
-	return !replica.Remote.Connected ||
-		slices.ContainsFunc(replica.Remote.Databases, func(d ag.Database) bool {
+	return !replica.SeenByPrimary.Connected ||
+		slices.ContainsFunc(replica.SeenByPrimary.Databases, func(d ag.Database) bool {
 			return !status.DatabaseCaughtUp(&replica, d)
 		})
 }

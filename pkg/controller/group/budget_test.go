@@ -15,8 +15,8 @@ func TestTheOnlyGoodCopyIsNotEvictedWhileAnotherAdvances(t *testing.T) {
 	t.Parallel()
 
 	seeds := func(r *ag.Replica) {
-		r.Remote.Seeding = true
-		r.Remote.SeededBytes = r.Remote.SeededBytes + 1
+		r.SeenByPrimary.Seeding = true
+		r.SeenByPrimary.SeededBytes = r.SeenByPrimary.SeededBytes + 1
 	}
 	reverts := func(b *ag.Backlog) func(*ag.Replica) {
 		return func(r *ag.Replica) {
@@ -32,8 +32,8 @@ func TestTheOnlyGoodCopyIsNotEvictedWhileAnotherAdvances(t *testing.T) {
 		"an asynchronous replica": {each: func(r *ag.Replica) { seeds(r); r.Mode = ag.ModeAsynchronous }, held: true},
 		"creating files": {
 			each: func(r *ag.Replica) {
-				r.Remote.Seeding = true
-				r.Remote.SeedingSize = 2 << 40
+				r.SeenByPrimary.Seeding = true
+				r.SeenByPrimary.SeedingSize = 2 << 40
 			},
 			held: true,
 		},
@@ -42,22 +42,22 @@ func TestTheOnlyGoodCopyIsNotEvictedWhileAnotherAdvances(t *testing.T) {
 			held: true,
 		},
 		"catching up": {
-			each: func(r *ag.Replica) { r.Remote.Databases[0].HardenedLSN += "1" },
+			each: func(r *ag.Replica) { r.SeenByPrimary.Databases[0].HardenedLSN += "1" },
 			held: true,
 		},
 		"reverting":               {each: reverts(&ag.Backlog{Work: []ag.Work{{Advancing: true}}}), held: true},
 		"reverting, not measured": {each: reverts(nil), held: true},
 		"a stalled revert":        {each: reverts(&ag.Backlog{})},
 		"a stalled seeding": {each: func(r *ag.Replica) {
-			r.Remote.Seeding = true
-			r.Remote.SeededBytes = 1
+			r.SeenByPrimary.Seeding = true
+			r.SeenByPrimary.SeededBytes = 1
 		}},
-		"another database is busy": {each: func(r *ag.Replica) { r.Remote.Databases[1].HardenedLSN += "1" }},
+		"another database is busy": {each: func(r *ag.Replica) { r.SeenByPrimary.Databases[1].HardenedLSN += "1" }},
 		"two good copies":          {each: seeds, spare: true},
 	} {
 		g, sc, report := statustest.HealthyGroup()
 		r := &report.Snapshot.Replicas[1]
-		r.Remote.Databases = []ag.Database{
+		r.SeenByPrimary.Databases = []ag.Database{
 			{Name: "a", Sync: ag.SyncNotSynchronizing},
 			{Name: "b", Sync: ag.SyncSynchronized},
 		}

@@ -175,9 +175,9 @@ func (r *Monitoring) ensureLogin(
 		return unavailable(answer.Error.Message)
 	case answer.State != ag.TaskDone || answer.Login == nil: // every check starts as a running task
 		return stored, taskPollInterval, nil
-	case len(answer.Login.Behind) > 0:
+	case len(answer.Login.ReplicasBehind) > 0:
 		return declared.ReadyUnknown(v1alpha1.ReasonLoginInProgress,
-			"waiting for "+strings.Join(answer.Login.Behind, ", ")+
+			"waiting for "+strings.Join(answer.Login.ReplicasBehind, ", ")+
 				" to copy the monitoring login"), databaseWaitInterval, nil
 	case spec == nil:
 		return metav1.Condition{}, 0, nil
@@ -185,7 +185,7 @@ func (r *Monitoring) ensureLogin(
 
 	message := "monitoring tools can log in as " + spec.Name
 	delay := declared.IdleDelay
-	if unreachable := answer.Login.Silent; len(unreachable) > 0 {
+	if unreachable := answer.Login.ReplicasNotSyncing; len(unreachable) > 0 {
 		message += "; " + strings.Join(unreachable, ", ") + " does not respond, and gets the login later"
 		delay = declared.UserActionDelay
 	}

@@ -111,7 +111,7 @@ func TestMonitoring_FollowsTheSpecAndTheSecret(t *testing.T) {
 		}
 
 		w.declare("watcher", "tools", "password")
-		w.m.Answer = has(ag.LoginResult{Behind: []string{"demo-1"}})
+		w.m.Answer = has(ag.LoginResult{ReplicasBehind: []string{"demo-1"}})
 		w.says("Unknown", "waiting for demo-1")
 
 		w.m.Answer = has(ag.LoginResult{})

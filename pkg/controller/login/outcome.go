@@ -141,20 +141,20 @@ func succeededOutcome(
 			ready:        declared.NotReady(v1alpha1.ReasonLoginInProgress, "in progress on "+server.Primary),
 			requeueAfter: taskPollInterval,
 		}
-	case len(taskResult.Missing) > 0:
+	case len(taskResult.MissingDatabases) > 0:
 		result.ready = declared.NotReady(v1alpha1.ReasonWaitingForDatabase,
 			fmt.Sprintf("waiting for database %s %s",
-				strings.Join(taskResult.Missing, ", "), describeDatabaseLocation(server)))
+				strings.Join(taskResult.MissingDatabases, ", "), describeDatabaseLocation(server)))
 		result.requeueAfter = databaseWaitInterval
 
 		return result
-	case passwords.mustWaitFor(taskResult.Behind):
+	case passwords.mustWaitFor(taskResult.ReplicasBehind):
 		result.ready = declared.NotReady(v1alpha1.ReasonLoginInProgress,
-			"waiting for "+strings.Join(taskResult.Behind, ", ")+" to copy the login")
+			"waiting for "+strings.Join(taskResult.ReplicasBehind, ", ")+" to copy the login")
 		result.requeueAfter = taskPollInterval
 
 		return result
-	case len(taskResult.Silent) > 0:
+	case len(taskResult.ReplicasNotSyncing) > 0:
 		result.requeueAfter = declared.UserActionDelay
 	}
 
@@ -171,7 +171,7 @@ func succeededOutcome(
 	}
 
 	message := fmt.Sprintf("login %s can be used on %s", login.LoginName(), server.Key.Name)
-	if len(taskResult.Silent) > 0 {
+	if len(taskResult.ReplicasNotSyncing) > 0 {
 		dataReplicas := 0
 		for _, replica := range server.Group.Replicas() {
 			if replica.AvailabilityMode != v1alpha1.ConfigurationOnly {
@@ -180,7 +180,8 @@ func succeededOutcome(
 		}
 
 		message = fmt.Sprintf("login %s is on %d of %d replicas: %s does not respond, and gets it later",
-			login.LoginName(), dataReplicas-len(taskResult.Silent), dataReplicas, strings.Join(taskResult.Silent, ", "))
+			login.LoginName(), dataReplicas-len(taskResult.ReplicasNotSyncing), dataReplicas,
+			strings.Join(taskResult.ReplicasNotSyncing, ", "))
 	}
 
 	if isLoginSyncOff(server) {
@@ -221,7 +222,7 @@ func (o *outcome) shouldPublish(passwords passwordState) bool {
 	switch {
 	case o.taskResult == nil, o.taskResult.LookedUp, !o.usable && passwords.connection == nil:
 		return false
-	case passwords.mustWaitFor(o.taskResult.Behind):
+	case passwords.mustWaitFor(o.taskResult.ReplicasBehind):
 		o.requeueAfter = taskPollInterval
 		return false
 	}

@@ -110,11 +110,11 @@ func (s *server) Task(_ context.Context, _ ag.Key, _ string, _ ag.Pod, t ag.Task
 		Name:    l.Name,
 		SID:     sid,
 		Works:   s.password == l.Password,
-		Earlier: slices.Contains(l.Earlier, s.password),
+		Earlier: slices.Contains(l.EarlierPasswords, s.password),
 	}
 	what := ""
 
-	r := ag.LoginResult{Missing: s.missing}
+	r := ag.LoginResult{MissingDatabases: s.missing}
 	step := objectsync.PlanApplicationLogin(*l, f)
 	switch {
 	case step == objectsync.LoginCreate, step == objectsync.LoginPassword:
@@ -141,7 +141,7 @@ func (s *server) Task(_ context.Context, _ ag.Key, _ string, _ ag.Pod, t ag.Task
 	}
 
 	if s.behind {
-		r.Behind = []string{"demo-1"}
+		r.ReplicasBehind = []string{"demo-1"}
 	}
 
 	return has(r), nil

@@ -213,17 +213,19 @@ func (r *Reconciler) applyLogin(
 	passwords passwordState,
 ) (outcome, error) {
 	answer, taskErr := r.sendLoginTask(ctx, login, server, passwords.version, ag.LoginTask{
-		Name:       login.LoginName(),
-		Password:   passwords.wanted,
-		Earlier:    passwords.earlier,
-		SID:        login.Status.SID,
-		Asked:      passwords.rotating,
-		Unused:     passwords.passwordSecret == nil && passwords.connection == nil && login.Status.Binding == nil,
-		Apply:      login.Status.AppliedGeneration != login.Generation,
-		Databases:  taskDatabases(login),
-		EarlierSID: passwords.publishedSID(login, server),
-		Granted:    recordedGrants(login),
-		Exact:      login.Spec.Rights == v1alpha1.RightsExact,
+		Name:              login.LoginName(),
+		Password:          passwords.wanted,
+		EarlierPasswords:  passwords.earlier,
+		SID:               login.Status.SID,
+		PasswordRequested: passwords.rotating,
+		Unused: passwords.passwordSecret == nil &&
+			passwords.connection == nil &&
+			login.Status.Binding == nil,
+		AddMissingRoles:  login.Status.AppliedGeneration != login.Generation,
+		Databases:        taskDatabases(login),
+		EarlierSID:       passwords.publishedSID(login, server),
+		Granted:          recordedGrants(login),
+		RevokeUndeclared: login.Spec.Rights == v1alpha1.RightsExact,
 	})
 	if answer.Login != nil && answer.Login.SID == ag.SIDOfSA {
 		// An older instance manager has adopted sa under this name. Once its SID is in the status, later
@@ -277,7 +279,7 @@ func (r *Reconciler) sendLoginTask(
 	version string,
 	task ag.LoginTask,
 ) (ag.TaskAnswer, error) {
-	task.Object = string(login.UID)
+	task.ObjectUID = string(login.UID)
 
 	task.ObjectName = login.Name
 	kind := ag.TaskLogin
@@ -336,8 +338,8 @@ func (r *Reconciler) finalizeLogin(
 
 	var left []string
 	switch {
-	case answer.Login != nil && answer.Login.Kept != "":
-		r.recordLoginKept(login, answer.Login.Kept)
+	case answer.Login != nil && answer.Login.WhyKept != "":
+		r.recordLoginKept(login, answer.Login.WhyKept)
 		return 0, nil
 	case answer.Login != nil:
 		left = answer.Login.Differences

@@ -134,8 +134,12 @@ func TestReconcile_TheSecretAppearsWhenApplicationsCanLogIn(t *testing.T) {
 		reason, text string
 	}{
 		{answer: ag.TaskAnswer{State: ag.TaskRunning, Step: "beginning"}, reason: "LoginInProgress", text: "demo-0"},
-		{answer: has(ag.LoginResult{Missing: []string{"orders"}}), reason: "WaitingForDatabase", text: "orders"},
-		{answer: has(ag.LoginResult{Behind: []string{"demo-1"}}), reason: "LoginInProgress", text: "demo-1"},
+		{
+			answer: has(ag.LoginResult{MissingDatabases: []string{"orders"}}),
+			reason: "WaitingForDatabase",
+			text:   "orders",
+		},
+		{answer: has(ag.LoginResult{ReplicasBehind: []string{"demo-1"}}), reason: "LoginInProgress", text: "demo-1"},
 		{answer: person(ag.ReasonRoleRefused), reason: "RoleRefused", text: "the cause"},
 	} {
 		w.m.Answer = x.answer
@@ -156,11 +160,11 @@ func TestReconcile_TheSecretAppearsWhenApplicationsCanLogIn(t *testing.T) {
 		got.Name != "web" ||
 		got.SID != sid ||
 		got.Databases[0].Name != "orders" ||
-		got.Apply {
+		got.AddMissingRoles {
 		t.Errorf("asked for %+v", got)
 	}
 
-	w.m.Answer = has(ag.LoginResult{Silent: []string{"demo-2"}})
+	w.m.Answer = has(ag.LoginResult{ReplicasNotSyncing: []string{"demo-2"}})
 	l := w.pass("web")
 	w.wants(l, "True", "AsExpected", "2 of 3 replicas: demo-2 does not respond")
 
@@ -193,7 +197,7 @@ func TestReconcile_TheSecretAppearsWhenApplicationsCanLogIn(t *testing.T) {
 	// At rest nothing is written, also while the primary's manager is asked again.
 	for _, a := range []ag.TaskAnswer{
 		{State: ag.TaskRunning},
-		has(ag.LoginResult{Silent: []string{"demo-2"}, Behind: []string{"demo-1"}}),
+		has(ag.LoginResult{ReplicasNotSyncing: []string{"demo-2"}, ReplicasBehind: []string{"demo-1"}}),
 	} {
 		w.m.Answer = a
 		if again := w.pass("web"); again.ResourceVersion != l.ResourceVersion {

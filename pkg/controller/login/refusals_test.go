@@ -155,7 +155,7 @@ func TestReconcile_KeepsThePasswordOfALoginThatWasNotDropped(t *testing.T) {
 		w.pass("web")
 
 		if why == "it was renamed" {
-			w.m.Answer = has(ag.LoginResult{Kept: why})
+			w.m.Answer = has(ag.LoginResult{WhyKept: why})
 		} else if err := w.Delete(t.Context(), &v1alpha1.SQLServerAvailabilityGroup{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"},
 		}); err != nil {

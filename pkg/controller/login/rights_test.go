@@ -23,7 +23,7 @@ func TestReconcile_KeepsTheRecordOfGrantsForTheManager(t *testing.T) {
 	})
 	if s := w.pass("web").Status.Rights; !s.Known ||
 		len(s.Databases[0].Roles) != 2 ||
-		w.last().Exact ||
+		w.last().RevokeUndeclared ||
 		w.m.Asked[0].Login.Granted != nil {
 		t.Errorf("status %+v, first task %+v", s, w.m.Asked[0].Login)
 	}
@@ -34,8 +34,8 @@ func TestReconcile_KeepsTheRecordOfGrantsForTheManager(t *testing.T) {
 	})
 	w.pass("web")
 
-	if diff := cmp.Diff(record, w.last().Granted); diff != "" || !w.last().Exact {
-		t.Errorf("exact: %t\n%s", w.last().Exact, diff)
+	if diff := cmp.Diff(record, w.last().Granted); diff != "" || !w.last().RevokeUndeclared {
+		t.Errorf("exact: %t\n%s", w.last().RevokeUndeclared, diff)
 	}
 
 	if err := w.Delete(t.Context(), login("web")); err != nil {

@@ -89,12 +89,12 @@ func TestReconcile_ANewPasswordIsPublishedWhenAllHaveIt(t *testing.T) {
 	w.pass("web")
 	w.change("web", func(l *v1alpha1.SQLServerLogin) { l.Annotations = rotate("r1") })
 
-	w.m.Answer = has(ag.LoginResult{Behind: []string{"demo-1"}})
+	w.m.Answer = has(ag.LoginResult{ReplicasBehind: []string{"demo-1"}})
 	l := w.pass("web")
 	if got := w.last(); got.Password != "Randomxx" ||
-		!slices.Equal(got.Earlier, []ag.Password{"Randomx"}) ||
-		!got.Asked {
-		t.Errorf("asked for %q after %q", string(got.Password), got.Earlier)
+		!slices.Equal(got.EarlierPasswords, []ag.Password{"Randomx"}) ||
+		!got.PasswordRequested {
+		t.Errorf("asked for %q after %q", string(got.Password), got.EarlierPasswords)
 	}
 
 	if l.Status.LastRequest.Result != v1alpha1.RequestRunning ||
@@ -137,7 +137,7 @@ func TestReconcile_AReplicaThatCannotCopyIsWaitedForALittle(t *testing.T) {
 	clk.SetTime(now.Add(time.Hour))
 	w.change("web", func(l *v1alpha1.SQLServerLogin) { l.Annotations = rotate("r1") })
 
-	w.m.Answer = has(ag.LoginResult{Behind: []string{"demo-1"}})
+	w.m.Answer = has(ag.LoginResult{ReplicasBehind: []string{"demo-1"}})
 	for _, x := range []struct {
 		after              time.Duration
 		password, answered string
@@ -162,7 +162,7 @@ func TestReconcile_ANewPasswordDoesNotWaitForADatabase(t *testing.T) {
 	failed := has(ag.LoginResult{})
 	failed.State, failed.Error = ag.TaskFailed, ag.NewPersonError(ag.ReasonRoleRefused, "the cause")
 	for reason, a := range map[string]ag.TaskAnswer{
-		"WaitingForDatabase": has(ag.LoginResult{Missing: []string{"orders"}}),
+		"WaitingForDatabase": has(ag.LoginResult{MissingDatabases: []string{"orders"}}),
 		"RoleRefused":        failed,
 	} {
 		w := newWorld(t, login("web"))
@@ -208,7 +208,9 @@ func TestReconcile_ARequestThatCannotBe(t *testing.T) {
 
 	w.m.Answer = person(ag.ReasonPasswordDiffers)
 	l := w.pass("foreign")
-	if got := w.last(); got.Asked || l.Status.LastRequest.Result != v1alpha1.RequestFailed || l.Status.SID != "" {
+	if got := w.last(); got.PasswordRequested ||
+		l.Status.LastRequest.Result != v1alpha1.RequestFailed ||
+		l.Status.SID != "" {
 		t.Errorf("a login that was never the application's: asked for %+v, answered %+v", got, l.Status.LastRequest)
 	}
 

@@ -47,7 +47,7 @@ func TestReconcile_FollowsTheUsersSecret(t *testing.T) {
 	}
 
 	first := slices.IndexFunc(w.m.Asked, func(a ag.Task) bool { return a.Login.Password == "Second;Passw0rd" })
-	if got := w.m.Asked[first].Login.Earlier; !slices.Equal(got, []ag.Password{"First;Passw0rd"}) ||
+	if got := w.m.Asked[first].Login.EarlierPasswords; !slices.Equal(got, []ag.Password{"First;Passw0rd"}) ||
 		w.m.Asked[first].ID == w.m.Asked[0].ID {
 		t.Errorf("the manager cannot know that the login is the application's: %d earlier ones, ID %s",
 			len(got), w.m.Asked[first].ID)

@@ -126,7 +126,7 @@ func certificateTask(task ag.RecoverTask, report backup.RecoveryReport) ag.Recov
 
 	task.Step = ag.RecoverCertificates
 	task.From = backup.Recovery{Archive: report.Archive, At: at}
-	task.Own = nil
+	task.OwnStore = nil
 	task.Cutover = nil
 
 	if report.Standby != nil {
@@ -228,7 +228,7 @@ func (p pass) buildRestoreTask(ctx context.Context) (ag.RecoverTask, error) {
 
 	if isPending && ownBackups.Managed() && !reflect.DeepEqual(ownBackups.Store.Location(), source.For) {
 		own, err := backups.ResolveStore(ctx, p.Live, p.server.Namespace, "spec.backup.store", ownBackups.Store)
-		task.Own = &own
+		task.OwnStore = &own
 		if err != nil {
 			return task, err
 		}

@@ -382,7 +382,7 @@ func judgeFailoverReady(f GroupFacts) Verdict {
 	var ready []string
 	var refused refusals
 	for _, readiness := range f.Report.Decision.Readiness {
-		if readiness.Ready {
+		if readiness.CanBePromoted {
 			ready = append(ready, readiness.Replica)
 		} else if readiness.Replica != f.Holder() {
 			refused.addRefusal(readiness.Replica, readiness.Rule, readiness.Message)
@@ -545,10 +545,10 @@ func missingCopiesVerdict(f GroupFacts, missing []string) Verdict {
 			}
 		}
 
-		if replica.Remote != nil && len(replica.Remote.SeedingFailed) > 0 && !replica.Rebuilding() {
+		if replica.SeenByPrimary != nil && len(replica.SeenByPrimary.SeedingFailed) > 0 && !replica.Rebuilding() {
 			reason = v1alpha1.ReasonSeedingFailed
 			message += fmt.Sprintf("; seeding to %s failed: %s",
-				replica.Name, strings.Join(replica.Remote.SeedingFailed, ", "))
+				replica.Name, strings.Join(replica.SeenByPrimary.SeedingFailed, ", "))
 		}
 	}
 

@@ -44,13 +44,13 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 
 		entry := v1alpha1.OutsideDatabase{Name: db.Name, Reason: v1alpha1.ReasonJoining}
 		switch {
-		case !db.Grouped && primary.Manager.Restores.Has(db.Name):
+		case !db.InGroup && primary.Manager.Restores.Has(db.Name):
 			entry.Message = "it is being restored"
-		case !db.Grouped && slices.Contains(primary.Manager.Removed, db.Name):
+		case !db.InGroup && slices.Contains(primary.Manager.RemovedDatabases, db.Name):
 			entry.Reason = v1alpha1.ReasonRemoved
 		case slices.Contains(undeclared, db) && !objectsync.JoinsUndeclared(f.Report.Policy, db):
 			entry.Reason = v1alpha1.ReasonOnPrimaryOnly
-		case !db.Grouped, lacksCopy(f, db.Name):
+		case !db.InGroup, lacksCopy(f, db.Name):
 			if replica, reason, why := agops.FindBlockedCopy(f.Report.Memory, db.Name); replica != "" {
 				entry.Reason = cmp.Or(reason, entry.Reason)
 				entry.Message = "on " + replica + ", " + why
@@ -59,7 +59,7 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 			continue // the database is in the group, and every connected replica has it
 		}
 
-		if !db.Grouped {
+		if !db.InGroup {
 			others := strays.replicasWith(db.Name)
 			entry.Replicas = append([]string{primary.Name}, others...)
 			if entry.Message == "" && len(others) > 0 {
@@ -80,12 +80,12 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 // belongsInGroup reports whether a database of the primary is in the group or is expected to join it. An ignored
 // database is not expected to join, and neither is a copy that was restored only for inspection.
 func belongsInGroup(f GroupFacts, primary *ag.Replica, db ag.UserDatabase) bool {
-	if db.Grouped {
+	if db.InGroup {
 		return true
 	}
 
 	return !objectsync.MatchesNameList(f.Report.Policy.IgnoredDatabases, db.Name) &&
-		!slices.Contains(primary.Manager.Restores.Beside, db.Name)
+		!slices.Contains(primary.Manager.Restores.InspectionCopies, db.Name)
 }
 
 // HasDatabasesOutside reports whether a database is missing on a replica.
@@ -241,8 +241,11 @@ func lacksCopy(f GroupFacts, database string) bool {
 	}
 
 	return slices.ContainsFunc(f.Report.Snapshot.Replicas, func(r ag.Replica) bool {
-		isConnectedDataReplica := r.Mode != ag.ModeConfigurationOnly && r.Remote != nil && r.Remote.Connected
-		return isConnectedDataReplica && !slices.ContainsFunc(r.Remote.Databases, isJoinedCopy)
+		isConnectedDataReplica := r.Mode != ag.ModeConfigurationOnly &&
+			r.SeenByPrimary != nil &&
+			r.SeenByPrimary.Connected
+
+		return isConnectedDataReplica && !slices.ContainsFunc(r.SeenByPrimary.Databases, isJoinedCopy)
 	})
 }
 

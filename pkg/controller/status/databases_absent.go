@@ -30,7 +30,7 @@ func strayDatabases(f GroupFacts) strays {
 		case replica.Name == f.Holder():
 		case replica.Local.Reach == ag.ReachOK:
 			for _, db := range replica.Local.UserDatabases {
-				if !db.Grouped && !replica.Manager.Restores.Has(db.Name) {
+				if !db.InGroup && !replica.Manager.Restores.Has(db.Name) {
 					add(db.Name, replica.Name)
 				}
 			}
@@ -86,7 +86,7 @@ func absentDatabases(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1al
 
 	// Keep the entries of the previous status: an instance manager that has just started, or whose replica was just
 	// promoted, has not checked these databases yet.
-	missing := slices.Clone(primary.Manager.Missing)
+	missing := slices.Clone(primary.Manager.MissingDatabases)
 	for _, d := range f.Group.Status.OutsideDatabases {
 		if d.Reason == v1alpha1.ReasonDropped || d.Reason == v1alpha1.ReasonHistoryUnknown {
 			missing = append(missing, ag.MissingDatabase{Name: d.Name, Reason: d.Reason})

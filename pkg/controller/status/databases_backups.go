@@ -27,7 +27,7 @@ func judgeDatabasesBackedUp(f GroupFacts) (Verdict, bool) {
 
 	backups := backupFacts{primary: *primary.Manager.Backups}
 	for _, db := range primary.Local.UserDatabases {
-		needsBackup := db.Grouped ||
+		needsBackup := db.InGroup ||
 			(!objectsync.MatchesNameList(f.Report.Policy.IgnoredDatabases, db.Name) &&
 				!primary.Manager.Restores.Has(db.Name))
 		if needsBackup {

@@ -78,7 +78,7 @@ func TestDatabasesBackedUp_RestsOnTheHistoryOfEveryReplica(t *testing.T) {
 		"a copy to look at": {
 			change: func(r []ag.Replica) {
 				backup(0, orders, 1)(r)
-				r[0].Local.UserDatabases, r[0].Manager.Restores.Beside = append(
+				r[0].Local.UserDatabases, r[0].Manager.Restores.InspectionCopies = append(
 					r[0].Local.UserDatabases, ag.UserDatabase{Name: "copy"},
 				), []string{"copy"}
 			},
@@ -104,7 +104,7 @@ func TestDatabasesBackedUp_RestsOnTheHistoryOfEveryReplica(t *testing.T) {
 				&ag.BackupHistory{Databases: []ag.DatabaseIdentity{orders}}
 		}
 
-		replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", Grouped: true}, {Name: "tmp_1"}}
+		replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", InGroup: true}, {Name: "tmp_1"}}
 		tc.change(replicas)
 
 		if v, known := judgeDatabasesBackedUp(

@@ -33,7 +33,7 @@ func TestDatabasesJoined_AStrandedDatabaseStaysAProblemUntilItIsGone(t *testing.
 	old.Local = ag.Local{Reach: ag.ReachTimeout}
 	f.Report.Authority.Holder.Replica = next.Name
 	next.Local.Role = ag.RolePrimary
-	next.Remote = nil
+	next.SeenByPrimary = nil
 	const stranded = "1 of 1 databases is not on the primary shop-1: crm (outside the group on shop-0)"
 	wantJoined(t, f, "after the old primary died", v1alpha1.ReasonStranded, stranded)
 	wantJoined(t, f, "while it stays down", v1alpha1.ReasonStranded, stranded)
@@ -63,7 +63,7 @@ func TestDatabasesJoined_NamesTheCopiesThatADroppedDatabaseLeaves(t *testing.T) 
 		r[i+1].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", State: ag.DatabaseRestoring}}
 	}
 
-	r[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", Grouped: true}}
+	r[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", InGroup: true}}
 	wantJoined(t, f, "while it is seeded", v1alpha1.ReasonAsExpected, "")
 	r[0].Local.UserDatabases = nil
 	wantJoined(t, f, "after it was dropped", v1alpha1.ReasonStranded, "orders (outside the group on shop-1, shop-2)")
@@ -76,17 +76,17 @@ func TestDatabasesJoined_NamesADeclaredDatabaseThatIsGone(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
 	primary := &f.Report.Snapshot.Replicas[0]
-	f.Report.Policy.OwnObjects = []string{"orders"}
+	f.Report.Policy.DatabasesWithObjects = []string{"orders"}
 	wantJoined(t, f, "before it is created", v1alpha1.ReasonAsExpected, "")
 	missing := []ag.MissingDatabase{{Name: "orders", Reason: ag.ReasonHistoryUnknown}}
-	primary.Manager.Missing = missing
+	primary.Manager.MissingDatabases = missing
 	wantJoined(t, f, "on a new server", v1alpha1.ReasonHistoryUnknown, "probably new: orders")
-	primary.Manager.Missing = nil
+	primary.Manager.MissingDatabases = nil
 	wantJoined(t, f, "after a restart of the manager", v1alpha1.ReasonHistoryUnknown, "orders")
-	primary.Manager.Missing = missing
-	primary.Local.UserDatabases = []ag.UserDatabase{{Name: "orders", Grouped: true}}
+	primary.Manager.MissingDatabases = missing
+	primary.Local.UserDatabases = []ag.UserDatabase{{Name: "orders", InGroup: true}}
 	wantJoined(t, f, "after it was restored", v1alpha1.ReasonAsExpected, "")
-	f.Report.Policy.OwnObjects = nil
+	f.Report.Policy.DatabasesWithObjects = nil
 	primary.Local.UserDatabases = nil
 	wantJoined(t, f, "after its object was deleted", v1alpha1.ReasonAsExpected, "")
 }

@@ -24,7 +24,7 @@ func TestDatabasesReady_NamesWhatAPersonHasToDo(t *testing.T) {
 
 	f.Group.Spec.Databases = append(f.Group.Spec.Databases, v1alpha1.DatabaseSpec{Name: "archive"})
 
-	f.Report.Snapshot.Replicas[1].Remote.SeedingFailed = []string{"other"}
+	f.Report.Snapshot.Replicas[1].SeenByPrimary.SeedingFailed = []string{"other"}
 	f.Report.Memory.Setup = []ag.SetupStep{{
 		Step:      "add database archive",
 		LastError: ag.NewPersonError(ag.ReasonJoinNeedsConsent, "run %s", "ALTER").Error(),
@@ -40,7 +40,7 @@ func TestDatabasesJoined_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 	f := threeInStep()
 	primary := &f.Report.Snapshot.Replicas[0]
 	add := func(d ag.UserDatabase) { primary.Local.UserDatabases = append(primary.Local.UserDatabases, d) }
-	add(ag.UserDatabase{Name: "orders", Grouped: true})
+	add(ag.UserDatabase{Name: "orders", InGroup: true})
 	check := func(reason, message string) {
 		t.Helper()
 
@@ -53,7 +53,7 @@ func TestDatabasesJoined_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 	f.Report.Policy = ag.Policy{Databases: []string{"declared"}, IgnoredDatabases: []string{"tmp_*"}}
 	check(v1alpha1.ReasonJoining, "1 of 2 databases is joining the group: declared")
 	add(ag.UserDatabase{Name: "old"})
-	primary.Manager.Removed = []string{"old"}
+	primary.Manager.RemovedDatabases = []string{"old"}
 	check(v1alpha1.ReasonRemoved, "1 of 3 databases is on shop-0 only, taken out of the group by a person: old")
 	add(ag.UserDatabase{Name: "crm"})
 	add(ag.UserDatabase{Name: "tmp_1"})
@@ -75,7 +75,7 @@ func TestDatabasesReady_AnObjectSpeaksForItself(t *testing.T) {
 	f := threeInStep()
 
 	f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}, {Name: "Apart"}}
-	f.Report.Policy.OwnObjects = []string{"apart"}
+	f.Report.Policy.DatabasesWithObjects = []string{"apart"}
 	if v := judgeDatabasesReady(f); v.reason != v1alpha1.ReasonAsExpected {
 		t.Errorf("joinMode Manual keeps it outside: %+v", v)
 	}
@@ -85,11 +85,11 @@ func TestStatus_NamesDatabasesOfTheGroupThatNobodyDeclares(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
 	f.Report.Policy.Databases = []string{"orders"}
-	f.Report.Policy.OwnObjects = []string{"crm"}
+	f.Report.Policy.DatabasesWithObjects = []string{"crm"}
 
 	primary := &f.Report.Snapshot.Replicas[0]
 	for _, name := range []string{"orders", "crm", "old"} {
-		primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: name, Grouped: true})
+		primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: name, InGroup: true})
 	}
 
 	if got := statusOf(f).UndeclaredDatabases; !slices.Equal(got, []string{"old"}) {
@@ -147,8 +147,8 @@ func TestDatabasesJoined_NamesWhatIsInTheWay(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
 	primary := &f.Report.Snapshot.Replicas[0]
-	primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: "my crm", Grouped: true})
-	f.Report.Snapshot.Replicas[1].Remote.Connected = true
+	primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: "my crm", InGroup: true})
+	f.Report.Snapshot.Replicas[1].SeenByPrimary.Connected = true
 
 	f.Report.Memory.Setup = []ag.SetupStep{{
 		Step:      "make way for my crm shop-1",
@@ -177,7 +177,9 @@ func TestDatabasesJoined_IgnoresCopiesToLookAtAndNamesRunningRestores(t *testing
 
 	replicas := f.Report.Snapshot.Replicas
 	for i, name := range []string{"copy", "copy on the last primary"} {
-		replicas[i].Local.UserDatabases, replicas[i].Manager.Restores.Beside = []ag.UserDatabase{{Name: name}},
+		replicas[i].Local.UserDatabases, replicas[i].Manager.Restores.InspectionCopies = []ag.UserDatabase{
+			{Name: name},
+		},
 			[]string{name}
 	}
 

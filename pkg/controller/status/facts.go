@@ -74,7 +74,7 @@ func (f GroupFacts) SafeTargets() int {
 	n := 0
 	if f.Report != nil {
 		for _, readiness := range f.Report.Decision.Readiness {
-			if readiness.Ready {
+			if readiness.CanBePromoted {
 				n++
 			}
 		}

@@ -118,23 +118,23 @@ func fillLeaseRecord(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 		status.CommitRule = commitRuleOfPrimary(f, status.CommitRule)
 	} else {
 		status.CommitRule = &v1alpha1.CommitRuleStatus{
-			K:      record.Rule.K,
-			Set:    record.Rule.Names(),
-			Number: record.Rule.Number,
+			K:      record.CommitRule.RequiredSecondaries,
+			Set:    record.CommitRule.Names(),
+			Number: record.CommitRule.Number,
 		}
 	}
 
 	status.Authority = &v1alpha1.AuthorityStatus{
 		Holder:    record.Holder.Replica,
 		Epoch:     record.Epoch,
-		Stale:     onlyCurrentReplicas(f, record.Stale),
+		Stale:     onlyCurrentReplicas(f, record.StaleReplicas),
 		Operation: operationStatus(record.Operation),
 	}
 	if record.Notes != nil {
-		status.Authority.MayHoldMore = slices.Clone(record.Notes.MayHoldMore)
+		status.Authority.MayHoldMore = slices.Clone(record.Notes.LostCommitHolders)
 	}
 
-	for _, unfenced := range record.Unfenced {
+	for _, unfenced := range record.UnfencedGrants {
 		if !slices.Contains(status.Authority.Unfenced, unfenced.Run.Replica) {
 			status.Authority.Unfenced = append(status.Authority.Unfenced, unfenced.Run.Replica)
 		}

@@ -143,7 +143,7 @@ func TestALaggingReplicaIsNamedWithoutAWritePerMeasurement(t *testing.T) {
 		{lag: 3, serves: false, written: true, says: "30s"},
 		{lag: 3, serves: true, written: true, says: ""},
 	} {
-		r.Remote.Databases[0].LagSeconds = tt.lag
+		r.SeenByPrimary.Databases[0].LagSeconds = tt.lag
 		f.Scope.Pods[r.Name].Labels[v1alpha1.LabelServesReads] = map[bool]string{true: "true"}[tt.serves]
 		written := nextStatus(&f)
 

@@ -110,7 +110,7 @@ func describeMissingKeyPasswords(
 		for _, replica := range replicas {
 			if reported := replica.Manager.Keys; reported != nil &&
 				!reported.MasterKeysCut &&
-				!slices.Contains(reported.Passwords, key.Family) {
+				!slices.Contains(reported.FamiliesWithCredential, key.Family) {
 				lacking = append(lacking, replica.Name)
 			}
 		}

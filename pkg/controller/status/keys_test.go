@@ -16,7 +16,7 @@ func TestEncryptionKeysInSync(t *testing.T) {
 	manager := func(f facts, i int) *ag.ManagerStatus { return &f.Report.Snapshot.Replicas[i].Manager }
 
 	certificate := func(f facts) {
-		need := ag.CertificateNeed{Thumbprint: "AA", Database: "orders", Grouped: true}
+		need := ag.CertificateNeed{Thumbprint: "AA", Database: "orders", InGroup: true}
 		manager(f, 0).Keys.Held = []string{"AA"}
 		f.Report.Memory.Certificates = ag.Certificates{{CertificateNeed: need, Error: "it failed"}}
 	}
@@ -24,7 +24,7 @@ func TestEncryptionKeysInSync(t *testing.T) {
 		return func(f facts) {
 			manager(f, on).Keys.MasterKeys = []ag.MasterKey{{Database: "orders", Family: "F"}}
 			for _, i := range passwords {
-				manager(f, i).Keys.Passwords = []string{"F"}
+				manager(f, i).Keys.FamiliesWithCredential = []string{"F"}
 			}
 		}
 	}

@@ -40,7 +40,7 @@ func lagText(f GroupFacts, replica *ag.Replica) string {
 	pod := f.Scope.Pods[replica.Name]
 
 	lagIsLimited := limit != nil && *limit > 0 && f.Group.ReadOnlyListenerEnabled()
-	isReadableSecondary := replica.Readable && replica.Remote != nil && replica.Local.Role == ag.RoleSecondary
+	isReadableSecondary := replica.Readable && replica.SeenByPrimary != nil && replica.Local.Role == ag.RoleSecondary
 	if !lagIsLimited || !isReadableSecondary {
 		return ""
 	}
@@ -57,7 +57,7 @@ func lagText(f GroupFacts, replica *ag.Replica) string {
 	}
 	storedMessage := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionHealthy).Message
 
-	lag, _ := ag.WorstLag(replica.Remote.Databases)
+	lag, _ := ag.WorstLag(replica.SeenByPrimary.Databases)
 	shownSeconds := int64(*limit)
 	if lag <= shownSeconds {
 		// The replica has caught up, but the Service routes to it again only a little later.

@@ -35,7 +35,7 @@ func describeDamage(f GroupFacts, replica *ag.Replica) string {
 
 	var found []string
 	for _, db := range replica.Local.Databases {
-		hasDamagedPages := slices.ContainsFunc(replica.Manager.Damaged, func(x ag.DamagedDatabase) bool {
+		hasDamagedPages := slices.ContainsFunc(replica.Manager.DamagedDatabases, func(x ag.DamagedDatabase) bool {
 			return strings.EqualFold(x.Name, db.Name)
 		})
 		switch {
@@ -107,7 +107,7 @@ func withMissingCopies(f GroupFacts, verdict Verdict) Verdict {
 		case replica.Mode == ag.ModeConfigurationOnly: // a witness never has databases
 		case !hasNoDatabases(replica):
 			replicasWithData++
-		case f.Report.Authority.Rule.Has(replica.Name):
+		case f.Report.Authority.CommitRule.Has(replica.Name):
 			missing = append(missing, replica.Name)
 		}
 	}

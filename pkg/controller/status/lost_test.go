@@ -21,7 +21,7 @@ func TestLostAndDamagedVolumesInTheStatus(t *testing.T) {
 		}
 	}
 	headless := func(f *GroupFacts, local ...ag.Local) {
-		f.Report.Memory.HeadlessSince = statustest.Now
+		f.Report.Memory.NoPrimarySince = statustest.Now
 		f.Report.Decision.Blocks = []ag.Block{{Reason: v1alpha1.ReasonNotEnoughAnswers, Message: "no quorum"}}
 		for i, l := range local {
 			r := &f.Report.Snapshot.Replicas[i]
@@ -62,7 +62,7 @@ func TestLostAndDamagedVolumesInTheStatus(t *testing.T) {
 			change: func(f *GroupFacts) {
 				r := &f.Report.Snapshot.Replicas[1]
 				r.Local.Databases = []ag.Database{{Name: "orders"}}
-				r.Manager.Damaged = []ag.DamagedDatabase{{Name: "orders", Pages: 2}}
+				r.Manager.DamagedDatabases = []ag.DamagedDatabase{{Name: "orders", Pages: 2}}
 			},
 			condition: recovery,
 			reason:    "VolumeDamaged",

@@ -17,7 +17,7 @@ func commitRuleOfPrimary(f GroupFacts, before *v1alpha1.CommitRuleStatus) *v1alp
 	}
 
 	rule := &v1alpha1.CommitRuleStatus{K: primary.Local.RequiredToCommit}
-	for _, member := range primary.Local.Configured {
+	for _, member := range primary.Local.ConfiguredReplicas {
 		if member.Mode == ag.ModeSynchronous {
 			rule.Set = append(rule.Set, strings.ToLower(member.Server))
 		}

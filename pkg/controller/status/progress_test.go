@@ -17,7 +17,7 @@ func suspected(left time.Duration) GroupFacts {
 	f := threeInStep()
 	f.Report.Now = statustest.Now
 	f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
-	f.Report.Memory.PrimaryFailure = &ag.Failure{Strikes: 1}
+	f.Report.Memory.PrimaryFailure = &ag.Failure{FailedChecks: 1}
 	f.Report.Decision.Elected = "shop-1"
 	f.Report.Decision.Findings = []ag.Finding{{
 		Replica: "shop-0",

@@ -81,8 +81,8 @@ func fillReplicaFromReport(status *v1alpha1.ReplicaStatus, f GroupFacts) {
 	}
 
 	if readiness, ok := readinessByReplica[status.Name]; ok {
-		status.FailoverReady = readiness.Ready
-		if !readiness.Ready {
+		status.FailoverReady = readiness.CanBePromoted
+		if !readiness.CanBePromoted {
 			status.FailoverRefusal = ag.RefusalText(readiness.Rule, readiness.Message)
 		}
 
@@ -163,8 +163,8 @@ func fillReplica(status *v1alpha1.ReplicaStatus, f GroupFacts, replica *ag.Repli
 		status.SequenceNumber = replica.Local.Sequence
 	}
 
-	if replica.Remote != nil {
-		status.Connected = replica.Remote.Connected
+	if replica.SeenByPrimary != nil {
+		status.Connected = replica.SeenByPrimary.Connected
 	}
 
 	if replica.Local.Role == ag.RolePrimary {
@@ -183,8 +183,10 @@ func fillReplica(status *v1alpha1.ReplicaStatus, f GroupFacts, replica *ag.Repli
 // databaseViews returns the state of a replica's databases. For a secondary it prefers the primary's view
 // to the secondary's own.
 func databaseViews(replica *ag.Replica) []ag.Database {
-	if replica.Local.Role != ag.RolePrimary && replica.Remote != nil && len(replica.Remote.Databases) > 0 {
-		return replica.Remote.Databases
+	if replica.Local.Role != ag.RolePrimary &&
+		replica.SeenByPrimary != nil &&
+		len(replica.SeenByPrimary.Databases) > 0 {
+		return replica.SeenByPrimary.Databases
 	}
 
 	return replica.Local.Databases
@@ -272,9 +274,9 @@ func replicaState(f GroupFacts, replica *ag.Replica) string {
 		return "not joined"
 	case replica.Local.Role == ag.RoleResolving:
 		return "resolving"
-	case replica.Remote != nil && replica.Remote.Seeding, replica.Rebuilding():
+	case replica.SeenByPrimary != nil && replica.SeenByPrimary.Seeding, replica.Rebuilding():
 		return "seeding"
-	case replica.Remote != nil && !replica.Remote.Connected:
+	case replica.SeenByPrimary != nil && !replica.SeenByPrimary.Connected:
 		return "disconnected"
 	}
 
@@ -327,10 +329,10 @@ func replicaMessage(f GroupFacts, replica *ag.Replica) string {
 		return replica.Local.Err.Message
 	}
 
-	disconnected := replica.Remote != nil && !replica.Remote.Connected
-	if disconnected && replica.Remote.LastConnectText != "" && replica.Local.Role != ag.RolePrimary {
+	disconnected := replica.SeenByPrimary != nil && !replica.SeenByPrimary.Connected
+	if disconnected && replica.SeenByPrimary.LastConnectText != "" && replica.Local.Role != ag.RolePrimary {
 		return fmt.Sprintf("the last connection failed with error %d: %s",
-			replica.Remote.LastConnectError, replica.Remote.LastConnectText)
+			replica.SeenByPrimary.LastConnectError, replica.SeenByPrimary.LastConnectText)
 	}
 
 	return strings.TrimPrefix(lagText(f, replica), replica.Name+" ")
@@ -359,7 +361,7 @@ func isReplicaCaughtUp(f GroupFacts, replica *ag.Replica) (bool, string) {
 		return false, "is " + roleText(replica.Local.Role)
 	case replica.Local.Role == ag.RolePrimary:
 		return true, ""
-	case replica.Remote == nil || !replica.Remote.Connected:
+	case replica.SeenByPrimary == nil || !replica.SeenByPrimary.Connected:
 		return false, "is not connected to the primary"
 	case replica.Mode == ag.ModeConfigurationOnly:
 		return true, ""

@@ -81,7 +81,7 @@ func judgeAddition(f GroupFacts) (Verdict, bool) {
 	for i := range f.Report.Snapshot.Replicas {
 		replica := &f.Report.Snapshot.Replicas[i]
 		// A replica that already counts for commits is not new, unless it is the last one.
-		countsForCommits := replica.Mode == ag.ModeSynchronous && f.Report.Authority.Rule.Has(replica.Name)
+		countsForCommits := replica.Mode == ag.ModeSynchronous && f.Report.Authority.CommitRule.Has(replica.Name)
 		mayBeNew := !countsForCommits || i == len(f.Report.Snapshot.Replicas)-1
 
 		if caughtUp, why := isReplicaCaughtUp(f, replica); !caughtUp && mayBeNew {
@@ -112,7 +112,7 @@ func judgeRetainedCopies(f GroupFacts) (Verdict, bool) {
 
 	for _, db := range primary.Local.Databases {
 		replica, reason, _ := agops.FindBlockedCopy(f.Report.Memory, db.Name)
-		if reason == ag.ReasonCopyInTheWay && f.Report.Memory.Returning(replica) {
+		if reason == ag.ReasonCopyInTheWay && f.Report.Memory.MayHaveOldVolume(replica) {
 			return trueVerdict(v1alpha1.ReasonCopyInTheWay, fmt.Sprintf("the volume of %s is from before its removal, "+
 				"and its copy of database %s cannot follow the primary. "+
 				"If you need nothing on that volume: %s",

@@ -196,18 +196,18 @@ func (sum *objectReports) addReport(replica *ag.Replica, primary string) {
 		sum.copyFailures = append(sum.copyFailures, replica.Name+": "+shortenToOneLine(report.Problem))
 	}
 
-	for _, name := range report.Lost {
+	for _, name := range report.LostLoginChanges {
 		sum.lostChanges = append(sum.lostChanges, name+" on "+replica.Name)
 	}
 
 	if replica.Name == primary {
 		sum.primaryReported = true
-		sum.idleBackupJobs = report.Idle
+		sum.idleBackupJobs = report.IdleBackupJobs
 	}
 
 	sum.replicaCount++
 	sum.loginCount = max(sum.loginCount, report.Logins)
-	sum.loginDifferenceCount += report.Count
+	sum.loginDifferenceCount += report.DifferenceCount
 	sum.jobDifferenceCount += report.JobCount
 
 	for _, job := range report.Jobs {

@@ -17,10 +17,10 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 
 	equal := &ag.ServerObjects{Logins: 214, Complete: true}
 	differs := &ag.ServerObjects{
-		Logins:      213,
-		Complete:    true,
-		Count:       1,
-		Differences: []ag.LoginDifference{{Login: `DOM\svc`, What: "cannot create: not in the domain"}},
+		Logins:          213,
+		Complete:        true,
+		DifferenceCount: 1,
+		Differences:     []ag.LoginDifference{{Login: `DOM\svc`, What: "cannot create: not in the domain"}},
 	}
 	for name, x := range map[string]struct {
 		second *ag.ServerObjects
@@ -44,7 +44,7 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 			says:   `1 of 214 logins not in sync: DOM\svc on ag1-1 cannot create`,
 		},
 		"a change was too late": {
-			second: &ag.ServerObjects{Complete: true, Lost: []string{"web"}},
+			second: &ag.ServerObjects{Complete: true, LostLoginChanges: []string{"web"}},
 			level:  ag.LevelLogins,
 			status: metav1.ConditionFalse,
 			reason: v1alpha1.ReasonLoginChangeLost,
@@ -59,11 +59,11 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 		},
 		"a login, and a job behind it": {
 			second: &ag.ServerObjects{
-				Complete:    true,
-				Count:       1,
-				Differences: differs.Differences,
-				Jobs:        []string{"nightly is missing"},
-				JobCount:    1,
+				Complete:        true,
+				DifferenceCount: 1,
+				Differences:     differs.Differences,
+				Jobs:            []string{"nightly is missing"},
+				JobCount:        1,
 			},
 			level:  ag.LevelLogins,
 			status: metav1.ConditionFalse,
@@ -134,7 +134,7 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 		Manager: ag.ManagerStatus{
 			Reach:   ag.ReachOK,
 			Level:   ag.LevelLogins,
-			Objects: &ag.ServerObjects{Complete: true, Idle: []string{"nightly"}},
+			Objects: &ag.ServerObjects{Complete: true, IdleBackupJobs: []string{"nightly"}},
 		},
 	}}
 

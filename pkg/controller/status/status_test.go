@@ -58,7 +58,7 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 		},
 		"a secondary is behind": {
 			change: func(f *GroupFacts) {
-				f.Report.Snapshot.Replicas[2].Remote.Databases[0].Sync = ag.SyncNotSynchronizing
+				f.Report.Snapshot.Replicas[2].SeenByPrimary.Databases[0].Sync = ag.SyncNotSynchronizing
 			},
 			phase:  v1alpha1.PhaseDegraded,
 			reason: "shop-2 database orders is NOT SYNCHRONIZING",
@@ -88,7 +88,7 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 		"the primary is suspected": {
 			change: func(f *GroupFacts) {
 				f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
-				f.Report.Memory.PrimaryFailure = &ag.Failure{Strikes: 1}
+				f.Report.Memory.PrimaryFailure = &ag.Failure{FailedChecks: 1}
 			},
 			phase:  v1alpha1.PhaseFailingOver,
 			reason: "does not respond",
@@ -96,7 +96,7 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 		"only the operator cannot reach the primary": {
 			change: func(f *GroupFacts) {
 				f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
-				f.Report.Memory.PrimaryFailure = &ag.Failure{Strikes: 1}
+				f.Report.Memory.PrimaryFailure = &ag.Failure{FailedChecks: 1}
 				f.Report.Decision.Watch.Reads.Counted = 1 // its Lease has just been renewed
 			},
 			phase:  v1alpha1.PhaseDegraded,
@@ -105,7 +105,7 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 		"the primary has ended and nobody may be promoted": {
 			change: func(f *GroupFacts) {
 				f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachRefused}
-				f.Report.Memory.HeadlessSince = statustest.Now
+				f.Report.Memory.NoPrimarySince = statustest.Now
 				f.Report.Decision.Blocks = []ag.Block{{
 					Reason:  v1alpha1.ReasonNotEnoughAnswers,
 					Rule:    "R13",
@@ -324,12 +324,12 @@ func TestAStatusWithoutNewsIsTheSameStatus(t *testing.T) {
 
 		r.Local.LeaseRemaining = time.Duration(i) * time.Second
 		r.Manager.StartedAgo = time.Minute
-		if r.Remote != nil {
-			r.Remote.Databases[0].HardenedLSN, r.Remote.Databases[0].SendQueueKB = "123", 42
+		if r.SeenByPrimary != nil {
+			r.SeenByPrimary.Databases[0].HardenedLSN, r.SeenByPrimary.Databases[0].SendQueueKB = "123", 42
 		}
 	}
 
-	f.Report.Authority.Renewals = "later"
+	f.Report.Authority.RenewalStamp = "later"
 	f.Report.Authority.Version = "99"
 
 	second := statusOf(f)
@@ -390,7 +390,7 @@ func TestWhatWasNotSeenIsEmptyAndNotOld(t *testing.T) {
 	f := threeInStep()
 	f.Group.Status = statusOf(f)
 	f.Report.Snapshot.Replicas[1].Local = ag.Local{Reach: ag.ReachTimeout}
-	f.Report.Snapshot.Replicas[1].Remote = nil
+	f.Report.Snapshot.Replicas[1].SeenByPrimary = nil
 	s := statusOf(f)
 
 	r := s.ReplicaStatuses[1]

@@ -196,13 +196,13 @@ func logWaitsFor(snapshot ag.Snapshot, primary string) []string {
 	var names []string
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
-		if replica.Name == primary || replica.Mode == ag.ModeConfigurationOnly || replica.Remote == nil {
+		if replica.Name == primary || replica.Mode == ag.ModeConfigurationOnly || replica.SeenByPrimary == nil {
 			continue
 		}
 
-		if !replica.Remote.Connected ||
-			replica.Remote.Seeding ||
-			slices.ContainsFunc(replica.Remote.Databases, stalled) {
+		if !replica.SeenByPrimary.Connected ||
+			replica.SeenByPrimary.Seeding ||
+			slices.ContainsFunc(replica.SeenByPrimary.Databases, stalled) {
 			names = append(names, replica.Name)
 		}
 	}

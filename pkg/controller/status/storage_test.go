@@ -64,7 +64,7 @@ func TestStoragePressure_NamesTheReplicaThatTheLogWaitsFor(t *testing.T) {
 		t.Errorf("all replicas are connected: %+v", c)
 	}
 
-	f.Report.Snapshot.Replicas[2].Remote.Connected = false
+	f.Report.Snapshot.Replicas[2].SeenByPrimary.Connected = false
 	if c := FindCondition(
 		statusOf(f).Conditions, v1alpha1.ConditionStoragePressure,
 	); !strings.Contains(c.Message, "until it reaches shop-2, and takes over 50%") {

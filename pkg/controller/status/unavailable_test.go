@@ -70,10 +70,10 @@ func TestAnErrorOfTheOperatingSystemIsNoMessageOfSQLServer(t *testing.T) {
 	f := groupAtRest()
 	r := &f.Report.Snapshot.Replicas[1]
 	r.Local.Role = ag.RoleSecondary
-	r.Remote.Connected = false
+	r.SeenByPrimary.Connected = false
 
-	r.Remote.LastConnectError = 113
-	r.Remote.LastConnectText = "113(no route to host)"
+	r.SeenByPrimary.LastConnectError = 113
+	r.SeenByPrimary.LastConnectText = "113(no route to host)"
 	if got := replicaMessage(f, r); strings.Contains(got, "Msg") || !strings.Contains(got, "no route to host") {
 		t.Errorf("got %q", got)
 	}

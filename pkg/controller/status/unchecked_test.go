@@ -44,9 +44,9 @@ func groupAtRest() GroupFacts {
 	f.Report.Snapshot.Replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders"}}
 
 	f.Report.Policy.IgnoredDatabases = []string{"orders"}
-	f.Report.Snapshot.Replicas[0].Local.UserDatabases[0].Grouped = true
+	f.Report.Snapshot.Replicas[0].Local.UserDatabases[0].InGroup = true
 	for i := range f.Report.Snapshot.Replicas {
-		if r := f.Report.Snapshot.Replicas[i].Remote; r != nil {
+		if r := f.Report.Snapshot.Replicas[i].SeenByPrimary; r != nil {
 			r.Databases = []ag.Database{{Name: "orders", Joined: true, Sync: ag.SyncSynchronized}}
 		}
 	}

@@ -101,8 +101,8 @@ func TestServerObjects_ALoginOnASecondaryComesWithTheCommandThatCopiesIt(t *test
 	f := groupAtRest()
 
 	f.Report.Snapshot.Replicas[1].Manager.Objects = &ag.ServerObjects{
-		Differences: []ag.LoginDifference{{Login: "web", What: "is only here"}},
-		Count:       1,
+		Differences:     []ag.LoginDifference{{Login: "web", What: "is only here"}},
+		DifferenceCount: 1,
 	}
 	command := "kubectl mssql failover shop --to shop-1 -n " + f.Group.Namespace
 	if v, _ := judgeServerObjectsInSync(f); !strings.Contains(v.message, command) {

@@ -16,7 +16,7 @@ import (
 func cutOffFromSecondaries(f *GroupFacts) {
 	f.Report.Snapshot.Replicas[0].Local.RequiredToCommit = 1
 	for _, r := range f.Report.Snapshot.Replicas[1:] {
-		r.Remote.Connected = false
+		r.SeenByPrimary.Connected = false
 	}
 }
 

@@ -231,7 +231,7 @@ func (s *Scheduler) confirmAuthority(ctx context.Context, epoch int64, acceptsFa
 		facts := s.View.Snapshot()
 
 		hasLostRole := facts.LastRole != ag.RolePrimary || (s.HasLease() && leaseState.GrantedEpoch != grant)
-		if hasLostRole || s.monotonicNow()-began > 2*leaseState.Timing.A {
+		if hasLostRole || s.monotonicNow()-began > 2*leaseState.Timing.ProofValidity {
 			return errNoAuthority
 		}
 

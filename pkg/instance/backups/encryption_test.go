@@ -167,7 +167,7 @@ func (w *sealed) approve() string {
 
 func (w *sealed) rotate() string {
 	w.t.Helper()
-	w.declare(func(p *ag.EncryptionPolicy) { p.Replace = p.Certificate })
+	w.declare(func(p *ag.EncryptionPolicy) { p.CertificateToReplace = p.Certificate })
 
 	return w.approve()
 }

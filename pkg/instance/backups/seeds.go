@@ -39,8 +39,8 @@ func (a *archiver) computeSeeds(situation rules.Situation) ag.Seeds {
 
 		isBackedUp := a.isManaged() && db.skipReason == ""
 		isCandidate := isBackedUp && db.Grouped && !a.Config.Containment().System(db.Name)
-		if isCandidate && db.DataBytes > agops.MaxSizeWithoutConsent && len(seeds.Large) < maxLarge {
-			seeds.Large = append(seeds.Large, ag.WantedCopy{Name: db.Name, Family: db.Family})
+		if isCandidate && db.DataBytes > agops.MaxSizeWithoutConsent && len(seeds.FromStore) < maxLarge {
+			seeds.FromStore = append(seeds.FromStore, ag.WantedCopy{Name: db.Name, Family: db.Family})
 		}
 	}
 

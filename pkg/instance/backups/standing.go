@@ -78,7 +78,7 @@ func (s *Scheduler) updateServerState() {
 	case facts.LocalKnown:
 		// The role was read at most one query timeout before its result was received.
 		server.primaryTerm = chain.Term{}
-		server.lastNotPrimaryAt = now.Wall.Add(facts.Local.Received - now.Mono - s.Timing().Q)
+		server.lastNotPrimaryAt = now.Wall.Add(facts.Local.Received - now.Mono - s.Timing().StatementTimeout)
 	case server.primaryTerm.Epoch != 0: // SQL Server is restarting.
 		server.primaryTerm = chain.Term{}
 		server.lastNotPrimaryAt = now.Wall.Add(-policyInterval)
@@ -87,7 +87,7 @@ func (s *Scheduler) updateServerState() {
 	proof := leaseState.Proof
 	hasFreshProof := proof.Valid &&
 		s.policy.ArchiveEpoch(proof.Epoch) == server.primaryTerm.Epoch &&
-		now.Mono-proof.Sent <= leaseState.Timing.A
+		now.Mono-proof.Sent <= leaseState.Timing.ProofValidity
 	isKnownPrimary := server.primaryTerm.Epoch != 0 && facts.LocalKnown
 	server.hasAuthority = isKnownPrimary && (hasFreshProof || !s.HasLease())
 }
@@ -137,7 +137,7 @@ func (s *Scheduler) updatePrimaryTerm(leaseState lease.State, now lease.Instant)
 
 		// The time is unknown if the role has not changed since the last grant, or was not seen before this grant.
 		if next.Since.IsZero() {
-			next.Since = now.Wall.Add(leaseState.GrantedAt - now.Mono - leaseState.Timing.A)
+			next.Since = now.Wall.Add(leaseState.GrantedAt - now.Mono - leaseState.Timing.ProofValidity)
 		}
 	}
 
@@ -158,7 +158,7 @@ func isForcedGrant(leaseState lease.State) bool {
 		return false
 	}
 
-	wasForced := record.HasCurrentNotes() && record.Notes.Term.Forced
+	wasForced := record.HasCurrentNotes() && record.Notes.UpdatedInEpoch.Forced
 	isBeingForced := record.Operation != nil && record.Operation.Kind == ag.OperationForced
 
 	return wasForced || isBeingForced

@@ -17,7 +17,7 @@ import (
 )
 
 func (w *sealed) progress() ag.Encryption {
-	if p := w.loops[w.primary()].Status(); p != nil && p.Policy == w.declared.Digest() {
+	if p := w.loops[w.primary()].Status(); p != nil && p.PolicyDigest == w.declared.Digest() {
 		return *p
 	}
 

@@ -127,7 +127,7 @@ func TestCompressesTDE_From2019CU5On(t *testing.T) {
 
 func TestTDE_ADatabaseCountsAsPlainUntilItHasAnEncryptedFullBackup(t *testing.T) {
 	inSealedWorld(t, 0, func(w *sealed) {
-		plain := func() int { return *cmp.Or(w.progress().Plain, new(-1)) }
+		plain := func() int { return *cmp.Or(w.progress().Unencrypted, new(-1)) }
 
 		w.ready("orders")
 		w.declare(func(p *ag.EncryptionPolicy) { p.Databases = []string{"orders", "missing"} })

@@ -193,7 +193,7 @@ func (w *world) createGroup() {
 			"ALTER AVAILABILITY GROUP ag1 GRANT CREATE ANY DATABASE")
 	}
 
-	w.record = ag.Authority{Epoch: 1, LastPrimary: "ag1-0", Notes: &ag.Notes{Term: ag.EpochInfo{Epoch: 1}}}
+	w.record = ag.Authority{Epoch: 1, LastPrimary: "ag1-0", Notes: &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: 1}}}
 }
 
 // create adds a database with the table t, in FULL recovery, and to the group if there is one.
@@ -471,7 +471,7 @@ func (w *world) failOver(to *node, epochs int64, forced bool) {
 		w.record = ag.Authority{
 			Epoch:       epoch,
 			LastPrimary: to.name,
-			Notes:       &ag.Notes{Term: ag.EpochInfo{Epoch: epoch, Forced: forced}},
+			Notes:       &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: epoch, Forced: forced}},
 		}
 
 		s := &w.record.Notes.Succession

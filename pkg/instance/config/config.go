@@ -151,15 +151,27 @@ func NewTiming(t v1alpha1.Timing) Timing {
 	return Timing{Renew: d(t.Renew), Call: d(t.Call), A: d(t.A), Q: d(t.Q), L: d(t.L), M: d(t.M)}
 }
 
-// AG converts t to an ag.Timing.
-func (t Timing) AG() ag.Timing {
-	return ag.Timing{
+// effective is the inverse of [NewTiming].
+func (t Timing) effective() v1alpha1.Timing {
+	return v1alpha1.Timing{
 		Renew: t.Renew.Duration,
 		Call:  t.Call.Duration,
 		A:     t.A.Duration,
 		Q:     t.Q.Duration,
 		L:     t.L.Duration,
 		M:     t.M.Duration,
+	}
+}
+
+// AG converts t to an ag.Timing.
+func (t Timing) AG() ag.Timing {
+	return ag.Timing{
+		RenewInterval:    t.Renew.Duration,
+		CallTimeout:      t.Call.Duration,
+		ProofValidity:    t.A.Duration,
+		StatementTimeout: t.Q.Duration,
+		WriteLease:       t.L.Duration,
+		ClockMargin:      t.M.Duration,
 	}
 }
 
@@ -430,7 +442,7 @@ func (c Config) Validate() error {
 		}
 	}
 
-	if err := v1alpha1.Timing(c.Timing.AG()).Validate(); err != nil {
+	if err := c.Timing.effective().Validate(); err != nil {
 		errs = append(errs, err)
 	}
 

@@ -29,7 +29,7 @@ func EncryptionOf(view server.View) *ag.EncryptionPolicy {
 	} else {
 		// The user may write the thumbprint in either case, and with or without 0x.
 		thumbprint := strings.TrimSpace(view.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate])
-		policy.Replace = strings.TrimPrefix(strings.ToUpper(thumbprint), "0X")
+		policy.CertificateToReplace = strings.TrimPrefix(strings.ToUpper(thumbprint), "0X")
 	}
 
 	return policy

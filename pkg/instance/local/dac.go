@@ -129,7 +129,7 @@ func (d *dacFallback) dialIfNeeded(ctx context.Context, srv *Server) mssql.Conn 
 		return nil
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, srv.Timing().Q)
+	ctx, cancel := context.WithTimeout(ctx, srv.Timing().StatementTimeout)
 	defer cancel()
 
 	now := srv.Clock.Now().Mono

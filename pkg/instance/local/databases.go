@@ -78,7 +78,7 @@ type databasesResult struct {
 
 // NewDatabaseReader returns a reader for one loop. The caller must close it.
 func (srv *Server) NewDatabaseReader() *DatabaseReader {
-	return &DatabaseReader{session: srv.NewSession(), timeout: srv.Timing().Q}
+	return &DatabaseReader{session: srv.NewSession(), timeout: srv.Timing().StatementTimeout}
 }
 
 // startReading starts a background reading that adds the databases to state and records them in the view. It does
@@ -170,7 +170,7 @@ func (r *DatabaseReader) RefreshInBackground(ctx context.Context, state State) e
 		lastAskedAt = max(lastAskedAt, time.Duration(srv.databasesAskedAt.Load()))
 	}
 
-	if srv.Clock.Now().Mono-lastAskedAt > srv.Timing().Renew/2 {
+	if srv.Clock.Now().Mono-lastAskedAt > srv.Timing().RenewInterval/2 {
 		r.startReading(ctx, state)
 	}
 
@@ -183,7 +183,7 @@ func (r *DatabaseReader) RefreshInBackground(ctx context.Context, state State) e
 func (r *DatabaseReader) Await(ctx context.Context, state *State) (bool, error) {
 	r.startReading(ctx, *state)
 
-	timer := time.NewTimer(r.session.srv.Timing().Q)
+	timer := time.NewTimer(r.session.srv.Timing().StatementTimeout)
 	defer timer.Stop()
 
 	select {

@@ -69,7 +69,7 @@ func (s *Session) Read(ctx context.Context) (State, error) {
 		return State{}, err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, s.srv.Timing().Q)
+	ctx, cancel := context.WithTimeout(ctx, s.srv.Timing().StatementTimeout)
 	defer cancel()
 
 	if s.stateQuery == "" {
@@ -94,7 +94,7 @@ func (s *Session) OldestAlterAge(ctx context.Context) (time.Duration, error) {
 		return 0, err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, s.srv.Timing().Q)
+	ctx, cancel := context.WithTimeout(ctx, s.srv.Timing().StatementTimeout)
 	defer cancel()
 
 	row, err := mssql.FirstRow(conn.Query(ctx, tsql.OldestAlter()))
@@ -114,8 +114,8 @@ func (s *Session) RenewWriteLease(ctx context.Context, reading State, sentAt tim
 	}
 
 	timing := s.srv.Timing()
-	statementTimeout := timing.Q
-	writeLeaseDuration := timing.L
+	statementTimeout := timing.StatementTimeout
+	writeLeaseDuration := timing.WriteLease
 
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()

@@ -11,7 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// Phase is the server's lifecycle phase as the supervisor sees it. Its values are reported in ag.ManagerStatus.Server.
+// Phase is the server's lifecycle phase as the supervisor sees it. Its values are reported in
+// ag.ManagerStatus.ServerState.
 type Phase string
 
 const (

@@ -243,7 +243,7 @@ func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
 	now := c.monitor.Clock.Now()
 	if objects := c.monitor.serverObjects.Status(now, ""); objects != nil && c.monitor.serverObjects.Compared() {
 		emit(c.synced, float64(now.Wall.Add(-objects.SyncedAgo).Unix()))
-		emit(c.differences, float64(objects.Count), "login")
+		emit(c.differences, float64(objects.DifferenceCount), "login")
 		emit(c.differences, float64(objects.JobCount), "job")
 	}
 

@@ -214,7 +214,7 @@ func (r *Restorer) checkName(ctx context.Context, conn mssql.Conn, assessed *ass
 	case task.Outcome != ag.RestoreCopy:
 		// The name is free here. A secondary's copy skips this check, because the primary has the same database.
 		for _, elsewhere := range r.deps.Others(ctx, task.Name) {
-			if elsewhere.Opens && !elsewhere.Empty {
+			if elsewhere.IsUsable && !elsewhere.Empty {
 				assessed.addObstacle(backup.ObstacleName, useOtherName, "%s has a database %s outside the group",
 					elsewhere.Replica, elsewhere.Name)
 			} else if elsewhere.Name != "" && !elsewhere.Empty {

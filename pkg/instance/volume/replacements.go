@@ -57,7 +57,7 @@ func (r Objects) Copies() ag.Restores {
 		}
 
 		if note.Ended.IsZero() || note.Keeps {
-			names.Beside = append(names.Beside, note.Task.KeptName())
+			names.InspectionCopies = append(names.InspectionCopies, note.Task.KeptName())
 		}
 	}
 

@@ -75,7 +75,7 @@ func (notes RestoreNotes) Names() ag.Restores {
 
 		switch {
 		case note.IsInspectionCopy():
-			names.Beside = append(names.Beside, note.Name)
+			names.InspectionCopies = append(names.InspectionCopies, note.Name)
 		case note.Ended.IsZero() || isCopyForSecondary:
 			names.Running = append(names.Running, note.Name)
 		}

@@ -12,40 +12,40 @@ type Authority struct {
 	Exists bool `json:"exists"`
 	// Version is the Lease's resourceVersion. It is only compared for equality.
 	Version string `json:"version,omitempty"`
-	// Stored is the text of the record and the notes as they were read. It is only compared for equality (R1), and no
-	// decision reads it.
-	Stored string `json:"-"`
+	// StoredText is the text of the record and the notes as they were read. It is only compared for equality (R1), and
+	// no decision reads it.
+	StoredText string `json:"-"`
 	// Notes are stored beside the record. They are nil if there are none.
 	Notes *Notes `json:"notes,omitempty"`
-	// Lag is the report of the newest renewal that had one, or nil. It is not part of the record, and no swap writes
-	// it.
-	Lag *LagReport `json:"-"`
+	// LagReport is the report of the newest renewal that had one, or nil. It is not part of the record,
+	// and no swap writes it.
+	LagReport *LagReport `json:"-"`
 	// AGUID is the UID of the custom resource to which the record belongs.
 	AGUID string `json:"agUID,omitempty" keep:"id"`
 	// Holder is the run that may renew SQL Server's write lease. It is zero if no replica may.
 	Holder Run `json:"holder"`
 	// Epoch rises with each grant. It is stored as leaseTransitions.
 	Epoch int64 `json:"epoch"`
-	// Swaps counts the changes of the record, without renewals. A Lease with a lower count than was seen before has
-	// been restored from a backup (R4). It is 0 if the record was written by a release that did not count.
-	Swaps int64 `json:"swaps,omitempty"`
-	// Renewals is the Lease's renewTime as text. It shows that a renewal has happened, and is never compared with a
+	// ChangeCount counts the changes of the record, without renewals. A Lease with a lower count than was seen before
+	// has been restored from a backup (R4). It is 0 if the record was written by a release that did not count.
+	ChangeCount int64 `json:"swaps,omitempty"`
+	// RenewalStamp is the Lease's renewTime as text. It shows that a renewal has happened, and is never compared with a
 	// clock.
-	Renewals string `json:"renewals,omitempty"`
+	RenewalStamp string `json:"renewals,omitempty"`
 	// Operation is the role change in progress, or nil.
 	Operation *Operation `json:"operation,omitempty"`
-	// Rule is the commit rule on which elections rely (R13–R19).
-	Rule CommitRule `json:"rule"`
-	// Unfenced has an entry for each revoked grant whose holder is not yet proven unable to write (R9).
-	Unfenced []Grant `json:"unfenced,omitempty"`
-	// Stale are the replicas that count neither toward the quorum nor as candidates of an election (R12).
-	Stale []string `json:"stale,omitempty"`
-	// Abandoned are the promotions that were sent and then abandoned. Any that may still be running is ended with
-	// OFFLINE. They explain why a replica can have a higher sequence number than the primary.
-	Abandoned []AbandonedPromotion `json:"givenUp,omitempty"`
-	// Manual are the replicas that a person has made PRIMARY without the holder noticing. They may have the only copy
-	// of commits that they acknowledged, so no election ignores them.
-	Manual []ManualPromotion `json:"byHand,omitempty"`
+	// CommitRule is the commit rule on which elections rely (R13–R19).
+	CommitRule CommitRule `json:"rule"`
+	// UnfencedGrants has an entry for each revoked grant whose holder is not yet proven unable to write (R9).
+	UnfencedGrants []Grant `json:"unfenced,omitempty"`
+	// StaleReplicas are the replicas that count neither toward the quorum nor as candidates of an election (R12).
+	StaleReplicas []string `json:"stale,omitempty"`
+	// AbandonedPromotions are the promotions that were sent and then abandoned. Any that may still be running is ended
+	// with OFFLINE. They explain why a replica can have a higher sequence number than the primary.
+	AbandonedPromotions []AbandonedPromotion `json:"givenUp,omitempty"`
+	// ManualPromotions are the replicas that a person has made PRIMARY without the holder noticing. They may have the
+	// only copy of commits that they acknowledged, so no election ignores them.
+	ManualPromotions []ManualPromotion `json:"byHand,omitempty"`
 	// LastPrimary is the last confirmed primary.
 	LastPrimary string `json:"lastPrimary,omitempty"`
 	// MaybePrimary are the replicas that have reached [PhasePromoting] since then.
@@ -70,18 +70,18 @@ type Run struct {
 	BootID      string `json:"bootID,omitempty"`
 }
 
-// Zero reports whether r names no run.
-func (r Run) Zero() bool { return r.PodUID == "" && r.Nonce == "" }
+// IsEmpty reports whether r names no run.
+func (r Run) IsEmpty() bool { return r.PodUID == "" && r.Nonce == "" }
 
-// Same reports whether both name the same run. It ignores the container, the node and the boot ID. A zero run is the
-// same as no other.
-func (r Run) Same(other Run) bool {
-	return r.PodUID == other.PodUID && r.Nonce == other.Nonce && !r.Zero()
+// IsSameRun reports whether both name the same run. It ignores the container, the node and the boot ID. A zero run is
+// the same as no other.
+func (r Run) IsSameRun(other Run) bool {
+	return r.PodUID == other.PodUID && r.Nonce == other.Nonce && !r.IsEmpty()
 }
 
 // Identity returns the run as the Lease's holderIdentity, or "" for a zero run.
 func (r Run) Identity() string {
-	if r.Zero() {
+	if r.IsEmpty() {
 		return ""
 	}
 
@@ -92,36 +92,36 @@ func (r Run) Identity() string {
 type Grant struct {
 	Epoch int64 `json:"epoch" keep:"id"`
 	Run   Run   `json:"run"`
-	// TakenAt is when the grant was revoked, by the clock of the process that did it. It is only shown to people. Each
-	// observer counts its waits from what it has seen itself (see [Watch]).
-	TakenAt time.Time `json:"takenAt,omitempty"`
-	// Renewals is the value of [Authority].Renewals at the revocation, if one more renewal would have made the
+	// RevokedAt is when the grant was revoked, by the clock of the process that did it. It is only shown to people.
+	// Each observer counts its waits from what it has seen itself (see [Watch]).
+	RevokedAt time.Time `json:"takenAt,omitempty"`
+	// RenewalStamp is the value of [Authority].RenewalStamp at the revocation, if one more renewal would have made the
 	// revocation fail. Otherwise it is empty. An observer that saw this same value earlier may count the failover wait
 	// from then.
-	Renewals string `json:"renewals,omitempty"`
-	// Promoted is true if a FAILOVER was, or may have been, sent to the holder in this grant.
-	Promoted bool `json:"promoted,omitempty"`
-	// Before is the holder's sequence number before it was told to become PRIMARY. A promotion raises that number (FG
-	// 5.1). It is 0 if the holder may have been the primary already.
-	Before int64 `json:"sequence,omitempty"`
-	// Offline is true if OFFLINE has succeeded on the holder after every FAILOVER of this grant had expired, so that
-	// none is running.
-	Offline bool `json:"offline,omitempty"`
-	// Proven is the proof that this grant has ended, once any process has had one. It is recorded so that it stays
+	RenewalStamp string `json:"renewals,omitempty"`
+	// MayBePromoted is true if a FAILOVER was, or may have been, sent to the holder in this grant.
+	MayBePromoted bool `json:"promoted,omitempty"`
+	// SequenceBefore is the holder's sequence number before it was told to become PRIMARY. A promotion raises that
+	// number (FG 5.1). It is 0 if the holder may have been the primary already.
+	SequenceBefore int64 `json:"sequence,omitempty"`
+	// TakenOffline is true if OFFLINE has succeeded on the holder after every FAILOVER of this grant had expired, so
+	// that none is running.
+	TakenOffline bool `json:"offline,omitempty"`
+	// ProofOfEnd is the proof that this grant has ended, once any process has had one. It is recorded so that it stays
 	// valid.
-	Proven Proof `json:"proven,omitempty"`
+	ProofOfEnd Proof `json:"proven,omitempty"`
 }
 
 // ManualPromotion is a replica that was seen as PRIMARY without holding the Lease, and was promoted later than the
 // holder.
 type ManualPromotion struct {
 	Replica string `json:"replica" keep:"id"`
-	// Before is the replica's sequence number before that promotion. If the last primary stopped at the same number, it
-	// has acknowledged nothing that this replica lacks.
-	Before int64 `json:"before,omitempty"`
-	// Unordered is true if the sequence number cannot distinguish this promotion from a change that the last primary
-	// made to its own configuration (field guide §11 no. 8).
-	Unordered bool `json:"unordered,omitempty"`
+	// SequenceBefore is the replica's sequence number before that promotion. If the last primary stopped at the same
+	// number, it has acknowledged nothing that this replica lacks.
+	SequenceBefore int64 `json:"before,omitempty"`
+	// OrderIsUnknown is true if the sequence number cannot distinguish this promotion from a change that the last
+	// primary made to its own configuration (field guide §11 no. 8).
+	OrderIsUnknown bool `json:"unordered,omitempty"`
 }
 
 // AbandonedPromotion is a promotion that was sent, and abandoned before it was seen to end. The entry is removed when
@@ -129,10 +129,10 @@ type ManualPromotion struct {
 type AbandonedPromotion struct {
 	Epoch int64 `json:"epoch" keep:"id"`
 	Run   Run   `json:"run"`
-	// Before is the replica's sequence number before the promotion.
-	Before int64 `json:"before,omitempty"`
-	// After is its sequence number once the promotion could no longer take effect, or 0 while that is unknown.
-	After int64 `json:"sequence,omitempty"`
+	// SequenceBefore is the replica's sequence number before the promotion.
+	SequenceBefore int64 `json:"before,omitempty"`
+	// SequenceAfter is its sequence number once the promotion could no longer take effect, or 0 while that is unknown.
+	SequenceAfter int64 `json:"sequence,omitempty"`
 	// Ended is true if no FAILOVER of this promotion can still be running: the run has ended, or OFFLINE has succeeded
 	// on it after every FAILOVER of this grant had expired.
 	Ended bool `json:"ended,omitempty"`
@@ -162,8 +162,8 @@ type Operation struct {
 	Phase  OperationPhase `json:"phase"`
 	From   string         `json:"from,omitempty"`
 	Target string         `json:"target,omitempty"`
-	// First is the target with which the operation began. Target is the current one.
-	First string `json:"first,omitempty"`
+	// FirstTarget is the target with which the operation began. Target is the current one.
+	FirstTarget string `json:"first,omitempty"`
 	// Owner is the process that began the operation.
 	Owner     string    `json:"owner,omitempty"`
 	RequestID string    `json:"requestID,omitempty"`
@@ -171,15 +171,15 @@ type Operation struct {
 	StartedAt time.Time `json:"startedAt"`
 	Deadline  time.Time `json:"deadline"`
 	Steps     []Step    `json:"steps,omitempty"`
-	// Aborted says why a switchover did not reach its target. The promotion that follows only gives the group a primary
-	// again.
-	Aborted string `json:"aborted,omitempty"`
-	// Before is the target's sequence number before its promotion, from [PhasePromoting] on. While the target still has
-	// that number, it has not been promoted.
+	// AbortReason says why a switchover did not reach its target. The promotion that follows only gives
+	// the group a primary again.
+	AbortReason string `json:"aborted,omitempty"`
+	// SequenceBefore is the target's sequence number before its promotion, from [PhasePromoting] on. While the target
+	// still has that number, it has not been promoted.
 	//
 	// It is 0 if the target is forced, or may have been an unconfirmed primary before. Its number then says nothing
 	// about the commits that it has.
-	Before int64 `json:"before,omitempty"`
+	SequenceBefore int64 `json:"before,omitempty"`
 	// Promises are the replicas that have stopped following the old primary in this operation (R11).
 	Promises Promises `json:"promises,omitzero"`
 }
@@ -194,10 +194,10 @@ type Step struct {
 // other replicas of Set.
 type CommitRule struct {
 	// Number rises with each change of the rule.
-	Number int64 `json:"number"`
-	K      int32 `json:"k"`
-	// Set has the synchronous replicas, including the primary.
-	Set []Member `json:"set,omitempty"`
+	Number              int64 `json:"number"`
+	RequiredSecondaries int32 `json:"k"`
+	// Members has the synchronous replicas, including the primary.
+	Members []Member `json:"set,omitempty"`
 }
 
 // Member is a synchronous replica in a [CommitRule], with the UID of its data PVC.
@@ -214,8 +214,8 @@ type ReplicaSequence struct {
 
 // Names returns the names of the replicas in the set.
 func (c CommitRule) Names() []string {
-	names := make([]string, len(c.Set))
-	for i, m := range c.Set {
+	names := make([]string, len(c.Members))
+	for i, m := range c.Members {
 		names[i] = m.Replica
 	}
 
@@ -224,7 +224,7 @@ func (c CommitRule) Names() []string {
 
 // Has reports whether the replica is in the set.
 func (c CommitRule) Has(replica string) bool {
-	for _, m := range c.Set {
+	for _, m := range c.Members {
 		if m.Replica == replica {
 			return true
 		}
@@ -236,8 +236,8 @@ func (c CommitRule) Has(replica string) bool {
 // ResponsesNeeded returns how many synchronous replicas must respond before a promotion, so that one of them is sure to
 // have every acknowledged commit (R13). For Ns replicas in the set, that is Ns − min(k, floor(Ns/2)), and at least 1.
 func (c CommitRule) ResponsesNeeded() int {
-	replicas := len(c.Set)
-	k := max(int(c.K), 0)
+	replicas := len(c.Members)
+	k := max(int(c.RequiredSecondaries), 0)
 
 	// If commits wait for all secondaries, any one replica has them all.
 	if replicas > 1 && k >= replicas-1 {
@@ -257,11 +257,11 @@ func (a Authority) Clone() Authority {
 		clone.Operation = &operation
 	}
 
-	clone.Rule.Set = append([]Member(nil), a.Rule.Set...)
-	clone.Unfenced = append([]Grant(nil), a.Unfenced...)
-	clone.Stale = append([]string(nil), a.Stale...)
-	clone.Abandoned = append([]AbandonedPromotion(nil), a.Abandoned...)
-	clone.Manual = append([]ManualPromotion(nil), a.Manual...)
+	clone.CommitRule.Members = append([]Member(nil), a.CommitRule.Members...)
+	clone.UnfencedGrants = append([]Grant(nil), a.UnfencedGrants...)
+	clone.StaleReplicas = append([]string(nil), a.StaleReplicas...)
+	clone.AbandonedPromotions = append([]AbandonedPromotion(nil), a.AbandonedPromotions...)
+	clone.ManualPromotions = append([]ManualPromotion(nil), a.ManualPromotions...)
 	clone.MaybePrimary = append([]string(nil), a.MaybePrimary...)
 	clone.Sequences = append([]ReplicaSequence(nil), a.Sequences...)
 	clone.Notes = a.Notes.Clone()

@@ -65,7 +65,7 @@ func (r *Replica) Recovering() bool {
 
 // Reverting reports whether the replica undoes log with pages from the primary. An interruption can damage the copy.
 func (r *Replica) Reverting() bool {
-	return r.Remote != nil &&
-		r.Remote.Connected &&
+	return r.SeenByPrimary != nil &&
+		r.SeenByPrimary.Connected &&
 		slices.ContainsFunc(r.Local.Databases, func(d Database) bool { return d.Sync == SyncReverting })
 }

@@ -23,11 +23,11 @@ type ChangePoll struct {
 }
 
 // CountsChanges reports whether the instance manager has responded, and supports a [ChangePoll].
-func (m *ManagerStatus) CountsChanges() bool { return m.Reach == ReachOK && m.Change > 0 }
+func (m *ManagerStatus) CountsChanges() bool { return m.Reach == ReachOK && m.ChangeCounter > 0 }
 
 // ChangePoll returns the part of the status with which later polls are compared.
 func (m *ManagerStatus) ChangePoll() ChangePoll {
-	return ChangePoll{Nonce: m.Nonce, Change: m.Change, MeasuredAgo: m.MeasuredAgo}
+	return ChangePoll{Nonce: m.Nonce, Change: m.ChangeCounter, MeasuredAgo: m.MeasuredAgo}
 }
 
 // Unchanged reports whether the poll shows that nothing has changed: it comes from the same run as before, counts the

@@ -29,7 +29,7 @@ func (c Contained) System(database string) bool {
 }
 
 // Containment returns the group's name if it is contained.
-func (p Policy) Containment() Contained { return ContainedIf(p.Contained, p.Group) }
+func (p Policy) Containment() Contained { return ContainedIf(p.Contained, p.GroupName) }
 
 // FirstContainedMajor is the major version of SQL Server 2022, the first with contained groups.
 const FirstContainedMajor = 16

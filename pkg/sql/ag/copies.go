@@ -6,17 +6,17 @@ import "slices"
 type WantedCopy struct {
 	Name   string `json:"name" keep:"id"`
 	Family string `json:"family"`
-	// Log is the last LSN of a log backup that the copies must have. The store has all backups up to that one. It is
-	// empty for a database that is already in the group.
-	Log string `json:"log"`
+	// LastLSN is the last LSN of a log backup that the copies must have. The store has all backups up to that one. It
+	// is empty for a database that is already in the group.
+	LastLSN string `json:"log"`
 }
 
 // CopyState is a secondary's progress in restoring a [WantedCopy].
 type CopyState struct {
 	// Begun is true if the server's database of that name is this copy.
 	Begun bool `json:"begun,omitempty"`
-	// Reached is the LSN at which the next log backup must continue. It is empty while backups are being applied.
-	Reached string `json:"reached,omitempty"`
+	// NextLSN is the LSN at which the next log backup must continue. It is empty while backups are being applied.
+	NextLSN string `json:"reached,omitempty"`
 	Percent int    `json:"percent,omitempty"`
 	// Failure says why this replica cannot restore it.
 	Failure string `json:"failure,omitempty"`
@@ -24,8 +24,8 @@ type CopyState struct {
 
 // Seeds is what the primary reports about copying the group's databases to other replicas.
 type Seeds struct {
-	// Large are the databases that a replica restores from the backup store if it lacks them.
-	Large []WantedCopy `json:"large,omitempty"`
+	// FromStore are the databases that a replica restores from the backup store if it lacks them.
+	FromStore []WantedCopy `json:"large,omitempty"`
 	// Stopped are the databases that must not be seeded, because seeding has nearly filled their transaction logs.
 	Stopped []string `json:"stopped,omitempty"`
 }

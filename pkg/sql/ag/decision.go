@@ -29,9 +29,10 @@ type Wait struct {
 	Until time.Time `json:"until"`
 	// For says what is being waited for.
 	For string `json:"for"`
-	// Left is the exact time from the beginning of this pass to the end of the wait. It is set only where that matters:
+	// ExactDelay is the exact time from the beginning of this pass to the end of the wait. It is set only
+	// where that matters:
 	// a pass that begins then sees that the wait is over, and an earlier one does not.
-	Left time.Duration `json:"-"`
+	ExactDelay time.Duration `json:"-"`
 }
 
 // Finding is an observation that explains the decision.
@@ -53,8 +54,8 @@ type Event struct {
 
 // Readiness says whether one replica can be promoted.
 type Readiness struct {
-	Replica string `json:"replica"`
-	Ready   bool   `json:"ready"`
+	Replica       string `json:"replica"`
+	CanBePromoted bool   `json:"ready"`
 	// Rule and Message say which rule forbids the promotion, and why. They are empty if Ready is true.
 	Rule    Rule   `json:"rule,omitempty"`
 	Message string `json:"message,omitempty"`

@@ -14,8 +14,8 @@ type EncryptionPolicy struct {
 	// read.
 	FromSecret bool   `json:"fromSecret,omitempty"`
 	Brought    string `json:"brought,omitempty"`
-	// Replace is a certificate that must be replaced with a new one.
-	Replace string `json:"replace,omitempty"`
+	// CertificateToReplace is a certificate that must be replaced with a new one.
+	CertificateToReplace string `json:"replace,omitempty"`
 	// Certificate is the certificate that may be used: the operator has seen it on every data replica, and knows of a
 	// copy outside the cluster.
 	Certificate string `json:"certificate,omitempty"`
@@ -24,7 +24,7 @@ type EncryptionPolicy struct {
 // Digest returns a short hash of the policy, by which the operator sees whether a report is about the current one.
 func (p EncryptionPolicy) Digest() string {
 	return fmt.Sprintf("%.8x", sha256.Sum256(
-		fmt.Appendf(nil, "%q %t %q %q %q", p.Databases, p.FromSecret, p.Brought, p.Replace, p.Certificate),
+		fmt.Appendf(nil, "%q %t %q %q %q", p.Databases, p.FromSecret, p.Brought, p.CertificateToReplace, p.Certificate),
 	))
 }
 
@@ -36,8 +36,8 @@ type NewestCertificate struct {
 
 // Encryption is the progress of the primary, or of an instance, in applying an [EncryptionPolicy].
 type Encryption struct {
-	// Policy is the digest of that policy.
-	Policy string `json:"policy"`
+	// PolicyDigest is the digest of that policy.
+	PolicyDigest string `json:"policy"`
 	// Error says why the instance manager cannot create a certificate, or read the state.
 	Error string `json:"error,omitempty"`
 	// Encrypted counts the databases that are encrypted as declared.
@@ -45,9 +45,9 @@ type Encryption struct {
 	// Pending has the first of the other databases, the blocked ones first. MorePending counts the rest.
 	Pending     []PendingDatabase `json:"pending,omitempty"`
 	MorePending int               `json:"morePending,omitempty"`
-	// Plain counts the pending databases that are known to be unencrypted, or whose newest full backup is. It is nil
-	// from release 0.4.0.
-	Plain *int `json:"plain,omitempty"`
+	// Unencrypted counts the pending databases that are known to be unencrypted, or whose newest full backup is. It is
+	// nil from release 0.4.0.
+	Unencrypted *int `json:"plain,omitempty"`
 	// BlockedWithoutKey counts the blocked databases that have no key, so that no rotation concerns them.
 	BlockedWithoutKey int `json:"blockedWithoutKey,omitempty"`
 	// UnmatchedPatterns has the first of the declared patterns that match no database.

@@ -86,7 +86,7 @@ const (
 	OperationHandover OperationKind = "handover"
 )
 
-// OperationPhase is the phase of an [Operation]. An operation only moves forward through its phases.
+// PhaseSeenAt is the phase of an [Operation]. An operation only moves forward through its phases.
 type OperationPhase string
 
 const (

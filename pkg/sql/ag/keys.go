@@ -29,8 +29,8 @@ type Keys struct {
 	Needed []CertificateNeed `json:"needed,omitempty"`
 	// MasterKeys are the databases of the group whose master key is encrypted by a service master key.
 	MasterKeys []MasterKey `json:"masterKeys,omitempty"`
-	// Passwords are the families of the databases for whose master keys the server has a credential.
-	Passwords []string `json:"passwords,omitempty"`
+	// FamiliesWithCredential are the families of the databases for whose master keys the server has a credential.
+	FamiliesWithCredential []string `json:"passwords,omitempty"`
 	// Newest is zero unless the spec asks for encryption, and the server has a certificate for that.
 	Newest NewestCertificate `json:"newest,omitzero"`
 	// CertificatesCut and MasterKeysCut are true if those lists were truncated.
@@ -44,11 +44,11 @@ type CertificateNeed struct {
 	// Database is one database that the certificate protects now. It is empty if only backups or older transaction log
 	// may need the certificate.
 	Database string `json:"database,omitempty"`
-	// Others are the further databases of the group that it protects, at most 100.
-	Others []string `json:"others,omitempty"`
-	// Grouped is true if that database is in the group. A replica without the certificate can then neither follow nor
+	// OtherDatabases are the further databases of the group that it protects, at most 100.
+	OtherDatabases []string `json:"others,omitempty"`
+	// InGroup is true if that database is in the group. A replica without the certificate can then neither follow nor
 	// take over.
-	Grouped bool `json:"grouped,omitempty"`
+	InGroup bool `json:"grouped,omitempty"`
 	// Unused is true for a new certificate, which is copied before its first use. Losing it loses no data.
 	Unused bool `json:"unused,omitempty"`
 }
@@ -71,9 +71,9 @@ func (n CertificateNeed) String() string {
 		return "the new certificate 0x" + n.Thumbprint
 	case n.Database == "":
 		return "certificate 0x" + n.Thumbprint + ", which backups may need"
-	case len(n.Others) > 0:
+	case len(n.OtherDatabases) > 0:
 		return "certificate 0x" + n.Thumbprint + " of databases " +
-			humanize.Some(append([]string{n.Database}, n.Others...), 3)
+			humanize.Some(append([]string{n.Database}, n.OtherDatabases...), 3)
 	}
 
 	return "certificate 0x" + n.Thumbprint + " of database " + n.Database
@@ -145,12 +145,12 @@ func (c Certificate) refreshFrom(snapshot Snapshot, primary *Replica) (_ Certifi
 	isPrimaryTooOld := primary != nil && primary.Manager.isTooOldForKeys()
 	hasPrimaryReported := primary != nil && primary.Manager.Keys != nil
 
-	if isPrimaryTooOld || hasPrimaryReported || !c.Grouped {
+	if isPrimaryTooOld || hasPrimaryReported || !c.InGroup {
 		c.CertificateNeed = need
 	}
 
 	// A primary that cannot report its keys must have this one, because the database is open there.
-	if isPrimaryTooOld && c.Grouped && !slices.Contains(c.Holders, primary.Name) {
+	if isPrimaryTooOld && c.InGroup && !slices.Contains(c.Holders, primary.Name) {
 		c.Holders = append(c.Holders, primary.Name)
 	}
 
@@ -203,8 +203,8 @@ func (c Certificate) findNeed(snapshot Snapshot, primary *Replica) (merged Certi
 
 			// Only the primary knows what protects a database of the group now, because a secondary can be behind.
 			// A secondary's report counts only if the primary is too old to make one.
-			isReliable := replica == primary || isPrimaryTooOld || !need.Grouped
-			if !merged.Grouped && need.Database != "" && isReliable {
+			isReliable := replica == primary || isPrimaryTooOld || !need.InGroup
+			if !merged.InGroup && need.Database != "" && isReliable {
 				merged = need
 			}
 		}
@@ -236,7 +236,7 @@ func (c Certificate) Lacking(snapshot Snapshot) (names []string) {
 // it returns "".
 func (all Certificates) WhyUnfit(replica *Replica) string {
 	for _, certificate := range all {
-		if certificate.Grouped && replica.lacksCertificate(certificate) {
+		if certificate.InGroup && replica.lacksCertificate(certificate) {
 			return "it lacks " + certificate.String()
 		}
 	}
@@ -249,7 +249,7 @@ func (all Certificates) WhyAwaited(replica *Replica) string {
 	for _, certificate := range all {
 		// A certificate that only backups need is awaited until copying it has failed once. The replica can then be
 		// seeded instead of restored.
-		isDispensable := !certificate.Grouped && certificate.Error != ""
+		isDispensable := !certificate.InGroup && certificate.Error != ""
 		if isDispensable || replica.Mode == ModeConfigurationOnly {
 			continue
 		}
@@ -261,7 +261,7 @@ func (all Certificates) WhyAwaited(replica *Replica) string {
 		manager := &replica.Manager
 
 		isReportPending := manager.Keys == nil && manager.Reach == ReachOK && !manager.isTooOldForKeys()
-		if isReportPending && certificate.Grouped {
+		if isReportPending && certificate.InGroup {
 			return replica.Name + " has not reported yet whether it has " + certificate.String()
 		}
 	}
@@ -300,6 +300,6 @@ func (s Snapshot) KeepsKeys(policy Policy) func(replica string) bool {
 
 		hasReported := replica.Manager.Keys != nil || replica.Manager.isTooOldForKeys()
 
-		return hasReported && !replica.Pod.Terminating && !policy.Leaves(name)
+		return hasReported && !replica.Pod.Terminating && !policy.IsBeingRemoved(name)
 	}
 }

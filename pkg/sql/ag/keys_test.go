@@ -10,7 +10,7 @@ import (
 
 func TestCertificates_Track(t *testing.T) {
 	t.Parallel()
-	inUse := ag.CertificateNeed{Thumbprint: "AA", Database: "app", Grouped: true}
+	inUse := ag.CertificateNeed{Thumbprint: "AA", Database: "app", InGroup: true}
 	former := ag.CertificateNeed{Thumbprint: "AA"}
 	reports := func(held string, needs ...ag.CertificateNeed) ag.ManagerStatus {
 		return ag.ManagerStatus{
@@ -176,7 +176,7 @@ func TestCertificates_Track(t *testing.T) {
 		now := c.before.Track(s, "a")
 		got := ""
 		for _, x := range now {
-			got += strings.TrimSpace(fmt.Sprint(x.Holders, " ", x.Grouped, " ", x.Error))
+			got += strings.TrimSpace(fmt.Sprint(x.Holders, " ", x.InGroup, " ", x.Error))
 		}
 
 		b := s.Find("b")

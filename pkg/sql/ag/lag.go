@@ -15,15 +15,15 @@ type LagReport struct {
 	Sequence int64 `json:"sequence,omitempty"`
 	// Peers are the replicas that the primary asks when it cannot reach the API server. Need is how many of them must
 	// confirm it.
-	Peers []string `json:"peers,omitempty"`
-	Need  int      `json:"need,omitempty"`
-	// Behind has, for each replica, the number of seconds before At whose commits it may lack. Nothing is known of a
-	// replica that is absent.
-	Behind map[string]int64 `json:"behind,omitempty"`
+	Peers               []string `json:"peers,omitempty"`
+	ConfirmationsNeeded int      `json:"need,omitempty"`
+	// SecondsBehind has, for each replica, the number of seconds before At whose commits it may lack. Nothing is known
+	// of a replica that is absent.
+	SecondsBehind map[string]int64 `json:"behind,omitempty"`
 }
 
-// Newer reports whether r was made after the other report. Every report is newer than nil.
-func (r *LagReport) Newer(other *LagReport) bool {
+// IsNewerThan reports whether r was made after the other report. Every report is newer than nil.
+func (r *LagReport) IsNewerThan(other *LagReport) bool {
 	if r == nil || other == nil {
 		return r != nil
 	}

@@ -92,19 +92,19 @@ type ServerObjects struct {
 	// Complete is false while the server may lack what another replica has.
 	Complete bool `json:"complete,omitempty"`
 	// Differences are the lasting differences from the primary, at most fifty. Count is the number of all.
-	Differences []LoginDifference `json:"differences,omitempty"`
-	Count       int               `json:"count,omitempty"`
+	Differences     []LoginDifference `json:"differences,omitempty"`
+	DifferenceCount int               `json:"count,omitempty"`
 	// Jobs are the SQL Server Agent jobs that differ, at most fifty. JobCount is the number of all.
 	Jobs     []string `json:"jobs,omitempty"`
 	JobCount int      `json:"jobCount,omitempty"`
-	// Running are jobs that have run for a minute or longer, at most fifty.
-	Running []string `json:"running,omitempty"`
-	// Idle are backup jobs, at most fifty, that are enabled on this primary alone and back up nothing, because the
-	// group prefers another replica for backups.
-	Idle []string `json:"idle,omitempty"`
-	// Lost are the logins that were changed here, on the last primary, too late to reach the new one. They are reported
-	// for some minutes.
-	Lost []string `json:"lost,omitempty"`
+	// RunningJobs are jobs that have run for a minute or longer, at most fifty.
+	RunningJobs []string `json:"running,omitempty"`
+	// IdleBackupJobs are backup jobs, at most fifty, that are enabled on this primary alone and back up nothing,
+	// because the group prefers another replica for backups.
+	IdleBackupJobs []string `json:"idle,omitempty"`
+	// LostLoginChanges are the logins that were changed here, on the last primary, too late to reach the new one. They
+	// are reported for some minutes.
+	LostLoginChanges []string `json:"lost,omitempty"`
 	// Notices are what else has happened to logins in the last minutes.
 	Notices []LoginNotice `json:"notices,omitempty"`
 	// Problem is why logins or jobs are not copied, or not all of them, and ProblemFor how long that has been so.

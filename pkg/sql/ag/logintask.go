@@ -21,26 +21,26 @@ type LoginTask struct {
 	Name string `json:"name"`
 	// Password is the password that the login has afterwards.
 	Password Password `json:"password,omitempty"`
-	// Earlier are passwords that the login may still have. An existing login counts as the application's if it has one
-	// of them, or Password. No other login is changed.
-	Earlier []Password `json:"earlier,omitempty"`
+	// EarlierPasswords are passwords that the login may still have. An existing login counts as the application's if it
+	// has one of them, or Password. No other login is changed.
+	EarlierPasswords []Password `json:"earlier,omitempty"`
 	// SID is the SID of the application's login in hexadecimal digits, once it has had a login.
 	SID string `json:"sid,omitempty"`
-	// Asked is true if a person has requested the new password. The login with the SID then gets it whatever password
-	// it has now, and is recreated if it was dropped.
-	Asked bool `json:"asked,omitempty"`
+	// PasswordRequested is true if a person has requested the new password. The login with the SID then gets it
+	// whatever password it has now, and is recreated if it was dropped.
+	PasswordRequested bool `json:"asked,omitempty"`
 	// Unused is true if applications still wait for their first connection Secret, and a person has written the
 	// password. The login with the SID then gets it whatever password it has now.
 	//
 	// For a Windows login it is true until a task has succeeded, so the login with the SID may not exist.
 	Unused bool `json:"unused,omitempty"`
-	// Apply gives the users the roles that they lack. If it is false, missing roles count as removed by a person, and
-	// are only reported.
-	Apply     bool            `json:"apply,omitempty"`
-	Databases []LoginDatabase `json:"databases,omitempty"`
-	// Object is the UID of the login's Kubernetes object. The task does not revoke what the operator has granted for an
-	// earlier object.
-	Object string `json:"object,omitempty"`
+	// AddMissingRoles gives the users the roles that they lack. If it is false, missing roles count as removed by a
+	// person, and are only reported.
+	AddMissingRoles bool            `json:"apply,omitempty"`
+	Databases       []LoginDatabase `json:"databases,omitempty"`
+	// ObjectUID is the UID of the login's Kubernetes object. The task does not revoke what the operator
+	// has granted for an earlier object.
+	ObjectUID string `json:"object,omitempty"`
 	// ObjectName is the name of that object. The backups record it, so that an object of this name gets the login again
 	// on a server that was restored from them.
 	ObjectName string `json:"objectName,omitempty"`
@@ -48,8 +48,8 @@ type LoginTask struct {
 	EarlierSID string `json:"earlierSID,omitempty"`
 	// Granted is what the operator has granted, according to earlier answers.
 	Granted []LoginGrant `json:"granted,omitempty"`
-	// Exact revokes the part of Granted that Databases does not name.
-	Exact bool `json:"exact,omitempty"`
+	// RevokeUndeclared revokes the part of Granted that Databases does not name.
+	RevokeUndeclared bool `json:"exact,omitempty"`
 	// Delete drops the login with the SID, and then its users in the databases of Databases and Granted.
 	Delete bool `json:"delete,omitempty"`
 }
@@ -85,16 +85,16 @@ type LoginResult struct {
 	LookedUp bool `json:"lookedUp,omitempty"`
 	// Rights is nil from an instance manager of release 0.2.0, which also revokes nothing.
 	Rights *LoginRights `json:"rights,omitempty"`
-	// Kept says why Delete has not dropped the login. It is empty if the login is gone.
-	Kept string `json:"kept,omitempty"`
-	// Missing are the databases that do not exist yet.
-	Missing []string `json:"missing,omitempty"`
+	// WhyKept says why Delete has not dropped the login. It is empty if the login is gone.
+	WhyKept string `json:"kept,omitempty"`
+	// MissingDatabases are the databases that do not exist yet.
+	MissingDatabases []string `json:"missing,omitempty"`
 	// Differences describe, for people, how the server differs from the task.
 	Differences []string `json:"differences,omitempty"`
-	// Behind are the replicas that do not have the current state of the login yet.
-	Behind []string `json:"behind,omitempty"`
-	// Silent are the replicas that do not ask the primary for its logins.
-	Silent []string `json:"silent,omitempty"`
+	// ReplicasBehind are the replicas that do not have the current state of the login yet.
+	ReplicasBehind []string `json:"behind,omitempty"`
+	// ReplicasNotSyncing are the replicas that do not ask the primary for its logins.
+	ReplicasNotSyncing []string `json:"silent,omitempty"`
 }
 
 // The reasons for which a login needs action by a person, besides [ReasonDropped] and [ReasonInUse].

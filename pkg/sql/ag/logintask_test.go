@@ -10,7 +10,10 @@ import (
 
 func TestPassword_IsInJSONAlone(t *testing.T) {
 	t.Parallel()
-	task := Task{ID: "1", Login: &LoginTask{Name: "web", Password: "hidden-word", Earlier: []Password{"hidden-too"}}}
+	task := Task{
+		ID:    "1",
+		Login: &LoginTask{Name: "web", Password: "hidden-word", EarlierPasswords: []Password{"hidden-too"}},
+	}
 	var log strings.Builder
 	slog.New(slog.NewJSONHandler(&log, nil)).Info("x", "password", task.Login.Password)
 	slog.New(slog.NewTextHandler(&log, nil)).Info("x", "password", task.Login.Password)

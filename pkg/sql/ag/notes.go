@@ -5,19 +5,19 @@ import "slices"
 // Notes are stored in the Lease beside the record. Release 0.1.0 neither reads nor changes them, so a note may only
 // forbid something, and never permit it.
 type Notes struct {
-	// MayHoldMore are the replicas whose copies may hold commits that a forced failover has lost. Only a person may
-	// discard those commits, so the operator does not resume, rejoin or reseed these replicas.
-	MayHoldMore []string `json:"mayHoldMore,omitempty"`
-	// Unchecked are the replicas that have not followed a primary since the notes were lost or not updated. If a copy
-	// there shows signs of a forced failover, its replica is added to MayHoldMore.
-	Unchecked []string `json:"unchecked,omitempty"`
+	// LostCommitHolders are the replicas whose copies may hold commits that a forced failover has lost. Only a person
+	// may discard those commits, so the operator does not resume, rejoin or reseed these replicas.
+	LostCommitHolders []string `json:"mayHoldMore,omitempty"`
+	// UncheckedReplicas are the replicas that have not followed a primary since the notes were lost or not updated. If
+	// a copy there shows signs of a forced failover, its replica is added to LostCommitHolders.
+	UncheckedReplicas []string `json:"unchecked,omitempty"`
 	// LeftOut are the replicas whose recorded sequence number belongs to a configuration that does not mark them as
 	// synchronized, as after the primary began to commit without them. That number does not prove that they had every
 	// commit.
 	LeftOut []string `json:"leftOut,omitempty"`
-	// Term is the epoch in which the notes were last updated. If that is not the current epoch, a process that does not
-	// know the notes has granted the Lease since.
-	Term EpochInfo `json:"term"`
+	// UpdatedInEpoch is the epoch in which the notes were last updated. If that is not the current epoch, a process
+	// that does not know the notes has granted the Lease since.
+	UpdatedInEpoch EpochInfo `json:"term"`
 	// Succession is read with [Authority.Succession].
 	Succession Succession `json:"succession,omitzero"`
 }
@@ -31,11 +31,13 @@ type EpochInfo struct {
 }
 
 // HasCurrentNotes reports whether the notes were updated with the current grant.
-func (a Authority) HasCurrentNotes() bool { return a.Notes != nil && a.Notes.Term.Epoch == a.Epoch }
+func (a Authority) HasCurrentNotes() bool {
+	return a.Notes != nil && a.Notes.UpdatedInEpoch.Epoch == a.Epoch
+}
 
-// MayHoldLostCommits reports whether the replica is in MayHoldMore or Unchecked. The notes may be nil.
+// MayHoldLostCommits reports whether the replica is in LostCommitHolders or Unchecked. The notes may be nil.
 func (n *Notes) MayHoldLostCommits(replica string) bool {
-	return n != nil && (slices.Contains(n.MayHoldMore, replica) || slices.Contains(n.Unchecked, replica))
+	return n != nil && (slices.Contains(n.LostCommitHolders, replica) || slices.Contains(n.UncheckedReplicas, replica))
 }
 
 // Clone returns a deep copy, or nil for nil.
@@ -45,8 +47,8 @@ func (n *Notes) Clone() *Notes {
 	}
 
 	c := *n
-	c.MayHoldMore = slices.Clone(n.MayHoldMore)
-	c.Unchecked = slices.Clone(n.Unchecked)
+	c.LostCommitHolders = slices.Clone(n.LostCommitHolders)
+	c.UncheckedReplicas = slices.Clone(n.UncheckedReplicas)
 	c.LeftOut = slices.Clone(n.LeftOut)
 	c.Succession.Starts = slices.Clone(n.Succession.Starts)
 

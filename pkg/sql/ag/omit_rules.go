@@ -28,7 +28,7 @@ const (
 	RuleRoleChangesExpire = "R5"
 
 	// RuleWriteLeaseNeedsFreshProof says that the write lease is renewed only on a proof of authority that is no older
-	// than [Timing.A].
+	// than [Timing.ProofValidity].
 	RuleWriteLeaseNeedsFreshProof = "A"
 
 	// RuleClockJumpVoidsRenewals says that a clock jump invalidates all earlier renewals (R6).

@@ -17,44 +17,45 @@ type Policy struct {
 	// Namespace, Name and UID are those of the custom resource.
 	Namespace string `json:"namespace,omitempty"`
 	Name      string `json:"name,omitempty"`
-	// Group is the group's name in T-SQL.
-	Group string `json:"group"`
-	UID   string `json:"uid"`
-	// External is true for the cluster type EXTERNAL, and false for NONE.
-	External     bool            `json:"external"`
-	Replicas     []ReplicaPolicy `json:"replicas"`
-	AutoFailover bool            `json:"autoFailover"`
-	// Threshold is failoverThresholdSeconds: how long the primary can be unreachable before it counts as down.
-	Threshold time.Duration `json:"threshold"`
-	// FailsafeHold is failsafeHoldOffSeconds: how long a failover waits while other replicas confirm the primary.
-	FailsafeHold time.Duration `json:"failsafeHold"`
-	// MinBetween is minTimeBetweenFailoversSeconds.
-	MinBetween time.Duration `json:"minBetween"`
-	// Stability is primaryStabilityWindowSeconds: how long the operator waits before it moves to a preferred primary.
-	Stability time.Duration `json:"stability"`
+	// GroupName is the group's name in T-SQL.
+	GroupName string `json:"group"`
+	UID       string `json:"uid"`
+	// IsClusterTypeExternal is true for the cluster type EXTERNAL, and false for NONE.
+	IsClusterTypeExternal bool            `json:"external"`
+	Replicas              []ReplicaPolicy `json:"replicas"`
+	AutoFailover          bool            `json:"autoFailover"`
+	// FailoverThreshold is failoverThresholdSeconds: how long the primary can be unreachable before it counts as down.
+	FailoverThreshold time.Duration `json:"threshold"`
+	// FailsafeHoldOff is failsafeHoldOffSeconds: how long a failover waits while other replicas confirm the primary.
+	FailsafeHoldOff time.Duration `json:"failsafeHold"`
+	// MinTimeBetweenFailovers is minTimeBetweenFailoversSeconds.
+	MinTimeBetweenFailovers time.Duration `json:"minBetween"`
+	// StabilityWindow is primaryStabilityWindowSeconds: how long the operator waits before it moves to a
+	// preferred primary.
+	StabilityWindow time.Duration `json:"stability"`
 	// AllowDataLoss permits an automatic forced failover, after the grace period ForceAfter.
 	AllowDataLoss bool          `json:"allowDataLoss,omitempty"`
 	ForceAfter    time.Duration `json:"forceAfter,omitempty"`
 	// MaxLag limits what AllowDataLoss may lose. 0 means no limit.
 	MaxLag time.Duration `json:"maxLag,omitempty"`
-	// SwitchoverMax is maxSwitchoverDelaySeconds: the time after which a switchover is aborted.
-	SwitchoverMax time.Duration `json:"switchoverMax"`
-	Timing        Timing        `json:"timing"`
-	// CrashLoopDelay is how long an election waits for a primary that has crashed within MinBetween of its promotion. 0
-	// means no wait.
+	// MaxSwitchoverDelay is maxSwitchoverDelaySeconds: the time after which a switchover is aborted.
+	MaxSwitchoverDelay time.Duration `json:"switchoverMax"`
+	Timing             Timing        `json:"timing"`
+	// CrashLoopDelay is how long an election waits for a primary that has crashed within MinTimeBetweenFailovers of its
+	// promotion. 0 means no wait.
 	CrashLoopDelay time.Duration `json:"crashLoopDelay,omitempty"`
-	// Preferred are the replicas that should be the primary, most preferred first.
-	Preferred []string `json:"preferredPrimaries,omitempty"`
-	// Required is true if k must not be lowered for missing secondaries.
-	Required bool `json:"required,omitempty"`
-	// K is the explicit number of required secondaries, or −1.
-	K int32 `json:"k"`
+	// PreferredPrimaries are the replicas that should be the primary, most preferred first.
+	PreferredPrimaries []string `json:"preferredPrimaries,omitempty"`
+	// DurabilityIsRequired is true if k must not be lowered for missing secondaries.
+	DurabilityIsRequired bool `json:"required,omitempty"`
+	// ExplicitRequiredSecondaries is the explicit number of required secondaries, or −1.
+	ExplicitRequiredSecondaries int32 `json:"k"`
 	// RelaxAfter is how long a secondary can be missing before k is lowered.
 	RelaxAfter time.Duration `json:"relaxAfter"`
 	Paused     bool          `json:"paused,omitempty"`
-	// Handover is true if a primary whose pod is told to stop switches over first, for at most HandoverMax.
-	Handover    bool          `json:"handover,omitempty"`
-	HandoverMax time.Duration `json:"handoverMax,omitempty"`
+	// HandsOverOnStop is true if a primary whose pod is told to stop switches over first, for at most MaxHandoverDelay.
+	HandsOverOnStop  bool          `json:"handover,omitempty"`
+	MaxHandoverDelay time.Duration `json:"handoverMax,omitempty"`
 	// IntentOnly is true if the readable secondaries accept only connections with a read-only intent.
 	IntentOnly bool `json:"intentOnly,omitempty"`
 	// AllowReseed permits the repair step that discards a copy, if that is proven to be replaceable.
@@ -70,16 +71,17 @@ type Policy struct {
 	// Restoring is true while the data of spec.restoreFrom is not restored yet. No group is created then, but an
 	// existing one is adopted.
 	Restoring bool `json:"restoring,omitempty"`
-	// Databases are the databases that the spec lists, without those in OwnObjects.
+	// Databases are the databases that the spec lists, without those in DatabasesWithObjects.
 	Databases []string `json:"databases,omitempty"`
-	// OwnObjects are the databases that have Kubernetes objects of their own, which say whether and how they join.
-	OwnObjects []string `json:"ownObjects,omitempty"`
+	// DatabasesWithObjects are the databases that have Kubernetes objects of their own, which say whether
+	// and how they join.
+	DatabasesWithObjects []string `json:"ownObjects,omitempty"`
 	// JoinUndeclared is true if databases that are not declared join the group too, except for IgnoredDatabases.
 	JoinUndeclared bool `json:"joinUndeclared,omitempty"`
 	// IgnoredDatabases are names, or prefixes followed by *.
 	IgnoredDatabases []string `json:"ignoredDatabases,omitempty"`
-	// Known is what [Memory] must keep of Replicas.
-	Known []KnownReplica `json:"-"`
+	// KnownReplicas is what [Memory] must keep of Replicas.
+	KnownReplicas []KnownReplica `json:"-"`
 	// Generation is the generation of the spec.
 	Generation int64 `json:"-"`
 }
@@ -92,58 +94,60 @@ type ReplicaPolicy struct {
 	Name    string `json:"name"`
 	Ordinal int    `json:"ordinal"`
 	Mode    Mode   `json:"mode"`
-	// Auto is true for failoverMode Automatic.
-	Auto     bool `json:"auto"`
-	Readable bool `json:"readable,omitempty"`
-	Fenced   bool `json:"fenced,omitempty"`
+	// AutoFailover is true for failoverMode Automatic.
+	AutoFailover bool `json:"auto"`
+	Readable     bool `json:"readable,omitempty"`
+	Fenced       bool `json:"fenced,omitempty"`
 	// FencedWhy says who fenced it and why, for the history: "by ann: disk".
 	FencedWhy string `json:"fencedWhy,omitempty"`
 	// URL is the address of its mirroring endpoint, TCP://host:port.
 	URL string `json:"url,omitempty"`
-	// Leaves is true if the replica is to be removed from the group. Until then, the safety rules count it like any
-	// other.
-	Leaves bool `json:"leaves,omitempty"`
+	// IsBeingRemoved is true if the replica is to be removed from the group. Until then, the safety rules
+	// count it like any other.
+	IsBeingRemoved bool `json:"leaves,omitempty"`
 	// MayLoseFiles is true if a person has accepted that its removal loses the files outside its volumes.
 	MayLoseFiles bool `json:"mayLoseFiles,omitempty"`
 }
 
 // Timing has the times that bound how long a primary can write without renewing the Lease (docs/internals/failover.md).
 type Timing struct {
-	// Renew is the interval between renewals of the Lease.
-	Renew time.Duration `json:"renew"`
-	// Call is the timeout of one call.
-	Call time.Duration `json:"call"`
-	// A is how long the instance manager may extend the write lease after it last renewed the Lease.
-	A time.Duration `json:"a"`
-	// Q is q, the timeout of the statement that extends the write lease.
-	Q time.Duration `json:"q"`
-	// L is the duration of SQL Server's write lease.
-	L time.Duration `json:"l"`
-	// M is m, the margin for clocks that run at different speeds.
-	M time.Duration `json:"m"`
+	// RenewInterval is the interval between renewals of the Lease.
+	RenewInterval time.Duration `json:"renew"`
+	// CallTimeout is the timeout of one call.
+	CallTimeout time.Duration `json:"call"`
+	// ProofValidity is how long the instance manager may extend the write lease after it last renewed the Lease.
+	ProofValidity time.Duration `json:"a"`
+	// StatementTimeout is q, the timeout of the statement that extends the write lease.
+	StatementTimeout time.Duration `json:"q"`
+	// WriteLease is the duration of SQL Server's write lease.
+	WriteLease time.Duration `json:"l"`
+	// ClockMargin is m, the margin for clocks that run at different speeds.
+	ClockMargin time.Duration `json:"m"`
 }
 
-// D returns the failover wait: the time after which an unreachable holder can certainly no longer write.
-func (t Timing) D() time.Duration { return t.A + t.Q + t.L + t.M }
+// FailoverWait returns the failover wait: the time after which an unreachable holder can certainly no longer write.
+func (t Timing) FailoverWait() time.Duration {
+	return t.ProofValidity + t.StatementTimeout + t.WriteLease + t.ClockMargin
+}
 
 // Longest returns t with the longer of both values for each part of the failover wait. Renew and Call stay as in t.
 func (t Timing) Longest(other Timing) Timing {
-	t.A = max(t.A, other.A)
-	t.Q = max(t.Q, other.Q)
-	t.L = max(t.L, other.L)
-	t.M = max(t.M, other.M)
+	t.ProofValidity = max(t.ProofValidity, other.ProofValidity)
+	t.StatementTimeout = max(t.StatementTimeout, other.StatementTimeout)
+	t.WriteLease = max(t.WriteLease, other.WriteLease)
+	t.ClockMargin = max(t.ClockMargin, other.ClockMargin)
 
 	return t
 }
 
-// LeaseFor returns the duration of the write lease that a replica gets when it is promoted: the one that its instance
-// manager renews and expects. If that reports no timing, it is the spec's duration, which is never shorter.
-func (p Policy) LeaseFor(replica *Replica) time.Duration {
-	if replica == nil || replica.Manager.Timing.L == 0 {
-		return p.Timing.L
+// WriteLeaseFor returns the duration of the write lease that a replica gets when it is promoted: the one that its
+// instance manager renews and expects. If that reports no timing, it is the spec's duration, which is never shorter.
+func (p Policy) WriteLeaseFor(replica *Replica) time.Duration {
+	if replica == nil || replica.Manager.Timing.WriteLease == 0 {
+		return p.Timing.WriteLease
 	}
 
-	return replica.Manager.Timing.L
+	return replica.Manager.Timing.WriteLease
 }
 
 // OtherTiming reports whether the instance manager is known to run with a different timing than the given one.
@@ -178,8 +182,8 @@ type Request struct {
 type Memory struct {
 	PrimaryFailure *Failure   `json:"primaryFailure,omitempty"`
 	Recoveries     []Recovery `json:"recoveries,omitempty"`
-	// HeadlessSince is since when the group has had no primary, or zero.
-	HeadlessSince time.Time `json:"headlessSince,omitempty"`
+	// NoPrimarySince is since when the group has had no primary, or zero.
+	NoPrimarySince time.Time `json:"headlessSince,omitempty"`
 	// BlockedSince is since when a failover has been blocked, or zero.
 	BlockedSince     time.Time `json:"blockedSince,omitempty"`
 	Blocks           []Block   `json:"blocks,omitempty"`
@@ -198,8 +202,8 @@ type Memory struct {
 	Initialized bool `json:"initialized,omitempty"`
 	// Setup are the steps for the bootstrap, the replicas and the databases that were tried and are not done.
 	Setup []SetupStep `json:"setup,omitempty"`
-	// Swaps is the highest count of changes that was seen in the Lease (R4).
-	Swaps int64 `json:"swaps,omitempty"`
+	// HighestChangeCount is the highest count of changes that was seen in the Lease (R4).
+	HighestChangeCount int64 `json:"swaps,omitempty"`
 	// Timings are those of the instance managers that may use their write lease for longer than the policy says (R9).
 	Timings []RunTiming `json:"timings,omitempty"`
 	// Rotation is the rotation of endpoint certificates that is in progress.
@@ -253,12 +257,12 @@ type Refusal struct {
 
 // Failure is the evidence that the primary may be down. A strike is a failed check.
 type Failure struct {
-	Since        time.Time `json:"since"`
-	LastStrikeAt time.Time `json:"lastStrikeAt"`
-	Strikes      int32     `json:"strikes"`
-	Evidence     string    `json:"evidence,omitempty"`
-	// Renewals is [Authority].Renewals at the newest strike. A later renewal clears the suspicion.
-	Renewals string `json:"renewals,omitempty"`
+	Since             time.Time `json:"since"`
+	LastFailedCheckAt time.Time `json:"lastStrikeAt"`
+	FailedChecks      int32     `json:"strikes"`
+	Evidence          string    `json:"evidence,omitempty"`
+	// RenewalStamp is [Authority].RenewalStamp at the newest strike. A later renewal clears the suspicion.
+	RenewalStamp string `json:"renewals,omitempty"`
 }
 
 // Recovery is the progress of the repair of one replica.

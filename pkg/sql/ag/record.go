@@ -64,8 +64,8 @@ type PeerDatabase struct {
 	Family string `json:"family,omitempty"`
 	// Empty is true if the operator has created the database, and it holds nothing.
 	Empty bool `json:"empty,omitempty"`
-	// Opens is true if the database can be used. The copy that a deleted database leaves behind cannot.
-	Opens bool `json:"opens,omitempty"`
+	// IsUsable is true if the database can be used. The copy that a deleted database leaves behind cannot.
+	IsUsable bool `json:"opens,omitempty"`
 	// LogBackup is the newest backup of its transaction log that was taken there.
 	LogBackup *LogBackup `json:"logBackup,omitempty"`
 	// Copy is nil if that instance manager does not restore copies from the backup store.

@@ -11,8 +11,8 @@ type RecoverTask struct {
 	From backup.Recovery `json:"from,omitzero"`
 	// Store has the credentials of the store to read. Own has those of the store to which the new server will back up,
 	// if that is a different one.
-	Store *backup.Credentials `json:"store,omitempty"`
-	Own   *backup.Credentials `json:"own,omitempty"`
+	Store    *backup.Credentials `json:"store,omitempty"`
+	OwnStore *backup.Credentials `json:"own,omitempty"`
 	// Key is the private recovery key, or empty.
 	Key        Password `json:"key,omitempty"`
 	EnableJobs bool     `json:"enableJobs,omitempty"`

@@ -18,9 +18,9 @@ type ReplaceTask struct {
 	Live   backup.LiveDatabase `json:"live"`
 	// At is when the replacement was requested. The names of both databases contain it.
 	At time.Time `json:"at"`
-	// Allowed is the last stage that the instance manager may begin. The caller stores a stage before it allows it, so
-	// that the next primary learns what an earlier one may have done.
-	Allowed ReplaceStage `json:"allowed,omitempty"`
+	// AllowedStage is the last stage that the instance manager may begin. The caller stores a stage before it allows
+	// it, so that the next primary learns what an earlier one may have done.
+	AllowedStage ReplaceStage `json:"allowed,omitempty"`
 	// Cancel has no effect once the swap has begun.
 	Cancel bool `json:"cancel,omitempty"`
 }
@@ -40,8 +40,8 @@ func (s ReplaceStage) Includes(other ReplaceStage) bool { return s == other || s
 
 // ReplaceReport is the progress of a replacement.
 type ReplaceReport struct {
-	// Needs is the stage for which the manager is waiting.
-	Needs ReplaceStage `json:"needs,omitempty"`
+	// AwaitedStage is the stage for which the manager is waiting.
+	AwaitedStage ReplaceStage `json:"needs,omitempty"`
 	// Kept is true once this replica has the replaced database under [ReplaceTask.KeptName].
 	Kept bool `json:"kept,omitempty"`
 	// Canceled is true if the task has ended because it was canceled.

@@ -41,13 +41,13 @@ const (
 
 // Restores names the databases of a server that restores have created and that need other treatment than ordinary ones.
 type Restores struct {
-	// Beside are the copies for inspection (see [RestoreBeside]), finished or not.
-	Beside []string `json:"beside,omitempty"`
+	// InspectionCopies are the copies for inspection (see [RestoreBeside]), finished or not.
+	InspectionCopies []string `json:"beside,omitempty"`
 	// Running are the other databases on which a restore, a replacement or a join from the store is still working.
 	Running []string `json:"running,omitempty"`
 }
 
 // Has reports whether a database is in one of the lists. Such a database neither joins the group nor gets backups.
 func (r Restores) Has(name string) bool {
-	return slices.Contains(r.Beside, name) || slices.Contains(r.Running, name)
+	return slices.Contains(r.InspectionCopies, name) || slices.Contains(r.Running, name)
 }

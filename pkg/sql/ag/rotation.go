@@ -33,8 +33,8 @@ type Trial struct {
 	Certificate string `json:"certificate,omitempty"`
 	// Previous is the certificate to which the endpoint returns if the new one does not work.
 	Previous string `json:"previous,omitempty"`
-	// Via is the secondary that reconnects. It is empty while the primary's own endpoint changes.
-	Via string `json:"via,omitempty"`
+	// ViaSecondary is the secondary that reconnects. It is empty while the primary's own endpoint changes.
+	ViaSecondary string `json:"via,omitempty"`
 	// Epoch and StartedAt belong to the newest statement that can cut a connection.
 	Epoch     int64     `json:"epoch,omitempty"`
 	StartedAt time.Time `json:"startedAt,omitzero"`
@@ -50,5 +50,5 @@ func (t Trial) Running(epoch int64, now time.Time) bool {
 
 // Interrupts reports whether the trial explains that a secondary is disconnected or suspended.
 func (t Trial) Interrupts(replica string, epoch int64, now time.Time) bool {
-	return t.Running(epoch, now) && (t.Via == "" || t.Via == replica)
+	return t.Running(epoch, now) && (t.ViaSecondary == "" || t.ViaSecondary == replica)
 }

@@ -8,27 +8,27 @@ import (
 // KnownReplica is a replica that the group has, with its last settings in the spec. [Memory] keeps these by ordinal, so
 // that a shorter list in the spec removes no replica by itself.
 type KnownReplica struct {
-	Name        string `json:"name"`
-	DisplayName string `json:"displayName,omitempty"`
-	Mode        Mode   `json:"mode"`
-	Auto        bool   `json:"auto,omitempty"`
-	Readable    bool   `json:"readable,omitempty"`
+	Name         string `json:"name"`
+	DisplayName  string `json:"displayName,omitempty"`
+	Mode         Mode   `json:"mode"`
+	AutoFailover bool   `json:"auto,omitempty"`
+	Readable     bool   `json:"readable,omitempty"`
 	// Generation is the generation of a spec that listed the replica. Only a later confirmation removes the replica.
 	Generation int64 `json:"generation,omitempty"`
-	// Returning is true if its volume may be from before its removal, and has not caught up since.
-	Returning bool `json:"returning,omitempty"`
+	// MayHaveOldVolume is true if its volume may be from before its removal, and has not caught up since.
+	MayHaveOldVolume bool `json:"returning,omitempty"`
 }
 
-// Returning reports whether the replica may have a volume from before its removal that has not caught up since.
-func (m Memory) Returning(replica string) bool {
-	return slices.ContainsFunc(m.Replicas, func(k KnownReplica) bool { return k.Name == replica && k.Returning })
+// MayHaveOldVolume reports whether the replica may have a volume from before its removal that has not caught up since.
+func (m Memory) MayHaveOldVolume(replica string) bool {
+	return slices.ContainsFunc(m.Replicas, func(k KnownReplica) bool { return k.Name == replica && k.MayHaveOldVolume })
 }
 
 // FindConfigured returns the entry of a server in this replica's copy of the group's configuration, or nil.
 func (r *Replica) FindConfigured(server string) *ConfiguredReplica {
-	for i, c := range r.Local.Configured {
+	for i, c := range r.Local.ConfiguredReplicas {
 		if strings.EqualFold(c.Server, server) {
-			return &r.Local.Configured[i]
+			return &r.Local.ConfiguredReplicas[i]
 		}
 	}
 
@@ -38,14 +38,14 @@ func (r *Replica) FindConfigured(server string) *ConfiguredReplica {
 // IsMissingFromConfiguration reports whether this replica's copy of the group's configuration was read
 // and does not have the server.
 func (r *Replica) IsMissingFromConfiguration(server string) bool {
-	return len(r.Local.Configured) > 0 && r.FindConfigured(server) == nil
+	return len(r.Local.ConfiguredReplicas) > 0 && r.FindConfigured(server) == nil
 }
 
-// Leaves reports whether the replica is to be removed from the group.
-func (p Policy) Leaves(replica string) bool {
+// IsBeingRemoved reports whether the replica is to be removed from the group.
+func (p Policy) IsBeingRemoved(replica string) bool {
 	for i := range p.Replicas {
 		if p.Replicas[i].Name == replica {
-			return p.Replicas[i].Leaves
+			return p.Replicas[i].IsBeingRemoved
 		}
 	}
 

@@ -50,17 +50,17 @@ func (n Node) WhyRunEnded(run Run) string {
 // Replica is one replica as four sources see it. They can disagree, so they are kept apart: Pod comes from the kubelet,
 // Manager from the replica's instance manager, Local from its own SQL Server, and Remote from the primary.
 type Replica struct {
-	Name     string        `json:"name"`
-	Ordinal  int           `json:"ordinal"`
-	Mode     Mode          `json:"mode"`
-	Auto     bool          `json:"auto"` // failoverMode Automatic
-	Fenced   bool          `json:"fenced,omitempty"`
-	Readable bool          `json:"readable,omitempty"`
-	Pod      Pod           `json:"pod"`
-	Manager  ManagerStatus `json:"manager"`
-	Local    Local         `json:"local"`
-	// Remote is nil if no primary was asked, or if the primary does not know this replica.
-	Remote *Remote `json:"remote,omitempty"`
+	Name         string        `json:"name"`
+	Ordinal      int           `json:"ordinal"`
+	Mode         Mode          `json:"mode"`
+	AutoFailover bool          `json:"auto"` // failoverMode Automatic
+	Fenced       bool          `json:"fenced,omitempty"`
+	Readable     bool          `json:"readable,omitempty"`
+	Pod          Pod           `json:"pod"`
+	Manager      ManagerStatus `json:"manager"`
+	Local        Local         `json:"local"`
+	// SeenByPrimary is nil if no primary was asked, or if the primary does not know this replica.
+	SeenByPrimary *Remote `json:"remote,omitempty"`
 	// FilesNotRead is true if its instance manager was asked to read its stray files again, and has not. The list in
 	// Manager can then be older than a database.
 	FilesNotRead bool `json:"filesNotRead,omitempty"`
@@ -133,8 +133,8 @@ type ManagerStatus struct {
 	// survive restarts, and reveal a Lease that is older (R4).
 	HighestEpoch int64 `json:"highestEpoch,omitempty"`
 	HighestRule  int64 `json:"highestRule,omitempty"`
-	// HighestSwaps is the same for the count of changes of the Lease (R4).
-	HighestSwaps int64 `json:"highestSwaps,omitempty"`
+	// HighestChangeCount is the same for the count of changes of the Lease (R4).
+	HighestChangeCount int64 `json:"highestSwaps,omitempty"`
 	// GrantedAgo is how long ago it first saw that it holds the Lease in this epoch. It is zero if it is not the
 	// holder.
 	GrantedAgo time.Duration `json:"grantedAgo,omitempty"`
@@ -143,23 +143,25 @@ type ManagerStatus struct {
 	LastFailsafeAgo time.Duration `json:"lastFailsafeAgo,omitempty"`
 	// SealedEpoch is the epoch below which it refuses to confirm holders (see [Seal]).
 	SealedEpoch int64 `json:"sealedEpoch,omitempty"`
-	// Server is the state of the SQL Server process: starting, running, stopping, stopped or fenced.
-	Server string `json:"server,omitempty"`
+	// ServerState is the state of the SQL Server process: starting, running, stopping, stopped or fenced.
+	ServerState string `json:"server,omitempty"`
 	// Problems are faults in the server's settings or its node that a person must solve, each with what to do. The
 	// server runs despite them.
 	Problems []string `json:"problems,omitempty"`
 	// CutOffFrom is the holder of the Lease, if this pod cannot connect to the holder's mirroring endpoint. That is
 	// tested only while the server follows no primary, and in 0.2.0 only while it is RESOLVING after a failover.
 	CutOffFrom string `json:"cutOffFrom,omitempty"`
-	// Reaches are the other replicas, without the holder, whose mirroring endpoints accept a connection from this pod.
+	// ReachablePeers are the other replicas, without the holder, whose mirroring endpoints accept a
+	// connection from this pod.
 	// They are tested together with CutOffFrom; absent in releases before 0.3.0.
-	Reaches []string `json:"reaches,omitempty"`
-	// Suspended are the copies that the instance manager itself has suspended for a stop, and has not yet seen resumed.
-	Suspended []string `json:"suspended,omitempty"`
-	// Removed are databases on its server that a person took out of the group, at most 50.
-	Removed []string `json:"removed,omitempty"`
-	// Missing are declared databases that existed before and that its server does not have, at most 50.
-	Missing []MissingDatabase `json:"missing,omitempty"`
+	ReachablePeers []string `json:"reaches,omitempty"`
+	// SuspendedCopies are the copies that the instance manager itself has suspended for a stop, and has
+	// not yet seen resumed.
+	SuspendedCopies []string `json:"suspended,omitempty"`
+	// RemovedDatabases are databases on its server that a person took out of the group, at most 50.
+	RemovedDatabases []string `json:"removed,omitempty"`
+	// MissingDatabases are declared databases that existed before and that its server does not have, at most 50.
+	MissingDatabases []MissingDatabase `json:"missing,omitempty"`
 	// ReleasedVolumes are the kinds of volumes that its pod mounts, that are no longer in the spec, and that its server
 	// no longer needs; absent below level 3.
 	ReleasedVolumes []string `json:"releasedVolumes,omitempty"`
@@ -172,8 +174,8 @@ type ManagerStatus struct {
 	// Seeds and Rebuilds are absent in releases before 0.4.0.
 	Seeds    Seeds     `json:"seeds,omitzero"`
 	Rebuilds []Rebuild `json:"rebuilds,omitempty"`
-	// Recovered are databases that came back with the whole server and have yet to join the group, at most 50.
-	Recovered []string `json:"recovered,omitempty"`
+	// RecoveredDatabases are databases that came back with the whole server and have yet to join the group, at most 50.
+	RecoveredDatabases []string `json:"recovered,omitempty"`
 	// Backups is the backup history of its server; absent until it was read, and in releases before 0.3.0.
 	Backups *BackupHistory `json:"backups,omitempty"`
 	// Archive is the state of the backups that it takes or watches; absent below level 3.
@@ -181,8 +183,8 @@ type ManagerStatus struct {
 	// Users describes the users of its databases; absent on a secondary, until they were read, and in releases before
 	// 0.3.0.
 	Users *Users `json:"users,omitempty"`
-	// Damaged are databases of its server with damaged pages, at most 50; absent below level 3.
-	Damaged []DamagedDatabase `json:"damaged,omitempty"`
+	// DamagedDatabases are databases of its server with damaged pages, at most 50; absent below level 3.
+	DamagedDatabases []DamagedDatabase `json:"damaged,omitempty"`
 	// NotOnline are the databases that clients cannot open, the worst first and at most 50; absent in releases before
 	// 0.4.0.
 	NotOnline []NotOnline `json:"notOnline,omitempty"`
@@ -214,10 +216,10 @@ type ManagerStatus struct {
 	Backlog *Backlog `json:"backlog,omitempty"`
 	// Lag is the newest lag report that it has received; absent below level 3.
 	Lag HeardLag `json:"lag,omitzero"`
-	// Change rises within one run whenever its server or this status changes in a way that a pass acts on (see
+	// ChangeCounter rises within one run whenever its server or this status changes in a way that a pass acts on (see
 	// [ChangePoll]). It is 0 if the instance manager does not count changes: below level 3, on a standalone server, and
 	// with renewSeconds above 2.
-	Change int64 `json:"change,omitempty"`
+	ChangeCounter int64 `json:"change,omitempty"`
 	// MeasuredAgo is the age of the newest reading of its server that Change covers.
 	MeasuredAgo time.Duration `json:"measuredAgo,omitempty"`
 }
@@ -226,10 +228,10 @@ type ManagerStatus struct {
 // person or a forced failover.
 func (r *Replica) SuspendedForStop(db Database) bool {
 	return (db.SuspendReason == SuspendedByUser || db.SuspendReason == SuspendedBeforeRestart) &&
-		slices.Contains(r.Manager.Suspended, db.Name)
+		slices.Contains(r.Manager.SuspendedCopies, db.Name)
 }
 
-// ServerStopping is the value of [ManagerStatus].Server while the server is being stopped, or is about to be.
+// ServerStopping is the value of [ManagerStatus].ServerState while the server is being stopped, or is about to be.
 const ServerStopping = "stopping"
 
 // Diagnostics is one result of sp_server_diagnostics (FG 6). A component's state is 1 for clean, 2 for warning, and 3
@@ -261,8 +263,8 @@ type Local struct {
 	// FailoverWaits is true if the server is not PRIMARY, and an ALTER AVAILABILITY GROUP has been running for seconds
 	// (see [LongAlter]).
 	FailoverWaits bool `json:"failoverWaits,omitempty"`
-	// Slow is set if reading the views of its databases takes longer than a pass usually waits.
-	Slow *RoleReading `json:"slow,omitempty"`
+	// SlowViews is set if reading the views of its databases takes longer than a pass usually waits.
+	SlowViews *RoleReading `json:"slow,omitempty"`
 	// PrimaryName is the primary according to dm_hadr_availability_group_states. It is for people, and proves nothing
 	// (FG 3.5).
 	PrimaryName string `json:"primaryName,omitempty"`
@@ -270,8 +272,8 @@ type Local struct {
 	Sequence int64 `json:"sequence,omitempty"`
 	// RequiredToCommit is REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT in this copy of the configuration.
 	RequiredToCommit int32 `json:"requiredToCommit"`
-	// Configured lists the replicas of this copy of the configuration, by server name.
-	Configured []ConfiguredReplica `json:"configured,omitempty"`
+	// ConfiguredReplicas lists the replicas of this copy of the configuration, by server name.
+	ConfiguredReplicas []ConfiguredReplica `json:"configured,omitempty"`
 	// LeaseEnabled is false if the group has no external write lease (Msg 47116).
 	LeaseEnabled bool `json:"leaseEnabled,omitempty"`
 	// LeaseRemaining is how long the write lease is still valid.
@@ -294,8 +296,8 @@ type Local struct {
 	HADR bool `json:"hadr,omitempty"`
 	// Express is true if the edition can only be a witness.
 	Express bool `json:"express,omitempty"`
-	// External is true if the group's cluster type is EXTERNAL.
-	External bool `json:"external,omitempty"`
+	// IsClusterTypeExternal is true if the group's cluster type is EXTERNAL.
+	IsClusterTypeExternal bool `json:"external,omitempty"`
 }
 
 // LongAlter is the running time from which an ALTER AVAILABILITY GROUP counts as a FAILOVER that waits. A renewal of
@@ -317,7 +319,7 @@ type RoleReading struct {
 
 // RoleOnly reports whether the server has reported only its role. It counts as unreachable, because its databases were
 // not read.
-func (l Local) RoleOnly() bool { return l.Slow != nil && l.Reach != ReachOK }
+func (l Local) RoleOnly() bool { return l.SlowViews != nil && l.Reach != ReachOK }
 
 // ConfiguredReplica is one row of sys.availability_replicas.
 type ConfiguredReplica struct {
@@ -333,12 +335,12 @@ type ConfiguredReplica struct {
 type UserDatabase struct {
 	Name  string        `json:"name"`
 	State DatabaseState `json:"state,omitempty"`
-	// Full is true if the recovery model is FULL.
-	Full bool `json:"full,omitempty"`
-	// LogChain is true if a full backup has begun a chain of log backups (last_log_backup_lsn is set).
-	LogChain bool `json:"logChain,omitempty"`
-	// Grouped is true if the database belongs to an availability group on this server.
-	Grouped bool `json:"grouped,omitempty"`
+	// FullRecovery is true if the recovery model is FULL.
+	FullRecovery bool `json:"full,omitempty"`
+	// HasLogChain is true if a full backup has begun a chain of log backups (last_log_backup_lsn is set).
+	HasLogChain bool `json:"logChain,omitempty"`
+	// InGroup is true if the database belongs to an availability group on this server.
+	InGroup bool `json:"grouped,omitempty"`
 	// MultiUser is true if all users may use and change the database. Installers and restores often restrict that for a
 	// while.
 	MultiUser bool `json:"multiUser,omitempty"`
@@ -418,17 +420,17 @@ func (s Snapshot) Primaries() []string {
 	return names
 }
 
-// Partial reports whether any replica has reported only its role.
-func (s Snapshot) Partial() bool {
+// IsPartial reports whether any replica has reported only its role.
+func (s Snapshot) IsPartial() bool {
 	return slices.ContainsFunc(s.Replicas, func(r Replica) bool { return r.Local.RoleOnly() })
 }
 
-// HighestSwaps returns the highest count of changes of the Lease that any responding instance manager has seen.
-func (s Snapshot) HighestSwaps() int64 {
+// HighestChangeCount returns the highest count of changes of the Lease that any responding instance manager has seen.
+func (s Snapshot) HighestChangeCount() int64 {
 	var highest int64
 	for i := range s.Replicas {
 		if manager := s.Replicas[i].Manager; manager.Reach == ReachOK {
-			highest = max(highest, manager.HighestSwaps)
+			highest = max(highest, manager.HighestChangeCount)
 		}
 	}
 

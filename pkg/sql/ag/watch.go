@@ -15,43 +15,45 @@ type Clock struct {
 // Watch is what this process has seen, and since when by its own monotonic [Clock]. It is kept from pass to pass, and
 // never stored. After a restart it is empty, which only makes the waits start again.
 type Watch struct {
-	// Renewals and Epoch are the values last read from the Lease, and Seen is when they were first seen.
-	Renewals string        `json:"renewals,omitempty"`
-	Epoch    int64         `json:"epoch,omitempty"`
-	Seen     time.Duration `json:"seen,omitempty"`
+	// RenewalStamp and Epoch are the values last read from the Lease, and Seen is when they were first seen.
+	RenewalStamp  string        `json:"renewals,omitempty"`
+	Epoch         int64         `json:"epoch,omitempty"`
+	RenewalSeenAt time.Duration `json:"seen,omitempty"`
 	// Reads are the consecutive reads of the Lease that have found this value of Renewals.
 	Reads Reads `json:"reads,omitzero"`
-	// Unfenced has, for each entry of Authority.Unfenced, when it was first seen and when its failover wait began.
-	Unfenced []GrantSighting `json:"unfenced,omitempty"`
+	// UnfencedGrants has, for each entry of Authority.UnfencedGrants, when it was first seen and when its
+	// failover wait began.
+	UnfencedGrants []GrantSighting `json:"unfenced,omitempty"`
 	// Operation is "<id>/<phase>/<epoch>" of the operation in progress.
 	Operation string `json:"operation,omitempty"`
-	// OperationSeen is when the operation was first seen, and OperationPhase is when its current phase was.
-	OperationSeen  time.Duration `json:"operationSeen,omitempty"`
-	OperationPhase time.Duration `json:"operationPhase,omitempty"`
-	// Offline is when the old primary of that operation was first seen offline, or 0.
-	Offline time.Duration `json:"offline,omitempty"`
+	// OperationSeenAt is when the operation was first seen, and PhaseSeenAt is when its current phase was.
+	OperationSeenAt time.Duration `json:"operationSeen,omitempty"`
+	PhaseSeenAt     time.Duration `json:"operationPhase,omitempty"`
+	// OldPrimaryOfflineSince is when the old primary of that operation was first seen offline, or 0.
+	OldPrimaryOfflineSince time.Duration `json:"offline,omitempty"`
 	// Promotion is the progress of the target in the current [PhasePromoting].
 	Promotion PromotionSighting `json:"promotion,omitzero"`
-	// Timeouts counts the promotions that have run out of time since the group last had a primary.
-	Timeouts PromotionTimeouts `json:"timeouts,omitzero"`
+	// PromotionTimeouts counts the promotions that have run out of time since the group last had a primary.
+	PromotionTimeouts PromotionTimeouts `json:"timeouts,omitzero"`
 	// Lags has the lag of each replica, as the primary last reported it.
 	Lags []LagSighting `json:"lags,omitempty"`
 	// Seedings has, for each replica, when its seeding last made progress.
 	Seedings []SeedingSighting `json:"seedings,omitempty"`
 	// Recoveries has, for each replica, when the recovery of its copies last made progress.
 	Recoveries []RecoverySighting `json:"recoveries,omitempty"`
-	// NotWriting is since when the primary is no longer seen as the primary, or 0 while it is.
-	NotWriting time.Duration `json:"notWriting,omitempty"`
-	// Died is true if its container was proven to have ended at that time.
-	Died bool `json:"died,omitempty"`
-	// CommitsWait is since when fewer secondaries are SYNCHRONIZED than commits require, or 0 while enough are.
-	CommitsWait time.Duration `json:"commitsWait,omitempty"`
-	// Isolated is since when the primary is seen cut off from replicas that can reach each other, or 0 while it is not.
-	Isolated time.Duration `json:"isolated,omitempty"`
-	// SlowCommits is for how many passes, this one included, a slow commit on the primary still counts.
-	SlowCommits int `json:"slowCommits,omitempty"`
-	// SlowLog is where the primary's transaction logs ended when a slow commit was last seen.
-	SlowLog string `json:"slowLog,omitempty"`
+	// PrimaryMissingSince is since when the primary is no longer seen as the primary, or 0 while it is.
+	PrimaryMissingSince time.Duration `json:"notWriting,omitempty"`
+	// PrimaryDied is true if its container was proven to have ended at that time.
+	PrimaryDied bool `json:"died,omitempty"`
+	// CommitsWaitSince is since when fewer secondaries are SYNCHRONIZED than commits require, or 0 while enough are.
+	CommitsWaitSince time.Duration `json:"commitsWait,omitempty"`
+	// IsolatedSince is since when the primary is seen cut off from replicas that can reach each other, or
+	// 0 while it is not.
+	IsolatedSince time.Duration `json:"isolated,omitempty"`
+	// SlowCommitPassesLeft is for how many passes, this one included, a slow commit on the primary still counts.
+	SlowCommitPassesLeft int `json:"slowCommits,omitempty"`
+	// LogEndsAtSlowCommit is where the primary's transaction logs ended when a slow commit was last seen.
+	LogEndsAtSlowCommit string `json:"slowLog,omitempty"`
 	// Stall is set while commits on the primary stall without a visible cause.
 	Stall Stall `json:"stall,omitzero"`
 	// Unacknowledged are the synchronized copies for whose acknowledgement the primary waits.
@@ -120,10 +122,10 @@ type LagSighting struct {
 // SeedingSighting is the progress of seeding a replica. Seen is when this progress was first read, and Patience is how
 // long it may stay unchanged.
 type SeedingSighting struct {
-	Replica  string        `json:"replica"`
-	Bytes    int64         `json:"bytes"`
-	Seen     time.Duration `json:"seen"`
-	Patience time.Duration `json:"patience"`
+	Replica string        `json:"replica"`
+	Bytes   int64         `json:"bytes"`
+	Seen    time.Duration `json:"seen"`
+	Timeout time.Duration `json:"patience"`
 	// Copies describes the progress of the copies that have not joined yet.
 	Copies string `json:"copies,omitempty"`
 }
@@ -135,7 +137,7 @@ type RecoverySighting struct {
 	Seen    time.Duration `json:"seen"`
 }
 
-// GrantSighting is what this process has seen of one entry of Authority.Unfenced.
+// GrantSighting is what this process has seen of one entry of Authority.UnfencedGrants.
 type GrantSighting struct {
 	Epoch int64 `json:"epoch"`
 	// Seen is when the entry was first seen in the Lease.

@@ -50,9 +50,9 @@ func TestOnServersAGroupMadeAgainWithABlankVolumeWaitsForAPersonsWord(t *testing
 
 			return len(p) == 1 &&
 				p[0] == "ag1-1" &&
-				x.Remote != nil &&
-				len(x.Remote.Databases) == 1 &&
-				x.Remote.Databases[0].Sync == ag.SyncSynchronized
+				x.SeenByPrimary != nil &&
+				len(x.SeenByPrimary.Databases) == 1 &&
+				x.SeenByPrimary.Databases[0].Sync == ag.SyncSynchronized
 		})
 	})
 }

@@ -26,7 +26,7 @@ func (e *Engine) copyObjectsBeforeSwitchover(ctx context.Context, report *Report
 
 	started := e.clock.Now()
 	_, err := e.setup.awaitTask(ctx, report, target, copyObjectsTimeout, ag.Task{
-		ID:    fmt.Sprintf("objects/%d/%d", report.Authority.Epoch, report.Authority.Swaps),
+		ID:    fmt.Sprintf("objects/%d/%d", report.Authority.Epoch, report.Authority.ChangeCount),
 		Kind:  ag.TaskObjects,
 		AGUID: report.Policy.UID,
 		Epoch: report.Authority.Epoch,

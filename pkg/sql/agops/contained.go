@@ -39,7 +39,7 @@ const systemDatabaseCount = 2
 // whyContainmentDiffers returns why a group that was on the volumes before does not fit spec.contained, or "". A group
 // that has its own master and msdb counts as contained, because servers before 2022 have no column that tells.
 func whyContainmentDiffers(policy ag.Policy, members []*ag.Replica) string {
-	group := ag.Contained(policy.Group)
+	group := ag.Contained(policy.GroupName)
 
 	canTell := false
 	isContained := false
@@ -76,11 +76,11 @@ func whyContainmentDiffers(policy ag.Policy, members []*ag.Replica) string {
 // group's master must join first.
 func awaitsMaster(policy ag.Policy, replica *ag.Replica, database string) bool {
 	master := policy.Containment().Master()
-	if !policy.Contained || strings.EqualFold(database, master) || replica.Remote == nil {
+	if !policy.Contained || strings.EqualFold(database, master) || replica.SeenByPrimary == nil {
 		return false
 	}
 
-	masterHasJoined := slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
+	masterHasJoined := slices.ContainsFunc(replica.SeenByPrimary.Databases, func(db ag.Database) bool {
 		return strings.EqualFold(db.Name, master) && db.Joined
 	})
 

@@ -83,7 +83,9 @@ func TestOnServersTheReplicasOfAContainedGroupComeBack(t *testing.T) {
 		e := b.engine()
 		whole := func(primary string) func(agops.Report) bool {
 			return func(r agops.Report) bool {
-				return inStep(primary)(r) && len(r.Authority.Rule.Set) == 3 && len(r.Authority.Stale) == 0
+				return inStep(primary)(r) &&
+					len(r.Authority.CommitRule.Members) == 3 &&
+					len(r.Authority.StaleReplicas) == 0
 			}
 		}
 		b.until("the group", e, 120*time.Second, whole("ag1-0"))

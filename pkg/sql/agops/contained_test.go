@@ -54,7 +54,7 @@ func TestPlan_AGroupIsCreatedOrAdoptedOnlyIfItCanBeContainedAsTheSpecSays(t *tes
 		snap := ag.Snapshot{Replicas: []ag.Replica{{Name: "shop-0", Local: c.local}}}
 
 		plan := (&Setup{}).Plan(
-			ag.Policy{Group: "shop", Contained: c.contained}, ag.Memory{}, snap, ag.Authority{}, nil, time.Time{},
+			ag.Policy{GroupName: "shop", Contained: c.contained}, ag.Memory{}, snap, ag.Authority{}, nil, time.Time{},
 		)
 		blocks := plan.Report.Blocks
 		if (c.want == "" && len(blocks) > 0) ||
@@ -76,14 +76,17 @@ func TestPlan_TheCopyOfTheGroupsMasterJoinsFirst(t *testing.T) {
 		{contained: false, joined: false, want: "app shop_master"},
 	} {
 		secondary := ag.Replica{
-			Name:   "shop-1",
-			Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "shop_master", Joined: c.joined}}},
+			Name: "shop-1",
+			SeenByPrimary: &ag.Remote{
+				Connected: true,
+				Databases: []ag.Database{{Name: "shop_master", Joined: c.joined}},
+			},
 		}
 		secondary.Local = ag.Local{
 			Role: ag.RoleSecondary,
 			UserDatabases: []ag.UserDatabase{
 				{Name: "app", State: ag.DatabaseRestoring},
-				{Name: "shop_master", State: ag.DatabaseRestoring, Grouped: c.joined},
+				{Name: "shop_master", State: ag.DatabaseRestoring, InGroup: c.joined},
 			},
 		}
 		snap := ag.Snapshot{
@@ -95,7 +98,7 @@ func TestPlan_TheCopyOfTheGroupsMasterJoinsFirst(t *testing.T) {
 		d := &draftPlan{}
 		planDatabases(
 			d,
-			ag.Policy{Group: "shop", Contained: c.contained},
+			ag.Policy{GroupName: "shop", Contained: c.contained},
 			ag.Memory{},
 			snap,
 			&snap.Replicas[0],

@@ -131,7 +131,7 @@ func TestOnServersAnUndeclaredDatabaseJoinsOnlyWhereTheGroupSaysSo(t *testing.T)
 		for _, d := range objectsync.UndeclaredOutsideGroup(ag.Policy{
 			IgnoredDatabases: []string{"tmp_*"},
 		}, r.Snapshot.Find("ag1-0")) {
-			if d.Name != "crm" || !d.MultiUser || !d.Full || d.State != ag.DatabaseOnline || d.AgeMinutes > 1 {
+			if d.Name != "crm" || !d.MultiUser || !d.FullRecovery || d.State != ag.DatabaseOnline || d.AgeMinutes > 1 {
 				t.Errorf("got %+v", d)
 			}
 		}
@@ -372,7 +372,10 @@ func TestOnServersACopyThatWasInTheGroupIsNotDropped(t *testing.T) {
 					b.asSA(1, "EXEC mssqlsim.fault @kind = 'logtaken', @on = '1'")
 				} else {
 					b.mu.Lock()
-					b.auth.Notes = &ag.Notes{MayHoldMore: notes, Term: ag.EpochInfo{Epoch: b.auth.Epoch}}
+					b.auth.Notes = &ag.Notes{
+						LostCommitHolders: notes,
+						UpdatedInEpoch:    ag.EpochInfo{Epoch: b.auth.Epoch},
+					}
 					b.mu.Unlock()
 				}
 

@@ -310,7 +310,7 @@ func (e *Engine) isPassOutdated(
 	read ag.Authority,
 	snapshot ag.Snapshot,
 ) (bool, error) {
-	if read.Swaps <= 0 || snapshot.HighestSwaps() <= read.Swaps {
+	if read.ChangeCount <= 0 || snapshot.HighestChangeCount() <= read.ChangeCount {
 		return false, nil
 	}
 
@@ -319,7 +319,7 @@ func (e *Engine) isPassOutdated(
 		return false, err
 	}
 
-	return current.Authority.Swaps != read.Swaps, nil
+	return current.Authority.ChangeCount != read.ChangeCount, nil
 }
 
 // isRoleChangeProgressing reports whether a switchover or failover is in progress and not blocked.
@@ -332,11 +332,11 @@ func isRoleChangeProgressing(report Report) bool {
 // roleChangeInterval. If the decision's wait would end before another pass of the same duration is over, the next pass
 // starts exactly at the end of the wait instead.
 func pauseDuringRoleChange(wait *ag.Wait, passDuration time.Duration) time.Duration {
-	if wait == nil || wait.Left <= 0 {
+	if wait == nil || wait.ExactDelay <= 0 {
 		return roleChangeInterval
 	}
 
-	remaining := wait.Left - passDuration
+	remaining := wait.ExactDelay - passDuration
 	if remaining > 0 && remaining < roleChangeInterval+passDuration {
 		return remaining
 	}
@@ -517,14 +517,19 @@ func swapRecord(
 	before ag.Authority,
 	swap ag.Swap,
 ) (ag.Authority, error) {
-	swap.Next.Swaps = max(swap.Next.Swaps, report.Snapshot.HighestSwaps(), report.Memory.Swaps)
+	swap.Next.ChangeCount = max(
+		swap.Next.ChangeCount, report.Snapshot.HighestChangeCount(), report.Memory.HighestChangeCount,
+	)
+
 	return store.Swap(ctx, report.Key, before, swap)
 }
 
 // saveMemory writes the memory, with the highest known count of swaps, unless it is unchanged. On success,
 // report.Memory is what is stored.
 func (e *Engine) saveMemory(ctx context.Context, report *Report, after ag.Memory) error {
-	after.Swaps = max(after.Swaps, report.Memory.Swaps, report.Authority.Swaps)
+	after.HighestChangeCount = max(
+		after.HighestChangeCount, report.Memory.HighestChangeCount, report.Authority.ChangeCount,
+	)
 	if reflect.DeepEqual(normalizeMemory(report.Memory), normalizeMemory(after)) {
 		report.Memory = after
 		return nil
@@ -601,7 +606,7 @@ func (e *Engine) ReadRecord(ctx context.Context, key ag.Key) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
-	e.watches[uid] = decide.UpdateWatch(e.watches[uid], loaded.Authority, readTime, loaded.Policy.Timing.Renew)
+	e.watches[uid] = decide.UpdateWatch(e.watches[uid], loaded.Authority, readTime, loaded.Policy.Timing.RenewInterval)
 
 	return nil
 }
@@ -642,12 +647,14 @@ func (e *Engine) storeWatch(uid string, before ag.Watch, read ag.Authority, upda
 	defer e.mu.Unlock()
 
 	current := e.watches[uid]
-	changedByEvent := current.Renewals != before.Renewals
-	showsOtherRenewal := current.Epoch == read.Epoch && current.Renewals != read.Renewals && current.Renewals != ""
+	changedByEvent := current.RenewalStamp != before.RenewalStamp
+	showsOtherRenewal := current.Epoch == read.Epoch &&
+		current.RenewalStamp != read.RenewalStamp &&
+		current.RenewalStamp != ""
 
 	if changedByEvent && showsOtherRenewal {
-		updated.Renewals = current.Renewals
-		updated.Seen = current.Seen
+		updated.RenewalStamp = current.RenewalStamp
+		updated.RenewalSeenAt = current.RenewalSeenAt
 		updated.Reads = current.Reads
 	}
 

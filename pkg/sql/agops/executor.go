@@ -153,8 +153,8 @@ func hasRecordedPromotion(pass Pass, action ag.Promote) bool {
 	return promotesReplica && grantMatches
 }
 
-// preparePromotion renews the replica's write lease, and returns the guard for FAILOVER. The guard expires Timing.Q
-// after the swap of the record. The renewal is a batch of its own, so that every error is seen.
+// preparePromotion renews the replica's write lease, and returns the guard for FAILOVER. The guard expires
+// Timing.StatementTimeout after the swap of the record. The renewal is a batch of its own, so that every error is seen.
 func (x SQLExecutor) preparePromotion(
 	ctx context.Context,
 	conn mssql.Conn,
@@ -166,7 +166,7 @@ func (x SQLExecutor) preparePromotion(
 		return tsql.Guard{}, err
 	}
 
-	lifetime := pass.Policy.Timing.Q
+	lifetime := pass.Policy.Timing.StatementTimeout
 
 	remaining := lifetime - x.Clock.Since(pass.Swapped)
 	if remaining <= 0 {
@@ -183,14 +183,14 @@ func (x SQLExecutor) preparePromotion(
 	}
 
 	guard := tsql.Guard{
-		Group:    pass.Policy.Group,
+		Group:    pass.Policy.GroupName,
 		Until:    until,
 		Roles:    allowedRoles(action.Guard, nonPrimaryRoles()),
 		Sequence: action.Guard.Sequence,
 	}
 
 	// Only a group with cluster type EXTERNAL has a write lease (FG 1.1).
-	if pass.Policy.External && action.Lease > 0 {
+	if pass.Policy.IsClusterTypeExternal && action.Lease > 0 {
 		err := mssql.ExecGuarded(ctx, conn, tsql.RenewWriteLease(guard, action.Lease))
 		if ignoreHarmlessLeaseError(err) != nil {
 			return tsql.Guard{}, markNeverSent(err)
@@ -229,7 +229,7 @@ func (x SQLExecutor) connectAndSendGuarded(
 }
 
 // sendGuarded sends a batch that the server runs only if it has one of the roles and the guard's configuration
-// sequence number, and only within Timing.Q by its own clock.
+// sequence number, and only within Timing.StatementTimeout by its own clock.
 func (x SQLExecutor) sendGuarded(
 	ctx context.Context,
 	conn mssql.Conn,
@@ -244,18 +244,19 @@ func (x SQLExecutor) sendGuarded(
 		return err
 	}
 
-	until, err := statementExpiry(pass, replica, serverNow, pass.Policy.Timing.Q)
+	until, err := statementExpiry(pass, replica, serverNow, pass.Policy.Timing.StatementTimeout)
 	if err != nil {
 		return err
 	}
 
-	batch := buildBatch(tsql.Guard{Group: pass.Policy.Group, Until: until, Roles: roles, Sequence: guard.Sequence})
+	batch := buildBatch(tsql.Guard{Group: pass.Policy.GroupName, Until: until, Roles: roles, Sequence: guard.Sequence})
 
 	return mssql.ExecGuarded(ctx, conn, batch)
 }
 
-// decisionLifetime, plus Timing.Q, is how long a decision may be carried out. It counts from the observation of the
-// target server, by that server's clock. It leaves time for one unreachable server, its seal, and two swaps.
+// decisionLifetime, plus Timing.StatementTimeout, is how long a decision may be carried out. It counts
+// from the observation of the target server, by that server's clock. It leaves time for one unreachable
+// server, its seal, and two swaps.
 const decisionLifetime = 10 * time.Second
 
 // statementExpiry returns the time, by the server's clock, after which the server must refuse a statement. That is
@@ -269,7 +270,7 @@ func statementExpiry(pass Pass, replica string, serverNow time.Time, lifetime ti
 		return until, nil
 	}
 
-	decisionExpiry := observed.Local.At.Add(decisionLifetime + pass.Policy.Timing.Q)
+	decisionExpiry := observed.Local.At.Add(decisionLifetime + pass.Policy.Timing.StatementTimeout)
 	if !serverNow.Before(decisionExpiry) {
 		return decisionExpiry, decisionExpiredError(replica)
 	}

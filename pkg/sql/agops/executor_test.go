@@ -77,10 +77,10 @@ func rig(rules ...mssqltest.Rule) (*scripted, agops.SQLExecutor, agops.Pass, *cl
 	pass := agops.Pass{
 		Key: key,
 		Policy: ag.Policy{
-			Group:    "ag1",
-			UID:      "uid-1",
-			External: true,
-			Timing:   ag.Timing{Q: 2 * time.Second, L: 15 * time.Second},
+			GroupName:             "ag1",
+			UID:                   "uid-1",
+			IsClusterTypeExternal: true,
+			Timing:                ag.Timing{StatementTimeout: 2 * time.Second, WriteLease: 15 * time.Second},
 		},
 	}
 	for i, name := range []string{"ag1-0", "ag1-1"} {

@@ -33,7 +33,7 @@ func TestAStatementExpiresWithItsReading(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			pass := Pass{Snapshot: ag.Snapshot{Replicas: []ag.Replica{{Name: "ag1-0", Local: ag.Local{At: c.at}}}}}
-			pass.Policy.Timing.Q = q
+			pass.Policy.Timing.StatementTimeout = q
 
 			until, err := statementExpiry(pass, "ag1-0", c.server, q)
 			if (err != nil) != (c.left == 0) || (err == nil && until.Sub(c.server) != c.left) {

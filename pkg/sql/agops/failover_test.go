@@ -16,7 +16,7 @@ func settled(t *testing.T) *world {
 	t.Helper()
 	w := newWorld(3, "app")
 	settle(t, w, w.engine(), 60)
-	w.auth.Rule.K = 1
+	w.auth.CommitRule.RequiredSecondaries = 1
 	w.log = nil
 	w.effects = 0
 
@@ -146,7 +146,7 @@ func TestFailoverIsSentOnlyRightAfterItsSwap(t *testing.T) {
 	slow := true
 	w.fault = func(_ int, what string) faultKind {
 		if slow && strings.HasPrefix(what, "swap: ") && strings.Contains(what, "has every commit") {
-			w.clock.Step(w.policy.Timing.Q + time.Second)
+			w.clock.Step(w.policy.Timing.StatementTimeout + time.Second)
 			slow = false
 		}
 
@@ -176,7 +176,7 @@ func TestFailoverIsSentOnlyRightAfterItsSwap(t *testing.T) {
 func TestGroupOfClusterTypeNoneIsMadeAndMoved(t *testing.T) {
 	t.Parallel()
 	w := newWorld(2, "app")
-	w.policy.External = false
+	w.policy.IsClusterTypeExternal = false
 	settle(t, w, w.engine(), 60)
 	move(t, w, 100)
 	oneHolder(t, w)

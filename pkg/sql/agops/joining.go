@@ -362,7 +362,7 @@ func (j *Joining) refuseUnopenable(ctx context.Context, name string) error {
 
 	if j.AskOtherReplicas != nil {
 		for _, other := range j.AskOtherReplicas(ctx, name) {
-			if other.Opens {
+			if other.IsUsable {
 				return ag.NewPersonError(ag.ReasonCopyInTheWay,
 					"database %s on the primary cannot be opened: it is being restored, "+
 						"or was left when it was taken out of a group. "+

@@ -14,12 +14,12 @@ import (
 // isRuleMemberWithoutCopies reports whether a replica is in the commit rule, and has lost its copies or is about to
 // abandon them.
 func isRuleMemberWithoutCopies(snapshot ag.Snapshot, authority ag.Authority, primary, replica *ag.Replica) bool {
-	i := slices.IndexFunc(authority.Rule.Set, func(m ag.Member) bool { return m.Replica == replica.Name })
+	i := slices.IndexFunc(authority.CommitRule.Members, func(m ag.Member) bool { return m.Replica == replica.Name })
 	if i < 0 {
 		return false
 	}
 
-	recordedPVC := authority.Rule.Set[i].PVCUID
+	recordedPVC := authority.CommitRule.Members[i].PVCUID
 	hasNewPVC := recordedPVC != "" && replica.Pod.PVCUID != "" && recordedPVC != replica.Pod.PVCUID
 	responds := replica.Local.Reach == ag.ReachOK
 
@@ -57,7 +57,7 @@ func isWorkingSecondary(replica *ag.Replica) bool {
 
 // isConnected reports whether the primary sees a replica as connected.
 func isConnected(replica *ag.Replica) bool {
-	return replica.Remote != nil && replica.Remote.Connected
+	return replica.SeenByPrimary != nil && replica.SeenByPrimary.Connected
 }
 
 // Hold says why a replica's copy must not be abandoned now. The zero value means that it can be.
@@ -104,7 +104,7 @@ func whyCopyIsNeeded(snapshot ag.Snapshot, primary, replica *ag.Replica) Hold {
 
 	// This check comes last, so that a person who accepts this loss loses nothing else.
 	for _, db := range replica.Local.UserDatabases {
-		if !db.Grouped && db.State != ag.DatabaseRestoring {
+		if !db.InGroup && db.State != ag.DatabaseRestoring {
 			return Hold{Why: fmt.Sprintf("it has database %s, which is not in the group", db.Name), NeedsPerson: true}
 		}
 	}
@@ -153,7 +153,7 @@ func (r *Report) VolumeHold(name string) Hold {
 
 	if why := r.Pass().WhyIrreplaceable(name); why != "" {
 		// If the cause is an earlier primary that is not fenced yet, the hold ends without a person.
-		return Hold{Why: why, NeedsPerson: len(r.Authority.Unfenced) == 0}
+		return Hold{Why: why, NeedsPerson: len(r.Authority.UnfencedGrants) == 0}
 	}
 
 	if isConnected(replica) && !replica.Pod.Exists {
@@ -187,7 +187,7 @@ func (r *Report) primaryHold(primary *ag.Replica) Hold {
 	if r.Decision.Successor == "" {
 		return Hold{
 			Why:         "it is the primary, and no replica takes over automatically",
-			NeedsPerson: !r.Policy.AutoFailover || !r.Policy.Handover,
+			NeedsPerson: !r.Policy.AutoFailover || !r.Policy.HandsOverOnStop,
 		}
 	}
 
@@ -198,7 +198,7 @@ func (r *Report) primaryHold(primary *ag.Replica) Hold {
 // the rule must do so first. One that cannot leave is kept if commits would stop without it.
 func (r *Report) ruleHold(primary, replica *ag.Replica) Hold {
 	configured := configurationOf(primary, replica.Name)
-	if configured == nil || !r.Policy.External || !r.Authority.Rule.Has(replica.Name) {
+	if configured == nil || !r.Policy.IsClusterTypeExternal || !r.Authority.CommitRule.Has(replica.Name) {
 		return Hold{}
 	}
 
@@ -218,7 +218,7 @@ func (r *Report) ruleHold(primary, replica *ag.Replica) Hold {
 // hasFixedRequirement reports whether the spec keeps the number of required secondaries from being lowered when a
 // secondary is down.
 func hasFixedRequirement(policy ag.Policy) bool {
-	return policy.Required || policy.K >= 0
+	return policy.DurabilityIsRequired || policy.ExplicitRequiredSecondaries >= 0
 }
 
 // IsBlank reports whether a replica's server responds, and has neither the group nor any database.

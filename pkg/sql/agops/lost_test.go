@@ -14,13 +14,18 @@ func wholeGroup(n int) *Report {
 	}
 
 	r := &Report{
-		Policy: ag.Policy{External: true, K: -1, AutoFailover: true, Handover: true},
+		Policy: ag.Policy{
+			IsClusterTypeExternal:       true,
+			ExplicitRequiredSecondaries: -1,
+			AutoFailover:                true,
+			HandsOverOnStop:             true,
+		},
 		Authority: ag.Authority{
 			Exists:      true,
 			Epoch:       1,
 			Holder:      ag.Run{Replica: "a", PodUID: "a", Nonce: "a"},
 			LastPrimary: "a",
-			Notes:       &ag.Notes{Term: ag.EpochInfo{Epoch: 1}},
+			Notes:       &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: 1}},
 		},
 		Memory:   ag.Memory{Initialized: true},
 		Decision: ag.Decision{Successor: "b"},
@@ -43,20 +48,23 @@ func wholeGroup(n int) *Report {
 				Sequence:   1,
 				Databases:  copies(),
 			},
-			Remote: &ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: copies()},
+			SeenByPrimary: &ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: copies()},
 		})
 		configured = append(configured, ag.ConfiguredReplica{Server: name, Mode: ag.ModeSynchronous})
-		r.Authority.Rule.Set = append(r.Authority.Rule.Set, ag.Member{Replica: name, PVCUID: "first"})
+		r.Authority.CommitRule.Members = append(r.Authority.CommitRule.Members, ag.Member{
+			Replica: name,
+			PVCUID:  "first",
+		})
 		r.Authority.Sequences = append(r.Authority.Sequences, ag.ReplicaSequence{Replica: name, Sequence: 1})
 	}
 
 	a := &r.Snapshot.Replicas[0]
-	a.Remote = nil
+	a.SeenByPrimary = nil
 	a.Pod.RoleLabel = ag.RolePrimary
 	a.Local.Role = ag.RolePrimary
-	a.Local.Configured = configured
+	a.Local.ConfiguredReplicas = configured
 	a.Local.RequiredToCommit = 1
-	r.Authority.Rule.K = 1
+	r.Authority.CommitRule.RequiredSecondaries = 1
 
 	return r
 }
@@ -72,15 +80,15 @@ func TestLostVolume_WhoLeavesTheCommitRuleAndWhoseCopyIsGivenUp(t *testing.T) {
 		return on(name, func(x *ag.Replica) {
 			x.Pod = ag.Pod{PVCUID: "first", VolumeLoss: ag.VolumeNodeGone}
 			x.Local = ag.Local{Reach: ag.ReachNoPod}
-			x.Remote = &ag.Remote{}
+			x.SeenByPrimary = &ag.Remote{}
 		})
 	}
 	left := func(r *Report) {
-		r.Snapshot.Replicas[0].Local.Configured[2].Mode = ag.ModeAsynchronous
-		r.Authority.Rule.Set = r.Authority.Rule.Set[:2]
+		r.Snapshot.Replicas[0].Local.ConfiguredReplicas[2].Mode = ag.ModeAsynchronous
+		r.Authority.CommitRule.Members = r.Authority.CommitRule.Members[:2]
 	}
-	behind := on("b", func(x *ag.Replica) { x.Remote.Databases[0].Sync = ag.SyncNotSynchronizing })
-	required := func(r *Report) { r.Policy.Required = true }
+	behind := on("b", func(x *ag.Replica) { x.SeenByPrimary.Databases[0].Sync = ag.SyncNotSynchronizing })
+	required := func(r *Report) { r.Policy.DurabilityIsRequired = true }
 
 	own := on("a", func(x *ag.Replica) { x.Local.UserDatabases = []ag.UserDatabase{{Name: "own"}} })
 	const stays = ag.ModeUnknown
@@ -138,7 +146,7 @@ func TestLostVolume_WhoLeavesTheCommitRuleAndWhoseCopyIsGivenUp(t *testing.T) {
 		"its server lives on without a pod": {
 			replicas: 3,
 			of:       "c",
-			changes:  []change{dead("c"), on("c", func(x *ag.Replica) { x.Remote.Connected = true })},
+			changes:  []change{dead("c"), on("c", func(x *ag.Replica) { x.SeenByPrimary.Connected = true })},
 			becomes:  ag.ModeAsynchronous,
 			hold:     "still connected",
 			person:   false,
@@ -146,7 +154,7 @@ func TestLostVolume_WhoLeavesTheCommitRuleAndWhoseCopyIsGivenUp(t *testing.T) {
 		"it may hold more": {
 			replicas: 3,
 			of:       "c",
-			changes:  []change{dead("c"), func(r *Report) { r.Authority.Notes.MayHoldMore = []string{"c"} }},
+			changes:  []change{dead("c"), func(r *Report) { r.Authority.Notes.LostCommitHolders = []string{"c"} }},
 			becomes:  ag.ModeAsynchronous,
 			hold:     "forced failover",
 			person:   true,
@@ -154,7 +162,7 @@ func TestLostVolume_WhoLeavesTheCommitRuleAndWhoseCopyIsGivenUp(t *testing.T) {
 		"it is unchecked": {
 			replicas: 3,
 			of:       "c",
-			changes:  []change{dead("c"), func(r *Report) { r.Authority.Notes.Unchecked = []string{"c"} }},
+			changes:  []change{dead("c"), func(r *Report) { r.Authority.Notes.UncheckedReplicas = []string{"c"} }},
 			becomes:  ag.ModeAsynchronous,
 			hold:     "has not followed",
 			person:   true,
@@ -164,7 +172,7 @@ func TestLostVolume_WhoLeavesTheCommitRuleAndWhoseCopyIsGivenUp(t *testing.T) {
 			of:       "c",
 			changes: []change{
 				dead("c"),
-				on("a", func(x *ag.Replica) { x.Manager.Damaged = []ag.DamagedDatabase{{Name: "app"}} }),
+				on("a", func(x *ag.Replica) { x.Manager.DamagedDatabases = []ag.DamagedDatabase{{Name: "app"}} }),
 			},
 			becomes: ag.ModeAsynchronous,
 			hold:    "damaged pages",

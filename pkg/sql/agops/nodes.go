@@ -20,8 +20,8 @@ func (e *Engine) refreshNodes(ctx context.Context, authority ag.Authority, snaps
 	}
 
 	mayWrite := []ag.Run{authority.Holder}
-	for _, grant := range authority.Unfenced {
-		if grant.Proven == ag.ProofNone {
+	for _, grant := range authority.UnfencedGrants {
+		if grant.ProofOfEnd == ag.ProofNone {
 			mayWrite = append(mayWrite, grant.Run)
 		}
 	}

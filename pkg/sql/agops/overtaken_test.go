@@ -24,7 +24,7 @@ func (r *records) Load(context.Context, ag.Key) (Loaded, error) {
 	return Loaded{
 		Policy:    ag.Policy{UID: "u", Initialized: true},
 		Memory:    ag.Memory{Initialized: true},
-		Authority: ag.Authority{Exists: true, AGUID: "u", Epoch: 3, Swaps: n},
+		Authority: ag.Authority{Exists: true, AGUID: "u", Epoch: 3, ChangeCount: n},
 	}, nil
 }
 
@@ -38,7 +38,10 @@ type sighted int64
 
 func (s sighted) Observe(context.Context, ag.Key, ag.Policy, string) (ag.Snapshot, error) {
 	return ag.Snapshot{
-		Replicas: []ag.Replica{{Name: "ag1-0", Manager: ag.ManagerStatus{Reach: ag.ReachOK, HighestSwaps: int64(s)}}},
+		Replicas: []ag.Replica{{
+			Name:    "ag1-0",
+			Manager: ag.ManagerStatus{Reach: ag.ReachOK, HighestChangeCount: int64(s)},
+		}},
 	}, nil
 }
 

@@ -18,20 +18,24 @@ func TestPace_APassBeginsWhenTheWaitEnds(t *testing.T) {
 	}{
 		{name: "no wait is a short pause", wait: nil, want: roleChangeInterval},
 		{name: "a wait without an exact end is a short pause", wait: &ag.Wait{}, want: roleChangeInterval},
-		{name: "a long wait is looked at briskly", wait: &ag.Wait{Left: 10 * time.Second}, want: roleChangeInterval},
+		{
+			name: "a long wait is looked at briskly",
+			wait: &ag.Wait{ExactDelay: 10 * time.Second},
+			want: roleChangeInterval,
+		},
 		{
 			name: "one that ends within the next pass is slept through to its end",
-			wait: &ag.Wait{Left: took + 450*time.Millisecond},
+			wait: &ag.Wait{ExactDelay: took + 450*time.Millisecond},
 			want: 450 * time.Millisecond,
 		},
 		{
 			name: "one that ends within the pause is not overslept",
-			wait: &ag.Wait{Left: took + 50*time.Millisecond},
+			wait: &ag.Wait{ExactDelay: took + 50*time.Millisecond},
 			want: 50 * time.Millisecond,
 		},
 		{
 			name: "one that has ended in this pass is a short pause",
-			wait: &ag.Wait{Left: took},
+			wait: &ag.Wait{ExactDelay: took},
 			want: roleChangeInterval,
 		},
 	} {

@@ -27,7 +27,7 @@ func TestSecondaryConnections_FollowTheSpec(t *testing.T) {
 				want.readable, want.readable
 			b.mu.Unlock()
 			b.until("the connections of the spec", e, 90*time.Second, func(r agops.Report) bool {
-				configured := r.Snapshot.Replicas[0].Local.Configured
+				configured := r.Snapshot.Replicas[0].Local.ConfiguredReplicas
 
 				return r.Setup.Done &&
 					len(configured) == 2 &&

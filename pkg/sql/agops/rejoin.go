@@ -21,7 +21,7 @@ func (x SQLExecutor) rejoinReplica(
 	guard ag.Guard,
 	databasesToReseed []string,
 ) *ag.Error {
-	group := pass.Policy.Group
+	group := pass.Policy.GroupName
 	roles := allowedRoles(guard, nonPrimaryRoles())
 
 	return x.withSession(ctx, pass, replica, joinTimeout, func(ctx context.Context, conn mssql.Conn) error {
@@ -48,11 +48,11 @@ func (x SQLExecutor) rejoinReplica(
 
 		join := ag.MemberTask{
 			Group:    group,
-			External: pass.Policy.External,
+			External: pass.Policy.IsClusterTypeExternal,
 			Replica:  ag.ConfiguredReplica{Server: replica, Mode: observed.Mode},
 		}
 
-		return MakeMember(ctx, conn, x.Clock, join, pass.Policy.Timing.Q, "", func(string) {})
+		return MakeMember(ctx, conn, x.Clock, join, pass.Policy.Timing.StatementTimeout, "", func(string) {})
 	})
 }
 

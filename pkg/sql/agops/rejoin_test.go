@@ -37,10 +37,10 @@ func TestOnServersReplicasAheadOfThePrimaryComeBack(t *testing.T) {
 		b.await("ag1-1 to be PRIMARY", func() bool { return b.role(1) == "PRIMARY" })
 		b.mu.Lock()
 		b.version++
-		b.auth.Abandoned = []ag.AbandonedPromotion{{
-			Epoch:  b.auth.Epoch,
-			Run:    ag.Run{Replica: "ag1-1", PodUID: "pod-ag1-1", Nonce: b.nonce(1)},
-			Before: before,
+		b.auth.AbandonedPromotions = []ag.AbandonedPromotion{{
+			Epoch:          b.auth.Epoch,
+			Run:            ag.Run{Replica: "ag1-1", PodUID: "pod-ag1-1", Nonce: b.nonce(1)},
+			SequenceBefore: before,
 		}}
 		b.mu.Unlock()
 		b.asSA(1, "ALTER AVAILABILITY GROUP [ag1] OFFLINE")
@@ -71,8 +71,8 @@ func TestOnServersAPrimaryWhoseConfigurationCannotBeCommittedIsPromotedOntoItsel
 		b.mu.Lock()
 		b.version++
 		// what the manager records before it alters
-		b.auth.Rule.K = 0
-		b.auth.Rule.Number = b.auth.Rule.Number + 1
+		b.auth.CommitRule.RequiredSecondaries = 0
+		b.auth.CommitRule.Number = b.auth.CommitRule.Number + 1
 		b.mu.Unlock()
 		ctx, cancel := context.WithCancel(context.Background())
 		var hanging sync.WaitGroup

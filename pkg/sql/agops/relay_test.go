@@ -14,11 +14,11 @@ func encrypted(holders ...string) *Report {
 	r := wholeGroup(3)
 
 	r.Policy.Initialized = true
-	need := ag.CertificateNeed{Thumbprint: "AA", Database: "app", Grouped: true}
+	need := ag.CertificateNeed{Thumbprint: "AA", Database: "app", InGroup: true}
 	for i := range r.Snapshot.Replicas {
 		x := &r.Snapshot.Replicas[i]
 
-		r.Policy.Replicas = append(r.Policy.Replicas, ag.ReplicaPolicy{Name: x.Name, Mode: x.Mode, Auto: true})
+		r.Policy.Replicas = append(r.Policy.Replicas, ag.ReplicaPolicy{Name: x.Name, Mode: x.Mode, AutoFailover: true})
 		x.Manager.Keys = (&ag.Keys{})
 		if slices.Contains(holders, x.Name) {
 			x.Manager.Keys = &ag.Keys{Held: []string{"AA"}, Needed: []ag.CertificateNeed{need}}
@@ -43,7 +43,7 @@ func TestCertificates_AReplicaWithoutOneIsNoSafeTarget(t *testing.T) {
 	}).Readiness
 	for _, x := range all {
 		if lacks := strings.Contains(x.Message,
-			"lacks certificate 0xAA of database app"); lacks != (x.Replica == "c") || (lacks && x.Ready) {
+			"lacks certificate 0xAA of database app"); lacks != (x.Replica == "c") || (lacks && x.CanBePromoted) {
 			t.Errorf("%+v", x)
 		}
 	}
@@ -60,12 +60,12 @@ func TestCertificates_JoiningAndSeedingWait(t *testing.T) {
 		stepJoin: func(c *ag.Replica) {
 			c.Local.Role = ag.RoleNone
 			c.Local.Databases = nil
-			c.Remote = nil
+			c.SeenByPrimary = nil
 		},
 		stepSeed: func(c *ag.Replica) {
 			c.Local.Databases = nil
-			c.Remote.Databases = nil
-			c.Remote.SeedingFailed = []string{"app"}
+			c.SeenByPrimary.Databases = nil
+			c.SeenByPrimary.SeedingFailed = []string{"app"}
 		},
 	} {
 		for _, holders := range [][]string{{"a", "b"}, {"a", "b", "c"}} {

@@ -44,7 +44,7 @@ func (s rotationSteps) runStep(ctx context.Context, step rotation.Step) (string,
 		return "", s.execBatch(ctx, replica, tsql.SetEndpointCertificate(endpoint, step.Certificate))
 	}
 
-	return "", s.execBatch(ctx, replica, tsql.ReconnectEndpoint(s.report.Policy.Group, endpoint, step.Certificate))
+	return "", s.execBatch(ctx, replica, tsql.ReconnectEndpoint(s.report.Policy.GroupName, endpoint, step.Certificate))
 }
 
 func (s rotationSteps) execBatch(ctx context.Context, replica *ag.Replica, batch string) error {

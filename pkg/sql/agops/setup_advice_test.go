@@ -38,7 +38,7 @@ func TestWithoutARecordTheFullestReplicaIsNamed(t *testing.T) {
 		},
 	} {
 		var snap ag.Snapshot
-		p := ag.Policy{Group: "ag1", External: true}
+		p := ag.Policy{GroupName: "ag1", IsClusterTypeExternal: true}
 		for i, position := range []string{"100", "300", "200", "", ""} {
 			r := ag.Replica{
 				Name:  "ag1-" + string(rune('0'+i)),

@@ -66,12 +66,12 @@ func planDatabases(
 func wantedDatabases(policy ag.Policy, primary *ag.Replica) []string {
 	names := slices.Clone(policy.Databases)
 	for _, db := range objectsync.UndeclaredOutsideGroup(policy, primary) {
-		if objectsync.JoinsUndeclared(policy, db) && !slices.Contains(primary.Manager.Removed, db.Name) {
+		if objectsync.JoinsUndeclared(policy, db) && !slices.Contains(primary.Manager.RemovedDatabases, db.Name) {
 			names = append(names, db.Name)
 		}
 	}
 
-	for _, name := range primary.Manager.Recovered {
+	for _, name := range primary.Manager.RecoveredDatabases {
 		exists := userDatabaseIndex(primary, name) >= 0
 		if exists && !slices.Contains(names, name) && !objectsync.HasObject(policy, name) {
 			names = append(names, name)
@@ -103,7 +103,7 @@ func planNameConflicts(
 	name string,
 ) bool {
 	grouped := isInGroup(primary, name)
-	if !grouped && slices.Contains(primary.Manager.Removed, name) {
+	if !grouped && slices.Contains(primary.Manager.RemovedDatabases, name) {
 		return false // A person took the database out of the group. The task that would add it reports that.
 	}
 
@@ -200,12 +200,12 @@ func (s *Setup) omitDatabasesWithObjects(ctx context.Context, key ag.Key, policy
 func planCopies(draft *draftPlan, snapshot ag.Snapshot, primary *ag.Replica, name string, stalled []string) {
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
-		if replica.Name == primary.Name || replica.Mode == ag.ModeConfigurationOnly || replica.Remote == nil {
+		if replica.Name == primary.Name || replica.Mode == ag.ModeConfigurationOnly || replica.SeenByPrimary == nil {
 			continue
 		}
 
 		isStalled := slices.Contains(stalled, replica.Name)
-		joined := slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
+		joined := slices.ContainsFunc(replica.SeenByPrimary.Databases, func(db ag.Database) bool {
 			return db.Name == name && db.Joined
 		})
 
@@ -215,13 +215,13 @@ func planCopies(draft *draftPlan, snapshot ag.Snapshot, primary *ag.Replica, nam
 			continue
 		}
 
-		if !replica.Remote.Seeding && draft.awaitsCertificate(replica) {
+		if !replica.SeenByPrimary.Seeding && draft.awaitsCertificate(replica) {
 			continue
 		}
 
 		stopped := databaseWithStoppedSeeding(snapshot, primary, replica)
-		hasFailed := slices.Contains(replica.Remote.SeedingFailed, name) && !replica.Remote.Seeding
-		mustStop := stopped == name && (replica.Remote.Seeding || !replica.Rebuilding())
+		hasFailed := slices.Contains(replica.SeenByPrimary.SeedingFailed, name) && !replica.SeenByPrimary.Seeding
+		mustStop := stopped == name && (replica.SeenByPrimary.Seeding || !replica.Rebuilding())
 		maySeed := stopped == "" && !replica.Rebuilding()
 		mustRestart := maySeed && (hasFailed || isStalled)
 
@@ -245,14 +245,14 @@ func isIdleSecondary(replica *ag.Replica) bool {
 		return false
 	}
 
-	return !replica.Remote.Seeding && !replica.Rebuilding()
+	return !replica.SeenByPrimary.Seeding && !replica.Rebuilding()
 }
 
 // hasConflictingDatabase reports whether a secondary has a database of this name outside the group. One in state
 // RESTORING counts only if the primary's database is in the group, because it cannot be joined before that.
 func hasConflictingDatabase(replica *ag.Replica, name string, groupedOnPrimary bool) bool {
 	return slices.ContainsFunc(replica.Local.UserDatabases, func(db ag.UserDatabase) bool {
-		if db.Name != name || db.Grouped {
+		if db.Name != name || db.InGroup {
 			return false
 		}
 
@@ -361,12 +361,12 @@ func (s *Setup) queryDatabaseName(ctx context.Context, report *Report, replica, 
 // addDatabase adds a database to the group. It starts or polls the task that does so: see [Setup.runDatabaseTask].
 func (s *Setup) addDatabase(ctx context.Context, report *Report, step SetupStep) (SetupResult, error) {
 	backup, err := s.runDatabaseTask(ctx, report, step, ag.DatabaseTask{
-		Group: report.Policy.Group,
+		Group: report.Policy.GroupName,
 		Name:  step.database,
 	})
 	result := SetupResult{Backup: backup}
 	if err == nil {
-		result.Events = normalEvent(eventDatabase, "database %s is in group %s", step.database, report.Policy.Group)
+		result.Events = normalEvent(eventDatabase, "database %s is in group %s", step.database, report.Policy.GroupName)
 	}
 
 	return result, err
@@ -376,14 +376,14 @@ func (s *Setup) addDatabase(ctx context.Context, report *Report, step SetupStep)
 func (s *Setup) createDatabase(ctx context.Context, report *Report, step SetupStep) (SetupResult, error) {
 	result := SetupResult{}
 	_, err := s.runDatabaseTask(ctx, report, step, ag.DatabaseTask{
-		Group:   report.Policy.Group,
+		Group:   report.Policy.GroupName,
 		Name:    step.database,
 		Outside: true,
 	})
 	if err == nil {
 		result.Events = normalEvent(eventDatabase,
 			"database %s is on %s only: it joins group %s when another replica has joined",
-			step.database, step.replica, report.Policy.Group)
+			step.database, step.replica, report.Policy.GroupName)
 	}
 
 	return result, err
@@ -462,7 +462,7 @@ func (s *Setup) resolveNameConflict(ctx context.Context, report *Report, step Se
 	}
 
 	_, err := s.runDatabaseTask(ctx, report, step, ag.DatabaseTask{
-		Group: report.Policy.Group,
+		Group: report.Policy.GroupName,
 		Name:  step.database,
 		Copy:  true,
 	})
@@ -482,7 +482,7 @@ func (s *Setup) resolveNameConflict(ctx context.Context, report *Report, step Se
 	replica := report.Snapshot.Find(step.replica)
 	if i := userDatabaseIndex(replica, step.database); i >= 0 {
 		db := replica.Local.UserDatabases[i]
-		if db.Grouped || db.State == ag.DatabaseRestoring {
+		if db.InGroup || db.State == ag.DatabaseRestoring {
 			return nil // The task has joined the existing copy, so it needs no seeding.
 		}
 	}
@@ -512,10 +512,10 @@ func (s *Setup) restartSeeding(ctx context.Context, report *Report, step SetupSt
 
 	primary := report.Snapshot.Find(s.primaryName(report))
 	stopped := databaseWithStoppedSeeding(report.Snapshot, primary, replica)
-	isSeeding := replica.Remote != nil && replica.Remote.Seeding
+	isSeeding := replica.SeenByPrimary != nil && replica.SeenByPrimary.Seeding
 
 	if stopped == "" || isSeeding {
-		for _, batch := range tsql.RetrySeeding(report.Policy.Group, step.replica) {
+		for _, batch := range tsql.RetrySeeding(report.Policy.GroupName, step.replica) {
 			if err := s.execOnPrimary(ctx, report, batch); err != nil {
 				return err
 			}
@@ -543,7 +543,7 @@ func (s *Setup) updateSeedingPermission(
 	}
 
 	return s.withSession(ctx, report, step.replica, statementTimeout, func(ctx context.Context, conn mssql.Conn) error {
-		return mssql.ExecGuarded(ctx, conn, tsql.GrantCreateAnyDatabase(report.Policy.Group))
+		return mssql.ExecGuarded(ctx, conn, tsql.GrantCreateAnyDatabase(report.Policy.GroupName))
 	})
 }
 

@@ -34,7 +34,7 @@ func TestMakeWay_IsNotForgottenBeforeTheCopyBeginsAgain(t *testing.T) {
 						return ag.TaskAnswer{State: ag.TaskRunning, Step: "waiting"}
 					}),
 				}
-				r := &Report{Policy: ag.Policy{Group: "ag1"}}
+				r := &Report{Policy: ag.Policy{GroupName: "ag1"}}
 				r.Snapshot.Replicas = []ag.Replica{{
 					Name:    "ag1-1",
 					Manager: ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.ManagerLevel},
@@ -89,7 +89,7 @@ func TestATaskIsUnderWayUntilItsEndIsKnown(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				s := &Setup{Clock: clock.RealClock{}, Tasks: &lost{tt.answers}}
-				r := &Report{Policy: ag.Policy{Group: "ag1"}}
+				r := &Report{Policy: ag.Policy{GroupName: "ag1"}}
 				r.Snapshot.Replicas = []ag.Replica{{
 					Name:    "ag1-1",
 					Manager: ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.ManagerLevel},

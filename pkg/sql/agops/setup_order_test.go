@@ -32,7 +32,8 @@ func (m slowManagers) Task(ctx context.Context, _ ag.Key, replica string, _ ag.P
 		}
 	case t.Member != nil:
 		if err := agops.MakeMember(
-			ctx, conn{m.w.server(replica)}, clock.RealClock{}, *t.Member, m.w.policy.Timing.Q, "", func(string) {},
+			ctx, conn{m.w.server(replica)}, clock.RealClock{}, *t.Member, m.w.policy.Timing.StatementTimeout, "",
+			func(string) {},
 		); err != nil {
 			return ag.TaskAnswer{}, err
 		}

@@ -44,7 +44,7 @@ func planGroup(
 
 	if why := whyContainmentDiffers(policy, members); why != "" && !authority.Exists {
 		draft.addBlock(reasonNotInitialized, members[0].Name, "group %s exists on the volumes, and %s",
-			policy.Group, why)
+			policy.GroupName, why)
 
 		return
 	}
@@ -62,7 +62,7 @@ func planGroup(
 	case len(primaries) > 1:
 		draft.addBlock(reasonNoPrimary, "",
 			"%s say PRIMARY of group %s and there is no record of which one it is: take all but one offline",
-			joinNames(primaries), policy.Group)
+			joinNames(primaries), policy.GroupName)
 	case authority.Exists && isCreationGraceOver(memory, authority, members[0].Name, now):
 		// The first primary restarted before a pass saw it as PRIMARY. It is recorded as the last
 		// primary, so that the decision promotes it again.
@@ -103,8 +103,8 @@ func planAdoptionWithoutPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.
 			"If SQL Server refuses that (Msg 41142 or 47122), you can accept the loss of all "+
 			"that %s lacks and "+
 			"replace FAILOVER with FORCE_FAILOVER_ALLOW_DATA_LOSS. Run there: %s",
-		policy.Group, joinNames(members), obstacle, candidate.Name, whyCandidate, candidate.Name,
-		tsql.FailoverManually(policy.Group))
+		policy.GroupName, joinNames(members), obstacle, candidate.Name, whyCandidate, candidate.Name,
+		tsql.FailoverManually(policy.GroupName))
 }
 
 // compareAsPrimary orders two replicas so that the better candidate for primary is the greater one. A witness has no
@@ -148,7 +148,7 @@ func whyNotAdoptable(policy ag.Policy, snapshot ag.Snapshot, members []*ag.Repli
 			continue // This replica was removed, and its volume has the configuration from before that.
 		}
 
-		for _, configured := range member.Local.Configured {
+		for _, configured := range member.Local.ConfiguredReplicas {
 			if configured.Mode == ag.ModeSynchronous && !isSynchronousInSpec(policy, configured.Server) {
 				return configured.Server + ", which is synchronous by the configuration of " + member.Name +
 					", is not so in the spec"
@@ -219,7 +219,7 @@ func planCreation(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, auth
 		return
 	}
 
-	isGranted := authority.Exists && authority.Holder.Same(run) && isCreatingGroup(authority)
+	isGranted := authority.Exists && authority.Holder.IsSameRun(run) && isCreatingGroup(authority)
 	if !isGranted {
 		next := firstGrant(policy, snapshot, authority, run)
 		draft.addStep(SetupStep{kind: stepGrant, replica: first.Name, nextRecord: &next})
@@ -281,7 +281,7 @@ func describeReach(reach ag.Reach) string {
 // runOf returns the current run of a replica. It returns false if the replica's instance manager has not reported one.
 func runOf(replica *ag.Replica) (ag.Run, bool) {
 	run := decide.RunOf(replica)
-	return run, !run.Zero()
+	return run, !run.IsEmpty()
 }
 
 // firstGrant returns the record that grants the Lease to the replica that will create the group. Its commit rule has
@@ -300,8 +300,8 @@ func firstGrant(policy ag.Policy, snapshot ag.Snapshot, authority ag.Authority, 
 			Phase:  ag.PhaseCreating,
 			Target: run.Replica,
 		},
-		Rule:  ag.CommitRule{Number: rule, Set: []ag.Member{ruleMemberOf(snapshot, run.Replica)}},
-		Notes: &ag.Notes{Term: ag.EpochInfo{Epoch: epoch}},
+		CommitRule: ag.CommitRule{Number: rule, Members: []ag.Member{ruleMemberOf(snapshot, run.Replica)}},
+		Notes:      &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: epoch}},
 	}
 }
 
@@ -309,7 +309,7 @@ func firstGrant(policy ag.Policy, snapshot ag.Snapshot, authority ag.Authority, 
 // an instance manager has seen (R4).
 func nextEpochAndRule(snapshot ag.Snapshot, authority ag.Authority) (epoch, rule int64) {
 	epoch = authority.Epoch
-	rule = authority.Rule.Number
+	rule = authority.CommitRule.Number
 	for _, r := range snapshot.Replicas {
 		epoch = max(epoch, r.Manager.HighestEpoch)
 		rule = max(rule, r.Manager.HighestRule)
@@ -338,10 +338,10 @@ func planConfirmation(
 	primary *ag.Replica,
 ) {
 	switch {
-	case policy.External != primary.Local.External:
+	case policy.IsClusterTypeExternal != primary.Local.IsClusterTypeExternal:
 		draft.addBlock(reasonNotInitialized, primary.Name,
 			"group %s exists on %s with another cluster type than the spec's: it cannot be changed",
-			policy.Group, primary.Name)
+			policy.GroupName, primary.Name)
 	case authority.Exists && isCreatingGroup(authority):
 		next := recordAfterCreation(authority, primary.Name, primary.Local.GroupID)
 		draft.addStep(SetupStep{kind: stepConfirm, replica: primary.Name, nextRecord: &next})
@@ -386,20 +386,20 @@ func recordForAdoption(
 		AGUID:        policy.UID,
 		Holder:       run,
 		Epoch:        epoch,
-		Rule:         ag.CommitRule{Number: rule},
+		CommitRule:   ag.CommitRule{Number: rule},
 		LastPrimary:  primary.Name,
 		GroupID:      primary.Local.GroupID,
 		NoWriteLease: !primary.Local.LeaseEnabled,
 		// New notes replace those of an earlier resource, whose epoch may be the same.
-		Notes: &ag.Notes{Term: ag.EpochInfo{Epoch: epoch}},
+		Notes: &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: epoch}},
 	}
 	for _, declared := range policy.Replicas {
 		if declared.Name != primary.Name && declared.Mode != ag.ModeConfigurationOnly {
-			record.Notes.Unchecked = append(record.Notes.Unchecked, declared.Name)
+			record.Notes.UncheckedReplicas = append(record.Notes.UncheckedReplicas, declared.Name)
 		}
 	}
 
-	for _, configured := range primary.Local.Configured {
+	for _, configured := range primary.Local.ConfiguredReplicas {
 		if configured.Mode != ag.ModeSynchronous {
 			continue
 		}
@@ -412,9 +412,9 @@ func recordForAdoption(
 			}
 		}
 
-		record.Rule.Set = append(record.Rule.Set, ruleMemberOf(snapshot, name))
+		record.CommitRule.Members = append(record.CommitRule.Members, ruleMemberOf(snapshot, name))
 		if name != primary.Name {
-			record.Stale = append(record.Stale, name)
+			record.StaleReplicas = append(record.StaleReplicas, name)
 		}
 	}
 
@@ -458,9 +458,16 @@ func planMembers(
 
 	// Without cluster type EXTERNAL, the setup applies the spec's number of required secondaries, once that many
 	// are synchronized.
-	requirementDiffers := policy.K >= 0 && primary.Local.RequiredToCommit != policy.K
-	if !policy.External && requirementDiffers && countSynchronized(snapshot, primary.Name) >= int(policy.K) {
-		draft.addStep(SetupStep{kind: stepCommitRule, replica: primary.Name, requiredSecondaries: policy.K})
+	requirementDiffers := policy.ExplicitRequiredSecondaries >= 0 &&
+		primary.Local.RequiredToCommit != policy.ExplicitRequiredSecondaries
+	if !policy.IsClusterTypeExternal &&
+		requirementDiffers &&
+		countSynchronized(snapshot, primary.Name) >= int(policy.ExplicitRequiredSecondaries) {
+		draft.addStep(SetupStep{
+			kind:                stepCommitRule,
+			replica:             primary.Name,
+			requiredSecondaries: policy.ExplicitRequiredSecondaries,
+		})
 	}
 }
 
@@ -501,7 +508,7 @@ func undisputedPrimary(snapshot ag.Snapshot, authority ag.Authority) *ag.Replica
 	primary := snapshot.Find(primaries[0])
 	run, ok := runOf(primary)
 
-	holdsLease := ok && authority.Exists && authority.Holder.Same(run)
+	holdsLease := ok && authority.Exists && authority.Holder.IsSameRun(run)
 	if !holdsLease || authority.Operation != nil {
 		return nil
 	}
@@ -540,7 +547,7 @@ func planMember(
 		draft.addWait("%s does not answer (%s)", replica.Name, describeReach(replica.Local.Reach))
 	case modeDiffers && isCopyAbandoned(snapshot, primary, replica):
 		draft.addWait("%s is asynchronous until its volume is replaced", replica.Name)
-	case modeDiffers && policy.External && !isNearlyCaughtUp(primary, replica):
+	case modeDiffers && policy.IsClusterTypeExternal && !isNearlyCaughtUp(primary, replica):
 		draft.addWait("%s is asynchronous until its copies have caught up", replica.Name)
 	case modeDiffers:
 		draft.addStep(SetupStep{kind: stepMode, replica: replica.Name, mode: replica.Mode})
@@ -614,7 +621,7 @@ func shouldBecomeAsynchronous(
 // if there are databases to copy. In the commit rule, it would have to respond before any replica is promoted,
 // although it knows no commits yet.
 func initialMode(policy ag.Policy, primary, replica *ag.Replica) ag.Mode {
-	if policy.External && replica.Mode == ag.ModeSynchronous && len(primary.Local.Databases) > 0 {
+	if policy.IsClusterTypeExternal && replica.Mode == ag.ModeSynchronous && len(primary.Local.Databases) > 0 {
 		return ag.ModeAsynchronous
 	}
 
@@ -629,7 +636,7 @@ func shouldLeaveRuleForReseed(
 	authority ag.Authority,
 	primary, replica *ag.Replica,
 ) bool {
-	if !policy.External || len(primary.Local.Databases) == 0 || primary.Manager.Level < ag.LevelTasks {
+	if !policy.IsClusterTypeExternal || len(primary.Local.Databases) == 0 || primary.Manager.Level < ag.LevelTasks {
 		return false
 	}
 
@@ -638,7 +645,7 @@ func shouldLeaveRuleForReseed(
 	}
 
 	remaining := 0
-	for _, configured := range primary.Local.Configured {
+	for _, configured := range primary.Local.ConfiguredReplicas {
 		if configured.Mode == ag.ModeSynchronous && !strings.EqualFold(configured.Server, replica.Name) {
 			remaining++
 		}
@@ -653,7 +660,7 @@ func shouldLeaveRuleForReseed(
 	}
 
 	// The number of required secondaries must be the same with and without the replica.
-	want := lease.RuleSpec{K: policy.K}
+	want := lease.RuleSpec{K: policy.ExplicitRequiredSecondaries}
 
 	return lease.TargetK(want, remaining) == lease.TargetK(want, remaining+1)
 }
@@ -704,12 +711,14 @@ func isNearlyCaughtUp(primary, replica *ag.Replica) bool {
 	}
 
 	for _, original := range primary.Local.Databases {
-		i := slices.IndexFunc(replica.Remote.Databases, func(db ag.Database) bool { return db.Name == original.Name })
+		i := slices.IndexFunc(replica.SeenByPrimary.Databases, func(db ag.Database) bool {
+			return db.Name == original.Name
+		})
 		if i < 0 {
 			return false
 		}
 
-		db := replica.Remote.Databases[i]
+		db := replica.SeenByPrimary.Databases[i]
 		isSynchronizing := db.Sync == ag.SyncSynchronizing || db.Sync == ag.SyncSynchronized
 		receivesLog := db.Joined && !db.Suspended && isSynchronizing
 		lags := db.SendQueueKB > 0 && (db.LagUnknown || db.LagSeconds >= maxJoinLagSeconds)
@@ -732,15 +741,15 @@ func planLeave(
 	primary, replica *ag.Replica,
 ) {
 	configured := configurationOf(primary, replica.Name)
-	isYetToBeAdded := configured == nil && !policy.Leaves(replica.Name)
+	isYetToBeAdded := configured == nil && !policy.IsBeingRemoved(replica.Name)
 	isSynchronous := configured != nil && configured.Mode == ag.ModeSynchronous
 
-	if isYetToBeAdded || isSynchronous || !authority.Rule.Has(replica.Name) {
+	if isYetToBeAdded || isSynchronous || !authority.CommitRule.Has(replica.Name) {
 		return
 	}
 
 	synchronized := 0
-	for _, member := range authority.Rule.Set {
+	for _, member := range authority.CommitRule.Members {
 		if member.Replica == replica.Name || member.Replica == primary.Name {
 			continue
 		}
@@ -750,16 +759,18 @@ func planLeave(
 		}
 	}
 
-	if synchronized < int(authority.Rule.K) && !draft.omit.Has(ag.RuleLeaveBeforeRemoval) {
+	if synchronized < int(authority.CommitRule.RequiredSecondaries) && !draft.omit.Has(ag.RuleLeaveBeforeRemoval) {
 		draft.addWait("%s stays in the commit rule until %d of the others are SYNCHRONIZED (R17)",
-			replica.Name, authority.Rule.K)
+			replica.Name, authority.CommitRule.RequiredSecondaries)
 
 		return
 	}
 
 	next := authority.Clone()
-	next.Rule.Number++
-	next.Rule.Set = slices.DeleteFunc(next.Rule.Set, func(m ag.Member) bool { return m.Replica == replica.Name })
+	next.CommitRule.Number++
+	next.CommitRule.Members = slices.DeleteFunc(next.CommitRule.Members, func(m ag.Member) bool {
+		return m.Replica == replica.Name
+	})
 	draft.addStep(SetupStep{kind: stepLeaveRule, replica: replica.Name, nextRecord: &next})
 }
 
@@ -767,7 +778,7 @@ func planLeave(
 // group without databases, a connection is enough.
 func countsForCommits(primary, replica *ag.Replica) bool {
 	groupIsEmpty := len(primary.Local.Databases) == 0 &&
-		!slices.ContainsFunc(primary.Local.UserDatabases, func(db ag.UserDatabase) bool { return db.Grouped })
+		!slices.ContainsFunc(primary.Local.UserDatabases, func(db ag.UserDatabase) bool { return db.InGroup })
 
 	return isSynchronized(replica) || (groupIsEmpty && isConnected(replica))
 }
@@ -792,11 +803,11 @@ func countSynchronized(snapshot ag.Snapshot, primary string) int {
 
 // isSynchronized reports whether the primary sees copies on a secondary, and all of them as SYNCHRONIZED.
 func isSynchronized(replica *ag.Replica) bool {
-	if !isConnected(replica) || len(replica.Remote.Databases) == 0 {
+	if !isConnected(replica) || len(replica.SeenByPrimary.Databases) == 0 {
 		return false
 	}
 
-	return !slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
+	return !slices.ContainsFunc(replica.SeenByPrimary.Databases, func(db ag.Database) bool {
 		return db.Sync != ag.SyncSynchronized
 	})
 }

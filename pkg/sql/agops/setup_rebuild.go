@@ -15,15 +15,15 @@ func databasesFromStore(policy ag.Policy, snapshot ag.Snapshot, primary, replica
 		return nil
 	}
 
-	return primary.Manager.Seeds.Large
+	return primary.Manager.Seeds.FromStore
 }
 
 // holdsLog reports whether the primary may still keep log for the copies of an empty replica. Only REMOVE
 // REPLICA is known to end that.
 func holdsLog(replica *ag.Replica) bool {
 	return IsBlank(replica) &&
-		replica.Remote != nil &&
-		slices.ContainsFunc(replica.Remote.Databases, func(d ag.Database) bool { return d.Joined })
+		replica.SeenByPrimary != nil &&
+		slices.ContainsFunc(replica.SeenByPrimary.Databases, func(d ag.Database) bool { return d.Joined })
 }
 
 // databaseWithStoppedSeeding returns a database that must not be seeded to the replica, because that would fill the
@@ -47,12 +47,12 @@ func databaseWithStoppedSeeding(snapshot ag.Snapshot, primary, replica *ag.Repli
 func isLogHeldByJoinedCopy(snapshot ag.Snapshot, database, seedingTarget string) bool {
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
-		if replica.Remote == nil {
+		if replica.SeenByPrimary == nil {
 			continue
 		}
 
-		for _, db := range replica.Remote.Databases {
-			receivesNoLog := replica.Name == seedingTarget || !replica.Remote.Connected || db.Suspended
+		for _, db := range replica.SeenByPrimary.Databases {
+			receivesNoLog := replica.Name == seedingTarget || !replica.SeenByPrimary.Connected || db.Suspended
 			if db.Name == database && db.Joined && receivesNoLog {
 				return true
 			}

@@ -27,7 +27,7 @@ func planRedial(draft *draftPlan, memory ag.Memory, snapshot ag.Snapshot, primar
 			continue
 		}
 
-		if replica.Remote == nil || replica.Remote.Seeding || replica.Reverting() {
+		if replica.SeenByPrimary == nil || replica.SeenByPrimary.Seeding || replica.Reverting() {
 			return
 		}
 
@@ -35,7 +35,7 @@ func planRedial(draft *draftPlan, memory ag.Memory, snapshot ag.Snapshot, primar
 			continue
 		}
 
-		if replica.Remote.Connected {
+		if replica.SeenByPrimary.Connected {
 			connected++
 		} else if respondsWithoutGroup(replica) &&
 			isUnfinished(memory.Setup, SetupStep{kind: stepJoin, replica: replica.Name}) {

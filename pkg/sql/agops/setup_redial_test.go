@@ -33,7 +33,7 @@ func TestThePrimarysEndpointIsRestartedForAJoinOnlyWhileItCostsNothing(t *testin
 			want:   0,
 		},
 		"a seeding runs": {
-			change: func(r []ag.Replica, _ *ag.Memory) { r[1].Remote.Seeding = true },
+			change: func(r []ag.Replica, _ *ag.Memory) { r[1].SeenByPrimary.Seeding = true },
 			want:   0,
 		},
 		"a copy reverts": {
@@ -42,9 +42,9 @@ func TestThePrimarysEndpointIsRestartedForAJoinOnlyWhileItCostsNothing(t *testin
 			},
 			want: 0,
 		},
-		"another one is not known": {change: func(r []ag.Replica, _ *ag.Memory) { r[1].Remote = nil }, want: 0},
+		"another one is not known": {change: func(r []ag.Replica, _ *ag.Memory) { r[1].SeenByPrimary = nil }, want: 0},
 		"commits do not need it": {
-			change: func(r []ag.Replica, _ *ag.Memory) { r[0].Local.Configured[2].Mode = ag.ModeAsynchronous },
+			change: func(r []ag.Replica, _ *ag.Memory) { r[0].Local.ConfiguredReplicas[2].Mode = ag.ModeAsynchronous },
 			want:   0,
 		},
 		"the join was not tried":    {change: func(_ []ag.Replica, m *ag.Memory) { m.Setup = nil }, want: 0},
@@ -54,14 +54,14 @@ func TestThePrimarysEndpointIsRestartedForAJoinOnlyWhileItCostsNothing(t *testin
 		r := []ag.Replica{
 			{Name: "a", Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary, RequiredToCommit: 2}},
 			{
-				Name:   "b",
-				Local:  ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary},
-				Remote: &ag.Remote{Connected: true},
+				Name:          "b",
+				Local:         ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary},
+				SeenByPrimary: &ag.Remote{Connected: true},
 			},
-			{Name: "c", Local: ag.Local{Reach: ag.ReachOK, Role: ag.RoleNone}, Remote: &ag.Remote{}},
+			{Name: "c", Local: ag.Local{Reach: ag.ReachOK, Role: ag.RoleNone}, SeenByPrimary: &ag.Remote{}},
 		}
 		for i := range r {
-			r[0].Local.Configured = append(r[0].Local.Configured, ag.ConfiguredReplica{
+			r[0].Local.ConfiguredReplicas = append(r[0].Local.ConfiguredReplicas, ag.ConfiguredReplica{
 				Server: r[i].Name,
 				Mode:   ag.ModeSynchronous,
 			})

@@ -30,7 +30,7 @@ func TestNoGroupIsCreatedUntilTheDataIsBack(t *testing.T) {
 		l.Endpoint = ag.EndpointMissing
 
 		plan := new(Setup).Plan(
-			ag.Policy{Group: "ag1", Restoring: c.restoring}, ag.Memory{}, snap, ag.Authority{}, nil, time.Now(),
+			ag.Policy{GroupName: "ag1", Restoring: c.restoring}, ag.Memory{}, snap, ag.Authority{}, nil, time.Now(),
 		)
 		if (plan.Step != nil) != c.planned {
 			t.Errorf("%+v: got the step %v", c, plan.Step)
@@ -42,11 +42,13 @@ func TestRestoredDatabasesJoinWithoutADeclaration(t *testing.T) {
 	t.Parallel()
 	primary := &ag.Replica{
 		Name:    "ag1-0",
-		Manager: ag.ManagerStatus{Recovered: []string{"orders", "dropped", "declared"}},
+		Manager: ag.ManagerStatus{RecoveredDatabases: []string{"orders", "dropped", "declared"}},
 	}
 	primary.Local.UserDatabases = []ag.UserDatabase{{Name: "orders"}, {Name: "declared"}, {Name: "other"}}
 	d := &draftPlan{}
-	planDatabases(d, ag.Policy{OwnObjects: []string{"declared"}}, ag.Memory{}, ag.Snapshot{}, primary, nil, time.Now())
+	planDatabases(
+		d, ag.Policy{DatabasesWithObjects: []string{"declared"}}, ag.Memory{}, ag.Snapshot{}, primary, nil, time.Now(),
+	)
 
 	if want := []SetupStep{{
 		kind:     stepAddDatabase,
@@ -68,7 +70,7 @@ func TestANewNameInTheSpecWaitsForAnObjectOfTheSameManifest(t *testing.T) {
 	run := ag.Run{Replica: "ag1-0", PodUID: "p", Nonce: "n"}
 	primary.Manager = ag.ManagerStatus{Reach: ag.ReachOK, PodUID: "p", Nonce: "n"}
 	for generation, want := range map[int64]int64{1: 0, 2: 5} {
-		p := ag.Policy{External: true, Generation: generation, Databases: []string{"both"}}
+		p := ag.Policy{IsClusterTypeExternal: true, Generation: generation, Databases: []string{"both"}}
 		m := ag.Memory{Initialized: true}
 		for second := range want + 1 {
 			plan := new(Setup).Plan(

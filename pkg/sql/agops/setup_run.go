@@ -68,7 +68,7 @@ func (s *Setup) runRecordStep(ctx context.Context, store Store, report *Report, 
 		result.Authority = &stored
 	}
 
-	group := report.Policy.Group
+	group := report.Policy.GroupName
 
 	switch step.kind {
 	case stepGrant:
@@ -169,10 +169,10 @@ func (s *Setup) makeMember(ctx context.Context, report *Report, step SetupStep) 
 	observed := report.Snapshot.Find(step.replica)
 
 	task := ag.MemberTask{
-		Group:        report.Policy.Group,
-		External:     report.Policy.External,
+		Group:        report.Policy.GroupName,
+		External:     report.Policy.IsClusterTypeExternal,
 		Create:       step.kind == stepCreate,
-		LeaseSeconds: int64(report.Policy.LeaseFor(observed) / time.Second),
+		LeaseSeconds: int64(report.Policy.WriteLeaseFor(observed) / time.Second),
 		Replica: ag.ConfiguredReplica{
 			Server:     step.replica,
 			Mode:       declared.Mode,
@@ -185,13 +185,13 @@ func (s *Setup) makeMember(ctx context.Context, report *Report, step SetupStep) 
 	if s.Tasks == nil || observed == nil || observed.Manager.Level < ag.LevelTasks {
 		return s.withSession(ctx, report, step.replica, createTimeout,
 			func(ctx context.Context, conn mssql.Conn) error {
-				return MakeMember(ctx, conn, s.Clock, task, report.Policy.Timing.Q, "", func(string) {})
+				return MakeMember(ctx, conn, s.Clock, task, report.Policy.Timing.StatementTimeout, "", func(string) {})
 			})
 	}
 
 	if primary := report.Snapshot.Find(s.primaryName(report)); primary != nil && !task.Create {
 		task.NoSeeding = databaseWithStoppedSeeding(report.Snapshot, primary, observed) != ""
-		if observed.Remote == nil || !observed.Remote.Seeding {
+		if observed.SeenByPrimary == nil || !observed.SeenByPrimary.Seeding {
 			task.FromStore = databasesFromStore(report.Policy, report.Snapshot, primary, observed)
 		}
 	}
@@ -322,15 +322,15 @@ func (s *Setup) alterReplica(ctx context.Context, report *Report, step SetupStep
 		// The statement expires, because after a delay the primary's instance manager may have concluded that the
 		// newly recorded replica has left the commit rule.
 		guard := tsql.Guard{
-			Group: report.Policy.Group,
-			Until: serverNow.Add(report.Policy.Timing.Q),
+			Group: report.Policy.GroupName,
+			Until: serverNow.Add(report.Policy.Timing.StatementTimeout),
 			Roles: []ag.Role{ag.RolePrimary},
 		}
 		if step.kind == stepAddReplica {
 			added := replicaSpec(report.Policy, step.replica)
 			added.Mode = step.mode
 
-			return mssql.ExecGuarded(ctx, conn, tsql.AddReplica(guard, report.Policy.External, added))
+			return mssql.ExecGuarded(ctx, conn, tsql.AddReplica(guard, report.Policy.IsClusterTypeExternal, added))
 		}
 
 		return mssql.ExecGuarded(ctx, conn, tsql.ModifyReplicaMode(guard, step.replica, step.mode))
@@ -345,7 +345,7 @@ func (s *Setup) releaseFromCommitRule(ctx context.Context, report *Report, step 
 
 	// An instance manager of release 0.1.0 takes no tasks.
 	takesTasks := s.Tasks != nil && primary != nil && primary.Manager.Level >= ag.LevelTasks
-	if !takesTasks || !report.Policy.External || s.Omit.Has(ag.FeatureStepAside) {
+	if !takesTasks || !report.Policy.IsClusterTypeExternal || s.Omit.Has(ag.FeatureStepAside) {
 		return nil
 	}
 
@@ -370,17 +370,19 @@ func (s *Setup) recordRuleMember(
 	markStale bool,
 ) (ag.Authority, error) {
 	next := report.Authority.Clone()
-	next.Rule.Number++
+	next.CommitRule.Number++
 
 	member := ruleMemberOf(report.Snapshot, step.replica)
-	if i := slices.IndexFunc(next.Rule.Set, func(m ag.Member) bool { return m.Replica == member.Replica }); i >= 0 {
-		next.Rule.Set[i] = member
+	if i := slices.IndexFunc(next.CommitRule.Members, func(m ag.Member) bool {
+		return m.Replica == member.Replica
+	}); i >= 0 {
+		next.CommitRule.Members[i] = member
 	} else {
-		next.Rule.Set = append(next.Rule.Set, member)
+		next.CommitRule.Members = append(next.CommitRule.Members, member)
 	}
 
-	if markStale && !slices.Contains(next.Stale, step.replica) {
-		next.Stale = append(next.Stale, step.replica)
+	if markStale && !slices.Contains(next.StaleReplicas, step.replica) {
+		next.StaleReplicas = append(next.StaleReplicas, step.replica)
 	}
 
 	stored, err := swapRecord(ctx, store, report, report.Authority, ag.Swap{Next: next, Why: step.String()})
@@ -399,10 +401,10 @@ func (s *Setup) joinReplica(ctx context.Context, store Store, report *Report, st
 
 	result := SetupResult{}
 
-	isRecorded := slices.Contains(report.Authority.Rule.Set, ruleMemberOf(report.Snapshot, step.replica))
+	isRecorded := slices.Contains(report.Authority.CommitRule.Members, ruleMemberOf(report.Snapshot, step.replica))
 	if step.mode == ag.ModeSynchronous && !isRecorded {
 		// A replica that is in the rule with another PVC has lost its copies.
-		markStale := report.Authority.Rule.Has(step.replica)
+		markStale := report.Authority.CommitRule.Has(step.replica)
 
 		stored, err := s.recordRuleMember(ctx, store, report, step, markStale)
 		if err != nil {
@@ -414,7 +416,7 @@ func (s *Setup) joinReplica(ctx context.Context, store Store, report *Report, st
 
 	err := s.makeMember(ctx, report, step)
 	if err == nil {
-		result.Events = normalEvent(eventJoined, "%s has joined group %s", step.replica, report.Policy.Group)
+		result.Events = normalEvent(eventJoined, "%s has joined group %s", step.replica, report.Policy.GroupName)
 	}
 
 	return result, err
@@ -422,13 +424,13 @@ func (s *Setup) joinReplica(ctx context.Context, store Store, report *Report, st
 
 func (s *Setup) setReadable(ctx context.Context, report *Report, step SetupStep) error {
 	return s.execOnPrimary(ctx, report,
-		tsql.ModifyReplicaReadable(report.Policy.Group, replicaSpec(report.Policy, step.replica)))
+		tsql.ModifyReplicaReadable(report.Policy.GroupName, replicaSpec(report.Policy, step.replica)))
 }
 
 func (s *Setup) setCommitRule(ctx context.Context, report *Report, step SetupStep) error {
 	return s.execOnPrimary(ctx, report,
 		tsql.SetCommitRule(tsql.Guard{
-			Group: report.Policy.Group,
+			Group: report.Policy.GroupName,
 			Roles: []ag.Role{ag.RolePrimary},
 		}, step.requiredSecondaries))
 }

@@ -39,7 +39,7 @@ func scalingOf(policy ag.Policy, memory ag.Memory, snapshot ag.Snapshot, authori
 // withReplicas starts the list of replicas in the memory of a group that has just been created.
 func withReplicas(memory ag.Memory, policy ag.Policy) ag.Memory {
 	if memory.Initialized && len(memory.Replicas) == 0 {
-		memory.Replicas = policy.Known
+		memory.Replicas = policy.KnownReplicas
 	}
 
 	return memory
@@ -138,7 +138,7 @@ func planScaling(draft *draftPlan, group scaling.Group, replica *ag.Replica) (ha
 		return false // The replica loses that mark only as a full member.
 	case group.IsNeededAsSubstitute(replica):
 		return false // The replica becomes synchronous again, and enters the commit rule as a new one does (R16).
-	case group.Policy.Leaves(replica.Name):
+	case group.Policy.IsBeingRemoved(replica.Name):
 		return !mustRejoinForQuorum(group, configured, replica)
 	case configured != nil && mustBeRemovedBeforeRestore(group, configured, replica):
 		step := SetupStep{kind: stepRemove, replica: replica.Name} // It is then added like a new replica.
@@ -167,7 +167,7 @@ func planScaling(draft *draftPlan, group scaling.Group, replica *ag.Replica) (ha
 
 // mayHoldLostCommits reports whether the record marks a replica as possibly having commits that a forced failover lost.
 func mayHoldLostCommits(authority ag.Authority, replica string) bool {
-	return authority.Notes != nil && slices.Contains(authority.Notes.MayHoldMore, replica)
+	return authority.Notes != nil && slices.Contains(authority.Notes.LostCommitHolders, replica)
 }
 
 // mustRejoinForQuorum reports whether a replica that is to be removed, and has lost its volume, joins again first. It
@@ -202,13 +202,13 @@ func (s *Setup) removeReplica(ctx context.Context, report *Report, step SetupSte
 
 	return s.withSession(ctx, report, primary.Name, statementTimeout, func(ctx context.Context, conn mssql.Conn) error {
 		guard := tsql.Guard{
-			Group:    report.Policy.Group,
+			Group:    report.Policy.GroupName,
 			Until:    primary.Local.At.Add(statementTimeout),
 			Roles:    []ag.Role{ag.RolePrimary},
 			Sequence: primary.Local.Sequence,
 		}
 
-		err := mssql.ExecGuarded(ctx, conn, guard.Wrap(tsql.RemoveReplica(report.Policy.Group, step.replica)))
+		err := mssql.ExecGuarded(ctx, conn, guard.Wrap(tsql.RemoveReplica(report.Policy.GroupName, step.replica)))
 		if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrGuard {
 			return &ag.Error{Kind: ag.ErrUnreachable, Message: "the configuration of the group has just changed"}
 		}
@@ -229,7 +229,7 @@ func (s *Setup) dropGroup(ctx context.Context, report *Report, step SetupStep) e
 			}
 		}
 
-		return mssql.ExecGuarded(ctx, conn, tsql.DropFormerGroup(report.Policy.Group, server.At.Add(createTimeout)))
+		return mssql.ExecGuarded(ctx, conn, tsql.DropFormerGroup(report.Policy.GroupName, server.At.Add(createTimeout)))
 	})
 }
 
@@ -252,7 +252,7 @@ func (s *Setup) dropTrustInReplica(ctx context.Context, report *Report, step Set
 
 	return SetupResult{
 		Events: normalEvent(ag.EventReplicaRemoved, "removed %s from group %s; its volumes are kept",
-			step.replica, report.Policy.Group),
+			step.replica, report.Policy.GroupName),
 	}, nil
 }
 
@@ -284,7 +284,7 @@ func forgetReplica(report *Report, step SetupStep) SetupResult {
 		Reason: ag.EventReplicaRemoved,
 		Message: fmt.Sprintf(
 			"removed %s from group %s; its volumes are kept. Other replicas may still trust its certificate %s%s_*: %s",
-			step.replica, report.Policy.Group, certificatePrefix, step.replica,
+			step.replica, report.Policy.GroupName, certificatePrefix, step.replica,
 			cmp.Or(RemovalFailure(report.Memory, step.replica), "no answer was recorded")),
 	}}}
 }
@@ -293,7 +293,7 @@ func forgetReplica(report *Report, step SetupStep) SetupResult {
 // replica needs no exchange of certificates.
 func (s *Setup) isRemoved(report *Report, replica string) bool {
 	primary := report.Snapshot.Find(s.primaryName(report))
-	return primary != nil && report.Policy.Leaves(replica) && primary.IsMissingFromConfiguration(replica)
+	return primary != nil && report.Policy.IsBeingRemoved(replica) && primary.IsMissingFromConfiguration(replica)
 }
 
 // forgetReleased takes a replica out of the memory after the last step of its removal. Replicas are removed from the
@@ -315,7 +315,7 @@ func isOutdatedCopy(report *Report, step SetupStep, refusal error) bool {
 	failure := mssql.AsError(refusal)
 	lacksLog := failure != nil && failure.Kind == ag.ErrPerson && strings.Contains(failure.Message, advice.LacksLog)
 
-	return lacksLog && report.Memory.Returning(step.replica)
+	return lacksLog && report.Memory.MayHaveOldVolume(step.replica)
 }
 
 // reseedOutdated drops a copy for which [isOutdatedCopy] holds, and has the database seeded.

@@ -37,7 +37,7 @@ func TestAReplicaWithANewVolumeLeavesOnlyWhenTheOthersCanSpareIt(t *testing.T) {
 				Name:  "a",
 				Local: ag.Local{Role: ag.RolePrimary, RequiredToCommit: 1, Databases: copies(ag.SyncSynchronized)},
 			},
-			{Name: "b", Local: ag.Local{Role: ag.RoleSecondary}, Remote: &tt.other},
+			{Name: "b", Local: ag.Local{Role: ag.RoleSecondary}, SeenByPrimary: &tt.other},
 			{
 				Name:  "c",
 				Local: ag.Local{Role: ag.RoleNone, ServerName: "c", HADR: true, Endpoint: ag.EndpointStarted},
@@ -47,16 +47,18 @@ func TestAReplicaWithANewVolumeLeavesOnlyWhenTheOthersCanSpareIt(t *testing.T) {
 		var auth ag.Authority
 		for i := range r {
 			r[i].Mode, r[i].Local.Reach, r[i].Manager.Level = ag.ModeSynchronous, ag.ReachOK, ag.ManagerLevel
-			r[0].Local.Configured = append(r[0].Local.Configured, ag.ConfiguredReplica{
+			r[0].Local.ConfiguredReplicas = append(r[0].Local.ConfiguredReplicas, ag.ConfiguredReplica{
 				Server: r[i].Name,
 				Mode:   ag.ModeSynchronous,
 			})
-			auth.Rule.Set = append(auth.Rule.Set, ag.Member{Replica: r[i].Name, PVCUID: "first"})
+			auth.CommitRule.Members = append(auth.CommitRule.Members, ag.Member{Replica: r[i].Name, PVCUID: "first"})
 		}
 
 		d := &draftPlan{}
 		planMember(
-			d, ag.Policy{External: true, K: -1, Required: tt.required}, ag.Snapshot{Replicas: r}, auth, &r[0], &r[2],
+			d,
+			ag.Policy{IsClusterTypeExternal: true, ExplicitRequiredSecondaries: -1, DurabilityIsRequired: tt.required},
+			ag.Snapshot{Replicas: r}, auth, &r[0], &r[2],
 		)
 
 		if len(d.steps) != 1 || d.steps[0].kind != tt.want {

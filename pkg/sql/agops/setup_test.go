@@ -58,7 +58,7 @@ func check(t *testing.T, w *world) {
 			}
 		}
 
-		if !w.auth.Rule.Has(s.name) {
+		if !w.auth.CommitRule.Has(s.name) {
 			t.Errorf("%s is not in the recorded set", s.name)
 		}
 	}
@@ -248,7 +248,8 @@ func TestAnExistingGroupIsAdoptedAndNotMadeAgain(t *testing.T) {
 		t.Errorf("the group was made again: %q", w.log)
 	}
 
-	if w.auth.Rule.K != 0 || (!slices.Contains(w.auth.Stale, "ag1-1") && index(w, "has caught up") < 0) {
+	if w.auth.CommitRule.RequiredSecondaries != 0 ||
+		(!slices.Contains(w.auth.StaleReplicas, "ag1-1") && index(w, "has caught up") < 0) {
 		t.Errorf("adopted record: %+v", w.auth)
 	}
 }
@@ -291,7 +292,10 @@ func TestAGroupWithoutPrimaryAndWithoutRecordIsAdoptedWhenAllAnswer(t *testing.T
 		w.clock.Step(max(r.Next, time.Second))
 	}
 
-	if !w.auth.Exists || w.auth.Rule.K != 0 || len(w.auth.Rule.Set) != 2 || !w.memory.Initialized {
+	if !w.auth.Exists ||
+		w.auth.CommitRule.RequiredSecondaries != 0 ||
+		len(w.auth.CommitRule.Members) != 2 ||
+		!w.memory.Initialized {
 		t.Errorf("after ten passes: %+v, initialized %v\n%s", w.auth, w.memory.Initialized, strings.Join(w.log, "\n"))
 	}
 
@@ -317,9 +321,9 @@ func TestAServerThatLostItsVolumeJoinsAsStale(t *testing.T) {
 		granted:      map[string]bool{},
 		databases:    map[string]*database{},
 	}
-	for i := range w.auth.Rule.Set {
-		if w.auth.Rule.Set[i].Replica == "ag1-2" {
-			w.auth.Rule.Set[i].PVCUID = "the lost one"
+	for i := range w.auth.CommitRule.Members {
+		if w.auth.CommitRule.Members[i].Replica == "ag1-2" {
+			w.auth.CommitRule.Members[i].PVCUID = "the lost one"
 		}
 	}
 
@@ -331,8 +335,8 @@ func TestAServerThatLostItsVolumeJoinsAsStale(t *testing.T) {
 		}
 
 		staleSeen = staleSeen ||
-			(slices.Contains(w.auth.Stale, "ag1-2") && s.role == ag.RoleNone) ||
-			slices.Contains(r.Authority.Stale, "ag1-2")
+			(slices.Contains(w.auth.StaleReplicas, "ag1-2") && s.role == ag.RoleNone) ||
+			slices.Contains(r.Authority.StaleReplicas, "ag1-2")
 		if r.Setup.Done && s.role == ag.RoleSecondary {
 			break
 		}
@@ -354,11 +358,11 @@ func TestAReplicaThatIsAddedLaterEntersTheRecordBeforeTheGroup(t *testing.T) {
 	e := w.engine()
 	settle(t, w, e, 60)
 	w.policy.Replicas = append(w.policy.Replicas, ag.ReplicaPolicy{
-		Name:    "ag1-2",
-		Ordinal: 2,
-		Mode:    ag.ModeSynchronous,
-		Auto:    true,
-		URL:     "TCP://ag1-2:5022",
+		Name:         "ag1-2",
+		Ordinal:      2,
+		Mode:         ag.ModeSynchronous,
+		AutoFailover: true,
+		URL:          "TCP://ag1-2:5022",
 	})
 	w.servers = all
 	w.log = nil

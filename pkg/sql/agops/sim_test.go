@@ -93,32 +93,32 @@ func startBenchWith(t *testing.T, readings engine.Readings, n int, databases ...
 		late:    map[string]int{},
 	}
 	b.policy = ag.Policy{
-		Group:         "ag1",
-		UID:           "uid-1",
-		External:      true,
-		AutoFailover:  true,
-		K:             -1,
-		Databases:     databases,
-		Threshold:     10 * time.Second,
-		SwitchoverMax: time.Minute,
-		RelaxAfter:    15 * time.Second,
+		GroupName:                   "ag1",
+		UID:                         "uid-1",
+		IsClusterTypeExternal:       true,
+		AutoFailover:                true,
+		ExplicitRequiredSecondaries: -1,
+		Databases:                   databases,
+		FailoverThreshold:           10 * time.Second,
+		MaxSwitchoverDelay:          time.Minute,
+		RelaxAfter:                  15 * time.Second,
 		Timing: ag.Timing{
-			Renew: 2 * time.Second,
-			Call:  1500 * time.Millisecond,
-			A:     5500 * time.Millisecond,
-			Q:     2 * time.Second,
-			L:     15 * time.Second,
-			M:     1500 * time.Millisecond,
+			RenewInterval:    2 * time.Second,
+			CallTimeout:      1500 * time.Millisecond,
+			ProofValidity:    5500 * time.Millisecond,
+			StatementTimeout: 2 * time.Second,
+			WriteLease:       15 * time.Second,
+			ClockMargin:      1500 * time.Millisecond,
 		},
 	}
 	for i, node := range c.Nodes {
 		b.policy.Replicas = append(b.policy.Replicas, ag.ReplicaPolicy{
-			Name:     node.Name,
-			Ordinal:  i,
-			Mode:     ag.ModeSynchronous,
-			Auto:     true,
-			Readable: true,
-			URL:      node.EndpointURL(),
+			Name:         node.Name,
+			Ordinal:      i,
+			Mode:         ag.ModeSynchronous,
+			AutoFailover: true,
+			Readable:     true,
+			URL:          node.EndpointURL(),
 		})
 		b.asSA(i, append(
 			tsql.OperatorLogin(operatorLogin, operatorPassword, "M4ster;Key{}"),
@@ -173,7 +173,7 @@ func (b *bench) asSA(i int, batches ...string) {
 
 // manage renews the write lease while this replica's run holds the record.
 func (b *bench) manage(ctx context.Context, i int) {
-	tick := time.NewTicker(b.policy.Timing.Renew)
+	tick := time.NewTicker(b.policy.Timing.RenewInterval)
 	defer tick.Stop()
 
 	for {
@@ -192,7 +192,7 @@ func (b *bench) renew(ctx context.Context, i int) {
 
 	holds := b.auth.Holder.Nonce == b.nonce(i) && b.ended[i] == ""
 	if holds {
-		b.auth.Renewals = time.Now().String()
+		b.auth.RenewalStamp = time.Now().String()
 	}
 
 	b.mu.Unlock()
@@ -201,7 +201,7 @@ func (b *bench) renew(ctx context.Context, i int) {
 		return
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, b.policy.Timing.Call)
+	ctx, cancel := context.WithTimeout(ctx, b.policy.Timing.CallTimeout)
 	defer cancel()
 
 	c, err := b.dial(ctx, i, operatorLogin, operatorPassword)
@@ -214,10 +214,10 @@ func (b *bench) renew(ctx context.Context, i int) {
 	now, err := mssql.ServerTime(ctx, c)
 	if err == nil {
 		_ = mssql.ExecGuarded(ctx, c, tsql.RenewWriteLease(tsql.Guard{
-			Group: b.policy.Group,
-			Until: now.Add(b.policy.Timing.Q),
+			Group: b.policy.GroupName,
+			Until: now.Add(b.policy.Timing.StatementTimeout),
 			Roles: []ag.Role{ag.RolePrimary, ag.RoleSecondary, ag.RoleResolving},
-		}, b.policy.Timing.L))
+		}, b.policy.Timing.WriteLease))
 	}
 }
 
@@ -290,11 +290,11 @@ func (b *bench) Swap(_ context.Context, _ ag.Key, before ag.Authority, swap ag.S
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
-	if before.Version != b.auth.Version || (swap.RenewalsMatter && before.Renewals != b.auth.Renewals) {
+	if before.Version != b.auth.Version || (swap.RenewalsMatter && before.RenewalStamp != b.auth.RenewalStamp) {
 		return ag.Authority{}, agops.ErrChanged
 	}
 
-	renewals := b.auth.Renewals
+	renewals := b.auth.RenewalStamp
 	if b.auth.Epoch != swap.Next.Epoch {
 		renewals = ""
 	}
@@ -304,7 +304,7 @@ func (b *bench) Swap(_ context.Context, _ ag.Key, before ag.Authority, swap ag.S
 	b.auth.Exists = true
 	b.auth.AGUID = b.policy.UID
 	b.auth.Version = strconv.Itoa(b.version)
-	b.auth.Renewals = renewals
+	b.auth.RenewalStamp = renewals
 
 	return b.auth.Clone(), nil
 }
@@ -377,7 +377,7 @@ func (b *bench) Status(_ context.Context, _ ag.Key, replica string, pod ag.Pod) 
 		StartedAgo:      time.Hour,
 		HasVolumeLock:   true,
 		HighestEpoch:    b.auth.Epoch,
-		HighestRule:     b.auth.Rule.Number,
+		HighestRule:     b.auth.CommitRule.Number,
 		SealedEpoch:     b.auth.Epoch,
 		LastFailsafeAgo: -1,
 	}, nil
@@ -403,7 +403,7 @@ func (b *bench) Task(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, t 
 	defer func() { _ = c.Close() }()
 
 	if err := agops.MakeMember(
-		ctx, c, clock.RealClock{}, *t.Member, b.policy.Timing.Q, operatorLogin, func(string) {},
+		ctx, c, clock.RealClock{}, *t.Member, b.policy.Timing.StatementTimeout, operatorLogin, func(string) {},
 	); err != nil {
 		return ag.TaskAnswer{State: ag.TaskFailed, Error: mssql.AsError(err)}, nil
 	}
@@ -545,7 +545,7 @@ func inStep(primary string) func(agops.Report) bool {
 			len(p) != 1 ||
 			(primary != "" && p[0] != primary) ||
 			r.Authority.Operation != nil ||
-			len(r.Authority.Unfenced) > 0 {
+			len(r.Authority.UnfencedGrants) > 0 {
 			return false
 		}
 
@@ -563,8 +563,8 @@ func inStep(primary string) func(agops.Report) bool {
 				return false
 			}
 
-			if x.Remote != nil {
-				for _, d := range x.Remote.Databases {
+			if x.SeenByPrimary != nil {
+				for _, d := range x.SeenByPrimary.Databases {
 					if d.Sync != ag.SyncSynchronized {
 						return false
 					}
@@ -579,12 +579,12 @@ func inStep(primary string) func(agops.Report) bool {
 // raise does what the manager of the primary does (R15): ALTER, and record once it is in force.
 func (b *bench) raise(primary int, k int32) {
 	b.t.Helper()
-	b.asSA(primary, tsql.SetCommitRule(tsql.Guard{Group: b.policy.Group, Roles: []ag.Role{ag.RolePrimary}}, k))
+	b.asSA(primary, tsql.SetCommitRule(tsql.Guard{Group: b.policy.GroupName, Roles: []ag.Role{ag.RolePrimary}}, k))
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.version++
-	b.auth.Rule.K = k
-	b.auth.Rule.Number = b.auth.Rule.Number + 1
+	b.auth.CommitRule.RequiredSecondaries = k
+	b.auth.CommitRule.Number = b.auth.CommitRule.Number + 1
 	b.auth.Version = strconv.Itoa(b.version)
 }
 
@@ -723,7 +723,7 @@ func TestOnServersTheTimesOfASeedingAreUTC(t *testing.T) {
 
 		defer func() { _ = c.Close() }()
 
-		results, err := c.Query(t.Context(), tsql.ManagerCopies(b.policy.Group))
+		results, err := c.Query(t.Context(), tsql.ManagerCopies(b.policy.GroupName))
 		if err != nil || len(results) != tsql.ManagerCopiesSets || len(results[2].Rows) == 0 {
 			t.Fatalf("%v: %+v", err, results)
 		}
@@ -749,7 +749,7 @@ func TestOnServersAGroupOfClusterTypeNoneIsMadeAndMoved(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				b := startBenchWith(t, readings, 2, "app")
-				b.policy.External = false
+				b.policy.IsClusterTypeExternal = false
 				e := b.engine()
 				b.until("the group", e, 90*time.Second, inStep("ag1-0"))
 				b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
@@ -809,7 +809,7 @@ func TestOnServersASecondaryComesBackByItself(t *testing.T) {
 		b.kill(2)
 		b.until("the loss to be seen", e, 60*time.Second, func(r agops.Report) bool {
 			x := r.Snapshot.Find("ag1-2")
-			return x.Remote != nil && !x.Remote.Connected
+			return x.SeenByPrimary != nil && !x.SeenByPrimary.Connected
 		})
 		b.start(2)
 		b.until("its return", e, 120*time.Second, inStep("ag1-0"))
@@ -827,10 +827,10 @@ func TestOnServersAReplicaThatLostItsVolumeIsSeededAgain(t *testing.T) {
 		b.replaceVolume(2)
 		b.until("its copy to be seeded anew", e, 120*time.Second, func(r agops.Report) bool {
 			x := r.Snapshot.Find("ag1-2")
-			return inStep("ag1-0")(r) && len(x.Local.Databases) == 1 && len(r.Authority.Stale) == 0
+			return inStep("ag1-0")(r) && len(x.Local.Databases) == 1 && len(r.Authority.StaleReplicas) == 0
 		})
 
-		for _, m := range b.auth.Rule.Set {
+		for _, m := range b.auth.CommitRule.Members {
 			if m.Replica == "ag1-2" && m.PVCUID != "pvc-ag1-2-1" {
 				t.Errorf("recorded with the volume %s", m.PVCUID)
 			}
@@ -856,13 +856,13 @@ func TestOnServersAReplicaIsAsynchronousUntilItHasCopies(t *testing.T) {
 			return func(r agops.Report) bool {
 				x := r.Snapshot.Find(name)
 
-				i := slices.IndexFunc(r.Authority.Rule.Set, func(m ag.Member) bool {
+				i := slices.IndexFunc(r.Authority.CommitRule.Members, func(m ag.Member) bool {
 					return m.Replica == name && m.PVCUID == x.Pod.PVCUID
 				})
-				was = was || !r.Authority.Rule.Has(name)
+				was = was || !r.Authority.CommitRule.Has(name)
 				if i >= 0 &&
-					x.Remote != nil &&
-					!slices.ContainsFunc(x.Remote.Databases, func(d ag.Database) bool { return d.Joined }) {
+					x.SeenByPrimary != nil &&
+					!slices.ContainsFunc(x.SeenByPrimary.Databases, func(d ag.Database) bool { return d.Joined }) {
 					t.Errorf("%s counts, and has no copy", name)
 				}
 
@@ -885,7 +885,7 @@ func TestOnServersAGroupWithAWitnessSurvivesItsPrimary(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		b := startBench(t, 3, "app")
-		b.policy.Replicas[2].Mode, b.policy.Replicas[2].Auto, b.policy.Replicas[2].Readable = ag.ModeConfigurationOnly,
+		b.policy.Replicas[2].Mode, b.policy.Replicas[2].AutoFailover, b.policy.Replicas[2].Readable = ag.ModeConfigurationOnly,
 			false, false
 		e := b.engine()
 		b.until("the group", e, 90*time.Second, inStep("ag1-0"))

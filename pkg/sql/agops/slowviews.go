@@ -68,7 +68,7 @@ func (e *Engine) hasInputChanged(ctx context.Context, key ag.Key, loaded Loaded)
 		return true
 	}
 
-	return current.Authority.Stored != loaded.Authority.Stored ||
+	return current.Authority.StoredText != loaded.Authority.StoredText ||
 		!reflect.DeepEqual(current.Request, loaded.Request) ||
 		!reflect.DeepEqual(e.setup.omitDatabasesWithObjects(ctx, key, current.Policy), loaded.Policy)
 }

@@ -19,7 +19,7 @@ func silence(
 	actsAfter time.Duration,
 ) (nominated, promoted time.Duration) {
 	t.Helper()
-	w.auth.Renewals = "the last one"
+	w.auth.RenewalStamp = "the last one"
 	lost := w.primary()
 	lost.down = true
 
@@ -71,9 +71,9 @@ func TestTheWaitIsNotBegunAnewByAnotherController(t *testing.T) {
 	}
 	w := settled(t)
 
-	d := w.policy.Timing.D()
+	d := w.policy.Timing.FailoverWait()
 	nominated, promoted := silence(t, w, look, 10*time.Second)
-	if nominated < w.policy.Timing.A+w.policy.Timing.L || nominated > d {
+	if nominated < w.policy.Timing.ProofValidity+w.policy.Timing.WriteLease || nominated > d {
 		t.Errorf("nominated %s after the last renewal, want between A + L and D", nominated)
 	}
 
@@ -90,16 +90,16 @@ func TestTheWaitIsNotBegunAnewByAnotherController(t *testing.T) {
 func TestAnEventNeverMakesAnElapsedTimeLonger(t *testing.T) {
 	t.Parallel()
 	w := settled(t)
-	d := w.policy.Timing.D()
+	d := w.policy.Timing.FailoverWait()
 	renewed := w.clock.Now()
 	// Renewals go on for a while; the events of the last ones are late.
 	_, promoted := silence(t, w, func(e *agops.Engine) {
 		switch since := w.clock.Since(renewed); {
 		case since <= 8*time.Second:
-			w.auth.Renewals = since.String()
+			w.auth.RenewalStamp = since.String()
 		case since <= 12*time.Second:
 			late := w.auth.Clone()
-			late.Renewals = (since - 8*time.Second).String()
+			late.RenewalStamp = (since - 8*time.Second).String()
 			e.NoteLeaseEvent(late)
 		}
 
@@ -116,7 +116,7 @@ func TestTheWaitCountsFromTheLastRenewalThatPassesHaveSeen(t *testing.T) {
 	w := settled(t)
 	e := w.engine()
 
-	d := w.policy.Timing.D()
+	d := w.policy.Timing.FailoverWait()
 	pass := func() time.Duration {
 		r, err := e.Step(context.Background(), key)
 		if err != nil {
@@ -126,12 +126,12 @@ func TestTheWaitCountsFromTheLastRenewalThatPassesHaveSeen(t *testing.T) {
 		return max(r.Next, 100*time.Millisecond)
 	}
 	for range 10 { // renewals that nobody tells of but the passes themselves
-		w.auth.Renewals = w.clock.Now().String()
+		w.auth.RenewalStamp = w.clock.Now().String()
 		pass()
 		w.clock.Step(2 * time.Second)
 	}
 
-	w.auth.Renewals = "the last one"
+	w.auth.RenewalStamp = "the last one"
 	pass()
 
 	last := w.clock.Now()

@@ -79,32 +79,32 @@ type database struct {
 func newWorld(replicas int, databases ...string) *world {
 	w := &world{clock: clocktesting.NewFakeClock(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC))}
 	w.policy = ag.Policy{
-		Group:         "ag1",
-		UID:           "uid-1",
-		External:      true,
-		AutoFailover:  true,
-		K:             -1,
-		Threshold:     30 * time.Second,
-		SwitchoverMax: time.Minute,
-		RelaxAfter:    15 * time.Second,
-		Databases:     databases,
+		GroupName:                   "ag1",
+		UID:                         "uid-1",
+		IsClusterTypeExternal:       true,
+		AutoFailover:                true,
+		ExplicitRequiredSecondaries: -1,
+		FailoverThreshold:           30 * time.Second,
+		MaxSwitchoverDelay:          time.Minute,
+		RelaxAfter:                  15 * time.Second,
+		Databases:                   databases,
 		Timing: ag.Timing{
-			Renew: 2 * time.Second,
-			Call:  1500 * time.Millisecond,
-			A:     5500 * time.Millisecond,
-			Q:     2 * time.Second,
-			L:     15 * time.Second,
-			M:     1500 * time.Millisecond,
+			RenewInterval:    2 * time.Second,
+			CallTimeout:      1500 * time.Millisecond,
+			ProofValidity:    5500 * time.Millisecond,
+			StatementTimeout: 2 * time.Second,
+			WriteLease:       15 * time.Second,
+			ClockMargin:      1500 * time.Millisecond,
 		},
 	}
 	for i := range replicas {
 		name := fmt.Sprintf("ag1-%d", i)
 		w.policy.Replicas = append(w.policy.Replicas, ag.ReplicaPolicy{
-			Name:    name,
-			Ordinal: i,
-			Mode:    ag.ModeSynchronous,
-			Auto:    true,
-			URL:     "TCP://" + name + ".ag1.ns.svc:5022",
+			Name:         name,
+			Ordinal:      i,
+			Mode:         ag.ModeSynchronous,
+			AutoFailover: true,
+			URL:          "TCP://" + name + ".ag1.ns.svc:5022",
 		})
 		w.servers = append(w.servers, &server{
 			w:            w,
@@ -191,7 +191,7 @@ func (w *world) Swap(_ context.Context, _ ag.Key, before ag.Authority, swap ag.S
 
 		w.auth = swap.Next.Clone()
 		w.auth.Exists, w.auth.AGUID, w.auth.Version = true, w.policy.UID, fmt.Sprint(w.effects)
-		w.auth.Renewals = "renewed"
+		w.auth.RenewalStamp = "renewed"
 
 		return nil
 	})
@@ -206,7 +206,7 @@ func (w *world) Observe(_ context.Context, _ ag.Key, p ag.Policy, _ string) (ag.
 	primary := w.primary()
 	for i, srv := range w.servers {
 		rp := p.Replicas[i]
-		r := ag.Replica{Name: rp.Name, Ordinal: i, Mode: rp.Mode, Auto: rp.Auto, Readable: rp.Readable}
+		r := ag.Replica{Name: rp.Name, Ordinal: i, Mode: rp.Mode, AutoFailover: rp.AutoFailover, Readable: rp.Readable}
 		r.Pod = ag.Pod{
 			Exists:    true,
 			UID:       "pod-" + rp.Name,
@@ -228,7 +228,7 @@ func (w *world) Observe(_ context.Context, _ ag.Key, p ag.Policy, _ string) (ag.
 			LastFailsafeAgo: -1,
 			StartedAgo:      time.Hour,
 			HighestEpoch:    w.auth.Epoch,
-			HighestRule:     w.auth.Rule.Number,
+			HighestRule:     w.auth.CommitRule.Number,
 		}
 		r.Local = srv.local()
 		if primary != nil && srv != primary && primary.lists(srv.name) {
@@ -254,7 +254,7 @@ func (w *world) Observe(_ context.Context, _ ag.Key, p ag.Policy, _ string) (ag.
 				}
 			}
 
-			r.Remote = remote
+			r.SeenByPrimary = remote
 		}
 
 		if srv.down {
@@ -305,15 +305,15 @@ func (s *server) local() ag.Local {
 
 	l.GroupID = "group-1"
 	l.ReplicaID = "replica-" + s.name
-	l.External = s.w.policy.External
+	l.IsClusterTypeExternal = s.w.policy.IsClusterTypeExternal
 	l.Sequence = 10
-	l.LeaseEnabled = s.w.policy.External
+	l.LeaseEnabled = s.w.policy.IsClusterTypeExternal
 	l.LeaseRemaining = 14 * time.Second
 
-	l.Configured = s.configured
+	l.ConfiguredReplicas = s.configured
 	names := s.group()
 	if p := s.w.primary(); p != nil && s.role == ag.RoleSecondary {
-		l.Configured, names = p.configured, p.group()
+		l.ConfiguredReplicas, names = p.configured, p.group()
 	}
 
 	for _, name := range names {
@@ -328,11 +328,11 @@ func (s *server) local() ag.Local {
 
 	for name, d := range s.databases {
 		l.UserDatabases = append(l.UserDatabases, ag.UserDatabase{
-			Name:     name,
-			State:    ag.DatabaseOnline,
-			Full:     d.full,
-			LogChain: d.chain,
-			Grouped:  d.grouped,
+			Name:         name,
+			State:        ag.DatabaseOnline,
+			FullRecovery: d.full,
+			HasLogChain:  d.chain,
+			InGroup:      d.grouped,
 		})
 	}
 

@@ -40,11 +40,11 @@ func TestThePolicyNeverChoosesBetweenTwoHistories(t *testing.T) {
 
 			in := orphanedInput(t)
 			in.Memory.BlockedSince = in.Now.Add(-time.Hour)
-			in.Authority.Stale = tt.leftBehind
+			in.Authority.StaleReplicas = tt.leftBehind
 			in.Authority.Notes = &ag.Notes{
-				MayHoldMore: tt.leftBehind,
-				Unchecked:   tt.unchecked,
-				Term:        ag.EpochInfo{Epoch: in.Authority.Epoch, Forced: true},
+				LostCommitHolders: tt.leftBehind,
+				UncheckedReplicas: tt.unchecked,
+				UpdatedInEpoch:    ag.EpochInfo{Epoch: in.Authority.Epoch, Forced: true},
 			}
 
 			if r := in.Snapshot.Find(tt.unreachable); r != nil {
@@ -81,8 +81,11 @@ func TestAReplicaThatWasLeftBehindSaysWhatItsPromotionLoses(t *testing.T) {
 	t.Parallel()
 
 	in := settledInput(t)
-	in.Authority.Stale = []string{"mssql-1", "mssql-2"}
-	in.Authority.Notes = &ag.Notes{MayHoldMore: []string{"mssql-1"}, Term: ag.EpochInfo{Epoch: in.Authority.Epoch}}
+	in.Authority.StaleReplicas = []string{"mssql-1", "mssql-2"}
+	in.Authority.Notes = &ag.Notes{
+		LostCommitHolders: []string{"mssql-1"},
+		UpdatedInEpoch:    ag.EpochInfo{Epoch: in.Authority.Epoch},
+	}
 
 	for _, r := range Decide(in).Readiness {
 		if got, want := strings.Contains(r.Message, abandonedHistoryCost), r.Replica == "mssql-1"; got != want {
@@ -134,7 +137,7 @@ func TestACanceledForcedFailoverCountsItsLostTargetAsPrimary(t *testing.T) {
 				t.Errorf("the target may have been primary: %t, want %t", got, tt.want)
 			}
 
-			if got := slices.Contains(next.Stale, "mssql-2"); got != tt.want {
+			if got := slices.Contains(next.StaleReplicas, "mssql-2"); got != tt.want {
 				t.Errorf("the other secondary is stale: %t, want %t", got, tt.want)
 			}
 		})

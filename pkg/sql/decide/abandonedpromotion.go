@@ -22,7 +22,7 @@ func (v *view) endAbandonedPromotion(d *draft) bool {
 		return false
 	}
 
-	for i, abandoned := range v.authority.Abandoned {
+	for i, abandoned := range v.authority.AbandonedPromotions {
 		if v.abandonedPromotionHasEnded(abandoned) || v.isStillBeingFenced(abandoned) {
 			continue
 		}
@@ -39,7 +39,7 @@ func (v *view) endAbandonedPromotion(d *draft) bool {
 		}
 
 		next := v.authority.Clone()
-		next.Abandoned[i].Ended = true
+		next.AbandonedPromotions[i].Ended = true
 
 		d.addAction(ag.TakeOffline{Replica: target.Name, Why: "its promotion was given up"})
 		d.addAction(ag.Swap{Next: next, Why: target.Name + " is offline: no FAILOVER is under way there"})
@@ -74,7 +74,7 @@ func (v *view) abandonedPromotionHasEnded(abandoned ag.AbandonedPromotion) bool 
 // holder that may be able to write (Unfenced). The FAILOVER may not have expired then, and the fencing phase of a
 // failover is responsible for stopping it.
 func (v *view) isStillBeingFenced(abandoned ag.AbandonedPromotion) bool {
-	for _, grant := range v.authority.Unfenced {
+	for _, grant := range v.authority.UnfencedGrants {
 		if grant.Epoch == abandoned.Epoch {
 			return true
 		}
@@ -102,9 +102,9 @@ func (v *view) updateAbandonedPromotions(
 
 		// Once the FAILOVER can no longer take effect, record the number that it has left. After is 0 until then.
 		reportsSequence := isReachable(target) && target.Local.Sequence > 0
-		if abandoned.After == 0 && v.abandonedPromotionHasEnded(abandoned) && reportsSequence {
+		if abandoned.SequenceAfter == 0 && v.abandonedPromotionHasEnded(abandoned) && reportsSequence {
 			abandoned.Ended = true
-			abandoned.After = target.Local.Sequence
+			abandoned.SequenceAfter = target.Local.Sequence
 			changed = true
 		}
 

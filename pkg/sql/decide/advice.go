@@ -58,7 +58,7 @@ func (v *view) bringBackAdvice(missing string) string {
 		"; the forced failover to %s was interrupted, and continues with data loss when you bring back %s",
 		holder, missing,
 	)
-	if v.whyCannotForce(v.snapshot.Find(holder)).isZero() {
+	if v.whyCannotForce(v.snapshot.Find(holder)).isNone() {
 		text += "; to continue now" + v.forceAdvice(holder)
 	}
 
@@ -79,7 +79,7 @@ func (v *view) forcedRecoveryAdvice() string {
 	// The list has the newest primary last.
 	for _, name := range slices.Backward(v.possiblePrimaries()) {
 		replica := v.snapshot.Find(name)
-		if v.whyCannotForce(replica).isZero() && v.isAsynchronousOrOnOwnVolume(replica) {
+		if v.whyCannotForce(replica).isNone() && v.isAsynchronousOrOnOwnVolume(replica) {
 			return force + v.forceAdvice(name)
 		}
 	}
@@ -116,7 +116,7 @@ func (v *view) ungroupedCopyAdvice(prefix string) string {
 		for _, db := range replica.Local.UserDatabases {
 			// A server without the group does not tell which of its databases belonged to it.
 			mayBeOfGroup := findDatabase(replica.Local.Databases, db.Name) != nil || replica.Local.Role == ag.RoleNone
-			if !db.Grouped && mayBeOfGroup {
+			if !db.InGroup && mayBeOfGroup {
 				names = append(names, db.Name)
 			}
 		}
@@ -143,12 +143,12 @@ func (v *view) mostCompleteReplica() *ag.Replica {
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
 
-		mayBeSuggested := v.whyCannotForce(replica).isZero() && !v.mayHaveOutdatedVolume(replica)
+		mayBeSuggested := v.whyCannotForce(replica).isNone() && !v.mayHaveOutdatedVolume(replica)
 		if !mayBeSuggested {
 			continue
 		}
 
-		countsInElection := v.whyNotCounted(replica).isZero()
+		countsInElection := v.whyNotCounted(replica).isNone()
 		if !countsInElection && len(replica.Local.Databases) == 0 {
 			continue
 		}
@@ -164,8 +164,8 @@ func (v *view) mostCompleteReplica() *ag.Replica {
 // looksMoreComplete reports whether the replica probably has more commits than other. A replica that counts in an
 // election comes first, then the higher sequence number, then fewer suspended copies, and then more transaction log.
 func (v *view) looksMoreComplete(replica, other *ag.Replica) bool {
-	counts := v.whyNotCounted(replica).isZero()
-	if counts != v.whyNotCounted(other).isZero() {
+	counts := v.whyNotCounted(replica).isNone()
+	if counts != v.whyNotCounted(other).isNone() {
 		return counts // Exactly one of the two counts, and that one is preferred.
 	}
 
@@ -195,7 +195,7 @@ func countSuspendedCopies(replica *ag.Replica) int {
 // unreachableRecordedReplicas returns the names of the replicas in the commit rule that do not respond.
 func (v *view) unreachableRecordedReplicas() []string {
 	var names []string
-	for _, name := range v.authority.Rule.Names() {
+	for _, name := range v.authority.CommitRule.Names() {
 		if !isReachable(v.snapshot.Find(name)) {
 			names = append(names, name)
 		}

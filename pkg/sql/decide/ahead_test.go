@@ -32,7 +32,7 @@ func TestWhatOnlyAManualReplicaHoldsIsNotPassedOver(t *testing.T) {
 			in.Authority.LastPrimary = tt.last
 
 			in.Authority.MaybePrimary = nil
-			in.Authority.Rule.K = 0
+			in.Authority.CommitRule.RequiredSecondaries = 0
 			if tt.nominated {
 				in.Authority.Operation = &ag.Operation{
 					Kind:   ag.OperationFailover,
@@ -42,7 +42,7 @@ func TestWhatOnlyAManualReplicaHoldsIsNotPassedOver(t *testing.T) {
 			}
 
 			for i := range in.Policy.Replicas {
-				in.Policy.Replicas[i].Auto = in.Policy.Replicas[i].Name != "mssql-0"
+				in.Policy.Replicas[i].AutoFailover = in.Policy.Replicas[i].Name != "mssql-0"
 			}
 
 			for i := range in.Snapshot.Replicas {

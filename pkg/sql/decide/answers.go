@@ -20,8 +20,8 @@ type refusal struct {
 	bySQLServer bool
 }
 
-// isZero reports whether nothing is refused.
-func (r refusal) isZero() bool { return r.why == "" }
+// isNone reports whether nothing is refused.
+func (r refusal) isNone() bool { return r.why == "" }
 
 func newRefusal(rule ag.Rule, format string, args ...any) refusal {
 	return refusal{rule: rule, why: fmt.Sprintf(format, args...)}
@@ -31,11 +31,11 @@ func newRefusal(rule ag.Rule, format string, args ...any) refusal {
 // that counts adds to the quorum and has its sequence number compared. It must be synchronous, respond with the data
 // volume that the Lease records for it, and not be stale (R12).
 func (v *view) whyNotCounted(replica *ag.Replica) refusal {
-	if refused := v.whyNotOnOwnVolume(replica); !refused.isZero() {
+	if refused := v.whyNotOnOwnVolume(replica); !refused.isNone() {
 		return refused
 	}
 
-	if slices.Contains(v.authority.Stale, replica.Name) && !v.omits(ag.RuleStaleDoesNotCount) {
+	if slices.Contains(v.authority.StaleReplicas, replica.Name) && !v.omits(ag.RuleStaleDoesNotCount) {
 		return newRefusal("R12",
 			"stale: it may have log of a former primary and has not resynchronized with the current one")
 	}
@@ -72,13 +72,13 @@ func (v *view) whyNotOnOwnVolume(replica *ag.Replica) refusal {
 // respondsOnOwnVolume reports whether the replica is a synchronous replica of the commit rule that responds with the
 // data volume that the Lease records for it. It is false for nil.
 func (v *view) respondsOnOwnVolume(replica *ag.Replica) bool {
-	return v.whyNotOnOwnVolume(replica).isZero()
+	return v.whyNotOnOwnVolume(replica).isNone()
 }
 
 // whyNotTrusted returns why the replica's sequence number cannot be trusted, or no refusal. The server must be this
 // replica of this group, and its configuration must not be older than one that was recorded for it.
 func (v *view) whyNotTrusted(replica *ag.Replica) refusal {
-	if refused := v.whyNotThisReplica(replica); !refused.isZero() {
+	if refused := v.whyNotThisReplica(replica); !refused.isNone() {
 		return refused
 	}
 
@@ -100,7 +100,7 @@ func (v *view) whyNotTrusted(replica *ag.Replica) refusal {
 
 // respondsWithTrustedSequence reports whether the replica responds and whyNotTrusted has no objection.
 func (v *view) respondsWithTrustedSequence(replica *ag.Replica) bool {
-	return isReachable(replica) && v.whyNotTrusted(replica).isZero()
+	return isReachable(replica) && v.whyNotTrusted(replica).isNone()
 }
 
 // whyNotThisReplica returns why the server that responded is not this replica of this group, or no refusal.
@@ -144,7 +144,7 @@ func (v *view) whyCannotWin(replica *ag.Replica, requestedByPerson bool) refusal
 	switch {
 	case spec == nil:
 		return newRefusal("R12", "it is not in the spec")
-	case !spec.Auto && !requestedByPerson && !v.wasLastPrimary(replica):
+	case !spec.AutoFailover && !requestedByPerson && !v.wasLastPrimary(replica):
 		return newRefusal("R12", "%s", advice.FailoverModeManual)
 	case spec.Fenced || replica.Fenced:
 		return newRefusal("R12", "it is fenced")
@@ -155,7 +155,7 @@ func (v *view) whyCannotWin(replica *ag.Replica, requestedByPerson bool) refusal
 	case v.input.Memory.Certificates.WhyUnfit(replica) != "" && !v.wasLastPrimary(replica):
 		return newRefusal("R12", "%s", v.input.Memory.Certificates.WhyUnfit(replica))
 	// The Lease is granted to one lifetime of the container (a run), which only the instance manager can identify.
-	case runOf(replica).Zero():
+	case runOf(replica).IsEmpty():
 		return newRefusal("R12", "its instance manager does not answer: no run can be granted the Lease")
 	}
 
@@ -167,7 +167,7 @@ func (v *view) whyCannotWin(replica *ag.Replica, requestedByPerson bool) refusal
 		return refused
 	}
 
-	if refused := v.refuseLeavingReplica(replica); !refused.isZero() {
+	if refused := v.refuseLeavingReplica(replica); !refused.isNone() {
 		return refused
 	}
 
@@ -215,7 +215,7 @@ func (v *view) countedWitness() (*ag.Replica, refusal) {
 		return witness, newRefusal("R13", "%s", unreachableText(witness))
 	}
 
-	if refused := v.whyNotTrusted(witness); !refused.isZero() {
+	if refused := v.whyNotTrusted(witness); !refused.isNone() {
 		return witness, refused
 	}
 

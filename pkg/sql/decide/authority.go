@@ -32,7 +32,7 @@ func ruleAuthority(v *view, d *draft) bool {
 	case 1:
 		holder = primaries[0]
 		// The Lease names one lifetime of the container (a run), which only the instance manager can identify.
-		if runOf(holder).Zero() {
+		if runOf(holder).IsEmpty() {
 			d.addBlock(ag.ReasonAuthorityLost, "R4", holder.Name,
 				"%s, and the instance manager of the PRIMARY does not respond", why)
 
@@ -67,13 +67,15 @@ func (v *view) canForceWithoutRecord() bool {
 		return false
 	}
 
-	return v.withRecreatedRecord().whyCannotForce(v.snapshot.Find(request.Target)).isZero()
+	return v.withRecreatedRecord().whyCannotForce(v.snapshot.Find(request.Target)).isNone()
 }
 
 // canFenceByWaiting reports whether waiting is enough to stop an unreachable primary. That needs a working write lease:
 // the timer in SQL Server after whose expiry a primary acknowledges no commit. A group with clusterType NONE (External
 // is false) has no write lease.
-func (v *view) canFenceByWaiting() bool { return v.policy.External && !v.authority.NoWriteLease }
+func (v *view) canFenceByWaiting() bool {
+	return v.policy.IsClusterTypeExternal && !v.authority.NoWriteLease
+}
 
 // withRecreatedRecord returns the view as it would be after the Lease record was recreated without a holder.
 func (v *view) withRecreatedRecord() *view {
@@ -117,10 +119,11 @@ func (v *view) whyRecordIsLost() string {
 
 		// The epoch and the number of the commit rule only grow. If an instance manager has seen a higher one, the
 		// Lease has gone back in time.
-		if manager.HighestEpoch > v.authority.Epoch || manager.HighestRule > v.authority.Rule.Number {
+		if manager.HighestEpoch > v.authority.Epoch || manager.HighestRule > v.authority.CommitRule.Number {
 			return fmt.Sprintf(
 				"the Lease (epoch %d, rule %d) is older than what the manager of %s has seen (epoch %d, rule %d)",
-				v.authority.Epoch, v.authority.Rule.Number, replica.Name, manager.HighestEpoch, manager.HighestRule,
+				v.authority.Epoch, v.authority.CommitRule.Number, replica.Name, manager.HighestEpoch,
+				manager.HighestRule,
 			)
 		}
 	}
@@ -136,15 +139,15 @@ func (v *view) whyRecordLooksRestored() string {
 		return ""
 	}
 
-	seen := max(v.snapshot.HighestSwaps(), v.input.Memory.Swaps)
-	hasCount := v.authority.Swaps > 0 // Older releases of the operator did not count.
+	seen := max(v.snapshot.HighestChangeCount(), v.input.Memory.HighestChangeCount)
+	hasCount := v.authority.ChangeCount > 0 // Older releases of the operator did not count.
 
-	if !hasCount || v.authority.Swaps >= seen {
+	if !hasCount || v.authority.ChangeCount >= seen {
 		return ""
 	}
 
 	return fmt.Sprintf("the Lease is of an earlier moment: it has change no. %d of its record, and no. %d was seen",
-		v.authority.Swaps, seen)
+		v.authority.ChangeCount, seen)
 }
 
 // replicasInPrimaryRole returns the replicas that report PRIMARY, with or without the Lease.
@@ -183,8 +186,8 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 		Version:      v.authority.Version,
 		AGUID:        v.policy.UID,
 		Epoch:        epoch + 1,
-		Swaps:        max(v.authority.Swaps, v.snapshot.HighestSwaps(), v.input.Memory.Swaps),
-		Rule:         ag.CommitRule{Number: ruleNumber + 1},
+		ChangeCount:  max(v.authority.ChangeCount, v.snapshot.HighestChangeCount(), v.input.Memory.HighestChangeCount),
+		CommitRule:   ag.CommitRule{Number: ruleNumber + 1},
 		NoWriteLease: v.authority.NoWriteLease,
 	}
 
@@ -194,9 +197,12 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 			continue
 		}
 
-		next.Rule.Set = append(next.Rule.Set, ag.Member{Replica: replica.Name, PVCUID: replica.Pod.PVCUID})
+		next.CommitRule.Members = append(next.CommitRule.Members, ag.Member{
+			Replica: replica.Name,
+			PVCUID:  replica.Pod.PVCUID,
+		})
 		if holder != nil && replica.Name != holder.Name {
-			next.Stale = append(next.Stale, replica.Name)
+			next.StaleReplicas = append(next.StaleReplicas, replica.Name)
 		}
 	}
 
@@ -209,7 +215,7 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 	if holder == nil {
 		// The unknown holder of the lost Lease may still be writing. Listing it as unfenced makes the next promotion
 		// wait until its write lease has expired.
-		next.Unfenced = []ag.Grant{{Epoch: next.Epoch - 1, TakenAt: v.now, Promoted: true}}
+		next.UnfencedGrants = []ag.Grant{{Epoch: next.Epoch - 1, RevokedAt: v.now, MayBePromoted: true}}
 		return next
 	}
 
@@ -218,7 +224,7 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 	next.GroupID = holder.Local.GroupID
 	// Unchecked lists the replicas that an unrecorded forced failover may have left behind. The primary is not one of
 	// them.
-	next.Notes.Unchecked = withoutName(next.Notes.Unchecked, holder.Name)
+	next.Notes.UncheckedReplicas = withoutName(next.Notes.UncheckedReplicas, holder.Name)
 
 	return next
 }
@@ -227,7 +233,7 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 // Lease, a responding instance manager or the history of role changes.
 func (v *view) highestEpochAndRuleSeen() (epoch, ruleNumber int64) {
 	epoch = v.authority.Epoch
-	ruleNumber = v.authority.Rule.Number
+	ruleNumber = v.authority.CommitRule.Number
 
 	for i := range v.snapshot.Replicas {
 		if manager := v.snapshot.Replicas[i].Manager; manager.Reach == ag.ReachOK {

@@ -80,8 +80,8 @@ func manyDatabases(s *ag.Snapshot, n int) {
 	for i := range s.Replicas {
 		r := &s.Replicas[i]
 		r.Local.Databases = more(r.Local.Databases)
-		if r.Remote != nil {
-			r.Remote.Databases = more(r.Remote.Databases)
+		if r.SeenByPrimary != nil {
+			r.SeenByPrimary.Databases = more(r.SeenByPrimary.Databases)
 		}
 	}
 }

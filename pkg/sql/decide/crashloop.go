@@ -30,14 +30,14 @@ func (v *view) crashLoopDelay(memory *ag.Memory) time.Duration {
 	wasAutomatic := lastChange.Kind == ag.ChangeAutomatic && lastChange.RequestID == ""
 	promotedThisHolder := lastChange.Epoch == v.authority.Epoch
 	// HeadlessSince is when the group lost its primary. MinBetween is minTimeBetweenFailoversSeconds.
-	crashedSoonAfter := timeBetween(lastChange.CompletedAt, memory.HeadlessSince) < v.policy.MinBetween
+	crashedSoonAfter := timeBetween(lastChange.CompletedAt, memory.NoPrimarySince) < v.policy.MinTimeBetweenFailovers
 
 	if !wasAutomatic || !promotedThisHolder || !crashedSoonAfter {
 		return 0
 	}
 
 	// The absolute value keeps a clock that was set back from prolonging the delay without limit.
-	return v.policy.CrashLoopDelay - v.now.Sub(memory.HeadlessSince).Abs()
+	return v.policy.CrashLoopDelay - v.now.Sub(memory.NoPrimarySince).Abs()
 }
 
 // isHolderRestartingInPlace reports whether only the holder's container has exited. Its pod, volume and node are still
@@ -67,7 +67,7 @@ func (v *view) isHolderRestartingInPlace() bool {
 		return false
 	}
 
-	mayBePromoted := holder.Auto && !holder.Fenced && !v.policy.Leaves(holder.Name)
+	mayBePromoted := holder.AutoFailover && !holder.Fenced && !v.policy.IsBeingRemoved(holder.Name)
 
 	return mayBePromoted && lostDatabase(holder) == ""
 }
@@ -93,7 +93,7 @@ func (v *view) awaitRestart(d *draft, cause string, remaining time.Duration) boo
 	d.addBlock(ag.ReasonCrashLoopDelay, "", holder,
 		"it crashed within %s after its promotion, and has until %s to restart and take its role again "+
 			"(crashLoopDelaySeconds)%s",
-		humanize.Duration(v.policy.MinBetween), humanize.RFC3339(v.now.Add(remaining)), failoverHint)
+		humanize.Duration(v.policy.MinTimeBetweenFailovers), humanize.RFC3339(v.now.Add(remaining)), failoverHint)
 	d.checkAgainIn(remaining, "%s to restart", holder)
 
 	return true
@@ -103,7 +103,7 @@ func (v *view) awaitRestart(d *draft, cause string, remaining time.Duration) boo
 // election is repeated in every pass and prefers this replica, so that an equal candidate does not take its place. The
 // result is "" for any other operation, for an aborted switchover, and if the crash loop delay is off.
 func (v *view) restartedNominee(op *ag.Operation) string {
-	if v.policy.CrashLoopDelay > 0 && isSelfPromotion(op) && op.Aborted == "" {
+	if v.policy.CrashLoopDelay > 0 && isSelfPromotion(op) && op.AbortReason == "" {
 		return op.Target
 	}
 

@@ -71,7 +71,7 @@ func (v *view) continueDemoting(d *draft, op *ag.Operation) bool {
 	case state == holderWriting:
 		// The primary still writes, so check the target again before interrupting it. A primary that is only to be
 		// promoted again (a self-promotion) is its own target, and need not pass this check.
-		if refused := v.whyNoSwitchoverTo(target); !refused.isZero() && !isSelfPromotion(op) {
+		if refused := v.whyNoSwitchoverTo(target); !refused.isNone() && !isSelfPromotion(op) {
 			return v.cancelOperation(d, op, fmt.Sprintf("%s: %s: %s", op.Target, refused.rule, refused.why))
 		}
 
@@ -103,8 +103,8 @@ func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target
 		if obstacle != "" && !v.allReadAfterDemotion() {
 			// The target may only seem to lack commits, because it was read before the old primary went offline.
 			// Remember when the old primary was first seen offline, and compare again in a later pass.
-			if d.result.Watch.Offline == 0 {
-				d.result.Watch.Offline = v.input.Clock.Ended
+			if d.result.Watch.OldPrimaryOfflineSince == 0 {
+				d.result.Watch.OldPrimaryOfflineSince = v.input.Clock.Ended
 			}
 
 			d.checkAgainSoon("%s and %s to be compared once more", oldPrimary.Name, target.Name)
@@ -123,7 +123,7 @@ func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target
 
 	// Only clusterType EXTERNAL aborts an overdue switchover. With clusterType NONE there is no lease to give back to
 	// the old primary, so the switchover continues.
-	if v.isOverdue(op) && v.policy.External {
+	if v.isOverdue(op) && v.policy.IsClusterTypeExternal {
 		return v.abortSwitchover(d, op, oldPrimary, "the time for the move is over")
 	}
 
@@ -143,10 +143,10 @@ func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replic
 	}
 
 	next := v.authority.Clone()
-	next.Unfenced = nil // The check above has shown that no earlier holder can write.
+	next.UnfencedGrants = nil // The check above has shown that no earlier holder can write.
 	next.Operation = v.withStep(op, ag.PhasePromoting, "%s; %s is promoted again", why, oldPrimary.Name)
-	next.Operation.Before = 0 // The sequence number of a former primary does not show which commits it has.
-	next.Operation.Aborted = why
+	next.Operation.SequenceBefore = 0 // The sequence number of a former primary does not show which commits it has.
+	next.Operation.AbortReason = why
 	next.Operation.Target = oldPrimary.Name
 	// The old deadline may have passed, so the promotion gets a new one, counted from now.
 	next.Operation.Deadline = next.Operation.StartedAt.Add(
@@ -168,14 +168,14 @@ func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replic
 // this pass.
 func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, target *ag.Replica) bool {
 	next := v.grantLease(grantOptions{to: target, previousEndedBy: ag.ProofDemoted, planned: true})
-	next.Unfenced = nil
-	next.Rule = v.weakerCommitRule(target)
+	next.UnfencedGrants = nil
+	next.CommitRule = v.weakerCommitRule(target)
 	// The target may be PRIMARY from now on. It goes to the end of the list, where the newest one belongs.
 	next.MaybePrimary = append(withoutName(next.MaybePrimary, target.Name), target.Name)
 	next.Operation = v.withStep(op, ag.PhasePromoting,
 		"%s is offline; %s has every commit (configuration %d); promoting %s",
 		oldPrimary.Name, target.Name, target.Local.Sequence, target.Name)
-	next.Operation.Before = v.sequenceBeforePromotion(op, target)
+	next.Operation.SequenceBefore = v.sequenceBeforePromotion(op, target)
 
 	const reliesOnLastPrimary, force, lossless = false, false, true
 
@@ -202,7 +202,7 @@ func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Repli
 	planned := v.snapshot.Find(op.Target)
 
 	for _, replica := range v.countedSecondaries(primary) {
-		mayTakeOver := replica.Mode == ag.ModeSynchronous && v.whyCannotWinAutomatically(replica).isZero()
+		mayTakeOver := replica.Mode == ag.ModeSynchronous && v.whyCannotWinAutomatically(replica).isNone()
 		// Promoting a newer major version upgrades the databases for good. That is acceptable only if the planned
 		// target would have done the same.
 		unplannedUpgrade := replica.Upgrades(primary) && (planned == nil || replica.Upgrades(planned))
@@ -273,11 +273,11 @@ func (v *view) whyTargetIsUnfit(target *ag.Replica) string {
 		return "the target is not in the spec"
 	}
 
-	if refused := v.whyNotCounted(target); !refused.isZero() {
+	if refused := v.whyNotCounted(target); !refused.isNone() {
 		return fmt.Sprintf("%s: %s", target.Name, refused.why)
 	}
 
-	if refused := v.whyCannotWinOnRequest(target); !refused.isZero() {
+	if refused := v.whyCannotWinOnRequest(target); !refused.isNone() {
 		return fmt.Sprintf("%s: %s", target.Name, refused.why)
 	}
 
@@ -288,7 +288,7 @@ func (v *view) whyTargetIsUnfit(target *ag.Replica) string {
 // in the first pass that sees it offline, which may have read the other replicas earlier.
 func (v *view) allReadAfterDemotion() bool {
 	// Offline is when the old primary was first seen offline, or 0. Began is when the reads of this pass began.
-	return v.watch.Offline > 0 && v.input.Clock.Began >= v.watch.Offline
+	return v.watch.OldPrimaryOfflineSince > 0 && v.input.Clock.Began >= v.watch.OldPrimaryOfflineSince
 }
 
 // whyTargetIsIncomplete returns why the target may lack a commit that the old primary has acknowledged, or "" (R20).
@@ -313,7 +313,7 @@ func (v *view) whyTargetIsIncomplete(target, oldPrimary *ag.Replica) string {
 	// With clusterType NONE (External is false), SQL Server does not refuse a target that is behind. The comparison
 	// above can miss that, because the old primary may report the log position of its slowest secondary as its own. So
 	// the target is compared with the other secondaries too.
-	if ahead := v.secondaryAheadOf(target, oldPrimary); ahead != "" && !v.policy.External {
+	if ahead := v.secondaryAheadOf(target, oldPrimary); ahead != "" && !v.policy.IsClusterTypeExternal {
 		return fmt.Sprintf("R20: %s is behind %s in some database", target.Name, ahead)
 	}
 
@@ -327,7 +327,7 @@ func (v *view) whyTargetIsIncomplete(target, oldPrimary *ag.Replica) string {
 // Each acknowledged commit is on as many secondaries as the commit rule requires. If enough secondaries respond, at
 // least one of them has the commit. A target that is behind none of them has the commit too.
 func (v *view) hasAcknowledgedCommits(target, oldPrimary *ag.Replica) bool {
-	enoughRespond := len(v.countedSecondaries(oldPrimary)) >= v.authority.Rule.ResponsesNeeded()
+	enoughRespond := len(v.countedSecondaries(oldPrimary)) >= v.authority.CommitRule.ResponsesNeeded()
 	return enoughRespond && v.secondaryAheadOf(target, oldPrimary) == ""
 }
 
@@ -347,7 +347,7 @@ func (v *view) countedSecondaries(primary *ag.Replica) []*ag.Replica {
 	var secondaries []*ag.Replica
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if replica.Name != primary.Name && v.whyNotCounted(replica).isZero() {
+		if replica.Name != primary.Name && v.whyNotCounted(replica).isNone() {
 			secondaries = append(secondaries, replica)
 		}
 	}
@@ -362,15 +362,15 @@ func (v *view) whyNoSwitchoverTo(target *ag.Replica) refusal {
 		return newRefusal("R12", "it is not in the spec")
 	}
 
-	if refused := v.whyNotCounted(target); !refused.isZero() {
+	if refused := v.whyNotCounted(target); !refused.isNone() {
 		return refused
 	}
 
-	if refused := v.whyCannotWinOnRequest(target); !refused.isZero() {
+	if refused := v.whyCannotWinOnRequest(target); !refused.isNone() {
 		return refused
 	}
 
-	if refused := v.whyPrimaryIsDisputed(); !refused.isZero() {
+	if refused := v.whyPrimaryIsDisputed(); !refused.isNone() {
 		return refused
 	}
 
@@ -385,7 +385,7 @@ func hasDatabases(replica *ag.Replica) bool {
 	}
 
 	for _, db := range replica.Local.UserDatabases {
-		if db.Grouped {
+		if db.InGroup {
 			return true
 		}
 	}
@@ -403,17 +403,17 @@ func (v *view) whyNotSynchronized(replica *ag.Replica) refusal {
 // refusal. The primary's report about the replica is in replica.Remote.
 func whyNotSynchronizedWith(primary, replica *ag.Replica) refusal {
 	switch {
-	case replica.Remote == nil:
+	case replica.SeenByPrimary == nil:
 		return newRefusal("R12", "the primary does not report it as synchronized")
-	case !replica.Remote.Connected:
+	case !replica.SeenByPrimary.Connected:
 		return newRefusal("R12", "it is not connected to the primary")
-	case len(replica.Remote.Databases) == 0 && hasDatabases(primary):
+	case len(replica.SeenByPrimary.Databases) == 0 && hasDatabases(primary):
 		return newRefusal("R12",
 			"the primary does not show its copies there: with clusterType NONE SQL Server 2022 CU10 and CU11 and "+
 				"2019 CU24 hide them; a later update shows them")
 	}
 
-	for _, db := range replica.Remote.Databases {
+	for _, db := range replica.SeenByPrimary.Databases {
 		if db.Sync != ag.SyncSynchronized {
 			return newRefusal("R12", "database %s is %s", db.Name, cmp.Or(string(db.Sync), "in an unknown state"))
 		}

@@ -49,10 +49,14 @@ func TestThePromotionOfTheOldPrimaryWaitsForEarlierHolders(t *testing.T) {
 				t.Fatal("it is not promoted again although nobody is unfenced")
 			}
 
-			in.Authority.Unfenced = []ag.Grant{{
-				Epoch:    0,
-				Run:      ag.Run{Replica: "mssql-2", PodUID: w.servers[2].podUID, Nonce: w.servers[2].mgr.Self.Nonce},
-				Promoted: true,
+			in.Authority.UnfencedGrants = []ag.Grant{{
+				Epoch: 0,
+				Run: ag.Run{
+					Replica: "mssql-2",
+					PodUID:  w.servers[2].podUID,
+					Nonce:   w.servers[2].mgr.Self.Nonce,
+				},
+				MayBePromoted: true,
 			}}
 
 			if promotes() {

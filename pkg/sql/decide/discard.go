@@ -76,9 +76,9 @@ func (v *view) countPossibleFollowersOf(ahead, primary *ag.Replica) int {
 	followers := 0
 	ruledOut := 0
 
-	for _, name := range v.authority.Rule.Names() {
+	for _, name := range v.authority.CommitRule.Names() {
 		member := v.snapshot.Find(name)
-		isTrusted := v.whyNotOnOwnVolume(member).isZero()
+		isTrusted := v.whyNotOnOwnVolume(member).isNone()
 
 		switch {
 		case name == ahead.Name:
@@ -114,7 +114,7 @@ func (v *view) allCommitsWaitedFor(ahead, primary *ag.Replica) bool {
 	synchronous := 0
 	includesPrimary := false
 
-	for _, configured := range ahead.Local.Configured {
+	for _, configured := range ahead.Local.ConfiguredReplicas {
 		if configured.Mode == ag.ModeSynchronous {
 			synchronous++
 			includesPrimary = includesPrimary || isSameServer(configured.Server, primary.Name)
@@ -122,10 +122,10 @@ func (v *view) allCommitsWaitedFor(ahead, primary *ag.Replica) bool {
 	}
 
 	// The configuration and the Lease may list different replicas. The larger number makes the stricter test.
-	secondaries := max(synchronous, len(v.authority.Rule.Set)) - 1
+	secondaries := max(synchronous, len(v.authority.CommitRule.Members)) - 1
 	waitsForAll := ahead.Mode == ag.ModeSynchronous &&
 		secondaries > 0 &&
 		int(ahead.Local.RequiredToCommit) >= secondaries
 
-	return waitsForAll && includesPrimary && v.whyNotOnOwnVolume(primary).isZero()
+	return waitsForAll && includesPrimary && v.whyNotOnOwnVolume(primary).isNone()
 }

@@ -17,8 +17,8 @@ func TestACopyThatMayHoldMoreIsNotGivenUp(t *testing.T) {
 	planned := ag.RoleChange{Kind: "planned", From: "mssql-1", To: "mssql-2", Result: "done"}
 	onto := ag.RoleChange{Kind: "forced", From: "mssql-1", To: "mssql-1", Result: "done"}
 
-	listed := &ag.Notes{MayHoldMore: []string{"mssql-0"}, Term: ag.EpochInfo{Epoch: 1}}
-	earlier := &ag.Notes{Term: ag.EpochInfo{Epoch: 0}}
+	listed := &ag.Notes{LostCommitHolders: []string{"mssql-0"}, UpdatedInEpoch: ag.EpochInfo{Epoch: 1}}
+	earlier := &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: 0}}
 	for name, tt := range map[string]struct {
 		notes   *ag.Notes
 		history []ag.RoleChange
@@ -33,7 +33,7 @@ func TestACopyThatMayHoldMoreIsNotGivenUp(t *testing.T) {
 			want:    false,
 		},
 		"not noted": {
-			notes:   &ag.Notes{Term: ag.EpochInfo{Epoch: 1}},
+			notes:   &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: 1}},
 			history: []ag.RoleChange{forced},
 			stale:   []string{"mssql-0"},
 			want:    true,
@@ -94,13 +94,13 @@ func TestACopyThatMayHoldMoreIsNotGivenUp(t *testing.T) {
 			}
 
 			in.Memory.History = tt.history
-			in.Authority.Stale = tt.stale
+			in.Authority.StaleReplicas = tt.stale
 			in.Authority.Notes = tt.notes
 			v := newView(in)
 			r := v.snapshot.Find("mssql-0")
 
 			p := v.snapshot.Find("mssql-1")
-			r.Remote = &ag.Remote{Connected: true}
+			r.SeenByPrimary = &ag.Remote{Connected: true}
 			if why := v.whyCopiesAreNeeded(r, p); (why == "") != tt.want {
 				t.Errorf("its copies may be given up: %v (%s), want %v", why == "", why, tt.want)
 			}
@@ -250,7 +250,7 @@ func TestAWitnessAheadIsRejoinedWhenNobodyCanHaveFollowedItsPrimary(t *testing.T
 			}
 
 			r := v.witnessReplica()
-			p := v.snapshot.Find(v.authority.Rule.Names()[tt.sync-1])
+			p := v.snapshot.Find(v.authority.CommitRule.Names()[tt.sync-1])
 			for i := range v.snapshot.Replicas {
 				if x := &v.snapshot.Replicas[i]; isReachable(x) {
 					x.Local.Sequence = number(3, 9)
@@ -304,7 +304,7 @@ func TestAPersonsChoiceIsOpenAsLongAsItMayBeAhead(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			in := settledInput(t)
-			in.Authority.Manual = []ag.ManualPromotion{{Replica: "mssql-1"}}
+			in.Authority.ManualPromotions = []ag.ManualPromotion{{Replica: "mssql-1"}}
 			v := newView(in)
 			tt.change(v.snapshot.Find("mssql-1"))
 
@@ -412,7 +412,7 @@ func TestAWitnessThatAForceHasGoneBackBehindFollowsAgain(t *testing.T) {
 			p := v.snapshot.Find("mssql-0")
 			w := v.snapshot.Find("mssql-2")
 			w.Mode = ag.ModeConfigurationOnly
-			w.Remote = &ag.Remote{}
+			w.SeenByPrimary = &ag.Remote{}
 			w.Local.Role = ag.RoleResolving
 			w.Local.RequiredToCommit = 0
 

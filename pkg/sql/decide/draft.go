@@ -31,7 +31,7 @@ func newDraft(v *view) *draft {
 	memory.Timings = v.managerTimings
 
 	watch := v.watch
-	watch.Isolated = 0 // ruleIsolated sets it again if the primary is still cut off.
+	watch.IsolatedSince = 0 // ruleIsolated sets it again if the primary is still cut off.
 
 	return &draft{view: v, result: ag.Decision{Memory: memory, Watch: watch}}
 }
@@ -151,7 +151,7 @@ func (d *draft) checkAgainExactlyIn(delay time.Duration, format string, args ...
 
 	// The exact time applies only if no shorter wait has won.
 	if wait := d.result.Wait; wait.For == fmt.Sprintf(format, args...) {
-		wait.Left = delay
+		wait.ExactDelay = delay
 	}
 }
 

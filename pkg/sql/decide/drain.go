@@ -88,7 +88,7 @@ func ruleDrain(v *view, d *draft) bool {
 	drain.Since = v.input.Clock.Ended
 	drain.Attempts++
 
-	return v.startSwitchover(d, ag.OperationSwitchover, target, drainCause(primary), v.policy.SwitchoverMax, nil)
+	return v.startSwitchover(d, ag.OperationSwitchover, target, drainCause(primary), v.policy.MaxSwitchoverDelay, nil)
 }
 
 // drainPause returns how long the primary waits before the next attempt to switch over. why explains any pause that is
@@ -116,7 +116,7 @@ func nodeStays(r *ag.Replica) bool { return !r.Pod.NodeDraining }
 // is being drained.
 func (v *view) wholePoolIsDraining() bool {
 	return !slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool {
-		return r.Mode == ag.ModeSynchronous && r.Auto && nodeStays(&r)
+		return r.Mode == ag.ModeSynchronous && r.AutoFailover && nodeStays(&r)
 	})
 }
 
@@ -137,7 +137,7 @@ func (v *view) targetOnStayingNode() string {
 
 	// The primary's node is being drained. Unless the spec prefers the best target, look for one whose container
 	// started later. When all nodes are drained in turn, the node of the youngest container has already had its turn.
-	for !slices.Contains(v.policy.Preferred, best.Name) {
+	for !slices.Contains(v.policy.PreferredPrimaries, best.Name) {
 		startedLater := func(r *ag.Replica) bool {
 			isYounger := r.Pod.Container.StartedAt.After(best.Pod.Container.StartedAt)
 			return isSuitable(r) && !r.RedoesLonger(best) && isYounger
@@ -162,12 +162,12 @@ func (v *view) returningTarget(primary *ag.Replica) string {
 			continue
 		}
 
-		mayTakeOver := replica.Mode == ag.ModeSynchronous && replica.Auto && !replica.Fenced
+		mayTakeOver := replica.Mode == ag.ModeSynchronous && replica.AutoFailover && !replica.Fenced
 		// The pod that replaces a terminating one is not scheduled to a node that is being drained.
 		willBeOnStayingNode := nodeStays(replica) || replica.Pod.Terminating
 
 		// A refusal is what is looked for here: there is no need to wait for a replica that can take over now.
-		if mayTakeOver && willBeOnStayingNode && !v.whyNoSwitchoverTo(replica).isZero() {
+		if mayTakeOver && willBeOnStayingNode && !v.whyNoSwitchoverTo(replica).isNone() {
 			return replica.Name
 		}
 	}
@@ -178,9 +178,9 @@ func (v *view) returningTarget(primary *ag.Replica) string {
 // drainTarget returns the replica to which the primary can switch over now, or else why the primary stays.
 func (v *view) drainTarget(primary *ag.Replica) (name, whyItStays string) {
 	switch {
-	case !v.policy.External:
+	case !v.policy.IsClusterTypeExternal:
 		return "", "with clusterType NONE the primary moves only on request"
-	case !v.policy.Handover && !v.policy.AutoFailover:
+	case !v.policy.HandsOverOnStop && !v.policy.AutoFailover:
 		return "", "preStopFailover and automaticFailover are off, so the primary moves only on request"
 	}
 
@@ -231,7 +231,7 @@ func (v *view) whyNoDrainTarget(primary *ag.Replica) string {
 func (v *view) whySwitchoverMustWait(primary, target *ag.Replica) string {
 	switch {
 	// Unfenced lists the earlier holders of the Lease that may still be able to write.
-	case len(v.authority.Unfenced) > 0:
+	case len(v.authority.UnfencedGrants) > 0:
 		return "an earlier primary is not confirmed stopped yet"
 	case !allDatabasesOnline(primary):
 		return "its databases are not all online"
@@ -242,22 +242,22 @@ func (v *view) whySwitchoverMustWait(primary, target *ag.Replica) string {
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
 		// Remote is what the primary reports about this replica.
-		if replica.Remote == nil {
+		if replica.SeenByPrimary == nil {
 			continue
 		}
 
 		switch {
-		case replica.Remote.Seeding:
+		case replica.SeenByPrimary.Seeding:
 			return replica.Name + " is being seeded, and a switchover would start that again"
 		case replica.Reverting():
 			return replica.Name + " is reverting a database, and a switchover would start that again"
-		case replica.Pod.Terminating && replica.Remote.Connected:
+		case replica.Pod.Terminating && replica.SeenByPrimary.Connected:
 			return replica.Name + " is stopping"
 		}
 	}
 
 	for _, db := range primary.Local.Databases {
-		if findDatabase(target.Remote.Databases, db.Name) == nil {
+		if findDatabase(target.SeenByPrimary.Databases, db.Name) == nil {
 			return "database " + db.Name + " is joining the group"
 		}
 	}
@@ -282,7 +282,7 @@ func (v *view) whySwitchoverMustWait(primary, target *ag.Replica) string {
 func ungroupedDatabasesText(primary *ag.Replica) string {
 	var names []string
 	for _, db := range primary.Local.UserDatabases {
-		if !db.Grouped {
+		if !db.InGroup {
 			names = append(names, db.Name)
 		}
 	}

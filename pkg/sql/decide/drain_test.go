@@ -49,10 +49,10 @@ func TestWhatKeepsThePrimaryOnADrainedNode(t *testing.T) {
 		},
 		"newest configuration": func(_ *Input, p *ag.Replica) { p.Local.Sequence++ },
 		"not confirmed stopped": func(in *Input, _ *ag.Replica) {
-			in.Authority.Unfenced = []ag.Grant{{Run: ag.Run{Replica: "gone", PodUID: "p", Nonce: "n"}}}
+			in.Authority.UnfencedGrants = []ag.Grant{{Run: ag.Run{Replica: "gone", PodUID: "p", Nonce: "n"}}}
 		},
 		"only on request": func(in *Input, _ *ag.Replica) {
-			in.Policy.Handover = false
+			in.Policy.HandsOverOnStop = false
 			in.Policy.AutoFailover = false
 		},
 		"mssql-1: it runs a newer major version": func(in *Input, p *ag.Replica) {

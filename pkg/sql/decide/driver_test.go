@@ -45,7 +45,7 @@ func (w *world) pass() []string {
 	}
 
 	if w.standby {
-		w.watch = UpdateWatch(in.Watch, in.Authority, in.Clock, in.Policy.Timing.Renew)
+		w.watch = UpdateWatch(in.Watch, in.Authority, in.Clock, in.Policy.Timing.RenewInterval)
 		return nil
 	}
 
@@ -84,7 +84,7 @@ func (w *world) pass() []string {
 	}
 
 	w.memory = RecordOutcomes(w.memory, outcomes, in.Now)
-	w.memory.Swaps = max(w.memory.Swaps, w.lease.Swaps)
+	w.memory.HighestChangeCount = max(w.memory.HighestChangeCount, w.lease.ChangeCount)
 
 	return lines
 }
@@ -112,10 +112,11 @@ func (w *world) execute(a ag.Action) *ag.Error {
 			return &ag.Error{Kind: ag.ErrConflict, Message: "the Lease has changed"}
 		}
 
-		renewals := w.lease.Renewals
+		renewals := w.lease.RenewalStamp
 		w.lease = a.Next.Clone()
-		w.lease.Renewals = renewals
-		w.lease.Swaps = max(w.lease.Swaps, w.snapshot().HighestSwaps(), w.memory.Swaps) + 1
+		w.lease.RenewalStamp = renewals
+		w.lease.ChangeCount = max(w.lease.ChangeCount, w.snapshot().HighestChangeCount(), w.memory.HighestChangeCount) +
+			1
 		w.bump()
 	case ag.Promote:
 		return w.failover(a, reach, guard)
@@ -302,8 +303,8 @@ func (w *world) failover(
 	reach func(string) (*server, *ag.Error),
 	guard func(*server, ag.Guard) *ag.Error,
 ) *ag.Error {
-	if len(w.lease.Unfenced) > 0 {
-		w.violation("FAILOVER on %s while %d grants are unfenced", a.Replica, len(w.lease.Unfenced))
+	if len(w.lease.UnfencedGrants) > 0 {
+		w.violation("FAILOVER on %s while %d grants are unfenced", a.Replica, len(w.lease.UnfencedGrants))
 	}
 
 	s, err := reach(a.Replica)
@@ -331,7 +332,7 @@ func (w *world) failover(
 	// one that is sent again begins anew
 	s.becoming = w.now + w.slow
 	s.forced = a.Force
-	if a.Force && (w.policy.External || w.held) {
+	if a.Force && (w.policy.IsClusterTypeExternal || w.held) {
 		for _, o := range w.servers {
 			if o != s {
 				o.suspend = true
@@ -448,7 +449,7 @@ func (w *world) promoteIsCovered(in Input, d ag.Decision) {
 			swap = &a
 		case ag.Promote:
 			if swap == nil ||
-				len(swap.Next.Unfenced) > 0 ||
+				len(swap.Next.UnfencedGrants) > 0 ||
 				swap.Next.Holder.Replica != a.Replica ||
 				swap.Next.Operation == nil ||
 				swap.Next.Operation.Phase != ag.PhasePromoting ||
@@ -457,7 +458,7 @@ func (w *world) promoteIsCovered(in Input, d ag.Decision) {
 			}
 
 			if a.Force &&
-				in.Policy.External &&
+				in.Policy.IsClusterTypeExternal &&
 				(!a.Lossless || a.Replica != in.Authority.LastPrimary) &&
 				swap.Next.Operation.Kind != ag.OperationForced {
 				w.violation("FORCE on %s without anybody's word", a.Replica)

@@ -57,10 +57,10 @@ func (v *view) holdElection(options electionOptions) election {
 
 	counted := result.countReplicas(v, options)
 	witness, witnessRefusal := v.countedWitness()
-	result.quorum, result.hasQuorum = v.checkQuorum(len(counted), witnessRefusal.isZero())
+	result.quorum, result.hasQuorum = v.checkQuorum(len(counted), witnessRefusal.isNone())
 
 	highest := maxSequence(counted)
-	if witness != nil && witnessRefusal.isZero() {
+	if witness != nil && witnessRefusal.isNone() {
 		highest = max(highest, witness.Local.Sequence)
 	}
 
@@ -90,7 +90,7 @@ func (v *view) holdElection(options electionOptions) election {
 
 	// After a manual promotion, two replicas may each have commits that the other lacks. Neither way is safe then, so
 	// any winner is withdrawn.
-	if refused := v.whyPersonMustChoose(nil); !refused.isZero() {
+	if refused := v.whyPersonMustChoose(nil); !refused.isNone() {
 		if len(refused.forceTargets) == 0 && !options.primaryIsLive {
 			refused.why += "; bring back the replica that is missing" + v.lastResortAdvice()
 		}
@@ -121,7 +121,7 @@ func (e *election) countReplicas(v *view, options electionOptions) []*ag.Replica
 			continue
 		}
 
-		if refused := v.whyNotCounted(replica); !refused.isZero() {
+		if refused := v.whyNotCounted(replica); !refused.isNone() {
 			e.addRefusal(replica.Name, refused)
 			continue
 		}
@@ -147,7 +147,7 @@ func (e *election) replicasWithAllCommitsOf(
 	for _, replica := range withReplica(counted, last) {
 		refused := v.whyCannotWin(replica, options.requestedByPerson)
 		switch {
-		case !refused.isZero():
+		case !refused.isNone():
 			e.addRefusal(replica.Name, refused)
 		case !options.primaryIsLive && v.isLeftOut(replica, []*ag.Replica{last}):
 			// The replica is not marked as synchronized, so the last primary may have committed without it.
@@ -172,12 +172,12 @@ func (e *election) addRefusal(name string, refused refusal) {
 // commit (R13). In a group with a witness, a majority of the voters is enough too. The voters are the synchronous
 // replicas and the witness.
 func (v *view) checkQuorum(synchronous int, witnessCounts bool) (needed int, ok bool) {
-	needed = v.authority.Rule.ResponsesNeeded()
+	needed = v.authority.CommitRule.ResponsesNeeded()
 	if v.omits(ag.RuleEnoughReplicasRespond) {
 		needed = 1
 	}
 
-	if synchronous == 0 || len(v.authority.Rule.Set) == 0 {
+	if synchronous == 0 || len(v.authority.CommitRule.Members) == 0 {
 		return needed, false
 	}
 
@@ -186,7 +186,7 @@ func (v *view) checkQuorum(synchronous int, witnessCounts bool) (needed int, ok 
 	}
 
 	if v.witnessReplica() != nil {
-		voters := len(v.authority.Rule.Set) + 1
+		voters := len(v.authority.CommitRule.Members) + 1
 		majority := voters/2 + 1
 
 		return majority, witnessCounts && synchronous+1 >= majority
@@ -269,7 +269,7 @@ func (e *election) eligibleCandidates(
 	var candidates []*ag.Replica
 
 	for _, replica := range counted {
-		if refused := v.whyCannotWin(replica, options.requestedByPerson); !refused.isZero() {
+		if refused := v.whyCannotWin(replica, options.requestedByPerson); !refused.isNone() {
 			e.addRefusal(replica.Name, refused)
 			continue
 		}
@@ -285,7 +285,7 @@ func (e *election) eligibleCandidates(
 		// replica as not synchronized. Such a replica is refused if too few replicas with data respond to compare it
 		// with, or if the comparison shows that the primary may have committed without it.
 		if notFailoverReadyDatabase(replica) != "" && e.hasQuorum {
-			quorumNeedsWitness := len(counted) < v.authority.Rule.ResponsesNeeded()
+			quorumNeedsWitness := len(counted) < v.authority.CommitRule.ResponsesNeeded()
 			if quorumNeedsWitness || (!options.primaryIsLive && v.isLeftOut(replica, counted)) {
 				e.addRefusal(replica.Name, refuseNotFailoverReady(replica))
 				continue
@@ -320,7 +320,7 @@ func (v *view) ineligibleReplicaAhead(
 	}
 
 	for _, other := range counted {
-		if other == candidate || v.whyCannotWin(other, options.requestedByPerson).isZero() {
+		if other == candidate || v.whyCannotWin(other, options.requestedByPerson).isNone() {
 			continue
 		}
 
@@ -404,8 +404,8 @@ func (v *view) mostConvenientCandidate(candidates []*ag.Replica, avoid string) s
 // replicas, or is all secondaries, every acknowledged commit is on every synchronized replica of the newest
 // configuration. What a candidate lacks was then never acknowledged.
 func (v *view) isMutualLagHarmless() bool {
-	synchronous := len(v.authority.Rule.Set)
-	required := int(v.authority.Rule.K)
+	synchronous := len(v.authority.CommitRule.Members)
+	required := int(v.authority.CommitRule.RequiredSecondaries)
 
 	return required <= synchronous/2 || required >= synchronous-1
 }
@@ -476,7 +476,7 @@ func (e *election) explainNoWinner(
 		e.reason = ag.ReasonAutomaticFailoverOff
 		e.why = fmt.Sprintf("automatic failover is off, and the last primary %s cannot be promoted again now%s",
 			v.authority.LastPrimary, e.missingReplicasText(witness, witnessRefusal))
-	case len(v.authority.Rule.Set) == 0:
+	case len(v.authority.CommitRule.Members) == 0:
 		e.reason = ag.ReasonNotEnoughAnswers
 		e.rule = "R13"
 		e.why = "no commit rule is recorded: it is not known who may have answered commits"
@@ -514,7 +514,7 @@ func (e *election) missingReplicasText(witness *ag.Replica, witnessRefusal refus
 		parts = append(parts, refused.replica+": "+refused.why)
 	}
 
-	if witness != nil && !witnessRefusal.isZero() {
+	if witness != nil && !witnessRefusal.isNone() {
 		parts = append(parts, witness.Name+": "+witnessRefusal.why)
 	}
 

@@ -42,7 +42,7 @@ func ExplainReadiness(d ag.Decision) string {
 	var b strings.Builder
 	for _, r := range d.Readiness {
 		switch {
-		case r.Ready:
+		case r.CanBePromoted:
 			fmt.Fprintf(&b, "%s: ready\n", r.Replica)
 		case r.Rule != "":
 			fmt.Fprintf(&b, "%s: %s: %s\n", r.Replica, r.Rule, r.Message)

@@ -137,7 +137,7 @@ func isContainerOfManager(replica *ag.Replica) bool {
 // mayBeRun reports whether the replica may still be in this run (one lifetime of its container). Only a different pod
 // or a different nonce of the instance manager rules that out, so an unreachable replica passes.
 func mayBeRun(replica *ag.Replica, run ag.Run) bool {
-	if replica == nil || run.Zero() || replica.Name != run.Replica {
+	if replica == nil || run.IsEmpty() || replica.Name != run.Replica {
 		return false
 	}
 
@@ -160,7 +160,7 @@ func hasKnownNonce(manager ag.ManagerStatus) bool {
 
 // leaseHolder returns the replica that the Lease names, or nil. The replica may have restarted since the grant.
 func (v *view) leaseHolder() *ag.Replica {
-	if v.authority.Holder.Zero() {
+	if v.authority.Holder.IsEmpty() {
 		return nil
 	}
 
@@ -184,7 +184,7 @@ func (v *view) holderState() primaryState {
 	replica := v.leaseHolder()
 
 	switch {
-	case run.Zero():
+	case run.IsEmpty():
 		return holderNone
 	case mayBeRun(replica, run) && isPrimary(replica):
 		return holderWriting

@@ -127,14 +127,14 @@ func TestOnlyWhoWasPromotedUnderTheRecordIsItsLastPrimary(t *testing.T) {
 	}{
 		"entered as a possible primary": {change: func(*ag.Authority) {}},
 		"its promotion was given up": {
-			change: func(x *ag.Authority) { x.Abandoned = []ag.AbandonedPromotion{{Run: run}} },
+			change: func(x *ag.Authority) { x.AbandonedPromotions = []ag.AbandonedPromotion{{Run: run}} },
 			want:   true,
 		},
 		"it is being fenced after a promotion": {
-			change: func(x *ag.Authority) { x.Unfenced = []ag.Grant{{Run: run, Promoted: true}} },
+			change: func(x *ag.Authority) { x.UnfencedGrants = []ag.Grant{{Run: run, MayBePromoted: true}} },
 			want:   true,
 		},
-		"it was nominated only": {change: func(x *ag.Authority) { x.Unfenced = []ag.Grant{{Run: run}} }},
+		"it was nominated only": {change: func(x *ag.Authority) { x.UnfencedGrants = []ag.Grant{{Run: run}} }},
 		"it is being promoted": {
 			change: func(x *ag.Authority) {
 				x.Holder = run
@@ -155,7 +155,7 @@ func TestOnlyWhoWasPromotedUnderTheRecordIsItsLastPrimary(t *testing.T) {
 			x := ag.Authority{
 				Exists:       true,
 				MaybePrimary: []string{"a"},
-				Rule:         ag.CommitRule{Set: []ag.Member{{Replica: "a"}, {Replica: "b"}}},
+				CommitRule:   ag.CommitRule{Members: []ag.Member{{Replica: "a"}, {Replica: "b"}}},
 			}
 			tt.change(&x)
 

@@ -11,7 +11,7 @@ import (
 //
 // It reports whether it has taken the step of this pass. External means clusterType EXTERNAL, as opposed to NONE.
 func ruleFailback(v *view, d *draft) bool {
-	if !v.policy.External || !v.policy.AutoFailover {
+	if !v.policy.IsClusterTypeExternal || !v.policy.AutoFailover {
 		return false
 	}
 
@@ -22,14 +22,14 @@ func ruleFailback(v *view, d *draft) bool {
 
 	target := v.morePreferredReplica(primary)
 	// The group is not healthy while a former primary is not proven unable to write, or a replica is under repair.
-	isStillRecovering := len(v.authority.Unfenced) > 0 || len(d.result.Memory.Recoveries) > 0
+	isStillRecovering := len(v.authority.UnfencedGrants) > 0 || len(d.result.Memory.Recoveries) > 0
 
 	if target == "" || isStillRecovering {
 		return false
 	}
 
 	if lastChange := d.result.Memory.LastRoleChangeAt; !lastChange.IsZero() {
-		window := max(v.policy.Stability, v.policy.MinBetween)
+		window := max(v.policy.StabilityWindow, v.policy.MinTimeBetweenFailovers)
 		if remaining := window - timeBetween(lastChange, v.now); remaining > 0 {
 			d.checkAgainIn(min(remaining, time.Hour), "primaryStabilityWindow before the move back to %s", target)
 			return false
@@ -43,13 +43,13 @@ func ruleFailback(v *view, d *draft) bool {
 	}
 
 	return v.startSwitchover(d, ag.OperationSwitchover, target, target+" is the preferred primary",
-		v.policy.SwitchoverMax, nil)
+		v.policy.MaxSwitchoverDelay, nil)
 }
 
 // morePreferredReplica returns the first of the preferred primaries that ranks above the current primary and can take
 // over from it now, or "".
 func (v *view) morePreferredReplica(primary *ag.Replica) string {
-	for _, name := range v.policy.Preferred {
+	for _, name := range v.policy.PreferredPrimaries {
 		if name == primary.Name {
 			break
 		}
@@ -62,7 +62,7 @@ func (v *view) morePreferredReplica(primary *ag.Replica) string {
 		}
 
 		// A replica with a newer major version would upgrade the databases, which cannot be undone.
-		if !replica.Upgrades(primary) && v.whyNoSwitchoverTo(replica).isZero() && nodeStays(replica) {
+		if !replica.Upgrades(primary) && v.whyNoSwitchoverTo(replica).isNone() && nodeStays(replica) {
 			return name
 		}
 	}

@@ -51,7 +51,7 @@ func (v *view) nominateWinner(
 		grant.previousEndedBy = ag.ProofDeath
 	}
 
-	timeLimit := v.timing.D() + recoverySlackSeconds*second // D is the failover wait.
+	timeLimit := v.timing.FailoverWait() + recoverySlackSeconds*second // D is the failover wait.
 	next := v.grantLease(grant)
 	next.Operation = v.newOperation(
 		kind, ag.PhaseFencing, v.authority.LastPrimary, winner.Name, cause, timeLimit, request,
@@ -122,10 +122,10 @@ func (v *view) continueFencing(d *draft, op *ag.Operation) bool {
 func (v *view) withoutIneffectivePromotions() *view {
 	corrected := v
 
-	for _, grant := range v.authority.Unfenced {
+	for _, grant := range v.authority.UnfencedGrants {
 		if corrected.isProvenNeverPrimary(grant) {
 			corrected = corrected.withRecord(func(record *ag.Authority) {
-				record.Stale = withoutName(record.Stale, grant.Run.Replica)
+				record.StaleReplicas = withoutName(record.StaleReplicas, grant.Run.Replica)
 				undoPromotion(record, withoutName(record.MaybePrimary, grant.Run.Replica))
 			})
 		}
@@ -147,7 +147,7 @@ func (v *view) repeatElection(op *ag.Operation, avoid string) election {
 
 	// Only tests take this branch. They keep the first winner, to show why the election is repeated.
 	if v.omits(ag.RuleElectAgainAfterFence) {
-		if target := v.snapshot.Find(op.Target); target != nil && !runOf(target).Zero() {
+		if target := v.snapshot.Find(op.Target); target != nil && !runOf(target).IsEmpty() {
 			elected.winner = op.Target
 		}
 	}
@@ -275,7 +275,7 @@ func (v *view) demotePrematurePrimary(d *draft, op *ag.Operation, premature *ag.
 		// After a lost Lease, the cause may be a late FAILOVER of the operator. Otherwise a person has sent it. The
 		// replica's new sequence number then proves nothing, so the entry has the number from before.
 		if !v.hasUnknownHolder() {
-			next.Manual = append(next.Manual, v.manualPromotionOf(premature))
+			next.ManualPromotions = append(next.ManualPromotions, v.manualPromotionOf(premature))
 		}
 
 		next.Operation = v.withStep(op, op.Phase,
@@ -292,7 +292,7 @@ func (v *view) demotePrematurePrimary(d *draft, op *ag.Operation, premature *ag.
 // while there is another candidate.
 func (v *view) failedTarget(op *ag.Operation) string {
 	// Each promotion appends its target to MaybePrimary, so the last entry is the latest attempt.
-	if op.Aborted != "" && len(v.authority.MaybePrimary) > 0 {
+	if op.AbortReason != "" && len(v.authority.MaybePrimary) > 0 {
 		return v.authority.MaybePrimary[len(v.authority.MaybePrimary)-1]
 	}
 
@@ -374,7 +374,7 @@ func (v *view) takeOldPrimaryOffline(d *draft, fences []fence, nominee string) b
 // other replica was told to become PRIMARY since.
 func (v *view) lastPrimaryIsBack() bool {
 	last := v.snapshot.Find(v.authority.LastPrimary)
-	if !isPrimary(last) || runOf(last).Zero() {
+	if !isPrimary(last) || runOf(last).IsEmpty() {
 		return false
 	}
 
@@ -395,11 +395,11 @@ func (v *view) takeAbandonedTargetOffline(d *draft, op *ag.Operation, fences []f
 
 		target := old.grant.Run.Replica
 		next := v.authority.Clone()
-		next.Unfenced[i].Offline = true
+		next.UnfencedGrants[i].TakenOffline = true
 
-		for j := range next.Abandoned {
-			if next.Abandoned[j].Epoch == old.grant.Epoch {
-				next.Abandoned[j].Ended = true
+		for j := range next.AbandonedPromotions {
+			if next.AbandonedPromotions[j].Epoch == old.grant.Epoch {
+				next.AbandonedPromotions[j].Ended = true
 			}
 		}
 
@@ -421,7 +421,7 @@ func (v *view) isAbandonedTargetDueForOffline(old fence) bool {
 	// OFFLINE is needed while nothing proves that the target cannot write. If the failover wait has proven that,
 	// OFFLINE only tidies up, and is tried for a limited time.
 	isUseful := old.proof == ag.ProofNone || (old.proof == ag.ProofTime && v.timeInPhase() <= offlineTimeout)
-	if !isUseful || !old.grant.Promoted || old.grant.Offline {
+	if !isUseful || !old.grant.MayBePromoted || old.grant.TakenOffline {
 		return false
 	}
 
@@ -450,7 +450,7 @@ func (v *view) returnLease(d *draft, op *ag.Operation) bool {
 
 	next := v.grantLease(grant)
 	next.Operation = nil
-	next.Stale = withoutName(next.Stale, last.Name)
+	next.StaleReplicas = withoutName(next.StaleReplicas, last.Name)
 
 	d.addAction(ag.Swap{
 		Next:   next,
@@ -516,9 +516,9 @@ func (v *view) sendPromotion(d *draft, op *ag.Operation, target *ag.Replica, onl
 	}
 
 	next := v.authority.Clone()
-	next.Unfenced = nil
-	next.Manual = nil
-	next.Rule = v.weakerCommitRule(target)
+	next.UnfencedGrants = nil
+	next.ManualPromotions = nil
+	next.CommitRule = v.weakerCommitRule(target)
 
 	if op.Kind == ag.OperationForced {
 		// The others may have commits that the target lacks and that are now lost. None of them counts until it has
@@ -537,7 +537,7 @@ func (v *view) sendPromotion(d *draft, op *ag.Operation, target *ag.Replica, onl
 
 	// The new phase is written before FAILOVER is sent, so any controller knows that the target may be PRIMARY.
 	next.Operation = v.withStep(op, ag.PhasePromoting, "promote %s%s", target.Name, fencedText(fences))
-	next.Operation.Before = v.sequenceBeforePromotion(op, target)
+	next.Operation.SequenceBefore = v.sequenceBeforePromotion(op, target)
 
 	d.addAction(ag.Swap{Next: next, Why: "promote " + target.Name})
 	d.addAction(promote)
@@ -547,9 +547,9 @@ func (v *view) sendPromotion(d *draft, op *ag.Operation, target *ag.Replica, onl
 	return true
 }
 
-// sequenceBeforePromotion returns the value for Operation.Before: the target's sequence number, which shows later
-// whether the promotion took effect. It returns 0 if the target is forced or may have been primary before, because
-// the number then tells nothing about the commits that the target has.
+// sequenceBeforePromotion returns the value for Operation.SequenceBefore: the target's sequence number, which shows
+// later whether the promotion took effect. It returns 0 if the target is forced or may have been primary before,
+// because the number then tells nothing about the commits that the target has.
 func (v *view) sequenceBeforePromotion(op *ag.Operation, target *ag.Replica) int64 {
 	mayHaveBeenPrimary := target.Name == v.authority.LastPrimary ||
 		slices.Contains(v.authority.MaybePrimary, target.Name)
@@ -567,8 +567,8 @@ func (v *view) failoverStatement(target *ag.Replica, epoch int64, force, lossles
 	return ag.Promote{
 		Replica:  target.Name,
 		Epoch:    epoch,
-		Lease:    v.policy.LeaseFor(target),
-		Force:    force || !v.policy.External,
+		Lease:    v.policy.WriteLeaseFor(target),
+		Force:    force || !v.policy.IsClusterTypeExternal,
 		Lossless: lossless,
 		Guard:    ag.Guard{Role: target.Local.Role, Sequence: target.Local.Sequence},
 	}

@@ -19,7 +19,7 @@ const statusUnknown = "ContainerStatusUnknown"
 // Only an exited container, a newer run with the lock on the data volume, or a rebooted or out-of-service node counts.
 // A pod that has disappeared and a node that is unreachable prove nothing, because SQL Server may still run (R8).
 func (v *view) proofOfDeath(run ag.Run) string {
-	if run.Zero() || v.omits(ag.RuleDeathEndsWait) {
+	if run.IsEmpty() || v.omits(ag.RuleDeathEndsWait) {
 		return ""
 	}
 
@@ -99,7 +99,7 @@ type fence struct {
 // fencesOfOldHolders returns the fence of each grant in the Lease's Unfenced list, in the same order.
 func (v *view) fencesOfOldHolders() []fence {
 	var fences []fence
-	for _, grant := range v.authority.Unfenced {
+	for _, grant := range v.authority.UnfencedGrants {
 		fences = append(fences, v.fenceOf(grant))
 	}
 
@@ -116,8 +116,8 @@ func (v *view) fenceOf(grant ag.Grant) fence {
 		return fence{grant: grant, proof: ag.ProofDeath, why: why}
 	}
 
-	if grant.Proven != ag.ProofNone {
-		return fence{grant: grant, proof: grant.Proven, why: "proven before"}
+	if grant.ProofOfEnd != ag.ProofNone {
+		return fence{grant: grant, proof: grant.ProofOfEnd, why: "proven before"}
 	}
 
 	if v.omits(ag.RuleFullFailoverWait) {
@@ -149,7 +149,7 @@ func (v *view) fenceOf(grant ag.Grant) fence {
 // wait remains (R9). The wait counts from the later of two moments: its last possible renewal of the Lease
 // (sighting.From), and its last confirmation by another instance manager (the failsafe).
 func (v *view) fenceByFailoverWait(grant ag.Grant, sighting ag.GrantSighting) fence {
-	wait := v.timing.D()
+	wait := v.timing.FailoverWait()
 	lastConfirmation := v.lastFailsafeConfirmation(sighting)
 
 	// The new holder's instance manager times its own grant, so a controller that has just started need not wait
@@ -184,7 +184,7 @@ func (v *view) fenceByFailoverWait(grant ag.Grant, sighting ag.GrantSighting) fe
 // sightingOf returns when this process first saw that the holder of this epoch had lost the Lease. If it has not seen
 // that before, the result is the end of this pass, so that no time counts as waited yet.
 func (v *view) sightingOf(epoch int64) ag.GrantSighting {
-	for _, sighting := range v.watch.Unfenced {
+	for _, sighting := range v.watch.UnfencedGrants {
 		if sighting.Epoch == epoch {
 			return sighting
 		}
@@ -197,20 +197,20 @@ func (v *view) sightingOf(epoch int64) ag.GrantSighting {
 // effect and never will. A promotion raises the sequence number (FG 5.1). So the target must still have its earlier
 // number (grant.Before), after an OFFLINE or the death of its server has ended the statement.
 func (v *view) isProvenNeverPrimary(grant ag.Grant) bool {
-	if !grant.Promoted || grant.Before <= 0 {
+	if !grant.MayBePromoted || grant.SequenceBefore <= 0 {
 		return false
 	}
 
 	target := v.snapshot.Find(grant.Run.Replica)
-	if !hasOtherRole(target) || target.Local.FailoverWaits || target.Local.Sequence != grant.Before {
+	if !hasOtherRole(target) || target.Local.FailoverWaits || target.Local.Sequence != grant.SequenceBefore {
 		return false
 	}
 
-	wasTakenOffline := grant.Offline && isCertainlyRun(target, grant.Run)
+	wasTakenOffline := grant.TakenOffline && isCertainlyRun(target, grant.Run)
 
 	// The death must be recorded in the Lease, so that it happened before this snapshot. The sequence number was then
 	// read from the restarted server, when the FAILOVER could no longer change it.
-	return wasTakenOffline || (grant.Proven == ag.ProofDeath && v.respondsOnOwnVolume(target))
+	return wasTakenOffline || (grant.ProofOfEnd == ag.ProofDeath && v.respondsOnOwnVolume(target))
 }
 
 // proofOfDemotion returns the evidence that a former holder of the Lease is not PRIMARY and cannot become it, or "".
@@ -219,8 +219,8 @@ func (v *view) isProvenNeverPrimary(grant ag.Grant) bool {
 func (v *view) proofOfDemotion(grant ag.Grant, sighting ag.GrantSighting) string {
 	// An extension of the write lease expires one statement timeout after it was sent. A FAILOVER lasts longer,
 	// because it can be sent up to one timeout after its swap.
-	expiry := v.timing.Q
-	if grant.Promoted {
+	expiry := v.timing.StatementTimeout
+	if grant.MayBePromoted {
 		expiry = v.statementExpiry()
 	}
 
@@ -228,7 +228,7 @@ func (v *view) proofOfDemotion(grant ag.Grant, sighting ag.GrantSighting) string
 		return ""
 	}
 
-	if grant.Run.Zero() {
+	if grant.Run.IsEmpty() {
 		// The holder of a lost Lease is unknown, so every replica that it can be must report another role.
 		for _, spec := range v.policy.Replicas {
 			if spec.Mode == ag.ModeSynchronous && !hasOtherRole(v.snapshot.Find(spec.Name)) {
@@ -244,7 +244,7 @@ func (v *view) proofOfDemotion(grant ag.Grant, sighting ag.GrantSighting) string
 		return ""
 	}
 
-	if grant.Promoted && (!grant.Offline || replica.Local.FailoverWaits) {
+	if grant.MayBePromoted && (!grant.TakenOffline || replica.Local.FailoverWaits) {
 		return "" // A FAILOVER that the server has accepted can still change the role.
 	}
 
@@ -289,8 +289,8 @@ func (v *view) lastFailsafeConfirmation(sighting ag.GrantSighting) time.Duration
 // trackSeals remembers, for each former holder of the Lease, when each instance manager was first seen sealed against
 // it. A sealed manager no longer confirms that holder, so its later confirmations do not prolong the failover wait.
 func (v *view) trackSeals() {
-	for i := range v.watch.Unfenced {
-		sighting := &v.watch.Unfenced[i]
+	for i := range v.watch.UnfencedGrants {
+		sighting := &v.watch.UnfencedGrants[i]
 		sighting.Sealed = slices.Clone(sighting.Sealed) // The input must not change.
 
 		for j := range v.snapshot.Replicas {
@@ -323,13 +323,13 @@ func (v *view) whyWaitProvesNothing(grant ag.Grant) string {
 	}
 
 	// There is no old primary to stop if this holder never was primary, or holds the Lease again.
-	if !v.mayHaveBeenPrimary(grant) || grant.Run.Same(v.authority.Holder) || v.omits(ag.RuleSealBeforePromotion) {
+	if !v.mayHaveBeenPrimary(grant) || grant.Run.IsSameRun(v.authority.Holder) || v.omits(ag.RuleSealBeforePromotion) {
 		return ""
 	}
 
 	var unsealed []string
 
-	for _, name := range v.authority.Rule.Names() {
+	for _, name := range v.authority.CommitRule.Names() {
 		replica := v.snapshot.Find(name)
 		if name != grant.Run.Replica && (replica == nil || !isSealed(replica.Manager, grant.Epoch+1)) {
 			unsealed = append(unsealed, name)
@@ -345,9 +345,9 @@ func (v *view) whyWaitProvesNothing(grant ag.Grant) string {
 func (v *view) failsafePartnersText(holder string, unsealed []string) string {
 	// The holder needs as many confirmations as secondaries that a commit waits for (K). If K is 0, it needs those of
 	// all other synchronous replicas.
-	needed := int(v.authority.Rule.K)
+	needed := int(v.authority.CommitRule.RequiredSecondaries)
 	if needed <= 0 {
-		needed = len(withoutName(v.authority.Rule.Names(), holder))
+		needed = len(withoutName(v.authority.CommitRule.Names(), holder))
 	}
 
 	if len(unsealed) < needed {

@@ -18,11 +18,11 @@ func (v *view) whyCannotForce(target *ag.Replica) refusal {
 		return newRefusal("R12", "it is %s", modeText(target.Mode))
 	case !isReachable(target):
 		return newRefusal("R12", "%s", unreachableText(target))
-	case !v.whyNotThisReplica(target).isZero():
+	case !v.whyNotThisReplica(target).isNone():
 		return v.whyNotThisReplica(target)
 	case target.Fenced:
 		return newRefusal("R12", "it is fenced")
-	case runOf(target).Zero():
+	case runOf(target).IsEmpty():
 		return newRefusal("R12", "its instance manager does not answer: no run can be granted the Lease")
 	}
 
@@ -47,7 +47,7 @@ func (v *view) whyCannotForce(target *ag.Replica) refusal {
 func isInGroup(replica *ag.Replica, database string) bool {
 	for _, db := range replica.Local.UserDatabases {
 		if db.Name == database {
-			return db.Grouped
+			return db.InGroup
 		}
 	}
 
@@ -67,7 +67,7 @@ func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *
 		grant.previousEndedBy = ag.ProofDeath
 	}
 
-	timeLimit := v.timing.D() + recoverySlackSeconds*second
+	timeLimit := v.timing.FailoverWait() + recoverySlackSeconds*second
 	next := v.grantLease(grant)
 	next.Operation = v.newOperation(
 		ag.OperationForced, ag.PhaseFencing, v.authority.LastPrimary, target.Name, cause, timeLimit, request,
@@ -104,7 +104,7 @@ func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) b
 			"%s, and cannot be finished without data loss%s", cause, v.forceAdvice(target.Name))
 	}
 
-	if refused := v.whyCannotForce(target); !refused.isZero() {
+	if refused := v.whyCannotForce(target); !refused.isNone() {
 		d.addBlock(ag.ReasonNoSafeCandidate, refused.rule, target.Name,
 			"%s, and cannot be finished: %s", cause, refused.why)
 
@@ -121,7 +121,7 @@ func (v *view) continueForcedFencing(d *draft, op *ag.Operation) bool {
 	const onlyOwnSeal = true
 
 	target := v.snapshot.Find(op.Target)
-	if refused := v.whyCannotForce(target); !refused.isZero() || !isCertainlyRun(target, v.authority.Holder) {
+	if refused := v.whyCannotForce(target); !refused.isNone() || !isCertainlyRun(target, v.authority.Holder) {
 		if v.isOverdue(op) {
 			return v.cancelForced(d, op, target, cmp.Or(refused.why, "the target restarted"))
 		}
@@ -173,7 +173,7 @@ func (v *view) forceByPolicy(d *draft) bool {
 		return false
 	}
 
-	if v.snapshot.Partial() {
+	if v.snapshot.IsPartial() {
 		d.checkAgainSoon("the replicas with slow views, which may make a loss unnecessary")
 		return false
 	}
@@ -203,7 +203,7 @@ func (v *view) chooseReplicaToForce(d *draft) *ag.Replica {
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if v.policyOf(replica.Name) == nil || !v.whyCannotForce(replica).isZero() {
+		if v.policyOf(replica.Name) == nil || !v.whyCannotForce(replica).isNone() {
 			continue
 		}
 
@@ -251,8 +251,8 @@ func (v *view) lastPossibleCommit(d *draft) time.Time {
 
 	// HeadlessSince is since when the group is known to have had no primary, or zero.
 	switch {
-	case !memory.HeadlessSince.IsZero():
-		return laterOf(latest, memory.HeadlessSince) // Since then there has certainly been no primary.
+	case !memory.NoPrimarySince.IsZero():
+		return laterOf(latest, memory.NoPrimarySince) // Since then there has certainly been no primary.
 	case op != nil && op.Phase != ag.PhasePromoting:
 		return v.now // An earlier holder is not fenced yet.
 	case op != nil && len(op.Steps) > 0:
@@ -264,14 +264,14 @@ func (v *view) lastPossibleCommit(d *draft) time.Time {
 	}
 
 	// An unreachable holder may have written for one failover wait after its last renewal.
-	lastRenewal := v.now.Add(-v.timeSince(v.watch.Seen))
+	lastRenewal := v.now.Add(-v.timeSince(v.watch.RenewalSeenAt))
 
 	failure := memory.PrimaryFailure
-	if failure != nil && failure.Renewals == v.authority.Renewals && failure.Since.Before(lastRenewal) {
+	if failure != nil && failure.RenewalStamp == v.authority.RenewalStamp && failure.Since.Before(lastRenewal) {
 		lastRenewal = failure.Since // The same renewal was seen before this process began.
 	}
 
-	return laterOf(latest, lastRenewal.Add(v.timing.D()))
+	return laterOf(latest, lastRenewal.Add(v.timing.FailoverWait()))
 }
 
 // failsafeValidUntil returns until when the holder of the Lease may have been allowed to write through the failsafe, in
@@ -290,11 +290,11 @@ func (v *view) failsafeValidUntil() time.Time {
 
 		switch {
 		case manager.HasConfirmedFailsafe():
-			until = laterOf(until, v.now.Add(v.timing.A-manager.LastFailsafeAgo))
+			until = laterOf(until, v.now.Add(v.timing.ProofValidity-manager.LastFailsafeAgo))
 		case !holderIsDead:
 			// A manager does not remember the confirmations of its previous run. Unless the holder's death tells
 			// when it stopped writing, the manager's start counts as a confirmation.
-			until = laterOf(until, v.now.Add(v.timing.A-manager.StartedAgo))
+			until = laterOf(until, v.now.Add(v.timing.ProofValidity-manager.StartedAgo))
 		}
 	}
 
@@ -314,13 +314,13 @@ func laterOf(a, b time.Time) time.Time {
 // nor those managers, it cannot tell them to stop (R22).
 func (v *view) whyHolderMayStillWrite() string {
 	holder := v.authority.Holder
-	if holder.Zero() || v.holderState() != holderUnreachable || v.omits(ag.RuleAutomaticForceNeedsSeals) {
+	if holder.IsEmpty() || v.holderState() != holderUnreachable || v.omits(ag.RuleAutomaticForceNeedsSeals) {
 		return ""
 	}
 
 	var unreachable []string
 
-	for _, name := range withoutName(v.authority.Rule.Names(), holder.Replica) {
+	for _, name := range withoutName(v.authority.CommitRule.Names(), holder.Replica) {
 		if replica := v.snapshot.Find(name); replica == nil || replica.Manager.Reach != ag.ReachOK {
 			unreachable = append(unreachable, name)
 		}
@@ -341,8 +341,8 @@ func (v *view) losesLess(replica, other *ag.Replica) bool {
 
 	// A stale replica has not caught up with the last primary, so the one that is not stale wins. This is checked
 	// before the sequence number, which an abandoned promotion may have raised on the stale replica.
-	isStale := slices.Contains(v.authority.Stale, replica.Name)
-	otherIsStale := slices.Contains(v.authority.Stale, other.Name)
+	isStale := slices.Contains(v.authority.StaleReplicas, replica.Name)
+	otherIsStale := slices.Contains(v.authority.StaleReplicas, other.Name)
 	eitherIsLastPrimary := v.authority.LastPrimary == replica.Name || v.authority.LastPrimary == other.Name
 
 	if isStale != otherIsStale && !eitherIsLastPrimary {

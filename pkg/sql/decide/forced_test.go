@@ -46,7 +46,7 @@ func TestAServerThatIsNotTheReplicaIsNotForced(t *testing.T) {
 			tt.spoil(&r.Local)
 
 			got := v.whyCannotForce(r)
-			if (tt.want == "" && !got.isZero()) || (tt.want != "" && !strings.Contains(got.why, tt.want)) {
+			if (tt.want == "" && !got.isNone()) || (tt.want != "" && !strings.Contains(got.why, tt.want)) {
 				t.Errorf("refused with %q, want %q", got.why, tt.want)
 			}
 		})
@@ -94,7 +94,7 @@ func TestThePolicyForcesOneThatFollowedTheLastPrimary(t *testing.T) {
 	t.Parallel()
 	in := orphanedInput(t)
 	in.Memory.BlockedSince = in.Now.Add(-time.Hour)
-	in.Authority.Stale = []string{"mssql-0", "mssql-1"}
+	in.Authority.StaleReplicas = []string{"mssql-0", "mssql-1"}
 	in.Snapshot.Find("mssql-1").Local.Sequence += 1 << 32
 
 	v := newView(in)
@@ -138,9 +138,9 @@ func TestTheGracePeriodBeginsAgainAfterAPrimaryWithoutTheLease(t *testing.T) {
 
 	for role, want := range map[ag.Role]bool{ag.RoleResolving: true, ag.RolePrimary: false} {
 		in := orphanedInput(t)
-		in.Authority.Rule.K = 0
+		in.Authority.CommitRule.RequiredSecondaries = 0
 		in.Memory.BlockedSince = in.Now.Add(-50 * time.Second)
-		in.Memory.HeadlessSince = in.Now.Add(-50 * time.Second)
+		in.Memory.NoPrimarySince = in.Now.Add(-50 * time.Second)
 		in.Snapshot.Find("mssql-1").Local.Role = role
 		in.Memory = Decide(in).Memory
 

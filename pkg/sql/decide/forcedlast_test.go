@@ -28,8 +28,8 @@ func TestWhoeverMayHaveBeenForcedLastMustAnswerWhereNobodyIsKnown(t *testing.T) 
 			in.Authority.Holder = ag.Run{}
 			in.Authority.LastPrimary = tt.last
 
-			in.Authority.Rule.K = 1
-			in.Authority.Rule.Set = in.Authority.Rule.Set[:2]
+			in.Authority.CommitRule.RequiredSecondaries = 1
+			in.Authority.CommitRule.Members = in.Authority.CommitRule.Members[:2]
 			for i := range in.Snapshot.Replicas {
 				r := &in.Snapshot.Replicas[i]
 				r.Local.Role = ag.RoleResolving

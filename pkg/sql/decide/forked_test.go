@@ -37,7 +37,7 @@ func TestCopiesOfTwoRecoveryForksAreForAPersonToChooseFrom(t *testing.T) {
 			in.Authority.Holder = ag.Run{}
 
 			in.Authority.LastPrimary = tt.last
-			in.Authority.Rule.K = 0
+			in.Authority.CommitRule.RequiredSecondaries = 0
 			for i := range in.Snapshot.Replicas {
 				l := &in.Snapshot.Replicas[i].Local
 				l.Role = ag.RoleResolving
@@ -96,13 +96,13 @@ func TestCopiesTellOfAForceThatNoNoteKnows(t *testing.T) {
 			db.RecoveryFork = tt.fork
 			in.Snapshot.Replicas[0].Local.Databases[0].Suspended = tt.onPrimary
 			if tt.forStop {
-				r.Manager.Suspended = []string{db.Name}
+				r.Manager.SuspendedCopies = []string{db.Name}
 			}
 
-			in.Policy.External = !tt.none
-			in.Authority.Notes = &ag.Notes{Term: ag.EpochInfo{Epoch: in.Authority.Epoch, Forced: tt.forced}}
+			in.Policy.IsClusterTypeExternal = !tt.none
+			in.Authority.Notes = &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: in.Authority.Epoch, Forced: tt.forced}}
 			if tt.unchecked {
-				in.Authority.Notes.Unchecked = []string{r.Name}
+				in.Authority.Notes.UncheckedReplicas = []string{r.Name}
 			}
 
 			if got := newView(in).mayHoldLostCommits(r); got != tt.kept {

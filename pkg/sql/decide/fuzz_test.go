@@ -122,22 +122,22 @@ func (r *reader) record(w *world) {
 	a.Holder = r.run(w)
 
 	a.Epoch = int64(1 + r.pick(5))
-	a.Rule.K = int32(r.pick(4))
+	a.CommitRule.RequiredSecondaries = int32(r.pick(4))
 	if r.pick(9) == 8 {
-		a.Rule.Set = nil
+		a.CommitRule.Members = nil
 	}
 
-	a.Stale, a.MaybePrimary = r.names(w), r.names(w)
+	a.StaleReplicas, a.MaybePrimary = r.names(w), r.names(w)
 
 	a.LastPrimary = append(w.names(), "")[r.pick(4)]
 	a.NoWriteLease = r.pick(9) == 8
 	for i := range r.pick(3) {
-		a.Unfenced = append(a.Unfenced, ag.Grant{
-			Epoch:    int64(i + 1),
-			Run:      r.run(w),
-			Promoted: r.pick(2) == 1,
-			Offline:  r.pick(2) == 1,
-			Proven:   []ag.Proof{ag.ProofNone, ag.ProofDeath, ag.ProofTime}[r.pick(3)],
+		a.UnfencedGrants = append(a.UnfencedGrants, ag.Grant{
+			Epoch:         int64(i + 1),
+			Run:           r.run(w),
+			MayBePromoted: r.pick(2) == 1,
+			TakenOffline:  r.pick(2) == 1,
+			ProofOfEnd:    []ag.Proof{ag.ProofNone, ag.ProofDeath, ag.ProofTime}[r.pick(3)],
 		})
 	}
 
@@ -160,16 +160,16 @@ func (r *reader) record(w *world) {
 		}
 	}
 
-	a.Swaps = int64(r.pick(3))
+	a.ChangeCount = int64(r.pick(3))
 }
 
 func (r *reader) policy(w *world) {
-	w.policy.External = r.pick(9) > 0
+	w.policy.IsClusterTypeExternal = r.pick(9) > 0
 	w.policy.AutoFailover = r.pick(9) > 0
 	w.policy.AllowDataLoss, w.policy.ForceAfter = r.pick(4) == 3, time.Duration(r.pick(60))*time.Second
 
-	w.policy.Preferred = w.names()[min(r.pick(4), len(w.names())):]
-	w.policy.Threshold = time.Duration(r.pick(3)) * 10 * time.Second
+	w.policy.PreferredPrimaries = w.names()[min(r.pick(4), len(w.names())):]
+	w.policy.FailoverThreshold = time.Duration(r.pick(3)) * 10 * time.Second
 	if r.pick(3) == 2 {
 		w.request = &ag.Request{
 			ID:              "r",
@@ -189,7 +189,7 @@ func (r *reader) replica(x *ag.Replica) {
 	x.Manager.HighestEpoch = int64(r.pick(3))
 
 	x.Manager.HighestRule = int64(r.pick(2))
-	x.Manager.HighestSwaps = int64(r.pick(2))
+	x.Manager.HighestChangeCount = int64(r.pick(2))
 	if r.pick(6) == 5 {
 		x.Manager.Reach = ag.ReachTimeout
 	}
@@ -199,8 +199,8 @@ func (r *reader) replica(x *ag.Replica) {
 	}
 
 	x.Local.Endpoint = []ag.EndpointState{ag.EndpointStarted, ag.EndpointStopped, ag.EndpointMissing}[r.pick(3)]
-	if x.Remote == nil && r.pick(2) == 1 {
-		x.Remote = &ag.Remote{Connected: r.pick(2) == 1, Seeding: r.pick(8) == 7}
+	if x.SeenByPrimary == nil && r.pick(2) == 1 {
+		x.SeenByPrimary = &ag.Remote{Connected: r.pick(2) == 1, Seeding: r.pick(8) == 7}
 	}
 }
 
@@ -208,10 +208,10 @@ func (r *reader) memory(in *Input) {
 	at := func() time.Time { return epochStart.Add(time.Duration(r.pick(120)) * time.Second) }
 	if r.pick(2) == 1 {
 		in.Memory.PrimaryFailure = &ag.Failure{
-			Since:        at(),
-			LastStrikeAt: at(),
-			Strikes:      int32(r.pick(5)),
-			Renewals:     []string{"0", "1"}[r.pick(2)],
+			Since:             at(),
+			LastFailedCheckAt: at(),
+			FailedChecks:      int32(r.pick(5)),
+			RenewalStamp:      []string{"0", "1"}[r.pick(2)],
 		}
 	}
 
@@ -247,8 +247,8 @@ func (r *reader) memory(in *Input) {
 
 	if r.pick(2) == 1 {
 		in.Watch.Epoch = in.Authority.Epoch
-		in.Watch.Renewals = in.Authority.Renewals
-		in.Watch.Seen = time.Duration(r.pick(60)) * time.Second
+		in.Watch.RenewalStamp = in.Authority.RenewalStamp
+		in.Watch.RenewalSeenAt = time.Duration(r.pick(60)) * time.Second
 		in.Watch.Reads = ag.Reads{
 			From:      time.Duration(r.pick(60)) * time.Second,
 			Last:      time.Duration(r.pick(60)) * time.Second,
@@ -257,8 +257,8 @@ func (r *reader) memory(in *Input) {
 		}
 	}
 
-	for _, g := range in.Authority.Unfenced {
-		in.Watch.Unfenced = append(in.Watch.Unfenced, ag.GrantSighting{
+	for _, g := range in.Authority.UnfencedGrants {
+		in.Watch.UnfencedGrants = append(in.Watch.UnfencedGrants, ag.GrantSighting{
 			Epoch: g.Epoch,
 			Seen:  time.Duration(r.pick(60)) * time.Second,
 			From:  time.Duration(r.pick(60)) * time.Second,
@@ -267,6 +267,6 @@ func (r *reader) memory(in *Input) {
 
 	if op := in.Authority.Operation; op != nil {
 		in.Watch.Operation = op.ID + "/" + string(op.Phase) + "/1"
-		in.Watch.OperationSeen = time.Duration(r.pick(60)) * time.Second
+		in.Watch.OperationSeenAt = time.Duration(r.pick(60)) * time.Second
 	}
 }

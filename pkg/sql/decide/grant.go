@@ -32,7 +32,7 @@ func (v *view) grantLease(options grantOptions) ag.Authority {
 
 	// A proof is recorded, so that it still holds after its evidence has disappeared.
 	for i, old := range v.fencesOfOldHolders() {
-		next.Unfenced[i].Proven = old.proof
+		next.UnfencedGrants[i].ProofOfEnd = old.proof
 	}
 
 	// Two kinds of holder need no such wait: one that a switchover has taken offline, and one that SQL Server has
@@ -40,14 +40,14 @@ func (v *view) grantLease(options grantOptions) ag.Authority {
 	wasDemotedAsPlanned := options.previousEndedBy == ag.ProofDemoted && options.planned
 	neverWasPrimary := options.previousEndedBy == ag.ProofRefused
 
-	if !v.authority.Holder.Zero() && !wasDemotedAsPlanned && !neverWasPrimary {
+	if !v.authority.Holder.IsEmpty() && !wasDemotedAsPlanned && !neverWasPrimary {
 		v.recordRevokedGrant(&next, options)
 	}
 
 	if !options.planned {
 		for _, name := range v.possiblePrimaries() {
 			if name != options.to.Name {
-				next.Stale = withName(next.Stale, name)
+				next.StaleReplicas = withName(next.StaleReplicas, name)
 			}
 		}
 	}
@@ -65,32 +65,33 @@ func (v *view) grantLease(options grantOptions) ag.Authority {
 func (v *view) recordRevokedGrant(next *ag.Authority, options grantOptions) {
 	holder := v.authority.Holder
 	revoked := ag.Grant{
-		Epoch:    v.authority.Epoch,
-		Run:      holder,
-		TakenAt:  v.now,
-		Promoted: v.wasFailoverSentToHolder(),
-		Proven:   options.previousEndedBy,
+		Epoch:         v.authority.Epoch,
+		Run:           holder,
+		RevokedAt:     v.now,
+		MayBePromoted: v.wasFailoverSentToHolder(),
+		ProofOfEnd:    options.previousEndedBy,
 	}
 
 	if options.forMissedRenewals {
-		revoked.Renewals = v.authority.Renewals
+		revoked.RenewalStamp = v.authority.RenewalStamp
 	}
 
 	if v.omits(ag.RuleFullFailoverWait) {
-		revoked.Proven = ag.ProofTime
+		revoked.ProofOfEnd = ag.ProofTime
 	}
 
-	if revoked.Promoted {
-		revoked.Before = v.authority.Operation.Before
-		next.Abandoned = append(withoutAbandonedPromotion(next.Abandoned, holder.Replica), ag.AbandonedPromotion{
-			Epoch:  v.authority.Epoch,
-			Run:    holder,
-			Before: v.recordedSequence(holder.Replica),
-			Ended:  options.previousEndedBy == ag.ProofDeath,
-		})
+	if revoked.MayBePromoted {
+		revoked.SequenceBefore = v.authority.Operation.SequenceBefore
+		next.AbandonedPromotions = append(withoutAbandonedPromotion(next.AbandonedPromotions, holder.Replica),
+			ag.AbandonedPromotion{
+				Epoch:          v.authority.Epoch,
+				Run:            holder,
+				SequenceBefore: v.recordedSequence(holder.Replica),
+				Ended:          options.previousEndedBy == ag.ProofDeath,
+			})
 	}
 
-	next.Unfenced = append(next.Unfenced, revoked)
+	next.UnfencedGrants = append(next.UnfencedGrants, revoked)
 }
 
 // weakerCommitRule returns the commit rule to record when the target is promoted. The rule names the synchronous
@@ -103,18 +104,18 @@ func (v *view) recordRevokedGrant(next *ag.Authority, options grantOptions) {
 // the old rule.
 func (v *view) weakerCommitRule(target *ag.Replica) ag.CommitRule {
 	rule := ag.CommitRule{
-		Number: v.authority.Rule.Number,
-		K:      v.authority.Rule.K,
-		Set:    append([]ag.Member(nil), v.authority.Rule.Set...),
+		Number:              v.authority.CommitRule.Number,
+		RequiredSecondaries: v.authority.CommitRule.RequiredSecondaries,
+		Members:             append([]ag.Member(nil), v.authority.CommitRule.Members...),
 	}
 	changed := false
 
-	if target.Local.RequiredToCommit < rule.K && !v.omits(ag.RuleGrantTakesLowerK) {
-		rule.K = target.Local.RequiredToCommit
+	if target.Local.RequiredToCommit < rule.RequiredSecondaries && !v.omits(ag.RuleGrantTakesLowerK) {
+		rule.RequiredSecondaries = target.Local.RequiredToCommit
 		changed = true
 	}
 
-	for _, configured := range target.Local.Configured {
+	for _, configured := range target.Local.ConfiguredReplicas {
 		if configured.Mode != ag.ModeSynchronous {
 			continue
 		}
@@ -122,7 +123,7 @@ func (v *view) weakerCommitRule(target *ag.Replica) ag.CommitRule {
 		for i := range v.snapshot.Replicas {
 			replica := &v.snapshot.Replicas[i]
 			if isSameServer(replica.Name, configured.Server) && !rule.Has(replica.Name) {
-				rule.Set = append(rule.Set, ag.Member{Replica: replica.Name, PVCUID: replica.Pod.PVCUID})
+				rule.Members = append(rule.Members, ag.Member{Replica: replica.Name, PVCUID: replica.Pod.PVCUID})
 				changed = true
 			}
 		}
@@ -163,8 +164,8 @@ func (v *view) sealManagers(target *ag.Replica, epoch int64, onlyOwnSeal bool) a
 // Callers set onlyOwnSeal if the target needs no other replica, as when the election relies on the last primary or the
 // failover is forced.
 func (v *view) sealsNeeded(onlyOwnSeal bool) int {
-	synchronous := len(v.authority.Rule.Set)
-	required := int(v.authority.Rule.K)
+	synchronous := len(v.authority.CommitRule.Members)
+	required := int(v.authority.CommitRule.RequiredSecondaries)
 
 	if onlyOwnSeal || required <= 0 || v.omits(ag.RuleSealBeforePromotion) {
 		return 1
@@ -222,17 +223,17 @@ func (v *view) newOperation(
 	request *ag.Request,
 ) *ag.Operation {
 	op := &ag.Operation{
-		ID:        fmt.Sprintf("%s-%d-%d", kind, v.authority.Epoch, v.now.Unix()),
-		Kind:      kind,
-		Phase:     phase,
-		From:      from,
-		Target:    target,
-		First:     target,
-		Owner:     v.input.Observer,
-		Cause:     cause,
-		StartedAt: v.now,
-		Deadline:  v.now.Add(timeLimit),
-		Steps:     []ag.Step{{At: v.now, What: cause}},
+		ID:          fmt.Sprintf("%s-%d-%d", kind, v.authority.Epoch, v.now.Unix()),
+		Kind:        kind,
+		Phase:       phase,
+		From:        from,
+		Target:      target,
+		FirstTarget: target,
+		Owner:       v.input.Observer,
+		Cause:       cause,
+		StartedAt:   v.now,
+		Deadline:    v.now.Add(timeLimit),
+		Steps:       []ag.Step{{At: v.now, What: cause}},
 	}
 	if request != nil {
 		op.RequestID = request.ID

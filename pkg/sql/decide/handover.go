@@ -44,8 +44,8 @@ func (v *view) whyPrimaryIsStopping(primary *ag.Replica) (why string, limit time
 			why += " " + spec.FencedWhy
 		}
 
-		return why, v.policy.SwitchoverMax
-	case primary.Pod.Terminating && v.policy.Handover && v.policy.External:
+		return why, v.policy.MaxSwitchoverDelay
+	case primary.Pod.Terminating && v.policy.HandsOverOnStop && v.policy.IsClusterTypeExternal:
 		why = advice.PodTerminating(primary.Name)
 		if primary.Pod.NodeDraining {
 			why = drainCause(primary) + ", and " + why
@@ -55,7 +55,7 @@ func (v *view) whyPrimaryIsStopping(primary *ag.Replica) (why string, limit time
 			why += " (" + primary.Pod.EndedBy + ")"
 		}
 
-		return why, v.policy.HandoverMax
+		return why, v.policy.MaxHandoverDelay
 	}
 
 	return "", 0

@@ -31,7 +31,7 @@ const (
 func ruleIsolated(v *view, d *draft) bool {
 	primary := v.leaseHolder()
 
-	mayFailOver := v.policy.External && v.policy.AutoFailover
+	mayFailOver := v.policy.IsClusterTypeExternal && v.policy.AutoFailover
 	if primary == nil || !mayFailOver || !v.holderIsIsolated(primary) {
 		return false
 	}
@@ -44,8 +44,8 @@ func ruleIsolated(v *view, d *draft) bool {
 	}
 
 	// The first pass that sees the isolation starts the grace period, and each later one carries that time forward.
-	isolatedSince := cmp.Or(v.watch.Isolated, v.input.Clock.Ended)
-	d.result.Watch.Isolated = isolatedSince
+	isolatedSince := cmp.Or(v.watch.IsolatedSince, v.input.Clock.Ended)
+	d.result.Watch.IsolatedSince = isolatedSince
 
 	if remaining := gracePeriod - v.timeSince(isolatedSince); remaining > 0 {
 		d.checkAgainIn(remaining, "a failover away from %s, which is cut off from its secondaries", primary.Name)
@@ -75,7 +75,7 @@ func ruleIsolated(v *view, d *draft) bool {
 	// offline (R20).
 	if target := v.secondaryEqualToPrimary(primary); target != nil {
 		d.result.Memory.IsolatedAt = v.now
-		return v.startSwitchover(d, ag.OperationHandover, target.Name, cause, v.policy.SwitchoverMax, nil)
+		return v.startSwitchover(d, ag.OperationHandover, target.Name, cause, v.policy.MaxSwitchoverDelay, nil)
 	}
 
 	return v.explainNoFailover(d, primary, "because no other replica is proven to have every commit")
@@ -89,7 +89,7 @@ func (v *view) secondaryEqualToPrimary(primary *ag.Replica) *ag.Replica {
 	}
 
 	for _, secondary := range v.countedSecondaries(primary) {
-		mayTakeOver := v.whyCannotWinAutomatically(secondary).isZero() && v.whyPrimaryIsDisputed().isZero()
+		mayTakeOver := v.whyCannotWinAutomatically(secondary).isNone() && v.whyPrimaryIsDisputed().isNone()
 		if mayTakeOver &&
 			notFailoverReadyDatabase(secondary) == "" &&
 			v.whyTargetIsIncomplete(secondary, primary) == "" {
@@ -118,7 +118,7 @@ func (v *view) holderIsIsolated(holder *ag.Replica) bool {
 	cutOff := 0       // as the voters' own instance managers report it
 
 	for _, voter := range voters {
-		if voter.Name != holder.Name && voter.Remote != nil && !voter.Remote.Connected {
+		if voter.Name != holder.Name && voter.SeenByPrimary != nil && !voter.SeenByPrimary.Connected {
 			disconnected++
 		}
 
@@ -134,7 +134,7 @@ func (v *view) holderIsIsolated(holder *ag.Replica) bool {
 
 		// Only the expiry of SQL Server's write lease can stop an unreachable primary. And the cut blocks commits only
 		// if they wait for a secondary (K > 0).
-		canBeReplaced := !v.authority.NoWriteLease && v.authority.Rule.K > 0
+		canBeReplaced := !v.authority.NoWriteLease && v.authority.CommitRule.RequiredSecondaries > 0
 
 		return stillRenews && canBeReplaced && cutOff > len(voters)/2
 	}
@@ -156,7 +156,9 @@ func (v *view) successorsReachMajority(primary *ag.Replica, successors []string)
 
 		votes := 1 // its own
 		for _, voter := range voters {
-			if voter.Name != primary.Name && hasOtherRole(voter) && slices.Contains(manager.Reaches, voter.Name) {
+			if voter.Name != primary.Name &&
+				hasOtherRole(voter) &&
+				slices.Contains(manager.ReachablePeers, voter.Name) {
 				votes++
 			}
 		}

@@ -64,13 +64,13 @@ func (v *view) primaryToLabel() string {
 // keeps its label, except that it loses the primary's label as soon as it has lost the Lease.
 func (v *view) labelNonPrimary(d *draft, replica *ag.Replica) {
 	mayBeHolder := mayBeRun(replica, v.authority.Holder)
-	isBeingRemoved := v.policy.Leaves(replica.Name) && !mayBeHolder
+	isBeingRemoved := v.policy.IsBeingRemoved(replica.Name) && !mayBeHolder
 
 	// The first matching case wins. RoleUnknown takes the pod out of the Services that select by role.
 	want := replica.Pod.RoleLabel
 
 	switch {
-	case isBeingRemoved, v.input.Memory.Returning(replica.Name):
+	case isBeingRemoved, v.input.Memory.MayHaveOldVolume(replica.Name):
 		want = ag.RoleUnknown // A replica that leaves the group, or returns on an old volume, gets no readers.
 	case isReachable(replica) && replica.Local.Role == ag.RoleSecondary && !mayBeHolder:
 		want = ag.RoleSecondary

@@ -22,12 +22,12 @@ import (
 func ruleLag(v *view, d *draft) bool {
 	watch := &d.result.Watch
 	if v.holderState() != holderWriting {
-		watch.NotWriting, watch.Died = v.lastProofOfAuthority()
+		watch.PrimaryMissingSince, watch.PrimaryDied = v.lastProofOfAuthority()
 		return false
 	}
 
-	watch.NotWriting = 0
-	watch.Died = false
+	watch.PrimaryMissingSince = 0
+	watch.PrimaryDied = false
 	watch.Lags = nil
 
 	if v.policy.MaxLag <= 0 {
@@ -56,13 +56,13 @@ func (v *view) currentLagOf(replica *ag.Replica) (seconds int64, known bool) {
 	hasCurrentReport := report != nil && report.Epoch == v.authority.Epoch
 	isUnsynchronized := func(db ag.Database) bool { return db.Sync != ag.SyncSynchronized }
 
-	if !hasCurrentReport || !slices.ContainsFunc(replica.Remote.Databases, isUnsynchronized) {
+	if !hasCurrentReport || !slices.ContainsFunc(replica.SeenByPrimary.Databases, isUnsynchronized) {
 		return seconds, true
 	}
 
 	// After its clock was set back, SQL Server understates the lag of a copy that is not SYNCHRONIZED. Only the
 	// primary's instance manager knows of that, so its report counts too.
-	reported, known := report.Behind[replica.Name]
+	reported, known := report.SecondsBehind[replica.Name]
 
 	return max(seconds, reported), known
 }
@@ -75,26 +75,26 @@ func (v *view) lastProofOfAuthority() (until time.Duration, died bool) {
 	holderIsDead := v.proofOfDeath(v.authority.Holder) != ""
 	holderMayHaveWritten := slices.Contains(v.possiblePrimaries(), v.authority.Holder.Replica)
 
-	if v.watch.NotWriting == 0 { // This is the first pass that does not see the primary writing.
+	if v.watch.PrimaryMissingSince == 0 { // This is the first pass that does not see the primary writing.
 		return now, holderIsDead && holderMayHaveWritten
 	}
 
-	until = v.watch.NotWriting
+	until = v.watch.PrimaryMissingSince
 
 	// An earlier pass saw the primary dead. Its result stays valid, unless the Lease now has a living holder that may
 	// have been promoted.
-	if v.watch.Died && (holderIsDead || !holderMayHaveWritten) {
+	if v.watch.PrimaryDied && (holderIsDead || !holderMayHaveWritten) {
 		return until, true
 	}
 
 	if holderMayHaveWritten {
-		until = max(until, v.watch.Seen) // its last renewal of the Lease
+		until = max(until, v.watch.RenewalSeenAt) // its last renewal of the Lease
 	}
 
 	if validUntil := v.failsafeValidUntil(); !validUntil.IsZero() {
 		// A confirmation by another replica is valid for timing.A, so it was given that long before validUntil. This
 		// also converts wall time to this process's clock.
-		confirmedAt := now - v.now.Sub(validUntil) - v.timing.A
+		confirmedAt := now - v.now.Sub(validUntil) - v.timing.ProofValidity
 		until = max(until, confirmedAt)
 	}
 
@@ -139,7 +139,7 @@ func (v *view) whyLossExceedsLimit(replica *ag.Replica) string {
 func (v *view) observedLoss(replica string) (maxLoss time.Duration, known bool) {
 	i := slices.IndexFunc(v.watch.Lags, func(s ag.LagSighting) bool { return s.Replica == replica })
 
-	anotherMayHaveWritten := len(v.authority.MaybePrimary) > 0 || len(v.authority.Manual) > 0
+	anotherMayHaveWritten := len(v.authority.MaybePrimary) > 0 || len(v.authority.ManualPromotions) > 0
 	if i < 0 || anotherMayHaveWritten {
 		return 0, false
 	}
@@ -153,7 +153,7 @@ func (v *view) observedLoss(replica string) (maxLoss time.Duration, known bool) 
 	}
 
 	// A primary that was not seen dead may write for one more failover wait, or without limit if it has no write lease.
-	return maxLoss + v.timing.D(), !v.authority.NoWriteLease
+	return maxLoss + v.timing.FailoverWait(), !v.authority.NoWriteLease
 }
 
 // reportedLoss returns an upper bound for what the replica lacks, or why none is known: the lag in the primary's newest
@@ -171,7 +171,7 @@ func (v *view) reportedLoss(replica string) (maxLoss time.Duration, whyUnknown s
 		return 0, "the group has no write lease"
 	}
 
-	seconds, known := report.Behind[replica]
+	seconds, known := report.SecondsBehind[replica]
 	if !known {
 		return 0, report.Replica + " has not reported it"
 	}
@@ -180,16 +180,18 @@ func (v *view) reportedLoss(replica string) (maxLoss time.Duration, whyUnknown s
 		return 0, why
 	}
 
-	return time.Duration(seconds)*second + v.timing.D(), ""
+	return time.Duration(seconds)*second + v.timing.FailoverWait(), ""
 }
 
 // newestReport returns the primary's newest lag report, or nil. A report is in the Lease or, if the primary could not
 // reach the API server, with the instance managers that it asked for confirmation.
 func (v *view) newestReport() *ag.LagReport {
-	newest := v.authority.Lag
+	newest := v.authority.LagReport
 	for i := range v.snapshot.Replicas {
 		manager := &v.snapshot.Replicas[i].Manager
-		if manager.Reach == ag.ReachOK && manager.Lag.Report.Newer(newest) && !v.omits(ag.RuleLagReportsFromPeers) {
+		if manager.Reach == ag.ReachOK &&
+			manager.Lag.Report.IsNewerThan(newest) &&
+			!v.omits(ag.RuleLagReportsFromPeers) {
 			newest = manager.Lag.Report
 		}
 	}
@@ -203,7 +205,7 @@ func (v *view) mayHaveWriterAfter(report *ag.LagReport) bool {
 	record := v.authority
 
 	fitsRecord := report.Replica == record.LastPrimary && report.Epoch <= record.Epoch
-	anotherMayHaveWritten := len(record.MaybePrimary) > 0 || len(record.Manual) > 0
+	anotherMayHaveWritten := len(record.MaybePrimary) > 0 || len(record.ManualPromotions) > 0
 
 	if !fitsRecord || anotherMayHaveWritten {
 		return true
@@ -215,7 +217,7 @@ func (v *view) mayHaveWriterAfter(report *ag.LagReport) bool {
 
 	// The Lease was granted again after the report: to the same replica, or for a promotion that was abandoned.
 	isLater := func(abandoned ag.AbandonedPromotion) bool { return abandoned.Epoch > report.Epoch }
-	if record.Holder.Replica == report.Replica || slices.ContainsFunc(record.Abandoned, isLater) {
+	if record.Holder.Replica == report.Replica || slices.ContainsFunc(record.AbandonedPromotions, isLater) {
 		return true
 	}
 
@@ -223,7 +225,7 @@ func (v *view) mayHaveWriterAfter(report *ag.LagReport) bool {
 	// for it, that cannot be ruled out.
 	recorded := v.recordedSequence(report.Replica)
 
-	return !record.Rule.Has(report.Replica) || recorded == 0 || recorded > report.Sequence
+	return !record.CommitRule.Has(report.Replica) || recorded == 0 || recorded > report.Sequence
 }
 
 // whyReportMayBeOutdated returns how the primary can have kept writing after this lag report, or "". Without the API
@@ -232,7 +234,7 @@ func (v *view) mayHaveWriterAfter(report *ag.LagReport) bool {
 //
 // The peers are counted twice, by the report's own list and by the Lease record. Both counts must be too low.
 func (v *view) whyReportMayBeOutdated(report *ag.LagReport) string {
-	if report.Need == 0 {
+	if report.ConfirmationsNeeded == 0 {
 		return report.Replica + " can keep writing without the API server and without any other replica"
 	}
 
@@ -248,15 +250,15 @@ func (v *view) whyReportMayBeOutdated(report *ag.LagReport) string {
 		switch {
 		case isPeer && replica.Manager.Reach == ag.ReachOK && replica.Manager.Lag.Complete:
 			ruledOut++
-		case replica.Name != report.Replica && (isPeer || v.authority.Rule.Has(replica.Name)):
+		case replica.Name != report.Replica && (isPeer || v.authority.CommitRule.Has(replica.Name)):
 			inDoubt = append(inDoubt, replica.Name)
 		}
 	}
 
-	isUnrecorded := func(name string) bool { return !v.authority.Rule.Has(name) }
+	isUnrecorded := func(name string) bool { return !v.authority.CommitRule.Has(name) }
 	recordedInDoubt := slices.DeleteFunc(slices.Clone(inDoubt), isUnrecorded)
 
-	tooFewByReport := len(report.Peers)-ruledOut < report.Need
+	tooFewByReport := len(report.Peers)-ruledOut < report.ConfirmationsNeeded
 	if tooFewByReport && v.failsafePartnersText(report.Replica, recordedInDoubt) == "" {
 		return ""
 	}

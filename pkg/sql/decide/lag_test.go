@@ -21,21 +21,21 @@ func TestANewControllerBoundsTheLossByTheReports(t *testing.T) {
 	}{
 		"within the limit": {change: func(*Input) {}, want: ""},
 		"beyond it": {
-			change: func(in *Input) { in.Authority.Lag.Behind["mssql-1"] = 7 },
+			change: func(in *Input) { in.Authority.LagReport.SecondsBehind["mssql-1"] = 7 },
 			want:   "it may lack up to 31s of commits; maxReplicationLagSeconds allows 30",
 		},
 		"a peer has heard more": {
 			change: func(in *Input) {
-				r := *in.Authority.Lag
+				r := *in.Authority.LagReport
 				r.At = time.Hour
-				r.Behind = map[string]int64{"mssql-1": 100}
+				r.SecondsBehind = map[string]int64{"mssql-1": 100}
 				peer(in).Lag.Report = &r
 			},
 			want: "up to 124s",
 		},
-		"an older primary": {change: func(in *Input) { in.Authority.Lag = nil }, want: "has not reported it"},
+		"an older primary": {change: func(in *Input) { in.Authority.LagReport = nil }, want: "has not reported it"},
 		"no value": {
-			change: func(in *Input) { in.Authority.Lag.Behind = nil },
+			change: func(in *Input) { in.Authority.LagReport.SecondsBehind = nil },
 			want:   "has not reported it",
 		},
 		"a peer has restarted": {change: func(in *Input) { peer(in).Lag.Complete = false }, want: vouched},
@@ -43,20 +43,20 @@ func TestANewControllerBoundsTheLossByTheReports(t *testing.T) {
 		"one peer of two that it needs": {
 			change: func(in *Input) {
 				peer(in).Reach = ag.ReachTimeout
-				in.Authority.Lag.Need = 2
-				in.Authority.Rule.K = 0
+				in.Authority.LagReport.ConfirmationsNeeded = 2
+				in.Authority.CommitRule.RequiredSecondaries = 0
 			},
 			want: "",
 		},
 		"the record needs fewer": {
 			change: func(in *Input) {
 				peer(in).Reach = ag.ReachTimeout
-				in.Authority.Lag.Need = 2
+				in.Authority.LagReport.ConfirmationsNeeded = 2
 			},
 			want: vouched,
 		},
 		"it needs no peer": {
-			change: func(in *Input) { in.Authority.Lag.Need = 0 },
+			change: func(in *Input) { in.Authority.LagReport.ConfirmationsNeeded = 0 },
 			want:   "without any other replica",
 		},
 		"no write lease":        {change: func(in *Input) { in.Authority.NoWriteLease = true }, want: "no write lease"},
@@ -73,7 +73,7 @@ func TestANewControllerBoundsTheLossByTheReports(t *testing.T) {
 		"perhaps itself again": {
 			change: func(in *Input) {
 				nominated(in)
-				in.Authority.Abandoned = []ag.AbandonedPromotion{{Epoch: in.Authority.Epoch}}
+				in.Authority.AbandonedPromotions = []ag.AbandonedPromotion{{Epoch: in.Authority.Epoch}}
 			},
 			want: later,
 		},
@@ -82,13 +82,13 @@ func TestANewControllerBoundsTheLossByTheReports(t *testing.T) {
 		in.Policy.MaxLag = 30 * time.Second
 		in.Watch = ag.Watch{}
 		in.Authority.Sequences = []ag.ReplicaSequence{{Replica: "mssql-0", Sequence: 9}}
-		in.Authority.Lag = &ag.LagReport{
-			Replica:  "mssql-0",
-			Epoch:    in.Authority.Epoch,
-			Sequence: 9,
-			Peers:    []string{"mssql-1", "mssql-2"},
-			Need:     1,
-			Behind:   map[string]int64{"mssql-1": 5},
+		in.Authority.LagReport = &ag.LagReport{
+			Replica:             "mssql-0",
+			Epoch:               in.Authority.Epoch,
+			Sequence:            9,
+			Peers:               []string{"mssql-1", "mssql-2"},
+			ConfirmationsNeeded: 1,
+			SecondsBehind:       map[string]int64{"mssql-1": 5},
 		}
 		in.Snapshot.Find("mssql-1").Manager.Lag.Complete, peer(&in).Lag.Complete = true, true
 		tt.change(&in)

@@ -13,7 +13,7 @@ func TestASecondaryThatWasLeftOutDoesNotWinBesideAManualOne(t *testing.T) {
 
 	for marked, winner := range map[bool]string{false: "", true: "mssql-2"} {
 		in := settledInput(t)
-		in.Policy.Replicas[1].Auto = false
+		in.Policy.Replicas[1].AutoFailover = false
 		db := &in.Snapshot.Replicas[2].Local.Databases[0]
 		db.HardenedLSN = "1"
 
@@ -52,8 +52,8 @@ func TestASecondaryThatWasLeftOutDoesNotWinBesideTheLastPrimary(t *testing.T) {
 		"left by a FORCE": {
 			change: func(in *Input, _, _ *ag.Database) {
 				in.Authority.Notes = &ag.Notes{
-					MayHoldMore: []string{"mssql-1"},
-					Term:        ag.EpochInfo{Epoch: in.Authority.Epoch},
+					LostCommitHolders: []string{"mssql-1"},
+					UpdatedInEpoch:    ag.EpochInfo{Epoch: in.Authority.Epoch},
 				}
 			},
 			winner: "",
@@ -62,8 +62,8 @@ func TestASecondaryThatWasLeftOutDoesNotWinBesideTheLastPrimary(t *testing.T) {
 		for _, stale := range [][]string{nil, {"mssql-0"}} {
 			in := settledInput(t)
 			r := in.Snapshot.Replicas
-			in.Authority.Rule.K = 0
-			in.Authority.Stale = stale
+			in.Authority.CommitRule.RequiredSecondaries = 0
+			in.Authority.StaleReplicas = stale
 			r[0].Local.Role, r[0].Pod.Terminating, r[2].Pod.Terminating = ag.RoleResolving, true, true
 			r[1].Local.Databases[0].FailoverReady = false
 			tt.change(&in, &r[0].Local.Databases[0], &r[1].Local.Databases[0])

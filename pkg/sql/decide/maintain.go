@@ -53,8 +53,8 @@ func (v *view) updateRecordedPrimary(update *leaseUpdate, primary *ag.Replica) {
 	next := &update.next
 
 	// A manual promotion stays in the record only while its replica may have commits that this primary lacks.
-	next.Manual, next.MaybePrimary = v.openManualPromotions(primary)
-	if len(next.Manual) != len(v.authority.Manual) {
+	next.ManualPromotions, next.MaybePrimary = v.openManualPromotions(primary)
+	if len(next.ManualPromotions) != len(v.authority.ManualPromotions) {
 		update.addChange("no other has commits of its own")
 	}
 
@@ -63,7 +63,7 @@ func (v *view) updateRecordedPrimary(update *leaseUpdate, primary *ag.Replica) {
 	}
 
 	// With these two IDs, an exit of the container or a reboot of the node proves that the primary has stopped (R8).
-	if run := runOf(primary); next.Holder.Same(run) {
+	if run := runOf(primary); next.Holder.IsSameRun(run) {
 		if next.Holder.ContainerID == "" && run.ContainerID != "" {
 			next.Holder.ContainerID = run.ContainerID
 			update.addChange("its container")
@@ -81,7 +81,7 @@ func (v *view) updateRecordedPrimary(update *leaseUpdate, primary *ag.Replica) {
 	}
 
 	noWriteLease := !primary.Local.LeaseEnabled
-	if next.NoWriteLease != noWriteLease && v.policy.External {
+	if next.NoWriteLease != noWriteLease && v.policy.IsClusterTypeExternal {
 		next.NoWriteLease = noWriteLease
 		update.addChange("write lease")
 	}
@@ -98,16 +98,16 @@ func (v *view) updateRecordedMembers(update *leaseUpdate, primary *ag.Replica) {
 			continue
 		}
 
-		if slices.Contains(next.Stale, replica.Name) {
-			next.Stale = withoutName(next.Stale, replica.Name)
+		if slices.Contains(next.StaleReplicas, replica.Name) {
+			next.StaleReplicas = withoutName(next.StaleReplicas, replica.Name)
 			update.addChange(replica.Name + " has caught up")
 		}
 
 		next.Sequences = lowerRecordedSequence(next.Sequences, replica)
 
 		volume := replica.Pod.PVCUID
-		for j := range next.Rule.Set {
-			member := &next.Rule.Set[j]
+		for j := range next.CommitRule.Members {
+			member := &next.CommitRule.Members[j]
 			if member.Replica == replica.Name && member.PVCUID != volume && volume != "" {
 				member.PVCUID = volume
 				update.addChange("the volume of " + replica.Name)
@@ -121,17 +121,17 @@ func (v *view) updateRecordedMembers(update *leaseUpdate, primary *ag.Replica) {
 func (v *view) updateRecordedOldHolders(update *leaseUpdate, primary *ag.Replica) {
 	next := &update.next
 
-	abandoned, changed := v.updateAbandonedPromotions(primary, next.Abandoned)
-	next.Abandoned = abandoned
+	abandoned, changed := v.updateAbandonedPromotions(primary, next.AbandonedPromotions)
+	next.AbandonedPromotions = abandoned
 
 	if changed {
 		update.addChange("promotions that were given up")
 	}
 
-	next.Unfenced = nil
+	next.UnfencedGrants = nil
 	for _, old := range v.fencesOfOldHolders() {
 		if old.proof == ag.ProofNone {
-			next.Unfenced = append(next.Unfenced, old.grant)
+			next.UnfencedGrants = append(next.UnfencedGrants, old.grant)
 			continue
 		}
 
@@ -150,10 +150,11 @@ func (v *view) updateRecordedNotes(update *leaseUpdate, primary *ag.Replica) {
 	case !v.authority.HasCurrentNotes():
 		update.next.Notes = current
 		update.addChange("which copies may hold lost commits")
-	case len(current.MayHoldMore) < len(recorded.MayHoldMore):
+	case len(current.LostCommitHolders) < len(recorded.LostCommitHolders):
 		update.next.Notes = current
 		update.addChange("copies that hold no more lost commits")
-	case !slices.Equal(current.MayHoldMore, recorded.MayHoldMore), len(current.Unchecked) < len(recorded.Unchecked):
+	case !slices.Equal(current.LostCommitHolders, recorded.LostCommitHolders),
+		len(current.UncheckedReplicas) < len(recorded.UncheckedReplicas):
 		update.next.Notes = current
 		update.addChange("which copies may hold lost commits")
 
@@ -173,7 +174,7 @@ func (v *view) updateRecordedNotes(update *leaseUpdate, primary *ag.Replica) {
 func ruleEndpoints(v *view, d *draft) bool {
 	primary := v.confirmedPrimary()
 
-	roleChangeIsOver := v.authority.Operation == nil && len(v.authority.Unfenced) == 0
+	roleChangeIsOver := v.authority.Operation == nil && len(v.authority.UnfencedGrants) == 0
 	if primary == nil || !v.isServing(primary) || !roleChangeIsOver {
 		return false
 	}
@@ -206,7 +207,7 @@ func ruleMemory(v *view, d *draft) bool {
 
 	if v.policy.AllowDataLoss && len(v.primariesWithoutLease()) > 0 {
 		// A PRIMARY without the Lease may write too, so the grace period before a forced failover begins after it.
-		memory.HeadlessSince = time.Time{}
+		memory.NoPrimarySince = time.Time{}
 	}
 
 	v.rememberBlocks(d, isWritable)

@@ -23,7 +23,7 @@ import (
 // operation is in progress. It cannot have that number from the primary, so another promotion has taken place.
 func (v *view) isOfAnotherPromotion(replica *ag.Replica) bool {
 	primary := v.confirmedPrimary()
-	if primary == nil || v.authority.Operation != nil || !v.policy.External {
+	if primary == nil || v.authority.Operation != nil || !v.policy.IsClusterTypeExternal {
 		return false
 	}
 
@@ -34,7 +34,7 @@ func (v *view) isOfAnotherPromotion(replica *ag.Replica) bool {
 // of it yet. The replica must be on its recorded volume. It must not be an earlier holder that awaits fencing, or show
 // signs of a forced failover. External means clusterType EXTERNAL, as opposed to NONE.
 func (v *view) hasUnrecordedPromotion(replica *ag.Replica) bool {
-	if !v.policy.External || !v.authority.Exists {
+	if !v.policy.IsClusterTypeExternal || !v.authority.Exists {
 		return false
 	}
 
@@ -56,7 +56,7 @@ func (v *view) hasUnrecordedPromotion(replica *ag.Replica) bool {
 
 	// A stale replica may have been primary earlier, which would explain its role or its number. So it needs two of
 	// three signs: it is PRIMARY, its number is of a later promotion, and the primary marks it as synchronized.
-	if slices.Contains(v.authority.Stale, replica.Name) {
+	if slices.Contains(v.authority.StaleReplicas, replica.Name) {
 		if v.hasAbandonedPromotion(replica.Name) {
 			return false
 		}
@@ -87,12 +87,12 @@ func (v *view) hasUnrecordedPromotion(replica *ag.Replica) bool {
 // has acknowledged nothing without the replica.
 func (v *view) isMarkedSynchronized(replica *ag.Replica) bool {
 	primary := v.confirmedPrimary()
-	if primary == nil || replica.Remote == nil || len(primary.Local.Databases) == 0 {
+	if primary == nil || replica.SeenByPrimary == nil || len(primary.Local.Databases) == 0 {
 		return false
 	}
 
 	for _, db := range primary.Local.Databases {
-		if remote := findDatabase(replica.Remote.Databases, db.Name); remote == nil || !remote.FailoverReady {
+		if remote := findDatabase(replica.SeenByPrimary.Databases, db.Name); remote == nil || !remote.FailoverReady {
 			return false
 		}
 	}
@@ -184,15 +184,15 @@ func (v *view) recordManualPromotion(d *draft, promoted *ag.Replica, why string)
 	case v.isMarkedSynchronized(promoted):
 		// The replica was synchronized in the primary's present configuration. So it has caught up, if it was stale.
 		entry = manualPromotionAfter(promoted, v.confirmedPrimary().Local.Sequence)
-		next.Stale = withoutName(next.Stale, promoted.Name)
-	case slices.Contains(v.authority.Stale, promoted.Name):
+		next.StaleReplicas = withoutName(next.StaleReplicas, promoted.Name)
+	case slices.Contains(v.authority.StaleReplicas, promoted.Name):
 		// A stale replica is not known to have been synchronized at any number.
 		entry = manualPromotionAfter(promoted, 0)
 	default:
 		entry = v.manualPromotionOf(promoted)
 	}
 
-	next.Manual = append(next.Manual, entry)
+	next.ManualPromotions = append(next.ManualPromotions, entry)
 	next.MaybePrimary = append(withoutName(next.MaybePrimary, promoted.Name), promoted.Name)
 
 	d.addAction(ag.Swap{Next: next, Why: promoted.Name + " " + why})
@@ -207,7 +207,7 @@ func (v *view) manualPromotionOf(promoted *ag.Replica) ag.ManualPromotion {
 	// The primary had continued without this replica, so the recorded number does not prove it synchronized. The number
 	// is cleared only now, because it was still needed above to tell which promotion came later.
 	if v.wasLeftOut(promoted.Name) {
-		entry.Before = 0
+		entry.SequenceBefore = 0
 	}
 
 	return entry
@@ -217,8 +217,8 @@ func (v *view) manualPromotionOf(promoted *ag.Replica) ag.ManualPromotion {
 // number until then is given by before. The entry is Unordered if the present number shows no promotion since then. The
 // numbers then cannot tell which of two primaries is the later one.
 func manualPromotionAfter(promoted *ag.Replica, before int64) ag.ManualPromotion {
-	entry := ag.ManualPromotion{Replica: promoted.Name, Before: before}
-	entry.Unordered = !wasPromotedSince(promoted, entry)
+	entry := ag.ManualPromotion{Replica: promoted.Name, SequenceBefore: before}
+	entry.OrderIsUnknown = !wasPromotedSince(promoted, entry)
 
 	return entry
 }
@@ -226,12 +226,12 @@ func manualPromotionAfter(promoted *ag.Replica, before int64) ag.ManualPromotion
 // findEndedManualPromotion returns a replica that was promoted manually and lost the role again before the operator saw
 // it, for example because its write lease expired. It returns nil if there is none, or none that is safe to choose.
 func (v *view) findEndedManualPromotion() *ag.Replica {
-	if len(v.authority.Manual) > 0 {
+	if len(v.authority.ManualPromotions) > 0 {
 		return nil
 	}
 
-	for _, abandoned := range v.authority.Abandoned {
-		if abandoned.After == 0 {
+	for _, abandoned := range v.authority.AbandonedPromotions {
+		if abandoned.SequenceAfter == 0 {
 			return nil // It is not known yet how far the operator's own promotion has come.
 		}
 	}
@@ -290,7 +290,7 @@ func (v *view) showsEndedManualPromotion(replica *ag.Replica) bool {
 // noOtherWasPromoted reports whether no synchronous replica besides the holder and the suspects can have been promoted.
 // Each of them must respond on its recorded volume, with a configuration that is not newer than the primary's.
 func (v *view) noOtherWasPromoted(suspects []*ag.Replica) bool {
-	for _, name := range v.authority.Rule.Names() {
+	for _, name := range v.authority.CommitRule.Names() {
 		replica := v.snapshot.Find(name)
 		if name == v.authority.Holder.Replica || slices.Contains(suspects, replica) {
 			continue
@@ -312,7 +312,7 @@ const manualFailoverGracePeriod = 3 * second
 // remainingWaitForManualFailover returns the rest of manualFailoverGracePeriod for a holder that has been in this state
 // since the given time. The result is not positive if the election need not wait.
 func (v *view) remainingWaitForManualFailover(state primaryState, since time.Time) time.Duration {
-	if state != holderNotPrimary || !v.policy.External || !mayBeRun(v.leaseHolder(), v.authority.Holder) {
+	if state != holderNotPrimary || !v.policy.IsClusterTypeExternal || !mayBeRun(v.leaseHolder(), v.authority.Holder) {
 		return 0
 	}
 
@@ -337,7 +337,7 @@ func (v *view) settleManualPromotion(d *draft) bool {
 		return true
 	}
 
-	for _, entry := range v.authority.Manual {
+	for _, entry := range v.authority.ManualPromotions {
 		promoted := v.snapshot.Find(entry.Replica)
 		if !hasOtherRole(promoted) || !v.mayBeAheadOfHolder(promoted) {
 			continue
@@ -376,7 +376,7 @@ func (v *view) chooseHistoryAdvice(first, other string) string {
 
 	if isReachable(firstReplica) {
 		refused := v.whyCannotForce(firstReplica)
-		if !refused.isZero() && v.whyCannotForce(otherReplica).isZero() {
+		if !refused.isNone() && v.whyCannotForce(otherReplica).isNone() {
 			return fmt.Sprintf("%s cannot be promoted now (%s); to keep %s, and lose the commits that only %s has: %s",
 				first, refused.why, other, first, v.commands().ForceFailover(other))
 		}
@@ -406,7 +406,7 @@ func (v *view) refuseUntilChosen(first, other, format string, args ...any) refus
 // accept it without an error, and its own commits would be rolled back (FG 4.8).
 func (v *view) isContested(replica *ag.Replica) bool {
 	entry, isRecorded := v.recordedManualPromotion(replica.Name)
-	if !isRecorded || !entry.Unordered {
+	if !isRecorded || !entry.OrderIsUnknown {
 		return false
 	}
 
@@ -434,7 +434,7 @@ func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) bool {
 
 	// entry.Before is the last sequence number at which the promoted replica was known to be synchronized. A higher
 	// number on the holder means that it has changed its configuration since, and may have committed alone.
-	holderHasContinued := holder.Local.Sequence > entry.Before &&
+	holderHasContinued := holder.Local.Sequence > entry.SequenceBefore &&
 		!v.acknowledgedNothingWithout(promoted, holder.Name, entry)
 	if holderHasContinued {
 		d.addBlock(ag.ReasonTwoPrimaries, "R12", promoted.Name,
@@ -460,7 +460,7 @@ func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) bool {
 // replica, or "". The holder may give way if two things hold (R13). It has acknowledged no commit that the promoted
 // replica lacks. And so many secondaries follow the promoted replica that the holder can no longer commit.
 func (v *view) whyHolderDoesNotYield(promoted *ag.Replica, entry ag.ManualPromotion) string {
-	if refused := v.whyNotCounted(promoted); !refused.isZero() {
+	if refused := v.whyNotCounted(promoted); !refused.isNone() {
 		return refused.why
 	}
 
@@ -468,19 +468,19 @@ func (v *view) whyHolderDoesNotYield(promoted *ag.Replica, entry ag.ManualPromot
 		return "it is fenced"
 	}
 
-	if runOf(promoted).Zero() {
+	if runOf(promoted).IsEmpty() {
 		return "its instance manager does not answer"
 	}
 
 	holder := v.leaseHolder()
 	if !keptConfigurationSince(holder, entry) && !v.acknowledgedNothingWithout(promoted, holder.Name, entry) {
 		return fmt.Sprintf("%s has continued without it (sequence number %d, that of %s was %d)",
-			holder.Name, holder.Local.Sequence, promoted.Name, entry.Before)
+			holder.Name, holder.Local.Sequence, promoted.Name, entry.SequenceBefore)
 	}
 
 	followers := 0
 
-	for _, name := range withoutName(v.authority.Rule.Names(), holder.Name) {
+	for _, name := range withoutName(v.authority.CommitRule.Names(), holder.Name) {
 		if replica := v.snapshot.Find(name); isReachable(replica) && v.followsManualPrimary(replica, promoted, holder) {
 			followers++
 		}
@@ -497,7 +497,7 @@ func (v *view) whyHolderDoesNotYield(promoted *ag.Replica, entry ag.ManualPromot
 // replica was last synchronized (entry.Before, or 0 if unknown). A primary changes its configuration before it commits
 // without a synchronized secondary. So an unchanged number proves that the promoted replica lacks nothing.
 func keptConfigurationSince(oldPrimary *ag.Replica, entry ag.ManualPromotion) bool {
-	return entry.Before != 0 && oldPrimary.Local.Sequence == entry.Before
+	return entry.SequenceBefore != 0 && oldPrimary.Local.Sequence == entry.SequenceBefore
 }
 
 // followsManualPrimary reports whether the promoted replica's configuration is newer than the holder's, and the replica
@@ -514,7 +514,7 @@ func (v *view) followsManualPrimary(replica, promoted, holder *ag.Replica) bool 
 // whyPrimaryIsDisputed returns why a recorded manual promotion forbids every election, or no refusal. It does so until
 // the promoted replica is proven to have everything that the primaries before it have acknowledged.
 func (v *view) whyPrimaryIsDisputed() refusal {
-	for _, entry := range v.authority.Manual {
+	for _, entry := range v.authority.ManualPromotions {
 		promoted := v.snapshot.Find(entry.Replica)
 		if target := v.targetPromotedBefore(promoted, entry); target != "" {
 			return v.refuseUntilChosen(entry.Replica, target,
@@ -527,7 +527,7 @@ func (v *view) whyPrimaryIsDisputed() refusal {
 			continue
 		}
 
-		if refused := v.whyDisputedWithLastPrimary(promoted, entry); !refused.isZero() {
+		if refused := v.whyDisputedWithLastPrimary(promoted, entry); !refused.isNone() {
 			return refused
 		}
 	}
@@ -538,7 +538,7 @@ func (v *view) whyPrimaryIsDisputed() refusal {
 // whyDisputedWithLastPrimary returns why a manually promoted replica is not proven to have everything that the last
 // primary has acknowledged, or no refusal. Each case that returns no refusal is one such proof.
 func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualPromotion) refusal {
-	if refused := v.whyNotOnOwnVolume(promoted); !refused.isZero() {
+	if refused := v.whyNotOnOwnVolume(promoted); !refused.isNone() {
 		return newRefusal("R12", "%s was promoted manually, and what it has acknowledged may be on it alone: %s",
 			entry.Replica, refused.why)
 	}
@@ -548,7 +548,7 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 
 	// The last primary has died, and its last recorded configuration is one in which the promoted replica was
 	// synchronized (entry.Before).
-	if v.lastPrimaryIsDead() && entry.Before >= v.recordedSequence(lastName) && !entry.Unordered {
+	if v.lastPrimaryIsDead() && entry.SequenceBefore >= v.recordedSequence(lastName) && !entry.OrderIsUnknown {
 		return refusal{}
 	}
 
@@ -558,8 +558,8 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 
 	// If the numbers do not show the manual promotion (entry.Unordered), an election could choose the last primary and
 	// discard the promoted replica's commits.
-	lastMayWinElection := v.whyNotCounted(last).isZero() && last.Local.Sequence >= promoted.Local.Sequence
-	if lastMayWinElection && entry.Unordered && !v.lastPrimaryHasFollowed(last, promoted, entry) {
+	lastMayWinElection := v.whyNotCounted(last).isNone() && last.Local.Sequence >= promoted.Local.Sequence
+	if lastMayWinElection && entry.OrderIsUnknown && !v.lastPrimaryHasFollowed(last, promoted, entry) {
 		return v.refuseUntilChosen(entry.Replica, lastName,
 			"%s was promoted manually beside %s, and their sequence numbers (%d and %d) do not tell which "+
 				"is the later one",
@@ -571,7 +571,7 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 	}
 
 	// The remaining proofs need the last primary's own data.
-	if refused := v.whyNotOnOwnVolume(last); !refused.isZero() {
+	if refused := v.whyNotOnOwnVolume(last); !refused.isNone() {
 		return newRefusal("R12",
 			"%s was promoted manually beside %s, which must respond first, "+
 				"because it may have continued to write: %s",
@@ -620,19 +620,19 @@ func (v *view) targetPromotedBefore(promoted *ag.Replica, entry ag.ManualPromoti
 // oldPrimary has acknowledged. Each commit waits for a required number of secondaries. If fewer than that can have
 // committed with oldPrimary besides the promoted replica, every commit needed the promoted replica.
 func (v *view) acknowledgedNothingWithout(promoted *ag.Replica, oldPrimary string, entry ag.ManualPromotion) bool {
-	required := int(v.authority.Rule.K)
+	required := int(v.authority.CommitRule.RequiredSecondaries)
 	if old := v.snapshot.Find(oldPrimary); isReachable(old) {
 		required = min(required, int(old.Local.RequiredToCommit))
 	}
 
-	others := withoutName(withoutName(v.authority.Rule.Names(), oldPrimary), promoted.Name)
-	if len(others) < required && v.whyNotCounted(promoted).isZero() {
+	others := withoutName(withoutName(v.authority.CommitRule.Names(), oldPrimary), promoted.Name)
+	if len(others) < required && v.whyNotCounted(promoted).isNone() {
 		return true // The group has too few other replicas.
 	}
 
 	// The next proof needs the replica's sequence number from before the manual promotion. entry.Before is certainly
 	// such a number only if it is known and the present number is of a later promotion.
-	if entry.Before <= 0 || !wasPromotedSince(promoted, entry) {
+	if entry.SequenceBefore <= 0 || !wasPromotedSince(promoted, entry) {
 		return false
 	}
 
@@ -641,7 +641,7 @@ func (v *view) acknowledgedNothingWithout(promoted *ag.Replica, oldPrimary strin
 
 // wasPromotedSince reports whether the replica's sequence number is from a later promotion than entry.Before.
 func wasPromotedSince(promoted *ag.Replica, entry ag.ManualPromotion) bool {
-	return promotionCount(promoted.Local.Sequence) > promotionCount(entry.Before)
+	return promotionCount(promoted.Local.Sequence) > promotionCount(entry.SequenceBefore)
 }
 
 // possibleCommitPartners returns the synchronous replicas with which oldPrimary may have committed while leaving out
@@ -651,12 +651,13 @@ func wasPromotedSince(promoted *ag.Replica, entry ag.ManualPromotion) bool {
 func (v *view) possibleCommitPartners(promoted *ag.Replica, oldPrimary string, entry ag.ManualPromotion) []string {
 	var partners []string
 
-	for _, name := range v.authority.Rule.Names() {
+	for _, name := range v.authority.CommitRule.Names() {
 		if name == oldPrimary || name == promoted.Name {
 			continue
 		}
 
-		if replica := v.snapshot.Find(name); !v.respondsOnOwnVolume(replica) || replica.Local.Sequence > entry.Before {
+		if replica := v.snapshot.Find(name); !v.respondsOnOwnVolume(replica) ||
+			replica.Local.Sequence > entry.SequenceBefore {
 			partners = append(partners, name)
 		}
 	}
@@ -669,12 +670,12 @@ func (v *view) possibleCommitPartners(promoted *ag.Replica, oldPrimary string, e
 func (v *view) missingEvidenceText(promoted *ag.Replica, oldPrimary string) string {
 	text := ""
 
-	for _, name := range v.authority.Rule.Names() {
+	for _, name := range v.authority.CommitRule.Names() {
 		if name == oldPrimary || name == promoted.Name {
 			continue
 		}
 
-		if refused := v.whyNotOnOwnVolume(v.snapshot.Find(name)); !refused.isZero() {
+		if refused := v.whyNotOnOwnVolume(v.snapshot.Find(name)); !refused.isNone() {
 			text += fmt.Sprintf(", and %s, which might tell, does not count as an answer (%s)", name, refused.why)
 		}
 	}
@@ -689,7 +690,7 @@ func (v *view) lastPrimaryHasFollowed(last, promoted *ag.Replica, entry ag.Manua
 		return false
 	}
 
-	if entry.Before <= 0 || !wasPromotedSince(promoted, entry) {
+	if entry.SequenceBefore <= 0 || !wasPromotedSince(promoted, entry) {
 		return false
 	}
 
@@ -715,7 +716,7 @@ func (v *view) lastPrimaryIsDead() bool {
 // sequence number must then stay as it is, because the proofs in this file compare it. A replica that no longer has the
 // configuration of its promotion, for example after a rejoin, does not count.
 func (v *view) manualPromotionIsOpen() bool {
-	for _, entry := range v.authority.Manual {
+	for _, entry := range v.authority.ManualPromotions {
 		if promoted := v.snapshot.Find(entry.Replica); !hasOtherRole(promoted) || v.mayBeAheadOfHolder(promoted) {
 			return true
 		}

@@ -27,8 +27,8 @@ func TestAPromotionThatNoReplicaOwnsUpToIsFollowed(t *testing.T) {
 		"it has another volume": {change: func(other, _ *ag.Replica) { other.Pod.PVCUID = "new" }, want: ""},
 		"the primary wrote without one": {
 			change: func(_, found *ag.Replica) {
-				for i := range found.Remote.Databases {
-					found.Remote.Databases[i].FailoverReady = false
+				for i := range found.SeenByPrimary.Databases {
+					found.SeenByPrimary.Databases[i].FailoverReady = false
 				}
 			},
 			want: "",
@@ -96,7 +96,7 @@ func TestAManualPromotionBesideAnUnconfirmedTargetNeedsProof(t *testing.T) {
 		r := in.Snapshot.Replicas
 		in.Authority.MaybePrimary = []string{"mssql-1", "mssql-0"}
 
-		in.Authority.Manual = []ag.ManualPromotion{{Replica: "mssql-0", Before: r[0].Local.Sequence}}
+		in.Authority.ManualPromotions = []ag.ManualPromotion{{Replica: "mssql-0", SequenceBefore: r[0].Local.Sequence}}
 		for i := range r {
 			r[i].Local.Role = ag.RoleResolving
 			r[i].Local.Sequence += 1 << 32

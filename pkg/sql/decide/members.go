@@ -13,7 +13,7 @@ import (
 
 // recordedPVC returns the UID of the replica's data PVC in the commit rule, and whether the rule has the replica.
 func (v *view) recordedPVC(name string) (string, bool) {
-	for _, member := range v.authority.Rule.Set {
+	for _, member := range v.authority.CommitRule.Members {
 		if member.Replica == name {
 			return member.PVCUID, true
 		}
@@ -87,16 +87,16 @@ func (v *view) hasCaughtUp(replica *ag.Replica) bool {
 		return false
 	}
 
-	if !v.whyNotThisReplica(replica).isZero() || replica.Local.Sequence <= 0 {
+	if !v.whyNotThisReplica(replica).isNone() || replica.Local.Sequence <= 0 {
 		return false
 	}
 
 	// The group should have databases, and the primary sees none of them on this replica.
-	if replica.Remote != nil && len(replica.Remote.Databases) == 0 && len(v.policy.Databases) > 0 {
+	if replica.SeenByPrimary != nil && len(replica.SeenByPrimary.Databases) == 0 && len(v.policy.Databases) > 0 {
 		return false
 	}
 
-	return v.whyNotSynchronized(replica).isZero()
+	return v.whyNotSynchronized(replica).isNone()
 }
 
 func isRespondingSecondary(replica *ag.Replica) bool {
@@ -106,9 +106,9 @@ func isRespondingSecondary(replica *ag.Replica) bool {
 // markAllStaleExcept marks every other synchronous replica as stale in the next record. After a forced failover, none
 // of them may count until it has caught up with the new primary.
 func (v *view) markAllStaleExcept(next *ag.Authority, primary *ag.Replica) {
-	for _, name := range v.authority.Rule.Names() {
+	for _, name := range v.authority.CommitRule.Names() {
 		if name != primary.Name && !v.omits(ag.RuleForceMakesOthersStale) {
-			next.Stale = withName(next.Stale, name)
+			next.StaleReplicas = withName(next.StaleReplicas, name)
 		}
 	}
 }
@@ -122,9 +122,9 @@ func (v *view) markAbsentStale(next *ag.Authority, winner *ag.Replica) {
 		return
 	}
 
-	for _, name := range v.authority.Rule.Names() {
+	for _, name := range v.authority.CommitRule.Names() {
 		if name != winner.Name && !v.respondsOnOwnVolume(v.snapshot.Find(name)) {
-			next.Stale = withName(next.Stale, name)
+			next.StaleReplicas = withName(next.StaleReplicas, name)
 		}
 	}
 }
@@ -134,17 +134,17 @@ func (v *view) markAbsentStale(next *ag.Authority, winner *ag.Replica) {
 // from another manual promotion, and would win the next election without the commits of this primary.
 func (v *view) markRivalsStale(next *ag.Authority, primary *ag.Replica) {
 	// External means clusterType EXTERNAL, as opposed to NONE.
-	if !v.policy.External {
+	if !v.policy.IsClusterTypeExternal {
 		return
 	}
 
-	for _, name := range withoutName(v.authority.Rule.Names(), primary.Name) {
+	for _, name := range withoutName(v.authority.CommitRule.Names(), primary.Name) {
 		replica := v.snapshot.Find(name)
 
 		isOfEarlierPromotion := v.respondsOnOwnVolume(replica) &&
 			promotionCount(replica.Local.Sequence) < promotionCount(primary.Local.Sequence)
 		if !isOfEarlierPromotion {
-			next.Stale = withName(next.Stale, name)
+			next.StaleReplicas = withName(next.StaleReplicas, name)
 		}
 	}
 }

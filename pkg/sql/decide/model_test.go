@@ -188,27 +188,27 @@ func newWorld(n int, opts ...func(*world)) *world {
 		slow:     recoveryTime,
 	}
 	w.policy = ag.Policy{
-		Group:         "AG1",
-		UID:           crUID,
-		External:      true,
-		AutoFailover:  true,
-		Threshold:     30 * time.Second,
-		FailsafeHold:  5 * time.Minute,
-		MinBetween:    60 * time.Second,
-		Stability:     5 * time.Minute,
-		SwitchoverMax: 60 * time.Second,
-		K:             -1,
-		RelaxAfter:    15 * time.Second,
-		Initialized:   true,
-		Handover:      true,
-		HandoverMax:   30 * time.Second,
+		GroupName:                   "AG1",
+		UID:                         crUID,
+		IsClusterTypeExternal:       true,
+		AutoFailover:                true,
+		FailoverThreshold:           30 * time.Second,
+		FailsafeHoldOff:             5 * time.Minute,
+		MinTimeBetweenFailovers:     60 * time.Second,
+		StabilityWindow:             5 * time.Minute,
+		MaxSwitchoverDelay:          60 * time.Second,
+		ExplicitRequiredSecondaries: -1,
+		RelaxAfter:                  15 * time.Second,
+		Initialized:                 true,
+		HandsOverOnStop:             true,
+		MaxHandoverDelay:            30 * time.Second,
 		Timing: ag.Timing{
-			Renew: 2 * time.Second,
-			Call:  1500 * time.Millisecond,
-			A:     5 * time.Second,
-			Q:     2 * time.Second,
-			L:     15 * time.Second,
-			M:     1500 * time.Millisecond,
+			RenewInterval:    2 * time.Second,
+			CallTimeout:      1500 * time.Millisecond,
+			ProofValidity:    5 * time.Second,
+			StatementTimeout: 2 * time.Second,
+			WriteLease:       15 * time.Second,
+			ClockMargin:      1500 * time.Millisecond,
 		},
 	}
 	for i := range n {
@@ -221,10 +221,10 @@ func newWorld(n int, opts ...func(*world)) *world {
 
 	for _, s := range w.servers {
 		w.policy.Replicas = append(w.policy.Replicas, ag.ReplicaPolicy{
-			Name:    s.name,
-			Ordinal: s.ordinal,
-			Mode:    s.mode,
-			Auto:    s.auto,
+			Name:         s.name,
+			Ordinal:      s.ordinal,
+			Mode:         s.mode,
+			AutoFailover: s.auto,
 		})
 	}
 
@@ -312,7 +312,7 @@ func (w *world) bootstrap() {
 		}
 	}
 
-	k := lease.TargetK(lease.RuleSpec{K: w.policy.K}, sync)
+	k := lease.TargetK(lease.RuleSpec{K: w.policy.ExplicitRequiredSecondaries}, sync)
 	for _, s := range w.servers {
 		s.cfg = config{seq: w.firstNumber(), k: k, synced: append([]string(nil), synced...)}
 		s.role = ag.RoleSecondary
@@ -320,22 +320,22 @@ func (w *world) bootstrap() {
 	}
 
 	p.role = ag.RolePrimary
-	p.leaseEnd = w.policy.Timing.L
+	p.leaseEnd = w.policy.Timing.WriteLease
 	p.order = 1
 	p.label = ag.RolePrimary
 	w.promotions = 1
 
 	w.lease = ag.Authority{
-		Exists:      true,
-		AGUID:       crUID,
-		Holder:      w.run(p),
-		Epoch:       1,
-		LastPrimary: p.name,
-		GroupID:     groupID,
-		Renewals:    "0",
-		Notes:       &ag.Notes{Term: ag.EpochInfo{Epoch: 1}},
+		Exists:       true,
+		AGUID:        crUID,
+		Holder:       w.run(p),
+		Epoch:        1,
+		LastPrimary:  p.name,
+		GroupID:      groupID,
+		RenewalStamp: "0",
+		Notes:        &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: 1}},
 	}
-	w.lease.Rule = ag.CommitRule{Number: 1, K: k}
+	w.lease.CommitRule = ag.CommitRule{Number: 1, RequiredSecondaries: k}
 	for _, s := range w.servers {
 		if s != p {
 			s.label = ag.RoleSecondary
@@ -343,7 +343,7 @@ func (w *world) bootstrap() {
 		}
 
 		if s.mode == ag.ModeSynchronous {
-			w.lease.Rule.Set = append(w.lease.Rule.Set, ag.Member{Replica: s.name, PVCUID: s.pvc})
+			w.lease.CommitRule.Members = append(w.lease.CommitRule.Members, ag.Member{Replica: s.name, PVCUID: s.pvc})
 		}
 
 		if s.mode != ag.ModeAsynchronous {
@@ -615,7 +615,7 @@ func (w *world) restart(s *server) {
 }
 
 func (w *world) kill(s *server, down time.Duration) {
-	s.selfPrimary = !w.policy.External && s.role == ag.RolePrimary
+	s.selfPrimary = !w.policy.IsClusterTypeExternal && s.role == ag.RolePrimary
 	s.up = false
 	s.role = ag.RoleUnknown
 	s.becoming = 0
@@ -641,7 +641,7 @@ func (w *world) serverBeat(s *server) {
 		w.becomePrimary(s)
 	}
 
-	if s.role == ag.RolePrimary && !w.noLease && w.policy.External && w.now > s.leaseEnd {
+	if s.role == ag.RolePrimary && !w.noLease && w.policy.IsClusterTypeExternal && w.now > s.leaseEnd {
 		s.role = ag.RoleResolving
 		s.waiting = nil
 	}
@@ -667,7 +667,7 @@ func (w *world) becomePrimary(s *server) {
 	}
 
 	s.becoming = 0
-	if w.policy.External && !w.noLease && w.now > s.leaseEnd {
+	if w.policy.IsClusterTypeExternal && !w.noLease && w.now > s.leaseEnd {
 		return // its write lease ended while it waited: it acknowledges nothing as PRIMARY (FG 5.5)
 	}
 
@@ -814,10 +814,10 @@ func (w *world) managerBeat(s *server) {
 		var st lease.Standing
 		s.mgr, st = s.mgr.ApplyRecord(w.lease, w.now)
 		if st == lease.StandingHolder && s.mgr.MayRenewLease(srv).OK && w.now >= s.renewAt {
-			w.lease.Renewals = fmt.Sprintf("%d", int(w.now/time.Second))
+			w.lease.RenewalStamp = fmt.Sprintf("%d", int(w.now/time.Second))
 			w.bump()
 			s.mgr = s.mgr.RecordLeaseRenewal(w.lease, w.now)
-			s.renewAt = w.now + w.policy.Timing.Renew
+			s.renewAt = w.now + w.policy.Timing.RenewInterval
 		}
 	} else {
 		w.askPeers(s)
@@ -834,7 +834,7 @@ func (w *world) managerBeat(s *server) {
 
 	if s.mgr.MayRenewWriteLease(srv, w.now).OK && !w.noLease {
 		s.mgr = s.mgr.WriteLeaseSent(w.now)
-		s.leaseEnd = max(s.leaseEnd, w.now+s.mgr.Timing.L)
+		s.leaseEnd = max(s.leaseEnd, w.now+s.mgr.Timing.WriteLease)
 	}
 
 	if s.role == ag.RolePrimary && s.mgr.Record != nil && w.canAPI(s.name) {
@@ -857,7 +857,7 @@ func (w *world) askPeers(s *server) {
 		return
 	}
 
-	ask, need := lease.FailsafePeers(s.name, w.configured(), min(s.cfg.k, s.mgr.Record.Rule.K))
+	ask, need := lease.FailsafePeers(s.name, w.configured(), min(s.cfg.k, s.mgr.Record.CommitRule.RequiredSecondaries))
 	var answers []lease.FailsafeAnswer
 	for _, name := range ask {
 		f := w.find(name)
@@ -885,7 +885,7 @@ func (w *world) configured() []ag.ConfiguredReplica {
 
 // keep is one round of the keeper of the commit rule.
 func (w *world) keep(s *server) {
-	if !w.lease.Holder.Same(s.mgr.Self) || w.lease.Operation != nil {
+	if !w.lease.Holder.IsSameRun(s.mgr.Self) || w.lease.Operation != nil {
 		return
 	}
 
@@ -896,9 +896,13 @@ func (w *world) keep(s *server) {
 		}
 	}
 
-	want := lease.RuleSpec{Required: w.policy.Required, K: w.policy.K, RelaxAfter: w.policy.RelaxAfter}
+	want := lease.RuleSpec{
+		Required:   w.policy.DurabilityIsRequired,
+		K:          w.policy.ExplicitRequiredSecondaries,
+		RelaxAfter: w.policy.RelaxAfter,
+	}
 	seen := lease.RuleObservation{
-		Record:        w.lease.Rule,
+		Record:        w.lease.CommitRule,
 		ServerK:       s.cfg.k,
 		Self:          s.name,
 		Configured:    w.configured(),
@@ -912,7 +916,7 @@ func (w *world) keep(s *server) {
 		}
 	}
 
-	seen.Stale = w.lease.Stale
+	seen.Stale = w.lease.StaleReplicas
 	seen.Pending = s.pending > 0
 
 	var steps []lease.RuleStep
@@ -920,8 +924,8 @@ func (w *world) keep(s *server) {
 	for _, st := range steps {
 		switch st.Kind {
 		case lease.StepRecord:
-			w.lease.Rule = st.Rule
-			w.lease.Swaps = max(w.lease.Swaps, s.mgr.Persisted.Swaps) + 1
+			w.lease.CommitRule = st.Rule
+			w.lease.ChangeCount = max(w.lease.ChangeCount, s.mgr.Persisted.Swaps) + 1
 			w.bump()
 		case lease.StepAlter:
 			if !w.commitConfig(s, func(c *config) { c.k = st.K }, false) {

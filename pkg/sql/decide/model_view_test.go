@@ -32,7 +32,7 @@ func (w *world) snapshot() ag.Snapshot {
 }
 
 func (w *world) replica(s, primary *server) ag.Replica {
-	r := ag.Replica{Name: s.name, Ordinal: s.ordinal, Mode: s.mode, Auto: s.auto, Fenced: s.fenced}
+	r := ag.Replica{Name: s.name, Ordinal: s.ordinal, Mode: s.mode, AutoFailover: s.auto, Fenced: s.fenced}
 
 	reach := w.alive(s) && w.linked("controller", s.name)
 	r.Pod = ag.Pod{
@@ -128,7 +128,7 @@ func (w *world) replica(s, primary *server) ag.Replica {
 			rem.Databases = nil
 		}
 
-		r.Remote = rem
+		r.SeenByPrimary = rem
 	}
 
 	return r
@@ -143,7 +143,7 @@ func (w *world) probe(s *server, m *ag.ManagerStatus) {
 
 	resolving := s.role == ag.RoleResolving
 	adrift := resolving || (s.role == ag.RoleSecondary && s.primary == "")
-	if !adrift || (w.oldManagers && (!resolving || len(a.Stale) == 0)) {
+	if !adrift || (w.oldManagers && (!resolving || len(a.StaleReplicas) == 0)) {
 		return
 	}
 
@@ -153,23 +153,23 @@ func (w *world) probe(s *server, m *ag.ManagerStatus) {
 
 	for _, o := range w.servers {
 		if o != s && o.name != a.Holder.Replica && w.alive(o) && w.linked(s.name, o.name) && !w.oldManagers {
-			m.Reaches = append(m.Reaches, o.name)
+			m.ReachablePeers = append(m.ReachablePeers, o.name)
 		}
 	}
 }
 
 func (w *world) local(s *server) ag.Local {
 	l := ag.Local{
-		Reach:            ag.ReachOK,
-		ServerName:       strings.ToUpper(s.name),
-		Version:          s.version,
-		Role:             s.role,
-		GroupID:          groupID,
-		Sequence:         s.cfg.seq,
-		RequiredToCommit: s.cfg.k,
-		Configured:       w.configured(),
-		LeaseEnabled:     !w.noLease,
-		Endpoint:         s.endpoint,
+		Reach:              ag.ReachOK,
+		ServerName:         strings.ToUpper(s.name),
+		Version:            s.version,
+		Role:               s.role,
+		GroupID:            groupID,
+		Sequence:           s.cfg.seq,
+		RequiredToCommit:   s.cfg.k,
+		ConfiguredReplicas: w.configured(),
+		LeaseEnabled:       !w.noLease,
+		Endpoint:           s.endpoint,
 	}
 	if s.role == ag.RoleResolving && s.becoming == 0 && w.showsOffline {
 		l.OperationalState = ag.OperationalOffline
@@ -232,7 +232,7 @@ func (w *world) local(s *server) ag.Local {
 			})
 		}
 
-		l.UserDatabases = []ag.UserDatabase{{Name: db.Name, State: db.State, Grouped: !s.leftBehind}}
+		l.UserDatabases = []ag.UserDatabase{{Name: db.Name, State: db.State, InGroup: !s.leftBehind}}
 	}
 
 	if w.hidden {

@@ -10,10 +10,11 @@ import (
 // forced failover has lost, so that the operator discards nothing there until a person decides.
 //
 // A process of an older release can grant the Lease without updating the notes. So the notes name the epoch in which
-// they were last updated (Notes.Term), and the functions here fall back on other evidence if that is an earlier one.
+// they were last updated (Notes.UpdatedInEpoch), and the functions here fall back on other evidence if
+// that is an earlier one.
 
 // notesAreCurrent reports whether the Lease's notes, which list the replicas that may hold lost commits, are up to
-// date. Notes.Term.Epoch is the epoch of their last update, and must normally be the present one.
+// date. Notes.UpdatedInEpoch.Epoch is the epoch of their last update, and must normally be the present one.
 //
 // While a forced failover is fencing, the previous epoch is accepted too. The notes are left in that epoch on purpose
 // until the forced FAILOVER is sent. An older release could send it without updating the notes, and the old epoch then
@@ -24,7 +25,9 @@ func (v *view) notesAreCurrent() bool {
 		return true
 	}
 
-	return record.Notes != nil && isForcePending(record.Operation) && record.Notes.Term.Epoch == record.Epoch-1
+	return record.Notes != nil &&
+		isForcePending(record.Operation) &&
+		record.Notes.UpdatedInEpoch.Epoch == record.Epoch-1
 }
 
 // isForcePending reports whether the operation is a forced failover whose FORCE has not been sent yet.
@@ -44,7 +47,7 @@ func (v *view) mayHoldLostCommits(replica *ag.Replica) bool {
 		return true
 	}
 
-	isListed := v.authority.Notes != nil && slices.Contains(v.authority.Notes.MayHoldMore, replica.Name)
+	isListed := v.authority.Notes != nil && slices.Contains(v.authority.Notes.LostCommitHolders, replica.Name)
 	if isListed || v.notesAreCurrent() {
 		return isListed
 	}
@@ -59,7 +62,7 @@ func (v *view) mayHoldLostCommits(replica *ag.Replica) bool {
 // isNotKnownToFollow reports whether the replica may not have caught up with the last primary. The Lease record lists
 // such a synchronous replica as stale. It does not track asynchronous replicas, so the result is always true for them.
 func (v *view) isNotKnownToFollow(replica *ag.Replica) bool {
-	return slices.Contains(v.authority.Stale, replica.Name) || replica.Mode == ag.ModeAsynchronous
+	return slices.Contains(v.authority.StaleReplicas, replica.Name) || replica.Mode == ag.ModeAsynchronous
 }
 
 // isUnchecked reports whether the replica may have been left behind by a forced failover that the Lease does not
@@ -74,7 +77,7 @@ func (v *view) isUnchecked(replica *ag.Replica) bool {
 		return true
 	}
 
-	isListed := v.authority.Notes != nil && slices.Contains(v.authority.Notes.Unchecked, replica.Name)
+	isListed := v.authority.Notes != nil && slices.Contains(v.authority.Notes.UncheckedReplicas, replica.Name)
 
 	return isListed || (!v.notesAreCurrent() && v.isNotKnownToFollow(replica))
 }
@@ -96,7 +99,7 @@ func (v *view) wasLeftBehindByForce(replica *ag.Replica) bool {
 // the replica. If the operator has forced none in this epoch, a person must have done so before the present primary was
 // promoted. External means clusterType EXTERNAL, as opposed to NONE.
 func (v *view) wasSuspendedByUnseenForce(replica *ag.Replica) bool {
-	if !v.policy.External || v.wasForcedInThisEpoch() || v.omits(ag.RuleDetectUnrecordedForce) {
+	if !v.policy.IsClusterTypeExternal || v.wasForcedInThisEpoch() || v.omits(ag.RuleDetectUnrecordedForce) {
 		return false
 	}
 
@@ -123,11 +126,11 @@ func isSuspendedByForce(replica *ag.Replica, db ag.Database) bool {
 		return isSuspendedByFork(db) || db.SuspendReason == ""
 	}
 
-	if replica.Remote == nil {
+	if replica.SeenByPrimary == nil {
 		return false
 	}
 
-	return slices.ContainsFunc(replica.Remote.Databases, func(remote ag.Database) bool {
+	return slices.ContainsFunc(replica.SeenByPrimary.Databases, func(remote ag.Database) bool {
 		return remote.Name == db.Name && remote.Suspended && remote.SuspendReason == ag.SuspendedByPartner
 	})
 }
@@ -156,9 +159,9 @@ func (v *view) copyOnPrimary(name string) *ag.Database {
 }
 
 // wasForcedInThisEpoch reports whether the operator has sent a forced FAILOVER to the present holder of the Lease.
-// Notes.Term is what the Lease records about the present epoch.
+// Notes.UpdatedInEpoch is what the Lease records about the present epoch.
 func (v *view) wasForcedInThisEpoch() bool {
-	return v.authority.HasCurrentNotes() && v.authority.Notes.Term.Forced
+	return v.authority.HasCurrentNotes() && v.authority.Notes.UpdatedInEpoch.Forced
 }
 
 // historyHasForcedFailover reports whether the history of role changes has a forced failover to another replica.
@@ -175,7 +178,7 @@ func (v *view) anotherMayHoldLostCommits(except string) bool {
 		return false
 	}
 
-	return v.authority.Notes != nil && len(withoutName(v.authority.Notes.MayHoldMore, except)) > 0
+	return v.authority.Notes != nil && len(withoutName(v.authority.Notes.LostCommitHolders, except)) > 0
 }
 
 // mustForce reports whether the target's promotion is sent as FORCE.
@@ -187,7 +190,9 @@ func (v *view) mustForce(op *ag.Operation, target *ag.Replica) bool {
 		return true
 	}
 
-	return v.policy.External && target.Name == v.authority.LastPrimary && v.anotherMayHoldLostCommits(target.Name)
+	return v.policy.IsClusterTypeExternal &&
+		target.Name == v.authority.LastPrimary &&
+		v.anotherMayHoldLostCommits(target.Name)
 }
 
 // isForceUnfinished reports whether FORCE was sent to this replica in this epoch, and it has not been seen PRIMARY yet.
@@ -220,24 +225,24 @@ func (v *view) followingWouldOverwrite(replica *ag.Replica) bool {
 		len(replica.Local.UserDatabases) == 0 &&
 		!slices.ContainsFunc(replica.Local.Databases, hasKnownState)
 
-	if !v.policy.External || !v.mayHoldLostCommits(replica) || isEmpty {
+	if !v.policy.IsClusterTypeExternal || !v.mayHoldLostCommits(replica) || isEmpty {
 		return false
 	}
 
 	return !v.wasForcedInThisEpoch() && !v.omits(ag.RuleLostCommitsFollowOnlyForced)
 }
 
-// carryNotes keeps the Lease's notes on lost commits valid in the next record, by setting their epoch (Notes.Term) to
-// that record's. Outdated notes stay outdated. It also does nothing while a forced FAILOVER has yet to be sent: if an
-// older release sends it, the old epoch reveals that the notes lack that loss.
+// carryNotes keeps the Lease's notes on lost commits valid in the next record, by setting their epoch
+// (Notes.UpdatedInEpoch) to that record's. Outdated notes stay outdated. It also does nothing while a forced FAILOVER
+// has yet to be sent: if an older release sends it, the old epoch reveals that the notes lack that loss.
 func (v *view) carryNotes(next *ag.Authority) {
 	if !v.notesAreCurrent() || next.Notes == nil || isForcePending(next.Operation) {
 		return
 	}
 
 	next.Notes = next.Notes.Clone()
-	if next.Notes.Term.Epoch != next.Epoch {
-		next.Notes.Term = ag.EpochInfo{Epoch: next.Epoch}
+	if next.Notes.UpdatedInEpoch.Epoch != next.Epoch {
+		next.Notes.UpdatedInEpoch = ag.EpochInfo{Epoch: next.Epoch}
 	}
 }
 
@@ -245,7 +250,7 @@ func (v *view) carryNotes(next *ag.Authority) {
 // are lost by it. Usually those are all others.
 func (v *view) noteForce(next *ag.Authority, target *ag.Replica) {
 	// MaybePrimary has every replica that was promoted since the last primary, and Manual those that a person promoted.
-	onlyManualPromotionsSince := len(v.authority.MaybePrimary) <= len(v.authority.Manual)
+	onlyManualPromotionsSince := len(v.authority.MaybePrimary) <= len(v.authority.ManualPromotions)
 	repromotesLastPrimary := target.Name == v.authority.LastPrimary && onlyManualPromotionsSince
 
 	next.Notes = v.buildNotes(next.Epoch, func(replica *ag.Replica) bool {
@@ -260,17 +265,17 @@ func (v *view) noteForce(next *ag.Authority, target *ag.Replica) {
 		// The last primary lacks nothing that its secondaries have. But a manually promoted replica may hold more. So
 		// may a stale one: it may have been left behind by an unseen forced failover, whose signs this one hides.
 		_, wasPromotedManually := v.recordedManualPromotion(replica.Name)
-		hasNotFollowed := v.policy.External && slices.Contains(v.authority.Stale, replica.Name)
+		hasNotFollowed := v.policy.IsClusterTypeExternal && slices.Contains(v.authority.StaleReplicas, replica.Name)
 
 		return wasPromotedManually || v.mayHoldLostCommits(replica) || hasNotFollowed
 	})
-	next.Notes.Term.Forced = true
+	next.Notes.UpdatedInEpoch.Forced = true
 }
 
 // buildNotes returns the Lease's notes on lost commits for this epoch. MayHoldMore lists the replicas for which
 // mayHoldMore is true. Unchecked lists those of the others that an unrecorded forced failover may have left behind.
 func (v *view) buildNotes(epoch int64, mayHoldMore func(*ag.Replica) bool) *ag.Notes {
-	notes := &ag.Notes{Term: ag.EpochInfo{Epoch: epoch}}
+	notes := &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: epoch}}
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
@@ -279,9 +284,9 @@ func (v *view) buildNotes(epoch int64, mayHoldMore func(*ag.Replica) bool) *ag.N
 		case replica.Mode == ag.ModeConfigurationOnly:
 			continue // A witness has no databases.
 		case mayHoldMore(replica):
-			notes.MayHoldMore = append(notes.MayHoldMore, replica.Name)
+			notes.LostCommitHolders = append(notes.LostCommitHolders, replica.Name)
 		case v.isUnchecked(replica):
-			notes.Unchecked = append(notes.Unchecked, replica.Name)
+			notes.UncheckedReplicas = append(notes.UncheckedReplicas, replica.Name)
 		}
 	}
 
@@ -294,10 +299,10 @@ func (v *view) notesUnderPrimary(primary *ag.Replica) *ag.Notes {
 	notes := v.buildNotes(v.authority.Epoch, func(replica *ag.Replica) bool {
 		return replica.Name != primary.Name && v.mayHoldLostCommits(replica) && !v.followsPrimary(replica)
 	})
-	notes.Unchecked = slices.DeleteFunc(notes.Unchecked, func(name string) bool {
+	notes.UncheckedReplicas = slices.DeleteFunc(notes.UncheckedReplicas, func(name string) bool {
 		return name == primary.Name || v.followsPrimary(v.snapshot.Find(name))
 	})
-	notes.Term.Forced = v.wasForcedInThisEpoch()
+	notes.UpdatedInEpoch.Forced = v.wasForcedInThisEpoch()
 
 	return notes
 }
@@ -313,7 +318,7 @@ func (v *view) followsPrimary(replica *ag.Replica) bool {
 		return false
 	}
 
-	remote := replica.Remote
+	remote := replica.SeenByPrimary
 	if remote == nil || !remote.Connected || len(remote.Databases) == 0 {
 		return false
 	}

@@ -57,11 +57,11 @@ func (v *view) ownsOperation(op *ag.Operation) bool {
 // from when it first saw the operation.
 func (v *view) isOverdue(op *ag.Operation) bool {
 	allowed := max(op.Deadline.Sub(op.StartedAt), 0)
-	return v.timeSince(v.watch.OperationSeen) >= allowed
+	return v.timeSince(v.watch.OperationSeenAt) >= allowed
 }
 
 // timeInPhase returns how long this process has seen the operation in its current phase.
-func (v *view) timeInPhase() time.Duration { return v.timeSince(v.watch.OperationPhase) }
+func (v *view) timeInPhase() time.Duration { return v.timeSince(v.watch.PhaseSeenAt) }
 
 // continueCreating waits while the bootstrap creates the group, and finishes the operation when its target is PRIMARY.
 //
@@ -120,7 +120,7 @@ func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) 
 	result := v.doneResult(op, primary.Name)
 
 	// op.Aborted is the reason for an abort. The history says "aborted" only if the old primary is back in its role.
-	if op.Aborted != "" {
+	if op.AbortReason != "" {
 		if primary.Name == op.From {
 			outcome = ag.ChangeAborted
 		}
@@ -129,7 +129,7 @@ func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) 
 		request := v.input.Request
 		gotRequestedTarget := request != nil && request.ID == op.RequestID && request.Target == primary.Name
 		if !gotRequestedTarget {
-			result = v.failedResult(op, op.Aborted)
+			result = v.failedResult(op, op.AbortReason)
 		}
 	}
 
@@ -160,7 +160,7 @@ func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) 
 // publishedCause returns the end of the event about a new primary: why the operation was aborted, or else why it was
 // started.
 func publishedCause(op *ag.Operation) string {
-	if why := cmp.Or(op.Aborted, op.Cause); why != "" {
+	if why := cmp.Or(op.AbortReason, op.Cause); why != "" {
 		return ": " + why
 	}
 
@@ -172,7 +172,7 @@ func publishedCause(op *ag.Operation) string {
 func (v *view) historyEntry(op *ag.Operation, primary, result string, epoch int64) *ag.RoleChange {
 	to := primary
 	if result == ag.ChangeAborted {
-		to = cmp.Or(op.First, op.Target)
+		to = cmp.Or(op.FirstTarget, op.Target)
 	}
 
 	return &ag.RoleChange{
@@ -238,7 +238,7 @@ func (v *view) failedResult(op *ag.Operation, why string) *ag.Result {
 	return &ag.Result{
 		ID:          op.RequestID,
 		Kind:        requestFailover,
-		Target:      cmp.Or(op.First, op.Target),
+		Target:      cmp.Or(op.FirstTarget, op.Target),
 		Result:      ResultFailed,
 		Reason:      ag.ReasonNoSafeCandidate,
 		Message:     why,

@@ -44,7 +44,7 @@ func TestOnlyMovesThatCanWaitDoWaitForAShortOutage(t *testing.T) {
 		"fail-back": {
 			cause: func(in *Input, p *ag.Pod) {
 				p.NodeDraining = false
-				in.Policy.Preferred = []string{"mssql-1"}
+				in.Policy.PreferredPrimaries = []string{"mssql-1"}
 				in.Memory.LastRoleChangeAt = time.Time{}
 			},
 			wait: ag.MoveWaitLimit,

@@ -141,7 +141,7 @@ func (v *view) consentSituation() string {
 // losslessWinner returns the replica that the operator would promote by itself without data loss, or "". There is none
 // with clusterType NONE (External is false), or while the Lease record is lost.
 func (v *view) losslessWinner() string {
-	if !v.policy.External || v.whyRecordIsLost() != "" {
+	if !v.policy.IsClusterTypeExternal || v.whyRecordIsLost() != "" {
 		return ""
 	}
 
@@ -184,8 +184,8 @@ func (v *view) whyConsentIsOutdated(primary *ag.Replica) string {
 
 	// There is a primary now. The consent is outdated if the status showed none that worked.
 	memory := v.input.Memory
-	hadNoPrimary := !memory.HeadlessSince.IsZero()
-	wasUnreachable := memory.PrimaryFailure != nil && memory.PrimaryFailure.Renewals != storageFailureMarker
+	hadNoPrimary := !memory.NoPrimarySince.IsZero()
+	wasUnreachable := memory.PrimaryFailure != nil && memory.PrimaryFailure.RenewalStamp != storageFailureMarker
 
 	if hadNoPrimary || wasUnreachable || v.wasBlocked() {
 		return "the loss was accepted while no primary responded, and " + primary.Name + " is the primary now"

@@ -29,8 +29,8 @@ const (
 // databaseStartTimeout is how long the databases of a new primary may be RECOVERY_PENDING or OFFLINE.
 const databaseStartTimeout = 2 * time.Minute
 
-// storageFailureMarker is the value of Failure.Renewals for a primary that is suspected because of its storage, and not
-// because it has stopped renewing the Lease.
+// storageFailureMarker is the value of Failure.RenewalStamp for a primary that is suspected because of its storage, and
+// not because it has stopped renewing the Lease.
 const storageFailureMarker = "storage"
 
 // rulePrimary starts an automatic failover if the holder of the Lease is dead, is no longer PRIMARY, has been
@@ -43,7 +43,7 @@ func rulePrimary(v *view, d *draft) bool {
 
 	state := v.holderState()
 	if state == holderWriting {
-		memory.HeadlessSince = time.Time{}
+		memory.NoPrimarySince = time.Time{}
 		v.reportFailsafeWrites(d)
 
 		return v.failOverOnLostStorage(d)
@@ -62,7 +62,7 @@ func rulePrimary(v *view, d *draft) bool {
 	// With automatic failover off, only the last primary may be promoted again, because that moves nothing. It may
 	// have restarted, or its instance manager may have taken it offline when its write lease expired (R7).
 	onlyLastPrimary := !v.policy.AutoFailover
-	isClusterTypeNone := !v.policy.External
+	isClusterTypeNone := !v.policy.IsClusterTypeExternal
 
 	if isClusterTypeNone || (onlyLastPrimary && !v.canRepromoteLastPrimary(state)) {
 		d.addBlock(ag.ReasonAutomaticFailoverOff, "", holder,
@@ -91,7 +91,7 @@ func rulePrimary(v *view, d *draft) bool {
 		return v.forceByPolicy(d) // This does nothing unless the spec allows data loss.
 	}
 
-	if remaining := v.remainingWaitForManualFailover(state, memory.HeadlessSince); remaining > 0 {
+	if remaining := v.remainingWaitForManualFailover(state, memory.NoPrimarySince); remaining > 0 {
 		d.reportFinding(holder, ag.SymptomNone, "%s: a person may be moving the primary", cause)
 		d.checkAgainIn(remaining, "a manual FAILOVER to show")
 
@@ -113,7 +113,7 @@ func (v *view) canRepromoteLastPrimary(state primaryState) bool {
 // promoteOtherCommand returns the end of a message that tells a person how to promote another replica. With clusterType
 // EXTERNAL that is an ordinary failover. With clusterType NONE it takes a forced failover.
 func (v *view) promoteOtherCommand() string {
-	if v.policy.External {
+	if v.policy.IsClusterTypeExternal {
 		return ": " + v.commands().Failover()
 	}
 
@@ -133,10 +133,10 @@ func (v *view) noteNoPrimary(d *draft) {
 
 	// In phase promoting, the last step is when FAILOVER was sent.
 	failoverWasSent := op != nil && op.Phase == ag.PhasePromoting && len(op.Steps) > 0
-	promotedSince := failoverWasSent && !memory.HeadlessSince.After(op.Steps[len(op.Steps)-1].At)
+	promotedSince := failoverWasSent && !memory.NoPrimarySince.After(op.Steps[len(op.Steps)-1].At)
 
-	if memory.HeadlessSince.IsZero() || promotedSince {
-		memory.HeadlessSince = v.now
+	if memory.NoPrimarySince.IsZero() || promotedSince {
+		memory.NoPrimarySince = v.now
 	}
 }
 
@@ -166,14 +166,14 @@ func (v *view) trackUnreachablePrimary(d *draft) (cause string, isDown bool) {
 	holder := v.authority.Holder.Replica
 	evidence := unreachableText(v.leaseHolder())
 
-	if previous := memory.PrimaryFailure; previous != nil && previous.Renewals != v.authority.Renewals {
+	if previous := memory.PrimaryFailure; previous != nil && previous.RenewalStamp != v.authority.RenewalStamp {
 		// The Lease was renewed since the last check. So the primary is alive, and the count starts again.
 		memory.PrimaryFailure = &ag.Failure{
-			Since:        v.now,
-			LastStrikeAt: v.now,
-			Strikes:      1,
-			Renewals:     v.authority.Renewals,
-			Evidence:     evidence + ", and its manager renews the Lease",
+			Since:             v.now,
+			LastFailedCheckAt: v.now,
+			FailedChecks:      1,
+			RenewalStamp:      v.authority.RenewalStamp,
+			Evidence:          evidence + ", and its manager renews the Lease",
 		}
 		d.reportFinding(holder, ag.SymptomUnreachable, "%s; its manager renews the Lease: no failover", evidence)
 		d.checkAgainIn(v.strikeInterval(), "the next reading of %s", holder)
@@ -205,27 +205,32 @@ func (v *view) trackUnreachablePrimary(d *draft) (cause string, isDown bool) {
 }
 
 // strikeInterval returns the least time between two checks that both count as strikes.
-func (v *view) strikeInterval() time.Duration { return strikeRenewals * v.timing.Renew }
+func (v *view) strikeInterval() time.Duration { return strikeRenewals * v.timing.RenewInterval }
 
 // countUnreachableStrike adds this pass's failed check (a strike) to the record of an unreachable primary, and returns
 // the new record. Only strikes in a row count. So the record starts again, and isNew is true, if there is no previous
 // one or its last strike is too old.
 func (v *view) countUnreachableStrike(previous *ag.Failure) (failure *ag.Failure, isNew bool) {
-	maxGap := max(strikeGapRenewals*v.timing.Renew, minStrikeGap)
-	if slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool { return r.Local.Slow != nil }) {
+	maxGap := max(strikeGapRenewals*v.timing.RenewInterval, minStrikeGap)
+	if slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool { return r.Local.SlowViews != nil }) {
 		// The pass has kept checking the primary while it waited for a slow replica, so that time is no gap.
 		maxGap += v.input.Clock.Ended - v.input.Clock.Began
 	}
 
-	if previous == nil || timeBetween(previous.LastStrikeAt, v.now) > maxGap {
-		return &ag.Failure{Since: v.now, LastStrikeAt: v.now, Strikes: 1, Renewals: v.authority.Renewals}, true
+	if previous == nil || timeBetween(previous.LastFailedCheckAt, v.now) > maxGap {
+		return &ag.Failure{
+			Since:             v.now,
+			LastFailedCheckAt: v.now,
+			FailedChecks:      1,
+			RenewalStamp:      v.authority.RenewalStamp,
+		}, true
 	}
 
 	// Checks in quick succession count as one strike.
 	next := *previous
-	if timeBetween(previous.LastStrikeAt, v.now) >= v.strikeInterval() {
-		next.Strikes = min(previous.Strikes+1, maxRecordedStrikes)
-		next.LastStrikeAt = v.now
+	if timeBetween(previous.LastFailedCheckAt, v.now) >= v.strikeInterval() {
+		next.FailedChecks = min(previous.FailedChecks+1, maxRecordedStrikes)
+		next.LastFailedCheckAt = v.now
 	}
 
 	return &next, false
@@ -240,10 +245,10 @@ func (v *view) timeUntilConfirmedDown(failure *ag.Failure) time.Duration {
 	// another controller was the leader. So a change of the leader does not restart the wait.
 	downFor := max(suspectedFor, v.timeSince(v.watch.Reads.From))
 	// Once the primary can no longer write, there is no point in waiting for a longer threshold.
-	remaining := min(v.policy.Threshold, v.maxWriteTimeAfterRenewal()) - downFor
+	remaining := min(v.policy.FailoverThreshold, v.maxWriteTimeAfterRenewal()) - downFor
 
 	switch {
-	case failure.Strikes >= minStrikes:
+	case failure.FailedChecks >= minStrikes:
 		return remaining
 	case v.watch.Reads.Counted < minStrikes:
 		// There are too few strikes, and too few reads of the Lease to stand in for them. Wait for another check.
@@ -262,7 +267,7 @@ func (v *view) timeUntilConfirmedDown(failure *ag.Failure) time.Duration {
 // policy.FailsafeHold after the first failed check.
 func (v *view) awaitFailsafeHold(d *draft, failure *ag.Failure) bool {
 	confirmedBy := v.confirmingManager()
-	remaining := v.policy.FailsafeHold - timeBetween(failure.Since, v.now)
+	remaining := v.policy.FailsafeHoldOff - timeBetween(failure.Since, v.now)
 	if confirmedBy == "" || remaining <= 0 {
 		return false
 	}
@@ -270,7 +275,7 @@ func (v *view) awaitFailsafeHold(d *draft, failure *ag.Failure) bool {
 	holder := v.authority.Holder.Replica
 	d.addBlock(ag.ReasonPrimaryCutOff, "", holder,
 		"it is cut off from the API server, and %s has just agreed that it keeps writing: "+
-			"failover after %s, or on request", confirmedBy, humanize.Duration(v.policy.FailsafeHold))
+			"failover after %s, or on request", confirmedBy, humanize.Duration(v.policy.FailsafeHoldOff))
 	d.checkAgainIn(remaining, "%s to come back", holder)
 
 	return true
@@ -280,15 +285,15 @@ func (v *view) awaitFailsafeHold(d *draft, failure *ag.Failure) bool {
 // unreachable primary may still be writing. It reports whether the failover must wait.
 func (v *view) awaitMinTimeBetweenFailovers(d *draft) bool {
 	lastChange := d.result.Memory.LastRoleChangeAt
-	remaining := v.policy.MinBetween - timeBetween(lastChange, v.now)
-	mayStillWrite := v.timeSince(v.watch.Seen) < v.maxWriteTimeAfterRenewal()
+	remaining := v.policy.MinTimeBetweenFailovers - timeBetween(lastChange, v.now)
+	mayStillWrite := v.timeSince(v.watch.RenewalSeenAt) < v.maxWriteTimeAfterRenewal()
 
 	if remaining <= 0 || lastChange.IsZero() || !mayStillWrite {
 		return false
 	}
 
 	d.reportFinding(v.authority.Holder.Replica, ag.SymptomNone,
-		"suspected, but the last role change was less than %s ago", humanize.Duration(v.policy.MinBetween))
+		"suspected, but the last role change was less than %s ago", humanize.Duration(v.policy.MinTimeBetweenFailovers))
 	d.checkAgainIn(remaining, "minTimeBetweenFailovers")
 
 	return true
@@ -300,14 +305,16 @@ func (v *view) awaitMinTimeBetweenFailovers(d *draft) bool {
 //
 // No replica can write from then on, so neither the failover threshold nor the minimum time between failovers delays a
 // failover any longer. The promotion itself still needs the whole failover wait as proof (R9).
-func (v *view) maxWriteTimeAfterRenewal() time.Duration { return v.timing.A + v.timing.L }
+func (v *view) maxWriteTimeAfterRenewal() time.Duration {
+	return v.timing.ProofValidity + v.timing.WriteLease
+}
 
 // reportFailsafeWrites tells people if the primary has stopped renewing the Lease, and keeps writing only because other
 // replicas confirm it (the failsafe).
 func (v *view) reportFailsafeWrites(d *draft) {
 	// watch.Seen is when the last renewal was first seen. A renewal alone lets the primary extend its write lease for
 	// the time A.
-	renewedRecently := v.timeSince(v.watch.Seen) < v.timing.A
+	renewedRecently := v.timeSince(v.watch.RenewalSeenAt) < v.timing.ProofValidity
 	if v.authority.Operation != nil || renewedRecently {
 		return
 	}
@@ -328,7 +335,7 @@ func (v *view) confirmingManager() string {
 
 		// LastFailsafeAgo is negative if the instance manager has never confirmed.
 		hasConfirmed := manager.Reach == ag.ReachOK && manager.LastFailsafeAgo >= 0 && manager.HasConfirmedFailsafe()
-		if hasConfirmed && manager.LastFailsafeAgo <= v.timing.A {
+		if hasConfirmed && manager.LastFailsafeAgo <= v.timing.ProofValidity {
 			return v.snapshot.Replicas[i].Name
 		}
 	}
@@ -353,12 +360,12 @@ func (v *view) failOverOnLostStorage(d *draft) bool {
 	d.reportFinding(primary.Name, ag.SymptomNone, "%s on the primary since %s",
 		evidence, humanize.RFC3339(failure.Since))
 
-	if !v.policy.External || !v.policy.AutoFailover {
+	if !v.policy.IsClusterTypeExternal || !v.policy.AutoFailover {
 		return false
 	}
 
 	remaining := v.timeUntilStorageFailover(primary, failure, d.result.Memory.LastRoleChangeAt)
-	if remaining > 0 || failure.Strikes < minStrikes {
+	if remaining > 0 || failure.FailedChecks < minStrikes {
 		nextCheck := max(min(remaining, v.strikeInterval()), second)
 		d.checkAgainIn(nextCheck, "%s to be confirmed down", primary.Name)
 
@@ -378,17 +385,17 @@ func (v *view) failOverOnLostStorage(d *draft) bool {
 // updated failure record in the memory, and returns it.
 func (v *view) countStorageStrike(d *draft, primary *ag.Replica, evidence string) *ag.Failure {
 	// PrimaryFailure also serves for an unreachable primary. The marker in Renewals tells the two kinds apart.
-	failure := ag.Failure{Since: v.now, LastStrikeAt: v.now, Renewals: storageFailureMarker}
-	if previous := d.result.Memory.PrimaryFailure; previous != nil && previous.Renewals == storageFailureMarker {
+	failure := ag.Failure{Since: v.now, LastFailedCheckAt: v.now, RenewalStamp: storageFailureMarker}
+	if previous := d.result.Memory.PrimaryFailure; previous != nil && previous.RenewalStamp == storageFailureMarker {
 		failure = *previous
 	} else {
 		d.addEvent(ag.EventWarning, ag.EventSuspected, "%s: %s", primary.Name, evidence)
 	}
 
 	// Checks in quick succession count as one strike.
-	if failure.Strikes == 0 || timeBetween(failure.LastStrikeAt, v.now) >= v.strikeInterval() {
-		failure.Strikes = min(failure.Strikes+1, maxRecordedStrikes)
-		failure.LastStrikeAt = v.now
+	if failure.FailedChecks == 0 || timeBetween(failure.LastFailedCheckAt, v.now) >= v.strikeInterval() {
+		failure.FailedChecks = min(failure.FailedChecks+1, maxRecordedStrikes)
+		failure.LastFailedCheckAt = v.now
 	}
 
 	failure.Evidence = evidence
@@ -405,13 +412,13 @@ func (v *view) timeUntilStorageFailover(
 	failure *ag.Failure,
 	lastRoleChange time.Time,
 ) time.Duration {
-	remaining := max(v.policy.Threshold-timeBetween(failure.Since, v.now), 0)
+	remaining := max(v.policy.FailoverThreshold-timeBetween(failure.Since, v.now), 0)
 	if lastRoleChange.IsZero() {
 		return remaining
 	}
 
 	sinceRoleChange := timeBetween(lastRoleChange, v.now)
-	remaining = max(remaining, v.policy.MinBetween-sinceRoleChange)
+	remaining = max(remaining, v.policy.MinTimeBetweenFailovers-sinceRoleChange)
 
 	if lostDatabase(primary) == "" {
 		// The database is not known to be lost. It may only be slow to start after the promotion.

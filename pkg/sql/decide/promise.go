@@ -127,8 +127,8 @@ func (v *view) oldPrimaryThatMayRun(nominee *ag.Replica, fences []fence) string 
 // (R11). With Ns synchronous replicas, including the primary, and commits that wait for k secondaries, that is Ns − k.
 // For example, with Ns = 3 and k = 1 both secondaries are needed.
 func (v *view) promisesNeeded() int {
-	synchronous := len(v.authority.Rule.Set)
-	required := int(v.authority.Rule.K)
+	synchronous := len(v.authority.CommitRule.Members)
+	required := int(v.authority.CommitRule.RequiredSecondaries)
 
 	// With k = 0 the formula would ask for more secondaries than exist. At least one is always needed.
 	return max(min(synchronous-required, synchronous-1), 1)
@@ -169,7 +169,7 @@ func (v *view) possibleFollowers() []*ag.Replica {
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
 
-		isInCommitRule := replica.Mode == ag.ModeSynchronous && v.authority.Rule.Has(replica.Name)
+		isInCommitRule := replica.Mode == ag.ModeSynchronous && v.authority.CommitRule.Has(replica.Name)
 		if isInCommitRule || replica.Mode == ag.ModeConfigurationOnly {
 			followers = append(followers, replica)
 		}
@@ -234,7 +234,7 @@ func (v *view) rivalPrimary(replica, primary *ag.Replica) string {
 	}
 
 	// Former primaries are listed as stale. One is ruled out only if it responds with a role other than PRIMARY.
-	for _, name := range v.authority.Stale {
+	for _, name := range v.authority.StaleReplicas {
 		if old := v.snapshot.Find(name); old != nil && name != primary.Name && !hasOtherRole(old) {
 			return name
 		}

@@ -21,7 +21,7 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) bool {
 	if death != "" {
 		v.noteNoPrimary(d)
 	} else {
-		d.result.Memory.HeadlessSince = time.Time{} // The target may already be PRIMARY and write without being seen.
+		d.result.Memory.NoPrimarySince = time.Time{} // The target may already be PRIMARY and write without being seen.
 	}
 
 	// The Lease was given to one lifetime of the container (a run), so the target must not have restarted since.
@@ -164,7 +164,7 @@ func (v *view) isWorthRepeating(target *ag.Replica, response *ag.Promotion) bool
 
 	// The target's election still holds, unless its configuration has changed or a person has promoted another replica.
 	return target.Local.Sequence == v.recordedSequence(target.Name) &&
-		len(v.authority.Manual) == 0 &&
+		len(v.authority.ManualPromotions) == 0 &&
 		!v.hasUnknownLaterPromotion(target.Local.Sequence)
 }
 
@@ -210,7 +210,9 @@ func (v *view) unreachableVotersText() string {
 // statementExpiry returns how long after a write of the Lease the FAILOVER that follows the write has certainly taken
 // effect or expired. The statement timeout Q counts twice: FAILOVER is sent at most Q after the write, and expires Q
 // after it was sent. M is the margin for clocks that run at different speeds.
-func (v *view) statementExpiry() time.Duration { return 2*v.timing.Q + v.timing.M }
+func (v *view) statementExpiry() time.Duration {
+	return 2*v.timing.StatementTimeout + v.timing.ClockMargin
+}
 
 // promotionResponse returns how the target responded to FAILOVER in this epoch, or nil if no response is known.
 func (v *view) promotionResponse(target *ag.Replica) *ag.Promotion {
@@ -269,8 +271,8 @@ func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) bool
 func (v *view) extendDeadline(op, next *ag.Operation) {
 	// StartedAt may come from another controller's clock, and isOverdue counts on this process's own. The longer of the
 	// two times leaves enough on both.
-	spent := max(timeBetween(op.StartedAt, v.now), v.timeSince(v.watch.OperationSeen))
-	next.Deadline = next.StartedAt.Add(spent + v.timing.D() + recoverySlackSeconds*second)
+	spent := max(timeBetween(op.StartedAt, v.now), v.timeSince(v.watch.OperationSeenAt))
+	next.Deadline = next.StartedAt.Add(spent + v.timing.FailoverWait() + recoverySlackSeconds*second)
 }
 
 // confirmNewPrimary records that the target has become PRIMARY. The operation ends at once if all of the target's
@@ -330,7 +332,7 @@ func (v *view) continuePublishing(d *draft, op *ag.Operation) bool {
 // The second limit matters after a change of the controller. The new controller starts the operation's whole allowance
 // again, including every extension, so isOverdue alone could take very long.
 func (v *view) isLate(op *ag.Operation) bool {
-	return v.isOverdue(op) || v.timeInPhase() >= v.timing.D()+recoverySlackSeconds*second
+	return v.isOverdue(op) || v.timeInPhase() >= v.timing.FailoverWait()+recoverySlackSeconds*second
 }
 
 // revokeRefusedTarget takes the Lease from a target that has refused FAILOVER with Msg 41142 (not synchronized), and
@@ -405,7 +407,7 @@ func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Pr
 // withStaleTarget returns a copy of the view in which the operation's target, which holds the Lease, is marked stale. A
 // stale replica does not count in elections. So in that view a successor need not match the target's sequence number.
 func (v *view) withStaleTarget() *view {
-	return v.withRecord(func(a *ag.Authority) { a.Stale = withName(a.Stale, a.Holder.Replica) })
+	return v.withRecord(func(a *ag.Authority) { a.StaleReplicas = withName(a.StaleReplicas, a.Holder.Replica) })
 }
 
 // electNextTarget holds the election for the replica that replaces the operation's current target.
@@ -436,12 +438,12 @@ func (v *view) nominateNextTarget(d *draft, op *ag.Operation, elected election, 
 	// A target that has refused FAILOVER never was primary, so no replica becomes stale, as in a planned change.
 	next := v.grantLease(grantOptions{to: target, previousEndedBy: proof, planned: proof == ag.ProofRefused})
 	if v.omits(ag.RuleFenceAbandonedTarget) {
-		next.Unfenced = nil
-		next.Abandoned = nil
+		next.UnfencedGrants = nil
+		next.AbandonedPromotions = nil
 	}
 
 	next.Operation = v.withStep(op, ag.PhaseFencing, "%s; %s nominated", why, target.Name)
-	next.Operation.Aborted = why
+	next.Operation.AbortReason = why
 	next.Operation.Target = target.Name
 	v.extendDeadline(op, next.Operation)
 

@@ -18,7 +18,7 @@ type topology struct {
 }
 
 func topologies() []topology {
-	k := func(k int32) func(*world) { return func(w *world) { w.policy.K = k } }
+	k := func(k int32) func(*world) { return func(w *world) { w.policy.ExplicitRequiredSecondaries = k } }
 	alone := func(w *world) { w.promoteAlone = true }
 
 	return []topology{
@@ -152,8 +152,8 @@ func TestRandomSchedules(t *testing.T) {
 
 // schedule draws faults, heals, and waits for the group to be writable.
 func (w *world) schedule(draw draw) []string {
-	w.policy.Threshold = time.Duration([]int{10, 30}[draw(2, "threshold")]) * time.Second
-	w.policy.FailsafeHold = 30 * time.Second
+	w.policy.FailoverThreshold = time.Duration([]int{10, 30}[draw(2, "threshold")]) * time.Second
+	w.policy.FailsafeHoldOff = 30 * time.Second
 	var story []string
 	note := func(l string) { story = append(story, l) }
 	w.runFor(5*time.Second, note)
@@ -208,7 +208,7 @@ func TestEachLockAlone(t *testing.T) {
 		{name: "commit rule alone", off: ag.RuleFullFailoverWait, kAtLeast: 1},
 	} {
 		for _, top := range topologies() {
-			if probe := top.make(); probe.lease.Rule.K < lock.kAtLeast ||
+			if probe := top.make(); probe.lease.CommitRule.RequiredSecondaries < lock.kAtLeast ||
 				(lock.off == ag.RuleFullFailoverWait && probe.promoteAlone) {
 				continue
 			}

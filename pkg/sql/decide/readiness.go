@@ -39,16 +39,16 @@ func ruleReadiness(v *view, d *draft) bool {
 // With preStopFailover (policy.Handover), the primary first switches over, so the result is the target of a switchover.
 // Otherwise it is the first replica that is ready to be promoted once SQL Server has stopped.
 func (v *view) handoverTarget(primary *ag.Replica, readiness []ag.Readiness) string {
-	if primary == nil || !v.policy.External {
+	if primary == nil || !v.policy.IsClusterTypeExternal {
 		return ""
 	}
 
-	if v.policy.Handover {
+	if v.policy.HandsOverOnStop {
 		return v.switchoverTarget()
 	}
 
 	for _, r := range readiness {
-		if r.Ready {
+		if r.CanBePromoted {
 			return r.Replica
 		}
 	}
@@ -60,7 +60,7 @@ func (v *view) handoverTarget(primary *ag.Replica, readiness []ag.Readiness) str
 // if no primary is confirmed. elected is the result of an election that assumes the primary to be lost.
 func (v *view) readinessOf(replica, primary *ag.Replica, elected election) ag.Readiness {
 	readiness := ag.Readiness{Replica: replica.Name}
-	if refused := v.whyCannotForce(replica); !refused.isZero() {
+	if refused := v.whyCannotForce(replica); !refused.isNone() {
 		readiness.ForceRule = refused.rule
 		readiness.ForceMessage = refused.why
 	}
@@ -71,11 +71,11 @@ func (v *view) readinessOf(replica, primary *ag.Replica, elected election) ag.Re
 	}
 
 	refused := v.whyReplicaIsNotReady(replica, primary, elected)
-	if refused.isZero() {
+	if refused.isNone() {
 		refused = v.whyGroupWouldNotPromote(replica, primary, elected)
 	}
 
-	readiness.Ready = refused.isZero()
+	readiness.CanBePromoted = refused.isNone()
 	readiness.Rule = refused.rule
 	readiness.Message = refused.why
 
@@ -90,7 +90,7 @@ func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected electi
 		return newRefusal("R12", "it is fenced")
 	}
 
-	if refused := v.whyNotCounted(replica); !refused.isZero() {
+	if refused := v.whyNotCounted(replica); !refused.isNone() {
 		if isReachable(replica) && v.hasAbandonedHistory(replica) {
 			refused.why += ". If it is forced, mind that " + abandonedHistoryCost
 		}
@@ -102,7 +102,7 @@ func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected electi
 		return refusal{why: why}
 	}
 
-	if refused := v.whyCannotWinOnRequest(replica); !refused.isZero() {
+	if refused := v.whyCannotWinOnRequest(replica); !refused.isNone() {
 		return refused
 	}
 
@@ -110,14 +110,14 @@ func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected electi
 	// last, because it suggests that the replica lacks nothing else. The automatic election refuses such a replica in
 	// any case, so its verdict is used only for the others.
 	onlyOnRequest := v.whyCannotWinAutomatically(replica)
-	if onlyOnRequest.isZero() {
-		if refused, _ := elected.refusalOf(replica.Name); !refused.isZero() {
+	if onlyOnRequest.isNone() {
+		if refused, _ := elected.refusalOf(replica.Name); !refused.isNone() {
 			return refused
 		}
 	}
 
 	if primary != nil {
-		if refused := v.whyNotSynchronized(replica); !refused.isZero() {
+		if refused := v.whyNotSynchronized(replica); !refused.isNone() {
 			return refused
 		}
 	}
@@ -130,7 +130,7 @@ func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected electi
 func (v *view) whyGroupWouldNotPromote(replica, primary *ag.Replica, elected election) refusal {
 	if !elected.hasQuorum {
 		refused := refusal{rule: elected.rule, why: elected.why}
-		if primary != nil && elected.reason == ag.ReasonNotEnoughAnswers && len(v.authority.Rule.Set) > 0 {
+		if primary != nil && elected.reason == ag.ReasonNotEnoughAnswers && len(v.authority.CommitRule.Members) > 0 {
 			refused.why = v.whyNoQuorumWithout(elected)
 		}
 
@@ -147,7 +147,7 @@ func (v *view) whyGroupWouldNotPromote(replica, primary *ag.Replica, elected ele
 			"the group has no working write lease: only proof of the primary's end would let it be promoted")
 	}
 
-	if !v.policy.External || !v.policy.AutoFailover {
+	if !v.policy.IsClusterTypeExternal || !v.policy.AutoFailover {
 		return newRefusal("", "%s", advice.AutomaticFailoverOff)
 	}
 
@@ -168,13 +168,13 @@ func (p Pass) NoLongerReady() []ag.Readiness {
 		replica := p.Snapshot.Find(readiness.Replica)
 
 		// With automatic failover off, this message marks a replica that is otherwise ready.
-		wasReady := readiness.Ready || readiness.Message == advice.AutomaticFailoverOff
+		wasReady := readiness.CanBePromoted || readiness.Message == advice.AutomaticFailoverOff
 		if replica == nil || !wasReady {
 			continue
 		}
 
-		if refused := whyNotSynchronizedWith(primary, replica); !refused.isZero() {
-			readiness.Ready = false
+		if refused := whyNotSynchronizedWith(primary, replica); !refused.isNone() {
+			readiness.CanBePromoted = false
 			readiness.Rule = refused.rule
 			readiness.Message = refused.why
 			changed = append(changed, readiness)
@@ -188,13 +188,13 @@ func (p Pass) NoLongerReady() []ag.Readiness {
 // missing secondaries, because they have refusals of their own.
 func (v *view) whyNoQuorumWithout(elected election) string {
 	witness, witnessRefusal := v.countedWitness()
-	if witness == nil && v.authority.Rule.K == 0 {
+	if witness == nil && v.authority.CommitRule.RequiredSecondaries == 0 {
 		return "commits do not wait for a secondary at present, so it may lack the newest ones"
 	}
 
 	why := fmt.Sprintf("no quorum without the primary: %d of %d required synchronous replicas available",
 		len(elected.counted), elected.quorum)
-	if witness != nil && !witnessRefusal.isZero() {
+	if witness != nil && !witnessRefusal.isNone() {
 		why += "; " + witness.Name + ": " + witnessRefusal.why
 	}
 
@@ -223,7 +223,7 @@ func (v *view) readinessText(primaryName string) string {
 			continue
 		}
 
-		if readiness := v.readinessOf(replica, primary, elected); !readiness.Ready {
+		if readiness := v.readinessOf(replica, primary, elected); !readiness.CanBePromoted {
 			reasons = append(reasons, replica.Name+": "+readiness.Message)
 		}
 	}

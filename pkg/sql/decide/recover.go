@@ -55,7 +55,7 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 	// Helping allows repair steps. Without it, replicas are only diagnosed. Repairs wait until the primary serves
 	// clients and every former primary is proven unable to write (none is Unfenced). They also wait if this pass
 	// already has a disruptive action.
-	primaryIsEstablished := group.Primary != nil && v.isServing(group.Primary) && len(v.authority.Unfenced) == 0
+	primaryIsEstablished := group.Primary != nil && v.isServing(group.Primary) && len(v.authority.UnfencedGrants) == 0
 	group.Helping = primaryIsEstablished && !d.disrupted
 
 	for i := range v.snapshot.Replicas {
@@ -78,8 +78,8 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 // replica lists only the databases that the primary has opened. observed is the same replica with all its databases.
 func (v *view) assessForRepair(replica *repair.Replica, observed, primary *ag.Replica) {
 	replica.Foreign = v.whyNotThisReplica(replica.Replica).why
-	replica.Stale = slices.Contains(v.authority.Stale, replica.Name)
-	replica.Synchronized = v.whyNotSynchronized(replica.Replica).isZero()
+	replica.Stale = slices.Contains(v.authority.StaleReplicas, replica.Name)
+	replica.Synchronized = v.whyNotSynchronized(replica.Replica).isNone()
 
 	// These fields protect data, so they consider all databases.
 	replica.Contested = v.isContested(observed)

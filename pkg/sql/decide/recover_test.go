@@ -66,7 +66,7 @@ func TestAPromiseLastsWhileTheReplicaMightFollowTheOldPrimary(t *testing.T) {
 			held:   false,
 		},
 		"the servers are connected": {
-			change: func(_, _, r *ag.Replica) { r.Remote = &ag.Remote{Connected: true} },
+			change: func(_, _, r *ag.Replica) { r.SeenByPrimary = &ag.Remote{Connected: true} },
 			held:   false,
 		},
 		"the old one is no primary": {
@@ -106,7 +106,10 @@ func TestARebuiltReplicaFollowsAlthoughItIsListedAsHoldingMore(t *testing.T) {
 	for _, rebuilt := range []bool{false, true} {
 		in := settledInput(t)
 		r := &in.Snapshot.Replicas[1]
-		in.Authority.Notes = &ag.Notes{MayHoldMore: []string{r.Name}, Term: ag.EpochInfo{Epoch: in.Authority.Epoch}}
+		in.Authority.Notes = &ag.Notes{
+			LostCommitHolders: []string{r.Name},
+			UpdatedInEpoch:    ag.EpochInfo{Epoch: in.Authority.Epoch},
+		}
 		in.Memory.Recoveries = []ag.Recovery{{
 			Replica: r.Name,
 			Symptom: ag.SymptomResolving,
@@ -115,7 +118,7 @@ func TestARebuiltReplicaFollowsAlthoughItIsListedAsHoldingMore(t *testing.T) {
 		}}
 
 		r.Local.Role = ag.RoleResolving
-		r.Remote.Connected = false
+		r.SeenByPrimary.Connected = false
 		if rebuilt {
 			r.Local.Databases = []ag.Database{{Name: "orders", Joined: true}}
 			r.Local.UserDatabases = nil

@@ -26,13 +26,15 @@ func (w *world) runQuietly(d time.Duration) { w.runFor(d, func(string) {}) }
 // cutOff cuts the primary from the API server and the controller; its peers it keeps.
 func (w *world) cutOff(name string) {
 	w.cuts[link(name, "api")], w.cuts[link(name, "controller")] = true, true
-	w.policy.FailsafeHold = 20 * time.Second
-	w.policy.Threshold = 10 * time.Second
+	w.policy.FailsafeHoldOff = 20 * time.Second
+	w.policy.FailoverThreshold = 10 * time.Second
 }
 
 func alone(w *world) { w.promoteAlone = true }
 
-func explicit(k int32) func(*world) { return func(w *world) { w.policy.K = k } }
+func explicit(k int32) func(*world) {
+	return func(w *world) { w.policy.ExplicitRequiredSecondaries = k }
+}
 
 // beside: the old primary is cut off from the controller and goes on with a follower.
 func beside(w *world) {
@@ -46,7 +48,7 @@ func resolvesAlone(w *world) { w.resolvesAlone = true }
 // comesBack: the old primary is silent until another one is about to be PRIMARY, and then finds
 // its followers again, who were RESOLVING meanwhile.
 func comesBack(w *world) {
-	w.policy.Threshold = 10 * time.Second
+	w.policy.FailoverThreshold = 10 * time.Second
 	w.slow = 5 * time.Second
 	w.runQuietly(10 * time.Second)
 	w.silence(w.find("mssql-0"), true)
@@ -88,7 +90,7 @@ func removals() map[string]removal {
 			want: "I1",
 			make: func() *world { return newWorld(3, alone) },
 			play: func(w *world) {
-				w.find("mssql-0").mgr.Timing.L = time.Minute // it started when the numbers were others
+				w.find("mssql-0").mgr.Timing.WriteLease = time.Minute // it started when the numbers were others
 				beside(w)
 				w.runQuietly(60 * time.Second)
 			},

@@ -45,11 +45,13 @@ const (
 // that it needs a newer one of its own. In other cases the rule only reports the block, with the command that ends it.
 func ruleSelfPromotion(v *view, d *draft) bool {
 	primary := v.confirmedPrimary()
-	if primary == nil || !v.policy.External {
+	if primary == nil || !v.policy.IsClusterTypeExternal {
 		return false
 	}
 
-	rolesAreUnsettled := v.authority.Operation != nil || len(v.authority.Unfenced) > 0 || v.manualPromotionIsOpen()
+	rolesAreUnsettled := v.authority.Operation != nil ||
+		len(v.authority.UnfencedGrants) > 0 ||
+		v.manualPromotionIsOpen()
 	if rolesAreUnsettled {
 		return false
 	}
@@ -208,7 +210,7 @@ func (v *view) noSecondaryIsConnected(primary *ag.Replica) bool {
 
 		// Remote is what the primary reports about the replica. Without it, the replica is not known to be
 		// disconnected.
-		mayBeConnected := replica.Remote == nil || replica.Remote.Connected
+		mayBeConnected := replica.SeenByPrimary == nil || replica.SeenByPrimary.Connected
 		if replica.Name != primary.Name && replica.Mode == ag.ModeSynchronous && mayBeConnected {
 			return false
 		}
@@ -259,7 +261,9 @@ func (v *view) hadRoundOfRepairs(replica *ag.Replica) bool {
 // if it needs one. No vote is needed with two synchronous replicas (Rule.Set), no witness, and commits that wait for no
 // secondary (Rule.K) (FG 11 no. 34).
 func (v *view) whySelfPromotionNeedsNoOther() string {
-	if len(v.authority.Rule.Set) == 2 && v.witnessReplica() == nil && v.authority.Rule.K == 0 {
+	if len(v.authority.CommitRule.Members) == 2 &&
+		v.witnessReplica() == nil &&
+		v.authority.CommitRule.RequiredSecondaries == 0 {
 		return "with two replicas and no required secondary it needs no other replica"
 	}
 
@@ -333,7 +337,7 @@ func (v *view) respondingMajorityText(primary *ag.Replica, format string, filter
 func (v *view) wasPassedOver(replica, primary *ag.Replica) bool {
 	// A synchronous replica that was not chosen is recorded as stale. Asynchronous replicas and witnesses never are, so
 	// any of them may be affected.
-	mayBeLeftBehind := slices.Contains(v.authority.Stale, replica.Name) || replica.Mode != ag.ModeSynchronous
+	mayBeLeftBehind := slices.Contains(v.authority.StaleReplicas, replica.Name) || replica.Mode != ag.ModeSynchronous
 	samePromotionCount := promotionCount(replica.Local.Sequence) == promotionCount(primary.Local.Sequence)
 
 	return mayBeLeftBehind && samePromotionCount && replica.Local.Sequence > primary.Local.Sequence
@@ -386,7 +390,7 @@ func (v *view) missingVotersText(primary *ag.Replica) string {
 
 // isConnectedToPrimary reports whether the primary shows the replica as connected.
 func isConnectedToPrimary(replica *ag.Replica) bool {
-	return replica.Remote != nil && replica.Remote.Connected
+	return replica.SeenByPrimary != nil && replica.SeenByPrimary.Connected
 }
 
 // recentSelfPromotions counts how many of the newest role changes in a row were self-promotions of the last primary,
@@ -422,7 +426,7 @@ func (v *view) startSelfPromotion(
 	name := primary.Name
 
 	next := v.authority.Clone()
-	next.Operation = v.newOperation(kind, ag.PhaseDemoting, name, name, cause, v.policy.SwitchoverMax, request)
+	next.Operation = v.newOperation(kind, ag.PhaseDemoting, name, name, cause, v.policy.MaxSwitchoverDelay, request)
 
 	d.addAction(ag.Swap{
 		Next:   next,
@@ -447,17 +451,17 @@ func (v *view) completeSelfPromotion(d *draft, op *ag.Operation, primary *ag.Rep
 	}
 
 	next := v.authority.Clone()
-	next.Unfenced = nil // The check above has shown that no earlier holder of the Lease can write.
+	next.UnfencedGrants = nil // The check above has shown that no earlier holder of the Lease can write.
 	next.Operation = v.withStep(op, ag.PhasePromoting, "%s is offline; promote it again", primary.Name)
 	v.extendDeadline(op, next.Operation)
 
 	// Only a replica that was promoted manually can have commits that the primary lacks.
 	promotion := v.promotionStatement(op, &next, primary)
-	promotion.Lossless = len(v.authority.Manual) == 0
+	promotion.Lossless = len(v.authority.ManualPromotions) == 0
 
 	if op.Kind == ag.OperationForced {
 		v.markAllStaleExcept(&next, primary)
-		next.Manual = nil // A person has chosen the primary over the replicas that were promoted manually.
+		next.ManualPromotions = nil // A person has chosen the primary over the replicas that were promoted manually.
 	}
 
 	d.addAction(ag.Swap{Next: next, Why: primary.Name + " is offline and is promoted again"})

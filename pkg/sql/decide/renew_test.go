@@ -114,14 +114,14 @@ func TestAPrimaryChosenOverLaterChangesIsPromotedOntoItselfAtOnce(t *testing.T) 
 				CompletedAt: in.Now.Add(-ago),
 			}}
 			in.Memory.LastRoleChangeAt = in.Now.Add(-ago)
-			in.Authority.Stale = tt.stale
+			in.Authority.StaleReplicas = tt.stale
 
 			p := in.Snapshot.Find("mssql-0")
 			p.Local.RequiredToCommit = 1
 			for _, n := range []string{"mssql-1", "mssql-2"} {
 				r := in.Snapshot.Find(n)
 				r.Local.Sequence = p.Local.Sequence + tt.ahead
-				r.Remote = &ag.Remote{}
+				r.SeenByPrimary = &ag.Remote{}
 			}
 
 			v := newView(in)
@@ -164,12 +164,12 @@ func TestTheOrderThatABlockedPrimaryNamesIsCarriedOut(t *testing.T) {
 			p := in.Snapshot.Find("mssql-0")
 			p.Local.CommitPendingFor = tt.pending
 			if tt.deaf {
-				in.Authority.Stale = []string{"mssql-1", "mssql-2"}
+				in.Authority.StaleReplicas = []string{"mssql-1", "mssql-2"}
 				p.Local.RequiredToCommit = 1
-				for _, n := range in.Authority.Stale {
+				for _, n := range in.Authority.StaleReplicas {
 					r := in.Snapshot.Find(n)
 					r.Local.Sequence = p.Local.Sequence + tt.ahead
-					r.Remote = &ag.Remote{}
+					r.SeenByPrimary = &ag.Remote{}
 				}
 			}
 
@@ -210,7 +210,7 @@ func TestAPrimaryThatWasToldOfALaterPromotionIsPromotedOntoItself(t *testing.T) 
 				r := in.Snapshot.Find(n)
 				r.Local.Role = ag.RoleResolving
 				r.Local.Sequence = p.Local.Sequence
-				r.Remote = &ag.Remote{}
+				r.SeenByPrimary = &ag.Remote{}
 
 				if told {
 					in.Authority.Sequences = append(in.Authority.Sequences, ag.ReplicaSequence{
@@ -280,9 +280,12 @@ func TestAPrimaryThatDoesNotTakeBackWhatWasPromotedManuallyIsPromotedOntoItself(
 			x.Local.Role = ag.RoleResolving
 
 			x.Local.Sequence = p.Local.Sequence
-			x.Remote = &ag.Remote{}
+			x.SeenByPrimary = &ag.Remote{}
 			if tt.byHand {
-				in.Authority.Manual = []ag.ManualPromotion{{Replica: x.Name, Before: p.Local.Sequence}}
+				in.Authority.ManualPromotions = []ag.ManualPromotion{{
+					Replica:        x.Name,
+					SequenceBefore: p.Local.Sequence,
+				}}
 			}
 
 			in.Memory.Recoveries = []ag.Recovery{{
@@ -308,16 +311,19 @@ func TestAPrimaryThatTurnsReplicasAwayIsDesertedAfterTheRecordWasLost(t *testing
 
 	for name, change := range map[string]func(*Input, *ag.Replica){
 		"deserted":                    func(*Input, *ag.Replica) {},
-		"the record was not lost":     func(in *Input, _ *ag.Replica) { in.Authority.Notes.Unchecked = nil },
+		"the record was not lost":     func(in *Input, _ *ag.Replica) { in.Authority.Notes.UncheckedReplicas = nil },
 		"the ladder has just begun":   func(in *Input, _ *ag.Replica) { in.Memory.Recoveries[0].Attempts = 1 },
 		"it has continued without it": func(_ *Input, r *ag.Replica) { r.Local.Sequence-- },
 		"the network is cut":          func(_ *Input, r *ag.Replica) { r.Manager.CutOffFrom = "mssql-0" },
 	} {
 		in := settledInput(t)
 		r := in.Snapshot.Replicas
-		r[0].Local.RequiredToCommit, r[1].Local.Role, r[1].Remote.Connected, r[2].Remote.Connected = 0,
+		r[0].Local.RequiredToCommit, r[1].Local.Role, r[1].SeenByPrimary.Connected, r[2].SeenByPrimary.Connected = 0,
 			ag.RoleResolving, false, false
-		in.Authority.Notes = &ag.Notes{Unchecked: []string{"mssql-1"}, Term: ag.EpochInfo{Epoch: in.Authority.Epoch}}
+		in.Authority.Notes = &ag.Notes{
+			UncheckedReplicas: []string{"mssql-1"},
+			UpdatedInEpoch:    ag.EpochInfo{Epoch: in.Authority.Epoch},
+		}
 		in.Memory.Recoveries = []ag.Recovery{{Replica: "mssql-1", Attempts: repairStepsBeforeSelfPromotion}}
 		change(&in, &r[1])
 

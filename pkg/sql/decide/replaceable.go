@@ -18,15 +18,15 @@ func (p Pass) WhyIrreplaceable(name string) string {
 	_, promotedManually := v.recordedManualPromotion(name)
 
 	switch {
-	case replica == nil || primary == nil || len(v.authority.Unfenced) > 0:
+	case replica == nil || primary == nil || len(v.authority.UnfencedGrants) > 0:
 		return "no primary is known to have all of its data"
-	case !allDatabasesOnline(primary) || len(primary.Manager.Damaged) > 0:
+	case !allDatabasesOnline(primary) || len(primary.Manager.DamagedDatabases) > 0:
 		return fmt.Sprintf("a database on the primary %s is not ONLINE or has damaged pages", primary.Name)
 	case v.mayHoldLostCommits(replica):
 		return "it may have commits that a forced failover lost"
 	case promotedManually || v.whyCopiesAreNeeded(replica, primary) != "":
 		return "it may have been promoted manually, and have commits that the primary lacks"
-	case v.authority.Notes != nil && slices.Contains(v.authority.Notes.Unchecked, name):
+	case v.authority.Notes != nil && slices.Contains(v.authority.Notes.UncheckedReplicas, name):
 		return "it has not followed the primary since the Lease was recreated"
 	}
 

@@ -61,8 +61,8 @@ func TestALostPrimaryIsNotAwaitedForTheWholeOperation(t *testing.T) {
 		lost.Local = ag.Local{Reach: ag.ReachTimeout}
 		lost.Manager = ag.ManagerStatus{Reach: ag.ReachTimeout}
 		v := newView(in)
-		v.watch.OperationSeen = v.input.Clock.Ended - ago
-		v.watch.OperationPhase = v.input.Clock.Ended - ago
+		v.watch.OperationSeenAt = v.input.Clock.Ended - ago
+		v.watch.PhaseSeenAt = v.input.Clock.Ended - ago
 		d := newDraft(v)
 		v.continuePublishing(d, op)
 

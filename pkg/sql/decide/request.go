@@ -104,7 +104,7 @@ func (v *view) whyExpectationIsOutdated(request *ag.Request, primary *ag.Replica
 // It reports whether it has started an operation. That needs clusterType EXTERNAL.
 func (v *view) handleRequestForCurrentPrimary(d *draft, request *ag.Request, primary *ag.Replica) bool {
 	wantsNewPromotion := request.AllowDataLoss && (v.acknowledgesNothing(primary) || v.manualPromotionIsOpen())
-	if wantsNewPromotion && v.policy.External {
+	if wantsNewPromotion && v.policy.IsClusterTypeExternal {
 		return v.startSelfPromotion(d, primary, ag.OperationForced, requestCause(request), request)
 	}
 
@@ -161,12 +161,14 @@ func (v *view) startRequestedSwitchover(d *draft, request *ag.Request, primary *
 			"no replica can take over without data loss now: %s", v.readinessText(primary.Name))
 	}
 
-	if refused := v.whyNoSwitchoverTo(v.snapshot.Find(target)); !refused.isZero() {
+	if refused := v.whyNoSwitchoverTo(v.snapshot.Find(target)); !refused.isNone() {
 		return d.answerRequest(request, ResultRefused, ag.ReasonNoSafeCandidate, "%s: %s: %s",
 			target, refused.rule, refused.why)
 	}
 
-	return v.startSwitchover(d, ag.OperationSwitchover, target, requestCause(request), v.policy.SwitchoverMax, request)
+	return v.startSwitchover(
+		d, ag.OperationSwitchover, target, requestCause(request), v.policy.MaxSwitchoverDelay, request,
+	)
 }
 
 // switchoverTarget returns the best replica for a running primary to switch over to, or "". It prefers, in this order:
@@ -204,11 +206,11 @@ func (v *view) targetAmong(filter func(*ag.Replica) bool) string {
 		replica := &v.snapshot.Replicas[i]
 
 		isSynchronousSecondary := replica.Name != primary.Name && replica.Mode == ag.ModeSynchronous
-		if !isSynchronousSecondary || !filter(replica) || !v.whyNoSwitchoverTo(replica).isZero() {
+		if !isSynchronousSecondary || !filter(replica) || !v.whyNoSwitchoverTo(replica).isNone() {
 			continue
 		}
 
-		if spec := v.policyOf(replica.Name); spec == nil || !spec.Auto {
+		if spec := v.policyOf(replica.Name); spec == nil || !spec.AutoFailover {
 			continue
 		}
 
@@ -240,7 +242,7 @@ func isBetterSwitchoverTarget(replica, best *ag.Replica, winner string) bool {
 // skips the wait until the primary counts as down, but no safety check. It returns false if it refuses the request, as
 // it always does with clusterType NONE (External is false).
 func (v *view) startRequestedFailover(d *draft, request *ag.Request) bool {
-	if !v.policy.External {
+	if !v.policy.IsClusterTypeExternal {
 		return d.answerRequest(request, ResultRefused, ag.ReasonAutomaticFailoverOff,
 			"clusterType NONE moves only a primary that answers; without one only a failover that accepts data "+
 				"loss is possible")
@@ -272,7 +274,7 @@ func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Re
 	}
 
 	target := v.snapshot.Find(request.Target)
-	if refused := v.whyCannotForce(target); !refused.isZero() {
+	if refused := v.whyCannotForce(target); !refused.isNone() {
 		if primary == nil && v.mostCompleteReplica() == nil {
 			refused.why += v.ungroupedCopyAdvice("; bring back another replica; if that is not possible, ")
 		}
@@ -283,9 +285,9 @@ func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Re
 
 	cause := requestCause(request)
 
-	if primary != nil && v.whyNoSwitchoverTo(target).isZero() {
+	if primary != nil && v.whyNoSwitchoverTo(target).isNone() {
 		// A switchover reaches the same target and loses nothing.
-		return v.startSwitchover(d, ag.OperationSwitchover, target.Name, cause, v.policy.SwitchoverMax, request)
+		return v.startSwitchover(d, ag.OperationSwitchover, target.Name, cause, v.policy.MaxSwitchoverDelay, request)
 	}
 
 	if request.MaxLossSeconds > 0 {
@@ -307,11 +309,11 @@ func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Re
 
 // worstLagOf returns the largest lag that the primary reports for a copy on the replica.
 func worstLagOf(replica *ag.Replica) (seconds int64, known bool) {
-	if replica.Remote == nil {
+	if replica.SeenByPrimary == nil {
 		return 0, false
 	}
 
-	return ag.WorstLag(replica.Remote.Databases)
+	return ag.WorstLag(replica.SeenByPrimary.Databases)
 }
 
 // requestCause returns the cause that events and the history show for a request: who sent it, and why.
@@ -330,7 +332,7 @@ func requestCause(request *ag.Request) string {
 
 // refusalSuffix returns the refusal as the end of a message, or "" for a zero refusal.
 func refusalSuffix(r refusal) string {
-	if r.isZero() {
+	if r.isNone() {
 		return ""
 	}
 

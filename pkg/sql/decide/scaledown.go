@@ -11,7 +11,7 @@ import (
 // synchronized. It returns true if it claims the pass, so that no later rule acts.
 func ruleScaleDown(v *view, d *draft) bool {
 	primary := v.confirmedPrimary()
-	if primary == nil || !v.policy.Leaves(primary.Name) || !allDatabasesOnline(primary) {
+	if primary == nil || !v.policy.IsBeingRemoved(primary.Name) || !allDatabasesOnline(primary) {
 		return false
 	}
 
@@ -27,10 +27,10 @@ func ruleScaleDown(v *view, d *draft) bool {
 	}
 
 	target := v.targetAmong(func(r *ag.Replica) bool {
-		return !v.policy.Leaves(r.Name) && nodeStays(r) && !r.Upgrades(primary)
+		return !v.policy.IsBeingRemoved(r.Name) && nodeStays(r) && !r.Upgrades(primary)
 	})
 	// With clusterType NONE (not External), this switchover is never automatic.
-	if target == "" || !v.policy.External {
+	if target == "" || !v.policy.IsClusterTypeExternal {
 		d.reportNoSuccessor(primary.Name, v.whyNoSuccessor())
 		return false
 	}
@@ -44,7 +44,7 @@ func ruleScaleDown(v *view, d *draft) bool {
 	// newest role change.
 	if history := v.input.Memory.History; len(history) > 0 {
 		lastWasCleanSwitchover := history[0].Kind == ag.ChangePlanned && history[0].Result == ag.ChangeDone
-		remaining := v.policy.MinBetween - timeBetween(v.input.Memory.LastRoleChangeAt, v.now)
+		remaining := v.policy.MinTimeBetweenFailovers - timeBetween(v.input.Memory.LastRoleChangeAt, v.now)
 
 		if !lastWasCleanSwitchover && remaining > 0 {
 			d.checkAgainIn(remaining, "minTimeBetweenFailoversSeconds before the switchover to %s", target)
@@ -53,7 +53,7 @@ func ruleScaleDown(v *view, d *draft) bool {
 	}
 
 	return v.startSwitchover(d, ag.OperationSwitchover, target, primary.Name+" is being removed from the group",
-		v.policy.SwitchoverMax, nil)
+		v.policy.MaxSwitchoverDelay, nil)
 }
 
 // whyNoSuccessor says why none of the replicas that stay takes over automatically. If one can take over on request, it
@@ -63,13 +63,13 @@ func (v *view) whyNoSuccessor() string {
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if v.policy.Leaves(replica.Name) {
+		if v.policy.IsBeingRemoved(replica.Name) {
 			continue
 		}
 
 		refused := v.whyNoSwitchoverTo(replica)
 		// A switchover to this replica is allowed. What remains is why the operator does not choose it by itself.
-		if refused.isZero() {
+		if refused.isNone() {
 			switch {
 			case replica.Upgrades(v.leaseHolder()):
 				refused.why = "it runs a newer major version, from which there is no way back"
@@ -93,7 +93,7 @@ func (v *view) refuseLeavingReplica(replica *ag.Replica) refusal {
 	ownEntry := replica.FindConfigured(replica.Name)
 	isNoLongerSynchronous := ownEntry != nil && ownEntry.Mode != ag.ModeSynchronous
 
-	if v.policy.Leaves(replica.Name) && isNoLongerSynchronous && !v.wasLastPrimary(replica) {
+	if v.policy.IsBeingRemoved(replica.Name) && isNoLongerSynchronous && !v.wasLastPrimary(replica) {
 		return newRefusal("R12", "it is being removed, and commits no longer wait for it")
 	}
 
@@ -110,7 +110,7 @@ func (v *view) refuseFormerWitness(witness *ag.Replica) refusal {
 			r.IsMissingFromConfiguration(witness.Name)
 	})
 
-	mayHaveBeenRemoved := missingInNewerConfiguration || v.input.Memory.Returning(witness.Name)
+	mayHaveBeenRemoved := missingInNewerConfiguration || v.input.Memory.MayHaveOldVolume(witness.Name)
 	if mayHaveBeenRemoved && !v.omits(ag.RuleFormerWitnessHasNoVote) {
 		return newRefusal("R13", "it is being removed or added, and has no vote")
 	}
@@ -122,7 +122,7 @@ func (v *view) refuseFormerWitness(witness *ag.Replica) refusal {
 // have its old volume. The operator never suggests a forced failover to such a replica.
 func (v *view) mayHaveOutdatedVolume(replica *ag.Replica) bool {
 	// authority.Rule lists the synchronous replicas in the Lease.
-	isReturning := v.input.Memory.Returning(replica.Name) && !v.authority.Rule.Has(replica.Name)
+	isReturning := v.input.Memory.MayHaveOldVolume(replica.Name) && !v.authority.CommitRule.Has(replica.Name)
 
 	// The sequence number is the version of the group's configuration. 0 means that none is recorded.
 	primarySequence := v.recordedSequence(v.authority.LastPrimary)

@@ -29,13 +29,13 @@ func TestAFormerWitnessDoesNotElectASecondary(t *testing.T) {
 	t.Parallel()
 	in := restingInput(t, newWorld(2, withWitness))
 
-	in.Authority.Rule.K = 0
+	in.Authority.CommitRule.RequiredSecondaries = 0
 	lost := electionOptions{assumeLost: []string{in.Authority.Holder.Replica}, primaryIsLive: true}
 	if newView(in).holdElection(lost).winner == "" {
 		t.Fatal("the witness of a healthy group does not count")
 	}
 
-	in.Memory.Replicas = []ag.KnownReplica{{Name: newView(in).witnessReplica().Name, Returning: true}}
+	in.Memory.Replicas = []ag.KnownReplica{{Name: newView(in).witnessReplica().Name, MayHaveOldVolume: true}}
 	if b := newView(in).holdElection(lost); b.winner != "" {
 		t.Errorf("%s is elected", b.winner)
 	}
@@ -44,16 +44,16 @@ func TestAFormerWitnessDoesNotElectASecondary(t *testing.T) {
 func TestAReplicaThatLeavesWinsOnlyWhileCommitsWaitForIt(t *testing.T) {
 	t.Parallel()
 	in := restingInput(t, newWorld(3))
-	in.Policy.Replicas[2].Leaves = true
+	in.Policy.Replicas[2].IsBeingRemoved = true
 
 	v := newView(in)
 	r := &v.snapshot.Replicas[2]
-	if x := v.whyCannotWin(r, false); !x.isZero() {
+	if x := v.whyCannotWin(r, false); !x.isNone() {
 		t.Errorf("synchronous: %s", x.why)
 	}
 
-	r.Local.Configured = []ag.ConfiguredReplica{{Server: r.Name, Mode: ag.ModeAsynchronous}}
-	if v.whyCannotWin(r, false).isZero() {
+	r.Local.ConfiguredReplicas = []ag.ConfiguredReplica{{Server: r.Name, Mode: ag.ModeAsynchronous}}
+	if v.whyCannotWin(r, false).isNone() {
 		t.Error("it may win although it is asynchronous")
 	}
 }
@@ -62,13 +62,13 @@ func TestARetainedVolumeIsSuggestedOnlyAfterItHasRejoined(t *testing.T) {
 	t.Parallel()
 	in := restingInput(t, newWorld(2))
 
-	in.Authority.Rule.Set = in.Authority.Rule.Set[:1]
+	in.Authority.CommitRule.Members = in.Authority.CommitRule.Members[:1]
 	in.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
 	if newView(in).mostCompleteReplica() == nil {
 		t.Fatal("a replica outside the recorded set cannot be forced at all")
 	}
 
-	in.Memory.Replicas = []ag.KnownReplica{{Name: in.Snapshot.Replicas[1].Name, Returning: true}}
+	in.Memory.Replicas = []ag.KnownReplica{{Name: in.Snapshot.Replicas[1].Name, MayHaveOldVolume: true}}
 	if newView(in).mostCompleteReplica() == nil {
 		t.Error("a replica with the present configuration is not suggested")
 	}
@@ -83,11 +83,11 @@ func TestAPrimaryThatLeavesNamesTheSwitchoverThatNeedsARequest(t *testing.T) {
 	t.Parallel()
 
 	for name, change := range map[string]func(*Input){
-		"clusterType NONE":    func(in *Input) { in.Policy.External = false },
-		"failoverMode Manual": func(in *Input) { in.Policy.Replicas[1].Auto = false },
+		"clusterType NONE":    func(in *Input) { in.Policy.IsClusterTypeExternal = false },
+		"failoverMode Manual": func(in *Input) { in.Policy.Replicas[1].AutoFailover = false },
 	} {
 		in := restingInput(t, newWorld(2))
-		in.Policy.Replicas[0].Leaves = true
+		in.Policy.Replicas[0].IsBeingRemoved = true
 		change(&in)
 
 		v := newView(in)

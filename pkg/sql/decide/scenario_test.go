@@ -195,7 +195,7 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 	case "fence", "unfence":
 		s.fenced = d.Cmd == "fence"
 	case "timing":
-		s.mgr.Timing.L = duration(t, word(d, 1))
+		s.mgr.Timing.WriteLease = duration(t, word(d, 1))
 	case "latch":
 		s.latched = true
 		s.latchedTill = 0
@@ -297,7 +297,7 @@ func (w *world) fresh(t *testing.T, d *datadriven.TestData) *world {
 	opts = append(opts, func(w *world) {
 		if v, ok := value(d, "k"); ok {
 			k, _ := strconv.Atoi(v)
-			w.policy.K = int32(k)
+			w.policy.ExplicitRequiredSecondaries = int32(k)
 		}
 
 		if v, ok := value(d, "manual"); ok {
@@ -306,7 +306,7 @@ func (w *world) fresh(t *testing.T, d *datadriven.TestData) *world {
 			}
 		}
 
-		w.policy.External = !has(d, "none")
+		w.policy.IsClusterTypeExternal = !has(d, "none")
 		w.noLease = has(d, "nolease")
 		w.promoteAlone = has(d, "alone")
 		w.oldQuorum = has(d, "oldquorum")
@@ -339,12 +339,12 @@ func (w *world) byHand(t *testing.T, s *server, d *datadriven.TestData) {
 			}
 		}
 
-		s.leaseEnd = w.now + w.policy.Timing.L
+		s.leaseEnd = w.now + w.policy.Timing.WriteLease
 		s.role = ag.RoleResolving
 		s.becoming = w.now + beat
 	case "primary":
 		s.role = ag.RolePrimary
-		s.leaseEnd = w.now + w.policy.Timing.L
+		s.leaseEnd = w.now + w.policy.Timing.WriteLease
 	case "broken":
 		s.broken = true
 	case "left":
@@ -385,7 +385,7 @@ func (w *world) spoil(how string) {
 		w.lease = ag.Authority{}
 	case "old":
 		w.lease.Epoch--
-		w.lease.Rule.Number--
+		w.lease.CommitRule.Number--
 	case "foreign":
 		w.lease.AGUID = "another"
 	case "keep":
@@ -394,7 +394,7 @@ func (w *world) spoil(how string) {
 	case "restore":
 		w.lease = w.kept.Clone()
 	case "uncounted":
-		w.lease.Swaps = 0 // written by a release that did not count
+		w.lease.ChangeCount = 0 // written by a release that did not count
 	}
 
 	w.bump()
@@ -438,23 +438,23 @@ func (w *world) change(t *testing.T, d *datadriven.TestData) {
 		case "maxlag":
 			w.policy.MaxLag = duration(t, v)
 		case "preferred":
-			w.policy.Preferred = strings.Split(v, "+")
+			w.policy.PreferredPrimaries = strings.Split(v, "+")
 		case "paused":
 			w.policy.Paused = v == "true"
 		case "threshold":
-			w.policy.Threshold = duration(t, v)
+			w.policy.FailoverThreshold = duration(t, v)
 		case "hold":
-			w.policy.FailsafeHold = duration(t, v)
+			w.policy.FailsafeHoldOff = duration(t, v)
 		case "lease":
-			w.policy.Timing.L = duration(t, v)
+			w.policy.Timing.WriteLease = duration(t, v)
 		case "crashdelay":
 			w.policy.CrashLoopDelay = duration(t, v)
 		case "stability":
-			w.policy.Stability = duration(t, v)
+			w.policy.StabilityWindow = duration(t, v)
 		case "reseed":
 			w.policy.AllowReseed = v == "true"
 		case "required":
-			w.policy.Required = v == "true"
+			w.policy.DurabilityIsRequired = v == "true"
 		default:
 			t.Fatalf("unknown policy %s", a.Key)
 		}
@@ -608,7 +608,8 @@ func (w *world) table() string {
 
 	a := w.lease
 	fmt.Fprintf(&b, "lease: holder=%s epoch=%d k=%d of [%s]",
-		cmp.Or(a.Holder.Replica, "-"), a.Epoch, a.Rule.K, strings.Join(a.Rule.Names(), " "))
+		cmp.Or(a.Holder.Replica, "-"), a.Epoch, a.CommitRule.RequiredSecondaries,
+		strings.Join(a.CommitRule.Names(), " "))
 
 	if a.LastPrimary != "" {
 		fmt.Fprintf(&b, " last=%s", a.LastPrimary)
@@ -618,12 +619,12 @@ func (w *world) table() string {
 		fmt.Fprintf(&b, " maybe=[%s]", strings.Join(a.MaybePrimary, " "))
 	}
 
-	if len(a.Stale) > 0 {
-		fmt.Fprintf(&b, " stale=[%s]", strings.Join(a.Stale, " "))
+	if len(a.StaleReplicas) > 0 {
+		fmt.Fprintf(&b, " stale=[%s]", strings.Join(a.StaleReplicas, " "))
 	}
 
-	if len(a.Unfenced) > 0 {
-		fmt.Fprintf(&b, " unfenced=%d", len(a.Unfenced))
+	if len(a.UnfencedGrants) > 0 {
+		fmt.Fprintf(&b, " unfenced=%d", len(a.UnfencedGrants))
 	}
 
 	if a.Operation != nil {

@@ -22,14 +22,14 @@ func (v *view) isServing(primary *ag.Replica) bool {
 	// (publishing) and wait briefly for the other databases.
 	if op := v.authority.Operation; op != nil {
 		// If the query for the primary's databases was slow, that query has already used up the wait.
-		hasWaited := v.timeInPhase() >= publishGracePeriod || primary.Local.Slow != nil
+		hasWaited := v.timeInPhase() >= publishGracePeriod || primary.Local.SlowViews != nil
 		if op.Phase != ag.PhasePublishing || !hasWaited {
 			return false
 		}
 	}
 
 	// Unfenced lists the former holders of the Lease that a failover has not finished with.
-	return anyDatabaseOnline(primary) && len(v.authority.Unfenced) == 0 && v.whyDatabaseNeverOpens(primary) == ""
+	return anyDatabaseOnline(primary) && len(v.authority.UnfencedGrants) == 0 && v.whyDatabaseNeverOpens(primary) == ""
 }
 
 func anyDatabaseOnline(r *ag.Replica) bool {
@@ -61,18 +61,18 @@ func notOnlineText(replica *ag.Replica) string {
 // The replica is returned unchanged unless the primary has some, but not all, databases ONLINE. primary may be nil.
 func withServedDatabasesOnly(replica, primary *ag.Replica) *ag.Replica {
 	isPartlyOnline := primary != nil && !allDatabasesOnline(primary) && anyDatabaseOnline(primary)
-	if !isPartlyOnline || replica.Remote == nil {
+	if !isPartlyOnline || replica.SeenByPrimary == nil {
 		return replica
 	}
 
-	remote := *replica.Remote
+	remote := *replica.SeenByPrimary
 	remote.Databases = slices.DeleteFunc(slices.Clone(remote.Databases), func(db ag.Database) bool {
 		onPrimary := findDatabase(primary.Local.Databases, db.Name)
 		return onPrimary != nil && onPrimary.NotOnline()
 	})
 
 	filtered := *replica
-	filtered.Remote = &remote
+	filtered.SeenByPrimary = &remote
 
 	return &filtered
 }

@@ -19,7 +19,7 @@ func ruleSlowCommits(v *view, d *draft) bool {
 
 	primary := v.confirmedPrimary()
 	if primary == nil {
-		watch.SlowCommits = 0
+		watch.SlowCommitPassesLeft = 0
 		watch.Unacknowledged = nil
 		watch.Stall = ag.Stall{}
 
@@ -35,16 +35,16 @@ func ruleSlowCommits(v *view, d *draft) bool {
 		return v.timeSince(u.Since) >= slowCommitThreshold
 	})
 	lockWait := primary.Local.LockWait
-	locksAreHeld := lockWait >= slowCommitThreshold || (lockWait > 0 && v.watch.SlowCommits > 0)
+	locksAreHeld := lockWait >= slowCommitThreshold || (lockWait > 0 && v.watch.SlowCommitPassesLeft > 0)
 
 	switch {
-	case commitIsStalled(primary, v.watch.SlowLog):
-		watch.SlowCommits = thisAndNextPass
-		watch.SlowLog = logEndsText(primary)
+	case commitIsStalled(primary, v.watch.LogEndsAtSlowCommit):
+		watch.SlowCommitPassesLeft = thisAndNextPass
+		watch.LogEndsAtSlowCommit = logEndsText(primary)
 	case logIsOverdue && locksAreHeld:
-		watch.SlowCommits = thisAndNextPass
+		watch.SlowCommitPassesLeft = thisAndNextPass
 	default:
-		watch.SlowCommits = max(v.watch.SlowCommits-1, 0)
+		watch.SlowCommitPassesLeft = max(v.watch.SlowCommitPassesLeft-1, 0)
 	}
 
 	return false
@@ -55,11 +55,11 @@ func (v *view) unacknowledgedCopies(primary *ag.Replica) []ag.Unacknowledged {
 	var copies []ag.Unacknowledged
 	for i := range v.snapshot.Replicas {
 		secondary := &v.snapshot.Replicas[i]
-		if secondary.Mode != ag.ModeSynchronous || secondary.Remote == nil {
+		if secondary.Mode != ag.ModeSynchronous || secondary.SeenByPrimary == nil {
 			continue
 		}
 
-		for _, acknowledged := range secondary.Remote.Databases {
+		for _, acknowledged := range secondary.SeenByPrimary.Databases {
 			if acknowledged.Sync != ag.SyncSynchronized || acknowledged.HardenedLSN == "" {
 				continue
 			}

@@ -100,7 +100,7 @@ func TestACanceledCommitThatStillWaitsEndsWritesOK(t *testing.T) {
 						r.Local.Databases[0].HardenedLSN = at.primary
 						r.Local.LockWait = tt.lockWait
 					} else {
-						r.Local.Databases[0].HardenedLSN, r.Remote.Databases[0].HardenedLSN = at.secondary,
+						r.Local.Databases[0].HardenedLSN, r.SeenByPrimary.Databases[0].HardenedLSN = at.secondary,
 							at.acknowledged
 					}
 				}
@@ -128,7 +128,7 @@ func TestWritesStayInDoubtWhileAClientTriesAgain(t *testing.T) {
 	for i, wait := range []time.Duration{second, 3 * second, time.Millisecond, time.Millisecond, time.Millisecond} {
 		primary.Local.LockWait = wait
 
-		in.Snapshot.Find("mssql-2").Remote.Databases[0].HardenedLSN = "1"
+		in.Snapshot.Find("mssql-2").SeenByPrimary.Databases[0].HardenedLSN = "1"
 		d := Decide(in)
 		if got := (Pass{
 			Policy:    in.Policy,

@@ -39,7 +39,7 @@ func (v *view) isFailoverPending() bool {
 func (v *view) trackPromotion() {
 	op := v.authority.Operation
 	if op == nil && v.confirmedPrimary() != nil {
-		v.watch.Timeouts = ag.PromotionTimeouts{}
+		v.watch.PromotionTimeouts = ag.PromotionTimeouts{}
 	}
 
 	target := v.leaseHolder()
@@ -95,8 +95,8 @@ func lowerToNewMinimum(minimum *int64, value int64) (hasFallen bool) {
 // doubledPerAttempt returns a time limit for the current attempt to promote a replica: the limit of the first attempt,
 // doubled for each earlier attempt that ran out of time.
 func (v *view) doubledPerAttempt(firstLimit time.Duration) time.Duration {
-	earlier := v.watch.Timeouts.Count
-	if earlier > 0 && v.watch.Timeouts.Epoch == v.authority.Epoch {
+	earlier := v.watch.PromotionTimeouts.Count
+	if earlier > 0 && v.watch.PromotionTimeouts.Epoch == v.authority.Epoch {
 		earlier-- // The count already includes the current attempt.
 	}
 
@@ -106,7 +106,7 @@ func (v *view) doubledPerAttempt(firstLimit time.Duration) time.Duration {
 // countTimeout records that the current promotion has timed out, which doubles the time limits of the next attempt. It
 // does so only if FAILOVER may still be running, because more time would not help a statement that has failed.
 func (v *view) countTimeout(d *draft) {
-	timeouts := &d.result.Watch.Timeouts
+	timeouts := &d.result.Watch.PromotionTimeouts
 	// Each new holder of the Lease has a new epoch, so the comparison keeps one attempt from counting twice.
 	if timeouts.Epoch != v.authority.Epoch && v.promotionMayBeRunning() {
 		timeouts.Count++
@@ -150,7 +150,7 @@ func (v *view) promotionIsOutOfTime(op *ag.Operation) bool {
 
 	// Without a sign of life, the first attempt ends here. A later attempt gets a doubled limit, but only while its
 	// FAILOVER may still be running. D is the failover wait.
-	firstLimit := v.timing.D() + recoverySlackSeconds*second
+	firstLimit := v.timing.FailoverWait() + recoverySlackSeconds*second
 	limit := v.doubledPerAttempt(firstLimit)
 	isFirstAttempt := limit == firstLimit
 
@@ -161,5 +161,5 @@ func (v *view) promotionIsOutOfTime(op *ag.Operation) bool {
 // makes progress. That is so for a switchover, because the old primary can take its role back. There is no such way
 // back if the switchover was aborted already, or if it promotes the primary itself again.
 func abortsAtDeadline(op *ag.Operation) bool {
-	return op.Kind == ag.OperationSwitchover && op.Aborted == "" && !isSelfPromotion(op)
+	return op.Kind == ag.OperationSwitchover && op.AbortReason == "" && !isSelfPromotion(op)
 }

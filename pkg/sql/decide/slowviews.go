@@ -8,7 +8,7 @@ import (
 // reported its role, but its system views have not yet returned the state of its databases. Without the wait it counts
 // as unreachable. The result is true only if the next step needs such a replica, so that it does not delay a failover.
 func AwaitsSlowViews(in Input) bool {
-	if !in.Snapshot.Partial() {
+	if !in.Snapshot.IsPartial() {
 		return false
 	}
 

@@ -44,9 +44,9 @@ func ruleTwoPrimaries(v *view, d *draft) bool {
 	}
 
 	// The stray may have log that the real primary lacks. Marking it stale keeps it out of elections.
-	if !slices.Contains(v.authority.Stale, stray.Name) && v.authority.Exists {
+	if !slices.Contains(v.authority.StaleReplicas, stray.Name) && v.authority.Exists {
 		next := v.authority.Clone()
-		next.Stale = withName(next.Stale, stray.Name)
+		next.StaleReplicas = withName(next.StaleReplicas, stray.Name)
 		d.addAction(ag.Swap{Next: next, Why: stray.Name + " reports PRIMARY without the Lease: stale"})
 	}
 
@@ -96,7 +96,7 @@ func (v *view) areHandledByFencing(strays []*ag.Replica) bool {
 // instead, only a forced failover could give the group a primary.
 func (v *view) restartedDuringDemotion(strays []*ag.Replica) bool {
 	op := v.authority.Operation
-	if op == nil || op.Phase != ag.PhaseDemoting || v.policy.External {
+	if op == nil || op.Phase != ag.PhaseDemoting || v.policy.IsClusterTypeExternal {
 		return false
 	}
 
@@ -151,26 +151,26 @@ func (v *view) primaryToDemote(strays []*ag.Replica) *ag.Replica {
 // it may lack commits, and a person must confirm it by requesting a forced failover to it.
 func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) bool {
 	forceEvidence := v.evidenceOfForce(promoted)
-	if !v.policy.External && v.isCompleteLastPrimary(promoted) {
+	if !v.policy.IsClusterTypeExternal && v.isCompleteLastPrimary(promoted) {
 		// With clusterType NONE (not External) every promotion is forced, even the operator's own. So on the last
 		// primary, the signs of force prove nothing.
 		forceEvidence = ""
 	}
 
 	refused := v.whyNotAccepted(promoted)
-	needsConfirmation := forceEvidence != "" || !refused.isZero()
+	needsConfirmation := forceEvidence != "" || !refused.isNone()
 
 	if request := v.pendingForceRequest(); request != nil && request.Target != promoted.Name && needsConfirmation {
 		// The person has chosen another replica. The promoted one becomes stale, so that its copies are kept, and the
 		// forced failover takes it offline first.
-		withStale := v.withRecord(func(a *ag.Authority) { a.Stale = withName(a.Stale, promoted.Name) })
+		withStale := v.withRecord(func(a *ag.Authority) { a.StaleReplicas = withName(a.StaleReplicas, promoted.Name) })
 		withStale.startRequestedForce(d, request, nil)
 
 		return true
 	}
 
 	// The Lease names one lifetime of a container (a run), which only the instance manager can identify.
-	if runOf(promoted).Zero() {
+	if runOf(promoted).IsEmpty() {
 		d.addBlock(ag.ReasonPrimaryNotFollowed, "R12", promoted.Name,
 			"it was promoted manually, and its instance manager does not answer")
 
@@ -190,7 +190,7 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) bool {
 		return v.markOthersStale(d, promoted)
 	}
 
-	if !refused.isZero() {
+	if !refused.isNone() {
 		hint := ""
 		if !promoted.Fenced && !slices.Contains(refused.forceTargets, promoted.Name) {
 			hint = "; to follow it all the same" + v.forceAdvice(promoted.Name)
@@ -219,8 +219,8 @@ func (v *view) grantLeaseToManualPrimary(d *draft, promoted *ag.Replica, confirm
 	next.Operation = nil
 	next.LastPrimary = promoted.Name
 	next.MaybePrimary = nil
-	next.Stale = withoutName(next.Stale, promoted.Name)
-	next.Manual = nil
+	next.StaleReplicas = withoutName(next.StaleReplicas, promoted.Name)
+	next.ManualPromotions = nil
 	v.markRivalsStale(&next, promoted)
 
 	cause := "manual FAILOVER"
@@ -280,11 +280,11 @@ func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 		return refusal{}
 	}
 
-	if refused := v.whyNotCounted(promoted); !refused.isZero() {
+	if refused := v.whyNotCounted(promoted); !refused.isNone() {
 		return refused
 	}
 
-	if refused := v.whyPersonMustChoose(promoted); !refused.isZero() {
+	if refused := v.whyPersonMustChoose(promoted); !refused.isNone() {
 		return refused
 	}
 
@@ -295,7 +295,7 @@ func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 	counted := 0
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if replica.Mode != ag.ModeSynchronous || !v.whyNotCounted(replica).isZero() {
+		if replica.Mode != ag.ModeSynchronous || !v.whyNotCounted(replica).isNone() {
 			continue
 		}
 
@@ -308,7 +308,7 @@ func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 	}
 
 	_, witnessRefusal := v.countedWitness()
-	if needed, ok := v.checkQuorum(counted, witnessRefusal.isZero()); !ok {
+	if needed, ok := v.checkQuorum(counted, witnessRefusal.isNone()); !ok {
 		return newRefusal("R13", "no quorum: %d of %d required replicas available", counted, needed)
 	}
 
@@ -319,7 +319,7 @@ func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 // the last primary, still has the same volume, and no person is recorded to have promoted a replica with T-SQL.
 func (v *view) isCompleteLastPrimary(replica *ag.Replica) bool {
 	last := v.lastPrimaryOnOwnVolume(electionOptions{})
-	return last != nil && last.Name == replica.Name && len(v.authority.Manual) == 0
+	return last != nil && last.Name == replica.Name && len(v.authority.ManualPromotions) == 0
 }
 
 // evidenceOfForce returns a sign that the replica was promoted by a forced failover, or "". A forced failover suspends
@@ -354,12 +354,12 @@ func (v *view) markOthersStale(d *draft, forced *ag.Replica) bool {
 	next := v.authority.Clone()
 	v.markAllStaleExcept(&next, forced)
 
-	if len(next.Stale) != len(v.authority.Stale) {
+	if len(next.StaleReplicas) != len(v.authority.StaleReplicas) {
 		v.noteForce(&next, forced)
 
 		// noteForce also marks the current holder's period (Term) as begun by force. That is wrong here, because the
 		// forced replica does not get the Lease until a person confirms it.
-		next.Notes.Term.Forced = false
+		next.Notes.UpdatedInEpoch.Forced = false
 
 		d.addAction(ag.Swap{Next: next, Why: forced.Name + " was forced manually: the others are stale"})
 	}

@@ -71,11 +71,11 @@ func (v *view) replicationProgress(primary *ag.Replica) (progress string, isKnow
 	parts := []string{fmt.Sprint(primary.Local.Sequence)}
 
 	for _, secondary := range v.connectedSynchronousSecondaries(primary) {
-		if len(secondary.Remote.Databases) == 0 {
+		if len(secondary.SeenByPrimary.Databases) == 0 {
 			return "", false
 		}
 
-		for _, db := range secondary.Remote.Databases {
+		for _, db := range secondary.SeenByPrimary.Databases {
 			if db.HardenedLSN == "" {
 				return "", false
 			}

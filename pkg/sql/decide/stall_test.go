@@ -63,17 +63,17 @@ func TestCommitsThatStallWithoutAVisibleCauseAreUnblockedOrReported(t *testing.T
 
 	loseSecondaries := func(in *Input) {
 		in.Snapshot.Find("mssql-0").Local.RequiredToCommit = 0
-		in.Authority.Rule.K = 0
+		in.Authority.CommitRule.RequiredSecondaries = 0
 
 		for _, name := range []string{"mssql-1", "mssql-2"} {
-			in.Snapshot.Find(name).Remote = &ag.Remote{}
+			in.Snapshot.Find(name).SeenByPrimary = &ag.Remote{}
 			in.Snapshot.Find(name).Local = ag.Local{Reach: ag.ReachTimeout}
 		}
 	}
 	keepTwoReplicas := func(in *Input) {
 		loseSecondaries(in)
 
-		in.Authority.Rule.Set = in.Authority.Rule.Set[:2]
+		in.Authority.CommitRule.Members = in.Authority.CommitRule.Members[:2]
 		in.Snapshot.Find("mssql-2").Mode = ag.ModeAsynchronous
 	}
 	setHardenedLSN := func(in *Input, lsn string) {
@@ -84,7 +84,7 @@ func TestCommitsThatStallWithoutAVisibleCauseAreUnblockedOrReported(t *testing.T
 			}
 
 			if isConnectedToPrimary(replica) {
-				replica.Remote.Databases[0].HardenedLSN = lsn
+				replica.SeenByPrimary.Databases[0].HardenedLSN = lsn
 			}
 		}
 	}
@@ -124,7 +124,7 @@ func TestCommitsThatStallWithoutAVisibleCauseAreUnblockedOrReported(t *testing.T
 		"secondaries are connected": {want: blocked},
 		"secondaries are only slow": {eachPass: writeSlowly, want: stallResult{writes: ag.WritesSlow}},
 		"a secondary does not acknowledge": {
-			prepare: func(in *Input) { in.Snapshot.Find("mssql-2").Remote.Databases[0].HardenedLSN = "1" },
+			prepare: func(in *Input) { in.Snapshot.Find("mssql-2").SeenByPrimary.Databases[0].HardenedLSN = "1" },
 			want:    stallResult{writes: ag.WritesOK},
 		},
 		"the configuration still changes": {

@@ -58,7 +58,7 @@ func (v *view) noteSuccession(next *ag.Authority) {
 	}
 
 	// The history is stored in Notes. It is kept only for clusterType EXTERNAL, and cannot continue from a lost Lease.
-	if next.Notes == nil || !v.policy.External || v.whyRecordIsLost() != "" {
+	if next.Notes == nil || !v.policy.IsClusterTypeExternal || v.whyRecordIsLost() != "" {
 		return
 	}
 
@@ -91,7 +91,7 @@ func (v *view) hadNoPrimary() bool {
 	succession, isRecorded := v.authority.Succession()
 	// An epoch without a holder has no primary. That is trusted only if the history of primaries (the succession) was
 	// recorded for this very epoch.
-	if v.authority.Holder.Zero() {
+	if v.authority.Holder.IsEmpty() {
 		return isRecorded
 	}
 
@@ -101,7 +101,7 @@ func (v *view) hadNoPrimary() bool {
 	if phase == ag.PhaseFencing {
 		// The operator has not sent FAILOVER in this epoch yet. But a person may have run one (Manual), or the operator
 		// may have sent one before the Lease was lost (an unknown holder).
-		return !isPrimary(holder) && len(v.authority.Manual) == 0 && !v.hasUnknownHolder()
+		return !isPrimary(holder) && len(v.authority.ManualPromotions) == 0 && !v.hasUnknownHolder()
 	}
 
 	start, hasStart := succession.Start(succession.Epoch)
@@ -128,7 +128,7 @@ func (v *view) termStart(succession ag.Succession, next *ag.Authority, holder *a
 		Previous: succession.Previous,
 		Replica:  holder.Name,
 		At:       v.now,
-		Forced:   next.HasCurrentNotes() && next.Notes.Term.Forced,
+		Forced:   next.HasCurrentNotes() && next.Notes.UpdatedInEpoch.Forced,
 	}
 	if !isPrimary(holder) {
 		start.Sequence = holder.Local.Sequence
@@ -145,12 +145,12 @@ func (v *view) termStart(succession ag.Succession, next *ag.Authority, holder *a
 	hasFollowed := true
 
 	switch {
-	case v.authority.LastPrimary == "" || len(v.authority.Manual) > 0 || unconfirmedHasNoStart:
+	case v.authority.LastPrimary == "" || len(v.authority.ManualPromotions) > 0 || unconfirmedHasNoStart:
 		start.Previous = 0 // It is not known which replica wrote last.
-	case holder.Name == writers[newest] && v.whyNotOnOwnVolume(holder).isZero():
+	case holder.Name == writers[newest] && v.whyNotOnOwnVolume(holder).isNone():
 		start.Again = true // The previous primary is promoted again, and has its own log.
 	case start.Forced &&
-		(slices.Contains(v.authority.Stale, holder.Name) || v.authority.Notes.MayHoldLostCommits(holder.Name)):
+		(slices.Contains(v.authority.StaleReplicas, holder.Name) || v.authority.Notes.MayHoldLostCommits(holder.Name)):
 		start.Previous = 0 // The holder may have the log of an earlier primary.
 	case hasPrevious:
 		// The previous promotion raised the sequence number above previous.Sequence. So a holder with a higher number

@@ -28,7 +28,7 @@ func nominated(t *testing.T) (Input, *ag.Replica) {
 	to.Local.Databases[0].HardenedLSN = "200"
 	a.Epoch, a.Holder, a.Operation = 3, runOf(to), &ag.Operation{Phase: ag.PhaseFencing}
 	a.Notes = &ag.Notes{
-		Term: ag.EpochInfo{Epoch: 3},
+		UpdatedInEpoch: ag.EpochInfo{Epoch: 3},
 		Succession: ag.Succession{
 			Epoch:    3,
 			Holder:   a.Holder.Identity(),
@@ -94,14 +94,16 @@ func TestAStartClaimsOnlyTheLogOfThePreviousPrimary(t *testing.T) {
 			lsn:      "200",
 		},
 		"a promotion by hand": {
-			change:   func(a *ag.Authority, _ *ag.Local) { a.Manual = []ag.ManualPromotion{{Replica: "mssql-2"}} },
+			change: func(a *ag.Authority, _ *ag.Local) {
+				a.ManualPromotions = []ag.ManualPromotion{{Replica: "mssql-2"}}
+			},
 			previous: 0,
 			lsn:      "200",
 		},
 		"forced and stale": {
 			change: func(a *ag.Authority, _ *ag.Local) {
-				a.Notes.Term.Forced = true
-				a.Stale = []string{"mssql-1"}
+				a.Notes.UpdatedInEpoch.Forced = true
+				a.StaleReplicas = []string{"mssql-1"}
 			},
 			previous: 0,
 			lsn:      "200",

@@ -29,13 +29,13 @@ func TestTheSuccessorIsWhoTakesOverWhenThePodOfThePrimaryIsDeleted(t *testing.T)
 		},
 		"no commit waits for a copy": {make: func() *world { return newWorld(2, explicit(0)) }, moves: true},
 		"the primary hands nothing over": {
-			make:  func() *world { return newWorld(3, func(w *world) { w.policy.Handover = false }) },
+			make:  func() *world { return newWorld(3, func(w *world) { w.policy.HandsOverOnStop = false }) },
 			moves: true,
 		},
 		"neither the one nor the other": {
 			make: func() *world {
 				return newWorld(3, func(w *world) {
-					w.policy.Handover = false
+					w.policy.HandsOverOnStop = false
 					w.policy.AutoFailover = false
 				})
 			},
@@ -44,7 +44,7 @@ func TestTheSuccessorIsWhoTakesOverWhenThePodOfThePrimaryIsDeleted(t *testing.T)
 		"the others move on request":    {make: func() *world { return newWorld(2, manual) }, moves: false},
 		"the other one is asynchronous": {make: func() *world { return newWorld(1, withAsync) }, moves: false},
 		"clusterType NONE": {
-			make:  func() *world { return newWorld(3, func(w *world) { w.policy.External = false }) },
+			make:  func() *world { return newWorld(3, func(w *world) { w.policy.IsClusterTypeExternal = false }) },
 			moves: false,
 		},
 	} {

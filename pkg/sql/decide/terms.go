@@ -39,7 +39,7 @@ func (v *view) isNewestPossiblePrimary(name string) bool {
 // may have been sent.
 func (v *view) mayHaveBeenPrimary(grant ag.Grant) bool {
 	name := grant.Run.Replica
-	return grant.Promoted || name == v.authority.LastPrimary || slices.Contains(v.authority.MaybePrimary, name)
+	return grant.MayBePromoted || name == v.authority.LastPrimary || slices.Contains(v.authority.MaybePrimary, name)
 }
 
 // wasFailoverSentToHolder reports whether the role change in progress may have sent FAILOVER to the Lease holder. The
@@ -52,8 +52,8 @@ func (v *view) wasFailoverSentToHolder() bool {
 // wasPromotedUnderRecord reports whether the Lease record shows that the operator may have sent FAILOVER to this
 // replica: as a former holder of the Lease (Unfenced), in a promotion that was abandoned, or as the present holder.
 func (v *view) wasPromotedUnderRecord(name string) bool {
-	for _, grant := range v.authority.Unfenced {
-		if grant.Promoted && grant.Run.Replica == name {
+	for _, grant := range v.authority.UnfencedGrants {
+		if grant.MayBePromoted && grant.Run.Replica == name {
 			return true
 		}
 	}
@@ -64,19 +64,21 @@ func (v *view) wasPromotedUnderRecord(name string) bool {
 // isUnfenced reports whether the replica is listed as a former holder of the Lease that must be proven unable to write.
 // It stays in that list until the next promotion, even if the proof exists already.
 func (v *view) isUnfenced(name string) bool {
-	return slices.ContainsFunc(v.authority.Unfenced, func(grant ag.Grant) bool { return grant.Run.Replica == name })
+	return slices.ContainsFunc(v.authority.UnfencedGrants, func(grant ag.Grant) bool {
+		return grant.Run.Replica == name
+	})
 }
 
 // hasUnknownHolder reports whether an unidentified former holder of the Lease may still write. When a lost Lease is
 // recreated, that holder is listed in Unfenced with an empty Run (the identity of its container).
 func (v *view) hasUnknownHolder() bool {
-	return slices.ContainsFunc(v.authority.Unfenced, func(grant ag.Grant) bool { return grant.Run.Zero() })
+	return slices.ContainsFunc(v.authority.UnfencedGrants, func(grant ag.Grant) bool { return grant.Run.IsEmpty() })
 }
 
 // hasAbandonedPromotion reports whether the Lease still records an abandoned promotion of this replica. If the replica
 // becomes PRIMARY, that may be the late effect of the operator's FAILOVER, and not a person's choice.
 func (v *view) hasAbandonedPromotion(name string) bool {
-	return slices.ContainsFunc(v.authority.Abandoned, func(abandoned ag.AbandonedPromotion) bool {
+	return slices.ContainsFunc(v.authority.AbandonedPromotions, func(abandoned ag.AbandonedPromotion) bool {
 		return abandoned.Run.Replica == name
 	})
 }
@@ -87,16 +89,16 @@ func (v *view) hasAbandonedPromotion(name string) bool {
 // Such a number is harmless. Every earlier Lease holder was fenced before the present one was promoted, so no commit
 // was acknowledged under that configuration. A person must judge any other origin, such as a manual FAILOVER.
 func (v *view) sequenceIsExplained(replica *ag.Replica) bool {
-	for _, abandoned := range v.authority.Abandoned {
+	for _, abandoned := range v.authority.AbandonedPromotions {
 		// After is the number that the abandoned target ended with (0 if unknown), so it explains any number up to it.
-		if abandoned.After >= replica.Local.Sequence {
+		if abandoned.SequenceAfter >= replica.Local.Sequence {
 			return true
 		}
 
 		// The target has not come back to report its number. Its promotion can have raised the count of promotions,
 		// which is part of the number, by one at most (FG 5.1).
-		outcomeIsUnknown := abandoned.After == 0 && !isReachable(v.snapshot.Find(abandoned.Run.Replica))
-		if outcomeIsUnknown && promotionCount(replica.Local.Sequence) <= promotionCount(abandoned.Before)+1 {
+		outcomeIsUnknown := abandoned.SequenceAfter == 0 && !isReachable(v.snapshot.Find(abandoned.Run.Replica))
+		if outcomeIsUnknown && promotionCount(replica.Local.Sequence) <= promotionCount(abandoned.SequenceBefore)+1 {
 			return true
 		}
 	}
@@ -106,7 +108,7 @@ func (v *view) sequenceIsExplained(replica *ag.Replica) bool {
 
 // recordedManualPromotion returns the Lease's entry for a manual promotion of this replica, if there is one.
 func (v *view) recordedManualPromotion(name string) (ag.ManualPromotion, bool) {
-	for _, manual := range v.authority.Manual {
+	for _, manual := range v.authority.ManualPromotions {
 		if manual.Replica == name {
 			return manual, true
 		}
@@ -120,8 +122,8 @@ func (v *view) withConfirmedPrimary(primary *ag.Replica) ag.Authority {
 	next := v.authority.Clone()
 	next.LastPrimary = primary.Name
 	next.MaybePrimary = nil
-	next.Stale = withoutName(next.Stale, primary.Name)
-	next.Abandoned = withoutAbandonedPromotion(next.Abandoned, primary.Name)
+	next.StaleReplicas = withoutName(next.StaleReplicas, primary.Name)
+	next.AbandonedPromotions = withoutAbandonedPromotion(next.AbandonedPromotions, primary.Name)
 	next.Sequences = v.highestSequences()
 
 	return next
@@ -143,7 +145,7 @@ func undoPromotion(record *ag.Authority, remaining []string) {
 		newest = remaining[len(remaining)-1]
 	}
 
-	record.Stale = withoutName(record.Stale, newest)
+	record.StaleReplicas = withoutName(record.StaleReplicas, newest)
 }
 
 // withoutVoidPromotion returns record.MaybePrimary (the replicas that may have been primary since the last known one)
@@ -154,7 +156,7 @@ func withoutVoidPromotion(record *ag.Authority, op *ag.Operation, target string)
 
 	// op.Before, the target's sequence number before the promotion, is set only if the target cannot have been primary
 	// earlier. All its entries can then go.
-	if op.Before > 0 {
+	if op.SequenceBefore > 0 {
 		return withoutName(list, target)
 	}
 
@@ -202,7 +204,7 @@ func withoutAbandonedPromotion(list []ag.AbandonedPromotion, replica string) []a
 // openManualPromotions returns the manual promotions (a person's FAILOVER in T-SQL) that are not settled yet, and the
 // names of the promoted replicas. One is settled once its replica is this primary, or has caught up with this primary.
 func (v *view) openManualPromotions(primary *ag.Replica) (entries []ag.ManualPromotion, names []string) {
-	for _, manual := range v.authority.Manual {
+	for _, manual := range v.authority.ManualPromotions {
 		replica := v.snapshot.Find(manual.Replica)
 		if manual.Replica != primary.Name && (replica == nil || !v.hasCaughtUp(replica)) {
 			entries = append(entries, manual)

@@ -49,11 +49,13 @@ func (v *view) longerTimings() []ag.RunTiming {
 // If the Lease is lost, or a former holder is unknown (its Run is zero), any container may.
 func (v *view) mayHoldWriteLease(timing ag.RunTiming) bool {
 	run := ag.Run{PodUID: timing.PodUID, Nonce: timing.Nonce}
-	if v.whyRecordIsLost() != "" || v.authority.Holder.Same(run) {
+	if v.whyRecordIsLost() != "" || v.authority.Holder.IsSameRun(run) {
 		return true
 	}
 
-	return slices.ContainsFunc(v.authority.Unfenced, func(g ag.Grant) bool { return g.Run.Zero() || g.Run.Same(run) })
+	return slices.ContainsFunc(v.authority.UnfencedGrants, func(g ag.Grant) bool {
+		return g.Run.IsEmpty() || g.Run.IsSameRun(run)
+	})
 }
 
 // longestTiming returns the longest durations among the policy and all instance managers that may hold a write lease.

@@ -14,7 +14,7 @@ import (
 // T-SQL, or a zero refusal if it may. seenPrimary is a replica that is PRIMARY already and is about to get the Lease.
 // In an election it is nil.
 func (v *view) whyPersonMustChoose(seenPrimary *ag.Replica) refusal {
-	if refused := v.whyPrimaryIsDisputed(); !refused.isZero() {
+	if refused := v.whyPrimaryIsDisputed(); !refused.isNone() {
 		return refused
 	}
 
@@ -30,7 +30,9 @@ func (v *view) whyPersonMustChoose(seenPrimary *ag.Replica) refusal {
 func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
 	// The check is for clusterType EXTERNAL. Manual lists the promotions that the operator did see, which
 	// whyPrimaryIsDisputed judges.
-	if !v.policy.External || len(v.authority.Manual) > 0 || v.omits(ag.RuleUnseenPromotionBlocksElection) {
+	if !v.policy.IsClusterTypeExternal ||
+		len(v.authority.ManualPromotions) > 0 ||
+		v.omits(ag.RuleUnseenPromotionBlocksElection) {
 		return refusal{}
 	}
 
@@ -106,7 +108,7 @@ func (v *view) showsUnseenPromotion(replica *ag.Replica, highestKnown, finalSequ
 		return false
 	}
 
-	if v.sequenceIsExplained(replica) || slices.Contains(v.authority.Stale, replica.Name) {
+	if v.sequenceIsExplained(replica) || slices.Contains(v.authority.StaleReplicas, replica.Name) {
 		return false
 	}
 
@@ -141,7 +143,7 @@ func (v *view) hadFallenBehind(replica *ag.Replica, finalSequence int64) bool {
 // may have happened. The forced replica would lack older commits, and the other replicas would lack its newer ones.
 // Sequence numbers cannot settle that, so a person must choose.
 func (v *view) refuseIfForcedUnrecorded() refusal {
-	if refused := v.refuseIfForked(); !refused.isZero() {
+	if refused := v.refuseIfForked(); !refused.isNone() {
 		return refused
 	}
 
@@ -172,7 +174,7 @@ func (v *view) refuseIfForcedUnrecorded() refusal {
 				newest.Name, replica.Name)
 		}
 
-		if !isAsynchronous || !v.whyNotTrusted(replica).isZero() || v.sequenceIsExplained(replica) {
+		if !isAsynchronous || !v.whyNotTrusted(replica).isNone() || v.sequenceIsExplained(replica) {
 			continue
 		}
 
@@ -235,7 +237,7 @@ func (v *view) closestToLastPrimary(last *ag.Replica, finalSequence int64) strin
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if replica.Local.Sequence == finalSequence && v.whyNotCounted(replica).isZero() {
+		if replica.Local.Sequence == finalSequence && v.whyNotCounted(replica).isNone() {
 			return replica.Name
 		}
 	}

@@ -63,10 +63,10 @@ func sortedReplicas(observed []ag.Replica) []ag.Replica {
 		replica := &replicas[i]
 		replica.Local.Databases = sortedDatabases(replica.Local.Databases)
 
-		if replica.Remote != nil {
-			remote := *replica.Remote
+		if replica.SeenByPrimary != nil {
+			remote := *replica.SeenByPrimary
 			remote.Databases = sortedDatabases(remote.Databases)
-			replica.Remote = &remote
+			replica.SeenByPrimary = &remote
 		}
 	}
 

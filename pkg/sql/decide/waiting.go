@@ -39,16 +39,16 @@ func ruleCommitsWait(v *view, d *draft) bool {
 
 	watch := &d.result.Watch
 	if why == "" {
-		watch.CommitsWait = 0
+		watch.CommitsWaitSince = 0
 		return false
 	}
 
 	// CommitsWait is the time at which the wait was first seen, or 0.
-	if watch.CommitsWait == 0 {
-		watch.CommitsWait = v.input.Clock.Ended
+	if watch.CommitsWaitSince == 0 {
+		watch.CommitsWaitSince = v.input.Clock.Ended
 	}
 
-	if remaining := v.allowedCommitWait() - v.timeSince(watch.CommitsWait); remaining > 0 {
+	if remaining := v.allowedCommitWait() - v.timeSince(watch.CommitsWaitSince); remaining > 0 {
 		d.checkAgainIn(remaining, "the secondaries that commits wait for")
 		return false
 	}
@@ -73,7 +73,9 @@ func (v *view) allowedCommitWait() time.Duration {
 
 // durabilityIsFixed reports whether the number of required secondaries is never lowered, because the spec has
 // durability Required or sets the number itself (K, which is −1 if unset).
-func (v *view) durabilityIsFixed() bool { return v.policy.Required || v.policy.K >= 0 }
+func (v *view) durabilityIsFixed() bool {
+	return v.policy.DurabilityIsRequired || v.policy.ExplicitRequiredSecondaries >= 0
+}
 
 // whyDatabaseNeverOpens returns why a database can never open on this primary, or "". That happens when a person has
 // forced a replica whose copy had not joined the group. No secondary is repaired under such a primary.
@@ -116,7 +118,7 @@ func (v *view) whyCommitsWait(primary *ag.Replica) string {
 		refused := v.whyNotSynchronized(withServedDatabasesOnly(replica, primary))
 
 		switch {
-		case refused.isZero():
+		case refused.isNone():
 			synchronized++
 		case !isReachable(replica):
 			missing = append(missing, replica.Name+": "+unreachableText(replica))
@@ -132,7 +134,7 @@ func (v *view) whyCommitsWait(primary *ag.Replica) string {
 	remedy := "the durability can be lowered in the spec"
 
 	switch {
-	case !v.policy.External:
+	case !v.policy.IsClusterTypeExternal:
 		// This is clusterType NONE. The message gives a value, because removing the field leaves the number as it is.
 		remedy = fmt.Sprintf("with clusterType NONE, only spec.requiredSynchronizedSecondariesToCommit changes that "+
 			"number: set it to %d", synchronized)

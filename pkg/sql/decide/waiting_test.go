@@ -17,7 +17,7 @@ func TestAPrimaryWhoseCopyIsOutsideTheGroupNamesAnotherReplica(t *testing.T) {
 		t.Errorf("a copy in the group comes ONLINE by itself: %s", why)
 	}
 
-	p.Local.UserDatabases[0].Grouped = false
+	p.Local.UserDatabases[0].InGroup = false
 	if why := newView(in).whyDatabaseNeverOpens(p); !strings.Contains(why, "--to mssql-1 --allow-data-loss") {
 		t.Errorf("no way out: %q", why)
 	}

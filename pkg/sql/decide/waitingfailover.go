@@ -13,7 +13,7 @@ import (
 // that the operator sent to it. The statement can survive although the replica was taken offline, and promote it later.
 func (v *view) abandonedFailoverWaits(grant ag.Grant) bool {
 	// Either no FAILOVER was sent, or the same container holds the Lease again and may become primary.
-	if !grant.Promoted || grant.Run.Same(v.authority.Holder) {
+	if !grant.MayBePromoted || grant.Run.IsSameRun(v.authority.Holder) {
 		return false
 	}
 
@@ -30,17 +30,17 @@ func (v *view) abandonedFailoverWaits(grant ag.Grant) bool {
 // promotion. The replica's FAILOVER in fact still waits. Clearing the marks Offline and Ended makes the operator take
 // the replica offline again once the statement has stopped waiting. The result reports whether the record is changed.
 func (v *view) retractOffline(d *draft, op *ag.Operation) bool {
-	for i, grant := range v.authority.Unfenced {
-		if !grant.Offline || !v.abandonedFailoverWaits(grant) {
+	for i, grant := range v.authority.UnfencedGrants {
+		if !grant.TakenOffline || !v.abandonedFailoverWaits(grant) {
 			continue
 		}
 
 		next := v.authority.Clone()
-		next.Unfenced[i].Offline = false
+		next.UnfencedGrants[i].TakenOffline = false
 
-		for j := range next.Abandoned {
-			if next.Abandoned[j].Epoch == grant.Epoch {
-				next.Abandoned[j].Ended = false
+		for j := range next.AbandonedPromotions {
+			if next.AbandonedPromotions[j].Epoch == grant.Epoch {
+				next.AbandonedPromotions[j].Ended = false
 			}
 		}
 

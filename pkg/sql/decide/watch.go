@@ -23,7 +23,7 @@ const (
 
 // updateWatch returns the watch after this pass has read the Lease.
 func (v *view) updateWatch() ag.Watch {
-	return UpdateWatch(v.input.Watch, v.authority, v.input.Clock, v.timing.Renew)
+	return UpdateWatch(v.input.Watch, v.authority, v.input.Clock, v.timing.RenewInterval)
 }
 
 // UpdateWatch returns the watch, which records when this process first saw each part of the Lease record, after one
@@ -36,21 +36,21 @@ func UpdateWatch(old ag.Watch, record ag.Authority, clock ag.Clock, renewInterva
 	now := clock.Ended
 
 	watch := old
-	watch.Renewals = record.Renewals
+	watch.RenewalStamp = record.RenewalStamp
 	watch.Epoch = record.Epoch
-	watch.Seen = now
+	watch.RenewalSeenAt = now
 	watch.Reads = ag.Reads{From: now, Last: now, Counted: 1, CountedAt: now}
 
 	// The holder has not renewed the Lease since the last reading, so the time without a renewal keeps counting.
-	if hasSeenRenewal(old, record.Epoch, record.Renewals, now) {
-		watch.Seen = old.Seen
+	if hasSeenRenewal(old, record.Epoch, record.RenewalStamp, now) {
+		watch.RenewalSeenAt = old.RenewalSeenAt
 		watch.Reads = countReading(old.Reads, watch.Reads, clock, renewInterval)
 	}
 
 	// Unfenced lists the former holders of the Lease. Each has its own failover wait.
-	watch.Unfenced = nil
-	for _, grant := range record.Unfenced {
-		watch.Unfenced = append(watch.Unfenced, sightRevokedGrant(old, grant, now))
+	watch.UnfencedGrants = nil
+	for _, grant := range record.UnfencedGrants {
+		watch.UnfencedGrants = append(watch.UnfencedGrants, sightRevokedGrant(old, grant, now))
 	}
 
 	return withOperationSighting(watch, record, now)
@@ -59,7 +59,7 @@ func UpdateWatch(old ag.Watch, record ag.Authority, clock ag.Clock, renewInterva
 // hasSeenRenewal reports whether the watch already knows this renewal of the Lease as the newest one. epoch identifies
 // the holder, and renewals changes with each renewal. A time of first sight that lies after now is not trusted.
 func hasSeenRenewal(watch ag.Watch, epoch int64, renewals string, now time.Duration) bool {
-	return watch.Epoch == epoch && watch.Renewals == renewals && watch.Seen <= now
+	return watch.Epoch == epoch && watch.RenewalStamp == renewals && watch.RenewalSeenAt <= now
 }
 
 // sightRevokedGrant returns two times for a former holder of the Lease, which grant describes. Seen is when this
@@ -69,12 +69,12 @@ func sightRevokedGrant(old ag.Watch, grant ag.Grant, now time.Duration) ag.Grant
 
 	// grant.Renewals is the last renewal before the grant was revoked. If this process has seen that very renewal
 	// earlier, the holder has not renewed since, and the wait can count from then.
-	if grant.Renewals != "" && hasSeenRenewal(old, grant.Epoch, grant.Renewals, now) {
-		sighting.From = old.Seen
+	if grant.RenewalStamp != "" && hasSeenRenewal(old, grant.Epoch, grant.RenewalStamp, now) {
+		sighting.From = old.RenewalSeenAt
 	}
 
 	// A grant that was seen before keeps its times.
-	for _, earlier := range old.Unfenced {
+	for _, earlier := range old.UnfencedGrants {
 		if earlier.Epoch == grant.Epoch && earlier.Seen <= now {
 			sighting = earlier
 		}
@@ -89,9 +89,9 @@ func sightRevokedGrant(old ag.Watch, grant ag.Grant, now time.Duration) ag.Grant
 func withOperationSighting(old ag.Watch, record ag.Authority, now time.Duration) ag.Watch {
 	watch := old
 	watch.Operation = ""
-	watch.OperationSeen = 0
-	watch.OperationPhase = 0
-	watch.Offline = 0
+	watch.OperationSeenAt = 0
+	watch.PhaseSeenAt = 0
+	watch.OldPrimaryOfflineSince = 0
 	watch.Promotion = ag.PromotionSighting{}
 
 	op := record.Operation
@@ -100,10 +100,10 @@ func withOperationSighting(old ag.Watch, record ag.Authority, now time.Duration)
 	}
 
 	watch.Operation = fmt.Sprintf("%s/%s/%d", op.ID, op.Phase, record.Epoch)
-	watch.OperationSeen = now
-	watch.OperationPhase = now
+	watch.OperationSeenAt = now
+	watch.PhaseSeenAt = now
 
-	isSameOperation := operationID(old.Operation) == op.ID && old.OperationSeen <= now
+	isSameOperation := operationID(old.Operation) == op.ID && old.OperationSeenAt <= now
 	if !isSameOperation {
 		return watch
 	}
@@ -112,7 +112,7 @@ func withOperationSighting(old ag.Watch, record ag.Authority, now time.Duration)
 		return old // The phase and the epoch are the same too.
 	}
 
-	watch.OperationSeen = old.OperationSeen
+	watch.OperationSeenAt = old.OperationSeenAt
 
 	return watch
 }

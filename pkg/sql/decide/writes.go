@@ -36,7 +36,7 @@ type Pass struct {
 // Holder returns the replica that may write, or "". That is the holder of the Lease. For a group with clusterType NONE
 // (not External) and no Lease, it is the only replica that is PRIMARY.
 func (p Pass) Holder() string {
-	if p.Authority.Exists || p.Policy.External {
+	if p.Authority.Exists || p.Policy.IsClusterTypeExternal {
 		return p.Authority.Holder.Replica
 	}
 
@@ -122,7 +122,7 @@ func (p Pass) writesOfPrimary(primary *ag.Replica) ag.Writes {
 // outageWithoutPrimary returns the state of a group without a usable primary. The outage counts from when earlier
 // passes first found no primary (HeadlessSince) or a failing one (PrimaryFailure), whichever came first.
 func (p Pass) outageWithoutPrimary(why string) ag.Writes {
-	signs := []time.Time{p.Memory.HeadlessSince}
+	signs := []time.Time{p.Memory.NoPrimarySince}
 	if failure := p.Memory.PrimaryFailure; failure != nil {
 		signs = append(signs, failure.Since)
 	}
@@ -147,7 +147,7 @@ func (p Pass) writesOfUnreachableHolder(holder *ag.Replica) ag.Writes {
 	// perhaps only the operator cannot reach it.
 	justRenewed := p.Decision.Watch.Reads.Counted == 1
 	isSuspected := p.Memory.PrimaryFailure != nil && !justRenewed
-	hasNoPrimary := !p.Memory.HeadlessSince.IsZero()
+	hasNoPrimary := !p.Memory.NoPrimarySince.IsZero()
 
 	if p.Authority.Operation != nil || isSuspected || hasNoPrimary {
 		return p.outageWithoutPrimary("primary " + holder.Name + " does not respond (" + reach + ")")
@@ -247,7 +247,8 @@ func (p Pass) commitFactsOf(primary *ag.Replica) (facts ag.CommitFacts, unavaila
 
 // commitsAreSlow reports whether something waits on the primary that may be the beginning of an outage.
 func (p Pass) commitsAreSlow(primary *ag.Replica) bool {
-	commitWaits := commitIsStalled(primary, p.Decision.Watch.SlowLog) || p.Decision.Watch.SlowCommits > 0
+	commitWaits := commitIsStalled(primary, p.Decision.Watch.LogEndsAtSlowCommit) ||
+		p.Decision.Watch.SlowCommitPassesLeft > 0
 
 	pending := primary.Local.CommitPendingFor
 	configurationWaits := pending >= slowConfigurationThreshold || (pending > 0 && p.lacksVoter(primary))
@@ -281,7 +282,7 @@ func (p Pass) countSynchronized(database string) int {
 
 		// A copy for which the primary shows no state counts too. Some versions of SQL Server hide all copies, and a
 		// database that is joining has none yet.
-		db := findDatabase(replica.Remote.Databases, database)
+		db := findDatabase(replica.SeenByPrimary.Databases, database)
 
 		stateIsHidden := db == nil || (db.Sync == ag.SyncUnknown && db.Joined)
 		if stateIsHidden || db.Sync == ag.SyncSynchronized {
@@ -328,7 +329,7 @@ func disconnectedText(policy ag.Policy, snapshot ag.Snapshot, primary *ag.Replic
 		replica := &snapshot.Replicas[i]
 
 		isRunningVoter := replica.Name != primary.Name && replica.Mode != ag.ModeAsynchronous && hasOtherRole(replica)
-		isShownDisconnected := replica.Remote != nil && !replica.Remote.Connected
+		isShownDisconnected := replica.SeenByPrimary != nil && !replica.SeenByPrimary.Connected
 
 		if !isRunningVoter || !isShownDisconnected {
 			continue

@@ -25,7 +25,7 @@ func seedingSince(t *testing.T) Pass {
 				Joined: true,
 			})
 		} else {
-			r.Remote.Databases = append(r.Remote.Databases, ag.Database{Name: "new"})
+			r.SeenByPrimary.Databases = append(r.SeenByPrimary.Databases, ag.Database{Name: "new"})
 		}
 	}
 
@@ -45,7 +45,9 @@ func TestANewerReadingOfThePrimaryWithdrawsReadiness(t *testing.T) {
 	t.Parallel()
 
 	p := seedingSince(t)
-	if got := p.NoLongerReady(); len(got) != 2 || got[0].Ready || !strings.Contains(got[0].Message, "database new") {
+	if got := p.NoLongerReady(); len(got) != 2 ||
+		got[0].CanBePromoted ||
+		!strings.Contains(got[0].Message, "database new") {
 		t.Errorf("both secondaries lack a database: %+v", got)
 	}
 
@@ -65,10 +67,10 @@ func TestAMisplacedVolumeIsNotBlamedOnTheNetwork(t *testing.T) {
 			Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary, ServerName: "a"},
 		},
 		{
-			Name:   "b",
-			Mode:   ag.ModeSynchronous,
-			Local:  ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving, ServerName: "c"},
-			Remote: &ag.Remote{},
+			Name:          "b",
+			Mode:          ag.ModeSynchronous,
+			Local:         ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving, ServerName: "c"},
+			SeenByPrimary: &ag.Remote{},
 		},
 	}}
 	if got, want := disconnectedText(ag.Policy{}, s, &s.Replicas[0]),

@@ -40,15 +40,15 @@ func TestLearn(t *testing.T) {
 			want:   StandingNoProof,
 		},
 		"its rule is older than what was seen": {
-			change: func(a *ag.Authority) { a.Rule.Number = 6 },
+			change: func(a *ag.Authority) { a.CommitRule.Number = 6 },
 			want:   StandingNoProof,
 		},
 		"it is of an earlier moment of the grant": {
-			change: func(a *ag.Authority) { a.Swaps = 19 },
+			change: func(a *ag.Authority) { a.ChangeCount = 19 },
 			want:   StandingNoProof,
 		},
 		"it was written by one who does not count": {
-			change: func(a *ag.Authority) { a.Swaps = 0 },
+			change: func(a *ag.Authority) { a.ChangeCount = 0 },
 			want:   StandingHolder,
 		},
 		"a later epoch of another replica's run": {

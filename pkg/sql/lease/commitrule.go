@@ -36,7 +36,7 @@ func (s RuleStep) String() string {
 		return fmt.Sprintf("alter k=%d: %s", s.K, s.Why)
 	}
 
-	return fmt.Sprintf("record k=%d of [%s]: %s", s.Rule.K, strings.Join(s.Rule.Names(), " "), s.Why)
+	return fmt.Sprintf("record k=%d of [%s]: %s", s.Rule.RequiredSecondaries, strings.Join(s.Rule.Names(), " "), s.Why)
 }
 
 // RuleSpec is what the spec says about the commit rule.
@@ -130,16 +130,18 @@ func (m CommitRuleMemory) Plan(want RuleSpec, seen RuleObservation, now time.Dur
 	m = m.trackUnlisted(unlisted, now)
 
 	// A synchronous replica must be recorded before it joins (R16). If the server has one that is not, record it now.
-	if len(members) > len(seen.Record.Set) && !want.Omit.Has(ag.RuleRecordBeforeJoining) {
+	if len(members) > len(seen.Record.Members) && !want.Omit.Has(ag.RuleRecordBeforeJoining) {
 		return m, []RuleStep{
-			newRecordStep(seen.Record, min(seen.Record.K, seen.ServerK), members, "R16: a synchronous replica joined"),
+			newRecordStep(seen.Record, min(seen.Record.RequiredSecondaries, seen.ServerK), members,
+				"R16: a synchronous replica joined"),
 		}
 	}
 
 	// If a person or an old configuration has lowered the server's k, the record must follow (R19).
-	if seen.ServerK < seen.Record.K && !want.Omit.Has(ag.RuleLeaseFollowsLowerK) {
+	if seen.ServerK < seen.Record.RequiredSecondaries && !want.Omit.Has(ag.RuleLeaseFollowsLowerK) {
 		return m, []RuleStep{
-			newRecordStep(seen.Record, seen.ServerK, seen.Record.Set, "R19: the server's value is below the record"),
+			newRecordStep(seen.Record, seen.ServerK, seen.Record.Members,
+				"R19: the server's value is below the record"),
 		}
 	}
 
@@ -152,9 +154,9 @@ func (m CommitRuleMemory) Plan(want RuleSpec, seen RuleObservation, now time.Dur
 		return m, planLowering(want, seen, desiredK, why)
 	case seen.ServerK < desiredK && synchronized >= desiredK:
 		return m, planRaising(want, seen, desiredK, fmt.Sprintf("R15: %d SYNCHRONIZED", synchronized))
-	case seen.Record.K < seen.ServerK && synchronized >= seen.ServerK:
+	case seen.Record.RequiredSecondaries < seen.ServerK && synchronized >= seen.ServerK:
 		// The record is raised only after the server has the higher k, and enough secondaries meet it (R15).
-		return m, []RuleStep{newRecordStep(seen.Record, seen.ServerK, seen.Record.Set, "R15: in force and met")}
+		return m, []RuleStep{newRecordStep(seen.Record, seen.ServerK, seen.Record.Members, "R15: in force and met")}
 	// A recorded replica that the server has not listed for this long is not about to join. It has left.
 	case len(unlisted) > 0 && now-m.LeavingSince >= joinGracePeriod:
 		return m, planRemoval(want, seen, unlisted)
@@ -198,7 +200,7 @@ func planLowering(want RuleSpec, seen RuleObservation, k int32, why string) []Ru
 	}
 
 	return []RuleStep{
-		newRecordStep(seen.Record, min(seen.Record.K, k), seen.Record.Set, "R14: about to lower"),
+		newRecordStep(seen.Record, min(seen.Record.RequiredSecondaries, k), seen.Record.Members, "R14: about to lower"),
 		{Kind: StepAlter, K: k, Why: why},
 	}
 }
@@ -209,7 +211,7 @@ func planRaising(want RuleSpec, seen RuleObservation, k int32, why string) []Rul
 	// Only tests take this branch, to show what the unsafe order does.
 	if want.Omit.Has(ag.RuleRaiseKOnServerFirst) {
 		return []RuleStep{
-			newRecordStep(seen.Record, k, seen.Record.Set, "before it is in force"),
+			newRecordStep(seen.Record, k, seen.Record.Members, "before it is in force"),
 			{Kind: StepAlter, K: k, Why: "recorded before"},
 		}
 	}
@@ -221,13 +223,13 @@ func planRaising(want RuleSpec, seen RuleObservation, k int32, why string) []Rul
 // until the remaining secondaries meet the recorded k by themselves (R17).
 func planRemoval(want RuleSpec, seen RuleObservation, departed []string) []RuleStep {
 	synchronized := int32(len(seen.synchronizedAmong(seen.synchronousReplicas())))
-	if synchronized < seen.Record.K && !want.Omit.Has(ag.RuleLeaveBeforeRemoval) {
+	if synchronized < seen.Record.RequiredSecondaries && !want.Omit.Has(ag.RuleLeaveBeforeRemoval) {
 		return nil
 	}
 
-	remaining := withoutMembers(seen.Record.Set, departed)
+	remaining := withoutMembers(seen.Record.Members, departed)
 
-	return []RuleStep{newRecordStep(seen.Record, seen.Record.K, remaining, "R17: a replica left")}
+	return []RuleStep{newRecordStep(seen.Record, seen.Record.RequiredSecondaries, remaining, "R17: a replica left")}
 }
 
 // trackShortage records since when too few secondaries are synchronized, and whether there have been enough at any
@@ -278,11 +280,15 @@ func (m CommitRuleMemory) mayRelax(want RuleSpec, seen RuleObservation, now time
 
 // newRecordStep returns a step that writes k and the synchronous replicas (members) to the Lease, in place of old.
 func newRecordStep(old ag.CommitRule, k int32, members []ag.Member, why string) RuleStep {
-	next := ag.CommitRule{Number: old.Number, K: max(k, 0), Set: append([]ag.Member(nil), members...)}
+	next := ag.CommitRule{
+		Number:              old.Number,
+		RequiredSecondaries: max(k, 0),
+		Members:             append([]ag.Member(nil), members...),
+	}
 	// The rule's version number rises only if the rule changes. While an ALTER hangs, every plan repeats this step,
 	// because the API server must confirm it each time (R18). A new number each time would make every other writer's
 	// compare-and-swap of the Lease fail forever (R1).
-	if next.K != old.K || !slices.Equal(next.Set, old.Set) {
+	if next.RequiredSecondaries != old.RequiredSecondaries || !slices.Equal(next.Members, old.Members) {
 		next.Number++
 	}
 
@@ -385,14 +391,14 @@ func (s RuleObservation) synchronizedAmong(names []string) []string {
 func (s RuleObservation) compareWithRecord() (union []ag.Member, unlisted []string) {
 	synchronous := s.synchronousReplicas()
 
-	union = append(union, s.Record.Set...)
+	union = append(union, s.Record.Members...)
 	for _, name := range synchronous {
 		if !slices.ContainsFunc(union, func(m ag.Member) bool { return strings.EqualFold(m.Replica, name) }) {
 			union = append(union, ag.Member{Replica: strings.ToLower(name)})
 		}
 	}
 
-	for _, member := range s.Record.Set {
+	for _, member := range s.Record.Members {
 		if !containsServer(synchronous, member.Replica) {
 			unlisted = append(unlisted, member.Replica)
 		}

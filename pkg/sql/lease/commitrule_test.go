@@ -12,9 +12,9 @@ import (
 )
 
 func rule(k int32, names ...string) ag.CommitRule {
-	r := ag.CommitRule{Number: 7, K: k}
+	r := ag.CommitRule{Number: 7, RequiredSecondaries: k}
 	for _, n := range names {
-		r.Set = append(r.Set, ag.Member{Replica: n, PVCUID: "pvc-" + n})
+		r.Members = append(r.Members, ag.Member{Replica: n, PVCUID: "pvc-" + n})
 	}
 
 	return r
@@ -317,7 +317,8 @@ func TestPlan(t *testing.T) {
 				// A new number only for what is new: a record that is repeated every round must
 				// not make every other swap lose (R1).
 				want := int64(8)
-				if s.Rule.K == tt.seen.Record.K && cmp.Equal(s.Rule.Set, tt.seen.Record.Set) {
+				if s.Rule.RequiredSecondaries == tt.seen.Record.RequiredSecondaries &&
+					cmp.Equal(s.Rule.Members, tt.seen.Record.Members) {
 					want = 7
 				}
 
@@ -375,19 +376,21 @@ func TestKeeperHoldsTheRecord(t *testing.T) {
 				// The window between a hand's ALTER and the next round is the hand's.
 			}
 
-			handed := seen.ServerK < seen.Record.K
+			handed := seen.ServerK < seen.Record.RequiredSecondaries
 
 			var steps []RuleStep
 			keeper, steps = keeper.Plan(want, seen, time.Duration(i)*3*time.Second)
 			for _, s := range steps {
 				story = append(story, s.String())
 				if s.Kind == StepRecord {
-					if s.Rule.K > seen.Record.K && (s.Rule.K > seen.ServerK || len(seen.Synchronized) < int(s.Rule.K)) {
+					if s.Rule.RequiredSecondaries > seen.Record.RequiredSecondaries &&
+						(s.Rule.RequiredSecondaries > seen.ServerK ||
+							len(seen.Synchronized) < int(s.Rule.RequiredSecondaries)) {
 						t.Fatalf("raised record that is not in force or not met: %s\n%s", s, strings.Join(story, "\n"))
 					}
 				}
 
-				if s.Kind == StepAlter && s.K < seen.Record.K {
+				if s.Kind == StepAlter && s.K < seen.Record.RequiredSecondaries {
 					t.Fatalf("lowered before it was recorded: %s\n%s", s, strings.Join(story, "\n"))
 				}
 
@@ -402,9 +405,9 @@ func TestKeeperHoldsTheRecord(t *testing.T) {
 				}
 			}
 
-			if seen.Record.K > seen.ServerK && !handed {
+			if seen.Record.RequiredSecondaries > seen.ServerK && !handed {
 				t.Fatalf("the record claims k=%d, in force is %d\n%s",
-					seen.Record.K, seen.ServerK, strings.Join(story, "\n"))
+					seen.Record.RequiredSecondaries, seen.ServerK, strings.Join(story, "\n"))
 			}
 		}
 	})

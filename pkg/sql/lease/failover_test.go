@@ -11,7 +11,7 @@ func TestStepDown_EndsOnlyAPromotionThatOutlastsItsAuthority(t *testing.T) {
 	const s = time.Second
 
 	proven := State{
-		Timing:      ag.Timing{A: 5 * s, Q: 2 * s, L: 15 * s},
+		Timing:      ag.Timing{ProofValidity: 5 * s, StatementTimeout: 2 * s, WriteLease: 15 * s},
 		Proof:       Proof{Valid: true, Sent: 100 * s},
 		ProvenUntil: 122 * s,
 	}

@@ -86,7 +86,7 @@ func (s State) whyNotConfirm(question FailsafeQuestion, ownServer LocalServer) s
 	case known.Damaged:
 		return fmt.Sprintf(
 			"what this replica had promised is lost: it answers again when it has run for %s and read the Lease",
-			s.Timing.D())
+			s.Timing.FailoverWait())
 	// Only tests turn this rule off, which skips all checks below.
 	case s.Omit.Has(ag.RuleSealBeforePromotion):
 		return ""
@@ -96,7 +96,7 @@ func (s State) whyNotConfirm(question FailsafeQuestion, ownServer LocalServer) s
 		return fmt.Sprintf("epoch %d was seen already, the question is of %d", known.Epoch, question.Epoch)
 	case question.Epoch == known.Epoch && s.knowsOtherHolder(question.Holder):
 		return fmt.Sprintf("the Lease was last seen held by %s", known.Holder.Replica)
-	case question.Holder.Zero():
+	case question.Holder.IsEmpty():
 		return "the question names no holder"
 	case ownServer.Role == ag.RolePrimary:
 		return "the server here is PRIMARY itself"
@@ -110,7 +110,7 @@ func (s State) whyNotConfirm(question FailsafeQuestion, ownServer LocalServer) s
 // knowsOtherHolder reports whether the last known holder of the Lease differs from run, which identifies one lifetime
 // of a container. It is false if no holder is known.
 func (s State) knowsOtherHolder(run ag.Run) bool {
-	return !s.Persisted.Holder.Zero() && !s.Persisted.Holder.Same(run)
+	return !s.Persisted.Holder.IsEmpty() && !s.Persisted.Holder.IsSameRun(run)
 }
 
 // findLaterGrant returns the epoch and the new holder if the Lease was granted to another container after the asking
@@ -189,7 +189,7 @@ func (s State) RecordFailsafeAnswers(
 	}
 
 	isNewestGrant := question.Epoch == s.GrantedEpoch && question.Epoch == s.Persisted.Epoch
-	if !isNewestGrant || !question.Holder.Same(s.Self) {
+	if !isNewestGrant || !question.Holder.IsSameRun(s.Self) {
 		return s, false
 	}
 

@@ -358,7 +358,11 @@ func TestAnswerFailsafe_NotWhileItsMemoryIsDamaged(t *testing.T) {
 	for _, tt := range []struct {
 		read time.Duration
 		want bool
-	}{{read: 0, want: false}, {read: timing().D() - time.Second, want: false}, {read: timing().D(), want: true}} {
+	}{
+		{read: 0, want: false},
+		{read: timing().FailoverWait() - time.Second, want: false},
+		{read: timing().FailoverWait(), want: true},
+	} {
 		s, _ = s.ApplyRecord(held, tt.read)
 		if _, a := s.AnswerFailsafe(q, LocalServer{}, tt.read); a.OK != tt.want {
 			t.Errorf("%s after the start: %t (%s)", tt.read, a.OK, a.Why)

@@ -83,17 +83,17 @@ func (s State) ShouldKill(input KillInput) Verdict {
 }
 
 // whyKillAfterClockJump returns a reason if a jump of the wall clock has made the write lease last too long (R6), or
-// "". The server might then still write after a failover. Too long means longer than one full write lease (Timing.L),
-// or beyond the end that the known renewals explain (MayLastUntil).
+// "". The server might then still write after a failover. Too long means longer than one full write lease
+// (Timing.WriteLease), or beyond the end that the known renewals explain (MayLastUntil).
 func (s State) whyKillAfterClockJump(input KillInput) string {
 	// Either no jump waits for this check, or the server has not reported its remaining write lease.
 	if !s.JumpUnchecked || !input.RemainingKnown {
 		return ""
 	}
 
-	if input.Remaining > s.Timing.L {
+	if input.Remaining > s.Timing.WriteLease {
 		return fmt.Sprintf("R6: after a clock jump the write lease still lasts %s, more than %s",
-			input.Remaining, s.Timing.L)
+			input.Remaining, s.Timing.WriteLease)
 	}
 
 	if s.WriteLease.Known && input.Now+input.Remaining > s.WriteLease.MayLastUntil {
@@ -169,9 +169,9 @@ func (s State) ShouldTakeOffline(server Server, now time.Duration) Verdict {
 		return Verdict{}
 	}
 
-	// OFFLINE is sent Timing.Q before the deadline, because a statement may take that long.
+	// OFFLINE is sent Timing.StatementTimeout before the deadline, because a statement may take that long.
 	deadline, known := s.writeDeadline()
-	if !known || now < deadline-s.Timing.Q {
+	if !known || now < deadline-s.Timing.StatementTimeout {
 		return Verdict{}
 	}
 
@@ -182,7 +182,8 @@ func (s State) ShouldTakeOffline(server Server, now time.Duration) Verdict {
 // change, if there is one.
 func (s State) NextCheckAt(now time.Duration) (time.Duration, bool) {
 	deadline, known := s.writeDeadline()
-	stepDownAt := deadline - s.Timing.Q // OFFLINE is sent one statement timeout early. A kill is due at the deadline.
+	// OFFLINE is sent one statement timeout early. A kill is due at the deadline.
+	stepDownAt := deadline - s.Timing.StatementTimeout
 
 	switch {
 	case known && stepDownAt > now:
@@ -195,10 +196,10 @@ func (s State) NextCheckAt(now time.Duration) (time.Duration, bool) {
 }
 
 // JumpChecked records the remaining write lease that was read after a jump of the wall clock. If no more than one full
-// write lease (Timing.L) remains, the jump has done no harm, and renewals can continue. Otherwise the state is
+// write lease (Timing.WriteLease) remains, the jump has done no harm, and renewals can continue. Otherwise the state is
 // unchanged, and [State.ShouldKill] demands a kill.
 func (s State) JumpChecked(remaining, now time.Duration) State {
-	if remaining <= s.Timing.L {
+	if remaining <= s.Timing.WriteLease {
 		s.JumpUnchecked = false
 		s.WriteLease = WriteLease{Known: true, MayLastUntil: now + remaining}
 	}

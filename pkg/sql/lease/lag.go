@@ -74,10 +74,15 @@ func (l *LagTracker) Report(state State, role ag.Role, reading LagReading, now I
 		l.applyReading(reading)
 	}
 
-	report := &ag.LagReport{Replica: state.Self.Replica, Epoch: l.epoch, At: now.Mono, Behind: map[string]int64{}}
+	report := &ag.LagReport{
+		Replica:       state.Self.Replica,
+		Epoch:         l.epoch,
+		At:            now.Mono,
+		SecondsBehind: map[string]int64{},
+	}
 	for replica, completeUntil := range l.completeUntil {
 		lag := now.Mono - completeUntil
-		report.Behind[replica] = int64((lag + time.Second - 1) / time.Second) // rounded up
+		report.SecondsBehind[replica] = int64((lag + time.Second - 1) / time.Second) // rounded up
 	}
 
 	return report
@@ -156,7 +161,7 @@ const reportsUntilComplete = 3
 // Receive returns h with the report, if that is newer than the one that h has. The report may be nil. It also counts
 // the newer reports, up to the number at which [Heard.Status] says Complete.
 func (h Heard) Receive(report *ag.LagReport) Heard {
-	if !report.Newer(h.newest) {
+	if !report.IsNewerThan(h.newest) {
 		return h
 	}
 

@@ -59,7 +59,7 @@ func TestLags_NeverSayLessThanAReplicaLacks(t *testing.T) {
 			got, known := l.Report(State{GrantedEpoch: 1}, ag.RolePrimary, in, Instant{
 				Mono: now,
 				Wall: time.Unix(1e9, 0).Add(now + r.jump),
-			}).Behind["b"]
+			}).SecondsBehind["b"]
 			if !known {
 				got = unknown
 			}

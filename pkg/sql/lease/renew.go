@@ -74,16 +74,17 @@ func (s State) withProof(proof Proof) State {
 		s.Proof = proof
 		// The write lease may be renewed for A after the proof. That statement can take Q, and the write lease then
 		// lasts for L.
-		s.ProvenUntil = max(s.ProvenUntil, proof.Sent+s.Timing.A+s.Timing.Q+s.Timing.L)
+		s.ProvenUntil = max(s.ProvenUntil,
+			proof.Sent+s.Timing.ProofValidity+s.Timing.StatementTimeout+s.Timing.WriteLease)
 	}
 
 	return s
 }
 
 // hasFreshProof reports whether the last renewal of the Lease, or confirmation by other replicas, is recent enough to
-// allow a renewal of the write lease. Timing.A is that limit.
+// allow a renewal of the write lease. Timing.ProofValidity is that limit.
 func (s State) hasFreshProof(now time.Duration) bool {
-	return s.Proof.Valid && now-s.Proof.Sent <= s.Timing.A
+	return s.Proof.Valid && now-s.Proof.Sent <= s.Timing.ProofValidity
 }
 
 // hasOperation reports whether the newest record of the Lease shows a switchover or failover in progress.
@@ -91,9 +92,10 @@ func (s State) hasOperation() bool { return s.Record != nil && s.Record.Operatio
 
 // MayRenewWriteLease decides whether a statement that is sent now may renew SQL Server's write lease. That needs a
 // proof: a renewal of the Kubernetes Lease, or a confirmation by other replicas. The proof must belong to the current
-// grant of the Lease (epoch), and be at most Timing.A old. The server must also be PRIMARY, or be in its promotion.
+// grant of the Lease (epoch), and be at most Timing.ProofValidity old. The server must also be PRIMARY,
+// or be in its promotion.
 //
-// The verdict's NotAfter is when the proof becomes too old. The statement itself expires after Timing.Q.
+// The verdict's NotAfter is when the proof becomes too old. The statement itself expires after Timing.StatementTimeout.
 func (s State) MayRenewWriteLease(server Server, now time.Duration) Verdict {
 	proofAge := now - s.Proof.Sent
 
@@ -106,8 +108,11 @@ func (s State) MayRenewWriteLease(server Server, now time.Duration) Verdict {
 		return Verdict{Why: "no proof of authority"}
 	case s.Proof.Epoch != s.GrantedEpoch || s.Proof.Epoch < s.Persisted.Epoch:
 		return Verdict{Why: "the proof is of an earlier epoch"}
-	case proofAge > s.Timing.A && !s.Omit.Has(ag.RuleWriteLeaseNeedsFreshProof):
-		return Verdict{Why: "the newest proof was sent " + proofAge.String() + " ago, more than " + s.Timing.A.String()}
+	case proofAge > s.Timing.ProofValidity && !s.Omit.Has(ag.RuleWriteLeaseNeedsFreshProof):
+		return Verdict{
+			Why: "the newest proof was sent " + proofAge.String() + " ago, more than " +
+				s.Timing.ProofValidity.String(),
+		}
 	case server.Role != ag.RolePrimary && !s.hasOperation():
 		return Verdict{Why: "the server is not PRIMARY and no operation is in flight"}
 	case server.Role != ag.RolePrimary && s.Record.Operation.Phase != ag.PhasePromoting:
@@ -116,5 +121,5 @@ func (s State) MayRenewWriteLease(server Server, now time.Duration) Verdict {
 		return Verdict{Why: "the server is not PRIMARY, and is not being promoted yet", Expected: true}
 	}
 
-	return Verdict{OK: true, Why: "proof of authority", NotAfter: s.Proof.Sent + s.Timing.A}
+	return Verdict{OK: true, Why: "proof of authority", NotAfter: s.Proof.Sent + s.Timing.ProofValidity}
 }

@@ -181,17 +181,17 @@ func (s State) storeRecord(record ag.Authority, sentAt time.Duration) State {
 	s.Record = &clone
 	s.RecordSent = sentAt
 	s.Incredible = false
-	s.Heard = s.Heard.Receive(record.Lag)
+	s.Heard = s.Heard.Receive(record.LagReport)
 
 	s.Persisted.Epoch = record.Epoch
-	s.Persisted.Rule = record.Rule.Number
+	s.Persisted.Rule = record.CommitRule.Number
 	s.Persisted.Holder = record.Holder
-	s.Persisted.Swaps = max(s.Persisted.Swaps, record.Swaps)
+	s.Persisted.Swaps = max(s.Persisted.Swaps, record.ChangeCount)
 
 	// Damaged means that the stored state was lost, perhaps with a promise not to confirm the old primary (a seal). One
 	// failover wait (D) after the start, the grant behind such a promise was either made, and is in this record, or
 	// abandoned.
-	if sentAt-s.Started >= s.Timing.D() {
+	if sentAt-s.Started >= s.Timing.FailoverWait() {
 		s.Persisted.Damaged = false
 	}
 
@@ -210,19 +210,21 @@ func (s State) isCredible(record ag.Authority) bool {
 		return false
 	}
 
-	return record.Epoch >= s.Persisted.Epoch && record.Rule.Number >= s.Persisted.Rule && !s.isRestored(record)
+	return record.Epoch >= s.Persisted.Epoch && record.CommitRule.Number >= s.Persisted.Rule && !s.isRestored(record)
 }
 
 // isRestored reports whether the Lease has a lower count of changes (Swaps) than was seen before, as a Lease from a
 // backup does. A count of 0 is exempt, because it was written by a release that did not count.
 func (s State) isRestored(record ag.Authority) bool {
-	return record.Swaps > 0 && record.Swaps < s.Persisted.Swaps && !s.Omit.Has(ag.RuleFewerSwapsMeanOlderLease)
+	return record.ChangeCount > 0 &&
+		record.ChangeCount < s.Persisted.Swaps &&
+		!s.Omit.Has(ag.RuleFewerSwapsMeanOlderLease)
 }
 
 // standingIn returns StandingHolder if the record of the Lease names this container as the holder, and StandingOther if
 // it names another or none.
 func (s State) standingIn(record ag.Authority) Standing {
-	if record.Holder.Same(s.Self) {
+	if record.Holder.IsSameRun(s.Self) {
 		return StandingHolder
 	}
 
@@ -273,18 +275,18 @@ func (s State) HighestSeen() Tell {
 // ManagerStatus returns an instance manager's status with the fields that come from this state.
 func (s State) ManagerStatus(now time.Duration) ag.ManagerStatus {
 	status := ag.ManagerStatus{
-		Reach:           ag.ReachOK,
-		Nonce:           s.Self.Nonce,
-		PodUID:          s.Self.PodUID,
-		StartedAgo:      now - s.Started,
-		StartedAt:       s.StartedAt,
-		HighestEpoch:    s.Persisted.Epoch,
-		HighestRule:     s.Persisted.Rule,
-		HighestSwaps:    s.Persisted.Swaps,
-		LastFailsafeAgo: -1, // never
-		BootID:          s.Self.BootID,
-		Timing:          s.Timing,
-		Lag:             s.Heard.Status(),
+		Reach:              ag.ReachOK,
+		Nonce:              s.Self.Nonce,
+		PodUID:             s.Self.PodUID,
+		StartedAgo:         now - s.Started,
+		StartedAt:          s.StartedAt,
+		HighestEpoch:       s.Persisted.Epoch,
+		HighestRule:        s.Persisted.Rule,
+		HighestChangeCount: s.Persisted.Swaps,
+		LastFailsafeAgo:    -1, // never
+		BootID:             s.Self.BootID,
+		Timing:             s.Timing,
+		Lag:                s.Heard.Status(),
 	}
 	if s.GrantedEpoch > 0 {
 		status.GrantedAgo = now - s.GrantedAt

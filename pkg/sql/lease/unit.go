@@ -22,22 +22,23 @@ func (s State) WriteLeaseRenewed(now time.Duration) State {
 }
 
 // MeasureUnit finds out the undocumented unit of ticks, the remaining write lease that the server reports, and stores
-// it in LeaseUnit. Soon after a renewal, most of a full write lease (Timing.L) must remain. The possible units differ
-// by a factor of ten or more, so only one of them gives such a result.
+// it in LeaseUnit. Soon after a renewal, most of a full write lease (Timing.WriteLease) must remain. The possible units
+// differ by a factor of ten or more, so only one of them gives such a result.
 func (s State) MeasureUnit(ticks int64, now time.Duration) State {
 	if s.LeaseUnit > 0 {
 		return s
 	}
 
 	isRenewedSinceJump := s.RenewedAt != 0 && s.RenewedAt > s.JumpedAt
-	isRenewalRecent := now >= s.RenewedAt && now-s.RenewedAt <= s.Timing.L/2
+	isRenewalRecent := now >= s.RenewedAt && now-s.RenewedAt <= s.Timing.WriteLease/2
 
 	if !isRenewedSinceJump || !isRenewalRecent {
 		return s
 	}
 
 	for _, unit := range leaseUnits {
-		if left := ticksToDuration(ticks, unit); left >= s.Timing.L/4 && left <= s.Timing.L+s.Timing.Q {
+		if left := ticksToDuration(ticks, unit); left >= s.Timing.WriteLease/4 &&
+			left <= s.Timing.WriteLease+s.Timing.StatementTimeout {
 			s.LeaseUnit = unit
 			break
 		}
@@ -48,7 +49,8 @@ func (s State) MeasureUnit(ticks int64, now time.Duration) State {
 
 // WriteLeaseLeft converts the remaining write lease that the server reports (ticks) to a duration. known is false if
 // the unit of ticks has not been measured yet. The duration is then the largest guess that is at most one full write
-// lease (Timing.L). Such a guess gets no server killed, and only a promotion can have renewed the write lease by then.
+// lease (Timing.WriteLease). Such a guess gets no server killed, and only a promotion can have renewed
+// the write lease by then.
 func (s State) WriteLeaseLeft(ticks int64) (left time.Duration, known bool) {
 	// An expired write lease is 0 in any unit. The max only avoids a division by zero.
 	if s.LeaseUnit > 0 || ticks <= 0 {
@@ -56,12 +58,12 @@ func (s State) WriteLeaseLeft(ticks int64) (left time.Duration, known bool) {
 	}
 
 	for _, unit := range leaseUnits {
-		if left := ticksToDuration(ticks, unit); left <= s.Timing.L {
+		if left := ticksToDuration(ticks, unit); left <= s.Timing.WriteLease {
 			return left, false
 		}
 	}
 
-	return s.Timing.L, false
+	return s.Timing.WriteLease, false
 }
 
 // WriteLeaseGuessed records a guess of [State.WriteLeaseLeft], but only if nothing is known yet. Later guesses would
@@ -83,5 +85,8 @@ func (s State) ShouldKillAfterRefusedRenewal() Verdict {
 		return Verdict{}
 	}
 
-	return Verdict{OK: true, Why: "R6: after a clock jump the write lease lasts longer than " + s.Timing.L.String()}
+	return Verdict{
+		OK:  true,
+		Why: "R6: after a clock jump the write lease lasts longer than " + s.Timing.WriteLease.String(),
+	}
 }

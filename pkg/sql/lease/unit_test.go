@@ -54,7 +54,7 @@ func TestWriteLeaseLeft_IsNeverMoreThanLUntilTheUnitIsKnown(t *testing.T) {
 			t.Errorf("unit %s: %s left, known: %t", unit, left, known)
 		}
 
-		guessed := s.WriteLeaseGuessed(left, 12*time.Second).WriteLeaseGuessed(s.Timing.L, 20*time.Second)
+		guessed := s.WriteLeaseGuessed(left, 12*time.Second).WriteLeaseGuessed(s.Timing.WriteLease, 20*time.Second)
 		if end, known := guessed.writeDeadline(); !known || end != 25*time.Second {
 			t.Errorf("unit %s: writes end at %s", unit, end)
 		}

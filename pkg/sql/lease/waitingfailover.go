@@ -37,9 +37,10 @@ func (s State) MustCheckFailover(server Server, now time.Duration) bool {
 	}
 
 	// A + Q + L is the failover wait without its margin. The check begins one statement timeout (Q) before the end.
-	authorityEnds := max(s.ProvenUntil, promotingSince+s.Timing.A+s.Timing.Q+s.Timing.L)
+	authorityEnds := max(s.ProvenUntil,
+		promotingSince+s.Timing.ProofValidity+s.Timing.StatementTimeout+s.Timing.WriteLease)
 
-	return now >= authorityEnds-s.Timing.Q
+	return now >= authorityEnds-s.Timing.StatementTimeout
 }
 
 // CheckedFailover decides whether the server must be killed because a FAILOVER still waits there. The age is that of

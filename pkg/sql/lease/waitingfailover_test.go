@@ -10,7 +10,10 @@ import (
 func TestMustCheckFailover_OnlyWhenTheAuthorityOfAPossibleTargetEnds(t *testing.T) {
 	const s = time.Second
 
-	atRest := State{Timing: ag.Timing{A: 5 * s, Q: 2 * s, L: 15 * s}, Persisted: Persisted{Epoch: 1}}
+	atRest := State{
+		Timing:    ag.Timing{ProofValidity: 5 * s, StatementTimeout: 2 * s, WriteLease: 15 * s},
+		Persisted: Persisted{Epoch: 1},
+	}
 	target := atRest.notePromotion(ag.Authority{Operation: &ag.Operation{Phase: ag.PhasePromoting}}, 100*s)
 	sealed, _ := atRest.TakeSeal(Seal{Epoch: 2}, 100*s)
 	checked, _ := target.CheckedFailover(0)

@@ -12,12 +12,12 @@ var wall = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func timing() ag.Timing {
 	return ag.Timing{
-		Renew: 2 * time.Second,
-		Call:  1500 * time.Millisecond,
-		A:     5 * time.Second,
-		Q:     2 * time.Second,
-		L:     15 * time.Second,
-		M:     1500 * time.Millisecond,
+		RenewInterval:    2 * time.Second,
+		CallTimeout:      1500 * time.Millisecond,
+		ProofValidity:    5 * time.Second,
+		StatementTimeout: 2 * time.Second,
+		WriteLease:       15 * time.Second,
+		ClockMargin:      1500 * time.Millisecond,
 	}
 }
 
@@ -30,16 +30,16 @@ func other() ag.Run { return ag.Run{Replica: "mssql-1", PodUID: "pod-1", Nonce: 
 // lease3 is a Lease held by this run in epoch 3 under rule 7.
 func lease3() ag.Authority {
 	return ag.Authority{
-		Exists:  true,
-		AGUID:   uid,
-		Version: "v10",
-		Holder:  self(),
-		Epoch:   3,
-		Swaps:   20,
-		Rule: ag.CommitRule{
-			Number: 7,
-			K:      1,
-			Set:    []ag.Member{{Replica: "mssql-0"}, {Replica: "mssql-1"}, {Replica: "mssql-2"}},
+		Exists:      true,
+		AGUID:       uid,
+		Version:     "v10",
+		Holder:      self(),
+		Epoch:       3,
+		ChangeCount: 20,
+		CommitRule: ag.CommitRule{
+			Number:              7,
+			RequiredSecondaries: 1,
+			Members:             []ag.Member{{Replica: "mssql-0"}, {Replica: "mssql-1"}, {Replica: "mssql-2"}},
 		},
 	}
 }

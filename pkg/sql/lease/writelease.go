@@ -11,9 +11,9 @@ type WriteLease struct {
 }
 
 // WriteLeaseSent records a renewal of the write lease that is about to be sent. It assumes the latest possible end: the
-// statement takes its whole timeout (Timing.Q), and the write lease then lasts for Timing.L.
+// statement takes its whole timeout (Timing.StatementTimeout), and the write lease then lasts for Timing.WriteLease.
 func (s State) WriteLeaseSent(now time.Duration) State {
-	return s.extendWriteLease(now + s.Timing.Q + s.Timing.L)
+	return s.extendWriteLease(now + s.Timing.StatementTimeout + s.Timing.WriteLease)
 }
 
 // WriteLeaseSeen records the remaining write lease that the server has just reported. That can be more than this run
@@ -31,8 +31,8 @@ func (s State) extendWriteLease(until time.Duration) State {
 	return s
 }
 
-// WriteLeaseOver reports whether the write lease must have expired by now, with the margin Timing.M for
+// WriteLeaseOver reports whether the write lease must have expired by now, with the margin Timing.ClockMargin for
 // clocks that run at different speeds.
 func (s State) WriteLeaseOver(now time.Duration) bool {
-	return s.WriteLease.Known && now > s.WriteLease.MayLastUntil+s.Timing.M
+	return s.WriteLease.Known && now > s.WriteLease.MayLastUntil+s.Timing.ClockMargin
 }

@@ -78,10 +78,10 @@ func PlanApplicationLogin(task ag.LoginTask, found FoundLogin) LoginStep {
 	// An unknown password is overwritten only on the application's own login, and only if a person has supplied the
 	// new password.
 	isOwnLogin := task.SID != "" && task.SID == found.SID
-	mayOverwritePassword := isOwnLogin && (task.Asked || task.Unused)
+	mayOverwritePassword := isOwnLogin && (task.PasswordRequested || task.Unused)
 
 	switch {
-	case !found.Exists && found.Dropped && !task.Asked:
+	case !found.Exists && found.Dropped && !task.PasswordRequested:
 		return LoginDropped
 	case !found.Exists:
 		return LoginCreate

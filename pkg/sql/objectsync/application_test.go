@@ -12,7 +12,7 @@ func TestApplicationLogin(t *testing.T) {
 	t.Parallel()
 
 	known := ag.LoginTask{SID: "AA"}
-	asked := ag.LoginTask{SID: "AA", Asked: true}
+	asked := ag.LoginTask{SID: "AA", PasswordRequested: true}
 	for name, x := range map[string]struct {
 		t    ag.LoginTask
 		f    FoundLogin
@@ -64,7 +64,7 @@ func TestApplicationLogin(t *testing.T) {
 			want: LoginForeign,
 		},
 		"never ours, and asked for": {
-			t:    ag.LoginTask{Asked: true},
+			t:    ag.LoginTask{PasswordRequested: true},
 			f:    FoundLogin{Exists: true, SQL: true},
 			want: LoginForeign,
 		},

@@ -65,10 +65,10 @@ func TestTheSystemDatabasesOfAContainedGroupNeedNoDeclaration(t *testing.T) {
 	t.Parallel()
 
 	primary := &ag.Replica{
-		Local: ag.Local{UserDatabases: []ag.UserDatabase{{Name: "shop_master", Grouped: true}, {Name: "shop_msdb"}}},
+		Local: ag.Local{UserDatabases: []ag.UserDatabase{{Name: "shop_master", InGroup: true}, {Name: "shop_msdb"}}},
 	}
 	for contained, want := range map[bool]int{true: 0, false: 1} {
-		p := ag.Policy{Group: "shop", Contained: contained}
+		p := ag.Policy{GroupName: "shop", Contained: contained}
 		if a, b := UndeclaredInGroup(p, primary), UndeclaredOutsideGroup(p, primary); len(a) != want || len(b) != want {
 			t.Errorf("contained %v: %v, %v", contained, a, b)
 		}

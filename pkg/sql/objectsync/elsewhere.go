@@ -35,7 +35,7 @@ func FindNameConflict(others []PeerReport) (taken *PeerReport, unknown []string)
 // so is to be dropped there too.
 func WasDeleted(record ag.DatabaseRecord, database ag.PeerDatabase) bool {
 	// A leftover copy cannot be opened. A database that can be opened was restored by a person.
-	if database.Opens {
+	if database.IsUsable {
 		return false
 	}
 

@@ -53,13 +53,13 @@ func TestWasDeleted_ByTheOperatorAlone(t *testing.T) {
 		},
 	}
 	for d, want := range map[ag.PeerDatabase]bool{
-		{Name: "crm", Family: "F1"}:              true,
-		{Name: "crm", Family: "F3"}:              false,
-		{Name: "CRM"}:                            true,
-		{Name: "crm", Family: "F1", Opens: true}: false,
-		{Name: "orders", Family: "F2"}:           false,
-		{Name: "orders", Family: "F1"}:           false,
-		{}:                                       false,
+		{Name: "crm", Family: "F1"}:                 true,
+		{Name: "crm", Family: "F3"}:                 false,
+		{Name: "CRM"}:                               true,
+		{Name: "crm", Family: "F1", IsUsable: true}: false,
+		{Name: "orders", Family: "F2"}:              false,
+		{Name: "orders", Family: "F1"}:              false,
+		{}:                                          false,
 	} {
 		if WasDeleted(r, d) != want {
 			t.Errorf("%+v: want %t", d, want)

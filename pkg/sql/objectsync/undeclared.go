@@ -17,7 +17,7 @@ const settledAfterMinutes = 10
 func UndeclaredOutsideGroup(policy ag.Policy, primary *ag.Replica) []ag.UserDatabase {
 	var undeclared []ag.UserDatabase
 	for _, db := range primary.Local.UserDatabases {
-		if db.Grouped ||
+		if db.InGroup ||
 			slices.Contains(policy.Databases, db.Name) ||
 			MatchesNameList(policy.IgnoredDatabases, db.Name) {
 			continue
@@ -50,7 +50,7 @@ func CountNotJoined(seen []ag.SeenDatabase, ignored []string) int {
 func UndeclaredInGroup(policy ag.Policy, primary *ag.Replica) []string {
 	var names []string
 	for _, db := range primary.Local.UserDatabases {
-		if !db.Grouped || policy.JoinUndeclared || policy.Containment().System(db.Name) {
+		if !db.InGroup || policy.JoinUndeclared || policy.Containment().System(db.Name) {
 			continue
 		}
 
@@ -77,7 +77,7 @@ func MatchesNameList(patterns []string, name string) bool {
 // WithDatabaseObjects returns the policy with the named databases marked as having a SQLServerDatabase of their own.
 // Such an object takes precedence, so they are removed from the list that comes from spec.databases.
 func WithDatabaseObjects(policy ag.Policy, names []string) ag.Policy {
-	policy.OwnObjects = names
+	policy.DatabasesWithObjects = names
 	policy.Databases = slices.DeleteFunc(slices.Clone(policy.Databases), func(name string) bool {
 		return HasObject(policy, name)
 	})
@@ -86,7 +86,9 @@ func WithDatabaseObjects(policy ag.Policy, names []string) ag.Policy {
 }
 
 // HasObject reports whether a database has a SQLServerDatabase of its own.
-func HasObject(policy ag.Policy, name string) bool { return containsFold(policy.OwnObjects, name) }
+func HasObject(policy ag.Policy, name string) bool {
+	return containsFold(policy.DatabasesWithObjects, name)
+}
 
 // JoinsUndeclared reports whether a database that is not declared joins the group automatically now.
 func JoinsUndeclared(policy ag.Policy, db ag.UserDatabase) bool {
@@ -95,7 +97,7 @@ func JoinsUndeclared(policy ag.Policy, db ag.UserDatabase) bool {
 	}
 
 	// SQL Server adds only a database that is online, in multi-user mode, and in the full recovery model.
-	canJoin := db.State == ag.DatabaseOnline && db.MultiUser && db.Full
+	canJoin := db.State == ag.DatabaseOnline && db.MultiUser && db.FullRecovery
 
 	return canJoin && db.AgeMinutes >= settledAfterMinutes
 }

@@ -16,7 +16,7 @@ func TestUndeclared_NamesWhatIsOnThePrimaryOnly(t *testing.T) {
 		primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: name})
 	}
 
-	primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: "billing", Grouped: true})
+	primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: "billing", InGroup: true})
 	var got []string
 	for _, d := range UndeclaredOutsideGroup(p, primary) {
 		got = append(got, d.Name)
@@ -30,7 +30,7 @@ func TestUndeclared_NamesWhatIsOnThePrimaryOnly(t *testing.T) {
 func TestJoinsUndeclared_WaitsUntilItsInstallerIsDone(t *testing.T) {
 	t.Parallel()
 
-	settled := ag.UserDatabase{State: ag.DatabaseOnline, MultiUser: true, Full: true, AgeMinutes: 10}
+	settled := ag.UserDatabase{State: ag.DatabaseOnline, MultiUser: true, FullRecovery: true, AgeMinutes: 10}
 	join := ag.Policy{JoinUndeclared: true}
 	if !JoinsUndeclared(join, settled) || JoinsUndeclared(ag.Policy{}, settled) {
 		t.Error("a settled database joins exactly when the group says so")
@@ -39,7 +39,7 @@ func TestJoinsUndeclared_WaitsUntilItsInstallerIsDone(t *testing.T) {
 	for name, change := range map[string]func(*ag.UserDatabase){
 		"restoring":   func(d *ag.UserDatabase) { d.State = ag.DatabaseRestoring },
 		"single user": func(d *ag.UserDatabase) { d.MultiUser = false },
-		"simple":      func(d *ag.UserDatabase) { d.Full = false },
+		"simple":      func(d *ag.UserDatabase) { d.FullRecovery = false },
 		"young":       func(d *ag.UserDatabase) { d.AgeMinutes = 9 },
 	} {
 		d := settled
@@ -62,7 +62,7 @@ func TestLeaveToObjects_AnObjectRulesOverTheShortForm(t *testing.T) {
 		t.Errorf("the short form still has %q", p.Databases)
 	}
 
-	settled := ag.UserDatabase{State: ag.DatabaseOnline, MultiUser: true, Full: true, AgeMinutes: 10}
+	settled := ag.UserDatabase{State: ag.DatabaseOnline, MultiUser: true, FullRecovery: true, AgeMinutes: 10}
 	for name, joins := range map[string]bool{"Crm": false, "web": true} {
 		settled.Name = name
 		if got := JoinsUndeclared(p, settled); got != joins {
@@ -71,7 +71,7 @@ func TestLeaveToObjects_AnObjectRulesOverTheShortForm(t *testing.T) {
 	}
 
 	primary := &ag.Replica{Local: ag.Local{UserDatabases: []ag.UserDatabase{
-		{Name: "orders", Grouped: true}, {Name: "Billing", Grouped: true}, {Name: "old", Grouped: true}, {Name: "web"},
+		{Name: "orders", InGroup: true}, {Name: "Billing", InGroup: true}, {Name: "old", InGroup: true}, {Name: "web"},
 	}}}
 	if got := UndeclaredInGroup(p, primary); got != nil {
 		t.Errorf("what joins by itself is not declared either: %q", got)

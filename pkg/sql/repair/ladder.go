@@ -155,8 +155,8 @@ func (p *pass) nextStandardStep(replica *Replica, recovery *ag.Recovery, taken i
 
 // hasDroppedCopy reports whether the replica no longer has a copy that the primary still lists as joined.
 func hasDroppedCopy(replica *ag.Replica) bool {
-	return replica.Remote != nil &&
-		slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
+	return replica.SeenByPrimary != nil &&
+		slices.ContainsFunc(replica.SeenByPrimary.Databases, func(db ag.Database) bool {
 			return IsCopyDropped(replica, db.Name)
 		})
 }
@@ -167,7 +167,7 @@ func IsCopyDropped(replica *ag.Replica, database string) bool {
 		return false
 	}
 
-	listedByPrimary := slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
+	listedByPrimary := slices.ContainsFunc(replica.SeenByPrimary.Databases, func(db ag.Database) bool {
 		return db.Name == database && db.Joined
 	})
 	inGroup := slices.ContainsFunc(replica.Local.Databases, func(db ag.Database) bool {
@@ -183,7 +183,7 @@ func hasStuckCopy(replica *Replica) bool {
 		return false
 	}
 
-	return slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
+	return slices.ContainsFunc(replica.SeenByPrimary.Databases, func(db ag.Database) bool {
 		return db.Sync == ag.SyncNotSynchronizing && !db.Suspended
 	})
 }

@@ -113,7 +113,7 @@ func isReceivingAllCopies(replica *ag.Replica) bool {
 		return false
 	}
 
-	for _, db := range replica.Remote.Databases {
+	for _, db := range replica.SeenByPrimary.Databases {
 		if db.Sync == ag.SyncNotSynchronizing {
 			return false
 		}

@@ -19,7 +19,7 @@ func TestAReplicaThatRecoversIsNotInterrupted(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			g := group(func(r *Replica) {
-				r.Remote.Databases[0].Sync, r.Local.Databases = ag.SyncNotSynchronizing, []ag.Database{copy}
+				r.SeenByPrimary.Databases[0].Sync, r.Local.Databases = ag.SyncNotSynchronizing, []ag.Database{copy}
 			})
 			snap := ag.Snapshot{Replicas: []ag.Replica{*g.Replicas[1].Replica}}
 			g.Replicas[1].Replica = &snap.Replicas[0]
@@ -63,7 +63,7 @@ func TestAReplicaThatRecoversIsNotInterrupted(t *testing.T) {
 // One that has recovered connects by itself: its next step waits as long as after any other.
 func TestAReplicaThatHasRecoveredGetsTimeToFollow(t *testing.T) {
 	t.Parallel()
-	g := group(func(r *Replica) { r.Remote.Databases[0].Sync = ag.SyncNotSynchronizing })
+	g := group(func(r *Replica) { r.SeenByPrimary.Databases[0].Sync = ag.SyncNotSynchronizing })
 	g.Memory = ill(ag.SymptomRecovering, 1, 0)
 
 	p := Next(g)
@@ -77,7 +77,7 @@ func TestAReplicaThatRecoversWithoutThePrimaryIsHelped(t *testing.T) {
 	t.Parallel()
 
 	g := group(func(r *Replica) {
-		r.Remote.Connected = false
+		r.SeenByPrimary.Connected = false
 		r.Local.Databases[0].State = ag.DatabaseRecovering
 	})
 	g.Memory = ill(ag.SymptomNotSynchronizing, 0, 0)
@@ -135,14 +135,14 @@ func TestWorkThatAdvancesIsNeverInterrupted(t *testing.T) {
 		"a former primary rolls back": {
 			each: func(r *ag.Replica) {
 				r.Local.Role = ag.RoleResolving
-				r.Remote.Connected = false
+				r.SeenByPrimary.Connected = false
 				r.Manager.Backlog = advancing
 			},
 			want: "re-seat mssql-1\n",
 		},
 	} {
 		g := group(func(r *Replica) {
-			r.Remote.Databases[0].Sync, r.Local.Databases[0].RedoQueueKB = ag.SyncNotSynchronizing, 1000
+			r.SeenByPrimary.Databases[0].Sync, r.Local.Databases[0].RedoQueueKB = ag.SyncNotSynchronizing, 1000
 		})
 		if got := threeHours(g, tt.each); got != tt.want {
 			t.Errorf("%s: %.100q, want %q", name, got, tt.want)
@@ -153,7 +153,7 @@ func TestWorkThatAdvancesIsNeverInterrupted(t *testing.T) {
 func TestARevertThatStandsStillIsLeftToAPerson(t *testing.T) {
 	t.Parallel()
 	g := group(func(r *Replica) {
-		r.Remote.Databases[0].Sync, r.Local.Databases[0].Sync = ag.SyncNotSynchronizing, ag.SyncReverting
+		r.SeenByPrimary.Databases[0].Sync, r.Local.Databases[0].Sync = ag.SyncNotSynchronizing, ag.SyncReverting
 	})
 
 	got := threeHours(g, func(*ag.Replica) {})
@@ -164,7 +164,7 @@ func TestARevertThatStandsStillIsLeftToAPerson(t *testing.T) {
 
 func TestTheRepairOfAnotherReplicaSparesARevert(t *testing.T) {
 	t.Parallel()
-	g := group(func(r *Replica) { r.Remote.Connected = false })
+	g := group(func(r *Replica) { r.SeenByPrimary.Connected = false })
 	g.Primary.Local.RequiredToCommit = 0
 
 	g.Replicas[2].Local.Databases[0].Sync = ag.SyncReverting
@@ -183,11 +183,11 @@ func TestASeedingAdvancesWithoutAStream(t *testing.T) {
 		"databases join": func(copies []ag.Database, i int) { copies[i].Joined = true },
 		"log arrives":    func(copies []ag.Database, _ int) { copies[0].HardenedLSN += "1" },
 	} {
-		r := group(func(r *Replica) { r.Remote.Databases = make([]ag.Database, 100) }).Replicas[1]
+		r := group(func(r *Replica) { r.SeenByPrimary.Databases = make([]ag.Database, 100) }).Replicas[1]
 		var w ag.Watch
 		for i := range 20 {
 			at := time.Duration(i) * 30 * time.Second
-			step(r.Remote.Databases, i)
+			step(r.SeenByPrimary.Databases, i)
 			w.Seedings = TrackSeedings(ag.Snapshot{
 				Replicas: []ag.Replica{*r.Replica},
 			}, w, ag.Clock{Began: at, Ended: at})

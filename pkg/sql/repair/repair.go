@@ -143,7 +143,9 @@ func (p *pass) findReplica(name string) *Replica {
 }
 
 // isConnected reports whether the primary has a connection to the replica.
-func isConnected(replica *ag.Replica) bool { return replica.Remote != nil && replica.Remote.Connected }
+func isConnected(replica *ag.Replica) bool {
+	return replica.SeenByPrimary != nil && replica.SeenByPrimary.Connected
+}
 
 // isConnectedSecondary reports whether the replica is SECONDARY, and the primary has a connection to it.
 func isConnectedSecondary(replica *ag.Replica) bool {
@@ -152,7 +154,7 @@ func isConnectedSecondary(replica *ag.Replica) bool {
 
 // isStopping reports whether the replica's pod or its SQL Server is shutting down.
 func isStopping(replica *ag.Replica) bool {
-	return replica.Pod.Terminating || replica.Manager.Server == ag.ServerStopping
+	return replica.Pod.Terminating || replica.Manager.ServerState == ag.ServerStopping
 }
 
 // hasUserDatabase reports whether the replica's server has a database of this name, in the group or outside it.

@@ -33,7 +33,7 @@ func group(change func(*Replica)) Group {
 			},
 		}
 		if i > 0 {
-			r.Remote = &ag.Remote{
+			r.SeenByPrimary = &ag.Remote{
 				Connected: true,
 				Databases: []ag.Database{{Name: "app", Sync: ag.SyncSynchronized, Joined: true}},
 			}
@@ -83,7 +83,7 @@ func text(p Plan) string {
 // A copy that may hold what no other has is neither resumed nor dropped, however long its replica is ill (I4).
 func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 	t.Parallel()
-	connected := func(r *Replica) { r.Remote.Databases[0].Sync = ag.SyncNotSynchronizing }
+	connected := func(r *Replica) { r.SeenByPrimary.Databases[0].Sync = ag.SyncNotSynchronizing }
 
 	suspended := func(r *Replica) {
 		r.Local.Databases[0].Suspended, r.Local.Databases[0].SuspendReason = true, ag.SuspendedByPartner
@@ -228,7 +228,7 @@ func TestAReplicaWithARivalIsNotToldToFollow(t *testing.T) {
 	} {
 		g := group(func(r *Replica) {
 			r.Local.Role = ag.RoleResolving
-			r.Remote.Connected = false
+			r.SeenByPrimary.Connected = false
 			r.Rival = "mssql-2"
 		})
 
@@ -257,7 +257,7 @@ func TestTheLadderIsShorterWhileTheDatabasesAreClosed(t *testing.T) {
 		rec.Rung = ag.RungReseatAgain
 		rec.LastMsg = ag.MsgResourcePreviousError
 
-		behind := group(func(r *Replica) { r.Remote.Databases[0].Sync = ag.SyncNotSynchronizing })
+		behind := group(func(r *Replica) { r.SeenByPrimary.Databases[0].Sync = ag.SyncNotSynchronizing })
 		behind.Memory = ill(ag.SymptomNotSynchronizing, StepsThroughFirstRound, 0)
 		for i, g := range []Group{latched, behind} {
 			g.Primary.Local.RequiredToCommit = k

@@ -26,7 +26,7 @@ func isSuspendedOnlyOnPrimary(replica *Replica, db ag.Database) bool {
 		return false
 	}
 
-	return slices.ContainsFunc(replica.Remote.Databases, func(onPrimary ag.Database) bool {
+	return slices.ContainsFunc(replica.SeenByPrimary.Databases, func(onPrimary ag.Database) bool {
 		return onPrimary.Name == db.Name && onPrimary.Suspended && onPrimary.SuspendReason == ag.SuspendedByPartner
 	})
 }

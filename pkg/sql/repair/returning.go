@@ -14,7 +14,9 @@ const retainedCopyTimeout = 45 * time.Second
 // not follow the primary although the replica is connected. The primary's transaction log then no longer reaches back
 // to that copy (Msg 1412), which no view shows.
 func (p *pass) hasOutdatedVolume(replica *Replica) bool {
-	if !p.Memory.Returning(replica.Name) || !isConnectedSecondary(replica.Replica) || replica.Remote.Seeding {
+	if !p.Memory.MayHaveOldVolume(replica.Name) ||
+		!isConnectedSecondary(replica.Replica) ||
+		replica.SeenByPrimary.Seeding {
 		return false
 	}
 
@@ -24,9 +26,9 @@ func (p *pass) hasOutdatedVolume(replica *Replica) bool {
 // hasUnjoinedRestoringCopy reports whether the primary shows a copy as not joined that the connected replica has in the
 // group, in the state RESTORING.
 func hasUnjoinedRestoringCopy(replica *Replica) bool {
-	return slices.ContainsFunc(replica.Remote.Databases, func(onPrimary ag.Database) bool {
+	return slices.ContainsFunc(replica.SeenByPrimary.Databases, func(onPrimary ag.Database) bool {
 		return !onPrimary.Joined && slices.ContainsFunc(replica.Local.UserDatabases, func(db ag.UserDatabase) bool {
-			return db.Name == onPrimary.Name && db.Grouped && db.State == ag.DatabaseRestoring
+			return db.Name == onPrimary.Name && db.InGroup && db.State == ag.DatabaseRestoring
 		})
 	})
 }

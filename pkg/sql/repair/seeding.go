@@ -34,13 +34,13 @@ func SeedingTimeout(streaming bool, size int64) time.Duration {
 // of the replica, or a restart of either endpoint, would cancel the seeding (FG 4.7).
 func (p *pass) isBeingSeeded(replica *Replica) bool {
 	// Nothing is seeded to a replica that is RESOLVING, whatever the primary shows.
-	streaming := replica.Remote != nil && replica.Remote.Seeding && replica.Local.Role != ag.RoleResolving
+	streaming := replica.SeenByPrimary != nil && replica.SeenByPrimary.Seeding && replica.Local.Role != ag.RoleResolving
 	if !streaming || p.Omit.Has(ag.RuleDoNotInterruptSeeding) {
 		return false
 	}
 
 	return slices.ContainsFunc(p.Seedings, func(sighting ag.SeedingSighting) bool {
-		return sighting.Replica == replica.Name && max(p.Clock.Began-sighting.Seen, 0) < sighting.Patience
+		return sighting.Replica == replica.Name && max(p.Clock.Began-sighting.Seen, 0) < sighting.Timeout
 	})
 }
 
@@ -50,11 +50,11 @@ func TrackSeedings(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.Se
 	var sightings []ag.SeedingSighting
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
-		if replica.Remote == nil {
+		if replica.SeenByPrimary == nil {
 			continue
 		}
 
-		if replica.Remote.Seeding || (lacksCopy(replica) && !replica.Rebuilding()) {
+		if replica.SeenByPrimary.Seeding || (lacksCopy(replica) && !replica.Rebuilding()) {
 			sightings = append(sightings, observeSeeding(replica, watch, clock))
 		}
 	}
@@ -65,11 +65,11 @@ func TrackSeedings(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.Se
 // observeSeeding returns the entry of one replica for [TrackSeedings].
 func observeSeeding(replica *ag.Replica, watch ag.Watch, clock ag.Clock) ag.SeedingSighting {
 	current := ag.SeedingSighting{
-		Replica:  replica.Name,
-		Bytes:    replica.Remote.SeededBytes,
-		Copies:   describeJoinProgress(replica),
-		Seen:     clock.Ended,
-		Patience: SeedingTimeout(replica.Remote.Seeding, replica.Remote.SeedingSize),
+		Replica: replica.Name,
+		Bytes:   replica.SeenByPrimary.SeededBytes,
+		Copies:  describeJoinProgress(replica),
+		Seen:    clock.Ended,
+		Timeout: SeedingTimeout(replica.SeenByPrimary.Seeding, replica.SeenByPrimary.SeedingSize),
 	}
 
 	var previous ag.SeedingSighting
@@ -80,14 +80,14 @@ func observeSeeding(replica *ag.Replica, watch ag.Watch, clock ag.Clock) ag.Seed
 
 	// The previous timeout tells which phase the seeding was in. If a stream has ended and left no part of a missing
 	// copy, it was the stream of another database.
-	neverStarted := previous.Patience <= seedingStartTimeout
-	otherStreamEnded := previous.Patience >= streamTimeout && hasNoPartialCopy(replica)
-	if !replica.Remote.Seeding && (neverStarted || otherStreamEnded) {
-		current.Patience = seedingStartTimeout
+	neverStarted := previous.Timeout <= seedingStartTimeout
+	otherStreamEnded := previous.Timeout >= streamTimeout && hasNoPartialCopy(replica)
+	if !replica.SeenByPrimary.Seeding && (neverStarted || otherStreamEnded) {
+		current.Timeout = seedingStartTimeout
 	}
 
 	sameCopies := previous.Copies == current.Copies || previous.Copies == ""
-	noProgress := previous.Bytes == current.Bytes && sameCopies && previous.Patience == current.Patience
+	noProgress := previous.Bytes == current.Bytes && sameCopies && previous.Timeout == current.Timeout
 	if noProgress && previous.Seen <= current.Seen {
 		current.Seen = previous.Seen
 	}
@@ -99,7 +99,7 @@ func observeSeeding(replica *ag.Replica, watch ag.Watch, clock ag.Clock) ag.Seed
 // copy that is not synchronizing yet receives transaction log.
 func describeJoinProgress(replica *ag.Replica) string {
 	var hardenedLSNs []string
-	for _, db := range replica.Remote.Databases {
+	for _, db := range replica.SeenByPrimary.Databases {
 		if !db.Joined || db.Sync == ag.SyncNotSynchronizing {
 			hardenedLSNs = append(hardenedLSNs, db.HardenedLSN)
 		}
@@ -110,24 +110,24 @@ func describeJoinProgress(replica *ag.Replica) string {
 
 // lacksCopy reports whether the primary is connected to the replica, and a copy there has not joined or was dropped.
 func lacksCopy(replica *ag.Replica) bool {
-	if replica.Mode == ag.ModeConfigurationOnly || !replica.Remote.Connected {
+	if replica.Mode == ag.ModeConfigurationOnly || !replica.SeenByPrimary.Connected {
 		return false
 	}
 
 	// An asynchronous copy that has received everything waits for new transaction log, however long that takes.
-	if replica.Mode == ag.ModeAsynchronous && replica.Remote.Seeding && replica.Remote.SeededBytes == 0 {
+	if replica.Mode == ag.ModeAsynchronous && replica.SeenByPrimary.Seeding && replica.SeenByPrimary.SeededBytes == 0 {
 		return false
 	}
 
 	return hasDroppedCopy(replica) ||
-		slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool { return !db.Joined })
+		slices.ContainsFunc(replica.SeenByPrimary.Databases, func(db ag.Database) bool { return !db.Joined })
 }
 
 // hasNoPartialCopy reports whether the replica responds, and has no database yet for any copy that has not joined.
 func hasNoPartialCopy(replica *ag.Replica) bool {
 	isPartial := func(db ag.Database) bool { return !db.Joined && hasUserDatabase(replica, db.Name) }
 
-	return replica.Local.Reach == ag.ReachOK && !slices.ContainsFunc(replica.Remote.Databases, isPartial)
+	return replica.Local.Reach == ag.ReachOK && !slices.ContainsFunc(replica.SeenByPrimary.Databases, isPartial)
 }
 
 // FindStalledSeedings returns the replicas that lack a copy and have received nothing for so long that their seeding
@@ -136,13 +136,13 @@ func FindStalledSeedings(watch ag.Watch, now time.Duration) []string {
 	// SQL Server runs a limited number of seedings, and the others show nothing while they wait. So they get more time
 	// while any stream is running.
 	anyStreamRuns := slices.ContainsFunc(watch.Seedings, func(sighting ag.SeedingSighting) bool {
-		return sighting.Patience >= streamTimeout
+		return sighting.Timeout >= streamTimeout
 	})
 
 	var stalled []string
 	for _, sighting := range watch.Seedings {
 		idleFor := now - sighting.Seen
-		if idleFor >= sighting.Patience && (!anyStreamRuns || idleFor >= seedingTimeout) {
+		if idleFor >= sighting.Timeout && (!anyStreamRuns || idleFor >= seedingTimeout) {
 			stalled = append(stalled, sighting.Replica)
 		}
 	}
@@ -157,5 +157,5 @@ func WithRestartedSeeding(watch ag.Watch, replica string, now time.Duration) []a
 		return sighting.Replica == replica
 	})
 
-	return append(others, ag.SeedingSighting{Replica: replica, Seen: now, Patience: seedingTimeout})
+	return append(others, ag.SeedingSighting{Replica: replica, Seen: now, Timeout: seedingTimeout})
 }

@@ -12,12 +12,12 @@ import (
 func TestALargeCopyGetsTheTimeToBeMade(t *testing.T) {
 	t.Parallel()
 	snap := ag.Snapshot{Replicas: []ag.Replica{{
-		Name:   "mssql-1",
-		Mode:   ag.ModeSynchronous,
-		Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app"}}},
+		Name:          "mssql-1",
+		Mode:          ag.ModeSynchronous,
+		SeenByPrimary: &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app"}}},
 	}}}
 
-	remote := snap.Replicas[0].Remote
+	remote := snap.Replicas[0].SeenByPrimary
 	var w ag.Watch
 	for _, x := range []struct {
 		name         string
@@ -64,9 +64,9 @@ func TestASeedingThatNeverStartsIsRestartedEarlyOnce(t *testing.T) {
 	t.Parallel()
 	lacking := func(name string) ag.Replica {
 		return ag.Replica{
-			Name:   name,
-			Mode:   ag.ModeSynchronous,
-			Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app"}}},
+			Name:          name,
+			Mode:          ag.ModeSynchronous,
+			SeenByPrimary: &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app"}}},
 		}
 	}
 
@@ -84,7 +84,7 @@ func TestASeedingThatNeverStartsIsRestartedEarlyOnce(t *testing.T) {
 		{name: "it was restarted", after: 7 * time.Minute, queued: false, stalled: false},
 		{name: "in vain", after: 8 * time.Minute, queued: true, stalled: true},
 	} {
-		snap.Replicas[1].Remote.Seeding = x.queued
+		snap.Replicas[1].SeenByPrimary.Seeding = x.queued
 		w.Seedings = TrackSeedings(snap, w, ag.Clock{Began: x.after, Ended: x.after})
 		if got := slices.Contains(FindStalledSeedings(w, x.after), "mssql-1"); got != x.stalled {
 			t.Errorf("%s: stalled %t after %s", x.name, got, x.after)
@@ -99,7 +99,7 @@ func TestASeedingThatNeverStartsIsRestartedEarlyOnce(t *testing.T) {
 // A seeding takes hours: what would end it is not done, and the other replicas are helped meanwhile.
 func TestASeedingKeepsOnlyItsOwnReplicaFromBeingHelped(t *testing.T) {
 	t.Parallel()
-	g := group(func(r *Replica) { r.Remote.Databases[0].Sync = ag.SyncNotSynchronizing })
+	g := group(func(r *Replica) { r.SeenByPrimary.Databases[0].Sync = ag.SyncNotSynchronizing })
 
 	g.Memory = ill(ag.SymptomNotSynchronizing, 4, 0) // the next step restarts both endpoints
 	g.Primary.Local.RequiredToCommit = 0
@@ -109,12 +109,12 @@ func TestASeedingKeepsOnlyItsOwnReplicaFromBeingHelped(t *testing.T) {
 		2: "restart endpoints [mssql-1]\n",
 	} {
 		for i := 1; i < 3; i++ {
-			g.Replicas[i].Remote.Seeding = i == seeded
+			g.Replicas[i].SeenByPrimary.Seeding = i == seeded
 		}
 
 		g.Seedings = []ag.SeedingSighting{
-			{Replica: "mssql-1", Patience: time.Hour},
-			{Replica: "mssql-2", Patience: time.Hour},
+			{Replica: "mssql-1", Timeout: time.Hour},
+			{Replica: "mssql-2", Timeout: time.Hour},
 		}
 		if got := text(Next(g)); got != want {
 			t.Errorf("a copy to replica %d: got %q, want %q", seeded, got, want)
@@ -139,7 +139,7 @@ func TestADroppedCopyThatThePrimaryStillListsIsAwaited(t *testing.T) {
 		r.Local.Reach = x.reach
 		r.Local.Role = ag.RoleSecondary
 		r.Local.UserDatabases = x.has
-		r.Remote = &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app", Joined: true}}}
+		r.SeenByPrimary = &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app", Joined: true}}}
 		w := ag.Watch{Seedings: TrackSeedings(ag.Snapshot{Replicas: []ag.Replica{r}}, ag.Watch{}, ag.Clock{})}
 
 		if early := FindStalledSeedings(w, seedingStartTimeout-time.Second); len(early) > 0 {

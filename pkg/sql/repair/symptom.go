@@ -134,11 +134,11 @@ func (p *pass) findSymptomOfSecondary(replica *Replica) (symptom ag.Symptom, kno
 		}
 	}
 
-	if replica.Remote == nil {
+	if replica.SeenByPrimary == nil {
 		return ag.SymptomNone, false
 	}
 
-	if !replica.Remote.Connected {
+	if !replica.SeenByPrimary.Connected {
 		return p.symptomOfNotSynchronizing(replica), true
 	}
 
@@ -180,7 +180,7 @@ func (p *pass) symptomOfNotSynchronizing(replica *Replica) ag.Symptom {
 func IsAheadOfPrimary(replica, primary *ag.Replica) bool {
 	hasNewerConfiguration := primary.Local.Sequence > 0 && replica.Local.Sequence > primary.Local.Sequence
 
-	return hasNewerConfiguration && replica.Remote != nil && !isReceivingAllCopies(replica)
+	return hasNewerConfiguration && replica.SeenByPrimary != nil && !isReceivingAllCopies(replica)
 }
 
 // Describe says what is wrong with a replica and what the operator does about it.

@@ -27,12 +27,14 @@ func IdentifyServerRuns(snapshot ag.Snapshot) string {
 	return strings.Join(runs, " ")
 }
 
-func isConnected(replica *ag.Replica) bool { return replica.Remote != nil && replica.Remote.Connected }
+func isConnected(replica *ag.Replica) bool {
+	return replica.SeenByPrimary != nil && replica.SeenByPrimary.Connected
+}
 
 // isSynchronized reports whether the primary is connected to the replica, and shows all its copies as synchronized.
 func isSynchronized(replica *ag.Replica) bool {
 	isBehind := func(db ag.Database) bool { return db.Sync != ag.SyncSynchronized }
-	return isConnected(replica) && !slices.ContainsFunc(replica.Remote.Databases, isBehind)
+	return isConnected(replica) && !slices.ContainsFunc(replica.SeenByPrimary.Databases, isBehind)
 }
 
 // stablePrimary returns the only primary. It returns nil during a role change, while the primary is suspected of having
@@ -43,7 +45,7 @@ func (in Input) stablePrimary() *ag.Replica {
 		return nil
 	}
 
-	if in.Policy.External && primaries[0] != in.Authority.Holder.Replica {
+	if in.Policy.IsClusterTypeExternal && primaries[0] != in.Authority.Holder.Replica {
 		return nil
 	}
 
@@ -120,7 +122,7 @@ func (in Input) whyReplicaNotReady(replica *ag.Replica) string {
 			replica.Name, in.Policy.Commands().Unfence(replica.Name))
 	case !Responds(replica) || replica.Manager.Reach != ag.ReachOK:
 		return "waiting for " + replica.Name + " to respond"
-	case replica.Pod.Terminating || replica.Manager.Server == ag.ServerStopping:
+	case replica.Pod.Terminating || replica.Manager.ServerState == ag.ServerStopping:
 		return "waiting for " + replica.Name + " to restart"
 	case replica.Local.Role == ag.RolePrimary:
 		return ""
@@ -128,8 +130,8 @@ func (in Input) whyReplicaNotReady(replica *ag.Replica) string {
 		return "waiting for " + replica.Name + " to follow the primary"
 	}
 
-	isBehind := !isSynchronized(replica) || slices.Contains(in.Authority.Stale, replica.Name)
-	if replica.Remote.Seeding || (replica.Mode == ag.ModeSynchronous && isBehind) {
+	isBehind := !isSynchronized(replica) || slices.Contains(in.Authority.StaleReplicas, replica.Name)
+	if replica.SeenByPrimary.Seeding || (replica.Mode == ag.ModeSynchronous && isBehind) {
 		return "waiting for " + replica.Name + " to catch up"
 	}
 
@@ -165,12 +167,12 @@ func (in Input) countSpareSecondaries(primary *ag.Replica, except string) int32 
 // canStepAside reports whether commits wait for the secondary, and the primary may continue without it for a while. In
 // a group without a Lease, no instance manager maintains the commit rule, so none can allow that.
 func (in Input) canStepAside(primary, secondary *ag.Replica) bool {
-	if !in.Policy.External || secondary.Mode != ag.ModeSynchronous {
+	if !in.Policy.IsClusterTypeExternal || secondary.Mode != ag.ModeSynchronous {
 		return false
 	}
 
 	// If the policy insists on the required secondaries, the other secondaries must be enough.
-	return !in.Policy.Required || in.countSpareSecondaries(primary, secondary.Name) >= 0
+	return !in.Policy.DurabilityIsRequired || in.countSpareSecondaries(primary, secondary.Name) >= 0
 }
 
 // chooseTestSecondary returns the connected secondary whose reconnect tests the certificate of the replica renewing, or
@@ -193,10 +195,10 @@ func (in Input) chooseTestSecondary(primary, renewing *ag.Replica) *ag.Replica {
 
 // connectError returns the primary's reason why a secondary is not connected.
 func connectError(replica *ag.Replica) string {
-	if replica.Remote == nil || replica.Remote.LastConnectError == 0 {
+	if replica.SeenByPrimary == nil || replica.SeenByPrimary.LastConnectError == 0 {
 		return "SQL Server reports no error"
 	}
 
-	return fmt.Sprintf("error %d, %s", replica.Remote.LastConnectError,
-		cmp.Or(strings.TrimRight(replica.Remote.LastConnectText, ". "), "no text"))
+	return fmt.Sprintf("error %d, %s", replica.SeenByPrimary.LastConnectError,
+		cmp.Or(strings.TrimRight(replica.SeenByPrimary.LastConnectText, ". "), "no text"))
 }

@@ -13,7 +13,7 @@ var created = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // healthy is a group of synchronous replicas, a year after its creation. demo-0 is the primary.
 func healthy(n int) Input {
-	in := Input{Now: created.AddDate(1, 0, 0), Policy: ag.Policy{Name: "demo", External: true}}
+	in := Input{Now: created.AddDate(1, 0, 0), Policy: ag.Policy{Name: "demo", IsClusterTypeExternal: true}}
 
 	in.Authority.Holder.Replica = "demo-0"
 	in.Authority.Epoch = 1
@@ -30,11 +30,11 @@ func healthy(n int) Input {
 				EndpointCertificate: Name(name, created),
 				EndpointCertExpiry:  created.AddDate(10, 0, 0),
 			},
-			Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Sync: ag.SyncSynchronized}}},
+			SeenByPrimary: &ag.Remote{Connected: true, Databases: []ag.Database{{Sync: ag.SyncSynchronized}}},
 		}
 		if i == 0 {
 			r.Local.Role = ag.RolePrimary
-			r.Remote = nil
+			r.SeenByPrimary = nil
 		}
 
 		in.Snapshot.Replicas = append(in.Snapshot.Replicas, r)
@@ -100,13 +100,13 @@ func TestStepsAndWaits(t *testing.T) {
 		"a pair":           {replicas: 2, change: request, steps: aside, doing: ""},
 		"a pair, Required": {
 			replicas: 2,
-			change:   func(in *Input) { request(in); in.Policy.Required = true },
+			change:   func(in *Input) { request(in); in.Policy.DurabilityIsRequired = true },
 			steps:    direct,
 			doing:    "",
 		},
 		"clusterType NONE": {
 			replicas: 2,
-			change:   func(in *Input) { request(in); in.Policy.External = false },
+			change:   func(in *Input) { request(in); in.Policy.IsClusterTypeExternal = false },
 			steps:    direct,
 			doing:    "",
 		},
@@ -132,7 +132,7 @@ func TestStepsAndWaits(t *testing.T) {
 			replicas: 2,
 			change: func(in *Input) {
 				request(in)
-				in.Snapshot.Replicas[1].Remote.Databases[0].Sync = ag.SyncSynchronizing
+				in.Snapshot.Replicas[1].SeenByPrimary.Databases[0].Sync = ag.SyncSynchronizing
 			},
 			steps: "",
 			doing: "demo-1 to catch up",
@@ -235,7 +235,7 @@ func TestTheOldCertificateReturnsSoonerWhileCommitsAreBlocked(t *testing.T) {
 		in.Policy.RotateBefore = in.Now
 		r := &in.Snapshot.Replicas[replicas-1]
 		play(&in, 2, succeed)
-		r.Remote.Connected = false
+		r.SeenByPrimary.Connected = false
 
 		early, _ := play(&in, int(want.Seconds()), succeed)
 		steps, last := play(&in, 100, succeed)

@@ -114,7 +114,7 @@ func (p *planner) findDisconnectedSecondary(primary, renewing *ag.Replica) *ag.R
 	trial := p.plan.Rotation.Trial
 
 	for _, secondary := range secondaries {
-		testsPrimary := renewing == primary && secondary.Name == trial.Via && trial.Epoch == p.Authority.Epoch
+		testsPrimary := renewing == primary && secondary.Name == trial.ViaSecondary && trial.Epoch == p.Authority.Epoch
 		if !isConnected(secondary) && (secondary == renewing || testsPrimary) {
 			return secondary
 		}
@@ -173,7 +173,7 @@ func (p *planner) reconnectSecondary(primary, secondary *ag.Replica, certificate
 // begins meanwhile. reconnecting names the secondary that reconnects, or is "" for a change on the primary.
 func (p *planner) takeDisruptiveStep(reconnecting string, step Step) {
 	trial := &p.plan.Rotation.Trial
-	trial.Via = reconnecting
+	trial.ViaSecondary = reconnecting
 	trial.Epoch = p.Authority.Epoch
 	trial.StartedAt = p.Now
 

@@ -24,12 +24,14 @@ type Group struct {
 func (g Group) IsRemoved(replica string) bool {
 	return g.Primary != nil &&
 		g.Primary.IsMissingFromConfiguration(replica) &&
-		!g.Authority.Rule.Has(replica) &&
+		!g.Authority.CommitRule.Has(replica) &&
 		g.Snapshot.Find(replica) == nil
 }
 
 // isConnected reports whether the primary has a connection to the replica.
-func isConnected(replica *ag.Replica) bool { return replica.Remote != nil && replica.Remote.Connected }
+func isConnected(replica *ag.Replica) bool {
+	return replica.SeenByPrimary != nil && replica.SeenByPrimary.Connected
+}
 
 // isUp reports whether the replica can be counted on for a vote. A connection alone does not prove that, because the
 // primary shows a dead replica as connected for some seconds.
@@ -49,7 +51,7 @@ func (g Group) areAllCopiesIn(replica *ag.Replica, states ...ag.SyncState) bool 
 	}
 
 	for _, onPrimary := range g.Primary.Local.Databases {
-		hasCopyInState := slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool {
+		hasCopyInState := slices.ContainsFunc(replica.SeenByPrimary.Databases, func(db ag.Database) bool {
 			return db.Name == onPrimary.Name && !db.Suspended && slices.Contains(states, db.Sync)
 		})
 		if !hasCopyInState {

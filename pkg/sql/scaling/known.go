@@ -10,13 +10,13 @@ import (
 // KnownReplicas returns the replicas that the group's stored state (ag.Memory) must list: those of the policy, and
 // those with higher ordinals that only the servers or the Lease know, as after the loss of the status.
 func (g Group) KnownReplicas() []ag.KnownReplica {
-	known := slices.Clone(g.Policy.Known)
+	known := slices.Clone(g.Policy.KnownReplicas)
 	if len(known) == 0 {
 		return g.Memory.Replicas
 	}
 
 	for i := range known {
-		known[i].Returning = g.isReturning(known[i], i)
+		known[i].MayHaveOldVolume = g.isReturning(known[i], i)
 	}
 
 	return append(known, g.findUnrecordedReplicas(len(known))...)
@@ -26,7 +26,7 @@ func (g Group) KnownReplicas() []ag.KnownReplica {
 // decide does not trust the data or the vote of such a replica.
 func (g Group) isReturning(known ag.KnownReplica, ordinal int) bool {
 	// A witness is not in the commit rule, so only this mark ends its vote before it is removed.
-	if known.Mode == ag.ModeConfigurationOnly && g.Policy.Leaves(known.Name) {
+	if known.Mode == ag.ModeConfigurationOnly && g.Policy.IsBeingRemoved(known.Name) {
 		return true
 	}
 
@@ -47,7 +47,7 @@ func (g Group) isReturning(known ag.KnownReplica, ordinal int) bool {
 	recorded := len(g.Memory.Replicas)
 	isNewToGroup := g.Memory.Initialized && recorded > 0 && ordinal >= recorded
 
-	return known.Returning || isNewToGroup
+	return known.MayHaveOldVolume || isNewToGroup
 }
 
 // findUnrecordedReplicas returns the replicas from firstOrdinal up to the highest one that a server's configuration or
@@ -75,7 +75,7 @@ func (g Group) findUnrecordedReplicas(firstOrdinal int) []ag.KnownReplica {
 			candidate.Mode = configured.Mode
 			candidate.Readable = configured.Readable
 			throughLastFound = len(candidates) + 1
-		case source == nil && g.Authority.Rule.Has(candidate.Name):
+		case source == nil && g.Authority.CommitRule.Has(candidate.Name):
 			candidate.Mode = ag.ModeSynchronous
 			throughLastFound = len(candidates) + 1
 		}
@@ -120,11 +120,11 @@ func (g Group) ReplicaToAwaitBefore(newcomer *ag.Replica) string {
 // configuration.
 func (g Group) isCatchingUp(replica *ag.Replica, configured *ag.ConfiguredReplica) bool {
 	lacksCopy := isConnected(replica) &&
-		slices.ContainsFunc(replica.Remote.Databases, func(db ag.Database) bool { return !db.Joined })
+		slices.ContainsFunc(replica.SeenByPrimary.Databases, func(db ag.Database) bool { return !db.Joined })
 	hasNotJoined := replica.Local.Role == ag.RoleNone || lacksCopy
 	isStillAsynchronous := configured.Mode == ag.ModeAsynchronous && replica.Mode == ag.ModeSynchronous
 
-	return hasNotJoined || g.Memory.Returning(replica.Name) || isStillAsynchronous
+	return hasNotJoined || g.Memory.MayHaveOldVolume(replica.Name) || isStillAsynchronous
 }
 
 // NextReplicaToAdd returns the lowest replica that the primary has yet to add to a group with databases, or "".
@@ -135,7 +135,7 @@ func (g Group) NextReplicaToAdd() string {
 
 	for i := range g.Snapshot.Replicas {
 		name := g.Snapshot.Replicas[i].Name
-		if g.Primary.IsMissingFromConfiguration(name) && !g.Policy.Leaves(name) {
+		if g.Primary.IsMissingFromConfiguration(name) && !g.Policy.IsBeingRemoved(name) {
 			return name
 		}
 	}

@@ -70,7 +70,7 @@ func (g Group) nextReplicaToRemove() *ag.Replica {
 	var highest, down, witness *ag.Replica
 	for i := range g.Snapshot.Replicas {
 		replica := &g.Snapshot.Replicas[i]
-		if !g.Policy.Leaves(replica.Name) {
+		if !g.Policy.IsBeingRemoved(replica.Name) {
 			continue
 		}
 
@@ -86,7 +86,7 @@ func (g Group) nextReplicaToRemove() *ag.Replica {
 
 		inConfiguration := !g.Primary.IsMissingFromConfiguration(replica.Name)
 		switch {
-		case !isUp(replica) && (inConfiguration || g.Authority.Rule.Has(replica.Name)):
+		case !isUp(replica) && (inConfiguration || g.Authority.CommitRule.Has(replica.Name)):
 			down = replica
 		case replica.Mode == ag.ModeConfigurationOnly && inConfiguration:
 			witness = replica
@@ -126,7 +126,7 @@ func (g Group) nextStepFor(leaving *ag.Replica) Removal {
 		return Removal{Step: Unlabel, Text: "taking it out of the Services"}
 	case configured != nil && configured.Mode == ag.ModeSynchronous:
 		return g.stepForSynchronousReplica(leaving)
-	case g.Authority.Rule.Has(leaving.Name):
+	case g.Authority.CommitRule.Has(leaving.Name):
 		return Removal{Step: LeaveCommitRule, Text: "recording that commits do not wait for it"}
 	case configured != nil && configured.Mode == ag.ModeConfigurationOnly && g.countSynchronousReplicas() < 2:
 		return blockedRemoval("%s. To continue, %s", LoneWitness, AddVoter)
@@ -143,7 +143,7 @@ func (g Group) nextStepFor(leaving *ag.Replica) Removal {
 // fewer synchronous secondaries than commits need, so the number of required secondaries is lowered first.
 func (g Group) stepForSynchronousReplica(leaving *ag.Replica) Removal {
 	remainingSecondaries := g.countSynchronousReplicas() - 2 // The primary and the leaving replica do not count.
-	hasWitness := slices.ContainsFunc(g.Primary.Local.Configured, func(configured ag.ConfiguredReplica) bool {
+	hasWitness := slices.ContainsFunc(g.Primary.Local.ConfiguredReplicas, func(configured ag.ConfiguredReplica) bool {
 		return configured.Mode == ag.ModeConfigurationOnly
 	})
 
@@ -155,7 +155,7 @@ func (g Group) stepForSynchronousReplica(leaving *ag.Replica) Removal {
 	}
 
 	if g.Primary.Local.RequiredToCommit > remainingSecondaries {
-		if !g.Policy.External {
+		if !g.Policy.IsClusterTypeExternal {
 			return Removal{
 				Step:     LowerRequired,
 				Required: remainingSecondaries,
@@ -176,7 +176,7 @@ func (g Group) stepForSynchronousReplica(leaving *ag.Replica) Removal {
 // countSynchronousReplicas counts the synchronous replicas in the primary's configuration, including the primary.
 func (g Group) countSynchronousReplicas() int32 {
 	var count int32
-	for _, configured := range g.Primary.Local.Configured {
+	for _, configured := range g.Primary.Local.ConfiguredReplicas {
 		if configured.Mode == ag.ModeSynchronous {
 			count++
 		}
@@ -240,16 +240,16 @@ func (g Group) whyReplicaMustStay(leaving *ag.Replica) Removal {
 func (g Group) whyMayHaveOwnCommits(leaving *ag.Replica) Removal {
 	authority := g.Authority
 
-	isUnfenced := slices.ContainsFunc(authority.Unfenced, func(grant ag.Grant) bool {
+	isUnfenced := slices.ContainsFunc(authority.UnfencedGrants, func(grant ag.Grant) bool {
 		return grant.Run.Replica == leaving.Name
 	})
 	if isUnfenced {
 		return Removal{Text: "waiting for proof that it no longer accepts writes as a former primary"}
 	}
 
-	mayHaveLostCommits := authority.Notes != nil && slices.Contains(authority.Notes.MayHoldMore, leaving.Name)
+	mayHaveLostCommits := authority.Notes != nil && slices.Contains(authority.Notes.LostCommitHolders, leaving.Name)
 	mayHaveBeenPrimary := slices.Contains(authority.MaybePrimary, leaving.Name)
-	wasPromotedManually := slices.ContainsFunc(authority.Manual, func(promotion ag.ManualPromotion) bool {
+	wasPromotedManually := slices.ContainsFunc(authority.ManualPromotions, func(promotion ag.ManualPromotion) bool {
 		return promotion.Replica == leaving.Name
 	})
 
@@ -284,7 +284,7 @@ func (g Group) isOnlyCopy(db ag.UserDatabase) bool {
 		return onPrimary.Name == db.Name
 	})
 
-	return !db.Grouped && db.State != ag.DatabaseRestoring && !groupHasName
+	return !db.InGroup && db.State != ag.DatabaseRestoring && !groupHasName
 }
 
 // whyNotChangeConfiguration returns why the group's configuration must not change now. Every synchronous replica that
@@ -293,7 +293,7 @@ func (g Group) whyNotChangeConfiguration() Removal {
 	primary := g.Primary
 
 	isPrimaryStopping := primary.Pod.Terminating || primary.Fenced
-	isChangeInProgress := primary.Local.CommitPendingFor > 0 || len(g.Authority.Unfenced) > 0
+	isChangeInProgress := primary.Local.CommitPendingFor > 0 || len(g.Authority.UnfencedGrants) > 0
 	if isPrimaryStopping || isChangeInProgress {
 		return Removal{Text: "waiting for a change on primary " + primary.Name + " to complete"}
 	}
@@ -314,7 +314,7 @@ func (g Group) IsNeededAsSubstitute(replica *ag.Replica) bool {
 	wasMadeAsynchronous := replica.Mode == ag.ModeSynchronous &&
 		configured != nil &&
 		configured.Mode == ag.ModeAsynchronous
-	if !g.Policy.Leaves(replica.Name) || !wasMadeAsynchronous {
+	if !g.Policy.IsBeingRemoved(replica.Name) || !wasMadeAsynchronous {
 		return false
 	}
 
@@ -340,7 +340,7 @@ func (g Group) lacksSecondVoter() bool {
 			replica.Local.Responded()
 	}
 
-	return g.Policy.External &&
+	return g.Policy.IsClusterTypeExternal &&
 		g.Primary.Local.RequiredToCommit > 0 &&
 		!slices.ContainsFunc(g.Snapshot.Replicas, isRespondingVoter)
 }
@@ -356,7 +356,7 @@ func (g Group) isVoter(replica *ag.Replica) bool {
 func (g Group) waitForStayingReplicas() Removal {
 	for i := range g.Snapshot.Replicas {
 		replica := &g.Snapshot.Replicas[i]
-		if replica == g.Primary || g.Policy.Leaves(replica.Name) || replica.Mode != ag.ModeSynchronous {
+		if replica == g.Primary || g.Policy.IsBeingRemoved(replica.Name) || replica.Mode != ag.ModeSynchronous {
 			continue
 		}
 
@@ -387,7 +387,7 @@ func (g Group) whyNoQuorum() Removal {
 	}
 
 	majority := voters/2 + 1
-	if g.Policy.External && voters > 2 && votersUp < majority {
+	if g.Policy.IsClusterTypeExternal && voters > 2 && votersUp < majority {
 		return blockedRemoval("a change of the group needs %d of %d replicas, and %d are up. Bring replicas back: %s",
 			majority, voters, votersUp, g.Policy.Commands().Status())
 	}

@@ -15,13 +15,13 @@ import (
 // group is healthy, has n synchronous replicas of which the first stay, and g-0 as its primary.
 func group(n, stay int) *scaling.Group {
 	g := &scaling.Group{
-		Policy: ag.Policy{Name: "g", External: true, Generation: 9},
+		Policy: ag.Policy{Name: "g", IsClusterTypeExternal: true, Generation: 9},
 		Memory: ag.Memory{Initialized: true},
 		Authority: ag.Authority{
-			Exists: true,
-			Holder: ag.Run{Replica: "g-0"},
-			Notes:  &ag.Notes{},
-			Rule:   ag.CommitRule{K: 1},
+			Exists:     true,
+			Holder:     ag.Run{Replica: "g-0"},
+			Notes:      &ag.Notes{},
+			CommitRule: ag.CommitRule{RequiredSecondaries: 1},
 		},
 	}
 
@@ -33,9 +33,9 @@ func group(n, stay int) *scaling.Group {
 	for i := range n {
 		name := fmt.Sprintf("g-%d", i)
 		copies := []ag.Database{{Name: "app", Joined: true, Sync: ag.SyncSynchronized}}
-		g.Policy.Replicas = append(g.Policy.Replicas, ag.ReplicaPolicy{Name: name, Leaves: i >= stay})
-		g.Policy.Known = append(g.Policy.Known, ag.KnownReplica{Name: name, Mode: ag.ModeSynchronous})
-		g.Authority.Rule.Set = append(g.Authority.Rule.Set, ag.Member{Replica: name})
+		g.Policy.Replicas = append(g.Policy.Replicas, ag.ReplicaPolicy{Name: name, IsBeingRemoved: i >= stay})
+		g.Policy.KnownReplicas = append(g.Policy.KnownReplicas, ag.KnownReplica{Name: name, Mode: ag.ModeSynchronous})
+		g.Authority.CommitRule.Members = append(g.Authority.CommitRule.Members, ag.Member{Replica: name})
 		g.Snapshot.Replicas = append(g.Snapshot.Replicas, ag.Replica{
 			Name:    name,
 			Ordinal: i,
@@ -43,18 +43,18 @@ func group(n, stay int) *scaling.Group {
 			Pod:     ag.Pod{Exists: true},
 			Manager: ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.ManagerLevel},
 			Local: ag.Local{
-				Reach:            ag.ReachOK,
-				Role:             ag.RoleSecondary,
-				Sequence:         5,
-				RequiredToCommit: 1,
-				Configured:       slices.Clone(configured),
-				Databases:        copies,
+				Reach:              ag.ReachOK,
+				Role:               ag.RoleSecondary,
+				Sequence:           5,
+				RequiredToCommit:   1,
+				ConfiguredReplicas: slices.Clone(configured),
+				Databases:          copies,
 			},
-			Remote: &ag.Remote{Connected: true, Databases: slices.Clone(copies)},
+			SeenByPrimary: &ag.Remote{Connected: true, Databases: slices.Clone(copies)},
 		})
 	}
 
-	g.Memory.Replicas = slices.Clone(g.Policy.Known)
+	g.Memory.Replicas = slices.Clone(g.Policy.KnownReplicas)
 	g.Primary = &g.Snapshot.Replicas[0]
 	g.Primary.Local.Role = ag.RolePrimary
 
@@ -68,15 +68,15 @@ func died(g *scaling.Group, i int) { at(g, i).Local = ag.Local{Reach: ag.ReachTi
 
 // witnessSecond makes g-1 a witness.
 func witnessSecond(g *scaling.Group) {
-	at(g, 1).Mode, g.Primary.Local.Configured[1].Mode = ag.ModeConfigurationOnly, ag.ModeConfigurationOnly
-	g.Authority.Rule.Set = slices.Delete(g.Authority.Rule.Set, 1, 2)
+	at(g, 1).Mode, g.Primary.Local.ConfiguredReplicas[1].Mode = ag.ModeConfigurationOnly, ag.ModeConfigurationOnly
+	g.Authority.CommitRule.Members = slices.Delete(g.Authority.CommitRule.Members, 1, 2)
 }
 
 // removeLast takes the highest replica out of the record and the primary's configuration.
 func removeLast(g *scaling.Group) {
 	n := len(g.Snapshot.Replicas) - 1
-	g.Authority.Rule.Set, g.Primary.Local.Configured, at(g, n).Remote = g.Authority.Rule.Set[:n],
-		g.Primary.Local.Configured[:n], nil
+	g.Authority.CommitRule.Members, g.Primary.Local.ConfiguredReplicas, at(g, n).SeenByPrimary = g.Authority.CommitRule.Members[:n],
+		g.Primary.Local.ConfiguredReplicas[:n], nil
 }
 
 func TestNext(t *testing.T) {
@@ -139,7 +139,7 @@ func TestNext(t *testing.T) {
 		"recorded": {
 			n:       3,
 			stay:    2,
-			change:  func(g G) { g.Primary.Local.Configured[2].Mode = ag.ModeAsynchronous },
+			change:  func(g G) { g.Primary.Local.ConfiguredReplicas[2].Mode = ag.ModeAsynchronous },
 			replica: "g-2",
 			step:    scaling.LeaveCommitRule,
 			blocked: "",
@@ -148,8 +148,8 @@ func TestNext(t *testing.T) {
 			n:    3,
 			stay: 2,
 			change: func(g G) {
-				g.Primary.Local.Configured[2].Mode = ag.ModeAsynchronous
-				g.Authority.Rule.Set = g.Authority.Rule.Set[:2]
+				g.Primary.Local.ConfiguredReplicas[2].Mode = ag.ModeAsynchronous
+				g.Authority.CommitRule.Members = g.Authority.CommitRule.Members[:2]
 			},
 			replica: "g-2",
 			step:    scaling.Remove,
@@ -190,7 +190,7 @@ func TestNext(t *testing.T) {
 		"not fenced": {
 			n:       3,
 			stay:    2,
-			change:  func(g G) { g.Authority.Unfenced = []ag.Grant{{Run: ag.Run{Replica: "g-2"}}} },
+			change:  func(g G) { g.Authority.UnfencedGrants = []ag.Grant{{Run: ag.Run{Replica: "g-2"}}} },
 			replica: "g-2",
 			step:    scaling.Wait,
 			blocked: "",
@@ -198,7 +198,7 @@ func TestNext(t *testing.T) {
 		"may hold more": {
 			n:       3,
 			stay:    2,
-			change:  func(g G) { g.Authority.Notes.MayHoldMore = []string{"g-2"} },
+			change:  func(g G) { g.Authority.Notes.LostCommitHolders = []string{"g-2"} },
 			replica: "g-2",
 			step:    scaling.Wait,
 			blocked: "reinit g g-2",
@@ -270,7 +270,7 @@ func TestNext(t *testing.T) {
 		"one that stays is behind": {
 			n:       3,
 			stay:    2,
-			change:  func(g G) { at(g, 1).Remote.Databases[0].Sync = ag.SyncSynchronizing },
+			change:  func(g G) { at(g, 1).SeenByPrimary.Databases[0].Sync = ag.SyncSynchronizing },
 			replica: "g-2",
 			step:    scaling.Wait,
 			blocked: "",
@@ -311,8 +311,8 @@ func TestNext(t *testing.T) {
 			n:    3,
 			stay: 1,
 			change: func(g G) {
-				g.Primary.Local.Configured[2].Mode = ag.ModeConfigurationOnly
-				g.Authority.Rule.Set = g.Authority.Rule.Set[:2]
+				g.Primary.Local.ConfiguredReplicas[2].Mode = ag.ModeConfigurationOnly
+				g.Authority.CommitRule.Members = g.Authority.CommitRule.Members[:2]
 				died(g, 1)
 			},
 			replica: "g-1",
@@ -346,7 +346,7 @@ func TestNext(t *testing.T) {
 		"a pair without a Lease": {
 			n:       2,
 			stay:    1,
-			change:  func(g G) { g.Policy.External = false },
+			change:  func(g G) { g.Policy.IsClusterTypeExternal = false },
 			replica: "g-1",
 			step:    scaling.LowerRequired,
 			blocked: "",
@@ -375,7 +375,7 @@ func TestNext(t *testing.T) {
 // shorten leaves policy, memory and snapshot with the first replicas, as after the loss of the status.
 func shorten(g *scaling.Group, n int) {
 	g.Policy.Replicas = g.Policy.Replicas[:n]
-	g.Policy.Known = g.Policy.Known[:n]
+	g.Policy.KnownReplicas = g.Policy.KnownReplicas[:n]
 	g.Memory.Replicas = nil
 	g.Snapshot.Replicas = g.Snapshot.Replicas[:n]
 }
@@ -408,7 +408,7 @@ func TestKnown_FindsReplicasThatTheStatusHasLost(t *testing.T) {
 			change: func(g *scaling.Group) {
 				g.Primary = nil
 				g.Authority = ag.Authority{}
-				at(g, 0).Local.Sequence, at(g, 0).Local.Configured = 8, at(g, 0).Local.Configured[:1]
+				at(g, 0).Local.Sequence, at(g, 0).Local.ConfiguredReplicas = 8, at(g, 0).Local.ConfiguredReplicas[:1]
 			},
 			want: 2,
 		},
@@ -434,12 +434,12 @@ func TestGone_NeedsThePrimaryAndTheLease(t *testing.T) {
 		t.Error("gone although the primary lists it")
 	}
 
-	g.Primary.Local.Configured = g.Primary.Local.Configured[:2]
+	g.Primary.Local.ConfiguredReplicas = g.Primary.Local.ConfiguredReplicas[:2]
 	if g.IsRemoved("g-2") {
 		t.Error("gone although the Lease records it")
 	}
 
-	g.Authority.Rule.Set = g.Authority.Rule.Set[:2]
+	g.Authority.CommitRule.Members = g.Authority.CommitRule.Members[:2]
 	if !g.IsRemoved("g-2") {
 		t.Error("not gone")
 	}
@@ -454,15 +454,15 @@ func TestAReplicaReturnsUntilItFollowsAndHoldsUpTheNext(t *testing.T) {
 	t.Parallel()
 	g := group(3, 3)
 
-	g.Memory.Replicas, at(g, 1).Remote.Databases[0].Sync = g.Memory.Replicas[:1], ag.SyncNotSynchronizing
+	g.Memory.Replicas, at(g, 1).SeenByPrimary.Databases[0].Sync = g.Memory.Replicas[:1], ag.SyncNotSynchronizing
 	g.Memory.Replicas = g.KnownReplicas()
-	if !g.Memory.Returning("g-1") || g.ReplicaToAwaitBefore(at(g, 2)) != "g-1" {
+	if !g.Memory.MayHaveOldVolume("g-1") || g.ReplicaToAwaitBefore(at(g, 2)) != "g-1" {
 		t.Errorf("before it follows: %+v", g.Memory.Replicas)
 	}
 
-	g.Policy.Known, at(g, 1).Remote.Databases[0].Sync = g.Memory.Replicas, ag.SyncSynchronized
+	g.Policy.KnownReplicas, at(g, 1).SeenByPrimary.Databases[0].Sync = g.Memory.Replicas, ag.SyncSynchronized
 	g.Memory.Replicas = g.KnownReplicas()
-	if g.Memory.Returning("g-1") || g.ReplicaToAwaitBefore(at(g, 2)) != "" {
+	if g.Memory.MayHaveOldVolume("g-1") || g.ReplicaToAwaitBefore(at(g, 2)) != "" {
 		t.Errorf("after it: %+v", g.Memory.Replicas)
 	}
 }
@@ -472,7 +472,7 @@ func TestStandsIn(t *testing.T) {
 	type G = *scaling.Group
 
 	pair := func(g G) {
-		at(g, 2).Mode, g.Primary.Local.Configured[2].Mode = ag.ModeAsynchronous, ag.ModeAsynchronous
+		at(g, 2).Mode, g.Primary.Local.ConfiguredReplicas[2].Mode = ag.ModeAsynchronous, ag.ModeAsynchronous
 	}
 	for name, c := range map[string]struct {
 		change func(G)
@@ -500,7 +500,7 @@ func TestStandsIn(t *testing.T) {
 		"it is out of the group": {change: func(g G) { died(g, 1); removeLast(g) }, want: false},
 	} {
 		g := group(4, 3)
-		g.Primary.Local.Configured[3].Mode = ag.ModeAsynchronous
+		g.Primary.Local.ConfiguredReplicas[3].Mode = ag.ModeAsynchronous
 		if c.change(g); g.IsNeededAsSubstitute(at(g, 3)) != c.want {
 			t.Errorf("%s: want %t", name, c.want)
 		}

@@ -57,7 +57,7 @@ func (g Group) mayLoseFiles(replica *ag.Replica) bool {
 func (g Group) awaitConsentForFiles(replica *ag.Replica) Removal {
 	staying := 0
 	for _, policy := range g.Policy.Replicas {
-		if !policy.Leaves {
+		if !policy.IsBeingRemoved {
 			staying++
 		}
 	}

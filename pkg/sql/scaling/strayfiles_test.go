@@ -28,7 +28,7 @@ func TestRemoval_LosesFilesOnlyWithAConsent(t *testing.T) {
 		},
 		"with the consent":    {change: func(g *scaling.Group) { g.Policy.Replicas[2].MayLoseFiles = true }},
 		"no stray files":      {change: func(g *scaling.Group) { at(g, 2).Manager.StrayFiles = nil }},
-		"only grouped copies": {change: func(g *scaling.Group) { at(g, 2).Local.UserDatabases[0].Grouped = true }},
+		"only grouped copies": {change: func(g *scaling.Group) { at(g, 2).Local.UserDatabases[0].InGroup = true }},
 		"the replica is gone": {change: func(g *scaling.Group) {
 			died(g, 2)
 			at(g, 2).Manager.Reach = ag.ReachTimeout

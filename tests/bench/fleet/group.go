@@ -244,7 +244,7 @@ func (g *group) standIn(ctx context.Context) error {
 	var containers []*container
 	for _, p := range g.pods() {
 		c := p.current.Load()
-		if c == nil || c.loops.Handler().Status(ctx).MeasuredAgo > c.config.Timing.AG().Renew {
+		if c == nil || c.loops.Handler().Status(ctx).MeasuredAgo > c.config.Timing.AG().RenewInterval {
 			return fmt.Errorf("%s has no recent reading of its server", p.Name)
 		}
 

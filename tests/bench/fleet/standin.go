@@ -68,7 +68,7 @@ func (c *container) keepLeases(ctx context.Context, g *group) error {
 	}
 
 	defer conn.Close()
-	every := c.config.Timing.AG().Renew
+	every := c.config.Timing.AG().RenewInterval
 	l := &coordinationv1.Lease{}
 	// Groups that become stand-ins together must not renew together, so the second renewal comes early by chance.
 	for wait := rand.N(every); ; wait = every {
@@ -115,7 +115,7 @@ func (c *container) renewLease(ctx context.Context, l *coordinationv1.Lease) err
 }
 
 func (c *container) renewWriteLease(ctx context.Context, conn mssql.Conn) error {
-	valid := c.config.Timing.AG().L
+	valid := c.config.Timing.AG().WriteLease
 	ctx, cancel := context.WithTimeout(ctx, valid)
 	defer cancel()
 

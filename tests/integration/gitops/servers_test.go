@@ -65,7 +65,7 @@ func losePod(f *facts) {
 }
 
 func fallBehind(f *facts) {
-	f.Report.Snapshot.Replicas[2].Remote.Databases[0].Sync = ag.SyncNotSynchronizing
+	f.Report.Snapshot.Replicas[2].SeenByPrimary.Databases[0].Sync = ag.SyncNotSynchronizing
 }
 
 func block(f *facts) {

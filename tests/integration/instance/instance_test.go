@@ -382,7 +382,7 @@ func (c *container) primary() mssql.Conn {
 	now := c.api.record()
 	now.Operation = nil
 	now.LastPrimary = replica
-	now.Rule = ag.CommitRule{Number: 1, Set: []ag.Member{{Replica: replica}}}
+	now.CommitRule = ag.CommitRule{Number: 1, Members: []ag.Member{{Replica: replica}}}
 	c.api.put(c.t, now)
 	before := c.api.renewed()
 	c.eventually("the grant is used", func() bool { return c.api.renewed() > before })

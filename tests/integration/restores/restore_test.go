@@ -206,7 +206,7 @@ func TestRestore_LeavesWhatTheOutcomeSays(t *testing.T) {
 		}
 	}
 
-	if got := w.Objects.Get().Restores.Names(); !slices.Equal(got.Beside, []string{"Beside"}) ||
+	if got := w.Objects.Get().Restores.Names(); !slices.Equal(got.InspectionCopies, []string{"Beside"}) ||
 		!slices.Equal(got.Running, []string{"Copy"}) {
 		t.Errorf("the manager reports %+v", got)
 	}
@@ -464,7 +464,7 @@ func TestRestore_ReportsAllObstaclesTogether(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, ".L")
 	w.Disk.Limit.Store(&spool.Space{Total: 1 << 30, Free: 1 << 20})
-	w.Others = []objectsync.PeerReport{{Replica: "ag1-1", PeerDatabase: ag.PeerDatabase{Name: "copy", Opens: true}}}
+	w.Others = []objectsync.PeerReport{{Replica: "ag1-1", PeerDatabase: ag.PeerDatabase{Name: "copy", IsUsable: true}}}
 	wants(t, w.Restore(w.task(0, "copy")), ag.TaskRefused, "ag1-1 has a database copy",
 		"1.0MB are free", "kubectl mssql resize ag1")
 	w.Others = nil

@@ -17,10 +17,10 @@ func TestPlan_NamesTheDatabasesThatDoNotOpenOnAForcedTarget(t *testing.T) {
 	r.Memory.Certificates = ag.Certificates{
 		{
 			CertificateNeed: ag.CertificateNeed{
-				Thumbprint: "AA",
-				Database:   "crm",
-				Others:     []string{"orders"},
-				Grouped:    true,
+				Thumbprint:     "AA",
+				Database:       "crm",
+				OtherDatabases: []string{"orders"},
+				InGroup:        true,
 			},
 			Holders: []string{"a-0", "a-2"},
 		},

@@ -169,9 +169,9 @@ func overwriteStatus(group *v1alpha1.SQLServerAvailabilityGroup, report agops.Re
 
 		for _, d := range report.Decision.Readiness {
 			if d.Replica == x.Name {
-				out.FailoverReady = d.Ready
+				out.FailoverReady = d.CanBePromoted
 				out.FailoverRefusal = d.Message
-				if d.Rule != "" && !d.Ready {
+				if d.Rule != "" && !d.CanBePromoted {
 					out.FailoverRefusal = string(d.Rule) + ": " + d.Message
 				}
 			}

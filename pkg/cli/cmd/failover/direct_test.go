@@ -140,7 +140,7 @@ func seen(primary string, roles ...ag.Role) agops.Report {
 		x.Local.Sequence = 9
 		r.Snapshot.Replicas = append(r.Snapshot.Replicas, x)
 		if x.Name != primary {
-			r.Decision.Readiness = append(r.Decision.Readiness, ag.Readiness{Replica: x.Name, Ready: true})
+			r.Decision.Readiness = append(r.Decision.Readiness, ag.Readiness{Replica: x.Name, CanBePromoted: true})
 		}
 	}
 

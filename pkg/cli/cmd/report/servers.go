@@ -88,7 +88,7 @@ func (g *gatherer) addServerState(ctx context.Context) {
 		wg.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, serverTimeout)
 			defer cancel()
-			g.addQueryResults(ctx, system, key, observed.Policy.Group, replica)
+			g.addQueryResults(ctx, system, key, observed.Policy.GroupName, replica)
 		})
 	}
 

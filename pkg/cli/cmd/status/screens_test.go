@@ -121,10 +121,10 @@ func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 				Holder:      ag.Run{Replica: "sales-0", PodUID: "u"},
 				Epoch:       7,
 				LastPrimary: "sales-0",
-				Rule: ag.CommitRule{
-					Number: 3,
-					K:      1,
-					Set:    []ag.Member{{Replica: "sales-0"}, {Replica: "sales-1"}, {Replica: "sales-2"}},
+				CommitRule: ag.CommitRule{
+					Number:              3,
+					RequiredSecondaries: 1,
+					Members:             []ag.Member{{Replica: "sales-0"}, {Replica: "sales-1"}, {Replica: "sales-2"}},
 				},
 			},
 		},
@@ -382,7 +382,7 @@ func blockedScreen() status.Input {
 		LastTransitionTime: ago(5 * time.Minute),
 	})
 	st.CommitRule.K = 0
-	in.Lease.Authority.Rule.K = 0
+	in.Lease.Authority.CommitRule.RequiredSecondaries = 0
 	st.ReplicaStatuses[0] = v1alpha1.ReplicaStatus{
 		Name:             "sales-0",
 		State:            "lost",

@@ -115,5 +115,7 @@ func (w *Watcher) wasOnlyRenewed(key ag.Key, live *coordinationv1.Lease) bool {
 	defer w.mu.Unlock()
 	l := w.leases[key]
 
-	return l != nil && kubestore.DiffersOnlyByRenewals(l.overdue, record) && record.Renewals != l.overdue.Renewals
+	return l != nil &&
+		kubestore.DiffersOnlyByRenewals(l.overdue, record) &&
+		record.RenewalStamp != l.overdue.RenewalStamp
 }

@@ -25,7 +25,7 @@ type fakeWitness struct {
 func (f *fakeWitness) NoteLeaseEvent(a ag.Authority) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.sighted = append(f.sighted, a.AGUID+" "+a.Renewals)
+	f.sighted = append(f.sighted, a.AGUID+" "+a.RenewalStamp)
 }
 
 func (f *fakeWitness) ReadRecord(_ context.Context, key ag.Key) error {

@@ -102,7 +102,7 @@ func (p Pass) isUrgent() bool {
 	}
 
 	watch := &p.Report.Decision.Watch
-	if p.Operation() != nil || watch.Isolated != 0 || watch.Drain.Replica != "" {
+	if p.Operation() != nil || watch.IsolatedSince != 0 || watch.Drain.Replica != "" {
 		return true
 	}
 
@@ -121,7 +121,7 @@ func (p Pass) isPrimaryOnlySlow() bool {
 
 	overdueAfter := leaseOverdue(p.Group)
 	watch := &p.Report.Decision.Watch
-	unchangedFor := watch.Reads.Last - watch.Seen
+	unchangedFor := watch.Reads.Last - watch.RenewalSeenAt
 
 	return overdueAfter == 0 || unchangedFor < longOverdueFactor*overdueAfter
 }

@@ -150,7 +150,7 @@ func TestAdmit_AGroupWhoseClientsWaitNeedsNoTurn(t *testing.T) {
 		return func(p *Pass) {
 			p.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: reach}
 			p.Report.Memory.PrimaryFailure = &ag.Failure{}
-			p.Report.Decision.Watch.Reads.Last = p.Report.Decision.Watch.Seen + unrenewed
+			p.Report.Decision.Watch.Reads.Last = p.Report.Decision.Watch.RenewalSeenAt + unrenewed
 		}
 	}
 	for name, c := range map[string]struct {
@@ -177,7 +177,7 @@ func TestAdmit_AGroupWhoseClientsWaitNeedsNoTurn(t *testing.T) {
 			want: true,
 		},
 		"the primary is cut off": {
-			change: func(p *Pass) { lost(ag.ReachTimeout, 0)(p); p.Report.Decision.Watch.Isolated = 1 },
+			change: func(p *Pass) { lost(ag.ReachTimeout, 0)(p); p.Report.Decision.Watch.IsolatedSince = 1 },
 			want:   true,
 		},
 		"its node is being drained": {

@@ -156,7 +156,7 @@ func (f facts) whyUnknown() string {
 func (f facts) hasGroupDatabaseToBackUp(replica *ag.Replica) bool {
 	return slices.ContainsFunc(replica.Local.UserDatabases, func(database ag.UserDatabase) bool {
 		isThisDatabase := func(name string) bool { return strings.EqualFold(name, database.Name) }
-		return database.Grouped && !slices.ContainsFunc(f.Policy.Excluded, isThisDatabase)
+		return database.InGroup && !slices.ContainsFunc(f.Policy.Excluded, isThisDatabase)
 	})
 }
 

@@ -36,7 +36,7 @@ func backedUp() facts {
 		}
 	}
 
-	f.Replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", Grouped: true}}
+	f.Replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", InGroup: true}}
 	f.of(0).Databases, f.of(0).LastFull = 1, now.Add(-time.Hour)
 
 	return f

@@ -76,7 +76,7 @@ func (f facts) summaryOf(replica *ag.Replica) *backup.Summary {
 
 	isInGroup := func(name string) bool {
 		return slices.ContainsFunc(primary.Local.UserDatabases, func(database ag.UserDatabase) bool {
-			return database.Grouped && database.Name == name
+			return database.InGroup && database.Name == name
 		})
 	}
 

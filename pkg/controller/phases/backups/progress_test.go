@@ -56,7 +56,7 @@ func TestARequestGoesToTheManagersThatHaveItsDatabases(t *testing.T) {
 
 		p := requested(database)
 		f.of(2).Databases, f.Replicas[2].Local.UserDatabases = 1, []ag.UserDatabase{
-			{Name: "orders", Grouped: true},
+			{Name: "orders", InGroup: true},
 			{Name: "local"},
 		}
 		if got := p.round(f, ag.TaskRunning); !slices.Equal(got, want) {

@@ -128,7 +128,7 @@ func (f facts) judgeEncryption() scope.Encryption {
 // isWantedCertificate reports whether a certificate exists, is not being replaced, and is the one in the user's Secret
 // if the spec names one.
 func (f facts) isWantedCertificate(thumbprint string) bool {
-	if thumbprint == "" || thumbprint == f.policy.Replace {
+	if thumbprint == "" || thumbprint == f.policy.CertificateToReplace {
 		return false
 	}
 
@@ -222,7 +222,7 @@ func (f facts) meanwhileSuffix() string {
 // checkProgress returns what is not yet encrypted with the approved certificate: first databases, then backups.
 func (f facts) checkProgress() obstacle {
 	report := f.primary.Manager.Encryption
-	if report == nil || report.Policy != f.policy.Digest() {
+	if report == nil || report.PolicyDigest != f.policy.Digest() {
 		return inProgress("%s has not checked its databases yet", f.primary.Name)
 	}
 
@@ -251,7 +251,7 @@ func (f facts) checkProgress() obstacle {
 // returns "" if there is no such database, or if the rotation itself is blocked.
 func (f facts) certificateUse() string {
 	report := f.primary.Manager.Encryption
-	if report == nil || report.Policy != f.policy.Digest() || report.BlockedWithoutKey == 0 {
+	if report == nil || report.PolicyDigest != f.policy.Digest() || report.BlockedWithoutKey == 0 {
 		return ""
 	}
 

@@ -21,7 +21,7 @@ func statusAfter(report ag.Encryption) (v1alpha1.EncryptionStatus, metav1.Condit
 	view := server.Of(instance)
 
 	policy := ag.EncryptionPolicy{Databases: instance.Spec.Encryption.Databases, FromSecret: true, Certificate: "AA"}
-	report.Policy = policy.Digest()
+	report.PolicyDigest = policy.Digest()
 
 	primary := &ag.Replica{}
 	primary.Manager = ag.ManagerStatus{
@@ -117,7 +117,7 @@ func TestFill_ForgetsSinceWhenAllIsEncryptedOnlyForABackupThatIsKnownToBePlain(t
 			Reach:      ag.ReachOK,
 			Level:      ag.ManagerLevel,
 			Keys:       &ag.Keys{Newest: ag.NewestCertificate{Thumbprint: "AA"}},
-			Encryption: &ag.Encryption{Policy: f.policy.Digest()},
+			Encryption: &ag.Encryption{PolicyDigest: f.policy.Digest()},
 			Archive:    &backup.Summary{Known: true, Place: f.backup.Policy.Store.Digest(), Encryption: c.report},
 		}
 

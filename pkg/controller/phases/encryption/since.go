@@ -23,8 +23,8 @@ func (f facts) wroteUnencrypted() bool {
 	}
 
 	report := cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{})
-	if report.Plain != nil {
-		return *report.Plain > 0
+	if report.Unencrypted != nil {
+		return *report.Unencrypted > 0
 	}
 
 	// An instance manager of release 0.4.0 does not say which of its pending databases are encrypted.

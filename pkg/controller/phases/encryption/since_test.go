@@ -121,14 +121,14 @@ func TestSince_MovesOnlyIfSomethingUnencryptedWasWritten(t *testing.T) {
 			encryptsBackups: true,
 			change: func(s *encryptedServer) {
 				s.backups = backup.Encryption{Certificate: "AA", Plain: 1, Unread: 1}
-				s.tde = ag.Encryption{Pending: pending, Plain: new(1)}
+				s.tde = ag.Encryption{Pending: pending, Unencrypted: new(1)}
 			},
 		},
 		"an encrypted database is pending": {
-			change: func(s *encryptedServer) { s.tde = ag.Encryption{Pending: pending, Plain: new(0)} },
+			change: func(s *encryptedServer) { s.tde = ag.Encryption{Pending: pending, Unencrypted: new(0)} },
 		},
 		"an unencrypted database is pending": {
-			change: func(s *encryptedServer) { s.tde = ag.Encryption{Pending: pending, Plain: new(1)} },
+			change: func(s *encryptedServer) { s.tde = ag.Encryption{Pending: pending, Unencrypted: new(1)} },
 			moves:  true,
 		},
 		"an older instance manager has a pending database": {

@@ -52,14 +52,14 @@ func newWorld(t *testing.T) *world {
 	w.group, _, w.report = statustest.HealthyGroup()
 	size := &v1alpha1.VolumeSpec{Size: resource.MustParse("1Gi")}
 	w.group.Spec.Storage.Volumes = &v1alpha1.VolumesSpec{Log: size, TempDB: size}
-	w.report.Authority.Notes = &ag.Notes{Term: ag.EpochInfo{Epoch: w.report.Authority.Epoch}}
+	w.report.Authority.Notes = &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: w.report.Authority.Epoch}}
 	a := &w.report.Snapshot.Replicas[0]
 	c := &w.report.Snapshot.Replicas[2]
 	a.Pod.Exists = true
 	a.Pod.UID = "p0"
 	a.Manager = ag.ManagerStatus{Reach: ag.ReachOK, PodUID: "p0", Nonce: "n"}
 	c.Local = ag.Local{Reach: ag.ReachNoPod}
-	c.Remote = &ag.Remote{}
+	c.SeenByPrimary = &ag.Remote{}
 
 	for _, name := range w.group.ReplicaNames() {
 		w.must(w.Create(t.Context(), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-" + name}}))
@@ -212,11 +212,11 @@ func TestANodeThatIsGone(t *testing.T) {
 			later:  "kubectl mssql reinit shop shop-2 -n sales",
 		},
 		"it may hold more": {
-			change: func(w *world) { w.report.Authority.Notes.MayHoldMore = []string{"shop-2"} },
+			change: func(w *world) { w.report.Authority.Notes.LostCommitHolders = []string{"shop-2"} },
 			later:  "forced failover",
 		},
 		"its server is connected": {
-			change: func(w *world) { w.report.Snapshot.Replicas[2].Remote.Connected = true },
+			change: func(w *world) { w.report.Snapshot.Replicas[2].SeenByPrimary.Connected = true },
 			later:  "still connected",
 		},
 		"there is no primary": {
@@ -326,7 +326,7 @@ func TestDataAndLogVolumeAreOneUnit(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
 			c.lose(w)
-			w.report.Authority.Notes.MayHoldMore = []string{"shop-2"}
+			w.report.Authority.Notes.LostCommitHolders = []string{"shop-2"}
 			w.expect("keeps its PVCs, because it may have commits", true, c.left...)
 
 			if sc := w.pass(); !sc.MustNotCreateClaim("shop-2", v1alpha1.VolumeData) ||
@@ -334,7 +334,7 @@ func TestDataAndLogVolumeAreOneUnit(t *testing.T) {
 				t.Error("an empty volume is created beside the other one")
 			}
 
-			w.report.Authority.Notes.MayHoldMore = nil
+			w.report.Authority.Notes.LostCommitHolders = nil
 			w.group.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true"}
 			w.expect("", false, c.left...)
 			w.group.Annotations = nil

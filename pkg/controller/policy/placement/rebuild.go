@@ -20,20 +20,20 @@ type Rebuild struct {
 func (b *Rebuild) Add(replica *ag.Replica, behind []ag.Database) {
 	backlog := replica.Manager.Backlog
 	worksLocally := backlog.Advancing() || replica.Rebuilding()
-	if !worksLocally && !isReceiving(replica.Remote, behind) {
+	if !worksLocally && !isReceiving(replica.SeenByPrimary, behind) {
 		return
 	}
 
 	b.Replicas = append(b.Replicas, replica.Name)
 
-	position := fmt.Appendln(nil, replica.Remote.SeededBytes)
+	position := fmt.Appendln(nil, replica.SeenByPrimary.SeededBytes)
 	for _, db := range behind {
 		position = fmt.Appendln(position, db.HardenedLSN, db.RedoQueueKB)
 	}
 
 	b.Position += string(position)
 	// No data flows until the files have their full size, and an older instance manager does not measure a revert.
-	createsFiles := replica.Remote.SeedingSize > 0 && replica.Remote.SeededBytes == 0
+	createsFiles := replica.SeenByPrimary.SeedingSize > 0 && replica.SeenByPrimary.SeededBytes == 0
 	revertsUnmeasured := backlog == nil && replica.Reverting()
 	if worksLocally || createsFiles || revertsUnmeasured {
 		b.Busy = true

@@ -145,7 +145,7 @@ func gatherFacts(
 			Ready:    workload.Ready(pod),
 			Primary:  role == v1alpha1.RolePrimary,
 			Readable: role == v1alpha1.RoleSecondary && pod.Labels[v1alpha1.LabelReadable] == "true",
-			Copies:   copiesOf(observed.Remote, spec.MaxLagSeconds),
+			Copies:   copiesOf(observed.SeenByPrimary, spec.MaxLagSeconds),
 			Serves:   pod.Labels[v1alpha1.LabelServesReads] == "true",
 			Unfit:    previous.unfitAt[pod.UID],
 		}

@@ -38,7 +38,7 @@ func newReadingGroup() *readingGroup {
 		r := ag.Replica{Name: name, Readable: true}
 		if role == v1alpha1.RoleSecondary {
 			p.Labels[v1alpha1.LabelReadable] = "true"
-			r.Remote = &ag.Remote{Connected: true}
+			r.SeenByPrimary = &ag.Remote{Connected: true}
 		}
 
 		g.pods[name] = p
@@ -87,7 +87,7 @@ func TestNewReadersComeBeforeTheOldOnesGo(t *testing.T) {
 		{at: 2*time.Second + ReturnsAfter, connect: true, want: "+shop-1 +shop-2 -shop-0"},
 	} {
 		for _, r := range g.snap.Replicas[1:] {
-			r.Remote.Connected = c.connect
+			r.SeenByPrimary.Connected = c.connect
 		}
 
 		if got := g.lead(m, begin.Add(c.at)); got != c.want {

@@ -52,7 +52,7 @@ func awaitsUpgrade(snap ag.Snapshot, secondary *ag.Replica, labeled bool) bool {
 // isConfiguredReadable reports whether the primary's configuration has the replica as a readable secondary.
 func isConfiguredReadable(snap ag.Snapshot, replica string) bool {
 	for _, name := range snap.Primaries() {
-		for _, c := range snap.Find(name).Local.Configured {
+		for _, c := range snap.Find(name).Local.ConfiguredReplicas {
 			if strings.EqualFold(c.Server, replica) {
 				return c.Readable
 			}

@@ -23,11 +23,11 @@ func RunningJobs(known *v1alpha1.RunningJobs, snap ag.Snapshot, primary string) 
 		}
 
 		return known
-	case len(replica.Manager.Objects.Running) == 0:
+	case len(replica.Manager.Objects.RunningJobs) == 0:
 		return nil
 	}
 
-	return &v1alpha1.RunningJobs{Replica: primary, Names: slices.Clone(replica.Manager.Objects.Running)}
+	return &v1alpha1.RunningJobs{Replica: primary, Names: slices.Clone(replica.Manager.Objects.RunningJobs)}
 }
 
 // interruptedJobs returns the event for the jobs that were running on the old primary, once another

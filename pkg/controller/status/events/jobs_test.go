@@ -30,7 +30,7 @@ func TestRunningJobs_AreNamedOnceWhenThePrimaryMoves(t *testing.T) {
 		if !x.silent {
 			snap.Replicas = []ag.Replica{{
 				Name:    x.primary,
-				Manager: ag.ManagerStatus{Objects: &ag.ServerObjects{Running: x.running}},
+				Manager: ag.ManagerStatus{Objects: &ag.ServerObjects{RunningJobs: x.running}},
 			}}
 		}
 

@@ -33,10 +33,10 @@ func HealthyGroup() (*v1alpha1.SQLServerAvailabilityGroup, *scope.Scope, *agops.
 			Epoch:   4,
 			Holder:  ag.Run{Replica: "shop-0", PodUID: "p0", Nonce: "n"},
 			GroupID: "gid",
-			Rule: ag.CommitRule{
-				K:      1,
-				Number: 2,
-				Set:    []ag.Member{{Replica: "shop-0"}, {Replica: "shop-1"}, {Replica: "shop-2"}},
+			CommitRule: ag.CommitRule{
+				RequiredSecondaries: 1,
+				Number:              2,
+				Members:             []ag.Member{{Replica: "shop-0"}, {Replica: "shop-1"}, {Replica: "shop-2"}},
 			},
 		},
 		Memory: ag.Memory{Initialized: true},
@@ -50,7 +50,7 @@ func HealthyGroup() (*v1alpha1.SQLServerAvailabilityGroup, *scope.Scope, *agops.
 				Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}},
 			},
 		}
-		r := ag.Replica{Name: name, Ordinal: i, Mode: ag.ModeSynchronous, Auto: true}
+		r := ag.Replica{Name: name, Ordinal: i, Mode: ag.ModeSynchronous, AutoFailover: true}
 
 		r.Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary, Version: "16.0.1", GroupID: "gid", Sequence: 7}
 		db := ag.Database{Name: "orders", State: ag.DatabaseOnline, Sync: ag.SyncSynchronized, Joined: true}
@@ -59,8 +59,11 @@ func HealthyGroup() (*v1alpha1.SQLServerAvailabilityGroup, *scope.Scope, *agops.
 			r.Pod.RoleLabel = ag.RolePrimary
 			r.Local.Databases = []ag.Database{db}
 		} else {
-			r.Remote = &ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: []ag.Database{db}}
-			report.Decision.Readiness = append(report.Decision.Readiness, ag.Readiness{Replica: name, Ready: true})
+			r.SeenByPrimary = &ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: []ag.Database{db}}
+			report.Decision.Readiness = append(report.Decision.Readiness, ag.Readiness{
+				Replica:       name,
+				CanBePromoted: true,
+			})
 		}
 
 		report.Snapshot.Replicas = append(report.Snapshot.Replicas, r)

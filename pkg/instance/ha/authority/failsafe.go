@@ -67,7 +67,7 @@ func (g *Guard) askPeersToConfirm(ctx context.Context) bool {
 func (g *Guard) failsafePeers(facts local.Facts, state lease.State) (peers []string, required int) {
 	requiredSecondaries := facts.Local.K
 	if state.Record != nil {
-		requiredSecondaries = min(requiredSecondaries, state.Record.Rule.K)
+		requiredSecondaries = min(requiredSecondaries, state.Record.CommitRule.RequiredSecondaries)
 	}
 
 	return lease.FailsafePeers(g.Identity.Pod, facts.Local.Configured, requiredSecondaries)
@@ -92,7 +92,7 @@ func (g *Guard) collectFailsafeAnswers(
 	question lease.FailsafeQuestion,
 	peers []string,
 ) []lease.FailsafeAnswer {
-	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
+	ctx, cancel := context.WithTimeout(ctx, g.Timing().CallTimeout)
 	defer cancel()
 
 	answers := make([]lease.FailsafeAnswer, len(peers))

@@ -27,7 +27,7 @@ func (g *Guard) buildLagReport(sentAt lease.Instant) *ag.LagReport {
 
 	report.Sequence = facts.Local.Sequence
 	// Name the replicas whose confirmations would let this primary keep writing without the API server.
-	report.Peers, report.Need = g.failsafePeers(facts, state)
+	report.Peers, report.ConfirmationsNeeded = g.failsafePeers(facts, state)
 	for i, name := range report.Peers {
 		report.Peers[i] = strings.ToLower(name)
 	}

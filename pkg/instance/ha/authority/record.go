@@ -17,7 +17,7 @@ import (
 // found the Lease missing, outdated, or of another resource (Incredible).
 func (g *Guard) HoldsLease() bool {
 	state := g.State()
-	return state.Record != nil && !state.Incredible && state.Record.Holder.Same(state.Self)
+	return state.Record != nil && !state.Incredible && state.Record.Holder.IsSameRun(state.Self)
 }
 
 // IsBeingPromoted reports whether a switchover or failover (the operation in the Lease) is promoting this server. Its
@@ -60,14 +60,14 @@ func (g *Guard) RecordIfNoOperation(ctx context.Context) (*ag.Authority, error) 
 // it fails unless the Lease's record still equals before. The caller may rely on the new rule only if the error is nil
 // (R18).
 func (g *Guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.CommitRule) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*g.Timing().Call)
+	ctx, cancel := context.WithTimeout(ctx, 2*g.Timing().CallTimeout)
 	defer cancel()
 
 	next := before.Clone()
-	next.Rule = rule
+	next.CommitRule = rule
 	// Swaps counts the changes of the record. Continue from the highest count seen so far, or the new record would be
 	// taken for an old one (R4).
-	next.Swaps = max(next.Swaps, g.State().Persisted.Swaps)
+	next.ChangeCount = max(next.ChangeCount, g.State().Persisted.Swaps)
 
 	sentAt := g.Clock.Now().Mono
 	written, err := g.api.Swap(ctx, before, next)
@@ -112,7 +112,7 @@ func (g *Guard) HandlePendingConfigChange(ctx context.Context, session *local.Se
 		return err
 	}
 
-	statementTimeout := g.Timing().Q
+	statementTimeout := g.Timing().StatementTimeout
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 

@@ -39,7 +39,7 @@ func (g *Guard) LeaseLoop(ctx context.Context) {
 		elapsed := g.Clock.Now().Mono - began
 
 		// UntilNextRound may shorten the pause, so that the loops of this process wake together.
-		wait := min(g.Timing().Renew-elapsed, g.UntilNextRound(g.Timing().Renew))
+		wait := min(g.Timing().RenewInterval-elapsed, g.UntilNextRound(g.Timing().RenewInterval))
 		if !done && unfinishedRounds <= maxQuickRetries {
 			wait = retryPause
 		}
@@ -148,7 +148,7 @@ func (g *Guard) recordAPIFailure(verb string, err error) {
 
 // ReadLease reads the Lease with the timeout of one call. It returns nil if there is none.
 func (g *Guard) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
-	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
+	ctx, cancel := context.WithTimeout(ctx, g.Timing().CallTimeout)
 	defer cancel()
 
 	return g.api.ReadLease(ctx)
@@ -169,7 +169,7 @@ func (g *Guard) renewLease(
 		return nil, err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
+	ctx, cancel := context.WithTimeout(ctx, g.Timing().CallTimeout)
 	defer cancel()
 
 	return g.api.UpdateLease(ctx, renewal)
@@ -238,7 +238,7 @@ func (g *Guard) applyRecord(record ag.Authority, whyInvalid string, sentAt time.
 func (g *Guard) logInvalidLease(record ag.Authority, why string, highest lease.Persisted) {
 	if why == "" {
 		why = fmt.Sprintf("epoch %d, rule %d or change %d is older than already seen (%d, %d, %d)",
-			record.Epoch, record.Rule.Number, record.Swaps, highest.Epoch, highest.Rule, highest.Swaps)
+			record.Epoch, record.CommitRule.Number, record.ChangeCount, highest.Epoch, highest.Rule, highest.Swaps)
 	}
 
 	g.LogOnce("Lease", fmt.Errorf("the Lease is not valid: %s", why))

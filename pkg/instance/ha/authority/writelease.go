@@ -35,7 +35,7 @@ func (g *Guard) WriteLeaseLoop(ctx context.Context) {
 		}
 
 		now := g.Clock.Now().Mono
-		wait := min(g.Timing().Renew-(now-began), g.UntilNextRound(g.Timing().Renew))
+		wait := min(g.Timing().RenewInterval-(now-began), g.UntilNextRound(g.Timing().RenewInterval))
 		if err != nil {
 			session.Close()
 
@@ -147,7 +147,7 @@ func (g *Guard) takeOfflineIfUnproven(
 	guard := tsql.Guard{
 		Group: g.Config.Group,
 		Roles: []ag.Role{ag.RolePrimary},
-		Until: reading.Expiry(now, g.Timing().Q),
+		Until: reading.Expiry(now, g.Timing().StatementTimeout),
 	}
 	if reading.FailoverPending { // A server is RESOLVING until its promotion completes.
 		guard.Roles = append(guard.Roles, ag.RoleResolving)

@@ -40,7 +40,7 @@ type Watcher struct {
 // New returns a watcher whose loop the caller starts. status must return the instance manager's status without the
 // count of changes. The result is nil for a standalone server, and for a group whose timing asks for fewer readings.
 func New(server *local.Server, status func() ag.ManagerStatus) *Watcher {
-	if server.Config.Group == "" || server.Timing().Renew > readInterval {
+	if server.Config.Group == "" || server.Timing().RenewInterval > readInterval {
 		return nil
 	}
 

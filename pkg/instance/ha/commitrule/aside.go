@@ -385,7 +385,7 @@ func (r *Reconciler) ResumeLoop(ctx context.Context) {
 	session := r.NewSession()
 	defer session.Close()
 
-	for r.Pause(ctx, r.Timing().Renew) {
+	for r.Pause(ctx, r.Timing().RenewInterval) {
 		if !r.shouldResumeDatabases(r.View.Snapshot()) {
 			session.Close()
 			continue
@@ -432,7 +432,8 @@ func (r *Reconciler) resumeLocalDatabases(ctx context.Context, session *local.Se
 		return nil
 	}
 
-	mayHaveDiverged := slices.Contains(record.Stale, r.Identity.Pod) || record.Notes.MayHoldLostCommits(r.Identity.Pod)
+	mayHaveDiverged := slices.Contains(record.StaleReplicas, r.Identity.Pod) ||
+		record.Notes.MayHoldLostCommits(r.Identity.Pod)
 	if mayHaveDiverged {
 		return nil
 	}

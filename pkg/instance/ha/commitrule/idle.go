@@ -23,7 +23,7 @@ func (r *Reconciler) CheckpointLoop(ctx context.Context) {
 		return
 	}
 
-	for r.Pause(ctx, r.Timing().Renew) {
+	for r.Pause(ctx, r.Timing().RenewInterval) {
 		facts := r.View.Snapshot()
 		if facts.Serving() && facts.LocalKnown && facts.Local.Role == ag.RolePrimary {
 			r.LogOnce("idle databases", r.checkpointIdleDatabases(ctx, facts.Local.Idle))

@@ -110,10 +110,10 @@ func (l *ruleLoop) timeUntilNextRound() time.Duration {
 	case l.ruleMemory.Met:
 		// The pause is aligned with those of the other loops only once the rule is met. Before that, an aligned round
 		// could always come just before the loop that reads the Lease learns of a promotion.
-		return r.UntilNextRound(r.Timing().Renew)
+		return r.UntilNextRound(r.Timing().RenewInterval)
 	}
 
-	return r.Timing().Renew
+	return r.Timing().RenewInterval
 }
 
 // isWaitingForSlowServer reports whether this primary reads its databases slowly, and a reading or an ALTER is in
@@ -222,7 +222,7 @@ func (l *ruleLoop) planSteps(record *ag.Authority, reading local.State, aside, l
 	r := l.reconciler
 	facts := r.View.Snapshot()
 	seen := lease.RuleObservation{
-		Record:        record.Rule,
+		Record:        record.CommitRule,
 		ServerK:       reading.K,
 		Self:          r.Identity.Pod,
 		Configured:    reading.Configured,
@@ -232,7 +232,7 @@ func (l *ruleLoop) planSteps(record *ag.Authority, reading local.State, aside, l
 		Aside:         aside,
 		Leaving:       leaving,
 		Disconnected:  reading.Disconnected,
-		Stale:         record.Stale,
+		Stale:         record.StaleReplicas,
 		Pending:       reading.Pending > 0,
 	}
 	want := lease.RuleSpec{
@@ -324,7 +324,7 @@ func (l *ruleLoop) collectAlterResult() (readingIsCurrent bool, err error) {
 		return false, nil
 	}
 
-	backoff := l.reconciler.Timing().Renew << min(l.alterFailures, maxRetryDoublings)
+	backoff := l.reconciler.Timing().RenewInterval << min(l.alterFailures, maxRetryDoublings)
 	l.retryAt = l.reconciler.Clock.Now().Mono + min(backoff, maxRetryDelay)
 	l.alterFailures++
 

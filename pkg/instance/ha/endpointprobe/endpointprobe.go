@@ -127,7 +127,7 @@ func (p *Prober) primaryToProbe() (primary string, afterFailover bool) {
 		return "", false
 	}
 
-	afterFailover = facts.LastRole == ag.RoleResolving && len(record.Stale) > 0
+	afterFailover = facts.LastRole == ag.RoleResolving && len(record.StaleReplicas) > 0
 	if afterFailover || (followsNoPrimary(facts) && !p.Omit.Has(ag.FeatureReportReachableReplicas)) {
 		return record.Holder.Replica, afterFailover
 	}

@@ -27,7 +27,7 @@ func (m *Maintainer) BackupLoop(ctx context.Context) {
 	defer session.Close()
 
 	var nextRead time.Duration
-	for m.Pause(ctx, m.Timing().Renew) {
+	for m.Pause(ctx, m.Timing().RenewInterval) {
 		now := m.Clock.Now().Mono
 		if v := m.View.Snapshot(); !v.Accepted || !v.Serving() {
 			session.Close()

@@ -87,8 +87,8 @@ func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase
 			// A copy left behind after its database was removed from a group reports ONLINE, but does not open. The
 			// query alone does not show that, because it can have its answer before it looks into the database.
 			emptiness, err := mssql.FirstRow(conn.Query(ctx, tsql.OwnAndEmpty(database.Name)))
-			database.Opens = err == nil && conn.Exec(ctx, tsql.Open(database.Name)) == nil
-			database.Empty = database.Opens && emptiness != nil && emptiness.Bool(tsql.EmptyColumn)
+			database.IsUsable = err == nil && conn.Exec(ctx, tsql.Open(database.Name)) == nil
+			database.Empty = database.IsUsable && emptiness != nil && emptiness.Bool(tsql.EmptyColumn)
 		}
 	}
 

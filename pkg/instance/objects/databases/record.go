@@ -146,7 +146,7 @@ func (m *Maintainer) RecordLoop(ctx context.Context) {
 	updater := &recordUpdater{maintainer: m, session: m.NewSession(), record: record{m}, blocked: blockedOwners{}}
 	defer updater.session.Close()
 
-	for round := 0; m.Pause(ctx, m.Timing().Renew); round++ {
+	for round := 0; m.Pause(ctx, m.Timing().RenewInterval); round++ {
 		err := updater.runRound(ctx, round%roundsPerRead == 0)
 		m.LogOnce("record of databases", err)
 

@@ -38,7 +38,7 @@ func (m *Maintainer) SurveyLoop(ctx context.Context) {
 	s := newSurvey(m)
 	defer s.session.Close()
 
-	for m.Pause(ctx, s.maintainer.Timing().Renew) {
+	for m.Pause(ctx, s.maintainer.Timing().RenewInterval) {
 		s.runRound(ctx)
 	}
 }

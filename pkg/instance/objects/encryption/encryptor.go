@@ -125,11 +125,11 @@ func (e *Encryptor) Loop(ctx context.Context) {
 		if last == nil {
 			e.failed = map[string]failure{}
 			e.cleanedUp = map[string]bool{}
-		} else if last.Policy == policy.Digest() && e.Clock.Now().Mono < nextRound {
+		} else if last.PolicyDigest == policy.Digest() && e.Clock.Now().Mono < nextRound {
 			continue
 		}
 
-		result := &reading{Encryption: ag.Encryption{Policy: policy.Digest()}, encrypted: map[string]bool{}}
+		result := &reading{Encryption: ag.Encryption{PolicyDigest: policy.Digest()}, encrypted: map[string]bool{}}
 		conn, err := session.Open(ctx)
 		if err == nil {
 			err = e.runRound(ctx, conn, *policy, config.IgnoredDatabases, config.Paused, result)
@@ -169,7 +169,7 @@ func (e *Encryptor) runRound(
 	}
 
 	newest := objectsync.NewestCertificate(policy, certificateNames)
-	needsCertificate := newest == "" || newest == policy.Replace
+	needsCertificate := newest == "" || newest == policy.CertificateToReplace
 	if !policy.FromSecret && !paused && needsCertificate {
 		name := objectsync.CertificateName(certificateNames[newest], rand.Text()[:8])
 		if err := e.createCertificate(ctx, conn, name); err != nil {
@@ -219,7 +219,7 @@ func (e *Encryptor) runRound(
 		result.addDatabase(plan.PendingDatabase, lastFailure.err, e.deps.NeedsFullBackup(plan.Name), backedUp)
 	}
 
-	result.Plain = new(e.countPlain(result.Pending, databases))
+	result.Unencrypted = new(e.countPlain(result.Pending, databases))
 
 	result.truncatePending()
 

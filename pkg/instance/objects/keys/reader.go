@@ -182,12 +182,12 @@ func truncateKeys(keys *ag.Keys, needed []string) {
 	keys.Held = slices.Concat(needed, others)
 
 	keys.CertificatesCut = max(len(keys.Held), len(keys.Needed)) > maxKeys
-	keys.MasterKeysCut = max(len(keys.MasterKeys), len(keys.Passwords)) > maxKeys
+	keys.MasterKeysCut = max(len(keys.MasterKeys), len(keys.FamiliesWithCredential)) > maxKeys
 
 	keys.Held = truncateList(keys.Held)
 	keys.Needed = truncateList(keys.Needed)
 	keys.MasterKeys = truncateList(keys.MasterKeys)
-	keys.Passwords = truncateList(keys.Passwords)
+	keys.FamiliesWithCredential = truncateList(keys.FamiliesWithCredential)
 }
 
 func findNewestCertificate(
@@ -223,7 +223,7 @@ func parseKeys(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 			keys.Needed = addNeed(keys.Needed, ag.CertificateNeed{
 				Thumbprint: t,
 				Database:   row.Text(tsql.DatabaseName),
-				Grouped:    row.Bool(tsql.DatabaseGrouped),
+				InGroup:    row.Bool(tsql.DatabaseGrouped),
 			})
 		}
 	}
@@ -238,10 +238,10 @@ func parseKeys(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 	}
 
 	for _, row := range sets[3].All() {
-		keys.Passwords = append(keys.Passwords, row.Text(tsql.KeyFamily))
+		keys.FamiliesWithCredential = append(keys.FamiliesWithCredential, row.Text(tsql.KeyFamily))
 	}
 
-	slices.Sort(keys.Passwords)
+	slices.Sort(keys.FamiliesWithCredential)
 
 	return keys, names
 }
@@ -252,10 +252,10 @@ func addNeed(needs []ag.CertificateNeed, need ag.CertificateNeed) []ag.Certifica
 	switch i := slices.IndexFunc(needs, func(x ag.CertificateNeed) bool { return x.Thumbprint == need.Thumbprint }); {
 	case i < 0:
 		return append(needs, need)
-	case need.Grouped && !needs[i].Grouped:
+	case need.InGroup && !needs[i].InGroup:
 		needs[i] = need
-	case need.Grouped:
-		needs[i].Others = truncateList(append(needs[i].Others, need.Database))
+	case need.InGroup:
+		needs[i].OtherDatabases = truncateList(append(needs[i].OtherDatabases, need.Database))
 	}
 
 	return needs

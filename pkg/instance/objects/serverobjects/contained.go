@@ -104,7 +104,7 @@ func openLogins(ctx context.Context, s *local.SysadminSession) (mssql.Conn, []ag
 func (cp *Copier) InsideLoop(ctx context.Context) {
 	var applied ag.Login
 	var nextCheck, failingSince time.Duration
-	for cp.Config.Contained && cp.Pause(ctx, cp.Timing().Renew) {
+	for cp.Config.Contained && cp.Pause(ctx, cp.Timing().RenewInterval) {
 		view := cp.View.Snapshot()
 		now := cp.Clock.Now().Mono
 		sa := cp.publishedSA()

@@ -342,7 +342,7 @@ EXEC msdb.dbo.sp_add_job @job_name = N'weekly';
 EXEC msdb.dbo.sp_add_jobstep @job_name = N'weekly', @step_name = N'back up', @command = N'EXECUTE dbo.DatabaseBackup @Databases = N''orders'', @OverrideBackupPreference = N''Y'''`)
 		idle := func() []string {
 			if s := g.managers[0].status().Objects; s != nil {
-				return s.Idle
+				return s.IdleBackupJobs
 			}
 
 			return nil

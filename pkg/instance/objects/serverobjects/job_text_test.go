@@ -157,7 +157,7 @@ func TestUsersText_OfAnApplicationsLoginArrivesByteForByte(t *testing.T) {
 
 			want := ag.LoginTask{Name: login, Databases: []ag.LoginDatabase{{Name: database, Roles: []string{role}}}}
 			for range 2 { // created, then changed
-				want.Earlier, want.Password = []ag.Password{want.Password}, ag.Password(text())
+				want.EarlierPasswords, want.Password = []ag.Password{want.Password}, ag.Password(text())
 				got := s.done(want).Rights.Databases
 				if len(got) != 1 || got[0].Name != database || len(got[0].Roles) != 1 || got[0].Roles[0] != role {
 					t.Fatalf("seed %d: %q, want %q", seed, got, want.Databases)

@@ -73,10 +73,10 @@ func TestWindowsTask_CreatesTheLoginWhoseSIDIsRecorded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g, d := startInDomain(t)
 		task := ag.LoginTask{
-			Name:      `CORP\ann`,
-			Unused:    true,
-			Apply:     true,
-			Databases: []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}},
+			Name:            `CORP\ann`,
+			Unused:          true,
+			AddMissingRoles: true,
+			Databases:       []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}},
 		}
 
 		r := g.windows(task, "")
@@ -155,7 +155,7 @@ func TestWindowsTask_AdoptsNoLoginAndWakesNoRight(t *testing.T) {
 		g.windows(late, "has a server role")
 
 		late.Delete = true
-		if g.windows(late, "").Kept == "" || g.ask(0, windowsLogins) != "1" {
+		if g.windows(late, "").WhyKept == "" || g.ask(0, windowsLogins) != "1" {
 			t.Error("it was dropped")
 		}
 

@@ -227,12 +227,12 @@ func (cp *Copier) recordStatus(loginCount int, complete bool, differences []ag.L
 	now := cp.Clock.Now().Mono
 	cp.logins.withLock(func(l *loginCopies) {
 		l.seen = ag.ServerObjects{
-			Logins:      loginCount,
-			Complete:    complete,
-			Differences: differences[:min(len(differences), maxStatusEntries)],
-			Count:       len(differences),
-			Jobs:        jobs[:min(len(jobs), maxStatusEntries)],
-			JobCount:    len(jobs),
+			Logins:          loginCount,
+			Complete:        complete,
+			Differences:     differences[:min(len(differences), maxStatusEntries)],
+			DifferenceCount: len(differences),
+			Jobs:            jobs[:min(len(jobs), maxStatusEntries)],
+			JobCount:        len(jobs),
 		}
 		l.seenAt = now
 	})

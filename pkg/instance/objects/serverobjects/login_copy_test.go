@@ -437,7 +437,7 @@ func TestLogins_LostChangesAreToldAfterARestartOfTheManager(t *testing.T) {
 
 		lost := func() bool {
 			s := g.managers[0].status().Objects
-			return s != nil && slices.Equal(s.Lost, []string{"web"})
+			return s != nil && slices.Equal(s.LostLoginChanges, []string{"web"})
 		}
 		g.restart(0)
 		g.until("the old primary finds the change that was lost", lost)

@@ -18,9 +18,9 @@ func TestLoginTask_ExactRevokesOnlyWhatTheOperatorGranted(t *testing.T) {
 		s := startApplicationServer(t, "CREATE DATABASE [orders]", "CREATE DATABASE [billing]", "CREATE DATABASE [crm]")
 		reader := []string{"db_datareader"}
 		want := ag.LoginTask{
-			Name:     "web",
-			Password: somePassword,
-			Apply:    true,
+			Name:            "web",
+			Password:        somePassword,
+			AddMissingRoles: true,
 			Databases: []ag.LoginDatabase{
 				{Name: "orders", Roles: []string{"db_owner"}},
 				{Name: "billing", Roles: reader},
@@ -54,7 +54,7 @@ func TestLoginTask_ExactRevokesOnlyWhatTheOperatorGranted(t *testing.T) {
 			t.Errorf("additive: %+v\n%s", r, diff)
 		}
 
-		want.Exact = true
+		want.RevokeUndeclared = true
 
 		r = pass()
 		if diff := cmp.Diff([]ag.LoginDatabase{
@@ -82,7 +82,7 @@ func TestLoginTask_ALostAnswerLosesNoGrant(t *testing.T) {
 		s.done(inOrders("web", "db_owner"))
 		want := inOrders("web")
 
-		want.Exact = true
+		want.RevokeUndeclared = true
 		want.Databases = append(want.Databases, ag.LoginDatabase{Name: "ORDERS", Roles: []string{"ｄb_datareader"}})
 		for range 2 {
 			if r := s.done(want); len(r.Differences) > 0 {
@@ -101,9 +101,9 @@ func TestLoginTask_ANewObjectRevokesNothingOfAnEarlierOne(t *testing.T) {
 		s := startApplicationServer(t, "CREATE DATABASE [orders]")
 		earlier := inOrders("web", "db_datawriter")
 		later := inOrders("web")
-		earlier.Object = "earlier"
-		later.Object = "later"
-		later.Exact = true
+		earlier.ObjectUID = "earlier"
+		later.ObjectUID = "later"
+		later.RevokeUndeclared = true
 		s.done(earlier)
 		s.done(later)
 		s.has("db_datawriter", rolesIn("orders", "web"))

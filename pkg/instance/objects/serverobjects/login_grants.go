@@ -22,7 +22,7 @@ type grantRecord struct {
 
 // listGrants returns the grants in the task together with those that are stored on the volume.
 func (g grantRecord) listGrants() []ag.LoginGrant {
-	return objectsync.JoinGrants(g.task.Granted, g.file.Get().Grants.Of(g.task.Object, g.sid))
+	return objectsync.JoinGrants(g.task.Granted, g.file.Get().Grants.Of(g.task.ObjectUID, g.sid))
 }
 
 // recordIntent records a grant. Call it before the grant is applied.
@@ -34,12 +34,12 @@ func (g grantRecord) recordIntent(grant ag.LoginGrant) error {
 // writes only if they changed.
 func (g grantRecord) savePending(granted []ag.LoginGrant) error {
 	pending := objectsync.Unreported(granted, g.task.Granted)
-	if reflect.DeepEqual(pending, g.file.Get().Grants.Of(g.task.Object, g.sid)) {
+	if reflect.DeepEqual(pending, g.file.Get().Grants.Of(g.task.ObjectUID, g.sid)) {
 		return nil
 	}
 
 	if err := g.file.Update(func(r *volume.Objects) {
-		r.Grants = r.Grants.With(g.task.Object, g.sid, pending)
+		r.Grants = r.Grants.With(g.task.ObjectUID, g.sid, pending)
 	}); err != nil {
 		return fmt.Errorf("record the rights of login %s: %w", g.task.Name, err)
 	}

@@ -22,7 +22,7 @@ func TestLoginTask_ARestartBeforeTheAnswerLosesNoGrant(t *testing.T) {
 
 		s.m.Objects = known
 		want := inOrders("web", "db_datareader")
-		want.Exact = true
+		want.RevokeUndeclared = true
 		s.done(want)
 		s.has("db_datareader", rolesIn("orders", "web"))
 	})

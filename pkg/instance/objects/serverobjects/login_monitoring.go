@@ -66,7 +66,7 @@ func (a applicationLogin) reconcileMonitoring(ctx context.Context, copied bool, 
 	}
 
 	if copied {
-		result.Behind, result.Silent = a.copier.findLaggingReplicas(want)
+		result.ReplicasBehind, result.ReplicasNotSyncing = a.copier.findLaggingReplicas(want)
 	}
 
 	switch {
@@ -76,7 +76,7 @@ func (a applicationLogin) reconcileMonitoring(ctx context.Context, copied bool, 
 	case !a.task.Delete && want.Disabled:
 		return ag.NewPersonError(ag.ReasonLoginRefused, "login %s is disabled. Enable it with T-SQL", want.Name)
 	// A secondary cannot drop a login that is in use, so the login must lose its rights on all replicas first.
-	case !a.task.Delete, copied && len(result.Behind) > 0:
+	case !a.task.Delete, copied && len(result.ReplicasBehind) > 0:
 		return nil
 	}
 

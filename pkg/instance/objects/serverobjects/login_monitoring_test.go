@@ -134,7 +134,7 @@ func TestMonitoring_AndOtherLoginsStayApart(t *testing.T) {
 
 		for _, object := range []ag.LoginTask{
 			{Name: "AGENT", Password: task.Password},
-			{Name: "agent", Password: "Third;Passw0rd", SID: ag.SIDOfMonitoring, Asked: true},
+			{Name: "agent", Password: "Third;Passw0rd", SID: ag.SIDOfMonitoring, PasswordRequested: true},
 		} {
 			s.waits(object, ag.ReasonLoginRefused)
 		}
@@ -156,11 +156,11 @@ func TestMonitoring_IsOnEveryReplicaUntilItIsDeleted(t *testing.T) {
 
 		g.round()
 
-		if r := monitor(t, g.managers[0], task, ""); len(r.Behind) != 2 {
+		if r := monitor(t, g.managers[0], task, ""); len(r.ReplicasBehind) != 2 {
 			t.Errorf("no secondary can have it yet: %+v", r)
 		}
 
-		g.until("all have it", func() bool { return len(monitor(t, g.managers[0], task, "").Behind) == 0 })
+		g.until("all have it", func() bool { return len(monitor(t, g.managers[0], task, "").ReplicasBehind) == 0 })
 
 		if _, err := g.managers[1].runMonitoringTask(t.Context(), task); err == nil {
 			t.Error("a secondary has carried out the task")

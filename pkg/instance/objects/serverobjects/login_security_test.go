@@ -55,10 +55,10 @@ func rolesIn(database, user string) string {
 
 func inOrders(login string, roles ...string) ag.LoginTask {
 	return ag.LoginTask{
-		Name:      login,
-		Password:  somePassword,
-		Apply:     true,
-		Databases: []ag.LoginDatabase{{Name: "orders", Roles: roles}},
+		Name:            login,
+		Password:        somePassword,
+		AddMissingRoles: true,
+		Databases:       []ag.LoginDatabase{{Name: "orders", Roles: roles}},
 	}
 }
 
@@ -131,15 +131,15 @@ func TestLoginTask_NeverTouchesALoginOfTheServerOrTheOperator(t *testing.T) {
 
 			for _, known := range []string{"", sid} {
 				s.waits(ag.LoginTask{
-					Name:     name,
-					SID:      known,
-					Asked:    true,
-					Password: somePassword,
-					Earlier:  []ag.Password{simserver.SAPassword},
+					Name:              name,
+					SID:               known,
+					PasswordRequested: true,
+					Password:          somePassword,
+					EarlierPasswords:  []ag.Password{simserver.SAPassword},
 				}, ag.ReasonLoginRefused)
 			}
 
-			if r := s.done(ag.LoginTask{Name: name, SID: sid, Delete: true}); r.Kept == "" {
+			if r := s.done(ag.LoginTask{Name: name, SID: sid, Delete: true}); r.WhyKept == "" {
 				t.Errorf("%s is said to be dropped", name)
 			}
 		}

@@ -105,7 +105,7 @@ func (cp *Copier) runLoginTask(ctx context.Context, task ag.LoginTask, isWindows
 	var lookedUp string
 	switch {
 	case task.Delete && isWindows && neverCreated:
-		return &ag.LoginResult{Kept: "the object was never ready, and has not created it"}, nil
+		return &ag.LoginResult{WhyKept: "the object was never ready, and has not created it"}, nil
 	case task.Delete:
 		return work.dropLogin(ctx, login)
 	case isWindows:
@@ -113,7 +113,7 @@ func (cp *Copier) runLoginTask(ctx context.Context, task ag.LoginTask, isWindows
 	case work.wasRestoredForObject(login):
 		// The object's Secret or the login's password is lost, so the object takes the login back.
 		work.task.SID = login.SID
-		work.task.Asked = true
+		work.task.PasswordRequested = true
 
 		fallthrough
 	default:
@@ -135,7 +135,7 @@ func (cp *Copier) runLoginTask(ctx context.Context, task ag.LoginTask, isWindows
 	result := &ag.LoginResult{SID: login.SID}
 	err = work.reconcileUsers(ctx, login.Login, result)
 	if !cp.Config.Contained { // otherwise it is replicated like a row
-		result.Behind, result.Silent = cp.findLaggingReplicas(login.Login)
+		result.ReplicasBehind, result.ReplicasNotSyncing = cp.findLaggingReplicas(login.Login)
 	}
 
 	return result, err
@@ -267,7 +267,7 @@ func (a applicationLogin) inspectLogin(
 		return found, err
 	}
 
-	for _, earlier := range a.task.Earlier {
+	for _, earlier := range a.task.EarlierPasswords {
 		if found.Earlier, err = a.hasPassword(ctx, login.Login, earlier); found.Earlier || err != nil {
 			return found, err
 		}
@@ -355,7 +355,7 @@ func (a applicationLogin) dropLogin(ctx context.Context, login serverLogin) (*ag
 	case err != nil:
 		return nil, err
 	case name != "":
-		return &ag.LoginResult{Kept: "it was renamed, or is not an application's: the server calls it " + name}, nil
+		return &ag.LoginResult{WhyKept: "it was renamed, or is not an application's: the server calls it " + name}, nil
 	}
 
 	left, err := a.dropUsers(ctx)

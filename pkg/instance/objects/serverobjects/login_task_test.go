@@ -156,7 +156,7 @@ func TestLoginTask_TakesEveryNameAndPassword(t *testing.T) {
 				Databases: []ag.LoginDatabase{{Name: name, Roles: []string{"db_datareader"}}},
 			}
 			first := s.done(want)
-			if len(first.SID) != 32 || len(first.Missing)+len(first.Differences) > 0 {
+			if len(first.SID) != 32 || len(first.MissingDatabases)+len(first.Differences) > 0 {
 				t.Errorf("%s: %+v", name, first)
 			}
 
@@ -164,7 +164,7 @@ func TestLoginTask_TakesEveryNameAndPassword(t *testing.T) {
 				t.Errorf("%s, a second time: %s", name, diff)
 			}
 
-			want.Earlier, want.Password = []ag.Password{want.Password}, ag.Password(printable())
+			want.EarlierPasswords, want.Password = []ag.Password{want.Password}, ag.Password(printable())
 			s.done(want)
 
 			var got string
@@ -189,13 +189,13 @@ func TestLoginTask_TakesOverNoLoginOfOthers(t *testing.T) {
 		s := startApplicationServer(t, "CREATE LOGIN [chief] WITH PASSWORD = N'Chief;Passw0rd'",
 			"CREATE SERVER ROLE [auditors]", "CREATE DATABASE [orders]")
 		want := ag.LoginTask{
-			Name:      "chief",
-			Password:  "Other;Passw0rd",
-			Earlier:   []ag.Password{"Wrong;Passw0rd"},
-			Databases: []ag.LoginDatabase{{Name: "orders"}},
+			Name:             "chief",
+			Password:         "Other;Passw0rd",
+			EarlierPasswords: []ag.Password{"Wrong;Passw0rd"},
+			Databases:        []ag.LoginDatabase{{Name: "orders"}},
 		}
 		s.waits(want, ag.ReasonPasswordDiffers)
-		want.Asked = true
+		want.PasswordRequested = true
 		s.waits(want, ag.ReasonPasswordDiffers)
 		want.SID = strings.Repeat("AB", 16)
 		s.waits(want, ag.ReasonPasswordDiffers)
@@ -212,8 +212,8 @@ func TestLoginTask_TakesOverNoLoginOfOthers(t *testing.T) {
 		// Whoever knows its password has it anyway.
 		want.SID = ""
 
-		want.Asked = false
-		want.Earlier = []ag.Password{"Wrong;Passw0rd", "Chief;Passw0rd"}
+		want.PasswordRequested = false
+		want.EarlierPasswords = []ag.Password{"Wrong;Passw0rd", "Chief;Passw0rd"}
 		if r := s.done(want); r.SID == "" {
 			t.Errorf("adopted: %+v", r)
 		}
@@ -229,9 +229,9 @@ func TestLoginTask_WhatAPersonChangedStays(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := startApplicationServer(t, "CREATE DATABASE [orders]")
 		want := ag.LoginTask{
-			Name:     "web",
-			Password: "First;Passw0rd",
-			Apply:    true,
+			Name:            "web",
+			Password:        "First;Passw0rd",
+			AddMissingRoles: true,
 			Databases: []ag.LoginDatabase{
 				{Name: "Orders", Roles: []string{"db_datareader", "db_datawriter"}},
 				{Name: "crm"},
@@ -239,12 +239,12 @@ func TestLoginTask_WhatAPersonChangedStays(t *testing.T) {
 		}
 
 		r := s.done(want)
-		if !slices.Equal(r.Missing, []string{"crm"}) {
+		if !slices.Equal(r.MissingDatabases, []string{"crm"}) {
 			t.Errorf("a database that is not there yet: %+v", r)
 		}
 
 		want.SID = r.SID
-		want.Apply = false
+		want.AddMissingRoles = false
 		s.run("USE [orders]; ALTER ROLE [db_datawriter] DROP MEMBER [web]; ALTER ROLE [db_ddladmin] ADD MEMBER [web]",
 			"ALTER LOGIN [web] DISABLE")
 
@@ -261,7 +261,7 @@ func TestLoginTask_WhatAPersonChangedStays(t *testing.T) {
 		}
 
 		s.run("ALTER LOGIN [web] ENABLE")
-		want.Apply = true
+		want.AddMissingRoles = true
 
 		r = s.done(want)
 		if len(r.Differences) != 1 {
@@ -273,7 +273,7 @@ func TestLoginTask_WhatAPersonChangedStays(t *testing.T) {
 		s.run("DROP LOGIN [shop]")
 		s.waits(want, ag.ReasonDropped)
 
-		want.Asked = true
+		want.PasswordRequested = true
 		want.Password = "Second;Passw0rd"
 		if again := s.done(want); again.SID != r.SID {
 			t.Errorf("created again with the SID %s, want %s", again.SID, r.SID)
@@ -297,10 +297,10 @@ func TestLoginTask_UsersOfEachKind(t *testing.T) {
 			"CREATE DATABASE [strong]", "ALTER DATABASE [strong] SET TRUSTWORTHY ON")
 		writer := []string{"db_datawriter"}
 		want := ag.LoginTask{
-			Name:      "web",
-			Password:  "First;Passw0rd",
-			Apply:     true,
-			Databases: []ag.LoginDatabase{{Name: "owned", Roles: writer}, {Name: "named", Roles: writer}},
+			Name:            "web",
+			Password:        "First;Passw0rd",
+			AddMissingRoles: true,
+			Databases:       []ag.LoginDatabase{{Name: "owned", Roles: writer}, {Name: "named", Roles: writer}},
 		}
 		s.done(want)
 
@@ -330,7 +330,7 @@ func TestLoginTask_UsersOfEachKind(t *testing.T) {
 		s.run("ALTER AUTHORIZATION ON DATABASE::[owned] TO [sa]",
 			"DROP LOGIN [web]", "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
 
-		want.Apply = false
+		want.AddMissingRoles = false
 		want.Databases = []ag.LoginDatabase{{Name: "restored", Roles: writer}}
 		if _, err := s.asks("web", want.Password, "USE [restored]"); err == nil {
 			t.Fatal("the user is no orphan")
@@ -431,12 +431,12 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 		}
 		g.until("the first answer", func() bool { return ask(0).State == ag.TaskDone })
 
-		if len(last.Login.Behind) != 2 {
+		if len(last.Login.ReplicasBehind) != 2 {
 			t.Errorf("nobody can have it yet: %+v", last.Login)
 		}
 
 		everywhere := func() bool {
-			return ask(0).State == ag.TaskDone && len(last.Login.Behind)+len(last.Login.Silent) == 0
+			return ask(0).State == ag.TaskDone && len(last.Login.ReplicasBehind)+len(last.Login.ReplicasNotSyncing) == 0
 		}
 		g.until("all have it", everywhere)
 
@@ -446,7 +446,7 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 			}
 		}
 
-		want.Earlier = []ag.Password{want.Password}
+		want.EarlierPasswords = []ag.Password{want.Password}
 		want.Password = "Second;Passw0rd"
 		want.SID = last.Login.SID
 		g.until("the new password is set", func() bool { return ask(0).State == ag.TaskDone })

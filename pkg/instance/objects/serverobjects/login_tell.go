@@ -98,7 +98,7 @@ func (cp *Copier) Status(now lease.Instant, problem string) *ag.ServerObjects {
 
 	for _, n := range notices {
 		if n.Reason == ag.NoticeChangeLost {
-			status.Lost = append(status.Lost, n.Names...)
+			status.LostLoginChanges = append(status.LostLoginChanges, n.Names...)
 		} else {
 			status.Notices = append(status.Notices, n)
 		}

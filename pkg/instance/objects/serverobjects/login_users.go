@@ -98,14 +98,14 @@ func (a applicationLogin) reconcileUsers(ctx context.Context, login ag.Login, re
 		return err
 	}
 
-	result.Missing = missing
+	result.MissingDatabases = missing
 	result.Rights = &ag.LoginRights{Complete: true}
 	for _, database := range all {
 		switch {
 		case database.online:
 			err = errors.Join(err, a.reconcileUser(ctx, database, login, result))
 		case database.declared != nil:
-			result.Missing = append(result.Missing, database.declared.Name)
+			result.MissingDatabases = append(result.MissingDatabases, database.declared.Name)
 			fallthrough
 		default:
 			result.Rights.Complete = false
@@ -151,12 +151,12 @@ func (a applicationLogin) reconcileUser(
 
 	var change objectsync.UserChange
 	if database.declared != nil {
-		change = objectsync.PlanApplicationUser(*database.declared, a.task.Apply, login.Name, found)
+		change = objectsync.PlanApplicationUser(*database.declared, a.task.AddMissingRoles, login.Name, found)
 	}
 
 	var revoked []string
 	var drop bool
-	if a.task.Exact {
+	if a.task.RevokeUndeclared {
 		revoked, drop = objectsync.RightsToRevoke(database.declared, database.granted, found)
 	}
 

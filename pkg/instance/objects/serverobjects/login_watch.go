@@ -37,7 +37,7 @@ func (cp *Copier) watchLogins(ctx context.Context, session *local.SysadminSessio
 		At:              began.Wall,
 		Proven: leaseState.Proof.Valid &&
 			leaseState.Proof.Epoch == leaseState.GrantedEpoch &&
-			began.Mono-leaseState.Proof.Sent <= cp.Timing().A,
+			began.Mono-leaseState.Proof.Sent <= cp.Timing().ProofValidity,
 	}
 	list := cp.logins.published
 
@@ -55,9 +55,9 @@ func (cp *Copier) watchLogins(ctx context.Context, session *local.SysadminSessio
 
 	cp.recordStatus(len(list.Logins), list.Complete, nil, nil)
 	cp.logins.withLock(func(l *loginCopies) {
-		l.seen.Running = cp.jobs.state.seen.longRunning[:min(len(cp.jobs.state.seen.longRunning), maxStatusEntries)]
+		l.seen.RunningJobs = cp.jobs.state.seen.longRunning[:min(len(cp.jobs.state.seen.longRunning), maxStatusEntries)]
 		if cp.jobs.jobMode() != objectsync.Report {
-			l.seen.Idle = cp.jobs.state.seen.idle[:min(len(cp.jobs.state.seen.idle), maxStatusEntries)]
+			l.seen.IdleBackupJobs = cp.jobs.state.seen.idle[:min(len(cp.jobs.state.seen.idle), maxStatusEntries)]
 		}
 	})
 

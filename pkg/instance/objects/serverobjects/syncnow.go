@@ -108,9 +108,9 @@ func (cp *Copier) syncResult(compared bool) ag.TaskAnswer {
 			text = "they were never compared"
 		case status.Problem != "":
 			text = status.Problem
-		case status.Count > 0:
+		case status.DifferenceCount > 0:
 			text = fmt.Sprintf("%d logins differ, such as %s, which %s",
-				status.Count, status.Differences[0].Login, status.Differences[0].What)
+				status.DifferenceCount, status.Differences[0].Login, status.Differences[0].What)
 		case status.JobCount > 0:
 			text = fmt.Sprintf("%d jobs differ, such as: %s", status.JobCount, status.Jobs[0])
 		default:

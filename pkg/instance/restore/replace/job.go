@@ -63,7 +63,7 @@ func (j *job) run(ctx context.Context) {
 			j.showStep("trying again: %v", err)
 		}
 
-		if err != nil && !local.Sleep(ctx, j.Timing().Renew/4) {
+		if err != nil && !local.Sleep(ctx, j.Timing().RenewInterval/4) {
 			return
 		}
 	}
@@ -105,7 +105,7 @@ func (j *job) runRound(ctx context.Context) error {
 	}
 
 	if recent {
-		state.allowed = task.Allowed
+		state.allowed = task.AllowedStage
 	}
 
 	if j.note.Identity == "" {
@@ -176,7 +176,7 @@ func (j *job) createNote(task ag.ReplaceTask, state facts) error {
 		Restore:  fmt.Sprintf("%s/%d", task.Identity, j.now().UnixNano()),
 	}
 
-	note.Task.Allowed = ""
+	note.Task.AllowedStage = ""
 	note.Task.Cancel = false
 	if earlier, noted := j.findNote(task.Identity); noted {
 		note.Keeps = earlier.Keeps
@@ -232,7 +232,7 @@ func (j *job) publishAnswer(answer ag.TaskAnswer, needs ag.ReplaceStage) {
 	}
 
 	answer.State = ag.TaskRunning
-	answer.Replace = &ag.ReplaceReport{Needs: needs, Kept: j.note.Keeps}
+	answer.Replace = &ag.ReplaceReport{AwaitedStage: needs, Kept: j.note.Keeps}
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.answer = answer

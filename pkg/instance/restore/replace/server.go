@@ -108,8 +108,8 @@ func (r *Replacer) checkSwapIsSafe() error {
 	case record == nil:
 	case record.Operation != nil:
 		return errors.New("the primary is changing")
-	case record.Notes != nil && len(record.Notes.MayHoldMore) > 0:
-		return errors.New(strings.Join(record.Notes.MayHoldMore, ", ") +
+	case record.Notes != nil && len(record.Notes.LostCommitHolders) > 0:
+		return errors.New(strings.Join(record.Notes.LostCommitHolders, ", ") +
 			" may have commits that a forced failover lost, " +
 			"and the swap drops the copy there; first resume or rebuild that replica")
 	}

@@ -227,11 +227,11 @@ func originOf(task ag.ReplaceTask, live database) origin {
 		return originUnknown
 	case !isGone && live.guid != "" && matchesRequest:
 		return originOld
-	case !task.Live.InGroup || task.Allowed == "":
+	case !task.Live.InGroup || task.AllowedStage == "":
 		return originOther
-	case task.Allowed == ag.ReplaceOpen && live.inGroup:
+	case task.AllowedStage == ag.ReplaceOpen && live.inGroup:
 		return originJoined
-	case task.Allowed == ag.ReplaceOpen:
+	case task.AllowedStage == ag.ReplaceOpen:
 		return originMayBeOpen
 	case isGone:
 		return originSwapped

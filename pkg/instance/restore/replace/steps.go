@@ -194,7 +194,7 @@ func (j *job) backUp(ctx context.Context, name string, kind chain.Kind) error {
 	go func() {
 		defer stop()
 
-		for local.Sleep(waiting, j.Timing().Renew) {
+		for local.Sleep(waiting, j.Timing().RenewInterval) {
 			task, _ := j.latestTask()
 			if role, _ := j.currentRole(); role == roleSecondary || (task.Cancel && cancelable) {
 				return

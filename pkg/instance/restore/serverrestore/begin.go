@@ -110,8 +110,8 @@ func (r *Recoverer) buildPlan(ctx context.Context, task ag.RecoverTask) (serverp
 
 	from, key, err := r.openSourceStore(task)
 	request.Key = key
-	if err == nil && task.Own != nil {
-		request.Own, err = r.connectStore(*task.Own)
+	if err == nil && task.OwnStore != nil {
+		request.Own, err = r.connectStore(*task.OwnStore)
 	}
 
 	if err == nil && key != nil {

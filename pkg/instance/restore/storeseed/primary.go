@@ -103,7 +103,7 @@ func (s *Seeder) activeRequests() map[string]copyRequest {
 func (s *Seeder) Wanted() (wanted []ag.WantedCopy) {
 	for name, request := range s.activeRequests() {
 		if !request.target.IsZero() {
-			wanted = append(wanted, ag.WantedCopy{Name: name, Family: request.family, Log: request.target.String()})
+			wanted = append(wanted, ag.WantedCopy{Name: name, Family: request.family, LastLSN: request.target.String()})
 		}
 	}
 
@@ -239,7 +239,7 @@ func (s *Seeder) awaitLastLog(ctx context.Context, name string, request copyRequ
 			return copies.asError()
 		}
 
-		if !local.Sleep(ctx, s.Timing().Renew/4) {
+		if !local.Sleep(ctx, s.Timing().RenewInterval/4) {
 			return ctx.Err()
 		}
 	}

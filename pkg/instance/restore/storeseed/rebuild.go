@@ -152,7 +152,7 @@ func (j *job) noteProgress(now time.Duration, state facts) (stalledFor, fillTime
 // areAllRebuildsRestored reports whether seeding would find each large database in place.
 func (j *job) areAllRebuildsRestored() bool {
 	return !slices.ContainsFunc(j.Objects.Get().Rebuilds, func(w ag.WantedCopy) bool {
-		return j.State(w.Name).Reached == ""
+		return j.State(w.Name).NextLSN == ""
 	})
 }
 

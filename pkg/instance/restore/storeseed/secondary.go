@@ -133,7 +133,7 @@ func (j *job) run(ctx context.Context) {
 	defer session.Close()
 
 	done := false
-	for !done && local.Sleep(ctx, j.Timing().Renew/2) {
+	for !done && local.Sleep(ctx, j.Timing().RenewInterval/2) {
 		limited, cancel := context.WithTimeout(ctx, roundTimeout)
 		conn, err := session.Open(limited)
 		if err == nil {
@@ -179,7 +179,7 @@ func (j *job) runRound(ctx context.Context, conn mssql.Conn) (done bool, err err
 
 	// The primary must not count on a copy that is about to change.
 	if next != stepWait && next != stepJoin {
-		state.Reached = ""
+		state.NextLSN = ""
 	}
 
 	defer func() { j.publishState(state) }()
@@ -292,7 +292,7 @@ func (j *job) readFacts(ctx context.Context, conn mssql.Conn) (seen facts, state
 	seen.noMoreLogs = !localCopy.Reached.IsZero() && localCopy.Reached == j.extendedFrom
 
 	if seen.restoreState == ag.TaskDone && localCopy.Exists {
-		state.Reached = localCopy.Reached.String()
+		state.NextLSN = localCopy.Reached.String()
 		state.Percent = 100
 	}
 
@@ -328,7 +328,7 @@ func (j *job) askPrimaryForTarget(ctx context.Context, primary string) (target c
 	record, _ := j.Peers.Databases(ctx, peer)
 	for _, request := range record.Wanted {
 		if request.Name == j.name && request.Family == j.family {
-			target, err := chain.ParseLSN(request.Log)
+			target, err := chain.ParseLSN(request.LastLSN)
 			return target, err == nil
 		}
 	}

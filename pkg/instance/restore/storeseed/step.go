@@ -124,7 +124,7 @@ func summarizeCopies(secondaries []secondary, target chain.LSN) copiesSummary {
 	var summary copiesSummary
 	hasWorkingSyncCopy := false
 	for _, replica := range secondaries {
-		reached, _ := chain.ParseLSN(replica.Reached) // A copy whose LSN is unknown counts as behind.
+		reached, _ := chain.ParseLSN(replica.NextLSN) // A copy whose LSN is unknown counts as behind.
 		switch {
 		case replica.Failure != "":
 			summary.failure = replica.name + ": " + replica.Failure

@@ -104,7 +104,7 @@ func TestNext(t *testing.T) {
 func TestStanding_NeedsASynchronousSecondary(t *testing.T) {
 	t.Parallel()
 
-	ready := ag.CopyState{Reached: late.String()}
+	ready := ag.CopyState{NextLSN: late.String()}
 	failed := ag.CopyState{Failure: "no space"}
 	for name, x := range map[string]struct {
 		synchronous, other ag.CopyState
@@ -114,7 +114,7 @@ func TestStanding_NeedsASynchronousSecondary(t *testing.T) {
 		"the other has failed": {synchronous: ready, other: failed, want: copiesSummary{syncCopyIsReady: true}},
 		"it has failed":        {synchronous: failed, other: ready, want: copiesSummary{failure: "a: no space"}},
 		"it is behind": {
-			synchronous: ag.CopyState{Reached: early.String(), Percent: 40},
+			synchronous: ag.CopyState{NextLSN: early.String(), Percent: 40},
 			other:       ready,
 			want:        copiesSummary{behind: "a is restoring it (40 %)"},
 		},

@@ -92,7 +92,9 @@ func (w *Watcher) pollManager(ctx context.Context, group *groupState, replica *a
 	ctx, cancel := w.beginPoll(ctx, group, replica.Name, ag.ChangePollHold)
 	defer cancel()
 
-	response, err := w.options.Managers.PollChanges(ctx, group.key, replica.Name, replica.Pod, replica.Manager.Change)
+	response, err := w.options.Managers.PollChanges(
+		ctx, group.key, replica.Name, replica.Pod, replica.Manager.ChangeCounter,
+	)
 	if err != nil {
 		return causeOfFailedPoll(ctx)
 	}
@@ -101,7 +103,7 @@ func (w *Watcher) pollManager(ctx context.Context, group *groupState, replica *a
 	if isSameRun && response.MeasuredAgo >= ag.ChangePollMaxAge {
 		// The manager responds, but its server does not. The server's response was due one renew interval after the
 		// manager's last reading.
-		dueAt := w.options.Clock.Now().Add(group.policy.Timing.Renew - response.MeasuredAgo)
+		dueAt := w.options.Clock.Now().Add(group.policy.Timing.RenewInterval - response.MeasuredAgo)
 		w.setResponseDue(group, replica.Name, dueAt)
 
 		return Unreachable
@@ -122,7 +124,7 @@ func (w *Watcher) pollBySQL(ctx context.Context, group *groupState, replica *ag.
 	ctx, cancel := w.beginPoll(ctx, group, replica.Name, 0)
 	defer cancel()
 
-	current := w.options.Reader.ReadReplica(ctx, group.key, group.policy.Group, group.snapshot, replica.Name)
+	current := w.options.Reader.ReadReplica(ctx, group.key, group.policy.GroupName, group.snapshot, replica.Name)
 	if current.Local.Reach != ag.ReachOK || current.Manager.Reach != ag.ReachOK {
 		return causeOfFailedPoll(ctx)
 	}

@@ -82,7 +82,7 @@ func whyPolicyPreventsIdle(policy ag.Policy) string {
 		return "maxReplicationLagSeconds is set"
 	case policy.Restoring:
 		return "the databases are being restored"
-	case slices.ContainsFunc(policy.Replicas, func(r ag.ReplicaPolicy) bool { return r.Leaves }):
+	case slices.ContainsFunc(policy.Replicas, func(r ag.ReplicaPolicy) bool { return r.IsBeingRemoved }):
 		return "a replica is being removed"
 	}
 
@@ -117,23 +117,25 @@ func whyPassPreventsIdle(report *agops.Report) string {
 // has left work behind, or a missing renewal.
 func whyLeasePreventsIdle(report *agops.Report) string {
 	record := &report.Authority
-	unsettledEntries := len(record.Unfenced) + len(record.Abandoned) + len(record.Manual) + len(record.MaybePrimary)
+	unsettledEntries := len(record.UnfencedGrants) + len(record.AbandonedPromotions) + len(record.ManualPromotions) +
+		len(record.MaybePrimary)
 
 	// After a forced failover, a replica may have commits that the new primary lacks.
-	mayHaveDiverged := record.Notes != nil && len(record.Notes.MayHoldMore)+len(record.Notes.Unchecked) > 0
+	mayHaveDiverged := record.Notes != nil &&
+		len(record.Notes.LostCommitHolders)+len(record.Notes.UncheckedReplicas) > 0
 
 	// This is the time from the first to the latest read of the Lease that found the current renewal.
 	watch := &report.Decision.Watch
-	notRenewedFor := watch.Reads.Last - watch.Seen
+	notRenewedFor := watch.Reads.Last - watch.RenewalSeenAt
 
 	switch {
 	case record.Operation != nil:
 		return "a role change is in progress"
 	case unsettledEntries > 0:
 		return "an earlier role change is not settled"
-	case len(record.Stale) > 0 || mayHaveDiverged:
+	case len(record.StaleReplicas) > 0 || mayHaveDiverged:
 		return "a replica has not caught up since a role change"
-	case report.Policy.External && notRenewedFor >= LeaseOverdue(report.Policy.Timing.Renew):
+	case report.Policy.IsClusterTypeExternal && notRenewedFor >= LeaseOverdue(report.Policy.Timing.RenewInterval):
 		return "the Lease is not renewed"
 	}
 
@@ -147,7 +149,7 @@ func whyMemoryPreventsIdle(report *agops.Report) string {
 	watch := &report.Decision.Watch
 
 	switch {
-	case memory.PrimaryFailure != nil || watch.CommitsWait != 0 || watch.Isolated != 0:
+	case memory.PrimaryFailure != nil || watch.CommitsWaitSince != 0 || watch.IsolatedSince != 0:
 		return "the primary is suspected"
 	case watch.Stall.Sightings > 1:
 		return "commits may still be stalled"
@@ -173,12 +175,12 @@ func whyPrimaryPreventsIdle(report *agops.Report) string {
 	}
 
 	policy := &report.Policy
-	switchesAutomatically := policy.External && policy.AutoFailover
-	prefersOtherReplica := len(policy.Preferred) > 0 && policy.Preferred[0] != primary.Name
+	switchesAutomatically := policy.IsClusterTypeExternal && policy.AutoFailover
+	prefersOtherReplica := len(policy.PreferredPrimaries) > 0 && policy.PreferredPrimaries[0] != primary.Name
 
 	// If the decision waits for a certain time, the group can be idle until then.
 	if switchesAutomatically && prefersOtherReplica && report.Decision.Wait == nil {
-		return policy.Preferred[0] + " is the preferred primary"
+		return policy.PreferredPrimaries[0] + " is the preferred primary"
 	}
 
 	return ""
@@ -238,11 +240,11 @@ func whyManagerPreventsIdle(manager ag.ManagerStatus, timing ag.Timing) string {
 	switch {
 	case manager.Reach != ag.ReachOK:
 		return "has an instance manager that does not respond"
-	case manager.Server == ag.ServerStopping || len(manager.Suspended) > 0:
+	case manager.ServerState == ag.ServerStopping || len(manager.SuspendedCopies) > 0:
 		return "is stopping, or has not resumed its databases since"
 	case manager.Diagnostics != nil && manager.Diagnostics.Failures > 0:
 		return "has failed a health check"
-	case manager.HasConfirmedFailsafe() && manager.LastFailsafeAgo <= timing.A:
+	case manager.HasConfirmedFailsafe() && manager.LastFailsafeAgo <= timing.ProofValidity:
 		return "has confirmed a primary that cannot reach the API server"
 	case len(manager.Restores.Running) > 0:
 		return "is restoring a database"
@@ -253,13 +255,13 @@ func whyManagerPreventsIdle(manager ag.ManagerStatus, timing ag.Timing) string {
 
 // whySecondaryPreventsIdle returns how a secondary is disconnected from the primary or behind it, or "".
 func whySecondaryPreventsIdle(secondary, primary *ag.Replica) string {
-	isConnected := secondary.Remote != nil && secondary.Remote.Connected
-	if secondary.Local.Role != ag.RoleSecondary || !isConnected || secondary.Remote.Seeding {
+	isConnected := secondary.SeenByPrimary != nil && secondary.SeenByPrimary.Connected
+	if secondary.Local.Role != ag.RoleSecondary || !isConnected || secondary.SeenByPrimary.Seeding {
 		return "does not follow the primary"
 	}
 
 	isSynchronous := secondary.Mode == ag.ModeSynchronous && primary.Mode == ag.ModeSynchronous
-	for _, database := range secondary.Remote.Databases {
+	for _, database := range secondary.SeenByPrimary.Databases {
 		if database.Suspended || !isHealthySyncState(database.Sync, isSynchronous) {
 			return "has not caught up with database " + database.Name
 		}

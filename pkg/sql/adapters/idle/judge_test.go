@@ -19,11 +19,11 @@ func healthy() *agops.Report {
 		Next:  2 * time.Second,
 		Setup: agops.SetupReport{Done: true},
 		Policy: ag.Policy{
-			UID:          "uid",
-			External:     true,
-			AutoFailover: true,
-			Timing:       ag.Timing{Renew: 2 * time.Second, A: 10 * time.Second},
-			Replicas:     []ag.ReplicaPolicy{{Name: "ag1-0"}, {Name: "ag1-1"}},
+			UID:                   "uid",
+			IsClusterTypeExternal: true,
+			AutoFailover:          true,
+			Timing:                ag.Timing{RenewInterval: 2 * time.Second, ProofValidity: 10 * time.Second},
+			Replicas:              []ag.ReplicaPolicy{{Name: "ag1-0"}, {Name: "ag1-1"}},
 		},
 		Authority: ag.Authority{Exists: true, Holder: ag.Run{Replica: "ag1-0"}},
 	}
@@ -36,14 +36,14 @@ func healthy() *agops.Report {
 			Manager: ag.ManagerStatus{
 				Reach:           ag.ReachOK,
 				Nonce:           "run",
-				Change:          7,
+				ChangeCounter:   7,
 				StartedAgo:      time.Hour,
 				LastFailsafeAgo: -1,
 			},
 		})
 	}
 
-	r.Snapshot.Replicas[1].Remote = &ag.Remote{
+	r.Snapshot.Replicas[1].SeenByPrimary = &ag.Remote{
 		Connected: true,
 		Databases: []ag.Database{{Name: "app", Sync: ag.SyncSynchronized}},
 	}
@@ -65,7 +65,7 @@ func TestWhatKeepsAGroupAwake(t *testing.T) {
 		{why: "paused", change: func(r *report, _ *replica) { r.Policy.Paused = true }},
 		{why: "maxReplicationLagSeconds", change: func(r *report, _ *replica) { r.Policy.MaxLag = time.Minute }},
 		{why: "being restored", change: func(r *report, _ *replica) { r.Policy.Restoring = true }},
-		{why: "being removed", change: func(r *report, _ *replica) { r.Policy.Replicas[1].Leaves = true }},
+		{why: "being removed", change: func(r *report, _ *replica) { r.Policy.Replicas[1].IsBeingRemoved = true }},
 		{why: "work to do", change: func(r *report, _ *replica) { r.Conflict = true }},
 		{why: "work to do", change: func(r *report, _ *replica) { r.Outcomes = []ag.Outcome{{}} }},
 		{why: "work to do", change: func(r *report, _ *replica) { r.Events = []ag.Event{{}} }},
@@ -78,33 +78,45 @@ func TestWhatKeepsAGroupAwake(t *testing.T) {
 		{why: "setup", change: func(r *report, _ *replica) { r.Setup.Done = false }},
 		{why: "certificates", change: func(r *report, _ *replica) { r.Rotation.Pending = []string{"ag1-1"} }},
 		{why: "certificates", change: func(r *report, _ *replica) { r.Rotation.Doing = "dropping" }},
-		{why: "waiting for secondaries", change: func(r *report, _ *replica) { r.Decision.Watch.SlowCommits = 1 }},
+		{
+			why:    "waiting for secondaries",
+			change: func(r *report, _ *replica) { r.Decision.Watch.SlowCommitPassesLeft = 1 },
+		},
 		{why: "stalled", change: func(r *report, _ *replica) { r.Decision.Watch.Stall.Sightings = 2 }},
 		{
 			why:    "a doubt",
 			change: func(r *report, _ *replica) { r.Doubt = &ag.Writes{State: ag.WritesUnknown, Why: "a doubt"} },
 		},
 		{why: "in progress", change: func(r *report, _ *replica) { r.Authority.Operation = &ag.Operation{} }},
-		{why: "not settled", change: func(r *report, _ *replica) { r.Authority.Unfenced = []ag.Grant{{}} }},
+		{why: "not settled", change: func(r *report, _ *replica) { r.Authority.UnfencedGrants = []ag.Grant{{}} }},
 		{why: "does not follow", change: func(_ *report, x *replica) { x.Local.Role = ag.RolePrimary }},
 		{
 			why:    "not settled",
-			change: func(r *report, _ *replica) { r.Authority.Abandoned = []ag.AbandonedPromotion{{}} },
+			change: func(r *report, _ *replica) { r.Authority.AbandonedPromotions = []ag.AbandonedPromotion{{}} },
 		},
-		{why: "not settled", change: func(r *report, _ *replica) { r.Authority.Manual = []ag.ManualPromotion{{}} }},
+		{
+			why:    "not settled",
+			change: func(r *report, _ *replica) { r.Authority.ManualPromotions = []ag.ManualPromotion{{}} },
+		},
 		{why: "not settled", change: func(r *report, _ *replica) { r.Authority.MaybePrimary = []string{"ag1-1"} }},
-		{why: "since a role change", change: func(r *report, _ *replica) { r.Authority.Stale = []string{"ag1-1"} }},
 		{
 			why:    "since a role change",
-			change: func(r *report, _ *replica) { r.Authority.Notes = &ag.Notes{Unchecked: []string{"ag1-1"}} },
+			change: func(r *report, _ *replica) { r.Authority.StaleReplicas = []string{"ag1-1"} },
+		},
+		{
+			why:    "since a role change",
+			change: func(r *report, _ *replica) { r.Authority.Notes = &ag.Notes{UncheckedReplicas: []string{"ag1-1"}} },
 		},
 		{why: "not renewed", change: func(r *report, _ *replica) { r.Decision.Watch.Reads.Last = 3 * time.Second }},
 		{why: "suspected", change: func(r *report, _ *replica) { r.Memory.PrimaryFailure = &ag.Failure{} }},
-		{why: "suspected", change: func(r *report, _ *replica) { r.Decision.Watch.CommitsWait = 1 }},
+		{why: "suspected", change: func(r *report, _ *replica) { r.Decision.Watch.CommitsWaitSince = 1 }},
 		{why: "repaired", change: func(r *report, _ *replica) { r.Memory.Recoveries = []ag.Recovery{{}} }},
 		{why: "request", change: func(r *report, _ *replica) { r.Decision.Watch.Request.ID = "1" }},
 		{why: "drained", change: func(r *report, _ *replica) { r.Snapshot.Replicas[0].Pod.NodeDraining = true }},
-		{why: "preferred", change: func(r *report, _ *replica) { r.Policy.Preferred = []string{"ag1-1", "ag1-0"} }},
+		{
+			why:    "preferred",
+			change: func(r *report, _ *replica) { r.Policy.PreferredPrimaries = []string{"ag1-1", "ag1-0"} },
+		},
 		{
 			why: "waiting for it",
 			change: func(r *report, _ *replica) {
@@ -117,18 +129,18 @@ func TestWhatKeepsAGroupAwake(t *testing.T) {
 		{why: "ag1-1 does not respond", change: func(_ *report, x *replica) { x.Local.Reach = ag.ReachTimeout }},
 		{why: "configuration", change: func(_ *report, x *replica) { x.Local.CommitPendingFor = 1 }},
 		{why: "instance manager", change: func(_ *report, x *replica) { x.Manager.Reach = ag.ReachRefused }},
-		{why: "stopping", change: func(_ *report, x *replica) { x.Manager.Suspended = []string{"app"} }},
+		{why: "stopping", change: func(_ *report, x *replica) { x.Manager.SuspendedCopies = []string{"app"} }},
 		{
 			why:    "health check",
 			change: func(_ *report, x *replica) { x.Manager.Diagnostics = &ag.Diagnostics{Failures: 1} },
 		},
 		{why: "API server", change: func(_ *report, x *replica) { x.Manager.LastFailsafeAgo = time.Second }},
 		{why: "restoring", change: func(_ *report, x *replica) { x.Manager.Restores.Running = []string{"app"} }},
-		{why: "does not follow", change: func(_ *report, x *replica) { x.Remote.Seeding = true }},
-		{why: "does not follow", change: func(_ *report, x *replica) { x.Remote = nil }},
+		{why: "does not follow", change: func(_ *report, x *replica) { x.SeenByPrimary.Seeding = true }},
+		{why: "does not follow", change: func(_ *report, x *replica) { x.SeenByPrimary = nil }},
 		{
 			why:    "database app",
-			change: func(_ *report, x *replica) { x.Remote.Databases[0].Sync = ag.SyncSynchronizing },
+			change: func(_ *report, x *replica) { x.SeenByPrimary.Databases[0].Sync = ag.SyncSynchronizing },
 		},
 	} {
 		r := healthy()
@@ -149,7 +161,7 @@ func TestAnAsynchronousReplicaNeedNotBeSynchronized(t *testing.T) {
 	r := healthy()
 	x := &r.Snapshot.Replicas[1]
 	x.Mode = ag.ModeAsynchronous
-	x.Remote.Databases[0].Sync = ag.SyncSynchronizing
+	x.SeenByPrimary.Databases[0].Sync = ag.SyncSynchronizing
 
 	if v := idle.Judge(r, time.Minute); v.For == 0 {
 		t.Error(v.Why)
@@ -160,7 +172,7 @@ func TestARestEndsWithTheDecisionsWait(t *testing.T) {
 	t.Parallel()
 	r := healthy()
 
-	r.Policy.Preferred = []string{"ag1-1"}
+	r.Policy.PreferredPrimaries = []string{"ag1-1"}
 	r.Decision.Wait = &ag.Wait{Until: r.Now.Add(20 * time.Second)}
 	if v := idle.Judge(r, time.Minute); v.For != 20*time.Second {
 		t.Errorf("got %+v", v)

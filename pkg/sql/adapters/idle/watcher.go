@@ -163,7 +163,7 @@ func (w *Watcher) recordPass(group *groupState) string {
 
 // hasSameState reports whether two passes have seen the same stable states and the same change counts.
 func (g *groupState) hasSameState(other *groupState) bool {
-	sameChangeCount := func(a, b ag.Replica) bool { return a.Manager.Change == b.Manager.Change }
+	sameChangeCount := func(a, b ag.Replica) bool { return a.Manager.ChangeCounter == b.Manager.ChangeCounter }
 
 	return maps.EqualFunc(g.stableStates, other.stableStates, observe.StableState.Equal) &&
 		slices.EqualFunc(g.snapshot.Replicas, other.snapshot.Replicas, sameChangeCount)

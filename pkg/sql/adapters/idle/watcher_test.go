@@ -197,7 +197,7 @@ func TestAReplicaWithoutTheNumberIsRead(t *testing.T) {
 			s := newScene(t)
 			r := healthy()
 			s.read = read
-			r.Snapshot.Replicas[1].Manager.Change = 0
+			r.Snapshot.Replicas[1].Manager.ChangeCounter = 0
 			s.rests(t, r)
 			time.Sleep(2950 * ms)
 
@@ -239,7 +239,7 @@ func TestANumberThatRoseKeepsTheGroupAwakeForOneMorePass(t *testing.T) {
 		s := newScene(t)
 		next := healthy()
 		s.rests(t, healthy())
-		next.Snapshot.Replicas[1].Manager.Change++
+		next.Snapshot.Replicas[1].Manager.ChangeCounter++
 		s.rests(t, next)
 	})
 }

@@ -11,11 +11,11 @@ func certificatesFromStatus(statuses []v1alpha1.EncryptionCertificate) ag.Certif
 	var out ag.Certificates
 	for _, certificate := range statuses {
 		need := ag.CertificateNeed{
-			Thumbprint: certificate.Thumbprint,
-			Database:   certificate.Database,
-			Others:     slices.Clone(certificate.Others),
-			Grouped:    certificate.Grouped,
-			Unused:     certificate.Unused,
+			Thumbprint:     certificate.Thumbprint,
+			Database:       certificate.Database,
+			OtherDatabases: slices.Clone(certificate.Others),
+			InGroup:        certificate.Grouped,
+			Unused:         certificate.Unused,
 		}
 		out = append(out, ag.Certificate{
 			CertificateNeed: need,
@@ -34,8 +34,8 @@ func CertificateStatuses(certificates ag.Certificates) []v1alpha1.EncryptionCert
 		out = append(out, v1alpha1.EncryptionCertificate{
 			Thumbprint: certificate.Thumbprint,
 			Database:   certificate.Database,
-			Others:     slices.Clone(certificate.Others),
-			Grouped:    certificate.Grouped,
+			Others:     slices.Clone(certificate.OtherDatabases),
+			Grouped:    certificate.InGroup,
 			Unused:     certificate.Unused,
 			Holders:    slices.Clone(certificate.Holders),
 			Error:      certificate.Error,

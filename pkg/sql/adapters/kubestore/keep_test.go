@@ -134,19 +134,23 @@ func newerLease(t testing.TB) (*coordinationv1.Lease, []string) {
 func TestASwapKeepsWhatLaterReleasesHaveRecorded(t *testing.T) {
 	t.Parallel()
 	changes := []func(*ag.Authority){
-		func(a *ag.Authority) { a.Rule.K++; a.Rule.Number++ },
-		func(a *ag.Authority) { a.Rule.Set = append([]ag.Member{{Replica: "new"}}, a.Rule.Set...) },
+		func(a *ag.Authority) { a.CommitRule.RequiredSecondaries++; a.CommitRule.Number++ },
+		func(a *ag.Authority) {
+			a.CommitRule.Members = append([]ag.Member{{Replica: "new"}}, a.CommitRule.Members...)
+		},
 		func(a *ag.Authority) { a.Operation.Phase = ag.PhasePublishing },
 		func(a *ag.Authority) { a.Operation.Steps = append(a.Operation.Steps, ag.Step{At: start, What: "new"}) },
 		func(a *ag.Authority) { a.Epoch++ },
 		func(a *ag.Authority) { a.Holder.ContainerID = "containerd://1" },
-		func(a *ag.Authority) { a.Unfenced = append(a.Unfenced, ag.Grant{Epoch: 999}) },
-		func(a *ag.Authority) { a.Unfenced[0].Proven = ag.ProofTime },
-		func(a *ag.Authority) { a.Unfenced[0], a.Unfenced[1] = a.Unfenced[1], a.Unfenced[0] },
-		func(a *ag.Authority) { a.Abandoned[1].Ended = false },
+		func(a *ag.Authority) { a.UnfencedGrants = append(a.UnfencedGrants, ag.Grant{Epoch: 999}) },
+		func(a *ag.Authority) { a.UnfencedGrants[0].ProofOfEnd = ag.ProofTime },
+		func(a *ag.Authority) {
+			a.UnfencedGrants[0], a.UnfencedGrants[1] = a.UnfencedGrants[1], a.UnfencedGrants[0]
+		},
+		func(a *ag.Authority) { a.AbandonedPromotions[1].Ended = false },
 		func(a *ag.Authority) { a.Sequences[0].Sequence++ },
 		func(a *ag.Authority) {
-			a.Stale = nil
+			a.StaleReplicas = nil
 			a.MaybePrimary = nil
 			a.NoWriteLease = false
 			a.LastPrimary = ""
@@ -171,10 +175,10 @@ func TestASwapKeepsWhatLaterReleasesHaveRecorded(t *testing.T) {
 			}
 
 			next.Version = a.Version
-			next.Swaps = a.Swaps
+			next.ChangeCount = a.ChangeCount
 
-			next.Stored = a.Stored
-			next.Renewals = a.Renewals
+			next.StoredText = a.StoredText
+			next.RenewalStamp = a.RenewalStamp
 			if x, y := fmt.Sprintf("%+v", next), fmt.Sprintf("%+v", a); len(x) != len(y) {
 				rt.Fatalf("written %s\nread %s", x, y)
 			}
@@ -214,11 +218,11 @@ func TestASwapForgetsWhatIsGone(t *testing.T) {
 
 	a.Operation = nil
 	a.Holder = ag.Run{Replica: "ag1-1", PodUID: "p", Nonce: "n"}
-	a.Unfenced = a.Unfenced[1:]
-	a.Rule.Set = nil
-	a.Abandoned = nil
+	a.UnfencedGrants = a.UnfencedGrants[1:]
+	a.CommitRule.Members = nil
+	a.AbandonedPromotions = nil
 
-	a.Manual = nil
+	a.ManualPromotions = nil
 	a.Sequences = nil
 	if err := kubestore.Encode(l, a, time.Second); err != nil {
 		t.Fatal(err)

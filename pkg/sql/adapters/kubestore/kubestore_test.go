@@ -39,18 +39,18 @@ func record(epoch int64) ag.Authority {
 			StartedAt: start,
 			Deadline:  start.Add(time.Minute),
 		},
-		Rule: ag.CommitRule{
-			Number: 3,
-			K:      1,
-			Set:    []ag.Member{{Replica: "ag1-0", PVCUID: "v0"}, {Replica: "ag1-1", PVCUID: "v1"}},
+		CommitRule: ag.CommitRule{
+			Number:              3,
+			RequiredSecondaries: 1,
+			Members:             []ag.Member{{Replica: "ag1-0", PVCUID: "v0"}, {Replica: "ag1-1", PVCUID: "v1"}},
 		},
-		Unfenced: []ag.Grant{{
-			Epoch:   epoch - 1,
-			Run:     ag.Run{Replica: "ag1-1", PodUID: "p1", Nonce: "n1"},
-			TakenAt: start,
+		UnfencedGrants: []ag.Grant{{
+			Epoch:     epoch - 1,
+			Run:       ag.Run{Replica: "ag1-1", PodUID: "p1", Nonce: "n1"},
+			RevokedAt: start,
 		}},
-		Stale:       []string{"ag1-2"},
-		LastPrimary: "ag1-0",
+		StaleReplicas: []string{"ag1-2"},
+		LastPrimary:   "ag1-0",
 	}
 }
 
@@ -90,7 +90,7 @@ func TestRecordSurvivesTheLease(t *testing.T) {
 	want.Exists = true
 
 	want.Version = "7"
-	want.Stored = l.Annotations[kubestore.AnnotationAuthority]
+	want.StoredText = l.Annotations[kubestore.AnnotationAuthority]
 	if d := cmp.Diff(want, got); d != "" {
 		t.Errorf("record (-written +read)\n%s", d)
 	}
@@ -165,7 +165,7 @@ func TestOnlyTheHolderRenewsAndAGrantStartsWithoutRenewal(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	a.Stale = nil
+	a.StaleReplicas = nil
 	if err := kubestore.Encode(l, a, time.Second); err != nil || l.Spec.RenewTime == nil {
 		t.Errorf("a swap of the same grant dropped its renewal (%v)", err)
 	}
@@ -232,16 +232,17 @@ func TestSwap(t *testing.T) {
 
 			_, s, a := setUp(t)
 			b, err := s.Swap(ctx, owner, a, a, false)
-			if err != nil || b.Swaps != a.Swaps+1 || b.Version == a.Version {
-				t.Fatalf("a swap to the same: %v, count %d after %d, version %s", err, b.Swaps, a.Swaps, b.Version)
+			if err != nil || b.ChangeCount != a.ChangeCount+1 || b.Version == a.Version {
+				t.Fatalf("a swap to the same: %v, count %d after %d, version %s",
+					err, b.ChangeCount, a.ChangeCount, b.Version)
 			}
 
 			next := b.Clone()
 
-			next.Swaps = 40
+			next.ChangeCount = 40
 			c, err := s.Swap(ctx, owner, b, next, false)
-			if err != nil || c.Swaps != 41 {
-				t.Errorf("a swap above 40: %v, count %d", err, c.Swaps)
+			if err != nil || c.ChangeCount != 41 {
+				t.Errorf("a swap above 40: %v, count %d", err, c.ChangeCount)
 			}
 		})
 	t.Run("renewals do not count", func(t *testing.T) {
@@ -252,8 +253,8 @@ func TestSwap(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		if b, _, err := s.Read(ctx, owner); err != nil || b.Swaps != a.Swaps || b.Swaps == 0 {
-			t.Errorf("%v, count %d after %d", err, b.Swaps, a.Swaps)
+		if b, _, err := s.Read(ctx, owner); err != nil || b.ChangeCount != a.ChangeCount || b.ChangeCount == 0 {
+			t.Errorf("%v, count %d after %d", err, b.ChangeCount, a.ChangeCount)
 		}
 	})
 	t.Run("wins against renewals alone", func(t *testing.T) {
@@ -397,7 +398,7 @@ func TestMemorySurvivesTheStatus(t *testing.T) {
 
 		some := rapid.StringMatching(`[a-z]{1,5}`)
 		m := ag.Memory{
-			HeadlessSince:    at.Draw(rt, "headless"),
+			NoPrimarySince:   at.Draw(rt, "headless"),
 			BlockedSince:     at.Draw(rt, "blocked"),
 			LastRoleChangeAt: at.Draw(rt, "change"),
 			HandledRequest:   some.Draw(rt, "handled"),
@@ -405,11 +406,11 @@ func TestMemorySurvivesTheStatus(t *testing.T) {
 		}
 		if rapid.Bool().Draw(rt, "failure") {
 			m.PrimaryFailure = &ag.Failure{
-				Since:        start.Truncate(time.Second),
-				LastStrikeAt: start.Truncate(time.Second),
-				Strikes:      2,
-				Evidence:     some.Draw(rt, "e"),
-				Renewals:     some.Draw(rt, "r"),
+				Since:             start.Truncate(time.Second),
+				LastFailedCheckAt: start.Truncate(time.Second),
+				FailedChecks:      2,
+				Evidence:          some.Draw(rt, "e"),
+				RenewalStamp:      some.Draw(rt, "r"),
 			}
 		}
 
@@ -521,12 +522,15 @@ func TestPolicyOfASpec(t *testing.T) {
 		t.Error(got)
 	}
 
-	if p.Group != "ag_1" || !p.External || p.K != 2 || !p.Required {
+	if p.GroupName != "ag_1" ||
+		!p.IsClusterTypeExternal ||
+		p.ExplicitRequiredSecondaries != 2 ||
+		!p.DurabilityIsRequired {
 		t.Errorf("policy %+v", p)
 	}
 
 	want := []ag.ReplicaPolicy{
-		{Name: "ag-1-0", Mode: ag.ModeSynchronous, Auto: true, URL: "TCP://ag-1-0.ag-1.ns.svc:5022"},
+		{Name: "ag-1-0", Mode: ag.ModeSynchronous, AutoFailover: true, URL: "TCP://ag-1-0.ag-1.ns.svc:5022"},
 		{
 			Name:      "ag-1-1",
 			Ordinal:   1,
@@ -582,7 +586,7 @@ func TestADecoderKeepsNothingThatTheLeaseDoesNotSay(t *testing.T) {
 
 			// What a caller does to its answer is of no account for the next.
 			if got.Exists {
-				got.Operation.Phase, got.Rule.Set[0].Replica, got.Stale[0], got.Unfenced[0].Epoch = ag.PhasePromoting,
+				got.Operation.Phase, got.CommitRule.Members[0].Replica, got.StaleReplicas[0], got.UnfencedGrants[0].Epoch = ag.PhasePromoting,
 					"x", "x", 99
 			}
 		}
@@ -665,8 +669,8 @@ func FuzzLeaseThatSomebodyEdited(f *testing.F) {
 
 		b, why := kubestore.Decode(again, "uid-1")
 
-		a.Stored = ""
-		b.Stored = ""
+		a.StoredText = ""
+		b.StoredText = ""
 		if why != "" || !cmp.Equal(a, b) {
 			t.Fatalf("%q: written as %+v, read as %+v", why, a, b)
 		}

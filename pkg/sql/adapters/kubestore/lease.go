@@ -82,12 +82,12 @@ func (d *Decoder) Decode(lease *coordinationv1.Lease, agUID string) (ag.Authorit
 
 	authority.Exists = true
 	authority.Version = lease.ResourceVersion
-	authority.Stored = recordText
-	authority.Lag = readLagReport(lease)
+	authority.StoredText = recordText
+	authority.LagReport = readLagReport(lease)
 
 	authority.Notes = nil
 	if notesText := lease.Annotations[AnnotationNotes]; notesText != "" {
-		authority.Stored += "\n" + notesText
+		authority.StoredText += "\n" + notesText
 
 		var notes ag.Notes
 		if json.Unmarshal([]byte(notesText), &notes) == nil { // Unreadable notes count as missing.
@@ -95,9 +95,9 @@ func (d *Decoder) Decode(lease *coordinationv1.Lease, agUID string) (ag.Authorit
 		}
 	}
 
-	authority.Renewals = ""
+	authority.RenewalStamp = ""
 	if lease.Spec.RenewTime != nil {
-		authority.Renewals = lease.Spec.RenewTime.UTC().Format(renewTimeLayout)
+		authority.RenewalStamp = lease.Spec.RenewTime.UTC().Format(renewTimeLayout)
 	}
 
 	return authority, ""
@@ -164,7 +164,7 @@ func Encode(lease *coordinationv1.Lease, authority ag.Authority, duration time.D
 	record := authority.Clone()
 	record.Exists = false
 	record.Version = ""
-	record.Renewals = ""
+	record.RenewalStamp = ""
 	record.Notes = nil
 
 	recordJSON, err := jsonmerge.Marshal(lease.Annotations[AnnotationAuthority], record)
@@ -209,7 +209,7 @@ func Encode(lease *coordinationv1.Lease, authority ag.Authority, duration time.D
 // Renew marks the Lease object as renewed now by run, which must be its holder. The caller then updates the object
 // with the resourceVersion of its last read. A conflict means that the record has changed, and is not a renewal.
 func Renew(lease *coordinationv1.Lease, run ag.Run, now time.Time) error {
-	if holder := valueOrZero(lease.Spec.HolderIdentity); holder != run.Identity() || run.Zero() {
+	if holder := valueOrZero(lease.Spec.HolderIdentity); holder != run.Identity() || run.IsEmpty() {
 		return fmt.Errorf("renew Lease %s: its holder is %q, not %q", lease.Name, holder, run.Identity())
 	}
 
@@ -227,7 +227,7 @@ func Renew(lease *coordinationv1.Lease, run ag.Run, now time.Time) error {
 // may ignore (R1). It compares the stored text of the record and the notes, so a change in a field that only a later
 // release understands counts too.
 func DiffersOnlyByRenewals(a, b ag.Authority) bool {
-	return a.Stored != "" && a.Stored == b.Stored
+	return a.StoredText != "" && a.StoredText == b.StoredText
 }
 
 // leaseTransitionsFor returns the epoch, limited to the range of the Lease's field leaseTransitions.

@@ -50,20 +50,20 @@ func MemoryFromStatus(status *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memo
 
 // readMemoryStatus copies the fields of status.memory into memory.
 func readMemoryStatus(stored *v1alpha1.MemoryStatus, memory *ag.Memory) {
-	memory.HeadlessSince = fromOptionalTime(stored.HeadlessSince)
+	memory.NoPrimarySince = fromOptionalTime(stored.HeadlessSince)
 	memory.BlockedSince = fromOptionalTime(stored.BlockedSince)
 	memory.IsolatedAt = fromOptionalTime(stored.IsolatedAt)
 	memory.LastRoleChangeAt = fromOptionalTime(stored.LastRoleChangeAt)
 	memory.HandledRequest = stored.HandledRequest
-	memory.Swaps = stored.Swaps
+	memory.HighestChangeCount = stored.Swaps
 
 	if failure := stored.PrimaryFailure; failure != nil {
 		memory.PrimaryFailure = &ag.Failure{
-			Since:        toUTC(failure.Since),
-			LastStrikeAt: toUTC(failure.LastStrikeAt),
-			Strikes:      failure.Strikes,
-			Evidence:     failure.Evidence,
-			Renewals:     failure.Renewals,
+			Since:             toUTC(failure.Since),
+			LastFailedCheckAt: toUTC(failure.LastStrikeAt),
+			FailedChecks:      failure.Strikes,
+			Evidence:          failure.Evidence,
+			RenewalStamp:      failure.Renewals,
 		}
 	}
 
@@ -182,20 +182,20 @@ func countBootstrapAttempts(memory ag.Memory) int32 {
 // newMemoryStatus returns the part of the memory that is stored in status.memory.
 func newMemoryStatus(memory ag.Memory) *v1alpha1.MemoryStatus {
 	stored := &v1alpha1.MemoryStatus{
-		HeadlessSince:    toOptionalTime(memory.HeadlessSince),
+		HeadlessSince:    toOptionalTime(memory.NoPrimarySince),
 		BlockedSince:     toOptionalTime(memory.BlockedSince),
 		IsolatedAt:       toOptionalTime(memory.IsolatedAt),
 		LastRoleChangeAt: toOptionalTime(memory.LastRoleChangeAt),
 		HandledRequest:   memory.HandledRequest,
-		Swaps:            memory.Swaps,
+		Swaps:            memory.HighestChangeCount,
 	}
 	if failure := memory.PrimaryFailure; failure != nil {
 		stored.PrimaryFailure = &v1alpha1.FailureStatus{
 			Since:        metav1.NewTime(failure.Since),
-			LastStrikeAt: metav1.NewTime(failure.LastStrikeAt),
-			Strikes:      failure.Strikes,
+			LastStrikeAt: metav1.NewTime(failure.LastFailedCheckAt),
+			Strikes:      failure.FailedChecks,
 			Evidence:     failure.Evidence,
-			Renewals:     failure.Renewals,
+			Renewals:     failure.RenewalStamp,
 		}
 	}
 

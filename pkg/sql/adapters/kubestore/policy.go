@@ -25,51 +25,51 @@ func PolicyFromGroup(group *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, err
 	timing := failover.Timing.Effective()
 
 	policy := ag.Policy{
-		Group:         group.TSQLName(),
-		Namespace:     group.Namespace,
-		Name:          group.Name,
-		UID:           string(group.UID),
-		External:      spec.ClusterType != v1alpha1.ClusterTypeNone,
-		AutoFailover:  group.AutomaticFailoverEnabled(),
-		Threshold:     secondsToDuration(failover.FailoverThresholdSeconds),
-		FailsafeHold:  secondsToDuration(failover.FailsafeHoldOffSeconds),
-		MinBetween:    secondsToDuration(failover.MinTimeBetweenFailoversSeconds),
-		Stability:     secondsToDuration(failover.PrimaryStabilityWindowSeconds),
-		AllowDataLoss: failover.AllowDataLoss,
-		ForceAfter:    secondsToDuration(failover.ForceFailoverGracePeriodSeconds),
-		SwitchoverMax: secondsToDuration(spec.MaxSwitchoverDelaySeconds),
+		GroupName:               group.TSQLName(),
+		Namespace:               group.Namespace,
+		Name:                    group.Name,
+		UID:                     string(group.UID),
+		IsClusterTypeExternal:   spec.ClusterType != v1alpha1.ClusterTypeNone,
+		AutoFailover:            group.AutomaticFailoverEnabled(),
+		FailoverThreshold:       secondsToDuration(failover.FailoverThresholdSeconds),
+		FailsafeHoldOff:         secondsToDuration(failover.FailsafeHoldOffSeconds),
+		MinTimeBetweenFailovers: secondsToDuration(failover.MinTimeBetweenFailoversSeconds),
+		StabilityWindow:         secondsToDuration(failover.PrimaryStabilityWindowSeconds),
+		AllowDataLoss:           failover.AllowDataLoss,
+		ForceAfter:              secondsToDuration(failover.ForceFailoverGracePeriodSeconds),
+		MaxSwitchoverDelay:      secondsToDuration(spec.MaxSwitchoverDelaySeconds),
 		Timing: ag.Timing{
-			Renew: timing.Renew,
-			Call:  timing.Call,
-			A:     timing.A,
-			Q:     timing.Q,
-			L:     timing.L,
-			M:     timing.M,
+			RenewInterval:    timing.Renew,
+			CallTimeout:      timing.Call,
+			ProofValidity:    timing.A,
+			StatementTimeout: timing.Q,
+			WriteLease:       timing.L,
+			ClockMargin:      timing.M,
 		},
-		Required:         spec.Durability == v1alpha1.DurabilityRequired,
-		K:                -1, // The spec sets no number of required secondaries, unless one is found below.
-		RelaxAfter:       secondsToDuration(spec.RelaxAfterSeconds),
-		AllowReseed:      spec.AutomaticReseed,
-		Paused:           running.Paused(server.Of(group)),
-		Handover:         spec.PreStopFailover.Enabled == nil || *spec.PreStopFailover.Enabled,
-		HandoverMax:      secondsToDuration(spec.PreStopFailover.TimeoutSeconds),
-		Initialized:      group.Status.InitializationComplete,
-		Restoring:        group.Restoring(),
-		RotateBefore:     group.Status.Certificates.Since(),
-		PrimaryVersion:   group.Status.Version,
-		CrashLoopDelay:   secondsToDuration(failover.CrashLoopDelaySeconds),
-		Contained:        spec.Contained,
-		IntentOnly:       spec.SecondaryConnections == v1alpha1.SecondaryConnectionsReadOnlyIntent,
-		Replicas:         replicaPolicies(group, fences),
-		Known:            replicasToRemember(group),
-		Generation:       group.Generation,
-		JoinUndeclared:   spec.UndeclaredDatabases == v1alpha1.UndeclaredJoin,
-		IgnoredDatabases: spec.IgnoredDatabases,
+		DurabilityIsRequired:        spec.Durability == v1alpha1.DurabilityRequired,
+		ExplicitRequiredSecondaries: -1, // The spec sets no number of required secondaries, unless one is found below.
+		RelaxAfter:                  secondsToDuration(spec.RelaxAfterSeconds),
+		AllowReseed:                 spec.AutomaticReseed,
+		Paused:                      running.Paused(server.Of(group)),
+		HandsOverOnStop:             spec.PreStopFailover.Enabled == nil || *spec.PreStopFailover.Enabled,
+		MaxHandoverDelay:            secondsToDuration(spec.PreStopFailover.TimeoutSeconds),
+		Initialized:                 group.Status.InitializationComplete,
+		Restoring:                   group.Restoring(),
+		RotateBefore:                group.Status.Certificates.Since(),
+		PrimaryVersion:              group.Status.Version,
+		CrashLoopDelay:              secondsToDuration(failover.CrashLoopDelaySeconds),
+		Contained:                   spec.Contained,
+		IntentOnly:                  spec.SecondaryConnections == v1alpha1.SecondaryConnectionsReadOnlyIntent,
+		Replicas:                    replicaPolicies(group, fences),
+		KnownReplicas:               replicasToRemember(group),
+		Generation:                  group.Generation,
+		JoinUndeclared:              spec.UndeclaredDatabases == v1alpha1.UndeclaredJoin,
+		IgnoredDatabases:            spec.IgnoredDatabases,
 	}
 
 	if required := spec.RequiredSynchronizedSecondariesToCommit; required != nil {
-		policy.K = *required
-		policy.Required = true
+		policy.ExplicitRequiredSecondaries = *required
+		policy.DurabilityIsRequired = true
 	}
 
 	if maxLag := failover.MaxReplicationLagSeconds; maxLag != nil {
@@ -78,8 +78,8 @@ func PolicyFromGroup(group *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, err
 
 	preferred, _ := spec.Preference()
 	for _, replica := range preferred {
-		if !policy.Leaves(replica) {
-			policy.Preferred = append(policy.Preferred, replica)
+		if !policy.IsBeingRemoved(replica) {
+			policy.PreferredPrimaries = append(policy.PreferredPrimaries, replica)
 		}
 	}
 
@@ -105,16 +105,16 @@ func replicaPolicies(group *v1alpha1.SQLServerAvailabilityGroup, fences []v1alph
 		whyFenced, isFenced := fenceDescriptions[name]
 
 		policies = append(policies, ag.ReplicaPolicy{
-			Name:         name,
-			Ordinal:      ordinal,
-			Mode:         Mode(replica.AvailabilityMode),
-			Auto:         replica.FailoverMode != v1alpha1.FailoverManual,
-			Readable:     replica.ReadableSecondary,
-			Fenced:       isFenced,
-			FencedWhy:    whyFenced,
-			URL:          EndpointURL(group, name),
-			Leaves:       group.Leaves(ordinal),
-			MayLoseFiles: group.MayLoseFiles(ordinal),
+			Name:           name,
+			Ordinal:        ordinal,
+			Mode:           Mode(replica.AvailabilityMode),
+			AutoFailover:   replica.FailoverMode != v1alpha1.FailoverManual,
+			Readable:       replica.ReadableSecondary,
+			Fenced:         isFenced,
+			FencedWhy:      whyFenced,
+			URL:            EndpointURL(group, name),
+			IsBeingRemoved: group.Leaves(ordinal),
+			MayLoseFiles:   group.MayLoseFiles(ordinal),
 		})
 	}
 

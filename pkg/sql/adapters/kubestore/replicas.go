@@ -18,16 +18,16 @@ func replicasToRemember(group *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownRe
 	var replicas []ag.KnownReplica
 	for i, replica := range group.Replicas() {
 		known := ag.KnownReplica{
-			Name:        group.ReplicaName(i),
-			DisplayName: replica.Name,
-			Mode:        Mode(replica.AvailabilityMode),
-			Auto:        replica.FailoverMode != v1alpha1.FailoverManual,
-			Readable:    replica.ReadableSecondary,
-			Generation:  group.Generation,
+			Name:         group.ReplicaName(i),
+			DisplayName:  replica.Name,
+			Mode:         Mode(replica.AvailabilityMode),
+			AutoFailover: replica.FailoverMode != v1alpha1.FailoverManual,
+			Readable:     replica.ReadableSecondary,
+			Generation:   group.Generation,
 		}
 
 		if i < len(recorded) {
-			known.Returning = recorded[i].Returning
+			known.MayHaveOldVolume = recorded[i].Returning
 
 			isInSpec := i < len(group.Spec.Replicas)
 			isConfirmationNewer := confirmation.Generation > recorded[i].Generation
@@ -46,13 +46,13 @@ func knownReplicasFromStatus(statuses []v1alpha1.KnownReplica) []ag.KnownReplica
 	var out []ag.KnownReplica
 	for _, replica := range statuses {
 		out = append(out, ag.KnownReplica{
-			Name:        replica.Replica,
-			DisplayName: replica.DisplayName,
-			Mode:        Mode(replica.AvailabilityMode),
-			Auto:        replica.FailoverMode != v1alpha1.FailoverManual,
-			Readable:    replica.ReadableSecondary,
-			Generation:  replica.Generation,
-			Returning:   replica.Returning,
+			Name:             replica.Replica,
+			DisplayName:      replica.DisplayName,
+			Mode:             Mode(replica.AvailabilityMode),
+			AutoFailover:     replica.FailoverMode != v1alpha1.FailoverManual,
+			Readable:         replica.ReadableSecondary,
+			Generation:       replica.Generation,
+			MayHaveOldVolume: replica.Returning,
 		})
 	}
 
@@ -69,9 +69,9 @@ func knownReplicasToStatus(replicas []ag.KnownReplica) []v1alpha1.KnownReplica {
 			FailoverMode:      v1alpha1.FailoverManual,
 			ReadableSecondary: replica.Readable,
 			Generation:        replica.Generation,
-			Returning:         replica.Returning,
+			Returning:         replica.MayHaveOldVolume,
 		}
-		if replica.Auto {
+		if replica.AutoFailover {
 			status.FailoverMode = v1alpha1.FailoverAutomatic
 		}
 

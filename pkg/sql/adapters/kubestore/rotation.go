@@ -12,12 +12,12 @@ func rotationFromStatus(status *v1alpha1.RotationStatus) ag.Rotation {
 
 	return ag.Rotation{
 		Trial: ag.Trial{
-			Replica:     status.Replica,
-			Certificate: status.Certificate,
-			Previous:    status.Previous,
-			Via:         status.Via,
-			Epoch:       status.Epoch,
-			StartedAt:   fromOptionalTime(status.StartedAt),
+			Replica:      status.Replica,
+			Certificate:  status.Certificate,
+			Previous:     status.Previous,
+			ViaSecondary: status.Via,
+			Epoch:        status.Epoch,
+			StartedAt:    fromOptionalTime(status.StartedAt),
 		},
 		FailedAt:    fromOptionalTime(status.FailedAt),
 		Error:       status.Error,
@@ -37,7 +37,7 @@ func rotationToStatus(rotation ag.Rotation) *v1alpha1.RotationStatus {
 		Replica:     trial.Replica,
 		Certificate: trial.Certificate,
 		Previous:    trial.Previous,
-		Via:         trial.Via,
+		Via:         trial.ViaSecondary,
 		Epoch:       trial.Epoch,
 		StartedAt:   toOptionalTime(trial.StartedAt),
 		FailedAt:    toOptionalTime(rotation.FailedAt),

@@ -83,7 +83,7 @@ func (s Store) Load(ctx context.Context, key ag.Key) (agops.Loaded, error) {
 }
 
 func leaseOwnerOf(key ag.Key, policy ag.Policy) LeaseOwner {
-	return LeaseOwner{Key: key, UID: policy.UID, Lease: policy.Timing.L}
+	return LeaseOwner{Key: key, UID: policy.UID, Lease: policy.Timing.WriteLease}
 }
 
 // Save implements agops.Store. It replaces the memory in the status with after, provided that the stored memory still

@@ -116,13 +116,13 @@ func (s Leases) Swap(
 				bindToOwner(lease, owner)
 			}
 
-			next.Swaps = max(next.Swaps, current.Swaps)
+			next.ChangeCount = max(next.ChangeCount, current.ChangeCount)
 		}
 
 		// The higher count gives each swap a new text, so the API server writes it even if nothing else changes.
 		// A step that must be confirmed by a write of its own relies on that (R18).
 		counted := next
-		counted.Swaps = max(next.Swaps, before.Swaps) + 1
+		counted.ChangeCount = max(next.ChangeCount, before.ChangeCount) + 1
 		if err := Encode(lease, counted, owner.Lease); err != nil {
 			return ag.Authority{}, err
 		}

@@ -14,10 +14,10 @@ func timingsFromStatus(statuses []v1alpha1.RunTimingStatus) []ag.RunTiming {
 			PodUID: run.PodUID,
 			Nonce:  run.Nonce,
 			Timing: ag.Timing{
-				A: time.Duration(run.AuthorityMilliseconds) * time.Millisecond,
-				Q: time.Duration(run.StatementMilliseconds) * time.Millisecond,
-				L: time.Duration(run.LeaseMilliseconds) * time.Millisecond,
-				M: time.Duration(run.MarginMilliseconds) * time.Millisecond,
+				ProofValidity:    time.Duration(run.AuthorityMilliseconds) * time.Millisecond,
+				StatementTimeout: time.Duration(run.StatementMilliseconds) * time.Millisecond,
+				WriteLease:       time.Duration(run.LeaseMilliseconds) * time.Millisecond,
+				ClockMargin:      time.Duration(run.MarginMilliseconds) * time.Millisecond,
 			},
 		})
 	}
@@ -31,10 +31,10 @@ func timingsToStatus(timings []ag.RunTiming) []v1alpha1.RunTimingStatus {
 		out = append(out, v1alpha1.RunTimingStatus{
 			PodUID:                run.PodUID,
 			Nonce:                 run.Nonce,
-			AuthorityMilliseconds: run.Timing.A.Milliseconds(),
-			StatementMilliseconds: run.Timing.Q.Milliseconds(),
-			LeaseMilliseconds:     run.Timing.L.Milliseconds(),
-			MarginMilliseconds:    run.Timing.M.Milliseconds(),
+			AuthorityMilliseconds: run.Timing.ProofValidity.Milliseconds(),
+			StatementMilliseconds: run.Timing.StatementTimeout.Milliseconds(),
+			LeaseMilliseconds:     run.Timing.WriteLease.Milliseconds(),
+			MarginMilliseconds:    run.Timing.ClockMargin.Milliseconds(),
 		})
 	}
 

@@ -16,7 +16,12 @@ func TestMemory_KeepsLongerTimings(t *testing.T) {
 	want := []ag.RunTiming{{
 		PodUID: "u",
 		Nonce:  "n",
-		Timing: ag.Timing{A: 5500 * time.Millisecond, Q: 2 * time.Second, L: time.Minute, M: 1500 * time.Millisecond},
+		Timing: ag.Timing{
+			ProofValidity:    5500 * time.Millisecond,
+			StatementTimeout: 2 * time.Second,
+			WriteLease:       time.Minute,
+			ClockMargin:      1500 * time.Millisecond,
+		},
 	}}
 	var s v1alpha1.SQLServerAvailabilityGroupStatus
 	kubestore.SetMemory(&s, ag.Memory{Timings: want})

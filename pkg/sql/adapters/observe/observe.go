@@ -94,15 +94,15 @@ func (o Observer) takeSnapshot(
 	var readers sync.WaitGroup
 	for i, declared := range policy.Replicas {
 		snapshot.Replicas[i] = ag.Replica{
-			Name:     declared.Name,
-			Ordinal:  declared.Ordinal,
-			Mode:     declared.Mode,
-			Auto:     declared.Auto,
-			Fenced:   declared.Fenced,
-			Readable: declared.Readable,
-			Pod:      pods[i],
-			Local:    ag.Local{Reach: ag.ReachNoPod},
-			Manager:  ag.ManagerStatus{Reach: ag.ReachNoPod},
+			Name:         declared.Name,
+			Ordinal:      declared.Ordinal,
+			Mode:         declared.Mode,
+			AutoFailover: declared.AutoFailover,
+			Fenced:       declared.Fenced,
+			Readable:     declared.Readable,
+			Pod:          pods[i],
+			Local:        ag.Local{Reach: ag.ReachNoPod},
+			Manager:      ag.ManagerStatus{Reach: ag.ReachNoPod},
 		}
 
 		if pods[i].IP != "" {
@@ -139,7 +139,7 @@ func (o Observer) startReadingReplica(
 	var managerResponds atomic.Bool
 
 	askServer := func(ctx context.Context, timeout time.Duration) bool {
-		replica.Local, *view = o.readServerOrRole(ctx, key, policy.Group, target, timeout, managerResponds.Load)
+		replica.Local, *view = o.readServerOrRole(ctx, key, policy.GroupName, target, timeout, managerResponds.Load)
 		return hasServerResponded(replica.Local)
 	}
 	askManager := func(ctx context.Context, _ time.Duration) bool {
@@ -151,7 +151,7 @@ func (o Observer) startReadingReplica(
 
 	// The retries can outlive the pass, so they do not write to the snapshot.
 	retryServer := func(ctx context.Context) bool {
-		local, _ := o.readServerOrRole(ctx, key, policy.Group, target, fullTimeout, managerResponds.Load)
+		local, _ := o.readServerOrRole(ctx, key, policy.GroupName, target, fullTimeout, managerResponds.Load)
 		return hasServerResponded(local)
 	}
 	retryManager := func(ctx context.Context) bool {
@@ -182,10 +182,10 @@ func (o Observer) RereadPrimary(
 	views := make([]remoteView, len(snapshot.Replicas))
 
 	// A slow server is asked only for its role, because the pass in progress is already reading its databases.
-	if replica := snapshot.Find(primary); replica != nil && replica.Local.Slow != nil {
-		local := o.readRoleOnly(ctx, key, policy.Group, *replica)
+	if replica := snapshot.Find(primary); replica != nil && replica.Local.SlowViews != nil {
+		local := o.readRoleOnly(ctx, key, policy.GroupName, *replica)
 
-		current := local.Slow
+		current := local.SlowViews
 		if current != nil && current.Role == replica.Local.Role && current.Sequence == replica.Local.Sequence {
 			replica.Local.CommitWait = current.CommitWait
 			return snapshot
@@ -201,7 +201,7 @@ func (o Observer) RereadPrimary(
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
 		if replica.Name == primary {
-			replica.Local, views[i] = o.readServer(ctx, key, fullQuery(policy.Group), *replica)
+			replica.Local, views[i] = o.readServer(ctx, key, fullQuery(policy.GroupName), *replica)
 		}
 	}
 
@@ -244,7 +244,9 @@ func (o Observer) replicaTimeout(policy ag.Policy) time.Duration {
 }
 
 // Timeout returns how long a pass waits for a replica of this group by default.
-func Timeout(policy ag.Policy) time.Duration { return max(policy.Timing.Renew-renewMargin, minTimeout) }
+func Timeout(policy ag.Policy) time.Duration {
+	return max(policy.Timing.RenewInterval-renewMargin, minTimeout)
+}
 
 // remainingTimeout returns the full timeout less the time that a change poll has already waited for the replica, but
 // at least half of the full timeout.
@@ -367,7 +369,7 @@ func applyPrimaryView(snapshot *ag.Snapshot, views []remoteView, holder string) 
 	primaryCount := 0
 
 	for i, replica := range snapshot.Replicas {
-		snapshot.Replicas[i].Remote = nil
+		snapshot.Replicas[i].SeenByPrimary = nil
 
 		if replica.Local.Reach != ag.ReachOK || replica.Local.Role != ag.RolePrimary {
 			continue
@@ -390,7 +392,7 @@ func applyPrimaryView(snapshot *ag.Snapshot, views []remoteView, holder string) 
 		}
 
 		if remote, ok := views[primaryIndex].findRemote(snapshot.Replicas[i].Name); ok {
-			snapshot.Replicas[i].Remote = &remote
+			snapshot.Replicas[i].SeenByPrimary = &remote
 		}
 	}
 }

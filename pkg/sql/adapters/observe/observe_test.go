@@ -185,7 +185,7 @@ func primaryView() []mssql.Result {
 func look(t *testing.T, f *fixture, holder string) ag.Snapshot {
 	t.Helper()
 
-	p := ag.Policy{Group: "ag1", Timing: ag.Timing{Renew: 2 * time.Second}}
+	p := ag.Policy{GroupName: "ag1", Timing: ag.Timing{RenewInterval: 2 * time.Second}}
 	f.pods = nil
 	for i, name := range []string{"ag1-0", "ag1-1", "ag1-2"} {
 		p.Replicas = append(p.Replicas, ag.ReplicaPolicy{Name: name, Ordinal: i, Mode: ag.ModeSynchronous})
@@ -221,7 +221,8 @@ func TestASynchronizedReplicaIsNotSeededWhileAnotherIs(t *testing.T) {
 	s := look(t, &fixture{
 		answers: map[string][]mssqltest.Answer{"ag1-0": ok(answer("ag1-0", "PRIMARY", 0, view...))},
 	}, "ag1-0")
-	if synchronized, seeded := s.Replicas[1].Remote, s.Replicas[2].Remote; synchronized.Seeding || !seeded.Seeding {
+	if synchronized, seeded := s.Replicas[1].SeenByPrimary, s.Replicas[2].SeenByPrimary; synchronized.Seeding ||
+		!seeded.Seeding {
 		t.Errorf("seeding: ag1-1 %t, ag1-2 %t; want only ag1-2", synchronized.Seeding, seeded.Seeding)
 	}
 }
@@ -235,21 +236,21 @@ func TestSnapshotKeepsTheViewsApart(t *testing.T) {
 
 	p := s.Replicas[0].Local
 	want := ag.Local{
-		Reach:            ag.ReachOK,
-		ServerName:       "ag1-0",
-		Version:          "16.0.4195.2",
-		HADR:             true,
-		Role:             ag.RolePrimary,
-		GroupID:          "G",
-		ReplicaID:        "R-ag1-0",
-		OperationalState: "ONLINE",
-		PrimaryName:      "ag1-0",
-		Sequence:         4294967300,
-		RequiredToCommit: 1,
-		External:         true,
-		LeaseEnabled:     true,
-		LeaseRemaining:   14500 * time.Millisecond,
-		Configured: []ag.ConfiguredReplica{
+		Reach:                 ag.ReachOK,
+		ServerName:            "ag1-0",
+		Version:               "16.0.4195.2",
+		HADR:                  true,
+		Role:                  ag.RolePrimary,
+		GroupID:               "G",
+		ReplicaID:             "R-ag1-0",
+		OperationalState:      "ONLINE",
+		PrimaryName:           "ag1-0",
+		Sequence:              4294967300,
+		RequiredToCommit:      1,
+		IsClusterTypeExternal: true,
+		LeaseEnabled:          true,
+		LeaseRemaining:        14500 * time.Millisecond,
+		ConfiguredReplicas: []ag.ConfiguredReplica{
 			{Server: "AG1-0", Mode: ag.ModeSynchronous, URL: "TCP://ag1-0:5022", Readable: true},
 			{Server: "ag1-1", Mode: ag.ModeSynchronous, URL: "TCP://ag1-1:5022"},
 			{Server: "ag1-2", Mode: ag.ModeAsynchronous, URL: "TCP://ag1-2:5022"},
@@ -270,7 +271,7 @@ func TestSnapshotKeepsTheViewsApart(t *testing.T) {
 			BackedUpLSN:   "42000000012000001",
 		}},
 		UserDatabases: []ag.UserDatabase{
-			{Name: "app", State: ag.DatabaseOnline, Full: true, LogChain: true, Grouped: true},
+			{Name: "app", State: ag.DatabaseOnline, FullRecovery: true, HasLogChain: true, InGroup: true},
 			{Name: "other", State: ag.DatabaseOnline},
 		},
 	}
@@ -278,7 +279,7 @@ func TestSnapshotKeepsTheViewsApart(t *testing.T) {
 		t.Errorf("the primary about itself (-want +got)\n%s", d)
 	}
 
-	if s.Replicas[0].Remote != nil {
+	if s.Replicas[0].SeenByPrimary != nil {
 		t.Error("the primary is seen by itself as another")
 	}
 
@@ -296,7 +297,7 @@ func TestSnapshotKeepsTheViewsApart(t *testing.T) {
 			RedoQueueKB:   7,
 			LagSeconds:    1,
 		}},
-	}, s.Replicas[1].Remote); d != "" {
+	}, s.Replicas[1].SeenByPrimary); d != "" {
 		t.Errorf("ag1-1 as the primary sees it (-want +got)\n%s", d)
 	}
 
@@ -306,7 +307,7 @@ func TestSnapshotKeepsTheViewsApart(t *testing.T) {
 		LastConnectText:  "host not found",
 		SeedingFailed:    []string{"app"},
 		Databases:        []ag.Database{{Name: "app", LagUnknown: true, RedoUnknown: true}},
-	}, s.Replicas[2].Remote); d != "" {
+	}, s.Replicas[2].SeenByPrimary); d != "" {
 		t.Errorf("ag1-2 as the primary sees it (-want +got)\n%s", d)
 	}
 
@@ -359,7 +360,7 @@ func TestTheLagOfACopyThatStandsStillIsUnknown(t *testing.T) {
 			s := look(t, &fixture{
 				answers: map[string][]mssqltest.Answer{"ag1-0": ok(answer("ag1-0", "PRIMARY", 0, view...))},
 			}, "ag1-0")
-			if _, known := ag.WorstLag(s.Replicas[1].Remote.Databases); known == tt.unknown {
+			if _, known := ag.WorstLag(s.Replicas[1].SeenByPrimary.Databases); known == tt.unknown {
 				t.Errorf("known: %v", known)
 			}
 		})
@@ -440,11 +441,11 @@ func TestWithTwoPrimariesTheOneOfTheLeaseTellsOfTheOthers(t *testing.T) {
 			"ag1-1": ok(answer("ag1-1", "PRIMARY", 0)),
 		}}
 	}
-	if s := look(t, f(), "ag1-0"); s.Replicas[2].Remote == nil {
+	if s := look(t, f(), "ag1-0"); s.Replicas[2].SeenByPrimary == nil {
 		t.Error("the Lease's primary was not heard")
 	}
 
-	if s := look(t, f(), ""); s.Replicas[2].Remote != nil {
+	if s := look(t, f(), ""); s.Replicas[2].SeenByPrimary != nil {
 		t.Error("one of two primaries was believed")
 	}
 }
@@ -504,7 +505,7 @@ func TestOnlyWhatCopiesIsBeingSeeded(t *testing.T) {
 			s := look(t, &fixture{
 				answers: map[string][]mssqltest.Answer{"ag1-0": ok(answer("ag1-0", "PRIMARY", 0, view...))},
 			}, "ag1-0")
-			if r := s.Replicas[1].Remote; r.Seeding != tt.want ||
+			if r := s.Replicas[1].SeenByPrimary; r.Seeding != tt.want ||
 				r.SeededBytes != tt.bytes ||
 				r.SeedingSize != tt.size {
 				t.Errorf("seeding %v, %d of %d bytes", r.Seeding, r.SeededBytes, r.SeedingSize)

@@ -114,7 +114,7 @@ func parseGroup(result mssql.Result, local *ag.Local) {
 	for _, row := range result.All() {
 		local.GroupID = row.Text("group_id")
 		local.ReplicaID = row.Text("replica_id")
-		local.External = row.Int("cluster_type") == clusterExternal
+		local.IsClusterTypeExternal = row.Int("cluster_type") == clusterExternal
 		local.Role = mssql.EnumValue(row, "role", ag.Roles)
 		local.OperationalState = mssql.EnumValue(row, "operational_state", ag.OperationalStates)
 		local.PrimaryName = row.Text("primary_replica")
@@ -151,7 +151,7 @@ func parseReplicas(result mssql.Result, local *ag.Local) remoteView {
 	var view remoteView
 	for _, row := range result.All() {
 		server := row.Text("replica_server_name")
-		local.Configured = append(local.Configured, ag.ConfiguredReplica{
+		local.ConfiguredReplicas = append(local.ConfiguredReplicas, ag.ConfiguredReplica{
 			Server:     server,
 			Mode:       mssql.EnumValue(row, "availability_mode", ag.Modes),
 			URL:        row.Text("endpoint_url"),
@@ -242,11 +242,11 @@ func parseUserDatabases(result mssql.Result, local *ag.Local) []databaseDetails 
 		isMultiUser := !row.Null("user_access") && row.Int("user_access") == accessMultiUser
 
 		local.UserDatabases = append(local.UserDatabases, ag.UserDatabase{
-			Name:     row.Text("name"),
-			State:    state,
-			Full:     row.Int("recovery_model") == recoveryFull,
-			LogChain: !row.Null("next_log"),
-			Grouped:  !row.Null("replica_id"),
+			Name:         row.Text("name"),
+			State:        state,
+			FullRecovery: row.Int("recovery_model") == recoveryFull,
+			HasLogChain:  !row.Null("next_log"),
+			InGroup:      !row.Null("replica_id"),
 			// A read-only database counts as restricted, because it cannot join a group either (Msg 1466).
 			MultiUser:  isMultiUser && !row.Bool("is_read_only"),
 			AgeMinutes: row.Int("age_minutes"),

@@ -60,7 +60,7 @@ func TestASilentReplicaHoldsUpOnePassOnly(t *testing.T) {
 			Clock:    clock.RealClock{},
 			Timeouts: observe.NewTimeouts(clock.RealClock{}),
 		}
-		p := ag.Policy{Group: "ag1", Timing: ag.Timing{Renew: 2 * time.Second}}
+		p := ag.Policy{GroupName: "ag1", Timing: ag.Timing{RenewInterval: 2 * time.Second}}
 		for i, name := range []string{"ag1-0", "ag1-1"} {
 			p.Replicas = append(p.Replicas, ag.ReplicaPolicy{Name: name, Ordinal: i, Mode: ag.ModeSynchronous})
 			s.pods = append(s.pods, ag.Pod{Exists: true, UID: "p" + name, IP: "10.0.0.1"})

@@ -124,7 +124,12 @@ func (o Observer) readRoleOnly(ctx context.Context, key ag.Key, group string, re
 
 	return ag.Local{
 		Reach: ag.ReachTimeout,
-		Slow:  &ag.RoleReading{At: local.At, Role: local.Role, Sequence: local.Sequence, CommitWait: local.CommitWait},
+		SlowViews: &ag.RoleReading{
+			At:         local.At,
+			Role:       local.Role,
+			Sequence:   local.Sequence,
+			CommitWait: local.CommitWait,
+		},
 		Err: &ag.Error{
 			Kind:    ag.ErrTimeout,
 			Message: "SQL Server responds, but has not reported the state of its databases in time",
@@ -159,12 +164,12 @@ func (o Observer) Complete(
 	timeout := o.replicaTimeout(policy)
 
 	for range maxSlowReadAttempts {
-		if !snapshot.Partial() {
+		if !snapshot.IsPartial() {
 			break
 		}
 
 		before := snapshot
-		readings, done, stopReadings := o.startSlowReadings(slowCtx, key, policy.Group, before)
+		readings, done, stopReadings := o.startSlowReadings(slowCtx, key, policy.GroupName, before)
 		defer stopReadings()
 
 		for {
@@ -274,14 +279,14 @@ func (o Observer) applySlowReading(replica *ag.Replica, view *remoteView, readin
 
 	o.Slow.remember(replica.Pod.UID, server)
 
-	latest := replica.Local.Slow
+	latest := replica.Local.SlowViews
 	if !succeeded || reading.local.Role != latest.Role || reading.local.Sequence != latest.Sequence {
 		return
 	}
 
 	*view = reading.view
 	replica.Local = reading.local
-	replica.Local.Slow = latest
+	replica.Local.SlowViews = latest
 	replica.Local.At = latest.At
 	replica.Local.CommitWait = latest.CommitWait
 }
@@ -306,8 +311,8 @@ func isReplicaUnchanged(before, after ag.Replica) bool {
 
 // roleAndSequence returns a server's role and configuration sequence number, whether or not it was read in full.
 func roleAndSequence(local ag.Local) ag.RoleReading {
-	if local.Slow != nil {
-		return ag.RoleReading{Role: local.Slow.Role, Sequence: local.Slow.Sequence}
+	if local.SlowViews != nil {
+		return ag.RoleReading{Role: local.SlowViews.Role, Sequence: local.SlowViews.Sequence}
 	}
 
 	return ag.RoleReading{Role: local.Role, Sequence: local.Sequence}

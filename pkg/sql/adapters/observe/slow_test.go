@@ -110,9 +110,9 @@ func TestSlowViews_CountOnlyWhenWholeAndCurrent(t *testing.T) {
 				}
 
 				p := ag.Policy{
-					Group:    "ag1",
-					Timing:   ag.Timing{Renew: 2 * s},
-					Replicas: []ag.ReplicaPolicy{{Name: "ag1-0"}},
+					GroupName: "ag1",
+					Timing:    ag.Timing{RenewInterval: 2 * s},
+					Replicas:  []ag.ReplicaPolicy{{Name: "ag1-0"}},
 				}
 				var began time.Time
 				for i, want := range c.roles {

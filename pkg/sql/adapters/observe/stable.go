@@ -35,8 +35,8 @@ func StableStateOf(snapshot ag.Snapshot, name string) StableState {
 
 	stable.Others = map[string]ag.Remote{}
 	for i := range snapshot.Replicas {
-		if other := &snapshot.Replicas[i]; other.Remote != nil {
-			stable.Others[other.Name] = stableRemote(*other.Remote)
+		if other := &snapshot.Replicas[i]; other.SeenByPrimary != nil {
+			stable.Others[other.Name] = stableRemote(*other.SeenByPrimary)
 		}
 	}
 
@@ -54,7 +54,7 @@ func StableStateFromResults(results []mssql.Result, replica string, manager ag.M
 	local, view := parseObservation(results, replica)
 	snapshot := ag.Snapshot{Replicas: []ag.Replica{{Name: replica, Local: local, Manager: manager}}}
 	for i, server := range view.servers {
-		snapshot.Replicas = append(snapshot.Replicas, ag.Replica{Name: server, Remote: &view.remotes[i]})
+		snapshot.Replicas = append(snapshot.Replicas, ag.Replica{Name: server, SeenByPrimary: &view.remotes[i]})
 	}
 
 	return StableStateOf(snapshot, replica), nil
@@ -132,7 +132,7 @@ func stableManager(status ag.ManagerStatus) ag.ManagerStatus {
 	)
 	status.StartedAgo = 0
 	status.GrantedAgo = 0
-	status.Change = 0
+	status.ChangeCounter = 0
 	status.MeasuredAgo = 0
 	status.Backups = nil
 	status.Backlog = nil

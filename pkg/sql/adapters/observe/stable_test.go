@@ -33,8 +33,11 @@ func primaryAndSecondary() ag.Snapshot {
 			},
 		},
 		{
-			Name:   "ag1-1",
-			Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app", Sync: ag.SyncSynchronized}}},
+			Name: "ag1-1",
+			SeenByPrimary: &ag.Remote{
+				Connected: true,
+				Databases: []ag.Database{{Name: "app", Sync: ag.SyncSynchronized}},
+			},
 		},
 	}}
 }
@@ -120,7 +123,7 @@ func TestStableDropsOnlyWhatChangesWhileNothingHappens(t *testing.T) {
 	} {
 		before := primaryAndSecondary()
 		after := primaryAndSecondary()
-		tt.change(&after.Replicas[0].Local, &after.Replicas[0].Manager, after.Replicas[1].Remote)
+		tt.change(&after.Replicas[0].Local, &after.Replicas[0].Manager, after.Replicas[1].SeenByPrimary)
 
 		if differs := !observe.StableStateOf(before, "ag1-0").Equal(
 			observe.StableStateOf(after, "ag1-0"),
@@ -172,9 +175,9 @@ func TestAnOverdueReplicaGetsTheRestOfItsTimeButAtLeastHalf(t *testing.T) {
 			}
 
 			p := ag.Policy{
-				Group:    "ag1",
-				Timing:   ag.Timing{Renew: 2 * time.Second},
-				Replicas: []ag.ReplicaPolicy{{Name: "ag1-0"}},
+				GroupName: "ag1",
+				Timing:    ag.Timing{RenewInterval: 2 * time.Second},
+				Replicas:  []ag.ReplicaPolicy{{Name: "ag1-0"}},
 			}
 			began := time.Now()
 			if _, err := o.Observe(t.Context(), ag.Key{}, p, "ag1-0"); err != nil || time.Since(began) != want {

@@ -43,13 +43,13 @@ func (o Observer) renewStrayFiles(ctx context.Context, key ag.Key, policy ag.Pol
 // mayLeaveWithOwnDatabase reports whether a replica can be removed while it has a database outside the group. Such a
 // database blocks the removal unless the spec ignores it.
 func mayLeaveWithOwnDatabase(policy ag.Policy, replica *ag.Replica) bool {
-	if !policy.Leaves(replica.Name) || len(policy.IgnoredDatabases) == 0 {
+	if !policy.IsBeingRemoved(replica.Name) || len(policy.IgnoredDatabases) == 0 {
 		return false
 	}
 
-	if replica.Local.Slow != nil {
+	if replica.Local.SlowViews != nil {
 		return true // A slow server lists its databases later, so it may have one.
 	}
 
-	return slices.ContainsFunc(replica.Local.UserDatabases, func(d ag.UserDatabase) bool { return !d.Grouped })
+	return slices.ContainsFunc(replica.Local.UserDatabases, func(d ag.UserDatabase) bool { return !d.InGroup })
 }

@@ -33,13 +33,13 @@ func TestStrayFiles_AreReadAgainOnlyForARemovalThatReliesOnThem(t *testing.T) {
 		}}
 		policy := ag.Policy{
 			IgnoredDatabases: []string{"loc"},
-			Replicas:         []ag.ReplicaPolicy{{Name: "demo-1", Leaves: !c.stays}},
+			Replicas:         []ag.ReplicaPolicy{{Name: "demo-1", IsBeingRemoved: !c.stays}},
 		}
 
 		replicas := []ag.Replica{{
 			Name:    "demo-1",
 			Manager: ag.ManagerStatus{Reach: ag.ReachOK},
-			Local:   ag.Local{UserDatabases: []ag.UserDatabase{{Name: "loc", Grouped: c.grouped}}},
+			Local:   ag.Local{UserDatabases: []ag.UserDatabase{{Name: "loc", InGroup: c.grouped}}},
 		}}
 		if c.gone {
 			replicas[0].Manager.Reach = ag.ReachTimeout

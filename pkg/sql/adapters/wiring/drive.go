@@ -37,7 +37,7 @@ func (s *System) Look(ctx context.Context, key ag.Key, clk clock.Clock) (agops.R
 	const completionAttempts = 3
 	for range completionAttempts {
 		report.Snapshot, err = s.Observer.Complete(
-			ctx, key, loaded.Policy, holder, report.Snapshot, ag.Snapshot.Partial,
+			ctx, key, loaded.Policy, holder, report.Snapshot, ag.Snapshot.IsPartial,
 		)
 		if err != nil {
 			return report, err

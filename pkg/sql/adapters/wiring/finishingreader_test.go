@@ -52,7 +52,9 @@ func TestThePassEndsDuringTheLookoutsReading(t *testing.T) {
 				ctx, cancel := context.WithCancel(t.Context())
 				time.AfterFunc(pass, cancel)
 				began := time.Now()
-				reader.RereadPrimary(ctx, ag.Key{Namespace: "ns", Name: "a"}, ag.Policy{Group: "a"}, snapshot, "a-0")
+				reader.RereadPrimary(
+					ctx, ag.Key{Namespace: "ns", Name: "a"}, ag.Policy{GroupName: "a"}, snapshot, "a-0",
+				)
 
 				if took := time.Since(began); took != pass {
 					t.Errorf("the pass has waited until %s for the reading", took)

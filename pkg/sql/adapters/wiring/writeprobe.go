@@ -136,7 +136,7 @@ func (p *WriteProbe) timeUntilReadingIsStale(passBegan time.Time, probed probeRe
 // primary has not noticed yet.
 func areCommitsAboutToBlock(report *agops.Report) bool {
 	isUnnoticedLoss := func(replica ag.Replica) bool {
-		primarySeesConnection := replica.Remote != nil && replica.Remote.Connected
+		primarySeesConnection := replica.SeenByPrimary != nil && replica.SeenByPrimary.Connected
 		return replica.Mode == ag.ModeSynchronous && replica.Local.Reach == ag.ReachTimeout && primarySeesConnection
 	}
 
@@ -191,7 +191,7 @@ func (r probeResult) addToReport(report *agops.Report) {
 	for _, unready := range r.unready {
 		i := slices.IndexFunc(readiness, func(entry ag.Readiness) bool { return entry.Replica == unready.Replica })
 		if i >= 0 {
-			readiness[i].Ready = false
+			readiness[i].CanBePromoted = false
 			readiness[i].Rule = unready.Rule
 			readiness[i].Message = unready.Message
 		}

@@ -12,15 +12,15 @@ func TestAReportWithADoubtHasTheReadinessOfTheSameReading(t *testing.T) {
 	var r agops.Report
 	r.Snapshot.Replicas = []ag.Replica{{Name: "a-0", Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary}}}
 	r.Snapshot.Replicas[0].Pod.RoleLabel = ag.RolePrimary
-	r.Decision.Readiness = []ag.Readiness{{Replica: "a-1", Ready: true}, {Replica: "a-2", Ready: true}}
+	r.Decision.Readiness = []ag.Readiness{{Replica: "a-1", CanBePromoted: true}, {Replica: "a-2", CanBePromoted: true}}
 	probeResult{
 		doubt:   &ag.Writes{State: ag.WritesSlow},
 		unready: []ag.Readiness{{Replica: "a-2", Rule: "R12", Message: "database new is SYNCHRONIZING"}},
 	}.addToReport(&r)
 
 	if got := r.Decision.Readiness; r.Writes().State != ag.WritesSlow ||
-		!got[0].Ready ||
-		got[1].Ready ||
+		!got[0].CanBePromoted ||
+		got[1].CanBePromoted ||
 		got[1].Rule != "R12" {
 		t.Errorf("writes %s, readiness %+v", r.Writes().State, got)
 	}

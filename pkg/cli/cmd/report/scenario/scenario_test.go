@@ -24,45 +24,48 @@ var now = time.Date(2026, 8, 22, 8, 15, 17, 0, time.UTC)
 func sample(change func(*decide.Input)) decide.Input {
 	in := decide.Input{Now: now, Observer: "look"}
 	in.Policy = ag.Policy{
-		Group:         "sales",
-		UID:           "u1",
-		External:      true,
-		AutoFailover:  true,
-		Threshold:     30 * time.Second,
-		SwitchoverMax: time.Minute,
-		K:             -1,
-		RelaxAfter:    15 * time.Second,
-		Initialized:   true,
+		GroupName:                   "sales",
+		UID:                         "u1",
+		IsClusterTypeExternal:       true,
+		AutoFailover:                true,
+		FailoverThreshold:           30 * time.Second,
+		MaxSwitchoverDelay:          time.Minute,
+		ExplicitRequiredSecondaries: -1,
+		RelaxAfter:                  15 * time.Second,
+		Initialized:                 true,
 		Timing: ag.Timing{
-			Renew: 2 * time.Second,
-			Call:  1500 * time.Millisecond,
-			A:     5500 * time.Millisecond,
-			Q:     2 * time.Second,
-			L:     15 * time.Second,
-			M:     1500 * time.Millisecond,
+			RenewInterval:    2 * time.Second,
+			CallTimeout:      1500 * time.Millisecond,
+			ProofValidity:    5500 * time.Millisecond,
+			StatementTimeout: 2 * time.Second,
+			WriteLease:       15 * time.Second,
+			ClockMargin:      1500 * time.Millisecond,
 		},
 	}
 
 	in.Memory = ag.Memory{Initialized: true}
 	in.Authority = ag.Authority{
-		Exists:      true,
-		Version:     "100",
-		AGUID:       "u1",
-		Epoch:       3,
-		LastPrimary: "sales-0",
-		GroupID:     "g1",
-		Renewals:    "2026-08-22T08:15:16.000000Z",
-		Rule:        ag.CommitRule{K: 1, Number: 2},
+		Exists:       true,
+		Version:      "100",
+		AGUID:        "u1",
+		Epoch:        3,
+		LastPrimary:  "sales-0",
+		GroupID:      "g1",
+		RenewalStamp: "2026-08-22T08:15:16.000000Z",
+		CommitRule:   ag.CommitRule{RequiredSecondaries: 1, Number: 2},
 	}
 	for i := range 3 {
 		name := fmt.Sprintf("sales-%d", i)
 		in.Policy.Replicas = append(in.Policy.Replicas, ag.ReplicaPolicy{
-			Name:    name,
-			Ordinal: i,
-			Mode:    ag.ModeSynchronous,
-			Auto:    true,
+			Name:         name,
+			Ordinal:      i,
+			Mode:         ag.ModeSynchronous,
+			AutoFailover: true,
 		})
-		in.Authority.Rule.Set = append(in.Authority.Rule.Set, ag.Member{Replica: name, PVCUID: "pvc-" + name})
+		in.Authority.CommitRule.Members = append(in.Authority.CommitRule.Members, ag.Member{
+			Replica: name,
+			PVCUID:  "pvc-" + name,
+		})
 
 		role := ag.RoleSecondary
 		if i == 0 {
@@ -71,10 +74,10 @@ func sample(change func(*decide.Input)) decide.Input {
 
 		container := ag.Container{ID: "containerd://" + name, Running: true, StartedAt: now.Add(-time.Hour)}
 		in.Snapshot.Replicas = append(in.Snapshot.Replicas, ag.Replica{
-			Name:    name,
-			Ordinal: i,
-			Mode:    ag.ModeSynchronous,
-			Auto:    true,
+			Name:         name,
+			Ordinal:      i,
+			Mode:         ag.ModeSynchronous,
+			AutoFailover: true,
 			Pod: ag.Pod{
 				Exists:    true,
 				UID:       "pod-" + name,
@@ -94,19 +97,19 @@ func sample(change func(*decide.Input)) decide.Input {
 				HighestEpoch:    3,
 				HighestRule:     2,
 				LastFailsafeAgo: -1,
-				Server:          "running",
+				ServerState:     "running",
 			},
 			Local: ag.Local{
-				Reach:            ag.ReachOK,
-				ServerName:       name,
-				Role:             role,
-				GroupID:          "g1",
-				ReplicaID:        name,
-				Sequence:         4294967300,
-				RequiredToCommit: 1,
-				LeaseEnabled:     true,
-				External:         true,
-				HADR:             true,
+				Reach:                 ag.ReachOK,
+				ServerName:            name,
+				Role:                  role,
+				GroupID:               "g1",
+				ReplicaID:             name,
+				Sequence:              4294967300,
+				RequiredToCommit:      1,
+				LeaseEnabled:          true,
+				IsClusterTypeExternal: true,
+				HADR:                  true,
 				Databases: []ag.Database{{
 					Name:          "orders",
 					State:         ag.DatabaseOnline,
@@ -121,7 +124,12 @@ func sample(change func(*decide.Input)) decide.Input {
 
 	for i := 1; i < 3; i++ {
 		r := &in.Snapshot.Replicas[i]
-		r.Remote = &ag.Remote{Connected: true, Role: ag.RoleSecondary, Health: "HEALTHY", Databases: r.Local.Databases}
+		r.SeenByPrimary = &ag.Remote{
+			Connected: true,
+			Role:      ag.RoleSecondary,
+			Health:    "HEALTHY",
+			Databases: r.Local.Databases,
+		}
 	}
 
 	in.Authority.Holder = ag.Run{
@@ -154,7 +162,7 @@ func samples() map[string]Captured {
 					TerminatedReason: "Error\n\n----\nmore",
 					ExitCode:         137,
 				}
-				in.Snapshot.Replicas[1].Remote, in.Snapshot.Replicas[2].Remote = nil, nil
+				in.Snapshot.Replicas[1].SeenByPrimary, in.Snapshot.Replicas[2].SeenByPrimary = nil, nil
 				r.Manager = ag.ManagerStatus{Reach: ag.ReachRefused, Error: "connection refused"}
 				r.Local = ag.Local{Reach: ag.ReachRefused}
 			}),
