@@ -33,7 +33,7 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 	}
 
 	// After a manual promotion that is not understood, the election has already asked a person to choose.
-	if !v.whyPersonMustChoose(nil).isNone() {
+	if v.mustPersonChoose() {
 		return true
 	}
 
@@ -44,7 +44,7 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 		replica := &v.snapshot.Replicas[i]
 
 		switch {
-		case v.policyOf(replica.Name) == nil || !v.whyCannotForce(replica).isNone():
+		case v.policyOf(replica.Name) == nil || !v.canBeForced(replica):
 			continue
 		case v.wasNewestPrimary(replica):
 			return false // This replica has every commit of the current history, so no choice is needed.

@@ -58,7 +58,7 @@ func (v *view) bringBackAdvice(missing string) string {
 		"; the forced failover to %s was interrupted, and continues with data loss when you bring back %s",
 		holder, missing,
 	)
-	if v.whyCannotForce(v.snapshot.Find(holder)).isNone() {
+	if v.canBeForced(v.snapshot.Find(holder)) {
 		text += "; to continue now" + v.forceAdvice(holder)
 	}
 
@@ -79,7 +79,7 @@ func (v *view) forcedRecoveryAdvice() string {
 	// The list has the newest primary last.
 	for _, name := range slices.Backward(v.possiblePrimaries()) {
 		replica := v.snapshot.Find(name)
-		if v.whyCannotForce(replica).isNone() && v.isAsynchronousOrOnOwnVolume(replica) {
+		if v.canBeForced(replica) && v.isAsynchronousOrOnOwnVolume(replica) {
 			return force + v.forceAdvice(name)
 		}
 	}
@@ -143,13 +143,12 @@ func (v *view) mostCompleteReplica() *ag.Replica {
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
 
-		mayBeSuggested := v.whyCannotForce(replica).isNone() && !v.mayHaveOutdatedVolume(replica)
+		mayBeSuggested := v.canBeForced(replica) && !v.mayHaveOutdatedVolume(replica)
 		if !mayBeSuggested {
 			continue
 		}
 
-		countsInElection := v.whyNotCounted(replica).isNone()
-		if !countsInElection && len(replica.Local.Databases) == 0 {
+		if !v.countsInElection(replica) && len(replica.Local.Databases) == 0 {
 			continue
 		}
 
@@ -164,8 +163,8 @@ func (v *view) mostCompleteReplica() *ag.Replica {
 // looksMoreComplete reports whether the replica probably has more commits than other. A replica that counts in an
 // election comes first, then the higher sequence number, then fewer suspended copies, and then more transaction log.
 func (v *view) looksMoreComplete(replica, other *ag.Replica) bool {
-	counts := v.whyNotCounted(replica).isNone()
-	if counts != v.whyNotCounted(other).isNone() {
+	counts := v.countsInElection(replica)
+	if counts != v.countsInElection(other) {
 		return counts // Exactly one of the two counts, and that one is preferred.
 	}
 

@@ -20,6 +20,9 @@ type refusal struct {
 	bySQLServer bool
 }
 
+// applies reports whether something is refused.
+func (r refusal) applies() bool { return r.why != "" }
+
 // isNone reports whether nothing is refused.
 func (r refusal) isNone() bool { return r.why == "" }
 
@@ -27,11 +30,16 @@ func newRefusal(rule ag.Rule, format string, args ...any) refusal {
 	return refusal{rule: rule, why: fmt.Sprintf(format, args...)}
 }
 
+// countsInElection reports whether the replica adds to the quorum and has its sequence number compared (R12).
+func (v *view) countsInElection(replica *ag.Replica) bool {
+	return v.whyNotCounted(replica).isNone()
+}
+
 // whyNotCounted returns why the replica does not count in an election, or a zero refusal if it counts. Only a replica
 // that counts adds to the quorum and has its sequence number compared. It must be synchronous, respond with the data
 // volume that the Lease records for it, and not be stale (R12).
 func (v *view) whyNotCounted(replica *ag.Replica) refusal {
-	if refused := v.whyNotOnOwnVolume(replica); !refused.isNone() {
+	if refused := v.whyNotOnOwnVolume(replica); refused.applies() {
 		return refused
 	}
 
@@ -75,10 +83,15 @@ func (v *view) respondsOnOwnVolume(replica *ag.Replica) bool {
 	return v.whyNotOnOwnVolume(replica).isNone()
 }
 
+// hasTrustedSequence reports whether the replica's sequence number can be trusted.
+func (v *view) hasTrustedSequence(replica *ag.Replica) bool {
+	return v.whyNotTrusted(replica).isNone()
+}
+
 // whyNotTrusted returns why the replica's sequence number cannot be trusted, or no refusal. The server must be this
 // replica of this group, and its configuration must not be older than one that was recorded for it.
 func (v *view) whyNotTrusted(replica *ag.Replica) refusal {
-	if refused := v.whyNotThisReplica(replica); !refused.isNone() {
+	if refused := v.whyNotThisReplica(replica); refused.applies() {
 		return refused
 	}
 
@@ -100,7 +113,12 @@ func (v *view) whyNotTrusted(replica *ag.Replica) refusal {
 
 // respondsWithTrustedSequence reports whether the replica responds and whyNotTrusted has no objection.
 func (v *view) respondsWithTrustedSequence(replica *ag.Replica) bool {
-	return isReachable(replica) && v.whyNotTrusted(replica).isNone()
+	return isReachable(replica) && v.hasTrustedSequence(replica)
+}
+
+// isThisReplica reports whether the server that responded is this replica of this group.
+func (v *view) isThisReplica(replica *ag.Replica) bool {
+	return v.whyNotThisReplica(replica).isNone()
 }
 
 // whyNotThisReplica returns why the server that responded is not this replica of this group, or no refusal.
@@ -132,6 +150,11 @@ func (v *view) asOwnerOfVolume(replica ag.Replica) ag.Replica {
 	}
 
 	return replica
+}
+
+// canWin reports whether a replica that counts in an election may also be promoted (R12).
+func (v *view) canWin(replica *ag.Replica, requestedByPerson bool) bool {
+	return v.whyCannotWin(replica, requestedByPerson).isNone()
 }
 
 // whyCannotWin returns why a replica that counts in an election may still not be promoted, or no refusal (R12).
@@ -167,7 +190,7 @@ func (v *view) whyCannotWin(replica *ag.Replica, requestedByPerson bool) refusal
 		return refused
 	}
 
-	if refused := v.refuseLeavingReplica(replica); !refused.isNone() {
+	if refused := v.refuseLeavingReplica(replica); refused.applies() {
 		return refused
 	}
 
@@ -215,7 +238,7 @@ func (v *view) countedWitness() (*ag.Replica, refusal) {
 		return witness, newRefusal("R13", "%s", unreachableText(witness))
 	}
 
-	if refused := v.whyNotTrusted(witness); !refused.isNone() {
+	if refused := v.whyNotTrusted(witness); refused.applies() {
 		return witness, refused
 	}
 

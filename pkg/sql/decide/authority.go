@@ -67,7 +67,7 @@ func (v *view) canForceWithoutRecord() bool {
 		return false
 	}
 
-	return v.withRecreatedRecord().whyCannotForce(v.snapshot.Find(request.Target)).isNone()
+	return v.withRecreatedRecord().canBeForced(v.snapshot.Find(request.Target))
 }
 
 // canFenceByWaiting reports whether waiting is enough to stop an unreachable primary. That needs a working write lease:

@@ -71,7 +71,7 @@ func (v *view) continueDemoting(d *draft, op *ag.Operation) bool {
 	case state == holderWriting:
 		// The primary still writes, so check the target again before interrupting it. A primary that is only to be
 		// promoted again (a self-promotion) is its own target, and need not pass this check.
-		if refused := v.whyNoSwitchoverTo(target); !refused.isNone() && !isSelfPromotion(op) {
+		if refused := v.whyNoSwitchoverTo(target); refused.applies() && !isSelfPromotion(op) {
 			return v.cancelOperation(d, op, fmt.Sprintf("%s: %s: %s", op.Target, refused.rule, refused.why))
 		}
 
@@ -202,7 +202,7 @@ func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Repli
 	planned := v.snapshot.Find(op.Target)
 
 	for _, replica := range v.countedSecondaries(primary) {
-		mayTakeOver := replica.Mode == ag.ModeSynchronous && v.whyCannotWinAutomatically(replica).isNone()
+		mayTakeOver := replica.Mode == ag.ModeSynchronous && v.canWinAutomatically(replica)
 		// Promoting a newer major version upgrades the databases for good. That is acceptable only if the planned
 		// target would have done the same.
 		unplannedUpgrade := replica.Upgrades(primary) && (planned == nil || replica.Upgrades(planned))
@@ -213,6 +213,11 @@ func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Repli
 	}
 
 	return nil
+}
+
+// canWinAutomatically reports whether the operator may choose this replica by itself.
+func (v *view) canWinAutomatically(replica *ag.Replica) bool {
+	return v.whyCannotWinAutomatically(replica).isNone()
 }
 
 // whyCannotWinAutomatically returns why the operator may not choose this replica by itself, or a zero refusal.
@@ -273,11 +278,11 @@ func (v *view) whyTargetIsUnfit(target *ag.Replica) string {
 		return "the target is not in the spec"
 	}
 
-	if refused := v.whyNotCounted(target); !refused.isNone() {
+	if refused := v.whyNotCounted(target); refused.applies() {
 		return fmt.Sprintf("%s: %s", target.Name, refused.why)
 	}
 
-	if refused := v.whyCannotWinOnRequest(target); !refused.isNone() {
+	if refused := v.whyCannotWinOnRequest(target); refused.applies() {
 		return fmt.Sprintf("%s: %s", target.Name, refused.why)
 	}
 
@@ -347,12 +352,17 @@ func (v *view) countedSecondaries(primary *ag.Replica) []*ag.Replica {
 	var secondaries []*ag.Replica
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if replica.Name != primary.Name && v.whyNotCounted(replica).isNone() {
+		if replica.Name != primary.Name && v.countsInElection(replica) {
 			secondaries = append(secondaries, replica)
 		}
 	}
 
 	return secondaries
+}
+
+// canSwitchOverTo reports whether a running primary may switch over to the target.
+func (v *view) canSwitchOverTo(target *ag.Replica) bool {
+	return v.whyNoSwitchoverTo(target).isNone()
 }
 
 // whyNoSwitchoverTo returns why a running primary may not switch over to the target, or a zero refusal. The target
@@ -362,15 +372,15 @@ func (v *view) whyNoSwitchoverTo(target *ag.Replica) refusal {
 		return newRefusal("R12", "it is not in the spec")
 	}
 
-	if refused := v.whyNotCounted(target); !refused.isNone() {
+	if refused := v.whyNotCounted(target); refused.applies() {
 		return refused
 	}
 
-	if refused := v.whyCannotWinOnRequest(target); !refused.isNone() {
+	if refused := v.whyCannotWinOnRequest(target); refused.applies() {
 		return refused
 	}
 
-	if refused := v.whyPrimaryIsDisputed(); !refused.isNone() {
+	if refused := v.whyPrimaryIsDisputed(); refused.applies() {
 		return refused
 	}
 
@@ -391,6 +401,11 @@ func hasDatabases(replica *ag.Replica) bool {
 	}
 
 	return len(replica.Local.Databases) > 0
+}
+
+// isReportedSynchronized reports whether the holder of the Lease reports the replica as synchronized.
+func (v *view) isReportedSynchronized(replica *ag.Replica) bool {
+	return v.whyNotSynchronized(replica).isNone()
 }
 
 // whyNotSynchronized returns why the holder of the Lease does not report the replica as synchronized, or a zero

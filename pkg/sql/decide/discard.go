@@ -78,7 +78,7 @@ func (v *view) countPossibleFollowersOf(ahead, primary *ag.Replica) int {
 
 	for _, name := range v.authority.CommitRule.Names() {
 		member := v.snapshot.Find(name)
-		isTrusted := v.whyNotOnOwnVolume(member).isNone()
+		isTrusted := v.respondsOnOwnVolume(member)
 
 		switch {
 		case name == ahead.Name:
@@ -127,5 +127,5 @@ func (v *view) allCommitsWaitedFor(ahead, primary *ag.Replica) bool {
 		secondaries > 0 &&
 		int(ahead.Local.RequiredToCommit) >= secondaries
 
-	return waitsForAll && includesPrimary && v.whyNotOnOwnVolume(primary).isNone()
+	return waitsForAll && includesPrimary && v.respondsOnOwnVolume(primary)
 }

@@ -167,7 +167,7 @@ func (v *view) returningTarget(primary *ag.Replica) string {
 		willBeOnStayingNode := nodeStays(replica) || replica.Pod.Terminating
 
 		// A refusal is what is looked for here: there is no need to wait for a replica that can take over now.
-		if mayTakeOver && willBeOnStayingNode && !v.whyNoSwitchoverTo(replica).isNone() {
+		if mayTakeOver && willBeOnStayingNode && !v.canSwitchOverTo(replica) {
 			return replica.Name
 		}
 	}

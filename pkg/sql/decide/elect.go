@@ -90,7 +90,7 @@ func (v *view) holdElection(options electionOptions) election {
 
 	// After a manual promotion, two replicas may each have commits that the other lacks. Neither way is safe then, so
 	// any winner is withdrawn.
-	if refused := v.whyPersonMustChoose(nil); !refused.isNone() {
+	if refused := v.whyPersonMustChoose(nil); refused.applies() {
 		if len(refused.forceTargets) == 0 && !options.primaryIsLive {
 			refused.why += "; bring back the replica that is missing" + v.lastResortAdvice()
 		}
@@ -121,7 +121,7 @@ func (e *election) countReplicas(v *view, options electionOptions) []*ag.Replica
 			continue
 		}
 
-		if refused := v.whyNotCounted(replica); !refused.isNone() {
+		if refused := v.whyNotCounted(replica); refused.applies() {
 			e.addRefusal(replica.Name, refused)
 			continue
 		}
@@ -147,7 +147,7 @@ func (e *election) replicasWithAllCommitsOf(
 	for _, replica := range withReplica(counted, last) {
 		refused := v.whyCannotWin(replica, options.requestedByPerson)
 		switch {
-		case !refused.isNone():
+		case refused.applies():
 			e.addRefusal(replica.Name, refused)
 		case !options.primaryIsLive && v.isLeftOut(replica, []*ag.Replica{last}):
 			// The replica is not marked as synchronized, so the last primary may have committed without it.
@@ -269,7 +269,7 @@ func (e *election) eligibleCandidates(
 	var candidates []*ag.Replica
 
 	for _, replica := range counted {
-		if refused := v.whyCannotWin(replica, options.requestedByPerson); !refused.isNone() {
+		if refused := v.whyCannotWin(replica, options.requestedByPerson); refused.applies() {
 			e.addRefusal(replica.Name, refused)
 			continue
 		}
@@ -320,7 +320,7 @@ func (v *view) ineligibleReplicaAhead(
 	}
 
 	for _, other := range counted {
-		if other == candidate || v.whyCannotWin(other, options.requestedByPerson).isNone() {
+		if other == candidate || v.canWin(other, options.requestedByPerson) {
 			continue
 		}
 
@@ -514,7 +514,7 @@ func (e *election) missingReplicasText(witness *ag.Replica, witnessRefusal refus
 		parts = append(parts, refused.replica+": "+refused.why)
 	}
 
-	if witness != nil && !witnessRefusal.isNone() {
+	if witness != nil && witnessRefusal.applies() {
 		parts = append(parts, witness.Name+": "+witnessRefusal.why)
 	}
 

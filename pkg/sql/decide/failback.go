@@ -62,7 +62,7 @@ func (v *view) morePreferredReplica(primary *ag.Replica) string {
 		}
 
 		// A replica with a newer major version would upgrade the databases, which cannot be undone.
-		if !replica.Upgrades(primary) && v.whyNoSwitchoverTo(replica).isNone() && nodeStays(replica) {
+		if !replica.Upgrades(primary) && v.canSwitchOverTo(replica) && nodeStays(replica) {
 			return name
 		}
 	}

@@ -9,6 +9,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
+// canBeForced reports whether the replica can be the target of a forced failover.
+func (v *view) canBeForced(replica *ag.Replica) bool {
+	return v.whyCannotForce(replica).isNone()
+}
+
 // whyCannotForce returns why the target cannot be promoted even with data loss, or no refusal.
 func (v *view) whyCannotForce(target *ag.Replica) refusal {
 	switch {
@@ -18,7 +23,7 @@ func (v *view) whyCannotForce(target *ag.Replica) refusal {
 		return newRefusal("R12", "it is %s", modeText(target.Mode))
 	case !isReachable(target):
 		return newRefusal("R12", "%s", unreachableText(target))
-	case !v.whyNotThisReplica(target).isNone():
+	case !v.isThisReplica(target):
 		return v.whyNotThisReplica(target)
 	case target.Fenced:
 		return newRefusal("R12", "it is fenced")
@@ -104,7 +109,7 @@ func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) b
 			"%s, and cannot be finished without data loss%s", cause, v.forceAdvice(target.Name))
 	}
 
-	if refused := v.whyCannotForce(target); !refused.isNone() {
+	if refused := v.whyCannotForce(target); refused.applies() {
 		d.addBlock(ag.ReasonNoSafeCandidate, refused.rule, target.Name,
 			"%s, and cannot be finished: %s", cause, refused.why)
 
@@ -121,7 +126,7 @@ func (v *view) continueForcedFencing(d *draft, op *ag.Operation) bool {
 	const onlyOwnSeal = true
 
 	target := v.snapshot.Find(op.Target)
-	if refused := v.whyCannotForce(target); !refused.isNone() || !isCertainlyRun(target, v.authority.Holder) {
+	if refused := v.whyCannotForce(target); refused.applies() || !isCertainlyRun(target, v.authority.Holder) {
 		if v.isOverdue(op) {
 			return v.cancelForced(d, op, target, cmp.Or(refused.why, "the target restarted"))
 		}
@@ -203,7 +208,7 @@ func (v *view) chooseReplicaToForce(d *draft) *ag.Replica {
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if v.policyOf(replica.Name) == nil || !v.whyCannotForce(replica).isNone() {
+		if v.policyOf(replica.Name) == nil || !v.canBeForced(replica) {
 			continue
 		}
 

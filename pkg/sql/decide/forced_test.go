@@ -46,7 +46,7 @@ func TestAServerThatIsNotTheReplicaIsNotForced(t *testing.T) {
 			tt.spoil(&r.Local)
 
 			got := v.whyCannotForce(r)
-			if (tt.want == "" && !got.isNone()) || (tt.want != "" && !strings.Contains(got.why, tt.want)) {
+			if (tt.want == "" && got.applies()) || (tt.want != "" && !strings.Contains(got.why, tt.want)) {
 				t.Errorf("refused with %q, want %q", got.why, tt.want)
 			}
 		})

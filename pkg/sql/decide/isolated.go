@@ -89,7 +89,7 @@ func (v *view) secondaryEqualToPrimary(primary *ag.Replica) *ag.Replica {
 	}
 
 	for _, secondary := range v.countedSecondaries(primary) {
-		mayTakeOver := v.whyCannotWinAutomatically(secondary).isNone() && v.whyPrimaryIsDisputed().isNone()
+		mayTakeOver := v.canWinAutomatically(secondary) && !v.isPrimaryDisputed()
 		if mayTakeOver &&
 			notFailoverReadyDatabase(secondary) == "" &&
 			v.whyTargetIsIncomplete(secondary, primary) == "" {

@@ -69,7 +69,7 @@ func (v *view) leftOutAt(sequences []ag.ReplicaSequence) []string {
 
 	for _, recorded := range sequences {
 		replica := v.snapshot.Find(recorded.Replica)
-		responds := isReachable(replica) && v.whyNotThisReplica(replica).isNone()
+		responds := isReachable(replica) && v.isThisReplica(replica)
 
 		leftOut := v.wasLeftOut(recorded.Replica)
 		if responds && replica.Local.Sequence == recorded.Sequence && len(replica.Local.Databases) > 0 {

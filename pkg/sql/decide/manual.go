@@ -376,7 +376,7 @@ func (v *view) chooseHistoryAdvice(first, other string) string {
 
 	if isReachable(firstReplica) {
 		refused := v.whyCannotForce(firstReplica)
-		if !refused.isNone() && v.whyCannotForce(otherReplica).isNone() {
+		if refused.applies() && v.canBeForced(otherReplica) {
 			return fmt.Sprintf("%s cannot be promoted now (%s); to keep %s, and lose the commits that only %s has: %s",
 				first, refused.why, other, first, v.commands().ForceFailover(other))
 		}
@@ -460,7 +460,7 @@ func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) bool {
 // replica, or "". The holder may give way if two things hold (R13). It has acknowledged no commit that the promoted
 // replica lacks. And so many secondaries follow the promoted replica that the holder can no longer commit.
 func (v *view) whyHolderDoesNotYield(promoted *ag.Replica, entry ag.ManualPromotion) string {
-	if refused := v.whyNotCounted(promoted); !refused.isNone() {
+	if refused := v.whyNotCounted(promoted); refused.applies() {
 		return refused.why
 	}
 
@@ -511,6 +511,11 @@ func (v *view) followsManualPrimary(replica, promoted, holder *ag.Replica) bool 
 	return promoted.Local.Sequence > holder.Local.Sequence && replica.Local.Sequence >= promoted.Local.Sequence
 }
 
+// isPrimaryDisputed reports whether a recorded manual promotion forbids every election.
+func (v *view) isPrimaryDisputed() bool {
+	return v.whyPrimaryIsDisputed().applies()
+}
+
 // whyPrimaryIsDisputed returns why a recorded manual promotion forbids every election, or no refusal. It does so until
 // the promoted replica is proven to have everything that the primaries before it have acknowledged.
 func (v *view) whyPrimaryIsDisputed() refusal {
@@ -527,7 +532,7 @@ func (v *view) whyPrimaryIsDisputed() refusal {
 			continue
 		}
 
-		if refused := v.whyDisputedWithLastPrimary(promoted, entry); !refused.isNone() {
+		if refused := v.whyDisputedWithLastPrimary(promoted, entry); refused.applies() {
 			return refused
 		}
 	}
@@ -538,7 +543,7 @@ func (v *view) whyPrimaryIsDisputed() refusal {
 // whyDisputedWithLastPrimary returns why a manually promoted replica is not proven to have everything that the last
 // primary has acknowledged, or no refusal. Each case that returns no refusal is one such proof.
 func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualPromotion) refusal {
-	if refused := v.whyNotOnOwnVolume(promoted); !refused.isNone() {
+	if refused := v.whyNotOnOwnVolume(promoted); refused.applies() {
 		return newRefusal("R12", "%s was promoted manually, and what it has acknowledged may be on it alone: %s",
 			entry.Replica, refused.why)
 	}
@@ -558,7 +563,7 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 
 	// If the numbers do not show the manual promotion (entry.Unordered), an election could choose the last primary and
 	// discard the promoted replica's commits.
-	lastMayWinElection := v.whyNotCounted(last).isNone() && last.Local.Sequence >= promoted.Local.Sequence
+	lastMayWinElection := v.countsInElection(last) && last.Local.Sequence >= promoted.Local.Sequence
 	if lastMayWinElection && entry.OrderIsUnknown && !v.lastPrimaryHasFollowed(last, promoted, entry) {
 		return v.refuseUntilChosen(entry.Replica, lastName,
 			"%s was promoted manually beside %s, and their sequence numbers (%d and %d) do not tell which "+
@@ -571,7 +576,7 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 	}
 
 	// The remaining proofs need the last primary's own data.
-	if refused := v.whyNotOnOwnVolume(last); !refused.isNone() {
+	if refused := v.whyNotOnOwnVolume(last); refused.applies() {
 		return newRefusal("R12",
 			"%s was promoted manually beside %s, which must respond first, "+
 				"because it may have continued to write: %s",
@@ -626,7 +631,7 @@ func (v *view) acknowledgedNothingWithout(promoted *ag.Replica, oldPrimary strin
 	}
 
 	others := withoutName(withoutName(v.authority.CommitRule.Names(), oldPrimary), promoted.Name)
-	if len(others) < required && v.whyNotCounted(promoted).isNone() {
+	if len(others) < required && v.countsInElection(promoted) {
 		return true // The group has too few other replicas.
 	}
 
@@ -675,7 +680,7 @@ func (v *view) missingEvidenceText(promoted *ag.Replica, oldPrimary string) stri
 			continue
 		}
 
-		if refused := v.whyNotOnOwnVolume(v.snapshot.Find(name)); !refused.isNone() {
+		if refused := v.whyNotOnOwnVolume(v.snapshot.Find(name)); refused.applies() {
 			text += fmt.Sprintf(", and %s, which might tell, does not count as an answer (%s)", name, refused.why)
 		}
 	}

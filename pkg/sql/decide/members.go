@@ -87,7 +87,7 @@ func (v *view) hasCaughtUp(replica *ag.Replica) bool {
 		return false
 	}
 
-	if !v.whyNotThisReplica(replica).isNone() || replica.Local.Sequence <= 0 {
+	if !v.isThisReplica(replica) || replica.Local.Sequence <= 0 {
 		return false
 	}
 
@@ -96,7 +96,7 @@ func (v *view) hasCaughtUp(replica *ag.Replica) bool {
 		return false
 	}
 
-	return v.whyNotSynchronized(replica).isNone()
+	return v.isReportedSynchronized(replica)
 }
 
 func isRespondingSecondary(replica *ag.Replica) bool {

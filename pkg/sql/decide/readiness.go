@@ -60,7 +60,7 @@ func (v *view) handoverTarget(primary *ag.Replica, readiness []ag.Readiness) str
 // if no primary is confirmed. elected is the result of an election that assumes the primary to be lost.
 func (v *view) readinessOf(replica, primary *ag.Replica, elected election) ag.Readiness {
 	readiness := ag.Readiness{Replica: replica.Name}
-	if refused := v.whyCannotForce(replica); !refused.isNone() {
+	if refused := v.whyCannotForce(replica); refused.applies() {
 		readiness.ForceRule = refused.rule
 		readiness.ForceMessage = refused.why
 	}
@@ -90,7 +90,7 @@ func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected electi
 		return newRefusal("R12", "it is fenced")
 	}
 
-	if refused := v.whyNotCounted(replica); !refused.isNone() {
+	if refused := v.whyNotCounted(replica); refused.applies() {
 		if isReachable(replica) && v.hasAbandonedHistory(replica) {
 			refused.why += ". If it is forced, mind that " + abandonedHistoryCost
 		}
@@ -102,7 +102,7 @@ func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected electi
 		return refusal{why: why}
 	}
 
-	if refused := v.whyCannotWinOnRequest(replica); !refused.isNone() {
+	if refused := v.whyCannotWinOnRequest(replica); refused.applies() {
 		return refused
 	}
 
@@ -111,13 +111,13 @@ func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected electi
 	// any case, so its verdict is used only for the others.
 	onlyOnRequest := v.whyCannotWinAutomatically(replica)
 	if onlyOnRequest.isNone() {
-		if refused, _ := elected.refusalOf(replica.Name); !refused.isNone() {
+		if refused, _ := elected.refusalOf(replica.Name); refused.applies() {
 			return refused
 		}
 	}
 
 	if primary != nil {
-		if refused := v.whyNotSynchronized(replica); !refused.isNone() {
+		if refused := v.whyNotSynchronized(replica); refused.applies() {
 			return refused
 		}
 	}
@@ -173,7 +173,7 @@ func (p Pass) NoLongerReady() []ag.Readiness {
 			continue
 		}
 
-		if refused := whyNotSynchronizedWith(primary, replica); !refused.isNone() {
+		if refused := whyNotSynchronizedWith(primary, replica); refused.applies() {
 			readiness.CanBePromoted = false
 			readiness.Rule = refused.rule
 			readiness.Message = refused.why
@@ -194,7 +194,7 @@ func (v *view) whyNoQuorumWithout(elected election) string {
 
 	why := fmt.Sprintf("no quorum without the primary: %d of %d required synchronous replicas available",
 		len(elected.counted), elected.quorum)
-	if witness != nil && !witnessRefusal.isNone() {
+	if witness != nil && witnessRefusal.applies() {
 		why += "; " + witness.Name + ": " + witnessRefusal.why
 	}
 

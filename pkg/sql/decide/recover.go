@@ -79,7 +79,7 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 func (v *view) assessForRepair(replica *repair.Replica, observed, primary *ag.Replica) {
 	replica.Foreign = v.whyNotThisReplica(replica.Replica).why
 	replica.Stale = slices.Contains(v.authority.StaleReplicas, replica.Name)
-	replica.Synchronized = v.whyNotSynchronized(replica.Replica).isNone()
+	replica.Synchronized = v.isReportedSynchronized(replica.Replica)
 
 	// These fields protect data, so they consider all databases.
 	replica.Contested = v.isContested(observed)

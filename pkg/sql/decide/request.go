@@ -161,7 +161,7 @@ func (v *view) startRequestedSwitchover(d *draft, request *ag.Request, primary *
 			"no replica can take over without data loss now: %s", v.readinessText(primary.Name))
 	}
 
-	if refused := v.whyNoSwitchoverTo(v.snapshot.Find(target)); !refused.isNone() {
+	if refused := v.whyNoSwitchoverTo(v.snapshot.Find(target)); refused.applies() {
 		return d.answerRequest(request, ResultRefused, ag.ReasonNoSafeCandidate, "%s: %s: %s",
 			target, refused.rule, refused.why)
 	}
@@ -206,7 +206,7 @@ func (v *view) targetAmong(filter func(*ag.Replica) bool) string {
 		replica := &v.snapshot.Replicas[i]
 
 		isSynchronousSecondary := replica.Name != primary.Name && replica.Mode == ag.ModeSynchronous
-		if !isSynchronousSecondary || !filter(replica) || !v.whyNoSwitchoverTo(replica).isNone() {
+		if !isSynchronousSecondary || !filter(replica) || !v.canSwitchOverTo(replica) {
 			continue
 		}
 
@@ -274,7 +274,7 @@ func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Re
 	}
 
 	target := v.snapshot.Find(request.Target)
-	if refused := v.whyCannotForce(target); !refused.isNone() {
+	if refused := v.whyCannotForce(target); refused.applies() {
 		if primary == nil && v.mostCompleteReplica() == nil {
 			refused.why += v.ungroupedCopyAdvice("; bring back another replica; if that is not possible, ")
 		}
@@ -285,7 +285,7 @@ func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Re
 
 	cause := requestCause(request)
 
-	if primary != nil && v.whyNoSwitchoverTo(target).isNone() {
+	if primary != nil && v.canSwitchOverTo(target) {
 		// A switchover reaches the same target and loses nothing.
 		return v.startSwitchover(d, ag.OperationSwitchover, target.Name, cause, v.policy.MaxSwitchoverDelay, request)
 	}

@@ -48,7 +48,7 @@ func TestAReplicaThatLeavesWinsOnlyWhileCommitsWaitForIt(t *testing.T) {
 
 	v := newView(in)
 	r := &v.snapshot.Replicas[2]
-	if x := v.whyCannotWin(r, false); !x.isNone() {
+	if x := v.whyCannotWin(r, false); x.applies() {
 		t.Errorf("synchronous: %s", x.why)
 	}
 

@@ -158,7 +158,7 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) bool {
 	}
 
 	refused := v.whyNotAccepted(promoted)
-	needsConfirmation := forceEvidence != "" || !refused.isNone()
+	needsConfirmation := forceEvidence != "" || refused.applies()
 
 	if request := v.pendingForceRequest(); request != nil && request.Target != promoted.Name && needsConfirmation {
 		// The person has chosen another replica. The promoted one becomes stale, so that its copies are kept, and the
@@ -190,7 +190,7 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) bool {
 		return v.markOthersStale(d, promoted)
 	}
 
-	if !refused.isNone() {
+	if refused.applies() {
 		hint := ""
 		if !promoted.Fenced && !slices.Contains(refused.forceTargets, promoted.Name) {
 			hint = "; to follow it all the same" + v.forceAdvice(promoted.Name)
@@ -280,11 +280,11 @@ func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 		return refusal{}
 	}
 
-	if refused := v.whyNotCounted(promoted); !refused.isNone() {
+	if refused := v.whyNotCounted(promoted); refused.applies() {
 		return refused
 	}
 
-	if refused := v.whyPersonMustChoose(promoted); !refused.isNone() {
+	if refused := v.whyPersonMustChoose(promoted); refused.applies() {
 		return refused
 	}
 
@@ -295,7 +295,7 @@ func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 	counted := 0
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if replica.Mode != ag.ModeSynchronous || !v.whyNotCounted(replica).isNone() {
+		if replica.Mode != ag.ModeSynchronous || !v.countsInElection(replica) {
 			continue
 		}
 

@@ -147,7 +147,7 @@ func (v *view) termStart(succession ag.Succession, next *ag.Authority, holder *a
 	switch {
 	case v.authority.LastPrimary == "" || len(v.authority.ManualPromotions) > 0 || unconfirmedHasNoStart:
 		start.Previous = 0 // It is not known which replica wrote last.
-	case holder.Name == writers[newest] && v.whyNotOnOwnVolume(holder).isNone():
+	case holder.Name == writers[newest] && v.respondsOnOwnVolume(holder):
 		start.Again = true // The previous primary is promoted again, and has its own log.
 	case start.Forced &&
 		(slices.Contains(v.authority.StaleReplicas, holder.Name) || v.authority.Notes.MayHoldLostCommits(holder.Name)):

@@ -10,11 +10,16 @@ import (
 // This file detects promotions of which the Lease record knows nothing. Such a promotion may have been a FORCE that
 // lost commits, so a person must choose the primary.
 
+// mustPersonChoose reports whether a manual promotion forbids the operator to elect a primary.
+func (v *view) mustPersonChoose() bool {
+	return v.whyPersonMustChoose(nil).applies()
+}
+
 // whyPersonMustChoose returns why the operator may not choose the primary after a FAILOVER that a person ran with
 // T-SQL, or a zero refusal if it may. seenPrimary is a replica that is PRIMARY already and is about to get the Lease.
 // In an election it is nil.
 func (v *view) whyPersonMustChoose(seenPrimary *ag.Replica) refusal {
-	if refused := v.whyPrimaryIsDisputed(); !refused.isNone() {
+	if refused := v.whyPrimaryIsDisputed(); refused.applies() {
 		return refused
 	}
 
@@ -143,7 +148,7 @@ func (v *view) hadFallenBehind(replica *ag.Replica, finalSequence int64) bool {
 // may have happened. The forced replica would lack older commits, and the other replicas would lack its newer ones.
 // Sequence numbers cannot settle that, so a person must choose.
 func (v *view) refuseIfForcedUnrecorded() refusal {
-	if refused := v.refuseIfForked(); !refused.isNone() {
+	if refused := v.refuseIfForked(); refused.applies() {
 		return refused
 	}
 
@@ -174,7 +179,7 @@ func (v *view) refuseIfForcedUnrecorded() refusal {
 				newest.Name, replica.Name)
 		}
 
-		if !isAsynchronous || !v.whyNotTrusted(replica).isNone() || v.sequenceIsExplained(replica) {
+		if !isAsynchronous || !v.hasTrustedSequence(replica) || v.sequenceIsExplained(replica) {
 			continue
 		}
 
@@ -237,7 +242,7 @@ func (v *view) closestToLastPrimary(last *ag.Replica, finalSequence int64) strin
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if replica.Local.Sequence == finalSequence && v.whyNotCounted(replica).isNone() {
+		if replica.Local.Sequence == finalSequence && v.countsInElection(replica) {
 			return replica.Name
 		}
 	}
