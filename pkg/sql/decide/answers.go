@@ -175,8 +175,8 @@ func (v *view) whyCannotWin(replica *ag.Replica, requestedByPerson bool) refusal
 		return newRefusal("R12", "its pod is terminating")
 	case suspectDatabase(replica) != "" && !v.wasLastPrimary(replica):
 		return newRefusal("R12", "database %s is SUSPECT there", suspectDatabase(replica))
-	case v.input.Memory.Certificates.WhyUnfit(replica) != "" && !v.wasLastPrimary(replica):
-		return newRefusal("R12", "%s", v.input.Memory.Certificates.WhyUnfit(replica))
+	case v.previousMemory.Certificates.WhyUnfit(replica) != "" && !v.wasLastPrimary(replica):
+		return newRefusal("R12", "%s", v.previousMemory.Certificates.WhyUnfit(replica))
 	// The Lease is granted to one lifetime of the container (a run), which only the instance manager can identify.
 	case runOf(replica).IsEmpty():
 		return newRefusal("R12", "its instance manager does not answer: no run can be granted the Lease")
@@ -217,7 +217,7 @@ const serverRefusalTimeout = time.Minute
 
 // currentServerRefusal returns SQL Server's refusal to promote this replica, if there is one that still applies.
 func (v *view) currentServerRefusal(replica *ag.Replica) (ag.Refusal, bool) {
-	for _, refused := range v.input.Memory.Refusals {
+	for _, refused := range v.previousMemory.Refusals {
 		isForThisConfiguration := refused.Replica == replica.Name && refused.Sequence == replica.Local.Sequence
 		if isForThisConfiguration && timeBetween(refused.At, v.now) < serverRefusalTimeout {
 			return refused, true

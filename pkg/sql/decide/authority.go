@@ -139,7 +139,7 @@ func (v *view) whyRecordLooksRestored() string {
 		return ""
 	}
 
-	seen := max(v.snapshot.HighestChangeCount(), v.input.Memory.HighestChangeCount)
+	seen := max(v.snapshot.HighestChangeCount(), v.previousMemory.HighestChangeCount)
 	hasCount := v.authority.ChangeCount > 0 // Older releases of the operator did not count.
 
 	if !hasCount || v.authority.ChangeCount >= seen {
@@ -182,11 +182,13 @@ func (v *view) replicaWithUnknownRole() string {
 func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 	epoch, ruleNumber := v.highestEpochAndRuleSeen()
 	next := ag.Authority{
-		Exists:       true,
-		Version:      v.authority.Version,
-		AGUID:        v.policy.UID,
-		Epoch:        epoch + 1,
-		ChangeCount:  max(v.authority.ChangeCount, v.snapshot.HighestChangeCount(), v.input.Memory.HighestChangeCount),
+		Exists:  true,
+		Version: v.authority.Version,
+		AGUID:   v.policy.UID,
+		Epoch:   epoch + 1,
+		ChangeCount: max(
+			v.authority.ChangeCount, v.snapshot.HighestChangeCount(), v.previousMemory.HighestChangeCount,
+		),
 		CommitRule:   ag.CommitRule{Number: ruleNumber + 1},
 		NoWriteLease: v.authority.NoWriteLease,
 	}
@@ -242,7 +244,7 @@ func (v *view) highestEpochAndRuleSeen() (epoch, ruleNumber int64) {
 		}
 	}
 
-	for _, change := range v.input.Memory.History {
+	for _, change := range v.previousMemory.History {
 		epoch = max(epoch, change.Epoch)
 	}
 

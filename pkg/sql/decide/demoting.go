@@ -103,8 +103,8 @@ func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target
 		if obstacle != "" && !v.allReadAfterDemotion() {
 			// The target may only seem to lack commits, because it was read before the old primary went offline.
 			// Remember when the old primary was first seen offline, and compare again in a later pass.
-			if d.result.Watch.OldPrimaryOfflineSince == 0 {
-				d.result.Watch.OldPrimaryOfflineSince = v.input.Clock.Ended
+			if d.nextWatch.OldPrimaryOfflineSince == 0 {
+				d.nextWatch.OldPrimaryOfflineSince = v.input.Clock.Ended
 			}
 
 			d.checkAgainSoon("%s and %s to be compared once more", oldPrimary.Name, target.Name)
@@ -293,7 +293,7 @@ func (v *view) whyTargetIsUnfit(target *ag.Replica) string {
 // in the first pass that sees it offline, which may have read the other replicas earlier.
 func (v *view) allReadAfterDemotion() bool {
 	// Offline is when the old primary was first seen offline, or 0. Began is when the reads of this pass began.
-	return v.watch.OldPrimaryOfflineSince > 0 && v.input.Clock.Began >= v.watch.OldPrimaryOfflineSince
+	return v.watchSoFar.OldPrimaryOfflineSince > 0 && v.input.Clock.Began >= v.watchSoFar.OldPrimaryOfflineSince
 }
 
 // whyTargetIsIncomplete returns why the target may lack a commit that the old primary has acknowledged, or "" (R20).

@@ -11,8 +11,12 @@ import (
 
 // draft collects the decision while the rules run.
 type draft struct {
-	view   *view
+	view *view
+	// result is the decision without its Memory and Watch, which finishedDecision adds.
 	result ag.Decision
+	// nextMemory and nextWatch are what the next pass starts from.
+	nextMemory ag.Memory
+	nextWatch  ag.Watch
 	// swapped is set once the decision changes the Lease record. A pass does so at most once, so the upkeep rules
 	// then leave the record as it is.
 	swapped bool
@@ -27,13 +31,13 @@ type draft struct {
 // newDraft returns a decision without actions. It starts from copies of what is carried from one pass to the next:
 // Memory, which is stored, and Watch, which only this process keeps.
 func newDraft(v *view) *draft {
-	memory := cloneMemory(v.input.Memory)
+	memory := cloneMemory(v.previousMemory)
 	memory.Timings = v.managerTimings
 
-	watch := v.watch
+	watch := v.watchSoFar
 	watch.IsolatedSince = 0 // ruleIsolated sets it again if the primary is still cut off.
 
-	return &draft{view: v, result: ag.Decision{Memory: memory, Watch: watch}}
+	return &draft{view: v, nextMemory: memory, nextWatch: watch}
 }
 
 // addAction appends an action to the decision, and reports whether it did. It refuses a second swap of the Lease
@@ -160,4 +164,10 @@ func (d *draft) checkAgainSoon(format string, args ...any) {
 	d.checkAgainIn(time.Second, format, args...)
 }
 
-func (d *draft) finishedDecision() ag.Decision { return d.result }
+func (d *draft) finishedDecision() ag.Decision {
+	decision := d.result
+	decision.Memory = d.nextMemory
+	decision.Watch = d.nextWatch
+
+	return decision
+}

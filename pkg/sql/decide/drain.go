@@ -36,7 +36,7 @@ func ruleDrain(v *view, d *draft) bool {
 
 	// drain is carried from pass to pass. It says since when this drain is seen, and how many switchovers it has
 	// caused.
-	drain := &d.result.Watch.Drain
+	drain := &d.nextWatch.Drain
 	if !primary.Pod.NodeDraining {
 		*drain = ag.DrainSighting{}
 		return false
@@ -80,7 +80,7 @@ func ruleDrain(v *view, d *draft) bool {
 	}
 
 	// A long redo queue or a large open transaction would prolong the outage, so the switchover waits for them.
-	d.result.PrimaryStays = d.result.Watch.Move.WhyWait(v.authority.Epoch, primary, v.snapshot.Find(target), v.now)
+	d.result.PrimaryStays = d.nextWatch.Move.WhyWait(v.authority.Epoch, primary, v.snapshot.Find(target), v.now)
 	if d.result.PrimaryStays != "" {
 		return false
 	}
@@ -262,7 +262,7 @@ func (v *view) whySwitchoverMustWait(primary, target *ag.Replica) string {
 		}
 	}
 
-	for _, step := range v.input.Memory.Setup {
+	for _, step := range v.previousMemory.Setup {
 		if step.UnderWay() {
 			return "the step \"" + step.Step + "\" is in progress"
 		}

@@ -22,13 +22,13 @@ func ruleFailback(v *view, d *draft) bool {
 
 	target := v.morePreferredReplica(primary)
 	// The group is not healthy while a former primary is not proven unable to write, or a replica is under repair.
-	isStillRecovering := len(v.authority.UnfencedGrants) > 0 || len(d.result.Memory.Recoveries) > 0
+	isStillRecovering := len(v.authority.UnfencedGrants) > 0 || len(d.nextMemory.Recoveries) > 0
 
 	if target == "" || isStillRecovering {
 		return false
 	}
 
-	if lastChange := d.result.Memory.LastRoleChangeAt; !lastChange.IsZero() {
+	if lastChange := d.nextMemory.LastRoleChangeAt; !lastChange.IsZero() {
 		window := max(v.policy.StabilityWindow, v.policy.MinTimeBetweenFailovers)
 		if remaining := window - timeBetween(lastChange, v.now); remaining > 0 {
 			d.checkAgainIn(min(remaining, time.Hour), "primaryStabilityWindow before the move back to %s", target)
@@ -37,7 +37,7 @@ func ruleFailback(v *view, d *draft) bool {
 	}
 
 	// A long redo queue or a large open transaction would prolong the outage, so the switchover waits for them.
-	if why := d.result.Watch.Move.WhyWait(v.authority.Epoch, primary, v.snapshot.Find(target), v.now); why != "" {
+	if why := d.nextWatch.Move.WhyWait(v.authority.Epoch, primary, v.snapshot.Find(target), v.now); why != "" {
 		d.reportFinding(target, ag.SymptomNone, "it is the preferred primary; %s", why)
 		return false
 	}

@@ -226,7 +226,7 @@ func (v *view) forceRequestedMeanwhile(op *ag.Operation) *ag.Request {
 		return nil
 	}
 
-	if request.ID == op.RequestID || request.ID == v.input.Memory.HandledRequest {
+	if request.ID == op.RequestID || request.ID == v.previousMemory.HandledRequest {
 		return nil
 	}
 

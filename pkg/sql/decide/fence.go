@@ -184,7 +184,7 @@ func (v *view) fenceByFailoverWait(grant ag.Grant, sighting ag.GrantSighting) fe
 // sightingOf returns when this process first saw that the holder of this epoch had lost the Lease. If it has not seen
 // that before, the result is the end of this pass, so that no time counts as waited yet.
 func (v *view) sightingOf(epoch int64) ag.GrantSighting {
-	for _, sighting := range v.watch.UnfencedGrants {
+	for _, sighting := range v.watchSoFar.UnfencedGrants {
 		if sighting.Epoch == epoch {
 			return sighting
 		}
@@ -289,8 +289,8 @@ func (v *view) lastFailsafeConfirmation(sighting ag.GrantSighting) time.Duration
 // trackSeals remembers, for each former holder of the Lease, when each instance manager was first seen sealed against
 // it. A sealed manager no longer confirms that holder, so its later confirmations do not prolong the failover wait.
 func (v *view) trackSeals() {
-	for i := range v.watch.UnfencedGrants {
-		sighting := &v.watch.UnfencedGrants[i]
+	for i := range v.watchSoFar.UnfencedGrants {
+		sighting := &v.watchSoFar.UnfencedGrants[i]
 		sighting.Sealed = slices.Clone(sighting.Sealed) // The input must not change.
 
 		for j := range v.snapshot.Replicas {

@@ -157,7 +157,7 @@ func (v *view) continueForcedFencing(d *draft, op *ag.Operation) bool {
 // the operator accepts data loss by itself. The group must have been blocked, with no commit possible, for
 // forceFailoverGracePeriodSeconds (policy.ForceAfter).
 func (v *view) forceByPolicy(d *draft) bool {
-	if !v.policy.AllowDataLoss || v.input.Memory.BlockedSince.IsZero() {
+	if !v.policy.AllowDataLoss || v.previousMemory.BlockedSince.IsZero() {
 		return false
 	}
 
@@ -250,9 +250,9 @@ func (v *view) isAsynchronousOrOnOwnVolume(replica *ag.Replica) bool {
 // of allowDataLoss counts from it. It can be later than the moment at which the group was found blocked: a promotion
 // may have taken effect unseen after that, and its target may have died since.
 func (v *view) lastPossibleCommit(d *draft) time.Time {
-	memory := &d.result.Memory
+	memory := &d.nextMemory
 	op := v.authority.Operation
-	latest := laterOf(v.input.Memory.BlockedSince, v.failsafeValidUntil())
+	latest := laterOf(v.previousMemory.BlockedSince, v.failsafeValidUntil())
 
 	// HeadlessSince is since when the group is known to have had no primary, or zero.
 	switch {
@@ -269,7 +269,7 @@ func (v *view) lastPossibleCommit(d *draft) time.Time {
 	}
 
 	// An unreachable holder may have written for one failover wait after its last renewal.
-	lastRenewal := v.now.Add(-v.timeSince(v.watch.RenewalSeenAt))
+	lastRenewal := v.now.Add(-v.timeSince(v.watchSoFar.RenewalSeenAt))
 
 	failure := memory.PrimaryFailure
 	if failure != nil && failure.RenewalStamp == v.authority.RenewalStamp && failure.Since.Before(lastRenewal) {

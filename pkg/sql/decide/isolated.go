@@ -44,15 +44,15 @@ func ruleIsolated(v *view, d *draft) bool {
 	}
 
 	// The first pass that sees the isolation starts the grace period, and each later one carries that time forward.
-	isolatedSince := cmp.Or(v.watch.IsolatedSince, v.input.Clock.Ended)
-	d.result.Watch.IsolatedSince = isolatedSince
+	isolatedSince := cmp.Or(v.watchSoFar.IsolatedSince, v.input.Clock.Ended)
+	d.nextWatch.IsolatedSince = isolatedSince
 
 	if remaining := gracePeriod - v.timeSince(isolatedSince); remaining > 0 {
 		d.checkAgainIn(remaining, "a failover away from %s, which is cut off from its secondaries", primary.Name)
 		return false
 	}
 
-	if last := v.input.Memory.IsolatedAt; !last.IsZero() && timeBetween(last, v.now) < isolationPause {
+	if last := v.previousMemory.IsolatedAt; !last.IsZero() && timeBetween(last, v.now) < isolationPause {
 		pauseEnds := humanize.RFC3339(last.Add(isolationPause))
 
 		return v.explainNoFailover(d, primary,
@@ -65,7 +65,7 @@ func ruleIsolated(v *view, d *draft) bool {
 	if elected.winner != "" {
 		const forMissedRenewals = false // The primary still renews the Lease, which must not cancel the grant.
 
-		d.result.Memory.IsolatedAt = v.now
+		d.nextMemory.IsolatedAt = v.now
 
 		return v.nominateWinner(d, elected, ag.OperationFailover, cause, nil, forMissedRenewals)
 	}
@@ -74,7 +74,7 @@ func ruleIsolated(v *view, d *draft) bool {
 	// itself can then prove that another replica has them all. A switchover repeats that comparison when the primary is
 	// offline (R20).
 	if target := v.secondaryEqualToPrimary(primary); target != nil {
-		d.result.Memory.IsolatedAt = v.now
+		d.nextMemory.IsolatedAt = v.now
 		return v.startSwitchover(d, ag.OperationHandover, target.Name, cause, v.policy.MaxSwitchoverDelay, nil)
 	}
 
@@ -130,7 +130,7 @@ func (v *view) holderIsIsolated(holder *ag.Replica) bool {
 	if v.holderState() == holderUnreachable {
 		// The operator cannot ask the holder, so the other instance managers must report the cut. Counted is 1 while
 		// the holder's last renewal of the Lease is recent, and grows when it stops renewing.
-		stillRenews := v.watch.Reads.Counted == 1
+		stillRenews := v.watchSoFar.Reads.Counted == 1
 
 		// Only the expiry of SQL Server's write lease can stop an unreachable primary. And the cut blocks commits only
 		// if they wait for a secondary (K > 0).

@@ -29,7 +29,7 @@ func ruleLabels(v *view, d *draft) bool {
 
 	// After a manual failover there is no operation that asks for the next pass while the databases come ONLINE.
 	if confirmed := v.confirmedPrimary(); confirmed != nil && primaryName == "" {
-		changedRecently := timeBetween(v.input.Memory.LastRoleChangeAt, v.now) < recoverySlackSeconds*second
+		changedRecently := timeBetween(v.previousMemory.LastRoleChangeAt, v.now) < recoverySlackSeconds*second
 		if v.authority.Operation == nil && changedRecently {
 			d.checkAgainSoon("the databases of %s to come ONLINE", confirmed.Name)
 		}
@@ -70,7 +70,7 @@ func (v *view) labelNonPrimary(d *draft, replica *ag.Replica) {
 	want := replica.Pod.RoleLabel
 
 	switch {
-	case isBeingRemoved, v.input.Memory.MayHaveOldVolume(replica.Name):
+	case isBeingRemoved, v.previousMemory.MayHaveOldVolume(replica.Name):
 		want = ag.RoleUnknown // A replica that leaves the group, or returns on an old volume, gets no readers.
 	case isReachable(replica) && replica.Local.Role == ag.RoleSecondary && !mayBeHolder:
 		want = ag.RoleSecondary

@@ -20,15 +20,14 @@ import (
 //
 // It is an upkeep rule, which never ends the pass, so it returns false.
 func ruleLag(v *view, d *draft) bool {
-	watch := &d.result.Watch
 	if v.holderState() != holderWriting {
-		watch.PrimaryMissingSince, watch.PrimaryDied = v.lastProofOfAuthority()
+		d.nextWatch.PrimaryMissingSince, d.nextWatch.PrimaryDied = v.lastProofOfAuthority()
 		return false
 	}
 
-	watch.PrimaryMissingSince = 0
-	watch.PrimaryDied = false
-	watch.Lags = nil
+	d.nextWatch.PrimaryMissingSince = 0
+	d.nextWatch.PrimaryDied = false
+	d.nextWatch.Lags = nil
 
 	if v.policy.MaxLag <= 0 {
 		return false
@@ -38,7 +37,7 @@ func ruleLag(v *view, d *draft) bool {
 		replica := &v.snapshot.Replicas[i]
 		if seconds, known := v.currentLagOf(replica); known {
 			sighting := ag.LagSighting{Replica: replica.Name, Seconds: seconds, Seen: v.input.Clock.Began}
-			watch.Lags = append(watch.Lags, sighting)
+			d.nextWatch.Lags = append(d.nextWatch.Lags, sighting)
 		}
 	}
 
@@ -75,20 +74,20 @@ func (v *view) lastProofOfAuthority() (until time.Duration, died bool) {
 	holderIsDead := v.proofOfDeath(v.authority.Holder) != ""
 	holderMayHaveWritten := slices.Contains(v.possiblePrimaries(), v.authority.Holder.Replica)
 
-	if v.watch.PrimaryMissingSince == 0 { // This is the first pass that does not see the primary writing.
+	if v.watchSoFar.PrimaryMissingSince == 0 { // This is the first pass that does not see the primary writing.
 		return now, holderIsDead && holderMayHaveWritten
 	}
 
-	until = v.watch.PrimaryMissingSince
+	until = v.watchSoFar.PrimaryMissingSince
 
 	// An earlier pass saw the primary dead. Its result stays valid, unless the Lease now has a living holder that may
 	// have been promoted.
-	if v.watch.PrimaryDied && (holderIsDead || !holderMayHaveWritten) {
+	if v.watchSoFar.PrimaryDied && (holderIsDead || !holderMayHaveWritten) {
 		return until, true
 	}
 
 	if holderMayHaveWritten {
-		until = max(until, v.watch.RenewalSeenAt) // its last renewal of the Lease
+		until = max(until, v.watchSoFar.RenewalSeenAt) // its last renewal of the Lease
 	}
 
 	if validUntil := v.failsafeValidUntil(); !validUntil.IsZero() {
@@ -137,14 +136,14 @@ func (v *view) whyLossExceedsLimit(replica *ag.Replica) string {
 // observedLoss returns an upper bound for what the replica lacks, from this process's own observations. It is the last
 // lag that the primary showed, plus the time for which the primary can have acknowledged commits since.
 func (v *view) observedLoss(replica string) (maxLoss time.Duration, known bool) {
-	i := slices.IndexFunc(v.watch.Lags, func(s ag.LagSighting) bool { return s.Replica == replica })
+	i := slices.IndexFunc(v.watchSoFar.Lags, func(s ag.LagSighting) bool { return s.Replica == replica })
 
 	anotherMayHaveWritten := len(v.authority.MaybePrimary) > 0 || len(v.authority.ManualPromotions) > 0
 	if i < 0 || anotherMayHaveWritten {
 		return 0, false
 	}
 
-	lag := v.watch.Lags[i]
+	lag := v.watchSoFar.Lags[i]
 	until, died := v.lastProofOfAuthority()
 
 	maxLoss = time.Duration(lag.Seconds)*second + max(until-lag.Seen, 0)

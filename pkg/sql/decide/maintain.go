@@ -202,7 +202,7 @@ func ruleEndpoints(v *view, d *draft) bool {
 //
 // It is an upkeep rule, which never ends the pass, so it returns false.
 func ruleMemory(v *view, d *draft) bool {
-	memory := &d.result.Memory
+	memory := &d.nextMemory
 	isWritable := v.confirmedPrimary() != nil && !d.hasBlock(ag.ReasonCommitPending)
 
 	if v.policy.AllowDataLoss && len(v.primariesWithoutLease()) > 0 {
@@ -229,7 +229,7 @@ func ruleMemory(v *view, d *draft) bool {
 // rememberBlocks stores the blocks that keep clients from writing, and since when the group is blocked. It adds an
 // event when that begins or ends. A pass that finds neither a block nor a writable primary keeps the earlier blocks.
 func (v *view) rememberBlocks(d *draft, isWritable bool) {
-	memory := &d.result.Memory
+	memory := &d.nextMemory
 
 	var blocks []ag.Block
 	if !isWritable {
@@ -250,7 +250,7 @@ func (v *view) rememberBlocks(d *draft, isWritable bool) {
 	case delayIndex >= 0:
 		memory.BlockedSince = time.Time{} // The grace period before a forced failover begins after the delay.
 
-		if wasDelayed := slices.ContainsFunc(v.input.Memory.Blocks, delaysElection); !wasDelayed {
+		if wasDelayed := slices.ContainsFunc(v.previousMemory.Blocks, delaysElection); !wasDelayed {
 			delay := blocks[delayIndex]
 			d.addEvent(ag.EventWarning, ag.ReasonCrashLoopDelay, "%s: %s", delay.Replica, delay.Message)
 		}

@@ -54,7 +54,7 @@ func (v *view) mayHoldLostCommits(replica *ag.Replica) bool {
 
 	// The notes are outdated, because an older release granted the Lease last. So every replica that has not caught up
 	// is suspect if there was a forced failover. A full history may have dropped the entry of one.
-	mayHaveForced := v.historyHasForcedFailover() || len(v.input.Memory.History) >= maxHistory
+	mayHaveForced := v.historyHasForcedFailover() || len(v.previousMemory.History) >= maxHistory
 
 	return mayHaveForced && v.isNotKnownToFollow(replica)
 }
@@ -166,7 +166,7 @@ func (v *view) wasForcedInThisEpoch() bool {
 
 // historyHasForcedFailover reports whether the history of role changes has a forced failover to another replica.
 func (v *view) historyHasForcedFailover() bool {
-	return slices.ContainsFunc(v.input.Memory.History, func(change ag.RoleChange) bool {
+	return slices.ContainsFunc(v.previousMemory.History, func(change ag.RoleChange) bool {
 		return change.Kind == ag.ChangeForced && change.From != change.To
 	})
 }

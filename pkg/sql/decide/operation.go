@@ -57,11 +57,11 @@ func (v *view) ownsOperation(op *ag.Operation) bool {
 // from when it first saw the operation.
 func (v *view) isOverdue(op *ag.Operation) bool {
 	allowed := max(op.Deadline.Sub(op.StartedAt), 0)
-	return v.timeSince(v.watch.OperationSeenAt) >= allowed
+	return v.timeSince(v.watchSoFar.OperationSeenAt) >= allowed
 }
 
 // timeInPhase returns how long this process has seen the operation in its current phase.
-func (v *view) timeInPhase() time.Duration { return v.timeSince(v.watch.PhaseSeenAt) }
+func (v *view) timeInPhase() time.Duration { return v.timeSince(v.watchSoFar.PhaseSeenAt) }
 
 // continueCreating waits while the bootstrap creates the group, and finishes the operation when its target is PRIMARY.
 //

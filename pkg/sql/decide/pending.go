@@ -25,7 +25,7 @@ const (
 func rulePending(v *view, d *draft) bool {
 	request := v.unansweredFailoverRequest()
 	if request == nil {
-		d.result.Watch.Request = ag.RequestSighting{}
+		d.nextWatch.Request = ag.RequestSighting{}
 		return false
 	}
 
@@ -73,7 +73,7 @@ func rulePending(v *view, d *draft) bool {
 		d.dismissRequest(request, ResultRefused, reason, why)
 	}
 
-	d.result.Watch.Request = sighting
+	d.nextWatch.Request = sighting
 
 	return false
 }
@@ -93,7 +93,7 @@ func checkGroupAdvice(v *view) string {
 // requestObstacle returns the reason code and the message that say why a request could not be started.
 func (v *view) requestObstacle() (reason, why string) {
 	op := v.authority.Operation
-	blocks := v.input.Memory.Blocks
+	blocks := v.previousMemory.Blocks
 	switch {
 	case v.policy.Paused:
 		return ag.ReasonPaused, "the group is paused; resume it and send the request again"
@@ -157,7 +157,7 @@ func (v *view) losslessWinner() string {
 // wasBlocked reports whether the stored status, which is what people see, says that no replica can be promoted without
 // data loss.
 func (v *view) wasBlocked() bool {
-	return slices.ContainsFunc(v.input.Memory.Blocks, func(block ag.Block) bool {
+	return slices.ContainsFunc(v.previousMemory.Blocks, func(block ag.Block) bool {
 		switch block.Reason {
 		case ag.ReasonNoSafeCandidate, ag.ReasonNotEnoughAnswers, ag.ReasonAllCandidatesRefused, ag.ReasonAuthorityLost:
 			return true
@@ -171,7 +171,7 @@ func (v *view) wasBlocked() bool {
 }
 
 // whyConsentIsOutdated checks a new request that accepts data loss. The person decided on the basis of the stored
-// status (input.Memory), which may be old. If the group has recovered since, the function returns how, and otherwise
+// status (previousMemory), which may be old. If the group has recovered since, the function returns how, and otherwise
 // "". primary is nil if no primary is confirmed.
 func (v *view) whyConsentIsOutdated(primary *ag.Replica) string {
 	if primary == nil {
@@ -183,7 +183,7 @@ func (v *view) whyConsentIsOutdated(primary *ag.Replica) string {
 	}
 
 	// There is a primary now. The consent is outdated if the status showed none that worked.
-	memory := v.input.Memory
+	memory := v.previousMemory
 	hadNoPrimary := !memory.NoPrimarySince.IsZero()
 	wasUnreachable := memory.PrimaryFailure != nil && memory.PrimaryFailure.RenewalStamp != storageFailureMarker
 
@@ -203,7 +203,7 @@ func noLossNeededText(winner string) string {
 // operation.
 func (v *view) cancelUnneededForce(d *draft, op *ag.Operation) bool {
 	// rulePending has noted the state of the group when the request was first seen.
-	sighting := d.result.Watch.Request
+	sighting := d.nextWatch.Request
 
 	lossWasNeeded := op.RequestID != "" && sighting.ID == op.RequestID && sighting.LossNeeded
 	if !lossWasNeeded {

@@ -38,7 +38,7 @@ const storageFailureMarker = "storage"
 //
 // It returns true to end the pass, and false to let the later rules run.
 func rulePrimary(v *view, d *draft) bool {
-	memory := &d.result.Memory
+	memory := &d.nextMemory
 	holder := v.authority.Holder.Replica
 
 	state := v.holderState()
@@ -128,7 +128,7 @@ func (v *view) promoteOtherCommand() string {
 // already set normally stays. It is reset to now if FAILOVER was sent after it, because the target may have been
 // primary meanwhile without being seen.
 func (v *view) noteNoPrimary(d *draft) {
-	memory := &d.result.Memory
+	memory := &d.nextMemory
 	op := v.authority.Operation
 
 	// In phase promoting, the last step is when FAILOVER was sent.
@@ -162,7 +162,7 @@ func (v *view) causeForFailover(d *draft, state primaryState) (cause string, isD
 // neither responded nor renewed the Lease for some time, while the operator could read the Lease. The failed checks,
 // called strikes, are counted in memory.PrimaryFailure.
 func (v *view) trackUnreachablePrimary(d *draft) (cause string, isDown bool) {
-	memory := &d.result.Memory
+	memory := &d.nextMemory
 	holder := v.authority.Holder.Replica
 	evidence := unreachableText(v.leaseHolder())
 
@@ -243,14 +243,14 @@ func (v *view) timeUntilConfirmedDown(failure *ag.Failure) time.Duration {
 
 	// watch.Reads is the series of reads that found the Lease unrenewed. It can begin before the suspicion, even while
 	// another controller was the leader. So a change of the leader does not restart the wait.
-	downFor := max(suspectedFor, v.timeSince(v.watch.Reads.From))
+	downFor := max(suspectedFor, v.timeSince(v.watchSoFar.Reads.From))
 	// Once the primary can no longer write, there is no point in waiting for a longer threshold.
 	remaining := min(v.policy.FailoverThreshold, v.maxWriteTimeAfterRenewal()) - downFor
 
 	switch {
 	case failure.FailedChecks >= minStrikes:
 		return remaining
-	case v.watch.Reads.Counted < minStrikes:
+	case v.watchSoFar.Reads.Counted < minStrikes:
 		// There are too few strikes, and too few reads of the Lease to stand in for them. Wait for another check.
 		return max(remaining, v.strikeInterval())
 	case suspectedFor < second:
@@ -284,9 +284,9 @@ func (v *view) awaitFailsafeHold(d *draft, failure *ag.Failure) bool {
 // awaitMinTimeBetweenFailovers delays a failover that would follow the last role change too soon, but only while the
 // unreachable primary may still be writing. It reports whether the failover must wait.
 func (v *view) awaitMinTimeBetweenFailovers(d *draft) bool {
-	lastChange := d.result.Memory.LastRoleChangeAt
+	lastChange := d.nextMemory.LastRoleChangeAt
 	remaining := v.policy.MinTimeBetweenFailovers - timeBetween(lastChange, v.now)
-	mayStillWrite := v.timeSince(v.watch.RenewalSeenAt) < v.maxWriteTimeAfterRenewal()
+	mayStillWrite := v.timeSince(v.watchSoFar.RenewalSeenAt) < v.maxWriteTimeAfterRenewal()
 
 	if remaining <= 0 || lastChange.IsZero() || !mayStillWrite {
 		return false
@@ -314,7 +314,7 @@ func (v *view) maxWriteTimeAfterRenewal() time.Duration {
 func (v *view) reportFailsafeWrites(d *draft) {
 	// watch.Seen is when the last renewal was first seen. A renewal alone lets the primary extend its write lease for
 	// the time A.
-	renewedRecently := v.timeSince(v.watch.RenewalSeenAt) < v.timing.ProofValidity
+	renewedRecently := v.timeSince(v.watchSoFar.RenewalSeenAt) < v.timing.ProofValidity
 	if v.authority.Operation != nil || renewedRecently {
 		return
 	}
@@ -351,7 +351,7 @@ func (v *view) failOverOnLostStorage(d *draft) bool {
 
 	database := stuckDatabase(primary)
 	if database == "" {
-		d.result.Memory.PrimaryFailure = nil
+		d.nextMemory.PrimaryFailure = nil
 		return false
 	}
 
@@ -364,7 +364,7 @@ func (v *view) failOverOnLostStorage(d *draft) bool {
 		return false
 	}
 
-	remaining := v.timeUntilStorageFailover(primary, failure, d.result.Memory.LastRoleChangeAt)
+	remaining := v.timeUntilStorageFailover(primary, failure, d.nextMemory.LastRoleChangeAt)
 	if remaining > 0 || failure.FailedChecks < minStrikes {
 		nextCheck := max(min(remaining, v.strikeInterval()), second)
 		d.checkAgainIn(nextCheck, "%s to be confirmed down", primary.Name)
@@ -386,7 +386,7 @@ func (v *view) failOverOnLostStorage(d *draft) bool {
 func (v *view) countStorageStrike(d *draft, primary *ag.Replica, evidence string) *ag.Failure {
 	// PrimaryFailure also serves for an unreachable primary. The marker in Renewals tells the two kinds apart.
 	failure := ag.Failure{Since: v.now, LastFailedCheckAt: v.now, RenewalStamp: storageFailureMarker}
-	if previous := d.result.Memory.PrimaryFailure; previous != nil && previous.RenewalStamp == storageFailureMarker {
+	if previous := d.nextMemory.PrimaryFailure; previous != nil && previous.RenewalStamp == storageFailureMarker {
 		failure = *previous
 	} else {
 		d.addEvent(ag.EventWarning, ag.EventSuspected, "%s: %s", primary.Name, evidence)
@@ -399,7 +399,7 @@ func (v *view) countStorageStrike(d *draft, primary *ag.Replica, evidence string
 	}
 
 	failure.Evidence = evidence
-	d.result.Memory.PrimaryFailure = &failure
+	d.nextMemory.PrimaryFailure = &failure
 
 	return &failure
 }

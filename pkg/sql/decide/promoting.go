@@ -21,7 +21,7 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) bool {
 	if death != "" {
 		v.noteNoPrimary(d)
 	} else {
-		d.result.Memory.NoPrimarySince = time.Time{} // The target may already be PRIMARY and write without being seen.
+		d.nextMemory.NoPrimarySince = time.Time{} // The target may already be PRIMARY and write without being seen.
 	}
 
 	// The Lease was given to one lifetime of the container (a run), so the target must not have restarted since.
@@ -216,7 +216,7 @@ func (v *view) statementExpiry() time.Duration {
 
 // promotionResponse returns how the target responded to FAILOVER in this epoch, or nil if no response is known.
 func (v *view) promotionResponse(target *ag.Replica) *ag.Promotion {
-	response := v.input.Memory.Promotion
+	response := v.previousMemory.Promotion
 	if response == nil || target == nil {
 		return nil
 	}
@@ -271,7 +271,7 @@ func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) bool
 func (v *view) extendDeadline(op, next *ag.Operation) {
 	// StartedAt may come from another controller's clock, and isOverdue counts on this process's own. The longer of the
 	// two times leaves enough on both.
-	spent := max(timeBetween(op.StartedAt, v.now), v.timeSince(v.watch.OperationSeenAt))
+	spent := max(timeBetween(op.StartedAt, v.now), v.timeSince(v.watchSoFar.OperationSeenAt))
 	next.Deadline = next.StartedAt.Add(spent + v.timing.FailoverWait() + recoverySlackSeconds*second)
 }
 

@@ -12,7 +12,7 @@ import (
 // that plan to the decision.
 func ruleRecover(v *view, d *draft) bool {
 	plan := repair.Next(v.groupForRepair(d))
-	d.result.Memory.Recoveries = plan.Recoveries
+	d.nextMemory.Recoveries = plan.Recoveries
 
 	for _, action := range plan.Actions {
 		d.addAction(action)
@@ -42,7 +42,7 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 		Now:        v.now,
 		Clock:      v.input.Clock,
 		Policy:     v.policy,
-		Memory:     v.input.Memory,
+		Memory:     v.previousMemory,
 		Epoch:      v.authority.Epoch,
 		Seedings:   v.seedingProgress(),
 		Recovering: v.recoveryProgress(),
@@ -92,22 +92,22 @@ func (v *view) assessForRepair(replica *repair.Replica, observed, primary *ag.Re
 		whyNeeded = "it keeps its copies until all databases of the primary are ONLINE: " + notOnlineText(primary)
 	}
 
-	replica.Needed = cmp.Or(whyNeeded, v.input.Memory.Certificates.WhyUnfit(observed))
+	replica.Needed = cmp.Or(whyNeeded, v.previousMemory.Certificates.WhyUnfit(observed))
 }
 
 func (v *view) seedingProgress() []ag.SeedingSighting {
-	return repair.TrackSeedings(v.snapshot, v.watch, v.input.Clock)
+	return repair.TrackSeedings(v.snapshot, v.watchSoFar, v.input.Clock)
 }
 
 func (v *view) recoveryProgress() []ag.RecoverySighting {
-	return repair.TrackRecoveries(v.snapshot, v.watch, v.input.Clock)
+	return repair.TrackRecoveries(v.snapshot, v.watchSoFar, v.input.Clock)
 }
 
 // ruleSeeding remembers, in this process only, how far each seeding and each recovery of databases has progressed. It
 // always returns false, because it never ends the pass.
 func ruleSeeding(v *view, d *draft) bool {
-	d.result.Watch.Seedings = v.seedingProgress()
-	d.result.Watch.Recoveries = v.recoveryProgress()
+	d.nextWatch.Seedings = v.seedingProgress()
+	d.nextWatch.Recoveries = v.recoveryProgress()
 
 	return false
 }

@@ -128,7 +128,7 @@ func (v *view) holdBackSelfPromotion(d *draft, primary *ag.Replica, cause string
 
 	pause := selfPromotionPause << (attempts - 1) // The pause doubles with each attempt.
 
-	remaining := pause - timeBetween(v.input.Memory.LastRoleChangeAt, v.now)
+	remaining := pause - timeBetween(v.previousMemory.LastRoleChangeAt, v.now)
 	if v.anyWasPassedOver(primary) {
 		// A replica does not follow because its configuration looks newer than the primary's. Another promotion is
 		// certain to end that, so it need not wait.
@@ -177,7 +177,7 @@ func (v *view) configurationCommitIsStuck(primary *ag.Replica) bool {
 // waits for a quorum as it did before.
 func (v *view) waitsAfterSelfPromotion(primary *ag.Replica) bool {
 	justPromotedAgain := v.recentSelfPromotions() > 0 &&
-		timeBetween(v.input.Memory.LastRoleChangeAt, v.now) < 2*configurationCommitTimeout
+		timeBetween(v.previousMemory.LastRoleChangeAt, v.now) < 2*configurationCommitTimeout
 
 	return justPromotedAgain && primary.Local.CommitPendingFor >= selfPromotionTimeout
 }
@@ -253,7 +253,7 @@ func (v *view) currentReplicaCannotFollow(replica, primary *ag.Replica) bool {
 // hadRoundOfRepairs reports whether the replica is still being repaired although the first round of steps was tried: a
 // re-seat, and a restart of its endpoint and of the primary's.
 func (v *view) hadRoundOfRepairs(replica *ag.Replica) bool {
-	recovery := v.input.Memory.Recovery(replica.Name)
+	recovery := v.previousMemory.Recovery(replica.Name)
 	return recovery != nil && recovery.Attempts >= repairStepsBeforeSelfPromotion
 }
 
@@ -354,7 +354,7 @@ func (v *view) anyWasPassedOver(primary *ag.Replica) bool {
 // acknowledges no commit, although no system view shows a wait.
 func (v *view) passedOverReplicaDoesNotFollow(primary *ag.Replica) bool {
 	return slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
-		recovery := v.input.Memory.Recovery(replica.Name)
+		recovery := v.previousMemory.Recovery(replica.Name)
 		if recovery == nil || timeBetween(recovery.Since, v.now) < followTimeout {
 			return false
 		}
@@ -397,7 +397,7 @@ func isConnectedToPrimary(replica *ag.Replica) bool {
 // within selfPromotionWindow.
 func (v *view) recentSelfPromotions() int {
 	count := 0
-	for _, change := range v.input.Memory.History {
+	for _, change := range v.previousMemory.History {
 		keptPrimary := change.From == change.To && change.To == v.authority.LastPrimary
 		isRecent := timeBetween(change.CompletedAt, v.now) <= selfPromotionWindow
 

@@ -186,7 +186,7 @@ func TestTheOrderThatABlockedPrimaryNamesIsCarriedOut(t *testing.T) {
 			d = newDraft(v)
 			ruleRequest(v, d)
 
-			if r := d.result.Memory.LastResult; tt.blocked == (r != nil && r.Reason == ag.ReasonAlreadyPrimary) {
+			if r := d.nextMemory.LastResult; tt.blocked == (r != nil && r.Reason == ag.ReasonAlreadyPrimary) {
 				t.Errorf("blocked: %v, answer: %+v", tt.blocked, r)
 			}
 		})

@@ -61,8 +61,8 @@ func TestALostPrimaryIsNotAwaitedForTheWholeOperation(t *testing.T) {
 		lost.Local = ag.Local{Reach: ag.ReachTimeout}
 		lost.Manager = ag.ManagerStatus{Reach: ag.ReachTimeout}
 		v := newView(in)
-		v.watch.OperationSeenAt = v.input.Clock.Ended - ago
-		v.watch.PhaseSeenAt = v.input.Clock.Ended - ago
+		v.watchSoFar.OperationSeenAt = v.input.Clock.Ended - ago
+		v.watchSoFar.PhaseSeenAt = v.input.Clock.Ended - ago
 		d := newDraft(v)
 		v.continuePublishing(d, op)
 

@@ -44,7 +44,7 @@ func ruleRequest(v *view, d *draft) bool {
 
 	if request.AllowDataLoss {
 		if why := v.whyConsentIsOutdated(primary); why != "" {
-			d.result.Memory.Blocks = nil // Otherwise the outdated blocks would refuse the next request too.
+			d.nextMemory.Blocks = nil // Otherwise the outdated blocks would refuse the next request too.
 			return d.answerRequest(request, ResultRefused, ag.ReasonStaleView, "%s. %s", why, checkGroupAdvice(v))
 		}
 
@@ -65,7 +65,7 @@ func ruleRequest(v *view, d *draft) bool {
 // unansweredFailoverRequest returns the failover request that has no final result yet, or nil.
 func (v *view) unansweredFailoverRequest() *ag.Request {
 	request := v.input.Request
-	if request == nil || request.Kind != requestFailover || request.ID == v.input.Memory.HandledRequest {
+	if request == nil || request.Kind != requestFailover || request.ID == v.previousMemory.HandledRequest {
 		return nil
 	}
 
@@ -74,7 +74,7 @@ func (v *view) unansweredFailoverRequest() *ag.Request {
 
 // isMarkedRunning reports whether the status says that an operation was started for the request.
 func (v *view) isMarkedRunning(request *ag.Request) bool {
-	last := v.input.Memory.LastResult
+	last := v.previousMemory.LastResult
 	return last != nil && last.ID == request.ID && last.Result == ResultRunning
 }
 
@@ -119,7 +119,7 @@ func (v *view) pendingForceRequest() *ag.Request {
 	}
 
 	// An unanswered request that already has a result is marked Running, so it has been started.
-	if last := v.input.Memory.LastResult; last != nil && last.ID == request.ID {
+	if last := v.previousMemory.LastResult; last != nil && last.ID == request.ID {
 		return nil
 	}
 
@@ -132,7 +132,7 @@ func (v *view) pendingForceRequest() *ag.Request {
 // It always returns false, so that the later rules run.
 func (v *view) settleInterruptedRequest(d *draft, request *ag.Request) bool {
 	primary := v.confirmedPrimary()
-	chosenTarget := v.input.Memory.LastResult.Target // The operator chooses one if the request names none.
+	chosenTarget := v.previousMemory.LastResult.Target // The operator chooses one if the request names none.
 
 	if primary != nil && (primary.Name == request.Target || primary.Name == chosenTarget) {
 		return d.answerRequest(request, ResultDone, "", "%s is primary", primary.Name)
@@ -342,7 +342,7 @@ func refusalSuffix(r refusal) string {
 // answerRequest gives a request its final result. It always returns false, so that a rule can return its value and
 // leave the pass to the later rules.
 func (d *draft) answerRequest(request *ag.Request, result, reason, format string, args ...any) bool {
-	events := recordRequestResult(&d.result.Memory, request, result, reason, fmt.Sprintf(format, args...), d.view.now)
+	events := recordRequestResult(&d.nextMemory, request, result, reason, fmt.Sprintf(format, args...), d.view.now)
 	d.result.Events = append(d.result.Events, events...)
 
 	return false

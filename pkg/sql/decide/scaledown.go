@@ -17,7 +17,7 @@ func ruleScaleDown(v *view, d *draft) bool {
 
 	group := scaling.Group{
 		Policy:    v.policy,
-		Memory:    v.input.Memory,
+		Memory:    v.previousMemory,
 		Snapshot:  v.snapshot,
 		Authority: v.authority,
 		Primary:   primary,
@@ -42,9 +42,9 @@ func ruleScaleDown(v *view, d *draft) bool {
 
 	// After a failover or an aborted switchover, the minimum time between failovers must pass first. history[0] is the
 	// newest role change.
-	if history := v.input.Memory.History; len(history) > 0 {
+	if history := v.previousMemory.History; len(history) > 0 {
 		lastWasCleanSwitchover := history[0].Kind == ag.ChangePlanned && history[0].Result == ag.ChangeDone
-		remaining := v.policy.MinTimeBetweenFailovers - timeBetween(v.input.Memory.LastRoleChangeAt, v.now)
+		remaining := v.policy.MinTimeBetweenFailovers - timeBetween(v.previousMemory.LastRoleChangeAt, v.now)
 
 		if !lastWasCleanSwitchover && remaining > 0 {
 			d.checkAgainIn(remaining, "minTimeBetweenFailoversSeconds before the switchover to %s", target)
@@ -110,7 +110,7 @@ func (v *view) refuseFormerWitness(witness *ag.Replica) refusal {
 			r.IsMissingFromConfiguration(witness.Name)
 	})
 
-	mayHaveBeenRemoved := missingInNewerConfiguration || v.input.Memory.MayHaveOldVolume(witness.Name)
+	mayHaveBeenRemoved := missingInNewerConfiguration || v.previousMemory.MayHaveOldVolume(witness.Name)
 	if mayHaveBeenRemoved && !v.omits(ag.RuleFormerWitnessHasNoVote) {
 		return newRefusal("R13", "it is being removed or added, and has no vote")
 	}
@@ -122,7 +122,7 @@ func (v *view) refuseFormerWitness(witness *ag.Replica) refusal {
 // have its old volume. The operator never suggests a forced failover to such a replica.
 func (v *view) mayHaveOutdatedVolume(replica *ag.Replica) bool {
 	// authority.Rule lists the synchronous replicas in the Lease.
-	isReturning := v.input.Memory.MayHaveOldVolume(replica.Name) && !v.authority.CommitRule.Has(replica.Name)
+	isReturning := v.previousMemory.MayHaveOldVolume(replica.Name) && !v.authority.CommitRule.Has(replica.Name)
 
 	// The sequence number is the version of the group's configuration. 0 means that none is recorded.
 	primarySequence := v.recordedSequence(v.authority.LastPrimary)

@@ -8,43 +8,42 @@ import (
 )
 
 // ruleSlowCommits notices commits that wait for secondaries, for [Pass.Writes] to report. It only observes, so it
-// always returns false. v.watch has the observations of the last pass, and d.result.Watch gets those for the next one.
+// always returns false. v.watchSoFar has the observations of the last pass, and d.nextWatch gets those
+// for the next one.
 //
 // A slow commit still counts in the next pass. A client that times out and retries begins a new wait, and the next pass
 // may see that wait while it is still short.
 func ruleSlowCommits(v *view, d *draft) bool {
 	const thisAndNextPass = 2
 
-	watch := &d.result.Watch
-
 	primary := v.confirmedPrimary()
 	if primary == nil {
-		watch.SlowCommitPassesLeft = 0
-		watch.Unacknowledged = nil
-		watch.Stall = ag.Stall{}
+		d.nextWatch.SlowCommitPassesLeft = 0
+		d.nextWatch.Unacknowledged = nil
+		d.nextWatch.Stall = ag.Stall{}
 
 		return false
 	}
 
-	watch.Unacknowledged = v.unacknowledgedCopies(primary)
-	watch.Stall = v.observeUnexplainedStall(primary, len(watch.Unacknowledged) > 0)
+	d.nextWatch.Unacknowledged = v.unacknowledgedCopies(primary)
+	d.nextWatch.Stall = v.observeUnexplainedStall(primary, len(d.nextWatch.Unacknowledged) > 0)
 
 	// A client may cancel its commit before any pass sees it wait. Two signs of that commit remain: log that a
 	// secondary has not acknowledged, and locks that other sessions wait for.
-	logIsOverdue := slices.ContainsFunc(watch.Unacknowledged, func(u ag.Unacknowledged) bool {
+	logIsOverdue := slices.ContainsFunc(d.nextWatch.Unacknowledged, func(u ag.Unacknowledged) bool {
 		return v.timeSince(u.Since) >= slowCommitThreshold
 	})
 	lockWait := primary.Local.LockWait
-	locksAreHeld := lockWait >= slowCommitThreshold || (lockWait > 0 && v.watch.SlowCommitPassesLeft > 0)
+	locksAreHeld := lockWait >= slowCommitThreshold || (lockWait > 0 && v.watchSoFar.SlowCommitPassesLeft > 0)
 
 	switch {
-	case commitIsStalled(primary, v.watch.LogEndsAtSlowCommit):
-		watch.SlowCommitPassesLeft = thisAndNextPass
-		watch.LogEndsAtSlowCommit = logEndsText(primary)
+	case commitIsStalled(primary, v.watchSoFar.LogEndsAtSlowCommit):
+		d.nextWatch.SlowCommitPassesLeft = thisAndNextPass
+		d.nextWatch.LogEndsAtSlowCommit = logEndsText(primary)
 	case logIsOverdue && locksAreHeld:
-		watch.SlowCommitPassesLeft = thisAndNextPass
+		d.nextWatch.SlowCommitPassesLeft = thisAndNextPass
 	default:
-		watch.SlowCommitPassesLeft = max(v.watch.SlowCommitPassesLeft-1, 0)
+		d.nextWatch.SlowCommitPassesLeft = max(v.watchSoFar.SlowCommitPassesLeft-1, 0)
 	}
 
 	return false
@@ -79,7 +78,7 @@ func (v *view) unacknowledgedCopies(primary *ag.Replica) []ag.Unacknowledged {
 // since the last pass, that is the old entry, so that the wait keeps its start.
 func (v *view) unacknowledgedEntry(replica string, db ag.Database) ag.Unacknowledged {
 	entry := ag.Unacknowledged{Replica: replica, Database: db.Name, After: db.HardenedLSN, Since: v.input.Clock.Ended}
-	for _, old := range v.watch.Unacknowledged {
+	for _, old := range v.watchSoFar.Unacknowledged {
 		if old.Replica == entry.Replica && old.Database == entry.Database && old.After == entry.After {
 			entry = old
 		}

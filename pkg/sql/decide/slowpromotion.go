@@ -33,13 +33,13 @@ func (v *view) isFailoverPending() bool {
 	return target.Local.FailoverWaits || state == ag.OperationalPendingFailover || state == ag.OperationalPending
 }
 
-// trackPromotion records in v.watch, which is kept between passes, when the replica that is being promoted last made
-// progress. Progress is a shorter redo queue, or one more database ONLINE. Once the group has a primary again, the
+// trackPromotion records in v.watchSoFar, which is kept between passes, when the replica that is being promoted last
+// made progress. Progress is a shorter redo queue, or one more database ONLINE. Once the group has a primary again, the
 // count of promotions that timed out is reset.
 func (v *view) trackPromotion() {
 	op := v.authority.Operation
 	if op == nil && v.confirmedPrimary() != nil {
-		v.watch.PromotionTimeouts = ag.PromotionTimeouts{}
+		v.watchSoFar.PromotionTimeouts = ag.PromotionTimeouts{}
 	}
 
 	target := v.leaseHolder()
@@ -57,7 +57,7 @@ func (v *view) trackPromotion() {
 		redoKB += db.RedoQueueKB
 	}
 
-	promotion := &v.watch.Promotion
+	promotion := &v.watchSoFar.Promotion
 	now := v.input.Clock.Ended
 
 	redoHasShrunk := lowerToNewMinimum(&promotion.RedoKB, redoKB)
@@ -95,8 +95,8 @@ func lowerToNewMinimum(minimum *int64, value int64) (hasFallen bool) {
 // doubledPerAttempt returns a time limit for the current attempt to promote a replica: the limit of the first attempt,
 // doubled for each earlier attempt that ran out of time.
 func (v *view) doubledPerAttempt(firstLimit time.Duration) time.Duration {
-	earlier := v.watch.PromotionTimeouts.Count
-	if earlier > 0 && v.watch.PromotionTimeouts.Epoch == v.authority.Epoch {
+	earlier := v.watchSoFar.PromotionTimeouts.Count
+	if earlier > 0 && v.watchSoFar.PromotionTimeouts.Epoch == v.authority.Epoch {
 		earlier-- // The count already includes the current attempt.
 	}
 
@@ -106,7 +106,7 @@ func (v *view) doubledPerAttempt(firstLimit time.Duration) time.Duration {
 // countTimeout records that the current promotion has timed out, which doubles the time limits of the next attempt. It
 // does so only if FAILOVER may still be running, because more time would not help a statement that has failed.
 func (v *view) countTimeout(d *draft) {
-	timeouts := &d.result.Watch.PromotionTimeouts
+	timeouts := &d.nextWatch.PromotionTimeouts
 	// Each new holder of the Lease has a new epoch, so the comparison keeps one attempt from counting twice.
 	if timeouts.Epoch != v.authority.Epoch && v.promotionMayBeRunning() {
 		timeouts.Count++
@@ -141,7 +141,7 @@ func (v *view) promotionIsOutOfTime(op *ag.Operation) bool {
 	}
 
 	// A promotion that is pending, or was so a moment ago, outlasts the deadline for as long as it makes progress.
-	promotion := v.watch.Promotion
+	promotion := v.watchSoFar.Promotion
 
 	wasJustActive := promotion.Active > 0 && v.timeSince(promotion.Active) < promotionTimeout
 	if v.isFailoverPending() || wasJustActive {

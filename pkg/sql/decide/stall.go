@@ -55,11 +55,11 @@ func (v *view) observeUnexplainedStall(primary *ag.Replica, hasUnacknowledgedLog
 // ongoingStall returns the stall that earlier passes saw, or the zero value if the primary has made progress since.
 // A stall does not end merely because no commit waits now: the clients may have given up.
 func (v *view) ongoingStall(primary *ag.Replica) ag.Stall {
-	if progress, _ := v.replicationProgress(primary); progress != v.watch.Stall.Progress {
+	if progress, _ := v.replicationProgress(primary); progress != v.watchSoFar.Stall.Progress {
 		return ag.Stall{}
 	}
 
-	return v.watch.Stall
+	return v.watchSoFar.Stall
 }
 
 // replicationProgress returns a text that changes whenever a waiting commit can have ended. A commit ends when a

@@ -191,7 +191,7 @@ func TestCommitsThatStallWithoutAVisibleCauseAreUnblockedOrReported(t *testing.T
 			d := newDraft(v)
 			ruleRequest(v, d)
 
-			if result := d.result.Memory.LastResult; result != nil && result.Reason == ag.ReasonAlreadyPrimary {
+			if result := d.nextMemory.LastResult; result != nil && result.Reason == ag.ReasonAlreadyPrimary {
 				t.Errorf("the request was refused: %+v", result)
 			}
 		})

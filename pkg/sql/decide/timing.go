@@ -30,7 +30,7 @@ func (v *view) longerTimings() []ag.RunTiming {
 
 	// A failover usually waits for a manager that no longer responds. So a timing from an earlier pass stays in the
 	// list for as long as its manager may hold a write lease.
-	for _, remembered := range v.input.Memory.Timings {
+	for _, remembered := range v.previousMemory.Timings {
 		isListed := slices.ContainsFunc(timings, func(listed ag.RunTiming) bool {
 			return listed.PodUID == remembered.PodUID && listed.Nonce == remembered.Nonce
 		})

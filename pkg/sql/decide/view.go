@@ -19,18 +19,22 @@ type view struct {
 	timing ag.Timing
 	// managerTimings are the timings of the instance managers that run with a longer one than the policy has.
 	managerTimings []ag.RunTiming
-	// watch is Input.Watch, updated with the observations of this pass.
-	watch ag.Watch
+	// previousMemory is what earlier passes have stored. The rules write to draft.nextMemory.
+	previousMemory ag.Memory
+	// watchSoFar is the watch of the previous pass, plus what this pass has seen of the Lease, the seals and a
+	// promotion in progress. The rules write to draft.nextWatch.
+	watchSoFar ag.Watch
 }
 
 // newView copies and sorts the input, so that the order in which replicas were observed does not affect the decision.
 func newView(in Input) *view {
 	v := &view{
-		input:     in,
-		now:       in.Now,
-		snapshot:  in.Snapshot,
-		authority: in.Authority.Clone(),
-		policy:    in.Policy,
+		input:          in,
+		now:            in.Now,
+		snapshot:       in.Snapshot,
+		authority:      in.Authority.Clone(),
+		policy:         in.Policy,
+		previousMemory: in.Memory,
 	}
 
 	v.snapshot.Replicas = sortedReplicas(in.Snapshot.Replicas)
@@ -41,7 +45,7 @@ func newView(in Input) *view {
 
 	v.managerTimings = v.longerTimings()
 	v.timing = v.longestTiming()
-	v.watch = v.updateWatch()
+	v.watchSoFar = v.updateWatch()
 	v.trackSeals()
 	v.trackPromotion()
 

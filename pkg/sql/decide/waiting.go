@@ -37,18 +37,17 @@ func ruleCommitsWait(v *view, d *draft) bool {
 		why = cmp.Or(v.whyDatabaseNeverOpens(primary), v.whyCommitsWait(primary))
 	}
 
-	watch := &d.result.Watch
 	if why == "" {
-		watch.CommitsWaitSince = 0
+		d.nextWatch.CommitsWaitSince = 0
 		return false
 	}
 
 	// CommitsWait is the time at which the wait was first seen, or 0.
-	if watch.CommitsWaitSince == 0 {
-		watch.CommitsWaitSince = v.input.Clock.Ended
+	if d.nextWatch.CommitsWaitSince == 0 {
+		d.nextWatch.CommitsWaitSince = v.input.Clock.Ended
 	}
 
-	if remaining := v.allowedCommitWait() - v.timeSince(watch.CommitsWaitSince); remaining > 0 {
+	if remaining := v.allowedCommitWait() - v.timeSince(d.nextWatch.CommitsWaitSince); remaining > 0 {
 		d.checkAgainIn(remaining, "the secondaries that commits wait for")
 		return false
 	}
