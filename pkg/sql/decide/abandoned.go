@@ -99,13 +99,12 @@ func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) 
 	return true
 }
 
-// cancelForced ends a forced failover whose target cannot be promoted. It returns true if no other rule may act in this
-// pass.
+// cancelForced ends a forced failover whose target cannot be promoted.
 //
 // The person who requested the failover may also have forced the target with T-SQL, for example while the API server
 // was down. A reachable target would show that in its configuration. An unreachable target is assumed to have been
 // forced, so that only a person can return to the data of the old primary.
-func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why string) bool {
+func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why string) verdict {
 	requestedByPerson := op.RequestID != ""
 	isUnreachable := target != nil && !isReachable(target)
 

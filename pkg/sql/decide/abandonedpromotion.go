@@ -4,14 +4,17 @@ import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
 // ruleAbandonedPromotions stops any FAILOVER that the operator has sent and then abandoned. Such a statement can take
 // effect long after another replica was promoted, and draw the other replicas' votes away from the primary. The rule
-// acts only while the group has a confirmed primary and no role change is in progress. It returns true if it takes a
-// replica offline, and no other rule then acts in this pass.
-func ruleAbandonedPromotions(v *view, d *draft) bool {
+// acts only while the group has a confirmed primary and no role change is in progress.
+func ruleAbandonedPromotions(v *view, d *draft) verdict {
 	if v.confirmedPrimary() == nil || v.authority.Operation != nil {
-		return false
+		return tryNextRule
 	}
 
-	return v.endAbandonedPromotion(d)
+	if v.endAbandonedPromotion(d) {
+		return claimPass
+	}
+
+	return tryNextRule
 }
 
 // endAbandonedPromotion finds a replica on which an abandoned FAILOVER may still be running, and takes that replica

@@ -7,15 +7,15 @@ import (
 )
 
 // ruleAuthority recreates the Lease record (the authority) if it cannot be trusted: the Lease is missing, is older than
-// one that was seen before, or belongs to another custom resource (R4). It returns true until the record is recreated,
-// so that no other rule acts meanwhile.
+// one that was seen before, or belongs to another custom resource (R4). It claims every pass until the record is
+// recreated, so that no other rule acts meanwhile.
 //
 // The rule waits until it is clear which replica may write: either exactly one replica reports PRIMARY, or all
 // synchronous replicas report another role. Only a request for a forced failover ends the wait for a missing replica.
-func ruleAuthority(v *view, d *draft) bool {
+func ruleAuthority(v *view, d *draft) verdict {
 	why := v.whyRecordIsLost()
 	if why == "" {
-		return false
+		return tryNextRule
 	}
 
 	var holder *ag.Replica
@@ -27,7 +27,7 @@ func ruleAuthority(v *view, d *draft) bool {
 			d.addBlock(ag.ReasonAuthorityLost, "R4", missing,
 				"%s, and no PRIMARY is seen while %s does not respond%s", why, missing, v.lostRecordAdvice(missing))
 
-			return true
+			return claimPass
 		}
 	case 1:
 		holder = primaries[0]
@@ -36,20 +36,20 @@ func ruleAuthority(v *view, d *draft) bool {
 			d.addBlock(ag.ReasonAuthorityLost, "R4", holder.Name,
 				"%s, and the instance manager of the PRIMARY does not respond", why)
 
-			return true
+			return claimPass
 		}
 	default:
 		d.addBlock(ag.ReasonAuthorityLost, "R4", "",
 			"%s, and %d replicas report PRIMARY: take one of them offline manually", why, len(primaries))
 
-		return true
+		return claimPass
 	}
 
 	d.addAction(ag.Swap{Next: v.recreatedRecord(holder), Why: "recreated: " + why})
 	d.addEvent(ag.EventWarning, ag.ReasonAuthorityLost, "The record of who may write was recreated: %s", why)
 	d.checkAgainSoon("the new record")
 
-	return true
+	return claimPass
 }
 
 // canForceWithoutRecord reports whether a person has requested a forced failover that can begin although the Lease

@@ -73,9 +73,8 @@ func (v *view) isHolderRestartingInPlace() bool {
 }
 
 // awaitRestart gives a crashed primary time to restart. If that replica wins an election, its promotion begins. Until
-// then no other replica is chosen, and a block tells people how long the delay lasts. The result is true if no other
-// rule may act in this pass.
-func (v *view) awaitRestart(d *draft, cause string, remaining time.Duration) bool {
+// then no other replica is chosen, and a block tells people how long the delay lasts.
+func (v *view) awaitRestart(d *draft, cause string, remaining time.Duration) verdict {
 	holder := v.authority.Holder.Replica
 	failoverHint := ". To fail over now: " + v.commands().Failover()
 
@@ -96,7 +95,7 @@ func (v *view) awaitRestart(d *draft, cause string, remaining time.Duration) boo
 		humanize.Duration(v.policy.MinTimeBetweenFailovers), humanize.RFC3339(v.now.Add(remaining)), failoverHint)
 	d.checkAgainIn(remaining, "%s to restart", holder)
 
-	return true
+	return claimPass
 }
 
 // restartedNominee returns the target of an operation that promotes the last primary again, as after a crash. The

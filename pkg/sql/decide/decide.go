@@ -35,7 +35,7 @@ type Input struct {
 	Omit ag.Omit
 }
 
-// Decide chooses the next step for the group. It runs the ordered rules by priority, until one returns true to claim
+// Decide chooses the next step for the group. It runs the ordered rules by priority, until one claims
 // this round (a pass) for itself. The upkeep rules, such as those for labels and readiness, run afterwards. Decide
 // never changes its input.
 func Decide(in Input) ag.Decision {
@@ -43,7 +43,7 @@ func Decide(in Input) ag.Decision {
 	d := newDraft(v)
 
 	for _, rule := range orderedRules() {
-		if claimed := rule.run(v, d); claimed {
+		if rule.run(v, d) == claimPass {
 			break
 		}
 	}
@@ -53,9 +53,7 @@ func Decide(in Input) ag.Decision {
 		return d.finishedDecision()
 	}
 
-	for _, rule := range upkeepRules() {
-		rule.run(v, d)
-	}
+	runUpkeepRules(v, d)
 
 	return d.finishedDecision()
 }

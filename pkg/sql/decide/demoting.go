@@ -9,15 +9,14 @@ import (
 )
 
 // startSwitchover begins every planned change of the primary. It records the operation in the Lease, removes the
-// primary's role label and takes the primary offline. The operation is overdue after limit. It always returns true: no
-// other rule acts in this pass.
+// primary's role label and takes the primary offline. The operation is overdue after limit.
 func (v *view) startSwitchover(
 	d *draft,
 	kind ag.OperationKind,
 	target, cause string,
 	limit time.Duration,
 	request *ag.Request,
-) bool {
+) verdict {
 	primary := v.leaseHolder()
 
 	next := v.authority.Clone()
@@ -32,7 +31,7 @@ func (v *view) startSwitchover(
 		primary.Name, target, cause, ungroupedDatabasesText(primary))
 	v.demotePrimary(d, primary, "planned move to "+target)
 
-	return true
+	return claimPass
 }
 
 // demoteReason says why the operation takes the primary offline.
@@ -54,8 +53,8 @@ func (v *view) demotePrimary(d *draft, primary *ag.Replica, why string) {
 }
 
 // continueDemoting takes the next step in the first phase of a switchover. The old primary still holds the Lease and is
-// being taken offline. The result is true if no other rule may act in this pass.
-func (v *view) continueDemoting(d *draft, op *ag.Operation) bool {
+// being taken offline.
+func (v *view) continueDemoting(d *draft, op *ag.Operation) verdict {
 	oldPrimary := v.leaseHolder()
 	target := v.snapshot.Find(op.Target)
 
@@ -77,7 +76,7 @@ func (v *view) continueDemoting(d *draft, op *ag.Operation) bool {
 
 		v.demotePrimary(d, oldPrimary, demoteReason(op))
 
-		return true
+		return claimPass
 	case isOffline && isSelfPromotion(op):
 		return v.completeSelfPromotion(d, op, oldPrimary)
 	case isOffline:
@@ -90,13 +89,13 @@ func (v *view) continueDemoting(d *draft, op *ag.Operation) bool {
 	d.reportFinding(v.authority.Holder.Replica, ag.SymptomNone, "%s", unreachableText(oldPrimary))
 	d.checkAgainSoon("%s to answer", v.authority.Holder.Replica)
 
-	return true
+	return claimPass
 }
 
 // completeSwitchover promotes the target once the old primary is confirmed offline. It compares both replicas again
 // first, because the target must have every commit that the old primary has acknowledged (R20). If the target cannot
-// take over, a substitute does, or the switchover is aborted. The result is true if no other rule may act in this pass.
-func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target *ag.Replica) bool {
+// take over, a substitute does, or the switchover is aborted.
+func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target *ag.Replica) verdict {
 	obstacle := v.whyTargetIsUnfit(target)
 	if obstacle == "" {
 		obstacle = v.whyTargetIsIncomplete(target, oldPrimary)
@@ -109,7 +108,7 @@ func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target
 
 			d.checkAgainSoon("%s and %s to be compared once more", oldPrimary.Name, target.Name)
 
-			return true
+			return claimPass
 		}
 	}
 
@@ -135,11 +134,10 @@ func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target
 	return v.promoteSwitchoverTarget(d, op, oldPrimary, target)
 }
 
-// abortSwitchover promotes the old primary again, which is offline and has never lost the Lease. It always returns
-// true: no other rule acts in this pass.
-func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replica, why string) bool {
+// abortSwitchover promotes the old primary again, which is offline and has never lost the Lease.
+func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replica, why string) verdict {
 	if v.awaitEarlierHolders(d, oldPrimary) {
-		return true
+		return claimPass
 	}
 
 	next := v.authority.Clone()
@@ -160,13 +158,12 @@ func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replic
 		op.Target, why, oldPrimary.Name)
 	d.checkAgainSoon("%s to become PRIMARY", oldPrimary.Name)
 
-	return true
+	return claimPass
 }
 
 // promoteSwitchoverTarget grants the Lease to the target and sends it FAILOVER in the same pass. The caller has checked
-// that the target has every commit, and that no earlier holder can write. It always returns true: no other rule acts in
-// this pass.
-func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, target *ag.Replica) bool {
+// that the target has every commit, and that no earlier holder can write.
+func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, target *ag.Replica) verdict {
 	next := v.grantLease(grantOptions{to: target, previousEndedBy: ag.ProofDemoted, planned: true})
 	next.UnfencedGrants = nil
 	next.CommitRule = v.weakerCommitRule(target)
@@ -187,7 +184,7 @@ func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, t
 	d.addEvent(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", target.Name, next.Epoch)
 	d.checkAgainSoon("%s to become PRIMARY", target.Name)
 
-	return true
+	return claimPass
 }
 
 // substituteTarget returns another target for a handover whose planned target cannot take over, or nil. A handover
@@ -231,9 +228,8 @@ func (v *view) whyCannotWinOnRequest(replica *ag.Replica) refusal {
 	return v.whyCannotWin(replica, true)
 }
 
-// changeTarget records another target for the operation. The next pass compares it with the old primary again. It
-// always returns true: no other rule acts in this pass.
-func (v *view) changeTarget(d *draft, op *ag.Operation, target *ag.Replica, why string) bool {
+// changeTarget records another target for the operation. The next pass compares it with the old primary again.
+func (v *view) changeTarget(d *draft, op *ag.Operation, target *ag.Replica, why string) verdict {
 	why += "; " + target.Name + " takes over instead"
 
 	next := v.authority.Clone()
@@ -243,7 +239,7 @@ func (v *view) changeTarget(d *draft, op *ag.Operation, target *ag.Replica, why 
 	d.addAction(ag.Swap{Next: next, Why: why})
 	d.checkAgainSoon("%s to take over", target.Name)
 
-	return true
+	return claimPass
 }
 
 // awaitEarlierHolders reports whether the old primary must wait before it is promoted again. It must wait until every
@@ -255,9 +251,8 @@ func (v *view) awaitEarlierHolders(d *draft, oldPrimary *ag.Replica) bool {
 }
 
 // continueAsFailover grants the Lease to the target of a switchover without promoting it yet, because an earlier holder
-// may still write. The operation continues in phase fencing, as a failover does. It always returns true: no other rule
-// acts in this pass.
-func (v *view) continueAsFailover(d *draft, op *ag.Operation, target *ag.Replica) bool {
+// may still write. The operation continues in phase fencing, as a failover does.
+func (v *view) continueAsFailover(d *draft, op *ag.Operation, target *ag.Replica) verdict {
 	next := v.grantLease(grantOptions{to: target, previousEndedBy: ag.ProofDemoted, planned: true})
 	next.Operation = v.withStep(op, ag.PhaseFencing, "%s nominated; an earlier holder is not fenced yet", target.Name)
 
@@ -269,7 +264,7 @@ func (v *view) continueAsFailover(d *draft, op *ag.Operation, target *ag.Replica
 	d.addAction(ag.Swap{Next: next, Why: target.Name + " nominated; an earlier holder is not fenced yet"})
 	d.checkAgainSoon("the fence")
 
-	return true
+	return claimPass
 }
 
 // whyTargetIsUnfit returns why the target cannot be promoted, whatever commits it has, or "".

@@ -26,12 +26,11 @@ const (
 )
 
 // ruleDrain switches over to a replica on a node that stays, when the node of the primary is being drained. This
-// switchover is not urgent, so it waits until it disturbs nothing. If the pod is evicted first, ruleHandover acts. It
-// returns true if it starts the switchover.
-func ruleDrain(v *view, d *draft) bool {
+// switchover is not urgent, so it waits until it disturbs nothing. If the pod is evicted first, ruleHandover acts.
+func ruleDrain(v *view, d *draft) verdict {
 	primary := v.confirmedPrimary()
 	if primary == nil {
-		return false
+		return tryNextRule
 	}
 
 	// drain is carried from pass to pass. It says since when this drain is seen, and how many switchovers it has
@@ -39,7 +38,7 @@ func ruleDrain(v *view, d *draft) bool {
 	drain := &d.nextWatch.Drain
 	if !primary.Pod.NodeDraining {
 		*drain = ag.DrainSighting{}
-		return false
+		return tryNextRule
 	}
 
 	if drain.Replica != primary.Name {
@@ -50,7 +49,7 @@ func ruleDrain(v *view, d *draft) bool {
 	}
 
 	if primary.Pod.Terminating || primary.Fenced {
-		return false // ruleHandover is responsible.
+		return tryNextRule // ruleHandover is responsible.
 	}
 
 	target, whyItStays := v.drainTarget(primary)
@@ -68,7 +67,7 @@ func ruleDrain(v *view, d *draft) bool {
 
 		d.result.PrimaryStays = whyItStays
 
-		return false
+		return tryNextRule
 	}
 
 	pause, whyItPauses := v.drainPause(primary, drain.Attempts)
@@ -76,13 +75,13 @@ func ruleDrain(v *view, d *draft) bool {
 		d.result.PrimaryStays = whyItPauses
 		d.checkAgainIn(min(remaining, drainSettleTime), "the switchover away from node %s", primary.Pod.Node)
 
-		return false
+		return tryNextRule
 	}
 
 	// A long redo queue or a large open transaction would prolong the outage, so the switchover waits for them.
 	d.result.PrimaryStays = d.nextWatch.Move.WhyWait(v.authority.Epoch, primary, v.snapshot.Find(target), v.now)
 	if d.result.PrimaryStays != "" {
-		return false
+		return tryNextRule
 	}
 
 	drain.Since = v.input.Clock.Ended

@@ -9,15 +9,15 @@ import (
 // ruleFailback switches over to a more preferred replica, once the group is healthy and the last role change is older
 // than the stability window.
 //
-// It reports whether it has taken the step of this pass. External means clusterType EXTERNAL, as opposed to NONE.
-func ruleFailback(v *view, d *draft) bool {
+// External means clusterType EXTERNAL, as opposed to NONE.
+func ruleFailback(v *view, d *draft) verdict {
 	if !v.policy.IsClusterTypeExternal || !v.policy.AutoFailover {
-		return false
+		return tryNextRule
 	}
 
 	primary := v.confirmedPrimary()
 	if primary == nil || primary.Pod.Terminating || !allDatabasesOnline(primary) {
-		return false
+		return tryNextRule
 	}
 
 	target := v.morePreferredReplica(primary)
@@ -25,21 +25,21 @@ func ruleFailback(v *view, d *draft) bool {
 	isStillRecovering := len(v.authority.UnfencedGrants) > 0 || len(d.nextMemory.Recoveries) > 0
 
 	if target == "" || isStillRecovering {
-		return false
+		return tryNextRule
 	}
 
 	if lastChange := d.nextMemory.LastRoleChangeAt; !lastChange.IsZero() {
 		window := max(v.policy.StabilityWindow, v.policy.MinTimeBetweenFailovers)
 		if remaining := window - timeBetween(lastChange, v.now); remaining > 0 {
 			d.checkAgainIn(min(remaining, time.Hour), "primaryStabilityWindow before the move back to %s", target)
-			return false
+			return tryNextRule
 		}
 	}
 
 	// A long redo queue or a large open transaction would prolong the outage, so the switchover waits for them.
 	if why := d.nextWatch.Move.WhyWait(v.authority.Epoch, primary, v.snapshot.Find(target), v.now); why != "" {
 		d.reportFinding(target, ag.SymptomNone, "it is the preferred primary; %s", why)
-		return false
+		return tryNextRule
 	}
 
 	return v.startSwitchover(d, ag.OperationSwitchover, target, target+" is the preferred primary",

@@ -13,15 +13,14 @@ import (
 const recoverySlackSeconds = 60
 
 // startFailover begins a failover to the winner of the first election. The winner is only nominated: it gets the Lease,
-// but is not promoted yet. The election is repeated before any replica is promoted (R10). The result is that of
-// nominateWinner.
+// but is not promoted yet. The election is repeated before any replica is promoted (R10).
 func (v *view) startFailover(
 	d *draft,
 	elected election,
 	kind ag.OperationKind,
 	cause string,
 	request *ag.Request,
-) bool {
+) verdict {
 	// Unless a person asks for it, an unreachable holder loses the Lease only because it has stopped renewing it.
 	forMissedRenewals := v.holderState() == holderUnreachable && request == nil
 
@@ -30,8 +29,6 @@ func (v *view) startFailover(
 
 // nominateWinner gives the Lease to the winner without promoting it yet, and records an operation in the fencing phase.
 // With forMissedRenewals, that write fails if the present holder renews the Lease in the meantime.
-//
-// It always returns true, so that only the upkeep rules still run in this pass.
 func (v *view) nominateWinner(
 	d *draft,
 	elected election,
@@ -39,7 +36,7 @@ func (v *view) nominateWinner(
 	cause string,
 	request *ag.Request,
 	forMissedRenewals bool,
-) bool {
+) verdict {
 	winner := v.snapshot.Find(elected.winner)
 	// The winner was already sent a forced FAILOVER and may lack commits, so this is no lossless failover.
 	if v.isForceUnfinished(winner.Name) {
@@ -69,15 +66,13 @@ func (v *view) nominateWinner(
 	d.addEvent(ag.EventWarning, ag.EventGranted, "Nominated %s: %s", winner.Name, cause)
 	d.checkAgainSoon("the grant to %s", winner.Name)
 
-	return true
+	return claimPass
 }
 
 // continueFencing takes the next step of a failover whose nominee holds the Lease and is not promoted yet. The nominee
 // is promoted in the first pass in which it wins the election again (R10), every earlier holder is proven unable to
 // write (R8, R9), and enough secondaries have stopped following the old primary (R11).
-//
-// The result is true if no other rule but upkeep may act in this pass.
-func (v *view) continueFencing(d *draft, op *ag.Operation) bool {
+func (v *view) continueFencing(d *draft, op *ag.Operation) verdict {
 	if op.Kind == ag.OperationForced {
 		return v.continueForcedFencing(d, op)
 	}
@@ -157,8 +152,8 @@ func (v *view) repeatElection(op *ag.Operation, avoid string) election {
 
 // continueWithoutWinner handles a repeated election that no replica wins. A person's request or the allowDataLoss
 // policy can then force a failover. An operation that may only promote the last primary again is canceled. Otherwise
-// the operation stays blocked. A true result ends the pass, except for upkeep.
-func (v *view) continueWithoutWinner(d *draft, op *ag.Operation, elected election) bool {
+// the operation stays blocked.
+func (v *view) continueWithoutWinner(d *draft, op *ag.Operation, elected election) verdict {
 	if request := v.forceRequestedMeanwhile(op); request != nil {
 		return v.startRequestedForce(d, request, nil)
 	}
@@ -171,29 +166,27 @@ func (v *view) continueWithoutWinner(d *draft, op *ag.Operation, elected electio
 	v.blockOnElection(d, elected)
 	v.forceByPolicy(d)
 
-	return true
+	return claimPass
 }
 
 // fenceAndPromote takes the next step toward promoting the replica that holds the Lease and has won the repeated
 // election. It takes earlier holders offline. It collects promises, in which secondaries confirm that they no longer
 // follow the old primary (R11). It waits until no earlier holder can write (R9), and then promotes.
-//
-// A true result ends the pass, except for upkeep.
-func (v *view) fenceAndPromote(d *draft, op *ag.Operation, elected election, fences []fence) bool {
+func (v *view) fenceAndPromote(d *draft, op *ag.Operation, elected election, fences []fence) verdict {
 	nominee := v.snapshot.Find(elected.winner)
 
 	// Each of these returns true if it has added an action. The next pass continues from its effect.
 	if v.takeOldPrimaryOffline(d, fences, nominee.Name) ||
 		v.retractOffline(d, op) ||
 		v.takeAbandonedTargetOffline(d, op, fences) {
-		return true
+		return claimPass
 	}
 
 	promises := v.checkPromises(nominee, fences)
 	if !promises.areSufficient {
 		if len(promises.toAsk) > 0 {
 			v.requestPromises(d, op, promises)
-			return true
+			return claimPass
 		}
 
 		// All replicas that respond have promised, and they are too few.
@@ -204,7 +197,7 @@ func (v *view) fenceAndPromote(d *draft, op *ag.Operation, elected election, fen
 
 	// Too few promises are reported as a block only after this wait, in which missing replicas may return.
 	if v.awaitFence(d, fences) {
-		return true
+		return claimPass
 	}
 
 	if !promises.areSufficient {
@@ -212,7 +205,7 @@ func (v *view) fenceAndPromote(d *draft, op *ag.Operation, elected election, fen
 			"%s; bring back the others; if that is not possible, force a failover%s",
 			promises.why, v.forceAdvice(nominee.Name))
 
-		return true
+		return claimPass
 	}
 
 	return v.sendPromotion(d, op, nominee, elected.reliesOnLastPrimary, fences)
@@ -265,9 +258,7 @@ func (v *view) prematureNominee() string {
 // nothing, and the next pass repeats the election.
 //
 // The replica may have acknowledged commits, so it is recorded as a possible primary and does not become stale.
-//
-// It always returns true, so that only the upkeep rules still run in this pass.
-func (v *view) demotePrematurePrimary(d *draft, op *ag.Operation, premature *ag.Replica) bool {
+func (v *view) demotePrematurePrimary(d *draft, op *ag.Operation, premature *ag.Replica) verdict {
 	if premature.Name != v.authority.LastPrimary && !slices.Contains(v.authority.MaybePrimary, premature.Name) {
 		next := v.authority.Clone()
 		next.MaybePrimary = append(next.MaybePrimary, premature.Name)
@@ -285,7 +276,7 @@ func (v *view) demotePrematurePrimary(d *draft, op *ag.Operation, premature *ag.
 
 	v.demotePrimary(d, premature, "it is PRIMARY before the earlier holders are fenced")
 
-	return true
+	return claimPass
 }
 
 // failedTarget returns the replica whose promotion this operation has tried and aborted, or "". The election avoids it
@@ -438,9 +429,7 @@ func (v *view) isAbandonedTargetDueForOffline(old fence) bool {
 
 // returnLease aborts the failover and grants the Lease back to the last primary, which responds again and is still
 // PRIMARY. It is called only if no other replica wins the election.
-//
-// It always returns true, so that only the upkeep rules still run in this pass.
-func (v *view) returnLease(d *draft, op *ag.Operation) bool {
+func (v *view) returnLease(d *draft, op *ag.Operation) verdict {
 	last := v.snapshot.Find(v.authority.LastPrimary)
 
 	grant := grantOptions{to: last}
@@ -460,7 +449,7 @@ func (v *view) returnLease(d *draft, op *ag.Operation) bool {
 	})
 	d.checkAgainSoon("the next check")
 
-	return true
+	return claimPass
 }
 
 // nomineeReportsOtherRole reports whether the run that holds the Lease responds and is not PRIMARY. In the fencing
@@ -472,9 +461,7 @@ func (v *view) nomineeReportsOtherRole() bool {
 
 // nominateAnother passes the Lease to the winner of the repeated election. The winner is another replica than the one
 // that holds the Lease, or the same replica after a restart. Proofs that earlier holders cannot write are kept.
-//
-// It always returns true, so that only the upkeep rules still run in this pass.
-func (v *view) nominateAnother(d *draft, op *ag.Operation, elected election, winner *ag.Replica) bool {
+func (v *view) nominateAnother(d *draft, op *ag.Operation, elected election, winner *ag.Replica) verdict {
 	grant := grantOptions{to: winner}
 	switch {
 	case v.proofOfDeath(v.authority.Holder) != "":
@@ -497,7 +484,7 @@ func (v *view) nominateAnother(d *draft, op *ag.Operation, elected election, win
 	d.addAction(ag.Swap{Next: next, Why: why})
 	d.checkAgainSoon("the grant to %s", winner.Name)
 
-	return true
+	return claimPass
 }
 
 // sendPromotion moves the operation to the promoting phase, and sends FAILOVER right after that write of the Lease,
@@ -505,14 +492,12 @@ func (v *view) nominateAnother(d *draft, op *ag.Operation, elected election, win
 //
 // Enough instance managers must be sealed, which means that they no longer confirm an old primary (R22). If too few
 // are, it seals them instead of promoting. With onlyOwnSeal, the target's manager is enough.
-//
-// It always returns true, so that only the upkeep rules still run in this pass.
-func (v *view) sendPromotion(d *draft, op *ag.Operation, target *ag.Replica, onlyOwnSeal bool, fences []fence) bool {
+func (v *view) sendPromotion(d *draft, op *ag.Operation, target *ag.Replica, onlyOwnSeal bool, fences []fence) verdict {
 	if why := v.whySealsAreMissing(target, v.authority.Epoch, onlyOwnSeal); why != "" {
 		d.addAction(v.sealManagers(target, v.authority.Epoch, onlyOwnSeal))
 		d.addBlock(ag.ReasonManagersNotSealed, "R22", "", "%s", why)
 
-		return true
+		return claimPass
 	}
 
 	next := v.authority.Clone()
@@ -544,7 +529,7 @@ func (v *view) sendPromotion(d *draft, op *ag.Operation, target *ag.Replica, onl
 	d.addEvent(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", target.Name, v.authority.Epoch)
 	d.checkAgainSoon("%s to become PRIMARY", target.Name)
 
-	return true
+	return claimPass
 }
 
 // sequenceBeforePromotion returns the value for Operation.SequenceBefore: the target's sequence number, which shows

@@ -62,9 +62,8 @@ func isInGroup(replica *ag.Replica, database string) bool {
 // startForced grants the Lease to the target of a forced failover. A person's request or the policy has accepted the
 // data loss. There is no election, but the promotion still waits until the old primary is fenced.
 //
-// Only the instance manager of the target must be sealed (stop confirming the old primary). It always returns true, so
-// that only the upkeep rules still run in this pass.
-func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *ag.Request) bool {
+// Only the instance manager of the target must be sealed (stop confirming the old primary).
+func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *ag.Request) verdict {
 	const onlyOwnSeal = true
 
 	grant := grantOptions{to: target}
@@ -93,14 +92,12 @@ func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *
 
 	d.checkAgainSoon("the fence")
 
-	return true
+	return claimPass
 }
 
 // finishForced forces the target of an interrupted forced failover again, after that target has won an election.
 // A plain FAILOVER would lose the same commits, but would neither suspend the other copies nor record the loss.
-//
-// A true result ends the pass, except for upkeep.
-func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) bool {
+func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) verdict {
 	cause := "the forced failover to " + target.Name + " was interrupted"
 
 	// This request has led to an election, so it does not allow data loss and cannot finish a forced failover.
@@ -113,7 +110,7 @@ func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) b
 		d.addBlock(ag.ReasonNoSafeCandidate, refused.rule, target.Name,
 			"%s, and cannot be finished: %s", cause, refused.why)
 
-		return true
+		return claimPass
 	}
 
 	return v.startForced(d, target, cause, nil)
@@ -121,8 +118,8 @@ func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) b
 
 // continueForcedFencing takes the next step in the fencing phase of a forced failover. It promotes the target once no
 // earlier holder of the Lease can write. Unlike a normal failover, it holds no election and does not wait for the
-// secondaries to leave the old primary. A true result ends the pass, except for upkeep.
-func (v *view) continueForcedFencing(d *draft, op *ag.Operation) bool {
+// secondaries to leave the old primary.
+func (v *view) continueForcedFencing(d *draft, op *ag.Operation) verdict {
 	const onlyOwnSeal = true
 
 	target := v.snapshot.Find(op.Target)
@@ -134,20 +131,20 @@ func (v *view) continueForcedFencing(d *draft, op *ag.Operation) bool {
 		d.reportFinding(op.Target, ag.SymptomNone, "%s", cmp.Or(refused.why, "it restarted"))
 		d.checkAgainSoon("%s to be ready", op.Target)
 
-		return true
+		return claimPass
 	}
 
 	if v.recordEarlyForce(d, op, target) {
-		return true
+		return claimPass
 	}
 
 	fences := v.fencesOfOldHolders()
 	if v.takeOldPrimaryOffline(d, fences, target.Name) || v.cancelUnneededForce(d, op) {
-		return true
+		return claimPass
 	}
 
 	if v.awaitFence(d, fences) {
-		return true
+		return claimPass
 	}
 
 	return v.sendPromotion(d, op, target, onlyOwnSeal, fences)
@@ -198,7 +195,9 @@ func (v *view) forceByPolicy(d *draft) bool {
 	cause := "allowDataLoss: no replica could be promoted without data loss for " +
 		humanize.Duration(v.policy.ForceAfter)
 
-	return v.startForced(d, target, cause, nil)
+	v.startForced(d, target, cause, nil)
+
+	return true
 }
 
 // chooseReplicaToForce returns the replica that loses least if it is forced, or nil. It passes over a replica whose

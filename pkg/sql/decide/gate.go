@@ -3,21 +3,19 @@ package decide
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
 // ruleGate stops all later rules, including upkeep, while the group is paused or has not been created yet.
-//
-// It reports whether it has stopped them.
-func ruleGate(v *view, d *draft) bool {
+func ruleGate(v *view, d *draft) verdict {
 	switch {
 	case v.policy.Paused:
 		d.stopped = true
 		d.addBlock(ag.ReasonPaused, "", "", "the group is paused: nothing is done until it is resumed")
 
-		return true
+		return claimPass
 	case !v.policy.Initialized:
 		d.stopped = true
 		d.reportFinding("", ag.SymptomNone, notCreated)
 
-		return true
+		return claimPass
 	}
 
-	return false
+	return tryNextRule
 }

@@ -9,17 +9,15 @@ import (
 
 // ruleHandover switches over before the primary stops, because its pod is terminating or a person has fenced it. If no
 // replica can take over without data loss, the primary stops cleanly, and its exit is the proof for a failover.
-//
-// It reports whether it has taken the step of this pass.
-func ruleHandover(v *view, d *draft) bool {
+func ruleHandover(v *view, d *draft) verdict {
 	primary := v.confirmedPrimary()
 	if primary == nil {
-		return false
+		return tryNextRule
 	}
 
 	why, limit := v.whyPrimaryIsStopping(primary)
 	if why == "" {
-		return false
+		return tryNextRule
 	}
 
 	target := v.switchoverTarget()
@@ -28,7 +26,7 @@ func ruleHandover(v *view, d *draft) bool {
 			why, v.readinessText(primary.Name))
 		d.checkAgainSoon("a replica that can take over")
 
-		return false
+		return tryNextRule
 	}
 
 	return v.startSwitchover(d, ag.OperationHandover, target, why, limit, nil)

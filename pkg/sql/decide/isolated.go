@@ -27,20 +27,20 @@ const (
 // replicas, while those can reach each other. This is an ordinary failover in which the primary is no candidate. It is
 // taken offline or, if the operator cannot reach it either, fenced by the failover wait.
 //
-// It reports whether it has taken the step of this pass. External means clusterType EXTERNAL, as opposed to NONE.
-func ruleIsolated(v *view, d *draft) bool {
+// External means clusterType EXTERNAL, as opposed to NONE.
+func ruleIsolated(v *view, d *draft) verdict {
 	primary := v.leaseHolder()
 
 	mayFailOver := v.policy.IsClusterTypeExternal && v.policy.AutoFailover
 	if primary == nil || !mayFailOver || !v.holderIsIsolated(primary) {
-		return false
+		return tryNextRule
 	}
 
 	elected := v.holdElection(electionOptions{assumeLost: []string{primary.Name}})
 
 	gracePeriod, reachMajority := v.successorsReachMajority(primary, elected.counted)
 	if !reachMajority {
-		return false
+		return tryNextRule
 	}
 
 	// The first pass that sees the isolation starts the grace period, and each later one carries that time forward.
@@ -49,7 +49,7 @@ func ruleIsolated(v *view, d *draft) bool {
 
 	if remaining := gracePeriod - v.timeSince(isolatedSince); remaining > 0 {
 		d.checkAgainIn(remaining, "a failover away from %s, which is cut off from its secondaries", primary.Name)
-		return false
+		return tryNextRule
 	}
 
 	if last := v.previousMemory.IsolatedAt; !last.IsZero() && timeBetween(last, v.now) < isolationPause {
@@ -100,14 +100,13 @@ func (v *view) secondaryEqualToPrimary(primary *ag.Replica) *ag.Replica {
 	return nil
 }
 
-// explainNoFailover adds a block that tells people why an isolated primary is not replaced. It returns false, which
-// leaves the pass to the later rules.
-func (v *view) explainNoFailover(d *draft, primary *ag.Replica, why string) bool {
+// explainNoFailover adds a block that tells people why an isolated primary is not replaced.
+func (v *view) explainNoFailover(d *draft, primary *ag.Replica, why string) verdict {
 	d.addBlock(ag.ReasonCommitsWait, "", primary.Name,
 		commitsBlockedPrefix+"it is cut off from its secondaries, and %s %s. %s",
 		advice.NotReplaced, why, checkNetworkAdvice(v.policy))
 
-	return false
+	return tryNextRule
 }
 
 // holderIsIsolated reports whether the holder of the Lease is cut off from a majority of the voters.

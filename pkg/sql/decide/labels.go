@@ -4,9 +4,7 @@ import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
 // ruleLabels sets the role labels of the pods, by which the Services find them. The old primary loses its label before
 // the new primary gets it, so that the write Service never routes to two pods.
-//
-// It is an upkeep rule, which never ends the pass, so it returns false.
-func ruleLabels(v *view, d *draft) bool {
+func ruleLabels(v *view, d *draft) {
 	primaryName := v.primaryToLabel()
 	primary := v.snapshot.Find(primaryName)
 	lacksLabel := primary != nil && primary.Pod.Exists && primary.Pod.RoleLabel != ag.RolePrimary
@@ -34,8 +32,6 @@ func ruleLabels(v *view, d *draft) bool {
 			d.checkAgainSoon("the databases of %s to come ONLINE", confirmed.Name)
 		}
 	}
-
-	return false
 }
 
 // primaryToLabel returns the replica that may have the primary's label, or "". It must be PRIMARY, hold the Lease and

@@ -17,12 +17,10 @@ import (
 // ruleLag remembers, in this process only, the lag that the primary last showed for each replica. Once the primary is
 // no longer seen writing, it remembers until when that primary was allowed to write (watch.NotWriting). Together they
 // bound what a forced failover would lose.
-//
-// It is an upkeep rule, which never ends the pass, so it returns false.
-func ruleLag(v *view, d *draft) bool {
+func ruleLag(v *view, d *draft) {
 	if v.holderState() != holderWriting {
 		d.nextWatch.PrimaryMissingSince, d.nextWatch.PrimaryDied = v.lastProofOfAuthority()
-		return false
+		return
 	}
 
 	d.nextWatch.PrimaryMissingSince = 0
@@ -30,7 +28,7 @@ func ruleLag(v *view, d *draft) bool {
 	d.nextWatch.Lags = nil
 
 	if v.policy.MaxLag <= 0 {
-		return false
+		return
 	}
 
 	for i := range v.snapshot.Replicas {
@@ -40,8 +38,6 @@ func ruleLag(v *view, d *draft) bool {
 			d.nextWatch.Lags = append(d.nextWatch.Lags, sighting)
 		}
 	}
-
-	return false
 }
 
 // currentLagOf returns how far a secondary is behind the running primary.

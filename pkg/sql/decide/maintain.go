@@ -19,15 +19,13 @@ func (u *leaseUpdate) addChange(description string) { u.changes = append(u.chang
 
 // ruleRecord keeps the Lease record up to date while a primary writes and no operation runs. A later failover depends
 // on it: which replica was the primary, which replicas have caught up, and which volumes they are on.
-//
-// It is an upkeep rule, which never ends the pass, so it returns false.
-func ruleRecord(v *view, d *draft) bool {
+func ruleRecord(v *view, d *draft) {
 	primary := v.confirmedPrimary()
 
 	// d.swapped means that an earlier rule already writes the Lease in this pass.
 	mayWriteLease := v.authority.Exists && v.authority.Operation == nil && !d.swapped
 	if primary == nil || !mayWriteLease {
-		return false
+		return
 	}
 
 	update := &leaseUpdate{next: v.withConfirmedPrimary(primary)}
@@ -44,8 +42,6 @@ func ruleRecord(v *view, d *draft) bool {
 	if len(update.changes) > 0 {
 		d.addAction(ag.Swap{Next: update.next, Why: strings.Join(update.changes, ", ")})
 	}
-
-	return false
 }
 
 // updateRecordedPrimary records that this replica is the last primary, and adds what has become known about it.
@@ -169,14 +165,12 @@ func (v *view) updateRecordedNotes(update *leaseUpdate, primary *ag.Replica) {
 
 // ruleEndpoints starts mirroring endpoints that were left stopped, once the primary serves clients and every earlier
 // holder is fenced.
-//
-// It is an upkeep rule, which never ends the pass, so it returns false.
-func ruleEndpoints(v *view, d *draft) bool {
+func ruleEndpoints(v *view, d *draft) {
 	primary := v.confirmedPrimary()
 
 	roleChangeIsOver := v.authority.Operation == nil && len(v.authority.UnfencedGrants) == 0
 	if primary == nil || !v.isServing(primary) || !roleChangeIsOver {
-		return false
+		return
 	}
 
 	var stopped []string
@@ -194,14 +188,10 @@ func ruleEndpoints(v *view, d *draft) bool {
 	if len(stopped) > 0 {
 		d.addAction(ag.StartEndpoints{Replicas: stopped})
 	}
-
-	return false
 }
 
 // ruleMemory stores the blocks that the status shows, and forgets what no longer applies.
-//
-// It is an upkeep rule, which never ends the pass, so it returns false.
-func ruleMemory(v *view, d *draft) bool {
+func ruleMemory(v *view, d *draft) {
 	memory := &d.nextMemory
 	isWritable := v.confirmedPrimary() != nil && !d.hasBlock(ag.ReasonCommitPending)
 
@@ -222,8 +212,6 @@ func ruleMemory(v *view, d *draft) bool {
 	if isWritable && v.authority.Operation == nil {
 		memory.Promotion = nil
 	}
-
-	return false
 }
 
 // rememberBlocks stores the blocks that keep clients from writing, and since when the group is blocked. It adds an

@@ -103,15 +103,15 @@ func (v *view) isMarkedSynchronized(replica *ag.Replica) bool {
 // handleManualPrimaries takes the next step if one of the primaries without the Lease was promoted manually. It first
 // records the promotion, and in a later pass lets the holder yield to that replica if this is safe.
 //
-// claimed is true if only upkeep may follow in this pass. handled is false if ruleTwoPrimaries must decide by itself,
-// because no replica was promoted manually, or because the holder is known not to be PRIMARY.
-func (v *view) handleManualPrimaries(d *draft, withoutLease []*ag.Replica) (claimed, handled bool) {
+// handled is false if ruleTwoPrimaries must decide by itself, because no replica was promoted manually, or because the
+// holder is known not to be PRIMARY.
+func (v *view) handleManualPrimaries(d *draft, withoutLease []*ag.Replica) (result verdict, handled bool) {
 	index := slices.IndexFunc(withoutLease, func(replica *ag.Replica) bool {
 		_, isRecorded := v.recordedManualPromotion(replica.Name)
 		return isRecorded || v.hasUnrecordedPromotion(replica)
 	})
 	if index < 0 {
-		return false, false
+		return tryNextRule, false
 	}
 
 	promoted := withoutLease[index]
@@ -120,19 +120,19 @@ func (v *view) handleManualPrimaries(d *draft, withoutLease []*ag.Replica) (clai
 			"%d replicas report PRIMARY without the Lease, one of them in a later promotion: "+
 				"take the wrong one offline manually", len(withoutLease))
 
-		return true, true
+		return claimPass, true
 	}
 
 	if v.holderIsNotPrimary(v.holderState()) {
-		return false, false
+		return tryNextRule, false
 	}
 
 	return v.handleManualPrimaryBesideHolder(d, promoted), true
 }
 
 // handleManualPrimaryBesideHolder takes the next step for a manually promoted PRIMARY while the holder may be PRIMARY
-// too, or an operation is in progress. A true result ends the pass, except for upkeep.
-func (v *view) handleManualPrimaryBesideHolder(d *draft, promoted *ag.Replica) bool {
+// too, or an operation is in progress.
+func (v *view) handleManualPrimaryBesideHolder(d *draft, promoted *ag.Replica) verdict {
 	holderName := v.authority.Holder.Replica
 
 	if _, isRecorded := v.recordedManualPromotion(promoted.Name); !isRecorded {
@@ -140,7 +140,7 @@ func (v *view) handleManualPrimaryBesideHolder(d *draft, promoted *ag.Replica) b
 		d.addEvent(ag.EventWarning, ag.ReasonTwoPrimaries, "%s was promoted manually; %s still holds the Lease",
 			promoted.Name, holderName)
 
-		return true
+		return claimPass
 	}
 
 	if op := v.authority.Operation; op != nil {
@@ -156,18 +156,18 @@ func (v *view) handleManualPrimaryBesideHolder(d *draft, promoted *ag.Replica) b
 			})
 			d.checkAgainSoon("%s to be offline", promoted.Name)
 
-			return true
+			return claimPass
 		case ag.PhasePromoting, ag.PhasePublishing, ag.PhaseCreating:
 		}
 
-		return false // In the other phases, the operation continues.
+		return tryNextRule // In the other phases, the operation continues.
 	}
 
 	if v.holderState() != holderWriting {
 		d.addBlock(ag.ReasonPrimaryNotFollowed, "R9", promoted.Name,
 			"it was promoted manually while %s holds the Lease: %s", holderName, unreachableText(v.leaseHolder()))
 
-		return false
+		return tryNextRule
 	}
 
 	return v.yieldToManualPrimary(d, promoted)
@@ -321,10 +321,10 @@ func (v *view) remainingWaitForManualFailover(state primaryState, since time.Tim
 
 // settleManualPromotion handles a replica that a person promoted with T-SQL and that is no longer PRIMARY, while the
 // holder of the Lease still is. If it is safe, the holder is taken offline all the same. Its secondaries have followed
-// the promoted replica, and the commits of that replica must be kept. A true result ends the pass, except for upkeep.
-func (v *view) settleManualPromotion(d *draft) bool {
+// the promoted replica, and the commits of that replica must be kept.
+func (v *view) settleManualPromotion(d *draft) verdict {
 	if v.authority.Operation != nil || v.holderState() != holderWriting {
-		return false
+		return tryNextRule
 	}
 
 	holderName := v.authority.Holder.Replica
@@ -334,7 +334,7 @@ func (v *view) settleManualPromotion(d *draft) bool {
 			"was primary for a while after a manual promotion: its configuration is of a later promotion than that of "+
 				holderName)
 
-		return true
+		return claimPass
 	}
 
 	for _, entry := range v.authority.ManualPromotions {
@@ -359,7 +359,7 @@ func (v *view) settleManualPromotion(d *draft) bool {
 		}
 	}
 
-	return false
+	return tryNextRule
 }
 
 // mayBeAheadOfHolder reports whether a manually promoted replica still has the configuration of that promotion, and so
@@ -417,9 +417,7 @@ func (v *view) isContested(replica *ag.Replica) bool {
 // it is safe, the holder is taken offline, and a later pass gives the Lease to the promoted replica. If the holder has
 // continued without that replica, the replica is taken offline instead. Neither becomes stale. In any other case it
 // reports a block and waits.
-//
-// It always returns true, so that only the upkeep rules still run in this pass.
-func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) bool {
+func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) verdict {
 	holder := v.leaseHolder()
 	entry, _ := v.recordedManualPromotion(promoted.Name)
 
@@ -429,7 +427,7 @@ func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) bool {
 		d.addEvent(ag.EventWarning, ag.EventDemoted, "%s was promoted manually and is followed: %s is taken offline",
 			promoted.Name, holder.Name)
 
-		return true
+		return claimPass
 	}
 
 	// entry.Before is the last sequence number at which the promoted replica was known to be synchronized. A higher
@@ -446,14 +444,14 @@ func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) bool {
 		})
 		d.checkAgainSoon("%s to be offline", promoted.Name)
 
-		return true
+		return claimPass
 	}
 
 	d.addBlock(ag.ReasonTwoPrimaries, "R13", promoted.Name,
 		"it was promoted manually beside %s, which holds the Lease, and is not followed: %s", holder.Name, why)
 	d.checkAgainSoon("the secondaries to follow one of them")
 
-	return true
+	return claimPass
 }
 
 // whyHolderDoesNotYield returns why the holder of the Lease must stay PRIMARY and not give way to a manually promoted

@@ -10,12 +10,10 @@ import (
 
 // ruleOperation continues, finishes or cancels the operation that the Lease records. An operation of another process is
 // left alone until its deadline, after which any process may end it (R2).
-//
-// It returns false if there is no operation. A true result ends the pass, except for upkeep.
-func ruleOperation(v *view, d *draft) bool {
+func ruleOperation(v *view, d *draft) verdict {
 	op := v.authority.Operation
 	if op == nil {
-		return false
+		return tryNextRule
 	}
 
 	mayTakeOver := v.isOverdue(op) && !v.omits(ag.RuleOperationDeadline)
@@ -24,7 +22,7 @@ func ruleOperation(v *view, d *draft) bool {
 			op.Kind, cmp.Or(op.Target, "no replica yet"), op.Owner)
 		d.checkAgainSoon("the %s of %s", op.Kind, op.Owner)
 
-		return true
+		return claimPass
 	}
 
 	switch op.Phase {
@@ -64,9 +62,7 @@ func (v *view) isOverdue(op *ag.Operation) bool {
 func (v *view) timeInPhase() time.Duration { return v.timeSince(v.watchSoFar.PhaseSeenAt) }
 
 // continueCreating waits while the bootstrap creates the group, and finishes the operation when its target is PRIMARY.
-//
-// It always returns true, so that only the upkeep rules still run in this pass.
-func (v *view) continueCreating(d *draft, op *ag.Operation) bool {
+func (v *view) continueCreating(d *draft, op *ag.Operation) verdict {
 	if target := v.snapshot.Find(op.Target); isPrimary(target) && mayBeRun(target, v.authority.Holder) {
 		return v.finishOperation(d, op, target)
 	}
@@ -77,23 +73,21 @@ func (v *view) continueCreating(d *draft, op *ag.Operation) bool {
 
 	d.checkAgainSoon("the group to be created on %s", op.Target)
 
-	return true
+	return claimPass
 }
 
 // cancelOperation ends an operation without a role change. Its request, if it has one, fails with NoSafeCandidate.
-//
-// It always returns true, so that only the upkeep rules still run in this pass.
-func (v *view) cancelOperation(d *draft, op *ag.Operation, why string) bool {
+func (v *view) cancelOperation(d *draft, op *ag.Operation, why string) verdict {
 	return v.cancelFor(d, op, ag.ReasonNoSafeCandidate, why)
 }
 
 // cancelFor is like [view.cancelOperation], but the operation's request fails with the given reason code.
-func (v *view) cancelFor(d *draft, op *ag.Operation, reason, why string) bool {
+func (v *view) cancelFor(d *draft, op *ag.Operation, reason, why string) verdict {
 	return v.cancelWith(d, op, v.authority.Clone(), reason, why)
 }
 
 // cancelWith is like [view.cancelFor], but stores the other changes of next in the same write of the Lease.
-func (v *view) cancelWith(d *draft, op *ag.Operation, next ag.Authority, reason, why string) bool {
+func (v *view) cancelWith(d *draft, op *ag.Operation, next ag.Authority, reason, why string) verdict {
 	next.Operation = nil
 
 	result := v.failedResult(op, why)
@@ -105,14 +99,12 @@ func (v *view) cancelWith(d *draft, op *ag.Operation, next ag.Authority, reason,
 	d.addEvent(ag.EventWarning, ag.EventAborted, "The %s to %s was canceled: %s", op.Kind, op.Target, why)
 	d.checkAgainSoon("the next check")
 
-	return true
+	return claimPass
 }
 
 // finishOperation ends an operation that has led to a primary: its target or, after an abort, another replica. It
 // removes the operation from the Lease, adds it to the history and answers its request.
-//
-// It always returns true, so that only the upkeep rules still run in this pass.
-func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) bool {
+func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) verdict {
 	next := v.withConfirmedPrimary(primary)
 	next.Operation = nil
 
@@ -154,7 +146,7 @@ func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) 
 		primary.Name, op.Kind, v.authority.Epoch, publishedCause(op)+notOnline)
 	d.checkAgainSoon("the labels")
 
-	return true
+	return claimPass
 }
 
 // publishedCause returns the end of the event about a new primary: why the operation was aborted, or else why it was

@@ -20,13 +20,13 @@ const (
 )
 
 // rulePending refuses or fails a failover request that has waited too long for its operation to start. It also refuses
-// a request that accepts data loss if the group has changed meanwhile. It always returns false, so the later rules run,
-// but they do not see a request that was answered here.
-func rulePending(v *view, d *draft) bool {
+// a request that accepts data loss if the group has changed meanwhile. The later rules do not see a request that was
+// answered here.
+func rulePending(v *view, d *draft) verdict {
 	request := v.unansweredFailoverRequest()
 	if request == nil {
 		d.nextWatch.Request = ag.RequestSighting{}
-		return false
+		return tryNextRule
 	}
 
 	op := v.authority.Operation
@@ -75,7 +75,7 @@ func rulePending(v *view, d *draft) bool {
 
 	d.nextWatch.Request = sighting
 
-	return false
+	return tryNextRule
 }
 
 // dismissRequest answers a request and hides it from the remaining rules of this pass.
@@ -221,5 +221,7 @@ func (v *view) cancelUnneededForce(d *draft, op *ag.Operation) bool {
 		return false
 	}
 
-	return v.cancelFor(d, op, ag.ReasonStaleView, noLossNeededText(winner)+". "+checkGroupAdvice(v))
+	v.cancelFor(d, op, ag.ReasonStaleView, noLossNeededText(winner)+". "+checkGroupAdvice(v))
+
+	return true
 }

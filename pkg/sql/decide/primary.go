@@ -35,9 +35,7 @@ const storageFailureMarker = "storage"
 
 // rulePrimary starts an automatic failover if the holder of the Lease is dead, is no longer PRIMARY, has been
 // unreachable for too long, or has lost its storage.
-//
-// It returns true to end the pass, and false to let the later rules run.
-func rulePrimary(v *view, d *draft) bool {
+func rulePrimary(v *view, d *draft) verdict {
 	memory := &d.nextMemory
 	holder := v.authority.Holder.Replica
 
@@ -56,7 +54,7 @@ func rulePrimary(v *view, d *draft) bool {
 
 	cause, isDown := v.causeForFailover(d, state)
 	if !isDown {
-		return false
+		return tryNextRule
 	}
 
 	// With automatic failover off, only the last primary may be promoted again, because that moves nothing. It may
@@ -69,7 +67,7 @@ func rulePrimary(v *view, d *draft) bool {
 			"there is no primary (%s) and automatic failover is off: bring %s back, or promote another replica%s",
 			cause, cmp.Or(holder, "the last primary"), v.promoteOtherCommand())
 
-		return false
+		return tryNextRule
 	}
 
 	// Without SQL Server's write lease, no timer stops an unreachable primary, so waiting proves nothing.
@@ -77,7 +75,7 @@ func rulePrimary(v *view, d *draft) bool {
 		d.addBlock(ag.ReasonWriteLeaseUnusable, "R9", holder,
 			"%s, and the group has no working write lease: only proof of its end lets another be promoted", cause)
 
-		return true
+		return claimPass
 	}
 
 	if remaining := v.crashLoopDelay(memory); remaining > 0 {
@@ -88,14 +86,19 @@ func rulePrimary(v *view, d *draft) bool {
 	if elected.winner == "" {
 		v.blockOnElection(d, elected)
 
-		return v.forceByPolicy(d) // This does nothing unless the spec allows data loss.
+		// This does nothing unless the spec allows data loss.
+		if v.forceByPolicy(d) {
+			return claimPass
+		}
+
+		return tryNextRule
 	}
 
 	if remaining := v.remainingWaitForManualFailover(state, memory.NoPrimarySince); remaining > 0 {
 		d.reportFinding(holder, ag.SymptomNone, "%s: a person may be moving the primary", cause)
 		d.checkAgainIn(remaining, "a manual FAILOVER to show")
 
-		return true
+		return claimPass
 	}
 
 	return v.startFailover(d, elected, ag.OperationFailover, cause, nil)
@@ -345,14 +348,14 @@ func (v *view) confirmingManager() string {
 
 // failOverOnLostStorage replaces a primary that responds, but has a database of the group in a state that does not end
 // by itself, such as SUSPECT. As with an unreachable primary, the failure must last. The failover then takes the
-// primary offline first. The result reports whether a failover was started.
-func (v *view) failOverOnLostStorage(d *draft) bool {
+// primary offline first.
+func (v *view) failOverOnLostStorage(d *draft) verdict {
 	primary := v.leaseHolder()
 
 	database := stuckDatabase(primary)
 	if database == "" {
 		d.nextMemory.PrimaryFailure = nil
-		return false
+		return tryNextRule
 	}
 
 	evidence := fmt.Sprintf("database %s is %s", database, findDatabase(primary.Local.Databases, database).State)
@@ -361,7 +364,7 @@ func (v *view) failOverOnLostStorage(d *draft) bool {
 		evidence, humanize.RFC3339(failure.Since))
 
 	if !v.policy.IsClusterTypeExternal || !v.policy.AutoFailover {
-		return false
+		return tryNextRule
 	}
 
 	remaining := v.timeUntilStorageFailover(primary, failure, d.nextMemory.LastRoleChangeAt)
@@ -369,13 +372,13 @@ func (v *view) failOverOnLostStorage(d *draft) bool {
 		nextCheck := max(min(remaining, v.strikeInterval()), second)
 		d.checkAgainIn(nextCheck, "%s to be confirmed down", primary.Name)
 
-		return false
+		return tryNextRule
 	}
 
 	elected := v.holdElection(electionOptions{assumeLost: []string{primary.Name}, primaryIsLive: true})
 	if elected.winner == "" || !v.hasHealthyCopy(v.snapshot.Find(elected.winner), database) {
 		d.reportFinding(primary.Name, ag.SymptomNone, "no other replica can take over without data loss")
-		return false
+		return tryNextRule
 	}
 
 	return v.startFailover(d, elected, ag.OperationFailover, primary.Name+": "+evidence, nil)

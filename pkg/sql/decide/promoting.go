@@ -12,8 +12,8 @@ import (
 
 // continuePromoting takes the next step in phase promoting. The target holds the Lease, and FAILOVER was, or may have
 // been, sent to it. If the target is PRIMARY by now, that is recorded. Otherwise the function waits, repeats FAILOVER
-// or abandons the target. The result is true if the later rules must not run in this pass.
-func (v *view) continuePromoting(d *draft, op *ag.Operation) bool {
+// or abandons the target.
+func (v *view) continuePromoting(d *draft, op *ag.Operation) verdict {
 	holder := v.authority.Holder
 	target := v.snapshot.Find(holder.Replica)
 
@@ -47,12 +47,12 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) bool {
 	// An earlier target may have been abandoned with its FAILOVER unfinished. If it responds again, it is taken
 	// offline, so that it cannot take the votes that the present target needs.
 	if v.endAbandonedPromotion(d) {
-		return true
+		return claimPass
 	}
 
 	if v.timeInPhase() < v.statementExpiry() {
 		d.checkAgainIn(v.statementExpiry()-v.timeInPhase(), "%s to become PRIMARY", holder.Replica)
-		return true
+		return claimPass
 	}
 
 	return v.handleUnfinishedPromotion(d, op, target, response)
@@ -60,8 +60,12 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) bool {
 
 // handleUnfinishedPromotion waits, repeats FAILOVER or abandons a target that is still not PRIMARY, although the first
 // FAILOVER has taken effect or expired by now. response is the outcome of the last FAILOVER, or nil if it is unknown.
-// The result is true if the later rules must not run in this pass.
-func (v *view) handleUnfinishedPromotion(d *draft, op *ag.Operation, target *ag.Replica, response *ag.Promotion) bool {
+func (v *view) handleUnfinishedPromotion(
+	d *draft,
+	op *ag.Operation,
+	target *ag.Replica,
+	response *ag.Promotion,
+) verdict {
 	if v.promotionIsOutOfTime(op) {
 		v.countTimeout(d)
 		v.abandonTarget(d, op, "it did not become PRIMARY in time", ag.ProofNone)
@@ -70,7 +74,7 @@ func (v *view) handleUnfinishedPromotion(d *draft, op *ag.Operation, target *ag.
 		// Without one, the target keeps the Lease and may get another attempt.
 		wasAbandoned := d.swapped
 		if wasAbandoned || !v.isWorthRepeating(target, response) {
-			return true
+			return claimPass
 		}
 
 		return v.promoteAgain(d, op, target)
@@ -96,7 +100,7 @@ func (v *view) handleUnfinishedPromotion(d *draft, op *ag.Operation, target *ag.
 
 	if mayBeUnderWay || !targetResponds {
 		v.reportPendingPromotion(d)
-		return true
+		return claimPass
 	}
 
 	return v.promoteAgain(d, op, target)
@@ -229,8 +233,8 @@ func (v *view) promotionResponse(target *ag.Replica) *ag.Promotion {
 }
 
 // promoteAgain repeats a FAILOVER that did not reach the server, expired, or failed with an error other than Msg 41142
-// (not synchronized). The result is true if the later rules must not run in this pass.
-func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) bool {
+// (not synchronized).
+func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) verdict {
 	// The Lease was given to one lifetime of the container (a run), and is not valid for a restarted one.
 	if !isCertainlyRun(target, v.authority.Holder) {
 		return v.abandonTarget(d, op, "the target restarted", ag.ProofNone)
@@ -240,7 +244,7 @@ func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) bool
 	if response != nil {
 		if remaining := v.statementExpiry() - timeBetween(response.At, v.now); remaining > 0 {
 			d.checkAgainIn(remaining, "the last FAILOVER on %s to expire", target.Name)
-			return true
+			return claimPass
 		}
 	}
 
@@ -263,7 +267,7 @@ func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) bool
 	d.addAction(v.failoverStatement(target, v.authority.Epoch, v.mustForce(op, target), lossless))
 	d.checkAgainSoon("%s to become PRIMARY", target.Name)
 
-	return true
+	return claimPass
 }
 
 // extendDeadline gives an operation the time of a whole failover from now on. op is the operation as recorded, and next
@@ -277,9 +281,7 @@ func (v *view) extendDeadline(op, next *ag.Operation) {
 
 // confirmNewPrimary records that the target has become PRIMARY. The operation ends at once if all of the target's
 // databases are ONLINE, and otherwise enters phase publishing.
-//
-// The result is true if the later rules must not run in this pass.
-func (v *view) confirmNewPrimary(d *draft, op *ag.Operation, target *ag.Replica) bool {
+func (v *view) confirmNewPrimary(d *draft, op *ag.Operation, target *ag.Replica) verdict {
 	if allDatabasesOnline(target) {
 		return v.finishOperation(d, op, target)
 	}
@@ -293,12 +295,12 @@ func (v *view) confirmNewPrimary(d *draft, op *ag.Operation, target *ag.Replica)
 	d.addAction(ag.Swap{Next: next, Why: target.Name + " is PRIMARY, its databases are not ONLINE yet"})
 	d.checkAgainSoon("the databases of %s to be ONLINE", target.Name)
 
-	return true
+	return claimPass
 }
 
 // continuePublishing takes the next step in phase publishing, in which the target was seen PRIMARY and its databases
-// are coming ONLINE. The result is true if the later rules must not run in this pass.
-func (v *view) continuePublishing(d *draft, op *ag.Operation) bool {
+// are coming ONLINE.
+func (v *view) continuePublishing(d *draft, op *ag.Operation) verdict {
 	holder := v.authority.Holder
 	target := v.snapshot.Find(holder.Replica)
 
@@ -313,7 +315,7 @@ func (v *view) continuePublishing(d *draft, op *ag.Operation) bool {
 			cmp.Or(recoveringDatabase(target), failedDatabase(target)))
 		d.checkAgainSoon("the databases of %s to be ONLINE", target.Name)
 
-		return true
+		return claimPass
 	}
 
 	// The target has lost the role, has died, or has not responded for too long.
@@ -323,7 +325,7 @@ func (v *view) continuePublishing(d *draft, op *ag.Operation) bool {
 
 	d.checkAgainSoon("%s to answer", holder.Replica)
 
-	return true
+	return claimPass
 }
 
 // isLate reports whether the operation is overdue, or its current phase alone has taken the time of a whole failover
@@ -336,8 +338,8 @@ func (v *view) isLate(op *ag.Operation) bool {
 }
 
 // revokeRefusedTarget takes the Lease from a target that has refused FAILOVER with Msg 41142 (not synchronized), and
-// gives it to another replica if one can be elected. The result is true if the later rules must not run in this pass.
-func (v *view) revokeRefusedTarget(d *draft, op *ag.Operation, target *ag.Replica) bool {
+// gives it to another replica if one can be elected.
+func (v *view) revokeRefusedTarget(d *draft, op *ag.Operation, target *ag.Replica) verdict {
 	// The error proves that the promotion never took effect. So the election uses a Lease record without it.
 	undone := v.withRecord(func(a *ag.Authority) { undoPromotion(a, withoutVoidPromotion(a, op, target.Name)) })
 	why := target.Name + " answered FAILOVER with Msg 41142: it is not synchronized"
@@ -361,16 +363,15 @@ func (v *view) revokeRefusedTarget(d *draft, op *ag.Operation, target *ag.Replic
 	v.blockOnElection(d, elected)
 	d.checkAgainSoon("the next election")
 
-	return true
+	return claimPass
 }
 
 // abandonTarget tries to replace a target whose promotion has failed. The target may have been PRIMARY unseen, so it is
 // treated like a failed primary (R21): it becomes stale, and its successor waits until it cannot write. proof is
 // existing evidence of that, such as its death, or ProofNone.
 //
-// If no other replica can be elected or forced, the target keeps the Lease. The result is true if the later rules must
-// not run in this pass.
-func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Proof) bool {
+// If no other replica can be elected or forced, the target keeps the Lease.
+func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Proof) verdict {
 	withoutTarget := v.withStaleTarget()
 
 	elected := withoutTarget.electNextTarget(op)
@@ -394,14 +395,14 @@ func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Pr
 	v.blockOnElection(d, elected)
 
 	if v.forceByPolicy(d) {
-		return true
+		return claimPass
 	}
 
 	target := v.authority.Holder.Replica
 	d.reportFinding(target, ag.SymptomNone, "%s", why)
 	d.checkAgainSoon("another candidate, or %s to become PRIMARY", target)
 
-	return true
+	return claimPass
 }
 
 // withStaleTarget returns a copy of the view in which the operation's target, which holds the Lease, is marked stale. A
@@ -431,8 +432,8 @@ func (v *view) withRecord(change func(*ag.Authority)) *view {
 
 // nominateNextTarget gives the Lease to the winner of the election that follows a failed promotion. The operation
 // returns to phase fencing, where it waits until the previous target cannot write. proof is existing evidence of that,
-// or ProofNone. It always returns true, which ends the pass for the later rules.
-func (v *view) nominateNextTarget(d *draft, op *ag.Operation, elected election, why string, proof ag.Proof) bool {
+// or ProofNone.
+func (v *view) nominateNextTarget(d *draft, op *ag.Operation, elected election, why string, proof ag.Proof) verdict {
 	target := v.snapshot.Find(elected.winner)
 
 	// A target that has refused FAILOVER never was primary, so no replica becomes stale, as in a planned change.
@@ -454,5 +455,5 @@ func (v *view) nominateNextTarget(d *draft, op *ag.Operation, elected election, 
 	d.addEvent(ag.EventWarning, ag.EventAborted, "%s; %s is nominated", why, target.Name)
 	d.checkAgainSoon("the grant to %s", target.Name)
 
-	return true
+	return claimPass
 }

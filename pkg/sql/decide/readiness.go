@@ -11,9 +11,7 @@ import (
 
 // ruleReadiness reports for every replica whether it would be promoted now, and if not, which rule refuses it. It uses
 // the code that decides a real failover, and assumes that a running primary is lost.
-//
-// It always returns false, because it never ends the pass.
-func ruleReadiness(v *view, d *draft) bool {
+func ruleReadiness(v *view, d *draft) {
 	primary := v.confirmedPrimary()
 
 	options := electionOptions{}
@@ -29,8 +27,6 @@ func ruleReadiness(v *view, d *draft) bool {
 	}
 
 	d.result.Successor = v.handoverTarget(primary, d.result.Readiness)
-
-	return false
 }
 
 // handoverTarget returns the replica that would take over if the primary's pod were deleted, or "". None would with

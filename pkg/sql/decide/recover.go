@@ -10,7 +10,7 @@ import (
 
 // ruleRecover repairs the replicas that do not follow the primary. Package repair plans the steps, and this rule adds
 // that plan to the decision.
-func ruleRecover(v *view, d *draft) bool {
+func ruleRecover(v *view, d *draft) verdict {
 	plan := repair.Next(v.groupForRepair(d))
 	d.nextMemory.Recoveries = plan.Recoveries
 
@@ -32,7 +32,7 @@ func ruleRecover(v *view, d *draft) bool {
 		d.checkAgainIn(wait.Left, "%s", wait.For)
 	}
 
-	return false // It is the last rule, so it need not claim the pass.
+	return tryNextRule // It is the last rule, so it need not claim the pass.
 }
 
 // groupForRepair returns the group as package repair sees it. That package does not read the Lease record, so what
@@ -103,11 +103,8 @@ func (v *view) recoveryProgress() []ag.RecoverySighting {
 	return repair.TrackRecoveries(v.snapshot, v.watchSoFar, v.input.Clock)
 }
 
-// ruleSeeding remembers, in this process only, how far each seeding and each recovery of databases has progressed. It
-// always returns false, because it never ends the pass.
-func ruleSeeding(v *view, d *draft) bool {
+// ruleSeeding remembers, in this process only, how far each seeding and each recovery of databases has progressed.
+func ruleSeeding(v *view, d *draft) {
 	d.nextWatch.Seedings = v.seedingProgress()
 	d.nextWatch.Recoveries = v.recoveryProgress()
-
-	return false
 }

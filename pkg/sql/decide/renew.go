@@ -38,22 +38,22 @@ const (
 
 // ruleSelfPromotion takes the primary offline and promotes it again (a self-promotion) if its commits are blocked. They
 // are blocked if a change of the configuration has no quorum, or if the secondaries do not follow. The primary
-// acknowledges nothing then, so nothing is lost. The result reports whether a self-promotion was started.
+// acknowledges nothing then, so nothing is lost.
 //
 // A self-promotion helps in two cases. With two replicas and no required secondary (k = 0), it needs no other replica
 // (FG 11 no. 34). And if a majority responds but does not follow, the primary may have learned of a later promotion, so
 // that it needs a newer one of its own. In other cases the rule only reports the block, with the command that ends it.
-func ruleSelfPromotion(v *view, d *draft) bool {
+func ruleSelfPromotion(v *view, d *draft) verdict {
 	primary := v.confirmedPrimary()
 	if primary == nil || !v.policy.IsClusterTypeExternal {
-		return false
+		return tryNextRule
 	}
 
 	rolesAreUnsettled := v.authority.Operation != nil ||
 		len(v.authority.UnfencedGrants) > 0 ||
 		v.manualPromotionIsOpen()
 	if rolesAreUnsettled {
-		return false
+		return tryNextRule
 	}
 
 	cause, whyItHelps := v.causeForSelfPromotion(primary)
@@ -66,16 +66,16 @@ func ruleSelfPromotion(v *view, d *draft) bool {
 			))
 		}
 
-		return false
+		return tryNextRule
 	}
 
 	if whyItHelps == "" || !v.policy.AutoFailover {
 		v.reportBlockedCommits(d, primary, cause)
-		return false
+		return tryNextRule
 	}
 
 	if v.holdBackSelfPromotion(d, primary, cause) {
-		return false
+		return tryNextRule
 	}
 
 	return v.startSelfPromotion(d, primary, ag.OperationSwitchover, cause+": "+whyItHelps, nil)
@@ -415,14 +415,14 @@ func (v *view) recentSelfPromotions() int {
 // startSelfPromotion records the operation and takes the primary offline, in order to promote it again. The primary
 // keeps the Lease throughout.
 //
-// It always returns true, which ends the pass for the later rules. request is nil if the operator acts by itself.
+// request is nil if the operator acts by itself.
 func (v *view) startSelfPromotion(
 	d *draft,
 	primary *ag.Replica,
 	kind ag.OperationKind,
 	cause string,
 	request *ag.Request,
-) bool {
+) verdict {
 	name := primary.Name
 
 	next := v.authority.Clone()
@@ -436,18 +436,17 @@ func (v *view) startSelfPromotion(
 	d.addEvent(ag.EventNormal, ag.EventRequested, "Promoting the current primary %s again: %s", name, cause)
 	v.demotePrimary(d, primary, "to be promoted again")
 
-	return true
+	return claimPass
 }
 
 // isSelfPromotion reports whether the operation's target is the replica that was the primary before it.
 func isSelfPromotion(op *ag.Operation) bool { return op.From != "" && op.From == op.Target }
 
 // completeSelfPromotion sends FAILOVER to a primary that was taken offline in order to be promoted again. Unlike a
-// switchover, it compares no transaction logs, because no other replica was told to become PRIMARY meanwhile. It always
-// returns true, which ends the pass for the later rules.
-func (v *view) completeSelfPromotion(d *draft, op *ag.Operation, primary *ag.Replica) bool {
+// switchover, it compares no transaction logs, because no other replica was told to become PRIMARY meanwhile.
+func (v *view) completeSelfPromotion(d *draft, op *ag.Operation, primary *ag.Replica) verdict {
 	if v.awaitEarlierHolders(d, primary) {
-		return true
+		return claimPass
 	}
 
 	next := v.authority.Clone()
@@ -469,5 +468,5 @@ func (v *view) completeSelfPromotion(d *draft, op *ag.Operation, primary *ag.Rep
 	d.addEvent(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", primary.Name, v.authority.Epoch)
 	d.checkAgainSoon("%s to become PRIMARY", primary.Name)
 
-	return true
+	return claimPass
 }

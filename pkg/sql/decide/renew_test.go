@@ -76,7 +76,7 @@ func TestAPrimaryThatWaitsAgainAfterItsRenewalIsBlockedAtOnce(t *testing.T) {
 
 			v := newView(in)
 			d := newDraft(v)
-			if ruleSelfPromotion(v, d) || len(d.result.Actions) > 0 {
+			if ruleSelfPromotion(v, d) == claimPass || len(d.result.Actions) > 0 {
 				t.Fatalf("it does something: %v", d.result.Actions)
 			}
 
@@ -126,8 +126,8 @@ func TestAPrimaryChosenOverLaterChangesIsPromotedOntoItselfAtOnce(t *testing.T) 
 
 			v := newView(in)
 			d := newDraft(v)
-			if got := ruleSelfPromotion(v, d); got != tt.want {
-				t.Errorf("promoted onto itself: %v, want %v (%+v)", got, tt.want, d.result)
+			if got := ruleSelfPromotion(v, d) == claimPass; got != tt.want {
+				t.Errorf("promoted onto itself: %v, want %v (%+v)", got, tt.want, d.finishedDecision())
 			}
 		})
 	}
@@ -221,7 +221,7 @@ func TestAPrimaryThatWasToldOfALaterPromotionIsPromotedOntoItself(t *testing.T) 
 			}
 
 			v := newView(in)
-			if got := ruleSelfPromotion(v, newDraft(v)); got != told {
+			if got := ruleSelfPromotion(v, newDraft(v)) == claimPass; got != told {
 				t.Errorf("promoted onto itself: %v, want %v", got, told)
 			}
 		})
@@ -298,8 +298,8 @@ func TestAPrimaryThatDoesNotTakeBackWhatWasPromotedManuallyIsPromotedOntoItself(
 
 			v := newView(in)
 			d := newDraft(v)
-			if got := ruleSelfPromotion(v, d); got != tt.want {
-				t.Errorf("promoted onto itself: %v, want %v (%+v)", got, tt.want, d.result)
+			if got := ruleSelfPromotion(v, d) == claimPass; got != tt.want {
+				t.Errorf("promoted onto itself: %v, want %v (%+v)", got, tt.want, d.finishedDecision())
 			}
 		})
 	}

@@ -14,13 +14,10 @@ const requestFailover = "failover"
 
 // ruleRequest carries out a person's request to change the primary, or refuses it and says why. Depending on the
 // request and on the primary, that is a switchover, a failover or a forced failover.
-//
-// It returns true to end the pass, as when it starts an operation. After a refusal it returns false, so the later rules
-// run.
-func ruleRequest(v *view, d *draft) bool {
+func ruleRequest(v *view, d *draft) verdict {
 	request := v.unansweredFailoverRequest()
 	if request == nil {
-		return false
+		return tryNextRule
 	}
 
 	// The status says Running, but ruleOperation, which comes first, had no operation to continue.
@@ -56,7 +53,7 @@ func ruleRequest(v *view, d *draft) bool {
 	}
 
 	if v.input.FailoverOnly {
-		return false // No switchover begins while another controller may be the leader.
+		return tryNextRule // No switchover begins while another controller may be the leader.
 	}
 
 	return v.startRequestedSwitchover(d, request, primary)
@@ -101,8 +98,8 @@ func (v *view) whyExpectationIsOutdated(request *ag.Request, primary *ag.Replica
 // But a forced failover to the primary itself is how a person unblocks its commits, or chooses it over a replica that
 // was promoted manually.
 //
-// It reports whether it has started an operation. That needs clusterType EXTERNAL.
-func (v *view) handleRequestForCurrentPrimary(d *draft, request *ag.Request, primary *ag.Replica) bool {
+// Such an operation needs clusterType EXTERNAL.
+func (v *view) handleRequestForCurrentPrimary(d *draft, request *ag.Request, primary *ag.Replica) verdict {
 	wantsNewPromotion := request.AllowDataLoss && (v.acknowledgesNothing(primary) || v.manualPromotionIsOpen())
 	if wantsNewPromotion && v.policy.IsClusterTypeExternal {
 		return v.startSelfPromotion(d, primary, ag.OperationForced, requestCause(request), request)
@@ -128,9 +125,7 @@ func (v *view) pendingForceRequest() *ag.Request {
 
 // settleInterruptedRequest answers a request whose operation has ended without a recorded result, because the process
 // that ran it was interrupted. The request has succeeded if its target is the primary now.
-//
-// It always returns false, so that the later rules run.
-func (v *view) settleInterruptedRequest(d *draft, request *ag.Request) bool {
+func (v *view) settleInterruptedRequest(d *draft, request *ag.Request) verdict {
 	primary := v.confirmedPrimary()
 	chosenTarget := v.previousMemory.LastResult.Target // The operator chooses one if the request names none.
 
@@ -139,7 +134,7 @@ func (v *view) settleInterruptedRequest(d *draft, request *ag.Request) bool {
 	}
 
 	if primary == nil && v.holderState() == holderUnreachable {
-		return false // The outcome is not known yet.
+		return tryNextRule // The outcome is not known yet.
 	}
 
 	return d.answerRequest(request, ResultFailed, ag.ReasonNoSafeCandidate, "the switchover to %s was aborted",
@@ -148,9 +143,7 @@ func (v *view) settleInterruptedRequest(d *draft, request *ag.Request) bool {
 
 // startRequestedSwitchover switches over from a running primary to the requested replica, or to the best one if the
 // request names none. It refuses the request if that could lose data.
-//
-// It returns false after a refusal, so that the later rules run.
-func (v *view) startRequestedSwitchover(d *draft, request *ag.Request, primary *ag.Replica) bool {
+func (v *view) startRequestedSwitchover(d *draft, request *ag.Request, primary *ag.Replica) verdict {
 	target := request.Target
 	if target == "" {
 		target = v.switchoverTarget()
@@ -239,9 +232,9 @@ func isBetterSwitchoverTarget(replica, best *ag.Replica, winner string) bool {
 }
 
 // startRequestedFailover starts a failover that a person requests while the primary is unreachable or there is none. It
-// skips the wait until the primary counts as down, but no safety check. It returns false if it refuses the request, as
-// it always does with clusterType NONE (External is false).
-func (v *view) startRequestedFailover(d *draft, request *ag.Request) bool {
+// skips the wait until the primary counts as down, but no safety check. It always refuses the request with clusterType
+// NONE (External is false).
+func (v *view) startRequestedFailover(d *draft, request *ag.Request) verdict {
 	if !v.policy.IsClusterTypeExternal {
 		return d.answerRequest(request, ResultRefused, ag.ReasonAutomaticFailoverOff,
 			"clusterType NONE moves only a primary that answers; without one only a failover that accepts data "+
@@ -265,9 +258,7 @@ func (v *view) startRequestedFailover(d *draft, request *ag.Request) bool {
 
 // startRequestedForce starts the forced failover of a request that accepts data loss, or refuses the request. primary
 // is nil if no primary is confirmed.
-//
-// It returns false after a refusal, so that the later rules run.
-func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Replica) bool {
+func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Replica) verdict {
 	if request.Target == "" {
 		return d.answerRequest(request, ResultRefused, ag.ReasonUnknownReplica,
 			"a failover that accepts data loss must name its target")
@@ -339,13 +330,12 @@ func refusalSuffix(r refusal) string {
 	return ": " + string(r.rule) + ": " + r.why
 }
 
-// answerRequest gives a request its final result. It always returns false, so that a rule can return its value and
-// leave the pass to the later rules.
-func (d *draft) answerRequest(request *ag.Request, result, reason, format string, args ...any) bool {
+// answerRequest gives a request its final result.
+func (d *draft) answerRequest(request *ag.Request, result, reason, format string, args ...any) verdict {
 	events := recordRequestResult(&d.nextMemory, request, result, reason, fmt.Sprintf(format, args...), d.view.now)
 	d.result.Events = append(d.result.Events, events...)
 
-	return false
+	return tryNextRule
 }
 
 // recordRequestResult stores the final result of a request in the memory. For a refusal it returns a warning event.

@@ -1,11 +1,19 @@
 package decide
 
-// rule is one part of the decision. Its function reads the view, adds to the draft, and returns true to claim the
-// pass. After a claim, only the upkeep rules still run. The functions to which a rule delegates, such as
-// continueFencing, return the same boolean.
+// verdict is the result of a rule, and of each function to which a rule delegates, such as continueFencing.
+type verdict int
+
+const (
+	// tryNextRule leaves the pass to the rules of lower priority. What the rule has added to the draft stays.
+	tryNextRule verdict = iota
+	// claimPass skips the rules of lower priority. Only the upkeep rules still run.
+	claimPass
+)
+
+// rule is one part of the decision. Its function reads the view and adds to the draft.
 type rule struct {
 	name string
-	run  func(v *view, d *draft) bool
+	run  func(v *view, d *draft) verdict
 }
 
 // orderedRules returns the rules in the order of their priority. The first one that claims the pass wins.
@@ -29,23 +37,31 @@ func orderedRules() []rule {
 	}
 }
 
-// upkeepRules returns the rules that run whichever rule has claimed the pass. None of them is disruptive.
-func upkeepRules() []rule {
-	return []rule{
-		{name: "record", run: ruleRecord},
-		{name: "labels", run: ruleLabels},
-		{name: "endpoints", run: onlyWhileLeading(ruleEndpoints)},
-		{name: "lag", run: ruleLag},
-		{name: "seeding", run: ruleSeeding},
-		{name: "readiness", run: ruleReadiness},
-		{name: "commits wait", run: ruleCommitsWait},
-		{name: "slow commits", run: ruleSlowCommits},
-		{name: "memory", run: ruleMemory},
+// runUpkeepRules runs the rules that apply whichever rule has claimed the pass. None of them is disruptive.
+func runUpkeepRules(v *view, d *draft) {
+	ruleRecord(v, d)
+	ruleLabels(v, d)
+
+	if !v.input.FailoverOnly {
+		ruleEndpoints(v, d)
 	}
+
+	ruleLag(v, d)
+	ruleSeeding(v, d)
+	ruleReadiness(v, d)
+	ruleCommitsWait(v, d)
+	ruleSlowCommits(v, d)
+	ruleMemory(v, d)
 }
 
 // onlyWhileLeading wraps a rule so that it is skipped while another controller may be the leader, which is what
 // input.FailoverOnly means.
-func onlyWhileLeading(run func(*view, *draft) bool) func(*view, *draft) bool {
-	return func(v *view, d *draft) bool { return !v.input.FailoverOnly && run(v, d) }
+func onlyWhileLeading(run func(*view, *draft) verdict) func(*view, *draft) verdict {
+	return func(v *view, d *draft) verdict {
+		if v.input.FailoverOnly {
+			return tryNextRule
+		}
+
+		return run(v, d)
+	}
 }

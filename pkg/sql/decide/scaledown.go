@@ -8,11 +8,11 @@ import (
 )
 
 // ruleScaleDown switches over from a primary that a scale-down will remove, once the replicas that stay are
-// synchronized. It returns true if it claims the pass, so that no later rule acts.
-func ruleScaleDown(v *view, d *draft) bool {
+// synchronized.
+func ruleScaleDown(v *view, d *draft) verdict {
 	primary := v.confirmedPrimary()
 	if primary == nil || !v.policy.IsBeingRemoved(primary.Name) || !allDatabasesOnline(primary) {
-		return false
+		return tryNextRule
 	}
 
 	group := scaling.Group{
@@ -23,7 +23,7 @@ func ruleScaleDown(v *view, d *draft) bool {
 		Primary:   primary,
 	}
 	if group.NextRemovalStep().Step != scaling.SwitchOver {
-		return false
+		return tryNextRule
 	}
 
 	target := v.targetAmong(func(r *ag.Replica) bool {
@@ -32,12 +32,12 @@ func ruleScaleDown(v *view, d *draft) bool {
 	// With clusterType NONE (not External), this switchover is never automatic.
 	if target == "" || !v.policy.IsClusterTypeExternal {
 		d.reportNoSuccessor(primary.Name, v.whyNoSuccessor())
-		return false
+		return tryNextRule
 	}
 
 	if why := v.whySwitchoverMustWait(primary, v.snapshot.Find(target)); why != "" {
 		d.reportNoSuccessor(primary.Name, "the switchover waits: "+why)
-		return false
+		return tryNextRule
 	}
 
 	// After a failover or an aborted switchover, the minimum time between failovers must pass first. history[0] is the
@@ -48,7 +48,7 @@ func ruleScaleDown(v *view, d *draft) bool {
 
 		if !lastWasCleanSwitchover && remaining > 0 {
 			d.checkAgainIn(remaining, "minTimeBetweenFailoversSeconds before the switchover to %s", target)
-			return false
+			return tryNextRule
 		}
 	}
 

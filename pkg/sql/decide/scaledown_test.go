@@ -92,7 +92,7 @@ func TestAPrimaryThatLeavesNamesTheSwitchoverThatNeedsARequest(t *testing.T) {
 
 		v := newView(in)
 		d := newDraft(v)
-		if ruleScaleDown(v, d) ||
+		if ruleScaleDown(v, d) == claimPass ||
 			len(d.result.Findings) != 1 ||
 			!strings.HasSuffix(d.result.Findings[0].Message, "--to "+in.Policy.Replicas[1].Name) {
 			t.Errorf("%s: %+v", name, d.result)

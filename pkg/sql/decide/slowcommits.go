@@ -7,13 +7,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleSlowCommits notices commits that wait for secondaries, for [Pass.Writes] to report. It only observes, so it
-// always returns false. v.watchSoFar has the observations of the last pass, and d.nextWatch gets those
-// for the next one.
+// ruleSlowCommits notices commits that wait for secondaries, for [Pass.Writes] to report.
 //
 // A slow commit still counts in the next pass. A client that times out and retries begins a new wait, and the next pass
 // may see that wait while it is still short.
-func ruleSlowCommits(v *view, d *draft) bool {
+func ruleSlowCommits(v *view, d *draft) {
 	const thisAndNextPass = 2
 
 	primary := v.confirmedPrimary()
@@ -22,7 +20,7 @@ func ruleSlowCommits(v *view, d *draft) bool {
 		d.nextWatch.Unacknowledged = nil
 		d.nextWatch.Stall = ag.Stall{}
 
-		return false
+		return
 	}
 
 	d.nextWatch.Unacknowledged = v.unacknowledgedCopies(primary)
@@ -45,8 +43,6 @@ func ruleSlowCommits(v *view, d *draft) bool {
 	default:
 		d.nextWatch.SlowCommitPassesLeft = max(v.watchSoFar.SlowCommitPassesLeft-1, 0)
 	}
-
-	return false
 }
 
 // unacknowledgedCopies lists the copies that commits wait for, and that have not acknowledged all of the primary's log.

@@ -8,13 +8,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleTwoPrimaries deals with strays: replicas that report PRIMARY but do not hold the Lease. It discards no data, and
-// returns true if it claims the pass, so that no later rule acts.
+// ruleTwoPrimaries deals with strays: replicas that report PRIMARY but do not hold the Lease. It discards no data.
 //
 //   - A stray from a later promotion than the holder's was promoted by a person (see [view.handleManualPrimaries]).
 //   - A stray that is the only PRIMARY gets the Lease if the rules allow it, and is reported otherwise.
 //   - A stray beside a holder that is, or may be, PRIMARY becomes stale and is taken offline.
-func ruleTwoPrimaries(v *view, d *draft) bool {
+func ruleTwoPrimaries(v *view, d *draft) verdict {
 	strays := v.primariesWithoutLease()
 	if len(strays) == 0 {
 		return v.settleManualPromotion(d)
@@ -22,11 +21,11 @@ func ruleTwoPrimaries(v *view, d *draft) bool {
 
 	// The role change in progress deals with these strays, and its rule runs next.
 	if v.areHandledByFencing(strays) || v.restartedDuringDemotion(strays) {
-		return false
+		return tryNextRule
 	}
 
-	if claimed, handled := v.handleManualPrimaries(d, strays); handled {
-		return claimed
+	if result, handled := v.handleManualPrimaries(d, strays); handled {
+		return result
 	}
 
 	state := v.holderState()
@@ -40,7 +39,7 @@ func ruleTwoPrimaries(v *view, d *draft) bool {
 			"%d replicas report PRIMARY with equal sequence numbers and none holds the Lease: "+
 				"take the wrong one offline manually", len(strays))
 
-		return true
+		return claimPass
 	}
 
 	// The stray may have log that the real primary lacks. Marking it stale keeps it out of elections.
@@ -52,7 +51,7 @@ func ruleTwoPrimaries(v *view, d *draft) bool {
 
 	v.demotePrimaryWithoutLease(d, stray)
 
-	return true
+	return claimPass
 }
 
 // demotePrimaryWithoutLease removes the role label of a replica that is PRIMARY without the Lease, takes the replica
@@ -145,11 +144,11 @@ func (v *view) primaryToDemote(strays []*ag.Replica) *ag.Replica {
 }
 
 // acceptManualPrimary decides about a replica that a person has promoted with T-SQL, while the Lease holder is not
-// PRIMARY. It always returns true, which ends the search for a rule that acts in this pass.
+// PRIMARY.
 //
 // The replica gets the Lease if it would pass an election (R12, R13) and shows no sign of a forced failover. Otherwise
 // it may lack commits, and a person must confirm it by requesting a forced failover to it.
-func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) bool {
+func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) verdict {
 	forceEvidence := v.evidenceOfForce(promoted)
 	if !v.policy.IsClusterTypeExternal && v.isCompleteLastPrimary(promoted) {
 		// With clusterType NONE (not External) every promotion is forced, even the operator's own. So on the last
@@ -166,7 +165,7 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) bool {
 		withStale := v.withRecord(func(a *ag.Authority) { a.StaleReplicas = withName(a.StaleReplicas, promoted.Name) })
 		withStale.startRequestedForce(d, request, nil)
 
-		return true
+		return claimPass
 	}
 
 	// The Lease names one lifetime of a container (a run), which only the instance manager can identify.
@@ -174,7 +173,7 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) bool {
 		d.addBlock(ag.ReasonPrimaryNotFollowed, "R12", promoted.Name,
 			"it was promoted manually, and its instance manager does not answer")
 
-		return true
+		return claimPass
 	}
 
 	if request := v.unansweredFailoverRequest(); request != nil {
@@ -199,7 +198,7 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) bool {
 		d.addBlock(ag.ReasonPrimaryNotFollowed, refused.rule, promoted.Name,
 			"it was promoted manually and is not followed: %s%s", refused.why, hint)
 
-		return true
+		return claimPass
 	}
 
 	return v.grantLeaseToManualPrimary(d, promoted, nil)
@@ -207,8 +206,7 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) bool {
 
 // grantLeaseToManualPrimary grants the Lease to a replica that is PRIMARY already, and adds the role change to the
 // history. confirmation is the request with which a person has accepted data loss for that replica, or nil.
-// It always returns true, which ends the search for a rule that acts in this pass.
-func (v *view) grantLeaseToManualPrimary(d *draft, promoted *ag.Replica, confirmation *ag.Request) bool {
+func (v *view) grantLeaseToManualPrimary(d *draft, promoted *ag.Replica, confirmation *ag.Request) verdict {
 	// The previous holder can no longer write: it has either lost the primary role or died.
 	options := grantOptions{to: promoted, previousEndedBy: ag.ProofDemoted}
 	if v.proofOfDeath(v.authority.Holder) != "" {
@@ -268,7 +266,7 @@ func (v *view) grantLeaseToManualPrimary(d *draft, promoted *ag.Replica, confirm
 		promoted.Name, cause, next.Epoch)
 	d.checkAgainSoon("the labels")
 
-	return true
+	return claimPass
 }
 
 // whyNotAccepted returns why a replica that is PRIMARY already may not get the Lease, or a zero refusal if it may. As
@@ -348,9 +346,8 @@ func (v *view) evidenceOfForce(promoted *ag.Replica) string {
 }
 
 // markOthersStale marks all other replicas as stale after a person has forced this one to PRIMARY with T-SQL. They may
-// have commits that it lacks. The Lease is written only if a replica becomes stale. The result is always true, which
-// ends the search for a rule that acts in this pass.
-func (v *view) markOthersStale(d *draft, forced *ag.Replica) bool {
+// have commits that it lacks. The Lease is written only if a replica becomes stale.
+func (v *view) markOthersStale(d *draft, forced *ag.Replica) verdict {
 	next := v.authority.Clone()
 	v.markAllStaleExcept(&next, forced)
 
@@ -364,5 +361,5 @@ func (v *view) markOthersStale(d *draft, forced *ag.Replica) bool {
 		d.addAction(ag.Swap{Next: next, Why: forced.Name + " was forced manually: the others are stale"})
 	}
 
-	return true
+	return claimPass
 }

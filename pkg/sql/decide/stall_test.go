@@ -40,7 +40,7 @@ func runStalledPasses(in *Input, eachPass func(pass int, in *Input, primary *ag.
 		v := newView(*in)
 		d := newDraft(v)
 
-		if ruleSelfPromotion(v, d) {
+		if ruleSelfPromotion(v, d) == claimPass {
 			return stallResult{promotedAgain: true}
 		}
 

@@ -21,13 +21,13 @@ const (
 )
 
 // ruleCommitsWait tells people (with a block) when commits have waited for a while, because too few secondaries are
-// SYNCHRONIZED. The wait follows from the durability in the spec, but its cause is not obvious. The rule only reports,
-// so it always returns false. The repair steps bring the secondaries back.
-func ruleCommitsWait(v *view, d *draft) bool {
+// SYNCHRONIZED. The wait follows from the durability in the spec, but its cause is not obvious. The rule only reports.
+// The repair steps bring the secondaries back.
+func ruleCommitsWait(v *view, d *draft) {
 	op := v.authority.Operation
 	if op != nil && op.Target == v.authority.LastPrimary {
 		// The same primary is being promoted again. Returning here keeps the timer below from being reset.
-		return false
+		return
 	}
 
 	primary := v.confirmedPrimary()
@@ -39,7 +39,7 @@ func ruleCommitsWait(v *view, d *draft) bool {
 
 	if why == "" {
 		d.nextWatch.CommitsWaitSince = 0
-		return false
+		return
 	}
 
 	// CommitsWait is the time at which the wait was first seen, or 0.
@@ -49,15 +49,13 @@ func ruleCommitsWait(v *view, d *draft) bool {
 
 	if remaining := v.allowedCommitWait() - v.timeSince(d.nextWatch.CommitsWaitSince); remaining > 0 {
 		d.checkAgainIn(remaining, "the secondaries that commits wait for")
-		return false
+		return
 	}
 
 	isAlreadyReported := d.hasBlock(ag.ReasonCommitPending) || d.hasBlock(ag.ReasonCommitsWait)
 	if !isAlreadyReported && !v.configurationCommitIsStuck(primary) {
 		d.addBlock(ag.ReasonCommitsWait, "", primary.Name, "%s", why)
 	}
-
-	return false
 }
 
 // allowedCommitWait returns how long commits may wait for secondaries before that is reported. It is longer if the
