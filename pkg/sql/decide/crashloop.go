@@ -84,7 +84,7 @@ func (v *view) awaitRestart(d *draft, cause string, remaining time.Duration) ver
 	}
 
 	if elected.winner == "" {
-		v.blockOnElection(d, elected)
+		blockOnElection(d, elected)
 
 		failoverHint = "" // No other replica can take over either.
 	}

@@ -25,11 +25,11 @@ func (v *view) startSwitchover(
 	d.addAction(ag.Swap{
 		Next:   next,
 		Why:    fmt.Sprintf("%s from %s to %s: %s", kind, primary.Name, target, cause),
-		Result: v.runningResult(next.Operation),
+		Result: runningResult(next.Operation),
 	})
 	d.addEvent(ag.EventNormal, ag.EventRequested, "Switching over from %s to %s: %s%s",
 		primary.Name, target, cause, ungroupedDatabasesText(primary))
-	v.demotePrimary(d, primary, "planned move to "+target)
+	demotePrimary(d, primary, "planned move to "+target)
 
 	return claimPass
 }
@@ -44,7 +44,7 @@ func demoteReason(op *ag.Operation) string {
 }
 
 // demotePrimary removes the primary's role label and then takes the primary offline.
-func (v *view) demotePrimary(d *draft, primary *ag.Replica, why string) {
+func demotePrimary(d *draft, primary *ag.Replica, why string) {
 	// The snapshot of the label may be seconds old, so it is removed even if none is seen. This also keeps later rules
 	// from setting it in the same pass.
 	d.setLabel(primary.Name, ag.RoleUnknown)
@@ -74,7 +74,7 @@ func (v *view) continueDemoting(d *draft, op *ag.Operation) verdict {
 			return v.cancelOperation(d, op, fmt.Sprintf("%s: %s: %s", op.Target, refused.rule, refused.why))
 		}
 
-		v.demotePrimary(d, oldPrimary, demoteReason(op))
+		demotePrimary(d, oldPrimary, demoteReason(op))
 
 		return claimPass
 	case isOffline && isSelfPromotion(op):
@@ -127,7 +127,7 @@ func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target
 	}
 
 	// An open fence means that an even earlier holder of the Lease may still write. The promotion must wait.
-	if _, isOpen := v.longestOpenFence(v.fencesOfOldHolders()); isOpen {
+	if _, isOpen := longestOpenFence(v.fencesOfOldHolders()); isOpen {
 		return v.continueAsFailover(d, op, target)
 	}
 

@@ -61,7 +61,7 @@ func (v *view) nominateWinner(
 		Next:           next,
 		Why:            fmt.Sprintf("%s nominated: %s", winner.Name, cause),
 		RenewalsMatter: forMissedRenewals,
-		Result:         v.runningResult(next.Operation),
+		Result:         runningResult(next.Operation),
 	})
 	d.addEvent(ag.EventWarning, ag.EventGranted, "Nominated %s: %s", winner.Name, cause)
 	d.checkAgainSoon("the grant to %s", winner.Name)
@@ -83,7 +83,7 @@ func (v *view) continueFencing(d *draft, op *ag.Operation) verdict {
 
 	// A fence is open while a former holder of the Lease may still write. With none open, there is no primary.
 	fences := v.fencesOfOldHolders()
-	if _, anyIsOpen := v.longestOpenFence(fences); !anyIsOpen {
+	if _, anyIsOpen := longestOpenFence(fences); !anyIsOpen {
 		v.noteNoPrimary(d)
 	}
 
@@ -163,7 +163,7 @@ func (v *view) continueWithoutWinner(d *draft, op *ag.Operation, elected electio
 		return v.cancelOperation(d, op, elected.why)
 	}
 
-	v.blockOnElection(d, elected)
+	blockOnElection(d, elected)
 	v.forceByPolicy(d)
 
 	return claimPass
@@ -274,7 +274,7 @@ func (v *view) demotePrematurePrimary(d *draft, op *ag.Operation, premature *ag.
 		d.addAction(ag.Swap{Next: next, Why: premature.Name + " is PRIMARY before the earlier holders are fenced"})
 	}
 
-	v.demotePrimary(d, premature, "it is PRIMARY before the earlier holders are fenced")
+	demotePrimary(d, premature, "it is PRIMARY before the earlier holders are fenced")
 
 	return claimPass
 }
@@ -292,7 +292,7 @@ func (v *view) failedTarget(op *ag.Operation) string {
 
 // longestOpenFence returns the earlier holder that will take longest to be proven unable to write, and whether any
 // still lacks that proof. A fence is the state of this proof for one holder, and is open until the proof exists.
-func (v *view) longestOpenFence(fences []fence) (fence, bool) {
+func longestOpenFence(fences []fence) (fence, bool) {
 	var longest fence
 	found := false
 
@@ -315,7 +315,7 @@ func (v *view) longestOpenFence(fences []fence) (fence, bool) {
 // awaitFence reports whether the promotion must wait, because an earlier holder may still be able to write (R9). If
 // the failover wait will end that, it adds a finding. If waiting cannot, it adds a block.
 func (v *view) awaitFence(d *draft, fences []fence) bool {
-	open, found := v.longestOpenFence(fences)
+	open, found := longestOpenFence(fences)
 	if !found {
 		return false
 	}
@@ -570,7 +570,7 @@ func fencedText(fences []fence) string {
 }
 
 // blockOnElection reports why an election has no winner, with a block for the group and a finding for each refusal.
-func (v *view) blockOnElection(d *draft, elected election) {
+func blockOnElection(d *draft, elected election) {
 	d.addBlock(elected.reason, elected.rule, "", "%s", elected.why)
 
 	for _, refused := range elected.refusals {

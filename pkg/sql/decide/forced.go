@@ -81,7 +81,7 @@ func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *
 	d.addAction(ag.Swap{
 		Next:   next,
 		Why:    "force " + target.Name + ": " + cause,
-		Result: v.runningResult(next.Operation),
+		Result: runningResult(next.Operation),
 	})
 	d.addEvent(ag.EventWarning, ag.EventGranted, "Forcing %s to primary; what it lacks is lost: %s", target.Name, cause)
 

@@ -423,7 +423,7 @@ func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) verdict {
 
 	why := v.whyHolderDoesNotYield(promoted, entry)
 	if why == "" {
-		v.demotePrimary(d, holder, promoted.Name+" was promoted manually, and its secondaries follow it")
+		demotePrimary(d, holder, promoted.Name+" was promoted manually, and its secondaries follow it")
 		d.addEvent(ag.EventWarning, ag.EventDemoted, "%s was promoted manually and is followed: %s is taken offline",
 			promoted.Name, holder.Name)
 
@@ -479,7 +479,7 @@ func (v *view) whyHolderDoesNotYield(promoted *ag.Replica, entry ag.ManualPromot
 	followers := 0
 
 	for _, name := range withoutName(v.authority.CommitRule.Names(), holder.Name) {
-		if replica := v.snapshot.Find(name); isReachable(replica) && v.followsManualPrimary(replica, promoted, holder) {
+		if replica := v.snapshot.Find(name); isReachable(replica) && followsManualPrimary(replica, promoted, holder) {
 			followers++
 		}
 	}
@@ -501,7 +501,7 @@ func keptConfigurationSince(oldPrimary *ag.Replica, entry ag.ManualPromotion) bo
 // followsManualPrimary reports whether the promoted replica's configuration is newer than the holder's, and the replica
 // has that configuration or a later one. Promotion counts are compared if they tell the two primaries apart, and
 // otherwise whole sequence numbers.
-func (v *view) followsManualPrimary(replica, promoted, holder *ag.Replica) bool {
+func followsManualPrimary(replica, promoted, holder *ag.Replica) bool {
 	if promotionCount(promoted.Local.Sequence) > promotionCount(holder.Local.Sequence) {
 		return promotionCount(replica.Local.Sequence) >= promotionCount(promoted.Local.Sequence)
 	}
@@ -562,7 +562,7 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 	// If the numbers do not show the manual promotion (entry.Unordered), an election could choose the last primary and
 	// discard the promoted replica's commits.
 	lastMayWinElection := v.countsInElection(last) && last.Local.Sequence >= promoted.Local.Sequence
-	if lastMayWinElection && entry.OrderIsUnknown && !v.lastPrimaryHasFollowed(last, promoted, entry) {
+	if lastMayWinElection && entry.OrderIsUnknown && !lastPrimaryHasFollowed(last, promoted, entry) {
 		return v.refuseUntilChosen(entry.Replica, lastName,
 			"%s was promoted manually beside %s, and their sequence numbers (%d and %d) do not tell which "+
 				"is the later one",
@@ -581,7 +581,7 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 			entry.Replica, lastName, refused.why)
 	}
 
-	if v.lastPrimaryHasFollowed(last, promoted, entry) || keptConfigurationSince(last, entry) {
+	if lastPrimaryHasFollowed(last, promoted, entry) || keptConfigurationSince(last, entry) {
 		return refusal{}
 	}
 
@@ -688,7 +688,7 @@ func (v *view) missingEvidenceText(promoted *ag.Replica, oldPrimary string) stri
 
 // lastPrimaryHasFollowed reports whether the last primary has become a secondary of the promoted replica. It then has
 // that replica's configuration, and each of its copies is on the recovery fork that began with the manual promotion.
-func (v *view) lastPrimaryHasFollowed(last, promoted *ag.Replica, entry ag.ManualPromotion) bool {
+func lastPrimaryHasFollowed(last, promoted *ag.Replica, entry ag.ManualPromotion) bool {
 	if last.Local.Sequence != promoted.Local.Sequence || len(promoted.Local.Databases) == 0 {
 		return false
 	}

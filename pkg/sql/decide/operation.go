@@ -197,7 +197,7 @@ func changeKind(k ag.OperationKind) string {
 }
 
 // runningResult returns the result that marks the operation's request as running, or nil if there is no request.
-func (v *view) runningResult(op *ag.Operation) *ag.Result {
+func runningResult(op *ag.Operation) *ag.Result {
 	if op == nil || op.RequestID == "" {
 		return nil
 	}

@@ -84,7 +84,7 @@ func rulePrimary(v *view, d *draft) verdict {
 
 	elected := v.holdElection(electionOptions{onlyLastPrimary: onlyLastPrimary})
 	if elected.winner == "" {
-		v.blockOnElection(d, elected)
+		blockOnElection(d, elected)
 
 		// This does nothing unless the spec allows data loss.
 		if v.forceByPolicy(d) {
@@ -376,7 +376,7 @@ func (v *view) failOverOnLostStorage(d *draft) verdict {
 	}
 
 	elected := v.holdElection(electionOptions{assumeLost: []string{primary.Name}, primaryIsLive: true})
-	if elected.winner == "" || !v.hasHealthyCopy(v.snapshot.Find(elected.winner), database) {
+	if elected.winner == "" || !hasHealthyCopy(v.snapshot.Find(elected.winner), database) {
 		d.reportFinding(primary.Name, ag.SymptomNone, "no other replica can take over without data loss")
 		return tryNextRule
 	}
@@ -450,7 +450,7 @@ func stuckDatabase(primary *ag.Replica) string {
 }
 
 // hasHealthyCopy reports whether the replica has a copy of the database, and none of its copies is in a bad state.
-func (v *view) hasHealthyCopy(replica *ag.Replica, database string) bool {
+func hasHealthyCopy(replica *ag.Replica, database string) bool {
 	if replica == nil || failedDatabase(replica) != "" {
 		return false
 	}

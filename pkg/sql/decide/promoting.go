@@ -360,7 +360,7 @@ func (v *view) revokeRefusedTarget(d *draft, op *ag.Operation, target *ag.Replic
 	next.Epoch++
 
 	d.addAction(ag.Swap{Next: next, Why: why, Result: v.failedResult(op, why)})
-	v.blockOnElection(d, elected)
+	blockOnElection(d, elected)
 	d.checkAgainSoon("the next election")
 
 	return claimPass
@@ -392,7 +392,7 @@ func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Pr
 		return v.startRequestedForce(d, request, nil)
 	}
 
-	v.blockOnElection(d, elected)
+	blockOnElection(d, elected)
 
 	if v.forceByPolicy(d) {
 		return claimPass

@@ -87,7 +87,7 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 	// This text is empty unless a majority of the replicas responds and yet does not follow the primary.
 	unfollowingMajority := v.unfollowingMajorityText(primary)
 
-	if v.configurationCommitIsStuck(primary) {
+	if configurationCommitIsStuck(primary) {
 		cause = fmt.Sprintf("a configuration change has waited for quorum for more than %s",
 			humanize.Duration(configurationCommitTimeout))
 
@@ -169,7 +169,7 @@ func timesMoreText(n int) string {
 }
 
 // configurationCommitIsStuck reports whether a change of the group's configuration has waited too long for a quorum.
-func (v *view) configurationCommitIsStuck(primary *ag.Replica) bool {
+func configurationCommitIsStuck(primary *ag.Replica) bool {
 	return primary.Local.CommitPendingFor >= configurationCommitTimeout
 }
 
@@ -186,7 +186,7 @@ func (v *view) waitsAfterSelfPromotion(primary *ag.Replica) bool {
 // person's forced failover to the current primary is accepted then. So this function must cover every case in which
 // [view.reportBlockedCommits] suggests that command.
 func (v *view) acknowledgesNothing(primary *ag.Replica) bool {
-	if v.configurationCommitIsStuck(primary) ||
+	if configurationCommitIsStuck(primary) ||
 		v.noSecondaryIsConnected(primary) ||
 		v.commitsStallWithoutCause(primary) {
 		return true
@@ -431,10 +431,10 @@ func (v *view) startSelfPromotion(
 	d.addAction(ag.Swap{
 		Next:   next,
 		Why:    fmt.Sprintf("%s is promoted again: %s", name, cause),
-		Result: v.runningResult(next.Operation),
+		Result: runningResult(next.Operation),
 	})
 	d.addEvent(ag.EventNormal, ag.EventRequested, "Promoting the current primary %s again: %s", name, cause)
-	v.demotePrimary(d, primary, "to be promoted again")
+	demotePrimary(d, primary, "to be promoted again")
 
 	return claimPass
 }

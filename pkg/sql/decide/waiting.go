@@ -53,7 +53,7 @@ func ruleCommitsWait(v *view, d *draft) {
 	}
 
 	isAlreadyReported := d.hasBlock(ag.ReasonCommitPending) || d.hasBlock(ag.ReasonCommitsWait)
-	if !isAlreadyReported && !v.configurationCommitIsStuck(primary) {
+	if !isAlreadyReported && !configurationCommitIsStuck(primary) {
 		d.addBlock(ag.ReasonCommitsWait, "", primary.Name, "%s", why)
 	}
 }
