@@ -47,17 +47,30 @@ type electionOptions struct {
 	onlyLastPrimary bool
 }
 
+// elector holds one election. It reads the view and the options, and fills in the result.
+type elector struct {
+	view    *view
+	options electionOptions
+	result  election
+}
+
 // holdElection chooses the replica to promote. It changes nothing.
+func (v *view) holdElection(options electionOptions) election {
+	e := elector{view: v, options: options}
+	e.chooseWinner()
+
+	return e.result
+}
+
+// chooseWinner sets the winner of the election, or the reason why there is none.
 //
 // There are two ways to be sure that the winner has every acknowledged commit. In the first, a quorum of the
 // synchronous replicas responds with trusted data (R13), and the winner has the highest sequence number among them
 // (R12). In the second, the last primary responds, and the winner has everything that the last primary has.
-func (v *view) holdElection(options electionOptions) election {
-	var result election
-
-	counted := result.countReplicas(v, options)
-	witness, witnessRefusal := v.countedWitness()
-	result.quorum, result.hasQuorum = v.checkQuorum(len(counted), witnessRefusal.isNone())
+func (e *elector) chooseWinner() {
+	counted := e.countReplicas()
+	witness, witnessRefusal := e.view.countedWitness()
+	e.result.quorum, e.result.hasQuorum = e.view.checkQuorum(len(counted), witnessRefusal.isNone())
 
 	highest := maxSequence(counted)
 	if witness != nil && witnessRefusal.isNone() {
@@ -65,69 +78,67 @@ func (v *view) holdElection(options electionOptions) election {
 	}
 
 	// The first way needs a quorum.
-	candidates := result.eligibleCandidates(v, options, counted, highest)
-	if result.hasQuorum && !options.onlyLastPrimary {
-		result.winner = v.bestCandidate(options, candidates, nil)
+	candidates := e.eligibleCandidates(counted, highest)
+	if e.result.hasQuorum && !e.options.onlyLastPrimary {
+		e.result.winner = e.bestCandidate(candidates, nil)
 	}
 
 	// The second way needs the last primary.
-	last := v.lastPrimaryOnOwnVolume(options)
-	if options.onlyLastPrimary && last != nil && !v.isOnlyPossiblePrimary(last.Name) {
+	last := e.view.lastPrimaryOnOwnVolume(e.options)
+	if e.options.onlyLastPrimary && last != nil && !e.view.isOnlyPossiblePrimary(last.Name) {
 		last = nil
 	}
 
-	if result.winner == "" && last != nil {
-		result.hasQuorum = true // The last primary has every commit, so it takes the place of a quorum.
-		result.reliesOnLastPrimary = true
+	if e.result.winner == "" && last != nil {
+		e.result.hasQuorum = true // The last primary has every commit, so it takes the place of a quorum.
+		e.result.reliesOnLastPrimary = true
 
-		candidates = result.replicasWithAllCommitsOf(v, options, counted, last)
-		if options.onlyLastPrimary {
+		candidates = e.replicasWithAllCommitsOf(counted, last)
+		if e.options.onlyLastPrimary {
 			candidates = slices.DeleteFunc(candidates, func(r *ag.Replica) bool { return r.Name != last.Name })
 		}
 
-		result.winner = v.bestCandidate(options, candidates, last)
+		e.result.winner = e.bestCandidate(candidates, last)
 	}
 
 	// After a manual promotion, two replicas may each have commits that the other lacks. Neither way is safe then, so
 	// any winner is withdrawn.
-	if refused := v.whyPersonMustChoose(nil); refused.applies() {
-		if len(refused.forceTargets) == 0 && !options.primaryIsLive {
-			refused.why += "; bring back the replica that is missing" + v.lastResortAdvice()
+	if refused := e.view.whyPersonMustChoose(nil); refused.applies() {
+		if len(refused.forceTargets) == 0 && !e.options.primaryIsLive {
+			refused.why += "; bring back the replica that is missing" + e.view.lastResortAdvice()
 		}
 
-		result.winner = ""
-		result.reason = ag.ReasonTwoPrimaries
-		result.rule = refused.rule
-		result.why = refused.why
+		e.result.winner = ""
+		e.result.reason = ag.ReasonTwoPrimaries
+		e.result.rule = refused.rule
+		e.result.why = refused.why
 
-		return result
+		return
 	}
 
-	if result.winner == "" {
-		result.explainNoWinner(v, options, len(candidates), highest, witness, witnessRefusal)
+	if e.result.winner == "" {
+		e.explainNoWinner(len(candidates), highest, witness, witnessRefusal)
 	}
-
-	return result
 }
 
 // countReplicas returns the synchronous replicas that count in the election, because they respond with trusted data. It
-// stores their names in e, and for each other synchronous replica the reason why it does not count.
-func (e *election) countReplicas(v *view, options electionOptions) []*ag.Replica {
+// stores their names in the result, and for each other synchronous replica the reason why it does not count.
+func (e *elector) countReplicas() []*ag.Replica {
 	var counted []*ag.Replica
 
-	for i := range v.snapshot.Replicas {
-		replica := &v.snapshot.Replicas[i]
-		if replica.Mode != ag.ModeSynchronous || slices.Contains(options.assumeLost, replica.Name) {
+	for i := range e.view.snapshot.Replicas {
+		replica := &e.view.snapshot.Replicas[i]
+		if replica.Mode != ag.ModeSynchronous || slices.Contains(e.options.assumeLost, replica.Name) {
 			continue
 		}
 
-		if refused := v.whyNotCounted(replica); refused.applies() {
-			e.addRefusal(replica.Name, refused)
+		if refused := e.view.whyNotCounted(replica); refused.applies() {
+			e.result.addRefusal(replica.Name, refused)
 			continue
 		}
 
 		counted = append(counted, replica)
-		e.counted = append(e.counted, replica.Name)
+		e.result.counted = append(e.result.counted, replica.Name)
 	}
 
 	return counted
@@ -135,23 +146,18 @@ func (e *election) countReplicas(v *view, options electionOptions) []*ag.Replica
 
 // replicasWithAllCommitsOf returns the candidates of an election that relies on the last primary instead of a quorum.
 // They are the last primary itself, and each counted replica with the same sequence number and no less transaction log.
-// A replica that may not be promoted is left out, and the reason is stored in e.
-func (e *election) replicasWithAllCommitsOf(
-	v *view,
-	options electionOptions,
-	counted []*ag.Replica,
-	last *ag.Replica,
-) []*ag.Replica {
+// A replica that may not be promoted is left out, and the reason is stored in the result.
+func (e *elector) replicasWithAllCommitsOf(counted []*ag.Replica, last *ag.Replica) []*ag.Replica {
 	var candidates []*ag.Replica
 
 	for _, replica := range withReplica(counted, last) {
-		refused := v.whyCannotWin(replica, options.requestedByPerson)
+		refused := e.view.whyCannotWin(replica, e.options.requestedByPerson)
 		switch {
 		case refused.applies():
-			e.addRefusal(replica.Name, refused)
-		case !options.primaryIsLive && v.isLeftOut(replica, []*ag.Replica{last}):
+			e.result.addRefusal(replica.Name, refused)
+		case !e.options.primaryIsLive && e.view.isLeftOut(replica, []*ag.Replica{last}):
 			// The replica is not marked as synchronized, so the last primary may have committed without it.
-			e.addRefusal(replica.Name, refuseNotFailoverReady(replica))
+			e.result.addRefusal(replica.Name, refuseNotFailoverReady(replica))
 		case replica.Name == last.Name || (replica.Local.Sequence == last.Local.Sequence && !replica.Behind(last)):
 			candidates = append(candidates, replica)
 		}
@@ -260,22 +266,17 @@ func (v *view) hasUnknownLaterPromotion(highestKnown int64) bool {
 
 // eligibleCandidates returns the counted replicas that may win, have the highest sequence number (R12), and show no
 // other sign of missing commits. It records a refusal for each of the others.
-func (e *election) eligibleCandidates(
-	v *view,
-	options electionOptions,
-	counted []*ag.Replica,
-	highest int64,
-) []*ag.Replica {
+func (e *elector) eligibleCandidates(counted []*ag.Replica, highest int64) []*ag.Replica {
 	var candidates []*ag.Replica
 
 	for _, replica := range counted {
-		if refused := v.whyCannotWin(replica, options.requestedByPerson); refused.applies() {
-			e.addRefusal(replica.Name, refused)
+		if refused := e.view.whyCannotWin(replica, e.options.requestedByPerson); refused.applies() {
+			e.result.addRefusal(replica.Name, refused)
 			continue
 		}
 
-		if replica.Local.Sequence < highest && !v.omits(ag.RuleHighestSequenceWins) {
-			e.addRefusal(replica.Name, newRefusal("R12",
+		if replica.Local.Sequence < highest && !e.view.omits(ag.RuleHighestSequenceWins) {
+			e.result.addRefusal(replica.Name, newRefusal("R12",
 				"its sequence number %d is below %d: it lacks a change of the group", replica.Local.Sequence, highest))
 
 			continue
@@ -284,19 +285,19 @@ func (e *election) eligibleCandidates(
 		// The highest sequence number is not enough: the newest configuration may be the very one that marks this
 		// replica as not synchronized. Such a replica is refused if too few replicas with data respond to compare it
 		// with, or if the comparison shows that the primary may have committed without it.
-		if notFailoverReadyDatabase(replica) != "" && e.hasQuorum {
-			quorumNeedsWitness := len(counted) < v.authority.CommitRule.ResponsesNeeded()
-			if quorumNeedsWitness || (!options.primaryIsLive && v.isLeftOut(replica, counted)) {
-				e.addRefusal(replica.Name, refuseNotFailoverReady(replica))
+		if notFailoverReadyDatabase(replica) != "" && e.result.hasQuorum {
+			quorumNeedsWitness := len(counted) < e.view.authority.CommitRule.ResponsesNeeded()
+			if quorumNeedsWitness || (!e.options.primaryIsLive && e.view.isLeftOut(replica, counted)) {
+				e.result.addRefusal(replica.Name, refuseNotFailoverReady(replica))
 				continue
 			}
 		}
 
-		if ahead := v.ineligibleReplicaAhead(options, replica, counted); ahead != nil {
-			e.addRefusal(replica.Name, newRefusal("R12",
+		if ahead := e.ineligibleReplicaAhead(replica, counted); ahead != nil {
+			e.result.addRefusal(replica.Name, newRefusal("R12",
 				"%s has commits that it lacks, and no record tells whether clients were told of them: "+
 					"%s cannot take over (%s)",
-				ahead.Name, ahead.Name, v.whyCannotWin(ahead, options.requestedByPerson).why))
+				ahead.Name, ahead.Name, e.view.whyCannotWin(ahead, e.options.requestedByPerson).why))
 
 			continue
 		}
@@ -310,17 +311,13 @@ func (e *election) eligibleCandidates(
 // ineligibleReplicaAhead returns a replica that has more transaction log than the candidate but may not be promoted
 // itself, or nil. The check applies only if the Lease record names no former primary, as after the Lease was lost. The
 // replica that is ahead may then have been the primary, and may have acknowledged commits without any secondary.
-func (v *view) ineligibleReplicaAhead(
-	options electionOptions,
-	candidate *ag.Replica,
-	counted []*ag.Replica,
-) *ag.Replica {
-	if options.primaryIsLive || len(v.possiblePrimaries()) > 0 {
+func (e *elector) ineligibleReplicaAhead(candidate *ag.Replica, counted []*ag.Replica) *ag.Replica {
+	if e.options.primaryIsLive || len(e.view.possiblePrimaries()) > 0 {
 		return nil
 	}
 
 	for _, other := range counted {
-		if other == candidate || v.canWin(other, options.requestedByPerson) {
+		if other == candidate || e.view.canWin(other, e.options.requestedByPerson) {
 			continue
 		}
 
@@ -335,22 +332,22 @@ func (v *view) ineligibleReplicaAhead(
 // bestCandidate returns the name of the winner among the candidates, or "". It keeps those with the most transaction
 // log, and takes options.prefer if that is one of them. Otherwise the oldest major version wins, and then
 // mostConvenientCandidate decides. last is the last primary if the election relies on it, and otherwise nil.
-func (v *view) bestCandidate(options electionOptions, candidates []*ag.Replica, last *ag.Replica) string {
+func (e *elector) bestCandidate(candidates []*ag.Replica, last *ag.Replica) string {
 	// While a primary is writing, log positions keep moving and cannot be compared.
-	if !options.primaryIsLive {
-		candidates = v.candidatesWithMostLog(candidates, last)
+	if !e.options.primaryIsLive {
+		candidates = e.candidatesWithMostLog(candidates, last)
 	}
 
-	if slices.ContainsFunc(candidates, func(r *ag.Replica) bool { return r.Name == options.prefer }) {
-		return options.prefer
+	if slices.ContainsFunc(candidates, func(r *ag.Replica) bool { return r.Name == e.options.prefer }) {
+		return e.options.prefer
 	}
 
-	return v.mostConvenientCandidate(withOldestVersion(candidates, options.avoid), options.avoid)
+	return e.mostConvenientCandidate(withOldestVersion(candidates, e.options.avoid), e.options.avoid)
 }
 
 // candidatesWithMostLog returns the candidates that are behind no other candidate in any database. The last primary,
 // if one is given, is never dropped.
-func (v *view) candidatesWithMostLog(candidates []*ag.Replica, last *ag.Replica) []*ag.Replica {
+func (e *elector) candidatesWithMostLog(candidates []*ag.Replica, last *ag.Replica) []*ag.Replica {
 	var notBehind []*ag.Replica
 
 	for _, candidate := range candidates {
@@ -362,7 +359,7 @@ func (v *view) candidatesWithMostLog(candidates []*ag.Replica, last *ag.Replica)
 
 	// Each candidate can be behind another one: A in one database, and B in a second. All of them stay if the commit
 	// rule guarantees that what they lack was never acknowledged.
-	if len(notBehind) == 0 && v.isMutualLagHarmless() {
+	if len(notBehind) == 0 && e.isMutualLagHarmless() {
 		return candidates
 	}
 
@@ -372,7 +369,7 @@ func (v *view) candidatesWithMostLog(candidates []*ag.Replica, last *ag.Replica)
 // mostConvenientCandidate chooses among candidates that are equally safe. It prefers one whose node is not being
 // drained, then one with clearly less to redo, then the spec's preference, and then the lowest ordinal. The replica
 // to avoid wins only if no other is left. The result is "" if there are no candidates.
-func (v *view) mostConvenientCandidate(candidates []*ag.Replica, avoid string) string {
+func (e *elector) mostConvenientCandidate(candidates []*ag.Replica, avoid string) string {
 	// A node stays if it is not being drained. If no candidate has such a node, drains are ignored.
 	anyNodeStays := slices.ContainsFunc(candidates, func(r *ag.Replica) bool { return nodeStays(r) && r.Name != avoid })
 	isSuitable := func(r *ag.Replica) bool { return r.Name != avoid && (!anyNodeStays || nodeStays(r)) }
@@ -385,7 +382,7 @@ func (v *view) mostConvenientCandidate(candidates []*ag.Replica, avoid string) s
 			continue
 		}
 
-		if choice == "" || v.policy.Prefers(candidate.Name, choice) {
+		if choice == "" || e.view.policy.Prefers(candidate.Name, choice) {
 			choice = candidate.Name
 		}
 	}
@@ -403,9 +400,9 @@ func (v *view) mostConvenientCandidate(candidates []*ag.Replica, avoid string) s
 // The answer depends on K, the number of secondaries that a commit waits for. If K is at most half of the synchronous
 // replicas, or is all secondaries, every acknowledged commit is on every synchronized replica of the newest
 // configuration. What a candidate lacks was then never acknowledged.
-func (v *view) isMutualLagHarmless() bool {
-	synchronous := len(v.authority.CommitRule.Members)
-	required := int(v.authority.CommitRule.RequiredSecondaries)
+func (e *elector) isMutualLagHarmless() bool {
+	synchronous := len(e.view.authority.CommitRule.Members)
+	required := int(e.view.authority.CommitRule.RequiredSecondaries)
 
 	return required <= synchronous/2 || required >= synchronous-1
 }
@@ -463,42 +460,38 @@ func withReplica(list []*ag.Replica, replica *ag.Replica) []*ag.Replica {
 }
 
 // explainNoWinner sets the reason, rule and message of an election that no replica has won.
-func (e *election) explainNoWinner(
-	v *view,
-	options electionOptions,
-	candidateCount int,
-	highest int64,
-	witness *ag.Replica,
-	witnessRefusal refusal,
-) {
+func (e *elector) explainNoWinner(candidateCount int, highest int64, witness *ag.Replica, witnessRefusal refusal) {
 	switch {
-	case options.onlyLastPrimary:
-		e.reason = ag.ReasonAutomaticFailoverOff
-		e.why = fmt.Sprintf("automatic failover is off, and the last primary %s cannot be promoted again now%s",
-			v.authority.LastPrimary, e.missingReplicasText(witness, witnessRefusal))
-	case len(v.authority.CommitRule.Members) == 0:
-		e.reason = ag.ReasonNotEnoughAnswers
-		e.rule = "R13"
-		e.why = "no commit rule is recorded: it is not known who may have answered commits"
-	case !e.hasQuorum:
-		e.reason = ag.ReasonNotEnoughAnswers
-		e.rule = "R13"
-		e.why = fmt.Sprintf("no quorum: %d of %d required synchronous replicas available%s%s",
-			len(e.counted), e.quorum, e.missingReplicasText(witness, witnessRefusal), v.recoveryAdvice(options))
+	case e.options.onlyLastPrimary:
+		e.result.reason = ag.ReasonAutomaticFailoverOff
+		e.result.why = fmt.Sprintf("automatic failover is off, and the last primary %s cannot be promoted again now%s",
+			e.view.authority.LastPrimary, e.result.missingReplicasText(witness, witnessRefusal))
+	case len(e.view.authority.CommitRule.Members) == 0:
+		e.result.reason = ag.ReasonNotEnoughAnswers
+		e.result.rule = "R13"
+		e.result.why = "no commit rule is recorded: it is not known who may have answered commits"
+	case !e.result.hasQuorum:
+		e.result.reason = ag.ReasonNotEnoughAnswers
+		e.result.rule = "R13"
+		e.result.why = fmt.Sprintf("no quorum: %d of %d required synchronous replicas available%s%s",
+			len(e.result.counted), e.result.quorum, e.result.missingReplicasText(witness, witnessRefusal),
+			e.view.recoveryAdvice(e.options))
 	case candidateCount > 0:
-		e.reason = ag.ReasonNoSafeCandidate
-		e.rule = "R12"
-		e.why = "each candidate is behind another one in some database" + v.recoveryAdvice(options)
-	case e.wasAnyRefusedByServer():
-		e.reason = ag.ReasonAllCandidatesRefused
-		e.rule = "R12"
-		e.why = fmt.Sprintf("every candidate with the highest sequence number %d answered FAILOVER with Msg %d%s",
-			highest, ag.MsgNotSynchronized, v.recoveryAdvice(options))
+		e.result.reason = ag.ReasonNoSafeCandidate
+		e.result.rule = "R12"
+		e.result.why = "each candidate is behind another one in some database" + e.view.recoveryAdvice(e.options)
+	case e.result.wasAnyRefusedByServer():
+		e.result.reason = ag.ReasonAllCandidatesRefused
+		e.result.rule = "R12"
+		e.result.why = fmt.Sprintf(
+			"every candidate with the highest sequence number %d answered FAILOVER with Msg %d%s",
+			highest, ag.MsgNotSynchronized, e.view.recoveryAdvice(e.options),
+		)
 	default:
-		e.reason = ag.ReasonNoSafeCandidate
-		e.rule = "R12"
-		e.why = fmt.Sprintf("no replica with the newest configuration (%d) can be promoted%s%s",
-			highest, e.missingReplicasText(nil, refusal{}), v.recoveryAdvice(options))
+		e.result.reason = ag.ReasonNoSafeCandidate
+		e.result.rule = "R12"
+		e.result.why = fmt.Sprintf("no replica with the newest configuration (%d) can be promoted%s%s",
+			highest, e.result.missingReplicasText(nil, refusal{}), e.view.recoveryAdvice(e.options))
 	}
 }
 

@@ -96,86 +96,94 @@ type fence struct {
 	remaining time.Duration
 }
 
+// formerHolder is a run whose grant of the Lease was revoked. Its methods look for proof that it cannot write.
+type formerHolder struct {
+	view  *view
+	grant ag.Grant
+	// sighting says when this process first saw that the grant was revoked.
+	sighting ag.GrantSighting
+}
+
 // fencesOfOldHolders returns the fence of each grant in the Lease's Unfenced list, in the same order.
 func (v *view) fencesOfOldHolders() []fence {
 	var fences []fence
 	for _, grant := range v.authority.UnfencedGrants {
-		fences = append(fences, v.fenceOf(grant))
+		former := formerHolder{view: v, grant: grant, sighting: v.sightingOf(grant.Epoch)}
+		fences = append(fences, former.checkFence())
 	}
 
 	return fences
 }
 
-// fenceOf looks for a proof that a former holder of the Lease, described by grant, can no longer write. The proofs are
+// checkFence looks for a proof that the former holder can no longer write. The proofs are
 // its death (R8), one that the Lease has recorded, its report of another role, and the end of the failover wait (R9).
 // Without a proof, the result says why there is none. (omits is true only in tests.)
-func (v *view) fenceOf(grant ag.Grant) fence {
+func (h formerHolder) checkFence() fence {
 	// Death is checked before a recorded proof, because it is stronger: the secondaries then need not confirm that they
 	// have stopped following the old primary (R11).
-	if why := v.proofOfDeath(grant.Run); why != "" {
-		return fence{grant: grant, proof: ag.ProofDeath, why: why}
+	if why := h.view.proofOfDeath(h.grant.Run); why != "" {
+		return fence{grant: h.grant, proof: ag.ProofDeath, why: why}
 	}
 
-	if grant.ProofOfEnd != ag.ProofNone {
-		return fence{grant: grant, proof: grant.ProofOfEnd, why: "proven before"}
+	if h.grant.ProofOfEnd != ag.ProofNone {
+		return fence{grant: h.grant, proof: h.grant.ProofOfEnd, why: "proven before"}
 	}
 
-	if v.omits(ag.RuleFullFailoverWait) {
-		return fence{grant: grant, proof: ag.ProofTime, why: "not asked"}
+	if h.view.omits(ag.RuleFullFailoverWait) {
+		return fence{grant: h.grant, proof: ag.ProofTime, why: "not asked"}
 	}
 
-	sighting := v.sightingOf(grant.Epoch)
-	if why := v.proofOfDemotion(grant, sighting); why != "" {
-		return fence{grant: grant, proof: ag.ProofDemoted, why: why}
+	if why := h.proofOfDemotion(); why != "" {
+		return fence{grant: h.grant, proof: ag.ProofDemoted, why: why}
 	}
 
 	// Only the failover wait is left. In the next three cases it proves nothing.
-	if v.abandonedFailoverWaits(grant) {
-		return fence{grant: grant, why: "its FAILOVER still waits"}
+	if h.view.abandonedFailoverWaits(h.grant) {
+		return fence{grant: h.grant, why: "its FAILOVER still waits"}
 	}
 
-	if !v.canFenceByWaiting() {
-		return fence{grant: grant, why: "the group has no working write lease: only proof of death counts"}
+	if !h.view.canFenceByWaiting() {
+		return fence{grant: h.grant, why: "the group has no working write lease: only proof of death counts"}
 	}
 
-	if why := v.whyWaitProvesNothing(grant); why != "" {
-		return fence{grant: grant, why: why}
+	if why := h.whyWaitProvesNothing(); why != "" {
+		return fence{grant: h.grant, why: why}
 	}
 
-	return v.fenceByFailoverWait(grant, sighting)
+	return h.fenceByFailoverWait()
 }
 
-// fenceByFailoverWait returns whether a former holder of the Lease has been waited out, or how much of the failover
+// fenceByFailoverWait returns whether the former holder has been waited out, or how much of the failover
 // wait remains (R9). The wait counts from the later of two moments: its last possible renewal of the Lease
 // (sighting.From), and its last confirmation by another instance manager (the failsafe).
-func (v *view) fenceByFailoverWait(grant ag.Grant, sighting ag.GrantSighting) fence {
-	wait := v.timing.FailoverWait()
-	lastConfirmation := v.lastFailsafeConfirmation(sighting)
+func (h formerHolder) fenceByFailoverWait() fence {
+	wait := h.view.timing.FailoverWait()
+	lastConfirmation := h.lastFailsafeConfirmation()
 
 	// The new holder's instance manager times its own grant, so a controller that has just started need not wait
 	// all over again.
-	holder := v.leaseHolder()
-	successorHasWaited := isCertainlyRun(holder, v.authority.Holder) && holder.Manager.GrantedAgo >= wait
+	holder := h.view.leaseHolder()
+	successorHasWaited := isCertainlyRun(holder, h.view.authority.Holder) && holder.Manager.GrantedAgo >= wait
 
-	if successorHasWaited && v.timeSince(lastConfirmation) >= wait {
+	if successorHasWaited && h.view.timeSince(lastConfirmation) >= wait {
 		return fence{
-			grant: grant,
+			grant: h.grant,
 			proof: ag.ProofTime,
 			why:   "its successor has been granted the Lease for longer than the full wait",
 		}
 	}
 
-	remaining := wait - v.timeSince(max(sighting.From, lastConfirmation))
+	remaining := wait - h.view.timeSince(max(h.sighting.From, lastConfirmation))
 	if remaining <= 0 {
 		return fence{
-			grant: grant,
+			grant: h.grant,
 			proof: ag.ProofTime,
 			why:   fmt.Sprintf("the full wait of %s is over", humanize.Duration(wait)),
 		}
 	}
 
 	return fence{
-		grant:     grant,
+		grant:     h.grant,
 		why:       fmt.Sprintf("the full wait of %s is not over", humanize.Duration(wait)),
 		remaining: remaining,
 	}
@@ -213,25 +221,25 @@ func (v *view) isProvenNeverPrimary(grant ag.Grant) bool {
 	return wasTakenOffline || (grant.ProofOfEnd == ag.ProofDeath && v.respondsOnOwnVolume(target))
 }
 
-// proofOfDemotion returns the evidence that a former holder of the Lease is not PRIMARY and cannot become it, or "".
+// proofOfDemotion returns the evidence that the former holder is not PRIMARY and cannot become it, or "".
 // Its server must report another role, after every statement that was sent to it as the holder has expired (R5).
 // grant.Promoted means that one of those statements was a FAILOVER.
-func (v *view) proofOfDemotion(grant ag.Grant, sighting ag.GrantSighting) string {
+func (h formerHolder) proofOfDemotion() string {
 	// An extension of the write lease expires one statement timeout after it was sent. A FAILOVER lasts longer,
 	// because it can be sent up to one timeout after its swap.
-	expiry := v.timing.StatementTimeout
-	if grant.MayBePromoted {
-		expiry = v.statementExpiry()
+	expiry := h.view.timing.StatementTimeout
+	if h.grant.MayBePromoted {
+		expiry = h.view.statementExpiry()
 	}
 
-	if v.timeSince(sighting.Seen) < expiry {
+	if h.view.timeSince(h.sighting.Seen) < expiry {
 		return ""
 	}
 
-	if grant.Run.IsEmpty() {
+	if h.grant.Run.IsEmpty() {
 		// The holder of a lost Lease is unknown, so every replica that it can be must report another role.
-		for _, spec := range v.policy.Replicas {
-			if spec.Mode == ag.ModeSynchronous && !hasOtherRole(v.snapshot.Find(spec.Name)) {
+		for _, spec := range h.view.policy.Replicas {
+			if spec.Mode == ag.ModeSynchronous && !hasOtherRole(h.view.snapshot.Find(spec.Name)) {
 				return ""
 			}
 		}
@@ -239,12 +247,12 @@ func (v *view) proofOfDemotion(grant ag.Grant, sighting ag.GrantSighting) string
 		return "every synchronous replica says that it is not PRIMARY"
 	}
 
-	replica := v.snapshot.Find(grant.Run.Replica)
-	if !isCertainlyRun(replica, grant.Run) || !hasOtherRole(replica) {
+	replica := h.view.snapshot.Find(h.grant.Run.Replica)
+	if !isCertainlyRun(replica, h.grant.Run) || !hasOtherRole(replica) {
 		return ""
 	}
 
-	if grant.MayBePromoted && (!grant.TakenOffline || replica.Local.FailoverWaits) {
+	if h.grant.MayBePromoted && (!h.grant.TakenOffline || replica.Local.FailoverWaits) {
 		return "" // A FAILOVER that the server has accepted can still change the role.
 	}
 
@@ -252,15 +260,15 @@ func (v *view) proofOfDemotion(grant ag.Grant, sighting ag.GrantSighting) string
 }
 
 // lastFailsafeConfirmation returns the latest moment, on the clock of this process, at which a responding instance
-// manager can have confirmed a former holder of the Lease. Such a confirmation (the failsafe) lets a primary keep
+// manager can have confirmed the former holder. Such a confirmation (the failsafe) lets a primary keep
 // writing without the API server.
-func (v *view) lastFailsafeConfirmation(sighting ag.GrantSighting) time.Duration {
+func (h formerHolder) lastFailsafeConfirmation() time.Duration {
 	const longAgo = time.Duration(math.MinInt64 / 2) // This is before the process began, and cannot overflow.
 
 	latest := longAgo
 
-	for i := range v.snapshot.Replicas {
-		replica := &v.snapshot.Replicas[i]
+	for i := range h.view.snapshot.Replicas {
+		replica := &h.view.snapshot.Replicas[i]
 		if replica.Manager.Reach != ag.ReachOK {
 			continue
 		}
@@ -273,8 +281,8 @@ func (v *view) lastFailsafeConfirmation(sighting ag.GrantSighting) time.Duration
 		}
 
 		// A sealed manager refuses to confirm this holder, so it cannot have done so after it was seen sealed.
-		confirmedAt := v.input.Clock.Ended - ago
-		for _, seal := range sighting.Sealed {
+		confirmedAt := h.view.input.Clock.Ended - ago
+		for _, seal := range h.sighting.Sealed {
 			if seal.Replica == replica.Name {
 				confirmedAt = min(confirmedAt, seal.Seen)
 			}
@@ -310,33 +318,35 @@ func (v *view) trackSeals() {
 	}
 }
 
-// whyWaitProvesNothing returns why a former holder of the Lease may still write after the failover wait, or "" if the
+// whyWaitProvesNothing returns why the former holder may still write after the failover wait, or "" if the
 // wait is enough. A primary keeps writing for as long as enough other instance managers confirm it. A manager stops
 // doing so once it is sealed with a later epoch (R22). (omits is true only in tests.)
-func (v *view) whyWaitProvesNothing(grant ag.Grant) string {
+func (h formerHolder) whyWaitProvesNothing() string {
 	// A person who requests a forced failover accepts this risk, which the plan of the request states.
-	op := v.authority.Operation
+	op := h.view.authority.Operation
 	isForced := op != nil && op.Kind == ag.OperationForced
 
-	if isForced && (op.RequestID != "" || v.omits(ag.RuleAutomaticForceNeedsSeals)) {
+	if isForced && (op.RequestID != "" || h.view.omits(ag.RuleAutomaticForceNeedsSeals)) {
 		return ""
 	}
 
 	// There is no old primary to stop if this holder never was primary, or holds the Lease again.
-	if !v.mayHaveBeenPrimary(grant) || grant.Run.IsSameRun(v.authority.Holder) || v.omits(ag.RuleSealBeforePromotion) {
+	if !h.view.mayHaveBeenPrimary(h.grant) ||
+		h.grant.Run.IsSameRun(h.view.authority.Holder) ||
+		h.view.omits(ag.RuleSealBeforePromotion) {
 		return ""
 	}
 
 	var unsealed []string
 
-	for _, name := range v.authority.CommitRule.Names() {
-		replica := v.snapshot.Find(name)
-		if name != grant.Run.Replica && (replica == nil || !isSealed(replica.Manager, grant.Epoch+1)) {
+	for _, name := range h.view.authority.CommitRule.Names() {
+		replica := h.view.snapshot.Find(name)
+		if name != h.grant.Run.Replica && (replica == nil || !isSealed(replica.Manager, h.grant.Epoch+1)) {
 			unsealed = append(unsealed, name)
 		}
 	}
 
-	return v.failsafePartnersText(cmp.Or(grant.Run.Replica, "an unknown holder"), unsealed)
+	return h.view.failsafePartnersText(cmp.Or(h.grant.Run.Replica, "an unknown holder"), unsealed)
 }
 
 // failsafePartnersText returns a sentence that names the replicas whose confirmations let a holder keep writing without
