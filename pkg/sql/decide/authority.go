@@ -221,6 +221,13 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 		return next
 	}
 
+	// No former holder is listed as unfenced, because the only visible PRIMARY is taken to be the last holder. The
+	// operator promotes a replica only after all earlier holders are fenced (R9), and an earlier holder is taken
+	// offline or killed by its own instance manager (R7). So no unreachable replica can still write.
+	//
+	// This is not checked, and does not hold if a person has promoted the visible PRIMARY, or if an earlier holder has
+	// stayed PRIMARY. An unreachable later or rival primary then writes until it learns of the new epoch or loses its
+	// failsafe confirmations, and is stale although it may have commits that the new holder lacks.
 	next.Holder = runOf(holder)
 	next.LastPrimary = holder.Name
 	next.GroupID = holder.Local.GroupID
