@@ -8,8 +8,6 @@ import (
 
 // ruleFailback switches over to a more preferred replica, once the group is healthy and the last role change is older
 // than the stability window.
-//
-// External means clusterType EXTERNAL, as opposed to NONE.
 func ruleFailback(v *view, d *draft) verdict {
 	if !v.policy.IsClusterTypeExternal || !v.policy.AutoFailover {
 		return tryNextRule

@@ -26,8 +26,6 @@ const (
 // ruleIsolated replaces a primary that holds the Lease but cannot commit, because it is cut off from a majority of the
 // replicas, while those can reach each other. This is an ordinary failover in which the primary is no candidate. It is
 // taken offline or, if the operator cannot reach it either, fenced by the failover wait.
-//
-// External means clusterType EXTERNAL, as opposed to NONE.
 func ruleIsolated(v *view, d *draft) verdict {
 	primary := v.leaseHolder()
 

@@ -98,7 +98,7 @@ func (v *view) whyExpectationIsOutdated(request *ag.Request, primary *ag.Replica
 // But a forced failover to the primary itself is how a person unblocks its commits, or chooses it over a replica that
 // was promoted manually.
 //
-// Such an operation needs clusterType EXTERNAL.
+// Promoting the primary again needs clusterType EXTERNAL.
 func (v *view) handleRequestForCurrentPrimary(d *draft, request *ag.Request, primary *ag.Replica) verdict {
 	wantsNewPromotion := request.AllowDataLoss && (v.acknowledgesNothing(primary) || v.manualPromotionIsOpen())
 	if wantsNewPromotion && v.policy.IsClusterTypeExternal {
