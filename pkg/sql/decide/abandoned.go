@@ -33,7 +33,7 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 	}
 
 	// After a manual promotion that is not understood, the election has already asked a person to choose.
-	if !v.whyPersonMustChoose(nil).isNone() {
+	if v.mustPersonChoose() {
 		return true
 	}
 
@@ -44,7 +44,7 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 		replica := &v.snapshot.Replicas[i]
 
 		switch {
-		case v.policyOf(replica.Name) == nil || !v.whyCannotForce(replica).isNone():
+		case v.policyOf(replica.Name) == nil || !v.canBeForced(replica):
 			continue
 		case v.wasNewestPrimary(replica):
 			return false // This replica has every commit of the current history, so no choice is needed.
@@ -99,13 +99,12 @@ func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) 
 	return true
 }
 
-// cancelForced ends a forced failover whose target cannot be promoted. It returns true if no other rule may act in this
-// pass.
+// cancelForced ends a forced failover whose target cannot be promoted.
 //
 // The person who requested the failover may also have forced the target with T-SQL, for example while the API server
 // was down. A reachable target would show that in its configuration. An unreachable target is assumed to have been
 // forced, so that only a person can return to the data of the old primary.
-func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why string) bool {
+func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why string) verdict {
 	requestedByPerson := op.RequestID != ""
 	isUnreachable := target != nil && !isReachable(target)
 

@@ -7,15 +7,15 @@ import (
 )
 
 // ruleAuthority recreates the Lease record (the authority) if it cannot be trusted: the Lease is missing, is older than
-// one that was seen before, or belongs to another custom resource (R4). It returns true until the record is recreated,
-// so that no other rule acts meanwhile.
+// one that was seen before, or belongs to another custom resource (R4). It claims every pass until the record is
+// recreated, so that no other rule acts meanwhile.
 //
 // The rule waits until it is clear which replica may write: either exactly one replica reports PRIMARY, or all
 // synchronous replicas report another role. Only a request for a forced failover ends the wait for a missing replica.
-func ruleAuthority(v *view, d *draft) bool {
+func ruleAuthority(v *view, d *draft) verdict {
 	why := v.whyRecordIsLost()
 	if why == "" {
-		return false
+		return tryNextRule
 	}
 
 	var holder *ag.Replica
@@ -27,7 +27,7 @@ func ruleAuthority(v *view, d *draft) bool {
 			d.addBlock(ag.ReasonAuthorityLost, "R4", missing,
 				"%s, and no PRIMARY is seen while %s does not respond%s", why, missing, v.lostRecordAdvice(missing))
 
-			return true
+			return claimPass
 		}
 	case 1:
 		holder = primaries[0]
@@ -36,20 +36,20 @@ func ruleAuthority(v *view, d *draft) bool {
 			d.addBlock(ag.ReasonAuthorityLost, "R4", holder.Name,
 				"%s, and the instance manager of the PRIMARY does not respond", why)
 
-			return true
+			return claimPass
 		}
 	default:
 		d.addBlock(ag.ReasonAuthorityLost, "R4", "",
 			"%s, and %d replicas report PRIMARY: take one of them offline manually", why, len(primaries))
 
-		return true
+		return claimPass
 	}
 
 	d.addAction(ag.Swap{Next: v.recreatedRecord(holder), Why: "recreated: " + why})
 	d.addEvent(ag.EventWarning, ag.ReasonAuthorityLost, "The record of who may write was recreated: %s", why)
 	d.checkAgainSoon("the new record")
 
-	return true
+	return claimPass
 }
 
 // canForceWithoutRecord reports whether a person has requested a forced failover that can begin although the Lease
@@ -67,7 +67,7 @@ func (v *view) canForceWithoutRecord() bool {
 		return false
 	}
 
-	return v.withRecreatedRecord().whyCannotForce(v.snapshot.Find(request.Target)).isNone()
+	return v.withRecreatedRecord().canBeForced(v.snapshot.Find(request.Target))
 }
 
 // canFenceByWaiting reports whether waiting is enough to stop an unreachable primary. That needs a working write lease:
@@ -139,7 +139,7 @@ func (v *view) whyRecordLooksRestored() string {
 		return ""
 	}
 
-	seen := max(v.snapshot.HighestChangeCount(), v.input.Memory.HighestChangeCount)
+	seen := max(v.snapshot.HighestChangeCount(), v.previousMemory.HighestChangeCount)
 	hasCount := v.authority.ChangeCount > 0 // Older releases of the operator did not count.
 
 	if !hasCount || v.authority.ChangeCount >= seen {
@@ -182,11 +182,13 @@ func (v *view) replicaWithUnknownRole() string {
 func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 	epoch, ruleNumber := v.highestEpochAndRuleSeen()
 	next := ag.Authority{
-		Exists:       true,
-		Version:      v.authority.Version,
-		AGUID:        v.policy.UID,
-		Epoch:        epoch + 1,
-		ChangeCount:  max(v.authority.ChangeCount, v.snapshot.HighestChangeCount(), v.input.Memory.HighestChangeCount),
+		Exists:  true,
+		Version: v.authority.Version,
+		AGUID:   v.policy.UID,
+		Epoch:   epoch + 1,
+		ChangeCount: max(
+			v.authority.ChangeCount, v.snapshot.HighestChangeCount(), v.previousMemory.HighestChangeCount,
+		),
 		CommitRule:   ag.CommitRule{Number: ruleNumber + 1},
 		NoWriteLease: v.authority.NoWriteLease,
 	}
@@ -219,6 +221,13 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 		return next
 	}
 
+	// No former holder is listed as unfenced, because the only visible PRIMARY is taken to be the last holder. The
+	// operator promotes a replica only after all earlier holders are fenced (R9), and an earlier holder is taken
+	// offline or killed by its own instance manager (R7). So no unreachable replica can still write.
+	//
+	// This is not checked, and does not hold if a person has promoted the visible PRIMARY, or if an earlier holder has
+	// stayed PRIMARY. An unreachable later or rival primary then writes until it learns of the new epoch or loses its
+	// failsafe confirmations, and is stale although it may have commits that the new holder lacks.
 	next.Holder = runOf(holder)
 	next.LastPrimary = holder.Name
 	next.GroupID = holder.Local.GroupID
@@ -242,7 +251,7 @@ func (v *view) highestEpochAndRuleSeen() (epoch, ruleNumber int64) {
 		}
 	}
 
-	for _, change := range v.input.Memory.History {
+	for _, change := range v.previousMemory.History {
 		epoch = max(epoch, change.Epoch)
 	}
 

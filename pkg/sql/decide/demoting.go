@@ -9,15 +9,14 @@ import (
 )
 
 // startSwitchover begins every planned change of the primary. It records the operation in the Lease, removes the
-// primary's role label and takes the primary offline. The operation is overdue after limit. It always returns true: no
-// other rule acts in this pass.
+// primary's role label and takes the primary offline. The operation is overdue after limit.
 func (v *view) startSwitchover(
 	d *draft,
 	kind ag.OperationKind,
 	target, cause string,
 	limit time.Duration,
 	request *ag.Request,
-) bool {
+) verdict {
 	primary := v.leaseHolder()
 
 	next := v.authority.Clone()
@@ -26,13 +25,13 @@ func (v *view) startSwitchover(
 	d.addAction(ag.Swap{
 		Next:   next,
 		Why:    fmt.Sprintf("%s from %s to %s: %s", kind, primary.Name, target, cause),
-		Result: v.runningResult(next.Operation),
+		Result: runningResult(next.Operation),
 	})
 	d.addEvent(ag.EventNormal, ag.EventRequested, "Switching over from %s to %s: %s%s",
 		primary.Name, target, cause, ungroupedDatabasesText(primary))
-	v.demotePrimary(d, primary, "planned move to "+target)
+	demotePrimary(d, primary, "planned move to "+target)
 
-	return true
+	return claimPass
 }
 
 // demoteReason says why the operation takes the primary offline.
@@ -45,7 +44,7 @@ func demoteReason(op *ag.Operation) string {
 }
 
 // demotePrimary removes the primary's role label and then takes the primary offline.
-func (v *view) demotePrimary(d *draft, primary *ag.Replica, why string) {
+func demotePrimary(d *draft, primary *ag.Replica, why string) {
 	// The snapshot of the label may be seconds old, so it is removed even if none is seen. This also keeps later rules
 	// from setting it in the same pass.
 	d.setLabel(primary.Name, ag.RoleUnknown)
@@ -54,8 +53,8 @@ func (v *view) demotePrimary(d *draft, primary *ag.Replica, why string) {
 }
 
 // continueDemoting takes the next step in the first phase of a switchover. The old primary still holds the Lease and is
-// being taken offline. The result is true if no other rule may act in this pass.
-func (v *view) continueDemoting(d *draft, op *ag.Operation) bool {
+// being taken offline.
+func (v *view) continueDemoting(d *draft, op *ag.Operation) verdict {
 	oldPrimary := v.leaseHolder()
 	target := v.snapshot.Find(op.Target)
 
@@ -71,13 +70,13 @@ func (v *view) continueDemoting(d *draft, op *ag.Operation) bool {
 	case state == holderWriting:
 		// The primary still writes, so check the target again before interrupting it. A primary that is only to be
 		// promoted again (a self-promotion) is its own target, and need not pass this check.
-		if refused := v.whyNoSwitchoverTo(target); !refused.isNone() && !isSelfPromotion(op) {
+		if refused := v.whyNoSwitchoverTo(target); refused.applies() && !isSelfPromotion(op) {
 			return v.cancelOperation(d, op, fmt.Sprintf("%s: %s: %s", op.Target, refused.rule, refused.why))
 		}
 
-		v.demotePrimary(d, oldPrimary, demoteReason(op))
+		demotePrimary(d, oldPrimary, demoteReason(op))
 
-		return true
+		return claimPass
 	case isOffline && isSelfPromotion(op):
 		return v.completeSelfPromotion(d, op, oldPrimary)
 	case isOffline:
@@ -90,26 +89,26 @@ func (v *view) continueDemoting(d *draft, op *ag.Operation) bool {
 	d.reportFinding(v.authority.Holder.Replica, ag.SymptomNone, "%s", unreachableText(oldPrimary))
 	d.checkAgainSoon("%s to answer", v.authority.Holder.Replica)
 
-	return true
+	return claimPass
 }
 
 // completeSwitchover promotes the target once the old primary is confirmed offline. It compares both replicas again
 // first, because the target must have every commit that the old primary has acknowledged (R20). If the target cannot
-// take over, a substitute does, or the switchover is aborted. The result is true if no other rule may act in this pass.
-func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target *ag.Replica) bool {
+// take over, a substitute does, or the switchover is aborted.
+func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target *ag.Replica) verdict {
 	obstacle := v.whyTargetIsUnfit(target)
 	if obstacle == "" {
 		obstacle = v.whyTargetIsIncomplete(target, oldPrimary)
 		if obstacle != "" && !v.allReadAfterDemotion() {
 			// The target may only seem to lack commits, because it was read before the old primary went offline.
 			// Remember when the old primary was first seen offline, and compare again in a later pass.
-			if d.result.Watch.OldPrimaryOfflineSince == 0 {
-				d.result.Watch.OldPrimaryOfflineSince = v.input.Clock.Ended
+			if d.nextWatch.OldPrimaryOfflineSince == 0 {
+				d.nextWatch.OldPrimaryOfflineSince = v.input.Clock.Ended
 			}
 
 			d.checkAgainSoon("%s and %s to be compared once more", oldPrimary.Name, target.Name)
 
-			return true
+			return claimPass
 		}
 	}
 
@@ -128,18 +127,17 @@ func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target
 	}
 
 	// An open fence means that an even earlier holder of the Lease may still write. The promotion must wait.
-	if _, isOpen := v.longestOpenFence(v.fencesOfOldHolders()); isOpen {
+	if _, isOpen := longestOpenFence(v.fencesOfOldHolders()); isOpen {
 		return v.continueAsFailover(d, op, target)
 	}
 
 	return v.promoteSwitchoverTarget(d, op, oldPrimary, target)
 }
 
-// abortSwitchover promotes the old primary again, which is offline and has never lost the Lease. It always returns
-// true: no other rule acts in this pass.
-func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replica, why string) bool {
+// abortSwitchover promotes the old primary again, which is offline and has never lost the Lease.
+func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replica, why string) verdict {
 	if v.awaitEarlierHolders(d, oldPrimary) {
-		return true
+		return claimPass
 	}
 
 	next := v.authority.Clone()
@@ -160,13 +158,12 @@ func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replic
 		op.Target, why, oldPrimary.Name)
 	d.checkAgainSoon("%s to become PRIMARY", oldPrimary.Name)
 
-	return true
+	return claimPass
 }
 
 // promoteSwitchoverTarget grants the Lease to the target and sends it FAILOVER in the same pass. The caller has checked
-// that the target has every commit, and that no earlier holder can write. It always returns true: no other rule acts in
-// this pass.
-func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, target *ag.Replica) bool {
+// that the target has every commit, and that no earlier holder can write.
+func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, target *ag.Replica) verdict {
 	next := v.grantLease(grantOptions{to: target, previousEndedBy: ag.ProofDemoted, planned: true})
 	next.UnfencedGrants = nil
 	next.CommitRule = v.weakerCommitRule(target)
@@ -187,7 +184,7 @@ func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, t
 	d.addEvent(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", target.Name, next.Epoch)
 	d.checkAgainSoon("%s to become PRIMARY", target.Name)
 
-	return true
+	return claimPass
 }
 
 // substituteTarget returns another target for a handover whose planned target cannot take over, or nil. A handover
@@ -202,7 +199,7 @@ func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Repli
 	planned := v.snapshot.Find(op.Target)
 
 	for _, replica := range v.countedSecondaries(primary) {
-		mayTakeOver := replica.Mode == ag.ModeSynchronous && v.whyCannotWinAutomatically(replica).isNone()
+		mayTakeOver := replica.Mode == ag.ModeSynchronous && v.canWinAutomatically(replica)
 		// Promoting a newer major version upgrades the databases for good. That is acceptable only if the planned
 		// target would have done the same.
 		unplannedUpgrade := replica.Upgrades(primary) && (planned == nil || replica.Upgrades(planned))
@@ -213,6 +210,11 @@ func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Repli
 	}
 
 	return nil
+}
+
+// canWinAutomatically reports whether the operator may choose this replica by itself.
+func (v *view) canWinAutomatically(replica *ag.Replica) bool {
+	return v.whyCannotWinAutomatically(replica).isNone()
 }
 
 // whyCannotWinAutomatically returns why the operator may not choose this replica by itself, or a zero refusal.
@@ -226,9 +228,8 @@ func (v *view) whyCannotWinOnRequest(replica *ag.Replica) refusal {
 	return v.whyCannotWin(replica, true)
 }
 
-// changeTarget records another target for the operation. The next pass compares it with the old primary again. It
-// always returns true: no other rule acts in this pass.
-func (v *view) changeTarget(d *draft, op *ag.Operation, target *ag.Replica, why string) bool {
+// changeTarget records another target for the operation. The next pass compares it with the old primary again.
+func (v *view) changeTarget(d *draft, op *ag.Operation, target *ag.Replica, why string) verdict {
 	why += "; " + target.Name + " takes over instead"
 
 	next := v.authority.Clone()
@@ -238,7 +239,7 @@ func (v *view) changeTarget(d *draft, op *ag.Operation, target *ag.Replica, why 
 	d.addAction(ag.Swap{Next: next, Why: why})
 	d.checkAgainSoon("%s to take over", target.Name)
 
-	return true
+	return claimPass
 }
 
 // awaitEarlierHolders reports whether the old primary must wait before it is promoted again. It must wait until every
@@ -250,9 +251,8 @@ func (v *view) awaitEarlierHolders(d *draft, oldPrimary *ag.Replica) bool {
 }
 
 // continueAsFailover grants the Lease to the target of a switchover without promoting it yet, because an earlier holder
-// may still write. The operation continues in phase fencing, as a failover does. It always returns true: no other rule
-// acts in this pass.
-func (v *view) continueAsFailover(d *draft, op *ag.Operation, target *ag.Replica) bool {
+// may still write. The operation continues in phase fencing, as a failover does.
+func (v *view) continueAsFailover(d *draft, op *ag.Operation, target *ag.Replica) verdict {
 	next := v.grantLease(grantOptions{to: target, previousEndedBy: ag.ProofDemoted, planned: true})
 	next.Operation = v.withStep(op, ag.PhaseFencing, "%s nominated; an earlier holder is not fenced yet", target.Name)
 
@@ -264,7 +264,7 @@ func (v *view) continueAsFailover(d *draft, op *ag.Operation, target *ag.Replica
 	d.addAction(ag.Swap{Next: next, Why: target.Name + " nominated; an earlier holder is not fenced yet"})
 	d.checkAgainSoon("the fence")
 
-	return true
+	return claimPass
 }
 
 // whyTargetIsUnfit returns why the target cannot be promoted, whatever commits it has, or "".
@@ -273,11 +273,11 @@ func (v *view) whyTargetIsUnfit(target *ag.Replica) string {
 		return "the target is not in the spec"
 	}
 
-	if refused := v.whyNotCounted(target); !refused.isNone() {
+	if refused := v.whyNotCounted(target); refused.applies() {
 		return fmt.Sprintf("%s: %s", target.Name, refused.why)
 	}
 
-	if refused := v.whyCannotWinOnRequest(target); !refused.isNone() {
+	if refused := v.whyCannotWinOnRequest(target); refused.applies() {
 		return fmt.Sprintf("%s: %s", target.Name, refused.why)
 	}
 
@@ -288,7 +288,7 @@ func (v *view) whyTargetIsUnfit(target *ag.Replica) string {
 // in the first pass that sees it offline, which may have read the other replicas earlier.
 func (v *view) allReadAfterDemotion() bool {
 	// Offline is when the old primary was first seen offline, or 0. Began is when the reads of this pass began.
-	return v.watch.OldPrimaryOfflineSince > 0 && v.input.Clock.Began >= v.watch.OldPrimaryOfflineSince
+	return v.watchSoFar.OldPrimaryOfflineSince > 0 && v.input.Clock.Began >= v.watchSoFar.OldPrimaryOfflineSince
 }
 
 // whyTargetIsIncomplete returns why the target may lack a commit that the old primary has acknowledged, or "" (R20).
@@ -347,12 +347,17 @@ func (v *view) countedSecondaries(primary *ag.Replica) []*ag.Replica {
 	var secondaries []*ag.Replica
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if replica.Name != primary.Name && v.whyNotCounted(replica).isNone() {
+		if replica.Name != primary.Name && v.countsInElection(replica) {
 			secondaries = append(secondaries, replica)
 		}
 	}
 
 	return secondaries
+}
+
+// canSwitchOverTo reports whether a running primary may switch over to the target.
+func (v *view) canSwitchOverTo(target *ag.Replica) bool {
+	return v.whyNoSwitchoverTo(target).isNone()
 }
 
 // whyNoSwitchoverTo returns why a running primary may not switch over to the target, or a zero refusal. The target
@@ -362,15 +367,15 @@ func (v *view) whyNoSwitchoverTo(target *ag.Replica) refusal {
 		return newRefusal("R12", "it is not in the spec")
 	}
 
-	if refused := v.whyNotCounted(target); !refused.isNone() {
+	if refused := v.whyNotCounted(target); refused.applies() {
 		return refused
 	}
 
-	if refused := v.whyCannotWinOnRequest(target); !refused.isNone() {
+	if refused := v.whyCannotWinOnRequest(target); refused.applies() {
 		return refused
 	}
 
-	if refused := v.whyPrimaryIsDisputed(); !refused.isNone() {
+	if refused := v.whyPrimaryIsDisputed(); refused.applies() {
 		return refused
 	}
 
@@ -391,6 +396,11 @@ func hasDatabases(replica *ag.Replica) bool {
 	}
 
 	return len(replica.Local.Databases) > 0
+}
+
+// isReportedSynchronized reports whether the holder of the Lease reports the replica as synchronized.
+func (v *view) isReportedSynchronized(replica *ag.Replica) bool {
+	return v.whyNotSynchronized(replica).isNone()
 }
 
 // whyNotSynchronized returns why the holder of the Lease does not report the replica as synchronized, or a zero

@@ -9,6 +9,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
+// canBeForced reports whether the replica can be the target of a forced failover.
+func (v *view) canBeForced(replica *ag.Replica) bool {
+	return v.whyCannotForce(replica).isNone()
+}
+
 // whyCannotForce returns why the target cannot be promoted even with data loss, or no refusal.
 func (v *view) whyCannotForce(target *ag.Replica) refusal {
 	switch {
@@ -18,7 +23,7 @@ func (v *view) whyCannotForce(target *ag.Replica) refusal {
 		return newRefusal("R12", "it is %s", modeText(target.Mode))
 	case !isReachable(target):
 		return newRefusal("R12", "%s", unreachableText(target))
-	case !v.whyNotThisReplica(target).isNone():
+	case !v.isThisReplica(target):
 		return v.whyNotThisReplica(target)
 	case target.Fenced:
 		return newRefusal("R12", "it is fenced")
@@ -57,9 +62,8 @@ func isInGroup(replica *ag.Replica, database string) bool {
 // startForced grants the Lease to the target of a forced failover. A person's request or the policy has accepted the
 // data loss. There is no election, but the promotion still waits until the old primary is fenced.
 //
-// Only the instance manager of the target must be sealed (stop confirming the old primary). It always returns true, so
-// that only the upkeep rules still run in this pass.
-func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *ag.Request) bool {
+// Only the instance manager of the target must be sealed (stop confirming the old primary).
+func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *ag.Request) verdict {
 	const onlyOwnSeal = true
 
 	grant := grantOptions{to: target}
@@ -77,7 +81,7 @@ func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *
 	d.addAction(ag.Swap{
 		Next:   next,
 		Why:    "force " + target.Name + ": " + cause,
-		Result: v.runningResult(next.Operation),
+		Result: runningResult(next.Operation),
 	})
 	d.addEvent(ag.EventWarning, ag.EventGranted, "Forcing %s to primary; what it lacks is lost: %s", target.Name, cause)
 
@@ -88,14 +92,12 @@ func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *
 
 	d.checkAgainSoon("the fence")
 
-	return true
+	return claimPass
 }
 
 // finishForced forces the target of an interrupted forced failover again, after that target has won an election.
 // A plain FAILOVER would lose the same commits, but would neither suspend the other copies nor record the loss.
-//
-// A true result ends the pass, except for upkeep.
-func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) bool {
+func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) verdict {
 	cause := "the forced failover to " + target.Name + " was interrupted"
 
 	// This request has led to an election, so it does not allow data loss and cannot finish a forced failover.
@@ -104,11 +106,11 @@ func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) b
 			"%s, and cannot be finished without data loss%s", cause, v.forceAdvice(target.Name))
 	}
 
-	if refused := v.whyCannotForce(target); !refused.isNone() {
+	if refused := v.whyCannotForce(target); refused.applies() {
 		d.addBlock(ag.ReasonNoSafeCandidate, refused.rule, target.Name,
 			"%s, and cannot be finished: %s", cause, refused.why)
 
-		return true
+		return claimPass
 	}
 
 	return v.startForced(d, target, cause, nil)
@@ -116,12 +118,12 @@ func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) b
 
 // continueForcedFencing takes the next step in the fencing phase of a forced failover. It promotes the target once no
 // earlier holder of the Lease can write. Unlike a normal failover, it holds no election and does not wait for the
-// secondaries to leave the old primary. A true result ends the pass, except for upkeep.
-func (v *view) continueForcedFencing(d *draft, op *ag.Operation) bool {
+// secondaries to leave the old primary.
+func (v *view) continueForcedFencing(d *draft, op *ag.Operation) verdict {
 	const onlyOwnSeal = true
 
 	target := v.snapshot.Find(op.Target)
-	if refused := v.whyCannotForce(target); !refused.isNone() || !isCertainlyRun(target, v.authority.Holder) {
+	if refused := v.whyCannotForce(target); refused.applies() || !isCertainlyRun(target, v.authority.Holder) {
 		if v.isOverdue(op) {
 			return v.cancelForced(d, op, target, cmp.Or(refused.why, "the target restarted"))
 		}
@@ -129,20 +131,20 @@ func (v *view) continueForcedFencing(d *draft, op *ag.Operation) bool {
 		d.reportFinding(op.Target, ag.SymptomNone, "%s", cmp.Or(refused.why, "it restarted"))
 		d.checkAgainSoon("%s to be ready", op.Target)
 
-		return true
+		return claimPass
 	}
 
 	if v.recordEarlyForce(d, op, target) {
-		return true
+		return claimPass
 	}
 
 	fences := v.fencesOfOldHolders()
 	if v.takeOldPrimaryOffline(d, fences, target.Name) || v.cancelUnneededForce(d, op) {
-		return true
+		return claimPass
 	}
 
 	if v.awaitFence(d, fences) {
-		return true
+		return claimPass
 	}
 
 	return v.sendPromotion(d, op, target, onlyOwnSeal, fences)
@@ -152,7 +154,7 @@ func (v *view) continueForcedFencing(d *draft, op *ag.Operation) bool {
 // the operator accepts data loss by itself. The group must have been blocked, with no commit possible, for
 // forceFailoverGracePeriodSeconds (policy.ForceAfter).
 func (v *view) forceByPolicy(d *draft) bool {
-	if !v.policy.AllowDataLoss || v.input.Memory.BlockedSince.IsZero() {
+	if !v.policy.AllowDataLoss || v.previousMemory.BlockedSince.IsZero() {
 		return false
 	}
 
@@ -193,7 +195,9 @@ func (v *view) forceByPolicy(d *draft) bool {
 	cause := "allowDataLoss: no replica could be promoted without data loss for " +
 		humanize.Duration(v.policy.ForceAfter)
 
-	return v.startForced(d, target, cause, nil)
+	v.startForced(d, target, cause, nil)
+
+	return true
 }
 
 // chooseReplicaToForce returns the replica that loses least if it is forced, or nil. It passes over a replica whose
@@ -203,7 +207,7 @@ func (v *view) chooseReplicaToForce(d *draft) *ag.Replica {
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if v.policyOf(replica.Name) == nil || !v.whyCannotForce(replica).isNone() {
+		if v.policyOf(replica.Name) == nil || !v.canBeForced(replica) {
 			continue
 		}
 
@@ -245,9 +249,9 @@ func (v *view) isAsynchronousOrOnOwnVolume(replica *ag.Replica) bool {
 // of allowDataLoss counts from it. It can be later than the moment at which the group was found blocked: a promotion
 // may have taken effect unseen after that, and its target may have died since.
 func (v *view) lastPossibleCommit(d *draft) time.Time {
-	memory := &d.result.Memory
+	memory := &d.nextMemory
 	op := v.authority.Operation
-	latest := laterOf(v.input.Memory.BlockedSince, v.failsafeValidUntil())
+	latest := laterOf(v.previousMemory.BlockedSince, v.failsafeValidUntil())
 
 	// HeadlessSince is since when the group is known to have had no primary, or zero.
 	switch {
@@ -264,7 +268,7 @@ func (v *view) lastPossibleCommit(d *draft) time.Time {
 	}
 
 	// An unreachable holder may have written for one failover wait after its last renewal.
-	lastRenewal := v.now.Add(-v.timeSince(v.watch.RenewalSeenAt))
+	lastRenewal := v.now.Add(-v.timeSince(v.watchSoFar.RenewalSeenAt))
 
 	failure := memory.PrimaryFailure
 	if failure != nil && failure.RenewalStamp == v.authority.RenewalStamp && failure.Since.Before(lastRenewal) {

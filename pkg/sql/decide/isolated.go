@@ -26,33 +26,31 @@ const (
 // ruleIsolated replaces a primary that holds the Lease but cannot commit, because it is cut off from a majority of the
 // replicas, while those can reach each other. This is an ordinary failover in which the primary is no candidate. It is
 // taken offline or, if the operator cannot reach it either, fenced by the failover wait.
-//
-// It reports whether it has taken the step of this pass. External means clusterType EXTERNAL, as opposed to NONE.
-func ruleIsolated(v *view, d *draft) bool {
+func ruleIsolated(v *view, d *draft) verdict {
 	primary := v.leaseHolder()
 
 	mayFailOver := v.policy.IsClusterTypeExternal && v.policy.AutoFailover
 	if primary == nil || !mayFailOver || !v.holderIsIsolated(primary) {
-		return false
+		return tryNextRule
 	}
 
 	elected := v.holdElection(electionOptions{assumeLost: []string{primary.Name}})
 
 	gracePeriod, reachMajority := v.successorsReachMajority(primary, elected.counted)
 	if !reachMajority {
-		return false
+		return tryNextRule
 	}
 
 	// The first pass that sees the isolation starts the grace period, and each later one carries that time forward.
-	isolatedSince := cmp.Or(v.watch.IsolatedSince, v.input.Clock.Ended)
-	d.result.Watch.IsolatedSince = isolatedSince
+	isolatedSince := cmp.Or(v.watchSoFar.IsolatedSince, v.input.Clock.Ended)
+	d.nextWatch.IsolatedSince = isolatedSince
 
 	if remaining := gracePeriod - v.timeSince(isolatedSince); remaining > 0 {
 		d.checkAgainIn(remaining, "a failover away from %s, which is cut off from its secondaries", primary.Name)
-		return false
+		return tryNextRule
 	}
 
-	if last := v.input.Memory.IsolatedAt; !last.IsZero() && timeBetween(last, v.now) < isolationPause {
+	if last := v.previousMemory.IsolatedAt; !last.IsZero() && timeBetween(last, v.now) < isolationPause {
 		pauseEnds := humanize.RFC3339(last.Add(isolationPause))
 
 		return v.explainNoFailover(d, primary,
@@ -65,7 +63,7 @@ func ruleIsolated(v *view, d *draft) bool {
 	if elected.winner != "" {
 		const forMissedRenewals = false // The primary still renews the Lease, which must not cancel the grant.
 
-		d.result.Memory.IsolatedAt = v.now
+		d.nextMemory.IsolatedAt = v.now
 
 		return v.nominateWinner(d, elected, ag.OperationFailover, cause, nil, forMissedRenewals)
 	}
@@ -74,7 +72,7 @@ func ruleIsolated(v *view, d *draft) bool {
 	// itself can then prove that another replica has them all. A switchover repeats that comparison when the primary is
 	// offline (R20).
 	if target := v.secondaryEqualToPrimary(primary); target != nil {
-		d.result.Memory.IsolatedAt = v.now
+		d.nextMemory.IsolatedAt = v.now
 		return v.startSwitchover(d, ag.OperationHandover, target.Name, cause, v.policy.MaxSwitchoverDelay, nil)
 	}
 
@@ -89,7 +87,7 @@ func (v *view) secondaryEqualToPrimary(primary *ag.Replica) *ag.Replica {
 	}
 
 	for _, secondary := range v.countedSecondaries(primary) {
-		mayTakeOver := v.whyCannotWinAutomatically(secondary).isNone() && v.whyPrimaryIsDisputed().isNone()
+		mayTakeOver := v.canWinAutomatically(secondary) && !v.isPrimaryDisputed()
 		if mayTakeOver &&
 			notFailoverReadyDatabase(secondary) == "" &&
 			v.whyTargetIsIncomplete(secondary, primary) == "" {
@@ -100,14 +98,13 @@ func (v *view) secondaryEqualToPrimary(primary *ag.Replica) *ag.Replica {
 	return nil
 }
 
-// explainNoFailover adds a block that tells people why an isolated primary is not replaced. It returns false, which
-// leaves the pass to the later rules.
-func (v *view) explainNoFailover(d *draft, primary *ag.Replica, why string) bool {
+// explainNoFailover adds a block that tells people why an isolated primary is not replaced.
+func (v *view) explainNoFailover(d *draft, primary *ag.Replica, why string) verdict {
 	d.addBlock(ag.ReasonCommitsWait, "", primary.Name,
 		commitsBlockedPrefix+"it is cut off from its secondaries, and %s %s. %s",
 		advice.NotReplaced, why, checkNetworkAdvice(v.policy))
 
-	return false
+	return tryNextRule
 }
 
 // holderIsIsolated reports whether the holder of the Lease is cut off from a majority of the voters.
@@ -130,7 +127,7 @@ func (v *view) holderIsIsolated(holder *ag.Replica) bool {
 	if v.holderState() == holderUnreachable {
 		// The operator cannot ask the holder, so the other instance managers must report the cut. Counted is 1 while
 		// the holder's last renewal of the Lease is recent, and grows when it stops renewing.
-		stillRenews := v.watch.Reads.Counted == 1
+		stillRenews := v.watchSoFar.Reads.Counted == 1
 
 		// Only the expiry of SQL Server's write lease can stop an unreachable primary. And the cut blocks commits only
 		// if they wait for a secondary (K > 0).

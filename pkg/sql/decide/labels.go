@@ -4,9 +4,7 @@ import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
 // ruleLabels sets the role labels of the pods, by which the Services find them. The old primary loses its label before
 // the new primary gets it, so that the write Service never routes to two pods.
-//
-// It is an upkeep rule, which never ends the pass, so it returns false.
-func ruleLabels(v *view, d *draft) bool {
+func ruleLabels(v *view, d *draft) {
 	primaryName := v.primaryToLabel()
 	primary := v.snapshot.Find(primaryName)
 	lacksLabel := primary != nil && primary.Pod.Exists && primary.Pod.RoleLabel != ag.RolePrimary
@@ -29,13 +27,11 @@ func ruleLabels(v *view, d *draft) bool {
 
 	// After a manual failover there is no operation that asks for the next pass while the databases come ONLINE.
 	if confirmed := v.confirmedPrimary(); confirmed != nil && primaryName == "" {
-		changedRecently := timeBetween(v.input.Memory.LastRoleChangeAt, v.now) < recoverySlackSeconds*second
+		changedRecently := timeBetween(v.previousMemory.LastRoleChangeAt, v.now) < recoverySlackSeconds*second
 		if v.authority.Operation == nil && changedRecently {
 			d.checkAgainSoon("the databases of %s to come ONLINE", confirmed.Name)
 		}
 	}
-
-	return false
 }
 
 // primaryToLabel returns the replica that may have the primary's label, or "". It must be PRIMARY, hold the Lease and
@@ -70,7 +66,7 @@ func (v *view) labelNonPrimary(d *draft, replica *ag.Replica) {
 	want := replica.Pod.RoleLabel
 
 	switch {
-	case isBeingRemoved, v.input.Memory.MayHaveOldVolume(replica.Name):
+	case isBeingRemoved, v.previousMemory.MayHaveOldVolume(replica.Name):
 		want = ag.RoleUnknown // A replica that leaves the group, or returns on an old volume, gets no readers.
 	case isReachable(replica) && replica.Local.Role == ag.RoleSecondary && !mayBeHolder:
 		want = ag.RoleSecondary

@@ -103,15 +103,15 @@ func (v *view) isMarkedSynchronized(replica *ag.Replica) bool {
 // handleManualPrimaries takes the next step if one of the primaries without the Lease was promoted manually. It first
 // records the promotion, and in a later pass lets the holder yield to that replica if this is safe.
 //
-// claimed is true if only upkeep may follow in this pass. handled is false if ruleTwoPrimaries must decide by itself,
-// because no replica was promoted manually, or because the holder is known not to be PRIMARY.
-func (v *view) handleManualPrimaries(d *draft, withoutLease []*ag.Replica) (claimed, handled bool) {
+// handled is false if ruleTwoPrimaries must decide by itself, because no replica was promoted manually, or because the
+// holder is known not to be PRIMARY.
+func (v *view) handleManualPrimaries(d *draft, withoutLease []*ag.Replica) (result verdict, handled bool) {
 	index := slices.IndexFunc(withoutLease, func(replica *ag.Replica) bool {
 		_, isRecorded := v.recordedManualPromotion(replica.Name)
 		return isRecorded || v.hasUnrecordedPromotion(replica)
 	})
 	if index < 0 {
-		return false, false
+		return tryNextRule, false
 	}
 
 	promoted := withoutLease[index]
@@ -120,19 +120,19 @@ func (v *view) handleManualPrimaries(d *draft, withoutLease []*ag.Replica) (clai
 			"%d replicas report PRIMARY without the Lease, one of them in a later promotion: "+
 				"take the wrong one offline manually", len(withoutLease))
 
-		return true, true
+		return claimPass, true
 	}
 
 	if v.holderIsNotPrimary(v.holderState()) {
-		return false, false
+		return tryNextRule, false
 	}
 
 	return v.handleManualPrimaryBesideHolder(d, promoted), true
 }
 
 // handleManualPrimaryBesideHolder takes the next step for a manually promoted PRIMARY while the holder may be PRIMARY
-// too, or an operation is in progress. A true result ends the pass, except for upkeep.
-func (v *view) handleManualPrimaryBesideHolder(d *draft, promoted *ag.Replica) bool {
+// too, or an operation is in progress.
+func (v *view) handleManualPrimaryBesideHolder(d *draft, promoted *ag.Replica) verdict {
 	holderName := v.authority.Holder.Replica
 
 	if _, isRecorded := v.recordedManualPromotion(promoted.Name); !isRecorded {
@@ -140,7 +140,7 @@ func (v *view) handleManualPrimaryBesideHolder(d *draft, promoted *ag.Replica) b
 		d.addEvent(ag.EventWarning, ag.ReasonTwoPrimaries, "%s was promoted manually; %s still holds the Lease",
 			promoted.Name, holderName)
 
-		return true
+		return claimPass
 	}
 
 	if op := v.authority.Operation; op != nil {
@@ -156,18 +156,18 @@ func (v *view) handleManualPrimaryBesideHolder(d *draft, promoted *ag.Replica) b
 			})
 			d.checkAgainSoon("%s to be offline", promoted.Name)
 
-			return true
+			return claimPass
 		case ag.PhasePromoting, ag.PhasePublishing, ag.PhaseCreating:
 		}
 
-		return false // In the other phases, the operation continues.
+		return tryNextRule // In the other phases, the operation continues.
 	}
 
 	if v.holderState() != holderWriting {
 		d.addBlock(ag.ReasonPrimaryNotFollowed, "R9", promoted.Name,
 			"it was promoted manually while %s holds the Lease: %s", holderName, unreachableText(v.leaseHolder()))
 
-		return false
+		return tryNextRule
 	}
 
 	return v.yieldToManualPrimary(d, promoted)
@@ -321,10 +321,10 @@ func (v *view) remainingWaitForManualFailover(state primaryState, since time.Tim
 
 // settleManualPromotion handles a replica that a person promoted with T-SQL and that is no longer PRIMARY, while the
 // holder of the Lease still is. If it is safe, the holder is taken offline all the same. Its secondaries have followed
-// the promoted replica, and the commits of that replica must be kept. A true result ends the pass, except for upkeep.
-func (v *view) settleManualPromotion(d *draft) bool {
+// the promoted replica, and the commits of that replica must be kept.
+func (v *view) settleManualPromotion(d *draft) verdict {
 	if v.authority.Operation != nil || v.holderState() != holderWriting {
-		return false
+		return tryNextRule
 	}
 
 	holderName := v.authority.Holder.Replica
@@ -334,7 +334,7 @@ func (v *view) settleManualPromotion(d *draft) bool {
 			"was primary for a while after a manual promotion: its configuration is of a later promotion than that of "+
 				holderName)
 
-		return true
+		return claimPass
 	}
 
 	for _, entry := range v.authority.ManualPromotions {
@@ -359,7 +359,7 @@ func (v *view) settleManualPromotion(d *draft) bool {
 		}
 	}
 
-	return false
+	return tryNextRule
 }
 
 // mayBeAheadOfHolder reports whether a manually promoted replica still has the configuration of that promotion, and so
@@ -376,7 +376,7 @@ func (v *view) chooseHistoryAdvice(first, other string) string {
 
 	if isReachable(firstReplica) {
 		refused := v.whyCannotForce(firstReplica)
-		if !refused.isNone() && v.whyCannotForce(otherReplica).isNone() {
+		if refused.applies() && v.canBeForced(otherReplica) {
 			return fmt.Sprintf("%s cannot be promoted now (%s); to keep %s, and lose the commits that only %s has: %s",
 				first, refused.why, other, first, v.commands().ForceFailover(other))
 		}
@@ -417,19 +417,17 @@ func (v *view) isContested(replica *ag.Replica) bool {
 // it is safe, the holder is taken offline, and a later pass gives the Lease to the promoted replica. If the holder has
 // continued without that replica, the replica is taken offline instead. Neither becomes stale. In any other case it
 // reports a block and waits.
-//
-// It always returns true, so that only the upkeep rules still run in this pass.
-func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) bool {
+func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) verdict {
 	holder := v.leaseHolder()
 	entry, _ := v.recordedManualPromotion(promoted.Name)
 
 	why := v.whyHolderDoesNotYield(promoted, entry)
 	if why == "" {
-		v.demotePrimary(d, holder, promoted.Name+" was promoted manually, and its secondaries follow it")
+		demotePrimary(d, holder, promoted.Name+" was promoted manually, and its secondaries follow it")
 		d.addEvent(ag.EventWarning, ag.EventDemoted, "%s was promoted manually and is followed: %s is taken offline",
 			promoted.Name, holder.Name)
 
-		return true
+		return claimPass
 	}
 
 	// entry.Before is the last sequence number at which the promoted replica was known to be synchronized. A higher
@@ -446,21 +444,21 @@ func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) bool {
 		})
 		d.checkAgainSoon("%s to be offline", promoted.Name)
 
-		return true
+		return claimPass
 	}
 
 	d.addBlock(ag.ReasonTwoPrimaries, "R13", promoted.Name,
 		"it was promoted manually beside %s, which holds the Lease, and is not followed: %s", holder.Name, why)
 	d.checkAgainSoon("the secondaries to follow one of them")
 
-	return true
+	return claimPass
 }
 
 // whyHolderDoesNotYield returns why the holder of the Lease must stay PRIMARY and not give way to a manually promoted
 // replica, or "". The holder may give way if two things hold (R13). It has acknowledged no commit that the promoted
 // replica lacks. And so many secondaries follow the promoted replica that the holder can no longer commit.
 func (v *view) whyHolderDoesNotYield(promoted *ag.Replica, entry ag.ManualPromotion) string {
-	if refused := v.whyNotCounted(promoted); !refused.isNone() {
+	if refused := v.whyNotCounted(promoted); refused.applies() {
 		return refused.why
 	}
 
@@ -481,7 +479,7 @@ func (v *view) whyHolderDoesNotYield(promoted *ag.Replica, entry ag.ManualPromot
 	followers := 0
 
 	for _, name := range withoutName(v.authority.CommitRule.Names(), holder.Name) {
-		if replica := v.snapshot.Find(name); isReachable(replica) && v.followsManualPrimary(replica, promoted, holder) {
+		if replica := v.snapshot.Find(name); isReachable(replica) && followsManualPrimary(replica, promoted, holder) {
 			followers++
 		}
 	}
@@ -503,12 +501,17 @@ func keptConfigurationSince(oldPrimary *ag.Replica, entry ag.ManualPromotion) bo
 // followsManualPrimary reports whether the promoted replica's configuration is newer than the holder's, and the replica
 // has that configuration or a later one. Promotion counts are compared if they tell the two primaries apart, and
 // otherwise whole sequence numbers.
-func (v *view) followsManualPrimary(replica, promoted, holder *ag.Replica) bool {
+func followsManualPrimary(replica, promoted, holder *ag.Replica) bool {
 	if promotionCount(promoted.Local.Sequence) > promotionCount(holder.Local.Sequence) {
 		return promotionCount(replica.Local.Sequence) >= promotionCount(promoted.Local.Sequence)
 	}
 
 	return promoted.Local.Sequence > holder.Local.Sequence && replica.Local.Sequence >= promoted.Local.Sequence
+}
+
+// isPrimaryDisputed reports whether a recorded manual promotion forbids every election.
+func (v *view) isPrimaryDisputed() bool {
+	return v.whyPrimaryIsDisputed().applies()
 }
 
 // whyPrimaryIsDisputed returns why a recorded manual promotion forbids every election, or no refusal. It does so until
@@ -527,7 +530,7 @@ func (v *view) whyPrimaryIsDisputed() refusal {
 			continue
 		}
 
-		if refused := v.whyDisputedWithLastPrimary(promoted, entry); !refused.isNone() {
+		if refused := v.whyDisputedWithLastPrimary(promoted, entry); refused.applies() {
 			return refused
 		}
 	}
@@ -538,7 +541,7 @@ func (v *view) whyPrimaryIsDisputed() refusal {
 // whyDisputedWithLastPrimary returns why a manually promoted replica is not proven to have everything that the last
 // primary has acknowledged, or no refusal. Each case that returns no refusal is one such proof.
 func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualPromotion) refusal {
-	if refused := v.whyNotOnOwnVolume(promoted); !refused.isNone() {
+	if refused := v.whyNotOnOwnVolume(promoted); refused.applies() {
 		return newRefusal("R12", "%s was promoted manually, and what it has acknowledged may be on it alone: %s",
 			entry.Replica, refused.why)
 	}
@@ -558,8 +561,8 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 
 	// If the numbers do not show the manual promotion (entry.Unordered), an election could choose the last primary and
 	// discard the promoted replica's commits.
-	lastMayWinElection := v.whyNotCounted(last).isNone() && last.Local.Sequence >= promoted.Local.Sequence
-	if lastMayWinElection && entry.OrderIsUnknown && !v.lastPrimaryHasFollowed(last, promoted, entry) {
+	lastMayWinElection := v.countsInElection(last) && last.Local.Sequence >= promoted.Local.Sequence
+	if lastMayWinElection && entry.OrderIsUnknown && !lastPrimaryHasFollowed(last, promoted, entry) {
 		return v.refuseUntilChosen(entry.Replica, lastName,
 			"%s was promoted manually beside %s, and their sequence numbers (%d and %d) do not tell which "+
 				"is the later one",
@@ -571,14 +574,14 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 	}
 
 	// The remaining proofs need the last primary's own data.
-	if refused := v.whyNotOnOwnVolume(last); !refused.isNone() {
+	if refused := v.whyNotOnOwnVolume(last); refused.applies() {
 		return newRefusal("R12",
 			"%s was promoted manually beside %s, which must respond first, "+
 				"because it may have continued to write: %s",
 			entry.Replica, lastName, refused.why)
 	}
 
-	if v.lastPrimaryHasFollowed(last, promoted, entry) || keptConfigurationSince(last, entry) {
+	if lastPrimaryHasFollowed(last, promoted, entry) || keptConfigurationSince(last, entry) {
 		return refusal{}
 	}
 
@@ -626,7 +629,7 @@ func (v *view) acknowledgedNothingWithout(promoted *ag.Replica, oldPrimary strin
 	}
 
 	others := withoutName(withoutName(v.authority.CommitRule.Names(), oldPrimary), promoted.Name)
-	if len(others) < required && v.whyNotCounted(promoted).isNone() {
+	if len(others) < required && v.countsInElection(promoted) {
 		return true // The group has too few other replicas.
 	}
 
@@ -675,7 +678,7 @@ func (v *view) missingEvidenceText(promoted *ag.Replica, oldPrimary string) stri
 			continue
 		}
 
-		if refused := v.whyNotOnOwnVolume(v.snapshot.Find(name)); !refused.isNone() {
+		if refused := v.whyNotOnOwnVolume(v.snapshot.Find(name)); refused.applies() {
 			text += fmt.Sprintf(", and %s, which might tell, does not count as an answer (%s)", name, refused.why)
 		}
 	}
@@ -685,7 +688,7 @@ func (v *view) missingEvidenceText(promoted *ag.Replica, oldPrimary string) stri
 
 // lastPrimaryHasFollowed reports whether the last primary has become a secondary of the promoted replica. It then has
 // that replica's configuration, and each of its copies is on the recovery fork that began with the manual promotion.
-func (v *view) lastPrimaryHasFollowed(last, promoted *ag.Replica, entry ag.ManualPromotion) bool {
+func lastPrimaryHasFollowed(last, promoted *ag.Replica, entry ag.ManualPromotion) bool {
 	if last.Local.Sequence != promoted.Local.Sequence || len(promoted.Local.Databases) == 0 {
 		return false
 	}

@@ -35,10 +35,8 @@ const storageFailureMarker = "storage"
 
 // rulePrimary starts an automatic failover if the holder of the Lease is dead, is no longer PRIMARY, has been
 // unreachable for too long, or has lost its storage.
-//
-// It returns true to end the pass, and false to let the later rules run.
-func rulePrimary(v *view, d *draft) bool {
-	memory := &d.result.Memory
+func rulePrimary(v *view, d *draft) verdict {
+	memory := &d.nextMemory
 	holder := v.authority.Holder.Replica
 
 	state := v.holderState()
@@ -56,7 +54,7 @@ func rulePrimary(v *view, d *draft) bool {
 
 	cause, isDown := v.causeForFailover(d, state)
 	if !isDown {
-		return false
+		return tryNextRule
 	}
 
 	// With automatic failover off, only the last primary may be promoted again, because that moves nothing. It may
@@ -69,7 +67,7 @@ func rulePrimary(v *view, d *draft) bool {
 			"there is no primary (%s) and automatic failover is off: bring %s back, or promote another replica%s",
 			cause, cmp.Or(holder, "the last primary"), v.promoteOtherCommand())
 
-		return false
+		return tryNextRule
 	}
 
 	// Without SQL Server's write lease, no timer stops an unreachable primary, so waiting proves nothing.
@@ -77,7 +75,7 @@ func rulePrimary(v *view, d *draft) bool {
 		d.addBlock(ag.ReasonWriteLeaseUnusable, "R9", holder,
 			"%s, and the group has no working write lease: only proof of its end lets another be promoted", cause)
 
-		return true
+		return claimPass
 	}
 
 	if remaining := v.crashLoopDelay(memory); remaining > 0 {
@@ -86,16 +84,21 @@ func rulePrimary(v *view, d *draft) bool {
 
 	elected := v.holdElection(electionOptions{onlyLastPrimary: onlyLastPrimary})
 	if elected.winner == "" {
-		v.blockOnElection(d, elected)
+		blockOnElection(d, elected)
 
-		return v.forceByPolicy(d) // This does nothing unless the spec allows data loss.
+		// This does nothing unless the spec allows data loss.
+		if v.forceByPolicy(d) {
+			return claimPass
+		}
+
+		return tryNextRule
 	}
 
 	if remaining := v.remainingWaitForManualFailover(state, memory.NoPrimarySince); remaining > 0 {
 		d.reportFinding(holder, ag.SymptomNone, "%s: a person may be moving the primary", cause)
 		d.checkAgainIn(remaining, "a manual FAILOVER to show")
 
-		return true
+		return claimPass
 	}
 
 	return v.startFailover(d, elected, ag.OperationFailover, cause, nil)
@@ -128,7 +131,7 @@ func (v *view) promoteOtherCommand() string {
 // already set normally stays. It is reset to now if FAILOVER was sent after it, because the target may have been
 // primary meanwhile without being seen.
 func (v *view) noteNoPrimary(d *draft) {
-	memory := &d.result.Memory
+	memory := &d.nextMemory
 	op := v.authority.Operation
 
 	// In phase promoting, the last step is when FAILOVER was sent.
@@ -162,7 +165,7 @@ func (v *view) causeForFailover(d *draft, state primaryState) (cause string, isD
 // neither responded nor renewed the Lease for some time, while the operator could read the Lease. The failed checks,
 // called strikes, are counted in memory.PrimaryFailure.
 func (v *view) trackUnreachablePrimary(d *draft) (cause string, isDown bool) {
-	memory := &d.result.Memory
+	memory := &d.nextMemory
 	holder := v.authority.Holder.Replica
 	evidence := unreachableText(v.leaseHolder())
 
@@ -243,14 +246,14 @@ func (v *view) timeUntilConfirmedDown(failure *ag.Failure) time.Duration {
 
 	// watch.Reads is the series of reads that found the Lease unrenewed. It can begin before the suspicion, even while
 	// another controller was the leader. So a change of the leader does not restart the wait.
-	downFor := max(suspectedFor, v.timeSince(v.watch.Reads.From))
+	downFor := max(suspectedFor, v.timeSince(v.watchSoFar.Reads.From))
 	// Once the primary can no longer write, there is no point in waiting for a longer threshold.
 	remaining := min(v.policy.FailoverThreshold, v.maxWriteTimeAfterRenewal()) - downFor
 
 	switch {
 	case failure.FailedChecks >= minStrikes:
 		return remaining
-	case v.watch.Reads.Counted < minStrikes:
+	case v.watchSoFar.Reads.Counted < minStrikes:
 		// There are too few strikes, and too few reads of the Lease to stand in for them. Wait for another check.
 		return max(remaining, v.strikeInterval())
 	case suspectedFor < second:
@@ -284,9 +287,9 @@ func (v *view) awaitFailsafeHold(d *draft, failure *ag.Failure) bool {
 // awaitMinTimeBetweenFailovers delays a failover that would follow the last role change too soon, but only while the
 // unreachable primary may still be writing. It reports whether the failover must wait.
 func (v *view) awaitMinTimeBetweenFailovers(d *draft) bool {
-	lastChange := d.result.Memory.LastRoleChangeAt
+	lastChange := d.nextMemory.LastRoleChangeAt
 	remaining := v.policy.MinTimeBetweenFailovers - timeBetween(lastChange, v.now)
-	mayStillWrite := v.timeSince(v.watch.RenewalSeenAt) < v.maxWriteTimeAfterRenewal()
+	mayStillWrite := v.timeSince(v.watchSoFar.RenewalSeenAt) < v.maxWriteTimeAfterRenewal()
 
 	if remaining <= 0 || lastChange.IsZero() || !mayStillWrite {
 		return false
@@ -314,7 +317,7 @@ func (v *view) maxWriteTimeAfterRenewal() time.Duration {
 func (v *view) reportFailsafeWrites(d *draft) {
 	// watch.Seen is when the last renewal was first seen. A renewal alone lets the primary extend its write lease for
 	// the time A.
-	renewedRecently := v.timeSince(v.watch.RenewalSeenAt) < v.timing.ProofValidity
+	renewedRecently := v.timeSince(v.watchSoFar.RenewalSeenAt) < v.timing.ProofValidity
 	if v.authority.Operation != nil || renewedRecently {
 		return
 	}
@@ -345,14 +348,14 @@ func (v *view) confirmingManager() string {
 
 // failOverOnLostStorage replaces a primary that responds, but has a database of the group in a state that does not end
 // by itself, such as SUSPECT. As with an unreachable primary, the failure must last. The failover then takes the
-// primary offline first. The result reports whether a failover was started.
-func (v *view) failOverOnLostStorage(d *draft) bool {
+// primary offline first.
+func (v *view) failOverOnLostStorage(d *draft) verdict {
 	primary := v.leaseHolder()
 
 	database := stuckDatabase(primary)
 	if database == "" {
-		d.result.Memory.PrimaryFailure = nil
-		return false
+		d.nextMemory.PrimaryFailure = nil
+		return tryNextRule
 	}
 
 	evidence := fmt.Sprintf("database %s is %s", database, findDatabase(primary.Local.Databases, database).State)
@@ -361,21 +364,21 @@ func (v *view) failOverOnLostStorage(d *draft) bool {
 		evidence, humanize.RFC3339(failure.Since))
 
 	if !v.policy.IsClusterTypeExternal || !v.policy.AutoFailover {
-		return false
+		return tryNextRule
 	}
 
-	remaining := v.timeUntilStorageFailover(primary, failure, d.result.Memory.LastRoleChangeAt)
+	remaining := v.timeUntilStorageFailover(primary, failure, d.nextMemory.LastRoleChangeAt)
 	if remaining > 0 || failure.FailedChecks < minStrikes {
 		nextCheck := max(min(remaining, v.strikeInterval()), second)
 		d.checkAgainIn(nextCheck, "%s to be confirmed down", primary.Name)
 
-		return false
+		return tryNextRule
 	}
 
 	elected := v.holdElection(electionOptions{assumeLost: []string{primary.Name}, primaryIsLive: true})
-	if elected.winner == "" || !v.hasHealthyCopy(v.snapshot.Find(elected.winner), database) {
+	if elected.winner == "" || !hasHealthyCopy(v.snapshot.Find(elected.winner), database) {
 		d.reportFinding(primary.Name, ag.SymptomNone, "no other replica can take over without data loss")
-		return false
+		return tryNextRule
 	}
 
 	return v.startFailover(d, elected, ag.OperationFailover, primary.Name+": "+evidence, nil)
@@ -386,7 +389,7 @@ func (v *view) failOverOnLostStorage(d *draft) bool {
 func (v *view) countStorageStrike(d *draft, primary *ag.Replica, evidence string) *ag.Failure {
 	// PrimaryFailure also serves for an unreachable primary. The marker in Renewals tells the two kinds apart.
 	failure := ag.Failure{Since: v.now, LastFailedCheckAt: v.now, RenewalStamp: storageFailureMarker}
-	if previous := d.result.Memory.PrimaryFailure; previous != nil && previous.RenewalStamp == storageFailureMarker {
+	if previous := d.nextMemory.PrimaryFailure; previous != nil && previous.RenewalStamp == storageFailureMarker {
 		failure = *previous
 	} else {
 		d.addEvent(ag.EventWarning, ag.EventSuspected, "%s: %s", primary.Name, evidence)
@@ -399,7 +402,7 @@ func (v *view) countStorageStrike(d *draft, primary *ag.Replica, evidence string
 	}
 
 	failure.Evidence = evidence
-	d.result.Memory.PrimaryFailure = &failure
+	d.nextMemory.PrimaryFailure = &failure
 
 	return &failure
 }
@@ -447,7 +450,7 @@ func stuckDatabase(primary *ag.Replica) string {
 }
 
 // hasHealthyCopy reports whether the replica has a copy of the database, and none of its copies is in a bad state.
-func (v *view) hasHealthyCopy(replica *ag.Replica, database string) bool {
+func hasHealthyCopy(replica *ag.Replica, database string) bool {
 	if replica == nil || failedDatabase(replica) != "" {
 		return false
 	}

@@ -10,9 +10,9 @@ import (
 
 // ruleRecover repairs the replicas that do not follow the primary. Package repair plans the steps, and this rule adds
 // that plan to the decision.
-func ruleRecover(v *view, d *draft) bool {
+func ruleRecover(v *view, d *draft) verdict {
 	plan := repair.Next(v.groupForRepair(d))
-	d.result.Memory.Recoveries = plan.Recoveries
+	d.nextMemory.Recoveries = plan.Recoveries
 
 	for _, action := range plan.Actions {
 		d.addAction(action)
@@ -32,7 +32,7 @@ func ruleRecover(v *view, d *draft) bool {
 		d.checkAgainIn(wait.Left, "%s", wait.For)
 	}
 
-	return false // It is the last rule, so it need not claim the pass.
+	return tryNextRule // It is the last rule, so it need not claim the pass.
 }
 
 // groupForRepair returns the group as package repair sees it. That package does not read the Lease record, so what
@@ -42,7 +42,7 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 		Now:        v.now,
 		Clock:      v.input.Clock,
 		Policy:     v.policy,
-		Memory:     v.input.Memory,
+		Memory:     v.previousMemory,
 		Epoch:      v.authority.Epoch,
 		Seedings:   v.seedingProgress(),
 		Recovering: v.recoveryProgress(),
@@ -79,7 +79,7 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 func (v *view) assessForRepair(replica *repair.Replica, observed, primary *ag.Replica) {
 	replica.Foreign = v.whyNotThisReplica(replica.Replica).why
 	replica.Stale = slices.Contains(v.authority.StaleReplicas, replica.Name)
-	replica.Synchronized = v.whyNotSynchronized(replica.Replica).isNone()
+	replica.Synchronized = v.isReportedSynchronized(replica.Replica)
 
 	// These fields protect data, so they consider all databases.
 	replica.Contested = v.isContested(observed)
@@ -92,22 +92,19 @@ func (v *view) assessForRepair(replica *repair.Replica, observed, primary *ag.Re
 		whyNeeded = "it keeps its copies until all databases of the primary are ONLINE: " + notOnlineText(primary)
 	}
 
-	replica.Needed = cmp.Or(whyNeeded, v.input.Memory.Certificates.WhyUnfit(observed))
+	replica.Needed = cmp.Or(whyNeeded, v.previousMemory.Certificates.WhyUnfit(observed))
 }
 
 func (v *view) seedingProgress() []ag.SeedingSighting {
-	return repair.TrackSeedings(v.snapshot, v.watch, v.input.Clock)
+	return repair.TrackSeedings(v.snapshot, v.watchSoFar, v.input.Clock)
 }
 
 func (v *view) recoveryProgress() []ag.RecoverySighting {
-	return repair.TrackRecoveries(v.snapshot, v.watch, v.input.Clock)
+	return repair.TrackRecoveries(v.snapshot, v.watchSoFar, v.input.Clock)
 }
 
-// ruleSeeding remembers, in this process only, how far each seeding and each recovery of databases has progressed. It
-// always returns false, because it never ends the pass.
-func ruleSeeding(v *view, d *draft) bool {
-	d.result.Watch.Seedings = v.seedingProgress()
-	d.result.Watch.Recoveries = v.recoveryProgress()
-
-	return false
+// ruleSeeding remembers, in this process only, how far each seeding and each recovery of databases has progressed.
+func ruleSeeding(v *view, d *draft) {
+	d.nextWatch.Seedings = v.seedingProgress()
+	d.nextWatch.Recoveries = v.recoveryProgress()
 }

@@ -38,22 +38,22 @@ const (
 
 // ruleSelfPromotion takes the primary offline and promotes it again (a self-promotion) if its commits are blocked. They
 // are blocked if a change of the configuration has no quorum, or if the secondaries do not follow. The primary
-// acknowledges nothing then, so nothing is lost. The result reports whether a self-promotion was started.
+// acknowledges nothing then, so nothing is lost.
 //
 // A self-promotion helps in two cases. With two replicas and no required secondary (k = 0), it needs no other replica
 // (FG 11 no. 34). And if a majority responds but does not follow, the primary may have learned of a later promotion, so
 // that it needs a newer one of its own. In other cases the rule only reports the block, with the command that ends it.
-func ruleSelfPromotion(v *view, d *draft) bool {
+func ruleSelfPromotion(v *view, d *draft) verdict {
 	primary := v.confirmedPrimary()
 	if primary == nil || !v.policy.IsClusterTypeExternal {
-		return false
+		return tryNextRule
 	}
 
 	rolesAreUnsettled := v.authority.Operation != nil ||
 		len(v.authority.UnfencedGrants) > 0 ||
 		v.manualPromotionIsOpen()
 	if rolesAreUnsettled {
-		return false
+		return tryNextRule
 	}
 
 	cause, whyItHelps := v.causeForSelfPromotion(primary)
@@ -66,16 +66,16 @@ func ruleSelfPromotion(v *view, d *draft) bool {
 			))
 		}
 
-		return false
+		return tryNextRule
 	}
 
 	if whyItHelps == "" || !v.policy.AutoFailover {
 		v.reportBlockedCommits(d, primary, cause)
-		return false
+		return tryNextRule
 	}
 
 	if v.holdBackSelfPromotion(d, primary, cause) {
-		return false
+		return tryNextRule
 	}
 
 	return v.startSelfPromotion(d, primary, ag.OperationSwitchover, cause+": "+whyItHelps, nil)
@@ -87,7 +87,7 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 	// This text is empty unless a majority of the replicas responds and yet does not follow the primary.
 	unfollowingMajority := v.unfollowingMajorityText(primary)
 
-	if v.configurationCommitIsStuck(primary) {
+	if configurationCommitIsStuck(primary) {
 		cause = fmt.Sprintf("a configuration change has waited for quorum for more than %s",
 			humanize.Duration(configurationCommitTimeout))
 
@@ -128,7 +128,7 @@ func (v *view) holdBackSelfPromotion(d *draft, primary *ag.Replica, cause string
 
 	pause := selfPromotionPause << (attempts - 1) // The pause doubles with each attempt.
 
-	remaining := pause - timeBetween(v.input.Memory.LastRoleChangeAt, v.now)
+	remaining := pause - timeBetween(v.previousMemory.LastRoleChangeAt, v.now)
 	if v.anyWasPassedOver(primary) {
 		// A replica does not follow because its configuration looks newer than the primary's. Another promotion is
 		// certain to end that, so it need not wait.
@@ -169,7 +169,7 @@ func timesMoreText(n int) string {
 }
 
 // configurationCommitIsStuck reports whether a change of the group's configuration has waited too long for a quorum.
-func (v *view) configurationCommitIsStuck(primary *ag.Replica) bool {
+func configurationCommitIsStuck(primary *ag.Replica) bool {
 	return primary.Local.CommitPendingFor >= configurationCommitTimeout
 }
 
@@ -177,7 +177,7 @@ func (v *view) configurationCommitIsStuck(primary *ag.Replica) bool {
 // waits for a quorum as it did before.
 func (v *view) waitsAfterSelfPromotion(primary *ag.Replica) bool {
 	justPromotedAgain := v.recentSelfPromotions() > 0 &&
-		timeBetween(v.input.Memory.LastRoleChangeAt, v.now) < 2*configurationCommitTimeout
+		timeBetween(v.previousMemory.LastRoleChangeAt, v.now) < 2*configurationCommitTimeout
 
 	return justPromotedAgain && primary.Local.CommitPendingFor >= selfPromotionTimeout
 }
@@ -186,7 +186,7 @@ func (v *view) waitsAfterSelfPromotion(primary *ag.Replica) bool {
 // person's forced failover to the current primary is accepted then. So this function must cover every case in which
 // [view.reportBlockedCommits] suggests that command.
 func (v *view) acknowledgesNothing(primary *ag.Replica) bool {
-	if v.configurationCommitIsStuck(primary) ||
+	if configurationCommitIsStuck(primary) ||
 		v.noSecondaryIsConnected(primary) ||
 		v.commitsStallWithoutCause(primary) {
 		return true
@@ -253,7 +253,7 @@ func (v *view) currentReplicaCannotFollow(replica, primary *ag.Replica) bool {
 // hadRoundOfRepairs reports whether the replica is still being repaired although the first round of steps was tried: a
 // re-seat, and a restart of its endpoint and of the primary's.
 func (v *view) hadRoundOfRepairs(replica *ag.Replica) bool {
-	recovery := v.input.Memory.Recovery(replica.Name)
+	recovery := v.previousMemory.Recovery(replica.Name)
 	return recovery != nil && recovery.Attempts >= repairStepsBeforeSelfPromotion
 }
 
@@ -354,7 +354,7 @@ func (v *view) anyWasPassedOver(primary *ag.Replica) bool {
 // acknowledges no commit, although no system view shows a wait.
 func (v *view) passedOverReplicaDoesNotFollow(primary *ag.Replica) bool {
 	return slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
-		recovery := v.input.Memory.Recovery(replica.Name)
+		recovery := v.previousMemory.Recovery(replica.Name)
 		if recovery == nil || timeBetween(recovery.Since, v.now) < followTimeout {
 			return false
 		}
@@ -397,7 +397,7 @@ func isConnectedToPrimary(replica *ag.Replica) bool {
 // within selfPromotionWindow.
 func (v *view) recentSelfPromotions() int {
 	count := 0
-	for _, change := range v.input.Memory.History {
+	for _, change := range v.previousMemory.History {
 		keptPrimary := change.From == change.To && change.To == v.authority.LastPrimary
 		isRecent := timeBetween(change.CompletedAt, v.now) <= selfPromotionWindow
 
@@ -415,14 +415,14 @@ func (v *view) recentSelfPromotions() int {
 // startSelfPromotion records the operation and takes the primary offline, in order to promote it again. The primary
 // keeps the Lease throughout.
 //
-// It always returns true, which ends the pass for the later rules. request is nil if the operator acts by itself.
+// request is nil if the operator acts by itself.
 func (v *view) startSelfPromotion(
 	d *draft,
 	primary *ag.Replica,
 	kind ag.OperationKind,
 	cause string,
 	request *ag.Request,
-) bool {
+) verdict {
 	name := primary.Name
 
 	next := v.authority.Clone()
@@ -431,23 +431,22 @@ func (v *view) startSelfPromotion(
 	d.addAction(ag.Swap{
 		Next:   next,
 		Why:    fmt.Sprintf("%s is promoted again: %s", name, cause),
-		Result: v.runningResult(next.Operation),
+		Result: runningResult(next.Operation),
 	})
 	d.addEvent(ag.EventNormal, ag.EventRequested, "Promoting the current primary %s again: %s", name, cause)
-	v.demotePrimary(d, primary, "to be promoted again")
+	demotePrimary(d, primary, "to be promoted again")
 
-	return true
+	return claimPass
 }
 
 // isSelfPromotion reports whether the operation's target is the replica that was the primary before it.
 func isSelfPromotion(op *ag.Operation) bool { return op.From != "" && op.From == op.Target }
 
 // completeSelfPromotion sends FAILOVER to a primary that was taken offline in order to be promoted again. Unlike a
-// switchover, it compares no transaction logs, because no other replica was told to become PRIMARY meanwhile. It always
-// returns true, which ends the pass for the later rules.
-func (v *view) completeSelfPromotion(d *draft, op *ag.Operation, primary *ag.Replica) bool {
+// switchover, it compares no transaction logs, because no other replica was told to become PRIMARY meanwhile.
+func (v *view) completeSelfPromotion(d *draft, op *ag.Operation, primary *ag.Replica) verdict {
 	if v.awaitEarlierHolders(d, primary) {
-		return true
+		return claimPass
 	}
 
 	next := v.authority.Clone()
@@ -469,5 +468,5 @@ func (v *view) completeSelfPromotion(d *draft, op *ag.Operation, primary *ag.Rep
 	d.addEvent(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", primary.Name, v.authority.Epoch)
 	d.checkAgainSoon("%s to become PRIMARY", primary.Name)
 
-	return true
+	return claimPass
 }

@@ -14,13 +14,10 @@ const requestFailover = "failover"
 
 // ruleRequest carries out a person's request to change the primary, or refuses it and says why. Depending on the
 // request and on the primary, that is a switchover, a failover or a forced failover.
-//
-// It returns true to end the pass, as when it starts an operation. After a refusal it returns false, so the later rules
-// run.
-func ruleRequest(v *view, d *draft) bool {
+func ruleRequest(v *view, d *draft) verdict {
 	request := v.unansweredFailoverRequest()
 	if request == nil {
-		return false
+		return tryNextRule
 	}
 
 	// The status says Running, but ruleOperation, which comes first, had no operation to continue.
@@ -44,7 +41,7 @@ func ruleRequest(v *view, d *draft) bool {
 
 	if request.AllowDataLoss {
 		if why := v.whyConsentIsOutdated(primary); why != "" {
-			d.result.Memory.Blocks = nil // Otherwise the outdated blocks would refuse the next request too.
+			d.nextMemory.Blocks = nil // Otherwise the outdated blocks would refuse the next request too.
 			return d.answerRequest(request, ResultRefused, ag.ReasonStaleView, "%s. %s", why, checkGroupAdvice(v))
 		}
 
@@ -56,7 +53,7 @@ func ruleRequest(v *view, d *draft) bool {
 	}
 
 	if v.input.FailoverOnly {
-		return false // No switchover begins while another controller may be the leader.
+		return tryNextRule // No switchover begins while another controller may be the leader.
 	}
 
 	return v.startRequestedSwitchover(d, request, primary)
@@ -65,7 +62,7 @@ func ruleRequest(v *view, d *draft) bool {
 // unansweredFailoverRequest returns the failover request that has no final result yet, or nil.
 func (v *view) unansweredFailoverRequest() *ag.Request {
 	request := v.input.Request
-	if request == nil || request.Kind != requestFailover || request.ID == v.input.Memory.HandledRequest {
+	if request == nil || request.Kind != requestFailover || request.ID == v.previousMemory.HandledRequest {
 		return nil
 	}
 
@@ -74,7 +71,7 @@ func (v *view) unansweredFailoverRequest() *ag.Request {
 
 // isMarkedRunning reports whether the status says that an operation was started for the request.
 func (v *view) isMarkedRunning(request *ag.Request) bool {
-	last := v.input.Memory.LastResult
+	last := v.previousMemory.LastResult
 	return last != nil && last.ID == request.ID && last.Result == ResultRunning
 }
 
@@ -101,8 +98,8 @@ func (v *view) whyExpectationIsOutdated(request *ag.Request, primary *ag.Replica
 // But a forced failover to the primary itself is how a person unblocks its commits, or chooses it over a replica that
 // was promoted manually.
 //
-// It reports whether it has started an operation. That needs clusterType EXTERNAL.
-func (v *view) handleRequestForCurrentPrimary(d *draft, request *ag.Request, primary *ag.Replica) bool {
+// Promoting the primary again needs clusterType EXTERNAL.
+func (v *view) handleRequestForCurrentPrimary(d *draft, request *ag.Request, primary *ag.Replica) verdict {
 	wantsNewPromotion := request.AllowDataLoss && (v.acknowledgesNothing(primary) || v.manualPromotionIsOpen())
 	if wantsNewPromotion && v.policy.IsClusterTypeExternal {
 		return v.startSelfPromotion(d, primary, ag.OperationForced, requestCause(request), request)
@@ -119,7 +116,7 @@ func (v *view) pendingForceRequest() *ag.Request {
 	}
 
 	// An unanswered request that already has a result is marked Running, so it has been started.
-	if last := v.input.Memory.LastResult; last != nil && last.ID == request.ID {
+	if last := v.previousMemory.LastResult; last != nil && last.ID == request.ID {
 		return nil
 	}
 
@@ -128,18 +125,16 @@ func (v *view) pendingForceRequest() *ag.Request {
 
 // settleInterruptedRequest answers a request whose operation has ended without a recorded result, because the process
 // that ran it was interrupted. The request has succeeded if its target is the primary now.
-//
-// It always returns false, so that the later rules run.
-func (v *view) settleInterruptedRequest(d *draft, request *ag.Request) bool {
+func (v *view) settleInterruptedRequest(d *draft, request *ag.Request) verdict {
 	primary := v.confirmedPrimary()
-	chosenTarget := v.input.Memory.LastResult.Target // The operator chooses one if the request names none.
+	chosenTarget := v.previousMemory.LastResult.Target // The operator chooses one if the request names none.
 
 	if primary != nil && (primary.Name == request.Target || primary.Name == chosenTarget) {
 		return d.answerRequest(request, ResultDone, "", "%s is primary", primary.Name)
 	}
 
 	if primary == nil && v.holderState() == holderUnreachable {
-		return false // The outcome is not known yet.
+		return tryNextRule // The outcome is not known yet.
 	}
 
 	return d.answerRequest(request, ResultFailed, ag.ReasonNoSafeCandidate, "the switchover to %s was aborted",
@@ -148,9 +143,7 @@ func (v *view) settleInterruptedRequest(d *draft, request *ag.Request) bool {
 
 // startRequestedSwitchover switches over from a running primary to the requested replica, or to the best one if the
 // request names none. It refuses the request if that could lose data.
-//
-// It returns false after a refusal, so that the later rules run.
-func (v *view) startRequestedSwitchover(d *draft, request *ag.Request, primary *ag.Replica) bool {
+func (v *view) startRequestedSwitchover(d *draft, request *ag.Request, primary *ag.Replica) verdict {
 	target := request.Target
 	if target == "" {
 		target = v.switchoverTarget()
@@ -161,7 +154,7 @@ func (v *view) startRequestedSwitchover(d *draft, request *ag.Request, primary *
 			"no replica can take over without data loss now: %s", v.readinessText(primary.Name))
 	}
 
-	if refused := v.whyNoSwitchoverTo(v.snapshot.Find(target)); !refused.isNone() {
+	if refused := v.whyNoSwitchoverTo(v.snapshot.Find(target)); refused.applies() {
 		return d.answerRequest(request, ResultRefused, ag.ReasonNoSafeCandidate, "%s: %s: %s",
 			target, refused.rule, refused.why)
 	}
@@ -206,7 +199,7 @@ func (v *view) targetAmong(filter func(*ag.Replica) bool) string {
 		replica := &v.snapshot.Replicas[i]
 
 		isSynchronousSecondary := replica.Name != primary.Name && replica.Mode == ag.ModeSynchronous
-		if !isSynchronousSecondary || !filter(replica) || !v.whyNoSwitchoverTo(replica).isNone() {
+		if !isSynchronousSecondary || !filter(replica) || !v.canSwitchOverTo(replica) {
 			continue
 		}
 
@@ -239,9 +232,9 @@ func isBetterSwitchoverTarget(replica, best *ag.Replica, winner string) bool {
 }
 
 // startRequestedFailover starts a failover that a person requests while the primary is unreachable or there is none. It
-// skips the wait until the primary counts as down, but no safety check. It returns false if it refuses the request, as
-// it always does with clusterType NONE (External is false).
-func (v *view) startRequestedFailover(d *draft, request *ag.Request) bool {
+// skips the wait until the primary counts as down, but no safety check. It always refuses the request with clusterType
+// NONE (External is false).
+func (v *view) startRequestedFailover(d *draft, request *ag.Request) verdict {
 	if !v.policy.IsClusterTypeExternal {
 		return d.answerRequest(request, ResultRefused, ag.ReasonAutomaticFailoverOff,
 			"clusterType NONE moves only a primary that answers; without one only a failover that accepts data "+
@@ -265,16 +258,14 @@ func (v *view) startRequestedFailover(d *draft, request *ag.Request) bool {
 
 // startRequestedForce starts the forced failover of a request that accepts data loss, or refuses the request. primary
 // is nil if no primary is confirmed.
-//
-// It returns false after a refusal, so that the later rules run.
-func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Replica) bool {
+func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Replica) verdict {
 	if request.Target == "" {
 		return d.answerRequest(request, ResultRefused, ag.ReasonUnknownReplica,
 			"a failover that accepts data loss must name its target")
 	}
 
 	target := v.snapshot.Find(request.Target)
-	if refused := v.whyCannotForce(target); !refused.isNone() {
+	if refused := v.whyCannotForce(target); refused.applies() {
 		if primary == nil && v.mostCompleteReplica() == nil {
 			refused.why += v.ungroupedCopyAdvice("; bring back another replica; if that is not possible, ")
 		}
@@ -285,7 +276,7 @@ func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Re
 
 	cause := requestCause(request)
 
-	if primary != nil && v.whyNoSwitchoverTo(target).isNone() {
+	if primary != nil && v.canSwitchOverTo(target) {
 		// A switchover reaches the same target and loses nothing.
 		return v.startSwitchover(d, ag.OperationSwitchover, target.Name, cause, v.policy.MaxSwitchoverDelay, request)
 	}
@@ -339,13 +330,12 @@ func refusalSuffix(r refusal) string {
 	return ": " + string(r.rule) + ": " + r.why
 }
 
-// answerRequest gives a request its final result. It always returns false, so that a rule can return its value and
-// leave the pass to the later rules.
-func (d *draft) answerRequest(request *ag.Request, result, reason, format string, args ...any) bool {
-	events := recordRequestResult(&d.result.Memory, request, result, reason, fmt.Sprintf(format, args...), d.view.now)
+// answerRequest gives a request its final result.
+func (d *draft) answerRequest(request *ag.Request, result, reason, format string, args ...any) verdict {
+	events := recordRequestResult(&d.nextMemory, request, result, reason, fmt.Sprintf(format, args...), d.view.now)
 	d.result.Events = append(d.result.Events, events...)
 
-	return false
+	return tryNextRule
 }
 
 // recordRequestResult stores the final result of a request in the memory. For a refusal it returns a warning event.

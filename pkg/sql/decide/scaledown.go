@@ -8,22 +8,22 @@ import (
 )
 
 // ruleScaleDown switches over from a primary that a scale-down will remove, once the replicas that stay are
-// synchronized. It returns true if it claims the pass, so that no later rule acts.
-func ruleScaleDown(v *view, d *draft) bool {
+// synchronized.
+func ruleScaleDown(v *view, d *draft) verdict {
 	primary := v.confirmedPrimary()
 	if primary == nil || !v.policy.IsBeingRemoved(primary.Name) || !allDatabasesOnline(primary) {
-		return false
+		return tryNextRule
 	}
 
 	group := scaling.Group{
 		Policy:    v.policy,
-		Memory:    v.input.Memory,
+		Memory:    v.previousMemory,
 		Snapshot:  v.snapshot,
 		Authority: v.authority,
 		Primary:   primary,
 	}
 	if group.NextRemovalStep().Step != scaling.SwitchOver {
-		return false
+		return tryNextRule
 	}
 
 	target := v.targetAmong(func(r *ag.Replica) bool {
@@ -32,23 +32,23 @@ func ruleScaleDown(v *view, d *draft) bool {
 	// With clusterType NONE (not External), this switchover is never automatic.
 	if target == "" || !v.policy.IsClusterTypeExternal {
 		d.reportNoSuccessor(primary.Name, v.whyNoSuccessor())
-		return false
+		return tryNextRule
 	}
 
 	if why := v.whySwitchoverMustWait(primary, v.snapshot.Find(target)); why != "" {
 		d.reportNoSuccessor(primary.Name, "the switchover waits: "+why)
-		return false
+		return tryNextRule
 	}
 
 	// After a failover or an aborted switchover, the minimum time between failovers must pass first. history[0] is the
 	// newest role change.
-	if history := v.input.Memory.History; len(history) > 0 {
+	if history := v.previousMemory.History; len(history) > 0 {
 		lastWasCleanSwitchover := history[0].Kind == ag.ChangePlanned && history[0].Result == ag.ChangeDone
-		remaining := v.policy.MinTimeBetweenFailovers - timeBetween(v.input.Memory.LastRoleChangeAt, v.now)
+		remaining := v.policy.MinTimeBetweenFailovers - timeBetween(v.previousMemory.LastRoleChangeAt, v.now)
 
 		if !lastWasCleanSwitchover && remaining > 0 {
 			d.checkAgainIn(remaining, "minTimeBetweenFailoversSeconds before the switchover to %s", target)
-			return false
+			return tryNextRule
 		}
 	}
 
@@ -110,7 +110,7 @@ func (v *view) refuseFormerWitness(witness *ag.Replica) refusal {
 			r.IsMissingFromConfiguration(witness.Name)
 	})
 
-	mayHaveBeenRemoved := missingInNewerConfiguration || v.input.Memory.MayHaveOldVolume(witness.Name)
+	mayHaveBeenRemoved := missingInNewerConfiguration || v.previousMemory.MayHaveOldVolume(witness.Name)
 	if mayHaveBeenRemoved && !v.omits(ag.RuleFormerWitnessHasNoVote) {
 		return newRefusal("R13", "it is being removed or added, and has no vote")
 	}
@@ -122,7 +122,7 @@ func (v *view) refuseFormerWitness(witness *ag.Replica) refusal {
 // have its old volume. The operator never suggests a forced failover to such a replica.
 func (v *view) mayHaveOutdatedVolume(replica *ag.Replica) bool {
 	// authority.Rule lists the synchronous replicas in the Lease.
-	isReturning := v.input.Memory.MayHaveOldVolume(replica.Name) && !v.authority.CommitRule.Has(replica.Name)
+	isReturning := v.previousMemory.MayHaveOldVolume(replica.Name) && !v.authority.CommitRule.Has(replica.Name)
 
 	// The sequence number is the version of the group's configuration. 0 means that none is recorded.
 	primarySequence := v.recordedSequence(v.authority.LastPrimary)

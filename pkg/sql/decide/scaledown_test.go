@@ -48,7 +48,7 @@ func TestAReplicaThatLeavesWinsOnlyWhileCommitsWaitForIt(t *testing.T) {
 
 	v := newView(in)
 	r := &v.snapshot.Replicas[2]
-	if x := v.whyCannotWin(r, false); !x.isNone() {
+	if x := v.whyCannotWin(r, false); x.applies() {
 		t.Errorf("synchronous: %s", x.why)
 	}
 
@@ -92,7 +92,7 @@ func TestAPrimaryThatLeavesNamesTheSwitchoverThatNeedsARequest(t *testing.T) {
 
 		v := newView(in)
 		d := newDraft(v)
-		if ruleScaleDown(v, d) ||
+		if ruleScaleDown(v, d) == claimPass ||
 			len(d.result.Findings) != 1 ||
 			!strings.HasSuffix(d.result.Findings[0].Message, "--to "+in.Policy.Replicas[1].Name) {
 			t.Errorf("%s: %+v", name, d.result)

@@ -40,7 +40,7 @@ func runStalledPasses(in *Input, eachPass func(pass int, in *Input, primary *ag.
 		v := newView(*in)
 		d := newDraft(v)
 
-		if ruleSelfPromotion(v, d) {
+		if ruleSelfPromotion(v, d) == claimPass {
 			return stallResult{promotedAgain: true}
 		}
 
@@ -191,7 +191,7 @@ func TestCommitsThatStallWithoutAVisibleCauseAreUnblockedOrReported(t *testing.T
 			d := newDraft(v)
 			ruleRequest(v, d)
 
-			if result := d.result.Memory.LastResult; result != nil && result.Reason == ag.ReasonAlreadyPrimary {
+			if result := d.nextMemory.LastResult; result != nil && result.Reason == ag.ReasonAlreadyPrimary {
 				t.Errorf("the request was refused: %+v", result)
 			}
 		})
