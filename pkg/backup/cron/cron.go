@@ -41,7 +41,8 @@ func Parse(text string) (Schedule, error) {
 	return parseFields(text, fiveFields+", or Never", "; write Never to turn it off")
 }
 
-// parseFields reads five cron fields. Its errors name expectedForm, and end with remedy if the schedule has no slot.
+// parseFields parses a schedule of five cron fields. The last two parameters are texts for its errors: expectedForm
+// describes a valid schedule, and remedy is appended if the schedule never runs.
 func parseFields(text, expectedForm, remedy string) (Schedule, error) {
 	words := strings.Fields(text)
 	switch {
@@ -143,37 +144,40 @@ func parseWeekday(text string) int {
 // Never reports whether the schedule has no slots.
 func (s Schedule) Never() bool { return s.spec == nil }
 
-// Next returns the first slot after a time, or the zero time if there is none.
-func Next(s Schedule, zone *time.Location, after time.Time) time.Time {
-	if s.Never() {
+// Next returns the first time after the given one at which the schedule runs in the zone. It returns the zero time if
+// there is none.
+func Next(schedule Schedule, zone *time.Location, after time.Time) time.Time {
+	if schedule.Never() {
 		return time.Time{}
 	}
 
 	_, offset := after.In(zone).Zone()
 	// The wall clock is written as UTC, where the library sees no clock changes.
-	wall := after.UTC().Add(time.Duration(offset) * time.Second)
+	wallClock := after.UTC().Add(time.Duration(offset) * time.Second)
 	for {
-		next := s.spec.Next(wall)
+		next := schedule.spec.Next(wallClock)
 		if next.IsZero() { // The library looks five years ahead, and leap days can be eight years apart.
-			next = s.spec.Next(wall.AddDate(4, 0, 0))
+			next = schedule.spec.Next(wallClock.AddDate(4, 0, 0))
 		}
 
 		if next.IsZero() {
 			return next
 		}
 
+		// In an hour that the clock repeats, the first occurrence can be in the past. It is not run again.
 		if slot := firstMomentShowing(next, zone); slot.After(after) {
 			return slot
 		}
 
-		wall = next
+		wallClock = next
 	}
 }
 
-// firstMomentShowing returns the first moment at which the zone's clock shows a wall-clock time or a
-// later one. That time is given as if it were UTC. The search goes through the periods between changes of
-// the clock, from a day earlier on.
+// firstMomentShowing converts a time on the zone's wall clock, which is given as if it were UTC, to a real moment. If
+// daylight saving repeats that time, it returns the first occurrence. If the clock skips that time, it returns the
+// moment of the skip.
 func firstMomentShowing(wall time.Time, zone *time.Location) time.Time {
+	// Try each period with a constant offset from UTC, beginning a day early.
 	periodStart := wall.Add(-24 * time.Hour)
 	for {
 		_, offset := periodStart.In(zone).Zone()
@@ -192,14 +196,14 @@ func firstMomentShowing(wall time.Time, zone *time.Location) time.Time {
 	}
 }
 
-// Due reports whether a slot lies after last and not after now. Several missed slots are due once. If last is the zero
-// time, every schedule but Never is due.
-func Due(s Schedule, zone *time.Location, last, now time.Time) bool {
-	if last.IsZero() {
-		return !s.Never()
+// Due reports whether the schedule asks for a run between lastRun and now. Several missed runs count as one. If lastRun
+// is the zero time, every schedule but Never is due.
+func Due(schedule Schedule, zone *time.Location, lastRun, now time.Time) bool {
+	if lastRun.IsZero() {
+		return !schedule.Never()
 	}
 
-	next := Next(s, zone, last)
+	next := Next(schedule, zone, lastRun)
 
 	return !next.IsZero() && !next.After(now)
 }

@@ -30,8 +30,9 @@ func ParseWindows(schedule, zone string, length time.Duration) (w Windows, err e
 	return w, nil
 }
 
-// At returns the window that is open at a time, or else the next one.
+// At returns the window that is open now, or else the next one to open.
 func (w Windows) At(now time.Time) Window {
+	// A window that is still open began less than its length ago, so the search starts that far back.
 	start := Next(w.schedule, w.zone, now.Add(-w.length))
 	return Window{Start: start, End: start.Add(w.length)}
 }

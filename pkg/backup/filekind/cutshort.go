@@ -16,11 +16,12 @@ const (
 	blockHeader = 52
 )
 
-// IsCutShort reports whether a file is certainly an incomplete backup: it begins with a valid block of Microsoft Tape
-// Format, and has no mark for the end of a set near its end. Compressed backups have no documented format, and never
-// count. Neither does a file that is filled up with so many empty blocks that the mark can lie before its tail.
+// IsCutShort reports whether a backup file is certainly incomplete, judging by its first and last bytes. An
+// uncompressed backup is in Microsoft Tape Format: it begins with a "TAPE" block, and has an "ESET" (end of set) block
+// near its end. The result is false for a compressed backup, whose format is not documented.
 func IsCutShort(head, tail []byte, size int64) bool {
 	isTapeFormat := len(head) >= blockHeader && bytes.HasPrefix(head, []byte("TAPE"))
+	// In a file that is padded with many empty blocks, the ESET block can lie before the tail.
 	trailingZeros := len(tail) - len(bytes.TrimRight(tail, "\x00"))
 	isPadded := size%smallestBlock == 0 && trailingZeros >= TailBytes/2
 

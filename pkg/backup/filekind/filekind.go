@@ -62,22 +62,22 @@ func Of(head []byte) Kind {
 	}
 
 	head = head[:min(len(head), HeadBytes)]
-	for _, s := range signatures {
-		if len(head) < s.at || !bytes.HasPrefix(head[s.at:], []byte(s.bytes)) {
+	for _, signature := range signatures {
+		if len(head) < signature.at || !bytes.HasPrefix(head[signature.at:], []byte(signature.bytes)) {
 			continue
 		}
 
-		if s.kind == Zip {
+		if signature.kind == Zip {
 			return kindOfZip(head)
 		}
 
-		return s.kind
+		return signature.kind
 	}
 
 	return kindOfText(head)
 }
 
-// kindOfZip knows the packages of SqlPackage by the names of their first entries.
+// kindOfZip tells a .bacpac or .dacpac package from an ordinary zip file, by the names of the first entries.
 func kindOfZip(head []byte) Kind {
 	has := func(name string) bool { return bytes.Contains(head, []byte(name)) }
 	switch {
@@ -92,6 +92,7 @@ func kindOfZip(head []byte) Kind {
 
 // kindOfText returns WebPage, Script or Text for a file in UTF-8 or UTF-16, and Unknown if it has control characters.
 func kindOfText(head []byte) Kind {
+	// Remove the byte order mark, and convert UTF-16 to UTF-8.
 	text := bytes.TrimPrefix(head, []byte("\xef\xbb\xbf"))
 	if rest, ok := bytes.CutPrefix(head, []byte("\xff\xfe")); ok {
 		text = utf16ToUTF8(rest, binary.LittleEndian)
@@ -99,6 +100,7 @@ func kindOfText(head []byte) Kind {
 		text = utf16ToUTF8(rest, binary.BigEndian)
 	}
 
+	// A control character other than white space or Ctrl-Z means that the file is binary.
 	for _, b := range text {
 		if b < ' ' && bytes.IndexByte([]byte("\t\n\v\f\r\x1a"), b) < 0 {
 			return Unknown

@@ -26,7 +26,8 @@ type Backup struct {
 	lacksStripes bool
 }
 
-// flawObstacle returns the backup's Flaw as an obstacle. remedy applies only if the backup has all its files.
+// flawObstacle returns the reason why the backup cannot be restored as an obstacle, with the given remedy. If some of
+// its files are missing, the remedy is to add them instead.
 func (b *Backup) flawObstacle(remedy string) []backup.Obstacle {
 	if b.lacksStripes {
 		remedy = "add the other files of that backup"
@@ -35,7 +36,8 @@ func (b *Backup) flawObstacle(remedy string) []backup.Obstacle {
 	return newObstacle(backup.ObstacleFile, remedy, "%s", b.Flaw)
 }
 
-// ToImportedSet returns how reports name the backup.
+// ToImportedSet returns the file, the finish time and the last LSN by which the status of an import identifies the
+// backup.
 func (b *Backup) ToImportedSet() backup.ImportedSet {
 	return backup.ImportedSet{File: b.File, Finished: b.Finished, LSN: b.LastLSN.String()}
 }
@@ -44,10 +46,10 @@ func (b *Backup) ToImportedSet() backup.ImportedSet {
 type Catalog struct {
 	backups   []*Backup
 	histories []history
-	// leftOut has a sentence for each file that gives nothing, and doubtful the files that may be newer
+	// leftOut has a sentence for each file that gives nothing, and unreadableFiles the files that may be newer
 	// than all backups.
-	leftOut  []string
-	doubtful []*File
+	leftOut         []string
+	unreadableFiles []*File
 }
 
 // stripe is the part of a backup set that one file holds.
@@ -70,7 +72,7 @@ func NewCatalog(files []File) *Catalog {
 		}
 
 		if file.Doubtful {
-			catalog.doubtful = append(catalog.doubtful, file)
+			catalog.unreadableFiles = append(catalog.unreadableFiles, file)
 		}
 
 		for j := range file.Headers {
@@ -92,14 +94,14 @@ func NewCatalog(files []File) *Catalog {
 	return catalog
 }
 
-// addBackup adds the backup that consists of parts, which all belong to one set. For each stripe it takes the largest
-// file, and prefers those that SQL Server has not refused.
+// addBackup joins the stripes of one backup set into a backup, and adds that to the catalog. If several files have the
+// same stripe, it prefers one that SQL Server has not refused, and then the largest.
 func (c *Catalog) addBackup(parts []stripe) {
-	slices.SortStableFunc(parts, func(a, joined stripe) int {
+	slices.SortStableFunc(parts, func(a, b stripe) int {
 		return cmp.Or(
-			cmp.Compare(a.file.Stripe, joined.file.Stripe),
-			cmp.Compare(a.header.Refused, joined.header.Refused),
-			cmp.Compare(joined.file.Bytes, a.file.Bytes),
+			cmp.Compare(a.file.Stripe, b.file.Stripe),
+			cmp.Compare(a.header.Refused, b.header.Refused),
+			cmp.Compare(b.file.Bytes, a.file.Bytes),
 		)
 	})
 
@@ -139,13 +141,13 @@ func describeFlaw(stripes []stripe) string {
 
 	var names []string
 	var bytes int64
-	for _, p := range stripes {
-		if p.header.Refused != "" {
-			return fmt.Sprintf("%s cannot be restored: %s", p.file.Name, p.header.Refused)
+	for _, part := range stripes {
+		if part.header.Refused != "" {
+			return fmt.Sprintf("%s cannot be restored: %s", part.file.Name, part.header.Refused)
 		}
 
-		names = append(names, p.file.Name)
-		bytes += p.file.Bytes
+		names = append(names, part.file.Name)
+		bytes += part.file.Bytes
 	}
 
 	stated := first.statedBytes(header.Position) * int64(len(stripes))
@@ -172,8 +174,8 @@ func isSystemDatabase(name string) bool {
 // CertificateObstacles returns one obstacle for each certificate that SQL Server needs to show the headers of a file.
 func (c *Catalog) CertificateObstacles() (all []backup.Obstacle) {
 	var seen []string
-	for _, f := range c.doubtful {
-		if f.Locked != "" && !slices.Contains(seen, f.Locked) && len(all) < maxNamed {
+	for _, f := range c.unreadableFiles {
+		if f.Locked != "" && !slices.Contains(seen, f.Locked) && len(all) < maxNamesInMessage {
 			seen = append(seen, f.Locked)
 			all = append(all, f.problemObstacle("")...)
 		}
@@ -184,7 +186,7 @@ func (c *Catalog) CertificateObstacles() (all []backup.Obstacle) {
 
 // explainNoUserDatabase returns the obstacles for files among which there is no backup of a user database.
 func (c *Catalog) explainNoUserDatabase() (all []backup.Obstacle) {
-	for _, text := range c.leftOut[:min(len(c.leftOut), maxNamed)] {
+	for _, text := range c.leftOut[:min(len(c.leftOut), maxNamesInMessage)] {
 		all = append(all, backup.Obstacle{Reason: backup.ObstacleFile, Message: text})
 	}
 
@@ -205,8 +207,8 @@ func newObstacle(reason backup.ObstacleReason, remedy, format string, args ...an
 	return []backup.Obstacle{{Reason: reason, Message: fmt.Sprintf(format, args...), Remedy: remedy}}
 }
 
-// maxNamed bounds the files and the databases that a message names.
-const maxNamed = 10
+// maxNamesInMessage bounds the files and the databases that a message names.
+const maxNamesInMessage = 10
 
 // isLogRightAfter reports whether the backup is a log backup that begins exactly where set ends.
 func (b *Backup) isLogRightAfter(set *chain.Set) bool {

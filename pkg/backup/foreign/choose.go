@@ -20,8 +20,9 @@ func (b *Backup) historySelector() string { return fmt.Sprintf("%s@%.8s", b.Data
 
 var forkSuffix = regexp.MustCompile(`@[0-9A-Fa-f]{8}$`)
 
-// DatabaseNameIn returns the name of the database in a value of importFrom.database.
-func DatabaseNameIn(wanted string) string { return forkSuffix.ReplaceAllString(wanted, "") }
+// DatabaseNameIn returns the database's name in a value of importFrom.database, without the suffix that selects a
+// recovery fork. For "shop@1a2b3c4d" it returns "shop".
+func DatabaseNameIn(selector string) string { return forkSuffix.ReplaceAllString(selector, "") }
 
 // withoutPadding removes the spaces at the end of a database's name, which are invisible in a list of names.
 func withoutPadding(name string) string { return strings.TrimRight(name, " ") }
@@ -38,7 +39,7 @@ func listNames(names []string) string {
 		}
 	}
 
-	return humanize.Some(shown, maxNamed)
+	return humanize.Some(shown, maxNamesInMessage)
 }
 
 // Databases returns the names of the user databases, in order.
@@ -52,25 +53,25 @@ func (c *Catalog) Databases() (names []string) {
 	return slices.Compact(names)
 }
 
-// Choose returns the backups of the database to import. wanted is the value of importFrom.database: a name, a history
-// selector, or empty. If it is empty, Choose takes the database named newName, or else the only one in the files. It
-// returns obstacles if no history matches, or if several do.
-func (c *Catalog) Choose(wanted, newName string) (*Database, []backup.Obstacle) {
-	if database := c.databaseBySelector(wanted); database != nil {
+// Choose returns the backups of the database to import, or the obstacles if no database or several match. requestedName
+// is the value of importFrom.database: a name, "name@fork", or empty. If it is empty, Choose looks for newName, and
+// else takes the only database in the files.
+func (c *Catalog) Choose(requestedName, newName string) (*Database, []backup.Obstacle) {
+	if database := c.databaseBySelector(requestedName); database != nil {
 		return database, nil
 	}
 
 	names := c.Databases()
-	name := cmp.Or(wanted, newName)
+	name := cmp.Or(requestedName, newName)
 	switch {
 	case len(c.historiesMatching(name)) > 0: // The files have a database with that name.
-	case len(c.CertificateObstacles()) > 0 && (len(names) == 0 || wanted != ""):
+	case len(c.CertificateObstacles()) > 0 && (len(names) == 0 || requestedName != ""):
 		return nil, c.CertificateObstacles()
 	case len(names) == 0:
 		return nil, c.explainNoUserDatabase()
-	case wanted != "":
+	case requestedName != "":
 		return nil, newObstacle(backup.ObstacleDatabase, "they have: "+listNames(names),
-			"the files have no backup of a user database %s", wanted)
+			"the files have no backup of a user database %s", requestedName)
 	case len(names) > 1:
 		return nil, newObstacle(backup.ObstacleDatabase, "name one in importFrom.database",
 			"the files have backups of several databases: %s", listNames(names))
@@ -83,6 +84,7 @@ func (c *Catalog) Choose(wanted, newName string) (*Database, []backup.Obstacle) 
 		return c.newDatabase(matching[0], matching[0].spellingOf(name)), nil
 	}
 
+	// Several histories have that name, such as a database and its copy. The user must choose one.
 	slices.SortStableFunc(matching, func(a, b history) int {
 		return cmp.Compare(b.newestBackup().Finished, a.newestBackup().Finished)
 	})
@@ -93,36 +95,40 @@ func (c *Catalog) Choose(wanted, newName string) (*Database, []backup.Obstacle) 
 		selectors = append(selectors, h.newestBackup().historySelector())
 	}
 
-	selectors = slices.Sorted(slices.Values(selectors[:min(len(matching), maxNamed)]))
+	selectors = slices.Sorted(slices.Values(selectors[:min(len(matching), maxNamesInMessage)]))
 
 	return nil, newObstacle(backup.ObstacleDatabase, "set importFrom.database to "+strings.Join(selectors, " or "),
 		"the files have %d histories of %s, as a database and its copy have: %s",
-		len(matching), name, humanize.Some(texts, maxNamed))
+		len(matching), name, humanize.Some(texts, maxNamesInMessage))
 }
 
-// Continue returns the backups for an import that has restored up to the set last, or nil if there are none. It never
-// changes to another history. wanted is the value that [Catalog.Choose] got.
-func (c *Catalog) Continue(wanted string, last chain.Set) *Database {
-	if database := c.databaseBySelector(wanted); database != nil {
+// Continue returns the backups with which a running import continues after lastRestored, or nil if there are none. It
+// never changes to another history of the database. requestedName is the value of importFrom.database.
+func (c *Catalog) Continue(requestedName string, lastRestored chain.Set) *Database {
+	if database := c.databaseBySelector(requestedName); database != nil {
 		return database
 	}
 
-	hasSameName := func(b *Backup) bool { return strings.EqualFold(b.Database, last.Database) }
-	isLastSet := func(b *Backup) bool { return b.ID == last.ID }
-	hasSameForkAndName := func(b *Backup) bool { return b.hasSameFork(&last) && hasSameName(b) }
-	isNextLog := func(b *Backup) bool { return b.isLogRightAfter(&last) && (hasSameName(b) || b.hasSameFork(&last)) }
+	hasSameName := func(b *Backup) bool { return strings.EqualFold(b.Database, lastRestored.Database) }
+	isLastSet := func(b *Backup) bool { return b.ID == lastRestored.ID }
+	hasSameForkAndName := func(b *Backup) bool { return b.hasSameFork(&lastRestored) && hasSameName(b) }
+	isNextLog := func(b *Backup) bool {
+		return b.isLogRightAfter(&lastRestored) && (hasSameName(b) || b.hasSameFork(&lastRestored))
+	}
 
 	// The source can have deleted the last set, and all others of its name or its fork, so weaker matches follow.
 	for _, match := range []func(*Backup) bool{isLastSet, hasSameForkAndName, isNextLog} {
 		if h, _ := c.findBackup(match); h != nil {
-			database := c.newDatabase(h, last.Database)
-			database.selectedByUser = wanted != DatabaseNameIn(wanted)
+			database := c.newDatabase(h, lastRestored.Database)
+			database.selectedByUser = requestedName != DatabaseNameIn(requestedName) // It has the suffix "@fork".
 
 			return database
 		}
 	}
 
-	if database := c.newDatabase(nil, last.Database); len(database.otherHistories) > 0 {
+	// No backup continues the import. Other histories with the same name are still returned, so that they can be
+	// reported.
+	if database := c.newDatabase(nil, lastRestored.Database); len(database.otherHistories) > 0 {
 		return database
 	}
 
@@ -140,22 +146,25 @@ func (c *Catalog) findBackup(match func(*Backup) bool) (history, *Backup) {
 	return nil, nil
 }
 
-// databaseBySelector returns the database whose history wanted selects, or nil if wanted is no backup's selector.
-func (c *Catalog) databaseBySelector(wanted string) *Database {
-	h, b := c.findBackup(func(b *Backup) bool { return strings.EqualFold(b.historySelector(), wanted) })
-	if h == nil {
+// databaseBySelector returns the database that a selector such as "shop@1a2b3c4d" chooses by name and recovery fork. It
+// returns nil if no backup matches.
+func (c *Catalog) databaseBySelector(selector string) *Database {
+	selectedHistory, found := c.findBackup(func(found *Backup) bool {
+		return strings.EqualFold(found.historySelector(), selector)
+	})
+	if selectedHistory == nil {
 		return nil
 	}
 
-	d := c.newDatabase(h, b.Database)
-	d.selectedByUser = true
+	database := c.newDatabase(selectedHistory, found.Database)
+	database.selectedByUser = true
 
-	return d
+	return database
 }
 
-// historiesMatching returns the histories that a database name can mean, including those that may continue one of
-// them after a rename. Letter case is ignored, unless some database family has the exact spelling. Then the other
-// families do not match, as on a case-sensitive server.
+// historiesMatching returns the backup histories of the databases with a name, and those that may continue one of them
+// after a rename. Letter case is ignored, unless a database has exactly that spelling. Then only its family matches, as
+// on a case-sensitive server.
 func (c *Catalog) historiesMatching(name string) (matching []history) {
 	exactFamilies := map[string]bool{}
 	for _, b := range c.backups {
@@ -174,12 +183,13 @@ func (c *Catalog) historiesMatching(name string) (matching []history) {
 	return matching
 }
 
-// newDatabase returns the database with the history own. If a log backup of that history crosses a recovery fork, the
-// backups that other histories have from before the fork point are common to both, so the database gets them too.
-func (c *Catalog) newDatabase(own history, name string) *Database {
-	database := &Database{Name: name, catalog: c, ownHistory: own, backups: slices.Clone(own)}
+// newDatabase returns a database that consists of the backups in selectedHistory. If one of its log backups crosses a
+// recovery fork, the database shares its past with another history. It then also gets that history's backups from
+// before the fork point.
+func (c *Catalog) newDatabase(selectedHistory history, name string) *Database {
+	database := &Database{Name: name, catalog: c, ownHistory: selectedHistory, backups: slices.Clone(selectedHistory)}
 	database.otherHistories = slices.DeleteFunc(c.historiesMatching(name), func(h history) bool {
-		return slices.Equal(h, own)
+		return slices.Equal(h, selectedHistory)
 	})
 
 	// The list grows during the loop, because an added log backup can cross an earlier fork.

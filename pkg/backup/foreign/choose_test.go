@@ -63,7 +63,7 @@ func TestSearch_FindsTheFilesOfANameThatEndsWithASpace(t *testing.T) {
 	}
 
 	for _, wanted := range []string{"db1", "db1 "} {
-		if o := searched(Search{Wanted: wanted}, files); o.last != files[len(files)-1].Key {
+		if o := runSearch(Search{Wanted: wanted}, files); o.last != files[len(files)-1].Key {
 			t.Errorf("%q: %+v", wanted, o)
 		}
 	}

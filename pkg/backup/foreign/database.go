@@ -18,8 +18,8 @@ type Database struct {
 	catalog *Catalog
 	// backups are in order, the newest last.
 	backups []*Backup
-	// ownHistory is its history, and others are those that the name fits too. selected is true if the user has
-	// chosen among them.
+	// ownHistory is its history, and otherHistories are those that the name fits too. selectedByUser is true if the
+	// user has chosen among them.
 	ownHistory     history
 	otherHistories []history
 	selectedByUser bool
@@ -71,8 +71,9 @@ func (d *Database) orderBackups() {
 	slices.SortStableFunc(d.backups, func(a, b *Backup) int { return a.Finish.Compare(b.Finish) })
 }
 
-// Archive returns the sets that can be restored, in the form that package chain plans with. A log backup that crosses
-// a recovery fork shows where that fork began, so it is recorded as a forced failover in a [chain.Term].
+// Archive returns the restorable backups as an archive, so that package chain can plan a restore from them. That
+// package learns of recovery forks only from the records of forced failovers. So each log backup that crosses a fork is
+// recorded as one.
 func (d *Database) Archive() (archive chain.Archive) {
 	forks := chain.Term{Forced: true}
 	for _, b := range d.backups {
@@ -103,20 +104,20 @@ func (d *Database) Backup(id string) *Backup {
 	return nil
 }
 
-// Locate returns the position with the times that its last set now has among these backups. The times are adjusted, so
-// they change as files come and go.
-func (d *Database) Locate(at chain.Position) chain.Position {
-	if b := d.Backup(at.Last.ID); b != nil {
-		at.Last = b.Set
+// Locate refreshes the last restored set in an import's position from the current backups. The times of backups are
+// adjusted to rise with their LSNs, so they can change as files come and go.
+func (d *Database) Locate(position chain.Position) chain.Position {
+	if b := d.Backup(position.Last.ID); b != nil {
+		position.Last = b.Set
 	}
 
-	at.Last.Database = d.Name
+	position.Last.Database = d.Name
 
-	return at
+	return position
 }
 
-// LeftOut names the files that give nothing, each with its reason. Backups that are only older than those
-// needed are not named.
+// LeftOut returns a sentence for each file or history that the import cannot use, with the reason. Backups that are
+// merely older than needed are not named.
 func (d *Database) LeftOut() []string {
 	var others []string
 	for _, h := range d.otherHistories {
@@ -126,15 +127,15 @@ func (d *Database) LeftOut() []string {
 	return slices.Concat(others, d.catalog.leftOut, d.flawsAbove(chain.LSN{}))
 }
 
-// flawsAbove returns the distinct flaws of the backups that end above an LSN.
-func (d *Database) flawsAbove(above chain.LSN) (all []string) {
+// flawsAbove returns why backups that end after an LSN cannot be restored, each reason once.
+func (d *Database) flawsAbove(lsn chain.LSN) (flaws []string) {
 	for _, b := range d.backups {
-		if b.Flaw != "" && above.Less(b.LastLSN) && !slices.Contains(all, b.Flaw) {
-			all = append(all, b.Flaw)
+		if b.Flaw != "" && lsn.Less(b.LastLSN) && !slices.Contains(flaws, b.Flaw) {
+			flaws = append(flaws, b.Flaw)
 		}
 	}
 
-	return all
+	return flaws
 }
 
 // Plan returns the steps to the newest backup that can be restored, or why there are none.
@@ -147,7 +148,7 @@ func (d *Database) Plan() (chain.Restore, []backup.Obstacle) {
 
 	var obstacles []backup.Obstacle
 	for _, b := range d.backups {
-		if b.Kind == chain.Full && len(obstacles) < maxNamed {
+		if b.Kind == chain.Full && len(obstacles) < maxNamesInMessage {
 			obstacles = append(obstacles,
 				b.flawObstacle("copy all files of that backup again, or take a new full backup")...)
 		}
@@ -161,21 +162,22 @@ func (d *Database) Plan() (chain.Restore, []backup.Obstacle) {
 	return plan, append(obstacles, d.unreadableFilesSince(time.Time{})...)
 }
 
-// Incomplete is [Database.Gap] for an import that no cutover ends. Every backup that cannot be read counts, because the
-// time of a file in a store is that of its upload.
-func (d *Database) Incomplete(last chain.Set) []backup.Obstacle {
-	all := d.Gap(last)
+// Incomplete returns the reasons why an import that stops at lastRestored may lack data. It is for an import without a
+// cutover. Besides the gaps in the backups, every unreadable file counts, however old: a file's time in the store is
+// only that of its upload.
+func (d *Database) Incomplete(lastRestored chain.Set) []backup.Obstacle {
+	gaps := d.Gap(lastRestored)
 
-	return append(all, slices.DeleteFunc(d.unreadableFilesSince(time.Time{}), func(o backup.Obstacle) bool {
-		return slices.Contains(all, o)
+	return append(gaps, slices.DeleteFunc(d.unreadableFilesSince(time.Time{}), func(o backup.Obstacle) bool {
+		return slices.Contains(gaps, o)
 	})...)
 }
 
-// Gap returns the reasons why the files have, or may have, more data than a database that was restored up to the set
-// last. Another history is such a reason while it has the newest backup, because the source may have moved there,
-// unless the user has selected this history.
-func (d *Database) Gap(last chain.Set) []backup.Obstacle {
-	obstacles := d.gapInOwnHistory(last)
+// Gap returns the reasons why the files have, or may have, newer data than lastRestored.
+func (d *Database) Gap(lastRestored chain.Set) []backup.Obstacle {
+	obstacles := d.gapInOwnHistory(lastRestored)
+	// If another history has the newest backup, the source may have moved there. That counts unless the user has
+	// selected this history.
 	for _, other := range d.otherHistories {
 		otherNewest := other.newestBackup()
 		isAtLeastAsNew := func(b *Backup) bool {
@@ -206,22 +208,24 @@ func (d *Database) lacksBaseOf(b *Backup) bool {
 	return base == nil || base.lacksStripes
 }
 
-// gapInOwnHistory returns the reasons why the database's own backups, or files that cannot be read, go beyond the set
-// last.
-func (d *Database) gapInOwnHistory(last chain.Set) (obstacles []backup.Obstacle) {
+// gapInOwnHistory explains why the database's backups go beyond lastRestored: for example, a later backup is damaged,
+// or a log backup is missing. Unreadable files that may be newer count too. It returns nil if there is nothing newer.
+func (d *Database) gapInOwnHistory(lastRestored chain.Set) (obstacles []backup.Obstacle) {
 	const bridge = "take a differential backup, which bridges the gap"
-	lastIndex := slices.IndexFunc(d.backups, func(b *Backup) bool { return b.ID == last.ID })
+	lastIndex := slices.IndexFunc(d.backups, func(b *Backup) bool { return b.ID == lastRestored.ID })
 
 	var lastModified time.Time
-	var next *Backup // This is the first backup beyond last that is not reported as flawed.
+	var next *Backup // This is the first backup beyond lastRestored that is not reported as flawed.
 	for i, b := range d.backups {
 		switch {
 		case i == lastIndex:
 			lastModified = b.Modified
 		case b.Kind == "": // An import does not use backups of single files or filegroups.
-		case b.LastFork == last.LastFork && !last.LastLSN.Less(b.LastLSN): // The database already has this data.
-		case b.LastFork != last.LastFork && !b.Finish.After(last.Finish): // This is from an earlier fork.
-		case b.Flaw != "" && len(obstacles) < maxNamed:
+		// The database already has this data.
+		case b.LastFork == lastRestored.LastFork && !lastRestored.LastLSN.Less(b.LastLSN):
+		// This is from an earlier fork.
+		case b.LastFork != lastRestored.LastFork && !b.Finish.After(lastRestored.Finish):
+		case b.Flaw != "" && len(obstacles) < maxNamesInMessage:
 			obstacles = append(obstacles, b.flawObstacle("copy it again, or "+bridge)...)
 		case next == nil:
 			next = b
@@ -230,18 +234,18 @@ func (d *Database) gapInOwnHistory(last chain.Set) (obstacles []backup.Obstacle)
 
 	switch {
 	case next == nil || len(obstacles) > 0: // There is no gap, or the flawed backups explain it.
-	case next.isLogRightAfter(&last):
+	case next.isLogRightAfter(&lastRestored):
 		obstacles = newObstacle(backup.ObstacleTime, "", "the backup in %s is not restored yet", next.File)
 	case next.Kind == chain.Differential && d.Backup(next.BaseGUID) == nil:
 		obstacles = newObstacle(backup.ObstacleTime, "add that, or take a new full backup",
 			"the differential backup in %s continues a full backup that is not among the files", next.File)
-	case next.Kind == chain.Log && next.FirstFork == last.LastFork && last.LastLSN.Less(next.FirstLSN):
+	case next.Kind == chain.Log && next.FirstFork == lastRestored.LastFork && lastRestored.LastLSN.Less(next.FirstLSN):
 		obstacles = newObstacle(backup.ObstacleTime, "add it if another job has written it elsewhere, or "+bridge,
 			"a log backup is missing: the backups reach LSN %s, and %s begins at LSN %s",
-			last.LastLSN, next.File, next.FirstLSN)
+			lastRestored.LastLSN, next.File, next.FirstLSN)
 	default:
 		obstacles = newObstacle(backup.ObstacleTime, "take a new full backup",
-			"the backup in %s does not continue the others, which reach LSN %s", next.File, last.LastLSN)
+			"the backup in %s does not continue the others, which reach LSN %s", next.File, lastRestored.LastLSN)
 	}
 
 	return append(obstacles, d.unreadableFilesSince(lastModified)...)
@@ -249,8 +253,8 @@ func (d *Database) gapInOwnHistory(last chain.Set) (obstacles []backup.Obstacle)
 
 // unreadableFilesSince names the files that cannot be read and are not older than a time.
 func (d *Database) unreadableFilesSince(since time.Time) (all []backup.Obstacle) {
-	for _, f := range d.catalog.doubtful {
-		if !f.Modified.Before(since) && len(all) < maxNamed {
+	for _, f := range d.catalog.unreadableFiles {
+		if !f.Modified.Before(since) && len(all) < maxNamesInMessage {
 			all = append(all, f.problemObstacle("if it is not needed, remove it")...)
 		}
 	}
@@ -263,11 +267,10 @@ func MissingTailMessage(name string) string {
 	return "the files have no log backup named '" + name + "' yet"
 }
 
-// WhyNotReadyForCutover returns what a cutover without data loss still waits for. It returns "" if a database that was
-// restored up to the set last has every commit of its source. That needs the tail-log backup called name, which must
-// have closed the source and be the newest backup of all.
-func (d *Database) WhyNotReadyForCutover(name string, last chain.Set) string {
-	isTail := func(b *Backup) bool { return b.Kind == chain.Log && b.Name == name }
+// WhyNotReadyForCutover returns what a cutover without data loss still waits for, or "". The source must have been
+// closed by a tail-log backup with the name tailName. That backup must be the newest of all, and must be restored.
+func (d *Database) WhyNotReadyForCutover(tailName string, lastRestored chain.Set) string {
+	isTail := func(b *Backup) bool { return b.Kind == chain.Log && b.Name == tailName }
 	var tail *Backup
 	for _, b := range d.backups {
 		if isTail(b) {
@@ -282,7 +285,7 @@ func (d *Database) WhyNotReadyForCutover(name string, last chain.Set) string {
 				b.File, b.Source, remedyImportInstead(h))
 		}
 
-		return MissingTailMessage(name)
+		return MissingTailMessage(tailName)
 	}
 
 	newerIndex := slices.IndexFunc(d.backups, func(b *Backup) bool {
@@ -292,7 +295,7 @@ func (d *Database) WhyNotReadyForCutover(name string, last chain.Set) string {
 
 		return b.Finish.After(tail.Finish) // LSNs of different forks cannot be compared.
 	})
-	switch gap := d.gapInOwnHistory(last); {
+	switch gap := d.gapInOwnHistory(lastRestored); {
 	case !tail.Offline:
 		return fmt.Sprintf("the backup in %s was taken without NORECOVERY, so the source still accepts writes; "+
 			"run the statement as it is", tail.File)
@@ -303,7 +306,7 @@ func (d *Database) WhyNotReadyForCutover(name string, last chain.Set) string {
 		)
 	case len(gap) > 0:
 		return gap[0].String()
-	case last.LastLSN != tail.LastLSN || last.LastFork != tail.LastFork:
+	case lastRestored.LastLSN != tail.LastLSN || lastRestored.LastFork != tail.LastFork:
 		return "the backup in " + tail.File + " is not restored yet"
 	}
 

@@ -46,7 +46,7 @@ func (d *Database) CheckFeatures(steps []chain.Step, target Target) (obstacles [
 			"use an image with the package mssql-server-fts (docs/tasks/configure-sql-server.md#full-text-search), "+
 				"or drop the catalogs on the source and take a new backup",
 			"%s has full-text catalogs (%s), and the image of %s has no full-text search",
-			d.Name, humanize.Some(first.Catalogs, maxNamed), target.Replica)...)
+			d.Name, humanize.Some(first.Catalogs, maxNamesInMessage), target.Replica)...)
 	}
 
 	isSimpleRecovery := last.RecoveryModel == chain.Simple
@@ -60,7 +60,7 @@ func (d *Database) CheckFeatures(steps []chain.Step, target Target) (obstacles [
 		notes = append(notes, fmt.Sprintf("%s has folders for FILESTREAM or memory-optimized tables (%s), "+
 			"which a backup does not tell apart; "+
 			"memory-optimized tables work on Linux, and FILESTREAM and FileTable do not",
-			d.Name, humanize.Some(first.Containers, maxNamed)))
+			d.Name, humanize.Some(first.Containers, maxNamesInMessage)))
 	}
 
 	if last.RecoveryModel != "FULL" && target.Grouped {

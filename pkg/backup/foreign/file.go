@@ -54,8 +54,8 @@ type Header struct {
 	Refused string
 }
 
-// problemObstacle returns the file's Problem as an obstacle. A file that needs a certificate gets
-// [CertificateRemedy] in place of remedy.
+// problemObstacle returns the problem of an unreadable file as an obstacle to the import, with the given remedy. If the
+// file only lacks a certificate, the remedy is to add that certificate instead.
 func (f *File) problemObstacle(remedy string) []backup.Obstacle {
 	if f.Locked != "" {
 		locked := newObstacle(backup.ObstacleCertificate, CertificateRemedy, "%s %s", f.Name, f.Problem)
@@ -77,11 +77,14 @@ const (
 	sizeToleranceBytes   = 64 << 10
 )
 
-func isCutShort(bytes, stated int64) bool {
-	return bytes < stated-stated/sizeToleranceDivisor-sizeToleranceBytes
+// isCutShort reports whether a file is clearly smaller than its backup headers state. The stated size is not exact, so
+// there is a tolerance.
+func isCutShort(actualBytes, statedBytes int64) bool {
+	return actualBytes < statedBytes-statedBytes/sizeToleranceDivisor-sizeToleranceBytes
 }
 
-// IsCutShort reports whether a file without other stripes is too small for its sets up to a position.
+// IsCutShort reports whether a file is too small to hold its backup sets up to the one at a position. It returns false
+// for a file that is one of several stripes.
 func (f *File) IsCutShort(position int) bool {
 	return f.Stripes <= 1 && isCutShort(f.Bytes, f.statedBytes(position))
 }

@@ -9,9 +9,10 @@ import (
 // maxPatterns bounds the work for files whose names have nothing in common.
 const maxPatterns = 32
 
-// namedLikeOthers returns a function that reports whether a file's name clearly belongs to another database than name.
-// That is so if it follows the pattern of one of this database's files, with another name wherever that has this one.
-func namedLikeOthers(files []*File, name string) func(*File) bool {
+// otherDatabaseFilter returns a filter for the files that clearly belong to another database than the named one. Their
+// names follow the pattern of this database's files, with another name in its place. For the database "shop" with the
+// file shop_1.bak, hr_1.bak is such a file.
+func otherDatabaseFilter(files []*File, name string) func(*File) bool {
 	name = strings.ToLower(name)
 	nameInSeries := kindWords.Replace(name) // A series lacks words such as "log", also within the database's name.
 
@@ -36,8 +37,8 @@ func namedLikeOthers(files []*File, name string) func(*File) bool {
 	}
 }
 
-// matchesWithOtherName reports whether series is pattern with each occurrence of name replaced by one other name.
-// pattern must contain name.
+// matchesWithOtherName reports whether replacing name in pattern by some other name gives series. For example, the
+// series "hr/hr_*" matches the pattern "shop/shop_*" with the name "shop". The pattern must contain the name.
 func matchesWithOtherName(series, pattern, name string) bool {
 	fixedParts := strings.Split(pattern, name)
 	occurrences := len(fixedParts) - 1
@@ -65,8 +66,8 @@ type Forecast struct {
 	Costly bool
 }
 
-// ForecastOf predicts from the names in a listing which files a search for the database name leaves unread. It sets
-// Hint and Unread in each file of the listing.
+// ForecastOf predicts from file names alone which files an import of the named database leaves unread, and what reading
+// the newer ones would cost. It sets Hint and Unread in each file of the listing.
 func ForecastOf(listing []File, name string) (forecast Forecast) {
 	var state searchState
 	for i := range listing {
@@ -86,7 +87,7 @@ func ForecastOf(listing []File, name string) (forecast Forecast) {
 	readFirst := filesUpToDataBackup(state.candidates, 0)
 	forecast.Unread = len(state.files) - len(readFirst)
 
-	isNamedLikeOther := namedLikeOthers(state.files, name)
+	isNamedLikeOther := otherDatabaseFilter(state.files, name)
 	newestStart := state.latestStart(state.candidates[0])
 
 	for _, file := range unreadFiles(state.files, state.notOlderThan(newestStart)) {

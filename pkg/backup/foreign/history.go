@@ -54,6 +54,7 @@ func groupIntoHistories(backups []*Backup) (histories []history) {
 	return histories
 }
 
+// splitBy groups the backups by a key. The groups are in the order of their first backups.
 func (h history) splitBy(key func(*Backup) string) (parts []history) {
 	index := map[string]int{}
 	for _, b := range h {
@@ -69,8 +70,9 @@ func (h history) splitBy(key func(*Backup) string) (parts []history) {
 	return parts
 }
 
-// isOneDatabase reports whether each change of name within a fork is a rename. Database files that were copied and
-// attached can have the fork of their original.
+// isOneDatabase reports whether the backups of one recovery fork all belong to one database. Where the name changes,
+// the later backups must continue the chain of the earlier ones, as after a rename. Otherwise they can be of a copy
+// that was attached under another name, which keeps the fork.
 func (h history) isOneDatabase() bool {
 	for i := 1; i < len(h); i++ {
 		if !strings.EqualFold(h[i-1].Database, h[i].Database) && !h[i:].continuesChainOf(h[:i]) {
@@ -81,8 +83,9 @@ func (h history) isOneDatabase() bool {
 	return true
 }
 
-// continuesChainOf reports whether the backups of h were taken after those of earlier, of the same database on the same
-// server, and continue their backup chain.
+// continuesChainOf reports whether the backups in h continue the backup chain of an earlier history. They must be
+// newer, and of the same database on the same server. A log backup must follow on from the earlier log, or a
+// differential must have its base there.
 func (h history) continuesChainOf(earlier history) bool {
 	first := h[0]
 	end := earlier.newestBackup()
@@ -107,9 +110,8 @@ func (h history) continuesChainOf(earlier history) bool {
 	return false
 }
 
-// hasReplaced reports whether the fork h has taken the place of an older history, by a restore or a forced failover.
-// That is so if a server of the older history continued under the same database name, and the older history has no
-// later backup.
+// hasReplaced reports whether the history h has taken the place of an older one, by a restore or a forced failover. The
+// sign is that h begins after the older history's last backup, with the same database name, on one of the same servers.
 func (h history) hasReplaced(older history) bool {
 	first := h[0]
 	olderEnd := older.newestBackup()
@@ -121,7 +123,8 @@ func (h history) hasReplaced(older history) bool {
 		older.hasBackup(func(b *Backup) bool { return b.Source == first.Source })
 }
 
-// mayContinue reports whether a history can be an older one after a rename, although no backup connects them.
+// mayContinue reports whether h may be the continuation of an older history under a new database name, although no
+// backup connects them. It must be on the same recovery fork, and later in both time and LSN.
 func (h history) mayContinue(older history) bool {
 	end := older.newestBackup()
 	return h[0].hasSameFork(&end.Set) && end.Finished < h[0].Finished && end.LastLSN.Less(h.newestBackup().LastLSN)
@@ -134,7 +137,7 @@ func (b *Backup) hasSameFork(s *chain.Set) bool {
 // currentName returns the newest name of the database, as the first backup with that name spells it.
 func (h history) currentName() string { return h.spellingOf(h.newestBackup().Database) }
 
-// spellingOf returns a name as the backups have it, or "" if none has.
+// spellingOf returns a database name in the letter case that the backups use, or "" if no backup has that name.
 func (h history) spellingOf(name string) string {
 	if i := slices.IndexFunc(h, func(b *Backup) bool { return isSameName(b.Database, name) }); i >= 0 {
 		return h[i].Database

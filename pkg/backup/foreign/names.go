@@ -29,9 +29,12 @@ var (
 	)
 )
 
-// HintOf reads a name with its folders, as maintenance plans, log shipping and common scripts write it.
+// HintOf guesses from a file's path when the backup was taken, what kind it is, and which series of files it belongs
+// to. It knows the names that maintenance plans, log shipping and common scripts write.
 func HintOf(name string) Hint {
 	hint := Hint{lowerName: strings.ToLower(name)}
+	// The time stamp, or else a running number, is replaced by a placeholder, so that the files of a series get the
+	// same text.
 	rest := stampInName.ReplaceAllStringFunc(hint.lowerName, func(text string) string {
 		groups := stampInName.FindStringSubmatch(text)
 		date := groups[1] + groups[2] + groups[3]

@@ -51,28 +51,29 @@ type searchState struct {
 	// files has all files, the newest first. candidates has those that may belong to the wanted database.
 	files, candidates []*File
 	byKey             map[string]*File
-	// nameTimesAreWrong is true if a header has contradicted the time in a file's name.
-	nameTimesAreWrong bool
+	// hasWrongTimesInNames is true if a header has contradicted the time in a file's name.
+	hasWrongTimesInNames bool
 }
 
-// Step returns the files to read next. The caller reads their headers and calls Step again, until it returns none.
-// A backup that is missing or in doubt widens the search.
-func (q Search) Step(files []File) Reading {
-	state := &searchState{Search: q, byKey: map[string]*File{}}
+// Step returns the files whose backup headers to read next. Reading a header needs the whole file, so the search tries
+// to read few. The caller reads them and calls Step again, until it returns none. A backup that is missing or in doubt
+// widens the search.
+func (s Search) Step(files []File) Reading {
+	state := &searchState{Search: s, byKey: map[string]*File{}}
 	catalog := NewCatalog(files)
 
 	for i := range files {
 		file := &files[i]
 		state.files = append(state.files, file)
 		state.byKey[file.Key] = file
-		state.nameTimesAreWrong = state.nameTimesAreWrong || hasWrongTimeInName(file)
+		state.hasWrongTimesInNames = state.hasWrongTimesInNames || hasWrongTimeInName(file)
 	}
 
 	state.sortNewestFirst()
 
-	database, _ := catalog.Choose(q.Wanted, q.NewName)
-	if q.Last != nil {
-		database = catalog.Continue(q.Wanted, *q.Last)
+	database, _ := catalog.Choose(s.Wanted, s.NewName)
+	if s.Last != nil {
+		database = catalog.Continue(s.Wanted, *s.Last)
 	}
 
 	if database == nil {
@@ -82,7 +83,7 @@ func (q Search) Step(files []File) Reading {
 	reading := state.chooseNextFiles(catalog, database)
 
 	unread := unreadFiles(state.files, nil)
-	if len(reading.Next) == 0 && q.All {
+	if len(reading.Next) == 0 && s.All {
 		reading.Next = unread
 	} else if len(unread) > 0 {
 		reading.Note = fmt.Sprintf("%d of %d files were not read, because their names and times suggest older "+
@@ -111,15 +112,15 @@ func (s *searchState) sortNewestFirst() {
 // latestStart returns the latest time at which a file's backup can have begun, by the source's clock. It uses the time
 // in the name if that can be trusted, and otherwise the time at which the store got the file.
 func (s *searchState) latestStart(f *File) time.Time {
-	if s.nameTimesAreWrong || f.Hint.nameTime.IsZero() {
+	if s.hasWrongTimesInNames || f.Hint.nameTime.IsZero() {
 		return f.Modified.Add(maxClockAhead)
 	}
 
 	return f.Hint.nameTime
 }
 
-// startOfSet returns when a backup set began, in a form that can be compared with latestStart: the earliest of the
-// time in its header and the latestStart of its files.
+// startOfSet returns when a backup set began. The time in its header can disagree with the times of its files, so it
+// returns the earliest of them.
 func (s *searchState) startOfSet(set *chain.Set) time.Time {
 	start := set.Start
 	for _, part := range set.Files {
@@ -138,12 +139,14 @@ func unreadFiles(files []*File, match func(*File) bool) []*File {
 	})
 }
 
+// notOlderThan returns a filter for the files whose backup can have begun at the given time or later.
 func (s *searchState) notOlderThan(at time.Time) func(*File) bool {
 	return func(f *File) bool { return !s.latestStart(f).Before(at) }
 }
 
-// findCandidates fills s.candidates with the files that have the database's name in theirs, or are in the same series
-// as one of its known backups. It reports whether any file has the name. If none has, all files are candidates.
+// findCandidates fills s.candidates with the files that may be backups of the database. Those have its name in their
+// file name, or are named in the same pattern as one of its known backups. It reports whether any file has the name. If
+// none has, all files are candidates.
 func (s *searchState) findCandidates(catalog *Catalog, database *Database, name string) (anyFileHasName bool) {
 	name = strings.ToLower(withoutPadding(name))
 
@@ -173,8 +176,8 @@ func (s *searchState) findCandidates(catalog *Catalog, database *Database, name 
 	return anyFileHasName
 }
 
-// chooseNextFiles plans a restore with the headers that are known, and returns the files that can complete or improve
-// that plan. The Note of the result is only the clause that [Search.Step] embeds in its own.
+// chooseNextFiles plans a restore with the headers that are known, and returns the unread files that can complete or
+// improve that plan. The Note of the result is only a clause, which the caller puts into a sentence.
 func (s *searchState) chooseNextFiles(catalog *Catalog, database *Database) (reading Reading) {
 	name := cmp.Or(DatabaseNameIn(s.Wanted), s.NewName)
 
@@ -243,14 +246,15 @@ func (s *searchState) planWithKnownHeaders(database *Database) chain.Restore {
 	return plan
 }
 
+// markUseful records that the files of a backup set may be restored.
 func (r *Reading) markUseful(set *chain.Set) {
 	for _, f := range set.Files {
 		r.Useful[f.Key] = true
 	}
 }
 
-// filesUpToDataBackup returns the first files, up to and including one whose name is not that of a log backup. Once
-// many backups are known it returns more, so that a search needs few steps.
+// filesUpToDataBackup returns the first files of a list, up to and including the first that is not named like a log
+// backup. Once many backups are known, it returns more files, so that a long search needs few steps.
 func filesUpToDataBackup(files []*File, knownBackups int) []*File {
 	const knownBackupsPerFile = 50
 
@@ -264,8 +268,8 @@ func filesUpToDataBackup(files []*File, knownBackups int) []*File {
 	return files[:min(count, len(files))]
 }
 
-// likelyFullBackup returns the first file that has the name and the size of a full backup, or all if none
-// has such a name.
+// likelyFullBackup guesses which unread file is a full backup, and returns it as a list of one. It takes the first
+// large file that is not named like a log or differential backup. If all are named like that, it returns all files.
 func likelyFullBackup(files []*File) []*File {
 	full := unreadFiles(files, func(f *File) bool { return !f.Hint.isLog && !f.Hint.isDifferential })
 	if len(full) == 0 {
@@ -331,10 +335,11 @@ func (s *searchState) filesRequiredAfter(baseStart time.Time, hasGap bool) []*Fi
 	})
 }
 
-// skippableFilter returns a function that reports whether a file can stay unread although it is newer than the last
-// backup, because its name points to another database than name.
+// skippableFilter returns a filter for the files that can stay unread although they are newer than the last known
+// backup. Those are named like the backups of another database. A search skips them only if it trusts file names, or
+// follows a source that still takes backups.
 func (s *searchState) skippableFilter(catalog *Catalog, name string) func(*File) bool {
-	isNamedLikeOther := namedLikeOthers(s.files, name)
+	isNamedLikeOther := otherDatabaseFilter(s.files, name)
 	knownDatabases := catalog.Databases()
 
 	return func(file *File) bool {
@@ -348,14 +353,15 @@ func (s *searchState) skippableFilter(catalog *Catalog, name string) func(*File)
 	}
 }
 
-// possiblyNewerFiles returns the unread files that may be newer than last, the last set of the plan, and a clause for
-// the note that counts them. Files that are skippable, or were only copied later together with many others, are
-// returned only as far as a budget of bytes allows.
+// possiblyNewerFiles returns the unread files that may hold a newer backup than lastSet, with which the plan ends. It
+// also returns a clause about them for the user's note. Files that are unlikely to matter are returned only as far as a
+// budget of bytes allows.
 func (s *searchState) possiblyNewerFiles(
 	plan chain.Restore,
-	last *chain.Set,
+	lastSet *chain.Set,
 	isSkippable func(*File) bool,
 ) (next []*File, clause string) {
+	// The search may read somewhat more than the plan restores. What it has already read counts against that.
 	budget := plan.Bytes() + plan.Bytes()/extraReadDivisor
 	for _, file := range s.files {
 		if !file.Unread {
@@ -363,15 +369,16 @@ func (s *searchState) possiblyNewerFiles(
 		}
 	}
 
-	if len(last.Files) == 0 || s.byKey[last.Files[0].Key] == nil {
+	if len(lastSet.Files) == 0 || s.byKey[lastSet.Files[0].Key] == nil {
 		return nil, ""
 	}
 
-	lastFile := s.byKey[last.Files[0].Key]
+	lastFile := s.byKey[lastSet.Files[0].Key]
 	mayHaveBegunLater := s.notOlderThan(s.latestStart(lastFile))
 	newer := unreadFiles(s.files, func(f *File) bool {
 		return f.Modified.After(lastFile.Modified) || mayHaveBegunLater(f)
 	})
+	// In a folder that was copied as a whole, a later time in the store does not mean a later backup.
 	copiedAsWhole := s.countMisdatedFiles(lastFile) > maxMisdatedFiles
 
 	for _, file := range newer {
@@ -389,10 +396,11 @@ func (s *searchState) possiblyNewerFiles(
 	return next, clause
 }
 
-// countMisdatedFiles counts the files that were stored after a file, although their names say that they are older.
-func (s *searchState) countMisdatedFiles(last *File) (count int) {
+// countMisdatedFiles counts the files that were stored after the reference file, although their names say that they are
+// older.
+func (s *searchState) countMisdatedFiles(reference *File) (count int) {
 	for _, f := range s.files {
-		if f.Modified.After(last.Modified) && s.latestStart(f).Before(s.latestStart(last)) {
+		if f.Modified.After(reference.Modified) && s.latestStart(f).Before(s.latestStart(reference)) {
 			count++
 		}
 	}

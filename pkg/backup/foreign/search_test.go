@@ -64,7 +64,7 @@ type outcome struct {
 	ratio      float64
 }
 
-func searched(q Search, source []File) (o outcome) {
+func runSearch(q Search, source []File) (o outcome) {
 	files := make([]File, len(source))
 	truth := map[string]File{}
 	held := map[string]bool{}
@@ -133,7 +133,7 @@ func TestSearch_ReadsLittleMoreThanItRestores(t *testing.T) {
 				}
 			}
 
-			o := searched(Search{Wanted: "db1"}, files)
+			o := runSearch(Search{Wanted: "db1"}, files)
 			t.Logf("%s, %d hours, copied at once %t: %d of %d files, %.3f",
 				name, hours, copied, o.read, len(files), o.ratio)
 
@@ -183,7 +183,7 @@ func TestSearch_IsNotMisledByNames(t *testing.T) {
 		files := schedule(byFolders, hours)
 		change(files)
 
-		if o := searched(Search{Wanted: "db1"}, files); o.last != files[len(files)-1].Key {
+		if o := runSearch(Search{Wanted: "db1"}, files); o.last != files[len(files)-1].Key {
 			t.Errorf("%s: %+v", name, o)
 		}
 	}
@@ -192,12 +192,12 @@ func TestSearch_IsNotMisledByNames(t *testing.T) {
 	rename(1, asHR)(files)
 
 	last := files[len(files)-1]
-	if o := searched(Search{Wanted: "db1", TrustNames: true}, files); !strings.Contains(o.note,
+	if o := runSearch(Search{Wanted: "db1", TrustNames: true}, files); !strings.Contains(o.note,
 		"older than 1 of them, such as "+last.Name) {
 		t.Errorf("a large last backup among others is not named: %+v", o)
 	}
 
-	if o := searched(Search{Wanted: "db1", All: true}, files); o.last != last.Key ||
+	if o := runSearch(Search{Wanted: "db1", All: true}, files); o.last != last.Key ||
 		o.read != len(files) ||
 		o.note != "" {
 		t.Errorf("all files: %+v", o)
@@ -215,7 +215,7 @@ func TestSearch_TrustsOnlyNamesThatTellAnotherDatabase(t *testing.T) {
 			f.Bytes = 5 << 30
 		}
 
-		if o := searched(q, files); o.last != files[len(files)-1].Key {
+		if o := runSearch(q, files); o.last != files[len(files)-1].Key {
 			t.Errorf("%+v: %+v", q, o)
 		}
 	}
@@ -231,8 +231,8 @@ func TestForecastOf_NamesWhatASearchSpares(t *testing.T) {
 		t.Errorf("%+v", o)
 	}
 
-	if trusted, plain := searched(Search{Wanted: "db1", TrustNames: true}, files),
-		searched(Search{Wanted: "db1"}, files); trusted.ratio != 1 ||
+	if trusted, plain := runSearch(Search{Wanted: "db1", TrustNames: true}, files),
+		runSearch(Search{Wanted: "db1"}, files); trusted.ratio != 1 ||
 		trusted.read != len(files)-o.Unread ||
 		plain.read != trusted.read+len(o.Newer) {
 		t.Errorf("with trust %+v, without %+v", trusted, plain)
@@ -264,7 +264,7 @@ func TestSearch_FindsWhatTheUserMustChooseFrom(t *testing.T) {
 	t.Parallel()
 
 	files := schedule(byFolders, 30)
-	if o := searched(Search{NewName: "new"}, files); o.last != "" {
+	if o := runSearch(Search{NewName: "new"}, files); o.last != "" {
 		t.Errorf("one of several databases was taken: %+v", o)
 	}
 
@@ -281,7 +281,7 @@ func TestSearch_FindsWhatTheUserMustChooseFrom(t *testing.T) {
 			h.Start = at
 			h.Finish = at
 		}))
-	if o := searched(Search{Wanted: "db1"}, files); o.last != "" {
+	if o := runSearch(Search{Wanted: "db1"}, files); o.last != "" {
 		t.Errorf("a copy was taken for its original: %+v", o)
 	}
 }
@@ -291,7 +291,7 @@ func TestSearch_AfterARestart_SkipsWhatIsApplied(t *testing.T) {
 
 	files := schedule(byFolders, 9*24)
 	d, _ := NewCatalog(slices.Clone(files)).Choose("db1", "")
-	if o := searched(Search{
+	if o := runSearch(Search{
 		Wanted: "db1",
 		Follow: true,
 		Last:   &d.Backup(files[len(files)-3].Key).Set,
@@ -322,7 +322,7 @@ func TestSearch_ReadsALargeLastBackupWhoseNameHasAnOldDate(t *testing.T) {
 		last.Name = byFolders(database, "LOG", night.Add(time.Hour))
 		last.Bytes = 5 << 30
 
-		if o := searched(Search{Wanted: "db1"}, files); o.last != last.Key {
+		if o := runSearch(Search{Wanted: "db1"}, files); o.last != last.Key {
 			t.Errorf("named like a backup of %s: %+v", database, o)
 		}
 	}

@@ -19,9 +19,9 @@ type Certificates struct {
 // empty.
 type Protection struct{ Encryptor, TDE string }
 
-// Replaces reports whether a backup with this protection no longer needs one of the certificates that an older backup
-// needs. If one certificate has served for both the backups and TDE, that is so only after both uses have changed, so
-// that one full backup is enough. Turning encryption off is no replacement.
+// Replaces reports whether a certificate of an older backup has been replaced by another one, and is no longer in use.
+// If one certificate served for both backup encryption and TDE, both uses must have changed, so that one full backup is
+// enough. Turning encryption off is no replacement.
 func (p Protection) Replaces(older Protection) bool {
 	inUse := []string{p.Encryptor, p.TDE}
 	replaced := func(before, now string) bool { return before != "" && now != "" && !slices.Contains(inUse, before) }
@@ -36,6 +36,7 @@ func (d *Database) restorableSpan(tolerance time.Duration) (from, until time.Tim
 	usableFrom := d.Certificates.UsableFrom
 
 	switch {
+	// Even the newest backups need a certificate that is missing, so the span is empty.
 	case d.Certificates.NewestUnusable, usableFrom.After(d.History.Until):
 		return until.Add(time.Second), until
 	case usableFrom.After(until):

@@ -73,8 +73,8 @@ const (
 	HoleGracePeriod = 2 * time.Minute
 	// brokenLineGracePeriod replaces HoleGracePeriod if only a term document is missing.
 	brokenLineGracePeriod = 30 * time.Second
-	// minBridgeInterval is the least time between two data backups that close a hole or start a log chain.
-	minBridgeInterval = time.Hour
+	// minChainRepairInterval is the least time between two data backups that close a hole or start a log chain.
+	minChainRepairInterval = time.Hour
 
 	// fillingPercent is the use of its capacity from which a log is backed up at once (B8).
 	fillingPercent = 70
@@ -91,15 +91,14 @@ const (
 	seedingTimeout = 5 * time.Minute
 )
 
-// isDue reports whether a backup that last began at a time must be taken again, because a slot has passed since. It is
-// also due if that time is in the future, which proves that the clock went back.
-func isDue(last, slot, now time.Time) bool {
-	return last.Before(slot) || last.After(now.Add(time.Minute))
+// isDue reports whether a scheduled backup is due, because the last one began before the newest scheduled time (slot).
+// It is also due if the last one began in the future, which proves that the clock went back.
+func isDue(lastStart, slot, now time.Time) bool {
+	return lastStart.Before(slot) || lastStart.After(now.Add(time.Minute))
 }
 
-// NextLogBackup reports whether the transaction log is to be backed up now, or to be discarded, and
-// returns that backup.
-// The first case that applies decides.
+// NextLogBackup decides whether to back up the transaction log now. It returns the backup, and true if that is due. In
+// the mode DiscardLog, the backup only discards the log. The first case that applies decides.
 func (d *Database) NextLogBackup(situation Situation) (Choice, bool) {
 	choice := Choice{Database: d, Kind: chain.Log, Why: Scheduled}
 	canBackUpLog := d.State == "" && d.HasLogs() && !d.NextLog.IsZero()
@@ -107,8 +106,9 @@ func (d *Database) NextLogBackup(situation Situation) (Choice, bool) {
 	switch {
 	case !canBackUpLog, d.LogsPaused(situation), d.LogFailure.IsBackingOff(situation.Now):
 		return choice, false
-	case d.waitsForSeededCopy(situation) && !d.owesFirstLogOfTerm(situation):
+	case d.waitsForSeededCopy(situation) && !d.needsFirstLogBackupAsPrimary(situation):
 		return choice, false
+	// Held means that backups must be encrypted, and cannot be yet.
 	case situation.Held && !d.NeedsNoLog():
 		// A restore can need this log, so it waits until its backup can be encrypted.
 		return choice, false
@@ -123,18 +123,22 @@ func (d *Database) NextLogBackup(situation Situation) (Choice, bool) {
 		// The archive is still being read.
 		return choice, false
 	case situation.Conflict, d.NeedsNoLog():
+		// The archive belongs to another server, or has no full backup that the log could follow.
 		return choice, false
 	}
 
+	// An idle database has a slower schedule than one that changes.
 	dueEvenIfIdle := isDue(d.LastLog.At, situation.Slots.Quiet, situation.Now)
 	dueIfChanged := isDue(d.LastLog.At, situation.Slots.Log, situation.Now)
 
 	return choice, dueEvenIfIdle || (dueIfChanged && !d.isLogUnchanged())
 }
 
-// isTimeToDiscardLog reports whether a log that no restore needs uses so much of its files that it is backed up to NUL.
+// isTimeToDiscardLog reports whether to free space in the transaction log by a backup to NUL. The caller has found that
+// no restore needs this log. It is time once more than discardPercent of the log's files is in use.
 func (d *Database) isTimeToDiscardLog() bool {
 	isAboveLimit := 100*d.Log.Used > discardPercent*d.Log.Size
+	// Sizes that were read before the last log backup are outdated.
 	factsAreCurrent := d.SeenAt.After(d.LastLog.At)
 
 	return d.Log.Unsaved > 0 && isAboveLimit && factsAreCurrent
@@ -150,7 +154,9 @@ func (d *Database) isLogFilling(situation Situation) bool {
 	return d.Log.Percent(situation.Free) >= fillingPercent && d.Log.Unsaved > 0 && !d.isLogUnchanged()
 }
 
-// NeedsNoLog reports whether no restore could use the transaction log, because there is no full backup.
+// NeedsNoLog reports whether log backups would be useless, because the store has no full backup that they could follow.
+// They are still useful if a data backup is on its way, or if the database was renamed and has a full backup under its
+// old name.
 func (d *Database) NeedsNoLog() bool {
 	storeHasNoFull := d.History != nil && d.History.Empty()
 	return storeHasNoFull && !d.DataUnderway && !d.Renamed
@@ -169,26 +175,31 @@ func (d *Database) NeedsEncryptedFull(situation Situation) bool {
 	return lacksBackupEncryption || lacksTDE
 }
 
-// SeedingEnds reports whether a seeding with so many bytes left, at a rate in bytes a second, is about to end.
-func SeedingEnds(left, rate int64) bool { return left <= rate*int64(seedingLead/time.Second) }
+// SeedingEnds reports whether a seeding is about to end: at its current speed, the rest takes no longer than
+// seedingLead.
+func SeedingEnds(bytesLeft, bytesPerSecond int64) bool {
+	return bytesLeft <= bytesPerSecond*int64(seedingLead/time.Second)
+}
 
-// waitsForSeededCopy reports whether a log backup waits, because it could free log that a seeded copy
-// needs to join (Msg 1412).
+// waitsForSeededCopy reports whether a log backup must wait for a seeding that is about to end. The backup could
+// truncate log that the new copy needs to join the group (Msg 1412). The wait ends if the log fills up, or after
+// seedingTimeout.
 func (d *Database) waitsForSeededCopy(situation Situation) bool {
 	return d.SeedingEnds &&
 		d.Log.Percent(situation.Free) < fillingPercent &&
 		situation.Now.Sub(d.seedingEndsSince).Abs() < seedingTimeout
 }
 
-// owesFirstLogOfTerm reports whether this primary has yet to continue the log backups of an earlier one. Another
-// failover before that can make one log backup cross two recovery forks, which leaves a hole.
-func (d *Database) owesFirstLogOfTerm(situation Situation) bool {
+// needsFirstLogBackupAsPrimary reports whether this replica has taken no log backup since it took over from an earlier
+// primary. That backup is urgent: after a second failover, one log backup could cross two recovery forks, which leaves
+// a hole.
+func (d *Database) needsFirstLogBackupAsPrimary(situation Situation) bool {
 	if !d.LastLog.At.IsZero() {
 		return false
 	}
 
 	if d.History == nil {
-		return true
+		return true // The archive has not been read yet, so assume that there was an earlier primary.
 	}
 
 	newestEpoch := d.History.Log.Epoch
@@ -213,6 +224,7 @@ func (d *Database) spoolIsFull(situation Situation) bool {
 func (d *Database) NextDataBackup(situation Situation) (Choice, bool) {
 	history := d.History
 
+	// Held means that backups must be encrypted, and cannot be yet. State is empty if the database can be backed up.
 	serverTakesBackups := situation.Mode == backup.ModeManaged && !situation.Held && !situation.Store.Failing()
 	databaseIsReady := d.State == "" && history != nil && !d.DataUnderway
 	if !serverTakesBackups || !databaseIsReady || d.DataFailure.IsBackingOff(situation.Now) {
@@ -232,6 +244,7 @@ func (d *Database) NextDataBackup(situation Situation) (Choice, bool) {
 	lacksLogChain := d.HasLogs() && d.NextLog.IsZero()
 	differentialIsDue := isDue(history.lastDataBackup().Start, situation.Slots.Differential, situation.Now)
 
+	// The causes after the case d.System apply only to user databases.
 	switch {
 	case restoredSinceLastFull:
 		return d.FullBackup(situation, First), true
@@ -241,29 +254,30 @@ func (d *Database) NextDataBackup(situation Situation) (Choice, bool) {
 		return d.FullBackup(situation, Scheduled), true
 	case d.System:
 		return Choice{}, false
-	case lacksLogChain && situation.Now.Sub(d.Restarted) >= minBridgeInterval:
+	case lacksLogChain && situation.Now.Sub(d.Restarted) >= minChainRepairInterval:
 		return d.smallestDataBackup(situation, NoLogChain), true
 	case d.needsBackupAfterHole(situation):
 		return d.smallestDataBackup(situation, Hole), true
-	case d.owesFullAfterForcedFailover(situation):
+	case d.needsFullAfterForcedFailover(situation):
 		return d.FullBackup(situation, Scheduled), true
 	case differentialIsDue && !d.hasForeignDifferentials(situation):
 		return d.smallestDataBackup(situation, Scheduled), true
-	case d.owesProvenFull(situation):
+	case d.needsFullBackupForRebuilds(situation):
 		return d.FullBackup(situation, Unproven), true
 	}
 
 	return Choice{}, false
 }
 
-// FullBackup returns the choice of a full backup. It is copy-only while other software takes differentials, so that
-// those keep their base (B7). That of a system database is always copy-only, because it is only for manual use.
+// FullBackup returns the decision to take a full backup for the given cause. The backup is copy-only while other
+// software takes differentials, so that those keep their base (B7). The backup of a system database is always
+// copy-only, because it is only for manual use.
 func (d *Database) FullBackup(situation Situation, why Why) Choice {
 	return Choice{Database: d, Kind: chain.Full, CopyOnly: d.System || d.hasForeignDifferentials(situation), Why: why}
 }
 
-// smallestDataBackup returns the choice of a differential if the archive has its base and no other software takes
-// differentials, and otherwise that of a full backup.
+// smallestDataBackup chooses a differential backup if that is possible, and otherwise a full backup. A differential
+// needs its base in the archive, and is not taken while other software takes differentials.
 func (d *Database) smallestDataBackup(situation Situation, why Why) Choice {
 	if d.Base == "" || !d.History.HasBase(d.Base) || d.hasForeignDifferentials(situation) {
 		return d.FullBackup(situation, why)
@@ -288,32 +302,34 @@ func (d *Database) needsBackupAfterHole(situation Situation) bool {
 	logIsOnNewFork := logIsOfForcedTerm && lastLog.Start.After(lastData.Start) && lastLog.Fork != lastData.Fork
 
 	// A term gets a second fork if its primary is promoted again. That fork does not wait for the hour to pass.
-	bridgedRecently := situation.Now.Sub(d.Bridged) < minBridgeInterval
-	hasUnbridgedFork := logIsOnNewFork && lastLog.Fork != d.BridgedFork
-	if (bridgedRecently && !hasUnbridgedFork) || d.LogsPaused(situation) {
+	closedHoleRecently := situation.Now.Sub(d.Bridged) < minChainRepairInterval
+	forkLacksDataBackup := logIsOnNewFork && lastLog.Fork != d.BridgedFork
+	if (closedHoleRecently && !forkLacksDataBackup) || d.LogsPaused(situation) {
 		return false
 	}
 
 	// After a forced failover, the first log backup comes before the data backup. A log backup that crosses two forks
 	// does not show the first of them, so it cannot follow a data backup that was taken on that one.
 	followsForcedFailover := d.hadForcedFailoverAfter(situation, lastData) && !d.expectsFirstLogSoon(situation)
-	lostAnObject := lastData.Start.Before(d.Lost)
+	backupVanishedFromStore := lastData.Start.Before(d.Lost)
 	holeStayedOpen := !d.HoleSince.IsZero() && situation.Now.Sub(d.HoleSince) >= d.holeGracePeriod()
 
-	return logIsOnNewFork || followsForcedFailover || lostAnObject || holeStayedOpen
+	return logIsOnNewFork || followsForcedFailover || backupVanishedFromStore || holeStayedOpen
 }
 
-// expectsFirstLogSoon reports whether this instance manager is about to take its first log backup of the database: it
-// has taken none, none has failed, and it has not waited long.
+// expectsFirstLogSoon reports whether this instance manager is about to take its first log backup of the database. That
+// is assumed for a short time after it became responsible for the database, until its first attempt.
 func (d *Database) expectsFirstLogSoon(situation Situation) bool {
 	hasNotTried := d.LastLog.At.IsZero() && !d.LogFailure.Failing()
 	return d.HasLogs() && hasNotTried && situation.Now.Sub(d.SeenSince) < HoleGracePeriod
 }
 
-// holeGracePeriod returns how long to wait for the hole to close without a data backup. If it does not close, no moment
-// of that time can be restored. So the wait is shorter for a hole from an unproven failover, which rarely closes.
+// holeGracePeriod returns how long to wait for a late upload to close a hole, before a data backup is taken. Waiting
+// has a price: if the hole stays, no moment of that time can be restored.
 func (d *Database) holeGracePeriod() time.Duration {
-	if h := d.History.Hole; h != nil && h.Reason == chain.BrokenLine {
+	// BrokenLine means that the archive lacks the record of a failover. Such a hole rarely closes, so the wait is
+	// shorter.
+	if hole := d.History.Hole; hole != nil && hole.Reason == chain.BrokenLine {
 		return brokenLineGracePeriod
 	}
 
@@ -321,13 +337,13 @@ func (d *Database) holeGracePeriod() time.Duration {
 }
 
 // hadForcedFailoverAfter reports whether the database has gone through a forced failover since a backup.
-func (d *Database) hadForcedFailoverAfter(situation Situation, taken SetSummary) bool {
-	return d.Grouped && situation.Forced != nil && taken.Epoch < situation.Forced.Epoch
+func (d *Database) hadForcedFailoverAfter(situation Situation, earlierBackup SetSummary) bool {
+	return d.Grouped && situation.Forced != nil && earlierBackup.Epoch < situation.Forced.Epoch
 }
 
-// owesFullAfterForcedFailover reports whether the full backup that follows a forced failover is due: at the next slot
-// for a differential, or after a day (B3).
-func (d *Database) owesFullAfterForcedFailover(situation Situation) bool {
+// needsFullAfterForcedFailover reports whether a full backup is due because there was a forced failover since the last
+// one (B3). It is due when the next differential is scheduled, and a day after the failover at the latest.
+func (d *Database) needsFullAfterForcedFailover(situation Situation) bool {
 	if situation.omitsRule("B3") || !d.hadForcedFailoverAfter(situation, d.History.Full) {
 		return false
 	}
@@ -337,11 +353,11 @@ func (d *Database) owesFullAfterForcedFailover(situation Situation) bool {
 	return situation.Slots.Differential.After(failoverTime) || situation.Now.Sub(failoverTime) >= day
 }
 
-// RecordBackup records a backup that has succeeded. endBefore is the end of the log in the facts on which
-// it was chosen.
-func (d *Database) RecordBackup(choice Choice, set chain.Set, endBefore chain.LSN) {
+// RecordBackup records a successful backup, and clears the failure of earlier attempts. logEndBefore is where the
+// transaction log ended before the backup began. It later shows whether the log has changed since.
+func (d *Database) RecordBackup(choice Choice, set chain.Set, logEndBefore chain.LSN) {
 	if choice.Kind == chain.Log {
-		d.LastLog = TakenLog{At: set.Start, Last: set.LastLSN, EndBefore: endBefore}
+		d.LastLog = TakenLog{At: set.Start, Last: set.LastLSN, EndBefore: logEndBefore}
 		d.LogFailure = Failure{}
 
 		return
@@ -351,13 +367,14 @@ func (d *Database) RecordBackup(choice Choice, set chain.Set, endBefore chain.LS
 	delete(d.minCost, choice.Kind)
 	delete(d.minCost, chain.Differential) // After a full backup, differentials start small again.
 
+	// Backups for the following causes are limited in frequency, so their times are recorded.
 	if choice.Why == Hole {
 		d.Bridged = set.Start
 		d.BridgedFork = set.LastFork
 	}
 
 	if choice.Why == Unproven {
-		d.provenFullAt = set.Start
+		d.fullForRebuildsAt = set.Start
 	}
 
 	if choice.Why == NoLogChain {
@@ -366,8 +383,9 @@ func (d *Database) RecordBackup(choice Choice, set chain.Set, endBefore chain.LS
 }
 
 // SortByUrgency sorts backups so that the most urgent comes first (B5). It sorts by cause, and then by the longest time
-// since the last backup. Among filling logs, the fullest comes first. The space into which logs can grow is free.
-func SortByUrgency(choices []Choice, free int64) {
+// since the last backup. Among filling logs, the fullest comes first. freeBytes is the disk space into which logs can
+// grow.
+func SortByUrgency(choices []Choice, freeBytes int64) {
 	lastBackupTime := func(c Choice) time.Time {
 		if c.Kind == chain.Log {
 			return c.Database.LastLog.At
@@ -385,7 +403,7 @@ func SortByUrgency(choices []Choice, free int64) {
 
 	slices.SortStableFunc(choices, func(a, b Choice) int {
 		if a.Why == Filling && b.Why == Filling {
-			return cmp.Compare(b.Database.Log.Percent(free), a.Database.Log.Percent(free))
+			return cmp.Compare(b.Database.Log.Percent(freeBytes), a.Database.Log.Percent(freeBytes))
 		}
 
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), lastBackupTime(a).Compare(lastBackupTime(b)))

@@ -45,11 +45,11 @@ type Log struct {
 }
 
 // Capacity returns the size that the log can reach, given the limits of its files and the free bytes of its volume.
-func (l Log) Capacity(free int64) int64 { return max(l.Size, min(l.Limit, l.Size+free)) }
+func (l Log) Capacity(freeBytes int64) int64 { return max(l.Size, min(l.Limit, l.Size+freeBytes)) }
 
-// Percent returns how much of [Log.Capacity] is used.
-func (l Log) Percent(free int64) int {
-	if capacity := l.Capacity(free); capacity > 0 {
+// Percent returns how full the log is, in percent of the size to which it can grow with freeBytes left on its volume.
+func (l Log) Percent(freeBytes int64) int {
+	if capacity := l.Capacity(freeBytes); capacity > 0 {
 		return int(100 * l.Used / capacity)
 	}
 
@@ -72,8 +72,8 @@ type Database struct {
 	DeclaredTDE bool
 	// LacksProvenFull is true if a replica could not be rebuilt from its newest full backup, for lack of a right MAC.
 	LacksProvenFull bool
-	// provenFullAt is when a full backup was last taken for that reason.
-	provenFullAt time.Time
+	// fullForRebuildsAt is when a full backup was last taken for that reason.
+	fullForRebuildsAt time.Time
 	// Renamed is true if the database had another name a moment ago. Its log chain continues from the full backup that
 	// was taken under that name.
 	Renamed bool
@@ -102,8 +102,8 @@ type Database struct {
 	// seedingStoppedAt is when a seeding last had nearly filled the log, whose capacity was capacityAtSeedingStop.
 	seedingStoppedAt      time.Time
 	capacityAtSeedingStop int64
-	// lastQuiet records the last observation at which the store had the whole log.
-	lastQuiet chain.Quiet
+	// lastIdleState records the last observation at which the store had the whole log.
+	lastIdleState chain.Quiet
 }
 
 // TakenLog is the newest log backup of this instance manager, in the store or not.
@@ -113,12 +113,15 @@ type TakenLog struct {
 	Last, EndBefore chain.LSN
 }
 
-// Observe records new facts, which were read from the server at a time.
+// Observe records what the server has reported about the database at a time. It also updates what follows from that:
+// the growth of the log, and the time until which an idle database can be restored.
 func (d *Database) Observe(facts Facts, at time.Time) {
 	if d.SeenSince.IsZero() {
 		d.SeenSince = at
 	}
 
+	// Only the first seeding after a log backup starts the wait, so that a series of seedings delays the next one only
+	// once.
 	if facts.SeedingEnds && !d.seedingEndsSince.After(d.LastLog.At) {
 		d.seedingEndsSince = at
 	}
@@ -130,7 +133,7 @@ func (d *Database) Observe(facts Facts, at time.Time) {
 	d.Facts = facts
 	d.SeenAt = at
 	if !facts.NextLog.IsZero() {
-		d.Restarted = time.Time{}
+		d.Restarted = time.Time{} // The log chain exists, so the attempt to start it is forgotten.
 	}
 
 	history := d.History
@@ -141,18 +144,20 @@ func (d *Database) Observe(facts Facts, at time.Time) {
 	// While the log does not change, nothing is missing in the store, so the restorable time advances without a backup.
 	if d.isLogUnchanged() && history.isRestorableTo(facts.NextLog) {
 		history.Until = laterOf(history.Until, at)
-		d.lastQuiet = chain.Quiet{LSN: facts.NextLog, Fork: history.Log.Fork, Until: at}
+		d.lastIdleState = chain.Quiet{LSN: facts.NextLog, Fork: history.Log.Fork, Until: at}
 
 		return
 	}
 
 	// If the next backup can lie behind a hole, its manifest records the idle time, which then stays restorable.
 	if history.Hole != nil || history.Log.Damaged || facts.NextLog != d.LastLog.Last {
-		d.Quiet = d.lastQuiet
+		d.Quiet = d.lastIdleState
 	}
 }
 
-// isLogUnchanged reports whether this instance manager's last log backup is proven to hold the whole log.
+// isLogUnchanged reports whether nothing was written to the log since this instance manager's last log backup. It
+// returns false in doubt: if the database is not online, the end of its log is unknown, or another backup was taken
+// since.
 func (d *Database) isLogUnchanged() bool {
 	end := d.Log.End
 	if d.State != "" || end.IsZero() || d.NextLog != d.LastLog.Last {

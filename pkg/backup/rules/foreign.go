@@ -65,7 +65,8 @@ func (d *Database) LogsPaused(situation Situation) bool {
 // ForeignAge is how old the knowledge about other software's backups may be when the choice of a backup depends on it.
 const ForeignAge = time.Minute
 
-// MayHaveForeignLogBackup reports whether a log backup that this instance manager did not take can be the newest one.
+// MayHaveForeignLogBackup reports whether other software or another replica may have taken the newest log backup. The
+// sign is that the next log backup does not begin where this instance manager's last one ended.
 func (d *Database) MayHaveForeignLogBackup() bool {
 	return !d.NextLog.IsZero() && d.NextLog != d.LastLog.Last
 }

@@ -24,8 +24,8 @@ type sample struct {
 // minRateSpan is the least time from which a rate is derived.
 const minRateSpan = 5 * time.Minute
 
-// observeLog updates, from the previous and the current facts, when the log was last backed up and changed. It also
-// takes a sample of the used space for [Database.TimeUntilLogFull].
+// observeLog compares two readings of a database, and records when its log was last backed up (g.Moved) and last
+// changed. It also samples the used space, from which the time until the log is full is estimated.
 func (g *Growth) observeLog(previous, current Facts, at time.Time) {
 	switch {
 	case g.Moved.IsZero() && !current.Log.BackedUp.IsZero():
@@ -38,20 +38,21 @@ func (g *Growth) observeLog(previous, current Facts, at time.Time) {
 		g.changedAt = at
 	}
 
-	g.Busy = at.Sub(g.changedAt) < quietInterval
+	g.Busy = at.Sub(g.changedAt) < idleLogInterval
 
-	latest := sample{at: at, used: current.Log.Used}
+	currentSample := sample{at: at, used: current.Log.Used}
 
 	switch {
-	case g.newest.at.IsZero(), latest.used < g.newest.used: // The measurement starts again after a truncation.
-		g.older = latest
-		g.newer = latest
+	case g.newest.at.IsZero(), currentSample.used < g.newest.used: // The measurement starts again after a truncation.
+		g.older = currentSample
+		g.newer = currentSample
+	// The samples move up, so that the oldest stays between half an hour and an hour old.
 	case at.Sub(g.newer.at) >= time.Hour/2:
 		g.older = g.newer
-		g.newer = latest
+		g.newer = currentSample
 	}
 
-	g.newest = latest
+	g.newest = currentSample
 }
 
 // observeRate updates the average rate at which log is written, from the difference between the current facts and the
@@ -85,9 +86,9 @@ func (d *Database) observeRate(current Facts, at time.Time) {
 	growth.rate += (float64(written) - growth.rate*elapsed.Seconds()) / growth.rateSpan.Seconds()
 }
 
-// TimeUntilLogFull returns how long it takes the log to fill at its recent rate, with free bytes on its volume. It
+// TimeUntilLogFull returns how long it takes the log to fill at its recent rate, with freeBytes left on its volume. It
 // returns false if the log does not grow, or was not observed for long enough.
-func (d *Database) TimeUntilLogFull(free int64) (time.Duration, bool) {
+func (d *Database) TimeUntilLogFull(freeBytes int64) (time.Duration, bool) {
 	const maxResult = 3650 * day // A slow rate must not overflow the duration.
 
 	elapsed := d.Growth.newest.at.Sub(d.Growth.older.at)
@@ -96,7 +97,7 @@ func (d *Database) TimeUntilLogFull(free int64) (time.Duration, bool) {
 		return 0, false
 	}
 
-	bytesLeft := float64(max(0, d.Log.Capacity(free)-d.Log.Used))
+	bytesLeft := float64(max(0, d.Log.Capacity(freeBytes)-d.Log.Used))
 	timeLeft := bytesLeft / float64(grownBytes) * float64(elapsed)
 
 	return time.Duration(min(timeLeft, float64(maxResult))), true

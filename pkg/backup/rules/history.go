@@ -26,7 +26,8 @@ type Span struct {
 	Current bool
 }
 
-// restorableSpan returns a span of time in which every moment can be restored.
+// restorableSpan returns the newest span of time in which every moment can be restored. If a data backup is more than
+// tolerance newer than that span, it returns only the moment of that backup.
 func (h *History) restorableSpan(tolerance time.Duration) (from, until time.Time) {
 	if h.Span.Current {
 		// The span can end later than Until, because it also counts on backups under another name.
@@ -57,23 +58,23 @@ type SetSummary struct {
 	Encrypted, TDE bool
 }
 
-// SummaryOfSet describes a set, which can be nil.
-func SummaryOfSet(s *chain.Set) SetSummary {
-	if s == nil {
+// SummaryOfSet returns what the backup rules need to know of a backup set. For nil it returns the zero summary.
+func SummaryOfSet(set *chain.Set) SetSummary {
+	if set == nil {
 		return SetSummary{}
 	}
 
 	return SetSummary{
-		Start:     s.Start,
-		Finish:    s.Finish,
-		Last:      s.LastLSN,
-		Bytes:     s.Bytes(),
-		Raw:       s.RawBytes,
-		Epoch:     s.Epoch,
-		Fork:      s.LastFork,
-		Damaged:   s.Damaged,
-		Encrypted: s.Encryptor != "",
-		TDE:       s.TDE != "" && !s.PartlyTDE,
+		Start:     set.Start,
+		Finish:    set.Finish,
+		Last:      set.LastLSN,
+		Bytes:     set.Bytes(),
+		Raw:       set.RawBytes,
+		Epoch:     set.Epoch,
+		Fork:      set.LastFork,
+		Damaged:   set.Damaged,
+		Encrypted: set.Encryptor != "",
+		TDE:       set.TDE != "" && !set.PartlyTDE,
 	}
 }
 
@@ -94,15 +95,18 @@ func (h *History) isRestorableTo(lsn chain.LSN) bool {
 	return !h.Empty() && h.Hole == nil && !h.Log.Damaged && h.Log.Last == lsn
 }
 
-// SetHistory records what the store has now.
+// SetHistory records which backups of the database the store has now, and since when they have had a hole.
 func (d *Database) SetHistory(history History, now time.Time) {
 	if history.Empty() {
 		history.Hole = nil // Log backups that wait for the first full backup are no hole.
 	}
 
-	// If the log still ends at the same LSN, keep the idle time that [Database.Observe] has added.
-	if old := d.History; old != nil && old.isRestorableTo(old.Log.Last) && history.isRestorableTo(old.Log.Last) {
-		history.Until = laterOf(history.Until, old.Until)
+	// If the log still ends at the same LSN, keep the later restorable time. While a database is idle, that
+	// time advances without new backups, so the store does not show it.
+	if previous := d.History; previous != nil &&
+		previous.isRestorableTo(previous.Log.Last) &&
+		history.isRestorableTo(previous.Log.Last) {
+		history.Until = laterOf(history.Until, previous.Until)
 	}
 
 	d.History = &history

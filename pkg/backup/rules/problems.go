@@ -39,7 +39,7 @@ func (d *Database) findProblems(situation Situation, anyDataUnderway bool) []bac
 	return problems
 }
 
-// Problem describes a failure.
+// Problem returns the failure as a problem for the status, with the given severity.
 func (f Failure) Problem(severity backup.Severity) backup.Problem {
 	return backup.Problem{Severity: severity, Reason: f.Reason, Message: f.Message, Remedy: f.Remedy, Since: f.Since}
 }
@@ -55,12 +55,12 @@ func (d *Database) withLogUsage(situation Situation, problem backup.Problem) bac
 }
 
 // missingBackupsProblem returns the problem of a log that grows while no software backs it up, or a zero problem.
-func (d *Database) missingBackupsProblem(s Situation) backup.Problem {
-	if !d.isLogUnattended(s) {
+func (d *Database) missingBackupsProblem(situation Situation) backup.Problem {
+	if !d.isLogUnattended(situation) {
 		return backup.Problem{}
 	}
 
-	return d.withLogUsage(s, backup.Problem{
+	return d.withLogUsage(situation, backup.Problem{
 		Severity: backup.SeverityMissing,
 		Reason:   ReasonLogNotBackedUp,
 		Since:    d.Growth.Moved.Add(day),
@@ -84,7 +84,7 @@ func (d *Database) logProblem(situation Situation) backup.Problem {
 
 	switch {
 	case d.isLate(situation) && !d.isStartingUp(situation):
-		problem := d.whyNoLogs(situation)
+		problem := d.lateLogBackupsCause(situation)
 		problem.Severity = backup.SeverityFailing
 		problem.Since = history.Until
 		problem.Message = fmt.Sprintf("%s cannot be restored to any time after %s: %s",
@@ -108,8 +108,8 @@ func (d *Database) logProblem(situation Situation) backup.Problem {
 	return backup.Problem{}
 }
 
-// whyNoLogs returns the most likely cause of late log backups, as a problem without a severity.
-func (d *Database) whyNoLogs(situation Situation) backup.Problem {
+// lateLogBackupsCause returns the most likely cause of late log backups, as a problem without a severity.
+func (d *Database) lateLogBackupsCause(situation Situation) backup.Problem {
 	hasHole := d.History.Hole != nil
 	lacksLogChain := d.NextLog.IsZero()
 

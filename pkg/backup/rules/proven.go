@@ -1,7 +1,8 @@
 package rules
 
-// owesProvenFull reports whether a full backup is due so that replicas can be rebuilt from the store again. It is due
-// once a day at most, so that changed manifests cannot keep the server busy with backups.
-func (d *Database) owesProvenFull(s Situation) bool {
-	return d.LacksProvenFull && s.Now.Sub(d.provenFullAt).Abs() >= day
+// needsFullBackupForRebuilds reports whether a full backup is due because a replica could not be rebuilt from the
+// newest one, whose manifest failed authentication. It is due once a day at most, so that altered manifests cannot keep
+// the server busy with backups.
+func (d *Database) needsFullBackupForRebuilds(situation Situation) bool {
+	return d.LacksProvenFull && situation.Now.Sub(d.fullForRebuildsAt).Abs() >= day
 }

@@ -36,13 +36,14 @@ const ReasonCertificateDropped = "CertificateDropped"
 // one counts as a problem.
 const startupGracePeriod = time.Minute
 
-// Summarize describes the backups of the databases, and includes the problems in more. The caller adds what it knows
-// about the spool and the store.
-func Summarize(situation Situation, databases []*Database, more ...backup.Problem) backup.Summary {
+// Summarize returns the backup status of a server: the time to which all its databases can be restored, and the worst
+// problems. extraProblems are those that the caller has found itself. The caller adds the state of the spool and the
+// store.
+func Summarize(situation Situation, databases []*Database, extraProblems ...backup.Problem) backup.Summary {
 	summary := backup.Summary{Mode: situation.Mode, Known: true}
 
 	anyDataUnderway := slices.ContainsFunc(databases, func(d *Database) bool { return d.DataUnderway })
-	problems := slices.Clone(more)
+	problems := slices.Clone(extraProblems)
 	for _, database := range databases {
 		problems = append(problems, database.findProblems(situation, anyDataUnderway)...)
 		if situation.Mode == backup.ModeManaged && !database.System {
@@ -77,8 +78,9 @@ func Summarize(situation Situation, databases []*Database, more ...backup.Proble
 	return summary
 }
 
-// findObstacles returns what would stand in the way of a backup of all databases now. It names each cause at once,
-// while findProblems waits until the backups are late.
+// findObstacles returns what would make a backup of all user databases fail if it were requested now. That is the
+// failure of the store, or else at most one problem for each database. A cause counts at once, even if no backup is
+// late yet.
 func findObstacles(situation Situation, databases []*Database) []backup.Problem {
 	if situation.Store.Failing() {
 		return []backup.Problem{situation.Store.Problem(backup.SeverityFailing)}
@@ -119,14 +121,15 @@ func findObstacles(situation Situation, databases []*Database) []backup.Problem 
 	return obstacles
 }
 
-// addToSummary counts the database, and narrows the summary's restorable time to what also holds for this database.
+// addToSummary counts the database in the server's summary. The summary's restorable time must hold for all databases,
+// so it is narrowed to that of this database.
 func (d *Database) addToSummary(situation Situation, summary *backup.Summary) {
 	switch {
-	case d.State != "" && d.History == nil:
+	case d.State != "" && d.History == nil: // The database is not online, and nothing is known of its backups.
 		return
-	case d.History == nil:
+	case d.History == nil: // The archive has not been read yet.
 		summary.Known = false
-	case d.History.Empty():
+	case d.History.Empty(): // The database waits for its first full backup.
 		summary.Waiting++
 	default:
 		summary.LastFull = earliestOf(summary.LastFull, d.History.Full.Finish)
@@ -146,16 +149,18 @@ func (d *Database) addToSummary(situation Situation, summary *backup.Summary) {
 	summary.Databases++
 }
 
-// earliestOf returns the earlier of two times. A zero a counts as not set.
-func earliestOf(a, b time.Time) time.Time {
-	if a.IsZero() || b.Before(a) {
-		return b
+// earliestOf returns the earlier of two times. If earliestSoFar is zero, it is not set yet, and the other time is
+// returned.
+func earliestOf(earliestSoFar, other time.Time) time.Time {
+	if earliestSoFar.IsZero() || other.Before(earliestSoFar) {
+		return other
 	}
 
-	return a
+	return earliestSoFar
 }
 
-// isLate reports whether the last restorable moment of the database is older than the tolerance.
+// isLate reports whether the backups are late: the newest moment that can be restored is older than the schedule
+// tolerates.
 func (d *Database) isLate(situation Situation) bool {
 	return situation.Now.Sub(d.History.Until) > situation.Slots.Tolerance()
 }

@@ -95,10 +95,10 @@ func simple(d *Database, _ *Situation) {
 	d.Simple = true
 	d.NextLog = chain.LSN{}
 }
-func noChain(d *Database, _ *Situation)   { d.NextLog = chain.LSN{} }
-func empty(d *Database, _ *Situation)     { d.History = &History{} }
-func theirBase(d *Database, _ *Situation) { d.Base = "theirs" }
-func storeAway(_ *Database, s *Situation) {
+func noChain(d *Database, _ *Situation)     { d.NextLog = chain.LSN{} }
+func empty(d *Database, _ *Situation)       { d.History = &History{} }
+func foreignBase(d *Database, _ *Situation) { d.Base = "theirs" }
+func storeFailing(_ *Database, s *Situation) {
 	s.Store.Record(now, "Unreachable", "the store is away", "start it")
 }
 func discard(_ *Database, s *Situation) { s.Mode = backup.ModeDiscardLog }
@@ -131,8 +131,8 @@ func secondFork(bridgedOn string) change {
 	}
 }
 
-// theirLogs are taken every 15 minutes.
-func theirLogs(count int, ago time.Duration) change {
+// foreignLogs are taken every 15 minutes.
+func foreignLogs(count int, ago time.Duration) change {
 	return func(d *Database, _ *Situation) {
 		d.NextLog = lsn(11)
 		for i := range count {
@@ -149,7 +149,7 @@ func theirLogs(count int, ago time.Duration) change {
 	}
 }
 
-func theirDiffs(ago time.Duration) change {
+func foreignDiffs(ago time.Duration) change {
 	return func(d *Database, _ *Situation) {
 		d.Foreign.Add(chain.Differential, Series{
 			Count:   1,
@@ -200,7 +200,7 @@ func TestChoices(t *testing.T) {
 			want:   "",
 		},
 		"the slot of differentials": {change: diffDue, want: "Differential"},
-		"another base":              {change: all(diffDue, theirBase), want: "Full"},
+		"another base":              {change: all(diffDue, foreignBase), want: "Full"},
 		"both slots":                {change: all(diffDue, fullDue), want: "Full"},
 		"B6":                        {change: all(empty, logDue), want: "Full"},
 		"without B6":                {change: all(empty, without("B6")), want: ""},
@@ -213,7 +213,7 @@ func TestChoices(t *testing.T) {
 			want:   "Log Full",
 		},
 		"no log chain":               {change: all(noChain, logDue), want: "Differential"},
-		"no log chain, another base": {change: all(noChain, theirBase), want: "Full"},
+		"no log chain, another base": {change: all(noChain, foreignBase), want: "Full"},
 		"a chain that does not start": {
 			change: all(noChain, func(d *Database, _ *Situation) { d.Restarted = now.Add(-time.Minute) }),
 			want:   "",
@@ -279,21 +279,21 @@ func TestChoices(t *testing.T) {
 		"its second fork, bridged": {change: all(forced(time.Minute), bridged, secondFork("second")), want: ""},
 		"the day of one":           {change: all(forced(time.Hour), bridged), want: ""},
 		"the night after one":      {change: all(forced(20*time.Hour), bridged), want: "Full"},
-		"B7, differentials":        {change: all(theirDiffs(13*day), diffDue), want: ""},
-		"B7, a full backup":        {change: all(theirDiffs(13*day), fullDue), want: "copy-only Full"},
-		"B7, a hole":               {change: all(theirDiffs(day), hole(time.Hour)), want: "copy-only Full"},
-		"their old differentials":  {change: all(theirDiffs(15*day), fullDue), want: "Full"},
+		"B7, differentials":        {change: all(foreignDiffs(13*day), diffDue), want: ""},
+		"B7, a full backup":        {change: all(foreignDiffs(13*day), fullDue), want: "copy-only Full"},
+		"B7, a hole":               {change: all(foreignDiffs(day), hole(time.Hour)), want: "copy-only Full"},
+		"their old differentials":  {change: all(foreignDiffs(15*day), fullDue), want: "Full"},
 		"B7, logs": {
-			change: all(theirLogs(3, time.Minute), logDue, filling, hole(time.Hour)),
+			change: all(foreignLogs(3, time.Minute), logDue, filling, hole(time.Hour)),
 			want:   "",
 		},
-		"without B7":            {change: all(theirLogs(3, time.Minute), logDue, without("B7")), want: "Log"},
-		"two of their logs":     {change: all(theirLogs(2, time.Minute), logDue), want: "Log"},
-		"their job was stopped": {change: all(theirLogs(50, 32*time.Minute), logDue), want: "Log"},
-		"B9":                    {change: all(storeAway, logDue, fullDue), want: "Log"},
-		"without B9":            {change: all(storeAway, logDue, without("B9")), want: ""},
+		"without B7":            {change: all(foreignLogs(3, time.Minute), logDue, without("B7")), want: "Log"},
+		"two of their logs":     {change: all(foreignLogs(2, time.Minute), logDue), want: "Log"},
+		"their job was stopped": {change: all(foreignLogs(50, 32*time.Minute), logDue), want: "Log"},
+		"B9":                    {change: all(storeFailing, logDue, fullDue), want: "Log"},
+		"without B9":            {change: all(storeFailing, logDue, without("B9")), want: ""},
 		"B9, the last tenth": {
-			change: all(storeAway, logDue, func(_ *Database, s *Situation) { s.SpoolFree = 104 }),
+			change: all(storeFailing, logDue, func(_ *Database, s *Situation) { s.SpoolFree = 104 }),
 			want:   "",
 		},
 		"a slow store, the last tenth": {
@@ -308,7 +308,7 @@ func TestChoices(t *testing.T) {
 			want:   "Log",
 		},
 		"B9, only the log volume is tight": {
-			change: all(storeAway, logDue, func(_ *Database, s *Situation) { s.Free = 104 }),
+			change: all(storeFailing, logDue, func(_ *Database, s *Situation) { s.Free = 104 }),
 			want:   "Log",
 		},
 		"a failure a moment ago": {
@@ -317,7 +317,7 @@ func TestChoices(t *testing.T) {
 		},
 		"DiscardLog":               {change: all(discard, logDue, fullDue), want: ""},
 		"DiscardLog above half":    {change: all(discard, filling), want: "Log"},
-		"DiscardLog beside a tool": {change: all(discard, filling, theirLogs(3, time.Minute)), want: ""},
+		"DiscardLog beside a tool": {change: all(discard, filling, foreignLogs(3, time.Minute)), want: ""},
 	} {
 		d, s := healthy(t)
 		c.change(d, &s)
@@ -353,7 +353,7 @@ func TestProblems(t *testing.T) {
 	}{
 		"healthy": {change: all(), want: ""},
 		"late": {
-			change: all(late, storeAway),
+			change: all(late, storeFailing),
 			want: "Failing Unreachable: orders cannot be restored to any time after 2026-12-16T14:19:00Z: " +
 				"the store is away",
 		},
@@ -371,19 +371,19 @@ func TestProblems(t *testing.T) {
 		},
 		"SIMPLE": {change: all(simple, late), want: "Note SimpleRecovery"},
 		"their job": {
-			change: all(late, theirLogs(3, 0)),
+			change: all(late, foreignLogs(3, 0)),
 			want: "Conflict ForeignLogBackups: other software takes log backups of orders (login agent on demo-0, " +
 				"to /backup/LOG)",
 		},
 		"their one log": {
-			change: theirLogs(1, 0),
+			change: foreignLogs(1, 0),
 			want: "Conflict ForeignLogBackups: a log backup of orders by other software (login agent on demo-0, " +
 				"to /backup/LOG/1.trn)",
 		},
-		"their log, yesterday": {change: theirLogs(1, 25*time.Hour), want: ""},
+		"their log, yesterday": {change: foreignLogs(1, 25*time.Hour), want: ""},
 		"no software":          {change: external(1<<30, 25*time.Hour), want: "Missing LogNotBackedUp"},
 		"a quiet database":     {change: external(1<<20, 90*day), want: ""},
-		"other software":       {change: all(external(1<<40, 23*time.Hour), theirLogs(3, 0)), want: ""},
+		"other software":       {change: all(external(1<<40, 23*time.Hour), foreignLogs(3, 0)), want: ""},
 		"never in FULL":        {change: all(external(1<<30, 90*day), noChain), want: ""},
 	} {
 		d, s := healthy(t)
@@ -479,7 +479,7 @@ func TestObserve_AnUnchangedLogLacksNothing(t *testing.T) {
 			advances: false,
 		},
 		"the backup is behind a hole":  {change: all(unchanged, hole(0)), advances: false},
-		"other software has backed up": {change: all(unchanged, theirLogs(1, 0)), advances: false},
+		"other software has backed up": {change: all(unchanged, foreignLogs(1, 0)), advances: false},
 	} {
 		d, s := healthy(t)
 		c.change(d, &s)
@@ -519,7 +519,7 @@ func TestSlots_DaylightSaving(t *testing.T) {
 	}
 }
 
-func many(t testing.TB, n, busy int) (databases []*Database, s Situation) {
+func manyDatabases(t testing.TB, n, busy int) (databases []*Database, s Situation) {
 	t.Helper()
 
 	first, s := healthy(t)
@@ -537,7 +537,7 @@ func many(t testing.TB, n, busy int) (databases []*Database, s Situation) {
 func TestManyDatabases_TheDailyLimitCanBeRaised(t *testing.T) {
 	t.Parallel()
 
-	databases, _ := many(t, 800, 800)
+	databases, _ := manyDatabases(t, 800, 800)
 	for most, want := range map[int32]time.Duration{0: 20 * time.Minute, 250_000: 5 * time.Minute} {
 		p := policy()
 		p.MaxLogsPerDay = most
@@ -559,7 +559,7 @@ func TestManyDatabases(t *testing.T) {
 		{databases: 3000, busy: 0, interval: 10 * time.Minute},
 		{databases: 3000, busy: 3000, interval: 75 * time.Minute},
 	} {
-		databases, s := many(t, c.databases, c.busy)
+		databases, s := manyDatabases(t, c.databases, c.busy)
 
 		s.Slots = slots(t, policy(), now, databases...)
 		said := slices.ContainsFunc(Summarize(s, databases).Problems, func(p backup.Problem) bool {
@@ -570,7 +570,7 @@ func TestManyDatabases(t *testing.T) {
 		}
 	}
 
-	databases, s := many(t, 3000, 0)
+	databases, s := manyDatabases(t, 3000, 0)
 	databases[7].Log.Used = 75
 
 	databases[8].Log.Used = 80
@@ -626,7 +626,7 @@ func TestStarves(t *testing.T) {
 }
 
 func BenchmarkPlanAndSummarize3000(b *testing.B) {
-	databases, s := many(b, 3000, 200)
+	databases, s := manyDatabases(b, 3000, 200)
 	for b.Loop() {
 		for _, d := range databases {
 			d.NextLogBackup(s)
@@ -658,7 +658,7 @@ func TestObstacles_AreNamedBeforeBackupsAreLate(t *testing.T) {
 			change: func(d *Database, _ *Situation) { d.LogFailure.Record(now, ReasonBackupFailed, "failed", "") },
 			want:   "Failing BackupFailed",
 		},
-		"the store is away":       {change: storeAway, want: "Failing Unreachable"},
+		"the store is away":       {change: storeFailing, want: "Failing Unreachable"},
 		"a log backup is enough":  {change: noSpace, want: ""},
 		"a full backup is needed": {change: all(simple, noSpace), want: "Failing NoSpace"},
 	} {

@@ -10,8 +10,8 @@ import (
 
 const (
 	day = 24 * time.Hour
-	// quietInterval is the time between two log backups of a database that does not change.
-	quietInterval = time.Hour
+	// idleLogInterval is the time between two log backups of a database that does not change.
+	idleLogInterval = time.Hour
 	// maxLogsPerDay bounds the log backups of one instance manager, unless the policy does.
 	maxLogsPerDay = 60_000
 	// aroundClockChange is how long before and after a change of the clock each log is backed up. A restore cannot stop
@@ -27,21 +27,21 @@ type Schedule struct {
 	logsPerDay         int
 }
 
-// NewSchedule reads a policy in the mode Managed.
-func NewSchedule(p backup.Policy) (s Schedule, err error) {
-	s.interval = max(p.LogInterval(), time.Second)
-	s.logsPerDay = int(p.MaxLogsPerDay)
-	if s.zone, err = cron.Zone(p.Zone); err != nil {
-		return s, err
+// NewSchedule parses the schedules and the time zone of a backup policy. The policy must be in the mode Managed.
+func NewSchedule(policy backup.Policy) (schedule Schedule, err error) {
+	schedule.interval = max(policy.LogInterval(), time.Second)
+	schedule.logsPerDay = int(policy.MaxLogsPerDay)
+	if schedule.zone, err = cron.Zone(policy.Zone); err != nil {
+		return schedule, err
 	}
 
-	if s.full, err = cron.Parse(p.Full); err != nil {
-		return s, err
+	if schedule.full, err = cron.Parse(policy.Full); err != nil {
+		return schedule, err
 	}
 
-	s.differential, err = cron.Parse(p.Differential)
+	schedule.differential, err = cron.Parse(policy.Differential)
 
-	return s, err
+	return schedule, err
 }
 
 // Slots are the newest moments at which backups were due. A backup that began before its slot is taken
@@ -59,14 +59,16 @@ type Slots struct {
 	Stretched bool
 }
 
-// Tolerance returns how old a change that is not in the store may be.
+// Tolerance returns how long a change may wait for its backup before the backups count as late. It follows from the
+// interval of log backups.
 func (s Slots) Tolerance() time.Duration {
 	seconds := int32(s.Interval / time.Second) //nolint:gosec // far below 68 years
 	return backup.Policy{LogIntervalSeconds: seconds}.Tolerance()
 }
 
-// Slots returns the slots at a time for these databases. The slots of log backups are multiples of the interval, so
-// that one reading of the server serves all databases, and a failover does not shift them.
+// Slots returns the latest time at which each kind of backup was scheduled, and the next time for log backups. Log
+// backups are scheduled at multiples of their interval. Thus one reading of the server serves all databases, and a
+// failover does not shift the times.
 func (s Schedule) Slots(now time.Time, databases []*Database) Slots {
 	stretch := s.stretchFactor(databases)
 	slots := Slots{
@@ -77,11 +79,11 @@ func (s Schedule) Slots(now time.Time, databases []*Database) Slots {
 		Stretched:    stretch > 1,
 	}
 	slots.Log = now.Truncate(slots.Interval)
-	slots.Quiet = now.Truncate(time.Duration(stretch) * quietInterval)
+	slots.Quiet = now.Truncate(time.Duration(stretch) * idleLogInterval)
 	slots.Next = slots.Log.Add(slots.Interval)
 
 	// Every log gets an extra backup just before and just after the clock changes for daylight saving.
-	if change := cron.NextClockChange(s.zone, now.Add(-quietInterval)); !change.IsZero() {
+	if change := cron.NextClockChange(s.zone, now.Add(-idleLogInterval)); !change.IsZero() {
 		for _, extra := range []time.Time{change.Add(-aroundClockChange), change.Add(aroundClockChange)} {
 			if !extra.After(now) {
 				slots.Quiet = laterOf(slots.Quiet, extra)
@@ -94,8 +96,8 @@ func (s Schedule) Slots(now time.Time, databases []*Database) Slots {
 	return slots
 }
 
-// stretchFactor returns the whole number by which the intervals of busy and idle databases must be multiplied to keep
-// the log backups of a day within their limit.
+// stretchFactor returns by how much the intervals between log backups must be multiplied, so that all databases
+// together stay within the daily limit of log backups. It returns 1 if they already do.
 func (s Schedule) stretchFactor(databases []*Database) int {
 	var backupsPerDay int
 	for _, database := range databases {
@@ -106,7 +108,7 @@ func (s Schedule) stretchFactor(databases []*Database) int {
 		if database.Growth.Busy {
 			backupsPerDay += int(day / s.interval)
 		} else {
-			backupsPerDay += int(day / quietInterval)
+			backupsPerDay += int(day / idleLogInterval)
 		}
 	}
 

@@ -5,13 +5,13 @@ import "time"
 // seedingPause is how long a seeding that has nearly filled a log is not repeated, unless the log gets more space.
 const seedingPause = 6 * time.Hour
 
-// StopsSeeding reports whether the database must not be seeded now. A seeding keeps log backups from
-// truncating the log.
-// If it has nearly filled the log, StopsSeeding records that, and returns true until the pause is over or the capacity
-// of the log has grown by a fifth. A seeding that is about to end may finish.
+// StopsSeeding reports whether seeding the database must stop or pause, to keep its log from filling up. Log backups
+// cannot truncate the log during a seeding. When the log is nearly full, StopsSeeding records the time in d. It then
+// returns true until seedingPause is over, or the log's capacity has grown by a fifth.
 func (d *Database) StopsSeeding(situation Situation) bool {
 	capacity := d.Log.Capacity(situation.Free)
 
+	// A seeding that is about to end may finish.
 	isSeeding := d.Seeded && !d.SeedingEnds
 	logBackupWouldNotHelp := d.Log.Unsaved < d.Log.Used/2
 	if isSeeding && d.Log.Percent(situation.Free) >= fullPercent && logBackupWouldNotHelp {

@@ -49,9 +49,10 @@ type Forecast struct {
 	fallbackBytes int64
 }
 
-// Forecast prepares the estimate of a data backup. A backup that a user has requested is expected to take no more space
-// than its pages, so that it is possible even when the usual estimate is too high.
-func (d *Database) Forecast(kind chain.Kind, requested bool) Forecast {
+// Forecast collects what is needed to estimate the space and time of a data backup. For a backup that a user has
+// requested, it leaves out the log's growth and earlier failures. Such a backup is thus possible even when the usual
+// estimate is too high.
+func (d *Database) Forecast(kind chain.Kind, isRequestedByUser bool) Forecast {
 	history := d.History
 	if history == nil {
 		history = &History{}
@@ -63,7 +64,7 @@ func (d *Database) Forecast(kind chain.Kind, requested bool) Forecast {
 		forecast.fallbackBytes = cmp.Or(history.Differential.Raw, forecast.fallbackBytes/10)
 	}
 
-	if !requested {
+	if !isRequestedByUser {
 		forecast.Least = d.minCost[kind]
 		forecast.logRate = d.Growth.rate
 	}
@@ -71,8 +72,8 @@ func (d *Database) Forecast(kind chain.Kind, requested bool) Forecast {
 	return forecast
 }
 
-// Cost estimates a backup that reads pageBytes of pages, which is zero if that is unknown. It assumes the compression
-// and the speed of the last full backup.
+// Cost estimates the space and time that a data backup takes. pageBytes is the size of the pages that it must read, or
+// zero if that is unknown. The estimate assumes the compression and the speed of the last full backup.
 func (f Forecast) Cost(pageBytes int64, compressed bool) Cost {
 	rawBytes := float64(cmp.Or(pageBytes, f.fallbackBytes))
 	cost := Cost{Takes: f.Least.Takes}
@@ -101,14 +102,17 @@ func (f Forecast) Cost(pageBytes int64, compressed bool) Cost {
 	return cost
 }
 
-// RecordCanceledForSpace records a data backup that was canceled for lack of space. The next one is expected to take a
-// quarter more space and time than this one took, or was expected to take.
-func (d *Database) RecordCanceledForSpace(kind chain.Kind, expected, took Cost) {
+// RecordCanceledForSpace records a data backup that was canceled for lack of space. It raises the estimate for the next
+// attempt to a quarter above the expected or the actual cost, whichever is higher.
+func (d *Database) RecordCanceledForSpace(kind chain.Kind, expected, actual Cost) {
 	if d.minCost == nil {
 		d.minCost = map[chain.Kind]Cost{}
 	}
 
-	d.minCost[kind] = Cost{File: max(expected.File, took.File) * 5 / 4, Takes: max(expected.Takes, took.Takes) * 5 / 4}
+	d.minCost[kind] = Cost{
+		File:  max(expected.File, actual.File) * 5 / 4,
+		Takes: max(expected.Takes, actual.Takes) * 5 / 4,
+	}
 }
 
 // BytesLackingForLogBackup returns how many bytes the spool lacks for a log backup that waits for space,

@@ -26,20 +26,23 @@ type Origin struct {
 	Before []chain.TermDatabase
 }
 
-// Forked reports whether a database has left the recovery fork of the previous term.
+// Forked reports whether a database is on another recovery fork than under the previous primary, as after a forced
+// failover.
 func (o Origin) Forked(db Opened) bool {
-	return slices.ContainsFunc(o.Before, func(b chain.TermDatabase) bool {
-		return b.Database == db.Name && b.Family == db.Family && b.Fork != db.Fork
+	return slices.ContainsFunc(o.Before, func(previous chain.TermDatabase) bool {
+		return previous.Database == db.Name && previous.Family == db.Family && previous.Fork != db.Fork
 	})
 }
 
-// Databases returns the entries of the term document, which say at which LSN each database stood at the promotion.
+// Databases returns, for each database, the LSN at which the new primary took over. The archive stores these entries in
+// its record of the primary's term. An LSN is zero if nothing proves it.
 func (o Origin) Databases(opened []Opened) []chain.TermDatabase {
 	var entries []chain.TermDatabase
 	for _, db := range opened {
 		var start chain.LSN
 
 		switch {
+		// This is how far the new primary had received the previous primary's log.
 		case o.Received != nil:
 			start = o.Received(db.Name)
 		case o.Before == nil:

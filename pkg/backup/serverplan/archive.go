@@ -100,7 +100,8 @@ func archivesWithUserData(all []archive.Summary, match func(archive.Summary) boo
 	return found
 }
 
-// remedyListingArchives is the remedy that lists archives.
+// remedyListingArchives returns the advice to name one of the given archives. If none of them has user databases, it
+// advises checking the store's location instead.
 func remedyListingArchives(all []archive.Summary) string {
 	var texts []string
 	for _, s := range archivesWithUserData(all, func(archive.Summary) bool { return true }) {
@@ -114,15 +115,21 @@ func remedyListingArchives(all []archive.Summary) string {
 	return "name one of these archives: " + ListNames(texts)
 }
 
-// checkNewer refuses the chosen archive if the new server's name already has a newer one, unless the request ignores
-// that. Otherwise a request that has stayed in Git for years would take the server back to that old day. Unrelated
-// archives do not count, because they have no later state of the chosen databases.
-func checkNewer(all []archive.Summary, chosen archive.Summary, unrelated []archiveContents, request Request) error {
+// checkNoNewerArchive refuses the chosen archive if a server with the new server's name has written a newer one.
+// Otherwise a restore request that has stayed in Git for years would take the server back to that old day. The user can
+// override the check by naming the newer archive in request.IgnoredArchive.
+func checkNoNewerArchive(
+	all []archive.Summary,
+	chosen archive.Summary,
+	unrelated []archiveContents,
+	request Request,
+) error {
 	newer := archivesWithUserData(all, func(s archive.Summary) bool {
 		isOfNewServer := s.Name == request.Name && s.Namespace == request.Namespace
 
 		return isOfNewServer && s.ID != chosen.ID && s.Created.After(chosen.Created)
 	})
+	// Unrelated archives are skipped, because they have no later state of the chosen databases.
 	for len(newer) > 0 &&
 		newer[0].ID != request.IgnoredArchive &&
 		slices.ContainsFunc(unrelated, func(c archiveContents) bool { return c.ID == newer[0].ID }) {

@@ -12,8 +12,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 )
 
-// AddCertificates looks for the certificates that the objects lack in all server sets of the archive, the newest
-// first. It passes over sets that are damaged or that the key does not open. Without a key it does nothing.
+// AddCertificates adds the certificates with the given thumbprints to o, if it lacks them. It searches all of the
+// archive's records of server objects, the newest first, and skips those that are damaged or that the recovery key does
+// not open. Without a key it does nothing.
 func (o *Objects) AddCertificates(
 	ctx context.Context, a *archive.Archive, key serverset.Key, thumbprints []string,
 ) error {
@@ -29,7 +30,7 @@ func (o *Objects) AddCertificates(
 
 	for _, set := range slices.Backward(sets) {
 		other, err := readSet(ctx, a, set, key)
-		if err != nil && !concernsOneSet(err) {
+		if err != nil && !affectsOnlyOneSet(err) {
 			return err
 		}
 
@@ -60,22 +61,23 @@ func containsThumbprint(thumbprints []string, wanted string) bool {
 	})
 }
 
-// concernsOneSet reports whether the other sets can be read after this error of [readSet].
-func concernsOneSet(err error) bool {
+// affectsOnlyOneSet reports whether an error from reading a server set is specific to that set, such as damage or a
+// wrong key. The other sets may then still be readable.
+func affectsOnlyOneSet(err error) bool {
 	_, refused := errors.AsType[*Refusal](err)
 	_, unusable := errors.AsType[*archive.Problem](err)
 
 	return refused || unusable || errors.Is(err, serverset.ErrDamaged)
 }
 
-// findCertificates adds the certificates that the planned backups need to the objects, and refuses the plan if one
-// cannot be had. Without the recovery key, the plan has a note instead.
-func (p *planner) findCertificates(ctx context.Context, found []*candidate) error {
+// loadNeededCertificates adds the certificates that the planned backups need to the objects, and refuses the plan if
+// one cannot be had. Without the recovery key, the plan has a note instead.
+func (p *planner) loadNeededCertificates(ctx context.Context, candidates []*candidate) error {
 	if p.request.Key == nil {
 		return nil
 	}
 
-	for _, c := range found {
+	for _, c := range candidates {
 		earlier, err := p.earlierCertificates(ctx, c)
 		if err != nil {
 			return err
@@ -91,11 +93,11 @@ func (p *planner) findCertificates(ctx context.Context, found []*candidate) erro
 		return err
 	}
 
-	for _, c := range found {
+	for _, c := range candidates {
 		for _, thumbprint := range c.certificates {
 			available := p.objects.hasCertificate(thumbprint) || containsThumbprint(p.request.Held, thumbprint)
 			if c.Failure == "" && !available {
-				return p.refuseCertificate(ctx, c.Name, thumbprint)
+				return p.explainMissingCertificate(ctx, c.Name, thumbprint)
 			}
 		}
 	}
@@ -103,8 +105,9 @@ func (p *planner) findCertificates(ctx context.Context, found []*candidate) erro
 	return nil
 }
 
-// earlierCertificates returns all that the backups of a database with TDE have used. After a rotation, a backup can
-// contain log that needs the certificate from before, although its manifest names only the new one.
+// earlierCertificates returns the thumbprints of all certificates that the backups of a database with TDE have ever
+// used. After a rotation, a backup can contain log that needs the previous certificate, although its manifest names
+// only the new one.
 func (p *planner) earlierCertificates(ctx context.Context, c *candidate) ([]string, error) {
 	if !c.hasTDE {
 		return nil, nil
@@ -115,7 +118,9 @@ func (p *planner) earlierCertificates(ctx context.Context, c *candidate) ([]stri
 	return uses.Thumbprints(), err
 }
 
-func (p *planner) refuseCertificate(ctx context.Context, database, thumbprint string) error {
+// explainMissingCertificate returns the refusal for a database whose backups need a certificate that is not available.
+// If the archive has the certificate for another recovery key, the remedy names that key.
+func (p *planner) explainMissingCertificate(ctx context.Context, database, thumbprint string) error {
 	saved, err := p.archive.SavedCertificates(ctx, archive.SavedCertificates{})
 	if err != nil {
 		return err

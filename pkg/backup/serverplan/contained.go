@@ -15,17 +15,18 @@ import (
 // The master and msdb of a contained group are not restored. The new group creates its own, and gets the logins and
 // jobs of the set, so that it can have another name and another machine key, and so that no job runs unasked.
 
-// For returns the objects as a new server gets them. contained says whether that server is a contained group. If only
-// the new server is contained, the logins, messages and jobs move inside the group; the logins also stay outside, for
-// databases that do not join. If only the old one was, they move out and replace the server's of the same name.
-func (o Objects) For(contained bool) Objects {
+// For adapts the logins, messages and jobs to a new server that is, or is not, a contained availability group. Such a
+// group keeps these objects in its own master and msdb, which o.Inside stands for.
+func (o Objects) For(targetIsContained bool) Objects {
 	insideSecrets := o.Secrets.Inside
 	switch {
-	case contained && o.Inside == nil:
+	// The objects move into the group. The logins also stay outside, for databases that do not join it.
+	case targetIsContained && o.Inside == nil:
 		o.Inside = &serverset.Inside{Logins: o.Logins, Messages: o.Messages}
 		o.Secrets.Inside = serverset.InsideSecrets{Hashes: o.Secrets.Hashes, Jobs: o.Secrets.Jobs}
 		o.Secrets.Jobs = nil
-	case !contained && o.Inside != nil:
+	// The group's objects move out, and replace the server's objects of the same name.
+	case !targetIsContained && o.Inside != nil:
 		o.Logins = mergePreferring(o.Inside.Logins, o.Logins, isSameLogin)
 		o.Messages = mergePreferring(o.Inside.Messages, o.Messages, func(a, b ag.UserMessage) bool {
 			return a.Number == b.Number
@@ -44,13 +45,15 @@ func (o Objects) For(contained bool) Objects {
 	return o
 }
 
+// isSameLogin reports whether two logins or server roles are the same. They are if their names match. Two logins also
+// are if their SIDs match.
 func isSameLogin(a, b ag.Login) bool {
 	neitherIsRole := a.Kind != ag.LoginRole && b.Kind != ag.LoginRole
 
 	return strings.EqualFold(a.Name, b.Name) || (neitherIsRole && a.SID == b.SID)
 }
 
-// mergePreferring returns preferred, followed by those of others that are not the same as one in preferred.
+// mergePreferring joins two lists. If an item is in both, it keeps only the one from the preferred list.
 func mergePreferring[T any](preferred, others []T, isSame func(a, b T) bool) []T {
 	remaining := slices.DeleteFunc(slices.Clone(others), func(other T) bool {
 		return slices.ContainsFunc(preferred, func(kept T) bool { return isSame(kept, other) })
@@ -59,15 +62,21 @@ func mergePreferring[T any](preferred, others []T, isSame func(a, b T) bool) []T
 	return append(slices.Clone(preferred), remaining...)
 }
 
-// AllLogins returns the logins and server roles outside and inside, each name once.
-func (o Objects) AllLogins() []ag.Login { return o.For(false).Logins }
-
-// isSystemDatabase reports whether a database is one of SQL Server's own: of the server, of the archive's contained
-// group, or of the new one.
-func (p *planner) isSystemDatabase(l archive.Listed) bool {
-	return l.IsSystem() || p.isGroupSystemDatabase(l.Name)
+// AllLogins returns the logins and server roles of the server and of its contained group, if it has one. Each name
+// appears once.
+func (o Objects) AllLogins() []ag.Login {
+	const targetIsContained = false // A server that is not contained gets both kinds in one list.
+	return o.For(targetIsContained).Logins
 }
 
+// isSystemDatabase reports whether a database is a system database of the server or of a contained group. Those are not
+// restored.
+func (p *planner) isSystemDatabase(database archive.Listed) bool {
+	return database.IsSystem() || p.isGroupSystemDatabase(database.Name)
+}
+
+// isGroupSystemDatabase reports whether a name is that of the master or msdb of a contained group: either the group
+// that wrote the archive, or the new one.
 func (p *planner) isGroupSystemDatabase(database string) bool {
 	return p.objects.Containment().System(database) || p.request.Contained.System(database)
 }
@@ -91,8 +100,9 @@ func (p *planner) noteContainment() {
 	}
 }
 
-// listArchives is [archive.List], but the master and msdb of a contained group do not count as user databases. A group
-// that was created again empty has backups of those, and must not hide the archive with the data.
+// listArchives lists the archives in a store, without counting the master and msdb of a contained group as user
+// databases. A group that was created again empty has backups of those two, and must not hide the archive with the
+// data.
 func listArchives(ctx context.Context, s store.Store) ([]archive.Summary, error) {
 	all, err := archive.List(ctx, s)
 	for i := range all {

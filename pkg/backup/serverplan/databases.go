@@ -36,7 +36,8 @@ type candidate struct {
 	unreachable *chain.Unreachable
 }
 
-// planFromNewestBackups plans all databases to the requested moment, or to the latest one if none is requested.
+// planFromNewestBackups plans the restore of the requested databases to the requested moment, or to the latest one if
+// none is requested. The result is stored in p.Plan.
 func (p *planner) planFromNewestBackups(ctx context.Context) error {
 	listed, _, err := p.archive.DatabasesAt(ctx, p.request.At)
 	if err != nil {
@@ -61,7 +62,7 @@ func (p *planner) planFromNewestBackups(ctx context.Context) error {
 	}
 
 	if p.request.At.IsZero() {
-		err = p.alignLatest(ctx, candidates)
+		err = p.alignDatabaseEnds(ctx, candidates)
 	} else {
 		err = p.checkRequestedTime(ctx, candidates, listed)
 	}
@@ -93,9 +94,10 @@ func (p *planner) explainNoDatabase(ctx context.Context) error {
 		"choose a time after "+humanize.Exact(first))
 }
 
-// existingDatabases returns the databases that the server had at the requested moment. The archive alone cannot tell a
-// dropped database from one whose backups have failed, so the list in the server set decides wherever it can. It sorts
-// listed, and records excluded and dropped databases in the plan.
+// existingDatabases returns those of the archive's databases that the server had at the requested moment. Backups alone
+// cannot tell a dropped database from one whose backups have failed. So the server set, in which the server has
+// recorded its databases, decides wherever it can. Excluded and dropped databases are noted in the plan, and the slice
+// listed is sorted in place.
 func (p *planner) existingDatabases(listed []archive.Listed) []*candidate {
 	// Of two databases with one name, the group's or else the primary's comes first.
 	slices.SortStableFunc(listed, func(a, b archive.Listed) int { return p.locationRank(a) - p.locationRank(b) })
@@ -131,9 +133,10 @@ func hasCandidateNamed(candidates []*candidate, name string) bool {
 	return slices.ContainsFunc(candidates, func(c *candidate) bool { return c.Name == name })
 }
 
-// wasDropped reports whether a database that the server set does not list was gone by the requested moment.
+// wasDropped reports whether a database had been dropped by the requested moment. The caller has found that the server
+// set, in which the server has recorded its databases, does not list it.
 func (p *planner) wasDropped(database archive.Listed) bool {
-	if database.Stale {
+	if database.Stale { // Its backups ended long before those of the other databases.
 		return true
 	}
 
@@ -141,13 +144,14 @@ func (p *planner) wasDropped(database archive.Listed) bool {
 	// database's last backup and not after the requested moment.
 	setCoversDatabase := p.Set != "" && p.locationRank(database) < rankOnOtherReplica
 
-	return setCoversDatabase && database.Last.Before(p.objects.Time) && !p.isSetAfterRequestedTime()
+	return setCoversDatabase && database.Last.Before(p.objects.Time) && !p.isServerSetTooNew()
 }
 
-// addDatabasesWithoutBackup handles the databases that the server set lists and the candidates lack. Those that were
-// excluded or not online go to p.Excluded, and the others are appended as failed candidates.
+// addDatabasesWithoutBackup accounts for the databases that the server had, but of which the archive has no backup.
+// Those that were excluded from backups or not online are recorded in p.Excluded. The others are appended to the
+// candidates with a failure, so that the user learns of them.
 func (p *planner) addDatabasesWithoutBackup(candidates []*candidate) []*candidate {
-	if p.isSetAfterRequestedTime() {
+	if p.isServerSetTooNew() {
 		return candidates
 	}
 
@@ -181,13 +185,14 @@ const (
 	rankOnOtherReplica // outside the group, on any other replica
 )
 
-// isSetAfterRequestedTime reports whether the server set was written after the requested moment. Its list of databases
-// then says little about that moment.
-func (p *planner) isSetAfterRequestedTime() bool {
+// isServerSetTooNew reports whether the server set, which records the server's databases, was written after the
+// requested moment. It then says little about which databases existed at that moment.
+func (p *planner) isServerSetTooNew() bool {
 	return !p.request.At.IsZero() && p.objects.Time.After(p.request.At)
 }
 
-// locationRank ranks a database by where it was.
+// locationRank ranks a database by where it was: in the group, or outside it on one of the replicas. Of two databases
+// with the same name, the one with the lower rank is restored.
 func (p *planner) locationRank(database archive.Listed) int {
 	switch database.Server {
 	case "":
@@ -199,6 +204,8 @@ func (p *planner) locationRank(database archive.Listed) int {
 	return rankOnOtherReplica
 }
 
+// findInServerSet returns what the server has recorded about a database of the archive, and whether it has recorded it
+// at all.
 func (p *planner) findInServerSet(database archive.Listed) (serverset.Database, bool) {
 	for _, entry := range p.objects.Databases {
 		if entry.Name == database.Name && (entry.Family == "" || strings.EqualFold(entry.Family, database.Family)) {
@@ -209,8 +216,8 @@ func (p *planner) findInServerSet(database archive.Listed) (serverset.Database, 
 	return serverset.Database{}, false
 }
 
-// newCandidate returns the candidate for a database of the archive. entry is what the server set says about it, and is
-// empty unless inSet is true.
+// newCandidate begins the plan for one database of the archive. entry is what the server has recorded about the
+// database, such as its owner. inSet is false if there is no such record.
 func (p *planner) newCandidate(database archive.Listed, entry serverset.Database, inSet bool) *candidate {
 	c := &candidate{
 		Database: Database{Name: database.Name, Family: database.Family, Server: database.Server, Owner: entry.Owner},
@@ -262,18 +269,22 @@ func (p *planner) selectRequested(candidates []*candidate, listed []archive.List
 	return chosen, nil
 }
 
-// forEachCandidate calls f for the candidates that have not failed, several at once, and returns the first error.
-func forEachCandidate(ctx context.Context, found []*candidate, f func(context.Context, *candidate) error) error {
-	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(plansAtOnce)
+// forEachCandidate calls visit for the candidates that have not failed, several at once, and returns the first error.
+func forEachCandidate(
+	ctx context.Context,
+	candidates []*candidate,
+	visit func(context.Context, *candidate) error,
+) error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(plansAtOnce)
 
-	for _, c := range found {
+	for _, c := range candidates {
 		if c.Failure == "" {
-			g.Go(func() error { return f(ctx, c) })
+			group.Go(func() error { return visit(ctx, c) })
 		}
 	}
 
-	return g.Wait()
+	return group.Wait()
 }
 
 // planDatabaseAt plans the restore of one database to a moment. If the backups do not reach that moment, it only sets
@@ -294,9 +305,10 @@ func (p *planner) planDatabaseAt(ctx context.Context, c *candidate, at time.Time
 	return nil
 }
 
-// applyPlan copies into the candidate what the plan for the moment at says about its sizes, end and certificates.
-func (c *candidate) applyPlan(plan archive.Plan, at time.Time) {
-	c.At = at
+// applyPlan copies the sizes, the end, the certificates and the notes of a restore plan into the candidate. targetTime
+// is the moment for which the plan was made.
+func (c *candidate) applyPlan(plan archive.Plan, targetTime time.Time) {
+	c.At = targetTime
 	c.Until = plan.Until
 	c.Bytes = plan.Bytes()
 	c.hasUnusableLaterBackups = c.hasUnusableLaterBackups || !plan.Newer.IsZero()
@@ -321,10 +333,11 @@ func (c *candidate) applyPlan(plan archive.Plan, at time.Time) {
 // maxAlignmentLoss bounds how much of its newest log a database loses so that all databases end at the same moment.
 const maxAlignmentLoss = time.Minute
 
-// alignLatest stops the databases of the last round of log backups at the same moment: the end of the first of these
-// backups. A database that has no backup in that round keeps its own end, because it was idle or the server was lost in
-// mid-round. Going back to that end with all others could lose an hour.
-func (p *planner) alignLatest(ctx context.Context, candidates []*candidate) error {
+// alignDatabaseEnds makes the databases of a restore to the latest moment end at the same time, which it stores in
+// p.Until. Log backups are taken in rounds, and the common time is the earliest end within the last round. A database
+// without a backup in that round keeps its own, earlier end: it was idle, or the server was lost in mid-round. Taking
+// all others back to that end could lose an hour.
+func (p *planner) alignDatabaseEnds(ctx context.Context, candidates []*candidate) error {
 	var newest, newestLog time.Time
 	for _, c := range candidates {
 		if c.Until.After(newest) {
@@ -372,8 +385,8 @@ func (p *planner) alignLatest(ctx context.Context, candidates []*candidate) erro
 	})
 }
 
-// checkRequestedTime refuses a moment that the backups do not reach. Only a database whose backups end earlier, as
-// those of an idle one do, is planned to that end instead.
+// checkRequestedTime refuses a restore to a moment that the backups do not cover. There is one exception: a database
+// whose backups merely end earlier, as those of an idle one do, is planned again to its own end.
 func (p *planner) checkRequestedTime(ctx context.Context, candidates []*candidate, listed []archive.Listed) error {
 	p.Until = p.request.At
 
@@ -441,7 +454,7 @@ func (p *planner) finishPlan(ctx context.Context, candidates []*candidate) error
 			"name another archive")
 	}
 
-	return p.findCertificates(ctx, candidates)
+	return p.loadNeededCertificates(ctx, candidates)
 }
 
 // prependSummaryNotes begins the notes with the databases that are encrypted, that end early, and that are excluded.

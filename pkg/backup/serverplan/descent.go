@@ -24,15 +24,16 @@ const firstBackupWithin = time.Hour
 // archiveContents is what an archive has.
 type archiveContents struct {
 	archive.Summary
-	// userDatabases are its user databases, and isGroupSystemDatabase counts the system databases of a contained group.
+	// userDatabases are its user databases, and groupSystemDatabases counts the system databases of a contained group.
 	userDatabases        []archive.Listed
 	groupSystemDatabases int
 	// hasFirstBackups is true if it still has its first backups.
 	hasFirstBackups bool
 }
 
-// readContents lists the databases of an archive. A server set that is refused, as one of a newer format is, counts as
-// absent.
+// readContents lists the user databases of an archive, and counts the system databases of a contained group. Only the
+// archive's record of the server's objects tells the two apart. If that record is refused, as one in a newer format is,
+// it counts as absent.
 func readContents(ctx context.Context, s store.Store, summary archive.Summary) (archiveContents, error) {
 	contents := archiveContents{Summary: summary}
 	opened, err := archive.Open(ctx, s, summary.ID)
@@ -50,12 +51,12 @@ func readContents(ctx context.Context, s store.Store, summary archive.Summary) (
 		err = nil
 	}
 
-	for _, l := range listed {
-		contents.hasFirstBackups = contents.hasFirstBackups || l.First.Sub(summary.Created) <= firstBackupWithin
-		if objects.Containment().System(l.Name) {
+	for _, database := range listed {
+		contents.hasFirstBackups = contents.hasFirstBackups || database.First.Sub(summary.Created) <= firstBackupWithin
+		if objects.Containment().System(database.Name) {
 			contents.groupSystemDatabases++
-		} else if !l.IsSystem() {
-			contents.userDatabases = append(contents.userDatabases, l)
+		} else if !database.IsSystem() {
+			contents.userDatabases = append(contents.userDatabases, database)
 		}
 	}
 
@@ -72,13 +73,15 @@ func (c archiveContents) sharesFamilyWith(other archiveContents) bool {
 	return slices.ContainsFunc(c.userDatabases, func(l archive.Listed) bool { return other.hasFamily(l.Family) })
 }
 
+// String describes the archive for a user who must choose one: its ID, its span of time, and the size and names of its
+// databases.
 func (c archiveContents) String() string {
 	var names []string
 	var bytes int64
-	for _, l := range slices.Backward(c.userDatabases) {
-		if !l.Staged && l.RenamedTo == "" && !slices.Contains(names, l.Name) {
-			names = append(names, l.Name)
-			bytes += max(l.Newest.DatabaseBytes, l.Newest.RawBytes)
+	for _, database := range slices.Backward(c.userDatabases) {
+		if !database.Staged && database.RenamedTo == "" && !slices.Contains(names, database.Name) {
+			names = append(names, database.Name)
+			bytes += max(database.Newest.DatabaseBytes, database.Newest.RawBytes)
 		}
 	}
 
@@ -115,9 +118,9 @@ func readArchivesOfServer(
 	return found, nil
 }
 
-// checkDescent refuses the chosen archive if it has no database in common with the server's previous archive, unless
-// the request names it. That protects against restoring a server that was recreated empty. It returns the server's
-// later archives that are known to have begun without the databases of the chosen one.
+// checkDescent protects against restoring from a server that was recreated empty. It refuses the chosen archive if that
+// has no database in common with the server's previous archive, unless the user has named the archive. It also returns
+// the server's newer archives that began without the databases of the chosen one.
 func checkDescent(
 	ctx context.Context,
 	s store.Store,
@@ -131,6 +134,7 @@ func checkDescent(
 		return nil, err
 	}
 
+	// The archives are sorted newest first, so the previous archive is at the next index.
 	if request.Archive == "" &&
 		chosenIndex+1 < len(archives) &&
 		!archives[chosenIndex].sharesFamilyWith(archives[chosenIndex+1]) {
@@ -156,33 +160,34 @@ func checkDescent(
 	return unrelated, nil
 }
 
-// DescribeUnrestoredArchives describes the earlier archives under a server's name whose databases the server has not
-// got back. own is the server's archive, and families are those of its databases. The result is empty if another
-// archive has one of these families, or if there is no earlier archive.
+// DescribeUnrestoredArchives describes the archives that an earlier server of the same name has left, if the present
+// server has none of their databases. ownArchive and families identify the present server's archive and databases. The
+// result is empty if there is no earlier archive, or if another archive has one of these databases.
 func DescribeUnrestoredArchives(
 	ctx context.Context,
 	s store.Store,
-	own archive.Info,
+	ownArchive archive.Info,
 	families []string,
 ) (string, error) {
-	idPrefix := own.ID[:strings.LastIndex(own.ID, "-")+1]
+	// The ID of an archive begins with the name of its server.
+	idPrefix := ownArchive.ID[:strings.LastIndex(ownArchive.ID, "-")+1]
 
 	all, err := archive.ListSome(ctx, s, func(id string) bool {
-		return id != own.ID && strings.HasPrefix(id, idPrefix)
+		return id != ownArchive.ID && strings.HasPrefix(id, idPrefix)
 	})
 	if err != nil {
 		return "", err
 	}
 
-	found, err := readArchivesOfServer(ctx, s, all, own)
+	found, err := readArchivesOfServer(ctx, s, all, ownArchive)
 	var texts []string
-	for _, c := range found {
-		if slices.ContainsFunc(families, c.hasFamily) {
+	for _, contents := range found {
+		if slices.ContainsFunc(families, contents.hasFamily) {
 			return "", nil
 		}
 
-		if len(c.userDatabases) > 0 && c.Created.Before(own.Created) {
-			texts = append(texts, c.String())
+		if len(contents.userDatabases) > 0 && contents.Created.Before(ownArchive.Created) {
+			texts = append(texts, contents.String())
 		}
 	}
 

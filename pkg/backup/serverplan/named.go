@@ -10,16 +10,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// findArchiveWithBackup returns the server's archive that has the backup called name, or newest if none has. newest is
-// the newest archive of that server.
+// findArchiveWithBackup searches all archives of one server for a named backup. newestArchive identifies the server,
+// and is returned if no archive has the backup. It refuses a name that several archives have.
 func findArchiveWithBackup(
 	ctx context.Context,
 	from store.Store,
 	all []archive.Summary,
-	newest archive.Summary,
-	name string,
+	newestArchive archive.Summary,
+	backupName string,
 ) (archive.Summary, error) {
-	isOfServer := func(s archive.Summary) bool { return s.Name == newest.Name && s.Namespace == newest.Namespace }
+	isOfServer := func(s archive.Summary) bool {
+		return s.Name == newestArchive.Name && s.Namespace == newestArchive.Namespace
+	}
 
 	var found []archive.Summary
 	for _, summary := range archivesWithUserData(all, isOfServer) {
@@ -33,24 +35,25 @@ func findArchiveWithBackup(
 			return summary, err
 		}
 
-		if slices.Contains(names, name) {
+		if slices.Contains(names, backupName) {
 			found = append(found, summary)
 		}
 	}
 
 	switch len(found) {
 	case 0:
-		return newest, nil
+		return newestArchive, nil
 	case 1:
 		return found[0], nil
 	}
 
-	return newest, newRefusal(backup.ObstacleArchive, "several archives have a backup named "+name,
+	return newestArchive, newRefusal(backup.ObstacleArchive, "several archives have a backup named "+backupName,
 		remedyListingArchives(found))
 }
 
-// readBackup reads the named backup of the request, whose time chooses the logins and jobs.
-func (p *planner) readBackup(ctx context.Context) (err error) {
+// loadNamedBackup reads the backup that the request names into p.namedBackup. It makes the time of that backup the
+// requested moment, so that the logins and jobs of that time are restored.
+func (p *planner) loadNamedBackup(ctx context.Context) (err error) {
 	p.namedBackup, err = p.archive.Named(ctx, p.request.Backup)
 	if e, ok := errors.AsType[*archive.NamedError](err); ok {
 		return &Refusal{Obstacle: e.Obstacle}
@@ -62,7 +65,7 @@ func (p *planner) readBackup(ctx context.Context) (err error) {
 	return err
 }
 
-// planFromNamedBackup plans the databases of the named backup.
+// planFromNamedBackup plans the restore of the user databases in a named backup, and stores the result in p.Plan.
 func (p *planner) planFromNamedBackup(ctx context.Context) error {
 	var candidates []*candidate
 	var listed []archive.Listed
@@ -80,8 +83,9 @@ func (p *planner) planFromNamedBackup(ctx context.Context) error {
 			"choose another backup")
 	}
 
+	// The databases that the server had and the backup lacks are reported as excluded.
 	for _, entry := range p.objects.Databases {
-		if !p.isSetAfterRequestedTime() &&
+		if !p.isServerSetTooNew() &&
 			!p.isGroupSystemDatabase(entry.Name) &&
 			!hasCandidateNamed(candidates, entry.Name) {
 			p.Excluded = append(p.Excluded, archive.Database{Name: entry.Name, Family: entry.Family})

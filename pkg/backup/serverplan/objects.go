@@ -23,9 +23,10 @@ type Objects struct {
 	Secrets serverset.Secrets
 }
 
-// ReadObjects reads the objects of a plan again. set is [Plan.Set].
-func ReadObjects(ctx context.Context, a *archive.Archive, set string, key serverset.Key) (Objects, error) {
-	if set == "" {
+// ReadObjects reads the logins, jobs and certificates that a stored plan refers to. setKey is their key in the archive,
+// from [Plan.Set]. It is empty if the archive has none.
+func ReadObjects(ctx context.Context, a *archive.Archive, setKey string, recoveryKey serverset.Key) (Objects, error) {
+	if setKey == "" {
 		return Objects{}, nil
 	}
 
@@ -34,25 +35,27 @@ func ReadObjects(ctx context.Context, a *archive.Archive, set string, key server
 		return Objects{}, err
 	}
 
-	i := slices.IndexFunc(all, func(o archive.ServerObject) bool { return o.Key == set })
+	i := slices.IndexFunc(all, func(o archive.ServerObject) bool { return o.Key == setKey })
 	if i < 0 {
-		return Objects{}, newRefusal(backup.ObstacleFile, a.Key(set)+" is missing in the store",
+		return Objects{}, newRefusal(backup.ObstacleFile, a.Key(setKey)+" is missing in the store",
 			"put it back from a version or a copy of the bucket")
 	}
 
-	return readSetWithLaterCertificates(ctx, a, all[i:], key)
+	return readSetWithLaterCertificates(ctx, a, all[i:], recoveryKey)
 }
 
-// ObjectsAt reads the objects that a plan for a moment has.
+// ObjectsAt reads the logins, jobs and certificates that the server had at a moment. The zero time means the latest
+// moment.
 func ObjectsAt(ctx context.Context, a *archive.Archive, at time.Time, key serverset.Key) (Objects, error) {
 	p := planner{archive: a, request: Request{Recovery: backup.Recovery{At: at}, Key: key}}
-	err := p.findObjects(ctx)
+	err := p.loadServerObjects(ctx)
 
 	return p.objects, err
 }
 
-// findObjects reads the newest undamaged set that is not after the requested moment, or else the oldest one.
-func (p *planner) findObjects(ctx context.Context) error {
+// loadServerObjects reads the server's logins, jobs and certificates into p.objects. The archive has a series of such
+// sets. It takes the newest undamaged set that is not after the requested moment, or else the oldest set.
+func (p *planner) loadServerObjects(ctx context.Context) error {
 	all, err := p.archive.ServerObjects(ctx)
 	if err != nil {
 		return err
@@ -82,11 +85,13 @@ func (p *planner) findObjects(ctx context.Context) error {
 	return nil
 }
 
+// noteMissingKey adds notes to the plan about what cannot be restored without the recovery key: passwords, jobs and
+// certificates.
 func (p *planner) noteMissingKey() {
 	var names []string
-	for _, l := range p.objects.AllLogins() {
-		if l.Kind == ag.LoginSQL {
-			names = append(names, l.Name)
+	for _, login := range p.objects.AllLogins() {
+		if login.Kind == ag.LoginSQL {
+			names = append(names, login.Name)
 		}
 	}
 
@@ -94,14 +99,14 @@ func (p *planner) noteMissingKey() {
 		p.addNote("without the recovery key, these logins get random passwords, so set new ones: %s", ListNames(names))
 	}
 
-	if o := p.objects; o.Jobs+o.Certificates > 0 {
-		p.addNote("without the recovery key, jobs (%d) and certificates (%d) are not restored", o.Jobs, o.Certificates)
+	if counts := p.objects; counts.Jobs+counts.Certificates > 0 {
+		p.addNote("without the recovery key, jobs (%d) and certificates (%d) are not restored",
+			counts.Jobs, counts.Certificates)
 	}
 }
 
-// readSetWithLaterCertificates reads sets[0], and adds the certificates of later sets, because the log backup that
-// covers a moment can need a certificate that was created after that moment. It reads the next set and the three
-// newest. The newest has all certificates that were not dropped; the two before it are read in case it does not open.
+// readSetWithLaterCertificates reads the server's objects from sets[0], and adds the certificates of the later sets.
+// The log backup that covers a moment can need a certificate that was created after that moment.
 func readSetWithLaterCertificates(
 	ctx context.Context,
 	a *archive.Archive,
@@ -116,6 +121,8 @@ func readSetWithLaterCertificates(
 	}
 
 	for i := 1; i < len(sets); i++ {
+		// The newest set has all certificates that were not dropped. The two before it are read in case it does not
+		// open.
 		isNextOrNewest := i == 1 || i >= len(sets)-newestSetsToRead
 		if !isNextOrNewest {
 			continue

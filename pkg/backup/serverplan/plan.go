@@ -100,8 +100,10 @@ func newRefusal(reason backup.ObstacleReason, message, remedy string) error {
 	return &Refusal{Obstacle: backup.Obstacle{Reason: reason, Message: message, Remedy: remedy}}
 }
 
-// Make plans a recovery, and returns the server's objects with it. An error is a [*Refusal] or one of the store.
+// Make plans the restore of a whole server from a store. It returns the plan, and the logins, jobs and certificates to
+// restore. An error is a [*Refusal], which the user must correct, or a failure of the store.
 func Make(ctx context.Context, from store.Store, request Request) (Plan, Objects, error) {
+	// Choose the archive.
 	all, err := listArchives(ctx, from)
 	if err != nil {
 		return Plan{}, Objects{}, err
@@ -118,6 +120,7 @@ func Make(ctx context.Context, from store.Store, request Request) (Plan, Objects
 		return Plan{}, Objects{}, err
 	}
 
+	// Refuse an archive that the user probably does not mean.
 	unrelated, err := checkDescent(ctx, from, all, chosen, request)
 	if err != nil {
 		return Plan{}, Objects{}, err
@@ -132,10 +135,11 @@ func Make(ctx context.Context, from store.Store, request Request) (Plan, Objects
 		all = slices.Concat(all, own)
 	}
 
-	if err := checkNewer(all, chosen, unrelated, request); err != nil {
+	if err := checkNoNewerArchive(all, chosen, unrelated, request); err != nil {
 		return Plan{}, Objects{}, err
 	}
 
+	// Plan the server's objects, and then its databases.
 	opened, err := archive.Open(ctx, from, chosen.ID)
 	if err != nil {
 		return Plan{}, Objects{}, err
@@ -144,14 +148,14 @@ func Make(ctx context.Context, from store.Store, request Request) (Plan, Objects
 	p := planner{archive: opened, request: request, Plan: Plan{Archive: chosen.ID}}
 	planDatabases := p.planFromNewestBackups
 	if request.Backup != "" {
-		if err := p.readBackup(ctx); err != nil {
+		if err := p.loadNamedBackup(ctx); err != nil {
 			return Plan{}, Objects{}, err
 		}
 
 		planDatabases = p.planFromNamedBackup
 	}
 
-	if err := p.findObjects(ctx); err != nil {
+	if err := p.loadServerObjects(ctx); err != nil {
 		return Plan{}, Objects{}, err
 	}
 

@@ -9,27 +9,27 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 )
 
-// Survey returns the databases and objects that a plan for the latest moment has. It plans no database, so the result
-// has no times and sizes, and a Failure only for a database without backups.
-func Survey(ctx context.Context, a *archive.Archive, request Request) (Plan, Objects, error) {
-	p := planner{archive: a, request: request, Plan: Plan{Archive: a.Info().ID}}
-	if err := p.findObjects(ctx); err != nil {
+// Survey returns the databases, logins and jobs that a restore to the latest moment would bring back. It does not work
+// out which backups to restore. So the plan has no times and sizes, and a Failure only for a database without backups.
+func Survey(ctx context.Context, source *archive.Archive, request Request) (Plan, Objects, error) {
+	p := planner{archive: source, request: request, Plan: Plan{Archive: source.Info().ID}}
+	if err := p.loadServerObjects(ctx); err != nil {
 		return Plan{}, Objects{}, err
 	}
 
-	listed, _, err := a.DatabasesAt(ctx, request.At)
+	listed, _, err := source.DatabasesAt(ctx, request.At)
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
 
 	listed = slices.DeleteFunc(listed, p.isSystemDatabase)
 
-	found, err := p.selectRequested(p.existingDatabases(listed), listed)
+	candidates, err := p.selectRequested(p.existingDatabases(listed), listed)
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
 
-	for _, c := range found {
+	for _, c := range candidates {
 		p.Databases = append(p.Databases, c.Database)
 		p.Notes = append(p.Notes, c.notes...)
 	}
@@ -49,35 +49,37 @@ func Survey(ctx context.Context, a *archive.Archive, request Request) (Plan, Obj
 	return p.Plan, p.objects, nil
 }
 
-// CompareWithEarlier compares a database of an earlier survey, was, with this survey and its objects. The database is
-// gone only if another one has taken its name, or if the server set no longer lists it among those that get backups.
-// Otherwise now is what is known about it.
-func (p Plan) CompareWithEarlier(objects Objects, was Database) (now Database, gone bool) {
-	i := slices.IndexFunc(p.Databases, func(d Database) bool { return d.Name == was.Name })
+// CompareWithEarlier checks whether a database from an earlier survey of the archive still exists in this plan, and
+// returns its updated entry. The database is gone if another one has taken its name, or if the server no longer lists
+// it among those that get backups.
+func (p Plan) CompareWithEarlier(objects Objects, earlier Database) (current Database, gone bool) {
+	i := slices.IndexFunc(p.Databases, func(d Database) bool { return d.Name == earlier.Name })
 	if i < 0 {
 		isStillListed := slices.ContainsFunc(objects.Databases, func(d serverset.Database) bool {
-			return d.Name == was.Name && !d.Excluded
+			return d.Name == earlier.Name && !d.Excluded
 		})
 
-		return was, p.Set != "" && !isStillListed
+		return earlier, p.Set != "" && !isStillListed
 	}
 
-	now = p.Databases[i]
-	if was.Failure != "" {
-		return now, false
+	current = p.Databases[i]
+	// The database had no backups before, so the current entry replaces the earlier one.
+	if earlier.Failure != "" {
+		return current, false
 	}
 
-	hasBackups := now.Failure == ""
+	hasBackups := current.Failure == ""
 
-	isAnotherDatabase := !strings.EqualFold(now.Family, was.Family) || (hasBackups && now.Server != was.Server)
+	isAnotherDatabase := !strings.EqualFold(current.Family, earlier.Family) ||
+		(hasBackups && current.Server != earlier.Server)
 	if isAnotherDatabase {
-		return was, true
+		return earlier, true
 	}
 
 	if hasBackups {
-		was.Owner = now.Owner
-		was.Outside = now.Outside
+		earlier.Owner = current.Owner
+		earlier.Outside = current.Outside
 	}
 
-	return was, false
+	return earlier, false
 }

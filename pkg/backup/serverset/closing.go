@@ -21,15 +21,15 @@ type End struct {
 	LSN      chain.LSN `json:"lsn"`
 }
 
-// EndOf returns the end of a set.
+// EndOf returns the position in the log at which a backup set ends.
 func EndOf(s chain.Set) End {
 	return End{Database: s.Database, Family: s.Family, Epoch: s.Epoch, Fork: s.LastFork, LSN: s.LastLSN}
 }
 
-// IsReachedBy reports whether a database that was restored up to the set last has reached this end.
-func (e End) IsReachedBy(last chain.Set) bool {
-	isSameDatabase := last.Database == e.Database && strings.EqualFold(last.Family, e.Family)
-	hasReachedEnd := last.Epoch >= e.Epoch && !last.LastLSN.Less(e.LSN)
+// IsReachedBy reports whether a database that was restored up to lastRestored has reached this position in the log.
+func (e End) IsReachedBy(lastRestored chain.Set) bool {
+	isSameDatabase := lastRestored.Database == e.Database && strings.EqualFold(lastRestored.Family, e.Family)
+	hasReachedEnd := lastRestored.Epoch >= e.Epoch && !lastRestored.LastLSN.Less(e.LSN)
 
-	return isSameDatabase && strings.EqualFold(last.LastFork, e.Fork) && hasReachedEnd
+	return isSameDatabase && strings.EqualFold(lastRestored.LastFork, e.Fork) && hasReachedEnd
 }

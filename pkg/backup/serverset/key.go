@@ -18,8 +18,8 @@ const (
 	notAKey = "it is not a recovery key, which is one line that begins with AGE-SECRET-KEY-1"
 )
 
-// ParseKey reads a key as kubectl mssql backup key or age-keygen prints it, and as an editor or a shell saves that.
-// content is that of a file or a Secret. The error does not quote it.
+// ParseKey parses the private recovery keys in the content of a file or Secret, one key on each line. It tolerates the
+// comments, quotes and encodings that tools and editors add. Its errors never quote the content, which is secret.
 func ParseKey(content string) (Key, error) {
 	var key Key
 
@@ -46,7 +46,7 @@ func ParseKey(content string) (Key, error) {
 	return key, nil
 }
 
-// ParsePublicKey reads the public half of one recovery key, in the forms that [ParseKey] accepts.
+// ParsePublicKey parses the public half of one recovery key. It ignores comments, blank lines and quotes.
 func ParsePublicKey(content string) (string, error) {
 	var lines []string
 	for _, line := range keyLines(content) {

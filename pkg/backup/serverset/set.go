@@ -87,7 +87,8 @@ type Certificate struct {
 	Password ag.Password `json:"password"`
 }
 
-// Encode returns the document, with the secrets encrypted for set.Recipient.
+// Encode returns the JSON document that the archive stores for a server's objects. The secrets are encrypted with the
+// public recovery key in set.Recipient.
 func Encode(set Set, secrets Secrets) ([]byte, error) {
 	recipient, err := age.ParseX25519Recipient(set.Recipient)
 	if err != nil {
@@ -106,6 +107,7 @@ func Encode(set Set, secrets Secrets) ([]byte, error) {
 		return nil, fmt.Errorf("encrypt passwords, jobs and certificates: %w", err)
 	}
 
+	// The readable part gets only counts and thumbprints of the secrets, and no password hashes.
 	set.FormatVersion = FormatVersion
 	set.Sealed = sealed.String()
 	set.Jobs = len(secrets.Jobs) + len(secrets.Inside.Jobs)
@@ -142,7 +144,8 @@ var (
 	ErrWrongKey    = errors.New("it was encrypted for another key")
 )
 
-// Decode reads a document. It ignores members that it does not know.
+// Decode parses the JSON document of a server set, and ignores members that it does not know. It fails with
+// [ErrNewerFormat] or [ErrDamaged].
 func Decode(data []byte) (Set, error) {
 	var head struct {
 		FormatVersion int `json:"formatVersion"`

@@ -13,9 +13,9 @@ var ErrCannotDelete = errors.New("old backups cannot be deleted")
 
 const probeText = "kubectl-mssql writes, reads and deletes this object to check its rights. It is safe to delete.\n"
 
-// Check lists, writes, reads and deletes one small object, and returns the first failure. Each caller must use a key of
-// its own, and the same key each time, so that a store that refuses deletes collects no objects. versioned is true if
-// the store keeps what is deleted.
+// Check tests the rights in a store: it lists, writes, reads and deletes one small object, and returns the first
+// failure. versioned is true if the store keeps deleted objects as old versions. Each caller must have its own key and
+// reuse it, so that objects do not pile up in a store that refuses deletes.
 func Check(ctx context.Context, s Store, key string) (versioned bool, err error) {
 	probeExists := false
 	for object, err := range s.List(ctx, Query{Prefix: key}) {

@@ -13,11 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// CredentialsFromSecret builds the credentials for a location from the data of a Secret. Origin names the Secret in
-// messages, such as "Secret s3-keys". It reads each value as [textfile.SecretToken] does, and removes
-// the URL or "?" before a SAS token. A failure is an [*Error] and quotes no value.
-//
-// Without a Secret, the caller uses backup.Credentials{For: location}, which selects the cloud identity.
+// CredentialsFromSecret reads the S3 keys or the Azure SAS token for a location from the data of a Secret. origin names
+// the Secret in messages, such as "Secret s3-keys". A failure is an [*Error], and never quotes a value. A caller
+// without a Secret uses backup.Credentials{For: location} instead, which selects the cloud identity.
 func CredentialsFromSecret(
 	location backup.Location,
 	origin string,
@@ -69,8 +67,8 @@ type secret struct {
 	data   map[string][]byte
 }
 
-// tokenOf returns the decoded value of a key. It returns "" for a value that cannot be decoded, which
-// checkKeys refuses.
+// tokenOf returns the decoded value of one key of the Secret. It returns "" if the value cannot be decoded, so the
+// caller must validate the keys too.
 func (s secret) tokenOf(key string) string {
 	token, _ := textfile.SecretToken(s.data[key])
 

@@ -69,12 +69,13 @@ func (p Progress) Report(done int64) {
 	}
 }
 
-// CleanPrefix returns the prefix of a location without empty folders and with a final "/", or "" for the whole bucket.
+// CleanPrefix normalizes the prefix of a store's location: "/a//b" becomes "a/b/", and "" stays "" for the whole
+// bucket. It refuses the folder names "." and "..".
 func CleanPrefix(prefix string) (string, error) {
 	var clean strings.Builder
 	for name := range strings.SplitSeq(prefix, "/") {
 		switch name {
-		case "":
+		case "": // An empty folder name is dropped.
 		case ".", "..":
 			return "", &Error{
 				Reason:  ReasonInvalid,

@@ -26,7 +26,8 @@ const (
 // Direct is a [Mover] that works in the calling process. It runs under testing/synctest if its store does.
 type Direct struct{ Store store.Store }
 
-// Upload implements [Mover].
+// Upload copies a file to the store, and returns its size and SHA-256. It resumes an interrupted upload if the store
+// can. It fails if the file changes meanwhile, or if the stored object has another size.
 func (d Direct) Upload(ctx context.Context, file, key string, progress store.Progress) (Content, error) {
 	source, err := os.Open(file)
 	if err != nil {
@@ -43,7 +44,9 @@ func (d Direct) Upload(ctx context.Context, file, key string, progress store.Pro
 	size := before.Size()
 	defer dropCache(source, size)
 
-	journal := readJournal(file, fmt.Sprintln("upload", key, size, before.ModTime().UnixNano()), source, false)
+	const isDownload = false
+
+	journal := readJournal(file, fmt.Sprintln("upload", key, size, before.ModTime().UnixNano()), source, isDownload)
 	if resumer, ok := d.Store.(store.Resumer); ok {
 		err = resumer.ResumeUpload(ctx, key, source, size, journal, progress)
 	} else {
@@ -98,8 +101,8 @@ func (d Direct) Upload(ctx context.Context, file, key string, progress store.Pro
 	return Content{Bytes: size, SHA256: sum}, nil
 }
 
-// checksumInStore downloads an object and returns its SHA-256. It returns uploadErr unless the store has the object
-// with that size.
+// checksumInStore returns the SHA-256 of an object whose upload has reported uploadErr, but may have arrived all the
+// same. If the store has no object of the right size, the upload did fail, and it returns uploadErr.
 func (d Direct) checksumInStore(ctx context.Context, key string, size int64, uploadErr error) (string, error) {
 	if o, err := d.Store.Stat(ctx, key); err != nil || o.Size != size {
 		return "", uploadErr
@@ -111,7 +114,8 @@ func (d Direct) checksumInStore(ctx context.Context, key string, size int64, upl
 	return hex.EncodeToString(sum.Sum(nil)), err
 }
 
-// Download implements [Mover].
+// Download copies an object to a file, which gets its name only when its size and checksum are right. After a failure,
+// the partial file stays if a later call can resume it.
 func (d Direct) Download(ctx context.Context, key, file string, want Content, progress store.Progress) error {
 	// A file of the right size is treated as a partial download. Its journal decides how much of it is kept.
 	if info, err := os.Stat(file); err == nil && info.Size() == want.Bytes {
@@ -123,7 +127,8 @@ func (d Direct) Download(ctx context.Context, key, file string, want Content, pr
 		return err
 	}
 
-	journal := readJournal(file, fmt.Sprintln("download", key, want), partial, true)
+	const isDownload = true
+	journal := readJournal(file, fmt.Sprintln("download", key, want), partial, isDownload)
 
 	sum, err := d.downloadToFile(ctx, key, want.Bytes, journal, progress)
 	if err == nil && want.SHA256 != "" && sum != want.SHA256 {
@@ -158,7 +163,8 @@ func isWorthResuming(ctx context.Context, err error) bool {
 	return isFromStore && storeErr.Reason != store.ReasonDamaged && storeErr.Reason != store.ReasonNotFound
 }
 
-// downloadToFile fills the file of a journal, in ranges or else as one stream, and returns its SHA-256.
+// downloadToFile downloads an object into journal.data, and returns its SHA-256. A large object comes in resumable
+// ranges if the store supports that. Any other comes as one stream.
 func (d Direct) downloadToFile(
 	ctx context.Context,
 	key string,
@@ -212,6 +218,8 @@ type spoolWriter struct {
 	maxBytes, written, flushed int64
 }
 
+// Write writes to the file and updates its checksum. It refuses more than the expected size, and regularly drops the
+// written pages from the cache, which counts against the pod's memory limit.
 func (w *spoolWriter) Write(p []byte) (int, error) {
 	if w.written+int64(len(p)) > w.maxBytes {
 		return 0, errTooLong

@@ -37,15 +37,16 @@ type journal struct {
 	isDownload bool
 
 	mu    sync.Mutex
-	last  journalRecord
+	state journalRecord
 	parts map[int64]store.Part
 
 	hashing sync.Mutex
 	sum     hash.Hash
 }
 
-// readJournal returns the journal of a file's transfer. subject identifies the transfer. The journal is empty if the
-// recorded one is about another subject, or does not fit the file data.
+// readJournal loads the record of a file's earlier transfer, so that the transfer can resume. subject identifies the
+// transfer, and data is the open file. The journal starts empty if the record is about another transfer, or does not
+// fit the file.
 func readJournal(file, subject string, data *os.File, isDownload bool) *journal {
 	j := &journal{
 		path:       file + JournalSuffix,
@@ -54,7 +55,7 @@ func readJournal(file, subject string, data *os.File, isDownload bool) *journal 
 		sum:        sha256.New(),
 		parts:      map[int64]store.Part{},
 	}
-	j.last.Subject = fmt.Sprintf("%.12x", sha256.Sum256([]byte(subject)))
+	j.state.Subject = fmt.Sprintf("%.12x", sha256.Sum256([]byte(subject)))
 
 	journalFile, err := os.Open(j.path)
 	if err != nil {
@@ -73,8 +74,8 @@ func readJournal(file, subject string, data *os.File, isDownload bool) *journal 
 	return j
 }
 
-// loadRecords reads the lines of the journal's subject and first session, and returns the highest offset that they
-// mention. It skips damaged lines.
+// loadRecords restores the journal's state and its finished parts from the lines of its file. It returns the highest
+// offset in the data that they mention. It skips lines that are damaged, or belong to another transfer or session.
 func (j *journal) loadRecords(from io.Reader) (end int64) {
 	for lines := bufio.NewScanner(from); lines.Scan(); {
 		var record journalRecord
@@ -82,12 +83,12 @@ func (j *journal) loadRecords(from io.Reader) (end int64) {
 			continue
 		}
 
-		isOtherSession := j.last.Session != "" && record.Session != j.last.Session
-		if record.Subject != j.last.Subject || isOtherSession {
+		isOtherSession := j.state.Session != "" && record.Session != j.state.Session
+		if record.Subject != j.state.Subject || isOtherSession {
 			continue
 		}
 
-		j.last = record
+		j.state = record
 		end = max(end, record.Hashed, record.Part.Offset+record.Part.Bytes)
 
 		if record.Part.Bytes > 0 {
@@ -100,21 +101,21 @@ func (j *journal) loadRecords(from io.Reader) (end int64) {
 
 // restoreHashState continues the SHA-256 from the last record. It returns false if that state is damaged.
 func (j *journal) restoreHashState() bool {
-	return j.last.Hashed == 0 || j.sum.(encoding.BinaryUnmarshaler).UnmarshalBinary(j.last.Sum) == nil
+	return j.state.Hashed == 0 || j.sum.(encoding.BinaryUnmarshaler).UnmarshalBinary(j.state.Sum) == nil
 }
 
 func (j *journal) resetToSession(session string) {
-	j.last = journalRecord{Subject: j.last.Subject, Session: session}
+	j.state = journalRecord{Subject: j.state.Subject, Session: session}
 	j.sum.Reset()
 	clear(j.parts)
 }
 
-// writeLastRecord appends j.last to the journal's file, which it opens with the additional flags. It reports a failure
+// appendState appends the journal's current state to its file, which it opens with extraFlags. It reports a failure
 // only for a download. An upload must work on a full volume, because it is what frees the space.
-func (j *journal) writeLastRecord(flags int) error {
-	f, err := os.OpenFile(j.path, os.O_WRONLY|os.O_APPEND|flags, 0o600)
+func (j *journal) appendState(extraFlags int) error {
+	f, err := os.OpenFile(j.path, os.O_WRONLY|os.O_APPEND|extraFlags, 0o600)
 	if err == nil {
-		err = errors.Join(json.NewEncoder(f).Encode(j.last), f.Close())
+		err = errors.Join(json.NewEncoder(f).Encode(j.state), f.Close())
 	}
 
 	if j.isDownload {
@@ -125,29 +126,32 @@ func (j *journal) writeLastRecord(flags int) error {
 }
 
 func (j *journal) Recorded() (string, map[int64]store.Part) {
-	return j.last.Session, maps.Clone(j.parts)
+	return j.state.Session, maps.Clone(j.parts)
 }
 
-// Begin implements [store.Journal]. It makes the new session durable before it empties the file of a download, so that
-// no old line describes new bytes.
+// Begin starts the journal over for a new session, which is the ID of an upload or the version of a downloaded object.
+// For a download it also empties the data file. It does that last, so that no old line of the journal can describe new
+// bytes.
 func (j *journal) Begin(session string) error {
 	j.resetToSession(session)
 
-	if err := j.writeLastRecord(os.O_CREATE | os.O_TRUNC | os.O_SYNC); err != nil || !j.isDownload {
+	if err := j.appendState(os.O_CREATE | os.O_TRUNC | os.O_SYNC); err != nil || !j.isDownload {
 		return err
 	}
 
 	return j.data.Truncate(0)
 }
 
+// Refused records that the store has refused the upload, and returns how often it has since the last part arrived.
 func (j *journal) Refused() int {
-	j.last.Refusals++
-	_ = j.writeLastRecord(0) // only uploads count refusals
+	j.state.Refusals++
+	_ = j.appendState(0) // This cannot fail for an upload, and only uploads count refusals.
 
-	return j.last.Refusals
+	return j.state.Refusals
 }
 
-// Add implements [store.Journal]. It also hashes the parts that now follow the hashed data without a gap.
+// Add records a part that has been transferred. Parts finish in any order, so it then extends the file's SHA-256 as far
+// as they are contiguous.
 func (j *journal) Add(ctx context.Context, part store.Part) error {
 	// A downloaded part must be on disk before the journal says that it is.
 	if j.isDownload {
@@ -158,11 +162,11 @@ func (j *journal) Add(ctx context.Context, part store.Part) error {
 
 	j.mu.Lock()
 	j.parts[part.Offset] = part
-	j.last.Part = part
-	j.last.Refusals = 0
-	err := j.writeLastRecord(0)
+	j.state.Part = part
+	j.state.Refusals = 0
+	err := j.appendState(0)
 
-	contiguousEnd := j.last.Hashed
+	contiguousEnd := j.state.Hashed
 	for j.parts[contiguousEnd].Bytes > 0 {
 		contiguousEnd += j.parts[contiguousEnd].Bytes
 	}
@@ -181,7 +185,7 @@ func (j *journal) hashUpTo(ctx context.Context, end int64) (string, error) {
 	j.hashing.Lock()
 	defer j.hashing.Unlock()
 
-	for offset := j.last.Hashed; offset < end && ctx.Err() == nil; {
+	for offset := j.state.Hashed; offset < end && ctx.Err() == nil; {
 		j.mu.Lock()
 		length := min(max(j.parts[offset].Bytes, store.PartBytes), end-offset)
 		j.mu.Unlock()
@@ -199,8 +203,8 @@ func (j *journal) hashUpTo(ctx context.Context, end int64) (string, error) {
 		dropCache(j.data, offset)
 		j.mu.Lock()
 		j.sum = sum
-		j.last.Hashed = offset
-		j.last.Sum, _ = sum.(encoding.BinaryMarshaler).MarshalBinary() // cannot fail
+		j.state.Hashed = offset
+		j.state.Sum, _ = sum.(encoding.BinaryMarshaler).MarshalBinary() // cannot fail
 		j.mu.Unlock()
 	}
 

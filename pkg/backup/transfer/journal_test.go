@@ -36,8 +36,8 @@ func FuzzJournal(f *testing.F) {
 		must(t, os.WriteFile(j.path, slices.Concat(text[:min(length, uint(len(text)))], tail), 0o600))
 
 		again := readJournal(data.Name(), "a", data, false)
-		if length >= uint(len(text)) && (len(again.parts) != 4 || again.last.Hashed != 200) {
-			t.Errorf("the whole journal gives %v, and %d hashed bytes", again.parts, again.last.Hashed)
+		if length >= uint(len(text)) && (len(again.parts) != 4 || again.state.Hashed != 200) {
+			t.Errorf("the whole journal gives %v, and %d hashed bytes", again.parts, again.state.Hashed)
 		}
 
 		for offset, p := range again.parts {

@@ -19,7 +19,7 @@ type process struct {
 	mu        sync.Mutex
 	mailboxes map[uint64]*mailbox
 	stopped   bool        // takes no more work
-	exit      *childError // set when it has exited
+	exitErr   *childError // set when it has exited
 }
 
 // mailbox holds the newest reply, so a slow caller delays no other.
@@ -43,6 +43,8 @@ func (m *mailbox) replaceReply(r reply) {
 	m.replies <- r
 }
 
+// startProcess starts the child process with pipes as its standard input and output, and reads its replies in the
+// background.
 func startProcess(start Starter) (*process, error) {
 	childIn, stdin, err := os.Pipe()
 	if err != nil {
@@ -96,7 +98,7 @@ func (p *process) receiveReplies(stdout *os.File, wait func() string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	p.exit = exit
+	p.exitErr = exit
 	for _, m := range p.mailboxes {
 		m.replaceReply(reply{Done: m.last.Done, Finished: true, Failure: exit})
 	}
@@ -109,8 +111,8 @@ func (p *process) submitRequest(ctx context.Context, transfer request) (replies 
 	p.mu.Lock()
 
 	p.mailboxes[transfer.ID] = box
-	if p.exit != nil {
-		box.replaceReply(reply{Finished: true, Failure: p.exit})
+	if p.exitErr != nil {
+		box.replaceReply(reply{Finished: true, Failure: p.exitErr})
 	}
 
 	p.mu.Unlock()
@@ -139,7 +141,7 @@ func (p *process) submitRequest(ctx context.Context, transfer request) (replies 
 func (p *process) sendRequest(r request) {
 	p.writing.Lock()
 	defer p.writing.Unlock()
-	_ = json.NewEncoder(p.stdin).Encode(r) // fails only when the child exits, which receive reports
+	_ = json.NewEncoder(p.stdin).Encode(r) // This fails only if the child exits, which receiveReplies reports.
 }
 
 func (p *process) isStopped() bool {

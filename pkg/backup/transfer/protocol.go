@@ -51,6 +51,8 @@ type childError struct {
 	NoSpace bool         `json:"noSpace,omitempty"`
 }
 
+// toChildError converts an error into a form that can be sent to the parent process as JSON. It keeps the causes that
+// callers test for.
 func toChildError(err error) *childError {
 	if err == nil {
 		return nil

@@ -23,8 +23,8 @@ const (
 	exitGracePeriod = 5 * time.Second
 )
 
-// Serve is the child's side of a [Child]. It runs the transfers that arrive on in until in ends, which it also does
-// when the parent dies. Then it cancels those that still run.
+// Serve is the main loop of the child process that transfers backups. It reads requests from the parent, runs them, and
+// writes replies. When the input ends, as it does if the parent dies, it cancels the running transfers and returns.
 func Serve(ctx context.Context, in io.Reader, out io.Writer, open Opener) error {
 	ctx, cancel := context.WithCancel(ctx)
 	s := &server{out: json.NewEncoder(out), open: open, running: map[uint64]context.CancelFunc{}}

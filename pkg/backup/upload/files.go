@@ -148,8 +148,8 @@ func (c *Choice) addFile(path string) error {
 	return nil
 }
 
-// ID names the upload of files for a purpose. It does not depend on where the files are, so a copy of
-// them continues the upload.
+// ID derives the ID of an upload from its purpose, and from the sizes and first bytes of its files. Paths do not count,
+// so a copy of the files continues the same upload.
 func ID(files []Local, purpose string) string {
 	h := sha256.New()
 	fmt.Fprintf(h, "%q", purpose)
@@ -170,11 +170,12 @@ func (e *FileError) Unwrap() error { return e.error }
 // ErrChanged means that a file was written to after it was chosen.
 var ErrChanged = errors.New("it has changed since the command started")
 
-// readUnchanged fills b from an offset, and fails if the file has changed by then.
-func (l *Local) readUnchanged(f *os.File, b []byte, offset int64) error {
-	_, err := f.ReadAt(b, offset)
-	now, statErr := f.Stat()
-	hasChanged := statErr == nil && (now.Size() != l.Bytes || !now.ModTime().Equal(l.info.ModTime()))
+// readUnchanged fills the buffer from an offset of the file. It fails if the file has changed since it was chosen for
+// the upload.
+func (l *Local) readUnchanged(file *os.File, buffer []byte, offset int64) error {
+	_, err := file.ReadAt(buffer, offset)
+	current, statErr := file.Stat()
+	hasChanged := statErr == nil && (current.Size() != l.Bytes || !current.ModTime().Equal(l.info.ModTime()))
 
 	if errors.Is(err, io.EOF) || hasChanged {
 		err = ErrChanged

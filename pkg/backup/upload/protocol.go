@@ -44,7 +44,7 @@ type Mark struct {
 	CRC      uint32 `json:"crc"`
 }
 
-// Extend returns the mark after more bytes.
+// Extend returns the length and checksum of a file's beginning after more bytes are appended to it.
 func (m Mark) Extend(more []byte) Mark {
 	return Mark{
 		Received: m.Received + int64(len(more)),

@@ -40,18 +40,22 @@ func (s *Sender) Bytes() (n int64) {
 	return n
 }
 
-// SendHeads sends the first [HeadBytes] of each file, in one session.
+// SendHeads sends the first [HeadBytes] of each file, so that SQL Server can read the backup headers before the rest is
+// sent.
 func (s *Sender) SendHeads(ctx context.Context, exec Exec) error {
-	return s.runSession(ctx, exec, "", HeadBytes)
+	const noOwner = ""
+	return s.runSession(ctx, exec, noOwner, HeadBytes)
 }
 
-// Send sends what the pod lacks, in one session. When it returns nil, the files are durable there. owner can be empty.
-func (s *Sender) Send(ctx context.Context, exec Exec, owner string) error {
-	return s.runSession(ctx, exec, owner, math.MaxInt64)
+// Send sends the parts of the files that the pod lacks. When it returns nil, the files are durable there. ownerUID
+// identifies the object that the files are for, and is empty while that does not exist.
+func (s *Sender) Send(ctx context.Context, exec Exec, ownerUID string) error {
+	return s.runSession(ctx, exec, ownerUID, math.MaxInt64)
 }
 
-// runSession runs one session with the receiver, and sends each file up to the offset until.
-func (s *Sender) runSession(ctx context.Context, exec Exec, owner string, until int64) error {
+// runSession starts the receiver in the pod, asks how much of each file it already has, and sends the rest up to
+// endOffset.
+func (s *Sender) runSession(ctx context.Context, exec Exec, owner string, endOffset int64) error {
 	request := Request{ID: s.ID, Owner: owner}
 	for _, f := range s.Files {
 		request.Files = append(request.Files, f.File)
@@ -71,12 +75,13 @@ func (s *Sender) runSession(ctx context.Context, exec Exec, owner string, until 
 
 	resumePoints, err := s.findResumePoints(session, first.Held)
 	if err == nil {
-		err = s.sendFiles(session, resumePoints, until)
+		err = s.sendFiles(session, resumePoints, endOffset)
 	}
 
 	err = session.waitForResult(err)
 
-	// A mark that the receiver has reported later is verified too, because it has checked each piece's CRC.
+	// Remember how much of each file is known to match, so that the next session need not compare it again. That
+	// includes what the receiver has confirmed in this session, because it has checked each piece's CRC.
 	for i, mark := range resumePoints {
 		if later, ok := session.held[i]; ok && later != first.Held[i] {
 			mark = later
@@ -88,12 +93,14 @@ func (s *Sender) runSession(ctx context.Context, exec Exec, owner string, until 
 	return err
 }
 
-// findResumePoints returns where each file continues: at the mark that the receiver holds if the local file begins with
-// those bytes, and otherwise at its start. While it reads, it writes empty lines so that the receiver keeps waiting.
-func (s *Sender) findResumePoints(receiver io.Writer, held map[int]Mark) ([]Mark, error) {
+// findResumePoints returns the point from which to send each file. receivedMarks has the length and checksum of what
+// the receiver already has. If the local file begins with the same bytes, it continues there. Otherwise it is sent from
+// its start.
+func (s *Sender) findResumePoints(receiver io.Writer, receivedMarks map[int]Mark) ([]Mark, error) {
 	s.Comparing.Store(true)
 	defer s.Comparing.Store(false)
 
+	// Comparing can take long, so empty lines keep the receiver from timing out.
 	keepAlive := func(Mark, int) error {
 		_, err := io.WriteString(receiver, "\n")
 		return err
@@ -104,16 +111,16 @@ func (s *Sender) findResumePoints(receiver io.Writer, held map[int]Mark) ([]Mark
 
 	for i := range s.Files {
 		start := s.verifiedMarks[i]
-		if start.Received > held[i].Received {
+		if start.Received > receivedMarks[i].Received {
 			start = Mark{}
 		}
 
-		local, err := s.readPieces(i, start, min(held[i].Received, s.Files[i].Bytes), keepAlive)
+		local, err := s.readPieces(i, start, min(receivedMarks[i].Received, s.Files[i].Bytes), keepAlive)
 		if err != nil {
 			return nil, err
 		}
 
-		if local == held[i] {
+		if local == receivedMarks[i] {
 			resumePoints[i] = local
 			foundBytes += local.Received
 		} else {
@@ -127,9 +134,9 @@ func (s *Sender) findResumePoints(receiver io.Writer, held map[int]Mark) ([]Mark
 	return resumePoints, nil
 }
 
-// sendFiles sends the message [Start], then each file from its resume point up to the offset until, and at last the
-// empty header that ends the pieces.
-func (s *Sender) sendFiles(receiver io.Writer, resumePoints []Mark, until int64) error {
+// sendFiles tells the receiver where each file continues, and then sends each file in pieces from there up to
+// endOffset. An empty header marks the end.
+func (s *Sender) sendFiles(receiver io.Writer, resumePoints []Mark, endOffset int64) error {
 	var start Start
 	for _, mark := range resumePoints {
 		start.From = append(start.From, mark.Received)
@@ -153,7 +160,7 @@ func (s *Sender) sendFiles(receiver io.Writer, resumePoints []Mark, until int64)
 			return err
 		}
 
-		if _, err := s.readPieces(i, resumePoints[i], min(until, s.Files[i].Bytes), sendPiece); err != nil {
+		if _, err := s.readPieces(i, resumePoints[i], min(endOffset, s.Files[i].Bytes), sendPiece); err != nil {
 			return err
 		}
 	}
@@ -163,28 +170,28 @@ func (s *Sender) sendFiles(receiver io.Writer, resumePoints []Mark, until int64)
 	return err
 }
 
-// readPieces reads the file with an index from a mark up to the offset until, and returns the mark that it has reached.
-// It calls handle for each piece, which is then in s.buffer after room for its header.
+// readPieces reads one file in pieces, from the position mark up to endOffset, and returns the position and checksum
+// that it has reached. It calls handle for each piece. The piece is then in s.buffer, after room for its header.
 func (s *Sender) readPieces(
-	index int,
+	fileIndex int,
 	mark Mark,
-	until int64,
+	endOffset int64,
 	handle func(after Mark, pieceBytes int) error,
 ) (Mark, error) {
-	if mark.Received >= until {
+	if mark.Received >= endOffset {
 		return mark, nil
 	}
 
-	file, err := os.Open(s.Files[index].Path)
+	file, err := os.Open(s.Files[fileIndex].Path)
 	if err != nil {
 		return mark, &FileError{err}
 	}
 
 	defer func() { _ = file.Close() }()
 
-	for mark.Received < until {
-		piece := s.buffer[HeaderBytes : HeaderBytes+min(until-mark.Received, PieceBytes)]
-		if err := s.Files[index].readUnchanged(file, piece, mark.Received); err != nil {
+	for mark.Received < endOffset {
+		piece := s.buffer[HeaderBytes : HeaderBytes+min(endOffset-mark.Received, PieceBytes)]
+		if err := s.Files[fileIndex].readUnchanged(file, piece, mark.Received); err != nil {
 			return mark, err
 		}
 

@@ -54,8 +54,9 @@ func openSession(ctx context.Context, exec Exec) *session {
 	return s
 }
 
-// readReplies records the receiver's marks until the session ends. It returns nil after the reply Done. It stops the
-// session if no reply arrives for the time [ResponseTimeout].
+// readReplies reads the receiver's replies until the session ends, and records in s.held how much of each file has
+// arrived. It returns nil if the receiver reports success. It stops the session if no reply arrives within
+// [ResponseTimeout].
 func (s *session) readReplies(replies io.Reader) error {
 	watchdog := time.AfterFunc(ResponseTimeout, func() { s.stop(errNoResponse) })
 	defer watchdog.Stop()
@@ -99,8 +100,9 @@ func (s *session) waitForResult(writeErr error) error {
 	return s.err
 }
 
-// Remove deletes an upload, unless it has another owner. owner can be empty.
-func Remove(ctx context.Context, exec Exec, id, owner string) error {
+// Remove deletes an upload from the pod, unless it belongs to another object than the one with ownerUID, which can be
+// empty.
+func Remove(ctx context.Context, exec Exec, id, ownerUID string) error {
 	s := openSession(ctx, exec)
-	return s.waitForResult(json.NewEncoder(s).Encode(Request{ID: id, Owner: owner, Remove: true}))
+	return s.waitForResult(json.NewEncoder(s).Encode(Request{ID: id, Owner: ownerUID, Remove: true}))
 }

@@ -22,6 +22,8 @@ import (
 
 type azure struct{ client *container.Client }
 
+// newAzure checks an Azure location, and returns a backend for it. Without a SAS token, it uses the pod's cloud
+// identity.
 func newAzure(
 	location backup.Azure,
 	credentials backup.Credentials,
@@ -79,27 +81,29 @@ func (a *azure) putObject(ctx context.Context, key string, body *partBody) error
 	return err
 }
 
+// getObject requests the bytes of a blob from offset up to end, which is exclusive. An end of 0 means the end of the
+// blob.
 func (a *azure) getObject(ctx context.Context, key string, offset, end int64) (content, error) {
-	r, err := a.client.NewBlobClient(key).DownloadStream(ctx, &blob.DownloadStreamOptions{
+	response, err := a.client.NewBlobClient(key).DownloadStream(ctx, &blob.DownloadStreamOptions{
 		Range: blob.HTTPRange{Offset: offset, Count: max(end-offset, 0)},
 	})
 
 	return content{
-		ReadCloser:   r.Body,
-		length:       valueOrZero(r.ContentLength),
-		etag:         string(valueOrZero(r.ETag)),
-		contentRange: valueOrZero(r.ContentRange),
+		ReadCloser:   response.Body,
+		length:       valueOrZero(response.ContentLength),
+		etag:         string(valueOrZero(response.ETag)),
+		contentRange: valueOrZero(response.ContentRange),
 	}, err
 }
 
 func (a *azure) statObject(ctx context.Context, key string) (store.Object, error) {
-	r, err := a.client.NewBlobClient(key).GetProperties(ctx, nil)
+	properties, err := a.client.NewBlobClient(key).GetProperties(ctx, nil)
 
 	return store.Object{
-		Size:      valueOrZero(r.ContentLength),
-		Modified:  valueOrZero(r.LastModified),
-		Cold:      valueOrZero(r.AccessTier) == string(blob.AccessTierArchive),
-		Versioned: r.VersionID != nil,
+		Size:      valueOrZero(properties.ContentLength),
+		Modified:  valueOrZero(properties.LastModified),
+		Cold:      valueOrZero(properties.AccessTier) == string(blob.AccessTierArchive),
+		Versioned: properties.VersionID != nil,
 	}, err
 }
 
@@ -108,9 +112,10 @@ func (a *azure) deleteObject(ctx context.Context, key string) error {
 	return err
 }
 
-func (a *azure) listObjects(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
-	if q.Folders {
-		pager := a.client.NewListBlobsHierarchyPager("/", &container.ListBlobsHierarchyOptions{Prefix: &q.Prefix})
+// listObjects lists the folders or the blobs below the query's prefix, page by page.
+func (a *azure) listObjects(ctx context.Context, query store.Query) iter.Seq2[store.Object, error] {
+	if query.Folders {
+		pager := a.client.NewListBlobsHierarchyPager("/", &container.ListBlobsHierarchyOptions{Prefix: &query.Prefix})
 
 		return iteratePages(ctx, pager, func(page container.ListBlobsHierarchyResponse) (found []store.Object) {
 			for _, p := range valueOrZero(page.Segment).BlobPrefixes {
@@ -121,15 +126,15 @@ func (a *azure) listObjects(ctx context.Context, q store.Query) iter.Seq2[store.
 		})
 	}
 
-	pager := a.client.NewListBlobsFlatPager(&container.ListBlobsFlatOptions{Prefix: &q.Prefix})
+	pager := a.client.NewListBlobsFlatPager(&container.ListBlobsFlatOptions{Prefix: &query.Prefix})
 
-	return iteratePages(withStartFrom(ctx, q), pager,
+	return iteratePages(withStartFrom(ctx, query), pager,
 		func(page container.ListBlobsFlatResponse) (found []store.Object) {
-			for _, b := range valueOrZero(page.Segment).BlobItems {
+			for _, item := range valueOrZero(page.Segment).BlobItems {
 				// An account with a hierarchical namespace lists its folders too.
-				if p := valueOrZero(b.Properties); valueOrZero(p.ResourceType) != "directory" {
+				if p := valueOrZero(item.Properties); valueOrZero(p.ResourceType) != "directory" {
 					found = append(found, store.Object{
-						Key:      valueOrZero(b.Name),
+						Key:      valueOrZero(item.Name),
 						Size:     valueOrZero(p.ContentLength),
 						Modified: valueOrZero(p.LastModified),
 						Cold:     valueOrZero(p.AccessTier) == blob.AccessTierArchive,
@@ -141,10 +146,12 @@ func (a *azure) listObjects(ctx context.Context, q store.Query) iter.Seq2[store.
 		})
 }
 
+// iteratePages yields the objects on all pages of an Azure listing. objectsOnPage extracts them from one page. An error
+// is the last element.
 func iteratePages[P any](
 	ctx context.Context,
 	pager *runtime.Pager[P],
-	objects func(P) []store.Object,
+	objectsOnPage func(P) []store.Object,
 ) iter.Seq2[store.Object, error] {
 	return func(yield func(store.Object, error) bool) {
 		for pager.More() {
@@ -154,7 +161,7 @@ func iteratePages[P any](
 				return
 			}
 
-			for _, o := range objects(page) {
+			for _, o := range objectsOnPage(page) {
 				if !yield(o, nil) {
 					return
 				}
@@ -170,6 +177,7 @@ func (a *azure) abortUploads(context.Context, string, time.Time) (int, error) { 
 // apart. All block IDs of a blob must have the same length.
 func (a *azure) beginUpload(context.Context, string) (string, error) { return rand.Text()[:12], nil }
 
+// putPart uploads one part as an uncommitted block, and returns the ID of that block.
 func (a *azure) putPart(ctx context.Context, key, id string, number int, body *partBody) (string, error) {
 	block := base64.StdEncoding.EncodeToString(fmt.Appendf(nil, "%s%06d", id, number))
 	_, err := a.client.NewBlockBlobClient(key).StageBlock(ctx, block, streaming.NopCloser(body),
@@ -183,6 +191,7 @@ func (a *azure) finishUpload(ctx context.Context, key, _ string, blocks []string
 	return err
 }
 
+// abortUpload has nothing to do, because Azure discards uncommitted blocks after a week.
 func (a *azure) abortUpload(context.Context, string, string) error { return nil }
 
 func valueOrZero[T any](p *T) (v T) {

@@ -9,19 +9,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// Download continues where a connection broke, with the same version of the object.
+// Download writes an object to a stream, and returns the number of bytes written. If the connection breaks, it
+// continues where it was, with the same version of the object.
 func (s *remote) Download(ctx context.Context, key string, to io.Writer, progress store.Progress) (int64, error) {
 	if err := store.CheckKey(key); err != nil {
 		return 0, err
 	}
 
 	out := &downloadWriter{to: to, progressMeter: &progressMeter{progress: progress}}
-	err := s.readRange(ctx, key, "", out, 0)
+	const anyETag, toEndOfObject = "", 0
+	err := s.readRange(ctx, key, anyETag, out, toEndOfObject)
 
 	return out.offset, err
 }
 
-// ResumeDownload implements [store.Resumer].
+// ResumeDownload downloads an object in several ranges at once, and skips those that the journal records from an
+// earlier attempt. The journal's session is the ETag of the object. It implements [store.Resumer].
 func (s *remote) ResumeDownload(
 	ctx context.Context,
 	key string,
@@ -45,7 +48,7 @@ func (s *remote) ResumeDownload(
 	downloadPart := func(ctx context.Context, part store.Part) (string, error) {
 		out := &downloadWriter{to: io.NewOffsetWriter(to, part.Offset), offset: part.Offset, progressMeter: meter}
 
-		return "", s.readRange(ctx, key, etag, out, part.Offset+part.Bytes)
+		return "", s.readRange(ctx, key, etag, out, part.Offset+part.Bytes) // Only uploaded parts have a tag.
 	}
 	_, err = transferParts(ctx, size, s.limits.partSize, journal, meter, downloadPart)
 
@@ -121,6 +124,7 @@ func (s *remote) readRange(ctx context.Context, key, etag string, out *downloadW
 	})
 }
 
+// startsAt reports whether the response's Content-Range begins at an offset.
 func (c content) startsAt(offset int64) bool {
 	var first int64
 	_, err := fmt.Sscanf(c.contentRange, "bytes %d-", &first)
@@ -136,10 +140,12 @@ type downloadWriter struct {
 	*progressMeter
 }
 
-func (s *downloadWriter) Write(p []byte) (int, error) {
-	n, err := s.to.Write(p)
-	s.offset += int64(n)
-	s.addBytes(int64(n))
+// Write passes bytes on to the caller's writer, and reports the progress. It marks an error of that writer, so that it
+// is not explained as a failure of the store.
+func (w *downloadWriter) Write(p []byte) (int, error) {
+	n, err := w.to.Write(p)
+	w.offset += int64(n)
+	w.addBytes(int64(n))
 
 	if err != nil {
 		return n, passThroughError{err}

@@ -43,49 +43,49 @@ func newStoreError(reason store.Reason, remedy, format string, args ...any) *sto
 
 // explainError turns the error of a client into one sentence. It never quotes that error, which can hold
 // a URL with a token.
-func (p storeInfo) explainError(op operation, call *callState, err error) *store.Error {
+func (s storeInfo) explainError(op operation, call *callState, err error) *store.Error {
 	var noIdentity *identityError
 	switch {
 	case errors.As(err, &noIdentity):
-		return p.explainIdentityError(noIdentity)
+		return s.explainIdentityError(noIdentity)
 	case call.refusal != nil:
-		return p.explainRefusal(op, call.refusal)
+		return s.explainRefusal(op, call.refusal)
 	case s3Refusal(err) != nil:
-		return p.explainRefusal(op, s3Refusal(err))
-	case call.failure != nil:
-		return p.explainConnectionError(call.failure)
+		return s.explainRefusal(op, s3Refusal(err))
+	case call.connectionErr != nil:
+		return s.explainConnectionError(call.connectionErr)
 	case errors.Is(err, context.DeadlineExceeded):
-		return p.explainConnectionError(err)
+		return s.explainConnectionError(err)
 	case errors.Is(err, store.ErrNoRanges):
 		return newStoreError(store.ReasonOther, "check the network to the store",
-			"the download of %s broke, and %s cannot continue it", op.key, p.hostName())
+			"the download of %s broke, and %s cannot continue it", op.key, s.hostName())
 	}
 
-	return newStoreError(store.ReasonProtocol, "check "+p.addressField(), "%s does not answer like %s",
-		p.hostName(), p.textForKind("an S3 store", "Azure Blob Storage"))
+	return newStoreError(store.ReasonProtocol, "check "+s.addressField(), "%s does not answer like %s",
+		s.hostName(), s.textForKind("an S3 store", "Azure Blob Storage"))
 }
 
 // explainIdentityError explains why the pod got no credentials. An identity provider that refuses needs another remedy
 // than one that cannot be reached.
-func (p storeInfo) explainIdentityError(e *identityError) *store.Error {
-	problem := fmt.Sprintf("the pod gets no credentials for %s from %s", p.hostName(), e.source)
+func (s storeInfo) explainIdentityError(failure *identityError) *store.Error {
+	problem := fmt.Sprintf("the pod gets no credentials for %s from %s", s.hostName(), failure.source)
 	addCredentials := "give the pod's ServiceAccount a cloud identity, or name a Secret in " +
-		p.textForKind("store.s3", "store.azure") + ".credentialsSecretRef"
+		s.textForKind("store.s3", "store.azure") + ".credentialsSecretRef"
 
-	if e.unreachableHost == nil {
-		return newStoreError(store.ReasonKey, addCredentials, "%s%s", problem, identityCode(e.cause))
+	if failure.unreachableHost == nil {
+		return newStoreError(store.ReasonKey, addCredentials, "%s%s", problem, identityCode(failure.cause))
 	}
 
 	reason := store.ReasonUnreachable
-	remedy := "check that the network policies and any proxy let the pod reach " + *e.unreachableHost
+	remedy := "check that the network policies and any proxy let the pod reach " + *failure.unreachableHost
 
 	// The node's identity is only the fallback, so the likely cause is that no credentials are configured.
-	if e.isNodeIdentity {
+	if failure.isNodeIdentity {
 		reason = store.ReasonKey
 		remedy = addCredentials + "; to use the node's identity, " + remedy
 	}
 
-	return newStoreError(reason, remedy, "%s: %s does not answer", problem, *e.unreachableHost)
+	return newStoreError(reason, remedy, "%s: %s does not answer", problem, *failure.unreachableHost)
 }
 
 var identityCodes = regexp.MustCompile(
@@ -102,7 +102,7 @@ func identityCode(err error) string {
 }
 
 // explainConnectionError explains a request that got no complete response.
-func (p storeInfo) explainConnectionError(err error) *store.Error {
+func (s storeInfo) explainConnectionError(err error) *store.Error {
 	var (
 		dnsErr         *net.DNSError
 		networkErr     *net.OpError
@@ -110,13 +110,13 @@ func (p storeInfo) explainConnectionError(err error) *store.Error {
 		tlsRecordErr   tls.RecordHeaderError
 		netErr         net.Error
 	)
-	host := p.hostName()
+	host := s.hostName()
 
-	field := p.addressField()
+	field := s.addressField()
 	checkNetwork := "check that the store runs, and that " + field + " and the network policies lead to it"
 	switch {
 	case errors.As(err, &certificateErr):
-		return p.explainCertificateError(certificateErr.Err)
+		return s.explainCertificateError(certificateErr.Err)
 	case errors.As(err, &networkErr) && networkErr.Op == "proxyconnect":
 		return newStoreError(store.ReasonUnreachable, "check HTTPS_PROXY, HTTP_PROXY and NO_PROXY",
 			"the proxy for %s is unreachable", host)
@@ -125,7 +125,7 @@ func (p storeInfo) explainConnectionError(err error) *store.Error {
 			"%s does not use TLS", host)
 	case errors.As(err, &dnsErr) && dnsErr.IsNotFound:
 		remedy := "correct " + field
-		if p.location.S3 != nil && strings.HasPrefix(dnsErr.Name, p.location.S3.Bucket+".") {
+		if s.location.S3 != nil && strings.HasPrefix(dnsErr.Name, s.location.S3.Bucket+".") {
 			remedy += ", or set store.s3.addressingStyle to Path"
 		}
 
@@ -139,7 +139,7 @@ func (p storeInfo) explainConnectionError(err error) *store.Error {
 		return newStoreError(store.ReasonTimeout, checkNetwork, "%s does not respond in time", host)
 	case errors.As(err, &networkErr) && networkErr.Op == "dial":
 		return newStoreError(store.ReasonUnreachable, checkNetwork, "%s is unreachable", host)
-	case strings.HasPrefix(p.configuredAddress(), "http://"):
+	case strings.HasPrefix(s.configuredAddress(), "http://"):
 		// A server that expects TLS can close the connection without a response.
 		checkNetwork += "; if the store uses TLS, write https://"
 	}
@@ -147,34 +147,35 @@ func (p storeInfo) explainConnectionError(err error) *store.Error {
 	return newStoreError(store.ReasonUnreachable, checkNetwork, "the connection to %s broke", host)
 }
 
-func (p storeInfo) configuredAddress() string {
-	if p.location.S3 != nil {
-		return p.location.S3.Endpoint
+func (s storeInfo) configuredAddress() string {
+	if s.location.S3 != nil {
+		return s.location.S3.Endpoint
 	}
 
-	return p.location.Azure.ContainerURL
+	return s.location.Azure.ContainerURL
 }
 
-func (p storeInfo) explainCertificateError(err error) *store.Error {
-	var name x509.HostnameError
-	var invalid x509.CertificateInvalidError
+// explainCertificateError turns a failed check of the store's TLS certificate into a message with a remedy.
+func (s storeInfo) explainCertificateError(err error) *store.Error {
+	var hostnameErr x509.HostnameError
+	var invalidErr x509.CertificateInvalidError
 	switch {
-	case errors.As(err, &name):
-		return newStoreError(store.ReasonCertificate, "use a name from the certificate in "+p.addressField(),
-			"the certificate of %s is not valid for the name %s", p.hostName(), name.Host)
-	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
+	case errors.As(err, &hostnameErr):
+		return newStoreError(store.ReasonCertificate, "use a name from the certificate in "+s.addressField(),
+			"the certificate of %s is not valid for the name %s", s.hostName(), hostnameErr.Host)
+	case errors.As(err, &invalidErr) && invalidErr.Reason == x509.Expired:
 		return newStoreError(store.ReasonCertificate, "renew the store's certificate, or correct the clock of the node",
 			"the certificate of %s is valid only from %s to %s",
-			p.hostName(), humanize.RFC3339(invalid.Cert.NotBefore), humanize.RFC3339(invalid.Cert.NotAfter))
+			s.hostName(), humanize.RFC3339(invalidErr.Cert.NotBefore), humanize.RFC3339(invalidErr.Cert.NotAfter))
 	}
 
-	remedy := p.textForKind("put the certificate of that CA in a ConfigMap and name it in store.s3.caConfigMapRef",
+	remedy := s.textForKind("put the certificate of that CA in a ConfigMap and name it in store.s3.caConfigMapRef",
 		"check store.azure.containerURL and any proxy that inspects TLS")
-	if p.credentials.CA != "" {
+	if s.credentials.CA != "" {
 		return newStoreError(store.ReasonCertificate, remedy,
-			"the certificate of %s is signed by another CA than the configured one", p.hostName())
+			"the certificate of %s is signed by another CA than the configured one", s.hostName())
 	}
 
 	return newStoreError(store.ReasonCertificate, remedy, "the certificate of %s is signed by an unknown CA",
-		p.hostName())
+		s.hostName())
 }

@@ -58,6 +58,7 @@ type provider struct {
 	isNodeIdentity bool
 }
 
+// wrapError marks an error as a failure to obtain credentials, and adds the host that did not respond, if there is one.
 func (p provider) wrapError(err error) error {
 	return &identityError{provider: p, cause: err, unreachableHost: p.id.unreachableHost.Load()}
 }
@@ -67,8 +68,8 @@ func (e *identityError) Error() string { return "no credentials from " + e.sourc
 // NonRetriable tells the Azure client that the credential has done its own retries.
 func (e *identityError) NonRetriable() {}
 
-// isOnNode reports whether an address is one that clouds serve on the node itself, which no proxy reaches.
-func isOnNode(host string) bool {
+// isNodeLocalAddress reports whether an address is one that clouds serve on the node itself, which no proxy reaches.
+func isNodeLocalAddress(host string) bool {
 	ip, err := netip.ParseAddr(host)
 	return err == nil && (ip.IsLinkLocalUnicast() || netip.MustParsePrefix("fd00:ec2::/32").Contains(ip))
 }
@@ -78,8 +79,8 @@ func isLoopback(host string) bool {
 	return err == nil && ip.IsLoopback()
 }
 
-// RoundTrip keeps a test from using the identity of the machine that runs it, and notes whether the
-// request got a response.
+// RoundTrip sends a request for credentials, and records its host in id.unreachableHost if no response comes. In a test
+// it refuses all but loopback addresses, so that the test cannot use the identity of the machine that runs it.
 func (id *identity) RoundTrip(r *http.Request) (*http.Response, error) {
 	if testing.Testing() && !isLoopback(r.URL.Hostname()) {
 		return nil, errors.New("a test can ask only loopback addresses for an identity")
@@ -100,9 +101,10 @@ func (id *identity) newHTTPClient() *http.Client {
 	return &http.Client{Transport: id, Timeout: identityTimeout}
 }
 
-// checkMetadataAllowed refuses the node's metadata service where it is turned off, and in tests that name
-// no mock for it.
-func (id *identity) checkMetadataAllowed(endpoint, field string) error {
+// checkMetadataAllowed returns an error if the node's metadata service must not be asked for credentials. The
+// environment can forbid that, and a test may ask only a mock at a given endpoint. storeField names the store's field
+// in the remedy.
+func (id *identity) checkMetadataAllowed(endpoint, storeField string) error {
 	isTurnedOff := strings.EqualFold(id.getenv(EnvNoMetadata), "true")
 	isTestWithoutMock := endpoint == "" && testing.Testing()
 
@@ -113,7 +115,7 @@ func (id *identity) checkMetadataAllowed(endpoint, field string) error {
 	return &store.Error{
 		Reason:  store.ReasonKey,
 		Message: "the store has no Secret with credentials, and the pod has no cloud identity",
-		Remedy:  "name a Secret in " + field + ".credentialsSecretRef",
+		Remedy:  "name a Secret in " + storeField + ".credentialsSecretRef",
 	}
 }
 
@@ -149,6 +151,7 @@ type awsIdentity struct {
 	provider
 }
 
+// RetrieveWithCredContext obtains AWS credentials, and marks a failure as one of the pod's identity.
 func (p *awsIdentity) RetrieveWithCredContext(cc *credentials.CredContext) (credentials.Value, error) {
 	v, err := p.IAM.RetrieveWithCredContext(cc)
 	if err != nil {
@@ -168,7 +171,7 @@ func (id *identity) azureCredential() (azcore.TokenCredential, error) {
 	if id.getenv("AZURE_FEDERATED_TOKEN_FILE") != "" {
 		credential.source = "Microsoft Entra for the workload identity " + clientID
 		// The webhook names the authority, so it needs no confirmation by the public cloud.
-		credential.next, err = azidentity.NewWorkloadIdentityCredential(
+		credential.wrapped, err = azidentity.NewWorkloadIdentityCredential(
 			&azidentity.WorkloadIdentityCredentialOptions{ClientOptions: options, DisableInstanceDiscovery: true})
 	} else {
 		if err := id.checkMetadataAllowed(id.getenv("IDENTITY_ENDPOINT"), "store.azure"); err != nil {
@@ -183,7 +186,7 @@ func (id *identity) azureCredential() (azcore.TokenCredential, error) {
 
 		credential.source = "the managed identity of the node"
 		credential.isNodeIdentity = true
-		credential.next, err = azidentity.NewManagedIdentityCredential(managedOptions)
+		credential.wrapped, err = azidentity.NewManagedIdentityCredential(managedOptions)
 	}
 
 	if err != nil {
@@ -196,12 +199,13 @@ func (id *identity) azureCredential() (azcore.TokenCredential, error) {
 
 // azureIdentity wraps an Azure credential, so that its failures are of type identityError.
 type azureIdentity struct {
-	next azcore.TokenCredential
+	wrapped azcore.TokenCredential
 	provider
 }
 
+// GetToken obtains an Azure token, and marks a failure as one of the pod's identity.
 func (c azureIdentity) GetToken(ctx context.Context, o policy.TokenRequestOptions) (azcore.AccessToken, error) {
-	token, err := c.next.GetToken(ctx, o)
+	token, err := c.wrapped.GetToken(ctx, o)
 	if err != nil {
 		return token, c.wrapError(err)
 	}

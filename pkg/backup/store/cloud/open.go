@@ -43,6 +43,8 @@ func Open(location backup.Location, credentials backup.Credentials) (store.Store
 	return s, nil
 }
 
+// openRemote checks a location and its credentials, and builds the store with a client for S3 or Azure. It sends no
+// request.
 func openRemote(
 	location backup.Location,
 	credentials backup.Credentials,
@@ -124,45 +126,46 @@ type storeInfo struct {
 	credentials backup.Credentials
 }
 
-func (p storeInfo) hostName() string { return p.location.Host() }
+func (s storeInfo) hostName() string { return s.location.Host() }
 
-func (p storeInfo) hasKeys() bool {
-	return p.credentials.AccessKeyID != "" || p.credentials.SASToken != ""
+func (s storeInfo) hasKeys() bool {
+	return s.credentials.AccessKeyID != "" || s.credentials.SASToken != ""
 }
 
-func (p storeInfo) credentialsOrigin() string { return cmp.Or(p.credentials.Origin, "the credentials") }
+func (s storeInfo) credentialsOrigin() string { return cmp.Or(s.credentials.Origin, "the credentials") }
 
 // describeCaller names the identity with which requests reach the store.
-func (p storeInfo) describeCaller() string {
+func (s storeInfo) describeCaller() string {
 	switch {
-	case !p.hasKeys():
+	case !s.hasKeys():
 		return "the cloud identity of the pod"
-	case p.location.Azure != nil:
-		return "the SAS token in " + p.credentialsOrigin()
+	case s.location.Azure != nil:
+		return "the SAS token in " + s.credentialsOrigin()
 	}
 
-	return "the key in " + p.credentialsOrigin()
+	return "the key in " + s.credentialsOrigin()
 }
 
-func (p storeInfo) describeBucket() string {
-	if p.location.S3 != nil {
-		return "bucket " + p.location.S3.Bucket
+func (s storeInfo) describeBucket() string {
+	if s.location.S3 != nil {
+		return "bucket " + s.location.S3.Bucket
 	}
 
-	address := strings.TrimRight(p.location.Azure.ContainerURL, "/")
+	address := strings.TrimRight(s.location.Azure.ContainerURL, "/")
 
 	return "container " + address[strings.LastIndex(address, "/")+1:]
 }
 
-// textForKind returns s3 for an S3 store, and azure for an Azure one.
-func (p storeInfo) textForKind(s3, azure string) string {
-	if p.location.S3 != nil {
-		return s3
+// textForKind chooses between two texts by the kind of the store, S3 or Azure.
+func (s storeInfo) textForKind(s3Text, azureText string) string {
+	if s.location.S3 != nil {
+		return s3Text
 	}
 
-	return azure
+	return azureText
 }
 
-func (p storeInfo) addressField() string {
-	return p.textForKind("store.s3.endpoint", "store.azure.containerURL")
+// addressField returns the field of the spec that holds the store's address, for messages.
+func (s storeInfo) addressField() string {
+	return s.textForKind("store.s3.endpoint", "store.azure.containerURL")
 }

@@ -13,8 +13,8 @@ import (
 
 const partsAtOnce = 4
 
-// transferParts divides size bytes into parts of partBytes, and calls transfer for those that the journal lacks,
-// several at once. It returns the tags of all parts in order.
+// transferParts splits an object into parts, and transfers several at once. It skips the parts that the journal records
+// from an earlier attempt, and records the new ones. It returns the store's receipts (tags) for all parts, in order.
 func transferParts(
 	ctx context.Context,
 	size, partBytes int64,
@@ -55,9 +55,9 @@ func transferParts(
 	return tags, cmp.Or(group.Wait(), ctx.Err())
 }
 
-// retryTransient repeats a step of a transfer after transient failures, so that a short outage does not waste hours.
-// The clients retry only for seconds. It does not retry a transfer that has not moved any byte yet, and stops after six
-// failures in a row during which no new byte moved.
+// retryTransient repeats a step of a transfer after transient failures, so that a short outage does not waste hours of
+// work. The stores' clients retry only for seconds. It does not retry before the first byte has moved, and stops after
+// six failures in a row without progress.
 func (s *remote) retryTransient(ctx context.Context, bytesMoved func() int64, step func() error) error {
 	const maxFailures = 6
 

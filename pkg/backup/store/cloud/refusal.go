@@ -54,38 +54,38 @@ var (
 	safeToQuote = regexp.MustCompile(`^[A-Za-z0-9_.-]{1,64}$`)
 )
 
-func (a *errorResponse) messageContainsAny(words ...string) bool {
-	return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(strings.ToLower(a.Message), w) })
+func (r *errorResponse) messageContainsAny(words ...string) bool {
+	return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(strings.ToLower(r.Message), w) })
 }
 
 // isFromKMS reports whether the refusal is about the key with which AWS or Google Cloud encrypts the bucket.
-func (a *errorResponse) isFromKMS() bool {
-	hasAWSCode := strings.HasPrefix(a.Code, "KMS.") && !strings.Contains(a.Code, "Throttling")
-	hasGoogleCode := strings.HasPrefix(a.Code, "CloudKms")
-	lacksKMSPermission := a.status == http.StatusForbidden && a.messageContainsAny("kms:")
+func (r *errorResponse) isFromKMS() bool {
+	hasAWSCode := strings.HasPrefix(r.Code, "KMS.") && !strings.Contains(r.Code, "Throttling")
+	hasGoogleCode := strings.HasPrefix(r.Code, "CloudKms")
+	lacksKMSPermission := r.status == http.StatusForbidden && r.messageContainsAny("kms:")
 
 	return hasAWSCode || hasGoogleCode || lacksKMSPermission
 }
 
 // statusAndCode returns the HTTP status and the error code, for a message. It leaves out the store's own message, which
 // can hold a request ID or a signature.
-func (a *errorResponse) statusAndCode() string {
-	if safeToQuote.MatchString(a.Code) {
-		return fmt.Sprintf("%d %s", a.status, a.Code)
+func (r *errorResponse) statusAndCode() string {
+	if safeToQuote.MatchString(r.Code) {
+		return fmt.Sprintf("%d %s", r.status, r.Code)
 	}
 
-	return fmt.Sprint(a.status)
+	return fmt.Sprint(r.status)
 }
 
 // classifyRefusal returns the reason why the store has refused an operation.
-func (p storeInfo) classifyRefusal(op operation, response *errorResponse) store.Reason {
+func (s storeInfo) classifyRefusal(op operation, response *errorResponse) store.Reason {
 	forbidden := response.status == http.StatusForbidden || response.status == http.StatusUnauthorized
 	isWriteOrDelete := op.permission == permissionWrite || op.permission == permissionDelete
 
 	// With a clock that is far off, S3 refuses every signature. An unknown key ID is wrong whatever the clock says.
-	isClockTooFarOff := p.location.S3 != nil &&
+	isClockTooFarOff := s.location.S3 != nil &&
 		response.Code != "InvalidAccessKeyId" &&
-		response.clockAhead.Abs() > maxSkew
+		response.storeClockAhead.Abs() > maxSkew
 
 	// These causes come first, because the error code alone would point to another remedy.
 	switch {
@@ -93,7 +93,7 @@ func (p storeInfo) classifyRefusal(op operation, response *errorResponse) store.
 		return store.ReasonProtocol
 	case forbidden && isClockTooFarOff:
 		return store.ReasonClock
-	case forbidden && p.whyNotValidSAS(response.date) != "":
+	case forbidden && s.whyNotValidSAS(response.date) != "":
 		return store.ReasonKey
 	case response.Code == "AuthorizationHeaderMalformed" &&
 		(response.Region != "" || response.messageContainsAny("region", "scope")):
@@ -134,23 +134,23 @@ func (p storeInfo) classifyRefusal(op operation, response *errorResponse) store.
 }
 
 // explainRefusal turns the error response of a store into a message with a remedy.
-func (p storeInfo) explainRefusal(op operation, response *errorResponse) *store.Error {
-	host := p.hostName()
-	bucket := p.describeBucket()
-	switch reason := p.classifyRefusal(op, response); reason {
+func (s storeInfo) explainRefusal(op operation, response *errorResponse) *store.Error {
+	host := s.hostName()
+	bucket := s.describeBucket()
+	switch reason := s.classifyRefusal(op, response); reason {
 	case store.ReasonNotFound:
 		if op.permission != permissionList {
 			return store.NotFound(host, op.key)
 		}
 	case store.ReasonNoBucket:
 		return newStoreError(reason,
-			"create it, or correct "+p.textForKind("store.s3.bucket", "store.azure.containerURL"),
+			"create it, or correct "+s.textForKind("store.s3.bucket", "store.azure.containerURL"),
 			"%s has no %s", host, bucket)
 	case store.ReasonKey:
-		return p.explainRefusedKey(response)
+		return s.explainRefusedKey(response)
 	case store.ReasonDenied:
-		return newStoreError(reason, p.remedyForDenied(op.permission, response), "%s does not allow %s to %s %s (%s)",
-			host, p.describeCaller(), op.verb, bucket, response.statusAndCode())
+		return newStoreError(reason, s.remedyForDenied(op.permission, response), "%s does not allow %s to %s %s (%s)",
+			host, s.describeCaller(), op.verb, bucket, response.statusAndCode())
 	case store.ReasonClock:
 		return newStoreError(reason, "synchronize the clocks of the node and of the store",
 			"the clock of this machine %s that of %s", describeSkew(response), host)
@@ -196,12 +196,12 @@ func (p storeInfo) explainRefusal(op operation, response *errorResponse) *store.
 			"%s is failing or overloaded (%s)", host, response.statusAndCode())
 	case store.ReasonProtocol:
 		if tlsRequiredText.MatchString(response.text) || response.Code != "" {
-			return newStoreError(reason, "write "+p.addressField()+" with https://", "%s requires TLS", host)
+			return newStoreError(reason, "write "+s.addressField()+" with https://", "%s requires TLS", host)
 		}
 
-		return newStoreError(reason, "check the host and the port in "+p.addressField(),
+		return newStoreError(reason, "check the host and the port in "+s.addressField(),
 			"%s does not answer like %s (%s)",
-			host, p.textForKind("an S3 store", "Azure Blob Storage"), response.statusAndCode())
+			host, s.textForKind("an S3 store", "Azure Blob Storage"), response.statusAndCode())
 	default:
 		if response.Code == "NoSuchUpload" || response.Code == "InvalidPart" || response.Code == "InvalidBlockList" {
 			return newStoreError(reason,
@@ -215,18 +215,19 @@ func (p storeInfo) explainRefusal(op operation, response *errorResponse) *store.
 		"%s refuses to %s %s (%s)", host, op.verb, bucket, response.statusAndCode())
 }
 
-func (p storeInfo) explainRefusedKey(response *errorResponse) *store.Error {
-	remedy := "correct " + p.credentialsOrigin()
+// explainRefusedKey explains why the store has refused the credentials, and which of them to correct.
+func (s storeInfo) explainRefusedKey(response *errorResponse) *store.Error {
+	remedy := "correct " + s.credentialsOrigin()
 	switch {
-	case !p.hasKeys():
+	case !s.hasKeys():
 		remedy = "check the cloud identity of the pod's ServiceAccount"
-	case p.whyNotValidSAS(response.date) != "":
-		return newStoreError(store.ReasonKey, "put a new SAS token in "+p.credentialsOrigin(),
-			"%s %s", p.describeCaller(), p.whyNotValidSAS(response.date))
+	case s.whyNotValidSAS(response.date) != "":
+		return newStoreError(store.ReasonKey, "put a new SAS token in "+s.credentialsOrigin(),
+			"%s %s", s.describeCaller(), s.whyNotValidSAS(response.date))
 	case response.Code == "InvalidAccessKeyId":
-		remedy = "correct AWS_ACCESS_KEY_ID in " + p.credentialsOrigin()
+		remedy = "correct AWS_ACCESS_KEY_ID in " + s.credentialsOrigin()
 	case response.Code == "SignatureDoesNotMatch":
-		remedy = "correct AWS_SECRET_ACCESS_KEY in " + p.credentialsOrigin()
+		remedy = "correct AWS_SECRET_ACCESS_KEY in " + s.credentialsOrigin()
 	}
 
 	if response.Code == "AuthorizationFailure" {
@@ -234,21 +235,22 @@ func (p storeInfo) explainRefusedKey(response *errorResponse) *store.Error {
 	}
 
 	return newStoreError(
-		store.ReasonKey, remedy, "%s refuses %s (%s)", p.hostName(), p.describeCaller(), response.statusAndCode(),
+		store.ReasonKey, remedy, "%s refuses %s (%s)", s.hostName(), s.describeCaller(), response.statusAndCode(),
 	)
 }
 
-func (p storeInfo) remedyForDenied(needed permission, response *errorResponse) string {
+// remedyForDenied tells the user which right to grant after the store has denied a request.
+func (s storeInfo) remedyForDenied(needed permission, response *errorResponse) string {
 	switch {
 	case response.isFromKMS():
 		return "enable the KMS key of the bucket, and allow its use; on AWS, grant kms:GenerateDataKey and " +
-			"kms:Decrypt on it to " + p.describeCaller()
-	case p.location.S3 != nil:
-		return "grant " + needed.s3 + " to " + p.describeCaller()
+			"kms:Decrypt on it to " + s.describeCaller()
+	case s.location.S3 != nil:
+		return "grant " + needed.s3 + " to " + s.describeCaller()
 	case response.Code == "AuthorizationSourceIPMismatch":
-		return "put a SAS token that allows the addresses of the cluster in " + p.credentialsOrigin()
-	case p.hasKeys():
-		return "put a SAS token for the container with the permissions r, w, d and l in " + p.credentialsOrigin() +
+		return "put a SAS token that allows the addresses of the cluster in " + s.credentialsOrigin()
+	case s.hasKeys():
+		return "put a SAS token for the container with the permissions r, w, d and l in " + s.credentialsOrigin() +
 			"; this request needs " + needed.sas
 	}
 
@@ -256,8 +258,9 @@ func (p storeInfo) remedyForDenied(needed permission, response *errorResponse) s
 }
 
 // whyNotValidSAS says why the SAS token is not valid at the store's time, or returns "".
-func (p storeInfo) whyNotValidSAS(storeTime time.Time) string {
-	query, _ := url.ParseQuery(p.credentials.SASToken) // a malformed token has no period
+func (s storeInfo) whyNotValidSAS(storeTime time.Time) string {
+	query, _ := url.ParseQuery(s.credentials.SASToken) // a malformed token has no period
+	// The parameters "se" and "st" are the token's expiry and start, in one of three formats.
 	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00", time.DateOnly} {
 		if end, err := time.Parse(layout, query.Get("se")); err == nil && storeTime.After(end) {
 			return "expired at " + humanize.RFC3339(end)
@@ -276,11 +279,11 @@ func (p storeInfo) whyNotValidSAS(storeTime time.Time) string {
 // describeSkew says how the local clock differs from the store's, such as "is 20m behind". It rounds to whole minutes,
 // so that the message stays the same from one request to the next.
 func describeSkew(response *errorResponse) string {
-	skew := response.clockAhead.Abs().Round(time.Minute)
+	skew := response.storeClockAhead.Abs().Round(time.Minute)
 	switch {
 	case skew == 0:
 		return "differs too much from"
-	case response.clockAhead > 0:
+	case response.storeClockAhead > 0:
 		return fmt.Sprintf("is %s behind", humanize.Age(skew))
 	}
 

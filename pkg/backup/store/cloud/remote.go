@@ -16,7 +16,7 @@ import (
 // backend is the protocol of one kind of store. Its keys include the prefix, and its errors are those of its client.
 type backend interface {
 	putObject(ctx context.Context, key string, body *partBody) error
-	// beginUpload starts an upload in parts, which are numbered from 0. finish joins them by the tags that
+	// beginUpload starts an upload in parts, which are numbered from 0. finishUpload joins them by the tags that
 	// putPart has returned.
 	beginUpload(ctx context.Context, key string) (id string, err error)
 	putPart(ctx context.Context, key, id string, number int, body *partBody) (tag string, err error)
@@ -113,6 +113,7 @@ type deadlineError struct{ last *store.Error }
 func (e deadlineError) Error() string   { return e.last.Error() }
 func (e deadlineError) Unwrap() []error { return []error{e.last, context.DeadlineExceeded} }
 
+// Put writes a small object in one request.
 func (s *remote) Put(ctx context.Context, key string, data []byte) error {
 	return s.runSmallRequests(ctx, operation{permission: permissionWrite, key: key}, func(ctx context.Context) error {
 		return sendPart(bytes.NewReader(data), 0, int64(len(data)), &progressMeter{}, func(p *partBody) error {
@@ -121,6 +122,7 @@ func (s *remote) Put(ctx context.Context, key string, data []byte) error {
 	})
 }
 
+// Get reads a small object into memory. It fails if the object has more than limit bytes.
 func (s *remote) Get(ctx context.Context, key string, limit int64) (data []byte, err error) {
 	err = s.runSmallRequests(ctx, operation{permission: permissionRead, key: key}, func(ctx context.Context) error {
 		body, err := s.backend.getObject(ctx, s.prefix+key, 0, 0)
@@ -146,25 +148,27 @@ func (s *remote) Get(ctx context.Context, key string, limit int64) (data []byte,
 	return data, nil
 }
 
-func (s *remote) Stat(ctx context.Context, key string) (o store.Object, err error) {
+// Stat describes an object. It fails for one in an archive tier, which cannot be read at once.
+func (s *remote) Stat(ctx context.Context, key string) (object store.Object, err error) {
 	err = s.runSmallRequests(ctx, operation{permission: permissionRead, key: key},
 		func(ctx context.Context) (err error) {
-			o, err = s.backend.statObject(ctx, s.prefix+key)
+			object, err = s.backend.statObject(ctx, s.prefix+key)
 			return err
 		})
 	if err != nil {
 		return store.Object{}, err
 	}
 
-	if o.Cold {
+	if object.Cold {
 		return store.Object{}, store.Archived(s.hostName(), key)
 	}
 
-	o.Key = key
+	object.Key = key
 
-	return o, nil
+	return object, nil
 }
 
+// Delete removes an object. An object that does not exist is no failure.
 func (s *remote) Delete(ctx context.Context, key string) error {
 	err := s.runSmallRequests(ctx, operation{permission: permissionDelete, key: key}, func(ctx context.Context) error {
 		return s.backend.deleteObject(ctx, s.prefix+key)
@@ -176,6 +180,8 @@ func (s *remote) Delete(ctx context.Context, key string) error {
 	return err
 }
 
+// List yields the objects or folders that a query selects, with keys relative to the store's prefix. A backend can list
+// more than it was asked for, so the results are filtered again here. An error is the last element.
 func (s *remote) List(ctx context.Context, query store.Query) iter.Seq2[store.Object, error] {
 	withPrefix := store.Query{Prefix: s.prefix + query.Prefix, Folders: query.Folders}
 	if query.StartAfter > query.Prefix {
@@ -213,14 +219,16 @@ func (s *remote) List(ctx context.Context, query store.Query) iter.Seq2[store.Ob
 	}
 }
 
-func (s *remote) AbortUploads(ctx context.Context, prefix string, before time.Time) (n int, err error) {
+// AbortUploads discards the unfinished uploads below a prefix that have been idle since a time, and returns their
+// number.
+func (s *remote) AbortUploads(ctx context.Context, prefix string, idleSince time.Time) (aborted int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.limits.assemblyTimeout)
 	defer cancel()
 	err = s.runRequests(ctx, operation{permission: permissionAbort, key: prefix}, s.limits.stallTimeout,
 		func(ctx context.Context) (err error) {
-			n, err = s.backend.abortUploads(ctx, s.prefix+prefix, before)
+			aborted, err = s.backend.abortUploads(ctx, s.prefix+prefix, idleSince)
 			return err
 		})
 
-	return n, err
+	return aborted, err
 }

@@ -34,6 +34,8 @@ var addressingStyles = map[string]minio.BucketLookupType{
 	"VirtualHost": minio.BucketLookupDNS,
 }
 
+// newS3 checks an S3 location, and returns a backend for it. Without an access key, it signs requests with the pod's
+// cloud identity.
 func newS3(location backup.S3, keys backup.Credentials, transport http.RoundTripper, id *identity) (*s3, error) {
 	const field, example = "store.s3.endpoint", "https://s3.example.com:9000"
 
@@ -82,8 +84,8 @@ func newS3(location backup.S3, keys backup.Credentials, transport http.RoundTrip
 	return &s3{client: client, bucket: location.Bucket}, nil
 }
 
-// putObject writes an object in one request. The signature covers the MD5 instead of a second hash of the
-// body, which every store accepts.
+// putObject writes an object in one request. The store verifies the body by its MD5, so a second hash with SHA-256 is
+// turned off. Every store accepts that.
 func (s *s3) putObject(ctx context.Context, key string, body *partBody) error {
 	_, err := s.client.PutObject(ctx, s.bucket, key, body, body.section.Size(),
 		base64.StdEncoding.EncodeToString(body.md5), "",
@@ -92,19 +94,23 @@ func (s *s3) putObject(ctx context.Context, key string, body *partBody) error {
 	return err
 }
 
+// getObject requests the bytes of an object from offset up to end, which is exclusive. An end of 0 means the end of the
+// object.
 func (s *s3) getObject(ctx context.Context, key string, offset, end int64) (content, error) {
-	var o minio.GetObjectOptions
+	var options minio.GetObjectOptions
 	if end > 0 {
-		o.Set("Range", fmt.Sprintf("bytes=%d-%d", offset, end-1))
+		options.Set("Range", fmt.Sprintf("bytes=%d-%d", offset, end-1))
 	} else if offset > 0 {
-		o.Set("Range", fmt.Sprintf("bytes=%d-", offset))
+		options.Set("Range", fmt.Sprintf("bytes=%d-", offset))
 	}
 
-	body, info, header, err := s.client.GetObject(ctx, s.bucket, key, o)
+	body, info, header, err := s.client.GetObject(ctx, s.bucket, key, options)
 
 	return content{ReadCloser: body, length: info.Size, etag: info.ETag, contentRange: header.Get("Content-Range")}, err
 }
 
+// statObject describes an object with a HEAD request. If that is refused, or the object is archived, it asks again with
+// GET.
 func (s *s3) statObject(ctx context.Context, key string) (store.Object, error) {
 	info, err := s.client.StatObject(ctx, s.bucket, key, minio.StatObjectOptions{})
 	status := minio.ToErrorResponse(err).StatusCode
@@ -159,7 +165,8 @@ func (s *s3) listObjects(ctx context.Context, query store.Query) iter.Seq2[store
 	}
 }
 
-// yieldObjects runs one listing. It stops and returns true if that uses ListObjectsV2 and the store lacks it.
+// yieldObjects lists objects with the given options, and passes each to yield. It returns true if the store lacks
+// ListObjectsV2, so that the caller must list again with version 1.
 func (s *s3) yieldObjects(
 	ctx context.Context,
 	options minio.ListObjectsOptions,
@@ -185,8 +192,9 @@ func (s *s3) yieldObjects(
 	return false
 }
 
-// keyJustBefore returns a key just before the given one. SeaweedFS skips a whole folder when the listing starts after
-// its name; a folder with the name that is returned holds only keys that are not wanted.
+// keyJustBefore shortens a key so that it sorts a little earlier: "c/db1/" becomes "c/db". A listing starts after that
+// shorter key, because SeaweedFS skips a whole folder when a listing starts after its name. If the shorter key names a
+// folder too, that folder holds only keys that are not wanted.
 func keyJustBefore(key string) string {
 	return key[:max(0, strings.LastIndexFunc(key, func(r rune) bool { return r > '/' }))]
 }
@@ -198,7 +206,9 @@ func lacksListV2(err error) bool {
 	return e.Code == minio.NotImplemented || e.StatusCode == http.StatusNotImplemented
 }
 
-func (s *s3) abortUploads(ctx context.Context, prefix string, before time.Time) (int, error) {
+// abortUploads aborts the multipart uploads below a prefix that have been idle since a time, and returns their number.
+// A store that cannot list its uploads is no failure.
+func (s *s3) abortUploads(ctx context.Context, prefix string, idleSince time.Time) (int, error) {
 	var aborted int
 	var keyMarker, idMarker string
 
@@ -211,7 +221,7 @@ func (s *s3) abortUploads(ctx context.Context, prefix string, before time.Time) 
 		}
 
 		for _, upload := range page.Uploads {
-			if !s.isUploadIdle(ctx, upload, before) {
+			if !s.isUploadIdle(ctx, upload, idleSince) {
 				continue
 			}
 
@@ -231,9 +241,7 @@ func (s *s3) abortUploads(ctx context.Context, prefix string, before time.Time) 
 	}
 }
 
-// isUploadIdle reports whether a multipart upload has got no part since a time. An upload without a start time and
-// without parts may be running: SeaweedFS reports only the times of the parts. If the parts cannot be listed, because
-// of the store or of missing rights, the upload must have begun six days earlier.
+// isUploadIdle reports whether a multipart upload has got no part since a time, so that it can be aborted.
 func (s *s3) isUploadIdle(ctx context.Context, upload minio.ObjectMultipartInfo, since time.Time) bool {
 	const extraDaysIfUnlisted, partsPerPage = 6, 1000
 
@@ -248,6 +256,7 @@ func (s *s3) isUploadIdle(ctx context.Context, upload minio.ObjectMultipartInfo,
 	for {
 		page, err := s.client.ListObjectParts(ctx, s.bucket, upload.Key, upload.UploadID, marker, partsPerPage)
 		if err != nil {
+			// The store or missing rights keep the parts from being listed, so only a much older upload counts as idle.
 			return hasStartTime && upload.Initiated.Before(since.AddDate(0, 0, -extraDaysIfUnlisted))
 		}
 
@@ -256,6 +265,7 @@ func (s *s3) isUploadIdle(ctx context.Context, upload minio.ObjectMultipartInfo,
 		}
 
 		if isLastPage := !page.IsTruncated || page.NextPartNumberMarker <= marker; isLastPage {
+			// SeaweedFS reports no start time, so an upload without any part may have only just begun.
 			hasParts := marker+len(page.ObjectParts) > 0
 
 			return hasStartTime || hasParts
@@ -269,6 +279,7 @@ func (s *s3) beginUpload(ctx context.Context, key string) (string, error) {
 	return s.client.NewMultipartUpload(ctx, s.bucket, key, minio.PutObjectOptions{})
 }
 
+// putPart uploads one part of a multipart upload, and returns its ETag. The caller numbers parts from 0, and S3 from 1.
 func (s *s3) putPart(ctx context.Context, key, id string, number int, body *partBody) (string, error) {
 	p, err := s.client.PutObjectPart(ctx, s.bucket, key, id, number+1, body, body.section.Size(),
 		minio.PutObjectPartOptions{Md5Base64: base64.StdEncoding.EncodeToString(body.md5), DisableContentSha256: true})

@@ -51,7 +51,7 @@ func newTransport(ca string, getenv func(string) string) (*http.Transport, error
 	// Without HTTP/2 each part has a connection of its own, which is faster.
 	return &http.Transport{
 		Proxy: func(r *http.Request) (*url.URL, error) {
-			if isOnNode(r.URL.Hostname()) {
+			if isNodeLocalAddress(r.URL.Hostname()) {
 				return nil, nil
 			}
 
@@ -74,31 +74,31 @@ type errorResponse struct {
 	Message string
 	Region  string
 
-	status     int
-	text       string        // the beginning of a body that is not the XML of a store
-	date       time.Time     // the store's clock; zero if unknown
-	clockAhead time.Duration // of the store's clock
+	status          int
+	text            string        // the beginning of a body that is not the XML of a store
+	date            time.Time     // the store's clock; zero if unknown
+	storeClockAhead time.Duration // of the store's clock
 }
 
 // callState is the state that the requests of one operation share. It travels through the clients in the context.
 type callState struct {
 	stallTimeout time.Duration
 	isListing    bool
-	// refusal and failure are those of the last request that came to an end. The clients drop parts of both.
-	refusal *errorResponse
-	failure error
+	// refusal and connectionErr are those of the last request that came to an end. The clients drop parts of both.
+	refusal       *errorResponse
+	connectionErr error
 }
 
 type callKey struct{}
 
 var errStalled = errors.New("stalled")
 
-// stallDetector aborts a request on which no byte moves, and notes its outcome in the [call].
+// stallDetector aborts a request on which no byte moves, and notes its outcome in the [callState].
 type stallDetector struct{ next http.RoundTripper }
 
 // RoundTrip sends a request under a watchdog timer. Every read of the request's or the response's body restarts that
 // timer, and the request is canceled when it fires.
-func (w stallDetector) RoundTrip(request *http.Request) (*http.Response, error) {
+func (d stallDetector) RoundTrip(request *http.Request) (*http.Response, error) {
 	call, ok := request.Context().Value(callKey{}).(*callState)
 	if !ok {
 		call = &callState{stallTimeout: defaultLimits.stallTimeout}
@@ -120,7 +120,8 @@ func (w stallDetector) RoundTrip(request *http.Request) (*http.Response, error) 
 		request.Header.Set("Expect", "100-continue")
 	}
 
-	resp, err := w.next.RoundTrip(request)
+	// Send the request, and record its outcome in call, from which errors are explained later.
+	resp, err := d.next.RoundTrip(request)
 	body.stopWatching(err != nil || resp.StatusCode >= 300)
 	watchdog.Stop()
 
@@ -131,7 +132,7 @@ func (w stallDetector) RoundTrip(request *http.Request) (*http.Response, error) 
 
 		if callerCtx.Err() == nil {
 			call.refusal = nil
-			call.failure = err
+			call.connectionErr = err
 		}
 
 		cancel(nil)
@@ -140,13 +141,14 @@ func (w stallDetector) RoundTrip(request *http.Request) (*http.Response, error) 
 	}
 
 	call.refusal = nil
-	call.failure = nil
+	call.connectionErr = nil
 
 	resp.Body = &responseBody{ReadCloser: resp.Body, ctx: ctx, cancel: cancel, watchdog: watchdog, call: call}
 	if resp.StatusCode >= 300 {
 		//nolint:forbidigo // compared with the clock that the clients sign with
 		call.refusal = readErrorResponse(resp, time.Now())
 	} else if call.isListing && !request.URL.Query().Has("location") {
+		// The client's request for the bucket's location is exempt, because it returns no listing.
 		return requireListing(resp), nil
 	}
 
@@ -155,11 +157,12 @@ func (w stallDetector) RoundTrip(request *http.Request) (*http.Response, error) 
 
 var listingStart = regexp.MustCompile(`<(\w+:)?(List|Enumeration)`)
 
-// requireListing makes the body unreadable unless it is a listing. The clients take any web page for an empty one.
+// requireListing replaces the body of a response with invalid XML, unless it begins like a listing of objects. The
+// stores' clients would otherwise take any web page for an empty listing.
 func requireListing(resp *http.Response) *http.Response {
 	buffered := bufio.NewReader(resp.Body)
 	var body io.Reader = buffered
-	if head, _ := buffered.Peek(1 << 10); !listingStart.Match(head) { // the call has the error of the read
+	if head, _ := buffered.Peek(1 << 10); !listingStart.Match(head) { // The body records a failed read.
 		body = strings.NewReader("<")
 	}
 
@@ -186,7 +189,7 @@ func readErrorResponse(resp *http.Response, now time.Time) *errorResponse {
 	response.Region = cmp.Or(response.Region, resp.Header.Get("X-Amz-Bucket-Region"))
 	if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
 		response.date = date
-		response.clockAhead = date.Sub(now)
+		response.storeClockAhead = date.Sub(now)
 	}
 
 	return response
@@ -200,6 +203,7 @@ type requestBody struct {
 	failed     bool
 }
 
+// Read reads from the body and reports progress. It fails once the request has failed.
 func (b *requestBody) Read(p []byte) (int, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -232,6 +236,8 @@ type responseBody struct {
 	call     *callState
 }
 
+// Read reads from the body while the watchdog timer runs. It records a broken or stalled connection in b.call, so that
+// the failure can be explained later.
 func (b *responseBody) Read(p []byte) (int, error) {
 	b.watchdog.Reset(b.call.stallTimeout)
 	n, err := b.ReadCloser.Read(p)
@@ -242,7 +248,7 @@ func (b *responseBody) Read(p []byte) (int, error) {
 			err = errStalled
 		}
 
-		b.call.failure = err
+		b.call.connectionErr = err
 	}
 
 	return n, err

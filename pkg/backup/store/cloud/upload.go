@@ -28,15 +28,22 @@ type noJournal struct{}
 func (noJournal) Recorded() (string, map[int64]store.Part) { return "", nil }
 func (noJournal) Begin(string) error                       { return nil }
 func (noJournal) Add(context.Context, store.Part) error    { return nil }
-func (noJournal) Refused() int                             { return maxRefusals }
 
-func partSize(size, least int64) int64 { return max(least, (size+maxParts-1)/maxParts) }
+// Refused returns the limit of refusals, so that a failed upload, which cannot be resumed, is discarded at once.
+func (noJournal) Refused() int { return maxRefusals }
+
+// partSize returns the size of the parts of an upload: minPartBytes, or more if the object would otherwise have too
+// many parts.
+func partSize(objectBytes, minPartBytes int64) int64 {
+	return max(minPartBytes, (objectBytes+maxParts-1)/maxParts)
+}
 
 func (s *remote) Upload(ctx context.Context, key string, from io.ReaderAt, size int64, progress store.Progress) error {
 	return s.ResumeUpload(ctx, key, from, size, noJournal{}, progress)
 }
 
-// ResumeUpload implements [store.Resumer]. An object that fits into one part is written in one request.
+// ResumeUpload uploads an object in parts, and skips those that the journal records from an earlier attempt. An object
+// that fits into one part is written in one request. It implements [store.Resumer].
 func (s *remote) ResumeUpload(
 	ctx context.Context,
 	key string,
@@ -89,6 +96,8 @@ func (s *remote) ResumeUpload(
 		})
 	}
 
+	// After a failure the parts normally stay for the next attempt. If they must not, discard them and clear the
+	// journal.
 	if err != nil && ctx.Err() == nil && s.mustRestartUpload(ctx, key, journal, err) {
 		ctx, cancel := context.WithTimeout(ctx, abortTimeout)
 		defer cancel()
@@ -142,8 +151,8 @@ type partBody struct {
 	readErr       error
 }
 
-// sendPart computes the MD5 of size bytes of from at offset, and passes those bytes to put. If reading the source
-// fails, it returns that error, and not the one that the client derives from it.
+// sendPart calls put with a request body for one range of the source, after computing the MD5 of that range. If reading
+// the source fails, it returns that error, and not the one that the store's client derives from it.
 func sendPart(from io.ReaderAt, offset, size int64, meter *progressMeter, put func(*partBody) error) error {
 	body := &partBody{section: io.NewSectionReader(from, offset, size), meter: meter}
 	sum := md5.New()
@@ -170,6 +179,8 @@ func (p *partBody) Seek(offset int64, whence int) (int64, error) {
 	return p.section.Seek(offset, whence)
 }
 
+// Read reads from the part, and remembers an error of the source. It reports only new bytes as progress, because a
+// retry reads the same bytes again.
 func (p *partBody) Read(b []byte) (int, error) {
 	n, err := p.section.Read(b)
 	if err != nil && !errors.Is(err, io.EOF) {

@@ -14,17 +14,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// Conformance checks the promises of [store.Store]. open returns an empty store. large is the size of one object, which
-// must be enough for an upload in several parts.
-func Conformance(t *testing.T, large int, open func(*testing.T) store.Store) {
+// Conformance runs the tests that every [store.Store] must pass. open returns an empty store. largeBytes is an object
+// size that needs an upload in several parts.
+func Conformance(t *testing.T, largeBytes int, open func(*testing.T) store.Store) {
 	for name, test := range map[string]func(*testing.T, store.Store){
 		"SmallObjects": checkSmallObjects,
 		"Missing":      checkMissingObjects,
 		"Listing":      checkListing,
 		"BadKeys":      checkBadKeys,
 		"Canceled":     checkCanceledContext,
-		"Transfers":    func(t *testing.T, s store.Store) { checkTransfers(t, s, large) },
-		"FailedUpload": func(t *testing.T, s store.Store) { checkFailedUpload(t, s, large) },
+		"Transfers":    func(t *testing.T, s store.Store) { checkTransfers(t, s, largeBytes) },
+		"FailedUpload": func(t *testing.T, s store.Store) { checkFailedUpload(t, s, largeBytes) },
 		"Check": func(t *testing.T, s store.Store) {
 			_, err := store.Check(t.Context(), s, "a/probe")
 			requireNoError(t, err)
@@ -68,6 +68,7 @@ func wantKeys(t *testing.T, s store.Store, q store.Query, want ...string) {
 	}
 }
 
+// checkSmallObjects checks that small objects can be written, read, described and deleted, also under unusual keys.
 func checkSmallObjects(t *testing.T, s store.Store) {
 	ctx := t.Context()
 	for key, text := range map[string]string{
@@ -116,6 +117,7 @@ func checkMissingObjects(t *testing.T, s store.Store) {
 	wantKeys(t, s, store.Query{Prefix: "a/"})
 }
 
+// checkListing checks that a listing is in order, and honors Prefix, StartAfter and Folders.
 func checkListing(t *testing.T, s store.Store) {
 	keys := []string{"c/db1/d/1", "c/db1/l/10", "c/db1/l/11", "c/db1/l/20", "c/db2/l/10", "c/file", "d/1"}
 	for _, key := range slices.Backward(keys) {
@@ -176,8 +178,10 @@ func checkCanceledContext(t *testing.T, s store.Store) {
 	}
 }
 
-func checkTransfers(t *testing.T, s store.Store, large int) {
-	for _, size := range []int{0, 1000, large} {
+// checkTransfers checks that objects of several sizes survive an upload and a download, and that progress is reported
+// correctly.
+func checkTransfers(t *testing.T, s store.Store, largeBytes int) {
+	for _, size := range []int{0, 1000, largeBytes} {
 		data := Bytes(size)
 		key := fmt.Sprint("data/", size)
 		var seen int64
@@ -214,8 +218,9 @@ type brokenDisk struct{}
 func (brokenDisk) Write([]byte) (int, error)         { return 0, errDisk }
 func (brokenDisk) ReadAt([]byte, int64) (int, error) { return 0, errDisk }
 
-func checkFailedUpload(t *testing.T, s store.Store, large int) {
-	for _, size := range []int64{1000, int64(large)} {
+// checkFailedUpload checks that an upload from a broken or short source fails, and leaves nothing in the store.
+func checkFailedUpload(t *testing.T, s store.Store, largeBytes int) {
+	for _, size := range []int64{1000, int64(largeBytes)} {
 		if err := s.Upload(t.Context(), "a", brokenDisk{}, size, nil); !errors.Is(err, errDisk) {
 			t.Errorf("%d bytes from a broken disk: %v", size, err)
 		}

@@ -82,7 +82,8 @@ func (m *Memory) ResetRequests() {
 	m.requests = Requests{}
 }
 
-// beginRequest counts a request, waits as long as it takes, and returns its fault.
+// beginRequest simulates the start of a request. It checks the key, counts the request, and waits for the configured
+// delay. It returns the error of an injected fault, or nil.
 func (m *Memory) beginRequest(ctx context.Context, op Op, key string, size int64) error {
 	if op != OpList && op != OpAbort {
 		if err := store.CheckKey(key); err != nil {
@@ -104,9 +105,9 @@ func (m *Memory) beginRequest(ctx context.Context, op Op, key string, size int64
 		return err
 	}
 
-	_, missing := m.findObject(key)
+	_, notFoundErr := m.findObject(key)
 
-	return m.currentFaults().errorFor(op, key, missing == nil)
+	return m.currentFaults().errorFor(op, key, notFoundErr == nil)
 }
 
 func (m *Memory) currentFaults() Faults {
@@ -127,7 +128,8 @@ func (m *Memory) finishRequest(op Op, key string) error {
 
 func (f Faults) isCold(key string) bool { return f.Cold != nil && f.Cold(key) }
 
-// applyToPage returns a page as the faults show it.
+// applyToPage applies the faults to one page of a listing: it hides unlisted objects, marks archived ones, and shuffles
+// the order.
 func (f Faults) applyToPage(page []store.Object) []store.Object {
 	page = slices.DeleteFunc(page, func(o store.Object) bool { return f.Unlisted != nil && f.Unlisted(o.Key) })
 	for i := range page {
@@ -143,6 +145,7 @@ func (f Faults) applyToPage(page []store.Object) []store.Object {
 	return page
 }
 
+// countRequest counts a request, and returns how long the faults delay a request of that size.
 func (m *Memory) countRequest(op Op, size int64) (delay time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -166,6 +169,7 @@ func (m *Memory) countRequest(op Op, size int64) (delay time.Duration) {
 	return delay + m.faults.Latency
 }
 
+// errorFor returns the error with which the faults fail a request, or nil. exists says whether the store has the key.
 func (f Faults) errorFor(op Op, key string, exists bool) error {
 	deletes := op == OpDelete || op == OpAbort
 

@@ -45,8 +45,7 @@ type object struct {
 // New returns an empty store.
 func New() *Memory { return &Memory{} }
 
-// Keys returns all keys in order. It is not counted and ignores faults, as do [Memory.Peek],
-// [Memory.Poke] and [Memory.Remove].
+// Keys returns all keys in order. It is for a test's own checks, so it counts as no request and ignores faults.
 func (m *Memory) Keys() []string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -54,13 +53,13 @@ func (m *Memory) Keys() []string {
 	return slices.Clone(m.sortedKeys())
 }
 
-// Peek returns the content of an object.
+// Peek returns the content of an object, and whether it exists. It counts as no request and ignores faults.
 func (m *Memory) Peek(key string) ([]byte, bool) {
 	o, err := m.findObject(key)
 	return bytes.Clone(o.data), err == nil
 }
 
-// Poke sets the content of an object.
+// Poke sets the content of an object. It counts as no request and ignores faults.
 func (m *Memory) Poke(key string, data []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -79,7 +78,7 @@ func (m *Memory) Poke(key string, data []byte) {
 	m.objects[key] = object{data: bytes.Clone(data), modified: time.Now()}
 }
 
-// Remove deletes an object, as a rule of the bucket does.
+// Remove deletes an object, as a bucket's lifecycle rule would. It counts as no request and ignores faults.
 func (m *Memory) Remove(key string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -136,13 +135,14 @@ func (m *Memory) Get(ctx context.Context, key string, limit int64) ([]byte, erro
 	return data, err
 }
 
+// readObject simulates a request that reads an object. An injected fault takes precedence over a missing object.
 func (m *Memory) readObject(ctx context.Context, op Op, key string) ([]byte, error) {
-	o, missing := m.findObject(key)
+	o, notFoundErr := m.findObject(key)
 	if err := m.beginRequest(ctx, op, key, int64(len(o.data))); err != nil {
 		return nil, err
 	}
 
-	return bytes.Clone(o.data), missing
+	return bytes.Clone(o.data), notFoundErr
 }
 
 // Upload implements [store.Store].
@@ -214,6 +214,7 @@ func (m *Memory) List(ctx context.Context, q store.Query) iter.Seq2[store.Object
 	}
 }
 
+// listPage returns the first page of the objects or folders that a query selects, and whether more follow.
 func (m *Memory) listPage(query store.Query) (page []store.Object, more bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
