@@ -35,7 +35,7 @@ type Situation struct {
 	Omits func(rule string) bool
 }
 
-// omitsRule reports whether a test has turned off a rule, such as "B3".
+// omitsRule reports whether a test has turned off a backup rule, to show what the rule prevents.
 func (s Situation) omitsRule(rule string) bool { return s.Omits != nil && s.Omits(rule) }
 
 // Choice is a backup to take.
@@ -147,7 +147,7 @@ func (d *Database) isTimeToDiscardLog() bool {
 // isLogFilling reports whether the log is so full that it is backed up without waiting for its slot (B8), provided that
 // a backup can free some of it.
 func (d *Database) isLogFilling(situation Situation) bool {
-	if situation.omitsRule("B8") {
+	if situation.omitsRule(ruleBackUpFillingLog) {
 		return false
 	}
 
@@ -216,7 +216,7 @@ func (d *Database) spoolIsFull(situation Situation) bool {
 
 	freeAfterBackup := situation.SpoolFree - d.Log.Unsaved
 
-	return situation.omitsRule("B9") || freeAfterBackup < situation.SpoolTotal/10
+	return situation.omitsRule(ruleLogBackupsOutlastStoreFailure) || freeAfterBackup < situation.SpoolTotal/10
 }
 
 // NextDataBackup returns the full or differential backup that is to be taken now, if there is one. The first case that
@@ -233,7 +233,7 @@ func (d *Database) NextDataBackup(situation Situation) (Choice, bool) {
 
 	if history.Empty() {
 		// The first full backup must go to the store, even if SQL Server has a base from a backup to NUL (B6).
-		if situation.omitsRule("B6") && d.Base != "" {
+		if situation.omitsRule(ruleFirstFullBackupIsStored) && d.Base != "" {
 			return Choice{}, false
 		}
 
@@ -289,7 +289,7 @@ func (d *Database) smallestDataBackup(situation Situation, why Why) Choice {
 // needsBackupAfterHole reports whether a data backup is due because the log chain has a hole, or can have one. A data
 // backup follows each hole, at most once an hour (B3).
 func (d *Database) needsBackupAfterHole(situation Situation) bool {
-	if situation.omitsRule("B3") {
+	if situation.omitsRule(ruleDataBackupFollowsHole) {
 		return false
 	}
 
@@ -344,7 +344,7 @@ func (d *Database) hadForcedFailoverAfter(situation Situation, earlierBackup Set
 // needsFullAfterForcedFailover reports whether a full backup is due because there was a forced failover since the last
 // one (B3). It is due when the next differential is scheduled, and a day after the failover at the latest.
 func (d *Database) needsFullAfterForcedFailover(situation Situation) bool {
-	if situation.omitsRule("B3") || !d.hadForcedFailoverAfter(situation, d.History.Full) {
+	if situation.omitsRule(ruleDataBackupFollowsHole) || !d.hadForcedFailoverAfter(situation, d.History.Full) {
 		return false
 	}
 
@@ -413,5 +413,7 @@ func SortByUrgency(choices []Choice, freeBytes int64) {
 // MustCancelDataBackup reports whether the running data backup of the database must be canceled, because it keeps a
 // nearly full log from being truncated (B8).
 func (d *Database) MustCancelDataBackup(situation Situation) bool {
-	return !situation.omitsRule("B8") && d.Log.HeldByBackup && d.Log.Percent(situation.Free) >= fullPercent
+	return !situation.omitsRule(ruleBackUpFillingLog) &&
+		d.Log.HeldByBackup &&
+		d.Log.Percent(situation.Free) >= fullPercent
 }

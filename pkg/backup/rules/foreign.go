@@ -42,7 +42,10 @@ func (f *Foreign) Add(kind chain.Kind, added Series) {
 // backup that is not copy-only would then take the base away from its next ones (B7).
 func (d *Database) hasForeignDifferentials(situation Situation) bool {
 	foreign := d.Foreign.Differentials
-	return !situation.omitsRule("B7") && foreign.Count > 0 && situation.Now.Sub(foreign.Newest) < 14*day
+
+	return !situation.omitsRule(ruleYieldToOtherBackupSoftware) &&
+		foreign.Count > 0 &&
+		situation.Now.Sub(foreign.Newest) < 14*day
 }
 
 // LogsPaused reports whether the operator's log backups pause, because other software takes log backups regularly (B7).
@@ -53,7 +56,7 @@ func (d *Database) LogsPaused(situation Situation) bool {
 
 	foreign := d.Foreign.Logs
 	newestIsOwn := d.NextLog == d.LastLog.Last
-	if situation.omitsRule("B7") || foreign.Count < minRegularBackups || newestIsOwn {
+	if situation.omitsRule(ruleYieldToOtherBackupSoftware) || foreign.Count < minRegularBackups || newestIsOwn {
 		return false
 	}
 
