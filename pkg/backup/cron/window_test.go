@@ -25,11 +25,21 @@ func TestWindows_AreOpenFromTheirStartUntilTheirEnd(t *testing.T) {
 		"2027-10-31T01:45:00Z": {start: "2027-11-07T01:30:00Z", open: false}, // the second 02:45 of that night
 	} {
 		now, err := time.Parse(time.RFC3339, text)
-		if got := w.At(now); err != nil ||
-			got.Start.UTC().Format(time.RFC3339) != want.start ||
-			got.IsOpenAt(now) != want.open ||
-			got.End.Sub(got.Start) != time.Hour {
-			t.Errorf("at %s: %v, want %v (%v)", text, got, want, err)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		got := w.At(now)
+		if start := got.Start.UTC().Format(time.RFC3339); start != want.start {
+			t.Errorf("at %s: the window starts at %s, want %s", text, start, want.start)
+		}
+
+		if open := got.IsOpenAt(now); open != want.open {
+			t.Errorf("at %s: open is %t, want %t", text, open, want.open)
+		}
+
+		if length := got.End.Sub(got.Start); length != time.Hour {
+			t.Errorf("at %s: the window lasts %s, want an hour", text, length)
 		}
 	}
 }

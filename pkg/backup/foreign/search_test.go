@@ -227,8 +227,20 @@ func TestForecastOf_NamesWhatASearchSpares(t *testing.T) {
 	files := slices.DeleteFunc(schedule(byFolders, 29*24), func(f File) bool { return f.Headers[0].Kind != chain.Full })
 
 	o := ForecastOf(slices.Clone(files), "DB1")
-	if o.Unread != 24 || len(o.Newer) != 4 || !o.Costly || !strings.Contains(o.Newer[0], "/HR/") {
-		t.Errorf("%+v", o)
+	if o.Unread != 24 {
+		t.Errorf("%d files stay unread, want 24", o.Unread)
+	}
+
+	if len(o.Newer) != 4 {
+		t.Fatalf("the newer files are %q, want 4", o.Newer)
+	}
+
+	if !o.Costly {
+		t.Error("reading the newer files does not count as costly")
+	}
+
+	if !strings.Contains(o.Newer[0], "/HR/") {
+		t.Errorf("the first newer file is %s, want one of HR", o.Newer[0])
 	}
 
 	if trusted, plain := runSearch(Search{Wanted: "db1", TrustNames: true}, files),

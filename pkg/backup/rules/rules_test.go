@@ -445,11 +445,22 @@ func TestSummarize_ClaimsOnlyWhatHoldsForAll(t *testing.T) {
 
 	b.History.Span = Span{From: now.Add(-day), Current: true}
 	b.History.Until = now.Add(-5 * time.Minute)
-	if got := Summarize(s, []*Database{a, b}); !got.Known ||
-		got.From != b.History.Span.From ||
-		got.Until != b.History.Until ||
-		got.Databases != 2 {
-		t.Errorf("%+v", got)
+
+	got := Summarize(s, []*Database{a, b})
+	if !got.Known {
+		t.Error("the restorable time is not known")
+	}
+
+	if got.From != b.History.Span.From {
+		t.Errorf("restorable from %s, want %s", got.From, b.History.Span.From)
+	}
+
+	if got.Until != b.History.Until {
+		t.Errorf("restorable until %s, want %s", got.Until, b.History.Until)
+	}
+
+	if got.Databases != 2 {
+		t.Errorf("%d databases are counted, want 2", got.Databases)
 	}
 
 	if empty(b, nil); !Summarize(s, []*Database{a, b}).Until.IsZero() {
@@ -510,11 +521,21 @@ func TestSlots_DaylightSaving(t *testing.T) {
 		// 02:30 has come twice
 		{at: "10-25 01:45:00", full: "10-25 00:30:00", quiet: "10-25 01:00:05", next: "10-25 01:50:00"},
 	} {
-		if s := slots(t, p, utc(c.at)); !s.Full.Equal(utc(c.full)) ||
-			!s.Quiet.Equal(utc(c.quiet)) ||
-			!s.Next.Equal(utc(c.next)) ||
-			!s.Differential.IsZero() {
-			t.Errorf("at %s: %+v", c.at, s)
+		s := slots(t, p, utc(c.at))
+		if !s.Full.Equal(utc(c.full)) {
+			t.Errorf("at %s: the slot for full backups is %s, want %s", c.at, s.Full, c.full)
+		}
+
+		if !s.Quiet.Equal(utc(c.quiet)) {
+			t.Errorf("at %s: the slot for idle databases is %s, want %s", c.at, s.Quiet, c.quiet)
+		}
+
+		if !s.Next.Equal(utc(c.next)) {
+			t.Errorf("at %s: the next slot is %s, want %s", c.at, s.Next, c.next)
+		}
+
+		if !s.Differential.IsZero() {
+			t.Errorf("at %s: the slot for differentials is %s, want none", c.at, s.Differential)
 		}
 	}
 }
@@ -604,9 +625,20 @@ func TestFailure_PausesFromTwentySecondsToTenMinutes(t *testing.T) {
 		f.Record(at, "", "", "")
 
 		//nolint:durationcheck // a number of seconds
-		if f.Retry.Sub(at) != want*time.Second || f.Since != now || !f.IsBackingOff(at) ||
-			f.IsBackingOff(at.Add(-day)) {
-			t.Fatalf("%+v, want %d s", f, want)
+		if pause := f.Retry.Sub(at); pause != want*time.Second {
+			t.Fatalf("the pause is %s, want %d s", pause, want)
+		}
+
+		if f.Since != now {
+			t.Fatalf("failing since %s, want %s", f.Since, now)
+		}
+
+		if !f.IsBackingOff(at) {
+			t.Fatalf("no pause follows the failure: %+v", f)
+		}
+
+		if f.IsBackingOff(at.Add(-day)) {
+			t.Fatalf("a clock that went back prolongs the pause: %+v", f)
 		}
 
 		at = f.Retry

@@ -99,11 +99,22 @@ func TestObjects_GoWhereTheNewServerLooksForThem(t *testing.T) {
 		Set: serverset.Set{Logins: []ag.Login{login("Web", "AA"), login("twin", "BB"), login("monitor", "CC")}},
 	}
 	plain.Secrets = serverset.Secrets{Hashes: map[string]string{"BB": "old"}, Jobs: []ag.Job{{Name: "outer"}}}
-	if o := plain.For(true); len(o.Inside.Logins) != 3 ||
-		len(o.Logins) != 3 ||
-		len(o.Secrets.Inside.Jobs) != 1 ||
-		len(o.Secrets.Jobs) != 0 {
-		t.Errorf("a job must not run twice, and logins are needed on both sides: %+v", o.Set)
+
+	moved := plain.For(true)
+	if len(moved.Inside.Logins) != 3 {
+		t.Errorf("%d logins are inside the group, want 3", len(moved.Inside.Logins))
+	}
+
+	if len(moved.Logins) != 3 {
+		t.Errorf("%d logins stay outside the group, want 3", len(moved.Logins))
+	}
+
+	if len(moved.Secrets.Inside.Jobs) != 1 {
+		t.Errorf("%d jobs are inside the group, want 1", len(moved.Secrets.Inside.Jobs))
+	}
+
+	if len(moved.Secrets.Jobs) != 0 {
+		t.Errorf("%d jobs stay outside the group, and would run twice", len(moved.Secrets.Jobs))
 	}
 
 	contained := plain
@@ -119,11 +130,23 @@ func TestObjects_GoWhereTheNewServerLooksForThem(t *testing.T) {
 		names = append(names, l.Name)
 	}
 
-	if strings.Join(names, " ") != "web renamed monitor" ||
-		o.Secrets.Hashes["BB"] != "new" ||
-		len(o.Secrets.Jobs) != 2 ||
-		o.Inside != nil ||
-		plain.Secrets.Hashes["BB"] != "old" {
-		t.Errorf("%q, %d jobs", names, len(o.Secrets.Jobs))
+	if strings.Join(names, " ") != "web renamed monitor" {
+		t.Errorf("the logins are %q, want web, renamed and monitor", names)
+	}
+
+	if o.Secrets.Hashes["BB"] != "new" {
+		t.Error("the password hash from inside the group does not win")
+	}
+
+	if len(o.Secrets.Jobs) != 2 {
+		t.Errorf("%d jobs, want 2", len(o.Secrets.Jobs))
+	}
+
+	if o.Inside != nil {
+		t.Error("objects stay inside the group")
+	}
+
+	if plain.Secrets.Hashes["BB"] != "old" {
+		t.Error("the original password hashes were changed")
 	}
 }

@@ -37,12 +37,24 @@ func TestOnlyTheKeyOpensTheSecrets(t *testing.T) {
 
 	data, key, secrets := example(t)
 	s, err := Decode(data)
-	if err != nil ||
-		s.Logins[0].Name != "we]b 😀" ||
-		s.Logins[0].Hash != nil ||
-		s.Jobs != 1 ||
-		strings.Contains(string(data)+fmt.Sprintf("%+v", secrets), "HUSH") {
+	if err != nil {
 		t.Fatalf("%v in %s", err, data)
+	}
+
+	if s.Logins[0].Name != "we]b 😀" {
+		t.Fatalf("the name of the login has changed to %q", s.Logins[0].Name)
+	}
+
+	if s.Logins[0].Hash != nil {
+		t.Fatal("the password hash can be read without the key")
+	}
+
+	if s.Jobs != 1 {
+		t.Fatalf("%d jobs are counted, want 1", s.Jobs)
+	}
+
+	if strings.Contains(string(data)+fmt.Sprintf("%+v", secrets), "HUSH") {
+		t.Fatalf("a secret shows in the printed secrets or in %s", data)
 	}
 
 	if got, err := s.Open(Key{key}); err != nil || !reflect.DeepEqual(got, secrets) {
@@ -108,10 +120,8 @@ func FuzzDecode(f *testing.F) {
 			_, err = s.Open(Key{key})
 		}
 
-		if err != nil &&
-			!errors.Is(err, ErrDamaged) &&
-			!errors.Is(err, ErrNewerFormat) &&
-			!errors.Is(err, ErrWrongKey) {
+		isKnownError := errors.Is(err, ErrDamaged) || errors.Is(err, ErrNewerFormat) || errors.Is(err, ErrWrongKey)
+		if err != nil && !isKnownError {
 			t.Errorf("an error that can quote a secret: %v", err)
 		}
 	})

@@ -83,11 +83,20 @@ func TestCredentialsFromSecret_SaysWhatIsWrong(t *testing.T) {
 		},
 	} {
 		_, err := CredentialsFromSecret(c.location, "Secret s", c.data)
-		if err == nil ||
-			!strings.HasPrefix(err.Error(), c.want) ||
-			strings.Contains(err.Error(), "hunter2") ||
-			RemedyOf(err) != "correct Secret s" {
+		if err == nil {
+			t.Fatalf("got no error, want %s", c.want)
+		}
+
+		if !strings.HasPrefix(err.Error(), c.want) {
 			t.Errorf("got %v, want %s", err, c.want)
+		}
+
+		if strings.Contains(err.Error(), "hunter2") {
+			t.Errorf("the error quotes the secret: %v", err)
+		}
+
+		if RemedyOf(err) != "correct Secret s" {
+			t.Errorf("%v has the wrong remedy %q", err, RemedyOf(err))
 		}
 	}
 }
@@ -130,9 +139,21 @@ func FuzzCredentialsFromSecret(f *testing.F) {
 				t.Fatalf("%q gives %q, and that %q", value, got, again)
 			}
 
-			if u, err := url.Parse("https://a/b?" + got); l == inAzure &&
-				(err != nil || u.RawQuery != got || u.Query().Get("sig") == "") {
+			if l != inAzure {
+				continue
+			}
+
+			u, err := url.Parse("https://a/b?" + got)
+			if err != nil {
 				t.Fatalf("%q gives %q, which is no query: %v", value, got, err)
+			}
+
+			if u.RawQuery != got {
+				t.Fatalf("%q gives %q, of which only %q is the query", value, got, u.RawQuery)
+			}
+
+			if u.Query().Get("sig") == "" {
+				t.Fatalf("%q gives %q, which has no signature", value, got)
 			}
 		}
 	})

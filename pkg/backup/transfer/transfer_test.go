@@ -115,9 +115,22 @@ func TestMover_BringsAFileBack(t *testing.T) {
 			must(t, mover.Download(t.Context(), "a", file+".back", content, func(n int64) { down = n }))
 
 			back, _ := os.ReadFile(file + ".back")
+
 			want := Content{Bytes: int64(size), SHA256: fmt.Sprintf("%x", sha256.Sum256(data))}
-			if content != want || up != want.Bytes || down != want.Bytes || !bytes.Equal(back, data) {
-				t.Errorf("got %+v, want %+v; progress %d and %d", content, want, up, down)
+			if content != want {
+				t.Errorf("got %+v, want %+v", content, want)
+			}
+
+			if up != want.Bytes {
+				t.Errorf("the progress of the upload ended at %d, want %d", up, want.Bytes)
+			}
+
+			if down != want.Bytes {
+				t.Errorf("the progress of the download ended at %d, want %d", down, want.Bytes)
+			}
+
+			if !bytes.Equal(back, data) {
+				t.Errorf("the download of %d bytes differs from the upload", size)
 			}
 		}
 	})
@@ -142,12 +155,25 @@ func TestMover_NamesABadObjectAndLeavesNoFile(t *testing.T) {
 
 			err := mover.Download(t.Context(), "a", filepath.Join(dir, "a"), content, nil)
 			left, _ := os.ReadDir(dir)
-			if err == nil ||
-				!strings.HasPrefix(err.Error(), want) ||
-				len(left) > 0 ||
-				errors.Is(err, store.ErrNotFound) != (stored == "") ||
-				(store.ReasonOf(err) == store.ReasonDamaged) == (stored == "") {
-				t.Errorf("%q: %v; left %v", stored, err, left)
+
+			if err == nil {
+				t.Fatalf("%q: got no error, want %s", stored, want)
+			}
+
+			if !strings.HasPrefix(err.Error(), want) {
+				t.Errorf("%q: got %v, want %s", stored, err, want)
+			}
+
+			if len(left) > 0 {
+				t.Errorf("%q: files are left: %v", stored, left)
+			}
+
+			if errors.Is(err, store.ErrNotFound) != (stored == "") {
+				t.Errorf("%q: exactly a missing object must match ErrNotFound, got %v", stored, err)
+			}
+
+			if (store.ReasonOf(err) == store.ReasonDamaged) == (stored == "") {
+				t.Errorf("%q: exactly an existing object must count as damaged, got %s", stored, store.ReasonOf(err))
 			}
 		}
 	})

@@ -42,11 +42,20 @@ func TestChoose_TakesAFolderAsPeopleHaveIt(t *testing.T) {
 		t.Fatalf("chose %q, %v", names, err)
 	}
 
-	if len(c.LeftOut) != 1 ||
-		!strings.Contains(c.LeftOut[0], "readme.txt is a text file") ||
-		len(c.Damaged) != 1 ||
-		!strings.Contains(c.Damaged[0], "half.bak is cut short") {
-		t.Errorf("left out %q, damaged %q", c.LeftOut, c.Damaged)
+	if len(c.LeftOut) != 1 {
+		t.Fatalf("left out %q, want one file", c.LeftOut)
+	}
+
+	if !strings.Contains(c.LeftOut[0], "readme.txt is a text file") {
+		t.Errorf("left out %q, want readme.txt as a text file", c.LeftOut)
+	}
+
+	if len(c.Damaged) != 1 {
+		t.Fatalf("damaged %q, want one file", c.Damaged)
+	}
+
+	if !strings.Contains(c.Damaged[0], "half.bak is cut short") {
+		t.Errorf("damaged %q, want half.bak as cut short", c.Damaged)
 	}
 
 	if id := ID(c.Files, "a"); !ValidID(id) || id == ID(c.Files, "b") || id == ID(c.Files[1:], "a") {

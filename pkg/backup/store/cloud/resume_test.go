@@ -221,11 +221,18 @@ func TestResumeUpload(t *testing.T) {
 			}
 
 			got, err := mover.Upload(t.Context(), file, "a", nil)
-			if err != nil ||
-				got.SHA256 != fmt.Sprintf("%x", sha256.Sum256(data)) ||
-				int(uploads.Load()) != c.uploads ||
-				int(parts.Load()) != 3*c.uploads {
-				t.Errorf("%v, %v after %d uploads with %d parts", got, err, uploads.Load(), parts.Load())
+			must(t, err)
+
+			if want := fmt.Sprintf("%x", sha256.Sum256(data)); got.SHA256 != want {
+				t.Errorf("the SHA-256 is %s, want %s", got.SHA256, want)
+			}
+
+			if int(uploads.Load()) != c.uploads {
+				t.Errorf("%d uploads, want %d", uploads.Load(), c.uploads)
+			}
+
+			if int(parts.Load()) != 3*c.uploads {
+				t.Errorf("%d parts, want %d", parts.Load(), 3*c.uploads)
 			}
 		})
 	}
