@@ -42,7 +42,10 @@ func (f *Foreign) Add(kind chain.Kind, added Series) {
 // backup that is not copy-only would then take the base away from its next ones (B7).
 func (d *Database) hasForeignDifferentials(situation Situation) bool {
 	foreign := d.Foreign.Differentials
-	return !situation.omitsRule("B7") && foreign.Count > 0 && situation.Now.Sub(foreign.Newest) < 14*day
+
+	return !situation.omitsRule(ruleYieldToOtherBackupSoftware) &&
+		foreign.Count > 0 &&
+		situation.Now.Sub(foreign.Newest) < 14*day
 }
 
 // LogsPaused reports whether the operator's log backups pause, because other software takes log backups regularly (B7).
@@ -53,7 +56,7 @@ func (d *Database) LogsPaused(situation Situation) bool {
 
 	foreign := d.Foreign.Logs
 	newestIsOwn := d.NextLog == d.LastLog.Last
-	if situation.omitsRule("B7") || foreign.Count < minRegularBackups || newestIsOwn {
+	if situation.omitsRule(ruleYieldToOtherBackupSoftware) || foreign.Count < minRegularBackups || newestIsOwn {
 		return false
 	}
 
@@ -65,7 +68,8 @@ func (d *Database) LogsPaused(situation Situation) bool {
 // ForeignAge is how old the knowledge about other software's backups may be when the choice of a backup depends on it.
 const ForeignAge = time.Minute
 
-// MayHaveForeignLogBackup reports whether a log backup that this instance manager did not take can be the newest one.
+// MayHaveForeignLogBackup reports whether other software or another replica may have taken the newest log backup. The
+// sign is that the next log backup does not begin where this instance manager's last one ended.
 func (d *Database) MayHaveForeignLogBackup() bool {
 	return !d.NextLog.IsZero() && d.NextLog != d.LastLog.Last
 }
