@@ -10,7 +10,7 @@ import (
 func TestConfigured_StaysTrueAndNamesAFlawOfThePassword(t *testing.T) {
 	t.Parallel()
 
-	got := judgeConfigured(&scope.Scope{SAPasswordFlaw: "it has a mark"}, nil)
+	got := judgeConfigured(&scope.Scope{SecretFindings: scope.SecretFindings{SAPasswordFlaw: "it has a mark"}}, nil)
 
 	if want := trueVerdict(v1alpha1.ReasonInvisibleCharacter, "it has a mark"); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
