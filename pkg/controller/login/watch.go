@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -57,17 +58,11 @@ func (w *secretWatch) asSource(live client.Reader) source.Source {
 
 // run calls wake for each login whose Secret has changed or is gone, until ctx ends.
 func (w *secretWatch) run(ctx context.Context, live client.Reader, wake func(reconcile.Request)) {
-	ticker := time.NewTicker(secretPollInterval)
-	defer ticker.Stop()
-
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-			w.pollSecrets(ctx, live, wake)
-		}
-	}
+	// The only possible error is that ctx has ended.
+	_ = wait.PollUntilContextCancel(ctx, secretPollInterval, false, func(ctx context.Context) (bool, error) {
+		w.pollSecrets(ctx, live, wake)
+		return false, nil
+	})
 }
 
 func (w *secretWatch) pollSecrets(ctx context.Context, live client.Reader, wake func(reconcile.Request)) {
