@@ -3,11 +3,8 @@ package group
 import (
 	"context"
 	"slices"
-	"sync"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
@@ -19,34 +16,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
-
-// budgets holds the timers of each group's disruption budget.
-type budgets struct {
-	mu     sync.Mutex
-	timers map[types.UID]placement.Timers
-}
-
-// chooseBudget returns the disruption budget that the group needs now, and advances the group's timers.
-func (b *budgets) chooseBudget(group types.UID, facts placement.BudgetFacts, now time.Time) placement.Budget {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-
-	if b.timers == nil {
-		b.timers = map[types.UID]placement.Timers{}
-	}
-
-	timers := b.timers[group]
-	budget := timers.Budget(facts, now)
-	b.timers[group] = timers
-
-	return budget
-}
-
-func (b *budgets) forgetGroup(group types.UID) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	delete(b.timers, group)
-}
 
 // applyDisruptionBudget applies the PodDisruptionBudget that package placement chooses.
 func (r *Reconciler) applyDisruptionBudget(
@@ -61,7 +30,10 @@ func (r *Reconciler) applyDisruptionBudget(
 	}
 
 	facts := budgetFacts(status.GroupFacts{Group: group, Scope: sc, Report: report})
-	chosen := r.budgets.chooseBudget(group.UID, facts, r.Clock.Now())
+	now := r.Clock.Now()
+
+	var chosen placement.Budget
+	r.memory.updateState(group.UID, func(state *groupState) { chosen = state.budgetTimers.Budget(facts, now) })
 
 	sc.EvictionsBlocked = chosen.Blocked
 	if chosen.Keep { // the existing budget stays as it is

@@ -20,8 +20,8 @@ func TestARolloutWaitsForAShortRedoQueue(t *testing.T) {
 		State:       ag.DatabaseOnline,
 		RedoQueueKB: 20 << 20,
 	}}
-	if why := r.switchoverWaits.whyPrimaryWaits(f, "shop-0", "shop-0") +
-		r.switchoverWaits.whyPrimaryWaits(f, "shop-2", ""); why != "" {
+	if why := r.whyPrimaryWaits(f, "shop-0", "shop-0") +
+		r.whyPrimaryWaits(f, "shop-2", ""); why != "" {
 		t.Errorf("a named primary or a secondary waits: %s", why)
 	}
 
@@ -35,7 +35,7 @@ func TestARolloutWaitsForAShortRedoQueue(t *testing.T) {
 		f.Report.Now = f.Report.Now.Add(time.Minute)
 	}
 
-	if why := r.switchoverWaits.whyPrimaryWaits(f, "shop-0", ""); why != "" {
+	if why := r.whyPrimaryWaits(f, "shop-0", ""); why != "" {
 		t.Errorf("after the limit: %s", why)
 	}
 }

@@ -25,7 +25,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/metrics"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/scheduler"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/encryption"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/readers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
@@ -48,12 +47,9 @@ type Reconciler struct {
 	Scheduler *scheduler.Scheduler
 
 	// The remaining fields hold what the reconciler remembers about each group between passes.
-	writePaths      writePaths
-	readerMemory    readers.Memory
-	budgets         budgets
-	switchoverWaits switchoverWaits
-	upkeeps         upkeeps
-	routes          routes
+	memory       memory
+	readerMemory readers.Memory
+	upkeeps      upkeeps
 }
 
 // Reconcile runs one pass over one group, unless the group must wait for its turn.
@@ -182,9 +178,9 @@ func (r *Reconciler) runUpkeep(
 
 	// Password rotation and encryption wait while the primary changes.
 	if report := latestReport(); report != nil && report.Authority.Operation == nil {
-		replicas := report.Snapshot.Replicas
-		err = errors.Join(err, r.Phases.Password.Advance(ctx, sc, replicas))
-		r.Phases.Encryption.Advance(ctx, sc, replicas, report.Authority.Holder.Replica, report.Authority.Epoch)
+		primary := report.Authority.Holder.Replica
+		err = errors.Join(err,
+			r.Phases.AdvanceFeatures(ctx, sc, report.Snapshot.Replicas, primary, report.Authority.Epoch))
 	}
 
 	facts := status.GroupFacts{Group: group, Scope: sc, Report: latestReport()}
@@ -197,16 +193,12 @@ func (r *Reconciler) forgetGroup(key types.NamespacedName) {
 	r.Scheduler.Forget(ag.Key(key))
 	r.Metrics.Forget(key)
 	r.Metrics.ObserveBackups(desired.KindGroup, key, nil)
-	r.Phases.Secrets.Forget(desired.KindGroup, key)
-	r.Phases.Backups.Forget(desired.KindGroup, key)
+	r.Phases.Forget(desired.KindGroup, key)
 
 	if uid := r.upkeeps.forgetGroup(key); uid != "" {
 		r.Engine.Forget(string(uid))
-		r.writePaths.forgetGroup(uid)
-		r.routes.forgetGroup(uid)
+		r.memory.forgetGroup(uid)
 		r.readerMemory.Forget(uid)
-		r.budgets.forgetGroup(uid)
-		r.switchoverWaits.forgetGroup(uid)
 	}
 }
 
@@ -287,15 +279,12 @@ func (r *Reconciler) writeStatus(ctx context.Context, facts status.GroupFacts) (
 // fillStatus updates the group's status from the facts.
 func fillStatus(facts status.GroupFacts, group *v1alpha1.SQLServerAvailabilityGroup) {
 	facts.Fill(&group.Status)
-	requests.Facts{
+	phases.FillFeatureStatus(requests.Facts{
 		Scope:  facts.Scope,
 		Report: facts.Report,
 		Backup: facts.Backups.Answer,
 		Now:    facts.Now,
-	}.Fill(server.Of(group))
-	encryption.Fill(facts.Scope.Encryption, server.Of(group), facts.Now)
-	facts.Scope.Directory.Fill(server.Of(group), facts.Now)
-	server.Of(group).SetProblemCondition(facts.Now)
+	}, server.Of(group))
 }
 
 // withStatus returns a copy of the group that has the given status.

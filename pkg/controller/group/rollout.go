@@ -177,7 +177,7 @@ func (r *Reconciler) replaceNext(
 		next, _ = workload.NextRollout(rollout)
 	}
 
-	if why := r.switchoverWaits.whyPrimaryWaits(facts, next, rollout.RestartTarget); why != "" {
+	if why := r.whyPrimaryWaits(facts, next, rollout.RestartTarget); why != "" {
 		next = ""
 		sc.WhyRolloutWaits = why
 	}

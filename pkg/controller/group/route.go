@@ -3,7 +3,6 @@ package group
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -15,9 +14,6 @@ import (
 // brokenRouteRecheck is the delay between checks of the route while Kubernetes may still be updating it.
 const brokenRouteRecheck = 250 * time.Millisecond
 
-// routes records, by group, the result of the last check of the route from the write Service to the primary.
-type routes struct{ seen sync.Map }
-
 // routeState is the result of the last check of one group's route.
 type routeState struct {
 	// versions holds the resourceVersions of the Service and the pod when the EndpointSlices last contained the pod.
@@ -27,7 +23,9 @@ type routeState struct {
 	brokenSince time.Time
 }
 
-func (r *routes) forgetGroup(group types.UID) { r.seen.Delete(group) }
+func (m *memory) storeRoute(group types.UID, route routeState) {
+	m.updateState(group, func(state *groupState) { state.route = route })
+}
 
 // checkRoute returns why the write Service does not route to the primary. It returns nil if it does, or
 // if no primary is up.
@@ -35,22 +33,21 @@ func (r *Reconciler) checkRoute(ctx context.Context, facts status.GroupFacts) *s
 	uid := facts.Group.UID
 
 	if writes := facts.Writes(); writes.Down() || !writes.PrimaryUp() || !facts.Initialized() {
-		r.routes.forgetGroup(uid)
+		r.memory.storeRoute(uid, routeState{})
 		return nil
 	}
 
-	stored, _ := r.routes.seen.Load(uid)
-	state, _ := stored.(routeState)
+	state := r.memory.stateOf(uid).route
 
 	versions, fault := r.checkWriteService(ctx, facts, state.versions)
 	if fault == nil {
-		r.routes.seen.Store(uid, routeState{versions: versions})
+		r.memory.storeRoute(uid, routeState{versions: versions})
 		return nil
 	}
 
 	if state.brokenSince.IsZero() {
 		state = routeState{brokenSince: facts.Now}
-		r.routes.seen.Store(uid, state)
+		r.memory.storeRoute(uid, state)
 	}
 
 	// Kubernetes may still be updating a route that has broken recently.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -24,18 +23,6 @@ const (
 	// nudgeInterval is how long the EndpointSlices may lag before the first nudge, and the delay between nudges.
 	nudgeInterval = 5 * time.Second
 )
-
-// writePaths makes the write Service route to a new primary promptly.
-//
-// The EndpointSlice controller of Kubernetes doubles its back-off after every failure, up to minutes, and
-// it fails for a while after an outage of the API server because its cache is stale. The primary is then
-// up and labeled, but the Service has no endpoints. Any change of the Service triggers an immediate
-// retry, so the operator changes an annotation (a nudge) until the slices contain the primary. After
-// that, nothing is read or written until the primary changes.
-type writePaths struct {
-	mu    sync.Mutex
-	known map[types.UID]writePath // by group
-}
 
 // writePath is the state of the route to the primary of one group. A new operator process starts without it, and so
 // checks the route once.
@@ -59,19 +46,25 @@ func (p writePath) isNudgeDue(now time.Time) bool {
 // followPrimary checks that the write Services route to the primary, and nudges those that lag by changing an
 // annotation, which makes Kubernetes update their EndpointSlices. After a failure it asks for another pass instead of
 // returning an error.
+//
+// The EndpointSlice controller of Kubernetes doubles its back-off after every failure, up to minutes, and
+// it fails for a while after an outage of the API server because its cache is stale. The primary is then
+// up and labeled, but the Service has no endpoints. Any change of the Service triggers an immediate
+// retry, so the operator changes an annotation (a nudge) until the slices contain the primary. After
+// that, nothing is read or written until the primary changes.
 func (r *Reconciler) followPrimary(ctx context.Context, facts status.GroupFacts) {
 	primary := labeledPrimaryPod(facts)
 	if primary == nil || facts.Scope.Paused {
 		return
 	}
 
-	path := r.writePaths.loadPath(facts.Group.UID, primary.UID, facts.Now)
+	path := r.memory.loadWritePath(facts.Group.UID, primary.UID, facts.Now)
 	if path.routed {
 		return
 	}
 
 	defer func() {
-		r.writePaths.storePath(facts.Group.UID, path)
+		r.memory.storeWritePath(facts.Group.UID, path)
 
 		if !path.routed {
 			facts.Scope.Requeue(scope.RouteRecheck)
@@ -146,31 +139,15 @@ func labeledPrimaryPod(facts status.GroupFacts) *corev1.Pod {
 	return pod
 }
 
-// loadPath returns the stored state of the group's route, or a new state if the primary's pod has changed.
-func (w *writePaths) loadPath(group, primary types.UID, now time.Time) writePath {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-
-	if p, ok := w.known[group]; ok && p.primary == primary {
-		return p
+// loadWritePath returns the stored state of the group's route, or a new state if the primary's pod has changed.
+func (m *memory) loadWritePath(group, primary types.UID, now time.Time) writePath {
+	if path := m.stateOf(group).writePath; path != nil && path.primary == primary {
+		return *path
 	}
 
 	return writePath{primary: primary, labeledSince: now}
 }
 
-func (w *writePaths) storePath(group types.UID, p writePath) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-
-	if w.known == nil {
-		w.known = map[types.UID]writePath{}
-	}
-
-	w.known[group] = p
-}
-
-func (w *writePaths) forgetGroup(group types.UID) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	delete(w.known, group)
+func (m *memory) storeWritePath(group types.UID, path writePath) {
+	m.updateState(group, func(state *groupState) { state.writePath = &path })
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/leader"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/metrics"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/encryption"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/images"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
@@ -78,8 +77,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 
 // forgetInstance drops the in-memory state and the metrics of a deleted instance.
 func (r *Reconciler) forgetInstance(key client.ObjectKey) {
-	r.Phases.Secrets.Forget(desired.KindInstance, key)
-	r.Phases.Backups.Forget(desired.KindInstance, key)
+	r.Phases.Forget(desired.KindInstance, key)
 	r.Metrics.ObserveInstance(key, nil)
 	r.Metrics.ObserveIntegrity(key, nil)
 	r.Metrics.ObserveCertificates(key, nil)
@@ -115,10 +113,10 @@ func (r *Reconciler) reconcileObjects(
 	manager := r.observeManager(ctx, sc, instance)
 	err = errors.Join(err, r.Phases.NodeLoss.Run(ctx, sc, manager))
 	err = errors.Join(err, r.Phases.ReleaseVolumes(ctx, sc, instance.ReplicaName(), manager))
-	err = errors.Join(err, r.Phases.Password.Advance(ctx, sc, backupView(sc, manager).Replicas))
 
 	const noEpoch = 0 // only a group has epochs
-	r.Phases.Encryption.Advance(ctx, sc, backupView(sc, manager).Replicas, instance.ReplicaName(), noEpoch)
+	replicas := backupView(sc, manager).Replicas
+	err = errors.Join(err, r.Phases.AdvanceFeatures(ctx, sc, replicas, instance.ReplicaName(), noEpoch))
 
 	// Only the manager's status shows whether the server must restart to load a renewed certificate.
 	if err == nil {
@@ -285,15 +283,12 @@ func (r *Reconciler) writeStatus(ctx context.Context, facts status.InstanceFacts
 // fillStatus updates the instance's status from the facts.
 func fillStatus(facts status.InstanceFacts, instance *v1alpha1.SQLServerInstance) {
 	facts.Fill(&instance.Status)
-	requests.Facts{
+	phases.FillFeatureStatus(requests.Facts{
 		Scope:   facts.Scope,
 		Manager: facts.Manager,
 		Backup:  facts.Backups.Answer,
 		Now:     facts.Now,
-	}.Fill(server.Of(instance))
-	encryption.Fill(facts.Scope.Encryption, server.Of(instance), facts.Now)
-	facts.Scope.Directory.Fill(server.Of(instance), facts.Now)
-	server.Of(instance).SetProblemCondition(facts.Now)
+	}, server.Of(instance))
 }
 
 // VersionFunc asks the server in a pod of a standalone instance for its product version.

@@ -1,0 +1,43 @@
+package phases
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/encryption"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/requests"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// AdvanceFeatures runs the steps that groups and instances have in common and that need the status of the instance
+// managers: the rotation of the operator's password, and encryption. A failure does not stop the later steps.
+func (s *Runner) AdvanceFeatures(
+	ctx context.Context,
+	sc *scope.Scope,
+	replicas []ag.Replica,
+	primary string,
+	epoch int64,
+) error {
+	err := s.Password.Advance(ctx, sc, replicas)
+	s.Encryption.Advance(ctx, sc, replicas, primary, epoch)
+
+	return err
+}
+
+// FillFeatureStatus updates the parts of the status that groups and instances have in common. Call it after the rest
+// of the status is filled, because its last step sums up the other conditions.
+func FillFeatureStatus(facts requests.Facts, view server.View) {
+	facts.Fill(view)
+	encryption.Fill(facts.Scope.Encryption, view, facts.Now)
+	facts.Scope.Directory.Fill(view, facts.Now)
+	view.SetProblemCondition(facts.Now)
+}
+
+// Forget drops what the phases remember about a deleted resource.
+func (s *Runner) Forget(kind string, key types.NamespacedName) {
+	s.Secrets.Forget(kind, key)
+	s.Backups.Forget(kind, key)
+}
