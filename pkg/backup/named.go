@@ -10,9 +10,9 @@ import (
 // operator would drop that and restore the latest moment.
 const NamePrefix = "backup:"
 
-// NoMoment returns the time, far in the future, that a task carries together with the name of a backup. An older
-// instance manager ignores the name, and refuses this time with [ObstacleTime] instead of restoring the latest moment.
-// One that knows named backups never reports that obstacle for them.
+// NoMoment returns a time far in the future, which a restore task carries when it asks for a backup by name. An older
+// instance manager ignores the name. This time makes it refuse the task with [ObstacleTime], instead of restoring the
+// latest moment by mistake.
 func NoMoment() time.Time { return time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC) }
 
 var nameForm = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,62}$`)

@@ -54,8 +54,9 @@ const epochsPerResource = 10_000_000
 // counts its epochs from 1 again, while those of its archive must keep rising.
 func (p Policy) ArchiveEpoch(epoch int64) int64 { return p.Recreated*epochsPerResource + epoch }
 
-// LeaseEpoch is the reverse of [Policy.ArchiveEpoch].
-func LeaseEpoch(epoch int64) int64 { return epoch % epochsPerResource }
+// LeaseEpoch converts an epoch as the archive numbers it to the epoch of the Lease. It removes the offset that the
+// archive adds each time the resource is created again.
+func LeaseEpoch(archiveEpoch int64) int64 { return archiveEpoch % epochsPerResource }
 
 // LogInterval returns the time between two log backups of a database that changes.
 func (p Policy) LogInterval() time.Duration { return time.Duration(p.LogIntervalSeconds) * time.Second }

@@ -176,7 +176,8 @@ type Window struct {
 	BesideGroup bool `json:"besideGroup,omitempty"`
 }
 
-// WindowsOfName returns the windows that a restore by the database's name can use.
+// WindowsOfName returns the spans of time to which the database can be restored by its name. It leaves out the spans in
+// which the database was outside the group, while the name belonged to one of the group's databases.
 func (d DatabaseTimeline) WindowsOfName() []Window {
 	return slices.DeleteFunc(slices.Clone(d.Windows), func(w Window) bool { return w.BesideGroup })
 }

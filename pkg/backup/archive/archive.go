@@ -45,12 +45,12 @@ func (a *Archive) Info() Info { return a.info }
 
 // Create opens an archive for writing. It writes archive.json and RESTORE.txt where they are missing.
 func Create(ctx context.Context, objectStore store.Store, info Info) (*Archive, error) {
-	a, err := loadArchive(ctx, objectStore, info.ID)
+	archive, err := loadArchive(ctx, objectStore, info.ID)
 	if errors.Is(err, store.ErrNotFound) {
 		info.FormatVersion = FormatVersion
 		info.Created = info.Created.UTC()
-		a.info = info
-		err = putJSON(ctx, a, infoKey, maxInfoBytes, info)
+		archive.info = info
+		err = putJSON(ctx, archive, infoKey, maxInfoBytes, info)
 	}
 
 	// An archive.json that is damaged, or that another replica has just written, must not stop the backups.
@@ -58,19 +58,19 @@ func Create(ctx context.Context, objectStore store.Store, info Info) (*Archive, 
 		return nil, err
 	}
 
-	if err := a.putOnce(ctx, guideKey, guide); err != nil && !errors.Is(err, ErrExists) {
+	if err := archive.putOnce(ctx, guideKey, guide); err != nil && !errors.Is(err, ErrExists) {
 		return nil, err
 	}
 
-	return a, nil
+	return archive, nil
 }
 
 // Open opens an archive and writes nothing. The error matches [store.ErrNotFound] if the archive has no object. A
 // missing or damaged archive.json is no failure, because it must not stand in the way of a restore.
 func Open(ctx context.Context, objectStore store.Store, id string) (*Archive, error) {
-	a, err := loadArchive(ctx, objectStore, id)
+	archive, err := loadArchive(ctx, objectStore, id)
 	if err == nil {
-		return a, nil
+		return archive, nil
 	}
 
 	if !isDamage(err) {
@@ -79,12 +79,12 @@ func Open(ctx context.Context, objectStore store.Store, id string) (*Archive, er
 
 	// One object with any of these prefixes proves that the archive exists.
 	for _, prefix := range []string{infoKey, setsFolder, termsFolder} {
-		for _, err := range a.listSorted(ctx, store.Query{Prefix: prefix}) {
+		for _, err := range archive.listSorted(ctx, store.Query{Prefix: prefix}) {
 			if err != nil {
 				return nil, err
 			}
 
-			return a, nil
+			return archive, nil
 		}
 	}
 
@@ -132,12 +132,13 @@ type Summary struct {
 }
 
 // List returns the archives under a store's prefix, in the order of their IDs.
-func List(ctx context.Context, s store.Store) ([]Summary, error) {
-	return ListSome(ctx, s, func(string) bool { return true })
+func List(ctx context.Context, objectStore store.Store) ([]Summary, error) {
+	return ListSome(ctx, objectStore, func(string) bool { return true })
 }
 
-// ListSome is [List] for the archives whose ID is wanted. It does not read the others.
-func ListSome(ctx context.Context, objectStore store.Store, wanted func(id string) bool) ([]Summary, error) {
+// ListSome summarizes the archives in a store for whose ID isWanted returns true, in the order of their IDs. It does
+// not read the others. An archive of a newer format is listed with only its ID and an error.
+func ListSome(ctx context.Context, objectStore store.Store, isWanted func(id string) bool) ([]Summary, error) {
 	var summaries []Summary
 	for folder, err := range objectStore.List(ctx, store.Query{Folders: true}) {
 		if err != nil {
@@ -145,11 +146,11 @@ func ListSome(ctx context.Context, objectStore store.Store, wanted func(id strin
 		}
 
 		id := strings.TrimSuffix(folder.Key, "/")
-		if CheckID(id) != nil || !wanted(id) {
+		if CheckID(id) != nil || !isWanted(id) {
 			continue
 		}
 
-		a, err := Open(ctx, objectStore, id)
+		archive, err := Open(ctx, objectStore, id)
 		if _, newer := errors.AsType[*NewerFormat](err); newer {
 			summaries = append(summaries, Summary{Info: Info{ID: id}, Err: err})
 			continue
@@ -163,12 +164,12 @@ func ListSome(ctx context.Context, objectStore store.Store, wanted func(id strin
 			return nil, err
 		}
 
-		databases, err := a.newReader().listAllFolderEnds(ctx)
+		databases, err := archive.newReader().listAllFolderEnds(ctx)
 		if err != nil {
 			return nil, err
 		}
 
-		summary := Summary{Info: a.info, Databases: len(databases)}
+		summary := Summary{Info: archive.info, Databases: len(databases)}
 		for _, ends := range databases {
 			summary.Newest = laterOf(summary.Newest, ends.last.finishTime())
 			if !isSystemDatabaseFolder(ends.last.folder) {

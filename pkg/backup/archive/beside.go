@@ -14,10 +14,10 @@ import (
 // has opened after a forced failover. Both are backed up, and the name then means the group's database. The end of the
 // group's backups does not show that its database is gone, because they can be idle or failing.
 
-// IsBesideGroup reports whether the name of a database outside the group belonged to the group's database at a moment.
-// The zero time means the latest moment.
-func (a *Archive) IsBesideGroup(ctx context.Context, d Database, at time.Time) (bool, error) {
-	if d.Server == "" {
+// IsBesideGroup reports whether a database is outside the group, while the group had a database of the same name at a
+// moment. A restore by that name then means the group's database. The zero time means the latest moment.
+func (a *Archive) IsBesideGroup(ctx context.Context, database Database, at time.Time) (bool, error) {
+	if database.Server == "" {
 		return false, nil
 	}
 
@@ -26,22 +26,24 @@ func (a *Archive) IsBesideGroup(ctx context.Context, d Database, at time.Time) (
 		return false, err
 	}
 
-	return a.newReader().isBesideGroup(ctx, d, at, folders)
+	return a.newReader().isBesideGroup(ctx, database, at, folders)
 }
 
-// isBesideGroup is [Archive.IsBesideGroup] for a caller that has listed the folders of the archive already.
-func (r *reader) isBesideGroup(ctx context.Context, outside Database, at time.Time, folders []string) (bool, error) {
-	if outside.Server == "" {
+// isBesideGroup reports whether a database is outside the group, while the group had a database of the same name at a
+// moment. The end of the group's backups does not prove that its database was gone, because they can be idle or
+// failing. The caller passes all folders of the archive.
+func (r *reader) isBesideGroup(ctx context.Context, database Database, at time.Time, folders []string) (bool, error) {
+	if database.Server == "" {
 		return false, nil
 	}
 
-	lastInGroup, groupHasBackups, err := r.lastBackupInGroup(ctx, outside, at, folders)
+	lastInGroup, groupHasBackups, err := r.lastBackupInGroup(ctx, database, at, folders)
 	if err != nil || !groupHasBackups {
 		return false, err
 	}
 
 	// A server has one database of a name, so the group had none while this one was on the primary.
-	if onPrimary, err := r.wasOnPrimary(ctx, outside, lastInGroup, at); err != nil || onPrimary {
+	if onPrimary, err := r.wasOnPrimary(ctx, database, lastInGroup, at); err != nil || onPrimary {
 		return false, err
 	}
 
@@ -51,94 +53,99 @@ func (r *reader) isBesideGroup(ctx context.Context, outside Database, at time.Ti
 		return false, err
 	}
 
-	if serverSet == nil {
+	if serverSet == nil { // Without a newer list, assume that the group still had the database.
 		return !lastInGroup.IsZero(), nil
 	}
 
 	// A database on another server counts even if it is not grouped, because the primary's database is outside the
 	// group for a while during a replacement.
 	return slices.ContainsFunc(serverSet.Databases, func(listed serverset.Database) bool {
-		return listed.Name == outside.Name && (listed.Grouped || serverSet.Replica != outside.Server)
+		return listed.Name == database.Name && (listed.Grouped || serverSet.Replica != database.Server)
 	}), nil
 }
 
-// lastBackupInGroup looks at the group's databases that have the name of d. It returns the end of their newest backup
-// that is not after a moment, or zero. The result found is true if they have any backup, even a later one.
+// lastBackupInGroup looks for backups of the group's databases that have the same name as a database outside the group.
+// It returns the end of the newest one that is not after a moment, or zero. It also reports whether they have any
+// backup, even a later one.
 func (r *reader) lastBackupInGroup(
 	ctx context.Context,
-	d Database,
+	outside Database,
 	at time.Time,
 	folders []string,
-) (last time.Time, found bool, _ error) {
+) (lastEnd time.Time, hasAnyBackup bool, _ error) {
 	for _, folder := range folders {
-		if folder == d.Folder() || !strings.HasPrefix(folder, namePrefix(d.Name)) {
+		if folder == outside.Folder() || !strings.HasPrefix(folder, namePrefix(outside.Name)) {
 			continue
 		}
 
-		near, err := r.setsNear(ctx, folder, at)
+		near, err := r.listSetsAround(ctx, folder, at)
 		if err != nil {
-			return last, false, err
+			return lastEnd, false, err
 		}
 
-		owner, err := r.databaseOfAny(ctx, slices.Concat(near.earlier, near.next))
+		owner, err := r.readDatabaseOfSets(ctx, slices.Concat(near.earlier, near.next))
 		if err != nil {
-			return last, false, err
+			return lastEnd, false, err
 		}
 
-		if owner.Name != d.Name || owner.Server != "" {
+		if owner.Name != outside.Name || owner.Server != "" {
 			continue
 		}
 
-		found = true
+		hasAnyBackup = true
 
-		for _, e := range near.earlier {
-			last = laterOf(last, e.endTime())
+		for _, set := range near.earlier {
+			lastEnd = laterOf(lastEnd, set.endTime())
 		}
 	}
 
-	return last, found, nil
+	return lastEnd, hasAnyBackup, nil
 }
 
 // nearSets are the sets of a folder that show when its database existed around a moment.
 type nearSets struct {
 	// earlier has the full and differential sets that had ended by the moment, and the newest set that had.
-	earlier []entry
+	earlier []listedSet
 	// next has the first set after the moment, if there is one.
-	next []entry
+	next []listedSet
 }
 
-// setsNear lists the sets of a folder up to a moment and the first one after it. The zero time means the latest moment.
-func (r *reader) setsNear(ctx context.Context, folder string, at time.Time) (near nearSets, _ error) {
-	data, err := r.listDataBackups(ctx, folder)
+// listSetsAround returns the sets of a folder that show whether its database existed around a moment. Those are the
+// earlier full and differential backups, the last set before the moment, and the first set after it. The zero time
+// means the latest moment.
+func (r *reader) listSetsAround(ctx context.Context, folder string, at time.Time) (near nearSets, _ error) {
+	dataBackups, err := r.listDataBackups(ctx, folder)
 	if err != nil {
 		return near, err
 	}
 
-	isLater := func(e entry) bool { return !at.IsZero() && e.endTime().After(at) }
-	var newest []entry
+	isLater := func(set listedSet) bool { return !at.IsZero() && set.endTime().After(at) }
+	var newest []listedSet
 
-	for e, err := range r.mergeWithLogs(ctx, folder, data, stemAt(logsNeededFrom(data, at))) {
+	for set, err := range r.listLogsMergedWith(ctx, folder, dataBackups,
+		listingStartAt(logsNeededFrom(dataBackups, at))) {
 		if err != nil {
 			return near, err
 		}
 
-		if isLater(e) {
-			near.next = []entry{e}
+		if isLater(set) {
+			near.next = []listedSet{set}
 			break
 		}
 
-		newest = append(newest[:0], e)
+		newest = append(newest[:0], set) // Only the last one is kept.
 	}
 
-	near.earlier = append(slices.DeleteFunc(slices.Clone(data), isLater), newest...)
+	near.earlier = append(slices.DeleteFunc(slices.Clone(dataBackups), isLater), newest...)
 
 	return near, nil
 }
 
-// databaseOfAny returns the database of the newest set whose manifest can be read. It is zero if there is none.
-func (r *reader) databaseOfAny(ctx context.Context, sets []entry) (Database, error) {
-	for _, e := range slices.Backward(sets) {
-		manifest, err := r.readManifest(ctx, &e)
+// readDatabaseOfSets returns the database to which the sets of one folder belong. It takes that from the newest
+// manifest that can be read. The result is zero if none can.
+func (r *reader) readDatabaseOfSets(ctx context.Context, sets []listedSet) (Database, error) {
+	for _, set := range slices.Backward(sets) {
+		manifest, err := r.readManifest(ctx, &set)
 		if err != nil {
 			return Database{}, err
 		}
@@ -151,10 +158,10 @@ func (r *reader) databaseOfAny(ctx context.Context, sets []entry) (Database, err
 	return Database{}, nil
 }
 
-// wasOnPrimary reports whether a database outside the group has a backup between two moments that was taken while its
-// server was the primary.
-func (r *reader) wasOnPrimary(ctx context.Context, outside Database, after, at time.Time) (bool, error) {
-	near, err := r.setsNear(ctx, outside.Folder(), at)
+// wasOnPrimary reports whether a database outside the group was backed up between two moments while its server was the
+// primary. The group cannot have had a database of the same name then.
+func (r *reader) wasOnPrimary(ctx context.Context, outside Database, since, until time.Time) (bool, error) {
+	near, err := r.listSetsAround(ctx, outside.Folder(), until)
 	if err != nil {
 		return false, err
 	}
@@ -163,7 +170,7 @@ func (r *reader) wasOnPrimary(ctx context.Context, outside Database, after, at t
 
 	// The next backup counts too if its server was already the primary at the moment.
 	if len(near.next) > 0 {
-		primary, err := r.primaryAt(ctx, at)
+		primary, err := r.primaryAt(ctx, until)
 		if err != nil {
 			return false, err
 		}
@@ -174,7 +181,7 @@ func (r *reader) wasOnPrimary(ctx context.Context, outside Database, after, at t
 	}
 
 	for _, set := range backups {
-		if !set.endTime().After(after) {
+		if !set.endTime().After(since) {
 			continue
 		}
 
@@ -205,16 +212,16 @@ func (r *reader) primaryAt(ctx context.Context, at time.Time) (string, error) {
 	return "", err
 }
 
-// serverSetBetween returns the server set that was current at a moment, if it was written after an earlier one and can
-// be read. Otherwise it returns nil.
-func (r *reader) serverSetBetween(ctx context.Context, after, at time.Time) (found *serverset.Set, _ error) {
+// serverSetBetween returns the newest saved copy of the server's logins, jobs and list of databases that was written
+// between two moments. A zero until means no limit. The result is nil if there is no such copy, or if it is damaged.
+func (r *reader) serverSetBetween(ctx context.Context, since, until time.Time) (found *serverset.Set, _ error) {
 	all, err := r.ServerObjects(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	all = slices.DeleteFunc(all, func(o ServerObject) bool {
-		return !o.Time.After(after) || (!at.IsZero() && o.Time.After(at))
+	all = slices.DeleteFunc(all, func(object ServerObject) bool {
+		return !object.Time.After(since) || (!until.IsZero() && object.Time.After(until))
 	})
 	if len(all) == 0 {
 		return found, nil
@@ -232,36 +239,38 @@ func (r *reader) serverSetBetween(ctx context.Context, after, at time.Time) (fou
 	return found, nil
 }
 
-// withoutCopiesBesideGroup leaves out the attempts for databases outside the group whose name belonged to the group's
-// database at a moment, so that a restore does not take such a copy by mistake.
+// withoutCopiesBesideGroup filters the candidates for a restore by name. It removes each database outside the group
+// whose name belonged to one of the group's databases at the moment, so that the restore does not take such a copy by
+// mistake.
 func (r *reader) withoutCopiesBesideGroup(
 	ctx context.Context,
 	attempts []attempt,
 	at time.Time,
 	folders []string,
 ) ([]attempt, error) {
-	if !slices.ContainsFunc(attempts, func(try attempt) bool { return try.database.Server == "" }) {
-		return attempts, nil
+	if !slices.ContainsFunc(attempts, func(candidate attempt) bool { return candidate.database.Server == "" }) {
+		return attempts, nil // No candidate is in the group.
 	}
 
-	var left []attempt
+	var remaining []attempt
 
-	for _, try := range attempts {
-		beside, err := r.isBesideGroup(ctx, try.database, at, folders)
+	for _, candidate := range attempts {
+		beside, err := r.isBesideGroup(ctx, candidate.database, at, folders)
 		if err != nil {
 			return nil, err
 		}
 
 		if !beside {
-			left = append(left, try)
+			remaining = append(remaining, candidate)
 		}
 	}
 
-	return left, nil
+	return remaining, nil
 }
 
-// markWindowsBesideGroup sets [backup.Window.BesideGroup] in each window of a timeline, by the state at
-// the window's end.
+// markWindowsBesideGroup marks the restorable spans of each database outside the group at whose end the group had a
+// database of the same name. A restore by name does not use those spans. It changes the windows of the caller's
+// timeline.
 func (r *reader) markWindowsBesideGroup(ctx context.Context, timeline backup.Timeline, folders []string) error {
 	for _, listed := range timeline.Databases {
 		groupHasName := slices.ContainsFunc(timeline.Databases, func(other backup.DatabaseTimeline) bool {
@@ -285,13 +294,16 @@ func (r *reader) markWindowsBesideGroup(ctx context.Context, timeline backup.Tim
 	return nil
 }
 
-// withoutListedBesideGroup leaves out the databases whose name belonged to the group's database at a moment.
+// withoutListedBesideGroup returns a list without the databases outside the group whose name belonged to one of the
+// group's databases at a moment.
 func (a *Archive) withoutListedBesideGroup(ctx context.Context, all []Listed, at time.Time) ([]Listed, error) {
-	var left []Listed
+	var remaining []Listed
 
-	for _, l := range all {
-		if slices.ContainsFunc(all, func(other Listed) bool { return other.Name == l.Name && other.Server == "" }) {
-			beside, err := a.IsBesideGroup(ctx, l.Database, at)
+	for _, listed := range all {
+		if slices.ContainsFunc(all, func(other Listed) bool {
+			return other.Name == listed.Name && other.Server == ""
+		}) {
+			beside, err := a.IsBesideGroup(ctx, listed.Database, at)
 			if err != nil {
 				return nil, err
 			}
@@ -301,8 +313,8 @@ func (a *Archive) withoutListedBesideGroup(ctx context.Context, all []Listed, at
 			}
 		}
 
-		left = append(left, l)
+		remaining = append(remaining, listed)
 	}
 
-	return left, nil
+	return remaining, nil
 }

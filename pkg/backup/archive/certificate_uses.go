@@ -15,19 +15,19 @@ import (
 type CertificateUses struct {
 	byThumbprint map[string]certificateUse
 	// fulls is in the order of their finish.
-	fulls []outlinedSet
+	fulls []setWithCertificates
 }
 
 // certificateUse is the stretch of a history that needs one certificate.
 type certificateUse struct {
-	// freeUntil is the last moment before the stretch that can be restored without the certificate.
-	freeUntil time.Time
-	// last is the newest set that needs it.
-	last outlinedSet
+	// unneededUntil is the last moment before the stretch that can be restored without the certificate.
+	unneededUntil time.Time
+	// lastSet is the newest set that needs it.
+	lastSet setWithCertificates
 }
 
-// outlinedSet is what [CertificateUses] keeps of a set. GUIDs in it are tags.
-type outlinedSet struct {
+// setWithCertificates is what [CertificateUses] keeps of a set. GUIDs in it are tags.
+type setWithCertificates struct {
 	nameFacts
 	start        time.Time
 	certificates []string
@@ -35,36 +35,42 @@ type outlinedSet struct {
 	bypassed bool
 }
 
-// makesNeedless reports whether a restore that begins with this full backup has no use for another set.
-func (full *outlinedSet) makesNeedless(other *outlinedSet) bool {
+// makesNeedless reports whether a restore that begins with this full backup has no use for another set. That is so if
+// the other set finished before the full backup began, or if the full backup contains all of its log.
+func (full *setWithCertificates) makesNeedless(other *setWithCertificates) bool {
 	endedBefore := !other.finishTime().After(full.start)
 	contained := other.fork == full.fork && !full.lastLSN.Less(other.lastLSN)
 
 	return endedBefore || contained
 }
 
-// Add records a set that the archive has. Sets can come in any order, and more than once.
-func (u *CertificateUses) Add(s chain.Set) {
-	if !s.Damaged {
-		u.addOutlinedSet(outlinedSet{
-			nameFacts:    entryOf(&s).nameFacts,
-			start:        s.Start,
-			certificates: s.Certificates(),
-		}, s.Start)
+// Add records which certificates a set of the archive needs. It ignores a damaged set. Sets can come in any order, and
+// more than once.
+func (u *CertificateUses) Add(set chain.Set) {
+	if !set.Damaged {
+		u.addCertificatesOfSet(setWithCertificates{
+			nameFacts:    listedSetOf(&set).nameFacts,
+			start:        set.Start,
+			certificates: set.Certificates(),
+		}, set.Start)
 	}
 }
 
-// addOutlinedSet records that a set needs its certificates. Restores to moments up to freeUntil do not use the set.
-func (u *CertificateUses) addOutlinedSet(set outlinedSet, freeUntil time.Time) {
+// addCertificatesOfSet widens, for each certificate of a set, the span of time in which restores need that certificate.
+// Restores to moments up to unneededUntil do not use the set.
+func (u *CertificateUses) addCertificatesOfSet(set setWithCertificates, unneededUntil time.Time) {
 	switch set.kind() {
 	case chain.Full:
 		u.addFull(set)
 	case chain.Differential:
 		// A differential keeps its base in use, also after a copy-only full backup.
-		if i := slices.IndexFunc(u.fulls, func(full outlinedSet) bool { return full.guid == set.baseGUID }); i >= 0 {
+		if i := slices.IndexFunc(u.fulls, func(full setWithCertificates) bool {
+			return full.guid == set.baseGUID
+		}); i >= 0 {
 			set.certificates = slices.Concat(set.certificates, u.fulls[i].certificates)
 		}
-	case chain.Log:
+
+	case chain.Log: // A log backup needs only its own certificates.
 	}
 
 	if u.byThumbprint == nil {
@@ -73,35 +79,35 @@ func (u *CertificateUses) addOutlinedSet(set outlinedSet, freeUntil time.Time) {
 
 	for _, thumbprint := range set.certificates {
 		use, known := u.byThumbprint[thumbprint]
-		if !known || freeUntil.Before(use.freeUntil) {
-			use.freeUntil = freeUntil
+		if !known || unneededUntil.Before(use.unneededUntil) {
+			use.unneededUntil = unneededUntil
 		}
 
-		if !known || set.finish > use.last.finish {
-			use.last = set
+		if !known || set.finish > use.lastSet.finish {
+			use.lastSet = set
 		}
 
 		u.byThumbprint[thumbprint] = use
 	}
 }
 
-func (u *CertificateUses) addFull(set outlinedSet) {
-	if slices.ContainsFunc(u.fulls, func(full outlinedSet) bool { return full.id == set.id }) {
+func (u *CertificateUses) addFull(set setWithCertificates) {
+	if slices.ContainsFunc(u.fulls, func(full setWithCertificates) bool { return full.id == set.id }) {
 		return
 	}
 
 	u.fulls = append(u.fulls, set)
-	slices.SortStableFunc(u.fulls, func(a, b outlinedSet) int { return a.finishTime().Compare(b.finishTime()) })
+	slices.SortStableFunc(u.fulls, func(a, b setWithCertificates) int { return a.finishTime().Compare(b.finishTime()) })
 }
 
-// Thumbprints returns those of all certificates that some backup needs, in order.
+// Thumbprints returns the sorted thumbprints of all certificates that some backup needs.
 func (u *CertificateUses) Thumbprints() []string { return slices.Sorted(maps.Keys(u.byThumbprint)) }
 
-// UnneededFrom returns the moment from which no restore needs the certificate with a thumbprint, which must be one of
-// [CertificateUses.Thumbprints]. That moment is the finish of a full backup. It returns false if a restore to the
-// latest moment still needs the certificate.
+// UnneededFrom returns the moment from which no restore needs a certificate: the finish of the first full backup that
+// replaces all backups which need it. It returns false if a restore to the latest moment still needs the certificate.
+// The thumbprint must be that of a certificate which some backup needs.
 func (u *CertificateUses) UnneededFrom(thumbprint string) (time.Time, bool) {
-	last := u.byThumbprint[thumbprint].last
+	last := u.byThumbprint[thumbprint].lastSet
 
 	for i := range u.fulls {
 		full := &u.fulls[i]
@@ -113,15 +119,17 @@ func (u *CertificateUses) UnneededFrom(thumbprint string) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// CertificateUses lists the whole history of a database. It reads the manifest of each full backup, and of the other
-// sets only those that show where the certificates change.
-func (a *Archive) CertificateUses(ctx context.Context, d Database) (CertificateUses, error) {
-	return a.certificateUses(ctx, d.Folder())
+// CertificateUses finds out which certificates the backups of a database need, and for which time. It lists the whole
+// history. It reads the manifest of each full backup, and of the other sets only enough to see where the certificates
+// change.
+func (a *Archive) CertificateUses(ctx context.Context, database Database) (CertificateUses, error) {
+	return a.certificateUses(ctx, database.Folder())
 }
 
 // logsPerSearch is how many names of logs are held in memory at a time.
 const logsPerSearch = 1000
 
+// certificateUses finds out which certificates the backups in a folder need, and for which time.
 func (a *Archive) certificateUses(ctx context.Context, folder string) (CertificateUses, error) {
 	search := &certificateSearch{reader: a.newReader()}
 
@@ -140,55 +148,56 @@ func (a *Archive) certificateUses(ctx context.Context, folder string) (Certifica
 	return search.uses, nil
 }
 
-// markBypassed marks the full backups that restores to later moments do not use, because a failover has left them off
-// the line of the next primary. To find them, it plans restores to these moments: the latest, the one before the first
-// data backup of each term, and the last one before each hole.
+// markBypassed marks the full backups that later restores do not start from, because a failover has left them out of
+// the next primary's history. Such a backup does not make an older certificate unnecessary. To find them, it plans
+// restores to a few telling moments, and sees which full backup each plan starts from.
 func (s *certificateSearch) markBypassed(ctx context.Context, folder string) error {
 	if len(s.uses.byThumbprint) == 0 || len(s.uses.fulls) < 2 {
 		return nil
 	}
 
-	o, err := s.readWholeOutline(ctx, []string{folder})
-	if err != nil || len(o.pieces) == 0 {
+	listing, err := s.readWholeOutline(ctx, []string{folder})
+	if err != nil || len(listing.pieces) == 0 {
 		return err
 	}
 
+	// Try the latest moment (the zero time), and the moment before each term's first full or differential backup.
 	moments := []time.Time{{}}
 	epochs := map[int64]bool{}
 
-	for i := range o.pieces {
-		if e := &o.pieces[i].first; e.kind() != chain.Log && !epochs[e.epoch] {
-			epochs[e.epoch] = true
-			moments = append(moments, momentBefore(e))
+	for i := range listing.pieces {
+		if set := &listing.pieces[i].first; set.kind() != chain.Log && !epochs[set.epoch] {
+			epochs[set.epoch] = true
+			moments = append(moments, momentBefore(set))
 		}
 	}
 
-	history := o.chainArchive()
-	database := o.pieces[0].set.Database
+	history := listing.chainArchive()
+	database := listing.pieces[0].set.Database
 
-	// The moment before a term's first full backup lies in a hole until a log backup covers it, or for good.
-	for _, w := range chain.Windows(history, database) {
-		if w.From.Before(w.Until) {
-			moments = append(moments, w.Until)
+	// Also try the last moment before each hole, because the moments above can lie in a hole.
+	for _, window := range chain.Windows(history, database) {
+		if window.From.Before(window.Until) {
+			moments = append(moments, window.Until)
 		}
 	}
 
 	for _, at := range moments {
 		// A moment without a plan is not called restorable.
 		if plan, err := chain.Plan(history, database, at, nil); err == nil {
-			s.uses.bypassBetween(plan.Steps[0].Set.Finish, at)
+			s.uses.markBypassedBetween(plan.Steps[0].Set.Finish, at)
 		}
 	}
 
 	return nil
 }
 
-// bypassBetween marks as bypassed the full backups that finished after one moment, and not after until. A zero until is
-// no limit.
-func (u *CertificateUses) bypassBetween(after, until time.Time) {
+// markBypassedBetween marks the full backups that finished between two moments as ones that restores do not start from.
+// A zero until means no limit.
+func (u *CertificateUses) markBypassedBetween(since, until time.Time) {
 	for i := range u.fulls {
 		finish := u.fulls[i].finishTime()
-		if finish.After(after) && (until.IsZero() || !finish.After(until)) {
+		if finish.After(since) && (until.IsZero() || !finish.After(until)) {
 			u.fulls[i].bypassed = true
 		}
 	}
@@ -200,109 +209,112 @@ type certificateSearch struct {
 	uses CertificateUses
 }
 
-// addDataBackups records the certificates of a folder's data backups. It reads the manifest of each full backup, and
-// only as many of the differentials as addChanges needs.
+// addDataBackups records the certificates of a folder's full and differential backups. It reads the manifest of each
+// full backup, but only enough of the differentials to find where their certificates change.
 func (s *certificateSearch) addDataBackups(ctx context.Context, folder string) error {
-	data, err := s.listDataBackups(ctx, folder)
+	dataBackups, err := s.listDataBackups(ctx, folder)
 	if err != nil {
 		return err
 	}
 
-	var differentials []entry
+	var differentials []listedSet
 
-	for _, e := range data {
+	for _, set := range dataBackups {
 		switch {
-		case e.hasFlag(flagDamaged):
-		case e.kind() == chain.Differential:
-			differentials = append(differentials, e)
-			s.uses.addOutlinedSet(outlinedSet{nameFacts: e.nameFacts}, momentBefore(&e))
+		case set.hasFlag(flagDamaged): // No restore uses it.
+		case set.kind() == chain.Differential:
+			differentials = append(differentials, set)
+			s.uses.addCertificatesOfSet(setWithCertificates{nameFacts: set.nameFacts}, momentBefore(&set))
 		default:
-			full, err := s.readVerifiedManifest(ctx, &e)
-			if _, err := s.addManifest(&e, full, err, momentBefore(&e)); err != nil {
+			full, err := s.readVerifiedManifest(ctx, &set)
+			if _, err := s.addManifest(&set, full, err, momentBefore(&set)); err != nil {
 				return err
 			}
 		}
 	}
 
-	return s.addChanges(ctx, differentials, 0, len(differentials)-1)
+	return s.addByBisection(ctx, differentials, 0, len(differentials)-1)
 }
 
 // addLogs records the certificates of a folder's log backups. It searches them in batches that overlap, so that a
 // change between two batches is found too.
 func (s *certificateSearch) addLogs(ctx context.Context, folder string) error {
-	var logs []entry
+	var logs []listedSet
 
-	for e, err := range s.listEntries(ctx, folder, chain.Log, "") {
+	for log, err := range s.listSets(ctx, folder, chain.Log, "") {
 		if err != nil {
 			return err
 		}
 
-		logs = append(logs, e)
+		logs = append(logs, log)
 		if len(logs) <= logsPerSearch {
 			continue
 		}
 
-		if err := s.addChanges(ctx, logs, 0, len(logs)-2); err != nil {
+		if err := s.addByBisection(ctx, logs, 0, len(logs)-2); err != nil {
 			return err
 		}
 
 		logs = slices.Clone(logs[len(logs)-2:])
 	}
 
-	return s.addChanges(ctx, logs, 0, len(logs)-1)
+	return s.addByBisection(ctx, logs, 0, len(logs)-1)
 }
 
-// addChanges finds, by bisection, where the certificates change among sets[low] to sets[high], which are
-// of one kind. It can miss a certificate that was replaced by its own predecessor, but the full backup
-// after a rotation shows that one.
-func (s *certificateSearch) addChanges(ctx context.Context, sets []entry, low, high int) error {
+// addByBisection records the certificates of sets[low] to sets[high], which are of one kind, without reading every
+// manifest. If both ends need the same certificates, it assumes that the sets between them do too. Otherwise it halves
+// the range. So it can miss a certificate that was used only for a while, but the full backup after each rotation shows
+// that one.
+func (s *certificateSearch) addByBisection(ctx context.Context, sets []listedSet, low, high int) error {
 	if high < low {
 		return nil
 	}
 
-	atLow, err := s.addSet(ctx, sets, low)
+	atLow, err := s.readAndAddSet(ctx, sets, low)
 	if err != nil {
 		return err
 	}
 
-	atHigh, err := s.addSet(ctx, sets, high)
+	atHigh, err := s.readAndAddSet(ctx, sets, high)
 	if err != nil || high-low < 2 || slices.Equal(atLow, atHigh) {
 		return err
 	}
 
 	middle := (low + high) / 2
-	if err := s.addChanges(ctx, sets, low, middle); err != nil {
+	if err := s.addByBisection(ctx, sets, low, middle); err != nil {
 		return err
 	}
 
-	return s.addChanges(ctx, sets, middle, high)
+	return s.addByBisection(ctx, sets, middle, high)
 }
 
-// addSet reads the manifest of sets[i], records it, and returns its certificates.
-func (s *certificateSearch) addSet(ctx context.Context, sets []entry, i int) ([]string, error) {
+// readAndAddSet reads the manifest of sets[i], records from when on restores need its certificates, and returns those
+// certificates.
+func (s *certificateSearch) readAndAddSet(ctx context.Context, sets []listedSet, i int) ([]string, error) {
 	set := &sets[i]
 
 	// A log backup is needed for every moment after the previous one, or after the oldest full backup if
 	// it is the first.
-	freeUntil := momentBefore(set)
+	unneededUntil := momentBefore(set)
 	if set.kind() == chain.Log && i > 0 {
-		freeUntil = sets[i-1].endTime()
+		unneededUntil = sets[i-1].endTime()
 	} else if set.kind() == chain.Log && len(s.uses.fulls) > 0 {
-		freeUntil = s.uses.fulls[0].finishTime()
+		unneededUntil = s.uses.fulls[0].finishTime()
 	}
 
 	manifest, err := s.readManifest(ctx, set)
 
-	return s.addManifest(set, manifest, err, freeUntil)
+	return s.addManifest(set, manifest, err, unneededUntil)
 }
 
-// addManifest records the result of reading a manifest, and returns its certificates. It skips a manifest that cannot
-// be used, or to which the store denies access, as after the change of a KMS key.
+// addManifest records the certificates of a set whose manifest the caller has tried to read, and returns them. Restores
+// to moments up to unneededUntil do not use the set. It skips a manifest that cannot be used, or to which the store
+// denies access, as after the change of a KMS key.
 func (s *certificateSearch) addManifest(
-	set *entry,
+	set *listedSet,
 	manifest *chain.Set,
 	readErr error,
-	freeUntil time.Time,
+	unneededUntil time.Time,
 ) ([]string, error) {
 	if readErr != nil && store.ReasonOf(readErr) != store.ReasonDenied {
 		return nil, readErr
@@ -312,11 +324,18 @@ func (s *certificateSearch) addManifest(
 		return []string{"unknown"}, nil // This differs from all real certificates, so the bisection continues.
 	}
 
-	outlined := outlinedSet{nameFacts: set.nameFacts, start: manifest.Start, certificates: manifest.Certificates()}
-	s.uses.addOutlinedSet(outlined, freeUntil)
+	withCertificates := setWithCertificates{
+		nameFacts:    set.nameFacts,
+		start:        manifest.Start,
+		certificates: manifest.Certificates(),
+	}
+	s.uses.addCertificatesOfSet(withCertificates, unneededUntil)
 
 	return manifest.Certificates(), nil
 }
 
-// momentBefore returns the last moment whose restore cannot use a data backup, because that had not finished yet.
-func momentBefore(e *entry) time.Time { return e.finishTime().Add(-time.Millisecond) }
+// momentBefore returns the last moment before a full or differential backup finished. A restore to that moment cannot
+// use the backup.
+func momentBefore(dataBackup *listedSet) time.Time {
+	return dataBackup.finishTime().Add(-time.Millisecond)
+}

@@ -25,7 +25,7 @@ type Census struct {
 	folder string
 	// since and until bound the ends of the sets. since is zero if the tail must be read again.
 	since, until time.Time
-	sets         int
+	setCount     int
 }
 
 // FolderOf returns the [Database.Folder] in a key or prefix of the store, or "" if the key is not below
@@ -50,17 +50,21 @@ func setKeyOf(key string) string {
 // withoutSets returns a view of the archive whose listings hide each set of which one object has a problem.
 func (a *Archive) withoutSets(problems []*Problem) *Archive {
 	hidden := map[string]bool{}
-	for _, p := range problems {
-		hidden[setKeyOf(p.Key)] = true
+	for _, problem := range problems {
+		hidden[setKeyOf(problem.Key)] = true
 	}
 
-	return a.withEditedListings(func(o *store.Object) bool { return !hidden[setKeyOf(o.Key)] })
+	return a.withEditedListings(func(object *store.Object) bool { return !hidden[setKeyOf(object.Key)] })
 }
 
-// CheckedTail reads the end of a database's history and checks the files of its newest chain. The caller passes in
-// damaged the objects whose download has failed, which no listing shows.
-func (a *Archive) CheckedTail(ctx context.Context, database Database, damaged []*Problem) (*CheckedTail, error) {
-	view := a.withoutSets(damaged)
+// CheckedTail reads the newest backups of a database, and checks that the store has their files. Sets that cannot be
+// used are left out. The caller passes the objects whose download has failed, because no listing shows that damage.
+func (a *Archive) CheckedTail(
+	ctx context.Context,
+	database Database,
+	failedDownloads []*Problem,
+) (*CheckedTail, error) {
+	view := a.withoutSets(failedDownloads)
 
 	tail, err := view.Tail(ctx, database)
 	if err != nil {
@@ -68,9 +72,10 @@ func (a *Archive) CheckedTail(ctx context.Context, database Database, damaged []
 	}
 
 	checked := &CheckedTail{Tail: tail}
-	problems := slices.Concat(damaged, tail.Problems)
-	r := a.newReader()
+	problems := slices.Concat(failedDownloads, tail.Problems)
+	reader := a.newReader()
 
+	// Count the complete sets of the newest chain. A later count then shows cheaply whether any has disappeared.
 	if checked.Full != nil {
 		dataEnd := checked.lastDataBackupEnd()
 		checked.Census = Census{folder: database.Folder(), since: dataEnd.Add(-logOverlap), until: dataEnd}
@@ -78,13 +83,13 @@ func (a *Archive) CheckedTail(ctx context.Context, database Database, damaged []
 			checked.Census.until = laterOf(dataEnd, checked.Log.End)
 		}
 
-		if checked.Census.sets, err = r.countCompleteSets(ctx, checked.Census); err != nil {
+		if checked.Census.setCount, err = reader.countCompleteSets(ctx, checked.Census); err != nil {
 			return nil, err
 		}
 	}
 
 	// If the count has found incomplete sets, read the tail again without them.
-	if missing := r.sortedProblems(); len(missing) > 0 {
+	if missing := reader.sortedProblems(); len(missing) > 0 {
 		view = view.withoutSets(missing)
 		problems = append(problems, missing...)
 
@@ -93,6 +98,7 @@ func (a *Archive) CheckedTail(ctx context.Context, database Database, damaged []
 		}
 	}
 
+	// A damaged object counts as lost unless a later full or differential backup has made it unnecessary.
 	for _, problem := range problems {
 		endText, _, _ := strings.Cut(setKeyOf(problem.Key), "_")
 		end, err := time.Parse(timeLayout, endText)
@@ -131,16 +137,17 @@ func (r *reader) oldestFullFinish(ctx context.Context, folder string) (time.Time
 
 // lastDataBackupEnd is the end of the newest full or differential set, or zero.
 func (t *CheckedTail) lastDataBackupEnd() (end time.Time) {
-	for _, s := range []*chain.Set{t.Full, t.Differential} {
-		if s != nil {
-			end = laterOf(end, s.End)
+	for _, set := range []*chain.Set{t.Full, t.Differential} {
+		if set != nil {
+			end = laterOf(end, set.End)
 		}
 	}
 
 	return end
 }
 
-// Add records a set that was written to the archive.
+// Add records a set that was just written to the archive. It also updates the census, which is the number of sets that
+// the store is expected to have in the newest chain.
 func (t *CheckedTail) Add(set chain.Set) {
 	t.Tail.Add(set)
 
@@ -148,38 +155,41 @@ func (t *CheckedTail) Add(set chain.Set) {
 		t.Census = Census{} // A new chain begins, so the tail must be read again.
 	} else if set.End.After(t.Census.until) {
 		t.Census.until = set.End
-		t.Census.sets++
+		t.Census.setCount++
 	}
 }
 
-// IsBehind reports whether an earlier reading of the tail had newer backups, as it does when a manifest was deleted.
-func (t *CheckedTail) IsBehind(earlier *CheckedTail) bool {
-	return t.lastDataBackupEnd().Before(earlier.lastDataBackupEnd()) || t.Until().Before(earlier.Until())
+// IsBehind reports whether this reading of a database's newest backups ends before an earlier reading did. That happens
+// when a manifest was deleted from the store.
+func (t *CheckedTail) IsBehind(earlierReading *CheckedTail) bool {
+	return t.lastDataBackupEnd().Before(earlierReading.lastDataBackupEnd()) || t.Until().Before(earlierReading.Until())
 }
 
-// MatchesCensus reports whether the store is proven to have the sets of a census. It takes five requests, and
-// two more for each 1,000 logs.
-func (a *Archive) MatchesCensus(ctx context.Context, c Census) bool {
-	if c.since.IsZero() {
+// MatchesCensus reports whether the store still has as many sets in a database's newest chain as were counted before.
+// It is a cheap check for deleted backups: five requests, and two more for each 1,000 log backups. After an error, or
+// without an earlier count, it returns false.
+func (a *Archive) MatchesCensus(ctx context.Context, census Census) bool {
+	if census.since.IsZero() {
 		return false
 	}
 
-	sets, err := a.newReader().countCompleteSets(ctx, c)
+	sets, err := a.newReader().countCompleteSets(ctx, census)
 
-	return err == nil && sets == c.sets
+	return err == nil && sets == census.setCount
 }
 
-// countCompleteSets returns a number that changes when an object of the newest chain disappears. It is the sum of three
-// counts: the manifests of all data backups, the newest base if it is complete, and the complete sets in the time of
-// the census. It reports each incomplete set as a problem.
+// countCompleteSets returns a count that changes when an object of a database's newest chain disappears from the store.
+// A set is complete if it has its manifest and its files. Each incomplete set is reported as a problem.
 func (r *reader) countCompleteSets(ctx context.Context, census Census) (int, error) {
 	dataBackups, err := r.listDataBackups(ctx, census.folder)
 	if err != nil {
 		return 0, err
 	}
 
+	// Count the manifests of all full and differential backups.
 	count := len(dataBackups)
 
+	// Add one if the newest full backup on which differentials are based is complete.
 	for _, set := range slices.Backward(dataBackups) {
 		if set.kind() != chain.Full || set.hasFlag(flagCopyOnly) {
 			continue
@@ -197,14 +207,15 @@ func (r *reader) countCompleteSets(ctx context.Context, census Census) (int, err
 		break
 	}
 
-	from := stemAt(census.since)
-	dataBackups = slices.DeleteFunc(dataBackups, func(e entry) bool { return e.stem < from })
+	// Add the complete sets within the time of the census.
+	from := listingStartAt(census.since)
+	dataBackups = slices.DeleteFunc(dataBackups, func(e listedSet) bool { return e.stem < from })
 	builder := &outlineBuilder{reader: r}
 
 	files := r.newFileCursor(ctx, census.folder, from, nil)
 	defer files.stop()
 
-	for set, err := range r.mergeWithLogs(ctx, census.folder, dataBackups, from) {
+	for set, err := range r.listLogsMergedWith(ctx, census.folder, dataBackups, from) {
 		if err != nil || set.endTime().After(census.until) {
 			return count, err
 		}

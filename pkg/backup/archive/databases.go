@@ -33,11 +33,12 @@ type Listed struct {
 
 // folderEnds has the oldest and the newest set of a folder, and its newest full and differential backups.
 type folderEnds struct {
-	first, last       entry
-	newestDataBackups []entry
+	first, last       listedSet
+	newestDataBackups []listedSet
 }
 
-// listAllFolderEnds returns the ends of each folder that has sets, with about three requests for each.
+// listAllFolderEnds returns the oldest and the newest set of each database's folder. It leaves out folders without
+// sets, and takes about three requests for each folder.
 func (r *reader) listAllFolderEnds(ctx context.Context) ([]folderEnds, error) {
 	folders, err := r.listFolders(ctx, setsFolder)
 	if err != nil {
@@ -60,8 +61,9 @@ func (r *reader) listFolderEnds(ctx context.Context, folder string) (folderEnds,
 		return folderEnds{}, err
 	}
 
+	// The first set of a listing from the start is the oldest.
 	var ends folderEnds
-	for oldest, err := range r.mergeWithLogs(ctx, folder, dataBackups, "") {
+	for oldest, err := range r.listLogsMergedWith(ctx, folder, dataBackups, "") {
 		if err != nil {
 			return folderEnds{}, err
 		}
@@ -71,10 +73,11 @@ func (r *reader) listFolderEnds(ctx context.Context, folder string) (folderEnds,
 		break
 	}
 
-	ends.newestDataBackups = slices.Clone(dataBackups[max(len(dataBackups)-lookAhead, 0):])
+	ends.newestDataBackups = slices.Clone(dataBackups[max(len(dataBackups)-extraSetsToExamine, 0):])
 
-	from := stemAt(logsNeededFrom(dataBackups, time.Time{}))
-	for set, err := range r.mergeWithLogs(ctx, folder, ends.newestDataBackups, from) {
+	// The newest set is the last of a listing that begins at the newest full or differential backup.
+	from := listingStartAt(logsNeededFrom(dataBackups, time.Time{}))
+	for set, err := range r.listLogsMergedWith(ctx, folder, ends.newestDataBackups, from) {
 		if err != nil {
 			return folderEnds{}, err
 		}
@@ -105,7 +108,9 @@ func (a *Archive) Databases(ctx context.Context) ([]Listed, []*Problem, error) {
 	}
 
 	linkRenames(all, allEnds)
-	all = slices.DeleteFunc(all, func(l Listed) bool { return l.Name == "" })
+
+	// A folder without a usable manifest has no name.
+	all = slices.DeleteFunc(all, func(listed Listed) bool { return listed.Name == "" })
 	slices.SortFunc(all, func(a, b Listed) int { return cmp.Or(cmp.Compare(a.Name, b.Name), a.First.Compare(b.First)) })
 
 	for i := range all {
@@ -115,10 +120,10 @@ func (a *Archive) Databases(ctx context.Context) ([]Listed, []*Problem, error) {
 	return all, r.sortedProblems(), nil
 }
 
-// describeDatabase describes the database of a folder from one usable manifest, at best that of its newest data backup.
-// The result is zero if it finds no usable manifest.
+// describeDatabase describes the database of a folder. It needs one readable manifest, and tries those of the newest
+// full and differential backups first. The result is zero if none can be used.
 func (r *reader) describeDatabase(ctx context.Context, ends folderEnds) (Listed, error) {
-	candidates := append([]entry{ends.first, ends.last}, ends.newestDataBackups...)
+	candidates := append([]listedSet{ends.first, ends.last}, ends.newestDataBackups...)
 	for _, candidate := range slices.Backward(candidates) {
 		manifest, err := r.readManifest(ctx, &candidate)
 		if err != nil {
@@ -139,8 +144,9 @@ func (r *reader) describeDatabase(ctx context.Context, ends folderEnds) (Listed,
 	return Listed{}, nil
 }
 
-// isStaged reports whether a database has the temporary name of a restored copy, and the archive also lists the
-// database of the same family that the copy is to replace.
+// isStaged reports whether a database is a restored copy that is about to replace another one. Such a copy has a
+// temporary name, NAME_restored_DATE_TIME. The archive must also list another database of the same family whose name
+// begins with NAME.
 func isStaged(database Database, all []Listed) bool {
 	match := stagedName.FindStringSubmatch(database.Name)
 	if match == nil {
@@ -158,27 +164,28 @@ func isStaged(database Database, all []Listed) bool {
 
 var stagedName = regexp.MustCompile(`(?s)^(.+)_restored_\d{8}_\d{6}$`)
 
-// linkRenames sets RenamedTo for each database whose backups continue in another folder. Both slices have one element
-// for each folder, in the same order.
-func linkRenames(all []Listed, ends []folderEnds) {
-	for old := range ends {
-		next := -1
+// linkRenames finds the databases that were renamed, and links each to its successor. A rename starts a new folder, so
+// the successor is the earliest folder of the same database that begins after the old one ends. Both slices have one
+// element for each folder, in the same order.
+func linkRenames(databases []Listed, ends []folderEnds) {
+	for before := range ends {
+		successor := -1
 		for other := range ends {
 			// The fork must match too, because a restored copy has the family of its source, but another fork.
-			isSameDatabase := ends[old].last.fork == ends[other].first.fork &&
-				familyOf(ends[old].last.folder) == familyOf(ends[other].first.folder)
-			if !isSameDatabase || !all[other].First.After(all[old].Last) {
+			isSameDatabase := ends[before].last.fork == ends[other].first.fork &&
+				familyOf(ends[before].last.folder) == familyOf(ends[other].first.folder)
+			if !isSameDatabase || !databases[other].First.After(databases[before].Last) {
 				continue
 			}
 
-			if next < 0 || all[other].First.Before(all[next].First) {
-				next = other
+			if successor < 0 || databases[other].First.Before(databases[successor].First) {
+				successor = other
 			}
 		}
 
-		if next >= 0 && all[old].Name != "" {
-			all[old].RenamedTo = all[next].Name
-			all[next].previousNameUntil = all[old].Last
+		if successor >= 0 && databases[before].Name != "" {
+			databases[before].RenamedTo = databases[successor].Name
+			databases[successor].previousNameUntil = databases[before].Last
 		}
 	}
 }
@@ -190,8 +197,8 @@ const (
 )
 
 // DatabasesAt lists the databases that had backups by a time, under the name that they had then. The zero time means
-// now. Those that may have been dropped are marked as Stale, and not left out. A database outside the group is left out
-// if the group had one of its name.
+// now. A database whose backups had stopped long before may have been dropped, and is marked as Stale. A database
+// outside the group is left out if the group had one of the same name.
 func (a *Archive) DatabasesAt(ctx context.Context, at time.Time) ([]Listed, []*Problem, error) {
 	all, problems, err := a.Databases(ctx)
 	if err != nil {

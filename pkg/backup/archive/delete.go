@@ -21,8 +21,8 @@ type deleter struct {
 	archive *Archive
 	ctx     context.Context
 	group   *errgroup.Group
-	// confirm is called before the first delete, and then set to nil. Its error prevents all deletes.
-	confirm func(context.Context) error
+	// confirmOnce is called before the first delete, and then set to nil. Its error prevents all deletes.
+	confirmOnce func(context.Context) error
 	// stopErr is the error of confirm or of the context, after which no delete is started.
 	stopErr error
 
@@ -33,19 +33,21 @@ type deleter struct {
 }
 
 func (a *Archive) newDeleter(ctx context.Context, confirm func(context.Context) error) *deleter {
-	d := &deleter{archive: a, confirm: confirm}
+	d := &deleter{archive: a, confirmOnce: confirm}
 	d.group, d.ctx = errgroup.WithContext(ctx)
 	d.group.SetLimit(maxParallelRequests)
 
 	return d
 }
 
-// startDelete begins to delete a manifest, unless its key is "", and then the objects. It stops at the first one that
-// cannot be deleted, so that no manifest is left without its files. It returns false once further calls are of no use.
+// startDelete deletes a manifest and then its files in the background. An empty manifestKey means that there is no
+// manifest. If one delete fails, the later objects stay, so that no manifest is left without its files. The result is
+// false if the caller should stop, because of an error or too many refusals.
 func (d *deleter) startDelete(manifestKey string, objects ...store.Object) bool {
-	if d.confirm != nil {
-		d.stopErr = d.confirm(d.ctx)
-		d.confirm = nil
+	// Before the first delete, confirm that the caller may still delete.
+	if d.confirmOnce != nil {
+		d.stopErr = d.confirmOnce(d.ctx)
+		d.confirmOnce = nil
 	}
 
 	d.mu.Lock()
@@ -88,7 +90,7 @@ func (d *deleter) deleteObject(object store.Object, isManifest bool) (gone bool,
 	defer d.mu.Unlock()
 
 	switch store.ReasonOf(err) {
-	case "":
+	case "": // There was no error.
 		d.deleted.Objects++
 		d.deleted.Bytes += object.Size
 		if isManifest {
@@ -149,8 +151,9 @@ func (a *Archive) Delete(ctx context.Context) (objects int, bytes int64, err err
 	return done.Objects, done.Bytes, nil
 }
 
-// deleteBelow deletes all objects with a prefix, and adds them to done. A refused delete is an error here.
-func (a *Archive) deleteBelow(ctx context.Context, prefix string, done *Pruned) error {
+// deleteBelow deletes all objects with a prefix, and adds their number and size to the total. A delete that the store
+// refuses is an error.
+func (a *Archive) deleteBelow(ctx context.Context, prefix string, total *Pruned) error {
 	deletes := a.newDeleter(ctx, nil)
 
 	var listErr error
@@ -165,7 +168,7 @@ func (a *Archive) deleteBelow(ctx context.Context, prefix string, done *Pruned) 
 		}
 	}
 
-	deleteErr := deletes.waitAndAddTo(done)
+	deleteErr := deletes.waitAndAddTo(total)
 
 	return cmp.Or(deleteErr, listErr, deletes.lastRefusal)
 }

@@ -10,7 +10,7 @@
 //
 // Package chain explains the words term (the period of one primary), epoch, fork and line. This package adds these:
 //   - A folder has the sets of one database under one name. A family is the folders of one database under all names.
-//   - An entry is the parsed name of a manifest, and an outline is a family's history as built from entries.
+//   - A listed set is the parsed name of a manifest. An outline is a family's history as built from listed sets.
 //   - A stem is the start of the names of a set's manifest and files. Stems sort by the end of their backups.
 //   - A tag is a short hash that stands for a GUID or a run in a name. A run is one process of an instance manager.
 //   - A data backup is a full or differential backup.

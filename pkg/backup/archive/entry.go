@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
-// entry is what the name of a manifest says about its set.
-type entry struct {
+// listedSet is a set as a listing shows it: what the name of its manifest says.
+type listedSet struct {
 	key, folder, stem string
 	nameFacts
 }
@@ -58,8 +58,9 @@ func kindFolder(folder string, kind chain.Kind) string {
 	return setsFolder + folder + "/d/"
 }
 
-// entryOf returns the entry, with the key of the manifest, for a set that is normalized and valid.
-func entryOf(set *chain.Set) entry {
+// listedSetOf returns a set as a listing of the store shows it, including the key of its manifest. That key carries the
+// facts that planning needs, so that few manifests must be read. The set must be normalized and valid.
+func listedSetOf(set *chain.Set) listedSet {
 	facts := nameFacts{
 		end:       set.End.UnixMilli(),
 		finish:    set.Finish.UnixMilli(),
@@ -68,22 +69,23 @@ func entryOf(set *chain.Set) entry {
 		flags:     flagsOf(set),
 		firstLSN:  set.FirstLSN,
 		lastLSN:   set.LastLSN,
-		fork:      tagOf(set.LastFork),
-		run:       tagOf(set.Run),
+		fork:      hashTagOf(set.LastFork),
+		run:       hashTagOf(set.Run),
 		utcOffset: utcOffsetOf(set),
 		bytes:     set.Bytes(),
 	}
 	if set.Kind != chain.Log {
-		facts.guid = tagOf(set.SetGUID)
-		facts.baseGUID = tagOf(set.BaseGUID)
+		facts.guid = hashTagOf(set.SetGUID)
+		facts.baseGUID = hashTagOf(set.BaseGUID)
 	}
 
-	e := entry{folder: DatabaseOf(*set).Folder(), stem: stemOf(set), nameFacts: facts}
-	e.key = fmt.Sprintf("%s%s_%s_%s_%s_%s_%s_%d_%d_%d_%s_%s.json",
-		kindFolder(e.folder, set.Kind), e.stem, facts.flags, facts.firstLSN, facts.lastLSN, facts.fork, facts.run,
+	listed := listedSet{folder: DatabaseOf(*set).Folder(), stem: stemOf(set), nameFacts: facts}
+	listed.key = fmt.Sprintf("%s%s_%s_%s_%s_%s_%s_%d_%d_%d_%s_%s.json",
+		kindFolder(listed.folder, set.Kind), listed.stem, facts.flags, facts.firstLSN, facts.lastLSN, facts.fork,
+		facts.run,
 		facts.finish-facts.end, facts.utcOffset, facts.bytes, facts.guid, facts.baseGUID)
 
-	return e
+	return listed
 }
 
 // flagsOf returns the letters for the name of a set's manifest: that of its kind, and those of its flags.
@@ -101,7 +103,8 @@ func flagsOf(set *chain.Set) string {
 		flags += flagSimple
 	}
 
-	crossesFork := tagOf(set.FirstFork) != tagOf(set.LastFork)
+	// A set is unusual if its name cannot say all that a plan needs, so that its manifest must be read.
+	crossesFork := hashTagOf(set.FirstFork) != hashTagOf(set.LastFork)
 
 	lacksTermStart := set.Epoch != 0 && set.TermSince.IsZero()
 	recordsIdleTime := !set.Quiet.Until.IsZero()
@@ -132,12 +135,14 @@ const (
 // zones caches time zones by name, because loading one parses a file.
 var zones sync.Map
 
-func utcOffsetOf(s *chain.Set) int64 {
-	if s.UTCOffset != nil {
-		return int64(*s.UTCOffset)
+// utcOffsetOf returns how many minutes the server's clock was ahead of UTC when a set finished. If the set did not
+// record that, the offset comes from its time zone.
+func utcOffsetOf(set *chain.Set) int64 {
+	if set.UTCOffset != nil {
+		return int64(*set.UTCOffset)
 	}
 
-	return zoneOffset(s.Zone, s.Finish)
+	return zoneOffset(set.Zone, set.Finish)
 }
 
 // zoneOffset returns the UTC offset of a named time zone at a time, in minutes. It is zero for an unknown zone.
@@ -162,15 +167,16 @@ var errUnknownNameForm = errors.New("its name does not have the form that this r
 
 const nameFields = fieldBaseGUID + 1
 
-// parseEntry reads the key of a manifest. It ignores fields and flags that a later release adds.
-func parseEntry(key string) (entry, error) {
+// parseManifestKey reads the facts about a set from the key of its manifest, which has the form
+// catalog/FOLDER/SUBFOLDER/FIELD_FIELD_….json. It ignores fields and flags that a later release adds.
+func parseManifestKey(key string) (listedSet, error) {
 	folder, rest, _ := strings.Cut(strings.TrimPrefix(key, setsFolder), "/")
 	subfolder, name, _ := strings.Cut(rest, "/")
 
 	name, isJSON := strings.CutSuffix(name, ".json")
 	fields := strings.SplitN(name, "_", nameFields+1)
 	if !isJSON || len(fields) < nameFields || fields[fieldFlags] == "" {
-		return entry{}, errUnknownNameForm
+		return listedSet{}, errUnknownNameForm
 	}
 
 	end, err := time.Parse(timeLayout, fields[fieldEnd])
@@ -205,12 +211,12 @@ func parseEntry(key string) (entry, error) {
 		baseGUID:  fields[fieldBaseGUID],
 	}
 	if !allParsed || !facts.belongsIn(subfolder) || !facts.arePossible() {
-		return entry{}, errUnknownNameForm
+		return listedSet{}, errUnknownNameForm
 	}
 
 	stemLength := len(fields[fieldEnd]) + len(fields[fieldID]) + len(fields[fieldEpoch]) + len("__")
 
-	return entry{key: key, folder: folder, stem: name[:stemLength], nameFacts: facts}, nil
+	return listedSet{key: key, folder: folder, stem: name[:stemLength], nameFacts: facts}, nil
 }
 
 // belongsIn reports whether the set is of a known kind, whose manifests are kept in the subfolder.
@@ -225,24 +231,25 @@ func (f *nameFacts) belongsIn(subfolder string) bool {
 	}
 }
 
-// arePossible reports whether a real set can have these values.
+// arePossible reports whether the values that were parsed from a manifest's name can be those of a real backup. Nothing
+// in the store is trusted.
 func (f *nameFacts) arePossible() bool {
-	identityIsValid := setID.MatchString(f.id) && f.epoch >= 0
+	identityIsValid := setIDPattern.MatchString(f.id) && f.epoch >= 0
 	sizeIsValid := f.bytes >= 0 && f.bytes <= maxSetBytes
 	endsAfterStart := f.finish >= f.end && !f.lastLSN.Less(f.firstLSN)
 
 	return identityIsValid && sizeIsValid && endsAfterStart
 }
 
-// outlineSet returns the set as far as its name shows it, without reading its manifest. The database, the time zone and
-// the term come from sample, which is the manifest of another set of the same writer.
-func (e *entry) outlineSet(sample *chain.Set) chain.Set {
+// outlineSet builds a set from the name of its manifest, which saves reading the manifest. The name lacks the database,
+// the time zone and the term. Those are copied from sampleManifest, which the same process wrote in the same term.
+func (e *listedSet) outlineSet(sampleManifest *chain.Set) chain.Set {
 	set := chain.Set{
 		ID:            e.id,
 		Kind:          e.kind(),
-		Database:      sample.Database,
-		Family:        sample.Family,
-		Server:        sample.Server,
+		Database:      sampleManifest.Database,
+		Family:        sampleManifest.Family,
+		Server:        sampleManifest.Server,
 		SetGUID:       e.guid,
 		BaseGUID:      e.baseGUID,
 		FirstLSN:      e.firstLSN,
@@ -251,17 +258,17 @@ func (e *entry) outlineSet(sample *chain.Set) chain.Set {
 		LastFork:      e.fork,
 		End:           e.endTime(),
 		Finish:        e.finishTime(),
-		Zone:          sample.Zone,
+		Zone:          sampleManifest.Zone,
 		Epoch:         e.epoch,
-		PreviousEpoch: sample.PreviousEpoch,
-		TermSince:     sample.TermSince,
-		TermStartLSN:  sample.TermStartLSN,
-		TermForced:    sample.TermForced,
-		Replica:       sample.Replica,
+		PreviousEpoch: sampleManifest.PreviousEpoch,
+		TermSince:     sampleManifest.TermSince,
+		TermStartLSN:  sampleManifest.TermStartLSN,
+		TermForced:    sampleManifest.TermForced,
+		Replica:       sampleManifest.Replica,
 		CopyOnly:      e.hasFlag(flagCopyOnly),
 		Damaged:       e.hasFlag(flagDamaged),
 	}
-	if sample.UTCOffset != nil {
+	if sampleManifest.UTCOffset != nil {
 		set.UTCOffset = new(int(e.utcOffset))
 	}
 
@@ -272,14 +279,15 @@ func (e *entry) outlineSet(sample *chain.Set) chain.Set {
 	return set
 }
 
-// withTags returns a set with tags in place of its GUIDs, so that it can be compared with the sets of an outline.
-func withTags(set chain.Set) chain.Set {
-	set.SetGUID = tagOf(set.SetGUID)
-	set.BaseGUID = tagOf(set.BaseGUID)
-	set.FirstFork = tagOf(set.FirstFork)
-	set.LastFork = tagOf(set.LastFork)
-	set.TermFork = tagOf(set.TermFork)
-	set.Quiet.Fork = tagOf(set.Quiet.Fork)
+// withHashedGUIDs returns a set with each GUID replaced by its short hash. The names of manifests have only those
+// hashes, so this makes the set comparable with sets that were built from names.
+func withHashedGUIDs(set chain.Set) chain.Set {
+	set.SetGUID = hashTagOf(set.SetGUID)
+	set.BaseGUID = hashTagOf(set.BaseGUID)
+	set.FirstFork = hashTagOf(set.FirstFork)
+	set.LastFork = hashTagOf(set.LastFork)
+	set.TermFork = hashTagOf(set.TermFork)
+	set.Quiet.Fork = hashTagOf(set.Quiet.Fork)
 
 	return set
 }

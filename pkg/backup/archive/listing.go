@@ -12,9 +12,9 @@ import (
 // keysPerPage is how many keys a store returns in one response to a listing.
 const keysPerPage = 1000
 
-// listSorted yields objects in the order of their keys, on which all readers rely. Not every store sorts, so it holds
-// back the first page. If that page is out of order, it sorts the whole listing in memory. If only a later key is out
-// of order, it fails, because it has yielded objects already.
+// listSorted yields objects in the order of their keys, on which all readers rely. Not every store sorts its listings,
+// so the first page is held back as a test. If that page is out of order, the whole listing is sorted in memory. If
+// only a later key is out of order, the listing fails, because objects have been yielded already.
 func (a *Archive) listSorted(ctx context.Context, query store.Query) iter.Seq2[store.Object, error] {
 	return func(yield func(store.Object, error) bool) {
 		var pending []store.Object
@@ -58,7 +58,9 @@ func (a *Archive) listSorted(ctx context.Context, query store.Query) iter.Seq2[s
 			lastKey = object.Key
 			count++
 
-			if inOrder && count >= keysPerPage && !yieldPending() {
+			// After a whole page in order, the store is trusted to sort.
+			storeSorts := inOrder && count >= keysPerPage
+			if storeSorts && !yieldPending() {
 				return
 			}
 		}
@@ -68,21 +70,22 @@ func (a *Archive) listSorted(ctx context.Context, query store.Query) iter.Seq2[s
 	}
 }
 
-// listAsStored is [store.Store.List] with keys that are relative to the archive.
-func (a *Archive) listAsStored(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
-	q.Prefix = a.Key(q.Prefix)
-	if q.StartAfter != "" {
-		q.StartAfter = a.Key(q.StartAfter)
+// listAsStored lists objects in the order in which the store returns them. The keys of the query and of the results are
+// relative to the archive's folder.
+func (a *Archive) listAsStored(ctx context.Context, query store.Query) iter.Seq2[store.Object, error] {
+	query.Prefix = a.Key(query.Prefix)
+	if query.StartAfter != "" {
+		query.StartAfter = a.Key(query.StartAfter)
 	}
 
 	return func(yield func(store.Object, error) bool) {
-		for o, err := range a.store.List(ctx, q) {
+		for object, err := range a.store.List(ctx, query) {
 			if err == nil {
-				o.Key = o.Key[len(a.info.ID)+1:]
+				object.Key = object.Key[len(a.info.ID)+1:]
 			}
 
 			// Some tools and stores show a folder as an empty object.
-			if (q.Folders || !strings.HasSuffix(o.Key, "/")) && !yield(o, err) {
+			if (query.Folders || !strings.HasSuffix(object.Key, "/")) && !yield(object, err) {
 				return
 			}
 		}
@@ -91,12 +94,12 @@ func (a *Archive) listAsStored(ctx context.Context, q store.Query) iter.Seq2[sto
 
 // listFolders returns the names of the databases' folders below parent.
 func (a *Archive) listFolders(ctx context.Context, parent string) (names []string, err error) {
-	for o, err := range a.listSorted(ctx, store.Query{Prefix: parent, Folders: true}) {
+	for folder, err := range a.listSorted(ctx, store.Query{Prefix: parent, Folders: true}) {
 		if err != nil {
 			return nil, err
 		}
 
-		names = append(names, strings.TrimSuffix(o.Key[len(parent):], "/"))
+		names = append(names, strings.TrimSuffix(folder.Key[len(parent):], "/"))
 	}
 
 	return names, nil
@@ -116,10 +119,12 @@ type editedStore struct {
 	edit func(*store.Object) bool
 }
 
-func (s editedStore) List(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
+// List lists the underlying store, and passes each object through edit, which can change it or hide it. Errors are
+// always yielded.
+func (s editedStore) List(ctx context.Context, query store.Query) iter.Seq2[store.Object, error] {
 	return func(yield func(store.Object, error) bool) {
-		for o, err := range s.Store.List(ctx, q) {
-			if (err != nil || s.edit(&o)) && !yield(o, err) {
+		for object, err := range s.Store.List(ctx, query) {
+			if (err != nil || s.edit(&object)) && !yield(object, err) {
 				return
 			}
 		}

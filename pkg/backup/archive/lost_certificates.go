@@ -12,27 +12,28 @@ import (
 // obtainableCertificates is what is known about the places from which a restore can get a certificate.
 type obtainableCertificates struct {
 	saved SavedCertificates
-	// dropped has the thumbprints of those that the server is known to lack.
-	dropped []string
+	// droppedByServer has the thumbprints of those that the server is known to lack.
+	droppedByServer []string
 }
 
-// whyLost returns nil if the backups of a database can count on a certificate. A server set that does not name its
-// certificates is not enough for one that the server has dropped.
+// whyLost returns an error if a certificate that a database's backups need cannot be had, and otherwise nil. It is lost
+// if the archive is proven to lack it. It also counts as lost if the server has dropped it, and the archive is not
+// known to have it.
 func (c obtainableCertificates) whyLost(database, thumbprint string) error {
 	const needs = "backups of %s need the certificate 0x%s, which "
 
 	switch {
 	case c.saved.Lacks(thumbprint):
 		return fmt.Errorf(needs+"the archive does not have", database, thumbprint)
-	case slices.Contains(c.dropped, thumbprint) && c.saved.newestWith(thumbprint).key == "":
+	case slices.Contains(c.droppedByServer, thumbprint) && c.saved.newestSetWith(thumbprint).key == "":
 		return fmt.Errorf(needs+"the server lacks and the archive is not known to have", database, thumbprint)
 	}
 
 	return nil
 }
 
-// CutLostCertificates takes the moments out of a timeline whose backups need a certificate that no server set has.
-// It returns one problem for each such certificate of each database.
+// CutLostCertificates removes from a timeline the times whose backups need a certificate that the archive does not
+// have. It returns one problem for each such certificate of each database.
 func (a *Archive) CutLostCertificates(ctx context.Context, timeline *backup.Timeline) ([]*Problem, error) {
 	saved, err := a.SavedCertificates(ctx, SavedCertificates{})
 	if err != nil {
@@ -42,6 +43,8 @@ func (a *Archive) CutLostCertificates(ctx context.Context, timeline *backup.Time
 	return a.cutLostCertificates(ctx, timeline, obtainableCertificates{saved: saved})
 }
 
+// cutLostCertificates removes from a timeline the times that cannot be restored, because their backups need a
+// certificate that is lost. It returns one problem for each such certificate of each database.
 func (a *Archive) cutLostCertificates(
 	ctx context.Context, timeline *backup.Timeline, certificates obtainableCertificates,
 ) ([]*Problem, error) {
@@ -62,8 +65,11 @@ func (a *Archive) cutLostCertificates(
 				continue
 			}
 
-			freeFrom, _ := uses.UnneededFrom(thumbprint)
-			database.Windows = withoutTime(database.Windows, uses.byThumbprint[thumbprint].freeUntil, freeFrom)
+			// The time is zero if the newest backups still need the certificate.
+			unneededFrom, _ := uses.UnneededFrom(thumbprint)
+			database.Windows = withoutPeriod(
+				database.Windows, uses.byThumbprint[thumbprint].unneededUntil, unneededFrom,
+			)
 			problems = append(problems, a.newProblem(setsFolder+folder, lost))
 		}
 	}
@@ -71,24 +77,25 @@ func (a *Archive) cutLostCertificates(
 	return problems, nil
 }
 
-// withoutTime returns the windows without the time between two moments. A zero end means all later time.
-func withoutTime(windows []backup.Window, after, before time.Time) []backup.Window {
-	left := []backup.Window{}
+// withoutPeriod cuts a period out of restorable windows, which can split a window in two. The two ends of the period
+// stay restorable. A zero periodEnd cuts off all later time.
+func withoutPeriod(windows []backup.Window, periodStart, periodEnd time.Time) []backup.Window {
+	remaining := []backup.Window{}
 
 	for _, window := range windows {
-		if !window.From.After(after) {
-			start := window
-			start.Until = slices.MinFunc([]time.Time{window.Until, after}, time.Time.Compare)
-			left = append(left, start)
+		if !window.From.After(periodStart) {
+			earlierPart := window
+			earlierPart.Until = slices.MinFunc([]time.Time{window.Until, periodStart}, time.Time.Compare)
+			remaining = append(remaining, earlierPart)
 		}
 
-		if !before.IsZero() && !window.Until.Before(before) {
-			window.From = laterOf(window.From, before)
-			left = append(left, window)
+		if !periodEnd.IsZero() && !window.Until.Before(periodEnd) {
+			window.From = laterOf(window.From, periodEnd)
+			remaining = append(remaining, window)
 		}
 	}
 
-	return left
+	return remaining
 }
 
 // verifyNamedCertificates returns a [*NamedError] if a named backup needs a certificate that is lost.

@@ -39,8 +39,9 @@ func (e *UnprovenError) Error() string {
 
 func (e *UnprovenError) Unwrap() error { return e.Reason }
 
-// MAC returns the value for the member MAC of a set. The caller must know that its server wrote the files. The result
-// is empty without a key, and if a file has no hash, because a MAC would then say nothing about its content.
+// MAC returns the authentication code for the manifest of a set, which proves that this server took the backup. The
+// caller must know that its server wrote the files. The result is empty without a key. It is also empty if a file has
+// no hash, because the code would then say nothing about that file's content.
 func (a *Archive) MAC(key backup.ManifestKey, set chain.Set) string {
 	lacksHash := slices.ContainsFunc(set.Files, func(file chain.File) bool { return file.SHA256 == "" })
 	if key == "" || lacksHash {

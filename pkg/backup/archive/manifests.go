@@ -19,8 +19,8 @@ const (
 	maxSetBytes = 1 << 50
 )
 
-// PutSet writes the manifest of a set whose file is in the store, at [Archive.Key] of [DataKey]. From then on the set
-// counts as a backup (B1). The call can be repeated.
+// PutSet writes the manifest of a set whose files have been uploaded. Only from then on does the set count as a backup
+// (B1). The call can be repeated.
 func (a *Archive) PutSet(ctx context.Context, set chain.Set) error {
 	set = normalizeSet(set)
 	if err := checkSet(&set); err != nil {
@@ -31,7 +31,7 @@ func (a *Archive) PutSet(ctx context.Context, set chain.Set) error {
 		return err
 	}
 
-	key := entryOf(&set).key
+	key := listedSetOf(&set).key
 
 	err := putJSON(ctx, a, key, maxManifestBytes, set)
 	if !errors.Is(err, ErrExists) {
@@ -57,7 +57,7 @@ func checkSet(set *chain.Set) error {
 	differentialLacksBase := set.Kind == chain.Differential && set.BaseGUID == ""
 
 	switch {
-	case !setID.MatchString(set.ID):
+	case !setIDPattern.MatchString(set.ID):
 		return errors.New("its id must be 1 to 32 of a-z and 0-9")
 	case set.Kind != chain.Full && set.Kind != chain.Differential && set.Kind != chain.Log:
 		return errors.New("its kind must be Full, Differential or Log")
@@ -89,7 +89,7 @@ func checkSet(set *chain.Set) error {
 }
 
 // readSet reads a manifest and checks that its content matches its name.
-func (a *Archive) readSet(ctx context.Context, listed *entry) (*chain.Set, error) {
+func (a *Archive) readSet(ctx context.Context, listed *listedSet) (*chain.Set, error) {
 	set, err := getJSON[chain.Set](ctx, a, listed.key, maxManifestBytes)
 	if err != nil {
 		return nil, err
@@ -100,7 +100,7 @@ func (a *Archive) readSet(ctx context.Context, listed *entry) (*chain.Set, error
 	}
 
 	// Two differences are allowed, because the rules of time zones change, and a later release can know more flags.
-	expected := entryOf(&set)
+	expected := listedSetOf(&set)
 	expected.utcOffset = listed.utcOffset
 	if strings.HasPrefix(listed.flags, expected.flags) {
 		expected.flags = listed.flags
@@ -125,20 +125,22 @@ func (a *Archive) verifyFiles(ctx context.Context, files []chain.File) error {
 }
 
 // verifyFile returns a [*Problem] if a file is not in the store with its size.
-func (a *Archive) verifyFile(ctx context.Context, f chain.File) error {
-	o, err := a.store.Stat(ctx, a.Key(f.Key))
+func (a *Archive) verifyFile(ctx context.Context, file chain.File) error {
+	object, err := a.store.Stat(ctx, a.Key(file.Key))
 	if err != nil {
-		return a.asProblemOfObject(f.Key, err)
+		return a.asProblemOfObject(file.Key, err)
 	}
 
-	if o.Size != f.Bytes {
-		return a.newProblem(f.Key, wrongSize(o.Size, f.Bytes))
+	if object.Size != file.Bytes {
+		return a.newProblem(file.Key, newWrongSizeError(object.Size, file.Bytes))
 	}
 
 	return nil
 }
 
-func wrongSize(got, want int64) error { return fmt.Errorf("it has %d bytes instead of %d", got, want) }
+func newWrongSizeError(got, want int64) error {
+	return fmt.Errorf("it has %d bytes instead of %d", got, want)
+}
 
 // Verify checks that each file of the steps is in the store with its size, and returns all that are not.
 func (a *Archive) Verify(ctx context.Context, steps []chain.Step) ([]*Problem, error) {
@@ -148,8 +150,8 @@ func (a *Archive) Verify(ctx context.Context, steps []chain.Step) ([]*Problem, e
 	}
 
 	r := a.newReader()
-	err := forEachInParallel(ctx, files, func(ctx context.Context, _ int, f chain.File) error {
-		return r.reportIfProblem(a.verifyFile(ctx, f))
+	err := forEachInParallel(ctx, files, func(ctx context.Context, _ int, file chain.File) error {
+		return r.reportIfProblem(a.verifyFile(ctx, file))
 	})
 
 	return r.sortedProblems(), err
@@ -157,11 +159,11 @@ func (a *Archive) Verify(ctx context.Context, steps []chain.Step) ([]*Problem, e
 
 // forEachInParallel calls do for all items, several at a time, until one fails.
 func forEachInParallel[T any](ctx context.Context, items []T, do func(ctx context.Context, i int, item T) error) error {
-	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(maxParallelRequests)
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(maxParallelRequests)
 
 	for i, item := range items {
-		g.Go(func() error {
+		group.Go(func() error {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
@@ -170,5 +172,5 @@ func forEachInParallel[T any](ctx context.Context, items []T, do func(ctx contex
 		})
 	}
 
-	return g.Wait()
+	return group.Wait()
 }

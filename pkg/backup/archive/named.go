@@ -33,7 +33,7 @@ type NamedSet struct {
 	Database
 	Manifest string `json:"manifest"`
 
-	entry entry
+	entry listedSet
 }
 
 // NamedError says why a named backup cannot be restored.
@@ -54,9 +54,9 @@ func (n *Named) databaseNames() []string {
 	return names
 }
 
-// HasNamedFromRequest reports whether a request has already written its named backup. It fails if another
-// request has the name.
-func (a *Archive) HasNamedFromRequest(ctx context.Context, name, request string) (bool, error) {
+// HasNamedFromRequest reports whether a request has already stored its backup under a name, so that a repeated request
+// does not take another one. It fails if the name belongs to the backup of another request.
+func (a *Archive) HasNamedFromRequest(ctx context.Context, name, requestID string) (bool, error) {
 	existing, err := a.readNamed(ctx, name)
 
 	switch {
@@ -64,7 +64,7 @@ func (a *Archive) HasNamedFromRequest(ctx context.Context, name, request string)
 		return false, nil
 	case err != nil:
 		return false, err
-	case existing.Request != request:
+	case existing.Request != requestID:
 		return false, fmt.Errorf(
 			"archive %s already has a backup named %s, of %s; choose another name, or release that one first",
 			a.info.ID, name, humanize.RFC3339(existing.Taken),
@@ -74,9 +74,10 @@ func (a *Archive) HasNamedFromRequest(ctx context.Context, name, request string)
 	return true, nil
 }
 
-// PutNamed gives a name to full backups that are in the store. If a request is repeated, its first sets keep the name.
-func (a *Archive) PutNamed(ctx context.Context, name, request string, keepUntil time.Time, sets []chain.Set) error {
-	if taken, err := a.HasNamedFromRequest(ctx, name, request); taken || err != nil {
+// PutNamed gives a name to full backups that are in the store, so that retention keeps them until keepUntil. If the
+// same request has stored the name before, the call changes nothing.
+func (a *Archive) PutNamed(ctx context.Context, name, requestID string, keepUntil time.Time, sets []chain.Set) error {
+	if alreadyStored, err := a.HasNamedFromRequest(ctx, name, requestID); alreadyStored || err != nil {
 		return err
 	}
 
@@ -84,12 +85,12 @@ func (a *Archive) PutNamed(ctx context.Context, name, request string, keepUntil 
 		return errors.New("there is no database to back up")
 	}
 
-	named := Named{FormatVersion: FormatVersion, Name: name, Request: request, KeepUntil: keepUntil.UTC()}
+	named := Named{FormatVersion: FormatVersion, Name: name, Request: requestID, KeepUntil: keepUntil.UTC()}
 	for i := range sets {
 		set := normalizeSet(sets[i])
-		e := entryOf(&set)
+		listed := listedSetOf(&set)
 		named.Taken = laterOf(named.Taken, set.Finish)
-		named.Sets = append(named.Sets, NamedSet{Database: DatabaseOf(set), Manifest: e.key, entry: e})
+		named.Sets = append(named.Sets, NamedSet{Database: DatabaseOf(set), Manifest: listed.key, entry: listed})
 	}
 
 	if err := a.verifyNamed(ctx, named); err != nil {
@@ -133,7 +134,7 @@ func (a *Archive) readNamed(ctx context.Context, name string) (Named, error) {
 
 	for i := range named.Sets {
 		set := &named.Sets[i]
-		if set.entry, err = parseEntry(set.Manifest); err != nil {
+		if set.entry, err = parseManifestKey(set.Manifest); err != nil {
 			return Named{}, damaged
 		}
 
@@ -146,14 +147,14 @@ func (a *Archive) readNamed(ctx context.Context, name string) (Named, error) {
 	return named, nil
 }
 
-// Names lists the names of backups.
+// Names lists the names of the archive's named backups.
 func (a *Archive) Names(ctx context.Context) (names []string, err error) {
-	for o, err := range a.listSorted(ctx, store.Query{Prefix: namedFolder}) {
+	for object, err := range a.listSorted(ctx, store.Query{Prefix: namedFolder}) {
 		if err != nil {
 			return nil, err
 		}
 
-		if name, ok := strings.CutSuffix(o.Key[len(namedFolder):], ".json"); ok && backup.CheckName(name) == nil {
+		if name, ok := strings.CutSuffix(object.Key[len(namedFolder):], ".json"); ok && backup.CheckName(name) == nil {
 			names = append(names, name)
 		}
 	}
@@ -161,17 +162,18 @@ func (a *Archive) Names(ctx context.Context) (names []string, err error) {
 	return names, nil
 }
 
+// noSuchNameError returns the error for a named backup that does not exist. The error lists the names that do.
 func (a *Archive) noSuchNameError(ctx context.Context, name string) error {
 	names, err := a.Names(ctx)
 	if err != nil {
 		return err
 	}
 
-	return notAmongError(names, "archive %s has no backup named %s", a.info.ID, name)
+	return newUnknownNameError(names, "archive %s has no backup named %s", a.info.ID, name)
 }
 
-// notAmongError returns the [*NamedError] for a name that is missing. Its remedy lists the names that exist.
-func notAmongError(names []string, format string, args ...any) error {
+// newUnknownNameError returns the [*NamedError] for a name that is missing. Its remedy lists the names that exist.
+func newUnknownNameError(names []string, format string, args ...any) error {
 	remedy := "it has: " + humanize.Some(names, 10)
 	if len(names) == 0 {
 		remedy = "it has no named backups; the name may have expired, or be in another archive"
@@ -184,12 +186,13 @@ func notAmongError(names []string, format string, args ...any) error {
 	}}
 }
 
-// asNamedError turns a [*Problem] into a [*NamedError].
+// asNamedError turns the [*Problem] of a missing or damaged object into a [*NamedError], which tells the user what to
+// do. It returns any other error unchanged.
 func asNamedError(err error) error {
-	if p, ok := errors.AsType[*Problem](err); ok {
+	if problem, ok := errors.AsType[*Problem](err); ok {
 		return &NamedError{backup.Obstacle{
 			Reason:  backup.ObstacleFile,
-			Message: p.Error(),
+			Message: problem.Error(),
 			Remedy:  "put it back from a version or a copy of the bucket",
 		}}
 	}
@@ -199,12 +202,12 @@ func asNamedError(err error) error {
 
 // Named reads a named backup. If that is missing or damaged, the error is a [*NamedError].
 func (a *Archive) Named(ctx context.Context, name string) (Named, error) {
-	n, err := a.readNamed(ctx, name)
+	named, err := a.readNamed(ctx, name)
 	if errors.Is(err, store.ErrNotFound) {
-		return n, a.noSuchNameError(ctx, name)
+		return named, a.noSuchNameError(ctx, name)
 	}
 
-	return n, asNamedError(err)
+	return named, asNamedError(err)
 }
 
 // PlanNamed returns the one step that restores a database of a named backup. No other set can take its place. If that
@@ -212,7 +215,7 @@ func (a *Archive) Named(ctx context.Context, name string) (Named, error) {
 func (a *Archive) PlanNamed(ctx context.Context, named Named, database string) (Plan, error) {
 	i := slices.IndexFunc(named.Sets, func(set NamedSet) bool { return set.Name == database })
 	if i < 0 {
-		return Plan{}, notAmongError(named.databaseNames(), "backup %s has no database %s", named.Name, database)
+		return Plan{}, newUnknownNameError(named.databaseNames(), "backup %s has no database %s", named.Name, database)
 	}
 
 	full, err := a.readSet(ctx, &named.Sets[i].entry)
@@ -228,18 +231,22 @@ func (a *Archive) PlanNamed(ctx context.Context, named Named, database string) (
 }
 
 // verifyNamed checks that the store has the manifest and the files of each database of a named backup.
-func (a *Archive) verifyNamed(ctx context.Context, n Named) error {
-	return forEachInParallel(ctx, n.Sets, func(ctx context.Context, _ int, s NamedSet) error {
-		_, err := a.PlanNamed(ctx, n, s.Name)
+func (a *Archive) verifyNamed(ctx context.Context, named Named) error {
+	return forEachInParallel(ctx, named.Sets, func(ctx context.Context, _ int, set NamedSet) error {
+		_, err := a.PlanNamed(ctx, named, set.Name)
 		return err
 	})
 }
 
-// Listing is [Archive.Timeline] with the named backups, the oldest first. It checks each of their sets,
-// with two requests.
-// With the name of a database, the timeline has only that database, and all of its history. The caller passes in
-// dropped the thumbprints of the certificates that the server is known to lack.
-func (a *Archive) Listing(ctx context.Context, database string, dropped ...string) (backup.Listing, []*Problem, error) {
+// Listing returns the times to which each database can be restored, and the named backups, the oldest first. With the
+// name of a database, the timeline has only that database, but all of its history. Times whose backups need a lost
+// certificate are left out. For that, the caller passes the thumbprints of the certificates that the server is known to
+// lack.
+func (a *Archive) Listing(
+	ctx context.Context,
+	database string,
+	droppedCertificates ...string,
+) (backup.Listing, []*Problem, error) {
 	var listing backup.Listing
 
 	names, err := a.Names(ctx)
@@ -252,7 +259,7 @@ func (a *Archive) Listing(ctx context.Context, database string, dropped ...strin
 		return listing, nil, err
 	}
 
-	certificates := obtainableCertificates{saved: saved, dropped: dropped}
+	certificates := obtainableCertificates{saved: saved, droppedByServer: droppedCertificates}
 	for _, name := range names {
 		described, err := a.describeNamed(ctx, name, certificates)
 		if err != nil {
@@ -270,7 +277,7 @@ func (a *Archive) Listing(ctx context.Context, database string, dropped ...strin
 	listing.Timeline = timeline
 
 	// An archive without a trace of a certificate is spared a request for each full backup.
-	mayNeedCertificates := saved.Any() || r.metCertificate || len(dropped) > 0
+	mayNeedCertificates := saved.Any() || r.sawCertificate || len(droppedCertificates) > 0
 	if err != nil || !mayNeedCertificates {
 		return listing, problems, err
 	}
@@ -280,7 +287,8 @@ func (a *Archive) Listing(ctx context.Context, database string, dropped ...strin
 	return listing, append(problems, lost...), err
 }
 
-// describeNamed reads and checks a named backup. What prevents its restore is no error, but the Problem of the result.
+// describeNamed reads a named backup, and checks that it can be restored. If it cannot, the reason is in the field
+// Problem of the result, and the error is nil.
 func (a *Archive) describeNamed(
 	ctx context.Context,
 	name string,

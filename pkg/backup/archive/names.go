@@ -27,8 +27,8 @@ const (
 const timeLayout = "20060102T150405.000Z"
 
 var (
-	archiveID = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,62}$`)
-	setID     = regexp.MustCompile(`^[a-z0-9]{1,32}$`)
+	archiveIDPattern = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,62}$`)
+	setIDPattern     = regexp.MustCompile(`^[a-z0-9]{1,32}$`)
 )
 
 func randomText(n int) string { return strings.ToLower(rand.Text()[:n]) }
@@ -43,7 +43,7 @@ func NewSetID() string { return randomText(8) }
 
 // CheckID returns an error if a text does not have the form of an archive's ID.
 func CheckID(id string) error {
-	if !archiveID.MatchString(id) {
+	if !archiveIDPattern.MatchString(id) {
 		return fmt.Errorf("expected the name of an archive, such as demo-k3v9x2, got %q", id)
 	}
 
@@ -80,15 +80,15 @@ func namePrefix(name string) string {
 	const maxSlugLength = 16
 
 	var slug []byte
-	for _, c := range []byte(name) {
-		if 'A' <= c && c <= 'Z' {
-			c += 'a' - 'A'
+	for _, char := range []byte(name) {
+		if 'A' <= char && char <= 'Z' {
+			char += 'a' - 'A'
 		}
 
-		isLetter := 'a' <= c && c <= 'z'
-		isDigit := '0' <= c && c <= '9'
+		isLetter := 'a' <= char && char <= 'z'
+		isDigit := '0' <= char && char <= '9'
 		if len(slug) < maxSlugLength && (isLetter || isDigit) {
-			slug = append(slug, c)
+			slug = append(slug, char)
 		}
 	}
 
@@ -99,7 +99,8 @@ func namePrefix(name string) string {
 	return string(slug) + "-" + shortHash(name, 8) + "-"
 }
 
-// familyOf returns the last part of a folder's name, which stays the same when the database is renamed.
+// familyOf returns the last part of a folder's name, which is a hash of the database's family and server. It stays the
+// same when the database is renamed.
 func familyOf(folder string) string { return folder[strings.LastIndexByte(folder, '-')+1:] }
 
 func shortHash(text string, digits int) string {
@@ -107,8 +108,9 @@ func shortHash(text string, digits int) string {
 	return hex.EncodeToString(sum[:])[:digits]
 }
 
-// tagOf returns the short hash that stands for a GUID or a run in the names of objects. An empty text has an empty tag.
-func tagOf(text string) string {
+// hashTagOf returns the short hash that stands for a GUID or a run in the names of objects. An empty text
+// has an empty tag.
+func hashTagOf(text string) string {
 	if text == "" {
 		return ""
 	}
@@ -118,12 +120,15 @@ func tagOf(text string) string {
 
 func formatTime(t time.Time) string { return t.UTC().Format(timeLayout) }
 
-// stemOf returns the start of the names of a set's manifest and files. It includes the epoch, because the header of a
-// backup file does not, and a file that gets its manifest later must stay in the term that wrote it.
-func stemOf(s *chain.Set) string { return fmt.Sprintf("%s_%s_%d", formatTime(s.End), s.ID, s.Epoch) }
+// stemOf returns END_ID_EPOCH, with which the names of a set's manifest and files begin. The epoch is part of it
+// because the header of a backup file lacks it. A file that gets its manifest later must stay in the term that wrote
+// it.
+func stemOf(set *chain.Set) string {
+	return fmt.Sprintf("%s_%s_%d", formatTime(set.End), set.ID, set.Epoch)
+}
 
-// dataPrefix returns the key of a set's files without the extension. The files of each month share a subfolder. For
-// only the start of a stem, the result is a key from which to list.
+// dataPrefix returns the key of a set's files without the extension: data/FOLDER/MONTH/STEM. The stem is the start of
+// the file's name, and begins with a time. A caller can pass only that time, to get a key from which to list.
 func dataPrefix(folder, stem string) string {
 	month := stem[:min(len(stem), len("200601"))]
 	return dataFolder + folder + "/" + month + "/" + stem
@@ -139,31 +144,31 @@ func fileExtension(kind chain.Kind) string {
 
 // DataKey returns the key for the file of a set, relative to the archive. It depends on the set's
 // database, kind, end, ID and epoch.
-func DataKey(s chain.Set) string {
-	s = normalizeSet(s)
-	return dataPrefix(DatabaseOf(s).Folder(), stemOf(&s)) + fileExtension(s.Kind)
+func DataKey(set chain.Set) string {
+	set = normalizeSet(set)
+	return dataPrefix(DatabaseOf(set).Folder(), stemOf(&set)) + fileExtension(set.Kind)
 }
 
 // normalizeSet returns a set as it is stored: with times in UTC and whole milliseconds, and without a term if the
 // database is outside the group.
-func normalizeSet(s chain.Set) chain.Set {
-	s.FormatVersion = FormatVersion
-	for _, t := range []*time.Time{&s.Start, &s.End, &s.Finish, &s.TermSince} {
-		*t = t.UTC().Truncate(time.Millisecond)
+func normalizeSet(set chain.Set) chain.Set {
+	set.FormatVersion = FormatVersion
+	for _, timestamp := range []*time.Time{&set.Start, &set.End, &set.Finish, &set.TermSince} {
+		*timestamp = timestamp.UTC().Truncate(time.Millisecond)
 	}
 
-	if s.Finish.Before(s.End) {
-		s.Finish = s.End
+	if set.Finish.Before(set.End) {
+		set.Finish = set.End
 	}
 
-	if s.Server != "" {
-		s.Epoch = 0
-		s.PreviousEpoch = 0
-		s.TermSince = time.Time{}
-		s.TermStartLSN = chain.LSN{}
-		s.TermForced = false
-		s.TermFork = ""
+	if set.Server != "" {
+		set.Epoch = 0
+		set.PreviousEpoch = 0
+		set.TermSince = time.Time{}
+		set.TermStartLSN = chain.LSN{}
+		set.TermForced = false
+		set.TermFork = ""
 	}
 
-	return s
+	return set
 }

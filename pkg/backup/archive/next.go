@@ -11,54 +11,62 @@ import (
 // maxClockSkew is how far before a position sets are listed, because the next primary's clock can be behind.
 const maxClockSkew = 10 * time.Minute
 
-// Next returns the steps that bring a partly restored database up to date. Their manifests were read, and their files
-// found with the right sizes. It sends two requests if the archive has nothing new, however long the history is.
-func (a *Archive) Next(ctx context.Context, from chain.Position, refused []string) (chain.Continuation, error) {
-	r := a.newReader()
-	folder := DatabaseOf(from.Last).Folder()
-	since := from.Last.End.Add(-maxClockSkew)
+// Next returns the steps that bring a partly restored database, as on a standby, up to date. It checks the manifest and
+// the files of each step. If the archive has nothing new, the call takes only two requests, however long the history
+// is.
+func (a *Archive) Next(ctx context.Context, position chain.Position, refusedIDs []string) (chain.Continuation, error) {
+	reader := a.newReader()
+	folder := DatabaseOf(position.Last).Folder()
+	since := position.Last.End.Add(-maxClockSkew)
 
-	own, err := r.listDataBackupsOf(ctx, folder)
+	ownFolder, err := reader.listDataBackupsByFolder(ctx, folder)
 	if err != nil {
 		return chain.Continuation{}, err
 	}
 
-	if found, err := r.hasSetAfter(ctx, own[0], since, &from.Last); err != nil || !found {
-		return chain.Continuation{Head: from.Last}, err
+	if found, err := reader.hasSetAfter(ctx, ownFolder[0], since, &position.Last); err != nil || !found {
+		return chain.Continuation{Head: position.Last}, err
 	}
 
-	history, err := r.readOutline(ctx, own, scope{since: since})
+	history, err := reader.readOutline(ctx, ownFolder, scope{since: since})
 	if err != nil {
 		return chain.Continuation{}, err
 	}
 
-	// The outline has the terms from its oldest set on. Retention can have deleted the position's own set, so read the
-	// terms from the position on.
-	if len(history.pieces) > 0 && from.Last.Epoch > 0 {
+	// The history has only the terms since its oldest set, and retention can have deleted the set at the position. So
+	// read all terms since the position.
+	if len(history.pieces) > 0 && position.Last.Epoch > 0 {
 		newest := slices.MaxFunc(history.pieces, func(x, y piece) int { return int(x.set.Epoch - y.set.Epoch) })
 
-		history.terms, err = r.readTermsOfFamily(ctx, from.Last.Family, from.Last.Epoch, newest.set.Epoch)
+		history.terms, err = reader.readTermsOfFamily(ctx, position.Last.Family, position.Last.Epoch, newest.set.Epoch)
 		if err != nil {
 			return chain.Continuation{}, err
 		}
 	}
 
-	return r.planContinuation(ctx, history, from, refused)
+	return reader.planContinuation(ctx, history, position, refusedIDs)
 }
 
-// hasSetAfter reports whether the names in a folder show a set that can bring a database further than last does. It
-// looks only at the sets that ended since a time.
-func (r *reader) hasSetAfter(ctx context.Context, folder folderData, since time.Time, last *chain.Set) (bool, error) {
-	for e, err := range r.mergeWithLogs(ctx, folder.name, folder.dataBackups, stemAt(since)) {
+// hasSetAfter reports whether a folder has a set that can bring a database further than lastRestored. It is a cheap
+// check that reads no manifest, and looks only at the sets that ended since the given time.
+func (r *reader) hasSetAfter(
+	ctx context.Context,
+	folder listedFolder,
+	since time.Time,
+	lastRestored *chain.Set,
+) (bool, error) {
+	for set, err := range r.listLogsMergedWith(ctx, folder.name, folder.dataBackups, listingStartAt(since)) {
 		if err != nil {
 			return false, err
 		}
 
-		if e.id == last.ID || e.epoch < last.Epoch || e.endTime().Before(since) {
+		if set.id == lastRestored.ID || set.epoch < lastRestored.Epoch || set.endTime().Before(since) {
 			continue
 		}
 
-		if e.epoch > last.Epoch || last.LastLSN.Less(e.lastLSN) || e.endTime().After(last.End) {
+		if set.epoch > lastRestored.Epoch ||
+			lastRestored.LastLSN.Less(set.lastLSN) ||
+			set.endTime().After(lastRestored.End) {
 			return true, nil
 		}
 	}
@@ -66,32 +74,34 @@ func (r *reader) hasSetAfter(ctx context.Context, folder folderData, since time.
 	return false, nil
 }
 
-// planContinuation plans the steps from a position on. It reads the manifests of the steps and of the head, verifies
-// their files, and plans again with what it has learned, until all are verified.
+// planContinuation plans the steps that bring a partly restored database up to date. The first plan rests only on the
+// names in a listing. So it verifies the manifest and the files of each set that the plan uses, and plans again, until
+// a plan uses only verified sets.
 func (r *reader) planContinuation(
 	ctx context.Context,
 	history *outline,
-	from chain.Position,
-	refused []string,
+	position chain.Position,
+	refusedIDs []string,
 ) (chain.Continuation, error) {
-	taggedFrom := chain.Position{Last: withTags(from.Last), Base: tagOf(from.Base)}
-	verified := map[string]*chain.Set{from.Last.ID: &from.Last}
+	hashedPosition := chain.Position{Last: withHashedGUIDs(position.Last), Base: hashTagOf(position.Base)}
+	verified := map[string]*chain.Set{position.Last.ID: &position.Last}
 
 	for {
-		next := chain.Next(history.chainArchive(), taggedFrom, refused)
+		next := chain.Next(history.chainArchive(), hashedPosition, refusedIDs)
 
 		usedSets := []*chain.Set{&next.Head}
 		for i := range next.Steps {
 			usedSets = append(usedSets, &next.Steps[i].Set)
 		}
 
+		// Put the real manifests into the plan, and collect the sets that have not been verified yet.
 		var unread []*piece
 		pieces := history.piecesByID()
 		for _, set := range usedSets {
 			if manifest := verified[set.ID]; manifest != nil {
 				*set = *manifest
-			} else if p := pieces[set.ID]; !slices.Contains(unread, p) {
-				unread = append(unread, p)
+			} else if listed := pieces[set.ID]; !slices.Contains(unread, listed) {
+				unread = append(unread, listed)
 			}
 		}
 
@@ -105,9 +115,9 @@ func (r *reader) planContinuation(
 			return chain.Continuation{}, err
 		}
 
-		for _, p := range unread {
-			if verified[p.set.ID] == nil {
-				refused = append(slices.Clip(refused), p.set.ID)
+		for _, listed := range unread {
+			if verified[listed.set.ID] == nil {
+				refusedIDs = append(slices.Clip(refusedIDs), listed.set.ID)
 			}
 		}
 	}

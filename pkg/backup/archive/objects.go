@@ -83,29 +83,31 @@ func (a *Archive) putOnce(ctx context.Context, key string, data []byte) error {
 	return putErr
 }
 
-func putJSON[T any](ctx context.Context, a *Archive, key string, limit int, document T) error {
+// putJSON writes a document of at most maxBytes as JSON. It never overwrites an object: if one exists with other
+// content, the error is [ErrExists].
+func putJSON[T any](ctx context.Context, archive *Archive, key string, maxBytes int, document T) error {
 	data, err := json.Marshal(document)
-	if err == nil && len(data) >= limit {
-		err = fmt.Errorf("it has more than %d bytes", limit)
+	if err == nil && len(data) >= maxBytes {
+		err = fmt.Errorf("it has more than %d bytes", maxBytes)
 	}
 
 	if err != nil {
-		return fmt.Errorf("cannot write %s: %w", a.Key(key), err)
+		return fmt.Errorf("cannot write %s: %w", archive.Key(key), err)
 	}
 
-	return a.putOnce(ctx, key, append(data, '\n'))
+	return archive.putOnce(ctx, key, append(data, '\n'))
 }
 
 // getJSON reads a document of at most limit bytes. If the object is missing, damaged or of a newer
 // format, the error is a [*Problem].
-func getJSON[T any](ctx context.Context, a *Archive, key string, limit int64) (document T, err error) {
-	data, err := a.store.Get(ctx, a.Key(key), limit)
+func getJSON[T any](ctx context.Context, archive *Archive, key string, limit int64) (document T, err error) {
+	data, err := archive.store.Get(ctx, archive.Key(key), limit)
 	if err != nil {
-		return document, a.asProblemOfObject(key, err)
+		return document, archive.asProblemOfObject(key, err)
 	}
 
 	damaged := func(cause error) error {
-		return a.newProblem(key, fmt.Errorf("it is damaged: %.200s", cause.Error()))
+		return archive.newProblem(key, fmt.Errorf("it is damaged: %.200s", cause.Error()))
 	}
 
 	// The version is read first, because a newer format need not fit T.
@@ -117,7 +119,7 @@ func getJSON[T any](ctx context.Context, a *Archive, key string, limit int64) (d
 	}
 
 	if header.FormatVersion > FormatVersion {
-		return document, a.newProblem(key, &NewerFormat{Version: header.FormatVersion})
+		return document, archive.newProblem(key, &NewerFormat{Version: header.FormatVersion})
 	}
 
 	if header.FormatVersion < 1 {
@@ -131,7 +133,8 @@ func getJSON[T any](ctx context.Context, a *Archive, key string, limit int64) (d
 	return document, nil
 }
 
-// CheckRights is [store.Check] for one caller, in a folder that is deleted with the archive.
-func CheckRights(ctx context.Context, s store.Store, id, caller string) (versioned bool, err error) {
-	return store.Check(ctx, s, id+"/"+dataFolder+"check-"+tagOf(caller)+".txt")
+// CheckRights tests whether the credentials may list, write, read and delete, and reports whether the store keeps
+// deleted objects. Each caller has a test object of its own, in a folder that is deleted with the archive.
+func CheckRights(ctx context.Context, objectStore store.Store, archiveID, caller string) (versioned bool, err error) {
+	return store.Check(ctx, objectStore, archiveID+"/"+dataFolder+"check-"+hashTagOf(caller)+".txt")
 }

@@ -20,8 +20,8 @@ type outline struct {
 // into one set.
 type piece struct {
 	set chain.Set
-	// first and last are the entries of the first and the last backup. They are the same for a single set.
-	first, last entry
+	// first and last are the first and the last backup, as listed. They are the same for a single set.
+	first, last listedSet
 	bytes       int64
 	// mergeable is true for log backups that can be merged with their neighbors.
 	mergeable bool
@@ -39,17 +39,18 @@ type scope struct {
 	checkFiles bool
 }
 
-// lookAhead is how many more sets are examined where one would normally be enough, such as after the moment of a
-// restore, because two primaries can have written at once.
-const lookAhead = 16
+// extraSetsToExamine is how many more sets are examined where one would normally be enough, such as after the moment of
+// a restore, because two primaries can have written at once.
+const extraSetsToExamine = 16
 
+// chainArchive returns the listed sets and terms in the form on which package chain plans.
 func (o *outline) chainArchive() chain.Archive {
-	a := chain.Archive{Sets: make([]chain.Set, len(o.pieces)), Terms: o.terms}
+	archive := chain.Archive{Sets: make([]chain.Set, len(o.pieces)), Terms: o.terms}
 	for i := range o.pieces {
-		a.Sets[i] = o.pieces[i].set
+		archive.Sets[i] = o.pieces[i].set
 	}
 
-	return a
+	return archive
 }
 
 // piecesByID indexes the pieces by the IDs of their sets.
@@ -62,27 +63,32 @@ func (o *outline) piecesByID() map[string]*piece {
 	return all
 }
 
-// folderData is a folder with its full and differential sets.
-type folderData struct {
+// listedFolder is a folder with its full and differential sets.
+type listedFolder struct {
 	name        string
-	dataBackups []entry
+	dataBackups []listedSet
 }
 
-func (r *reader) listDataBackupsOf(ctx context.Context, folders ...string) (all []folderData, err error) {
+// listDataBackupsByFolder lists the full and differential backups of each folder. The results are in the order of the
+// folders.
+func (r *reader) listDataBackupsByFolder(ctx context.Context, folders ...string) (all []listedFolder, err error) {
 	for _, name := range folders {
-		data, err := r.listDataBackups(ctx, name)
+		dataBackups, err := r.listDataBackups(ctx, name)
 		if err != nil {
 			return nil, err
 		}
 
-		all = append(all, folderData{name: name, dataBackups: data})
+		all = append(all, listedFolder{name: name, dataBackups: dataBackups})
 	}
 
 	return all, nil
 }
 
-// readOutline lists the folders of one family, and returns the sets within a scope and their terms.
-func (r *reader) readOutline(ctx context.Context, family []folderData, within scope) (*outline, error) {
+// readOutline builds the backup history of one database from listings of the store, and reads as few manifests as it
+// can. The family has one folder for each name that the database has had. The result has the sets within the scope, and
+// their terms.
+func (r *reader) readOutline(ctx context.Context, family []listedFolder, within scope) (*outline, error) {
+	// A full backup from before the scope is still needed if a differential within the scope is based on it.
 	neededBases := map[string]bool{}
 	for _, folder := range family {
 		for _, dataBackup := range folder.dataBackups {
@@ -92,14 +98,14 @@ func (r *reader) readOutline(ctx context.Context, family []folderData, within sc
 		}
 	}
 
-	isOutOfScope := func(e entry) bool { return e.endTime().Before(within.since) && !neededBases[e.guid] }
+	isOutOfScope := func(set listedSet) bool { return set.endTime().Before(within.since) && !neededBases[set.guid] }
 
 	history := &outline{}
 	for _, folder := range family {
 		folder.dataBackups = slices.DeleteFunc(slices.Clone(folder.dataBackups), isOutOfScope)
 
 		builder := &outlineBuilder{reader: r, scope: within}
-		if err := builder.scanFolder(ctx, folder, stemAt(within.since), stemAfterAll); err != nil {
+		if err := builder.scanFolder(ctx, folder, listingStartAt(within.since), stemAfterAll); err != nil {
 			return nil, err
 		}
 
@@ -113,8 +119,9 @@ func (r *reader) readOutline(ctx context.Context, family []folderData, within sc
 	return history, r.splitMergedLogs(ctx, history, within)
 }
 
-// stemAt returns the text from which to list the sets that ended at or after a time. It is "" for the zero time.
-func stemAt(t time.Time) string {
+// listingStartAt returns the start of an object's name from which to list the sets that ended at or after a time. For
+// the zero time it returns "", which lists all sets.
+func listingStartAt(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
@@ -122,7 +129,8 @@ func stemAt(t time.Time) string {
 	return formatTime(t)
 }
 
-// addTerms adds the terms that connect those sets of an outline that ended since a time.
+// addTerms reads the terms in which the sets of a history were taken, and stores them in the history. A plan needs them
+// to connect backups across failovers. Sets that ended before the given time are ignored.
 func (r *reader) addTerms(ctx context.Context, history *outline, since time.Time) error {
 	var epochs []int64
 	for i := range history.pieces {
@@ -153,20 +161,20 @@ func (r *reader) addTerms(ctx context.Context, history *outline, since time.Time
 // does not list it. Release 0.3.0 left out a database that had not come online within this time.
 const absentAtTermStart = 30 * time.Second
 
-// postponeTermStart moves the start of a term to a later time if the term began without the outline's database, such as
-// one that was dropped or replaced just before. A primary backdates the start of its term, so the last backups of the
-// previous primary can seem to be from a deposed one. Normally the first backup of the new primary confirms them, but
-// this database never gets one.
+// postponeTermStart moves term.Since a little later if the term began without this history's database, which was
+// perhaps dropped just before. A new primary backdates the start of its term. So the last backups of the previous
+// primary can look as if they were taken after it was deposed. Normally the new primary's first backup confirms them,
+// but an absent database never gets one.
 func (r *reader) postponeTermStart(ctx context.Context, history *outline, term *chain.Term) error {
 	// These databases have a backup of an earlier primary that finished after the term's start.
-	var overlapping []string
+	var overlappingDatabases []string
 	for i := range history.pieces {
 		if set := &history.pieces[i].set; set.Epoch < term.Epoch && !set.Finish.Before(term.Since) {
-			overlapping = append(overlapping, set.Database)
+			overlappingDatabases = append(overlappingDatabases, set.Database)
 		}
 	}
 
-	if len(overlapping) == 0 || len(term.Databases) > 0 {
+	if len(overlappingDatabases) == 0 || len(term.Databases) > 0 {
 		return nil
 	}
 
@@ -176,7 +184,8 @@ func (r *reader) postponeTermStart(ctx context.Context, history *outline, term *
 	}
 
 	isThisDatabase := func(d chain.TermDatabase) bool {
-		return slices.Contains(overlapping, d.Database) || strings.EqualFold(d.Family, history.pieces[0].set.Family)
+		return slices.Contains(overlappingDatabases, d.Database) ||
+			strings.EqualFold(d.Family, history.pieces[0].set.Family)
 	}
 
 	// Every document of the term must prove that the database was absent.
@@ -201,8 +210,9 @@ func (r *reader) postponeTermStart(ctx context.Context, history *outline, term *
 	return nil
 }
 
-// splitMergedLogs splits each piece of merged log backups of which only a part belongs to a line, such as the last
-// backups of a dying primary. It lists the backups of such a piece again.
+// splitMergedLogs splits merged log backups again where a failover has divided the history. To save memory, consecutive
+// log backups were merged into one piece. A restore may be able to use only a part of such a piece, as with the last
+// backups of a dying primary. Each affected piece is listed again, and replaced by its parts.
 func (r *reader) splitMergedLogs(ctx context.Context, history *outline, within scope) error {
 	cuts := chain.BranchPoints(history.chainArchive())
 
@@ -222,7 +232,7 @@ func (r *reader) splitMergedLogs(ctx context.Context, history *outline, within s
 		}
 
 		builder := &outlineBuilder{reader: r, scope: scope{mergeLogs: true, checkFiles: within.checkFiles}, cuts: cuts}
-		folder := folderData{name: merged.first.folder}
+		folder := listedFolder{name: merged.first.folder}
 		if err := builder.scanFolder(ctx, folder, merged.first.stem, merged.last.stem); err != nil {
 			return err
 		}
@@ -251,7 +261,7 @@ type outlineBuilder struct {
 	// and its term, and so need not be read.
 	sampleManifests map[writerKey]*chain.Set
 	// previous is the last set that was added.
-	previous entry
+	previous listedSet
 	// lastLogPiece is the index of the piece that has the last log backup, or -1.
 	lastLogPiece int
 	// rechecks counts the files that the listing lacked, and that were asked for by name.
@@ -264,8 +274,10 @@ type writerKey struct {
 	fork, run string
 }
 
-// scanFolder adds the sets of a folder: its given data backups, and its log backups between two stems.
-func (b *outlineBuilder) scanFolder(ctx context.Context, folder folderData, fromStem, toStem string) error {
+// scanFolder lists the log backups of a folder, and adds them to the builder with the folder's full and differential
+// backups. The listing runs from fromStem to toStem, which are starts of object names and sort by time. A set that
+// cannot be used is reported as a problem and left out.
+func (b *outlineBuilder) scanFolder(ctx context.Context, folder listedFolder, fromStem, toStem string) error {
 	b.sampleManifests = map[writerKey]*chain.Set{}
 	b.lastLogPiece = -1
 
@@ -273,33 +285,34 @@ func (b *outlineBuilder) scanFolder(ctx context.Context, folder folderData, from
 	defer files.stop()
 
 	setsAfterScope := 0
-	for e, err := range b.mergeWithLogs(ctx, folder.name, folder.dataBackups, fromStem) {
+	for set, err := range b.listLogsMergedWith(ctx, folder.name, folder.dataBackups, fromStem) {
 		if err != nil {
 			return err
 		}
 
-		if !b.until.IsZero() && e.endTime().After(b.until) {
+		// A few sets after the scope are added too, because two primaries can have written at once.
+		if !b.until.IsZero() && set.endTime().After(b.until) {
 			setsAfterScope++
 		}
 
-		if e.stem > toStem || setsAfterScope > lookAhead {
+		if set.stem > toStem || setsAfterScope > extraSetsToExamine {
 			break
 		}
 
 		// A set has two manifests if one instance manager adopted its file while another one recorded it.
-		if e.stem == b.previous.stem || slices.Contains(b.refused, e.id) {
+		if set.stem == b.previous.stem || slices.Contains(b.refusedIDs, set.id) {
 			continue
 		}
 
-		if b.checkFiles && e.stem < fromStem {
+		if b.checkFiles && set.stem < fromStem {
 			// This is the base of a differential, which the listing of the files does not reach.
-			_, err = b.readVerifiedManifest(ctx, &e)
+			_, err = b.readVerifiedManifest(ctx, &set)
 		} else if b.checkFiles {
-			err = b.checkListedFiles(ctx, &e, files)
+			err = b.checkListedFiles(ctx, &set, files)
 		}
 
 		if err == nil {
-			err = b.addEntry(ctx, e)
+			err = b.addListedSet(ctx, set)
 		}
 
 		if err := b.reportIfProblem(err); err != nil {
@@ -310,9 +323,10 @@ func (b *outlineBuilder) scanFolder(ctx context.Context, folder folderData, from
 	return nil
 }
 
-// checkListedFiles returns a [*Problem] if the listing does not show the files of a set with the size in its name.
-func (b *outlineBuilder) checkListedFiles(ctx context.Context, e *entry, cursor *fileCursor) error {
-	files, err := cursor.readableFilesOf(e.stem)
+// checkListedFiles checks a set's files against a listing of the store, which saves a request for each set. It returns
+// a [*Problem] if they are missing, or if their size is not the one in the name of the set's manifest.
+func (b *outlineBuilder) checkListedFiles(ctx context.Context, set *listedSet, cursor *fileCursor) error {
+	files, err := cursor.readableFilesOf(set.stem)
 	if err != nil {
 		return err
 	}
@@ -322,39 +336,41 @@ func (b *outlineBuilder) checkListedFiles(ctx context.Context, e *entry, cursor 
 		size += file.Size
 	}
 
-	if size == e.bytes {
+	if size == set.bytes {
 		return nil
 	}
 
-	key := dataPrefix(e.folder, e.stem) + fileExtension(e.kind())
+	key := dataPrefix(set.folder, set.stem) + fileExtension(set.kind())
 	switch {
 	case len(files) > 0:
-		return b.newProblem(key, wrongSize(size, e.bytes))
-	case cursor.ended && b.rechecks < lookAhead: // The set can be newer than the listing of the files.
+		return b.newProblem(key, newWrongSizeError(size, set.bytes))
+	case cursor.ended && b.rechecks < extraSetsToExamine: // The set can be newer than the listing of the files.
 		b.rechecks++
-		return b.verifyFile(ctx, chain.File{Key: key, Bytes: e.bytes})
+		return b.verifyFile(ctx, chain.File{Key: key, Bytes: set.bytes})
 	}
 
 	return b.newProblem(key, store.ErrNotFound)
 }
 
-// addEntry adds a set as a new piece, or merges it into the last one. It reads the manifest only if the name is not
-// enough: for an unusual set, and for the first set of each writer. It skips a set that is known to be unusable.
-func (b *outlineBuilder) addEntry(ctx context.Context, e entry) error {
-	writer := writerKey{epoch: e.epoch, fork: e.fork, run: e.run}
-	unusual := e.hasFlag(flagUnusual)
+// addListedSet adds a set to the history that is being built. A log backup that continues the last one can be merged
+// into it, to save memory. A set that is known to be unusable is skipped.
+func (b *outlineBuilder) addListedSet(ctx context.Context, set listedSet) error {
+	writer := writerKey{epoch: set.epoch, fork: set.fork, run: set.run}
+	unusual := set.hasFlag(flagUnusual)
 
-	manifest, wasRead := b.cachedManifest(e.key)
+	// The name of a manifest is usually enough. Read it only for an unusual set, and once for each writer, as a sample
+	// of what the names lack.
+	manifest, wasRead := b.cachedManifest(set.key)
 	if !wasRead && (unusual || b.sampleManifests[writer] == nil) {
 		var err error
-		if manifest, err = b.readManifest(ctx, &e); err != nil {
+		if manifest, err = b.readManifest(ctx, &set); err != nil {
 			return err
 		}
 
 		wasRead = true
 	}
 
-	if wasRead && manifest == nil {
+	if wasRead && manifest == nil { // The set is unusable.
 		return nil
 	}
 
@@ -362,23 +378,23 @@ func (b *outlineBuilder) addEntry(ctx context.Context, e entry) error {
 		b.sampleManifests[writer] = manifest
 	}
 
-	isOrdinaryLog := e.kind() == chain.Log && !unusual && !e.hasFlag(flagDamaged)
-	added := piece{first: e, last: e, bytes: e.bytes, mergeable: isOrdinaryLog && b.continuesLastLog(&e)}
-	b.previous = e
+	isOrdinaryLog := set.kind() == chain.Log && !unusual && !set.hasFlag(flagDamaged)
+	added := piece{first: set, last: set, bytes: set.bytes, mergeable: isOrdinaryLog && b.continuesLastLog(&set)}
+	b.previous = set
 
 	mayMerge := added.mergeable && b.mergeLogs
-	if mayMerge && b.mergeIntoLastLog(&e) {
+	if mayMerge && b.mergeIntoLastLog(&set) {
 		return nil
 	}
 
 	// A piece that later log backups can extend must not carry the details of one manifest.
 	if wasRead && !mayMerge {
-		added.set = withTags(*manifest)
+		added.set = withHashedGUIDs(*manifest)
 	} else {
-		added.set = e.outlineSet(b.sampleManifests[writer])
+		added.set = set.outlineSet(b.sampleManifests[writer])
 	}
 
-	if e.kind() == chain.Log {
+	if set.kind() == chain.Log {
 		b.lastLogPiece = len(b.pieces)
 	}
 
@@ -389,7 +405,7 @@ func (b *outlineBuilder) addEntry(ctx context.Context, e entry) error {
 
 // continuesLastLog reports whether a log backup begins where the last one ended, with the same writer and the same UTC
 // offset. Any other log backup stays a piece of its own, because the clock can have gone back within it.
-func (b *outlineBuilder) continuesLastLog(next *entry) bool {
+func (b *outlineBuilder) continuesLastLog(next *listedSet) bool {
 	if b.lastLogPiece < 0 {
 		return false
 	}
@@ -406,9 +422,10 @@ func (b *outlineBuilder) continuesLastLog(next *entry) bool {
 		zoneOffset(zone, last.finishTime()) == zoneOffset(zone, next.finishTime())
 }
 
-// mergeIntoLastLog extends the piece of the last log backup by the one that continues it, and reports whether it did.
-// It does not merge across the end of a day, or across an LSN at which a line can end.
-func (b *outlineBuilder) mergeIntoLastLog(next *entry) bool {
+// mergeIntoLastLog extends the last log backup of the history by the one that continues it, and reports whether it did.
+// Merging saves memory. It does not merge across the end of a day, or across an LSN at which a failover divided the
+// history.
+func (b *outlineBuilder) mergeIntoLastLog(next *listedSet) bool {
 	merged := &b.pieces[b.lastLogPiece]
 	if !merged.mergeable {
 		return false

@@ -61,12 +61,12 @@ func (e *PlanError) Unwrap() []error {
 	return all
 }
 
-// Plan finds the steps that restore a database. It sends two requests for each step, and a few more. It lists the
-// database's whole history only if the newest backups before the moment do not lead there, or if a forced failover
-// follows the moment or can have returned to an earlier history. If there is no plan, the error is a [*PlanError].
+// Plan finds the steps that restore a database to a moment, and checks that the store has their files. If there is no
+// plan, the error is a [*PlanError]. It usually takes two requests for each step, and a few more. It lists the whole
+// history only if the newest backups are not enough, or if a forced failover can affect the result.
 func (a *Archive) Plan(ctx context.Context, req Request) (Plan, error) {
 	r := a.newReader()
-	r.refused = req.Refused
+	r.refusedIDs = req.Refused
 	req.At = req.At.Truncate(time.Millisecond)
 
 	folders, err := a.listFolders(ctx, setsFolder)
@@ -121,8 +121,9 @@ type attempt struct {
 // hasPlan reports whether the attempt found a way to restore. The receiver can be nil.
 func (a *attempt) hasPlan() bool { return a != nil && a.failure == nil }
 
-// chooseAttempt returns the attempt of the database that can be restored to exactly the requested moment, or else that
-// of the last database that had the name by then. It fails if the name is ambiguous between two replicas.
+// chooseAttempt chooses among the databases that have had the requested name, each with its plan or its failure. It
+// prefers one that can be restored to exactly the requested moment, and otherwise the last one that had the name by
+// then. It fails if two replicas each had such a database outside the group.
 func chooseAttempt(attempts []attempt, req Request) (attempt, error) {
 	if len(attempts) == 0 {
 		return attempt{failure: &chain.Unreachable{Database: req.Database, At: req.At, Reason: chain.NoBackups}}, nil
@@ -155,17 +156,18 @@ func chooseAttempt(attempts []attempt, req Request) (attempt, error) {
 	return best, nil
 }
 
-// planInFolder plans the restore for the database of one folder: first with only the newest backups before the moment,
-// and with the whole history if those are not enough. It returns nil if the request does not mean that database.
+// planInFolder plans the restore for the database of one folder. To save requests, it first tries only the newest
+// backups before the moment, and lists the whole history only if it must. It returns nil if the request does not mean
+// this database.
 func (r *reader) planInFolder(ctx context.Context, folder string, allFolders []string, req Request) (*attempt, error) {
-	own, err := r.listDataBackupsOf(ctx, folder)
+	ownFolder, err := r.listDataBackupsByFolder(ctx, folder)
 	if err != nil {
 		return nil, err
 	}
 
-	newestBackups := scope{since: logsNeededFrom(own[0].dataBackups, req.At), until: req.At}
+	newestBackups := scope{since: logsNeededFrom(ownFolder[0].dataBackups, req.At), until: req.At}
 
-	result, err := r.planInScope(ctx, own, newestBackups, folder, req)
+	result, err := r.planInScope(ctx, ownFolder, newestBackups, folder, req)
 	if err != nil {
 		return nil, err
 	}
@@ -191,7 +193,8 @@ func (r *reader) planInFolder(ctx context.Context, folder string, allFolders []s
 	return result, nil
 }
 
-// allowsDatabase reports whether a database has the family and the server of the request, as far as that names them.
+// allowsDatabase reports whether a database has the family and the server that the request asks for. A request that
+// leaves one of them empty accepts any.
 func (req Request) allowsDatabase(database Database) bool {
 	familyFits := req.Family == "" || strings.EqualFold(req.Family, database.Family)
 	serverFits := req.Server == "" || req.Server == database.Server
@@ -199,14 +202,14 @@ func (req Request) allowsDatabase(database Database) bool {
 	return familyFits && serverFits
 }
 
-// mayFollowReturn reports whether a plan ends in a term whose forced failover can have returned to an earlier history,
-// which only older backups show.
+// mayFollowReturn reports whether a plan ends after a forced failover that may have gone back to an earlier history.
+// Only older backups can show whether it did, so the caller must then list them.
 func mayFollowReturn(restore chain.Restore) bool {
 	full := &restore.Steps[0].Set
 	last := &restore.Steps[len(restore.Steps)-1].Set
 
-	// A return usually names no previous term. But without a Lease, every term is forced and names a previous one, so
-	// the doubt also lasts until the term has a full backup of its own.
+	// Such a failover usually names no previous epoch. But without a Lease, every failover counts as forced and names
+	// one. So the doubt also lasts until the new primary has taken a full backup.
 	return last.TermForced && (last.PreviousEpoch == 0 || full.Epoch < last.Epoch)
 }
 
@@ -219,12 +222,13 @@ func endsInOneTerm(a, b chain.Restore) bool {
 // began before a full backup and finished after it.
 const logOverlap = time.Minute
 
-// logsNeededFrom returns the time from which a restore to a moment needs log backups, provided that the newest data
-// backup before that moment is usable. The zero time stands for the latest moment, and as a result for all log backups.
-func logsNeededFrom(data []entry, at time.Time) time.Time {
-	for _, e := range slices.Backward(data) {
-		if !e.hasFlag(flagDamaged) && (at.IsZero() || !e.finishTime().After(at)) {
-			return e.endTime().Add(-logOverlap)
+// logsNeededFrom returns the time from which a restore to a moment needs log backups: shortly before the end of the
+// last full or differential backup before that moment. A zero moment means the latest one. A zero result means that all
+// log backups are needed.
+func logsNeededFrom(dataBackups []listedSet, at time.Time) time.Time {
+	for _, set := range slices.Backward(dataBackups) {
+		if !set.hasFlag(flagDamaged) && (at.IsZero() || !set.finishTime().After(at)) {
+			return set.endTime().Add(-logOverlap)
 		}
 	}
 
@@ -235,33 +239,34 @@ func logsNeededFrom(data []entry, at time.Time) time.Time {
 	return at.Add(-logOverlap)
 }
 
-// planOnWholeHistory plans on an outline of the family's whole history, in which log backups are merged. It then plans
-// again on the single sets of the part that this rough plan uses, and verifies them.
+// planOnWholeHistory plans a restore with all backups of a database in view. To save memory, it first makes a rough
+// plan on a history in which consecutive log backups are merged. It then makes the exact plan on the single backups of
+// the time that the rough plan uses, and verifies them.
 func (r *reader) planOnWholeHistory(
 	ctx context.Context,
 	folder string,
 	allFolders []string,
 	req Request,
 ) (*attempt, error) {
-	family, err := r.listDataBackupsOf(ctx, foldersOfFamily(allFolders, folder)...)
+	family, err := r.listDataBackupsByFolder(ctx, foldersOfFamily(allFolders, folder)...)
 	if err != nil {
 		return nil, err
 	}
 
-	horizon, err := r.chooseHorizon(ctx, family, len(allFolders))
+	listingStart, err := r.chooseListingStart(ctx, family, len(allFolders))
 	if err != nil {
 		return nil, err
 	}
 
 	for {
-		history, err := r.readOutlineFrom(ctx, family, horizon)
+		history, err := r.readOutlineFrom(ctx, family, listingStart)
 		if err != nil {
 			return nil, err
 		}
 
-		rough := history.planAttempt(folder, req)
-		if !horizon.IsZero() && !rough.isTooLateWithin(horizon) {
-			horizon = time.Time{} // Backups before the horizon can change the result, so list those too.
+		rough := history.planFromListing(folder, req)
+		if !listingStart.IsZero() && !rough.isAfterLastLogSince(listingStart) {
+			listingStart = time.Time{} // Backups that were not listed can change the result, so list those too.
 			continue
 		}
 
@@ -280,9 +285,11 @@ func (r *reader) planOnWholeHistory(
 			continue // The rough plan counted on a set that cannot be used.
 		}
 
-		// The plan can need a log or a term from outside that part, such as the first log of a return.
+		// The plan can need a log or a term from outside that part, such as the first log after a forced failover.
 		if !exact.hasPlan() || !endsInOneTerm(exact.restore, rough.restore) {
-			return r.planInScope(ctx, family, scope{}, folder, req)
+			var allSets scope
+
+			return r.planInScope(ctx, family, allSets, folder, req)
 		}
 
 		// Only the whole history shows what lies around the plan.
@@ -297,18 +304,21 @@ func (r *reader) planOnWholeHistory(
 	}
 }
 
-// isTooLateWithin reports whether the attempt failed because its moment is after the last log backup, and that backup
-// is not before the horizon. This is usual for an idle database, and is the one result that no older backup can change.
-// The receiver can be nil.
-func (a *attempt) isTooLateWithin(horizon time.Time) bool {
+// isAfterLastLogSince reports whether a plan failed only because its moment is after the last log backup, which ended
+// at or after listingStart. That is usual for an idle database. It is the one result that older backups cannot change,
+// so they need not be listed. The receiver can be nil.
+func (a *attempt) isAfterLastLogSince(listingStart time.Time) bool {
 	if a == nil || a.failure == nil {
 		return false
 	}
 
-	return a.failure.Reason == chain.TooLate && !a.failure.Before.Before(horizon)
+	lastRestorable := a.failure.Before
+
+	return a.failure.Reason == chain.TooLate && !lastRestorable.Before(listingStart)
 }
 
-// scopeOfRestore returns the time from the last data backup of a restore to its end.
+// scopeOfRestore returns the span of time whose sets a restore uses: from shortly before the end of its last full or
+// differential backup, to its target moment.
 func scopeOfRestore(restore chain.Restore) scope {
 	for _, step := range slices.Backward(restore.Steps) {
 		if step.Set.Kind != chain.Log {
@@ -319,36 +329,37 @@ func scopeOfRestore(restore chain.Restore) scope {
 	return scope{}
 }
 
-// countUnusableSets counts the sets that were read and cannot be used.
-func (r *reader) countUnusableSets() (n int) {
+// countUnusableSets counts the sets that were read and cannot be used. The cache has a nil manifest for each of them.
+func (r *reader) countUnusableSets() (count int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	for _, s := range r.manifests {
-		if s == nil {
-			n++
+	for _, manifest := range r.manifests {
+		if manifest == nil {
+			count++
 		}
 	}
 
-	return n
+	return count
 }
 
-// planAttempt plans on the outline alone, without any request to the store. It returns nil if the folder has no set of
-// the requested database.
-func (o *outline) planAttempt(folder string, req Request) *attempt {
+// planFromListing plans a restore on the listed history alone, without any request to the store. It returns nil if the
+// folder has no set of the requested database.
+func (o *outline) planFromListing(folder string, req Request) *attempt {
+	// Find the database's newest backup before the moment, by which the caller chooses among databases of one name.
 	var result *attempt
 	for i := range o.pieces {
-		p := &o.pieces[i]
-		if p.first.folder != folder || p.set.Database != req.Database {
+		listed := &o.pieces[i]
+		if listed.first.folder != folder || listed.set.Database != req.Database {
 			continue
 		}
 
 		if result == nil {
-			result = &attempt{database: DatabaseOf(p.set)}
+			result = &attempt{database: DatabaseOf(listed.set)}
 		}
 
 		// Merged log backups can span the moment, so the end of the first one counts too.
-		for _, reach := range []time.Time{p.first.endTime(), p.set.Reach()} {
+		for _, reach := range []time.Time{listed.first.endTime(), listed.set.Reach()} {
 			if req.At.IsZero() || !reach.After(req.At) {
 				result.newestReach = laterOf(result.newestReach, reach)
 			}
@@ -366,11 +377,12 @@ func (o *outline) planAttempt(folder string, req Request) *attempt {
 	return result
 }
 
-// planInScope plans on the single sets within a scope. It reads the manifests of the steps and verifies their files,
-// and plans again with what it has learned, until every step of the plan is verified.
+// planInScope plans a restore on the sets within a span of time. The first plan rests only on the names in a listing.
+// So it verifies the manifest and the files of each step, and plans again without the unusable sets, until every step
+// is verified.
 func (r *reader) planInScope(
 	ctx context.Context,
-	family []folderData,
+	family []listedFolder,
 	within scope,
 	folder string,
 	req Request,
@@ -382,7 +394,7 @@ func (r *reader) planInScope(
 
 	verified := map[string]*chain.Set{}
 	for {
-		result := history.planAttempt(folder, req)
+		result := history.planFromListing(folder, req)
 		if !result.hasPlan() {
 			return result, nil
 		}
@@ -407,29 +419,34 @@ func (r *reader) planInScope(
 	}
 }
 
-// verifyPieces reads the manifest of each piece, which must be a single set, and verifies its files. It puts the
-// manifest into the piece, and into verified under the set's ID. A set that cannot be used gets nil there, and is
-// removed from the outline.
-func (r *reader) verifyPieces(ctx context.Context, o *outline, pieces []*piece, verified map[string]*chain.Set) error {
+// verifyPieces reads the manifests of listed sets and checks their files. None of the pieces may be merged log backups.
+// Each manifest replaces the listed facts in its piece, and goes into verified under the set's ID. A set that cannot be
+// used gets nil in verified, and is removed from the history.
+func (r *reader) verifyPieces(
+	ctx context.Context,
+	history *outline,
+	pieces []*piece,
+	verified map[string]*chain.Set,
+) error {
 	manifests := make([]*chain.Set, len(pieces))
 
-	err := forEachInParallel(ctx, pieces, func(ctx context.Context, i int, p *piece) (err error) {
-		manifests[i], err = r.readVerifiedManifest(ctx, &p.first)
+	err := forEachInParallel(ctx, pieces, func(ctx context.Context, i int, listed *piece) (err error) {
+		manifests[i], err = r.readVerifiedManifest(ctx, &listed.first)
 		return err
 	})
 	if err != nil {
 		return err
 	}
 
-	for i, p := range pieces {
-		verified[p.set.ID] = manifests[i]
+	for i, listed := range pieces {
+		verified[listed.set.ID] = manifests[i]
 		if manifests[i] != nil {
-			p.set = withTags(*manifests[i])
+			listed.set = withHashedGUIDs(*manifests[i])
 		}
 	}
 
-	o.pieces = slices.DeleteFunc(o.pieces, func(p piece) bool {
-		manifest, tried := verified[p.set.ID]
+	history.pieces = slices.DeleteFunc(history.pieces, func(listed piece) bool {
+		manifest, tried := verified[listed.set.ID]
 		return tried && manifest == nil
 	})
 

@@ -17,8 +17,8 @@ const maxProblems = 1000
 // reader is the state of one call: what it has read, and what it could not use. It is safe for concurrent use.
 type reader struct {
 	*Archive
-	// refused has the IDs of the sets to avoid.
-	refused []string
+	// refusedIDs has the IDs of the sets to avoid.
+	refusedIDs []string
 
 	mu       sync.Mutex
 	problems map[string]*Problem
@@ -26,8 +26,8 @@ type reader struct {
 	fromLaterRelease map[string]*Problem
 	// manifests caches the manifests by key. It has nil for a set that cannot be used.
 	manifests map[string]*chain.Set
-	// metCertificate is true once a manifest has named a certificate.
-	metCertificate bool
+	// sawCertificate is true once a manifest has named a certificate.
+	sawCertificate bool
 
 	// termsLock guards the two caches below, and is held during requests. It is a channel, because waiting for a mutex
 	// would stop the virtual time of tests.
@@ -47,13 +47,14 @@ func (a *Archive) newReader() *reader {
 	}
 }
 
-func (r *reader) reportProblem(p *Problem) {
+// reportProblem records an object that cannot be used, so that the call can continue and report it at its end.
+func (r *reader) reportProblem(problem *Problem) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.noteIfFromLaterRelease(p)
+	r.noteIfFromLaterRelease(problem)
 
 	if len(r.problems) < maxProblems {
-		r.problems[p.Key] = p
+		r.problems[problem.Key] = problem
 	}
 }
 
@@ -78,19 +79,21 @@ func (r *reader) sortedProblems() []*Problem {
 }
 
 // cachedManifest returns a manifest and true if it was read before. The manifest is nil if the set cannot be used.
-func (r *reader) cachedManifest(key string) (s *chain.Set, read bool) {
+func (r *reader) cachedManifest(key string) (manifest *chain.Set, wasRead bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	s, read = r.manifests[key]
+	manifest, wasRead = r.manifests[key]
 
-	return s, read
+	return manifest, wasRead
 }
 
-func (r *reader) cacheManifest(key string, s *chain.Set) {
+// cacheManifest remembers a manifest, or nil for a set that cannot be used. It also notes whether any backup needs a
+// certificate.
+func (r *reader) cacheManifest(key string, manifest *chain.Set) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.manifests[key] = s
-	r.metCertificate = r.metCertificate || (s != nil && len(s.Certificates()) > 0)
+	r.manifests[key] = manifest
+	r.sawCertificate = r.sawCertificate || (manifest != nil && len(manifest.Certificates()) > 0)
 }
 
 // forgetManifests drops the manifests of some folders, so that a call over all databases holds few at a time.
@@ -102,25 +105,27 @@ func (r *reader) forgetManifests(folders []string) {
 	})
 }
 
-// readManifest reads a manifest once. It returns nil for one that cannot be used.
-func (r *reader) readManifest(ctx context.Context, e *entry) (*chain.Set, error) {
-	if s, read := r.cachedManifest(e.key); read {
-		return s, nil
+// readManifest returns the manifest of a set, from the cache if it was read before. If the manifest is missing or
+// damaged, it records the problem and returns nil without an error.
+func (r *reader) readManifest(ctx context.Context, listed *listedSet) (*chain.Set, error) {
+	if manifest, wasRead := r.cachedManifest(listed.key); wasRead {
+		return manifest, nil
 	}
 
-	s, err := r.readSet(ctx, e)
+	manifest, err := r.readSet(ctx, listed)
 	if err := r.reportIfProblem(err); err != nil {
 		return nil, err
 	}
 
-	r.cacheManifest(e.key, s)
+	r.cacheManifest(listed.key, manifest)
 
-	return s, nil
+	return manifest, nil
 }
 
-// readVerifiedManifest is like readManifest, and also returns nil if a file of the set is missing or has another size.
-func (r *reader) readVerifiedManifest(ctx context.Context, e *entry) (*chain.Set, error) {
-	set, err := r.readManifest(ctx, e)
+// readVerifiedManifest returns the manifest of a set, after checking that the store has each of its files with the
+// right size. If the manifest or a file cannot be used, it records the problem and returns nil without an error.
+func (r *reader) readVerifiedManifest(ctx context.Context, listed *listedSet) (*chain.Set, error) {
+	set, err := r.readManifest(ctx, listed)
 	if set == nil {
 		return nil, err
 	}
@@ -130,7 +135,7 @@ func (r *reader) readVerifiedManifest(ctx context.Context, e *entry) (*chain.Set
 	for _, file := range set.Files {
 		if err := r.verifyFile(ctx, file); err != nil {
 			usable = false
-			r.cacheManifest(e.key, nil)
+			r.cacheManifest(listed.key, nil)
 
 			if err := r.reportIfProblem(err); err != nil {
 				return nil, err

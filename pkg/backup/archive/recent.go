@@ -15,23 +15,24 @@ const (
 	maxOlderLogs = 250_000
 )
 
-// chooseHorizon returns the time from which a family is listed, or zero to list all of it. The older part is left out
-// only if the archive has too many old log backups, which it estimates from the first page of this family and the
-// number of families. A family with several names is listed whole, so that each name shows.
-func (r *reader) chooseHorizon(ctx context.Context, family []folderData, familyCount int) (time.Time, error) {
+// chooseListingStart returns the time from which to list a database's backups, or zero to list them all. Listing a very
+// large archive takes too many requests, so only its recent weeks are listed. A database that has had several names is
+// always listed whole, so that each name shows.
+func (r *reader) chooseListingStart(ctx context.Context, family []listedFolder, familyCount int) (time.Time, error) {
 	dataBackups := family[0].dataBackups
 	if len(family) > 1 || len(dataBackups) == 0 {
 		return time.Time{}, nil
 	}
 
-	horizon := dataBackups[len(dataBackups)-1].endTime().Add(-recentDays * day)
-	if dataBackups[0].endTime().After(horizon) {
+	recentStart := dataBackups[len(dataBackups)-1].endTime().Add(-recentDays * day)
+	if dataBackups[0].endTime().After(recentStart) {
 		return time.Time{}, nil
 	}
 
+	// Estimate the number of older log backups in the whole archive from the first page of this database.
 	var ends []time.Time
-	for log, err := range r.listEntries(ctx, family[0].name, chain.Log, "") {
-		if err != nil || log.endTime().After(horizon) {
+	for log, err := range r.listSets(ctx, family[0].name, chain.Log, "") {
+		if err != nil || log.endTime().After(recentStart) {
 			return time.Time{}, err
 		}
 
@@ -42,9 +43,9 @@ func (r *reader) chooseHorizon(ctx context.Context, family []folderData, familyC
 
 		timePerPage := log.endTime().Sub(ends[0])
 
-		pagesBeforeHorizon := horizon.Sub(ends[0]).Seconds() / timePerPage.Seconds()
+		pagesBeforeHorizon := recentStart.Sub(ends[0]).Seconds() / timePerPage.Seconds()
 		if pagesBeforeHorizon*keysPerPage*float64(familyCount) > maxOlderLogs {
-			return horizon, nil
+			return recentStart, nil
 		}
 
 		break
@@ -53,26 +54,32 @@ func (r *reader) chooseHorizon(ctx context.Context, family []folderData, familyC
 	return time.Time{}, nil
 }
 
-// readOutlineFrom returns an outline with checked files that is right about all moments from a horizon on. It begins a
-// day earlier, because what a forced failover has lost shows only against the backups before that failover.
-func (r *reader) readOutlineFrom(ctx context.Context, family []folderData, horizon time.Time) (*outline, error) {
-	s := scope{mergeLogs: true, checkFiles: true}
-	if !horizon.IsZero() {
-		s.since = logsNeededFrom(family[0].dataBackups, horizon.Add(-day))
+// readOutlineFrom returns a database's backup history from a time on, without the sets whose files are missing. The
+// zero time means the whole history. The listing begins a day earlier, because what a forced failover has lost shows
+// only against the backups before that failover.
+func (r *reader) readOutlineFrom(ctx context.Context, family []listedFolder, from time.Time) (*outline, error) {
+	within := scope{mergeLogs: true, checkFiles: true}
+	if !from.IsZero() {
+		within.since = logsNeededFrom(family[0].dataBackups, from.Add(-day))
 	}
 
-	return r.readOutline(ctx, family, s)
+	return r.readOutline(ctx, family, within)
 }
 
-// windowsFrom returns the spans of time to which a database can be restored, without the time before a horizon.
-func (o *outline) windowsFrom(database string, horizon time.Time) []backup.Window {
-	all := []backup.Window{}
-	for _, w := range chain.Windows(o.chainArchive(), database) {
-		w.From = laterOf(w.From, horizon)
-		if !w.Until.Before(horizon) {
-			all = append(all, backup.Window{From: w.From, Until: w.Until, Abandoned: w.Abandoned})
+// windowsFrom returns the spans of time to which a database can be restored. It cuts off all that lies before the given
+// time.
+func (o *outline) windowsFrom(database string, from time.Time) []backup.Window {
+	windows := []backup.Window{}
+	for _, window := range chain.Windows(o.chainArchive(), database) {
+		window.From = laterOf(window.From, from)
+		if !window.Until.Before(from) {
+			windows = append(windows, backup.Window{
+				From:      window.From,
+				Until:     window.Until,
+				Abandoned: window.Abandoned,
+			})
 		}
 	}
 
-	return all
+	return windows
 }

@@ -52,23 +52,23 @@ func (a *Archive) Prune(ctx context.Context, policy Retention) (Pruned, error) {
 	}
 
 	restorableFrom := policy.Now.Add(-time.Duration(policy.Days) * day)
-	p := &pruner{Retention: policy, restorableFrom: restorableFrom, oldestKept: restorableFrom}
+	pruning := &pruner{Retention: policy, restorableFrom: restorableFrom, oldestKeptSetEnd: restorableFrom}
 
 	// A backup in an archive tier can be made readable again, so it stays for as long as any other.
 	treatAsReadable := func(object *store.Object) bool {
 		if object.Cold {
 			object.Cold = false
-			p.reportProblem(&Problem{Key: object.Key, Err: errInArchiveTier})
+			pruning.reportProblem(&Problem{Key: object.Key, Err: errInArchiveTier})
 		}
 
 		return true
 	}
-	p.reader = a.withEditedListings(treatAsReadable).newReader()
+	pruning.reader = a.withEditedListings(treatAsReadable).newReader()
 
-	err := p.pruneArchive(ctx)
-	p.result.Problems = p.sortedProblems()
+	err := pruning.pruneArchive(ctx)
+	pruning.result.Problems = pruning.sortedProblems()
 
-	return p.result, err
+	return pruning.result, err
 }
 
 // pruner is the state of one call of [Archive.Prune].
@@ -77,18 +77,20 @@ type pruner struct {
 	Retention
 	// restorableFrom is the oldest moment that must stay restorable.
 	restorableFrom time.Time
-	// oldestKept is the end of the oldest set that stays, or zero if that is unknown.
-	oldestKept time.Time
-	result     Pruned
-	// namedSets has the [dataPrefix] of each set of a named backup, and namedTimes has the times of those backups.
-	namedSets  map[string]bool
-	namedTimes []time.Time
+	// oldestKeptSetEnd is the end of the oldest set that stays, or zero if that is unknown.
+	oldestKeptSetEnd time.Time
+	result           Pruned
+	// prefixesOfNamedSets has the [dataPrefix] of each set of a named backup, and namedTimes has the
+	// times of those backups.
+	prefixesOfNamedSets map[string]bool
+	namedTimes          []time.Time
 }
 
-// pruneArchive prunes the named backups, the databases, the server sets and the unfinished uploads. The order matters,
-// because each of the first two steps finds out what the later ones must keep.
+// pruneArchive deletes what has expired: named backups, then the backups of each database, then the saved logins and
+// certificates, and last unfinished uploads. The order matters, because each of the first two steps finds out what the
+// later ones must keep.
 func (p *pruner) pruneArchive(ctx context.Context) error {
-	if err := p.pruneNames(ctx); err != nil {
+	if err := p.pruneNamedBackups(ctx); err != nil {
 		return err
 	}
 
@@ -111,7 +113,7 @@ func (p *pruner) pruneArchive(ctx context.Context) error {
 		}
 	}
 
-	if err := p.pruneServer(ctx); err != nil {
+	if err := p.pruneServerSets(ctx); err != nil {
 		return err
 	}
 
@@ -122,15 +124,16 @@ func (p *pruner) pruneArchive(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// pruneNames deletes the documents of the named backups that have expired, and records the sets that the others need.
+// pruneNamedBackups deletes the documents of the named backups that have expired, and records the sets
+// that the others need.
 // It fails if a document cannot be read, because that backup can need any set.
-func (p *pruner) pruneNames(ctx context.Context) error {
+func (p *pruner) pruneNamedBackups(ctx context.Context) error {
 	names, err := p.Names(ctx)
 	if err != nil {
 		return err
 	}
 
-	p.namedSets = map[string]bool{}
+	p.prefixesOfNamedSets = map[string]bool{}
 	deletes := p.newDeleter(ctx, p.Confirm)
 
 	for _, name := range names {
@@ -149,14 +152,15 @@ func (p *pruner) pruneNames(ctx context.Context) error {
 
 		p.namedTimes = append(p.namedTimes, named.Taken)
 		for i := range named.Sets {
-			p.namedSets[dataPrefix(named.Sets[i].entry.folder, named.Sets[i].entry.stem)] = true
+			p.prefixesOfNamedSets[dataPrefix(named.Sets[i].entry.folder, named.Sets[i].entry.stem)] = true
 		}
 	}
 
 	return deletes.waitAndAddTo(&p.result)
 }
 
-// pruneFamily chooses the sets that the folders of one family must keep, and deletes the other old ones.
+// pruneFamily deletes the old backups of one database that no restore needs. The database has one folder for each name
+// that it has had. Old backups that must stay for lack of proof get a note in the result.
 func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
 	defer p.forgetManifests(folders)
 
@@ -173,7 +177,7 @@ func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
 	}
 
 	if reasonToKeep != nil {
-		p.oldestKept = time.Time{} // All server sets stay too.
+		p.oldestKeptSetEnd = time.Time{} // All server sets stay too.
 		p.result.Notes = append(p.result.Notes,
 			fmt.Sprintf("old backups in %s stay: %v", p.Key(setsFolder+folders[0]), reasonToKeep))
 
@@ -193,7 +197,8 @@ func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
 	return nil
 }
 
-// existingDatabases returns the names of an outline's databases that are not proven to be gone.
+// existingDatabases returns the names of the databases in a history that are not proven to be dropped. Those keep their
+// newest backups, however old they are.
 func (p *pruner) existingDatabases(history *outline) []string {
 	var names []string
 	seen := map[string]bool{}
@@ -212,9 +217,9 @@ func (p *pruner) existingDatabases(history *outline) []string {
 	return names
 }
 
-// findReasonToKeepFamily returns a reason to delete nothing of a family, or nil. There are two: an old full or
-// differential backup that restores depend on has no usable manifest, or the family has objects that this release does
-// not understand.
+// findReasonToKeepFamily returns a reason to delete none of a database's backups, or nil. One reason is that restores
+// depend on an old full or differential backup whose manifest cannot be read. The other is that a later release has
+// written objects which this one does not understand.
 func (p *pruner) findReasonToKeepFamily(
 	ctx context.Context,
 	history *outline,
@@ -243,31 +248,33 @@ func (p *pruner) findReasonToKeepFamily(
 		return p.newProblem(unusableKey, errors.New("a restore needs it, and it cannot be read")), nil
 	}
 
-	return p.findFromLaterRelease(folders), nil
+	return p.findObjectOfLaterRelease(folders), nil
 }
 
-// pruneFolder deletes the old sets of a folder that are not kept, and its old files without a manifest.
+// pruneFolder deletes the expired sets of a folder that no restore needs. It also deletes old strays, which are files
+// without a manifest. In doubt, an object stays.
 func (p *pruner) pruneFolder(ctx context.Context, folder string, history *outline, kept chain.Kept) error {
+	// Collect the folder's sets. The end of the oldest kept one decides later which saved logins and certificates stay.
 	var allPieces, keptPieces []*piece
 
 	keepsEverything := false
 	for i := range history.pieces {
-		own := &history.pieces[i]
-		if own.first.folder != folder {
+		listed := &history.pieces[i]
+		if listed.first.folder != folder {
 			continue
 		}
 
-		allPieces = append(allPieces, own)
+		allPieces = append(allPieces, listed)
 		if slices.ContainsFunc(kept.Held, func(held *chain.Unreachable) bool {
-			return held.Database == own.set.Database
+			return held.Database == listed.set.Database
 		}) {
 			keepsEverything = true
 		}
 
-		if kept.IDs[own.set.ID] {
-			keptPieces = append(keptPieces, own)
-			if end := own.first.endTime(); end.Before(p.oldestKept) {
-				p.oldestKept = end
+		if kept.IDs[listed.set.ID] {
+			keptPieces = append(keptPieces, listed)
+			if end := listed.first.endTime(); end.Before(p.oldestKeptSetEnd) {
+				p.oldestKeptSetEnd = end
 			}
 		}
 	}
@@ -277,7 +284,7 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, history *outlin
 	}
 
 	hasUsableSets := len(allPieces) > 0
-	isNeeded := func(set *entry, files []store.Object) bool {
+	isNeeded := func(set *listedSet, files []store.Object) bool {
 		switch {
 		case !p.isExpired(set, keptPieces):
 			return true
@@ -287,7 +294,7 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, history *outlin
 			// The choice of the kept sets has not seen this one, which a listing may only have missed.
 			return true
 		default:
-			return p.namedSets[dataPrefix(folder, set.stem)]
+			return p.prefixesOfNamedSets[dataPrefix(folder, set.stem)]
 		}
 	}
 
@@ -304,7 +311,9 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, history *outlin
 	})
 
 	deletes := p.newDeleter(ctx, p.Confirm)
-	pruneSet := func(set entry, files []store.Object) bool {
+
+	// The result of pruneSet says whether the walk continues.
+	pruneSet := func(set listedSet, files []store.Object) bool {
 		if isNeeded(&set, files) {
 			return true
 		}
@@ -312,7 +321,7 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, history *outlin
 		return deletes.startDelete(set.key, files...)
 	}
 	pruneStray := func(file store.Object) {
-		isOfNamedBackup := p.namedSets[dataPrefix(folder, stemOfFile(folder, file.Key))]
+		isOfNamedBackup := p.prefixesOfNamedSets[dataPrefix(folder, stemOfFile(folder, file.Key))]
 		isOld := !file.Modified.IsZero() && file.Modified.Before(strayCutoff)
 		if lacksFiles || isOfNamedBackup || !isOld {
 			return
@@ -330,8 +339,8 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, history *outlin
 
 // isProvenBroken asks for the manifest and the files of a set by name, and reports whether one is missing or damaged.
 // An object in an archive tier is not broken.
-func (p *pruner) isProvenBroken(ctx context.Context, e *entry) bool {
-	set, err := p.readSet(ctx, e)
+func (p *pruner) isProvenBroken(ctx context.Context, listed *listedSet) bool {
+	set, err := p.readSet(ctx, listed)
 	if err == nil {
 		err = p.verifyFiles(ctx, set.Files)
 	}
@@ -339,8 +348,9 @@ func (p *pruner) isProvenBroken(ctx context.Context, e *entry) bool {
 	return isDamage(err) && store.ReasonOf(err) != store.ReasonArchived
 }
 
-// lacksManifest reports whether a file is proven to have no manifest. It lists by the file's own stem, so the result
-// depends neither on the order of a listing nor on its pages. A failure proves nothing.
+// lacksManifest reports whether a backup file is proven to have no manifest, so that it may be deleted. It lists only
+// the manifests whose name begins like the file's. The result therefore depends neither on the order of a listing nor
+// on its pages. A failed listing proves nothing.
 func (p *pruner) lacksManifest(ctx context.Context, folder string, file store.Object) bool {
 	for _, kind := range []chain.Kind{chain.Log, chain.Full} {
 		query := store.Query{Prefix: kindFolder(folder, kind) + stemOfFile(folder, file.Key)}
@@ -352,9 +362,9 @@ func (p *pruner) lacksManifest(ctx context.Context, folder string, file store.Ob
 	return true
 }
 
-// isExpired reports whether a set is older than the retention period, and in none of the kept pieces. Log backups
-// expire by whole days.
-func (p *pruner) isExpired(set *entry, keptPieces []*piece) bool {
+// isExpired reports whether a set is older than the retention period, and is not among those that restores still need.
+// Log backups expire by whole days.
+func (p *pruner) isExpired(set *listedSet, keptPieces []*piece) bool {
 	cutoff := p.restorableFrom
 	if set.kind() == chain.Log {
 		cutoff = cutoff.Truncate(day)
@@ -363,44 +373,45 @@ func (p *pruner) isExpired(set *entry, keptPieces []*piece) bool {
 	return set.finishTime().Before(cutoff) && !anyPieceContains(keptPieces, set)
 }
 
-// anyPieceContains reports whether a set is one of the pieces, or is merged into one.
-func anyPieceContains(pieces []*piece, set *entry) bool {
-	return slices.ContainsFunc(pieces, func(p *piece) bool {
-		bothOrNeitherAreLogs := (p.set.Kind == chain.Log) == (set.kind() == chain.Log)
-		return bothOrNeitherAreLogs && p.first.stem <= set.stem && set.stem <= p.last.stem
+// anyPieceContains reports whether a set is part of one of the pieces. A piece is a single backup, or a range of merged
+// log backups.
+func anyPieceContains(pieces []*piece, set *listedSet) bool {
+	return slices.ContainsFunc(pieces, func(candidate *piece) bool {
+		bothOrNeitherAreLogs := (candidate.set.Kind == chain.Log) == (set.kind() == chain.Log)
+		return bothOrNeitherAreLogs && candidate.first.stem <= set.stem && set.stem <= candidate.last.stem
 	})
 }
 
-// pruneServer deletes old server sets, which are the copies of the server's logins, jobs and certificates. It keeps the
-// one that was current when the oldest kept backup was taken, and all later ones. It also keeps those that a named
+// pruneServerSets deletes old server sets, which are the copies of the server's logins, jobs and certificates. It keeps
+// the one that was current when the oldest kept backup was taken, and all later ones. It also keeps those that a named
 // backup needs, and the last one with a certificate that some backup needs.
-func (p *pruner) pruneServer(ctx context.Context) error {
-	all, err := p.ServerObjects(ctx)
+func (p *pruner) pruneServerSets(ctx context.Context) error {
+	serverSets, err := p.ServerObjects(ctx)
 	if err != nil {
 		return err
 	}
 
 	// A named backup keeps the server set of its time, and the next one, which can have its certificates.
-	neededByName := map[int]bool{}
+	neededByNamedBackup := map[int]bool{}
 	for _, at := range p.namedTimes {
 		current := 0
-		for current+1 < len(all) && !all[current+1].Time.After(at) {
+		for current+1 < len(serverSets) && !serverSets[current+1].Time.After(at) {
 			current++
 		}
 
-		neededByName[current] = true
-		neededByName[current+1] = true
+		neededByNamedBackup[current] = true
+		neededByNamedBackup[current+1] = true
 	}
 
 	// A server set has expired if the next one had replaced it by the time of the oldest kept backup.
 	var expired []ServerObject
-	for i := 0; i+1 < len(all) && !all[i+1].Time.After(p.oldestKept); i++ {
-		if !neededByName[i] {
-			expired = append(expired, all[i])
+	for i := 0; i+1 < len(serverSets) && !serverSets[i+1].Time.After(p.oldestKeptSetEnd); i++ {
+		if !neededByNamedBackup[i] {
+			expired = append(expired, serverSets[i])
 		}
 	}
 
-	expired, err = p.withoutLastCertificates(ctx, expired)
+	expired, err = p.withoutLastCertificateCopies(ctx, expired)
 	if err != nil {
 		return err
 	}
@@ -413,22 +424,23 @@ func (p *pruner) pruneServer(ctx context.Context) error {
 	return deletes.waitAndAddTo(&p.result)
 }
 
-// findFromLaterRelease returns the problem of an object in the folders that a later release may have written, or nil.
-func (r *reader) findFromLaterRelease(folders []string) *Problem {
+// findObjectOfLaterRelease returns the problem of an object in the folders that a later release may have
+// written, or nil.
+func (r *reader) findObjectOfLaterRelease(folders []string) *Problem {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
 	for _, folder := range folders {
-		if p := r.fromLaterRelease[folder]; p != nil {
-			return p
+		if problem := r.fromLaterRelease[folder]; problem != nil {
+			return problem
 		}
 	}
 
 	return nil
 }
 
-// noteIfFromLaterRelease remembers, for each folder, the first manifest that has a newer format or an unknown form of
-// name. The caller holds r.mu.
+// noteIfFromLaterRelease remembers the first manifest of each folder that a later release may have written: one with a
+// newer format, or an unknown form of name. Retention deletes nothing of such a database. The caller holds r.mu.
 func (r *reader) noteIfFromLaterRelease(problem *Problem) {
 	_, hasNewerFormat := errors.AsType[*NewerFormat](problem.Err)
 	if !hasNewerFormat && !errors.Is(problem.Err, errUnknownNameForm) {

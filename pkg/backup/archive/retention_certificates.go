@@ -5,9 +5,10 @@ import (
 	"slices"
 )
 
-// withoutLastCertificates returns the expired server sets that may be deleted. One stays if it is the last with a
-// certificate that a backup in the archive needs. If no set names such a certificate, all stay that may have it.
-func (p *pruner) withoutLastCertificates(ctx context.Context, expired []ServerObject) ([]ServerObject, error) {
+// withoutLastCertificateCopies returns those of the expired server sets that may be deleted. A server set is a saved
+// copy of logins, jobs and certificates. It must stay if it has the newest copy of a certificate that some backup still
+// needs.
+func (p *pruner) withoutLastCertificateCopies(ctx context.Context, expired []ServerObject) ([]ServerObject, error) {
 	if len(expired) == 0 {
 		return nil, nil
 	}
@@ -25,17 +26,18 @@ func (p *pruner) withoutLastCertificates(ctx context.Context, expired []ServerOb
 	stays := map[string]bool{}
 
 	for _, thumbprint := range needed {
-		if newest := saved.newestWith(thumbprint); newest.key != "" {
+		if newest := saved.newestSetWith(thumbprint); newest.key != "" {
 			stays[newest.key] = true
 			continue
 		}
 
+		// No set names this certificate, so keep all that may have it.
 		for _, set := range saved.sets {
-			stays[set.key] = stays[set.key] || set.undisclosed
+			stays[set.key] = stays[set.key] || set.mayHaveUnlisted
 		}
 	}
 
-	return slices.DeleteFunc(expired, func(o ServerObject) bool { return stays[o.Key] }), nil
+	return slices.DeleteFunc(expired, func(object ServerObject) bool { return stays[object.Key] }), nil
 }
 
 // neededCertificates returns the thumbprints of the certificates that the backups in the archive need.

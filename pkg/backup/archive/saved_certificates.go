@@ -17,8 +17,8 @@ import (
 type SavedCertificates struct {
 	// sets has the oldest first.
 	sets []savedSet
-	// complete is false if the archive can have further sets.
-	complete bool
+	// hasAllSets is false if the archive can have further sets.
+	hasAllSets bool
 }
 
 // savedSet is what one server set says about its certificates.
@@ -26,25 +26,26 @@ type savedSet struct {
 	key         string
 	recipient   string
 	thumbprints []string
-	// undisclosed is true if the set may have certificates that it does not name: it is from release 0.4.0 or
+	// mayHaveUnlisted is true if the set may have certificates that it does not name: it is from release 0.4.0 or
 	// before, or it cannot be read for now.
-	undisclosed bool
+	mayHaveUnlisted bool
 }
 
 func (s savedSet) listsCertificate(thumbprint string) bool {
 	return slices.Contains(s.thumbprints, strings.ToLower(thumbprint))
 }
 
-// SavedCertificates reads the server sets, except those that an earlier result has. After an error, the result has
+// SavedCertificates finds out which certificates the archive has. They are in the server sets, the saved copies of a
+// server's logins, jobs and certificates. The sets in earlierResult are not read again. After an error, the result has
 // what was known before.
-func (a *Archive) SavedCertificates(ctx context.Context, earlier SavedCertificates) (SavedCertificates, error) {
+func (a *Archive) SavedCertificates(ctx context.Context, earlierResult SavedCertificates) (SavedCertificates, error) {
 	objects, err := a.ServerObjects(ctx)
 	if err != nil {
-		return SavedCertificates{sets: earlier.sets}, err
+		return SavedCertificates{sets: earlierResult.sets}, err
 	}
 
 	known := map[string]savedSet{}
-	for _, set := range earlier.sets {
+	for _, set := range earlierResult.sets {
 		known[set.key] = set
 	}
 
@@ -53,7 +54,7 @@ func (a *Archive) SavedCertificates(ctx context.Context, earlier SavedCertificat
 	group.SetLimit(maxParallelRequests)
 
 	for i, object := range objects {
-		if set := known[object.Key]; set.recipient != "" {
+		if set := known[object.Key]; set.recipient != "" { // Only a set that was read successfully has a recipient.
 			sets[i] = set
 			continue
 		}
@@ -65,20 +66,21 @@ func (a *Archive) SavedCertificates(ctx context.Context, earlier SavedCertificat
 	}
 
 	if err := group.Wait(); err != nil {
-		return SavedCertificates{sets: earlier.sets}, err
+		return SavedCertificates{sets: earlierResult.sets}, err
 	}
 
-	return SavedCertificates{sets: sets, complete: true}, nil
+	return SavedCertificates{sets: sets, hasAllSets: true}, nil
 }
 
-// readSavedSet returns a set without certificates for an object that is damaged or gone.
+// readSavedSet reads which certificates one saved copy of the server's objects has. A copy that is damaged or gone
+// counts as having none. A copy that cannot be read for now is marked as perhaps having some.
 func (a *Archive) readSavedSet(ctx context.Context, object ServerObject) (savedSet, error) {
 	saved := savedSet{key: object.Key}
 
 	data, err := a.GetServer(ctx, object)
 	switch reason := store.ReasonOf(err); {
 	case reason == store.ReasonArchived, reason == store.ReasonDenied:
-		saved.undisclosed = true
+		saved.mayHaveUnlisted = true
 		return saved, nil
 	case isDamage(err):
 		return saved, nil
@@ -94,24 +96,26 @@ func (a *Archive) readSavedSet(ctx context.Context, object ServerObject) (savedS
 	set, err := serverset.Decode(data)
 	saved.recipient = set.Recipient
 	saved.thumbprints = set.Thumbprints
-	saved.undisclosed = errors.Is(err, serverset.ErrNewerFormat) || set.Certificates > len(set.Thumbprints)
+	saved.mayHaveUnlisted = errors.Is(err, serverset.ErrNewerFormat) || set.Certificates > len(set.Thumbprints)
 
 	return saved, nil
 }
 
-// Any reports whether some set has a certificate, or may have one.
+// Any reports whether the archive has any saved certificate, or may have one.
 func (s SavedCertificates) Any() bool {
-	return slices.ContainsFunc(s.sets, func(set savedSet) bool { return set.undisclosed || len(set.thumbprints) > 0 })
+	return slices.ContainsFunc(s.sets, func(set savedSet) bool {
+		return set.mayHaveUnlisted || len(set.thumbprints) > 0
+	})
 }
 
 // Recipient returns the public half of the recovery key that opens the newest copy of a certificate, or "" if no set
 // names it.
 func (s SavedCertificates) Recipient(thumbprint string) string {
-	return s.newestWith(thumbprint).recipient
+	return s.newestSetWith(thumbprint).recipient
 }
 
-// newestWith returns the newest server set that names a certificate. The result is zero if there is none.
-func (s SavedCertificates) newestWith(thumbprint string) savedSet {
+// newestSetWith returns the newest server set that names a certificate. The result is zero if there is none.
+func (s SavedCertificates) newestSetWith(thumbprint string) savedSet {
 	for _, set := range slices.Backward(s.sets) {
 		if set.listsCertificate(thumbprint) {
 			return set
@@ -123,17 +127,17 @@ func (s SavedCertificates) newestWith(thumbprint string) savedSet {
 
 // Lacks reports whether it is proven that no server set has the certificate with a thumbprint.
 func (s SavedCertificates) Lacks(thumbprint string) bool {
-	mayHave := func(set savedSet) bool { return set.undisclosed || set.listsCertificate(thumbprint) }
+	mayHave := func(set savedSet) bool { return set.mayHaveUnlisted || set.listsCertificate(thumbprint) }
 
-	return s.complete && !slices.ContainsFunc(s.sets, mayHave)
+	return s.hasAllSets && !slices.ContainsFunc(s.sets, mayHave)
 }
 
-// Remedy tells a person whose server lacks a certificate where it can be had.
+// Remedy returns advice for a user whose server lacks a certificate: where to get it, and how to install it.
 func (s SavedCertificates) Remedy(thumbprint string) string {
 	const howToUse = "with the recovery key, a recovery on a new server takes it from there, " +
 		"and RESTORE.txt in the archive says how to create it on this one"
 
-	if set := s.newestWith(thumbprint); set.key != "" {
+	if set := s.newestSetWith(thumbprint); set.key != "" {
 		return set.key + " in the archive has it: " + howToUse
 	}
 

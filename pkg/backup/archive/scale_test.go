@@ -15,8 +15,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
-// weighing measures the live heap during listings. Like a real store, it gives each listed key memory of its own.
-type weighing struct {
+// heapMeasuringStore measures the live heap during listings. Like a real store, it gives each listed key
+// memory of its own.
+type heapMeasuringStore struct {
 	store.Store
 	every, listed int
 	peak          uint64
@@ -30,7 +31,7 @@ func liveHeap() uint64 {
 	return m.HeapAlloc
 }
 
-func (w *weighing) List(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
+func (w *heapMeasuringStore) List(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
 	return func(yield func(store.Object, error) bool) {
 		for o, err := range w.Store.List(ctx, q) {
 			if w.listed++; w.listed%w.every == 0 {
@@ -55,7 +56,7 @@ func TestScale_RequestsAndMemory(t *testing.T) {
 	end := shape.Start.Add(time.Duration(shape.Days) * day)
 	sets := shape.Days * shape.Databases * 288
 	m.Keys()
-	w := &weighing{Store: m, every: sets/8 + 1}
+	w := &heapMeasuringStore{Store: m, every: sets/8 + 1}
 	a := must(archive.Open(ctx, w, shape.ID))
 	measure := func(what string, reads int, do func()) {
 		m.ResetRequests()

@@ -11,25 +11,31 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-// listEntries yields the log backups of a folder if kind is Log, and otherwise its full and differential backups. It
-// begins at from, which is a stem, a formatted time or "". A name that it cannot parse is reported as a problem.
-func (r *reader) listEntries(ctx context.Context, folder string, kind chain.Kind, from string) iter.Seq2[entry, error] {
-	q := store.Query{Prefix: kindFolder(folder, kind)}
-	if from != "" {
-		q.StartAfter = q.Prefix + from
+// listSets yields sets of a folder in the order of time, without reading their manifests. It yields the log backups if
+// kind is Log, and otherwise both the full and the differential backups. It begins after startName, or at the first set
+// if that is "". A name that it cannot parse is reported as a problem.
+func (r *reader) listSets(
+	ctx context.Context,
+	folder string,
+	kind chain.Kind,
+	startName string,
+) iter.Seq2[listedSet, error] {
+	query := store.Query{Prefix: kindFolder(folder, kind)}
+	if startName != "" {
+		query.StartAfter = query.Prefix + startName
 	}
 
-	return func(yield func(entry, error) bool) {
-		for o, err := range r.listSorted(ctx, q) {
+	return func(yield func(listedSet, error) bool) {
+		for object, err := range r.listSorted(ctx, query) {
 			if err != nil {
-				yield(entry{}, err)
+				yield(listedSet{}, err)
 				return
 			}
 
-			e, err := parseEntry(o.Key)
+			set, err := parseManifestKey(object.Key)
 			if err != nil {
-				r.reportProblem(r.newProblem(o.Key, err))
-			} else if !yield(e, nil) {
+				r.reportProblem(r.newProblem(object.Key, err))
+			} else if !yield(set, nil) {
 				return
 			}
 		}
@@ -37,28 +43,28 @@ func (r *reader) listEntries(ctx context.Context, folder string, kind chain.Kind
 }
 
 // listDataBackups returns the full and differential sets of a folder, in the order of time.
-func (r *reader) listDataBackups(ctx context.Context, folder string) (all []entry, err error) {
-	for e, err := range r.listEntries(ctx, folder, chain.Full, "") {
+func (r *reader) listDataBackups(ctx context.Context, folder string) (all []listedSet, err error) {
+	for set, err := range r.listSets(ctx, folder, chain.Full, "") {
 		if err != nil {
 			return nil, err
 		}
 
-		all = append(all, e)
+		all = append(all, set)
 	}
 
 	return all, nil
 }
 
-// mergeWithLogs lists the log backups of a folder, and yields them merged with the given data backups, in the order of
-// their stems. The listing begins at from, which is a stem, a formatted time or "".
-func (r *reader) mergeWithLogs(
+// listLogsMergedWith lists the log backups of a folder, and yields them together with the given full and differential
+// backups, all in the order of time. The listing begins after startName, or at the first log backup if that is "".
+func (r *reader) listLogsMergedWith(
 	ctx context.Context,
 	folder string,
-	dataBackups []entry,
-	from string,
-) iter.Seq2[entry, error] {
-	return func(yield func(entry, error) bool) {
-		for log, err := range r.listEntries(ctx, folder, chain.Log, from) {
+	dataBackups []listedSet,
+	startName string,
+) iter.Seq2[listedSet, error] {
+	return func(yield func(listedSet, error) bool) {
+		for log, err := range r.listSets(ctx, folder, chain.Log, startName) {
 			if err != nil {
 				yield(log, err)
 				return
@@ -85,8 +91,8 @@ func (r *reader) mergeWithLogs(
 	}
 }
 
-// stemOfFile returns the stem of the set that an object below data/ belongs to, or "" if it is not named
-// as a set's file.
+// stemOfFile returns the part END_ID_EPOCH of a backup file's name, which the file shares with its manifest. It returns
+// "" if the key is not that of a backup file in the folder.
 func stemOfFile(folder, key string) string {
 	name := path.Base(key)
 	if len(name) <= len(timeLayout) {
@@ -115,8 +121,9 @@ type fileCursor struct {
 	onStray func(store.Object)
 	// verify asks the store about one object.
 	verify func(store.Object) error
-	// readable is whether the last file in an archive tier that was verified can be read. It is nil before the first.
-	readable *bool
+	// coldFilesAreReadable is whether the last file in an archive tier that was verified can be read. It
+	// is nil before the first.
+	coldFilesAreReadable *bool
 
 	// head is the next object of the listing, unless that has ended.
 	head     store.Object
@@ -127,16 +134,19 @@ type fileCursor struct {
 	currentStem string
 }
 
-// newFileCursor returns a cursor over the files of a folder, from a stem or a formatted time on. The caller must call
-// its stop function.
-func (r *reader) newFileCursor(ctx context.Context, folder, from string, onStray func(store.Object)) *fileCursor {
+// newFileCursor returns a cursor over the backup files of a folder, which begins after startName unless that is "". The
+// cursor calls onStray, which can be nil, for each file that it passes without being asked for it. The caller must call
+// the cursor's stop function.
+func (r *reader) newFileCursor(ctx context.Context, folder, startName string, onStray func(store.Object)) *fileCursor {
 	query := store.Query{Prefix: dataFolder + folder + "/"}
-	if from != "" {
-		query.StartAfter = dataPrefix(folder, from)
+	if startName != "" {
+		query.StartAfter = dataPrefix(folder, startName)
 	}
 
 	cursor := &fileCursor{archive: r.Archive, folder: folder, onStray: onStray}
-	cursor.verify = func(o store.Object) error { return r.verifyFile(ctx, chain.File{Key: o.Key, Bytes: o.Size}) }
+	cursor.verify = func(file store.Object) error {
+		return r.verifyFile(ctx, chain.File{Key: file.Key, Bytes: file.Size})
+	}
 	cursor.next, cursor.stop = iter.Pull2(r.listSorted(ctx, query))
 
 	return cursor
@@ -147,7 +157,8 @@ const stemAfterAll = "~"
 
 var errInArchiveTier = errors.New("it is in an archive tier")
 
-// readableFilesOf is like advanceTo, but returns a [*Problem] for a file in an archive tier that cannot be read.
+// readableFilesOf advances the cursor to the set whose names begin with stem, and returns its files. It returns a
+// [*Problem] if one of them is in the store's archive tier, and cannot be read.
 func (f *fileCursor) readableFilesOf(stem string) ([]store.Object, error) {
 	files, err := f.advanceTo(stem)
 	if err != nil {
@@ -162,16 +173,16 @@ func (f *fileCursor) readableFilesOf(stem string) ([]store.Object, error) {
 		// Only a request tells whether the file was made readable again. To save requests, log backups share the result
 		// of the data backup before them.
 		isLog := strings.HasSuffix(file.Key, fileExtension(chain.Log))
-		if f.readable == nil || !isLog {
+		if f.coldFilesAreReadable == nil || !isLog {
 			err := f.verify(file)
 			if err != nil && store.ReasonOf(err) != store.ReasonArchived {
 				return nil, err
 			}
 
-			f.readable = new(err == nil)
+			f.coldFilesAreReadable = new(err == nil)
 		}
 
-		if !*f.readable {
+		if !*f.coldFilesAreReadable {
 			return nil, f.archive.newProblem(file.Key, errInArchiveTier)
 		}
 	}
@@ -179,8 +190,9 @@ func (f *fileCursor) readableFilesOf(stem string) ([]store.Object, error) {
 	return files, nil
 }
 
-// advanceTo moves the cursor past a stem and returns the files of that stem. The stem must not be below that of the
-// previous call. The next call reuses the slice.
+// advanceTo returns the files of the set whose names begin with stem, and moves the cursor past them. Files that it
+// skips on the way go to onStray. The cursor only moves forward, so calls must come in the order of the names. The next
+// call reuses the slice.
 func (f *fileCursor) advanceTo(stem string) ([]store.Object, error) {
 	if stem == f.currentStem {
 		return f.current, nil

@@ -21,7 +21,8 @@ type ServerObject struct {
 	Bytes int64
 }
 
-// PutServer stores the server's objects as of a time. It can be repeated with the same data.
+// PutServer stores a copy of the server's logins, jobs and certificates as of a time. The call can be repeated with the
+// same data.
 func (a *Archive) PutServer(ctx context.Context, at time.Time, data []byte) (ServerObject, error) {
 	if len(data) > maxServerBytes {
 		return ServerObject{}, fmt.Errorf("cannot store the server's objects: they have %d bytes, and the limit is %d",
@@ -37,35 +38,37 @@ func (a *Archive) PutServer(ctx context.Context, at time.Time, data []byte) (Ser
 	}, a.putOnce(ctx, key, data)
 }
 
+// serverKeyEnding returns the end of the key for a copy of the server's objects. It has a hash of the content, by which
+// a reader detects damage.
 func serverKeyEnding(data []byte) string { return "_" + shortHash(string(data), 8) + ".json" }
 
-// ServerObjects lists the server sets, the oldest first.
+// ServerObjects lists the saved copies of the server's logins, jobs and certificates, the oldest first.
 func (a *Archive) ServerObjects(ctx context.Context) (all []ServerObject, err error) {
-	for o, err := range a.listSorted(ctx, store.Query{Prefix: serverFolder}) {
+	for object, err := range a.listSorted(ctx, store.Query{Prefix: serverFolder}) {
 		if err != nil {
 			return nil, err
 		}
 
-		stamp, _, _ := strings.Cut(o.Key[len(serverFolder):], "_")
-		if at, err := time.Parse(timeLayout, stamp); err == nil && strings.HasSuffix(o.Key, ".json") {
-			all = append(all, ServerObject{Key: o.Key, Time: at, Bytes: o.Size})
+		stamp, _, _ := strings.Cut(object.Key[len(serverFolder):], "_")
+		if at, err := time.Parse(timeLayout, stamp); err == nil && strings.HasSuffix(object.Key, ".json") {
+			all = append(all, ServerObject{Key: object.Key, Time: at, Bytes: object.Size})
 		}
 	}
 
 	return all, nil
 }
 
-// ServerAt returns the newest copy that is not after a time. The zero time means the newest of all. The error matches
-// [store.ErrNotFound] if there is none.
+// ServerAt returns the newest saved copy of the server's logins, jobs and certificates that is not after a time. The
+// zero time means the newest of all. The error matches [store.ErrNotFound] if there is none.
 func (a *Archive) ServerAt(ctx context.Context, at time.Time) (ServerObject, error) {
 	all, err := a.ServerObjects(ctx)
 	if err != nil {
 		return ServerObject{}, err
 	}
 
-	for _, o := range slices.Backward(all) {
-		if at.IsZero() || !o.Time.After(at) {
-			return o, nil
+	for _, object := range slices.Backward(all) {
+		if at.IsZero() || !object.Time.After(at) {
+			return object, nil
 		}
 	}
 
@@ -75,8 +78,9 @@ func (a *Archive) ServerAt(ctx context.Context, at time.Time) (ServerObject, err
 	}
 }
 
-// GetServer reads a server set. If it is missing or damaged, the error is a [*Problem].
-func (a *Archive) GetServer(ctx context.Context, o ServerObject) ([]byte, error) {
-	data, err := a.store.Get(ctx, a.Key(o.Key), maxServerBytes)
-	return data, a.asProblemOfObject(o.Key, err)
+// GetServer reads a saved copy of the server's logins, jobs and certificates. If it is missing or damaged, the error is
+// a [*Problem].
+func (a *Archive) GetServer(ctx context.Context, object ServerObject) ([]byte, error) {
+	data, err := a.store.Get(ctx, a.Key(object.Key), maxServerBytes)
+	return data, a.asProblemOfObject(object.Key, err)
 }

@@ -12,13 +12,13 @@ import (
 // there is none.
 type Span struct {
 	From, Until time.Time
-	// last is the log that ends it, if one does.
-	last entry
+	// lastLog is the log that ends it, if one does.
+	lastLog listedSet
 }
 
-// Span lists the whole history of a database, as [Archive.Timeline] does, and returns its newest span without a hole.
-// It leaves out the sets of the damaged objects.
-func (a *Archive) Span(ctx context.Context, database Database, damaged []*Problem) (Span, error) {
+// Span returns the newest stretch of time in which a database can be restored to every moment. It lists the database's
+// whole history, and ignores the sets of the damaged objects.
+func (a *Archive) Span(ctx context.Context, database Database, damagedObjects []*Problem) (Span, error) {
 	folders, err := a.listFolders(ctx, setsFolder)
 	if err != nil {
 		return Span{}, err
@@ -26,7 +26,7 @@ func (a *Archive) Span(ctx context.Context, database Database, damaged []*Proble
 
 	family := foldersOfFamily(folders, database.Folder())
 
-	history, err := a.withoutSets(damaged).newReader().readWholeOutline(ctx, family)
+	history, err := a.withoutSets(damagedObjects).newReader().readWholeOutline(ctx, family)
 	if err != nil {
 		return Span{}, err
 	}
@@ -42,9 +42,12 @@ func (a *Archive) Span(ctx context.Context, database Database, damaged []*Proble
 		}
 	}
 
+	// Remember the log backup that ends the span, so that the next one can extend it without a listing.
 	for i := range history.pieces {
-		if p := &history.pieces[i]; p.set.Kind == chain.Log && !p.set.Damaged && p.set.End.Equal(span.Until) {
-			span.last = p.last
+		if listed := &history.pieces[i]; listed.set.Kind == chain.Log &&
+			!listed.set.Damaged &&
+			listed.set.End.Equal(span.Until) {
+			span.lastLog = listed.last
 		}
 	}
 
@@ -58,19 +61,20 @@ func foldersOfFamily(folders []string, member string) []string {
 	})
 }
 
-// Extend adds an ordinary log backup that directly continues the span. For any other it returns false,
-// and the span must be read again.
+// Extend lengthens the restorable span by a new log backup that directly continues it, and reports whether it did.
+// After false, the caller must read the span from the store again.
 func (s *Span) Extend(log chain.Set) bool {
 	log = normalizeSet(log)
-	next := entryOf(&log)
+	next := listedSetOf(&log)
 
-	builder := outlineBuilder{pieces: []piece{{set: log, last: s.last}}}
+	// The builder is needed only for its check that one log backup continues another.
+	builder := outlineBuilder{pieces: []piece{{set: log, last: s.lastLog}}}
 	if next.hasFlag(flagUnusual) || next.hasFlag(flagDamaged) || !builder.continuesLastLog(&next) {
 		return false
 	}
 
 	s.Until = log.End
-	s.last = next
+	s.lastLog = next
 
 	return true
 }

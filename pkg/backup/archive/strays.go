@@ -25,23 +25,25 @@ type Stray struct {
 	Epoch    int64
 }
 
-// parseStem reads a stem of the form END_ID_EPOCH into those fields of a [Stray], and reports whether it has that form.
+// parseStem reads the start of a backup file's name, END_ID_EPOCH, and reports whether it has that form. Only those
+// three fields of the result are set.
 func parseStem(stem string) (Stray, bool) {
 	endText, rest, _ := strings.Cut(stem, "_")
 	id, epochText, _ := strings.Cut(rest, "_")
 	end, endErr := time.Parse(timeLayout, endText)
 	epoch, epochErr := strconv.ParseInt(epochText, 10, 64)
-	valid := endErr == nil && epochErr == nil && setID.MatchString(id)
+	valid := endErr == nil && epochErr == nil && setIDPattern.MatchString(id)
 
 	return Stray{ID: id, End: end, Epoch: epoch}, valid
 }
 
-// Strays lists a database's files without a manifest whose backups ended since a time.
+// Strays lists the backup files of a database that have no manifest, and whose backups ended since a time. The caller
+// can then write the missing manifests.
 func (a *Archive) Strays(ctx context.Context, database Database, since time.Time) ([]Stray, error) {
 	folder := database.Folder()
 
 	var strays []Stray
-	skipSet := func(entry, []store.Object) bool { return true }
+	skipSet := func(listedSet, []store.Object) bool { return true } // True continues the walk.
 	addStray := func(file store.Object) {
 		stray, _ := parseStem(stemOfFile(folder, file.Key))
 		stray.Key = file.Key
@@ -50,17 +52,17 @@ func (a *Archive) Strays(ctx context.Context, database Database, since time.Time
 		strays = append(strays, stray)
 	}
 
-	err := a.newReader().walkSetsAndStrays(ctx, folder, stemAt(since), skipSet, addStray)
+	err := a.newReader().walkSetsAndStrays(ctx, folder, listingStartAt(since), skipSet, addStray)
 
 	return strays, err
 }
 
-// walkSetsAndStrays goes through a folder from a stem or a formatted time on. It calls visitSet for each manifest with
-// its files, and visitStray for each file without a manifest. It stops when visitSet returns false.
+// walkSetsAndStrays goes through a folder in the order of time. It calls visitSet for each manifest with its files, and
+// visitStray for each file without a manifest. It begins after startName, and stops when visitSet returns false.
 func (r *reader) walkSetsAndStrays(
 	ctx context.Context,
-	folder, from string,
-	visitSet func(entry, []store.Object) bool,
+	folder, startName string,
+	visitSet func(listedSet, []store.Object) bool,
 	visitStray func(store.Object),
 ) error {
 	dataBackups, err := r.listDataBackups(ctx, folder)
@@ -68,12 +70,12 @@ func (r *reader) walkSetsAndStrays(
 		return err
 	}
 
-	dataBackups = slices.DeleteFunc(dataBackups, func(e entry) bool { return e.stem < from })
+	dataBackups = slices.DeleteFunc(dataBackups, func(e listedSet) bool { return e.stem < startName })
 
-	cursor := r.newFileCursor(ctx, folder, from, visitStray)
+	cursor := r.newFileCursor(ctx, folder, startName, visitStray)
 	defer cursor.stop()
 
-	for set, err := range r.mergeWithLogs(ctx, folder, dataBackups, from) {
+	for set, err := range r.listLogsMergedWith(ctx, folder, dataBackups, startName) {
 		if err != nil {
 			return err
 		}
@@ -114,7 +116,7 @@ type Intruder struct {
 func (a *Archive) FindIntruder(ctx context.Context, writer Writer) (*Intruder, error) {
 	r := a.newReader()
 	isFromIntruder := func(run string, epoch int64, at time.Time) bool {
-		return run != tagOf(writer.Run) && epoch >= writer.Epoch && at.After(writer.Since)
+		return run != hashTagOf(writer.Run) && epoch >= writer.Epoch && at.After(writer.Since)
 	}
 
 	names, err := r.listTermNames(ctx)
@@ -130,7 +132,7 @@ func (a *Archive) FindIntruder(ctx context.Context, writer Writer) (*Intruder, e
 
 	for _, database := range writer.Databases {
 		for _, kind := range []chain.Kind{chain.Log, chain.Full} {
-			for set, err := range r.listEntries(ctx, database.Folder(), kind, stemAt(writer.Since)) {
+			for set, err := range r.listSets(ctx, database.Folder(), kind, listingStartAt(writer.Since)) {
 				if err != nil {
 					return nil, err
 				}

@@ -20,33 +20,34 @@ type Tail struct {
 	// Problems are the objects of the database that could not be used.
 	Problems []*Problem
 
-	// bases has the tags of the full backups on which a differential can be restored.
-	bases map[string]bool
-	terms []chain.Term
+	// usableBases has the tags of the full backups on which a differential can be restored.
+	usableBases map[string]bool
+	terms       []chain.Term
 	// restorable has the newest sets that can be restored, and unconnectedLogs the newest log backups that cannot.
 	restorable, unconnectedLogs []chain.Set
-	until                       time.Time
+	restorableUntil             time.Time
 }
 
 // maxTailSets is how many restorable sets, and how many unconnected log backups, a Tail remembers.
 const maxTailSets = 16
 
-// Tail reads the end of a database's history with about ten requests, whatever its length. The tail of a
-// database without backups is empty. So is that of a database that was renamed, which therefore gets a
-// full backup under its new name.
+// Tail reads the newest backups of a database, which an instance manager needs to continue their chain. It takes about
+// ten requests, however long the history is. The result is empty for a database without backups. It is also empty after
+// a rename, so that the database gets a full backup under its new name.
 func (a *Archive) Tail(ctx context.Context, database Database) (*Tail, error) {
 	r := a.newReader()
 
-	own, err := r.listDataBackupsOf(ctx, database.Folder())
+	ownFolder, err := r.listDataBackupsByFolder(ctx, database.Folder())
 	if err != nil {
 		return nil, err
 	}
 
-	tail := &Tail{bases: map[string]bool{}}
-	if err := tail.readDataBackups(ctx, r, own[0].dataBackups); err != nil {
+	tail := &Tail{usableBases: map[string]bool{}}
+	if err := tail.readDataBackups(ctx, r, ownFolder[0].dataBackups); err != nil {
 		return nil, err
 	}
 
+	// Only the log backups since the newest full or differential backup matter.
 	var since time.Time
 	for _, dataBackup := range []*chain.Set{tail.Full, tail.Differential} {
 		if dataBackup != nil {
@@ -54,21 +55,21 @@ func (a *Archive) Tail(ctx context.Context, database Database) (*Tail, error) {
 		}
 	}
 
-	history, err := r.readOutline(ctx, own, scope{since: since, mergeLogs: true})
+	history, err := r.readOutline(ctx, ownFolder, scope{since: since, mergeLogs: true})
 	if err != nil {
 		return nil, err
 	}
 
 	tail.terms = history.terms
 
-	var newestLog *entry
+	var newestLog *listedSet
 	for i := range history.pieces {
-		p := &history.pieces[i]
-		tail.addToChain(p.set)
+		listed := &history.pieces[i]
+		tail.addToChain(listed.set)
 
 		// The backup of a deposed primary can be later in time, so the epoch decides first.
-		if p.set.Kind == chain.Log && (newestLog == nil || p.last.epoch >= newestLog.epoch) {
-			newestLog = &p.last
+		if listed.set.Kind == chain.Log && (newestLog == nil || listed.last.epoch >= newestLog.epoch) {
+			newestLog = &listed.last
 		}
 	}
 
@@ -81,12 +82,13 @@ func (a *Archive) Tail(ctx context.Context, database Database) (*Tail, error) {
 	return tail, err
 }
 
-// readDataBackups sets Full and Differential to the newest ones whose files are in the store, and sets From.
-func (t *Tail) readDataBackups(ctx context.Context, r *reader, dataBackups []entry) error {
-	isIntactFull := func(e entry) bool { return e.kind() == chain.Full && !e.hasFlag(flagDamaged) }
+// readDataBackups fills in the tail's newest full and differential backup whose files are in the store. It also sets
+// From to the finish of the oldest full backup.
+func (t *Tail) readDataBackups(ctx context.Context, r *reader, dataBackups []listedSet) error {
+	isIntactFull := func(e listedSet) bool { return e.kind() == chain.Full && !e.hasFlag(flagDamaged) }
 
-	// Find the newest full backup, and if that is copy-only, also the newest base. Only that base is verified, so only
-	// it counts. SQL Server has no use for an older one.
+	// Find the newest full backup. If it is copy-only, continue to the newest one that is not, because SQL Server bases
+	// new differentials on that one alone.
 	for _, set := range slices.Backward(dataBackups) {
 		if !isIntactFull(set) || (t.Full != nil && set.hasFlag(flagCopyOnly)) {
 			continue
@@ -102,7 +104,7 @@ func (t *Tail) readDataBackups(ctx context.Context, r *reader, dataBackups []ent
 		}
 
 		if full != nil && !full.CopyOnly {
-			t.bases[set.guid] = true
+			t.usableBases[set.guid] = true
 			break
 		}
 	}
@@ -112,7 +114,7 @@ func (t *Tail) readDataBackups(ctx context.Context, r *reader, dataBackups []ent
 	}
 
 	for _, set := range slices.Backward(dataBackups) {
-		if set.kind() != chain.Differential || set.hasFlag(flagDamaged) || !t.bases[set.baseGUID] {
+		if set.kind() != chain.Differential || set.hasFlag(flagDamaged) || !t.usableBases[set.baseGUID] {
 			continue
 		}
 
@@ -128,12 +130,13 @@ func (t *Tail) readDataBackups(ctx context.Context, r *reader, dataBackups []ent
 
 // HasBase reports whether a differential on the full backup with that GUID can be restored from this archive. If not, a
 // full backup must be taken.
-func (t *Tail) HasBase(guid string) bool { return t.bases[tagOf(guid)] }
+func (t *Tail) HasBase(guid string) bool { return t.usableBases[hashTagOf(guid)] }
 
 // Until is the latest moment that can be restored, or zero.
-func (t *Tail) Until() time.Time { return t.until }
+func (t *Tail) Until() time.Time { return t.restorableUntil }
 
-// Add records a set that was written to the archive. Sets can come in any order.
+// Add updates the tail with a set that was written to the archive, so that it need not be read again. Sets can come in
+// any order.
 func (t *Tail) Add(set chain.Set) {
 	set = normalizeSet(set)
 	if set.Damaged && set.Kind != chain.Log {
@@ -156,7 +159,7 @@ func (t *Tail) Add(set chain.Set) {
 		}
 
 		if !set.CopyOnly {
-			t.bases[tagOf(set.SetGUID)] = true
+			t.usableBases[hashTagOf(set.SetGUID)] = true
 		}
 	case chain.Differential:
 		t.Differential = newerOf(t.Differential)
@@ -166,20 +169,20 @@ func (t *Tail) Add(set chain.Set) {
 		return
 	}
 
-	t.addToChain(withTags(set))
+	t.addToChain(withHashedGUIDs(set))
 }
 
 func compareByAge(a, b chain.Set) int {
 	return cmp.Or(cmp.Compare(a.Epoch, b.Epoch), a.Reach().Compare(b.Reach()))
 }
 
-// addToChain files a set, whose GUIDs are tags, as restorable or as an unconnected log backup. It then marks each log
-// backup as restorable that now continues a restorable set.
+// addToChain records a set as restorable, or as a log backup that does not continue a restorable set yet. It then
+// checks which of the waiting log backups have become restorable. The GUIDs of the set must be hashed.
 func (t *Tail) addToChain(set chain.Set) {
 	// The manifest can record an idle time before a hole, which extends the restorable time.
 	if quiet := set.QuietLog(); quiet != nil && !set.Damaged {
-		if quiet.End.After(t.until) && t.holeBefore(*quiet) == nil {
-			quiet.ID = "" // chain.Continues leaves out the sets with the ID of the log that it examines.
+		if quiet.End.After(t.restorableUntil) && t.holeBefore(*quiet) == nil {
+			quiet.ID = "" // chain.FindHoleBefore leaves out the sets with the ID of the log that it examines.
 			t.markRestorable(*quiet)
 		}
 	}
@@ -190,7 +193,7 @@ func (t *Tail) addToChain(set chain.Set) {
 	case set.Damaged: // No plan uses it.
 	case set.Kind == chain.Log:
 		t.unconnectedLogs = insertKeepingNewest(t.unconnectedLogs, set)
-	case set.Kind == chain.Full || t.bases[set.BaseGUID]:
+	case set.Kind == chain.Full || t.usableBases[set.BaseGUID]:
 		t.markRestorable(set)
 	}
 
@@ -208,13 +211,13 @@ func (t *Tail) addToChain(set chain.Set) {
 
 func (t *Tail) markRestorable(set chain.Set) {
 	t.restorable = insertKeepingNewest(t.restorable, set)
-	t.until = laterOf(t.until, set.Reach())
+	t.restorableUntil = laterOf(t.restorableUntil, set.Reach())
 }
 
 // insertKeepingNewest inserts a set into sets, which are sorted by age, and drops the oldest beyond maxTailSets.
-func insertKeepingNewest(sets []chain.Set, s chain.Set) []chain.Set {
-	i, _ := slices.BinarySearchFunc(sets, s, compareByAge)
-	sets = slices.Insert(sets, i, s)
+func insertKeepingNewest(sets []chain.Set, set chain.Set) []chain.Set {
+	i, _ := slices.BinarySearchFunc(sets, set, compareByAge)
+	sets = slices.Insert(sets, i, set)
 
 	return slices.Delete(sets, 0, max(len(sets)-maxTailSets, 0))
 }
@@ -224,8 +227,8 @@ func (t *Tail) holeBefore(log chain.Set) *chain.Hole {
 	return chain.FindHoleBefore(chain.Archive{Sets: t.restorable, Terms: t.terms}, log)
 }
 
-// Hole returns why the newest logs cannot be restored, or nil if they can (B3). A differential or full backup closes
-// it, and so does the missing log.
+// Hole returns the gap that keeps the newest log backups from being restored, or nil if there is none. The next full or
+// differential backup closes the gap (B3), and so does the missing log backup if it arrives.
 func (t *Tail) Hole() *chain.Hole {
 	for _, log := range t.unconnectedLogs {
 		if len(t.restorable) == 0 || compareByAge(log, t.restorable[len(t.restorable)-1]) > 0 {

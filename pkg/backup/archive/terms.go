@@ -15,8 +15,9 @@ import (
 
 const maxTermBytes = 16 << 20
 
-// PutTerm writes the document of a term, which records where a new primary began. The call can be repeated. A term can
-// have several documents, which add up. PutTerm first writes the documents of term.Earlier whose epochs have none.
+// PutTerm writes the document of a term, which records where a new primary began. The call can be repeated, and several
+// documents of one term add up. An earlier primary can have ended without writing its document, so PutTerm first writes
+// those of term.Earlier that are missing.
 func (a *Archive) PutTerm(ctx context.Context, term chain.Term) error {
 	if term.Epoch <= 0 || term.Since.IsZero() || term.PreviousEpoch >= term.Epoch {
 		return fmt.Errorf("cannot record epoch %d after epoch %d: it must be higher and have a start time",
@@ -48,7 +49,7 @@ func (a *Archive) PutTerm(ctx context.Context, term chain.Term) error {
 
 	contentHash := shortHash(fmt.Sprint(term), 8)
 	key := fmt.Sprintf("%s%012d_%s_%s_%s.json",
-		termsFolder, term.Epoch, formatTime(term.Since), tagOf(term.Run), contentHash)
+		termsFolder, term.Epoch, formatTime(term.Since), hashTagOf(term.Run), contentHash)
 
 	return putJSON(ctx, a, key, maxTermBytes, term)
 }
@@ -75,7 +76,7 @@ func parseTermName(key string) (termName, bool) {
 	return termName{key: key, epoch: epoch, since: since, run: fields[2]}, valid
 }
 
-// listTermNames lists the term documents once, in the order of their epochs.
+// listTermNames lists the term documents in the order of their epochs, without reading them. The result is cached.
 func (r *reader) listTermNames(ctx context.Context) ([]termName, error) {
 	r.termsLock <- struct{}{}
 	defer func() { <-r.termsLock }()
@@ -85,15 +86,15 @@ func (r *reader) listTermNames(ctx context.Context) ([]termName, error) {
 	}
 
 	names := []termName{}
-	for o, err := range r.listSorted(ctx, store.Query{Prefix: termsFolder}) {
+	for object, err := range r.listSorted(ctx, store.Query{Prefix: termsFolder}) {
 		if err != nil {
 			return nil, err
 		}
 
-		if name, ok := parseTermName(o.Key); ok {
+		if name, ok := parseTermName(object.Key); ok {
 			names = append(names, name)
 		} else {
-			r.reportProblem(r.newProblem(o.Key, errUnknownNameForm))
+			r.reportProblem(r.newProblem(object.Key, errUnknownNameForm))
 		}
 	}
 
@@ -102,8 +103,8 @@ func (r *reader) listTermNames(ctx context.Context) ([]termName, error) {
 	return names, nil
 }
 
-// readTerm reads a term document once. For a document that cannot be used, it reports the problem and returns what the
-// name says: the epoch and the start.
+// readTerm returns the document of a term, from the cache if it was read before. If the document is missing or damaged,
+// it records the problem, and returns the epoch and the start time from the document's name.
 func (r *reader) readTerm(ctx context.Context, name termName) (chain.Term, error) {
 	r.termsLock <- struct{}{}
 	defer func() { <-r.termsLock }()
@@ -131,7 +132,7 @@ func (r *reader) readTerm(ctx context.Context, name termName) (chain.Term, error
 
 // Terms returns the term documents from an epoch on, in the order of their epochs. Of a damaged one, only
 // Epoch and Since are set.
-func (a *Archive) Terms(ctx context.Context, from int64) (terms []chain.Term, err error) {
+func (a *Archive) Terms(ctx context.Context, firstEpoch int64) (terms []chain.Term, err error) {
 	r := a.newReader()
 
 	names, err := r.listTermNames(ctx)
@@ -140,13 +141,13 @@ func (a *Archive) Terms(ctx context.Context, from int64) (terms []chain.Term, er
 	}
 
 	for _, name := range names {
-		if name.epoch >= from {
-			t, err := r.readTerm(ctx, name)
+		if name.epoch >= firstEpoch {
+			term, err := r.readTerm(ctx, name)
 			if err != nil {
 				return nil, err
 			}
 
-			terms = append(terms, t)
+			terms = append(terms, term)
 		}
 	}
 
@@ -185,10 +186,8 @@ func (r *reader) hasForcedFailoverAfter(ctx context.Context, at time.Time) (bool
 	return false, nil
 }
 
-// readTermsOfFamily returns the terms after oldestEpoch, with only the databases of one family, and with
-// tags for forks.
-// It reads the documents up to the first term after newestEpoch. Of later terms only the start matters, which their
-// names show.
+// readTermsOfFamily returns the terms after oldestEpoch, as a plan for one database needs them. Each has only the
+// databases of that family, with the GUIDs of recovery forks hashed as in the names of manifests.
 func (r *reader) readTermsOfFamily(
 	ctx context.Context,
 	family string,
@@ -210,6 +209,8 @@ func (r *reader) readTermsOfFamily(
 			epochAfterNewest = name.epoch
 		}
 
+		// Read the documents up to the first term after newestEpoch. Of later terms only the start matters, which their
+		// names show.
 		term := chain.Term{Epoch: name.epoch, Since: name.since}
 		if name.epoch <= newestEpoch || name.epoch == epochAfterNewest {
 			if term, err = r.readTerm(ctx, name); err != nil {
@@ -220,8 +221,8 @@ func (r *reader) readTermsOfFamily(
 		var ofFamily []chain.TermDatabase
 		for _, database := range term.Databases {
 			if strings.EqualFold(database.Family, family) {
-				database.Fork = tagOf(database.Fork)
-				database.ParentFork = tagOf(database.ParentFork)
+				database.Fork = hashTagOf(database.Fork)
+				database.ParentFork = hashTagOf(database.ParentFork)
 				ofFamily = append(ofFamily, database)
 			}
 		}

@@ -30,10 +30,10 @@ func groupByFamily(folders []string) (all [][]string) {
 	return all
 }
 
-// readWholeOutline returns the outline of all that a family has in the store, with merged log backups and
-// checked files.
+// readWholeOutline returns the whole backup history of a database, which has one folder for each name that it has had.
+// Consecutive log backups are merged, and sets whose files are missing are left out.
 func (r *reader) readWholeOutline(ctx context.Context, folders []string) (*outline, error) {
-	family, err := r.listDataBackupsOf(ctx, folders...)
+	family, err := r.listDataBackupsByFolder(ctx, folders...)
 	if err != nil {
 		return nil, err
 	}
@@ -41,17 +41,21 @@ func (r *reader) readWholeOutline(ctx context.Context, folders []string) (*outli
 	return r.readOutlineFrom(ctx, family, time.Time{})
 }
 
-// Timeline says to which times each database can be restored, and which objects cannot be used. A set
-// whose object is missing or has another size shows as a hole. It takes two requests for 1,000 sets, and
-// leaves out the older part of a large archive.
-// It reads few manifests, so a damaged one may show only in [Archive.Plan].
+// Timeline returns the times to which each database can be restored, and the objects that cannot be used. A set whose
+// file is missing or has another size shows as a hole. The older part of a very large archive is left out. It reads few
+// manifests, so a damaged one may show only when a restore is planned.
 func (a *Archive) Timeline(ctx context.Context) (backup.Timeline, []*Problem, error) {
-	return a.newReader().readTimeline(ctx, "", false)
+	const allDatabases, includeOld = "", false
+
+	return a.newReader().readTimeline(ctx, allDatabases, includeOld)
 }
 
-// TimelineOf is [Archive.Timeline] for the databases that have had a name. It lists only their families.
+// TimelineOf returns the times to which the databases with a name can be restored, and the objects that cannot be used.
+// It lists only the backups of those databases. The older part of a very large archive is left out.
 func (a *Archive) TimelineOf(ctx context.Context, name string) (backup.Timeline, []*Problem, error) {
-	return a.newReader().readTimeline(ctx, name, false)
+	const includeOld = false
+
+	return a.newReader().readTimeline(ctx, name, includeOld)
 }
 
 // familiesPerListing is how many families an archive must have for each additional listing that runs in parallel. Each
@@ -107,8 +111,9 @@ func (r *reader) readTimeline(ctx context.Context, name string, includeOld bool)
 	return timeline, r.sortedProblems(), nil
 }
 
-// readFamilyTimelines returns a timeline for each folder of one family. Unless includeOld is set, it leaves out the
-// older part if the archive is large, which it estimates with the number of families.
+// readFamilyTimelines returns the restorable times of one database, with one timeline for each name that it has had.
+// Unless includeOld is set, it leaves out the older backups of a very large archive. It estimates that size from
+// familyCount, the number of databases.
 func (r *reader) readFamilyTimelines(
 	ctx context.Context,
 	folders []string,
@@ -117,32 +122,32 @@ func (r *reader) readFamilyTimelines(
 ) ([]backup.DatabaseTimeline, error) {
 	defer r.forgetManifests(folders)
 
-	family, err := r.listDataBackupsOf(ctx, folders...)
+	family, err := r.listDataBackupsByFolder(ctx, folders...)
 	if err != nil {
 		return nil, err
 	}
 
-	var horizon time.Time
+	var listingStart time.Time
 	if !includeOld {
-		if horizon, err = r.chooseHorizon(ctx, family, familyCount); err != nil {
+		if listingStart, err = r.chooseListingStart(ctx, family, familyCount); err != nil {
 			return nil, err
 		}
 	}
 
-	history, err := r.readOutlineFrom(ctx, family, horizon)
+	history, err := r.readOutlineFrom(ctx, family, listingStart)
 	if err != nil {
 		return nil, err
 	}
 
 	timelines := make([]backup.DatabaseTimeline, len(folders))
 	for i, folder := range folders {
-		if timelines[i], err = r.timelineOfFolder(ctx, history, folder, horizon); err != nil {
+		if timelines[i], err = r.timelineOfFolder(ctx, history, folder, listingStart); err != nil {
 			return nil, err
 		}
 	}
 
-	// Nothing after the horizon can be restored, so the older backups are all that the database has.
-	if !horizon.IsZero() && len(timelines[0].Windows) == 0 {
+	// If nothing recent can be restored, the older backups are all that the database has. So list again, with them.
+	if !listingStart.IsZero() && len(timelines[0].Windows) == 0 {
 		return r.readFamilyTimelines(ctx, folders, familyCount, true)
 	}
 
@@ -154,37 +159,37 @@ func (r *reader) timelineOfFolder(
 	ctx context.Context,
 	history *outline,
 	folder string,
-	horizon time.Time,
+	listingStart time.Time,
 ) (backup.DatabaseTimeline, error) {
-	timeline := backup.DatabaseTimeline{ListedFrom: horizon}
+	timeline := backup.DatabaseTimeline{ListedFrom: listingStart}
 
-	var newestFull *entry
+	var newestFull *listedSet
 	for i := range history.pieces {
-		own := &history.pieces[i]
-		if own.first.folder != folder {
+		listed := &history.pieces[i]
+		if listed.first.folder != folder {
 			continue
 		}
 
-		timeline.Name = own.set.Database
-		timeline.Family = own.set.Family
-		timeline.Replica = own.set.Server
-		timeline.Bytes += own.bytes
+		timeline.Name = listed.set.Database
+		timeline.Family = listed.set.Family
+		timeline.Replica = listed.set.Server
+		timeline.Bytes += listed.bytes
 
-		switch own.set.Kind {
+		switch listed.set.Kind {
 		case chain.Full:
-			timeline.LastFull = laterOf(timeline.LastFull, own.set.Finish)
-			timeline.Fulls = append(timeline.Fulls, own.set.Finish)
-			newestFull = &own.first
+			timeline.LastFull = laterOf(timeline.LastFull, listed.set.Finish)
+			timeline.Fulls = append(timeline.Fulls, listed.set.Finish)
+			newestFull = &listed.first
 		case chain.Differential:
-			timeline.LastDifferential = laterOf(timeline.LastDifferential, own.set.Finish)
+			timeline.LastDifferential = laterOf(timeline.LastDifferential, listed.set.Finish)
 		case chain.Log:
-			timeline.LastLog = laterOf(timeline.LastLog, own.set.End)
+			timeline.LastLog = laterOf(timeline.LastLog, listed.set.End)
 		}
 	}
 
 	slices.SortFunc(timeline.Fulls, time.Time.Compare)
 	timeline.Fulls = timeline.Fulls[max(0, len(timeline.Fulls)-backup.MaxFulls):]
-	timeline.Windows = history.windowsFrom(timeline.Name, horizon)
+	timeline.Windows = history.windowsFrom(timeline.Name, listingStart)
 
 	if newestFull == nil {
 		return timeline, nil

@@ -21,9 +21,9 @@ import (
 
 const tenants = 800
 
-// generated shows a store with db0 as one with 800 folders. Each of copies has the backups of db0 under its own name,
-// and the others are empty.
-type generated struct {
+// manyFoldersStore shows a store with db0 as one with 800 folders. Each of copies has the backups of db0 under its own
+// name, and the others are empty.
+type manyFoldersStore struct {
 	store.Store
 	copies  map[string]archive.Database
 	folders []string
@@ -34,7 +34,7 @@ var (
 	originalFolder = original.Folder()
 )
 
-func generate(t *testing.T, days, copies int, interval time.Duration) (fixture, generated) {
+func generate(t *testing.T, days, copies int, interval time.Duration) (fixture, manyFoldersStore) {
 	m := storetest.New()
 	shape := archivetest.Shape{
 		ID:            "demo-abc123",
@@ -46,7 +46,7 @@ func generate(t *testing.T, days, copies int, interval time.Duration) (fixture, 
 	}
 	must(archivetest.Fill(t.Context(), m, shape, 1))
 
-	g := generated{Store: m, copies: map[string]archive.Database{}}
+	g := manyFoldersStore{Store: m, copies: map[string]archive.Database{}}
 	for i := range tenants {
 		d := archivetest.Database(i)
 		g.folders = append(g.folders, d.Folder())
@@ -61,7 +61,7 @@ func generate(t *testing.T, days, copies int, interval time.Duration) (fixture, 
 }
 
 // source returns the key of db0 that a key stands for, and the folder of the copy.
-func (g generated) source(key string) (source, folder string) {
+func (g manyFoldersStore) source(key string) (source, folder string) {
 	if p := strings.Split(key, "/"); len(p) > 3 && g.copies[p[2]].Name != "" {
 		return strings.Replace(key, p[2], originalFolder, 1), p[2]
 	}
@@ -69,12 +69,12 @@ func (g generated) source(key string) (source, folder string) {
 	return key, originalFolder
 }
 
-func (g generated) Stat(ctx context.Context, key string) (store.Object, error) {
+func (g manyFoldersStore) Stat(ctx context.Context, key string) (store.Object, error) {
 	key, _ = g.source(key)
 	return g.Store.Stat(ctx, key)
 }
 
-func (g generated) Get(ctx context.Context, key string, limit int64) ([]byte, error) {
+func (g manyFoldersStore) Get(ctx context.Context, key string, limit int64) ([]byte, error) {
 	key, folder := g.source(key)
 	data, err := g.Store.Get(ctx, key, limit)
 	text := strings.NewReplacer(
@@ -84,7 +84,7 @@ func (g generated) Get(ctx context.Context, key string, limit int64) ([]byte, er
 	return []byte(text), err
 }
 
-func (g generated) List(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
+func (g manyFoldersStore) List(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
 	var folder string
 	q.Prefix, folder = g.source(q.Prefix)
 

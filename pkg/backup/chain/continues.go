@@ -27,33 +27,32 @@ func (h *Hole) String() string {
 	return fmt.Sprintf("%s after %s", h.Reason.Cause(), humanize.Exact(h.From))
 }
 
-// FindHoleBefore returns nil if a new log backup can be restored after one of the sets in restorable, and
-// otherwise the hole before it. The newest few sets that are known to be restorable are enough, with the
-// terms since the oldest of them.
-func FindHoleBefore(restorable Archive, next Set) *Hole {
+// FindHoleBefore returns the hole before a new log backup, or nil if that backup continues one of the restorable sets.
+// The caller need only pass the newest few restorable sets, with the terms since the oldest of them.
+func FindHoleBefore(restorable Archive, newLog Set) *Hole {
 	// The new backup is passed as refused, so that it is evidence of its term and fork, but not one of h.sets.
-	sets := append(slices.Clip(restorable.Sets), next)
-	h := newHistory(Archive{Sets: sets, Terms: restorable.Terms}, []string{next.ID})
-	line := h.lineOf(branchOf(&next))
+	sets := append(slices.Clip(restorable.Sets), newLog)
+	h := newHistory(Archive{Sets: sets, Terms: restorable.Terms}, []string{newLog.ID})
+	line := h.lineEndingIn(branchOf(&newLog))
 
-	hole := &Hole{Reason: NoFullBackup, Until: next.Reach()}
+	hole := &Hole{Reason: NoFullBackup, Until: newLog.Reach()}
 	for _, set := range h.sets {
 		hole.From = laterOf(hole.From, set.Reach())
 
 		switch {
-		case !h.isOnLine(line, set):
+		case !h.belongsToLine(line, set):
 			if hole.Reason == NoFullBackup {
 				hole.Reason = BrokenLine
 			}
-		case next.LastLSN.Less(set.LastLSN):
+		case newLog.LastLSN.Less(set.LastLSN):
 			// The set ends above the new backup, which therefore cannot follow it.
-		case !set.LastLSN.Less(next.FirstLSN):
+		case !set.LastLSN.Less(newLog.FirstLSN):
 			return nil // The set ends inside the new backup.
 		case hole.FromLSN.Less(set.LastLSN):
 			// The set ends below the new backup, and nearer to it than any set so far.
 			hole.Reason = MissingLog
 			hole.FromLSN = set.LastLSN
-			hole.UntilLSN = next.FirstLSN
+			hole.UntilLSN = newLog.FirstLSN
 		}
 	}
 

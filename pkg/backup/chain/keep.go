@@ -15,13 +15,15 @@ type Kept struct {
 	Held []*Unreachable
 }
 
-// Keep chooses the sets that are needed for every restore to a moment since from, because a backup is deleted only when
-// it is proven to be unneeded (B10). The databases named in existing also keep their newest chain, however old it is.
-func Keep(archive Archive, existing []string, from time.Time) Kept {
+// Keep chooses the sets that retention must keep, so that every moment since retentionStart stays restorable. The
+// existing databases also keep their newest chain of backups, however old it is. A database whose restore cannot be
+// planned keeps all its sets, because a backup is deleted only when it is proven to be unneeded (B10).
+func Keep(archive Archive, existingDatabases []string, retentionStart time.Time) Kept {
 	h := newHistory(archive, nil)
-	from = from.Truncate(resolution)
+	retentionStart = retentionStart.Truncate(resolution)
 	kept := Kept{IDs: map[string]bool{}}
 
+	// Keep every set that finished within the retention period.
 	hasOldSets := map[string]bool{}
 	hasRecentSets := map[string]bool{}
 
@@ -29,7 +31,7 @@ func Keep(archive Archive, existing []string, from time.Time) Kept {
 	for i := range archive.Sets {
 		set := &archive.Sets[i]
 		databases = append(databases, set.Database)
-		if set.Finish.Before(from) {
+		if set.Finish.Before(retentionStart) {
 			hasOldSets[set.Database] = true
 		} else {
 			hasRecentSets[set.Database] = true
@@ -39,15 +41,15 @@ func Keep(archive Archive, existing []string, from time.Time) Kept {
 
 	slices.Sort(databases)
 
-	spans := h.splitIntoSpans()
+	spans := h.splitTimeByPlan()
 	for _, database := range slices.Compact(databases) {
 		var failure *Unreachable
 
 		// Keep the routes to the first moment of the retention period and to every later one.
 		if hasRecentSets[database] {
-			failure = kept.keepRouteTo(h, database, from)
+			failure = kept.keepRouteTo(h, database, retentionStart)
 			for _, span := range spans {
-				if span.From.After(from) {
+				if span.From.After(retentionStart) {
 					found, _ := h.findRoute(database, span.From)
 					kept.keepRoute(h, found)
 				}
@@ -55,7 +57,7 @@ func Keep(archive Archive, existing []string, from time.Time) Kept {
 		}
 
 		// Keep the newest chain.
-		if hasRecentSets[database] || slices.Contains(existing, database) {
+		if hasRecentSets[database] || slices.Contains(existingDatabases, database) {
 			latestFailure := kept.keepRouteTo(h, database, time.Time{})
 			if failure == nil {
 				failure = latestFailure
@@ -70,27 +72,29 @@ func Keep(archive Archive, existing []string, from time.Time) Kept {
 	}
 
 	kept.keepBases(h)
-	kept.keepEvidence(archive)
+	kept.keepOneSetPerTermAndFork(archive)
 
 	return kept
 }
 
-// keepRoute keeps the sets and the head of a route, which can be empty. Where the server's UTC offset changes between
-// two steps, it also keeps the log backup that shows when, because whyCannotStop needs it to allow a STOPAT.
+// keepRoute keeps the sets that one restore needs, and the set that proves the restore complete. An empty route keeps
+// nothing.
 func (k *Kept) keepRoute(h *history, needed route) {
 	for i, set := range needed.sets {
 		k.IDs[set.ID] = true
 
+		// If the server's UTC offset changed between two steps, also keep the log backup that shows when. Without it,
+		// a restore could not be allowed to stop inside this log backup.
 		zone := h.serverZoneOf(set)
 		if i == 0 || set.Kind != Log || zone == nil {
 			continue
 		}
 
 		previous := needed.sets[i-1]
-		offsetChanged := !previous.fitsZone(zone) || offsetAt(previous.End, zone) != offsetAt(set.Finish, zone)
+		offsetChanged := !previous.hasOffsetOfZone(zone) || offsetAt(previous.End, zone) != offsetAt(set.Finish, zone)
 		if offsetChanged {
-			evidence := h.lastSetBefore(h.lineOf(branchOf(needed.head)), previous, set)
-			k.IDs[evidence.ID] = true
+			lastBeforeChange := h.lastSetBeforeNewCommits(h.lineEndingIn(branchOf(needed.head)), previous, set)
+			k.IDs[lastBeforeChange.ID] = true
 		}
 	}
 
@@ -132,11 +136,12 @@ func (k *Kept) keepAllOfDatabase(archive Archive, failure *Unreachable) {
 	}
 }
 
-// keepNewestBase keeps the full backup that the next differential needs.
+// keepNewestBase keeps the newest full backup of a database that is not copy-only, because the next differential is
+// based on it.
 func (k *Kept) keepNewestBase(h *history, database string) {
-	for _, s := range slices.Backward(h.sets) {
-		if s.Database == database && s.Kind == Full && !s.CopyOnly {
-			k.IDs[s.ID] = true
+	for _, set := range slices.Backward(h.sets) {
+		if set.Database == database && set.Kind == Full && !set.CopyOnly {
+			k.IDs[set.ID] = true
 			return
 		}
 	}
@@ -144,16 +149,17 @@ func (k *Kept) keepNewestBase(h *history, database string) {
 
 // keepBases keeps the full backup of each differential that is kept.
 func (k *Kept) keepBases(h *history) {
-	for _, s := range h.sets {
-		if base := h.fullsByGUID[s.BaseGUID]; base != nil && s.Kind == Differential && k.IDs[s.ID] {
+	for _, set := range h.sets {
+		if base := h.fullsByGUID[set.BaseGUID]; base != nil && set.Kind == Differential && k.IDs[set.ID] {
 			k.IDs[base.ID] = true
 		}
 	}
 }
 
-// keepEvidence keeps one set of each term and fork after the oldest kept term. The term documents can be lost. Without
-// a document or a manifest of each term in between, the older kept sets are no longer on one line with the newer ones.
-func (k *Kept) keepEvidence(archive Archive) {
+// keepOneSetPerTermAndFork keeps at least one set of each term and recovery fork after the oldest kept term. To connect
+// older backups with newer ones, a plan must know every failover in between. The documents of the terms can be lost,
+// and then only the manifests of sets show those failovers.
+func (k *Kept) keepOneSetPerTermAndFork(archive Archive) {
 	type evidence struct {
 		branch
 		termStartLSN LSN

@@ -22,9 +22,9 @@ type history struct {
 	// neither the moment of the restore nor the branch that it took is known. The line of such a fork starts with its
 	// own full or differential backup.
 	forkOrigins map[string]forkOrigin
-	// returns are the forced failovers that went back to an earlier history, the oldest first.
-	returns []*historyReturn
-	// lines and zones are the caches of lineOf and loadZone.
+	// historyReturns are the forced failovers that went back to an earlier history, the oldest first.
+	historyReturns []*historyReturn
+	// lines and zones are the caches of lineEndingIn and loadZone.
 	lines map[branch]*line
 	zones map[string]*time.Location
 	// withoutRule turns off the term rule or the fork rule. Only the tests that show that each rule is needed set it.
@@ -63,11 +63,12 @@ type branch struct {
 	fork  string
 }
 
+// branchOf returns the term and the recovery fork in which a set ends. Together they identify the set's history.
 func branchOf(set *Set) branch { return branch{epoch: set.Epoch, fork: set.LastFork} }
 
-// newHistory indexes an archive. Sets that are damaged or whose IDs are in refused are never restored, but their
-// manifests still count as evidence of terms and forks.
-func newHistory(archive Archive, refused []string) *history {
+// newHistory builds the indexes that planning a restore needs from the sets and terms of an archive. It leaves out the
+// sets that are damaged or in refusedIDs, but still learns about terms and recovery forks from their manifests.
+func newHistory(archive Archive, refusedIDs []string) *history {
 	h := &history{
 		fullsByGUID: map[string]*Set{},
 		terms:       map[int64]*term{},
@@ -82,9 +83,9 @@ func newHistory(archive Archive, refused []string) *history {
 
 	for i := range archive.Sets {
 		set := &archive.Sets[i]
-		h.addEvidence(set)
+		h.addTermAndForkOfSet(set)
 
-		if isUnusable(set, refused) {
+		if isUnusable(set, refusedIDs) {
 			continue
 		}
 
@@ -101,15 +102,15 @@ func newHistory(archive Archive, refused []string) *history {
 
 	slices.Sort(h.epochs)
 	slices.SortFunc(h.sets, compareByAge)
-	h.returns = h.findReturns(archive.Sets)
+	h.historyReturns = h.findReturns(archive.Sets)
 
 	return h
 }
 
 // isUnusable reports whether a restore must avoid a set. SQL Server restores a damaged set only with
 // CONTINUE_AFTER_ERROR, which can leave a corrupt database.
-func isUnusable(set *Set, refused []string) bool {
-	return set.Damaged || slices.Contains(refused, set.ID)
+func isUnusable(set *Set, refusedIDs []string) bool {
+	return set.Damaged || slices.Contains(refusedIDs, set.ID)
 }
 
 // compareByAge sorts older sets before newer ones.
@@ -122,13 +123,14 @@ func compareByAge(a, b *Set) int {
 	)
 }
 
-// addTermDocument records what a term document says about its term and about the forks that began with that term.
+// addTermDocument records what a primary wrote when its term began: the LSN at which each database stood, and the
+// recovery forks that the failover created.
 func (h *history) addTermDocument(document Term) {
-	t := h.addTerm(document.Epoch, document.PreviousEpoch, document.Since, document.Forced)
-	t.replica = cmp.Or(t.replica, document.Replica)
+	known := h.addTerm(document.Epoch, document.PreviousEpoch, document.Since, document.Forced)
+	known.replica = cmp.Or(known.replica, document.Replica)
 
 	for _, database := range document.Databases {
-		t.addStart(termStart{fork: database.Fork, lsn: database.StartLSN, lastCommit: database.LastCommit})
+		known.addStart(termStart{fork: database.Fork, lsn: database.StartLSN, lastCommit: database.LastCommit})
 
 		// The document shows only that the fork existed at the start of the term. The failover began the fork if it
 		// was forced, or if the fork point is not below that start.
@@ -139,23 +141,24 @@ func (h *history) addTermDocument(document Term) {
 	}
 }
 
-// addEvidence records what the manifest of a set says about its term and its fork. The term document can be lost.
-func (h *history) addEvidence(set *Set) {
+// addTermAndForkOfSet records what the manifest of a set says about its term and its recovery fork. Each manifest
+// repeats these facts, because the document of the term can be lost.
+func (h *history) addTermAndForkOfSet(set *Set) {
 	if set.Epoch == 0 { // An instance and a database outside the group have no terms.
 		return
 	}
 
-	t := h.addTerm(set.Epoch, set.PreviousEpoch, set.TermSince, set.TermForced)
-	t.replica = cmp.Or(t.replica, set.Replica)
-	t.addStart(termStart{fork: set.LastFork, lsn: set.TermStartLSN})
+	known := h.addTerm(set.Epoch, set.PreviousEpoch, set.TermSince, set.TermForced)
+	known.replica = cmp.Or(known.replica, set.Replica)
+	known.addStart(termStart{fork: set.LastFork, lsn: set.TermStartLSN})
 
 	if showsForkOrigin(set) {
 		h.addForkOrigin(set.LastFork, forkOrigin{parent: set.FirstFork, point: set.ForkPointLSN})
 	}
 }
 
-// showsForkOrigin reports whether a set is a log backup that crosses into the fork with which its term began. Such a
-// backup names the parent of that fork and the fork point.
+// showsForkOrigin reports whether a set is the log backup that spans the failover with which its term began, and that
+// failover created a recovery fork. Such a backup names the parent of the new fork, and the LSN at which the two part.
 func showsForkOrigin(set *Set) bool {
 	crossesFork := set.Kind == Log && set.FirstFork != set.LastFork
 	if !crossesFork || set.TermStartLSN.IsZero() {
@@ -175,30 +178,31 @@ const contradictedEpoch = -1
 
 // addTerm merges what one document or manifest says about a term into what is known, and returns the term.
 func (h *history) addTerm(epoch, previousEpoch int64, since time.Time, forced bool) *term {
-	t := h.terms[epoch]
-	if t == nil {
-		t = &term{}
-		h.terms[epoch] = t
+	known := h.terms[epoch]
+	if known == nil {
+		known = &term{}
+		h.terms[epoch] = known
 		h.epochs = append(h.epochs, epoch)
 	}
 
-	if t.previousEpoch == 0 {
-		t.previousEpoch = previousEpoch
-	} else if previousEpoch != 0 && previousEpoch != t.previousEpoch {
-		t.previousEpoch = contradictedEpoch
+	if known.previousEpoch == 0 {
+		known.previousEpoch = previousEpoch
+	} else if previousEpoch != 0 && previousEpoch != known.previousEpoch {
+		known.previousEpoch = contradictedEpoch
 	}
 
 	// The earliest known start counts.
-	if !since.IsZero() && (t.since.IsZero() || since.Before(t.since)) {
-		t.since = since.Truncate(resolution)
+	if !since.IsZero() && (known.since.IsZero() || since.Before(known.since)) {
+		known.since = since.Truncate(resolution)
 	}
 
-	t.forced = t.forced || forced
+	known.forced = known.forced || forced
 
-	return t
+	return known
 }
 
-// addStart records the fork of a database, and its start if the LSN is known. It ignores duplicates.
+// addStart records where a database stood when the term began: its recovery fork, and its LSN if that is known. It
+// ignores duplicates.
 func (t *term) addStart(start termStart) {
 	if start.fork != "" && !slices.Contains(t.forks, start.fork) {
 		t.forks = append(t.forks, start.fork)
@@ -260,8 +264,9 @@ func minLSN(a, b LSN) LSN {
 	return a
 }
 
-// lineOf returns the line that ends in a branch. It builds each line once.
-func (h *history) lineOf(newest branch) *line {
+// lineEndingIn returns the one history of the database that leads up to the given term and recovery fork, with the
+// backups that belong to that history. A restore takes its log backups from one such line. The result is cached.
+func (h *history) lineEndingIn(newest branch) *line {
 	if cached := h.lines[newest]; cached != nil {
 		return cached
 	}
@@ -270,7 +275,7 @@ func (h *history) lineOf(newest branch) *line {
 	line.termLimits = h.termLimitsOf(newest.epoch, line.forkLimits)
 
 	for _, set := range h.sets {
-		if !h.isOnLine(line, set) {
+		if !h.belongsToLine(line, set) {
 			continue
 		}
 
@@ -284,6 +289,7 @@ func (h *history) lineOf(newest branch) *line {
 	slices.SortStableFunc(line.dataBackups, func(a, b *Set) int { return a.Finish.Compare(b.Finish) })
 	slices.SortStableFunc(line.logs, func(a, b *Set) int { return a.LastLSN.Compare(b.LastLSN) })
 
+	// This index lets a search stop as soon as all later log backups begin too high.
 	line.lowestFirstLSN = make([]LSN, len(line.logs))
 	lowest := unlimitedLSN
 	for i, log := range slices.Backward(line.logs) {
@@ -296,8 +302,8 @@ func (h *history) lineOf(newest branch) *line {
 	return line
 }
 
-// forkLimitsOf returns a fork and its ancestors, each with the highest LSN that belongs to the fork's history. This is
-// the fork rule: an older fork counts up to the point at which the next fork left it.
+// forkLimitsOf returns a recovery fork and its ancestors, each with the highest LSN that belongs to the fork's history.
+// An ancestor counts only up to the LSN at which its child branched off. This is the fork rule.
 func (h *history) forkLimitsOf(fork string) map[string]LSN {
 	limits := map[string]LSN{fork: unlimitedLSN}
 	for {
@@ -312,16 +318,17 @@ func (h *history) forkLimitsOf(fork string) map[string]LSN {
 	}
 }
 
-// termLimitsOf returns an epoch and its predecessors, each with the highest log block that belongs to the line with the
-// given forks. This is the term rule: an older term counts up to the lowest block at which a later term started. The
-// result ends at the first term whose predecessor or start is unknown.
+// termLimitsOf returns an epoch and the epochs before it, each with the highest log block that is part of the same
+// history. An old primary can have backed up log that its successor never received. So an older term counts only up to
+// the block at which a later term started (the term rule). The walk back ends at the first term whose predecessor or
+// start is unknown.
 func (h *history) termLimitsOf(epoch int64, forkLimits map[string]LSN) map[int64]LSN {
 	limits := map[int64]LSN{epoch: unlimitedLSN}
 	for {
-		// A return continues the term that it resumes, even if it names another term as the previous one.
-		if ret := h.provenReturn(epoch, forkLimits); ret != nil {
-			limits[ret.resumedEpoch] = minLSN(limits[epoch], ret.firstLog.FirstLSN.Block())
-			epoch = ret.resumedEpoch
+		// A forced failover back to an earlier history continues that history, whichever term it names as previous.
+		if forcedReturn := h.findProvenReturn(epoch, forkLimits); forcedReturn != nil {
+			limits[forcedReturn.resumedEpoch] = minLSN(limits[epoch], forcedReturn.firstLog.FirstLSN.Block())
+			epoch = forcedReturn.resumedEpoch
 
 			continue
 		}
@@ -351,7 +358,8 @@ func (h *history) termLimitsOf(epoch int64, forkLimits map[string]LSN) map[int64
 	}
 }
 
-// descendsFromAny reports whether a fork or one of its ancestors is a key of forks.
+// descendsFromAny reports whether a recovery fork is one of the given forks, or descends from one. Only the keys of the
+// map matter.
 func (h *history) descendsFromAny(fork string, forks map[string]LSN) bool {
 	for range len(h.forkOrigins) + 1 { // The bound guards against a cycle of parents.
 		if _, ok := forks[fork]; ok {
@@ -367,41 +375,45 @@ func (h *history) descendsFromAny(fork string, forks map[string]LSN) bool {
 	return false
 }
 
-// isOnLine reports whether a set ends within the limits that the line has for the set's fork and the set's term.
-func (h *history) isOnLine(line *line, set *Set) bool {
+// belongsToLine reports whether a set is part of one history of a database, so that a restore can combine it with the
+// other sets of that line. The set must end no later than where the line left the set's recovery fork, and where it
+// left the set's term.
+func (h *history) belongsToLine(line *line, set *Set) bool {
 	forkLimit, hasFork := line.forkLimits[set.LastFork]
 	meetsForkRule := hasFork && !forkLimit.Less(set.LastLSN)
 
 	termLimit, hasTerm := line.termLimits[set.Epoch]
 	meetsTermRule := hasTerm && !termLimit.Less(set.LastLSN.Block())
 
+	// Only tests turn a rule off.
 	return (h.withoutRule.forks || meetsForkRule) && (h.withoutRule.terms || meetsTermRule)
 }
 
-// BranchPoints returns the LSNs at which one line can leave another, in ascending order. A caller can merge consecutive
-// log backups of one term and one fork into a single set, if their last LSNs are all on the same side of each cut.
+// BranchPoints returns the LSNs at which failovers have split a database's history, in ascending order. A caller that
+// merges consecutive log backups into one set must not merge across such a point, because a restore may be able to use
+// only the backups on one side of it.
 func BranchPoints(archive Archive) []LSN {
 	h := newHistory(archive, nil)
 
-	var cuts []LSN
+	var points []LSN
 	for _, origin := range h.forkOrigins {
-		cuts = append(cuts, origin.point)
+		points = append(points, origin.point)
 	}
 
-	for _, t := range h.terms {
-		for _, start := range t.starts {
-			// The term rule compares whole blocks, so the cut is at the last slot of the block.
-			cuts = append(cuts, LSN{file: start.lsn.file, offset: start.lsn.Block().offset + slotsPerBlock - 1})
+	for _, term := range h.terms {
+		for _, start := range term.starts {
+			// The term rule compares whole blocks, so the point is at the last slot of the block.
+			points = append(points, LSN{file: start.lsn.file, offset: start.lsn.Block().offset + slotsPerBlock - 1})
 		}
 	}
 
-	for _, ret := range h.returns {
-		if ret.firstLog != nil {
-			cuts = append(cuts, ret.firstLog.FirstLSN)
+	for _, forcedReturn := range h.historyReturns {
+		if forcedReturn.firstLog != nil {
+			points = append(points, forcedReturn.firstLog.FirstLSN)
 		}
 	}
 
-	slices.SortFunc(cuts, LSN.Compare)
+	slices.SortFunc(points, LSN.Compare)
 
-	return slices.Compact(cuts)
+	return slices.Compact(points)
 }

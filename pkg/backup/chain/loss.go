@@ -8,50 +8,59 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// findLoss returns the span around a moment whose commits forced failovers have abandoned or can have lost, or nil. The
-// restore to that moment ends with head.
-func (h *history) findLoss(head *Set, at time.Time) *Loss {
-	loss := h.findLossOfUnreplicatedLog(head, at)
-	if ret := h.returnThatAbandoned(head, at); ret != nil {
-		return loss.combinedWith(Loss{From: ret.from, Until: ret.until, Abandoned: true})
+// findLoss returns the span of time around a moment whose commits forced failovers can have lost, or nil. Commits are
+// lost if they never reached the next primary, or if a later failover went back to an earlier history. The restore to
+// the moment ends with lastSet.
+func (h *history) findLoss(lastSet *Set, at time.Time) *Loss {
+	loss := h.findLossOfUnreplicatedLog(lastSet, at)
+	if forcedReturn := h.findReturnThatAbandoned(lastSet, at); forcedReturn != nil {
+		return loss.combinedWith(Loss{
+			From:      forcedReturn.abandonedFrom,
+			Until:     forcedReturn.abandonedUntil,
+			Abandoned: true,
+		})
 	}
 
 	return loss
 }
 
-// returnThatAbandoned returns the return that has abandoned what the head's database committed at a moment, or nil. It
-// ignores a return that a later one has undone.
-func (h *history) returnThatAbandoned(head *Set, at time.Time) *historyReturn {
-	for _, ret := range h.returnsInEffect(head) {
-		if ret.abandonsMoment(at) {
-			return ret
+// findReturnThatAbandoned finds the forced failover that discarded what a set's database committed at a moment, by
+// going back to an earlier history. The result is nil if there is none, or if a later failover has undone it.
+func (h *history) findReturnThatAbandoned(set *Set, at time.Time) *historyReturn {
+	for _, candidate := range h.returnsInEffect(set) {
+		if candidate.abandonsMoment(at) {
+			return candidate
 		}
 	}
 
 	return nil
 }
 
-// isSettledByReturn reports whether a restore through head to a moment need not report a loss for the forced failover
-// that began an epoch. That is so if a return has kept or brought back all that the restore has, or has abandoned the
-// moment anyway.
-func (h *history) isSettledByReturn(forcedEpoch int64, head *Set, at time.Time) bool {
-	returnsOfHead := h.returnsOn(head.LastFork)
+// isSettledByReturn reports whether a restore need not warn of commits that the forced failover of forcedEpoch can have
+// lost. The restore leads to the given moment, and ends with lastSet. A return, which is a forced failover back to an
+// earlier history, can make the warning pointless in the three ways below.
+func (h *history) isSettledByReturn(forcedEpoch int64, lastSet *Set, at time.Time) bool {
+	returnsOfLastSet := h.returnsLeadingToFork(lastSet.LastFork)
 
-	// The failover is itself a proven return on the head's line, so it has kept every commit of that line.
-	isThisFailover := func(ret *historyReturn) bool { return ret.proven && ret.epoch == forcedEpoch }
-	if slices.ContainsFunc(returnsOfHead, isThisFailover) {
+	// The failover is itself a return to the restored history, and has kept every commit of that history.
+	isThisFailover := func(forcedReturn *historyReturn) bool {
+		return forcedReturn.hasAllResumedCommits && forcedReturn.epoch == forcedEpoch
+	}
+	if slices.ContainsFunc(returnsOfLastSet, isThisFailover) {
 		return true
 	}
 
-	for _, ret := range h.returnsInEffect(head) {
-		headIsLive := h.returnedCopyContains(ret, head) || (ret.proven && slices.Contains(returnsOfHead, ret))
-		isOrUndoesFailover := forcedEpoch == ret.epoch || ret.abandonsTerm(forcedEpoch)
-		if headIsLive && isOrUndoesFailover {
+	for _, forcedReturn := range h.returnsInEffect(lastSet) {
+		// A return has brought back all that the restore has.
+		lastSetIsLive := h.returnedCopyContains(forcedReturn, lastSet) ||
+			(forcedReturn.hasAllResumedCommits && slices.Contains(returnsOfLastSet, forcedReturn))
+		isOrUndoesFailover := forcedEpoch == forcedReturn.epoch || forcedReturn.abandonsTerm(forcedEpoch)
+		if lastSetIsLive && isOrUndoesFailover {
 			return true
 		}
 
 		// The moment is abandoned already, so this return and later failovers can take nothing more from it.
-		if ret.abandonsMoment(at) && forcedEpoch >= ret.epoch {
+		if forcedReturn.abandonsMoment(at) && forcedEpoch >= forcedReturn.epoch {
 			return true
 		}
 	}
@@ -59,55 +68,57 @@ func (h *history) isSettledByReturn(forcedEpoch int64, head *Set, at time.Time) 
 	return false
 }
 
-// returnedPastTerm reports whether the head's line came through a proven return that abandoned the term of an epoch.
-// The line then has all commits from before that term, including those that the term's primary never received.
-func (h *history) returnedPastTerm(head *Set, epoch int64) bool {
-	return slices.ContainsFunc(h.returnsOn(head.LastFork), func(ret *historyReturn) bool {
-		return ret.proven && ret.abandonsTerm(epoch)
+// hasReturnedPastTerm reports whether a set's history came through a forced failover that abandoned an epoch, by going
+// back to the primary before it. That history has all commits from before the epoch, even those that the epoch's
+// primary never received.
+func (h *history) hasReturnedPastTerm(set *Set, epoch int64) bool {
+	return slices.ContainsFunc(h.returnsLeadingToFork(set.LastFork), func(ret *historyReturn) bool {
+		return ret.hasAllResumedCommits && ret.abandonsTerm(epoch)
 	})
 }
 
-// failoverNotes returns the sentences that tell the user how forced failovers affect a restore through
-// head to a moment.
-func (h *history) failoverNotes(head *Set, at time.Time) []string {
+// failoverNotes returns the sentences that tell the user how forced failovers affect a restore to a moment. The restore
+// ends with lastSet.
+func (h *history) failoverNotes(lastSet *Set, at time.Time) []string {
 	var notes []string
-	if loss := h.findLossOfUnreplicatedLog(head, at); loss != nil {
+	if loss := h.findLossOfUnreplicatedLog(lastSet, at); loss != nil {
 		notes = append(notes, fmt.Sprintf(
 			"a forced failover may have lost commits between %s and %s (%s); this restore %s",
 			humanize.Exact(loss.From), humanize.Exact(loss.Until), humanize.Age(loss.Until.Sub(loss.From)),
-			h.describeLossResult(loss, head)))
+			h.describeLossResult(loss, lastSet)))
 	}
 
-	if ret := h.returnThatAbandoned(head, at); ret != nil {
-		return append(notes, ret.formatNote("follows the abandoned branch: it has those up to its moment, "+
-			"and lacks what only the live history had committed before "+humanize.Exact(ret.from)))
+	if forcedReturn := h.findReturnThatAbandoned(lastSet, at); forcedReturn != nil {
+		return append(notes, forcedReturn.formatNote("follows the abandoned branch: it has those up to its moment, "+
+			"and lacks what only the live history had committed before "+humanize.Exact(forcedReturn.abandonedFrom)))
 	}
 
 	// A restore into the term that a return began lacks the abandoned commits.
-	for _, ret := range h.returnsOn(head.LastFork) {
-		if ret.epoch == head.Epoch && !at.Before(ret.until) {
-			return append(notes, ret.formatNote("follows the history that it returned to, which lacks them"))
+	for _, forcedReturn := range h.returnsLeadingToFork(lastSet.LastFork) {
+		if forcedReturn.epoch == lastSet.Epoch && !at.Before(forcedReturn.abandonedUntil) {
+			return append(notes, forcedReturn.formatNote("follows the history that it returned to, which lacks them"))
 		}
 	}
 
 	return notes
 }
 
-// describeLossResult says whether a restore through head has the commits of a loss. The text continues a sentence that
-// ends with "this restore".
-func (h *history) describeLossResult(loss *Loss, head *Set) string {
+// describeLossResult says whether a restore that ends with lastSet has the commits that a forced failover can have
+// lost. The text continues a sentence that ends with "this restore".
+func (h *history) describeLossResult(loss *Loss, lastSet *Set) string {
 	switch {
 	case loss.Abandoned:
 		return "follows the abandoned branch, which has them"
-	case h.isAbandonedByReturn(head):
+	case h.isAbandonedByReturn(lastSet):
 		return "may lack them, even those that a later forced failover has brought back"
 	default:
 		return "follows the database that survived, which may lack them"
 	}
 }
 
-// formatNote describes the return to the user. The result says what the restore does with the abandoned commits.
-func (r *historyReturn) formatNote(result string) string {
+// formatNote tells the user that a forced failover went back to an earlier history, and which commits it abandoned. The
+// sentence ends with effectOnRestore, which says whether the restore has those commits.
+func (r *historyReturn) formatNote(effectOnRestore string) string {
 	returned := "returned"
 	if r.firstLog == nil {
 		returned = "may have returned"
@@ -115,5 +126,6 @@ func (r *historyReturn) formatNote(result string) string {
 
 	return fmt.Sprintf(
 		"a forced failover at %s %s to an earlier history, and abandoned the commits since %s (%s); this restore %s",
-		humanize.Exact(r.until), returned, humanize.Exact(r.from), humanize.Age(r.until.Sub(r.from)), result)
+		humanize.Exact(r.abandonedUntil), returned, humanize.Exact(r.abandonedFrom),
+		humanize.Age(r.abandonedUntil.Sub(r.abandonedFrom)), effectOnRestore)
 }

@@ -19,7 +19,8 @@ const (
 	slotsPerBlock = 100_000
 )
 
-// ParseLSN reads the decimal form that SQL Server shows.
+// ParseLSN reads an LSN in the decimal form that SQL Server shows. The number does not fit into 64 bits, so its last 15
+// digits are parsed apart from those before them.
 func ParseLSN(text string) (LSN, error) {
 	offsetStart := max(len(text)-offsetDigits, 0)
 
@@ -52,17 +53,17 @@ func (l LSN) String() string {
 // IsZero reports whether the LSN is unknown.
 func (l LSN) IsZero() bool { return l == LSN{} }
 
-// Compare returns -1, 0 or 1 if l is below, equal to or above o.
-func (l LSN) Compare(o LSN) int {
-	if l.file != o.file {
-		return cmp.Compare(l.file, o.file)
+// Compare returns -1, 0 or 1 if the LSN is below, equal to or above the other one.
+func (l LSN) Compare(other LSN) int {
+	if l.file != other.file {
+		return cmp.Compare(l.file, other.file)
 	}
 
-	return cmp.Compare(l.offset, o.offset)
+	return cmp.Compare(l.offset, other.offset)
 }
 
-// Less reports whether l is below o.
-func (l LSN) Less(o LSN) bool { return l.Compare(o) < 0 }
+// Less reports whether the LSN is below the other one.
+func (l LSN) Less(other LSN) bool { return l.Compare(other) < 0 }
 
 // Block returns the LSN with a slot of zero, which identifies its log block.
 func (l LSN) Block() LSN { return LSN{file: l.file, offset: l.offset - l.offset%slotsPerBlock} }

@@ -30,83 +30,90 @@ type Continuation struct {
 // without log backups.
 const NoLogs Reason = "NoLogs"
 
-// Next returns the steps that bring a partly restored database up to date. The archive needs only the sets from the
-// position on, the bases of their differentials, and the terms after that of the position. Next avoids the sets whose
-// IDs are in refused.
-func Next(archive Archive, from Position, refused []string) Continuation {
-	h := newHistory(archive, refused)
-	last := &from.Last
+// Next returns the steps that bring a partly restored database, as on a standby, up to date. It prefers log backups,
+// and uses a differential only where they are not enough. It avoids the sets in refusedIDs. The archive needs only the
+// sets and terms from the position on, and the bases of the differentials among them.
+func Next(archive Archive, position Position, refusedIDs []string) Continuation {
+	h := newHistory(archive, refusedIDs)
+	lastRestored := &position.Last
 
+	// Collect the sets that are newer than the position.
 	var newerLogs, newerSets []*Set
-	// dataBeyondLogs is true if there is a full or differential backup to which log backups cannot lead.
-	dataBeyondLogs := false
+	// needsDataBackup is true if there is a full or differential backup to which log backups cannot lead.
+	needsDataBackup := false
 	for _, set := range h.sets {
-		if set.Database != last.Database || !h.isRealBackupOfPrimary(set) || !isNewerThan(set, last) {
+		if set.Database != lastRestored.Database || !h.isRealBackupOfPrimary(set) || !isNewerThan(set, lastRestored) {
 			continue
 		}
 
 		newerSets = append(newerSets, set)
 		if set.Kind == Log {
 			newerLogs = append(newerLogs, set)
-		} else if !dataBeyondLogs {
-			dataBeyondLogs = set.RecoveryModel == Simple || !h.isOnLine(h.lineOf(branchOf(set)), last)
+		} else if !needsDataBackup {
+			needsDataBackup = set.RecoveryModel == Simple ||
+				!h.belongsToLine(h.lineEndingIn(branchOf(set)), lastRestored)
 		}
 	}
 
 	// Log backups alone come first. While they continue, the next one brings all that a full or differential backup
 	// has, and is much smaller.
-	next := h.continueToNewest(from, newerLogs, MissingLog)
+	result := h.continueToNewest(position, newerLogs, MissingLog)
 
+	// Find out whether a damaged or refused log backup goes further than that result.
 	var unusableLogReach time.Time
 	for i := range archive.Sets {
 		set := &archive.Sets[i]
-		isUnusableLog := set.Kind == Log && isUnusable(set, refused) && set.Database == last.Database
-		if isUnusableLog && !h.isFromDeposedPrimary(set) && isNewerThan(set, &next.Head) {
+		isUnusableLog := set.Kind == Log && isUnusable(set, refusedIDs) && set.Database == lastRestored.Database
+		if isUnusableLog && !h.isFromDeposedPrimary(set) && isNewerThan(set, &result.Head) {
 			unusableLogReach = laterOf(unusableLogReach, set.Reach())
 		}
 	}
 
-	hasLogBackups := last.Kind == Log || len(newerLogs) > 0
-	logsFallShort := dataBeyondLogs || !next.Newer.IsZero() || !unusableLogReach.IsZero()
+	// If log backups are not enough, plan again with sets of all kinds.
+	hasLogBackups := lastRestored.Kind == Log || len(newerLogs) > 0
+	logsFallShort := needsDataBackup || !result.Newer.IsZero() || !unusableLogReach.IsZero()
 
 	switch {
 	case !hasLogBackups:
-		next = h.continueToNewest(from, newerSets, NoLogs)
+		result = h.continueToNewest(position, newerSets, NoLogs)
 	case logsFallShort:
-		next = h.continueToNewest(from, newerSets, MissingLog)
+		result = h.continueToNewest(position, newerSets, MissingLog)
 	}
 
-	if next.Newer.IsZero() && unusableLogReach.After(next.Head.Reach()) {
-		next.Newer = unusableLogReach
-		next.Reason = MissingLog
+	// Tell the caller about commits that only an unusable log backup has.
+	if result.Newer.IsZero() && unusableLogReach.After(result.Head.Reach()) {
+		result.Newer = unusableLogReach
+		result.Reason = MissingLog
 	}
 
-	return next
+	return result
 }
 
-// isNewerThan reports whether a set brings a database further than last does. Within a branch, LSNs decide, because a
-// clock can go back. At the same LSN, a log backup counts as newer than a full or differential one.
-func isNewerThan(set, last *Set) bool {
+// isNewerThan reports whether restoring a set brings a database further than restoring the other set. Within one term
+// and recovery fork, the LSNs decide, because a clock can go back. At the same LSN, a log backup counts as newer than a
+// full or differential one.
+func isNewerThan(set, other *Set) bool {
 	switch {
-	case branchOf(set) != branchOf(last):
-		return compareByAge(set, last) > 0
-	case set.LastLSN != last.LastLSN:
-		return last.LastLSN.Less(set.LastLSN)
+	case branchOf(set) != branchOf(other):
+		return compareByAge(set, other) > 0
+	case set.LastLSN != other.LastLSN:
+		return other.LastLSN.Less(set.LastLSN)
 	}
 
-	return (set.Kind == Log && last.Kind != Log) || compareByAge(set, last) > 0
+	return (set.Kind == Log && other.Kind != Log) || compareByAge(set, other) > 0
 }
 
-// continueToNewest returns the steps from a position to the last of the candidates that can be reached. If the very
-// last one cannot, the result has the reason: BrokenLine if the position is not on its line, and otherwise gapReason.
-func (h *history) continueToNewest(from Position, candidates []*Set, gapReason Reason) Continuation {
-	result := Continuation{Head: from.Last}
-	for _, head := range slices.Backward(candidates) {
-		line := h.lineOf(branchOf(head))
+// continueToNewest returns the steps that bring a partly restored database to the newest candidate that it can reach.
+// The candidates are sorted oldest first. If the newest one cannot be reached, the result says why: BrokenLine if it
+// belongs to another history of the database, and otherwise gapReason.
+func (h *history) continueToNewest(position Position, candidates []*Set, gapReason Reason) Continuation {
+	result := Continuation{Head: position.Last}
+	for _, candidate := range slices.Backward(candidates) {
+		line := h.lineEndingIn(branchOf(candidate))
 
 		reason := BrokenLine
-		if h.isOnLine(line, &from.Last) {
-			if steps, end := h.stepsTo(line, from, head); end != nil {
+		if h.belongsToLine(line, &position.Last) {
+			if steps, end := h.stepsTo(line, position, candidate); end != nil {
 				result.Steps = steps
 				result.Head = *end
 
@@ -117,7 +124,7 @@ func (h *history) continueToNewest(from Position, candidates []*Set, gapReason R
 		}
 
 		if result.Newer.IsZero() {
-			result.Newer = head.Reach()
+			result.Newer = candidate.Reach()
 			result.Reason = reason
 		}
 	}
@@ -125,14 +132,17 @@ func (h *history) continueToNewest(from Position, candidates []*Set, gapReason R
 	return result
 }
 
-// stepsTo returns the steps from a position to a head, and the newest set that the database contains after them. It
-// takes log backups, and a differential where one is missing. Both results are nil if the head cannot be reached.
-func (h *history) stepsTo(line *line, from Position, head *Set) (steps []Step, end *Set) {
-	end = &from.Last
-	for end.LastLSN.Less(head.LastLSN) {
-		next := line.findNextLog(end.LastLSN, goal{})
+// stepsTo returns the steps that bring a partly restored database to the target set, and the newest set that the
+// database then contains. It takes log backups, and bridges a missing one with a differential. Both results are nil if
+// the target cannot be reached.
+func (h *history) stepsTo(line *line, position Position, target *Set) (steps []Step, end *Set) {
+	var noGoal goal // Without a goal, findNextLog takes the log backup that goes furthest.
+
+	end = &position.Last
+	for end.LastLSN.Less(target.LastLSN) {
+		next := line.findNextLog(end.LastLSN, noGoal)
 		if next == nil {
-			next = h.findBridgingDifferential(line, end.LastLSN, from.Base)
+			next = h.findBridgingDifferential(line, end.LastLSN, position.Base)
 		}
 
 		if next == nil {
@@ -143,9 +153,9 @@ func (h *history) stepsTo(line *line, from Position, head *Set) (steps []Step, e
 		end = next
 	}
 
-	// The head can be an empty log backup, which is no step, but shows a later time.
-	if end.LastLSN == head.LastLSN {
-		end = head
+	// The target can be an empty log backup, which is no step, but shows a later time.
+	if end.LastLSN == target.LastLSN {
+		end = target
 	}
 
 	return steps, end
@@ -161,7 +171,7 @@ func (h *history) findBridgingDifferential(line *line, position LSN, createdFrom
 		}
 
 		base := h.fullsByGUID[set.BaseGUID]
-		hasPassedBase := base != nil && h.isOnLine(line, base) && !position.Less(base.LastLSN)
+		hasPassedBase := base != nil && h.belongsToLine(line, base) && !position.Less(base.LastLSN)
 		if set.BaseGUID == createdFromGUID || hasPassedBase {
 			return set
 		}

@@ -52,14 +52,15 @@ func (r Restore) Bytes() int64 {
 	return total
 }
 
-// Plan chooses the steps that restore a database to a moment. The database is identified by the name that it had at
-// that moment, and the zero time means the latest moment. Plan avoids the sets whose IDs are in refused. Every error is
-// an [*Unreachable].
-func Plan(a Archive, database string, at time.Time, refused []string) (Restore, error) {
-	return newHistory(a, refused).planRestore(database, at.Truncate(resolution))
+// Plan chooses the steps that restore a database to a moment. The zero time means the latest moment. The database is
+// identified by the name that it had at that moment. Plan avoids the sets in refusedIDs. Every error is an
+// [*Unreachable].
+func Plan(archive Archive, database string, at time.Time, refusedIDs []string) (Restore, error) {
+	return newHistory(archive, refusedIDs).planRestore(database, at.Truncate(resolution))
 }
 
-// planRestore finds the route to a moment, and turns it into RESTORE steps with the notes that the user needs.
+// planRestore chooses the backups that restore a database to a moment, and turns them into RESTORE steps. It adds notes
+// on all that differs from an exact restore. The zero time means the latest moment.
 func (h *history) planRestore(database string, at time.Time) (Restore, error) {
 	found, reason := h.findRoute(database, at)
 	if reason != "" {
@@ -97,11 +98,12 @@ func (h *history) planRestore(database string, at time.Time) (Restore, error) {
 	return restore, nil
 }
 
-// newestReachAfter returns the reach of the newest set of a database that is newer than head, or zero if there is none.
-func (h *history) newestReachAfter(head *Set, database string) time.Time {
+// newestReachAfter returns the latest moment that a database's backups cover, if that is later than what lastRestored
+// covers. Otherwise it returns zero. A plan uses it to tell the user about newer backups that it cannot restore.
+func (h *history) newestReachAfter(lastRestored *Set, database string) time.Time {
 	var newest time.Time
 	for _, set := range h.sets {
-		isNewer := set.Epoch >= head.Epoch && set.Reach().After(head.Reach())
+		isNewer := set.Epoch >= lastRestored.Epoch && set.Reach().After(lastRestored.Reach())
 		if set.Database == database && isNewer && !h.isFromDeposedPrimary(set) {
 			newest = laterOf(newest, set.Reach())
 		}
@@ -139,19 +141,20 @@ func laterOf(a, b time.Time) time.Time {
 	return a
 }
 
-// findLossOfUnreplicatedLog returns the span around a moment whose commits forced failovers can have lost, because the
-// log had not reached the next primary. It returns nil if the moment is in no such span. The restore ends with head.
-func (h *history) findLossOfUnreplicatedLog(head *Set, at time.Time) *Loss {
+// findLossOfUnreplicatedLog returns the span of time around a moment whose commits may never have reached the next
+// primary, because a forced failover followed. It returns nil if the moment is in no such span. The restore to the
+// moment ends with lastSet.
+func (h *history) findLossOfUnreplicatedLog(lastSet *Set, at time.Time) *Loss {
 	var loss *Loss
 	for _, epoch := range h.epochs {
 		laterTerm := h.terms[epoch]
 		isForcedAfterMoment := laterTerm.forced && laterTerm.since.After(at)
-		if !isForcedAfterMoment || h.isSettledByReturn(epoch, head, at) {
+		if !isForcedAfterMoment || h.isSettledByReturn(epoch, lastSet, at) {
 			continue
 		}
 
 		for _, start := range laterTerm.starts {
-			if next, ok := h.findLossAtTermStart(head, at, epoch, start); ok {
+			if next, ok := h.findLossAtTermStart(lastSet, at, epoch, start); ok {
 				loss = loss.combinedWith(next)
 			}
 		}
@@ -160,72 +163,76 @@ func (h *history) findLossOfUnreplicatedLog(head *Set, at time.Time) *Loss {
 	return loss
 }
 
-// findLossAtTermStart returns the span whose commits one forced failover can have lost, if the moment lies in that
-// span. The failover began the term of epoch, with a database at start. The restore ends with head.
-func (h *history) findLossAtTermStart(head *Set, at time.Time, epoch int64, start termStart) (Loss, bool) {
-	failoverTime := h.terms[epoch].since
+// findLossAtTermStart returns the span of time whose commits one forced failover can have lost, and reports whether a
+// restore's moment lies in it. The span runs from the last moment known to have survived until the failover. The
+// restore ends with lastSet, and start is where the database stood on the new primary.
+func (h *history) findLossAtTermStart(lastSet *Set, at time.Time, forcedEpoch int64, start termStart) (Loss, bool) {
+	failoverTime := h.terms[forcedEpoch].since
 
-	if !h.descendsFromAny(start.fork, h.lineOf(branchOf(head)).forkLimits) {
+	if !h.descendsFromAny(start.fork, h.lineEndingIn(branchOf(lastSet)).forkLimits) {
 		// The start is that of another database of the family, or the origin of its fork is unknown.
-		from := h.lastSharedMoment(head, epoch, start)
-		if from.IsZero() || !at.After(from) {
+		lossStart := h.lastSharedMoment(lastSet, forcedEpoch, start)
+		if lossStart.IsZero() || !at.After(lossStart) {
 			return Loss{}, false
 		}
 
-		return Loss{From: from, Until: failoverTime, Abandoned: true}, true
+		return Loss{From: lossStart, Until: failoverTime, Abandoned: true}, true
 	}
 
-	survivingLine := h.lineOf(branch{epoch: epoch, fork: start.fork})
-	from := survivingLine.lastSurvivingMoment(epoch, start, head.Database)
+	survivingLine := h.lineEndingIn(branch{epoch: forcedEpoch, fork: start.fork})
+	lossStart := survivingLine.lastSurvivingMoment(forcedEpoch, start, lastSet.Database)
 
-	forkLimit, hasFork := survivingLine.forkLimits[head.LastFork]
+	forkLimit, hasFork := survivingLine.forkLimits[lastSet.LastFork]
 
-	endsBeyondFork := hasFork && forkLimit.Less(head.LastLSN)
-	isOfEarlierTerm := head.Epoch > 0 && head.Epoch < epoch
-	if from.IsZero() && endsBeyondFork && isOfEarlierTerm {
-		// The surviving line has no backup from before the failover, but the fork shows that the head is not on that
-		// line. Any commit of the head's term can be lost.
-		from = h.terms[head.Epoch].since
+	endsBeyondFork := hasFork && forkLimit.Less(lastSet.LastLSN)
+	isOfEarlierTerm := lastSet.Epoch > 0 && lastSet.Epoch < forcedEpoch
+	if lossStart.IsZero() && endsBeyondFork && isOfEarlierTerm {
+		// The surviving line has no backup from before the failover, but the fork shows that lastSet is not on that
+		// line. Any commit of its term can be lost.
+		lossStart = h.terms[lastSet.Epoch].since
 	}
 
-	if from.IsZero() || !at.After(from) {
+	if lossStart.IsZero() || !at.After(lossStart) {
 		return Loss{}, false
 	}
 
-	hasOldPrimarysLog := head.Epoch < epoch || h.returnedPastTerm(head, epoch)
-	abandoned := hasOldPrimarysLog && !h.isOnLine(survivingLine, head)
+	// The restore has the lost commits if it follows the old primary's log beyond what survived.
+	hasOldPrimarysLog := lastSet.Epoch < forcedEpoch || h.hasReturnedPastTerm(lastSet, forcedEpoch)
+	abandoned := hasOldPrimarysLog && !h.belongsToLine(survivingLine, lastSet)
 
-	return Loss{From: from, Until: failoverTime, Abandoned: abandoned}, true
+	return Loss{From: lossStart, Until: failoverTime, Abandoned: abandoned}, true
 }
 
-// lastSharedMoment returns the last moment whose commits both a head and the forced term after it are known to have. It
-// serves when the log backup that shows the origin of that term's fork is lost. It returns zero if this is not the
-// case, or if the head does not end above the term's start.
-func (h *history) lastSharedMoment(head *Set, forcedEpoch int64, start termStart) time.Time {
-	isSameDatabase := func(set *Set) bool { return set.Database == head.Database && set.Family == head.Family }
+// lastSharedMoment returns the last moment whose commits both the old and the new primary of a forced failover are
+// known to have. It is the fallback for when the log backup that shows where their histories parted is lost. It returns
+// zero if the fallback does not apply, or if oldPrimarysSet has no log beyond the new primary's start.
+func (h *history) lastSharedMoment(oldPrimarysSet *Set, forcedEpoch int64, start termStart) time.Time {
+	isSameDatabase := func(set *Set) bool {
+		return set.Database == oldPrimarysSet.Database && set.Family == oldPrimarysSet.Family
+	}
 	endsAboveStart := func(set *Set) bool { return start.lsn.Block().Less(set.LastLSN.Block()) }
 	isOnNewFork := func(set *Set) bool {
 		return isSameDatabase(set) && set.Epoch == forcedEpoch && set.LastFork == start.fork
 	}
 
-	isOfPreviousTerm := head.Epoch != 0 && head.Epoch == h.terms[forcedEpoch].previousEpoch
+	isOfPreviousTerm := oldPrimarysSet.Epoch != 0 && oldPrimarysSet.Epoch == h.terms[forcedEpoch].previousEpoch
 	originIsKnown := h.forkOrigins[start.fork].parent != ""
 	if !isOfPreviousTerm || originIsKnown {
 		return time.Time{}
 	}
 
-	if start.lsn.IsZero() || !endsAboveStart(head) {
+	if start.lsn.IsZero() || !endsAboveStart(oldPrimarysSet) {
 		return time.Time{}
 	}
 
-	// Only a backup on the new fork shows that the start is that of the head's database.
+	// Only a backup on the new fork shows that the start is that of the same database.
 	if !slices.ContainsFunc(h.sets, isOnNewFork) {
 		return time.Time{}
 	}
 
-	shared := h.terms[head.Epoch].since
+	shared := h.terms[oldPrimarysSet.Epoch].since
 	for _, set := range h.sets {
-		if isSameDatabase(set) && set.Epoch == head.Epoch && !endsAboveStart(set) {
+		if isSameDatabase(set) && set.Epoch == oldPrimarysSet.Epoch && !endsAboveStart(set) {
 			shared = laterOf(shared, set.Reach())
 		}
 	}
@@ -253,6 +260,8 @@ func (l *Loss) combinedWith(next Loss) *Loss {
 }
 
 // lastSurvivingMoment returns the last moment whose commits are known to have reached the primary of an epoch, or zero.
+// That is the later of the last commit that this primary recorded at its start, and the end of the newest backup of an
+// earlier epoch in this history.
 func (l *line) lastSurvivingMoment(epoch int64, start termStart, database string) time.Time {
 	survived := start.lastCommit
 	for _, sets := range [][]*Set{l.dataBackups, l.logs} {

@@ -13,26 +13,30 @@ type historyReturn struct {
 	epoch int64
 	// resumedEpoch identifies the last earlier term of the same history. It is zero if that term is unknown.
 	resumedEpoch int64
-	// from and until bound the time of the abandoned terms.
-	from, until time.Time
+	// abandonedFrom and abandonedUntil bound the time of the abandoned terms.
+	abandonedFrom, abandonedUntil time.Time
 	// firstLog is the first log backup after the return, which shows the recovery fork that the copy had. If it is nil,
 	// the return is only suspected.
 	firstLog *Set
-	// proven is true if the copy is that of the resumed term's primary, so that it has every commit of that term.
-	proven bool
+	// hasAllResumedCommits is true if the copy is that of the resumed term's primary, so that it has
+	// every commit of that term.
+	hasAllResumedCommits bool
 }
 
-// abandonsTerm reports whether the term of an epoch lies between the resumed term and the return.
+// abandonsTerm reports whether this return to an earlier history discards the commits of an epoch. It discards all
+// terms after the one that it resumes, up to its own.
 func (r *historyReturn) abandonsTerm(epoch int64) bool {
 	return r.resumedEpoch < epoch && epoch < r.epoch
 }
 
-// abandonsMoment reports whether a moment lies in one of the abandoned terms.
+// abandonsMoment reports whether this return to an earlier history discards what was committed at a moment.
 func (r *historyReturn) abandonsMoment(at time.Time) bool {
-	return !at.Before(r.from) && at.Before(r.until)
+	return !at.Before(r.abandonedFrom) && at.Before(r.abandonedUntil)
 }
 
-// findReturns returns the forced failovers that went back to an earlier history, the oldest first.
+// findReturns finds the forced failovers that went back to an earlier history, the oldest first. For example, a forced
+// failover from A to B is followed by one back to A, which never received the log of B. The first log backup after the
+// failover shows this. Without that backup, a return can only be suspected.
 func (h *history) findReturns(sets []Set) []*historyReturn {
 	var returns []*historyReturn
 	for i, epoch := range h.epochs {
@@ -45,22 +49,23 @@ func (h *history) findReturns(sets []Set) []*historyReturn {
 		for j := range sets {
 			if set := &sets[j]; set.Epoch == epoch && showsForkOrigin(set) {
 				hasFirstLog = true
-				returns = append(returns, h.returnShownBy(set, earlierEpochs, sets))
+				returns = append(returns, h.findReturnShownBy(set, earlierEpochs, sets))
 			}
 		}
 
 		if !hasFirstLog {
-			returns = append(returns, h.suspectedReturn(epoch, earlierEpochs))
+			returns = append(returns, h.findSuspectedReturn(epoch, earlierEpochs))
 		}
 	}
 
 	// An ordinary forced failover has left a nil.
-	return slices.DeleteFunc(returns, func(ret *historyReturn) bool { return ret == nil })
+	return slices.DeleteFunc(returns, func(found *historyReturn) bool { return found == nil })
 }
 
-// returnShownBy returns the return that the first log backup after a forced failover shows, or nil if the failover was
-// no return. After a return, the new fork descends from the fork of an older term, and not from that of the last term.
-func (h *history) returnShownBy(firstLog *Set, earlierEpochs []int64, sets []Set) *historyReturn {
+// findReturnShownBy checks whether a forced failover went back to an earlier history, and returns nil if it did not.
+// The evidence is firstLog, the first log backup after the failover. After such a return, the new recovery fork
+// descends from the fork of an older term, and not from that of the last term.
+func (h *history) findReturnShownBy(firstLog *Set, earlierEpochs []int64, sets []Set) *historyReturn {
 	ancestors := h.forkLimitsOf(firstLog.LastFork)
 	delete(ancestors, firstLog.LastFork)
 
@@ -96,34 +101,39 @@ func (h *history) returnShownBy(firstLog *Set, earlierEpochs []int64, sets []Set
 		return nil
 	}
 
+	// The promoted copy has all commits of the resumed term if it was that term's primary, and no term is missing.
 	firstAbandoned := h.terms[abandonedEpochs[0]]
 	noUnknownTermBetween := firstAbandoned.previousEpoch == resumedEpoch || abandonedEpochs[0] == resumedEpoch+1
 
 	return &historyReturn{
-		epoch:        firstLog.Epoch,
-		resumedEpoch: resumedEpoch,
-		from:         firstAbandoned.since,
-		until:        h.terms[firstLog.Epoch].since,
-		firstLog:     firstLog,
-		proven:       noUnknownTermBetween && h.haveSamePrimary(resumedEpoch, firstLog.Epoch),
+		epoch:                firstLog.Epoch,
+		resumedEpoch:         resumedEpoch,
+		abandonedFrom:        firstAbandoned.since,
+		abandonedUntil:       h.terms[firstLog.Epoch].since,
+		firstLog:             firstLog,
+		hasAllResumedCommits: noUnknownTermBetween && h.haveSamePrimary(resumedEpoch, firstLog.Epoch),
 	}
 }
 
-// divergesFrom reports whether the copy that wrote firstLog had not followed the primary of an epoch. The ancestors are
-// those of the fork of firstLog. They alone do not tell: the log of a copy that has followed, and was promoted before
-// it learned of a log backup, also begins on an older fork.
-func (h *history) divergesFrom(epoch int64, firstLog *Set, ancestors map[string]LSN, sets []Set) bool {
+// divergesFrom reports whether the copy that a forced failover promoted had never followed the primary of an earlier
+// epoch. The copy's first log backup is firstLog, and its recovery fork descends from ancestorForks. The forks alone do
+// not tell: a copy that did follow can also begin on an older fork, if it was promoted before it learned of a log
+// backup.
+func (h *history) divergesFrom(epoch int64, firstLog *Set, ancestorForks map[string]LSN, sets []Set) bool {
 	// The operator names no previous term for a replica that has not caught up with the last primary.
 	if previous := h.terms[firstLog.Epoch].previousEpoch; previous != epoch {
-		return previous == 0
+		const noPreviousEpoch = 0
+
+		return previous == noPreviousEpoch
 	}
 
-	// Only the operator records a start above the last log backup, so such a start proves that the previous term is
-	// right.
+	// Only the operator records a term start above the end of the last log backup. Such a start therefore proves that
+	// the copy did follow the term that it names as the previous one.
 	if firstLog.FirstLSN.Block().Less(firstLog.TermStartLSN.Block()) {
 		return false
 	}
 
+	// Otherwise, compare with the backups that the primary of the epoch took.
 	for i := range sets {
 		set := &sets[i]
 		if set.Epoch != epoch || set.Database != firstLog.Database {
@@ -131,8 +141,8 @@ func (h *history) divergesFrom(epoch int64, firstLog *Set, ancestors map[string]
 		}
 
 		// The two histories share a fork. The copy has diverged if it has log that the primary of the epoch lacked.
-		if h.descendsFromAny(set.LastFork, ancestors) {
-			return hasLogBeyond(ancestors, h.forkLimitsOf(set.LastFork))
+		if h.descendsFromAny(set.LastFork, ancestorForks) {
+			return hasLogBeyond(ancestorForks, h.forkLimitsOf(set.LastFork))
 		}
 
 		// The backup that shows the origin of the term's fork has expired. A copy that had followed would continue this
@@ -145,8 +155,8 @@ func (h *history) divergesFrom(epoch int64, firstLog *Set, ancestors map[string]
 	return false
 }
 
-// hasLogBeyond reports whether a line goes further on one of its forks than another line does. Both are given by their
-// fork limits.
+// hasLogBeyond reports whether one history of a database has log that another one lacks. Each map gives, by recovery
+// fork, the highest LSN that the history has on that fork.
 func hasLogBeyond(limits, otherLimits map[string]LSN) bool {
 	for fork, limit := range limits {
 		if otherLimits[fork].Block().Less(limit.Block()) {
@@ -157,10 +167,10 @@ func hasLogBeyond(limits, otherLimits map[string]LSN) bool {
 	return false
 }
 
-// suspectedReturn returns the return that probably began a forced term whose first log backup is not in the archive, or
-// nil. A return is suspected if the new primary is a replica that an earlier forced failover had replaced, and nothing
-// proves that this replica has followed another primary since.
-func (h *history) suspectedReturn(epoch int64, earlierEpochs []int64) *historyReturn {
+// findSuspectedReturn guesses whether the forced failover of an epoch went back to an earlier history, when no log
+// backup shows it. It suspects so if an earlier forced failover had replaced the new primary, and nothing proves that
+// this replica has followed another primary since. Otherwise it returns nil.
+func (h *history) findSuspectedReturn(epoch int64, earlierEpochs []int64) *historyReturn {
 	forcedTerm := h.terms[epoch]
 	if forcedTerm.previousEpoch != 0 { // The replica had caught up with the last primary.
 		return nil
@@ -174,10 +184,10 @@ func (h *history) suspectedReturn(epoch int64, earlierEpochs []int64) *historyRe
 		earlier := h.terms[earlierEpoch]
 		if earlier.forced && h.haveSamePrimary(earlier.previousEpoch, epoch) {
 			return &historyReturn{
-				epoch:        epoch,
-				resumedEpoch: earlier.previousEpoch,
-				from:         earlier.since,
-				until:        forcedTerm.since,
+				epoch:          epoch,
+				resumedEpoch:   earlier.previousEpoch,
+				abandonedFrom:  earlier.since,
+				abandonedUntil: forcedTerm.since,
 			}
 		}
 	}
@@ -196,99 +206,106 @@ func (h *history) haveSamePrimary(epoch, otherEpoch int64) bool {
 	return a.replica != "" && a.replica == b.replica
 }
 
-// returnsOn lists the returns that began a fork or one of its ancestors.
-func (h *history) returnsOn(fork string) []*historyReturn {
+// returnsLeadingToFork lists the returns to an earlier history that a recovery fork has come through: those that
+// created the fork or one of its ancestors.
+func (h *history) returnsLeadingToFork(fork string) []*historyReturn {
 	var returns []*historyReturn
-	for _, ret := range h.returns {
-		if ret.firstLog == nil {
+	for _, forcedReturn := range h.historyReturns {
+		if forcedReturn.firstLog == nil { // The return is only suspected, so its fork is unknown.
 			continue
 		}
 
-		if _, isOnLine := h.forkLimitsOf(fork)[ret.firstLog.LastFork]; isOnLine {
-			returns = append(returns, ret)
+		if _, isAncestor := h.forkLimitsOf(fork)[forcedReturn.firstLog.LastFork]; isAncestor {
+			returns = append(returns, forcedReturn)
 		}
 	}
 
 	return returns
 }
 
-// returnsInEffect lists the returns of a set's database that no later return has undone, the newest first.
+// returnsInEffect lists the forced failovers that took a set's database back to an earlier history, the newest first.
+// It leaves out each one whose own term a later such failover has abandoned.
 func (h *history) returnsInEffect(set *Set) []*historyReturn {
 	var inEffect []*historyReturn
-	for _, ret := range slices.Backward(h.returns) {
+	for _, candidate := range slices.Backward(h.historyReturns) {
 		undone := slices.ContainsFunc(inEffect, func(later *historyReturn) bool {
-			return later.abandonsTerm(ret.epoch)
+			return later.abandonsTerm(candidate.epoch)
 		})
-		if !undone && h.returnAppliesTo(ret, set) {
-			inEffect = append(inEffect, ret)
+		if !undone && h.returnAppliesTo(candidate, set) {
+			inEffect = append(inEffect, candidate)
 		}
 	}
 
 	return inEffect
 }
 
-// returnAppliesTo reports whether a return affects the database of a set. It need not, because the sets of a family
-// include those of restored copies, which are other databases.
-func (h *history) returnAppliesTo(ret *historyReturn, set *Set) bool {
-	if ret.firstLog == nil || ret.firstLog.Database == set.Database {
+// returnAppliesTo reports whether a return to an earlier history affects the database of a set. It may not, because the
+// history also has the sets of restored copies, which are other databases of the same family.
+func (h *history) returnAppliesTo(forcedReturn *historyReturn, set *Set) bool {
+	if forcedReturn.firstLog == nil || forcedReturn.firstLog.Database == set.Database {
 		return true
 	}
 
-	replicaWasBehind := h.terms[ret.epoch].previousEpoch == 0
+	// Under another name, the set counts only if its recovery fork is related to that of the return.
+	replicaWasBehind := h.terms[forcedReturn.epoch].previousEpoch == 0
 
-	return replicaWasBehind && h.descendsFromAny(set.LastFork, h.forkLimitsOf(ret.firstLog.LastFork))
+	return replicaWasBehind && h.descendsFromAny(set.LastFork, h.forkLimitsOf(forcedReturn.firstLog.LastFork))
 }
 
-// provenReturn returns the proven return that began the term of an epoch on the line with the given forks, or nil.
-func (h *history) provenReturn(epoch int64, forkLimits map[string]LSN) *historyReturn {
-	for _, ret := range h.returns {
-		if ret.epoch != epoch || !ret.proven {
+// findProvenReturn finds the forced failover of an epoch that went back to an earlier history, and is proven to have
+// all commits of that history. Its recovery fork must be one of the keys of forkLimits. The result is nil if there is
+// none.
+func (h *history) findProvenReturn(epoch int64, forkLimits map[string]LSN) *historyReturn {
+	for _, candidate := range h.historyReturns {
+		if candidate.epoch != epoch || !candidate.hasAllResumedCommits {
 			continue
 		}
 
-		if _, isOnLine := forkLimits[ret.firstLog.LastFork]; isOnLine {
-			return ret
+		if _, isOnGivenFork := forkLimits[candidate.firstLog.LastFork]; isOnGivenFork {
+			return candidate
 		}
 	}
 
 	return nil
 }
 
-// skipsMoment reports whether a set's line came through a return that abandoned the term in which a moment lies. The
-// log of that line says nothing about what the primary had at the moment.
-func (h *history) skipsMoment(set *Set, at time.Time) bool {
-	return slices.ContainsFunc(h.returnsOn(set.LastFork), func(ret *historyReturn) bool {
+// lineSkipsMoment reports whether a set's history leaves out a moment, because a forced failover went back to a copy
+// from before that moment. The log of that history cannot show what the primary had committed then.
+func (h *history) lineSkipsMoment(set *Set, at time.Time) bool {
+	return slices.ContainsFunc(h.returnsLeadingToFork(set.LastFork), func(ret *historyReturn) bool {
 		return ret.abandonsMoment(at)
 	})
 }
 
-// isSupersededByReturn reports whether a proven return has resumed the term of an epoch and abandoned
-// that of a set. The first log backup of the return then has all commits of the epoch, and the set only
-// those that reached the next primary.
+// isSupersededByReturn reports whether a set is a poor source for the commits of an epoch. That is so if a forced
+// failover has abandoned the set's term, and has gone back to the primary of that epoch. The log backup after that
+// failover has all commits of the epoch, while the set has only those that reached the next primary.
 func (h *history) isSupersededByReturn(set *Set, epoch int64) bool {
-	return slices.ContainsFunc(h.returns, func(ret *historyReturn) bool {
-		return ret.proven && ret.resumedEpoch == epoch && ret.abandonsTerm(set.Epoch)
+	return slices.ContainsFunc(h.historyReturns, func(ret *historyReturn) bool {
+		return ret.hasAllResumedCommits && ret.resumedEpoch == epoch && ret.abandonsTerm(set.Epoch)
 	})
 }
 
-// isAbandonedByReturn reports whether a set is of a term that is abandoned today. A suspected return does not count.
+// isAbandonedByReturn reports whether a set's term was abandoned by a forced failover back to an earlier history, and
+// still is. Such a failover counts only if a log backup shows it.
 func (h *history) isAbandonedByReturn(set *Set) bool {
 	return slices.ContainsFunc(h.returnsInEffect(set), func(ret *historyReturn) bool {
 		return ret.firstLog != nil && ret.abandonsTerm(set.Epoch)
 	})
 }
 
-// returnedCopyContains reports whether the copy that a return promoted had all the log of an earlier set.
-func (h *history) returnedCopyContains(ret *historyReturn, set *Set) bool {
-	if ret.firstLog == nil || set.Epoch > ret.resumedEpoch {
+// returnedCopyContains reports whether the copy that a return to an earlier history promoted is known to have had all
+// the log of an older set. If so, the commits of that set are part of the live database again.
+func (h *history) returnedCopyContains(forcedReturn *historyReturn, set *Set) bool {
+	if forcedReturn.firstLog == nil || set.Epoch > forcedReturn.resumedEpoch {
 		return false
 	}
 
-	limit, isOnLine := h.forkLimitsOf(ret.firstLog.LastFork)[set.LastFork]
-	if !ret.proven {
+	limit, sharesFork := h.forkLimitsOf(forcedReturn.firstLog.LastFork)[set.LastFork]
+	if !forcedReturn.hasAllResumedCommits {
 		// The copy's first log backup begins at the end of the last log backup that the copy knew of.
-		limit = minLSN(limit, ret.firstLog.FirstLSN)
+		limit = minLSN(limit, forcedReturn.firstLog.FirstLSN)
 	}
 
-	return isOnLine && !limit.Less(set.LastLSN)
+	return sharesFork && !limit.Less(set.LastLSN)
 }

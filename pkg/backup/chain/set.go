@@ -96,9 +96,9 @@ type Quiet struct {
 	Until time.Time `json:"until"`
 }
 
-// QuietLog returns an imaginary, empty log backup that covers the idle time recorded in s.Quiet, or nil. A plan can use
-// it as the proof that nothing was committed, but never restores it. It has the ID of s, so that retention keeps s
-// while a plan needs that proof.
+// QuietLog returns an imaginary, empty log backup for the idle time that the set records, or nil if it records none. A
+// plan uses the result to prove that nothing was committed in that time, but never restores it. The result has the ID
+// of the real set, so that retention keeps that set while a plan needs the proof.
 func (s *Set) QuietLog() *Set {
 	quiet := s.Quiet
 	if quiet.Until.IsZero() || quiet.Until.After(s.End) {

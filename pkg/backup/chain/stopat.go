@@ -24,7 +24,7 @@ func (h *history) loadZone(name string) *time.Location {
 // offset contradicts the named zone, the offset counts.
 func (h *history) serverZoneOf(set *Set) *time.Location {
 	zone := h.loadZone(set.Zone)
-	if set.UTCOffset == nil || (zone != nil && set.fitsZone(zone)) {
+	if set.UTCOffset == nil || (zone != nil && set.hasOffsetOfZone(zone)) {
 		return zone
 	}
 
@@ -33,9 +33,9 @@ func (h *history) serverZoneOf(set *Set) *time.Location {
 
 const secondsPerMinute = 60
 
-// fitsZone reports whether the UTC offset that the set recorded, if any, is the one that a zone had at
-// the set's finish.
-func (s *Set) fitsZone(zone *time.Location) bool {
+// hasOffsetOfZone reports whether the UTC offset that the set recorded agrees with a time zone at the set's finish. A
+// set without a recorded offset agrees with every zone.
+func (s *Set) hasOffsetOfZone(zone *time.Location) bool {
 	return s.UTCOffset == nil || *s.UTCOffset*secondsPerMinute == offsetAt(s.Finish, zone)
 }
 
@@ -59,9 +59,9 @@ func (g goal) needsStopAt(set *Set) bool {
 	return !set.Finish.Before(g.at)
 }
 
-// whyCannotStop returns the reason why a restore cannot stop at the goal's moment inside a log backup. It returns "" if
-// the restore can stop there, or need not. The commits of the log backup begin after the end of previous.
-func (h *history) whyCannotStop(previous, log *Set, target goal) Reason {
+// whyCannotStop returns why STOPAT cannot end a restore at the target moment inside a log backup. It returns "" if it
+// can, or if the backup needs no STOPAT. The log backup has the commits since the end of previousSet.
+func (h *history) whyCannotStop(previousSet, log *Set, target goal) Reason {
 	if !target.needsStopAt(log) {
 		return ""
 	}
@@ -75,13 +75,13 @@ func (h *history) whyCannotStop(previous, log *Set, target goal) Reason {
 		return UnknownZone
 	}
 
-	if !previous.fitsZone(zone) { // It is unknown which commits of the log have which offset.
+	if !previousSet.hasOffsetOfZone(zone) { // It is unknown which commits of the log have which offset.
 		return ClockChanged
 	}
 
 	// The log has local times only. If the clock went back within it, STOPAT cannot tell the two passes apart.
 	if change, shift := findClockSetBack(zone, target.at); shift > 0 {
-		logSpansChange := previous.End.Before(change) && !log.Finish.Before(change)
+		logSpansChange := previousSet.End.Before(change) && !log.Finish.Before(change)
 		localTimeOccursTwice := !target.at.Before(change.Add(-shift)) && target.at.Before(change.Add(shift))
 		if logSpansChange && localTimeOccursTwice {
 			return DoubledHour

@@ -88,7 +88,7 @@ func (e *Unreachable) MergeNearestMoments(other *Unreachable) {
 // explainUnreachable builds the error for a moment that cannot be restored. It adds the nearest moments that can, and
 // uses them to make the reason of the failed search more precise.
 func (h *history) explainUnreachable(database string, at time.Time, reason Reason) *Unreachable {
-	failure := &Unreachable{Database: database, At: at, Reason: reason, Passed: h.hasPassed(database, at)}
+	failure := &Unreachable{Database: database, At: at, Reason: reason, Passed: h.isWaitingUseless(database, at)}
 
 	windows := h.findWindows(database)
 	for _, window := range windows {
@@ -104,6 +104,7 @@ func (h *history) explainUnreachable(database string, at time.Time, reason Reaso
 	restorableAfter := !failure.After.IsZero()
 	restorableOnlyAfter := !restorableBefore && restorableAfter
 
+	// The search knew only its own failure. What can be restored around the moment often shows a better reason.
 	switch {
 	case !hasBackups:
 		failure.Reason = NoBackups
@@ -120,15 +121,15 @@ func (h *history) explainUnreachable(database string, at time.Time, reason Reaso
 	return failure
 }
 
-// hasPassed reports whether it is useless to wait for the next log backup of a database to cover a moment. That is so
-// if an existing log backup reaches the moment already, or if a return has abandoned the term of the moment.
-func (h *history) hasPassed(database string, at time.Time) bool {
-	if at.IsZero() {
+// isWaitingUseless reports whether no future log backup of a database can make a moment restorable. That is so if a log
+// backup covers the moment already, or if a forced failover back to an earlier history has abandoned the moment.
+func (h *history) isWaitingUseless(database string, at time.Time) bool {
+	if at.IsZero() { // The zero time means the latest moment.
 		return false
 	}
 
 	target := goal{database: database, at: at, minEpoch: h.epochAt(at)}
-	reachesMoment := func(set *Set) bool { return target.isHead(set) && h.isRealBackupOfPrimary(set) }
+	reachesMoment := func(set *Set) bool { return target.isReachedBy(set) && h.isRealBackupOfPrimary(set) }
 
-	return slices.ContainsFunc(h.sets, reachesMoment) || h.returnThatAbandoned(&Set{Database: database}, at) != nil
+	return slices.ContainsFunc(h.sets, reachesMoment) || h.findReturnThatAbandoned(&Set{Database: database}, at) != nil
 }

@@ -19,11 +19,14 @@ type goal struct {
 	toEndOfLog bool
 }
 
-// isHead reports whether a set is a log backup that holds all that the database had committed at the goal's moment.
-func (g goal) isHead(set *Set) bool { return set.Database == g.database && g.isCoveredBy(set) }
+// isReachedBy reports whether a set is a log backup of the goal's database that goes up to the goal's moment or beyond.
+func (g goal) isReachedBy(set *Set) bool {
+	return set.Database == g.database && g.isReachedUnderAnyNameBy(set)
+}
 
-// isCoveredBy reports whether a set is a log backup that reaches the goal's moment, whatever its database's name.
-func (g goal) isCoveredBy(set *Set) bool {
+// isReachedUnderAnyNameBy reports whether a set is a log backup that goes up to the goal's moment or beyond, whatever
+// name its database had. A backup of a primary that had been replaced by that moment does not count.
+func (g goal) isReachedUnderAnyNameBy(set *Set) bool {
 	return set.Kind == Log && set.Epoch >= g.minEpoch && !set.Reach().Before(g.at)
 }
 
@@ -38,9 +41,10 @@ type route struct {
 func (h *history) findExactRoute(database string, at time.Time) (route, Reason) {
 	target := goal{database: database, at: at, minEpoch: h.epochAt(at)}
 
+	// Try each history that has a log backup which covers the moment. If none has, the moment is too late.
 	firstReason := TooLate
-	for _, head := range h.findHeads(target) {
-		found, reason := h.findRouteOnLine(h.lineOf(branchOf(head)), target)
+	for _, lastLog := range h.findHeads(target) {
+		found, reason := h.findRouteOnLine(h.lineEndingIn(branchOf(lastLog)), target)
 		if reason == "" {
 			return found, ""
 		}
@@ -54,7 +58,7 @@ func (h *history) findExactRoute(database string, at time.Time) (route, Reason) 
 	for _, set := range h.sets {
 		finishesAtMoment := set.Kind != Log && set.Finish.Equal(at)
 		if finishesAtMoment && set.Database == database && set.Epoch >= target.minEpoch {
-			if sets := h.withBase(set); sets != nil {
+			if sets := h.withBaseIfDifferential(set); sets != nil {
 				return route{sets: sets, head: set}, ""
 			}
 		}
@@ -63,19 +67,20 @@ func (h *history) findExactRoute(database string, at time.Time) (route, Reason) 
 	return route{}, firstReason
 }
 
-// findHeads returns, for each branch that can lead to a goal, the first log backup that reaches the goal's moment.
-// The oldest comes first, except that heads which can lack commits that a return has brought back come last.
+// findHeads returns the log backups with which a restore to the target can end, in the order in which to try them. For
+// each term and recovery fork, that is the first log backup that covers the target moment. The oldest comes first.
+// Those come last that can lack commits which a later forced failover has brought back.
 func (h *history) findHeads(target goal) []*Set {
 	var heads, superseded []*Set
 	var seen []branch
 	for _, set := range h.sets {
-		if !target.isHead(set) || slices.Contains(seen, branchOf(set)) {
+		if !target.isReachedBy(set) || slices.Contains(seen, branchOf(set)) {
 			continue
 		}
 
 		seen = append(seen, branchOf(set))
 
-		if h.skipsMoment(set, target.at) {
+		if h.lineSkipsMoment(set, target.at) {
 			continue
 		}
 
@@ -89,10 +94,10 @@ func (h *history) findHeads(target goal) []*Set {
 	return append(heads, superseded...)
 }
 
-// findNewestRoute returns the route to the newest set of a database that can be restored. It takes a set that a return
-// has abandoned only if nothing of the live history can be restored.
+// findNewestRoute returns the sets that restore a database to the latest possible moment. It prefers the live history.
+// Only if none of that can be restored does it use backups of a history that a forced failover has abandoned.
 func (h *history) findNewestRoute(database string) (route, bool) {
-	if found, ok := h.findNewestRouteExcept(database, h.isAbandonedByReturn); ok || len(h.returns) == 0 {
+	if found, ok := h.findNewestRouteExcept(database, h.isAbandonedByReturn); ok || len(h.historyReturns) == 0 {
 		return found, ok
 	}
 
@@ -101,7 +106,8 @@ func (h *history) findNewestRoute(database string) (route, bool) {
 	return h.findNewestRouteExcept(database, isLive)
 }
 
-// findNewestRouteExcept returns the route to the newest restorable set of a database for which skip returns false.
+// findNewestRouteExcept returns the sets that restore a database up to its newest restorable backup, and reports
+// whether there is one. The restore never ends with a backup for which skip returns true.
 func (h *history) findNewestRouteExcept(database string, skip func(*Set) bool) (route, bool) {
 	for _, set := range slices.Backward(h.sets) {
 		if set.Database != database || !h.isRealBackupOfPrimary(set) || skip(set) {
@@ -109,7 +115,7 @@ func (h *history) findNewestRouteExcept(database string, skip func(*Set) bool) (
 		}
 
 		if set.Kind != Log {
-			if sets := h.withBase(set); sets != nil {
+			if sets := h.withBaseIfDifferential(set); sets != nil {
 				return route{sets: sets, head: set}, true
 			}
 
@@ -117,7 +123,7 @@ func (h *history) findNewestRouteExcept(database string, skip func(*Set) bool) (
 		}
 
 		endOfLog := goal{database: database, at: set.Reach(), minEpoch: set.Epoch, toEndOfLog: true}
-		if found, reason := h.findRouteOnLine(h.lineOf(branchOf(set)), endOfLog); reason == "" {
+		if found, reason := h.findRouteOnLine(h.lineEndingIn(branchOf(set)), endOfLog); reason == "" {
 			return found, true
 		}
 	}
@@ -125,7 +131,8 @@ func (h *history) findNewestRouteExcept(database string, skip func(*Set) bool) (
 	return route{}, false
 }
 
-// isRealBackupOfPrimary reports whether a set was taken before the next term began, and is no [Set.QuietLog].
+// isRealBackupOfPrimary reports whether a set was taken while its replica was still the primary. It is false too for
+// the imaginary log backups that stand for idle time.
 func (h *history) isRealBackupOfPrimary(set *Set) bool {
 	return !h.isFromDeposedPrimary(set) && !h.quietLogs[set]
 }
@@ -146,7 +153,7 @@ func (h *history) findSimpleRecoveryRoute(database string, at time.Time) (route,
 			break
 		}
 
-		if sets := h.withBase(set); sets != nil {
+		if sets := h.withBaseIfDifferential(set); sets != nil {
 			return route{sets: sets, head: set}, true
 		}
 	}
@@ -154,9 +161,9 @@ func (h *history) findSimpleRecoveryRoute(database string, at time.Time) (route,
 	return route{}, false
 }
 
-// withBase returns a full backup alone, or a differential after its base. It returns nil if the base is missing. The
-// base need not be on the same line, because its GUID proves that it fits.
-func (h *history) withBase(dataBackup *Set) []*Set {
+// withBaseIfDifferential returns a full backup alone, or a differential after its base. It returns nil if the base is
+// missing. The base need not be on the same line, because its GUID proves that it fits.
+func (h *history) withBaseIfDifferential(dataBackup *Set) []*Set {
 	if dataBackup.Kind == Full {
 		return []*Set{dataBackup}
 	}
@@ -168,8 +175,9 @@ func (h *history) withBase(dataBackup *Set) []*Set {
 	return nil
 }
 
-// findRouteOnLine returns the route that starts with the newest full or differential backup of a line from which log
-// backups lead to the goal. If there is none, it returns the reason why the newest one fails.
+// findRouteOnLine returns the sets of one history that restore a database to the target. It tries each full or
+// differential backup as the start, the newest first, and adds log backups to it. If all fail, it returns the reason
+// why the newest one did.
 func (h *history) findRouteOnLine(line *line, target goal) (route, Reason) {
 	firstReason := NoFullBackup
 	triedLogs := map[*Set]bool{}
@@ -178,7 +186,7 @@ func (h *history) findRouteOnLine(line *line, target goal) (route, Reason) {
 			continue
 		}
 
-		sets := h.withBase(dataBackup)
+		sets := h.withBaseIfDifferential(dataBackup)
 		if sets == nil {
 			continue
 		}
@@ -196,21 +204,23 @@ func (h *history) findRouteOnLine(line *line, target goal) (route, Reason) {
 	return route{}, firstReason
 }
 
-// rollForward appends log backups of a line to sets until they reach the goal, or returns the reason why they cannot.
-// It adds each one to triedLogs, and stops at one that is there already, because an earlier call has failed with it.
+// rollForward appends log backups of one history to the given sets until they reach the target, or returns why they
+// cannot. The caller shares triedLogs between its attempts. A log backup in that map has led to a failure before, so
+// the search stops there.
 func (h *history) rollForward(line *line, target goal, sets []*Set, triedLogs map[*Set]bool) (route, Reason) {
 	for {
 		last := sets[len(sets)-1]
-		if target.isHead(last) {
+		if target.isReachedBy(last) {
 			return route{sets: sets, head: last}, ""
 		}
 
-		if head := line.findHeadEndingAt(last.LastLSN, target); head != nil {
-			if !target.isHead(head) {
+		// No further step is needed if a log backup proves that nothing more was committed until the target.
+		if idleProof := line.findProofOfIdleTime(last.LastLSN, target); idleProof != nil {
+			if !target.isReachedBy(idleProof) {
 				return route{}, OtherName
 			}
 
-			return route{sets: sets, head: head}, ""
+			return route{sets: sets, head: idleProof}, ""
 		}
 
 		next := line.findNextLog(last.LastLSN, target)
@@ -218,12 +228,12 @@ func (h *history) rollForward(line *line, target goal, sets []*Set, triedLogs ma
 			return route{}, MissingLog
 		}
 
-		previous := h.lastSetBefore(line, last, next)
+		previous := h.lastSetBeforeNewCommits(line, last, next)
 		if reason := h.whyCannotStop(previous, next, target); reason != "" {
 			return route{}, reason
 		}
 
-		if target.isCoveredBy(next) && !target.isHead(next) {
+		if target.isReachedUnderAnyNameBy(next) && !target.isReachedBy(next) {
 			return route{}, OtherName
 		}
 
@@ -232,12 +242,12 @@ func (h *history) rollForward(line *line, target goal, sets []*Set, triedLogs ma
 	}
 }
 
-// lastSetBefore returns the set whose end is the latest known time before the commits that nextLog adds to restored.
-// That is restored itself, or a later log backup that adds nothing to it and so is no step of the restore: an empty
-// one, or one that was taken during a full backup.
-func (h *history) lastSetBefore(line *line, restored, nextLog *Set) *Set {
-	latest := restored
-	for _, log := range slices.Backward(line.logs[:line.indexOfFirstLogAbove(restored.LastLSN)]) {
+// lastSetBeforeNewCommits returns the last backup that ended before the new commits of nextLog were made. Its end tells
+// the caller from when on those commits can date. Usually that backup is lastRestored, the previous step of the
+// restore. It can also be a later log backup that the restore skips because it adds nothing, such as an empty one.
+func (h *history) lastSetBeforeNewCommits(line *line, lastRestored, nextLog *Set) *Set {
+	latest := lastRestored
+	for _, log := range slices.Backward(line.logs[:line.indexOfFirstLogAbove(lastRestored.LastLSN)]) {
 		if log.LastLSN.Less(nextLog.FirstLSN) {
 			break
 		}
@@ -255,21 +265,22 @@ func (l *line) indexOfFirstLogAbove(position LSN) int {
 	return sort.Search(len(l.logs), func(i int) bool { return position.Less(l.logs[i].LastLSN) })
 }
 
-// findHeadEndingAt returns the first log backup that ends exactly at a position and reaches the goal's moment, or nil.
-// Such a backup proves that nothing was committed between the position and the moment. It can have another name.
-func (l *line) findHeadEndingAt(position LSN, target goal) *Set {
-	var head *Set
+// findProofOfIdleTime returns the first log backup that ends exactly at an LSN and still covers the target moment, or
+// nil. Such a backup proves that nothing was committed between that LSN and the moment. The backup can be of the
+// database under another name.
+func (l *line) findProofOfIdleTime(position LSN, target goal) *Set {
+	var proof *Set
 	for i := l.indexOfFirstLogAbove(position) - 1; i >= 0 && l.logs[i].LastLSN == position; i-- {
-		if target.isCoveredBy(l.logs[i]) {
-			head = l.logs[i]
+		if target.isReachedUnderAnyNameBy(l.logs[i]) {
+			proof = l.logs[i]
 		}
 	}
 
-	return head
+	return proof
 }
 
-// findNextLog returns the log backup to restore on a database that stands at a position, or nil. Of those that span the
-// position, it takes the first that reaches the goal, or else the one that ends at the highest LSN.
+// findNextLog returns the log backup to restore next on a database whose log ends at position, or nil. Several backups
+// can contain that LSN. It takes the first that reaches the target moment, or else the one that goes furthest.
 func (l *line) findNextLog(position LSN, target goal) *Set {
 	var next *Set
 	for i := l.indexOfFirstLogAbove(position); i < len(l.logs); i++ {
@@ -283,7 +294,7 @@ func (l *line) findNextLog(position LSN, target goal) *Set {
 		}
 
 		next = log
-		if target.isHead(log) {
+		if target.isReachedBy(log) {
 			break
 		}
 	}

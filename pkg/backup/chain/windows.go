@@ -13,13 +13,16 @@ type Window struct {
 	Abandoned bool
 }
 
-// Windows returns the moments to which a database can be restored, in order of time.
-func Windows(a Archive, database string) []Window { return newHistory(a, nil).findWindows(database) }
+// Windows returns the spans of time to which a database can be restored, the oldest first.
+func Windows(archive Archive, database string) []Window {
+	return newHistory(archive, nil).findWindows(database)
+}
 
-// findWindows tries one moment of each span, and joins the adjacent spans to which the database can be restored.
+// findWindows returns the spans of time to which a database can be restored. All moments of a span from splitTimeByPlan
+// have the same plan, so it tries only the first moment of each. Adjacent restorable spans are joined.
 func (h *history) findWindows(database string) []Window {
 	var windows []Window
-	for _, span := range h.splitIntoSpans() {
+	for _, span := range h.splitTimeByPlan() {
 		found, reason := h.findExactRoute(database, span.From)
 		if reason != "" {
 			continue
@@ -42,17 +45,18 @@ func (h *history) findWindows(database string) []Window {
 	return windows
 }
 
-// splitIntoSpans divides time so that all moments of a span have the same plan, apart from STOPAT. Each moment at which
-// the plan can change is a span of its own, and so is the time between two such moments.
-func (h *history) splitIntoSpans() []Window {
+// splitTimeByPlan divides time into spans within which a restore uses the same backups, so that a caller need only try
+// one moment of each. The choice can change at the end of a backup, at a failover, and where the clock goes back. Each
+// such edge is a span of its own, and so is the time between two edges.
+func (h *history) splitTimeByPlan() []Window {
 	var edges []time.Time
 	for _, set := range h.sets {
 		edges = append(edges, set.Reach(), set.Finish)
 	}
 
-	for _, t := range h.terms {
-		edges = append(edges, t.since)
-		for _, start := range t.starts {
+	for _, term := range h.terms {
+		edges = append(edges, term.since)
+		for _, start := range term.starts {
 			edges = append(edges, start.lastCommit)
 		}
 	}
@@ -73,8 +77,9 @@ func (h *history) splitIntoSpans() []Window {
 	return spans
 }
 
-// doubledHourEdges returns the start and the end of each period whose local times occur twice because the clock goes
-// back. It searches the time zones of all sets, from the earliest to the latest of times.
+// doubledHourEdges returns the start and the end of each period whose local times occur twice, as at the end of
+// daylight saving time. A restore may be unable to stop in such a period. The search covers the time zones of all sets,
+// from the earliest to the latest of the given times.
 func (h *history) doubledHourEdges(times []time.Time) []time.Time {
 	var edges []time.Time
 	seenZones := map[string]bool{"": true} // The empty name means UTC, whose clock never goes back.

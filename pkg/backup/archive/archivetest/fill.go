@@ -77,22 +77,23 @@ func (s Shape) termOfLog(n int) (term chain.Term, start chain.LSN) {
 	return term, endOfLog(first).Block()
 }
 
-// Sets yields the sets of the nth database in the order of time, without their files.
+// Sets yields the backups of the database with the given number, in the order of time and without their files. There is
+// a log backup at each interval. Once a day a differential follows it, and every seventh day a full backup instead.
 func (s Shape) Sets(database int) iter.Seq[chain.Set] {
-	d := Database(database)
-	perDay := s.logCount() / s.Days
+	identity := Database(database)
+	logsPerDay := s.logCount() / s.Days
 
 	return func(yield func(chain.Set) bool) {
-		var base string
+		var lastFullGUID string
 		for n := 0; n <= s.logCount(); n++ {
-			term, start := s.termOfLog(n)
+			term, termStartLSN := s.termOfLog(n)
 
 			at := s.Start.Add(time.Duration(n) * s.LogInterval)
 			set := chain.Set{
 				ID:              fmt.Sprintf("l%dx%d", database, n),
 				Kind:            chain.Log,
-				Database:        d.Name,
-				Family:          d.Family,
+				Database:        identity.Name,
+				Family:          identity.Family,
 				FirstLSN:        endOfLog(n - 1),
 				LastLSN:         endOfLog(n),
 				FirstFork:       forkOfDatabase(database),
@@ -103,7 +104,7 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 				Epoch:           term.Epoch,
 				PreviousEpoch:   term.PreviousEpoch,
 				TermSince:       term.Since,
-				TermStartLSN:    start,
+				TermStartLSN:    termStartLSN,
 				Run:             term.Run,
 				RecoveryModel:   "FULL",
 				Version:         "16.0.4225.2",
@@ -114,20 +115,21 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 				return
 			}
 
-			if n%perDay != 0 || n == s.logCount() {
+			// Only the first interval of a day has a full or differential backup.
+			if n%logsPerDay != 0 || n == s.logCount() {
 				continue
 			}
 
 			set.ID = fmt.Sprintf("d%dx%d", database, n)
 			set.Kind = chain.Differential
-			set.BaseGUID = base
+			set.BaseGUID = lastFullGUID
 
 			set.SetGUID = set.ID
 			set.FirstLSN = set.LastLSN
-			if n/perDay%7 == 0 {
+			if n/logsPerDay%7 == 0 {
 				set.Kind = chain.Full
 				set.BaseGUID = ""
-				base = set.SetGUID
+				lastFullGUID = set.SetGUID
 			}
 
 			if !yield(set) {
@@ -138,27 +140,28 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 }
 
 // Put writes a set with a small file, and returns it with that file.
-func Put(ctx context.Context, to store.Store, a *archive.Archive, s chain.Set) (chain.Set, error) {
-	data := fileContent(s.ID)
-	s.Files = []chain.File{{
-		Key:    archive.DataKey(s),
+func Put(ctx context.Context, objectStore store.Store, target *archive.Archive, set chain.Set) (chain.Set, error) {
+	data := fileContent(set.ID)
+	set.Files = []chain.File{{
+		Key:    archive.DataKey(set),
 		Bytes:  int64(len(data)),
 		SHA256: fmt.Sprintf("%x", sha256.Sum256(data)),
 	}}
-	if err := to.Put(ctx, a.Key(s.Files[0].Key), data); err != nil {
-		return s, err
+	if err := objectStore.Put(ctx, target.Key(set.Files[0].Key), data); err != nil {
+		return set, err
 	}
 
-	return s, a.PutSet(ctx, s)
+	return set, target.PutSet(ctx, set)
 }
 
-// Fill writes an archive of a shape into an empty place. It sends two requests for each set, up to parallel at a time.
-func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.Archive, error) {
-	quick, err := archive.Create(ctx, uncheckedStore{to}, archive.Info{
-		ID:        s.ID,
+// Fill writes an archive of the given shape into an empty store. It sends two requests for each set, and has up to
+// parallel sets in flight.
+func Fill(ctx context.Context, objectStore store.Store, shape Shape, parallel int) (*archive.Archive, error) {
+	uncheckedArchive, err := archive.Create(ctx, uncheckedStore{objectStore}, archive.Info{
+		ID:        shape.ID,
 		Name:      "demo",
 		Namespace: "data",
-		Created:   s.Start,
+		Created:   shape.Start,
 	})
 	if err != nil {
 		return nil, err
@@ -167,26 +170,28 @@ func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.
 	group, fillCtx := errgroup.WithContext(ctx)
 	group.SetLimit(parallel)
 
-	for n := 1; n <= s.logCount(); n++ {
-		if n == 1 || (s.FailoverEvery > 0 && (n-1)%s.FailoverEvery == 0) {
-			term, start := s.termOfLog(n)
-			for d := range s.Databases {
+	// Write the document of each term.
+	for n := 1; n <= shape.logCount(); n++ {
+		if n == 1 || (shape.FailoverEvery > 0 && (n-1)%shape.FailoverEvery == 0) {
+			term, start := shape.termOfLog(n)
+			for database := range shape.Databases {
 				term.Databases = append(term.Databases, chain.TermDatabase{
-					Database: Database(d).Name,
-					Family:   Database(d).Family,
+					Database: Database(database).Name,
+					Family:   Database(database).Family,
 					StartLSN: start,
-					Fork:     forkOfDatabase(d),
+					Fork:     forkOfDatabase(database),
 				})
 			}
 
-			group.Go(func() error { return quick.PutTerm(fillCtx, term) })
+			group.Go(func() error { return uncheckedArchive.PutTerm(fillCtx, term) })
 		}
 	}
 
-	for d := 0; d < s.Databases && fillCtx.Err() == nil; d++ {
-		for set := range s.Sets(d) {
+	// Write the sets of each database.
+	for database := 0; database < shape.Databases && fillCtx.Err() == nil; database++ {
+		for set := range shape.Sets(database) {
 			group.Go(func() error {
-				_, err := Put(fillCtx, to, quick, set)
+				_, err := Put(fillCtx, objectStore, uncheckedArchive, set)
 				return err
 			})
 		}
@@ -196,13 +201,15 @@ func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.
 		return nil, err
 	}
 
-	return archive.Open(ctx, to, s.ID)
+	return archive.Open(ctx, objectStore, shape.ID)
 }
 
 // uncheckedStore answers the two checks before a manifest is written without asking the store, which
 // halves the requests.
 type uncheckedStore struct{ store.Store }
 
+// Get reports every manifest as missing without asking the store, which is empty at the start. It reads other objects
+// normally.
 func (u uncheckedStore) Get(ctx context.Context, key string, limit int64) ([]byte, error) {
 	if strings.Contains(key, "/catalog/") {
 		return nil, store.NotFound("the store", key)
@@ -211,6 +218,8 @@ func (u uncheckedStore) Get(ctx context.Context, key string, limit int64) ([]byt
 	return u.Store.Get(ctx, key, limit)
 }
 
+// Stat describes a backup file without asking the store. The size follows from the set's ID, which is the second part
+// of the file's name.
 func (uncheckedStore) Stat(_ context.Context, key string) (store.Object, error) {
 	id := strings.Split(path.Base(key), "_")[1]
 	return store.Object{Key: key, Size: int64(len(fileContent(id)))}, nil

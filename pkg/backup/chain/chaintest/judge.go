@@ -18,25 +18,27 @@ var (
 	ErrWrong   = errors.New("wrong history")
 )
 
-// Moment draws a time: any, or one at or next to the edge of a set or a term.
+// Moment returns a random time to restore to. Half of the results are within a few seconds of the end of a backup or
+// the start of a term, which are the edge cases of a plan.
 func (w *World) Moment() time.Time {
 	if len(w.Archive.Sets) == 0 || w.oneIn(2) {
-		return w.Begin.Add(time.Duration(w.draw(int(w.Now.Sub(w.Begin)/time.Second))) * time.Second)
+		return w.Begin.Add(time.Duration(w.randomBelow(int(w.Now.Sub(w.Begin)/time.Second))) * time.Second)
 	}
 
-	s := w.Archive.Sets[w.draw(len(w.Archive.Sets))]
-	at := []time.Time{s.End, s.Finish, s.TermSince}[w.draw(3)]
+	set := w.Archive.Sets[w.randomBelow(len(w.Archive.Sets))]
+	at := []time.Time{set.End, set.Finish, set.TermSince}[w.randomBelow(3)]
 	if at.IsZero() {
-		at = s.End
+		at = set.End
 	}
 
-	return at.Add(time.Duration(w.draw(5)-3) * time.Second)
+	return at.Add(time.Duration(w.randomBelow(5)-3) * time.Second)
 }
 
-// NameAt draws a name that a database had at a time.
+// NameAt returns the name that a random one of the databases had at a time. Before any existed, it returns the first
+// name.
 func (w *World) NameAt(at time.Time) string {
-	if all := w.acknowledgedAt(at); len(all) > 0 {
-		return all[w.draw(len(all))].name
+	if databases := w.acknowledgedAt(at); len(databases) > 0 {
+		return databases[w.randomBelow(len(databases))].name
 	}
 
 	return Name
@@ -53,11 +55,12 @@ func (w *World) acknowledgedAt(at time.Time) []database {
 	return nil
 }
 
-// commitsUntil returns the commits up to a block that are not after a time, the oldest first.
-func commitsUntil(b *block, until time.Time) (ids []int) {
-	for ; b != nil; b = b.previous {
-		if !b.commit.IsZero() && !b.commit.After(until) {
-			ids = append(ids, b.id)
+// commitsUntil returns the IDs of the commits in a log that are not after a time, the oldest first. The log is given by
+// its last block.
+func commitsUntil(current *block, until time.Time) (ids []int) {
+	for ; current != nil; current = current.previous {
+		if !current.commit.IsZero() && !current.commit.After(until) {
+			ids = append(ids, current.id)
 		}
 	}
 
@@ -66,7 +69,8 @@ func commitsUntil(b *block, until time.Time) (ids []int) {
 	return ids
 }
 
-// runSteps restores as SQL Server does, and returns the end of the restored log.
+// runSteps simulates the RESTORE statements of a plan, and returns the last block of the restored log. It fails where
+// SQL Server would refuse a step, and where the steps mix two histories.
 func (w *World) runSteps(steps []chain.Step) (*block, error) {
 	zone, err := time.LoadLocation(w.zone)
 	if err != nil {
@@ -115,9 +119,9 @@ func (w *World) runSteps(steps []chain.Step) (*block, error) {
 	return end, nil
 }
 
-// Judge runs a plan and returns the commits that it restores. They must be those that had been acknowledged to clients
-// by the plan's moment, and perhaps some that were in progress then. A plan that reports a loss or another name is
-// checked against what it reports.
+// Judge simulates a restore plan, and returns the commits that it restores, with an error if they are the wrong ones.
+// They must be all that clients had been told of by the plan's moment, and perhaps some that were in progress then. A
+// plan may differ from that only where it says so: by a loss in a forced failover, or by a former name.
 func (w *World) Judge(name string, at time.Time, plan chain.Restore) ([]int, error) {
 	end, err := w.runSteps(plan.Steps)
 	if err != nil {
@@ -134,52 +138,56 @@ func (w *World) Judge(name string, at time.Time, plan chain.Restore) ([]int, err
 		return got, fmt.Errorf("%w: it has commits after %v", ErrWrong, plan.Until)
 	}
 
-	number := w.contents[last.ID].database
+	databaseNumber := w.contents[last.ID].database
 	acknowledged := w.acknowledgedAt(plan.Until)
-	if number >= len(acknowledged) {
+	if databaseNumber >= len(acknowledged) {
 		return got, fmt.Errorf("%w: the database did not exist yet", ErrWrong)
 	}
 
-	if acknowledged[number].name != name && !strings.Contains(strings.Join(plan.Notes, " "), "still had the name") {
-		return got, fmt.Errorf("%w: it restores what was %s then", ErrWrong, acknowledged[number].name)
+	if acknowledged[databaseNumber].name != name &&
+		!strings.Contains(strings.Join(plan.Notes, " "), "still had the name") {
+		return got, fmt.Errorf("%w: it restores what was %s then", ErrWrong, acknowledged[databaseNumber].name)
 	}
 
-	if w.hasAcknowledgedCommits(number, end, plan.Until) {
+	if w.hasAcknowledgedCommits(databaseNumber, end, plan.Until) {
 		return got, nil
 	}
 
-	if plan.Loss != nil && !plan.Loss.Abandoned && w.isWhatSurvived(number, got, plan) {
+	if plan.Loss != nil && !plan.Loss.Abandoned && w.isWhatSurvived(databaseNumber, got, plan) {
 		return got, nil
 	}
 
 	return got, fmt.Errorf("%w: it has commits %v, and clients were told of %v",
-		ErrWrong, got, commitsUntil(acknowledged[number].end, plan.Until))
+		ErrWrong, got, commitsUntil(acknowledged[databaseNumber].end, plan.Until))
 }
 
 // isWhatSurvived reports whether the restored commits are those that a database still had after the forced failover of
 // a plan's loss. They must be at least as many as had been acknowledged before the loss began.
-func (w *World) isWhatSurvived(number int, restored []int, plan chain.Restore) bool {
+func (w *World) isWhatSurvived(databaseNumber int, restoredCommits []int, plan chain.Restore) bool {
 	loss := plan.Loss
 
 	beforeLoss := w.acknowledgedAt(loss.From)
-	if number < len(beforeLoss) && len(restored) < len(commitsUntil(beforeLoss[number].end, loss.From)) {
+	if databaseNumber < len(beforeLoss) &&
+		len(restoredCommits) < len(commitsUntil(beforeLoss[databaseNumber].end, loss.From)) {
 		return false
 	}
 
 	return slices.ContainsFunc(w.moments, func(m moment) bool {
-		return !m.at.Before(loss.Until) && slices.Equal(restored, commitsUntil(m.databases[number].end, plan.Until))
+		return !m.at.Before(loss.Until) &&
+			slices.Equal(restoredCommits, commitsUntil(m.databases[databaseNumber].end, plan.Until))
 	})
 }
 
-// hasAcknowledgedCommits reports whether the log that ends at a block has, up to a time, every commit that had been
-// acknowledged by then. It can have more commits only if the primary that wrote them was still the primary.
-func (w *World) hasAcknowledgedCommits(number int, end *block, at time.Time) bool {
-	want := commitsUntil(w.acknowledgedAt(at)[number].end, at)
+// hasAcknowledgedCommits reports whether a restored log has every commit that clients had been told of by a time. The
+// log ends at the given block. It may have further commits only if they were still in progress at that time.
+func (w *World) hasAcknowledgedCommits(databaseNumber int, end *block, at time.Time) bool {
+	want := commitsUntil(w.acknowledgedAt(at)[databaseNumber].end, at)
 	got := commitsUntil(end, at)
 	if len(got) < len(want) || !slices.Equal(got[:len(want)], want) {
 		return false
 	}
 
+	// An extra commit was not in progress if the world recorded a later state without it.
 	for b := end; b != nil; b = b.previous {
 		if slices.Contains(got[len(want):], b.id) &&
 			slices.ContainsFunc(w.moments, func(m moment) bool { return m.at.After(b.commit) && !m.at.After(at) }) {
@@ -190,61 +198,63 @@ func (w *World) hasAcknowledgedCommits(number int, end *block, at time.Time) boo
 	return true
 }
 
-// Possible reports whether the archive has files that restore a database to a time. Unlike a plan, it uses the true
-// history, and so needs no evidence of terms and forks. A restored copy counts from its own first full backup.
+// Possible reports whether the archive has the files to restore a database to a time. Tests compare it with what a plan
+// finds. It looks at the model's true history, and so needs no record of failovers. A restored copy counts from its own
+// first full backup.
 func (w *World) Possible(name string, at time.Time) bool {
-	number := slices.IndexFunc(w.acknowledgedAt(at), func(d database) bool { return d.name == name })
+	databaseNumber := slices.IndexFunc(w.acknowledgedAt(at), func(d database) bool { return d.name == name })
 
-	return slices.ContainsFunc(w.Archive.Sets, func(head chain.Set) bool {
-		file := w.contents[head.ID]
+	return slices.ContainsFunc(w.Archive.Sets, func(lastSet chain.Set) bool {
+		file := w.contents[lastSet.ID]
 
-		reachesTime := head.Kind == chain.Log && !head.End.Before(at)
-		isOfDatabase := head.Database == name && file.database == number
+		reachesTime := lastSet.Kind == chain.Log && !lastSet.End.Before(at)
+		isOfDatabase := lastSet.Database == name && file.database == databaseNumber
 		if !reachesTime || !isOfDatabase {
 			return false
 		}
 
-		return w.hasAcknowledgedCommits(number, file.end, at) && w.hasSetsToReach(file, at)
+		return w.hasAcknowledgedCommits(databaseNumber, file.end, at) && w.hasSetsToReach(file, at)
 	})
 }
 
-// hasSetsToReach reports whether the archive has a full or differential backup that finished by a time, and log backups
-// that lead from there to the end of head.
-func (w *World) hasSetsToReach(head content, at time.Time) bool {
-	depth := 0
+// hasSetsToReach reports whether the archive has an unbroken chain of backups up to the end of the target. The chain
+// must begin with a full or differential backup that finished by the given time.
+func (w *World) hasSetsToReach(target content, at time.Time) bool {
+	// Start from the furthest full or differential backup. A depth is a position in the log, counted in blocks.
+	reachedDepth := 0
 	for _, set := range w.Archive.Sets {
 		file := w.contents[set.ID]
-		if set.Kind == chain.Log || !file.end.leadsTo(head.end) {
+		if set.Kind == chain.Log || !file.end.leadsTo(target.end) {
 			continue
 		}
 
 		isBase := func(other chain.Set) bool { return other.SetGUID == set.BaseGUID }
 
 		isComplete := set.Kind == chain.Full || slices.ContainsFunc(w.Archive.Sets, isBase)
-		if isComplete && !set.Finish.After(at) && file.database == head.database {
-			depth = max(depth, file.end.depth)
+		if isComplete && !set.Finish.After(at) && file.database == target.database {
+			reachedDepth = max(reachedDepth, file.end.depth)
 		}
 	}
 
 	// Sets are in the order of time, and so those of one history are in the order of their LSNs.
 	for _, set := range w.Archive.Sets {
 		file := w.contents[set.ID]
-		if set.Kind != chain.Log || !file.end.leadsTo(head.end) {
+		if set.Kind != chain.Log || !file.end.leadsTo(target.end) {
 			continue
 		}
 
-		if depth > 0 && !lsnAt(depth).Less(set.FirstLSN) {
-			depth = max(depth, file.end.depth)
+		if reachedDepth > 0 && !lsnAt(reachedDepth).Less(set.FirstLSN) {
+			reachedDepth = max(reachedDepth, file.end.depth)
 		}
 	}
 
-	return depth == head.end.depth
+	return reachedDepth == target.end.depth
 }
 
-// Continues reports whether a set has all the log that a database has which was restored up to another one.
-func (w *World) Continues(from, to chain.Set) bool {
-	end := w.contents[from.ID].end
-	next := w.contents[to.ID].end
+// Continues reports whether the later set is of the same history as the earlier one, and goes at least as far.
+func (w *World) Continues(earlier, later chain.Set) bool {
+	end := w.contents[earlier.ID].end
+	next := w.contents[later.ID].end
 
 	return end.depth <= next.depth && end.leadsTo(next)
 }

@@ -21,9 +21,9 @@ type block struct {
 	// commit is zero for a block without one.
 	commit time.Time
 	fork   fork
-	// backedUp is where the next log backup begins, and base is the differential base.
-	backedUp int
-	base     string
+	// nextLogBackupDepth is where the next log backup begins, and base is the differential base.
+	nextLogBackupDepth int
+	differentialBase   string
 }
 
 type fork struct {
@@ -31,6 +31,8 @@ type fork struct {
 	point      int
 }
 
+// ancestorAt returns the block at a position of the log that ends in this block. Positions are counted in blocks from
+// the log's start.
 func (b *block) ancestorAt(depth int) *block {
 	for b.depth > depth {
 		b = b.previous
@@ -42,6 +44,8 @@ func (b *block) ancestorAt(depth int) *block {
 // leadsTo reports whether the block is part of the log that ends at a later block.
 func (b *block) leadsTo(later *block) bool { return later.ancestorAt(b.depth).id == b.id }
 
+// lsnAt returns the LSN of the block at a position of the model's log. All blocks are in one arbitrary virtual log
+// file.
 func lsnAt(depth int) chain.LSN { return chain.NewLSN(35, uint32(depth), 1) }
 
 type database struct {
@@ -75,13 +79,13 @@ type World struct {
 	Begin, Now   time.Time
 	LostAnything bool
 
-	draw func(n int) int
+	randomBelow func(n int) int
 	// These are drawn once for each history.
 	isInstance, forksOnEveryFailover, losesObjects bool
-	// startingFork is true if a term document's parent fork is that of the next log backup's start.
-	startingFork  bool
-	zone          string
-	eventInterval time.Duration
+	// parentForkIsOfNextLog is true if a term document's parent fork is that of the next log backup's start.
+	parentForkIsOfNextLog bool
+	zone                  string
+	eventInterval         time.Duration
 
 	lastID    int
 	term      chain.Term
@@ -90,13 +94,14 @@ type World struct {
 	contents  map[string]content
 }
 
-// New plays a history. draw returns a number below n.
-func New(draw func(n int) int, events int) *World {
-	w := &World{draw: draw, contents: map[string]content{}, Names: []string{Name}}
+// New builds a random history of commits, backups and failovers. The function randomBelow must return a number from 0
+// to n-1.
+func New(randomBelow func(n int) int, eventCount int) *World {
+	w := &World{randomBelow: randomBelow, contents: map[string]content{}, Names: []string{Name}}
 	w.isInstance = w.oneIn(6)
 	w.forksOnEveryFailover = w.oneIn(2)
 	w.losesObjects = w.oneIn(2)
-	w.startingFork = w.oneIn(2)
+	w.parentForkIsOfNextLog = w.oneIn(2)
 	// Berlin's clock goes back at 01:00 UTC on this day.
 	w.Begin = time.Date(2026, 10, 24, 21, 0, 0, 0, time.UTC)
 
@@ -108,19 +113,20 @@ func New(draw func(n int) int, events int) *World {
 		w.eventInterval = 97 * time.Minute
 	}
 
-	first := &database{name: Name, joinDepth: 2, end: &block{depth: 1, backedUp: 1, fork: fork{id: "first"}}}
+	first := &database{name: Name, joinDepth: 2, end: &block{depth: 1, nextLogBackupDepth: 1, fork: fork{id: "first"}}}
 
 	w.databases = []*database{first}
 	if !w.isInstance {
-		w.beginTerm(false)
+		const forced = false
+		w.beginTerm(forced)
 	}
 
 	w.recordMoment()
 	w.backUp(first, chain.Full, w.term)
 
-	for range events {
+	for range eventCount {
 		w.Now = w.Now.Add(w.eventInterval)
-		w.playEvent(w.databases[draw(len(w.databases))])
+		w.playEvent(w.databases[randomBelow(len(w.databases))])
 	}
 
 	w.Now = w.Now.Add(w.eventInterval)
@@ -129,7 +135,7 @@ func New(draw func(n int) int, events int) *World {
 }
 
 // oneIn returns true with a probability of one in n.
-func (w *World) oneIn(n int) bool { return w.draw(n) == n-1 }
+func (w *World) oneIn(n int) bool { return w.randomBelow(n) == n-1 }
 
 // drawLoss decides whether the store loses an object: one in n, if this history loses objects at all.
 func (w *World) drawLoss(n int) bool {
@@ -172,28 +178,29 @@ func (w *World) commitTransaction(db *database) {
 	w.recordMoment()
 }
 
-// playEvent draws what happens next to a database. The width of a range is the weight of its event.
+// playEvent lets one random event happen to a database. The width of each range below is the weight of its event.
 func (w *World) playEvent(db *database) {
-	switch n := w.draw(32); {
-	case n < 10:
+	switch roll := w.randomBelow(32); {
+	case roll < 10:
 		w.commitTransaction(db)
-	case n < 21:
+	case roll < 21:
 		w.backUp(db, chain.Log, w.term)
-	case n < 24:
+	case roll < 24:
 		w.backUp(db, chain.Differential, w.term)
-	case n < 26:
+	case roll < 26:
 		w.backUp(db, chain.Full, w.term)
-	case n < 30 && !w.isInstance:
-		w.failOver(n == 29)
-	case n == 30:
+	case roll < 30 && !w.isInstance:
+		forced := roll == 29
+		w.failOver(forced)
+	case roll == 30:
 		w.renameDatabase(db, fmt.Sprint("renamed", w.nextID()))
-	case n == 31 && len(w.databases) < 3:
+	case roll == 31 && len(w.databases) < 3:
 		w.restoreCopy(db)
 	}
 }
 
-// backUp takes a backup during a term, and sometimes loses it. A commit can happen during the backup, except on the
-// database of a dying primary, which is a copy and not one of w.databases.
+// backUp simulates a backup, and adds it to the archive unless the store loses it at random. Sometimes a commit happens
+// during the backup. That never happens on a dying primary, whose database is not one of w.databases.
 func (w *World) backUp(db *database, kind chain.Kind, term chain.Term) {
 	w.advanceClock()
 
@@ -225,36 +232,37 @@ func (w *World) backUp(db *database, kind chain.Kind, term chain.Term) {
 	set.FirstFork = db.end.fork.id
 	set.LastFork = db.end.fork.id
 
+	// Record what the file holds, and how the backup changes what the next one is based on.
 	w.contents[set.ID] = content{database: db.number, end: db.end}
-	after := *db.end
+	stateAfter := *db.end
 	switch kind {
 	case chain.Log:
-		set.FirstLSN = lsnAt(db.end.backedUp)
+		set.FirstLSN = lsnAt(db.end.nextLogBackupDepth)
 
-		set.FirstFork = db.end.ancestorAt(db.end.backedUp).fork.id
+		set.FirstFork = db.end.ancestorAt(db.end.nextLogBackupDepth).fork.id
 		set.BulkLogged = w.oneIn(30)
 		if set.FirstFork != set.LastFork {
 			set.ForkPointLSN = lsnAt(db.end.fork.point)
 		}
 
-		after.backedUp = db.end.depth
+		stateAfter.nextLogBackupDepth = db.end.depth
 	case chain.Differential:
-		set.BaseGUID = db.end.base
+		set.BaseGUID = db.end.differentialBase
 	case chain.Full:
-		set.CopyOnly = db.end.base != "" && w.oneIn(5)
+		set.CopyOnly = db.end.differentialBase != "" && w.oneIn(5)
 		if !set.CopyOnly {
-			after.base = set.ID
+			stateAfter.differentialBase = set.ID
 		}
 	}
 
 	// SQL Server records a backup in a log block of its own, which the next primary can lack. An idle log
 	// does not move.
 	if kind == chain.Log && w.oneIn(4) {
-		db.end = &after
+		db.end = &stateAfter
 	} else {
 		w.appendBlock(db, time.Time{})
-		db.end.backedUp = after.backedUp
-		db.end.base = after.base
+		db.end.nextLogBackupDepth = stateAfter.nextLogBackupDepth
+		db.end.differentialBase = stateAfter.differentialBase
 	}
 
 	if !w.drawLoss(15) {
@@ -262,45 +270,51 @@ func (w *World) backUp(db *database, kind chain.Kind, term chain.Term) {
 	}
 }
 
+// beginFork starts a new recovery fork at the end of a database's log, as a restore or a failover does.
 func (w *World) beginFork(db *database) {
-	f := fork{id: fmt.Sprint("fork", w.nextID()), parent: db.end.fork.id, point: db.end.depth}
+	newFork := fork{id: fmt.Sprint("fork", w.nextID()), parent: db.end.fork.id, point: db.end.depth}
 	w.appendBlock(db, time.Time{})
-	db.end.fork = f
+	db.end.fork = newFork
 }
 
-// failOver begins a new term, as after a switchover or a crash. A dying primary can back up commits that were never
-// acknowledged, also after its successor has begun.
+// failOver simulates a change of the primary, and begins a new term. A forced failover loses the last few blocks of
+// each log. The old primary can still back up commits that were never acknowledged, before or after its successor has
+// begun.
 func (w *World) failOver(forced bool) {
-	old := w.term
-	var dying []*database
+	oldTerm := w.term
+	var copiesOnOldPrimary []*database
 	for _, db := range w.databases {
 		if (forced || w.oneIn(2)) && w.oneIn(2) {
-			last := *db
-			for range w.draw(3) {
+			oldCopy := *db
+			for range w.randomBelow(3) {
 				w.advanceClock()
-				w.appendBlock(&last, w.Now)
+				w.appendBlock(&oldCopy, w.Now)
 			}
 
-			dying = append(dying, &last)
+			copiesOnOldPrimary = append(copiesOnOldPrimary, &oldCopy)
 		}
 
 		if forced {
-			db.end = db.end.ancestorAt(max(db.end.depth-w.draw(5), db.joinDepth))
+			db.end = db.end.ancestorAt(max(db.end.depth-w.randomBelow(5), db.joinDepth))
 		}
 	}
 
-	late := w.oneIn(3)
-	for _, db := range dying {
-		if !late {
-			w.backUp(db, []chain.Kind{chain.Log, chain.Log, chain.Log, chain.Differential, chain.Full}[w.draw(5)], old)
+	backsUpLate := w.oneIn(3)
+	for _, db := range copiesOnOldPrimary {
+		if !backsUpLate {
+			w.backUp(
+				db,
+				[]chain.Kind{chain.Log, chain.Log, chain.Log, chain.Differential, chain.Full}[w.randomBelow(5)],
+				oldTerm,
+			)
 		}
 	}
 
 	w.advanceClock()
 	// Nothing can tell that a primary was deposed if its successor left no trace at all.
-	if known := w.beginTerm(forced); late && known {
-		for _, db := range dying {
-			w.backUp(db, chain.Log, old)
+	if termIsRecorded := w.beginTerm(forced); backsUpLate && termIsRecorded {
+		for _, db := range copiesOnOldPrimary {
+			w.backUp(db, chain.Log, oldTerm)
 		}
 	}
 }
@@ -308,7 +322,7 @@ func (w *World) failOver(forced bool) {
 // beginTerm starts the term of a new primary, and reports whether its term document reached the archive.
 func (w *World) beginTerm(forced bool) (recorded bool) {
 	term := chain.Term{
-		Epoch:         w.term.Epoch + 1 + int64(w.draw(2)),
+		Epoch:         w.term.Epoch + 1 + int64(w.randomBelow(2)),
 		PreviousEpoch: w.term.Epoch,
 		Since:         w.Now,
 		Forced:        forced,
@@ -327,8 +341,8 @@ func (w *World) beginTerm(forced bool) (recorded bool) {
 			Fork:       db.end.fork.id,
 			ParentFork: db.end.fork.parent,
 		}
-		if w.startingFork {
-			entry.ParentFork = db.end.ancestorAt(db.end.backedUp).fork.id
+		if w.parentForkIsOfNextLog {
+			entry.ParentFork = db.end.ancestorAt(db.end.nextLogBackupDepth).fork.id
 		}
 
 		if db.end.fork.parent != "" {
@@ -360,14 +374,15 @@ func (w *World) renameDatabase(db *database, name string) {
 	w.recordMoment()
 }
 
-// restoreCopy restores any backup beside a database, also one of a dying primary, and sometimes puts it in its place.
+// restoreCopy simulates the restore of a random backup as a new database. In half of the cases, the copy then replaces
+// db by taking its name.
 func (w *World) restoreCopy(db *database) {
 	if len(w.Archive.Sets) == 0 {
 		return
 	}
 
-	from := w.contents[w.Archive.Sets[w.draw(len(w.Archive.Sets))].ID].end
-	restored := &database{number: len(w.databases), end: from}
+	backupEnd := w.contents[w.Archive.Sets[w.randomBelow(len(w.Archive.Sets))].ID].end
+	restored := &database{number: len(w.databases), end: backupEnd}
 	w.beginFork(restored)
 	w.databases = append(w.databases, restored)
 	w.renameDatabase(restored, fmt.Sprint("copy", w.nextID()))
