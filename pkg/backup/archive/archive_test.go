@@ -186,11 +186,21 @@ func TestVerifyAndTimeline_ShowRemovedObjects(t *testing.T) {
 	check(err)
 
 	w := timeline.Databases[0].Windows
-	if len(problems) != 2 ||
-		len(w) != 2 ||
-		!w[0].Until.Equal(hour(6)) ||
-		!w[1].From.Equal(hour(24).Add(200*time.Millisecond)) {
-		t.Errorf("windows %v, problems %v", w, problems)
+
+	if len(problems) != 2 {
+		t.Errorf("want two problems, got %v", problems)
+	}
+
+	if len(w) != 2 {
+		t.Fatalf("want two windows, got %v", w)
+	}
+
+	if !w[0].Until.Equal(hour(6)) {
+		t.Errorf("the hole begins at the wrong time: %v", w)
+	}
+
+	if !w[1].From.Equal(hour(24).Add(200 * time.Millisecond)) {
+		t.Errorf("the hole ends at the wrong time: %v", w)
 	}
 }
 
@@ -319,12 +329,24 @@ func TestTail_HolesOpenAndClose(t *testing.T) {
 	f.store.Remove(f.key("data", "f1"))
 
 	tail = must(f.Tail(t.Context(), d))
-	if tail.Full != nil ||
-		tail.HasBase("f1") ||
-		!tail.Until().IsZero() ||
-		tail.Hole() == nil ||
-		len(tail.Problems) != 1 {
-		t.Errorf("a full backup without its file counts: %+v", tail)
+	if tail.Full != nil {
+		t.Errorf("a full backup without its file counts: %+v", tail.Full)
+	}
+
+	if tail.HasBase("f1") {
+		t.Error("a full backup without its file counts as a base")
+	}
+
+	if !tail.Until().IsZero() {
+		t.Errorf("restorable until %v without a full backup", tail.Until())
+	}
+
+	if tail.Hole() == nil {
+		t.Error("the missing full backup leaves no hole")
+	}
+
+	if len(tail.Problems) != 1 {
+		t.Errorf("want one problem, got %v", tail.Problems)
 	}
 }
 
@@ -337,12 +359,24 @@ func TestStrays_CanBeAdopted(t *testing.T) {
 	f.store.Remove(f.key("catalog", s.ID))
 
 	strays := must(f.Strays(t.Context(), d, hour(20)))
-	if len(strays) != 1 ||
-		strays[0].ID != s.ID ||
-		strays[0].Key != s.Files[0].Key ||
-		strays[0].Epoch != 1 ||
-		!strays[0].End.Equal(s.End) {
-		t.Fatalf("strays: %+v", strays)
+	if len(strays) != 1 {
+		t.Fatalf("want one stray, got %+v", strays)
+	}
+
+	if strays[0].ID != s.ID {
+		t.Fatalf("the stray has the ID %s, want %s", strays[0].ID, s.ID)
+	}
+
+	if strays[0].Key != s.Files[0].Key {
+		t.Fatalf("the stray has the key %s, want %s", strays[0].Key, s.Files[0].Key)
+	}
+
+	if strays[0].Epoch != 1 {
+		t.Fatalf("the stray has the epoch %d, want 1", strays[0].Epoch)
+	}
+
+	if !strays[0].End.Equal(s.End) {
+		t.Fatalf("the stray ends at %v, want %v", strays[0].End, s.End)
 	}
 
 	s.Run = "adopter"
@@ -377,11 +411,20 @@ func TestListAndDelete(t *testing.T) {
 	f.store.Poke("photos/cat.jpg", nil)
 
 	all := must(archive.List(ctx, f.store))
-	if len(all) != 2 ||
-		all[0].Name != "demo" ||
-		all[0].Newest.Truncate(time.Hour) != hour(48) ||
-		!strings.Contains(fmt.Sprint(all[1].Err), "formatVersion 9") {
-		t.Errorf("archives: %+v", all)
+	if len(all) != 2 {
+		t.Fatalf("want two archives, got %+v", all)
+	}
+
+	if all[0].Name != "demo" {
+		t.Errorf("the first archive has the name %q, want demo", all[0].Name)
+	}
+
+	if all[0].Newest.Truncate(time.Hour) != hour(48) {
+		t.Errorf("its newest backup is from %v, want %v", all[0].Newest, hour(48))
+	}
+
+	if !strings.Contains(fmt.Sprint(all[1].Err), "formatVersion 9") {
+		t.Errorf("the error of the newer archive does not name its format: %v", all[1].Err)
 	}
 
 	_, err := archive.Create(ctx, f.store, archive.Info{ID: "demo-abc1234"})

@@ -119,11 +119,20 @@ func TestTimeline_OfALargeArchiveSaysWhatItLeavesOut(t *testing.T) {
 		check(err)
 
 		d := l.Databases[databases-1]
-		if len(l.Databases) != databases ||
-			!d.ListedFrom.Equal(from) ||
-			len(d.Windows) != len(ends) ||
-			(!from.IsZero() && !d.Windows[0].From.Equal(from)) {
-			t.Fatalf("%+v", l)
+		if len(l.Databases) != databases {
+			t.Fatalf("want %d databases, got %+v", databases, l)
+		}
+
+		if !d.ListedFrom.Equal(from) {
+			t.Fatalf("listed from %v, want %v", d.ListedFrom, from)
+		}
+
+		if len(d.Windows) != len(ends) {
+			t.Fatalf("want %d windows, got %+v", len(ends), d.Windows)
+		}
+
+		if !from.IsZero() && !d.Windows[0].From.Equal(from) {
+			t.Fatalf("the first window begins at %v, want %v", d.Windows[0].From, from)
 		}
 
 		for i, end := range ends {
@@ -182,11 +191,20 @@ func TestWorkload_RequestsAfterAYear(t *testing.T) {
 			}
 			measure("the list", func() {
 				l, problems, err := f.Listing(ctx, "")
-				if err != nil ||
-					len(problems) > 0 ||
-					len(l.Databases) != tenants ||
-					!l.Databases[tenants-1].Windows[0].Until.Equal(end) {
-					t.Fatal(len(l.Databases), problems, err)
+				if err != nil {
+					t.Fatal(err)
+				}
+
+				if len(problems) > 0 {
+					t.Fatalf("want no problems, got %v", problems)
+				}
+
+				if len(l.Databases) != tenants {
+					t.Fatalf("got %d databases, want %d", len(l.Databases), tenants)
+				}
+
+				if until := l.Databases[tenants-1].Windows[0].Until; !until.Equal(end) {
+					t.Fatalf("the last database is restorable until %v, want %v", until, end)
 				}
 			})
 			measure("a plan with its windows", func() {

@@ -182,12 +182,24 @@ func TestModel_FalseGapsAreRare(t *testing.T) {
 		t.Errorf("SQL Server refused %d of %d plans", c.refused, c.restores)
 	}
 
-	if c.restores < c.moments/2 ||
-		c.abandoned == 0 ||
-		c.losses == c.abandoned ||
-		c.deleted < c.histories ||
-		c.afterKeep < c.restores/4 {
-		t.Errorf("the model no longer reaches what it is for: %+v", c)
+	if c.restores < c.moments/2 {
+		t.Errorf("the model restores fewer than half of its moments: %+v", c)
+	}
+
+	if c.abandoned == 0 {
+		t.Errorf("the model never restores an abandoned branch: %+v", c)
+	}
+
+	if c.losses == c.abandoned {
+		t.Errorf("the model has no loss other than on an abandoned branch: %+v", c)
+	}
+
+	if c.deleted < c.histories {
+		t.Errorf("retention deletes fewer than one set for each history: %+v", c)
+	}
+
+	if c.afterKeep < c.restores/4 {
+		t.Errorf("fewer than a quarter of the restores are repeated after retention: %+v", c)
 	}
 }
 
