@@ -6,17 +6,14 @@ import (
 	"context"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/serverbackup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/restore/cutover"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
 // assembleClosing creates the part that closes the server to clients for a cutover. If an earlier run has stored that
 // the server is closed, it starts closed.
-func (m *manager) assembleClosing(saver *serverbackup.Saver) {
-	m.saver = saver
+func (m *manager) assembleClosing() {
 	m.closer = cutover.New(m.Server, cutover.Deps{BackUpLast: m.backups.BackUpLast, Save: m.saveServerObjects})
-	saver.Closing = m.closer.Closing
 
 	storedAnnotations := map[string]string{v1alpha1.AnnotationClosed: m.stateFile.Get().Closed}
 	m.closer.Set(v1alpha1.Closed(storedAnnotations))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/transfer"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/serverbackup"
@@ -125,27 +126,35 @@ func initialLeaseState(server *local.Server, file *volume.StateFile) lease.State
 
 // assembleManager creates the parts of a run and connects them. Only the guard gets the function that kills the server.
 func assembleManager(server *local.Server, file *volume.StateFile, initial lease.State, deps externalDeps) *manager {
+	commands := advice.For(server.Config.Namespace, server.Config.Name)
+	maxSize := func(kind v1alpha1.VolumeKind) int64 { return server.CurrentConfig().MaxSizes[kind] }
+
 	m := &manager{
 		Server:     server,
 		api:        deps.api,
 		stateFile:  file,
 		tasks:      task.NewQueue(),
-		site:       spool.NewSite(deps.spool),
+		site:       spool.NewSite(deps.spool, commands, maxSize),
 		mounts:     deps.mounts,
 		kills:      make(chan *exit.Error, 1),
 		volumeGone: make(chan *exit.Error, 1),
 		fences:     make(chan *fenceRequest, 1),
 	}
-	m.site.Commands = advice.For(server.Config.Namespace, server.Config.Name)
-	m.site.MaxSize = func(kind v1alpha1.VolumeKind) int64 { return server.CurrentConfig().MaxSizes[kind] }
 
-	// The order matters: a part can only be given the methods of the parts that exist already.
+	// The order matters: a part can only be given the methods of the parts that exist already. Where two parts need
+	// each other, the earlier one gets a function literal or a type of cycles.go, which finds the later one when it is
+	// called. No constructor may call those.
 	m.guard = authority.NewGuard(server, deps.api, initial, file, m.kill)
 	m.commitRule = commitrule.NewReconciler(server, m.guard)
 	m.prober = endpointprobe.NewProber(server, m.guard.State, deps.connect)
-	m.assembleDatabases(deps)
+	m.keys = keys.New(server)
+	m.databases = m.newMaintainer()
 	m.assembleBackups()
 	m.assembleRestores(deps)
+	m.copier = serverobjects.NewCopier(server, m.guard.State, deps.objectLister, m.recoverer)
+	m.scripts = initscripts.New(server, m.databases.Create)
+	m.settings = settings.New(server)
+	m.assembleClosing()
 	m.assembleMonitoring()
 
 	if deps.answersChangePolls {
@@ -155,37 +164,51 @@ func assembleManager(server *local.Server, file *volume.StateFile, initial lease
 	return m
 }
 
-// assembleDatabases creates the parts that maintain the databases, and that read keys and copy logins and jobs.
-func (m *manager) assembleDatabases(deps externalDeps) {
-	m.databases = databases.NewMaintainer(m.Server, databases.Deps{
+// newMaintainer returns the part that joins databases to the group and keeps the record of them.
+func (m *manager) newMaintainer() *databases.Maintainer {
+	return databases.NewMaintainer(m.Server, databases.Deps{
 		LeaseState:         m.guard.State,
 		HoldsLease:         m.guard.HoldsLease,
 		WithoutSecondaries: m.commitRule.WithoutSecondaries,
 		Busy:               m.tasks.Databases,
+		Recovered:          func(task ag.DatabaseTask) bool { return m.recoverer.AllowsJoin(task) },
+		Admit:              func(ctx context.Context, name string) ([]string, error) { return m.copier.Admit(ctx, name) },
+		AwaitCertificate: func(ctx context.Context, name string) error {
+			return m.keys.AwaitCertificate(ctx, name, m.databases.AskOtherReplicas)
+		},
+		Seeding: laterSeeder{m},
 	})
-
-	m.keys = keys.New(m.Server)
-	m.databases.AwaitCertificate = func(ctx context.Context, name string) error {
-		return m.keys.AwaitCertificate(ctx, name, m.databases.AskOtherReplicas)
-	}
-
-	m.copier = serverobjects.NewCopier(m.Server, m.guard.State, deps.objectLister)
 }
 
-// assembleBackups creates the parts that take backups and encrypt databases, each of which needs the other.
+// assembleBackups creates the parts that back up the logins, jobs, certificates and databases, and the part that
+// encrypts databases.
 func (m *manager) assembleBackups() {
-	m.backups = backups.NewScheduler(m.Server, m.site, backups.Deps{LeaseState: m.guard.State, Busy: m.tasks.Databases})
+	m.saver = serverbackup.NewSaver(m.Server, serverbackup.Deps{
+		Epoch:    func() int64 { return m.guard.State().GrantedEpoch },
+		ObjectOf: func(sid string) string { return cmp.Or(m.copier.ObjectOf(sid), m.recoverer.LoginObjectName(sid)) },
+		Restores: func() ag.Restores { return m.Objects.Get().Copies() },
+		Closing:  func() *serverset.Closing { return m.closer.Closing() },
+	})
+	m.backups = backups.NewScheduler(m.Server, m.site, backups.Deps{
+		LeaseState:      m.guard.State,
+		Busy:            m.tasks.Databases,
+		Keys:            m.keys.Status,
+		SaveCertificate: m.saver.SaveCertificate,
+		Hooks: []backups.Hook{
+			{Reason: "ServerObjectsNotSaved", What: "save the logins, jobs and certificates", Run: m.saver.Save},
+		},
+		Encryption: laterEncryptor{m},
+		Seeding:    laterSeeder{m},
+	})
 	m.encryptor = encryption.New(m.Server, encryption.Deps{
 		Certificates:    m.keys.Names,
 		NeedsFullBackup: m.backups.OwesFullWithTDE,
 		HasPlainFull:    m.backups.HasFullWithoutTDE,
 		Joining:         m.tasks.Databases,
 	})
-	m.backups.DeclaredTDE = m.encryptor.Encrypted
-	m.backups.Keys = m.keys.Status
 }
 
-// assembleRestores creates the restorer, the parts that build on it, and the runner of init scripts.
+// assembleRestores creates the restorer and the parts that build on it.
 func (m *manager) assembleRestores(deps externalDeps) {
 	m.restorer = restore.New(m.Server, restore.Deps{
 		Site:       m.backups.WatchedSite(),
@@ -196,8 +219,12 @@ func (m *manager) assembleRestores(deps externalDeps) {
 		BackUp:     m.backups.BackUp,
 	})
 	m.importer = imports.New(m.restorer, m.site)
-	m.assembleRecovery()
-	m.scripts = initscripts.New(m.Server, m.databases.Create)
+	m.recoverer = serverrestore.New(m.Server, serverrestore.Deps{
+		Site:               m.site,
+		Restore:            m.restorer.Ask,
+		Follow:             m.restorer.Follow,
+		RecordLostDatabase: m.databases.RecordLost,
+	})
 	m.restoreTester = restoretest.New(m.Server, restoretest.Deps{
 		Testable:  m.backups.Testable,
 		Databases: m.backups.UserDatabaseCount,
@@ -212,57 +239,29 @@ func (m *manager) assembleRestores(deps externalDeps) {
 		BackUpLog: m.backups.BackUpLog,
 		Backups:   m.backups.Summary,
 	})
-	m.databases.Copies = m.seeder
-	m.databases.OnWantedCopies = m.seeder.StartCopies
-	m.backups.Copying = m.seeder.Copying
-	m.backups.Joining = m.seeder.IsJoining
 }
 
 // assembleMonitoring creates the part that serves probes and metrics, and the remaining parts that watch the server.
 func (m *manager) assembleMonitoring() {
-	collectors := append(m.guard.Collectors(), m.backups.Collectors()...)
-	m.monitor = monitor.New(m.Server, m.guard.State, m.copier, collectors...)
-	m.monitor.Backups = m.backups
-	m.monitor.RestorePlans = m.restorer.ServePlan
-
 	m.uploads = uploads.NewWatcher(m.site.Disk)
-	m.monitor.ImportPlans = &uploads.Planner{Disk: m.site.Disk, Plan: m.importer.Plan, Asked: m.uploads.Wake}
-	m.monitor.Uploading = m.uploads.Uploading
-
 	m.meter = usage.New(m.Server)
-	m.settings = settings.New(m.Server)
-	m.monitor.Volumes = m.meter.Volumes
-	m.monitor.Registry.MustRegister(m.meter.Collector())
-	m.monitor.Registry.MustRegister(m.recoverer.Collector())
-
 	m.stats = statistics.New(m.Server)
-	m.monitor.Registry.MustRegister(m.stats)
 
-	m.monitor.Rebuilds = m.seeder.Rebuilds
-	m.monitor.Closing = m.closer.Report
-}
+	collectors := append(m.guard.Collectors(), m.backups.Collectors()...)
+	collectors = append(collectors, m.meter.Collector(), m.recoverer.Collector(), m.stats)
 
-// assembleRecovery creates the parts that back up the logins, jobs and certificates, and that restore a whole server.
-func (m *manager) assembleRecovery() {
-	m.recoverer = serverrestore.New(m.Server, serverrestore.Deps{
-		Site:               m.site,
-		Restore:            m.restorer.Ask,
-		Follow:             m.restorer.Follow,
-		RecordLostDatabase: m.databases.RecordLost,
+	m.monitor = monitor.New(m.Server, monitor.Deps{
+		LeaseState:    m.guard.State,
+		ServerObjects: m.copier,
+		Collectors:    collectors,
+		Backups:       m.backups,
+		RestorePlans:  m.restorer.ServePlan,
+		ImportPlans:   &uploads.Planner{Disk: m.site.Disk, Plan: m.importer.Plan, Asked: m.uploads.Wake},
+		Volumes:       m.meter.Volumes,
+		Uploading:     m.uploads.Uploading,
+		Rebuilds:      m.seeder.Rebuilds,
+		Closing:       m.closer.Report,
 	})
-	m.copier.Restored = m.recoverer.LoginObjectName
-	m.databases.Recovered = m.recoverer.AllowsJoin
-	m.copier.Restoring = m.recoverer.AwaitsLogins
-	m.databases.Admit = m.copier.Admit
-
-	saver := serverbackup.NewSaver(m.Server, serverbackup.Deps{
-		Epoch:    func() int64 { return m.guard.State().GrantedEpoch },
-		ObjectOf: func(sid string) string { return cmp.Or(m.copier.ObjectOf(sid), m.recoverer.LoginObjectName(sid)) },
-		Restores: func() ag.Restores { return m.Objects.Get().Copies() },
-	})
-	m.backups.RegisterHook("ServerObjectsNotSaved", "save the logins, jobs and certificates", saver.Save)
-	m.backups.SaveCertificate = saver.SaveCertificate
-	m.assembleClosing(saver)
 }
 
 // newReplacer returns the part that replaces a database with a restored one.

@@ -44,17 +44,12 @@ type backgroundJobs struct {
 	storeRights
 }
 
-// hook is work that another package has registered with [Scheduler.RegisterHook].
-type hook struct {
-	reason, what string
-	run          func(context.Context, spool.Own) error
-}
-
-// RegisterHook registers work for the instance manager of an instance or of the primary. The work runs when the server
-// takes over, after each round of full backups, and at each log interval. A failure is shown under the reason as
-// "cannot WHAT: …", and the work is tried again. Call RegisterHook before Loop.
-func (s *Scheduler) RegisterHook(reason, what string, run func(context.Context, spool.Own) error) {
-	s.hooks = append(s.hooks, hook{reason: reason, what: what, run: run})
+// Hook is work of another package for the instance manager of an instance or of the primary. The work runs when the
+// server takes over, after each round of full backups, and at each log interval.
+type Hook struct {
+	// A failure is shown under Reason as "cannot WHAT: …", and the work is tried again.
+	Reason, What string
+	Run          func(context.Context, spool.Own) error
 }
 
 // startBackgroundJobs starts the background jobs that are due. Most of them wait for a current survey, and do not start
@@ -111,7 +106,7 @@ func (a *archiver) setTraceFlagIfDue() {
 
 // runHooks runs the registered hooks when their interval has passed, or when a round of full backups has just ended.
 func (a *archiver) runHooks() {
-	if len(a.hooks) == 0 || a.hooksJob.busy {
+	if len(a.deps.Hooks) == 0 || a.hooksJob.busy {
 		return
 	}
 
@@ -126,14 +121,14 @@ func (a *archiver) runHooks() {
 	pause := min(a.policy.LogInterval(), maxHookInterval)
 
 	a.startBackgroundJob(&a.hooksJob, pause, time.Hour, func(ctx context.Context) func() {
-		failures := make([]error, len(a.hooks))
-		for i, hook := range a.hooks {
-			failures[i] = hook.run(ctx, own)
+		failures := make([]error, len(a.deps.Hooks))
+		for i, hook := range a.deps.Hooks {
+			failures[i] = hook.Run(ctx, own)
 		}
 
 		return func() {
-			for i, hook := range a.hooks {
-				a.recordProblem(hook.reason, backup.SeverityNote, "cannot "+hook.what, "", failures[i])
+			for i, hook := range a.deps.Hooks {
+				a.recordProblem(hook.Reason, backup.SeverityNote, "cannot "+hook.What, "", failures[i])
 			}
 		}
 	})

@@ -99,7 +99,7 @@ func (a *archiver) saveCertificatesWork(needed []string) func(context.Context) (
 		results := map[string]error{}
 		failed := false
 		for _, thumbprint := range needed {
-			results[thumbprint] = a.SaveCertificate(ctx, own, thumbprint)
+			results[thumbprint] = a.deps.SaveCertificate(ctx, own, thumbprint)
 			failed = failed || results[thumbprint] != nil
 		}
 

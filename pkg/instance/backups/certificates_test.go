@@ -62,8 +62,8 @@ func (w *world) withSaver() (n *node, encrypt func(name string)) {
 			ObjectOf: func(string) string { return "" },
 			Restores: func() (none ag.Restores) { return none },
 		})
-		k.RegisterHook("NotSaved", "save", saver.Save)
-		k.SaveCertificate = saver.SaveCertificate
+		k.deps.Hooks = append(k.deps.Hooks, Hook{Reason: "NotSaved", What: "save", Run: saver.Save})
+		k.deps.SaveCertificate = saver.SaveCertificate
 	}
 	n.sql("CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Mast3r;Key'")
 	w.ready("orders")

@@ -61,7 +61,7 @@ func (a *archiver) awaitsEncryptionProblem(situation rules.Situation) backup.Pro
 // newestCertificate returns the thumbprint of the newest certificate of the declared encryption, or "". That
 // certificate is saved in the archive before its first use.
 func (a *archiver) newestCertificate() string {
-	return strings.ToLower(cmp.Or(a.Keys(), &ag.Keys{}).Newest.Thumbprint)
+	return strings.ToLower(cmp.Or(a.deps.Keys(), &ag.Keys{}).Newest.Thumbprint)
 }
 
 // encryptionReport returns the state of backup encryption: how many databases still have an unencrypted newest full

@@ -82,10 +82,10 @@ func (w *sealed) connect(n *node, k *Scheduler) {
 		HasPlainFull:    k.HasFullWithoutTDE,
 		Joining:         k.deps.Busy,
 	})
-	k.RegisterHook("NotSaved", "save", saver.Save)
-	k.SaveCertificate = saver.SaveCertificate
-	k.DeclaredTDE = s.Encrypted
-	k.Keys = s.keys.Status
+	k.deps.Hooks = append(k.deps.Hooks, Hook{Reason: "NotSaved", What: "save", Run: saver.Save})
+	k.deps.SaveCertificate = saver.SaveCertificate
+	k.deps.Encryption = s.Encryptor
+	k.deps.Keys = s.keys.Status
 	k.Options.ConfigFile = filepath.Join(n.dir, "instance.json")
 	w.loops[n] = s
 	w.tell(s)

@@ -72,7 +72,7 @@ func (a *archiver) planBackups() {
 			continue
 		}
 
-		db.DeclaredTDE = a.DeclaredTDE(db.Name)
+		db.DeclaredTDE = a.deps.Encryption.Encrypted(db.Name)
 
 		logBackup, logIsDue := db.NextLogBackup(situation)
 		if logIsDue && a.currentSurvey >= db.nextLogFromSurvey && !a.wouldDisturbCopies(logBackup) {
@@ -99,7 +99,7 @@ func (a *archiver) planBackups() {
 
 // wouldDisturbCopies reports whether a scheduled backup must wait for the secondaries that are restoring its database.
 func (a *archiver) wouldDisturbCopies(choice rules.Choice) bool {
-	if choice.Why != rules.Scheduled || a.Copying == nil {
+	if choice.Why != rules.Scheduled {
 		return false
 	}
 
@@ -109,7 +109,7 @@ func (a *archiver) wouldDisturbCopies(choice rules.Choice) bool {
 	// In the group, a log backup takes away log that a copy still needs in order to join (Msg 1478).
 	takesNeededLog := isLog && choice.Database.Grouped
 
-	return (restartsCopies || takesNeededLog) && a.Copying(choice.Database.Name)
+	return (restartsCopies || takesNeededLog) && a.deps.Seeding.Copying(choice.Database.Name)
 }
 
 // markDataBackupsUnderway sets DataUnderway for each database whose full or differential backup is running or is still

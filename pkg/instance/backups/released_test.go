@@ -36,7 +36,7 @@ func TestReleased_TheSpoolIsReadWhole(t *testing.T) {
 func schedulerOn(dir string) *Scheduler {
 	return &Scheduler{
 		Server: &local.Server{Log: slog.New(slog.DiscardHandler)},
-		site:   spool.NewSite(spool.Ports{Disk: spool.Directory(dir)}),
+		site:   &spool.Site{Ports: spool.Ports{Disk: spool.Directory(dir)}},
 	}
 }
 

@@ -41,27 +41,38 @@ type Deps struct {
 	// Busy returns the databases on which tasks are working. Such a database gets no scheduled backup until
 	// it is in the group.
 	Busy func() []string
+	// Keys returns the server's keys, or nil.
+	Keys func() *ag.Keys
+	// SaveCertificate returns nil once the archive has the certificate with a thumbprint.
+	SaveCertificate func(ctx context.Context, own spool.Own, thumbprint string) error
+	Hooks           []Hook
+	Encryption      Encryption
+	Seeding         Seeding
+}
+
+// Encryption is the part that encrypts databases. It and the Scheduler need each other: a database needs a new full
+// backup after its encryption, and the encryption is not complete without that backup.
+type Encryption interface {
+	// Encrypted reports whether a database is encrypted as the spec asks.
+	Encrypted(database string) bool
+}
+
+// Seeding is the part that restores databases from the store on the secondaries. It and the Scheduler need each other:
+// seeding asks for log backups, and scheduled backups must not disturb it.
+type Seeding interface {
+	// Copying reports whether the secondaries are restoring a database that joins.
+	Copying(database string) bool
+	// IsJoining reports whether a restored copy is about to join.
+	IsJoining(database string) bool
 }
 
 // Scheduler takes and keeps the backups for which one instance manager is responsible.
 type Scheduler struct {
 	*local.Server
-	// Copying reports whether the secondaries are restoring a database that joins. It can be nil, and
-	// must be set before Loop.
-	Copying func(database string) bool
-	// Joining reports whether a restored copy is about to join. It can be nil, and must be set before Loop.
-	Joining func(database string) bool
-	// SaveCertificate returns nil once the archive has the certificate with a thumbprint. It must be set before Loop.
-	SaveCertificate func(ctx context.Context, own spool.Own, thumbprint string) error
-	// DeclaredTDE reports whether a database is encrypted as the spec asks, and Keys returns the server's keys or nil.
-	// Both can be replaced before Loop.
-	DeclaredTDE func(database string) bool
-	Keys        func() *ag.Keys
 
 	site     *spool.Site
 	deps     Deps
 	tasks    *task.Queue
-	hooks    []hook
 	failures *prometheus.CounterVec
 	timeline timelineCache
 	// published is what other goroutines read.
@@ -92,14 +103,12 @@ type Scheduler struct {
 // NewScheduler returns a scheduler whose loops the caller starts.
 func NewScheduler(server *local.Server, site *spool.Site, deps Deps) *Scheduler {
 	return &Scheduler{
-		Server:      server,
-		site:        site,
-		deps:        deps,
-		tasks:       task.NewQueue(),
-		failures:    newFailures(),
-		wake:        local.NewWake(),
-		DeclaredTDE: func(string) bool { return false },
-		Keys:        func() *ag.Keys { return nil },
+		Server:   server,
+		site:     site,
+		deps:     deps,
+		tasks:    task.NewQueue(),
+		failures: newFailures(),
+		wake:     local.NewWake(),
 	}
 }
 

@@ -238,7 +238,7 @@ func hadBackupsBefore(previous *database, family string) bool {
 
 // updateDatabase copies what a survey has found into a database.
 func (a *archiver) updateDatabase(db *database, found surveyedDatabase, surveyedAt time.Time) {
-	found.SeedingEnds = found.SeedingEnds || (a.Joining != nil && a.Joining(found.Name))
+	found.SeedingEnds = found.SeedingEnds || a.deps.Seeding.IsJoining(found.Name)
 	logWasBackedUp := db.NextLog != found.NextLog
 
 	db.id = found.id

@@ -280,14 +280,18 @@ func (n *node) start() {
 	_ = c.Close()
 	started := s.Clock.Now()
 
-	k := NewScheduler(s, spool.NewSite(n.onVolume(n.ports())), Deps{
+	deps := Deps{
 		Busy:       func() []string { return nil },
 		LeaseState: func() lease.State { return n.leaseState(s, started) },
-	})
+		Keys:       func() *ag.Keys { return nil },
+		Encryption: idleParts{},
+		Seeding:    idleParts{},
+	}
 	if n.hook != nil {
-		k.RegisterHook("HookFailed", "run the hook", n.hook)
+		deps.Hooks = []Hook{{Reason: "HookFailed", What: "run the hook", Run: n.hook}}
 	}
 
+	k := NewScheduler(s, &spool.Site{Ports: n.onVolume(n.ports())}, deps)
 	if n.prepare != nil {
 		n.prepare(k)
 	}
@@ -824,3 +828,10 @@ func (n *node) metric(name string, labels ...string) float64 {
 
 	return -1
 }
+
+// idleParts is the encryption and the seeding of a server on which neither has work.
+type idleParts struct{}
+
+func (idleParts) Encrypted(string) bool { return false }
+func (idleParts) Copying(string) bool   { return false }
+func (idleParts) IsJoining(string) bool { return false }

@@ -38,7 +38,7 @@ func TestServeDirectory_RepeatsItsAnswerForAWhile(t *testing.T) {
 	server, _ := instancetest.NewServer(t, t.TempDir())
 	server.Dial = server.Loopback(int32(node.Port))
 	server.Options.DirectoryDir = t.TempDir()
-	m := New(server, func() lease.State { return lease.State{} }, nil)
+	m := New(server, Deps{LeaseState: func() lease.State { return lease.State{} }})
 	m.resolver = fakeDNS{record: "_kerberos._tcp.CORP.TEST."}
 	write := func(path string, text []byte) {
 		if err := os.WriteFile(path, text, 0o600); err != nil {

@@ -120,7 +120,7 @@ func newViewCollector(m *Monitor) *viewCollector {
 			{
 				desc: desc("mssql_write_lease_remaining_seconds", "Remaining validity of the write lease."),
 				value: func(facts local.Facts, m *Monitor) (float64, bool) {
-					left, known := m.leaseState().WriteLeaseLeft(facts.Local.LeaseTicks)
+					left, known := m.deps.LeaseState().WriteLeaseLeft(facts.Local.LeaseTicks)
 					return left.Seconds(), known && facts.LocalKnown && facts.Local.LeaseKnown
 				},
 			},
@@ -135,19 +135,19 @@ func newViewCollector(m *Monitor) *viewCollector {
 			{
 				desc: desc("mssql_lease_holder", "1 while this server holds the Lease."),
 				value: alwaysKnown(func(_ local.Facts, m *Monitor) float64 {
-					return boolToFloat(m.leaseState().GrantedEpoch > 0)
+					return boolToFloat(m.deps.LeaseState().GrantedEpoch > 0)
 				}),
 			},
 			{
 				desc: desc("mssql_lease_epoch", "Highest number of a Lease grant that this instance manager has seen."),
 				value: alwaysKnown(func(_ local.Facts, m *Monitor) float64 {
-					return float64(m.leaseState().Persisted.Epoch)
+					return float64(m.deps.LeaseState().Persisted.Epoch)
 				}),
 			},
 			{
 				desc: desc("mssql_lease_proof_age_seconds", "Time since the holder of the Lease last confirmed it."),
 				value: func(_ local.Facts, m *Monitor) (float64, bool) {
-					proof := m.leaseState().Proof
+					proof := m.deps.LeaseState().Proof
 					return (m.Clock.Now().Mono - proof.Sent).Seconds(), proof.Valid
 				},
 			},
@@ -241,7 +241,8 @@ func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
 	}
 
 	now := c.monitor.Clock.Now()
-	if objects := c.monitor.serverObjects.Status(now, ""); objects != nil && c.monitor.serverObjects.Compared() {
+	if objects := c.monitor.deps.ServerObjects.Status(now, ""); objects != nil &&
+		c.monitor.deps.ServerObjects.Compared() {
 		emit(c.synced, float64(now.Wall.Add(-objects.SyncedAgo).Unix()))
 		emit(c.differences, float64(objects.DifferenceCount), "login")
 		emit(c.differences, float64(objects.JobCount), "job")

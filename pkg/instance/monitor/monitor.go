@@ -27,20 +27,27 @@ type Backups interface {
 	ServeTimeline(http.ResponseWriter, *http.Request)
 }
 
-// Monitor serves the probes, the metrics and the status report. It only reads.
-type Monitor struct {
-	*local.Server
-	leaseState    func() lease.State
-	serverObjects ServerObjects
-	// Backups, RestorePlans, ImportPlans and Volumes are set before Serve, if at all.
+// Deps holds the parts of the instance manager on which a Monitor reports.
+type Deps struct {
+	LeaseState    func() lease.State
+	ServerObjects ServerObjects
+	// Collectors supply the metrics of the other parts.
+	Collectors []prometheus.Collector
+
+	// The remaining fields can be nil. The Monitor then leaves out their routes and their parts of the report.
 	Backups      Backups
 	RestorePlans http.HandlerFunc
 	ImportPlans  http.Handler
 	Volumes      func() []ag.VolumeUse
-	// Uploading, Rebuilds and Closing are also set before Serve, if at all.
-	Uploading func() bool
-	Rebuilds  func() []ag.Rebuild
-	Closing   func() *backup.Closing
+	Uploading    func() bool
+	Rebuilds     func() []ag.Rebuild
+	Closing      func() *backup.Closing
+}
+
+// Monitor serves the probes, the metrics and the status report. It only reads.
+type Monitor struct {
+	*local.Server
+	deps Deps
 	// Registry holds all metrics. docs/reference/metrics.md lists them.
 	Registry *prometheus.Registry
 	// copiesRequests requests a reading now. The loop closes the channel that it receives when the reading is done.
@@ -51,22 +58,16 @@ type Monitor struct {
 	resolver        srvResolver
 }
 
-// New returns a Monitor that serves its own metrics and those of the collectors in more.
-func New(
-	server *local.Server,
-	leaseState func() lease.State,
-	objects ServerObjects,
-	more ...prometheus.Collector,
-) *Monitor {
+// New returns a Monitor that serves its own metrics and those of deps.Collectors.
+func New(server *local.Server, deps Deps) *Monitor {
 	m := &Monitor{
 		Server:         server,
-		leaseState:     leaseState,
-		serverObjects:  objects,
+		deps:           deps,
 		Registry:       prometheus.NewRegistry(),
 		copiesRequests: make(chan chan struct{}),
 	}
 	m.resolver = net.DefaultResolver
-	m.Registry.MustRegister(more...)
+	m.Registry.MustRegister(deps.Collectors...)
 	m.Registry.MustRegister(
 		collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),

@@ -102,16 +102,16 @@ func (m *Monitor) Serve(ctx context.Context, l net.Listener) error {
 	mux.HandleFunc("GET "+managerapi.PathReport, m.ServeReport)
 	mux.HandleFunc("GET "+managerapi.PathDirectory, m.serveDirectory)
 
-	if m.Backups != nil {
-		mux.HandleFunc("GET "+managerapi.PathBackups, m.Backups.ServeTimeline)
+	if m.deps.Backups != nil {
+		mux.HandleFunc("GET "+managerapi.PathBackups, m.deps.Backups.ServeTimeline)
 	}
 
-	if m.RestorePlans != nil {
-		mux.HandleFunc("GET "+managerapi.PathRestorePlan, m.RestorePlans)
+	if m.deps.RestorePlans != nil {
+		mux.HandleFunc("GET "+managerapi.PathRestorePlan, m.deps.RestorePlans)
 	}
 
-	if m.ImportPlans != nil {
-		mux.Handle("GET "+upload.PathPlan, m.ImportPlans)
+	if m.deps.ImportPlans != nil {
+		mux.Handle("GET "+upload.PathPlan, m.deps.ImportPlans)
 	}
 
 	// Compression is off because a compressor takes a MiB of memory.

@@ -31,7 +31,7 @@ func (m *Monitor) ServeReport(w http.ResponseWriter, r *http.Request) {
 func (m *Monitor) buildReport() managerapi.Report {
 	now := m.Clock.Now().Mono
 	facts := m.View.Snapshot()
-	leaseState := m.leaseState()
+	leaseState := m.deps.LeaseState()
 
 	report := managerapi.Report{
 		Replica:  m.Identity.Pod,
@@ -93,22 +93,22 @@ func (m *Monitor) buildReport() managerapi.Report {
 
 // addOptionalParts adds to a report what the other parts of the instance manager supply, as far as they are set.
 func (m *Monitor) addOptionalParts(report *managerapi.Report) {
-	if m.Backups != nil {
-		report.Backups = m.Backups.Summary()
+	if m.deps.Backups != nil {
+		report.Backups = m.deps.Backups.Summary()
 	}
 
-	report.Uploading = m.Uploading != nil && m.Uploading()
+	report.Uploading = m.deps.Uploading != nil && m.deps.Uploading()
 
-	if m.Rebuilds != nil {
-		report.Rebuilds = m.Rebuilds()
+	if m.deps.Rebuilds != nil {
+		report.Rebuilds = m.deps.Rebuilds()
 	}
 
-	if m.Closing != nil {
-		report.Closing = m.Closing()
+	if m.deps.Closing != nil {
+		report.Closing = m.deps.Closing()
 	}
 
-	if m.Volumes != nil {
-		report.Volumes = m.Volumes()
+	if m.deps.Volumes != nil {
+		report.Volumes = m.deps.Volumes()
 	}
 }
 

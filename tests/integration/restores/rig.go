@@ -124,15 +124,15 @@ func (r *Rig) Start() {
 	c, err := server.EnsureOwnLogin(r.T.Context())
 	r.Must(err)
 	r.conn = c
-	site := spool.NewSite(spool.Ports{
+	ports := spool.Ports{
 		Disk:        r.Disk,
 		Policy:      func() *backup.Policy { return &backup.Policy{Mode: backup.ModeManaged, Archive: ArchiveID} },
 		Credentials: func() (backup.Credentials, error) { return backup.Credentials{ManifestKey: ManifestKey}, nil },
 		Connect:     func(backup.Location, backup.Credentials) (spool.Remote, error) { return r.Remote, nil },
-	})
-	site.Commands = advice.For(server.Config.Namespace, server.Config.Name)
+	}
+	maxSize := func(v1alpha1.VolumeKind) int64 { return r.Disk.MaxSize.Load() }
+	site := spool.NewSite(ports, advice.For(server.Config.Namespace, server.Config.Name), maxSize)
 	r.Site = site
-	site.MaxSize = func(v1alpha1.VolumeKind) int64 { return r.Disk.MaxSize.Load() }
 	r.Restorer = restore.New(server, restore.Deps{
 		Site:      site,
 		BackUpLog: func(_ context.Context, name string, _ bool) (chain.Set, error) { return r.take(name, chain.Log) },

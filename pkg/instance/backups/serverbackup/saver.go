@@ -36,14 +36,14 @@ type Deps struct {
 	ObjectOf func(sid string) string
 	// Restores returns the databases that get no backups, because they belong to a restore.
 	Restores func() ag.Restores
+	// Closing returns the last backups of a server that is closed, or nil. It can be nil.
+	Closing func() *serverset.Closing
 }
 
 // Saver writes the sets of one server. It is safe for concurrent use.
 type Saver struct {
 	*local.Server
 	deps Deps
-	// Closing returns the last backups of a server that is closed, or nil. It is set before the first Save, if at all.
-	Closing func() *serverset.Closing
 
 	// saving is a lock that serializes Save. It is a channel because it is held during requests, and waiting for a
 	// mutex would stop the virtual time of tests.
@@ -293,8 +293,8 @@ func (s *Saver) addOperatorFacts(set *serverset.Set, policy backup.Policy, previ
 
 	set.Recipient = policy.Recipient
 	set.LogIntervalSeconds = policy.LogIntervalSeconds
-	if s.Closing != nil {
-		set.Closing = s.Closing()
+	if s.deps.Closing != nil {
+		set.Closing = s.deps.Closing()
 	}
 
 	set.Objects = map[string]string{}

@@ -28,6 +28,22 @@ type Deps struct {
 	WithoutSecondaries func(ctx context.Context) (done func(), err error)
 	// Busy returns the databases on which tasks are working.
 	Busy func() []string
+	// Recovered reports whether a task is about a database that came back with the whole server. It can be nil.
+	Recovered func(ag.DatabaseTask) bool
+	// Admit copies the logins of a database's users into a contained group. Only such a group needs it.
+	Admit func(ctx context.Context, database string) (refused []string, err error)
+	// AwaitCertificate returns nil once no replica is known to lack the certificate of a database. See [agops.Joining].
+	AwaitCertificate func(ctx context.Context, database string) error
+	// Seeding can be nil.
+	Seeding Seeding
+}
+
+// Seeding is the part that brings large databases to the secondaries through the store. It and the Maintainer need each
+// other, because its restores are noted in the record of databases.
+type Seeding interface {
+	agops.StoreCopies
+	// StartCopies is given the copies that the primary wants.
+	StartCopies(wanted []ag.WantedCopy)
 }
 
 // Maintainer joins databases to the group, keeps the record of them, and reports on their backups, logs and users.
@@ -36,16 +52,6 @@ type Maintainer struct {
 	deps Deps
 	// joinWindow limits the time for which joining databases prevent a failover.
 	joinWindow agops.JoinWindow
-	// Recovered reports whether a task is about a database that came back with the whole server. It can be nil.
-	Recovered func(ag.DatabaseTask) bool
-	// Admit copies the logins of a database's users into a contained group. Only such a group needs it.
-	Admit func(ctx context.Context, database string) (refused []string, err error)
-	// AwaitCertificate returns nil once no replica is known to lack the certificate of a database. See [agops.Joining].
-	AwaitCertificate func(ctx context.Context, database string) error
-	// Copies brings large databases to the secondaries, and Hear gets the copies that the primary wants.
-	// Both can be nil.
-	Copies         agops.StoreCopies
-	OnWantedCopies func([]ag.WantedCopy)
 }
 
 // NewMaintainer returns a maintainer whose loops the caller starts.
@@ -106,17 +112,17 @@ func (m *Maintainer) joinOrCreate(
 		CommitWithoutSecondaries: m.deps.WithoutSecondaries,
 		FreeBytes:                m.freeSpace,
 		Window:                   &m.joinWindow,
-		Copies:                   m.Copies,
+		Copies:                   m.deps.Seeding,
 	}
 	joining.Owner = creator
-	joining.AwaitCertificate = m.AwaitCertificate
+	joining.AwaitCertificate = m.deps.AwaitCertificate
 	joining.LogBackups = joining.Restorable &&
 		!slices.ContainsFunc(policy.Excluded, func(name string) bool { return strings.EqualFold(name, task.Name) })
 	joining.SizeFlag = m.Options.VolumeFor(v1alpha1.VolumeBackup).SizeFlag()
 	joining.Contained = m.Config.Containment()
-	joining.CopyLogins = m.Admit
+	joining.CopyLogins = m.deps.Admit
 	joining.DialInside = m.DialInside
-	joining.Recovered = m.Recovered != nil && m.Recovered(task)
+	joining.Recovered = m.deps.Recovered != nil && m.deps.Recovered(task)
 	answer.Backup, err = joining.Run(ctx)
 	answer.Differences = joining.Differences
 	m.recordMissing(joining.Task.Name, joining.Missing)

@@ -336,8 +336,8 @@ func (k *recordUpdater) copyFromPrimary(ctx context.Context, primary string) err
 		return err
 	}
 
-	if k.maintainer.OnWantedCopies != nil && primaryRecord.AGUID == k.maintainer.Config.UID {
-		k.maintainer.OnWantedCopies(primaryRecord.Wanted)
+	if k.maintainer.deps.Seeding != nil && primaryRecord.AGUID == k.maintainer.Config.UID {
+		k.maintainer.deps.Seeding.StartCopies(primaryRecord.Wanted)
 	}
 
 	primaryRecord.Wanted = nil

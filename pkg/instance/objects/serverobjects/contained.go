@@ -26,7 +26,7 @@ const insideTimeout = time.Minute
 // dialInside opens the session for the logins of applications. It waits for a restore, whose logins must
 // be there first.
 func (cp *Copier) dialInside(ctx context.Context) (mssql.Conn, error) {
-	if cp.Restoring != nil && cp.Restoring() {
+	if cp.recovery.AwaitsLogins() {
 		return nil, &ag.Error{
 			Kind:    ag.ErrUnreachable,
 			Message: "waiting for the logins of the contained group to be restored",

@@ -11,11 +11,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
+// Recovery is the part that restores a whole server, with its logins, from backups.
+type Recovery interface {
+	// LoginObjectName returns the name of the SQLServerLogin that had a login on the server from whose backups it came,
+	// or "".
+	LoginObjectName(sid string) string
+	// AwaitsLogins reports whether a contained group has yet to get its logins from backups.
+	AwaitsLogins() bool
+}
+
 // Copier keeps the logins, SQL Server Agent jobs and messages of this server equal to the primary's, and carries out
 // the tasks for the logins of applications.
 type Copier struct {
 	*local.Server
 	leaseState func() lease.State
+	recovery   Recovery
 	// lister is nil if nothing is copied.
 	lister Lister
 	logins loginCopies
@@ -31,27 +41,22 @@ type Copier struct {
 	objectNames sync.Map
 	// verified lets the tasks for logins skip the hashing of a password that has not changed.
 	verified verifiedPasswords
-	// Restored returns the name of the SQLServerLogin that had a login on the server from whose backups it came, or "".
-	// Set it before the loops start.
-	Restored func(sid string) string
-	// Restoring reports whether a contained group has yet to get its logins from backups. It can be nil.
-	Restoring func() bool
 	// These are the findings of InsideLoop.
 	insideProblem, machineKeyProblem atomic.Pointer[string]
 }
 
 // NewCopier returns a Copier whose loops the caller starts. If others is nil, the caller must not start CopyLoop, and
 // AwaitLogins and SyncNow return immediately.
-func NewCopier(server *local.Server, leaseState func() lease.State, others Lister) *Copier {
+func NewCopier(server *local.Server, leaseState func() lease.State, others Lister, recovery Recovery) *Copier {
 	cp := &Copier{
 		Server:       server,
 		leaseState:   leaseState,
+		recovery:     recovery,
 		lister:       others,
 		roundAsked:   make(chan chan struct{}),
 		loginTasks:   task.NewQueue(),
 		windowsTasks: task.NewQueue(),
 	}
-	cp.Restored = func(string) string { return "" }
 	cp.jobs = jobCopier{Server: server, askOthers: cp.askOthers}
 
 	return cp

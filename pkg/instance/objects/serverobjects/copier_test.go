@@ -18,6 +18,12 @@ type testReplica struct {
 	state lease.State
 }
 
+// noRecovery is the Recovery of a server that was not restored from backups.
+type noRecovery struct{}
+
+func (noRecovery) LoginObjectName(string) string { return "" }
+func (noRecovery) AwaitsLogins() bool            { return false }
+
 func newTestReplica(t testing.TB) *testReplica {
 	t.Helper()
 	server, _ := instancetest.NewServer(t, t.TempDir())
@@ -27,7 +33,7 @@ func newTestReplica(t testing.TB) *testReplica {
 		defer m.mu.Unlock()
 
 		return m.state
-	}, nil)
+	}, nil, noRecovery{})
 	m.beginRun()
 
 	return m

@@ -24,7 +24,7 @@ func (a applicationLogin) ensureWindowsLogin(
 	login serverLogin,
 ) (_ serverLogin, lookedUp string, err error) {
 	task := a.task
-	restored := task.ObjectName != "" && a.copier.Restored(login.SID) == task.ObjectName
+	restored := task.ObjectName != "" && a.copier.recovery.LoginObjectName(login.SID) == task.ObjectName
 	belongsToObject := restored || login.SID == task.SID || login.SID == task.EarlierSID
 
 	switch {

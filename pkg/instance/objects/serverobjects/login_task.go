@@ -143,7 +143,9 @@ func (cp *Copier) runLoginTask(ctx context.Context, task ag.LoginTask, isWindows
 
 // wasRestoredForObject reports whether the login came back from a backup and belonged to the task's object then.
 func (a applicationLogin) wasRestoredForObject(login serverLogin) bool {
-	if a.task.SID == "" && a.task.ObjectName != "" && a.copier.Restored(login.SID) == a.task.ObjectName {
+	if a.task.SID == "" &&
+		a.task.ObjectName != "" &&
+		a.copier.recovery.LoginObjectName(login.SID) == a.task.ObjectName {
 		return true
 	}
 

@@ -19,7 +19,9 @@ func TestReleased_RecoveriesAndStandbysAreReadWhole(t *testing.T) {
 		for name, read := range map[string]func(spool.Disk) (any, error){
 			"record.json": func(disk spool.Disk) (any, error) { return readRecord(disk) },
 			"inside.json": func(disk spool.Disk) (any, error) {
-				return (&Recoverer{deps: Deps{Site: spool.NewSite(spool.Ports{Disk: disk})}}).readContainedObjects()
+				return (&Recoverer{
+					deps: Deps{Site: &spool.Site{Ports: spool.Ports{Disk: disk}}},
+				}).readContainedObjects()
 			},
 			"server.json": func(disk spool.Disk) (any, error) {
 				text, err := disk.Read(setFile)

@@ -80,7 +80,9 @@ type Site struct {
 }
 
 // NewSite returns a site that opens its store on first use.
-func NewSite(p Ports) *Site { return &Site{Ports: p} }
+func NewSite(ports Ports, commands advice.Server, maxSize func(v1alpha1.VolumeKind) int64) *Site {
+	return &Site{Ports: ports, Commands: commands, MaxSize: maxSize}
+}
 
 // Own is the server's own backup store, which the current policy names, opened with the current credentials.
 type Own struct {
