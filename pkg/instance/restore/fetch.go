@@ -203,8 +203,9 @@ func (f *fetcher) downloadWithRetries(ctx context.Context, download func() error
 		}
 	}()
 
-	pause := minRetryPause
+	nextPause := local.Backoff(minRetryPause, maxRetryPause)
 	for tries := 1; shouldRetryDownload(err, tries); tries++ {
+		pause := nextPause()
 		f.meter.recordRetry(err, pause)
 
 		if !local.Sleep(ctx, pause) {
@@ -212,7 +213,6 @@ func (f *fetcher) downloadWithRetries(ctx context.Context, download func() error
 		}
 
 		err = download()
-		pause = min(2*pause, maxRetryPause)
 	}
 
 	return err

@@ -170,7 +170,8 @@ func (j *job) takeSlot(ctx context.Context) (release func(), err error) {
 // retryWhileUnreachable calls work with a new session, and repeats that with growing pauses for as long as SQL Server
 // or the store is unreachable.
 func (j *job) retryWhileUnreachable(ctx context.Context, work func(context.Context, mssql.Conn) error) error {
-	for pause := minRetryPause; ; pause = min(2*pause, maxRetryPause) {
+	nextPause := local.Backoff(minRetryPause, maxRetryPause)
+	for {
 		c, err := j.DialSysadmin(ctx)
 		if err == nil {
 			err = work(ctx, c)
@@ -181,6 +182,7 @@ func (j *job) retryWhileUnreachable(ctx context.Context, work func(context.Conte
 			}
 		}
 
+		pause := nextPause()
 		j.meter.recordRetry(err, pause)
 
 		if !local.Sleep(ctx, pause) {

@@ -117,12 +117,14 @@ func (l *library) readFileWithRetries(
 	defer l.showStall(nil)
 
 	var retries restore.Retries
-	for pause := time.Second; ; pause = min(2*pause, restore.PollInterval) {
+	nextPause := local.Backoff(time.Second, restore.PollInterval)
+	for {
 		err := l.readFile(ctx, conn, from, file)
 		if hasBegun || !isTransient(err) {
 			return err
 		}
 
+		pause := nextPause()
 		retries = retries.After(err, l.now(), pause, true)
 		l.showActivity("trying again: " + err.Error())
 		l.showStall(retries.Stall)
