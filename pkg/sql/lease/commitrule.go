@@ -99,13 +99,13 @@ const (
 	joinGracePeriod = 60 * time.Second
 )
 
-// TargetK returns how many secondaries must have each commit (k) in a healthy group. synchronousCount includes the
-// primary. The result is the spec's number, or half of synchronousCount if the spec has none (want.K is -1): 1 for two
-// or three replicas, 2 for four or five. It never exceeds the number of secondaries.
-func TargetK(want RuleSpec, synchronousCount int) int32 {
+// TargetK returns how many secondaries must have each commit (k) in a healthy group. That is the spec's number, if it
+// has one. Otherwise it is half of the synchronous replicas: 1 for two or three, 2 for four or five. It never exceeds
+// the number of secondaries. synchronousCount includes the primary.
+func TargetK(spec RuleSpec, synchronousCount int) int32 {
 	secondaries := int32(max(synchronousCount-1, 0))
-	if want.K >= 0 {
-		return min(want.K, secondaries)
+	if spec.K >= 0 { // -1 means that the spec has no number.
+		return min(spec.K, secondaries)
 	}
 
 	half := int32(synchronousCount / 2)
@@ -113,53 +113,58 @@ func TargetK(want RuleSpec, synchronousCount int) int32 {
 	return min(max(1, half), secondaries)
 }
 
-// Plan returns the updated memory, and the steps that bring the commit rule closer to the spec. The commit rule is k
-// and the list of synchronous replicas. The server applies it (seen.ServerK), and the Lease has a record of it
-// (seen.Record). Plan returns no steps if nothing can or must change now. Only the primary that holds the Lease calls
-// it.
+// Plan returns the updated memory, and the next steps that bring the commit rule closer to the spec. It returns no
+// steps if nothing can or must change now. Only the primary that holds the Lease calls it.
 //
-// A failover relies on the record, so the record must never claim more copies of a commit than exist (R14–R19). That is
-// why k is lowered first in the Lease, but raised first on the server.
-func (m CommitRuleMemory) Plan(want RuleSpec, seen RuleObservation, now time.Duration) (CommitRuleMemory, []RuleStep) {
-	members, unlisted := seen.compareWithRecord()
-	targetK := TargetK(want, seen.countRemainingSynchronous())
-	synchronized := seen.countStayingSynchronized()
+// The rule exists twice: the server applies it, and the Lease has a record of it. A failover relies on the record,
+// which must therefore never claim more copies of a commit than exist (R14–R19). So k is lowered first in the Lease,
+// but raised first on the server.
+func (m CommitRuleMemory) Plan(
+	spec RuleSpec,
+	observed RuleObservation,
+	now time.Duration,
+) (CommitRuleMemory, []RuleStep) {
+	allMembers, unlisted := observed.compareWithRecord()
+	targetK := TargetK(spec, observed.countRemainingSynchronous())
+	synchronized := observed.countStayingSynchronized()
 
-	hasShortage := synchronized < max(targetK, seen.ServerK)
-	m = m.trackShortage(seen, hasShortage, now)
+	hasShortage := synchronized < max(targetK, observed.ServerK)
+	m = m.trackShortage(observed, hasShortage, now)
 	m = m.trackUnlisted(unlisted, now)
 
 	// A synchronous replica must be recorded before it joins (R16). If the server has one that is not, record it now.
-	if len(members) > len(seen.Record.Members) && !want.Omit.Has(ag.RuleRecordBeforeJoining) {
+	if len(allMembers) > len(observed.Record.Members) && !spec.Omit.Has(ag.RuleRecordBeforeJoining) {
 		return m, []RuleStep{
-			newRecordStep(seen.Record, min(seen.Record.RequiredSecondaries, seen.ServerK), members,
+			newRecordStep(observed.Record, min(observed.Record.RequiredSecondaries, observed.ServerK), allMembers,
 				"R16: a synchronous replica joined"),
 		}
 	}
 
 	// If a person or an old configuration has lowered the server's k, the record must follow (R19).
-	if seen.ServerK < seen.Record.RequiredSecondaries && !want.Omit.Has(ag.RuleLeaseFollowsLowerK) {
+	if observed.ServerK < observed.Record.RequiredSecondaries && !spec.Omit.Has(ag.RuleLeaseFollowsLowerK) {
 		return m, []RuleStep{
-			newRecordStep(seen.Record, seen.ServerK, seen.Record.Members,
+			newRecordStep(observed.Record, observed.ServerK, observed.Record.Members,
 				"R19: the server's value is below the record"),
 		}
 	}
 
-	desiredK := m.chooseK(want, seen, targetK, now)
+	desiredK := m.chooseK(spec, observed, targetK, now)
 
 	switch {
-	case seen.ServerK > desiredK:
+	case observed.ServerK > desiredK:
 		// This also lowers a k that the group can never meet, whatever the durability.
 		why := fmt.Sprintf("%d of %d SYNCHRONIZED", synchronized, targetK)
-		return m, planLowering(want, seen, desiredK, why)
-	case seen.ServerK < desiredK && synchronized >= desiredK:
-		return m, planRaising(want, seen, desiredK, fmt.Sprintf("R15: %d SYNCHRONIZED", synchronized))
-	case seen.Record.RequiredSecondaries < seen.ServerK && synchronized >= seen.ServerK:
+		return m, planLowering(spec, observed, desiredK, why)
+	case observed.ServerK < desiredK && synchronized >= desiredK:
+		return m, planRaising(spec, observed, desiredK, fmt.Sprintf("R15: %d SYNCHRONIZED", synchronized))
+	case observed.Record.RequiredSecondaries < observed.ServerK && synchronized >= observed.ServerK:
 		// The record is raised only after the server has the higher k, and enough secondaries meet it (R15).
-		return m, []RuleStep{newRecordStep(seen.Record, seen.ServerK, seen.Record.Members, "R15: in force and met")}
+		return m, []RuleStep{
+			newRecordStep(observed.Record, observed.ServerK, observed.Record.Members, "R15: in force and met"),
+		}
 	// A recorded replica that the server has not listed for this long is not about to join. It has left.
 	case len(unlisted) > 0 && now-m.LeavingSince >= joinGracePeriod:
-		return m, planRemoval(want, seen, unlisted)
+		return m, planRemoval(spec, observed, unlisted)
 	}
 
 	return m, nil
@@ -167,51 +172,52 @@ func (m CommitRuleMemory) Plan(want RuleSpec, seen RuleObservation, now time.Dur
 
 // chooseK returns the k that the server should have now. That is targetK, the k of a healthy group, unless too few
 // secondaries are synchronized and the spec allows commits to continue without them.
-func (m CommitRuleMemory) chooseK(want RuleSpec, seen RuleObservation, targetK int32, now time.Duration) int32 {
-	synchronized := seen.countStayingSynchronized()
+func (m CommitRuleMemory) chooseK(spec RuleSpec, observed RuleObservation, targetK int32, now time.Duration) int32 {
+	synchronized := observed.countStayingSynchronized()
 
-	isFixedBySpec := want.Required || want.K >= 0
+	isFixedBySpec := spec.Required || spec.K >= 0
 	if isFixedBySpec || synchronized >= targetK {
 		return targetK
 	}
 
 	// The two counts differ if a synchronized secondary has announced that it stops. Then k is lowered at once.
-	isSecondaryStopping := synchronized < int32(len(seen.synchronizedAmong(seen.synchronousReplicas())))
-	if isSecondaryStopping || m.mayRelax(want, seen, now) {
+	isSecondaryStopping := synchronized < int32(len(observed.synchronizedAmong(observed.synchronousReplicas())))
+	if isSecondaryStopping || m.hasWaitedLongEnoughToLowerK(spec, observed, now) {
 		return synchronized
 	}
 
 	// The missing secondaries may still return. Keep the server's k, within synchronized and targetK.
-	return max(min(seen.ServerK, targetK), synchronized)
+	return max(min(observed.ServerK, targetK), synchronized)
 }
 
 // planLowering returns the steps that lower k: first in the Lease's record, and then on the server (R14, R18). In the
-// other order, a failover in between would count on more copies of a commit than exist. want.Omit is empty except in
-// tests.
-func planLowering(want RuleSpec, seen RuleObservation, k int32, why string) []RuleStep {
-	if seen.isStuckInMinority() && !want.Omit.Has(ag.FeatureKeepKInMinority) {
+// other order, a failover in between would count on more copies of a commit than exist.
+func planLowering(spec RuleSpec, observed RuleObservation, k int32, why string) []RuleStep {
+	if observed.isStuckInMinority() && !spec.Omit.Has(ag.FeatureKeepKInMinority) {
 		// This primary is cut off from most replicas, so its ALTER would only wait for a quorum. And a lower k in the
 		// Lease would keep the operator from promoting one of the other replicas.
 		return nil
 	}
 
-	if want.Omit.Has(ag.RuleLowerKInLeaseFirst) {
+	// Only tests take this branch, to show what the unsafe order does.
+	if spec.Omit.Has(ag.RuleLowerKInLeaseFirst) {
 		return []RuleStep{{Kind: StepAlter, K: k, Why: "not recorded first"}}
 	}
 
 	return []RuleStep{
-		newRecordStep(seen.Record, min(seen.Record.RequiredSecondaries, k), seen.Record.Members, "R14: about to lower"),
+		newRecordStep(observed.Record, min(observed.Record.RequiredSecondaries, k), observed.Record.Members,
+			"R14: about to lower"),
 		{Kind: StepAlter, K: k, Why: why},
 	}
 }
 
 // planRaising returns the step that raises k on the server. The Lease follows in a later plan, so that it never claims
 // more copies of a commit than exist (R15).
-func planRaising(want RuleSpec, seen RuleObservation, k int32, why string) []RuleStep {
+func planRaising(spec RuleSpec, observed RuleObservation, k int32, why string) []RuleStep {
 	// Only tests take this branch, to show what the unsafe order does.
-	if want.Omit.Has(ag.RuleRaiseKOnServerFirst) {
+	if spec.Omit.Has(ag.RuleRaiseKOnServerFirst) {
 		return []RuleStep{
-			newRecordStep(seen.Record, k, seen.Record.Members, "before it is in force"),
+			newRecordStep(observed.Record, k, observed.Record.Members, "before it is in force"),
 			{Kind: StepAlter, K: k, Why: "recorded before"},
 		}
 	}
@@ -219,26 +225,32 @@ func planRaising(want RuleSpec, seen RuleObservation, k int32, why string) []Rul
 	return []RuleStep{{Kind: StepAlter, K: k, Why: why}}
 }
 
-// planRemoval returns the step that removes from the record the replicas that have left the group. It returns nil
-// until the remaining secondaries meet the recorded k by themselves (R17).
-func planRemoval(want RuleSpec, seen RuleObservation, departed []string) []RuleStep {
-	synchronized := int32(len(seen.synchronizedAmong(seen.synchronousReplicas())))
-	if synchronized < seen.Record.RequiredSecondaries && !want.Omit.Has(ag.RuleLeaveBeforeRemoval) {
+// planRemoval returns the step that takes departed replicas out of the commit rule in the Lease. It returns nil until
+// the remaining secondaries meet the recorded k by themselves (R17).
+func planRemoval(spec RuleSpec, observed RuleObservation, departed []string) []RuleStep {
+	synchronized := int32(len(observed.synchronizedAmong(observed.synchronousReplicas())))
+	if synchronized < observed.Record.RequiredSecondaries && !spec.Omit.Has(ag.RuleLeaveBeforeRemoval) {
 		return nil
 	}
 
-	remaining := withoutMembers(seen.Record.Members, departed)
+	remaining := withoutMembers(observed.Record.Members, departed)
 
-	return []RuleStep{newRecordStep(seen.Record, seen.Record.RequiredSecondaries, remaining, "R17: a replica left")}
+	return []RuleStep{
+		newRecordStep(observed.Record, observed.Record.RequiredSecondaries, remaining, "R17: a replica left"),
+	}
 }
 
 // trackShortage records since when too few secondaries are synchronized, and whether there have been enough at any
 // time since the last promotion.
-func (m CommitRuleMemory) trackShortage(seen RuleObservation, hasShortage bool, now time.Duration) CommitRuleMemory {
-	isNewPromotion := seen.PromotedKnown && m.PromotedAt != seen.PromotedAt
+func (m CommitRuleMemory) trackShortage(
+	observed RuleObservation,
+	hasShortage bool,
+	now time.Duration,
+) CommitRuleMemory {
+	isNewPromotion := observed.PromotedKnown && m.PromotedAt != observed.PromotedAt
 	if isNewPromotion {
 		m.Met = false
-		m.PromotedAt = seen.PromotedAt
+		m.PromotedAt = observed.PromotedAt
 	}
 
 	switch {
@@ -254,8 +266,8 @@ func (m CommitRuleMemory) trackShortage(seen RuleObservation, hasShortage bool, 
 	return m
 }
 
-// trackUnlisted remembers the replicas that the Lease records but the server does not list (m.Leaving). Any change of
-// that list restarts the time after which they count as having left the group.
+// trackUnlisted remembers since when the same replicas have been in the Lease's commit rule, but not in the server's
+// configuration. Such a replica is either about to join or has left, and only the elapsed time tells which.
 func (m CommitRuleMemory) trackUnlisted(unlisted []string, now time.Duration) CommitRuleMemory {
 	if names := strings.Join(unlisted, " "); names != m.Leaving {
 		m.Leaving = names
@@ -265,45 +277,44 @@ func (m CommitRuleMemory) trackUnlisted(unlisted []string, now time.Duration) Co
 	return m
 }
 
-// mayRelax reports whether too few secondaries have been synchronized for long enough to lower k. A new primary that
-// has never had enough of them waits only briefly, because its databases are unavailable until then.
-func (m CommitRuleMemory) mayRelax(want RuleSpec, seen RuleObservation, now time.Duration) bool {
+// hasWaitedLongEnoughToLowerK reports whether too few secondaries have been synchronized for long enough to lower k. A
+// new primary that has never had enough of them waits only briefly, because its databases are unavailable until then.
+func (m CommitRuleMemory) hasWaitedLongEnoughToLowerK(spec RuleSpec, observed RuleObservation, now time.Duration) bool {
 	// PromotedKnown is false if the server became primary before this instance manager started.
-	isUnmetSincePromotion := seen.PromotedKnown && !m.Met
-	if isUnmetSincePromotion && !want.Omit.Has(ag.RuleNewPrimaryLowersKPromptly) {
-		return now-seen.PromotedAt >= secondariesGracePeriod
+	isUnmetSincePromotion := observed.PromotedKnown && !m.Met
+	if isUnmetSincePromotion && !spec.Omit.Has(ag.RuleNewPrimaryLowersKPromptly) {
+		return now-observed.PromotedAt >= secondariesGracePeriod
 	}
 
 	// Counting is true during a shortage of synchronized secondaries, and Short is when that shortage began.
-	return m.Counting && now-m.Short >= want.RelaxAfter
+	return m.Counting && now-m.Short >= spec.RelaxAfter
 }
 
-// newRecordStep returns a step that writes k and the synchronous replicas (members) to the Lease, in place of old.
-func newRecordStep(old ag.CommitRule, k int32, members []ag.Member, why string) RuleStep {
-	next := ag.CommitRule{
-		Number:              old.Number,
+// newRecordStep returns a step that replaces the commit rule in the Lease with one that has this k and these members.
+func newRecordStep(currentRule ag.CommitRule, k int32, members []ag.Member, why string) RuleStep {
+	nextRule := ag.CommitRule{
+		Number:              currentRule.Number,
 		RequiredSecondaries: max(k, 0),
 		Members:             append([]ag.Member(nil), members...),
 	}
-	// The rule's version number rises only if the rule changes. While an ALTER hangs, every plan repeats this step,
-	// because the API server must confirm it each time (R18). A new number each time would make every other writer's
-	// compare-and-swap of the Lease fail forever (R1).
-	if next.RequiredSecondaries != old.RequiredSecondaries || !slices.Equal(next.Members, old.Members) {
-		next.Number++
+	// The version number rises only if the rule changes. While an ALTER hangs, this step is repeated again and again
+	// (R18). A new number each time would make the compare-and-swap of every other writer fail (R1).
+	if nextRule.RequiredSecondaries != currentRule.RequiredSecondaries ||
+		!slices.Equal(nextRule.Members, currentRule.Members) {
+		nextRule.Number++
 	}
 
-	return RuleStep{Kind: StepRecord, Why: why, Rule: next}
+	return RuleStep{Kind: StepRecord, Why: why, Rule: nextRule}
 }
 
-// isStuckInMinority reports whether this primary is cut off from a majority that could replace it. The voters are the
-// synchronous replicas and the witness. An example is a primary of three replicas that has lost both secondaries.
+// isStuckInMinority reports whether this primary waits for a quorum that it cannot get, while the other voters are
+// enough to replace it. An example is a primary of three replicas that has lost both secondaries.
 //
-// After a forced failover, the replicas that were left behind are stale. The result is then false, so that k is lowered
-// without them.
+// Stale replicas cannot replace it. So the result is false after a forced failover, which makes the others stale.
 func (s RuleObservation) isStuckInMinority() bool {
 	voters := 0
-	connected := 1 // this server
-	electors := 0  // the other voters that are not stale
+	connected := 1      // this server
+	eligibleOthers := 0 // the other voters that are not stale
 
 	for _, replica := range s.Configured {
 		if replica.Mode == ag.ModeAsynchronous {
@@ -321,12 +332,12 @@ func (s RuleObservation) isStuckInMinority() bool {
 		}
 
 		if !containsServer(s.Stale, replica.Server) {
-			electors++
+			eligibleOthers++
 		}
 	}
 
 	isInMinority := connected <= voters/2
-	othersCanElect := electors > voters/2
+	othersCanElect := eligibleOthers > voters/2
 
 	// Pending is true while a change of the group's configuration waits for its quorum.
 	return s.Pending && isInMinority && othersCanElect
@@ -357,7 +368,8 @@ func (s RuleObservation) countRemainingSynchronous() int {
 	}))
 }
 
-// IsMetWithoutStopping reports whether the server's k is met without the secondaries that are about to stop.
+// IsMetWithoutStopping reports whether enough secondaries are synchronized for the server's k, not counting those that
+// are about to stop. Commits then do not stall when those stop.
 func (s RuleObservation) IsMetWithoutStopping() bool {
 	return s.ServerK <= s.countStayingSynchronized()
 }
@@ -365,9 +377,9 @@ func (s RuleObservation) IsMetWithoutStopping() bool {
 // synchronousReplicas lists the synchronous replicas of the server's configuration, the primary itself included.
 func (s RuleObservation) synchronousReplicas() []string {
 	var names []string
-	for _, c := range s.Configured {
-		if c.Mode == ag.ModeSynchronous {
-			names = append(names, c.Server)
+	for _, replica := range s.Configured {
+		if replica.Mode == ag.ModeSynchronous {
+			names = append(names, replica.Server)
 		}
 	}
 
@@ -407,13 +419,14 @@ func (s RuleObservation) compareWithRecord() (union []ag.Member, unlisted []stri
 	return union, unlisted
 }
 
-func withoutMembers(set []ag.Member, names []string) []ag.Member {
-	var out []ag.Member
-	for _, m := range set {
-		if !slices.Contains(names, m.Replica) {
-			out = append(out, m)
+// withoutMembers returns the members of a commit rule without the named replicas.
+func withoutMembers(members []ag.Member, names []string) []ag.Member {
+	var remaining []ag.Member
+	for _, member := range members {
+		if !slices.Contains(names, member.Replica) {
+			remaining = append(remaining, member)
 		}
 	}
 
-	return out
+	return remaining
 }

@@ -38,10 +38,11 @@ type LocalServer struct {
 	Primary string
 }
 
-// NewFailsafeQuestion returns the request with which a primary that cannot reach the API server asks the other replicas
-// to confirm that it may keep writing. The bool is false if this instance manager must not ask: it does not hold the
-// Lease (GrantedEpoch is 0), or it knows that the Lease was granted again since (Persisted.Epoch is higher).
+// NewFailsafeQuestion returns the request for failsafe confirmations, which a primary sends to the other replicas when
+// it cannot reach the API server. It returns false if this container does not hold the Lease, or has heard of a later
+// grant.
 func (s State) NewFailsafeQuestion(groupID string) (FailsafeQuestion, bool) {
+	// GrantedEpoch is 0 unless this container is the holder. Persisted.Epoch is the highest epoch that it has heard of.
 	if s.GrantedEpoch == 0 || s.GrantedEpoch != s.Persisted.Epoch {
 		return FailsafeQuestion{}, false
 	}
@@ -69,11 +70,9 @@ func (s State) AnswerFailsafe(
 	return s, FailsafeAnswer{Replica: s.Self.Replica, OK: true}
 }
 
-// whyNotConfirm returns why this replica must not confirm that the asking holder of the Lease may keep writing, or "".
-// A replica stops confirming as soon as it knows that another replica is, or is about to be, promoted (R22).
-//
-// The epoch counts the grants of the Lease, so a question with a lower epoch comes from a former holder. A seal is this
-// replica's stored promise to refuse all holders below an epoch. It is given just before the Lease is granted again.
+// whyNotConfirm returns why this replica must refuse a failsafe confirmation to the primary that asks, or "". A replica
+// refuses as soon as it knows that another replica is, or is about to be, promoted (R22). A question with a lower epoch
+// than this replica knows comes from a former holder.
 func (s State) whyNotConfirm(question FailsafeQuestion, ownServer LocalServer) string {
 	known := s.Persisted
 	areGroupsKnown := ownServer.GroupID != "" && question.GroupID != ""
@@ -83,7 +82,7 @@ func (s State) whyNotConfirm(question FailsafeQuestion, ownServer LocalServer) s
 		return fmt.Sprintf("the question is about another resource (%s, not %s)", question.AGUID, s.AGUID)
 	case areGroupsKnown && !strings.EqualFold(ownServer.GroupID, question.GroupID):
 		return fmt.Sprintf("the question is about another group (%s, not %s)", question.GroupID, ownServer.GroupID)
-	case known.Damaged:
+	case known.Damaged: // The state that earlier runs have stored is lost, and may have held a seal.
 		return fmt.Sprintf(
 			"what this replica had promised is lost: it answers again when it has run for %s and read the Lease",
 			s.Timing.FailoverWait())
@@ -113,11 +112,11 @@ func (s State) knowsOtherHolder(run ag.Run) bool {
 	return !s.Persisted.Holder.IsEmpty() && !s.Persisted.Holder.IsSameRun(run)
 }
 
-// findLaterGrant returns the epoch and the new holder if the Lease was granted to another container after the asking
-// one. It returns nil otherwise. The asker learns from the result that it was replaced.
+// findLaterGrant returns the new epoch and holder if the primary that asks for a failsafe confirmation has been
+// replaced, or nil. The result is sent with the refusal, so that the old primary learns of its replacement.
 //
-// A grant that was only announced (a seal) does not count, because it may have failed. Nor does a Lease that was
-// recreated for the same holder, or without a holder.
+// Only a completed grant to another container counts. A seal does not, because its grant may have failed. Nor does a
+// Lease that was recreated for the same holder, or without a holder.
 func (s State) findLaterGrant(question FailsafeQuestion) *Tell {
 	isReplaced := question.AGUID == s.AGUID && question.Epoch < s.Persisted.Epoch && s.knowsOtherHolder(question.Holder)
 	if !isReplaced || s.Omit.Has(ag.RuleSealBeforePromotion) || s.Omit.Has(ag.FeatureRefusalNamesLaterEpoch) {
@@ -127,11 +126,12 @@ func (s State) findLaterGrant(question FailsafeQuestion) *Tell {
 	return &Tell{AGUID: s.AGUID, Epoch: s.Persisted.Epoch, Holder: s.Persisted.Holder}
 }
 
-// FailsafePeers returns the replicas that a holder asks when it cannot reach the API server, and how many must confirm
-// it. With k of at least 1, it needs k synchronous secondaries. With k = 0, it needs all of them and the witness. A
-// holder with k = 0 and no such peers needs none, so it never goes offline for lack of an API server.
+// FailsafePeers returns the replicas that a primary asks for failsafe confirmations, and how many of them must confirm.
 //
-// The caller passes the replicas that its own server lists now, and the smaller of the recorded k and the server's k.
+// With k of at least 1, it asks the synchronous secondaries and needs k of them. With k = 0, it also asks the witness,
+// and needs all. If there is none to ask, it needs none, and so keeps writing without an API server.
+//
+// configured are the replicas that the primary's server lists now. k is the smaller of the Lease's k and the server's.
 func FailsafePeers(self string, configured []ag.ConfiguredReplica, k int32) (peers []string, needed int) {
 	for _, replica := range configured {
 		if strings.EqualFold(replica.Server, self) {
@@ -165,26 +165,25 @@ func CountConfirmations(peers []string, answers []FailsafeAnswer) int {
 	return confirmed
 }
 
-// RecordFailsafeAnswers records how the other replicas answered a primary that cannot reach the API server. The bool is
-// true if the answers let the primary keep writing, as a renewal of the Lease would. That takes confirmations from at
-// least needed peers, and no sign that the Lease was granted again since the question.
+// RecordFailsafeAnswers records how the other replicas have answered a primary that cannot reach the API server. It
+// reports whether the answers are a proof of authority, which lets the primary keep writing. That takes enough
+// confirmations, and no sign that the Lease was granted again.
 func (s State) RecordFailsafeAnswers(
 	question FailsafeQuestion,
 	sentAt time.Duration,
 	peers []string,
-	needed int,
+	neededConfirmations int,
 	answers []FailsafeAnswer,
 ) (State, bool) {
-	// An answer may name a later grant of the Lease. Merging it raises Persisted.Epoch, so isNewestGrant below is false
-	// however many peers have confirmed. Those peers were cut off together with this primary when a person forced a
-	// failover.
+	// One answer that names a later grant outweighs all confirmations: it raises Persisted.Epoch, which is checked
+	// below. The confirming peers may have been cut off together with this primary when a person forced a failover.
 	for _, answer := range answers {
 		if answer.Later != nil && !s.Omit.Has(ag.FeatureRefusalNamesLaterEpoch) {
 			s = s.MergeHighestSeen(*answer.Later)
 		}
 	}
 
-	if CountConfirmations(peers, answers) < needed {
+	if CountConfirmations(peers, answers) < neededConfirmations {
 		return s, false
 	}
 

@@ -35,9 +35,9 @@ func wallClockDrift(last, now Instant) time.Duration {
 	return wallElapsed - (now.Mono - last.Mono)
 }
 
-// Tick compares the clocks with those of the previous call, and reports whether the wall clock has jumped. A jump can
-// extend SQL Server's write lease, so Tick discards the last renewal or confirmation of the Lease (Proof, R6). The
-// caller must then read the remaining write lease, and pass it to [State.ShouldKill].
+// Tick stores a reading of the clocks, and reports whether the wall clock has jumped since the previous one. A jump can
+// lengthen SQL Server's write lease, so it cancels the proof of authority (R6). The caller must then read the remaining
+// write lease, and pass it to [State.ShouldKill].
 func (s State) Tick(now Instant) (next State, jumped bool) {
 	if !s.Last.Wall.IsZero() && Jumped(s.Last, now) && !s.Omit.Has(ag.RuleClockJumpVoidsRenewals) {
 		s.Proof = Proof{}

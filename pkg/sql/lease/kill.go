@@ -20,8 +20,9 @@ const (
 // diagnosticsStateError is the state "error" of a component in sp_server_diagnostics.
 const diagnosticsStateError = 3
 
-// DiagnosticsBad reports whether one result of sp_server_diagnostics counts as a failure: there was no response in
-// time, or a component that the threshold covers is in the state "error".
+// DiagnosticsBad reports whether one health check (sp_server_diagnostics) has failed. It has if there was no response
+// in time, or if a watched component is in the state "error". The threshold says which components are watched: system
+// alone, system and resource, or those two and query processing.
 func DiagnosticsBad(result ag.Diagnostics, threshold Threshold) bool {
 	switch {
 	case result.Error != "":
@@ -82,9 +83,9 @@ func (s State) ShouldKill(input KillInput) Verdict {
 	return Verdict{}
 }
 
-// whyKillAfterClockJump returns a reason if a jump of the wall clock has made the write lease last too long (R6), or
-// "". The server might then still write after a failover. Too long means longer than one full write lease
-// (Timing.WriteLease), or beyond the end that the known renewals explain (MayLastUntil).
+// whyKillAfterClockJump returns why the server must be killed after a jump of the wall clock, or "" (R6). A jump can
+// lengthen the write lease, and the server could then still write after a failover. The sign is that the server reports
+// more remaining time than the renewals explain.
 func (s State) whyKillAfterClockJump(input KillInput) string {
 	// Either no jump waits for this check, or the server has not reported its remaining write lease.
 	if !s.JumpUnchecked || !input.RemainingKnown {
@@ -106,9 +107,9 @@ func (s State) whyKillAfterClockJump(input KillInput) string {
 	return ""
 }
 
-// whyKillWithoutAuthority returns a reason if the server is, or may be, still PRIMARY although its time to write has
-// ended (R7). It returns "" otherwise. That time, its "authority", ends when renewals or confirmations of the Lease
-// stop. The caller has already tried to take a responding server offline.
+// whyKillWithoutAuthority returns why the server must be killed for staying primary too long, or "" (R7). Without a new
+// proof of authority, a primary must stop writing by a deadline. The kill is the last resort: the caller has already
+// tried to take a responding server offline.
 func (s State) whyKillWithoutAuthority(server Server, now time.Duration) string {
 	if s.Omit.Has(ag.RuleStopExpiredPrimary) {
 		return ""
@@ -130,14 +131,13 @@ func (s State) whyKillWithoutAuthority(server Server, now time.Duration) string 
 	return ""
 }
 
-// writeDeadline returns the time from which the server must no longer write. Normally that is ProvenUntil, which each
-// renewal of the Lease, or confirmation by other replicas, moves forward. known is false if there has been neither, and
-// nothing is known about the write lease.
+// writeDeadline returns the time from which the server must no longer write. Each proof of authority moves that time
+// (ProvenUntil) forward. known is false if there has been no proof, and nothing is known about the write lease.
 func (s State) writeDeadline() (deadline time.Duration, known bool) {
 	hasBeenProven := s.ProvenUntil > 0
 
-	// A promotion renews the write lease without this instance manager. So the write lease's own end counts too, before
-	// the first renewal or confirmation and during a switchover or failover.
+	// The operator renews the write lease itself when it promotes the server. So before the first proof, and during an
+	// operation, the server may write until that write lease ends.
 	if s.WriteLease.Known && (!hasBeenProven || s.hasOperation()) {
 		return max(s.ProvenUntil, s.WriteLease.MayLastUntil), true
 	}
@@ -145,19 +145,18 @@ func (s State) writeDeadline() (deadline time.Duration, known bool) {
 	return s.ProvenUntil, hasBeenProven
 }
 
-// SawFailover records whether the server is carrying out a FAILOVER statement. OwnFailover becomes true if the
-// statement is seen shortly after this instance manager has renewed the Lease or was confirmed, and stays true until
-// the statement ends. [State.ShouldTakeOffline] uses it to end a promotion that takes too long.
-func (s State) SawFailover(pending bool, now time.Duration) State {
-	s.OwnFailover = pending && (s.OwnFailover || s.hasFreshProof(now))
+// SawFailover records whether the server is running a FAILOVER statement that belongs to this container's own
+// promotion. A statement counts as such if it is seen while the proof of authority is fresh, and then until it ends.
+// The server is taken offline if that promotion outlasts its authority.
+func (s State) SawFailover(isFailoverRunning bool, now time.Duration) State {
+	s.OwnFailover = isFailoverRunning && (s.OwnFailover || s.hasFreshProof(now))
 	return s
 }
 
-// ShouldTakeOffline decides whether the server must be taken offline now (the verdict's OK), because its time to write
-// is about to end (R7). That happens when neither renewals of the Lease nor confirmations by other replicas arrive any
-// more. While they do arrive, an expired write lease is simply renewed.
+// ShouldTakeOffline decides whether the primary must be taken offline now, because no new proof of authority has
+// arrived and its time to write is about to end (R7). The verdict's OK is true if so.
 //
-// The expiry of the write lease is not enough: it ends neither the role PRIMARY nor, perhaps, the old sessions.
+// Letting the write lease expire is not enough: that ends neither the role PRIMARY nor, perhaps, the old sessions.
 func (s State) ShouldTakeOffline(server Server, now time.Duration) Verdict {
 	if !server.Running || server.NoWriteLease || s.Omit.Has(ag.RuleStopExpiredPrimary) {
 		return Verdict{}
@@ -178,16 +177,16 @@ func (s State) ShouldTakeOffline(server Server, now time.Duration) Verdict {
 	return Verdict{OK: true, Why: "R7: nothing proves the authority to write any more", NotAfter: deadline}
 }
 
-// NextCheckAt returns the next time at which the result of [State.ShouldTakeOffline] or [State.ShouldKill] may
-// change, if there is one.
+// NextCheckAt returns the next time at which a primary without a new proof of authority must be taken offline or
+// killed, so that the caller can wake up then. It returns false if no such time lies ahead.
 func (s State) NextCheckAt(now time.Duration) (time.Duration, bool) {
 	deadline, known := s.writeDeadline()
 	// OFFLINE is sent one statement timeout early. A kill is due at the deadline.
-	stepDownAt := deadline - s.Timing.StatementTimeout
+	takeOfflineAt := deadline - s.Timing.StatementTimeout
 
 	switch {
-	case known && stepDownAt > now:
-		return stepDownAt, true
+	case known && takeOfflineAt > now:
+		return takeOfflineAt, true
 	case known && deadline > now:
 		return deadline, true
 	}
@@ -195,9 +194,9 @@ func (s State) NextCheckAt(now time.Duration) (time.Duration, bool) {
 	return 0, false
 }
 
-// JumpChecked records the remaining write lease that was read after a jump of the wall clock. If no more than one full
-// write lease (Timing.WriteLease) remains, the jump has done no harm, and renewals can continue. Otherwise the state is
-// unchanged, and [State.ShouldKill] demands a kill.
+// JumpChecked takes the remaining write lease that the server has reported after a jump of the wall clock. If at most
+// one full write lease remains, the jump was harmless, and renewals may continue. Otherwise the jump stays marked as
+// unchecked, which leads to a kill.
 func (s State) JumpChecked(remaining, now time.Duration) State {
 	if remaining <= s.Timing.WriteLease {
 		s.JumpUnchecked = false
@@ -210,10 +209,9 @@ func (s State) JumpChecked(remaining, now time.Duration) State {
 // CommitPendingMax is how long a change of the group's configuration may wait for its commit (FG 5.4).
 const CommitPendingMax = 60 * time.Second
 
-// PendingCommit decides what to do about a change of the group's configuration that has waited for its quorum for
-// pendingFor. Up to [CommitPendingMax], nothing is done. After that, the wait is only reported as a status condition if
-// this instance manager has just renewed the Lease or was confirmed by other replicas. If not, the server is taken
-// offline.
+// PendingCommit decides what to do about a change of the group's configuration that still waits for its quorum. A short
+// wait is normal. A long one is reported in a status condition if this primary has a fresh proof of authority. Without
+// that proof, the server is taken offline.
 func (s State) PendingCommit(pendingFor, now time.Duration) Pending {
 	switch {
 	case pendingFor <= CommitPendingMax:

@@ -40,47 +40,49 @@ type LagTracker struct {
 	// completeUntil has, for each replica, a time before which it has every acknowledged commit.
 	completeUntil map[string]time.Duration
 	lastInstant   Instant
-	jumps         []jumpBack
+	backwardJumps []backwardJump
 }
 
-// jumpBack is a backward jump of the wall clock. It matters because SQL Server measures lag with that clock.
-type jumpBack struct{ seenAt, size time.Duration }
+// backwardJump is a backward jump of the wall clock. It matters because SQL Server measures lag with that clock.
+type backwardJump struct{ seenAt, size time.Duration }
 
 const (
-	// minJump separates a jump of the wall clock from the inaccuracy of reading two clocks.
-	minJump  = 100 * time.Millisecond
-	maxJumps = 16
+	// minBackwardJump separates a jump of the wall clock from the inaccuracy of reading two clocks.
+	minBackwardJump    = 100 * time.Millisecond
+	maxRememberedJumps = 16
 )
 
-// Report applies the newest reading, and returns by how many seconds each secondary is behind. The primary sends that
-// report with each renewal of the Lease, or request for confirmation. The caller adds the server's configuration.
+// Report returns by how many seconds each secondary is behind this primary, after it has applied the newest reading.
+// The report goes out with each renewal of the Lease, so that the data loss of a forced failover can be bounded. The
+// caller adds the server's configuration.
 //
-// The report is nil unless the server has been PRIMARY under the current grant of the Lease. So a replica that is yet
-// to be promoted does not overwrite the report of the last primary.
-func (l *LagTracker) Report(state State, role ag.Role, reading LagReading, now Instant) *ag.LagReport {
-	l.recordClockJump(now)
+// The result is nil until the server has been PRIMARY under the current grant. So a replica that is yet to be promoted
+// does not overwrite the report of the last primary.
+func (t *LagTracker) Report(state State, role ag.Role, reading LagReading, now Instant) *ag.LagReport {
+	t.recordClockJump(now)
 
 	// The server is PRIMARY for the first time under this grant (epoch), so tracking starts over.
-	if role == ag.RolePrimary && state.GrantedEpoch != l.epoch {
-		l.epoch = state.GrantedEpoch
-		l.completeUntil = map[string]time.Duration{}
+	if role == ag.RolePrimary && state.GrantedEpoch != t.epoch {
+		t.epoch = state.GrantedEpoch
+		t.completeUntil = map[string]time.Duration{}
 	}
 
-	if state.GrantedEpoch == 0 || state.GrantedEpoch != l.epoch {
+	// GrantedEpoch is 0 if this container does not hold the Lease.
+	if state.GrantedEpoch == 0 || state.GrantedEpoch != t.epoch {
 		return nil
 	}
 
-	if role == ag.RolePrimary && reading.AskedAt > l.askedAt {
-		l.applyReading(reading)
+	if role == ag.RolePrimary && reading.AskedAt > t.askedAt {
+		t.applyReading(reading)
 	}
 
 	report := &ag.LagReport{
 		Replica:       state.Self.Replica,
-		Epoch:         l.epoch,
+		Epoch:         t.epoch,
 		At:            now.Mono,
 		SecondsBehind: map[string]int64{},
 	}
-	for replica, completeUntil := range l.completeUntil {
+	for replica, completeUntil := range t.completeUntil {
 		lag := now.Mono - completeUntil
 		report.SecondsBehind[replica] = int64((lag + time.Second - 1) / time.Second) // rounded up
 	}
@@ -88,39 +90,39 @@ func (l *LagTracker) Report(state State, role ag.Role, reading LagReading, now I
 	return report
 }
 
-// applyReading updates the time until which each secondary has every commit. A secondary that is disconnected or
-// receives no changes keeps its old time, so that its lag grows.
-func (l *LagTracker) applyReading(reading LagReading) {
-	isNewDatabase := func(name string) bool { return !slices.Contains(l.databases, name) }
+// applyReading updates completeUntil, which has for each secondary the time up to which it has every commit. A
+// secondary that is disconnected or receives no changes keeps its old time, so that its lag grows.
+func (t *LagTracker) applyReading(reading LagReading) {
+	isNewDatabase := func(name string) bool { return !slices.Contains(t.databases, name) }
 	if slices.ContainsFunc(reading.Databases, isNewDatabase) {
-		clear(l.completeUntil) // A new database brings commits of any age.
+		clear(t.completeUntil) // Nothing is known yet about the copies of a new database.
 	}
 
-	l.askedAt = reading.AskedAt
-	l.databases = reading.Databases
+	t.askedAt = reading.AskedAt
+	t.databases = reading.Databases
 
 	for _, replica := range slices.Sorted(maps.Keys(reading.Replicas)) {
 		switch lag := reading.Replicas[replica]; {
 		case lag.Lacks: // The secondary lacks a whole database, so its lag is unknown.
-			delete(l.completeUntil, replica)
+			delete(t.completeUntil, replica)
 		case lag.Stands:
 			// A copy receives no changes, so the old time stays.
 		case lag.Behind:
 			reportedLag := time.Duration(lag.Seconds+1) * time.Second // The server rounds down.
-			l.completeUntil[replica] = reading.AskedAt - reportedLag - l.hiddenLag(replica)
+			t.completeUntil[replica] = reading.AskedAt - reportedLag - t.hiddenLag(replica)
 		default: // All copies are SYNCHRONIZED.
-			l.completeUntil[replica] = reading.AskedAt
+			t.completeUntil[replica] = reading.AskedAt
 		}
 	}
 }
 
 // hiddenLag returns by how much the server may understate the replica's lag. SQL Server measures lag with the wall
 // clock, so setting that clock back by 10 s hides 10 s of lag.
-func (l *LagTracker) hiddenLag(replica string) time.Duration {
-	completeUntil, known := l.completeUntil[replica]
+func (t *LagTracker) hiddenLag(replica string) time.Duration {
+	completeUntil, known := t.completeUntil[replica]
 
 	var hidden time.Duration
-	for _, jump := range l.jumps {
+	for _, jump := range t.backwardJumps {
 		// A jump no longer matters once the replica is known to have every commit from before it.
 		if !known || jump.seenAt > completeUntil {
 			hidden += jump.size
@@ -130,27 +132,28 @@ func (l *LagTracker) hiddenLag(replica string) time.Duration {
 	return hidden
 }
 
-// recordClockJump records by how much the wall clock was set back since the last call, if it was.
-func (l *LagTracker) recordClockJump(now Instant) {
-	setBack := -wallClockDrift(l.lastInstant, now)
-	if !l.lastInstant.Wall.IsZero() && setBack > minJump {
-		l.jumps = append(l.jumps, jumpBack{seenAt: now.Mono, size: setBack})
+// recordClockJump records by how much the wall clock was set back since the last call, if it was. SQL Server measures
+// lag with that clock, so such a jump makes it report too little lag.
+func (t *LagTracker) recordClockJump(now Instant) {
+	setBack := -wallClockDrift(t.lastInstant, now)
+	if !t.lastInstant.Wall.IsZero() && setBack > minBackwardJump {
+		t.backwardJumps = append(t.backwardJumps, backwardJump{seenAt: now.Mono, size: setBack})
 	}
 
-	// Merge the oldest jump into the next one. That is safe: a jump that is dated later can only raise hiddenLag.
-	if len(l.jumps) > maxJumps {
-		l.jumps[1].size += l.jumps[0].size
-		l.jumps = slices.Delete(l.jumps, 0, 1)
+	// Keep the list short by merging its two oldest jumps. That can only overstate the lag, which is safe.
+	if len(t.backwardJumps) > maxRememberedJumps {
+		t.backwardJumps[1].size += t.backwardJumps[0].size
+		t.backwardJumps = slices.Delete(t.backwardJumps, 0, 1)
 	}
 
-	l.lastInstant = now
+	t.lastInstant = now
 }
 
 // Heard keeps the newest lag report that a run has received, from the Lease or with a failsafe question.
 type Heard struct {
 	newest *ag.LagReport
-	// count is how often a newer report has arrived, up to reportsUntilComplete.
-	count int
+	// reportCount is how often a newer report has arrived, up to reportsUntilComplete.
+	reportCount int
 }
 
 // reportsUntilComplete is the number of reports, each newer than the last, after which a run knows that it started
@@ -158,18 +161,18 @@ type Heard struct {
 // when this run read the first. Two are too few, because an API server can apply a renewal long after it was sent.
 const reportsUntilComplete = 3
 
-// Receive returns h with the report, if that is newer than the one that h has. The report may be nil. It also counts
-// the newer reports, up to the number at which [Heard.Status] says Complete.
+// Receive keeps a lag report if it is newer than the one kept so far, and returns the updated value. The report may be
+// nil. The first few reports are counted, because they prove that this process was running before the newest was made.
 func (h Heard) Receive(report *ag.LagReport) Heard {
 	if !report.IsNewerThan(h.newest) {
 		return h
 	}
 
-	return Heard{newest: report, count: min(h.count+1, reportsUntilComplete)}
+	return Heard{newest: report, reportCount: min(h.reportCount+1, reportsUntilComplete)}
 }
 
 // Status returns the newest lag report for the instance manager's status. Complete is true if so many reports have
 // arrived that this instance manager was certainly running before the newest one was made.
 func (h Heard) Status() ag.HeardLag {
-	return ag.HeardLag{Report: h.newest, Complete: h.count >= reportsUntilComplete}
+	return ag.HeardLag{Report: h.newest, Complete: h.reportCount >= reportsUntilComplete}
 }

@@ -31,8 +31,8 @@ type Verdict struct {
 }
 
 // MayRenewLease decides whether this instance manager may renew the Lease (R3). The Lease, as last read, must be valid
-// and name this container as its holder. The server must also be PRIMARY, except during a switchover or failover (an
-// operation). The first case that matches decides.
+// and name this container as its holder. The server must not be stopped or in another role than PRIMARY, except during
+// a switchover or failover.
 func (s State) MayRenewLease(server Server) Verdict {
 	switch {
 	case s.Record == nil:
@@ -48,6 +48,7 @@ func (s State) MayRenewLease(server Server) Verdict {
 	// A server that does not respond may still be PRIMARY, so renewals continue until the server is killed.
 	case server.Role == ag.RoleUnknown:
 		return Verdict{OK: true, Why: "holder, the server does not answer"}
+		// Only tests omit a rule.
 	case server.Role != ag.RolePrimary && !s.Omit.Has(ag.RuleOnlyPrimaryRenews):
 		return Verdict{Why: "the server is " + string(server.Role) + " and no operation is in flight"}
 	}
@@ -55,9 +56,11 @@ func (s State) MayRenewLease(server Server) Verdict {
 	return Verdict{OK: true, Why: "holder and PRIMARY"}
 }
 
-// RecordLeaseRenewal records a successful renewal of the Lease, whose request was sent at sentAt. The renewal becomes
-// the new Proof, which allows the next renewals of SQL Server's write lease. It does not if the Lease names another
-// holder, or if the wall clock has jumped since sentAt (R6).
+// RecordLeaseRenewal records that a renewal of the Lease has succeeded. The request was sent at sentAt, and record is
+// its response. The renewal becomes the new proof of authority, which lets this container extend SQL Server's write
+// lease.
+//
+// It proves nothing if the Lease names another holder, or if the wall clock has jumped since sentAt (R6).
 func (s State) RecordLeaseRenewal(record ag.Authority, sentAt time.Duration) State {
 	s, standing := s.ApplyRecord(record, sentAt)
 	if standing != StandingHolder || sentAt < s.JumpedAt {
@@ -67,13 +70,13 @@ func (s State) RecordLeaseRenewal(record ag.Authority, sentAt time.Duration) Sta
 	return s.withProof(Proof{Valid: true, Sent: sentAt, Epoch: record.Epoch})
 }
 
-// withProof returns the state with this proof, unless it already has a newer one. A proof is a renewal of the Lease, or
-// a confirmation by other replicas, and extends the time in which the server may write.
+// withProof returns the state with a new proof of authority, and moves the time until which the server may write
+// (ProvenUntil) forward. It ignores a proof that is older than the current one.
 func (s State) withProof(proof Proof) State {
 	if !s.Proof.Valid || proof.Sent > s.Proof.Sent {
 		s.Proof = proof
-		// The write lease may be renewed for A after the proof. That statement can take Q, and the write lease then
-		// lasts for L.
+		// In the worst case, the write lease is renewed at the last moment at which the proof is valid, and that
+		// statement takes its whole timeout.
 		s.ProvenUntil = max(s.ProvenUntil,
 			proof.Sent+s.Timing.ProofValidity+s.Timing.StatementTimeout+s.Timing.WriteLease)
 	}
@@ -81,8 +84,7 @@ func (s State) withProof(proof Proof) State {
 	return s
 }
 
-// hasFreshProof reports whether the last renewal of the Lease, or confirmation by other replicas, is recent enough to
-// allow a renewal of the write lease. Timing.ProofValidity is that limit.
+// hasFreshProof reports whether the last proof of authority is recent enough to allow a renewal of the write lease.
 func (s State) hasFreshProof(now time.Duration) bool {
 	return s.Proof.Valid && now-s.Proof.Sent <= s.Timing.ProofValidity
 }
@@ -90,12 +92,10 @@ func (s State) hasFreshProof(now time.Duration) bool {
 // hasOperation reports whether the newest record of the Lease shows a switchover or failover in progress.
 func (s State) hasOperation() bool { return s.Record != nil && s.Record.Operation != nil }
 
-// MayRenewWriteLease decides whether a statement that is sent now may renew SQL Server's write lease. That needs a
-// proof: a renewal of the Kubernetes Lease, or a confirmation by other replicas. The proof must belong to the current
-// grant of the Lease (epoch), and be at most Timing.ProofValidity old. The server must also be PRIMARY,
-// or be in its promotion.
+// MayRenewWriteLease decides whether SQL Server's write lease may be renewed now. That needs a recent proof of
+// authority for the current grant of the Lease. The server must also be PRIMARY, or be in its promotion.
 //
-// The verdict's NotAfter is when the proof becomes too old. The statement itself expires after Timing.StatementTimeout.
+// If the renewal is allowed, the verdict's NotAfter is the latest time at which its statement may be sent.
 func (s State) MayRenewWriteLease(server Server, now time.Duration) Verdict {
 	proofAge := now - s.Proof.Sent
 

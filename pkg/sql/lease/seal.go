@@ -25,9 +25,9 @@ type SealAnswer struct {
 	SealedEpoch int64 `json:"sealedEpoch,omitempty"`
 }
 
-// TakeSeal accepts or refuses a seal. A seal is a promise to confirm no primary whose grant of the Lease has an epoch
-// below seal.Epoch. It is requested just before the Lease is granted in that epoch, so that the old primary cannot keep
-// writing on this replica's confirmations (R22).
+// TakeSeal accepts or refuses a seal. A seal asks this replica to give no more failsafe confirmations to holders from
+// before seal.Epoch. It is requested just before a promotion, so that the old primary cannot keep writing on this
+// replica's confirmations (R22).
 //
 // The caller must write the returned state's Persisted to the volume before it sends an acceptance.
 func (s State) TakeSeal(seal Seal, now time.Duration) (State, SealAnswer) {
@@ -54,9 +54,8 @@ func (s State) TakeSeal(seal Seal, now time.Duration) (State, SealAnswer) {
 	return s, SealAnswer{OK: true, SealedEpoch: seal.Epoch}
 }
 
-// dropLostSeal removes the seal if the grant of the Lease that it announced can no longer succeed. The seal is this
-// replica's promise not to confirm the old primary. A seal whose grant has succeeded stays, because the Lease's new
-// epoch rules out the old primary anyway.
+// dropLostSeal removes the seal if the grant that it has announced can no longer happen. This replica can then give
+// failsafe confirmations to the current holder again. record is the Lease as read by a request that was sent at sentAt.
 func (s State) dropLostSeal(record ag.Authority, sentAt time.Duration) State {
 	seal := s.Persisted.Seal
 	// A Lease that was read before the seal was accepted says nothing about the grant.
@@ -64,8 +63,9 @@ func (s State) dropLostSeal(record ag.Authority, sentAt time.Duration) State {
 		return s
 	}
 
-	// The grant is a compare-and-swap on seal.Version. The Lease has another version but not the new epoch, so that
-	// swap must fail.
+	// The grant can succeed only while the Lease has the version that the seal names. Here the Lease has changed, and
+	// its epoch shows that the change was not that grant. After a successful grant the seal can stay, because the new
+	// epoch rules out the old primary anyway.
 	if record.Epoch < seal.Epoch && record.Version != seal.Version {
 		s.Persisted.Seal = nil
 	}

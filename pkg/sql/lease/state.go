@@ -64,8 +64,8 @@ type State struct {
 	StartedAt time.Time
 	Persisted Persisted
 	Proof     Proof
-	// ProvenUntil is the end of the last write that the proofs of this grant allow: A + q + L after the newest proof
-	// was sent. It is 0 before the first proof.
+	// ProvenUntil is the end of the last write that the proofs of this grant allow: ProofValidity,
+	// StatementTimeout and WriteLease after the newest proof was sent. It is 0 before the first proof.
 	ProvenUntil time.Duration
 	// OwnFailover is true if the FAILOVER that is pending on the server was seen while this run's authority was proven.
 	OwnFailover bool
@@ -133,9 +133,8 @@ const (
 	StandingHolder Standing = "Holder"
 )
 
-// ApplyRecord updates the state with the content of the Lease (record), which a request sent at sentAt has read or
-// written. The Standing says whether the record names this container as the holder, names another or none, or is not
-// valid.
+// ApplyRecord updates the state with a record that was just read from the Lease, or written to it. sentAt is when that
+// request was sent. The second result says whether this container is the holder, is not, or cannot trust the record.
 func (s State) ApplyRecord(record ag.Authority, sentAt time.Duration) (State, Standing) {
 	if !s.isCredible(record) {
 		// The Lease is missing or outdated, which must not stop the databases. So the last renewal (Proof) stays, and
@@ -155,6 +154,7 @@ func (s State) ApplyRecord(record ag.Authority, sentAt time.Duration) (State, St
 
 	standing := s.standingIn(record)
 	if standing != StandingHolder {
+		// Forget any grant that this container had.
 		s.Proof = Proof{}
 		s.GrantedEpoch = 0
 		s.GrantedAt = 0
@@ -188,9 +188,8 @@ func (s State) storeRecord(record ag.Authority, sentAt time.Duration) State {
 	s.Persisted.Holder = record.Holder
 	s.Persisted.Swaps = max(s.Persisted.Swaps, record.ChangeCount)
 
-	// Damaged means that the stored state was lost, perhaps with a promise not to confirm the old primary (a seal). One
-	// failover wait (D) after the start, the grant behind such a promise was either made, and is in this record, or
-	// abandoned.
+	// Damaged means that the stored state was lost, perhaps with a seal. One failover wait after the start, that no
+	// longer matters: the grant that the seal announced is either in this record, or was abandoned.
 	if sentAt-s.Started >= s.Timing.FailoverWait() {
 		s.Persisted.Damaged = false
 	}
@@ -210,12 +209,12 @@ func (s State) isCredible(record ag.Authority) bool {
 		return false
 	}
 
-	return record.Epoch >= s.Persisted.Epoch && record.CommitRule.Number >= s.Persisted.Rule && !s.isRestored(record)
+	return record.Epoch >= s.Persisted.Epoch && record.CommitRule.Number >= s.Persisted.Rule && !s.isFromBackup(record)
 }
 
-// isRestored reports whether the Lease has a lower count of changes (Swaps) than was seen before, as a Lease from a
-// backup does. A count of 0 is exempt, because it was written by a release that did not count.
-func (s State) isRestored(record ag.Authority) bool {
+// isFromBackup reports whether the Lease counts fewer changes than this replica has seen in it before, as a Lease that
+// was restored from a backup does. A count of 0 is exempt, because it was written by a release that did not count.
+func (s State) isFromBackup(record ag.Authority) bool {
 	return record.ChangeCount > 0 &&
 		record.ChangeCount < s.Persisted.Swaps &&
 		!s.Omit.Has(ag.RuleFewerSwapsMeanOlderLease)

@@ -44,9 +44,9 @@ const (
 	StopExit StopStep = "Exit"
 )
 
-// apiTimeout is how long a shutdown waits for an API server that does not respond. No replica can be promoted without
-// it.
-const apiTimeout = 5 * time.Second
+// maxAPIOutageAtStop is how long a shutdown waits for an API server that does not respond. No replica can
+// be promoted without it.
+const maxAPIOutageAtStop = 5 * time.Second
 
 // PlanStop returns the next step after SIGTERM, and the reason for it. Before a synchronous secondary begins to stop,
 // it asks the primary to commit without it.
@@ -60,9 +60,9 @@ func PlanStop(input StopInput) (StopStep, string) {
 	return step, why
 }
 
-// planServerStop decides whether the server stops now after SIGTERM, and says why. A server that may be PRIMARY and
-// holds the Lease first waits for a switchover (the handover), for at most HandoverMax. It does not wait if no
-// switchover is possible. The container's exit then proves that it cannot write, which allows a failover.
+// planServerStop decides whether the server stops now after SIGTERM, and says why. A primary first waits a limited time
+// for a switchover to another replica (the handover). If no switchover is possible, it stops at once, because its exit
+// proves that it cannot write, and so allows a failover.
 func planServerStop(input StopInput) (StopStep, string) {
 	switch {
 	case !input.Server.Running:
@@ -79,7 +79,7 @@ func planServerStop(input StopInput) (StopStep, string) {
 		return StopServer, "the Lease is held by another"
 	case input.Targets == 0:
 		return StopServer, "there is no other synchronous replica"
-	case input.APIAway > apiTimeout:
+	case input.APIAway > maxAPIOutageAtStop:
 		return StopServer, "the API server does not answer: no replica can be promoted"
 	case input.SinceSignal >= input.HandoverMax:
 		return StopServer, "the hand-over took more than " + input.HandoverMax.String()

@@ -2,14 +2,15 @@ package lease
 
 import "time"
 
-// leaseUnits are the units in which a server may report its remaining write lease, the largest first. Which one it uses
-// is not documented (FG 11 no. 5).
-var leaseUnits = [...]time.Duration{time.Millisecond, time.Microsecond, 100 * time.Nanosecond}
+// possibleTickUnits are the units in which a server may report its remaining write lease, the largest first. Which one
+// it uses is not documented (FG 11 no. 5).
+var possibleTickUnits = [...]time.Duration{time.Millisecond, time.Microsecond, 100 * time.Nanosecond}
 
 // maxPlausibleLease limits the remaining write lease that a server is believed to report.
 const maxPlausibleLease = 24 * time.Hour
 
-// ticksToDuration converts what the server reports to a duration between 0 and maxPlausibleLease.
+// ticksToDuration converts the remaining write lease, which the server reports in ticks of the given unit, to a
+// duration between 0 and maxPlausibleLease.
 func ticksToDuration(ticks int64, unit time.Duration) time.Duration {
 	maxTicks := int64(maxPlausibleLease / unit)
 	return time.Duration(max(0, min(ticks, maxTicks))) * unit
@@ -21,12 +22,12 @@ func (s State) WriteLeaseRenewed(now time.Duration) State {
 	return s
 }
 
-// MeasureUnit finds out the undocumented unit of ticks, the remaining write lease that the server reports, and stores
-// it in LeaseUnit. Soon after a renewal, most of a full write lease (Timing.WriteLease) must remain. The possible units
-// differ by a factor of ten or more, so only one of them gives such a result.
+// MeasureUnit finds out in which unit the server reports its remaining write lease (ticks), because that is not
+// documented. Soon after a renewal, most of a full write lease must remain, and only one of the possible units gives
+// such a result. That unit is stored in LeaseUnit.
 func (s State) MeasureUnit(ticks int64, now time.Duration) State {
 	if s.LeaseUnit > 0 {
-		return s
+		return s // The unit is known already.
 	}
 
 	isRenewedSinceJump := s.RenewedAt != 0 && s.RenewedAt > s.JumpedAt
@@ -36,7 +37,7 @@ func (s State) MeasureUnit(ticks int64, now time.Duration) State {
 		return s
 	}
 
-	for _, unit := range leaseUnits {
+	for _, unit := range possibleTickUnits {
 		if left := ticksToDuration(ticks, unit); left >= s.Timing.WriteLease/4 &&
 			left <= s.Timing.WriteLease+s.Timing.StatementTimeout {
 			s.LeaseUnit = unit
@@ -47,17 +48,18 @@ func (s State) MeasureUnit(ticks int64, now time.Duration) State {
 	return s
 }
 
-// WriteLeaseLeft converts the remaining write lease that the server reports (ticks) to a duration. known is false if
-// the unit of ticks has not been measured yet. The duration is then the largest guess that is at most one full write
-// lease (Timing.WriteLease). Such a guess gets no server killed, and only a promotion can have renewed
-// the write lease by then.
+// WriteLeaseLeft converts the remaining write lease that the server reports in ticks to a duration.
+//
+// If the length of a tick has not been measured yet, known is false and the result is a guess. The guess never exceeds
+// one full write lease, so it gets no server killed. That is safe, because only a promotion can have renewed the write
+// lease by then.
 func (s State) WriteLeaseLeft(ticks int64) (left time.Duration, known bool) {
 	// An expired write lease is 0 in any unit. The max only avoids a division by zero.
 	if s.LeaseUnit > 0 || ticks <= 0 {
 		return ticksToDuration(ticks, max(s.LeaseUnit, 1)), true
 	}
 
-	for _, unit := range leaseUnits {
+	for _, unit := range possibleTickUnits {
 		if left := ticksToDuration(ticks, unit); left <= s.Timing.WriteLease {
 			return left, false
 		}
@@ -66,8 +68,8 @@ func (s State) WriteLeaseLeft(ticks int64) (left time.Duration, known bool) {
 	return s.Timing.WriteLease, false
 }
 
-// WriteLeaseGuessed records a guess of [State.WriteLeaseLeft], but only if nothing is known yet. Later guesses would
-// make the write lease seem longer than it is.
+// WriteLeaseGuessed records a guess of the remaining write lease, but only if nothing is known about its end yet.
+// Repeated guesses would make the write lease seem longer than it is.
 func (s State) WriteLeaseGuessed(left, now time.Duration) State {
 	if s.WriteLease.Known {
 		return s
@@ -77,8 +79,8 @@ func (s State) WriteLeaseGuessed(left, now time.Duration) State {
 }
 
 // ShouldKillAfterRefusedRenewal decides whether to kill a server that has refused a renewal because its write lease
-// already lasts longer (Msg 47119). The verdict is OK, for a kill, if the wall clock has jumped since this container
-// was granted the Lease: the jump may have extended the write lease (R6).
+// already lasts longer (Msg 47119). The verdict's OK is true for a kill. That is so if the wall clock has jumped since
+// the grant, because the jump may have lengthened the write lease (R6).
 func (s State) ShouldKillAfterRefusedRenewal() Verdict {
 	// Once the unit is known in which the server reports its write lease, [State.ShouldKill] decides from that report.
 	if s.LeaseUnit > 0 || s.JumpedAt == 0 || s.JumpedAt < s.GrantedAt {

@@ -48,7 +48,7 @@ func TestWriteLeaseLeft_IsNeverMoreThanLUntilTheUnitIsKnown(t *testing.T) {
 
 	s := holder()
 	s.ProvenUntil = 0 // before the first proof, the promotion's own lease counts
-	for _, unit := range leaseUnits {
+	for _, unit := range possibleTickUnits {
 		left, known := s.WriteLeaseLeft(int64(13 * time.Second / unit))
 		if known || left != 13*time.Second {
 			t.Errorf("unit %s: %s left, known: %t", unit, left, known)

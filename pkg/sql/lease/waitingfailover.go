@@ -26,54 +26,56 @@ func (s State) MustCheckFailover(server Server, now time.Duration) bool {
 
 	promotingSince := s.PromotingSince
 
-	// A seal announces the next grant of the Lease, but not to whom. Until this instance manager has read that grant,
-	// it must assume that its own server is the one being promoted.
+	// A seal for a future epoch means that some replica is about to be promoted. Until this instance manager has read
+	// which one, it must assume that it is its own.
 	if seal := s.Persisted.Seal; seal != nil && seal.Epoch > s.Persisted.Epoch {
 		promotingSince = max(promotingSince, s.SealedAt)
 	}
 
 	if promotingSince == 0 {
-		return false
+		return false // No promotion of this replica is known.
 	}
 
-	// A + Q + L is the failover wait without its margin. The check begins one statement timeout (Q) before the end.
+	// The three durations add up to the failover wait without its margin. The check is a statement too, so it begins
+	// one statement timeout before the end.
 	authorityEnds := max(s.ProvenUntil,
 		promotingSince+s.Timing.ProofValidity+s.Timing.StatementTimeout+s.Timing.WriteLease)
 
 	return now >= authorityEnds-s.Timing.StatementTimeout
 }
 
-// CheckedFailover decides whether the server must be killed because a FAILOVER still waits there. The age is that of
-// the oldest ALTER AVAILABILITY GROUP that runs on the server, or 0 if none does.
+// CheckedFailover decides whether the server must be killed, because a FAILOVER statement still waits there and could
+// make it a second primary. The verdict's OK is true for a kill.
 //
-// The verdict's OK is true for a kill. A younger statement than [ag.LongAlter] may be just a renewal of the write
-// lease.
-func (s State) CheckedFailover(age time.Duration) (State, Verdict) {
-	if age >= ag.LongAlter {
+// oldestAlterAge is for how long the oldest ALTER AVAILABILITY GROUP has run on the server, or 0 if none runs. A short
+// one is tolerated, because it may be just a renewal of the write lease.
+func (s State) CheckedFailover(oldestAlterAge time.Duration) (State, Verdict) {
+	if oldestAlterAge >= ag.LongAlter {
 		why := fmt.Sprintf("R7: its FAILOVER has waited for %s, and nothing proves the authority to become primary",
-			age)
+			oldestAlterAge)
 
 		return s, Verdict{OK: true, Why: why}
 	}
 
 	// No FAILOVER waits, and none will come, because only the holder of the Lease is sent one (GrantedEpoch is 0 for
 	// all others). So the checks can end.
-	if age == 0 && s.GrantedEpoch == 0 {
+	if oldestAlterAge == 0 && s.GrantedEpoch == 0 {
 		s.PromotingSince = 0
 	}
 
 	return s, Verdict{}
 }
 
-// Promoted records that the server is PRIMARY, so that no FAILOVER waits there.
+// Promoted records that the server has become PRIMARY. It clears the start time of the promotion, which ends the checks
+// for a FAILOVER statement that hangs.
 func (s State) Promoted() State {
 	s.PromotingSince = 0
 
 	return s
 }
 
-// notePromotion remembers when this instance manager first read in the Lease that its server is being promoted. The
-// caller has checked that this container is the holder. [State.MustCheckFailover] counts from that time.
+// notePromotion stores the time at which the holder first reads in the Lease that its server is being promoted. That
+// starts the time limit for the server's FAILOVER statement. Only the holder may call it.
 func (s State) notePromotion(record ag.Authority, now time.Duration) State {
 	if s.PromotingSince == 0 && record.Operation != nil && record.Operation.Phase == ag.PhasePromoting {
 		s.PromotingSince = now

@@ -10,8 +10,8 @@ type WriteLease struct {
 	MayLastUntil time.Duration
 }
 
-// WriteLeaseSent records a renewal of the write lease that is about to be sent. It assumes the latest possible end: the
-// statement takes its whole timeout (Timing.StatementTimeout), and the write lease then lasts for Timing.WriteLease.
+// WriteLeaseSent records that a renewal of the write lease is about to be sent. It assumes the latest possible end of
+// that write lease, in which the statement takes its whole timeout.
 func (s State) WriteLeaseSent(now time.Duration) State {
 	return s.extendWriteLease(now + s.Timing.StatementTimeout + s.Timing.WriteLease)
 }
@@ -31,8 +31,8 @@ func (s State) extendWriteLease(until time.Duration) State {
 	return s
 }
 
-// WriteLeaseOver reports whether the write lease must have expired by now, with the margin Timing.ClockMargin for
-// clocks that run at different speeds.
+// WriteLeaseOver reports whether the write lease has certainly expired. It allows a margin for clocks that run at
+// different speeds, and is false while nothing is known about the write lease.
 func (s State) WriteLeaseOver(now time.Duration) bool {
 	return s.WriteLease.Known && now > s.WriteLease.MayLastUntil+s.Timing.ClockMargin
 }

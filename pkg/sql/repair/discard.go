@@ -6,16 +6,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// whyNotRejoin returns why the group must not be dropped and joined again on the replica, or "". A rejoin discards the
-// replica's configuration of the group, and also its copies if the log chain does not let them continue (FG 1.7). So
-// another replica must be proven to have all that they hold (I4).
+// whyNotRejoin returns why the replica must not be rejoined, or "". A rejoin must have a chance to help. It can also
+// discard the replica's copies (FG 1.7), so another replica must be proven to have all their data (I4).
 func (p *pass) whyNotRejoin(replica *Replica) string {
 	if !p.canRejoinHelp(replica) {
 		return fmt.Sprintf("the network between it and %s: port %s must be open both ways",
 			p.Primary.Name, p.Policy.EndpointPort())
 	}
 
-	return replica.Needed
+	return replica.Needed // This says why its copies must be kept, or is "".
 }
 
 // whyNotReseed returns why the replica's copies must not be dropped and reseeded, or "".
@@ -40,10 +39,10 @@ func (p *pass) canRejoinHelp(replica *Replica) bool {
 
 // otherRejoiningReplica returns the name of another replica that was rejoined recently and has not recovered yet, or
 // "". Only one replica is rejoined at a time.
-func (p *pass) otherRejoiningReplica(except string) string {
+func (p *pass) otherRejoiningReplica(ownName string) string {
 	for _, recovery := range p.Recoveries {
 		wasRejoined := recovery.Rung == ag.RungRejoin || recovery.Rung == ag.RungReseed
-		if recovery.Replica != except && wasRejoined && p.timeSince(recovery.LastAttemptAt) < rejoinTimeout {
+		if recovery.Replica != ownName && wasRejoined && p.timeSince(recovery.LastAttemptAt) < rejoinTimeout {
 			return recovery.Replica
 		}
 	}

@@ -29,8 +29,8 @@ func (p *pass) repairOneReplica() {
 	}
 }
 
-// repairReplica handles one unhealthy replica: first the cases that the usual repair steps do not fit, then those
-// steps. It reports whether it has taken a step after which no other replica is handled in this pass.
+// repairReplica plans what to do for one unhealthy replica. Special cases come first, and then the usual sequence of
+// repair steps. It returns true if it has planned a step that ends the repairs of this pass.
 func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 	replica := p.findReplica(recovery.Replica)
 
@@ -39,12 +39,14 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 		return false
 	}
 
+	// Leave alone a replica that a person has chosen as primary, that is being seeded, or that awaits its upgrade.
 	if replica.Contested || p.isBeingSeeded(replica) || p.hasOlderVersion(replica) {
 		return false
 	}
 
 	if replica.Foreign != "" {
-		// The origin of these copies is unknown. They may hold commits that a forced failover has lost.
+		// The server is not the expected one, for example because it runs on another volume. Its copies may hold
+		// commits that a forced failover has lost.
 		p.blockRepair(recovery,
 			replica.Foreign+": it is not helped before its own volume is back. "+
 				"If that is gone, and you need nothing on this one: "+p.Policy.Commands().Reinit(replica.Name))
@@ -57,6 +59,7 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 		return false
 	}
 
+	// Following the primary would undo commits that perhaps only this replica has.
 	if replica.Overwritten {
 		p.blockRepair(recovery, fmt.Sprintf(
 			"another replica was forced to primary, and what that has lost may be on %s "+
@@ -67,6 +70,7 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 		return false
 	}
 
+	// SQL Server is working on the copies, and must not be interrupted.
 	if recovery.Symptom == ag.SymptomRecovering || replica.Reverting() {
 		p.reportStalledRevert(replica)
 		return false
@@ -80,6 +84,8 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 		return p.reseedOutdated(replica, recovery)
 	}
 
+	// If a step has not helped and the primary is unreachable, the cause is the network. A replica that could follow
+	// an earlier primary (Rival) is handled when its step is taken.
 	needsNetwork := recovery.Attempts > 0 && replica.Rival == "" && IsCutOff(replica.Replica, p.Primary)
 	if needsNetwork && !p.Omit.Has(ag.RuleRepairsAreLimited) {
 		p.awaitNetwork(replica, recovery)
@@ -97,6 +103,7 @@ func (p *pass) takeNextStepIfDue(replica *Replica, recovery *ag.Recovery) bool {
 		return false
 	}
 
+	// A refused first re-seat is retried outside the sequence of steps.
 	if retry, ok := p.stepAfterRefusedReseat(recovery); ok {
 		if left := refusedReseatPause - p.timeSince(recovery.LastAttemptAt); left > 0 {
 			p.addWait(left, "the next re-seat of %s", replica.Name)
@@ -106,13 +113,14 @@ func (p *pass) takeNextStepIfDue(replica *Replica, recovery *ag.Recovery) bool {
 		return p.takeStep(replica, recovery, retry)
 	}
 
-	steps, next := p.chooseSteps(replica, recovery)
+	steps, nextIndex := p.chooseSteps(replica, recovery)
 	if p.Omit.Has(ag.RuleRepairsAreLimited) {
 		// Only tests turn the limits off. The steps then repeat forever, without pauses.
 		recovery.Attempts++
-		return p.takeStep(replica, recovery, steps[int(next)%len(steps)])
+		return p.takeStep(replica, recovery, steps[int(nextIndex)%len(steps)])
 	}
 
+	// Give the previous step time to take effect.
 	if taken := int(recovery.Attempts); taken > 0 && taken <= len(steps) {
 		waited := min(p.timeSince(recovery.LastAttemptAt), p.timeSince(recovery.Since))
 		if left := steps[taken-1].pause - waited; left > 0 {
@@ -121,14 +129,14 @@ func (p *pass) takeNextStepIfDue(replica *Replica, recovery *ag.Recovery) bool {
 		}
 	}
 
-	if int(next) >= len(steps) {
+	if int(nextIndex) >= len(steps) {
 		p.blockRepair(recovery, "reseed it manually, or fence it")
 		return false
 	}
 
-	nextStep := steps[next]
-	mayDiscardCopies := nextStep.rung == ag.RungRejoin || nextStep.rung == ag.RungReseed
-	if mayDiscardCopies && !p.checkRejoinAllowed(replica, recovery, nextStep.rung) {
+	nextStep := steps[nextIndex]
+	mayDiscardCopies := nextStep.kind == ag.RungRejoin || nextStep.kind == ag.RungReseed
+	if mayDiscardCopies && !p.allowDiscardOrReportWhyNot(replica, recovery, nextStep.kind) {
 		return false
 	}
 
@@ -136,16 +144,16 @@ func (p *pass) takeNextStepIfDue(replica *Replica, recovery *ag.Recovery) bool {
 		return false
 	}
 
-	p.recordAttempt(recovery, next+1)
+	p.recordAttempt(recovery, nextIndex+1)
 
 	return true
 }
 
-// checkRejoinAllowed reports whether the replica may be rejoined or reseeded now, as rung says. If not, it adds the
-// block or the wait that explains why.
-func (p *pass) checkRejoinAllowed(replica *Replica, recovery *ag.Recovery, rung ag.RepairStep) bool {
+// allowDiscardOrReportWhyNot reports whether a step that can discard the replica's copies may be taken now. stepKind is
+// a rejoin or a reseed. If the step must not be taken, a block or a wait in the plan explains why.
+func (p *pass) allowDiscardOrReportWhyNot(replica *Replica, recovery *ag.Recovery, stepKind ag.RepairStep) bool {
 	why := p.whyNotRejoin(replica)
-	if rung == ag.RungReseed {
+	if stepKind == ag.RungReseed {
 		why = p.whyNotReseed(replica)
 	}
 
@@ -162,7 +170,7 @@ func (p *pass) checkRejoinAllowed(replica *Replica, recovery *ag.Recovery, rung 
 	return true
 }
 
-// recordAttempt stores the number of the step that was just taken, counted from 1. Every step after the first is also
+// recordAttempt stores how far the repair has come: attempt is 1 after the first step. Every later step is also
 // reported as an event.
 func (p *pass) recordAttempt(recovery *ag.Recovery, attempt int32) {
 	if recovery.Attempts == 0 {
@@ -220,16 +228,18 @@ func (p *pass) remainingWaitBeforeFirstStep(replica *Replica, recovery *ag.Recov
 
 // takeStep adds the action of a repair step to the plan, and notes the step in the replica's recovery. It reports false
 // if the step cannot be taken in this pass.
-func (p *pass) takeStep(replica *Replica, recovery *ag.Recovery, next step) bool {
-	if replica.Rival != "" && next.makesReplicaFollow() {
-		p.keepOfflineFromRival(replica, recovery)
+func (p *pass) takeStep(replica *Replica, recovery *ag.Recovery, nextStep step) bool {
+	// Rival names an earlier primary, which the replica might follow instead of the present one.
+	if replica.Rival != "" && nextStep.makesReplicaFollow() {
+		p.blockUntilPrimaryIsReachable(replica, recovery)
 		return false
 	}
 
+	// The action runs only if the replica still has this role.
 	guard := ag.Guard{Role: replica.Local.Role}
 
 	var action ag.Action
-	switch next.rung {
+	switch nextStep.kind {
 	case ag.RungReseat, ag.RungReseatAgain:
 		action = ag.Reseat{Replica: replica.Name, Guard: guard}
 	case ag.RungOffline:
@@ -253,23 +263,23 @@ func (p *pass) takeStep(replica *Replica, recovery *ag.Recovery, next step) bool
 
 		action = ag.Reseed{Replica: replica.Name, Databases: databases, Guard: guard}
 	case ag.RungWait, ag.RungResume, ag.RungBlocked:
-		return false
+		return false // These kinds have no action here.
 	}
 
 	if !p.addAction(action) {
 		return false
 	}
 
-	recovery.Rung = next.rung
+	recovery.Rung = nextStep.kind
 	recovery.LastAttemptAt = p.Now
-	p.addWait(next.pause, "%s to rejoin as a secondary", replica.Name)
+	p.addWait(nextStep.pause, "%s to rejoin as a secondary", replica.Name)
 
 	return true
 }
 
-// keepOfflineFromRival blocks the repair of a replica that might follow an earlier primary (its rival) instead of the
-// present one. The count of attempts stays, so that the repair later continues with the same step.
-func (p *pass) keepOfflineFromRival(replica *Replica, recovery *ag.Recovery) {
+// blockUntilPrimaryIsReachable keeps a replica offline that cannot reach the primary, and tells a person why. If it
+// came online, it might follow an earlier primary (Rival). The repair later continues with the same step.
+func (p *pass) blockUntilPrimaryIsReachable(replica *Replica, recovery *ag.Recovery) {
 	why := fmt.Sprintf("it has no connection to the mirroring endpoint of %s, and stays offline so that it does not "+
 		"follow %s instead. "+
 		"Check the network and DNS between %s and %s; recovery then continues automatically",

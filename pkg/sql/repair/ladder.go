@@ -9,13 +9,13 @@ import (
 
 // step is one repair step: what is done, and how long its effect is awaited before the next step.
 type step struct {
-	rung  ag.RepairStep
+	kind  ag.RepairStep
 	pause time.Duration
 }
 
 // makesReplicaFollow reports whether, after this step, the replica follows whichever primary it finds.
 func (s step) makesReplicaFollow() bool {
-	switch s.rung {
+	switch s.kind {
 	case ag.RungReseat, ag.RungReseatAgain, ag.RungRejoin, ag.RungReseed:
 		return true
 	case ag.RungWait, ag.RungOffline, ag.RungEndpointOne, ag.RungBoth, ag.RungResume, ag.RungBlocked:
@@ -70,9 +70,10 @@ const (
 	refusedReseatTimeoutWhileBlocked = refusedReseatTimeout / 2
 )
 
-// stepAfterRefusedReseat returns the extra step for a replica that has refused its first re-seat with Msg 41104:
-// OFFLINE once, and then the re-seat for as long as it is refused. It reports false if no extra step applies. These
-// steps count as part of the first attempt, so that the stored numbers of the later steps keep their meaning.
+// stepAfterRefusedReseat returns the extra step for a replica that has refused its first re-seat with Msg 41104, or
+// false if none applies. The replica is taken offline once. It is then re-seated until it accepts, or the time is up.
+//
+// These steps all count as the first attempt, so that the stored numbers of the later steps keep their meaning.
 func (p *pass) stepAfterRefusedReseat(recovery *ag.Recovery) (step, bool) {
 	elapsed := p.timeSince(recovery.Since)
 	if recovery.Attempts != 1 || elapsed >= refusedReseatTimeout || p.Omit.Has(ag.RuleRepairsAreLimited) {
@@ -85,18 +86,21 @@ func (p *pass) stepAfterRefusedReseat(recovery *ag.Recovery) (step, bool) {
 
 	refused := recovery.LastMsg == ag.MsgResourcePreviousError
 	switch {
+	// recovery.Rung is the step that was taken last.
 	case recovery.Rung == ag.RungReseat && refused:
-		return step{rung: ag.RungOffline, pause: refusedReseatPause}, true
+		return step{kind: ag.RungOffline, pause: refusedReseatPause}, true
 	case recovery.Rung == ag.RungOffline, recovery.Rung == ag.RungReseatAgain && refused:
-		return step{rung: ag.RungReseatAgain, pause: refusedReseatPause}, true
+		return step{kind: ag.RungReseatAgain, pause: refusedReseatPause}, true
 	}
 
 	return step{}, false
 }
 
-// chooseSteps returns the list of repair steps for a replica, and the index of its next step in that list.
-func (p *pass) chooseSteps(replica *Replica, recovery *ag.Recovery) (steps []step, next int32) {
-	taken := max(recovery.Attempts, 0)
+// chooseSteps returns the list of repair steps for a replica, and the index of its next step in that list. A replica
+// with a newer configuration than the primary's gets a short list that leads to a rejoin. All others get the standard
+// list.
+func (p *pass) chooseSteps(replica *Replica, recovery *ag.Recovery) (steps []step, nextIndex int32) {
+	stepsTaken := max(recovery.Attempts, 0)
 
 	if recovery.Symptom == ag.SymptomAhead {
 		// The upper half of a configuration sequence number counts the promotions.
@@ -104,40 +108,39 @@ func (p *pass) chooseSteps(replica *Replica, recovery *ag.Recovery) (steps []ste
 		if replica.Local.Sequence>>promotionShift > p.Primary.Local.Sequence>>promotionShift {
 			// The first step, a re-seat, is skipped. It would only tell the primary of the later promotion, after
 			// which the primary may give up its role. The replica is rejoined at once, or not touched.
-			return stepsForReplicaAhead(), max(taken, 1)
+			return stepsForReplicaAhead(), max(stepsTaken, 1)
 		}
 
 		// The replica is ahead within the same promotion, or the numbers do not tell. If it must not be rejoined, it
 		// gets the standard steps, of which only the last ones discard anything.
 		if p.whyNotRejoin(replica) == "" {
-			return stepsForReplicaAhead(), taken
+			return stepsForReplicaAhead(), stepsTaken
 		}
 	}
 
-	return standardSteps(), p.nextStandardStep(replica, recovery, taken)
+	return standardSteps(), p.nextStandardStep(replica, recovery, stepsTaken)
 }
 
-// nextStandardStep returns the index of the replica's next step in standardSteps, when taken steps are done. It skips
-// ahead to the rejoin if the steps before the rejoin cannot help.
-func (p *pass) nextStandardStep(replica *Replica, recovery *ag.Recovery, taken int32) int32 {
-	if taken >= rejoinStepIndex {
-		return taken
+// nextStandardStep returns the index of the replica's next step in standardSteps. Normally that is stepsTaken. In three
+// cases the milder steps cannot help, and it skips ahead to the rejoin.
+func (p *pass) nextStandardStep(replica *Replica, recovery *ag.Recovery, stepsTaken int32) int32 {
+	if stepsTaken >= rejoinStepIndex {
+		return stepsTaken
 	}
 
 	// If the primary's endpoint must not be restarted, only a rejoin is left to clear Msg 41104 (FG 4.7).
 	refusesReseat := replica.Local.Role == ag.RoleResolving && recovery.LastMsg == ag.MsgResourcePreviousError
-	staysRefused := refusesReseat && !p.mayRestartPrimaryEndpoint() && taken >= StepsThroughFirstRound
+	staysRefused := refusesReseat && !p.mayRestartPrimaryEndpoint() && stepsTaken >= StepsThroughFirstRound
 
-	// A connected copy that is still stuck after two rounds, or after one while commits need it, suffers neither from
-	// the network nor from Msg 41104. Most likely the primary's transaction log no longer reaches back to the end of
-	// the copy (Msg 1412, FG 4.9), which no view shows.
-	isNeededAfterOneRound := taken >= StepsThroughFirstRound &&
+	// If a connected copy stays stuck, the primary most likely no longer has the log that the copy needs (Msg 1412,
+	// FG 4.9). No view shows that. It is assumed after two rounds of steps, or after one if commits wait for the copy.
+	isNeededAfterOneRound := stepsTaken >= StepsThroughFirstRound &&
 		replica.Mode == ag.ModeSynchronous &&
 		p.areCommitsBlocked()
-	lacksLog := hasStuckCopy(replica) && (taken >= stepsThroughSecondRound || isNeededAfterOneRound)
+	lacksLog := hasStuckCopy(replica) && (stepsTaken >= stepsThroughSecondRound || isNeededAfterOneRound)
 
 	// If a joined copy was dropped, SQL Server seeds a new one only after a rejoin.
-	needsNewCopy := hasDroppedCopy(replica.Replica) && taken >= 1
+	needsNewCopy := hasDroppedCopy(replica.Replica) && stepsTaken >= 1
 
 	onlyRejoinHelps := staysRefused || lacksLog || needsNewCopy
 	if onlyRejoinHelps && p.whyNotRejoin(replica) == "" {
@@ -150,7 +153,7 @@ func (p *pass) nextStandardStep(replica *Replica, recovery *ag.Recovery, taken i
 		return rejoinStepIndex
 	}
 
-	return taken
+	return stepsTaken
 }
 
 // hasDroppedCopy reports whether the replica no longer has a copy that the primary still lists as joined.
@@ -192,42 +195,42 @@ func hasStuckCopy(replica *Replica) bool {
 func standardSteps() []step {
 	// The opening steps touch only the replica itself.
 	steps := []step{
-		{rung: ag.RungReseat, pause: firstReseatPause},
-		{rung: ag.RungEndpointOne, pause: settleTime},
-		{rung: ag.RungReseat, pause: firstReseatPause - settleTime},
+		{kind: ag.RungReseat, pause: firstReseatPause},
+		{kind: ag.RungEndpointOne, pause: settleTime},
+		{kind: ag.RungReseat, pause: firstReseatPause - settleTime},
 	}
 
 	// Each round takes the replica offline, and restarts the primary's endpoint too.
 	pause := firstRoundPause
 	for range offlineRounds {
 		steps = append(steps,
-			step{rung: ag.RungOffline, pause: settleTime},
-			step{rung: ag.RungBoth, pause: settleTime},
-			step{rung: ag.RungReseat, pause: pause},
+			step{kind: ag.RungOffline, pause: settleTime},
+			step{kind: ag.RungBoth, pause: settleTime},
+			step{kind: ag.RungReseat, pause: pause},
 		)
 		pause = min(2*pause, maxRoundPause)
 	}
 
 	// The last steps are taken only if no data is lost by them. The reseed also needs the policy's permission.
 	return append(steps,
-		step{rung: ag.RungRejoin, pause: settleTime},
-		step{rung: ag.RungReseat, pause: time.Minute},
-		step{rung: ag.RungReseed, pause: settleTime},
-		step{rung: ag.RungReseat, pause: time.Minute},
+		step{kind: ag.RungRejoin, pause: settleTime},
+		step{kind: ag.RungReseat, pause: time.Minute},
+		step{kind: ag.RungReseed, pause: settleTime},
+		step{kind: ag.RungReseat, pause: time.Minute},
 	)
 }
 
-// stepsForReplicaAhead returns the repair steps of a replica whose configuration is newer than the primary's. Such a
-// replica is rejoined as soon as a re-seat has not helped, because its configuration keeps it from following, and only
-// a rejoin replaces that configuration.
+// stepsForReplicaAhead returns the repair steps of a replica whose configuration is newer than the primary's. Re-seats
+// alternate with rejoins, at growing intervals. The rejoin comes so early because nothing else replaces that
+// configuration.
 func stepsForReplicaAhead() []step {
 	var steps []step
 
 	pause := firstReseatPause
 	for range aheadRounds {
-		steps = append(steps, step{rung: ag.RungReseat, pause: pause}, step{rung: ag.RungRejoin, pause: settleTime})
+		steps = append(steps, step{kind: ag.RungReseat, pause: pause}, step{kind: ag.RungRejoin, pause: settleTime})
 		pause *= 2
 	}
 
-	return append(steps, step{rung: ag.RungReseat, pause: pause})
+	return append(steps, step{kind: ag.RungReseat, pause: pause})
 }

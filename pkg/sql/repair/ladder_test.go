@@ -14,7 +14,7 @@ func TestTheStepsOfTheLadderKeepTheirNumbers(t *testing.T) {
 	rungs := func(steps []step) []ag.RepairStep {
 		var out []ag.RepairStep
 		for _, s := range steps {
-			out = append(out, s.rung)
+			out = append(out, s.kind)
 		}
 
 		return out

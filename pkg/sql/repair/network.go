@@ -13,9 +13,11 @@ const (
 	cutOffReseatPause = time.Minute
 )
 
-// IsCutOff reports whether the replica's instance manager cannot connect to the primary's endpoint, and the two servers
-// have no connection either. It needs the instance manager's report, which release 0.1.0 does not send, because SQL
-// Server's views show an offline replica just like one that is cut off.
+// IsCutOff reports whether the network separates the replica from the primary: its instance manager cannot connect to
+// the primary's endpoint, and the two servers have no connection either.
+//
+// SQL Server's views alone cannot tell that from an offline replica. So the result is false for an instance manager of
+// release 0.1.0, which does not test the connection.
 func IsCutOff(replica, primary *ag.Replica) bool {
 	return replica.Manager.CutOffFrom == primary.Name && !isConnected(replica)
 }
@@ -26,7 +28,7 @@ func (p *pass) awaitNetwork(replica *Replica, recovery *ag.Recovery) {
 	// An offline replica is still re-seated now and then, because the primary may be able to connect in the other
 	// direction.
 	if replica.Local.Role == ag.RoleResolving && p.timeSince(recovery.LastAttemptAt) >= cutOffReseatPause {
-		p.takeStep(replica, recovery, step{rung: ag.RungReseat, pause: cutOffReseatPause})
+		p.takeStep(replica, recovery, step{kind: ag.RungReseat, pause: cutOffReseatPause})
 	}
 
 	p.addWait(time.Second, "%s to reach %s", replica.Name, p.Primary.Name)

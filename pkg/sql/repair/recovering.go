@@ -14,12 +14,13 @@ const recoveryTimeout = time.Hour
 
 // isBusyRecovering reports whether SQL Server is recovering copies on the replica, and must not be interrupted.
 func (p *pass) isBusyRecovering(replica *Replica) bool {
+	// A copy that is REVERTING is left alone even without progress, because an interruption can damage it.
 	if describeRecoveringCopies(replica.Replica) != "" {
 		return replica.Reverting() || !p.isRecoveryStalled(replica)
 	}
 
-	// Otherwise only progress that the instance manager has measured counts. A disconnected replica still gets its
-	// first re-seat, which interrupts nothing.
+	// The server shows no recovery, but the instance manager may have measured progress. That protects a connected
+	// replica at once. A disconnected one first gets one re-seat, which interrupts nothing.
 	recovery := p.Memory.Recovery(replica.Name)
 	hadFirstReseat := recovery != nil && recovery.Attempts > 0
 
@@ -41,6 +42,7 @@ func (p *pass) reportStalledRevert(replica *Replica) {
 func (p *pass) isRecoveryStalled(replica *Replica) bool {
 	copies := describeRecoveringCopies(replica.Replica)
 	for _, sighting := range p.Recovering {
+		// A sighting has the last description of the copies, and the time (Seen) since which it has been the same.
 		unchanged := sighting.Replica == replica.Name && sighting.Copies == copies
 		if unchanged && max(p.Clock.Began-sighting.Seen, 0) >= recoveryTimeout {
 			return true
@@ -50,9 +52,9 @@ func (p *pass) isRecoveryStalled(replica *Replica) bool {
 	return false
 }
 
-// describeRecoveringCopies lists the copies that a secondary recovers after a restart, or in which it undoes changes
-// that the primary lacks. The text changes when they make progress. It is "" if there are none, and for a disconnected
-// replica, which cannot finish that work by itself.
+// describeRecoveringCopies returns a text with the state of each copy that SQL Server is recovering or reverting on a
+// secondary. Callers compare two such texts to detect progress. The text is "" if there is no such copy. It is also ""
+// for a disconnected replica, which cannot finish that work.
 func describeRecoveringCopies(replica *ag.Replica) string {
 	if !isConnectedSecondary(replica) {
 		return ""
@@ -68,9 +70,8 @@ func describeRecoveringCopies(replica *ag.Replica) string {
 	return strings.Join(copies, ", ")
 }
 
-// TrackRecoveries returns an entry for each replica on which SQL Server recovers copies, with the time of
-// the last progress.
-// watch has the entries of the previous pass.
+// TrackRecoveries returns an entry for each replica on which SQL Server is recovering copies. The entry has the time of
+// the last progress (Seen), so that a stalled recovery can be noticed. watch has the entries of the previous pass.
 func TrackRecoveries(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.RecoverySighting {
 	var sightings []ag.RecoverySighting
 	for i := range snapshot.Replicas {
@@ -86,9 +87,9 @@ func TrackRecoveries(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.
 				continue
 			}
 
-			// A recovery that a repair step has interrupted keeps its time, so that its timeout does not start over.
-			// The timeout does start over for a server that was down.
-			wasInterrupted := sighting.Copies == "" && replica.Local.Responded() && !isReceivingAllCopies(replica)
+			// Keep the old entry if nothing has changed. Also keep it if a repair step has interrupted the recovery, so
+			// that the timeout does not start over. It does start over for a server that was down.
+			wasInterrupted := sighting.Copies == "" && replica.Local.Responded() && !isReceivingAllDatabases(replica)
 			if previous.Copies == sighting.Copies || wasInterrupted {
 				sighting = previous
 			}
@@ -106,9 +107,9 @@ func TrackRecoveries(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.
 	return sightings
 }
 
-// isReceivingAllCopies reports whether the primary is connected to the replica, and shows none of its copies as NOT
+// isReceivingAllDatabases reports whether the primary is connected to the replica, and shows none of its copies as NOT
 // SYNCHRONIZING.
-func isReceivingAllCopies(replica *ag.Replica) bool {
+func isReceivingAllDatabases(replica *ag.Replica) bool {
 	if !isConnected(replica) {
 		return false
 	}

@@ -4,8 +4,8 @@
 // It does not decide which replica may write: it cannot grant the Lease, fence or promote (tests/repo/arch). The caller
 // also tells it whether a copy may hold commits that no other replica has.
 //
-// An [ag.Recovery] is the stored state of one replica's repair, and a rung ([ag.RepairStep]) is a kind of repair step.
-// Of an [ag.Replica], Local is what its own server reports, and Remote is what the primary reports about it.
+// An [ag.Recovery] is the stored state of one replica's repair, and its Rung is the kind of its last step.
+// Of an [ag.Replica], Local is what its own server reports, and SeenByPrimary is what the primary reports about it.
 //
 // Begin with [Next] in repair.go. Then read symptom.go (what is wrong), ladder.go (the steps), help.go (which step is
 // next) and discard.go (the last steps, which can discard a copy). The other files handle one special case each.
@@ -112,10 +112,12 @@ func (p *pass) addAction(action ag.Action) bool {
 	return true
 }
 
-func (p *pass) addWait(left time.Duration, format string, args ...any) {
-	p.Waits = append(p.Waits, Wait{Left: left, For: fmt.Sprintf(format, args...)})
+// addWait asks for another pass after delay at the latest. The formatted text says what is awaited.
+func (p *pass) addWait(delay time.Duration, format string, args ...any) {
+	p.Waits = append(p.Waits, Wait{Left: delay, For: fmt.Sprintf(format, args...)})
 }
 
+// addBlock reports why the repair of a replica cannot continue.
 func (p *pass) addBlock(reason, replica, format string, args ...any) {
 	p.Blocks = append(p.Blocks, ag.Block{Reason: reason, Replica: replica, Message: fmt.Sprintf(format, args...)})
 }

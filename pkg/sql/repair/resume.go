@@ -36,6 +36,7 @@ func isSuspendedOnlyOnPrimary(replica *Replica, db ag.Database) bool {
 // allowed, and otherwise reports a block and retries slowly.
 func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 	retryDue := p.isResumeDue(recovery)
+	// Needed is "" if the primary has all the data of this replica.
 	slowRetryDue := replica.Needed == "" && p.timeSince(recovery.LastAttemptAt) >= slowResumeInterval
 
 	resumed := false
@@ -46,7 +47,8 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 			continue
 		}
 
-		// In these cases no person has suspended the copy, and the copy itself has no error.
+		// A stop, an upgrade or a forced failover has suspended the copy, not a person or an error. SuspendedByPartner
+		// is the reason that counts as harmless below. db is a local copy.
 		suspendedForUpgrade := recovery.LastMsg == MsgOlderVersion && db.SuspendReason == ag.SuspendedBeforeRestart
 		if replica.SuspendedForStop(db) || suspendedForUpgrade || onlyOnPrimary {
 			db.SuspendReason = ag.SuspendedByPartner
@@ -55,10 +57,11 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 		resume := ag.ResumeDatabase{Replica: replica.Name, Database: db.Name, Held: onlyOnPrimary}
 
 		obstacle := p.whyNotResume(replica, db)
+		// The quick attempts have not helped.
 		if obstacle == "" && recovery.Resumes >= maxQuickResumes {
 			mayBeDamaged := db.SuspendReason != ag.SuspendedByPartner
 			if mayBeDamaged && retryDue && p.mayReseedNow(replica, recovery) {
-				p.takeStep(replica, recovery, step{rung: ag.RungReseed, pause: settleTime})
+				p.takeStep(replica, recovery, step{kind: ag.RungReseed, pause: settleTime})
 				return
 			}
 
@@ -148,6 +151,7 @@ func (p *pass) whyNotResume(replica *Replica, db ag.Database) string {
 			"If it does not follow then: " + p.Policy.Commands().Reinit(replica.Name)
 	case db.SuspendReason == ag.SuspendedByUser:
 		return "a person has suspended it: resume it when that is no longer wanted"
+		// The replica lacks a certificate that it needs to open an encrypted database.
 	case db.SuspendReason != ag.SuspendedByPartner && p.Memory.Certificates.WhyUnfit(replica.Replica) != "":
 		return p.Memory.Certificates.WhyUnfit(replica.Replica)
 	case db.SuspendReason == ag.SuspendedBeforeRestart:

@@ -10,9 +10,9 @@ import (
 // retainedCopyTimeout is how long a copy on a retained volume may make no progress after its replica has joined.
 const retainedCopyTimeout = 45 * time.Second
 
-// hasOutdatedVolume reports whether a replica has returned on a volume from before its removal, and a copy there does
-// not follow the primary although the replica is connected. The primary's transaction log then no longer reaches back
-// to that copy (Msg 1412), which no view shows.
+// hasOutdatedVolume reports whether a replica was removed and added again, and the copies on its old volume are too old
+// to catch up. The primary then no longer has the log that they need (Msg 1412). No view shows that, so the sign is a
+// copy that does not follow although the replica is connected.
 func (p *pass) hasOutdatedVolume(replica *Replica) bool {
 	if !p.Memory.MayHaveOldVolume(replica.Name) ||
 		!isConnectedSecondary(replica.Replica) ||
@@ -23,8 +23,8 @@ func (p *pass) hasOutdatedVolume(replica *Replica) bool {
 	return hasStuckCopy(replica) || hasUnjoinedRestoringCopy(replica)
 }
 
-// hasUnjoinedRestoringCopy reports whether the primary shows a copy as not joined that the connected replica has in the
-// group, in the state RESTORING.
+// hasUnjoinedRestoringCopy reports whether a copy is stuck halfway into the group: the replica lists it as in the group
+// and RESTORING, but the primary lists it as not joined.
 func hasUnjoinedRestoringCopy(replica *Replica) bool {
 	return slices.ContainsFunc(replica.SeenByPrimary.Databases, func(onPrimary ag.Database) bool {
 		return !onPrimary.Joined && slices.ContainsFunc(replica.Local.UserDatabases, func(db ag.UserDatabase) bool {
@@ -33,21 +33,25 @@ func hasUnjoinedRestoringCopy(replica *Replica) bool {
 	})
 }
 
-// reseedOutdated replaces the copies on an outdated volume, as a new replica would be seeded, and reports whether it
-// has taken that step. It does not need spec.automaticReseed, and skips the steps that interrupt the primary. If the
-// reseed does not help, the repair is blocked.
+// reseedOutdated reseeds a replica that has come back with a volume that is too old to catch up. It reports whether it
+// has planned the reseed in this pass.
+//
+// The replica is treated like a new one: spec.automaticReseed is not needed, and the steps that interrupt the primary
+// are skipped.
 func (p *pass) reseedOutdated(replica *Replica, recovery *ag.Recovery) bool {
-	if replica.Needed != "" {
+	if replica.Needed != "" { // Its copies may have data that the primary lacks.
 		p.blockRepair(recovery, replica.Needed)
 		return false
 	}
 
+	// First give the copies time to catch up by themselves.
 	waited := min(p.timeSince(recovery.Since), p.timeSince(recovery.LastAttemptAt))
 	if left := retainedCopyTimeout - waited; left > 0 {
 		p.addWait(left, "the copies on the retained volume of %s to follow", replica.Name)
 		return false
 	}
 
+	// The reseed was tried already, and has not helped.
 	if recovery.Attempts > reseedStepIndex {
 		p.blockRepair(recovery,
 			"its volume is from before its removal. If you need nothing on it: "+

@@ -39,13 +39,15 @@ func (p *pass) isBeingSeeded(replica *Replica) bool {
 		return false
 	}
 
+	// Seen is the time of the last progress.
 	return slices.ContainsFunc(p.Seedings, func(sighting ag.SeedingSighting) bool {
 		return sighting.Replica == replica.Name && max(p.Clock.Began-sighting.Seen, 0) < sighting.Timeout
 	})
 }
 
-// TrackSeedings returns an entry for each replica that is being seeded or should be, with the time of the last progress
-// (Seen) and the timeout (Patience). watch has the entries of this process's previous pass.
+// TrackSeedings returns an entry for each replica that is being seeded, or lacks a copy and should be. The entry has
+// the time of the last progress, so that a stalled seeding can be restarted. watch has the entries of the previous
+// pass.
 func TrackSeedings(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.SeedingSighting {
 	var sightings []ag.SeedingSighting
 	for i := range snapshot.Replicas {
@@ -62,7 +64,8 @@ func TrackSeedings(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.Se
 	return sightings
 }
 
-// observeSeeding returns the entry of one replica for [TrackSeedings].
+// observeSeeding returns the state of the seeding to one replica: how far it is, when it last made progress (Seen), and
+// how long it may make none (Timeout). It detects progress by comparing with the previous pass's entry in watch.
 func observeSeeding(replica *ag.Replica, watch ag.Watch, clock ag.Clock) ag.SeedingSighting {
 	current := ag.SeedingSighting{
 		Replica: replica.Name,
@@ -78,8 +81,9 @@ func observeSeeding(replica *ag.Replica, watch ag.Watch, clock ag.Clock) ag.Seed
 		previous = watch.Seedings[i]
 	}
 
-	// The previous timeout tells which phase the seeding was in. If a stream has ended and left no part of a missing
-	// copy, it was the stream of another database.
+	// A seeding that has yet to start gets the shortest timeout. The previous timeout tells the phase: it was the
+	// shortest before the start, and the longest while data was streaming. If a stream has ended and left no partial
+	// copy, it was for another database, and the missing one has yet to start.
 	neverStarted := previous.Timeout <= seedingStartTimeout
 	otherStreamEnded := previous.Timeout >= streamTimeout && hasNoPartialCopy(replica)
 	if !replica.SeenByPrimary.Seeding && (neverStarted || otherStreamEnded) {
@@ -95,8 +99,9 @@ func observeSeeding(replica *ag.Replica, watch ag.Watch, clock ag.Clock) ag.Seed
 	return current
 }
 
-// describeJoinProgress returns a text that changes with the progress that no seeding stream shows: a copy joins, or a
-// copy that is not synchronizing yet receives transaction log.
+// describeJoinProgress returns a text with the log positions of the replica's copies that have not joined or are not
+// synchronizing. The caller compares it with the previous one. A difference shows progress that the count of seeded
+// bytes misses.
 func describeJoinProgress(replica *ag.Replica) string {
 	var hardenedLSNs []string
 	for _, db := range replica.SeenByPrimary.Databases {
@@ -123,20 +128,21 @@ func lacksCopy(replica *ag.Replica) bool {
 		slices.ContainsFunc(replica.SeenByPrimary.Databases, func(db ag.Database) bool { return !db.Joined })
 }
 
-// hasNoPartialCopy reports whether the replica responds, and has no database yet for any copy that has not joined.
+// hasNoPartialCopy reports whether the replica is known to have no half-seeded database: one that exists on its server,
+// but has not joined the group.
 func hasNoPartialCopy(replica *ag.Replica) bool {
 	isPartial := func(db ag.Database) bool { return !db.Joined && hasUserDatabase(replica, db.Name) }
 
 	return replica.Local.Reach == ag.ReachOK && !slices.ContainsFunc(replica.SeenByPrimary.Databases, isPartial)
 }
 
-// FindStalledSeedings returns the replicas that lack a copy and have received nothing for so long that their seeding
-// must be restarted. now is the time on the clock of the watch.
+// FindStalledSeedings returns the replicas whose seeding has made no progress for so long that it must be restarted.
+// Each entry in watch.Seedings has the time of its last progress (Seen), on the same clock as now.
 func FindStalledSeedings(watch ag.Watch, now time.Duration) []string {
 	// SQL Server runs a limited number of seedings, and the others show nothing while they wait. So they get more time
 	// while any stream is running.
 	anyStreamRuns := slices.ContainsFunc(watch.Seedings, func(sighting ag.SeedingSighting) bool {
-		return sighting.Timeout >= streamTimeout
+		return sighting.Timeout >= streamTimeout // Only a running stream gets so long a timeout.
 	})
 
 	var stalled []string
@@ -150,8 +156,8 @@ func FindStalledSeedings(watch ag.Watch, now time.Duration) []string {
 	return stalled
 }
 
-// WithRestartedSeeding returns the seedings of the watch with a fresh entry for a replica whose seeding
-// was just restarted.
+// WithRestartedSeeding returns a copy of watch.Seedings in which the replica's timeout begins now. It is called after
+// the replica's seeding was restarted.
 func WithRestartedSeeding(watch ag.Watch, replica string, now time.Duration) []ag.SeedingSighting {
 	others := slices.DeleteFunc(slices.Clone(watch.Seedings), func(sighting ag.SeedingSighting) bool {
 		return sighting.Replica == replica

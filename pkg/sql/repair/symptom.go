@@ -6,8 +6,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// diagnoseReplicas fills p.Recoveries with one entry for each unhealthy replica, by ordinal. An entry continues the one
-// from the previous pass, if there is one.
+// diagnoseReplicas finds the unhealthy replicas. For each, it adds a finding and a recovery to the plan. A recovery is
+// the state of a repair, and is carried over from the previous pass if there is one.
 func (p *pass) diagnoseReplicas() {
 	for i := range p.Replicas {
 		replica := &p.Replicas[i]
@@ -19,7 +19,7 @@ func (p *pass) diagnoseReplicas() {
 
 		symptom, known := p.findSymptom(replica)
 		switch {
-		case !known:
+		case !known: // This pass cannot tell, so a repair in progress keeps its state.
 			if previous != nil {
 				p.Recoveries = append(p.Recoveries, *previous)
 			}
@@ -46,7 +46,7 @@ func (p *pass) diagnoseReplicas() {
 // updateRecovery stores the present symptom in the recovery of a replica that is still unhealthy. It starts the repair
 // over if the steps taken so far no longer count.
 func (p *pass) updateRecovery(replica *Replica, recovery *ag.Recovery, symptom ag.Symptom) {
-	// A replica that is ahead has a different list of steps.
+	// A replica with a newer configuration than the primary's gets a different list of steps.
 	if symptom == ag.SymptomAhead && recovery.Symptom != symptom {
 		recovery.Attempts = 0
 		recovery.Resumes = 0
@@ -55,7 +55,7 @@ func (p *pass) updateRecovery(replica *Replica, recovery *ag.Recovery, symptom a
 
 	// Steps that were taken under another primary do not count.
 	hasTried := recovery.Attempts+recovery.Resumes > 0
-	if hasTried && recovery.LastAttemptAt.Before(p.Memory.LastRoleChangeAt) && !p.wasLastPromotionOntoItself() {
+	if hasTried && recovery.LastAttemptAt.Before(p.Memory.LastRoleChangeAt) && !p.didLastPromotionKeepPrimary() {
 		recovery.Attempts = 0
 		recovery.Resumes = 0
 		recovery.Rung = ag.RungWait
@@ -80,9 +80,9 @@ func (p *pass) updateRecovery(replica *Replica, recovery *ag.Recovery, symptom a
 	recovery.Symptom = symptom
 }
 
-// wasLastPromotionOntoItself reports whether the newest role change promoted the replica that was the primary already,
-// on the operator's initiative or on request. A replica that did not follow that primary before is no better off now.
-func (p *pass) wasLastPromotionOntoItself() bool {
+// didLastPromotionKeepPrimary reports whether the newest role change promoted the replica that was the primary already.
+// The repair of other replicas does not start over after such a change, because they face the same primary.
+func (p *pass) didLastPromotionKeepPrimary() bool {
 	if len(p.Memory.History) == 0 {
 		return false
 	}
@@ -107,7 +107,7 @@ func (p *pass) findSymptom(replica *Replica) (symptom ag.Symptom, known bool) {
 	case !replica.Local.Responded():
 		return ag.SymptomNone, false
 	case role == ag.RoleSecondary && p.Memory.Rotation.Trial.Interrupts(replica.Name, p.Epoch, p.Now):
-		// The certificate rotation reconnects the replica, or restores the old certificate.
+		// The test of a new endpoint certificate has disconnected the replica, and will also reconnect it.
 		return ag.SymptomNone, false
 	case role == ag.RoleNone:
 		// The setup of the group has yet to join the replica. Only then will it show whether it follows.
@@ -126,7 +126,8 @@ func (p *pass) findSymptom(replica *Replica) (symptom ag.Symptom, known bool) {
 	return p.findSymptomOfSecondary(replica)
 }
 
-// findSymptomOfSecondary is the part of findSymptom that checks the connection and the copies of a secondary.
+// findSymptomOfSecondary returns what is wrong with the connection or the copies of a secondary, or SymptomNone. known
+// is false if the primary has not reported on this replica.
 func (p *pass) findSymptomOfSecondary(replica *Replica) (symptom ag.Symptom, known bool) {
 	for _, db := range replica.Local.Databases {
 		if db.Suspended {
@@ -153,7 +154,7 @@ func (p *pass) findSymptomOfSecondary(replica *Replica) (symptom ag.Symptom, kno
 		return ag.SymptomNone, true
 	}
 
-	if !isReceivingAllCopies(replica.Replica) {
+	if !isReceivingAllDatabases(replica.Replica) {
 		return p.symptomOfNotSynchronizing(replica), true
 	}
 
@@ -174,18 +175,19 @@ func (p *pass) symptomOfNotSynchronizing(replica *Replica) ag.Symptom {
 	return ag.SymptomNotSynchronizing
 }
 
-// IsAheadOfPrimary reports whether the replica has a newer configuration than the primary, as after a later promotion,
-// and does not follow the primary. An asynchronous replica misses configuration changes, so it is ahead only if it was
-// the primary itself, or has followed a later primary.
+// IsAheadOfPrimary reports whether the replica has a newer configuration than the primary, and does not follow the
+// primary. That happens if the replica has seen a later promotion. An asynchronous replica misses other configuration
+// changes, so for it that is the only cause.
 func IsAheadOfPrimary(replica, primary *ag.Replica) bool {
 	hasNewerConfiguration := primary.Local.Sequence > 0 && replica.Local.Sequence > primary.Local.Sequence
 
-	return hasNewerConfiguration && replica.SeenByPrimary != nil && !isReceivingAllCopies(replica)
+	return hasNewerConfiguration && replica.SeenByPrimary != nil && !isReceivingAllDatabases(replica)
 }
 
 // Describe says what is wrong with a replica and what the operator does about it.
 func Describe(recovery ag.Recovery) string {
 	switch {
+	// No step is taken for a replica that waits for its upgrade.
 	case recovery.LastMsg == MsgOlderVersion && recovery.Attempts+recovery.Resumes == 0:
 		return olderVersionText
 	case recovery.Symptom == ag.SymptomSuspended && recovery.Rung == ag.RungWait:
@@ -198,6 +200,7 @@ func Describe(recovery ag.Recovery) string {
 		symptomText(recovery.Symptom), recovery.Attempts, recovery.Rung.Text())
 }
 
+// symptomText describes a symptom for people. A symptom without a text of its own is shown by its name.
 func symptomText(symptom ag.Symptom) string {
 	switch symptom {
 	case ag.SymptomResolving:

@@ -16,11 +16,15 @@ const olderVersionText = "it cannot follow a primary with a newer major version 
 // hasOlderVersion reports whether the replica has copies, and an older major version than the primary. No repair step
 // can help it, and some would disturb the primary or discard the copies. The rollout upgrades it.
 func (p *pass) hasOlderVersion(replica *Replica) bool {
+	// a.Upgrades(b) is true if a has a newer major version than b.
 	return replica.Mode != ag.ModeConfigurationOnly && p.Primary.Upgrades(replica.Replica)
 }
 
-// recordPendingUpgrade adds the recovery entry of a replica that has an older major version than the primary, or is
-// stopping for its upgrade. It reports whether the replica is such a one. previous is its entry so far, or nil.
+// recordPendingUpgrade handles a replica that cannot follow the primary until it is upgraded to the primary's major
+// version. It adds a recovery that only waits, and returns true. For any other replica it returns false. previous is
+// the replica's recovery from the last pass, or nil.
+//
+// The recovery is marked with MsgOlderVersion. The mark allows its suspended copies to be resumed after the upgrade.
 func (p *pass) recordPendingUpgrade(replica *Replica, previous *ag.Recovery) bool {
 	wasMarkedOlder := previous != nil && previous.LastMsg == MsgOlderVersion
 

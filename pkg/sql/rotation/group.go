@@ -14,8 +14,9 @@ func Responds(replica *ag.Replica) bool {
 	return replica.Local.Reach == ag.ReachOK && replica.Local.EndpointCertificate != ""
 }
 
-// IdentifyServerRuns returns a text that identifies the present runs of the servers that respond. If the text changes
-// after a certificate was prepared, a server may not trust that certificate, so it is prepared again.
+// IdentifyServerRuns returns a text that lists the responding servers, and changes when one of them restarts. The
+// caller compares it with the text from when a new certificate was distributed. If they differ, some server may not
+// trust that certificate, so it is distributed again.
 func IdentifyServerRuns(snapshot ag.Snapshot) string {
 	var runs []string
 	for i := range snapshot.Replicas {
@@ -37,8 +38,8 @@ func isSynchronized(replica *ag.Replica) bool {
 	return isConnected(replica) && !slices.ContainsFunc(replica.SeenByPrimary.Databases, isBehind)
 }
 
-// stablePrimary returns the only primary. It returns nil during a role change, while the primary is suspected of having
-// failed, and if the primary does not hold the Lease of a group that has one.
+// stablePrimary returns the primary if there is no doubt about it, and otherwise nil. There must be exactly one, with
+// no role change pending. With cluster type EXTERNAL, it must also hold the Lease.
 func (in Input) stablePrimary() *ag.Replica {
 	primaries := in.Snapshot.Primaries()
 	if len(primaries) != 1 || in.isRoleChangePending() {
@@ -151,12 +152,12 @@ func (in Input) whyManagerTooOld() string {
 	return ""
 }
 
-// countSpareSecondaries returns how many more secondaries are synchronized than commits need, without counting the one
-// named except. A negative result means that commits are blocked.
-func (in Input) countSpareSecondaries(primary *ag.Replica, except string) int32 {
+// countSpareSecondaries returns how many more secondaries are synchronized than commits need. A negative result means
+// that commits are blocked. The secondary with excludedName is not counted; "" excludes none.
+func (in Input) countSpareSecondaries(primary *ag.Replica, excludedName string) int32 {
 	var synchronized int32
 	for _, secondary := range in.respondingSecondaries() {
-		if secondary.Name != except && secondary.Mode == ag.ModeSynchronous && isSynchronized(secondary) {
+		if secondary.Name != excludedName && secondary.Mode == ag.ModeSynchronous && isSynchronized(secondary) {
 			synchronized++
 		}
 	}
@@ -164,8 +165,8 @@ func (in Input) countSpareSecondaries(primary *ag.Replica, except string) int32 
 	return synchronized - primary.Local.RequiredToCommit
 }
 
-// canStepAside reports whether commits wait for the secondary, and the primary may continue without it for a while. In
-// a group without a Lease, no instance manager maintains the commit rule, so none can allow that.
+// canStepAside reports whether a synchronous secondary can step aside for a reconnect, so that commits continue without
+// it. That needs cluster type EXTERNAL, because only there does an instance manager maintain the commit rule.
 func (in Input) canStepAside(primary, secondary *ag.Replica) bool {
 	if !in.Policy.IsClusterTypeExternal || secondary.Mode != ag.ModeSynchronous {
 		return false
@@ -175,12 +176,13 @@ func (in Input) canStepAside(primary, secondary *ag.Replica) bool {
 	return !in.Policy.DurabilityIsRequired || in.countSpareSecondaries(primary, secondary.Name) >= 0
 }
 
-// chooseTestSecondary returns the connected secondary whose reconnect tests the certificate of the replica renewing, or
-// nil. A secondary tests its own certificate. For the primary's, a secondary that no commit waits for is preferred.
-func (in Input) chooseTestSecondary(primary, renewing *ag.Replica) *ag.Replica {
+// chooseTestSecondary returns the connected secondary that is to reconnect as a test of renewingReplica's new
+// certificate, or nil. A secondary tests its own certificate. Any secondary can test the primary's, and one that
+// commits do not wait for is preferred.
+func (in Input) chooseTestSecondary(primary, renewingReplica *ag.Replica) *ag.Replica {
 	var best *ag.Replica
 	for _, secondary := range in.respondingSecondaries() {
-		usesCertificate := renewing == primary || renewing == secondary
+		usesCertificate := renewingReplica == primary || renewingReplica == secondary
 		if !isConnected(secondary) || !usesCertificate {
 			continue
 		}

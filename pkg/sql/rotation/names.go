@@ -27,8 +27,8 @@ func Name(server string, created time.Time) string {
 	return fmt.Sprintf("%s%s_%d", Prefix, server, created.Unix())
 }
 
-// CreationTime returns when the server created the certificate of this name. It reports false if the name is not one
-// that [Name] returns for that server.
+// CreationTime returns the time in the name of an endpoint certificate, which has the form
+// kubectl_mssql_SERVER_UNIXTIME. It returns false if the name has another form, or is that of another server.
 func CreationTime(name, server string) (time.Time, bool) {
 	digits, hasPrefix := strings.CutPrefix(strings.ToLower(name), strings.ToLower(Prefix+server+"_"))
 
@@ -46,6 +46,7 @@ func IsDue(name, server string, expiry time.Time, policy ag.Policy, now time.Tim
 	created, isOurs := CreationTime(name, server)
 	expiresSoon := !expiry.IsZero() && expiry.Sub(now) < RenewAhead
 
+	// RotateBefore is the time of the newest request for a rotation.
 	return isOurs && (created.Before(policy.RotateBefore) || expiresSoon)
 }
 
@@ -55,14 +56,19 @@ type StoredCertificate struct {
 	Expiry time.Time
 }
 
-// SuccessorName returns the name of the certificate that replaces the one in use on a replica. It reuses a stored
-// certificate that an earlier attempt has left, unless that one is due itself. The time in a new name is after that of
-// every stored certificate, and not before the request for the rotation, even if the clock is behind.
-func SuccessorName(replica *ag.Replica, stored []StoredCertificate, policy ag.Policy, now time.Time) string {
+// SuccessorName returns the name of a replica's next endpoint certificate. If an earlier attempt has left a newer
+// certificate on the server that is still good, that one is reused. Otherwise the name is new, and contains the current
+// time.
+func SuccessorName(
+	replica *ag.Replica,
+	storedCertificates []StoredCertificate,
+	policy ag.Policy,
+	now time.Time,
+) string {
 	inUseCreated, _ := CreationTime(replica.Local.EndpointCertificate, replica.Name)
 
 	timeInName := now
-	for _, certificate := range stored {
+	for _, certificate := range storedCertificates {
 		created, isOurs := CreationTime(certificate.Name, replica.Name)
 		if !isOurs {
 			continue
@@ -72,11 +78,13 @@ func SuccessorName(replica *ag.Replica, stored []StoredCertificate, policy ag.Po
 			return certificate.Name
 		}
 
+		// Even if the clock is behind, the new name must be later than all others.
 		if created.Unix() >= timeInName.Unix() {
 			timeInName = created.Add(time.Second)
 		}
 	}
 
+	// A name from before the request for the rotation would be due again at once.
 	if timeInName.Before(policy.RotateBefore) {
 		timeInName = policy.RotateBefore
 	}
@@ -84,13 +92,14 @@ func SuccessorName(replica *ag.Replica, stored []StoredCertificate, policy ag.Po
 	return Name(replica.Name, timeInName)
 }
 
-// IsObsolete reports whether a replica created the named certificate no later than upTo, and offers another one now.
-// The time limit protects the certificate of a replica that was rebuilt after the snapshot.
-func IsObsolete(name string, snapshot ag.Snapshot, upTo time.Time) bool {
+// IsObsolete reports whether the named certificate can be dropped, because the replica that created it now uses another
+// one. A certificate that was created after cutoff is never obsolete: its replica may have been rebuilt since the
+// snapshot.
+func IsObsolete(name string, snapshot ag.Snapshot, cutoff time.Time) bool {
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
 		if created, ok := CreationTime(name, replica.Name); ok {
-			return !created.After(upTo) &&
+			return !created.After(cutoff) &&
 				replica.Local.EndpointCertificate != "" &&
 				!strings.EqualFold(name, replica.Local.EndpointCertificate)
 		}

@@ -57,7 +57,8 @@ type planner struct {
 	plan Plan
 }
 
-// Next returns the plan of one pass. If no rotation is due or in progress, the plan has no step and changes nothing.
+// Next plans the next step in replacing the group's endpoint certificates. If no rotation is due or in progress, the
+// plan has no step and changes nothing.
 func Next(in Input) Plan {
 	p := &planner{Input: in, plan: Plan{Rotation: in.Memory.Rotation, Seen: in.Seen}}
 	if in.Ended != nil {
@@ -65,11 +66,11 @@ func Next(in Input) Plan {
 	}
 
 	switch {
-	case in.Running != nil:
+	case in.Running != nil: // The previous step has not ended yet.
 		p.setProgress("%s", in.Running)
 	case in.Policy.Paused:
 		p.setProgress("the group is paused: %s", in.Policy.Commands().Resume())
-	case in.Now.Before(p.plan.Seen.retryAt):
+	case in.Now.Before(p.plan.Seen.retryAt): // The previous step has just failed.
 		p.setProgress("%s", p.plan.Seen.lastError)
 	default:
 		trialInProgress := p.continueTrial()
@@ -83,17 +84,19 @@ func Next(in Input) Plan {
 	return p.plan
 }
 
+// setProgress sets the text that tells people what the rotation is doing or waiting for.
 func (p *planner) setProgress(format string, args ...any) {
 	p.plan.Progress.Doing = fmt.Sprintf(format, args...)
 }
 
-// takeStep makes step the step of the plan, and reports it as the progress.
-func (p *planner) takeStep(step Step) {
+// planStep makes step the step of the plan, and reports it as the progress.
+func (p *planner) planStep(step Step) {
 	p.plan.Step = &step
 	p.setProgress("%s", step)
 }
 
-// listPending adds the replicas to the progress whose certificates are unknown, being tested, or due.
+// listPending lists in the progress report the replicas whose rotation is not done: their certificate is due, is being
+// tested, or could not be read.
 func (p *planner) listPending() {
 	p.plan.Progress.Known = true
 
@@ -106,14 +109,15 @@ func (p *planner) listPending() {
 	}
 }
 
-// isPausedAfterFailure reports whether the last failure is too recent for another attempt. A request for a rotation
-// that is later than the failure ends the pause.
+// isPausedAfterFailure reports whether the last failed rotation is too recent for another attempt. A new request for a
+// rotation, whose time is Policy.RotateBefore, ends the pause.
 func (p *planner) isPausedAfterFailure() bool {
 	failedAt := p.plan.Rotation.FailedAt
 	return !failedAt.IsZero() && !failedAt.Before(p.Policy.RotateBefore) && p.Now.Sub(failedAt) < RetryAfter
 }
 
-// renewNextCertificate takes the next step for the most pressing certificate that is due, or finishes the rotation.
+// renewNextCertificate plans the next step for the most pressing endpoint certificate that is due. A new certificate is
+// first prepared, which makes all servers trust it, and then put to use. If none is due, it finishes the rotation.
 func (p *planner) renewNextCertificate() {
 	due := p.replicasDueForRenewal()
 	if p.isPausedAfterFailure() {
@@ -137,13 +141,20 @@ func (p *planner) renewNextCertificate() {
 	}
 
 	prepared := p.plan.Seen.prepared
-	servers := IdentifyServerRuns(p.Snapshot)
+	serverRuns := IdentifyServerRuns(p.Snapshot)
 
+	// The preparation is repeated if a server has restarted since, or a new rotation was requested.
 	isPrepared := prepared.replica == replica.Name &&
-		prepared.servers == servers &&
+		prepared.serverRuns == serverRuns &&
 		prepared.rotateBefore.Equal(p.Policy.RotateBefore)
 	if !isPrepared {
-		p.takeStep(Step{Kind: Prepare, Replica: replica.Name, servers: servers, rotateBefore: p.Policy.RotateBefore})
+		p.planStep(Step{
+			Kind:         Prepare,
+			Replica:      replica.Name,
+			serverRuns:   serverRuns,
+			rotateBefore: p.Policy.RotateBefore,
+		})
+
 		return
 	}
 
@@ -164,8 +175,8 @@ func (p *planner) chooseMostPressing(due []*ag.Replica) *ag.Replica {
 	return due[0]
 }
 
-// whyNotRenewNow returns why the replica's certificate must not be changed now, or "". The closer the expiry, the less
-// the renewal waits for.
+// whyNotRenewNow returns why the replica's certificate must not be changed now, or "". Normally a renewal waits for a
+// healthy group. Shortly before the expiry it waits only for a role change, and after the expiry for nothing.
 func (p *planner) whyNotRenewNow(replica *ag.Replica) string {
 	switch {
 	case p.isCertificateExpired(replica):
@@ -189,9 +200,10 @@ func (p *planner) whyNotRenewNow(replica *ag.Replica) string {
 	return ""
 }
 
-// changeCertificate makes the replica's endpoint offer a certificate that all other servers trust. If a connection can
-// test the certificate, this begins a trial.
+// changeCertificate plans to switch the replica's endpoint to a new certificate, which the other servers trust already.
+// If possible, it also begins a trial: a test by a reconnect, after whose failure the old certificate is restored.
 func (p *planner) changeCertificate(replica *ag.Replica, certificate string) {
+	// Forget everything about the previous certificate, except the count of errors.
 	p.plan.Seen = Seen{consecutiveErrors: p.plan.Seen.consecutiveErrors}
 	p.plan.Rotation.Trial = ag.Trial{}
 
@@ -200,7 +212,7 @@ func (p *planner) changeCertificate(replica *ag.Replica, certificate string) {
 	primary := p.stablePrimary()
 	if primary == nil || p.isCertificateExpired(replica) || p.chooseTestSecondary(primary, replica) == nil {
 		// No connection can test the new certificate, or there is no valid certificate to return to.
-		p.takeStep(offer)
+		p.planStep(offer)
 		return
 	}
 
@@ -214,7 +226,7 @@ func (p *planner) changeCertificate(replica *ag.Replica, certificate string) {
 
 	if replica == primary {
 		// The primary's endpoint is not restarted. A secondary reconnects in a later pass.
-		p.takeDisruptiveStep("", offer)
+		p.planDisruptiveStep("", offer)
 		return
 	}
 
@@ -238,6 +250,6 @@ func (p *planner) finishRotation() {
 	case rotation.ConnectedAt.IsZero():
 		*rotation = ag.Rotation{Leftovers: true, ConnectedAt: p.Now}
 	case p.Now.Sub(rotation.ConnectedAt) >= DropAfter:
-		p.takeStep(Step{Kind: Drop, UpTo: rotation.ConnectedAt})
+		p.planStep(Step{Kind: Drop, UpTo: rotation.ConnectedAt})
 	}
 }

@@ -34,8 +34,8 @@ type Step struct {
 	// UpTo is the latest creation time of a certificate that Drop removes. See [IsObsolete].
 	UpTo time.Time
 
-	// servers and rotateBefore are the servers' runs and the request for which Prepare prepares a certificate.
-	servers      string
+	// serverRuns and rotateBefore are the servers' runs and the request for which Prepare prepares a certificate.
+	serverRuns   string
 	rotateBefore time.Time
 }
 
@@ -82,9 +82,9 @@ type Seen struct {
 // preparedCertificate is a new certificate of a replica that the other servers trust already.
 type preparedCertificate struct {
 	replica, certificate string
-	// servers is the result of [IdentifyServerRuns], and rotateBefore the policy's request, at the time
+	// serverRuns is the result of [IdentifyServerRuns], and rotateBefore the policy's request, at the time
 	// of the preparation.
-	servers      string
+	serverRuns   string
 	rotateBefore time.Time
 }
 
@@ -95,7 +95,8 @@ const (
 	errorPause = 5 * time.Second
 )
 
-// recordOutcome updates the plan's state with the result of the step that has ended.
+// recordOutcome notes the result of the rotation step that has just ended, so that the next step can build on it. After
+// the last step, which drops the old certificates, it clears the whole state.
 func (p *planner) recordOutcome(outcome Outcome) {
 	if outcome.Err != nil {
 		p.recordError(outcome)
@@ -104,11 +105,12 @@ func (p *planner) recordOutcome(outcome Outcome) {
 
 	seen := &p.plan.Seen
 	if outcome.Step.Kind == Prepare {
-		// This does not reset the errors: the step after it may be the one that keeps failing.
+		// All servers trust the new certificate now. The count of errors stays, because the step after this one may be
+		// the one that keeps failing.
 		seen.prepared = preparedCertificate{
 			replica:      outcome.Step.Replica,
 			certificate:  outcome.Certificate,
-			servers:      outcome.Step.servers,
+			serverRuns:   outcome.Step.serverRuns,
 			rotateBefore: outcome.Step.rotateBefore,
 		}
 

@@ -11,60 +11,63 @@ import (
 )
 
 const (
-	// proofTime is how long after a reconnect the primary must still report the connection. It is longer than the
-	// session timeout of 10 s, for which the primary may report the old one.
-	proofTime = 12 * time.Second
+	// minConnectedTime is how long after a reconnect the primary must still report the connection. It is longer than
+	// the session timeout of 10 s, for which the primary may report the old one.
+	minConnectedTime = 12 * time.Second
 	// reconnectTimeout is how long a connection may stay down before the old certificate is restored.
 	reconnectTimeout = 60 * time.Second
 	// reconnectTimeoutWhileBlocked applies instead while commits are blocked.
 	reconnectTimeoutWhileBlocked = 15 * time.Second
 )
 
-// continueTrial continues the test of a new certificate, and reports whether that test is still in progress. If it is
-// not, the renewal of the next certificate can begin.
+// continueTrial takes the trial one step further, and reports whether it is still in progress. A trial tests that
+// replicas can connect with one replica's new endpoint certificate, and restores the old certificate if they cannot.
 func (p *planner) continueTrial() bool {
 	trial := p.plan.Rotation.Trial
 	hasFailed := !p.plan.Rotation.FailedAt.IsZero()
 
-	renewing := p.Snapshot.Find(trial.Replica)
+	renewingReplica := p.Snapshot.Find(trial.Replica)
 	switch {
-	case renewing == nil:
+	case renewingReplica == nil: // There is no trial, or its replica is gone.
 		p.endTrial()
 		return false
-	case Responds(renewing) && !strings.EqualFold(renewing.Local.EndpointCertificate, trial.Certificate):
+	case Responds(renewingReplica) && !strings.EqualFold(renewingReplica.Local.EndpointCertificate, trial.Certificate):
 		// Either the old certificate was restored, or the change has not happened. Shortly after the start of the
 		// trial, an instance manager may still be making the change.
-		hasJustStarted := trial.Running(p.Authority.Epoch, p.Now) && p.Now.Sub(trial.StartedAt) < proofTime
+		hasJustStarted := trial.Running(p.Authority.Epoch, p.Now) && p.Now.Sub(trial.StartedAt) < minConnectedTime
 		if !hasFailed && hasJustStarted {
-			p.setProgress("waiting for %s to change its certificate", renewing.Name)
+			p.setProgress("waiting for %s to change its certificate", renewingReplica.Name)
 			return true
 		}
 
 		p.endTrial()
 
 		return false
-	case !Responds(renewing) || p.stablePrimary() == nil:
+	case !Responds(renewingReplica) || p.stablePrimary() == nil:
+		// The test cannot run now, so this time does not count against the certificate.
 		p.plan.Seen.downSince = time.Time{}
 		p.setProgress("%s", p.whyGroupNotReady())
 
-		return p.holdUnlessUrgent()
+		return p.keepTrialUnlessRenewalIsUrgent()
 	case hasFailed:
-		p.restoreOldCertificate(renewing)
+		p.restoreOldCertificate(renewingReplica)
 		return true
 	}
 
-	return p.evaluateTrial(p.stablePrimary(), renewing)
+	return p.evaluateTrial(p.stablePrimary(), renewingReplica)
 }
 
+// endTrial forgets the test of a new certificate, with its timers.
 func (p *planner) endTrial() {
 	p.plan.Rotation.Trial = ag.Trial{}
 	p.plan.Seen.reconnectedAt = time.Time{}
 	p.plan.Seen.downSince = time.Time{}
 }
 
-// holdUnlessUrgent keeps a trial that cannot continue now, or ends it if the renewal of another certificate is urgent.
-// It reports whether the trial is still in progress.
-func (p *planner) holdUnlessUrgent() bool {
+// keepTrialUnlessRenewalIsUrgent is called when the test of a new certificate (the trial) cannot continue now. Normally
+// the trial waits, and the result is true. If another certificate is about to expire, the trial is ended to make way
+// for that renewal, and the result is false.
+func (p *planner) keepTrialUnlessRenewalIsUrgent() bool {
 	if slices.ContainsFunc(p.replicasDueForRenewal(), p.isRenewalUrgent) {
 		p.endTrial()
 		return false
@@ -73,64 +76,68 @@ func (p *planner) holdUnlessUrgent() bool {
 	return true
 }
 
-// evaluateTrial tests the new certificate that the endpoint of the replica renewing now offers. The test has passed
-// when the connection is still up proofTime after a reconnect. It reports whether the trial is still in progress.
-func (p *planner) evaluateTrial(primary, renewing *ag.Replica) bool {
+// evaluateTrial tests the new endpoint certificate of renewingReplica. It makes a secondary reconnect, and the test has
+// passed if that connection is still up after minConnectedTime. It reports whether the test is still in progress.
+func (p *planner) evaluateTrial(primary, renewingReplica *ag.Replica) bool {
 	seen := &p.plan.Seen
 	if p.plan.Rotation.Trial.Epoch != p.Authority.Epoch {
 		seen.reconnectedAt = time.Time{} // A handshake with an earlier primary proves nothing.
 	}
 
-	if down := p.findDisconnectedSecondary(primary, renewing); down != nil {
-		p.awaitConnection(primary, renewing, down)
+	if disconnected := p.findDisconnectedSecondary(primary, renewingReplica); disconnected != nil {
+		p.awaitConnection(primary, renewingReplica, disconnected)
 		return true
 	}
 
 	seen.downSince = time.Time{}
 
 	hasReconnected := !seen.reconnectedAt.IsZero()
-	testSecondary := p.chooseTestSecondary(primary, renewing)
+	testSecondary := p.chooseTestSecondary(primary, renewingReplica)
 	switch {
-	case hasReconnected && p.Now.Sub(seen.reconnectedAt) < proofTime:
-		p.setProgress("testing the new certificate of %s", renewing.Name)
+	case hasReconnected && p.Now.Sub(seen.reconnectedAt) < minConnectedTime:
+		p.setProgress("testing the new certificate of %s", renewingReplica.Name)
 	case hasReconnected || testSecondary == nil:
 		// The test has passed, or no secondary can run it.
 		p.endTrial()
 		return false
 	case p.whyGroupNotReady() != "":
 		p.setProgress("%s", p.whyGroupNotReady())
-		return p.holdUnlessUrgent()
+		return p.keepTrialUnlessRenewalIsUrgent()
 	default:
-		p.reconnectSecondary(primary, testSecondary, "")
+		p.reconnectSecondary(primary, testSecondary, "") // "" keeps the secondary's certificate.
 	}
 
 	return true
 }
 
-// findDisconnectedSecondary returns a secondary whose missing connection may be due to the new certificate of the
-// replica renewing, or nil.
-func (p *planner) findDisconnectedSecondary(primary, renewing *ag.Replica) *ag.Replica {
+// findDisconnectedSecondary returns a secondary that may be disconnected because of the new certificate of
+// renewingReplica, or nil. If a secondary is renewing, only that secondary counts. If the primary is, the secondary
+// that was reconnected to test its certificate counts.
+func (p *planner) findDisconnectedSecondary(primary, renewingReplica *ag.Replica) *ag.Replica {
 	secondaries := p.respondingSecondaries()
 	trial := p.plan.Rotation.Trial
 
 	for _, secondary := range secondaries {
-		testsPrimary := renewing == primary && secondary.Name == trial.ViaSecondary && trial.Epoch == p.Authority.Epoch
-		if !isConnected(secondary) && (secondary == renewing || testsPrimary) {
+		isTestingPrimary := renewingReplica == primary &&
+			secondary.Name == trial.ViaSecondary &&
+			trial.Epoch == p.Authority.Epoch
+		if !isConnected(secondary) && (secondary == renewingReplica || isTestingPrimary) {
 			return secondary
 		}
 	}
 
 	// The primary's certificate is also suspect if no secondary at all is connected.
-	if renewing == primary && len(secondaries) > 0 && !slices.ContainsFunc(secondaries, isConnected) {
+	if renewingReplica == primary && len(secondaries) > 0 && !slices.ContainsFunc(secondaries, isConnected) {
 		return secondaries[0]
 	}
 
 	return nil
 }
 
-// awaitConnection gives the secondary down time to connect. When that time is over, it marks the attempt as failed, and
-// restores the old certificate of the replica renewing.
-func (p *planner) awaitConnection(primary, renewing, down *ag.Replica) {
+// awaitConnection waits for a secondary that is disconnected since renewingReplica has changed its certificate. After a
+// timeout, it marks the rotation as failed, and restores the old certificate. The timeout is shorter while commits are
+// blocked.
+func (p *planner) awaitConnection(primary, renewingReplica, disconnected *ag.Replica) {
 	seen := &p.plan.Seen
 	if seen.downSince.IsZero() {
 		seen.downSince = p.Now
@@ -142,40 +149,44 @@ func (p *planner) awaitConnection(primary, renewing, down *ag.Replica) {
 	}
 
 	if p.Now.Sub(seen.downSince) < timeout {
-		p.setProgress("waiting for %s to reconnect", down.Name)
+		p.setProgress("waiting for %s to reconnect", disconnected.Name)
 		return
 	}
 
 	p.plan.Rotation.FailedAt = p.Now
 	p.plan.Rotation.Error = fmt.Sprintf(
 		"%s did not connect within %s after %s changed its endpoint certificate (%s), so %[3]s keeps the old one",
-		down.Name, humanize.Age(timeout), renewing.Name, connectError(down),
+		disconnected.Name, humanize.Age(timeout), renewingReplica.Name, connectError(disconnected),
 	)
-	p.restoreOldCertificate(renewing)
+	p.restoreOldCertificate(renewingReplica)
 }
 
+// restoreOldCertificate plans the step that gives the replica's endpoint the certificate that it had before the failed
+// test.
 func (p *planner) restoreOldCertificate(replica *ag.Replica) {
-	p.takeStep(Step{Kind: FallBack, Replica: replica.Name, Certificate: p.plan.Rotation.Trial.Previous})
+	p.planStep(Step{Kind: FallBack, Replica: replica.Name, Certificate: p.plan.Rotation.Trial.Previous})
 }
 
-// reconnectSecondary restarts the endpoint of a secondary to force a handshake. The endpoint changes to certificate,
-// unless that is "".
-func (p *planner) reconnectSecondary(primary, secondary *ag.Replica, certificate string) {
-	p.takeDisruptiveStep(secondary.Name, Step{
+// reconnectSecondary plans a restart of a secondary's endpoint, which forces a new handshake with the primary. The
+// endpoint changes to newCertificate, unless that is "". If possible, the secondary steps aside first, so that commits
+// do not stall.
+func (p *planner) reconnectSecondary(primary, secondary *ag.Replica, newCertificate string) {
+	p.planDisruptiveStep(secondary.Name, Step{
 		Kind:        Reconnect,
 		Replica:     secondary.Name,
-		Certificate: certificate,
+		Certificate: newCertificate,
 		Aside:       p.canStepAside(primary, secondary) && p.whyManagerTooOld() == "",
 	})
 }
 
-// takeDisruptiveStep takes a step that can cut connections, and records it in the trial, so that no repair of a replica
-// begins meanwhile. reconnecting names the secondary that reconnects, or is "" for a change on the primary.
-func (p *planner) takeDisruptiveStep(reconnecting string, step Step) {
+// planDisruptiveStep plans a step that can cut connections. It also records the step's start in the stored state, so
+// that the disconnected replica is not repaired meanwhile. secondaryName is the secondary that reconnects, or "" for a
+// change on the primary.
+func (p *planner) planDisruptiveStep(secondaryName string, step Step) {
 	trial := &p.plan.Rotation.Trial
-	trial.ViaSecondary = reconnecting
+	trial.ViaSecondary = secondaryName
 	trial.Epoch = p.Authority.Epoch
 	trial.StartedAt = p.Now
 
-	p.takeStep(step)
+	p.planStep(step)
 }

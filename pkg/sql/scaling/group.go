@@ -19,8 +19,8 @@ type Group struct {
 	Primary *ag.Replica
 }
 
-// IsRemoved reports whether a pod of this name is proven to be no replica of the group, so that it can be deleted:
-// neither the primary's configuration, nor the commit rule in the Lease, nor the snapshot has it.
+// IsRemoved reports whether the named replica has completely left the group, so that its pod can be deleted. It must be
+// absent from the primary's configuration, the commit rule and the snapshot.
 func (g Group) IsRemoved(replica string) bool {
 	return g.Primary != nil &&
 		g.Primary.IsMissingFromConfiguration(replica) &&
@@ -73,9 +73,9 @@ func HasGroup(replica *ag.Replica) bool {
 	return replica.Local.Reach == ag.ReachOK && replica.Local.Role != ag.RoleNone
 }
 
-// FindNewestConfiguration returns the replica with the newest configuration of the group. It returns nil
-// unless every replica that can have been the primary responds, because a volume from before a removal
-// has a configuration too, and could win.
+// FindNewestConfiguration returns the replica with the newest configuration of the group, or nil. It returns nil if any
+// synchronous replica does not respond. That replica may have the newest one, and an outdated volume could otherwise
+// win.
 func FindNewestConfiguration(snapshot ag.Snapshot) *ag.Replica {
 	var newest *ag.Replica
 	for i := range snapshot.Replicas {

@@ -7,8 +7,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// KnownReplicas returns the replicas that the group's stored state (ag.Memory) must list: those of the policy, and
-// those with higher ordinals that only the servers or the Lease know, as after the loss of the status.
+// KnownReplicas returns the list of replicas to store in the group's status. It starts from the policy's list, and
+// marks the replicas that may have an outdated volume. It then adds those that only the servers or the Lease still
+// know, as after the loss of the status.
 func (g Group) KnownReplicas() []ag.KnownReplica {
 	known := slices.Clone(g.Policy.KnownReplicas)
 	if len(known) == 0 {
@@ -16,16 +17,16 @@ func (g Group) KnownReplicas() []ag.KnownReplica {
 	}
 
 	for i := range known {
-		known[i].MayHaveOldVolume = g.isReturning(known[i], i)
+		known[i].MayHaveOldVolume = g.mayHaveOldVolume(known[i], i)
 	}
 
 	return append(known, g.findUnrecordedReplicas(len(known))...)
 }
 
-// isReturning reports whether the replica's volume may be from before a removal and has not caught up since. Package
-// decide does not trust the data or the vote of such a replica.
-func (g Group) isReturning(known ag.KnownReplica, ordinal int) bool {
-	// A witness is not in the commit rule, so only this mark ends its vote before it is removed.
+// mayHaveOldVolume reports whether the replica may be running on a volume from before an earlier removal, and has not
+// caught up since. The result is stored as a mark. A failover trusts neither the data nor the vote of a marked replica.
+func (g Group) mayHaveOldVolume(known ag.KnownReplica, ordinal int) bool {
+	// A witness that is being removed gets the mark too, because nothing else stops its vote from counting.
 	if known.Mode == ag.ModeConfigurationOnly && g.Policy.IsBeingRemoved(known.Name) {
 		return true
 	}
@@ -36,7 +37,7 @@ func (g Group) isReturning(known ag.KnownReplica, ordinal int) bool {
 			return false
 		}
 
-		// A server that has yet to be added shows whether its volume has remains of the group.
+		// The replica has yet to be added. Its volume is old if the server already has the group, or copies from it.
 		if g.Primary.IsMissingFromConfiguration(known.Name) && replica.Local.Reach == ag.ReachOK {
 			isRestoring := func(db ag.UserDatabase) bool { return db.State == ag.DatabaseRestoring }
 			return HasGroup(replica) || slices.ContainsFunc(replica.Local.UserDatabases, isRestoring)
@@ -50,44 +51,47 @@ func (g Group) isReturning(known ag.KnownReplica, ordinal int) bool {
 	return known.MayHaveOldVolume || isNewToGroup
 }
 
-// findUnrecordedReplicas returns the replicas from firstOrdinal up to the highest one that a server's configuration or
-// the Lease still has in the group. Their failoverMode is not known, so they are not promoted automatically.
+// findUnrecordedReplicas finds replicas that are still in the group although the status does not list them, as after
+// the loss of the status. It looks in a server's configuration, or else in the Lease's commit rule.
+//
+// The result has every ordinal from firstOrdinal up to the highest one found, without gaps. These replicas are never
+// promoted automatically, because their failoverMode is not known.
 func (g Group) findUnrecordedReplicas(firstOrdinal int) []ag.KnownReplica {
-	source := g.Primary
-	if source == nil && !g.Authority.Exists {
-		source = FindNewestConfiguration(g.Snapshot)
+	configSource := g.Primary
+	if configSource == nil && !g.Authority.Exists {
+		configSource = FindNewestConfiguration(g.Snapshot)
 	}
 
 	var candidates []ag.KnownReplica
 
-	throughLastFound := 0
+	countToKeep := 0
 	for ordinal := firstOrdinal; ordinal < MaxReplicas; ordinal++ {
 		candidate := ag.KnownReplica{
 			Name: fmt.Sprintf("%s-%d", g.Policy.Name, ordinal),
 			Mode: ag.ModeAsynchronous,
-			// With this generation, only a confirmation for the current spec removes the replica.
+			// A scale-down must be confirmed for a later generation than this, and so for the current spec.
 			Generation: g.Policy.Generation - 1,
 		}
 
 		switch {
-		case source != nil && source.FindConfigured(candidate.Name) != nil:
-			configured := source.FindConfigured(candidate.Name)
+		case configSource != nil && configSource.FindConfigured(candidate.Name) != nil:
+			configured := configSource.FindConfigured(candidate.Name)
 			candidate.Mode = configured.Mode
 			candidate.Readable = configured.Readable
-			throughLastFound = len(candidates) + 1
-		case source == nil && g.Authority.CommitRule.Has(candidate.Name):
+			countToKeep = len(candidates) + 1
+		case configSource == nil && g.Authority.CommitRule.Has(candidate.Name):
 			candidate.Mode = ag.ModeSynchronous
-			throughLastFound = len(candidates) + 1
+			countToKeep = len(candidates) + 1
 		}
 
 		candidates = append(candidates, candidate)
 	}
 
-	return candidates[:throughLastFound]
+	return candidates[:countToKeep]
 }
 
-// ReplicaToAwaitBefore returns the replica that must catch up before newcomer is added, or "". Replicas are seeded one
-// at a time, because each seeding reads every database on the primary.
+// ReplicaToAwaitBefore returns the name of a replica that must catch up before the newcomer is added to the group, or
+// "". Replicas are seeded one at a time, because each seeding reads every database on the primary.
 func (g Group) ReplicaToAwaitBefore(newcomer *ag.Replica) string {
 	if len(g.Primary.Local.Databases) == 0 {
 		return ""
@@ -99,8 +103,8 @@ func (g Group) ReplicaToAwaitBefore(newcomer *ag.Replica) string {
 			continue
 		}
 
-		// A witness waits for the synchronous replicas. Beside the primary alone, it would have to vote for its own
-		// addition.
+		// A witness is added after the synchronous replicas. With only the primary in the group, adding
+		// it would need its own vote.
 		configured := g.Primary.FindConfigured(other.Name)
 		notYetSynchronous := other.Mode == ag.ModeSynchronous && (configured == nil || configured.Mode != other.Mode)
 		if newcomer.Mode == ag.ModeConfigurationOnly && notYetSynchronous {
@@ -116,8 +120,8 @@ func (g Group) ReplicaToAwaitBefore(newcomer *ag.Replica) string {
 	return ""
 }
 
-// isCatchingUp reports whether the addition of a replica is still in progress. configured is its entry in the primary's
-// configuration.
+// isCatchingUp reports whether a replica is still being added: it has not joined, may have an outdated volume, or has
+// yet to be made synchronous. configured is its entry in the primary's configuration.
 func (g Group) isCatchingUp(replica *ag.Replica, configured *ag.ConfiguredReplica) bool {
 	lacksCopy := isConnected(replica) &&
 		slices.ContainsFunc(replica.SeenByPrimary.Databases, func(db ag.Database) bool { return !db.Joined })
@@ -127,7 +131,8 @@ func (g Group) isCatchingUp(replica *ag.Replica, configured *ag.ConfiguredReplic
 	return hasNotJoined || g.Memory.MayHaveOldVolume(replica.Name) || isStillAsynchronous
 }
 
-// NextReplicaToAdd returns the lowest replica that the primary has yet to add to a group with databases, or "".
+// NextReplicaToAdd returns the first replica of the spec that the primary's configuration lacks, or "". It also returns
+// "" if the group has no primary or no databases.
 func (g Group) NextReplicaToAdd() string {
 	if g.Primary == nil || len(g.Primary.Local.Databases) == 0 {
 		return ""

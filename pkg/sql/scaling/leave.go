@@ -96,7 +96,8 @@ func (g Group) nextReplicaToRemove() *ag.Replica {
 	return cmp.Or(down, witness, highest)
 }
 
-// nextStepFor returns what the removal of a replica waits for, or else its first step that is not done yet.
+// nextStepFor returns the next step in removing a replica from the group. A result without a Step means waiting, and
+// its Text says for what. Each pass calls it again, until the last step (Release) is reached.
 func (g Group) nextStepFor(leaving *ag.Replica) Removal {
 	switch {
 	case g.Policy.Paused:
@@ -107,19 +108,20 @@ func (g Group) nextStepFor(leaving *ag.Replica) Removal {
 		return Removal{Text: "waiting for the group to have a primary"}
 	}
 
-	if obstacle := g.whyReplicaMustStay(leaving); obstacle.Text != "" {
+	if obstacle := g.checkNoDataIsLost(leaving); obstacle.Text != "" {
 		return obstacle
 	}
 
 	// A replica that is no longer in the configuration still waits for a pending change, which can be its own removal.
 	configured := g.Primary.FindConfigured(leaving.Name)
 	if configured != nil || g.Primary.Local.CommitPendingFor > 0 {
-		if obstacle := g.whyNotChangeConfiguration(); obstacle.Text != "" {
+		if obstacle := g.checkConfigurationMayChange(); obstacle.Text != "" {
 			return obstacle
 		}
 	}
 
 	switch {
+	// These are the steps in their order. The first one that is not done yet is next.
 	case leaving == g.Primary:
 		return Removal{Step: SwitchOver, Text: "switching over to a replica that stays"}
 	case leaving.Pod.Exists && leaving.Pod.RoleLabel != ag.RoleUnknown:
@@ -185,15 +187,16 @@ func (g Group) countSynchronousReplicas() int32 {
 	return count
 }
 
+// blockedRemoval returns a removal that cannot continue until a person acts or a fault ends. The text says why.
 func blockedRemoval(format string, args ...any) Removal {
 	return Removal{Blocked: true, Text: fmt.Sprintf(format, args...)}
 }
 
-// whyReplicaMustStay returns why a leaving replica must stay for now: it may still write, or it has data that no other
-// replica has.
-func (g Group) whyReplicaMustStay(leaving *ag.Replica) Removal {
+// checkNoDataIsLost returns an obstacle if the leaving replica may have something that no other replica has: commits, a
+// database, a certificate, or backups that are not uploaded yet. The result has an empty Text if there is no obstacle.
+func (g Group) checkNoDataIsLost(leaving *ag.Replica) Removal {
 	if leaving != g.Primary {
-		if obstacle := g.whyMayHaveOwnCommits(leaving); obstacle.Text != "" {
+		if obstacle := g.checkHasNoOwnCommits(leaving); obstacle.Text != "" {
 			return obstacle
 		}
 	}
@@ -209,7 +212,7 @@ func (g Group) whyReplicaMustStay(leaving *ag.Replica) Removal {
 		return g.awaitConsentForFiles(leaving)
 	}
 
-	if database := g.findUnsurveyedDatabase(leaving); database != "" {
+	if database := g.findDatabaseWithUncheckedFiles(leaving); database != "" {
 		return Removal{Text: "waiting for its instance manager to check where database " + database + " has its files"}
 	}
 
@@ -235,9 +238,10 @@ func (g Group) whyReplicaMustStay(leaving *ag.Replica) Removal {
 	return Removal{}
 }
 
-// whyMayHaveOwnCommits returns why the Lease does not rule out that a secondary has commits that the primary lacks, or
-// still accepts some.
-func (g Group) whyMayHaveOwnCommits(leaving *ag.Replica) Removal {
+// checkHasNoOwnCommits returns an obstacle if the leaving secondary may have commits that the primary lacks, or may
+// still accept some. That is possible if it was once a primary, or was left behind by a forced failover. The Lease
+// records those cases. The result has an empty Text if there is no obstacle.
+func (g Group) checkHasNoOwnCommits(leaving *ag.Replica) Removal {
 	authority := g.Authority
 
 	isUnfenced := slices.ContainsFunc(authority.UnfencedGrants, func(grant ag.Grant) bool {
@@ -287,9 +291,10 @@ func (g Group) isOnlyCopy(db ag.UserDatabase) bool {
 	return !db.InGroup && db.State != ag.DatabaseRestoring && !groupHasName
 }
 
-// whyNotChangeConfiguration returns why the group's configuration must not change now. Every synchronous replica that
-// stays must be synchronized, and the change needs a quorum: without one it would block commits.
-func (g Group) whyNotChangeConfiguration() Removal {
+// checkConfigurationMayChange returns an obstacle if the group's configuration must not change now. No other change may
+// be in progress, and every synchronous replica that stays must be synchronized. The change also needs a quorum, or it
+// would block commits. The result has an empty Text if there is no obstacle.
+func (g Group) checkConfigurationMayChange() Removal {
 	primary := g.Primary
 
 	isPrimaryStopping := primary.Pod.Terminating || primary.Fenced
@@ -298,16 +303,16 @@ func (g Group) whyNotChangeConfiguration() Removal {
 		return Removal{Text: "waiting for a change on primary " + primary.Name + " to complete"}
 	}
 
-	if obstacle := g.waitForStayingReplicas(); obstacle.Text != "" {
+	if obstacle := g.checkStayingReplicas(); obstacle.Text != "" {
 		return obstacle
 	}
 
-	return g.whyNoQuorum()
+	return g.checkQuorum()
 }
 
-// IsNeededAsSubstitute reports whether a leaving replica that was already made asynchronous is to be
-// synchronous again. That is so while its removal waits for a replica that stays, because commits and
-// failovers need a substitute meanwhile.
+// IsNeededAsSubstitute reports whether a replica that is being removed must be made synchronous again. Its removal has
+// already made it asynchronous, but now waits for a staying replica that is down or behind. Until that one recovers,
+// commits and failovers need the leaving replica in its place.
 func (g Group) IsNeededAsSubstitute(replica *ag.Replica) bool {
 	configured := g.Primary.FindConfigured(replica.Name)
 
@@ -323,14 +328,15 @@ func (g Group) IsNeededAsSubstitute(replica *ag.Replica) bool {
 		return false
 	}
 
-	isNeeded := g.waitForStayingReplicas().Text != ""
+	isNeeded := g.checkStayingReplicas().Text != ""
 
 	// Making it synchronous is itself a change of the configuration, which must be able to commit.
-	return isNeeded && g.whyNoQuorum().Text == "" && !g.lacksSecondVoter()
+	return isNeeded && g.checkQuorum().Text == "" && !g.lacksSecondVoter()
 }
 
-// lacksSecondVoter reports whether commits need a secondary, and no voter except the primary responds. Then even a
-// group of two cannot change its configuration (FG 11 no. 34).
+// lacksSecondVoter reports whether a change of the configuration would hang for lack of a second vote. If commits need
+// a secondary (k > 0), the primary cannot accept such a change alone, even in a group of two (FG 11 no. 34). So one
+// other voter must respond.
 func (g Group) lacksSecondVoter() bool {
 	// A replica that is about to stop still votes, because the primary's instance manager delays the stop for that.
 	isRespondingVoter := func(replica ag.Replica) bool {
@@ -352,15 +358,16 @@ func (g Group) isVoter(replica *ag.Replica) bool {
 	return configured != nil && configured.Mode != ag.ModeAsynchronous
 }
 
-// waitForStayingReplicas returns the wait for the first synchronous secondary that stays and is not synchronized.
-func (g Group) waitForStayingReplicas() Removal {
+// checkStayingReplicas returns an obstacle if a synchronous secondary that stays in the group is not synchronized. A
+// removal waits for that secondary. The result has an empty Text if there is no obstacle.
+func (g Group) checkStayingReplicas() Removal {
 	for i := range g.Snapshot.Replicas {
 		replica := &g.Snapshot.Replicas[i]
 		if replica == g.Primary || g.Policy.IsBeingRemoved(replica.Name) || replica.Mode != ag.ModeSynchronous {
 			continue
 		}
 
-		if obstacle := g.whyNotSynchronized(replica, g.Primary.FindConfigured(replica.Name)); obstacle.Text != "" {
+		if obstacle := g.checkSynchronized(replica, g.Primary.FindConfigured(replica.Name)); obstacle.Text != "" {
 			return obstacle
 		}
 	}
@@ -368,9 +375,10 @@ func (g Group) waitForStayingReplicas() Removal {
 	return Removal{}
 }
 
-// whyNoQuorum returns a block if a group with a Lease and more than two voters has no majority of them up. A change of
-// the configuration needs that majority.
-func (g Group) whyNoQuorum() Removal {
+// checkQuorum returns an obstacle if too few voters are up to accept a change of the configuration. A majority is
+// needed only with cluster type EXTERNAL and more than two voters. The result has an empty Text if there is no
+// obstacle.
+func (g Group) checkQuorum() Removal {
 	voters := 0
 	votersUp := 0
 	for i := range g.Snapshot.Replicas {
@@ -395,9 +403,10 @@ func (g Group) whyNoQuorum() Removal {
 	return Removal{}
 }
 
-// whyNotSynchronized returns why a synchronous replica that stays cannot be relied on yet. configured is its entry in
-// the primary's configuration, or nil.
-func (g Group) whyNotSynchronized(replica *ag.Replica, configured *ag.ConfiguredReplica) Removal {
+// checkSynchronized returns an obstacle if a synchronous replica that stays in the group is fenced, down or behind. The
+// result has an empty Text if there is no obstacle. configured is the replica's entry in the primary's configuration,
+// or nil.
+func (g Group) checkSynchronized(replica *ag.Replica, configured *ag.ConfiguredReplica) Removal {
 	switch {
 	case replica.Fenced:
 		return blockedRemoval("%s stays in the group and is fenced. To continue: %s",

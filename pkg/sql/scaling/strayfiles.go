@@ -10,14 +10,17 @@ import (
 // maxShownFiles is how many files a message names.
 const maxShownFiles = 5
 
-// surveyedAfterMinutes is the age from which a database is certain to be covered by the instance manager's last survey
-// of stray files, which runs once a minute. SQL Server counts the beginnings of minutes, so an age of 3 means that at
-// least two minutes have passed.
-const surveyedAfterMinutes = 3
+// filesCheckedAfterMinutes is the age from which a database is certain to be covered by the instance manager's last
+// survey of stray files, which runs once a minute. SQL Server counts the beginnings of minutes, so an age of 3 means
+// that at least two minutes have passed.
+const filesCheckedAfterMinutes = 3
 
-// losesFilesWithoutConsent reports whether deleting the replica's pod can destroy the only copy of a database, and no
-// person has accepted that. The volumes are retained, so only stray files, which are on no persistent volume, are lost.
-// A replica whose instance manager does not respond does not delay its removal, because it may never return.
+// losesFilesWithoutConsent reports whether removing the replica could destroy the only copy of a database, and no
+// person has accepted that. Volumes are kept, so the risk is in stray files: database files that are on no persistent
+// volume.
+//
+// The result is false if the instance manager does not respond, because the removal cannot wait for a replica that may
+// never return.
 func (g Group) losesFilesWithoutConsent(replica *ag.Replica) bool {
 	if replica.Manager.Reach != ag.ReachOK || len(replica.Manager.StrayFiles) == 0 {
 		return false
@@ -26,19 +29,21 @@ func (g Group) losesFilesWithoutConsent(replica *ag.Replica) bool {
 	// A server that is stopped cannot tell which databases it has.
 	mayHaveOnlyCopy := !replica.Local.Responded() || slices.ContainsFunc(replica.Local.UserDatabases, g.isOnlyCopy)
 
-	return mayHaveOnlyCopy && !g.mayLoseFiles(replica)
+	return mayHaveOnlyCopy && !g.hasConsentToLoseFiles(replica)
 }
 
-// findUnsurveyedDatabase returns a database that only this replica has, and that may be newer than the replica's list
-// of stray files, or "". An instance manager of 0.4.0 or before cannot be asked for a new list, so the removal waits
-// for its next survey.
-func (g Group) findUnsurveyedDatabase(replica *ag.Replica) string {
-	if !replica.FilesNotRead || g.mayLoseFiles(replica) {
+// findDatabaseWithUncheckedFiles returns a database that only this replica has, and that is too new for its files to
+// have been checked, or "". Those files might be on no persistent volume, so the removal waits for the next periodic
+// check.
+//
+// That is needed only if a check on demand has failed (FilesNotRead), as it does with release 0.4.0 and before.
+func (g Group) findDatabaseWithUncheckedFiles(replica *ag.Replica) string {
+	if !replica.FilesNotRead || g.hasConsentToLoseFiles(replica) {
 		return ""
 	}
 
 	for _, db := range replica.Local.UserDatabases {
-		if g.isOnlyCopy(db) && db.AgeMinutes < surveyedAfterMinutes {
+		if g.isOnlyCopy(db) && db.AgeMinutes < filesCheckedAfterMinutes {
 			return db.Name
 		}
 	}
@@ -46,14 +51,15 @@ func (g Group) findUnsurveyedDatabase(replica *ag.Replica) string {
 	return ""
 }
 
-// mayLoseFiles reports whether a person has accepted that the removal of a replica loses its stray files.
-func (g Group) mayLoseFiles(replica *ag.Replica) bool {
+// hasConsentToLoseFiles reports whether a person has accepted that the removal of a replica loses its stray files.
+func (g Group) hasConsentToLoseFiles(replica *ag.Replica) bool {
 	return slices.ContainsFunc(g.Policy.Replicas, func(policy ag.ReplicaPolicy) bool {
 		return policy.Name == replica.Name && policy.MayLoseFiles
 	})
 }
 
-// awaitConsentForFiles names the files that the removal would lose, and the command that gives them up.
+// awaitConsentForFiles returns a blocked removal. Its text names the files that would be lost with the replica's pod,
+// and the command with which a person accepts that loss.
 func (g Group) awaitConsentForFiles(replica *ag.Replica) Removal {
 	staying := 0
 	for _, policy := range g.Policy.Replicas {

@@ -17,6 +17,7 @@ func (w *Watcher) pollReplica(ctx context.Context, group *groupState, replica *a
 	// at once from being polled in a tight loop.
 	minInterval := ag.ChangePollHold / 2
 
+	// If the instance manager does not count changes, query the server instead.
 	bySQL := w.options.BySQL || !replica.Manager.CountsChanges()
 	if bySQL {
 		poll = w.pollBySQL
@@ -43,7 +44,7 @@ func (w *Watcher) pollReplica(ctx context.Context, group *groupState, replica *a
 }
 
 // waitForNextPoll waits for the pause, and reports whether polling should continue. It returns false as soon as the
-// group's state is superseded or ctx ends.
+// group's next pass has ended, the group is forgotten, or ctx ends.
 func (w *Watcher) waitForNextPoll(ctx context.Context, group *groupState, pause time.Duration) bool {
 	if pause > 0 {
 		timer := w.options.Clock.NewTimer(pause)
@@ -51,33 +52,36 @@ func (w *Watcher) waitForNextPoll(ctx context.Context, group *groupState, pause 
 
 		select {
 		case <-timer.C():
-		case <-group.superseded:
+		case <-group.pollingEnded:
 		case <-ctx.Done():
 		}
 	}
 
 	select {
-	case <-group.superseded:
+	case <-group.pollingEnded:
 		return false
 	default:
 		return ctx.Err() == nil
 	}
 }
 
-// beginPoll records that a replica's response is due after hold, and returns the context for the poll. Beyond hold,
-// the poll waits for half of the time that a pass gives a replica. The pass that follows waits for the other half.
+// beginPoll records that a replica's response to a change poll is due after expectedDelay, and returns a context with
+// the poll's timeout.
+//
+// A late replica gets half of the usual timeout here, and the other half in the pass that follows. So an unreachable
+// replica is noticed as fast as in an active group.
 func (w *Watcher) beginPoll(
 	ctx context.Context,
 	group *groupState,
 	replica string,
-	hold time.Duration,
+	expectedDelay time.Duration,
 ) (context.Context, context.CancelFunc) {
-	w.setResponseDue(group, replica, w.options.Clock.Now().Add(hold))
-	return context.WithTimeout(ctx, hold+observe.Timeout(group.policy)/2)
+	w.setResponseDue(group, replica, w.options.Clock.Now().Add(expectedDelay))
+	return context.WithTimeout(ctx, expectedDelay+observe.Timeout(group.policy)/2)
 }
 
-// causeOfFailedPoll returns Unreachable if the poll ran out of time, and otherwise Failed. In both cases the caller
-// leaves the response marked as due, because a connection can time out just before its context does.
+// causeOfFailedPoll returns Unreachable if the change poll with this context ran out of time, and otherwise Failed. The
+// two can be confused, because a connection can time out just before its context does.
 func causeOfFailedPoll(ctx context.Context) Cause {
 	if ctx.Err() != nil {
 		return Unreachable
@@ -96,6 +100,7 @@ func (w *Watcher) pollManager(ctx context.Context, group *groupState, replica *a
 		ctx, group.key, replica.Name, replica.Pod, replica.Manager.ChangeCounter,
 	)
 	if err != nil {
+		// The response stays marked as due, because any failure may be a timeout.
 		return causeOfFailedPoll(ctx)
 	}
 
@@ -109,7 +114,7 @@ func (w *Watcher) pollManager(ctx context.Context, group *groupState, replica *a
 		return Unreachable
 	}
 
-	w.setResponseDue(group, replica.Name, time.Time{})
+	w.setResponseDue(group, replica.Name, time.Time{}) // No response is outstanding.
 
 	if !response.Unchanged(replica.Manager.ChangePoll()) {
 		return Changed
@@ -118,8 +123,8 @@ func (w *Watcher) pollManager(ctx context.Context, group *groupState, replica *a
 	return ""
 }
 
-// pollBySQL is the change poll for a replica without a change count. It reads what a pass reads, and compares that
-// with the last pass. It returns the cause for waking the group, or "" if nothing has changed.
+// pollBySQL checks a replica for changes by querying it, which is needed if its instance manager does not count
+// changes. It returns the cause for waking the group, or "" if the replica reports the same as in the last pass.
 func (w *Watcher) pollBySQL(ctx context.Context, group *groupState, replica *ag.Replica) Cause {
 	ctx, cancel := w.beginPoll(ctx, group, replica.Name, 0)
 	defer cancel()

@@ -26,14 +26,14 @@ type Verdict struct {
 }
 
 // LeaseOverdue returns how long after a renewal of the Lease a group is woken if no further renewal has come.
-func LeaseOverdue(renew time.Duration) time.Duration { return renew + time.Second }
+func LeaseOverdue(renewInterval time.Duration) time.Duration { return renewInterval + time.Second }
 
-// Judge decides whether a group may be idle after the pass with this report, and for how long. It has no side effects.
+// Judge decides from the report of a pass whether the group may be idle, and for how long. It has no side effects.
 //
-// A group may be idle only if no work can become due through time alone, or through a value that change polls do not
-// compare.
-func Judge(report *agops.Report, interval time.Duration) Verdict {
-	if interval <= activeInterval {
+// An idle group gets an early pass only when a change poll notices something. So a group stays active whenever work
+// could become due without such a change, for example because a timeout expires.
+func Judge(report *agops.Report, maxIdleTime time.Duration) Verdict {
+	if maxIdleTime <= activeInterval {
 		return Verdict{Why: "resting is turned off"}
 	}
 
@@ -49,8 +49,8 @@ func Judge(report *agops.Report, interval time.Duration) Verdict {
 		return Verdict{Why: firstReason}
 	}
 
-	// Each group is idle for up to a tenth less than interval, so that the passes of many groups spread out.
-	idleFor := max(interval-jitterFor(interval/10, report.Policy.UID), activeInterval)
+	// Each group is idle for up to a tenth less than maxIdleTime, so that the passes of many groups spread out.
+	idleFor := max(maxIdleTime-jitterFor(maxIdleTime/10, report.Policy.UID), activeInterval)
 
 	// If the decision waits for a certain time, the next pass must not come later.
 	if wait := report.Decision.Wait; wait != nil {
@@ -78,7 +78,7 @@ func whyPolicyPreventsIdle(policy ag.Policy) string {
 	switch {
 	case policy.Paused:
 		return "the group is paused"
-	case policy.MaxLag > 0: // The possible data loss that is held against this limit grows with the last reading's age.
+	case policy.MaxLag > 0: // This limit needs fresh readings, because an old reading counts as more lag.
 		return "maxReplicationLagSeconds is set"
 	case policy.Restoring:
 		return "the databases are being restored"
@@ -142,8 +142,8 @@ func whyLeasePreventsIdle(report *agops.Report) string {
 	return ""
 }
 
-// whyMemoryPreventsIdle returns the suspicion, repair or request that keeps the group active, or "". The rules for
-// these count passes or time, so they need passes at the usual interval.
+// whyMemoryPreventsIdle returns why work that spans several passes keeps the group active, or "". Examples are a
+// primary that may have failed, and a repair. Such work counts passes or time, so it needs frequent passes.
 func whyMemoryPreventsIdle(report *agops.Report) string {
 	memory := &report.Memory
 	watch := &report.Decision.Watch
@@ -151,7 +151,7 @@ func whyMemoryPreventsIdle(report *agops.Report) string {
 	switch {
 	case memory.PrimaryFailure != nil || watch.CommitsWaitSince != 0 || watch.IsolatedSince != 0:
 		return "the primary is suspected"
-	case watch.Stall.Sightings > 1:
+	case watch.Stall.Sightings > 1: // More than one pass has seen commits wait.
 		return "commits may still be stalled"
 	case len(memory.Recoveries) > 0:
 		return memory.Recoveries[0].Replica + " is being repaired"
@@ -162,8 +162,9 @@ func whyMemoryPreventsIdle(report *agops.Report) string {
 	return ""
 }
 
-// whyPrimaryPreventsIdle returns a reason if there is no primary or the operator wants to switch over by itself, and
-// otherwise "". Whether a target is ready for a switchover can depend on its queues, which change polls do not compare.
+// whyPrimaryPreventsIdle returns why the primary keeps the group active, or "": there is none, or the operator wants to
+// switch over to another replica. The switchover waits for the target's queues to shrink, which change polls do not
+// notice.
 func whyPrimaryPreventsIdle(report *agops.Report) string {
 	primary := report.Snapshot.Find(report.Pass().Holder())
 	if primary == nil {
@@ -212,6 +213,8 @@ func whyReplicasPreventIdle(report *agops.Report) string {
 	return ""
 }
 
+// whyPodPreventsIdle returns why a replica's pod or volume keeps the group active, or "". The caller puts the replica's
+// name before the text.
 func whyPodPreventsIdle(replica *ag.Replica) string {
 	switch {
 	case replica.Fenced:
@@ -225,6 +228,8 @@ func whyPodPreventsIdle(replica *ag.Replica) string {
 	return ""
 }
 
+// whyServerPreventsIdle returns why a replica's SQL Server keeps the group active, or "". The caller puts the replica's
+// name before the text.
 func whyServerPreventsIdle(replica *ag.Replica) string {
 	switch {
 	case !replica.Local.Responded():
@@ -236,6 +241,8 @@ func whyServerPreventsIdle(replica *ag.Replica) string {
 	return ""
 }
 
+// whyManagerPreventsIdle returns why a replica's instance manager keeps the group active, or "". The caller puts the
+// replica's name before the text.
 func whyManagerPreventsIdle(manager ag.ManagerStatus, timing ag.Timing) string {
 	switch {
 	case manager.Reach != ag.ReachOK:

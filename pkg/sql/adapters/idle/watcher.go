@@ -33,9 +33,15 @@ type Reader interface {
 
 // Managers sends change polls to instance managers that count the changes of their replicas.
 type Managers interface {
-	// PollChanges returns as soon as the manager's change count differs from change, and after [ag.ChangePollHold] at
-	// the latest.
-	PollChanges(ctx context.Context, key ag.Key, replica string, pod ag.Pod, change int64) (ag.ChangePoll, error)
+	// PollChanges returns as soon as the manager's change count differs from lastChangeCount, and after
+	// [ag.ChangePollHold] at the latest.
+	PollChanges(
+		ctx context.Context,
+		key ag.Key,
+		replica string,
+		pod ag.Pod,
+		lastChangeCount int64,
+	) (ag.ChangePoll, error)
 }
 
 // Options configure a [Watcher].
@@ -85,8 +91,8 @@ type groupState struct {
 	activeUntil time.Time
 	// responseDueAt is when the response to each replica's unanswered change poll is or was due.
 	responseDueAt map[string]time.Time
-	// superseded is closed when the next pass has ended or the group is forgotten. That ends the poll loops.
-	superseded chan struct{}
+	// pollingEnded is closed when the next pass has ended or the group is forgotten. That ends the poll loops.
+	pollingEnded chan struct{}
 }
 
 // New returns a Watcher that knows no group yet.
@@ -98,11 +104,12 @@ func New(options Options) *Watcher {
 	return &Watcher{options: options, groups: map[ag.Key]*groupState{}}
 }
 
-// Passed takes the report of a successful pass, and returns whether the group is now idle. If it is, change polls run
-// until the next call for the group, and the caller must run a pass after [Verdict.For]. An earlier pass does no harm.
+// Passed must be called after each successful pass, and decides whether the group is now idle. If it is, Passed starts
+// change polls, which wake the group when something happens. The caller must run the next pass after the verdict's For
+// at the latest.
 func (w *Watcher) Passed(report *agops.Report) Verdict {
 	verdict := Judge(report, w.options.Interval)
-	if verdict.For == 0 {
+	if verdict.For == 0 { // The group is not idle.
 		w.Stop(report.Key)
 		return verdict
 	}
@@ -113,7 +120,7 @@ func (w *Watcher) Passed(report *agops.Report) Verdict {
 		snapshot:      report.Snapshot,
 		stableStates:  map[string]observe.StableState{},
 		responseDueAt: map[string]time.Time{},
-		superseded:    make(chan struct{}),
+		pollingEnded:  make(chan struct{}),
 	}
 	for i := range report.Snapshot.Replicas {
 		name := report.Snapshot.Replicas[i].Name
@@ -131,11 +138,11 @@ func (w *Watcher) Passed(report *agops.Report) Verdict {
 	return verdict
 }
 
-// recordPass replaces the state from the group's previous pass, and marks the group as idle if it can be. It returns
-// why the group is not idle yet, or "".
+// recordPass stores what a pass has seen, ends the change polls of the previous pass, and marks the group as idle if it
+// can be. It returns why the group is not idle yet, or "".
 //
-// A group becomes idle only after two passes in a row that saw the same. A pass reads the server and the instance
-// manager at the same time, so the change count of a single pass may include a change that its snapshot lacks.
+// Two passes in a row must have seen the same. One pass is not enough, because its change count may already include a
+// change that its snapshot lacks. No change poll would then report that change.
 func (w *Watcher) recordPass(group *groupState) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -145,14 +152,14 @@ func (w *Watcher) recordPass(group *groupState) string {
 	previous := w.groups[group.key]
 	w.groups[group.key] = group
 	if previous != nil {
-		close(previous.superseded)
+		close(previous.pollingEnded)
 		group.activeUntil = previous.activeUntil
 	}
 
 	switch {
 	case previous == nil || !group.hasSameState(previous):
 		return "the last two passes differ"
-	case now.Before(group.activeUntil):
+	case now.Before(group.activeUntil): // The group was woken right after it last became idle.
 		return "the last rest has ended at once"
 	}
 
@@ -161,7 +168,8 @@ func (w *Watcher) recordPass(group *groupState) string {
 	return ""
 }
 
-// hasSameState reports whether two passes have seen the same stable states and the same change counts.
+// hasSameState reports whether two passes have seen the same on every replica, apart from values that change all the
+// time. The instance managers' change counters must be the same too.
 func (g *groupState) hasSameState(other *groupState) bool {
 	sameChangeCount := func(a, b ag.Replica) bool { return a.Manager.ChangeCounter == b.Manager.ChangeCounter }
 
@@ -177,7 +185,7 @@ func (w *Watcher) Stop(key ag.Key) {
 	defer w.mu.Unlock()
 
 	if group := w.groups[key]; group != nil {
-		close(group.superseded)
+		close(group.pollingEnded)
 		delete(w.groups, key)
 	}
 }
@@ -233,6 +241,8 @@ func (w *Watcher) wakeGroup(group *groupState, cause Cause) {
 	w.mu.Lock()
 
 	wasIdle := w.groups[group.key] == group && !group.idleSince.IsZero()
+	// A group that is woken so early stays active for a while. A poll that always fails would otherwise
+	// cause many passes.
 	if wasIdle && w.options.Clock.Since(group.idleSince) < earlyWakeBackoff {
 		group.activeUntil = w.options.Clock.Now().Add(earlyWakeBackoff)
 	}

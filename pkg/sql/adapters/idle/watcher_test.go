@@ -19,8 +19,8 @@ import (
 
 const ms = time.Millisecond
 
-// scene is a watcher whose replica ag1-1 behaves as a test says. The other one never changes.
-type scene struct {
+// watchedGroup is a watcher whose replica ag1-1 behaves as a test says. The other one never changes.
+type watchedGroup struct {
 	*idle.Watcher
 	glance func(context.Context, ag.ChangePoll) (ag.ChangePoll, error)
 	read   func(context.Context, *observe.StableState)
@@ -31,8 +31,8 @@ type scene struct {
 	wokenAt time.Time
 }
 
-func newScene(t *testing.T) *scene {
-	s := &scene{}
+func newWatchedGroup(t *testing.T) *watchedGroup {
+	s := &watchedGroup{}
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
 	s.Watcher = idle.New(idle.Options{
@@ -57,7 +57,7 @@ func newScene(t *testing.T) *scene {
 	return s
 }
 
-func (s *scene) PollChanges(
+func (s *watchedGroup) PollChanges(
 	ctx context.Context,
 	_ ag.Key,
 	replica string,
@@ -74,7 +74,7 @@ func (s *scene) PollChanges(
 	return same, nil
 }
 
-func (s *scene) ReadReplica(
+func (s *watchedGroup) ReadReplica(
 	ctx context.Context,
 	_ ag.Key,
 	_ string,
@@ -90,7 +90,7 @@ func (s *scene) ReadReplica(
 }
 
 // rests makes the two passes after which a group rests.
-func (s *scene) rests(t *testing.T, r *agops.Report) {
+func (s *watchedGroup) rests(t *testing.T, r *agops.Report) {
 	t.Helper()
 
 	if first, second := s.Passed(r), s.Passed(r); first.For != 0 || second.For == 0 {
@@ -98,7 +98,7 @@ func (s *scene) rests(t *testing.T, r *agops.Report) {
 	}
 }
 
-func (s *scene) seen() (glances int, causes []idle.Cause, wokenAt time.Time) {
+func (s *watchedGroup) seen() (glances int, causes []idle.Cause, wokenAt time.Time) {
 	synctest.Wait()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -157,7 +157,7 @@ func TestWhatAManagersAnswerWakes(t *testing.T) {
 		},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			s := newScene(t)
+			s := newWatchedGroup(t)
 			r := healthy()
 			began := time.Now()
 			s.glance = tt.answer
@@ -194,7 +194,7 @@ func TestAReplicaWithoutTheNumberIsRead(t *testing.T) {
 		},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			s := newScene(t)
+			s := newWatchedGroup(t)
 			r := healthy()
 			s.read = read
 			r.Snapshot.Replicas[1].Manager.ChangeCounter = 0
@@ -212,7 +212,7 @@ func TestAReplicaWithoutTheNumberIsRead(t *testing.T) {
 func TestGlancesKeepTheirPaceAndEndWithTheRest(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t)
+		s := newWatchedGroup(t)
 		r := healthy()
 		// it does not hold its answer
 		s.glance = func(_ context.Context, g ag.ChangePoll) (ag.ChangePoll, error) { return g, nil }
@@ -236,7 +236,7 @@ func TestGlancesKeepTheirPaceAndEndWithTheRest(t *testing.T) {
 func TestANumberThatRoseKeepsTheGroupAwakeForOneMorePass(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t)
+		s := newWatchedGroup(t)
 		next := healthy()
 		s.rests(t, healthy())
 		next.Snapshot.Replicas[1].Manager.ChangeCounter++
@@ -247,7 +247,7 @@ func TestANumberThatRoseKeepsTheGroupAwakeForOneMorePass(t *testing.T) {
 func TestAGlanceThatAlwaysFailsAddsFewPasses(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := newScene(t)
+		s := newWatchedGroup(t)
 
 		passes := 0
 		s.glance = func(context.Context, ag.ChangePoll) (ag.ChangePoll, error) {

@@ -7,6 +7,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
+// certificatesFromStatus converts the list of database encryption certificates from its form in the status.
 func certificatesFromStatus(statuses []v1alpha1.EncryptionCertificate) ag.Certificates {
 	var out ag.Certificates
 	for _, certificate := range statuses {

@@ -17,9 +17,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 )
 
-// switchboard forwards connections until it falls silent: then nothing passes on those
+// cuttableProxy forwards connections until it falls silent: then nothing passes on those
 // that are there, and nothing is closed.
-type switchboard struct {
+type cuttableProxy struct {
 	net.Listener
 	to string
 
@@ -28,7 +28,7 @@ type switchboard struct {
 	made int
 }
 
-func (s *switchboard) serve() {
+func (s *cuttableProxy) serve() {
 	for {
 		in, err := s.Accept()
 		if err != nil {
@@ -66,7 +66,7 @@ func (s *switchboard) serve() {
 	}
 }
 
-func (s *switchboard) silence() {
+func (s *cuttableProxy) silence() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	close(s.cut)
@@ -94,7 +94,7 @@ func TestASilentAPIServerIsGivenUpWithinSeconds(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	board := &switchboard{Listener: l, to: server.Listener.Addr().String(), cut: make(chan struct{})}
+	board := &cuttableProxy{Listener: l, to: server.Listener.Addr().String(), cut: make(chan struct{})}
 	defer func() { _ = l.Close() }()
 	go board.serve()
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})

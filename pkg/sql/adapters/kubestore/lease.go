@@ -29,11 +29,10 @@ const phaseAborting = "aborting"
 // renewTimeLayout formats the Lease's renewTime. The text is only compared, to detect a renewal.
 const renewTimeLayout = "2006-01-02T15:04:05.000000Z"
 
-// Decode reads the authority from the Lease of the group whose resource has the UID agUID.
+// Decode reads the authority record from a group's Lease. agUID is the UID of the group's resource.
 //
-// A Lease proves nothing (R4) if it is nil, belongs to another resource, or has a record that is missing, unreadable
-// or in contradiction with the Lease's own fields. Exists is then false, and the second result is the reason.
-// Version is set whenever there is a Lease object, so that a swap can replace it.
+// If the Lease is nil, unreadable, inconsistent or of another resource, it proves nothing (R4). The record's Exists is
+// then false, and the second result says why. Its Version is still set, so that the bad Lease can be replaced.
 func Decode(lease *coordinationv1.Lease, agUID string) (ag.Authority, string) {
 	var decoder Decoder
 	return decoder.Decode(lease, agUID)
@@ -47,7 +46,9 @@ type Decoder struct {
 	record     ag.Authority
 }
 
-// Decode reads the authority from its Lease, with the same results as the function [Decode].
+// Decode reads the authority record from the Lease of the group whose resource has the UID agUID. If the Lease is
+// missing or invalid, the record's Exists is false, and the second result says why. The JSON is parsed only if it
+// differs from that of the last call.
 func (d *Decoder) Decode(lease *coordinationv1.Lease, agUID string) (ag.Authority, string) {
 	if lease == nil {
 		return ag.Authority{}, "there is no Lease"
@@ -76,10 +77,12 @@ func (d *Decoder) Decode(lease *coordinationv1.Lease, agUID string) (ag.Authorit
 		return invalid, why
 	}
 
+	// Release 0.1.0 has a second name for the fencing phase.
 	if operation := authority.Operation; operation != nil && operation.Phase == phaseAborting {
 		operation.Phase = ag.PhaseFencing
 	}
 
+	// The remaining fields are stored in other parts of the Lease than the record.
 	authority.Exists = true
 	authority.Version = lease.ResourceVersion
 	authority.StoredText = recordText
@@ -134,7 +137,8 @@ type RecordCache struct {
 // parse for each group.
 const maxRecords = 8192
 
-// decodeLease decodes a Lease with the group's own Decoder. A nil Records decodes without a cache.
+// decodeLease returns the authority record in a group's Lease, and the reason if that Lease is invalid. It keeps a
+// Decoder for each group, which saves parsing an unchanged record. A nil cache parses the record each time.
 func (r *RecordCache) decodeLease(key ag.Key, lease *coordinationv1.Lease, agUID string) (ag.Authority, string) {
 	if r == nil {
 		return Decode(lease, agUID)
@@ -156,10 +160,9 @@ func (r *RecordCache) decodeLease(key ag.Key, lease *coordinationv1.Lease, agUID
 	return decoder.Decode(lease, agUID)
 }
 
-// Encode writes the authority into a Lease object: the record, the notes, the holder and the epoch. It preserves the
-// fields of the record that this release does not know, and all other annotations. duration is the length of the
-// write lease, which the Lease shows only for people.
-func Encode(lease *coordinationv1.Lease, authority ag.Authority, duration time.Duration) error {
+// Encode writes the authority record into a Lease object. It preserves the fields of the record that only newer
+// releases know, and all other annotations. The length of the write lease is stored only for people to read.
+func Encode(lease *coordinationv1.Lease, authority ag.Authority, writeLease time.Duration) error {
 	// These fields are stored outside the record.
 	record := authority.Clone()
 	record.Exists = false
@@ -189,7 +192,7 @@ func Encode(lease *coordinationv1.Lease, authority ag.Authority, duration time.D
 
 	holder := authority.Holder.Identity()
 	transitions := leaseTransitionsFor(authority.Epoch)
-	durationSeconds := int32(max(1, duration/time.Second))
+	durationSeconds := int32(max(1, writeLease/time.Second))
 
 	// A new grant starts without a renewal, because only its holder may renew it.
 	isSameGrant := valueOrZero(lease.Spec.HolderIdentity) == holder &&
@@ -206,8 +209,8 @@ func Encode(lease *coordinationv1.Lease, authority ag.Authority, duration time.D
 	return nil
 }
 
-// Renew marks the Lease object as renewed now by run, which must be its holder. The caller then updates the object
-// with the resourceVersion of its last read. A conflict means that the record has changed, and is not a renewal.
+// Renew sets the renewal time in the Lease object. It fails unless the given run is the holder. The caller must then
+// send the object to the API server, and must not count a conflict there as a renewal.
 func Renew(lease *coordinationv1.Lease, run ag.Run, now time.Time) error {
 	if holder := valueOrZero(lease.Spec.HolderIdentity); holder != run.Identity() || run.IsEmpty() {
 		return fmt.Errorf("renew Lease %s: its holder is %q, not %q", lease.Name, holder, run.Identity())

@@ -161,8 +161,8 @@ func SetMemory(status *v1alpha1.SQLServerAvailabilityGroupStatus, memory ag.Memo
 	}
 }
 
-// countBootstrapAttempts returns the highest number of attempts among the unfinished setup steps. Once the group is
-// initialized, only the steps in which a replica has refused to join count.
+// countBootstrapAttempts returns the value of status.bootstrapAttempts: how often the most retried setup step has been
+// tried. Once the group is initialized, only the steps in which a replica has refused to join count.
 func countBootstrapAttempts(memory ag.Memory) int32 {
 	var attempts int32
 
@@ -277,6 +277,7 @@ func timelineToStatus(in []ag.Step) []v1alpha1.TimelineEntry {
 	return out
 }
 
+// toUTC converts a time of the API to UTC. An unset time becomes the zero time.Time.
 func toUTC(t metav1.Time) time.Time {
 	if t.IsZero() {
 		return time.Time{}

@@ -55,6 +55,7 @@ func (c Cluster) readPodAndVolume(ctx context.Context, key ag.Key, replica strin
 	err := c.Reader.Get(ctx, types.NamespacedName{Namespace: key.Namespace, Name: replica}, &pod)
 	switch {
 	case apierrors.IsNotFound(err):
+	// The replica has no pod, but may still have a volume.
 	case err != nil:
 		return ag.Pod{}, fmt.Errorf("read pod %s/%s: %w", key.Namespace, replica, err)
 	case !belongsToGroup(&pod, key.Name):
@@ -128,7 +129,7 @@ func (c Cluster) listNodes(ctx context.Context) ([]ag.Node, error) {
 // Nodes reads the current state of single nodes. Reader must not be a cache.
 type Nodes struct{ Reader client.Reader }
 
-// Node implements agops.Nodes.
+// Node reads the current state of one node. It implements agops.Nodes.
 func (n Nodes) Node(ctx context.Context, name string) (ag.Node, error) {
 	var node corev1.Node
 	if err := n.Reader.Get(ctx, types.NamespacedName{Name: name}, &node); err != nil {
@@ -138,6 +139,7 @@ func (n Nodes) Node(ctx context.Context, name string) (ag.Node, error) {
 	return convertNode(&node), nil
 }
 
+// convertNode returns what decisions need to know of a node.
 func convertNode(node *corev1.Node) ag.Node {
 	out := ag.Node{Name: node.Name, BootID: node.Status.NodeInfo.BootID, Draining: IsDraining(node)}
 	for _, condition := range node.Status.Conditions {

@@ -5,12 +5,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// replicasToRemember returns what the memory must keep of the group's replicas, including those that the spec no
-// longer lists.
+// replicasToRemember returns the replicas that the status must list, including those that were deleted from the spec
+// but have not been removed yet.
 //
-// Each replica has the generation of a spec that listed it, and only a scale-down confirmation for a later generation
-// can remove it. A listed replica takes the current generation only when it is new or a confirmation is newer than its
-// recorded generation, so that other changes of the spec cause no write of the status.
+// Each entry has a generation of the spec that listed the replica. A user's confirmation of a scale-down removes the
+// replica only if it is for a later generation. So an old confirmation cannot remove a replica that was added again.
 func replicasToRemember(group *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownReplica {
 	recorded := group.KnownReplicas()
 	confirmation := group.ScaleDownConsent()
@@ -29,6 +28,8 @@ func replicasToRemember(group *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownRe
 		if i < len(recorded) {
 			known.MayHaveOldVolume = recorded[i].Returning
 
+			// Keep the recorded generation unless a confirmation has overtaken it for a replica that stays. Updating it at
+			// every change of the spec would cause needless writes of the status.
 			isInSpec := i < len(group.Spec.Replicas)
 			isConfirmationNewer := confirmation.Generation > recorded[i].Generation
 			if !isInSpec || !isConfirmationNewer {
@@ -42,6 +43,7 @@ func replicasToRemember(group *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownRe
 	return replicas
 }
 
+// knownReplicasFromStatus converts the group's remembered replicas from their form in the status.
 func knownReplicasFromStatus(statuses []v1alpha1.KnownReplica) []ag.KnownReplica {
 	var out []ag.KnownReplica
 	for _, replica := range statuses {
@@ -59,6 +61,7 @@ func knownReplicasFromStatus(statuses []v1alpha1.KnownReplica) []ag.KnownReplica
 	return out
 }
 
+// knownReplicasToStatus converts the group's remembered replicas to their form in the status.
 func knownReplicasToStatus(replicas []ag.KnownReplica) []v1alpha1.KnownReplica {
 	var out []v1alpha1.KnownReplica
 	for _, replica := range replicas {
@@ -81,7 +84,8 @@ func knownReplicasToStatus(replicas []ag.KnownReplica) []v1alpha1.KnownReplica {
 	return out
 }
 
-// toAvailabilityMode is the inverse of Mode.
+// toAvailabilityMode converts an availability mode of SQL Server to that of the API. An unknown mode counts as
+// synchronous.
 func toAvailabilityMode(mode ag.Mode) v1alpha1.AvailabilityMode {
 	switch mode {
 	case ag.ModeAsynchronous:

@@ -5,6 +5,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
+// rotationFromStatus converts the state of an endpoint certificate rotation from its form in the status. A nil status
+// means that none is in progress.
 func rotationFromStatus(status *v1alpha1.RotationStatus) ag.Rotation {
 	if status == nil {
 		return ag.Rotation{}
@@ -26,6 +28,8 @@ func rotationFromStatus(status *v1alpha1.RotationStatus) ag.Rotation {
 	}
 }
 
+// rotationToStatus converts the state of an endpoint certificate rotation to its form in the status. It returns nil if
+// none is in progress.
 func rotationToStatus(rotation ag.Rotation) *v1alpha1.RotationStatus {
 	if rotation == (ag.Rotation{}) {
 		return nil

@@ -49,6 +49,7 @@ func (s Store) getGroup(ctx context.Context, key ag.Key) (*v1alpha1.SQLServerAva
 	return &group, nil
 }
 
+// wrapReadError adds the group's name to an error from reading its resource. "Not found" becomes ErrGroupNotFound.
 func wrapReadError(key ag.Key, err error) error {
 	if apierrors.IsNotFound(err) {
 		return fmt.Errorf("%s/%s: %w", key.Namespace, key.Name, ErrGroupNotFound)
@@ -86,9 +87,9 @@ func leaseOwnerOf(key ag.Key, policy ag.Policy) LeaseOwner {
 	return LeaseOwner{Key: key, UID: policy.UID, Lease: policy.Timing.WriteLease}
 }
 
-// Save implements agops.Store. It replaces the memory in the status with after, provided that the stored memory still
-// equals before. Otherwise it returns agops.ErrChanged.
-func (s Store) Save(ctx context.Context, key ag.Key, before, after ag.Memory) error {
+// Save writes newMemory, the state that a pass leaves for the next one, into the group's status. It is a
+// compare-and-swap: if the status no longer holds oldMemory, it returns agops.ErrChanged. It implements agops.Store.
+func (s Store) Save(ctx context.Context, key ag.Key, oldMemory, newMemory ag.Memory) error {
 	stored := newUnstructuredGroup(key)
 	if err := s.Reader.Get(ctx, client.ObjectKeyFromObject(stored), stored); err != nil {
 		return wrapReadError(key, err)
@@ -104,7 +105,7 @@ func (s Store) Save(ctx context.Context, key ag.Key, before, after ag.Memory) er
 		return fmt.Errorf("save the memory: read the status: %w", err)
 	}
 
-	if !statusHasMemory(&status, before) {
+	if !statusHasMemory(&status, oldMemory) {
 		return fmt.Errorf("save the memory: %w", agops.ErrChanged)
 	}
 
@@ -120,7 +121,7 @@ func (s Store) Save(ctx context.Context, key ag.Key, before, after ag.Memory) er
 		return err
 	}
 
-	SetMemory(&status, after)
+	SetMemory(&status, newMemory)
 
 	if err := setMergedStatus(next, storedJSON, status); err != nil {
 		return err
@@ -160,7 +161,8 @@ func newUnstructuredGroup(key ag.Key) *unstructured.Unstructured {
 	return object
 }
 
-// setMergedStatus sets the object's status to status, plus the fields of storedJSON that this release does not know.
+// setMergedStatus stores the given status in the object. It adds the fields of the old status (storedJSON) that only
+// newer releases know, so that a write does not erase them.
 func setMergedStatus(
 	object *unstructured.Unstructured,
 	storedJSON []byte,
@@ -181,9 +183,9 @@ func setMergedStatus(
 	return nil
 }
 
-// Swap implements agops.Store. It replaces the record in the Lease with swap.Next, provided that the record still is
-// before and the spec still has the timing that the swap assumes. Otherwise it returns agops.ErrChanged.
-func (s Store) Swap(ctx context.Context, key ag.Key, before ag.Authority, swap ag.Swap) (ag.Authority, error) {
+// Swap replaces the record in the group's Lease with swap.Next. It returns agops.ErrChanged if the Lease no longer
+// holds expectedRecord, or if the spec's timing is no longer the one that the swap assumes. It implements agops.Store.
+func (s Store) Swap(ctx context.Context, key ag.Key, expectedRecord ag.Authority, swap ag.Swap) (ag.Authority, error) {
 	group, err := s.getGroup(ctx, key)
 	if err != nil {
 		return ag.Authority{}, err
@@ -194,14 +196,14 @@ func (s Store) Swap(ctx context.Context, key ag.Key, before ag.Authority, swap a
 		return ag.Authority{}, err
 	}
 
-	// Load reads the spec before the Lease, so the record may name an instance manager that started with a later spec.
-	// The spec has now been read after the Lease. If its timing is the same, no manager in the record has a longer one.
+	// The pass has read the spec before the Lease. The timing may have been raised in between, and a holder may already
+	// use the longer one. This second read of the spec rules that out.
 	dependsOnTiming := swap.Timing != (ag.Timing{})
 	if dependsOnTiming && swap.Timing != policy.Timing {
 		return ag.Authority{}, fmt.Errorf("%w (spec.automaticFailover.timing has changed)", agops.ErrChanged)
 	}
 
-	written, err := s.leaseClient().Swap(ctx, leaseOwnerOf(key, policy), before, swap.Next, swap.RenewalsMatter)
+	written, err := s.leaseClient().Swap(ctx, leaseOwnerOf(key, policy), expectedRecord, swap.Next, swap.RenewalsMatter)
 	if errors.Is(err, ErrSwapLost) {
 		return written, fmt.Errorf("%w (%w)", agops.ErrChanged, err)
 	}

@@ -74,23 +74,23 @@ func (s Leases) getLease(ctx context.Context, owner LeaseOwner) (*coordinationv1
 // so two conflicts in a row are already rare.
 const maxSwapAttempts = 5
 
-// Swap is the compare-and-swap by which the record changes (R1). It replaces the record with next, provided that the
-// record still is before, and returns the new record with its version. A missing Lease is created for the owner.
-// A swap that conflicts only with renewals is repeated at once, unless renewalsMatter.
+// Swap replaces oldRecord with newRecord in the Lease by compare-and-swap (R1), and returns what it has written. It
+// creates a Lease that is missing. If the holder has merely renewed the Lease meanwhile, that counts as a change only
+// if renewalsMatter is true.
 //
-// ErrSwapLost means that another process was faster. After any other error, such as a timeout, the swap may or may not
-// have been made, and the caller must read again.
+// ErrSwapLost means that another process was faster. After any other error the write may have happened, and the caller
+// must read again.
 //
-// The new record's count of swaps is above those of before and next. A Lease with a lower count than one seen earlier
-// proves nothing (R4), so a caller that has seen a higher count must put it into next.
+// Each swap raises ChangeCount. A caller that has seen a higher count than the Lease has must put it into newRecord, or
+// the result would count as outdated (R4).
 func (s Leases) Swap(
 	ctx context.Context,
 	owner LeaseOwner,
-	before, next ag.Authority,
+	oldRecord, newRecord ag.Authority,
 	renewalsMatter bool,
 ) (ag.Authority, error) {
-	next = next.Clone()
-	next.AGUID = owner.UID
+	newRecord = newRecord.Clone()
+	newRecord.AGUID = owner.UID
 
 	errorPrefix := fmt.Sprintf("swap Lease %s/%s", owner.Key.Namespace, v1alpha1.LeaseName(owner.Key.Name))
 
@@ -101,28 +101,28 @@ func (s Leases) Swap(
 		}
 
 		if lease == nil {
-			if before.Exists || before.Version != "" {
+			if oldRecord.Exists || oldRecord.Version != "" {
 				return ag.Authority{}, fmt.Errorf("%s: %w: the Lease is gone", errorPrefix, ErrSwapLost)
 			}
 
 			lease = newLease(owner)
 		} else {
 			current, _ := Decode(lease, owner.UID)
-			if !isRecordUnchanged(before, current, renewalsMatter) {
+			if !isRecordUnchanged(oldRecord, current, renewalsMatter) {
 				return ag.Authority{}, fmt.Errorf("%s: %w", errorPrefix, ErrSwapLost)
 			}
 
-			if !current.Exists {
+			if !current.Exists { // The Lease has no valid record, for example because it is that of a deleted group.
 				bindToOwner(lease, owner)
 			}
 
-			next.ChangeCount = max(next.ChangeCount, current.ChangeCount)
+			newRecord.ChangeCount = max(newRecord.ChangeCount, current.ChangeCount)
 		}
 
 		// The higher count gives each swap a new text, so the API server writes it even if nothing else changes.
 		// A step that must be confirmed by a write of its own relies on that (R18).
-		counted := next
-		counted.ChangeCount = max(next.ChangeCount, before.ChangeCount) + 1
+		counted := newRecord
+		counted.ChangeCount = max(newRecord.ChangeCount, oldRecord.ChangeCount) + 1
 		if err := Encode(lease, counted, owner.Lease); err != nil {
 			return ag.Authority{}, err
 		}
@@ -147,14 +147,14 @@ func (s Leases) Swap(
 	return ag.Authority{}, fmt.Errorf("%s: %w: lost %d times to renewals", errorPrefix, ErrSwapLost, maxSwapAttempts)
 }
 
-// isRecordUnchanged is the comparison of the compare-and-swap. It reports whether the Lease has not been written since
-// before was read, or has only been renewed while renewals do not matter.
-func isRecordUnchanged(before, current ag.Authority, renewalsMatter bool) bool {
-	if current.Version == before.Version {
+// isRecordUnchanged reports whether a compare-and-swap that expects oldRecord may proceed. It may if the Lease has not
+// been written since. It also may if the Lease was only renewed, unless renewalsMatter is true.
+func isRecordUnchanged(oldRecord, currentRecord ag.Authority, renewalsMatter bool) bool {
+	if currentRecord.Version == oldRecord.Version {
 		return true
 	}
 
-	wasOnlyRenewed := before.Exists && current.Exists && DiffersOnlyByRenewals(before, current)
+	wasOnlyRenewed := oldRecord.Exists && currentRecord.Exists && DiffersOnlyByRenewals(oldRecord, currentRecord)
 
 	return wasOnlyRenewed && !renewalsMatter
 }
@@ -177,8 +177,9 @@ func newLease(owner LeaseOwner) *coordinationv1.Lease {
 	return lease
 }
 
-// bindToOwner gives a Lease without a valid record the owner's labels and owner reference. A recreated resource thus
-// takes over the Lease of its predecessor, which the garbage collector would otherwise delete.
+// bindToOwner gives a Lease the labels and the owner reference of a group. It is used for a new Lease, and for one
+// without a valid record. So a group that was deleted and created again adopts the old Lease, which the garbage
+// collector would otherwise delete.
 func bindToOwner(lease *coordinationv1.Lease, owner LeaseOwner) {
 	delete(lease.Annotations, AnnotationLag) // The lag report belongs to the invalid record.
 

@@ -7,6 +7,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
+// timingsFromStatus converts the failover timing of each run from its stored form, which is in milliseconds.
 func timingsFromStatus(statuses []v1alpha1.RunTimingStatus) []ag.RunTiming {
 	var out []ag.RunTiming
 	for _, run := range statuses {
@@ -25,6 +26,7 @@ func timingsFromStatus(statuses []v1alpha1.RunTimingStatus) []ag.RunTiming {
 	return out
 }
 
+// timingsToStatus converts the failover timing of each run to its stored form, which is in milliseconds.
 func timingsToStatus(timings []ag.RunTiming) []v1alpha1.RunTimingStatus {
 	var out []v1alpha1.RunTimingStatus
 	for _, run := range timings {

@@ -65,7 +65,8 @@ func (o Observer) Observe(ctx context.Context, key ag.Key, policy ag.Policy, hol
 	return snapshot, err
 }
 
-// hasServerResponded reports whether a reading ended before its timeout, even with an error, or got at least the role.
+// hasServerResponded reports whether a server has shown any sign of life: a result, an error other than a timeout, or
+// at least its role.
 func hasServerResponded(local ag.Local) bool {
 	return local.Reach != ag.ReachTimeout || local.RoleOnly()
 }
@@ -112,15 +113,16 @@ func (o Observer) takeSnapshot(
 
 	readers.Wait()
 
-	o.renewStrayFiles(ctx, key, policy, snapshot.Replicas)
+	o.rereadStrayFiles(ctx, key, policy, snapshot.Replicas)
 	applyPrimaryView(&snapshot, views, holder)
 	snapshot.ObservedAt = o.Clock.Now().UTC()
 
 	return snapshot, views, ctx.Err()
 }
 
-// startReadingReplica starts two goroutines in readers. One reads the replica's server into replica.Local and view,
-// and one reads its instance manager into replica.Manager.
+// startReadingReplica starts two goroutines, and adds them to readers. One reads the replica's server: what it reports
+// about itself goes to replica.Local, and what it reports about the others to view. The other reads the instance
+// manager into replica.Manager.
 func (o Observer) startReadingReplica(
 	ctx context.Context,
 	readers *sync.WaitGroup,
@@ -138,6 +140,7 @@ func (o Observer) startReadingReplica(
 
 	var managerResponds atomic.Bool
 
+	// These two functions report whether the peer has responded in time.
 	askServer := func(ctx context.Context, timeout time.Duration) bool {
 		replica.Local, *view = o.readServerOrRole(ctx, key, policy.GroupName, target, timeout, managerResponds.Load)
 		return hasServerResponded(replica.Local)
@@ -149,7 +152,8 @@ func (o Observer) startReadingReplica(
 		return replica.Manager.Reach != ag.ReachTimeout
 	}
 
-	// The retries can outlive the pass, so they do not write to the snapshot.
+	// After repeated timeouts, these two test in the background whether the peer is back. They can outlive the pass, so
+	// they do not write to the snapshot.
 	retryServer := func(ctx context.Context) bool {
 		local, _ := o.readServerOrRole(ctx, key, policy.GroupName, target, fullTimeout, managerResponds.Load)
 		return hasServerResponded(local)
@@ -181,7 +185,8 @@ func (o Observer) RereadPrimary(
 	snapshot.Replicas = slices.Clone(snapshot.Replicas)
 	views := make([]remoteView, len(snapshot.Replicas))
 
-	// A slow server is asked only for its role, because the pass in progress is already reading its databases.
+	// SlowViews is set for a server that is slow to list its databases. It is asked only for its role, because the pass
+	// in progress is already reading the rest.
 	if replica := snapshot.Find(primary); replica != nil && replica.Local.SlowViews != nil {
 		local := o.readRoleOnly(ctx, key, policy.GroupName, *replica)
 
@@ -210,8 +215,8 @@ func (o Observer) RereadPrimary(
 	return snapshot
 }
 
-// ReadReplica reads the server and the instance manager of one replica of a snapshot again, and returns the stable part
-// of what they report. Only ctx limits the time.
+// ReadReplica reads the server and the instance manager of one replica again, for a change poll. The result leaves out
+// the values that change all the time, so that it can be compared with an earlier one. Only ctx limits the time.
 func (o Observer) ReadReplica(
 	ctx context.Context,
 	key ag.Key,
@@ -248,8 +253,8 @@ func Timeout(policy ag.Policy) time.Duration {
 	return max(policy.Timing.RenewInterval-renewMargin, minTimeout)
 }
 
-// remainingTimeout returns the full timeout less the time that a change poll has already waited for the replica, but
-// at least half of the full timeout.
+// remainingTimeout returns how long a pass still waits for a replica. Time that a change poll has already waited in
+// vain is subtracted from fullTimeout, but at most half of it.
 func (o Observer) remainingTimeout(key ag.Key, replica string, fullTimeout time.Duration) time.Duration {
 	if o.Overdue == nil {
 		return fullTimeout
@@ -258,22 +263,24 @@ func (o Observer) remainingTimeout(key ag.Key, replica string, fullTimeout time.
 	return fullTimeout - min(o.Overdue(key, replica), fullTimeout/2)
 }
 
-// askWithAdaptiveTimeout calls ask to read a peer, which is a server or an instance manager. The call gets the
-// remaining time, or a short timeout if the peer did not respond the last time. If such a peer times out again, retry
-// runs in the background with the full timeout. Both functions report whether the peer responded in time.
+// askWithAdaptiveTimeout calls ask to read a peer, which is a server or an instance manager. A peer that did not
+// respond the last time gets only a short timeout, so that a dead node does not slow down every pass.
+//
+// If that peer times out again, retryInBackground gives it fullTimeout, in case it is merely slow. Both functions
+// report whether the peer has responded.
 func (o Observer) askWithAdaptiveTimeout(
 	ctx context.Context,
 	peer string,
-	remaining, fullTimeout time.Duration,
+	usualTimeout, fullTimeout time.Duration,
 	ask func(context.Context, time.Duration) bool,
-	retry func(context.Context) bool,
+	retryInBackground func(context.Context) bool,
 ) {
-	timeout := o.Timeouts.timeoutFor(peer, remaining)
+	timeout := o.Timeouts.timeoutFor(peer, usualTimeout)
 	askCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
 	responded := ask(askCtx, timeout)
-	o.Timeouts.recordOutcome(ctx, peer, responded, fullTimeout, retry)
+	o.Timeouts.recordOutcome(ctx, peer, responded, fullTimeout, retryInBackground)
 }
 
 // readManager returns the status of a replica's instance manager. A failure is reported in the status's Reach.
@@ -336,6 +343,7 @@ func (o Observer) readServer(
 	return ag.Local{Reach: mssql.Reach(err), Err: mssql.AsError(err)}, remoteView{}
 }
 
+// runQuery runs the query on a replica's server. A wrong number of result sets is an error.
 func (o Observer) runQuery(
 	ctx context.Context,
 	key ag.Key,
@@ -362,8 +370,11 @@ var errResultSets = &ag.Error{
 	Message: "the server answered the observation with the wrong number of result sets",
 }
 
-// applyPrimaryView sets each replica's Remote to what the primary reports about that replica. If several replicas
-// report PRIMARY, only the view of the Lease's holder is used. Without a usable view, every Remote is nil.
+// applyPrimaryView sets each replica's SeenByPrimary to what the primary reports about that replica. views has what
+// each server reports about the others, in the order of the snapshot's replicas.
+//
+// If several replicas report PRIMARY, only the holder of the Lease is believed. Without such a primary, SeenByPrimary
+// is nil for all.
 func applyPrimaryView(snapshot *ag.Snapshot, views []remoteView, holder string) {
 	primaryIndex := -1
 	primaryCount := 0

@@ -39,9 +39,9 @@ const (
 	recoveryFull    = 1 // recovery_model
 )
 
-// parseObservation converts the result sets of tsql.Observe or tsql.ObserveRole. It returns what the server of the
-// replica named self reports about itself and about the other replicas.
-func parseObservation(results []mssql.Result, self string) (ag.Local, remoteView) {
+// parseObservation converts the result sets of one replica's observation query (tsql.Observe or tsql.ObserveRole). It
+// returns what the server reports about itself, and what it reports about the other replicas.
+func parseObservation(results []mssql.Result, replicaName string) (ag.Local, remoteView) {
 	// These are the result sets in their order. tsql.ObserveRole returns only the first two.
 	const (
 		serverSet = iota
@@ -77,7 +77,7 @@ func parseObservation(results []mssql.Result, self string) (ag.Local, remoteView
 	}
 
 	view := parseReplicas(results[replicasSet], &local)
-	parseCopies(results[copiesSet], self, &local, &view)
+	parseCopies(results[copiesSet], replicaName, &local, &view)
 
 	details := parseUserDatabases(results[userDatabasesSet], &local)
 	addDatabaseDetails(&local, details)
@@ -177,13 +177,13 @@ func parseReplicas(result mssql.Result, local *ag.Local) remoteView {
 
 // parseCopies adds each copy of a database to the replica that has it: the server's own copies to local, and those of
 // other replicas to view.
-func parseCopies(result mssql.Result, self string, local *ag.Local, view *remoteView) {
+func parseCopies(result mssql.Result, replicaName string, local *ag.Local, view *remoteView) {
 	for _, row := range result.All() {
 		database := parseCopy(row)
 		server := row.Text("replica_server_name")
 
 		// The names are compared too, because is_local is NULL for a copy that has no state yet.
-		isOwnCopy := row.Bool("is_local") || isSameServer(server, local.ServerName) || isSameServer(server, self)
+		isOwnCopy := row.Bool("is_local") || isSameServer(server, local.ServerName) || isSameServer(server, replicaName)
 		if isOwnCopy {
 			database.LagUnknown = false // A server never reports a lag for its own copies.
 			local.Databases = append(local.Databases, database)
@@ -234,7 +234,8 @@ type databaseDetails struct {
 	state                           ag.DatabaseState
 }
 
-// parseUserDatabases fills local.UserDatabases, and returns the details of the same databases in the same order.
+// parseUserDatabases fills local.UserDatabases from the server's list of databases. It returns further columns of each
+// row, in the same order, with which the caller completes the copies in local.Databases.
 func parseUserDatabases(result mssql.Result, local *ag.Local) []databaseDetails {
 	var details []databaseDetails
 	for _, row := range result.All() {
@@ -262,8 +263,8 @@ func parseUserDatabases(result mssql.Result, local *ag.Local) []databaseDetails 
 	return details
 }
 
-// addDatabaseDetails completes the server's own copies with the details of the user databases of the same name.
-// details must be in the order of local.UserDatabases.
+// addDatabaseDetails adds to each copy in local.Databases what only the server's list of user databases shows, such as
+// the position of its last log backup. details[i] must describe local.UserDatabases[i].
 func addDatabaseDetails(local *ag.Local, details []databaseDetails) {
 	for i := range local.Databases {
 		database := &local.Databases[i]
@@ -323,9 +324,9 @@ func parseSeeding(result mssql.Result, view *remoteView) {
 	}
 }
 
-// isSeedingInProgress reports whether a row of the seeding history shows that the database is being seeded to this
-// replica now. A missing completion time alone proves nothing: a failover leaves such a row for each copy, and so does
-// a primary that died while it was seeding.
+// isSeedingInProgress reports whether a row of the seeding history shows that the database is being seeded to the
+// remote replica now. The row must be unfinished, and also show activity. Unfinished alone is not enough, because a
+// failover or a crash of the primary leaves such rows behind.
 func isSeedingInProgress(row mssql.Row, remote ag.Remote, database string) bool {
 	if !row.Null("completion_time") {
 		return false

@@ -55,8 +55,9 @@ func (t *Timeouts) timeoutFor(name string, fullTimeout time.Duration) time.Durat
 	return min(fullTimeout, shortTimeout)
 }
 
-// recordOutcome records whether a peer responded in time, even if with an error. If a peer that was already
-// unresponsive has timed out again, it starts retry in the background. retry reports whether the peer responded.
+// recordOutcome remembers whether the named server or instance manager has responded in time. One that has not gets
+// only a short timeout from then on. If it misses that too, retry asks it in the background with fullTimeout, in case
+// it is merely slow.
 func (t *Timeouts) recordOutcome(
 	ctx context.Context,
 	name string,
@@ -81,6 +82,7 @@ func (t *Timeouts) recordOutcome(
 	}
 
 	now := t.clock.Now()
+	// Forget old entries, such as those of deleted pods.
 	for otherName, other := range t.unresponsive {
 		if now.Sub(other.since) > forgetAfter && !other.isRetrying {
 			delete(t.unresponsive, otherName)

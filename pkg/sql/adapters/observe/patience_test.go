@@ -13,14 +13,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// slow is a fixture whose replica ag1-0 takes that long to answer; zero is never.
-type slow struct {
+// delayedServer is a fixture whose replica ag1-0 takes that long to answer; zero is never.
+type delayedServer struct {
 	*fixture
 	delay time.Duration
 	asked int
 }
 
-func (s *slow) Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
+func (s *delayedServer) Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
 	if replica != "ag1-0" {
 		return s.fixture.Connect(ctx, key, replica, pod)
 	}
@@ -42,7 +42,7 @@ func (s *slow) Connect(ctx context.Context, key ag.Key, replica string, pod ag.P
 	}
 }
 
-func (s *slow) answersAfter(d time.Duration) {
+func (s *delayedServer) answersAfter(d time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.delay = d
@@ -51,7 +51,7 @@ func (s *slow) answersAfter(d time.Duration) {
 func TestASilentReplicaHoldsUpOnePassOnly(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := &slow{fixture: &fixture{}}
+		s := &delayedServer{fixture: &fixture{}}
 
 		o := observe.Observer{
 			Cluster:  s,

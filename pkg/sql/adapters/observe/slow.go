@@ -17,9 +17,9 @@ const (
 	slowWaitFactor = 4
 	// maxSlowWait limits the wait for slow servers, so that a pass of the controller still has time to act.
 	maxSlowWait = 100 * time.Second
-	// hungPause is how long a slow server is remembered. If it has exceeded maxSlowWait, no pass waits
+	// slowServerRetention is how long a slow server is remembered. If it has exceeded maxSlowWait, no pass waits
 	// for it meanwhile.
-	hungPause = 5 * time.Minute
+	slowServerRetention = 5 * time.Minute
 	// maxSlowReadAttempts limits how often one pass starts to read the slow servers. Each change in the group makes the
 	// readings start again.
 	maxSlowReadAttempts = 3
@@ -34,41 +34,41 @@ type SlowServers struct {
 
 // slowServer is what is remembered about one slow server.
 type slowServer struct {
-	// wait is how long the next full reading may take. It is 0 if the server gets no extra time.
-	wait time.Duration
+	// readTimeout is how long the next full reading may take. It is 0 if the server gets no extra time.
+	readTimeout time.Duration
 	// hung is true if even maxSlowWait was not enough. The server then counts as unreachable.
 	hung      bool
 	updatedAt time.Time
 }
 
-// lookUp returns what is known about the server in a pod, after it has dropped the entries that have expired.
-// A nil SlowServers treats every server as hung, so that none is waited for.
-func (v *SlowServers) lookUp(podUID string, now time.Time) slowServer {
-	if v == nil {
+// lookUp returns what is remembered about the slowness of the server in a pod, or the zero value. It also drops expired
+// entries. A nil receiver turns the waiting for slow servers off, by reporting every server as hung.
+func (s *SlowServers) lookUp(podUID string, now time.Time) slowServer {
+	if s == nil {
 		return slowServer{hung: true}
 	}
 
-	v.mu.Lock()
-	defer v.mu.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	for uid, server := range v.servers {
-		if now.Sub(server.updatedAt) > hungPause {
-			delete(v.servers, uid)
+	for uid, server := range s.servers {
+		if now.Sub(server.updatedAt) > slowServerRetention {
+			delete(s.servers, uid)
 		}
 	}
 
-	return v.servers[podUID]
+	return s.servers[podUID]
 }
 
-func (v *SlowServers) remember(podUID string, server slowServer) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
+func (s *SlowServers) remember(podUID string, server slowServer) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	if v.servers == nil {
-		v.servers = map[string]slowServer{}
+	if s.servers == nil {
+		s.servers = map[string]slowServer{}
 	}
 
-	v.servers[podUID] = server
+	s.servers[podUID] = server
 }
 
 // readServerOrRole reads one server in full, or only its role if the server is slow. timeout must be that of ctx.
@@ -84,7 +84,7 @@ func (o Observer) readServerOrRole(
 	managerResponds func() bool,
 ) (ag.Local, remoteView) {
 	known := o.Slow.lookUp(replica.Pod.UID, o.Clock.Now())
-	if known.wait > 0 {
+	if known.readTimeout > 0 { // The server is known to be slow.
 		return o.readRoleOnly(ctx, key, group, replica), remoteView{}
 	}
 
@@ -105,15 +105,15 @@ func (o Observer) readServerOrRole(
 	}
 
 	if role := <-roleResult; role.RoleOnly() {
-		o.Slow.remember(replica.Pod.UID, slowServer{wait: initialSlowWait, updatedAt: o.Clock.Now()})
+		o.Slow.remember(replica.Pod.UID, slowServer{readTimeout: initialSlowWait, updatedAt: o.Clock.Now()})
 		return role, view
 	}
 
 	return local, view
 }
 
-// readRoleOnly reads a server's role into the field Slow of the result. The replica still counts as timed out, so that
-// no rule mistakes its unread databases for healthy ones.
+// readRoleOnly asks a slow server only for its role, and returns that in the field SlowViews. The result still counts
+// as a timeout, so that no rule mistakes the unread databases for healthy ones.
 func (o Observer) readRoleOnly(ctx context.Context, key ag.Key, group string, replica ag.Replica) ag.Local {
 	query := observationQuery{batch: tsql.ObserveRole(group), resultSets: tsql.ObserveRoleSets}
 
@@ -144,10 +144,11 @@ type slowReading struct {
 	took  time.Duration
 }
 
-// Complete reads in full the slow servers that have reported only their role, and returns a newer snapshot with those
-// readings. While it waits, it keeps taking snapshots, and returns early with one for which shouldKeepWaiting is false.
+// Complete fills in a snapshot in which slow servers have reported only their role. It reads those servers in full,
+// which can take long, and returns a newer snapshot with the results.
 //
-// A slow reading is used only if the group was the same before and after it, and only in this pass.
+// Meanwhile it keeps taking ordinary snapshots. If one shows that the group has changed, the slow readings start again.
+// If shouldKeepWaiting rejects one, that snapshot is returned at once.
 func (o Observer) Complete(
 	ctx context.Context,
 	key ag.Key,
@@ -228,8 +229,8 @@ func (o Observer) startSlowReadings(
 			continue
 		}
 
-		wait := max(o.Slow.lookUp(replica.Pod.UID, began).wait, initialSlowWait)
-		o.Slow.remember(replica.Pod.UID, slowServer{wait: wait, updatedAt: began})
+		wait := max(o.Slow.lookUp(replica.Pod.UID, began).readTimeout, initialSlowWait)
+		o.Slow.remember(replica.Pod.UID, slowServer{readTimeout: wait, updatedAt: began})
 
 		readers.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, wait)
@@ -261,10 +262,15 @@ func waitUntilClosed(done <-chan struct{}, timeout time.Duration) bool {
 	}
 }
 
-// applySlowReading puts a slow reading into the replica and its view, and remembers how long to wait for the server
-// the next time. The replica's role was read after the slow reading, which is used only if the two agree.
-// timeout is the usual timeout for one replica.
-func (o Observer) applySlowReading(replica *ag.Replica, view *remoteView, reading slowReading, timeout time.Duration) {
+// applySlowReading stores the full reading of a slow server in replica and view. It drops a reading that has failed, or
+// whose role or configuration differs from what the server has reported since. In either case it adjusts the server's
+// timeout for the next reading.
+func (o Observer) applySlowReading(
+	replica *ag.Replica,
+	view *remoteView,
+	reading slowReading,
+	usualTimeout time.Duration,
+) {
 	wasRead := reading.local.Reach != ag.ReachUnknown
 	if !replica.Local.RoleOnly() || !wasRead {
 		return
@@ -272,9 +278,10 @@ func (o Observer) applySlowReading(replica *ag.Replica, view *remoteView, readin
 
 	succeeded := reading.local.Reach == ag.ReachOK
 
-	server := slowServer{updatedAt: o.Clock.Now(), hung: !succeeded && reading.took > maxSlowWait-timeout}
-	if isStillSlow := reading.took > timeout/2; isStillSlow && !server.hung {
-		server.wait = min(slowWaitFactor*reading.took, maxSlowWait)
+	// A server that has failed after using up nearly the longest wait is hung, and is not waited for again.
+	server := slowServer{updatedAt: o.Clock.Now(), hung: !succeeded && reading.took > maxSlowWait-usualTimeout}
+	if isStillSlow := reading.took > usualTimeout/2; isStillSlow && !server.hung {
+		server.readTimeout = min(slowWaitFactor*reading.took, maxSlowWait)
 	}
 
 	o.Slow.remember(replica.Pod.UID, server)
@@ -286,19 +293,21 @@ func (o Observer) applySlowReading(replica *ag.Replica, view *remoteView, readin
 
 	*view = reading.view
 	replica.Local = reading.local
+	// These values are newer than the slow reading.
 	replica.Local.SlowViews = latest
 	replica.Local.At = latest.At
 	replica.Local.CommitWait = latest.CommitWait
 }
 
-// isGroupUnchanged reports whether a slow reading that was made between two snapshots is still valid.
+// isGroupUnchanged reports whether two snapshots show the same roles, processes and nodes. Only then is a slow reading
+// that was made between them still valid.
 func isGroupUnchanged(before, after ag.Snapshot) bool {
 	return slices.EqualFunc(before.Replicas, after.Replicas, isReplicaUnchanged) &&
 		slices.Equal(before.Nodes, after.Nodes)
 }
 
-// isReplicaUnchanged compares the facts that can prove that a primary has stopped writing, or that a replica has
-// changed its role or configuration. Log positions that were read before such a change may be too low.
+// isReplicaUnchanged reports whether a replica has the same role, configuration, instance manager and container in two
+// snapshots. After a change in one of those, log positions that were read earlier may be too low for an election.
 func isReplicaUnchanged(before, after ag.Replica) bool {
 	sameRole := roleAndSequence(before.Local) == roleAndSequence(after.Local)
 	sameManager := before.Manager.Nonce == after.Manager.Nonce &&

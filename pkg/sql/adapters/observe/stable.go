@@ -21,7 +21,8 @@ type StableState struct {
 	Manager ag.ManagerStatus
 }
 
-// StableStateOf returns the stable part of what a replica's server and instance manager have reported in a snapshot.
+// StableStateOf returns what the named replica has reported in a snapshot, without the values that change all the time,
+// such as log positions. Two results differ only if something has happened that needs a pass.
 func StableStateOf(snapshot ag.Snapshot, name string) StableState {
 	replica := snapshot.Find(name)
 	if replica == nil {
@@ -43,9 +44,9 @@ func StableStateOf(snapshot ag.Snapshot, name string) StableState {
 	return stable
 }
 
-// StableStateFromResults returns the stable part of a server's results for [tsql.Observe] and of its
-// instance manager's status.
-// The instance manager calls it for its own server, and counts a change whenever the result differs from the last one.
+// StableStateFromResults returns a replica's state without the values that change all the time. It takes the raw
+// results of [tsql.Observe] and the instance manager's status. An instance manager calls it for its own server, and
+// counts a change whenever the state differs from the last one.
 func StableStateFromResults(results []mssql.Result, replica string, manager ag.ManagerStatus) (StableState, error) {
 	if len(results) != tsql.ObserveSets {
 		return StableState{}, errResultSets
@@ -66,22 +67,24 @@ func (s StableState) Equal(other StableState) bool { return reflect.DeepEqual(s,
 // slowCommitThreshold is how long a commit must wait for secondaries before a pass doubts that writes succeed.
 const slowCommitThreshold = time.Second
 
-// boolAsDuration returns 1 for true and 0 for false. It lets a duration field keep only whether a threshold is reached.
-func boolAsDuration(set bool) time.Duration {
-	if set {
+// oneIfTrue returns 1 for true and 0 for false. It reduces a duration field to a flag, so that two states compare as
+// equal while the duration merely grows.
+func oneIfTrue(condition bool) time.Duration {
+	if condition {
 		return 1
 	}
 
 	return 0
 }
 
-// stableLocal removes the values that change all the time from what a server reports about itself.
+// stableLocal removes the values that change all the time from what a server reports about itself, so that two readings
+// can be compared. Of three durations it keeps only whether they have reached a threshold.
 func stableLocal(local ag.Local) ag.Local {
 	local.At = time.Time{}
 	local.LockWait = 0
-	local.LeaseRemaining = boolAsDuration(local.LeaseRemaining > 0)
-	local.CommitPendingFor = boolAsDuration(local.CommitPendingFor > 0)
-	local.CommitWait = boolAsDuration(local.CommitWait >= slowCommitThreshold)
+	local.LeaseRemaining = oneIfTrue(local.LeaseRemaining > 0)
+	local.CommitPendingFor = oneIfTrue(local.CommitPendingFor > 0)
+	local.CommitWait = oneIfTrue(local.CommitWait >= slowCommitThreshold)
 	local.Databases = stableCopies(local.Databases)
 
 	local.UserDatabases = slices.Clone(local.UserDatabases)
@@ -124,10 +127,11 @@ func stableCopies(copies []ag.Database) []ag.Database {
 // volumeStepPercent is the precision with which the use of a volume or of a transaction log is compared.
 const volumeStepPercent = 5
 
-// stableManager removes the ages, counters and progress from an instance manager's status, and rounds the use of its
-// volumes. It copies whatever it changes behind a pointer or in a slice, because the snapshot shares those.
+// stableManager removes the ages, counters and progress from an instance manager's status, so that two statuses are
+// equal unless something has happened. Percentages are reduced to steps of volumeStepPercent. Shared pointers and
+// slices are copied before they are changed.
 func stableManager(status ag.ManagerStatus) ag.ManagerStatus {
-	status.LastFailsafeAgo = boolAsDuration(
+	status.LastFailsafeAgo = oneIfTrue(
 		status.HasConfirmedFailsafe() && status.LastFailsafeAgo <= recentFailsafeAge,
 	)
 	status.StartedAgo = 0

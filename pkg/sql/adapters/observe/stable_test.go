@@ -164,7 +164,7 @@ func TestAnOverdueReplicaGetsTheRestOfItsTimeButAtLeastHalf(t *testing.T) {
 		time.Minute: 950 * ms,
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			s := &slow{fixture: &fixture{}}
+			s := &delayedServer{fixture: &fixture{}}
 			s.pods = []ag.Pod{{Exists: true, IP: "10.0.0.1"}}
 			o := observe.Observer{
 				Cluster:  s,

@@ -11,10 +11,12 @@ import (
 // StrayFilesFunc asks a replica's instance manager for its current stray files: database files outside its volumes.
 type StrayFilesFunc func(ctx context.Context, key ag.Key, replica string, pod ag.Pod) ([]string, error)
 
-// renewStrayFiles reads the stray files again for each replica whose removal would rely on an empty list. The manager's
-// status has the list from its last periodic check, which can be older than a database. renewStrayFiles must be called
-// after the servers have listed their databases.
-func (o Observer) renewStrayFiles(ctx context.Context, key ag.Key, policy ag.Policy, replicas []ag.Replica) {
+// rereadStrayFiles updates, for replicas that are being removed, the list of database files that are on no persistent
+// volume. Such files would be lost with the pod. The list in the status comes from a periodic check, so an empty one
+// may miss a new database.
+//
+// It must be called after the servers have listed their databases.
+func (o Observer) rereadStrayFiles(ctx context.Context, key ag.Key, policy ag.Policy, replicas []ag.Replica) {
 	if o.StrayFiles == nil {
 		return
 	}
@@ -40,8 +42,8 @@ func (o Observer) renewStrayFiles(ctx context.Context, key ag.Key, policy ag.Pol
 	readers.Wait()
 }
 
-// mayLeaveWithOwnDatabase reports whether a replica can be removed while it has a database outside the group. Such a
-// database blocks the removal unless the spec ignores it.
+// mayLeaveWithOwnDatabase reports whether a replica is being removed, and may take a database outside the group with
+// it. That is possible only if the spec ignores some databases, because any other such database blocks the removal.
 func mayLeaveWithOwnDatabase(policy ag.Policy, replica *ag.Replica) bool {
 	if !policy.IsBeingRemoved(replica.Name) || len(policy.IgnoredDatabases) == 0 {
 		return false

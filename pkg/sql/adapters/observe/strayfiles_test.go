@@ -45,7 +45,7 @@ func TestStrayFiles_AreReadAgainOnlyForARemovalThatReliesOnThem(t *testing.T) {
 			replicas[0].Manager.Reach = ag.ReachTimeout
 		}
 
-		o.renewStrayFiles(t.Context(), ag.Key{}, policy, replicas)
+		o.rereadStrayFiles(t.Context(), ag.Key{}, policy, replicas)
 
 		if got := replicas[0].Manager.StrayFiles; !slices.Equal(got, c.want) {
 			t.Errorf("%s: the files are %q, want %q", name, got, c.want)

@@ -53,8 +53,8 @@ type cacheEntry struct {
 
 // groupCredentials is what the operator needs to connect to the servers and instance managers of one group.
 type groupCredentials struct {
-	// roots has the group's certificate authority (CA), which verifies the instance managers.
-	roots *x509.CertPool
+	// managerRoots has the group's certificate authority (CA), which verifies the instance managers.
+	managerRoots *x509.CertPool
 	// serverRoots verifies SQL Server, which may present a certificate that the user has provided.
 	serverRoots *x509.CertPool
 	// clientCertificate identifies the controller to the instance managers.
@@ -112,6 +112,7 @@ func (c *credentialCache) getCurrent(ctx context.Context, key ag.Key) (groupCred
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
+	// If the entry was invalidated during the read, the two counts differ, and the next call reads again.
 	c.entries[key] = cacheEntry{
 		groupCredentials:    fresh,
 		readAt:              c.clock.Now(),
@@ -126,7 +127,7 @@ func (c *credentialCache) getCurrent(ctx context.Context, key ag.Key) (groupCred
 // getCached returns the credentials of the last read, however old, so that polling an idle group needs no API server.
 // It reads the Secrets only if nothing is cached.
 func (c *credentialCache) getCached(ctx context.Context, key ag.Key) (groupCredentials, error) {
-	if entry, _ := c.lookUp(key); entry.roots != nil {
+	if entry, _ := c.lookUp(key); entry.managerRoots != nil { // The Secrets have been read before.
 		return entry.groupCredentials, nil
 	}
 
@@ -151,13 +152,14 @@ func (c *credentialCache) lookUp(key ag.Key) (entry cacheEntry, isCurrent bool) 
 		c.entries[key] = entry
 	}
 
-	wasRead := entry.roots != nil
+	wasRead := entry.managerRoots != nil
 	wasInvalidated := entry.invalidationsAtRead != entry.invalidations
 
 	return entry, wasRead && !wasInvalidated && now.Sub(entry.readAt) < secretsMaxAge
 }
 
-// invalidate makes the next getCurrent read the Secrets, even if a read is in progress now.
+// invalidate marks the group's cached credentials as outdated, so that their next use reads the Secrets again. It
+// counts its calls, so that a read that is already in progress cannot undo the mark.
 func (c *credentialCache) invalidate(key ag.Key) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -168,8 +170,9 @@ func (c *credentialCache) invalidate(key ag.Key) {
 	}
 }
 
-// readSecrets reads the group's Secrets, and returns an updated copy of its credentials. The certificates are reused
-// while the CA is the same and the client certificate is young, because a signature costs as much as a pass.
+// readSecrets reads the group's Secrets, and returns creds with the current passwords and certificates. It signs a new
+// client certificate only if the certificate authority (CA) has changed or the old one is half expired, because signing
+// costs as much as a whole pass.
 func (c *credentialCache) readSecrets(
 	ctx context.Context,
 	key ag.Key,
@@ -206,12 +209,12 @@ func (c *credentialCache) readSecrets(
 
 	caCertificate := caSecret.Data[corev1.TLSCertKey]
 
-	creds.roots = x509.NewCertPool()
-	if !creds.roots.AppendCertsFromPEM(caCertificate) {
+	creds.managerRoots = x509.NewCertPool()
+	if !creds.managerRoots.AppendCertsFromPEM(caCertificate) {
 		return groupCredentials{}, fmt.Errorf("secret %s/%s holds no certificate", key.Namespace, caSecret.Name)
 	}
 
-	creds.serverRoots = creds.roots.Clone()
+	creds.serverRoots = creds.managerRoots.Clone()
 	creds.serverRoots.AppendCertsFromPEM(caSecret.Data[v1alpha1.TrustedKey])
 
 	creds.clientCertificate, err = signControllerCertificate(caCertificate, caSecret.Data[corev1.TLSPrivateKeyKey], now)

@@ -59,11 +59,12 @@ func (s *System) Look(ctx context.Context, key ag.Key, clk clock.Clock) (agops.R
 	return report, nil
 }
 
-// Release gives up this process's ownership of the operation in the Lease, and reports whether it owned one. The next
-// process that runs a pass can then continue the operation at once, instead of waiting for its deadline (R2).
+// Release hands over the switchover or failover that this process is running, and reports whether there was one. It
+// clears the operation's owner in the Lease. Another process can then continue at once, instead of waiting for the
+// operation's deadline (R2).
 //
-// Release is for a process that is about to exit and sends no more statements. Its last statement may still be running,
-// just as after a controller has crashed.
+// The caller must be about to exit, and send no more statements. Its last statement may still be running, as after a
+// crash.
 func (s *System) Release(ctx context.Context, key ag.Key) (bool, error) {
 	loaded, err := s.Store.Load(ctx, key)
 	if err != nil {
@@ -101,26 +102,27 @@ func (s *System) Drive(
 	return runPassesUntil(ctx, s.Engine.Step, key, clk, done)
 }
 
-// runPassesUntil is the loop of [System.Drive]. step runs one pass.
+// runPassesUntil runs one pass after another until isDone accepts a report, or ctx ends. A failed pass is retried. If
+// ctx ends first, it returns the last successful report with an error.
 func runPassesUntil(
 	ctx context.Context,
-	step func(context.Context, ag.Key) (agops.Report, error),
+	runPass func(context.Context, ag.Key) (agops.Report, error),
 	key ag.Key,
 	clk clock.Clock,
-	done func(agops.Report) bool,
+	isDone func(agops.Report) bool,
 ) (agops.Report, error) {
 	var lastSuccessful agops.Report
 
 	for {
-		report, err := step(ctx, key)
+		report, err := runPass(ctx, key)
 		if err == nil {
 			lastSuccessful = report
-			if done(report) {
+			if isDone(report) {
 				return report, nil
 			}
 		}
 
-		// Only a pass that has lost to another writer is repeated in less than a second.
+		// report.Next is the pause that the pass asks for. Less than a second is allowed only after a write conflict.
 		pause := max(report.Next, time.Second)
 		if report.Conflict {
 			pause = report.Next

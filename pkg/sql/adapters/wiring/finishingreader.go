@@ -11,8 +11,9 @@ import (
 // reading would close the primary's pooled session, so a slow pass would cost the next one a login.
 type finishingReader struct{ observer observe.Observer }
 
-// RereadPrimary implements [PrimaryReader]. It returns the snapshot unchanged if ctx ends first. The observer limits
-// the time of the reading.
+// RereadPrimary reads the primary again, and returns the updated snapshot. If ctx ends first, it returns the old
+// snapshot, and lets the reading finish in the background within the observer's timeout. Canceling it would close the
+// pooled session, and cost the next pass a login.
 func (r finishingReader) RereadPrimary(
 	ctx context.Context,
 	key ag.Key,

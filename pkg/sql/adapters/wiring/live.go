@@ -182,6 +182,8 @@ func fillRandom(b []byte) error {
 	return err
 }
 
+// dialAddress is the default [DialPod]. It connects directly to the pod's IP address, and so needs neither the
+// namespace nor the pod's name.
 func dialAddress(ctx context.Context, _, _, ip string, port int32) (net.Conn, error) {
 	return (&net.Dialer{}).DialContext(ctx, "tcp", net.JoinHostPort(ip, strconv.Itoa(int(port))))
 }
@@ -193,7 +195,8 @@ type podDialer struct {
 	port               int32
 }
 
-// DialContext implements mssql.NetDialer.
+// DialContext connects to the dialer's own pod and port, and ignores the network and address that it is given. It
+// implements mssql.NetDialer.
 func (p podDialer) DialContext(ctx context.Context, _, _ string) (net.Conn, error) {
 	return p.dial(ctx, p.namespace, p.pod, p.ip, p.port)
 }

@@ -9,8 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// HasPassword reports whether the operator's login on a server has this password. It logs in as every session does,
-// instead of trying this password, so that waiting for a rotation does not fill the error log with failed logins.
+// HasPassword reports whether the operator's login on a server has this password. It logs in the usual way, and
+// compares the password that was accepted. Trying the given password directly would fill the error log with failed
+// logins while a password change is awaited.
 func (s *System) HasPassword(
 	ctx context.Context,
 	key ag.Key,
@@ -82,9 +83,11 @@ func isLoginRefused(err error) bool {
 	return errors.As(err, &failure) && failure.Kind == ag.ErrLogin
 }
 
-// passwordsToTry returns the current and the previous password, which may be "", in the order in which to try them.
-// During a rotation the previous one comes first until the server has accepted the new one. In the opposite order, both
-// fail if the server changes its password between the two attempts.
+// passwordsToTry returns the operator's current and previous password in the order in which to try them on a server.
+// The previous one is "" unless the password is being changed.
+//
+// During a change, the previous one comes first until the server has accepted the new one. In the opposite order, both
+// would fail if the server switched between the two attempts.
 func (c *credentialCache) passwordsToTry(server string, creds groupCredentials) []string {
 	if creds.previousPassword == "" {
 		c.acceptedPasswords.Delete(server) // No rotation is in progress.

@@ -105,7 +105,7 @@ func (m managerConnector) newClient(
 	dialer := podDialer{dial: m.dial, namespace: key.Namespace, pod: replica, ip: pod.IP, port: v1alpha1.PortManager}
 
 	client := &managerapi.Client{
-		Credentials: managerapi.Material{Certificate: creds.clientCertificate, Roots: creds.roots},
+		Credentials: managerapi.Material{Certificate: creds.clientCertificate, Roots: creds.managerRoots},
 		Dial:        dialer.DialContext,
 		Pool:        m.keptConnections,
 	}
@@ -118,7 +118,7 @@ func (m managerConnector) newClient(
 	return client, peer, nil
 }
 
-// Status implements observe.Managers.
+// Status asks a replica's instance manager for its status. It implements observe.Managers.
 func (m managerConnector) Status(
 	ctx context.Context,
 	key ag.Key,
@@ -133,7 +133,7 @@ func (m managerConnector) Status(
 	return client.Status(ctx, peer)
 }
 
-// StrayFiles is an [observe.StrayFilesFunc].
+// StrayFiles asks a replica's instance manager for the database files that are on no persistent volume.
 func (m managerConnector) StrayFiles(ctx context.Context, key ag.Key, replica string, pod ag.Pod) ([]string, error) {
 	client, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
@@ -145,24 +145,25 @@ func (m managerConnector) StrayFiles(ctx context.Context, key ag.Key, replica st
 	return files.Paths, err
 }
 
-// PollChanges implements idle.Managers. It asks whether the manager's change count still equals change; see
-// [managerapi.Client.PollChanges].
+// PollChanges sends a change poll to a replica's instance manager. The manager responds as soon as its count of changes
+// differs from lastChangeCount, or after a fixed time. It implements idle.Managers.
 func (m managerConnector) PollChanges(
 	ctx context.Context,
 	key ag.Key,
 	replica string,
 	pod ag.Pod,
-	change int64,
+	lastChangeCount int64,
 ) (ag.ChangePoll, error) {
 	client, peer, err := m.newClient(ctx, key, replica, pod)
 	if err != nil {
 		return ag.ChangePoll{}, err
 	}
 
-	return client.PollChanges(ctx, peer, change)
+	return client.PollChanges(ctx, peer, lastChangeCount)
 }
 
-// Seal implements agops.Managers.
+// Seal asks a replica's instance manager to refuse failsafe confirmations to holders from before request.Epoch. A
+// refusal of the request is returned as an error. It implements agops.Managers.
 func (m managerConnector) Seal(
 	ctx context.Context,
 	key ag.Key,
@@ -191,7 +192,7 @@ func (m managerConnector) Seal(
 	return nil
 }
 
-// Task implements agops.Tasks.
+// Task has a replica's instance manager carry out a task, and returns its answer. It implements agops.Tasks.
 func (m managerConnector) Task(
 	ctx context.Context,
 	key ag.Key,
@@ -310,6 +311,7 @@ type pooledConn struct {
 	failed bool
 }
 
+// Query runs a batch, and remembers a failure, so that the session is not reused.
 func (c *pooledConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
 	results, err := c.Conn.Query(ctx, batch)
 	c.failed = c.failed || err != nil
@@ -317,11 +319,13 @@ func (c *pooledConn) Query(ctx context.Context, batch string) ([]mssql.Result, e
 	return results, err
 }
 
+// Exec runs a batch through Query, so that a failure keeps the session from being reused.
 func (c *pooledConn) Exec(ctx context.Context, batch string) error {
 	_, err := c.Query(ctx, batch)
 	return err
 }
 
+// Close returns the session to the pool. It really closes a session in which a query has failed.
 func (c *pooledConn) Close() error {
 	if c.failed {
 		return c.Conn.Close()

@@ -55,8 +55,9 @@ func TestAUsersAuthorityIsTrustedForSQLServerOnly(t *testing.T) {
 			_, err := cert.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: now})
 			return err == nil
 		}
-		if trusts(m.serverRoots) != x.servers || trusts(m.roots) != x.managers {
-			t.Errorf("the %s CA: trusted for servers %v, for managers %v", name, trusts(m.serverRoots), trusts(m.roots))
+		if trusts(m.serverRoots) != x.servers || trusts(m.managerRoots) != x.managers {
+			t.Errorf("the %s CA: trusted for servers %v, for managers %v",
+				name, trusts(m.serverRoots), trusts(m.managerRoots))
 		}
 	}
 }

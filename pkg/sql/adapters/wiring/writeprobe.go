@@ -67,8 +67,9 @@ func NewWriteProbe(engine *agops.Engine, reader PrimaryReader, clk clock.Clock, 
 	}
 }
 
-// Step runs one pass of the engine, and probes the primary meanwhile if the last pass ended with "writes OK". The
-// report includes a doubt that arose after the pass had read the primary.
+// Step runs one pass of the engine. A pass can take seconds, in which the status would keep saying "writes OK". So if
+// the last pass ended that way, Step reads the primary in parallel (the probe). If the probe doubts that commits
+// succeed, it reports that at once, and the doubt is added to the pass's report.
 func (p *WriteProbe) Step(ctx context.Context, key ag.Key) (agops.Report, error) {
 	if p.reportDoubt == nil {
 		return p.Engine.Step(ctx, key)
@@ -105,6 +106,7 @@ func (p *WriteProbe) Step(ctx context.Context, key ag.Key) (agops.Report, error)
 		}
 	}
 
+	// report.Next is the pause before the next pass. Look again soon if commits may be in trouble.
 	if probed.isPrimaryLate || commitsAboutToBlock {
 		report.Next = min(report.Next, shortPause)
 	}
@@ -115,15 +117,15 @@ func (p *WriteProbe) Step(ctx context.Context, key ag.Key) (agops.Report, error)
 	}
 
 	if report.Writes().State == ag.WritesOK {
-		report.Next = min(report.Next, p.timeUntilReadingIsStale(began, probed))
+		report.Next = min(report.Next, p.maxPauseBeforeNextPass(began, probed))
 	}
 
 	return report, err
 }
 
-// timeUntilReadingIsStale returns the longest pause before the next pass. A pass reads the primary when it begins, so
-// after a long pass "writes OK" is based on an old response, unless the write probe has received a newer one.
-func (p *WriteProbe) timeUntilReadingIsStale(passBegan time.Time, probed probeResult) time.Duration {
+// maxPauseBeforeNextPass returns how long the next pass may be delayed before the last reading of the primary is too
+// old to support "writes OK". That reading is from the start of the pass, unless the write probe has made a later one.
+func (p *WriteProbe) maxPauseBeforeNextPass(passBegan time.Time, probed probeResult) time.Duration {
 	readAt := passBegan
 	if probed.confirmedAt.After(readAt) {
 		readAt = probed.confirmedAt
@@ -144,16 +146,19 @@ func areCommitsAboutToBlock(report *agops.Report) bool {
 }
 
 // recordPass remembers a pass that ended with "writes OK", so that the primary is probed during the next one. After any
-// other pass it forgets the group. An ordinary pass also updates the group's usual duration with the time that it took.
-func (p *WriteProbe) recordPass(report *agops.Report, passErr error, usualDuration, took time.Duration) {
+// other pass it forgets the group.
+//
+// It also stores how long a pass usually takes, which decides when probing begins. Only a pass without work or timeouts
+// changes that value.
+func (p *WriteProbe) recordPass(report *agops.Report, passErr error, usualDuration, passDuration time.Duration) {
 	hadTimeout := slices.ContainsFunc(report.Snapshot.Replicas, func(r ag.Replica) bool {
 		return r.Local.Reach == ag.ReachTimeout || r.Manager.Reach == ag.ReachTimeout
 	})
 
-	// A step of the setup shows only in that it asks for the next pass sooner.
+	// A setup step leaves no outcome, but asks for the next pass within a second.
 	didWork := len(report.Outcomes) > 0 || report.Next <= time.Second
 	if !hadTimeout && !didWork {
-		usualDuration = min(took, probeDelay)
+		usualDuration = min(passDuration, probeDelay)
 	}
 
 	p.mu.Lock()
@@ -169,26 +174,28 @@ func (p *WriteProbe) recordPass(report *agops.Report, passErr error, usualDurati
 
 // probeResult is what the write probe saw during one pass.
 type probeResult struct {
-	// doubt is the state of writes that the probe has reported, or nil.
-	doubt *ag.Writes
-	// unready are the replicas that could take over before, and cannot according to the reading that raised the doubt.
-	unready []ag.Readiness
+	// doubtfulWrites is the state of writes that the probe has reported, or nil.
+	doubtfulWrites *ag.Writes
+	// noLongerPromotable are the replicas that could take over before, and cannot according to the
+	// reading that raised the doubt.
+	noLongerPromotable []ag.Readiness
 	// isPrimaryLate is true if the pass ended while a reading of the primary had been running for longer than usual.
 	isPrimaryLate bool
 	// confirmedAt is when the probe began the newest reading that showed working commits, or zero.
 	confirmedAt time.Time
 }
 
-// addToReport puts the probe's doubt into the report of its pass. If the doubt overrides the pass's own "writes OK",
-// the replicas' readiness is taken from the same reading, so that the two do not contradict each other.
+// addToReport copies the write probe's doubt that commits succeed into the report of the pass. If the pass itself saw
+// working commits, its list of promotable replicas is outdated too. The replicas that the probe has found unready are
+// then marked in that list.
 func (r probeResult) addToReport(report *agops.Report) {
-	report.Doubt = r.doubt
-	if len(r.unready) == 0 || report.Pass().Writes().State != ag.WritesOK {
+	report.Doubt = r.doubtfulWrites
+	if len(r.noLongerPromotable) == 0 || report.Pass().Writes().State != ag.WritesOK {
 		return
 	}
 
 	readiness := slices.Clone(report.Decision.Readiness)
-	for _, unready := range r.unready {
+	for _, unready := range r.noLongerPromotable {
 		i := slices.IndexFunc(readiness, func(entry ag.Readiness) bool { return entry.Replica == unready.Replica })
 		if i >= 0 {
 			readiness[i].CanBePromoted = false
@@ -200,8 +207,9 @@ func (r probeResult) addToReport(report *agops.Report) {
 	report.Decision.Readiness = readiness
 }
 
-// probePrimary reads the primary repeatedly once the pass has taken longer than usual. It returns when ctx ends with
-// the pass, or after it has reported a doubt that commits succeed.
+// probePrimary checks during a slow pass whether commits still succeed. It begins when the pass has taken longer than
+// usual, and then reads the primary at intervals. It returns when the pass ends and cancels ctx, or after it has
+// reported a doubt.
 func (p *WriteProbe) probePrimary(ctx context.Context, key ag.Key, group writableGroup) probeResult {
 	var confirmedAt time.Time
 
@@ -214,6 +222,7 @@ func (p *WriteProbe) probePrimary(ctx context.Context, key ag.Key, group writabl
 
 		pass.Snapshot = p.reader.RereadPrimary(ctx, key, pass.Policy, pass.Snapshot, pass.Holder())
 		if ctx.Err() != nil {
+			// The pass has ended during this reading.
 			return probeResult{isPrimaryLate: p.clock.Since(askedAt) >= pause, confirmedAt: confirmedAt}
 		}
 
@@ -232,7 +241,7 @@ func (p *WriteProbe) probePrimary(ctx context.Context, key ag.Key, group writabl
 		unready := pass.NoLongerReady()
 		p.reportDoubt(ctx, key, doubt, unready)
 
-		return probeResult{doubt: &doubt, unready: unready}
+		return probeResult{doubtfulWrites: &doubt, noLongerPromotable: unready}
 	}
 
 	return probeResult{confirmedAt: confirmedAt}

@@ -14,8 +14,8 @@ func TestAReportWithADoubtHasTheReadinessOfTheSameReading(t *testing.T) {
 	r.Snapshot.Replicas[0].Pod.RoleLabel = ag.RolePrimary
 	r.Decision.Readiness = []ag.Readiness{{Replica: "a-1", CanBePromoted: true}, {Replica: "a-2", CanBePromoted: true}}
 	probeResult{
-		doubt:   &ag.Writes{State: ag.WritesSlow},
-		unready: []ag.Readiness{{Replica: "a-2", Rule: "R12", Message: "database new is SYNCHRONIZING"}},
+		doubtfulWrites:     &ag.Writes{State: ag.WritesSlow},
+		noLongerPromotable: []ag.Readiness{{Replica: "a-2", Rule: "R12", Message: "database new is SYNCHRONIZING"}},
 	}.addToReport(&r)
 
 	if got := r.Decision.Readiness; r.Writes().State != ag.WritesSlow ||
