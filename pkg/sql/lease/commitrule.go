@@ -175,7 +175,9 @@ func (m CommitRuleMemory) Plan(
 func (m CommitRuleMemory) chooseK(spec RuleSpec, observed RuleObservation, targetK int32, now time.Duration) int32 {
 	synchronized := observed.countStayingSynchronized()
 
-	isFixedBySpec := spec.Required || spec.K >= 0
+	hasExplicitK := spec.K >= 0
+
+	isFixedBySpec := spec.Required || hasExplicitK
 	if isFixedBySpec || synchronized >= targetK {
 		return targetK
 	}

@@ -42,8 +42,10 @@ type LocalServer struct {
 // it cannot reach the API server. It returns false if this container does not hold the Lease, or has heard of a later
 // grant.
 func (s State) NewFailsafeQuestion(groupID string) (FailsafeQuestion, bool) {
-	// GrantedEpoch is 0 unless this container is the holder. Persisted.Epoch is the highest epoch that it has heard of.
-	if s.GrantedEpoch == 0 || s.GrantedEpoch != s.Persisted.Epoch {
+	isHolder := s.GrantedEpoch != 0
+	highestKnownEpoch := s.Persisted.Epoch
+
+	if !isHolder || s.GrantedEpoch != highestKnownEpoch {
 		return FailsafeQuestion{}, false
 	}
 

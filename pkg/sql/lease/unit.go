@@ -38,8 +38,10 @@ func (s State) MeasureUnit(ticks int64, now time.Duration) State {
 	}
 
 	for _, unit := range possibleTickUnits {
-		if left := ticksToDuration(ticks, unit); left >= s.Timing.WriteLease/4 &&
-			left <= s.Timing.WriteLease+s.Timing.StatementTimeout {
+		left := ticksToDuration(ticks, unit)
+
+		isPlausible := left >= s.Timing.WriteLease/4 && left <= s.Timing.WriteLease+s.Timing.StatementTimeout
+		if isPlausible {
 			s.LeaseUnit = unit
 			break
 		}

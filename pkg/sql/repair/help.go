@@ -201,8 +201,8 @@ func (p *pass) blockRepair(recovery *ag.Recovery, remedy string) {
 }
 
 // remainingWaitBeforeFirstStep returns how long the first repair step must still wait. Zero or less means no wait. A
-// former primary gives the new primary time to open its endpoint, and a replica that is merely disconnected gets time
-// to connect.
+// former primary must give the new primary time to open its endpoint. A replica that is merely disconnected gets time
+// to reconnect by itself.
 func (p *pass) remainingWaitBeforeFirstStep(replica *Replica, recovery *ag.Recovery) time.Duration {
 	if recovery.Attempts > 0 {
 		return 0
@@ -212,12 +212,16 @@ func (p *pass) remainingWaitBeforeFirstStep(replica *Replica, recovery *ag.Recov
 	triesOldPrimary := recovery.Symptom == ag.SymptomNotSynchronizing &&
 		p.timeSince(roleChangedAt) < oldPrimaryRetryWindow
 
+	// Waiting is useless for a replica that will not find the new primary by itself, unless it is a former primary.
+	needsReseat := recovery.Symptom == ag.SymptomResolving || triesOldPrimary
+	mayBeFormerPrimary := replica.Stale
+
 	wait := formerPrimaryWait
-	if (recovery.Symptom == ag.SymptomResolving || triesOldPrimary) && !replica.Stale {
-		// A replica that had no part in a promotion does not follow the new primary by itself, so waiting is useless.
+	if needsReseat && !mayBeFormerPrimary {
 		wait = 0
 	}
 
+	// The wait counts from the first symptom or from the last role change, whichever is later.
 	left := wait - p.timeSince(recovery.Since)
 	if wait > 0 && !roleChangedAt.IsZero() {
 		left = max(left, wait-p.timeSince(roleChangedAt))

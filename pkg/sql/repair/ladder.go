@@ -105,7 +105,9 @@ func (p *pass) chooseSteps(replica *Replica, recovery *ag.Recovery) (steps []ste
 	if recovery.Symptom == ag.SymptomAhead {
 		// The upper half of a configuration sequence number counts the promotions.
 		const promotionShift = 32
-		if replica.Local.Sequence>>promotionShift > p.Primary.Local.Sequence>>promotionShift {
+
+		sawLaterPromotion := replica.Local.Sequence>>promotionShift > p.Primary.Local.Sequence>>promotionShift
+		if sawLaterPromotion {
 			// The first step, a re-seat, is skipped. It would only tell the primary of the later promotion, after
 			// which the primary may give up its role. The replica is rejoined at once, or not touched.
 			return stepsForReplicaAhead(), max(stepsTaken, 1)

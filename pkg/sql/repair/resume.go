@@ -31,13 +31,14 @@ func isSuspendedOnlyOnPrimary(replica *Replica, db ag.Database) bool {
 	})
 }
 
-// resumeCopies resumes the suspended copies of a replica, if RESUME discards no data that may be needed. A copy that a
-// person has suspended stays suspended. When the quick attempts have not helped, it reseeds the replica if that is
-// allowed, and otherwise reports a block and retries slowly.
+// resumeCopies plans RESUME for each suspended copy of a replica, unless that is unsafe or a person has suspended the
+// copy. It reports a block for a copy that stays suspended.
+//
+// After maxQuickResumes attempts in vain, it reseeds the replica if that is allowed. Otherwise it retries slowly.
 func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 	retryDue := p.isResumeDue(recovery)
-	// Needed is "" if the primary has all the data of this replica.
-	slowRetryDue := replica.Needed == "" && p.timeSince(recovery.LastAttemptAt) >= slowResumeInterval
+	primaryHasAllData := replica.Needed == ""
+	slowRetryDue := primaryHasAllData && p.timeSince(recovery.LastAttemptAt) >= slowResumeInterval
 
 	resumed := false
 	blockMessage := ""
@@ -47,17 +48,14 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 			continue
 		}
 
-		// A stop, an upgrade or a forced failover has suspended the copy, not a person or an error. SuspendedByPartner
-		// is the reason that counts as harmless below. db is a local copy.
-		suspendedForUpgrade := recovery.LastMsg == MsgOlderVersion && db.SuspendReason == ag.SuspendedBeforeRestart
-		if replica.SuspendedForStop(db) || suspendedForUpgrade || onlyOnPrimary {
+		// Below, SuspendedByPartner stands for every cause that is neither a person nor an error in the copy.
+		if wasSuspendedForStopOrUpgrade(replica, recovery, db) || onlyOnPrimary {
 			db.SuspendReason = ag.SuspendedByPartner
 		}
 
 		resume := ag.ResumeDatabase{Replica: replica.Name, Database: db.Name, Held: onlyOnPrimary}
 
 		obstacle := p.whyNotResume(replica, db)
-		// The quick attempts have not helped.
 		if obstacle == "" && recovery.Resumes >= maxQuickResumes {
 			mayBeDamaged := db.SuspendReason != ag.SuspendedByPartner
 			if mayBeDamaged && retryDue && p.mayReseedNow(replica, recovery) {
@@ -74,13 +72,7 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 		}
 
 		if obstacle != "" {
-			if onlyOnPrimary {
-				obstacle += "; it does not call itself suspended, and RESUME does nothing there before SUSPEND"
-			}
-
-			blockMessage = fmt.Sprintf("database %s is suspended (%s): %s",
-				db.Name, cmp.Or(db.SuspendReason, "no reason given"), obstacle)
-
+			blockMessage = describeSuspendedCopy(db, obstacle, onlyOnPrimary)
 			continue
 		}
 
@@ -91,10 +83,7 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 	}
 
 	if resumed {
-		recovery.Resumes++
-		recovery.Rung = ag.RungResume
-		recovery.LastAttemptAt = p.Now
-		p.addWait(resumePause, "data movement of %s to resume", replica.Name)
+		p.recordResume(replica, recovery)
 	}
 
 	if !resumed && p.Memory.Certificates.WhyUnfit(replica.Replica) != "" {
@@ -105,6 +94,32 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 	if blockMessage != "" {
 		p.addBlock(ag.ReasonCopySuspended, replica.Name, "%s", blockMessage)
 	}
+}
+
+// wasSuspendedForStopOrUpgrade reports whether a copy is suspended only because its replica was stopped, or had an
+// older major version than the primary. Such a copy is not damaged, and no person wants it suspended.
+func wasSuspendedForStopOrUpgrade(replica *Replica, recovery *ag.Recovery, db ag.Database) bool {
+	suspendedForUpgrade := recovery.LastMsg == MsgOlderVersion && db.SuspendReason == ag.SuspendedBeforeRestart
+	return replica.SuspendedForStop(db) || suspendedForUpgrade
+}
+
+// describeSuspendedCopy returns the message that tells a person why a copy stays suspended. onlyOnPrimary is true if
+// the primary shows the copy as suspended, but the copy's own server does not.
+func describeSuspendedCopy(db ag.Database, obstacle string, onlyOnPrimary bool) string {
+	if onlyOnPrimary {
+		obstacle += "; it does not call itself suspended, and RESUME does nothing there before SUSPEND"
+	}
+
+	return fmt.Sprintf("database %s is suspended (%s): %s",
+		db.Name, cmp.Or(db.SuspendReason, "no reason given"), obstacle)
+}
+
+// recordResume counts an attempt to resume the replica's copies, and asks for a later pass to check the result.
+func (p *pass) recordResume(replica *Replica, recovery *ag.Recovery) {
+	recovery.Resumes++
+	recovery.Rung = ag.RungResume
+	recovery.LastAttemptAt = p.Now
+	p.addWait(resumePause, "data movement of %s to resume", replica.Name)
 }
 
 // isResumeDue reports whether the pause after the last RESUME is over. The pause doubles with each quick attempt.

@@ -32,7 +32,9 @@ func Name(server string, created time.Time) string {
 func CreationTime(name, server string) (time.Time, bool) {
 	digits, hasPrefix := strings.CutPrefix(strings.ToLower(name), strings.ToLower(Prefix+server+"_"))
 
-	seconds, err := strconv.ParseUint(digits, 10, 40)
+	const decimal, maxBits = 10, 40
+
+	seconds, err := strconv.ParseUint(digits, decimal, maxBits)
 	if !hasPrefix || err != nil {
 		return time.Time{}, false
 	}

@@ -144,7 +144,7 @@ func (p *planner) awaitConnection(primary, renewingReplica, disconnected *ag.Rep
 	}
 
 	timeout := reconnectTimeout
-	if p.countSpareSecondaries(primary, "") < 0 {
+	if areCommitsBlocked := p.countSpareSecondaries(primary, "") < 0; areCommitsBlocked {
 		timeout = reconnectTimeoutWhileBlocked
 	}
 

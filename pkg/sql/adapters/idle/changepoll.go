@@ -126,7 +126,9 @@ func (w *Watcher) pollManager(ctx context.Context, group *groupState, replica *a
 // pollBySQL checks a replica for changes by querying it, which is needed if its instance manager does not count
 // changes. It returns the cause for waking the group, or "" if the replica reports the same as in the last pass.
 func (w *Watcher) pollBySQL(ctx context.Context, group *groupState, replica *ag.Replica) Cause {
-	ctx, cancel := w.beginPoll(ctx, group, replica.Name, 0)
+	const respondsAtOnce time.Duration = 0
+
+	ctx, cancel := w.beginPoll(ctx, group, replica.Name, respondsAtOnce)
 	defer cancel()
 
 	current := w.options.Reader.ReadReplica(ctx, group.key, group.policy.GroupName, group.snapshot, replica.Name)

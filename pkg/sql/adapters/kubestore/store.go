@@ -299,7 +299,10 @@ func (k Kube) Unpublish(ctx context.Context, key ag.Key, replica string) error {
 		return nil
 	}
 
-	return k.SetRole(ctx, key, replica, string(pod.UID), ag.RoleUnknown, false)
+	const isReadable = false
+
+	// RoleUnknown removes the role label.
+	return k.SetRole(ctx, key, replica, string(pod.UID), ag.RoleUnknown, isReadable)
 }
 
 // roleLabelValue returns the value of the role label, or "" for a role that has no label.

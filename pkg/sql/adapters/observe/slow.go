@@ -190,13 +190,7 @@ func (o Observer) Complete(
 				continue
 			}
 
-			for i, reading := range readings {
-				o.applySlowReading(&snapshot.Replicas[i], &views[i], reading, timeout)
-
-				// An election needs readings from after the old primary was fenced (R10). The age of the grant is
-				// evidence of that fence, so it must be the age from before the slow readings began.
-				snapshot.Replicas[i].Manager.GrantedAgo = before.Replicas[i].Manager.GrantedAgo
-			}
+			o.applySlowReadings(before, snapshot.Replicas, views, readings, timeout)
 
 			applyPrimaryView(&snapshot, views, holder)
 
@@ -207,6 +201,24 @@ func (o Observer) Complete(
 	}
 
 	return snapshot, nil
+}
+
+// applySlowReadings stores the full readings of slow servers in replicas and views. The three slices are in the same
+// order. before is the snapshot from before those readings began.
+func (o Observer) applySlowReadings(
+	before ag.Snapshot,
+	replicas []ag.Replica,
+	views []remoteView,
+	readings []slowReading,
+	usualTimeout time.Duration,
+) {
+	for i, reading := range readings {
+		o.applySlowReading(&replicas[i], &views[i], reading, usualTimeout)
+
+		// An election needs readings from after the old primary was fenced (R10). The age of the grant is evidence of
+		// that fence, so it must be the age from before the slow readings began.
+		replicas[i].Manager.GrantedAgo = before.Replicas[i].Manager.GrantedAgo
+	}
 }
 
 // startSlowReadings starts a full reading of each server that has reported only its role. The readings are in the
