@@ -122,9 +122,13 @@ func TestAnswerFailsafe(t *testing.T) {
 				t.Fatalf("%+v, want %v", got, tt.want)
 			}
 
-			if m := next.ManagerStatus(11 * time.Second); (tt.want && m.LastFailsafeAgo != 2*time.Second) ||
-				(!tt.want && m.LastFailsafeAgo != -1) {
-				t.Errorf("last answer %s ago", m.LastFailsafeAgo)
+			ago := next.ManagerStatus(11 * time.Second).LastFailsafeAgo
+			if tt.want && ago != 2*time.Second {
+				t.Errorf("last confirmation %s ago, want 2s", ago)
+			}
+
+			if !tt.want && ago != -1 {
+				t.Errorf("a refusal counts as a confirmation %s ago", ago)
 			}
 		})
 	}

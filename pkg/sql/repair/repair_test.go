@@ -203,11 +203,20 @@ func TestReplicasAreLookedAtWhenNobodyMayBeHelped(t *testing.T) {
 	g.Helping = false
 
 	p := Next(g)
-	if len(p.Recoveries) != 1 ||
-		p.Recoveries[0].Symptom != ag.SymptomResolving ||
-		len(p.Findings) != 1 ||
-		len(p.Actions) > 0 {
-		t.Errorf("got %+v", p)
+	if len(p.Recoveries) != 1 {
+		t.Fatalf("recoveries %+v, want one", p.Recoveries)
+	}
+
+	if p.Recoveries[0].Symptom != ag.SymptomResolving {
+		t.Errorf("symptom %q, want resolving", p.Recoveries[0].Symptom)
+	}
+
+	if len(p.Findings) != 1 {
+		t.Errorf("findings %+v, want one", p.Findings)
+	}
+
+	if len(p.Actions) > 0 {
+		t.Errorf("actions %+v, want none", p.Actions)
 	}
 
 	g.Primary = nil

@@ -187,10 +187,16 @@ func TestStepsAndWaits(t *testing.T) {
 			c.change(&in)
 
 			steps, last := play(&in, 100, succeed)
-			if got := strings.Join(steps, ", "); got != c.steps ||
-				!strings.Contains(last.Progress.Doing, c.doing) ||
-				(c.doing == "" && last.Rotation.Trial != (ag.Trial{})) {
-				t.Errorf("steps %q, then %q with %+v", got, last.Progress.Doing, last.Rotation)
+			if got := strings.Join(steps, ", "); got != c.steps {
+				t.Errorf("steps %q, want %q", got, c.steps)
+			}
+
+			if !strings.Contains(last.Progress.Doing, c.doing) {
+				t.Errorf("progress %q, want %q in it", last.Progress.Doing, c.doing)
+			}
+
+			if c.doing == "" && last.Rotation.Trial != (ag.Trial{}) {
+				t.Errorf("the trial has not ended: %+v", last.Rotation.Trial)
 			}
 		})
 	}
@@ -239,12 +245,25 @@ func TestTheOldCertificateReturnsSoonerWhileCommitsAreBlocked(t *testing.T) {
 
 		early, _ := play(&in, int(want.Seconds()), succeed)
 		steps, last := play(&in, 100, succeed)
-		if len(early) > 0 ||
-			len(steps) != 1 ||
-			r.Local.EndpointCertificate != Name(r.Name, created) ||
-			last.Rotation.FailedAt.IsZero() ||
-			last.Rotation.Trial.Replica != "" {
-			t.Errorf("%d replicas: %q, then %q, %+v", replicas, early, steps, last.Rotation)
+
+		if len(early) > 0 {
+			t.Errorf("%d replicas: steps before the timeout: %q", replicas, early)
+		}
+
+		if len(steps) != 1 {
+			t.Errorf("%d replicas: steps %q, want one", replicas, steps)
+		}
+
+		if r.Local.EndpointCertificate != Name(r.Name, created) {
+			t.Errorf("%d replicas: certificate %s, want the old one", replicas, r.Local.EndpointCertificate)
+		}
+
+		if last.Rotation.FailedAt.IsZero() {
+			t.Errorf("%d replicas: no failure is recorded", replicas)
+		}
+
+		if last.Rotation.Trial.Replica != "" {
+			t.Errorf("%d replicas: the trial has not ended: %+v", replicas, last.Rotation.Trial)
 		}
 	}
 }

@@ -363,11 +363,21 @@ func TestNext(t *testing.T) {
 		g := group(c.n, c.stay)
 		c.change(g)
 
-		if x := g.NextRemovalStep(); x.Replica != c.replica ||
-			x.Step != c.step ||
-			x.Blocked != (c.blocked != "") ||
-			!strings.Contains(x.Text, c.blocked) {
-			t.Errorf("%s: %+v", name, x)
+		removal := g.NextRemovalStep()
+		if removal.Replica != c.replica {
+			t.Errorf("%s: %+v, want replica %q", name, removal, c.replica)
+		}
+
+		if removal.Step != c.step {
+			t.Errorf("%s: %+v, want step %d", name, removal, c.step)
+		}
+
+		if wantBlocked := c.blocked != ""; removal.Blocked != wantBlocked {
+			t.Errorf("%s: %+v, want blocked %t", name, removal, wantBlocked)
+		}
+
+		if !strings.Contains(removal.Text, c.blocked) {
+			t.Errorf("%s: text %q, want %q in it", name, removal.Text, c.blocked)
 		}
 	}
 }

@@ -345,11 +345,21 @@ func TestTheMemoryKeepsWhatLaterReleasesRemember(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if x := kubestore.MemoryFromStatus(&got); len(x.Recoveries) != 3 ||
-		len(x.History) != 3 ||
-		x.HandledRequest != "" ||
-		x.Blocks[1].Message != "other" {
-		t.Errorf("read back %+v", x)
+	readBack := kubestore.MemoryFromStatus(&got)
+	if len(readBack.Recoveries) != 3 {
+		t.Errorf("recoveries %+v, want three", readBack.Recoveries)
+	}
+
+	if len(readBack.History) != 3 {
+		t.Errorf("history %+v, want three entries", readBack.History)
+	}
+
+	if readBack.HandledRequest != "" {
+		t.Errorf("handled request %q, want none", readBack.HandledRequest)
+	}
+
+	if readBack.Blocks[1].Message != "other" {
+		t.Errorf("second block %+v, want the message other", readBack.Blocks[1])
 	}
 
 	if err := s.Save(ctx, owner.Key, kubestore.MemoryFromStatus(&status), next); !errors.Is(err, agops.ErrChanged) {

@@ -522,11 +522,20 @@ func TestPolicyOfASpec(t *testing.T) {
 		t.Error(got)
 	}
 
-	if p.GroupName != "ag_1" ||
-		!p.IsClusterTypeExternal ||
-		p.ExplicitRequiredSecondaries != 2 ||
-		!p.DurabilityIsRequired {
-		t.Errorf("policy %+v", p)
+	if p.GroupName != "ag_1" {
+		t.Errorf("group name %q, want ag_1", p.GroupName)
+	}
+
+	if !p.IsClusterTypeExternal {
+		t.Error("the cluster type is not EXTERNAL")
+	}
+
+	if p.ExplicitRequiredSecondaries != 2 {
+		t.Errorf("%d required secondaries, want 2", p.ExplicitRequiredSecondaries)
+	}
+
+	if !p.DurabilityIsRequired {
+		t.Error("durability is not required")
 	}
 
 	want := []ag.ReplicaPolicy{

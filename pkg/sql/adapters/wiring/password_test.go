@@ -69,6 +69,7 @@ func TestLogIn_SucceedsAtEveryStepOfARotation(t *testing.T) {
 		}
 
 		var tries []string
+
 		_, used, err := c.logIn(t.Context(), ag.Key{Namespace: "ns", Name: "ag1"}, step.replica,
 			func(_ groupCredentials, password string) (mssql.Conn, error) {
 				tries = append(tries, password)
@@ -78,10 +79,17 @@ func TestLogIn_SucceedsAtEveryStepOfARotation(t *testing.T) {
 
 				return nil, nil
 			})
-		if works := slices.Contains(step.tries, step.has); (err == nil) != works ||
-			(works && used != step.has) ||
-			!slices.Equal(tries, step.tries) {
-			t.Errorf("%s: tried %q, used %q, %v", step.what, tries, used, err)
+		works := slices.Contains(step.tries, step.has)
+		if (err == nil) != works {
+			t.Errorf("%s: error %v, want success %t", step.what, err, works)
+		}
+
+		if works && used != step.has {
+			t.Errorf("%s: used %q, want %q", step.what, used, step.has)
+		}
+
+		if !slices.Equal(tries, step.tries) {
+			t.Errorf("%s: tried %q, want %q", step.what, tries, step.tries)
 		}
 	}
 }

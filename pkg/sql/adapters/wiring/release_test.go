@@ -79,11 +79,21 @@ func TestOnlyTheOwnOperationIsGivenAway(t *testing.T) {
 				t.Fatalf("%+v, %v", loaded.Authority, err)
 			}
 
-			if op := loaded.Authority.Operation; op.Owner != c.after ||
-				op.ID != "o" ||
-				op.Phase != ag.PhaseDemoting ||
-				loaded.Authority.Epoch != 1 {
-				t.Errorf("%+v", op)
+			op := loaded.Authority.Operation
+			if op.Owner != c.after {
+				t.Errorf("owner %q, want %q", op.Owner, c.after)
+			}
+
+			if op.ID != "o" {
+				t.Errorf("the ID has changed to %q", op.ID)
+			}
+
+			if op.Phase != ag.PhaseDemoting {
+				t.Errorf("the phase has changed to %q", op.Phase)
+			}
+
+			if loaded.Authority.Epoch != 1 {
+				t.Errorf("the epoch has changed to %d", loaded.Authority.Epoch)
 			}
 		})
 	}

@@ -18,10 +18,20 @@ func TestAReportWithADoubtHasTheReadinessOfTheSameReading(t *testing.T) {
 		noLongerPromotable: []ag.Readiness{{Replica: "a-2", Rule: "R12", Message: "database new is SYNCHRONIZING"}},
 	}.addToReport(&r)
 
-	if got := r.Decision.Readiness; r.Writes().State != ag.WritesSlow ||
-		!got[0].CanBePromoted ||
-		got[1].CanBePromoted ||
-		got[1].Rule != "R12" {
-		t.Errorf("writes %s, readiness %+v", r.Writes().State, got)
+	got := r.Decision.Readiness
+	if r.Writes().State != ag.WritesSlow {
+		t.Errorf("writes %s, want slow", r.Writes().State)
+	}
+
+	if !got[0].CanBePromoted {
+		t.Errorf("a-1 cannot be promoted: %+v", got[0])
+	}
+
+	if got[1].CanBePromoted {
+		t.Errorf("a-2 can still be promoted: %+v", got[1])
+	}
+
+	if got[1].Rule != "R12" {
+		t.Errorf("rule of a-2 %q, want R12", got[1].Rule)
 	}
 }
