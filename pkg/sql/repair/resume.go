@@ -31,12 +31,14 @@ func isSuspendedOnlyOnPrimary(replica *Replica, db ag.Database) bool {
 	})
 }
 
-// resumeCopies resumes the suspended copies of a replica, if RESUME discards no data that may be needed. A copy that a
-// person has suspended stays suspended. When the quick attempts have not helped, it reseeds the replica if that is
-// allowed, and otherwise reports a block and retries slowly.
+// resumeCopies plans RESUME for each suspended copy of a replica, unless that is unsafe or a person has suspended the
+// copy. It reports a block for a copy that stays suspended.
+//
+// After maxQuickResumes attempts in vain, it reseeds the replica if that is allowed. Otherwise it retries slowly.
 func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 	retryDue := p.isResumeDue(recovery)
-	slowRetryDue := replica.Needed == "" && p.timeSince(recovery.LastAttemptAt) >= slowResumeInterval
+	primaryHasAllData := replica.Needed == ""
+	slowRetryDue := primaryHasAllData && p.timeSince(recovery.LastAttemptAt) >= slowResumeInterval
 
 	resumed := false
 	blockMessage := ""
@@ -46,9 +48,8 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 			continue
 		}
 
-		// In these cases no person has suspended the copy, and the copy itself has no error.
-		suspendedForUpgrade := recovery.LastMsg == MsgOlderVersion && db.SuspendReason == ag.SuspendedBeforeRestart
-		if replica.SuspendedForStop(db) || suspendedForUpgrade || onlyOnPrimary {
+		// Below, SuspendedByPartner stands for every cause that is neither a person nor an error in the copy.
+		if wasSuspendedForStopOrUpgrade(replica, recovery, db) || onlyOnPrimary {
 			db.SuspendReason = ag.SuspendedByPartner
 		}
 
@@ -58,7 +59,7 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 		if obstacle == "" && recovery.Resumes >= maxQuickResumes {
 			mayBeDamaged := db.SuspendReason != ag.SuspendedByPartner
 			if mayBeDamaged && retryDue && p.mayReseedNow(replica, recovery) {
-				p.takeStep(replica, recovery, step{rung: ag.RungReseed, pause: settleTime})
+				p.takeStep(replica, recovery, step{kind: ag.RungReseed, pause: settleTime})
 				return
 			}
 
@@ -71,13 +72,7 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 		}
 
 		if obstacle != "" {
-			if onlyOnPrimary {
-				obstacle += "; it does not call itself suspended, and RESUME does nothing there before SUSPEND"
-			}
-
-			blockMessage = fmt.Sprintf("database %s is suspended (%s): %s",
-				db.Name, cmp.Or(db.SuspendReason, "no reason given"), obstacle)
-
+			blockMessage = describeSuspendedCopy(db, obstacle, onlyOnPrimary)
 			continue
 		}
 
@@ -88,10 +83,7 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 	}
 
 	if resumed {
-		recovery.Resumes++
-		recovery.Rung = ag.RungResume
-		recovery.LastAttemptAt = p.Now
-		p.addWait(resumePause, "data movement of %s to resume", replica.Name)
+		p.recordResume(replica, recovery)
 	}
 
 	if !resumed && p.Memory.Certificates.WhyUnfit(replica.Replica) != "" {
@@ -102,6 +94,32 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 	if blockMessage != "" {
 		p.addBlock(ag.ReasonCopySuspended, replica.Name, "%s", blockMessage)
 	}
+}
+
+// wasSuspendedForStopOrUpgrade reports whether a copy is suspended only because its replica was stopped, or had an
+// older major version than the primary. Such a copy is not damaged, and no person wants it suspended.
+func wasSuspendedForStopOrUpgrade(replica *Replica, recovery *ag.Recovery, db ag.Database) bool {
+	suspendedForUpgrade := recovery.LastMsg == MsgOlderVersion && db.SuspendReason == ag.SuspendedBeforeRestart
+	return replica.SuspendedForStop(db) || suspendedForUpgrade
+}
+
+// describeSuspendedCopy returns the message that tells a person why a copy stays suspended. onlyOnPrimary is true if
+// the primary shows the copy as suspended, but the copy's own server does not.
+func describeSuspendedCopy(db ag.Database, obstacle string, onlyOnPrimary bool) string {
+	if onlyOnPrimary {
+		obstacle += "; it does not call itself suspended, and RESUME does nothing there before SUSPEND"
+	}
+
+	return fmt.Sprintf("database %s is suspended (%s): %s",
+		db.Name, cmp.Or(db.SuspendReason, "no reason given"), obstacle)
+}
+
+// recordResume counts an attempt to resume the replica's copies, and asks for a later pass to check the result.
+func (p *pass) recordResume(replica *Replica, recovery *ag.Recovery) {
+	recovery.Resumes++
+	recovery.Rung = ag.RungResume
+	recovery.LastAttemptAt = p.Now
+	p.addWait(resumePause, "data movement of %s to resume", replica.Name)
 }
 
 // isResumeDue reports whether the pause after the last RESUME is over. The pause doubles with each quick attempt.
@@ -148,6 +166,7 @@ func (p *pass) whyNotResume(replica *Replica, db ag.Database) string {
 			"If it does not follow then: " + p.Policy.Commands().Reinit(replica.Name)
 	case db.SuspendReason == ag.SuspendedByUser:
 		return "a person has suspended it: resume it when that is no longer wanted"
+		// The replica lacks a certificate that it needs to open an encrypted database.
 	case db.SuspendReason != ag.SuspendedByPartner && p.Memory.Certificates.WhyUnfit(replica.Replica) != "":
 		return p.Memory.Certificates.WhyUnfit(replica.Replica)
 	case db.SuspendReason == ag.SuspendedBeforeRestart:

@@ -14,14 +14,24 @@ func TestAReportWithADoubtHasTheReadinessOfTheSameReading(t *testing.T) {
 	r.Snapshot.Replicas[0].Pod.RoleLabel = ag.RolePrimary
 	r.Decision.Readiness = []ag.Readiness{{Replica: "a-1", CanBePromoted: true}, {Replica: "a-2", CanBePromoted: true}}
 	probeResult{
-		doubt:   &ag.Writes{State: ag.WritesSlow},
-		unready: []ag.Readiness{{Replica: "a-2", Rule: "R12", Message: "database new is SYNCHRONIZING"}},
+		doubtfulWrites:     &ag.Writes{State: ag.WritesSlow},
+		noLongerPromotable: []ag.Readiness{{Replica: "a-2", Rule: "R12", Message: "database new is SYNCHRONIZING"}},
 	}.addToReport(&r)
 
-	if got := r.Decision.Readiness; r.Writes().State != ag.WritesSlow ||
-		!got[0].CanBePromoted ||
-		got[1].CanBePromoted ||
-		got[1].Rule != "R12" {
-		t.Errorf("writes %s, readiness %+v", r.Writes().State, got)
+	got := r.Decision.Readiness
+	if r.Writes().State != ag.WritesSlow {
+		t.Errorf("writes %s, want slow", r.Writes().State)
+	}
+
+	if !got[0].CanBePromoted {
+		t.Errorf("a-1 cannot be promoted: %+v", got[0])
+	}
+
+	if got[1].CanBePromoted {
+		t.Errorf("a-2 can still be promoted: %+v", got[1])
+	}
+
+	if got[1].Rule != "R12" {
+		t.Errorf("rule of a-2 %q, want R12", got[1].Rule)
 	}
 }
