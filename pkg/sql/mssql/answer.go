@@ -26,8 +26,8 @@ type responseReader struct {
 	activeCall dataCall
 	// heldMessages have arrived, but must wait until the active data call returns.
 	heldMessages []sqlexp.RawMessage
-	// nextCountIsOfResultSet is true if the next count of affected rows only counts the rows of a result set.
-	nextCountIsOfResultSet bool
+	// skipNextRowCount is true if the next count of affected rows only counts the rows of a result set.
+	skipNextRowCount bool
 	// serverError is the last error that the server has sent, with all of them in its field All, or nil.
 	serverError *driver.Error
 }
@@ -55,6 +55,8 @@ type sinkError struct{ err error }
 
 func (e *sinkError) Error() string { return e.err.Error() }
 
+// wrapSinkError marks an error as coming from the sink, so that it is not mistaken for a failure of the connection. For
+// nil it returns nil.
 func wrapSinkError(err error) error {
 	if err == nil {
 		return nil
@@ -63,8 +65,11 @@ func wrapSinkError(err error) error {
 	return &sinkError{err}
 }
 
-// readToEnd passes the whole response to the sink. It returns the error that stopped the reading, or else the
-// server's error, if there was one. The driver's last messages may remain unread; they carry no information.
+// readToEnd passes the server's whole response to the sink. It returns the error that stopped the reading, or else the
+// server's error, if there was one.
+//
+// A goroutine waits for data from the driver (a data call), while this loop takes messages from a queue. The queue has
+// both the driver's messages and the result of each data call.
 func (r *responseReader) readToEnd(ctx context.Context) error {
 	r.startDataCall(ctx, callNextResultSet)
 
@@ -90,6 +95,7 @@ func (r *responseReader) readToEnd(ctx context.Context) error {
 			continue
 		}
 
+		// The data has ended. The driver's last messages may remain unread; they carry no information.
 		if result.err != nil {
 			return result.err
 		}
@@ -102,7 +108,9 @@ func (r *responseReader) readToEnd(ctx context.Context) error {
 	}
 }
 
-// startDataCall makes the call in a goroutine, which queues a dataCallResult when the call has returned.
+// startDataCall starts a goroutine that waits for data from the server: the rows of the current result set, or the
+// start of the next one. The caller stays free to read the driver's messages meanwhile. When the goroutine is done, it
+// puts its result into the same message queue.
 func (r *responseReader) startDataCall(ctx context.Context, call dataCall) {
 	r.activeCall = call
 	r.dataCalls.Go(func() {
@@ -119,15 +127,16 @@ func (r *responseReader) startDataCall(ctx context.Context, call dataCall) {
 	})
 }
 
-// deliverHeldMessages handles the held messages in their order, until one of them has to wait for the active data call.
-// All messages wait while rows are going to the sink.
+// deliverHeldMessages handles the driver's messages that have arrived, oldest first, as far as that is possible now. It
+// handles none while a goroutine is passing rows to the sink, so that the sink gets everything in the server's order.
+// The rest stay in r.heldMessages for the next call.
 func (r *responseReader) deliverHeldMessages(ctx context.Context, dataHasEnded bool) error {
 	for len(r.heldMessages) > 0 && r.activeCall != callReadRows {
 		message := r.heldMessages[0]
 
 		switch message.(type) {
 		case sqlexp.MsgNext, sqlexp.MsgNextResultSet:
-			// These messages start a data call, and only one can be active.
+			// These messages start a goroutine that waits for data, and only one such goroutine may run at a time.
 			if r.activeCall != callNone {
 				return nil
 			}
@@ -142,27 +151,28 @@ func (r *responseReader) deliverHeldMessages(ctx context.Context, dataHasEnded b
 	return nil
 }
 
-// handleMessage starts the data call that a message of the driver announces, or passes the message to the sink. Once
-// the data has ended, no call is started, and only the server's own messages still matter.
+// handleMessage acts on one message of the driver. If the message announces data, it starts a goroutine that reads the
+// data, unless the response has no more (dataHasEnded). Row counts, notices and errors of the server go to the sink.
 func (r *responseReader) handleMessage(ctx context.Context, message sqlexp.RawMessage, dataHasEnded bool) error {
 	switch message := message.(type) {
 	case sqlexp.MsgNext: // A result set begins.
-		r.nextCountIsOfResultSet = true
+		r.skipNextRowCount = true
 		if !dataHasEnded {
 			r.startDataCall(ctx, callReadRows)
 		}
 
 	case sqlexp.MsgNextResultSet: // A statement has ended.
-		r.nextCountIsOfResultSet = false
+		r.skipNextRowCount = false
 		if !dataHasEnded {
 			r.startDataCall(ctx, callNextResultSet)
 		}
 	case sqlexp.MsgRowsAffected:
-		if !r.nextCountIsOfResultSet {
+		// The count that follows a result set only repeats its number of rows, so the sink does not get it.
+		if !r.skipNextRowCount {
 			return wrapSinkError(r.sink.Affected(message.Count))
 		}
 
-		r.nextCountIsOfResultSet = false
+		r.skipNextRowCount = false
 	case sqlexp.MsgNotice:
 		if details, ok := message.Message.(driver.Error); ok {
 			return wrapSinkError(r.sink.Notice(convertNotice(details)))
@@ -183,7 +193,8 @@ func (r *responseReader) handleMessage(ctx context.Context, message sqlexp.RawMe
 	return nil
 }
 
-// recordServerError makes latest the error of the batch, and adds it to the list of all errors so far.
+// recordServerError stores an error that the server has sent. A batch can cause several errors: r.serverError is always
+// the latest, and its field All lists all of them in order.
 func (r *responseReader) recordServerError(latest driver.Error) {
 	if r.serverError == nil {
 		r.serverError = &driver.Error{}
@@ -205,8 +216,8 @@ func convertNotice(message driver.Error) Notice {
 	}
 }
 
-// describeColumns returns the columns of the current result set. For raw values it leaves out the types, which are
-// expensive to list.
+// describeColumns returns the columns of the current result set. Their types are expensive to list, so they are left
+// out if the values go to the sink unconverted (r.rawValues).
 func (r *responseReader) describeColumns() ([]Column, error) {
 	names, err := r.rows.Columns()
 	columns := make([]Column, len(names))

@@ -43,7 +43,8 @@ func (r Result) All() []Row {
 	return rows
 }
 
-// Rows takes the results of [Conn.Query], and returns the rows of the first result set. After an error it returns none.
+// Rows returns the rows of the first result set, or none after an error. It is made to wrap a query, as in
+// Rows(conn.Query(ctx, batch)).
 func Rows(results []Result, err error) ([]Row, error) {
 	if err != nil || len(results) == 0 {
 		return nil, err
@@ -52,7 +53,8 @@ func Rows(results []Result, err error) ([]Row, error) {
 	return results[0].All(), nil
 }
 
-// FirstRow returns the first row that [Rows] would return, or nil.
+// FirstRow returns the first row of the first result set, or nil if there is none or the query has failed. It is made
+// to wrap a query, as in FirstRow(conn.Query(ctx, batch)).
 func FirstRow(results []Result, err error) (*Row, error) {
 	if err != nil || len(results) == 0 || len(results[0].Rows) == 0 {
 		return nil, err
@@ -61,6 +63,7 @@ func FirstRow(results []Result, err error) (*Row, error) {
 	return new(results[0].Row(0)), nil
 }
 
+// valueOf returns the value in the named column, or nil for NULL and for a missing column.
 func (r Row) valueOf(column string) any {
 	for i, name := range r.columns {
 		if name == column && i < len(r.values) {

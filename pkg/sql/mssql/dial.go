@@ -134,6 +134,7 @@ func (d *Dialer) newDriverConfig(ctx context.Context, address string, login Logi
 		}
 	}
 
+	// With OwnDatabase, the name stays empty, and the server chooses the login's default database.
 	if login.Database == "" && !login.OwnDatabase {
 		login.Database = "master"
 	}
@@ -150,7 +151,7 @@ func (d *Dialer) newDriverConfig(ctx context.Context, address string, login Logi
 		ReadOnlyIntent:            login.ReadOnlyIntent,
 		AppName:                   d.AppName,
 		DisableRetry:              true,
-		DialTimeout:               -1,
+		DialTimeout:               -1, // The driver sets no timeout of its own; the context limits the dial.
 		TLSConfig:                 newTLSConfig(login.TLS),
 		Encoding:                  msdsn.EncodeParameters{Timezone: time.UTC},
 	}, nil
@@ -164,10 +165,11 @@ func padForUTF16(text string) string {
 	return text + strings.Repeat(" ", extraUnits)
 }
 
-// newTLSConfig returns the TLS configuration for one connection: a copy of given, or for nil one that does not verify
-// the server. It sets DynamicRecordSizingDisabled, because TDS needs each packet in a single TLS record.
-func newTLSConfig(given *tls.Config) *tls.Config {
-	if given == nil {
+// newTLSConfig returns the TLS configuration for one connection, as a copy of base. A nil base is for loopback, and
+// gives a configuration that does not verify the server. Dynamic record sizing is always off, because SQL Server's
+// protocol needs each packet in a single TLS record.
+func newTLSConfig(base *tls.Config) *tls.Config {
+	if base == nil {
 		return &tls.Config{
 			InsecureSkipVerify:          true,
 			MinVersion:                  tls.VersionTLS12,
@@ -177,7 +179,7 @@ func newTLSConfig(given *tls.Config) *tls.Config {
 		}
 	}
 
-	config := given.Clone()
+	config := base.Clone()
 	config.DynamicRecordSizingDisabled = true
 	if config.MinVersion == 0 {
 		config.MinVersion = tls.VersionTLS12
@@ -192,7 +194,8 @@ type connector struct {
 	socket *closableSocket
 }
 
-// Connect implements the driver's interface.
+// Connect opens a connection with the driver, and wraps it so that its Close only closes the socket. The driver's own
+// Close would reuse a buffer that a background reader may still be filling.
 func (c connector) Connect(ctx context.Context) (sqldriver.Conn, error) {
 	conn, err := c.Connector.Connect(ctx)
 	if err != nil {
@@ -215,7 +218,8 @@ type driverConn struct {
 	socket *closableSocket
 }
 
-// Close implements the driver's interface.
+// Close closes only the socket. It skips the driver's own Close, which would give the connection's buffer to the next
+// connection while a background reader may still be filling it.
 func (c *driverConn) Close() error {
 	c.socket.closeSocket()
 	return nil
@@ -231,7 +235,8 @@ type closableSocket struct {
 	closed bool
 }
 
-// DialContext implements the driver's Dialer.
+// DialContext opens the TCP connection for the driver, and remembers it so that closeSocket can interrupt the driver at
+// any time. It fails if closeSocket was called in the meantime.
 func (s *closableSocket) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	dialer := s.dialer
 	if dialer == nil {
@@ -279,14 +284,14 @@ type session struct {
 	address string
 }
 
-// Exec implements Conn.
+// Exec runs one batch and drops its results.
 func (s *session) Exec(ctx context.Context, batch string) error {
 	_, err := s.Query(ctx, batch)
 	return err
 }
 
-// Query implements Conn. If ctx ends and the driver cannot cancel the batch within the grace period, the socket is
-// closed.
+// Query runs one batch and returns its result sets. When ctx ends, the driver tries to cancel the batch. If that takes
+// longer than a short grace period, the socket is closed, so that Query returns even if the server hangs.
 func (s *session) Query(ctx context.Context, batch string) ([]Result, error) {
 	finished := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
@@ -329,6 +334,7 @@ type resultCollector struct {
 	keepsRows bool
 }
 
+// Columns begins a new result set. After an error of the server, further result sets and their rows are dropped.
 func (c *resultCollector) Columns(columns []Column) error {
 	c.keepsRows = !c.failed
 	if c.keepsRows {
@@ -343,6 +349,7 @@ func (c *resultCollector) Columns(columns []Column) error {
 	return nil
 }
 
+// Row adds a row to the current result set, unless that set began after an error and is being dropped.
 func (c *resultCollector) Row(values []any) error {
 	if c.keepsRows {
 		result := &c.results[len(c.results)-1]
@@ -352,6 +359,7 @@ func (c *resultCollector) Row(values []any) error {
 	return nil
 }
 
+// Notice notes whether the server has sent an error. Informational messages, such as the output of PRINT, are ignored.
 func (c *resultCollector) Notice(notice Notice) error {
 	if notice.Class > maxInfoSeverity {
 		c.failed = true
@@ -360,11 +368,13 @@ func (c *resultCollector) Notice(notice Notice) error {
 	return nil
 }
 
+// End implements [Sink]. The end of a result set needs no action.
 func (*resultCollector) End() error { return nil }
 
+// Affected implements [Sink]. Counts of affected rows are not collected.
 func (*resultCollector) Affected(int64) error { return nil }
 
-// Close implements Conn.
+// Close ends the session and closes its socket.
 func (s *session) Close() error {
 	_ = s.conn.Close()
 	err := s.db.Close()

@@ -24,8 +24,9 @@ var refusedLoginNumbers = [...]int32{
 	4060,  // The login's database cannot be opened.
 }
 
-// classifyLoginError converts a failure that happened before the first statement, so nothing was executed. ctxErr is
-// the error of the caller's context, or nil.
+// classifyLoginError turns a failure to connect or to log in into an *ag.Error. Its kind tells whether the server has
+// refused the login, has not responded in time, or cannot be reached. No statement was sent in any of these cases.
+// ctxErr is the error of the caller's context, or nil.
 func classifyLoginError(action, address string, err, ctxErr error) *ag.Error {
 	if failure := findServerError(err); failure != nil {
 		for _, number := range refusedLoginNumbers {
@@ -119,7 +120,8 @@ func AsError(err error) *ag.Error {
 	return &ag.Error{Kind: ag.ErrUnknown, Message: err.Error()}
 }
 
-// Reach converts the error of an attempt to query a replica to the reachability that a snapshot records.
+// Reach translates the error of a query to a replica into the state that a snapshot records: reachable, timed out,
+// connection refused, login failed, or another error.
 func Reach(err error) ag.Reach {
 	if err == nil {
 		return ag.ReachOK
@@ -133,6 +135,7 @@ func Reach(err error) ag.Reach {
 	case ag.ErrLogin:
 		return ag.ReachLoginFailed
 	case ag.ErrUnknown, ag.ErrMsg, ag.ErrGuard, ag.ErrExpired, ag.ErrConflict, ag.ErrAPI, ag.ErrPerson:
+		// These kinds have no state of their own.
 	}
 
 	return ag.ReachError

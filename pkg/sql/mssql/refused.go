@@ -8,8 +8,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// ServerTime reads the server's clock in this session. The server reads it between the call and the return. A statement
-// that expires a duration after this time has therefore expired, at the latest, that duration after the return (R5).
+// ServerTime reads the server's clock in this session. Callers use it to give a later statement an expiry in the
+// server's own time, so that a delayed statement does nothing (R5).
+//
+// The clock is read before ServerTime returns. So a statement that expires 5 seconds after the returned time has
+// certainly expired 5 seconds after the return.
 func ServerTime(ctx context.Context, conn Conn) (time.Time, error) {
 	results, err := conn.Query(ctx, tsql.ServerTime())
 	if err != nil {

@@ -106,8 +106,8 @@ func (s *session) runBatch(ctx context.Context, batch string, reader *responseRe
 		return err
 	}
 
-	// These run in reverse order: cancel ends a data call that still waits, and the rows are closed once
-	// it has returned.
+	// These run in reverse order. cancel interrupts the reader's goroutine if it still waits for data, Wait lets it
+	// finish, and only then are the rows closed.
 	defer func() { _ = rows.Close() }()
 	defer reader.dataCalls.Wait()
 	defer cancel()

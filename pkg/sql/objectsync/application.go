@@ -52,13 +52,16 @@ func (f FoundLogin) Reserved() bool {
 	return f.Exists && (f.SID == ag.SIDOfSA || f.SID == ag.SIDOfMonitoring || ReservedLogin(f.Name))
 }
 
-// Refusal returns why the application must not have this login, whatever its password is, or "".
+// Refusal returns why an application must not use the login that was found on the server, or "" if it may. An
+// application never gets a login of SQL Server or of the operator. It also cannot take over an existing login that has
+// rights on the server, or whose name is spelled differently.
 func (f FoundLogin) Refusal(task ag.LoginTask) LoginStep {
 	switch {
 	case f.Reserved(), ReservedLogin(task.Name):
 		return LoginReserved
+	// Only a SQL login that is new to the application needs the checks below. A login with one of these two SIDs
+	// belongs to the application already, or did under an earlier SQLServerLogin of the same name.
 	case !f.SQL, f.SID == task.SID, f.SID == task.EarlierSID:
-		// The checks below are only for a SQL login that the application would newly adopt.
 		return ""
 	case f.Powerful:
 		return LoginPowerful
@@ -69,14 +72,16 @@ func (f FoundLogin) Refusal(task ag.LoginTask) LoginStep {
 	return ""
 }
 
-// PlanApplicationLogin returns what to do so that an application has the login that the task describes.
+// PlanApplicationLogin compares the login that an application declares (task) with the login on the primary (found). It
+// returns the next step, such as creating the login or setting its password, or the reason why nothing can be done.
 func PlanApplicationLogin(task ag.LoginTask, found FoundLogin) LoginStep {
 	if refusal := found.Refusal(task); refusal != "" {
 		return refusal
 	}
 
-	// An unknown password is overwritten only on the application's own login, and only if a person has supplied the
-	// new password.
+	// An unknown password is overwritten only on the application's own login, and only with a password from a person.
+	// The person has either requested the change, or set the password before applications got their first Secret
+	// (Unused).
 	isOwnLogin := task.SID != "" && task.SID == found.SID
 	mayOverwritePassword := isOwnLogin && (task.PasswordRequested || task.Unused)
 
@@ -87,7 +92,7 @@ func PlanApplicationLogin(task ag.LoginTask, found FoundLogin) LoginStep {
 		return LoginCreate
 	case !found.SQL:
 		return LoginNoLogin
-	case found.Works:
+	case found.Works: // The login has the wanted password.
 		return LoginNothing
 	case found.Earlier, mayOverwritePassword:
 		return LoginPassword
@@ -113,12 +118,12 @@ type FoundUser struct {
 	Trusted bool
 }
 
-// RolesOf lists the roles of which a user is a direct member, by name.
+// RolesOf returns the sorted names of the database roles of which a user is a direct member.
 func (f FoundUser) RolesOf(user string) []string {
 	var roles []string
-	for _, m := range f.Members {
-		if strings.EqualFold(m.Member, user) {
-			roles = append(roles, m.Role)
+	for _, membership := range f.Members {
+		if strings.EqualFold(membership.Member, user) {
+			roles = append(roles, membership.Role)
 		}
 	}
 
@@ -145,7 +150,8 @@ type UserChange struct {
 // PlanApplicationUser returns what must change for the user of an application's login in one database. A user that is
 // missing, or that a restore has orphaned, gets the declared roles. An existing user gets missing roles only if
 // addMissingRoles is true, because a person may have removed them on purpose.
-func PlanApplicationUser(want ag.LoginDatabase, addMissingRoles bool, login string, found FoundUser) UserChange {
+func PlanApplicationUser(declared ag.LoginDatabase, addMissingRoles bool, login string, found FoundUser) UserChange {
+	// The owner of a database needs no user. If the user's name belongs to something else, no user can be created.
 	if found.Owner || found.Taken {
 		return UserChange{}
 	}
@@ -163,6 +169,7 @@ func PlanApplicationUser(want ag.LoginDatabase, addMissingRoles bool, login stri
 		currentRoles = found.RolesOf(user)
 	}
 
+	// In a TRUSTWORTHY database that a sysadmin owns, the powers of the owner extend to the whole server.
 	allowsTakeover := func(role string) bool { return found.Trusted && hasOwnerPowers(found.Members, role) }
 
 	// Adopting an orphan gives the login all roles that the orphan has.
@@ -172,13 +179,14 @@ func PlanApplicationUser(want ag.LoginDatabase, addMissingRoles bool, login stri
 		}
 	}
 
-	for _, role := range want.Roles {
+	// Add the declared roles that the user lacks, or report them as missing.
+	for _, role := range declared.Roles {
 		switch {
 		case containsFold(currentRoles, role):
 			continue
 		case hasUser && !addMissingRoles:
 			change.Differences = append(change.Differences,
-				"user "+user+" is not in role "+role+" of database "+want.Name)
+				"user "+user+" is not in role "+role+" of database "+declared.Name)
 		case allowsTakeover(role):
 			change.Refused = role
 		default:
@@ -186,10 +194,11 @@ func PlanApplicationUser(want ag.LoginDatabase, addMissingRoles bool, login stri
 		}
 	}
 
+	// Roles that are not declared are only reported.
 	for _, role := range currentRoles {
-		if !containsFold(want.Roles, role) {
+		if !containsFold(declared.Roles, role) {
 			change.Differences = append(change.Differences,
-				"user "+user+" is also in role "+role+" of database "+want.Name)
+				"user "+user+" is also in role "+role+" of database "+declared.Name)
 		}
 	}
 

@@ -7,9 +7,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// RightsToRevoke returns what a login with "rights: Exact" loses in one database: the roles that the operator has
-// granted and that are no longer declared. declared is nil for a database that the spec does not name. The user there
-// is then dropped too, but only if the operator has created it, and no person has granted it anything.
+// RightsToRevoke returns what an application's login loses in one database when its SQLServerLogin has "rights: Exact".
+// It loses the roles that the operator has granted and that the spec no longer declares.
+//
+// declared is nil if the spec does not name the database at all. The login's user is then dropped too, but only if the
+// operator has created the user and no person has granted it anything.
 func RightsToRevoke(
 	declared *ag.LoginDatabase,
 	granted ag.LoginGrant,
@@ -29,11 +31,14 @@ func RightsToRevoke(
 
 	hasOtherRights := len(roles) != len(currentRoles) || found.Permitted
 
-	return roles, declared == nil && granted.User && !hasOtherRights
+	isCreatedByOperator := granted.User
+
+	return roles, declared == nil && isCreatedByOperator && !hasOtherRights
 }
 
-// StillGranted returns the part of the operator's grants that the login still has. If a person removes a role and later
-// grants it again, it thus counts as the person's grant.
+// StillGranted returns the operator's grants in one database, reduced to those that the login's user still has. The
+// operator thus forgets a role that a person has removed. If the person later grants the role again, the operator does
+// not take it for its own grant, and never revokes it.
 func StillGranted(granted ag.LoginGrant, found FoundUser) ag.LoginGrant {
 	remaining := ag.LoginGrant{Database: granted.Database}
 	if found.User != "" {
@@ -46,7 +51,8 @@ func StillGranted(granted ag.LoginGrant, found FoundUser) ag.LoginGrant {
 	return remaining
 }
 
-// JoinGrants merges lists of grants into one entry for each database. Entries that grant nothing are left out.
+// JoinGrants merges lists of what the operator has granted to a login into one list, with one entry for each database.
+// An entry says whether the operator created the user, and which roles it gave. Entries with neither are left out.
 func JoinGrants(lists ...[]ag.LoginGrant) []ag.LoginGrant {
 	var merged []ag.LoginGrant
 	for _, grant := range slices.Concat(lists...) {

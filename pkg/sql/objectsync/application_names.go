@@ -7,12 +7,14 @@ import (
 )
 
 // normalizeName removes from a name what the usual collations ignore: case, the width of letters, invisible characters
-// and trailing spaces. Only the server knows for certain whether two names are equal, so this serves to refuse early.
+// and trailing spaces. It lets the operator refuse a reserved name such as "SA " without asking a server. The result is
+// an estimate, because only the server knows its collation's exact rules.
 func normalizeName(name string) string {
 	return strings.TrimRight(strings.Map(normalizeRune, name), " ")
 }
 
-// normalizeRune maps one character for normalizeName. It returns -1 for a character to be removed.
+// normalizeRune returns a character in the form in which names are compared: in lower case, with normal width, and with
+// any white space as a plain space. For an invisible character it returns -1, which makes strings.Map remove it.
 func normalizeRune(char rune) rune {
 	switch {
 	case char >= '！' && char <= '～':
@@ -26,7 +28,8 @@ func normalizeRune(char rune) rune {
 	return unicode.ToLower(char)
 }
 
-// ReservedLogin reports whether the name of a login belongs to SQL Server or to the operator, however it is spelled.
+// ReservedLogin reports whether a login name belongs to SQL Server or to the operator, however it is spelled. These are
+// sa and the logins that are never copied between servers, such as NT AUTHORITY\SYSTEM.
 func ReservedLogin(name string) bool {
 	name = normalizeName(name)
 	return name == "sa" || !IsCopiedLogin(name)
@@ -36,11 +39,12 @@ func ReservedLogin(name string) bool {
 // db_ddladmin changes code that runs as the owner.
 var ownerEquivalentRoles = []string{"db_owner", "db_securityadmin", "db_ddladmin"}
 
-// PlainRole returns the usual spelling of one of the ownerEquivalentRoles, and any other role unchanged. Instance
-// managers of release 0.2.0 recognize these roles by their usual spelling only.
+// PlainRole returns the usual spelling of a role that has the powers of a database's owner, such as "db_owner" for
+// "DB_Owner ". Any other role is returned unchanged. Instance managers of release 0.2.0 recognize these powerful roles
+// by their usual spelling only.
 func PlainRole(role string) string {
-	if plain := normalizeName(role); slices.Contains(ownerEquivalentRoles, plain) {
-		return plain
+	if normalized := normalizeName(role); slices.Contains(ownerEquivalentRoles, normalized) {
+		return normalized
 	}
 
 	return role

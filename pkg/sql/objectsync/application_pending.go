@@ -20,10 +20,11 @@ type PendingGrant struct {
 	Granted []ag.LoginGrant `json:"granted"`
 }
 
-// Of returns the pending grants of one login, or nil.
-func (p PendingGrants) Of(object, sid string) []ag.LoginGrant {
+// Of returns the grants that the status of a SQLServerLogin does not show yet, or nil. The entry must match both the
+// UID of that object and the SID of its login.
+func (p PendingGrants) Of(objectUID, sid string) []ag.LoginGrant {
 	for _, entry := range p {
-		if entry.Object == object && entry.SID == sid {
+		if entry.Object == objectUID && entry.SID == sid {
 			return entry.Granted
 		}
 	}
@@ -31,29 +32,30 @@ func (p PendingGrants) Of(object, sid string) []ag.LoginGrant {
 	return nil
 }
 
-// With returns a copy in which the pending grants of one login are replaced. Beyond the limit, the oldest entries are
-// dropped.
-func (p PendingGrants) With(object, sid string, granted []ag.LoginGrant) PendingGrants {
+// With returns a copy of the list with new pending grants for one login. An empty list of grants removes the login's
+// entry. If the list becomes too long, its oldest entries are dropped.
+func (p PendingGrants) With(objectUID, sid string, grants []ag.LoginGrant) PendingGrants {
 	updated := slices.DeleteFunc(slices.Clone(p), func(entry PendingGrant) bool {
-		return entry.Object == object && entry.SID == sid
+		return entry.Object == objectUID && entry.SID == sid
 	})
-	if len(granted) > 0 {
-		updated = append(updated, PendingGrant{Object: object, SID: sid, Granted: granted})
+	if len(grants) > 0 {
+		updated = append(updated, PendingGrant{Object: objectUID, SID: sid, Granted: grants})
 	}
 
 	return updated[max(0, len(updated)-maxPendingLogins):]
 }
 
-// Unreported returns the part of granted that is not in reported.
-func Unreported(granted, reported []ag.LoginGrant) []ag.LoginGrant {
-	remaining := JoinGrants(granted)
+// Unreported returns the operator's grants that the status of a SQLServerLogin does not show yet: allGrants minus
+// grantsInStatus, database by database. The instance manager stores them until the status has them.
+func Unreported(allGrants, grantsInStatus []ag.LoginGrant) []ag.LoginGrant {
+	remaining := JoinGrants(allGrants)
 	for i := range remaining {
 		grant := &remaining[i]
-		for _, report := range reported {
-			if grant.Database == report.Database {
-				grant.User = grant.User && !report.User
+		for _, inStatus := range grantsInStatus {
+			if grant.Database == inStatus.Database {
+				grant.User = grant.User && !inStatus.User
 				grant.Roles = slices.DeleteFunc(grant.Roles, func(role string) bool {
-					return containsFold(report.Roles, role)
+					return containsFold(inStatus.Roles, role)
 				})
 			}
 		}

@@ -51,27 +51,27 @@ const (
 
 // PlanDeclaredDatabase returns what to do about one declared database. It never undoes what a person has done, such as
 // dropping the database or removing it from the group, unless a person requests that.
-func PlanDeclaredDatabase(wish Declaration, found Found) Step {
+func PlanDeclaredDatabase(declaration Declaration, found Found) Step {
 	switch {
-	case found.Grouped:
+	case found.Grouped: // It is in the group now.
 		return StepNothing
-	case wish.Agreed && found.Exists:
+	case declaration.Agreed && found.Exists: // A person has requested it by name.
 		return StepJoin
-	case wish.Agreed:
+	case declaration.Agreed:
 		return StepCreate
-	case !found.Exists && found.Known:
+	case !found.Exists && found.Known: // The record has it, so a person has dropped it.
 		return StepDropped
-	case !found.Exists && found.Seen:
+	case !found.Exists && found.Seen: // It existed once, but the record lacks it, so the server is new.
 		return StepLost
-	case !found.Exists && !found.Complete:
+	case !found.Exists && !found.Complete: // The record is incomplete, and may have missed a drop.
 		return StepWait
 	case !found.Exists:
 		return StepCreate
-	case wish.Outside:
+	case declaration.Outside:
 		return StepNothing
-	case found.Joined:
+	case found.Joined: // It was in the group, so a person has removed it.
 		return StepRemoved
-	case found.Replaces && found.AgeMinutes < settledAfterMinutes:
+	case found.Replaces && found.AgeMinutes < settledAfterMinutes: // A person may still be restoring it.
 		return StepSettle
 	}
 

@@ -14,25 +14,27 @@ type PeerReport struct {
 	ag.PeerDatabase
 }
 
-// FindNameConflict returns the first replica with a database that keeps the primary from creating one of that name, or
-// nil. It also lists the replicas for which that is unknown, each with the reason. An empty database that the operator
-// has created is no obstacle, because it is replaced automatically.
-func FindNameConflict(others []PeerReport) (taken *PeerReport, unknown []string) {
-	for i := range others {
-		other := &others[i]
+// FindNameConflict checks whether the primary can create a database of some name, given what the other replicas have
+// under that name. It returns the first replica that has such a database, or nil. An empty database that the operator
+// has created is no conflict, because it is replaced automatically.
+//
+// uncheckedReplicas names each replica that could not tell, with the reason.
+func FindNameConflict(reports []PeerReport) (firstConflict *PeerReport, uncheckedReplicas []string) {
+	for i := range reports {
+		report := &reports[i]
 		switch {
-		case other.Silent != "":
-			unknown = append(unknown, other.Replica+" "+other.Silent)
-		case other.Name != "" && !other.Empty && taken == nil:
-			taken = other
+		case report.Silent != "":
+			uncheckedReplicas = append(uncheckedReplicas, report.Replica+" "+report.Silent)
+		case report.Name != "" && !report.Empty && firstConflict == nil:
+			firstConflict = report
 		}
 	}
 
-	return taken, unknown
+	return firstConflict, uncheckedReplicas
 }
 
-// WasDeleted reports whether a database on another replica is a leftover copy of one that the operator has deleted, and
-// so is to be dropped there too.
+// WasDeleted reports whether a database on another replica is a leftover copy of one that the operator has deleted on
+// the primary. Such a copy must be dropped too. The record lists the deleted databases by name and family.
 func WasDeleted(record ag.DatabaseRecord, database ag.PeerDatabase) bool {
 	// A leftover copy cannot be opened. A database that can be opened was restored by a person.
 	if database.IsUsable {
@@ -50,14 +52,15 @@ func WasDeleted(record ag.DatabaseRecord, database ag.PeerDatabase) bool {
 	return false
 }
 
-// LastLogBackup returns the newest log backup of all these replicas, and the replica on which it was taken.
-func LastLogBackup(others []PeerReport) (replica string, last ag.LogBackup) {
-	for _, other := range others {
-		if backup := other.LogBackup; backup != nil && backup.At.After(last.At) {
-			replica = other.Replica
-			last = *backup
+// LastLogBackup returns the newest log backup of one database that any of the replicas reports, and the name of that
+// replica. The name is "" if none reports a log backup.
+func LastLogBackup(reports []PeerReport) (replica string, newest ag.LogBackup) {
+	for _, report := range reports {
+		if backup := report.LogBackup; backup != nil && backup.At.After(newest.At) {
+			replica = report.Replica
+			newest = *backup
 		}
 	}
 
-	return replica, last
+	return replica, newest
 }

@@ -11,34 +11,36 @@ import (
 // certificatePrefix must not begin with kubectl_mssql, because the archive leaves out such certificates.
 const certificatePrefix = "encryption_"
 
-// CertificateName returns the name of the certificate after newest, which is "" if there is none yet. The random part
-// keeps apart the certificates that two primaries create before either knows of the other's.
-func CertificateName(newest, random string) string {
+// CertificateName returns the name for the operator's next encryption certificate, such as "encryption_000002_ab12".
+// Its number is one higher than that in newestName, which is "" before the first certificate. The random suffix keeps
+// the names distinct if two primaries each create a certificate before they learn of the other's.
+func CertificateName(newestName, randomSuffix string) string {
 	var generation int
-	_, _ = fmt.Sscanf(newest, certificatePrefix+"%d", &generation) // 0 if there is none
+	_, _ = fmt.Sscanf(newestName, certificatePrefix+"%d", &generation) // 0 if there is none
 
-	return fmt.Sprintf("%s%06d_%s", certificatePrefix, generation+1, strings.ToLower(random))
+	return fmt.Sprintf("%s%06d_%s", certificatePrefix, generation+1, strings.ToLower(randomSuffix))
 }
 
-// NewestCertificate returns the thumbprint of the certificate that a server would use next, or "": the one from the
-// user's Secret if the policy has one, and otherwise the newest that the operator has created. names maps the
-// thumbprints of the server's certificates to their names. Servers with the same certificates get the same result.
-func NewestCertificate(policy ag.EncryptionPolicy, names map[string]string) string {
-	newest := ""
-	for thumbprint, name := range names {
+// NewestCertificate returns the thumbprint of the certificate that a server should encrypt with, or "" if it lacks one.
+// If the user provides a certificate in a Secret, that one is chosen. Otherwise it is the newest that the operator has
+// created. Servers with the same certificates thus make the same choice.
+func NewestCertificate(policy ag.EncryptionPolicy, namesByThumbprint map[string]string) string {
+	chosen := ""
+	for thumbprint, name := range namesByThumbprint {
 		isFromSecret := policy.FromSecret && thumbprint == policy.Brought
-		isNewerOwn := !policy.FromSecret && isOwnCertificateName(name) && name > names[newest]
+		// The names of the operator's certificates sort by age, oldest first.
+		isNewerOwn := !policy.FromSecret && isOwnCertificateName(name) && name > namesByThumbprint[chosen]
 
 		if isFromSecret || isNewerOwn {
-			newest = thumbprint
+			chosen = thumbprint
 		}
 	}
 
-	return newest
+	return chosen
 }
 
-// isOwnCertificateName reports whether a name has the form that [CertificateName] returns. Such names sort by
-// generation.
+// isOwnCertificateName reports whether the operator has named a certificate. Such a name has the operator's prefix and
+// a generation of six digits, as in "encryption_000002_ab12".
 func isOwnCertificateName(name string) bool {
 	const generationDigits = 6
 
@@ -138,11 +140,12 @@ func PlanTDE(policy ag.EncryptionPolicy, databases []TDE, inGroup bool, ignored 
 	return append(plans, planMissingDatabases(policy, databases)...)
 }
 
-// planMissingDatabases returns a blocked plan for each exact name in the policy that no database has.
+// planMissingDatabases reports each name in spec.encryption.databases that no database of the server has, as a blocked
+// plan. Such a name may be a typing error. Patterns such as "app*" are skipped, because they need not match anything.
 func planMissingDatabases(policy ag.EncryptionPolicy, databases []TDE) []TDEPlan {
 	var plans []TDEPlan
 	for _, name := range policy.Databases {
-		if !isPattern(name) && !matchesAny(name, databases) {
+		if !isPattern(name) && !matchesAnyDatabase(name, databases) {
 			plans = append(plans, TDEPlan{PendingDatabase: ag.PendingDatabase{
 				Name: name,
 				Why: "is no user database of this server: correct spec.encryption.databases, " +
@@ -160,7 +163,7 @@ func planMissingDatabases(policy ag.EncryptionPolicy, databases []TDE) []TDEPlan
 // stands for databases that are created later.
 func UnmatchedPatterns(policy ag.EncryptionPolicy, databases []TDE) (patterns []string) {
 	for _, name := range policy.Databases {
-		if name != "*" && isPattern(name) && !matchesAny(name, databases) {
+		if name != "*" && isPattern(name) && !matchesAnyDatabase(name, databases) {
 			patterns = append(patterns, name)
 		}
 	}
@@ -168,9 +171,11 @@ func UnmatchedPatterns(policy ag.EncryptionPolicy, databases []TDE) (patterns []
 	return patterns
 }
 
+// isPattern reports whether an entry of a list of databases is a prefix followed by *, rather than an exact name.
 func isPattern(name string) bool { return strings.HasSuffix(name, "*") }
 
-func matchesAny(nameOrPattern string, databases []TDE) bool {
+// matchesAnyDatabase reports whether a name, or a pattern such as "app*", matches one of the databases.
+func matchesAnyDatabase(nameOrPattern string, databases []TDE) bool {
 	return slices.ContainsFunc(databases, func(d TDE) bool { return MatchesNameList([]string{nameOrPattern}, d.Name) })
 }
 
@@ -179,13 +184,14 @@ func (d TDE) isChanging() bool {
 	return d.State != NoEncryptionKey && d.State != Unencrypted && d.State != Encrypted
 }
 
-// nextStep returns the next statement that the database needs to be encrypted under this certificate. An encryption key
-// that an asymmetric key protects is left as it is, because that asymmetric key is kept in a key vault.
-func (d TDE) nextStep(certificate string) TDEStep {
+// nextStep returns the next step toward encrypting the database under the wanted certificate, or NoTDEStep if none is
+// left.
+func (d TDE) nextStep(wantedCertificate string) TDEStep {
 	switch {
 	case d.State == NoEncryptionKey:
 		return CreateEncryptionKey
-	case d.Certificate != "" && d.Certificate != certificate:
+	// The certificate is "" if an asymmetric key protects the database. That key is kept in a key vault, so it stays.
+	case d.Certificate != "" && d.Certificate != wantedCertificate:
 		return ChangeCertificate
 	case d.State == Unencrypted:
 		return TurnEncryptionOn

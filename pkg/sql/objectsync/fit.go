@@ -19,19 +19,20 @@ func (s Server) MissingNames(wanted []ag.Login) map[string]bool {
 		existing[s.foldName(login.Name)] = true
 	}
 
-	coming := map[string]bool{}
+	missing := map[string]bool{}
 	for _, login := range wanted {
 		if name := s.foldName(login.Name); !existing[name] {
-			coming[name] = true
+			missing[name] = true
 		}
 	}
 
-	return coming
+	return missing
 }
 
-// FitLogin returns the login without the parts that this server cannot give it yet. coming is the result
-// of [Server.MissingNames].
-func (s Server) FitLogin(login ag.Login, coming map[string]bool) ag.Login {
+// FitLogin returns a login of the primary, reduced to what this server can give it now. The login must not refer to a
+// database, a role or another login that the server lacks. missingNames has the logins and roles that are still to be
+// created here.
+func (s Server) FitLogin(login ag.Login, missingNames map[string]bool) ag.Login {
 	// A login whose default database is missing cannot log in, so it gets master until that database is here.
 	isDefaultDatabase := func(name string) bool { return s.foldName(name) == s.foldName(login.Database) }
 	if login.Kind != ag.LoginRole && !slices.ContainsFunc(s.Databases, isDefaultDatabase) {
@@ -40,13 +41,13 @@ func (s Server) FitLogin(login ag.Login, coming map[string]bool) ag.Login {
 
 	// Roles and permissions that refer to a login or role that is still to be created are added in a later pass. No
 	// order of creation could avoid that, because two logins may have rights on each other.
-	if len(coming) > 0 {
+	if len(missingNames) > 0 {
 		login.Roles = slices.DeleteFunc(slices.Clone(login.Roles), func(role string) bool {
-			return coming[s.foldName(role)]
+			return missingNames[s.foldName(role)]
 		})
 		login.Permissions = slices.DeleteFunc(slices.Clone(login.Permissions),
 			func(permission ag.ServerPermission) bool {
-				return permission.On != "" && coming[s.foldName(permission.On)]
+				return permission.On != "" && missingNames[s.foldName(permission.On)]
 			})
 	}
 
@@ -60,38 +61,42 @@ type IntendedDatabase struct {
 	Database string `json:"database"`
 }
 
-// WithIntendedDatabases returns the logins with their intended default databases in place of the substitute, master.
+// WithIntendedDatabases returns the logins with the default databases that they are meant to have. While this server
+// lacks a login's default database, the login has master instead, and the record remembers the intended one. Other
+// replicas must get the intended database, not the substitute.
 func (r Record) WithIntendedDatabases(logins []ag.Login) []ag.Login {
-	homeBySID := make(map[string]string, len(r.Homes))
-	for _, home := range r.Homes {
-		homeBySID[home.SID] = home.Database
+	intendedBySID := make(map[string]string, len(r.Homes))
+	for _, intended := range r.Homes {
+		intendedBySID[intended.SID] = intended.Database
 	}
 
-	if len(homeBySID) == 0 {
+	if len(intendedBySID) == 0 {
 		return logins
 	}
 
 	logins = slices.Clone(logins)
 	for i := range logins {
-		if home := homeBySID[logins[i].SID]; home != "" && logins[i].Database == "master" {
-			logins[i].Database = home
+		if intended := intendedBySID[logins[i].SID]; intended != "" && logins[i].Database == "master" {
+			logins[i].Database = intended
 		}
 	}
 
 	return logins
 }
 
-// keepUnappliedHomes returns the entries whose login still has master as its default database. The other logins were
-// dropped, or given another default database, by a person.
-func keepUnappliedHomes(homes []IntendedDatabase, logins []ag.Login) []IntendedDatabase {
-	return slices.DeleteFunc(slices.Clone(homes), func(home IntendedDatabase) bool {
-		stillHasMaster := func(login ag.Login) bool { return login.SID == home.SID && login.Database == "master" }
+// keepPendingIntendedDatabases returns the entries that still apply. An entry remembers the intended default database
+// of a login that has master as a substitute. It no longer applies once the login is dropped, or has another default
+// database.
+func keepPendingIntendedDatabases(entries []IntendedDatabase, logins []ag.Login) []IntendedDatabase {
+	return slices.DeleteFunc(slices.Clone(entries), func(entry IntendedDatabase) bool {
+		stillHasMaster := func(login ag.Login) bool { return login.SID == entry.SID && login.Database == "master" }
 		return !slices.ContainsFunc(logins, stillHasMaster)
 	})
 }
 
-// ReplacedLoginName returns the new name of a login that must give up its name to a login with another SID. The old
-// name is cut short if the suffix would not fit otherwise.
+// ReplacedLoginName returns a new name for a login, such as "app (replaced 1a2b3c4d)" with the start of its SID. It is
+// used when the primary has a different login of the same name, which needs that name on this server too. The old name
+// is shortened if the result would exceed SQL Server's limit.
 func ReplacedLoginName(login ag.Login) string {
 	const sidDigits = 8
 

@@ -23,13 +23,14 @@ type Uncopied struct {
 	Inventory
 }
 
-// Differences returns messages about how a secondary (u) differs from the primary. It compares in both directions,
-// because what a replica lacked before its promotion is afterwards only on the former primary. alreadyReported are
-// objects in master that another message names.
+// Differences compares what the operator does not copy between servers, such as linked servers and options. It returns
+// a message for each way in which a secondary differs from the primary. Objects in master that are in alreadyReported
+// are not reported as missing, because another message names them.
 func (u Uncopied) Differences(primary Uncopied, alreadyReported []string) []string {
 	onSecondary := u.Names
 	onPrimary := primary.Names
 
+	// Known is false if the primary runs an older release, which sends no inventory. Only the basic names count then.
 	if primary.Known {
 		onSecondary = slices.Concat(onSecondary, u.Inventory.Names)
 		onPrimary = slices.Concat(onPrimary, primary.Inventory.Names)
@@ -49,6 +50,7 @@ func (u Uncopied) Differences(primary Uncopied, alreadyReported []string) []stri
 		return differences
 	}
 
+	// Compare in the other direction too: what a replica lacked before its promotion is now only on the former primary.
 	if extra := MissingFrom(onSecondary, onPrimary); len(extra) > 0 {
 		differences = append(differences,
 			"has "+JoinNames(extra)+", which the primary lacks and nothing copies: "+

@@ -54,57 +54,68 @@ var Messages = ObjectKind[ag.UserMessage]{
 	},
 }
 
-// atAgentStart is the type of a schedule that starts a job whenever SQL Server Agent starts.
-const atAgentStart = 64
+// scheduleTypeAtAgentStart is the type of a schedule that starts a job whenever SQL Server Agent starts.
+const scheduleTypeAtAgentStart = 64
 
-// StartsWithAgent reports whether a job runs whenever SQL Server Agent starts.
+// StartsWithAgent reports whether a job runs whenever SQL Server Agent starts. Besides such a schedule, it needs a step
+// and a target server (Local), without which no job runs.
 func StartsWithAgent(job ag.Job) bool {
-	isAtAgentStart := func(schedule ag.JobSchedule) bool { return schedule.Enabled && schedule.Type == atAgentStart }
+	isAtAgentStart := func(schedule ag.JobSchedule) bool {
+		return schedule.Enabled && schedule.Type == scheduleTypeAtAgentStart
+	}
+
 	return job.Local && len(job.Steps) > 0 && slices.ContainsFunc(job.Schedules, isAtAgentStart)
 }
 
-// IsCopiedJob reports whether a job of this name is copied between servers. The jobs that each server
-// creates for itself are not.
+// IsCopiedJob reports whether a SQL Server Agent job of this name is copied between replicas. Jobs that each server
+// creates for itself are not: those of change data capture, and SQL Server's own syspolicy_purge_history.
 func IsCopiedJob(name string) bool {
 	return !strings.HasPrefix(strings.ToLower(name), capturePrefix) &&
 		!strings.EqualFold(name, "syspolicy_purge_history")
 }
 
-// PlanJobsOnSecondary returns the jobs to disable on a secondary, and its record with the jobs to enable if it becomes
-// the primary (Waiting). primaryJobs is nil while the primary does not respond.
-func PlanJobsOnSecondary(localJobs []ag.Job, record Record, primaryJobs []ag.Job) (next Record, disable []string) {
-	known := identitySet(record.Known)
+// PlanJobsOnSecondary makes sure that the group's SQL Server Agent jobs run only on the primary. It returns the jobs
+// that this secondary must disable. It also returns the secondary's record, whose list Waiting names the jobs to enable
+// after a promotion. primaryJobs is nil while the primary does not respond.
+func PlanJobsOnSecondary(
+	localJobs []ag.Job,
+	record Record,
+	primaryJobs []ag.Job,
+) (nextRecord Record, jobsToDisable []string) {
+	isGroupJob := identitySet(record.Known)
 	primaryByID := indexByIdentity(primaryJobs, Jobs.newRef)
 
-	next = record
-	next.Waiting = nil
+	nextRecord = record
+	nextRecord.Waiting = nil
 
 	for _, job := range localJobs {
 		id := Jobs.newRef(job, 0).identity()
-		if !known[id] {
+		if !isGroupJob[id] {
 			continue // The job belongs to this server, not to the group.
 		}
 
-		// The primary's state of the job decides. Without that, a job runs again if it was enabled here.
+		// A job is to run after a promotion if it is enabled on the primary. If the primary's job is unknown, it is to
+		// run if it is enabled here, or was before the operator disabled it.
 		runsOnPrimary := job.Enabled || slices.Contains(record.Waiting, job.Name)
 		if primaryJob, ok := primaryByID[id]; ok {
 			runsOnPrimary = primaryJob.Enabled
 		}
 
 		if runsOnPrimary {
-			next.Waiting = append(next.Waiting, job.Name)
+			nextRecord.Waiting = append(nextRecord.Waiting, job.Name)
 		}
 
 		if job.Enabled {
-			disable = append(disable, job.Name)
+			jobsToDisable = append(jobsToDisable, job.Name)
 		}
 	}
 
-	return next, disable
+	return nextRecord, jobsToDisable
 }
 
-// JobsForNextPrimary returns the jobs of a primary as the next primary is to run them. A job that is still waiting to
-// be enabled after a promotion counts as enabled, because no person has disabled it.
+// JobsForNextPrimary returns a copy of the primary's jobs, to be sent to the secondaries. Just after a promotion, some
+// jobs are still disabled and wait to be enabled (record.Waiting). The copy shows them as enabled, so that the
+// secondaries do not conclude that a person has disabled them.
 func JobsForNextPrimary(jobs []ag.Job, record Record) []ag.Job {
 	jobs = slices.Clone(jobs)
 	for i := range jobs {
@@ -114,7 +125,8 @@ func JobsForNextPrimary(jobs []ag.Job, record Record) []ag.Job {
 	return jobs
 }
 
-// JobsAsIfPrimary returns the jobs of a secondary, enabled as they would be if it were the primary.
+// JobsAsIfPrimary returns a copy of a secondary's jobs, in which exactly those are enabled that would run after a
+// promotion (record.Waiting). The real jobs do not show that, because a secondary keeps the group's jobs disabled.
 func JobsAsIfPrimary(jobs []ag.Job, record Record) []ag.Job {
 	jobs = slices.Clone(jobs)
 	for i := range jobs {
@@ -126,15 +138,15 @@ func JobsAsIfPrimary(jobs []ag.Job, record Record) []ag.Job {
 
 // Ola Hallengren's DatabaseBackup asks for the preferred replica by itself, unless it is told not to.
 var (
-	asksForPreferred = regexp.MustCompile(`(?i)fn_hadr_backup_is_preferred_replica|\bDatabaseBackup\b`)
-	asksForNone      = regexp.MustCompile(`(?i)@OverrideBackupPreference\s*=\s*N?'Y'`)
+	checksBackupPreference    = regexp.MustCompile(`(?i)fn_hadr_backup_is_preferred_replica|\bDatabaseBackup\b`)
+	overridesBackupPreference = regexp.MustCompile(`(?i)@OverrideBackupPreference\s*=\s*N?'Y'`)
 )
 
 // JobsUsingBackupPreference returns the names of the enabled jobs that back up only on the replica that
 // the group prefers for backups.
 func JobsUsingBackupPreference(jobs []ag.Job) []string {
 	followsPreference := func(step ag.JobStep) bool {
-		return asksForPreferred.MatchString(step.Command) && !asksForNone.MatchString(step.Command)
+		return checksBackupPreference.MatchString(step.Command) && !overridesBackupPreference.MatchString(step.Command)
 	}
 
 	var names []string

@@ -16,8 +16,9 @@ type Capture struct {
 	Jobs  []ag.CaptureJob `json:"jobs,omitempty"`
 }
 
-// Job returns a database's job of this kind, "capture" or "cleanup". If there is none, it returns a job with SQL
-// Server's default settings, and false.
+// Job returns one of the two jobs of change data capture that the primary has reported for a database. kind is
+// "capture" or "cleanup". If there is no such job, it returns false and a job without settings, which stands for SQL
+// Server's defaults.
 func (c Capture) Job(database, kind string) (ag.CaptureJob, bool) {
 	for _, job := range c.Jobs {
 		if strings.EqualFold(job.Database, database) && job.Kind == kind {
@@ -44,32 +45,33 @@ const (
 	CleanupDisable
 )
 
-// Cleanup returns what a new primary does about a database's cleanup job, and the settings for that job. No changes may
-// be deleted that the last primary would have kept. existsHere is true if the new primary has such a job.
-func (c Capture) Cleanup(database string, existsHere bool) (CleanupStep, ag.CaptureJob) {
-	want, existedOnLastPrimary := c.Job(database, "cleanup")
-	ranOnLastPrimary := existedOnLastPrimary && !want.Disabled
+// Cleanup decides what a new primary does about a database's cleanup job, which deletes old rows of change data
+// capture. It returns the step and the settings for the job. c is what the last primary reported; c.Known is false if
+// there is no report. The new primary must not delete rows that the last primary would have kept.
+func (c Capture) Cleanup(database string, existsOnNewPrimary bool) (CleanupStep, ag.CaptureJob) {
+	settings, existedOnLastPrimary := c.Job(database, "cleanup")
+	ranOnLastPrimary := existedOnLastPrimary && !settings.Disabled
 
 	switch {
-	case !c.Known && !existsHere:
-		return CleanupUnknown, want
-	case !c.Known, !existsHere && !ranOnLastPrimary:
-		return CleanupStays, want
-	case !existsHere:
-		return CleanupAdd, want
+	case !c.Known && !existsOnNewPrimary:
+		return CleanupUnknown, settings
+	case !c.Known, !existsOnNewPrimary && !ranOnLastPrimary:
+		return CleanupStays, settings
+	case !existsOnNewPrimary:
+		return CleanupAdd, settings
 	case ranOnLastPrimary:
-		return CleanupEnable, want
+		return CleanupEnable, settings
 	}
 
-	return CleanupDisable, want
+	return CleanupDisable, settings
 }
 
-// CaptureJobs returns the names of a database's capture and cleanup jobs among the jobs of a server. A name is "" if
-// that job is missing.
-func CaptureJobs(jobs []string, database string) (capture, cleanup string) {
+// CaptureJobs finds the two jobs of change data capture for a database among a server's job names. SQL Server names
+// them "cdc.DATABASE_capture" and "cdc.DATABASE_cleanup". A result is "" if that job is missing.
+func CaptureJobs(jobNames []string, database string) (capture, cleanup string) {
 	findJob := func(kind string) string {
 		name := capturePrefix + database + "_" + kind
-		for _, job := range jobs {
+		for _, job := range jobNames {
 			// If the name was taken, SQL Server has appended a period and an identifier.
 			hasSuffix := len(job) > len(name) && strings.EqualFold(job[:len(name)+1], name+".")
 			if strings.EqualFold(job, name) || hasSuffix {

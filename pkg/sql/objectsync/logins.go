@@ -36,7 +36,8 @@ type Ref struct {
 	At time.Time `json:"at,omitzero"`
 }
 
-// newLoginRef returns the reference to a login or a server role.
+// newLoginRef returns the reference by which all servers recognize a login or a server role. A login is identified by
+// its SID, and a role by its name in lower case. epoch is that of the primary from which the login is known.
 func newLoginRef(login ag.Login, epoch int64) Ref {
 	ref := Ref{Name: login.Name, SID: login.SID, Epoch: epoch}
 	if login.Kind == ag.LoginRole {
@@ -47,9 +48,11 @@ func newLoginRef(login ag.Login, epoch int64) Ref {
 	return ref
 }
 
-// identity returns a key that is the same for the same object on all servers.
+// identity returns a key that is the same for the same object on all servers. A login has only a SID. A server role, a
+// job or a message has only its name in lower case, in the field Role.
 func (r Ref) identity() string { return r.SID + "/" + r.Role }
 
+// loginIdentity returns the key by which all servers recognize a login or server role. The epoch is no part of it.
 func loginIdentity(login ag.Login) string { return newLoginRef(login, 0).identity() }
 
 // Record is what an instance manager stores about the group's logins, or about its jobs or messages. It is kept outside
@@ -82,6 +85,7 @@ type Record struct {
 	Follows bool `json:"follows,omitempty"`
 }
 
+// containsRef reports whether one of the references has this identity, the key from [Ref.identity].
 func containsRef(refs []Ref, identity string) bool {
 	return slices.ContainsFunc(refs, func(ref Ref) bool { return ref.identity() == identity })
 }
@@ -96,18 +100,19 @@ func identitySet(refs []Ref) map[string]bool {
 	return set
 }
 
-// withoutRefs returns a copy of refs without the objects that remove refers to.
-func withoutRefs(refs, remove []Ref) []Ref {
-	if len(remove) == 0 {
+// withoutRefs returns a copy of refs without the references whose identity also occurs in unwanted.
+func withoutRefs(refs, unwanted []Ref) []Ref {
+	if len(unwanted) == 0 {
 		return slices.Clone(refs)
 	}
 
-	isRemoved := identitySet(remove)
+	isRemoved := identitySet(unwanted)
 
 	return slices.DeleteFunc(slices.Clone(refs), func(ref Ref) bool { return isRemoved[ref.identity()] })
 }
 
-// indexByIdentity maps each object's identity to the object.
+// indexByIdentity returns the logins, jobs or messages in a map, under the key by which all servers recognize them.
+// newRef builds the reference that has this key. Its second argument, the epoch, does not affect the key.
 func indexByIdentity[T any](objects []T, newRef func(T, int64) Ref) map[string]T {
 	index := make(map[string]T, len(objects))
 	for _, object := range objects {
@@ -144,17 +149,20 @@ type Reading struct {
 	Proven bool
 }
 
-// WithReading returns the primary's record, updated with a reading of its logins.
+// WithReading returns the primary's record, updated with what has happened to its logins since the previous reading.
 //
-// A login that disappears from a running server was dropped by a person, and the other servers drop it too. A login
-// that is missing after a start was not, because master may have been restored: the record is then incomplete, and the
-// login is recovered from the other servers. notPropagated names logins that no other server drops, because too many
-// have disappeared at once, or because this server is not proven to be the rightful primary.
+// A login that disappears from a running server was dropped by a person, and the other servers drop it too. If a login
+// is missing just after a start, master may have been restored. The record then becomes incomplete, so that the login
+// is recovered from the other servers.
+//
+// notPropagated names the disappeared logins that the other servers keep. That happens if too many have disappeared at
+// once, or if this server has no proof that it is the rightful primary.
 func (r Record) WithReading(reading Reading) (next Record, notPropagated []string) {
 	areEqual := func(a, b ag.Login) bool { return len(Differences(a, b)) == 0 }
 
 	next, notPropagated = recordReading(r, reading, reading.Before, reading.Now, newLoginRef, areEqual)
-	next.Homes = keepUnappliedHomes(r.Homes, reading.Now)
+	// Homes has the intended default databases of the logins that have master as a substitute.
+	next.Homes = keepPendingIntendedDatabases(r.Homes, reading.Now)
 
 	return next, notPropagated
 }
@@ -200,7 +208,7 @@ func recordReading[T any](
 
 	next.Begun = true
 	next.Epoch = max(record.Epoch, reading.Epoch)
-	next.Known = addKnown(next.Known, now, reading.Epoch, newRef)
+	next.Known = withRefsTo(next.Known, now, reading.Epoch, newRef)
 
 	// A drop is forgotten when the object is back or the drop is old, and the other marks when the object is gone.
 	next.Dropped = slices.DeleteFunc(slices.Clone(next.Dropped), func(dropped Ref) bool {
@@ -212,16 +220,17 @@ func recordReading[T any](
 	return next, notPropagated
 }
 
-// maxPropagatedDrops returns how many of total objects may disappear between two readings and still be dropped on the
-// other servers: ten, or a fifth if that is more. A greater loss looks like an accident.
-func maxPropagatedDrops(total int) int { return max(10, total/5) }
+// maxPropagatedDrops limits how many logins, jobs or messages may disappear from the primary at once, and still be
+// dropped on the other replicas too. The limit is ten, or a fifth of all objects if that is more. A greater loss looks
+// like an accident, which must not spread.
+func maxPropagatedDrops(objectCount int) int { return max(10, objectCount/5) }
 
-// findDisappeared returns references, sorted by name, to the objects of the previous reading that the present one
-// lacks. Each has the time of the present reading.
-func findDisappeared[T any](beforeByID, nowByID map[string]T, reading Reading, newRef func(T, int64) Ref) []Ref {
+// findDisappeared returns a reference to each login, job or message that the server had at the previous reading and
+// lacks now. The references are sorted by name, and carry the time of the current reading as the time of the drop.
+func findDisappeared[T any](previousByID, currentByID map[string]T, reading Reading, newRef func(T, int64) Ref) []Ref {
 	var gone []Ref
-	for id, object := range beforeByID {
-		if _, exists := nowByID[id]; !exists {
+	for id, object := range previousByID {
+		if _, exists := currentByID[id]; !exists {
 			ref := newRef(object, reading.Epoch)
 			ref.At = reading.At.UTC().Truncate(time.Second)
 			gone = append(gone, ref)
@@ -233,19 +242,19 @@ func findDisappeared[T any](beforeByID, nowByID map[string]T, reading Reading, n
 	return gone
 }
 
-// findChanged returns references to the objects that were created or altered since the previous reading, and separately
-// to only the altered ones.
+// findChanged compares a server's logins, jobs or messages with those of the previous reading. It returns two lists of
+// references: all objects that are new or different, and the part of them that existed before.
 func findChanged[T any](
-	beforeByID map[string]T,
-	now []T,
+	previousByID map[string]T,
+	currentObjects []T,
 	epoch int64,
 	newRef func(T, int64) Ref,
 	areEqual func(a, b T) bool,
 ) (createdOrAltered, altered []Ref) {
-	for _, object := range now {
+	for _, object := range currentObjects {
 		ref := newRef(object, epoch)
 
-		previous, existed := beforeByID[ref.identity()]
+		previous, existed := previousByID[ref.identity()]
 		if existed && areEqual(previous, object) {
 			continue
 		}
@@ -259,41 +268,44 @@ func findChanged[T any](
 	return createdOrAltered, altered
 }
 
-// addKnown returns a copy of known with a reference to each object that it lacks. Existing references keep their epoch.
-func addKnown[T any](known []Ref, objects []T, epoch int64, newRef func(T, int64) Ref) []Ref {
-	isKnown := identitySet(known)
+// withRefsTo returns a copy of refs in which each of the objects has a reference. New references get the given epoch,
+// and existing ones keep theirs.
+func withRefsTo[T any](refs []Ref, objects []T, epoch int64, newRef func(T, int64) Ref) []Ref {
+	isListed := identitySet(refs)
 
-	known = slices.Clone(known)
+	refs = slices.Clone(refs)
 	for _, object := range objects {
-		if ref := newRef(object, epoch); !isKnown[ref.identity()] {
-			isKnown[ref.identity()] = true
-			known = append(known, ref)
+		if ref := newRef(object, epoch); !isListed[ref.identity()] {
+			isListed[ref.identity()] = true
+			refs = append(refs, ref)
 		}
 	}
 
-	return known
+	return refs
 }
 
-// Recover returns the logins that a primary with an incomplete record lacks, that other replicas have, and that no
-// person has dropped. Of each login, it takes the copy from the replica with the highest epoch.
-func (r Record) Recover(own []ag.Login, others []List) []ag.Login {
-	others = slices.Clone(others)
-	slices.SortStableFunc(others, func(a, b List) int { return int(b.Epoch - a.Epoch) })
+// Recover returns the logins that the primary has lost, for example by a restore of master, and must create again.
+// These are the logins that another replica has, that the primary lacks, and that no person has dropped.
+func (r Record) Recover(localLogins []ag.Login, peerLists []List) []ag.Login {
+	// Sort the highest epoch first, so that the newest version of each login is taken.
+	peerLists = slices.Clone(peerLists)
+	slices.SortStableFunc(peerLists, func(a, b List) int { return int(b.Epoch - a.Epoch) })
 
-	present := indexLogins(own)
+	present := indexLogins(localLogins)
 
 	takenNames := map[string]bool{}
-	for _, login := range own {
+	for _, login := range localLogins {
 		takenNames[strings.ToLower(login.Name)] = true
 	}
 
 	var lost []ag.Login
-	for _, other := range others {
-		if !other.Complete {
+	for _, peer := range peerLists {
+		// A replica that may itself have lost logins is no reliable source.
+		if !peer.Complete {
 			continue
 		}
 
-		for _, login := range other.Logins {
+		for _, login := range peer.Logins {
 			id := loginIdentity(login)
 			name := strings.ToLower(login.Name)
 
@@ -301,7 +313,7 @@ func (r Record) Recover(own []ag.Login, others []List) []ag.Login {
 				continue
 			}
 
-			if containsRef(r.Dropped, id) || containsRef(other.Dropped, id) {
+			if containsRef(r.Dropped, id) || containsRef(peer.Dropped, id) {
 				continue
 			}
 
@@ -314,10 +326,10 @@ func (r Record) Recover(own []ag.Login, others []List) []ag.Login {
 	return lost
 }
 
-// Recovered returns the record after [Record.Recover], given the logins that the primary has now. The record is
-// complete again, and forgets the logins that no server had.
-func (r Record) Recovered(now []ag.Login) Record {
-	r.Known = addKnown(nil, now, r.Epoch, newLoginRef)
+// Recovered returns the primary's record after its lost logins were created again from the other replicas. The record
+// counts as complete again. It lists exactly the current logins, and so forgets those that no replica had.
+func (r Record) Recovered(currentLogins []ag.Login) Record {
+	r.Known = withRefsTo(nil, currentLogins, r.Epoch, newLoginRef)
 	r.Complete = true
 
 	return r

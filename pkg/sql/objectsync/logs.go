@@ -13,9 +13,9 @@ const (
 	maxReportedLogs = 20
 )
 
-// UnsavedLogs returns the transaction logs that fill much of a volume because they wait for a log backup. sizes[i] is
-// the size of the log of the database names[i]. All sizes are in bytes.
-func UnsavedLogs(names []string, sizes []int64, volumeSize int64) []ag.UnsavedLog {
+// UnsavedLogs picks the transaction logs that fill so much of the volume that a person should know. The caller passes
+// the databases whose logs wait for a log backup; logSizes[i] belongs to databases[i]. All sizes are in bytes.
+func UnsavedLogs(databases []string, logSizes []int64, volumeSize int64) []ag.UnsavedLog {
 	if volumeSize <= 0 {
 		return nil
 	}
@@ -23,13 +23,17 @@ func UnsavedLogs(names []string, sizes []int64, volumeSize int64) []ag.UnsavedLo
 	onePercent := max(volumeSize/100, 1)
 
 	var logs []ag.UnsavedLog
-	for i, name := range names {
+	for i, database := range databases {
 		if len(logs) == maxReportedLogs {
 			break
 		}
 
-		if percent := min(sizes[i]/onePercent, 100); percent >= minReportedLogPercent {
-			logs = append(logs, ag.UnsavedLog{Database: name, Percent: int(percent / logPercentStep * logPercentStep)})
+		// The percentage is rounded down, so that a growing log does not change the status all the time.
+		if percent := min(logSizes[i]/onePercent, 100); percent >= minReportedLogPercent {
+			logs = append(logs, ag.UnsavedLog{
+				Database: database,
+				Percent:  int(percent / logPercentStep * logPercentStep),
+			})
 		}
 	}
 

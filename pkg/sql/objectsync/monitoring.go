@@ -9,32 +9,35 @@ import (
 // monitoringRights lacks CONNECT ANY DATABASE, which would open whatever a database grants to its role public.
 var monitoringRights = []string{"CONNECT SQL", "VIEW ANY DEFINITION", "VIEW SERVER STATE"}
 
-// WantedMonitoringLogin returns what the login for monitoring tools must become: it has exactly the monitoringRights
-// and no server role, or no rights if it is to be deleted. What a person has denied stays denied, and denied lists the
-// monitoringRights among that.
-func WantedMonitoringLogin(current ag.Login, task ag.LoginTask) (want ag.Login, denied []string) {
-	want = current
-	want.Roles = nil
-	want.Permissions = slices.DeleteFunc(slices.Clone(current.Permissions), func(permission ag.ServerPermission) bool {
-		return permission.State != "DENY"
-	})
+// WantedMonitoringLogin returns the wanted state of the login for monitoring tools. It has no server role, and is
+// granted exactly the monitoringRights. If the task deletes the login, it is granted nothing.
+//
+// A DENY that a person has set always stays. deniedRights lists the monitoring rights that the login lacks for that
+// reason.
+func WantedMonitoringLogin(current ag.Login, task ag.LoginTask) (wanted ag.Login, deniedRights []string) {
+	wanted = current
+	wanted.Roles = nil
+	wanted.Permissions = slices.DeleteFunc(slices.Clone(current.Permissions),
+		func(permission ag.ServerPermission) bool {
+			return permission.State != "DENY"
+		})
 
 	if task.Delete {
-		return want, nil
+		return wanted, nil
 	}
 
-	want.Name = task.Name
+	wanted.Name = task.Name
 	for _, right := range monitoringRights {
 		if slices.Contains(current.Permissions, ag.ServerPermission{State: "DENY", Name: right}) {
-			denied = append(denied, right)
+			deniedRights = append(deniedRights, right)
 		} else {
-			want.Permissions = append(want.Permissions, ag.ServerPermission{State: "GRANT", Name: right})
+			wanted.Permissions = append(wanted.Permissions, ag.ServerPermission{State: "GRANT", Name: right})
 		}
 	}
 
-	want.Sort()
+	wanted.Sort()
 
-	return want, denied
+	return wanted, deniedRights
 }
 
 // SameName reports whether the usual collations treat two names as equal.

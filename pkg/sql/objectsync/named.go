@@ -26,34 +26,39 @@ type ObjectList[T any] struct {
 	Changed  []Ref `json:"changed,omitempty"`
 }
 
-// IsZero reports whether there is nothing to send, so that the JSON of a [List] omits it.
-func (n ObjectList[T]) IsZero() bool {
-	return !n.Complete && len(n.Objects) == 0 && len(n.Dropped) == 0 && len(n.Left) == 0
+// IsZero reports whether the list is empty and not marked complete, as before the first reading of the server. The JSON
+// of a [List] then omits it.
+func (l ObjectList[T]) IsZero() bool {
+	return !l.Complete && len(l.Objects) == 0 && len(l.Dropped) == 0 && len(l.Left) == 0
 }
 
-// newRef returns the reference to an object, which is identified by its name in lower case.
-func (s ObjectKind[T]) newRef(object T, epoch int64) Ref {
-	name := s.Name(object)
+// newRef returns the reference by which all servers recognize a job or a message. Such an object has no SID, so its
+// name in lower case identifies it, which is stored in the field Role.
+func (k ObjectKind[T]) newRef(object T, epoch int64) Ref {
+	name := k.Name(object)
 	return Ref{Name: name, Role: strings.ToLower(name), Epoch: epoch}
 }
 
-// RecordReading returns the primary's record, updated with a reading of its objects, as
-// [Record.WithReading] does for logins.
-func (s ObjectKind[T]) RecordReading(
+// RecordReading returns the primary's record, updated with the jobs or messages that were created, changed or dropped
+// since the previous reading. The other replicas repeat the recorded drops. notPropagated names the drops that they do
+// not repeat, because there were too many at once or the primary has no proof of authority.
+func (k ObjectKind[T]) RecordReading(
 	record Record,
 	reading Reading,
-	before, now []T,
+	previousObjects, currentObjects []T,
 ) (next Record, notPropagated []string) {
-	areEqual := func(a, b T) bool { return len(s.Differences(a, b)) == 0 }
+	areEqual := func(a, b T) bool { return len(k.Differences(a, b)) == 0 }
 
-	next, notPropagated = recordReading(record, reading, before, now, s.newRef, areEqual)
-	next.Unsent = nil // Only changes of logins are confirmed by the other replicas.
+	next, notPropagated = recordReading(record, reading, previousObjects, currentObjects, k.newRef, areEqual)
+	// Unsent tracks changes until the other replicas confirm them, which they do only for logins.
+	next.Unsent = nil
 
 	return next, notPropagated
 }
 
-// ListForPeers returns what this instance manager sends to the others about its objects.
-func (s ObjectKind[T]) ListForPeers(record Record, objects []T) ObjectList[T] {
+// ListForPeers returns what this instance manager sends to the others about its jobs or messages: the objects
+// themselves, and the parts of its record that the others need to copy them.
+func (k ObjectKind[T]) ListForPeers(record Record, objects []T) ObjectList[T] {
 	return ObjectList[T]{
 		Complete: record.Complete,
 		Objects:  objects,
@@ -63,18 +68,20 @@ func (s ObjectKind[T]) ListForPeers(record Record, objects []T) ObjectList[T] {
 	}
 }
 
-// Recover returns the objects that a primary lacks after a start, that other replicas have, and that no person has
-// dropped. It also returns the record for the time after they are recreated, which is complete.
-func (s ObjectKind[T]) Recover(record Record, own []T, others []ObjectList[T]) (lost []T, next Record) {
-	present := indexByIdentity(own, s.newRef)
-	for _, other := range others {
-		if !other.Complete {
+// Recover returns the jobs or messages that the primary has lost and must create again. These are the objects that
+// another replica has, that the primary lacks, and that no person has dropped. It also returns the record to store once
+// they exist again, which is marked complete.
+func (k ObjectKind[T]) Recover(record Record, localObjects []T, peerLists []ObjectList[T]) (lost []T, next Record) {
+	present := indexByIdentity(localObjects, k.newRef)
+	for _, peer := range peerLists {
+		// A replica that may itself have lost objects is no reliable source.
+		if !peer.Complete {
 			continue
 		}
 
-		wasDropped := identitySet(slices.Concat(record.Dropped, other.Dropped))
-		for _, object := range other.Objects {
-			id := s.newRef(object, 0).identity()
+		wasDropped := identitySet(slices.Concat(record.Dropped, peer.Dropped))
+		for _, object := range peer.Objects {
+			id := k.newRef(object, 0).identity()
 			if _, exists := present[id]; !exists && !wasDropped[id] {
 				present[id] = object
 				lost = append(lost, object)
@@ -83,7 +90,7 @@ func (s ObjectKind[T]) Recover(record Record, own []T, others []ObjectList[T]) (
 	}
 
 	record.Complete = true
-	record.Known = addKnown(nil, slices.Concat(own, lost), record.Epoch, s.newRef)
+	record.Known = withRefsTo(nil, slices.Concat(localObjects, lost), record.Epoch, k.newRef)
 
 	return lost, record
 }
@@ -91,31 +98,33 @@ func (s ObjectKind[T]) Recover(record Record, own []T, others []ObjectList[T]) (
 // Change is one step: create New if Old is nil, drop Old if New is nil, and otherwise make Old like New.
 type Change[T any] struct{ Old, New *T }
 
-// Plan returns the changes that make a secondary's objects (local) like the primary's (source), the differences that
-// remain and are reported to people, and the secondary's next record. epoch is the primary's.
-func (s ObjectKind[T]) Plan(
-	source ObjectList[T],
-	epoch int64,
-	local []T,
+// Plan compares the jobs or messages of a secondary with the primary's. It returns the changes that make them equal,
+// the differences that are only reported to people, and the secondary's next record. In the mode Report it changes
+// nothing.
+func (k ObjectKind[T]) Plan(
+	primaryList ObjectList[T],
+	primaryEpoch int64,
+	localObjects []T,
 	record Record,
 	mode Mode,
 ) (changes []Change[T], differences []ag.LoginDifference, next Record) {
-	if mode != Report && source.IsZero() {
+	if mode != Report && primaryList.IsZero() {
 		return nil, nil, record // The primary has not read its objects yet.
 	}
 
-	localByID := indexByIdentity(local, s.newRef)
-	wantedByID := indexByIdentity(source.Objects, s.newRef)
-	wasLeftAlone := identitySet(slices.Concat(record.Left, source.Left))
+	localByID := indexByIdentity(localObjects, k.newRef)
+	wantedByID := indexByIdentity(primaryList.Objects, k.newRef)
+	wasLeftAlone := identitySet(slices.Concat(record.Left, primaryList.Left))
 	isKnown := identitySet(record.Known)
-	wasDropped := identitySet(source.Dropped)
-	wasChanged := identitySet(source.Changed)
+	wasDropped := identitySet(primaryList.Dropped)
+	wasChanged := identitySet(primaryList.Changed)
 
 	addDifference := func(name, what string) {
 		differences = append(differences, ag.LoginDifference{Login: name, What: what})
 	}
 
-	// Sync leaves an object alone that differed before the record began, until a person changes it on a primary.
+	// An object that differed before copying began may differ on purpose. The mode Sync leaves it alone until a person
+	// changes it on a primary.
 	mustLeaveAlone := func(id string) bool {
 		differedBeforeRecord := !record.Begun || wasLeftAlone[id]
 		return mode == Report || (mode == Sync && differedBeforeRecord && !wasChanged[id])
@@ -124,15 +133,15 @@ func (s ObjectKind[T]) Plan(
 	next = record
 	next.Left = nil
 
-	// Create or alter the objects that the primary has.
+	// Create or alter the objects that the primary has. shared collects all that are not left alone.
 	var shared []T
-	for _, want := range source.Objects {
-		ref := s.newRef(want, epoch)
+	for _, want := range primaryList.Objects {
+		ref := k.newRef(want, primaryEpoch)
 		existing, exists := localByID[ref.identity()]
 
 		var differingParts []string
 		if exists {
-			differingParts = s.Differences(existing, want)
+			differingParts = k.Differences(existing, want)
 		}
 
 		switch {
@@ -153,9 +162,9 @@ func (s ObjectKind[T]) Plan(
 	}
 
 	// An object that the primary lacks is dropped only if it came from a primary, and a person has dropped it there.
-	mayDrop := mode != Report && source.Complete
-	for _, object := range local {
-		ref := s.newRef(object, 0)
+	mayDrop := mode != Report && primaryList.Complete
+	for _, object := range localObjects {
+		ref := k.newRef(object, 0)
 		if _, isWanted := wantedByID[ref.identity()]; isWanted {
 			continue
 		}
@@ -173,22 +182,23 @@ func (s ObjectKind[T]) Plan(
 		return nil, differences, Record{Waiting: record.Waiting, Follows: record.Follows}
 	}
 
+	// Remember which objects came from the primary, and what a person has dropped or changed there.
 	next.Begun = true
-	next.Epoch = max(record.Epoch, epoch)
+	next.Epoch = max(record.Epoch, primaryEpoch)
 	next.Known = keepExistingRefs(record.Known, localByID, wantedByID)
-	next.Known = addKnown(next.Known, shared, epoch, s.newRef)
-	next.Dropped = slices.Clone(source.Dropped)
-	next.Changed = slices.Clone(source.Changed)
+	next.Known = withRefsTo(next.Known, shared, primaryEpoch, k.newRef)
+	next.Dropped = slices.Clone(primaryList.Dropped)
+	next.Changed = slices.Clone(primaryList.Changed)
 
 	return changes, differences, next
 }
 
 // keepExistingRefs returns a copy of refs without the objects that exist neither on this server nor on the primary.
-func keepExistingRefs[T any](refs []Ref, localByID, wantedByID map[string]T) []Ref {
+func keepExistingRefs[T any](refs []Ref, localByID, primaryByID map[string]T) []Ref {
 	return slices.DeleteFunc(slices.Clone(refs), func(ref Ref) bool {
 		_, isLocal := localByID[ref.identity()]
-		_, isWanted := wantedByID[ref.identity()]
+		_, isOnPrimary := primaryByID[ref.identity()]
 
-		return !isLocal && !isWanted
+		return !isLocal && !isOnPrimary
 	})
 }

@@ -27,16 +27,20 @@ func JoinNames(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// WithNotice returns the record with a new notice about these logins, if there are any, and without the
-// expired notices.
-func (r Record) WithNotice(now time.Time, reason string, names []string) Record {
+// WithNotice returns the record with a new notice, a message for people about what has happened to some logins. If
+// loginNames is empty, no notice is added. In both cases the expired notices are removed.
+func (r Record) WithNotice(now time.Time, reason string, loginNames []string) Record {
 	r.Notices = r.CurrentNotices(now)
-	if len(names) == 0 {
+	if len(loginNames) == 0 {
 		return r
 	}
 
-	names = humanize.First(names, maxNamesPerNotice)
-	r.Notices = append(r.Notices, ag.LoginNotice{Reason: reason, Names: names, At: now.UTC().Truncate(time.Second)})
+	loginNames = humanize.First(loginNames, maxNamesPerNotice)
+	r.Notices = append(r.Notices, ag.LoginNotice{
+		Reason: reason,
+		Names:  loginNames,
+		At:     now.UTC().Truncate(time.Second),
+	})
 	r.Notices = r.Notices[max(0, len(r.Notices)-maxNotices):]
 
 	return r

@@ -9,7 +9,8 @@ import (
 // maxOrphansNamed bounds the users that a manager names for one database.
 const maxOrphansNamed = 5
 
-// Orphans returns an instance manager's report about the users without a login in one database.
+// Orphans returns the report about the orphaned users of a database, those whose login does not exist on this server.
+// It counts all of them, and names the first few.
 func Orphans(database string, users []ag.Orphan) ag.DatabaseOrphans {
 	// Users for which a login of the same name exists come first, because that login is locked out of the database.
 	// The others are mostly leftovers.

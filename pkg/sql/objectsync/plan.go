@@ -83,9 +83,9 @@ type Action struct {
 	Do Verb
 	// Login is the login as it is to be, and Local the login as it is on this server now.
 	Login, Local ag.Login
-	// MayDrop and Disable belong to the verb Aside. MayDrop is true if the login that is in the way may be dropped, for
-	// example because it has no right that the primary's login lacks. Disable is true if no client may log in with it
-	// any more, in case it stays.
+	// MayDrop and Disable belong to the verb RenameAside. MayDrop is true if the login that is in the way may be
+	// dropped, for example because it has no right that the primary's login lacks. Disable is true if no client may log
+	// in with it any more, in case it stays.
 	MayDrop, Disable bool
 }
 
@@ -100,25 +100,26 @@ type Result struct {
 	Lost []string
 }
 
-// Plan returns the actions that make the logins of a secondary (server) like those of the primary (source).
-func Plan(source List, server Server, record Record, mode Mode) Result {
+// Plan returns the actions that make the logins of a secondary (server) like those of the primary. The result also has
+// the differences that are only reported, and the secondary's next record.
+func Plan(primaryList List, server Server, record Record, mode Mode) Result {
 	p := planner{
-		source:       source,
+		primaryList:  primaryList,
 		server:       server,
 		oldRecord:    record,
 		mode:         mode,
 		localByName:  map[string]ag.Login{},
 		localByID:    indexLogins(server.Logins),
-		wantedByID:   indexLogins(source.Logins),
+		wantedByID:   indexLogins(primaryList.Logins),
 		renamedAside: map[string]bool{},
-		coming:       server.MissingNames(source.Logins),
+		missingNames: server.MissingNames(primaryList.Logins),
 	}
 	for _, login := range server.Logins {
 		p.localByName[server.foldName(login.Name)] = login
 	}
 
 	// Roles come first, because logins become their members.
-	wanted := slices.Clone(source.Logins)
+	wanted := slices.Clone(primaryList.Logins)
 	slices.SortStableFunc(wanted, func(a, b ag.Login) int {
 		rolesFirst := boolToInt(b.Kind == ag.LoginRole) - boolToInt(a.Kind == ag.LoginRole)
 		return cmp.Or(rolesFirst, strings.Compare(a.Name, b.Name))
@@ -128,6 +129,7 @@ func Plan(source List, server Server, record Record, mode Mode) Result {
 		p.planLogin(login)
 	}
 
+	// Handle the logins that only this server has.
 	for _, login := range server.Logins {
 		id := loginIdentity(login)
 		if _, isWanted := p.wantedByID[id]; !isWanted && !p.renamedAside[id] {
@@ -157,44 +159,49 @@ func boolToInt(b bool) int {
 
 // planner holds the input of one call of [Plan], and the result that is being built.
 type planner struct {
-	source    List
-	server    Server
-	oldRecord Record
-	mode      Mode
+	primaryList List
+	server      Server
+	oldRecord   Record
+	mode        Mode
 
 	// localByName and localByID index the logins of this server, and wantedByID those of the primary.
 	localByName, localByID, wantedByID map[string]ag.Login
-	// coming is the result of [Server.MissingNames].
-	coming map[string]bool
+	// missingNames is the result of [Server.MissingNames].
+	missingNames map[string]bool
 
 	// renamedAside has the identities of the logins that give up their names.
 	renamedAside map[string]bool
-	// left and homes become the fields Left and Homes of the next record.
-	left   []Ref
-	homes  []IntendedDatabase
-	result Result
+	// leftAlone and intendedDatabases become the fields Left and Homes of the next record.
+	leftAlone         []Ref
+	intendedDatabases []IntendedDatabase
+	result            Result
 }
 
-func (p *planner) addDifference(login ag.Login, what string) {
-	p.result.Differences = append(p.result.Differences, ag.LoginDifference{Login: login.Name, What: what})
+// addDifference notes, for a report to people, how a login differs from the primary's.
+func (p *planner) addDifference(login ag.Login, description string) {
+	p.result.Differences = append(p.result.Differences, ag.LoginDifference{Login: login.Name, What: description})
 }
 
-// leaveAsItIs reports whether a local login that differs from the primary's must stay as it is. In the mode Sync that
-// is so if it differed before the record began, until a person changes it on a primary. Such a login is noted for the
-// next record.
-func (p *planner) leaveAsItIs(login ag.Login) bool {
+// decideToLeaveAlone reports whether a local login must stay as it is, although it differs from the primary's.
+//
+// The mode Report leaves every login alone, and the mode Overwrite none. The mode Sync leaves a login alone if it
+// already differed before copying began, until a person changes it on a primary. Such a login is also added to
+// p.leftAlone, so that the next record remembers the decision.
+func (p *planner) decideToLeaveAlone(login ag.Login) bool {
 	if p.mode == Report {
 		return true
 	}
 
 	id := loginIdentity(login)
-	if p.mode != Sync || containsRef(p.source.Changed, id) {
+	if p.mode != Sync || containsRef(p.primaryList.Changed, id) {
 		return false
 	}
 
-	differedBeforeRecord := !p.oldRecord.Begun || containsRef(p.oldRecord.Left, id) || containsRef(p.source.Left, id)
+	differedBeforeRecord := !p.oldRecord.Begun ||
+		containsRef(p.oldRecord.Left, id) ||
+		containsRef(p.primaryList.Left, id)
 	if differedBeforeRecord {
-		p.left = append(p.left, newLoginRef(login, 0))
+		p.leftAlone = append(p.leftAlone, newLoginRef(login, 0))
 	}
 
 	return differedBeforeRecord
@@ -206,24 +213,30 @@ func (p *planner) planLogin(onPrimary ag.Login) {
 	id := loginIdentity(onPrimary)
 	local, exists := p.localByID[id]
 
+	// The name may belong to a different login here, one with another SID.
 	nameHolder, nameExists := p.localByName[p.server.foldName(onPrimary.Name)]
 	nameIsTaken := nameExists && loginIdentity(nameHolder) != id
 
+	// If this server lacks the login's default database, the login gets master. Remember the intended database.
 	want := p.fitToServer(onPrimary, local)
 	if want.Database != onPrimary.Database && onPrimary.SID != ag.SIDOfSA {
-		p.homes = append(p.homes, IntendedDatabase{SID: onPrimary.SID, Database: onPrimary.Database})
+		p.intendedDatabases = append(p.intendedDatabases, IntendedDatabase{
+			SID:      onPrimary.SID,
+			Database: onPrimary.Database,
+		})
 	}
 
+	// Stop if the login is equal already, or if its difference is only to be reported.
 	differingParts := Differences(local, want)
 	switch {
 	case exists && len(differingParts) == 0:
 		return
-	case exists && p.leaveAsItIs(local):
-		p.noteLostChange(id, want.Name)
+	case exists && p.decideToLeaveAlone(local):
+		p.reportIfChangeIsLost(id, want.Name)
 		p.addDifference(want, "differs in "+strings.Join(differingParts, ", "))
 
 		return
-	case nameIsTaken && p.leaveAsItIs(nameHolder):
+	case nameIsTaken && p.decideToLeaveAlone(nameHolder):
 		p.addDifference(want, "has another SID, so that databases do not know it")
 		return
 	case !exists && p.mode == Report:
@@ -231,10 +244,10 @@ func (p *planner) planLogin(onPrimary ag.Login) {
 		return
 	}
 
-	p.noteLostChange(id, want.Name)
+	p.reportIfChangeIsLost(id, want.Name)
 
 	if nameIsTaken {
-		p.freeName(nameHolder, want)
+		p.planRenameAside(nameHolder, want)
 	}
 
 	if exists {
@@ -245,28 +258,32 @@ func (p *planner) planLogin(onPrimary ag.Login) {
 	p.result.Actions = append(p.result.Actions, Action{Do: Create, Login: want})
 }
 
-// noteLostChange reports a differing login as lost if it was changed here under an earlier epoch, and the change did
-// not reach the other replicas before the failover.
-func (p *planner) noteLostChange(id, name string) {
-	if p.source.Epoch > p.oldRecord.Epoch && containsRef(p.oldRecord.Unsent, id) {
-		p.result.Lost = append(p.result.Lost, name)
+// reportIfChangeIsLost adds a login to the result's list of lost changes, if a failover has lost a change to it. That
+// is so if the login was changed here while this server was the primary, not every replica confirmed the change, and a
+// newer primary has taken over. The caller has found that the login differs from that primary's.
+func (p *planner) reportIfChangeIsLost(identity, loginName string) {
+	if p.primaryList.Epoch > p.oldRecord.Epoch && containsRef(p.oldRecord.Unsent, identity) {
+		p.result.Lost = append(p.result.Lost, loginName)
 	}
 }
 
-// freeName adds the action that takes the name of want away from nameHolder, a local login with another SID. The
-// primary may have nameHolder too, under another name, which nameHolder then gets in the next pass.
-func (p *planner) freeName(nameHolder, want ag.Login) {
+// planRenameAside adds the action that frees a name for a login of the primary (wantedLogin). On this server, the name
+// belongs to nameHolder, a login with another SID. The action renames nameHolder, and says whether it may be dropped or
+// must be disabled.
+func (p *planner) planRenameAside(nameHolder, wantedLogin ag.Login) {
 	id := loginIdentity(nameHolder)
 	p.renamedAside[id] = true
 
+	// The primary may have nameHolder under another name. It then stays enabled, and gets that name in the next pass.
 	_, primaryHasIt := p.wantedByID[id]
 	cameFromPrimary := containsRef(p.oldRecord.Known, id)
-	wasDropped := cameFromPrimary && p.source.Complete && containsRef(p.source.Dropped, id)
+	wasDropped := cameFromPrimary && p.primaryList.Complete && containsRef(p.primaryList.Dropped, id)
 
-	// A login that came from a primary is never redundant, because a restored master may merely have forgotten it.
+	// A login is redundant if the wanted one has all its rights. That never applies to a login that came from a
+	// primary, because a restored master may merely have forgotten it.
 	isRedundant := !cameFromPrimary &&
-		isSubset(nameHolder.Roles, want.Roles) &&
-		isSubset(nameHolder.Permissions, want.Permissions)
+		isSubset(nameHolder.Roles, wantedLogin.Roles) &&
+		isSubset(nameHolder.Permissions, wantedLogin.Permissions)
 
 	p.result.Actions = append(p.result.Actions, Action{
 		Do:      RenameAside,
@@ -289,8 +306,8 @@ const OnlyHere = "is only here"
 func (p *planner) planSurplusLogin(login ag.Login) {
 	id := loginIdentity(login)
 
-	mayDrop := p.mode != Report && p.source.Complete && login.SID != ag.SIDOfSA
-	if mayDrop && containsRef(p.source.Dropped, id) && containsRef(p.oldRecord.Known, id) {
+	mayDrop := p.mode != Report && p.primaryList.Complete && login.SID != ag.SIDOfSA
+	if mayDrop && containsRef(p.primaryList.Dropped, id) && containsRef(p.oldRecord.Known, id) {
 		p.result.Actions = append(p.result.Actions, Action{Do: Drop, Local: login})
 		return
 	}
@@ -298,40 +315,42 @@ func (p *planner) planSurplusLogin(login ag.Login) {
 	p.addDifference(login, OnlyHere)
 }
 
-// fitToServer returns what a login of the primary must be on this server. local is that login as it is here now.
-func (p *planner) fitToServer(onPrimary, local ag.Login) ag.Login {
+// fitToServer returns the state that a login of the primary should have on this server. It leaves out what the server
+// cannot give yet, such as a role that does not exist here. localLogin is the same login as this server has it now.
+func (p *planner) fitToServer(onPrimary, localLogin ag.Login) ag.Login {
 	if onPrimary.SID == ag.SIDOfSA {
 		// sa has the same rights everywhere, so only its name, state and password are copied.
-		local.Name = onPrimary.Name
-		local.Disabled = onPrimary.Disabled
-		local.Hash = onPrimary.Hash
+		localLogin.Name = onPrimary.Name
+		localLogin.Disabled = onPrimary.Disabled
+		localLogin.Hash = onPrimary.Hash
 
-		return local
+		return localLogin
 	}
 
-	return p.server.FitLogin(onPrimary, p.coming)
+	return p.server.FitLogin(onPrimary, p.missingNames)
 }
 
-// nextRecord returns this server's record for the time after the planned actions.
+// nextRecord returns the record that this secondary stores with the planned actions. It remembers which logins came
+// from the primary, which are left alone, and which a person has dropped or changed on the primary.
 func (p *planner) nextRecord() Record {
 	record := p.oldRecord
-	record.Epoch = max(record.Epoch, p.source.Epoch)
-	record.Unsent = nil
+	record.Epoch = max(record.Epoch, p.primaryList.Epoch)
+	record.Unsent = nil // Only a primary has changes that wait for confirmation.
 
 	if p.mode == Report {
-		return record // The record begins only when something is copied.
+		return record // Nothing is copied, so there is nothing more to remember.
 	}
 
-	isLeftAlone := func(login ag.Login) bool { return containsRef(p.left, loginIdentity(login)) }
-	shared := slices.DeleteFunc(slices.Clone(p.source.Logins), isLeftAlone)
+	isLeftAlone := func(login ag.Login) bool { return containsRef(p.leftAlone, loginIdentity(login)) }
+	shared := slices.DeleteFunc(slices.Clone(p.primaryList.Logins), isLeftAlone)
 
 	record.Begun = true
-	record.Left = p.left
+	record.Left = p.leftAlone
 	record.Known = keepExistingRefs(record.Known, p.localByID, p.wantedByID)
-	record.Known = addKnown(record.Known, shared, p.source.Epoch, newLoginRef)
-	record.Dropped = slices.Clone(p.source.Dropped)
-	record.Changed = slices.Clone(p.source.Changed)
-	record.Homes = p.homes
+	record.Known = withRefsTo(record.Known, shared, p.primaryList.Epoch, newLoginRef)
+	record.Dropped = slices.Clone(p.primaryList.Dropped)
+	record.Changed = slices.Clone(p.primaryList.Changed)
+	record.Homes = p.intendedDatabases
 
 	return record
 }

@@ -11,9 +11,9 @@ import (
 // maxGoneDatabases limits the record's entries for databases that no longer exist.
 const maxGoneDatabases = 1000
 
-// Lookup returns what the record knows about the database of this name and family (family_guid). A database with an old
-// name and another family is a new database. family is "" if the server lacks the database or cannot open it, and then
-// every entry of that name counts.
+// Lookup returns what the record of databases knows about one database, such as whether it was ever in the group. The
+// family (family_guid) tells the database from an earlier one of the same name. If the server lacks the database or
+// cannot open it, family is "", and every entry of that name counts.
 func Lookup(record ag.DatabaseRecord, name, family string) Found {
 	found := Found{Complete: record.Complete}
 	for _, entry := range record.Databases {
@@ -26,7 +26,7 @@ func Lookup(record ag.DatabaseRecord, name, family string) Found {
 			found.Known = true
 			found.Joined = found.Joined || entry.Joined
 			found.Restored = found.Restored || entry.Restored
-		case entry.Joined:
+		case entry.Joined: // An earlier database of this name was in the group.
 			found.Replaces = true
 		}
 	}
@@ -35,7 +35,7 @@ func Lookup(record ag.DatabaseRecord, name, family string) Found {
 }
 
 // RecordDatabase returns the record with a new or updated entry for a database that was created or has joined the
-// group. An entry without an epoch says nothing about the database's settings, so the recorded ones stay.
+// group. An update never clears the mark that the database has joined.
 func RecordDatabase(record ag.DatabaseRecord, entry ag.RecordedDatabase) ag.DatabaseRecord {
 	record.Databases = slices.Clone(record.Databases)
 
@@ -43,6 +43,7 @@ func RecordDatabase(record ag.DatabaseRecord, entry ag.RecordedDatabase) ag.Data
 		previous := record.Databases[i]
 
 		entry.Joined = entry.Joined || previous.Joined
+		// The epoch 0 means that the caller has not read the database's settings, so the recorded ones stay.
 		if entry.Epoch == 0 {
 			entry.Epoch = previous.Epoch
 			entry.DatabaseSettings = previous.DatabaseSettings
@@ -58,9 +59,11 @@ func RecordDatabase(record ag.DatabaseRecord, entry ag.RecordedDatabase) ag.Data
 	return forgetOldestGone(record, func(db ag.RecordedDatabase) bool { return db.Deleted })
 }
 
-// forgetOldestGone returns the record with only the newest maxGoneDatabases of the entries for which isGone is true.
+// forgetOldestGone keeps the record of databases from growing without limit. Of the entries whose database no longer
+// exists (isGone), it keeps the newest maxGoneDatabases and removes the rest.
 func forgetOldestGone(record ag.DatabaseRecord, isGone func(ag.RecordedDatabase) bool) ag.DatabaseRecord {
 	goneCount := 0
+	// The newest entries are at the end. A record that is within the limit as a whole needs no search.
 	for i := len(record.Databases) - 1; i >= 0 && len(record.Databases) > maxGoneDatabases; i-- {
 		if !isGone(record.Databases[i]) {
 			continue
@@ -97,8 +100,9 @@ func RecordTemporaryRemoval(record ag.DatabaseRecord, name, family string) ag.Da
 	return record
 }
 
-// RecordDeletion returns the record with a database marked as dropped by the operator itself. Its name is then free
-// again, even if a person has dropped earlier databases of that name, whose entries are removed.
+// RecordDeletion returns the record after the operator itself has dropped a database. The database's entry is marked as
+// deleted. The entries of earlier databases with that name are removed, because they would look like drops by a person
+// and keep the name from being used again.
 func RecordDeletion(record ag.DatabaseRecord, name, family string, now time.Time) ag.DatabaseRecord {
 	record.Databases = slices.Clone(record.Databases)
 
@@ -124,19 +128,20 @@ type SettingsToRestore struct {
 	Family   string
 }
 
-// RecordSeenDatabases returns the primary's record, updated with the group's databases and their settings
-// as the server shows them now. If a database's settings differ from those under the last primary, its
-// entry stays, and the database is returned so that the old settings are applied first. busy names
-// databases on which tasks are running, which are skipped.
+// RecordSeenDatabases returns the primary's record, updated with the group's databases as the server shows them now. It
+// skips the databases in busyNames, on which tasks are running.
+//
+// Each server has its own owner, TRUSTWORTHY and DB_CHAINING for a database, so these can differ after a failover. Such
+// a database keeps its old entry and is returned, so that the caller applies the last primary's settings.
 func RecordSeenDatabases(
 	record ag.DatabaseRecord,
 	epoch int64,
-	seen []ag.SeenDatabase,
-	busy []string,
+	serverDatabases []ag.SeenDatabase,
+	busyNames []string,
 ) (ag.DatabaseRecord, []SettingsToRestore) {
 	var toRestore []SettingsToRestore
-	for _, db := range seen {
-		if !db.Grouped || db.Family == "" || containsFold(busy, db.Name) {
+	for _, db := range serverDatabases {
+		if !db.Grouped || db.Family == "" || containsFold(busyNames, db.Name) {
 			continue
 		}
 
@@ -144,6 +149,7 @@ func RecordSeenDatabases(
 		if i >= 0 {
 			entry := record.Databases[i]
 
+			// The epoch 0 means that the entry has no settings yet.
 			isFromOtherPrimary := entry.Epoch != 0 && entry.Epoch != epoch
 			if isFromOtherPrimary && entry.DatabaseSettings != db.DatabaseSettings {
 				toRestore = append(toRestore, SettingsToRestore{
@@ -172,7 +178,7 @@ func RecordSeenDatabases(
 	record.Epoch = epoch
 
 	isGone := func(entry ag.RecordedDatabase) bool {
-		return !slices.ContainsFunc(seen, func(db ag.SeenDatabase) bool {
+		return !slices.ContainsFunc(serverDatabases, func(db ag.SeenDatabase) bool {
 			return (db.Family == "" || db.Family == entry.Family) && strings.EqualFold(db.Name, entry.Name)
 		})
 	}
@@ -180,41 +186,43 @@ func RecordSeenDatabases(
 	return forgetOldestGone(record, isGone), toRestore
 }
 
-// AdoptPrimaryRecord returns a secondary's record after it has received the primary's. A complete record replaces the
-// secondary's own, and an incomplete one only adds to it. A record of another group or of an earlier epoch is ignored.
-func AdoptPrimaryRecord(own, primary ag.DatabaseRecord) ag.DatabaseRecord {
-	if primary.AGUID != own.AGUID || primary.Epoch < own.Epoch {
-		return own
+// AdoptPrimaryRecord returns a secondary's record of databases after it has received the primary's. If the primary's
+// record is complete, it replaces the secondary's. Otherwise its entries are only added. A record of another group or
+// of an earlier epoch is ignored.
+func AdoptPrimaryRecord(secondary, primary ag.DatabaseRecord) ag.DatabaseRecord {
+	if primary.AGUID != secondary.AGUID || primary.Epoch < secondary.Epoch {
+		return secondary
 	}
 
 	if primary.Complete {
 		return primary
 	}
 
-	complete := own.Complete
-	own = Merge(own, primary)
-	own.Complete = complete
+	wasComplete := secondary.Complete
+	secondary = Merge(secondary, primary)
+	secondary.Complete = wasComplete
 
-	return own
+	return secondary
 }
 
-// Merge returns own with the entries of another instance manager's record added. If both have a database, the entry of
-// the later epoch wins.
-func Merge(own, other ag.DatabaseRecord) ag.DatabaseRecord {
-	if other.AGUID != own.AGUID {
-		return own
+// Merge returns the local record of databases with the entries of another replica's record added. If both have a
+// database, the entry of the later epoch wins. The result is complete if either record is. A record of another group is
+// ignored.
+func Merge(local, peer ag.DatabaseRecord) ag.DatabaseRecord {
+	if peer.AGUID != local.AGUID {
+		return local
 	}
 
-	for _, entry := range other.Databases {
-		i := indexOfDatabase(own, entry.Name, entry.Family)
-		if i < 0 || own.Databases[i].Epoch < entry.Epoch {
-			own = RecordDatabase(own, entry)
+	for _, entry := range peer.Databases {
+		i := indexOfDatabase(local, entry.Name, entry.Family)
+		if i < 0 || local.Databases[i].Epoch < entry.Epoch {
+			local = RecordDatabase(local, entry)
 		}
 	}
 
-	own.Complete = own.Complete || other.Complete
+	local.Complete = local.Complete || peer.Complete
 
-	return own
+	return local
 }
 
 // indexOfDatabase returns the index of a database's entry, or -1. Both name and family must match: a database that is
@@ -225,14 +233,15 @@ func indexOfDatabase(record ag.DatabaseRecord, name, family string) int {
 	})
 }
 
-// maxRemoved limits how many removed databases an instance manager names in its status.
-const maxRemoved = 50
+// maxReportedRemovals limits how many removed databases an instance manager names in its status.
+const maxReportedRemovals = 50
 
-// RemovedFromGroup returns the names of the databases on a server that were in the group and are not any more.
-func RemovedFromGroup(record ag.DatabaseRecord, seen []ag.SeenDatabase) []string {
+// RemovedFromGroup returns the names of a server's databases that are outside the group now, although the record shows
+// that they once joined it. The list goes into a status, so its length is limited.
+func RemovedFromGroup(record ag.DatabaseRecord, serverDatabases []ag.SeenDatabase) []string {
 	var names []string
-	for _, db := range seen {
-		if !db.Grouped && Lookup(record, db.Name, db.Family).Joined && len(names) < maxRemoved {
+	for _, db := range serverDatabases {
+		if !db.Grouped && Lookup(record, db.Name, db.Family).Joined && len(names) < maxReportedRemovals {
 			names = append(names, db.Name)
 		}
 	}

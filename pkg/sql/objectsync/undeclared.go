@@ -11,9 +11,9 @@ import (
 // installers, which create, drop and restore databases in their first minutes.
 const settledAfterMinutes = 10
 
-// UndeclaredOutsideGroup returns the databases on the primary that are in no group, and that nothing accounts for: they
-// are not declared, not ignored, not being restored, and no system databases of a contained group. The declared names
-// in the policy are spelled as the primary spells them.
+// UndeclaredOutsideGroup returns the primary's databases that are outside the group for no known reason. It leaves out
+// those that are declared, ignored or being restored, and the system databases of a contained group. The declared names
+// in the policy must be spelled as the primary spells them.
 func UndeclaredOutsideGroup(policy ag.Policy, primary *ag.Replica) []ag.UserDatabase {
 	var undeclared []ag.UserDatabase
 	for _, db := range primary.Local.UserDatabases {
@@ -45,8 +45,9 @@ func CountNotJoined(seen []ag.SeenDatabase, ignored []string) int {
 	return count
 }
 
-// UndeclaredInGroup returns the databases in the group that nothing declares. They stay in the group. If the policy
-// lets undeclared databases join, it returns none.
+// UndeclaredInGroup returns the databases in the group that neither spec.databases nor a SQLServerDatabase declares.
+// They stay in the group. If the policy lets undeclared databases join, such databases are expected, and it returns
+// none.
 func UndeclaredInGroup(policy ag.Policy, primary *ag.Replica) []string {
 	var names []string
 	for _, db := range primary.Local.UserDatabases {
@@ -74,8 +75,8 @@ func MatchesNameList(patterns []string, name string) bool {
 	})
 }
 
-// WithDatabaseObjects returns the policy with the named databases marked as having a SQLServerDatabase of their own.
-// Such an object takes precedence, so they are removed from the list that comes from spec.databases.
+// WithDatabaseObjects returns the policy with the names of the databases that a SQLServerDatabase object declares. Such
+// an object takes precedence over an entry in spec.databases, so these names are removed from policy.Databases.
 func WithDatabaseObjects(policy ag.Policy, names []string) ag.Policy {
 	policy.DatabasesWithObjects = names
 	policy.Databases = slices.DeleteFunc(slices.Clone(policy.Databases), func(name string) bool {
@@ -90,7 +91,9 @@ func HasObject(policy ag.Policy, name string) bool {
 	return containsFold(policy.DatabasesWithObjects, name)
 }
 
-// JoinsUndeclared reports whether a database that is not declared joins the group automatically now.
+// JoinsUndeclared reports whether a database that nothing declares should join the group automatically now. The policy
+// must allow that. The database must also be some minutes old, because installers create, drop and restore databases in
+// their first minutes.
 func JoinsUndeclared(policy ag.Policy, db ag.UserDatabase) bool {
 	if !policy.JoinUndeclared || HasObject(policy, db.Name) {
 		return false

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// isCommand reports whether a line without spaces around it is for sqlcmd and not for the server. EXIT and QUIT need no
-// colon, as in scripts for osql.
+// isCommand reports whether a trimmed line is a command for sqlcmd, such as ":setvar" or "!!dir", and not T-SQL for the
+// server. EXIT and QUIT need no colon, as in scripts for osql. A line that begins with "::" is T-SQL.
 func isCommand(line string) bool {
 	if strings.HasPrefix(line, ":") {
 		return !strings.HasPrefix(line, "::")
@@ -51,8 +51,9 @@ func stripCommandComment(line string) string {
 	return line
 }
 
-// findTrailingComment returns the index from which a command line has only comments, or -1. Such comments begin after a
-// space, a tab or a closing double quote.
+// findTrailingComment returns the index at which the comments at the end of a sqlcmd command begin, or -1 if there are
+// none. In `:r a.sql -- setup`, that is the index of "--". A comment can begin only outside double quotes, and only
+// after a space, a tab or a closing quote.
 func findTrailingComment(text string) int {
 	// The value of a variable and the name of a file may look like a comment, so those arguments are skipped.
 	argumentsToSkip := 0
@@ -137,13 +138,14 @@ func (r *Reader) runCommand(line string, includeStack []string) error {
 	return fmt.Errorf("%s is not supported: use :setvar, :r, :on error, :reset or :quit", command)
 }
 
-// exitScript ends the script. parentheses is the text after EXIT: "", "()" or "(query)". Without parentheses, the
-// unfinished batch is discarded. With them it is sent, with the query at its end.
+// exitScript carries out EXIT or QUIT, which end the script. parentheses is the text after the command: "", "()" or
+// "(query)". A plain EXIT discards the unfinished batch. With parentheses, that batch is sent first, with the query
+// appended.
 func (r *Reader) exitScript(parentheses string) error {
 	if parentheses != "" {
 		query, closed := strings.CutSuffix(parentheses[1:], ")")
 		switch {
-		case !r.ExitQueries:
+		case !r.ExitQueries: // The caller does not allow this form.
 			return errors.New(":exit with a statement is not supported: send the statement as a batch")
 		case !closed:
 			return errors.New("expected :exit(query) on one line")

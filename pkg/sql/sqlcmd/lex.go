@@ -10,8 +10,8 @@ import (
 // maxRepeat is how often GO N may repeat a batch.
 const maxRepeat = 100000
 
-// GoLine returns how many times a GO line runs the preceding batch, or 0 if the line is not a GO line. Only a count and
-// comments may follow GO. GO is not T-SQL, and must not be sent to the server.
+// GoLine parses a line that may be the batch separator GO. It returns how often the preceding batch must run: 1 for
+// "GO", 5 for "GO 5", and 0 if the line is no GO line. Only a count and comments may follow GO.
 func GoLine(line string) (int, error) {
 	line = strings.TrimSpace(line)
 	if len(line) < 2 || !strings.EqualFold(line[:2], "GO") {
@@ -42,8 +42,9 @@ func GoLine(line string) (int, error) {
 	return 0, fmt.Errorf("expected GO, or GO with a number from 1 to %d, got %s", maxRepeat, line)
 }
 
-// ParseGoLine is [GoLine] for a line that begins in state s. As in Management Studio, comments may stand before GO;
-// they are returned, and belong to the batch that it ends.
+// ParseGoLine checks whether a line is the batch separator GO. s is the lexer's state at the start of the line. count
+// is how often the preceding batch must run, or 0 if the line is no GO line. As in Management Studio, block comments
+// may stand before GO. They are returned, because they belong to the preceding batch.
 func (s State) ParseGoLine(line string) (comments string, count int, err error) {
 	// Skip blanks and block comments up to the first other character. A line that begins in a string is no GO line.
 	for i := 0; i < len(line) && (s.InCode() || s.kind == kindBlockComment); {
@@ -102,12 +103,14 @@ type State struct {
 	depth int // of nested comments
 }
 
-// InCode is false inside a string, a quoted name or a comment, where commands and GO are text.
+// InCode reports whether the lexer is in plain T-SQL, and not in a string, a quoted name or a comment. Only there do GO
+// and the commands of sqlcmd have an effect.
 func (s State) InCode() bool { return s.kind == kindCode }
 
 func (s State) inComment() bool { return s.kind == kindBlockComment || s.kind == kindLineComment }
 
-// After returns the state at the end of a text that begins in state s.
+// After runs the lexer over a text, starting in state s, and returns the state at the end. For example, the state after
+// "SELECT 'a" is inside a string.
 func (s State) After(text string) State {
 	for i := 0; i < len(text); {
 		if !canChangeState[text[i]] {
@@ -115,9 +118,9 @@ func (s State) After(text string) State {
 			continue
 		}
 
-		var n int
-		s, n = s.consumeToken(text[i:])
-		i += n
+		var size int
+		s, size = s.consumeToken(text[i:])
+		i += size
 	}
 
 	return s

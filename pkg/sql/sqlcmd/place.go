@@ -16,10 +16,10 @@ func (p Place) String() string { return fmt.Sprintf("%s, line %d", p.File, p.Lin
 // Places maps each line of a batch to its file and line. The server's errors count the lines of the batch, which lacks
 // the script's sqlcmd commands and can have parts of several files.
 type Places struct {
-	runs  []lineRun
-	lines int
-	// first is the first line that is not blank.
-	first Place
+	runs      []lineRun
+	lineCount int
+	// firstNonBlank is the first line that is not blank.
+	firstNonBlank Place
 }
 
 // lineRun is a sequence of lines that follow each other both in the batch and in one file.
@@ -29,34 +29,38 @@ type lineRun struct {
 	place Place
 }
 
-// addLine notes the place of the batch's next line. It begins a new run unless the line continues the last one.
+// addLine notes from which file and line the batch's next line comes. Consecutive lines of one file share one entry, a
+// run, so a new run begins only after a jump.
 func (p *Places) addLine(place Place) {
-	p.lines++
+	p.lineCount++
 
-	continuesLastRun := len(p.runs) > 0 && p.runs[len(p.runs)-1].placeOf(p.lines) == place
+	continuesLastRun := len(p.runs) > 0 && p.runs[len(p.runs)-1].placeOf(p.lineCount) == place
 	if !continuesLastRun {
-		p.runs = append(p.runs, lineRun{firstBatchLine: p.lines, place: place})
+		p.runs = append(p.runs, lineRun{firstBatchLine: p.lineCount, place: place})
 	}
 }
 
-// placeOf returns the place that a line of the batch has if it belongs to this run.
+// placeOf converts a line number of the batch to a file and a line in it. A run is a stretch of consecutive lines from
+// one file, so the offset from its first line is the same in both.
 func (r lineRun) placeOf(batchLine int) Place {
 	return Place{File: r.place.File, Line: r.place.Line + batchLine - r.firstBatchLine}
 }
 
 // First returns the first line of the batch that is not blank.
-func (p Places) First() Place { return p.first }
+func (p Places) First() Place { return p.firstNonBlank }
 
 // Last returns the last line of the batch.
-func (p Places) Last() Place { return p.Of(p.lines) }
+func (p Places) Last() Place { return p.Of(p.lineCount) }
 
-// Of returns the place of a line of the batch, counted from 1. For a line that the batch does not have, it returns
-// [Places.First].
+// Of returns the file and line from which a line of the batch comes. Lines are counted from 1. For a number outside the
+// batch, it returns the batch's first line that is not blank.
 func (p Places) Of(line int) Place {
-	if line < 1 || line > p.lines {
-		return p.first
+	if line < 1 || line > p.lineCount {
+		return p.firstNonBlank
 	}
 
+	// Each run is a stretch of consecutive lines from one file. The line is in the last run that begins at or before
+	// it.
 	nextRun := sort.Search(len(p.runs), func(i int) bool { return p.runs[i].firstBatchLine > line })
 
 	return p.runs[nextRun-1].placeOf(line)

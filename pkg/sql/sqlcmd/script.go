@@ -45,7 +45,7 @@ type Source struct {
 	Lines iter.Seq2[string, error]
 }
 
-// Text returns a script that is in memory.
+// Text returns a Source that reads a script from a string. path names the script in error messages.
 func Text(path, text string) Source {
 	return Source{
 		Path: path,
@@ -72,7 +72,7 @@ type Reader struct {
 	// handleBatch gets each complete batch, and handlerErr is its first error. It is nil if scripts are only checked.
 	handleBatch func(Batch, Places) error
 	handlerErr  error
-	// collectedPlaces has the places of the batches that Read or Part has returned.
+	// collectedPlaces has the places of the batches that Read or ReadPartial has returned.
 	collectedPlaces []Places
 
 	// batch, places and batchSize describe the batch that is being read.
@@ -80,7 +80,7 @@ type Reader struct {
 	places    Places
 	batchSize int
 
-	state State
+	lexerState State
 	// ignoreErrors is true after ":on error ignore".
 	ignoreErrors bool
 	// ended is true after :exit, :quit or an error of handleBatch.
@@ -92,9 +92,11 @@ type Reader struct {
 	firstUndefinedAt Place
 }
 
-// ForEachBatch passes each batch of the scripts to handleBatch while it reads them. The end of a script ends a batch.
-// An error of handleBatch stops the reading, and is returned as it is. If handleBatch is nil, Each only checks the
-// scripts and keeps no text. A script is valid only if Each has reached its end without an error.
+// ForEachBatch reads the scripts, and passes each batch to handleBatch as soon as it is complete. The end of a script
+// also ends a batch. An error of handleBatch stops the reading, and is returned unchanged.
+//
+// If handleBatch is nil, the scripts are only checked. Some errors, such as an undefined variable, are returned only at
+// the end, after the batches were passed on.
 func (r *Reader) ForEachBatch(handleBatch func(Batch, Places) error, scripts ...Source) error {
 	r.handleBatch = handleBatch
 	for _, script := range scripts {
@@ -107,7 +109,7 @@ func (r *Reader) ForEachBatch(handleBatch func(Batch, Places) error, scripts ...
 		}
 
 		r.endBatch(Batch{Count: 1})
-		r.state = State{}
+		r.lexerState = State{}
 	}
 
 	if r.handlerErr != nil {
@@ -129,8 +131,8 @@ func (r *Reader) Read(name, script string) (batches []Batch, err error) {
 	return batches, nil
 }
 
-// ReadPartial reads a script that is not complete yet. It returns the batches that end with GO, and the
-// text after the last.
+// ReadPartial reads a script that is not complete yet. It returns the batches that a GO line has ended, and the
+// remaining text after the last GO.
 func (r *Reader) ReadPartial(name, script string) (batches []Batch, rest string, err error) {
 	r.handleBatch = r.collectInto(&batches)
 	if err := r.readFile(Text(name, script), nil); err != nil {
@@ -144,8 +146,9 @@ func (r *Reader) ReadPartial(name, script string) (batches []Batch, rest string,
 	return batches, r.batch.String(), nil
 }
 
-// Places returns the places of a batch that Read or Part has returned.
-func (r *Reader) Places(batch int) Places { return r.collectedPlaces[batch] }
+// Places returns from which files and lines a batch comes. batchIndex counts the batches that [Reader.Read] or
+// [Reader.ReadPartial] has returned.
+func (r *Reader) Places(batchIndex int) Places { return r.collectedPlaces[batchIndex] }
 
 // collectInto returns a handler that appends each batch to batches, and keeps its places for [Reader.Places].
 func (r *Reader) collectInto(batches *[]Batch) func(Batch, Places) error {
@@ -157,8 +160,9 @@ func (r *Reader) collectInto(batches *[]Batch) func(Batch, Places) error {
 	}
 }
 
-// undefinedVariableError returns the error for the first reference to a variable without a value, or nil. It is checked
-// after the reading, because such a reference is plain text unless the script uses variables somewhere.
+// undefinedVariableError returns an error for the first $(name) in the script that had no value, or nil. It must be
+// called after the whole script is read. In a script that defines no variable anywhere, $(name) is plain text and no
+// error.
 func (r *Reader) undefinedVariableError() error {
 	if err := r.Variables.Undefined(r.firstUndefined); err != nil {
 		return &Error{Place: r.firstUndefinedAt, Err: err}
@@ -213,12 +217,12 @@ func (r *Reader) readFile(source Source, includeStack []string) error {
 
 // readLine expands the variables in one line, and then handles it as a GO line, a sqlcmd command, or text of the batch.
 func (r *Reader) readLine(line string, includeStack []string) error {
-	if r.state.InCode() {
+	if r.lexerState.InCode() {
 		// Files that were joined, as by cat, keep their byte order marks.
 		line = stripCommandComment(strings.TrimPrefix(line, "\ufeff"))
 	}
 
-	expanded, undefinedName := r.Variables.Expand(line, r.state)
+	expanded, undefinedName := r.Variables.Expand(line, r.lexerState)
 	if r.Variables.isLimitExceeded() {
 		return ErrTooLarge
 	}
@@ -229,7 +233,7 @@ func (r *Reader) readLine(line string, includeStack []string) error {
 	}
 
 	// If a GO line or a command is invalid, an undefined variable in it is the likely cause, and is reported instead.
-	comments, count, err := r.state.ParseGoLine(expanded)
+	comments, count, err := r.lexerState.ParseGoLine(expanded)
 	if err != nil {
 		return cmp.Or(r.Variables.Undefined(undefinedName), err)
 	}
@@ -237,12 +241,12 @@ func (r *Reader) readLine(line string, includeStack []string) error {
 	if count > 0 {
 		err := r.appendToBatch(comments)
 		r.endBatch(Batch{Count: count})
-		r.state = State{}
+		r.lexerState = State{}
 
 		return err
 	}
 
-	if text := strings.TrimSpace(expanded); r.state.InCode() && isCommand(text) {
+	if text := strings.TrimSpace(expanded); r.lexerState.InCode() && isCommand(text) {
 		if err := r.runCommand(text, includeStack); err != nil {
 			return cmp.Or(r.Variables.Undefined(undefinedName), err)
 		}
@@ -251,29 +255,31 @@ func (r *Reader) readLine(line string, includeStack []string) error {
 	}
 
 	// The state follows the unexpanded line, so that a quote in a variable's value does not open a string.
-	r.state = r.state.After(line)
+	r.lexerState = r.lexerState.After(line)
 
 	return r.appendToBatch(expanded)
 }
 
-// appendToBatch appends text of the present line to the batch, and fails if the batch becomes too large. The text can
-// have several lines, because a variable's value can. They all get the place of the present line.
+// appendToBatch appends the text of the script's current line to the batch, and fails if the batch becomes too large.
+// The text can have several lines if a variable's value has. They all count as the current line in error messages.
 func (r *Reader) appendToBatch(text string) error {
-	if r.places.first.Line == 0 && strings.TrimSpace(text) != "" {
-		r.places.first = r.position
+	// The line number 0 means that the batch has been blank so far.
+	if r.places.firstNonBlank.Line == 0 && strings.TrimSpace(text) != "" {
+		r.places.firstNonBlank = r.position
 	}
 
 	if r.MaxBatch > 0 {
 		r.batchSize += utf16Size(text)
 		if r.batchSize > r.MaxBatch {
 			return &Error{
-				Place: cmp.Or(r.places.first, r.position),
+				Place: cmp.Or(r.places.firstNonBlank, r.position),
 				Err: fmt.Errorf("the batch that begins here is larger than SQL Server accepts (%s, "+
 					"at 2 bytes a character): add a GO line before %s", humanize.Size(int64(r.MaxBatch)), r.position),
 			}
 		}
 	}
 
+	// Without a handler the script is only checked, so the text is not kept.
 	if r.handleBatch != nil {
 		r.batch.WriteString(text)
 
@@ -298,12 +304,13 @@ func utf16Size(text string) int {
 	return size
 }
 
-// endBatch fills batch with the text that was read, passes it to the handler unless it is blank, and begins a new one.
-// While scripts are only checked, no text is kept, so the missing handler is never called.
+// endBatch completes the batch that is being read, passes it to the handler, and begins a new one. The caller gives the
+// batch's count, and endBatch adds the text. An error of the handler is stored, and ends the reading.
 func (r *Reader) endBatch(batch Batch) {
 	batch.Text = strings.TrimRight(r.batch.String(), "\r\n")
 	batch.GoOn = r.ignoreErrors
 
+	// A blank batch is skipped. That also covers a reader without a handler, because such a reader keeps no text.
 	if r.handlerErr == nil && strings.TrimSpace(batch.Text) != "" {
 		r.handlerErr = r.handleBatch(batch, r.places)
 		if r.handlerErr != nil {

@@ -18,8 +18,8 @@ var (
 type Variables struct {
 	// Most limits the bytes that all references together insert; 0 is no limit. A few lines can double a
 	// value again and again.
-	Most     int
-	inserted int
+	Most          int
+	insertedBytes int
 	// Off makes $( plain text everywhere.
 	Off bool
 	// Environment, if set, has the values of variables that are not defined. Every reference then needs a value.
@@ -40,7 +40,9 @@ func (v *Variables) Clone() *Variables {
 	return &c
 }
 
-func (v *Variables) isLimitExceeded() bool { return v.Most > 0 && v.inserted > v.Most }
+// isLimitExceeded reports whether the variables have inserted more bytes into the script than v.Most allows. A limit of
+// 0 means none.
+func (v *Variables) isLimitExceeded() bool { return v.Most > 0 && v.insertedBytes > v.Most }
 
 // Set defines a variable.
 func (v *Variables) Set(name, value string) error {
@@ -125,8 +127,9 @@ func (e *UndefinedError) Error() string {
 	return fmt.Sprintf("variable %[1]s is not defined: add :setvar %[1]s \"value\" above, or -v %[1]s=value", e.Name)
 }
 
-// Undefined returns the error for an undefined name that [Variables.Expand] has returned. It returns nil for "", and
-// also if no variables are in use at all, because $( is then plain text.
+// Undefined returns the error for a variable that a script uses but that has no value. It returns nil if name is "",
+// which means that there is no such variable. It also returns nil if no variables are in use at all, because $(name) is
+// then plain text.
 func (v *Variables) Undefined(name string) error {
 	if name == "" || (!v.hasDefinitions && v.Environment == nil) {
 		return nil
@@ -159,8 +162,9 @@ func referenceAt(text string) (reference, name string) {
 	return match[0], match[1]
 }
 
-// Expand replaces the variable references in a text that begins in the given state. It keeps references to undefined
-// variables, and returns the first such name outside comments. It stops early if the limit Most is exceeded.
+// Expand replaces each $(name) in a text with the variable's value. state is the lexer's state at the start of the
+// text. A reference to an undefined variable stays as it is, and the first such name outside comments is returned.
+// Expand stops early once the values exceed the size limit; the caller must check for that.
 func (v *Variables) Expand(text string, state State) (expanded, firstUndefined string) {
 	if v.Off || !strings.Contains(text, "$(") {
 		return text, ""
@@ -185,12 +189,12 @@ func (v *Variables) Expand(text string, state State) (expanded, firstUndefined s
 
 		if !isDefined && !state.inComment() {
 			firstUndefined = cmp.Or(firstUndefined, name)
-			if v.Kept != nil {
+			if v.Kept != nil { // This callback is told of each reference that stays as text.
 				v.Kept(name)
 			}
 		}
 
-		v.inserted += len(value)
+		v.insertedBytes += len(value)
 		if v.isLimitExceeded() {
 			break
 		}

@@ -18,7 +18,7 @@ type Word struct {
 // Is reports whether the word is this keyword, ignoring case.
 func (w Word) Is(keyword string) bool { return !w.Quoted && strings.EqualFold(w.Text, keyword) }
 
-// Words returns the keywords and names of a batch, without its strings and comments.
+// Words returns the keywords and names of a batch, each with its line number. It skips strings and comments.
 func Words(text string) iter.Seq[Word] {
 	return func(yield func(Word) bool) {
 		var state State
@@ -46,11 +46,11 @@ func Words(text string) iter.Seq[Word] {
 	}
 }
 
-// wordAt returns the word with which a text begins, and its size in the text. The size is 0 if there is none. next is
-// the lexer's state after the text's first token, which shows whether a quoted name begins.
-func wordAt(text string, next State) (Word, int) {
-	if next.kind == kindBracketedName || next.kind == kindQuotedName {
-		return quotedNameAt(text, closingBytes[next.kind])
+// wordAt returns the keyword or name at the start of a text, and its size in bytes. The size is 0 if the text begins
+// with something else. The lexer's state shows whether the first character opens a quoted name.
+func wordAt(text string, stateAfterFirstToken State) (Word, int) {
+	if stateAfterFirstToken.kind == kindBracketedName || stateAfterFirstToken.kind == kindQuotedName {
+		return quotedNameAt(text, closingBytes[stateAfterFirstToken.kind])
 	}
 
 	size := 0

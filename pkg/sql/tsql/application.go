@@ -93,13 +93,13 @@ JOIN `+catalog+`database_principals AS m ON m.principal_id = x.member_principal_
 // SpelledRoles reads how a database spells the names of roles, in one result set for each role. The set is empty if the
 // role does not exist.
 func SpelledRoles(database string, roles []string) string {
-	all := make([]string, len(roles))
+	queries := make([]string, len(roles))
 	for i, role := range roles {
-		all[i] = "SELECT name AS role_name FROM " + Ident(database) +
+		queries[i] = "SELECT name AS role_name FROM " + Ident(database) +
 			".sys.database_principals WHERE type = 'R' AND name = " + Literal(role)
 	}
 
-	return batch(all...)
+	return batch(queries...)
 }
 
 // UserStep is one statement about a user, for [ChangeUser].
@@ -130,10 +130,10 @@ func DropUser(user string) UserStep { return UserStep{"DROP USER " + Ident(user)
 
 // ChangeUser runs the steps in the current database, in one transaction.
 func ChangeUser(steps ...UserStep) InDatabase {
-	all := make([]string, len(steps))
-	for i, s := range steps {
-		all[i] = s.text
+	statements := make([]string, len(steps))
+	for i, step := range steps {
+		statements[i] = step.text
 	}
 
-	return InDatabase{batch(inTransaction(all...))}
+	return InDatabase{batch(inTransaction(statements...))}
 }

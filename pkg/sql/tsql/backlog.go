@@ -1,9 +1,8 @@
 package tsql
 
-// Backlog reads two result sets with a row for each database that has any (FG 3.11):
-//
-//  1. transactions that have written; undo_lsn is a sum, which falls while any of them is rolled back
-//  2. the progress of a recovery or rollback, in millionths
+// Backlog reads the work that the databases have in progress, in two result sets (FG 3.11). The first has a row for
+// each database of a group with open transactions that have written. Its column undo_lsn is a sum, which falls while
+// any of them is rolled back. The second has the progress of each recovery or rollback, in millionths.
 func Backlog() string {
 	return batch(
 		"SET NOCOUNT ON",

@@ -23,7 +23,7 @@ func FullBackups(ephemeral ...string) string {
   DATEADD(minute, DATEDIFF(minute, GETDATE(), GETUTCDATE()), MAX(b.backup_finish_date)) AS backup_finish_date
 FROM sys.databases AS d
 JOIN msdb.dbo.backupset AS b ON `+inServerCollation("b.database_name")+` = d.name
-WHERE `+userDatabases+` AND b.type = 'D' AND b.is_damaged = 0
+WHERE `+isUserDatabase+` AND b.type = 'D' AND b.is_damaged = 0
   AND UPPER(b.server_name) = UPPER(CONVERT(nvarchar(128), SERVERPROPERTY('ServerName')))
   AND (d.replica_id IS NOT NULL OR DATEDIFF(second, d.create_date, b.backup_finish_date) >= 0)
   AND NOT EXISTS (SELECT 1 FROM msdb.dbo.backupmediafamily AS m WHERE m.media_set_id = b.media_set_id

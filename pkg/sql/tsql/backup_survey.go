@@ -8,16 +8,19 @@ type BackupSurvey struct {
 	Progress bool
 }
 
-// applyLogStats joins the log statistics l to each database d that is online, and begins the WHERE clause. It leaves
-// out databases with SINGLE_USER, because one that is in use would make the whole query fail. SQL Server can call the
-// function before it applies the WHERE clause, so the function gets the ID of master in place of an excluded database.
-const applyLogStats = `CROSS APPLY sys.dm_db_log_stats(CASE WHEN d.state = 0 AND d.user_access <> 1 THEN d.database_id ELSE 1 END) AS l
+// joinLogStatsWhereReadable joins the log statistics l to each database d that is online, and begins the
+// WHERE clause. It leaves out databases with SINGLE_USER, because one that is in use would make the whole
+// query fail. SQL Server can call the function before it applies the WHERE clause, so the function gets
+// the ID of master in place of an excluded database.
+const joinLogStatsWhereReadable = `CROSS APPLY sys.dm_db_log_stats(CASE WHEN d.state = 0 AND d.user_access <> 1 THEN d.database_id ELSE 1 END) AS l
 WHERE d.state = 0 AND d.user_access <> 1`
 
-// SurveyForBackups reads the facts from which backups are scheduled, in three result sets: databases, their files, and
-// their transaction logs. The logs come last, so that a database whose log cannot be read does not hide the first two
-// sets. With Grouped, the result set of [unjoinedSeedings] follows.
+// SurveyForBackups reads the facts from which backups are scheduled. The first three result sets are the databases,
+// their files, and their transaction logs. The logs come third, so that a database whose log cannot be read does not
+// hide the first two sets. Two optional sets follow: unfinished seedings, and the progress of running backups.
 func SurveyForBackups(survey BackupSurvey) string {
+	// Leave out tempdb and database snapshots. The options say whether databases in a group (Grouped) and those with
+	// AUTO_CLOSE (Closed) are included.
 	databaseFilter := "d.name <> N'tempdb' AND d.source_database_id IS NULL"
 	if !survey.Grouped {
 		databaseFilter += " AND d.replica_id IS NULL"
@@ -56,11 +59,13 @@ FROM sys.master_files AS m`, `SELECT d.database_id, l.log_end_lsn,
   CONVERT(bigint, l.log_since_last_log_backup_mb * 1024) AS unsaved_kb,
   DATEDIFF(minute, l.log_backup_time, GETDATE()) AS backup_minutes
 FROM sys.databases AS d
-`+applyLogStats+` AND `+databaseFilter+` AND d.database_id > 4 AND d.recovery_model <> 3`, seedings, progress)
+`+joinLogStatsWhereReadable+` AND `+databaseFilter+` AND d.database_id > 4 AND d.recovery_model <> 3`,
+		seedings, progress)
 }
 
-// unjoinedSeedings returns a query with a row for each seeding from this server to a connected replica whose copy does
-// not receive the transaction log yet (FG 3.8). The columns left_bytes and rate are NULL once the transfer has ended.
+// unjoinedSeedings returns a query for the seedings from this server whose target copy has not joined the group yet (FG
+// 3.8). A seeding counts while it runs and for five minutes after it has completed, until the copy receives the
+// transaction log. The columns left_bytes and rate are NULL once the transfer has ended.
 func unjoinedSeedings() string {
 	return `SELECT d.database_id,
   p.database_size_bytes - p.transferred_size_bytes AS left_bytes,
@@ -75,9 +80,9 @@ WHERE s.is_source = 1 AND s.performed_seeding = 1
     WHERE c.group_database_id = s.ag_db_id AND c.replica_id = r.replica_id AND (c.synchronization_state IN (1, 2) OR c.is_suspended = 1))`
 }
 
-// PromotionPoints reads, on a primary, the LSN and the recovery fork at which each open database of the group stood
-// when this replica was promoted. It leaves out first_recovery_fork_guid, which is not documented to be the parent of
-// the current fork; the first log backup shows the parent.
+// PromotionPoints reads where each database of the group stood when this replica was promoted: its LSN and its recovery
+// fork, the branch of its log history. It must run on the primary. It does not read the fork's parent, because
+// first_recovery_fork_guid is not documented to be that parent; the first log backup shows it.
 func PromotionPoints() string {
 	return batch(setLockTimeout, `SELECT d.name,
   `+lsnText("s.recovery_lsn")+` AS start_lsn,
@@ -89,11 +94,12 @@ JOIN sys.dm_hadr_database_replica_states AS s ON s.database_id = d.database_id A
 ORDER BY d.name`)
 }
 
-// ForeignBackups reads what other software has backed up on this server. Each database has one row for the log backups
-// of the last day, and one for the differentials of the last 14 days. Ages are in seconds. It leaves out the backups
-// that ownLogin took, those taken for joining a group, copy-only backups, which break no chain, and the rows that
-// RESTORE adds.
-func ForeignBackups(ownLogin string) string {
+// ForeignBackups reads from msdb the backups that other software has taken on this server, which can break the
+// operator's chain of backups. A database has one row for the log backups of the last day, and one for the differential
+// backups of the last 14 days. Ages are in seconds.
+//
+// It leaves out the operator's own backups, copy-only backups, which break no chain, and the rows that RESTORE adds.
+func ForeignBackups(operatorLogin string) string {
 	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT b.database_name AS name,
   `+guidText("b.family_guid")+` AS family,
   b.type, n.backups, b.user_name,
@@ -104,7 +110,7 @@ FROM (SELECT MAX(o.backup_set_id) AS id, COUNT(*) AS backups, MIN(o.backup_finis
   FROM msdb.dbo.backupset AS o
   WHERE o.backup_finish_date > DATEADD(day, -14, GETDATE())
     AND (o.type = 'I' OR o.type = 'L' AND o.backup_finish_date > DATEADD(day, -1, GETDATE()))
-    AND o.is_copy_only = 0 AND o.user_name <> `+Literal(ownLogin)+`
+    AND o.is_copy_only = 0 AND o.user_name <> `+Literal(operatorLogin)+`
     AND (o.name IS NULL OR o.name NOT LIKE `+Literal(OwnBackupPrefix+"%")+`)
     AND UPPER(o.server_name) = UPPER(CONVERT(nvarchar(128), SERVERPROPERTY('ServerName')))
     AND NOT EXISTS (SELECT 1 FROM msdb.dbo.backupmediafamily AS m WHERE m.media_set_id = o.media_set_id

@@ -27,9 +27,11 @@ type Backup struct {
 	Certificate string
 }
 
-func backupName(id string) string { return Literal(OwnBackupPrefix + " " + id) }
+// quotedBackupName returns the name under which msdb lists one of the operator's backups, as a T-SQL literal.
+func quotedBackupName(id string) string { return Literal(OwnBackupPrefix + " " + id) }
 
-// TakeBackup writes a backup to a file, and overwrites what the file holds.
+// TakeBackup writes a full, differential or log backup to a file, and overwrites what the file holds. For a database of
+// a group, the batch is refused unless the server is the primary.
 func TakeBackup(backup Backup) string {
 	kind := "DATABASE"
 	var options []string
@@ -51,14 +53,14 @@ func TakeBackup(backup Backup) string {
 			on:   backup.Certificate != "",
 			text: "ENCRYPTION (ALGORITHM = AES_256, SERVER CERTIFICATE = " + Ident(backup.Certificate) + ")",
 		},
-		{on: true, text: "NAME = " + backupName(backup.ID)},
+		{on: true, text: "NAME = " + quotedBackupName(backup.ID)},
 	} {
 		if option.on {
 			options = append(options, option.text)
 		}
 	}
 
-	return onPrimaryOf(backup.Group).Wrap("BACKUP " + kind + " " + Ident(backup.Database) + " TO DISK = " +
+	return guardIsPrimary(backup.Group).Wrap("BACKUP " + kind + " " + Ident(backup.Database) + " TO DISK = " +
 		Literal(backup.File) +
 		" WITH " + strings.Join(options, ", "))
 }
@@ -66,17 +68,22 @@ func TakeBackup(backup Backup) string {
 // DiscardLog truncates a transaction log by backing it up to the null device. If group is not empty, the batch is
 // refused unless the server is the primary of that group.
 func DiscardLog(group, database string) string {
-	return onPrimaryOf(group).Wrap(
-		"BACKUP LOG " + Ident(database) + " TO DISK = N'NUL' WITH NAME = " + backupName("discarded"),
+	return guardIsPrimary(group).Wrap(
+		"BACKUP LOG " + Ident(database) + " TO DISK = N'NUL' WITH NAME = " + quotedBackupName("discarded"),
 	)
 }
 
-func lsnText(column string) string  { return "CONVERT(varchar(25), " + column + ")" }
+// lsnText returns an expression that converts an LSN column to text.
+func lsnText(column string) string { return "CONVERT(varchar(25), " + column + ")" }
+
+// guidText returns an expression that converts a uniqueidentifier column to text.
 func guidText(column string) string { return "CONVERT(nvarchar(36), " + column + ")" }
 
-// BackupRecord reads from msdb what [BackupHeader] reads from the file, under the same column names. There is no row if
-// the backup did not finish. The ORDER BY lets SQL Server stop at the newest rows, because the name has no index. The
-// additional column [BrokerOn] is NULL unless the database is online.
+// BackupRecord reads from msdb the description of one of the operator's backups. There is no row if the backup did not
+// finish. The columns have the names that RESTORE HEADERONLY uses, so that the same code can read both. One more
+// column, broker, says whether Service Broker is on; it is NULL unless the database is online.
+//
+// The name has no index, so the ORDER BY lets SQL Server stop at the newest rows.
 func BackupRecord(id string) string {
 	return batch(`SELECT TOP (1) b.database_name AS DatabaseName,
   CASE b.type WHEN 'D' THEN 1 WHEN 'L' THEN 2 WHEN 'I' THEN 5 END AS BackupType,
@@ -104,14 +111,14 @@ func BackupRecord(id string) string {
   CONVERT(bigint, b.backup_size) AS BackupSize,
   CONVERT(bigint, b.compressed_backup_size) AS CompressedBackupSize
 FROM msdb.dbo.backupset AS b
-WHERE b.name = ` + backupName(id) + `
+WHERE b.name = ` + quotedBackupName(id) + `
 ORDER BY b.backup_set_id DESC`)
 }
 
 // BackupAlgorithm reads how a backup was compressed, in the column algorithm. It needs SQL Server 2022.
 func BackupAlgorithm(id string) string {
 	return batch("SELECT TOP (1) b.compression_algorithm AS algorithm FROM msdb.dbo.backupset AS b WHERE b.name = " +
-		backupName(id) + " ORDER BY b.backup_set_id DESC")
+		quotedBackupName(id) + " ORDER BY b.backup_set_id DESC")
 }
 
 // BackupHeader reads the header of a backup file, and fails unless the file is complete.
@@ -119,8 +126,8 @@ func BackupHeader(file string) string {
 	return batch("RESTORE HEADERONLY FROM DISK = "+Literal(file), "RESTORE VERIFYONLY FROM DISK = "+Literal(file))
 }
 
-// EncryptorOf reads the thumbprint of the certificate that protects a database with TDE, in the column thumbprint, and
-// [EncryptionState].
+// EncryptorOf reads the thumbprint of the certificate that encrypts a database (TDE), and the state of the encryption.
+// There is no row for a database without an encryption key.
 func EncryptorOf(database string) string {
 	return batch("SELECT k.encryptor_thumbprint AS thumbprint, " +
 		"k.encryption_state FROM sys.dm_database_encryption_keys AS k WHERE k.database_id = DB_ID(" +

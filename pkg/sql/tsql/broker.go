@@ -11,7 +11,7 @@ func EnableBroker(name string) string { return batch(switchBroker(name, true)) }
 // DisableBroker turns Service Broker off, if it is on.
 func DisableBroker(name string) string { return batch(switchBroker(name, false)) }
 
-// switchBroker returns the statement that turns Service Broker on or off, unless it is in that state already.
+// trySwitchBroker returns the statement that turns Service Broker on or off, unless it is in that state already.
 func switchBroker(name string, on bool) string {
 	option := "DISABLE_BROKER"
 	if on {
@@ -24,10 +24,10 @@ func switchBroker(name string, on bool) string {
 	return sqlIf(needsChange, setDatabaseOption(name, option+withRollbackImmediate))
 }
 
-// switchBroker returns the statement that turns Service Broker on or off, or "" if the replacement does not move
-// Service Broker. The statement ignores errors, because a refusal must not keep the database unavailable.
-// [DatabaseIdentities] shows the result.
-func (r Replacement) switchBroker(name string, on bool) string {
+// trySwitchBroker returns the statement that turns Service Broker on or off in a database. It returns "" unless the
+// replacement moves Service Broker from the old database to the new one (r.Broker). The statement ignores errors,
+// because a refusal must not keep the database unavailable. [DatabaseIdentities] shows whether it has worked.
+func (r Replacement) trySwitchBroker(name string, on bool) string {
 	if !r.Broker {
 		return ""
 	}

@@ -16,7 +16,7 @@ func CreateMasterKey(password string) string {
 // CreateCertificate creates a certificate with a private key, unless the name is taken. Each replica has its own
 // endpoint certificate, whose private key never leaves the server (FG 2.2).
 func CreateCertificate(name, subject string, start, expiry time.Time) string {
-	return sqlIf(noCertificate(name),
+	return sqlIf(certificateIsMissing(name),
 		fmt.Sprintf("CREATE CERTIFICATE %s WITH SUBJECT = %s, START_DATE = %s, EXPIRY_DATE = %s",
 			Ident(name), Literal(subject), dateLiteral(start), dateLiteral(expiry))) + ";"
 }
@@ -35,14 +35,15 @@ func ExportCertificate(name string) string {
 // work during a rotation (FG 2.3).
 func TrustCertificate(name string, der []byte, endpoint string) string {
 	return batch(
-		sqlIf(noCertificate(name), "CREATE CERTIFICATE "+Ident(name)+" FROM BINARY = "+Binary(der)),
+		sqlIf(certificateIsMissing(name), "CREATE CERTIFICATE "+Ident(name)+" FROM BINARY = "+Binary(der)),
 		sqlIf("NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(name)+")",
 			"CREATE LOGIN "+Ident(name)+" FROM CERTIFICATE "+Ident(name)),
 		fmt.Sprintf("GRANT CONNECT ON ENDPOINT::%s TO %s", Ident(endpoint), Ident(name)),
 	)
 }
 
-// DropTrust removes a peer's login and certificate (FG 2.3 step 5).
+// DropTrust drops the login and the certificate with which another replica authenticated to this server's endpoint.
+// Both have the given name, and may be gone already (FG 2.3 step 5).
 func DropTrust(name string) string {
 	return batch(
 		sqlIf("EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(name)+")", "DROP LOGIN "+Ident(name)),
@@ -51,6 +52,7 @@ func DropTrust(name string) string {
 	)
 }
 
-func noCertificate(name string) string {
+// certificateIsMissing returns the T-SQL condition that the current database has no certificate of this name.
+func certificateIsMissing(name string) string {
 	return "NOT EXISTS (SELECT 1 FROM sys.certificates WHERE name = " + Literal(name) + ")"
 }

@@ -21,7 +21,8 @@ WHERE c.pvt_key_encryption_type = 'MK'
 ORDER BY c.name`)
 }
 
-// ExportKeyedCertificate reads a certificate into [ExportedColumn], and its private key, encrypted with the password.
+// ExportKeyedCertificate reads a certificate together with its private key, so that another server can import both. The
+// key is encrypted with the password.
 func ExportKeyedCertificate(name string, password ag.Password) Secret {
 	id := "CERT_ID(" + Literal(name) + ")"
 
@@ -37,9 +38,9 @@ func ImportKeyedCertificate(name string, public, private []byte, password ag.Pas
 		")")
 }
 
-// VerifyKeyedCertificate fails unless [ImportKeyedCertificate] would accept the key. It tries the import in tempdb,
-// because master can have the certificate already, and rolls it back. temporaryPassword is a new password that protects
-// the key in place of a master key.
+// VerifyKeyedCertificate tests whether an exported certificate and its private key can be imported with the password,
+// and fails if not. It tries the import in tempdb, because master may have the certificate already, and rolls it back.
+// The import must protect the key with something, so it uses temporaryPassword in place of a master key.
 func VerifyKeyedCertificate(public, private []byte, password, temporaryPassword ag.Password) Secret {
 	return secretBatch("USE tempdb", "SET XACT_ABORT ON", "BEGIN TRANSACTION",
 		"CREATE CERTIFICATE kubectl_mssql_proof FROM BINARY = "+Binary(public)+

@@ -1,6 +1,6 @@
 package tsql
 
-// ServerCollation reads the collation of the server, as [DatabaseCollation].
+// ServerCollation reads the server's collation, in the column collation.
 func ServerCollation() string {
 	return batch("SELECT CONVERT(nvarchar(128), SERVERPROPERTY('Collation')) AS collation")
 }

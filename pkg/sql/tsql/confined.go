@@ -25,8 +25,9 @@ const (
 	EnteredOwner        = "owner_name"
 )
 
-// EnterDatabase makes a database the current one, and reads whether that has worked for a user database, whether it is
-// TRUSTWORTHY, its owner on this server, and one of its enabled DDL triggers. It runs no code of the database.
+// EnterDatabase switches the session to a database, and reads what decides whether it is safe to work there. The one
+// row says whether the session is now in that user database, whether the database is TRUSTWORTHY, and who owns it. It
+// also names one enabled DDL trigger, if there is any. The batch runs no code of the database.
 func EnterDatabase(name string) string {
 	return batch("USE "+Ident(name),
 		`SELECT CASE WHEN d.database_id > 4 AND d.database_id = DB_ID(`+Literal(name)+`) THEN 1 ELSE 0 END AS entered,
@@ -41,9 +42,9 @@ WHERE d.database_id = DB_ID()`)
 // BecomeOwner limits the session, for the rest of its life, to the rights of the owner inside the current database.
 func BecomeOwner() string { return batch("EXECUTE AS USER = N'dbo' WITH NO REVERT") }
 
-// OwnerTrigger reads, as [EnteredTrigger], one of the enabled DDL triggers that [OwnDatabase] would run;
-// NULL if there is none.
-// It runs no code of the database.
+// OwnerTrigger reads the name of an enabled DDL trigger that would fire if the database's owner were changed, or NULL
+// if there is none. Callers check this first, because the trigger would run with their rights. The query itself runs no
+// code of the database.
 func OwnerTrigger(database string) string {
 	return batch(`SELECT MIN(t.name) AS trigger_name
 FROM ` + Ident(database) + `.sys.triggers AS t

@@ -6,11 +6,11 @@ package tsql
 
 // containmentOptions returns the options of CREATE AVAILABILITY GROUP for a contained group, or nil for an ordinary
 // one.
-func containmentOptions(g Group) []string {
+func containmentOptions(group Group) []string {
 	switch {
-	case g.Contained && g.Reuse:
+	case group.Contained && group.Reuse:
 		return []string{"CONTAINED", "REUSE_SYSTEM_DATABASES"}
-	case g.Contained:
+	case group.Contained:
 		return []string{"CONTAINED"}
 	}
 
@@ -27,8 +27,8 @@ func IsInsideContainedGroup() string {
 		"sys.dm_exec_sessions AS s WHERE s.session_id = @@SPID")
 }
 
-// UserSIDs lists, in the column sid, the users of a database that stand for a login, its owner among them. It reads the
-// catalog only, so that no code of the database runs.
+// UserSIDs lists the SIDs of a database's users, including its owner. A user has the SID of the login that it belongs
+// to. The query reads only the catalog, so that no code of the database runs.
 func UserSIDs(database string) string {
 	return batch("SET NOCOUNT ON",
 		"SELECT p.sid FROM "+Ident(database)+".sys.database_principals AS p WHERE p.type <> 'R' AND p.sid IS NOT NULL")

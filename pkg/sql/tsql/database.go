@@ -14,9 +14,9 @@ func ResumeDatabase(name string) string {
 	return batch("ALTER DATABASE " + Ident(name) + " SET HADR RESUME")
 }
 
-// ResumeHeldDatabase resumes a copy that only the primary reports as suspended. RESUME alone does nothing for such a
-// copy, so SUSPEND comes first. Both are in one batch, so that an interruption cannot leave the copy as if a user had
-// suspended it.
+// ResumeHeldDatabase resumes a copy that the primary reports as suspended, although its own replica does not. RESUME
+// alone does nothing for such a copy, so SUSPEND comes first. Both are in one batch, so that an interruption cannot
+// leave the copy as if a user had suspended it.
 func ResumeHeldDatabase(name string) string {
 	return SuspendDatabase(name) + "\n" + ResumeDatabase(name)
 }

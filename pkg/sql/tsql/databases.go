@@ -29,7 +29,7 @@ func UserDatabases() string {
   d.is_trustworthy_on AS trustworthy,
   d.is_db_chaining_on AS chaining
 FROM sys.databases AS d
-WHERE `+userDatabases+`
+WHERE `+isUserDatabase+`
 ORDER BY d.name`)
 }
 
@@ -42,7 +42,8 @@ func UnsavedLogs() string {
 	return batch("SET NOCOUNT ON", `SELECT d.name,
   CONVERT(bigint, l.log_since_last_log_backup_mb) AS unsaved
 FROM sys.databases AS d
-`+applyLogStats+` AND `+userDatabases+` AND d.is_auto_close_on = 0 AND d.log_reuse_wait_desc = N'LOG_BACKUP'
+`+joinLogStatsWhereReadable+` AND `+isUserDatabase+
+		` AND d.is_auto_close_on = 0 AND d.log_reuse_wait_desc = N'LOG_BACKUP'
 ORDER BY d.name`)
 }
 
@@ -106,6 +107,7 @@ type NewDatabase struct {
 func CreateDatabase(group, name string, options NewDatabase) string {
 	create := "CREATE DATABASE " + Ident(name)
 	if options.DataFolder != "" {
+		// The database's name is not a valid file name, so the files are named after its hash.
 		sum := sha256.Sum256([]byte(name))
 		file := "db_" + hex.EncodeToString(sum[:8])
 		create += " ON PRIMARY (NAME = " + Literal(file) + ", FILENAME = " +
@@ -119,15 +121,15 @@ func CreateDatabase(group, name string, options NewDatabase) string {
 	}
 
 	if options.Owner != "" {
-		return onPrimaryOf(group).Wrap("EXECUTE AS LOGIN = "+Literal(options.Owner), create, "REVERT")
+		return guardIsPrimary(group).Wrap("EXECUTE AS LOGIN = "+Literal(options.Owner), create, "REVERT")
 	}
 
-	return onPrimaryOf(group).Wrap(create)
+	return guardIsPrimary(group).Wrap(create)
 }
 
-// onPrimaryOf returns a guard that requires this server to be the primary of the group. If group is empty, the guard
+// guardIsPrimary returns a guard that requires this server to be the primary of the group. If group is empty, the guard
 // requires nothing.
-func onPrimaryOf(group string) Guard {
+func guardIsPrimary(group string) Guard {
 	if group == "" {
 		return Guard{}
 	}
@@ -148,22 +150,27 @@ func DatabaseUsers(name string) string {
 // DropDatabase drops a database on the group's primary, or on a standalone server if group is empty. It fails with
 // error 3702 while the database is in use.
 func DropDatabase(group, name string) string {
-	return onPrimaryOf(group).Wrap(sqlIf("DB_ID("+Literal(name)+") IS NOT NULL", "DROP DATABASE "+Ident(name)))
+	return guardIsPrimary(group).Wrap(sqlIf("DB_ID("+Literal(name)+") IS NOT NULL", "DROP DATABASE "+Ident(name)))
 }
 
 // DropLeftCopy drops the copy that a deleted database has left on a secondary. The batch is refused if there is no such
-// copy. A database that a user has restored from a backup has the same family, and may be the last one with the data.
-// It is kept, because it was created after the deletion or can be opened.
-func DropLeftCopy(group string, d ag.RecordedDatabase) string {
-	return dropLeftCopy(Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}, d)
+// copy.
+//
+// A database that a user has restored under that name is never dropped, because it may be the last one with the data.
+// It is recognized because it was created after the deletion, or because it can be opened.
+func DropLeftCopy(group string, deleted ag.RecordedDatabase) string {
+	return dropLeftCopy(Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}, deleted)
 }
 
-// DropLeftCopyOnPrimary is [DropLeftCopy] for a replica that has become the primary since the deletion.
-func DropLeftCopyOnPrimary(group string, d ag.RecordedDatabase) string {
-	return dropLeftCopy(onPrimaryOf(group), d)
+// DropLeftCopyOnPrimary drops the copy that a deleted database has left on a former secondary, which has become the
+// primary since. The batch is refused if there is no such copy.
+func DropLeftCopyOnPrimary(group string, deleted ag.RecordedDatabase) string {
+	return dropLeftCopy(guardIsPrimary(group), deleted)
 }
 
-// dropLeftCopy returns the batch of [DropLeftCopy] behind the given guard.
+// dropLeftCopy returns a batch that drops the leftover copy of a deleted database, if the guard holds. A leftover copy
+// has the deleted database's name and family, was created before the deletion, and cannot be opened. For any other
+// database the batch is refused, because a user may have restored it.
 func dropLeftCopy(guard Guard, deleted ag.RecordedDatabase) string {
 	predatesDeletion := "EXISTS (SELECT 1 FROM sys.databases AS d" +
 		" JOIN sys.database_recovery_status AS f ON f.database_id = d.database_id" +
@@ -191,6 +198,7 @@ func HeldLogs() string {
 	return batch("SET NOCOUNT ON", `SELECT d.name,
   CONVERT(bigint, l.active_log_size_mb * 1024) AS held_kb
 FROM sys.databases AS d
-`+applyLogStats+` AND `+userDatabases+` AND d.is_auto_close_on = 0 AND d.log_reuse_wait_desc = N'AVAILABILITY_REPLICA'
+`+joinLogStatsWhereReadable+` AND `+isUserDatabase+
+		` AND d.is_auto_close_on = 0 AND d.log_reuse_wait_desc = N'AVAILABILITY_REPLICA'
 ORDER BY d.name`)
 }

@@ -2,9 +2,8 @@ package tsql
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
-// AccountSID reads the SID of a Windows account or group, which need not have a login, or NULL. SQL
-// Server asks the directory for it.
-// Source: Microsoft, SUSER_SID.
+// AccountSID asks the directory, such as Active Directory, for the SID of a Windows account or group. The account need
+// not have a login. The result is NULL for an unknown name. Source: Microsoft, SUSER_SID.
 func AccountSID(name string) string {
 	return batch("SELECT SUSER_SID(" + Literal(name) + ", 0) AS sid")
 }

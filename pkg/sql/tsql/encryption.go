@@ -20,8 +20,8 @@ const (
 	EncryptionScan    = "encryption_scan_state"
 )
 
-// byCertificate excludes the keys that an asymmetric key protects.
-const byCertificate = "LEFT(k.encryptor_type, 11) = N'CERTIFICATE'"
+// isProtectedByCertificate excludes the keys that an asymmetric key protects.
+const isProtectedByCertificate = "LEFT(k.encryptor_type, 11) = N'CERTIFICATE'"
 
 // EncryptionStates reads the user databases with the state of their encryption. It opens none of them.
 func EncryptionStates() string {
@@ -33,7 +33,7 @@ func EncryptionStates() string {
   k.encryption_state,
   k.encryption_scan_state,
   CONVERT(int, k.percent_complete) AS percent_complete,
-  CASE WHEN `+byCertificate+` THEN k.encryptor_thumbprint END AS thumbprint
+  CASE WHEN `+isProtectedByCertificate+` THEN k.encryptor_thumbprint END AS thumbprint
 FROM sys.databases AS d
 LEFT JOIN sys.dm_database_encryption_keys AS k ON k.database_id = d.database_id
 WHERE d.database_id > 4 AND d.source_database_id IS NULL
@@ -70,6 +70,8 @@ func encryptionUserQuery(prefix string) string {
 		prefix, Literal(EncryptionLogin))
 }
 
+// dropEncryptionUser returns the statement that drops the user of [EncryptionLogin] from the current database, if it
+// exists.
 func dropEncryptionUser() string {
 	return sqlIf("EXISTS ("+encryptionUserQuery("")+")", "DROP USER "+Ident(EncryptionLogin))
 }
@@ -80,7 +82,8 @@ func HasEncryptionUser(database string) string {
 	return batch(setLockTimeout, encryptionUserQuery(Ident(database)+"."))
 }
 
-// AdmitEncryptionLogin gives [EncryptionLogin] control of the current database.
+// AdmitEncryptionLogin creates a user with CONTROL in the current database for the temporary login that manages its
+// encryption key. A user of that name that an earlier attempt has left is dropped first.
 func AdmitEncryptionLogin() InDatabase {
 	quotedLogin := Ident(EncryptionLogin)
 

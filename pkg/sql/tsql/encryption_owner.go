@@ -7,7 +7,9 @@ package tsql
 // Dropping the role takes its permission back.
 const EncryptionRole = "kubectl_mssql_encryption_guests"
 
-// CreateEncryptionRole lets guests in master see one certificate, and not its private key.
+// CreateEncryptionRole creates a temporary role in master that lets guests see one certificate, but not its private
+// key. In a contained group, the statements about an encryption key run as the database's owner, who is only a guest in
+// master and must see the certificate.
 func CreateEncryptionRole(certificate string) string {
 	role := Ident(EncryptionRole)
 
@@ -25,13 +27,14 @@ func DropEncryptionRole() string {
 	return batch(setLockTimeout, sqlIf(exists, "ALTER ROLE "+role+" DROP MEMBER [guest]", "DROP ROLE "+role))
 }
 
-// CreateEncryptionKeyAsOwner is [CreateEncryptionKey] for a session that has only the rights of the database's owner.
+// CreateEncryptionKeyAsOwner creates the encryption key of the current database. The batch is for a session that has
+// only the rights of the database's owner, as is needed in a contained group.
 func CreateEncryptionKeyAsOwner(certificate string) InDatabase {
 	return InDatabase{CreateEncryptionKey(certificate)}
 }
 
-// ChangeEncryptionCertificateAsOwner is [ChangeEncryptionCertificate] for a session that has only the rights of the
-// database's owner.
+// ChangeEncryptionCertificateAsOwner protects the encryption key of the current database with another certificate. The
+// batch is for a session that has only the rights of the database's owner, as is needed in a contained group.
 func ChangeEncryptionCertificateAsOwner(certificate string) InDatabase {
 	return InDatabase{ChangeEncryptionCertificate(certificate)}
 }

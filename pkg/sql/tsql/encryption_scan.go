@@ -13,7 +13,9 @@ func UnfinishedScan(database string) string {
 			fromUnfinishedScan(database))
 }
 
-func hasNoScan(database string) string {
+// hasNoEncryptionScan returns the T-SQL condition that SQL Server is not in the middle of encrypting or decrypting a
+// database.
+func hasNoEncryptionScan(database string) string {
 	return "NOT EXISTS (SELECT 1 " + fromUnfinishedScan(database) + ")"
 }
 

@@ -18,16 +18,16 @@ type Endpoint struct {
 }
 
 // CreateEndpoint creates and starts the mirroring endpoint, unless the server has one. A server can have only one.
-func CreateEndpoint(e Endpoint) string {
+func CreateEndpoint(endpoint Endpoint) string {
 	role := "ALL"
-	if e.Witness {
+	if endpoint.Witness {
 		role = "WITNESS"
 	}
 
 	return sqlIf("NOT EXISTS (SELECT 1 FROM sys.database_mirroring_endpoints)",
 		fmt.Sprintf("CREATE ENDPOINT %s STATE = STARTED AS TCP (LISTENER_PORT = %d)"+
 			" FOR DATABASE_MIRRORING (ROLE = %s, AUTHENTICATION = CERTIFICATE %s, ENCRYPTION = REQUIRED ALGORITHM AES)",
-			Ident(e.Name), e.Port, role, Ident(e.Certificate))) + ";"
+			Ident(endpoint.Name), endpoint.Port, role, Ident(endpoint.Certificate))) + ";"
 }
 
 // StartEndpoint starts the mirroring endpoint. The state survives a restart (FG 2.1).

@@ -25,9 +25,9 @@ type Group struct {
 }
 
 // CreateGroup creates an availability group with one replica and no required secondaries. The batch is refused if the
-// server has a group of that name, or after until. CREATE is reported not to work inside BEGIN … END (FG 1.3), so it
-// follows the guard instead of standing in an IF block.
-func CreateGroup(group Group, until time.Time) string {
+// server has a group of that name, or if it arrives after the expiry. CREATE is reported not to work inside BEGIN … END
+// (FG 1.3), so it follows the guard instead of standing in an IF block.
+func CreateGroup(group Group, expiry time.Time) string {
 	// The primary must be the preferred replica for backups. Users' backup jobs check that preference, and the jobs
 	// are disabled on secondaries.
 	options := []string{
@@ -41,7 +41,7 @@ func CreateGroup(group Group, until time.Time) string {
 		options = append(options, fmt.Sprintf("WRITE_LEASE_VALIDITY = %d", wholeSeconds(group.Lease)))
 	}
 
-	return Guard{Group: group.Name, Until: until, Roles: []ag.Role{ag.RoleNone}}.Wrap(
+	return Guard{Group: group.Name, Until: expiry, Roles: []ag.Role{ag.RoleNone}}.Wrap(
 		fmt.Sprintf("CREATE AVAILABILITY GROUP %s\nWITH (%s)\nFOR REPLICA ON %s",
 			Ident(group.Name), strings.Join(options, ", "), replicaSpec(group.First, group.External)))
 }
@@ -55,8 +55,8 @@ func DropGroup(group string) string {
 
 // Join makes this server a replica of a group whose primary already lists it (FG 1.5). Until there is a connection to
 // the primary, SQL Server refuses it at once; see [ag.NotReadyYet].
-func Join(group string, external bool) string {
-	return Guard{Group: group, Roles: []ag.Role{ag.RoleNone}}.Wrap(joinGroup(group, external))
+func Join(group string, isClusterTypeExternal bool) string {
+	return Guard{Group: group, Roles: []ag.Role{ag.RoleNone}}.Wrap(joinGroup(group, isClusterTypeExternal))
 }
 
 // GrantCreateAnyDatabase lets automatic seeding create databases for the group on this server (FG 1.6). The batch is
@@ -66,9 +66,10 @@ func GrantCreateAnyDatabase(group string) string {
 	return guardIsReplica(group).Wrap(grantCreateAnyDatabase(group))
 }
 
-// GrantCreateAnyDatabaseAsSA runs [GrantCreateAnyDatabase] as sa, even if sa was renamed. Seeded copies belong to the
-// login that granted the permission, and must have the same owner on every server. Only a member of sysadmin can run
-// it.
+// GrantCreateAnyDatabaseAsSA lets automatic seeding create the group's databases on this server, with sa as their
+// owner. A seeded copy belongs to the login that granted this permission, and must have the same owner on every server.
+// So the grant runs as sa, which is found by its SID in case it was renamed. Only a member of sysadmin can run the
+// batch.
 func GrantCreateAnyDatabaseAsSA(group string) string {
 	return guardIsReplica(group).Wrap("DECLARE @sa sysname = SUSER_SNAME(0x01)",
 		"EXECUTE AS LOGIN = @sa", grantCreateAnyDatabase(group), "REVERT")
@@ -92,21 +93,24 @@ func guardIsReplica(group string) Guard {
 	return Guard{Group: group, Roles: []ag.Role{ag.RolePrimary, ag.RoleSecondary, ag.RoleResolving}}
 }
 
-// SetRoleSecondary re-seats a RESOLVING replica. The statement returns before the role has changed (FG 1.3). It keeps
-// failing with error 41104 on a former primary that has connected too early to the new one (FG 4.7).
+// SetRoleSecondary tells a RESOLVING replica to follow the primary again (a re-seat). The statement returns before the
+// role has changed (FG 1.3). It keeps failing with error 41104 on a former primary that has connected too early to the
+// new one (FG 4.7).
 func SetRoleSecondary(guard Guard) string {
 	return guard.Wrap(alterGroup(guard.Group, "SET (ROLE = SECONDARY)"))
 }
 
-// Offline takes the local replica to RESOLVING (FG 4.1). Unlike [Failover], it needs no key in the session context.
+// Offline takes the local replica offline, so that it gives up its role and becomes RESOLVING (FG 4.1).
 func Offline(guard Guard) string {
 	return guard.Wrap(alterGroup(guard.Group, "OFFLINE"))
 }
 
-// Failover promotes the local replica. It sets the required key in the session context and runs FAILOVER in one batch
-// (FG 1.4). With force, it runs FORCE_FAILOVER_ALLOW_DATA_LOSS instead. The caller renews the write lease first, in the
-// same session but in a separate batch (FG 5.2 steps 5–6): the driver returns at the first failed statement, so a
-// harmless error of the renewal would hide the result of FAILOVER.
+// Failover promotes the local replica. With force, the promotion may lose data. The batch first marks the session as
+// that of the cluster manager, which SQL Server requires (FG 1.4).
+//
+// The caller must renew the write lease beforehand, in the same session but in a separate batch (FG 5.2 steps 5–6). In
+// one batch, a harmless error of the renewal would hide the result of FAILOVER, because the driver returns at the first
+// failed statement.
 func Failover(guard Guard, force bool) string {
 	verb := "FAILOVER"
 	if force {
@@ -119,7 +123,7 @@ func Failover(guard Guard, force bool) string {
 	)
 }
 
-// FailoverManually returns [Failover] without a guard and in one line, for a user to type.
+// FailoverManually returns the statements that promote the local replica, in one line for a person to type.
 func FailoverManually(group string) string {
 	return setExternalClusterKey + "; " + alterGroup(group, "FAILOVER")
 }
@@ -127,16 +131,17 @@ func FailoverManually(group string) string {
 // setExternalClusterKey marks the session as that of the cluster manager, which FAILOVER requires.
 const setExternalClusterKey = "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'"
 
-// RenewWriteLease lets the primary acknowledge commits for the duration lease from now (FG 5.5). It fails with the
+// RenewWriteLease lets the primary acknowledge commits for the given duration from now (FG 5.5). It fails with the
 // harmless error 47119 if the current write lease lasts longer, and with 47116 if the group was created without one.
-func RenewWriteLease(guard Guard, lease time.Duration) string {
-	return guard.Wrap(setWriteLease(guard.Group, lease))
+func RenewWriteLease(guard Guard, duration time.Duration) string {
+	return guard.Wrap(setWriteLease(guard.Group, duration))
 }
 
 // SetCommitRule sets the number of required secondaries (FG 5.3). It blocks while there is no quorum for a change of
 // the configuration, and fails with error 41140 unless the server is the primary.
-func SetCommitRule(guard Guard, k int32) string {
-	return guard.Wrap(alterGroup(guard.Group, fmt.Sprintf("SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = %d)", k)))
+func SetCommitRule(guard Guard, requiredSecondaries int32) string {
+	return guard.Wrap(alterGroup(guard.Group,
+		fmt.Sprintf("SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = %d)", requiredSecondaries)))
 }
 
 // Leave takes this server out of the group: it takes the replica offline and drops its local metadata (FG 1.7). The
@@ -148,8 +153,9 @@ func Leave(guard Guard) string {
 // RemainingTiesColumn names the column of [RemainingGroupTies].
 const RemainingTiesColumn = "remaining"
 
-// RemainingGroupTies counts what still ties this server to a group that it has left: the group itself, and
-// copies of its databases. Those of another group do not count.
+// RemainingGroupTies counts what is left of a group on a server that has just dropped it. SQL Server cleans up in the
+// background, and is done when the count is 0. It counts the group itself, and the databases that still point to a
+// replica that no longer exists. Databases of another group do not count.
 func RemainingGroupTies(group string) string {
 	return batch("SELECT (SELECT COUNT(*) FROM sys.availability_groups WHERE name = " + Literal(group) + ")" +
 		" + (SELECT COUNT(*) FROM sys.databases AS d WHERE d.replica_id IS NOT NULL" +
@@ -158,8 +164,8 @@ func RemainingGroupTies(group string) string {
 		" WHERE r.replica_id = d.replica_id)) AS " + RemainingTiesColumn)
 }
 
-// DropCopy drops a copy that [Leave] has left in the state RESTORING, so that automatic seeding can use its name (FG
-// 4.10).
+// DropCopy drops a database that is RESTORING and in no group, as a copy is after its replica has left the group.
+// Automatic seeding can then use the name again (FG 4.10).
 func DropCopy(database string) string {
 	return batch(sqlIf("EXISTS (SELECT 1 FROM sys.databases WHERE name = "+Literal(database)+
 		" AND state_desc = N'RESTORING' AND replica_id IS NULL)", "DROP DATABASE "+Ident(database)))
@@ -171,8 +177,8 @@ func alterGroup(group, verb string) string {
 
 func dropGroup(group string) string { return "DROP AVAILABILITY GROUP " + Ident(group) }
 
-func joinGroup(group string, external bool) string {
-	return alterGroup(group, "JOIN WITH (CLUSTER_TYPE = "+clusterType(external)+")")
+func joinGroup(group string, isClusterTypeExternal bool) string {
+	return alterGroup(group, "JOIN WITH (CLUSTER_TYPE = "+clusterType(isClusterTypeExternal)+")")
 }
 
 func grantCreateAnyDatabase(group string) string {

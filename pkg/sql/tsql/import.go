@@ -2,7 +2,8 @@ package tsql
 
 import "strconv"
 
-// withFileClause returns the clause that selects the backup set at a position, or "" for position 0.
+// withFileClause returns the clause that selects one backup in a file that holds several. Positions count from 1. The
+// position 0 means that none is selected, and gives "".
 func withFileClause(position int) string {
 	if position == 0 {
 		return ""
@@ -19,7 +20,8 @@ func MediaHeaders(file string, position int) string {
 	return batch("RESTORE HEADERONLY FROM DISK = " + Literal(file) + withFileClause(position))
 }
 
-// VerifyBackup fails unless a set is complete and readable. It checks the checksums that the set has.
+// VerifyBackup fails unless a backup is complete and readable. It also checks the checksums, if the backup has any.
+// devices are the files over which the backup is striped, and position is its number in them, or 0 to select none.
 func VerifyBackup(devices []string, position int) string {
 	return batch("RESTORE VERIFYONLY FROM " + diskList(devices) + withFileClause(position))
 }

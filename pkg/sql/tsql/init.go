@@ -9,18 +9,20 @@ const InitLoginPrefix = "kubectl_mssql_init_"
 // initProperty is the extended property in which a database records its init scripts.
 const initProperty = "kubectl-mssql.init"
 
-// CreateInitLogin creates the temporary login. It can create a database until [RevokeCreateDatabase].
+// CreateInitLogin creates the temporary login under which a database's init scripts run. It may create databases, until
+// [RevokeCreateDatabase] takes that right away.
 func CreateInitLogin(login, password string) Secret {
 	return secretBatch("CREATE LOGIN "+Ident(login)+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
 		"GRANT CREATE ANY DATABASE TO "+Ident(login))
 }
 
-// RevokeCreateDatabase leaves the temporary login without a right on the server.
+// RevokeCreateDatabase takes the right to create databases away from the temporary login of init scripts. That was the
+// only right on the server that it was granted.
 func RevokeCreateDatabase(login string) string {
 	return batch("REVOKE CREATE ANY DATABASE FROM " + Ident(login))
 }
 
-// InitLogins lists the temporary logins as [LoginColumn].
+// InitLogins lists the temporary logins under which init scripts run. They are recognized by the prefix of their names.
 func InitLogins() string {
 	return batch(setLockTimeout, fmt.Sprintf(
 		"SELECT p.name AS %s FROM sys.server_principals AS p WHERE LEFT(p.name, %d) = %s",
@@ -83,19 +85,23 @@ func SetInitRecord(record string) InDatabase {
 	}
 }
 
-// InitSession counts the transactions that a script has left open. After SET NOEXEC ON it returns no row.
+// InitSession checks the state in which an init script has left its session. It returns the number of open
+// transactions. If the script has left SET NOEXEC ON, it returns no row.
 func InitSession() string { return batch("SELECT @@TRANCOUNT AS transactions") }
 
-// EnabledTriggers lists the enabled DDL triggers of a database as [EnteredTrigger]. It runs no code of the database.
+// EnabledTriggers lists the names of the enabled DDL triggers of a database. It runs no code of the database.
 func EnabledTriggers(database string) string {
 	return batch(setLockTimeout,
 		"SELECT t.name AS trigger_name FROM "+Ident(database)+
 			".sys.triggers AS t WHERE t.parent_class = 0 AND t.is_disabled = 0")
 }
 
-// GiveDatabase returns the batches that change the owner of a database without running code of the database. Each batch
-// must succeed before the next one is sent in the same session. That session is then alone in the database, so that no
-// trigger can be enabled again in between. The caller must send [SetMultiUser] afterwards, even after an error.
+// GiveDatabase returns the batches that make a login the owner of a database, without firing the database's DDL
+// triggers. They put the database into single-user mode, so that no other session can enable a trigger again, disable
+// all DDL triggers, and change the owner.
+//
+// The caller must send them in one session, and stop at the first error. It must send [SetMultiUser] afterwards, even
+// after an error.
 func GiveDatabase(database, login string) []string {
 	return []string{
 		Open(database),
@@ -114,7 +120,7 @@ func EnableTrigger(name string) InDatabase {
 	}
 }
 
-// SetMultiUser ends the single-user mode that [GiveDatabase] has set.
+// SetMultiUser lets all users connect to a database again, after it was in single-user mode.
 func SetMultiUser(database string) string {
 	return batch(setDatabaseOption(database, "MULTI_USER"+withRollbackImmediate))
 }

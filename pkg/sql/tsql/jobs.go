@@ -172,24 +172,25 @@ func inTransaction(statements ...string) string {
 		"\nEND TRY\nBEGIN CATCH\n  IF @@TRANCOUNT > 0 ROLLBACK TRANSACTION;\n  THROW;\nEND CATCH"
 }
 
-// WriteJob creates a SQL Server Agent job that belongs to the login owner, in one transaction. A new job is disabled.
-// If old is not nil, WriteJob changes that existing job instead, which keeps its history and stays enabled or disabled.
-func WriteJob(job ag.Job, owner string, old *ag.Job) Secret {
+// WriteJob creates a SQL Server Agent job, or updates it if the server has it already, in one transaction. owner is the
+// login that owns the job, and existing is the job as the server has it now, or nil. A new job is disabled. An existing
+// job keeps its history, and stays enabled or disabled.
+func WriteJob(job ag.Job, owner string, existing *ag.Job) Secret {
 	quotedJob := Literal(job.Name)
 	statements := ensureCategoryAndOperator(job)
 
-	if old == nil {
+	if existing == nil {
 		statements = append(statements, execInMsdb("sp_add_job", "job_name", quotedJob, "enabled", "0"))
 	} else {
 		// The step ID 0 deletes all steps.
 		statements = append(statements, execInMsdb("sp_delete_jobstep", "job_name", quotedJob, "step_id", "0"))
-		if len(old.Schedules) > 0 {
+		if len(existing.Schedules) > 0 {
 			statements = append(statements, detachSchedules(quotedJob))
 		}
 	}
 
 	statements = append(statements, addJobSteps(job)...)
-	statements = append(statements, updateJobOptions(job, owner, old))
+	statements = append(statements, updateJobOptions(job, owner, existing))
 
 	// The users of the steps come after the owner, because a change of the owner can clear them.
 	for i, step := range job.Steps {
@@ -200,7 +201,8 @@ func WriteJob(job ag.Job, owner string, old *ag.Job) Secret {
 
 	statements = append(statements, addJobSchedules(job)...)
 
-	if job.Local && (old == nil || !old.Local) {
+	// A job runs only if it has a target server. Local means that this server is its target.
+	if job.Local && (existing == nil || !existing.Local) {
 		statements = append(statements,
 			execInMsdb("sp_add_jobserver", "job_name", quotedJob, "server_name", "N'(LOCAL)'"))
 	}
@@ -259,8 +261,9 @@ func addJobSteps(job ag.Job) []string {
 	return statements
 }
 
-// updateJobOptions returns the statement that sets the owner and the options of a job. old is nil for a new job.
-func updateJobOptions(job ag.Job, owner string, old *ag.Job) string {
+// updateJobOptions returns the statement that sets the owner and the options of a job. existing is the job as the
+// server has it now, or nil for a new job.
+func updateJobOptions(job ag.Job, owner string, existing *ag.Job) string {
 	options := []string{
 		"job_name", Literal(job.Name),
 		"description", Literal(job.Description),
@@ -274,7 +277,7 @@ func updateJobOptions(job ag.Job, owner string, old *ag.Job) string {
 	}
 
 	// An empty name removes the recipient of notifications that the old job had.
-	hadOperator := old != nil && old.Operator.Name != ""
+	hadOperator := existing != nil && existing.Operator.Name != ""
 	if job.Operator.Name != "" || hadOperator {
 		options = append(options, "notify_email_operator_name", Literal(job.Operator.Name))
 	}
@@ -355,8 +358,9 @@ func AddMessage(message ag.UserMessage) string {
 
 // DropMessage drops a message in one language. The us_english version must be dropped last, because the others cannot
 // exist without it.
-func DropMessage(m ag.UserMessage) string {
-	return batch(fmt.Sprintf("EXEC sys.sp_dropmessage @msgnum = %d, @lang = %s", m.Number, Literal(m.Language)))
+func DropMessage(message ag.UserMessage) string {
+	return batch(fmt.Sprintf("EXEC sys.sp_dropmessage @msgnum = %d, @lang = %s",
+		message.Number, Literal(message.Language)))
 }
 
 // StartJob starts a job. It fails with error 22022 if the job is running or SQL Server Agent is off.

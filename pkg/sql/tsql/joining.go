@@ -80,8 +80,9 @@ func BackupToNull(name string) string {
 	return batch("BACKUP DATABASE " + Ident(name) + " TO DISK = N'NUL' WITH NAME = " + Literal(firstBackupName))
 }
 
-// BackupDifferential begins a log chain with a differential backup, so that the full backup of another program stays
-// the base of later differentials. It fails with error 3035 if there is no full backup.
+// BackupDifferential starts a database's log chain, which it needs to join a group, with a differential backup. A full
+// backup would do that too, but would replace another program's full backup as the base of later differentials. It
+// fails with error 3035 if the database has no full backup.
 func BackupDifferential(name, file string) string {
 	return batch("BACKUP DATABASE " + Ident(name) + " TO DISK = " + Literal(file) + " WITH DIFFERENTIAL, CHECKSUM")
 }
@@ -125,10 +126,14 @@ const (
 	CopyTotal        = "total_bytes"
 )
 
-// JoinProgress reads, on the primary, how far a joining database is from having a synchronized copy. It counts the
-// synchronous secondaries, and the secondaries that could be promoted with the database. Such a secondary has a
-// SYNCHRONIZED copy of this database, and of every database that is SYNCHRONIZED on any other secondary. It also reads
-// the progress of the furthest seeding, and the shortest send queue of a copy that is catching up.
+// JoinProgress reads, on the primary, how far a database that joins the group is from having a synchronized copy. Its
+// one row has these columns:
+//
+// secondaries counts the synchronous secondaries. synchronized counts the secondaries that could be promoted: each has
+// a SYNCHRONIZED copy of this database, and of every database that is SYNCHRONIZED on any other secondary.
+//
+// copied_bytes and total_bytes are the progress of the furthest seeding. queue_kb is the shortest send queue of a copy
+// that is catching up.
 func JoinProgress(group, name string) string {
 	maxOfSeedings := func(column string) string {
 		return "(SELECT MAX(p." + column + ") FROM sys.dm_hadr_physical_seeding_stats AS p WHERE " +
@@ -166,9 +171,9 @@ func JoinCopy(group, name string) string {
 // maxAutomaticReseeds is the number of seedings of a database up to which [DropSeededCopy] drops a failed copy.
 const maxAutomaticReseeds = 3
 
-// DropSeededCopy drops a copy on a secondary that a failed seeding has created and that never joined the group. Such a
-// copy has nothing that the primary lacks, and no user has restored it or taken it out of the group. After more than
-// [maxAutomaticReseeds] seedings, the batch does nothing.
+// DropSeededCopy drops the incomplete copy that a failed seeding has left on a secondary, so that seeding can start
+// again. That is safe: the copy never joined the group, has nothing that the primary lacks, and was not restored by a
+// user. After more than [maxAutomaticReseeds] seedings of the database, the batch does nothing.
 func DropSeededCopy(group, name string) string {
 	const fromSeedings = " FROM sys.dm_hadr_automatic_seeding AS s WHERE s.ag_db_id = a.group_database_id AND " +
 		"s.is_source = 0 AND s.performed_seeding = 1"
@@ -186,16 +191,17 @@ func DropSeededCopy(group, name string) string {
 	return onSecondary.Wrap(sqlIf(canDrop, "DROP DATABASE "+Ident(name)))
 }
 
-// DropOwnCopy drops an empty database that the operator has created on a replica that is now a secondary. It does
-// nothing unless [isOwnAndEmpty] holds.
+// DropOwnCopy drops an empty database that the operator has created on a replica that is now a secondary. The batch
+// does nothing if the database is in a group, or if a user has created any object in it.
 func DropOwnCopy(group, name string) string {
 	onSecondary := Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}
 
 	return onSecondary.Wrap(sqlIf(isOwnAndEmpty(name), "DROP DATABASE "+Ident(name)))
 }
 
-// isOwnAndEmpty returns the condition that a database is in no group, was backed up by [BackupToNull] on this very
-// server, and holds no object of a user.
+// isOwnAndEmpty returns the T-SQL condition that the operator has created a database on this server, and that it is in
+// no group and holds no object of a user. The proof of its origin is in msdb: the operator takes a first backup of each
+// new database, under a name of its own.
 func isOwnAndEmpty(name string) string {
 	return "EXISTS (SELECT 1 FROM sys.databases AS d" +
 		" JOIN sys.database_recovery_status AS f ON f.database_id = d.database_id" +
@@ -208,7 +214,8 @@ func isOwnAndEmpty(name string) string {
 // EmptyColumn is the column of [OwnAndEmpty].
 const EmptyColumn = "own_and_empty"
 
-// OwnAndEmpty reads whether [DropOwnCopy] would drop a database. The database must be online.
+// OwnAndEmpty reads whether a database was created by the operator on this server, is in no group, and holds no object
+// of a user. Such a database can be dropped without loss. The database must be online.
 func OwnAndEmpty(name string) string {
 	return batch("SELECT CASE WHEN " + isOwnAndEmpty(name) + " THEN 1 ELSE 0 END AS " + EmptyColumn)
 }

@@ -23,9 +23,8 @@ func MapUserManually(user, login string) string {
 // DropUserManually is what a person runs in a database to remove a user.
 func DropUserManually(user string) string { return "DROP USER " + Ident(user) }
 
-// DatabasesNotOnline lists [DatabaseName] and [DatabaseState] of the databases that are neither ONLINE
-// nor RESTORING, without snapshots.
-// It reads only sys.databases, and opens none of them.
+// DatabasesNotOnline lists the name and the state of each database that is neither ONLINE nor RESTORING. It leaves out
+// database snapshots, and opens no database.
 func DatabasesNotOnline() string {
 	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT d.name, d.state
 FROM sys.databases AS d
@@ -39,6 +38,6 @@ ORDER BY d.name`)
 func ReadableDatabases() string {
 	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT d.name
 FROM sys.databases AS d
-WHERE `+userDatabases+` AND d.state = 0 AND d.user_access = 0 AND `+notAutoClose+`
+WHERE `+isUserDatabase+` AND d.state = 0 AND d.user_access = 0 AND `+notAutoClose+`
 ORDER BY d.name`)
 }

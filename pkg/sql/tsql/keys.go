@@ -27,7 +27,7 @@ ORDER BY c.name`, `SELECT d.name,
   CONVERT(bit, CASE WHEN d.group_database_id IS NULL THEN 0 ELSE 1 END) AS `+DatabaseGrouped+`
 FROM sys.dm_database_encryption_keys AS k
 JOIN sys.databases AS d ON d.database_id = k.database_id
-WHERE k.database_id > 4 AND `+byCertificate+`
+WHERE k.database_id > 4 AND `+isProtectedByCertificate+`
 ORDER BY d.name`, `SELECT d.name,
   `+guidText(recoveryStatusColumn("family_guid", hasKey+" AND "+notRestoringOnPrimary))+` AS family
 FROM sys.databases AS d

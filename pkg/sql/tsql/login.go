@@ -1,11 +1,12 @@
 package tsql
 
-// OperatorLogin returns the batches that create the login of the controller and the plugin, with only the rights that
-// the procedures of pkg/sql/agops need (FG 1.8, 2.4, 7.6). The login sa runs them in this order, in master and over
-// loopback. They can be repeated. The first two contain passwords: never log them.
-// masterKeyPassword is a random password for the master key of master, and is stored nowhere; see [CreateMasterKey].
-// The key is created here because that needs CONTROL on master, which the login must not have. The batches do not
-// change the password of an existing login; [SetLoginPassword] does.
+// OperatorLogin returns the batches that create the login of the controller and the plugin. The login gets only the
+// rights that they need to manage a group (FG 1.8, 2.4, 7.6). sa must run the batches in order, in master and over
+// loopback. They can be repeated, but do not change the password of an existing login. The first two contain passwords:
+// never log them.
+//
+// The first batch creates the master key of master, because that needs a right that the login must not have.
+// masterKeyPassword is a random password for that key, and is stored nowhere.
 func OperatorLogin(login, password, masterKeyPassword string) []string {
 	quotedLogin := Ident(login)
 	grant := func(right string) string { return batch("GRANT " + right + " TO " + quotedLogin) }
@@ -33,9 +34,9 @@ func OperatorLogin(login, password, masterKeyPassword string) []string {
 	}
 }
 
-// grantConnectOnForeignEndpoint lets the login connect to a mirroring endpoint that the operator has not created. SQL
-// Server checks the rights of the owner of the other replica's certificate, and the login owns all certificates that it
-// has imported.
+// grantConnectOnForeignEndpoint lets the operator's login connect to the mirroring endpoint, if another login owns the
+// endpoint. Other replicas need that to connect: SQL Server checks the rights of the owner of their certificates, and
+// the operator's login owns all certificates that it has imported.
 func grantConnectOnForeignEndpoint(login string) string {
 	return batch("DECLARE @endpoint nvarchar(300) = (SELECT QUOTENAME(name) FROM sys.database_mirroring_endpoints "+
 		"WHERE principal_id <> SUSER_ID("+Literal(login)+"))",

@@ -52,8 +52,8 @@ FROM sys.databases AS d`,
 	)
 }
 
-// LoginsDigest reads one row with counts and checksums of what [ServerLogins] reads, except for the databases. With it,
-// the logins of a server that has very many are read only when something has changed.
+// LoginsDigest reads one row with counts and checksums of the server's logins, role memberships and permissions. It is
+// a cheap test for changes: a server with very many logins is read in full only when this row has changed.
 func LoginsDigest() string {
 	// digestOf returns a query for the number of rows (n) and two checksums of their columns (a and b).
 	digestOf := func(columns, from string) string {
@@ -138,20 +138,20 @@ func CreateLogin(login ag.Login) Secret {
 
 // throwUnlessSameSID returns the statement that fails unless a new login from a directory has the expected SID. CREATE
 // LOGIN takes only the name, which the directory may have given to another account since.
-func throwUnlessSameSID(l ag.Login) string {
+func throwUnlessSameSID(login ag.Login) string {
 	const why = "the directory has given this name to another account or group (another SID), " +
 		"which must not get the rights of the old one. " +
 		"Drop the old login where it exists. If the new account needs access, create its login on the primary and " +
 		"grant its rights"
 
-	return sqlIf("NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(l.Name)+" AND sid = 0x"+
-		strings.ToUpper(hexOrEmpty(l.SID))+")",
+	return sqlIf("NOT EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(login.Name)+" AND sid = 0x"+
+		strings.ToUpper(hexOrEmpty(login.SID))+")",
 		"THROW 51000, "+Literal(why)+", 1")
 }
 
-// ChangeLogin changes a login from the state from to the state to. Both must have the same SID.
-func ChangeLogin(from, to ag.Login) Secret {
-	return loginBatch(loginChanges(from, to), membershipChanges(from, to))
+// ChangeLogin changes an existing login from its current state to the wanted one. Both must have the same SID.
+func ChangeLogin(current, wanted ag.Login) Secret {
+	return loginBatch(loginChanges(current, wanted), membershipChanges(current, wanted))
 }
 
 // loginBatch runs the statements in one transaction, and the changes of role memberships after it. It is not documented
@@ -175,68 +175,68 @@ func hexOrEmpty(text string) string {
 	return text
 }
 
-// loginChanges returns the statements that change the name, password, options and permissions of a login from the state
-// from to the state to. It leaves role memberships to [membershipChanges].
-func loginChanges(from, to ag.Login) []string {
+// loginChanges returns the statements that give an existing login the wanted name, password, options and permissions.
+// It does not change memberships in server roles.
+func loginChanges(current, wanted ag.Login) []string {
 	var statements []string
-	alter := "ALTER LOGIN " + Ident(to.Name)
+	alter := "ALTER LOGIN " + Ident(wanted.Name)
 
-	if from.Name != to.Name {
-		statements = append(statements, renamePrincipal(from, to.Name))
+	if current.Name != wanted.Name {
+		statements = append(statements, renamePrincipal(current, wanted.Name))
 	}
 
-	checksPolicy := from.CheckPolicy
-	checksExpiration := from.CheckExpiration
-	if !slices.Equal(from.Hash, to.Hash) {
+	checksPolicy := current.CheckPolicy
+	checksExpiration := current.CheckExpiration
+	if !slices.Equal(current.Hash, wanted.Hash) {
 		// SQL Server refuses a hash while a policy must check the password (error 33020).
-		statements = append(statements, alter+" WITH PASSWORD = "+Binary(to.Hash)+" HASHED, CHECK_POLICY = OFF")
+		statements = append(statements, alter+" WITH PASSWORD = "+Binary(wanted.Hash)+" HASHED, CHECK_POLICY = OFF")
 		checksPolicy = false
 		checksExpiration = false
 	}
 
-	if checksPolicy != to.CheckPolicy || checksExpiration != to.CheckExpiration {
+	if checksPolicy != wanted.CheckPolicy || checksExpiration != wanted.CheckExpiration {
 		options := "CHECK_EXPIRATION = OFF, CHECK_POLICY = OFF"
-		if to.CheckPolicy {
-			options = "CHECK_POLICY = ON, CHECK_EXPIRATION = " + onOff(to.CheckExpiration)
+		if wanted.CheckPolicy {
+			options = "CHECK_POLICY = ON, CHECK_EXPIRATION = " + onOff(wanted.CheckExpiration)
 		}
 
 		statements = append(statements, alter+" WITH "+options)
 	}
 
-	if from.Database != to.Database {
-		statements = append(statements, alter+" WITH DEFAULT_DATABASE = "+Ident(to.Database))
+	if current.Database != wanted.Database {
+		statements = append(statements, alter+" WITH DEFAULT_DATABASE = "+Ident(wanted.Database))
 	}
 
-	if from.Language != to.Language && to.Language != "" {
-		statements = append(statements, alter+" WITH DEFAULT_LANGUAGE = "+Ident(to.Language))
+	if current.Language != wanted.Language && wanted.Language != "" {
+		statements = append(statements, alter+" WITH DEFAULT_LANGUAGE = "+Ident(wanted.Language))
 	}
 
-	if from.Disabled != to.Disabled {
+	if current.Disabled != wanted.Disabled {
 		verb := " ENABLE"
-		if to.Disabled {
+		if wanted.Disabled {
 			verb = " DISABLE"
 		}
 
 		statements = append(statements, alter+verb)
 	}
 
-	return append(statements, permissionChanges(from, to)...)
+	return append(statements, permissionChanges(current, wanted)...)
 }
 
-// membershipChanges returns the statements that take a login out of the server roles that only from has, and add it to
-// those that only to has.
-func membershipChanges(from, to ag.Login) []string {
+// membershipChanges returns the statements that take a login out of the server roles that it should no longer have, and
+// add it to those that it lacks.
+func membershipChanges(current, wanted ag.Login) []string {
 	var statements []string
-	member := Ident(to.Name)
+	member := Ident(wanted.Name)
 
-	for _, role := range from.Roles {
-		if !slices.Contains(to.Roles, role) {
+	for _, role := range current.Roles {
+		if !slices.Contains(wanted.Roles, role) {
 			statements = append(statements, "ALTER SERVER ROLE "+Ident(role)+" DROP MEMBER "+member)
 		}
 	}
 
-	for _, role := range to.Roles {
-		if !slices.Contains(from.Roles, role) {
+	for _, role := range wanted.Roles {
+		if !slices.Contains(current.Roles, role) {
 			statements = append(statements, "ALTER SERVER ROLE "+Ident(role)+" ADD MEMBER "+member)
 		}
 	}
@@ -244,14 +244,14 @@ func membershipChanges(from, to ag.Login) []string {
 	return statements
 }
 
-// permissionChanges returns the statements that revoke the permissions that only from has, and grant or deny those that
-// only to has. It skips a permission whose name is not safe to put into a statement.
-func permissionChanges(from, to ag.Login) []string {
+// permissionChanges returns the statements that revoke the permissions that a login should no longer have, and grant or
+// deny those that it lacks. It skips a permission whose name is not safe to put into a statement.
+func permissionChanges(current, wanted ag.Login) []string {
 	var statements []string
-	grantee := Ident(to.Name)
+	grantee := Ident(wanted.Name)
 
-	for _, permission := range from.Permissions {
-		if slices.Contains(to.Permissions, permission) || !isPermissionName(permission.Name) {
+	for _, permission := range current.Permissions {
+		if slices.Contains(wanted.Permissions, permission) || !isPermissionName(permission.Name) {
 			continue
 		}
 
@@ -263,8 +263,8 @@ func permissionChanges(from, to ag.Login) []string {
 		statements = append(statements, revoke)
 	}
 
-	for _, permission := range to.Permissions {
-		if slices.Contains(from.Permissions, permission) || !isPermissionName(permission.Name) {
+	for _, permission := range wanted.Permissions {
+		if slices.Contains(current.Permissions, permission) || !isPermissionName(permission.Name) {
 			continue
 		}
 
@@ -289,36 +289,38 @@ func isPermissionName(name string) bool {
 }
 
 // securableClause returns the ON clause of a permission, or "" for a permission on the server itself.
-func securableClause(p ag.ServerPermission) string {
+func securableClause(permission ag.ServerPermission) string {
 	switch {
-	case p.On == "":
+	case permission.On == "":
 		return ""
-	case p.OnRole:
-		return " ON SERVER ROLE::" + Ident(p.On)
+	case permission.OnRole:
+		return " ON SERVER ROLE::" + Ident(permission.On)
 	}
 
-	return " ON LOGIN::" + Ident(p.On)
+	return " ON LOGIN::" + Ident(permission.On)
 }
 
 // principalWithKind returns "LOGIN [name]" or "SERVER ROLE [name]", as ALTER and DROP need it.
-func principalWithKind(l ag.Login) string {
-	if l.Kind == ag.LoginRole {
-		return "SERVER ROLE " + Ident(l.Name)
+func principalWithKind(login ag.Login) string {
+	if login.Kind == ag.LoginRole {
+		return "SERVER ROLE " + Ident(login.Name)
 	}
 
-	return "LOGIN " + Ident(l.Name)
+	return "LOGIN " + Ident(login.Name)
 }
 
-func renamePrincipal(l ag.Login, name string) string {
-	return "ALTER " + principalWithKind(l) + " WITH NAME = " + Ident(name)
+func renamePrincipal(login ag.Login, newName string) string {
+	return "ALTER " + principalWithKind(login) + " WITH NAME = " + Ident(newName)
 }
 
 // RenameLogin renames a login or server role, which frees its old name.
-func RenameLogin(l ag.Login, name string) string { return batch(renamePrincipal(l, name)) }
+func RenameLogin(login ag.Login, newName string) string {
+	return batch(renamePrincipal(login, newName))
+}
 
 // DropLogin drops a login or server role. It fails with error 15434 while the login has a session, and with 15174 if it
 // owns a database.
-func DropLogin(l ag.Login) string { return batch("DROP " + principalWithKind(l)) }
+func DropLogin(login ag.Login) string { return batch("DROP " + principalWithKind(login)) }
 
 // DisableLogin keeps a login from logging in again.
 func DisableLogin(name string) string { return batch("ALTER LOGIN " + Ident(name) + " DISABLE") }

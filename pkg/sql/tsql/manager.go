@@ -181,13 +181,13 @@ func SetMaxServerMemory(megabytes int64) string {
 	)
 }
 
-// RenameServer registers a new name, which the server uses after a restart (FG 7.4). registered is the old name, or ""
-// if the server has never registered one.
-func RenameServer(registered, name string) string {
+// RenameServer registers a new name, which the server uses after a restart (FG 7.4). oldName is "" if the server has
+// never registered one.
+func RenameServer(oldName, newName string) string {
 	var drop string
-	if registered != "" {
-		drop = "EXEC sp_dropserver " + Literal(registered)
+	if oldName != "" {
+		drop = "EXEC sp_dropserver " + Literal(oldName)
 	}
 
-	return batch(drop, "EXEC sp_addserver "+Literal(name)+", N'local'")
+	return batch(drop, "EXEC sp_addserver "+Literal(newName)+", N'local'")
 }

@@ -14,8 +14,9 @@ const MsgKeyTrigger = 50581
 
 const isMasterKey = "k.name = N'##MS_DatabaseMasterKey##'"
 
-// DatabaseMasterKey reads [KeyFamily], [DatabaseGrouped] and [KeyModified], which is NULL without a master key. It runs
-// no code of the database. The source is Microsoft's page for sys.symmetric_keys.
+// DatabaseMasterKey reads when the master key of a database was last modified, or NULL if it has none. The row also has
+// the database's family, and whether it is in a group. The query runs no code of the database. The source is
+// Microsoft's page for sys.symmetric_keys.
 func DatabaseMasterKey(database string) string {
 	return batch(setLockTimeout, "SELECT "+guidText(recoveryStatusColumn("family_guid", notRestoring))+` AS family,
   CONVERT(bit, CASE WHEN d.group_database_id IS NULL THEN 0 ELSE 1 END) AS `+DatabaseGrouped+`,

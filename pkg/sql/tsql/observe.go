@@ -1,15 +1,16 @@
 package tsql
 
-// Observe reads all that one server knows about a group, in one round trip. [observeStatements] describes its seven
-// result sets. It uses only catalog views and DMVs, with the columns of SQL Server 2019 and later (FG 3). Conversions
-// make every value text, integer or bit, so that no driver type depends on the server's version. If a view has both a
-// number and its description, Observe reads the number, because descriptions come in upper or lower case. ag.Roles and
-// the lists after it translate the numbers.
-// The joins follow which rows each role can see (FG 3.1). A primary reports the state of all replicas. Any other
-// replica reports its own state and the stored configuration.
+// Observe reads all that one server knows about a group, in one round trip. The seven result sets are the server, the
+// group, its replicas, their copies, the user databases, the endpoint and the seedings. A primary reports the state of
+// all replicas; any other replica reports only its own, and the stored configuration (FG 3.1).
+//
+// The queries use only catalog views and DMVs, with the columns of SQL Server 2019 and later (FG 3). They convert
+// values to text, integer or bit, so that no driver type depends on the server's version. They read states as numbers,
+// because the descriptions come in upper or lower case; lists such as ag.Roles translate them.
 func Observe(group string) string { return batch(observeStatements(group)...) }
 
-// ObserveRole reads only the first result sets of [Observe], which do not grow with the number of databases (FG 3.6).
+// ObserveRole reads only the server and its role in the group, the first two result sets of [Observe]. These do not
+// grow with the number of databases (FG 3.6). The 1 in the index is for SET NOCOUNT ON, which has no result set.
 func ObserveRole(group string) string { return batch(observeStatements(group)[:1+ObserveRoleSets]...) }
 
 // ObserveRoleSets is the number of result sets of [ObserveRole].
@@ -98,7 +99,7 @@ ORDER BY r.replica_server_name, a.database_name`,
   d.is_read_only,
   DATEDIFF(minute, d.create_date, GETDATE()) AS age_minutes
 FROM sys.databases AS d
-WHERE ` + userDatabases + `
+WHERE ` + isUserDatabase + `
 ORDER BY d.name`,
 		// Set 6 is the mirroring endpoint. It has no row if there is none.
 		`SELECT e.name,

@@ -20,13 +20,13 @@ func Options() string {
 FROM sys.configurations`)
 }
 
-// Configure stores the value of an option, for [Reconfigure] to install.
+// Configure stores a new value for an option of sp_configure. The value takes effect only after [Reconfigure].
 func Configure(option string, value int64) string {
 	return batch("EXEC sp_configure " + Literal(option) + ", " + strconv.FormatInt(value, 10))
 }
 
-// Reconfigure installs all stored values that need no restart, or none if it refuses one. It never has WITH OVERRIDE,
-// which turns off the server's checks.
+// Reconfigure applies the values that sp_configure has stored, except those that need a restart. If SQL Server refuses
+// one value, it applies none. WITH OVERRIDE is left out on purpose, because it turns off the server's checks.
 func Reconfigure() string { return batch("RECONFIGURE") }
 
 // PersistentFilePath is the column of [PersistentFiles].

@@ -3,8 +3,8 @@ package tsql
 // CompatibilityLevel is a column of [Product].
 const CompatibilityLevel = "compatibility_level"
 
-// Product reads two result sets: the server's [TargetVersion] and [TargetEdition], and [DatabaseName],
-// [CompatibilityLevel], [DatabaseAutoClose] and [DatabasePages] of each user database. It opens none.
+// Product reads two result sets. The first has the server's version and edition. The second has the name, compatibility
+// level, AUTO_CLOSE setting and size of each user database. It opens no database.
 func Product() string {
 	return batch(`SELECT CONVERT(nvarchar(128), SERVERPROPERTY('ProductVersion')) AS `+TargetVersion+`,
   CONVERT(nvarchar(128), SERVERPROPERTY('Edition')) AS `+TargetEdition,

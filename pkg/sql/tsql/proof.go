@@ -3,7 +3,8 @@ package tsql
 // Marker is the extended property by which a restore test recognizes the newest commits in a restored database.
 const Marker = "kubectl-mssql.marker"
 
-// SetMarker sets [Marker] in the current database.
+// SetMarker writes a value into an extended property of the current database. A restore test looks for that value in
+// the restored database, to prove that the newest commits have arrived.
 func SetMarker(value string) InDatabase {
 	const name = "@name = N'" + Marker + "'"
 
@@ -13,8 +14,8 @@ func SetMarker(value string) InDatabase {
 		"EXEC sys.sp_addextendedproperty "+name+", @value = "+Literal(value))}
 }
 
-// ReadMarker reads [Marker] of a database as the column marker. It returns no row if there is none, and
-// runs no code of the database.
+// ReadMarker reads the extended property by which a restore test recognizes the newest commits. It returns no row if
+// the database has none, and runs no code of the database.
 func ReadMarker(database string) string {
 	return batch(setLockTimeout, "SELECT CONVERT(nvarchar(128), p.value) AS marker FROM "+Ident(database)+
 		".sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(Marker))
@@ -44,5 +45,5 @@ func LastChecks() string {
 	return batch("SET NOCOUNT ON", `SELECT d.name,
   DATEADD(minute, DATEDIFF(minute, GETDATE(), GETUTCDATE()), CONVERT(datetime, DATABASEPROPERTYEX(d.name, 'LastGoodCheckDbTime'))) AS checked
 FROM sys.databases AS d
-WHERE `+userDatabases+` AND d.state = 0 AND `+notAutoClose)
+WHERE `+isUserDatabase+` AND d.state = 0 AND `+notAutoClose)
 }

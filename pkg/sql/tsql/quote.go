@@ -17,23 +17,24 @@ func Literal(text string) string { return "N'" + literalEscaper.Replace(text) + 
 
 var literalEscaper = strings.NewReplacer("'", "''", "\\\n", "\\\\\n\n", "\\\r\n", "\\\\\r\n\r\n")
 
-// inServerCollation converts a text column to the server's collation, because columns of different collations cannot be
-// joined or compared (Msg 468). Names have the server's collation, and catalog words such as type and state have
-// another. The collation of the views about groups is not documented.
+// inServerCollation returns an expression that converts a text column to the server's collation. Columns of different
+// collations cannot be joined or compared (Msg 468), and the catalog mixes them. For example, names have the server's
+// collation, while type and state have another, and that of the views about groups is not documented.
 func inServerCollation(column string) string { return column + " COLLATE DATABASE_DEFAULT" }
 
-// userDatabases is the condition that the database d is a user database. It excludes database snapshots, which can
+// isUserDatabase is the condition that the database d is a user database. It excludes database snapshots, which can
 // neither join a group nor be backed up.
-const userDatabases = "d.database_id > 4 AND d.source_database_id IS NULL"
+const isUserDatabase = "d.database_id > 4 AND d.source_database_id IS NULL"
 
-// recoveryStatusColumn returns an expression for a column of sys.database_recovery_status for the database d. It is
-// NULL unless the condition holds; the CASE keeps the view from touching any other database.
+// recoveryStatusColumn returns a T-SQL expression that reads one column of sys.database_recovery_status. It is for a
+// query that has sys.databases under the alias d. Reading that view can open a database or wait for it. So the
+// expression reads it only for databases that meet the condition, and is NULL for the others.
 func recoveryStatusColumn(column, condition string) string {
 	return "CASE WHEN " + condition + " THEN (SELECT f." + column +
 		" FROM sys.database_recovery_status AS f WHERE f.database_id = d.database_id) END"
 }
 
-// Conditions for [recovery].
+// Conditions for [recoveryStatusColumn].
 const (
 	// notAutoClose excludes databases with AUTO_CLOSE. Reading opens such a database, and closing it again clears all
 	// cached plans of the server. No database in a group has the option.
@@ -73,19 +74,19 @@ func dateLiteral(t time.Time) string {
 // batch joins statements into one batch, each on its own line and with a semicolon. It skips empty statements.
 func batch(statements ...string) string {
 	size := 0
-	for _, s := range statements {
-		size += len(s) + len(";\n")
+	for _, statement := range statements {
+		size += len(statement) + len(";\n")
 	}
 
 	var b strings.Builder
 	b.Grow(size)
 
-	for _, s := range statements {
-		if s == "" {
+	for _, statement := range statements {
+		if statement == "" {
 			continue
 		}
 
-		b.WriteString(s)
+		b.WriteString(statement)
 		b.WriteString(";\n")
 	}
 
@@ -106,19 +107,19 @@ func indentBatch(text string) string {
 
 	var closing byte // the character that ends the open literal or name, or 0 outside of one
 	for i := 0; i < len(text); i++ {
-		c := text[i]
-		b.WriteByte(c)
+		char := text[i]
+		b.WriteByte(char)
 
 		switch {
-		case closing == 0 && c == '\n':
+		case closing == 0 && char == '\n':
 			b.WriteString("  ")
-		case closing == 0 && c == '\'':
+		case closing == 0 && char == '\'':
 			closing = '\''
-		case closing == 0 && c == '[':
+		case closing == 0 && char == '[':
 			closing = ']'
-		case closing == 0 || c != closing: // an ordinary character
+		case closing == 0 || char != closing: // an ordinary character
 		case i+1 < len(text) && text[i+1] == closing: // a doubled quote or bracket ends nothing
-			b.WriteByte(c)
+			b.WriteByte(char)
 			i++
 		default:
 			closing = 0

@@ -6,11 +6,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// DropFormerGroup drops the group on a server that was removed from it and still has its row (FG 1.7). Such a server
-// may show no role at all, so the statement only tests that it is not PRIMARY. It does nothing after until.
-func DropFormerGroup(group string, until time.Time) string {
+// DropFormerGroup drops the group on a server that was removed from it, but still lists it (FG 1.7). Such a server may
+// show no role at all, so the batch only tests that it is not PRIMARY. The batch does nothing after the expiry.
+func DropFormerGroup(group string, expiry time.Time) string {
 	exists := "EXISTS (SELECT 1 FROM sys.availability_groups WHERE name = " + Literal(group) + ")"
-	primary := Guard{Group: group, Roles: []ag.Role{ag.RolePrimary}}.sqlCondition()
+	isPrimary := Guard{Group: group, Roles: []ag.Role{ag.RolePrimary}}.sqlCondition()
 
-	return Guard{Group: group, Until: until}.Wrap(sqlIf(exists+" AND NOT ("+primary+")", dropGroup(group)))
+	return Guard{Group: group, Until: expiry}.Wrap(sqlIf(exists+" AND NOT ("+isPrimary+")", dropGroup(group)))
 }

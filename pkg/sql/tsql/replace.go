@@ -21,18 +21,20 @@ const (
 	IdentityMultiUser = "multi_user"
 )
 
-// DatabaseIdentities reads the GUIDs and settings of the user databases with the given names, in one statement.
+// DatabaseIdentities reads the GUIDs and settings of the user databases with the given names, in one statement. The
+// column asked repeats each name as the caller spelled it, which can differ from the server's spelling. At the end, the
+// batch removes its lock timeout from the session again.
 func DatabaseIdentities(names ...string) string {
-	var asked string
+	var whenClauses string
 	ids := make([]string, len(names))
 	for i, name := range names {
 		ids[i] = "DB_ID(" + Literal(name) + ")"
-		asked += " WHEN d.database_id = " + ids[i] + " THEN " + Literal(name)
+		whenClauses += " WHEN d.database_id = " + ids[i] + " THEN " + Literal(name)
 	}
 
 	const online = "d.state = 0"
 
-	return batch(setLockTimeout, `SELECT CASE`+asked+` END AS asked, d.name, d.recovery_model, d.owner_sid,
+	return batch(setLockTimeout, `SELECT CASE`+whenClauses+` END AS asked, d.name, d.recovery_model, d.owner_sid,
   CONVERT(nvarchar(36), `+recoveryStatusColumn("database_guid", online)+`) AS guid,
   CONVERT(nvarchar(36), COALESCE(d.group_database_id, `+recoveryStatusColumn("database_guid", online)+
 		`)) AS shared_guid,
@@ -45,7 +47,7 @@ func DatabaseIdentities(names ...string) string {
   d.is_trustworthy_on AS trustworthy,
   d.is_db_chaining_on AS chaining
 FROM sys.databases AS d
-WHERE `+userDatabases+` AND d.database_id IN (`+strings.Join(ids, ", ")+`)`, "SET LOCK_TIMEOUT -1")
+WHERE `+isUserDatabase+` AND d.database_id IN (`+strings.Join(ids, ", ")+`)`, "SET LOCK_TIMEOUT -1")
 }
 
 // Replacement builds the statements that replace a database with a restored one by renaming both.
@@ -62,7 +64,9 @@ type Replacement struct {
 	Broker bool
 }
 
-// Prepare gives the new database the settings that a rename and a group need.
+// Prepare gets the restored database ready to replace the old one, while it still has its temporary name (r.Staged). It
+// makes the database writable and open to all users. For a group, it also sets the options that joining requires. The
+// batch is refused unless that name belongs to the expected database (GUID r.New).
 func (r Replacement) Prepare() string {
 	statements := []string{
 		setDatabaseOption(r.Staged, "MULTI_USER"+withRollbackImmediate),
@@ -75,98 +79,110 @@ func (r Replacement) Prepare() string {
 	return runOrRefuse(isOutsideGroup(r.Staged, r.New), stopAtFirstError(statements...))
 }
 
-// Swap takes the old database out of the group and renames both databases. It continues a swap that was interrupted.
-// Afterwards the old database is read-only, and so is a new one that belongs in the group. The batch is refused after
-// until (R5), and during an encryption scan of either database, which would make it fail halfway.
-func (r Replacement) Swap(until time.Time) string {
-	allowed := isOutsideGroup(r.Staged, r.New) + " AND " + hasNoScan(r.Staged)
+// Swap replaces a database with a restored one by renaming both. The old database leaves the group, gets the name
+// r.Kept, and becomes read-only. The new one is renamed from r.Staged to r.Name; if it belongs in a group, it stays
+// read-only until it joins. Swap also continues a swap that was interrupted.
+//
+// The batch is refused after the expiry (R5). It is also refused during an encryption scan of either database, which
+// would make it fail halfway.
+func (r Replacement) Swap(expiry time.Time) string {
+	allowed := isOutsideGroup(r.Staged, r.New) + " AND " + hasNoEncryptionScan(r.Staged)
 	var statements []string
 
+	// r.Old and r.New are the GUIDs of the two databases. r.Old is empty if this server does not have the old one.
 	if r.Old != "" {
 		oldIsSetAside := isOutsideGroup(r.Kept, r.Old)
-		oldCanBeSetAside := hasNameAndGUID(r.Name, r.Old, "") + " AND " + isNameFree(r.Kept)
-		allowed += " AND " + hasNoScan(r.Name) + " AND (" + oldIsSetAside + " OR " + oldCanBeSetAside + ")"
+		oldCanBeSetAside := isOnlineWithGUID(r.Name, r.Old, "") + " AND " + isNameFree(r.Kept)
+		allowed += " AND " + hasNoEncryptionScan(r.Name) + " AND (" + oldIsSetAside + " OR " + oldCanBeSetAside + ")"
 
 		if r.Group != "" {
-			oldIsInGroup := hasNameAndGUID(r.Name, r.Old, " AND d.replica_id IS NOT NULL")
+			oldIsInGroup := isOnlineWithGUID(r.Name, r.Old, " AND d.replica_id IS NOT NULL")
 			statements = append(statements, sqlIf(oldIsInGroup, alterGroup(r.Group, "REMOVE DATABASE "+Ident(r.Name))))
 		}
 
-		statements = append(statements, r.setAside())
+		statements = append(statements, r.setAsideStatement())
 	}
 
-	statements = append(statements, sqlIf(isNameFree(r.Name), r.putInPlace(r.Staged)))
+	statements = append(statements, sqlIf(isNameFree(r.Name), r.renameNewDatabase(r.Staged)))
 
-	return r.primaryGuard(until).Wrap(refuseUnless(allowed), stopAtFirstError(statements...))
+	return r.primaryGuard(expiry).Wrap(refuseUnless(allowed), stopAtFirstError(statements...))
 }
 
-// putInPlace returns the statement that renames the new database from its current name to r.Name. A database that
-// belongs in a group stays read-only until [Replacement.Join].
-func (r Replacement) putInPlace(from string) string {
+// renameNewDatabase returns the statement that gives the restored database the name that applications use. A database
+// that belongs in a group stays read-only until it joins. Any other database opens at once, so its Service Broker is
+// turned on here if the replacement moves it.
+func (r Replacement) renameNewDatabase(currentName string) string {
 	if r.Group != "" {
-		return renameInSingleUserMode(from, r.Name, makeReadOnly)
+		return renameInSingleUserMode(currentName, r.Name, makeReadOnly)
 	}
 
-	return renameInSingleUserMode(from, r.Name, keepAccessMode, r.switchBroker(r.Name, true))
+	return renameInSingleUserMode(currentName, r.Name, keepAccessMode, r.trySwitchBroker(r.Name, true))
 }
 
-// SetAside renames the old database to r.Kept and makes it read-only. It does nothing while the database is in the
-// group, or if that name is taken.
-func (r Replacement) SetAside() string { return Guard{}.Wrap(stopAtFirstError(r.setAside())) }
+// SetAside moves the database that is being replaced out of the way: it gets the name r.Kept and becomes read-only. The
+// batch does nothing while the database is in the group, or if that name is taken.
+func (r Replacement) SetAside() string { return Guard{}.Wrap(stopAtFirstError(r.setAsideStatement())) }
 
-// setAside returns the statement of [Replacement.SetAside], for use inside a batch.
-func (r Replacement) setAside() string {
+// setAsideStatement returns the statement that renames the database that is being replaced to r.Kept, and makes it
+// read-only. It does nothing unless the database has the expected GUID (r.Old) and is outside the group, and r.Kept is
+// free.
+func (r Replacement) setAsideStatement() string {
 	canSetAside := isOutsideGroup(r.Name, r.Old) + " AND " + isNameFree(r.Kept)
 
-	return sqlIf(canSetAside, r.retireOld(r.Name))
+	return sqlIf(canSetAside, r.renameOldDatabase(r.Name))
 }
 
-// retireOld returns the statement that renames the old database from its current name to r.Kept, turns its Service
-// Broker off if that moves, and makes the database read-only.
-func (r Replacement) retireOld(from string) string {
-	return renameInSingleUserMode(from, r.Kept, makeReadOnly, r.switchBroker(r.Kept, false))
+// renameOldDatabase returns the statement that gives the replaced database the name under which it is kept, and makes
+// it read-only. If Service Broker moves to the new database, it is turned off in the old one.
+func (r Replacement) renameOldDatabase(currentName string) string {
+	return renameInSingleUserMode(currentName, r.Kept, makeReadOnly, r.trySwitchBroker(r.Kept, false))
 }
 
-// FinishOld finishes a swap that was interrupted after it renamed the old database: it makes that database read-only
-// and ends its single-user mode.
+// FinishOld finishes a swap that was interrupted just after it renamed the old database to r.Kept. It repeats the steps
+// that follow the rename: the database becomes read-only and leaves single-user mode. The batch is refused unless the
+// database has the expected GUID (r.Old).
 func (r Replacement) FinishOld() string {
-	return runOrRefuse(isOutsideGroup(r.Kept, r.Old), stopAtFirstError(r.retireOld(r.Kept)))
+	return runOrRefuse(isOutsideGroup(r.Kept, r.Old), stopAtFirstError(r.renameOldDatabase(r.Kept)))
 }
 
-// FinishNew finishes a swap that was interrupted after it renamed the new database: it ends the single-user mode, and
-// makes the database read-only if it belongs in a group.
+// FinishNew finishes a swap that was interrupted just after it renamed the new database to r.Name. It repeats the steps
+// that follow the rename: the database leaves single-user mode, and becomes read-only if it belongs in a group. The
+// batch is refused unless the database has the expected GUID (r.New).
 func (r Replacement) FinishNew() string {
-	return runOrRefuse(isOutsideGroup(r.Name, r.New), stopAtFirstError(r.putInPlace(r.Name)))
+	return runOrRefuse(isOutsideGroup(r.Name, r.New), stopAtFirstError(r.renameNewDatabase(r.Name)))
 }
 
 // Join adds the new database to the group. A read-only database cannot join (error 1466), so the database accepts
 // writes from just before ADD DATABASE. If it fails to join, the batch makes it read-only again.
-func (r Replacement) Join(until time.Time) string {
+func (r Replacement) Join(expiry time.Time) string {
 	hasNotJoined := isOutsideGroup(r.Name, r.New)
 	join := batch(
 		setDatabaseOption(r.Name, "READ_WRITE"+withRollbackImmediate),
-		r.switchBroker(r.Name, true),
+		r.trySwitchBroker(r.Name, true),
 		alterGroup(r.Group, "ADD DATABASE "+Ident(r.Name)),
 	)
 	undo := sqlIf(hasNotJoined, setDatabaseOption(r.Name, "READ_ONLY"+withRollbackImmediate))
 
-	return r.primaryGuard(until).Wrap(refuseUnless(hasNotJoined), tryAndRethrow(join, undo))
+	return r.primaryGuard(expiry).Wrap(refuseUnless(hasNotJoined), tryAndRethrow(join, undo))
 }
 
-// DropNew drops the new database, which currently has the given name. The caller must know that it has never been open
-// to applications.
-func (r Replacement) DropNew(name string) string {
-	endSessions := setDatabaseOption(name, "RESTRICTED_USER"+withRollbackImmediate)
+// DropNew drops the restored database of a replacement, after it has ended the sessions in it. The batch is refused
+// unless the database has the expected GUID (r.New) and is in no group. The caller must know that the database has
+// never been open to applications.
+func (r Replacement) DropNew(currentName string) string {
+	endSessions := setDatabaseOption(currentName, "RESTRICTED_USER"+withRollbackImmediate)
 
-	return runOrRefuse(isOutsideGroup(name, r.New), stopAtFirstError(endSessions, "DROP DATABASE "+Ident(name)))
+	return runOrRefuse(isOutsideGroup(currentName, r.New),
+		stopAtFirstError(endSessions, "DROP DATABASE "+Ident(currentName)))
 }
 
-// primaryGuard returns a guard that expires at until and, in a group, requires the primary role.
-func (r Replacement) primaryGuard(until time.Time) Guard {
-	g := onPrimaryOf(r.Group)
-	g.Until = until
+// primaryGuard returns a guard that refuses a batch after the expiry. If the database is in a group, the guard also
+// requires this server to be the primary.
+func (r Replacement) primaryGuard(expiry time.Time) Guard {
+	guard := guardIsPrimary(r.Group)
+	guard.Until = expiry
 
-	return g
+	return guard
 }
 
 const withRollbackImmediate = " WITH ROLLBACK IMMEDIATE"
@@ -184,32 +200,34 @@ const (
 // renameInSingleUserMode returns the statement that ends all other sessions in a database, renames it unless the names
 // are equal, runs afterRename, and lets other sessions in again. The statement enters the database first, so that no
 // application can take the only connection meanwhile.
-func renameInSingleUserMode(from, to string, readOnly bool, afterRename ...string) string {
-	statements := []string{Open(from), setDatabaseOption(from, "SINGLE_USER"+withRollbackImmediate)}
-	if to != from {
-		statements = append(statements, "ALTER DATABASE "+Ident(from)+" MODIFY NAME = "+Ident(to))
+func renameInSingleUserMode(oldName, newName string, readOnly bool, afterRename ...string) string {
+	statements := []string{Open(oldName), setDatabaseOption(oldName, "SINGLE_USER"+withRollbackImmediate)}
+	if newName != oldName {
+		statements = append(statements, "ALTER DATABASE "+Ident(oldName)+" MODIFY NAME = "+Ident(newName))
 	}
 
 	statements = append(statements, afterRename...)
 	if readOnly {
-		statements = append(statements, setDatabaseOption(to, "READ_ONLY"))
+		statements = append(statements, setDatabaseOption(newName, "READ_ONLY"))
 	}
 
-	statements = append(statements, setDatabaseOption(to, "MULTI_USER"))
+	statements = append(statements, setDatabaseOption(newName, "MULTI_USER"))
 
+	// EXEC gives the statements a scope of their own, so the session returns to its previous database afterwards.
 	return "EXEC (" + Literal(batch(statements...)) + ")"
 }
 
+// isNameFree returns the T-SQL condition that no database has this name.
 func isNameFree(name string) string { return "DB_ID(" + Literal(name) + ") IS NULL" }
 
 // isOutsideGroup returns the condition that the database with this name is online, has this GUID, and is in no group.
 func isOutsideGroup(name, guid string) string {
-	return hasNameAndGUID(name, guid, " AND d.replica_id IS NULL")
+	return isOnlineWithGUID(name, guid, " AND d.replica_id IS NULL")
 }
 
-// hasNameAndGUID returns the condition that the database d with this name is online and has this GUID. andCondition is
-// empty, or a further condition that begins with " AND ".
-func hasNameAndGUID(name, guid, andCondition string) string {
+// isOnlineWithGUID returns the condition that the database d with this name is online and has this GUID. andCondition
+// is empty, or a further condition that begins with " AND ".
+func isOnlineWithGUID(name, guid, andCondition string) string {
 	hasName := "d.database_id = DB_ID(" + Literal(name) + ")"
 	actualGUID := guidText(recoveryStatusColumn("database_guid", "d.state = 0 AND "+hasName))
 
@@ -217,7 +235,8 @@ func hasNameAndGUID(name, guid, andCondition string) string {
 		" AND " + actualGUID + " = " + Literal(guid) + andCondition + ")"
 }
 
-// refuseUnless returns the statement that ends the batch with a refusal, like a [Guard], unless the condition holds.
+// refuseUnless returns a statement that ends the batch if the condition is false. The batch then returns one row with
+// the column [RefusedColumn], by which the caller sees that it was refused.
 func refuseUnless(condition string) string {
 	return sqlIf("NOT ("+condition+")", "SELECT N'"+RefusedGuard+"' AS "+RefusedColumn, "RETURN")
 }

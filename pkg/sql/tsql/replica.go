@@ -22,9 +22,9 @@ type Replica struct {
 
 // AddReplica adds a replica to the group's configuration, on the primary. It does nothing if the replica is listed
 // already, which avoids error 35282.
-func AddReplica(guard Guard, external bool, replica Replica) string {
+func AddReplica(guard Guard, isClusterTypeExternal bool, replica Replica) string {
 	return guard.Wrap(sqlIf("NOT EXISTS ("+configuredReplicaQuery(guard.Group, replica.Server)+")",
-		alterGroup(guard.Group, "ADD REPLICA ON "+replicaSpec(replica, external))))
+		alterGroup(guard.Group, "ADD REPLICA ON "+replicaSpec(replica, isClusterTypeExternal))))
 }
 
 // RemoveReplica removes a replica from the group's configuration, on the primary. It does nothing if the replica is not
@@ -50,7 +50,7 @@ func ModifyReplicaMode(guard Guard, server string, mode ag.Mode) string {
 
 // ModifyReplicaReadable opens or closes a secondary for readers.
 func ModifyReplicaReadable(group string, replica Replica) string {
-	return modifyReplica(group, replica.Server, secondaryRole(replica))
+	return modifyReplica(group, replica.Server, secondaryRoleOption(replica))
 }
 
 // RetrySeeding returns the batches that restart automatic seeding to a replica, after a seeding has failed for good or
@@ -74,22 +74,22 @@ func configuredReplicaQuery(group, server string) string {
 }
 
 // replicaSpec returns the name and the options of a replica, as CREATE AVAILABILITY GROUP and ADD REPLICA take them.
-func replicaSpec(replica Replica, external bool) string {
+func replicaSpec(replica Replica, isClusterTypeExternal bool) string {
 	options := []string{"ENDPOINT_URL = " + Literal(replica.URL), "AVAILABILITY_MODE = " + string(replica.Mode)}
 	if replica.Mode != ag.ModeConfigurationOnly { // a witness refuses all other options (error 47112)
 		failover := "MANUAL"
-		if external {
+		if isClusterTypeExternal {
 			failover = "EXTERNAL"
 		}
 
-		options = append(options, "FAILOVER_MODE = "+failover, "SEEDING_MODE = AUTOMATIC", secondaryRole(replica))
+		options = append(options, "FAILOVER_MODE = "+failover, "SEEDING_MODE = AUTOMATIC", secondaryRoleOption(replica))
 	}
 
 	return fmt.Sprintf("%s WITH (%s)", Literal(replica.Server), strings.Join(options, ", "))
 }
 
-// secondaryRole returns the option that says which clients can connect while the replica is a secondary.
-func secondaryRole(replica Replica) string {
+// secondaryRoleOption returns the option that says which clients can connect while the replica is a secondary.
+func secondaryRoleOption(replica Replica) string {
 	allow := "NO"
 	switch {
 	case replica.Readable && replica.IntentOnly:

@@ -30,7 +30,9 @@ type RestoreStep struct {
 	StopAt string
 }
 
-// Restore applies one backup. If the step is refused, the batch returns a refusal like that of a [Guard].
+// Restore applies one backup to a database, and leaves it RESTORING for further backups. The batch never overwrites
+// another database: the first step is refused if the name is taken, and a later step unless this restore has created
+// the database.
 func Restore(step RestoreStep) string {
 	kind := "DATABASE"
 	options := []string{"NORECOVERY"}
@@ -44,14 +46,15 @@ func Restore(step RestoreStep) string {
 		options = append(options, "FILE = "+strconv.Itoa(step.Position))
 	}
 
-	for _, m := range step.Moves {
-		options = append(options, "MOVE "+Literal(m.Logical)+" TO "+Literal(m.Path))
+	for _, move := range step.Moves {
+		options = append(options, "MOVE "+Literal(move.Logical)+" TO "+Literal(move.Path))
 	}
 
 	if step.StopAt != "" {
 		options = append(options, "STOPAT = "+Literal(step.StopAt))
 	}
 
+	// The state 1 is RESTORING.
 	allowed := isCreatedByRestore(step.Database, step.FirstFile, "d.state = 1")
 	if step.Creates {
 		allowed = "DB_ID(" + Literal(step.Database) + ") IS NULL"
@@ -61,19 +64,22 @@ func Restore(step RestoreStep) string {
 		"RESTORE "+kind+" "+Ident(step.Database)+" FROM "+diskList(step.Devices)+" WITH "+strings.Join(options, ", "))
 }
 
-// RecoverRestored opens the database that a restore has created. No backup can be applied to it afterwards. Without
-// keepChanges, SQL Server drops the tables of change data capture from a database that has another name or server than
-// its backup.
-func RecoverRestored(database, firstFile string, keepChanges bool) string {
+// RecoverRestored ends a restore and opens its database. No backup can be applied afterwards. The batch is refused
+// unless the database is RESTORING and has firstFile, the unique file name by which a restore recognizes its own
+// database. Without KEEP_CDC, SQL Server drops the tables of change data capture if the database has another name or
+// server than its backup.
+func RecoverRestored(database, firstFile string, keepChangeDataCapture bool) string {
 	statement := "RESTORE DATABASE " + Ident(database) + " WITH RECOVERY"
-	if keepChanges {
+	if keepChangeDataCapture {
 		statement += ", KEEP_CDC"
 	}
 
 	return runOrRefuse(isCreatedByRestore(database, firstFile, "d.state = 1"), statement)
 }
 
-// DropUnfinished drops the database of a restore. It is refused for one that is online, because that can have new data.
+// DropUnfinished drops the database of a restore that has not finished. firstFile is the unique file name by which a
+// restore recognizes its own database. The batch is refused for a database that is online, because that can have new
+// data.
 func DropUnfinished(database, firstFile string) string {
 	// The states are RESTORING, RECOVERY_PENDING and SUSPECT.
 	isUnfinished := isCreatedByRestore(database, firstFile, "d.state IN (1, 3, 4)")
@@ -81,14 +87,15 @@ func DropUnfinished(database, firstFile string) string {
 	return runOrRefuse(isUnfinished, "DROP DATABASE "+Ident(database))
 }
 
-// runOrRefuse returns a batch that runs the statement if the condition holds, and otherwise returns a refusal like that
-// of a [Guard].
+// runOrRefuse returns a batch that runs the statement only if the condition holds. Otherwise the batch returns one row
+// with the column [RefusedColumn], by which the caller sees that it was refused.
 func runOrRefuse(condition, statement string) string {
 	return Guard{}.Wrap(refuseUnless(condition), statement)
 }
 
-// isCreatedByRestore returns the condition that a database has the first file that a restore gave it, is in no group,
-// and meets stateCondition.
+// isCreatedByRestore returns the T-SQL condition that a database was created by one particular restore, and is in no
+// group. Each restore gives the database's first file a unique name (firstFile), which proves the origin.
+// stateCondition is a further test of the database's row d in sys.databases.
 func isCreatedByRestore(database, firstFile, stateCondition string) string {
 	return "EXISTS (SELECT 1" + fromDatabaseWithFirstFile(firstFile) + " AND d.database_id = DB_ID(" +
 		Literal(database) +
@@ -102,13 +109,14 @@ func fromDatabaseWithFirstFile(name string) string {
 		" WHERE m.file_id = 1 AND RIGHT(m.physical_name, " + strconv.Itoa(len(name)) + ") = " + Literal(name)
 }
 
+// diskList returns the files of a backup as RESTORE takes them: "DISK = N'a', DISK = N'b'".
 func diskList(files []string) string {
-	all := make([]string, len(files))
-	for i, f := range files {
-		all[i] = "DISK = " + Literal(f)
+	clauses := make([]string, len(files))
+	for i, file := range files {
+		clauses[i] = "DISK = " + Literal(file)
 	}
 
-	return strings.Join(all, ", ")
+	return strings.Join(clauses, ", ")
 }
 
 // RedoStart is a column of [RestoredDatabase]: the LSN at which the next log must continue, as text. It is NULL until a
@@ -118,8 +126,9 @@ const RedoStart = "redo_start"
 // Captures is a column of [RestoredDatabase]: whether change data capture is on.
 const Captures = "captures"
 
-// RestoredDatabase reads the database whose first file has this name, and returns no row if there is none. It opens no
-// database.
+// RestoredDatabase reads the state of the database that a restore has created, and returns no row if there is none. It
+// finds the database by the unique name that the restore gave its first file. It opens no database, and at the end
+// removes its lock timeout from the session again.
 func RestoredDatabase(firstFile string) string {
 	return batch(setLockTimeout, `SELECT d.name, d.state, d.recovery_model,
   CASE WHEN d.replica_id IS NULL THEN 0 ELSE 1 END AS grouped,
@@ -173,6 +182,8 @@ func SetRecoverySimple(name string) string {
 // RestoredMark is the extended property that marks a database as a restored copy for inspection.
 const RestoredMark = "kubectl-mssql.restored"
 
+// dropRestoredMark returns the statement that removes the mark of a restored copy from the current database, if it has
+// one.
 func dropRestoredMark() string {
 	return sqlIf(
 		"EXISTS (SELECT 1 FROM sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(RestoredMark)+")",
@@ -180,7 +191,8 @@ func dropRestoredMark() string {
 	)
 }
 
-// MarkRestored sets [RestoredMark] in the current database.
+// MarkRestored marks the current database as a restored copy for inspection, with an extended property that has the
+// given value. An earlier mark is replaced.
 func MarkRestored(value string) InDatabase {
 	return InDatabase{
 		batch(dropRestoredMark(),

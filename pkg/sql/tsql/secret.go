@@ -15,7 +15,8 @@ func (s Secret) Text() string { return s.text() }
 // Format implements fmt.Formatter.
 func (Secret) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "…") }
 
-// secretBatch joins statements like [batch], for statements that contain a password or a hash.
+// secretBatch joins statements that contain a password or a hash into one batch, whose text cannot be printed by
+// accident. The text is held in a closure, because fmt can print a string in an unexported field.
 func secretBatch(statements ...string) Secret {
 	text := batch(statements...)
 	return Secret{func() string { return text }}

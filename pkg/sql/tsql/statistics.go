@@ -20,13 +20,14 @@ const (
 	StatisticsSets
 )
 
-// Statistics reads the figures for the metrics of SQL Server itself, with the performance counters of these names. It
-// enters no database, so it also works on a secondary that cannot be read. It needs VIEW SERVER STATE. The session
-// keeps its options: it takes no shared locks and loses every deadlock.
+// Statistics reads the figures for the metrics of SQL Server itself, including the named performance counters. It
+// enters no database, so it also works on a secondary that cannot be read. It needs VIEW SERVER STATE. So as not to
+// disturb applications, it makes the session take no shared locks and lose every deadlock. These options stay set
+// afterwards.
 func Statistics(counters []string) string {
 	names := make([]string, len(counters))
-	for i, c := range counters {
-		names[i] = Literal(c)
+	for i, counter := range counters {
+		names[i] = Literal(counter)
 	}
 
 	nameList := strings.Join(names, ", ")

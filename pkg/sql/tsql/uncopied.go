@@ -35,9 +35,9 @@ WHERE CONVERT(bigint, value_in_use) = 1
 // InventoryMaxDOP is the column of the last result set of [Inventory].
 const InventoryMaxDOP = "max_dop"
 
-// Inventory lists the users that were created in master and in msdb, with the columns of [UncopiedObjects], and then
-// reads the option "max degree of parallelism". It leaves out users that stand for a certificate or own one, because by
-// design each replica has such users for the other replicas.
+// Inventory reads settings that the operator does not copy, so that differences between replicas can be reported. The
+// result sets are the users created in master, those in msdb, and the option "max degree of parallelism". It leaves out
+// users that stand for a certificate or own one, because by design each replica has such users for the other replicas.
 func Inventory() string {
 	users := func(database string) string {
 		return `SELECT ` + Literal("user in "+database) + ` AS kind,

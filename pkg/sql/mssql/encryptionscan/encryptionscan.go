@@ -15,8 +15,8 @@ const (
 	stateAborted   = 3
 )
 
-// Describe returns the state of a database's unfinished scan, as the rest of a sentence that begins with the database's
-// name. scan is the row from [tsql.UnfinishedScan].
+// Describe returns the state of a database's unfinished encryption scan for a message, such as "has an encryption scan
+// in progress (40%)". The caller puts the database's name in front. scan is the row from [tsql.UnfinishedScan].
 func Describe(database string, scan mssql.Row) string {
 	if why := WhyHalted(database, scan); why != "" {
 		return why
@@ -26,8 +26,8 @@ func Describe(database string, scan mssql.Row) string {
 	return fmt.Sprintf("has an encryption scan in progress (%d%%)", scan.Int(tsql.EncryptionPercent)/10*10)
 }
 
-// WhyHalted returns the text of [Describe] for a scan that is suspended or aborted and so needs a person. It returns ""
-// for a scan that will finish by itself.
+// WhyHalted explains why a database's encryption scan has stopped, and what a person can do. The caller puts the
+// database's name in front. It returns "" for a scan that will finish by itself.
 func WhyHalted(database string, scan mssql.Row) string {
 	switch scan.Int(tsql.EncryptionScan) {
 	case stateSuspended:

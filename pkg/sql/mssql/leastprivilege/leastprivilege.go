@@ -23,11 +23,12 @@ const (
 	msgOwnerDiffers = 33009
 )
 
-// Exec runs the batches in a database, in their order and up to the first error. If the session cannot be confined to
-// the database, it runs none of them, and the error has the reason [ag.ReasonDatabaseUnsafe].
+// Exec runs the batches in a user's database, in order and up to the first error. It uses a new session that has no
+// rights outside that database, because a batch can fire a trigger that the database's users have written. If the
+// session cannot be limited safely, no batch runs, and the error has the reason [ag.ReasonDatabaseUnsafe].
 //
-// A session cannot be confined to a TRUSTWORTHY database. There the batches run only if the database has no enabled DDL
-// trigger. That is enough for DDL; batches that change rows or hold a user's own T-SQL would need a stricter rule here.
+// In a TRUSTWORTHY database, the limit does not hold. There the batches run only if the database has no enabled DDL
+// trigger. That is enough for DDL; batches that change rows or hold a user's own T-SQL would need a stricter rule.
 func Exec(ctx context.Context, dial Dial, database string, batches ...tsql.InDatabase) error {
 	conn, err := dial(ctx)
 	if err != nil {
@@ -75,6 +76,7 @@ func confineToDatabase(ctx context.Context, conn mssql.Conn, database string) er
 			database, row.Text(tsql.EnteredTrigger), tsql.SetTrustworthy(database, false))
 	}
 
+	// This normally succeeds. Only a refusal of the database's owner is handled below.
 	err = conn.Exec(ctx, tsql.BecomeOwner())
 	if !isOwnerRejected(err) {
 		return err

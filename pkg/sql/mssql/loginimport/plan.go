@@ -91,7 +91,8 @@ func Plan(source, target Server, names []string, overwrite bool) []Step {
 	return steps
 }
 
-// collidesWithPlannedLogin reports whether the target treats name as equal to that of a login which the steps import.
+// collidesWithPlannedLogin reports whether one of the steps already imports a login whose name the target server cannot
+// tell from this one. For example, "App" and "app" collide on a target that ignores case.
 func collidesWithPlannedLogin(name string, steps []Step, target Server) bool {
 	return slices.ContainsFunc(steps, func(s Step) bool {
 		return s.Action != Refuse && target.isSameName(s.Name, name)
@@ -150,7 +151,9 @@ func whyNotImportable(login *ag.Login, target Server) string {
 	return ""
 }
 
-// planLogin returns the step for a login of the source that can be imported.
+// planLogin returns the step that imports one login of the source into the target. The login keeps its SID and
+// password, but loses its server roles and most of its permissions. The step's notes tell a person what is lost or
+// needs attention.
 func planLogin(login ag.Login, target Server, overwrite bool) Step {
 	step := Step{Name: login.Name, Action: Create, Want: login}
 	step.Want.Roles = nil
@@ -174,6 +177,7 @@ func planLogin(login ag.Login, target Server, overwrite bool) Step {
 		step.Notes = append(step.Notes, "does not get its rights on the server: "+strings.Join(droppedRights, ", "))
 	}
 
+	// A login whose default database is missing cannot log in, so it gets master instead.
 	isDefaultDatabase := func(name string) bool { return target.isSameName(name, login.Database) }
 	if i := slices.IndexFunc(target.Databases, isDefaultDatabase); i >= 0 {
 		step.Want.Database = target.Databases[i]
@@ -209,17 +213,18 @@ func isImportablePermission(permission ag.ServerPermission) bool {
 	return isOnServerItself && (permission.State == "DENY" || allowsConnecting)
 }
 
-// planForExistingLogin turns a Create step into Keep or Change, because the target already has the login with the same
-// SID. The login's rights on the target stay as they are.
+// planForExistingLogin changes the step for a login that the target already has with the same SID. The action becomes
+// Keep, or Change if something must be updated. The password and the settings are taken from the source only with
+// overwrite. The login's rights on the target always stay.
 func (s *Step) planForExistingLogin(existing ag.Login, overwrite bool) {
-	source := s.Want
+	source := s.Want // So far, the step wanted the login as the source has it.
 
 	s.existing = existing
 	s.Want = existing
 	s.Action = Keep
 
-	// A default database of master may only be the fallback for one that the target lacked. It is therefore always
-	// replaced, and never replaces another one.
+	// An import gives a login master if the target lacks its default database. So master on the target may be a
+	// substitute, and is always replaced. For the same reason, master never replaces another database.
 	if existing.Database == "master" || (overwrite && source.Database != "master") {
 		s.Want.Database = source.Database
 	}

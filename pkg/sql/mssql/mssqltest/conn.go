@@ -36,7 +36,8 @@ type Conn struct {
 // New makes a Conn with these rules.
 func New(rules ...Rule) *Conn { return &Conn{rules: rules} }
 
-// Query implements mssql.Conn.
+// Query records the batch, and returns the answer of the first rule that matches it. If no rule matches, the batch
+// succeeds without results.
 func (c *Conn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

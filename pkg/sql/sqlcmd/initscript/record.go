@@ -24,7 +24,8 @@ type Record struct {
 // maxRunLength limits the identifier of a run, because it is copied into the status.
 const maxRunLength = 253
 
-// Parse returns the record in a text, or nil if the text is not a plausible record.
+// Parse decodes the JSON record that a database keeps of its init scripts. It returns nil if the text is not a
+// plausible record. The checks are needed because the database's owner can write any text there.
 func Parse(text string) *Record {
 	var record Record
 	if err := json.Unmarshal([]byte(text), &record); err != nil {
@@ -47,14 +48,14 @@ func (r *Record) String() string {
 	return string(b)
 }
 
-// Finished reports whether all scripts have ended. A record without scripts is that of a run that was
-// interrupted at once.
+// Finished reports whether all init scripts have run to their end. Ended counts those scripts, and Digests has one
+// entry for each script. A record without scripts is not finished: its run was interrupted before the first one.
 func (r *Record) Finished() bool { return r.Ended > 0 && r.Ended == len(r.Digests) }
 
-// Report returns the state of the init scripts of a database with this record. The record is nil if the database has
-// none. created is the database's present create_date, and grouped is true if it is in the group. An unfinished
-// database counts as kept if it was adopted, has joined the group, or is a restored copy.
-func (r *Record) Report(created string, grouped bool) ag.InitReport {
+// Report returns the state of a database's init scripts, from the record that the database keeps of them. r is nil for
+// a database without a record, which the operator has not initialized. createDate is the database's current
+// create_date.
+func (r *Record) Report(createDate string, isInGroup bool) ag.InitReport {
 	if r == nil {
 		return ag.InitReport{State: ag.InitForeign}
 	}
@@ -63,7 +64,9 @@ func (r *Record) Report(created string, grouped bool) ag.InitReport {
 	switch {
 	case r.Finished():
 		report.State = ag.InitFinished
-	case r.Kept || grouped || r.Created != created:
+	// The scripts have not finished, but the database must be kept: it was adopted, has joined the group, or is a
+	// restored copy, which has another create_date.
+	case r.Kept || isInGroup || r.Created != createDate:
 		report.State = ag.InitKept
 	default:
 		report.State = ag.InitUnfinished

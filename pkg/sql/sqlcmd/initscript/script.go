@@ -116,8 +116,9 @@ func refusalForReadError(err error) *Refusal {
 	return refusal
 }
 
-// staysInside returns a refusal if a batch changes to another database, or creates or drops one, as scripts for a whole
-// server do at their start. The check only gives a clear message. What confines a script is its session's rights.
+// staysInside checks that a batch of an init script stays in its own database. It returns a refusal if the batch
+// changes to another database with USE, or creates or drops one. Scripts for a whole server often begin that way. The
+// check only serves to give a clear message; the limited rights of the session are what confines a script.
 func staysInside(database string, batch Batch) error {
 	const advice = "; the operator creates the database and runs the script in it. " +
 		"In a script from Management Studio, " +
