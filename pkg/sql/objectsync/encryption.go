@@ -85,19 +85,21 @@ type TDEPlan struct {
 	Step TDEStep
 }
 
-// PlanTDE returns a plan for each database that the policy wants encrypted. inGroup is true on a replica of a group,
-// and ignored is then the group's spec.ignoredDatabases.
-func PlanTDE(policy ag.EncryptionPolicy, databases []TDE, inGroup bool, ignored []string) []TDEPlan {
+// PlanTDE returns a plan for each database that the policy wants encrypted (TDE). A plan has the next step, if one can
+// be taken now, and says why the database is not yet as declared. No step is planned while SQL Server is changing the
+// encryption of any database.
+func PlanTDE(policy ag.EncryptionPolicy, databases []TDE, serverIsInGroup bool, ignoredDatabases []string) []TDEPlan {
 	var plans []TDEPlan
 
 	anyIsChanging := slices.ContainsFunc(databases, TDE.isChanging)
 	for _, db := range databases {
-		// A database that the operator leaves alone is reported only if the policy names it exactly, not by a pattern.
-		missingFromGroup := inGroup && !db.Grouped
-		leftAlone := db.Apart || (missingFromGroup && MatchesNameList(ignored, db.Name))
+		// The operator does not manage a copy that was restored for inspection (Apart), or an ignored database outside
+		// the group. Such a database gets a plan only if the policy names it exactly, not by a pattern.
+		missingFromGroup := serverIsInGroup && !db.Grouped
+		isUnmanaged := db.Apart || (missingFromGroup && MatchesNameList(ignoredDatabases, db.Name))
 		matchesPolicy := MatchesNameList(policy.Databases, db.Name)
 
-		if !matchesPolicy || (leftAlone && !containsFold(policy.Databases, db.Name)) {
+		if !matchesPolicy || (isUnmanaged && !containsFold(policy.Databases, db.Name)) {
 			continue
 		}
 
@@ -108,8 +110,9 @@ func PlanTDE(policy ag.EncryptionPolicy, databases []TDE, inGroup bool, ignored 
 			WithoutKey: db.Online && db.State == NoEncryptionKey,
 		}}
 
+		// Find what keeps the database from its next step. Blocked means that waiting does not help.
 		switch {
-		case leftAlone && !db.Busy:
+		case isUnmanaged && !db.Busy:
 			plan.Why = "is a restored copy or is outside the group, so the operator leaves it alone"
 			plan.Blocked = true
 		case db.isChanging():

@@ -167,50 +167,52 @@ func (r Record) WithReading(reading Reading) (next Record, notPropagated []strin
 	return next, notPropagated
 }
 
-// recordReading implements [Record.WithReading] for any kind of object. before and now are the objects of the previous
-// and the present reading.
+// recordReading returns the primary's record, updated with a new reading of its logins, jobs or messages. It notes
+// which objects were created, changed or dropped since the previous reading, so that the other replicas can do the
+// same. notPropagated names the dropped objects that the other replicas must keep.
 func recordReading[T any](
 	record Record,
 	reading Reading,
-	before, now []T,
+	previousObjects, currentObjects []T,
 	newRef func(T, int64) Ref,
 	areEqual func(a, b T) bool,
 ) (next Record, notPropagated []string) {
 	next = record
 
-	nowByID := indexByIdentity(now, newRef)
+	currentByID := indexByIdentity(currentObjects, newRef)
 	isMissing := func(ref Ref) bool {
-		_, exists := nowByID[ref.identity()]
+		_, exists := currentByID[ref.identity()]
 		return !exists
 	}
 
 	if reading.FirstSinceStart {
+		// An object that is missing after a start may have been lost by a restore, so it does not count as dropped.
 		next.Complete = record.Complete && !slices.ContainsFunc(record.Known, isMissing)
 	} else {
-		beforeByID := indexByIdentity(before, newRef)
+		previousByID := indexByIdentity(previousObjects, newRef)
 
-		gone := findDisappeared(beforeByID, nowByID, reading, newRef)
+		gone := findDisappeared(previousByID, currentByID, reading, newRef)
 		next.Known = withoutRefs(next.Known, gone)
 
-		if reading.Proven && len(gone) <= maxPropagatedDrops(len(beforeByID)) {
-			next.Dropped = append(withoutRefs(next.Dropped, gone), gone...)
+		// Other replicas repeat the drops only if this server is the rightful primary, and there are not too many.
+		if reading.Proven && len(gone) <= maxPropagatedDrops(len(previousByID)) {
+			next.Dropped = addOrReplaceRefs(next.Dropped, gone)
 		} else {
 			for _, ref := range gone {
 				notPropagated = append(notPropagated, ref.Name)
 			}
 		}
 
-		createdOrAltered, altered := findChanged(beforeByID, now, reading.Epoch, newRef, areEqual)
-		unsent := slices.Concat(gone, createdOrAltered)
-		next.Changed = append(withoutRefs(next.Changed, altered), altered...)
-		next.Unsent = append(withoutRefs(next.Unsent, unsent), unsent...)
+		createdOrAltered, altered := findChanged(previousByID, currentObjects, reading.Epoch, newRef, areEqual)
+		next.Changed = addOrReplaceRefs(next.Changed, altered)
+		next.Unsent = addOrReplaceRefs(next.Unsent, slices.Concat(gone, createdOrAltered))
 	}
 
 	next.Begun = true
 	next.Epoch = max(record.Epoch, reading.Epoch)
-	next.Known = withRefsTo(next.Known, now, reading.Epoch, newRef)
+	next.Known = withRefsTo(next.Known, currentObjects, reading.Epoch, newRef)
 
-	// A drop is forgotten when the object is back or the drop is old, and the other marks when the object is gone.
+	// Forget a drop when the object is back or the drop is old. Forget the other marks when the object is gone.
 	next.Dropped = slices.DeleteFunc(slices.Clone(next.Dropped), func(dropped Ref) bool {
 		return !isMissing(dropped) || reading.At.Sub(dropped.At) > droppedRetention
 	})
@@ -218,6 +220,11 @@ func recordReading[T any](
 	next.Changed = slices.DeleteFunc(slices.Clone(next.Changed), isMissing)
 
 	return next, notPropagated
+}
+
+// addOrReplaceRefs returns a copy of refs with newRefs at its end. Earlier references to the same objects are removed.
+func addOrReplaceRefs(refs, newRefs []Ref) []Ref {
+	return append(withoutRefs(refs, newRefs), newRefs...)
 }
 
 // maxPropagatedDrops limits how many logins, jobs or messages may disappear from the primary at once, and still be

@@ -17,9 +17,11 @@ func Orphans(database string, users []ag.Orphan) ag.DatabaseOrphans {
 	lockedOut := slices.DeleteFunc(slices.Clone(users), func(user ag.Orphan) bool { return user.Login == "" })
 	leftovers := slices.DeleteFunc(slices.Clone(users), func(user ag.Orphan) bool { return user.Login != "" })
 
+	ordered := slices.Concat(lockedOut, leftovers)
+
 	return ag.DatabaseOrphans{
 		Database: database,
-		Users:    slices.Concat(lockedOut, leftovers)[:min(len(users), maxOrphansNamed)],
+		Users:    ordered[:min(len(users), maxOrphansNamed)],
 		Count:    len(users),
 	}
 }

@@ -6,12 +6,18 @@ const BrokerOn = "broker"
 // EnableBroker turns Service Broker on, keeping its identifier and conversations, and ends the other sessions in the
 // database. SQL Server refuses that for a database in a group (error 1468), and while another database has Service
 // Broker on with the same identifier (error 9772). See section 9.6 of the facts.
-func EnableBroker(name string) string { return batch(switchBroker(name, true)) }
+func EnableBroker(name string) string { return batch(switchBroker(name, turnOn)) }
 
 // DisableBroker turns Service Broker off, if it is on.
-func DisableBroker(name string) string { return batch(switchBroker(name, false)) }
+func DisableBroker(name string) string { return batch(switchBroker(name, turnOff)) }
 
-// trySwitchBroker returns the statement that turns Service Broker on or off, unless it is in that state already.
+// These are the values for the parameter on of [switchBroker].
+const (
+	turnOn  = true
+	turnOff = false
+)
+
+// switchBroker returns the statement that turns Service Broker on or off, unless it is in that state already.
 func switchBroker(name string, on bool) string {
 	option := "DISABLE_BROKER"
 	if on {

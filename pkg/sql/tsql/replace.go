@@ -116,7 +116,7 @@ func (r Replacement) renameNewDatabase(currentName string) string {
 		return renameInSingleUserMode(currentName, r.Name, makeReadOnly)
 	}
 
-	return renameInSingleUserMode(currentName, r.Name, keepAccessMode, r.trySwitchBroker(r.Name, true))
+	return renameInSingleUserMode(currentName, r.Name, keepAccessMode, r.trySwitchBroker(r.Name, turnOn))
 }
 
 // SetAside moves the database that is being replaced out of the way: it gets the name r.Kept and becomes read-only. The
@@ -135,7 +135,7 @@ func (r Replacement) setAsideStatement() string {
 // renameOldDatabase returns the statement that gives the replaced database the name under which it is kept, and makes
 // it read-only. If Service Broker moves to the new database, it is turned off in the old one.
 func (r Replacement) renameOldDatabase(currentName string) string {
-	return renameInSingleUserMode(currentName, r.Kept, makeReadOnly, r.trySwitchBroker(r.Kept, false))
+	return renameInSingleUserMode(currentName, r.Kept, makeReadOnly, r.trySwitchBroker(r.Kept, turnOff))
 }
 
 // FinishOld finishes a swap that was interrupted just after it renamed the old database to r.Kept. It repeats the steps
@@ -158,7 +158,7 @@ func (r Replacement) Join(expiry time.Time) string {
 	hasNotJoined := isOutsideGroup(r.Name, r.New)
 	join := batch(
 		setDatabaseOption(r.Name, "READ_WRITE"+withRollbackImmediate),
-		r.trySwitchBroker(r.Name, true),
+		r.trySwitchBroker(r.Name, turnOn),
 		alterGroup(r.Group, "ADD DATABASE "+Ident(r.Name)),
 	)
 	undo := sqlIf(hasNotJoined, setDatabaseOption(r.Name, "READ_ONLY"+withRollbackImmediate))
@@ -243,7 +243,10 @@ func refuseUnless(condition string) string {
 
 // stopAtFirstError wraps statements so that the batch ends at the first error. Otherwise SQL Server continues with the
 // next statement.
-func stopAtFirstError(statements ...string) string { return tryAndRethrow(batch(statements...), "") }
+func stopAtFirstError(statements ...string) string {
+	const noCleanup = ""
+	return tryAndRethrow(batch(statements...), noCleanup)
+}
 
 // tryAndRethrow wraps statements in TRY … CATCH. After an error it runs onError, which can be empty, and raises the
 // error again.

@@ -35,8 +35,9 @@ func Parse(text string) *Record {
 	hasValidRun := record.Run != "" && len(record.Run) <= maxRunLength
 
 	// Started and Ended count scripts, and there is one digest for each script.
-	hasValidCounts := 0 <= record.Ended && record.Ended <= record.Started && record.Started <= len(record.Digests)
-	if !hasValidRun || !hasValidCounts || len(record.Digests) > MaxScripts {
+	scriptCount := len(record.Digests)
+	hasValidCounts := 0 <= record.Ended && record.Ended <= record.Started && record.Started <= scriptCount
+	if !hasValidRun || !hasValidCounts || scriptCount > MaxScripts {
 		return nil
 	}
 
