@@ -116,7 +116,7 @@ func fail(out *tds.Response, numbers ...int32) {
 	_ = out.Done(tds.Done{})
 }
 
-func one(out *tds.Response, name string, typ sqltypes.Type, v sqltypes.Value) {
+func sendOneValue(out *tds.Response, name string, typ sqltypes.Type, v sqltypes.Value) {
 	_ = out.Columns([]tds.Column{{Name: name, Type: typ}})
 	_ = out.Row([]sqltypes.Value{v})
 	_ = out.Done(tds.Done{Count: 1, Counted: true})
@@ -240,13 +240,13 @@ func TestEveryErrorOfAnAnswerIsKept(t *testing.T) {
 			_ = out.Done(tds.Done{})
 		},
 		"LATER": func(_ context.Context, out *tds.Response) {
-			one(out, "a", sqltypes.TInt, sqltypes.NewInt(1))
+			sendOneValue(out, "a", sqltypes.TInt, sqltypes.NewInt(1))
 			fail(out, 41142)
-			one(out, "b", sqltypes.TInt, sqltypes.NewInt(2))
+			sendOneValue(out, "b", sqltypes.TInt, sqltypes.NewInt(2))
 		},
 		"FIRST": func(_ context.Context, out *tds.Response) {
 			fail(out, 47119)
-			one(out, "b", sqltypes.TInt, sqltypes.NewInt(2))
+			sendOneValue(out, "b", sqltypes.TInt, sqltypes.NewInt(2))
 		},
 	})
 	c := dial(t, address, login)
@@ -320,14 +320,16 @@ func TestRefusedBatchesAreErrorsOfTheirOwnKind(t *testing.T) {
 	t.Parallel()
 	refuse := func(why string) func(context.Context, *tds.Response) {
 		return func(_ context.Context, out *tds.Response) {
-			one(out, tsql.RefusedColumn, sqltypes.TNVarChar(20), sqltypes.NewNVarChar(why))
+			sendOneValue(out, tsql.RefusedColumn, sqltypes.TNVarChar(20), sqltypes.NewNVarChar(why))
 		}
 	}
 
 	address, login := serve(t, handler{
-		"LATE":   refuse(tsql.RefusedExpired),
-		"GUARD":  refuse(tsql.RefusedGuard),
-		"SELECT": func(_ context.Context, out *tds.Response) { one(out, "other", sqltypes.TInt, sqltypes.NewInt(1)) },
+		"LATE":  refuse(tsql.RefusedExpired),
+		"GUARD": refuse(tsql.RefusedGuard),
+		"SELECT": func(_ context.Context, out *tds.Response) {
+			sendOneValue(out, "other", sqltypes.TInt, sqltypes.NewInt(1))
+		},
 	})
 	c := dial(t, address, login)
 	for batch, kind := range map[string]ag.ErrorKind{"LATE": ag.ErrExpired, "GUARD": ag.ErrGuard} {
@@ -358,7 +360,9 @@ func TestASessionThatFailedSharesNothingWithTheNext(t *testing.T) {
 
 			_ = out.Done(tds.Done{})
 		},
-		"SELECT": func(_ context.Context, out *tds.Response) { one(out, "x", sqltypes.TInt, sqltypes.NewInt(1)) },
+		"SELECT": func(_ context.Context, out *tds.Response) {
+			sendOneValue(out, "x", sqltypes.TInt, sqltypes.NewInt(1))
+		},
 	})
 	for i := range 20 {
 		c := dial(t, address, login)
@@ -385,21 +389,23 @@ func TestASessionCanBeUsedAfterAnErrorInTheMiddleOfABatch(t *testing.T) {
 	statements := func(before, after int) func(context.Context, *tds.Response) {
 		return func(_ context.Context, out *tds.Response) {
 			for range before {
-				one(out, "before", sqltypes.TInt, sqltypes.NewInt(1))
+				sendOneValue(out, "before", sqltypes.TInt, sqltypes.NewInt(1))
 			}
 
 			fail(out, 5807)
 
 			for range after {
 				_ = out.Done(tds.Done{})
-				one(out, "after", sqltypes.TInt, sqltypes.NewInt(2))
+				sendOneValue(out, "after", sqltypes.TInt, sqltypes.NewInt(2))
 			}
 		}
 	}
 	address, login := serve(t, handler{
-		"FIRST":  statements(0, 40),
-		"LATER":  statements(2, 40),
-		"SELECT": func(_ context.Context, out *tds.Response) { one(out, "x", sqltypes.TInt, sqltypes.NewInt(7)) },
+		"FIRST": statements(0, 40),
+		"LATER": statements(2, 40),
+		"SELECT": func(_ context.Context, out *tds.Response) {
+			sendOneValue(out, "x", sqltypes.TInt, sqltypes.NewInt(7))
+		},
 	})
 	for batch, before := range map[string]int{"FIRST fails": 0, "LATER fails": 2} {
 		ctx := within(t, 20*time.Second)

@@ -23,10 +23,17 @@ func TestRows_AreThoseOfTheFirstResultOfABatchThatSucceeded(t *testing.T) {
 			t.Errorf("%s: Rows gives %v, %v", name, rows, err)
 		}
 
-		if row, err := FirstRow(tt.results, tt.err); (row != nil) != (tt.want > 0) ||
-			(row != nil && row.Int("n") != 1) ||
-			!errors.Is(err, tt.err) {
-			t.Errorf("%s: FirstRow gives %v, %v", name, row, err)
+		row, err := FirstRow(tt.results, tt.err)
+		if (row != nil) != (tt.want > 0) {
+			t.Errorf("%s: FirstRow gives %v for %d rows", name, row, tt.want)
+		}
+
+		if row != nil && row.Int("n") != 1 {
+			t.Errorf("%s: FirstRow gives row %d, want row 1", name, row.Int("n"))
+		}
+
+		if !errors.Is(err, tt.err) {
+			t.Errorf("%s: FirstRow gives the error %v, want %v", name, err, tt.err)
 		}
 	}
 }

@@ -16,21 +16,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tds"
 )
 
-// heard notes an answer in its order. It hands on each notice, where there is a channel for it.
-type heard struct {
+// recordingSink notes an answer in its order. It hands on each notice, where there is a channel for it.
+type recordingSink struct {
 	all     []string
 	notices chan string
 }
 
-func (h *heard) add(format string, args ...any) error {
+func (h *recordingSink) add(format string, args ...any) error {
 	h.all = append(h.all, fmt.Sprintf(format, args...))
 	return nil
 }
-func (h *heard) Columns(c []mssql.Column) error { return h.add("columns %s", c[0].Name) }
-func (h *heard) Row(r []any) error              { return h.add("row %v", r[0]) }
-func (h *heard) End() error                     { return h.add("end") }
-func (h *heard) Affected(n int64) error         { return h.add("affected %d", n) }
-func (h *heard) Notice(n mssql.Notice) error {
+func (h *recordingSink) Columns(c []mssql.Column) error { return h.add("columns %s", c[0].Name) }
+func (h *recordingSink) Row(r []any) error              { return h.add("row %v", r[0]) }
+func (h *recordingSink) End() error                     { return h.add("end") }
+func (h *recordingSink) Affected(n int64) error         { return h.add("affected %d", n) }
+func (h *recordingSink) Notice(n mssql.Notice) error {
 	if h.notices != nil {
 		h.notices <- n.Text
 	}
@@ -61,8 +61,8 @@ func row(out *tds.Response, n int32, first, last bool) {
 	}
 }
 
-// say sends messages.
-func say(out *tds.Response, from, to int) {
+// sendProgressMessages sends messages.
+func sendProgressMessages(out *tds.Response, from, to int) {
 	for i := from; i <= to; i++ {
 		_ = out.Message(tds.Message{Number: 3211, Text: percent(i)})
 	}
@@ -85,7 +85,7 @@ func TestStream_HandsOverWhatComesInTheServersOrder(t *testing.T) {
 	address, login := serve(t, handler{
 		"SELECT; BACKUP": func(ctx context.Context, out *tds.Response) {
 			row(out, 1, true, true)
-			say(out, 1, 1)
+			sendProgressMessages(out, 1, 1)
 			_ = out.Flush()
 
 			select { // the rest is sent only when the first message is shown
@@ -94,14 +94,14 @@ func TestStream_HandsOverWhatComesInTheServersOrder(t *testing.T) {
 				return
 			}
 
-			say(out, 2, 20)
+			sendProgressMessages(out, 2, 20)
 			_ = out.Done(tds.Done{})
 		},
 		"STATISTICS": func(_ context.Context, out *tds.Response) {
 			row(out, 1, true, false)
-			say(out, 1, 20)
+			sendProgressMessages(out, 1, 20)
 			row(out, 2, false, true)
-			say(out, 21, 40)
+			sendProgressMessages(out, 21, 40)
 			row(out, 1, true, true)
 		},
 		"INSERT": func(_ context.Context, out *tds.Response) {
@@ -113,12 +113,12 @@ func TestStream_HandsOverWhatComesInTheServersOrder(t *testing.T) {
 			row(out, 1, true, true)
 			_ = out.Message(tds.Message{Number: 208, Class: 16, Text: "no such table"})
 			_ = out.Done(tds.Done{})
-			say(out, 1, 1)
+			sendProgressMessages(out, 1, 1)
 			_ = out.Done(tds.Done{})
 		},
 		"KILLED": func(_ context.Context, out *tds.Response) {
 			row(out, 1, true, true)
-			say(out, 1, 20)
+			sendProgressMessages(out, 1, 20)
 			_ = out.Message(tds.Message{Number: 596, Class: 21, Text: "killed"})
 			_ = out.Done(tds.Done{})
 		},
@@ -142,7 +142,7 @@ func TestStream_HandsOverWhatComesInTheServersOrder(t *testing.T) {
 		{batch: "NOTHING", want: nil, number: 0},
 		{batch: "KILLED", want: [][]string{one, percents(1, 20), {"killed"}}, number: 596}, // ends the session
 	} {
-		got := &heard{notices: shown}
+		got := &recordingSink{notices: shown}
 
 		err := stream(t, c, tc.batch+" it", got)
 		if e := mssql.AsError(err); (e == nil) != (tc.number == 0) || (e != nil && e.Number != tc.number) {
@@ -173,7 +173,7 @@ func TestStream_EndsWhenTheConnectionIsLost(t *testing.T) {
 		},
 		"BACKUP": func(_ context.Context, out *tds.Response) {
 			row(out, 1, true, true)
-			say(out, 1, 20)
+			sendProgressMessages(out, 1, 20)
 			_ = out.Flush()
 			out.Abort(lost)
 		},
@@ -183,7 +183,7 @@ func TestStream_EndsWhenTheConnectionIsLost(t *testing.T) {
 		"SELECT":  {"columns n", "row 1"},
 		"BACKUP":  append([]string{"columns n", "row 1", "end"}, percents(1, 20)...),
 	} {
-		got := &heard{}
+		got := &recordingSink{}
 
 		err := stream(t, dial(t, address, login), batch+" it", got)
 		if e := mssql.AsError(err); e == nil || e.Kind != ag.ErrTimeout || !strings.Contains(e.Message, "lost") {
@@ -200,36 +200,36 @@ func TestStream_LeavesAUsableSessionWhenItEndsEarly(t *testing.T) {
 	t.Parallel()
 	address, login := serve(t, handler{"BACKUP": func(ctx context.Context, out *tds.Response) {
 		row(out, 1, true, true)
-		say(out, 1, 1)
+		sendProgressMessages(out, 1, 1)
 		_ = out.Flush()
 		<-ctx.Done() // only an attention ends it
 	}})
 
 	c := dial(t, address, login)
 	full := errors.New("the disk is full")
-	if err := stream(t, c, "BACKUP it", &broken{err: full}); !errors.Is(err, full) {
+	if err := stream(t, c, "BACKUP it", &failingSink{err: full}); !errors.Is(err, full) {
 		t.Errorf("the sink failed: %v", err)
 	}
 
 	ctx, cancel := context.WithCancel(t.Context())
-	if err := c.(mssql.Streamer).Stream(ctx, "BACKUP it", &broken{end: cancel}); mssql.AsError(err) == nil ||
+	if err := c.(mssql.Streamer).Stream(ctx, "BACKUP it", &failingSink{end: cancel}); mssql.AsError(err) == nil ||
 		errors.Is(err, full) {
 		t.Errorf("interrupted: %v", err)
 	}
 
-	if err := stream(t, c, "SELECT it", &heard{}); err != nil {
+	if err := stream(t, c, "SELECT it", &recordingSink{}); err != nil {
 		t.Errorf("the session is of no use: %v", err)
 	}
 }
 
-// broken fails or interrupts at the first notice.
-type broken struct {
-	heard
+// failingSink fails or interrupts at the first notice.
+type failingSink struct {
+	recordingSink
 	err error
 	end func()
 }
 
-func (b *broken) Notice(mssql.Notice) error {
+func (b *failingSink) Notice(mssql.Notice) error {
 	if b.end != nil {
 		b.end()
 	}

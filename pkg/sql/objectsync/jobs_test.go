@@ -147,8 +147,12 @@ func TestRest_JobsStayAsTheUserLeftThem(t *testing.T) {
 				}
 			}
 
-			if (i == other && !slices.Equal(runs, want)) || (i != other && len(runs) > 0) {
-				t.Fatalf("turn %d: on server %d, with the primary %d, these run: %q", turn, i, other, runs)
+			if i == other && !slices.Equal(runs, want) {
+				t.Fatalf("turn %d: the primary %d runs %q, want %q", turn, i, runs, want)
+			}
+
+			if i != other && len(runs) > 0 {
+				t.Fatalf("turn %d: the secondary %d runs %q, want none", turn, i, runs)
 			}
 		}
 

@@ -30,7 +30,7 @@ func TestLogins_ThatWereLeftFollowTheNextChange(t *testing.T) {
 		}, here, secondary, objectsync.Sync)
 		secondary = r.Record
 
-		return told(r)
+		return describeActions(r)
 	}
 
 	primary, _ = primary.WithReading(objectsync.Reading{FirstSinceStart: true, Now: []ag.Login{web, app}, Epoch: 1})
@@ -107,8 +107,8 @@ func TestLogins_ThatWereOnlyShownStayWhenCopyingBegins(t *testing.T) {
 	}
 
 	shown := objectsync.Plan(source, here, objectsync.Record{}, objectsync.Report)
-	want := told(objectsync.Plan(source, here, objectsync.Record{}, objectsync.Sync))
-	if d := cmp.Diff(want, told(objectsync.Plan(source, here, shown.Record, objectsync.Sync))); d != "" {
+	want := describeActions(objectsync.Plan(source, here, objectsync.Record{}, objectsync.Sync))
+	if d := cmp.Diff(want, describeActions(objectsync.Plan(source, here, shown.Record, objectsync.Sync))); d != "" {
 		t.Error(d)
 	}
 }

@@ -173,14 +173,14 @@ func TestPlan(t *testing.T) {
 				Logins:    x.here,
 				Databases: []string{"master"},
 			}, x.record, x.mode)
-			if d := cmp.Diff(x.want, told(r)); d != "" {
+			if d := cmp.Diff(x.want, describeActions(r)); d != "" {
 				t.Error(d)
 			}
 		})
 	}
 }
 
-func told(r objectsync.Result) []string {
+func describeActions(r objectsync.Result) []string {
 	var l []string
 	for _, a := range r.Actions {
 		text := string(a.Do) + " " + a.Login.Name + a.Local.Name

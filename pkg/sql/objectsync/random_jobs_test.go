@@ -40,7 +40,7 @@ type agents struct {
 	safe map[string]bool
 }
 
-func (g *agents) tell(i int) objectsync.ObjectList[ag.Job] {
+func (g *agents) listForPeers(i int) objectsync.ObjectList[ag.Job] {
 	a := g.servers[i]
 	if i == g.primary {
 		return objectsync.Jobs.ListForPeers(a.record, slices.Clone(a.jobs))
@@ -66,7 +66,7 @@ func (g *agents) watch() {
 			if i != g.primary && (a.cut || p.cut) {
 				silent = true
 			} else if i != g.primary {
-				others = append(others, g.tell(i))
+				others = append(others, g.listForPeers(i))
 				complete = complete || a.record.Complete
 			}
 		}
@@ -89,7 +89,7 @@ func (g *agents) watch() {
 }
 
 func (g *agents) follow(i int) (differences []ag.LoginDifference) {
-	a, source := g.servers[i], g.tell(g.primary)
+	a, source := g.servers[i], g.listForPeers(g.primary)
 	changes, differences, next := objectsync.Jobs.Plan(source, g.epoch, a.jobs, a.record, objectsync.Sync)
 	for _, c := range changes {
 		switch {

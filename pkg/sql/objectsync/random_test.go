@@ -41,8 +41,8 @@ func (s *server) named(name string) (ag.Login, bool) {
 	return ag.Login{}, false
 }
 
-// carry does what SQL Server would do; busy logins cannot be dropped.
-func (s *server) carry(a objectsync.Action, busy bool) {
+// applyAction does what SQL Server would do; busy logins cannot be dropped.
+func (s *server) applyAction(a objectsync.Action, busy bool) {
 	drop := func() bool {
 		if !busy {
 			delete(s.logins, a.Local.SID)
@@ -78,7 +78,7 @@ type group struct {
 	safe map[string]bool
 }
 
-func (g *group) answer(i int) objectsync.List {
+func (g *group) listForPeers(i int) objectsync.List {
 	s := g.servers[i]
 
 	return objectsync.List{
@@ -120,13 +120,13 @@ func (g *group) watch() {
 		case s.cut || p.cut:
 			silent = true
 		default:
-			others = append(others, g.answer(i))
+			others = append(others, g.listForPeers(i))
 			complete = complete || s.record.Complete
 		}
 	}
 
 	for _, l := range p.record.Recover(p.list(), others) {
-		p.carry(objectsync.Action{Do: objectsync.Create, Login: l}, false)
+		p.applyAction(objectsync.Action{Do: objectsync.Create, Login: l}, false)
 	}
 
 	p.before = p.list()
@@ -137,7 +137,7 @@ func (g *group) watch() {
 
 func (g *group) follow(i int, busy bool) objectsync.Result {
 	s := g.servers[i]
-	source := g.answer(g.primary)
+	source := g.listForPeers(g.primary)
 
 	r := objectsync.Plan(source, objectsync.Server{
 		Logins:    s.list(),
@@ -145,7 +145,7 @@ func (g *group) follow(i int, busy bool) objectsync.Result {
 	}, s.record, objectsync.Sync)
 	s.record = r.Record
 	for _, a := range r.Actions {
-		s.carry(a, busy)
+		s.applyAction(a, busy)
 	}
 
 	s.record.Complete = source.Complete
@@ -173,8 +173,8 @@ func (g *group) anywhere(sid string) bool {
 	return slices.ContainsFunc(g.servers, func(s *server) bool { return s.logins[sid].SID != "" })
 }
 
-// givenUp: what was on one server alone goes with the volume or master that a person has replaced.
-func (g *group) givenUp() {
+// forgetLoginsOnNoServer: what was on one server alone goes with the volume or master that a person has replaced.
+func (g *group) forgetLoginsOnNoServer() {
 	maps.DeleteFunc(g.safe, func(sid string, _ bool) bool { return !g.anywhere(sid) })
 }
 
@@ -245,14 +245,14 @@ func (g *group) act() {
 		if s.backup != nil {
 			s.logins = maps.Clone(s.backup)
 			s.fresh = true
-			g.givenUp()
+			g.forgetLoginsOnNoServer()
 		}
 	case "blank":
 		if any != g.primary && !g.servers[g.primary].cut { // it joins only after its first full pass
 			g.watch()
 			g.servers[any] = &server{logins: map[string]ag.Login{}, fresh: true}
 			g.follow(any, false)
-			g.givenUp()
+			g.forgetLoginsOnNoServer()
 		}
 	}
 
@@ -295,7 +295,7 @@ func TestLogins_NoneDisappearsThatNobodyHasDropped(t *testing.T) {
 
 			r := g.follow(i, false)
 			if len(r.Actions) > 0 {
-				t.Fatalf("server %d is never done: %q", i, told(r))
+				t.Fatalf("server %d is never done: %q", i, describeActions(r))
 			}
 
 			for _, l := range g.servers[i].list() {

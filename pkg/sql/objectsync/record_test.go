@@ -111,9 +111,22 @@ func TestRecord_ACopyUnderAnotherNameIsADatabaseOfItsOwn(t *testing.T) {
 	}
 
 	r, _ := RecordSeenDatabases(ag.DatabaseRecord{AGUID: "u", Complete: true}, 5, both(ofSA, ofAnn), nil)
+
 	_, restore := RecordSeenDatabases(r, 6, both(ofAnn, ofSA), nil)
-	if len(restore) != 2 || restore[0].Name != "orders" || restore[0].Was != ofSA || restore[1].Was != ofAnn {
-		t.Errorf("the new primary gives them %+v", restore)
+	if len(restore) != 2 {
+		t.Fatalf("the new primary restores the settings of %+v, want two databases", restore)
+	}
+
+	if restore[0].Name != "orders" {
+		t.Errorf("the first database is %s, want orders", restore[0].Name)
+	}
+
+	if restore[0].Was != ofSA {
+		t.Errorf("the original gets the settings %+v, want %+v", restore[0].Was, ofSA)
+	}
+
+	if restore[1].Was != ofAnn {
+		t.Errorf("the copy gets the settings %+v, want %+v", restore[1].Was, ofAnn)
 	}
 
 	if merged := Merge(ag.DatabaseRecord{AGUID: "u"}, r); !cmp.Equal(merged.Databases, r.Databases) {

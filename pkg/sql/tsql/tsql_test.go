@@ -527,16 +527,31 @@ func FuzzQuoting(f *testing.F) {
 	}
 
 	f.Fuzz(func(t *testing.T, s string) {
-		q := tsql.Ident(s)
-		if v, rest, ok := unquote(q[1:], ']'); !ok || v != s || rest != "" || q[0] != '[' {
-			t.Errorf("Ident(%q) = %q reads back as %q and leaves %q", s, q, v, rest)
-		}
-
-		l := tsql.Literal(s)
-		if v, rest, ok := unquote(l[2:], '\''); !ok || v != s || rest != "" || l[:2] != "N'" {
-			t.Errorf("Literal(%q) = %q reads back as %q and leaves %q", s, l, v, rest)
-		}
+		checkReadsBack(t, s, tsql.Ident(s), "[", ']')
+		checkReadsBack(t, s, tsql.Literal(s), "N'", '\'')
 	})
+}
+
+// checkReadsBack checks that quoted is exactly the original text between the given quotes.
+func checkReadsBack(t *testing.T, original, quoted, opening string, closing byte) {
+	t.Helper()
+
+	if !strings.HasPrefix(quoted, opening) {
+		t.Fatalf("%q does not begin with %s", quoted, opening)
+	}
+
+	value, rest, isClosed := unquote(quoted[len(opening):], closing)
+	if !isClosed {
+		t.Errorf("%q is not closed", quoted)
+	}
+
+	if value != original {
+		t.Errorf("%q reads back as %q, want %q", quoted, value, original)
+	}
+
+	if rest != "" {
+		t.Errorf("%q leaves %q after its closing quote", quoted, rest)
+	}
 }
 
 func FuzzTimeReadsBack(f *testing.F) {

@@ -75,11 +75,19 @@ func TestPlan_HasAResultOrASentence(t *testing.T) {
 	}
 
 	steps := Plan(source, target, []string{"strong", "changed", "STRONG"}, true)
-	if text := steps[0].Statement().Text(); len(steps) != 2 ||
-		strings.Contains(text, "sysadmin") ||
-		strings.Contains(text, "CONTROL") ||
-		!strings.Contains(text, "DENY VIEW ANY") {
-		t.Errorf("%d steps; the first sends %s", len(steps), text)
+	if len(steps) != 2 {
+		t.Fatalf("got %d steps, want 2", len(steps))
+	}
+
+	create := steps[0].Statement().Text()
+	for _, right := range []string{"sysadmin", "CONTROL"} {
+		if strings.Contains(create, right) {
+			t.Errorf("the login gets %s: %s", right, create)
+		}
+	}
+
+	if !strings.Contains(create, "DENY VIEW ANY") {
+		t.Errorf("the login loses its denial: %s", create)
 	}
 
 	if text := steps[1].Statement().Text(); !strings.Contains(text, "0x020001 HASHED") {

@@ -36,8 +36,20 @@ func TestRead_TakesWhatStaysInside(t *testing.T) {
 	s, err := Read("My ]Shop", []byte("USE [my ]]shop]\n-- USE master\n"+
 		"SELECT 'USE x', [use], a.reuse, '$(HOME)' OPTION (USE HINT ('x'))\n"+
 		"CREATE DATABASE SCOPED CREDENTIAL c\nGO 5\n"))
-	if err != nil || len(s.Batches) != 1 || s.Batches[0].Count != 5 || strings.Contains(s.Batches[0].Text, "hidden") {
-		t.Errorf("%+v, %v", s, err)
+	if err != nil {
+		t.Fatalf("the script is refused: %v", err)
+	}
+
+	if len(s.Batches) != 1 {
+		t.Fatalf("got the batches %+v, want one", s.Batches)
+	}
+
+	if s.Batches[0].Count != 5 {
+		t.Errorf("the batch runs %d times, want 5", s.Batches[0].Count)
+	}
+
+	if strings.Contains(s.Batches[0].Text, "hidden") {
+		t.Errorf("the batch has a value from the environment: %s", s.Batches[0].Text)
 	}
 }
 
