@@ -11,34 +11,36 @@ import (
 // certificatePrefix must not begin with kubectl_mssql, because the archive leaves out such certificates.
 const certificatePrefix = "encryption_"
 
-// CertificateName returns the name of the certificate after newest, which is "" if there is none yet. The random part
-// keeps apart the certificates that two primaries create before either knows of the other's.
-func CertificateName(newest, random string) string {
+// CertificateName returns the name for the operator's next encryption certificate, such as "encryption_000002_ab12".
+// Its number is one higher than that in newestName, which is "" before the first certificate. The random suffix keeps
+// the names distinct if two primaries each create a certificate before they learn of the other's.
+func CertificateName(newestName, randomSuffix string) string {
 	var generation int
-	_, _ = fmt.Sscanf(newest, certificatePrefix+"%d", &generation) // 0 if there is none
+	_, _ = fmt.Sscanf(newestName, certificatePrefix+"%d", &generation) // 0 if there is none
 
-	return fmt.Sprintf("%s%06d_%s", certificatePrefix, generation+1, strings.ToLower(random))
+	return fmt.Sprintf("%s%06d_%s", certificatePrefix, generation+1, strings.ToLower(randomSuffix))
 }
 
-// NewestCertificate returns the thumbprint of the certificate that a server would use next, or "": the one from the
-// user's Secret if the policy has one, and otherwise the newest that the operator has created. names maps the
-// thumbprints of the server's certificates to their names. Servers with the same certificates get the same result.
-func NewestCertificate(policy ag.EncryptionPolicy, names map[string]string) string {
-	newest := ""
-	for thumbprint, name := range names {
+// NewestCertificate returns the thumbprint of the certificate that a server should encrypt with, or "" if it lacks one.
+// If the user provides a certificate in a Secret, that one is chosen. Otherwise it is the newest that the operator has
+// created. Servers with the same certificates thus make the same choice.
+func NewestCertificate(policy ag.EncryptionPolicy, namesByThumbprint map[string]string) string {
+	chosen := ""
+	for thumbprint, name := range namesByThumbprint {
 		isFromSecret := policy.FromSecret && thumbprint == policy.Brought
-		isNewerOwn := !policy.FromSecret && isOwnCertificateName(name) && name > names[newest]
+		// The names of the operator's certificates sort by age, oldest first.
+		isNewerOwn := !policy.FromSecret && isOwnCertificateName(name) && name > namesByThumbprint[chosen]
 
 		if isFromSecret || isNewerOwn {
-			newest = thumbprint
+			chosen = thumbprint
 		}
 	}
 
-	return newest
+	return chosen
 }
 
-// isOwnCertificateName reports whether a name has the form that [CertificateName] returns. Such names sort by
-// generation.
+// isOwnCertificateName reports whether the operator has named a certificate. Such a name has the operator's prefix and
+// a generation of six digits, as in "encryption_000002_ab12".
 func isOwnCertificateName(name string) bool {
 	const generationDigits = 6
 
@@ -83,19 +85,21 @@ type TDEPlan struct {
 	Step TDEStep
 }
 
-// PlanTDE returns a plan for each database that the policy wants encrypted. inGroup is true on a replica of a group,
-// and ignored is then the group's spec.ignoredDatabases.
-func PlanTDE(policy ag.EncryptionPolicy, databases []TDE, inGroup bool, ignored []string) []TDEPlan {
+// PlanTDE returns a plan for each database that the policy wants encrypted (TDE). A plan has the next step, if one can
+// be taken now, and says why the database is not yet as declared. No step is planned while SQL Server is changing the
+// encryption of any database.
+func PlanTDE(policy ag.EncryptionPolicy, databases []TDE, serverIsInGroup bool, ignoredDatabases []string) []TDEPlan {
 	var plans []TDEPlan
 
 	anyIsChanging := slices.ContainsFunc(databases, TDE.isChanging)
 	for _, db := range databases {
-		// A database that the operator leaves alone is reported only if the policy names it exactly, not by a pattern.
-		missingFromGroup := inGroup && !db.Grouped
-		leftAlone := db.Apart || (missingFromGroup && MatchesNameList(ignored, db.Name))
+		// The operator does not manage a copy that was restored for inspection (Apart), or an ignored database outside
+		// the group. Such a database gets a plan only if the policy names it exactly, not by a pattern.
+		missingFromGroup := serverIsInGroup && !db.Grouped
+		isUnmanaged := db.Apart || (missingFromGroup && MatchesNameList(ignoredDatabases, db.Name))
 		matchesPolicy := MatchesNameList(policy.Databases, db.Name)
 
-		if !matchesPolicy || (leftAlone && !containsFold(policy.Databases, db.Name)) {
+		if !matchesPolicy || (isUnmanaged && !containsFold(policy.Databases, db.Name)) {
 			continue
 		}
 
@@ -106,8 +110,9 @@ func PlanTDE(policy ag.EncryptionPolicy, databases []TDE, inGroup bool, ignored 
 			WithoutKey: db.Online && db.State == NoEncryptionKey,
 		}}
 
+		// Find what keeps the database from its next step. Blocked means that waiting does not help.
 		switch {
-		case leftAlone && !db.Busy:
+		case isUnmanaged && !db.Busy:
 			plan.Why = "is a restored copy or is outside the group, so the operator leaves it alone"
 			plan.Blocked = true
 		case db.isChanging():
@@ -138,11 +143,12 @@ func PlanTDE(policy ag.EncryptionPolicy, databases []TDE, inGroup bool, ignored 
 	return append(plans, planMissingDatabases(policy, databases)...)
 }
 
-// planMissingDatabases returns a blocked plan for each exact name in the policy that no database has.
+// planMissingDatabases reports each name in spec.encryption.databases that no database of the server has, as a blocked
+// plan. Such a name may be a typing error. Patterns such as "app*" are skipped, because they need not match anything.
 func planMissingDatabases(policy ag.EncryptionPolicy, databases []TDE) []TDEPlan {
 	var plans []TDEPlan
 	for _, name := range policy.Databases {
-		if !isPattern(name) && !matchesAny(name, databases) {
+		if !isPattern(name) && !matchesAnyDatabase(name, databases) {
 			plans = append(plans, TDEPlan{PendingDatabase: ag.PendingDatabase{
 				Name: name,
 				Why: "is no user database of this server: correct spec.encryption.databases, " +
@@ -160,7 +166,7 @@ func planMissingDatabases(policy ag.EncryptionPolicy, databases []TDE) []TDEPlan
 // stands for databases that are created later.
 func UnmatchedPatterns(policy ag.EncryptionPolicy, databases []TDE) (patterns []string) {
 	for _, name := range policy.Databases {
-		if name != "*" && isPattern(name) && !matchesAny(name, databases) {
+		if name != "*" && isPattern(name) && !matchesAnyDatabase(name, databases) {
 			patterns = append(patterns, name)
 		}
 	}
@@ -168,9 +174,11 @@ func UnmatchedPatterns(policy ag.EncryptionPolicy, databases []TDE) (patterns []
 	return patterns
 }
 
+// isPattern reports whether an entry of a list of databases is a prefix followed by *, rather than an exact name.
 func isPattern(name string) bool { return strings.HasSuffix(name, "*") }
 
-func matchesAny(nameOrPattern string, databases []TDE) bool {
+// matchesAnyDatabase reports whether a name, or a pattern such as "app*", matches one of the databases.
+func matchesAnyDatabase(nameOrPattern string, databases []TDE) bool {
 	return slices.ContainsFunc(databases, func(d TDE) bool { return MatchesNameList([]string{nameOrPattern}, d.Name) })
 }
 
@@ -179,13 +187,14 @@ func (d TDE) isChanging() bool {
 	return d.State != NoEncryptionKey && d.State != Unencrypted && d.State != Encrypted
 }
 
-// nextStep returns the next statement that the database needs to be encrypted under this certificate. An encryption key
-// that an asymmetric key protects is left as it is, because that asymmetric key is kept in a key vault.
-func (d TDE) nextStep(certificate string) TDEStep {
+// nextStep returns the next step toward encrypting the database under the wanted certificate, or NoTDEStep if none is
+// left.
+func (d TDE) nextStep(wantedCertificate string) TDEStep {
 	switch {
 	case d.State == NoEncryptionKey:
 		return CreateEncryptionKey
-	case d.Certificate != "" && d.Certificate != certificate:
+	// The certificate is "" if an asymmetric key protects the database. That key is kept in a key vault, so it stays.
+	case d.Certificate != "" && d.Certificate != wantedCertificate:
 		return ChangeCertificate
 	case d.State == Unencrypted:
 		return TurnEncryptionOn

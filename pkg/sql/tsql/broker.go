@@ -6,10 +6,16 @@ const BrokerOn = "broker"
 // EnableBroker turns Service Broker on, keeping its identifier and conversations, and ends the other sessions in the
 // database. SQL Server refuses that for a database in a group (error 1468), and while another database has Service
 // Broker on with the same identifier (error 9772). See section 9.6 of the facts.
-func EnableBroker(name string) string { return batch(switchBroker(name, true)) }
+func EnableBroker(name string) string { return batch(switchBroker(name, turnOn)) }
 
 // DisableBroker turns Service Broker off, if it is on.
-func DisableBroker(name string) string { return batch(switchBroker(name, false)) }
+func DisableBroker(name string) string { return batch(switchBroker(name, turnOff)) }
+
+// These are the values for the parameter on of [switchBroker].
+const (
+	turnOn  = true
+	turnOff = false
+)
 
 // switchBroker returns the statement that turns Service Broker on or off, unless it is in that state already.
 func switchBroker(name string, on bool) string {
@@ -24,10 +30,10 @@ func switchBroker(name string, on bool) string {
 	return sqlIf(needsChange, setDatabaseOption(name, option+withRollbackImmediate))
 }
 
-// switchBroker returns the statement that turns Service Broker on or off, or "" if the replacement does not move
-// Service Broker. The statement ignores errors, because a refusal must not keep the database unavailable.
-// [DatabaseIdentities] shows the result.
-func (r Replacement) switchBroker(name string, on bool) string {
+// trySwitchBroker returns the statement that turns Service Broker on or off in a database. It returns "" unless the
+// replacement moves Service Broker from the old database to the new one (r.Broker). The statement ignores errors,
+// because a refusal must not keep the database unavailable. [DatabaseIdentities] shows whether it has worked.
+func (r Replacement) trySwitchBroker(name string, on bool) string {
 	if !r.Broker {
 		return ""
 	}
