@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/cmd/generate/docgen"
 	"github.com/kubectl-mssql/kubectl-mssql/cmd/generate/grafana"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
@@ -25,7 +26,7 @@ const usage = `usage: generate COMMAND
 func main() {
 	if err := run(os.Args[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, "error:", err)
-		os.Exit(1)
+		os.Exit(int(exit.Unexpected))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -19,10 +20,11 @@ const (
 	LevelBad  Level = "error"   // writes are down or data is at risk
 )
 
-// These are the exit codes of status --exit-code for a server that is not healthy.
+// These are the exit codes of status --exit-code for a server.
 const (
-	exitDegraded   = 8
-	exitWritesDown = 9
+	exitHealthy    = int(exit.OK)
+	exitDegraded   = int(exit.Degraded)
+	exitWritesDown = int(exit.WritesDown)
 )
 
 // PhaseUnattended is a phase that only the plugin sets: no operator is running, so the status may be out of date and no

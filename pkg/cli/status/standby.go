@@ -51,7 +51,7 @@ func setStandbyVerdict(
 
 	if restore.Reason == v1alpha1.ReasonStandby && restore.Lacking() == 0 {
 		*level = LevelOK
-		*exitCode = 0
+		*exitCode = exitHealthy
 	}
 }
 

@@ -286,9 +286,11 @@ func (o *Options) showDiff(
 		return nil
 	}
 
-	// As with diff, exit code 1 means that there are differences.
-	return exit.Silent(exit.Code(1))
+	return exit.Silent(exitDifferences)
 }
+
+// exitDifferences is the exit code if the upgrade would change something. The program diff uses the same code.
+const exitDifferences exit.Code = 1
 
 func (o *Options) colorDiff(text string) string {
 	if !o.Streams.ColorOut() {
