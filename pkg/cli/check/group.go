@@ -181,7 +181,10 @@ func judgeGroup(
 	logins []v1alpha1.SQLServerLogin,
 ) {
 	self = self.In(group.Namespace)
-	problems := status.Build(status.Input{Group: group, Declared: databases, Logins: logins, Self: self}).Problems
+	problems := status.Build(status.Input{
+		Group:       group,
+		CommonInput: status.CommonInput{Declared: databases, Logins: logins, Self: self},
+	}).Problems
 
 	statusCommand := self.Command("status", group.Name)
 	verdict := string(group.Status.Phase)
@@ -270,9 +273,11 @@ func judgeInstance(
 
 	problems := status.BuildInstance(status.InstanceInput{
 		Instance: instance,
-		Declared: databases,
-		Logins:   logins,
-		Self:     self,
+		CommonInput: status.CommonInput{
+			Declared: databases,
+			Logins:   logins,
+			Self:     self,
+		},
 	}).Problems
 	verdict := string(instance.Status.Phase)
 	if instance.Status.Reason != "" {

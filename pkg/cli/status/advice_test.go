@@ -20,17 +20,17 @@ func TestStatus_OffersTheForcedFailoverThatTheBlockNames(t *testing.T) {
 		"bring back sales-0": nil,
 	} {
 		d := &Document{
-			Phase:         string(v1alpha1.PhaseBlocked),
 			BlockedReason: ag.ReasonAuthorityLost,
 			Refusals:      []Refusal{{Message: message}},
 			Replicas: []ReplicaRow{
 				{Name: "sales-1", Ready: true, Refusal: "no quorum"},
 				{Name: "sales-2", Ready: true, Refusal: "no quorum"},
 			},
+			Assessment: Assessment{Phase: string(v1alpha1.PhaseBlocked)},
 		}
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		g.Name = "sales"
-		d.setAdvice(Input{Group: g, Self: cmdline.Program{Name: "kubectl mssql"}})
+		d.setAdvice(Input{Group: g, CommonInput: CommonInput{Self: cmdline.Program{Name: "kubectl mssql"}}})
 
 		var got []string
 		for _, a := range d.Advice {
@@ -49,11 +49,14 @@ func TestStatus_OffersTheForcedFailoverThatTheBlockNames(t *testing.T) {
 func TestStatus_PointsToTheLogOfARefusedPromotion(t *testing.T) {
 	t.Parallel()
 	d := &Document{
-		Phase:         string(v1alpha1.PhaseBlocked),
 		BlockedReason: ag.ReasonPromotionRefused,
 		Replicas:      []ReplicaRow{{Name: "sales-1", Ready: true, Refusal: "refused"}},
+		Assessment:    Assessment{Phase: string(v1alpha1.PhaseBlocked)},
 	}
-	d.setAdvice(Input{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Self: cmdline.Program{Name: "kubectl mssql"}})
+	d.setAdvice(Input{
+		Group:       &v1alpha1.SQLServerAvailabilityGroup{},
+		CommonInput: CommonInput{Self: cmdline.Program{Name: "kubectl mssql"}},
+	})
 
 	if len(d.Advice) != 1 || !strings.HasPrefix(d.Advice[0].Commands[0], "kubectl mssql logs") {
 		t.Errorf("got %+v, want only the log", d.Advice)
@@ -63,13 +66,13 @@ func TestStatus_PointsToTheLogOfARefusedPromotion(t *testing.T) {
 func TestStatus_OffersNoDataLossWhileThePrimaryMayRestart(t *testing.T) {
 	t.Parallel()
 	d := &Document{
-		Phase:         string(v1alpha1.PhaseBlocked),
 		BlockedReason: ag.ReasonCrashLoopDelay,
 		Replicas:      []ReplicaRow{{Name: "sales-1", Ready: true}},
+		Assessment:    Assessment{Phase: string(v1alpha1.PhaseBlocked)},
 	}
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	g.Name = "sales"
-	d.setAdvice(Input{Group: g, Self: cmdline.Program{Name: "kubectl mssql"}})
+	d.setAdvice(Input{Group: g, CommonInput: CommonInput{Self: cmdline.Program{Name: "kubectl mssql"}}})
 
 	if len(d.Advice) != 1 || !slices.Equal(d.Advice[0].Commands, []string{"kubectl mssql failover sales"}) {
 		t.Errorf("advice: %+v", d.Advice)

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -39,49 +40,48 @@ type backupFacts struct {
 // setBackups sets the state of the group's backups, and adds their worst problem to the document's problems.
 func (d *Document) setBackups(in Input) {
 	group := in.Group
-	facts := backupFacts{
-		name:             group.Name,
-		policy:           group.Spec.Backup,
-		status:           group.Status.Backup,
-		restoreTest:      group.Status.RestoreTest,
-		conditions:       group.Status.Conditions,
-		outdated:         d.isStatusUntrusted(in),
-		primary:          d.Primary,
-		reports:          in.Reports,
-		recoveryKeySaved: in.RecoveryKeySaved,
-		self:             in.Self,
-	}
-	if r, responded := in.Reports[facts.primary]; responded && r.Role != ag.RolePrimary {
-		facts.primary = "" // its summary does not cover the group's databases
+
+	primary := d.Primary
+	if report, responded := in.Reports[primary]; responded && report.Role != ag.RolePrimary {
+		primary = "" // its summary does not cover the group's databases
 	}
 
-	for i, r := range group.Replicas() {
-		if r.AvailabilityMode != v1alpha1.ConfigurationOnly {
-			facts.replicas = append(facts.replicas, group.ReplicaName(i))
+	var dataReplicas []string
+	for i, replica := range group.Replicas() {
+		if replica.AvailabilityMode != v1alpha1.ConfigurationOnly {
+			dataReplicas = append(dataReplicas, group.ReplicaName(i))
 		}
 	}
 
-	d.Backups = facts.buildBackups()
-	d.Problems = append(d.Problems, d.Backups.worstAsProblems(in.Self)...)
+	d.common().setBackupsFrom(server.Of(group), in.CommonInput, primary, dataReplicas)
 }
 
 // setBackups sets the state of the instance's backups, and adds their worst problem to the document's problems.
 func (d *InstanceDocument) setBackups(in InstanceInput) {
-	instance := in.Instance
-	d.Backups = backupFacts{
-		name:             instance.Name,
-		policy:           instance.Spec.Backup,
-		status:           instance.Status.Backup,
-		restoreTest:      instance.Status.RestoreTest,
-		conditions:       instance.Status.Conditions,
-		outdated:         d.Doubt != nil || in.isOperatorDown(),
-		replicas:         []string{instance.ReplicaName()},
-		primary:          instance.ReplicaName(),
+	pod := in.Instance.ReplicaName()
+	d.common().setBackupsFrom(server.Of(in.Instance), in.CommonInput, pod, []string{pod})
+}
+
+// setBackupsFrom derives the state of the backups from the resource's status and the reports of the replicas that have
+// data. It adds the worst problem of the backups to the document's problems. primary is "" if there is no primary.
+func (p commonParts) setBackupsFrom(view server.View, in CommonInput, primary string, dataReplicas []string) {
+	status := view.Status()
+	facts := backupFacts{
+		name:             view.Meta().Name,
+		policy:           view.ServerSpec().Backup,
+		status:           status.Backup,
+		restoreTest:      status.RestoreTest,
+		conditions:       status.Conditions,
+		outdated:         p.isStatusUntrusted(in),
+		replicas:         dataReplicas,
+		primary:          primary,
 		reports:          in.Reports,
 		recoveryKeySaved: in.RecoveryKeySaved,
 		self:             in.Self,
-	}.buildBackups()
-	d.Problems = append(d.Problems, d.Backups.worstAsProblems(in.Self)...)
+	}
+
+	p.Backups = facts.buildBackups()
+	p.Problems = append(p.Problems, p.Backups.worstAsProblems(in.Self)...)
 }
 
 // buildBackups merges the reports of the instance managers and the resource's status into one state of the backups. It

@@ -9,9 +9,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
@@ -43,37 +40,18 @@ type LeaseFacts struct {
 
 // Input holds what Build needs: the group and the related state that was read.
 type Input struct {
+	CommonInput
+
 	Group *v1alpha1.SQLServerAvailabilityGroup
-	// Pods holds the pods by replica name. It is nil if they could not be listed.
-	Pods map[string]PodFacts
-	// Reports holds the reports of the instance managers that responded. It is nil if none was asked.
-	Reports map[string]managerapi.Report
 	// Lease is nil if the Lease does not exist or could not be read.
 	Lease *LeaseFacts
 	// WritesLeadTo lists the pods that the write Service routes to. LeadsKnown is false if its endpoints
 	// could not be read.
 	WritesLeadTo []string
 	LeadsKnown   bool
-	// Operator is nil if no operator was found or its Deployment could not be read.
-	Operator *Operator
-	Now      time.Time
-	Plugin   string
-	Self     cmdline.Program
-	// Budget is read only with -v, and Events only with -vv.
+	// Budget is read only with -v.
 	Budget *Budget
-	Events []cluster.Event
-	Errors []ReadError
-	// Taints holds the node taints that prevent scheduling. It is nil unless a pod is pending because of one.
-	Taints *Taints
-	// Declared holds the objects of databases, and Logins those of logins. Both may include those of other servers.
-	Declared []v1alpha1.SQLServerDatabase
-	Logins   []v1alpha1.SQLServerLogin
-	// RecoveryKeySaved is nil if the operator keeps no recovery key, or if its Secret could not be read.
-	RecoveryKeySaved *bool
 }
-
-// isOperatorDown reports whether it is known that no operator is running.
-func (in Input) isOperatorDown() bool { return in.Operator != nil && in.Operator.Ready == 0 }
 
 // isSpecUnprocessed reports whether the operator has not processed the current spec yet. It is false before the
 // operator has processed any spec, which the phase Pending shows.
@@ -82,41 +60,22 @@ func isSpecUnprocessed(observed, generation int64) bool { return observed > 0 &&
 // Build derives the status document of a group from its input. It is pure.
 func Build(in Input) Document {
 	group := in.Group
-	status := &group.Status
-	d := newDocument()
-	d.WritesKnown = true
-	d.Namespace = group.Namespace
-	d.Name = group.Name
-	d.Group = group.TSQLName()
-	d.Phase = string(status.Phase)
-	d.Reason = status.Reason
+	view := server.Of(group)
 
-	d.Primary = status.PrimaryReplica
+	d := newDocument()
+	d.common().copyFromInput(KindGroup, view, in.CommonInput)
+	d.WritesKnown = true
+	d.Group = group.TSQLName()
+	d.Primary = group.Status.PrimaryReplica
+	d.Budget = in.Budget
+	maps.Copy(d.Settings, group.Spec.MSSQLConf)
+
 	d.WriteEndpoint = fmt.Sprintf("%s:%d", group.ListenerName(), portOrDefault(group.Spec.Listener.Port))
 	if group.ReadOnlyListenerEnabled() {
 		d.ReadEndpoint = fmt.Sprintf(
 			"%s:%d", group.ReadOnlyListenerName(), portOrDefault(group.Spec.ReadOnlyListener.Port),
 		)
 	}
-
-	d.ServerVersion = status.Version
-	d.PluginVersion = in.Plugin
-	d.Operator = in.Operator
-	d.Paused = pauseOf(server.Of(group))
-	d.Budget = in.Budget
-	d.Events = append(d.Events, in.Events...)
-	d.ObservedGeneration = status.ObservedGeneration
-	d.specUnprocessed = isSpecUnprocessed(status.ObservedGeneration, group.Generation)
-	d.Errors = append(d.Errors, in.Errors...)
-	maps.Copy(d.Settings, group.Spec.MSSQLConf)
-
-	if d.Phase == "" {
-		d.Phase = string(v1alpha1.PhasePending)
-		d.Reason = "the operator has not processed it yet"
-	}
-
-	d.Conditions = conditionsOf(status.Conditions)
-	d.Certificates = certificatesOf(status.Certificates)
 
 	// Find out who is primary, whether writes work, and whether the status can be trusted. The order of the steps
 	// matters from here on, because each one reads what the earlier ones have set.
@@ -145,24 +104,18 @@ func Build(in Input) Document {
 
 	// Add the problems and the sections about single features.
 	d.addProblems(in)
-	d.Volumes = measuredVolumes(&group.Spec.Storage, in.Reports)
 	d.setVersions(in)
 	d.setPlacement(in)
-	d.OtherManagers = otherManagers(in.Operator, in.Reports)
 	d.setBackups(in)
-	d.Encryption = EncryptionOf(server.Of(group), d.isStatusUntrusted(in))
-	d.Restore = in.Group.Status.Restore
-	d.PasswordRotation = in.Group.Status.PasswordRotation
-	d.KeyVersions = keyVersions(in.Group, in.Reports)
-	d.KeyVersionZero = podsWithKeyVersionZero(d.KeyVersions, in.Reports)
+	d.common().setFeatures(view, in.CommonInput)
 
 	// Derive the verdict. The last three steps override it in special cases.
 	d.checkWriteRouting(in)
 	d.setAdvice(in)
 	d.setLevelAndReason(in)
-	d.applyStandby(in)
+	d.common().applyStandby(view, in.CommonInput)
 	d.warnOfFullVolume(in)
-	d.unavailableDatabase = warnOfUnavailableDatabase(server.Of(group), &d.Reason, &d.Level, &d.ExitCode)
+	d.common().warnOfUnavailableDatabase(view)
 
 	return d
 }

@@ -100,41 +100,26 @@ type Snapshot struct {
 	Instance *InstanceDocument
 }
 
-// ExitCode returns the exit code that status --exit-code uses.
-func (s Snapshot) ExitCode() int {
+// common returns the parts that both kinds of documents have, from the document that is set.
+func (s Snapshot) common() commonParts {
 	if s.Group != nil {
-		return s.Group.ExitCode
+		return s.Group.common()
 	}
 
-	return s.Instance.ExitCode
+	return s.Instance.common()
 }
+
+// ExitCode returns the exit code that status --exit-code uses.
+func (s Snapshot) ExitCode() int { return s.common().ExitCode }
 
 // Level returns the severity of the state.
-func (s Snapshot) Level() Level {
-	if s.Group != nil {
-		return s.Group.Level
-	}
-
-	return s.Instance.Level
-}
+func (s Snapshot) Level() Level { return s.common().Level }
 
 // Phase returns the phase of the document.
-func (s Snapshot) Phase() string {
-	if s.Group != nil {
-		return s.Group.Phase
-	}
-
-	return s.Instance.Phase
-}
+func (s Snapshot) Phase() string { return s.common().Phase }
 
 // Behind reports whether the spec has changed since the operator last wrote the status.
-func (s Snapshot) Behind() bool {
-	if s.Group != nil {
-		return s.Group.specUnprocessed
-	}
-
-	return s.Instance.specUnprocessed
-}
+func (s Snapshot) Behind() bool { return s.common().specUnprocessed }
 
 // relatedObjects collects the objects that are read in parallel with the resource.
 type relatedObjects struct {
@@ -255,40 +240,13 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 	reports := c.collectReports(pods, responses, &related)
 
 	taints := c.readTaints(ctx, related.pods)
-	now := c.Source.Clock().Now()
-
-	if instance != nil {
-		document := BuildInstance(InstanceInput{
-			Instance:         instance,
-			Pods:             podFacts(related.pods),
-			PodsRead:         related.podsRead,
-			Reports:          reports,
-			Operator:         related.operator,
-			Now:              now,
-			Plugin:           version.Get().Version,
-			Self:             c.Self,
-			Errors:           related.readErrors,
-			Events:           related.events,
-			Taints:           taints,
-			RecoveryKeySaved: related.recoveryKeySaved,
-			Declared:         related.databases,
-			Logins:           related.logins,
-		})
-		document.Imports = importsInto(name, related.databases)
-		document.Running = runningOn(instance, related.databases, reports)
-
-		return Snapshot{Instance: &document}, nil
-	}
-
-	input := Input{
-		Group:            group,
+	input := CommonInput{
 		Reports:          reports,
 		Operator:         related.operator,
-		Now:              now,
+		Now:              c.Source.Clock().Now(),
 		Plugin:           version.Get().Version,
 		Self:             c.Self,
 		Errors:           related.readErrors,
-		Budget:           related.budget,
 		Events:           related.events,
 		Taints:           taints,
 		RecoveryKeySaved: related.recoveryKeySaved,
@@ -299,6 +257,30 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 		input.Pods = podFacts(related.pods)
 	}
 
+	var snapshot Snapshot
+	if instance != nil {
+		document := BuildInstance(InstanceInput{CommonInput: input, Instance: instance, PodsRead: related.podsRead})
+		document.Running = runningOn(instance, related.databases, reports)
+		snapshot.Instance = &document
+	} else {
+		document := buildGroupDocument(group, input, &related)
+		document.Running = runningOn(group, related.databases, reports)
+		snapshot.Group = &document
+	}
+
+	snapshot.common().Imports = importsInto(name, related.databases)
+
+	return snapshot, nil
+}
+
+// buildGroupDocument builds the document of a group. It first adds to the input what only a group has: the disruption
+// budget, the pods behind its Services, and the Lease.
+func buildGroupDocument(
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	common CommonInput,
+	related *relatedObjects,
+) Document {
+	input := Input{CommonInput: common, Group: group, Budget: related.budget}
 	input.WritesLeadTo, input.LeadsKnown = routedPods(related.endpointSlices, group.ListenerName())
 	if related.lease != nil {
 		authority, problem := kubestore.Decode(related.lease, string(group.UID))
@@ -316,10 +298,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 		document.ReadsLeadTo = readers
 	}
 
-	document.Imports = importsInto(name, related.databases)
-	document.Running = runningOn(group, related.databases, reports)
-
-	return Snapshot{Group: &document}, nil
+	return document
 }
 
 // hasFailed reports whether an instance manager was asked and gave no report.

@@ -54,7 +54,7 @@ func problemsInStatus(view server.View, self cmdline.Program, taints *Taints, ou
 		case reported.Condition == v1alpha1.ConditionConfigured:
 			problem.Message, problem.Fix = taints.extendProblem(self, reported.Message, []string{})
 		case reported.Condition == v1alpha1.ConditionDatabasesJoined && view.Group != nil:
-			problem.Fix = append([]string{}, Input{Group: view.Group, Self: self}.addDatabaseCommands()...)
+			problem.Fix = append([]string{}, commandsForOutsideDatabases(view.Group, self)...)
 		// A lost volume leaves no candidate for a failover, so a dry run would not help.
 		case reported.Condition == v1alpha1.ConditionFailoverReady,
 			reported.Condition == v1alpha1.ConditionFailoverBlocked && reported.Reason != v1alpha1.ReasonVolumeLost:
@@ -121,26 +121,17 @@ func hasReason(problems []Problem, reason string) bool {
 }
 
 // warnOfUnavailableDatabase turns a good verdict into a warning while a database has failed, is recovering or may be
-// without its master key. It returns a short phrase about that database for the first line of status, or "".
-func warnOfUnavailableDatabase(view server.View, reason *string, level *Level, exitCode *int) string {
-	unavailable := view.UnavailableDatabases()
+// without its master key. It also stores a short phrase about that database for the first line of status.
+func (p commonParts) warnOfUnavailableDatabase(view server.View) {
+	unavailable := view.UnavailableDatabases() // the worst comes first
 	keysInSync := meta.FindStatusCondition(view.Status().Conditions, v1alpha1.ConditionEncryptionKeysInSync)
 
-	var phrase, why string
 	switch {
 	case len(unavailable) > 0 && unavailable[0].Reason != v1alpha1.ReasonDatabaseOffline:
-		phrase = unavailable[0].Name + " is " + unavailable[0].State
-		why = unavailable[0].Message()
+		p.unavailableDatabase = unavailable[0].Name + " is " + unavailable[0].State
+		p.warnIfHealthy(unavailable[0].Message())
 	case keysInSync != nil && keysInSync.Reason == v1alpha1.ReasonMasterKeyMayNotOpen:
-		phrase = "a master key may not open"
-		why = "a master key may not open on the primary"
+		p.unavailableDatabase = "a master key may not open"
+		p.warnIfHealthy("a master key may not open on the primary")
 	}
-
-	if phrase != "" && *level == LevelOK {
-		*reason = why
-		*level = LevelWarn
-		*exitCode = exitDegraded
-	}
-
-	return phrase
 }

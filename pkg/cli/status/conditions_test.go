@@ -76,8 +76,11 @@ func TestProblems_CoverKeytabsLoginsAndMasterKeys(t *testing.T) {
 		`MSSQL3131 login CORP\ann: not found`,
 	}
 	for _, got := range [][]Problem{
-		Build(Input{Group: g, Declared: databases, Logins: logins}).Problems,
-		BuildInstance(InstanceInput{Instance: i, Declared: databases, Logins: logins}).Problems,
+		Build(Input{Group: g, CommonInput: CommonInput{Declared: databases, Logins: logins}}).Problems,
+		BuildInstance(InstanceInput{
+			Instance:    i,
+			CommonInput: CommonInput{Declared: databases, Logins: logins},
+		}).Problems,
 	} {
 		if !slices.EqualFunc(got, want, func(p Problem, s string) bool {
 			return strings.HasPrefix(p.Code+" "+p.Message, s)

@@ -29,8 +29,8 @@ func TestTheReferenceNamesEveryKeyOfTheDocument(t *testing.T) {
 		Encryption{},
 	} {
 		typ := reflect.TypeOf(v)
-		for i := range typ.NumField() {
-			key, _, _ := strings.Cut(typ.Field(i).Tag.Get("json"), ",")
+		for _, field := range reflect.VisibleFields(typ) {
+			key, _, _ := strings.Cut(field.Tag.Get("json"), ",")
 			if key != "" && key != "kind" && !strings.Contains(string(b), "`"+key+"`") {
 				t.Errorf("docs/reference/status.md does not name the key %s of %s", key, typ.Name())
 			}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -35,18 +34,15 @@ const PhaseUnattended = "Unattended"
 // present, lists are never null, a value that was not measured is null and has an entry
 // in errors. Sizes are in bytes, durations in seconds, times RFC 3339. Within v1 there
 // are only additions.
+//
+// The embedded structs are shared with [InstanceDocument]. Their positions decide the order of the keys.
 type Document struct {
-	APIVersion string `json:"apiVersion"`
-	Kind       string `json:"kind"`
-	Namespace  string `json:"namespace"`
-	Name       string `json:"name"`
-	Group      string `json:"group"`
-	Contained  bool   `json:"contained"`
-	Level      Level  `json:"level"`
-	Phase      string `json:"phase"`
-	Reason     string `json:"reason"`
-	// Doubt says why the phase in the resource is not trusted. It is null if the phase is trusted.
-	Doubt *Doubt `json:"doubt"`
+	Identity
+
+	Group     string `json:"group"`
+	Contained bool   `json:"contained"`
+	Assessment
+
 	// primaryUp is true if a server reports the role PRIMARY and nothing that blocks commits.
 	primaryUp bool
 	// WritesKnown is false if it is unknown whether clients can write, for example because the status is not trusted
@@ -74,14 +70,13 @@ type Document struct {
 	SequenceAgree     int       `json:"sequenceAgree"`
 	WriteEndpoint     string    `json:"writeEndpoint"`
 	// WritesLeadTo lists the pods that the write Service routes to now. It is null if the endpoints were not read.
-	WritesLeadTo  []string   `json:"writesLeadTo"`
-	ReadEndpoint  string     `json:"readEndpoint"`
-	ServerVersion string     `json:"serverVersion"`
-	PluginVersion string     `json:"pluginVersion"`
-	Operator      *Operator  `json:"operator"`
-	Operation     *Operation `json:"operation"`
-	Lease         *Lease     `json:"lease"`
-	Seeding       []Seeding  `json:"seeding"`
+	WritesLeadTo []string `json:"writesLeadTo"`
+	ReadEndpoint string   `json:"readEndpoint"`
+	Software
+
+	Operation *Operation `json:"operation"`
+	Lease     *Lease     `json:"lease"`
+	Seeding   []Seeding  `json:"seeding"`
 	// Outage is null while no replica can take over.
 	Outage          *ag.Outage `json:"outage"`
 	Recoveries      []Recovery `json:"recoveries"`
@@ -89,59 +84,27 @@ type Document struct {
 	DatabasesInStep int        `json:"databasesInStep"`
 	Databases       []Database `json:"databases"`
 	// UndeclaredDatabases are in the group, and neither the spec nor an object declares them.
-	UndeclaredDatabases []string    `json:"undeclaredDatabases"`
-	BlockedReason       string      `json:"blockedReason"`
-	BlockedSince        *time.Time  `json:"blockedSince"`
-	Refusals            []Refusal   `json:"refusals"`
-	Advice              []Advice    `json:"advice"`
-	Problems            []Problem   `json:"problems"`
-	Conditions          []Condition `json:"conditions"`
-	// Certificates are absent until the operator has listed them.
-	Certificates []Certificate `json:"certificates,omitempty"`
-	Errors       []ReadError   `json:"errors"`
-	ExitCode     int           `json:"exitCode"`
+	UndeclaredDatabases []string   `json:"undeclaredDatabases"`
+	BlockedReason       string     `json:"blockedReason"`
+	BlockedSince        *time.Time `json:"blockedSince"`
+	Refusals            []Refusal  `json:"refusals"`
+	Advice              []Advice   `json:"advice"`
+	Diagnosis
+
 	// Settings holds the mssql.conf settings from the spec.
 	Settings map[string]string `json:"settings"`
-	// Paused describes the pause of reconciliation. It is null if the resource is not paused.
-	Paused *Pause `json:"paused"`
-	// Drain is null unless a pod is on a node that is being drained.
-	Drain *Drain `json:"drain"`
-	// OtherManagers is null unless an instance manager runs another version than the operator.
-	OtherManagers *OtherManagers `json:"otherManagers"`
+	Maintenance
+
 	// SharedNodes lists the nodes that run several replicas.
 	SharedNodes []SharedNode `json:"sharedNodes"`
 	// Budget is the PodDisruptionBudget. It is null without -v, or if there is none.
 	Budget *Budget `json:"budget"`
-	// Events lists the events, oldest first. It is empty without -vv.
-	Events  []cluster.Event `json:"events"`
-	Backups Backups         `json:"backups"`
-	// Volumes lists the volumes whose use was measured.
-	Volumes []Volume `json:"volumes"`
-	// FullVolume names a full volume because of which writes may fail. It is absent if there is none.
-	FullVolume string `json:"fullVolume,omitempty"`
-	// Encryption is absent unless the spec declares encryption.
-	Encryption *Encryption `json:"encryption,omitempty"`
-	// KeyVersions has the newest key version in each pod's keytab, with 0 for none or unknown. It is absent without
-	// spec.activeDirectory.
-	KeyVersions map[string]int64 `json:"keyVersions,omitempty"`
-	// KeyVersionZero names the pods that do have a keytab, and whose key version really is 0.
-	KeyVersionZero []string `json:"keyVersionZero,omitempty"`
-	// PasswordRotation is absent unless a new password of the operator's login has yet to reach a server.
-	PasswordRotation *v1alpha1.PasswordRotationStatus `json:"passwordRotation,omitempty"`
+	Features
+
 	// HealthCheck is absent unless the spec sets it, and PrimaryHealth while no result is known.
 	HealthCheck   v1alpha1.HealthCheck          `json:"healthCheck,omitempty"`
 	PrimaryHealth *v1alpha1.PrimaryHealthStatus `json:"primaryHealth,omitempty"`
-	// Restore is status.restore of a server that had spec.restoreFrom.
-	Restore *v1alpha1.ServerRestoreStatus `json:"restore,omitempty"`
-	// Imports lists the databases whose import has not succeeded yet.
-	Imports []Import `json:"imports,omitempty"`
-	// Running lists the work that has begun and not ended.
-	Running []Work `json:"running,omitempty"`
-
-	ObservedGeneration int64 `json:"observedGeneration"`
-	specUnprocessed    bool  // the operator has not processed the current spec
-	// unavailableDatabase names the worst database that clients cannot open, for the verdict.
-	unavailableDatabase string
+	Activity
 
 	// ReadsLeadTo lists the pods that the read-only Service routes to. It is not part of the document.
 	ReadsLeadTo []string `json:"-"`
@@ -376,64 +339,23 @@ type ReadError struct {
 
 // InstanceDocument is the status of a standalone instance.
 type InstanceDocument struct {
-	APIVersion    string     `json:"apiVersion"`
-	Kind          string     `json:"kind"`
-	Namespace     string     `json:"namespace"`
-	Name          string     `json:"name"`
-	Level         Level      `json:"level"`
-	Phase         string     `json:"phase"`
-	Reason        string     `json:"reason"`
-	Doubt         *Doubt     `json:"doubt"`
-	Writable      bool       `json:"writable"`
-	Ready         bool       `json:"ready"`
-	State         string     `json:"state"`
-	Endpoint      string     `json:"endpoint"`
-	Node          string     `json:"node"`
-	Since         *time.Time `json:"since"`
-	Waiting       string     `json:"waiting"`
-	Fenced        bool       `json:"fenced"`
-	ServerVersion string     `json:"serverVersion"`
-	PluginVersion string     `json:"pluginVersion"`
-	Operator      *Operator  `json:"operator"`
-	Paused        *Pause     `json:"paused"`
-	// Drain is null unless a pod is on a node that is being drained.
-	Drain *Drain `json:"drain"`
-	// OtherManagers is null unless an instance manager runs another version than the operator.
-	OtherManagers *OtherManagers `json:"otherManagers"`
+	Identity
+	Assessment
 
-	Problems   []Problem   `json:"problems"`
-	Conditions []Condition `json:"conditions"`
-	// Certificates are absent until the operator has listed them.
-	Certificates []Certificate `json:"certificates,omitempty"`
-	Errors       []ReadError   `json:"errors"`
-	ExitCode     int           `json:"exitCode"`
-	// Events lists the events, oldest first. It is empty without -vv.
-	Events  []cluster.Event `json:"events"`
-	Backups Backups         `json:"backups"`
-	// Volumes lists the volumes whose use was measured.
-	Volumes []Volume `json:"volumes"`
-	// FullVolume names a full volume because of which writes may fail. It is absent if there is none.
-	FullVolume string `json:"fullVolume,omitempty"`
-	// Encryption is absent unless the spec declares encryption.
-	Encryption *Encryption `json:"encryption,omitempty"`
-	// KeyVersions has the newest key version in each pod's keytab, with 0 for none or unknown. It is absent without
-	// spec.activeDirectory.
-	KeyVersions map[string]int64 `json:"keyVersions,omitempty"`
-	// KeyVersionZero names the pods that do have a keytab, and whose key version really is 0.
-	KeyVersionZero []string `json:"keyVersionZero,omitempty"`
-	// PasswordRotation is absent unless a new password of the operator's login has yet to reach a server.
-	PasswordRotation *v1alpha1.PasswordRotationStatus `json:"passwordRotation,omitempty"`
-	// Restore is status.restore of a server that had spec.restoreFrom.
-	Restore *v1alpha1.ServerRestoreStatus `json:"restore,omitempty"`
-	// Imports lists the databases whose import has not succeeded yet.
-	Imports []Import `json:"imports,omitempty"`
-	// Running lists the work that has begun and not ended.
-	Running []Work `json:"running,omitempty"`
+	Writable bool       `json:"writable"`
+	Ready    bool       `json:"ready"`
+	State    string     `json:"state"`
+	Endpoint string     `json:"endpoint"`
+	Node     string     `json:"node"`
+	Since    *time.Time `json:"since"`
+	Waiting  string     `json:"waiting"`
+	Fenced   bool       `json:"fenced"`
 
-	ObservedGeneration int64 `json:"observedGeneration"`
-	specUnprocessed    bool  // the operator has not processed the current spec
-	// unavailableDatabase names the worst database that clients cannot open, for the verdict.
-	unavailableDatabase string
+	Software
+	Maintenance
+	Diagnosis
+	Features
+	Activity
 
 	// OldLevels lists the databases whose compatibility level is below that of the version.
 	OldLevels []ag.DatabaseLevel `json:"oldCompatibilityLevels,omitempty"`
@@ -446,11 +368,9 @@ const (
 	KindList     = "StatusList"
 )
 
-// newDocument returns a document whose lists are empty instead of null.
+// newDocument returns a document in which the lists that only a group has are empty instead of null.
 func newDocument() Document {
 	return Document{
-		APIVersion:          cmdline.APIVersion,
-		Kind:                KindGroup,
 		Recoveries:          []Recovery{},
 		Replicas:            []ReplicaRow{},
 		Seeding:             []Seeding{},
@@ -459,11 +379,7 @@ func newDocument() Document {
 		Refusals:            []Refusal{},
 		Advice:              []Advice{},
 		Findings:            []Finding{},
-		Problems:            []Problem{},
-		Conditions:          []Condition{},
-		Errors:              []ReadError{},
 		Settings:            map[string]string{},
-		Events:              []cluster.Event{},
 		SharedNodes:         []SharedNode{},
 	}
 }

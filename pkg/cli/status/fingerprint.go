@@ -18,14 +18,19 @@ func (s Snapshot) Fingerprint() string {
 	return groupFingerprint(*s.Group)
 }
 
+// clearVolatile removes the values that change all the time, such as ages and sizes. Call it on a copy of a document.
+func (p commonParts) clearVolatile() {
+	p.Doubt = p.Doubt.withoutVolatile()
+	p.Operator = p.Operator.withoutVolatile()
+	p.Reason = withoutNumbers(p.Reason)
+	p.Backups = p.Backups.withoutVolatile()
+	p.Volumes = volumesWithoutVolatile(p.Volumes)
+	p.FullVolume = withoutNumbers(p.FullVolume)
+}
+
 // instanceFingerprint returns the JSON of the document without the values that change all the time.
 func instanceFingerprint(d InstanceDocument) string {
-	d.Doubt = d.Doubt.withoutVolatile()
-	d.Operator = d.Operator.withoutVolatile()
-	d.Reason = withoutNumbers(d.Reason)
-	d.Backups = d.Backups.withoutVolatile()
-	d.Volumes = volumesWithoutVolatile(d.Volumes)
-	d.FullVolume = withoutNumbers(d.FullVolume)
+	d.common().clearVolatile()
 
 	return asJSON(d)
 }
@@ -34,13 +39,8 @@ func instanceFingerprint(d InstanceDocument) string {
 // shallow copy, so each slice and pointer is copied before it is changed.
 func groupFingerprint(d Document) string {
 	d.clearOutageMeasurements()
-	d.Doubt = d.Doubt.withoutVolatile()
-	d.Operator = d.Operator.withoutVolatile()
+	d.common().clearVolatile()
 	d.WritesDownSeconds = nil
-	d.Backups = d.Backups.withoutVolatile()
-	d.Reason = withoutNumbers(d.Reason)
-	d.Volumes = volumesWithoutVolatile(d.Volumes)
-	d.FullVolume = withoutNumbers(d.FullVolume)
 	d.Advice = nil
 
 	d.Replicas = slices.Clone(d.Replicas)

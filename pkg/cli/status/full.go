@@ -58,11 +58,7 @@ func (d *Document) warnOfFullVolume(in Input) {
 
 	d.Writable = false
 	d.WritesKnown = false
-	if d.Level == LevelOK {
-		d.Reason = WritesMayFail(d.FullVolume)
-		d.Level = LevelWarn
-		d.ExitCode = exitDegraded
-	}
+	d.common().warnIfHealthy(WritesMayFail(d.FullVolume))
 }
 
 // warnOfFullVolume withdraws the verdict that writes work if a volume of the instance is full.
@@ -78,9 +74,5 @@ func (d *InstanceDocument) warnOfFullVolume(in InstanceInput) {
 	}
 
 	d.Writable = false
-	if d.Level == LevelOK {
-		d.Reason = WritesMayFail(d.FullVolume)
-		d.Level = LevelWarn
-		d.ExitCode = exitDegraded
-	}
+	d.common().warnIfHealthy(WritesMayFail(d.FullVolume))
 }

@@ -14,7 +14,7 @@ func (d *Document) setPrimaryHealth(in Input) {
 	d.HealthCheck = in.Group.Spec.AutomaticFailover.HealthCheck
 
 	health := in.Group.Status.PrimaryHealth
-	if health != nil && health.Replica == d.Primary && !d.isStatusUntrusted(in) {
+	if health != nil && health.Replica == d.Primary && !d.isStatusUntrusted(in.CommonInput) {
 		d.PrimaryHealth = health
 	}
 }

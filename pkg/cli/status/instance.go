@@ -4,71 +4,30 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// InstanceInput holds what BuildInstance needs: the instance and the related state that was read. The
-// fields mean the same as in Input.
+// InstanceInput holds what BuildInstance needs: the instance and the related state that was read.
 type InstanceInput struct {
+	CommonInput
+
 	Instance *v1alpha1.SQLServerInstance
-	Pods     map[string]PodFacts
+	// PodsRead is true if the pods could be listed, so that a pod that is not in Pods does not exist.
 	PodsRead bool
-	Reports  map[string]managerapi.Report
-	Operator *Operator
-	Now      time.Time
-	Plugin   string
-	Self     cmdline.Program
-	Events   []cluster.Event // with -vv
-	Errors   []ReadError
-	Taints   *Taints
-	Declared []v1alpha1.SQLServerDatabase
-	Logins   []v1alpha1.SQLServerLogin
-
-	RecoveryKeySaved *bool
 }
-
-// isOperatorDown reports whether it is known that no operator is running.
-func (in InstanceInput) isOperatorDown() bool { return in.Operator != nil && in.Operator.Ready == 0 }
 
 // BuildInstance derives the status of a standalone instance. It is pure.
 func BuildInstance(in InstanceInput) InstanceDocument {
 	instance := in.Instance
+	view := server.Of(instance)
 
-	d := InstanceDocument{
-		APIVersion:         cmdline.APIVersion,
-		Kind:               KindInstance,
-		Namespace:          instance.Namespace,
-		Name:               instance.Name,
-		Phase:              string(instance.Status.Phase),
-		Reason:             instance.Status.Reason,
-		Endpoint:           instance.Status.Endpoint,
-		State:              "?",
-		ServerVersion:      instance.Status.Version,
-		PluginVersion:      in.Plugin,
-		Operator:           in.Operator,
-		Problems:           []Problem{},
-		Conditions:         conditionsOf(instance.Status.Conditions),
-		Errors:             append([]ReadError{}, in.Errors...),
-		ObservedGeneration: instance.Status.ObservedGeneration,
-		specUnprocessed:    isSpecUnprocessed(instance.Status.ObservedGeneration, instance.Generation),
-		Paused:             pauseOf(server.Of(instance)),
-		Events:             append([]cluster.Event{}, in.Events...),
-	}
-	d.Certificates = certificatesOf(instance.Status.Certificates)
-	if d.Phase == "" {
-		d.Phase = string(v1alpha1.PhasePending)
-		d.Reason = "the operator has not processed it yet"
-	}
+	d := InstanceDocument{Endpoint: instance.Status.Endpoint, State: "?"}
+	d.common().copyFromInput(KindInstance, view, in.CommonInput)
 
 	for _, c := range instance.Status.Conditions {
 		if c.Type == v1alpha1.ConditionAvailable {
@@ -102,24 +61,17 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 
 	d.detectOutdatedStatus(in)
 	d.addProblems(in)
-	d.Problems = withDeclaredProblems(d.Problems, server.Of(instance), in.Declared, in.Logins, in.Self)
+	d.Problems = withDeclaredProblems(d.Problems, view, in.Declared, in.Logins, in.Self)
 
-	d.Volumes = measuredVolumes(&instance.Spec.Storage, in.Reports)
 	d.OldLevels = oldLevels(in.Reports[pod])
 	d.Drain = drainOf(instance.Status.Drain)
-	d.OtherManagers = otherManagers(in.Operator, in.Reports)
 	d.setBackups(in)
-	d.Encryption = EncryptionOf(server.Of(instance), d.Doubt != nil || in.isOperatorDown())
-	d.Restore = instance.Status.Restore
-	d.PasswordRotation = instance.Status.PasswordRotation
-
-	d.KeyVersions = keyVersions(instance, in.Reports)
-	d.KeyVersionZero = podsWithKeyVersionZero(d.KeyVersions, in.Reports)
+	d.common().setFeatures(view, in.CommonInput)
 
 	d.setLevel(in)
-	d.applyStandby(in)
+	d.common().applyStandby(view, in.CommonInput)
 	d.warnOfFullVolume(in)
-	d.unavailableDatabase = warnOfUnavailableDatabase(server.Of(instance), &d.Reason, &d.Level, &d.ExitCode)
+	d.common().warnOfUnavailableDatabase(view)
 
 	return d
 }
@@ -166,27 +118,12 @@ func (d *InstanceDocument) addFenceProblems(in InstanceInput) {
 	for _, fence := range fences {
 		d.Fenced = true
 
-		text := d.Name + " is fenced"
-		if fence.By != "" {
-			text += " by " + fence.By
-		}
-
-		if fence.Reason != "" {
-			text += fmt.Sprintf(": %q", fence.Reason)
-		}
-
-		d.addProblem("ReplicaFenced", text, in.Self.Command("fence off", d.Name, fence.Replica))
+		d.addProblem(
+			"ReplicaFenced",
+			describeFence(d.Name, fence.By, fence.Reason),
+			in.Self.Command("fence off", d.Name, fence.Replica),
+		)
 	}
-}
-
-func (d *InstanceDocument) addProblem(reason, message string, fix ...string) {
-	d.Problems = append(d.Problems, Problem{
-		Code:    reasons.Code(reason),
-		Reason:  reason,
-		Message: message,
-		Fix:     append([]string{}, fix...),
-		Topic:   "",
-	})
 }
 
 // addProblems lists what needs attention, each with the commands to run next.

@@ -44,11 +44,13 @@ func TestInstance_NamesWhatItsConditionsSay(t *testing.T) {
 
 	d := BuildInstance(InstanceInput{
 		Instance: i,
-		Now:      now,
-		Self:     program,
 		PodsRead: true,
-		Pods:     map[string]PodFacts{"single-0": {Ready: true}},
-		Reports:  map[string]managerapi.Report{"single-0": {Server: "running"}},
+		CommonInput: CommonInput{
+			Now:     now,
+			Self:    program,
+			Pods:    map[string]PodFacts{"single-0": {Ready: true}},
+			Reports: map[string]managerapi.Report{"single-0": {Server: "running"}},
+		},
 	})
 	var got []string
 	for _, p := range d.Problems {
@@ -61,7 +63,10 @@ func TestInstance_NamesWhatItsConditionsSay(t *testing.T) {
 	}
 
 	i.Status.Conditions = i.Status.Conditions[:1]
-	if d := BuildInstance(InstanceInput{Instance: i, Now: now, Self: program}); len(d.Problems) > 0 {
+	if d := BuildInstance(InstanceInput{
+		Instance:    i,
+		CommonInput: CommonInput{Now: now, Self: program},
+	}); len(d.Problems) > 0 {
 		t.Errorf("a healthy instance has problems: %v", d.Problems)
 	}
 }

@@ -124,34 +124,31 @@ func (c *Collector) List(ctx context.Context, allNamespaces bool) (ListDocument,
 	}
 
 	now := c.Source.Clock().Now()
-	for i := range groups.Items {
-		key := client.ObjectKeyFromObject(&groups.Items[i])
-		d := Build(Input{
-			Group:    &groups.Items[i],
+	inputFor := func(resource client.Object) CommonInput {
+		key := client.ObjectKeyFromObject(resource)
+
+		return CommonInput{
 			Declared: declared[key],
 			Logins:   logins[key],
 			Operator: related.operator,
 			Now:      now,
 			Self:     c.Self,
-		})
+		}
+	}
+
+	for i := range groups.Items {
+		group := &groups.Items[i]
+		d := Build(Input{CommonInput: inputFor(group), Group: group})
 		doc.Items = append(doc.Items, d.listRow())
 	}
 
 	for i := range instances.Items {
-		if instances.Items[i].IsRestoreTest() {
+		instance := &instances.Items[i]
+		if instance.IsRestoreTest() {
 			continue // the status of its source shows the test
 		}
 
-		key := client.ObjectKeyFromObject(&instances.Items[i])
-
-		d := BuildInstance(InstanceInput{
-			Instance: &instances.Items[i],
-			Declared: declared[key],
-			Logins:   logins[key],
-			Operator: related.operator,
-			Now:      now,
-			Self:     c.Self,
-		})
+		d := BuildInstance(InstanceInput{CommonInput: inputFor(instance), Instance: instance})
 		doc.Items = append(doc.Items, d.listRow())
 	}
 
@@ -166,21 +163,14 @@ func (c *Collector) List(ctx context.Context, allNamespaces bool) (ListDocument,
 
 // listRow returns the row of the group in a list.
 func (d *Document) listRow() ListRow {
-	return ListRow{
-		Namespace:      d.Namespace,
-		Name:           d.Name,
-		Type:           "AG",
-		Phase:          d.Phase,
-		Level:          d.Level,
-		Primary:        d.Primary,
-		Ready:          formatFraction(d.ReadyReplicas, len(d.Replicas)),
-		SafeTargets:    d.SafeTargets,
-		Writable:       d.Writable,
-		Reason:         d.Reason,
-		ExitCode:       d.ExitCode,
-		BackupsFailing: d.Backups.State == BackupsFailing,
-		Problems:       reasonsOf(d.Problems),
-	}
+	row := d.common().newListRow()
+	row.Type = "AG"
+	row.Primary = d.Primary
+	row.Ready = formatFraction(d.ReadyReplicas, len(d.Replicas))
+	row.SafeTargets = d.SafeTargets
+	row.Writable = d.Writable
+
+	return row
 }
 
 // listRow returns the row of the instance in a list. A list reads no pods, so readiness follows from the phase.
@@ -193,20 +183,25 @@ func (d *InstanceDocument) listRow() ListRow {
 		ready = "?/1"
 	}
 
+	row := d.common().newListRow()
+	row.Type = "instance"
+	row.Ready = ready
+	row.Writable = d.Writable || d.Level == LevelOK
+
+	return row
+}
+
+// newListRow returns a row of a list with the columns that are the same for a group and an instance.
+func (p commonParts) newListRow() ListRow {
 	return ListRow{
-		Namespace:      d.Namespace,
-		Name:           d.Name,
-		Type:           "instance",
-		Phase:          d.Phase,
-		Level:          d.Level,
-		Primary:        "",
-		Ready:          ready,
-		SafeTargets:    0,
-		Writable:       d.Writable || d.Level == LevelOK,
-		Reason:         d.Reason,
-		ExitCode:       d.ExitCode,
-		BackupsFailing: d.Backups.State == BackupsFailing,
-		Problems:       reasonsOf(d.Problems),
+		Namespace:      p.Namespace,
+		Name:           p.Name,
+		Phase:          p.Phase,
+		Level:          p.Level,
+		Reason:         p.Reason,
+		ExitCode:       p.ExitCode,
+		BackupsFailing: p.Backups.State == BackupsFailing,
+		Problems:       reasonsOf(p.Problems),
 	}
 }
 

@@ -15,7 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-func (d *Document) addProblem(reason, message string, fix ...string) {
+// addProblem appends a problem, with the code of its reason. fix lists the commands that the user should run next.
+func (d *Diagnosis) addProblem(reason, message string, fix ...string) {
 	d.Problems = append(d.Problems, Problem{
 		Code:    reasons.Code(reason),
 		Reason:  reason,
@@ -37,7 +38,8 @@ func (d *Document) addProblems(in Input) {
 
 	d.addOutdatedProblem(in)
 
-	d.Problems = append(d.Problems, problemsInStatus(server.Of(group), in.Self, in.Taints, d.isStatusUntrusted(in))...)
+	d.Problems = append(d.Problems,
+		problemsInStatus(server.Of(group), in.Self, in.Taints, d.isStatusUntrusted(in.CommonInput))...)
 	if d.Paused != nil {
 		d.addProblem(v1alpha1.ReasonPaused, d.Paused.problemMessage(), in.Self.Command("resume", group.Name))
 	}
@@ -99,15 +101,7 @@ func (d *Document) addReplicaProblems(in Input) {
 	for _, replica := range d.Replicas {
 		switch {
 		case replica.Fenced:
-			text := replica.Name + " is fenced"
-			if replica.FencedBy != "" {
-				text += " by " + replica.FencedBy
-			}
-
-			if replica.FenceReason != "" {
-				text += fmt.Sprintf(": %q", replica.FenceReason)
-			}
-
+			text := describeFence(replica.Name, replica.FencedBy, replica.FenceReason)
 			d.addProblem("ReplicaFenced", text, in.Self.Command("fence off", name, replica.Name))
 		case replica.Message != "":
 			d.addSharedReplicaProblem(in, replica.Message, in.Self.Command("logs", name, replica.Name))
@@ -115,6 +109,20 @@ func (d *Document) addReplicaProblems(in Input) {
 			d.addSharedReplicaProblem(in, replica.Waiting, in.Self.Command("events", name))
 		}
 	}
+}
+
+// describeFence says that a server is fenced, and also by whom and why if that is known.
+func describeFence(name, fencedBy, reason string) string {
+	text := name + " is fenced"
+	if fencedBy != "" {
+		text += " by " + fencedBy
+	}
+
+	if reason != "" {
+		text += fmt.Sprintf(": %q", reason)
+	}
+
+	return text
 }
 
 // addSharedReplicaProblem adds one problem that names all replicas with the same trouble. It adds nothing if an earlier

@@ -10,7 +10,7 @@ import (
 // setProgress copies the operator's findings and what it is waiting for. It copies nothing if the status
 // cannot be trusted.
 func (d *Document) setProgress(in Input) {
-	if d.isStatusUntrusted(in) {
+	if d.isStatusUntrusted(in.CommonInput) {
 		return
 	}
 

@@ -10,15 +10,17 @@ import (
 func TestSeeding_ShowsCopiesFromTheStore(t *testing.T) {
 	t.Parallel()
 	d := Document{Replicas: []ReplicaRow{{Name: "g-1", State: "seeding"}}}
-	d.setSeeding(Input{Reports: map[string]managerapi.Report{
-		"g-0": {
-			Role:   ag.RolePrimary,
-			Copies: []managerapi.Copy{{Replica: "g-1", Database: "a"}, {Replica: "g-1", Database: "b"}},
-		},
-		"g-1": {
-			Rebuilds: []ag.Rebuild{{Database: "a", Bytes: 1, TotalBytes: 4}, {Database: "b", Failure: "no backups"}},
-		},
-	}})
+	d.setSeeding(Input{
+		CommonInput: CommonInput{Reports: map[string]managerapi.Report{
+			"g-0": {
+				Role:   ag.RolePrimary,
+				Copies: []managerapi.Copy{{Replica: "g-1", Database: "a"}, {Replica: "g-1", Database: "b"}},
+			},
+			"g-1": {
+				Rebuilds: []ag.Rebuild{{Database: "a", Bytes: 1, TotalBytes: 4}, {Database: "b", Failure: "no backups"}},
+			},
+		}},
+	})
 
 	if len(d.Seeding) != 1 || len(d.Seeding[0].Databases) != 2 {
 		t.Fatalf("%+v", d.Seeding)

@@ -37,14 +37,14 @@ func (d *Document) setReplicas(in Input) {
 			row.fillFromStatus(in, d, status)
 		}
 
-		row.fillFromPod(in, d.isStatusUntrusted(in))
+		row.fillFromPod(in, d.isStatusUntrusted(in.CommonInput))
 		row.fillFromReports(in, primary, d.Primary == "")
 
-		if hasStatus && !d.isStatusUntrusted(in) {
+		if hasStatus && !d.isStatusUntrusted(in.CommonInput) {
 			row.IfPromoted = d.lossIfPromoted(row, status, spec)
 		}
 
-		if d.isStatusUntrusted(in) {
+		if d.isStatusUntrusted(in.CommonInput) {
 			row.replaceUntrustedStatus(in, primary)
 		}
 

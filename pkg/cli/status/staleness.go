@@ -35,7 +35,18 @@ func (x Doubt) reasonText() string {
 
 // isStatusUntrusted reports whether the document is built from the servers' reports, because the
 // resource's status cannot be trusted.
-func (d *Document) isStatusUntrusted(in Input) bool { return in.isOperatorDown() || d.Doubt != nil }
+func (a *Assessment) isStatusUntrusted(in CommonInput) bool {
+	return in.isOperatorDown() || a.Doubt != nil
+}
+
+// markOutdated replaces the phase with Unknown, because the resource's status is in doubt. It stores the replaced phase
+// in the doubt, so that the user still sees what was reported last.
+func (a *Assessment) markOutdated(doubt *Doubt) {
+	doubt.LastPhase = a.Phase
+	a.Doubt = doubt
+	a.Phase = PhaseUnknown
+	a.Reason = doubt.reasonText()
+}
 
 // detectOutdatedStatus sets the phase to Unknown if there is evidence that the group's status is out of date. The age
 // of the status is no evidence, because the operator writes nothing while the group is healthy. A leader Lease or a
@@ -57,10 +68,7 @@ func (d *Document) detectOutdatedStatus(in Input) {
 		return
 	}
 
-	doubt.LastPhase = d.Phase
-	d.Doubt = doubt
-	d.Phase = PhaseUnknown
-	d.Reason = doubt.reasonText()
+	d.markOutdated(doubt)
 
 	_, responded := in.Reports[status.PrimaryReplica]
 	d.setPrimaryFromReports(in)
@@ -68,7 +76,7 @@ func (d *Document) detectOutdatedStatus(in Input) {
 }
 
 // doubtAboutOperator returns a doubt if the operator has stopped renewing its leader Lease, or nil.
-func (in Input) doubtAboutOperator() *Doubt {
+func (in CommonInput) doubtAboutOperator() *Doubt {
 	if in.Operator == nil {
 		return nil
 	}
@@ -192,10 +200,7 @@ func (d *InstanceDocument) detectOutdatedStatus(in InstanceInput) {
 	pod := d.Name + "-0"
 
 	report, responded := in.Reports[pod]
-	var doubt *Doubt
-	if in.Operator != nil {
-		doubt = doubtAboutLeaderLease(in.Operator.Leader)
-	}
+	doubt := in.doubtAboutOperator()
 
 	if doubt == nil && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning {
 		facts, podExists := in.Pods[pod]
@@ -213,10 +218,7 @@ func (d *InstanceDocument) detectOutdatedStatus(in InstanceInput) {
 		return
 	}
 
-	doubt.LastPhase = d.Phase
-	d.Doubt = doubt
-	d.Phase = PhaseUnknown
-	d.Reason = doubt.reasonText()
+	d.markOutdated(doubt)
 
 	if in.Reports != nil { // List does not ask the managers
 		d.Writable = responded && report.Problem == "" && len(report.Unusable) == 0

@@ -6,6 +6,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -31,30 +32,6 @@ func StandbyText(restore *v1alpha1.ServerRestoreStatus, now time.Time) string {
 	return text + ", " + humanize.Age(age) + " behind"
 }
 
-// setStandbyVerdict replaces the reason, the level and the exit code of a standby. A standby that follows its source
-// with all databases is healthy, although it accepts no writes.
-func setStandbyVerdict(
-	phase string,
-	restore *v1alpha1.ServerRestoreStatus,
-	now time.Time,
-	reason *string,
-	level *Level,
-	exitCode *int,
-) {
-	if v1alpha1.Phase(phase) != v1alpha1.PhaseStandby || restore == nil {
-		return
-	}
-
-	*reason = StandbyText(restore, now)
-	*level = LevelWarn
-	*exitCode = exitDegraded
-
-	if restore.Reason == v1alpha1.ReasonStandby && restore.Lacking() == 0 {
-		*level = LevelOK
-		*exitCode = exitHealthy
-	}
-}
-
 // describeLateSessions returns a message for each server that a client has reached after the server was closed for a
 // cutover and had taken its last backups.
 func describeLateSessions(pods []string, reports map[string]managerapi.Report) (texts []string) {
@@ -68,20 +45,22 @@ func describeLateSessions(pods []string, reports map[string]managerapi.Report) (
 	return texts
 }
 
-// applyStandby sets the verdict of a standby, and reports the clients that have reached a source after it was closed.
-func (d *Document) applyStandby(in Input) {
-	setStandbyVerdict(d.Phase, d.Restore, in.Now, &d.Reason, &d.Level, &d.ExitCode)
+// applyStandby covers both ends of log shipping. On a standby it replaces the verdict: a standby that follows its
+// source with all databases is healthy, although it accepts no writes. On a source that was closed for a cutover, it
+// reports the clients that have connected afterwards.
+func (p commonParts) applyStandby(view server.View, in CommonInput) {
+	if v1alpha1.Phase(p.Phase) == v1alpha1.PhaseStandby && p.Restore != nil {
+		p.Reason = StandbyText(p.Restore, in.Now)
+		p.Level = LevelWarn
+		p.ExitCode = exitDegraded
 
-	for _, text := range describeLateSessions(in.Group.ReplicaNames(), in.Reports) {
-		d.addProblem(v1alpha1.ReasonClosedForCutover, text)
+		if p.Restore.Reason == v1alpha1.ReasonStandby && p.Restore.Lacking() == 0 {
+			p.Level = LevelOK
+			p.ExitCode = exitHealthy
+		}
 	}
-}
 
-// applyStandby sets the verdict of a standby, and reports the clients that have reached a source after it was closed.
-func (d *InstanceDocument) applyStandby(in InstanceInput) {
-	setStandbyVerdict(d.Phase, d.Restore, in.Now, &d.Reason, &d.Level, &d.ExitCode)
-
-	for _, text := range describeLateSessions([]string{in.Instance.ReplicaName()}, in.Reports) {
-		d.addProblem(v1alpha1.ReasonClosedForCutover, text)
+	for _, text := range describeLateSessions(view.ReplicaNames(), in.Reports) {
+		p.addProblem(v1alpha1.ReasonClosedForCutover, text)
 	}
 }

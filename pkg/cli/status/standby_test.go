@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
 func TestStandbyText_AnIdleSourceIsNotBehind(t *testing.T) {
@@ -46,13 +47,15 @@ func TestAStandbyThatLacksADatabaseIsNotInOrder(t *testing.T) {
 		TotalDatabases:    4,
 	}
 	r.Archive = "prod"
-	text := ""
+	now := time.Date(2026, 12, 17, 14, 3, 12, 0, time.UTC)
 
-	level := LevelOK
-	code := 0
-	if setStandbyVerdict(
-		string(v1alpha1.PhaseStandby), r, time.Date(2026, 12, 17, 14, 3, 12, 0, time.UTC), &text, &level, &code,
-	); text != "standby of prod, 41s behind, lacks 1 database" || level != LevelWarn || code != 8 {
-		t.Errorf("%q, level %v, exit code %d", text, level, code)
+	d := InstanceDocument{
+		Assessment: Assessment{Phase: string(v1alpha1.PhaseStandby), Level: LevelOK},
+		Activity:   Activity{Restore: r},
+	}
+	d.common().applyStandby(server.Of(&v1alpha1.SQLServerInstance{}), CommonInput{Now: now})
+
+	if d.Reason != "standby of prod, 41s behind, lacks 1 database" || d.Level != LevelWarn || d.ExitCode != 8 {
+		t.Errorf("%q, level %v, exit code %d", d.Reason, d.Level, d.ExitCode)
 	}
 }

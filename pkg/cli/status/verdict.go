@@ -84,7 +84,7 @@ func (d *Document) Verdict(now time.Time, wide bool) Verdict {
 		}
 	}
 
-	verdict.addRisks(d.Volumes, d.FullVolume, d.unavailableDatabase, d.Backups)
+	verdict.addRisks(d.common())
 	verdict.setLevel(d.Level, d.Problems, wide)
 
 	return verdict
@@ -111,7 +111,7 @@ func (d *InstanceDocument) Verdict(wide bool) Verdict {
 		verdict.parts[0] = WritesMayFail(d.FullVolume)
 	}
 
-	verdict.addRisks(d.Volumes, d.FullVolume, d.unavailableDatabase, d.Backups)
+	verdict.addRisks(d.common())
 	verdict.setLevel(d.Level, d.Problems, wide)
 
 	return verdict
@@ -154,18 +154,18 @@ func FirstSentence(text string) string {
 
 // addRisks adds an unavailable database, failing backups, and a volume that is almost full unless the line
 // names a full one already.
-func (v *Verdict) addRisks(volumes []Volume, fullVolume, unavailableDatabase string, backups Backups) {
-	if unavailableDatabase != "" {
-		v.addPart("%s", unavailableDatabase)
+func (v *Verdict) addRisks(doc commonParts) {
+	if doc.unavailableDatabase != "" {
+		v.addPart("%s", doc.unavailableDatabase)
 	}
 
-	if len(volumes) > 0 && fullVolume == "" {
-		if fullest := slices.MaxFunc(volumes, CompareByUsedPercent); fullest.UsedPercent >= AlmostFullPercent {
+	if len(doc.Volumes) > 0 && doc.FullVolume == "" {
+		if fullest := slices.MaxFunc(doc.Volumes, CompareByUsedPercent); fullest.UsedPercent >= AlmostFullPercent {
 			v.addPart("%s volume %d%% full", fullest.Name, fullest.UsedPercent)
 		}
 	}
 
-	if backups.State == BackupsFailing {
+	if doc.Backups.State == BackupsFailing {
 		v.addPart("backups failing")
 	}
 }

@@ -45,7 +45,7 @@ func groupSays(t *testing.T, f *facts) string {
 		t.Errorf("a pass without news writes:\n%s", diff)
 	}
 
-	d := screen.Build(screen.Input{Group: g, Now: f.Now})
+	d := screen.Build(screen.Input{Group: g, CommonInput: screen.CommonInput{Now: f.Now}})
 	if d.Phase == string(v1alpha1.PhaseDegraded) &&
 		!meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionDegraded) {
 		t.Error("status calls the group degraded, and the condition does not")
@@ -369,7 +369,7 @@ func TestToolsAgreeWithStatusOnAnInstance(t *testing.T) {
 		c.change(&f)
 		f.Fill(&i.Status)
 
-		d := screen.BuildInstance(screen.InstanceInput{Instance: i, Now: f.Now})
+		d := screen.BuildInstance(screen.InstanceInput{Instance: i, CommonInput: screen.CommonInput{Now: f.Now}})
 		if got := d.Phase + " | " + toolsSay(t, "SQLServerInstance", i); got != c.want {
 			t.Errorf("%s:\n got: %s\nwant: %s", name, got, c.want)
 		}

@@ -396,8 +396,8 @@ func TestVerdict_PromisesNoLimitForTheRecoveryOfANewPrimary(t *testing.T) {
 
 	for phase, limited := range map[ag.OperationPhase]bool{ag.PhasePromoting: true, ag.PhasePublishing: false} {
 		d := status.Document{
-			Phase:     string(v1alpha1.PhaseSwitchingOver),
-			Operation: &status.Operation{Phase: string(phase), Started: &now, Deadline: &now},
+			Operation:  &status.Operation{Phase: string(phase), Started: &now, Deadline: &now},
+			Assessment: status.Assessment{Phase: string(v1alpha1.PhaseSwitchingOver)},
 		}
 		if got := d.Verdict(now, true).Text(); strings.Contains(got, "at most") != limited {
 			t.Errorf("%s: %s", phase, got)

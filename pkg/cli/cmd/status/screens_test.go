@@ -105,13 +105,7 @@ func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 		CompletedAt: ago(12 * day),
 	}}
 	in := status.Input{
-		Group:    g,
-		Now:      now,
-		Plugin:   "1.4.0",
-		Self:     program,
-		Pods:     map[string]status.PodFacts{},
-		Reports:  map[string]managerapi.Report{},
-		Operator: &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 2, Replicas: 2},
+		Group: g,
 		Lease: &status.LeaseFacts{
 			Renewed:     before(time.Second),
 			Silent:      time.Second,
@@ -127,6 +121,14 @@ func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 					Members:             []ag.Member{{Replica: "sales-0"}, {Replica: "sales-1"}, {Replica: "sales-2"}},
 				},
 			},
+		},
+		CommonInput: status.CommonInput{
+			Now:      now,
+			Plugin:   "1.4.0",
+			Self:     program,
+			Pods:     map[string]status.PodFacts{},
+			Reports:  map[string]managerapi.Report{},
+			Operator: &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 2, Replicas: 2},
 		},
 	}
 	for i, name := range g.ReplicaNames() {
@@ -837,12 +839,14 @@ func instances() map[string]status.InstanceInput {
 		return status.InstanceInput{
 			Instance: i,
 			PodsRead: true,
-			Now:      now,
-			Plugin:   "1.4.0",
-			Self:     cmdline.Program{Name: "kubectl mssql", Namespace: "prod"},
-			Operator: &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 1, Replicas: 1},
-			Pods:     map[string]status.PodFacts{"one-0": {Created: before(41 * day), Node: "node-a", Ready: true}},
-			Reports:  map[string]managerapi.Report{"one-0": {Replica: "one-0", Version: "1.4.0", Server: "running"}},
+			CommonInput: status.CommonInput{
+				Now:      now,
+				Plugin:   "1.4.0",
+				Self:     cmdline.Program{Name: "kubectl mssql", Namespace: "prod"},
+				Operator: &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 1, Replicas: 1},
+				Pods:     map[string]status.PodFacts{"one-0": {Created: before(41 * day), Node: "node-a", Ready: true}},
+				Reports:  map[string]managerapi.Report{"one-0": {Replica: "one-0", Version: "1.4.0", Server: "running"}},
+			},
 		}
 	}
 	running := one(v1alpha1.PhaseRunning, "the server accepts logins")

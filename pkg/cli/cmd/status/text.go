@@ -215,12 +215,7 @@ func (t *textPrinter) printSummary() {
 	t.printEncryption(doc.Encryption)
 	t.printCertificateRotation()
 
-	versions := "SQL Server " + cmp.Or(doc.ServerVersion, "-")
-	if doc.Operator != nil && doc.Operator.Version != "" {
-		versions += " · operator " + doc.Operator.Version
-	}
-
-	t.printRow("Versions", "%s · plugin %s", versions, doc.PluginVersion)
+	t.printVersions(doc.Software)
 	t.printVersionDetails(doc.ServerVersion, doc.OtherVersions, doc.OldLevels)
 	t.printManagerVersions(doc.OtherManagers, len(doc.Replicas), doc.Operator)
 }

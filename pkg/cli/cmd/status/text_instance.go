@@ -28,12 +28,7 @@ func (t *textPrinter) printInstance(doc status.InstanceDocument) {
 	t.printBackups(doc.Backups, doc.Name)
 	t.printEncryption(doc.Encryption)
 
-	versions := "SQL Server " + cmp.Or(doc.ServerVersion, "-")
-	if doc.Operator != nil && doc.Operator.Version != "" {
-		versions += " · operator " + doc.Operator.Version
-	}
-
-	t.printRow("Versions", "%s · plugin %s", versions, doc.PluginVersion)
+	t.printVersions(doc.Software)
 	t.printVersionDetails(doc.ServerVersion, nil, doc.OldLevels)
 	t.printManagerVersions(doc.OtherManagers, 1, doc.Operator)
 	t.printRestore(doc.Restore)
@@ -57,7 +52,7 @@ func (t *textPrinter) printInstance(doc status.InstanceDocument) {
 	}
 
 	// The printers of problems and read errors are shared with groups, and read a group's document.
-	t.doc = status.Document{Problems: doc.Problems, Errors: doc.Errors}
+	t.doc = status.Document{Diagnosis: doc.Diagnosis}
 	t.printBackupProblems(doc.Backups, doc.Writable)
 	t.printProblems()
 

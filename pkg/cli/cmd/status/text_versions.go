@@ -1,12 +1,23 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
+
+// printVersions prints the row with the versions of SQL Server, the operator and the plugin.
+func (t *textPrinter) printVersions(software status.Software) {
+	versions := "SQL Server " + cmp.Or(software.ServerVersion, "-")
+	if software.Operator != nil && software.Operator.Version != "" {
+		versions += " · operator " + software.Operator.Version
+	}
+
+	t.printRow("Versions", "%s · plugin %s", versions, software.PluginVersion)
+}
 
 // printVersionDetails continues the row Versions with the replicas that run another build. With -v it also names the
 // databases whose compatibility level is below that of the server, which is ten times its major version.

@@ -38,9 +38,11 @@ func TestVolumes_ShowTheFullestTheForecastAndWhatIsUnknown(t *testing.T) {
 	}
 	self := cmdline.Program{Name: "kubectl mssql", Namespace: "db", Cluster: " --context east"}
 	in := status.Input{
-		Group:   g,
-		Self:    self,
-		Reports: map[string]managerapi.Report{"demo-0": report(20, 0), "demo-1": report(52, 1), "demo-2": {}},
+		Group: g,
+		CommonInput: status.CommonInput{
+			Self:    self,
+			Reports: map[string]managerapi.Report{"demo-0": report(20, 0), "demo-1": report(52, 1), "demo-2": {}},
+		},
 	}
 	d := status.Build(in)
 	screen := &textPrinter{doc: d}

@@ -152,9 +152,12 @@ func (s *sampler) takeSample(primary source) {
 func (s *sample) fillFromReports(object runtime.Object, reports map[string]managerapi.Report) {
 	switch server := object.(type) {
 	case *v1alpha1.SQLServerInstance:
-		s.backups = status.BuildInstance(status.InstanceInput{Instance: server, Reports: reports, Now: s.at}).Backups
+		s.backups = status.BuildInstance(status.InstanceInput{
+			Instance:    server,
+			CommonInput: status.CommonInput{Reports: reports, Now: s.at},
+		}).Backups
 	case *v1alpha1.SQLServerAvailabilityGroup:
-		doc := status.Build(status.Input{Group: server, Reports: reports, Now: s.at})
+		doc := status.Build(status.Input{Group: server, CommonInput: status.CommonInput{Reports: reports, Now: s.at}})
 		s.backups = doc.Backups
 		s.lag = greatestLag(doc.Replicas)
 	}
