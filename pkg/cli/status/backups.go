@@ -22,15 +22,15 @@ import (
 
 // backupFacts is what the state of the backups is derived from, for a group or an instance.
 type backupFacts struct {
-	name        string
+	serverName  string
 	policy      *v1alpha1.BackupSpec
 	status      *v1alpha1.BackupStatus
 	restoreTest *v1alpha1.RestoreTestStatus
 	conditions  []metav1.Condition
-	// outdated is true if the resource's status cannot be trusted.
-	outdated bool
-	// replicas lists those with data. primary is the one that backs up the group's databases, or empty.
-	replicas         []string
+	// statusUntrusted is true if the resource's status cannot be trusted.
+	statusUntrusted bool
+	// dataReplicas lists those with data. primary is the one that backs up the group's databases, or empty.
+	dataReplicas     []string
 	primary          string
 	reports          map[string]managerapi.Report
 	recoveryKeySaved *bool
@@ -67,13 +67,13 @@ func (d *InstanceDocument) setBackups(in InstanceInput) {
 func (p commonParts) setBackupsFrom(view server.View, in CommonInput, primary string, dataReplicas []string) {
 	status := view.Status()
 	facts := backupFacts{
-		name:             view.Meta().Name,
+		serverName:       view.Meta().Name,
 		policy:           view.ServerSpec().Backup,
 		status:           status.Backup,
 		restoreTest:      status.RestoreTest,
 		conditions:       status.Conditions,
-		outdated:         p.isStatusUntrusted(in),
-		replicas:         dataReplicas,
+		statusUntrusted:  p.isStatusUntrusted(in),
+		dataReplicas:     dataReplicas,
 		primary:          primary,
 		reports:          in.Reports,
 		recoveryKeySaved: in.RecoveryKeySaved,
@@ -84,8 +84,9 @@ func (p commonParts) setBackupsFrom(view server.View, in CommonInput, primary st
 	p.Problems = append(p.Problems, p.Backups.worstAsProblems(in.Self)...)
 }
 
-// buildBackups merges the reports of the instance managers and the resource's status into one state of the backups. It
-// ignores the summary of a manager that still runs in another backup mode.
+// buildBackups merges the reports of the instance managers and the resource's status into one state of
+// the backups, with the worst problem first. After a change of the backup mode, a manager may still
+// report the old mode. Its summary is ignored.
 func (f backupFacts) buildBackups() Backups {
 	backups := Backups{
 		Mode:             f.policy.Effective().Mode,
@@ -99,7 +100,7 @@ func (f backupFacts) buildBackups() Backups {
 		backups.Archive = f.status.Archive
 	}
 
-	for _, replica := range f.replicas {
+	for _, replica := range f.dataReplicas {
 		if summary := f.relevantSummary(replica); summary != nil && string(summary.Mode) == string(backups.Mode) {
 			backups.mergeSummary(replica, summary, replica == f.primary)
 		}
@@ -110,7 +111,7 @@ func (f backupFacts) buildBackups() Backups {
 		f.recordUnconfirmed(&backups)
 	case v1alpha1.BackupExternal:
 		backups.Message = f.externalHistoryText()
-	case v1alpha1.BackupDiscardLog:
+	case v1alpha1.BackupDiscardLog: // no backups are taken, so there is nothing to describe
 	}
 
 	f.addConditionProblem(&backups)
@@ -137,8 +138,8 @@ func (f backupFacts) relevantSummary(replica string) *backup.Summary {
 	})
 }
 
-// mergeSummary adds the summary of one instance manager. The restore window shrinks to the time that all summaries
-// cover.
+// mergeSummary adds the backup summary of one instance manager to the totals. From and Until bound the time to which
+// all databases can be restored, so that span shrinks to what every summary covers.
 func (b *Backups) mergeSummary(replica string, summary *backup.Summary, isPrimary bool) {
 	if isPrimary {
 		b.Store = summary.Store
@@ -201,7 +202,7 @@ func (b *Backups) addProblem(problem BackupProblem) {
 	}
 }
 
-// earlierTime returns the earlier of two times. A nil or zero time means "none", so the other time is returned.
+// earlierTime returns the earlier of two times. If one is missing (nil or zero), it returns the other.
 func earlierTime(current *time.Time, candidate time.Time) *time.Time {
 	if current == nil || (!candidate.IsZero() && candidate.Before(*current)) {
 		return humanize.Instant(candidate)
@@ -210,36 +211,37 @@ func earlierTime(current *time.Time, candidate time.Time) *time.Time {
 	return current
 }
 
-// recordUnconfirmed records which instance managers have not confirmed their backups. It clears the restore window if
-// the primary has not, or while a database has no full backup: there is then no time to which all databases can be
-// restored.
+// recordUnconfirmed notes the replicas whose instance manager has not confirmed that its backups work. For the primary,
+// the reason goes into Message. Other replicas are listed in NotChecked.
 func (f backupFacts) recordUnconfirmed(backups *Backups) {
 	if f.primary == "" {
 		backups.Message = "there is no primary"
 	}
 
-	for _, replica := range f.replicas {
+	for _, replica := range f.dataReplicas {
 		report, responded := f.reports[replica]
-		why := ""
+		whyUnconfirmed := ""
 		switch {
 		case !responded:
-			why = "there is no report from " + replica
+			whyUnconfirmed = "there is no report from " + replica
 		case report.Level < ag.LevelBackups:
-			why = replica + " runs an older instance manager"
+			whyUnconfirmed = replica + " runs an older instance manager"
 			backups.addProblem(f.olderManagerProblem(replica))
 		case report.Backups == nil || report.Backups.Mode != backup.ModeManaged:
-			why = "the backup policy has not reached " + replica + " yet"
+			whyUnconfirmed = "the backup policy has not reached " + replica + " yet"
 		case !f.relevantSummary(replica).Known && (replica == f.primary || report.Backups.Databases > 0):
-			why = replica + " has not compared its databases with the store yet"
+			whyUnconfirmed = replica + " has not compared its databases with the store yet"
 		}
 
 		if replica == f.primary {
-			backups.Message = why
-		} else if why != "" {
+			backups.Message = whyUnconfirmed
+		} else if whyUnconfirmed != "" {
 			backups.NotChecked = append(backups.NotChecked, replica)
 		}
 	}
 
+	// If the primary has not confirmed, or a database still waits for its first full backup, there is no known time to
+	// which all databases can be restored.
 	if backups.Message != "" || backups.Waiting > 0 {
 		backups.From = nil
 		backups.Until = nil
@@ -253,7 +255,7 @@ func (f backupFacts) olderManagerProblem(replica string) BackupProblem {
 	problem := BackupProblem{
 		Severity: backup.SeverityNote,
 		Reason:   v1alpha1.ReasonManagerTooOld,
-		Remedy:   f.self.Command("restart", f.name),
+		Remedy:   f.self.Command("restart", f.serverName),
 		Message:  "backups stop after a failover to " + replica + ": it runs an older instance manager",
 	}
 	if replica == f.primary {
@@ -264,13 +266,13 @@ func (f backupFacts) olderManagerProblem(replica string) BackupProblem {
 	return problem
 }
 
-// externalHistoryText returns what the operator has read in the backup history of the servers, or "" if
-// it has not reported that.
+// externalHistoryText describes the backups that another tool takes. The operator reads SQL Server's backup history and
+// reports it in the condition DatabasesBackedUp. Without that condition, the result is "".
 func (f backupFacts) externalHistoryText() string {
 	switch condition := meta.FindStatusCondition(f.conditions, v1alpha1.ConditionDatabasesBackedUp); {
 	case condition == nil:
 		return ""
-	case f.outdated:
+	case f.statusUntrusted:
 		return "unknown: the reported state may be out of date"
 	case condition.Status == metav1.ConditionUnknown:
 		return "unknown: " + condition.Message
@@ -289,8 +291,8 @@ var conditionReasons = []struct {
 	{severity: backup.SeverityConflict, reason: v1alpha1.ReasonBackupConflict},
 }
 
-// severityRank returns a sort key that puts the worst severity first. It is also the index in conditionReasons. An
-// unknown severity, which a later release may send, counts as failing.
+// severityRank returns a sort key that puts the worst severity first. Except for a note, the key is also the severity's
+// index in conditionReasons.
 func severityRank(severity backup.Severity) int {
 	switch severity {
 	case backup.SeverityMissing:
@@ -299,14 +301,14 @@ func severityRank(severity backup.Severity) int {
 		return 2
 	case backup.SeverityNote:
 		return 3
-	default:
+	default: // SeverityFailing, or an unknown severity from a later release
 		return 1
 	}
 }
 
-// addConditionProblem adds what the condition BackupsHealthy says, unless the instance managers have reported a
-// problem themselves.
-// Only the operator knows of some problems, and a user may not be allowed to ask the instance managers.
+// addConditionProblem adds the problem in the operator's condition BackupsHealthy, unless an instance manager has
+// already reported a serious one. The condition is needed because only the operator knows of some problems, and because
+// a user may not be allowed to ask the instance managers.
 func (f backupFacts) addConditionProblem(backups *Backups) {
 	condition := meta.FindStatusCondition(f.conditions, v1alpha1.ConditionBackupsHealthy)
 	if condition == nil ||
@@ -315,7 +317,7 @@ func (f backupFacts) addConditionProblem(backups *Backups) {
 		return
 	}
 
-	if f.outdated && backups.Mode == v1alpha1.BackupManaged && backups.Message == "" {
+	if f.statusUntrusted && backups.Mode == v1alpha1.BackupManaged && backups.Message == "" {
 		return // the instance managers have confirmed the backups, and the condition may be out of date
 	}
 
@@ -326,6 +328,7 @@ func (f backupFacts) addConditionProblem(backups *Backups) {
 		}
 	}
 
+	// The condition's message includes the remedy. Move it to its own field, so that it is not shown twice.
 	if f.status != nil && len(f.status.Problems) > 0 && f.status.Problems[0].Remedy != "" {
 		problem.Remedy = f.status.Problems[0].Remedy
 		problem.Message = strings.ReplaceAll(problem.Message, "; "+problem.Remedy, "")
@@ -357,22 +360,23 @@ func (b Backups) overallState() BackupState {
 		return BackupsFailing
 	case b.Mode != v1alpha1.BackupManaged:
 		return BackupsNotManaged
-	case b.Message != "":
+	case b.Message != "": // it says why the primary has not confirmed its backups
 		return BackupsUnknown
-	case b.Waiting > 0:
+	case b.Waiting > 0: // databases wait for their first full backup
 		return BackupsWaiting
 	}
 
 	return BackupsHealthy
 }
 
-// worstAsProblems returns the worst problem of failing backups as a list with one entry for the document's problems,
-// or nil. The entry has the same code as the condition BackupsHealthy.
+// worstAsProblems turns the worst problem of failing backups into an entry for the document's general list of problems.
+// It returns that one entry, or nil if the backups are not failing.
 func (b Backups) worstAsProblems(self cmdline.Program) []Problem {
 	if b.State != BackupsFailing {
 		return nil
 	}
 
+	// Use the reason that the condition BackupsHealthy would have, so that both show the same code.
 	worst := b.Problems[0]
 	reason := conditionReasons[severityRank(worst.Severity)].reason
 	if worst.Reason == v1alpha1.ReasonRestoreUnproven {
@@ -388,7 +392,8 @@ func (b Backups) worstAsProblems(self cmdline.Program) []Problem {
 	}}
 }
 
-// OfBackups reports whether the problem repeats the worst one of the backups.
+// OfBackups reports whether the problem is about backups. Callers skip such a problem if they show the
+// backups separately.
 func (p Problem) OfBackups() bool {
 	return slices.Contains([]string{
 		v1alpha1.ReasonBackupsMissing, v1alpha1.ReasonBackupsFailing, v1alpha1.ReasonBackupConflict,
@@ -396,7 +401,8 @@ func (p Problem) OfBackups() bool {
 	}, p.Reason)
 }
 
-// withoutVolatile returns a copy without the values that change with every backup.
+// withoutVolatile returns a copy without the values that change with every backup, so that a watch does
+// not take them for a new state.
 func (b Backups) withoutVolatile() Backups {
 	b.From = nil
 	b.Until = nil

@@ -34,9 +34,9 @@ func TestBackups_CountAGroupsDatabaseOnlyOnThePrimary(t *testing.T) {
 		}
 
 		b := backupFacts{
-			policy:   &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{}},
-			replicas: []string{"a-0", "a-1"},
-			primary:  "a-1",
+			policy:       &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{}},
+			dataReplicas: []string{"a-0", "a-1"},
+			primary:      "a-1",
 			reports: map[string]managerapi.Report{
 				"a-0": {Level: ag.LevelBackups, Role: role, Backups: &stale},
 				"a-1": {

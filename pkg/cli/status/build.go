@@ -55,7 +55,9 @@ type Input struct {
 
 // isSpecUnprocessed reports whether the operator has not processed the current spec yet. It is false before the
 // operator has processed any spec, which the phase Pending shows.
-func isSpecUnprocessed(observed, generation int64) bool { return observed > 0 && observed < generation }
+func isSpecUnprocessed(observedGeneration, generation int64) bool {
+	return observedGeneration > 0 && observedGeneration < generation
+}
 
 // Build derives the status document of a group from its input. It is pure.
 func Build(in Input) Document {
@@ -83,7 +85,7 @@ func Build(in Input) Document {
 	d.setPrimaryHistory(in)
 	d.setLease(in)
 	d.setOperation(in)
-	d.markUnattended(in)
+	d.markUnattendedIfOperatorDown(in)
 	d.detectOutdatedStatus(in)
 
 	// Describe the replicas, the databases and the prospects of a failover.
@@ -91,6 +93,7 @@ func Build(in Input) Document {
 
 	for i := range d.Replicas {
 		row := &d.Replicas[i]
+		// These replicas receive no log, so they have no queues and no lag to measure.
 		row.NotApplicable = row.Role == "PRIMARY" || row.Mode == "config" || row.receivesNoLog
 	}
 
@@ -98,13 +101,13 @@ func Build(in Input) Document {
 	d.setSeeding(in)
 	d.setAutomaticFailover(in)
 	d.setPrimaryHealth(in)
-	d.setProgress(in)
+	d.setFindingsAndWait(in)
 	d.setOutageEstimate(in)
 	d.setRefusals(in)
 
 	// Add the problems and the sections about single features.
 	d.addProblems(in)
-	d.setVersions(in)
+	d.setVersionDifferences(in)
 	d.setPlacement(in)
 	d.setBackups(in)
 	d.common().setFeatures(view, in.CommonInput)
@@ -128,8 +131,8 @@ func pauseOf(view server.View) *Pause {
 	}
 
 	pause := &Pause{By: note.By, Reason: note.Reason}
-	if !running.Paused(view) {
-		pause.waitsFor = running.ReplicaBeingReplaced(view)
+	if !running.Paused(view) { // the pause was requested, but waits for a restarted replica to rejoin
+		pause.awaitedReplica = running.ReplicaBeingReplaced(view)
 	}
 
 	if note.Since != nil {
@@ -153,34 +156,35 @@ func (p *Pause) summaryText(now time.Time) string {
 	return text
 }
 
-func portOrDefault(p int32) int32 {
-	if p == 0 {
+// portOrDefault returns the port, or SQL Server's default port if none is set.
+func portOrDefault(port int32) int32 {
+	if port == 0 {
 		return v1alpha1.PortTDS
 	}
 
-	return p
+	return port
 }
 
 // conditionsOf converts the conditions of a resource to entries of the document.
-func conditionsOf(list []metav1.Condition) []Condition {
-	out := []Condition{}
-	for _, c := range list {
-		since := humanize.Instant(c.LastTransitionTime.Time)
-		out = append(out, Condition{
-			Type:    c.Type,
-			Status:  string(c.Status),
-			Reason:  c.Reason,
-			Code:    reasons.Code(c.Reason),
-			Message: c.Message,
+func conditionsOf(conditions []metav1.Condition) []Condition {
+	entries := []Condition{}
+	for _, condition := range conditions {
+		since := humanize.Instant(condition.LastTransitionTime.Time)
+		entries = append(entries, Condition{
+			Type:    condition.Type,
+			Status:  string(condition.Status),
+			Reason:  condition.Reason,
+			Code:    reasons.Code(condition.Reason),
+			Message: condition.Message,
 			Since:   since,
 		})
 	}
 
-	return out
+	return entries
 }
 
-// setPrimaryHistory uses the most recent completed role change to set when and how the primary was promoted, and which
-// replica was the last primary.
+// setPrimaryHistory sets when and how the current primary was promoted, from the most recent completed role change. It
+// also sets LastPrimary, which is the target of that change if the group has no primary now.
 func (d *Document) setPrimaryHistory(in Input) {
 	d.LastPrimary = d.Primary
 	for _, change := range in.Group.Status.History {
@@ -202,13 +206,13 @@ func (d *Document) setPrimaryHistory(in Input) {
 			d.PrimaryBy = RoleChangeName(change.Kind)
 		}
 
-		return
+		return // the history lists the newest change first
 	}
 }
 
 // RoleChangeName returns the display name of a kind of role change, or the kind itself if it is unknown.
 func RoleChangeName(kind string) string {
-	words := map[string]string{
+	displayNames := map[string]string{
 		ag.ChangePlanned:   "planned switchover",
 		"switchover":       "planned switchover",
 		ag.ChangeAutomatic: "automatic failover",
@@ -218,8 +222,8 @@ func RoleChangeName(kind string) string {
 		ag.ChangeManual:    "manual failover",
 		"handover":         "switchover before a pod stopped",
 	}
-	if w := words[kind]; w != "" {
-		return w
+	if name := displayNames[kind]; name != "" {
+		return name
 	}
 
 	return kind
@@ -285,9 +289,9 @@ func (d *Document) setLease(in Input) {
 	}
 }
 
-// markUnattended sets the phase to Unattended if no operator is running, and then takes the primary from the servers'
-// reports.
-func (d *Document) markUnattended(in Input) {
+// markUnattendedIfOperatorDown sets the phase to Unattended if no operator is running. Nothing updates the status then,
+// so the primary is taken from the servers' own reports.
+func (d *Document) markUnattendedIfOperatorDown(in Input) {
 	if !in.isOperatorDown() {
 		return
 	}
@@ -297,7 +301,8 @@ func (d *Document) markUnattended(in Input) {
 	d.setPrimaryFromReports(in)
 }
 
-// setAutomaticFailover sets whether an automatic failover is possible now, and if not, why.
+// setAutomaticFailover sets the sentence that tells the user whether an automatic failover is possible
+// now, and if not, why.
 func (d *Document) setAutomaticFailover(in Input) {
 	group := in.Group
 	switch {
@@ -305,7 +310,7 @@ func (d *Document) setAutomaticFailover(in Input) {
 		d.AutomaticFailover = "off (clusterType NONE)"
 	case !group.AutomaticFailoverEnabled():
 		d.AutomaticFailover = "off"
-	case d.Paused != nil && d.Paused.waitsFor == "":
+	case d.Paused != nil && d.Paused.awaitedReplica == "":
 		d.AutomaticFailover = "disarmed: " + d.Paused.summaryText(in.Now)
 	case in.isOperatorDown():
 		d.AutomaticFailover = "unavailable: no operator is running"
@@ -348,14 +353,15 @@ func (d *Document) setLevelAndReason(in Input) {
 		d.Level = LevelWarn
 		d.ExitCode = exitDegraded
 
-		writesMayWork := !d.WritesKnown && (d.primaryUp || len(in.Reports) == 0)
+		// If the state of writes is unknown, assume that they work unless a report says otherwise.
+		writesMayWork := !d.WritesKnown && (d.primaryLooksWritable || len(in.Reports) == 0)
 		if d.Writable || writesMayWork {
 			return
 		}
 
 		d.ExitCode = exitWritesDown
 
-		// In the other phases, such as a switchover, writes are expected to return.
+		// Writes are down. That stays a warning in phases such as a switchover, where they are expected to return.
 		statusUntrusted := d.Phase == PhaseUnattended || d.Phase == PhaseUnknown
 		if statusUntrusted || (d.Phase == string(v1alpha1.PhaseDegraded) && d.WritesKnown) {
 			d.Level = LevelBad
@@ -363,8 +369,8 @@ func (d *Document) setLevelAndReason(in Input) {
 	}
 }
 
-// degradedReason names the fenced replicas, or else the replica that is being seeded. If there is neither, it returns
-// the reason that the document already has.
+// degradedReason returns a more specific reason for the phase Degraded: the fenced replicas, or else the replica that
+// is being seeded. If there is neither, it returns the operator's reason.
 func (d *Document) degradedReason(now time.Time) string {
 	var fenced []string
 	for _, replica := range d.Replicas {

@@ -141,17 +141,17 @@ type relatedObjects struct {
 }
 
 // recordFailedRead records that a request to the API server has failed.
-func (a *relatedObjects) recordFailedRead(source, verb, resource, namespace string, err error) {
-	a.recordReadError(describeFailedRead(source, verb, resource, namespace, err))
+func (r *relatedObjects) recordFailedRead(source, verb, resource, namespace string, err error) {
+	r.recordReadError(describeFailedRead(source, verb, resource, namespace, err))
 }
 
 // recordReadError adds an entry for the document's errors. It keeps the entries sorted by source, so that their order
 // does not depend on which read fails first.
-func (a *relatedObjects) recordReadError(entry ReadError) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.readErrors = append(a.readErrors, entry)
-	slices.SortStableFunc(a.readErrors, func(a, b ReadError) int { return strings.Compare(a.Source, b.Source) })
+func (r *relatedObjects) recordReadError(entry ReadError) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.readErrors = append(r.readErrors, entry)
+	slices.SortStableFunc(r.readErrors, func(a, b ReadError) int { return strings.Compare(a.Source, b.Source) })
 }
 
 // describeFailedRead describes a failed read. If a permission is missing, it names the verb and the resource.
@@ -197,7 +197,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 	wg.Go(func() { c.readEndpointSlices(ctx, name, &related) })
 
 	const allNamespaces = false
-	c.readDeclared(ctx, &wg, allNamespaces, &related)
+	c.startListingDatabasesAndLogins(ctx, &wg, allNamespaces, &related)
 
 	if c.Verbose > 0 {
 		wg.Go(func() { c.readBudget(ctx, name, &related) })
@@ -226,14 +226,14 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 	}
 
 	if cluster.HasRecoveryKey(policy) && !c.NoSecrets {
-		wg.Go(func() { c.readRecoveryKey(ctx, name, &related) })
+		wg.Go(func() { c.readWhetherRecoveryKeySaved(ctx, name, &related) })
 	}
 
 	responses := cluster.AskManagers(ctx, c.Asker, c.Namespace, pods)
 	wg.Wait()
 
 	// The wait for a primary that does not respond takes seconds, in which its Lease may have become overdue.
-	if group != nil && related.lease != nil && hasFailed(responses[group.Status.PrimaryReplica]) {
+	if group != nil && related.lease != nil && hasManagerFailed(responses[group.Status.PrimaryReplica]) {
 		c.readLease(ctx, name, &related)
 	}
 
@@ -260,11 +260,11 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 	var snapshot Snapshot
 	if instance != nil {
 		document := BuildInstance(InstanceInput{CommonInput: input, Instance: instance, PodsRead: related.podsRead})
-		document.Running = runningOn(instance, related.databases, reports)
+		document.Running = workRunningOn(instance, related.databases, reports)
 		snapshot.Instance = &document
 	} else {
 		document := buildGroupDocument(group, input, &related)
-		document.Running = runningOn(group, related.databases, reports)
+		document.Running = workRunningOn(group, related.databases, reports)
 		snapshot.Group = &document
 	}
 
@@ -301,12 +301,14 @@ func buildGroupDocument(
 	return document
 }
 
-// hasFailed reports whether an instance manager was asked and gave no report.
-func hasFailed(answer cluster.Answer) bool {
+// hasManagerFailed reports whether the request to an instance manager has failed. A missing permission does not count,
+// because it says nothing about the replica.
+func hasManagerFailed(answer cluster.Answer) bool {
 	return answer.Err != nil && !errors.Is(answer.Err, cluster.ErrManagersForbidden)
 }
 
-// Resource returns the group of that name or, if there is none, the instance.
+// Resource reads the availability group with the given name or, if there is none, the instance with that name. Without
+// an error, exactly one of the two results is set.
 func (c *Collector) Resource(
 	ctx context.Context,
 	name string,
@@ -338,6 +340,7 @@ func (c *Collector) Resource(
 	return nil, nil, fmt.Errorf("read the instance %s: %w", name, err)
 }
 
+// readPods lists the pods of the named server into related, or records why that failed.
 func (c *Collector) readPods(ctx context.Context, name string, related *relatedObjects) {
 	var pods corev1.PodList
 
@@ -354,9 +357,15 @@ func (c *Collector) readPods(ctx context.Context, name string, related *relatedO
 	related.podsRead = true
 }
 
-// readDeclared starts to list the SQLServerDatabase and SQLServerLogin objects in the background. They can have
-// problems to show, so a failed list is reported. A missing CRD is not, because an older operator does not install it.
-func (c *Collector) readDeclared(ctx context.Context, wg *sync.WaitGroup, allNamespaces bool, related *relatedObjects) {
+// startListingDatabasesAndLogins lists the SQLServerDatabase and SQLServerLogin objects into related, in goroutines
+// that the caller awaits with wg. A failed list is recorded, because it may hide problems of those objects. A missing
+// CRD is no failure, because an older operator does not install it.
+func (c *Collector) startListingDatabasesAndLogins(
+	ctx context.Context,
+	wg *sync.WaitGroup,
+	allNamespaces bool,
+	related *relatedObjects,
+) {
 	list := func(source string, objects client.ObjectList) {
 		if err := c.Client.List(ctx, objects, c.listOptions(allNamespaces)...); err != nil &&
 			!meta.IsNoMatchError(err) &&
@@ -376,6 +385,8 @@ func (c *Collector) readDeclared(ctx context.Context, wg *sync.WaitGroup, allNam
 	})
 }
 
+// readLease reads the group's Lease and its age into related. A missing Lease is no error, because an
+// instance has none.
 func (c *Collector) readLease(ctx context.Context, name string, related *relatedObjects) {
 	var lease coordinationv1.Lease
 	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: v1alpha1.LeaseName(name)}, &lease)
@@ -388,6 +399,7 @@ func (c *Collector) readLease(ctx context.Context, name string, related *related
 	}
 }
 
+// readBudget reads the server's PodDisruptionBudget into related, or records why that failed.
 func (c *Collector) readBudget(ctx context.Context, name string, related *relatedObjects) {
 	var budget policyv1.PodDisruptionBudget
 	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, &budget)
@@ -405,6 +417,7 @@ func (c *Collector) readBudget(ctx context.Context, name string, related *relate
 	}
 }
 
+// readEvents reads the server's Kubernetes events into related, or records why that failed.
 func (c *Collector) readEvents(ctx context.Context, name string, related *relatedObjects) {
 	list, err := cluster.EventsOf(ctx, c.Client, c.Namespace, name)
 	if err != nil {
@@ -415,14 +428,16 @@ func (c *Collector) readEvents(ctx context.Context, name string, related *relate
 	related.events = list
 }
 
-// readRecoveryKey reads whether the recovery key is saved. Few users may read Secrets, so a failure is not reported.
-func (c *Collector) readRecoveryKey(ctx context.Context, name string, related *relatedObjects) {
+// readWhetherRecoveryKeySaved reads whether the recovery key is saved. Few users may read Secrets, so a
+// failure is not reported.
+func (c *Collector) readWhetherRecoveryKeySaved(ctx context.Context, name string, related *relatedObjects) {
 	if saved, err := cluster.RecoveryKeySaved(ctx, c.Client, c.Namespace, name); err == nil {
 		related.recoveryKeySaved = &saved
 	}
 }
 
-// readEndpointSlices reads the EndpointSlices of the Services. A failure is not reported.
+// readEndpointSlices reads into related which pods the server's Services route to. After a failure, the routing is
+// simply unknown and no error is shown.
 func (c *Collector) readEndpointSlices(ctx context.Context, name string, related *relatedObjects) {
 	var list discoveryv1.EndpointSliceList
 	if err := c.Client.List(ctx, &list, client.InNamespace(c.Namespace), client.MatchingLabels{
@@ -443,6 +458,7 @@ func routedPods(endpointSlices []discoveryv1.EndpointSlice, service string) (pod
 		known = true
 
 		for _, endpoint := range slice.Endpoints {
+			// Kubernetes defines an unset condition as ready.
 			ready := endpoint.Conditions.Ready == nil || *endpoint.Conditions.Ready
 			if ready && endpoint.TargetRef != nil && !slices.Contains(pods, endpoint.TargetRef.Name) {
 				pods = append(pods, endpoint.TargetRef.Name)
@@ -455,7 +471,8 @@ func routedPods(endpointSlices []discoveryv1.EndpointSlice, service string) (pod
 	return pods, known
 }
 
-// readOperator searches all namespaces for the operator. Few users have that permission, so a failure is not reported.
+// readOperator finds the operator's Deployment in any namespace, and stores its state and its leader Lease in related.
+// Few users may list Deployments everywhere, so a failure is not reported.
 func (c *Collector) readOperator(ctx context.Context, related *relatedObjects) {
 	var list appsv1.DeploymentList
 	if err := c.Client.List(ctx, &list, client.MatchingLabels{
@@ -474,6 +491,7 @@ func (c *Collector) readOperator(ctx context.Context, related *relatedObjects) {
 			operator.Version = manifests.ImageVersion(containers[0].Image)
 		}
 
+		// Of several installations, prefer the first one that has a ready pod.
 		if related.operator == nil || (related.operator.Ready == 0 && operator.Ready > 0) {
 			related.operator = &operator
 		}
@@ -494,8 +512,8 @@ func (c *Collector) readOperator(ctx context.Context, related *relatedObjects) {
 	}
 }
 
-// collectReports returns the reports that arrived and records the failures. A missing permission is recorded
-// once, not for each replica.
+// collectReports returns the reports of the instance managers that responded, by pod name. It adds each failure to the
+// read errors in related. A missing permission is added only once, because it is the same for every pod.
 func (c *Collector) collectReports(
 	pods []string,
 	responses map[string]cluster.Answer,
@@ -516,6 +534,7 @@ func (c *Collector) collectReports(
 			})
 		default:
 			reports[pod] = response.Report
+			// A server that is up and has a role may still have failed to measure its queues.
 			if response.Report.MeasureProblem != "" && response.Report.Role != "" {
 				related.readErrors = append(related.readErrors, ReadError{
 					Code:    reasons.Code("NotMeasured"),

@@ -179,7 +179,7 @@ func (p commonParts) copyFromInput(kind string, view server.View, in CommonInput
 // the check for an outdated status, because the state of the encryption depends on the result.
 func (p commonParts) setFeatures(view server.View, in CommonInput) {
 	p.Volumes = measuredVolumes(&view.ServerSpec().Storage, in.Reports)
-	p.OtherManagers = otherManagers(in.Operator, in.Reports)
+	p.OtherManagers = managersOfOtherVersions(in.Operator, in.Reports)
 	p.Encryption = EncryptionOf(view, p.isStatusUntrusted(in))
 	p.KeyVersions = keyVersions(view.Object(), in.Reports)
 	p.KeyVersionZero = podsWithKeyVersionZero(p.KeyVersions, in.Reports)

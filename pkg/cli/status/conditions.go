@@ -21,15 +21,22 @@ var roleConditions = []string{
 	v1alpha1.ConditionConfigurationCommitPending, v1alpha1.ConditionDegraded,
 }
 
-// problemsInStatus returns the problems in the status of a server, each with its code and the commands to run next. If
-// the status is outdated, it leaves out the problems that a role change may have resolved.
-func problemsInStatus(view server.View, self cmdline.Program, taints *Taints, outdated bool) (problems []Problem) {
+// problemsInStatus converts the problems that the operator reports for a server to entries of the document. Each entry
+// gets its code and the commands to run next. If the status is not trusted, problems about roles are left out, because
+// a role change may have resolved them.
+func problemsInStatus(
+	view server.View,
+	self cmdline.Program,
+	taints *Taints,
+	statusUntrusted bool,
+) (problems []Problem) {
 	name := view.Meta().Name
 	for _, reported := range view.Problems() {
-		if outdated && slices.Contains(roleConditions, reported.Condition) {
+		if statusUntrusted && slices.Contains(roleConditions, reported.Condition) {
 			continue
 		}
 
+		// A reason without a code cannot be explained to the user, so the more general fallback is used.
 		reason := reported.Reason
 		if reasons.Code(reason) == "" {
 			reason = cmp.Or(reported.Fallback, reason)
@@ -42,6 +49,8 @@ func problemsInStatus(view server.View, self cmdline.Program, taints *Taints, ou
 			Fix:     []string{self.Name + " explain " + reason},
 			Topic:   reported.Topic,
 		}
+
+		// Some problems have a more useful command than explain.
 		switch {
 		case reported.Condition == v1alpha1.ConditionBackupsHealthy:
 			continue // backupFacts merges it with the reports of the instance managers
@@ -52,7 +61,7 @@ func problemsInStatus(view server.View, self cmdline.Program, taints *Taints, ou
 		case reported.Condition == v1alpha1.ConditionStoragePressure:
 			turnHintIntoCommand(self, &problem)
 		case reported.Condition == v1alpha1.ConditionConfigured:
-			problem.Message, problem.Fix = taints.extendProblem(self, reported.Message, []string{})
+			problem.Message, problem.Fix = taints.addTaintDetails(self, reported.Message, []string{})
 		case reported.Condition == v1alpha1.ConditionDatabasesJoined && view.Group != nil:
 			problem.Fix = append([]string{}, commandsForOutsideDatabases(view.Group, self)...)
 		// A lost volume leaves no candidate for a failover, so a dry run would not help.
@@ -69,8 +78,9 @@ func problemsInStatus(view server.View, self cmdline.Program, taints *Taints, ou
 	return problems
 }
 
-// withDeclaredProblems returns the server's own problems, followed by one for each of its databases and logins that is
-// degraded or whose master key is not ready, unless the server itself reports that reason.
+// withDeclaredProblems appends the problems of a server's SQLServerDatabase and SQLServerLogin objects to the server's
+// own problems. An object has a problem if it is degraded, if its master key is not ready, or if its password has an
+// invisible character. A reason that the server already reports is not repeated.
 func withDeclaredProblems(
 	serverProblems []Problem,
 	view server.View,
@@ -116,6 +126,7 @@ func withDeclaredProblems(
 	return all
 }
 
+// hasReason reports whether one of the problems has the given reason.
 func hasReason(problems []Problem, reason string) bool {
 	return slices.ContainsFunc(problems, func(p Problem) bool { return p.Reason == reason })
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// setDatabases lists the database copies and counts the databases that are synchronized on every data replica. It
-// prefers the primary's report, which covers all copies. Without that report it uses the group's status, which lists
-// only the copies that are behind; an unreachable replica then counts as not synchronized.
+// setDatabases lists the copies of the databases, and counts the databases that are synchronized on every replica with
+// data. The primary's report is the best source, because it covers all copies. The fallback is the group's status,
+// which lists only the copies that are behind.
 func (d *Document) setDatabases(in Input) {
 	names := map[string]bool{}
 	d.Contained = in.Group.Spec.Contained
@@ -25,7 +25,7 @@ func (d *Document) setDatabases(in Input) {
 	if primary := primaryReport(in.Reports); primary != nil && primary.MeasuredAgoSeconds != nil {
 		for _, c := range primary.Copies {
 			names[c.Database] = true
-			d.Databases = append(d.Databases, databaseOf(in, c))
+			d.Databases = append(d.Databases, databaseEntryOf(in, c))
 		}
 	} else {
 		for _, replica := range in.Group.Status.ReplicaStatuses {
@@ -59,8 +59,8 @@ func (d *Document) setDatabases(in Input) {
 	})
 }
 
-// databaseOf converts a database copy in the primary's report to an entry of the document.
-func databaseOf(in Input, dbCopy managerapi.Copy) Database {
+// databaseEntryOf converts a database copy in the primary's report to an entry of the document.
+func databaseEntryOf(in Input, dbCopy managerapi.Copy) Database {
 	db := Database{
 		Name:      dbCopy.Database,
 		Replica:   dbCopy.Replica,
@@ -69,7 +69,7 @@ func databaseOf(in Input, dbCopy managerapi.Copy) Database {
 		SendQueue: dbCopy.SendQueue,
 		RedoQueue: dbCopy.RedoQueue,
 		Lag:       dbCopy.LagSeconds,
-		InStep:    !dbCopy.Suspended && isSynchronized(string(dbCopy.Sync), modeOf(in, dbCopy.Replica)),
+		InStep:    !dbCopy.Suspended && isSynchronized(string(dbCopy.Sync), availabilityModeOf(in, dbCopy.Replica)),
 	}
 	if dbCopy.Suspended {
 		db.Message = "suspended: " + dbCopy.SuspendReason
@@ -78,8 +78,9 @@ func databaseOf(in Input, dbCopy managerapi.Copy) Database {
 	return db
 }
 
-// modeOf returns the availability mode of a replica. A replica that is not in the spec counts as synchronous.
-func modeOf(in Input, replica string) v1alpha1.AvailabilityMode {
+// availabilityModeOf returns the availability mode of a replica. A replica that is not in the spec counts
+// as synchronous.
+func availabilityModeOf(in Input, replica string) v1alpha1.AvailabilityMode {
 	for i, r := range in.Group.Replicas() {
 		if in.Group.ReplicaName(i) == replica {
 			return r.AvailabilityMode
@@ -91,14 +92,15 @@ func modeOf(in Input, replica string) v1alpha1.AvailabilityMode {
 
 // isSynchronized reports whether a copy is as current as its mode allows. An asynchronous copy never gets past the
 // state SYNCHRONIZING.
-func isSynchronized(sync string, mode v1alpha1.AvailabilityMode) bool {
-	return sync == "SYNCHRONIZED" || (sync == "SYNCHRONIZING" && mode == v1alpha1.AsynchronousCommit)
+func isSynchronized(syncState string, mode v1alpha1.AvailabilityMode) bool {
+	return syncState == "SYNCHRONIZED" || (syncState == "SYNCHRONIZING" && mode == v1alpha1.AsynchronousCommit)
 }
 
-// isSynchronizedEverywhere reports whether the database is synchronized on every data replica.
+// isSynchronizedEverywhere reports whether the database is synchronized on every replica with data. If the primary has
+// reported its copies, that report and the group's status must both agree. Otherwise the status alone decides.
 func (d *Document) isSynchronizedEverywhere(in Input, database string) bool {
 	primary := primaryReport(in.Reports)
-	measured := primary != nil && primary.MeasuredAgoSeconds != nil
+	hasPrimaryMeasurements := primary != nil && primary.MeasuredAgoSeconds != nil
 
 	statuses := map[string]v1alpha1.ReplicaStatus{}
 	for _, r := range in.Group.Status.ReplicaStatuses {
@@ -111,7 +113,7 @@ func (d *Document) isSynchronizedEverywhere(in Input, database string) bool {
 		}
 
 		replica := in.Group.ReplicaName(i)
-		if !measured {
+		if !hasPrimaryMeasurements {
 			// The status is the only source, and it is worthless without an operator.
 			if in.isOperatorDown() || !isSynchronizedInStatus(statuses[replica], database) {
 				return false
@@ -167,7 +169,7 @@ func (d *Document) setSeeding(in Input) {
 		seeding := Seeding{Replica: row.Name, From: primary.Replica, Databases: []SeedingStatus{}}
 		inProgress := false
 		for _, dbCopy := range primary.CopiesOf(row.Name) {
-			database := seedingOf(primary, dbCopy)
+			database := seedingStatusOf(primary, dbCopy)
 			database.applyRebuilds(in.Reports[row.Name].Rebuilds)
 
 			seeding.Total++
@@ -210,27 +212,28 @@ func (d *Document) setSeeding(in Input) {
 	}
 }
 
-// applyRebuilds adds what the replica reports about the copies that it restores from the backup store. While one such
-// restore runs, the replica's other databases wait for it.
-func (x *SeedingStatus) applyRebuilds(rebuilds []ag.Rebuild) {
+// applyRebuilds corrects the seeding state of one database with what the receiving replica reports. A replica can
+// restore a copy from the backup store instead of being seeded by the primary. Each such restore is a Rebuild.
+func (s *SeedingStatus) applyRebuilds(rebuilds []ag.Rebuild) {
 	for _, rebuild := range rebuilds {
 		switch {
-		case x.State == "done":
-		case rebuild.Database == x.Database && rebuild.Failure != "":
-			x.StoreFailure = rebuild.Failure
-		case rebuild.Database == x.Database:
-			*x = SeedingStatus{Database: x.Database, State: "copying", FromStore: true}
+		case s.State == "done": // a finished copy needs no correction
+		case rebuild.Database == s.Database && rebuild.Failure != "":
+			s.StoreFailure = rebuild.Failure
+		case rebuild.Database == s.Database:
+			*s = SeedingStatus{Database: s.Database, State: "copying", FromStore: true}
 			if rebuild.TotalBytes > 0 {
-				x.Transferred = &rebuild.Bytes
-				x.Size = &rebuild.TotalBytes
+				s.Transferred = &rebuild.Bytes
+				s.Size = &rebuild.TotalBytes
 			}
 
 			if rebuild.SecondsLeft > 0 {
-				x.LeftSeconds = new(float64(rebuild.SecondsLeft))
+				s.LeftSeconds = new(float64(rebuild.SecondsLeft))
 			}
-		case rebuild.Failure == "" && x.State != "copying":
-			x.State = "waiting"
-			x.Failure = ""
+
+		case rebuild.Failure == "" && s.State != "copying": // another database is being restored first
+			s.State = "waiting"
+			s.Failure = ""
 		}
 	}
 }
@@ -246,9 +249,9 @@ func seedingHistoryOf(primary *managerapi.Report, dbCopy managerapi.Copy) *manag
 	return nil
 }
 
-// seedingOf derives the seeding state of one copy from the primary's report. The state "behind" means that the copy is
-// not synchronizing, but is not being seeded either.
-func seedingOf(primary *managerapi.Report, dbCopy managerapi.Copy) SeedingStatus {
+// seedingStatusOf derives the seeding state of one copy from the primary's report. The state "behind" means that the
+// copy is not synchronizing, but is not being seeded either.
+func seedingStatusOf(primary *managerapi.Report, dbCopy managerapi.Copy) SeedingStatus {
 	status := SeedingStatus{Database: dbCopy.Database}
 	history := seedingHistoryOf(primary, dbCopy)
 	if history != nil {
@@ -301,6 +304,7 @@ func commandsForOutsideDatabases(group *v1alpha1.SQLServerAvailabilityGroup, sel
 		case len(commands) == maxCommands,
 			database.Reason == v1alpha1.ReasonJoining,
 			database.Reason == v1alpha1.ReasonCopyInTheWay:
+			// Nothing is suggested for this database.
 		case database.Reason == v1alpha1.ReasonInitFailed:
 			commands = append(commands, self.Command("database init", group.Name, database.Name, "--again"))
 		case database.Reason == v1alpha1.ReasonStranded: // the user must decide whether the database is still needed

@@ -43,8 +43,8 @@ type Document struct {
 	Contained bool   `json:"contained"`
 	Assessment
 
-	// primaryUp is true if a server reports the role PRIMARY and nothing that blocks commits.
-	primaryUp bool
+	// primaryLooksWritable is true if a server reports the role PRIMARY and nothing that blocks commits.
+	primaryLooksWritable bool
 	// WritesKnown is false if it is unknown whether clients can write, for example because the status is not trusted
 	// and the primary does not respond.
 	WritesKnown bool `json:"writesKnown"`
@@ -121,8 +121,8 @@ type Pause struct {
 	Reason string     `json:"reason"`
 	Since  *time.Time `json:"since"`
 
-	// waitsFor is the replica that must be back before the pause begins, or "".
-	waitsFor string
+	// awaitedReplica is the replica that must be back before the pause begins, or "".
+	awaitedReplica string
 }
 
 // Budget says how many pods a drain may evict now.
@@ -384,8 +384,9 @@ func newDocument() Document {
 	}
 }
 
-// primaryReport returns the report of the server with the role PRIMARY, or nil. If two have that role, it prefers the
-// holder of the Lease. Only a primary's report covers the other replicas.
+// primaryReport returns the report of the server that has the role PRIMARY, or nil. If two servers claim
+// that role, it prefers the holder of the Lease. Callers need this report because only the primary knows
+// the state of the other replicas.
 func primaryReport(reports map[string]managerapi.Report) *managerapi.Report {
 	var found *managerapi.Report
 	for _, report := range reports {

@@ -27,9 +27,9 @@ const (
 	EncryptionUnknown = "Unknown"
 )
 
-// EncryptionOf returns the state of a server's encryption, or nil if its spec declares none. The caller sets outdated
-// if the server's status cannot be trusted.
-func EncryptionOf(view server.View, outdated bool) *Encryption {
+// EncryptionOf derives the state of a server's encryption from its condition Encrypted. It returns nil if the spec
+// declares no encryption. The state is Encrypted only if the status is trusted and describes the current spec.
+func EncryptionOf(view server.View, statusUntrusted bool) *Encryption {
 	if !view.ServerSpec().Encrypts() {
 		return nil
 	}
@@ -49,7 +49,7 @@ func EncryptionOf(view server.View, outdated bool) *Encryption {
 	case condition.Status == metav1.ConditionFalse:
 		encryption.State = EncryptionBlocked
 	case condition.Status == metav1.ConditionTrue &&
-		(outdated || condition.ObservedGeneration < view.Meta().Generation):
+		(statusUntrusted || condition.ObservedGeneration < view.Meta().Generation):
 		encryption.Message = "the reported state may be out of date"
 	case condition.Status == metav1.ConditionTrue:
 		encryption.State = Encrypted

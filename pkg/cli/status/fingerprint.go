@@ -101,13 +101,14 @@ func groupFingerprint(d Document) string {
 // Fingerprint returns a text that changes whenever the list does.
 func (d ListDocument) Fingerprint() string { return asJSON(d) }
 
-// withoutVolatile returns a copy without the values that change only with time.
-func (x *Doubt) withoutVolatile() *Doubt {
-	if x == nil {
+// withoutVolatile returns a copy without the ages, which grow all the time, so that a watch does not take them for a
+// new state. It returns nil for nil.
+func (d *Doubt) withoutVolatile() *Doubt {
+	if d == nil {
 		return nil
 	}
 
-	return &Doubt{Message: withoutNumbers(x.Message), LastPhase: x.LastPhase}
+	return &Doubt{Message: withoutNumbers(d.Message), LastPhase: d.LastPhase}
 }
 
 // withoutVolatile returns a copy without the age of the leader Lease, which changes all the time.
@@ -122,16 +123,18 @@ func (o *Operator) withoutVolatile() *Operator {
 	return &stable
 }
 
-func withoutNumbers(s string) string {
+// withoutNumbers removes all digits and periods, so that texts that differ only in an age or a size compare equal.
+func withoutNumbers(text string) string {
 	return strings.Map(func(r rune) rune {
 		if (r >= '0' && r <= '9') || r == '.' {
 			return -1
 		}
 
 		return r
-	}, s)
+	}, text)
 }
 
+// asJSON returns the value as JSON for a fingerprint. If that fails, the error's text serves as the fingerprint.
 func asJSON(v any) string {
 	b, err := json.Marshal(v)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-func formatFraction(a, b int) string { return fmt.Sprintf("%d/%d", a, b) }
+func formatFraction(part, total int) string { return fmt.Sprintf("%d/%d", part, total) }
 
 // PhaseDisplayName returns the display name of a phase: "Failover blocked" for Blocked.
 func PhaseDisplayName(phase string) string {

@@ -9,12 +9,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
 
-// describeFullVolume names a full volume that a server needs for writes, or returns "". It prefers the measurements of
-// the instance manager, and falls back to the data volume and the other volumes in the resource's status.
+// describeFullVolume returns a phrase such as "log volume 100% full" if a volume that writes need is full, or "". The
+// backup volume does not count. The instance manager's report is used if it has measurements, and otherwise the volumes
+// in the resource's status.
 func describeFullVolume(
 	report managerapi.Report,
-	data *v1alpha1.VolumeStatus,
-	others []v1alpha1.NamedVolumeStatus,
+	dataStatus *v1alpha1.VolumeStatus,
+	otherStatuses []v1alpha1.NamedVolumeStatus,
 ) string {
 	for _, usage := range report.Volumes {
 		if usage.Full() && usage.Kind != string(v1alpha1.VolumeBackup) {
@@ -28,9 +29,9 @@ func describeFullVolume(
 
 	dataVolume := v1alpha1.NamedVolumeStatus{
 		Name:         v1alpha1.VolumeData,
-		VolumeStatus: ptr.Deref(data, v1alpha1.VolumeStatus{}),
+		VolumeStatus: ptr.Deref(dataStatus, v1alpha1.VolumeStatus{}),
 	}
-	for _, volume := range append([]v1alpha1.NamedVolumeStatus{dataVolume}, others...) {
+	for _, volume := range append([]v1alpha1.NamedVolumeStatus{dataVolume}, otherStatuses...) {
 		if ptr.Deref(volume.UsedPercent, 0) == 100 && volume.Name != v1alpha1.VolumeBackup {
 			return string(volume.Name) + " volume 100% full"
 		}
@@ -39,16 +40,16 @@ func describeFullVolume(
 	return ""
 }
 
-// WritesMayFail is the verdict on the writes of a server with a full volume. They succeed only while the
-// files have room inside.
+// WritesMayFail returns the phrase that replaces "writes OK" for a server with a full volume. Writes then succeed only
+// as long as the database files have free space inside.
 func WritesMayFail(fullVolume string) string { return "writes may fail: " + fullVolume }
 
-// warnOfFullVolume withdraws the verdict that writes work if a volume of the primary is full. The condition Available
-// does not cover that.
+// warnOfFullVolume marks the state of writes as unknown if a volume of the primary is full, and turns a good level into
+// a warning. The operator's condition Available does not take full volumes into account.
 func (d *Document) warnOfFullVolume(in Input) {
-	for _, s := range in.Group.Status.ReplicaStatuses {
-		if d.Writable && s.Name == d.Primary {
-			d.FullVolume = describeFullVolume(in.Reports[s.Name], s.Volume, s.Volumes)
+	for _, replica := range in.Group.Status.ReplicaStatuses {
+		if d.Writable && replica.Name == d.Primary {
+			d.FullVolume = describeFullVolume(in.Reports[replica.Name], replica.Volume, replica.Volumes)
 		}
 	}
 

@@ -19,9 +19,9 @@ func (d *Document) setPrimaryHealth(in Input) {
 	}
 }
 
-// HealthText describes the primary's health check in one line. While the check is on, it is "" for a result that is
-// clean or has yet to come, unless always is set.
-func (d *Document) HealthText(now time.Time, always bool) string {
+// HealthText describes the result of the primary's health check in one line. It returns "" if there is nothing to tell:
+// the check is enabled, and its result is missing or clean. With includeClean, a clean result is described too.
+func (d *Document) HealthText(now time.Time, includeClean bool) string {
 	health := d.PrimaryHealth
 	disabledInSpec := d.HealthCheck == v1alpha1.HealthCheckDisabled
 	if health == nil {
@@ -41,6 +41,7 @@ func (d *Document) HealthText(now time.Time, always bool) string {
 		text += fmt.Sprintf(" · failed checks: %d", health.Failures)
 	}
 
+	// health.Disabled is the setting that the primary uses. It can lag behind the spec.
 	switch {
 	case disabledInSpec && health.Disabled:
 		return text + " · healthCheck is Disabled: failed checks cause no failover"
@@ -48,7 +49,7 @@ func (d *Document) HealthText(now time.Time, always bool) string {
 		return text + " · healthCheck is Disabled, but " + health.Replica + " has not applied that"
 	case health.Disabled:
 		return text + " · healthCheck is Enabled, but " + health.Replica + " has not applied that"
-	case always, health.Component != "", health.Failures > 0:
+	case includeClean, health.Component != "", health.Failures > 0:
 		return text
 	}
 

@@ -39,21 +39,21 @@ func ImportOf(database *v1alpha1.SQLServerDatabase) *Import {
 	return dbImport
 }
 
-// Text is the state in one line.
-func (x Import) Text() string {
-	text := strings.ReplaceAll(x.Message, "\n", "; ")
-	if x.Percent > 0 {
-		text += fmt.Sprintf(" (%d%%)", x.Percent)
+// Text describes the state of the import in one line, with its progress if that is known.
+func (i Import) Text() string {
+	text := strings.ReplaceAll(i.Message, "\n", "; ")
+	if i.Percent > 0 {
+		text += fmt.Sprintf(" (%d%%)", i.Percent)
 	}
 
 	return text
 }
 
-// importsInto returns the imports among the databases that are declared for a server.
-func importsInto(name string, declared []v1alpha1.SQLServerDatabase) (imports []Import) {
-	for i := range declared {
-		if x := ImportOf(&declared[i]); x != nil && declared[i].Spec.ServerRef.Name == name {
-			imports = append(imports, *x)
+// importsInto returns the running and failed imports of the SQLServerDatabase objects that belong to the named server.
+func importsInto(serverName string, databases []v1alpha1.SQLServerDatabase) (imports []Import) {
+	for i := range databases {
+		if dbImport := ImportOf(&databases[i]); dbImport != nil && databases[i].Spec.ServerRef.Name == serverName {
+			imports = append(imports, *dbImport)
 		}
 	}
 

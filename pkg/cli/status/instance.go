@@ -63,7 +63,7 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	d.addProblems(in)
 	d.Problems = withDeclaredProblems(d.Problems, view, in.Declared, in.Logins, in.Self)
 
-	d.OldLevels = oldLevels(in.Reports[pod])
+	d.OldLevels = oldCompatibilityLevels(in.Reports[pod])
 	d.Drain = drainOf(instance.Status.Drain)
 	d.setBackups(in)
 	d.common().setFeatures(view, in.CommonInput)
@@ -141,7 +141,7 @@ func (d *InstanceDocument) addProblems(in InstanceInput) {
 	cause := strings.TrimSuffix(strings.TrimPrefix(d.Waiting, pendingPodPrefix), ".")
 	mentionsCause := func(p Problem) bool { return strings.Contains(p.Message, cause) }
 	if cause != "" && !d.Ready && !slices.ContainsFunc(d.Problems, mentionsCause) {
-		text, fix := in.Taints.extendProblem(in.Self, d.Waiting, []string{in.Self.Command("events", d.Name)})
+		text, fix := in.Taints.addTaintDetails(in.Self, d.Waiting, []string{in.Self.Command("events", d.Name)})
 		d.addProblem("ReplicaInTrouble", text, fix...)
 	}
 

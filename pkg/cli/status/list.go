@@ -47,11 +47,13 @@ type ListRow struct {
 	Problems []string `json:"problems"`
 }
 
-// Shown returns the level that chooses the row's mark and color.
+// Shown returns the level that chooses the row's mark and color. A healthy server with a problem or with failing
+// backups is shown as a warning.
 func (r ListRow) Shown() Level { return r.Level.displayLevel(r.BackupsFailing || len(r.Problems) > 0) }
 
-// reasonsOf returns the distinct reasons of the problems, except those of the backups, which a row reports separately.
-func reasonsOf(problems []Problem) []string {
+// reasonsExceptBackups returns the distinct reasons of the problems, except those of the backups, which a
+// row reports separately.
+func reasonsExceptBackups(problems []Problem) []string {
 	names := []string{}
 	for _, p := range problems {
 		if !p.OfBackups() && !slices.Contains(names, p.Reason) {
@@ -82,7 +84,7 @@ func (c *Collector) List(ctx context.Context, allNamespaces bool) (ListDocument,
 	var related relatedObjects
 	var wg sync.WaitGroup
 	wg.Go(func() { c.readOperator(ctx, &related) })
-	c.readDeclared(ctx, &wg, allNamespaces, &related)
+	c.startListingDatabasesAndLogins(ctx, &wg, allNamespaces, &related)
 	defer wg.Wait()
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 
@@ -201,24 +203,25 @@ func (p commonParts) newListRow() ListRow {
 		Reason:         p.Reason,
 		ExitCode:       p.ExitCode,
 		BackupsFailing: p.Backups.State == BackupsFailing,
-		Problems:       reasonsOf(p.Problems),
+		Problems:       reasonsExceptBackups(p.Problems),
 	}
 }
 
 // compareWorstFirst orders rows by the level that they show, then by exit code, then by name.
 func compareWorstFirst(a, b ListRow) int {
 	rank := map[Level]int{LevelBad: 0, LevelWarn: 1, LevelOK: 2}
-	if d := rank[a.Shown()] - rank[b.Shown()]; d != 0 {
-		return d
+	if order := rank[a.Shown()] - rank[b.Shown()]; order != 0 {
+		return order
 	}
 
-	if d := b.ExitCode - a.ExitCode; d != 0 {
-		return d
+	if order := b.ExitCode - a.ExitCode; order != 0 {
+		return order
 	}
 
 	return strings.Compare(a.Namespace+"/"+a.Name, b.Namespace+"/"+b.Name)
 }
 
+// listOptions limits a list to the collector's namespace, unless all namespaces are wanted.
 func (c *Collector) listOptions(allNamespaces bool) []client.ListOption {
 	if allNamespaces {
 		return nil
@@ -227,7 +230,8 @@ func (c *Collector) listOptions(allNamespaces bool) []client.ListOption {
 	return []client.ListOption{client.InNamespace(c.Namespace)}
 }
 
-// describeFailedList describes a list that has failed.
+// describeFailedList turns the error of a list request into an entry for the document's errors. source names what was
+// listed, such as "instances".
 func (c *Collector) describeFailedList(source string, allNamespaces bool, err error) ReadError {
 	if apierrors.IsForbidden(err) {
 		return ReadError{

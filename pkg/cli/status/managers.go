@@ -17,27 +17,28 @@ type OtherManagers struct {
 	Versions []string `json:"versions"`
 }
 
-// otherManagers returns nil if all managers that respond run the operator's version, or if that is unknown.
-func otherManagers(operator *Operator, reports map[string]managerapi.Report) *OtherManagers {
+// managersOfOtherVersions lists the instance managers that run another version than the operator. That happens after an
+// upgrade, until the pods restart. It returns nil if there is none, or if the operator's version is unknown.
+func managersOfOtherVersions(operator *Operator, reports map[string]managerapi.Report) *OtherManagers {
 	if operator == nil || operator.Version == "" {
 		return nil
 	}
 
-	var out OtherManagers
-	for replica, r := range reports {
-		if version := cmp.Or(r.Version, firstRelease); version != operator.Version {
-			out.Replicas = append(out.Replicas, replica)
-			out.Versions = append(out.Versions, version)
+	var others OtherManagers
+	for replica, report := range reports {
+		if version := cmp.Or(report.Version, firstRelease); version != operator.Version {
+			others.Replicas = append(others.Replicas, replica)
+			others.Versions = append(others.Versions, version)
 		}
 	}
 
-	if len(out.Replicas) == 0 {
+	if len(others.Replicas) == 0 {
 		return nil
 	}
 
-	slices.Sort(out.Replicas)
-	slices.Sort(out.Versions)
-	out.Versions = slices.Compact(out.Versions)
+	slices.Sort(others.Replicas)
+	slices.Sort(others.Versions)
+	others.Versions = slices.Compact(others.Versions)
 
-	return &out
+	return &others
 }

@@ -26,8 +26,8 @@ func (d *Document) setOperation(in Input) {
 			StartedAt: stored.StartedAt.Time,
 			Deadline:  stored.Deadline.Time,
 		}
-		for _, s := range stored.Steps {
-			op.Steps = append(op.Steps, ag.Step{At: s.At.Time, What: s.What})
+		for _, step := range stored.Steps {
+			op.Steps = append(op.Steps, ag.Step{At: step.At.Time, What: step.What})
 		}
 	}
 
@@ -35,7 +35,7 @@ func (d *Document) setOperation(in Input) {
 		return
 	}
 
-	shown := &Operation{
+	entry := &Operation{
 		ID:       op.ID,
 		Kind:     string(op.Kind),
 		Phase:    string(op.Phase),
@@ -48,13 +48,13 @@ func (d *Document) setOperation(in Input) {
 		Steps:    []Step{},
 		Next:     []string{},
 	}
-	for _, s := range op.Steps {
-		shown.Steps = append(shown.Steps, Step{After: max(0, s.At.Sub(op.StartedAt).Seconds()), What: s.What})
+	for _, step := range op.Steps {
+		entry.Steps = append(entry.Steps, Step{After: max(0, step.At.Sub(op.StartedAt).Seconds()), What: step.What})
 	}
 
-	shown.Now = describeCurrentStep(in, op)
-	shown.Next = remainingSteps(in, op)
-	d.Operation = shown
+	entry.Now = describeCurrentStep(in, op)
+	entry.Next = remainingSteps(in, op)
+	d.Operation = entry
 	d.setPhaseFromOperation(in, op)
 }
 
@@ -70,7 +70,7 @@ func (d *Document) setPhaseFromOperation(in Input, op *ag.Operation) {
 		d.Phase = string(v1alpha1.PhaseSwitchingOver)
 	case ag.OperationFailover, ag.OperationForced:
 		d.Phase = string(v1alpha1.PhaseFailingOver)
-	case ag.OperationBootstrap:
+	case ag.OperationBootstrap: // the creation of the group is no role change
 		return
 	}
 
@@ -133,21 +133,22 @@ func describeRecovery(in Input, target string) string {
 	return text
 }
 
-// remainingSteps returns the remaining steps of the operation, in order.
+// remainingSteps describes the steps of a role change that follow its current phase, in order, so that the user sees
+// what is still to come.
 func remainingSteps(in Input, op *ag.Operation) []string {
-	var bystanders []string
+	var otherReplicas []string
 	for _, name := range in.Group.ReplicaNames() {
 		if name != op.Target && name != op.From {
-			bystanders = append(bystanders, name)
+			otherReplicas = append(otherReplicas, name)
 		}
 	}
 
 	promote := "promoting " + op.Target
 	publish := "pointing " + in.Group.ListenerName() + " at " + op.Target
 
-	var lastSteps []string
-	if len(bystanders) > 0 {
-		lastSteps = append(lastSteps, "rejoining "+strings.Join(bystanders, ", "))
+	var rejoinStep []string
+	if len(otherReplicas) > 0 {
+		rejoinStep = append(rejoinStep, "rejoining "+strings.Join(otherReplicas, ", "))
 	}
 
 	steps := []string{}
@@ -156,10 +157,10 @@ func remainingSteps(in Input, op *ag.Operation) []string {
 		steps = append(steps, promote, publish)
 	case ag.PhasePromoting:
 		steps = append(steps, publish)
-	case ag.PhasePublishing:
-	default:
+	case ag.PhasePublishing: // only the rejoining is left
+	default: // other phases, such as the creation of the group, announce no steps
 		return steps
 	}
 
-	return append(steps, lastSteps...)
+	return append(steps, rejoinStep...)
 }

@@ -13,7 +13,8 @@ type Recovery struct {
 	ag.Work
 }
 
-// Text says how far it is, and what is unknown.
+// Text describes the progress of the recovery and the time that is left, for example "40% · about 50s left". It says so
+// if either is unknown.
 func (r Recovery) Text() string {
 	text := "progress unknown"
 	if r.Percent != nil {
@@ -29,8 +30,9 @@ func (r Recovery) Text() string {
 	return text + " · about " + humanize.Seconds(*r.LeftSeconds) + " left"
 }
 
-// setOutageEstimate lists the database recoveries in progress, and estimates the outage that a failover would cause.
-// The target is the elected replica, or else the first one that can take over without data loss.
+// setOutageEstimate lists the database recoveries in progress, and estimates how long a failover would
+// interrupt writes. The estimate is for a replica that can take over without data loss: the elected one
+// if possible, or else the first.
 func (d *Document) setOutageEstimate(in Input) {
 	target := ""
 	for _, replica := range d.Replicas {
@@ -52,7 +54,9 @@ func (d *Document) setOutageEstimate(in Input) {
 	}
 }
 
-// clearOutageMeasurements removes the measured values from a copy of the document.
+// clearOutageMeasurements removes the durations and percentages from the outage estimate and the recoveries, so that a
+// watch does not take their changes for a new state. Of the estimate, only the target of a long outage remains. Call it
+// on a copy of the document.
 func (d *Document) clearOutageMeasurements() {
 	outage := d.Outage
 	recoveries := d.Recoveries

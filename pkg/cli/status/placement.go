@@ -27,21 +27,23 @@ type SharedNode struct {
 	Command string `json:"command"`
 }
 
-func drainOf(s *v1alpha1.DrainStatus) *Drain {
-	if s == nil {
+// drainOf converts the node drain in a resource's status to its entry in the document. It returns nil if
+// there is no drain.
+func drainOf(status *v1alpha1.DrainStatus) *Drain {
+	if status == nil {
 		return nil
 	}
 
-	d := &Drain{Nodes: append([]string{}, s.Nodes...), Message: s.Message}
-	if s.BlockedSince != nil {
-		d.BlockedSince = humanize.Instant(s.BlockedSince.Time)
+	drain := &Drain{Nodes: append([]string{}, status.Nodes...), Message: status.Message}
+	if status.BlockedSince != nil {
+		drain.BlockedSince = humanize.Instant(status.BlockedSince.Time)
 	}
 
-	return d
+	return drain
 }
 
-// setPlacement sets what the operator says about the nodes of the replicas. A blocked drain is a problem, and so is a
-// shared node that a command can resolve.
+// setPlacement lists the nodes that run several replicas, and the nodes that are being drained. It adds a problem for a
+// shared node if a restart can move a replica away, and one for a drain that is blocked.
 func (d *Document) setPlacement(in Input) {
 	for _, node := range in.Group.Status.SharedNodes {
 		shared := SharedNode{

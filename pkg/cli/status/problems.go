@@ -53,9 +53,9 @@ func (d *Document) addProblems(in Input) {
 func (p *Pause) problemMessage() string {
 	text := "reconciliation is paused"
 	effect := "no failover, no recovery, and pods that terminate are not recreated"
-	if p.waitsFor != "" {
+	if p.awaitedReplica != "" {
 		text = "a pause was requested"
-		effect = "it begins when " + p.waitsFor + " is back, and the operator keeps working until then"
+		effect = "it begins when " + p.awaitedReplica + " is back, and the operator keeps working until then"
 	}
 
 	if p.By != "" {
@@ -125,21 +125,21 @@ func describeFence(name, fencedBy, reason string) string {
 	return text
 }
 
-// addSharedReplicaProblem adds one problem that names all replicas with the same trouble. It adds nothing if an earlier
-// problem already names these replicas and the cause.
-func (d *Document) addSharedReplicaProblem(in Input, text, fix string) {
-	var names []string
+// addSharedReplicaProblem adds one problem for all replicas that have the trouble described by text. It is called for
+// each of those replicas, so it adds nothing if an earlier problem already names them and the cause.
+func (d *Document) addSharedReplicaProblem(in Input, text, fixCommand string) {
+	var affected []string
 	for _, r := range d.Replicas {
 		podWaitsForSameCause := r.Message == "" && r.Waiting == text && !r.Ready
 		if r.Message == text || podWaitsForSameCause {
-			names = append(names, r.Name)
+			affected = append(affected, r.Name)
 		}
 	}
 
 	cause := strings.TrimSuffix(strings.TrimPrefix(text, pendingPodPrefix), ".")
-	message, fixes := in.Taints.extendProblem(in.Self, humanize.Names(names)+": "+text, []string{fix})
+	message, fixes := in.Taints.addTaintDetails(in.Self, humanize.Names(affected)+": "+text, []string{fixCommand})
 	for _, p := range d.Problems {
-		if strings.Contains(p.Message, cause) && strings.Contains(p.Message, humanize.Names(names)) {
+		if strings.Contains(p.Message, cause) && strings.Contains(p.Message, humanize.Names(affected)) {
 			return
 		}
 	}
@@ -147,7 +147,8 @@ func (d *Document) addSharedReplicaProblem(in Input, text, fix string) {
 	d.addProblem("ReplicaInTrouble", message, fixes...)
 }
 
-// addLogHeldProblems adds a problem for each replica that prevents the truncation of transaction logs on the primary.
+// addLogHeldProblems adds a problem for each replica that keeps the primary from truncating its transaction logs. SQL
+// Server only says that some replica holds the log, so every secondary that is not receiving log normally is named.
 func (d *Document) addLogHeldProblems(in Input) {
 	primary := primaryReport(in.Reports)
 	if primary == nil {
@@ -211,6 +212,7 @@ func (d *Document) setRefusals(in Input) {
 		return // there is no candidate to refuse
 	}
 
+	// The blocks that the operator has recorded come first.
 	hasBlock := map[string]bool{}
 	if memory := in.Group.Status.Memory; memory != nil {
 		for _, block := range memory.Blocks {
@@ -224,6 +226,7 @@ func (d *Document) setRefusals(in Input) {
 		}
 	}
 
+	// Every other secondary with data gets its refusal, or an empty message if it could take over.
 	for _, replica := range d.Replicas {
 		if hasBlock[replica.Name] || replica.Mode == "config" || replica.Role == "PRIMARY" {
 			continue
@@ -246,10 +249,12 @@ func (d *Document) setRefusals(in Input) {
 // defaultEndpointPort is the default of spec.endpointPort.
 const defaultEndpointPort = 5022
 
-// notJoined is the state of a server that has no replica of the group.
-const notJoined = "not joined"
+// stateNotJoined is the state of a server that has no replica of the group.
+const stateNotJoined = "not joined"
 
-// setAdvice lists the ways to unblock a failover, safest first.
+// setAdvice lists what the user can do while a failover is blocked, safest first. Some reasons for a
+// block have advice of their own. In general, the user should bring back the missing replicas, and force
+// a failover only as the last resort.
 func (d *Document) setAdvice(in Input) {
 	if v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked {
 		return
@@ -302,20 +307,21 @@ func (d *Document) addAdvice(text string, details []string, commands ...string) 
 	d.Advice = append(d.Advice, Advice{Text: text, Details: details, Commands: append([]string{}, commands...)})
 }
 
-// adviseBringingBackReplicas adds the advice to bring back the replicas that are down, and the old data volumes of
-// those that run without the availability group. It reports whether there is any such replica.
+// adviseBringingBackReplicas adds advice for two kinds of missing replicas. A replica that is down should be started
+// again. A replica that runs without the availability group needs its old data volume back. The result reports whether
+// any replica is missing.
 func (d *Document) adviseBringingBackReplicas() bool {
 	var down, withoutGroup, causes []string
 
 	replicasByCause := map[string][]string{}
 	for _, replica := range d.Replicas {
-		if replica.Ready && replica.State == notJoined {
+		if replica.Ready && replica.State == stateNotJoined {
 			withoutGroup = append(withoutGroup, replica.Name)
 			continue
 		}
 
 		if replica.Ready && replica.Role != "?" && replica.Role != "(primary)" {
-			continue
+			continue // it is up and reports a role
 		}
 
 		if replica.Role == "(primary)" { // the last primary is named first
@@ -387,7 +393,8 @@ func (d *Document) refusesEveryForcedFailover() bool {
 	})
 }
 
-// suggestedForceTarget returns the replica that the operator's message suggests for a forced failover, or nil.
+// suggestedForceTarget returns the replica that the operator suggests for a forced failover, or nil. The operator names
+// it in the command that is part of a refusal's message. A replica that cannot be forced is skipped.
 func (d *Document) suggestedForceTarget() *ReplicaRow {
 	for _, refusal := range d.Refusals {
 		for _, name := range advice.ForceTargets(refusal.Message) {

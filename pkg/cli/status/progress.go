@@ -7,9 +7,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// setProgress copies the operator's findings and what it is waiting for. It copies nothing if the status
+// setFindingsAndWait copies the operator's findings and what it is waiting for. It copies nothing if the status
 // cannot be trusted.
-func (d *Document) setProgress(in Input) {
+func (d *Document) setFindingsAndWait(in Input) {
 	if d.isStatusUntrusted(in.CommonInput) {
 		return
 	}
@@ -17,7 +17,7 @@ func (d *Document) setProgress(in Input) {
 	status := &in.Group.Status
 
 	d.Elected = status.Elected
-	d.Waiting = waitOf(in, status.Waiting)
+	d.Waiting = waitingEntryOf(in, status.Waiting)
 	for _, finding := range status.Findings {
 		rule, message := splitRule(finding.Message)
 		d.Findings = append(d.Findings, Finding{
@@ -29,8 +29,8 @@ func (d *Document) setProgress(in Input) {
 	}
 }
 
-// waitOf converts what the operator is waiting for to an entry of the document, with the time that is left.
-func waitOf(in Input, wait *v1alpha1.WaitStatus) *Waiting {
+// waitingEntryOf converts what the operator is waiting for to an entry of the document, with the time that is left.
+func waitingEntryOf(in Input, wait *v1alpha1.WaitStatus) *Waiting {
 	if wait == nil {
 		return nil
 	}
@@ -45,12 +45,13 @@ func waitOf(in Input, wait *v1alpha1.WaitStatus) *Waiting {
 	return waiting
 }
 
-// splitRule splits "R13: no answer" into the rule and the sentence.
+// splitRule splits a text such as "R13: no answer" into the safety rule and the message. If the text does not begin
+// with a known rule, the rule is "" and the message is the whole text.
 func splitRule(text string) (rule, message string) {
-	r, message := ag.SplitRefusal(text)
-	if reasons.Code(string(r)) == "" {
+	prefix, message := ag.SplitRefusal(text)
+	if reasons.Code(string(prefix)) == "" {
 		return "", text
 	}
 
-	return string(r), message
+	return string(prefix), message
 }

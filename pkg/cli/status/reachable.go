@@ -6,7 +6,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Exists returns the error that Look would, without reading the related objects.
+// Exists checks that the named group or instance can be read, and returns the error if not. The dashboard uses it as a
+// cheap check before it starts.
 func (c *Collector) Exists(ctx context.Context, name string) error {
 	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()
@@ -15,7 +16,8 @@ func (c *Collector) Exists(ctx context.Context, name string) error {
 	return err
 }
 
-// Listable returns the error that List would, and reads at most one object of each kind.
+// Listable checks that groups or instances can be listed, and returns the error if not. It is cheap, because it reads
+// at most one object of each kind.
 func (c *Collector) Listable(ctx context.Context, allNamespaces bool) error {
 	limited := *c
 	limited.Client = firstItemClient{c.Client}
@@ -27,7 +29,7 @@ func (c *Collector) Listable(ctx context.Context, allNamespaces bool) error {
 // firstItemClient is a client whose lists return at most one item.
 type firstItemClient struct{ client.Client }
 
-// List implements client.Reader.
+// List lists at most one object.
 func (c firstItemClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	return c.Client.List(ctx, list, append(opts, client.Limit(1))...)
 }

@@ -61,11 +61,12 @@ func (d *Document) setReplicas(in Input) {
 		d.Replicas = append(d.Replicas, row)
 	}
 
-	d.setSequence(in)
+	d.setHighestSequence(in)
 }
 
-// setSequence finds the highest configuration sequence number and counts the replicas that have it.
-func (d *Document) setSequence(in Input) {
+// setHighestSequence finds the highest configuration sequence number, and counts the replicas that have it. A server's
+// own report is newer than the group's status, so it takes precedence.
+func (d *Document) setHighestSequence(in Input) {
 	numbers := map[string]int64{}
 	for _, r := range in.Group.Status.ReplicaStatuses {
 		numbers[r.Name] = r.SequenceNumber
@@ -88,8 +89,9 @@ func (d *Document) setSequence(in Input) {
 	}
 }
 
-func formatMode(m v1alpha1.AvailabilityMode) string {
-	switch m {
+// formatMode returns the short name of an availability mode for the table of replicas. The default is "sync".
+func formatMode(mode v1alpha1.AvailabilityMode) string {
+	switch mode {
 	case v1alpha1.AsynchronousCommit:
 		return "async"
 	case v1alpha1.ConfigurationOnly:
@@ -135,7 +137,8 @@ func (row *ReplicaRow) fillFromStatus(in Input, d *Document, status v1alpha1.Rep
 	row.fillFence(in, status)
 }
 
-// fillFence sets the fence from the status and then from the annotation, which is current even without an operator.
+// fillFence records whether the replica is fenced, by whom and why. The group's annotation overrides the status,
+// because the annotation is current even if no operator is running.
 func (row *ReplicaRow) fillFence(in Input, status v1alpha1.ReplicaStatus) {
 	row.Fenced = status.Fenced
 	if fence := status.Fence; fence != nil {
@@ -186,25 +189,26 @@ func (row *ReplicaRow) fillFromPod(in Input, statusUntrusted bool) {
 
 // fillFromReports takes the role from the replica's own report, and the queues and the lag from the primary's report,
 // as the operator does. Without a primary only the replica's own redo queue is meaningful.
-func (row *ReplicaRow) fillFromReports(in Input, primary *managerapi.Report, noPrimary bool) {
-	own, responded := in.Reports[row.Name]
-	if responded && own.Role != ag.RoleUnknown && own.Role != ag.RoleNone {
-		row.Role = formatRole(string(own.Role), row.Name, "")
+func (row *ReplicaRow) fillFromReports(in Input, primary *managerapi.Report, groupHasNoPrimary bool) {
+	ownReport, responded := in.Reports[row.Name]
+	if responded && ownReport.Role != ag.RoleUnknown && ownReport.Role != ag.RoleNone {
+		row.Role = formatRole(string(ownReport.Role), row.Name, "")
 	}
 
 	if responded {
-		row.Endpoint = own.Endpoint
-		row.CertificateExpiry = own.CertificateExpiry
+		row.Endpoint = ownReport.Endpoint
+		row.CertificateExpiry = ownReport.CertificateExpiry
 	}
 
-	row.receivesNoLog = noPrimary && primary == nil && responded
+	row.receivesNoLog = groupHasNoPrimary && primary == nil && responded
 	if row.Mode == "config" || row.Role == "PRIMARY" {
 		return
 	}
 
+	// Take the measurements from the primary's report or, if there is none, from the replica's own.
 	source := primary
 	if primary == nil {
-		source = &own
+		source = &ownReport
 	}
 
 	if copies := source.CopiesOf(row.Name); len(copies) > 0 {
@@ -220,7 +224,9 @@ func (row *ReplicaRow) fillFromReports(in Input, primary *managerapi.Report, noP
 
 	if row.RedoQueue == nil && responded && primary != nil {
 		// The primary reports no redo queue for a disconnected replica, so the replica's own value is used.
-		row.RedoQueue = sumOverCopies(own.CopiesOf(row.Name), func(c managerapi.Copy) *int64 { return c.RedoQueue })
+		row.RedoQueue = sumOverCopies(ownReport.CopiesOf(row.Name), func(c managerapi.Copy) *int64 {
+			return c.RedoQueue
+		})
 	}
 }
 
@@ -243,12 +249,13 @@ func sumOverCopies(copies []managerapi.Copy, valueOf func(managerapi.Copy) *int6
 	return &total
 }
 
-// lossIfPromoted returns the column IF PROMOTED: the data loss to expect, according to the operator's rules.
+// lossIfPromoted returns the text of the column IF PROMOTED, which says how much data would be lost if the replica were
+// promoted now. It is "-" where the question does not apply, and "?" if the answer is unknown.
 func (d *Document) lossIfPromoted(row ReplicaRow, status v1alpha1.ReplicaStatus, spec v1alpha1.AGReplicaSpec) string {
 	switch {
 	case spec.AvailabilityMode == v1alpha1.ConfigurationOnly || row.Role == "PRIMARY":
 		return "-"
-	case row.Role == "(primary)":
+	case row.Role == "(primary)": // the old primary; during a role change, show whether it can still write
 		switch {
 		case d.Operation == nil:
 			return "-"
@@ -272,39 +279,41 @@ func (d *Document) lossIfPromoted(row ReplicaRow, status v1alpha1.ReplicaStatus,
 	return ag.IfPromotedMayLose
 }
 
-// replaceUntrustedStatus fills the row from the servers' reports, for a status that cannot be trusted.
+// replaceUntrustedStatus overwrites what the row has taken from the group's status, because that status
+// may be out of date. The state then comes from the servers' reports. Only the operator can judge a
+// promotion, so that becomes unknown.
 func (row *ReplicaRow) replaceUntrustedStatus(in Input, primary *managerapi.Report) {
 	row.IfPromoted = "?"
 	row.Refusal = ""
 	row.ForceRefusal = ""
 
 	row.Message = ""
-	own, responded := in.Reports[row.Name]
+	ownReport, responded := in.Reports[row.Name]
 	switch {
 	case row.Fenced:
 		row.State = ag.StateFenced
 	case !responded && in.Reports != nil:
 		row.State = "unreachable"
 		row.Role = "?"
-	case !responded:
+	case !responded: // no instance manager was asked
 		row.State = "?"
 		row.Role = "?"
-	case own.Problem != "":
-		row.State = own.Server
-		row.Message = own.Problem
-	case own.Role == ag.RolePrimary:
+	case ownReport.Problem != "":
+		row.State = ownReport.Server
+		row.Message = ownReport.Problem
+	case ownReport.Role == ag.RolePrimary:
 		row.State = "online"
-	case own.Role == ag.RoleSecondary && primary != nil:
+	case ownReport.Role == ag.RoleSecondary && primary != nil:
 		row.State = "disconnected"
-		if worst := worstSync(primary.CopiesOf(row.Name)); worst != "" {
+		if worst := worstSyncState(primary.CopiesOf(row.Name)); worst != "" {
 			row.State = strings.ToLower(worst)
 		}
-	case own.Role == ag.RoleSecondary:
+	case ownReport.Role == ag.RoleSecondary:
 		row.State = "no primary"
-	case own.Role == ag.RoleNone:
-		row.State = notJoined
+	case ownReport.Role == ag.RoleNone:
+		row.State = stateNotJoined
 	default:
-		row.State = strings.ToLower(string(own.Role))
+		row.State = strings.ToLower(string(ownReport.Role))
 	}
 
 	if row.Mode == "config" || row.Role == "PRIMARY" {
@@ -312,24 +321,24 @@ func (row *ReplicaRow) replaceUntrustedStatus(in Input, primary *managerapi.Repo
 	}
 }
 
-// worstSync returns the worst synchronization state of the copies, or "" if there is no copy.
-func worstSync(copies []managerapi.Copy) string {
+// worstSyncState returns the worst synchronization state of the copies, or "" if there is no copy.
+func worstSyncState(copies []managerapi.Copy) string {
 	worstFirst := []ag.SyncState{
 		ag.SyncUnknown, ag.SyncNotSynchronizing, ag.SyncReverting, ag.SyncInitializing, ag.SyncSynchronizing,
 		ag.SyncSynchronized,
 	}
-	worst := -1
+	worstIndex := -1
 	for _, c := range copies {
-		if i := slices.Index(worstFirst, c.Sync); worst < 0 || i < worst {
-			worst = i
+		if i := slices.Index(worstFirst, c.Sync); worstIndex < 0 || i < worstIndex {
+			worstIndex = i
 		}
 	}
 
-	if worst < 0 {
+	if worstIndex < 0 {
 		return ""
 	}
 
-	return string(worstFirst[worst])
+	return string(worstFirst[worstIndex])
 }
 
 // appendStateAge appends to the state how long a replica has been fenced, lost or unreachable.

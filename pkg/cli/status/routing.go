@@ -8,17 +8,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// checkWriteRouting adds a problem if the write Service does not route to the primary: the operator has labeled the
-// pod, but Kubernetes has not updated the endpoints. After an outage of the API server this can last a
-// minute, although the group is healthy.
+// checkWriteRouting adds a problem, and marks writes as down, if the write Service does not route to the primary. That
+// happens when the operator has labeled the pod but Kubernetes has not updated the endpoints yet. After an outage of
+// the API server, it can last a minute.
 func (d *Document) checkWriteRouting(in Input) {
-	if !in.LeadsKnown {
+	if !in.LeadsKnown { // the endpoints could not be read
 		return
 	}
 
 	d.WritesLeadTo = append([]string{}, in.WritesLeadTo...)
 
-	primaryAcceptsWrites := (d.Writable || d.primaryUp) && d.Primary != ""
+	primaryAcceptsWrites := (d.Writable || d.primaryLooksWritable) && d.Primary != ""
 	closedForCutover := d.Phase == string(v1alpha1.PhaseClosed)
 	if !primaryAcceptsWrites || closedForCutover || slices.Equal(in.WritesLeadTo, []string{d.Primary}) {
 		return

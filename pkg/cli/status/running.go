@@ -11,8 +11,8 @@ import (
 // Work is one thing that runs on a server.
 type Work = running.Work
 
-// runningOn lists the work that is in progress on a group or an instance.
-func runningOn(
+// workRunningOn lists the work that is in progress on a group or an instance.
+func workRunningOn(
 	resource server.Object,
 	databases []v1alpha1.SQLServerDatabase,
 	reports map[string]managerapi.Report,

@@ -9,7 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// AutomaticText says whether automatic failover is armed, and how many secondaries a commit waits for.
+// AutomaticText says whether automatic failover is armed, and how many secondaries a commit waits for. wide selects the
+// longer wording for a wide terminal.
 func (d *Document) AutomaticText(wide bool) string {
 	failover := d.AutomaticFailover
 	required := d.CommitsWaitFor
@@ -46,7 +47,7 @@ func (d *Document) Readers() (names []string) {
 	return names
 }
 
-// Title returns the heading for the kind of the role change.
+// Title returns the heading under which the role change is shown, such as "Switchover" or "Forced failover".
 func (o *Operation) Title() string {
 	switch o.Kind {
 	case "forced":
@@ -81,7 +82,8 @@ func (f Finding) Text() string {
 	return f.Rule + ": " + f.Message
 }
 
-// Text says why the replica is not promoted, after the rule that refuses it, or that it can be.
+// Text says why the replica is not promoted, prefixed with the safety rule that forbids it. A refusal without a message
+// means that the replica can take over, and the text says so.
 func (r Refusal) Text() string {
 	message := cmp.Or(r.Message, "can take over without data loss")
 	if r.Rule != "" && !strings.HasPrefix(message, r.Rule) {
@@ -92,13 +94,14 @@ func (r Refusal) Text() string {
 }
 
 // Share returns the copied part of the database, from 0 to 1. known is false while a transfer reports no numbers.
-func (x SeedingStatus) Share() (share float64, known bool) {
+func (s SeedingStatus) Share() (share float64, known bool) {
 	switch {
-	case x.State == "done" || x.State == "catching up":
+	case s.State == "done" || s.State == "catching up":
 		return 1, true
-	case x.Transferred != nil && x.Size != nil && *x.Size > 0:
-		return min(1, float64(*x.Transferred)/float64(*x.Size)), true
+	case s.Transferred != nil && s.Size != nil && *s.Size > 0:
+		return min(1, float64(*s.Transferred)/float64(*s.Size)), true
 	}
 
-	return 0, x.State != "copying"
+	// Without numbers, a transfer that has not begun is at 0, and a running one is unknown.
+	return 0, s.State != "copying"
 }

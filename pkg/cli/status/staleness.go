@@ -29,12 +29,13 @@ type Doubt struct {
 	SilentSeconds *float64 `json:"silentSeconds"`
 }
 
-func (x Doubt) reasonText() string {
-	return x.Message + " (last: " + PhaseDisplayName(x.LastPhase) + ")"
+// reasonText returns the reason that goes with the phase Unknown: the doubt, and the phase that was reported last.
+func (d Doubt) reasonText() string {
+	return d.Message + " (last: " + PhaseDisplayName(d.LastPhase) + ")"
 }
 
-// isStatusUntrusted reports whether the document is built from the servers' reports, because the
-// resource's status cannot be trusted.
+// isStatusUntrusted reports whether the resource's status may be out of date, because no operator is running or because
+// there is evidence against the status. Callers then rely on the servers' own reports.
 func (a *Assessment) isStatusUntrusted(in CommonInput) bool {
 	return in.isOperatorDown() || a.Doubt != nil
 }
@@ -96,17 +97,16 @@ func doubtAboutLeaderLease(lease cluster.LeaderLease) *Doubt {
 	}
 }
 
-func inSeconds(d time.Duration) *float64 {
-	s := d.Seconds()
-	return &s
+// inSeconds converts a duration to seconds, for a field of the document that can be null.
+func inSeconds(duration time.Duration) *float64 {
+	seconds := duration.Seconds()
+	return &seconds
 }
 
-// doubtAboutPrimary returns why the primary named in the status may no longer be primary, or nil. A server that reports
-// the role PRIMARY is trusted, because it cannot renew its Lease while the API server is unreachable. A server that
-// renews its Lease is trusted too, unless it reports a problem: its manager stops renewing when the server is not
-// PRIMARY (R3), and the reported role can be two seconds old, from before a promotion.
+// doubtAboutPrimary checks the primary that the status names against that server's own report and the age of the Lease.
+// It returns why the server may no longer be the primary, or nil if nothing suggests that.
 func (in Input) doubtAboutPrimary(primary string) *Doubt {
-	maxLeaseAge := in.Group.Spec.AutomaticFailover.Timing.Effective().A
+	maxLeaseAge := in.Group.Spec.AutomaticFailover.Timing.Effective().A // how long a renewal proves authority
 	report, responded := in.Reports[primary]
 
 	leaseAge := time.Duration(0)
@@ -121,10 +121,13 @@ func (in Input) doubtAboutPrimary(primary string) *Doubt {
 
 	switch {
 	case responded && report.Problem == "" && report.Role == ag.RolePrimary:
+		// The age of the Lease does not matter: a primary cannot renew it while the API server is unreachable.
 		return nil
 	case responded && report.Problem != "":
 		return &Doubt{Message: primary + ": " + report.Problem}
 	case ageKnown && leaseAge <= maxLeaseAge:
+		// A manager stops renewing when its server is not PRIMARY (R3). So a recent renewal outweighs the reported
+		// role, which can be two seconds old and date from before a promotion.
 		return nil
 	case responded && report.Role != ag.RoleUnknown:
 		return &Doubt{Message: describeRoleMismatch(primary, report, in.Reports)}
@@ -154,7 +157,9 @@ func describeRoleMismatch(primary string, report managerapi.Report, reports map[
 	return text
 }
 
-// setPrimaryFromReports sets the primary and the availability of writes from the servers' reports.
+// setPrimaryFromReports replaces the primary and the state of writes with what the servers themselves report. It is
+// used when the group's status is out of date. If the primary differs from the one in the status, the time and the kind
+// of its promotion are unknown.
 func (d *Document) setPrimaryFromReports(in Input) {
 	primary := primaryReport(in.Reports)
 	d.setWritesFromReports(in)

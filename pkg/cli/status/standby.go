@@ -32,8 +32,9 @@ func StandbyText(restore *v1alpha1.ServerRestoreStatus, now time.Time) string {
 	return text + ", " + humanize.Age(age) + " behind"
 }
 
-// describeLateSessions returns a message for each server that a client has reached after the server was closed for a
-// cutover and had taken its last backups.
+// describeLateSessions returns a message for each pod that a client has connected to too late. During a
+// cutover, the source is closed and then takes its last backups. What a client commits after those
+// backups may be missing on the standby.
 func describeLateSessions(pods []string, reports map[string]managerapi.Report) (texts []string) {
 	for _, pod := range pods {
 		if closing := reports[pod].Closing; closing != nil && closing.Late != "" {

@@ -28,7 +28,8 @@ func mentionsUnnamedTaints(text string) bool {
 	return strings.Contains(text, "untolerated taint") && !strings.Contains(text, "taint {")
 }
 
-// readTaints lists the nodes only if a pod is pending because of taints. It returns nil otherwise.
+// readTaints finds the node taints that keep a pod from being scheduled, because the scheduler's message does not name
+// them. It returns nil, without listing the nodes, if no pod is pending because of taints.
 func (c *Collector) readTaints(ctx context.Context, pods []corev1.Pod) *Taints {
 	i := slices.IndexFunc(pods, func(p corev1.Pod) bool { return mentionsUnnamedTaints(whyNotRunning(&p)) })
 	if i < 0 {
@@ -37,15 +38,16 @@ func (c *Collector) readTaints(ctx context.Context, pods []corev1.Pod) *Taints {
 
 	var nodes corev1.NodeList
 	if err := c.Client.List(ctx, &nodes); err != nil {
-		return &Taints{}
+		return &Taints{Read: false}
 	}
 
 	return UntoleratedTaints(nodes.Items, pods[i].Spec.Tolerations)
 }
 
-// UntoleratedTaints groups the nodes by the taints that a pod with these tolerations does not tolerate.
+// UntoleratedTaints describes the taints that keep a pod with these tolerations off the nodes. Nodes with the same
+// taints share one sentence, such as "node1 and node2 have dedicated=db:NoSchedule".
 func UntoleratedTaints(nodes []corev1.Node, tolerations []corev1.Toleration) *Taints {
-	var order []string
+	var taintsInOrder []string
 	nodesByTaints := map[string][]string{}
 	for _, node := range nodes {
 		var taints []string
@@ -60,28 +62,30 @@ func UntoleratedTaints(nodes []corev1.Node, tolerations []corev1.Toleration) *Ta
 			continue
 		}
 
-		key := humanize.Names(taints)
-		if nodesByTaints[key] == nil {
-			order = append(order, key)
+		taintList := humanize.Names(taints)
+		if nodesByTaints[taintList] == nil {
+			taintsInOrder = append(taintsInOrder, taintList)
 		}
 
-		nodesByTaints[key] = append(nodesByTaints[key], node.Name)
+		nodesByTaints[taintList] = append(nodesByTaints[taintList], node.Name)
 	}
 
 	sentences := []string{}
-	for _, key := range order {
+	for _, taintList := range taintsInOrder {
 		verb := "has"
-		if len(nodesByTaints[key]) > 1 {
+		if len(nodesByTaints[taintList]) > 1 {
 			verb = "have"
 		}
 
-		sentences = append(sentences, fmt.Sprintf("%s %s %s", humanize.Names(nodesByTaints[key]), verb, key))
+		sentences = append(sentences,
+			fmt.Sprintf("%s %s %s", humanize.Names(nodesByTaints[taintList]), verb, taintList))
 	}
 
 	return &Taints{Read: true, Kept: sentences}
 }
 
-// toleratesTaint applies the scheduler's rule for the operators Equal and Exists.
+// toleratesTaint reports whether a toleration matches a taint, by the scheduler's rules. An empty effect or key matches
+// every taint, and the default operator is Equal.
 func toleratesTaint(toleration corev1.Toleration, taint corev1.Taint) bool {
 	switch {
 	case toleration.Effect != "" && toleration.Effect != taint.Effect,
@@ -95,15 +99,16 @@ func toleratesTaint(toleration corev1.Toleration, taint corev1.Taint) bool {
 		toleration.Value == taint.Value
 }
 
-// extendProblem extends a problem that mentions unnamed taints, with the taints or with the command that lists
-// them. x may be nil.
-func (x *Taints) extendProblem(self cmdline.Program, text string, fix []string) (string, []string) {
+// addTaintDetails completes a problem whose text is a scheduler message that mentions taints without naming them. It
+// appends the taints to the text. If the nodes could not be read, it appends the command that lists the taints to the
+// fix instead. The receiver may be nil.
+func (t *Taints) addTaintDetails(self cmdline.Program, text string, fix []string) (string, []string) {
 	switch {
-	case x == nil || !mentionsUnnamedTaints(text):
-	case !x.Read:
+	case t == nil || !mentionsUnnamedTaints(text): // there is nothing to add
+	case !t.Read:
 		fix = append(fix, self.Kubectl(showTaintsArgs))
-	case len(x.Kept) > 0:
-		text += ". Taints: " + strings.Join(x.Kept, "; ")
+	case len(t.Kept) > 0:
+		text += ". Taints: " + strings.Join(t.Kept, "; ")
 	}
 
 	return text, fix

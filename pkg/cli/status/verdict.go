@@ -25,27 +25,30 @@ type Verdict struct {
 	// Reason may be empty. A terminal truncates it, so that the line does not wrap.
 	Reason string
 
-	parts      []string
-	reasonLast bool
+	parts           []string
+	reasonComesLast bool
 }
 
-// Text returns what follows the word.
+// Text returns the first line of status after the phase: the reason and the other parts, separated by dots.
 func (v Verdict) Text() string {
 	switch {
 	case v.Reason == "":
 		return strings.Join(v.parts, " · ")
-	case v.reasonLast:
+	case v.reasonComesLast:
 		return strings.Join(slices.Concat(v.parts, []string{v.Reason}), " · ")
 	}
 
 	return strings.Join(slices.Concat([]string{v.Reason}, v.parts), " · ")
 }
 
+// addPart appends a phrase to the first line of status.
 func (v *Verdict) addPart(format string, args ...any) {
 	v.parts = append(v.parts, fmt.Sprintf(format, args...))
 }
 
-// Verdict returns the first line. Unless wide is set, it uses the shorter words of a narrow terminal.
+// Verdict returns the first line of a group's status. What it says depends on the phase: the ready replicas of a
+// healthy group, the progress of a role change, or otherwise the reason and whether writes work. wide selects the
+// longer wording for a wide terminal.
 func (d *Document) Verdict(now time.Time, wide bool) Verdict {
 	verdict := Verdict{Word: PhaseDisplayName(d.Phase)}
 	switch v1alpha1.Phase(d.Phase) {
@@ -74,7 +77,7 @@ func (d *Document) Verdict(now time.Time, wide bool) Verdict {
 	case v1alpha1.PhaseBlocked:
 		verdict.addPart("%s", d.WritesText(wide))
 		verdict.Reason = d.blockedText(wide)
-		verdict.reasonLast = true
+		verdict.reasonComesLast = true
 	default:
 		verdict.Reason = verdictReason(d.Reason, d.Doubt, wide)
 		verdict.addPart("%s", d.WritesText(wide))
@@ -90,7 +93,8 @@ func (d *Document) Verdict(now time.Time, wide bool) Verdict {
 	return verdict
 }
 
-// Verdict returns the first line of an instance.
+// Verdict returns the first line of an instance's status: the phase, whether clients can use the server, and any risks.
+// wide selects the longer wording for a wide terminal.
 func (d *InstanceDocument) Verdict(wide bool) Verdict {
 	verdict := Verdict{Word: d.Phase, Reason: verdictReason(d.Reason, d.Doubt, wide), parts: []string{"not available"}}
 	switch {
@@ -117,16 +121,17 @@ func (d *InstanceDocument) Verdict(wide bool) Verdict {
 	return verdict
 }
 
-// setLevel sets the level, and counts the problems that a good phase would hide.
+// setLevel sets the level that colors the first line. A healthy server with problems is shown as a warning. A wide
+// terminal then also gets the number of problems, unless all are about backups, which the line already mentions.
 func (v *Verdict) setLevel(level Level, problems []Problem, wide bool) {
 	v.Level = level.displayLevel(len(problems) > 0)
-	if v.Level != level && wide && len(reasonsOf(problems)) > 0 {
+	if v.Level != level && wide && len(reasonsExceptBackups(problems)) > 0 {
 		v.addPart("%s", humanize.Count(len(problems), "problem"))
 	}
 }
 
-// displayLevel returns the level that people see, which is never LevelOK next to a problem. Scripts get the level
-// unchanged.
+// displayLevel returns the level for people to see: OK becomes a warning if there are problems. The documents for
+// scripts keep the original level.
 func (l Level) displayLevel(hasProblems bool) Level {
 	if l == LevelOK && hasProblems {
 		return LevelWarn
@@ -144,7 +149,7 @@ func verdictReason(reason string, doubt *Doubt, wide bool) string {
 	return FirstSentence(reason)
 }
 
-// FirstSentence returns the first sentence of a reason. The problems have the rest.
+// FirstSentence returns the first sentence of a text. It shortens a reason for places that have only one line.
 func FirstSentence(text string) string {
 	line, _, _ := strings.Cut(text, "\n")
 	line, _, _ = strings.Cut(line, ". ")
@@ -152,8 +157,8 @@ func FirstSentence(text string) string {
 	return line
 }
 
-// addRisks adds an unavailable database, failing backups, and a volume that is almost full unless the line
-// names a full one already.
+// addRisks adds to the first line what the phase does not show: an unavailable database, a volume that is almost full,
+// and failing backups. The volume is left out if the line already names a full one.
 func (v *Verdict) addRisks(doc commonParts) {
 	if doc.unavailableDatabase != "" {
 		v.addPart("%s", doc.unavailableDatabase)
@@ -200,8 +205,9 @@ func (d *Document) addRoleChange(verdict *Verdict, now time.Time, wide bool) {
 	}
 
 	elapsed := humanize.Age(now.Sub(*op.Started))
-	// A promotion is awaited beyond the deadline while SQL Server works on it, and no deadline limits the
-	// recovery after it.
+
+	// The deadline is shown only while it applies. It does not limit the recovery after the promotion. The operator
+	// also waits beyond it while SQL Server is still working on the promotion.
 	hasDeadline := op.Deadline != nil && op.Phase != string(ag.PhasePublishing)
 	awaitedBeyondDeadline := hasDeadline && d.BlockedReason == ag.ReasonPromotionPending && now.After(*op.Deadline)
 
@@ -217,7 +223,8 @@ func (d *Document) addRoleChange(verdict *Verdict, now time.Time, wide bool) {
 	verdict.addPart("%s", elapsed)
 }
 
-// blockedText returns the title of the reason why failover is blocked, or its shorter name on a narrow terminal.
+// blockedText says in a few words why failover is blocked. A wide terminal gets the title of the reason, and a narrow
+// one gets its shorter name.
 func (d *Document) blockedText(wide bool) string {
 	entry, ok := reasons.Find(d.BlockedReason)
 	switch {

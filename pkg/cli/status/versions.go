@@ -25,16 +25,17 @@ func (v OtherVersion) String() string {
 	return v.Replica + " runs " + v.Version
 }
 
-// Unreadable reports whether the replica cannot be read because of its version.
+// Unreadable reports whether the replica cannot open its databases, because it runs a newer major version
+// of SQL Server than the primary.
 func (d *Document) Unreadable(replica string) bool {
 	return slices.ContainsFunc(d.OtherVersions, func(v OtherVersion) bool {
 		return v.Replica == replica && v.Unreadable
 	})
 }
 
-// setVersions lists the replicas that run another build than the primary, and the databases with an old compatibility
-// level.
-func (d *Document) setVersions(in Input) {
+// setVersionDifferences lists the replicas that run another build than the primary, and the databases
+// with an old compatibility level.
+func (d *Document) setVersionDifferences(in Input) {
 	status := in.Group.Status
 	for _, replica := range status.ReplicaStatuses {
 		if replica.Version != "" && status.Version != "" && replica.Version != status.Version {
@@ -48,13 +49,15 @@ func (d *Document) setVersions(in Input) {
 		}
 	}
 
-	d.OldLevels = oldLevels(in.Reports[status.PrimaryReplica])
+	d.OldLevels = oldCompatibilityLevels(in.Reports[status.PrimaryReplica])
 }
 
-func oldLevels(r managerapi.Report) []ag.DatabaseLevel {
-	if r.Product == nil {
+// oldCompatibilityLevels returns the databases whose compatibility level is below that of the server's version. It
+// returns nil if the server has not reported that.
+func oldCompatibilityLevels(report managerapi.Report) []ag.DatabaseLevel {
+	if report.Product == nil {
 		return nil
 	}
 
-	return r.Product.OldLevels
+	return report.Product.OldLevels
 }

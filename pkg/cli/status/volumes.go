@@ -26,13 +26,14 @@ type Volume struct {
 	MaxSize string `json:"maxSize"`
 }
 
-// measuredVolumes lists the measured volumes by kind and replica.
+// measuredVolumes lists the use of each volume in the spec, as the instance managers have measured it. The result is
+// ordered by the kind of volume, and then by replica.
 func measuredVolumes(spec *v1alpha1.StorageSpec, reports map[string]managerapi.Report) []Volume {
-	all := []Volume{}
-	for _, wanted := range spec.AllVolumes() {
+	volumes := []Volume{}
+	for _, declared := range spec.AllVolumes() {
 		for _, replica := range slices.Sorted(maps.Keys(reports)) {
 			for _, usage := range reports[replica].Volumes {
-				if usage.Kind != string(wanted.Kind) {
+				if usage.Kind != string(declared.Kind) {
 					continue
 				}
 
@@ -47,30 +48,31 @@ func measuredVolumes(spec *v1alpha1.StorageSpec, reports map[string]managerapi.R
 					volume.FullInSeconds = inSeconds(left)
 				}
 
-				if wanted.MaxSize != nil {
-					volume.MaxSize = wanted.MaxSize.String()
+				if declared.MaxSize != nil {
+					volume.MaxSize = declared.MaxSize.String()
 				}
 
-				all = append(all, volume)
+				volumes = append(volumes, volume)
 			}
 		}
 	}
 
-	return all
+	return volumes
 }
 
 // volumesWithoutVolatile returns a copy without the values that change with every measurement. The use of a volume
 // counts only in units of 5 percent.
-func volumesWithoutVolatile(all []Volume) []Volume {
-	var out []Volume
-	for _, v := range all {
-		out = append(out, Volume{Replica: v.Replica, Name: v.Name, UsedPercent: v.UsedPercent / 5})
+func volumesWithoutVolatile(volumes []Volume) []Volume {
+	var stable []Volume
+	for _, v := range volumes {
+		stable = append(stable, Volume{Replica: v.Replica, Name: v.Name, UsedPercent: v.UsedPercent / 5})
 	}
 
-	return out
+	return stable
 }
 
-// turnHintIntoCommand turns the operator's hint into a command for the user's own cluster.
+// turnHintIntoCommand cuts the suggested command out of a problem's message, and makes it the problem's fix. The plugin
+// formats the command again, so that it has the user's own flags for the cluster and the namespace.
 func turnHintIntoCommand(self cmdline.Program, problem *Problem) {
 	message, hint := advice.CutHint(problem.Message)
 	problem.Message = message

@@ -28,7 +28,8 @@ func (d *Document) setWritesFromCondition(in Input) {
 		return
 	}
 
-	since := available.LastTransitionTime.Time // an earlier operator records no outages
+	// Writes are down. Prefer the start of the recorded outage; an older operator records none.
+	since := available.LastTransitionTime.Time
 	if outage := status.OngoingOutage(); outage != nil {
 		since = outage.StartedAt.Time
 	}
@@ -42,15 +43,16 @@ func (d *Document) setWritesFromCondition(in Input) {
 func (d *Document) setWritesFromReports(in Input) {
 	primary := primaryReport(in.Reports)
 	isHealthy := primary != nil && primary.Problem == "" && len(primary.Unusable) == 0
-	d.primaryUp = isHealthy && commitFacts(primary).Refusal() == ""
+	d.primaryLooksWritable = isHealthy && commitFacts(primary).Refusal() == ""
 
 	d.Writable = false
 	// Reports is nil for a list, which does not ask the instance managers.
-	d.WritesKnown = in.Reports != nil && !d.primaryUp
+	d.WritesKnown = in.Reports != nil && !d.primaryLooksWritable
 }
 
-// commitFacts extracts from a primary's report what decides whether commits succeed. A copy whose state is unknown
-// counts as synchronized.
+// commitFacts extracts from a primary's report what decides whether commits succeed: the write lease, the required
+// secondaries and the synchronized ones. A copy in an unknown state counts as synchronized, so that missing data is no
+// proof that writes are down.
 func commitFacts(primary *managerapi.Report) ag.CommitFacts {
 	primaryCopies := primary.CopiesOf(primary.Replica)
 	facts := ag.CommitFacts{
@@ -62,6 +64,7 @@ func commitFacts(primary *managerapi.Report) ag.CommitFacts {
 		facts.Required = int(*primary.RequiredToCommit)
 	}
 
+	// Lower Synchronized from its upper bound to the count of the database with the fewest synchronized secondaries.
 	for _, db := range primaryCopies {
 		synchronized := 0
 		for _, c := range primary.Copies {

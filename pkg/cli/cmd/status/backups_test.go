@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func managed() *v1alpha1.BackupSpec {
+func managedBackupSpec() *v1alpha1.BackupSpec {
 	return &v1alpha1.BackupSpec{
 		Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql", Endpoint: "https://s3.example.com"}},
 	}
@@ -35,7 +35,7 @@ func healthySummary() *backup.Summary {
 	}
 }
 
-func refused(s *backup.Summary) *backup.Summary {
+func withRefusedKey(s *backup.Summary) *backup.Summary {
 	s.Until = before(57 * time.Minute)
 	s.NextTry = now.Add(20 * time.Second)
 	s.SpoolFiles = 11
@@ -57,7 +57,7 @@ func refused(s *backup.Summary) *backup.Summary {
 // backedUp is a healthy group whose primary backs up four databases.
 func backedUp() status.Input {
 	g, in := group()
-	g.Spec.Backup = managed()
+	g.Spec.Backup = managedBackupSpec()
 
 	for name, r := range in.Reports {
 		r.Level = ag.LevelBackups
@@ -74,7 +74,7 @@ func backedUp() status.Input {
 
 func primarySummary(in *status.Input) *backup.Summary { return in.Reports["sales-0"].Backups }
 
-func older(in *status.Input, name string) {
+func giveOlderManager(in *status.Input, name string) {
 	r := in.Reports[name]
 	r.Level = ag.LevelLogins
 	r.Backups = nil
@@ -90,7 +90,7 @@ func condition(in *status.Input, kind string, is metav1.ConditionStatus, reason,
 	})
 }
 
-func tested(result v1alpha1.RestoreTestOutcome) *v1alpha1.RestoreTestResult {
+func restoreTestResult(result v1alpha1.RestoreTestOutcome) *v1alpha1.RestoreTestResult {
 	start := before(4 * day)
 
 	return &v1alpha1.RestoreTestResult{
@@ -119,13 +119,13 @@ func TestBackups_Screens(t *testing.T) {
 		{
 			name:   "the store refuses the key",
 			state:  status.BackupsFailing,
-			change: func(in *status.Input) { refused(primarySummary(in)) },
+			change: func(in *status.Input) { withRefusedKey(primarySummary(in)) },
 		},
 		{
 			name:  "many databases fail for one cause",
 			state: status.BackupsFailing,
 			change: func(in *status.Input) {
-				s := refused(primarySummary(in))
+				s := withRefusedKey(primarySummary(in))
 				general := backup.Problem{
 					Severity: backup.SeverityFailing,
 					Message:  s.Problems[0].Message,
@@ -200,12 +200,12 @@ func TestBackups_Screens(t *testing.T) {
 		{
 			name:   "an older primary",
 			state:  status.BackupsFailing,
-			change: func(in *status.Input) { older(in, "sales-0") },
+			change: func(in *status.Input) { giveOlderManager(in, "sales-0") },
 		},
 		{
 			name:   "an older secondary",
 			state:  status.BackupsHealthy,
-			change: func(in *status.Input) { older(in, "sales-1") },
+			change: func(in *status.Input) { giveOlderManager(in, "sales-1") },
 		},
 		{
 			name:  "no manager can be asked",
@@ -231,7 +231,7 @@ func TestBackups_Screens(t *testing.T) {
 			state: status.BackupsHealthy,
 			change: func(in *status.Input) {
 				in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{
-					LastSuccess: tested(v1alpha1.RestoreTestSucceeded),
+					LastSuccess: restoreTestResult(v1alpha1.RestoreTestSucceeded),
 					Databases: []v1alpha1.ProvenDatabase{
 						{Name: "lake", Omitted: "5.1 TiB is above restoreTest.maxSize"},
 						{Name: "hr"},
@@ -244,8 +244,8 @@ func TestBackups_Screens(t *testing.T) {
 			state: status.BackupsHealthy,
 			change: func(in *status.Input) {
 				in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{
-					LastSuccess: tested(v1alpha1.RestoreTestSucceeded),
-					LastFailure: tested(v1alpha1.RestoreTestFailed),
+					LastSuccess: restoreTestResult(v1alpha1.RestoreTestSucceeded),
+					LastFailure: restoreTestResult(v1alpha1.RestoreTestFailed),
 					Current: &v1alpha1.RestoreTestRun{
 						StartedAt: metav1.NewTime(before(time.Minute)),
 						Message:   "checking orders (1 of 4)",
@@ -257,7 +257,9 @@ func TestBackups_Screens(t *testing.T) {
 			name:  "a restore test was skipped",
 			state: status.BackupsHealthy,
 			change: func(in *status.Input) {
-				in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{Last: tested(v1alpha1.RestoreTestSkipped)}
+				in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{
+					Last: restoreTestResult(v1alpha1.RestoreTestSkipped),
+				}
 			},
 		},
 		{
@@ -318,7 +320,7 @@ func TestBackups_AWindowOfTodayBeginsAtItsFirstSecond(t *testing.T) {
 func TestBackups_TheNextTryIsThatOfTheStore(t *testing.T) {
 	t.Parallel()
 	in := backedUp()
-	s := refused(primarySummary(&in))
+	s := withRefusedKey(primarySummary(&in))
 	s.Problems[0].Severity = backup.SeverityNote
 	s.Problems = append(s.Problems, backup.Problem{
 		Severity: backup.SeverityConflict,
@@ -359,7 +361,7 @@ func TestBackups_AWatchIgnoresEachNewLogBackup(t *testing.T) {
 		t.Error("a new log backup changes the fingerprint")
 	}
 
-	if refused(primarySummary(&in)); fingerprint() == first {
+	if withRefusedKey(primarySummary(&in)); fingerprint() == first {
 		t.Error("a problem does not change the fingerprint")
 	}
 }

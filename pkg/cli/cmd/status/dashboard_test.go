@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web/overview"
 )
 
-func allSeen() map[string]status.Snapshot {
+func allSnapshots() map[string]status.Snapshot {
 	all := map[string]status.Snapshot{}
 	for name, in := range screens() {
 		all[name] = status.Snapshot{Group: new(status.Build(in))}
@@ -42,7 +42,7 @@ func words(text string) string { return strings.Join(strings.Fields(text), " ") 
 func TestDashboard_StartsWithTheFirstLineOfStatus(t *testing.T) {
 	t.Parallel()
 
-	for name, seen := range allSeen() {
+	for name, seen := range allSnapshots() {
 		s, _, out, _ := iostreams.Test()
 		o := textOptions{Now: now, Self: program}
 		if seen.Group != nil {
@@ -63,7 +63,7 @@ func TestDashboard_StartsWithTheFirstLineOfStatus(t *testing.T) {
 func TestDashboard_ShowsWhatMattersInEachState(t *testing.T) {
 	t.Parallel()
 
-	all := allSeen()
+	all := allSnapshots()
 	for name, want := range map[string][]string{
 		"blocked": {
 			"Why failover is blocked",

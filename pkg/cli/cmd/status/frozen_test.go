@@ -23,7 +23,7 @@ import (
 
 // frozenPrimary is a group whose primary lets the plugin wait for three seconds, and does not respond.
 type frozenPrimary struct {
-	away
+	managersForbidden
 	primary string
 	// leaseAged is closed when the plugin has taken the Lease's age for the first time. The wait ends after that.
 	leaseAged chan struct{}

@@ -84,12 +84,12 @@ func (o *Options) Run(ctx context.Context) error {
 
 	collector.Verbose = o.Verbose
 	readScreen := func(ctx context.Context) (screen, error) {
-		seen, err := collector.Look(ctx, o.Name)
+		snapshot, err := collector.Look(ctx, o.Name)
 		if err != nil {
 			return nil, err
 		}
 
-		return &serverScreen{options: o, seen: seen, now: o.Factory.Clock().Now()}, nil
+		return &serverScreen{options: o, snapshot: snapshot, now: o.Factory.Clock().Now()}, nil
 	}
 
 	return o.showScreens(ctx, readScreen)
@@ -112,16 +112,16 @@ type screen interface {
 
 // serverScreen is the screen of one group or instance.
 type serverScreen struct {
-	options *Options
-	seen    status.Snapshot
-	now     time.Time
+	options  *Options
+	snapshot status.Snapshot
+	now      time.Time
 }
 
 // textOptions returns the layout for the terminal. With -o wide, the terminal's width is ignored.
 func (s *serverScreen) textOptions() textOptions {
 	width := s.options.Streams.Width
 	if s.options.Output.Format() == "wide" {
-		width = 0
+		width = 0 // no limit
 	}
 
 	return textOptions{
@@ -133,38 +133,45 @@ func (s *serverScreen) textOptions() textOptions {
 	}
 }
 
+// writeText prints the status of the group or the instance for people.
 func (s *serverScreen) writeText(w io.Writer) error {
-	if s.seen.Instance != nil {
-		return writeInstanceText(w, s.options.Streams, *s.seen.Instance, s.textOptions())
+	if s.snapshot.Instance != nil {
+		return writeInstanceText(w, s.options.Streams, *s.snapshot.Instance, s.textOptions())
 	}
 
-	return writeGroupText(w, s.options.Streams, *s.seen.Group, s.textOptions())
+	return writeGroupText(w, s.options.Streams, *s.snapshot.Group, s.textOptions())
 }
 
+// writeDocument prints the status in the format that -o selects. The resource's name is for -o name. compact selects
+// the form for a stream of documents.
 func (s *serverScreen) writeDocument(w io.Writer, compact bool) error {
-	if s.seen.Instance != nil {
-		return s.options.Output.Write(w, s.seen.Instance, compact,
-			"sqlserverinstance.kubectl-mssql.io/"+s.seen.Instance.Name)
+	if s.snapshot.Instance != nil {
+		return s.options.Output.Write(w, s.snapshot.Instance, compact,
+			"sqlserverinstance.kubectl-mssql.io/"+s.snapshot.Instance.Name)
 	}
 
-	return s.options.Output.Write(w, s.seen.Group, compact,
-		"sqlserveravailabilitygroup.kubectl-mssql.io/"+s.seen.Group.Name)
+	return s.options.Output.Write(w, s.snapshot.Group, compact,
+		"sqlserveravailabilitygroup.kubectl-mssql.io/"+s.snapshot.Group.Name)
 }
 
-func (s *serverScreen) stateFingerprint() string { return s.seen.Fingerprint() }
+// stateFingerprint returns a text that changes only when the server's state does, so that a watch can skip repeats.
+func (s *serverScreen) stateFingerprint() string { return s.snapshot.Fingerprint() }
 
-func (s *serverScreen) isSpecUnprocessed() bool { return s.seen.Behind() }
+// isSpecUnprocessed reports whether the operator has yet to process the current spec.
+func (s *serverScreen) isSpecUnprocessed() bool { return s.snapshot.Behind() }
 
+// overallState returns the server's level, its exit code for --exit-code, and a phrase such as "demo is
+// degraded" for error messages.
 func (s *serverScreen) overallState() (status.Level, exit.Code, string) {
-	description := fmt.Sprintf("%s is %s", s.options.Name, strings.ToLower(status.PhaseDisplayName(s.seen.Phase())))
+	description := fmt.Sprintf("%s is %s", s.options.Name, strings.ToLower(status.PhaseDisplayName(s.snapshot.Phase())))
 
-	groupIsFull := s.seen.Group != nil && s.seen.Group.FullVolume != ""
-	instanceIsFull := s.seen.Instance != nil && s.seen.Instance.FullVolume != ""
+	groupIsFull := s.snapshot.Group != nil && s.snapshot.Group.FullVolume != ""
+	instanceIsFull := s.snapshot.Instance != nil && s.snapshot.Instance.FullVolume != ""
 	if groupIsFull || instanceIsFull {
 		description = s.options.Name + " has a full volume, so writes may fail"
 	}
 
-	return s.seen.Level(), exit.Code(s.seen.ExitCode()), description
+	return s.snapshot.Level(), exit.Code(s.snapshot.ExitCode()), description
 }
 
 // exitError returns an error with the exit code of the state if --exit-code is set and the state is not healthy.

@@ -132,15 +132,15 @@ func TestProblems_EachConditionAndReasonIsClassed(t *testing.T) {
 	}
 }
 
-// away is a cluster whose instance managers may not be asked.
-type away struct {
+// managersForbidden is a cluster whose instance managers may not be asked.
+type managersForbidden struct {
 	status.Source
 	cluster.Asker
 }
 
-func (away) Clock() clock.WithTicker { return clock.RealClock{} }
+func (managersForbidden) Clock() clock.WithTicker { return clock.RealClock{} }
 
-func (away) Report(context.Context, string, string) (managerapi.Report, error) {
+func (managersForbidden) Report(context.Context, string, string) (managerapi.Report, error) {
 	return managerapi.Report{}, cluster.ErrManagersForbidden
 }
 
@@ -169,7 +169,13 @@ func shownThrough(t *testing.T, calls interceptor.Funcs, v server.View, more ...
 		WithObjectTracker(clienttesting.NewObjectTracker(scheme, nil)).
 		WithObjects(append(more, v.Object())...).
 		WithInterceptorFuncs(calls).Build()
-	c := &status.Collector{Client: objects, Source: away{}, Asker: away{}, Namespace: "prod", Self: program}
+	c := &status.Collector{
+		Client:    objects,
+		Source:    managersForbidden{},
+		Asker:     managersForbidden{},
+		Namespace: "prod",
+		Self:      program,
+	}
 
 	seen, err := c.Look(t.Context(), v.Meta().Name)
 	if err != nil {

@@ -35,7 +35,7 @@ func TestRestore_Screens(t *testing.T) {
 		},
 	} {
 		g, in := group()
-		g.Spec.Backup = managed()
+		g.Spec.Backup = managedBackupSpec()
 
 		in.Lease = nil
 		for name := range in.Reports {

@@ -189,8 +189,8 @@ func report(name string, primary bool) managerapi.Report {
 	return r
 }
 
-// lose takes a replica away: no answer, its pod not ready.
-func lose(in status.Input, name string, since time.Duration, waiting string) {
+// loseReplica takes a replica away: no answer, its pod not ready.
+func loseReplica(in status.Input, name string, since time.Duration, waiting string) {
 	delete(in.Reports, name)
 	p := in.Pods[name]
 	p.Ready, p.ReadySince, p.Waiting = false, before(since), waiting
@@ -202,8 +202,8 @@ func lose(in status.Input, name string, since time.Duration, waiting string) {
 	})
 }
 
-// edit changes the copies of one replica in a report.
-func edit(in status.Input, reporter, replica string, change func(*managerapi.Copy)) {
+// editCopies changes the copies of one replica in a report.
+func editCopies(in status.Input, reporter, replica string, change func(*managerapi.Copy)) {
 	r := in.Reports[reporter]
 	for i := range r.Copies {
 		if r.Copies[i].Replica == replica {
@@ -299,7 +299,7 @@ func failingOverScreen() status.Input {
 	st.ReplicaStatuses[1].Role, st.ReplicaStatuses[1].State, st.ReplicaStatuses[1].Ready = "RESOLVING", "promoting",
 		false
 	st.ReplicaStatuses[2].State, st.ReplicaStatuses[2].Connected = "disconnected", false
-	lose(in, "sales-0", 31*time.Second, "container ended: Error, exit code 137")
+	loseReplica(in, "sales-0", 31*time.Second, "container ended: Error, exit code 137")
 	in.Errors = append(in.Errors, status.ReadError{
 		Code:    "MSSQL6001",
 		Message: "sales-0: no response in time",
@@ -308,7 +308,7 @@ func failingOverScreen() status.Input {
 	r := in.Reports["sales-1"]
 	r.Role = ag.RoleResolving
 	in.Reports["sales-1"] = r
-	edit(in, "sales-1", "sales-1", func(c *managerapi.Copy) {
+	editCopies(in, "sales-1", "sales-1", func(c *managerapi.Copy) {
 		if c.Database == "orders" {
 			c.State, c.RedoQueue = "RECOVERING", ptr(1288490189)
 		}
@@ -416,7 +416,8 @@ func blockedScreen() status.Input {
 			Message: "2 of 4 databases are not joined",
 		},
 	}}
-	lose(in, "sales-0", 6*time.Minute+12*time.Second, "pod Pending: volume data-sales-0 still attached to node-a")
+	loseReplica(in, "sales-0", 6*time.Minute+12*time.Second,
+		"pod Pending: volume data-sales-0 still attached to node-a")
 
 	return in
 }
@@ -437,7 +438,7 @@ func seedingScreen() status.Input {
 	p.Created = before(35 * time.Minute)
 	p.Ready = false
 	in.Pods["sales-2"] = p
-	edit(in, "sales-0", "sales-2", func(c *managerapi.Copy) {
+	editCopies(in, "sales-0", "sales-2", func(c *managerapi.Copy) {
 		if c.Database == "crm" || c.Database == "audit" {
 			c.Sync = ag.SyncNotSynchronizing
 			c.SendQueue = nil
@@ -445,7 +446,7 @@ func seedingScreen() status.Input {
 			c.LagSeconds = nil
 		}
 	})
-	edit(in, "sales-0", "sales-0", func(c *managerapi.Copy) {
+	editCopies(in, "sales-0", "sales-0", func(c *managerapi.Copy) {
 		if c.Database == "crm" {
 			c.LogReuse = "AVAILABILITY_REPLICA"
 		}
@@ -516,14 +517,14 @@ func fencedScreen() status.Input {
 	rep.MeasuredAgoSeconds = nil
 	rep.Problem = "this replica is fenced"
 	in.Reports["sales-2"] = rep
-	edit(in, "sales-0", "sales-2", func(c *managerapi.Copy) {
+	editCopies(in, "sales-0", "sales-2", func(c *managerapi.Copy) {
 		c.Sync, c.RedoQueue, c.LagSeconds = ag.SyncNotSynchronizing, nil, ptr(3*3600)
 		c.SendQueue = ptr(0)
 		if c.Database == "orders" {
 			c.SendQueue = ptr(38 << 30)
 		}
 	})
-	edit(in, "sales-0", "sales-0", func(c *managerapi.Copy) {
+	editCopies(in, "sales-0", "sales-0", func(c *managerapi.Copy) {
 		if c.Database == "orders" {
 			c.LogReuse = "AVAILABILITY_REPLICA"
 		}
@@ -585,7 +586,7 @@ func asyncScreen() status.Input {
 		Role:     ag.RoleSecondary,
 		Sequence: 25769803779,
 	}
-	edit(in, "sales-0", "sales-2", func(c *managerapi.Copy) {
+	editCopies(in, "sales-0", "sales-2", func(c *managerapi.Copy) {
 		c.Sync, c.LagSeconds, c.SendQueue = ag.SyncSynchronizing, ptr(42), ptr(3<<20)
 	})
 
@@ -606,7 +607,7 @@ func allDownScreen() status.Input {
 	in := operatorDownScreen()
 	in.Reports = map[string]managerapi.Report{}
 	for _, name := range []string{"sales-0", "sales-1", "sales-2"} {
-		lose(in, name, time.Minute, "")
+		loseReplica(in, name, time.Minute, "")
 		in.Errors = append(in.Errors, status.ReadError{
 			Code:    "MSSQL6001",
 			Message: name + ": no response in time",
@@ -650,8 +651,8 @@ func oneUnreachableScreen() status.Input {
 	return in
 }
 
-// silentLock makes the operator's last heartbeat d old.
-func silentLock(in status.Input, d time.Duration) {
+// ageLeaderLease makes the operator's last heartbeat d old.
+func ageLeaderLease(in status.Input, d time.Duration) {
 	in.Operator.Leader = cluster.LeaderLease{Age: d, Known: true, Limit: 12 * time.Second}
 	in.Operator.Silent = new(d.Seconds())
 }
@@ -660,9 +661,9 @@ func silentLock(in status.Input, d time.Duration) {
 // reconciled since an outage of the API server.
 func operatorSilentScreen() status.Input {
 	_, in := group()
-	silentLock(in, 41*time.Second)
+	ageLeaderLease(in, 41*time.Second)
 	in.Lease.Silent = 33 * time.Second
-	lose(in, "sales-0", 30*time.Second, "container ended: Error, exit code 137")
+	loseReplica(in, "sales-0", 30*time.Second, "container ended: Error, exit code 137")
 
 	return in
 }
@@ -670,9 +671,9 @@ func operatorSilentScreen() status.Input {
 // primarySilentScreen has a running operator that has not reported the loss of the primary yet.
 func primarySilentScreen() status.Input {
 	_, in := group()
-	silentLock(in, time.Second)
+	ageLeaderLease(in, time.Second)
 	in.Lease.Silent = 12 * time.Second
-	lose(in, "sales-0", 12*time.Second, "")
+	loseReplica(in, "sales-0", 12*time.Second, "")
 
 	return in
 }
@@ -769,7 +770,7 @@ func unschedulableScreen(read bool) status.Input {
 func nobodyAskedScreen() status.Input {
 	in := fewRightsScreen()
 	in.Operator = &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 2, Replicas: 2}
-	silentLock(in, 5*time.Minute)
+	ageLeaderLease(in, 5*time.Minute)
 
 	return in
 }
@@ -845,7 +846,9 @@ func instances() map[string]status.InstanceInput {
 				Self:     cmdline.Program{Name: "kubectl mssql", Namespace: "prod"},
 				Operator: &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 1, Replicas: 1},
 				Pods:     map[string]status.PodFacts{"one-0": {Created: before(41 * day), Node: "node-a", Ready: true}},
-				Reports:  map[string]managerapi.Report{"one-0": {Replica: "one-0", Version: "1.4.0", Server: "running"}},
+				Reports: map[string]managerapi.Report{
+					"one-0": {Replica: "one-0", Version: "1.4.0", Server: "running"},
+				},
 			},
 		}
 	}
@@ -884,13 +887,13 @@ func instances() map[string]status.InstanceInput {
 		},
 	}
 	backedUp := one(v1alpha1.PhaseRunning, "the server accepts logins")
-	backedUp.Instance.Spec.Backup = managed()
+	backedUp.Instance.Spec.Backup = managedBackupSpec()
 	backedUp.Reports["one-0"] = managerapi.Report{
 		Replica: "one-0",
 		Version: "1.4.0",
 		Server:  "running",
 		Level:   ag.LevelBackups,
-		Backups: refused(healthySummary()),
+		Backups: withRefusedKey(healthySummary()),
 	}
 
 	return map[string]status.InstanceInput{
@@ -1010,13 +1013,13 @@ func TestColour_IsNeverAloneWithTheNews(t *testing.T) {
 			t.Errorf("%s has no colour", name)
 		}
 
-		if got := stripped(colored.String()); got != plain.String() {
+		if got := withoutEscapes(colored.String()); got != plain.String() {
 			t.Errorf("%s: without its colours the screen differs\n%s", name, cmp.Diff(plain.String(), got))
 		}
 	}
 }
 
-func stripped(s string) string {
+func withoutEscapes(s string) string {
 	var b strings.Builder
 	esc := false
 	for _, r := range s {

@@ -64,8 +64,8 @@ func run(t *testing.T, a *clitest.API, args ...string) (string, string, error) {
 	return c.out.String(), c.errOut.String(), err
 }
 
-// sales is a healthy group of n replicas with their pods, managers and the operator.
-func sales(t testing.TB, a *clitest.API, n int) {
+// addHealthyGroup is a healthy group of n replicas with their pods, managers and the operator.
+func addHealthyGroup(t testing.TB, a *clitest.API, n int) {
 	t.Helper()
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}
 	g.Status.Phase = v1alpha1.PhaseHealthy
@@ -184,7 +184,7 @@ func operator() *appsv1.Deployment {
 func TestStatus_OfNineReplicasAsksAllAtOnce(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	sales(t, a, 9)
+	addHealthyGroup(t, a, 9)
 	a.RequireConcurrent("pods/proxy", 9) // one after the other would get no answer
 
 	out, errOut, err := run(t, a, "sales")
@@ -223,7 +223,7 @@ func TestStatus_OfNineReplicasAsksAllAtOnce(t *testing.T) {
 func TestStatus_CountsNoDatabaseThatTheOperatorHasSeenSuspended(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	sales(t, a, 2) // the primary's report still shows every copy as synchronized
+	addHealthyGroup(t, a, 2) // the primary's report still shows every copy as synchronized
 	a.Change("sqlserveravailabilitygroups", "prod", "sales", func(u *unstructured.Unstructured) {
 		var g v1alpha1.SQLServerAvailabilityGroup
 		err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &g)
@@ -248,7 +248,7 @@ const maxStatus = 500 * time.Millisecond
 
 func BenchmarkStatus_OfNineReplicas(b *testing.B) {
 	a := clitest.Start(b)
-	sales(b, a, 9)
+	addHealthyGroup(b, a, 9)
 	a.Delay(50 * time.Millisecond)
 
 	fastest := time.Hour // counts, so that a loaded machine does not decide
@@ -327,7 +327,7 @@ func TestStatus_OfAnOldResourceIsUnknown(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
-			sales(t, a, 3)
+			addHealthyGroup(t, a, 3)
 			a.Add(t, lease("kubectl-mssql-system", manifests.Name, "x", c.operator))
 
 			l := lease("prod", v1alpha1.LeaseName("sales"), "sales-0", c.primary)
@@ -367,7 +367,7 @@ func TestList_SaysThatNobodyLooks(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
-			sales(t, a, 3)
+			addHealthyGroup(t, a, 3)
 			a.Change("deployments", "kubectl-mssql-system", "controller", func(u *unstructured.Unstructured) {
 				// a map of JSON can be set
 				_ = unstructured.SetNestedField(u.Object, int64(c.ready), "status", "readyReplicas")
@@ -393,7 +393,7 @@ func TestList_SaysThatNobodyLooks(t *testing.T) {
 func TestStatus_WithMinimalRightsNamesTheMissingVerbs(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	sales(t, a, 3)
+	addHealthyGroup(t, a, 3)
 
 	for _, r := range [][2]string{
 		{"list", "pods"},
@@ -441,7 +441,7 @@ func TestStatus_WithMinimalRightsNamesTheMissingVerbs(t *testing.T) {
 func TestStatus_FormatsOfKubectl(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	sales(t, a, 3)
+	addHealthyGroup(t, a, 3)
 
 	for args, want := range map[string]string{
 		"sales -o name": "sqlserveravailabilitygroup.kubectl-mssql.io/sales\n",
@@ -546,8 +546,8 @@ func TestStatus_ExitCodes(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
-			sales(t, a, 3)
-			set(t, a, tt.phase, tt.writable)
+			addHealthyGroup(t, a, 3)
+			setPhaseAndWritable(t, a, tt.phase, tt.writable)
 
 			if _, _, err := run(t, a, tt.args...); exit.Of(err) != tt.want {
 				t.Errorf("got %d (%v), want %d", exit.Of(err), err, tt.want)
@@ -556,7 +556,7 @@ func TestStatus_ExitCodes(t *testing.T) {
 	}
 }
 
-func set(t *testing.T, a *clitest.API, phase, writable string) {
+func setPhaseAndWritable(t *testing.T, a *clitest.API, phase, writable string) {
 	t.Helper()
 	a.Change("sqlserveravailabilitygroups", "prod", "sales", func(u *unstructured.Unstructured) {
 		_ = unstructured.SetNestedField(u.Object, phase, "status", "phase")
@@ -646,13 +646,13 @@ func await(t *testing.T, o *clitest.Buffer, text string, times int) {
 func TestWatch_InAPipeAppendsWhatChanged(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	sales(t, a, 3)
-	set(t, a, "Degraded", "True")
+	addHealthyGroup(t, a, 3)
+	setPhaseAndWritable(t, a, "Degraded", "True")
 	c := newCall()
 	done := make(chan error, 1)
 	go func() { done <- c.run(t.Context(), t, a, "sales", "-w", "--until=healthy", "--interval=500ms") }()
 	await(t, c.out, "Degraded", 1)
-	set(t, a, "Healthy", "True")
+	setPhaseAndWritable(t, a, "Healthy", "True")
 
 	if err := <-done; err != nil {
 		t.Fatal(err)
@@ -670,7 +670,7 @@ func TestWatch_InAPipeAppendsWhatChanged(t *testing.T) {
 func TestWatch_WaitsUntilTheOperatorHasSeenTheChange(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	sales(t, a, 3)
+	addHealthyGroup(t, a, 3)
 	a.Change("sqlserveravailabilitygroups", "prod", "sales", func(u *unstructured.Unstructured) {
 		u.SetGeneration(2)
 		_ = unstructured.SetNestedField(u.Object, int64(1), "status", "observedGeneration")
@@ -693,15 +693,15 @@ func TestWatch_WaitsUntilTheOperatorHasSeenTheChange(t *testing.T) {
 func TestWatch_OfDocumentsWritesOneALine(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	sales(t, a, 3)
-	set(t, a, "Degraded", "True")
+	addHealthyGroup(t, a, 3)
+	setPhaseAndWritable(t, a, "Degraded", "True")
 	c := newCall()
 	done := make(chan error, 1)
 	go func() {
 		done <- c.run(t.Context(), t, a, "sales", "-w", "--until=healthy", "--interval=500ms", "-o", "json")
 	}()
 	await(t, c.out, "Degraded", 1)
-	set(t, a, "Healthy", "True")
+	setPhaseAndWritable(t, a, "Healthy", "True")
 
 	if err := <-done; err != nil {
 		t.Fatal(err)
@@ -723,7 +723,7 @@ func TestWatch_OfDocumentsWritesOneALine(t *testing.T) {
 func TestWatch_OnATerminalRedrawsInPlaceAndCtrlCIsNoError(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	sales(t, a, 3)
+	addHealthyGroup(t, a, 3)
 	c := newCall()
 	c.streams.StdoutTTY = true
 	c.streams.Width = 80
@@ -786,7 +786,7 @@ func TestStatus_SaysWhereKubernetesLeadsClients(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
-			sales(t, a, 3)
+			addHealthyGroup(t, a, 3)
 			a.Add(t, slice(c.pods...))
 
 			out, _, err := run(t, a, "sales")

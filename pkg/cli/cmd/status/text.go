@@ -95,10 +95,12 @@ func (t *textPrinter) flushTo(w io.Writer) error {
 	return err
 }
 
+// applyStyle returns the text in the given color or weight, or unchanged if colors are off.
 func (t *textPrinter) applyStyle(style iostreams.Style, text string) string {
 	return iostreams.Paint(t.options.Color, style, text)
 }
 
+// printLine appends one formatted line to the screen.
 func (t *textPrinter) printLine(format string, args ...any) {
 	fmt.Fprintf(&t.buffer, format+"\n", args...)
 }
@@ -111,7 +113,7 @@ func (t *textPrinter) printRow(label, format string, args ...any) {
 	t.printLine("  %-18s  %s", label, fmt.Sprintf(format, args...))
 }
 
-// levelStyle returns the mark and the color of a level.
+// levelStyle returns the mark and the color that stand for a level, such as a green check mark for OK.
 func levelStyle(level status.Level) (string, iostreams.Style) {
 	switch level {
 	case status.LevelOK:
@@ -150,9 +152,10 @@ func (t *textPrinter) printVerdict(name string, verdict status.Verdict) {
 	t.printLine("%s", strings.TrimRight(line, " "))
 }
 
-// printWrappedRow prints a row like printRow, and continues a long text below its own start.
+// printWrappedRow prints a label and its text, aligned with the other rows. A long text wraps, and its further lines
+// are indented past the label.
 func (t *textPrinter) printWrappedRow(label, text string) {
-	t.printHanging(fmt.Sprintf(labelFormat, label), labelColumns, text)
+	t.printWithHangingIndent(fmt.Sprintf(labelFormat, label), labelColumns, text)
 }
 
 // printSummary prints the section Summary of a group.
@@ -345,7 +348,7 @@ func (t *textPrinter) printReadErrors() {
 	}
 }
 
-// printWatchHint tells how to follow a phase that ends without any action of the user.
+// printWatchHint suggests status -w while the group is in a phase that ends by itself, such as a switchover.
 func (t *textPrinter) printWatchHint() {
 	transientPhases := []v1alpha1.Phase{
 		v1alpha1.PhaseFailingOver, v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseBootstrapping, v1alpha1.PhaseStarting,

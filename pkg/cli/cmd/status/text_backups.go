@@ -17,15 +17,16 @@ import (
 const maxBackupProblems = 3
 
 // printBackups prints the summary's rows about backups. There are none if nothing is known, as with an older operator.
-func (t *textPrinter) printBackups(state status.Backups, name string) {
+func (t *textPrinter) printBackups(state status.Backups, serverName string) {
 	label := "Backups"
-	for _, row := range t.backupRows(state, name) {
+	for _, row := range t.backupRows(state, serverName) {
 		t.printWrappedRow(label, row)
 		label = ""
 	}
 }
 
-// printEncryption prints the state of the encryption in one row. The cause of a block is among the problems.
+// printEncryption prints the state of the encryption in one row, if the spec declares any. If it is blocked, the row
+// points to the section Problems, which has the cause.
 func (t *textPrinter) printEncryption(encryption *status.Encryption) {
 	if encryption == nil {
 		return
@@ -40,8 +41,9 @@ func (t *textPrinter) printEncryption(encryption *status.Encryption) {
 	t.printWrappedRow("Encryption", textByState[encryption.State])
 }
 
-// printHanging prints a text after a label that takes indent columns, and continues a long text below its own start.
-func (t *textPrinter) printHanging(label string, indent int, text string) {
+// printWithHangingIndent prints a label followed by a text that wraps at the terminal's width. The further lines are
+// indented by indent columns, so that they line up behind the label.
+func (t *textPrinter) printWithHangingIndent(label string, indent int, text string) {
 	text = iostreams.EscapeText(text)
 	for part := range strings.SplitSeq(
 		iostreams.Wrap(text, max(t.options.Width-indent, 0), t.options.Self.TrailingFlags()), "\n",
@@ -53,7 +55,7 @@ func (t *textPrinter) printHanging(label string, indent int, text string) {
 
 // backupRows returns the lines about backups for the summary. The first says to which time the server can be restored.
 // The others follow only if the operator takes the backups.
-func (t *textPrinter) backupRows(state status.Backups, name string) []string {
+func (t *textPrinter) backupRows(state status.Backups, serverName string) []string {
 	rows := []string{backups.Restorable(state, t.options.Now)}
 	if rows[0] == "" {
 		return nil
@@ -64,16 +66,17 @@ func (t *textPrinter) backupRows(state status.Backups, name string) []string {
 	}
 
 	switch {
-	case state.Store == "":
+	case state.Store == "": // the store is not known
 	case t.options.isWide():
 		rows[0] += " · in " + state.Store
 	default:
 		rows = append(rows, "in "+state.Store)
 	}
 
-	for _, r := range state.Running {
+	for _, running := range state.Running {
 		rows = append(rows,
-			fmt.Sprintf("in progress on %s: %s, %s %d%%", r.Replica, backups.Printable(r.Database), r.Step, r.Percent))
+			fmt.Sprintf("in progress on %s: %s, %s %d%%",
+				running.Replica, backups.Printable(running.Database), running.Step, running.Percent))
 	}
 
 	if state.SpoolFiles > 0 && (len(state.Problems) > 0 || t.options.Verbose > 0) {
@@ -92,7 +95,7 @@ func (t *textPrinter) backupRows(state status.Backups, name string) []string {
 
 	if state.RecoveryKeySaved != nil && !*state.RecoveryKeySaved {
 		rows = append(rows, "the recovery key is not saved yet; to print it:",
-			t.options.Self.Command("backup key", name))
+			t.options.Self.Command("backup key", serverName))
 	}
 
 	return rows
@@ -121,26 +124,28 @@ func (t *textPrinter) printBackupProblems(state status.Backups, writable bool) {
 			t.printLine("")
 		}
 
-		t.printHanging(mark+" Backups  ", len(indent), backups.ProblemText(problem, t.options.Now))
+		t.printWithHangingIndent(mark+" Backups  ", len(indent), backups.ProblemText(problem, t.options.Now))
 
 		fix := problem.Remedy
 		if i > 0 && fix == shown[i-1].Remedy {
-			fix = ""
+			fix = "" // the previous problem has shown it
 		}
 
 		if i == firstRetried && state.NextTry != nil && state.NextTry.After(t.options.Now) {
 			fix = backups.JoinClauses(fix, "next try in "+humanize.Age(state.NextTry.Sub(t.options.Now)))
 		}
 
+		// Only the first problem mentions that writes continue.
 		if effect := backups.Effect(problem, writable && i == 0, t.options.Now); effect != "" {
-			t.printHanging(indent, len(indent), effect)
+			t.printWithHangingIndent(indent, len(indent), effect)
 		}
 
 		if fix != "" {
-			t.printHanging(indent+"fix  ", len(indent+"fix  "), fix)
+			t.printWithHangingIndent(indent+"fix  ", len(indent+"fix  "), fix)
 		}
 	}
 
+	// MoreProblems counts those that the instance managers have left out of their reports, which -v cannot show.
 	switch hidden := len(state.Problems) - len(shown); {
 	case hidden > 0:
 		t.printLine(indent+"and %d more; -v shows more of them", hidden+state.MoreProblems)

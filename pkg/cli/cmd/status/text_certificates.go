@@ -16,7 +16,8 @@ func (t *textPrinter) printCertificateRotation() {
 	}
 }
 
-// printTLSCertificates prints when the certificates expire. Those of the endpoints have a table of their own.
+// printTLSCertificates prints a table of when the certificates expire. It leaves out the certificates of the mirroring
+// endpoints, which another table shows.
 func (t *textPrinter) printTLSCertificates(certificates []status.Certificate) {
 	table := ui.Table{Header: []string{"KIND", "NAME", "EXPIRES", "LEFT"}, Width: t.options.Width}
 	for _, certificate := range certificates {

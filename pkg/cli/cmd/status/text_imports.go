@@ -5,22 +5,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
-func (t *textPrinter) printRunningWork(all []status.Work) {
-	if len(all) > 0 {
+// printRunningWork prints the section Running, with a line for each piece of work in progress on the server.
+func (t *textPrinter) printRunningWork(running []status.Work) {
+	if len(running) > 0 {
 		t.startSection("Running")
 	}
 
-	for _, work := range all {
-		t.printHanging("  ", 4, backups.Printable(work.Message))
+	for _, work := range running {
+		t.printWithHangingIndent("  ", 4, backups.Printable(work.Message))
 	}
 }
 
-func (t *textPrinter) printImports(all []status.Import) {
-	if len(all) > 0 {
+// printImports prints the section Imports, with a row for each database whose import is running or has failed.
+func (t *textPrinter) printImports(imports []status.Import) {
+	if len(imports) > 0 {
 		t.startSection("Imports")
 	}
 
-	for _, dbImport := range all {
+	for _, dbImport := range imports {
 		t.printWrappedRow(backups.Printable(dbImport.Database), backups.Printable(dbImport.Text()))
 	}
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// printInstance writes the screen of a standalone instance.
+// printInstance prints the whole screen of a standalone instance: the first line, the summary, the work in progress,
+// the details of -v and -vv, and last the problems.
 func (t *textPrinter) printInstance(doc status.InstanceDocument) {
 	t.printVerdict(doc.Namespace+"/"+doc.Name, doc.Verdict(t.options.isWide()))
 	t.startSection("Summary")
@@ -56,6 +57,7 @@ func (t *textPrinter) printInstance(doc status.InstanceDocument) {
 	t.printBackupProblems(doc.Backups, doc.Writable)
 	t.printProblems()
 
+	// If the pod is missing, the failure to reach its instance manager is no news.
 	if doc.Ready || t.options.Verbose > 0 || !strings.HasPrefix(doc.State, "missing") {
 		t.printReadErrors()
 	}

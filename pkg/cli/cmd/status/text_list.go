@@ -47,7 +47,7 @@ func (l *listScreen) writeText(w io.Writer) error {
 
 	width := streams.Width
 	if l.options.Output.Format() == "wide" {
-		width = 0
+		width = 0 // no limit
 	}
 
 	printer := &textPrinter{streams: streams, options: textOptions{Color: streams.ColorOut(), Width: width}}
@@ -107,7 +107,8 @@ func listReason(item status.ListRow) string {
 	return reason
 }
 
-// writeDocument writes the list in the format of -o. The resource names are for -o name.
+// writeDocument prints the list in the format that -o selects. It also collects the names of the
+// resources, which -o name prints.
 func (l *listScreen) writeDocument(w io.Writer, compact bool) error {
 	var names []string
 	for _, item := range l.doc.Items {
@@ -122,11 +123,15 @@ func (l *listScreen) writeDocument(w io.Writer, compact bool) error {
 	return l.options.Output.Write(w, l.doc, compact, names...)
 }
 
+// stateFingerprint returns a text that changes whenever the list does, so that a watch can skip repeats.
 func (l *listScreen) stateFingerprint() string { return l.doc.Fingerprint() }
 
+// isSpecUnprocessed is always false, because the rows of a list do not record whether the operator has
+// processed the spec.
 func (l *listScreen) isSpecUnprocessed() bool { return false }
 
-// overallState describes the worst item, which is the first one.
+// overallState returns the level and a short description of the worst server, which is sorted first, and the highest
+// exit code of all servers.
 func (l *listScreen) overallState() (status.Level, exit.Code, string) {
 	code := exit.Code(l.doc.ExitCode)
 	if len(l.doc.Items) == 0 {

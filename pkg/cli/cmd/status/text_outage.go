@@ -6,7 +6,7 @@ const maxRecoveries = 10
 // printOutageEstimate prints how much time the recovery of the databases would add to a failover now.
 func (t *textPrinter) printOutageEstimate() {
 	switch outage := t.doc.Outage; {
-	case outage == nil:
+	case outage == nil: // no replica can take over, so there is no estimate
 	case outage.Long():
 		t.printRow("Failover adds", "%s", outage.RedoText())
 		t.printRow("", "%s", outage.RollbackText())

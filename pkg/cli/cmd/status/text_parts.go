@@ -129,6 +129,7 @@ func formatProgressBar(database status.SeedingStatus, width int) string {
 	return strings.Repeat("█", filled) + strings.Repeat("░", width-filled) + fmt.Sprintf(" %3.0f%%", share*100)
 }
 
+// formatCopied says how much of a database has been seeded, out of its size. It returns "-" if that is unknown.
 func formatCopied(database status.SeedingStatus) string {
 	if database.Transferred == nil || database.Size == nil {
 		return "-"
@@ -137,6 +138,7 @@ func formatCopied(database status.SeedingStatus) string {
 	return humanize.PartOfSize(*database.Transferred, *database.Size)
 }
 
+// formatRate returns the speed of a seeding per second, or "-" if nothing is being transferred.
 func formatRate(database status.SeedingStatus) string {
 	if database.Rate == nil || *database.Rate == 0 {
 		return "-"
@@ -145,6 +147,7 @@ func formatRate(database status.SeedingStatus) string {
 	return humanize.Size(*database.Rate) + "/s"
 }
 
+// formatTimeLeft returns the estimated time until a database is seeded, or "-" if that is unknown.
 func formatTimeLeft(database status.SeedingStatus) string {
 	if database.LeftSeconds == nil {
 		return "-"
@@ -153,7 +156,9 @@ func formatTimeLeft(database status.SeedingStatus) string {
 	return humanize.Age(time.Duration(*database.LeftSeconds * float64(time.Second)))
 }
 
-// printRefusals prints why failover is blocked, or which replicas are candidates.
+// printRefusals prints for each replica why the operator does not promote it, or that it could be
+// promoted. While failover is blocked, it adds how many secondaries each commit has waited for, which
+// tells the user what a forced failover can lose.
 func (t *textPrinter) printRefusals() {
 	doc := t.doc
 	if len(doc.Refusals) == 0 {
@@ -174,13 +179,13 @@ func (t *textPrinter) printRefusals() {
 		return // the operation has its own paragraph
 	}
 
-	width := 0
+	nameWidth := 0
 	for _, r := range doc.Replicas {
-		width = max(width, len(r.Name))
+		nameWidth = max(nameWidth, len(r.Name))
 	}
 
 	for _, r := range doc.Refusals {
-		t.printLine("  %-*s  %s", width, cmp.Or(r.Replica, "group"), r.Text())
+		t.printLine("  %-*s  %s", nameWidth, cmp.Or(r.Replica, "group"), r.Text())
 	}
 
 	if required := doc.CommitsWaitFor; required != nil && v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseBlocked {
@@ -190,7 +195,7 @@ func (t *textPrinter) printRefusals() {
 			text = "did not require a secondary: the newest ones may exist only on the old primary"
 		}
 
-		t.printLine("  %-*s  %s", width, "commits", text)
+		t.printLine("  %-*s  %s", nameWidth, "commits", text)
 	}
 }
 
@@ -267,7 +272,8 @@ func (t *textPrinter) warnOfOldMeasurements() {
 	}
 }
 
-// paintReplicaCell colors one cell of the table of replicas.
+// paintReplicaCell colors one cell of the table of replicas. Green means a safe promotion, red means data loss, and
+// yellow needs attention. Details of little importance are dimmed.
 func (t *textPrinter) paintReplicaCell(column, cell string, row int) string {
 	switch {
 	case column == "ROLE" && (cell == "PRIMARY" || cell == "RESOLVING"):
@@ -287,8 +293,8 @@ func (t *textPrinter) paintReplicaCell(column, cell string, row int) string {
 	return cell
 }
 
-func yesNo(b bool) string {
-	if b {
+func yesNo(value bool) string {
+	if value {
 		return "yes"
 	}
 
@@ -363,8 +369,8 @@ func (t *textPrinter) printDatabases() {
 // maxBehindShown is the number of lines about databases that are behind without -v.
 const maxBehindShown = 20
 
-// printDatabasesBehind prints the secondary databases that have not caught up. A replica on which all are
-// behind gets a single line.
+// printDatabasesBehind prints a line for each copy of a database that is not synchronized, up to a limit. If all copies
+// on a replica are behind, one line stands for all of them.
 func (t *textPrinter) printDatabasesBehind() {
 	doc := t.doc
 	alreadyShown := map[string]bool{}
@@ -381,8 +387,8 @@ func (t *textPrinter) printDatabasesBehind() {
 		}
 	}
 
-	lines := 0
-	more := 0
+	lineCount := 0
+	omitted := 0
 	for _, db := range doc.Databases {
 		if db.InStep || alreadyShown[db.Replica] {
 			continue
@@ -394,9 +400,9 @@ func (t *textPrinter) printDatabasesBehind() {
 			alreadyShown[db.Replica] = true
 		}
 
-		lines++
-		if lines > maxBehindShown {
-			more++
+		lineCount++
+		if lineCount > maxBehindShown {
+			omitted++
 			continue
 		}
 
@@ -409,8 +415,8 @@ func (t *textPrinter) printDatabasesBehind() {
 			cmp.Or(strings.ToLower(cmp.Or(db.Sync, db.State)), "state unknown"), note)
 	}
 
-	if more > 0 {
-		t.printLine("  and %d more (-v lists them)", more)
+	if omitted > 0 {
+		t.printLine("  and %d more (-v lists them)", omitted)
 	}
 }
 

@@ -5,7 +5,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// printNodes prints the drain and the shared nodes, except those that are listed as problems.
+// printNodes prints a row for a node drain in progress, and one for each node that runs several replicas. It skips a
+// blocked drain, and a shared node that a command can fix, because the section Problems shows those.
 func (t *textPrinter) printNodes(drain *status.Drain, shared []status.SharedNode) {
 	if drain != nil && drain.BlockedSince == nil {
 		t.printRow("Drain", "%s", drain.Message)

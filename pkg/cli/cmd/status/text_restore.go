@@ -14,7 +14,8 @@ import (
 // restoreShownFor is how long a finished restore of the server is shown without -v.
 const restoreShownFor = 24 * time.Hour
 
-// printRestore prints the progress or the result of spec.restoreFrom. Whatever blocks it is among the problems.
+// printRestore prints the progress or the result of restoring a server from an archive (spec.restoreFrom), which
+// includes a standby. A restore that finished long ago is shown only with -v.
 func (t *textPrinter) printRestore(restore *v1alpha1.ServerRestoreStatus) {
 	if restore == nil {
 		return
@@ -25,6 +26,7 @@ func (t *textPrinter) printRestore(restore *v1alpha1.ServerRestoreStatus) {
 		return
 	}
 
+	// As long as no archive is known, there is only a message to show.
 	if restore.Archive == "" {
 		if restore.Reason == v1alpha1.ReasonRestoringServer || restore.Phase == v1alpha1.ServerRestoreSkipped {
 			t.startSection("Restore")
@@ -42,7 +44,7 @@ func (t *textPrinter) printRestore(restore *v1alpha1.ServerRestoreStatus) {
 		progress += " · joining the group"
 	}
 
-	if v1alpha1.Following(nil, restore) {
+	if v1alpha1.Following(nil, restore) { // a standby before its cutover; the status tells that without the spec
 		progress = fmt.Sprintf(
 			"%d of %s following %s",
 			restore.RestoredDatabases,

@@ -15,11 +15,11 @@ import (
 func (t *textPrinter) printVolumes(volumes []status.Volume, replicas []status.ReplicaRow) {
 	var rows, unmeasured []string
 
-	nameReplica := len(replicas) > 1
+	showReplicaName := len(replicas) > 1
 	for _, kind := range v1alpha1.VolumeKinds() {
 		ofKind := slices.DeleteFunc(slices.Clone(volumes), func(v status.Volume) bool { return v.Name != string(kind) })
 		if len(ofKind) > 0 {
-			rows = append(rows, volumeRow(ofKind, nameReplica))
+			rows = append(rows, volumeRow(ofKind, showReplicaName))
 		}
 	}
 
@@ -40,12 +40,12 @@ func (t *textPrinter) printVolumes(volumes []status.Volume, replicas []status.Re
 	}
 }
 
-// volumeRow describes the fullest of the volumes of one kind, and when the first of them will be full. It modifies the
-// slice.
-func volumeRow(volumes []status.Volume, nameReplica bool) string {
+// volumeRow summarizes the volumes of one kind, such as the data volumes of all replicas. It describes the fullest one,
+// and says when the first one will be full. It overwrites elements of volumes, so the caller must pass a copy.
+func volumeRow(volumes []status.Volume, showReplicaName bool) string {
 	fullest := slices.MaxFunc(volumes, status.CompareByUsedPercent)
 	row := fmt.Sprintf("%s %d%% of %s", fullest.Name, fullest.UsedPercent, humanize.Size(fullest.SizeBytes))
-	if nameReplica {
+	if showReplicaName {
 		row += " on " + fullest.Replica
 	}
 

@@ -169,8 +169,8 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 	}
 
 	if _, _, what := (&serverScreen{
-		options: &Options{},
-		seen:    status.Snapshot{Instance: &d},
+		options:  &Options{},
+		snapshot: status.Snapshot{Instance: &d},
 	}).overallState(); !strings.Contains(what, "full volume") {
 		t.Errorf("--exit-code says %q", what)
 	}

@@ -58,7 +58,7 @@ func (o *Options) watchScreens(ctx context.Context, readScreen func(context.Cont
 			}
 
 		case ctx.Err() != nil: // the select below ends the watch
-		case watch.last == nil || !mayBeTransient(err):
+		case watch.lastScreen == nil || !mayBeTransient(err): // the first read failed, or a retry cannot help
 			return err
 		default:
 			// A watch survives a failed read, because the API server may recover.
@@ -68,13 +68,14 @@ func (o *Options) watchScreens(ctx context.Context, readScreen func(context.Cont
 
 		select {
 		case <-ctx.Done():
-			return o.watchEndError(ctx, watch.last)
+			return o.watchEndError(ctx, watch.lastScreen)
 		case <-ticker.C():
 		}
 	}
 }
 
-// mayBeTransient reports whether an error may be transient.
+// mayBeTransient reports whether a failed read is worth repeating. A missing resource, a missing
+// permission and wrong usage are not.
 func mayBeTransient(err error) bool {
 	switch exit.Of(err) {
 	case exit.NotFound, exit.Forbidden, exit.Usage:
@@ -84,15 +85,16 @@ func mayBeTransient(err error) bool {
 	}
 }
 
-// watchEndError returns the result of a watch whose context is done: an error after the timeout, and nil after Ctrl-C.
-func (o *Options) watchEndError(ctx context.Context, last screen) error {
+// watchEndError returns the error with which a watch ends once its context is done. After --timeout, the error
+// describes the last state that was shown. After Ctrl-C it is nil.
+func (o *Options) watchEndError(ctx context.Context, lastScreen screen) error {
 	if !errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return nil
 	}
 
 	description := "the state could not be read"
-	if last != nil {
-		_, _, description = last.overallState()
+	if lastScreen != nil {
+		_, _, description = lastScreen.overallState()
 		description = "still: " + description
 	}
 
@@ -112,18 +114,18 @@ func (o *Options) writeScreen(s screen, compact bool) error {
 type watcher struct {
 	options         *Options
 	timestamp       func() string
-	last            screen
+	lastScreen      screen
 	lastFingerprint string
 	// lastHeight is the number of terminal rows that the last screen took.
 	lastHeight int
 }
 
-// printNext prints the next screen of a watch. A terminal is redrawn in place. Any other output gets something only
-// after a change: a document, or the text below a timestamp.
+// printNext prints the next screen of a watch. On a terminal, the text replaces the previous screen. A pipe, and
+// formats such as JSON, get output only when the state has changed.
 func (w *watcher) printNext(current screen) error {
 	fingerprint := current.stateFingerprint()
-	changed := w.last == nil || fingerprint != w.lastFingerprint
-	w.last = current
+	changed := w.lastScreen == nil || fingerprint != w.lastFingerprint
+	w.lastScreen = current
 	w.lastFingerprint = fingerprint
 
 	out := w.options.Streams.Out

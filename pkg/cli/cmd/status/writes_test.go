@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// cutOff is a primary whose secondaries run and have not been connected to it for 104 s.
-func cutOff() status.Input {
+// cutOffPrimary is a primary whose secondaries run and have not been connected to it for 104 s.
+func cutOffPrimary() status.Input {
 	g, in := group()
 	st := &g.Status
 	st.Phase = v1alpha1.PhaseBlocked
@@ -41,7 +41,7 @@ func cutOff() status.Input {
 		r.State = "disconnected"
 		r.FailoverReady = false
 		r.FailoverRefusal = "R12: it is not connected to the primary"
-		edit(in, "sales-0", r.Name, func(c *managerapi.Copy) { c.Sync = ag.SyncNotSynchronizing })
+		editCopies(in, "sales-0", r.Name, func(c *managerapi.Copy) { c.Sync = ag.SyncNotSynchronizing })
 	}
 
 	p := in.Reports["sales-0"]
@@ -63,15 +63,15 @@ func TestScreens_SayNothingFalse(t *testing.T) {
 		in          status.Input
 		says, never string
 	}{
-		"the outage counts from its start": {in: cutOff(), says: "writes down for 1m44s", never: "writes OK"},
-		"the network, and no data loss":    {in: cutOff(), says: "port 5022", never: "accept data loss"},
+		"the outage counts from its start": {in: cutOffPrimary(), says: "writes down for 1m44s", never: "writes OK"},
+		"the network, and no data loss":    {in: cutOffPrimary(), says: "port 5022", never: "accept data loss"},
 		"no operator, and no secondary": {
-			in:    changed(cutOff(), func(in *status.Input) { in.Operator.Ready = 0 }),
+			in:    changed(cutOffPrimary(), func(in *status.Input) { in.Operator.Ready = 0 }),
 			says:  "writes down",
 			never: "writes OK",
 		},
 		"why a cut-off primary stays": {
-			in: changed(cutOff(), func(in *status.Input) {
+			in: changed(cutOffPrimary(), func(in *status.Input) {
 				in.Group.Status.Conditions[1].Message = "commits are blocked: " + advice.NotReplaced +
 					" before 06:04:53 UTC"
 			}),
@@ -106,9 +106,9 @@ func TestScreens_SayNothingFalse(t *testing.T) {
 				r := &in.Group.Status.ReplicaStatuses[2]
 				r.State = "pending"
 				r.Ready = false
-				lose(*in, r.Name, time.Minute, "")
-				edit(*in, "sales-0", r.Name, func(c *managerapi.Copy) { c.Suspended = true })
-				edit(*in, "sales-0", "sales-0", func(c *managerapi.Copy) { c.LogReuse = "AVAILABILITY_REPLICA" })
+				loseReplica(*in, r.Name, time.Minute, "")
+				editCopies(*in, "sales-0", r.Name, func(c *managerapi.Copy) { c.Suspended = true })
+				editCopies(*in, "sales-0", "sales-0", func(c *managerapi.Copy) { c.LogReuse = "AVAILABILITY_REPLICA" })
 			}),
 			says:  "sales-2 is pending",
 			never: "has suspended databases",
