@@ -229,64 +229,82 @@ func RoleChangeName(kind string) string {
 	return kind
 }
 
-// setLease sets the Lease section from the Lease or, if that could not be read, from its copy in the group's status.
+// setLease sets the document's section about the Lease, and the number of secondaries that a commit waits for. If the
+// Lease could not be read, it uses the operator's copy in the group's status.
 func (d *Document) setLease(in Input) {
-	lease := &Lease{Set: []string{}, Unfenced: []string{}, Stale: []string{}}
-	switch inStatus := in.Group.Status.Authority; {
+	status := &in.Group.Status
+	switch {
 	case in.Lease != nil:
-		authority := in.Lease.Authority
-		lease.Holder = authority.Holder.Replica
-		lease.Epoch = authority.Epoch
-		lease.K = authority.CommitRule.RequiredSecondaries
-		lease.Rule = authority.CommitRule.Number
-
-		lease.Problem = in.Lease.Problem
-		lease.Set = append(lease.Set, authority.CommitRule.Names()...)
-		for _, unfenced := range authority.UnfencedGrants {
-			lease.Unfenced = append(lease.Unfenced, unfenced.Run.Replica)
+		d.Lease = leaseEntryOf(in.Lease)
+		if lastPrimary := in.Lease.Authority.LastPrimary; d.Primary == "" && lastPrimary != "" {
+			d.LastPrimary = lastPrimary
 		}
-
-		lease.Stale = append(lease.Stale, authority.StaleReplicas...)
-		lease.Renewed = humanize.Instant(in.Lease.Renewed)
-		if in.Lease.SilentKnown {
-			lease.Silent = inSeconds(in.Lease.Silent)
-		}
-
-		if d.Primary == "" && authority.LastPrimary != "" {
-			d.LastPrimary = authority.LastPrimary
-		}
-	case inStatus != nil || in.Group.Status.CommitRule != nil:
-		if inStatus != nil {
-			lease.Holder = inStatus.Holder
-			lease.Epoch = inStatus.Epoch
-			lease.Unfenced = append(lease.Unfenced, inStatus.Unfenced...)
-			lease.Stale = append(lease.Stale, inStatus.Stale...)
-		}
-
-		if rule := in.Group.Status.CommitRule; rule != nil {
-			lease.K = rule.K
-			lease.Rule = rule.Number
-			lease.Set = append(lease.Set, rule.Set...)
-		}
+	case status.Authority != nil || status.CommitRule != nil:
+		d.Lease = leaseEntryFromStatus(in.Group)
 	default:
 		return
 	}
 
-	d.Lease = lease
 	if in.Group.Spec.ClusterType == v1alpha1.ClusterTypeNone {
 		// With this cluster type, only the status has the number of required secondaries that the server uses.
-		if rule := in.Group.Status.CommitRule; rule != nil {
-			lease.K = rule.K
+		if rule := status.CommitRule; rule != nil {
+			d.Lease.K = rule.K
 			d.CommitsWaitFor = &rule.K
 		}
 
 		return
 	}
 
-	if (in.Lease != nil && in.Lease.Authority.Exists) || in.Group.Status.CommitRule != nil {
-		required := lease.K
-		d.CommitsWaitFor = &required
+	if (in.Lease != nil && in.Lease.Authority.Exists) || status.CommitRule != nil {
+		requiredSecondaries := d.Lease.K
+		d.CommitsWaitFor = &requiredSecondaries
 	}
+}
+
+// leaseEntryOf converts the Lease that was read to its entry in the document. Its lists are empty instead of null.
+func leaseEntryOf(facts *LeaseFacts) *Lease {
+	authority := facts.Authority
+
+	lease := &Lease{
+		Holder:   authority.Holder.Replica,
+		Epoch:    authority.Epoch,
+		Renewed:  humanize.Instant(facts.Renewed),
+		K:        authority.CommitRule.RequiredSecondaries,
+		Rule:     authority.CommitRule.Number,
+		Set:      append([]string{}, authority.CommitRule.Names()...),
+		Unfenced: []string{},
+		Stale:    append([]string{}, authority.StaleReplicas...),
+		Problem:  facts.Problem,
+	}
+	for _, grant := range authority.UnfencedGrants {
+		lease.Unfenced = append(lease.Unfenced, grant.Run.Replica)
+	}
+
+	if facts.SilentKnown { // the time since the last renewal is known
+		lease.Silent = inSeconds(facts.Silent)
+	}
+
+	return lease
+}
+
+// leaseEntryFromStatus builds the document's entry for the Lease from the operator's copy in the group's status. That
+// copy lacks the time of the last renewal.
+func leaseEntryFromStatus(group *v1alpha1.SQLServerAvailabilityGroup) *Lease {
+	lease := &Lease{Set: []string{}, Unfenced: []string{}, Stale: []string{}}
+	if authority := group.Status.Authority; authority != nil {
+		lease.Holder = authority.Holder
+		lease.Epoch = authority.Epoch
+		lease.Unfenced = append(lease.Unfenced, authority.Unfenced...)
+		lease.Stale = append(lease.Stale, authority.Stale...)
+	}
+
+	if rule := group.Status.CommitRule; rule != nil {
+		lease.K = rule.K
+		lease.Rule = rule.Number
+		lease.Set = append(lease.Set, rule.Set...)
+	}
+
+	return lease
 }
 
 // markUnattendedIfOperatorDown sets the phase to Unattended if no operator is running. Nothing updates the status then,

@@ -191,21 +191,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 	// Each goroutine fills its own fields of related, which may be read only after wg.Wait.
 	var related relatedObjects
 	var wg sync.WaitGroup
-	wg.Go(func() { c.readPods(ctx, name, &related) })
-	wg.Go(func() { c.readLease(ctx, name, &related) })
-	wg.Go(func() { c.readOperator(ctx, &related) })
-	wg.Go(func() { c.readEndpointSlices(ctx, name, &related) })
-
-	const allNamespaces = false
-	c.startListingDatabasesAndLogins(ctx, &wg, allNamespaces, &related)
-
-	if c.Verbose > 0 {
-		wg.Go(func() { c.readBudget(ctx, name, &related) })
-	}
-
-	if c.Verbose > 1 {
-		wg.Go(func() { c.readEvents(ctx, name, &related) })
-	}
+	c.startReadingRelated(ctx, &wg, name, &related)
 
 	group, instance, err := c.Resource(ctx, name)
 	if err != nil {
@@ -215,6 +201,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 		return Snapshot{}, err
 	}
 
+	// The remaining reads depend on the resource's spec.
 	var pods []string
 	var policy *v1alpha1.BackupSpec
 	if group != nil {
@@ -238,8 +225,9 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 	}
 
 	reports := c.collectReports(pods, responses, &related)
-
 	taints := c.readTaints(ctx, related.pods)
+
+	// Derive the document from what has been read.
 	input := CommonInput{
 		Reports:          reports,
 		Operator:         related.operator,
@@ -271,6 +259,26 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 	snapshot.common().Imports = importsInto(name, related.databases)
 
 	return snapshot, nil
+}
+
+// startReadingRelated starts one goroutine for each kind of object that belongs to the named server. The caller must
+// await wg before it reads related.
+func (c *Collector) startReadingRelated(ctx context.Context, wg *sync.WaitGroup, name string, related *relatedObjects) {
+	wg.Go(func() { c.readPods(ctx, name, related) })
+	wg.Go(func() { c.readLease(ctx, name, related) })
+	wg.Go(func() { c.readOperator(ctx, related) })
+	wg.Go(func() { c.readEndpointSlices(ctx, name, related) })
+
+	const allNamespaces = false
+	c.startListingDatabasesAndLogins(ctx, wg, allNamespaces, related)
+
+	if c.Verbose > 0 {
+		wg.Go(func() { c.readBudget(ctx, name, related) })
+	}
+
+	if c.Verbose > 1 {
+		wg.Go(func() { c.readEvents(ctx, name, related) })
+	}
 }
 
 // buildGroupDocument builds the document of a group. It first adds to the input what only a group has: the disruption

@@ -166,43 +166,14 @@ func (d *Document) setSeeding(in Input) {
 	for i := range d.Replicas {
 		row := &d.Replicas[i]
 
-		seeding := Seeding{Replica: row.Name, From: primary.Replica, Databases: []SeedingStatus{}}
-		inProgress := false
-		for _, dbCopy := range primary.CopiesOf(row.Name) {
-			database := seedingStatusOf(primary, dbCopy)
-			database.applyRebuilds(in.Reports[row.Name].Rebuilds)
-
-			seeding.Total++
-			switch database.State {
-			case "done":
-				seeding.Done++
-			case "behind":
-				// This copy is not being seeded: it catches up, or the operator repairs it.
-				continue
-			default:
-				inProgress = true
-			}
-
-			// The seeding of the replica began with the earliest transfer that is not done yet.
-			history := seedingHistoryOf(primary, dbCopy)
-			isUnfinished := history != nil && history.StartedAt != nil && database.State != "done"
-			if isUnfinished && (seeding.Started == nil || history.StartedAt.Before(*seeding.Started)) {
-				seeding.Started = humanize.Instant(*history.StartedAt)
-			}
-
-			if database.LeftSeconds != nil &&
-				(seeding.LeftSeconds == nil || *database.LeftSeconds > *seeding.LeftSeconds) {
-				seeding.LeftSeconds = database.LeftSeconds
-			}
-
-			seeding.Databases = append(seeding.Databases, database)
-		}
-
+		seeding, inProgress := seedingProgressOf(row.Name, primary, in.Reports[row.Name].Rebuilds)
 		if !inProgress || row.Fenced {
 			continue
 		}
 
 		d.Seeding = append(d.Seeding, seeding)
+
+		// Show the progress as the replica's state, unless that state names worse trouble.
 		switch row.State {
 		case "seeding", "not synchronizing", "initializing",
 			// these states cover only the databases that the replica already has
@@ -210,6 +181,48 @@ func (d *Document) setSeeding(in Input) {
 			row.State = "seeding " + formatFraction(seeding.Done, seeding.Total)
 		}
 	}
+}
+
+// seedingProgressOf sums up the seeding of all databases on one replica, from the primary's report. rebuilds lists the
+// copies that the replica restores from the backup store instead. inProgress is true if a seeding is unfinished.
+func seedingProgressOf(
+	replica string,
+	primary *managerapi.Report,
+	rebuilds []ag.Rebuild,
+) (seeding Seeding, inProgress bool) {
+	seeding = Seeding{Replica: replica, From: primary.Replica, Databases: []SeedingStatus{}}
+	for _, dbCopy := range primary.CopiesOf(replica) {
+		database := seedingStatusOf(primary, dbCopy)
+		database.applyRebuilds(rebuilds)
+
+		seeding.Total++
+		switch database.State {
+		case "done":
+			seeding.Done++
+		case "behind":
+			// This copy is not being seeded: it catches up, or the operator repairs it.
+			continue
+		default:
+			inProgress = true
+		}
+
+		// The seeding of the replica began with the earliest transfer that is not done yet.
+		history := seedingHistoryOf(primary, dbCopy)
+		isUnfinished := history != nil && history.StartedAt != nil && database.State != "done"
+		if isUnfinished && (seeding.Started == nil || history.StartedAt.Before(*seeding.Started)) {
+			seeding.Started = humanize.Instant(*history.StartedAt)
+		}
+
+		// It ends with the slowest transfer.
+		if database.LeftSeconds != nil &&
+			(seeding.LeftSeconds == nil || *database.LeftSeconds > *seeding.LeftSeconds) {
+			seeding.LeftSeconds = database.LeftSeconds
+		}
+
+		seeding.Databases = append(seeding.Databases, database)
+	}
+
+	return seeding, inProgress
 }
 
 // applyRebuilds corrects the seeding state of one database with what the receiving replica reports. A replica can

@@ -43,26 +43,7 @@ func groupFingerprint(d Document) string {
 	d.WritesDownSeconds = nil
 	d.Advice = nil
 
-	d.Replicas = slices.Clone(d.Replicas)
-	for i := range d.Replicas {
-		row := &d.Replicas[i]
-		row.SendQueue = nil
-		row.RedoQueue = nil
-		row.Lag = nil
-		row.MeasuredAgo = nil
-
-		row.State, _, _ = strings.Cut(row.State, " ") // an age or a progress may follow the first word
-		if strings.HasPrefix(row.IfPromoted, ag.IfPromotedLoses) {
-			row.IfPromoted = ag.IfPromotedLoses
-		}
-	}
-
-	d.Databases = slices.Clone(d.Databases)
-	for i := range d.Databases {
-		d.Databases[i].SendQueue = nil
-		d.Databases[i].RedoQueue = nil
-		d.Databases[i].Lag = nil
-	}
+	d.clearQueuesAndLag()
 
 	if d.Lease != nil {
 		lease := *d.Lease
@@ -96,6 +77,31 @@ func groupFingerprint(d Document) string {
 	}
 
 	return asJSON(d)
+}
+
+// clearQueuesAndLag removes the queue sizes, the lag and the ages from the replicas and the databases, because they
+// change all the time. It clones both lists first, so that the document that d was copied from is not changed.
+func (d *Document) clearQueuesAndLag() {
+	d.Replicas = slices.Clone(d.Replicas)
+	for i := range d.Replicas {
+		row := &d.Replicas[i]
+		row.SendQueue = nil
+		row.RedoQueue = nil
+		row.Lag = nil
+		row.MeasuredAgo = nil
+
+		row.State, _, _ = strings.Cut(row.State, " ") // an age or a progress may follow the first word
+		if strings.HasPrefix(row.IfPromoted, ag.IfPromotedLoses) {
+			row.IfPromoted = ag.IfPromotedLoses
+		}
+	}
+
+	d.Databases = slices.Clone(d.Databases)
+	for i := range d.Databases {
+		d.Databases[i].SendQueue = nil
+		d.Databases[i].RedoQueue = nil
+		d.Databases[i].Lag = nil
+	}
 }
 
 // Fingerprint returns a text that changes whenever the list does.

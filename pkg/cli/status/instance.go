@@ -35,7 +35,8 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 		}
 	}
 
-	pod := instance.Name + "-0"
+	// Describe the only pod, and the SQL Server in it.
+	pod := instance.ReplicaName()
 	if facts, ok := in.Pods[pod]; ok {
 		d.Since = humanize.Instant(facts.Created)
 		d.Node = facts.Node
@@ -49,6 +50,7 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 		d.State = report.Server
 	}
 
+	// Collect the problems, and find out whether the status can be trusted.
 	d.addFenceProblems(in)
 
 	if d.Paused != nil {
@@ -68,6 +70,7 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	d.setBackups(in)
 	d.common().setFeatures(view, in.CommonInput)
 
+	// Derive the verdict. The last three steps override it in special cases.
 	d.setLevel(in)
 	d.common().applyStandby(view, in.CommonInput)
 	d.warnOfFullVolume(in)
@@ -135,7 +138,8 @@ func (d *InstanceDocument) addProblems(in InstanceInput) {
 			in.Self.Kubectl("get pods -n %s", in.Operator.Namespace))
 	}
 
-	d.Problems = append(d.Problems, problemsInStatus(server.Of(in.Instance), in.Self, in.Taints, false)...)
+	const omitRoleProblems = false // an instance has no role changes
+	d.Problems = append(d.Problems, problemsInStatus(server.Of(in.Instance), in.Self, in.Taints, omitRoleProblems)...)
 
 	// Say why the pod does not run, unless the operator has already reported the same cause.
 	cause := strings.TrimSuffix(strings.TrimPrefix(d.Waiting, pendingPodPrefix), ".")

@@ -81,11 +81,14 @@ func (c *Collector) List(ctx context.Context, allNamespaces bool) (ListDocument,
 	defer cancel()
 	opts := c.listOptions(allNamespaces)
 	doc := ListDocument{APIVersion: cmdline.APIVersion, Kind: KindList, Items: []ListRow{}, Errors: []ReadError{}}
+
+	// Read the operator, the databases and the logins in the background, while the servers are listed.
 	var related relatedObjects
 	var wg sync.WaitGroup
 	wg.Go(func() { c.readOperator(ctx, &related) })
 	c.startListingDatabasesAndLogins(ctx, &wg, allNamespaces, &related)
 	defer wg.Wait()
+
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 
 	groupsErr := c.Client.List(ctx, &groups, opts...)
@@ -96,22 +99,36 @@ func (c *Collector) List(ctx context.Context, allNamespaces bool) (ListDocument,
 	var instances v1alpha1.SQLServerInstanceList
 
 	instancesErr := c.Client.List(ctx, &instances, opts...)
-	for _, listed := range []struct {
-		err    error
-		source string
-	}{{err: groupsErr, source: "availability groups"}, {err: instancesErr, source: "instances"}} {
-		switch {
-		case listed.err == nil:
-		case groupsErr != nil && instancesErr != nil:
-			return doc, fmt.Errorf("list %s in %s: %w", listed.source, c.Where(allNamespaces), listed.err)
-		default:
-			doc.Errors = append(doc.Errors, c.describeFailedList(listed.source, allNamespaces, listed.err))
-		}
+	switch {
+	case groupsErr != nil && instancesErr != nil:
+		return doc, fmt.Errorf("list availability groups in %s: %w", c.Where(allNamespaces), groupsErr)
+	case groupsErr != nil:
+		doc.Errors = append(doc.Errors, c.describeFailedList("availability groups", allNamespaces, groupsErr))
+	case instancesErr != nil:
+		doc.Errors = append(doc.Errors, c.describeFailedList("instances", allNamespaces, instancesErr))
 	}
 
 	wg.Wait()
 	doc.Errors = append(doc.Errors, related.readErrors...)
 
+	doc.Items = c.buildListRows(groups.Items, instances.Items, &related)
+	slices.SortStableFunc(doc.Items, compareWorstFirst)
+
+	for _, row := range doc.Items {
+		doc.ExitCode = max(doc.ExitCode, row.ExitCode)
+	}
+
+	return doc, nil
+}
+
+// buildListRows derives the status of each group and instance, and returns one row for each. It leaves out the
+// temporary instances of restore tests.
+func (c *Collector) buildListRows(
+	groups []v1alpha1.SQLServerAvailabilityGroup,
+	instances []v1alpha1.SQLServerInstance,
+	related *relatedObjects,
+) []ListRow {
+	// Index the databases and the logins by the server that they belong to.
 	declared := map[client.ObjectKey][]v1alpha1.SQLServerDatabase{}
 	logins := map[client.ObjectKey][]v1alpha1.SQLServerLogin{}
 
@@ -138,29 +155,24 @@ func (c *Collector) List(ctx context.Context, allNamespaces bool) (ListDocument,
 		}
 	}
 
-	for i := range groups.Items {
-		group := &groups.Items[i]
+	rows := []ListRow{}
+	for i := range groups {
+		group := &groups[i]
 		d := Build(Input{CommonInput: inputFor(group), Group: group})
-		doc.Items = append(doc.Items, d.listRow())
+		rows = append(rows, d.listRow())
 	}
 
-	for i := range instances.Items {
-		instance := &instances.Items[i]
+	for i := range instances {
+		instance := &instances[i]
 		if instance.IsRestoreTest() {
 			continue // the status of its source shows the test
 		}
 
 		d := BuildInstance(InstanceInput{CommonInput: inputFor(instance), Instance: instance})
-		doc.Items = append(doc.Items, d.listRow())
+		rows = append(rows, d.listRow())
 	}
 
-	slices.SortStableFunc(doc.Items, compareWorstFirst)
-
-	for _, row := range doc.Items {
-		doc.ExitCode = max(doc.ExitCode, row.ExitCode)
-	}
-
-	return doc, nil
+	return rows
 }
 
 // listRow returns the row of the group in a list.

@@ -16,19 +16,7 @@ func (d *Document) setOperation(in Input) {
 	if in.Lease != nil {
 		op = in.Lease.Authority.Operation
 	} else if authority := in.Group.Status.Authority; authority != nil && authority.Operation != nil {
-		stored := authority.Operation
-		op = &ag.Operation{
-			ID:        stored.ID,
-			Kind:      ag.OperationKind(stored.Kind),
-			Phase:     ag.OperationPhase(stored.Phase),
-			From:      stored.From,
-			Target:    stored.Target,
-			StartedAt: stored.StartedAt.Time,
-			Deadline:  stored.Deadline.Time,
-		}
-		for _, step := range stored.Steps {
-			op.Steps = append(op.Steps, ag.Step{At: step.At.Time, What: step.What})
-		}
+		op = operationFromStatus(authority.Operation)
 	}
 
 	if op == nil {
@@ -56,6 +44,24 @@ func (d *Document) setOperation(in Input) {
 	entry.Next = remainingSteps(in, op)
 	d.Operation = entry
 	d.setPhaseFromOperation(in, op)
+}
+
+// operationFromStatus converts the copy of a role change in the group's status back to the form that the Lease has.
+func operationFromStatus(stored *v1alpha1.OperationStatus) *ag.Operation {
+	op := &ag.Operation{
+		ID:        stored.ID,
+		Kind:      ag.OperationKind(stored.Kind),
+		Phase:     ag.OperationPhase(stored.Phase),
+		From:      stored.From,
+		Target:    stored.Target,
+		StartedAt: stored.StartedAt.Time,
+		Deadline:  stored.Deadline.Time,
+	}
+	for _, step := range stored.Steps {
+		op.Steps = append(op.Steps, ag.Step{At: step.At.Time, What: step.What})
+	}
+
+	return op
 }
 
 // setPhaseFromOperation sets the phase for a role change that the Lease records but the status does not show yet. The

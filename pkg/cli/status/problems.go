@@ -81,22 +81,7 @@ func (d *Document) addReplicaProblems(in Input) {
 		)
 	}
 
-	for _, seeding := range d.Seeding {
-		for _, database := range seeding.Databases {
-			if database.Failure == "" {
-				continue
-			}
-
-			text := fmt.Sprintf("%s on %s: attempt %d failed, '%s'",
-				database.Database, seeding.Replica, max(1, database.Attempts), database.Failure)
-			if database.State == "retry" || database.State == "copying" {
-				text = fmt.Sprintf("%s on %s: attempt %d failed, '%s'; retrying",
-					database.Database, seeding.Replica, max(1, database.Attempts-1), database.Failure)
-			}
-
-			d.addProblem("SeedingFailed", text)
-		}
-	}
+	d.addSeedingProblems()
 
 	for _, replica := range d.Replicas {
 		switch {
@@ -107,6 +92,27 @@ func (d *Document) addReplicaProblems(in Input) {
 			d.addSharedReplicaProblem(in, replica.Message, in.Self.Command("logs", name, replica.Name))
 		case replica.Waiting != "" && !replica.Ready && v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked:
 			d.addSharedReplicaProblem(in, replica.Waiting, in.Self.Command("events", name))
+		}
+	}
+}
+
+// addSeedingProblems adds a problem for each database whose seeding has failed, even if SQL Server is trying again.
+func (d *Document) addSeedingProblems() {
+	for _, seeding := range d.Seeding {
+		for _, database := range seeding.Databases {
+			if database.Failure == "" {
+				continue
+			}
+
+			text := fmt.Sprintf("%s on %s: attempt %d failed, '%s'",
+				database.Database, seeding.Replica, max(1, database.Attempts), database.Failure)
+			if database.State == "retry" || database.State == "copying" {
+				// Attempts includes the running attempt, so the one that failed is the previous one.
+				text = fmt.Sprintf("%s on %s: attempt %d failed, '%s'; retrying",
+					database.Database, seeding.Replica, max(1, database.Attempts-1), database.Failure)
+			}
+
+			d.addProblem("SeedingFailed", text)
 		}
 	}
 }
@@ -320,8 +326,9 @@ func (d *Document) adviseBringingBackReplicas() bool {
 			continue
 		}
 
-		if replica.Ready && replica.Role != "?" && replica.Role != "(primary)" {
-			continue // it is up and reports a role
+		roleIsKnown := replica.Role != "?" && replica.Role != "(primary)"
+		if replica.Ready && roleIsKnown {
+			continue
 		}
 
 		if replica.Role == "(primary)" { // the last primary is named first
@@ -389,7 +396,9 @@ func (d *Document) adviseForcedFailover(in Input) {
 // refusesEveryForcedFailover reports whether the operator refuses a forced failover to every secondary.
 func (d *Document) refusesEveryForcedFailover() bool {
 	return !slices.ContainsFunc(d.Replicas, func(r ReplicaRow) bool {
-		return r.ForceRefusal == "" && r.Role != "(primary)" && r.Mode != "config"
+		isDataSecondary := r.Role != "(primary)" && r.Mode != "config" // neither the last primary nor a witness
+
+		return r.ForceRefusal == "" && isDataSecondary
 	})
 }
 
@@ -417,6 +426,7 @@ func (d *Document) bestForceTarget() *ReplicaRow {
 		replica := &d.Replicas[i]
 
 		needsForceAndAllowsIt := replica.Refusal != "" && replica.ForceRefusal == ""
+		// "(primary)" is the role of the last primary, and "config" the mode of a witness.
 		isDataSecondary := replica.Role != "(primary)" && replica.Mode != "config"
 		if !needsForceAndAllowsIt || !isDataSecondary || replica.Fenced {
 			continue

@@ -63,9 +63,11 @@ func measuredVolumes(spec *v1alpha1.StorageSpec, reports map[string]managerapi.R
 // volumesWithoutVolatile returns a copy without the values that change with every measurement. The use of a volume
 // counts only in units of 5 percent.
 func volumesWithoutVolatile(volumes []Volume) []Volume {
+	const percentPerUnit = 5
+
 	var stable []Volume
 	for _, v := range volumes {
-		stable = append(stable, Volume{Replica: v.Replica, Name: v.Name, UsedPercent: v.UsedPercent / 5})
+		stable = append(stable, Volume{Replica: v.Replica, Name: v.Name, UsedPercent: v.UsedPercent / percentPerUnit})
 	}
 
 	return stable

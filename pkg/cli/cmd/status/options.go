@@ -56,21 +56,8 @@ func (o *Options) addListFlags(cmd *cobra.Command) {
 
 // Run prints the status once or, with -w, until the watch stops.
 func (o *Options) Run(ctx context.Context) error {
-	if err := o.Output.Validate(); err != nil {
+	if err := o.validateFlags(); err != nil {
 		return err
-	}
-
-	switch {
-	case o.Name != "" && o.AllNamespaces:
-		return exit.Errorf(exit.Usage, "use only one of them", "a name and --all-namespaces cannot be combined")
-	case o.Until != "" && (o.Until != "healthy" || !o.Watch):
-		return exit.Errorf(exit.Usage, "use -w --until=healthy", "--until needs -w and the value healthy, got %q",
-			o.Until)
-	case o.Timeout < 0 || (o.Timeout > 0 && !o.Watch):
-		return exit.Errorf(exit.Usage, "use -w --timeout 5m", "--timeout %s needs -w and must not be negative",
-			o.Timeout)
-	case o.Watch && o.Interval < minInterval:
-		return exit.Errorf(exit.Usage, "use at least 500ms", "--interval %s is too short", o.Interval)
 	}
 
 	collector, err := status.NewCollector(o.Factory)
@@ -93,6 +80,28 @@ func (o *Options) Run(ctx context.Context) error {
 	}
 
 	return o.showScreens(ctx, readScreen)
+}
+
+// validateFlags returns a usage error if a flag has a wrong value, or if flags do not go together.
+func (o *Options) validateFlags() error {
+	if err := o.Output.Validate(); err != nil {
+		return err
+	}
+
+	switch {
+	case o.Name != "" && o.AllNamespaces:
+		return exit.Errorf(exit.Usage, "use only one of them", "a name and --all-namespaces cannot be combined")
+	case o.Until != "" && (o.Until != "healthy" || !o.Watch):
+		return exit.Errorf(exit.Usage, "use -w --until=healthy", "--until needs -w and the value healthy, got %q",
+			o.Until)
+	case o.Timeout < 0 || (o.Timeout > 0 && !o.Watch):
+		return exit.Errorf(exit.Usage, "use -w --timeout 5m", "--timeout %s needs -w and must not be negative",
+			o.Timeout)
+	case o.Watch && o.Interval < minInterval:
+		return exit.Errorf(exit.Usage, "use at least 500ms", "--interval %s is too short", o.Interval)
+	}
+
+	return nil
 }
 
 // minInterval is the shortest --interval of a watch.

@@ -163,35 +163,10 @@ func (t *textPrinter) printSummary() {
 	doc := t.doc
 	t.startSection("Summary")
 
-	group := doc.Group
-	if doc.Sequence > 0 {
-		if t.options.isWide() {
-			group += fmt.Sprintf(" · configuration sequence %d, same on %d of %d",
-				doc.Sequence, doc.SequenceAgree, len(doc.Replicas))
-		} else {
-			group += fmt.Sprintf(" · sequence %d, %d of %d agree", doc.Sequence, doc.SequenceAgree, len(doc.Replicas))
-		}
-	}
+	t.printRow("Availability group", "%s", t.groupText())
 
-	t.printRow("Availability group", "%s", group)
-
-	primary := cmp.Or(doc.Primary, "-")
-	switch {
-	case doc.PrimarySince != nil && t.options.isWide():
-		primary += fmt.Sprintf(
-			" for %s (since %s, %s)",
-			humanize.Age(t.options.Now.Sub(*doc.PrimarySince)),
-			humanize.RFC3339(*doc.PrimarySince),
-			doc.PrimaryBy,
-		)
-	case doc.PrimarySince != nil:
-		primary += fmt.Sprintf(" for %s (%s)", humanize.Age(t.options.Now.Sub(*doc.PrimarySince)), doc.PrimaryBy)
-	case doc.Primary == "" && doc.LastPrimary != "":
-		primary += " (last: " + doc.LastPrimary + ")"
-	}
-
-	if v1alpha1.Phase(doc.Phase) != v1alpha1.PhaseStandby { // it has no group yet
-		t.printRow("Primary", "%s", primary)
+	if v1alpha1.Phase(doc.Phase) != v1alpha1.PhaseStandby { // a standby has no primary yet
+		t.printRow("Primary", "%s", t.primaryText())
 		t.printRow("Automatic failover", "%s", doc.AutomaticText(t.options.isWide()))
 		t.printOutageEstimate()
 	}
@@ -221,6 +196,47 @@ func (t *textPrinter) printSummary() {
 	t.printVersions(doc.Software)
 	t.printVersionDetails(doc.ServerVersion, doc.OtherVersions, doc.OldLevels)
 	t.printManagerVersions(doc.OtherManagers, len(doc.Replicas), doc.Operator)
+}
+
+// groupText returns the name of the availability group in SQL Server. If the configuration sequence number is known, it
+// adds that number and how many replicas have it.
+func (t *textPrinter) groupText() string {
+	doc := t.doc
+
+	group := doc.Group
+	if doc.Sequence > 0 {
+		if t.options.isWide() {
+			group += fmt.Sprintf(" · configuration sequence %d, same on %d of %d",
+				doc.Sequence, doc.SequenceAgree, len(doc.Replicas))
+		} else {
+			group += fmt.Sprintf(" · sequence %d, %d of %d agree", doc.Sequence, doc.SequenceAgree, len(doc.Replicas))
+		}
+	}
+
+	return group
+}
+
+// primaryText names the primary, and says since when and through which role change it has that role. If there is no
+// primary, it names the last one.
+func (t *textPrinter) primaryText() string {
+	doc := t.doc
+
+	primary := cmp.Or(doc.Primary, "-")
+	switch {
+	case doc.PrimarySince != nil && t.options.isWide():
+		primary += fmt.Sprintf(
+			" for %s (since %s, %s)",
+			humanize.Age(t.options.Now.Sub(*doc.PrimarySince)),
+			humanize.RFC3339(*doc.PrimarySince),
+			doc.PrimaryBy,
+		)
+	case doc.PrimarySince != nil:
+		primary += fmt.Sprintf(" for %s (%s)", humanize.Age(t.options.Now.Sub(*doc.PrimarySince)), doc.PrimaryBy)
+	case doc.Primary == "" && doc.LastPrimary != "":
+		primary += " (last: " + doc.LastPrimary + ")"
+	}
+
+	return primary
 }
 
 // printFences prints a row for each fenced replica: who fenced it, when and why.

@@ -11,8 +11,9 @@ func (t *textPrinter) printRunningWork(running []status.Work) {
 		t.startSection("Running")
 	}
 
+	const continuationIndent = 4
 	for _, work := range running {
-		t.printWithHangingIndent("  ", 4, backups.Printable(work.Message))
+		t.printWithHangingIndent("  ", continuationIndent, backups.Printable(work.Message))
 	}
 }
 

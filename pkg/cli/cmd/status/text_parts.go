@@ -24,6 +24,28 @@ func (t *textPrinter) printOperation() {
 		return
 	}
 
+	t.startSection(op.Title() + "  " + strings.Join(t.operationDetails(op), " · "))
+
+	for _, step := range op.Steps {
+		t.printLine(
+			"  %s %6s  %s",
+			t.applyStyle(iostreams.StyleGreen, "✔"),
+			"+"+humanize.Seconds(int64(step.After)),
+			step.What,
+		)
+	}
+
+	t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleBold, "▸"), "", t.applyStyle(iostreams.StyleBold, op.Now))
+	t.printFindings()
+
+	for _, step := range op.Next {
+		t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleDim, "·"), "", t.applyStyle(iostreams.StyleDim, step))
+	}
+}
+
+// operationDetails returns the phrases that follow the title of a role change: its cause or its direction, its start or
+// its time limit, and its ID.
+func (t *textPrinter) operationDetails(op *status.Operation) []string {
 	var heading []string
 	if op.Cause != "" {
 		if t.options.isWide() {
@@ -43,23 +65,8 @@ func (t *textPrinter) printOperation() {
 	}
 
 	heading = append(heading, "id "+op.ID)
-	t.startSection(op.Title() + "  " + strings.Join(heading, " · "))
 
-	for _, step := range op.Steps {
-		t.printLine(
-			"  %s %6s  %s",
-			t.applyStyle(iostreams.StyleGreen, "✔"),
-			"+"+humanize.Seconds(int64(step.After)),
-			step.What,
-		)
-	}
-
-	t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleBold, "▸"), "", t.applyStyle(iostreams.StyleBold, op.Now))
-	t.printFindings()
-
-	for _, step := range op.Next {
-		t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleDim, "·"), "", t.applyStyle(iostreams.StyleDim, step))
-	}
+	return heading
 }
 
 // printSeeding shows each database of the replicas that are being seeded.
@@ -73,37 +80,7 @@ func (t *textPrinter) printSeeding() {
 
 		t.startSection(heading)
 
-		barWidth := 20
-		if !t.options.isWide() {
-			barWidth = 10
-		}
-
-		table := ui.Table{
-			Header: []string{"DATABASE", "STATE", "PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
-			Right:  []string{"COPIED", "RATE", "LEFT", "TRY"},
-			Whole:  []string{"PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
-			Width:  t.options.Width,
-			Paint: func(column, cell string, row int) string {
-				if column == "STATE" && (cell == "retry" || cell == "failed") {
-					return t.applyStyle(iostreams.StyleYellow, cell)
-				}
-
-				return cell
-			},
-		}
-		for _, database := range seeding.Databases {
-			table.Rows = append(table.Rows, []string{
-				database.Database,
-				database.State,
-				formatProgressBar(database, barWidth),
-				formatCopied(database),
-				formatRate(database),
-				formatTimeLeft(database),
-				fmt.Sprint(max(1, database.Attempts)),
-			})
-		}
-
-		t.buffer.WriteString(table.String())
+		t.buffer.WriteString(t.seedingTable(seeding).String())
 
 		for _, database := range seeding.Databases {
 			if database.FromStore {
@@ -115,6 +92,41 @@ func (t *textPrinter) printSeeding() {
 			}
 		}
 	}
+}
+
+// seedingTable returns a table with the progress of each database that is seeded to one replica.
+func (t *textPrinter) seedingTable(seeding status.Seeding) ui.Table {
+	barWidth := 20
+	if !t.options.isWide() {
+		barWidth = 10
+	}
+
+	table := ui.Table{
+		Header: []string{"DATABASE", "STATE", "PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
+		Right:  []string{"COPIED", "RATE", "LEFT", "TRY"},
+		Whole:  []string{"PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
+		Width:  t.options.Width,
+		Paint: func(column, cell string, row int) string {
+			if column == "STATE" && (cell == "retry" || cell == "failed") {
+				return t.applyStyle(iostreams.StyleYellow, cell)
+			}
+
+			return cell
+		},
+	}
+	for _, database := range seeding.Databases {
+		table.Rows = append(table.Rows, []string{
+			database.Database,
+			database.State,
+			formatProgressBar(database, barWidth),
+			formatCopied(database),
+			formatRate(database),
+			formatTimeLeft(database),
+			fmt.Sprint(max(1, database.Attempts)),
+		})
+	}
+
+	return table
 }
 
 // formatProgressBar draws the copied share of a database as a bar with a percentage, or returns "?" if it is unknown.
@@ -204,18 +216,7 @@ func (t *textPrinter) printReplicas() {
 	t.startSection("Replicas")
 
 	if t.options.isNarrow() {
-		for _, replica := range t.doc.Replicas {
-			t.printLine("  %s", t.applyStyle(iostreams.StyleBold, replica.Name))
-			t.printLine("    role         %s (%s)", replica.Role, replica.Mode)
-			t.printLine("    state        %s", cmp.Or(replica.State, "-"))
-			t.printLine("    if promoted  %s", replica.IfPromoted)
-			t.printLine("    send queue   %s", formatMeasurement(replica.SendQueue, replica, humanize.Size))
-			t.printLine("    redo queue   %s", formatMeasurement(replica.RedoQueue, replica, humanize.Size))
-			t.printLine("    lag          %s", formatMeasurement(replica.Lag, replica, humanize.Seconds))
-			t.printLine("    ready        %s", yesNo(replica.Ready))
-			t.printLine("    node         %s", cmp.Or(replica.Node, "-"))
-		}
-
+		t.printReplicaRecords()
 		return
 	}
 
@@ -252,11 +253,28 @@ func (t *textPrinter) printReplicas() {
 		})
 	}
 
+	// Only a wide terminal has room for the less important columns.
 	isShown := func(column string) bool {
 		return t.options.isWide() || !slices.Contains([]string{"SEND Q", "READY", "AGE"}, column)
 	}
 	t.buffer.WriteString(table.Keep(isShown).String())
 	t.warnOfOldMeasurements()
+}
+
+// printReplicaRecords prints each replica as a block with one value on each line, for a terminal that is too narrow for
+// the table.
+func (t *textPrinter) printReplicaRecords() {
+	for _, replica := range t.doc.Replicas {
+		t.printLine("  %s", t.applyStyle(iostreams.StyleBold, replica.Name))
+		t.printLine("    role         %s (%s)", replica.Role, replica.Mode)
+		t.printLine("    state        %s", cmp.Or(replica.State, "-"))
+		t.printLine("    if promoted  %s", replica.IfPromoted)
+		t.printLine("    send queue   %s", formatMeasurement(replica.SendQueue, replica, humanize.Size))
+		t.printLine("    redo queue   %s", formatMeasurement(replica.RedoQueue, replica, humanize.Size))
+		t.printLine("    lag          %s", formatMeasurement(replica.Lag, replica, humanize.Seconds))
+		t.printLine("    ready        %s", yesNo(replica.Ready))
+		t.printLine("    node         %s", cmp.Or(replica.Node, "-"))
+	}
 }
 
 // maxMeasurementAgeSeconds is the age up to which queues and lag are shown without a warning.
@@ -465,6 +483,31 @@ func (t *textPrinter) printVerboseSections() {
 		return
 	}
 
+	t.printConditions()
+	t.printEndpointCertificates()
+	t.printTLSCertificates(doc.Certificates)
+
+	if budget := doc.Budget; budget != nil {
+		t.startSection(fmt.Sprintf("Disruption budget  %s: %s can be evicted now; %d healthy, at least %d required",
+			budget.Name, humanize.Count(budget.Allowed, "pod"), budget.Healthy, budget.Wanted))
+
+		if budget.Held != "" {
+			t.printLine("  %s", budget.Held)
+		}
+	}
+
+	if t.options.Verbose < 2 { // the rest needs -vv
+		return
+	}
+
+	t.printLease()
+	t.printSettings()
+	t.printEvents(doc.Events, doc.Name)
+}
+
+// printConditions prints the conditions in the group's status as a table.
+func (t *textPrinter) printConditions() {
+	doc := t.doc
 	t.startSection("Conditions")
 
 	conditions := ui.Table{
@@ -482,25 +525,6 @@ func (t *textPrinter) printVerboseSections() {
 	}
 
 	t.buffer.WriteString(conditions.String())
-	t.printEndpointCertificates()
-	t.printTLSCertificates(doc.Certificates)
-
-	if budget := doc.Budget; budget != nil {
-		t.startSection(fmt.Sprintf("Disruption budget  %s: %s can be evicted now; %d healthy, at least %d required",
-			budget.Name, humanize.Count(budget.Allowed, "pod"), budget.Healthy, budget.Wanted))
-
-		if budget.Held != "" {
-			t.printLine("  %s", budget.Held)
-		}
-	}
-
-	if t.options.Verbose < 2 {
-		return
-	}
-
-	t.printLease()
-	t.printSettings()
-	t.printEvents(doc.Events, doc.Name)
 }
 
 // maxEventsShown is the number of recent events that -vv shows. The verb events shows all.

@@ -61,6 +61,16 @@ func (t *textPrinter) printRestore(restore *v1alpha1.ServerRestoreStatus) {
 				"the standby has the last backups; to open it, run the cutover again")))
 	}
 
+	t.printUnfinishedDatabases(restore)
+
+	for _, note := range restore.Notes {
+		t.printWrappedRow("Note", backups.Printable(note))
+	}
+}
+
+// printUnfinishedDatabases prints a row for each database of a restore that has failed, is being restored, or waits for
+// a reason that the operator names.
+func (t *textPrinter) printUnfinishedDatabases(restore *v1alpha1.ServerRestoreStatus) {
 	for _, database := range restore.Databases {
 		switch name := backups.Printable(database.Name); backup.DatabaseState(database.State) {
 		case backup.DatabaseFailed:
@@ -72,9 +82,5 @@ func (t *textPrinter) printRestore(restore *v1alpha1.ServerRestoreStatus) {
 				t.printWrappedRow("Waiting", name+": "+backups.Printable(database.Message))
 			}
 		}
-	}
-
-	for _, note := range restore.Notes {
-		t.printWrappedRow("Note", backups.Printable(note))
 	}
 }

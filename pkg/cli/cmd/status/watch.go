@@ -23,7 +23,8 @@ func (o *Options) showScreens(ctx context.Context, readScreen func(context.Conte
 		return err
 	}
 
-	if err := o.writeScreen(current, false); err != nil {
+	const compact = false // only the stream of documents of a watch is compact
+	if err := o.writeScreen(current, compact); err != nil {
 		return err
 	}
 
@@ -134,7 +135,9 @@ func (w *watcher) printNext(current screen) error {
 			return nil
 		}
 
-		return current.writeDocument(out, true)
+		const compact = true // a stream of documents: one line for each in JSON
+
+		return current.writeDocument(out, compact)
 	}
 
 	if !w.options.Streams.StdoutTTY {
