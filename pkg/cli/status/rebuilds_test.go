@@ -17,7 +17,10 @@ func TestSeeding_ShowsCopiesFromTheStore(t *testing.T) {
 				Copies: []managerapi.Copy{{Replica: "g-1", Database: "a"}, {Replica: "g-1", Database: "b"}},
 			},
 			"g-1": {
-				Rebuilds: []ag.Rebuild{{Database: "a", Bytes: 1, TotalBytes: 4}, {Database: "b", Failure: "no backups"}},
+				Rebuilds: []ag.Rebuild{
+					{Database: "a", Bytes: 1, TotalBytes: 4},
+					{Database: "b", Failure: "no backups"},
+				},
 			},
 		}},
 	})
@@ -28,7 +31,20 @@ func TestSeeding_ShowsCopiesFromTheStore(t *testing.T) {
 
 	a := d.Seeding[0].Databases[0]
 	b := d.Seeding[0].Databases[1]
-	if share, _ := a.Share(); share != 0.25 || !a.FromStore || b.State != "waiting" || b.StoreFailure != "no backups" {
-		t.Errorf("%+v, %+v", a, b)
+
+	if share, _ := a.Share(); share != 0.25 {
+		t.Errorf("a has the share %v, want 0.25", share)
+	}
+
+	if !a.FromStore {
+		t.Errorf("a does not come from the store: %+v", a)
+	}
+
+	if b.State != "waiting" {
+		t.Errorf("b has the state %q, want waiting", b.State)
+	}
+
+	if b.StoreFailure != "no backups" {
+		t.Errorf("b has the store failure %q, want no backups", b.StoreFailure)
 	}
 }

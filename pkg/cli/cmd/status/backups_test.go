@@ -284,11 +284,17 @@ func TestBackups_Screens(t *testing.T) {
 		c.change(&in)
 
 		d := status.Build(in)
-		if d.Backups.State != c.state ||
-			(c.state == status.BackupsFailing) != (len(d.Problems) == 1 && d.Problems[0].Code != "") ||
-			d.ExitCode != 0 {
-			t.Errorf("%s: state %s, want %s; exit code %d, problems %v",
-				c.name, d.Backups.State, c.state, d.ExitCode, d.Problems)
+		if d.Backups.State != c.state {
+			t.Errorf("%s: state %s, want %s", c.name, d.Backups.State, c.state)
+		}
+
+		hasOneProblem := len(d.Problems) == 1 && d.Problems[0].Code != ""
+		if hasOneProblem != (c.state == status.BackupsFailing) {
+			t.Errorf("%s: problems %v, want one with a code only for failing backups", c.name, d.Problems)
+		}
+
+		if d.ExitCode != 0 {
+			t.Errorf("%s: exit code %d, want 0", c.name, d.ExitCode)
 		}
 
 		fmt.Fprintf(&all, "# %s\n%s\n", c.name, backupsText(in))

@@ -35,7 +35,8 @@ func TestJSON_HoldsAllThatTheTextShows(t *testing.T) {
 
 		primary := slices.ContainsFunc(read.Replicas, func(r status.ReplicaRow) bool { return r.Role == "PRIMARY" })
 		for _, r := range d.Replicas {
-			if r.NotApplicable && r.Role != "PRIMARY" && r.Mode != "config" && primary {
+			isDataSecondary := r.Role != "PRIMARY" && r.Mode != "config"
+			if r.NotApplicable && isDataSecondary && primary {
 				t.Errorf("%s: %s has nothing to receive although JSON has a primary", name, r.Name)
 			}
 		}

@@ -1247,8 +1247,20 @@ func TestOperatorDown_RowsAreWhatTheServersSay(t *testing.T) {
 	t.Parallel()
 
 	d := status.Build(operatorDownScreen())
-	if d.Primary != "sales-1" || d.WritesKnown || d.Replicas[1].Role != "PRIMARY" || d.Replicas[0].Role != "secondary" {
-		t.Errorf("primary %q, writable %v, rows %+v", d.Primary, d.Writable, d.Replicas)
+	if d.Primary != "sales-1" {
+		t.Errorf("primary %q, want sales-1", d.Primary)
+	}
+
+	if d.WritesKnown {
+		t.Error("the state of writes is known without an operator")
+	}
+
+	if d.Replicas[1].Role != "PRIMARY" {
+		t.Errorf("sales-1 has the role %q, want PRIMARY", d.Replicas[1].Role)
+	}
+
+	if d.Replicas[0].Role != "secondary" {
+		t.Errorf("sales-0 has the role %q, want secondary", d.Replicas[0].Role)
 	}
 
 	for _, r := range d.Replicas {

@@ -430,11 +430,20 @@ func TestStatus_WithMinimalRightsNamesTheMissingVerbs(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if len(d.Errors) != 3 ||
-		d.Errors[0].Code != "MSSQL6002" ||
-		d.Replicas[1].Lag != nil ||
-		d.Replicas[1].IfPromoted != "no loss" {
-		t.Errorf("got %+v, %+v", d.Errors, d.Replicas[1])
+	if len(d.Errors) != 3 {
+		t.Fatalf("errors %+v, want 3", d.Errors)
+	}
+
+	if d.Errors[0].Code != "MSSQL6002" {
+		t.Errorf("the first error is %+v, want the code MSSQL6002", d.Errors[0])
+	}
+
+	if d.Replicas[1].Lag != nil {
+		t.Errorf("lag %d, want none", *d.Replicas[1].Lag)
+	}
+
+	if d.Replicas[1].IfPromoted != "no loss" {
+		t.Errorf("if promoted %q, want no loss", d.Replicas[1].IfPromoted)
 	}
 }
 

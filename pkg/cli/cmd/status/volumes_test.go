@@ -143,12 +143,24 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 		screen.printGroupVerdict()
 
 		d, line, fine := screen.doc, screen.buffer.String(), c.want == ""
-		if !strings.Contains(line, c.want) ||
-			strings.Contains(line, "writes OK") != fine ||
-			d.Writable != fine ||
-			d.Level != status.LevelWarn ||
-			d.ExitCode != 8 {
-			t.Errorf("%s: writable %t, level %s, exit code %d: %s", name, d.Writable, d.Level, d.ExitCode, line)
+		if !strings.Contains(line, c.want) {
+			t.Errorf("%s: the first line lacks %q: %s", name, c.want, line)
+		}
+
+		if strings.Contains(line, "writes OK") != fine {
+			t.Errorf("%s: want writes OK to be %t in the first line: %s", name, fine, line)
+		}
+
+		if d.Writable != fine {
+			t.Errorf("%s: writable %t, want %t", name, d.Writable, fine)
+		}
+
+		if d.Level != status.LevelWarn {
+			t.Errorf("%s: level %s, want a warning", name, d.Level)
+		}
+
+		if d.ExitCode != 8 {
+			t.Errorf("%s: exit code %d, want 8", name, d.ExitCode)
 		}
 	}
 
@@ -161,11 +173,20 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 	screen.printInstance(d)
 
 	const want = "writes may fail: data volume 100% full"
-	if line, _, _ := strings.Cut(screen.buffer.String(), "\n"); !strings.Contains(line, want) ||
-		d.Reason != want ||
-		d.Level != status.LevelWarn ||
-		d.ExitCode != 8 {
-		t.Errorf("an instance: reason %q, level %s, exit code %d: %s", d.Reason, d.Level, d.ExitCode, line)
+	if line, _, _ := strings.Cut(screen.buffer.String(), "\n"); !strings.Contains(line, want) {
+		t.Errorf("an instance: the first line lacks %q: %s", want, line)
+	}
+
+	if d.Reason != want {
+		t.Errorf("an instance: reason %q, want %q", d.Reason, want)
+	}
+
+	if d.Level != status.LevelWarn {
+		t.Errorf("an instance: level %s, want a warning", d.Level)
+	}
+
+	if d.ExitCode != 8 {
+		t.Errorf("an instance: exit code %d, want 8", d.ExitCode)
 	}
 
 	if _, _, what := (&serverScreen{
