@@ -9,9 +9,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
@@ -43,55 +40,38 @@ type LeaseFacts struct {
 
 // Input holds what Build needs: the group and the related state that was read.
 type Input struct {
+	CommonInput
+
 	Group *v1alpha1.SQLServerAvailabilityGroup
-	// Pods holds the pods by replica name. It is nil if they could not be listed.
-	Pods map[string]PodFacts
-	// Reports holds the reports of the instance managers that responded. It is nil if none was asked.
-	Reports map[string]managerapi.Report
 	// Lease is nil if the Lease does not exist or could not be read.
 	Lease *LeaseFacts
 	// WritesLeadTo lists the pods that the write Service routes to. LeadsKnown is false if its endpoints
 	// could not be read.
 	WritesLeadTo []string
 	LeadsKnown   bool
-	// Operator is nil if no operator was found or its Deployment could not be read.
-	Operator *Operator
-	Now      time.Time
-	Plugin   string
-	Self     cmdline.Program
-	// Budget is read only with -v, and Events only with -vv.
+	// Budget is read only with -v.
 	Budget *Budget
-	Events []cluster.Event
-	Errors []ReadError
-	// Taints holds the node taints that prevent scheduling. It is nil unless a pod is pending because of one.
-	Taints *Taints
-	// Declared holds the objects of databases, and Logins those of logins. Both may include those of other servers.
-	Declared []v1alpha1.SQLServerDatabase
-	Logins   []v1alpha1.SQLServerLogin
-	// RecoveryKeySaved is nil if the operator keeps no recovery key, or if its Secret could not be read.
-	RecoveryKeySaved *bool
 }
-
-// isOperatorDown reports whether it is known that no operator is running.
-func (in Input) isOperatorDown() bool { return in.Operator != nil && in.Operator.Ready == 0 }
 
 // isSpecUnprocessed reports whether the operator has not processed the current spec yet. It is false before the
 // operator has processed any spec, which the phase Pending shows.
-func isSpecUnprocessed(observed, generation int64) bool { return observed > 0 && observed < generation }
+func isSpecUnprocessed(observedGeneration, generation int64) bool {
+	return observedGeneration > 0 && observedGeneration < generation
+}
 
 // Build derives the status document of a group from its input. It is pure.
 func Build(in Input) Document {
 	group := in.Group
-	status := &group.Status
-	d := newDocument()
-	d.WritesKnown = true
-	d.Namespace = group.Namespace
-	d.Name = group.Name
-	d.Group = group.TSQLName()
-	d.Phase = string(status.Phase)
-	d.Reason = status.Reason
+	view := server.Of(group)
 
-	d.Primary = status.PrimaryReplica
+	d := newDocument()
+	d.common().copyFromInput(KindGroup, view, in.CommonInput)
+	d.WritesKnown = true
+	d.Group = group.TSQLName()
+	d.Primary = group.Status.PrimaryReplica
+	d.Budget = in.Budget
+	maps.Copy(d.Settings, group.Spec.MSSQLConf)
+
 	d.WriteEndpoint = fmt.Sprintf("%s:%d", group.ListenerName(), portOrDefault(group.Spec.Listener.Port))
 	if group.ReadOnlyListenerEnabled() {
 		d.ReadEndpoint = fmt.Sprintf(
@@ -99,32 +79,13 @@ func Build(in Input) Document {
 		)
 	}
 
-	d.ServerVersion = status.Version
-	d.PluginVersion = in.Plugin
-	d.Operator = in.Operator
-	d.Paused = pauseOf(server.Of(group))
-	d.Budget = in.Budget
-	d.Events = append(d.Events, in.Events...)
-	d.ObservedGeneration = status.ObservedGeneration
-	d.specUnprocessed = isSpecUnprocessed(status.ObservedGeneration, group.Generation)
-	d.Errors = append(d.Errors, in.Errors...)
-	maps.Copy(d.Settings, group.Spec.MSSQLConf)
-
-	if d.Phase == "" {
-		d.Phase = string(v1alpha1.PhasePending)
-		d.Reason = "the operator has not processed it yet"
-	}
-
-	d.Conditions = conditionsOf(status.Conditions)
-	d.Certificates = certificatesOf(status.Certificates)
-
 	// Find out who is primary, whether writes work, and whether the status can be trusted. The order of the steps
 	// matters from here on, because each one reads what the earlier ones have set.
 	d.setWritesFromCondition(in)
 	d.setPrimaryHistory(in)
 	d.setLease(in)
 	d.setOperation(in)
-	d.markUnattended(in)
+	d.markUnattendedIfOperatorDown(in)
 	d.detectOutdatedStatus(in)
 
 	// Describe the replicas, the databases and the prospects of a failover.
@@ -132,6 +93,7 @@ func Build(in Input) Document {
 
 	for i := range d.Replicas {
 		row := &d.Replicas[i]
+		// These replicas receive no log, so they have no queues and no lag to measure.
 		row.NotApplicable = row.Role == "PRIMARY" || row.Mode == "config" || row.receivesNoLog
 	}
 
@@ -139,30 +101,24 @@ func Build(in Input) Document {
 	d.setSeeding(in)
 	d.setAutomaticFailover(in)
 	d.setPrimaryHealth(in)
-	d.setProgress(in)
+	d.setFindingsAndWait(in)
 	d.setOutageEstimate(in)
 	d.setRefusals(in)
 
 	// Add the problems and the sections about single features.
 	d.addProblems(in)
-	d.Volumes = measuredVolumes(&group.Spec.Storage, in.Reports)
-	d.setVersions(in)
+	d.setVersionDifferences(in)
 	d.setPlacement(in)
-	d.OtherManagers = otherManagers(in.Operator, in.Reports)
 	d.setBackups(in)
-	d.Encryption = EncryptionOf(server.Of(group), d.isStatusUntrusted(in))
-	d.Restore = in.Group.Status.Restore
-	d.PasswordRotation = in.Group.Status.PasswordRotation
-	d.KeyVersions = keyVersions(in.Group, in.Reports)
-	d.KeyVersionZero = podsWithKeyVersionZero(d.KeyVersions, in.Reports)
+	d.common().setFeatures(view, in.CommonInput)
 
 	// Derive the verdict. The last three steps override it in special cases.
 	d.checkWriteRouting(in)
 	d.setAdvice(in)
 	d.setLevelAndReason(in)
-	d.applyStandby(in)
+	d.common().applyStandby(view, in.CommonInput)
 	d.warnOfFullVolume(in)
-	d.unavailableDatabase = warnOfUnavailableDatabase(server.Of(group), &d.Reason, &d.Level, &d.ExitCode)
+	d.common().warnOfUnavailableDatabase(view)
 
 	return d
 }
@@ -175,8 +131,8 @@ func pauseOf(view server.View) *Pause {
 	}
 
 	pause := &Pause{By: note.By, Reason: note.Reason}
-	if !running.Paused(view) {
-		pause.waitsFor = running.ReplicaBeingReplaced(view)
+	if !running.Paused(view) { // the pause was requested, but waits for a restarted replica to rejoin
+		pause.awaitedReplica = running.ReplicaBeingReplaced(view)
 	}
 
 	if note.Since != nil {
@@ -200,34 +156,35 @@ func (p *Pause) summaryText(now time.Time) string {
 	return text
 }
 
-func portOrDefault(p int32) int32 {
-	if p == 0 {
+// portOrDefault returns the port, or SQL Server's default port if none is set.
+func portOrDefault(port int32) int32 {
+	if port == 0 {
 		return v1alpha1.PortTDS
 	}
 
-	return p
+	return port
 }
 
 // conditionsOf converts the conditions of a resource to entries of the document.
-func conditionsOf(list []metav1.Condition) []Condition {
-	out := []Condition{}
-	for _, c := range list {
-		since := humanize.Instant(c.LastTransitionTime.Time)
-		out = append(out, Condition{
-			Type:    c.Type,
-			Status:  string(c.Status),
-			Reason:  c.Reason,
-			Code:    reasons.Code(c.Reason),
-			Message: c.Message,
+func conditionsOf(conditions []metav1.Condition) []Condition {
+	entries := []Condition{}
+	for _, condition := range conditions {
+		since := humanize.Instant(condition.LastTransitionTime.Time)
+		entries = append(entries, Condition{
+			Type:    condition.Type,
+			Status:  string(condition.Status),
+			Reason:  condition.Reason,
+			Code:    reasons.Code(condition.Reason),
+			Message: condition.Message,
 			Since:   since,
 		})
 	}
 
-	return out
+	return entries
 }
 
-// setPrimaryHistory uses the most recent completed role change to set when and how the primary was promoted, and which
-// replica was the last primary.
+// setPrimaryHistory sets when and how the current primary was promoted, from the most recent completed role change. It
+// also sets LastPrimary, which is the target of that change if the group has no primary now.
 func (d *Document) setPrimaryHistory(in Input) {
 	d.LastPrimary = d.Primary
 	for _, change := range in.Group.Status.History {
@@ -249,13 +206,13 @@ func (d *Document) setPrimaryHistory(in Input) {
 			d.PrimaryBy = RoleChangeName(change.Kind)
 		}
 
-		return
+		return // the history lists the newest change first
 	}
 }
 
 // RoleChangeName returns the display name of a kind of role change, or the kind itself if it is unknown.
 func RoleChangeName(kind string) string {
-	words := map[string]string{
+	displayNames := map[string]string{
 		ag.ChangePlanned:   "planned switchover",
 		"switchover":       "planned switchover",
 		ag.ChangeAutomatic: "automatic failover",
@@ -265,76 +222,94 @@ func RoleChangeName(kind string) string {
 		ag.ChangeManual:    "manual failover",
 		"handover":         "switchover before a pod stopped",
 	}
-	if w := words[kind]; w != "" {
-		return w
+	if name := displayNames[kind]; name != "" {
+		return name
 	}
 
 	return kind
 }
 
-// setLease sets the Lease section from the Lease or, if that could not be read, from its copy in the group's status.
+// setLease sets the document's section about the Lease, and the number of secondaries that a commit waits for. If the
+// Lease could not be read, it uses the operator's copy in the group's status.
 func (d *Document) setLease(in Input) {
-	lease := &Lease{Set: []string{}, Unfenced: []string{}, Stale: []string{}}
-	switch inStatus := in.Group.Status.Authority; {
+	status := &in.Group.Status
+	switch {
 	case in.Lease != nil:
-		authority := in.Lease.Authority
-		lease.Holder = authority.Holder.Replica
-		lease.Epoch = authority.Epoch
-		lease.K = authority.CommitRule.RequiredSecondaries
-		lease.Rule = authority.CommitRule.Number
-
-		lease.Problem = in.Lease.Problem
-		lease.Set = append(lease.Set, authority.CommitRule.Names()...)
-		for _, unfenced := range authority.UnfencedGrants {
-			lease.Unfenced = append(lease.Unfenced, unfenced.Run.Replica)
+		d.Lease = leaseEntryOf(in.Lease)
+		if lastPrimary := in.Lease.Authority.LastPrimary; d.Primary == "" && lastPrimary != "" {
+			d.LastPrimary = lastPrimary
 		}
-
-		lease.Stale = append(lease.Stale, authority.StaleReplicas...)
-		lease.Renewed = humanize.Instant(in.Lease.Renewed)
-		if in.Lease.SilentKnown {
-			lease.Silent = inSeconds(in.Lease.Silent)
-		}
-
-		if d.Primary == "" && authority.LastPrimary != "" {
-			d.LastPrimary = authority.LastPrimary
-		}
-	case inStatus != nil || in.Group.Status.CommitRule != nil:
-		if inStatus != nil {
-			lease.Holder = inStatus.Holder
-			lease.Epoch = inStatus.Epoch
-			lease.Unfenced = append(lease.Unfenced, inStatus.Unfenced...)
-			lease.Stale = append(lease.Stale, inStatus.Stale...)
-		}
-
-		if rule := in.Group.Status.CommitRule; rule != nil {
-			lease.K = rule.K
-			lease.Rule = rule.Number
-			lease.Set = append(lease.Set, rule.Set...)
-		}
+	case status.Authority != nil || status.CommitRule != nil:
+		d.Lease = leaseEntryFromStatus(in.Group)
 	default:
 		return
 	}
 
-	d.Lease = lease
 	if in.Group.Spec.ClusterType == v1alpha1.ClusterTypeNone {
 		// With this cluster type, only the status has the number of required secondaries that the server uses.
-		if rule := in.Group.Status.CommitRule; rule != nil {
-			lease.K = rule.K
+		if rule := status.CommitRule; rule != nil {
+			d.Lease.K = rule.K
 			d.CommitsWaitFor = &rule.K
 		}
 
 		return
 	}
 
-	if (in.Lease != nil && in.Lease.Authority.Exists) || in.Group.Status.CommitRule != nil {
-		required := lease.K
-		d.CommitsWaitFor = &required
+	if (in.Lease != nil && in.Lease.Authority.Exists) || status.CommitRule != nil {
+		requiredSecondaries := d.Lease.K
+		d.CommitsWaitFor = &requiredSecondaries
 	}
 }
 
-// markUnattended sets the phase to Unattended if no operator is running, and then takes the primary from the servers'
-// reports.
-func (d *Document) markUnattended(in Input) {
+// leaseEntryOf converts the Lease that was read to its entry in the document. Its lists are empty instead of null.
+func leaseEntryOf(facts *LeaseFacts) *Lease {
+	authority := facts.Authority
+
+	lease := &Lease{
+		Holder:   authority.Holder.Replica,
+		Epoch:    authority.Epoch,
+		Renewed:  humanize.Instant(facts.Renewed),
+		K:        authority.CommitRule.RequiredSecondaries,
+		Rule:     authority.CommitRule.Number,
+		Set:      append([]string{}, authority.CommitRule.Names()...),
+		Unfenced: []string{},
+		Stale:    append([]string{}, authority.StaleReplicas...),
+		Problem:  facts.Problem,
+	}
+	for _, grant := range authority.UnfencedGrants {
+		lease.Unfenced = append(lease.Unfenced, grant.Run.Replica)
+	}
+
+	if facts.SilentKnown { // the time since the last renewal is known
+		lease.Silent = inSeconds(facts.Silent)
+	}
+
+	return lease
+}
+
+// leaseEntryFromStatus builds the document's entry for the Lease from the operator's copy in the group's status. That
+// copy lacks the time of the last renewal.
+func leaseEntryFromStatus(group *v1alpha1.SQLServerAvailabilityGroup) *Lease {
+	lease := &Lease{Set: []string{}, Unfenced: []string{}, Stale: []string{}}
+	if authority := group.Status.Authority; authority != nil {
+		lease.Holder = authority.Holder
+		lease.Epoch = authority.Epoch
+		lease.Unfenced = append(lease.Unfenced, authority.Unfenced...)
+		lease.Stale = append(lease.Stale, authority.Stale...)
+	}
+
+	if rule := group.Status.CommitRule; rule != nil {
+		lease.K = rule.K
+		lease.Rule = rule.Number
+		lease.Set = append(lease.Set, rule.Set...)
+	}
+
+	return lease
+}
+
+// markUnattendedIfOperatorDown sets the phase to Unattended if no operator is running. Nothing updates the status then,
+// so the primary is taken from the servers' own reports.
+func (d *Document) markUnattendedIfOperatorDown(in Input) {
 	if !in.isOperatorDown() {
 		return
 	}
@@ -344,7 +319,8 @@ func (d *Document) markUnattended(in Input) {
 	d.setPrimaryFromReports(in)
 }
 
-// setAutomaticFailover sets whether an automatic failover is possible now, and if not, why.
+// setAutomaticFailover sets the sentence that tells the user whether an automatic failover is possible
+// now, and if not, why.
 func (d *Document) setAutomaticFailover(in Input) {
 	group := in.Group
 	switch {
@@ -352,7 +328,7 @@ func (d *Document) setAutomaticFailover(in Input) {
 		d.AutomaticFailover = "off (clusterType NONE)"
 	case !group.AutomaticFailoverEnabled():
 		d.AutomaticFailover = "off"
-	case d.Paused != nil && d.Paused.waitsFor == "":
+	case d.Paused != nil && d.Paused.awaitedReplica == "":
 		d.AutomaticFailover = "disarmed: " + d.Paused.summaryText(in.Now)
 	case in.isOperatorDown():
 		d.AutomaticFailover = "unavailable: no operator is running"
@@ -395,14 +371,15 @@ func (d *Document) setLevelAndReason(in Input) {
 		d.Level = LevelWarn
 		d.ExitCode = exitDegraded
 
-		writesMayWork := !d.WritesKnown && (d.primaryUp || len(in.Reports) == 0)
+		// If the state of writes is unknown, assume that they work unless a report says otherwise.
+		writesMayWork := !d.WritesKnown && (d.primaryLooksWritable || len(in.Reports) == 0)
 		if d.Writable || writesMayWork {
 			return
 		}
 
 		d.ExitCode = exitWritesDown
 
-		// In the other phases, such as a switchover, writes are expected to return.
+		// Writes are down. That stays a warning in phases such as a switchover, where they are expected to return.
 		statusUntrusted := d.Phase == PhaseUnattended || d.Phase == PhaseUnknown
 		if statusUntrusted || (d.Phase == string(v1alpha1.PhaseDegraded) && d.WritesKnown) {
 			d.Level = LevelBad
@@ -410,8 +387,8 @@ func (d *Document) setLevelAndReason(in Input) {
 	}
 }
 
-// degradedReason names the fenced replicas, or else the replica that is being seeded. If there is neither, it returns
-// the reason that the document already has.
+// degradedReason returns a more specific reason for the phase Degraded: the fenced replicas, or else the replica that
+// is being seeded. If there is neither, it returns the operator's reason.
 func (d *Document) degradedReason(now time.Time) string {
 	var fenced []string
 	for _, replica := range d.Replicas {

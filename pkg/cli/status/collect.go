@@ -100,41 +100,26 @@ type Snapshot struct {
 	Instance *InstanceDocument
 }
 
-// ExitCode returns the exit code that status --exit-code uses.
-func (s Snapshot) ExitCode() int {
+// common returns the parts that both kinds of documents have, from the document that is set.
+func (s Snapshot) common() commonParts {
 	if s.Group != nil {
-		return s.Group.ExitCode
+		return s.Group.common()
 	}
 
-	return s.Instance.ExitCode
+	return s.Instance.common()
 }
+
+// ExitCode returns the exit code that status --exit-code uses.
+func (s Snapshot) ExitCode() int { return s.common().ExitCode }
 
 // Level returns the severity of the state.
-func (s Snapshot) Level() Level {
-	if s.Group != nil {
-		return s.Group.Level
-	}
-
-	return s.Instance.Level
-}
+func (s Snapshot) Level() Level { return s.common().Level }
 
 // Phase returns the phase of the document.
-func (s Snapshot) Phase() string {
-	if s.Group != nil {
-		return s.Group.Phase
-	}
-
-	return s.Instance.Phase
-}
+func (s Snapshot) Phase() string { return s.common().Phase }
 
 // Behind reports whether the spec has changed since the operator last wrote the status.
-func (s Snapshot) Behind() bool {
-	if s.Group != nil {
-		return s.Group.specUnprocessed
-	}
-
-	return s.Instance.specUnprocessed
-}
+func (s Snapshot) Behind() bool { return s.common().specUnprocessed }
 
 // relatedObjects collects the objects that are read in parallel with the resource.
 type relatedObjects struct {
@@ -156,17 +141,17 @@ type relatedObjects struct {
 }
 
 // recordFailedRead records that a request to the API server has failed.
-func (a *relatedObjects) recordFailedRead(source, verb, resource, namespace string, err error) {
-	a.recordReadError(describeFailedRead(source, verb, resource, namespace, err))
+func (r *relatedObjects) recordFailedRead(source, verb, resource, namespace string, err error) {
+	r.recordReadError(describeFailedRead(source, verb, resource, namespace, err))
 }
 
 // recordReadError adds an entry for the document's errors. It keeps the entries sorted by source, so that their order
 // does not depend on which read fails first.
-func (a *relatedObjects) recordReadError(entry ReadError) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.readErrors = append(a.readErrors, entry)
-	slices.SortStableFunc(a.readErrors, func(a, b ReadError) int { return strings.Compare(a.Source, b.Source) })
+func (r *relatedObjects) recordReadError(entry ReadError) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.readErrors = append(r.readErrors, entry)
+	slices.SortStableFunc(r.readErrors, func(a, b ReadError) int { return strings.Compare(a.Source, b.Source) })
 }
 
 // describeFailedRead describes a failed read. If a permission is missing, it names the verb and the resource.
@@ -206,21 +191,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 	// Each goroutine fills its own fields of related, which may be read only after wg.Wait.
 	var related relatedObjects
 	var wg sync.WaitGroup
-	wg.Go(func() { c.readPods(ctx, name, &related) })
-	wg.Go(func() { c.readLease(ctx, name, &related) })
-	wg.Go(func() { c.readOperator(ctx, &related) })
-	wg.Go(func() { c.readEndpointSlices(ctx, name, &related) })
-
-	const allNamespaces = false
-	c.readDeclared(ctx, &wg, allNamespaces, &related)
-
-	if c.Verbose > 0 {
-		wg.Go(func() { c.readBudget(ctx, name, &related) })
-	}
-
-	if c.Verbose > 1 {
-		wg.Go(func() { c.readEvents(ctx, name, &related) })
-	}
+	c.startReadingRelated(ctx, &wg, name, &related)
 
 	group, instance, err := c.Resource(ctx, name)
 	if err != nil {
@@ -230,6 +201,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 		return Snapshot{}, err
 	}
 
+	// The remaining reads depend on the resource's spec.
 	var pods []string
 	var policy *v1alpha1.BackupSpec
 	if group != nil {
@@ -241,54 +213,28 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 	}
 
 	if cluster.HasRecoveryKey(policy) && !c.NoSecrets {
-		wg.Go(func() { c.readRecoveryKey(ctx, name, &related) })
+		wg.Go(func() { c.readWhetherRecoveryKeySaved(ctx, name, &related) })
 	}
 
 	responses := cluster.AskManagers(ctx, c.Asker, c.Namespace, pods)
 	wg.Wait()
 
 	// The wait for a primary that does not respond takes seconds, in which its Lease may have become overdue.
-	if group != nil && related.lease != nil && hasFailed(responses[group.Status.PrimaryReplica]) {
+	if group != nil && related.lease != nil && hasManagerFailed(responses[group.Status.PrimaryReplica]) {
 		c.readLease(ctx, name, &related)
 	}
 
 	reports := c.collectReports(pods, responses, &related)
-
 	taints := c.readTaints(ctx, related.pods)
-	now := c.Source.Clock().Now()
 
-	if instance != nil {
-		document := BuildInstance(InstanceInput{
-			Instance:         instance,
-			Pods:             podFacts(related.pods),
-			PodsRead:         related.podsRead,
-			Reports:          reports,
-			Operator:         related.operator,
-			Now:              now,
-			Plugin:           version.Get().Version,
-			Self:             c.Self,
-			Errors:           related.readErrors,
-			Events:           related.events,
-			Taints:           taints,
-			RecoveryKeySaved: related.recoveryKeySaved,
-			Declared:         related.databases,
-			Logins:           related.logins,
-		})
-		document.Imports = importsInto(name, related.databases)
-		document.Running = runningOn(instance, related.databases, reports)
-
-		return Snapshot{Instance: &document}, nil
-	}
-
-	input := Input{
-		Group:            group,
+	// Derive the document from what has been read.
+	input := CommonInput{
 		Reports:          reports,
 		Operator:         related.operator,
-		Now:              now,
+		Now:              c.Source.Clock().Now(),
 		Plugin:           version.Get().Version,
 		Self:             c.Self,
 		Errors:           related.readErrors,
-		Budget:           related.budget,
 		Events:           related.events,
 		Taints:           taints,
 		RecoveryKeySaved: related.recoveryKeySaved,
@@ -299,6 +245,50 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 		input.Pods = podFacts(related.pods)
 	}
 
+	var snapshot Snapshot
+	if instance != nil {
+		document := BuildInstance(InstanceInput{CommonInput: input, Instance: instance, PodsRead: related.podsRead})
+		document.Running = workRunningOn(instance, related.databases, reports)
+		snapshot.Instance = &document
+	} else {
+		document := buildGroupDocument(group, input, &related)
+		document.Running = workRunningOn(group, related.databases, reports)
+		snapshot.Group = &document
+	}
+
+	snapshot.common().Imports = importsInto(name, related.databases)
+
+	return snapshot, nil
+}
+
+// startReadingRelated starts one goroutine for each kind of object that belongs to the named server. The caller must
+// await wg before it reads related.
+func (c *Collector) startReadingRelated(ctx context.Context, wg *sync.WaitGroup, name string, related *relatedObjects) {
+	wg.Go(func() { c.readPods(ctx, name, related) })
+	wg.Go(func() { c.readLease(ctx, name, related) })
+	wg.Go(func() { c.readOperator(ctx, related) })
+	wg.Go(func() { c.readEndpointSlices(ctx, name, related) })
+
+	const allNamespaces = false
+	c.startListingDatabasesAndLogins(ctx, wg, allNamespaces, related)
+
+	if c.Verbose > 0 {
+		wg.Go(func() { c.readBudget(ctx, name, related) })
+	}
+
+	if c.Verbose > 1 {
+		wg.Go(func() { c.readEvents(ctx, name, related) })
+	}
+}
+
+// buildGroupDocument builds the document of a group. It first adds to the input what only a group has: the disruption
+// budget, the pods behind its Services, and the Lease.
+func buildGroupDocument(
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	common CommonInput,
+	related *relatedObjects,
+) Document {
+	input := Input{CommonInput: common, Group: group, Budget: related.budget}
 	input.WritesLeadTo, input.LeadsKnown = routedPods(related.endpointSlices, group.ListenerName())
 	if related.lease != nil {
 		authority, problem := kubestore.Decode(related.lease, string(group.UID))
@@ -316,18 +306,17 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 		document.ReadsLeadTo = readers
 	}
 
-	document.Imports = importsInto(name, related.databases)
-	document.Running = runningOn(group, related.databases, reports)
-
-	return Snapshot{Group: &document}, nil
+	return document
 }
 
-// hasFailed reports whether an instance manager was asked and gave no report.
-func hasFailed(answer cluster.Answer) bool {
+// hasManagerFailed reports whether the request to an instance manager has failed. A missing permission does not count,
+// because it says nothing about the replica.
+func hasManagerFailed(answer cluster.Answer) bool {
 	return answer.Err != nil && !errors.Is(answer.Err, cluster.ErrManagersForbidden)
 }
 
-// Resource returns the group of that name or, if there is none, the instance.
+// Resource reads the availability group with the given name or, if there is none, the instance with that name. Without
+// an error, exactly one of the two results is set.
 func (c *Collector) Resource(
 	ctx context.Context,
 	name string,
@@ -359,6 +348,7 @@ func (c *Collector) Resource(
 	return nil, nil, fmt.Errorf("read the instance %s: %w", name, err)
 }
 
+// readPods lists the pods of the named server into related, or records why that failed.
 func (c *Collector) readPods(ctx context.Context, name string, related *relatedObjects) {
 	var pods corev1.PodList
 
@@ -375,9 +365,15 @@ func (c *Collector) readPods(ctx context.Context, name string, related *relatedO
 	related.podsRead = true
 }
 
-// readDeclared starts to list the SQLServerDatabase and SQLServerLogin objects in the background. They can have
-// problems to show, so a failed list is reported. A missing CRD is not, because an older operator does not install it.
-func (c *Collector) readDeclared(ctx context.Context, wg *sync.WaitGroup, allNamespaces bool, related *relatedObjects) {
+// startListingDatabasesAndLogins lists the SQLServerDatabase and SQLServerLogin objects into related, in goroutines
+// that the caller awaits with wg. A failed list is recorded, because it may hide problems of those objects. A missing
+// CRD is no failure, because an older operator does not install it.
+func (c *Collector) startListingDatabasesAndLogins(
+	ctx context.Context,
+	wg *sync.WaitGroup,
+	allNamespaces bool,
+	related *relatedObjects,
+) {
 	list := func(source string, objects client.ObjectList) {
 		if err := c.Client.List(ctx, objects, c.listOptions(allNamespaces)...); err != nil &&
 			!meta.IsNoMatchError(err) &&
@@ -397,6 +393,8 @@ func (c *Collector) readDeclared(ctx context.Context, wg *sync.WaitGroup, allNam
 	})
 }
 
+// readLease reads the group's Lease and its age into related. A missing Lease is no error, because an
+// instance has none.
 func (c *Collector) readLease(ctx context.Context, name string, related *relatedObjects) {
 	var lease coordinationv1.Lease
 	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: v1alpha1.LeaseName(name)}, &lease)
@@ -409,6 +407,7 @@ func (c *Collector) readLease(ctx context.Context, name string, related *related
 	}
 }
 
+// readBudget reads the server's PodDisruptionBudget into related, or records why that failed.
 func (c *Collector) readBudget(ctx context.Context, name string, related *relatedObjects) {
 	var budget policyv1.PodDisruptionBudget
 	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, &budget)
@@ -426,6 +425,7 @@ func (c *Collector) readBudget(ctx context.Context, name string, related *relate
 	}
 }
 
+// readEvents reads the server's Kubernetes events into related, or records why that failed.
 func (c *Collector) readEvents(ctx context.Context, name string, related *relatedObjects) {
 	list, err := cluster.EventsOf(ctx, c.Client, c.Namespace, name)
 	if err != nil {
@@ -436,14 +436,16 @@ func (c *Collector) readEvents(ctx context.Context, name string, related *relate
 	related.events = list
 }
 
-// readRecoveryKey reads whether the recovery key is saved. Few users may read Secrets, so a failure is not reported.
-func (c *Collector) readRecoveryKey(ctx context.Context, name string, related *relatedObjects) {
+// readWhetherRecoveryKeySaved reads whether the recovery key is saved. Few users may read Secrets, so a
+// failure is not reported.
+func (c *Collector) readWhetherRecoveryKeySaved(ctx context.Context, name string, related *relatedObjects) {
 	if saved, err := cluster.RecoveryKeySaved(ctx, c.Client, c.Namespace, name); err == nil {
 		related.recoveryKeySaved = &saved
 	}
 }
 
-// readEndpointSlices reads the EndpointSlices of the Services. A failure is not reported.
+// readEndpointSlices reads into related which pods the server's Services route to. After a failure, the routing is
+// simply unknown and no error is shown.
 func (c *Collector) readEndpointSlices(ctx context.Context, name string, related *relatedObjects) {
 	var list discoveryv1.EndpointSliceList
 	if err := c.Client.List(ctx, &list, client.InNamespace(c.Namespace), client.MatchingLabels{
@@ -464,6 +466,7 @@ func routedPods(endpointSlices []discoveryv1.EndpointSlice, service string) (pod
 		known = true
 
 		for _, endpoint := range slice.Endpoints {
+			// Kubernetes defines an unset condition as ready.
 			ready := endpoint.Conditions.Ready == nil || *endpoint.Conditions.Ready
 			if ready && endpoint.TargetRef != nil && !slices.Contains(pods, endpoint.TargetRef.Name) {
 				pods = append(pods, endpoint.TargetRef.Name)
@@ -476,7 +479,8 @@ func routedPods(endpointSlices []discoveryv1.EndpointSlice, service string) (pod
 	return pods, known
 }
 
-// readOperator searches all namespaces for the operator. Few users have that permission, so a failure is not reported.
+// readOperator finds the operator's Deployment in any namespace, and stores its state and its leader Lease in related.
+// Few users may list Deployments everywhere, so a failure is not reported.
 func (c *Collector) readOperator(ctx context.Context, related *relatedObjects) {
 	var list appsv1.DeploymentList
 	if err := c.Client.List(ctx, &list, client.MatchingLabels{
@@ -495,6 +499,7 @@ func (c *Collector) readOperator(ctx context.Context, related *relatedObjects) {
 			operator.Version = manifests.ImageVersion(containers[0].Image)
 		}
 
+		// Of several installations, prefer the first one that has a ready pod.
 		if related.operator == nil || (related.operator.Ready == 0 && operator.Ready > 0) {
 			related.operator = &operator
 		}
@@ -515,8 +520,8 @@ func (c *Collector) readOperator(ctx context.Context, related *relatedObjects) {
 	}
 }
 
-// collectReports returns the reports that arrived and records the failures. A missing permission is recorded
-// once, not for each replica.
+// collectReports returns the reports of the instance managers that responded, by pod name. It adds each failure to the
+// read errors in related. A missing permission is added only once, because it is the same for every pod.
 func (c *Collector) collectReports(
 	pods []string,
 	responses map[string]cluster.Answer,
@@ -537,6 +542,7 @@ func (c *Collector) collectReports(
 			})
 		default:
 			reports[pod] = response.Report
+			// A server that is up and has a role may still have failed to measure its queues.
 			if response.Report.MeasureProblem != "" && response.Report.Role != "" {
 				related.readErrors = append(related.readErrors, ReadError{
 					Code:    reasons.Code("NotMeasured"),

@@ -21,15 +21,22 @@ var roleConditions = []string{
 	v1alpha1.ConditionConfigurationCommitPending, v1alpha1.ConditionDegraded,
 }
 
-// problemsInStatus returns the problems in the status of a server, each with its code and the commands to run next. If
-// the status is outdated, it leaves out the problems that a role change may have resolved.
-func problemsInStatus(view server.View, self cmdline.Program, taints *Taints, outdated bool) (problems []Problem) {
+// problemsInStatus converts the problems that the operator reports for a server to entries of the document. Each entry
+// gets its code and the commands to run next. If the status is not trusted, problems about roles are left out, because
+// a role change may have resolved them.
+func problemsInStatus(
+	view server.View,
+	self cmdline.Program,
+	taints *Taints,
+	statusUntrusted bool,
+) (problems []Problem) {
 	name := view.Meta().Name
 	for _, reported := range view.Problems() {
-		if outdated && slices.Contains(roleConditions, reported.Condition) {
+		if statusUntrusted && slices.Contains(roleConditions, reported.Condition) {
 			continue
 		}
 
+		// A reason without a code cannot be explained to the user, so the more general fallback is used.
 		reason := reported.Reason
 		if reasons.Code(reason) == "" {
 			reason = cmp.Or(reported.Fallback, reason)
@@ -42,6 +49,8 @@ func problemsInStatus(view server.View, self cmdline.Program, taints *Taints, ou
 			Fix:     []string{self.Name + " explain " + reason},
 			Topic:   reported.Topic,
 		}
+
+		// Some problems have a more useful command than explain.
 		switch {
 		case reported.Condition == v1alpha1.ConditionBackupsHealthy:
 			continue // backupFacts merges it with the reports of the instance managers
@@ -52,9 +61,9 @@ func problemsInStatus(view server.View, self cmdline.Program, taints *Taints, ou
 		case reported.Condition == v1alpha1.ConditionStoragePressure:
 			turnHintIntoCommand(self, &problem)
 		case reported.Condition == v1alpha1.ConditionConfigured:
-			problem.Message, problem.Fix = taints.extendProblem(self, reported.Message, []string{})
+			problem.Message, problem.Fix = taints.addTaintDetails(self, reported.Message, []string{})
 		case reported.Condition == v1alpha1.ConditionDatabasesJoined && view.Group != nil:
-			problem.Fix = append([]string{}, Input{Group: view.Group, Self: self}.addDatabaseCommands()...)
+			problem.Fix = append([]string{}, commandsForOutsideDatabases(view.Group, self)...)
 		// A lost volume leaves no candidate for a failover, so a dry run would not help.
 		case reported.Condition == v1alpha1.ConditionFailoverReady,
 			reported.Condition == v1alpha1.ConditionFailoverBlocked && reported.Reason != v1alpha1.ReasonVolumeLost:
@@ -69,8 +78,9 @@ func problemsInStatus(view server.View, self cmdline.Program, taints *Taints, ou
 	return problems
 }
 
-// withDeclaredProblems returns the server's own problems, followed by one for each of its databases and logins that is
-// degraded or whose master key is not ready, unless the server itself reports that reason.
+// withDeclaredProblems appends the problems of a server's SQLServerDatabase and SQLServerLogin objects to the server's
+// own problems. An object has a problem if it is degraded, if its master key is not ready, or if its password has an
+// invisible character. A reason that the server already reports is not repeated.
 func withDeclaredProblems(
 	serverProblems []Problem,
 	view server.View,
@@ -116,31 +126,23 @@ func withDeclaredProblems(
 	return all
 }
 
+// hasReason reports whether one of the problems has the given reason.
 func hasReason(problems []Problem, reason string) bool {
 	return slices.ContainsFunc(problems, func(p Problem) bool { return p.Reason == reason })
 }
 
 // warnOfUnavailableDatabase turns a good verdict into a warning while a database has failed, is recovering or may be
-// without its master key. It returns a short phrase about that database for the first line of status, or "".
-func warnOfUnavailableDatabase(view server.View, reason *string, level *Level, exitCode *int) string {
-	unavailable := view.UnavailableDatabases()
+// without its master key. It also stores a short phrase about that database for the first line of status.
+func (p commonParts) warnOfUnavailableDatabase(view server.View) {
+	unavailable := view.UnavailableDatabases() // the worst comes first
 	keysInSync := meta.FindStatusCondition(view.Status().Conditions, v1alpha1.ConditionEncryptionKeysInSync)
 
-	var phrase, why string
 	switch {
 	case len(unavailable) > 0 && unavailable[0].Reason != v1alpha1.ReasonDatabaseOffline:
-		phrase = unavailable[0].Name + " is " + unavailable[0].State
-		why = unavailable[0].Message()
+		p.unavailableDatabase = unavailable[0].Name + " is " + unavailable[0].State
+		p.warnIfHealthy(unavailable[0].Message())
 	case keysInSync != nil && keysInSync.Reason == v1alpha1.ReasonMasterKeyMayNotOpen:
-		phrase = "a master key may not open"
-		why = "a master key may not open on the primary"
+		p.unavailableDatabase = "a master key may not open"
+		p.warnIfHealthy("a master key may not open on the primary")
 	}
-
-	if phrase != "" && *level == LevelOK {
-		*reason = why
-		*level = LevelWarn
-		*exitCode = exitDegraded
-	}
-
-	return phrase
 }

@@ -18,14 +18,19 @@ func (s Snapshot) Fingerprint() string {
 	return groupFingerprint(*s.Group)
 }
 
+// clearVolatile removes the values that change all the time, such as ages and sizes. Call it on a copy of a document.
+func (p commonParts) clearVolatile() {
+	p.Doubt = p.Doubt.withoutVolatile()
+	p.Operator = p.Operator.withoutVolatile()
+	p.Reason = withoutNumbers(p.Reason)
+	p.Backups = p.Backups.withoutVolatile()
+	p.Volumes = volumesWithoutVolatile(p.Volumes)
+	p.FullVolume = withoutNumbers(p.FullVolume)
+}
+
 // instanceFingerprint returns the JSON of the document without the values that change all the time.
 func instanceFingerprint(d InstanceDocument) string {
-	d.Doubt = d.Doubt.withoutVolatile()
-	d.Operator = d.Operator.withoutVolatile()
-	d.Reason = withoutNumbers(d.Reason)
-	d.Backups = d.Backups.withoutVolatile()
-	d.Volumes = volumesWithoutVolatile(d.Volumes)
-	d.FullVolume = withoutNumbers(d.FullVolume)
+	d.common().clearVolatile()
 
 	return asJSON(d)
 }
@@ -34,35 +39,11 @@ func instanceFingerprint(d InstanceDocument) string {
 // shallow copy, so each slice and pointer is copied before it is changed.
 func groupFingerprint(d Document) string {
 	d.clearOutageMeasurements()
-	d.Doubt = d.Doubt.withoutVolatile()
-	d.Operator = d.Operator.withoutVolatile()
+	d.common().clearVolatile()
 	d.WritesDownSeconds = nil
-	d.Backups = d.Backups.withoutVolatile()
-	d.Reason = withoutNumbers(d.Reason)
-	d.Volumes = volumesWithoutVolatile(d.Volumes)
-	d.FullVolume = withoutNumbers(d.FullVolume)
 	d.Advice = nil
 
-	d.Replicas = slices.Clone(d.Replicas)
-	for i := range d.Replicas {
-		row := &d.Replicas[i]
-		row.SendQueue = nil
-		row.RedoQueue = nil
-		row.Lag = nil
-		row.MeasuredAgo = nil
-
-		row.State, _, _ = strings.Cut(row.State, " ") // an age or a progress may follow the first word
-		if strings.HasPrefix(row.IfPromoted, ag.IfPromotedLoses) {
-			row.IfPromoted = ag.IfPromotedLoses
-		}
-	}
-
-	d.Databases = slices.Clone(d.Databases)
-	for i := range d.Databases {
-		d.Databases[i].SendQueue = nil
-		d.Databases[i].RedoQueue = nil
-		d.Databases[i].Lag = nil
-	}
+	d.clearQueuesAndLag()
 
 	if d.Lease != nil {
 		lease := *d.Lease
@@ -98,16 +79,42 @@ func groupFingerprint(d Document) string {
 	return asJSON(d)
 }
 
+// clearQueuesAndLag removes the queue sizes, the lag and the ages from the replicas and the databases, because they
+// change all the time. It clones both lists first, so that the document that d was copied from is not changed.
+func (d *Document) clearQueuesAndLag() {
+	d.Replicas = slices.Clone(d.Replicas)
+	for i := range d.Replicas {
+		row := &d.Replicas[i]
+		row.SendQueue = nil
+		row.RedoQueue = nil
+		row.Lag = nil
+		row.MeasuredAgo = nil
+
+		row.State, _, _ = strings.Cut(row.State, " ") // an age or a progress may follow the first word
+		if strings.HasPrefix(row.IfPromoted, ag.IfPromotedLoses) {
+			row.IfPromoted = ag.IfPromotedLoses
+		}
+	}
+
+	d.Databases = slices.Clone(d.Databases)
+	for i := range d.Databases {
+		d.Databases[i].SendQueue = nil
+		d.Databases[i].RedoQueue = nil
+		d.Databases[i].Lag = nil
+	}
+}
+
 // Fingerprint returns a text that changes whenever the list does.
 func (d ListDocument) Fingerprint() string { return asJSON(d) }
 
-// withoutVolatile returns a copy without the values that change only with time.
-func (x *Doubt) withoutVolatile() *Doubt {
-	if x == nil {
+// withoutVolatile returns a copy without the ages, which grow all the time, so that a watch does not take them for a
+// new state. It returns nil for nil.
+func (d *Doubt) withoutVolatile() *Doubt {
+	if d == nil {
 		return nil
 	}
 
-	return &Doubt{Message: withoutNumbers(x.Message), LastPhase: x.LastPhase}
+	return &Doubt{Message: withoutNumbers(d.Message), LastPhase: d.LastPhase}
 }
 
 // withoutVolatile returns a copy without the age of the leader Lease, which changes all the time.
@@ -122,16 +129,18 @@ func (o *Operator) withoutVolatile() *Operator {
 	return &stable
 }
 
-func withoutNumbers(s string) string {
+// withoutNumbers removes all digits and periods, so that texts that differ only in an age or a size compare equal.
+func withoutNumbers(text string) string {
 	return strings.Map(func(r rune) rune {
 		if (r >= '0' && r <= '9') || r == '.' {
 			return -1
 		}
 
 		return r
-	}, s)
+	}, text)
 }
 
+// asJSON returns the value as JSON for a fingerprint. If that fails, the error's text serves as the fingerprint.
 func asJSON(v any) string {
 	b, err := json.Marshal(v)
 	if err != nil {

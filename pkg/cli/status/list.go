@@ -47,11 +47,13 @@ type ListRow struct {
 	Problems []string `json:"problems"`
 }
 
-// Shown returns the level that chooses the row's mark and color.
+// Shown returns the level that chooses the row's mark and color. A healthy server with a problem or with failing
+// backups is shown as a warning.
 func (r ListRow) Shown() Level { return r.Level.displayLevel(r.BackupsFailing || len(r.Problems) > 0) }
 
-// reasonsOf returns the distinct reasons of the problems, except those of the backups, which a row reports separately.
-func reasonsOf(problems []Problem) []string {
+// reasonsExceptBackups returns the distinct reasons of the problems, except those of the backups, which a
+// row reports separately.
+func reasonsExceptBackups(problems []Problem) []string {
 	names := []string{}
 	for _, p := range problems {
 		if !p.OfBackups() && !slices.Contains(names, p.Reason) {
@@ -79,11 +81,14 @@ func (c *Collector) List(ctx context.Context, allNamespaces bool) (ListDocument,
 	defer cancel()
 	opts := c.listOptions(allNamespaces)
 	doc := ListDocument{APIVersion: cmdline.APIVersion, Kind: KindList, Items: []ListRow{}, Errors: []ReadError{}}
+
+	// Read the operator, the databases and the logins in the background, while the servers are listed.
 	var related relatedObjects
 	var wg sync.WaitGroup
 	wg.Go(func() { c.readOperator(ctx, &related) })
-	c.readDeclared(ctx, &wg, allNamespaces, &related)
+	c.startListingDatabasesAndLogins(ctx, &wg, allNamespaces, &related)
 	defer wg.Wait()
+
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 
 	groupsErr := c.Client.List(ctx, &groups, opts...)
@@ -94,22 +99,36 @@ func (c *Collector) List(ctx context.Context, allNamespaces bool) (ListDocument,
 	var instances v1alpha1.SQLServerInstanceList
 
 	instancesErr := c.Client.List(ctx, &instances, opts...)
-	for _, listed := range []struct {
-		err    error
-		source string
-	}{{err: groupsErr, source: "availability groups"}, {err: instancesErr, source: "instances"}} {
-		switch {
-		case listed.err == nil:
-		case groupsErr != nil && instancesErr != nil:
-			return doc, fmt.Errorf("list %s in %s: %w", listed.source, c.Where(allNamespaces), listed.err)
-		default:
-			doc.Errors = append(doc.Errors, c.describeFailedList(listed.source, allNamespaces, listed.err))
-		}
+	switch {
+	case groupsErr != nil && instancesErr != nil:
+		return doc, fmt.Errorf("list availability groups in %s: %w", c.Where(allNamespaces), groupsErr)
+	case groupsErr != nil:
+		doc.Errors = append(doc.Errors, c.describeFailedList("availability groups", allNamespaces, groupsErr))
+	case instancesErr != nil:
+		doc.Errors = append(doc.Errors, c.describeFailedList("instances", allNamespaces, instancesErr))
 	}
 
 	wg.Wait()
 	doc.Errors = append(doc.Errors, related.readErrors...)
 
+	doc.Items = c.buildListRows(groups.Items, instances.Items, &related)
+	slices.SortStableFunc(doc.Items, compareWorstFirst)
+
+	for _, row := range doc.Items {
+		doc.ExitCode = max(doc.ExitCode, row.ExitCode)
+	}
+
+	return doc, nil
+}
+
+// buildListRows derives the status of each group and instance, and returns one row for each. It leaves out the
+// temporary instances of restore tests.
+func (c *Collector) buildListRows(
+	groups []v1alpha1.SQLServerAvailabilityGroup,
+	instances []v1alpha1.SQLServerInstance,
+	related *relatedObjects,
+) []ListRow {
+	// Index the databases and the logins by the server that they belong to.
 	declared := map[client.ObjectKey][]v1alpha1.SQLServerDatabase{}
 	logins := map[client.ObjectKey][]v1alpha1.SQLServerLogin{}
 
@@ -124,63 +143,48 @@ func (c *Collector) List(ctx context.Context, allNamespaces bool) (ListDocument,
 	}
 
 	now := c.Source.Clock().Now()
-	for i := range groups.Items {
-		key := client.ObjectKeyFromObject(&groups.Items[i])
-		d := Build(Input{
-			Group:    &groups.Items[i],
+	inputFor := func(resource client.Object) CommonInput {
+		key := client.ObjectKeyFromObject(resource)
+
+		return CommonInput{
 			Declared: declared[key],
 			Logins:   logins[key],
 			Operator: related.operator,
 			Now:      now,
 			Self:     c.Self,
-		})
-		doc.Items = append(doc.Items, d.listRow())
+		}
 	}
 
-	for i := range instances.Items {
-		if instances.Items[i].IsRestoreTest() {
+	rows := []ListRow{}
+	for i := range groups {
+		group := &groups[i]
+		d := Build(Input{CommonInput: inputFor(group), Group: group})
+		rows = append(rows, d.listRow())
+	}
+
+	for i := range instances {
+		instance := &instances[i]
+		if instance.IsRestoreTest() {
 			continue // the status of its source shows the test
 		}
 
-		key := client.ObjectKeyFromObject(&instances.Items[i])
-
-		d := BuildInstance(InstanceInput{
-			Instance: &instances.Items[i],
-			Declared: declared[key],
-			Logins:   logins[key],
-			Operator: related.operator,
-			Now:      now,
-			Self:     c.Self,
-		})
-		doc.Items = append(doc.Items, d.listRow())
+		d := BuildInstance(InstanceInput{CommonInput: inputFor(instance), Instance: instance})
+		rows = append(rows, d.listRow())
 	}
 
-	slices.SortStableFunc(doc.Items, compareWorstFirst)
-
-	for _, row := range doc.Items {
-		doc.ExitCode = max(doc.ExitCode, row.ExitCode)
-	}
-
-	return doc, nil
+	return rows
 }
 
 // listRow returns the row of the group in a list.
 func (d *Document) listRow() ListRow {
-	return ListRow{
-		Namespace:      d.Namespace,
-		Name:           d.Name,
-		Type:           "AG",
-		Phase:          d.Phase,
-		Level:          d.Level,
-		Primary:        d.Primary,
-		Ready:          formatFraction(d.ReadyReplicas, len(d.Replicas)),
-		SafeTargets:    d.SafeTargets,
-		Writable:       d.Writable,
-		Reason:         d.Reason,
-		ExitCode:       d.ExitCode,
-		BackupsFailing: d.Backups.State == BackupsFailing,
-		Problems:       reasonsOf(d.Problems),
-	}
+	row := d.common().newListRow()
+	row.Type = "AG"
+	row.Primary = d.Primary
+	row.Ready = formatFraction(d.ReadyReplicas, len(d.Replicas))
+	row.SafeTargets = d.SafeTargets
+	row.Writable = d.Writable
+
+	return row
 }
 
 // listRow returns the row of the instance in a list. A list reads no pods, so readiness follows from the phase.
@@ -193,37 +197,43 @@ func (d *InstanceDocument) listRow() ListRow {
 		ready = "?/1"
 	}
 
+	row := d.common().newListRow()
+	row.Type = "instance"
+	row.Ready = ready
+	row.Writable = d.Writable || d.Level == LevelOK
+
+	return row
+}
+
+// newListRow returns a row of a list with the columns that are the same for a group and an instance.
+func (p commonParts) newListRow() ListRow {
 	return ListRow{
-		Namespace:      d.Namespace,
-		Name:           d.Name,
-		Type:           "instance",
-		Phase:          d.Phase,
-		Level:          d.Level,
-		Primary:        "",
-		Ready:          ready,
-		SafeTargets:    0,
-		Writable:       d.Writable || d.Level == LevelOK,
-		Reason:         d.Reason,
-		ExitCode:       d.ExitCode,
-		BackupsFailing: d.Backups.State == BackupsFailing,
-		Problems:       reasonsOf(d.Problems),
+		Namespace:      p.Namespace,
+		Name:           p.Name,
+		Phase:          p.Phase,
+		Level:          p.Level,
+		Reason:         p.Reason,
+		ExitCode:       p.ExitCode,
+		BackupsFailing: p.Backups.State == BackupsFailing,
+		Problems:       reasonsExceptBackups(p.Problems),
 	}
 }
 
 // compareWorstFirst orders rows by the level that they show, then by exit code, then by name.
 func compareWorstFirst(a, b ListRow) int {
 	rank := map[Level]int{LevelBad: 0, LevelWarn: 1, LevelOK: 2}
-	if d := rank[a.Shown()] - rank[b.Shown()]; d != 0 {
-		return d
+	if order := rank[a.Shown()] - rank[b.Shown()]; order != 0 {
+		return order
 	}
 
-	if d := b.ExitCode - a.ExitCode; d != 0 {
-		return d
+	if order := b.ExitCode - a.ExitCode; order != 0 {
+		return order
 	}
 
 	return strings.Compare(a.Namespace+"/"+a.Name, b.Namespace+"/"+b.Name)
 }
 
+// listOptions limits a list to the collector's namespace, unless all namespaces are wanted.
 func (c *Collector) listOptions(allNamespaces bool) []client.ListOption {
 	if allNamespaces {
 		return nil
@@ -232,7 +242,8 @@ func (c *Collector) listOptions(allNamespaces bool) []client.ListOption {
 	return []client.ListOption{client.InNamespace(c.Namespace)}
 }
 
-// describeFailedList describes a list that has failed.
+// describeFailedList turns the error of a list request into an entry for the document's errors. source names what was
+// listed, such as "instances".
 func (c *Collector) describeFailedList(source string, allNamespaces bool, err error) ReadError {
 	if apierrors.IsForbidden(err) {
 		return ReadError{

@@ -132,15 +132,15 @@ func TestProblems_EachConditionAndReasonIsClassed(t *testing.T) {
 	}
 }
 
-// away is a cluster whose instance managers may not be asked.
-type away struct {
+// managersForbidden is a cluster whose instance managers may not be asked.
+type managersForbidden struct {
 	status.Source
 	cluster.Asker
 }
 
-func (away) Clock() clock.WithTicker { return clock.RealClock{} }
+func (managersForbidden) Clock() clock.WithTicker { return clock.RealClock{} }
 
-func (away) Report(context.Context, string, string) (managerapi.Report, error) {
+func (managersForbidden) Report(context.Context, string, string) (managerapi.Report, error) {
 	return managerapi.Report{}, cluster.ErrManagersForbidden
 }
 
@@ -169,7 +169,13 @@ func shownThrough(t *testing.T, calls interceptor.Funcs, v server.View, more ...
 		WithObjectTracker(clienttesting.NewObjectTracker(scheme, nil)).
 		WithObjects(append(more, v.Object())...).
 		WithInterceptorFuncs(calls).Build()
-	c := &status.Collector{Client: objects, Source: away{}, Asker: away{}, Namespace: "prod", Self: program}
+	c := &status.Collector{
+		Client:    objects,
+		Source:    managersForbidden{},
+		Asker:     managersForbidden{},
+		Namespace: "prod",
+		Self:      program,
+	}
 
 	seen, err := c.Look(t.Context(), v.Meta().Name)
 	if err != nil {
@@ -396,8 +402,8 @@ func TestVerdict_PromisesNoLimitForTheRecoveryOfANewPrimary(t *testing.T) {
 
 	for phase, limited := range map[ag.OperationPhase]bool{ag.PhasePromoting: true, ag.PhasePublishing: false} {
 		d := status.Document{
-			Phase:     string(v1alpha1.PhaseSwitchingOver),
-			Operation: &status.Operation{Phase: string(phase), Started: &now, Deadline: &now},
+			Operation:  &status.Operation{Phase: string(phase), Started: &now, Deadline: &now},
+			Assessment: status.Assessment{Phase: string(v1alpha1.PhaseSwitchingOver)},
 		}
 		if got := d.Verdict(now, true).Text(); strings.Contains(got, "at most") != limited {
 			t.Errorf("%s: %s", phase, got)

@@ -95,10 +95,12 @@ func (t *textPrinter) flushTo(w io.Writer) error {
 	return err
 }
 
+// applyStyle returns the text in the given color or weight, or unchanged if colors are off.
 func (t *textPrinter) applyStyle(style iostreams.Style, text string) string {
 	return iostreams.Paint(t.options.Color, style, text)
 }
 
+// printLine appends one formatted line to the screen.
 func (t *textPrinter) printLine(format string, args ...any) {
 	fmt.Fprintf(&t.buffer, format+"\n", args...)
 }
@@ -111,7 +113,7 @@ func (t *textPrinter) printRow(label, format string, args ...any) {
 	t.printLine("  %-18s  %s", label, fmt.Sprintf(format, args...))
 }
 
-// levelStyle returns the mark and the color of a level.
+// levelStyle returns the mark and the color that stand for a level, such as a green check mark for OK.
 func levelStyle(level status.Level) (string, iostreams.Style) {
 	switch level {
 	case status.LevelOK:
@@ -150,9 +152,10 @@ func (t *textPrinter) printVerdict(name string, verdict status.Verdict) {
 	t.printLine("%s", strings.TrimRight(line, " "))
 }
 
-// printWrappedRow prints a row like printRow, and continues a long text below its own start.
+// printWrappedRow prints a label and its text, aligned with the other rows. A long text wraps, and its further lines
+// are indented past the label.
 func (t *textPrinter) printWrappedRow(label, text string) {
-	t.printHanging(fmt.Sprintf(labelFormat, label), labelColumns, text)
+	t.printWithHangingIndent(fmt.Sprintf(labelFormat, label), labelColumns, text)
 }
 
 // printSummary prints the section Summary of a group.
@@ -160,35 +163,10 @@ func (t *textPrinter) printSummary() {
 	doc := t.doc
 	t.startSection("Summary")
 
-	group := doc.Group
-	if doc.Sequence > 0 {
-		if t.options.isWide() {
-			group += fmt.Sprintf(" · configuration sequence %d, same on %d of %d",
-				doc.Sequence, doc.SequenceAgree, len(doc.Replicas))
-		} else {
-			group += fmt.Sprintf(" · sequence %d, %d of %d agree", doc.Sequence, doc.SequenceAgree, len(doc.Replicas))
-		}
-	}
+	t.printRow("Availability group", "%s", t.groupText())
 
-	t.printRow("Availability group", "%s", group)
-
-	primary := cmp.Or(doc.Primary, "-")
-	switch {
-	case doc.PrimarySince != nil && t.options.isWide():
-		primary += fmt.Sprintf(
-			" for %s (since %s, %s)",
-			humanize.Age(t.options.Now.Sub(*doc.PrimarySince)),
-			humanize.RFC3339(*doc.PrimarySince),
-			doc.PrimaryBy,
-		)
-	case doc.PrimarySince != nil:
-		primary += fmt.Sprintf(" for %s (%s)", humanize.Age(t.options.Now.Sub(*doc.PrimarySince)), doc.PrimaryBy)
-	case doc.Primary == "" && doc.LastPrimary != "":
-		primary += " (last: " + doc.LastPrimary + ")"
-	}
-
-	if v1alpha1.Phase(doc.Phase) != v1alpha1.PhaseStandby { // it has no group yet
-		t.printRow("Primary", "%s", primary)
+	if v1alpha1.Phase(doc.Phase) != v1alpha1.PhaseStandby { // a standby has no primary yet
+		t.printRow("Primary", "%s", t.primaryText())
 		t.printRow("Automatic failover", "%s", doc.AutomaticText(t.options.isWide()))
 		t.printOutageEstimate()
 	}
@@ -215,14 +193,50 @@ func (t *textPrinter) printSummary() {
 	t.printEncryption(doc.Encryption)
 	t.printCertificateRotation()
 
-	versions := "SQL Server " + cmp.Or(doc.ServerVersion, "-")
-	if doc.Operator != nil && doc.Operator.Version != "" {
-		versions += " · operator " + doc.Operator.Version
-	}
-
-	t.printRow("Versions", "%s · plugin %s", versions, doc.PluginVersion)
+	t.printVersions(doc.Software)
 	t.printVersionDetails(doc.ServerVersion, doc.OtherVersions, doc.OldLevels)
 	t.printManagerVersions(doc.OtherManagers, len(doc.Replicas), doc.Operator)
+}
+
+// groupText returns the name of the availability group in SQL Server. If the configuration sequence number is known, it
+// adds that number and how many replicas have it.
+func (t *textPrinter) groupText() string {
+	doc := t.doc
+
+	group := doc.Group
+	if doc.Sequence > 0 {
+		if t.options.isWide() {
+			group += fmt.Sprintf(" · configuration sequence %d, same on %d of %d",
+				doc.Sequence, doc.SequenceAgree, len(doc.Replicas))
+		} else {
+			group += fmt.Sprintf(" · sequence %d, %d of %d agree", doc.Sequence, doc.SequenceAgree, len(doc.Replicas))
+		}
+	}
+
+	return group
+}
+
+// primaryText names the primary, and says since when and through which role change it has that role. If there is no
+// primary, it names the last one.
+func (t *textPrinter) primaryText() string {
+	doc := t.doc
+
+	primary := cmp.Or(doc.Primary, "-")
+	switch {
+	case doc.PrimarySince != nil && t.options.isWide():
+		primary += fmt.Sprintf(
+			" for %s (since %s, %s)",
+			humanize.Age(t.options.Now.Sub(*doc.PrimarySince)),
+			humanize.RFC3339(*doc.PrimarySince),
+			doc.PrimaryBy,
+		)
+	case doc.PrimarySince != nil:
+		primary += fmt.Sprintf(" for %s (%s)", humanize.Age(t.options.Now.Sub(*doc.PrimarySince)), doc.PrimaryBy)
+	case doc.Primary == "" && doc.LastPrimary != "":
+		primary += " (last: " + doc.LastPrimary + ")"
+	}
+
+	return primary
 }
 
 // printFences prints a row for each fenced replica: who fenced it, when and why.
@@ -350,7 +364,7 @@ func (t *textPrinter) printReadErrors() {
 	}
 }
 
-// printWatchHint tells how to follow a phase that ends without any action of the user.
+// printWatchHint suggests status -w while the group is in a phase that ends by itself, such as a switchover.
 func (t *textPrinter) printWatchHint() {
 	transientPhases := []v1alpha1.Phase{
 		v1alpha1.PhaseFailingOver, v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseBootstrapping, v1alpha1.PhaseStarting,

@@ -10,7 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// printInstance writes the screen of a standalone instance.
+// printInstance prints the whole screen of a standalone instance: the first line, the summary, the work in progress,
+// the details of -v and -vv, and last the problems.
 func (t *textPrinter) printInstance(doc status.InstanceDocument) {
 	t.printVerdict(doc.Namespace+"/"+doc.Name, doc.Verdict(t.options.isWide()))
 	t.startSection("Summary")
@@ -28,12 +29,7 @@ func (t *textPrinter) printInstance(doc status.InstanceDocument) {
 	t.printBackups(doc.Backups, doc.Name)
 	t.printEncryption(doc.Encryption)
 
-	versions := "SQL Server " + cmp.Or(doc.ServerVersion, "-")
-	if doc.Operator != nil && doc.Operator.Version != "" {
-		versions += " · operator " + doc.Operator.Version
-	}
-
-	t.printRow("Versions", "%s · plugin %s", versions, doc.PluginVersion)
+	t.printVersions(doc.Software)
 	t.printVersionDetails(doc.ServerVersion, nil, doc.OldLevels)
 	t.printManagerVersions(doc.OtherManagers, 1, doc.Operator)
 	t.printRestore(doc.Restore)
@@ -57,10 +53,11 @@ func (t *textPrinter) printInstance(doc status.InstanceDocument) {
 	}
 
 	// The printers of problems and read errors are shared with groups, and read a group's document.
-	t.doc = status.Document{Problems: doc.Problems, Errors: doc.Errors}
+	t.doc = status.Document{Diagnosis: doc.Diagnosis}
 	t.printBackupProblems(doc.Backups, doc.Writable)
 	t.printProblems()
 
+	// If the pod is missing, the failure to reach its instance manager is no news.
 	if doc.Ready || t.options.Verbose > 0 || !strings.HasPrefix(doc.State, "missing") {
 		t.printReadErrors()
 	}

@@ -24,6 +24,28 @@ func (t *textPrinter) printOperation() {
 		return
 	}
 
+	t.startSection(op.Title() + "  " + strings.Join(t.operationDetails(op), " · "))
+
+	for _, step := range op.Steps {
+		t.printLine(
+			"  %s %6s  %s",
+			t.applyStyle(iostreams.StyleGreen, "✔"),
+			"+"+humanize.Seconds(int64(step.After)),
+			step.What,
+		)
+	}
+
+	t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleBold, "▸"), "", t.applyStyle(iostreams.StyleBold, op.Now))
+	t.printFindings()
+
+	for _, step := range op.Next {
+		t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleDim, "·"), "", t.applyStyle(iostreams.StyleDim, step))
+	}
+}
+
+// operationDetails returns the phrases that follow the title of a role change: its cause or its direction, its start or
+// its time limit, and its ID.
+func (t *textPrinter) operationDetails(op *status.Operation) []string {
 	var heading []string
 	if op.Cause != "" {
 		if t.options.isWide() {
@@ -43,23 +65,8 @@ func (t *textPrinter) printOperation() {
 	}
 
 	heading = append(heading, "id "+op.ID)
-	t.startSection(op.Title() + "  " + strings.Join(heading, " · "))
 
-	for _, step := range op.Steps {
-		t.printLine(
-			"  %s %6s  %s",
-			t.applyStyle(iostreams.StyleGreen, "✔"),
-			"+"+humanize.Seconds(int64(step.After)),
-			step.What,
-		)
-	}
-
-	t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleBold, "▸"), "", t.applyStyle(iostreams.StyleBold, op.Now))
-	t.printFindings()
-
-	for _, step := range op.Next {
-		t.printLine("  %s %6s  %s", t.applyStyle(iostreams.StyleDim, "·"), "", t.applyStyle(iostreams.StyleDim, step))
-	}
+	return heading
 }
 
 // printSeeding shows each database of the replicas that are being seeded.
@@ -73,37 +80,7 @@ func (t *textPrinter) printSeeding() {
 
 		t.startSection(heading)
 
-		barWidth := 20
-		if !t.options.isWide() {
-			barWidth = 10
-		}
-
-		table := ui.Table{
-			Header: []string{"DATABASE", "STATE", "PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
-			Right:  []string{"COPIED", "RATE", "LEFT", "TRY"},
-			Whole:  []string{"PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
-			Width:  t.options.Width,
-			Paint: func(column, cell string, row int) string {
-				if column == "STATE" && (cell == "retry" || cell == "failed") {
-					return t.applyStyle(iostreams.StyleYellow, cell)
-				}
-
-				return cell
-			},
-		}
-		for _, database := range seeding.Databases {
-			table.Rows = append(table.Rows, []string{
-				database.Database,
-				database.State,
-				formatProgressBar(database, barWidth),
-				formatCopied(database),
-				formatRate(database),
-				formatTimeLeft(database),
-				fmt.Sprint(max(1, database.Attempts)),
-			})
-		}
-
-		t.buffer.WriteString(table.String())
+		t.buffer.WriteString(t.seedingTable(seeding).String())
 
 		for _, database := range seeding.Databases {
 			if database.FromStore {
@@ -115,6 +92,41 @@ func (t *textPrinter) printSeeding() {
 			}
 		}
 	}
+}
+
+// seedingTable returns a table with the progress of each database that is seeded to one replica.
+func (t *textPrinter) seedingTable(seeding status.Seeding) ui.Table {
+	barWidth := 20
+	if !t.options.isWide() {
+		barWidth = 10
+	}
+
+	table := ui.Table{
+		Header: []string{"DATABASE", "STATE", "PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
+		Right:  []string{"COPIED", "RATE", "LEFT", "TRY"},
+		Whole:  []string{"PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
+		Width:  t.options.Width,
+		Paint: func(column, cell string, row int) string {
+			if column == "STATE" && (cell == "retry" || cell == "failed") {
+				return t.applyStyle(iostreams.StyleYellow, cell)
+			}
+
+			return cell
+		},
+	}
+	for _, database := range seeding.Databases {
+		table.Rows = append(table.Rows, []string{
+			database.Database,
+			database.State,
+			formatProgressBar(database, barWidth),
+			formatCopied(database),
+			formatRate(database),
+			formatTimeLeft(database),
+			fmt.Sprint(max(1, database.Attempts)),
+		})
+	}
+
+	return table
 }
 
 // formatProgressBar draws the copied share of a database as a bar with a percentage, or returns "?" if it is unknown.
@@ -129,6 +141,7 @@ func formatProgressBar(database status.SeedingStatus, width int) string {
 	return strings.Repeat("█", filled) + strings.Repeat("░", width-filled) + fmt.Sprintf(" %3.0f%%", share*100)
 }
 
+// formatCopied says how much of a database has been seeded, out of its size. It returns "-" if that is unknown.
 func formatCopied(database status.SeedingStatus) string {
 	if database.Transferred == nil || database.Size == nil {
 		return "-"
@@ -137,6 +150,7 @@ func formatCopied(database status.SeedingStatus) string {
 	return humanize.PartOfSize(*database.Transferred, *database.Size)
 }
 
+// formatRate returns the speed of a seeding per second, or "-" if nothing is being transferred.
 func formatRate(database status.SeedingStatus) string {
 	if database.Rate == nil || *database.Rate == 0 {
 		return "-"
@@ -145,6 +159,7 @@ func formatRate(database status.SeedingStatus) string {
 	return humanize.Size(*database.Rate) + "/s"
 }
 
+// formatTimeLeft returns the estimated time until a database is seeded, or "-" if that is unknown.
 func formatTimeLeft(database status.SeedingStatus) string {
 	if database.LeftSeconds == nil {
 		return "-"
@@ -153,7 +168,9 @@ func formatTimeLeft(database status.SeedingStatus) string {
 	return humanize.Age(time.Duration(*database.LeftSeconds * float64(time.Second)))
 }
 
-// printRefusals prints why failover is blocked, or which replicas are candidates.
+// printRefusals prints for each replica why the operator does not promote it, or that it could be
+// promoted. While failover is blocked, it adds how many secondaries each commit has waited for, which
+// tells the user what a forced failover can lose.
 func (t *textPrinter) printRefusals() {
 	doc := t.doc
 	if len(doc.Refusals) == 0 {
@@ -174,13 +191,13 @@ func (t *textPrinter) printRefusals() {
 		return // the operation has its own paragraph
 	}
 
-	width := 0
+	nameWidth := 0
 	for _, r := range doc.Replicas {
-		width = max(width, len(r.Name))
+		nameWidth = max(nameWidth, len(r.Name))
 	}
 
 	for _, r := range doc.Refusals {
-		t.printLine("  %-*s  %s", width, cmp.Or(r.Replica, "group"), r.Text())
+		t.printLine("  %-*s  %s", nameWidth, cmp.Or(r.Replica, "group"), r.Text())
 	}
 
 	if required := doc.CommitsWaitFor; required != nil && v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseBlocked {
@@ -190,7 +207,7 @@ func (t *textPrinter) printRefusals() {
 			text = "did not require a secondary: the newest ones may exist only on the old primary"
 		}
 
-		t.printLine("  %-*s  %s", width, "commits", text)
+		t.printLine("  %-*s  %s", nameWidth, "commits", text)
 	}
 }
 
@@ -199,18 +216,7 @@ func (t *textPrinter) printReplicas() {
 	t.startSection("Replicas")
 
 	if t.options.isNarrow() {
-		for _, replica := range t.doc.Replicas {
-			t.printLine("  %s", t.applyStyle(iostreams.StyleBold, replica.Name))
-			t.printLine("    role         %s (%s)", replica.Role, replica.Mode)
-			t.printLine("    state        %s", cmp.Or(replica.State, "-"))
-			t.printLine("    if promoted  %s", replica.IfPromoted)
-			t.printLine("    send queue   %s", formatMeasurement(replica.SendQueue, replica, humanize.Size))
-			t.printLine("    redo queue   %s", formatMeasurement(replica.RedoQueue, replica, humanize.Size))
-			t.printLine("    lag          %s", formatMeasurement(replica.Lag, replica, humanize.Seconds))
-			t.printLine("    ready        %s", yesNo(replica.Ready))
-			t.printLine("    node         %s", cmp.Or(replica.Node, "-"))
-		}
-
+		t.printReplicaRecords()
 		return
 	}
 
@@ -247,11 +253,28 @@ func (t *textPrinter) printReplicas() {
 		})
 	}
 
+	// Only a wide terminal has room for the less important columns.
 	isShown := func(column string) bool {
 		return t.options.isWide() || !slices.Contains([]string{"SEND Q", "READY", "AGE"}, column)
 	}
 	t.buffer.WriteString(table.Keep(isShown).String())
 	t.warnOfOldMeasurements()
+}
+
+// printReplicaRecords prints each replica as a block with one value on each line, for a terminal that is too narrow for
+// the table.
+func (t *textPrinter) printReplicaRecords() {
+	for _, replica := range t.doc.Replicas {
+		t.printLine("  %s", t.applyStyle(iostreams.StyleBold, replica.Name))
+		t.printLine("    role         %s (%s)", replica.Role, replica.Mode)
+		t.printLine("    state        %s", cmp.Or(replica.State, "-"))
+		t.printLine("    if promoted  %s", replica.IfPromoted)
+		t.printLine("    send queue   %s", formatMeasurement(replica.SendQueue, replica, humanize.Size))
+		t.printLine("    redo queue   %s", formatMeasurement(replica.RedoQueue, replica, humanize.Size))
+		t.printLine("    lag          %s", formatMeasurement(replica.Lag, replica, humanize.Seconds))
+		t.printLine("    ready        %s", yesNo(replica.Ready))
+		t.printLine("    node         %s", cmp.Or(replica.Node, "-"))
+	}
 }
 
 // maxMeasurementAgeSeconds is the age up to which queues and lag are shown without a warning.
@@ -267,7 +290,8 @@ func (t *textPrinter) warnOfOldMeasurements() {
 	}
 }
 
-// paintReplicaCell colors one cell of the table of replicas.
+// paintReplicaCell colors one cell of the table of replicas. Green means a safe promotion, red means data loss, and
+// yellow needs attention. Details of little importance are dimmed.
 func (t *textPrinter) paintReplicaCell(column, cell string, row int) string {
 	switch {
 	case column == "ROLE" && (cell == "PRIMARY" || cell == "RESOLVING"):
@@ -287,8 +311,8 @@ func (t *textPrinter) paintReplicaCell(column, cell string, row int) string {
 	return cell
 }
 
-func yesNo(b bool) string {
-	if b {
+func yesNo(value bool) string {
+	if value {
 		return "yes"
 	}
 
@@ -363,8 +387,8 @@ func (t *textPrinter) printDatabases() {
 // maxBehindShown is the number of lines about databases that are behind without -v.
 const maxBehindShown = 20
 
-// printDatabasesBehind prints the secondary databases that have not caught up. A replica on which all are
-// behind gets a single line.
+// printDatabasesBehind prints a line for each copy of a database that is not synchronized, up to a limit. If all copies
+// on a replica are behind, one line stands for all of them.
 func (t *textPrinter) printDatabasesBehind() {
 	doc := t.doc
 	alreadyShown := map[string]bool{}
@@ -381,8 +405,8 @@ func (t *textPrinter) printDatabasesBehind() {
 		}
 	}
 
-	lines := 0
-	more := 0
+	lineCount := 0
+	omitted := 0
 	for _, db := range doc.Databases {
 		if db.InStep || alreadyShown[db.Replica] {
 			continue
@@ -394,9 +418,9 @@ func (t *textPrinter) printDatabasesBehind() {
 			alreadyShown[db.Replica] = true
 		}
 
-		lines++
-		if lines > maxBehindShown {
-			more++
+		lineCount++
+		if lineCount > maxBehindShown {
+			omitted++
 			continue
 		}
 
@@ -409,8 +433,8 @@ func (t *textPrinter) printDatabasesBehind() {
 			cmp.Or(strings.ToLower(cmp.Or(db.Sync, db.State)), "state unknown"), note)
 	}
 
-	if more > 0 {
-		t.printLine("  and %d more (-v lists them)", more)
+	if omitted > 0 {
+		t.printLine("  and %d more (-v lists them)", omitted)
 	}
 }
 
@@ -459,6 +483,31 @@ func (t *textPrinter) printVerboseSections() {
 		return
 	}
 
+	t.printConditions()
+	t.printEndpointCertificates()
+	t.printTLSCertificates(doc.Certificates)
+
+	if budget := doc.Budget; budget != nil {
+		t.startSection(fmt.Sprintf("Disruption budget  %s: %s can be evicted now; %d healthy, at least %d required",
+			budget.Name, humanize.Count(budget.Allowed, "pod"), budget.Healthy, budget.Wanted))
+
+		if budget.Held != "" {
+			t.printLine("  %s", budget.Held)
+		}
+	}
+
+	if t.options.Verbose < 2 { // the rest needs -vv
+		return
+	}
+
+	t.printLease()
+	t.printSettings()
+	t.printEvents(doc.Events, doc.Name)
+}
+
+// printConditions prints the conditions in the group's status as a table.
+func (t *textPrinter) printConditions() {
+	doc := t.doc
 	t.startSection("Conditions")
 
 	conditions := ui.Table{
@@ -476,25 +525,6 @@ func (t *textPrinter) printVerboseSections() {
 	}
 
 	t.buffer.WriteString(conditions.String())
-	t.printEndpointCertificates()
-	t.printTLSCertificates(doc.Certificates)
-
-	if budget := doc.Budget; budget != nil {
-		t.startSection(fmt.Sprintf("Disruption budget  %s: %s can be evicted now; %d healthy, at least %d required",
-			budget.Name, humanize.Count(budget.Allowed, "pod"), budget.Healthy, budget.Wanted))
-
-		if budget.Held != "" {
-			t.printLine("  %s", budget.Held)
-		}
-	}
-
-	if t.options.Verbose < 2 {
-		return
-	}
-
-	t.printLease()
-	t.printSettings()
-	t.printEvents(doc.Events, doc.Name)
 }
 
 // maxEventsShown is the number of recent events that -vv shows. The verb events shows all.
