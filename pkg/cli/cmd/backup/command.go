@@ -26,13 +26,13 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(
-		newConfigure(f, s),
-		newCreate(f, s),
-		newList(f, s),
-		newRelease(f, s),
-		newTest(f, s),
-		newKey(f, s),
-		newDelete(f, s),
+		newConfigureCommand(f, s),
+		newCreateCommand(f, s),
+		newListCommand(f, s),
+		newReleaseCommand(f, s),
+		newTestCommand(f, s),
+		newKeyCommand(f, s),
+		newDeleteCommand(f, s),
 	)
 
 	return cmd
@@ -46,8 +46,8 @@ func printWarning(s *iostreams.IOStreams, text string) {
 	fmt.Fprintf(s.ErrOut, "%s %s\n", s.Mark(iostreams.MarkWarn), text)
 }
 
-// openStore opens the store that the flags name. It reports wrong usage before missing keys, and therefore checks
-// archiveID first, unless that is empty.
+// openStore opens the object store that the flags describe, and also returns its spec. archiveID is the archive that
+// the user has named, or "". The ID is checked first, so that a mistyped ID is reported before missing credentials.
 func openStore(access *backups.Access, archiveID string) (*v1alpha1.StoreSpec, store.Store, error) {
 	spec, err := access.Spec()
 	if err == nil && archiveID != "" {

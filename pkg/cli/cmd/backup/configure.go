@@ -24,11 +24,13 @@ import (
 type configureOptions struct {
 	change.Call
 	policy backups.PolicyFlags
-	// keyWait says what is pending until the recovery key is saved. It is empty unless the key is known to be unsaved.
-	keyWait string
+	// unsavedKeyWarning says what is pending until the recovery key is saved. It is empty unless the key
+	// is known to be unsaved.
+	unsavedKeyWarning string
 }
 
-func newConfigure(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// newConfigureCommand returns the command `backup configure`.
+func newConfigureCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &configureOptions{Call: change.Call{Factory: f, Streams: s, Verb: "backup configure"}}
 	cmd := &cobra.Command{
 		Use:     "configure NAME",
@@ -83,13 +85,13 @@ func (o *configureOptions) run(ctx context.Context, result *change.Result) error
 		return err
 	}
 
-	spec := server.Spec.DeepCopy()
-	spec.Backup = newPolicy
-	if err := o.policy.ApplyEncryption(spec); err != nil {
+	newSpec := server.Spec.DeepCopy()
+	newSpec.Backup = newPolicy
+	if err := o.policy.ApplyEncryption(newSpec); err != nil {
 		return err
 	}
 
-	sameTDE := equality.Semantic.DeepEqual(server.Spec.Encryption, spec.Encryption)
+	sameTDE := equality.Semantic.DeepEqual(server.Spec.Encryption, newSpec.Encryption)
 	if sameTDE && equality.Semantic.DeepEqual(oldPolicy.Effective(), newPolicy.Effective()) {
 		result.Result = change.ResultAlreadySo
 		result.Message = o.Name + " already has this backup policy"
@@ -105,7 +107,7 @@ func (o *configureOptions) run(ctx context.Context, result *change.Result) error
 	warnings, err := backups.CheckReferences(
 		ctx, o.Client, o.Factory.Program(), o.Namespace, newPolicy.Effective().Store,
 	)
-	if err == nil && spec.Encrypts() {
+	if err == nil && newSpec.Encrypts() {
 		err = installation.RequireRequestAPI(
 			ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIEncryption,
 		)
@@ -119,11 +121,11 @@ func (o *configureOptions) run(ctx context.Context, result *change.Result) error
 	newStore := store != nil &&
 		(oldPolicy.Effective().Store == nil || oldPolicy.Store.Location().Digest() != store.Location().Digest())
 	plan := planPolicyChange(server, newPolicy, warnings, o.describeNeededRestart(ctx, server, newPolicy))
-	o.planEncryption(ctx, plan, server.Spec, spec, newStore)
+	o.planEncryption(ctx, plan, server.Spec, newSpec, newStore)
 
 	if err := o.PlanServerSpec(plan, func(s *v1alpha1.ServerSpec) {
 		s.Backup = newPolicy
-		s.Encryption = spec.Encryption
+		s.Encryption = newSpec.Encryption
 	}); err != nil {
 		return err
 	}
@@ -131,17 +133,17 @@ func (o *configureOptions) run(ctx context.Context, result *change.Result) error
 	result.Plan = plan.Lines
 	result.Request = newPolicy
 
-	text, err := json.Marshal(newPolicy)
+	preview, err := json.Marshal(newPolicy)
 	if err != nil {
 		return fmt.Errorf("write the policy: %w", err)
 	}
 
 	if !sameTDE {
-		text = fmt.Appendf(text, ", spec.encryption.databases: %q", spec.EncryptedDatabases())
+		preview = fmt.Appendf(preview, ", spec.encryption.databases: %q", newSpec.EncryptedDatabases())
 	}
 
-	if applied, err := o.Apply(result, plan, "spec.backup: "+string(text), func() error {
-		return o.patchSpec(ctx, spec)
+	if applied, err := o.Apply(result, plan, "spec.backup: "+string(preview), func() error {
+		return o.patchSpec(ctx, newSpec)
 	}); !applied {
 		return err
 	}
@@ -149,28 +151,28 @@ func (o *configureOptions) run(ctx context.Context, result *change.Result) error
 	encryptionChanges := !sameTDE || oldPolicy.Encrypts() != newPolicy.Encrypts()
 
 	return o.waitForEffects(ctx, result, policyEffects{
-		newStore:  newStore,
-		newSecret: store != nil && !newStore && credentialsOrigin(oldPolicy.Store) != credentialsOrigin(store),
-		encrypts:  spec.Encrypts() && (newStore || encryptionChanges),
+		newStore:     newStore,
+		checksAccess: store != nil && !newStore && credentialsOrigin(oldPolicy.Store) != credentialsOrigin(store),
+		encrypts:     newSpec.Encrypts() && (newStore || encryptionChanges),
 	})
 }
 
-// patchSpec writes the backup policy and the encryption to the server. A CRD of an older release drops those fields
-// without an error, so the stored spec is checked.
-func (o *configureOptions) patchSpec(ctx context.Context, next *v1alpha1.ServerSpec) error {
+// patchSpec writes the backup policy and the encryption settings of newSpec to the group or instance. The CRD of an
+// older release drops those fields without an error, so it then checks that they were stored.
+func (o *configureOptions) patchSpec(ctx context.Context, newSpec *v1alpha1.ServerSpec) error {
 	var stored *v1alpha1.ServerSpec
 	err := o.PatchServer(ctx, "change the backup policy of", func(view server.View) error {
 		stored = view.ServerSpec()
-		stored.Backup = next.Backup.DeepCopy()
-		stored.Encryption = next.Encryption.DeepCopy()
+		stored.Backup = newSpec.Backup.DeepCopy()
+		stored.Encryption = newSpec.Encryption.DeepCopy()
 
 		return nil
 	})
-	if err == nil && stored.Backup == nil && next.Backup != nil {
+	if err == nil && stored.Backup == nil && newSpec.Backup != nil {
 		return backups.UnsupportedError(o.Factory.Program())
 	}
 
-	if err == nil && stored.Encrypts() != next.Encrypts() {
+	if err == nil && stored.Encrypts() != newSpec.Encrypts() {
 		return backups.CannotEncrypt(o.Factory.Program())
 	}
 

@@ -33,13 +33,14 @@ var configurationErrors = []store.Reason{
 type policyEffects struct {
 	// newStore is true if the backups go to a store that the server has not used before.
 	newStore bool
-	// newSecret is true if the access to the store must be checked, as after a change of its credentials.
-	newSecret bool
+	// checksAccess is true if the access to the store must be checked, as after a change of its credentials.
+	checksAccess bool
 	// encrypts is true if the operator has something new to encrypt.
 	encrypts bool
 }
 
-// waitForEffects waits until the changed policy applies, and reminds the user to save the recovery key.
+// waitForEffects waits until the changed backup policy is in effect, which can include the first backups and the
+// encryption. It then reminds the user to save the recovery key, if that is necessary.
 func (o *configureOptions) waitForEffects(ctx context.Context, result *change.Result, effects policyEffects) error {
 	progress := o.StartProgress(result)
 	policy := o.ServerSpec().Backup
@@ -49,11 +50,12 @@ func (o *configureOptions) waitForEffects(ctx context.Context, result *change.Re
 	// Encrypted first backups wait for their certificate, so only the access to the store can be checked now.
 	backupsAreDelayed := effects.newStore && policy.Encrypts()
 	err := o.awaitPolicy(ctx, progress, result, policyEffects{
-		newStore:  effects.newStore && !backupsAreDelayed,
-		newSecret: effects.newSecret || backupsAreDelayed,
+		newStore:     effects.newStore && !backupsAreDelayed,
+		checksAccess: effects.checksAccess || backupsAreDelayed,
 	})
 
-	if err == nil && effects.encrypts && o.keyWait == "" {
+	if err == nil && effects.encrypts && o.unsavedKeyWarning == "" {
+		// The two empty strings say that no certificate is being rotated.
 		err = backups.FollowEncryption(ctx, &o.Call, progress, result, "", "")
 		if err == nil && backupsAreDelayed {
 			err = o.awaitPolicy(ctx, progress, result, policyEffects{newStore: true})
@@ -63,9 +65,9 @@ func (o *configureOptions) waitForEffects(ctx context.Context, result *change.Re
 	hasNewRecoveryKey := effects.newStore && cluster.HasRecoveryKey(policy)
 
 	switch {
-	case o.keyWait != "":
+	case o.unsavedKeyWarning != "":
 		result.Reason = cmp.Or(result.Reason, v1alpha1.ReasonRecoveryKeyNotSaved)
-		progress.Warn("%s:%s", o.keyWait, backups.SaveKeyCommands(o.Factory.Program(), o.Name))
+		progress.Warn("%s:%s", o.unsavedKeyWarning, backups.SaveKeyCommands(o.Factory.Program(), o.Name))
 	case err == nil && hasNewRecoveryKey && !effects.encrypts:
 		progress.Warn("save the recovery key outside the cluster: %s", o.Command("backup key", o.Name))
 	}
@@ -73,9 +75,8 @@ func (o *configureOptions) waitForEffects(ctx context.Context, result *change.Re
 	return err
 }
 
-// awaitPolicy waits until the operator has accepted the policy. For a new store, it also waits for the first full
-// backups, and for new credentials until the store has accepted them. It does not wait for other changes, because an
-// instance manager's report cannot show that they apply.
+// awaitPolicy waits until the operator has accepted the backup policy. With a new store, it then waits for the first
+// full backups. With new credentials, it waits until the store has accepted them.
 func (o *configureOptions) awaitPolicy(
 	ctx context.Context,
 	progress *change.Progress,
@@ -104,13 +105,14 @@ func (o *configureOptions) awaitPolicy(
 		}
 
 		switch {
-		case (!effects.newStore && !effects.newSecret) || !server.Spec.Backup.Managed():
+		case (!effects.newStore && !effects.checksAccess) || !server.Spec.Backup.Managed():
+			// An instance manager's report cannot show that other changes apply, so there is nothing to wait for.
 			result.Result = change.ResultDone
 		case o.Wait:
-			pod := server.Pods[0]
+			pod := server.Pods[0] // the primary
 			response := cluster.AskManagers(ctx, managers, o.Namespace, []string{pod})[pod]
 
-			return o.checkManagerResponse(progress, result, server, response, effects.newSecret)
+			return o.checkManagerResponse(progress, result, server, response, effects.checksAccess)
 		}
 
 		progress.Done("the operator has accepted the policy; to see its effect: %s", o.Command("status", o.Name))
@@ -125,14 +127,15 @@ func takesNoBackups(response cluster.Answer) bool {
 		(response.Err == nil && response.Report.Level < ag.LevelBackups)
 }
 
-// checkManagerResponse shows the progress that the instance manager in charge of backups reports, and returns true when
-// the wait is over. With newSecret, only the access to the store is awaited.
+// checkManagerResponse is one step of the wait for a changed backup policy. It shows what the primary's instance
+// manager has responded, and returns true when the wait is over. The wait is for the first full backups, or with
+// onlyCheckAccess for the store to accept the credentials.
 func (o *configureOptions) checkManagerResponse(
 	progress *change.Progress,
 	result *change.Result,
 	server backups.Server,
 	response cluster.Answer,
-	newSecret bool,
+	onlyCheckAccess bool,
 ) (bool, error) {
 	pod := server.Pods[0]
 	storeDigest := server.Spec.Backup.Store.Location().Digest()
@@ -140,7 +143,7 @@ func (o *configureOptions) checkManagerResponse(
 
 	switch {
 	case errors.Is(response.Err, cluster.ErrManagersForbidden):
-		if newSecret {
+		if onlyCheckAccess {
 			result.Result = change.ResultDone
 		}
 
@@ -155,8 +158,9 @@ func (o *configureOptions) checkManagerResponse(
 	case o.Instance == nil && response.Report.Role != ag.RolePrimary:
 		progress.Step("waiting for a primary")
 	case summary == nil || summary.Mode != backup.ModeManaged || summary.Place != storeDigest:
+		// The report does not name the store of the new policy yet.
 		progress.Step("waiting for %s to receive the policy", pod)
-	case newSecret:
+	case onlyCheckAccess:
 		return o.checkNewCredentials(progress, result, summary, credentialsOrigin(server.Spec.Backup.Store))
 	default:
 		return o.checkFirstBackups(progress, result, summary)
@@ -173,7 +177,7 @@ func (o *configureOptions) checkFirstBackups(
 	summary *backup.Summary,
 ) (bool, error) {
 	for _, problem := range summary.Problems {
-		if err := showProblem(progress, result, problem); err != nil {
+		if err := failOrWarn(progress, result, problem); err != nil {
 			return true, err
 		}
 	}
@@ -183,7 +187,7 @@ func (o *configureOptions) checkFirstBackups(
 		progress.Step(
 			"%s: %s %d%%", backups.Printable(summary.Running.Database), summary.Running.Step, summary.Running.Percent,
 		)
-	case !summary.Known:
+	case !summary.Known: // The instance manager has not compared its databases with the archive yet.
 		progress.Step("waiting for %s to respond", summary.Store)
 	case summary.Waiting > 0:
 		progress.Step("waiting for the first full backup of %s", humanize.Count(summary.Waiting, "database"))
@@ -191,7 +195,7 @@ func (o *configureOptions) checkFirstBackups(
 		result.Result = change.ResultDone
 		progress.Done("%s backed up to %s, archive %s",
 			humanize.Count(summary.Databases, "database"), summary.Store, summary.Archive)
-		warnOfVersions(progress, summary)
+		warnOfKeptVersions(progress, summary)
 
 		return true, nil
 	}
@@ -209,24 +213,25 @@ func credentialsOrigin(spec *v1alpha1.StoreSpec) string {
 	return ""
 }
 
-// checkNewCredentials returns true when the store has accepted or rejected the credentials from origin. It ignores the
-// summary's other problems, which the old credentials may have caused.
+// checkNewCredentials is one step of the wait for the store to accept new credentials, and returns true when the wait
+// is over. newOrigin says where the credentials come from, such as "Secret s3-keys". Only the instance manager's check
+// of those credentials counts, because the old ones may have caused its other problems.
 func (o *configureOptions) checkNewCredentials(
 	progress *change.Progress,
 	result *change.Result,
 	summary *backup.Summary,
-	origin string,
+	newOrigin string,
 ) (bool, error) {
 	switch access := summary.Access; {
 	case access == nil:
 		progress.Warn("the new credentials are not checked, because the instance manager is older; to try them: %s",
 			o.Command("backup create", o.Name))
-	case !access.Checked || access.Origin != origin:
+	case !access.Checked || access.Origin != newOrigin:
 		progress.Step("waiting for %s to accept the new credentials", summary.Store)
 		return false, nil
 	default:
 		if problem := access.Problem; problem != nil {
-			if err := showProblem(progress, result, *problem); err != nil {
+			if err := failOrWarn(progress, result, *problem); err != nil {
 				return true, err
 			}
 
@@ -237,7 +242,7 @@ func (o *configureOptions) checkNewCredentials(
 		}
 
 		progress.Done("%s accepts the new credentials", summary.Store)
-		warnOfVersions(progress, summary)
+		warnOfKeptVersions(progress, summary)
 	}
 
 	result.Result = change.ResultDone
@@ -245,8 +250,8 @@ func (o *configureOptions) checkNewCredentials(
 	return true, nil
 }
 
-// showProblem returns an error for a problem that waiting does not cure, and only warns of any other.
-func showProblem(progress *change.Progress, result *change.Result, problem backup.Problem) error {
+// failOrWarn returns an error for a problem that waiting does not cure, and only warns of any other.
+func failOrWarn(progress *change.Progress, result *change.Result, problem backup.Problem) error {
 	if slices.Contains(configurationErrors, store.Reason(problem.Reason)) {
 		result.Reason = problem.Reason
 		return exit.Errorf(exit.Unexpected, problem.Remedy, "the policy is set, but backups fail: %s", problem.Message)
@@ -257,8 +262,8 @@ func showProblem(progress *change.Progress, result *change.Result, problem backu
 	return nil
 }
 
-// warnOfVersions warns if the store keeps old versions of deleted objects.
-func warnOfVersions(progress *change.Progress, summary *backup.Summary) {
+// warnOfKeptVersions warns if the store keeps old versions of deleted objects.
+func warnOfKeptVersions(progress *change.Progress, summary *backup.Summary) {
 	if summary.Access != nil && summary.Access.Versioned {
 		progress.Warn("%s keeps deleted backups as old versions; retention frees no space without a lifecycle rule "+
 			"that expires those", summary.Store)

@@ -16,27 +16,29 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// planPolicyChange returns a plan with the settings that change, and their consequences. neededRestart is the result of
-// describeNeededRestart.
+// planPolicyChange returns the plan that the user sees before the backup policy changes. It lists the changed settings,
+// and then their effects and risks. neededRestart is a sentence about pods that must restart before they take backups,
+// or "".
 func planPolicyChange(
 	server backups.Server,
 	policy *v1alpha1.BackupSpec,
 	warnings []string,
 	neededRestart string,
 ) *change.Plan {
-	was := server.Spec.Backup.Effective()
-	next := policy.Effective()
+	oldPolicy := server.Spec.Backup.Effective()
+	newPolicy := policy.Effective()
 	plan := &change.Plan{
 		Title: fmt.Sprintf("Configure the backups of %s/%s", server.GetNamespace(), server.GetName()),
 		Level: change.Reversible,
 	}
 
-	before := describeSettings(was)
+	oldSettings := describeSettings(oldPolicy)
 	defaults := describeSettings((&v1alpha1.BackupSpec{
 		Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{}},
 	}).Effective())
-	for _, line := range describeSettings(next) {
-		i := slices.IndexFunc(before, func(old change.Line) bool { return old.Label == line.Label })
+	// List the settings that are new (i < 0) or have changed.
+	for _, line := range describeSettings(newPolicy) {
+		i := slices.IndexFunc(oldSettings, func(old change.Line) bool { return old.Label == line.Label })
 
 		switch {
 		case i < 0 && line.Text != none:
@@ -44,12 +46,12 @@ func planPolicyChange(
 			isMinorDefault := slices.Contains(defaults, line) &&
 				slices.Contains([]string{"TLS", "full", "diff", "key"}, line.Label)
 			plan.DetailIf(isMinorDefault, line.Label, "%s", line.Text)
-		case i >= 0 && before[i].Text != line.Text:
-			plan.Add(line.Label, "%s -> %s", before[i].Text, line.Text)
+		case i >= 0 && oldSettings[i].Text != line.Text:
+			plan.Add(line.Label, "%s -> %s", oldSettings[i].Text, line.Text)
 		}
 	}
 
-	if next.Store != nil && backups.Describe(was.Store) != backups.Describe(next.Store) {
+	if newPolicy.Store != nil && backups.Describe(oldPolicy.Store) != backups.Describe(newPolicy.Store) {
 		when := "at once"
 		if neededRestart != "" {
 			when = "after the restart at the latest"
@@ -59,7 +61,7 @@ func planPolicyChange(
 			when)
 	}
 
-	for _, risk := range listRisks(was, next) {
+	for _, risk := range listRisks(oldPolicy, newPolicy) {
 		plan.Add("risk", "%s", risk)
 		plan.Raise(change.Outage)
 	}
@@ -68,61 +70,69 @@ func planPolicyChange(
 		plan.Add("note", "%s", warning)
 	}
 
-	plan.DetailIf(neededRestart == "" && was.Store == nil, "pods", "%s", cmp.Or(neededRestart, "none restarts"))
+	plan.DetailIf(neededRestart == "" && oldPolicy.Store == nil, "pods", "%s", cmp.Or(neededRestart, "none restarts"))
 
 	return plan
 }
 
-// planEncryption adds the changes of the encryption to a plan, and says what is pending until the
-// recovery key is saved.
+// planEncryption adds to the plan how the encryption of backups and of databases (TDE) changes. Encryption begins only
+// when the user has saved the recovery key. If it has to wait for that, the plan gets a warning, which is also kept in
+// o.unsavedKeyWarning for the end of the command.
 func (o *configureOptions) planEncryption(
 	ctx context.Context,
 	plan *change.Plan,
-	was, next *v1alpha1.ServerSpec,
+	oldSpec, newSpec *v1alpha1.ServerSpec,
 	newStore bool,
 ) {
-	addRisk := func(keyWait string) {
-		plan.Add("risk", "%s", keyWait)
+	addRisk := func(risk string) {
+		plan.Add("risk", "%s", risk)
 		plan.Raise(change.Outage)
 	}
-	if !was.Backup.Encrypts() && next.Backup.Encrypts() {
+	if !oldSpec.Backup.Encrypts() && newSpec.Backup.Encrypts() {
 		plan.Add("encrypt",
 			"all new backups, beginning with a full backup of each database; existing backups stay as they are")
-	} else if was.Backup.Encrypts() && !next.Backup.Encrypts() {
+	} else if oldSpec.Backup.Encrypts() && !newSpec.Backup.Encrypts() {
 		addRisk(
 			"new backups are not encrypted, except by TDE; keep the recovery key, because the existing ones need it",
 		)
 	}
 
-	before := was.EncryptedDatabases()
-	after := next.EncryptedDatabases()
+	oldDatabases := oldSpec.EncryptedDatabases()
+	newDatabases := newSpec.EncryptedDatabases()
 
-	if !slices.Equal(before, after) {
-		plan.Add("TDE", "%s -> %s", cmp.Or(strings.Join(before, ", "), none), cmp.Or(strings.Join(after, ", "), none))
+	if !slices.Equal(oldDatabases, newDatabases) {
+		plan.Add(
+			"TDE",
+			"%s -> %s",
+			cmp.Or(strings.Join(oldDatabases, ", "), none),
+			cmp.Or(strings.Join(newDatabases, ", "), none),
+		)
 		addRisk(
 			"removing a name decrypts nothing; TDE rewrites every page of a database once, and also encrypts tempdb",
 		)
 	}
 
-	if was.EncryptionSecret() != next.EncryptionSecret() {
+	if oldSpec.EncryptionSecret() != newSpec.EncryptionSecret() {
 		plan.Add("note", "spec.encryption.certificateSecretRef is removed; keep Secret %s for the existing backups",
-			was.EncryptionSecret())
+			oldSpec.EncryptionSecret())
 	}
 
-	keyWait, known := backups.DescribeWaitForKey(ctx, o.Client, client.ObjectKeyFromObject(o.Object()), next, newStore)
-	if known {
-		o.keyWait = keyWait
+	warning, isKeyStateKnown := backups.DescribeWaitForKey(
+		ctx, o.Client, client.ObjectKeyFromObject(o.Object()), newSpec, newStore,
+	)
+	if isKeyStateKnown {
+		o.unsavedKeyWarning = warning
 	}
 
-	if keyWait != "" && newStore && next.Backup.Encrypts() {
-		addRisk(keyWait)
-	} else if keyWait != "" {
-		plan.Add("note", "%s", keyWait)
+	if warning != "" && newStore && newSpec.Backup.Encrypts() {
+		addRisk(warning)
+	} else if warning != "" {
+		plan.Add("note", "%s", warning)
 	}
 }
 
-// describeNeededRestart returns a sentence about the pods that are known to be too old for the policy, or
-// "" if there are none.
+// describeNeededRestart returns a sentence that names the pods whose instance manager is too old to take backups, with
+// the command that restarts them. It returns "" if no such pod is known.
 func (o *configureOptions) describeNeededRestart(
 	ctx context.Context,
 	server backups.Server,
@@ -135,14 +145,14 @@ func (o *configureOptions) describeNeededRestart(
 
 	responses := cluster.AskManagers(ctx, managers, o.Namespace, server.Pods)
 
-	older := slices.DeleteFunc(slices.Clone(server.Pods), func(pod string) bool {
+	outdatedPods := slices.DeleteFunc(slices.Clone(server.Pods), func(pod string) bool {
 		return !takesNoBackups(responses[pod])
 	})
-	if len(older) == 0 {
+	if len(outdatedPods) == 0 {
 		return ""
 	}
 
-	return "none restarts by itself, but the older instance manager of " + humanize.Names(older) +
+	return "none restarts by itself, but the older instance manager of " + humanize.Names(outdatedPods) +
 		" takes no backups until you run: " + o.Command("restart", o.Name)
 }
 
@@ -156,22 +166,23 @@ func describeTLS(endpoint string) string {
 	return "on"
 }
 
-// describeSettings returns a line for each setting of an effective policy.
+// describeSettings returns a labeled line for each setting of a backup policy, so that two policies can be compared
+// line by line. The policy must have its defaults filled in.
 func describeSettings(policy v1alpha1.BackupSpec) []change.Line {
 	plan := &change.Plan{}
 	plan.Add("mode", "%s", policy.Mode)
 
 	if policy.Store != nil {
 		secret, ca := policy.Store.References()
-		keys := "the pods' cloud identity"
-		authority := none
+		credentials := "the pods' cloud identity"
+		caBundle := none
 
 		if secret != nil {
-			keys = "Secret " + secret.Name
+			credentials = "Secret " + secret.Name
 		}
 
 		if ca != nil {
-			authority = fmt.Sprintf("key %s of ConfigMap %s", ca.Key, ca.Name)
+			caBundle = fmt.Sprintf("key %s of ConfigMap %s", ca.Key, ca.Name)
 		}
 
 		plan.Add("store", "%s", backups.Describe(policy.Store))
@@ -182,8 +193,8 @@ func describeSettings(policy v1alpha1.BackupSpec) []change.Line {
 			plan.Add("style", "%s", cmp.Or(s3.AddressingStyle, none))
 		}
 
-		plan.Add("keys", "%s", keys)
-		plan.Add("CA", "%s", authority)
+		plan.Add("keys", "%s", credentials)
+		plan.Add("CA", "%s", caBundle)
 		plan.Add("full", "%s", policy.FullSchedule)
 		plan.Add("diff", "%s", policy.DifferentialSchedule)
 		plan.Add("log", "every %s", humanize.Seconds(int64(policy.LogIntervalSeconds)))
@@ -196,41 +207,42 @@ func describeSettings(policy v1alpha1.BackupSpec) []change.Line {
 	return plan.Lines
 }
 
-// listRisks returns what is lost by a change from one effective policy to another.
-func listRisks(was, next v1alpha1.BackupSpec) []string {
+// listRisks returns a warning for each protection that the user loses by changing the backup policy. Both policies must
+// have their defaults filled in.
+func listRisks(oldPolicy, newPolicy v1alpha1.BackupSpec) []string {
 	var risks []string
 
 	add := func(format string, args ...any) { risks = append(risks, fmt.Sprintf(format, args...)) }
 	switch {
-	case was.Mode == next.Mode:
-	case next.Mode == v1alpha1.BackupDiscardLog:
+	case oldPolicy.Mode == newPolicy.Mode: // An unchanged mode adds no risk.
+	case newPolicy.Mode == v1alpha1.BackupDiscardLog:
 		add("the transaction log is discarded: no later time can be restored, also not with the backups of " +
 			"other software")
-	case next.Mode == v1alpha1.BackupExternal:
+	case newPolicy.Mode == v1alpha1.BackupExternal:
 		add("other software must back up the transaction logs from now on, or they grow until the volume is full")
 	}
 
-	if was.Store == nil {
+	if oldPolicy.Store == nil {
 		return risks
 	}
 
-	if old := backups.Describe(was.Store); old != backups.Describe(next.Store) {
+	if oldStore := backups.Describe(oldPolicy.Store); oldStore != backups.Describe(newPolicy.Store) {
 		add("the existing backups stay in %s, and are no longer deleted; "+
-			"times until now can be restored only from there", old)
-	} else if next.RetentionDays < was.RetentionDays {
+			"times until now can be restored only from there", oldStore)
+	} else if newPolicy.RetentionDays < oldPolicy.RetentionDays {
 		add("backups that only a restore to more than %s ago needs are deleted permanently",
-			humanize.Count(int(next.RetentionDays), "day"))
+			humanize.Count(int(newPolicy.RetentionDays), "day"))
 	}
 
-	added := slices.DeleteFunc(slices.Clone(next.ExcludedDatabases), func(name string) bool {
-		return slices.Contains(was.ExcludedDatabases, name)
+	newlyExcluded := slices.DeleteFunc(slices.Clone(newPolicy.ExcludedDatabases), func(name string) bool {
+		return slices.Contains(oldPolicy.ExcludedDatabases, name)
 	})
-	if next.Store != nil && len(added) > 0 {
+	if newPolicy.Store != nil && len(newlyExcluded) > 0 {
 		add("no more backups of %s; in the FULL recovery model, the transaction log then grows until the "+
-			"volume is full", strings.Join(added, ", "))
+			"volume is full", strings.Join(newlyExcluded, ", "))
 	}
 
-	if next.Store != nil && was.RecoveryPublicKey != next.RecoveryPublicKey {
+	if newPolicy.Store != nil && oldPolicy.RecoveryPublicKey != newPolicy.RecoveryPublicKey {
 		add("keep the present recovery key: the existing backups need it")
 	}
 

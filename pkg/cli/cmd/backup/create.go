@@ -25,17 +25,18 @@ import (
 type createOptions struct {
 	change.Call
 	kind v1alpha1.RequestKind
-	// noun is what messages call the request.
-	noun                string
+	// requestNoun is what messages call the request.
+	requestNoun         string
 	database, keepUntil string
-	named               v1alpha1.NamedBackupRequest
+	namedBackup         v1alpha1.NamedBackupRequest
 }
 
-func newCreate(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// newCreateCommand returns the command `backup create`.
+func newCreateCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &createOptions{
-		Call: change.Call{Factory: f, Streams: s, Verb: "backup create"},
-		kind: v1alpha1.RequestBackup,
-		noun: "backup",
+		Call:        change.Call{Factory: f, Streams: s, Verb: "backup create"},
+		kind:        v1alpha1.RequestBackup,
+		requestNoun: "backup",
 	}
 	cmd := &cobra.Command{
 		Use:   "create NAME",
@@ -66,7 +67,7 @@ It has the databases of the primary, each as of the end of its own backup.`,
 	}
 	o.AddTo(cmd, 0)
 	cmd.Flags().StringVar(&o.database, "database", "", "Database to back up; by default all of them")
-	cmd.Flags().StringVar(&o.named.Name, "name", "",
+	cmd.Flags().StringVar(&o.namedBackup.Name, "name", "",
 		"Name by which the backup is listed and restored; needs --keep-until")
 	cmd.Flags().StringVar(&o.keepUntil, "keep-until", "",
 		"Last day on which the named backup is kept, such as 2030-06-30 in your terminal's zone, or a time in RFC 3339")
@@ -77,14 +78,15 @@ It has the databases of the primary, each as of the end of its own backup.`,
 	return cmd
 }
 
-// parseNameFlags checks --name and parses --keep-until, if the request is about a named backup.
+// parseNameFlags checks --name, and parses --keep-until into o.namedBackup. A plain backup has neither flag, and a
+// release has only --name.
 func (o *createOptions) parseNameFlags() error {
 	if o.kind == v1alpha1.RequestBackup {
 		return nil
 	}
 
-	if err := backup.CheckName(o.named.Name); err != nil || o.kind == v1alpha1.RequestReleaseBackup {
-		return exit.With(exit.Usage, "set it with --name", err)
+	if err := backup.CheckName(o.namedBackup.Name); err != nil || o.kind == v1alpha1.RequestReleaseBackup {
+		return exit.With(exit.Usage, "set it with --name", err) // nil if err is nil
 	}
 
 	now := o.Factory.Clock().Now()
@@ -105,16 +107,17 @@ func (o *createOptions) parseNameFlags() error {
 			"--keep-until must be %s, got %q", rule, o.keepUntil)
 	}
 
-	if last := time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC); until.At.After(last) {
-		until.At = last // RFC 3339 has no later year
+	if latestTime := time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC); until.At.After(latestTime) {
+		until.At = latestTime // RFC 3339 has no later year
 	}
 
-	o.named.KeepUntil.Time = until.At.Truncate(time.Second)
+	o.namedBackup.KeepUntil.Time = until.At.Truncate(time.Second)
 
 	return nil
 }
 
-// run sends the request, unless it is already in progress, and waits for its outcome.
+// run carries out `backup create` or `backup release`. It sends the request to the operator, unless the same one is
+// already in progress, and waits for the outcome.
 func (o *createOptions) run(ctx context.Context, result *change.Result) error {
 	if err := o.parseNameFlags(); err != nil {
 		return err
@@ -130,7 +133,9 @@ func (o *createOptions) run(ctx context.Context, result *change.Result) error {
 
 	// If the same request is already in progress, the command follows it and sends no other.
 	request, err := o.FindSamePendingRequest(func(pending *v1alpha1.Request) bool {
-		isSameBackup := pending.Backup.Name == o.named.Name && pending.Backup.KeepUntil.Equal(&o.named.KeepUntil)
+		isSameBackup := pending.Backup.Name == o.namedBackup.Name &&
+			pending.Backup.KeepUntil.Equal(&o.namedBackup.KeepUntil)
+
 		return pending.Kind == o.kind && pending.Target == o.database && isSameBackup
 	})
 	switch {
@@ -175,9 +180,9 @@ func (o *createOptions) submitRequest(ctx context.Context, result *change.Result
 
 	plan := &change.Plan{Title: fmt.Sprintf("Back up %s/%s", o.Namespace, o.Name), Level: change.Reversible}
 	if o.kind == v1alpha1.RequestReleaseBackup {
-		plan.Title = fmt.Sprintf("Release backup %s of %s/%s", o.named.Name, o.Namespace, o.Name)
+		plan.Title = fmt.Sprintf("Release backup %s of %s/%s", o.namedBackup.Name, o.Namespace, o.Name)
 		plan.Level = change.Loss
-		plan.Word = o.named.Name
+		plan.Word = o.namedBackup.Name
 		plan.Add("effect",
 			"it can no longer be restored by its name, and its files are deleted once they are older "+
 				"than the retention")
@@ -186,12 +191,16 @@ func (o *createOptions) submitRequest(ctx context.Context, result *change.Result
 	}
 
 	if o.kind == v1alpha1.RequestNamedBackup {
-		plan.Add("name", "%s, kept until %s", o.named.Name, backups.Exact(o.named.KeepUntil.Time))
+		plan.Add("name", "%s, kept until %s", o.namedBackup.Name, backups.Exact(o.namedBackup.KeepUntil.Time))
 	}
 
 	plan.Add("store", "%s", backups.Describe(backups.Of(&o.Call).Spec.Backup.Store))
 
-	return o.Submit(ctx, result, plan, "backup", v1alpha1.Request{Kind: o.kind, Target: o.database, Backup: o.named})
+	return o.Submit(ctx, result, plan, "backup", v1alpha1.Request{
+		Kind:   o.kind,
+		Target: o.database,
+		Backup: o.namedBackup,
+	})
 }
 
 // waitForRequest shows the progress of the request until the operator has finished with it.
@@ -215,15 +224,16 @@ func (o *createOptions) waitForRequest(ctx context.Context, result *change.Resul
 			progress.Done("%s", cmp.Or(outcome.Message, "the full backup of "+o.describeDatabases()+" is in the store"))
 			return true, nil
 		case outcome.Result == v1alpha1.RequestRefused:
-			return true, exit.Errorf(exit.Refused, hint, "the operator refused the %s: %s", o.noun, outcome.Message)
+			return true, exit.Errorf(exit.Refused, hint, "the operator refused the %s: %s",
+				o.requestNoun, outcome.Message)
 		case outcome.Result == v1alpha1.RequestCancelled:
 			return true, exit.Errorf(
-				exit.Conflict, "run the command again", "the %s %s was canceled", o.noun, request.ID,
+				exit.Conflict, "run the command again", "the %s %s was canceled", o.requestNoun, request.ID,
 			)
 		case outcome.Result != v1alpha1.RequestRunning:
-			return true, exit.Errorf(exit.Unexpected, hint, "the %s failed: %s", o.noun, outcome.Message)
+			return true, exit.Errorf(exit.Unexpected, hint, "the %s failed: %s", o.requestNoun, outcome.Message)
 		case !o.Wait:
-			progress.Done("accepted; the %s continues in the background", o.noun)
+			progress.Done("accepted; the %s continues in the background", o.requestNoun)
 			return true, nil
 		}
 

@@ -34,7 +34,8 @@ type deleteOptions struct {
 	ignoreRecent       bool
 }
 
-func newDelete(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// newDeleteCommand returns the command `backup delete`.
+func newDeleteCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &deleteOptions{Call: change.Call{Factory: f, Streams: s, Flags: change.Flags{Output: ui.NewOutput()}}}
 	cmd := &cobra.Command{
 		Use:   "delete ARCHIVE",
@@ -75,9 +76,9 @@ to, and one that has changed in the last 25 hours. If it is interrupted, run it 
 
 // archiveContents sums up the objects of an archive.
 type archiveContents struct {
-	objects int
-	bytes   int64
-	newest  time.Time
+	objects      int
+	bytes        int64
+	lastModified time.Time
 }
 
 // run deletes the archive, after it has checked that the archive is unused and the user has confirmed.
@@ -101,12 +102,12 @@ func (o *deleteOptions) run(ctx context.Context) error {
 		return err
 	}
 
-	found, err := measureArchive(ctx, counting, target)
+	contents, err := measureArchive(ctx, counting, target)
 	if err != nil {
 		return err
 	}
 
-	plan, err := o.planDeletion(ctx, spec, target.Info(), found)
+	plan, err := o.planDeletion(ctx, spec, target.Info(), contents)
 	if err != nil {
 		return err
 	}
@@ -120,7 +121,7 @@ func (o *deleteOptions) run(ctx context.Context) error {
 		return err
 	}
 
-	return o.deleteArchive(ctx, target, counting, found)
+	return o.deleteArchive(ctx, target, counting, contents)
 }
 
 // measureArchive lists an archive's folder, and returns the number, total size and newest change of its objects.
@@ -133,8 +134,8 @@ func measureArchive(ctx context.Context, opened store.Store, target *archive.Arc
 
 		contents.objects++
 		contents.bytes += object.Size
-		if object.Modified.After(contents.newest) {
-			contents.newest = object.Modified
+		if object.Modified.After(contents.lastModified) {
+			contents.lastModified = object.Modified
 		}
 	}
 
@@ -147,14 +148,14 @@ func (o *deleteOptions) planDeletion(
 	ctx context.Context,
 	spec *v1alpha1.StoreSpec,
 	info archive.Info,
-	found archiveContents,
+	contents archiveContents,
 ) (*change.Plan, error) {
 	clusterFinding, err := o.checkCluster(ctx, spec, info)
 	if err != nil {
 		return nil, err
 	}
 
-	age := o.Factory.Clock().Since(found.newest)
+	age := o.Factory.Clock().Since(contents.lastModified)
 	if age < minUnusedAge && !o.ignoreRecent {
 		return nil, exit.Errorf(exit.Refused, "if you know that its server is gone, add --ignore-recent-writes",
 			"cannot delete archive %s: it was written to %s ago, so a server may still use it",
@@ -171,7 +172,7 @@ func (o *deleteOptions) planDeletion(
 	}
 
 	plan.Add("content", "%s, %s; last written to %s ago",
-		humanize.Count(found.objects, "object"), humanize.Size(found.bytes), humanize.Age(age))
+		humanize.Count(contents.objects, "object"), humanize.Size(contents.bytes), humanize.Age(age))
 	plan.Add("cluster", "%s", clusterFinding)
 	plan.Add("effect", "none of its databases can be restored any more, to any time")
 	plan.Add("undo", "none, unless the store keeps versions of deleted objects")
@@ -184,32 +185,34 @@ func (o *deleteOptions) deleteArchive(
 	ctx context.Context,
 	target *archive.Archive,
 	counting *countingStore,
-	found archiveContents,
+	contents archiveContents,
 ) error {
 	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), o.quiet)
 	defer progress.Stop()
-	counting.report = func(deleted int64) {
+	counting.onDeleted = func(deleted int64) {
 		// The percentage is a multiple of 5, so that a log without a terminal stays short.
 		progress.Step("deleting %s (%d%% done)",
-			humanize.Count(found.objects, "object"), deleted*20/int64(max(found.objects, 1))*5)
+			humanize.Count(contents.objects, "object"), deleted*20/int64(max(contents.objects, 1))*5)
 	}
 
 	objects, bytes, err := target.Delete(ctx)
 	switch {
 	case errors.Is(err, context.Canceled):
 		return exit.Errorf(exit.Interrupted, "run the command again to delete the rest",
-			"interrupted after %d of %d objects", objects, found.objects)
+			"interrupted after %d of %d objects", objects, contents.objects)
 	case err != nil:
-		progress.Warn("%d of %d objects are deleted; run the command again to delete the rest", objects, found.objects)
+		progress.Warn("%d of %d objects are deleted; run the command again to delete the rest",
+			objects, contents.objects)
+
 		return err
 	}
 
 	progress.Done("archive %s deleted: %s, %s", o.Name, humanize.Count(objects, "object"), humanize.Size(bytes))
 
-	left, err := measureArchive(ctx, counting, target)
-	if left.objects > 0 {
+	leftovers, err := measureArchive(ctx, counting, target)
+	if leftovers.objects > 0 {
 		progress.Warn("left in its folder, because they are new or are no backups: %s",
-			humanize.Count(left.objects, "object"))
+			humanize.Count(leftovers.objects, "object"))
 	}
 
 	return err
@@ -218,15 +221,15 @@ func (o *deleteOptions) deleteArchive(
 // countingStore reports how many objects have been deleted.
 type countingStore struct {
 	store.Store
-	deleted atomic.Int64
-	report  func(deleted int64)
+	deleted   atomic.Int64
+	onDeleted func(deleted int64)
 }
 
-// Delete implements [store.Store].
+// Delete deletes an object, and passes the number of objects deleted so far to onDeleted.
 func (s *countingStore) Delete(ctx context.Context, key string) error {
 	err := s.Store.Delete(ctx, key)
 	if err == nil {
-		s.report(s.deleted.Add(1))
+		s.onDeleted(s.deleted.Add(1))
 	}
 
 	return err

@@ -21,20 +21,21 @@ import (
 // clusterTimeout limits the search for the server that writes to an archive.
 const clusterTimeout = 10 * time.Second
 
-// checkCluster refuses an archive that a server of the current cluster writes to. Otherwise it returns a line for the
-// plan that says what it has found, or why it could not check.
+// checkCluster returns an error if a server of the current cluster still backs up to the archive that is about to be
+// deleted. Otherwise it returns a line for the plan, which says what it has found or why it could not check.
 func (o *deleteOptions) checkCluster(ctx context.Context, spec *v1alpha1.StoreSpec, info archive.Info) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, clusterTimeout)
 	defer cancel()
 
-	where := "the current cluster"
+	searchedScope := "the current cluster"
+	// Search all namespaces. If that is forbidden, search the one that the archive names.
 	servers, err := o.listServers(ctx, "")
 	if apierrors.IsForbidden(err) && info.Namespace != "" {
-		where = "namespace " + backups.Printable(info.Namespace) + " of the current cluster"
+		searchedScope = "namespace " + backups.Printable(info.Namespace) + " of the current cluster"
 		servers, err = o.listServers(ctx, info.Namespace)
 	}
 
-	finding := "no server in " + where + " writes to it; other clusters are not checked"
+	finding := "no server in " + searchedScope + " writes to it; other clusters are not checked"
 	if err != nil {
 		finding = "not checked: " + status.ShortError(err)
 	}
@@ -45,11 +46,11 @@ func (o *deleteOptions) checkCluster(ctx context.Context, spec *v1alpha1.StoreSp
 		case server.Status.Archive == o.Name &&
 			server.Spec.Backup.Managed() &&
 			storeFolder(server.Spec.Backup.Store) == storeFolder(spec):
-			stop := o.Factory.Program().In(server.GetNamespace()).Command(
+			stopCommand := o.Factory.Program().In(server.GetNamespace()).Command(
 				"backup configure", server.GetName(), "--backup-mode", string(v1alpha1.BackupExternal),
 			)
 
-			return "", exit.Errorf(exit.Refused, "delete that server first, or stop its backups: "+stop,
+			return "", exit.Errorf(exit.Refused, "delete that server first, or stop its backups: "+stopCommand,
 				"cannot delete archive %s: %s writes to it", o.Name, name)
 		case server.Status.Archive == o.Name || slices.Contains(server.Status.EarlierArchives, o.Name):
 			finding = name + " still exists, and has written to an archive of this name"

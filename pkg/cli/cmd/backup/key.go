@@ -23,10 +23,11 @@ import (
 
 type keyOptions struct {
 	change.Call
-	saved bool
+	markSaved bool
 }
 
-func newKey(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// newKeyCommand returns the command `backup key`.
+func newKeyCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &keyOptions{Call: change.Call{Factory: f, Streams: s}}
 	cmd := &cobra.Command{
 		Use:   "key NAME",
@@ -46,7 +47,7 @@ Only the key goes to standard output. It can still be printed after the group or
 			return o.run(cmd.Context())
 		},
 	}
-	cmd.Flags().BoolVar(&o.saved, "saved", false,
+	cmd.Flags().BoolVar(&o.markSaved, "saved", false,
 		"Record that the key is stored outside the cluster, and do not print it")
 
 	return cmd
@@ -69,7 +70,7 @@ func (o *keyOptions) run(ctx context.Context) error {
 	switch {
 	case err != nil && !apierrors.IsNotFound(err):
 		return fmt.Errorf("cannot read Secret %s: %w", name, err)
-	case o.saved && (len(key) > 0 || hasPublicKey):
+	case o.markSaved && (len(key) > 0 || hasPublicKey):
 		return o.markKeySaved(ctx, secret)
 	case len(key) == 0 && hasPublicKey:
 		return exit.Errorf(exit.NotFound,
@@ -85,7 +86,7 @@ func (o *keyOptions) run(ctx context.Context) error {
 		return fmt.Errorf("write the key: %w", err)
 	}
 
-	if serverErr == nil && o.usesOwnKey() {
+	if serverErr == nil && o.usesUserSuppliedKey() {
 		printWarning(o.Streams,
 			"this key opens only earlier backups: the newer ones are encrypted for spec.backup.recoveryPublicKey")
 	}
@@ -98,43 +99,43 @@ func (o *keyOptions) run(ctx context.Context) error {
 	return nil
 }
 
-// usesOwnKey reports whether the backups are encrypted for a public key that the user has supplied.
-func (o *keyOptions) usesOwnKey() bool {
+// usesUserSuppliedKey reports whether the backups are encrypted for a public key that the user has supplied.
+func (o *keyOptions) usesUserSuppliedKey() bool {
 	return backups.Of(&o.Call).Spec.Backup.Effective().RecoveryPublicKey != ""
 }
 
 // explainMissingKey returns the error that says why an existing server has no recovery key in its Secret.
-func (o *keyOptions) explainMissingKey(secret string) error {
+func (o *keyOptions) explainMissingKey(secretName string) error {
 	if err := backups.CheckManaged(&o.Call); err != nil {
 		return err
 	}
 
-	if o.usesOwnKey() {
+	if o.usesUserSuppliedKey() {
 		return exit.Errorf(exit.NotFound, "use the private half of that key, which only you have",
 			"the cluster has no recovery key of %s: spec.backup.recoveryPublicKey names your own", o.Name)
 	}
 
 	return exit.Errorf(exit.NotFound, "see whether the operator has created it: "+o.Command("status", o.Name),
-		"there is no recovery key in Secret %s in namespace %s", secret, o.Namespace)
+		"there is no recovery key in Secret %s in namespace %s", secretName, o.Namespace)
 }
 
 // markKeySaved annotates the Secret to record that its key is stored outside the cluster.
 func (o *keyOptions) markKeySaved(ctx context.Context, secret *corev1.Secret) error {
 	if secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] != "true" {
-		seen := secret.DeepCopy()
+		original := secret.DeepCopy()
 		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.AnnotationRecoveryKeySaved, "true")
 
 		err := o.Client.Patch(
 			ctx,
 			secret,
-			client.MergeFromWithOptions(seen, client.MergeFromWithOptimisticLock{}),
+			client.MergeFromWithOptions(original, client.MergeFromWithOptimisticLock{}),
 			client.FieldOwner(change.FieldOwner),
 		)
 		if err != nil {
-			annotate := o.Factory.Program().Kubectl("annotate secret %s -n %s %s=true",
+			annotateCommand := o.Factory.Program().Kubectl("annotate secret %s -n %s %s=true",
 				secret.Name, o.Namespace, v1alpha1.AnnotationRecoveryKeySaved)
 
-			return exit.With(exit.Of(err), "an administrator can run: "+annotate,
+			return exit.With(exit.Of(err), "an administrator can run: "+annotateCommand,
 				fmt.Errorf("cannot annotate Secret %s: %w", secret.Name, err))
 		}
 	}

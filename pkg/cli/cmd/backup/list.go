@@ -29,7 +29,8 @@ type listOptions struct {
 	database string
 }
 
-func newList(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// newListCommand returns the command `backup list`.
+func newListCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &listOptions{Call: change.Call{Factory: f, Streams: s, Flags: change.Flags{Output: ui.NewOutput()}}}
 	cmd := &cobra.Command{
 		Use:   "list NAME",
@@ -107,6 +108,7 @@ func (o *listOptions) run(ctx context.Context) error {
 	return nil
 }
 
+// printListing prints the list of backups in the format that -o selects.
 func (o *listOptions) printListing(list listing) error {
 	if o.Output.Text() {
 		_, err := io.WriteString(o.Streams.Out,
@@ -116,8 +118,8 @@ func (o *listOptions) printListing(list listing) error {
 	}
 
 	var names []string
-	for _, a := range list.Archives {
-		names = append(names, a.Archive)
+	for _, listed := range list.Archives {
+		names = append(names, listed.Archive)
 	}
 
 	return o.Output.Write(o.Streams.Out, list, false, names...)
@@ -151,11 +153,11 @@ func (o *listOptions) readFromServer(ctx context.Context, progress *ui.Progress)
 		Databases: databasesOf(timeline.Timeline, o.database),
 		Named:     namedBackupsOf(timeline, o.database),
 	})
-	for i, d := range list.Archives[0].Databases {
-		list.Archives[0].Databases[i].RestoreSeconds = backups.RestoreSeconds(&server.Tests, d.Name)
+	for i, database := range list.Archives[0].Databases {
+		list.Archives[0].Databases[i].RestoreSeconds = backups.RestoreSeconds(&server.Tests, database.Name)
 	}
 
-	for _, problem := range o.droppedCertificates(ctx, server) {
+	for _, problem := range o.findDroppedCertificateProblems(ctx, server) {
 		progress.Warn("%s; %s", backups.Printable(problem.Message), backups.Printable(problem.Remedy))
 	}
 
@@ -168,7 +170,8 @@ func (o *listOptions) readFromServer(ctx context.Context, progress *ui.Progress)
 	return list, nil
 }
 
-// readFromStore lists the named archive, or all archives, by reading the store from this machine.
+// readFromStore lists the backups by reading the store from this machine, without a cluster. It reads the archive that
+// the user has named, or else all archives.
 func (o *listOptions) readFromStore(ctx context.Context, progress *ui.Progress) (listing, error) {
 	spec, opened, err := openStore(&o.access, o.Name)
 	if err != nil {
@@ -201,8 +204,8 @@ func (o *listOptions) readFromStore(ctx context.Context, progress *ui.Progress) 
 		progress.Step("reading archive %s", id)
 
 		entry, err := o.readArchive(ctx, opened, id)
-		if _, newer := errors.AsType[*archive.NewerFormat](err); newer {
-			entry.Error = err.Error()
+		if _, hasNewerFormat := errors.AsType[*archive.NewerFormat](err); hasNewerFormat {
+			entry.Error = err.Error() // The other archives are still listed.
 		} else if store.ReasonOf(err) == store.ReasonNotFound {
 			return list, backups.Explain(cmp.Or(refuseServerName(ctx, opened, id), err))
 		} else if err != nil {
@@ -231,28 +234,29 @@ func (o *listOptions) readArchive(ctx context.Context, opened store.Store, id st
 
 	listed.Databases = databasesOf(contents.Timeline, o.database)
 	listed.Named = namedBackupsOf(contents, o.database)
-	for _, p := range problems {
-		listed.Unusable = append(listed.Unusable, p.Error())
+	for _, problem := range problems {
+		listed.Unusable = append(listed.Unusable, problem.Error())
 	}
 
 	return listed, err
 }
 
-// refuseServerName catches a server's name that was given in the place of an archive's. It returns an error that lists
-// the archives of that server, or nil if the store has none.
+// refuseServerName helps a user who has typed the name of a server where the ID of an archive is expected. If the store
+// has archives of a server with that name, it returns an error that lists them.
 func refuseServerName(ctx context.Context, opened store.Store, name string) error {
 	all, err := archive.List(ctx, opened)
-	var found []string
-	for _, a := range all {
-		if a.Name == name {
-			found = append(found, fmt.Sprintf("%s (%s)", a.ID, backups.Printable(a.Namespace+"/"+a.Name)))
+	var archivesOfServer []string
+	for _, entry := range all {
+		if entry.Name == name {
+			archivesOfServer = append(archivesOfServer,
+				fmt.Sprintf("%s (%s)", entry.ID, backups.Printable(entry.Namespace+"/"+entry.Name)))
 		}
 	}
 
-	if len(found) == 0 {
+	if len(archivesOfServer) == 0 {
 		return err
 	}
 
-	return exit.Errorf(exit.NotFound, "name one of its archives: "+strings.Join(found, ", "),
+	return exit.Errorf(exit.NotFound, "name one of its archives: "+strings.Join(archivesOfServer, ", "),
 		"%s is the name of a server, not of an archive", name)
 }

@@ -10,23 +10,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 )
 
-// droppedCertificates returns the problems about certificates that backups need and the server no longer
-// has. The listing still shows the times of those backups if the archive has the certificates, because a
-// recovery can reach them.
-func (o *listOptions) droppedCertificates(ctx context.Context, server backups.Server) []v1alpha1.BackupProblem {
-	problems, known := o.problemsOfPrimary(ctx, server)
+// findDroppedCertificateProblems returns the server's backup problems that are about a dropped certificate, which
+// backups still need. `backup list` prints them as warnings, because its list can still show those backups as
+// restorable.
+func (o *listOptions) findDroppedCertificateProblems(
+	ctx context.Context,
+	server backups.Server,
+) []v1alpha1.BackupProblem {
+	problems, known := o.fetchPrimaryProblems(ctx, server)
 	if !known {
 		problems = slices.Clone(server.Status.Problems)
 	}
 
-	return slices.DeleteFunc(problems, func(p v1alpha1.BackupProblem) bool {
-		return p.Reason != rules.ReasonCertificateDropped
+	return slices.DeleteFunc(problems, func(problem v1alpha1.BackupProblem) bool {
+		return problem.Reason != rules.ReasonCertificateDropped
 	})
 }
 
-// problemsOfPrimary returns the backup problems that the primary's instance manager reports, and whether it has
-// reported. The copy in the status of an idle server can be minutes old.
-func (o *listOptions) problemsOfPrimary(
+// fetchPrimaryProblems asks the primary's instance manager for its backup problems, because the list in the status of
+// an idle server can be minutes old. known is false if the instance manager gives no report.
+func (o *listOptions) fetchPrimaryProblems(
 	ctx context.Context,
 	server backups.Server,
 ) (_ []v1alpha1.BackupProblem, known bool) {
@@ -43,8 +46,12 @@ func (o *listOptions) problemsOfPrimary(
 	}
 
 	var problems []v1alpha1.BackupProblem
-	for _, p := range summary.Problems {
-		problems = append(problems, v1alpha1.BackupProblem{Reason: p.Reason, Message: p.Message, Remedy: p.Remedy})
+	for _, problem := range summary.Problems {
+		problems = append(problems, v1alpha1.BackupProblem{
+			Reason:  problem.Reason,
+			Message: problem.Message,
+			Remedy:  problem.Remedy,
+		})
 	}
 
 	return problems, true

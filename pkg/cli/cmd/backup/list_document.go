@@ -70,15 +70,16 @@ func newListing(store string) listing {
 	}
 }
 
-// databasesOf returns the databases of a timeline, or only those with exactly this name if it is not empty.
-func databasesOf(timeline backup.Timeline, name string) []listedDatabase {
-	out := []listedDatabase{}
+// databasesOf converts the databases of a backup timeline to the form that `backup list` prints. If onlyDatabase is not
+// empty, all other databases are left out.
+func databasesOf(timeline backup.Timeline, onlyDatabase string) []listedDatabase {
+	listed := []listedDatabase{}
 	for _, database := range timeline.Databases {
-		if name != "" && database.Name != name {
+		if onlyDatabase != "" && database.Name != onlyDatabase {
 			continue
 		}
 
-		out = append(out, listedDatabase{
+		listed = append(listed, listedDatabase{
 			Name:             database.Name,
 			Family:           database.Family,
 			Replica:          database.Replica,
@@ -96,7 +97,7 @@ func databasesOf(timeline backup.Timeline, name string) []listedDatabase {
 		})
 	}
 
-	return out
+	return listed
 }
 
 // namedBackupsOf returns the named backups that contain a database, or all of them if database is empty.
@@ -106,16 +107,17 @@ func namedBackupsOf(contents backup.Listing, database string) []backup.Named {
 	})
 }
 
-// selectSpans returns, in UTC, either the abandoned windows or the others.
-func selectSpans(windows []backup.Window, abandoned bool) []span {
-	out := []span{}
+// selectSpans returns the start and the end, in UTC, of each restore window whose Abandoned field equals wantAbandoned.
+// The result is never nil, so that JSON shows an empty list.
+func selectSpans(windows []backup.Window, wantAbandoned bool) []span {
+	spans := []span{}
 	for _, window := range windows {
-		if window.Abandoned == abandoned {
-			out = append(out, span{From: window.From.UTC(), Until: window.Until.UTC()})
+		if window.Abandoned == wantAbandoned {
+			spans = append(spans, span{From: window.From.UTC(), Until: window.Until.UTC()})
 		}
 	}
 
-	return out
+	return spans
 }
 
 // countUnreadable counts the archives that cannot be read.

@@ -17,20 +17,20 @@ const barWidth = 64
 // maxUnusable is how many unusable objects of an archive are named.
 const maxUnusable = 5
 
-// formatText returns each archive with a time line for each database, in the zone of now. width is that
-// of the terminal, or 0.
-func (l listing) formatText(now time.Time, width int) string {
+// formatText returns the text output of `backup list`, which has a time line for each database of each archive. Times
+// are in the zone of now. terminalWidth is 0 if the output is not a terminal.
+func (l listing) formatText(now time.Time, terminalWidth int) string {
 	var out strings.Builder
 
 	timelineWidth := barWidth
-	if width > 0 {
-		timelineWidth = max(min(timelineWidth, width-4), 10)
+	if terminalWidth > 0 {
+		timelineWidth = max(min(timelineWidth, terminalWidth-4), 10)
 	}
 
 	fmt.Fprintf(&out, "Store %s · times in %s\n", l.Store, humanize.Zone(now))
 
-	for _, a := range l.Archives {
-		a.writeText(&out, now, timelineWidth)
+	for _, listed := range l.Archives {
+		listed.writeText(&out, now, timelineWidth)
 	}
 
 	if l.hasDatabases() {
@@ -50,10 +50,10 @@ func (a listedArchive) writeText(out *strings.Builder, now time.Time, timelineWi
 	// All time lines of an archive begin at its oldest window.
 	start := now
 	bytes := int64(0)
-	for _, d := range a.Databases {
-		bytes += d.Bytes
-		if len(d.Windows) > 0 && d.Windows[0].From.Before(start) {
-			start = d.Windows[0].From
+	for _, database := range a.Databases {
+		bytes += database.Bytes
+		if len(database.Windows) > 0 && database.Windows[0].From.Before(start) {
+			start = database.Windows[0].From
 		}
 	}
 
@@ -64,8 +64,8 @@ func (a listedArchive) writeText(out *strings.Builder, now time.Time, timelineWi
 		fmt.Fprintf(out, "\n%s has no backups\n", title)
 	default:
 		fmt.Fprintf(out, "\n%s · %s · %s\n", title, humanize.Count(len(a.Databases), "database"), humanize.Size(bytes))
-		first := humanize.Stamp(start, now.Location())
-		fmt.Fprintf(out, "    %s%*s\n", first, max(timelineWidth-len(first), 4), "now")
+		startLabel := humanize.Stamp(start, now.Location())
+		fmt.Fprintf(out, "    %s%*s\n", startLabel, max(timelineWidth-len(startLabel), 4), "now")
 	}
 
 	for _, database := range a.Databases {
@@ -99,6 +99,7 @@ func (d listedDatabase) writeText(out *strings.Builder, start, now time.Time, wi
 	}
 }
 
+// writeNamedBackup writes the lines of `backup list` about one named backup.
 func writeNamedBackup(out *strings.Builder, named backup.Named, zone *time.Location) {
 	fmt.Fprintf(out, "  Named backup %s\n", backups.Printable(named.Name))
 
@@ -113,6 +114,7 @@ func writeNamedBackup(out *strings.Builder, named backup.Named, zone *time.Locat
 	}
 }
 
+// formatTitle returns the line above a database's time line, with its name, size and last full backup.
 func (d listedDatabase) formatTitle(now time.Time) string {
 	title := backups.Printable(d.Name)
 	if d.Replica != "" {

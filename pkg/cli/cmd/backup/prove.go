@@ -21,7 +21,8 @@ import (
 
 type testOptions struct{ change.Call }
 
-func newTest(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// newTestCommand returns the command `backup test`.
+func newTestCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &testOptions{change.Call{Factory: f, Streams: s, Verb: "backup test"}}
 	cmd := &cobra.Command{
 		Use:   "test NAME",
@@ -57,11 +58,11 @@ func (o *testOptions) run(ctx context.Context, result *change.Result) error {
 
 	server := backups.Of(&o.Call)
 	isDryRun := o.Dry()
-	switch asked := server.GetAnnotations()[v1alpha1.AnnotationRestoreTest]; {
-	case server.Tests.Current != nil:
+	switch requestedID := server.GetAnnotations()[v1alpha1.AnnotationRestoreTest]; {
+	case server.Tests.Current != nil: // A test is running.
 		result.RequestID = server.Tests.Request
-	case asked != "" && asked != server.Tests.Request:
-		result.RequestID = asked
+	case requestedID != "" && requestedID != server.Tests.Request: // A request waits for the operator.
+		result.RequestID = requestedID
 	default:
 		if err := o.requestTest(ctx, result, server); err != nil || isDryRun {
 			return err
@@ -79,7 +80,8 @@ func (o *testOptions) run(ctx context.Context, result *change.Result) error {
 	return o.waitForTest(ctx, result)
 }
 
-// requestTest shows the plan and writes the request.
+// requestTest shows the plan, and requests a restore test by annotating the server. It puts the ID of the request into
+// result.
 func (o *testOptions) requestTest(ctx context.Context, result *change.Result, server backups.Server) error {
 	if err := installation.RequireRequestAPI(
 		ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup,
@@ -111,15 +113,15 @@ func (o *testOptions) waitForTest(ctx context.Context, result *change.Result) er
 
 	return backups.Follow(ctx, &o.Call, progress, func(server backups.Server) (bool, error) {
 		tests := server.Tests
-		begun := testID != "" || tests.Request == result.RequestID
+		hasBegun := testID != "" || tests.Request == result.RequestID
 		noLongerRunning := tests.Current == nil || (testID != "" && tests.Current.ID != testID)
 
 		switch {
 		case !server.Spec.Backup.Managed():
 			return true, exit.Errorf(exit.Conflict, "", "the operator no longer takes the backups of %s", o.Name)
-		case begun && noLongerRunning:
+		case hasBegun && noLongerRunning:
 			return true, o.reportResult(progress, result, tests)
-		case !begun && server.GetAnnotations()[v1alpha1.AnnotationRestoreTest] != result.RequestID:
+		case !hasBegun && server.GetAnnotations()[v1alpha1.AnnotationRestoreTest] != result.RequestID:
 			return true, exit.Errorf(exit.Conflict, "run the command again", "the request %s was removed or replaced",
 				result.RequestID)
 		case !o.Wait && (tests.Current != nil || tests.Waiting != ""):
@@ -127,7 +129,7 @@ func (o *testOptions) waitForTest(ctx context.Context, result *change.Result) er
 			progress.Done("accepted; the test continues in the background")
 
 			return true, nil
-		case begun:
+		case hasBegun:
 			testID = tests.Current.ID
 			progress.Step("%s", backups.Printable(tests.Current.Message))
 		default:
@@ -144,6 +146,7 @@ func (o *testOptions) reportResult(
 	result *change.Result,
 	tests v1alpha1.RestoreTestStatus,
 ) error {
+	// A status without a last result is reported as a skipped test.
 	last := cmp.Or(tests.Last, &v1alpha1.RestoreTestResult{
 		Result:  v1alpha1.RestoreTestSkipped,
 		Message: "the backups go to another archive now",

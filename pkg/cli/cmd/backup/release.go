@@ -13,11 +13,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-func newRelease(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// newReleaseCommand returns the command `backup release`. It shares its options with `backup create`, because both send
+// a request about a backup and wait for the outcome.
+func newReleaseCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &createOptions{
-		Call: change.Call{Factory: f, Streams: s, Verb: "backup release"},
-		kind: v1alpha1.RequestReleaseBackup,
-		noun: "release",
+		Call:        change.Call{Factory: f, Streams: s, Verb: "backup release"},
+		kind:        v1alpha1.RequestReleaseBackup,
+		requestNoun: "release",
 	}
 	cmd := &cobra.Command{
 		Use:   "release NAME",
@@ -36,7 +38,7 @@ The name is free again at once. The files expire like those of any other backup:
 		},
 	}
 	o.AddTo(cmd, 0)
-	cmd.Flags().StringVar(&o.named.Name, "name", "", "Name of the backup, as backup list shows it (required)")
+	cmd.Flags().StringVar(&o.namedBackup.Name, "name", "", "Name of the backup, as backup list shows it (required)")
 	arguments.Once(cmd.Flags(), "name")
 	complete.Flag(cmd, "name")
 

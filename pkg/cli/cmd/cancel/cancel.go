@@ -72,10 +72,12 @@ type foundRequest struct {
 	database *v1alpha1.SQLServerDatabase
 }
 
-func (g foundRequest) isFinished() bool {
-	return g.answer != nil && g.answer.Result != v1alpha1.RequestRunning
+func (f foundRequest) isFinished() bool {
+	return f.answer != nil && f.answer.Result != v1alpha1.RequestRunning
 }
 
+// run cancels the request with the ID o.ID by removing its annotation, and waits for the operator's reaction. The ID
+// can also be that of a database's restore or import.
 func (o *Options) run(ctx context.Context, result *change.Result) error {
 	found, err := o.findRequest(ctx)
 	if err != nil {
@@ -93,7 +95,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	}
 
 	result.Target = found.request.Target
-	status := o.Command("status", o.Name)
+	statusCommand := o.Command("status", o.Name)
 	switch {
 	case found.isFinished():
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already finished: %s\n",
@@ -103,7 +105,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 
 		return nil
 	case found.failoverStarted:
-		return exit.Errorf(exit.Refused, "follow it: "+status+" -w",
+		return exit.Errorf(exit.Refused, "follow it: "+statusCommand+" -w",
 			"cannot cancel %s: the failover has started; it succeeds in time or is aborted", o.ID)
 	}
 
@@ -128,14 +130,15 @@ func answerText(answer *v1alpha1.LastRequestStatus) string {
 	return answer.Result + ", " + answer.Message
 }
 
-// findRequest looks for the ID in the groups, instances and databases of the namespace.
+// findRequest searches the groups, instances and databases of the namespace for the request with the ID o.ID. The user
+// gives only the ID, so the server is not known beforehand.
 func (o *Options) findRequest(ctx context.Context) (foundRequest, error) {
 	namespace, _, err := o.Factory.Namespace()
 	if err != nil {
 		return foundRequest{}, err
 	}
 
-	c, err := o.Factory.Client()
+	kube, err := o.Factory.Client()
 	if err != nil {
 		return foundRequest{}, err
 	}
@@ -144,7 +147,7 @@ func (o *Options) findRequest(ctx context.Context) (foundRequest, error) {
 	defer cancel()
 
 	var groups v1alpha1.SQLServerAvailabilityGroupList
-	if err := c.List(ctx, &groups, client.InNamespace(namespace)); err != nil {
+	if err := kube.List(ctx, &groups, client.InNamespace(namespace)); err != nil {
 		if meta.IsNoMatchError(err) {
 			return foundRequest{}, exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
 				"the operator is not installed in this cluster")
@@ -155,36 +158,45 @@ func (o *Options) findRequest(ctx context.Context) (foundRequest, error) {
 
 	for i := range groups.Items {
 		group := &groups.Items[i]
-		if q := o.requestWithID(group); q != nil {
+		if request := o.requestWithID(group); request != nil {
 			lastAnswer := server.Of(group).Answer(o.ID)
-			started := q.Kind == v1alpha1.RequestFailover &&
+			started := request.Kind == v1alpha1.RequestFailover &&
 				lastAnswer != nil &&
 				lastAnswer.Result == v1alpha1.RequestRunning
 
-			return foundRequest{serverName: group.Name, request: q, answer: lastAnswer, failoverStarted: started}, nil
+			return foundRequest{
+				serverName:      group.Name,
+				request:         request,
+				answer:          lastAnswer,
+				failoverStarted: started,
+			}, nil
 		}
 	}
 
 	var instances v1alpha1.SQLServerInstanceList
-	if err := c.List(ctx, &instances, client.InNamespace(namespace)); err != nil {
+	if err := kube.List(ctx, &instances, client.InNamespace(namespace)); err != nil {
 		return foundRequest{}, fmt.Errorf("list instances: %w", err)
 	}
 
 	for i := range instances.Items {
 		instance := &instances.Items[i]
-		if q := o.requestWithID(instance); q != nil {
-			return foundRequest{serverName: instance.Name, request: q, answer: server.Of(instance).Answer(o.ID)}, nil
+		if request := o.requestWithID(instance); request != nil {
+			return foundRequest{
+				serverName: instance.Name,
+				request:    request,
+				answer:     server.Of(instance).Answer(o.ID),
+			}, nil
 		}
 	}
 
 	hint := "status shows the IDs of running work; a request replaced by a newer one can no longer be canceled"
 	var databases v1alpha1.SQLServerDatabaseList
-	if err := change.ListObjects(ctx, c, namespace, "databases", &databases); err != nil {
+	if err := change.ListObjects(ctx, kube, namespace, "databases", &databases); err != nil {
 		hint = "restores and imports were not checked: " + err.Error()
 	}
 
 	for i := range databases.Items {
-		if noun, _ := o.findDatabaseWork(&databases.Items[i]); noun != "" {
+		if noun, _ := o.matchDatabaseWork(&databases.Items[i]); noun != "" {
 			return foundRequest{serverName: databases.Items[i].Spec.ServerRef.Name, database: &databases.Items[i]}, nil
 		}
 	}
@@ -193,7 +205,8 @@ func (o *Options) findRequest(ctx context.Context) (foundRequest, error) {
 		namespace, o.ID)
 }
 
-// requestWithID returns the request in the annotations if it has the ID. An unreadable request matches no ID.
+// requestWithID returns the request in the object's annotations if its ID is o.ID, the one to cancel. Otherwise it
+// returns nil.
 func (o *Options) requestWithID(object client.Object) *v1alpha1.Request {
 	request := server.Request(object)
 	if request == nil || request.ID != o.ID {
@@ -232,27 +245,28 @@ func (o *Options) buildPlan(found foundRequest) *change.Plan {
 
 // removeRequest removes the request from the annotations, unless another request has replaced it.
 func (o *Options) removeRequest(ctx context.Context) error {
-	return o.PatchServer(ctx, "cancel a request of", func(s server.View) error {
-		if o.requestWithID(s.Object()) == nil {
+	return o.PatchServer(ctx, "cancel a request of", func(view server.View) error {
+		if o.requestWithID(view.Object()) == nil {
 			return exit.Errorf(exit.Conflict, "", "it has been replaced by another request")
 		}
 
-		delete(s.Meta().Annotations, v1alpha1.AnnotationRequest)
+		delete(view.Meta().Annotations, v1alpha1.AnnotationRequest)
 
 		return nil
 	})
 }
 
-// followCancellation waits until the operator has answered the removed request, or has had time to see that it is gone.
-// It returns an error if the operator started the failover just before the removal.
+// followCancellation waits for the operator's reaction after the request has been removed. If the operator had not
+// started the request, no answer ever comes, so the wait ends after answerGracePeriod. It returns an error if the
+// operator started a failover just before the removal.
 func (o *Options) followCancellation(ctx context.Context, result *change.Result) error {
 	progress := o.StartProgress(result)
 	defer progress.Stop()
 	progress.Done("%s canceled", o.ID)
-	began := o.Factory.Clock().Now()
+	removedAt := o.Factory.Clock().Now()
 
-	return o.FollowServer(ctx, progress, func(s server.View) (bool, error) {
-		answer := s.Answer(o.ID)
+	return o.FollowServer(ctx, progress, func(view server.View) (bool, error) {
+		answer := view.Answer(o.ID)
 		isRunning := answer != nil && answer.Result == v1alpha1.RequestRunning
 		switch {
 		case isRunning && answer.Kind == string(v1alpha1.RequestFailover):
@@ -268,7 +282,7 @@ func (o *Options) followCancellation(ctx context.Context, result *change.Result)
 			progress.Done("the operator answered: %s", answerText(answer))
 
 			return true, nil
-		case !o.Wait || o.Factory.Clock().Since(began) >= answerGracePeriod:
+		case !o.Wait || o.Factory.Clock().Since(removedAt) >= answerGracePeriod:
 			result.Result = change.ResultDone
 			return true, nil
 		}

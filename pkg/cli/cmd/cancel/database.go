@@ -16,16 +16,17 @@ import (
 
 const nounReplacement = "replacement"
 
-// findDatabaseWork returns which work of a SQLServerDatabase has the ID ("restore", "replacement" or "import"), and its
-// phase. noun is "" if none has, and phase is "" before the work starts.
-func (o *Options) findDatabaseWork(database *v1alpha1.SQLServerDatabase) (noun string, phase v1alpha1.RestorePhase) {
+// matchDatabaseWork finds out whether o.ID, the ID to cancel, belongs to a restore, a replacement or an import of the
+// database. It returns that noun for messages, or "" if the ID belongs to none of them. phase is "" until the operator
+// has started the work.
+func (o *Options) matchDatabaseWork(database *v1alpha1.SQLServerDatabase) (noun string, phase v1alpha1.RestorePhase) {
 	status := &database.Status
-	unanswered := server.Unanswered(o.requestWithID(database), database.Status.LastRequest)
+	pendingRequest := server.Unanswered(o.requestWithID(database), database.Status.LastRequest)
 
 	switch {
 	case status.Replacement != nil && status.Replacement.ID == o.ID:
 		return nounReplacement, status.Replacement.Phase
-	case unanswered != nil && unanswered.Kind == v1alpha1.RequestRestore:
+	case pendingRequest != nil && pendingRequest.Kind == v1alpha1.RequestRestore:
 		return nounReplacement, ""
 	case status.Restore == nil || status.Restore.ID != o.ID:
 		return "", ""
@@ -36,13 +37,14 @@ func (o *Options) findDatabaseWork(database *v1alpha1.SQLServerDatabase) (noun s
 	return "restore", database.Status.Restore.Phase
 }
 
-// cancelDatabaseWork cancels a restore, a replacement or an import.
+// cancelDatabaseWork cancels a restore, a replacement or an import of a database, after the user has confirmed.
+// Depending on the work, it removes the request, removes the work from the spec, or deletes the SQLServerDatabase.
 func (o *Options) cancelDatabaseWork(
 	ctx context.Context,
 	result *change.Result,
 	database *v1alpha1.SQLServerDatabase,
 ) error {
-	noun, phase := o.findDatabaseWork(database)
+	noun, phase := o.matchDatabaseWork(database)
 	switch {
 	case phase != "" && phase != v1alpha1.RestoreRunning:
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already finished: %s\n", o.Streams.Mark(iostreams.MarkOK), o.ID, phase)
@@ -50,6 +52,7 @@ func (o *Options) cancelDatabaseWork(
 		result.Message = string(phase)
 
 		return nil
+		// A replacement has a stage once it has begun to swap the old database for the restored one.
 	case noun == nounReplacement && phase != "" && database.Status.Replacement.Stage != "":
 		return exit.Errorf(exit.Refused, "follow it: "+o.Command("status", o.Name, "-w"),
 			"cannot cancel %s: the swap of the databases has begun", o.ID)
@@ -69,19 +72,20 @@ func (o *Options) cancelDatabaseWork(
 			backups.Printable(imported.Cutover.Undo))
 	}
 
-	next := database.DeepCopy()
-	write := func() error { return o.PatchObject(ctx, next, database) }
+	// Choose the write that cancels the work.
+	updated := database.DeepCopy()
+	write := func() error { return o.PatchObject(ctx, updated, database) }
 	switch {
 	case noun == nounReplacement:
 		if o.requestWithID(database) != nil {
-			delete(next.Annotations, v1alpha1.AnnotationRequest)
+			delete(updated.Annotations, v1alpha1.AnnotationRequest)
 		}
 
 	// Deleting this object could drop a complete database, so only the restore or import is removed from its spec.
 	case database.Status.Found || database.Spec.DeletionPolicy == v1alpha1.DeletionDelete:
-		next.Spec.RestoreFrom = nil
-		next.Spec.ImportFrom = nil
-		if err := o.PlanSpec(plan, database, next); err != nil {
+		updated.Spec.RestoreFrom = nil
+		updated.Spec.ImportFrom = nil
+		if err := o.PlanSpec(plan, database, updated); err != nil {
 			return err
 		}
 	default:
@@ -105,7 +109,7 @@ func (o *Options) cancelDatabaseWork(
 			return fmt.Errorf("read the object %s: %w", database.Name, err)
 		}
 
-		_, currentPhase := o.findDatabaseWork(current)
+		_, currentPhase := o.matchDatabaseWork(current)
 		requestChanged := current.Annotations[v1alpha1.AnnotationRequest] !=
 			database.Annotations[v1alpha1.AnnotationRequest]
 		if currentPhase != phase || current.Generation != database.Generation || requestChanged {
@@ -114,7 +118,7 @@ func (o *Options) cancelDatabaseWork(
 		}
 
 		database.ResourceVersion = current.ResourceVersion
-		next.ResourceVersion = current.ResourceVersion
+		updated.ResourceVersion = current.ResourceVersion
 
 		return write()
 	})
@@ -131,8 +135,8 @@ func (o *Options) cancelDatabaseWork(
 	return o.followDatabase(ctx, result, database)
 }
 
-// followDatabase waits until the operator has stopped the work, or the SQLServerDatabase is gone. It returns an error
-// if the work has finished instead.
+// followDatabase waits until the operator has stopped a canceled restore, replacement or import, or until the
+// SQLServerDatabase is gone. It returns an error if the cancellation came too late, and the work has finished.
 func (o *Options) followDatabase(
 	ctx context.Context,
 	result *change.Result,
@@ -143,7 +147,7 @@ func (o *Options) followDatabase(
 
 	err := change.FollowObject(ctx, &o.Call, progress, database,
 		func(current *v1alpha1.SQLServerDatabase) (bool, error) {
-			noun, phase := o.findDatabaseWork(current)
+			noun, phase := o.matchDatabaseWork(current)
 			if phase == v1alpha1.RestoreDone {
 				return true, exit.Errorf(exit.Conflict, o.Command("database list", o.Name),
 					"too late: the %s has finished",

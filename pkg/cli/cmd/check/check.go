@@ -138,7 +138,7 @@ func (o *Options) Run(ctx context.Context) error {
 	}
 
 	report := check.Summarize(rows)
-	report.ExitCode = int(o.exitCodeOf(report))
+	report.ExitCode = int(o.chooseExitCode(report))
 	if err := writeReport(o.Streams, o.Output, report, rows, o.Factory.Name()); err != nil {
 		return err
 	}
@@ -153,6 +153,7 @@ func (o *Options) Run(ctx context.Context) error {
 	}
 }
 
+// newChecker returns a checker that is connected to the cluster and the namespace of the kubeconfig.
 func (o *Options) newChecker() (*check.Checker, error) {
 	config, err := o.Factory.RESTConfig()
 	if err != nil {
@@ -174,15 +175,15 @@ func (o *Options) newChecker() (*check.Checker, error) {
 		return nil, err
 	}
 
-	render := manifests.Default()
-	render.Namespace = o.OperatorNamespace
+	installOptions := manifests.Default()
+	installOptions.Namespace = o.OperatorNamespace
 
 	return &check.Checker{
 		Client:        kubeClient,
 		Server:        check.NewAPIServerReader(config, o.Factory.Clock()),
 		Namespace:     namespace,
 		Self:          o.Factory.Program(),
-		Render:        render,
+		Render:        installOptions,
 		LookUpAccount: managers.LookUpAccount,
 	}, nil
 }
@@ -206,7 +207,7 @@ func (o *Options) runChecks(ctx context.Context, checker *check.Checker) []check
 	return rows
 }
 
-func (o *Options) exitCodeOf(report check.Report) exit.Code {
+func (o *Options) chooseExitCode(report check.Report) exit.Code {
 	switch {
 	case report.Failed > 0:
 		return exit.Unexpected
@@ -217,8 +218,8 @@ func (o *Options) exitCodeOf(report check.Report) exit.Code {
 	return exit.OK
 }
 
-// repeatUntilPassed repeats the checks until they pass or the timeout ends, and returns the last complete rows. It
-// fails only if the user interrupts it.
+// repeatUntilPassed implements --wait. rows are the results of the first run. It repeats the checks until they pass or
+// --timeout ends, and returns the results of the last complete run. It fails only if the user interrupts it.
 func (o *Options) repeatUntilPassed(
 	ctx context.Context,
 	checker *check.Checker,
@@ -233,7 +234,7 @@ func (o *Options) repeatUntilPassed(
 
 	for {
 		report := check.Summarize(rows)
-		if o.exitCodeOf(report) == exit.OK {
+		if o.chooseExitCode(report) == exit.OK {
 			return rows, nil
 		}
 

@@ -15,14 +15,14 @@ const (
 	formatJSON  = "json"
 )
 
-// writeReport prints the report in a format. The text format shows rows instead of the report's own rows, because rows
-// still has the notes in their places.
+// writeReport prints the results of the checks as JSON, as one line for each problem, or as text. The text is made from
+// rows, in which the notes still stand between the other results; the report lists them separately.
 func writeReport(
 	streams *iostreams.IOStreams,
 	format string,
 	report check.Report,
 	rows []check.Row,
-	self string,
+	programName string,
 ) error {
 	var text string
 	switch format {
@@ -38,7 +38,7 @@ func writeReport(
 	case formatShort:
 		text = formatProblemLines(report)
 	default:
-		text = formatRows(streams, rows) + formatSummary(streams, report, len(rows), self)
+		text = formatRows(streams, rows) + formatSummary(streams, report, len(rows), programName)
 	}
 
 	if _, err := fmt.Fprint(streams.Out, text); err != nil {
@@ -125,13 +125,14 @@ func noteMark(s *iostreams.IOStreams) string {
 	return "·"
 }
 
-// formatSummary returns the last line. It says that all checks passed only if there is no note either.
-func formatSummary(streams *iostreams.IOStreams, report check.Report, checks int, self string) string {
+// formatSummary returns the last line of the text report, which counts the failures, warnings and notes. It says "all
+// checks passed" only if there is none of the three.
+func formatSummary(streams *iostreams.IOStreams, report check.Report, checkCount int, programName string) string {
 	line := func(style iostreams.Style, mark, text string) string {
 		return "\n" + iostreams.Paint(streams.ColorOut(), style, mark) + " " + text + "\n"
 	}
 	notes := ""
-	details := "; details: " + self + " explain CODE"
+	details := "; details: " + programName + " explain CODE"
 
 	switch n := len(report.Notes); {
 	case n == 1:
@@ -154,7 +155,7 @@ func formatSummary(streams *iostreams.IOStreams, report check.Report, checks int
 		return line(iostreams.StyleNone, noteMark(streams), "no warnings, no failures"+notes+details)
 	}
 
-	return line(iostreams.StyleGreen, streams.Mark(iostreams.MarkOK), fmt.Sprintf("all %d checks passed", checks))
+	return line(iostreams.StyleGreen, streams.Mark(iostreams.MarkOK), fmt.Sprintf("all %d checks passed", checkCount))
 }
 
 // oneLine collapses all white space of a text, and escapes its control characters.

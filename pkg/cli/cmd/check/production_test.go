@@ -112,9 +112,9 @@ func TestProduction_NotesChangeNoExitCode(t *testing.T) {
 	strict, warnings := &Options{Strict: true}, check.Summarize(check.ForProduction(notes))
 
 	got := []exit.Code{
-		strict.exitCodeOf(check.Summarize(notes)),
-		(&Options{}).exitCodeOf(warnings),
-		strict.exitCodeOf(warnings),
+		strict.chooseExitCode(check.Summarize(notes)),
+		(&Options{}).chooseExitCode(warnings),
+		strict.chooseExitCode(warnings),
 	}
 	if want := []exit.Code{exit.OK, exit.OK, exit.Warnings}; !slices.Equal(got, want) {
 		t.Errorf("--strict, --production, and both: got %v, want %v", got, want)

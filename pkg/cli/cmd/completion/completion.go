@@ -32,13 +32,13 @@ type options struct {
 	dir     string
 	force   bool
 
-	argv0    string
-	pathList []string
-	streams  *iostreams.IOStreams
+	argv0           string
+	pathDirectories []string
+	streams         *iostreams.IOStreams
 }
 
 // New returns the completion command, with a subcommand for each shell. argv0 is the path by which the program was
-// started, pathList has the directories of PATH, and name is what the user types to call the plugin.
+// started, pathDirectories has the directories of PATH, and name is what the user types to call the plugin.
 func New(argv0 string, pathList []string, name string, s *iostreams.IOStreams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "completion",
@@ -121,8 +121,15 @@ func shellScripts() map[string]shellScript {
 	}
 }
 
-func newKubectlCommand(argv0 string, pathList []string, name string, s *iostreams.IOStreams) *cobra.Command {
-	o := &options{argv0: argv0, pathList: pathList, streams: s}
+// newKubectlCommand returns the command `completion kubectl`, which sets up the completion of `kubectl mssql`. argv0 is
+// the path by which the plugin was started.
+func newKubectlCommand(
+	argv0 string,
+	pathDirectories []string,
+	programName string,
+	s *iostreams.IOStreams,
+) *cobra.Command {
+	o := &options{argv0: argv0, pathDirectories: pathDirectories, streams: s}
 	cmd := &cobra.Command{
 		Use:   "kubectl",
 		Short: "Set up completion of kubectl mssql",
@@ -130,7 +137,7 @@ func newKubectlCommand(argv0 string, pathList []string, name string, s *iostream
   %[1]s completion kubectl --install
 
   # print a script that does the same; save it on PATH as kubectl_complete-mssql
-  %[1]s completion kubectl`, name),
+  %[1]s completion kubectl`, programName),
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error { return o.installLinkOrPrintShim() },
 	}
@@ -142,6 +149,9 @@ func newKubectlCommand(argv0 string, pathList []string, name string, s *iostream
 	return cmd
 }
 
+// installLinkOrPrintShim provides the program kubectl_complete-mssql, which kubectl runs to complete the plugin's
+// arguments. With --install, it creates that program as a link to the plugin. Otherwise it prints a script that the
+// user can save under that name.
 func (o *options) installLinkOrPrintShim() error {
 	if !o.install {
 		if o.dir != "" || o.force {
@@ -178,8 +188,8 @@ func (o *options) installLinkOrPrintShim() error {
 	return nil
 }
 
-// findPluginPath returns the absolute path by which the program was started. It does not resolve links: under krew, the
-// link on PATH stays, while an upgrade replaces the file in krew's store.
+// findPluginPath returns the absolute path by which the plugin was started. It does not resolve symbolic links: the
+// plugin manager krew keeps its link on PATH, but replaces the file behind it with each upgrade.
 func (o *options) findPluginPath() (string, error) {
 	path := o.argv0
 	if !strings.ContainsAny(path, `/\`) {
@@ -201,7 +211,7 @@ func (o *options) findPluginPath() (string, error) {
 }
 
 func (o *options) isOnPath(dir string) bool {
-	for _, d := range o.pathList {
+	for _, d := range o.pathDirectories {
 		if filepath.Clean(d) == filepath.Clean(dir) {
 			return true
 		}

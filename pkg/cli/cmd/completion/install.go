@@ -12,7 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// Install creates the link to plugin in dir. It returns the path of the link and one of "created", "replaced" and
+// Install creates the link kubectl_complete-mssql in dir, through which kubectl completes the plugin's arguments.
+// plugin is the path of the plugin's executable. Install returns the path of the link, and "created", "replaced" or
 // "unchanged". It replaces a file that does not belong to the plugin only if force is set.
 func Install(dir, plugin string, force bool) (path, state string, err error) {
 	info, err := os.Stat(dir)
@@ -66,25 +67,28 @@ func isSameFile(path, plugin string) bool {
 	return errA == nil && errB == nil && os.SameFile(a, b)
 }
 
-// belongsToPlugin reports whether path may be replaced without --force. That is so for a link to any file named
-// kubectl-mssql, even a missing one, for the shim, and on Windows for any file, which is taken for an older copy.
+// belongsToPlugin reports whether the file at path comes from an installation of the plugin, and can therefore be
+// replaced without --force.
 func belongsToPlugin(path string) bool {
-	if to, err := os.Readlink(path); err == nil {
-		return filepath.Base(to) == "kubectl-mssql"+exeSuffix()
+	// A link to any file named kubectl-mssql counts, even if that file is missing.
+	if target, err := os.Readlink(path); err == nil {
+		return filepath.Base(target) == "kubectl-mssql"+exeSuffix()
 	}
 
+	// On Windows the plugin installs a hard link or a copy, so any file is taken for one of an older version.
 	if runtime.GOOS == "windows" {
 		return true
 	}
 
-	b, err := os.ReadFile(path)
+	// The script that `completion kubectl` prints counts too.
+	content, err := os.ReadFile(path)
 
-	return err == nil && string(b) == Shim
+	return err == nil && string(content) == Shim
 }
 
-// createLink creates a symbolic link to target at path. On Windows, where that needs special rights, it
-// creates a hard link to plugin or a copy. It uses a temporary name and then renames, so that the old
-// link works until the new one does.
+// createLink creates a symbolic link at path that points to target. Windows needs special rights for that, so there it
+// creates a hard link to the plugin's executable, or a copy. The link is made under a temporary name and then renamed,
+// so that an old link works until it is replaced.
 func createLink(path, target, plugin string) error {
 	temp := fmt.Sprintf("%s.%d", path, os.Getpid())
 	defer func() { _ = os.Remove(temp) }() // After a successful rename there is nothing to remove.
@@ -106,6 +110,7 @@ func createLink(path, target, plugin string) error {
 	return os.Rename(temp, path)
 }
 
+// copyFile copies a file to a new, executable file. It fails if the destination exists.
 func copyFile(from, to string) error {
 	in, err := os.Open(from)
 	if err != nil {

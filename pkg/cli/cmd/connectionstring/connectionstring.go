@@ -56,6 +56,8 @@ Applications in the cluster need no string if they mount the connection Secret, 
 	return cmd
 }
 
+// printConnectionString looks up how an application connects to the server, tests that with a login, and prints the
+// connection string for the chosen driver.
 func (o *options) printConnectionString(ctx context.Context) error {
 	driver, route, err := o.LoadDriverAndRoute(ctx, &o.Call)
 	if err != nil {

@@ -25,31 +25,32 @@ func marshalToLines[T any](stanza *T) ([]string, error) {
 	return strings.Split(strings.TrimSuffix(string(text), "\n"), "\n"), err
 }
 
-// checkBackup refuses a policy whose Secret or ConfigMap the operator cannot use.
+// checkBackup refuses a backup policy whose Secret or ConfigMap the operator cannot use, and prints the warnings about
+// them.
 func (o *options) checkBackup(ctx context.Context, kube client.Reader) error {
 	warnings, err := backups.CheckReferences(
-		ctx, kube, o.factory.Program(), o.group.Namespace, o.group.Backup.Effective().Store,
+		ctx, kube, o.factory.Program(), o.settings.Namespace, o.settings.Backup.Effective().Store,
 	)
-	for _, w := range warnings {
-		fmt.Fprintf(o.streams.ErrOut, "%s %s\n", o.streams.Mark(iostreams.MarkWarn), w)
+	for _, warning := range warnings {
+		fmt.Fprintf(o.streams.ErrOut, "%s %s\n", o.streams.Mark(iostreams.MarkWarn), warning)
 	}
 
 	return err
 }
 
-// checkEncryption refuses an operator that would ignore encryption, and warns of what is pending until the recovery key
-// is saved. kube is nil with --dry-run=client.
+// checkEncryption warns if the new server's encryption will wait until the user has saved the recovery key. It returns
+// an error if the installed operator is too old to encrypt. kube is nil with --dry-run=client.
 func (o *options) checkEncryption(ctx context.Context, kube client.Reader, object client.Object) error {
 	spec := server.Of(object).ServerSpec()
 
 	// A key that comes from a file is stored as already saved, so nothing waits for it.
-	keyIsSaved := o.createKey && o.reusesRecoveryKey()
+	keyIsSaved := o.needsKeySecret && o.reusesRecoveryKey()
 	if !keyIsSaved {
-		o.keyWait, _ = backups.DescribeWaitForKey(ctx, kube, client.ObjectKeyFromObject(object), spec, true)
+		o.unsavedKeyWarning, _ = backups.DescribeWaitForKey(ctx, kube, client.ObjectKeyFromObject(object), spec, true)
 	}
 
-	if o.keyWait != "" {
-		o.printWarning("%s", o.keyWait)
+	if o.unsavedKeyWarning != "" {
+		o.printWarning("%s", o.unsavedKeyWarning)
 	}
 
 	if kube == nil || !spec.Encrypts() {
@@ -64,8 +65,8 @@ func (o *options) checkEncryption(ctx context.Context, kube client.Reader, objec
 // printBackupHints names the next step toward backups that can be restored.
 func (o *options) printBackupHints() {
 	program := o.factory.Program()
-	name := o.group.Name
-	policy := o.group.Backup
+	name := o.settings.Name
+	policy := o.settings.Backup
 	hint := func(text string) {
 		fmt.Fprintf(o.streams.ErrOut, "%s %s\n", o.streams.Mark(iostreams.MarkPending), text)
 	}
@@ -75,15 +76,15 @@ func (o *options) printBackupHints() {
 	}
 
 	if policy == nil {
-		hint("no backups are taken; to set them up: " + o.restore.SetUpCommand(program, name))
+		hint("no backups are taken; to set them up: " + o.restoreFlags.SetUpCommand(program, name))
 	}
 
 	if policy.Managed() {
 		hint("see whether the backups reach the store: " + program.Command("status", name))
 	}
 
-	// With encryption, the user gets the more urgent warning of o.keyWait instead.
-	encrypts := policy.Encrypts() || o.group.Encryption != nil
+	// With encryption, the user gets the more urgent warning of o.unsavedKeyWarning instead.
+	encrypts := policy.Encrypts() || o.settings.Encryption != nil
 	if cluster.HasRecoveryKey(policy) && !o.reusesRecoveryKey() && !encrypts {
 		hint("save the recovery key outside the cluster: " + program.Command("backup key", name))
 	}

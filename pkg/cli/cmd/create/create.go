@@ -39,23 +39,23 @@ import (
 
 // options holds the flags and the state of one run of `create ag` or `create instance`.
 type options struct {
-	volumes    volumeflags.Flags
-	group      groupOptions
-	policy     backups.PolicyFlags
-	dryRun     string
-	output     string
-	wait       bool
-	timeout    time.Duration
-	quiet      bool
-	verbose    bool
-	isInstance bool
+	volumeFlags volumeflags.Flags
+	settings    groupOptions
+	policyFlags backups.PolicyFlags
+	dryRun      string
+	output      string
+	wait        bool
+	timeout     time.Duration
+	quiet       bool
+	verbose     bool
+	isInstance  bool
 
-	restore backups.RestoreFlags
-	// key is the recovery key, if it is known. createKey is true if no Secret has it yet.
-	key       serverset.Key
-	createKey bool
-	// keyWait says what is pending until the recovery key is saved, or is "".
-	keyWait string
+	restoreFlags backups.RestoreFlags
+	// recoveryKey is the recovery key, if it is known. needsKeySecret is true if no Secret has it yet.
+	recoveryKey    serverset.Key
+	needsKeySecret bool
+	// unsavedKeyWarning says what is pending until the recovery key is saved, or is "".
+	unsavedKeyWarning string
 	// shownNotes has the notes about the restore that were printed.
 	shownNotes []string
 	// timeoutGiven reports whether --timeout is on the command line.
@@ -75,12 +75,13 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(newGroup(f, s), newInstance(f, s))
+	cmd.AddCommand(newGroupCommand(f, s), newInstanceCommand(f, s))
 
 	return cmd
 }
 
-func newGroup(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// newGroupCommand returns the command `create ag`.
+func newGroupCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &options{factory: f, streams: s}
 	cmd := &cobra.Command{
 		Use:     "ag NAME",
@@ -105,25 +106,26 @@ func newGroup(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), args[0]) },
 	}
 	flagSet := cmd.Flags()
-	flagSet.IntVar(&o.group.Replicas, "replicas", 3, "Number of replicas with data")
-	flagSet.IntVar(&o.group.Async, "async", 0, "Number of them that are asynchronous")
-	flagSet.BoolVar(&o.group.Witness, "witness", false, "Add a configuration-only replica as third vote")
-	flagSet.BoolVar(&o.group.Contained, "contained", false,
+	flagSet.IntVar(&o.settings.Replicas, "replicas", 3, "Number of replicas with data")
+	flagSet.IntVar(&o.settings.Async, "async", 0, "Number of them that are asynchronous")
+	flagSet.BoolVar(&o.settings.Witness, "witness", false, "Add a configuration-only replica as third vote")
+	flagSet.BoolVar(&o.settings.Contained, "contained", false,
 		"Give the group its own master and msdb, with its logins and jobs; needs SQL Server 2022 or later")
-	flagSet.BoolVar(&o.group.Readable, "readable", true, "Allow clients to read from secondaries")
-	flagSet.StringSliceVar(&o.group.Databases, "database", nil, "Database to create in the group; can be repeated")
-	flagSet.StringSliceVar(&o.group.Preferred, "preferred-primary", nil,
+	flagSet.BoolVar(&o.settings.Readable, "readable", true, "Allow clients to read from secondaries")
+	flagSet.StringSliceVar(&o.settings.Databases, "database", nil, "Database to create in the group; can be repeated")
+	flagSet.StringSliceVar(&o.settings.Preferred, "preferred-primary", nil,
 		"Replica that should be the primary, such as demo-1; can be repeated, most preferred first")
-	flagSet.StringVar(&o.group.Profile, "profile", "Balanced",
+	flagSet.StringVar(&o.settings.Profile, "profile", "Balanced",
 		"Timing of failure detection: Balanced, Fast or Tolerant")
-	flagSet.StringVar(&o.group.Required, "durability", "Preferred",
+	flagSet.StringVar(&o.settings.Required, "durability", "Preferred",
 		"What happens without enough secondaries. Preferred: commits continue; Required: they wait")
 	o.addServerFlags(cmd)
 
 	return cmd
 }
 
-func newInstance(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// newInstanceCommand returns the command `create instance`.
+func newInstanceCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &options{factory: f, streams: s, isInstance: true}
 	cmd := &cobra.Command{
 		Use:     "instance NAME",
@@ -134,12 +136,12 @@ func newInstance(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		RunE:    func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), args[0]) },
 	}
 	o.addServerFlags(cmd)
-	cmd.Flags().BoolVar(&o.group.Moves, "move-on-node-loss", false,
+	cmd.Flags().BoolVar(&o.settings.Moves, "move-on-node-loss", false,
 		"Move to another node if this one is lost; the StorageClass needs the annotation "+
 			v1alpha1.AnnotationDetachFences)
-	cmd.Flags().StringVar(&o.group.Window, "restart-window", "",
+	cmd.Flags().StringVar(&o.settings.Window, "restart-window", "",
 		`Cron schedule in UTC, such as "0 3 * * 6", for restarts that a change needs; by default they begin at once`)
-	cmd.Flags().DurationVar(&o.group.WindowLength, "restart-window-duration", 0,
+	cmd.Flags().DurationVar(&o.settings.WindowLength, "restart-window-duration", 0,
 		"Time in which such a restart can begin; by default 1h")
 
 	return cmd
@@ -148,27 +150,27 @@ func newInstance(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 // addServerFlags adds the flags that groups and instances share.
 func (o *options) addServerFlags(cmd *cobra.Command) {
 	flagSet := cmd.Flags()
-	group := &o.group
-	flagSet.BoolVar(&group.AcceptEULA, "accept-eula", false, "Accept Microsoft's license terms for SQL Server")
-	flagSet.StringVar(&group.Image, "image", "", "Image of SQL Server; by default "+ServerImage)
-	flagSet.StringVar(&group.PullPolicy, "image-pull-policy", "",
+	settings := &o.settings
+	flagSet.BoolVar(&settings.AcceptEULA, "accept-eula", false, "Accept Microsoft's license terms for SQL Server")
+	flagSet.StringVar(&settings.Image, "image", "", "Image of SQL Server; by default "+ServerImage)
+	flagSet.StringVar(&settings.PullPolicy, "image-pull-policy", "",
 		"Pull policy of the image: Always, IfNotPresent or Never")
-	flagSet.StringSliceVar(&group.PullSecrets, "image-pull-secret", nil,
+	flagSet.StringSliceVar(&settings.PullSecrets, "image-pull-secret", nil,
 		"Secret of the same namespace to pull the images of SQL Server and the operator with; can be repeated")
-	flagSet.StringVar(&group.Edition, "edition", "Developer", "Edition of SQL Server")
-	flagSet.StringVar(&group.Storage, "storage", "10Gi", "Size of each data volume")
-	flagSet.StringVar(&group.StorageClass, "storage-class", "", "StorageClass; by default that of the cluster")
-	o.volumes.AddForCreate(flagSet)
-	flagSet.StringVar(&group.Memory, "memory", "2Gi", "Memory of each server, at least 2000Mi")
-	flagSet.StringVar(&group.CPU, "cpu", "250m", "CPU request of each server")
-	flagSet.StringVar(&group.CPULimit, "cpu-limit", "",
+	flagSet.StringVar(&settings.Edition, "edition", "Developer", "Edition of SQL Server")
+	flagSet.StringVar(&settings.Storage, "storage", "10Gi", "Size of each data volume")
+	flagSet.StringVar(&settings.StorageClass, "storage-class", "", "StorageClass; by default that of the cluster")
+	o.volumeFlags.AddForCreate(flagSet)
+	flagSet.StringVar(&settings.Memory, "memory", "2Gi", "Memory of each server, at least 2000Mi")
+	flagSet.StringVar(&settings.CPU, "cpu", "250m", "CPU request of each server")
+	flagSet.StringVar(&settings.CPULimit, "cpu-limit", "",
 		"CPU limit of each server; by default none, or at least 2 where a ResourceQuota requires one")
-	flagSet.StringToStringVar(&group.NodeSelector, "node-selector", nil,
+	flagSet.StringToStringVar(&settings.NodeSelector, "node-selector", nil,
 		"Labels of the nodes that the servers can run on")
-	flagSet.StringVar(&group.SASecret, "sa-secret", "",
+	flagSet.StringVar(&settings.SASecret, "sa-secret", "",
 		"Secret with the password of sa, as NAME or NAME/KEY; created by default")
-	o.policy.AddTo(cmd)
-	o.restore.AddTo(cmd)
+	o.policyFlags.AddTo(cmd)
+	o.restoreFlags.AddTo(cmd)
 	o.flags = flagSet
 	o.timeoutGiven = func() bool { return flagSet.Changed("timeout") }
 	flagSet.StringVar(&o.dryRun, "dry-run", "",
@@ -194,10 +196,10 @@ func (o *options) validateFlags() error {
 	}
 
 	if o.isInstance {
-		return o.group.validateWindow()
+		return o.settings.validateWindow()
 	}
 
-	return o.group.validateGroupFlags()
+	return o.settings.validateGroupFlags()
 }
 
 // Limits of SQL Server.
@@ -216,7 +218,7 @@ func usageErrorf(hint, format string, args ...any) error {
 
 // validateNameAndOutput checks the name, --accept-eula, --dry-run and -o.
 func (o *options) validateNameAndOutput() error {
-	name := o.group.Name
+	name := o.settings.Name
 
 	switch {
 	case !namePattern.MatchString(name):
@@ -225,7 +227,7 @@ func (o *options) validateNameAndOutput() error {
 		return usageErrorf("choose a name of at most 13 characters",
 			"the name %q is too long: the first server would be %s-0, and SQL Server allows at most 15 characters",
 			name, name)
-	case !o.group.AcceptEULA:
+	case !o.settings.AcceptEULA:
 		return usageErrorf("add --accept-eula after you have read them: https://go.microsoft.com/fwlink/?LinkId=746388",
 			"SQL Server runs only if you accept Microsoft's license terms")
 	case o.dryRun != "" && o.dryRun != "client" && o.dryRun != "server":
@@ -242,21 +244,21 @@ func (o *options) validateNameAndOutput() error {
 
 // validateServerFlags checks the flags that groups and instances share. It also parses the edition and the volumes.
 func (o *options) validateServerFlags() error {
-	group := &o.group
+	settings := &o.settings
 
-	switch corev1.PullPolicy(group.PullPolicy) {
+	switch corev1.PullPolicy(settings.PullPolicy) {
 	case "", corev1.PullAlways, corev1.PullIfNotPresent, corev1.PullNever:
 	default:
-		return usageErrorf("use Always, IfNotPresent or Never", "unknown image pull policy %q", group.PullPolicy)
+		return usageErrorf("use Always, IfNotPresent or Never", "unknown image pull policy %q", settings.PullPolicy)
 	}
 
-	for flag, value := range map[string]string{"memory": group.Memory, "cpu": group.CPU} {
+	for flag, value := range map[string]string{"memory": settings.Memory, "cpu": settings.CPU} {
 		if _, err := resource.ParseQuantity(value); err != nil {
 			return usageErrorf("write it as 10Gi or 500m", "--%s %q is not a quantity: %v", flag, value, err)
 		}
 	}
 
-	if err := validateNodeSelector(group.NodeSelector); err != nil {
+	if err := validateNodeSelector(settings.NodeSelector); err != nil {
 		return err
 	}
 
@@ -264,20 +266,20 @@ func (o *options) validateServerFlags() error {
 		return err
 	}
 
-	if group.CPULimit != "" {
-		limit, err := resource.ParseQuantity(group.CPULimit)
+	if settings.CPULimit != "" {
+		limit, err := resource.ParseQuantity(settings.CPULimit)
 		if err != nil {
-			return usageErrorf("write it as 2 or 1500m", "--cpu-limit %q is not a quantity: %v", group.CPULimit, err)
+			return usageErrorf("write it as 2 or 1500m", "--cpu-limit %q is not a quantity: %v", settings.CPULimit, err)
 		}
 
-		if limit.Cmp(resource.MustParse(group.CPU)) < 0 {
-			return usageErrorf("", "--cpu-limit %s is less than --cpu %s", group.CPULimit, group.CPU)
+		if limit.Cmp(resource.MustParse(settings.CPU)) < 0 {
+			return usageErrorf("", "--cpu-limit %s is less than --cpu %s", settings.CPULimit, settings.CPU)
 		}
 	}
 
-	if memory := resource.MustParse(group.Memory); memory.Cmp(resource.MustParse("2000Mi")) < 0 {
+	if memory := resource.MustParse(settings.Memory); memory.Cmp(resource.MustParse("2000Mi")) < 0 {
 		return usageErrorf("use at least --memory 2000Mi",
-			"SQL Server does not start with less than 2000 MB of memory, --memory is %s", group.Memory)
+			"SQL Server does not start with less than 2000 MB of memory, --memory is %s", settings.Memory)
 	}
 
 	return nil
@@ -362,25 +364,26 @@ func (o *options) run(ctx context.Context, name string) error {
 	return o.createAndWait(ctx, kube, object, manifest)
 }
 
-// completeFromFlags checks the flags without asking the cluster, and fills in the rest of o.group.
+// completeFromFlags checks the flags without asking the cluster. It fills in the settings that derive from them: the
+// name, the namespace, the backup policy, the encryption and the restore.
 func (o *options) completeFromFlags(name string) error {
-	o.group.Name = name
-	if err := cmp.Or(o.validateFlags(), o.restore.ShareStore()); err != nil {
+	o.settings.Name = name
+	if err := cmp.Or(o.validateFlags(), o.restoreFlags.ShareStore()); err != nil {
 		return err
 	}
 
-	policy, err := o.policy.Apply(name, nil)
+	policy, err := o.policyFlags.Apply(name, nil)
 	if err != nil {
 		return err
 	}
 
-	spec := &v1alpha1.ServerSpec{Edition: v1alpha1.Edition(o.group.Edition), Backup: policy}
-	if err := o.policy.ApplyEncryption(spec); err != nil {
+	spec := &v1alpha1.ServerSpec{Edition: v1alpha1.Edition(o.settings.Edition), Backup: policy}
+	if err := o.policyFlags.ApplyEncryption(spec); err != nil {
 		return err
 	}
 
-	o.group.Backup = policy
-	o.group.Encryption = spec.Encryption
+	o.settings.Backup = policy
+	o.settings.Encryption = spec.Encryption
 
 	// --dry-run=client works without a kubeconfig.
 	namespace, _, err := o.factory.Namespace()
@@ -388,7 +391,7 @@ func (o *options) completeFromFlags(name string) error {
 		return err
 	}
 
-	o.group.Namespace = cmp.Or(namespace, "default")
+	o.settings.Namespace = cmp.Or(namespace, "default")
 
 	if err := o.readRestoreFlags(); err != nil {
 		return err
@@ -412,7 +415,7 @@ func (o *options) checkCluster(ctx context.Context, kube client.Client) error {
 	}
 
 	if err := o.addCPULimitForQuota(ctx, kube); err != nil {
-		return explainAPIError(err, o.factory.Program(), o.group.Name)
+		return explainAPIError(err, o.factory.Program(), o.settings.Name)
 	}
 
 	o.warnOfImmovableVolumes(ctx, kube)
@@ -423,23 +426,23 @@ func (o *options) checkCluster(ctx context.Context, kube client.Client) error {
 // buildManifest returns the commented manifest of the group or instance, and the same as an object.
 func (o *options) buildManifest() ([]byte, client.Object, error) {
 	if o.isInstance {
-		return o.group.instanceManifest()
+		return o.settings.instanceManifest()
 	}
 
-	return o.group.groupManifest()
+	return o.settings.groupManifest()
 }
 
 // createAndWait creates the object and, with --wait, waits until it is up. With --dry-run=server, the API server only
 // validates the object.
 func (o *options) createAndWait(ctx context.Context, kube client.Client, object client.Object, manifest []byte) error {
-	name := o.group.Name
+	name := o.settings.Name
 
 	opts := []client.CreateOption{client.FieldOwner("kubectl-mssql"), client.FieldValidation("Strict")}
 	if o.dryRun == "server" {
 		opts = append(opts, client.DryRunAll)
 	}
 
-	if err := o.storeKey(ctx, kube, object); err != nil {
+	if err := o.createKeySecret(ctx, kube, object); err != nil {
 		return err
 	}
 
@@ -460,9 +463,9 @@ func (o *options) createAndWait(ctx context.Context, kube client.Client, object 
 
 	fmt.Fprintf(o.streams.Out, "%s/%s created\n", resourceKind(o.isInstance), name)
 
-	if o.keyWait != "" {
+	if o.unsavedKeyWarning != "" {
 		// The reminder comes last, also if the wait fails.
-		defer o.printWarning("%s:%s", o.keyWait, backups.SaveKeyCommands(o.factory.Program(), name))
+		defer o.printWarning("%s:%s", o.unsavedKeyWarning, backups.SaveKeyCommands(o.factory.Program(), name))
 	}
 
 	if o.wait {
@@ -476,18 +479,17 @@ func (o *options) createAndWait(ctx context.Context, kube client.Client, object 
 	return nil
 }
 
-// createObject creates the object. If an older CRD rejects a field that a group can do without, it tries again without
-// that field. The CRD of release 0.1.0 lacks spec.readOnlyListener.fallback, and that of 0.2.0 still
-// lacks spec.rollout.
+// createObject creates the group or instance. If the cluster's CRD is older and rejects one of two optional fields of a
+// group, it removes the field from the object and tries again.
 func createObject(ctx context.Context, kube client.Client, object client.Object, opts ...client.CreateOption) error {
 	err := kube.Create(ctx, object, opts...)
 
 	group, isGroup := object.(*v1alpha1.SQLServerAvailabilityGroup)
 	switch {
-	case isGroup && isUnknownField(err, "spec.readOnlyListener.fallback"):
+	case isGroup && isUnknownField(err, "spec.readOnlyListener.fallback"): // release 0.1.0, which lacks both
 		group.Spec.ReadOnlyListener.Fallback = ""
 		group.Spec.Rollout = nil
-	case isGroup && isUnknownField(err, "spec.rollout"):
+	case isGroup && isUnknownField(err, "spec.rollout"): // release 0.2.0
 		group.Spec.Rollout = nil
 	default:
 		return err
@@ -542,7 +544,7 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 	startedAt := clock.Now()
 
 	// A restore can take any time, so the default time limit does not apply to it.
-	if o.timeout > 0 && (o.group.RestoreFrom == nil || o.timeoutGiven()) {
+	if o.timeout > 0 && (o.settings.RestoreFrom == nil || o.timeoutGiven()) {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, o.timeout)
 		defer cancel()

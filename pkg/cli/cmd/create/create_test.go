@@ -12,7 +12,7 @@ import (
 )
 
 func valid() *options {
-	return &options{group: groupOptions{
+	return &options{settings: groupOptions{
 		serverOptions: serverOptions{
 			Name:       "demo",
 			Namespace:  "prod",
@@ -37,50 +37,53 @@ func TestValidate_RefusesWhatCannotWork(t *testing.T) {
 		want   string
 	}{
 		"a name of 14 characters": {
-			change: func(o *options) { o.group.Name = "abcdefghijklmn" },
+			change: func(o *options) { o.settings.Name = "abcdefghijklmn" },
 			want:   "at most 15 characters",
 		},
-		"a name with a capital": {change: func(o *options) { o.group.Name = "Demo" }, want: "not a valid name"},
-		"no license":            {change: func(o *options) { o.group.AcceptEULA = false }, want: "license terms"},
-		"too little memory":     {change: func(o *options) { o.group.Memory = "1Gi" }, want: "2000 MB"},
+		"a name with a capital": {change: func(o *options) { o.settings.Name = "Demo" }, want: "not a valid name"},
+		"no license":            {change: func(o *options) { o.settings.AcceptEULA = false }, want: "license terms"},
+		"too little memory":     {change: func(o *options) { o.settings.Memory = "1Gi" }, want: "2000 MB"},
 		"a size that is no quantity": {
-			change: func(o *options) { o.group.Storage = "ten" },
+			change: func(o *options) { o.settings.Storage = "ten" },
 			want:   "must be a quantity",
 		},
 		"a CPU limit that is none": {
-			change: func(o *options) { o.group.CPULimit = "two" },
+			change: func(o *options) { o.settings.CPULimit = "two" },
 			want:   "--cpu-limit \"two\" is not a quantity",
 		},
 		"a CPU limit below the request": {
 			change: func(o *options) {
-				o.group.CPU = "2"
-				o.group.CPULimit = "1"
+				o.settings.CPU = "2"
+				o.settings.CPULimit = "1"
 			},
 			want: "--cpu-limit 1 is less than --cpu 2",
 		},
-		"no replica":                 {change: func(o *options) { o.group.Replicas = 0 }, want: "1 to 9"},
-		"ten replicas":               {change: func(o *options) { o.group.Replicas = 10 }, want: "1 to 9"},
-		"six synchronous replicas":   {change: func(o *options) { o.group.Replicas = 6 }, want: "five synchronous"},
-		"only asynchronous replicas": {change: func(o *options) { o.group.Async = 3 }, want: "no synchronous"},
-		"a witness beside three":     {change: func(o *options) { o.group.Witness = true }, want: "47108"},
+		"no replica":                 {change: func(o *options) { o.settings.Replicas = 0 }, want: "1 to 9"},
+		"ten replicas":               {change: func(o *options) { o.settings.Replicas = 10 }, want: "1 to 9"},
+		"six synchronous replicas":   {change: func(o *options) { o.settings.Replicas = 6 }, want: "five synchronous"},
+		"only asynchronous replicas": {change: func(o *options) { o.settings.Async = 3 }, want: "no synchronous"},
+		"a witness beside three":     {change: func(o *options) { o.settings.Witness = true }, want: "47108"},
 		"an unknown profile": {
-			change: func(o *options) { o.group.Profile = "Quick" },
+			change: func(o *options) { o.settings.Profile = "Quick" },
 			want:   "unknown profile",
 		},
 		"yaml without a dry run": {change: func(o *options) { o.output = "yaml" }, want: "--dry-run"},
 		"an unknown dry run":     {change: func(o *options) { o.dryRun = "yes" }, want: "--dry-run must be"},
 		"an unknown image pull policy": {
-			change: func(o *options) { o.group.PullPolicy = "Sometimes" },
+			change: func(o *options) { o.settings.PullPolicy = "Sometimes" },
 			want:   "pull policy",
 		},
-		"json, which is not supported":  {change: func(o *options) { o.output = "json" }, want: "unknown output"},
-		"an unknown kind of durability": {change: func(o *options) { o.group.Required = "Best" }, want: "durability"},
-		"a negative number of async":    {change: func(o *options) { o.group.Async = -1 }, want: "no synchronous"},
+		"json, which is not supported": {change: func(o *options) { o.output = "json" }, want: "unknown output"},
+		"an unknown kind of durability": {
+			change: func(o *options) { o.settings.Required = "Best" },
+			want:   "durability",
+		},
+		"a negative number of async": {change: func(o *options) { o.settings.Async = -1 }, want: "no synchronous"},
 		"nine replicas and a witness": {
 			change: func(o *options) {
-				o.group.Replicas = 9
-				o.group.Async = 7
-				o.group.Witness = true
+				o.settings.Replicas = 9
+				o.settings.Async = 7
+				o.settings.Witness = true
 			},
 			want: "tenth",
 		},
@@ -114,14 +117,14 @@ func hint(err error) string {
 func TestManifest_IsWhatWillBeApplied(t *testing.T) {
 	t.Parallel()
 	o := valid()
-	o.group.Replicas = 3
-	o.group.Async = 1
-	o.group.Witness = true
-	o.group.Databases = []string{"orders", `odd "name]: #`}
-	o.group.SASecret = "mine/PASSWORD"
-	o.group.PullSecrets = []string{"mirror", "other"}
+	o.settings.Replicas = 3
+	o.settings.Async = 1
+	o.settings.Witness = true
+	o.settings.Databases = []string{"orders", `odd "name]: #`}
+	o.settings.SASecret = "mine/PASSWORD"
+	o.settings.PullSecrets = []string{"mirror", "other"}
 
-	text, g, err := o.group.groupManifest()
+	text, g, err := o.settings.groupManifest()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
@@ -140,11 +143,11 @@ func TestManifest_IsWhatWillBeApplied(t *testing.T) {
 		t.Errorf("modes: %s", got)
 	}
 
-	if g.Spec.Databases[1].Name != o.group.Databases[1] {
+	if g.Spec.Databases[1].Name != o.settings.Databases[1] {
 		t.Errorf("the database name did not survive: %q", g.Spec.Databases[1].Name)
 	}
 
-	_, i, err := o.group.instanceManifest()
+	_, i, err := o.settings.instanceManifest()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -168,10 +171,10 @@ func FuzzManifest_NoValueBreaksOut(f *testing.F) {
 		}
 
 		o := valid()
-		o.group.Databases = []string{database}
-		o.group.Image = image
+		o.settings.Databases = []string{database}
+		o.settings.Image = image
 
-		text, g, err := o.group.groupManifest()
+		text, g, err := o.settings.groupManifest()
 		if err != nil {
 			return // a text that YAML cannot carry is refused, not misread
 		}

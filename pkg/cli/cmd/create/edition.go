@@ -20,10 +20,11 @@ var editions = strings.Fields(
 	"Developer Express Standard Enterprise EnterpriseCore Evaluation Web StandardDeveloper EnterpriseDeveloper",
 )
 
-// parseEdition accepts an edition in any case, and spells it as the API does.
+// parseEdition checks --edition, and corrects its letter case to that of the API. An empty value means Developer, the
+// first of the editions.
 func (o *options) parseEdition() error {
-	i := slices.IndexFunc(editions, func(e string) bool {
-		return strings.EqualFold(e, cmp.Or(o.group.Edition, editions[0]))
+	i := slices.IndexFunc(editions, func(edition string) bool {
+		return strings.EqualFold(edition, cmp.Or(o.settings.Edition, editions[0]))
 	})
 	if i < 0 {
 		// The error does not repeat the value, which may be a product key.
@@ -31,37 +32,39 @@ func (o *options) parseEdition() error {
 			"--edition must name an edition of SQL Server")
 	}
 
-	o.group.Edition = editions[i]
+	o.settings.Edition = editions[i]
 
 	return nil
 }
 
-// checkEdition refuses an edition that the image's version does not have, or that cannot run a group. Its hint repeats
-// the user's flags, so it must run after the checks that refuse a secret key in a flag.
+// checkEdition refuses an edition that the image's version of SQL Server does not have. For a group, it also refuses an
+// edition without availability groups. That error repeats the user's flags, so call this only after the checks that
+// reject a secret key in a flag.
 func (o *options) checkEdition() error {
-	group := &o.group
-	version := ag.VersionOfTag(cmp.Or(group.Image, ServerImage))
-	switch edition := ag.EditionOf(group.Edition, version); {
+	settings := &o.settings
+	version := ag.VersionOfTag(cmp.Or(settings.Image, ServerImage))
+	switch edition := ag.EditionOf(settings.Edition, version); {
 	case edition.Absent:
 		return exit.Errorf(exit.Usage, "choose another --edition, or name an image of another version with --image",
-			"cannot create %s: %s has no edition %s", group.Name, ag.ProductName(version), edition.Name)
+			"cannot create %s: %s has no edition %s", settings.Name, ag.ProductName(version), edition.Name)
 	case !o.isInstance && !edition.HasGroups():
 		return exit.Errorf(exit.Unexpected, o.suggestInstanceCommands(), "cannot create group %s: %s",
-			group.Name, edition.WhyNoGroups())
+			settings.Name, edition.WhyNoGroups())
 	}
 
 	return nil
 }
 
-// suggestInstanceCommands returns the hint for an edition without groups. The hint has the commands for an instance
-// that moves with its volumes, and for its standby. They repeat those of the user's flags that an instance takes too.
+// suggestInstanceCommands returns the hint for a user who wants a group in an edition that has none. The hint shows the
+// commands for the closest alternative: an instance that moves to another node when its own is lost, and a standby of
+// that instance. The commands repeat the user's flags where an instance accepts them.
 func (o *options) suggestInstanceCommands() string {
-	group := &o.group
-	program := o.factory.Program().In(o.group.Namespace)
-	instanceFlags := newInstance(o.factory, o.streams).Flags()
+	settings := &o.settings
+	program := o.factory.Program().In(o.settings.Namespace)
+	instanceFlags := newInstanceCommand(o.factory, o.streams).Flags()
 
-	instanceArgs := []string{group.Name, "--move-on-node-loss"}
-	standbyArgs := []string{advice.StandbyName(group.Name), "--restore-follow", "--restore-server", group.Name}
+	instanceArgs := []string{settings.Name, "--move-on-node-loss"}
+	standbyArgs := []string{advice.StandbyName(settings.Name), "--restore-follow", "--restore-server", settings.Name}
 	o.flags.Visit(func(flag *pflag.Flag) {
 		// The flag for the same store is skipped, because it has already set the backup flags.
 		if instanceFlags.Lookup(flag.Name) == nil || flag.Name == backups.SameStoreFlag {
@@ -88,24 +91,25 @@ func (o *options) suggestInstanceCommands() string {
 			v1alpha1.AnnotationDetachFences + ":",
 		"  " + program.Command("create instance", instanceArgs...),
 	}
-	for _, name := range group.Databases {
-		lines = append(lines, "  "+program.Command("database add", group.Name, name))
+	for _, name := range settings.Databases {
+		lines = append(lines, "  "+program.Command("database add", settings.Name, name))
 	}
 
 	lines = append(lines, "against the loss of its disk, add a standby after the first backup:")
-	if !group.Backup.Managed() {
-		lines = append(lines, "  "+backups.SetUpCommand(program, group.Name))
+	if !settings.Backup.Managed() {
+		lines = append(lines, "  "+backups.SetUpCommand(program, settings.Name))
 		standbyArgs = append(standbyArgs, "--restore-from", "s3://BUCKET/PREFIX", "--restore-secret", "SECRET")
 	}
 
-	if !group.Backup.Managed() || cluster.HasRecoveryKey(group.Backup) {
-		standbyArgs = append(standbyArgs, "--recovery-key-secret", v1alpha1.RecoverySecretName(group.Name))
+	if !settings.Backup.Managed() || cluster.HasRecoveryKey(settings.Backup) {
+		standbyArgs = append(standbyArgs, "--recovery-key-secret", v1alpha1.RecoverySecretName(settings.Name))
 	}
 
 	return strings.Join(append(lines, "  "+program.Command("create instance", standbyArgs...)), "\n       ")
 }
 
-// flagArguments returns the command-line arguments that pass the value of flag to the flag with this name.
+// flagArguments turns a parsed flag back into command-line arguments, such as --name=value, under the given name. A
+// list yields one argument for each value.
 func flagArguments(name string, flag *pflag.Flag) (args []string) {
 	values := []string{flag.Value.String()}
 	if list, ok := flag.Value.(pflag.SliceValue); ok {
@@ -113,6 +117,7 @@ func flagArguments(name string, flag *pflag.Flag) (args []string) {
 	}
 
 	for _, value := range values {
+		// NoOptDefVal is what the flag means without a value, such as "true" for a switch.
 		if value == flag.NoOptDefVal && value != "" {
 			args = append(args, "--"+name)
 		} else {

@@ -74,7 +74,8 @@ type groupOptions struct {
 // replica is one row of the manifest.
 type replica struct{ Mode, Failover, Comment string }
 
-// ReplicaList lays out sync replicas first, then asynchronous ones, then the witness.
+// ReplicaList returns the entries of spec.replicas for the manifest's template: the synchronous replicas, then the
+// asynchronous ones, then the witness.
 func (o groupOptions) ReplicaList() []replica {
 	var list []replica
 	for i := range o.Replicas - o.Async {

@@ -9,10 +9,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// warnOfImmovableVolumes names the StorageClasses on which --move-on-node-loss can never work. The operator warns too,
-// but only when the class can no longer change. Users who may not list classes get only that warning.
+// warnOfImmovableVolumes warns if --move-on-node-loss cannot work, because a volume's StorageClass has no CSI driver.
+// The operator warns too, but only once the volumes exist. If the classes cannot be listed, it does nothing.
 func (o *options) warnOfImmovableVolumes(ctx context.Context, kube client.Reader) {
-	if !o.group.Moves {
+	if !o.settings.Moves {
 		return
 	}
 
@@ -21,22 +21,22 @@ func (o *options) warnOfImmovableVolumes(ctx context.Context, kube client.Reader
 		return
 	}
 
-	used := []string{o.group.StorageClass}
-	if o.group.StorageClass == "" {
-		used = []string{defaultClass(classes.Items)}
+	usedClasses := []string{o.settings.StorageClass}
+	if o.settings.StorageClass == "" {
+		usedClasses = []string{defaultClass(classes.Items)}
 	}
 
-	for _, volume := range o.group.Volumes {
-		used = append(used, volume.Class)
+	for _, volume := range o.settings.Volumes {
+		usedClasses = append(usedClasses, volume.Class)
 	}
 
 	for _, class := range classes.Items {
 		// The name of a CSI driver cannot have a slash. That of an in-tree provisioner always has one.
-		if slices.Contains(used, class.Name) && strings.Contains(class.Provisioner, "/") {
+		if slices.Contains(usedClasses, class.Name) && strings.Contains(class.Provisioner, "/") {
 			o.printWarning("%s cannot move if its node is lost: the provisioner of StorageClass %s, %s, "+
 				"is not a CSI driver. "+
 				"The class cannot change later: before you store data, create the instance on a class of a CSI driver",
-				o.group.Name, class.Name, class.Provisioner)
+				o.settings.Name, class.Name, class.Provisioner)
 		}
 	}
 }

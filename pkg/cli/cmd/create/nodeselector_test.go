@@ -11,14 +11,14 @@ func TestNodeSelector_IsWrittenForBothKinds(t *testing.T) {
 	want := map[string]string{"kubernetes.io/arch": "arm64", "example.com/fast": "true"}
 
 	o := valid()
-	o.group.NodeSelector = want
+	o.settings.NodeSelector = want
 
-	_, group, err := o.group.groupManifest()
+	_, group, err := o.settings.groupManifest()
 	if err != nil || !maps.Equal(group.Spec.NodeSelector, want) {
 		t.Errorf("the group is %+v, %v", group, err)
 	}
 
-	_, instance, err := o.group.instanceManifest()
+	_, instance, err := o.settings.instanceManifest()
 	if err != nil || !maps.Equal(instance.Spec.NodeSelector, want) {
 		t.Errorf("the instance is %+v, %v", instance, err)
 	}
@@ -41,7 +41,7 @@ func TestNodeSelector_MustConsistOfLabels(t *testing.T) {
 		{key: "a", value: `"b`},
 	} {
 		o := valid()
-		o.group.NodeSelector = map[string]string{test.key: test.value}
+		o.settings.NodeSelector = map[string]string{test.key: test.value}
 
 		if err := o.validateFlags(); (err == nil) != test.valid {
 			t.Errorf("%q=%q: %v", test.key, test.value, err)

@@ -10,14 +10,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/connection"
 )
 
-// checkSAPassword refuses a password of sa with a byte order mark. Without --sa-secret, the operator uses a Secret of
-// the default name if there is one.
+// checkSAPassword refuses a Secret in which the password of sa has a byte order mark. It checks the Secret of
+// --sa-secret, or else the Secret with the default name, which the operator uses if it exists.
 func (o *options) checkSAPassword(ctx context.Context, kube client.Reader) error {
-	group := &o.group
+	settings := &o.settings
 	secret := client.ObjectKey{
-		Namespace: group.Namespace,
-		Name:      cmp.Or(group.saName(), v1alpha1.DefaultSAPasswordSecretName(group.Name)),
+		Namespace: settings.Namespace,
+		Name:      cmp.Or(settings.saName(), v1alpha1.DefaultSAPasswordSecretName(settings.Name)),
 	}
 
-	return connection.CheckPasswordSecret(ctx, kube, o.streams, secret, group.saKey())
+	return connection.CheckPasswordSecret(ctx, kube, o.streams, secret, settings.saKey())
 }

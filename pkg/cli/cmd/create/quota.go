@@ -13,33 +13,33 @@ import (
 // minCores is what Microsoft requires for SQL Server on Linux (FG 7.1).
 const minCores = "2"
 
-// addCPULimitForQuota gives the servers a CPU limit where the namespace requires one, because Kubernetes rejects their
-// pods otherwise. Elsewhere they get none: a limit slows SQL Server down while the node has time to spare. Users who
-// cannot read quotas see in the status what is missing.
+// addCPULimitForQuota gives the servers a CPU limit if a ResourceQuota of the namespace requires one, because
+// Kubernetes would reject their pods. The limit is minCores, or the CPU request if that is higher. Without such a quota
+// it sets none, because a limit slows SQL Server down even on an idle node.
 func (o *options) addCPULimitForQuota(ctx context.Context, kube client.Client) error {
-	group := &o.group
-	if group.CPULimit != "" {
+	settings := &o.settings
+	if settings.CPULimit != "" {
 		return nil
 	}
 
-	quota, err := findQuotaRequiringCPULimit(ctx, kube, group.Namespace)
+	quotaName, err := findQuotaRequiringCPULimit(ctx, kube, settings.Namespace)
 	if apierrors.IsForbidden(err) {
-		return nil
+		return nil // If a limit is needed, the server's status will say so.
 	}
 
-	if err != nil || quota == "" {
+	if err != nil || quotaName == "" {
 		return err
 	}
 
-	group.CPULimit = minCores
-	if cpu := resource.MustParse(group.CPU); cpu.Cmp(resource.MustParse(minCores)) > 0 {
-		group.CPULimit = group.CPU
+	settings.CPULimit = minCores
+	if cpu := resource.MustParse(settings.CPU); cpu.Cmp(resource.MustParse(minCores)) > 0 {
+		settings.CPULimit = settings.CPU
 	}
 
 	if !o.quiet {
 		fmt.Fprintf(o.streams.ErrOut,
 			"each server gets a CPU limit of %s, because ResourceQuota %s requires one; --cpu-limit sets another\n",
-			group.CPULimit, quota)
+			settings.CPULimit, quotaName)
 	}
 
 	return nil

@@ -33,36 +33,38 @@ func (o *options) printWarning(format string, args ...any) {
 	fmt.Fprintf(o.streams.ErrOut, "%s %s\n", o.streams.Mark(iostreams.MarkWarn), fmt.Sprintf(format, args...))
 }
 
-// readRestoreFlags fills in spec.restoreFrom, and reads the key file.
+// readRestoreFlags turns the --restore-* flags into spec.restoreFrom. With --recovery-key-file, it also reads the key
+// and chooses the name of the Secret that will hold it.
 func (o *options) readRestoreFlags() (err error) {
-	group := &o.group
+	settings := &o.settings
 
-	group.RestoreFrom, err = o.restore.Spec(group.Name, o.factory.Clock().Now())
-	if err != nil || group.RestoreFrom == nil {
+	settings.RestoreFrom, err = o.restoreFlags.Spec(settings.Name, o.factory.Clock().Now())
+	if err != nil || settings.RestoreFrom == nil {
 		return err
 	}
 
-	group.IgnoredArchive = o.restore.IgnoredArchive
-	if o.restore.KeyFile == "" {
+	settings.IgnoredArchive = o.restoreFlags.IgnoredArchive
+	if o.restoreFlags.KeyFile == "" {
 		return nil
 	}
 
-	if o.key, err = readKey(o.restore.KeyFile); err != nil {
+	if o.recoveryKey, err = readRecoveryKey(o.restoreFlags.KeyFile); err != nil {
 		return exit.With(exit.Usage, "name the file to which you saved the output of backup key",
 			fmt.Errorf("cannot use --recovery-key-file: %w", err))
 	}
 
-	// The new server continues with this key, so that one key opens its old and its new backups.
-	secretName := v1alpha1.RecoverySecretName(group.Name)
-	if !cluster.HasRecoveryKey(group.Backup) {
-		secretName = restoreKeySecretName(group.Name)
+	// If the new server's own backups use a recovery key, they get this one, so that one key opens the old and the new
+	// backups. Otherwise the key is stored under another name, for the restore only.
+	secretName := v1alpha1.RecoverySecretName(settings.Name)
+	if !cluster.HasRecoveryKey(settings.Backup) {
+		secretName = restoreKeySecretName(settings.Name)
 	}
 
-	group.RestoreFrom.RecoveryKeySecretRef = &v1alpha1.SecretReference{Name: secretName}
+	settings.RestoreFrom.RecoveryKeySecretRef = &v1alpha1.SecretReference{Name: secretName}
 	if o.dryRun == "client" {
 		o.printWarning("the manifest does not have the recovery key; before you apply it: %s",
 			o.factory.Program().Kubectl("create secret generic %s -n %s --from-file=%s=FILE",
-				secretName, group.Namespace, v1alpha1.RecoveryKeyPrivate))
+				secretName, settings.Namespace, v1alpha1.RecoveryKeyPrivate))
 	}
 
 	return nil
@@ -72,9 +74,9 @@ func (o *options) readRestoreFlags() (err error) {
 // for its restore.
 func restoreKeySecretName(server string) string { return server + "-restore-key" }
 
-// readKey reads a recovery key from a file. Its errors omit the file's name, in case the user has passed
+// readRecoveryKey reads a recovery key from a file. Its errors omit the file's name, in case the user has passed
 // the key itself in its place.
-func readKey(file string) (serverset.Key, error) {
+func readRecoveryKey(file string) (serverset.Key, error) {
 	opened, err := os.Open(file) //nolint:gosec // the user names it
 	var data []byte
 	if err == nil {
@@ -89,19 +91,20 @@ func readKey(file string) (serverset.Key, error) {
 	return serverset.ParseKey(string(data))
 }
 
-// checkRestore refuses a restore that cannot begin, and shows its plan.
+// checkRestore checks the store and the recovery key of a server that is created from backups, and shows the plan of
+// its restore. It does nothing if there is no restore.
 func (o *options) checkRestore(ctx context.Context, kube client.Reader) error {
-	from := o.group.RestoreFrom
+	from := o.settings.RestoreFrom
 	if from == nil {
 		return nil
 	}
 
 	// checkBackup has already checked the store of the new server's own backups.
-	backupStore := o.group.Backup.Effective().Store
+	backupStore := o.settings.Backup.Effective().Store
 	if backups.URL(&from.Store) != backups.URL(backupStore) || !usesSameSecret(&from.Store, backupStore) {
-		warnings, err := backups.CheckReferences(ctx, kube, o.factory.Program(), o.group.Namespace, &from.Store)
-		for _, w := range warnings {
-			o.printWarning("%s", w)
+		warnings, err := backups.CheckReferences(ctx, kube, o.factory.Program(), o.settings.Namespace, &from.Store)
+		for _, warning := range warnings {
+			o.printWarning("%s", warning)
 		}
 
 		if err != nil {
@@ -109,7 +112,7 @@ func (o *options) checkRestore(ctx context.Context, kube client.Reader) error {
 		}
 	}
 
-	if err := o.findKeySecret(ctx, kube); err != nil {
+	if err := o.resolveKeySecret(ctx, kube); err != nil {
 		return err
 	}
 
@@ -127,67 +130,68 @@ func usesSameSecret(a, b *v1alpha1.StoreSpec) bool {
 	return *secretOfA == *secretOfB
 }
 
-// findKeySecret reads the recovery key from the Secret that the user has named. For a key from a file, it instead
-// chooses a Secret that is missing or already has that key, so that no Secret is ever overwritten.
-func (o *options) findKeySecret(ctx context.Context, kube client.Reader) error {
-	ref := o.group.RestoreFrom.RecoveryKeySecretRef
+// resolveKeySecret settles which Secret holds the recovery key for the restore. If the user has named a Secret, it
+// reads the key from there into o.recoveryKey. If the key comes from a file, it tries two names, and chooses the first
+// Secret that is missing or already has that key. No Secret is ever overwritten.
+func (o *options) resolveKeySecret(ctx context.Context, kube client.Reader) error {
+	ref := o.settings.RestoreFrom.RecoveryKeySecretRef
 	if ref == nil {
 		return nil
 	}
 
-	for _, name := range []string{ref.Name, restoreKeySecretName(o.group.Name)} {
+	for _, name := range []string{ref.Name, restoreKeySecretName(o.settings.Name)} {
 		var secret corev1.Secret
 
-		err := kube.Get(ctx, client.ObjectKey{Namespace: o.group.Namespace, Name: name}, &secret)
+		err := kube.Get(ctx, client.ObjectKey{Namespace: o.settings.Namespace, Name: name}, &secret)
 		storedKey, parseErr := serverset.ParseKey(string(secret.Data[v1alpha1.RecoveryKeyPrivate]))
-		ref.Name = name
+		ref.Name = name // This changes spec.restoreFrom of the new server.
 
-		// o.key is nil if the user has named a Secret, and is set if the key comes from a file.
+		// o.recoveryKey is nil if the user has named a Secret, and is set if the key comes from a file.
 		switch {
-		case o.key != nil && apierrors.IsNotFound(err):
-			o.createKey = true
+		case o.recoveryKey != nil && apierrors.IsNotFound(err):
+			o.needsKeySecret = true
 			return nil
-		case o.key == nil && apierrors.IsForbidden(err):
+		case o.recoveryKey == nil && apierrors.IsForbidden(err):
 			o.printWarning("Secret %s is not checked: you are not allowed to read it", name)
 			return nil
 		case apierrors.IsNotFound(err):
 			return exit.Errorf(exit.NotFound, "use --recovery-key-file", "there is no Secret %s in namespace %s",
-				name, o.group.Namespace)
+				name, o.settings.Namespace)
 		case err != nil:
 			return fmt.Errorf("read Secret %s: %w", name, err)
-		case o.key == nil && parseErr != nil:
+		case o.recoveryKey == nil && parseErr != nil:
 			return exit.Errorf(exit.Usage, "use --recovery-key-file", "cannot use the entry %s of Secret %s: %v",
 				v1alpha1.RecoveryKeyPrivate, name, parseErr)
-		case o.key == nil || storedKey.Text() == o.key.Text():
-			o.key = storedKey
+		case o.recoveryKey == nil || storedKey.Text() == o.recoveryKey.Text():
+			o.recoveryKey = storedKey
 			return nil
 		}
 	}
 
 	return exit.Errorf(exit.Conflict,
-		"if you do not need it: "+o.factory.Program().Kubectl("delete secret %s -n %s", ref.Name, o.group.Namespace),
+		"if you do not need it: "+o.factory.Program().Kubectl("delete secret %s -n %s", ref.Name, o.settings.Namespace),
 		"Secret %s has another recovery key", ref.Name)
 }
 
-// storeKey creates the Secret for a recovery key from a file, after a dry run has shown that the API
-// server accepts the server.
-func (o *options) storeKey(ctx context.Context, kube client.Client, server client.Object) error {
-	if !o.createKey || o.dryRun != "" {
+// createKeySecret stores the key of --recovery-key-file in a new Secret, if none has it yet. It first creates the group
+// or instance as a dry run, so that no Secret is left behind if the API server rejects that.
+func (o *options) createKeySecret(ctx context.Context, kube client.Client, server client.Object) error {
+	if !o.needsKeySecret || o.dryRun != "" {
 		return nil
 	}
 
-	trial, _ := server.DeepCopyObject().(client.Object)
-	if err := createObject(ctx, kube, trial, client.FieldValidation("Strict"), client.DryRunAll); err != nil {
-		return explainAPIError(err, o.factory.Program(), o.group.Name)
+	dryRunCopy, _ := server.DeepCopyObject().(client.Object)
+	if err := createObject(ctx, kube, dryRunCopy, client.FieldValidation("Strict"), client.DryRunAll); err != nil {
+		return explainAPIError(err, o.factory.Program(), o.settings.Name)
 	}
 
 	secret := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace:   o.group.Namespace,
-			Name:        o.group.RestoreFrom.RecoveryKeySecretRef.Name,
+			Namespace:   o.settings.Namespace,
+			Name:        o.settings.RestoreFrom.RecoveryKeySecretRef.Name,
 			Annotations: map[string]string{v1alpha1.AnnotationRecoveryKeySaved: "true"},
 		},
-		Data: map[string][]byte{v1alpha1.RecoveryKeyPrivate: []byte(o.key.Text())},
+		Data: map[string][]byte{v1alpha1.RecoveryKeyPrivate: []byte(o.recoveryKey.Text())},
 	}
 	if err := kube.Create(ctx, secret, client.FieldOwner("kubectl-mssql")); err != nil {
 		return fmt.Errorf("cannot store the recovery key in Secret %s: %w", secret.Name, err)
@@ -200,17 +204,17 @@ func (o *options) storeKey(ctx context.Context, kube client.Client, server clien
 
 // reusesRecoveryKey reports whether the new server's backups use the recovery key that the user already has.
 func (o *options) reusesRecoveryKey() bool {
-	from := o.group.RestoreFrom
+	from := o.settings.RestoreFrom
 
 	return from != nil &&
 		from.RecoveryKeySecretRef != nil &&
-		from.RecoveryKeySecretRef.Name == v1alpha1.RecoverySecretName(o.group.Name)
+		from.RecoveryKeySecretRef.Name == v1alpha1.RecoverySecretName(o.settings.Name)
 }
 
 // describeRestoreProgress returns a line of progress while a restore is unfinished, and otherwise "". It returns an
 // error for a restore that needs the user.
 func (o *options) describeRestoreProgress(restore *v1alpha1.ServerRestoreStatus) (step string, err error) {
-	name := o.group.Name
+	name := o.settings.Name
 	program := o.factory.Program()
 
 	switch {
@@ -220,7 +224,7 @@ func (o *options) describeRestoreProgress(restore *v1alpha1.ServerRestoreStatus)
 		return "", exit.Errorf(exit.Conflict,
 			"it starts with the data that it has; to restore all the same, choose another name",
 			"nothing is restored: %s", restore.Message)
-	case restore.Reason == v1alpha1.ReasonStandby:
+	case restore.Reason == v1alpha1.ReasonStandby: // A standby never finishes its restore.
 		return "", nil
 	case restore.Reason != v1alpha1.ReasonRestoringServer && restore.Reason != v1alpha1.ReasonServerRestored:
 		return "", exit.Errorf(exit.Refused,

@@ -23,15 +23,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// reachTimeout is how long this machine tries to reach the store. Often only the pods can.
-const reachTimeout = 10 * time.Second
+// storeProbeTimeout is how long this machine tries to reach the store. Often only the pods can.
+const storeProbeTimeout = 10 * time.Second
 
-// showPlan plans the restore as the instance manager will, and prints the plan. If this machine cannot
-// read the store, it only warns.
+// showPlan reads the archive from this machine, and prints what the restore will bring back. It refuses a restore that
+// is impossible or does not fit on the volumes. If this machine cannot read the store, it only warns, because often
+// only the pods can.
 func (o *options) showPlan(ctx context.Context, kube client.Reader) error {
-	from := o.group.RestoreFrom
+	from := o.settings.RestoreFrom
 
-	opened, err := backups.OpenAsPods(ctx, kube, o.group.Namespace, &from.Store)
+	opened, err := backups.OpenAsPods(ctx, kube, o.settings.Namespace, &from.Store)
 	if err == nil {
 		err = probeStore(ctx, opened)
 	}
@@ -50,20 +51,20 @@ func (o *options) showPlan(ctx context.Context, kube client.Reader) error {
 	}
 
 	request := serverplan.Request{
-		Namespace: o.group.Namespace,
-		Name:      o.group.Name,
-		Key:       o.key,
+		Namespace: o.settings.Namespace,
+		Name:      o.settings.Name,
+		Key:       o.recoveryKey,
 		Recovery: backup.Recovery{
 			Archive:        from.Archive,
 			Server:         from.Server,
 			Databases:      from.Databases,
-			IgnoredArchive: o.group.IgnoredArchive,
+			IgnoredArchive: o.settings.IgnoredArchive,
 		},
 	}
 
-	group := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: o.group.Name}}
+	group := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: o.settings.Name}}
 
-	request.Contained = ag.ContainedIf(o.group.Contained, group.TSQLName())
+	request.Contained = ag.ContainedIf(o.settings.Contained, group.TSQLName())
 	request.At, _ = time.Parse(time.RFC3339, from.PointInTime) // zero if there is none
 	if name, named := strings.CutPrefix(from.PointInTime, backup.NamePrefix); named {
 		request.Backup = name
@@ -75,7 +76,7 @@ func (o *options) showPlan(ctx context.Context, kube client.Reader) error {
 		return explainPlanError(err)
 	}
 
-	if err := o.checkRoom(plan); err != nil {
+	if err := o.checkRestoreFits(plan); err != nil {
 		return err
 	}
 
@@ -88,9 +89,10 @@ func (o *options) showPlan(ctx context.Context, kube client.Reader) error {
 
 // probeStore sends one request to find out whether this machine can read the store.
 func probeStore(ctx context.Context, opened store.Store) error {
-	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
+	ctx, cancel := context.WithTimeout(ctx, storeProbeTimeout)
 	defer cancel()
 
+	// The first entry of the listing is enough. An empty store has none, and is readable too.
 	for _, err := range opened.List(ctx, store.Query{Folders: true}) {
 		return err
 	}
@@ -110,7 +112,7 @@ func explainPlanError(err error) error {
 	switch {
 	case !isRefusal:
 		return backups.Explain(err)
-	case refusal.Newer != "":
+	case refusal.Newer != "": // The store has a newer archive than the chosen one.
 		return exit.Errorf(exit.Refused,
 			fmt.Sprintf(
 				"restore that one with --restore-archive %[1]s, or the older one with --restore-ignore-archive %[1]s",
@@ -127,9 +129,10 @@ func explainPlanError(err error) error {
 func (o *options) printPlan(plan serverplan.Plan, objects serverplan.Objects) error {
 	out := o.streams.ErrOut
 	now := o.factory.Clock().Now()
-	from := o.group.RestoreFrom
+	from := o.settings.RestoreFrom
 	download, files := plan.Bytes()
-	fmt.Fprintf(out, "Restore of %s from archive %s in %s\n", o.group.Name, plan.Archive, backups.Describe(&from.Store))
+	fmt.Fprintf(out, "Restore of %s from archive %s in %s\n",
+		o.settings.Name, plan.Archive, backups.Describe(&from.Store))
 	fmt.Fprintf(out, "  Moment     %s, %s ago\n",
 		humanize.Stamp(plan.Until, now.Location()), humanize.Age(now.Sub(plan.Until)))
 
@@ -147,7 +150,7 @@ func (o *options) printPlan(plan serverplan.Plan, objects serverplan.Objects) er
 
 	fmt.Fprintf(out, "  Server     %s\n", o.describeServerObjects(objects))
 
-	if policy := o.group.Backup; policy == nil {
+	if policy := o.settings.Backup; policy == nil {
 		fmt.Fprintf(out, "  Backups    none; to back up to this store, add --%s\n", backups.SameStoreFlag)
 	} else if policy.Managed() {
 		fmt.Fprintf(out, "  Backups    go to a new archive in %s; %s is only read\n",
@@ -168,13 +171,13 @@ func (o *options) printPlan(plan serverplan.Plan, objects serverplan.Objects) er
 	sourceIsEncrypted := slices.ContainsFunc(plan.Databases, func(database serverplan.Database) bool {
 		return database.Encrypted
 	})
-	if policy := o.group.Backup; policy.Managed() && !policy.Encrypts() && sourceIsEncrypted {
+	if policy := o.settings.Backup; policy.Managed() && !policy.Encrypts() && sourceIsEncrypted {
 		o.printWarning("the source has encrypted backups or TDE; without --encrypt-backups, " +
 			"the new backups are encrypted " +
 			"only by TDE, where a database has it")
 	}
 
-	if o.key == nil && from.RecoveryKeySecretRef != nil {
+	if o.recoveryKey == nil && from.RecoveryKeySecretRef != nil {
 		// The server will have a key that this machine could not read, and the plan's notes assume that there is none.
 		return nil
 	}
@@ -186,13 +189,14 @@ func (o *options) printPlan(plan serverplan.Plan, objects serverplan.Objects) er
 	return nil
 }
 
-// printDatabases lists each database with -v, and otherwise only those that stop before the moment of the plan.
+// printDatabases prints the databases of a restore plan. With -v, it prints a table of all that can be restored.
+// Otherwise it names only those whose backups end before the time that the server is restored to.
 func (o *options) printDatabases(plan serverplan.Plan) error {
 	out := o.streams.ErrOut
 	zone := o.factory.Clock().Now().Location()
 
 	var rows [][]string
-	var earlier []string
+	var endingEarlier []string
 	for _, database := range plan.Databases {
 		if database.Failure != "" {
 			continue
@@ -203,7 +207,7 @@ func (o *options) printDatabases(plan serverplan.Plan) error {
 		until := humanize.Stamp(database.Until, zone)
 		rows = append(rows, []string{name, until, humanize.Size(database.Bytes), humanize.Size(database.FileBytes)})
 		if database.Until.Unix() < plan.Until.Unix() {
-			earlier = append(earlier, name+" ("+until+")")
+			endingEarlier = append(endingEarlier, name+" ("+until+")")
 		}
 	}
 
@@ -214,9 +218,9 @@ func (o *options) printDatabases(plan serverplan.Plan) error {
 		return ui.WriteTable(out, []string{"DATABASE", "RESTORED TO", "DOWNLOAD", "SIZE"}, rows)
 	}
 
-	if len(earlier) > 0 {
+	if len(endingEarlier) > 0 {
 		fmt.Fprintf(out, "  Earlier    these end before that moment, as idle databases do: %s\n",
-			serverplan.ListNames(earlier))
+			serverplan.ListNames(endingEarlier))
 	}
 
 	return nil
@@ -231,7 +235,7 @@ func (o *options) describeServerObjects(objects serverplan.Objects) string {
 		}
 	}
 
-	from := o.group.RestoreFrom
+	from := o.settings.RestoreFrom
 	if from.RecoveryKeySecretRef == nil {
 		return humanize.Count(logins, "login") + " without passwords; for those, add --recovery-key-file"
 	}

@@ -35,8 +35,8 @@ import (
 
 const groups = "sqlserveravailabilitygroups"
 
-// ruin is an empty cluster, and a store with two archives of data/demo.
-type ruin struct {
+// lostClusterFixture is an empty cluster, and a store with two archives of data/demo.
+type lostClusterFixture struct {
 	t *testing.T
 	*clitest.API
 	// flags name the store, and keyFile has key.
@@ -69,7 +69,7 @@ func secret(name string, data map[string][]byte) *corev1.Secret {
 	}
 }
 
-func newRuin(t *testing.T) ruin {
+func newLostClusterFixture(t *testing.T) lostClusterFixture {
 	t.Helper()
 	memory := s3mem.New()
 	must(t, memory.CreateBucket("sql"))
@@ -79,7 +79,7 @@ func newRuin(t *testing.T) ruin {
 	s, err := cloud.Open(at, backup.Credentials{For: at, AccessKeyID: "id", SecretAccessKey: "hush"})
 	must(t, err)
 
-	r := ruin{
+	r := lostClusterFixture{
 		t:   t,
 		API: clitest.Start(t),
 		flags: " --restore-from s3://sql --restore-region us-east-1 --restore-secret keys --restore-endpoint " +
@@ -121,7 +121,7 @@ func newRuin(t *testing.T) ruin {
 }
 
 // create runs the verb, and checks its exit code and what it prints.
-func (r ruin) create(args string, code exit.Code, says ...string) string {
+func (r lostClusterFixture) create(args string, code exit.Code, says ...string) string {
 	r.t.Helper()
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.KubeConfig = new(r.Kubeconfig(r.t, r.t.TempDir(), "data"))
@@ -152,7 +152,7 @@ func (r ruin) create(args string, code exit.Code, says ...string) string {
 
 func TestRestore_CatchesMistakesBeforeAnythingIsCreated(t *testing.T) {
 	t.Parallel()
-	r := newRuin(t)
+	r := newLostClusterFixture(t)
 	_, other := keyFile(t)
 	r.create("--recovery-key-file "+other, exit.Refused, "does not open archive demo-newer1",
 		r.key.Recipient().String())
@@ -177,7 +177,7 @@ func TestRestore_CatchesMistakesBeforeAnythingIsCreated(t *testing.T) {
 }
 
 // answers makes the operator report a status as soon as the group exists.
-func (r ruin) answers(status string) {
+func (r lostClusterFixture) answers(status string) {
 	r.React(func(verb string, u *unstructured.Unstructured) {
 		var s map[string]any
 		if u.GetKind() != "Secret" && yaml.Unmarshal([]byte(status), &s) == nil {
@@ -188,7 +188,7 @@ func (r ruin) answers(status string) {
 
 func TestRestore_ShowsThePlanStoresTheKeyAndWaits(t *testing.T) {
 	t.Parallel()
-	r := newRuin(t)
+	r := newLostClusterFixture(t)
 	r.answers(
 		`{phase: Healthy, restore: {phase: Done, reason: ServerRestored, archive: demo-newer1, restoredDatabases: 2, notes: [a note]}}`,
 	)
@@ -206,7 +206,7 @@ func TestRestore_ShowsThePlanStoresTheKeyAndWaits(t *testing.T) {
 
 func TestRestore_KeepsAnotherKeyAndStopsForAPerson(t *testing.T) {
 	t.Parallel()
-	r := newRuin(t)
+	r := newLostClusterFixture(t)
 	other, _ := keyFile(t)
 	r.Add(t, secret("demo-recovery", map[string][]byte{"key": []byte(other.String())}))
 	r.answers(`{phase: Pending, restore: {phase: Running, reason: RestoreIncomplete, message: but not db0}}`)
@@ -216,7 +216,7 @@ func TestRestore_KeepsAnotherKeyAndStopsForAPerson(t *testing.T) {
 
 func TestRestore_EncryptsAtOnceOnlyWithTheKeyThatTheUserHas(t *testing.T) {
 	t.Parallel()
-	r := newRuin(t)
+	r := newLostClusterFixture(t)
 	const flags = " --backup-store s3://sql --backup-secret keys --encrypt-backups --dry-run=server -o yaml"
 	r.create("--restore-follow"+flags, exit.OK, "NO BACKUPS", "encryption: true")
 
@@ -238,8 +238,8 @@ func TestRestore_WarnsIfEncryptionWouldEnd(t *testing.T) {
 		streams, _, _, errOut := iostreams.Test()
 		o := &options{factory: factory.New(genericclioptions.NewConfigFlags(true), "m"), streams: streams}
 		at := v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}
-		o.group.Backup = &v1alpha1.BackupSpec{Store: &at, Encryption: c.own}
-		o.group.RestoreFrom = &v1alpha1.ServerRestoreFrom{Store: at}
+		o.settings.Backup = &v1alpha1.BackupSpec{Store: &at, Encryption: c.own}
+		o.settings.RestoreFrom = &v1alpha1.ServerRestoreFrom{Store: at}
 		must(t, o.printPlan(serverplan.Plan{
 			Databases: []serverplan.Database{{Name: "a", Encrypted: c.source}},
 		}, serverplan.Objects{}))
@@ -266,7 +266,7 @@ func TestRestore_ThePlanIsShortAndHidesNoLoss(t *testing.T) {
 			streams: streams,
 			verbose: verbose,
 		}
-		o.group.RestoreFrom = &v1alpha1.ServerRestoreFrom{
+		o.settings.RestoreFrom = &v1alpha1.ServerRestoreFrom{
 			Store: v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}},
 		}
 		must(t, o.printPlan(plan, serverplan.Objects{}))
@@ -288,7 +288,7 @@ func TestRestore_ThePlanIsShortAndHidesNoLoss(t *testing.T) {
 
 func TestRestore_BacksUpToTheSameStore(t *testing.T) {
 	t.Parallel()
-	r := newRuin(t)
+	r := newLostClusterFixture(t)
 
 	spec := func(args string) (s v1alpha1.SQLServerAvailabilityGroupSpec) {
 		var g v1alpha1.SQLServerAvailabilityGroup
@@ -347,7 +347,7 @@ func TestRestore_BacksUpToTheSameStore(t *testing.T) {
 
 func TestRestore_WithoutBackupsNamesItsStoreInTheHint(t *testing.T) {
 	t.Parallel()
-	r := newRuin(t)
+	r := newLostClusterFixture(t)
 	r.create("--wait=false", exit.OK,
 		"backup configure demo --backup-store s3://sql --backup-endpoint http://127.0.0.1:",
 		"--backup-region us-east-1 --backup-secret keys -n data")
@@ -359,7 +359,7 @@ func TestRestore_PrintsANoteOnce(t *testing.T) {
 	const note = "a forced failover may have lost commits"
 	streams, _, out, errOut := iostreams.Test()
 	o := &options{factory: factory.New(genericclioptions.NewConfigFlags(true), "m"), streams: streams}
-	o.group.RestoreFrom = &v1alpha1.ServerRestoreFrom{
+	o.settings.RestoreFrom = &v1alpha1.ServerRestoreFrom{
 		Store: v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}},
 	}
 

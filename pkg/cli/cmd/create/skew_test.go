@@ -33,7 +33,7 @@ func TestSend_WorksWithTheCRDOfAnEarlierRelease(t *testing.T) {
 		},
 	}).Build()
 
-	_, g, err := valid().group.groupManifest()
+	_, g, err := valid().settings.groupManifest()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +51,7 @@ func TestSend_WorksWithTheCRDOfAnEarlierRelease(t *testing.T) {
 		t.Error(err)
 	}
 
-	if _, g, err = valid().group.groupManifest(); err != nil || !g.ManualMajorVersion() {
+	if _, g, err = valid().settings.groupManifest(); err != nil || !g.ManualMajorVersion() {
 		t.Fatalf("the manifest has rollout %v: %v", g.Spec.Rollout, err)
 	}
 

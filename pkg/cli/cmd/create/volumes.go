@@ -13,16 +13,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// parseVolumes reads the flags for the volumes and for their growth.
+// parseVolumes parses and checks the flags for the sizes of the volumes and for their growth, and stores the result in
+// o.settings.
 func (o *options) parseVolumes() error {
-	group := &o.group
+	settings := &o.settings
 
-	size, err := volumeflags.ParseSize("storage", group.Storage)
+	size, err := volumeflags.ParseSize("storage", settings.Storage)
 	if err != nil {
 		return err
 	}
 
-	volumes, err := o.volumes.Parse()
+	volumes, err := o.volumeFlags.Parse()
 	if err != nil {
 		return err
 	}
@@ -33,7 +34,7 @@ func (o *options) parseVolumes() error {
 	}
 
 	volumes[0].Size = size
-	group.Volumes = nil
+	settings.Volumes = nil
 	for _, volume := range volumes {
 		switch {
 		case volume.Size == nil:
@@ -43,10 +44,10 @@ func (o *options) parseVolumes() error {
 			return exit.Errorf(exit.Usage, "use at least --"+volume.Kind.SizeFlag()+" 1Gi",
 				"the %s volume cannot be as small as %s", volume.Kind, volume.Size)
 		case volume.Kind == v1alpha1.VolumeData:
-			group.Storage = volume.Size.String()
-			group.MaxStorage = volume.MaxSize
+			settings.Storage = volume.Size.String()
+			settings.MaxStorage = volume.MaxSize
 		default:
-			group.Volumes = append(group.Volumes, volume)
+			settings.Volumes = append(settings.Volumes, volume)
 		}
 
 		if err := volumeflags.CheckLimit(exit.Usage, v1alpha1.Volume{
@@ -61,12 +62,13 @@ func (o *options) parseVolumes() error {
 	return nil
 }
 
-// checkRoom refuses a restore whose files do not fit on the volumes.
-func (o *options) checkRoom(plan serverplan.Plan) error {
-	_, need := plan.Bytes()
-	for _, volume := range o.group.Volumes {
+// checkRestoreFits refuses a restore whose files do not fit on the volumes. The transaction logs count against the log
+// volume if there is one, and otherwise against the data volume.
+func (o *options) checkRestoreFits(plan serverplan.Plan) error {
+	_, bytesOnDataVolume := plan.Bytes()
+	for _, volume := range o.settings.Volumes {
 		if volume.Kind == v1alpha1.VolumeLog {
-			need -= plan.LogBytes()
+			bytesOnDataVolume -= plan.LogBytes()
 			if err := checkVolumeSize(
 				"transaction logs", plan.LogBytes(), volume.Kind, volume.Size.String(),
 			); err != nil {
@@ -75,19 +77,19 @@ func (o *options) checkRoom(plan serverplan.Plan) error {
 		}
 	}
 
-	return checkVolumeSize("databases", need, v1alpha1.VolumeData, o.group.Storage)
+	return checkVolumeSize("databases", bytesOnDataVolume, v1alpha1.VolumeData, o.settings.Storage)
 }
 
-// checkVolumeSize returns an error with a suggested size unless need bytes fit on a volume. what names
-// the files in the message.
-func checkVolumeSize(what string, need int64, kind v1alpha1.VolumeKind, size string) error {
-	if fitsOnVolume(need, size) {
+// checkVolumeSize returns an error that suggests a larger size if neededBytes do not fit on a volume. contents names
+// the files in the message, such as "databases".
+func checkVolumeSize(contents string, neededBytes int64, kind v1alpha1.VolumeKind, size string) error {
+	if fitsOnVolume(neededBytes, size) {
 		return nil
 	}
 
 	// Suggest half as much again as is needed, rounded up to whole GiB.
-	suggestedGiB := need*3/2>>30 + 1
+	suggestedGiB := neededBytes*3/2>>30 + 1
 
 	return exit.Errorf(exit.Refused, fmt.Sprintf("use at least --%s %dGi", kind.SizeFlag(), suggestedGiB),
-		"the %s need %s, and --%s is %s", what, humanize.Size(need), kind.SizeFlag(), size)
+		"the %s need %s, and --%s is %s", contents, humanize.Size(neededBytes), kind.SizeFlag(), size)
 }

@@ -11,6 +11,8 @@ import (
 // WindowSeconds returns the length of the restart window, for the template.
 func (o serverOptions) WindowSeconds() int { return int(cmp.Or(o.WindowLength, time.Hour).Seconds()) }
 
+// validateWindow checks --restart-window and --restart-window-duration. A length of 0 means that the duration was not
+// given.
 func (o serverOptions) validateWindow() error {
 	const example = `write it as --restart-window "0 3 * * 6" --restart-window-duration 2h`
 	switch length := o.WindowLength; {

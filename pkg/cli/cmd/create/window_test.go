@@ -27,13 +27,13 @@ func TestRestartWindow_IsCheckedAndWritten(t *testing.T) {
 		o := valid()
 		o.isInstance = true
 
-		o.group.Window = c.schedule
-		o.group.WindowLength = c.length
+		o.settings.Window = c.schedule
+		o.settings.WindowLength = c.length
 		if err := o.validateFlags(); c.refusal != "" {
 			if exit.Of(err) != exit.Usage || !strings.Contains(err.Error(), c.refusal) {
 				t.Errorf("%+v: %v", c, err)
 			}
-		} else if _, i, unwritten := o.group.instanceManifest(); err != nil ||
+		} else if _, i, unwritten := o.settings.instanceManifest(); err != nil ||
 			unwritten != nil ||
 			*i.Spec.RestartWindow != (v1alpha1.RestartWindowSpec{Schedule: c.schedule, DurationSeconds: c.seconds}) {
 			t.Errorf("%+v: %v, %v, %+v", c, err, unwritten, i)

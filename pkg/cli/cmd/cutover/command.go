@@ -35,8 +35,8 @@ type options struct {
 	change.Call
 	sourceContext, sourceNamespace, sourceName string
 	allowDataLoss                              bool
-	// without are the databases that the user abandons with --without.
-	without []string
+	// abandonedDatabases are the databases that the user abandons with --without.
+	abandonedDatabases []string
 }
 
 // New returns the cutover command.
@@ -66,12 +66,15 @@ If the command is interrupted, run it again; it continues where it stopped.`,
 	flags.StringVar(&o.sourceName, "source-name", "", "Name of the source; by default the one that its archive names")
 	flags.BoolVar(&o.allowDataLoss, "allow-data-loss", false,
 		"Open without the source, and lose what it has committed since its last backups")
-	flags.StringArrayVar(&o.without, "without", nil,
+	flags.StringArrayVar(&o.abandonedDatabases, "without", nil,
 		"Database to give up, because it cannot be opened; can be repeated")
 
 	return cmd
 }
 
+// run carries out the cutover command. It checks the flags and the standby, and then runs a planned cutover
+// (--source-context) or a forced one (--allow-data-loss). Without either flag it refuses, and says how old the
+// standby's data is.
 func (o *options) run(ctx context.Context, result *change.Result) error {
 	switch {
 	case o.allowDataLoss && o.sourceContext != "":
@@ -95,6 +98,7 @@ func (o *options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
+	// Only the error matters here. A pending cutover request of an earlier run is no obstacle.
 	if _, err := o.FindSamePendingRequest(func(request *v1alpha1.Request) bool {
 		return request.Kind == v1alpha1.RequestCutover
 	}); err != nil {
@@ -128,16 +132,16 @@ func (o *options) checkStandby(standby backups.Server) error {
 	}
 
 	restored := standby.Restore.Databases
-	for _, name := range o.without {
-		// A planned cutover can also abandon databases that only the source has; see checkWithout.
+	for _, name := range o.abandonedDatabases {
+		// A planned cutover can also abandon databases that only the source has; see checkAbandonedNames.
 		if o.sourceContext == "" && lacksDatabase(standby, name) {
-			return exit.Errorf(exit.NotFound, o.spellingHint(name, databasesOf(standby)),
+			return exit.Errorf(exit.NotFound, o.spellingHint(name, listStandbyDatabases(standby)),
 				"%s has no database %s", o.Name, backups.Printable(name))
 		}
 	}
 
 	for _, database := range restored {
-		if database.State != string(backup.DatabaseRestored) && !slices.Contains(o.without, database.Name) {
+		if database.State != string(backup.DatabaseRestored) && !slices.Contains(o.abandonedDatabases, database.Name) {
 			return exit.Errorf(exit.Refused, "wait for it, or give it up with --without; "+statusHint,
 				"database %s cannot be opened yet: %s",
 				backups.Printable(database.Name),
@@ -148,17 +152,20 @@ func (o *options) checkStandby(standby backups.Server) error {
 	return nil
 }
 
-// lacksDatabase reports whether the status shows that the standby has no such database.
+// lacksDatabase reports whether it is certain that the standby does not have the database. The status may list only
+// some of the databases, and then nothing is certain.
 func lacksDatabase(standby backups.Server, database string) bool {
 	restored := standby.Restore.Databases
-	isListed := slices.ContainsFunc(restored, func(d v1alpha1.RestoredDatabase) bool { return d.Name == database })
+	isListed := slices.ContainsFunc(restored, func(entry v1alpha1.RestoredDatabase) bool {
+		return entry.Name == database
+	})
 
 	return len(restored) == int(standby.Restore.TotalDatabases) && !isListed
 }
 
 // runForced opens the standby without its source, with the backups that the store has.
 func (o *options) runForced(ctx context.Context, result *change.Result) error {
-	request, err := o.Submit(ctx, result, o.forcedPlan(), "cutover", o.newRequest("", openStandby))
+	request, err := o.Submit(ctx, result, o.planForcedCutover(), "cutover", o.newRequest("", openStandby))
 	if err != nil || request == nil {
 		return err
 	}
@@ -188,8 +195,9 @@ func (o *options) followEarlierCutover(ctx context.Context, result *change.Resul
 	return o.waitUntilOpen(ctx, result, progress, time.Time{})
 }
 
-// newRequest returns a cutover request for the standby. closureID identifies the closure of the source, and is "" for a
-// forced cutover. With hold, the standby restores the last backups but does not open.
+// newRequest returns a cutover request for the standby. In a planned cutover, the source is closed to clients first,
+// and closureID is the ID of that closure. It is "" in a forced cutover. With hold, the standby restores the source's
+// last backups, but does not open yet.
 func (o *options) newRequest(closureID string, hold bool) v1alpha1.Request {
 	return v1alpha1.Request{
 		Kind:          v1alpha1.RequestCutover,
@@ -198,7 +206,7 @@ func (o *options) newRequest(closureID string, hold bool) v1alpha1.Request {
 			UID:     string(backups.Of(&o.Call).GetUID()),
 			Closure: closureID,
 			Hold:    hold,
-			Without: o.without,
+			Without: o.abandonedDatabases,
 		},
 	}
 }

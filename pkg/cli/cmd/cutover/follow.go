@@ -15,14 +15,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// whyNotOpening returns what keeps the standby from opening for the request with this ID, or "". It returns an error if
-// the request was canceled or replaced.
+// whyNotOpening returns what the standby is waiting for before it can carry out the cutover request, or "" if nothing.
+// It returns an error if the request was canceled or replaced.
 func whyNotOpening(standby backups.Server, requestID string) (string, error) {
-	if q := server.Request(standby); q == nil || q.ID != requestID {
+	if request := server.Request(standby); request == nil || request.ID != requestID {
 		return "", exit.Errorf(exit.Conflict, "run the command again", "the request %s was canceled or replaced",
 			requestID)
 	}
 
+	// The status names the request once the operator has accepted it.
 	if standby.Restore.Standby.Request != requestID {
 		if standby.Restore.Reason == v1alpha1.ReasonStandby {
 			return "waiting for the operator to accept the request", nil
@@ -35,7 +36,8 @@ func whyNotOpening(standby backups.Server, requestID string) (string, error) {
 }
 
 // waitUntilOpen prints progress until the standby is open, accepts clients, and all its databases have joined the
-// group. closedAt is when the source was closed, or zero.
+// group. closedAt is when the source was closed to clients, and serves to report the downtime. It is zero if that time
+// is not known.
 func (o *options) waitUntilOpen(
 	ctx context.Context,
 	result *change.Result,
@@ -64,6 +66,8 @@ func (o *options) waitUntilOpen(
 			return false, nil
 		}
 
+		// The databases are recovered. What remains is for the server to accept clients, and for them to
+		// join the group.
 		if restore.Standby.Closure != "" {
 			progress.Done("recovered %s with the last backups of the source",
 				humanize.Count(int(restore.RestoredDatabases), "database"))
@@ -78,6 +82,7 @@ func (o *options) waitUntilOpen(
 			return false, nil
 		}
 
+		// Report the downtime once. WritesDown is in seconds, and is 0 until it has been reported.
 		if !closedAt.IsZero() && result.WritesDown == 0 {
 			downtime := o.Factory.Clock().Since(closedAt).Round(time.Second)
 			result.WritesDown = max(downtime.Seconds(), 1)

@@ -13,36 +13,38 @@ import (
 // loss is what a planned cutover leaves on the source. The plan names it, and the request carries it as the consent.
 type loss struct {
 	databases []string
-	// unlisted is true if the loss includes every database that spec.restoreFrom.databases does not name.
-	unlisted bool
+	// includesUnlisted is true if the loss includes every database that spec.restoreFrom.databases does not name.
+	includesUnlisted bool
 }
 
-// planItems returns the items for the plan.
+// planItems returns what the plan lists as left behind on the source: the names of the databases, or a description if
+// no name is known.
 func (l loss) planItems() []string {
-	if len(l.databases) == 0 && l.unlisted {
+	if len(l.databases) == 0 && l.includesUnlisted {
 		return []string{"the databases that spec.restoreFrom.databases does not name"}
 	}
 
 	return l.databases
 }
 
-// findLeftBehind returns the databases that the user abandons with --without, and those of the source's group that the
-// standby does not get.
+// findLeftBehind returns the databases that stay on the closed source, so that the user can consent to their loss.
+// These are the databases of --without, those that the standby does not follow, and those that the source excludes from
+// its backups.
 func (c *plannedCutover) findLeftBehind(ctx context.Context) loss {
 	standby := backups.Of(&c.Call)
 
 	excluded := backups.Of(c.source).Spec.Backup.ExcludedDatabases
-	names, known := c.groupDatabases(ctx)
-	if !known {
-		names = append(names, excluded...)
+	sourceDatabases, isSourceListComplete := c.groupDatabases(ctx)
+	if !isSourceListComplete {
+		sourceDatabases = append(sourceDatabases, excluded...)
 	}
 
-	leftBehind := slices.Clone(c.without)
-	listed := standby.Spec.RestoreFrom.Databases
-	for _, name := range names {
-		followed := len(listed) == 0 || slices.Contains(listed, name) ||
-			slices.ContainsFunc(standby.Restore.Databases, func(d v1alpha1.RestoredDatabase) bool {
-				return d.Name == name
+	leftBehind := slices.Clone(c.abandonedDatabases)
+	selected := standby.Spec.RestoreFrom.Databases // empty if the standby follows all databases
+	for _, name := range sourceDatabases {
+		followed := len(selected) == 0 || slices.Contains(selected, name) ||
+			slices.ContainsFunc(standby.Restore.Databases, func(restored v1alpha1.RestoredDatabase) bool {
+				return restored.Name == name
 			})
 		if !followed || indexIgnoringCase(excluded, name) >= 0 {
 			leftBehind = append(leftBehind, name)
@@ -51,20 +53,22 @@ func (c *plannedCutover) findLeftBehind(ctx context.Context) loss {
 
 	slices.Sort(leftBehind)
 
-	needsTypedName := len(leftBehind) > 0 || !known
+	// A standby that follows only selected databases may miss others that are not known here.
+	mayLoseDatabases := len(leftBehind) > 0 || !isSourceListComplete
 
-	return loss{databases: slices.Compact(leftBehind), unlisted: len(listed) > 0 && needsTypedName}
+	return loss{databases: slices.Compact(leftBehind), includesUnlisted: len(selected) > 0 && mayLoseDatabases}
 }
 
-// groupDatabases returns the databases of the source's group, from its spec and from its primary. known is false if the
-// primary has reported none. For an instance, it returns no names.
+// groupDatabases returns the databases of the source's group, from its spec and from its primary's report. A name can
+// occur twice. known is false if the primary has reported no database, so that the list may be incomplete. If the
+// source is an instance, it returns nothing.
 func (c *plannedCutover) groupDatabases(ctx context.Context) (names []string, known bool) {
 	if c.source.Instance != nil {
 		return nil, false
 	}
 
-	for _, d := range c.source.Group.Spec.Databases {
-		names = append(names, d.Name)
+	for _, database := range c.source.Group.Spec.Databases {
+		names = append(names, database.Name)
 	}
 
 	managers, err := backups.Managers(c.source)

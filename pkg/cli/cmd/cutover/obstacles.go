@@ -18,9 +18,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// checkLastBackupsPossible refuses to close a source from which the standby would not get its last backups. unsure is
-// true if the source's primary may not have reported every obstacle to those backups.
-func (c *plannedCutover) checkLastBackupsPossible(ctx context.Context) (unsure bool, err error) {
+// checkLastBackupsPossible returns an error if the source could not take the last backups that the standby needs. It
+// runs before the source is closed to clients, so that no outage begins in vain. isCheckIncomplete is true if the
+// source's primary may not have reported every obstacle.
+func (c *plannedCutover) checkLastBackupsPossible(ctx context.Context) (isCheckIncomplete bool, err error) {
 	if c.closure.Stage != "" {
 		return false, nil // the source is closed already
 	}
@@ -56,15 +57,17 @@ func (c *plannedCutover) checkLastBackupsPossible(ctx context.Context) (unsure b
 		}
 	}
 
+	// The report is also incomplete while the instance manager is starting, and when its list is cut off.
 	return isOlderManager || !summary.Known || len(summary.Obstacles) >= backup.MaxProblems, nil
 }
 
-// isSourceOperatorDown reports whether no operator in the source's cluster has a heartbeat. If it finds no Deployment
-// of the operator, it checks the default namespace.
+// isSourceOperatorDown reports whether the leader Lease of every operator in the source's cluster has expired. A Lease
+// that cannot be read does not count as expired. If no Deployment of the operator is found, it checks the default
+// namespace.
 func (c *plannedCutover) isSourceOperatorDown(ctx context.Context) bool {
 	isDownIn := func(namespace string) bool {
-		lock, err := cluster.ReadLeaderLease(ctx, c.source.Client, namespace, c.source.Factory)
-		return err == nil && lock.IsExpired()
+		leaderLease, err := cluster.ReadLeaderLease(ctx, c.source.Client, namespace, c.source.Factory)
+		return err == nil && leaderLease.IsExpired()
 	}
 
 	var operators appsv1.DeploymentList
@@ -76,25 +79,26 @@ func (c *plannedCutover) isSourceOperatorDown(ctx context.Context) bool {
 	return !slices.ContainsFunc(operators.Items, func(d appsv1.Deployment) bool { return !isDownIn(d.Namespace) })
 }
 
-// hintForObstacle returns what the user can do about an obstacle to the last backups, or "" if the
-// cutover can finish in spite of it.
+// hintForObstacle returns what the user can do about a problem that keeps the source from taking its last backups. It
+// returns "" if the problem does not matter, because the standby will not open that database.
 func (c *plannedCutover) hintForObstacle(problem backup.Problem) string {
 	statusCommand := c.source.Command("status", c.source.Name)
 	switch {
-	case problem.Database == "":
+	case problem.Database == "": // The problem concerns the whole server.
 		return "see " + statusCommand
 	case problem.Severity != backup.SeverityNote:
 		return "correct that, or leave the database behind with spec.backup.excludedDatabases of the source; see " +
 			statusCommand
 	}
 
+	// What remains is a note about one database, which the user can abandon with --without.
 	restore := backups.Of(&c.Call).Restore
 	// If the status lists only some of the databases, assume that the standby follows this one.
 	followed := len(restore.Databases) < int(restore.TotalDatabases) ||
-		slices.ContainsFunc(restore.Databases, func(d v1alpha1.RestoredDatabase) bool {
-			return d.Name == problem.Database
+		slices.ContainsFunc(restore.Databases, func(restored v1alpha1.RestoredDatabase) bool {
+			return restored.Name == problem.Database
 		})
-	if !followed || slices.Contains(c.without, problem.Database) {
+	if !followed || slices.Contains(c.abandonedDatabases, problem.Database) {
 		return ""
 	}
 
@@ -103,7 +107,7 @@ func (c *plannedCutover) hintForObstacle(problem backup.Problem) string {
 		args = append(args, "--source-namespace", c.source.Namespace, "--source-name", c.source.Name)
 	}
 
-	for _, name := range append(slices.Clip(c.without), problem.Database) {
+	for _, name := range append(slices.Clip(c.abandonedDatabases), problem.Database) {
 		args = append(args, "--without", name)
 	}
 

@@ -25,8 +25,9 @@ func (o *options) formatTimeWithAge(text string) string {
 	return fmt.Sprintf("%s (%s ago)", backups.InZone(text, now), humanize.Age(max(now.Sub(at), 0)))
 }
 
-// forcedPlan returns the plan for opening the standby without its source.
-func (o *options) forcedPlan() *change.Plan {
+// planForcedCutover returns the plan that the user confirms before the standby opens without its source. It says which
+// data is lost, and that the source could still take writes.
+func (o *options) planForcedCutover() *change.Plan {
 	standby := backups.Of(&o.Call)
 	source := cmp.Or(standby.Restore.Standby.Source, "the source")
 	plan := &change.Plan{
@@ -38,17 +39,18 @@ func (o *options) forcedPlan() *change.Plan {
 		source, o.formatTimeWithAge(standby.Restore.RestoredTo))
 
 	now := o.Factory.Clock().Now()
-	var earlier []string
+	var endingEarlier []string
 	for _, database := range standby.Restore.Databases {
-		at := backups.InZone(database.RestoredTo, now)
-		if !slices.Contains(o.without, database.Name) && at < backups.InZone(standby.Restore.RestoredTo, now) {
-			earlier = append(earlier, fmt.Sprintf("%s (%s)", backups.Printable(database.Name), at))
+		restoredTo := backups.InZone(database.RestoredTo, now)
+		if !slices.Contains(o.abandonedDatabases, database.Name) &&
+			restoredTo < backups.InZone(standby.Restore.RestoredTo, now) {
+			endingEarlier = append(endingEarlier, fmt.Sprintf("%s (%s)", backups.Printable(database.Name), restoredTo))
 		}
 	}
 
-	if len(earlier) > 0 {
+	if len(endingEarlier) > 0 {
 		plan.Add("earlier", "the backups of these databases end earlier, as those of idle ones do: %s",
-			serverplan.ListNames(earlier))
+			serverplan.ListNames(endingEarlier))
 	}
 
 	if standby.Restore.Reason != v1alpha1.ReasonStandby {
@@ -64,9 +66,9 @@ func (o *options) forcedPlan() *change.Plan {
 	return plan
 }
 
-// plannedPlan returns the plan for a cutover that closes the source first. leftBehind describes the databases that the
-// standby does not get.
-func (o *options) plannedPlan(source *change.Call, leftBehind []string) *change.Plan {
+// planLosslessCutover returns the plan for a cutover that closes the source first. leftBehind describes the databases
+// that the standby does not get.
+func (o *options) planLosslessCutover(source *change.Call, leftBehind []string) *change.Plan {
 	standby := backups.Of(&o.Call)
 	sourceName := source.Namespace + "/" + source.Name
 	plan := &change.Plan{
@@ -109,10 +111,11 @@ func (o *options) plannedPlan(source *change.Call, leftBehind []string) *change.
 	return plan
 }
 
-// addStandbyEffects adds the lines that both kinds of cutover share: abandoned databases, notes of the
-// restore, jobs and backups.
+// addStandbyEffects adds to a cutover's plan what happens on the standby: the databases that are dropped, the notes of
+// the restore, and whether jobs and backups will run. If a database is dropped, the user must confirm by typing the
+// standby's name.
 func (o *options) addStandbyEffects(plan *change.Plan, standby backups.Server) {
-	dropped := slices.DeleteFunc(slices.Clone(o.without), func(name string) bool {
+	dropped := slices.DeleteFunc(slices.Clone(o.abandonedDatabases), func(name string) bool {
 		return lacksDatabase(standby, name)
 	})
 	if len(dropped) > 0 {

@@ -27,9 +27,10 @@ type plannedCutover struct {
 	progress *change.Progress
 }
 
-// runPlanned closes the source, and opens the standby once it has the last backups.
-func (o *options) runPlanned(ctx context.Context, r *change.Result) (err error) {
-	c := plannedCutover{options: o, result: r}
+// runPlanned performs a cutover without data loss. After the checks and the user's confirmation, it closes the source
+// to clients, waits until the standby has the source's last backups, and opens the standby.
+func (o *options) runPlanned(ctx context.Context, result *change.Result) (err error) {
+	c := plannedCutover{options: o, result: result}
 	if c.source, err = o.loadSource(ctx); err != nil {
 		return err
 	}
@@ -38,26 +39,26 @@ func (o *options) runPlanned(ctx context.Context, r *change.Result) (err error) 
 		return err
 	}
 
-	if err := c.checkWithout(ctx); err != nil {
+	if err := c.checkAbandonedNames(ctx); err != nil {
 		return err
 	}
 
-	unsure, err := c.checkLastBackupsPossible(ctx)
+	isCheckIncomplete, err := c.checkLastBackupsPossible(ctx)
 	if err != nil {
 		return err
 	}
 
 	c.loss = c.findLeftBehind(ctx)
 
-	plan := o.plannedPlan(c.source, c.loss.planItems())
-	if unsure {
+	plan := o.planLosslessCutover(c.source, c.loss.planItems())
+	if isCheckIncomplete {
 		plan.Add("risk",
 			"not checked in full: whether the source can take its last backups. Its primary does not respond, "+
 				"is starting, or runs an older instance manager")
 	}
 
-	r.Plan = plan.Lines
-	if confirmed, err := o.Propose(r, plan); !confirmed {
+	result.Plan = plan.Lines
+	if confirmed, err := o.Propose(result, plan); !confirmed {
 		return err
 	}
 
@@ -65,7 +66,7 @@ func (o *options) runPlanned(ctx context.Context, r *change.Result) (err error) 
 		return err
 	}
 
-	c.progress = o.StartProgress(r)
+	c.progress = o.StartProgress(result)
 	defer c.progress.Stop()
 
 	if c.closure.Stage != v1alpha1.ClosureHandedOver {
@@ -80,14 +81,15 @@ func (o *options) runPlanned(ctx context.Context, r *change.Result) (err error) 
 		return c.addRecoveryHint(err)
 	}
 
-	return o.waitUntilOpen(ctx, r, c.progress, c.closure.Since.Time)
+	return o.waitUntilOpen(ctx, result, c.progress, c.closure.Since.Time)
 }
 
-// addRecoveryHint marks the cutover as failed, and adds to its error how to continue or go back. It is for a cutover
-// that has not asked the standby to open yet. It returns errReopened unchanged.
+// addRecoveryHint handles an error that has stopped a planned cutover before the standby was told to open. It marks the
+// result as failed, and adds a hint on how to continue or go back. If another command has reopened the source
+// (errReopened), the error is returned unchanged.
 func (c *plannedCutover) addRecoveryHint(err error) error {
 	hint := "the source was not closed; run the same command again"
-	if c.closure.Stage != "" {
+	if c.closure.Stage != "" { // The closing of the source has begun.
 		hint = "the source stays closed, and nothing takes writes; to continue, " +
 			"run the same command again; to go back: " + c.source.Command("reopen", c.source.Name)
 	}
@@ -131,8 +133,9 @@ func (o *options) loadSource(ctx context.Context) (*change.Call, error) {
 	return source, nil
 }
 
-// checkSource refuses a source that cannot hand over to this standby. It returns the source's closure, or a new
-// one without a stage.
+// checkSource refuses a source that cannot hand over to this standby. It returns the closure, which is the record of
+// how far the source has been closed to clients. That is the one from an interrupted run if there is one, and otherwise
+// a new one without a stage.
 func (c *plannedCutover) checkSource(ctx context.Context) (v1alpha1.Closure, error) {
 	standby := backups.Of(&c.Call)
 
@@ -157,7 +160,7 @@ func (c *plannedCutover) checkSource(ctx context.Context) (v1alpha1.Closure, err
 			sourceName, cmp.Or(closure.Standby, "unknown"))
 	case closure != nil:
 		return *closure, nil
-	case standby.Restore.Reason != v1alpha1.ReasonStandby && len(c.without) == 0:
+	case standby.Restore.Reason != v1alpha1.ReasonStandby && len(c.abandonedDatabases) == 0:
 		return v1alpha1.Closure{}, exit.Errorf(exit.Refused, "see "+c.Command("status", c.Name),
 			"the source is not closed for a standby that is not current: %s", standby.Restore.Message)
 	case !meta.IsStatusConditionTrue(source.Conditions, v1alpha1.ConditionAvailable):
@@ -174,8 +177,9 @@ func (c *plannedCutover) checkSource(ctx context.Context) (v1alpha1.Closure, err
 	}, nil
 }
 
-// closeSource takes the source through the stages of its closure, beginning where an earlier run has stopped. It closes
-// the Services, has the last backups taken, waits until the standby has them, and marks the source as handed over.
+// closeSource closes the source to clients, waits until the standby has the source's last backups, and marks the source
+// as handed over. Each stage is recorded on the source, so that a second run continues where an interrupted one has
+// stopped.
 func (c *plannedCutover) closeSource(ctx context.Context) error {
 	// The standby's answer proves that its operator and its instance manager work, before any client is cut off.
 	if err := c.sendRequest(ctx, holdStandby); err != nil {
@@ -192,6 +196,7 @@ func (c *plannedCutover) closeSource(ctx context.Context) error {
 		return err
 	}
 
+	// The first stage makes the source's operator close the Services.
 	if c.closure.Stage == "" {
 		c.closure.Since = c.Now()
 		if err := c.setClosureStage(ctx, v1alpha1.ClosureBegun); err != nil {
@@ -200,10 +205,11 @@ func (c *plannedCutover) closeSource(ctx context.Context) error {
 	}
 
 	if c.closure.Stage == v1alpha1.ClosureBegun {
-		if err := c.awaitServices(ctx); err != nil {
+		if err := c.awaitServicesClosed(ctx); err != nil {
 			return err
 		}
 
+		// The final stage makes the source take its last backups.
 		if err := c.setClosureStage(ctx, v1alpha1.ClosureFinal); err != nil {
 			return err
 		}
@@ -226,7 +232,7 @@ func (c *plannedCutover) sendRequest(ctx context.Context, hold bool) error {
 	request := c.StampRequest(ctx, c.newRequest(c.closure.ID, hold))
 	request.ID = change.NewID("cutover")
 	request.Cutover.Without = c.loss.databases
-	request.Cutover.WithoutUnlisted = c.loss.unlisted
+	request.Cutover.WithoutUnlisted = c.loss.includesUnlisted
 	c.result.Request = request
 	c.result.RequestID = request.ID
 
@@ -235,8 +241,8 @@ func (c *plannedCutover) sendRequest(ctx context.Context, hold bool) error {
 
 var errReopened = errors.New("the source was reopened or closed by another command, so the standby is not opened")
 
-// checkClosureUnchanged returns an error if another command has removed or changed the source's closure
-// since this run last saw it.
+// checkClosureUnchanged returns an error if another command has reopened or closed the source meanwhile. It compares
+// the source's annotation with c.closure, which is what this run last read or wrote there.
 func (c *plannedCutover) checkClosureUnchanged(source client.Object) error {
 	current := v1alpha1.Closed(source.GetAnnotations())
 
@@ -249,7 +255,8 @@ func (c *plannedCutover) checkClosureUnchanged(source client.Object) error {
 	return exit.With(exit.Conflict, "see "+c.source.Command("status", c.source.Name), errReopened)
 }
 
-// setClosureStage writes the next stage of the closure to the source, and remembers it.
+// setClosureStage records on the source, and in c.closure, how far the closing of the source has come. It fails if the
+// source was recreated, or if another command has changed the record.
 func (c *plannedCutover) setClosureStage(ctx context.Context, stage v1alpha1.ClosureStage) error {
 	uid := backups.Of(c.source).GetUID()
 	if err := c.source.LoadAny(ctx); err != nil { // the primary can have changed
@@ -276,8 +283,8 @@ func (c *plannedCutover) setClosureStage(ctx context.Context, stage v1alpha1.Clo
 	return err
 }
 
-// awaitServices waits until the source's operator has closed the source's Services.
-func (c *plannedCutover) awaitServices(ctx context.Context) error {
+// awaitServicesClosed waits until the source's operator has closed the source's Services.
+func (c *plannedCutover) awaitServicesClosed(ctx context.Context) error {
 	return backups.Follow(ctx, c.source, c.progress, func(source backups.Server) (bool, error) {
 		c.progress.Step("waiting for the source's operator to close its Services")
 		available := meta.FindStatusCondition(source.Conditions, v1alpha1.ConditionAvailable)
@@ -286,8 +293,8 @@ func (c *plannedCutover) awaitServices(ctx context.Context) error {
 	})
 }
 
-// awaitLastBackups waits until the standby reports that it has the source's last backups. It also asks the source's
-// primary, which knows why the backups take long and whether they are starting over.
+// awaitLastBackups waits until the standby reports that it has the source's last backups. As long as the source's
+// primary reports that it is still taking them, the wait continues and shows that primary's step.
 func (c *plannedCutover) awaitLastBackups(ctx context.Context) error {
 	managers, err := backups.Managers(c.source)
 	if err != nil {
@@ -295,7 +302,7 @@ func (c *plannedCutover) awaitLastBackups(ctx context.Context) error {
 	}
 
 	return backups.Follow(ctx, &c.Call, c.progress, func(standby backups.Server) (bool, error) {
-		why, err := whyNotOpening(standby, c.result.RequestID)
+		waitingFor, err := whyNotOpening(standby, c.result.RequestID)
 		if err != nil {
 			return false, err
 		}
@@ -308,14 +315,14 @@ func (c *plannedCutover) awaitLastBackups(ctx context.Context) error {
 
 			report, err := managers.Report(ctx, c.source.Namespace, source.Pods[0])
 			if err == nil && report.Closing != nil && report.Closing.Finished.IsZero() {
-				why = source.Pods[0] + ": " + backups.Printable(report.Closing.Step)
+				waitingFor = source.Pods[0] + ": " + backups.Printable(report.Closing.Step)
 			}
 		}
 
-		if why != "" {
-			c.progress.Step("%s", why)
+		if waitingFor != "" {
+			c.progress.Step("%s", waitingFor)
 		}
 
-		return why == "", nil
+		return waitingFor == "", nil
 	})
 }

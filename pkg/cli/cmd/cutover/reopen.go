@@ -43,6 +43,8 @@ If the standby may have opened, both servers would take writes, so you must type
 	return cmd
 }
 
+// run carries out the reopen command. After the user has confirmed, it removes the annotation with which a cutover has
+// closed the server, and waits until the server accepts clients again.
 func (o *reopenOptions) run(ctx context.Context, result *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
@@ -107,12 +109,13 @@ func (o *reopenOptions) buildPlan(closure *v1alpha1.Closure) *change.Plan {
 	return plan
 }
 
+// waitUntilAvailable waits until the reopened server accepts clients. With --wait=false, it reports success at once.
 func (o *reopenOptions) waitUntilAvailable(ctx context.Context, result *change.Result) error {
 	progress := o.StartProgress(result)
 	defer progress.Stop()
 
-	return backups.Follow(ctx, &o.Call, progress, func(s backups.Server) (bool, error) {
-		if o.Wait && !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionAvailable) {
+	return backups.Follow(ctx, &o.Call, progress, func(source backups.Server) (bool, error) {
+		if o.Wait && !meta.IsStatusConditionTrue(source.Conditions, v1alpha1.ConditionAvailable) {
 			progress.Step("waiting for the operator to open the Services")
 			return false, nil
 		}
@@ -125,23 +128,24 @@ func (o *reopenOptions) waitUntilAvailable(ctx context.Context, result *change.R
 	})
 }
 
-// setClosure sets the annotation that closes a source to text, or removes it if text is "", provided that the current
-// object passes check. actionText names the action in error messages.
+// setClosure writes closureText to the annotation that closes a source to clients. An empty text removes the
+// annotation, which reopens the source. Nothing is written if precondition returns an error for the current object.
+// verb is "close" or "reopen", for error messages.
 func setClosure(
 	ctx context.Context,
 	call *change.Call,
-	actionText, text string,
-	check func(client.Object) error,
+	verb, closureText string,
+	precondition func(client.Object) error,
 ) error {
-	return call.PatchServer(ctx, actionText, func(view server.View) error {
-		if err := check(view.Object()); err != nil {
+	return call.PatchServer(ctx, verb, func(view server.View) error {
+		if err := precondition(view.Object()); err != nil {
 			return err
 		}
 
 		delete(view.Meta().Annotations, v1alpha1.AnnotationClosed)
 
-		if text != "" {
-			metav1.SetMetaDataAnnotation(view.Meta(), v1alpha1.AnnotationClosed, text)
+		if closureText != "" {
+			metav1.SetMetaDataAnnotation(view.Meta(), v1alpha1.AnnotationClosed, closureText)
 		}
 
 		return nil

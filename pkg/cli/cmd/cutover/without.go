@@ -10,21 +10,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// checkWithout refuses a name of --without that neither the standby nor the source is known to have or to exclude.
-func (c *plannedCutover) checkWithout(ctx context.Context) error {
+// checkAbandonedNames catches a mistyped database name in --without. It returns an error for a name that neither the
+// standby nor the source knows.
+func (c *plannedCutover) checkAbandonedNames(ctx context.Context) error {
 	standby := backups.Of(&c.Call)
 
-	unknown := slices.DeleteFunc(slices.Clone(c.without), func(name string) bool {
-		return !lacksDatabase(standby, name) || c.isExcludedAtSource(name) || c.isNamedByStandby(name)
+	unknown := slices.DeleteFunc(slices.Clone(c.abandonedDatabases), func(name string) bool {
+		return !lacksDatabase(standby, name) || c.isExcludedAtSource(name) || c.isAbandonedByStandby(name)
 	})
 	if len(unknown) == 0 {
 		return nil
 	}
 
-	ofSource := c.sourceDatabases(ctx)
+	sourceNames := c.sourceDatabases(ctx)
 	for _, name := range unknown {
-		if !slices.Contains(ofSource, name) {
-			return exit.Errorf(exit.NotFound, c.spellingHint(name, append(databasesOf(standby), ofSource...)),
+		if !slices.Contains(sourceNames, name) {
+			return exit.Errorf(exit.NotFound,
+				c.spellingHint(name, append(listStandbyDatabases(standby), sourceNames...)),
 				"%s has no database %s, and its source is not known to have one", c.Name, backups.Printable(name))
 		}
 	}
@@ -36,11 +38,13 @@ func (c *plannedCutover) isExcludedAtSource(name string) bool {
 	return indexIgnoringCase(backups.Of(c.source).Spec.Backup.ExcludedDatabases, name) >= 0
 }
 
-// isNamedByStandby reports whether the standby suggests abandoning a database, or has a request that abandons it. The
-// standby learns of databases from the archive that the source's status does not list, and names them only in the
-// command that it prints.
-func (c *plannedCutover) isNamedByStandby(name string) bool {
-	if q := c.PendingRequest(); q != nil && q.Cutover != nil && slices.Contains(q.Cutover.Without, name) {
+// isAbandonedByStandby reports whether the standby's pending cutover request abandons the database, or its status
+// advises that with --without. The status is searched too, because the standby can know databases from the archive that
+// the source does not list.
+func (c *plannedCutover) isAbandonedByStandby(name string) bool {
+	if request := c.PendingRequest(); request != nil &&
+		request.Cutover != nil &&
+		slices.Contains(request.Cutover.Without, name) {
 		return true
 	}
 
@@ -49,12 +53,13 @@ func (c *plannedCutover) isNamedByStandby(name string) bool {
 	return advice.GivesUp(restore.Message, name) || advice.GivesUp(restore.Standby.Waiting, name)
 }
 
-// sourceDatabases returns the databases that the source's spec, status and primary name.
+// sourceDatabases returns all database names that can be learned from the source, in order to check the names of
+// --without. The list can be incomplete: the status of an instance names only its unavailable databases.
 func (c *plannedCutover) sourceDatabases(ctx context.Context) []string {
 	if instance := c.source.Instance; instance != nil {
 		var names []string
-		for _, d := range instance.Status.UnavailableDatabases {
-			names = append(names, d.Name)
+		for _, database := range instance.Status.UnavailableDatabases {
+			names = append(names, database.Name)
 		}
 
 		return names
@@ -63,12 +68,12 @@ func (c *plannedCutover) sourceDatabases(ctx context.Context) []string {
 	group := c.source.Group
 
 	names, _ := c.groupDatabases(ctx)
-	for _, d := range group.Status.OutsideDatabases {
-		names = append(names, d.Name)
+	for _, database := range group.Status.OutsideDatabases {
+		names = append(names, database.Name)
 	}
 
-	for _, d := range group.Status.UnavailableDatabases {
-		names = append(names, d.Name)
+	for _, database := range group.Status.UnavailableDatabases {
+		names = append(names, database.Name)
 	}
 
 	for _, name := range group.Spec.IgnoredDatabases {
@@ -80,16 +85,17 @@ func (c *plannedCutover) sourceDatabases(ctx context.Context) []string {
 	return names
 }
 
-// spellingHint says what to do about a name of --without that is not among the known ones.
-func (o *options) spellingHint(name string, known []string) string {
-	if i := indexIgnoringCase(known, name); i >= 0 {
-		return "did you mean " + backups.Printable(known[i]) + "? The letter case counts"
+// spellingHint returns the hint for a database name in --without that was not found. It suggests a known name that
+// differs only in letter case, if there is one.
+func (o *options) spellingHint(name string, knownNames []string) string {
+	if i := indexIgnoringCase(knownNames, name); i >= 0 {
+		return "did you mean " + backups.Printable(knownNames[i]) + "? The letter case counts"
 	}
 
 	return "see " + o.Command("status", o.Name)
 }
 
-func databasesOf(standby backups.Server) []string {
+func listStandbyDatabases(standby backups.Server) []string {
 	var names []string
 	for _, d := range standby.Restore.Databases {
 		names = append(names, d.Name)

@@ -30,11 +30,11 @@ type Factory interface {
 
 // options holds the flags and the dependencies of one call.
 type options struct {
-	factory             Factory
-	streams             *iostreams.IOStreams
-	name                string
-	allNamespaces, open bool
-	port                int
+	factory                     Factory
+	streams                     *iostreams.IOStreams
+	name                        string
+	allNamespaces, opensBrowser bool
+	port                        int
 	// portChosen is true if the user has set --port, so that no other port will do.
 	portChosen bool
 }
@@ -73,11 +73,13 @@ The address goes to standard output. Its token lets anyone on this machine see t
 	cmd.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false,
 		"Show the groups and instances of all namespaces")
 	cmd.Flags().IntVar(&o.port, "port", defaultPort, "Listen on this port of 127.0.0.1; 0 for a free one")
-	cmd.Flags().BoolVar(&o.open, "open", true, "Open the address in the default browser")
+	cmd.Flags().BoolVar(&o.opensBrowser, "open", true, "Open the address in the default browser")
 
 	return cmd
 }
 
+// serveDashboard serves the dashboard on a local port until the context ends. It prints the address and, unless
+// --open=false is given, opens it in a browser.
 func (o *options) serveDashboard(ctx context.Context) error {
 	if o.port < 0 || o.port > 65535 {
 		return exit.Errorf(exit.Usage, "", "--port must be between 0 and 65535, got %d", o.port)
@@ -109,7 +111,7 @@ func (o *options) serveDashboard(ctx context.Context) error {
 		o.streams.Mark(iostreams.MarkOK))
 	fmt.Fprintln(o.streams.Out, server.Address(path))
 
-	if o.open {
+	if o.opensBrowser {
 		if err := openBrowser(ctx, server.AddressOnce(path)); err != nil {
 			fmt.Fprintf(o.streams.ErrOut, "%s cannot start a browser, so open the address manually: %v\n",
 				o.streams.Mark(iostreams.MarkWarn), err)
@@ -119,14 +121,14 @@ func (o *options) serveDashboard(ctx context.Context) error {
 	return server.Serve(listener)
 }
 
-// checkFirstPage returns the error that status would report if the first page has nothing to show, so that the user
-// sees it in the terminal.
-func (o *options) checkFirstPage(ctx context.Context, c *status.Collector) error {
+// checkFirstPage checks that the named server exists or, without a name, that servers can be listed. The user then sees
+// a mistake in the terminal, and not only in the browser.
+func (o *options) checkFirstPage(ctx context.Context, collector *status.Collector) error {
 	if o.name != "" {
-		return c.Exists(ctx, o.name)
+		return collector.Exists(ctx, o.name)
 	}
 
-	return c.Listable(ctx, o.allNamespaces)
+	return collector.Listable(ctx, o.allNamespaces)
 }
 
 // listenOnLoopback opens the port. If the default port is in use, for example by the dashboard of another

@@ -27,7 +27,8 @@ type addOptions struct {
 	scripts  scriptFiles
 }
 
-// Run adds the database.
+// Run carries out `database add`: it declares the database with a SQLServerDatabase object, and waits until the
+// database is ready. The scripts of --init are written to ConfigMaps.
 func (o *addOptions) Run(ctx context.Context) error {
 	add := declared.Add[*v1alpha1.SQLServerDatabase]{
 		Object:          o.findObject,
@@ -37,29 +38,32 @@ func (o *addOptions) Run(ctx context.Context) error {
 	if len(o.scripts.paths) > 0 {
 		add.Object = o.findObjectWithScripts
 		add.ConfigMaps = o.scripts.configMaps
-		add.WriteConfigMaps = func(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
-			return o.scripts.writeConfigMaps(ctx, &o.Call, d)
+		add.WriteConfigMaps = func(ctx context.Context, object *v1alpha1.SQLServerDatabase) error {
+			return o.scripts.writeConfigMaps(ctx, &o.Call, object)
 		}
 	}
 
 	return add.Run(ctx, &o.Call, o.database)
 }
 
-// findObjectWithScripts is like findObject, and puts the scripts of --init into the wanted object. It refuses a
-// database whose earlier scripts have failed, because that database must be dropped first.
-func (o *addOptions) findObjectWithScripts(ctx context.Context) (seen, want *v1alpha1.SQLServerDatabase, err error) {
-	if seen, want, err = o.findObject(ctx); err != nil {
+// findObjectWithScripts returns the database's SQLServerDatabase as it exists (nil if there is none), and as it must be
+// with the scripts of --init. It refuses a database whose earlier scripts have failed, because that database must be
+// dropped first.
+func (o *addOptions) findObjectWithScripts(
+	ctx context.Context,
+) (existing, desired *v1alpha1.SQLServerDatabase, err error) {
+	if existing, desired, err = o.findObject(ctx); err != nil {
 		return nil, nil, err
 	}
 
-	if run := want.Status.Init; run != nil && run.Phase == v1alpha1.InitFailed {
-		return nil, nil, o.failedScriptsError(want)
+	if initStatus := desired.Status.Init; initStatus != nil && initStatus.Phase == v1alpha1.InitFailed {
+		return nil, nil, o.failedScriptsError(desired)
 	}
 
-	want = want.DeepCopy()
-	want.Spec.InitScripts = o.scripts.scriptRefs(want.Name)
+	desired = desired.DeepCopy()
+	desired.Spec.InitScripts = o.scripts.scriptRefs(desired.Name)
 
-	return seen, want, nil
+	return existing, desired, nil
 }
 
 // failedScriptsError returns the refusal to add a database whose init scripts have failed. Its hint is the command
@@ -82,15 +86,16 @@ func (o *addOptions) failedScriptsError(object *v1alpha1.SQLServerDatabase) erro
 		"cannot add database %s again: %s", o.database, cause)
 }
 
-// findObject returns the database's SQLServerDatabase as it is (seen, nil if there is none) and as it must be (want).
-func (o *addOptions) findObject(ctx context.Context) (seen, want *v1alpha1.SQLServerDatabase, err error) {
+// findObject returns the database's SQLServerDatabase as it exists and as it must be. If there is one, both are the
+// same. Otherwise existing is nil, and desired is a new object that is not created yet.
+func (o *addOptions) findObject(ctx context.Context) (existing, desired *v1alpha1.SQLServerDatabase, err error) {
 	objects, err := listDatabaseObjects(ctx, &o.Call)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	if existing := findByDatabaseName(objects, o.database); existing != nil {
-		return existing, existing, nil
+	if found := findByDatabaseName(objects, o.database); found != nil {
+		return found, found, nil
 	}
 
 	objectName, specName, err := declared.NewName(ctx, &o.Call, &v1alpha1.SQLServerDatabaseList{}, o.database)
@@ -121,9 +126,9 @@ func (o *addOptions) addToPlan(_ *change.Result, plan *change.Plan, object *v1al
 		plan.Add("after", "%s", o.describeBackups())
 	}
 
-	// Only a dry run shows the price here. A real run shows it when it asks for consent.
+	// Only a dry run shows the consequences here. A real run shows them when it asks for consent.
 	if ready := change.ReadyOf(object); ready != nil && needsConsent(ready.Reason) && o.Dry() {
-		o.addPrice(plan, ready)
+		o.addJoinConsequences(plan, ready)
 	}
 }
 
@@ -147,9 +152,9 @@ func (o *addOptions) describeBackups() string {
 	return "the operator backs it up, like the other databases"
 }
 
-// addPrice adds to the plan the consequences that the user consents to. The operator's message ends with the advice to
-// run this command, which is left out.
-func (o *addOptions) addPrice(plan *change.Plan, ready *metav1.Condition) {
+// addJoinConsequences adds to the plan the consequences of adding the database, which the user must consent to. They
+// come from the message of the Ready condition, without its closing advice to run `database add`.
+func (o *addOptions) addJoinConsequences(plan *change.Plan, ready *metav1.Condition) {
 	plan.Add("price", "%s", advice.BeforeAddDatabase(ready.Message))
 
 	if ready.Reason == v1alpha1.ReasonDropped || ready.Reason == v1alpha1.ReasonHistoryUnknown {
@@ -166,7 +171,8 @@ func needsConsent(reason string) bool {
 	}, reason)
 }
 
-// needsManualFix reports whether a reason of the Ready condition stays until the user does more than give consent.
+// needsManualFix reports whether a reason of a database's Ready condition names a problem that the user has to fix.
+// Neither waiting nor giving consent resolves such a problem.
 func needsManualFix(reason string) bool {
 	blockingReasons := []string{
 		v1alpha1.ReasonConflict,
@@ -186,13 +192,14 @@ func endedWithoutSuccess(request *v1alpha1.LastRequestStatus) bool {
 // staleConditionPeriod is how long a condition from before this call may still name what the user has just solved.
 const staleConditionPeriod = 20 * time.Second
 
-// waitUntilReady waits until the database is ready, and asks for consent if joining the group has a price. It fails
-// when the user must fix something first. existed is true if the object is older than this call.
+// waitUntilReady shows progress until the database is ready. If the operator needs consent to add the database to the
+// group, it asks the user and sends a join request. It fails if the user must fix something first. objectExisted is
+// true if the SQLServerDatabase existed before this command.
 func (o *addOptions) waitUntilReady(
 	ctx context.Context,
 	result *change.Result,
 	object *v1alpha1.SQLServerDatabase,
-	existed bool,
+	objectExisted bool,
 ) error {
 	startedAt := o.Factory.Clock().Now()
 
@@ -203,25 +210,27 @@ func (o *addOptions) waitUntilReady(
 	ctx, cancel := o.WithTimeout(ctx)
 	defer cancel()
 
-	// joinID is empty until this call has sent a join request.
-	var joinID, earlierJoinBackup string
-	if existed {
+	// joinRequestID is empty until this call has sent a join request.
+	var joinRequestID, earlierJoinBackup string
+	if objectExisted {
 		earlierJoinBackup = object.Status.JoinBackup
 	}
 
 	return change.FollowObject(ctx, &o.Call, progress, object, func(current *v1alpha1.SQLServerDatabase) (bool, error) {
 		ready := meta.FindStatusCondition(current.Status.Conditions, v1alpha1.ConditionReady)
 		lastRequest := current.Status.LastRequest
-		joinSent := joinID != ""
-		joinAccepted := lastRequest != nil && lastRequest.ID == joinID
+		joinSent := joinRequestID != ""
+		joinAccepted := lastRequest != nil && lastRequest.ID == joinRequestID
 		joinEnded := joinAccepted && lastRequest.Result != v1alpha1.RequestRunning
 
-		// The condition of an older object may still name a problem that the user has just solved.
+		// The Ready condition of an older object may still name a problem that the user has just solved. It is trusted
+		// once the operator has accepted the join request or, without a request, after staleConditionPeriod.
 		conditionIsCurrent := joinAccepted
 		if !joinAccepted && !joinSent {
-			conditionIsCurrent = !existed || o.Factory.Clock().Since(startedAt) >= staleConditionPeriod
+			conditionIsCurrent = !objectExisted || o.Factory.Clock().Since(startedAt) >= staleConditionPeriod
 		}
 
+		// To join the group, the database may have been backed up to a file on the server.
 		if file := current.Status.JoinBackup; file != "" && file != earlierJoinBackup {
 			progress.Warn("keep %s on the server until there is a newer full backup of database %s", file, o.database)
 		}
@@ -249,7 +258,7 @@ func (o *addOptions) waitUntilReady(
 			progress.Stop()
 
 			var err error
-			if joinID, err = o.requestJoin(ctx, result, current, ready); err != nil {
+			if joinRequestID, err = o.requestJoin(ctx, result, current, ready); err != nil {
 				return true, err
 			}
 		case conditionIsCurrent && needsManualFix(ready.Reason):
@@ -272,9 +281,10 @@ func (o *addOptions) waitUntilReady(
 	})
 }
 
-// isKeptOutsideGroup reports whether the object keeps its database out of the group until a join is requested. That
-// holds for a restored copy, and for the join mode Manual.
+// isKeptOutsideGroup reports whether the database stays out of the group until the user requests that it joins. That is
+// so for a copy that was restored for inspection, and for the join mode Manual.
 func (o *addOptions) isKeptOutsideGroup(object *v1alpha1.SQLServerDatabase) bool {
+	// restored for inspection, beside the original
 	if restore := object.Status.Restore; restore != nil && restore.Beside {
 		return true
 	}
@@ -286,8 +296,8 @@ func (o *addOptions) isKeptOutsideGroup(object *v1alpha1.SQLServerDatabase) bool
 		})
 }
 
-// requestJoin shows the price of joining the group, asks for consent, and sends the join request. It
-// returns the request's ID.
+// requestJoin shows the consequences of adding the database to the group, asks the user for consent, and sends the join
+// request to the operator. It returns the request's ID.
 func (o *addOptions) requestJoin(
 	ctx context.Context,
 	result *change.Result,
@@ -295,7 +305,7 @@ func (o *addOptions) requestJoin(
 	ready *metav1.Condition,
 ) (string, error) {
 	plan := &change.Plan{Title: fmt.Sprintf("Database %s needs your consent", o.database), Level: change.Outage}
-	o.addPrice(plan, ready)
+	o.addJoinConsequences(plan, ready)
 
 	if err := o.Ask(plan); err != nil {
 		return "", err

@@ -25,7 +25,8 @@ type cancelOptions struct {
 	database string
 }
 
-func newCancel(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// newCancelCommand returns the command `database cancel`.
+func newCancelCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &cancelOptions{Call: change.Call{Factory: f, Streams: s, Verb: "database cancel"}}
 	cmd := &cobra.Command{
 		Use:   "cancel NAME DATABASE",
@@ -108,6 +109,7 @@ func (o *cancelOptions) deleteImport(
 	return nil
 }
 
+// planCancellation returns the plan that the user confirms before an import is canceled.
 func planCancellation(call *change.Call, object *v1alpha1.SQLServerDatabase) *change.Plan {
 	plan := &change.Plan{
 		Title: fmt.Sprintf("Cancel the import of database %s into %s/%s",

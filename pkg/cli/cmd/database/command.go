@@ -19,11 +19,12 @@ import (
 // New returns the database command with its subcommands.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	return declared.New("database", "List, add and import the databases of a group or instance",
-		listCommand.Command(f, s), newAdd(f, s), newInit(f, s),
-		newImport(f, s), newCutover(f, s), newCancel(f, s), newDrop(f, s))
+		listCommand.Command(f, s), newAddCommand(f, s), newInitCommand(f, s),
+		newImportCommand(f, s), newCutoverCommand(f, s), newCancelCommand(f, s), newDropCommand(f, s))
 }
 
-func newAdd(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// newAddCommand returns the command `database add`.
+func newAddCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &addOptions{Call: change.Call{Factory: f, Streams: s, Verb: "database add"}}
 	cmd := &cobra.Command{
 		Use:   "add NAME DATABASE",

@@ -33,7 +33,8 @@ type cutoverOptions struct {
 	printedStatement string
 }
 
-func newCutover(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// newCutoverCommand returns the command `database cutover`.
+func newCutoverCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &cutoverOptions{Call: change.Call{Factory: f, Streams: s, Verb: "database cutover"}}
 	cmd := &cobra.Command{
 		Use:   "cutover NAME DATABASE",
@@ -64,7 +65,8 @@ Ctrl-C leaves the cutover waiting; the same command shows the same statement aga
 	return cmd
 }
 
-// findImport loads the server, and returns the object of a database that has spec.importFrom.
+// findImport loads the group or instance, and returns the SQLServerDatabase that imports the named database. It fails
+// if there is no such import, or if the server is paused.
 func findImport(ctx context.Context, call *change.Call, database string) (*v1alpha1.SQLServerDatabase, error) {
 	if err := call.LoadAny(ctx); err != nil {
 		return nil, err
@@ -93,7 +95,8 @@ func findImport(ctx context.Context, call *change.Call, database string) (*v1alp
 	return object, call.CheckNotPaused()
 }
 
-// run requests the cutover, unless it has happened, and follows it until the database is ready.
+// run carries out `database cutover`. It requests the cutover of an import, unless the import has already finished, and
+// waits until the database is ready.
 func (o *cutoverOptions) run(ctx context.Context, result *change.Result) error {
 	object, err := findImport(ctx, &o.Call, o.database)
 	if err != nil {
@@ -105,18 +108,18 @@ func (o *cutoverOptions) run(ctx context.Context, result *change.Result) error {
 	o.recordInResult(object)
 
 	name := backups.Printable(object.DatabaseName())
-	finished := importPhase(object) == v1alpha1.RestoreDone
+	wasFinished := importPhase(object) == v1alpha1.RestoreDone
 	switch {
 	case !object.Spec.ImportFrom.Follow:
 		return exit.Errorf(exit.Refused, o.Command("database list", o.Name),
 			"cannot cut over %s: it was not imported with --follow, and opens by itself", name)
-	case finished && o.Dry():
+	case wasFinished && o.Dry():
 		result.Result = change.ResultAlreadySo
 		result.Message = "the cutover of " + name + " has happened"
 		o.progress.Done("%s", result.Message)
 
 		return nil
-	case !finished:
+	case !wasFinished:
 		if err := o.requestCutover(ctx, object); err != nil || o.Dry() {
 			return err
 		}
@@ -126,25 +129,29 @@ func (o *cutoverOptions) run(ctx context.Context, result *change.Result) error {
 		return o.checkCutover(ctx, current)
 	})
 
+	// If only the wait has ended, such as by Ctrl-C, tell the user that the cutover is still pending.
 	exitErr, isExitErr := errors.AsType[*exit.Error](err)
 	if isExitErr && result.Result == change.ResultRunning && importPhase(object) == v1alpha1.RestoreRunning {
 		exitErr.Hint = joinLines("the cutover still waits for its backup; to follow it, run the same command again",
 			"to withdraw it: "+o.withdrawCommand(object))
 	}
 
-	if finished && result.Result == change.ResultDone {
+	if wasFinished && result.Result == change.ResultDone {
 		result.Result = change.ResultAlreadySo
 	}
 
 	return err
 }
 
-func (o *cutoverOptions) withdrawCommand(d *v1alpha1.SQLServerDatabase) string {
-	return o.Factory.Program().Kubectl("annotate sqldb %s -n %s %s-", d.Name, d.Namespace, v1alpha1.AnnotationRequest)
+// withdrawCommand returns the kubectl command that withdraws the cutover by removing its request annotation.
+func (o *cutoverOptions) withdrawCommand(object *v1alpha1.SQLServerDatabase) string {
+	return o.Factory.Program().Kubectl("annotate sqldb %s -n %s %s-",
+		object.Name, object.Namespace, v1alpha1.AnnotationRequest)
 }
 
 // requestCutover shows the plan and sends the request, unless the same request is already running.
 func (o *cutoverOptions) requestCutover(ctx context.Context, object *v1alpha1.SQLServerDatabase) error {
+	// A cutover needs an import that the operator has started, and that has restored at least one backup.
 	if object.ImportAsked() || importPhase(object) != v1alpha1.RestoreRunning || object.Import().LastBackup == nil {
 		return exit.Errorf(exit.Refused, "follow the import: "+o.Command("status", o.Name, "-w"),
 			"cannot cut over %s: %s", backups.Printable(object.DatabaseName()),
@@ -182,8 +189,9 @@ func (o *cutoverOptions) requestCutover(ctx context.Context, object *v1alpha1.SQ
 	return err
 }
 
-// writeRequest writes the request to the object. It retries after a conflict if only the status has changed, which
-// happens with each new backup.
+// writeRequest annotates the import's object with the cutover request. Each restored backup changes the object's
+// status, so the write is repeated after a conflict. It fails if the spec or the request annotation has changed since
+// the object was read.
 func (o *cutoverOptions) writeRequest(
 	ctx context.Context,
 	object *v1alpha1.SQLServerDatabase,
@@ -201,12 +209,14 @@ func (o *cutoverOptions) writeRequest(
 			return true, err
 		}
 
-		return false, nil
+		return false, nil // Try again with the next state of the object.
 	})
 
 	return err
 }
 
+// planCutover returns the plan for ending an import and opening its database here. With --allow-data-loss, the user
+// must confirm by typing the database's name.
 func (o *cutoverOptions) planCutover(object *v1alpha1.SQLServerDatabase) *change.Plan {
 	imported := object.Import()
 	name := backups.Printable(object.DatabaseName())
@@ -240,7 +250,8 @@ func (o *cutoverOptions) planCutover(object *v1alpha1.SQLServerDatabase) *change
 	return plan
 }
 
-// checkCutover shows the progress of the cutover for one state of the object, and reports whether the wait is over.
+// checkCutover is one step of the wait for an import's cutover. It shows the progress that the object's status reports,
+// including the T-SQL that the user must run on the other server. It returns true when the wait is over.
 func (o *cutoverOptions) checkCutover(ctx context.Context, object *v1alpha1.SQLServerDatabase) (done bool, err error) {
 	ready := change.ReadyOf(object)
 	lastRequest := object.Status.LastRequest
@@ -266,6 +277,7 @@ func (o *cutoverOptions) checkCutover(ctx context.Context, object *v1alpha1.SQLS
 	case accepted:
 		o.showStatement(object.Import())
 
+		// Choose the line of progress. showRestoreProgress prints the message of a condition that has no reason.
 		if ready.Reason == v1alpha1.ReasonWaitingForLastBackup {
 			// The rest of the message repeats the statement.
 			summary, _, _ := strings.Cut(ready.Message, advice.OnTheSource)
@@ -328,12 +340,13 @@ func (o *cutoverOptions) reopenHint(object *v1alpha1.SQLServerDatabase) string {
 	return o.Command("database list", o.Name)
 }
 
-// reportOutcome says, once the database is ready, whether it has every commit and how long the cutover took.
-func (o *cutoverOptions) reportOutcome(object *v1alpha1.SQLServerDatabase, ready bool) {
+// reportOutcome tells the user whether every commit has arrived, and how long the cutover took. It prints nothing until
+// the database is ready, or if the cutover had ended before this command began.
+func (o *cutoverOptions) reportOutcome(object *v1alpha1.SQLServerDatabase, isReady bool) {
 	restore := object.Status.Restore
 	cutover := object.Import().Cutover
 
-	if !ready || o.result.RequestID == "" {
+	if !isReady || o.result.RequestID == "" {
 		return
 	}
 

@@ -28,7 +28,8 @@ type dropOptions struct {
 	database string
 }
 
-func newDrop(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// newDropCommand returns the command `database drop`.
+func newDropCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &dropOptions{Call: change.Call{Factory: f, Streams: s, Verb: "database drop"}}
 	cmd := &cobra.Command{
 		Use:   "drop NAME DATABASE",

@@ -27,7 +27,7 @@ type importOptions struct {
 	from               v1alpha1.DatabaseImportFrom
 	newName            string
 	certificateSecrets []string
-	store              backups.SourceFlags
+	sourceFlags        backups.SourceFlags
 }
 
 // importRequest is the field "request" in the result of an import, a cutover or a cancellation.
@@ -44,7 +44,8 @@ type importRequest struct {
 	Differences []string `json:"differences"`
 }
 
-func newImport(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// newImportCommand returns the command `database import`.
+func newImportCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &importOptions{Call: change.Call{Factory: f, Streams: s, Verb: "database import"}}
 	cmd := &cobra.Command{
 		Use:   "import NAME [FILE...]",
@@ -106,7 +107,7 @@ With --follow the database stays RESTORING and takes each new backup in the sour
 		"Download and read every file of the source, whatever its name suggests")
 	flags.BoolVar(&o.from.TrustNames, "trust-names", false,
 		"Skip newer files that are named like another database's backups; if a name misleads, the import lacks data")
-	o.store.AddTo(cmd)
+	o.sourceFlags.AddTo(cmd)
 
 	for _, flag := range []string{"database", "new-name", "certificate-secret", "source", "path"} {
 		complete.Flag(cmd, flag)
@@ -121,14 +122,16 @@ type importer struct {
 	*importWatch
 	// objects are the SQLServerDatabase objects of the server.
 	objects []v1alpha1.SQLServerDatabase
-	// resumed is true if an earlier command has sent a part of the files.
-	resumed bool
+	// foundEarlierUpload is true if an earlier command has sent a part of the files.
+	foundEarlierUpload bool
 	// thumbprints maps each Secret of --certificate-secret that the user may read to its certificate's thumbprint.
 	thumbprints map[string]string
 }
 
+// run carries out `database import`. It checks the flags, and imports either files of this machine or backups from an
+// object store.
 func (o *importOptions) run(ctx context.Context, result *change.Result) error {
-	store, err := o.store.Store()
+	store, err := o.sourceFlags.Store()
 	flagsErr := o.completeImportFrom(store)
 
 	if err = cmp.Or(err, flagsErr); err != nil {
@@ -145,9 +148,9 @@ func (o *importOptions) run(ctx context.Context, result *change.Result) error {
 	return im.importFromSource(ctx, store)
 }
 
-// completeImportFrom checks the flags against each other, and fills in the rest of spec.importFrom. store is that of
-// --source-url, or nil.
-func (o *importOptions) completeImportFrom(store *v1alpha1.StoreSpec) error {
+// completeImportFrom checks the flags against each other, and fills in the rest of o.from, the future spec.importFrom.
+// sourceStore is the store that --source-url describes, or nil.
+func (o *importOptions) completeImportFrom(sourceStore *v1alpha1.StoreSpec) error {
 	from := &o.from
 	if err := refuseSecretList(o.certificateSecrets); err != nil {
 		return err
@@ -156,7 +159,7 @@ func (o *importOptions) completeImportFrom(store *v1alpha1.StoreSpec) error {
 	setCertificateSecrets(from, o.certificateSecrets)
 
 	hasFiles := len(o.paths) > 0
-	namesSource := from.Source != "" || from.Path != "" || store != nil
+	namesSource := from.Source != "" || from.Path != "" || sourceStore != nil
 
 	switch {
 	case hasFiles && (namesSource || from.Follow):
@@ -190,8 +193,8 @@ func (o *importOptions) completeImportFrom(store *v1alpha1.StoreSpec) error {
 	return nil
 }
 
-// loadAndCheck reads the server and its database objects, and checks that the server can be changed and that the
-// certificates are usable.
+// loadAndCheck reads the server and its SQLServerDatabase objects. It fails if the server is paused, or if a Secret of
+// --certificate-secret is unusable.
 func (im *importer) loadAndCheck(ctx context.Context) (err error) {
 	if err := im.LoadAny(ctx); err != nil {
 		return err
@@ -199,10 +202,10 @@ func (im *importer) loadAndCheck(ctx context.Context) (err error) {
 
 	im.objects, err = listDatabaseObjects(ctx, &im.Call)
 
-	heldErr := im.CheckNotPaused()
+	pausedErr := im.CheckNotPaused()
 	certificateErr := im.checkCertificates(ctx)
 
-	return cmp.Or(err, heldErr, certificateErr)
+	return cmp.Or(err, pausedErr, certificateErr)
 }
 
 // joinLines joins texts into one error message or hint. It drops empty lines, and indents the others to

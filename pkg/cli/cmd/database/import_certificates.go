@@ -18,7 +18,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/certfile"
 )
 
-// refuseSecretList returns an error for a value with a comma, which the name of a Secret cannot have.
+// refuseSecretList refuses a value of --certificate-secret that is a comma-separated list. Its hint shows the flag
+// repeated for each name.
 func refuseSecretList(values []string) error {
 	if !slices.ContainsFunc(values, func(value string) bool { return strings.Contains(value, ",") }) {
 		return nil
@@ -32,7 +33,8 @@ func refuseSecretList(values []string) error {
 	return exit.Errorf(exit.Usage, hint, "--certificate-secret takes one Secret, not a list")
 }
 
-// setCertificateSecrets puts the first Secret into certificateSecretRef, which older operators know too.
+// setCertificateSecrets writes the names of the certificates' Secrets to an import's spec. The first goes into
+// certificateSecretRef, the only field that older operators know, and the others into the additional list.
 func setCertificateSecrets(from *v1alpha1.DatabaseImportFrom, names []string) {
 	for _, name := range names {
 		switch {
@@ -58,20 +60,23 @@ func (im *importer) secretsMissingIn(from *v1alpha1.DatabaseImportFrom) []string
 	})
 }
 
-// planMoreCertificates adds the missing Secrets to the object of a running import, and says so in the plan. It
-// reports whether there were any.
-func (im *importer) planMoreCertificates(plan *change.Plan, seen, want *v1alpha1.SQLServerDatabase) (bool, error) {
-	missing := im.secretsMissingIn(seen.Spec.ImportFrom)
+// planMoreCertificates handles an import that is repeated with more --certificate-secret flags. It adds the Secrets
+// that the existing object lacks to the desired object and to the plan, and reports whether there were any.
+func (im *importer) planMoreCertificates(
+	plan *change.Plan,
+	existing, desired *v1alpha1.SQLServerDatabase,
+) (bool, error) {
+	missing := im.secretsMissingIn(existing.Spec.ImportFrom)
 	if len(missing) == 0 {
 		return false, nil
 	}
 
 	for _, name := range missing {
-		addCertificateSecret(want.Spec.ImportFrom, name)
+		addCertificateSecret(desired.Spec.ImportFrom, name)
 		plan.Add("certificate", "that of Secret %s is added, and the import keeps what it has restored", name)
 	}
 
-	return true, im.PlanSpec(plan, seen, want)
+	return true, im.PlanSpec(plan, existing, desired)
 }
 
 // checkSecretsAreKept returns an error if the import, as the API server has stored it, lacks a Secret of
@@ -85,8 +90,9 @@ func (im *importer) checkSecretsAreKept(stored *v1alpha1.DatabaseImportFrom) err
 		"the operator in this cluster is older, and takes only one --certificate-secret, at the start of an import")
 }
 
-// uploadID returns the ID of the upload of these files, by which the same command finds its import again. An import
-// that has received the files keeps its ID when certificates are added.
+// uploadID returns the ID for the upload of these files. The ID is derived from the files, the target and the first
+// certificate's Secret, so a repeated command gets the same ID and continues its import. If an import of these files
+// began with another Secret or with none, its ID is reused.
 func (im *importer) uploadID(files []upload.Local) string {
 	idWith := func(secret string) string {
 		return upload.ID(files,
@@ -161,12 +167,13 @@ func (im *importer) checkCertificate(ctx context.Context, name string) error {
 	return nil
 }
 
-// mayBringCertificate reports whether a Secret of the import can have the certificate that an obstacle names. seen is
-// the database's object, or nil.
-func (im *importer) mayBringCertificate(obstacle backup.Obstacle, seen *v1alpha1.SQLServerDatabase) bool {
+// mayHaveCertificate reports whether one of the import's Secrets may hold the certificate that a backup needs. If a
+// Secret was not read, or the needed thumbprint is unknown, it assumes so. existing is the database's object, whose
+// Secrets count too, or nil.
+func (im *importer) mayHaveCertificate(obstacle backup.Obstacle, existing *v1alpha1.SQLServerDatabase) bool {
 	secrets := im.from.CertificateSecrets()
-	if seen != nil && seen.Spec.ImportFrom != nil {
-		secrets = append(secrets, seen.Spec.ImportFrom.CertificateSecrets()...)
+	if existing != nil && existing.Spec.ImportFrom != nil {
+		secrets = append(secrets, existing.Spec.ImportFrom.CertificateSecrets()...)
 	}
 
 	return slices.ContainsFunc(secrets, func(name string) bool {

@@ -17,7 +17,7 @@ import (
 
 const certificateFlag = "--certificate-secret"
 
-func (w *world) addUsableSecret(name string, data map[string][]byte) {
+func (w *importFixture) addUsableSecret(name string, data map[string][]byte) {
 	w.Add(w.t, &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: "prod",
@@ -29,13 +29,13 @@ func (w *world) addUsableSecret(name string, data map[string][]byte) {
 }
 
 // addCertificates creates the Secrets first and second.
-func (w *world) addCertificates() {
+func (w *importFixture) addCertificates() {
 	for _, name := range []string{"first", "second"} {
 		w.addUsableSecret(name, certfiles.SecretData(w.t, name))
 	}
 }
 
-func (w *world) wantSecrets(names ...string) {
+func (w *importFixture) wantSecrets(names ...string) {
 	w.t.Helper()
 
 	if got := w.object().Spec.ImportFrom.CertificateSecrets(); !slices.Equal(got, names) {
@@ -49,7 +49,7 @@ func needingCertificate(d *v1alpha1.SQLServerDatabase) {
 }
 
 // finishWithSecondCertificate makes the operator finish an import that names the Secret second.
-func (w *world) finishWithSecondCertificate() {
+func (w *importFixture) finishWithSecondCertificate() {
 	w.React(func(_ string, u *unstructured.Unstructured) {
 		w.edit(u, func(d *v1alpha1.SQLServerDatabase) {
 			if slices.Contains(d.Spec.ImportFrom.CertificateSecrets(), "second") {
@@ -63,7 +63,7 @@ func (w *world) finishWithSecondCertificate() {
 func TestImport_SaysToRepeatTheFlagForAListOfCertificates(t *testing.T) {
 	t.Parallel()
 
-	w := newReceiving(t, goodPlan)
+	w := newUploadFixture(t, goodPlan)
 	w.addCertificates()
 
 	w.wants(exit.Usage, []string{"import", w.file, certificateFlag, "first,second"},
@@ -79,7 +79,7 @@ func TestImport_RefusesAnUnusableCertificateBeforeItSendsAByte(t *testing.T) {
 		},
 		"password is missing": func(data map[string][]byte) { delete(data, v1alpha1.ImportPasswordKey) },
 	} {
-		w := newReceiving(t, goodPlan)
+		w := newUploadFixture(t, goodPlan)
 		data := certfiles.SecretData(t, "first")
 		change(data)
 		w.addUsableSecret("tde", data)
@@ -99,7 +99,7 @@ func TestImport_ComparesItsCertificatesWithThoseOfThePlan(t *testing.T) {
 		Thumbprint: ag.CertificateTask{Certificate: certfiles.Read(t, "second.cer")}.Thumbprint(),
 	}}
 
-	w := newReceiving(t, plan)
+	w := newUploadFixture(t, plan)
 	w.addCertificates()
 
 	w.wants(exit.Refused, []string{"import", w.file, certificateFlag, "first"}, "the backups are encrypted")
@@ -113,7 +113,7 @@ func TestImport_OfFilesContinuesWithOneMoreCertificate(t *testing.T) {
 	t.Parallel()
 
 	for _, secrets := range [][]string{{"second"}, {"first", "second"}} {
-		w := newReceiving(t, goodPlan)
+		w := newUploadFixture(t, goodPlan)
 		w.after = needingCertificate
 		w.addCertificates()
 
@@ -138,7 +138,7 @@ func TestImport_OfFilesContinuesWithOneMoreCertificate(t *testing.T) {
 func TestImport_FromASourceContinuesWithOneMoreCertificate(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t, needingCertificate)
+	w := newImportFixture(t, needingCertificate)
 	w.addCertificates()
 
 	w.wants(exit.Refused, fromSource(certificateFlag, "first"), "Vault_2.trn")
@@ -154,7 +154,7 @@ func TestImport_FromASourceContinuesWithOneMoreCertificate(t *testing.T) {
 func TestImport_NoticesACRDThatDropsTheSecondCertificate(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t, needingCertificate)
+	w := newImportFixture(t, needingCertificate)
 	w.addCertificates()
 	w.wants(exit.Refused, fromSource(certificateFlag, "first"), "Vault_2.trn")
 

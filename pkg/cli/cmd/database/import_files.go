@@ -45,6 +45,7 @@ func (im *importer) importFromFiles(ctx context.Context) error {
 		return err
 	}
 
+	// Look for an import that an earlier run has started with the same files.
 	i := slices.IndexFunc(im.objects, func(object v1alpha1.SQLServerDatabase) bool {
 		return object.Annotations[annotationUpload] == id &&
 			object.DeletionTimestamp == nil &&
@@ -59,9 +60,9 @@ func (im *importer) importFromFiles(ctx context.Context) error {
 		return im.followImport(ctx, object)
 	}
 
-	// No import has started, so the files are removed from the pod. But what an interrupted command has sent stays for
-	// the next run, and a dry run does not remove it either.
-	keepsFiles := ctx.Err() != nil || (im.Dry() && im.resumed)
+	// No import has started, so the files are removed from the pod. They stay for the next run if the user has
+	// interrupted the command, or if this is a dry run and an earlier command has sent them.
+	keepsFiles := ctx.Err() != nil || (im.Dry() && im.foundEarlierUpload)
 	if !keepsFiles && im.uploader.hasReachedPod() {
 		im.uploader.removeUpload(ctx)
 	}
@@ -94,6 +95,7 @@ func (im *importer) chooseFiles() ([]upload.Local, error) {
 
 // resumeImport continues the import that an earlier run of this command has started.
 func (im *importer) resumeImport(ctx context.Context, object *v1alpha1.SQLServerDatabase) error {
+	// The user has repeated the command with more certificates. applyObject adds them to the object.
 	if importPhase(object) == v1alpha1.RestoreRunning && len(im.secretsMissingIn(object.Spec.ImportFrom)) > 0 {
 		changed, err := im.applyObject(ctx, im.newPlan(object.DatabaseName()), object, object.DeepCopy(), func() error {
 			return nil
@@ -118,12 +120,12 @@ func (im *importer) resumeImport(ctx context.Context, object *v1alpha1.SQLServer
 	return nil
 }
 
-// checkFiles has SQL Server read the backup headers, and returns the restore plan. It sends only as much
-// of the files as that needs.
+// checkFiles has SQL Server read the headers of the backup files, and returns the restore plan. It first sends only the
+// beginning of each file, and sends the whole files if that is not enough.
 func (im *importer) checkFiles(ctx context.Context) (backup.RestorePlan, error) {
 	im.progress.Step("checking the files on %s", im.uploader.pod)
 	err := im.uploader.sendHeads(ctx)
-	im.resumed = im.uploader.sender.Found.Load() > 0
+	im.foundEarlierUpload = im.uploader.sender.Found.Load() > 0
 
 	if err != nil {
 		return backup.RestorePlan{}, err
@@ -144,10 +146,10 @@ func (im *importer) checkFiles(ctx context.Context) (backup.RestorePlan, error) 
 
 	im.progress.Warn("SQL Server needs the whole files to read their headers, so they are sent before the plan")
 
-	switch moved, err := im.uploader.sendAll(ctx); {
+	switch primaryChanged, err := im.uploader.sendAll(ctx); {
 	case err != nil:
 		return plan, err
-	case moved:
+	case primaryChanged:
 		// Start over, because the request for a plan also tells the new primary's instance manager of the upload.
 		return im.checkFiles(ctx)
 	}
@@ -203,32 +205,33 @@ func (im *importer) fetchRestorePlan(ctx context.Context) (backup.RestorePlan, e
 	return plan, nil
 }
 
-// refuseObstacles returns the error that names all obstacles of a plan, or nil. seen is the database's object, or nil.
-func (im *importer) refuseObstacles(plan backup.RestorePlan, seen *v1alpha1.SQLServerDatabase) error {
-	var texts, hints []string
+// refuseObstacles returns one error that names all obstacles in a restore plan, with remedies in terms of this
+// command's flags. It returns nil if nothing blocks the import. existing is the database's SQLServerDatabase, or nil.
+func (im *importer) refuseObstacles(plan backup.RestorePlan, existing *v1alpha1.SQLServerDatabase) error {
+	var messages, hints []string
 	for _, obstacle := range plan.Obstacles {
 		switch {
 		// The operator installs the certificate when the import starts.
-		case obstacle.Reason == backup.ObstacleCertificate && im.mayBringCertificate(obstacle, seen):
+		case obstacle.Reason == backup.ObstacleCertificate && im.mayHaveCertificate(obstacle, existing):
 			continue
 		case obstacle.Reason == backup.ObstacleCertificate:
 			obstacle.Remedy = "put each certificate into a Secret of its own, and add --certificate-secret for each"
-		case obstacle.Reason == backup.ObstacleName && seen != nil: // desiredObject gives a more exact error.
+		case obstacle.Reason == backup.ObstacleName && existing != nil: // desiredObject gives a more exact error.
 			continue
 		case obstacle.Reason == backup.ObstacleName:
 			obstacle.Remedy = "an import never replaces a database; choose another name with --new-name"
 		}
 
 		im.result.Reason = cmp.Or(im.result.Reason, string(obstacle.Reason))
-		texts = append(texts, obstacle.Message)
+		messages = append(messages, obstacle.Message)
 		hints = append(hints, replaceFieldsWithFlags(obstacle.Remedy))
 	}
 
-	if len(texts) == 0 {
+	if len(messages) == 0 {
 		return nil
 	}
 
-	return exit.Errorf(exit.Refused, joinLines(slices.Compact(hints)...), "%s", joinLines(texts...))
+	return exit.Errorf(exit.Refused, joinLines(slices.Compact(hints)...), "%s", joinLines(messages...))
 }
 
 // replaceFieldsWithFlags replaces the fields that a message of the operator names with the flags of this command.
@@ -272,7 +275,7 @@ func (im *importer) planFileImport(restorePlan backup.RestorePlan, name string) 
 		plan.Add("note", "%s", backups.Printable(text))
 	}
 
-	im.addOutcome(plan, name)
+	im.addOutcomeToPlan(plan, name)
 
 	return plan
 }

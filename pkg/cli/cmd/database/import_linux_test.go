@@ -30,10 +30,10 @@ type roomy struct{ spool.Directory }
 
 func (roomy) Space() (spool.Space, error) { return spool.Space{Total: 100 << 20, Free: 50 << 20}, nil }
 
-// receiving is a world whose pods run the real receiver. When a pod has the whole upload, the import gets
+// uploadFixture is an importFixture whose pods run the real receiver. When a pod has the whole upload, the import gets
 // the state after.
-type receiving struct {
-	*world
+type uploadFixture struct {
+	*importFixture
 	file  string
 	disks map[string]roomy
 	after func(*v1alpha1.SQLServerDatabase)
@@ -41,20 +41,24 @@ type receiving struct {
 	wrap func(session int32, in io.Reader) io.Reader
 }
 
-func newReceiving(t *testing.T, plan backup.RestorePlan) *receiving {
+func newUploadFixture(t *testing.T, plan backup.RestorePlan) *uploadFixture {
 	t.Helper()
-	return newReceivingFrom(t, plan, waiting)
+	return newUploadFixtureFrom(t, plan, waiting)
 }
 
-// newReceivingFrom gives a new object the state first.
-func newReceivingFrom(t *testing.T, plan backup.RestorePlan, first func(*v1alpha1.SQLServerDatabase)) *receiving {
+// newUploadFixtureFrom gives a new object the state first.
+func newUploadFixtureFrom(
+	t *testing.T,
+	plan backup.RestorePlan,
+	first func(*v1alpha1.SQLServerDatabase),
+) *uploadFixture {
 	t.Helper()
 
-	w := &receiving{
-		world: newWorld(t, first),
-		file:  filepath.Join(t.TempDir(), "export 1.bak"),
-		disks: map[string]roomy{},
-		after: done,
+	w := &uploadFixture{
+		importFixture: newImportFixture(t, first),
+		file:          filepath.Join(t.TempDir(), "export 1.bak"),
+		disks:         map[string]roomy{},
+		after:         done,
 	}
 	if err := os.WriteFile(w.file, append([]byte("TAPE"), make([]byte, fileBytes-4)...), 0o600); err != nil {
 		t.Fatal(err)
@@ -85,12 +89,12 @@ func newReceivingFrom(t *testing.T, plan backup.RestorePlan, first func(*v1alpha
 	return w
 }
 
-func (w *receiving) plan(plan backup.RestorePlan) {
+func (w *uploadFixture) plan(plan backup.RestorePlan) {
 	text, _ := json.Marshal(plan) //nolint:errchkjson // plain fields
 	w.Page("sales-0", v1alpha1.PortProbes, upload.PathPlan, string(text))
 }
 
-func (w *receiving) wantNothingLeft() {
+func (w *uploadFixture) wantNothingLeft() {
 	w.t.Helper()
 
 	if left, _ := w.disks["sales-0"].List(""); len(left) > 0 || w.object() != nil {
@@ -113,7 +117,7 @@ var goodPlan = backup.RestorePlan{
 func TestImport_TakesTheNameFromTheHeader_AndActsOnce(t *testing.T) {
 	t.Parallel()
 
-	w := newReceiving(t, goodPlan)
+	w := newUploadFixture(t, goodPlan)
 	out := w.wants(exit.OK, []string{"import", w.file, "--dry-run"}, "Import database Shop", "SIMPLE becomes FULL",
 		"missing what the other server", "nothing was changed")
 	if plan, _, _ := strings.Cut(out, "no confirmation needed"); strings.Count(plan, "\n") > 10 {
@@ -138,7 +142,7 @@ func TestImport_OfAnEncryptedBackup_NeedsTheCertificateAndAName(t *testing.T) {
 		Replica:   "sales-0",
 		Obstacles: []backup.Obstacle{{Reason: backup.ObstacleCertificate, Message: "export 1.bak is encrypted"}},
 	}
-	w := newReceiving(t, locked)
+	w := newUploadFixture(t, locked)
 	secret := &corev1.Secret{Data: certfiles.SecretData(t, "first")}
 	secret.Namespace = "prod"
 	secret.Name = "keys"
@@ -158,20 +162,20 @@ func TestImport_RefusedFilesLeaveNothing(t *testing.T) {
 
 	for says, c := range map[string]struct {
 		code    exit.Code
-		prepare func(*receiving)
+		prepare func(*uploadFixture)
 	}{
 		"is a .zip archive": {
 			code:    exit.Refused,
-			prepare: func(w *receiving) { _ = os.WriteFile(w.file, []byte("PK\x03\x04"), 0o600) },
+			prepare: func(w *uploadFixture) { _ = os.WriteFile(w.file, []byte("PK\x03\x04"), 0o600) },
 		},
-		"no such file": {code: exit.NotFound, prepare: func(w *receiving) { _ = os.Remove(w.file) }},
+		"no such file": {code: exit.NotFound, prepare: func(w *uploadFixture) { _ = os.Remove(w.file) }},
 		"which can spare 40MB hint: enlarge it, with room for the database too: kubectl mssql resize sales --storage": {
 			code:    exit.Refused,
-			prepare: func(w *receiving) { _ = os.Truncate(w.file, 41<<20) },
+			prepare: func(w *uploadFixture) { _ = os.Truncate(w.file, 41<<20) },
 		},
 		"several databases hint: name one in --database": {
 			code: exit.Refused,
-			prepare: func(w *receiving) {
+			prepare: func(w *uploadFixture) {
 				w.plan(backup.RestorePlan{
 					Obstacles: []backup.Obstacle{{
 						Message: "several databases",
@@ -182,7 +186,7 @@ func TestImport_RefusedFilesLeaveNothing(t *testing.T) {
 		},
 		"cannot import Shop: it is damaged": {
 			code: exit.Refused,
-			prepare: func(w *receiving) {
+			prepare: func(w *uploadFixture) {
 				w.after = func(d *v1alpha1.SQLServerDatabase) {
 					set(d, v1alpha1.RestoreFailed, "", v1alpha1.ReasonImportFailed, "it is damaged")
 				}
@@ -190,11 +194,11 @@ func TestImport_RefusedFilesLeaveNothing(t *testing.T) {
 		},
 		"get and create on pods/exec in namespace prod": {
 			code:    exit.Forbidden,
-			prepare: func(w *receiving) { w.Forbid("create", "pods/exec") },
+			prepare: func(w *uploadFixture) { w.Forbid("create", "pods/exec") },
 		},
 		"sales-0 runs an older instance manager": {
 			code: exit.Incompatible,
-			prepare: func(w *receiving) {
+			prepare: func(w *uploadFixture) {
 				w.Exec("sales-0", func(context.Context, io.Reader, io.Writer) error {
 					return errors.New(`error: unknown command "receive" for "kubectl mssql instance"`)
 				})
@@ -203,7 +207,7 @@ func TestImport_RefusedFilesLeaveNothing(t *testing.T) {
 	} {
 		t.Run(says[:12], func(t *testing.T) {
 			t.Parallel()
-			w := newReceiving(t, goodPlan)
+			w := newUploadFixture(t, goodPlan)
 			c.prepare(w)
 			w.wants(c.code, []string{"import", w.file}, says)
 			w.wantNothingLeft()
@@ -221,7 +225,7 @@ func (f onRead) Read([]byte) (int, error) {
 
 func TestImport_SendsTheWholeFileIfItsStartTellsNothing(t *testing.T) {
 	t.Parallel()
-	w := newReceiving(t, backup.RestorePlan{})
+	w := newUploadFixture(t, backup.RestorePlan{})
 	w.wrap = func(session int32, in io.Reader) io.Reader {
 		if session == 2 {
 			w.plan(goodPlan)
@@ -234,7 +238,7 @@ func TestImport_SendsTheWholeFileIfItsStartTellsNothing(t *testing.T) {
 
 func TestImport_OfAFileWhoseStartTellsNothing_HasADryRun_AndIsDeclaredFirstWithAName(t *testing.T) {
 	t.Parallel()
-	w := newReceiving(t, backup.RestorePlan{})
+	w := newUploadFixture(t, backup.RestorePlan{})
 	w.wrap = func(session int32, in io.Reader) io.Reader {
 		if session == 2 {
 			w.plan(goodPlan)
@@ -251,7 +255,7 @@ func TestImport_OfAFileWhoseStartTellsNothing_HasADryRun_AndIsDeclaredFirstWithA
 
 func TestImport_SurvivesABrokenConnectionAndAFailover(t *testing.T) {
 	t.Parallel()
-	w := newReceiving(t, goodPlan)
+	w := newUploadFixture(t, goodPlan)
 	w.wrap = func(session int32, in io.Reader) io.Reader {
 		switch session {
 		case 1:
@@ -274,7 +278,7 @@ func TestImport_SurvivesABrokenConnectionAndAFailover(t *testing.T) {
 
 func TestImport_LeavesNoFilesOnAPrimaryThatChangedAfterThePlan(t *testing.T) {
 	t.Parallel()
-	w := newReceivingFrom(t, goodPlan, func(d *v1alpha1.SQLServerDatabase) {
+	w := newUploadFixtureFrom(t, goodPlan, func(d *v1alpha1.SQLServerDatabase) {
 		waiting(d)
 		d.Status.Restore.Replica = "sales-1"
 	})
@@ -287,7 +291,7 @@ func TestImport_LeavesNoFilesOnAPrimaryThatChangedAfterThePlan(t *testing.T) {
 
 func TestImport_FillsAnObjectFromGit_ButNotOneThatHasOtherFiles(t *testing.T) {
 	t.Parallel()
-	w := newReceiving(t, goodPlan)
+	w := newUploadFixture(t, goodPlan)
 	d := declared("shop")
 	d.Spec.ImportFrom = &v1alpha1.DatabaseImportFrom{Upload: &v1alpha1.ImportUpload{}}
 	d.Annotations = map[string]string{v1alpha1.Group + "/import-upload": "other"}

@@ -53,52 +53,54 @@ func importPhase(object *v1alpha1.SQLServerDatabase) v1alpha1.RestorePhase {
 	return object.Status.Restore.Phase
 }
 
-// isDisposable reports whether the plugin may delete an object by itself: this command has created it, so that no work
-// of the user is lost, and its deletion drops no database.
+// isDisposable reports whether the plugin may delete an import's object without asking. The object must have been
+// created by `database import`, which sets the annotation, so that no manifest of the user is lost. And its deletion
+// must not drop a database.
 func isDisposable(object *v1alpha1.SQLServerDatabase) bool {
 	return metav1.HasAnnotation(object.ObjectMeta, v1alpha1.AnnotationImportReason) &&
 		object.Spec.DeletionPolicy != v1alpha1.DeletionDelete
 }
 
-// declareDatabase shows the plan, and creates the database's object or reuses the one that waits for this import. It
-// returns nil after a dry run. beforeWrite runs once the plan is accepted.
+// declareDatabase shows the plan, and creates the SQLServerDatabase for the import, or reuses an existing one that asks
+// for the same import. beforeWrite runs between the user's confirmation and the write. It returns the object, or nil
+// after a dry run or an error.
 func (im *importer) declareDatabase(
 	ctx context.Context,
 	name string,
 	plan *change.Plan,
 	beforeWrite func() error,
 ) (*v1alpha1.SQLServerDatabase, error) {
-	seen := findByDatabaseName(im.objects, name)
+	existing := findByDatabaseName(im.objects, name)
 
-	want, err := im.desiredObject(ctx, seen, name)
+	desired, err := im.desiredObject(ctx, existing, name)
 	if err != nil {
 		return nil, err
 	}
 
-	return im.applyObject(ctx, plan, seen, want, beforeWrite)
+	return im.applyObject(ctx, plan, existing, desired, beforeWrite)
 }
 
-// applyObject shows the plan and, once it is accepted, calls beforeWrite and writes want. seen is the
-// database's present object, or nil. If want has no UID, it is created, and seen is deleted first.
-// applyObject returns nil if nothing was applied.
+// applyObject shows the plan of an import and, once the user accepts it, calls beforeWrite and creates or updates the
+// SQLServerDatabase. existing is the object in the cluster, or nil. It returns the desired object, or nil after a dry
+// run or an error.
 func (im *importer) applyObject(
-	ctx context.Context, plan *change.Plan, seen, want *v1alpha1.SQLServerDatabase, beforeWrite func() error,
+	ctx context.Context, plan *change.Plan, existing, desired *v1alpha1.SQLServerDatabase, beforeWrite func() error,
 ) (_ *v1alpha1.SQLServerDatabase, err error) {
 	var addsCertificates bool
-	if want.UID != "" {
-		addsCertificates, err = im.planMoreCertificates(plan, seen, want)
+	if desired.UID != "" {
+		addsCertificates, err = im.planMoreCertificates(plan, existing, desired)
 		if err != nil {
 			return nil, err
 		}
 	}
 
-	replacesFailed := seen != nil && want.UID == ""
-	im.recordInResult(want)
+	replacesFailed := existing != nil && desired.UID == ""
+	im.recordInResult(desired)
 
-	if want.UID == "" {
-		plan.Detail("object", "%s is created, of the kind SQLServerDatabase", want.Name)
+	if desired.UID == "" {
+		plan.Detail("object", "%s is created, of the kind SQLServerDatabase", desired.Name)
 	} else {
-		plan.Detail("object", "%s declares it", want.Name)
+		plan.Detail("object", "%s declares it", desired.Name)
 	}
 
 	im.progress.Stop()
@@ -106,7 +108,7 @@ func (im *importer) applyObject(
 
 	applied, err := im.Apply(im.result, plan, "", func() error {
 		if replacesFailed && !im.Dry() {
-			if err := removeObject(ctx, &im.Call, im.progress, seen); err != nil {
+			if err := removeObject(ctx, &im.Call, im.progress, existing); err != nil {
 				return err
 			}
 		}
@@ -119,14 +121,14 @@ func (im *importer) applyObject(
 		case replacesFailed && im.Dry():
 			// A dry run has not deleted the failed object, so its name is still taken.
 			return nil
-		case want.UID == "":
-			return im.createObject(ctx, want)
-		case addsCertificates, want.Annotations[annotationUpload] != seen.Annotations[annotationUpload]:
-			if err := im.PatchObject(ctx, want, seen); err != nil {
+		case desired.UID == "":
+			return im.createObject(ctx, desired)
+		case addsCertificates, desired.Annotations[annotationUpload] != existing.Annotations[annotationUpload]:
+			if err := im.PatchObject(ctx, desired, existing); err != nil {
 				return err
 			}
 
-			return im.checkSecretsAreKept(want.Spec.ImportFrom)
+			return im.checkSecretsAreKept(desired.Spec.ImportFrom)
 		}
 
 		return nil
@@ -135,17 +137,18 @@ func (im *importer) applyObject(
 		return nil, err
 	}
 
-	return want, nil
+	return desired, nil
 }
 
-// desiredObject returns the database's object as it must be. The result has no UID if it must be created, which may be
-// in the place of a failed import's object. seen is the present object, or nil.
+// desiredObject returns the SQLServerDatabase that this import needs. existing is the database's object in the cluster,
+// or nil. If that already has the same import, the result is a copy of it. Otherwise the result is a new object without
+// a UID, or an error if the name is taken.
 func (im *importer) desiredObject(
 	ctx context.Context,
-	seen *v1alpha1.SQLServerDatabase,
+	existing *v1alpha1.SQLServerDatabase,
 	name string,
 ) (*v1alpha1.SQLServerDatabase, error) {
-	want := &v1alpha1.SQLServerDatabase{
+	desired := &v1alpha1.SQLServerDatabase{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace:   im.Namespace,
 			Annotations: map[string]string{v1alpha1.AnnotationImportReason: im.Reason},
@@ -153,59 +156,63 @@ func (im *importer) desiredObject(
 		Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: im.Name}, ImportFrom: &im.from},
 	}
 	if im.from.TrustNames {
-		want.Annotations[v1alpha1.AnnotationTrustNames] = "true"
+		desired.Annotations[v1alpha1.AnnotationTrustNames] = "true"
 	}
 
 	var err error
 
-	printed := backups.Printable(name)
+	printableName := backups.Printable(name)
 
 	switch {
-	case seen == nil:
-		want.Name, want.Spec.Name, err = declared.NewName(ctx, &im.Call, &v1alpha1.SQLServerDatabaseList{}, name)
-	case seen.DeletionTimestamp != nil:
+	case existing == nil:
+		desired.Name, desired.Spec.Name, err = declared.NewName(ctx, &im.Call, &v1alpha1.SQLServerDatabaseList{}, name)
+	case existing.DeletionTimestamp != nil:
 		err = exit.Errorf(exit.Conflict, "run the command again when it is gone",
-			"cannot import %s: its object %s is being deleted", printed, seen.Name)
-	case importPhase(seen) == v1alpha1.RestoreFailed && isDisposable(seen):
-		want.Name = seen.Name
-		want.Spec.Name = name
-	case im.isSameImport(seen):
-		want = seen.DeepCopy()
-	case importPhase(seen) == v1alpha1.RestoreRunning, importPhase(seen) == v1alpha1.RestoreFailed:
+			"cannot import %s: its object %s is being deleted", printableName, existing.Name)
+	case importPhase(existing) == v1alpha1.RestoreFailed && isDisposable(existing):
+		desired.Name = existing.Name
+		desired.Spec.Name = name // The new object takes the place of the failed one.
+	case im.isSameImport(existing):
+		desired = existing.DeepCopy()
+	case importPhase(existing) == v1alpha1.RestoreRunning, importPhase(existing) == v1alpha1.RestoreFailed:
 		err = exit.Errorf(exit.Conflict,
 			"use --new-name, or cancel that one: "+im.Command("database cancel", im.Name, name),
 			"cannot import %s: its object %s has another import, of other files or with other flags",
-			printed, seen.Name)
+			printableName, existing.Name)
 	default:
 		err = exit.Errorf(exit.Refused, "choose another name with --new-name",
-			"cannot import %s: %s has a database of that name, and an import never replaces one", printed, im.Name)
+			"cannot import %s: %s has a database of that name, and an import never replaces one",
+			printableName, im.Name)
 	}
 
 	if im.uploader != nil {
-		metav1.SetMetaDataAnnotation(&want.ObjectMeta, annotationUpload, im.uploader.sender.ID)
+		metav1.SetMetaDataAnnotation(&desired.ObjectMeta, annotationUpload, im.uploader.sender.ID)
 	}
 
-	return want, err
+	return desired, err
 }
 
-// isSameImport reports whether an object has the import that this call asks for, so that the call can continue it.
+// isSameImport reports whether an existing object has the import that this command asks for, so that the command can
+// continue it.
 func (im *importer) isSameImport(object *v1alpha1.SQLServerDatabase) bool {
 	existing := object.Spec.ImportFrom
 	isFromSource := im.uploader == nil
 
 	switch {
+	// The import has failed, there is none, or it lacks an option that this command asks for.
 	case !isImportRunningOrDone(object),
 		im.from.EnableBroker && !existing.EnableBroker,
 		isFromSource && im.from.ReadAll && !existing.ReadAll:
 		return false
+		// A finished import cannot take more certificates.
 	case importPhase(object) == v1alpha1.RestoreDone && len(im.secretsMissingIn(existing)) > 0:
 		return false
 	case isFromSource:
 		// Certificates can be added to a running import, so they do not tell imports apart.
-		asked := im.from
-		asked.CertificateSecretRef = existing.CertificateSecretRef
+		requested := im.from
+		requested.CertificateSecretRef = existing.CertificateSecretRef
 
-		return existing.Same(&asked)
+		return existing.Same(&requested)
 	default:
 		// An object from Git names the database and the certificate itself, and waits for files. An object that has
 		// received other files never takes those of this call.
@@ -215,25 +222,25 @@ func (im *importer) isSameImport(object *v1alpha1.SQLServerDatabase) bool {
 	}
 }
 
-// createObject creates the object, after a dry run has shown that the API server keeps its fields. An older CRD drops
-// importFrom, and its operator would then create an empty database.
+// createObject creates the import's SQLServerDatabase. It first checks with a dry run that the API server keeps all
+// fields. An older CRD silently drops importFrom, and its operator would then create an empty database.
 func (im *importer) createObject(ctx context.Context, object *v1alpha1.SQLServerDatabase) error {
-	trial := object.DeepCopy()
-	if im.Client.Create(ctx, trial, client.DryRunAll) == nil && trial.Spec.ImportFrom == nil {
+	dryRunCopy := object.DeepCopy()
+	if im.Client.Create(ctx, dryRunCopy, client.DryRunAll) == nil && dryRunCopy.Spec.ImportFrom == nil {
 		return exit.Errorf(exit.Incompatible, im.Factory.Program().CommandWithoutNamespace("upgrade"),
 			"the operator in this cluster is older, and cannot import databases")
 	}
 
-	if from := trial.Spec.ImportFrom; im.from.EnableBroker && from != nil && !from.EnableBroker {
+	if from := dryRunCopy.Spec.ImportFrom; im.from.EnableBroker && from != nil && !from.EnableBroker {
 		return exit.Errorf(exit.Incompatible, im.Factory.Program().CommandWithoutNamespace("upgrade"),
 			"the operator in this cluster is older, and does not know --enable-broker")
 	}
 
-	if err := im.checkSecretsAreKept(trial.Spec.ImportFrom); err != nil {
+	if err := im.checkSecretsAreKept(dryRunCopy.Spec.ImportFrom); err != nil {
 		return err
 	}
 
-	im.created = true
+	im.createdObject = true
 
 	err := im.Create(ctx, object)
 	if exit.Of(err) == exit.Conflict {
@@ -253,6 +260,7 @@ func removeObject(
 ) error {
 	err := call.Client.Delete(ctx, object, client.Preconditions{UID: &object.UID})
 	if err == nil {
+		// The callback never ends the wait. It ends with NotFound once the object is gone.
 		err = change.FollowObject(ctx, call, progress, object, func(*v1alpha1.SQLServerDatabase) (bool, error) {
 			progress.Step("waiting for the operator to remove the object %s and its files", object.Name)
 			return false, nil

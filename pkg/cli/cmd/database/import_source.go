@@ -13,13 +13,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// importFromSource imports from an entry of spec.sources. store is that of --source-url, or nil.
+// importFromSource imports a database from an object store, which is an entry of the server's spec.sources. store is
+// what --source-url describes, or nil. If the server has no such entry yet, it is added once the user accepts the plan.
 func (im *importer) importFromSource(ctx context.Context, store *v1alpha1.StoreSpec) error {
 	if err := im.loadAndCheck(ctx); err != nil {
 		return err
 	}
 
-	store, isNew, err := im.resolveSource(ctx, store)
+	store, isNewSource, err := im.resolveSource(ctx, store)
 	if err != nil {
 		return err
 	}
@@ -28,23 +29,23 @@ func (im *importer) importFromSource(ctx context.Context, store *v1alpha1.StoreS
 	plan := im.newPlan(name)
 	plan.Add("from", "%s in %s, which is only read", cmp.Or(im.from.Path, "all files"), backups.Describe(store))
 
-	if isNew {
+	if isNewSource {
 		plan.Add("source",
 			"%s is added to spec.sources of %s, and all who may write a SQLServerDatabase can import from it; "+
 				"nothing restarts", im.from.Source, im.Name)
 	}
 
-	seen := findByDatabaseName(im.objects, name)
-	startsImport := seen == nil || importPhase(seen) == v1alpha1.RestoreFailed
+	existing := findByDatabaseName(im.objects, name)
+	startsImport := existing == nil || importPhase(existing) == v1alpha1.RestoreFailed
 
 	if startsImport && !im.from.ReadAll {
-		im.addUnread(ctx, plan, store, cmp.Or(foreign.DatabaseNameIn(im.from.Database), name))
+		im.addUnreadFilesToPlan(ctx, plan, store, cmp.Or(foreign.DatabaseNameIn(im.from.Database), name))
 	}
 
-	im.addOutcome(plan, name)
+	im.addOutcomeToPlan(plan, name)
 
 	entry := v1alpha1.SourceSpec{Name: im.from.Source, StoreSpec: *store}
-	if isNew {
+	if isNewSource {
 		if err := im.PlanServerSpec(plan, func(s *v1alpha1.ServerSpec) {
 			s.Sources = append(s.Sources, entry)
 		}); err != nil {
@@ -53,7 +54,7 @@ func (im *importer) importFromSource(ctx context.Context, store *v1alpha1.StoreS
 	}
 
 	object, err := im.declareDatabase(ctx, name, plan, func() error {
-		if !isNew {
+		if !isNewSource {
 			return nil
 		}
 
@@ -66,23 +67,24 @@ func (im *importer) importFromSource(ctx context.Context, store *v1alpha1.StoreS
 	return im.followImport(ctx, object)
 }
 
-// resolveSource returns the store to import from, and whether it must be added to spec.sources. given is the store of
-// --source-url, or nil. An existing entry is never changed, because other imports may follow it.
+// resolveSource returns the store that --source names, and whether it must first be added to spec.sources.
+// storeFromFlags is what --source-url describes, or nil. An existing entry is never changed, because other imports may
+// use it.
 func (im *importer) resolveSource(
 	ctx context.Context,
-	given *v1alpha1.StoreSpec,
+	storeFromFlags *v1alpha1.StoreSpec,
 ) (_ *v1alpha1.StoreSpec, isNew bool, _ error) {
 	sources := backups.Of(&im.Call).Spec.Sources
 	i := slices.IndexFunc(sources, func(source v1alpha1.SourceSpec) bool { return source.Name == im.from.Source })
 	switch {
-	case i >= 0 && given != nil && !isSameStore(given, &sources[i].StoreSpec):
+	case i >= 0 && storeFromFlags != nil && !isSameStore(storeFromFlags, &sources[i].StoreSpec):
 		return nil, false, exit.Errorf(exit.Conflict,
 			"choose another name for --source, or leave out the flags --source-…",
 			"%s has a source %s already, which is %s with other settings",
 			im.Name, im.from.Source, backups.Describe(&sources[i].StoreSpec))
 	case i >= 0:
 		return &sources[i].StoreSpec, false, nil
-	case given == nil:
+	case storeFromFlags == nil:
 		hints := []string{"declare it: add --source-url s3://BUCKET/PREFIX --source-secret SECRET"}
 		for _, source := range sources {
 			hints = append(hints, "or use --source "+source.Name+", which is "+backups.Describe(&source.StoreSpec))
@@ -93,12 +95,12 @@ func (im *importer) resolveSource(
 		)
 	}
 
-	warnings, err := backups.CheckReferences(ctx, im.Client, im.Factory.Program(), im.Namespace, given)
+	warnings, err := backups.CheckReferences(ctx, im.Client, im.Factory.Program(), im.Namespace, storeFromFlags)
 	for _, text := range warnings {
 		im.progress.Warn("%s", text)
 	}
 
-	return given, true, err
+	return storeFromFlags, true, err
 }
 
 // isSameStore reports whether two stores have the same location and Secret. It ignores what the API server fills in.
@@ -111,9 +113,10 @@ func isSameStore(a, b *v1alpha1.StoreSpec) bool {
 	return backups.Describe(a) == backups.Describe(b) && secret(a) == secret(b)
 }
 
-func (im *importer) addSource(ctx context.Context, s v1alpha1.SourceSpec) error {
-	return im.PatchServer(ctx, "add a source to", func(v server.View) error {
-		v.ServerSpec().Sources = append(v.ServerSpec().Sources, s)
+// addSource appends an entry to the server's spec.sources.
+func (im *importer) addSource(ctx context.Context, source v1alpha1.SourceSpec) error {
+	return im.PatchServer(ctx, "add a source to", func(view server.View) error {
+		view.ServerSpec().Sources = append(view.ServerSpec().Sources, source)
 		return nil
 	})
 }
@@ -125,8 +128,8 @@ func (im *importer) newPlan(name string) *change.Plan {
 	}
 }
 
-// addOutcome adds the lines of the plan that are the same for files and for a source.
-func (im *importer) addOutcome(plan *change.Plan, name string) {
+// addOutcomeToPlan adds the lines of the plan that are the same for files and for a source.
+func (im *importer) addOutcomeToPlan(plan *change.Plan, name string) {
 	printed := backups.Printable(name)
 	switch {
 	case im.from.Follow:

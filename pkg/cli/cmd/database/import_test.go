@@ -14,16 +14,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// world is the group sales, with an operator for the object shop.
-type world struct {
+// importFixture is the group sales, with an operator for the object shop.
+type importFixture struct {
 	*clitest.API
 	t *testing.T
 }
 
-// newWorld gives a new object the state first. A cutover is accepted, and one with data loss is done at once.
-func newWorld(t *testing.T, first func(*v1alpha1.SQLServerDatabase)) *world {
+// newImportFixture gives a new object the state first. A cutover is accepted, and one with data loss is done at once.
+func newImportFixture(t *testing.T, first func(*v1alpha1.SQLServerDatabase)) *importFixture {
 	t.Helper()
-	w, g := &world{API: clitest.Start(t), t: t}, sales()
+	w, g := &importFixture{API: clitest.Start(t), t: t}, sales()
 	g.Status.PrimaryReplica = "sales-0"
 	w.Add(t, g)
 	w.React(func(_ string, u *unstructured.Unstructured) {
@@ -55,7 +55,7 @@ func newWorld(t *testing.T, first func(*v1alpha1.SQLServerDatabase)) *world {
 	return w
 }
 
-func (w *world) edit(u *unstructured.Unstructured, f func(*v1alpha1.SQLServerDatabase)) {
+func (w *importFixture) edit(u *unstructured.Unstructured, f func(*v1alpha1.SQLServerDatabase)) {
 	if u.GetKind() != "SQLServerDatabase" {
 		return
 	}
@@ -72,11 +72,11 @@ func (w *world) edit(u *unstructured.Unstructured, f func(*v1alpha1.SQLServerDat
 	}
 }
 
-func (w *world) change(f func(*v1alpha1.SQLServerDatabase)) {
+func (w *importFixture) change(f func(*v1alpha1.SQLServerDatabase)) {
 	w.Change("sqlserverdatabases", "prod", "shop", func(u *unstructured.Unstructured) { w.edit(u, f) })
 }
 
-func (w *world) object() (d *v1alpha1.SQLServerDatabase) {
+func (w *importFixture) object() (d *v1alpha1.SQLServerDatabase) {
 	if u := w.Get("sqlserverdatabases", "prod", "shop"); u != nil {
 		w.edit(u, func(x *v1alpha1.SQLServerDatabase) { d = x })
 	}
@@ -85,7 +85,7 @@ func (w *world) object() (d *v1alpha1.SQLServerDatabase) {
 }
 
 // wants runs a subcommand of database for the group, and returns its standard output.
-func (w *world) wants(code exit.Code, args []string, parts ...string) string {
+func (w *importFixture) wants(code exit.Code, args []string, parts ...string) string {
 	w.t.Helper()
 
 	got, out, errOut := run(w.t, w.API, slices.Concat([]string{"database", args[0], "sales"}, args[1:])...)
@@ -141,7 +141,7 @@ func fromSource(more ...string) []string {
 
 func TestImport_Usage(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, done)
+	w := newImportFixture(t, done)
 	w.wants(exit.Usage, []string{"import"}, "expected files, a folder or --source")
 	w.wants(exit.Usage, []string{"import", "a.bak", "--follow"}, "must not be combined")
 	w.wants(exit.Usage, []string{"import", "--source", "old"}, "needs --database")
@@ -163,7 +163,7 @@ func TestImport_Usage(t *testing.T) {
 func TestImport_FromASourceUpToItsCutover(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t, following)
+	w := newImportFixture(t, following)
 	for range 2 {
 		w.wants(exit.OK, fromSource("--follow"), "up to 9.trn", "database cutover sales Shop")
 	}
@@ -208,7 +208,7 @@ func TestImport_FromASourceUpToItsCutover(t *testing.T) {
 
 func TestImport_OfAChosenHistory_HasThePlainName(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, following)
+	w := newImportFixture(t, following)
 	w.wants(exit.OK, fromSource("--follow", "--database", "Shop@0A1B2C3D"), "Import database Shop into")
 
 	if d := w.object(); d.DatabaseName() != "Shop" || d.Spec.ImportFrom.Database != "Shop@0A1B2C3D" {
@@ -219,7 +219,7 @@ func TestImport_OfAChosenHistory_HasThePlainName(t *testing.T) {
 func TestImport_ABlockedOneIsRemoved_UnlessAPersonHasWrittenIt(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t, func(d *v1alpha1.SQLServerDatabase) {
+	w := newImportFixture(t, func(d *v1alpha1.SQLServerDatabase) {
 		set(d, v1alpha1.RestoreRunning, v1alpha1.ImportBlocked, v1alpha1.ReasonImportBlocked,
 			"there are no files; check importFrom.path")
 	})
@@ -244,7 +244,7 @@ func TestImport_ABlockedOneIsRemoved_UnlessAPersonHasWrittenIt(t *testing.T) {
 
 func TestImport_AsksForThePriceOfJoining(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, func(d *v1alpha1.SQLServerDatabase) {
+	w := newImportFixture(t, func(d *v1alpha1.SQLServerDatabase) {
 		set(d, v1alpha1.RestoreDone, "", v1alpha1.ReasonJoinNeedsConsent, "it has 40.0 GiB")
 	})
 	w.wants(exit.NotConfirmed, fromSource(), "it has 40.0 GiB", "on the primary only", "database add sales Shop")
@@ -258,12 +258,12 @@ func TestImport_AsksForThePriceOfJoining(t *testing.T) {
 func TestImport_EnableBrokerIsNeverIgnored(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t, following)
+	w := newImportFixture(t, following)
 	if w.wants(exit.OK, fromSource("--follow", "--enable-broker")); !w.object().Spec.ImportFrom.EnableBroker {
 		t.Error("the object does not ask for it")
 	}
 
-	w = newWorld(t, following)
+	w = newImportFixture(t, following)
 	w.wants(exit.OK, fromSource("--follow"))
 	w.wants(exit.Conflict, fromSource("--follow", "--enable-broker"), "other flags")
 }

@@ -18,21 +18,22 @@ import (
 // listTimeout is how long this machine tries to list a source. Often only the pods can reach it.
 const listTimeout = 15 * time.Second
 
-// listSource lists the files of a source from this machine, and reports whether it could. It uses only the source's own
-// Secret, because the keys in the environment must not go to an address that another person has declared.
+// listSource lists the files of an import's object store from this machine, and reports whether it could. It requires
+// the store's own Secret to be readable. The user's credentials from the environment must not be sent to an address
+// that another person has declared.
 func (im *importer) listSource(ctx context.Context, source *v1alpha1.StoreSpec) (files []foreign.File, listed bool) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 
 	// The name of a Service, such as minio.storage.svc:9000, resolves only inside the cluster.
 	inCluster := strings.Contains(strings.ReplaceAll(source.Location().Host(), ":", ".")+".", ".svc.")
-	keys, _ := source.References()
+	secretRef, _ := source.References()
 
-	if inCluster || keys == nil {
+	if inCluster || secretRef == nil {
 		return nil, false
 	}
 
-	secretKey := client.ObjectKey{Namespace: im.Namespace, Name: keys.Name}
+	secretKey := client.ObjectKey{Namespace: im.Namespace, Name: secretRef.Name}
 	if err := im.Client.Get(ctx, secretKey, &corev1.Secret{}); err != nil {
 		return nil, false
 	}
@@ -45,9 +46,15 @@ func (im *importer) listSource(ctx context.Context, source *v1alpha1.StoreSpec) 
 	return files, err == nil
 }
 
-// addUnread says in the plan which files of a source may stay unread. Files that are newer than the database's backups
-// stay unread only with --trust-names or --follow.
-func (im *importer) addUnread(ctx context.Context, plan *change.Plan, source *v1alpha1.StoreSpec, database string) {
+// addUnreadFilesToPlan tells the user which files of the object store the import may skip. The import skips files whose
+// names suggest older backups or other databases. It still reads those that are newer than the database's backups,
+// unless --trust-names or --follow is given.
+func (im *importer) addUnreadFilesToPlan(
+	ctx context.Context,
+	plan *change.Plan,
+	source *v1alpha1.StoreSpec,
+	database string,
+) {
 	const (
 		readAllHint = "--read-all reads every file"
 		risk        = "If one of them holds this database, the import lacks its changes"
@@ -66,8 +73,8 @@ func (im *importer) addUnread(ctx context.Context, plan *change.Plan, source *v1
 	}
 
 	forecast := foreign.ForecastOf(files, database)
-	readsNewer := !im.from.TrustNames && !im.from.Follow
-	if readsNewer {
+	readsNewerFiles := !im.from.TrustNames && !im.from.Follow
+	if readsNewerFiles {
 		forecast.Unread -= len(forecast.Newer)
 	}
 
@@ -79,7 +86,7 @@ func (im *importer) addUnread(ctx context.Context, plan *change.Plan, source *v1
 	case im.from.TrustNames && len(forecast.Newer) > 0:
 		plan.Add("risk", "the unread files include %d with %s that are newer than those of %s: %s. "+risk,
 			len(forecast.Newer), size, backups.Printable(database), backups.Printable(humanize.Some(forecast.Newer, 3)))
-	case readsNewer && forecast.Costly:
+	case readsNewerFiles && forecast.Costly:
 		plan.Add("read",
 			"also %s of newer files that are named like other databases' backups; --trust-names skips them",
 			size)

@@ -50,7 +50,7 @@ func TestImport_ThePlanCountsUnreadFiles_AndSparesNewerOnesOnlyWithTrustNames(t 
 		"s3://sql/old --yes --read-all":        {},
 		"s3://absent --yes":                    {says: []string{"this machine cannot list the source", "--read-all"}},
 	} {
-		w := newWorld(t, done)
+		w := newImportFixture(t, done)
 		w.Add(t, &corev1.Secret{
 			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
 			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "keys"},
@@ -89,6 +89,6 @@ func TestImport_RefusesTrustNamesWhereEveryFileIsRead(t *testing.T) {
 	t.Parallel()
 
 	for _, flags := range []string{"--source old -d Shop --read-all", "Shop.bak"} {
-		newWorld(t, done).wants(exit.Usage, strings.Fields("import --trust-names "+flags), "--trust-names")
+		newImportFixture(t, done).wants(exit.Usage, strings.Fields("import --trust-names "+flags), "--trust-names")
 	}
 }

@@ -59,26 +59,29 @@ type uploader struct {
 	// ownerUID is the UID of the import's SQLServerDatabase. It is empty until that object exists.
 	ownerUID string
 
-	// result and cancel are nil unless a transfer is running.
-	result chan error
-	cancel context.CancelFunc
+	// transferResult and cancel are nil unless a transfer is running.
+	transferResult chan error
+	cancelTransfer context.CancelFunc
 	// retryCause is the error of the last broken session, until it has been shown.
 	retryCause atomic.Pointer[error]
 	// startedAt is the start of the newest transfer, and arrivedAt is its end if it has succeeded.
 	startedAt, arrivedAt time.Time
 	// sessionNanos is the total duration of all sessions, in nanoseconds.
 	sessionNanos atomic.Int64
-	// sentBefore counts the bytes of earlier transfers, and sentElsewhere those of them that went to other pods.
-	sentBefore, sentElsewhere int64
+	// bytesOfEarlierTransfers counts the bytes of earlier transfers, and bytesSentToOtherPods those of
+	// them that went to other pods.
+	bytesOfEarlierTransfers, bytesSentToOtherPods int64
 	// printedTenth is the last tenth of the upload that was printed without a terminal, counted from 1.
 	printedTenth int64
 }
 
-func newUploader(c *change.Call, t *change.Progress, s *upload.Sender) (*uploader, error) {
-	config, err := c.Factory.RESTConfig()
-	return &uploader{call: c, progress: t, config: config, sender: s, pod: backups.Of(c).Pods[0]}, err
+// newUploader returns an uploader that sends to the server's first pod, which is the primary.
+func newUploader(call *change.Call, progress *change.Progress, sender *upload.Sender) (*uploader, error) {
+	config, err := call.Factory.RESTConfig()
+	return &uploader{call: call, progress: progress, config: config, sender: sender, pod: backups.Of(call).Pods[0]}, err
 }
 
+// podExec returns the function that runs the receiver of an upload in the current pod.
 func (u *uploader) podExec() upload.Exec { return cluster.Receiver(u.config, u.call.Namespace, u.pod) }
 
 // hasReachedPod reports whether any bytes were sent, or were found on the pod from an earlier command.
@@ -92,29 +95,30 @@ func (u *uploader) sendHeads(ctx context.Context) error {
 	return u.waitForTransfer(u.showRetryCause)
 }
 
-// sendAll sends the whole files before an object exists, and waits until that is done. If the primary changes
-// meanwhile, it stops, switches to the new primary's pod, and reports moved.
-func (u *uploader) sendAll(ctx context.Context) (moved bool, _ error) {
+// sendAll sends the whole files and blocks until that is done. It is used before the import's object exists. If the
+// primary changes meanwhile, it cancels the transfer, makes the new primary the receiver, and returns true, so that the
+// caller can start over.
+func (u *uploader) sendAll(ctx context.Context) (primaryChanged bool, _ error) {
 	u.startSendingAll(ctx)
 
-	pod := u.pod
+	primary := u.pod
 	err := u.waitForTransfer(func() {
-		if pod != u.pod {
+		if primary != u.pod {
 			return // The transfer has been canceled already.
 		}
 
 		u.showProgress()
 
-		pod = u.currentPrimary(ctx)
-		if pod != u.pod {
-			u.cancel()
+		primary = u.currentPrimary(ctx)
+		if primary != u.pod {
+			u.cancelTransfer()
 		}
 	})
-	if pod == u.pod {
+	if primary == u.pod {
 		return false, err
 	}
 
-	u.switchToPod(ctx, pod)
+	u.switchToPod(ctx, primary)
 
 	return true, nil
 }
@@ -142,7 +146,7 @@ func (u *uploader) switchToPod(ctx context.Context, pod string) {
 
 	u.pod = pod
 	u.arrivedAt = time.Time{}
-	u.sentElsewhere = u.sender.Sent.Load()
+	u.bytesSentToOtherPods = u.sender.Sent.Load()
 }
 
 // startSendingAll starts a transfer of the whole files in the background.
@@ -152,24 +156,25 @@ func (u *uploader) startSendingAll(ctx context.Context) {
 	u.startTransfer(ctx, func(ctx context.Context, exec upload.Exec) error { return u.sender.Send(ctx, exec, owner) })
 }
 
-// startTransfer runs session in the background, with retries. The outcome arrives on u.result.
-func (u *uploader) startTransfer(ctx context.Context, session func(context.Context, upload.Exec) error) {
-	ctx, u.cancel = context.WithCancel(ctx)
-	u.result = make(chan error, 1)
+// startTransfer starts sending to the current pod in a goroutine, and resets the figures of the progress display. send
+// makes one attempt, and is repeated if it fails. The outcome arrives on u.transferResult.
+func (u *uploader) startTransfer(ctx context.Context, send func(context.Context, upload.Exec) error) {
+	ctx, u.cancelTransfer = context.WithCancel(ctx)
+	u.transferResult = make(chan error, 1)
 	u.startedAt = u.call.Factory.Clock().Now()
 	u.arrivedAt = time.Time{}
-	u.sentBefore = u.sender.Sent.Load()
+	u.bytesOfEarlierTransfers = u.sender.Sent.Load()
 	u.printedTenth = 0
 	u.retryCause.Store(nil)
 
 	exec := u.podExec()
-	result := u.result
-	go func() { result <- u.runWithRetries(ctx, func() error { return session(ctx, exec) }) }()
+	result := u.transferResult
+	go func() { result <- u.runWithRetries(ctx, func() error { return send(ctx, exec) }) }()
 }
 
-// runWithRetries repeats a session until it succeeds, fails permanently or too often, or makes no
-// progress for stallTimeout.
-func (u *uploader) runWithRetries(ctx context.Context, session func() error) error {
+// runWithRetries repeats an attempt to send the files until it succeeds. It gives up after a permanent error, after the
+// pod has reported maxFailures failures, or after stallTimeout without progress.
+func (u *uploader) runWithRetries(ctx context.Context, attempt func() error) error {
 	clock := u.call.Factory.Clock()
 	failures := 0
 	lastProgress := clock.Now()
@@ -177,11 +182,11 @@ func (u *uploader) runWithRetries(ctx context.Context, session func() error) err
 
 	for {
 		began := clock.Now()
-		err := session()
+		err := attempt()
 		u.sessionNanos.Add(int64(clock.Since(began)))
 
-		// Only the bytes that the pod had at the start of a session prove progress. A long session counts as progress
-		// too, because it may be the first.
+		// Found counts the bytes that the pod already had when the attempt began, so its growth proves progress. A long
+		// attempt counts as progress too, because Found does not include what that attempt has sent.
 		if found := u.sender.Found.Load(); found > bytesOnPod || clock.Since(began) > stallTimeout {
 			lastProgress = clock.Now()
 			bytesOnPod = found
@@ -232,7 +237,7 @@ func (u *uploader) waitForTransfer(show func()) error {
 
 	for {
 		select {
-		case err := <-u.result:
+		case err := <-u.transferResult:
 			return u.endTransfer(err)
 		case <-ticker.C():
 			show()
@@ -242,9 +247,9 @@ func (u *uploader) waitForTransfer(show func()) error {
 
 // endTransfer resets the state of a transfer that has ended with err, and returns the error for the user, or nil.
 func (u *uploader) endTransfer(err error) error {
-	u.cancel()
-	u.result = nil
-	u.cancel = nil
+	u.cancelTransfer()
+	u.transferResult = nil
+	u.cancelTransfer = nil
 	u.showRetryCause()
 
 	return u.explainFailure(err)
@@ -252,29 +257,32 @@ func (u *uploader) endTransfer(err error) error {
 
 // stopTransfer cancels the running transfer, and reports whether there was one that had not succeeded yet.
 func (u *uploader) stopTransfer() bool {
-	if u.result == nil {
+	if u.transferResult == nil {
 		return false
 	}
 
-	u.cancel()
+	u.cancelTransfer()
 
-	return u.endTransfer(<-u.result) != nil
+	return u.endTransfer(<-u.transferResult) != nil
 }
 
-// advanceTransfer starts or restarts the transfer to the replica that waits for the files, and shows its progress. It
-// does not block, and reports whether the files have arrived.
+// advanceTransfer is called with each new state of an import that waits for its files. It starts the transfer if
+// necessary, shows its progress, and reports whether the files have arrived. It does not wait for the transfer.
 func (u *uploader) advanceTransfer(ctx context.Context, object *v1alpha1.SQLServerDatabase) (arrived bool, _ error) {
+	// After a failover, the status names another replica as the one that waits for the files.
 	if restore := object.Status.Restore; !object.ImportAsked() && restore.Replica != "" && restore.Replica != u.pod {
 		u.switchToPod(ctx, restore.Replica)
 	}
 
-	if u.result == nil && (u.arrivedAt.IsZero() || u.call.Factory.Clock().Since(u.arrivedAt) > resendDelay) {
+	// Start a transfer if none is running. If the import still waits long after the files have arrived, the pod may
+	// have lost them, so they are offered again.
+	if u.transferResult == nil && (u.arrivedAt.IsZero() || u.call.Factory.Clock().Since(u.arrivedAt) > resendDelay) {
 		u.ownerUID = string(object.UID)
 		u.startSendingAll(ctx)
 	}
 
 	select {
-	case err := <-u.result:
+	case err := <-u.transferResult:
 		if err = u.endTransfer(err); err != nil {
 			return false, err
 		}
@@ -282,17 +290,17 @@ func (u *uploader) advanceTransfer(ctx context.Context, object *v1alpha1.SQLServ
 		u.arrivedAt = u.call.Factory.Clock().Now()
 		u.reportSent()
 	default:
-		if u.result != nil {
+		if u.transferResult != nil {
 			u.showProgress()
 		}
 	}
 
-	return u.result == nil, nil
+	return u.transferResult == nil, nil
 }
 
-// finishTransfer stops a transfer that is still running although the import has its files.
-func (u *uploader) finishTransfer() {
-	if u.result != nil {
+// stopUnneededTransfer stops a transfer that is still running although the import has its files.
+func (u *uploader) stopUnneededTransfer() {
+	if u.transferResult != nil {
 		u.stopTransfer()
 		u.reportSent()
 	}
@@ -304,7 +312,7 @@ func (u *uploader) reportSent() {
 		u.progress.Warn("a file has changed since an earlier attempt, so it was sent again from its start")
 	}
 
-	if sent := u.sender.Sent.Load() - u.sentElsewhere; sent > 0 {
+	if sent := u.sender.Sent.Load() - u.bytesSentToOtherPods; sent > 0 {
 		u.progress.Done("%s sent to %s", humanize.Size(sent), u.pod)
 	}
 }
@@ -335,22 +343,22 @@ func (u *uploader) showProgress() {
 	}
 
 	total := sender.Bytes()
-	reached := sender.Reached.Load()
+	bytesOnPod := sender.Reached.Load()
 
-	sent := sender.Sent.Load() - u.sentBefore
+	sent := sender.Sent.Load() - u.bytesOfEarlierTransfers
 	if sent == 0 {
 		return
 	}
 
 	const minSeconds = 0.001 // avoids a division by zero
 
-	percent := reached * 100 / total
+	percent := bytesOnPod * 100 / total
 	seconds := max(u.call.Factory.Clock().Since(u.startedAt).Seconds(), minSeconds)
 	speed := float64(sent) / seconds
 
 	text := fmt.Sprintf("%s of %s sent to %s, %s/s, about %s left",
-		humanize.Size(reached), humanize.Size(total), u.pod, humanize.Size(int64(speed)),
-		humanize.Seconds(int64(float64(total-reached)/speed)))
+		humanize.Size(bytesOnPod), humanize.Size(total), u.pod, humanize.Size(int64(speed)),
+		humanize.Seconds(int64(float64(total-bytesOnPod)/speed)))
 	if u.call.Streams.StderrTTY {
 		u.progress.Step("%s  %s", u.progress.Bar(int(percent)), text)
 	} else if tenth := percent/10 + 1; tenth != u.printedTenth {
@@ -359,7 +367,8 @@ func (u *uploader) showProgress() {
 	}
 }
 
-// removeUpload deletes the upload from the pod, as soon as a session that was just stopped has released it.
+// removeUpload deletes the uploaded files from the pod, and only warns if that fails. A connection that was just closed
+// can still lock the upload, so it retries for a few seconds while the pod reports that it is busy.
 func (u *uploader) removeUpload(ctx context.Context) {
 	const limit, pause = 5 * time.Second, 200 * time.Millisecond
 	ctx, cancel := context.WithTimeout(ctx, limit)

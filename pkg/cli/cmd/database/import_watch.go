@@ -24,19 +24,26 @@ type importWatch struct {
 	progress *change.Progress
 	// uploader is nil unless this call sends files.
 	uploader *uploader
-	// created is true if this call has created the object.
-	created bool
+	// createdObject is true if this call has created the object.
+	createdObject bool
 	// needsCleanup is true once the import cannot succeed, so that its object and files are to be removed.
 	needsCleanup bool
-	// joinID is the ID of the request with which the user has agreed to the price of joining.
-	joinID string
+	// joinRequestID is the ID of the request with which the user has agreed to the price of joining.
+	joinRequestID string
 	// printedTenth is the last tenth of the restore that was printed without a terminal, counted from 1.
 	printedTenth int32
 }
 
-func newImportWatch(c *change.Call, r *change.Result) *importWatch {
-	w := &importWatch{call: c, result: r, progress: c.StartProgress(r), request: importRequest{Differences: []string{}}}
-	r.Request = &w.request
+// newImportWatch starts the progress display for an import. It points result.Request at the watch's own request field,
+// so that later changes of that field appear in the command's result.
+func newImportWatch(call *change.Call, result *change.Result) *importWatch {
+	w := &importWatch{
+		call:     call,
+		result:   result,
+		progress: call.StartProgress(result),
+		request:  importRequest{Differences: []string{}},
+	}
+	result.Request = &w.request
 
 	return w
 }
@@ -97,8 +104,9 @@ func (w *importWatch) pollImport(
 	return object, err
 }
 
-// followImport waits for an import, and removes one that cannot succeed. If the wait ends early, the
-// error says how to continue.
+// followImport waits until an import is ready or needs the user, and sends its files meanwhile. If the import cannot
+// succeed, it removes the object and the files. If only the wait has ended, such as by Ctrl-C, the error says how to
+// continue.
 func (w *importWatch) followImport(ctx context.Context, object *v1alpha1.SQLServerDatabase) error {
 	wasFinished := importPhase(object) == v1alpha1.RestoreDone
 
@@ -133,8 +141,8 @@ func (w *importWatch) followImport(ctx context.Context, object *v1alpha1.SQLServ
 	return err
 }
 
-func (w *importWatch) cancelCommand(d *v1alpha1.SQLServerDatabase) string {
-	return w.call.Command("database cancel", w.call.Name, d.DatabaseName())
+func (w *importWatch) cancelCommand(object *v1alpha1.SQLServerDatabase) string {
+	return w.call.Command("database cancel", w.call.Name, object.DatabaseName())
 }
 
 // cleanUpFailedImport deletes the object of an import that has failed. It returns a hint if the object stays.
@@ -153,8 +161,8 @@ func (w *importWatch) cleanUpFailedImport(ctx context.Context, object *v1alpha1.
 	return "before another attempt, remove the object " + object.Name + ": " + w.cancelCommand(object)
 }
 
-// checkImport handles one state of the object: it advances the upload, shows the progress, and reports
-// whether the wait is over.
+// checkImport is one step of the wait for an import. It keeps the upload going, shows the progress, and returns true
+// when the wait is over. When it returns an error, w.needsCleanup tells the caller whether to remove the import.
 func (w *importWatch) checkImport(ctx context.Context, object *v1alpha1.SQLServerDatabase) (done bool, err error) {
 	ready := change.ReadyOf(object)
 
@@ -162,12 +170,12 @@ func (w *importWatch) checkImport(ctx context.Context, object *v1alpha1.SQLServe
 	blocked := ready != nil && (ready.Reason == v1alpha1.ReasonImportBlocked || ready.Reason == v1alpha1.ReasonConflict)
 	if w.uploader != nil && awaitsFiles(object) && !blocked {
 		arrived, err := w.uploader.advanceTransfer(ctx, object)
-		w.needsCleanup = exit.Of(err) == exit.Refused && w.created
+		w.needsCleanup = exit.Of(err) == exit.Refused && w.createdObject
 		if !arrived {
 			return false, err
 		}
 	} else if w.uploader != nil && importPhase(object) != v1alpha1.RestoreFailed && !blocked {
-		w.uploader.finishTransfer()
+		w.uploader.stopUnneededTransfer()
 	}
 
 	switch phase := importPhase(object); {
@@ -185,7 +193,7 @@ func (w *importWatch) checkImport(ctx context.Context, object *v1alpha1.SQLServe
 	case blocked:
 		hint := "the operator keeps trying; to cancel the import: " + w.cancelCommand(object)
 		// An import that this call has created is removed if nothing has been restored yet.
-		w.needsCleanup = w.created && (object.ImportAsked() || object.Status.Restore.Bytes == 0)
+		w.needsCleanup = w.createdObject && (object.ImportAsked() || object.Status.Restore.Bytes == 0)
 		if w.needsCleanup {
 			hint = ""
 		}
@@ -224,14 +232,14 @@ func (w *importWatch) showRestoreProgress(object *v1alpha1.SQLServerDatabase, re
 		w.progress.Step("waiting for %s to read the files", w.uploader.pod)
 	case ready.Reason != v1alpha1.ReasonImporting || object.Status.Step == "" || restore == nil:
 		w.progress.Step("%s", joinLines(ready.Message))
-	case restore.SecondsLeft == 0:
+	case restore.SecondsLeft == 0: // There is no estimate.
 		w.progress.Step("%s", object.Status.Step)
 	case w.call.Streams.StderrTTY:
 		w.progress.Step(
 			"%s  about %s left  %s", w.progress.Bar(int(percent)), humanize.Seconds(restore.SecondsLeft),
 			object.Status.Step,
 		)
-	case percent/10+1 != w.printedTenth:
+	case percent/10+1 != w.printedTenth: // Tenths count from 1, so that 0 means that none was printed.
 		w.printedTenth = percent/10 + 1
 		w.progress.Step("%d%%, %s of %s restored, about %s left",
 			percent, humanize.Size(restore.Bytes), humanize.Size(restore.TotalBytes),
@@ -272,8 +280,8 @@ func (w *importWatch) reportFollowing(object *v1alpha1.SQLServerDatabase, ready 
 	w.printNextStep("cut over", w.call.Command("database cutover", w.call.Name, object.DatabaseName()))
 }
 
-// checkJoin handles one state of a database that has been restored and may still have to join the group. It asks for
-// consent if joining has a price, and reports whether the wait is over.
+// checkJoin is one step of the wait for an imported database to join the group. If the operator needs consent for the
+// join, it asks the user. It returns true when the wait is over.
 func (w *importWatch) checkJoin(
 	ctx context.Context,
 	object *v1alpha1.SQLServerDatabase,
@@ -291,7 +299,7 @@ func (w *importWatch) checkJoin(
 	w.progress.Done("%s", w.result.Message)
 	w.showNotes(object)
 
-	joinFailed := lastRequest != nil && lastRequest.ID == w.joinID && endedWithoutSuccess(lastRequest)
+	joinFailed := lastRequest != nil && lastRequest.ID == w.joinRequestID && endedWithoutSuccess(lastRequest)
 	// This command asks only for the consent to join. It cannot resolve any other reason.
 	needsUser := ready.Reason != v1alpha1.ReasonJoinNeedsConsent &&
 		(needsConsent(ready.Reason) || needsManualFix(ready.Reason))
@@ -299,12 +307,12 @@ func (w *importWatch) checkJoin(
 	switch {
 	case ready.Status == metav1.ConditionTrue:
 		w.progress.Done("%s", ready.Message)
-	case ready.Reason == v1alpha1.ReasonJoinNeedsConsent && w.joinID == "":
+	case ready.Reason == v1alpha1.ReasonJoinNeedsConsent && w.joinRequestID == "":
 		w.progress.Stop()
 
 		add := &addOptions{Call: *call, database: object.DatabaseName()}
 
-		w.joinID, err = add.requestJoin(ctx, &change.Result{}, object, ready)
+		w.joinRequestID, err = add.requestJoin(ctx, &change.Result{}, object, ready)
 		if err != nil {
 			w.result.Message = ""
 
@@ -355,6 +363,7 @@ func (w *importWatch) showNextSteps(object *v1alpha1.SQLServerDatabase) {
 	}
 }
 
+// printNextStep prints a command that the user may want to run next, unless -o selects a structured format.
 func (w *importWatch) printNextStep(label, command string) {
 	w.progress.Stop()
 

@@ -26,7 +26,8 @@ type initOptions struct {
 	scripts  scriptFiles
 }
 
-func newInit(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// newInitCommand returns the command `database init`.
+func newInitCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &initOptions{Call: change.Call{Factory: f, Streams: s, Verb: "database init"}}
 	cmd := &cobra.Command{
 		Use:   "init NAME DATABASE --again",
@@ -106,12 +107,12 @@ func (o *initOptions) run(ctx context.Context, result *change.Result) error {
 	o.scripts.addToPlan(plan, object)
 	plan.Add("effect", "the database is created again on the primary, and all scripts run from the first")
 
-	want := object.DeepCopy()
+	desired := object.DeepCopy()
 	if len(o.scripts.paths) > 0 {
-		want.Spec.InitScripts = o.scripts.scriptRefs(object.Name)
+		desired.Spec.InitScripts = o.scripts.scriptRefs(object.Name)
 	}
 
-	if err := o.PlanSpec(plan, object, want); err != nil {
+	if err := o.PlanSpec(plan, object, desired); err != nil {
 		return err
 	}
 
@@ -128,13 +129,13 @@ func (o *initOptions) run(ctx context.Context, result *change.Result) error {
 		At:     o.Now(),
 		By:     o.WhoAmI(ctx),
 	}
-	metav1.SetMetaDataAnnotation(&want.ObjectMeta, v1alpha1.AnnotationRequest, request.String())
+	metav1.SetMetaDataAnnotation(&desired.ObjectMeta, v1alpha1.AnnotationRequest, request.String())
 
-	if err := o.scripts.writeConfigMaps(ctx, &o.Call, want); err != nil {
+	if err := o.scripts.writeConfigMaps(ctx, &o.Call, desired); err != nil {
 		return err
 	}
 
-	if err := o.PatchObject(ctx, want, object); err != nil {
+	if err := o.PatchObject(ctx, desired, object); err != nil {
 		return err
 	}
 
@@ -142,7 +143,7 @@ func (o *initOptions) run(ctx context.Context, result *change.Result) error {
 	result.RequestID = id
 	result.Request = request
 
-	return o.waitForScripts(ctx, result, want)
+	return o.waitForScripts(ctx, result, desired)
 }
 
 // waitForScripts waits until the operator has run the scripts again and the database is ready.

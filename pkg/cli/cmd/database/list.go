@@ -71,18 +71,18 @@ var listCommand = declared.List[Item]{
 	},
 }
 
-// listWarnings returns what the table has no column for: where a stranded database is, the state of an unusable one,
-// the progress of an import, and the differences.
-func (x Item) listWarnings() []string {
-	if x.Import != nil {
-		return []string{x.Import.Text()}
+// listWarnings returns the warnings that `database list` prints about a database, besides its row in the table: the
+// progress of an import, why the database is stranded or unusable, and how it differs from its object.
+func (item Item) listWarnings() []string {
+	if item.Import != nil {
+		return []string{item.Import.Text()}
 	}
 
-	if x.Reason == v1alpha1.ReasonStranded || x.Reason == v1alpha1.ReasonDatabaseUnusable {
-		return append([]string{x.Message}, x.Differences...)
+	if item.Reason == v1alpha1.ReasonStranded || item.Reason == v1alpha1.ReasonDatabaseUnusable {
+		return append([]string{item.Message}, item.Differences...)
 	}
 
-	return x.Differences
+	return item.Differences
 }
 
 // fetchCopies returns the database copies that the primary's instance manager sees.
@@ -113,7 +113,9 @@ func listDatabaseObjects(ctx context.Context, call *change.Call) ([]v1alpha1.SQL
 	}), err
 }
 
-// buildItems returns one item for each database that is declared, in the group or outside it, sorted by name.
+// buildItems returns the rows of `database list`, sorted by name. It merges the copies that the primary reports, the
+// server's spec and status, and the SQLServerDatabase objects. If several of them give a reason for one database, the
+// later one wins, except that an object does not hide a stranded database.
 func buildItems(view server.View, copies []managerapi.Copy, objects []v1alpha1.SQLServerDatabase) []Item {
 	var items []Item
 
@@ -129,6 +131,7 @@ func buildItems(view server.View, copies []managerapi.Copy, objects []v1alpha1.S
 	}
 	for _, replicaCopy := range copies {
 		item := itemFor(replicaCopy.Database)
+		// Only a copy with a synchronization state is listed.
 		if replicaCopy.Sync != "" {
 			item.Replicas = append(item.Replicas, replicaCopy.Replica)
 		}

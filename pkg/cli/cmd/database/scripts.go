@@ -54,8 +54,8 @@ func checkArgsBeforeScripts(cmd *cobra.Command, args []string) error {
 	return arguments.Between(2, 2, "group or instance, database")(cmd, args[:min(len(args), 2)])
 }
 
-// readAndCheck reads the files, and checks them as the operator does. morePaths are the arguments after
-// the database, as in --init *.sql.
+// readAndCheck reads the scripts of --init into f.texts, and checks them as the operator will. morePaths are further
+// scripts among the command's arguments: the shell expands --init *.sql to one flag value and several arguments.
 func (f *scriptFiles) readAndCheck(database string, morePaths []string) error {
 	switch {
 	case len(morePaths) > 0 && len(f.paths) != 1:
@@ -71,15 +71,15 @@ func (f *scriptFiles) readAndCheck(database string, morePaths []string) error {
 			initscript.MaxScripts, len(f.paths))
 	}
 
-	size := 0
+	totalBytes := 0
 	for _, path := range f.paths {
 		text, err := f.readText(path)
 		if err != nil {
 			return err
 		}
 
-		size += len(text)
-		if len(text) > corev1.MaxSecretSize || size > initscript.MaxBytes {
+		totalBytes += len(text)
+		if len(text) > corev1.MaxSecretSize || totalBytes > initscript.MaxBytes {
 			return tooLargeError(path)
 		}
 
@@ -148,7 +148,7 @@ var invalidKeyCharacters = regexp.MustCompile(`[^-._a-zA-Z0-9]+|^\.+`)
 // scriptRefs returns spec.initScripts for the object with that name.
 func (f *scriptFiles) scriptRefs(objectName string) (refs []v1alpha1.InitScript) {
 	for i, path := range f.paths {
-		// The precisions cut the key and the name, which Kubernetes limits to 253 characters.
+		// Kubernetes limits keys and names to 253 characters, so %.200s and %.240s cut them.
 		key := fmt.Sprintf("%.200s", invalidKeyCharacters.ReplaceAllString(filepath.Base(path), "_"))
 		refs = append(refs, v1alpha1.InitScript{
 			ConfigMapKeyRef: &v1alpha1.ScriptKey{Name: fmt.Sprintf("%.240s-init-%d", objectName, i+1), Key: key},
@@ -193,7 +193,9 @@ func (f *scriptFiles) addToPlan(plan *change.Plan, object *v1alpha1.SQLServerDat
 	}
 }
 
-// writeConfigMaps creates or replaces the ConfigMaps, after the API server has shown that it keeps spec.initScripts.
+// writeConfigMaps creates or updates the ConfigMaps that hold the init scripts. It first checks with a dry run that the
+// cluster's CRD knows spec.initScripts. It never overwrites a ConfigMap that the plugin has not written for this
+// database.
 func (f *scriptFiles) writeConfigMaps(
 	ctx context.Context,
 	call *change.Call,
@@ -218,23 +220,23 @@ func (f *scriptFiles) writeConfigMaps(
 		writer = client.NewDryRunClient(writer)
 	}
 
-	for _, want := range f.configMaps(object) {
-		var seen corev1.ConfigMap
-		err := writer.Get(ctx, client.ObjectKeyFromObject(want), &seen)
+	for _, desired := range f.configMaps(object) {
+		var existing corev1.ConfigMap
+		err := writer.Get(ctx, client.ObjectKeyFromObject(desired), &existing)
 		switch {
 		case apierrors.IsNotFound(err):
-			err = writer.Create(ctx, want)
-		case err != nil:
-		case seen.Annotations[annotationScriptOf] != object.Name:
+			err = writer.Create(ctx, desired)
+		case err != nil: // The error is returned below.
+		case existing.Annotations[annotationScriptOf] != object.Name:
 			return exit.Errorf(exit.Conflict, "name it in spec.initScripts, or delete it",
-				"cannot write ConfigMap %s: it exists and was not written by this command", want.Name)
+				"cannot write ConfigMap %s: it exists and was not written by this command", desired.Name)
 		default:
-			seen.Data = want.Data
-			err = writer.Update(ctx, &seen)
+			existing.Data = desired.Data
+			err = writer.Update(ctx, &existing)
 		}
 
 		if err != nil {
-			return fmt.Errorf("write ConfigMap %s: %w", want.Name, err)
+			return fmt.Errorf("write ConfigMap %s: %w", desired.Name, err)
 		}
 	}
 
