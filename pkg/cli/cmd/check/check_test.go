@@ -300,12 +300,24 @@ func TestCheck_JSONIsWholeWhenSomethingFailed(t *testing.T) {
 		t.Fatalf("%v\n%s", jerr, out)
 	}
 
-	if exit.Of(err) != exit.Unexpected ||
-		r.ExitCode != 1 ||
-		r.Status != check.Fail ||
-		r.Failed == 0 ||
-		r.Kind != "CheckReport" {
-		t.Errorf("%v, %+v", err, r)
+	if exit.Of(err) != exit.Unexpected {
+		t.Errorf("error = %v, want the exit code Unexpected", err)
+	}
+
+	if r.ExitCode != 1 {
+		t.Errorf("exit code in the report = %d, want 1", r.ExitCode)
+	}
+
+	if r.Status != check.Fail {
+		t.Errorf("status = %s, want %s", r.Status, check.Fail)
+	}
+
+	if r.Failed == 0 {
+		t.Errorf("the report counts no failed check: %+v", r)
+	}
+
+	if r.Kind != "CheckReport" {
+		t.Errorf("kind = %q, want CheckReport", r.Kind)
 	}
 
 	for _, row := range r.Rows {

@@ -82,10 +82,19 @@ func TestAdd_RefusesOtherScriptsAfterAFailure(t *testing.T) {
 	a.Add(t, sales(), d)
 
 	code, _, said := run(t, a, "database", "add", "sales", "shop", "--init", file, "--yes", "--timeout=2s")
-	if code != exit.Refused ||
-		!strings.Contains(said, "bad.sql failed") ||
-		!strings.Contains(said, "database init sales shop --again --init ") ||
-		len(a.Writes()) > 0 {
-		t.Errorf("exit %d, %s, wrote %v", code, said, a.Writes())
+	if code != exit.Refused {
+		t.Errorf("exit %d, want a refusal: %s", code, said)
+	}
+
+	if !strings.Contains(said, "bad.sql failed") {
+		t.Errorf("the error does not name the failed script: %s", said)
+	}
+
+	if !strings.Contains(said, "database init sales shop --again --init ") {
+		t.Errorf("the hint does not say how to run the scripts again: %s", said)
+	}
+
+	if len(a.Writes()) > 0 {
+		t.Errorf("wrote %v, want no writes", a.Writes())
 	}
 }
