@@ -55,8 +55,9 @@ func (o *configureOptions) waitForEffects(ctx context.Context, result *change.Re
 	})
 
 	if err == nil && effects.encrypts && o.unsavedKeyWarning == "" {
-		// The two empty strings say that no certificate is being rotated.
-		err = backups.FollowEncryption(ctx, &o.Call, progress, result, "", "")
+		const oldCertificate, oldMessage = "", "" // No certificate is being rotated.
+
+		err = backups.FollowEncryption(ctx, &o.Call, progress, result, oldCertificate, oldMessage)
 		if err == nil && backupsAreDelayed {
 			err = o.awaitPolicy(ctx, progress, result, policyEffects{newStore: true})
 		}

@@ -29,7 +29,9 @@ func (o *deleteOptions) checkCluster(ctx context.Context, spec *v1alpha1.StoreSp
 
 	searchedScope := "the current cluster"
 	// Search all namespaces. If that is forbidden, search the one that the archive names.
-	servers, err := o.listServers(ctx, "")
+	const allNamespaces = ""
+
+	servers, err := o.listServers(ctx, allNamespaces)
 	if apierrors.IsForbidden(err) && info.Namespace != "" {
 		searchedScope = "namespace " + backups.Printable(info.Namespace) + " of the current cluster"
 		servers, err = o.listServers(ctx, info.Namespace)

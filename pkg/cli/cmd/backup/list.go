@@ -122,7 +122,9 @@ func (o *listOptions) printListing(list listing) error {
 		names = append(names, listed.Archive)
 	}
 
-	return o.Output.Write(o.Streams.Out, list, false, names...)
+	const compact = false
+
+	return o.Output.Write(o.Streams.Out, list, compact, names...)
 }
 
 // readFromServer lists the backups of a group or instance by asking its instance managers.

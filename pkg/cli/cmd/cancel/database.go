@@ -58,19 +58,7 @@ func (o *Options) cancelDatabaseWork(
 			"cannot cancel %s: the swap of the databases has begun", o.ID)
 	}
 
-	plan := &change.Plan{
-		Title: fmt.Sprintf("Cancel the %s of database %s of %s/%s: %s",
-			noun, backups.Printable(database.DatabaseName()), o.Namespace, o.Name, o.ID),
-		Level: change.Outage,
-	}
-	plan.Add("effect", "the unfinished database and its files are removed; a database that is complete by then stays")
-
-	imported := database.Import()
-	hasUndo := imported != nil && imported.Cutover != nil && imported.Cutover.Undo != ""
-	if noun != nounReplacement && hasUndo {
-		plan.Add("cutover", "if you have run its statement, open the database on the other server again: %s",
-			backups.Printable(imported.Cutover.Undo))
-	}
+	plan := o.planDatabaseCancellation(database, noun)
 
 	// Choose the write that cancels the work.
 	updated := database.DeepCopy()
@@ -103,18 +91,10 @@ func (o *Options) cancelDatabaseWork(
 	result.Plan = plan.Lines
 
 	applied, err := o.Apply(result, plan, "", func() error {
-		// Progress changes the object all the time. Any other change since the plan is a conflict.
-		current := &v1alpha1.SQLServerDatabase{}
-		if err := o.Client.Get(ctx, client.ObjectKeyFromObject(database), current); err != nil {
-			return fmt.Errorf("read the object %s: %w", database.Name, err)
-		}
-
-		_, currentPhase := o.matchDatabaseWork(current)
-		requestChanged := current.Annotations[v1alpha1.AnnotationRequest] !=
-			database.Annotations[v1alpha1.AnnotationRequest]
-		if currentPhase != phase || current.Generation != database.Generation || requestChanged {
-			return exit.Errorf(exit.Conflict, "run the command again",
-				"cannot cancel %s: it has changed since the plan was shown", o.ID)
+		// The operator's progress changes the resource version all the time, so the write uses the newest one.
+		current, err := o.rereadUnchanged(ctx, database, phase)
+		if err != nil {
+			return err
 		}
 
 		database.ResourceVersion = current.ResourceVersion
@@ -166,4 +146,47 @@ func (o *Options) followDatabase(
 	progress.Done("%s canceled", o.ID)
 
 	return nil
+}
+
+// rereadUnchanged reads the database's object again after the user has confirmed the plan. It returns a conflict if the
+// spec, the request annotation or the phase of the work differs from what the plan was based on.
+func (o *Options) rereadUnchanged(
+	ctx context.Context,
+	database *v1alpha1.SQLServerDatabase,
+	plannedPhase v1alpha1.RestorePhase,
+) (*v1alpha1.SQLServerDatabase, error) {
+	current := &v1alpha1.SQLServerDatabase{}
+	if err := o.Client.Get(ctx, client.ObjectKeyFromObject(database), current); err != nil {
+		return nil, fmt.Errorf("read the object %s: %w", database.Name, err)
+	}
+
+	_, currentPhase := o.matchDatabaseWork(current)
+	requestChanged := current.Annotations[v1alpha1.AnnotationRequest] !=
+		database.Annotations[v1alpha1.AnnotationRequest]
+	if currentPhase != plannedPhase || current.Generation != database.Generation || requestChanged {
+		return nil, exit.Errorf(exit.Conflict, "run the command again",
+			"cannot cancel %s: it has changed since the plan was shown", o.ID)
+	}
+
+	return current, nil
+}
+
+// planDatabaseCancellation returns the plan that says what is lost by canceling work on a database. noun names that
+// work: "restore", "replacement" or "import".
+func (o *Options) planDatabaseCancellation(database *v1alpha1.SQLServerDatabase, noun string) *change.Plan {
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Cancel the %s of database %s of %s/%s: %s",
+			noun, backups.Printable(database.DatabaseName()), o.Namespace, o.Name, o.ID),
+		Level: change.Outage,
+	}
+	plan.Add("effect", "the unfinished database and its files are removed; a database that is complete by then stays")
+
+	imported := database.Import()
+	hasUndo := imported != nil && imported.Cutover != nil && imported.Cutover.Undo != ""
+	if noun != nounReplacement && hasUndo {
+		plan.Add("cutover", "if you have run its statement, open the database on the other server again: %s",
+			backups.Printable(imported.Cutover.Undo))
+	}
+
+	return plan
 }

@@ -46,7 +46,9 @@ func (o *options) checkEncryption(ctx context.Context, kube client.Reader, objec
 	// A key that comes from a file is stored as already saved, so nothing waits for it.
 	keyIsSaved := o.needsKeySecret && o.reusesRecoveryKey()
 	if !keyIsSaved {
-		o.unsavedKeyWarning, _ = backups.DescribeWaitForKey(ctx, kube, client.ObjectKeyFromObject(object), spec, true)
+		const isNewArchive = true
+		objectKey := client.ObjectKeyFromObject(object)
+		o.unsavedKeyWarning, _ = backups.DescribeWaitForKey(ctx, kube, objectKey, spec, isNewArchive)
 	}
 
 	if o.unsavedKeyWarning != "" {

@@ -559,6 +559,7 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 	lastStep := "waiting for the operator"
 	var images imagepull.Watch
 	for {
+		// After a failed read, the loop continues with the status that object already has.
 		err := kube.Get(ctx, client.ObjectKeyFromObject(object), object)
 		if err != nil && ctx.Err() == nil {
 			if apierrors.IsNotFound(err) {
@@ -574,14 +575,8 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 		conditions := status.Conditions
 		restore := status.Restore
 
-		configured := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured)
-		if configured != nil && configured.Reason == v1alpha1.ReasonInvalidSpec && phase == v1alpha1.PhasePending {
-			deleteCommand := o.factory.Program().Kubectl(
-				"-n %s delete %s/%s", object.GetNamespace(), resourceKind(o.isInstance), object.GetName(),
-			)
-
-			return exit.Errorf(exit.Unexpected, "remove it before you create it again: "+deleteCommand,
-				"%s cannot start: %s", object.GetName(), configured.Message)
+		if err := o.checkSpecAccepted(object, phase, conditions); err != nil {
+			return err
 		}
 
 		restoreProgress, err := o.describeRestoreProgress(restore)
@@ -589,6 +584,7 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 			return err
 		}
 
+		// End the wait if the server is up, is a standby, or has failed. Otherwise note what it is doing.
 		isUp := phase == v1alpha1.PhaseHealthy || phase == v1alpha1.PhaseRunning
 		hasItsData := restore == nil || restore.Phase == v1alpha1.ServerRestoreDone
 
@@ -605,10 +601,7 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 				humanize.Age(clock.Since(startedAt)),
 			)
 
-			moveReady := meta.FindStatusCondition(conditions, v1alpha1.ConditionMoveReady)
-			if moveReady != nil && moveReady.Status == metav1.ConditionFalse {
-				o.printWarning("it cannot move if its node is lost: %s", moveReady.Message)
-			}
+			o.warnIfUnableToMove(conditions)
 
 			return nil
 		case phase == v1alpha1.PhaseStandby:
@@ -621,12 +614,7 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 			progress.Fail("%s", reason)
 			return exit.Errorf(exit.Unexpected, "see "+statusCommand, "%s cannot start: %s", object.GetName(), reason)
 		case phase != "":
-			lastStep = string(phase)
-			if reason != "" {
-				lastStep += ": " + reason
-			} else if problem := firstProblem(conditions); problem != "" {
-				lastStep += ": " + problem
-			}
+			lastStep = describePhase(phase, reason, conditions)
 		}
 
 		// An image that cannot be pulled shows only in the pods, not in the object's status.
@@ -655,4 +643,41 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 		case <-ticker.C():
 		}
 	}
+}
+
+// checkSpecAccepted returns an error if the new server cannot start because the operator finds its spec invalid.
+func (o *options) checkSpecAccepted(object client.Object, phase v1alpha1.Phase, conditions []metav1.Condition) error {
+	configured := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured)
+	if configured != nil && configured.Reason == v1alpha1.ReasonInvalidSpec && phase == v1alpha1.PhasePending {
+		deleteCommand := o.factory.Program().Kubectl(
+			"-n %s delete %s/%s", object.GetNamespace(), resourceKind(o.isInstance), object.GetName(),
+		)
+
+		return exit.Errorf(exit.Unexpected, "remove it before you create it again: "+deleteCommand,
+			"%s cannot start: %s", object.GetName(), configured.Message)
+	}
+
+	return nil
+}
+
+// warnIfUnableToMove warns if the operator reports that --move-on-node-loss cannot work for the new instance.
+func (o *options) warnIfUnableToMove(conditions []metav1.Condition) {
+	moveReady := meta.FindStatusCondition(conditions, v1alpha1.ConditionMoveReady)
+	if moveReady != nil && moveReady.Status == metav1.ConditionFalse {
+		o.printWarning("it cannot move if its node is lost: %s", moveReady.Message)
+	}
+}
+
+// describePhase returns a line of progress with the server's phase. It adds the reason for that phase or, if there is
+// none, a problem that the conditions name.
+func describePhase(phase v1alpha1.Phase, reason string, conditions []metav1.Condition) string {
+	if reason != "" {
+		return string(phase) + ": " + reason
+	}
+
+	if problem := firstProblem(conditions); problem != "" {
+		return string(phase) + ": " + problem
+	}
+
+	return string(phase)
 }

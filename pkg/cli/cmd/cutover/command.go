@@ -80,7 +80,7 @@ func (o *options) run(ctx context.Context, result *change.Result) error {
 	case o.allowDataLoss && o.sourceContext != "":
 		return exit.Errorf(exit.Usage, "leave one out",
 			"--source-context loses no data, and --allow-data-loss is for a source that cannot be reached")
-	case o.sourceContext == "" && o.sourceNamespace+o.sourceName != "":
+	case o.sourceContext == "" && (o.sourceNamespace != "" || o.sourceName != ""):
 		return exit.Errorf(exit.Usage, "add --source-context",
 			"--source-namespace and --source-name need the context of the source")
 	}
@@ -165,7 +165,9 @@ func lacksDatabase(standby backups.Server, database string) bool {
 
 // runForced opens the standby without its source, with the backups that the store has.
 func (o *options) runForced(ctx context.Context, result *change.Result) error {
-	request, err := o.Submit(ctx, result, o.planForcedCutover(), "cutover", o.newRequest("", openStandby))
+	const noClosure = "" // The source is not closed in a forced cutover.
+
+	request, err := o.Submit(ctx, result, o.planForcedCutover(), "cutover", o.newRequest(noClosure, openStandby))
 	if err != nil || request == nil {
 		return err
 	}

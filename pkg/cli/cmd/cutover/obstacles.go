@@ -103,7 +103,7 @@ func (c *plannedCutover) hintForObstacle(problem backup.Problem) string {
 	}
 
 	args := []string{c.Name, "--source-context", c.sourceContext}
-	if c.sourceNamespace+c.sourceName != "" {
+	if c.sourceNamespace != "" || c.sourceName != "" {
 		args = append(args, "--source-namespace", c.source.Namespace, "--source-name", c.source.Name)
 	}
 

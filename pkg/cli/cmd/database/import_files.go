@@ -138,7 +138,7 @@ func (im *importer) checkFiles(ctx context.Context) (backup.RestorePlan, error) 
 
 	headersAreConclusive := plan.Database != "" || len(plan.Obstacles) > 0
 	// A real import can start without the headers if a flag gives the database its name.
-	canStartWithoutHeaders := !im.Dry() && im.newName+im.from.Database != ""
+	canStartWithoutHeaders := !im.Dry() && (im.newName != "" || im.from.Database != "")
 
 	if headersAreConclusive || canStartWithoutHeaders {
 		return plan, nil

@@ -172,7 +172,7 @@ func (u *uploader) startTransfer(ctx context.Context, send func(context.Context,
 	go func() { result <- u.runWithRetries(ctx, func() error { return send(ctx, exec) }) }()
 }
 
-// runWithRetries repeats an attempt to send the files until it succeeds. It gives up after a permanent error, after the
+// runWithRetries repeats an attempt to send the files until it succeeds. It stops after a permanent error, after the
 // pod has reported maxFailures failures, or after stallTimeout without progress.
 func (u *uploader) runWithRetries(ctx context.Context, attempt func() error) error {
 	clock := u.call.Factory.Clock()
@@ -197,13 +197,11 @@ func (u *uploader) runWithRetries(ctx context.Context, attempt func() error) err
 			failures++
 		}
 
-		if err == nil ||
-			isPermanentFailure(err) {
+		if err == nil || isPermanentFailure(err) {
 			return err
 		}
 
-		if failures == maxFailures ||
-			clock.Since(lastProgress) > stallTimeout {
+		if failures == maxFailures || clock.Since(lastProgress) > stallTimeout {
 			return err
 		}
 
