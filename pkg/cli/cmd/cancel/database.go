@@ -16,16 +16,17 @@ import (
 
 const nounReplacement = "replacement"
 
-// findDatabaseWork returns which work of a SQLServerDatabase has the ID ("restore", "replacement" or "import"), and its
-// phase. noun is "" if none has, and phase is "" before the work starts.
-func (o *Options) findDatabaseWork(database *v1alpha1.SQLServerDatabase) (noun string, phase v1alpha1.RestorePhase) {
+// matchDatabaseWork finds out whether o.ID, the ID to cancel, belongs to a restore, a replacement or an import of the
+// database. It returns that noun for messages, or "" if the ID belongs to none of them. phase is "" until the operator
+// has started the work.
+func (o *Options) matchDatabaseWork(database *v1alpha1.SQLServerDatabase) (noun string, phase v1alpha1.RestorePhase) {
 	status := &database.Status
-	unanswered := server.Unanswered(o.requestWithID(database), database.Status.LastRequest)
+	pendingRequest := server.Unanswered(o.requestWithID(database), database.Status.LastRequest)
 
 	switch {
 	case status.Replacement != nil && status.Replacement.ID == o.ID:
 		return nounReplacement, status.Replacement.Phase
-	case unanswered != nil && unanswered.Kind == v1alpha1.RequestRestore:
+	case pendingRequest != nil && pendingRequest.Kind == v1alpha1.RequestRestore:
 		return nounReplacement, ""
 	case status.Restore == nil || status.Restore.ID != o.ID:
 		return "", ""
@@ -36,13 +37,14 @@ func (o *Options) findDatabaseWork(database *v1alpha1.SQLServerDatabase) (noun s
 	return "restore", database.Status.Restore.Phase
 }
 
-// cancelDatabaseWork cancels a restore, a replacement or an import.
+// cancelDatabaseWork cancels a restore, a replacement or an import of a database, after the user has confirmed.
+// Depending on the work, it removes the request, removes the work from the spec, or deletes the SQLServerDatabase.
 func (o *Options) cancelDatabaseWork(
 	ctx context.Context,
 	result *change.Result,
 	database *v1alpha1.SQLServerDatabase,
 ) error {
-	noun, phase := o.findDatabaseWork(database)
+	noun, phase := o.matchDatabaseWork(database)
 	switch {
 	case phase != "" && phase != v1alpha1.RestoreRunning:
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already finished: %s\n", o.Streams.Mark(iostreams.MarkOK), o.ID, phase)
@@ -50,38 +52,28 @@ func (o *Options) cancelDatabaseWork(
 		result.Message = string(phase)
 
 		return nil
+		// A replacement has a stage once it has begun to swap the old database for the restored one.
 	case noun == nounReplacement && phase != "" && database.Status.Replacement.Stage != "":
 		return exit.Errorf(exit.Refused, "follow it: "+o.Command("status", o.Name, "-w"),
 			"cannot cancel %s: the swap of the databases has begun", o.ID)
 	}
 
-	plan := &change.Plan{
-		Title: fmt.Sprintf("Cancel the %s of database %s of %s/%s: %s",
-			noun, backups.Printable(database.DatabaseName()), o.Namespace, o.Name, o.ID),
-		Level: change.Outage,
-	}
-	plan.Add("effect", "the unfinished database and its files are removed; a database that is complete by then stays")
+	plan := o.planDatabaseCancellation(database, noun)
 
-	imported := database.Import()
-	hasUndo := imported != nil && imported.Cutover != nil && imported.Cutover.Undo != ""
-	if noun != nounReplacement && hasUndo {
-		plan.Add("cutover", "if you have run its statement, open the database on the other server again: %s",
-			backups.Printable(imported.Cutover.Undo))
-	}
-
-	next := database.DeepCopy()
-	write := func() error { return o.PatchObject(ctx, next, database) }
+	// Choose the write that cancels the work.
+	updated := database.DeepCopy()
+	write := func() error { return o.PatchObject(ctx, updated, database) }
 	switch {
 	case noun == nounReplacement:
 		if o.requestWithID(database) != nil {
-			delete(next.Annotations, v1alpha1.AnnotationRequest)
+			delete(updated.Annotations, v1alpha1.AnnotationRequest)
 		}
 
 	// Deleting this object could drop a complete database, so only the restore or import is removed from its spec.
 	case database.Status.Found || database.Spec.DeletionPolicy == v1alpha1.DeletionDelete:
-		next.Spec.RestoreFrom = nil
-		next.Spec.ImportFrom = nil
-		if err := o.PlanSpec(plan, database, next); err != nil {
+		updated.Spec.RestoreFrom = nil
+		updated.Spec.ImportFrom = nil
+		if err := o.PlanSpec(plan, database, updated); err != nil {
 			return err
 		}
 	default:
@@ -99,22 +91,14 @@ func (o *Options) cancelDatabaseWork(
 	result.Plan = plan.Lines
 
 	applied, err := o.Apply(result, plan, "", func() error {
-		// Progress changes the object all the time. Any other change since the plan is a conflict.
-		current := &v1alpha1.SQLServerDatabase{}
-		if err := o.Client.Get(ctx, client.ObjectKeyFromObject(database), current); err != nil {
-			return fmt.Errorf("read the object %s: %w", database.Name, err)
-		}
-
-		_, currentPhase := o.findDatabaseWork(current)
-		requestChanged := current.Annotations[v1alpha1.AnnotationRequest] !=
-			database.Annotations[v1alpha1.AnnotationRequest]
-		if currentPhase != phase || current.Generation != database.Generation || requestChanged {
-			return exit.Errorf(exit.Conflict, "run the command again",
-				"cannot cancel %s: it has changed since the plan was shown", o.ID)
+		// The operator's progress changes the resource version all the time, so the write uses the newest one.
+		current, err := o.rereadUnchanged(ctx, database, phase)
+		if err != nil {
+			return err
 		}
 
 		database.ResourceVersion = current.ResourceVersion
-		next.ResourceVersion = current.ResourceVersion
+		updated.ResourceVersion = current.ResourceVersion
 
 		return write()
 	})
@@ -131,8 +115,8 @@ func (o *Options) cancelDatabaseWork(
 	return o.followDatabase(ctx, result, database)
 }
 
-// followDatabase waits until the operator has stopped the work, or the SQLServerDatabase is gone. It returns an error
-// if the work has finished instead.
+// followDatabase waits until the operator has stopped a canceled restore, replacement or import, or until the
+// SQLServerDatabase is gone. It returns an error if the cancellation came too late, and the work has finished.
 func (o *Options) followDatabase(
 	ctx context.Context,
 	result *change.Result,
@@ -143,7 +127,7 @@ func (o *Options) followDatabase(
 
 	err := change.FollowObject(ctx, &o.Call, progress, database,
 		func(current *v1alpha1.SQLServerDatabase) (bool, error) {
-			noun, phase := o.findDatabaseWork(current)
+			noun, phase := o.matchDatabaseWork(current)
 			if phase == v1alpha1.RestoreDone {
 				return true, exit.Errorf(exit.Conflict, o.Command("database list", o.Name),
 					"too late: the %s has finished",
@@ -162,4 +146,47 @@ func (o *Options) followDatabase(
 	progress.Done("%s canceled", o.ID)
 
 	return nil
+}
+
+// rereadUnchanged reads the database's object again after the user has confirmed the plan. It returns a conflict if the
+// spec, the request annotation or the phase of the work differs from what the plan was based on.
+func (o *Options) rereadUnchanged(
+	ctx context.Context,
+	database *v1alpha1.SQLServerDatabase,
+	plannedPhase v1alpha1.RestorePhase,
+) (*v1alpha1.SQLServerDatabase, error) {
+	current := &v1alpha1.SQLServerDatabase{}
+	if err := o.Client.Get(ctx, client.ObjectKeyFromObject(database), current); err != nil {
+		return nil, fmt.Errorf("read the object %s: %w", database.Name, err)
+	}
+
+	_, currentPhase := o.matchDatabaseWork(current)
+	requestChanged := current.Annotations[v1alpha1.AnnotationRequest] !=
+		database.Annotations[v1alpha1.AnnotationRequest]
+	if currentPhase != plannedPhase || current.Generation != database.Generation || requestChanged {
+		return nil, exit.Errorf(exit.Conflict, "run the command again",
+			"cannot cancel %s: it has changed since the plan was shown", o.ID)
+	}
+
+	return current, nil
+}
+
+// planDatabaseCancellation returns the plan that says what is lost by canceling work on a database. noun names that
+// work: "restore", "replacement" or "import".
+func (o *Options) planDatabaseCancellation(database *v1alpha1.SQLServerDatabase, noun string) *change.Plan {
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Cancel the %s of database %s of %s/%s: %s",
+			noun, backups.Printable(database.DatabaseName()), o.Namespace, o.Name, o.ID),
+		Level: change.Outage,
+	}
+	plan.Add("effect", "the unfinished database and its files are removed; a database that is complete by then stays")
+
+	imported := database.Import()
+	hasUndo := imported != nil && imported.Cutover != nil && imported.Cutover.Undo != ""
+	if noun != nounReplacement && hasUndo {
+		plan.Add("cutover", "if you have run its statement, open the database on the other server again: %s",
+			backups.Printable(imported.Cutover.Undo))
+	}
+
+	return plan
 }
