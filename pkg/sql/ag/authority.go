@@ -73,8 +73,8 @@ type Run struct {
 // IsEmpty reports whether r names no run.
 func (r Run) IsEmpty() bool { return r.PodUID == "" && r.Nonce == "" }
 
-// IsSameRun reports whether both name the same run. It ignores the container, the node and the boot ID. A zero run is
-// the same as no other.
+// IsSameRun reports whether r and other are the same run: they have the same pod UID and nonce. An empty run equals no
+// run, not even another empty one.
 func (r Run) IsSameRun(other Run) bool {
 	return r.PodUID == other.PodUID && r.Nonce == other.Nonce && !r.IsEmpty()
 }
@@ -190,8 +190,8 @@ type Step struct {
 	What string    `json:"what" keep:"id"`
 }
 
-// CommitRule is the commit rule as the Lease records it: every acknowledged commit is on the primary, and on at least K
-// other replicas of Set.
+// CommitRule is the commit rule as the Lease records it: every acknowledged commit is on the primary, and on at least
+// RequiredSecondaries other Members.
 type CommitRule struct {
 	// Number rises with each change of the rule.
 	Number              int64 `json:"number"`
@@ -212,7 +212,7 @@ type ReplicaSequence struct {
 	Sequence int64  `json:"sequence"`
 }
 
-// Names returns the names of the replicas in the set.
+// Names returns the names of the commit rule's members.
 func (c CommitRule) Names() []string {
 	names := make([]string, len(c.Members))
 	for i, m := range c.Members {
@@ -222,7 +222,7 @@ func (c CommitRule) Names() []string {
 	return names
 }
 
-// Has reports whether the replica is in the set.
+// Has reports whether the replica is a member of the commit rule.
 func (c CommitRule) Has(replica string) bool {
 	for _, m := range c.Members {
 		if m.Replica == replica {
@@ -233,8 +233,11 @@ func (c CommitRule) Has(replica string) bool {
 	return false
 }
 
-// ResponsesNeeded returns how many synchronous replicas must respond before a promotion, so that one of them is sure to
-// have every acknowledged commit (R13). For Ns replicas in the set, that is Ns − min(k, floor(Ns/2)), and at least 1.
+// ResponsesNeeded returns how many members of the commit rule must respond before a promotion, so that one of them
+// certainly has every acknowledged commit (R13).
+//
+// Each commit is on the primary and on k secondaries, so up to k members may be missing, but never more than half. For
+// example, with three members and k = 1, two must respond.
 func (c CommitRule) ResponsesNeeded() int {
 	replicas := len(c.Members)
 	k := max(int(c.RequiredSecondaries), 0)
@@ -247,7 +250,7 @@ func (c CommitRule) ResponsesNeeded() int {
 	return max(replicas-min(k, replicas/2), 1)
 }
 
-// Clone returns a deep copy. Only Lag is shared, because a report never changes.
+// Clone returns a deep copy. Only LagReport is shared, because it is never changed.
 func (a Authority) Clone() Authority {
 	clone := a
 	if a.Operation != nil {

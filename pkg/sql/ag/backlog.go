@@ -44,12 +44,14 @@ type Work struct {
 // WorkGracePeriod is how long work counts as advancing after its last progress, and how long a backlog is valid.
 const WorkGracePeriod = 5 * time.Minute
 
-// Advancing reports whether any copy is known to make progress.
+// Advancing reports whether SQL Server was recently seen to make progress with the backlog of any database, such as its
+// recovery. It is false for a nil backlog.
 func (b *Backlog) Advancing() bool {
 	return b != nil && slices.ContainsFunc(b.Work, func(w Work) bool { return w.Advancing })
 }
 
-// Recovering reports whether a restart of the server would throw away recovery work.
+// Recovering reports whether the replica is recovering a database, or working off another backlog. A restart of the
+// server would throw that progress away.
 func (r *Replica) Recovering() bool {
 	if r.Manager.Backlog.Advancing() {
 		return true

@@ -16,7 +16,7 @@ const (
 // ChangePoll is an instance manager's response to the question whether anything has changed. It only wakes an idle
 // group, and no decision is based on it.
 type ChangePoll struct {
-	// Nonce, Change and MeasuredAgo are as in [ManagerStatus].
+	// Nonce, Change and MeasuredAgo are copies of Nonce, ChangeCounter and MeasuredAgo of [ManagerStatus].
 	Nonce       string        `json:"nonce,omitempty"`
 	Change      int64         `json:"change,omitempty"`
 	MeasuredAgo time.Duration `json:"measuredAgo,omitempty"`
@@ -30,9 +30,10 @@ func (m *ManagerStatus) ChangePoll() ChangePoll {
 	return ChangePoll{Nonce: m.Nonce, Change: m.ChangeCounter, MeasuredAgo: m.MeasuredAgo}
 }
 
-// Unchanged reports whether the poll shows that nothing has changed: it comes from the same run as before, counts the
-// same number of changes, and is based on a fresh reading.
-func (p ChangePoll) Unchanged(before ChangePoll) bool {
-	hasSameCount := p.Change > 0 && p.Change == before.Change
-	return hasSameCount && p.Nonce == before.Nonce && p.MeasuredAgo < ChangePollMaxAge
+// Unchanged reports whether nothing has changed on a replica since previousPoll. Both polls must come from the same run
+// (Nonce) and have the same change counter, and this one must be recent. A counter of 0 means that changes are not
+// counted.
+func (p ChangePoll) Unchanged(previousPoll ChangePoll) bool {
+	hasSameCount := p.Change > 0 && p.Change == previousPoll.Change
+	return hasSameCount && p.Nonce == previousPoll.Nonce && p.MeasuredAgo < ChangePollMaxAge
 }

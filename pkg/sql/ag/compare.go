@@ -6,9 +6,11 @@ import (
 	"strings"
 )
 
-// CompareReplicas compares two replicas when no record of the Lease says which one has more commits. The result is
-// positive if a is newer. The configuration sequence number decides first, but a replica with suspended copies has the
-// newest configuration too. So next comes which one was the primary, and then which one has more transaction log.
+// CompareReplicas estimates which of two replicas has more commits, for when the Lease does not say. The result is
+// positive if a has more.
+//
+// The higher configuration sequence number wins. A tie is common, because even a replica with suspended copies gets
+// each new configuration. Then the former primary wins, and after that the replica with more transaction log.
 func CompareReplicas(a, b *Replica) int {
 	return cmp.Or(
 		cmp.Compare(a.Local.Sequence, b.Local.Sequence),

@@ -28,7 +28,8 @@ func (c Contained) System(database string) bool {
 	return c != "" && (strings.EqualFold(database, c.Master()) || strings.EqualFold(database, c.MSDB()))
 }
 
-// Containment returns the group's name if it is contained.
+// Containment returns the group's name as a [Contained], which gives the names of its system databases. It is empty if
+// the group is not contained.
 func (p Policy) Containment() Contained { return ContainedIf(p.Contained, p.GroupName) }
 
 // FirstContainedMajor is the major version of SQL Server 2022, the first with contained groups.

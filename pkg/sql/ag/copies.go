@@ -41,8 +41,8 @@ type Rebuild struct {
 	Failure string `json:"failure,omitempty"`
 }
 
-// Rebuilding reports whether the replica is restoring databases of the group from the backup store. Its instance
-// manager stops a restore that makes no progress.
+// Rebuilding reports whether the replica is restoring a database of the group from the backup store. A restore that has
+// failed does not count.
 func (r *Replica) Rebuilding() bool {
-	return slices.ContainsFunc(r.Manager.Rebuilds, func(x Rebuild) bool { return x.Failure == "" })
+	return slices.ContainsFunc(r.Manager.Rebuilds, func(rebuild Rebuild) bool { return rebuild.Failure == "" })
 }

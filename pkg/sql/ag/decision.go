@@ -56,7 +56,7 @@ type Event struct {
 type Readiness struct {
 	Replica       string `json:"replica"`
 	CanBePromoted bool   `json:"ready"`
-	// Rule and Message say which rule forbids the promotion, and why. They are empty if Ready is true.
+	// Rule and Message say which rule forbids the promotion, and why. They are empty if CanBePromoted is true.
 	Rule    Rule   `json:"rule,omitempty"`
 	Message string `json:"message,omitempty"`
 	// ForceRule and ForceMessage say why even a forced failover to the replica is impossible. They are empty if it is

@@ -36,8 +36,11 @@ var editions = []Edition{
 	{Name: "Express", lastMajor: 16, Cores: 4, BufferPool: 1410 << 20, DataFiles: 10 << 30, Small: true},
 }
 
-// EditionOf returns the edition with a name from the spec or from SERVERPROPERTY('Edition'), in that version of SQL
-// Server. An unknown version counts as the newest that has the edition.
+// EditionOf looks up the features and limits of an edition in a version of SQL Server. The name comes from the spec or
+// from SERVERPROPERTY('Edition').
+//
+// An unknown name gives the zero Edition. An unknown version gives the edition's newest entry. If the version does not
+// have the edition, the result is marked Absent.
 func EditionOf(name, version string) Edition {
 	// "Enterprise Edition: Core-based" becomes "EnterpriseCore-based", which contains the name that the spec uses.
 	compactName := strings.NewReplacer(" Edition: ", "", " ", "").Replace(name)
@@ -66,7 +69,8 @@ func (e Edition) appliesTo(major int) bool {
 	return major >= e.firstMajor && (e.lastMajor == 0 || major <= e.lastMajor)
 }
 
-// HasGroups reports whether the edition can run the operator's availability groups.
+// HasGroups reports whether the edition can run the operator's availability groups. Standard (Basic) has only basic
+// groups, and the Small editions have none.
 func (e Edition) HasGroups() bool { return !e.Basic && !e.Small }
 
 // WhyNoGroups returns why an edition for which [Edition.HasGroups] is false cannot run the operator's groups.
@@ -82,7 +86,8 @@ func (e Edition) WhyNoGroups() string {
 // NearLimitPercent is the share of [Edition.DataFiles] at which a database is reported as near the limit.
 const NearLimitPercent = 80
 
-// NearLimit reports whether data files of this size are close to the edition's limit.
+// NearLimit reports whether data files of this size are close to the edition's size limit, e.DataFiles. A limit of 0
+// means that there is none.
 func (e Edition) NearLimit(bytes int64) bool {
 	return e.DataFiles > 0 && bytes >= e.DataFiles/100*NearLimitPercent
 }

@@ -6,12 +6,11 @@ import (
 	"slices"
 )
 
-// Forked returns the first database whose copies are on several recovery forks, and the replicas on each fork. It
-// returns "" if there is none. A forced failover begins a new fork (FG 4.9), and each side then has commits that the
-// other lacks.
+// Forked finds a database whose copies have diverged after a forced failover, which begins a new recovery fork (FG
+// 4.9). It returns the database, or "", and the names of the replicas on each fork (a side).
 //
-// The side with fewer replicas comes first, because no replica has followed the forced primary for long. Within a side,
-// the [CompareReplicas] replica comes first.
+// The smaller side comes first: it is probably that of the forced primary. Within a side, the replica with the most
+// commits comes first.
 func (s Snapshot) Forked() (database string, sides [][]string) {
 	forks := s.groupReplicasByFork()
 

@@ -59,7 +59,8 @@ type MasterKey struct {
 	Family   string `json:"family"`
 }
 
-// Lacks reports whether the server is known to be without a certificate. k can be nil.
+// Lacks reports whether the server is known to be without a certificate. That is unknown, and the result false, if
+// there is no report (k is nil) or its list was truncated (CertificatesCut).
 func (k *Keys) Lacks(thumbprint string) bool {
 	return k != nil && !k.CertificatesCut && !slices.Contains(k.Held, thumbprint)
 }
@@ -90,18 +91,19 @@ type Certificate struct {
 // Certificates are the needed certificates of a group, sorted by thumbprint.
 type Certificates []Certificate
 
-// Track returns the certificates, updated with a snapshot. The holder is the replica that holds the Lease.
+// Track returns the list of needed certificates, brought up to date with a snapshot. It adds those that replicas newly
+// need, notes which replicas have each, and removes those that are no longer needed.
 //
-// A certificate that no replica has is left out, because waiting for it would never end: a contained group can have it
-// inside, or a person has dropped it.
-func (all Certificates) Track(snapshot Snapshot, holder string) Certificates {
-	primary := snapshot.Find(holder)
+// It also removes a certificate that no replica has, because waiting for it would never end. A person may have dropped
+// it, or a contained group may have it inside.
+func (certificates Certificates) Track(snapshot Snapshot, leaseHolder string) Certificates {
+	primary := snapshot.Find(leaseHolder)
 	if primary != nil && primary.Local.Role != RolePrimary {
 		primary = nil
 	}
 
 	var tracked Certificates
-	for _, certificate := range all.withNewlyNeeded(snapshot) {
+	for _, certificate := range certificates.withNewlyNeeded(snapshot) {
 		refreshed, needed := certificate.refreshFrom(snapshot, primary)
 		if needed && len(refreshed.Holders) > 0 {
 			tracked = append(tracked, refreshed)
@@ -114,8 +116,8 @@ func (all Certificates) Track(snapshot Snapshot, holder string) Certificates {
 }
 
 // withNewlyNeeded returns a copy of the list, with an entry added for each further certificate that a replica needs.
-func (all Certificates) withNewlyNeeded(snapshot Snapshot) Certificates {
-	all = slices.Clone(all)
+func (certificates Certificates) withNewlyNeeded(snapshot Snapshot) Certificates {
+	certificates = slices.Clone(certificates)
 	for i := range snapshot.Replicas {
 		keys := snapshot.Replicas[i].Manager.Keys
 		if keys == nil {
@@ -123,19 +125,19 @@ func (all Certificates) withNewlyNeeded(snapshot Snapshot) Certificates {
 		}
 
 		for _, need := range keys.Needed {
-			if !slices.ContainsFunc(all, func(c Certificate) bool { return c.Thumbprint == need.Thumbprint }) {
-				all = append(all, Certificate{
+			if !slices.ContainsFunc(certificates, func(c Certificate) bool { return c.Thumbprint == need.Thumbprint }) {
+				certificates = append(certificates, Certificate{
 					CertificateNeed: CertificateNeed{Thumbprint: need.Thumbprint, Unused: need.Unused},
 				})
 			}
 		}
 	}
 
-	return all
+	return certificates
 }
 
-// refreshFrom returns the certificate with its holders and its use as the snapshot shows them, and whether it is still
-// needed. The primary may be nil.
+// refreshFrom returns the certificate, updated from the snapshot: which replicas have it (Holders), and which databases
+// it protects (CertificateNeed). needed is false once it no longer has to be tracked. primary is nil if there is none.
 func (c Certificate) refreshFrom(snapshot Snapshot, primary *Replica) (_ Certificate, needed bool) {
 	holders, hasUnreportedHolder := c.findHolders(snapshot)
 	need, isReportedAsNeeded := c.findNeed(snapshot, primary)
@@ -163,8 +165,9 @@ func (c Certificate) refreshFrom(snapshot Snapshot, primary *Replica) (_ Certifi
 	return c, hasUnreportedHolder || isReportedAsNeeded
 }
 
-// findHolders returns the replicas that have the certificate. An earlier holder that does not report its keys now still
-// counts, unless the certificate is unused. hasUnreported is true if there is such a holder.
+// findHolders returns the replicas that have the certificate. A replica that had it before, but has not reported its
+// keys in this pass, is assumed to still have it. hasUnreported is true if there is such a replica. No such assumption
+// is made for an unused certificate.
 func (c Certificate) findHolders(snapshot Snapshot) (holders []string, hasUnreported bool) {
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
@@ -182,7 +185,8 @@ func (c Certificate) findHolders(snapshot Snapshot) (holders []string, hasUnrepo
 	return holders, hasUnreported
 }
 
-// findNeed merges what the replicas report that the certificate protects. It returns false if no replica reports it.
+// findNeed returns what the certificate is needed for, according to the replicas' reports. A database in the group
+// takes precedence over other uses. found is false if no replica needs the certificate.
 func (c Certificate) findNeed(snapshot Snapshot, primary *Replica) (merged CertificateNeed, found bool) {
 	merged = CertificateNeed{Thumbprint: c.Thumbprint, Unused: c.Unused}
 	isPrimaryTooOld := primary != nil && primary.Manager.isTooOldForKeys()
@@ -234,8 +238,8 @@ func (c Certificate) Lacking(snapshot Snapshot) (names []string) {
 
 // WhyUnfit returns why the replica cannot open a database of the group: it lacks a certificate. Otherwise
 // it returns "".
-func (all Certificates) WhyUnfit(replica *Replica) string {
-	for _, certificate := range all {
+func (certificates Certificates) WhyUnfit(replica *Replica) string {
+	for _, certificate := range certificates {
 		if certificate.InGroup && replica.lacksCertificate(certificate) {
 			return "it lacks " + certificate.String()
 		}
@@ -245,8 +249,8 @@ func (all Certificates) WhyUnfit(replica *Replica) string {
 }
 
 // WhyAwaited returns why the replica must wait for a certificate before it gets copies of databases, or "".
-func (all Certificates) WhyAwaited(replica *Replica) string {
-	for _, certificate := range all {
+func (certificates Certificates) WhyAwaited(replica *Replica) string {
+	for _, certificate := range certificates {
 		// A certificate that only backups need is awaited until copying it has failed once. The replica can then be
 		// seeded instead of restored.
 		isDispensable := !certificate.InGroup && certificate.Error != ""
@@ -272,13 +276,16 @@ func (all Certificates) WhyAwaited(replica *Replica) string {
 // Progress returns the state of copying the certificate to a replica that lacks it, for a message.
 func (c Certificate) Progress() string { return cmp.Or(c.Error, "the operator is copying it") }
 
-// WhyLastCopy returns a reason if the replica has the last copy of a certificate, or "". Its volume must then be kept,
-// because nothing is discarded that may hold what no other replica has (I4). Only the other replicas for which stays
-// returns true count as having a copy. stuck is true if copying that certificate has failed.
-func (all Certificates) WhyLastCopy(replica string, stays func(other string) bool) (why string, stuck bool) {
-	isOtherLastingHolder := func(holder string) bool { return holder != replica && stays(holder) }
+// WhyLastCopy returns why the replica's volume must be kept: it has the last copy of a certificate (I4). Otherwise it
+// returns "". A copy on another replica counts only if keepsVolume is true for that replica. stuck is true if copying
+// the certificate has failed.
+func (certificates Certificates) WhyLastCopy(
+	replica string,
+	keepsVolume func(other string) bool,
+) (why string, stuck bool) {
+	isOtherLastingHolder := func(holder string) bool { return holder != replica && keepsVolume(holder) }
 
-	for _, certificate := range all {
+	for _, certificate := range certificates {
 		holders := certificate.Holders
 		if slices.Contains(holders, replica) && !slices.ContainsFunc(holders, isOtherLastingHolder) {
 			why = fmt.Sprintf("it has the last copy of %s (%s)", certificate, certificate.Progress())
@@ -289,8 +296,9 @@ func (all Certificates) WhyLastCopy(replica string, stays func(other string) boo
 	return "", false
 }
 
-// KeepsKeys returns a test for [Certificates.WhyLastCopy]. A replica passes it if it has just reported, and is neither
-// stopping nor being removed. The volume of any other replica may be the next to be replaced.
+// KeepsKeys returns a function that reports whether a replica can be relied on to keep its certificates. It can if its
+// instance manager has just reported, and it is neither stopping nor being removed. Any other replica may be about to
+// lose its volume.
 func (s Snapshot) KeepsKeys(policy Policy) func(replica string) bool {
 	return func(name string) bool {
 		replica := s.Find(name)

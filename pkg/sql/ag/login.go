@@ -39,7 +39,8 @@ const (
 	LoginRole         LoginKind = "R"
 )
 
-// InDirectory reports whether SQL Server asks a directory when it creates the login.
+// InDirectory reports whether the login is an account of a directory service, such as Active Directory, rather than a
+// SQL login or a server role.
 func (l Login) InDirectory() bool { return l.Kind != LoginSQL && l.Kind != LoginRole }
 
 // DirectoryLast is a comparison for sorting that puts the logins of a directory after all others.

@@ -10,10 +10,10 @@ import (
 // it.
 type Password string
 
-// Format implements fmt.Formatter.
+// Format prints "…" in place of the password, to keep it out of messages and logs.
 func (Password) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "…") }
 
-// LogValue implements slog.LogValuer.
+// LogValue keeps the password out of structured logs.
 func (Password) LogValue() slog.Value { return slog.StringValue("…") }
 
 // LoginTask gives an application its login, on the primary, and a user in each of its databases.

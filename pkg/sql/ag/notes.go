@@ -30,12 +30,14 @@ type EpochInfo struct {
 	Forced bool `json:"forced,omitempty"`
 }
 
-// HasCurrentNotes reports whether the notes were updated with the current grant.
+// HasCurrentNotes reports whether the Lease's notes were written in the current epoch, and are not left over from an
+// earlier one.
 func (a Authority) HasCurrentNotes() bool {
 	return a.Notes != nil && a.Notes.UpdatedInEpoch.Epoch == a.Epoch
 }
 
-// MayHoldLostCommits reports whether the replica is in LostCommitHolders or Unchecked. The notes may be nil.
+// MayHoldLostCommits reports whether the replica may have commits that a forced failover lost: it is marked so, or has
+// not been checked yet. It is false for nil notes.
 func (n *Notes) MayHoldLostCommits(replica string) bool {
 	return n != nil && (slices.Contains(n.LostCommitHolders, replica) || slices.Contains(n.UncheckedReplicas, replica))
 }
@@ -46,11 +48,11 @@ func (n *Notes) Clone() *Notes {
 		return nil
 	}
 
-	c := *n
-	c.LostCommitHolders = slices.Clone(n.LostCommitHolders)
-	c.UncheckedReplicas = slices.Clone(n.UncheckedReplicas)
-	c.LeftOut = slices.Clone(n.LeftOut)
-	c.Succession.Starts = slices.Clone(n.Succession.Starts)
+	clone := *n
+	clone.LostCommitHolders = slices.Clone(n.LostCommitHolders)
+	clone.UncheckedReplicas = slices.Clone(n.UncheckedReplicas)
+	clone.LeftOut = slices.Clone(n.LeftOut)
+	clone.Succession.Starts = slices.Clone(n.Succession.Starts)
 
-	return &c
+	return &clone
 }

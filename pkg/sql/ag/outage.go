@@ -31,15 +31,16 @@ type Outage struct {
 	RollbackSeconds *int64            `json:"rollbackSeconds"`
 }
 
-// EstimateOutage estimates the outage of a switchover to the target. The redo time comes from the target's copies, and
-// the rollback time from the primary's backlog, which may be nil.
-func EstimateOutage(target string, copies []Database, primary *Backlog) Outage {
+// EstimateOutage estimates how long a switchover to the target would interrupt the databases. The target must redo the
+// log that it has queued, which takes as long as its slowest copy. It must also roll back the primary's open
+// transactions, which primaryBacklog describes. A time that cannot be estimated stays nil.
+func EstimateOutage(target string, targetCopies []Database, primaryBacklog *Backlog) Outage {
 	outage := Outage{Target: target}
 
 	var totalBytes, slowestSeconds int64
-	isRedoKnown := len(copies) > 0
+	isRedoKnown := len(targetCopies) > 0
 
-	for _, db := range copies {
+	for _, db := range targetCopies {
 		queueBytes := db.RedoQueueKB << 10
 
 		bytesPerSecond := db.RedoRateKB << 10
@@ -61,9 +62,9 @@ func EstimateOutage(target string, copies []Database, primary *Backlog) Outage {
 		outage.RedoSeconds = &slowestSeconds
 	}
 
-	if primary != nil && primary.Open != nil {
-		seconds := primary.Open.LogBytes / assumedBytesPerSecond
-		outage.Open = primary.Open
+	if primaryBacklog != nil && primaryBacklog.Open != nil {
+		seconds := primaryBacklog.Open.LogBytes / assumedBytesPerSecond
+		outage.Open = primaryBacklog.Open
 		outage.RollbackSeconds = &seconds
 	}
 
@@ -109,7 +110,8 @@ func (o Outage) RollbackText() string {
 
 func (o Outage) String() string { return o.RedoText() + ", " + o.RollbackText() }
 
-// RedoesLonger reports whether r is known to need clearly more time for its redo queues than the other replica.
+// RedoesLonger reports whether r would need clearly more time than the other replica to redo its queued log after a
+// promotion. It is false if either time is unknown.
 func (r *Replica) RedoesLonger(other *Replica) bool {
 	ownSeconds := EstimateOutage(r.Name, r.Local.Databases, nil).RedoSeconds
 	otherSeconds := EstimateOutage(other.Name, other.Local.Databases, nil).RedoSeconds

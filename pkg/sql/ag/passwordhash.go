@@ -14,7 +14,7 @@ import (
 // as "…".
 type PasswordHash []byte
 
-// Format implements fmt.Formatter.
+// Format prints "…" in place of the hash, to keep it out of messages and logs.
 func (PasswordHash) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "…") }
 
 const (

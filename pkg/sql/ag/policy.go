@@ -130,7 +130,8 @@ func (t Timing) FailoverWait() time.Duration {
 	return t.ProofValidity + t.StatementTimeout + t.WriteLease + t.ClockMargin
 }
 
-// Longest returns t with the longer of both values for each part of the failover wait. Renew and Call stay as in t.
+// Longest returns a timing that has, for each part of the failover wait, the longer of the values in t and other. The
+// remaining fields are those of t.
 func (t Timing) Longest(other Timing) Timing {
 	t.ProofValidity = max(t.ProofValidity, other.ProofValidity)
 	t.StatementTimeout = max(t.StatementTimeout, other.StatementTimeout)
@@ -140,8 +141,8 @@ func (t Timing) Longest(other Timing) Timing {
 	return t
 }
 
-// WriteLeaseFor returns the duration of the write lease that a replica gets when it is promoted: the one that its
-// instance manager renews and expects. If that reports no timing, it is the spec's duration, which is never shorter.
+// WriteLeaseFor returns the duration of the write lease that a replica gets when it is promoted. That is the duration
+// with which its instance manager runs. If the manager reports none, it is the spec's duration, which is never shorter.
 func (p Policy) WriteLeaseFor(replica *Replica) time.Duration {
 	if replica == nil || replica.Manager.Timing.WriteLease == 0 {
 		return p.Timing.WriteLease
@@ -214,7 +215,7 @@ type Memory struct {
 	Certificates Certificates `json:"certificates,omitempty"`
 }
 
-// Recovery returns a copy of the replica's entry in Recoveries, or nil.
+// Recovery returns a copy of the state of the replica's repair, or nil if the memory has none.
 func (m Memory) Recovery(replica string) *Recovery {
 	for _, r := range m.Recoveries {
 		if r.Replica == replica {

@@ -27,8 +27,9 @@ func (a Promise) ConfirmedReplicas(err *Error) []string {
 	return withoutNames(a.Replicas, err.Failed)
 }
 
-// WithConfirmedPromises returns the swap with only the promises that were really given. A swap is planned as if every
-// replica that the preceding [Promise] asks will respond, so those that did not are removed.
+// WithConfirmedPromises corrects a planned write to the Lease, so that it records only the promises that were really
+// given. The write was planned before the replicas were asked, as if all would respond. Those that were asked but have
+// not answered are removed from it.
 func (a Swap) WithConfirmedPromises(asked, answered []string) Swap {
 	operation := a.Next.Operation
 	if operation == nil || len(asked) == len(answered) {

@@ -35,7 +35,8 @@ const (
 	ReplaceOpen ReplaceStage = "Open"
 )
 
-// Includes reports whether s is the other stage, or comes after it.
+// Includes reports whether a replacement at stage s has reached the other stage. ReplaceOpen is the last stage, so it
+// includes all others.
 func (s ReplaceStage) Includes(other ReplaceStage) bool { return s == other || s == ReplaceOpen }
 
 // ReplaceReport is the progress of a replacement.

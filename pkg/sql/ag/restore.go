@@ -47,7 +47,8 @@ type Restores struct {
 	Running []string `json:"running,omitempty"`
 }
 
-// Has reports whether a database is in one of the lists. Such a database neither joins the group nor gets backups.
+// Has reports whether a database is being restored, or is a copy that was restored for inspection. Such a database
+// neither joins the group nor gets backups.
 func (r Restores) Has(name string) bool {
 	return slices.Contains(r.InspectionCopies, name) || slices.Contains(r.Running, name)
 }

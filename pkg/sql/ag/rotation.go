@@ -43,12 +43,15 @@ type Trial struct {
 // maxTrialDuration is the longest time for which a trial holds back repairs and rollouts.
 const maxTrialDuration = 100 * time.Second
 
-// Running reports whether the trial has begun recently, and under the primary of this epoch.
+// Running reports whether a new endpoint certificate is being tried out now. A trial ends after maxTrialDuration, or
+// when the epoch changes.
 func (t Trial) Running(epoch int64, now time.Time) bool {
 	return t.Replica != "" && t.Epoch == epoch && now.Sub(t.StartedAt) < maxTrialDuration
 }
 
-// Interrupts reports whether the trial explains that a secondary is disconnected or suspended.
+// Interrupts reports whether the trial of a new endpoint certificate may be the reason why a secondary is disconnected
+// or suspended. A trial affects the one secondary that reconnects (ViaSecondary), or all of them if the
+// primary's own endpoint changes.
 func (t Trial) Interrupts(replica string, epoch int64, now time.Time) bool {
 	return t.Running(epoch, now) && (t.ViaSecondary == "" || t.ViaSecondary == replica)
 }

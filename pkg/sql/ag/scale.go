@@ -19,9 +19,12 @@ type KnownReplica struct {
 	MayHaveOldVolume bool `json:"returning,omitempty"`
 }
 
-// MayHaveOldVolume reports whether the replica may have a volume from before its removal that has not caught up since.
+// MayHaveOldVolume reports whether the replica was removed and added again, and may still have the outdated copies from
+// before its removal.
 func (m Memory) MayHaveOldVolume(replica string) bool {
-	return slices.ContainsFunc(m.Replicas, func(k KnownReplica) bool { return k.Name == replica && k.MayHaveOldVolume })
+	return slices.ContainsFunc(m.Replicas, func(known KnownReplica) bool {
+		return known.Name == replica && known.MayHaveOldVolume
+	})
 }
 
 // FindConfigured returns the entry of a server in this replica's copy of the group's configuration, or nil.

@@ -29,9 +29,8 @@ type Node struct {
 	Draining bool `json:"draining,omitempty"`
 }
 
-// WhyRunEnded returns how this node proves that the run has ended (R8), or "". The node proves it if it
-// has rebooted, or if a person has marked it as out of service while it is not Ready. Kubernetes heeds
-// that mark under the same condition.
+// WhyRunEnded returns how the state of this node proves that a run on it has ended (R8), or "". There are two proofs:
+// the node has rebooted, or it is not Ready and a person has marked it as out of service.
 func (n Node) WhyRunEnded(run Run) string {
 	if n.Name == "" || n.Name != run.Node {
 		return ""
@@ -48,7 +47,7 @@ func (n Node) WhyRunEnded(run Run) string {
 }
 
 // Replica is one replica as four sources see it. They can disagree, so they are kept apart: Pod comes from the kubelet,
-// Manager from the replica's instance manager, Local from its own SQL Server, and Remote from the primary.
+// Manager from the replica's instance manager, Local from its own SQL Server, and SeenByPrimary from the primary.
 type Replica struct {
 	Name         string        `json:"name"`
 	Ordinal      int           `json:"ordinal"`
@@ -220,12 +219,12 @@ type ManagerStatus struct {
 	// [ChangePoll]). It is 0 if the instance manager does not count changes: below level 3, on a standalone server, and
 	// with renewSeconds above 2.
 	ChangeCounter int64 `json:"change,omitempty"`
-	// MeasuredAgo is the age of the newest reading of its server that Change covers.
+	// MeasuredAgo is the age of the newest reading of its server that ChangeCounter covers.
 	MeasuredAgo time.Duration `json:"measuredAgo,omitempty"`
 }
 
-// SuspendedForStop reports whether the replica's instance manager has suspended this copy for a stop, as opposed to a
-// person or a forced failover.
+// SuspendedForStop reports whether the replica's instance manager suspended this copy itself, to prepare for a stop.
+// SQL Server gives the same reason when a person suspends a copy, so the manager's own list is checked too.
 func (r *Replica) SuspendedForStop(db Database) bool {
 	return (db.SuspendReason == SuspendedByUser || db.SuspendReason == SuspendedBeforeRestart) &&
 		slices.Contains(r.Manager.SuspendedCopies, db.Name)
@@ -317,8 +316,8 @@ type RoleReading struct {
 	CommitWait time.Duration `json:"-"`
 }
 
-// RoleOnly reports whether the server has reported only its role. It counts as unreachable, because its databases were
-// not read.
+// RoleOnly reports whether the server has reported its role, but not its databases, because their system views were too
+// slow. Such a server counts as unreachable.
 func (l Local) RoleOnly() bool { return l.SlowViews != nil && l.Reach != ReachOK }
 
 // ConfiguredReplica is one row of sys.availability_replicas.

@@ -36,8 +36,8 @@ type EpochStart struct {
 	Positions Positions `json:"positions,omitempty"`
 }
 
-// Succession returns a copy of the succession that is noted for the current grant, and whether there is one. Without
-// such a note, the result says only that no primary can lie between two consecutive epochs.
+// Succession returns a copy of the Lease's succession, and true, if it was noted for the current grant. Otherwise it
+// returns false, with a default that has no log positions and names the preceding epoch as the previous one.
 func (a Authority) Succession() (Succession, bool) {
 	if a.Notes != nil {
 		noted := a.Notes.Succession
@@ -63,7 +63,8 @@ func (s Succession) Start(epoch int64) (EpochStart, bool) {
 // of names, to keep it small, because each renewal of the Lease carries it.
 type Positions string
 
-// Position returns the entry of one database, which has at most 35 bytes.
+// Position encodes the LSN of one database as an entry of [Positions], in the form "HASH=LSN,". The entry has at most
+// 35 bytes.
 func Position(database, lsn string) Positions { return Positions(positionKey(database) + lsn + ",") }
 
 // positionKey returns the text that precedes a database's LSN in [Positions]: a short hash of its name, and "=".
@@ -72,7 +73,7 @@ func positionKey(database string) string {
 	return base64.RawURLEncoding.EncodeToString(sum[:6]) + "="
 }
 
-// Of returns the LSN of a database, or "".
+// Of returns the LSN that is stored for a database, or "". p is a list of entries of the form "HASH=LSN,".
 func (p Positions) Of(database string) string {
 	_, rest, _ := strings.Cut(string(p), positionKey(database))
 	lsn, _, _ := strings.Cut(rest, ",")

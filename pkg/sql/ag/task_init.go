@@ -26,7 +26,7 @@ type InitTask struct {
 // InitScript is the content of a script's file. It can come from a Secret, so it is never printed.
 type InitScript []byte
 
-// Format implements fmt.Formatter.
+// Format prints "…" in place of the script, to keep it out of messages and logs.
 func (InitScript) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "…") }
 
 // InitState is what a server has under the name of a database with init scripts.

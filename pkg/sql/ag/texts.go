@@ -39,7 +39,8 @@ const FailoverArmed = "armed"
 // ruleSeparator follows the rule at the beginning of a failoverRefusal: "R13: no answer".
 const ruleSeparator = ": "
 
-// RefusalText returns the text of a failoverRefusal: the rule that refuses, if there is one, and the reason.
+// RefusalText returns the text that says why a replica cannot be promoted. It begins with the safety rule that forbids
+// it, such as R13, if there is one.
 func RefusalText(rule Rule, why string) string {
 	if rule == "" {
 		return why

@@ -37,8 +37,8 @@ func (u VolumeUse) Full() bool {
 	return u.Percent() >= 99 || (u.Percent() >= 90 && u.AvailableBytes < growthStep)
 }
 
-// FullIn returns the time from now until the volume is full at its current rate. It returns false if there is no
-// forecast, or if that takes more than a year.
+// FullIn returns the time from now until the volume is full at its current rate. It returns false if the volume is not
+// filling, or would take more than a year.
 func (u VolumeUse) FullIn() (time.Duration, bool) {
 	const year = 365 * 24 * time.Hour
 	if u.BytesPerSecond <= 0 || float64(u.AvailableBytes) > u.BytesPerSecond*year.Seconds() {
@@ -47,5 +47,5 @@ func (u VolumeUse) FullIn() (time.Duration, bool) {
 
 	fromMeasurement := time.Duration(float64(u.AvailableBytes) / u.BytesPerSecond * float64(time.Second))
 
-	return max(fromMeasurement-u.Ago, 0), true
+	return max(fromMeasurement-u.Ago, 0), true // Ago is the age of the measurement.
 }

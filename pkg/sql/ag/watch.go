@@ -15,11 +15,11 @@ type Clock struct {
 // Watch is what this process has seen, and since when by its own monotonic [Clock]. It is kept from pass to pass, and
 // never stored. After a restart it is empty, which only makes the waits start again.
 type Watch struct {
-	// RenewalStamp and Epoch are the values last read from the Lease, and Seen is when they were first seen.
+	// RenewalStamp and Epoch are the values last read from the Lease, and RenewalSeenAt is when they were first seen.
 	RenewalStamp  string        `json:"renewals,omitempty"`
 	Epoch         int64         `json:"epoch,omitempty"`
 	RenewalSeenAt time.Duration `json:"seen,omitempty"`
-	// Reads are the consecutive reads of the Lease that have found this value of Renewals.
+	// Reads are the consecutive reads of the Lease that have found this RenewalStamp.
 	Reads Reads `json:"reads,omitzero"`
 	// UnfencedGrants has, for each entry of Authority.UnfencedGrants, when it was first seen and when its
 	// failover wait began.
@@ -119,7 +119,7 @@ type LagSighting struct {
 	Seen    time.Duration `json:"seen"`
 }
 
-// SeedingSighting is the progress of seeding a replica. Seen is when this progress was first read, and Patience is how
+// SeedingSighting is the progress of seeding a replica. Seen is when this progress was first read, and Timeout is how
 // long it may stay unchanged.
 type SeedingSighting struct {
 	Replica string        `json:"replica"`

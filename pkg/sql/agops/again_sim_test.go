@@ -11,7 +11,7 @@ import (
 )
 
 // forgotten: the custom resource was deleted, and created again over the volumes that are left.
-func (b *bench) forgotten() {
+func (b *simulatedGroup) forgotten() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.auth = ag.Authority{}
@@ -22,9 +22,9 @@ func (b *bench) forgotten() {
 func TestOnServersAGroupMadeAgainWithABlankVolumeWaitsForAPersonsWord(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 3, "app")
+		b := startSimulatedGroup(t, 3, "app")
 		e := b.engine()
-		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		b.until("the group", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 
 		for i := range 3 {
 			b.kill(i)
@@ -60,9 +60,9 @@ func TestOnServersAGroupMadeAgainWithABlankVolumeWaitsForAPersonsWord(t *testing
 func TestOnServersARequestIsAnsweredWhereTheGroupCannotBeMade(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2, "app")
+		b := startSimulatedGroup(t, 2, "app")
 		e := b.engine()
-		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		b.until("the group", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 		b.kill(0)
 		b.kill(1)
 		b.start(1)

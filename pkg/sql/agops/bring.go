@@ -13,9 +13,10 @@ import (
 const copyObjectsTimeout = 5 * time.Second
 
 // copyObjectsBeforeSwitchover asks the target of a switchover to copy logins and jobs while the current primary can
-// still be read. It does nothing unless this pass begins a switchover. The switchover continues whatever the result is.
+// still be read. It does nothing unless this pass begins a switchover. A failure only adds a warning to the report.
 func (e *Engine) copyObjectsBeforeSwitchover(ctx context.Context, report *Report) {
 	target := report.Snapshot.Find(switchoverTarget(*report))
+	// Manager.Objects is the instance manager's report on logins and jobs.
 	if target == nil || target.Manager.Objects == nil {
 		return
 	}
@@ -55,6 +56,7 @@ func switchoverTarget(report Report) string {
 	}
 
 	for _, action := range report.Decision.Actions {
+		// A switchover begins with a write to the Lease (a Swap) that records the phase demoting.
 		swap, ok := action.(ag.Swap)
 		if !ok {
 			continue

@@ -13,8 +13,8 @@ import (
 // The master and msdb of a contained group are copied, compared and repaired like its other databases.
 // This file has what differs.
 
-// msgMasterFirst refuses the copy of a database until that of the group's master has joined and recovered.
-const msgMasterFirst = 47148
+// msgMasterMustJoinFirst refuses the copy of a database until that of the group's master has joined and recovered.
+const msgMasterMustJoinFirst = 47148
 
 // checkContainmentSupport reports whether a server is new enough for the group, which matters only for a contained
 // one. If not, it adds a block to the draft.
@@ -36,8 +36,10 @@ func checkContainmentSupport(draft *draftPlan, policy ag.Policy, replica *ag.Rep
 // systemDatabaseCount is the number of system databases of a contained group: its master and its msdb.
 const systemDatabaseCount = 2
 
-// whyContainmentDiffers returns why a group that was on the volumes before does not fit spec.contained, or "". A group
-// that has its own master and msdb counts as contained, because servers before 2022 have no column that tells.
+// whyContainmentDiffers compares spec.contained with a group that already exists on the servers. If they disagree, it
+// returns the end of a sentence that begins "the group …". Otherwise it returns "".
+//
+// A contained group is recognized by its own master and msdb, because servers before 2022 have no column for it.
 func whyContainmentDiffers(policy ag.Policy, members []*ag.Replica) string {
 	group := ag.Contained(policy.GroupName)
 
@@ -87,12 +89,13 @@ func awaitsMaster(policy ag.Policy, replica *ag.Replica, database string) bool {
 	return !masterHasJoined
 }
 
-// canReuseSystemDatabases reports whether an earlier contained group of this name has left its master and msdb, with
-// the logins and jobs that its databases need. It fails if something is left but not both are online, because new
-// system databases would hide that loss.
+// canReuseSystemDatabases reports whether a new contained group can take over the master and msdb that an earlier group
+// of the same name has left on the server. They hold its logins and jobs.
+//
+// If only one is left, or one is not online, it returns an error. Creating new ones would hide that loss.
 func canReuseSystemDatabases(ctx context.Context, conn mssql.Conn, group ag.Contained, server string) (bool, error) {
 	if group == "" {
-		return false, nil
+		return false, nil // The group is not contained.
 	}
 
 	var online, leftOver []string
@@ -123,8 +126,8 @@ func canReuseSystemDatabases(ctx context.Context, conn mssql.Conn, group ag.Cont
 	return len(online) == systemDatabaseCount, nil
 }
 
-// refuseSystemDatabase returns an error if the task is about the master or msdb of a contained group, under any
-// spelling by which the server finds them.
+// refuseSystemDatabase returns an error if the task is about the master or msdb of a contained group. It asks the
+// server for the database's real name, because the task may spell it differently.
 func (j *Joining) refuseSystemDatabase(ctx context.Context) error {
 	if j.Contained == "" {
 		return nil
@@ -155,14 +158,14 @@ func (j *Joining) copyLoginsIntoGroup(ctx context.Context, name string) error {
 		return nil
 	}
 
-	refused, err := j.CopyLogins(ctx, name)
-	if err == nil && len(refused) > 0 && !j.Task.Agreed {
+	uncopiedLogins, err := j.CopyLogins(ctx, name)
+	if err == nil && len(uncopiedLogins) > 0 && !j.Task.Agreed {
 		return ag.NewPersonError(ag.ReasonJoinNeedsConsent,
 			"logins would lose access to database %s when it joins: %s. To add it all the same: %s",
-			name, strings.Join(refused, "; "), j.addCommand())
+			name, strings.Join(uncopiedLogins, "; "), j.addCommand())
 	}
 
-	j.Differences = append(j.Differences, refused...)
+	j.Differences = append(j.Differences, uncopiedLogins...)
 
 	return err
 }

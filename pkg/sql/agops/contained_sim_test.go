@@ -19,7 +19,7 @@ import (
 )
 
 // inside runs a batch as sa inside the contained group.
-func (b *bench) inside(i int, batch string) []mssql.Result {
+func (b *simulatedGroup) inside(i int, batch string) []mssql.Result {
 	b.t.Helper()
 
 	c, err := (&mssql.Dialer{Net: b.cluster.Nodes[i].Network()}).Dial(b.t.Context(),
@@ -42,7 +42,7 @@ func (b *bench) inside(i int, batch string) []mssql.Result {
 	return results
 }
 
-func (b *bench) hasLoginInside(i int) {
+func (b *simulatedGroup) hasLoginInside(i int) {
 	b.t.Helper()
 
 	if len(b.inside(i, "SELECT name FROM sys.sql_logins WHERE name = N'web'")[0].Rows) != 1 {
@@ -53,13 +53,13 @@ func (b *bench) hasLoginInside(i int) {
 func TestOnServersAContainedGroupKeepsItsLoginsWhenItIsCreatedAgain(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 1)
+		b := startSimulatedGroup(t, 1)
 		b.policy.Contained = true
-		b.until("the group", b.engine(), 90*time.Second, inStep("ag1-0"))
+		b.until("the group", b.engine(), 90*time.Second, isSynchronizedUnder("ag1-0"))
 		b.inside(0, "CREATE LOGIN web WITH PASSWORD = N'Web;Passw0rd'")
 		b.asSA(0, tsql.DropGroup("ag1"))
 		b.forgotten()
-		b.until("the group again", b.engine(), 90*time.Second, inStep("ag1-0"))
+		b.until("the group again", b.engine(), 90*time.Second, isSynchronizedUnder("ag1-0"))
 		b.hasLoginInside(0)
 
 		b.asSA(0, tsql.DropGroup("ag1"))
@@ -78,12 +78,12 @@ func TestOnServersTheReplicasOfAContainedGroupComeBack(t *testing.T) {
 	t.Parallel()
 	long.Only(t, "seeds three databases several times")
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 3, "app")
+		b := startSimulatedGroup(t, 3, "app")
 		b.policy.Contained = true
 		e := b.engine()
 		whole := func(primary string) func(agops.Report) bool {
 			return func(r agops.Report) bool {
-				return inStep(primary)(r) &&
+				return isSynchronizedUnder(primary)(r) &&
 					len(r.Authority.CommitRule.Members) == 3 &&
 					len(r.Authority.StaleReplicas) == 0
 			}
@@ -129,9 +129,9 @@ func TestOnServersTheSystemDatabasesOfAContainedGroupAreRestoredManually(t *test
 	t.Parallel()
 	long.Only(t, "creates a group twice")
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2, "app")
+		b := startSimulatedGroup(t, 2, "app")
 		b.policy.Contained = true
-		b.until("the group", b.engine(), 120*time.Second, inStep("ag1-0"))
+		b.until("the group", b.engine(), 120*time.Second, isSynchronizedUnder("ag1-0"))
 		b.inside(0, "CREATE LOGIN web WITH PASSWORD = N'Web;Passw0rd'")
 
 		dir := t.TempDir()
@@ -155,7 +155,7 @@ func TestOnServersTheSystemDatabasesOfAContainedGroupAreRestoredManually(t *test
 		}
 
 		b.forgotten()
-		b.until("the group again", b.engine(), 120*time.Second, inStep("ag1-0"))
+		b.until("the group again", b.engine(), 120*time.Second, isSynchronizedUnder("ag1-0"))
 		b.hasLoginInside(1)
 	})
 }

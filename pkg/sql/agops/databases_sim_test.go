@@ -64,7 +64,7 @@ func waits(reason string) func(agops.Report) bool {
 }
 
 // finish asks a replica's manager until the task has ended.
-func (b *bench) finish(replica string, t ag.DatabaseTask) ag.TaskAnswer {
+func (b *simulatedGroup) finish(replica string, t ag.DatabaseTask) ag.TaskAnswer {
 	b.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
 	defer cancel()
@@ -90,10 +90,10 @@ func (b *bench) finish(replica string, t ag.DatabaseTask) ag.TaskAnswer {
 func TestOnServersWhatAPersonRemovedOrDroppedStaysSo(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2, "app")
+		b := startSimulatedGroup(t, 2, "app")
 		b.record = &record{now: ag.DatabaseRecord{Complete: true}}
 		e := b.engine()
-		b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
+		b.until("the database on both", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 		b.asSA(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [app]")
 		b.await("the secondary hears of it", func() bool {
 			return b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NULL") == "1"
@@ -113,16 +113,16 @@ func TestOnServersWhatAPersonRemovedOrDroppedStaysSo(t *testing.T) {
 		}
 
 		b.memory.Setup = nil
-		b.until("the database on both again", e, 60*time.Second, inStep("ag1-0"))
+		b.until("the database on both again", e, 60*time.Second, isSynchronizedUnder("ag1-0"))
 	})
 }
 
 func TestOnServersAnUndeclaredDatabaseJoinsOnlyWhereTheGroupSaysSo(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2)
+		b := startSimulatedGroup(t, 2)
 		e := b.engine()
-		b.until("the group", e, 90*time.Second, made)
+		b.until("the group", e, 90*time.Second, isSetupDone)
 		b.asSA(0, "CREATE DATABASE [crm]", "CREATE DATABASE [tmp_1]")
 
 		r := b.until("it to be seen", e, 10*time.Second, func(r agops.Report) bool {
@@ -148,9 +148,9 @@ func TestOnServersAnUndeclaredDatabaseJoinsOnlyWhereTheGroupSaysSo(t *testing.T)
 func TestOnServersADatabaseInUseJoinsWithoutAFailedRead(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2)
+		b := startSimulatedGroup(t, 2)
 		e := b.engine()
-		b.until("the group", e, 90*time.Second, made)
+		b.until("the group", e, 90*time.Second, isSetupDone)
 		b.raise(0, 1)
 		b.asSA(0, "CREATE DATABASE [live]", "USE [live]; CREATE TABLE t (v int)",
 			"USE [live]; INSERT INTO t VALUES (1)")
@@ -198,10 +198,10 @@ func TestOnServersADatabaseInUseJoinsWithoutAFailedRead(t *testing.T) {
 func TestOnServersADeletedDatabaseIsDroppedOnceNobodyUsesIt(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2, "app")
+		b := startSimulatedGroup(t, 2, "app")
 		r := &record{now: ag.DatabaseRecord{Complete: true}}
 		b.record = r
-		b.until("the database on both", b.engine(), 90*time.Second, inStep("ag1-0"))
+		b.until("the database on both", b.engine(), 90*time.Second, isSynchronizedUnder("ag1-0"))
 		b.policy.Databases = nil
 		full := t.TempDir() + "/app.bak"
 		b.asSA(0, "BACKUP DATABASE [app] TO DISK = "+tsql.Literal(full))
@@ -266,9 +266,9 @@ func TestOnServersADatabaseMayHaveAnyName(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		names := []string{"a]b'c;d", "/../x", "数据 😀", strings.Repeat("n", 128)}
-		b := startBench(t, 2, names...)
+		b := startSimulatedGroup(t, 2, names...)
 		b.until("all on both", b.engine(), 120*time.Second, func(r agops.Report) bool {
-			return inStep("ag1-0")(r) && len(r.Snapshot.Find("ag1-1").Local.Databases) == len(names)
+			return isSynchronizedUnder("ag1-0")(r) && len(r.Snapshot.Find("ag1-1").Local.Databases) == len(names)
 		})
 	})
 }
@@ -278,10 +278,10 @@ func TestOnServersADatabaseMayHaveAnyName(t *testing.T) {
 func TestOnServersAnObjectRulesOverTheShortForm(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2, "apart", "app")
+		b := startSimulatedGroup(t, 2, "apart", "app")
 		b.own = []string{"Apart"}
 		e := b.engine()
-		b.until("the other one on both", e, 90*time.Second, inStep("ag1-0"))
+		b.until("the other one on both", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 
 		if a := b.finish("ag1-0", ag.DatabaseTask{Group: "ag1", Name: "apart", Outside: true}); a.State != ag.TaskDone {
 			t.Fatalf("%+v", a)
@@ -298,7 +298,7 @@ func TestOnServersAnObjectRulesOverTheShortForm(t *testing.T) {
 
 		b.own = nil // a database that was created outside joins later, as it is
 		b.until("it on both", e, 90*time.Second, func(r agops.Report) bool {
-			return inStep("ag1-0")(r) && len(r.Snapshot.Find("ag1-1").Local.Databases) == 2
+			return isSynchronizedUnder("ag1-0")(r) && len(r.Snapshot.Find("ag1-1").Local.Databases) == 2
 		})
 	})
 }
@@ -307,9 +307,9 @@ func TestOnServersAnObjectRulesOverTheShortForm(t *testing.T) {
 func TestOnServersALargeDatabaseWithoutConsentKeepsNobodyFromBeingPromoted(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 3, "app")
+		b := startSimulatedGroup(t, 3, "app")
 		e := b.engine()
-		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		b.until("the group", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 		b.asSA(0, "CREATE DATABASE [large]", "ALTER DATABASE [large] MODIFY FILE (NAME = large, SIZE = 2GB)")
 		b.policy.Databases = []string{"app", "large"}
 		b.until("a person to be asked", e, 60*time.Second, waits(ag.ReasonJoinNeedsConsent))
@@ -331,10 +331,10 @@ func TestOnServersACopyThatALogBackupHasOvertakenIsMadeAgain(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				b := startBench(t, 3)
+				b := startSimulatedGroup(t, 3)
 				b.delay = delay
 				e := b.engine()
-				b.until("the group", e, 90*time.Second, made)
+				b.until("the group", e, 90*time.Second, isSetupDone)
 				b.asSA(1, "EXEC mssqlsim.fault @kind = 'logtaken', @on = '1'")
 				b.policy.Databases = []string{"app"}
 				const seedings = "SELECT COUNT(*) FROM sys.dm_hadr_automatic_seeding WHERE is_source = 0 AND " +
@@ -342,7 +342,7 @@ func TestOnServersACopyThatALogBackupHasOvertakenIsMadeAgain(t *testing.T) {
 				b.until("another copy", e, 90*time.Second, func(agops.Report) bool { return b.ask(1, seedings) >= "2" })
 				b.asSA(1, "EXEC mssqlsim.fault @kind = 'logtaken', @on = '0'")
 				b.until("the database on all", e, 120*time.Second, func(r agops.Report) bool {
-					return inStep("ag1-0")(r) &&
+					return isSynchronizedUnder("ag1-0")(r) &&
 						b.ask(1,
 							"SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NOT NULL") == "1"
 				})
@@ -363,9 +363,9 @@ func TestOnServersACopyThatWasInTheGroupIsNotDropped(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				b := startBench(t, 2, "app")
+				b := startSimulatedGroup(t, 2, "app")
 				e := b.engine()
-				b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
+				b.until("the database on both", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 
 				id := b.created(1)
 				if notes == nil {
@@ -401,9 +401,9 @@ func TestOnServersACopyThatWasInTheGroupIsNotDropped(t *testing.T) {
 func TestOnServersACopyCountsWhereTheOthersAreToo(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 3)
+		b := startSimulatedGroup(t, 3)
 		e := b.engine()
-		b.until("the group", e, 90*time.Second, made)
+		b.until("the group", e, 90*time.Second, isSetupDone)
 		b.asSA(1, "CREATE DATABASE [b]") // in the way of the copy
 		b.asSA(2, "CREATE DATABASE [a]")
 
@@ -461,8 +461,8 @@ func TestOnServersACopyCountsWhereTheOthersAreToo(t *testing.T) {
 func TestOnServersADatabaseSaysWhenThereIsNoRoomForItsBackup(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2)
-		b.until("the group", b.engine(), 90*time.Second, made)
+		b := startSimulatedGroup(t, 2)
+		b.until("the group", b.engine(), 90*time.Second, isSetupDone)
 		b.asSA(0, "CREATE DATABASE [crm]", "EXEC mssqlsim.fault @kind = 'diskfull', @on = '1'")
 
 		a := b.finish("ag1-0", ag.DatabaseTask{Group: "ag1", Name: "crm"})

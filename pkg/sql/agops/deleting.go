@@ -24,7 +24,7 @@ func (j *Joining) deleteDatabase(ctx context.Context) (backup string, err error)
 		return "", err
 	}
 
-	if err := j.checkBackoff(db); err != nil {
+	if err := j.refuseDuringBackoff(db); err != nil {
 		return "", err
 	}
 
@@ -43,7 +43,7 @@ func (j *Joining) deleteDatabase(ctx context.Context) (backup string, err error)
 
 	j.ReportProgress("dropping database "+db.name, 0)
 
-	if db.grouped {
+	if db.inGroup {
 		if err := j.execBatch(ctx, databaseTimeout, tsql.RemoveDatabase(j.Task.Group, db.name)); err != nil {
 			return backup, err
 		}
@@ -68,14 +68,14 @@ func (j *Joining) refuseWhileInUse(ctx context.Context, name string) error {
 	return nil
 }
 
-// recordDeletion marks the database as deleted in the record of databases. It enters the database first, in case the
-// record does not have it yet.
+// recordDeletion marks the database as deleted in the record of databases, from which the secondaries learn to drop
+// their copies. It first adds the database, in case the record lacks it.
 func (j *Joining) recordDeletion(db *database) error {
 	if j.Record == nil || db.family == "" {
 		return nil
 	}
 
-	if err := j.Record.Enter(ag.RecordedDatabase{Name: db.name, Family: db.family, Joined: db.grouped}); err != nil {
+	if err := j.Record.Enter(ag.RecordedDatabase{Name: db.name, Family: db.family, Joined: db.inGroup}); err != nil {
 		return err
 	}
 

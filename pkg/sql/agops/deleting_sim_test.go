@@ -13,8 +13,8 @@ import (
 func TestOnServersADeletedDatabaseStaysInItsGroupDuringAnEncryptionScan(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2, "app")
-		b.until("the database on both", b.engine(), 90*time.Second, inStep("ag1-0"))
+		b := startSimulatedGroup(t, 2, "app")
+		b.until("the database on both", b.engine(), 90*time.Second, isSynchronizedUnder("ag1-0"))
 		b.policy.Databases = nil
 
 		// The secondary lacks the certificate, so it must not get this log.

@@ -19,17 +19,17 @@ import (
 
 // Engine runs passes. One engine serves many groups, one pass a group at a time.
 type Engine struct {
-	observer Observer
-	store    Store
-	executor Executor
-	setup    *Setup
-	rotator  *Rotator
-	nodes    Nodes
-	clock    clock.PassiveClock
-	identity string
-	progress func(Done)
-	omit     ag.Omit
-	started  time.Time
+	observer     Observer
+	store        Store
+	executor     Executor
+	setup        *Setup
+	rotator      *Rotator
+	nodes        Nodes
+	clock        clock.PassiveClock
+	identity     string
+	onProgress   func(Done)
+	omittedRules ag.Omit
+	started      time.Time
 	// failoverOnly is never nil.
 	failoverOnly func(context.Context) bool
 
@@ -90,8 +90,8 @@ func NewEngine(options Options) *Engine {
 		nodes:        options.Nodes,
 		clock:        options.Clock,
 		identity:     options.Identity,
-		progress:     options.Progress,
-		omit:         options.Omit,
+		onProgress:   options.Progress,
+		omittedRules: options.Omit,
 		started:      options.Clock.Now(),
 		watches:      map[string]ag.Watch{},
 		trust:        map[string]*trustState{},
@@ -137,8 +137,8 @@ const (
 	roleChangeInterval = 200 * time.Millisecond
 	// conflictInterval is short, because the other process has already written its change.
 	conflictInterval = 200 * time.Millisecond
-	// recordTimeout limits the last write of a pass, whose own context may have ended.
-	recordTimeout = 5 * time.Second
+	// finalSaveTimeout limits the last write of a pass, whose own context may have ended.
+	finalSaveTimeout = 5 * time.Second
 )
 
 // Step runs one pass. It fails only when the API server cannot be read or written,
@@ -184,9 +184,10 @@ func (e *Engine) runPass(ctx context.Context, key ag.Key) (Report, error) {
 
 	e.refreshNodes(ctx, loaded.Authority, &snapshot)
 	report.Snapshot = snapshot
-	observed := ag.Clock{Began: began, Ended: e.clock.Since(e.started)}
+	snapshotSpan := ag.Clock{Began: began, Ended: e.clock.Since(e.started)}
 	report.Now = e.clock.Now().UTC().Truncate(time.Second)
 
+	// If another process has changed the Lease or the resource meanwhile, the pass ends and is soon repeated.
 	recordChanged, err := e.isPassOutdated(ctx, key, loaded.Authority, snapshot)
 	if inputChanged || recordChanged || err != nil {
 		report.Conflict = inputChanged || recordChanged
@@ -202,9 +203,10 @@ func (e *Engine) runPass(ctx context.Context, key ag.Key) (Report, error) {
 		}
 	}
 
-	foundMore, err := e.rememberReplicas(ctx, &report)
-	if foundMore || err != nil {
-		report.Conflict = foundMore
+	// The pass also ends if the group has replicas that it has not observed.
+	foundNewReplicas, err := e.rememberReplicas(ctx, &report)
+	if foundNewReplicas || err != nil {
+		report.Conflict = foundNewReplicas
 		report.Next = conflictInterval
 		err = absorbConflict(&report, err)
 
@@ -217,27 +219,27 @@ func (e *Engine) runPass(ctx context.Context, key ag.Key) (Report, error) {
 		return report, err
 	}
 
-	report.Decision = e.makeDecision(ctx, &report, loaded, observed)
+	report.Decision = e.makeDecision(ctx, &report, loaded, snapshotSpan)
 	err = e.applyDecision(ctx, &report, began)
 
 	return report, err
 }
 
-// makeDecision calls decide.Decide for the report's snapshot, and keeps the updated watch for the next pass.
-// observed is the time span in which the snapshot was taken.
-func (e *Engine) makeDecision(ctx context.Context, report *Report, loaded Loaded, observed ag.Clock) ag.Decision {
+// makeDecision decides what this pass does, by calling decide.Decide. It also stores the watch (what this process has
+// seen of the group over time) for the next pass. snapshotSpan is when the snapshot was taken.
+func (e *Engine) makeDecision(ctx context.Context, report *Report, loaded Loaded, snapshotSpan ag.Clock) ag.Decision {
 	uid := loaded.Policy.UID
 
 	// The FAILOVER of an earlier pass may have returned since.
-	if late := e.failovers.collectLateOutcome(uid, loaded.Authority, report.Snapshot); late != nil {
-		loaded.Memory = decide.RecordOutcomes(loaded.Memory, late, report.Now)
+	if lateOutcomes := e.failovers.collectLateOutcome(uid, loaded.Authority, report.Snapshot); lateOutcomes != nil {
+		loaded.Memory = decide.RecordOutcomes(loaded.Memory, lateOutcomes, report.Now)
 	}
 
 	loaded.Memory.Certificates = e.trackCertificates(report)
 
 	input := decide.Input{
 		Now:          report.Now,
-		Clock:        observed,
+		Clock:        snapshotSpan,
 		Observer:     e.identity,
 		Authority:    loaded.Authority,
 		Snapshot:     report.Snapshot,
@@ -245,7 +247,7 @@ func (e *Engine) makeDecision(ctx context.Context, report *Report, loaded Loaded
 		Memory:       loaded.Memory,
 		Watch:        e.watchOf(uid),
 		Request:      loaded.Request,
-		Omit:         e.omit,
+		Omit:         e.omittedRules,
 		FailoverOnly: e.failoverOnly(ctx),
 	}
 	decision := decide.Decide(input)
@@ -285,7 +287,8 @@ func (e *Engine) applyDecision(ctx context.Context, report *Report, passBegan ti
 	return nil
 }
 
-// scheduleNextPass sets report.Next. Each case overrides the ones above it.
+// scheduleNextPass sets report.Next, the pause before the next pass. The pause is shortened when a wait is about to
+// end, after an action, and during a switchover or failover. The last of these that applies wins.
 func (e *Engine) scheduleNextPass(report *Report, passBegan time.Duration) {
 	if wait := report.Decision.Wait; wait != nil {
 		untilWaitEnds := max(wait.Until.Sub(report.Now), followUpInterval)
@@ -301,16 +304,17 @@ func (e *Engine) scheduleNextPass(report *Report, passBegan time.Duration) {
 	}
 }
 
-// isPassOutdated reports whether the record has changed since this pass read it. It reads the Lease again only if an
-// instance manager has seen a later record. If the Lease is unchanged even then, the pass is current, and the Lease
-// was restored to an older state (R4).
+// isPassOutdated reports whether the Lease has changed since this pass loaded it.
+//
+// The Lease is read again only if an instance manager has seen a higher change count than the loaded one. If it still
+// has the loaded count, it was restored to an older state (R4), and the pass is not outdated.
 func (e *Engine) isPassOutdated(
 	ctx context.Context,
 	key ag.Key,
-	read ag.Authority,
+	loadedRecord ag.Authority,
 	snapshot ag.Snapshot,
 ) (bool, error) {
-	if read.ChangeCount <= 0 || snapshot.HighestChangeCount() <= read.ChangeCount {
+	if loadedRecord.ChangeCount <= 0 || snapshot.HighestChangeCount() <= loadedRecord.ChangeCount {
 		return false, nil
 	}
 
@@ -319,7 +323,7 @@ func (e *Engine) isPassOutdated(
 		return false, err
 	}
 
-	return current.Authority.ChangeCount != read.ChangeCount, nil
+	return current.Authority.ChangeCount != loadedRecord.ChangeCount, nil
 }
 
 // isRoleChangeProgressing reports whether a switchover or failover is in progress and not blocked.
@@ -328,9 +332,11 @@ func isRoleChangeProgressing(report Report) bool {
 	return operation != nil && operation.Phase != ag.PhaseCreating && len(report.Decision.Blocks) == 0
 }
 
-// pauseDuringRoleChange returns the pause before the next pass of a switchover or failover. That is normally
-// roleChangeInterval. If the decision's wait would end before another pass of the same duration is over, the next pass
-// starts exactly at the end of the wait instead.
+// pauseDuringRoleChange returns the pause before the next pass of a switchover or failover, normally
+// roleChangeInterval.
+//
+// If the decision waits for a timer that would expire during that pause or the next pass, the pause lasts exactly until
+// the timer expires. No time is then lost while clients cannot write.
 func pauseDuringRoleChange(wait *ag.Wait, passDuration time.Duration) time.Duration {
 	if wait == nil || wait.ExactDelay <= 0 {
 		return roleChangeInterval
@@ -364,9 +370,9 @@ func (e *Engine) stepSetup(ctx context.Context, report *Report, request *ag.Requ
 	}
 
 	e.setup.resolveDatabaseNames(ctx, report)
-	stalled := repair.FindStalledSeedings(e.watchOf(report.Policy.UID), e.clock.Since(e.started))
+	stalledReplicas := repair.FindStalledSeedings(e.watchOf(report.Policy.UID), e.clock.Since(e.started))
 
-	plan := e.setup.Plan(report.Policy, report.Memory, report.Snapshot, report.Authority, stalled, report.Now)
+	plan := e.setup.Plan(report.Policy, report.Memory, report.Snapshot, report.Authority, stalledReplicas, report.Now)
 	report.Setup = plan.Report
 
 	if !report.Memory.Initialized {
@@ -405,7 +411,7 @@ func (e *Engine) runSetupStep(ctx context.Context, report *Report, step SetupSte
 	}
 
 	if stepErr == nil {
-		if step.kind == stepSeed {
+		if step.kind == stepRestartSeeding {
 			e.resetSeedingTimer(report.Policy.UID, step.replica)
 		}
 
@@ -416,13 +422,15 @@ func (e *Engine) runSetupStep(ctx context.Context, report *Report, step SetupSte
 	}
 
 	memory := e.setup.Record(report.Memory, step, result, stepErr, report.Now)
-	memory = withReplicas(memory, report.Policy)
+	memory = withInitialReplicaList(memory, report.Policy)
 
 	return absorbConflict(report, e.saveMemoryDespiteCancel(ctx, report, memory))
 }
 
-// executeActions carries out the actions in order, and stops at the first error. The exception is an [ag.Promise] that
-// only some replicas gave: the pass continues, so that the following swap records those promises.
+// executeActions carries out the actions in order, and adds their outcomes to the report. It stops at the first error.
+//
+// There is one exception. If only some of the replicas that were asked for a promise give it, the pass continues. The
+// next write to the Lease (an [ag.Swap]) then records only the promises that were given.
 func (e *Engine) executeActions(ctx context.Context, report *Report, actions []ag.Action) {
 	pass := Pass{
 		Key:       report.Key,
@@ -474,7 +482,7 @@ func (e *Engine) executeSwap(
 	swap ag.Swap,
 	started time.Time,
 ) *ag.Error {
-	if !e.omit.Has(ag.RuleSwapChecksTiming) {
+	if !e.omittedRules.Has(ag.RuleSwapChecksTiming) {
 		swap.Timing = report.Policy.Timing
 	}
 
@@ -491,8 +499,8 @@ func (e *Engine) executeSwap(
 }
 
 func (e *Engine) reportProgress(done Done) {
-	if e.progress != nil {
-		e.progress(done)
+	if e.onProgress != nil {
+		e.onProgress(done)
 	}
 }
 
@@ -508,48 +516,50 @@ func asSwapError(err error) *ag.Error {
 	return &ag.Error{Kind: ag.ErrAPI, Message: err.Error()}
 }
 
-// swapRecord replaces the record with one whose count of swaps is above every count seen so far (R4). If a release
-// that did not count swaps wrote the record, the count thus continues where it had stopped.
+// swapRecord writes swap.Next to the Lease, provided that the Lease still holds expectedRecord.
+//
+// The change count must never go back (R4), but an older release may have written the Lease without it. So the count is
+// first raised to the highest value that an instance manager or the memory knows.
 func swapRecord(
 	ctx context.Context,
 	store Store,
 	report *Report,
-	before ag.Authority,
+	expectedRecord ag.Authority,
 	swap ag.Swap,
 ) (ag.Authority, error) {
 	swap.Next.ChangeCount = max(
 		swap.Next.ChangeCount, report.Snapshot.HighestChangeCount(), report.Memory.HighestChangeCount,
 	)
 
-	return store.Swap(ctx, report.Key, before, swap)
+	return store.Swap(ctx, report.Key, expectedRecord, swap)
 }
 
-// saveMemory writes the memory, with the highest known count of swaps, unless it is unchanged. On success,
-// report.Memory is what is stored.
-func (e *Engine) saveMemory(ctx context.Context, report *Report, after ag.Memory) error {
-	after.HighestChangeCount = max(
-		after.HighestChangeCount, report.Memory.HighestChangeCount, report.Authority.ChangeCount,
+// saveMemory stores newMemory in the resource's status, and sets report.Memory to it. It skips the write if nothing has
+// changed. The memory always keeps the highest change count of the Lease seen so far.
+func (e *Engine) saveMemory(ctx context.Context, report *Report, newMemory ag.Memory) error {
+	newMemory.HighestChangeCount = max(
+		newMemory.HighestChangeCount, report.Memory.HighestChangeCount, report.Authority.ChangeCount,
 	)
-	if reflect.DeepEqual(normalizeMemory(report.Memory), normalizeMemory(after)) {
-		report.Memory = after
+	if reflect.DeepEqual(normalizeMemory(report.Memory), normalizeMemory(newMemory)) {
+		report.Memory = newMemory
 		return nil
 	}
 
-	if err := e.store.Save(ctx, report.Key, report.Memory, after); err != nil {
+	if err := e.store.Save(ctx, report.Key, report.Memory, newMemory); err != nil {
 		return fmt.Errorf("save the memory of %s/%s: %w", report.Key.Namespace, report.Key.Name, err)
 	}
 
-	report.Memory = after
+	report.Memory = newMemory
 
 	return nil
 }
 
 // saveMemoryDespiteCancel saves the memory even if ctx has ended, because the next pass must know what was done.
-func (e *Engine) saveMemoryDespiteCancel(ctx context.Context, report *Report, after ag.Memory) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
+func (e *Engine) saveMemoryDespiteCancel(ctx context.Context, report *Report, newMemory ag.Memory) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), finalSaveTimeout)
 	defer cancel()
 
-	return e.saveMemory(ctx, report, after)
+	return e.saveMemory(ctx, report, newMemory)
 }
 
 // absorbConflict turns [ErrChanged] into a conflict in the report, and returns nil for it: losing a race with another
@@ -590,8 +600,9 @@ func normalizeMemory(memory ag.Memory) ag.Memory {
 	return memory
 }
 
-// ReadRecord reads the record of one group and notes its renewals, without acting. A controller that is not the leader
-// calls it, so that the time for which it has watched the Lease counts in its first pass as the leader.
+// ReadRecord reads a group's Lease and notes when it was last renewed, without acting. A controller that is not the
+// leader calls it regularly. If it becomes the leader, the time for which it has already watched the Lease counts
+// toward the failover wait.
 func (e *Engine) ReadRecord(ctx context.Context, key ag.Key) error {
 	began := e.clock.Since(e.started)
 
@@ -611,8 +622,8 @@ func (e *Engine) ReadRecord(ctx context.Context, key ag.Key) error {
 	return nil
 }
 
-// NoteLeaseEvent notes a record that arrived as a watch event of the Lease. A late event is harmless: the waits that
-// depend on it only start later.
+// NoteLeaseEvent notes a renewal of the Lease that arrived as a Kubernetes watch event, between passes. A late event is
+// harmless: it only makes the failover wait start later.
 func (e *Engine) NoteLeaseEvent(record ag.Authority) {
 	if !record.Exists || record.AGUID == "" {
 		return
@@ -639,26 +650,27 @@ func (e *Engine) watchOf(uid string) ag.Watch {
 	return e.watches[uid]
 }
 
-// storeWatch stores the watch that a pass has updated. before is the watch that the pass started from, and read is
-// the record that it read. If an event showed another renewal of the Lease during the pass, that renewal is the newer
-// one, so it is kept with the time at which the event arrived.
-func (e *Engine) storeWatch(uid string, before ag.Watch, read ag.Authority, updated ag.Watch) {
+// storeWatch stores newWatch, which a pass has computed, as what this process has seen of the group.
+//
+// A Kubernetes event may have reported a renewal of the Lease while the pass ran. That renewal is newer than the one in
+// loadedRecord, so it must not be overwritten.
+func (e *Engine) storeWatch(uid string, watchAtStart ag.Watch, loadedRecord ag.Authority, newWatch ag.Watch) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
 	current := e.watches[uid]
-	changedByEvent := current.RenewalStamp != before.RenewalStamp
-	showsOtherRenewal := current.Epoch == read.Epoch &&
-		current.RenewalStamp != read.RenewalStamp &&
+	changedByEvent := current.RenewalStamp != watchAtStart.RenewalStamp
+	showsOtherRenewal := current.Epoch == loadedRecord.Epoch &&
+		current.RenewalStamp != loadedRecord.RenewalStamp &&
 		current.RenewalStamp != ""
 
 	if changedByEvent && showsOtherRenewal {
-		updated.RenewalStamp = current.RenewalStamp
-		updated.RenewalSeenAt = current.RenewalSeenAt
-		updated.Reads = current.Reads
+		newWatch.RenewalStamp = current.RenewalStamp
+		newWatch.RenewalSeenAt = current.RenewalSeenAt
+		newWatch.Reads = current.Reads
 	}
 
-	e.watches[uid] = updated
+	e.watches[uid] = newWatch
 }
 
 // resetSeedingTimer gives a restarted seeding the full time before it counts as stalled again.
@@ -682,8 +694,9 @@ func (e *Engine) Forget(uid string) {
 	e.failovers.closeFailover(uid)
 }
 
-// applyRebootstrapRequest handles the request "rebootstrap", which resets the setup's count of failed attempts. It
-// removes such a request from loaded, and reports whether it has changed loaded.Memory.
+// applyRebootstrapRequest handles the request "rebootstrap", which lets the setup try again by resetting its count of
+// failed attempts. It removes the request from loaded, so that the rest of the pass does not see it. It returns true if
+// it has changed loaded.Memory, which the caller must then save.
 func applyRebootstrapRequest(loaded *Loaded, now time.Time) bool {
 	if loaded.Request == nil || loaded.Request.Kind != requestRebootstrap {
 		return false
@@ -693,7 +706,7 @@ func applyRebootstrapRequest(loaded *Loaded, now time.Time) bool {
 	loaded.Request = nil
 
 	if loaded.Memory.HandledRequest == request.ID {
-		return false
+		return false // An earlier pass has handled it.
 	}
 
 	loaded.Memory.Setup = nil

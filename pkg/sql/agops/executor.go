@@ -47,7 +47,8 @@ type SQLExecutor struct {
 	Clock    clock.Clock
 }
 
-// Execute implements [Executor]. It does not handle [ag.Swap], which the engine executes itself.
+// Execute carries out one action by sending it to a server, an instance manager or Kubernetes. It implements
+// [Executor].
 func (x SQLExecutor) Execute(ctx context.Context, pass Pass, action ag.Action) *ag.Error {
 	switch a := action.(type) {
 	case ag.Promote:
@@ -77,6 +78,7 @@ func (x SQLExecutor) Execute(ctx context.Context, pass Pass, action ag.Action) *
 		})
 	case ag.ResumeDatabase:
 		return x.withSession(ctx, pass, a.Replica, statementTimeout, func(ctx context.Context, conn mssql.Conn) error {
+			// Held means that only the primary shows the copy as suspended. RESUME alone has no effect then.
 			if a.Held {
 				return conn.Exec(ctx, tsql.ResumeHeldDatabase(a.Database))
 			}
@@ -87,7 +89,7 @@ func (x SQLExecutor) Execute(ctx context.Context, pass Pass, action ag.Action) *
 		return x.setRoleLabel(ctx, pass, a)
 	case ag.Seal:
 		return x.sealManagers(ctx, pass, a)
-	case ag.Swap:
+	case ag.Swap: // The engine never passes it here, so it gets the error below.
 	}
 
 	return &ag.Error{Kind: ag.ErrUnknown, Message: fmt.Sprintf("no procedure for %q", action)}
@@ -139,10 +141,11 @@ func (x SQLExecutor) promoteReplica(ctx context.Context, pass Pass, action ag.Pr
 	return mssql.AsError(err)
 }
 
-// hasRecordedPromotion reports whether this pass has swapped the record to phase promoting, for the replica and the
-// epoch of the action.
+// hasRecordedPromotion reports whether this very pass has written the promotion to the Lease. The Lease must show the
+// phase promoting, with the action's replica and epoch. FAILOVER is sent only then (R5).
 func hasRecordedPromotion(pass Pass, action ag.Promote) bool {
 	operation := pass.Authority.Operation
+	// Swapped is when this pass wrote the Lease, and zero if it has not.
 	if pass.Swapped.IsZero() || operation == nil {
 		return false
 	}
@@ -153,8 +156,11 @@ func hasRecordedPromotion(pass Pass, action ag.Promote) bool {
 	return promotesReplica && grantMatches
 }
 
-// preparePromotion renews the replica's write lease, and returns the guard for FAILOVER. The guard expires
-// Timing.StatementTimeout after the swap of the record. The renewal is a batch of its own, so that every error is seen.
+// preparePromotion renews the replica's write lease, and returns the guard for FAILOVER: the conditions that the server
+// checks before it runs the statement.
+//
+// The guard expires Timing.StatementTimeout after the pass wrote the promotion to the Lease (pass.Swapped), so that a
+// late FAILOVER does nothing. The renewal is a batch of its own, so that every error is seen.
 func (x SQLExecutor) preparePromotion(
 	ctx context.Context,
 	conn mssql.Conn,
@@ -203,7 +209,8 @@ func (x SQLExecutor) preparePromotion(
 // ignoreHarmlessLeaseError returns nil if a renewal failed only because the group has no write lease, or already has
 // a longer one. It returns any other error unchanged.
 func ignoreHarmlessLeaseError(err error) error {
-	if e := mssql.AsError(err); e != nil && (e.Has(ag.MsgLeaseNotEnabled) || e.Has(ag.MsgLeaseShorter)) {
+	if failure := mssql.AsError(err); failure != nil &&
+		(failure.Has(ag.MsgLeaseNotEnabled) || failure.Has(ag.MsgLeaseShorter)) {
 		return nil
 	}
 
@@ -228,8 +235,8 @@ func (x SQLExecutor) connectAndSendGuarded(
 	})
 }
 
-// sendGuarded sends a batch that the server runs only if it has one of the roles and the guard's configuration
-// sequence number, and only within Timing.StatementTimeout by its own clock.
+// sendGuarded sends a batch behind a guard, so that an outdated decision has no effect. The server checks its role, its
+// configuration sequence number and the batch's expiry time. If one does not fit, it runs nothing.
 func (x SQLExecutor) sendGuarded(
 	ctx context.Context,
 	conn mssql.Conn,
@@ -259,9 +266,12 @@ func (x SQLExecutor) sendGuarded(
 // server, its seal, and two swaps.
 const decisionLifetime = 10 * time.Second
 
-// statementExpiry returns the time, by the server's clock, after which the server must refuse a statement. That is
-// lifetime from now, or earlier if the decision becomes too old first: the computer that made the decision may have
-// been suspended since (R5). It fails if the decision is too old already.
+// statementExpiry returns the time, by the server's clock, after which the server must refuse a statement. Normally
+// that is serverNow plus lifetime.
+//
+// The decision behind the statement expires too, counted from when the pass observed the server (R5). That matters if
+// the operator's computer was suspended in between. The earlier of both times is returned, with an error if it has
+// passed.
 func statementExpiry(pass Pass, replica string, serverNow time.Time, lifetime time.Duration) (time.Time, error) {
 	until := serverNow.Add(lifetime)
 
@@ -284,12 +294,12 @@ func statementExpiry(pass Pass, replica string, serverNow time.Time, lifetime ti
 
 // serverTime reads the server's clock, for the expiry of a batch. If it fails, that batch has not been sent.
 func serverTime(ctx context.Context, conn mssql.Conn) (time.Time, error) {
-	t, err := mssql.ServerTime(ctx, conn)
-	return t, markNeverSent(err)
+	now, err := mssql.ServerTime(ctx, conn)
+	return now, markNeverSent(err)
 }
 
-// markNeverSent turns a timeout into "unreachable", for a failure before the actual statement was sent. A timeout
-// would mean that the statement may have run.
+// markNeverSent is for an error that occurred before the actual statement was sent. It changes a timeout to
+// "unreachable", because callers take a timeout to mean that the statement may have run.
 func markNeverSent(err error) error {
 	if err == nil {
 		return nil
@@ -321,14 +331,14 @@ func (x SQLExecutor) withSession(
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	c, err := x.connectToReplica(ctx, pass, replica)
+	conn, err := x.connectToReplica(ctx, pass, replica)
 	if err != nil {
 		return err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	return mssql.AsError(do(ctx, c))
+	return mssql.AsError(do(ctx, conn))
 }
 
 // connectToReplica opens a session with the very pod that the pass has observed.
@@ -346,8 +356,8 @@ func (x SQLExecutor) connectToReplica(ctx context.Context, pass Pass, replica st
 	return conn, mssql.AsError(markNeverSent(err))
 }
 
-// forEachReplica calls do for all replicas concurrently. It returns the error of the first replica in the list that
-// failed, with the names of all that failed in its field Failed.
+// forEachReplica calls do for all replicas concurrently. If any calls fail, it returns the first of their errors. That
+// error's field Failed lists every replica that failed.
 func (x SQLExecutor) forEachReplica(
 	ctx context.Context,
 	replicas []string,
@@ -434,7 +444,7 @@ func (x SQLExecutor) setRoleLabel(ctx context.Context, pass Pass, action ag.SetR
 	}
 
 	if action.Role == ag.RolePrimary {
-		if err := x.unpublishOthers(ctx, pass, action.Replica); err != nil {
+		if err := x.removePrimaryLabelFromOthers(ctx, pass, action.Replica); err != nil {
 			return &ag.Error{Kind: ag.ErrAPI, Message: err.Error()}
 		}
 	}
@@ -447,9 +457,9 @@ func (x SQLExecutor) setRoleLabel(ctx context.Context, pass Pass, action ag.SetR
 	return nil
 }
 
-// unpublishOthers removes the primary's label from every other pod, whether or not the snapshot shows it there. The
-// snapshot's pods may come from a cache that does not show the label yet.
-func (x SQLExecutor) unpublishOthers(ctx context.Context, pass Pass, primary string) error {
+// removePrimaryLabelFromOthers removes the primary's label from every other pod, whether or not the snapshot shows it
+// there. The snapshot's pods may come from a cache that does not show the label yet.
+func (x SQLExecutor) removePrimaryLabelFromOthers(ctx context.Context, pass Pass, primary string) error {
 	for i := range pass.Snapshot.Replicas {
 		other := &pass.Snapshot.Replicas[i]
 		if other.Name == primary || !other.Pod.Exists {
@@ -464,8 +474,8 @@ func (x SQLExecutor) unpublishOthers(ctx context.Context, pass Pass, primary str
 	return nil
 }
 
-// sealManagers asks instance managers concurrently to persist a seal, after which they no longer confirm the old
-// primary in the failsafe (R22). It fails unless at least action.Need of them have done so.
+// sealManagers seals the action's instance managers concurrently. A sealed manager no longer gives failsafe
+// confirmations to the old primary (R22). The action fails if fewer than action.Need managers have stored the seal.
 func (x SQLExecutor) sealManagers(ctx context.Context, pass Pass, action ag.Seal) *ag.Error {
 	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
 	defer cancel()

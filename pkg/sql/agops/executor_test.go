@@ -69,8 +69,8 @@ var (
 	hereNow   = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 )
 
-// rig makes an executor over scripted servers ag1-0 (PRIMARY) and ag1-1 (SECONDARY).
-func rig(rules ...mssqltest.Rule) (*scripted, agops.SQLExecutor, agops.Pass, *clocktesting.FakeClock) {
+// newScriptedExecutor makes an executor over scripted servers ag1-0 (PRIMARY) and ag1-1 (SECONDARY).
+func newScriptedExecutor(rules ...mssqltest.Rule) (*scripted, agops.SQLExecutor, agops.Pass, *clocktesting.FakeClock) {
 	clk := clocktesting.NewFakeClock(hereNow)
 
 	s := &scripted{conns: map[string]*mssqltest.Conn{}, sealed: map[string]error{}}
@@ -260,7 +260,7 @@ func TestPromotionIsGuarded(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			s, x, pass, clk := rig(tt.rules...)
+			s, x, pass, clk := newScriptedExecutor(tt.rules...)
 			pass.Authority, pass.Swapped = promoting(), clk.Now()
 			clk.Step(500 * time.Millisecond)
 			action := promote
@@ -340,7 +340,7 @@ func TestRoleChangesCarryExpiryAndGuard(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 
-			s, x, pass, _ := rig(left(0))
+			s, x, pass, _ := newScriptedExecutor(left(0))
 			if e := x.Execute(context.Background(), pass, tt.action); e != nil {
 				t.Fatal(e)
 			}
@@ -390,7 +390,7 @@ func TestARejoinWaitsForWhatDropDoes(t *testing.T) {
 		Contains: "JOIN WITH",
 		Answer:   mssqltest.Answer{Err: mssqltest.Msg(ag.MsgReplicaExists, "exists")},
 	}
-	s, x, pass, clk := rig(first, left(0), refused, exists)
+	s, x, pass, clk := newScriptedExecutor(first, left(0), refused, exists)
 	done := make(chan *ag.Error)
 	go func() {
 		done <- x.Execute(context.Background(), pass, ag.Reseed{Replica: "ag1-1", Databases: []string{"app"}})
@@ -434,7 +434,7 @@ func TestARejoinWaitsForWhatDropDoes(t *testing.T) {
 
 func TestWhatWasNeverSentIsNotInDoubt(t *testing.T) {
 	t.Parallel()
-	s, x, pass, _ := rig(mssqltest.Rule{Contains: "never", Answer: mssqltest.Answer{}})
+	s, x, pass, _ := newScriptedExecutor(mssqltest.Rule{Contains: "never", Answer: mssqltest.Answer{}})
 	s.refuse = &ag.Error{Kind: ag.ErrTimeout, Message: "login timed out"}
 
 	if e := x.Execute(context.Background(), pass, ag.Reseat{Replica: "ag1-1"}); kindOf(e) != ag.ErrUnreachable {
@@ -451,7 +451,7 @@ func TestWhatWasNeverSentIsNotInDoubt(t *testing.T) {
 
 func TestSealNeedsItsMinimum(t *testing.T) {
 	t.Parallel()
-	s, x, pass, _ := rig()
+	s, x, pass, _ := newScriptedExecutor()
 	s.sealed["ag1-0"] = errors.New("refused: another group")
 
 	if e := x.Execute(context.Background(), pass, ag.Seal{
@@ -470,7 +470,7 @@ func TestSealNeedsItsMinimum(t *testing.T) {
 
 func TestEndpointsAreStartedAgainWhateverHappens(t *testing.T) {
 	t.Parallel()
-	s, x, pass, clk := rig()
+	s, x, pass, clk := newScriptedExecutor()
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan *ag.Error)
 	go func() { done <- x.Execute(ctx, pass, ag.RestartEndpoints{Replicas: []string{"ag1-1"}}) }()
@@ -498,7 +498,7 @@ func TestEndpointsAreStartedAgainWhateverHappens(t *testing.T) {
 func TestLabelsNameTheRoleAndTheReaders(t *testing.T) {
 	t.Parallel()
 
-	s, x, pass, _ := rig()
+	s, x, pass, _ := newScriptedExecutor()
 	for _, a := range []ag.Action{
 		ag.SetRoleLabel{Replica: "ag1-0", Role: ag.RoleUnknown},
 		ag.SetRoleLabel{Replica: "ag1-1", Role: ag.RolePrimary},
@@ -520,7 +520,7 @@ func TestLabelsNameTheRoleAndTheReaders(t *testing.T) {
 func TestAReseedDropsTheCopiesThatARejoinHasLeft(t *testing.T) {
 	t.Parallel()
 
-	s, x, pass, _ := rig(left(0))
+	s, x, pass, _ := newScriptedExecutor(left(0))
 	pass.Snapshot.Replicas[1].Local.UserDatabases = []ag.UserDatabase{{Name: "app", State: ag.DatabaseRestoring}}
 	if e := x.Execute(context.Background(), pass, ag.Reseed{Replica: "ag1-1", Databases: []string{"app"}}); e != nil {
 		t.Fatal(e)

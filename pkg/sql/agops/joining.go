@@ -40,7 +40,7 @@ const (
 	msgLogNotBackedUp = 1475
 	msgCopyHasJoined  = 41145
 	msgCopyLacksLog   = 1412
-	msgLogTaken       = 1478
+	msgLogTruncated   = 1478
 	msgNotInRole      = 983
 	msgRestoring      = 927
 )
@@ -85,8 +85,8 @@ type Joining struct {
 	Owner func(context.Context) (login string, err error)
 	// Copies is nil if a large database can only be seeded.
 	Copies StoreCopies
-	// Contained is empty unless the group is contained. Admit then copies the logins of a database's users into the
-	// group, and says which it could not copy. DialInside opens a session inside the group.
+	// Contained is empty unless the group is contained. CopyLogins then copies the logins of a database's users into
+	// the group, and says which it could not copy. DialInside opens a session inside the group.
 	Contained  ag.Contained
 	CopyLogins func(ctx context.Context, database string) (refused []string, err error)
 	DialInside func(context.Context) (mssql.Conn, error)
@@ -115,13 +115,13 @@ type database struct {
 	// family is the GUID that a database shares with its copies and restores.
 	family string
 	state  ag.DatabaseState
-	// grouped is true if the database is in an availability group.
-	grouped      bool
+	// inGroup is true if the database is in an availability group.
+	inGroup      bool
 	fullRecovery bool
 	hasLogChain  bool
 	autoClose    bool
 	ownedBySA    bool
-	bytes        int64
+	sizeBytes    int64
 	ageMinutes   int64
 	// collation is empty where the server cannot open the database.
 	collation string
@@ -134,7 +134,7 @@ type database struct {
 // Run carries out the task: it adds or deletes the database on the primary, or resolves a name conflict on a secondary.
 // It returns the backup that it had to leave on the data volume, even with an error.
 func (j *Joining) Run(ctx context.Context) (backup string, err error) {
-	if j.Task.Copy {
+	if j.Task.Copy { // The task runs on a secondary.
 		return "", j.resolveNameConflict(ctx)
 	}
 
@@ -149,6 +149,7 @@ func (j *Joining) Run(ctx context.Context) (backup string, err error) {
 	const protectFailover = true
 
 	backup, err = j.addDatabase(ctx, protectFailover)
+	// A task with an Owner only creates the database, so it reports no warnings.
 	if err == nil && j.Owner == nil {
 		j.Differences = append(j.Differences, j.describeOrphanedUsers(ctx)...)
 		j.Differences = append(j.Differences, j.describeImportedSettings(ctx)...)
@@ -193,6 +194,7 @@ func (j *Joining) addDatabase(ctx context.Context, protectFailover bool) (backup
 	}
 
 	history := j.lookUpHistory(db)
+	// A database that was recovered with the whole server joins without asking a person.
 	if j.Recovered && history.Exists && !history.Joined {
 		j.Task.Agreed = true
 	}
@@ -203,7 +205,7 @@ func (j *Joining) addDatabase(ctx context.Context, protectFailover bool) (backup
 		Outside: staysOutside,
 		Agreed:  j.Task.Agreed,
 	}, history) {
-	case objectsync.StepNothing:
+	case objectsync.StepNothing: // The database is already where it belongs.
 		return "", j.recordDatabase(db, history)
 	case objectsync.StepRemoved:
 		return "", j.removedError(db.name)
@@ -242,7 +244,7 @@ func (j *Joining) addDatabase(ctx context.Context, protectFailover bool) (backup
 	return j.addToGroup(ctx, db, protectFailover)
 }
 
-// noteCollationDifference sets Differences if the database has another collation than the declared one.
+// noteCollationDifference stores a warning in j.Differences if the database's collation is not the declared one.
 func (j *Joining) noteCollationDifference(db *database) {
 	declared := j.Task.Collation
 	if declared != "" && db.collation != "" && !strings.EqualFold(db.collation, declared) {
@@ -267,6 +269,7 @@ func (j *Joining) addNewDatabase(ctx context.Context, protectFailover bool) (bac
 		return "", err
 	}
 
+	// A task with an Owner only creates the database.
 	if !joinsGroup || j.Owner != nil {
 		return "", nil
 	}
@@ -294,11 +297,11 @@ func (j *Joining) addExistingDatabase(
 		return "", nil // A standalone instance has no group to join.
 	}
 
-	if err := j.checkPreconditions(ctx, db, history, protectFailover); err != nil {
+	if err := j.ensurePreconditions(ctx, db, history, protectFailover); err != nil {
 		return "", err
 	}
 
-	if err := j.checkBackoff(db); err != nil {
+	if err := j.refuseDuringBackoff(db); err != nil {
 		return "", err
 	}
 
@@ -309,6 +312,7 @@ func (j *Joining) addExistingDatabase(
 		return backup, err
 	}
 
+	// Until the secondaries have copies, the database would be unavailable if commits required them (Msg 988).
 	if j.CommitWithoutSecondaries != nil {
 		requireSecondariesAgain, err := j.CommitWithoutSecondaries(ctx)
 		if err != nil {
@@ -325,9 +329,9 @@ func (j *Joining) addExistingDatabase(
 	return backup + logBackup, err
 }
 
-// checkPreconditions returns nil if an existing database may join now: no old copy is in its way, the other replicas
+// ensurePreconditions returns nil if an existing database may join now: no old copy is in its way, the other replicas
 // have its certificate, its size is acceptable, and its users keep their logins.
-func (j *Joining) checkPreconditions(
+func (j *Joining) ensurePreconditions(
 	ctx context.Context,
 	db *database,
 	history objectsync.Found,
@@ -343,8 +347,8 @@ func (j *Joining) checkPreconditions(
 		}
 	}
 
-	if protectFailover && db.bytes > MaxSizeWithoutConsent {
-		if err := j.checkLargeDatabase(ctx, db); err != nil {
+	if protectFailover && db.sizeBytes > MaxSizeWithoutConsent {
+		if err := j.prepareLargeDatabase(ctx, db); err != nil {
 			return err
 		}
 	}
@@ -387,10 +391,11 @@ func (j *Joining) removedError(name string) error {
 		"a person took database %s out of the group, and it stays out until it is added: %s", name, j.addCommand())
 }
 
-// lookUpHistory combines what the record of databases and the server know about the task's database. db is nil if the
-// server does not have it.
+// lookUpHistory returns what is known about the task's database: whether it exists, existed before, or was ever in the
+// group. The caller needs that to tell a new database from one that a person has dropped. db is nil if the server does
+// not have it.
 func (j *Joining) lookUpHistory(db *database) objectsync.Found {
-	history := objectsync.Found{Complete: true}
+	history := objectsync.Found{Complete: true} // Without a record, there were no earlier databases.
 	if j.Record != nil {
 		if db != nil {
 			history = j.Record.Lookup(db.name, db.family)
@@ -404,29 +409,32 @@ func (j *Joining) lookUpHistory(db *database) objectsync.Found {
 	}
 
 	history.Exists = db != nil
-	history.Grouped = db != nil && db.grouped
-	history.Seen = j.Task.Seen
+	history.Grouped = db != nil && db.inGroup
+	history.Seen = j.Task.Seen // The operator has seen the database on a server before.
 
 	return history
 }
 
-// recordDatabase records that the database exists, and whether it is in the group. If the primary changes before the
-// database has joined, the next primary then does not create an empty one.
+// recordDatabase adds the database to the record of databases, or notes there that it has joined the group. The record
+// keeps a later primary that lacks the database from creating an empty one. With an empty history, the entry is always
+// written.
 func (j *Joining) recordDatabase(db *database, history objectsync.Found) error {
 	if j.Record == nil {
 		return nil
 	}
 
-	isUpToDate := history.Known && (history.Joined || !db.grouped)
+	isUpToDate := history.Known && (history.Joined || !db.inGroup)
 	if isUpToDate || db.family == "" {
 		return nil
 	}
 
-	return j.Record.Enter(ag.RecordedDatabase{Name: db.name, Family: db.family, Joined: db.grouped})
+	return j.Record.Enter(ag.RecordedDatabase{Name: db.name, Family: db.family, Joined: db.inGroup})
 }
 
-// addToGroup sends ADD DATABASE for a prepared database. With protectFailover, it then waits for the first copy. It
-// returns the log backup that it had to take, if any.
+// addToGroup sends ADD DATABASE for a prepared database. If SQL Server demands a log backup first, it takes one, tries
+// again, and returns the backup's path. With protectFailover, it then waits until a secondary has a copy.
+//
+// The group cannot fail over until then. To keep that time short, databases join within a shared [JoinWindow].
 func (j *Joining) addToGroup(ctx context.Context, db *database, protectFailover bool) (backup string, err error) {
 	windowBegan, leaveWindow, err := j.enterWindow(ctx)
 	if err != nil {
@@ -460,13 +468,13 @@ func (j *Joining) addToGroup(ctx context.Context, db *database, protectFailover 
 	if err != nil {
 		// If commits wait for a secondary, ADD DATABASE may time out or return Msg 988 although it has worked.
 		current, readErr := j.readDatabase(ctx)
-		if readErr != nil || current == nil || !current.grouped {
+		if readErr != nil || current == nil || !current.inGroup {
 			return backup, err
 		}
 	}
 
 	// The join is recorded at once, because a person may take the database out again while it is copied.
-	db.grouped = true
+	db.inGroup = true
 	err = j.recordDatabase(db, objectsync.Found{})
 
 	if protectFailover {
@@ -500,6 +508,7 @@ func (j *Joining) createDatabase(ctx context.Context, joinsGroup bool) (*databas
 		return nil, &ag.Error{Kind: ag.ErrUnknown, Message: "database " + name + " was created and is gone again"}
 	}
 
+	// The database is given to sa, unless the task names another owner.
 	if j.Sysadmin && !db.ownedBySA && j.Owner == nil {
 		if err := j.execBatch(ctx, statementTimeout, tsql.OwnDatabase(name, db.saLogin)); err != nil {
 			return db, err
@@ -554,9 +563,9 @@ func (j *Joining) newDatabaseSpec(ctx context.Context) (tsql.NewDatabase, error)
 	return spec, nil
 }
 
-// applySettings sets FULL recovery and turns AUTO_CLOSE off. A group takes no database without both, and Express
+// applyGroupSettings sets FULL recovery and turns AUTO_CLOSE off. A group takes no database without both, and Express
 // creates each database with neither (FG 8).
-func (j *Joining) applySettings(ctx context.Context, db *database) error {
+func (j *Joining) applyGroupSettings(ctx context.Context, db *database) error {
 	if err := j.ensureFullRecovery(ctx, db); err != nil {
 		return err
 	}

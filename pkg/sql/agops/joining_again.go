@@ -9,8 +9,8 @@ import (
 
 // attempt identifies what is tried with a database: adding it to the group, or deleting it.
 type attempt struct {
-	database string
-	deletes  bool
+	database   string
+	isDeletion bool
 }
 
 // failure is the last of a series of failed tries at one attempt.
@@ -20,24 +20,26 @@ type failure struct {
 	err   error
 }
 
-// pauseAfter returns the back-off after a number of failed attempts. It doubles each time, and is retryAfter from
-// maxAttempts on.
-func pauseAfter(attempts int32) time.Duration {
+// backoffAfterFailures returns the pause before the next attempt. It starts at firstRetryDelay and doubles with each
+// failure. After maxAttempts failures, it is longRetryDelay.
+func backoffAfterFailures(attempts int32) time.Duration {
 	if attempts >= maxAttempts {
-		return retryAfter
+		return longRetryDelay
 	}
 
-	return firstDelay << max(attempts-1, 0)
+	return firstRetryDelay << max(attempts-1, 0)
 }
 
-// checkBackoff returns the last failure while it is too early for another attempt, and otherwise nil. The controller
-// keeps asking, and each attempt suspends failover for the whole group for a while, or leaves a backup on the volume.
-func (j *Joining) checkBackoff(db *database) error {
+// refuseDuringBackoff returns the error of the last attempt to add or delete the database, if it is too early to try
+// again. Otherwise it returns nil.
+//
+// Attempts must be spaced out, because each one suspends failover for a while, or leaves a backup on the volume.
+func (j *Joining) refuseDuringBackoff(db *database) error {
 	if j.Window == nil {
-		return nil
+		return nil // Failures are remembered only in the window.
 	}
 
-	last := j.Window.lastFailure(attempt{database: db.name, deletes: j.Task.Delete})
+	last := j.Window.lastFailure(attempt{database: db.name, isDeletion: j.Task.Delete})
 	if last.err == nil {
 		return nil
 	}
@@ -45,14 +47,15 @@ func (j *Joining) checkBackoff(db *database) error {
 	// After a failure for lack of space, the next attempt waits until there is space or the backup is not needed.
 	if isNoSpaceError(last.err) {
 		free, err := j.FreeBytes()
-		if err == nil && free < db.bytes && !db.canBackUpLog() {
+		if err == nil && free < db.sizeBytes && !db.canBackUpLog() {
 			return last.err
 		}
 
 		return nil
 	}
 
-	pause := pauseAfter(last.tries)
+	pause := backoffAfterFailures(last.tries)
+	// A person who has asked for the join gets an earlier retry.
 	if j.Task.Agreed {
 		pause = min(pause, manualActionDelay)
 	}
@@ -70,8 +73,10 @@ func isNoSpaceError(err error) bool {
 	return reason == ag.ReasonNoSpace
 }
 
-// recordAttempt remembers how an attempt ended, for [Joining.checkBackoff]. It ignores one in which nothing could be
-// sent, and one that was left to a person for another reason than lack of space.
+// recordAttempt remembers how an attempt to add or delete the database ended, so that failures delay the next attempt.
+//
+// Two kinds of failure cause no delay: an unreachable server, and a problem that a person must solve. A full volume is
+// the exception, and is remembered.
 func (j *Joining) recordAttempt(db *database, err error) {
 	if j.Window == nil {
 		return
@@ -84,14 +89,14 @@ func (j *Joining) recordAttempt(db *database, err error) {
 		}
 	}
 
-	j.Window.recordAttempt(attempt{database: db.name, deletes: j.Task.Delete}, j.Clock.Now(), err)
+	j.Window.recordAttempt(attempt{database: db.name, isDeletion: j.Task.Delete}, j.Clock.Now(), err)
 }
 
 func (w *JoinWindow) lastFailure(key attempt) failure {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	return w.failed[key]
+	return w.lastFailures[key]
 }
 
 // recordAttempt counts a failure. A success clears the earlier failures.
@@ -100,13 +105,13 @@ func (w *JoinWindow) recordAttempt(key attempt, now time.Time, err error) {
 	defer w.mu.Unlock()
 
 	if err == nil {
-		delete(w.failed, key)
+		delete(w.lastFailures, key)
 		return
 	}
 
-	if w.failed == nil {
-		w.failed = map[attempt]failure{}
+	if w.lastFailures == nil {
+		w.lastFailures = map[attempt]failure{}
 	}
 
-	w.failed[key] = failure{tries: w.failed[key].tries + 1, at: now, err: err}
+	w.lastFailures[key] = failure{tries: w.lastFailures[key].tries + 1, at: now, err: err}
 }

@@ -12,11 +12,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// startLogChain gives an existing database the settings and the log chain that a group requires. It prefers a
-// differential backup, which keeps the existing backups usable, and takes a full one only if there is none. It returns
-// the path of the backup, or "" if none was needed.
+// startLogChain makes log backups of an existing database possible, which a group requires. It sets FULL recovery, and
+// takes a backup if the database has no log chain yet. It returns the path of that backup, or "".
+//
+// It tries a differential backup first, which keeps the existing backups usable. That fails if there is no full backup,
+// and then it takes a full one.
 func (j *Joining) startLogChain(ctx context.Context, db *database) (backup string, err error) {
-	if err := j.applySettings(ctx, db); err != nil {
+	if err := j.applyGroupSettings(ctx, db); err != nil {
 		return "", err
 	}
 
@@ -59,14 +61,14 @@ func (j *Joining) explainNoSpace(db *database, err error) error {
 	}
 
 	free, freeErr := j.FreeBytes()
-	if freeErr != nil || free >= db.bytes {
+	if freeErr != nil || free >= db.sizeBytes {
 		return err
 	}
 
 	return ag.NewPersonError(ag.ReasonNoSpace,
 		"database %s needs a backup before it joins. It has %s, and the volume has %s left. "+
 			"Grow the volumes: %s; or take a full backup of your own to another place",
-		db.name, humanize.Size(db.bytes), humanize.Size(free),
+		db.name, humanize.Size(db.sizeBytes), humanize.Size(free),
 		j.serverCommands().Resize(cmp.Or(j.SizeFlag, "storage"), "SIZE"))
 }
 

@@ -18,20 +18,21 @@ import (
 // again. The zero value is ready for use.
 type JoinWindow struct {
 	mu sync.Mutex
-	// open counts the databases that are joining, and began is when the first of them entered.
-	open  int
-	began time.Time
-	// failed holds the last failure of each attempt, for [Joining.checkBackoff].
-	failed map[attempt]failure
+	// joiningCount counts the databases that are joining, and began is when the first of them entered.
+	joiningCount int
+	began        time.Time
+	// lastFailures holds the last failure of each attempt, for [Joining.refuseDuringBackoff].
+	lastFailures map[attempt]failure
 }
 
-// tryEnter lets a database join in the current period, and returns when that period began. It returns false if the
-// period is older than windowEntryPeriod, because too little of it would be left.
+// tryEnter counts one more database as joining, and returns when the window opened. The first database opens the
+// window, and all share its deadline. A database that comes more than windowEntryPeriod later is refused, because it
+// would have too little time left.
 func (w *JoinWindow) tryEnter(now time.Time) (began time.Time, ok bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	if w.open == 0 {
+	if w.joiningCount == 0 {
 		w.began = now
 	}
 
@@ -39,7 +40,7 @@ func (w *JoinWindow) tryEnter(now time.Time) (began time.Time, ok bool) {
 		return time.Time{}, false
 	}
 
-	w.open++
+	w.joiningCount++
 
 	return w.began, true
 }
@@ -47,11 +48,14 @@ func (w *JoinWindow) tryEnter(now time.Time) (began time.Time, ok bool) {
 func (w *JoinWindow) leave() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.open--
+	w.joiningCount--
 }
 
-// enterWindow waits until the [JoinWindow] lets the database join. It returns since when the group may be unable to
-// fail over, and the function that leaves the window. A join that a person has agreed to does not wait.
+// enterWindow waits until the database may begin to join. Databases that join together share one time limit, the
+// [JoinWindow], because the group cannot fail over meanwhile. A join that a person has agreed to has no limit, and does
+// not wait.
+//
+// It returns when the time limit began, and a function to call when the join is over.
 func (j *Joining) enterWindow(ctx context.Context) (began time.Time, leave func(), err error) {
 	if j.Window == nil || j.Task.Agreed {
 		return j.Clock.Now(), func() {}, nil
@@ -87,13 +91,13 @@ func (j *Joining) consentError(db *database) error {
 			"a full backup, or a differential one where you have a full one (not COPY_ONLY, not to NUL);")
 	}
 
-	seedingTime := time.Duration(float64(db.bytes)/seedingRate) * time.Second
+	seedingTime := time.Duration(float64(db.sizeBytes)/seedingRate) * time.Second
 	seedingTime = max(seedingTime, time.Minute).Round(time.Minute)
 
 	text := fmt.Sprintf("database %s has %s: while it is copied, for about %s over 1 Gbit/s, "+
 		"the group cannot fail over without data loss. "+
 		"When that is all right: %s, or run on the primary: %s",
-		db.name, humanize.Size(db.bytes), humanize.Age(seedingTime), j.addCommand(),
+		db.name, humanize.Size(db.sizeBytes), humanize.Age(seedingTime), j.addCommand(),
 		tsql.AddDatabaseManually(j.Task.Group, db.name))
 	if len(preparations) > 0 {
 		text += "; before it: " + strings.Join(preparations, " ")
@@ -102,10 +106,12 @@ func (j *Joining) consentError(db *database) error {
 	return ag.NewPersonError(ag.ReasonJoinNeedsConsent, "%s", strings.TrimSuffix(text, ";"))
 }
 
-// awaitFirstCopy waits until a replica that can be promoted has a synchronized copy of the database. If none has one
-// within firstCopyTimeout of began, it takes the database out of the group again, unless a person has
-// agreed to the join.
-func (j *Joining) awaitFirstCopy(ctx context.Context, db *database, began time.Time) error {
+// awaitFirstCopy waits until a replica that can be promoted has a synchronized copy of the database. The group cannot
+// fail over before that.
+//
+// After firstCopyTimeout, counted from timerStart, it takes the database out of the group again. A join that a person
+// has agreed to has no such limit.
+func (j *Joining) awaitFirstCopy(ctx context.Context, db *database, timerStart time.Time) error {
 	progress := seedingProgress{changedAt: j.Clock.Now()}
 
 	var shortestQueue int64
@@ -116,6 +122,7 @@ func (j *Joining) awaitFirstCopy(ctx context.Context, db *database, began time.T
 				return j.removedError(db.name)
 			}
 
+			// The wait is over if there is no secondary to wait for, or if one is synchronized.
 			if row.Int(tsql.CopySecondaries) == 0 || row.Int(tsql.CopySynchronized) > 0 {
 				return nil
 			}
@@ -125,16 +132,16 @@ func (j *Joining) awaitFirstCopy(ctx context.Context, db *database, began time.T
 			queue := row.Int(tsql.CopyQueue)
 			queueShrank := queue > 0 && (shortestQueue == 0 || queue < shortestQueue)
 
-			if db.bytes > MaxSizeWithoutConsent && queueShrank {
+			if db.sizeBytes > MaxSizeWithoutConsent && queueShrank {
 				shortestQueue = queue
-				began = j.Clock.Now()
+				timerStart = j.Clock.Now()
 			}
 
 			step := progress.recordReading(db.name, row.Int(tsql.CopyCopied), row.Int(tsql.CopyTotal), j.Clock.Now())
 			j.ReportProgress(step, progress.percent)
 		}
 
-		if j.Clock.Since(began) >= firstCopyTimeout && !j.Task.Agreed {
+		if j.Clock.Since(timerStart) >= firstCopyTimeout && !j.Task.Agreed {
 			return j.undoJoin(ctx, db)
 		}
 
@@ -184,8 +191,8 @@ type seedingProgress struct {
 	changedAt     time.Time
 }
 
-// recordReading notes how much of a seeding is copied, and returns the text of the current step. total is 0 before
-// and after the copying itself.
+// recordReading notes how much of a database is seeded, and returns a progress message. The message says "stalled" if
+// the numbers have not changed for too long. total is 0 while no data is being transferred.
 func (p *seedingProgress) recordReading(name string, copied, total int64, now time.Time) string {
 	if total > 0 {
 		p.percent = int(100 * copied / total)

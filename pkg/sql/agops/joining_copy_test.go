@@ -121,7 +121,7 @@ func TestFirstCopy_ALargeDatabaseStaysWhileItsQueueShrinks(t *testing.T) {
 				Dial:           func(context.Context) (mssql.Conn, error) { return q, nil },
 			}
 			if err := j.awaitFirstCopy(
-				t.Context(), &database{name: "orders", bytes: c.bytes}, time.Now(),
+				t.Context(), &database{name: "orders", sizeBytes: c.bytes}, time.Now(),
 			); q.removed != c.removed || (err != nil) != c.removed {
 				t.Errorf("%+v: removed %t, %v", c, q.removed, err)
 			}
@@ -140,7 +140,7 @@ func TestLarge_ARecoveredDatabaseJoinsAtOnce(t *testing.T) {
 
 	d := &database{fullRecovery: true, hasLogChain: true}
 	j.Task.Agreed = true
-	if err := j.checkLargeDatabase(t.Context(), d); err != nil {
+	if err := j.prepareLargeDatabase(t.Context(), d); err != nil {
 		t.Errorf("it stays outside the group, where a failover leaves it behind: %v", err)
 	}
 }

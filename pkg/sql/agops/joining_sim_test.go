@@ -15,10 +15,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
-func made(r agops.Report) bool { return r.Setup.Done }
+func isSetupDone(r agops.Report) bool { return r.Setup.Done }
 
 // ask gives the first column of the first row, as text, asked as sa.
-func (b *bench) ask(i int, query string) string {
+func (b *simulatedGroup) ask(i int, query string) string {
 	b.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
@@ -37,8 +37,8 @@ const backupsOfApp = "SELECT COUNT(*) FROM msdb.dbo.backupset AS b JOIN msdb.dbo
 func TestOnServersANewDatabaseBelongsToSAEverywhere(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2, "app")
-		b.until("the group", b.engine(), 90*time.Second, inStep("ag1-0"))
+		b := startSimulatedGroup(t, 2, "app")
+		b.until("the group", b.engine(), 90*time.Second, isSynchronizedUnder("ag1-0"))
 
 		for i := range b.cluster.Nodes {
 			if owner := b.ask(i,
@@ -80,9 +80,9 @@ func TestOnServersADatabaseOfSomebodyElseJoinsWithItsBackups(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				b := startBench(t, 2)
+				b := startSimulatedGroup(t, 2)
 				e := b.engine()
-				b.until("the group", e, 90*time.Second, made)
+				b.until("the group", e, 90*time.Second, isSetupDone)
 				b.asSA(0, "CREATE LOGIN [ann] WITH PASSWORD = N'Ann;Passw0rd'",
 					"CREATE DATABASE [App]", "ALTER AUTHORIZATION ON DATABASE::[App] TO [ann]")
 
@@ -93,7 +93,7 @@ func TestOnServersADatabaseOfSomebodyElseJoinsWithItsBackups(t *testing.T) {
 				b.asSA(0, x.before...)
 				b.policy.Databases = []string{"app"}
 				b.until("the database on both", e, 90*time.Second, func(r agops.Report) bool {
-					return inStep("ag1-0")(r) && len(r.Snapshot.Find("ag1-1").Local.Databases) == 1
+					return isSynchronizedUnder("ag1-0")(r) && len(r.Snapshot.Find("ag1-1").Local.Databases) == 1
 				})
 
 				if n := b.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4"); n != "1" {
@@ -122,9 +122,9 @@ func TestOnServersADatabaseOfSomebodyElseJoinsWithItsBackups(t *testing.T) {
 func TestOnServersADatabaseWithoutACopyInTimeLeavesTheGroupAgain(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2)
+		b := startSimulatedGroup(t, 2)
 		e := b.engine()
-		b.until("the group", e, 90*time.Second, made)
+		b.until("the group", e, 90*time.Second, isSetupDone)
 		b.asSA(0, "EXEC mssqlsim.fault @kind = 'seedstall', @on = '1'")
 
 		b.policy.Databases = []string{"app"}
@@ -143,7 +143,7 @@ func TestOnServersADatabaseWithoutACopyInTimeLeavesTheGroupAgain(t *testing.T) {
 		}
 
 		b.asSA(0, "EXEC mssqlsim.fault @kind = 'seedstall', @on = '0'")
-		b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
+		b.until("the database on both", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 	})
 }
 
@@ -166,14 +166,14 @@ func TestOnServersWhatIsInTheWayOfACopyIsDroppedOnlyWhenItIsOursAndEmpty(t *test
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				b := startBench(t, 2)
+				b := startSimulatedGroup(t, 2)
 				e := b.engine()
-				b.until("the group", e, 90*time.Second, made)
+				b.until("the group", e, 90*time.Second, isSetupDone)
 				b.asSA(1, x.there...)
 
 				b.policy.Databases = []string{"app"}
 				if !x.stays {
-					b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
+					b.until("the database on both", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 					return
 				}
 
@@ -204,13 +204,13 @@ func TestOnServersWhatWasLeftOfADatabaseKeepsTheNewPrimaryOpen(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				b := startBenchWith(t, readings, 2, "app", "old")
+				b := startSimulatedGroupWith(t, readings, 2, "app", "old")
 				e := b.engine()
-				b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+				b.until("the group", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 				b.policy.Databases = []string{"app"}
 				b.asSA(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [old]", "DROP DATABASE [old]")
 				b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
-				b.until("the switchover", e, 90*time.Second, inStep("ag1-1"))
+				b.until("the switchover", e, 90*time.Second, isSynchronizedUnder("ag1-1"))
 				b.policy.Databases = []string{"app", "old"}
 
 				r := b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
@@ -244,9 +244,9 @@ func TestOnServersADatabaseThatWasTakenOutComesBack(t *testing.T) {
 		t.Run("what is left reads "+name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				b := startBenchWith(t, readings, 2, "app")
+				b := startSimulatedGroupWith(t, readings, 2, "app")
 				e := b.engine()
-				b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
+				b.until("the database on both", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 				b.asSA(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [app]")
 
 				if name == "ONLINE" { // it may be the last copy of something: a person decides
@@ -264,7 +264,7 @@ func TestOnServersADatabaseThatWasTakenOutComesBack(t *testing.T) {
 				}
 
 				b.until("the database on both again", e, 120*time.Second, func(r agops.Report) bool {
-					return inStep("ag1-0")(r) &&
+					return isSynchronizedUnder("ag1-0")(r) &&
 						b.ask(1,
 							"SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NOT NULL") == "1"
 				})
@@ -278,9 +278,9 @@ func TestOnServersADatabaseThatWasTakenOutComesBack(t *testing.T) {
 func TestOnServersACopyThatHasOnlySaidToJoinNeedsARestart(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBenchWith(t, engine.Readings{RemovedRestoring: true}, 2, "app")
+		b := startSimulatedGroupWith(t, engine.Readings{RemovedRestoring: true}, 2, "app")
 		e := b.engine()
-		b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
+		b.until("the database on both", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 		b.asSA(1, "EXEC mssqlsim.fault @kind = 'membership', @on = '1'")
 		b.asSA(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [app]")
 		b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
@@ -293,7 +293,7 @@ func TestOnServersACopyThatHasOnlySaidToJoinNeedsARestart(t *testing.T) {
 		b.kill(1)
 		b.start(1)
 		b.until("the database on both again", e, 120*time.Second, func(r agops.Report) bool {
-			return inStep("ag1-0")(r) &&
+			return isSynchronizedUnder("ag1-0")(r) &&
 				b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NOT NULL") == "1"
 		})
 	})
@@ -309,13 +309,13 @@ func TestOnServersTheFirstDatabaseIsOpenAsSoonAsOneReplicaHasIt(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				b := startBenchWith(t, readings, 2)
+				b := startSimulatedGroupWith(t, readings, 2)
 				e := b.engine()
-				b.until("the group", e, 90*time.Second, made)
+				b.until("the group", e, 90*time.Second, isSetupDone)
 				b.raise(0, 1)
 				b.policy.Databases = []string{"app"}
 				began := time.Now()
-				b.until("the database on both", e, 20*time.Second, inStep("ag1-0"))
+				b.until("the database on both", e, 20*time.Second, isSynchronizedUnder("ag1-0"))
 				b.asSA(0, "USE [app]; CREATE TABLE t (v int)")
 				t.Logf("open after %s", time.Since(began))
 			})
@@ -327,9 +327,9 @@ func TestOnServersTheFirstDatabaseIsOpenAsSoonAsOneReplicaHasIt(t *testing.T) {
 func TestOnServersADatabaseJoinsWhereManagersAreOlder(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2, "app")
+		b := startSimulatedGroup(t, 2, "app")
 		b.level = 0
-		b.until("the group", b.engine(), 90*time.Second, inStep("ag1-0"))
+		b.until("the group", b.engine(), 90*time.Second, isSynchronizedUnder("ag1-0"))
 
 		if len(b.steps) > 0 {
 			t.Errorf("an older manager was asked for %+v", b.steps)

@@ -29,9 +29,9 @@ func (j *Joining) readDatabase(ctx context.Context) (*database, error) {
 		fullRecovery: row.Int(tsql.DatabaseModel) == recoveryModelFull,
 		autoClose:    row.Bool(tsql.DatabaseAutoClose),
 		hasLogChain:  row.Bool(tsql.DatabaseLogChain),
-		grouped:      row.Bool(tsql.DatabaseGrouped),
+		inGroup:      row.Bool(tsql.DatabaseGrouped),
 		ownedBySA:    row.Bool(tsql.DatabaseOfSA),
-		bytes:        row.Int(tsql.DatabasePages) * pageSize,
+		sizeBytes:    row.Int(tsql.DatabasePages) * pageSize,
 		ageMinutes:   row.Int(tsql.DatabaseAge),
 		collation:    row.Text(tsql.DatabaseCollation),
 	}, nil
@@ -66,24 +66,24 @@ func (j *Joining) withSession(
 		defer cancel()
 	}
 
-	c, err := j.Dial(ctx)
+	conn, err := j.Dial(ctx)
 	if err != nil {
 		return err
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	return do(ctx, c)
+	return do(ctx, conn)
 }
 
-// runBackup runs a BACKUP statement without a timeout of its own, and reports its progress under the name step.
-func (j *Joining) runBackup(ctx context.Context, step, batch string) error {
-	j.ReportProgress(step, 0)
+// runBackup runs a BACKUP statement, for as long as ctx allows. It reports the progress with the given description.
+func (j *Joining) runBackup(ctx context.Context, description, batch string) error {
+	j.ReportProgress(description, 0)
 
 	return j.withSession(ctx, 0, func(ctx context.Context, conn mssql.Conn) error {
 		if streamer, ok := conn.(mssql.Streamer); ok {
 			return streamer.Stream(ctx, batch, backupProgress{
-				onPercent: func(percent int) { j.ReportProgress(step, percent) },
+				onPercent: func(percent int) { j.ReportProgress(description, percent) },
 			})
 		}
 
@@ -93,6 +93,6 @@ func (j *Joining) runBackup(ctx context.Context, step, batch string) error {
 
 // hasMessage reports whether err contains the SQL Server message with this number.
 func hasMessage(err error, number int32) bool {
-	var e *ag.Error
-	return errors.As(err, &e) && e.Has(number)
+	var failure *ag.Error
+	return errors.As(err, &failure) && failure.Has(number)
 }

@@ -23,9 +23,12 @@ type Copying string
 
 func (c Copying) Error() string { return string(c) }
 
-// checkLargeDatabase returns nil if a database that would take long to seed may be added now: the secondaries have
-// restored it from the backup store, or a person has agreed to the seeding. It starts or continues those restores.
-func (j *Joining) checkLargeDatabase(ctx context.Context, db *database) error {
+// prepareLargeDatabase returns nil if a large database may join now. Seeding it would keep the group from failing over
+// for long, so the secondaries restore it from the backup store first. Each call starts or continues those restores,
+// and returns an error until they are done.
+//
+// If the store cannot be used, the database may join only with a person's consent.
+func (j *Joining) prepareLargeDatabase(ctx context.Context, db *database) error {
 	canUseStore := j.Copies != nil && !j.Recovered && j.Copies.Usable(ctx, db.name)
 	if !canUseStore {
 		if j.Task.Agreed {
@@ -35,11 +38,11 @@ func (j *Joining) checkLargeDatabase(ctx context.Context, db *database) error {
 		return j.consentError(db)
 	}
 
-	if err := j.checkBackoff(db); err != nil {
+	if err := j.refuseDuringBackoff(db); err != nil {
 		return err
 	}
 
-	if err := j.applySettings(ctx, db); err != nil {
+	if err := j.applyGroupSettings(ctx, db); err != nil {
 		return err
 	}
 
@@ -62,7 +65,8 @@ func (j *Joining) checkLargeDatabase(ctx context.Context, db *database) error {
 		"the secondaries cannot restore it from the backup store (%v), and %s", err, consentRequest)
 }
 
-// catchUpCopies calls [StoreCopies.CatchUp] once the database has a log chain. Until then, it returns a [Copying].
+// catchUpCopies has the secondaries restore the database from the backup store, and returns nil once they have caught
+// up. Until then it returns a [Copying] error, which says what is awaited.
 func (j *Joining) catchUpCopies(ctx context.Context, db *database) error {
 	if !db.canBackUpLog() {
 		return Copying(

@@ -20,7 +20,7 @@ func (j *Joining) describeOrphanedUsers(ctx context.Context) []string {
 		return nil // Only a sysadmin sees all logins.
 	}
 
-	users, err := j.orphanedUsers(ctx)
+	users, err := j.queryOrphanedUsers(ctx)
 	if err != nil {
 		return []string{"whether every user has a login is unknown: " + err.Error()}
 	}
@@ -55,19 +55,20 @@ func (j *Joining) describeOrphanedUser(user mssql.Row) string {
 	}
 }
 
-// orphanedUsers returns the users of the database that have no login. A contained group has logins of its own, and
+// queryOrphanedUsers returns the users of the database that have no login. A contained group has logins of its own, and
 // only those count for a database in it. For a database outside, which can still join, the server's logins count too.
-func (j *Joining) orphanedUsers(ctx context.Context) (users []mssql.Row, err error) {
+func (j *Joining) queryOrphanedUsers(ctx context.Context) (users []mssql.Row, err error) {
 	type dialFunc = func(context.Context) (mssql.Conn, error)
 
 	dials := []dialFunc{j.Dial}
+	// Dial opens a session with the server, and DialInside one inside the contained group.
 	if j.Contained != "" {
 		db, err := j.readDatabase(ctx)
 		if err != nil {
 			return nil, err
 		}
 
-		if db != nil && db.grouped {
+		if db != nil && db.inGroup {
 			dials = []dialFunc{j.DialInside}
 		} else {
 			dials = []dialFunc{j.Dial, j.DialInside}
@@ -91,7 +92,8 @@ func (j *Joining) orphanedUsers(ctx context.Context) (users []mssql.Row, err err
 	return OrphanedUsers(ctx, j.Task.Name, sessions...)
 }
 
-// OrphanedUsers returns the rows of [tsql.OrphanedUsers] for the users whose login none of the sessions knows.
+// OrphanedUsers returns the users of a database that have no login. Each session may see different logins, such as
+// those of the server and those of a contained group. A user is returned only if it is orphaned in every session.
 func OrphanedUsers(ctx context.Context, database string, sessions ...mssql.Conn) (users []mssql.Row, err error) {
 	for i, conn := range sessions {
 		results, err := conn.Query(ctx, tsql.OrphanedUsers(database))

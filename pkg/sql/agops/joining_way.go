@@ -39,9 +39,9 @@ func (j *Joining) refuseIfOnOtherReplica(ctx context.Context) error {
 	return nil
 }
 
-// refuseIfOldCopiesRemain keeps a restored database out of the group while other replicas have copies of the one that
-// it replaces. Such a copy cannot follow the restored database, and it can hold commits that no backup has, so only a
-// person drops it.
+// refuseIfOldCopiesRemain returns an error if the database was restored from a backup, and other replicas still have
+// copies from before the restore. Those copies cannot follow the restored database. They may hold commits that no
+// backup has, so only a person may drop them.
 func (j *Joining) refuseIfOldCopiesRemain(ctx context.Context, name string, history objectsync.Found) error {
 	if !history.Restored || j.AskOtherReplicas == nil {
 		return nil
@@ -71,7 +71,7 @@ func (j *Joining) refuseIfOldCopiesRemain(ctx context.Context, name string, hist
 // RESTORING is joined as it is. Any other database is dropped only if the operator created it and it is empty.
 func (j *Joining) resolveNameConflict(ctx context.Context) error {
 	db, err := j.readDatabase(ctx)
-	if err != nil || db == nil || db.grouped {
+	if err != nil || db == nil || db.inGroup {
 		return err
 	}
 
@@ -91,7 +91,7 @@ func (j *Joining) joinRestoringCopy(ctx context.Context, name string) error {
 	switch {
 	case err == nil || hasMessage(err, msgCopyHasJoined):
 		return j.awaitJoined(ctx, name)
-	case hasMessage(err, msgCopyLacksLog) || hasMessage(err, msgLogTaken):
+	case hasMessage(err, msgCopyLacksLog) || hasMessage(err, msgLogTruncated):
 		return j.dropCopyThatLacksLog(ctx, name)
 	default:
 		return nameConflictError(name, err)
@@ -115,11 +115,15 @@ func (j *Joining) dropIfOwnAndEmpty(ctx context.Context, name string) error {
 	return nameConflictError(remaining.name, openErr)
 }
 
-// nameConflictError tells a person how to remove a database that blocks the copy of the same name. cause is the error
-// of the last statement about that database, or nil. A cause that may pass without a person is returned instead.
+// nameConflictError returns the error for a database on a secondary that has the name of a database of the group, and
+// so blocks its copy. The error tells a person how to remove that database.
+//
+// cause is the error of the last statement about the database, or nil. If it is temporary, such as a lost connection,
+// it is returned instead.
 func nameConflictError(name string, cause error) error {
-	if e := mssql.AsError(cause); e != nil && (e.Kind != ag.ErrMsg || e.Has(msgMasterFirst)) {
-		return e
+	if failure := mssql.AsError(cause); failure != nil &&
+		(failure.Kind != ag.ErrMsg || failure.Has(msgMasterMustJoinFirst)) {
+		return failure
 	}
 
 	if hasMessage(cause, msgNotInRole) {
@@ -141,9 +145,11 @@ func nameConflictError(name string, cause error) error {
 		name, why, tsql.Ident(name), tsql.Ident(name), tsql.Ident(name+"_old"))
 }
 
-// dropCopyThatLacksLog drops a seeded copy that cannot join, because a log backup has truncated log that it lacks. It
-// always returns an error. After the drop, that is msgLogTaken, which tells the controller to restart the seeding. If
-// the batch has kept the copy, the error asks for a person.
+// dropCopyThatLacksLog drops a seeded copy that cannot join, because a log backup has truncated log that the copy still
+// needs.
+//
+// It always returns an error. If the copy was dropped, the error is msgLogTruncated, on which the controller restarts
+// the seeding. If it was not safe to drop, the error asks a person to decide.
 func (j *Joining) dropCopyThatLacksLog(ctx context.Context, name string) error {
 	if err := j.execBatch(ctx, databaseTimeout, tsql.DropSeededCopy(j.Task.Group, name)); err != nil {
 		return err
@@ -157,7 +163,7 @@ func (j *Joining) dropCopyThatLacksLog(ctx context.Context, name string) error {
 	if db == nil {
 		return &ag.Error{
 			Kind:   ag.ErrMsg,
-			Number: msgLogTaken,
+			Number: msgLogTruncated,
 			Message: "the transaction log of database " + name + " was backed up" + j.describeLastLogBackup(ctx) +
 				" while the database was copied to this replica: it is copied again",
 		}
@@ -184,14 +190,15 @@ func (j *Joining) describeLastLogBackup(ctx context.Context) string {
 	return " by " + backup.By + " on " + replica + " at " + backup.At.Format("2006-01-02 15:04")
 }
 
-// awaitJoined waits until a copy is in the group, after the server has reported that it joined. The server also
-// reports that while it still holds the membership of an earlier copy that was dropped.
+// awaitJoined waits until a copy is really in the group, after the statement that joins it has succeeded. That success
+// can be false: the server may still remember an earlier copy that was dropped. Only a restart helps then, and the
+// error says so.
 func (j *Joining) awaitJoined(ctx context.Context, name string) error {
 	began := j.Clock.Now()
 
 	for {
 		db, err := j.readDatabase(ctx)
-		if err != nil || db == nil || db.grouped {
+		if err != nil || db == nil || db.inGroup {
 			return err
 		}
 

@@ -11,10 +11,13 @@ import (
 // respond before another replica is promoted, although it knows no commits (R13). A copy that still works on a volume
 // that is being deleted is abandoned in the same way, but only while the group can do without it.
 
-// isRuleMemberWithoutCopies reports whether a replica is in the commit rule, and has lost its copies or is about to
-// abandon them.
+// isRuleMemberWithoutCopies reports whether a replica is in the commit rule although its databases are gone, or about
+// to go. That happens when its volume is lost, deleted, replaced or wiped. Such a replica should leave the rule,
+// because a failover would wait for it although it has no commits (R13).
 func isRuleMemberWithoutCopies(snapshot ag.Snapshot, authority ag.Authority, primary, replica *ag.Replica) bool {
-	i := slices.IndexFunc(authority.CommitRule.Members, func(m ag.Member) bool { return m.Replica == replica.Name })
+	i := slices.IndexFunc(authority.CommitRule.Members, func(member ag.Member) bool {
+		return member.Replica == replica.Name
+	})
 	if i < 0 {
 		return false
 	}
@@ -33,15 +36,15 @@ func isRuleMemberWithoutCopies(snapshot ag.Snapshot, authority ag.Authority, pri
 	}
 
 	// The volume may have been wiped under its PVC, as a local disk is when its machine is stopped.
-	wasMember := slices.ContainsFunc(authority.Sequences, func(s ag.ReplicaSequence) bool {
-		return s.Replica == replica.Name && s.Sequence > 0
+	wasMember := slices.ContainsFunc(authority.Sequences, func(recorded ag.ReplicaSequence) bool {
+		return recorded.Replica == replica.Name && recorded.Sequence > 0
 	})
 
 	return wasMember && IsBlank(replica)
 }
 
-// isCopyAbandoned reports whether a replica stays out of the commit rule because of its volume: the volume is lost or
-// being deleted, and the copy on it no longer works or is not needed.
+// isCopyAbandoned reports whether the operator no longer counts on a replica's databases, because its volume is lost or
+// being deleted. A replica that still works is abandoned only if the group can do without it.
 func isCopyAbandoned(snapshot ag.Snapshot, primary, replica *ag.Replica) bool {
 	if replica.Pod.VolumeLoss == ag.VolumePresent {
 		return false
@@ -70,8 +73,11 @@ type Hold struct {
 // LastCopy is the Why of a replica without which the group would lose its databases.
 const LastCopy = "no other replica has a volume that stays"
 
-// whyCopyIsNeeded returns why a working copy on a volume that is being deleted must be kept, or the zero Hold. Copies
-// are abandoned one at a time, from the highest ordinal with the primary last, and only while all others are complete.
+// whyCopyIsNeeded is asked about a working replica whose volume is being deleted. It returns why the group still needs
+// the replica's data, or an empty Hold if it does not.
+//
+// Volumes are replaced one at a time, and only while all other replicas have caught up. The highest ordinal goes first,
+// and the primary last.
 func whyCopyIsNeeded(snapshot ag.Snapshot, primary, replica *ag.Replica) Hold {
 	otherDataSecondaries := 0
 	for i := range snapshot.Replicas {
@@ -128,8 +134,9 @@ func isCompleteSecondary(primary, replica *ag.Replica) bool {
 	return isNearlyCaughtUp(primary, replica) && (!mustBeSynchronized || isSynchronized(replica))
 }
 
-// VolumeHold returns why the operator may neither stop the pod nor delete a PVC of a replica whose volume is lost or
-// being deleted. Either step abandons what is left of its copy.
+// VolumeHold returns why the operator must wait before it replaces a replica's volume, which is lost or being deleted.
+// Replacing it stops the pod and deletes the PVC, which discards the remaining data. An empty Hold means that it may
+// proceed.
 func (r *Report) VolumeHold(name string) Hold {
 	replica := r.Snapshot.Find(name)
 	primary := undisputedPrimary(r.Snapshot, r.Authority)
@@ -143,6 +150,8 @@ func (r *Report) VolumeHold(name string) Hold {
 		return Hold{Why: "there is no primary"}
 	}
 
+	// The volume may hold the last copy of a certificate that databases or backups need.
+	// The volume may hold the last copy of a certificate that databases or backups need.
 	if why, stuck := r.Memory.Certificates.WhyLastCopy(name, r.Snapshot.KeepsKeys(r.Policy)); why != "" {
 		return Hold{Why: why, NeedsPerson: stuck}
 	}
@@ -168,14 +177,14 @@ func (r *Report) VolumeHold(name string) Hold {
 		return hold
 	}
 
-	return r.ruleHold(primary, replica)
+	return r.commitRuleHold(primary, replica)
 }
 
 // primaryHold returns why the primary's pod must not be deleted yet, or the zero Hold. It may be deleted once a
 // secondary on a healthy volume is ready to take over.
 func (r *Report) primaryHold(primary *ag.Replica) Hold {
-	if h := whyCopyIsNeeded(r.Snapshot, primary, primary); h.Why != "" {
-		return h
+	if hold := whyCopyIsNeeded(r.Snapshot, primary, primary); hold.Why != "" {
+		return hold
 	}
 
 	for _, db := range primary.Local.Databases {
@@ -194,9 +203,9 @@ func (r *Report) primaryHold(primary *ag.Replica) Hold {
 	return Hold{}
 }
 
-// ruleHold returns why the commit rule still needs a working secondary, or the zero Hold. A secondary that can leave
-// the rule must do so first. One that cannot leave is kept if commits would stop without it.
-func (r *Report) ruleHold(primary, replica *ag.Replica) Hold {
+// commitRuleHold returns why a working secondary must keep its volume for the sake of the commit rule, or an empty
+// Hold. There are two reasons: the secondary has yet to leave the rule, or commits would stop without it.
+func (r *Report) commitRuleHold(primary, replica *ag.Replica) Hold {
 	configured := configurationOf(primary, replica.Name)
 	if configured == nil || !r.Policy.IsClusterTypeExternal || !r.Authority.CommitRule.Has(replica.Name) {
 		return Hold{}
@@ -208,16 +217,16 @@ func (r *Report) ruleHold(primary, replica *ag.Replica) Hold {
 	}
 
 	hasNoSpare := countSynchronized(r.Snapshot, primary.Name) <= int(primary.Local.RequiredToCommit)
-	if hasFixedRequirement(r.Policy) && isSynchronized(replica) && hasNoSpare {
+	if hasFixedRequiredSecondaries(r.Policy) && isSynchronized(replica) && hasNoSpare {
 		return Hold{Why: "commits require it, so writes would stop until it is seeded again", NeedsPerson: true}
 	}
 
 	return Hold{}
 }
 
-// hasFixedRequirement reports whether the spec keeps the number of required secondaries from being lowered when a
-// secondary is down.
-func hasFixedRequirement(policy ag.Policy) bool {
+// hasFixedRequiredSecondaries reports whether the spec forbids lowering the number of required secondaries when one is
+// down. It does so by requiring durability, or by giving the number. A negative number means that none is given.
+func hasFixedRequiredSecondaries(policy ag.Policy) bool {
 	return policy.DurabilityIsRequired || policy.ExplicitRequiredSecondaries >= 0
 }
 

@@ -339,7 +339,7 @@ func TestLostVolume_WhoLeavesTheCommitRuleAndWhoseCopyIsGivenUp(t *testing.T) {
 			planMember(d, r.Policy, r.Snapshot, r.Authority, r.Snapshot.Find("a"), r.Snapshot.Find(c.of))
 		}
 
-		if len(d.steps) > 0 && d.steps[0].kind == stepMode {
+		if len(d.steps) > 0 && d.steps[0].kind == stepChangeMode {
 			becomes = d.steps[0].mode
 		}
 

@@ -24,15 +24,15 @@ const (
 // so MakeMember can be repeated after a crash at any point. It retries a statement that is refused only because the
 // servers are not connected yet. When ctx ends, it returns that refusal.
 //
-// CREATE and JOIN are documented to require a member of sysadmin. If conn is the session of one, owner names the
-// login that controls the group afterwards. Otherwise owner is empty.
+// CREATE and JOIN are documented to require a member of sysadmin. If conn is a sysadmin's session, ownerIfSysadmin
+// names the login that is to own the group. For any other session, it is empty.
 func MakeMember(
 	ctx context.Context,
 	conn mssql.Conn,
 	clk clock.Clock,
 	task ag.MemberTask,
 	statementLifetime time.Duration,
-	owner string,
+	ownerIfSysadmin string,
 	reportStep func(step string),
 ) error {
 	reportStep("making " + task.Replica.Server + " a member of group " + task.Group)
@@ -48,11 +48,11 @@ func MakeMember(
 		return err
 	}
 
-	isSysadmin := owner != ""
+	isSysadmin := ownerIfSysadmin != ""
 	if isSysadmin {
-		reportStep("handing group " + task.Group + " to " + owner)
+		reportStep("handing group " + task.Group + " to " + ownerIfSysadmin)
 
-		if err := execWhenGroupVisible(ctx, conn, clk, tsql.SetGroupOwner(task.Group, owner)); err != nil {
+		if err := execWhenGroupVisible(ctx, conn, clk, tsql.SetGroupOwner(task.Group, ownerIfSysadmin)); err != nil {
 			return err
 		}
 	}
@@ -121,8 +121,9 @@ func AllowSeeding(ctx context.Context, conn mssql.Conn, clk clock.Clock, group s
 
 // isAlreadyMember reports whether CREATE or JOIN failed because an earlier attempt has already succeeded.
 func isAlreadyMember(err error) bool {
-	var e *ag.Error
-	return errors.As(err, &e) && (e.Kind == ag.ErrGuard || e.Has(ag.MsgReplicaExists))
+	var failure *ag.Error
+	// The batch's guard fails (ErrGuard) if the server already has the group.
+	return errors.As(err, &failure) && (failure.Kind == ag.ErrGuard || failure.Has(ag.MsgReplicaExists))
 }
 
 // retryWhileNotLinked repeats do for as long as it fails because the servers are not connected to each other yet.
@@ -160,15 +161,15 @@ func execWhenGroupVisible(ctx context.Context, conn mssql.Conn, clk clock.Clock,
 	}
 }
 
-// sleepWithinDeadline sleeps for d and returns true. It returns false when ctx ends, and at once if the deadline of
-// ctx is too close for the whole sleep.
-func sleepWithinDeadline(ctx context.Context, clk clock.Clock, d time.Duration) bool {
-	if deadline, ok := ctx.Deadline(); ok && deadline.Sub(clk.Now()) <= d {
+// sleepWithinDeadline sleeps, and reports whether it has slept for the whole duration. It wakes up when ctx ends. It
+// does not sleep at all if the deadline of ctx would pass first.
+func sleepWithinDeadline(ctx context.Context, clk clock.Clock, duration time.Duration) bool {
+	if deadline, ok := ctx.Deadline(); ok && deadline.Sub(clk.Now()) <= duration {
 		return false
 	}
 
 	select {
-	case <-clk.After(d):
+	case <-clk.After(duration):
 		return true
 	case <-ctx.Done():
 		return false

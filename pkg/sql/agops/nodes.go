@@ -12,23 +12,29 @@ type Nodes interface {
 	Node(ctx context.Context, name string) (ag.Node, error)
 }
 
-// refreshNodes rereads from the API server each node whose state would prove that a run which may still write has
-// ended (R8). The snapshot's nodes come from a cache, whose state can be older than the run.
+// refreshNodes replaces cached nodes in the snapshot with fresh ones from the API server, where a failover could depend
+// on them.
+//
+// A node that has rebooted or is out of service proves that a primary on it has stopped (R8). A cached node may be
+// outdated, so it must not serve as that proof.
 func (e *Engine) refreshNodes(ctx context.Context, authority ag.Authority, snapshot *ag.Snapshot) {
 	if e.nodes == nil {
 		return
 	}
 
-	mayWrite := []ag.Run{authority.Holder}
+	// The holder may still write, and so may each earlier holder that is not proven to have stopped.
+	possibleWriters := []ag.Run{authority.Holder}
 	for _, grant := range authority.UnfencedGrants {
 		if grant.ProofOfEnd == ag.ProofNone {
-			mayWrite = append(mayWrite, grant.Run)
+			possibleWriters = append(possibleWriters, grant.Run)
 		}
 	}
 
 	snapshot.Nodes = slices.Clone(snapshot.Nodes)
 	for i, cached := range snapshot.Nodes {
-		provesEnd := slices.ContainsFunc(mayWrite, func(run ag.Run) bool { return cached.WhyRunEnded(run) != "" })
+		provesEnd := slices.ContainsFunc(possibleWriters, func(run ag.Run) bool {
+			return cached.WhyRunEnded(run) != ""
+		})
 		if !provesEnd {
 			continue
 		}

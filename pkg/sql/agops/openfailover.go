@@ -16,7 +16,7 @@ const openFailoverTimeout = 150 * time.Second
 
 // openFailovers keeps the session of a FAILOVER that outlasts its pass, by the group's UID. The statement may be
 // waiting for the recovery of the databases, and the server may drop it with its session.
-type openFailovers struct{ groups sync.Map }
+type openFailovers struct{ byGroupUID sync.Map }
 
 // openFailover is a FAILOVER statement that may still be running.
 type openFailover struct {
@@ -26,9 +26,11 @@ type openFailover struct {
 	deadline *time.Timer
 }
 
-// sendFailover sends the FAILOVER batch, and closes the session when the statement ends. At the deadline of ctx, it
-// returns a timeout and leaves the statement running, for [openFailovers.collectLateOutcome]. If o is nil, the
-// statement ends with ctx.
+// sendFailover sends the FAILOVER batch and waits for its result. It closes conn when the statement ends.
+//
+// FAILOVER can take longer than a pass, and closing its session could abort it. So at the deadline of ctx, sendFailover
+// returns a timeout but leaves the statement running. A later pass collects the result. With a nil receiver, the
+// statement simply ends with ctx.
 func (o *openFailovers) sendFailover(
 	ctx context.Context,
 	uid string,
@@ -53,7 +55,7 @@ func (o *openFailovers) sendFailover(
 		cancel:   cancel,
 		deadline: time.AfterFunc(openFailoverTimeout, cancel),
 	}
-	o.groups.Store(uid, failover)
+	o.byGroupUID.Store(uid, failover)
 
 	go func() { failover.result <- execAndClose(statementCtx) }()
 
@@ -72,10 +74,11 @@ func (o *openFailovers) sendFailover(
 	return &ag.Error{Kind: ag.ErrTimeout, Message: action.Replica + " has not answered FAILOVER yet"}
 }
 
-// collectLateOutcome returns, once, the outcome of a FAILOVER that ended after its pass. It cancels a statement whose
-// promotion was abandoned, so a pass must call it before it acts.
+// collectLateOutcome checks on a FAILOVER statement that an earlier pass has left running. If it has ended, its outcome
+// is returned, only once. If the Lease shows that the promotion was abandoned, the statement is canceled. A pass must
+// therefore call this before it acts.
 func (o *openFailovers) collectLateOutcome(uid string, authority ag.Authority, snapshot ag.Snapshot) []ag.Outcome {
-	entry, _ := o.groups.Load(uid)
+	entry, _ := o.byGroupUID.Load(uid)
 
 	failover, ok := entry.(*openFailover)
 	if !ok {
@@ -104,6 +107,7 @@ func (o *openFailovers) collectLateOutcome(uid string, authority ag.Authority, s
 			return []ag.Outcome{{Action: failover.action, Err: failure}}
 		}
 	default:
+		// The statement is still running and still wanted, so it gets more time.
 		failover.deadline.Reset(openFailoverTimeout)
 	}
 
@@ -112,7 +116,7 @@ func (o *openFailovers) collectLateOutcome(uid string, authority ag.Authority, s
 
 // closeFailover cancels and forgets the group's open FAILOVER, if it has one.
 func (o *openFailovers) closeFailover(uid string) {
-	entry, _ := o.groups.LoadAndDelete(uid)
+	entry, _ := o.byGroupUID.LoadAndDelete(uid)
 	if failover, ok := entry.(*openFailover); ok {
 		failover.deadline.Stop()
 		failover.cancel()

@@ -18,9 +18,10 @@ func (backupProgress) Row([]any) error              { return nil }
 func (backupProgress) End() error                   { return nil }
 func (backupProgress) Affected(int64) error         { return nil }
 
-func (p backupProgress) Notice(n mssql.Notice) error {
-	firstWord, _, _ := strings.Cut(n.Text, " ")
-	if percent, err := strconv.Atoi(firstWord); err == nil && n.Number == msgPercent {
+// Notice passes on the number from the server's message "N percent processed", and ignores other messages.
+func (p backupProgress) Notice(notice mssql.Notice) error {
+	firstWord, _, _ := strings.Cut(notice.Text, " ")
+	if percent, err := strconv.Atoi(firstWord); err == nil && notice.Number == msgPercent {
 		p.onPercent(percent)
 	}
 

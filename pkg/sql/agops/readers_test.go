@@ -13,7 +13,7 @@ import (
 func TestSecondaryConnections_FollowTheSpec(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2)
+		b := startSimulatedGroup(t, 2)
 		e := b.engine()
 		for _, want := range []struct{ readable, intent bool }{
 			{readable: true, intent: true},

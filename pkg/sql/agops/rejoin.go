@@ -12,8 +12,9 @@ import (
 // rejoinPause is the pause between two checks whether a replica has left the group.
 const rejoinPause = 2 * time.Second
 
-// rejoinReplica drops the group on a replica, and then its copies of databasesToReseed. A later step of the setup has
-// the replica's instance manager join again. Only if that manager is too old for tasks does rejoinReplica join itself.
+// rejoinReplica does the first half of a rejoin: it drops the group on a replica, and then the replica's copies of
+// databasesToReseed. A later pass has the instance manager join the group again. If that manager is too old for tasks,
+// rejoinReplica also does the join.
 func (x SQLExecutor) rejoinReplica(
 	ctx context.Context,
 	pass Pass,
@@ -56,8 +57,8 @@ func (x SQLExecutor) rejoinReplica(
 	})
 }
 
-// hasLeftGroup reports whether the server has finished dropping the group. The error is never nil, and matters only
-// with false: it is what [SQLExecutor.retryUntilDone] returns when the time is over.
+// hasLeftGroup reports whether the server has finished dropping the group. With false, the error says why not. With
+// true, the error is not nil either, and must be ignored.
 func hasLeftGroup(ctx context.Context, conn mssql.Conn, group string) (bool, error) {
 	results, err := conn.Query(ctx, tsql.RemainingGroupTies(group))
 	if err != nil {

@@ -21,9 +21,9 @@ import (
 func TestOnServersReplicasAheadOfThePrimaryComeBack(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBenchWith(t, engine.Readings{Planned: engine.PlannedSticky}, 3, "app")
+		b := startSimulatedGroupWith(t, engine.Readings{Planned: engine.PlannedSticky}, 3, "app")
 		e := b.engine()
-		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		b.until("the group", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 		b.raise(0, 1)
 		before := b.sequence(e, 1)
 
@@ -50,7 +50,7 @@ func TestOnServersReplicasAheadOfThePrimaryComeBack(t *testing.T) {
 		b.cluster.Heal(0, 2)
 		b.cluster.Heal(2, 0)
 
-		b.until("both to be back", e, 240*time.Second, inStep("ag1-0"))
+		b.until("both to be back", e, 240*time.Second, isSynchronizedUnder("ag1-0"))
 		b.asSA(0, "CREATE TABLE app.dbo.t (x int)", "INSERT app.dbo.t VALUES (1)")
 
 		if !strings.Contains(strings.Join(b.log, "\n"), "rejoin ") {
@@ -63,9 +63,9 @@ func TestOnServersReplicasAheadOfThePrimaryComeBack(t *testing.T) {
 func TestOnServersAPrimaryWhoseConfigurationCannotBeCommittedIsPromotedOntoItself(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBenchWith(t, engine.Readings{ConfigurationJudgedByOldQuorum: true}, 2, "app")
+		b := startSimulatedGroupWith(t, engine.Readings{ConfigurationJudgedByOldQuorum: true}, 2, "app")
 		e := b.engine()
-		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		b.until("the group", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 		b.raise(0, 1)
 		b.kill(1)
 		b.mu.Lock()
@@ -98,12 +98,12 @@ func TestOnServersAPrimaryWhoseConfigurationCannotBeCommittedIsPromotedOntoItsel
 		})
 		b.asSA(0, "CREATE TABLE app.dbo.t (x int)", "INSERT app.dbo.t VALUES (1)")
 		b.start(1)
-		b.until("the secondary's return", e, 120*time.Second, inStep("ag1-0"))
+		b.until("the secondary's return", e, 120*time.Second, isSynchronizedUnder("ag1-0"))
 	})
 }
 
 // sequence is what a replica says of its configuration.
-func (b *bench) sequence(e *agops.Engine, i int) int64 {
+func (b *simulatedGroup) sequence(e *agops.Engine, i int) int64 {
 	b.t.Helper()
 
 	r, err := e.Step(context.Background(), key)
@@ -115,7 +115,7 @@ func (b *bench) sequence(e *agops.Engine, i int) int64 {
 }
 
 // role is what a server says of itself.
-func (b *bench) role(i int) string {
+func (b *simulatedGroup) role(i int) string {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
 
@@ -134,7 +134,7 @@ func (b *bench) role(i int) string {
 	return rows[0].Row(0).Text("role_desc")
 }
 
-func (b *bench) await(what string, ok func() bool) {
+func (b *simulatedGroup) await(what string, ok func() bool) {
 	b.t.Helper()
 
 	for deadline := time.Now().Add(60 * time.Second); ; {
@@ -154,9 +154,9 @@ func (b *bench) await(what string, ok func() bool) {
 func TestOnServersACopyIsSeededAnew(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 3, "app")
+		b := startSimulatedGroup(t, 3, "app")
 		e := b.engine()
-		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		b.until("the group", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 		b.asSA(0, "CREATE TABLE app.dbo.t (x int)", "INSERT app.dbo.t VALUES (7)")
 		before := b.created(2)
 
@@ -174,7 +174,7 @@ func TestOnServersACopyIsSeededAnew(t *testing.T) {
 			t.Fatal(e)
 		}
 
-		b.until("the copy", e, 120*time.Second, inStep("ag1-0"))
+		b.until("the copy", e, 120*time.Second, isSynchronizedUnder("ag1-0"))
 
 		if after := b.created(2); after == before {
 			t.Errorf("the copy on ag1-2 is still the one created at %s", before)
@@ -196,7 +196,7 @@ func TestOnServersACopyIsSeededAnew(t *testing.T) {
 }
 
 // created is when the server made its copy of the database.
-func (b *bench) created(i int) string {
+func (b *simulatedGroup) created(i int) string {
 	b.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()

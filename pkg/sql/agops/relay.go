@@ -36,8 +36,10 @@ type relayAttempt struct {
 	failure string
 }
 
-// trackCertificates returns the memory's list of database certificates, updated with the snapshot and with the
-// failures of the relay. It drops the state of a relay that has nothing left to do.
+// trackCertificates returns the up-to-date list of the certificates that encrypted databases need. The list says which
+// replicas have each one, and why the last attempt to copy it failed.
+//
+// Certificates are copied by a background relay. Once none is missing anywhere, the relay's state is deleted.
 func (e *Engine) trackCertificates(report *Report) ag.Certificates {
 	known := slices.Clone(report.Memory.Certificates)
 
@@ -65,10 +67,10 @@ func (e *Engine) trackCertificates(report *Report) ag.Certificates {
 	return current
 }
 
-// relayCertificates starts to copy the certificate that has waited longest, in the background. It needs no primary,
-// because a failover can be waiting for a certificate.
+// relayCertificates starts to copy one certificate of an encrypted database to the replicas that lack it, in the
+// background. It works without a primary too, because a failover may be waiting for that certificate.
 func (e *Engine) relayCertificates(report *Report, passBegan time.Time) {
-	if e.rotator == nil || e.omit.Has(ag.RuleRelayCertificates) {
+	if e.rotator == nil || e.omittedRules.Has(ag.RuleRelayCertificates) {
 		return
 	}
 
@@ -85,9 +87,11 @@ func (e *Engine) relayCertificates(report *Report, passBegan time.Time) {
 	e.rotator.Go(func(ctx context.Context) { e.runRelay(ctx, relay, &reportCopy, *next) })
 }
 
-// claimNextCertificate returns the certificate to copy now, and marks the relay as running. It returns a
-// nil certificate if none is due. It also moves the relay's events into the report, and moves the next
-// pass up while a copy is pending.
+// claimNextCertificate picks the certificate to copy now: of those that a replica lacks, the one whose last attempt is
+// the oldest. It marks the group's relay as running, so that only one is copied at a time. The certificate is nil if
+// none is due.
+//
+// It also changes the report: it adds the events of finished copies, and shortens the pause before the next pass.
 func (e *Engine) claimNextCertificate(report *Report, passBegan time.Time) (*relayState, *ag.Certificate) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -62,7 +62,7 @@ func TestCertificates_JoiningAndSeedingWait(t *testing.T) {
 			c.Local.Databases = nil
 			c.SeenByPrimary = nil
 		},
-		stepSeed: func(c *ag.Replica) {
+		stepRestartSeeding: func(c *ag.Replica) {
 			c.Local.Databases = nil
 			c.SeenByPrimary.Databases = nil
 			c.SeenByPrimary.SeedingFailed = []string{"app"}

@@ -22,14 +22,15 @@ type trustState struct {
 	pairs map[[2]string][2]string
 	// retryAt is the earliest time for an exchange after a failed one, counted from the start of the engine.
 	retryAt time.Duration
-	// successors maps a replica to its next identity, which a rotation has already made all others trust.
-	successors map[string]string
+	// nextIdentities maps a replica to its next identity, which a rotation has already made all others trust.
+	nextIdentities map[string]string
 }
 
-// renewTrust exchanges the endpoint certificates again if two servers respond that are not known to trust each other.
-// A server that was down while another one got a new volume, and so a new certificate, has missed that exchange, and
-// neither could ever follow the other. Every new run of a server causes one exchange, because its volume may be an
-// older copy.
+// renewTrust exchanges the endpoint certificates again if two responding servers are not known to trust each other.
+// Without that trust, they cannot replicate.
+//
+// For example, a server was down while another one got a new volume and a new certificate. Every restart of a server
+// also causes one exchange, because its volume may be an older copy.
 func (e *Engine) renewTrust(ctx context.Context, report *Report) {
 	operationProgresses := report.Authority.Operation != nil && len(report.Decision.Blocks) == 0
 	if !report.Memory.Initialized || report.Policy.Paused || operationProgresses {
@@ -55,9 +56,9 @@ func (e *Engine) renewTrust(ctx context.Context, report *Report) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
-	state.successors = nil // A server may be new since the successors were trusted.
+	state.nextIdentities = nil // A server may be new since the next identities were trusted.
 	if err != nil {
-		state.retryAt = e.clock.Since(e.started) + firstDelay
+		state.retryAt = e.clock.Since(e.started) + firstRetryDelay
 		return
 	}
 
@@ -66,7 +67,8 @@ func (e *Engine) renewTrust(ctx context.Context, report *Report) {
 	}
 }
 
-// checkExchangeDue returns a group's trust state, and whether one of the pairs needs an exchange now.
+// checkExchangeDue reports whether a group's servers must exchange endpoint certificates now: some pair has not done so
+// yet, and no back-off is running. It also returns the group's trust state, which it creates on first use.
 func (e *Engine) checkExchangeDue(uid string, pairs map[[2]string][2]string) (state *trustState, due bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -77,20 +79,20 @@ func (e *Engine) checkExchangeDue(uid string, pairs map[[2]string][2]string) (st
 		e.trust[uid] = state
 	}
 
-	state.adoptSuccessors(pairs)
+	state.acceptNextIdentities(pairs)
 
-	return state, e.clock.Since(e.started) >= state.retryAt && !state.coversPairs(pairs)
+	return state, e.clock.Since(e.started) >= state.retryAt && !state.hasExchangedAll(pairs)
 }
 
-// noteTrusted records that a rotation has made all servers trust a replica's next certificate. That saves the exchange
-// that a pass would otherwise run when the endpoint switches to it. Nothing is recorded if a server did not respond,
-// or if an exchange is due anyway.
+// noteTrusted records that a rotation has made all servers trust a replica's next endpoint certificate. When the
+// replica switches to that certificate, no further exchange is then needed. Nothing is recorded if a server did not
+// respond, or if an exchange is due anyway.
 func (e *Engine) noteTrusted(report *Report, replica, certificate string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
 	state := e.trust[report.Policy.UID]
-	if state == nil || !state.coversPairs(trustPairs(report.Snapshot)) {
+	if state == nil || !state.hasExchangedAll(trustPairs(report.Snapshot)) {
 		return
 	}
 
@@ -98,15 +100,18 @@ func (e *Engine) noteTrusted(report *Report, replica, certificate string) {
 		return
 	}
 
-	state.successors = map[string]string{replica: certificate + "/" + report.Snapshot.Find(replica).Manager.Nonce}
+	state.nextIdentities = map[string]string{replica: certificate + "/" + report.Snapshot.Find(replica).Manager.Nonce}
 }
 
-// adoptSuccessors counts a successor as exchanged once the current pairs show that its endpoint uses it.
-func (t *trustState) adoptSuccessors(current map[[2]string][2]string) {
-	for names, identities := range current {
+// acceptNextIdentities avoids a needless exchange of certificates after a rotation. A rotation makes all servers trust
+// a replica's next certificate in advance. Once the replica uses that certificate, its pairs are marked as exchanged.
+//
+// currentPairs maps two replica names to their identities (certificate name and run).
+func (t *trustState) acceptNextIdentities(currentPairs map[[2]string][2]string) {
+	for names, identities := range currentPairs {
 		exchanged := t.pairs[names]
 		for i, name := range names {
-			if identities[i] == t.successors[name] {
+			if identities[i] == t.nextIdentities[name] {
 				exchanged[i] = identities[i]
 				t.pairs[names] = exchanged
 			}
@@ -114,9 +119,11 @@ func (t *trustState) adoptSuccessors(current map[[2]string][2]string) {
 	}
 }
 
-// coversPairs reports whether every current pair has exchanged certificates under its current identities.
-func (t *trustState) coversPairs(current map[[2]string][2]string) bool {
-	for names, identities := range current {
+// hasExchangedAll reports whether every pair of servers has exchanged endpoint certificates since either one last
+// restarted or changed its certificate. currentPairs maps two replica names to their identities (certificate name and
+// run).
+func (t *trustState) hasExchangedAll(currentPairs map[[2]string][2]string) bool {
+	for names, identities := range currentPairs {
 		if t.pairs[names] != identities {
 			return false
 		}
@@ -125,14 +132,17 @@ func (t *trustState) coversPairs(current map[[2]string][2]string) bool {
 	return true
 }
 
-// trustPairs returns every pair of servers that respond and have an endpoint, in the form of [trustState.pairs]. It
-// returns nil if an endpoint has a certificate that the operator did not create, because such a group is left alone.
+// trustPairs returns the pairs of servers that must trust each other's endpoint certificates: all that respond and have
+// an endpoint. It maps two replica names to their identities. An identity is the certificate's name and the nonce of
+// the run, so it changes with either.
+//
+// It returns nil if the operator did not create one of the certificates, because it leaves such a group alone.
 func trustPairs(snapshot ag.Snapshot) map[[2]string][2]string {
 	var names, identities []string
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
 
-		// A replica whose instance manager does not respond has just been lost, or is still in the same run.
+		// Without a nonce, the instance manager has not responded. Its server is then gone, or has not restarted.
 		responds := replica.Local.Reach == ag.ReachOK && replica.Manager.Nonce != ""
 		hasEndpoint := replica.Local.Endpoint != ag.EndpointMissing && replica.Local.Endpoint != ""
 

@@ -30,31 +30,33 @@ type Rotator struct {
 type rotationState struct {
 	seen    rotation.Seen
 	running *rotation.Step
-	ended   *rotation.Outcome
+	outcome *rotation.Outcome
 	endedAt time.Time
 }
 
-// collectStep returns a group's state, and either its running step or, once, the outcome of a finished one. A step
-// counts as running until a pass begins after its end, because an earlier snapshot may not show its effect.
-func (x *Rotator) collectStep(
+// collectStep checks on the background step of a group's certificate rotation. It returns the group's state, and either
+// the step that is still running or the outcome of a finished one. An outcome is returned only once.
+//
+// A step that ended after passBegan still counts as running, because the pass's snapshot may not show its effect.
+func (r *Rotator) collectStep(
 	uid string,
 	passBegan time.Time,
 ) (state *rotationState, running *rotation.Step, ended *rotation.Outcome) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
+	r.mu.Lock()
+	defer r.mu.Unlock()
 
-	if x.groups == nil {
-		x.groups = map[string]*rotationState{}
+	if r.groups == nil {
+		r.groups = map[string]*rotationState{}
 	}
 
-	if x.groups[uid] == nil {
-		x.groups[uid] = &rotationState{}
+	if r.groups[uid] == nil {
+		r.groups[uid] = &rotationState{}
 	}
 
-	state = x.groups[uid]
-	if state.ended != nil && !state.endedAt.After(passBegan) {
-		ended = state.ended
-		state.ended = nil
+	state = r.groups[uid]
+	if state.outcome != nil && !state.endedAt.After(passBegan) {
+		ended = state.outcome
+		state.outcome = nil
 		state.running = nil
 	}
 
@@ -62,17 +64,17 @@ func (x *Rotator) collectStep(
 }
 
 // startStep runs a step in the background, and stores its outcome in the state for [Rotator.collectStep].
-func (x *Rotator) startStep(state *rotationState, report Report, step rotation.Step, engine *Engine) {
-	x.mu.Lock()
+func (r *Rotator) startStep(state *rotationState, report Report, step rotation.Step, engine *Engine) {
+	r.mu.Lock()
 	state.running = &step
-	x.mu.Unlock()
+	r.mu.Unlock()
 
-	x.Go(func(ctx context.Context) {
+	r.Go(func(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(ctx, rotationTimeout)
 		defer cancel()
 
 		started := engine.clock.Now()
-		certificate, err := rotationSteps{setup: x.Setup, report: &report}.runStep(ctx, step)
+		certificate, err := rotationSteps{setup: r.Setup, report: &report}.runStep(ctx, step)
 		outcome := rotation.Outcome{Step: step, Certificate: certificate, Err: mssql.AsError(err)}
 
 		if certificate != "" {
@@ -86,28 +88,28 @@ func (x *Rotator) startStep(state *rotationState, report Report, step rotation.S
 			Took: engine.clock.Since(started),
 		})
 
-		x.mu.Lock()
-		defer x.mu.Unlock()
+		r.mu.Lock()
+		defer r.mu.Unlock()
 
-		state.ended = &outcome
+		state.outcome = &outcome
 		state.endedAt = engine.clock.Now()
 	})
 }
 
-func (x *Rotator) forgetGroup(uid string) {
-	if x == nil {
+func (r *Rotator) forgetGroup(uid string) {
+	if r == nil {
 		return
 	}
 
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	delete(x.groups, uid)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.groups, uid)
 }
 
 // rotateCertificates plans the rotation of endpoint certificates, saves its progress in the memory, and starts the next
 // step.
 func (e *Engine) rotateCertificates(ctx context.Context, report *Report, passBegan time.Time) error {
-	if e.rotator == nil || e.omit.Has(ag.RuleRotateEndpointCertificates) {
+	if e.rotator == nil || e.omittedRules.Has(ag.RuleRotateEndpointCertificates) {
 		return nil
 	}
 
@@ -147,8 +149,8 @@ func (e *Engine) rotateCertificates(ctx context.Context, report *Report, passBeg
 	return nil
 }
 
-// describeOtherWork says what else the pass has done to the group, for which a rotation waits. It returns "" if the
-// pass has done nothing.
+// describeOtherWork returns why a certificate rotation must wait: this pass has run an action, or a step of the setup.
+// It returns "" if the pass has run neither.
 func describeOtherWork(report *Report) string {
 	if len(report.Outcomes) > 0 {
 		return "the last change has not taken effect yet"

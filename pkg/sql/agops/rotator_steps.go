@@ -18,7 +18,8 @@ type rotationSteps struct {
 	report *Report
 }
 
-// runStep carries out a step. It returns the certificate that the step has prepared, if any.
+// runStep carries out one step of replacing an endpoint certificate: prepare a new one, switch an endpoint to it, or
+// drop the old ones. Only the step Prepare returns a name, that of the new certificate.
 func (s rotationSteps) runStep(ctx context.Context, step rotation.Step) (string, error) {
 	if step.Kind == rotation.Drop {
 		return "", s.dropObsolete(ctx, step)
@@ -41,9 +42,11 @@ func (s rotationSteps) runStep(ctx context.Context, step rotation.Step) (string,
 
 		return "", err
 	case step.Kind == rotation.Offer || replica.Local.Role == ag.RolePrimary:
+		// The endpoint gets the certificate without being restarted.
 		return "", s.execBatch(ctx, replica, tsql.SetEndpointCertificate(endpoint, step.Certificate))
 	}
 
+	// A secondary's endpoint is also restarted, so that it reconnects with the certificate.
 	return "", s.execBatch(ctx, replica, tsql.ReconnectEndpoint(s.report.Policy.GroupName, endpoint, step.Certificate))
 }
 
@@ -73,7 +76,7 @@ func (s rotationSteps) prepareCertificate(ctx context.Context, owner *ag.Replica
 	var der []byte
 
 	err := s.withSession(ctx, owner, func(ctx context.Context, conn mssql.Conn) (err error) {
-		next, err = s.ensureSuccessor(ctx, conn, owner)
+		next, err = s.ensureNextCertificate(ctx, conn, owner)
 		if err != nil {
 			return err
 		}
@@ -103,8 +106,12 @@ func (s rotationSteps) prepareCertificate(ctx context.Context, owner *ag.Replica
 	return next.name, nil
 }
 
-// ensureSuccessor returns the server's next certificate, which it creates unless an earlier attempt has.
-func (s rotationSteps) ensureSuccessor(ctx context.Context, conn mssql.Conn, owner *ag.Replica) (certificate, error) {
+// ensureNextCertificate returns the server's next certificate, which it creates unless an earlier attempt has.
+func (s rotationSteps) ensureNextCertificate(
+	ctx context.Context,
+	conn mssql.Conn,
+	owner *ag.Replica,
+) (certificate, error) {
 	facts, err := readTrust(ctx, conn)
 	if err != nil {
 		return certificate{}, err
@@ -118,7 +125,7 @@ func (s rotationSteps) ensureSuccessor(ctx context.Context, conn mssql.Conn, own
 	}
 
 	name := rotation.SuccessorName(owner, stored, s.report.Policy, s.report.Now)
-	if err := conn.Exec(ctx, createCertificate(name, owner.Name, s.report.Now)); err != nil {
+	if err := conn.Exec(ctx, createCertificateStatement(name, owner.Name, s.report.Now)); err != nil {
 		return certificate{}, err
 	}
 

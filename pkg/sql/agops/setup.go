@@ -52,23 +52,23 @@ type SetupReport struct {
 type stepKind string
 
 const (
-	stepEndpoints       stepKind = "make endpoints"
-	stepGrant           stepKind = "grant the lease to"
-	stepCreate          stepKind = "create group on"
-	stepConfirm         stepKind = "confirm the group on"
-	stepAdopt           stepKind = "adopt the group on"
-	stepAddReplica      stepKind = "add replica"
-	stepJoin            stepKind = "join"
-	stepRedial          stepKind = "restart the endpoint of"
-	stepMode            stepKind = "change availability mode of"
-	stepLeaveRule       stepKind = "take out of the commit rule"
-	stepReadable        stepKind = "change readability of"
-	stepAddDatabase     stepKind = "add database"
-	stepCreateDatabase  stepKind = "create database"
-	stepResolveConflict stepKind = "make way for"
-	stepSeed            stepKind = "seed again to"
-	stepCommitRule      stepKind = "set commit rule on"
-	stepInitialized     stepKind = "recognise the group on"
+	stepMakeEndpoints          stepKind = "make endpoints"
+	stepGrantLease             stepKind = "grant the lease to"
+	stepCreate                 stepKind = "create group on"
+	stepConfirmCreation        stepKind = "confirm the group on"
+	stepAdopt                  stepKind = "adopt the group on"
+	stepAddReplica             stepKind = "add replica"
+	stepJoin                   stepKind = "join"
+	stepRestartEndpoint        stepKind = "restart the endpoint of"
+	stepChangeMode             stepKind = "change availability mode of"
+	stepLeaveRule              stepKind = "take out of the commit rule"
+	stepSetReadable            stepKind = "change readability of"
+	stepAddDatabase            stepKind = "add database"
+	stepCreateDatabase         stepKind = "create database"
+	stepResolveConflict        stepKind = "make way for"
+	stepRestartSeeding         stepKind = "seed again to"
+	stepSetRequiredSecondaries stepKind = "set commit rule on"
+	stepMarkInitialized        stepKind = "recognise the group on"
 )
 
 // SetupStep is one step of the setup. A pass runs at most one.
@@ -78,7 +78,7 @@ type SetupStep struct {
 	database string
 	// nextRecord is the record that the step writes to the Lease. It is nil for steps that send statements.
 	nextRecord *ag.Authority
-	// requiredSecondaries is the value that stepCommitRule sets.
+	// requiredSecondaries is the value that stepSetRequiredSecondaries sets.
 	requiredSecondaries int32
 	mode                ag.Mode
 }
@@ -97,14 +97,16 @@ func (s SetupStep) String() string {
 	return strings.Join(parts, " ")
 }
 
-// countsAttempts reports whether attempts at the step are counted. Steps that only change the record are not.
+// countsAttempts reports whether the step is subject to back-off and to the limit of attempts. Steps that send nothing
+// to SQL Server, and only write the Lease or the memory, are not.
 func (s SetupStep) countsAttempts() bool {
 	switch s.kind {
-	case stepGrant, stepConfirm, stepAdopt, stepInitialized, stepLeaveRule:
+	case stepGrantLease, stepConfirmCreation, stepAdopt, stepMarkInitialized, stepLeaveRule:
 		return false
-	case stepEndpoints, stepCreate, stepAddReplica, stepJoin, stepRedial, stepMode, stepReadable, stepAddDatabase,
-		stepCreateDatabase, stepResolveConflict, stepSeed, stepCommitRule:
-	case stepRemove, stepDropGroup, stepRelease, stepForget, stepRecreateEndpoint:
+	case stepMakeEndpoints, stepCreate, stepAddReplica, stepJoin, stepRestartEndpoint, stepChangeMode, stepSetReadable,
+		stepAddDatabase,
+		stepCreateDatabase, stepResolveConflict, stepRestartSeeding, stepSetRequiredSecondaries:
+	case stepRemove, stepDropGroup, stepDropTrust, stepForget, stepRecreateEndpoint:
 	}
 
 	return true
@@ -120,17 +122,17 @@ type SetupPlan struct {
 
 // draftPlan collects steps in the order in which they are wanted.
 type draftPlan struct {
-	report SetupReport
-	steps  []SetupStep
-	omit   ag.Omit
-	// listed are the memory entries in which awaitsDatabaseObject keeps the start of its waits.
-	listed []ag.SetupStep
+	report       SetupReport
+	steps        []SetupStep
+	omittedRules ag.Omit
+	// gracePeriodEntries are the memory entries in which awaitsDatabaseObject keeps the start of its waits.
+	gracePeriodEntries []ag.SetupStep
 	// certificates are those of the memory.
 	certificates ag.Certificates
 }
 
-// awaitsCertificate reports whether a replica must get a certificate before it gets copies. If so, it adds a block,
-// once for each replica.
+// awaitsCertificate reports whether a replica cannot get copies yet, because it lacks the certificate of an encrypted
+// database. If so, it adds a block to the plan, unless the plan has that block already.
 func (d *draftPlan) awaitsCertificate(replica *ag.Replica) bool {
 	message := d.certificates.WhyAwaited(replica)
 	if message == "" {
@@ -163,31 +165,33 @@ func (d *draftPlan) addBlock(reason, replica, format string, args ...any) {
 	})
 }
 
-// Plan chooses the next step. It is pure. stalled names the replicas whose seeding makes no progress.
+// Plan lists what the group still lacks, and chooses the one step of the setup to run in this pass. It changes nothing:
+// the caller saves the returned memory, and runs the step. stalledReplicas are those whose seeding makes no progress.
 func (s *Setup) Plan(
 	policy ag.Policy,
 	memory ag.Memory,
 	snapshot ag.Snapshot,
 	authority ag.Authority,
-	stalled []string,
+	stalledReplicas []string,
 	now time.Time,
 ) SetupPlan {
-	draft := &draftPlan{omit: s.Omit, certificates: memory.Certificates}
+	draft := &draftPlan{omittedRules: s.Omit, certificates: memory.Certificates}
 	switch {
 	case policy.Paused:
 		draft.addWait("the group is paused")
 	case !memory.Initialized:
-		planGroup(draft, policy, memory, snapshot, authority, now)
+		planCreationOrAdoption(draft, policy, memory, snapshot, authority, now)
 	default:
 		planDroppedEndpoints(draft, snapshot)
-		planMembers(draft, policy, memory, snapshot, authority, stalled, now)
+		planMembers(draft, policy, memory, snapshot, authority, stalledReplicas, now)
 	}
 
 	nothingMissing := len(draft.steps) == 0 && len(draft.report.Waiting) == 0 && len(draft.report.Blocks) == 0
 
 	plan := SetupPlan{Report: draft.report, Memory: memory}
 	plan.Report.Done = memory.Initialized && !policy.Paused && nothingMissing
-	plan.Memory.Setup = append(pruneAttempts(memory.Setup, draft.steps, now), draft.listed...)
+	// Memory.Setup lists the earlier attempts at each step, from which the back-off follows.
+	plan.Memory.Setup = append(pruneAttempts(memory.Setup, draft.steps, now), draft.gracePeriodEntries...)
 
 	plan.Step = chooseStep(&plan.Report, plan.Memory, draft.steps, now)
 	if plan.Step != nil {
@@ -211,12 +215,13 @@ func chooseStep(report *SetupReport, memory ag.Memory, steps []SetupStep, now ti
 	var chosen *SetupStep
 	var oldestAttempt time.Time
 	for _, step := range steps {
-		allowed, why := mayTry(memory.Setup, step, now, memory.Initialized)
+		allowed, obstacle := mayTry(memory.Setup, step, now, memory.Initialized)
 		if !allowed {
-			if why.Reason != "" {
-				report.Blocks = append(report.Blocks, why)
+			// An obstacle with a Reason needs a person. One without is only a wait.
+			if obstacle.Reason != "" {
+				report.Blocks = append(report.Blocks, obstacle)
 			} else {
-				report.Waiting = append(report.Waiting, why.Message)
+				report.Waiting = append(report.Waiting, obstacle.Message)
 			}
 
 			continue
@@ -256,21 +261,21 @@ type SetupResult struct {
 // Run carries out one step.
 func (s *Setup) Run(ctx context.Context, store Store, report *Report, step SetupStep) (SetupResult, error) {
 	switch step.kind {
-	case stepGrant, stepAdopt, stepConfirm, stepInitialized, stepLeaveRule:
+	case stepGrantLease, stepAdopt, stepConfirmCreation, stepMarkInitialized, stepLeaveRule:
 		return s.runRecordStep(ctx, store, report, step)
-	case stepEndpoints:
+	case stepMakeEndpoints:
 		return SetupResult{}, s.makeEndpoints(ctx, report)
 	case stepRecreateEndpoint:
 		return s.recreateEndpoint(ctx, report, step)
 	case stepCreate:
 		return s.createGroup(ctx, report, step)
-	case stepAddReplica, stepMode:
-		return s.changeMember(ctx, store, report, step)
-	case stepReadable:
+	case stepAddReplica, stepChangeMode:
+		return s.addReplicaOrChangeMode(ctx, store, report, step)
+	case stepSetReadable:
 		return SetupResult{}, s.setReadable(ctx, report, step)
 	case stepJoin:
 		return s.joinReplica(ctx, store, report, step)
-	case stepRedial:
+	case stepRestartEndpoint:
 		return SetupResult{}, s.restartPrimaryEndpoint(ctx, report, step)
 	case stepAddDatabase:
 		return s.addDatabase(ctx, report, step)
@@ -278,17 +283,17 @@ func (s *Setup) Run(ctx context.Context, store Store, report *Report, step Setup
 		return s.createDatabase(ctx, report, step)
 	case stepResolveConflict:
 		return SetupResult{}, s.resolveNameConflict(ctx, report, step)
-	case stepSeed:
+	case stepRestartSeeding:
 		return SetupResult{}, s.restartSeeding(ctx, report, step)
 	case stepRemove:
 		return SetupResult{}, s.removeReplica(ctx, report, step)
 	case stepDropGroup:
 		return SetupResult{}, s.dropGroup(ctx, report, step)
 	case stepForget:
-		return forgetReplica(report, step), nil
-	case stepRelease:
+		return warnAboutRemainingTrust(report, step), nil
+	case stepDropTrust:
 		return s.dropTrustInReplica(ctx, report, step)
-	case stepCommitRule:
+	case stepSetRequiredSecondaries:
 		return SetupResult{}, s.setCommitRule(ctx, report, step)
 	}
 

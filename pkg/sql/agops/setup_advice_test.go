@@ -60,7 +60,7 @@ func TestWithoutARecordTheFullestReplicaIsNamed(t *testing.T) {
 
 		tt.change(snap.Replicas)
 		var d draftPlan
-		planGroup(&d, p, ag.Memory{}, snap, ag.Authority{}, time.Time{})
+		planCreationOrAdoption(&d, p, ag.Memory{}, snap, ag.Authority{}, time.Time{})
 
 		if b := d.report.Blocks; len(b) != 1 || b[0].Replica != tt.want {
 			t.Errorf("%s: got %+v, want a block that names %s", name, b, tt.want)

@@ -12,14 +12,14 @@ import (
 )
 
 // These constants limit the attempts at one step. After maxAttempts, the creation of the group stops until the request
-// "rebootstrap" resets the count. Steps in an existing group are retried every retryAfter.
+// "rebootstrap" resets the count. Steps in an existing group are retried every longRetryDelay.
 const (
-	maxAttempts = 3
-	firstDelay  = 5 * time.Second
-	retryAfter  = 10 * time.Minute
-	// taskDelay is the pause between two polls of a task that adds a database.
+	maxAttempts     = 3
+	firstRetryDelay = 5 * time.Second
+	longRetryDelay  = 10 * time.Minute
+	// taskRepollDelay is the pause between two polls of a task that adds a database.
 	// manualActionDelay is the pause between two checks of a problem that only a person can solve.
-	taskDelay         = 2 * time.Second
+	taskRepollDelay   = 2 * time.Second
 	manualActionDelay = time.Minute
 	// taskResultRetention is how long an instance manager remembers how a task has ended.
 	taskResultRetention = 10 * time.Minute
@@ -28,12 +28,12 @@ const (
 // msgLeaseExpired is the error for every change of a group while the primary's write lease has lapsed.
 const msgLeaseExpired = 19407
 
-// pruneAttempts returns the entries of the memory that are still needed: those of the planned steps, and those whose
-// retention has not ended.
+// pruneAttempts returns the recorded attempts without those that are no longer needed. An attempt is kept while its
+// step is planned. Some kinds are kept for a while longer.
 func pruneAttempts(attempts []ag.SetupStep, planned []SetupStep, now time.Time) []ag.SetupStep {
 	var kept []ag.SetupStep
 	for _, attempt := range attempts {
-		if strings.HasPrefix(attempt.Step, listedPrefix) {
+		if strings.HasPrefix(attempt.Step, gracePeriodPrefix) {
 			continue // The plan adds these entries again if it still needs them.
 		}
 
@@ -48,14 +48,16 @@ func pruneAttempts(attempts []ag.SetupStep, planned []SetupStep, now time.Time) 
 	return kept
 }
 
-// retentionOf returns how long an entry stays in the memory although its step is not planned.
+// retentionOf returns how long a recorded attempt stays in the memory once its step is no longer planned. For most
+// steps that is 0, so the attempt is forgotten at once.
 func retentionOf(attempt ag.SetupStep) time.Duration {
 	switch {
-	case strings.HasPrefix(attempt.Step, keptPrefix):
+	case strings.HasPrefix(attempt.Step, keptBackupPrefix):
+		// This entry is no attempt. It tells people about a backup file that they must keep.
 		return keptBackupRetention
-	case strings.HasPrefix(attempt.Step, string(stepSeed)+" "):
-		return 2 * retryAfter // A seeding that has started may fail again.
-	case strings.HasPrefix(attempt.Step, string(stepRedial)+" "):
+	case strings.HasPrefix(attempt.Step, string(stepRestartSeeding)+" "):
+		return 2 * longRetryDelay // A seeding that has started may fail again.
+	case strings.HasPrefix(attempt.Step, string(stepRestartEndpoint)+" "):
 		return redialInterval
 	case attempt.UnderWay():
 		return taskResultRetention // The replica may be busy, and is asked for the task's result later.
@@ -84,7 +86,7 @@ func mayTry(attempts []ag.SetupStep, step SetupStep, now time.Time, initialized 
 
 	elapsed := max(now.Sub(last.LastAttemptAt), 0)
 
-	remaining := delayAfter(last) - elapsed
+	remaining := delayBeforeNextAttempt(last) - elapsed
 	if remaining <= 0 {
 		return true, ag.Block{}
 	}
@@ -92,17 +94,17 @@ func mayTry(attempts []ag.SetupStep, step SetupStep, now time.Time, initialized 
 	return false, explainBackoff(step, last, remaining)
 }
 
-// delayAfter returns the pause between an attempt and the next one.
-func delayAfter(attempt ag.SetupStep) time.Duration {
+// delayBeforeNextAttempt returns the pause between an attempt and the next one.
+func delayBeforeNextAttempt(attempt ag.SetupStep) time.Duration {
 	if reason, _ := ag.SplitPersonError(attempt.LastError); reason != "" {
 		return manualActionDelay
 	}
 
 	if attempt.UnderWay() {
-		return taskDelay
+		return taskRepollDelay
 	}
 
-	return pauseAfter(attempt.Attempts)
+	return backoffAfterFailures(attempt.Attempts)
 }
 
 // explainBackoff says why a step is not tried for the remaining time. The block has a Reason only if a
@@ -151,11 +153,11 @@ func lastTried(attempts []ag.SetupStep, step SetupStep) time.Time {
 // describeLastAttempt says, for a message, how the last attempt at a step ended. A seeding or an endpoint restart that
 // is needed again has failed even if it left no error.
 func describeLastAttempt(step SetupStep, attempt ag.SetupStep) string {
-	if step.kind == stepSeed && attempt.LastError == "" {
+	if step.kind == stepRestartSeeding && attempt.LastError == "" {
 		return "SQL Server has begun again, and the copy did not arrive"
 	}
 
-	if step.kind == stepRedial && attempt.LastError == "" {
+	if step.kind == stepRestartEndpoint && attempt.LastError == "" {
 		return "a replica that has to join still has no connection: check the network between the replicas"
 	}
 
@@ -177,7 +179,8 @@ func countAttempt(attempts []ag.SetupStep, step SetupStep, now time.Time) []ag.S
 	return counted
 }
 
-// Record returns the memory with the result and the error of a step entered.
+// Record returns the memory, updated with how a step has ended. It notes the error for the back-off, a replica that was
+// removed, a backup that must be kept, and the completed creation of the group.
 func (s *Setup) Record(memory ag.Memory, step SetupStep, result SetupResult, err error, now time.Time) ag.Memory {
 	memory.Setup = recordAttemptResult(memory.Setup, step, asSetupError(err))
 
@@ -186,7 +189,7 @@ func (s *Setup) Record(memory ag.Memory, step SetupStep, result SetupResult, err
 	}
 
 	if err == nil {
-		forgetReleased(&memory, step)
+		forgetRemovedReplica(&memory, step)
 	}
 
 	if result.Backup != "" {
@@ -206,8 +209,8 @@ func (s *Setup) Record(memory ag.Memory, step SetupStep, result SetupResult, err
 	return memory
 }
 
-// recordAttemptResult returns a copy of the list in which the step's entry has the error of its attempt. After a
-// success, the entry is normally removed.
+// recordAttemptResult returns a copy of the attempts, updated with how the step has ended. failure is nil after a
+// success, which normally removes the step's entry. A failure is stored in the entry.
 func recordAttemptResult(attempts []ag.SetupStep, step SetupStep, failure *ag.Error) []ag.SetupStep {
 	updated := append([]ag.SetupStep(nil), attempts...)
 
@@ -217,7 +220,7 @@ func recordAttemptResult(attempts []ag.SetupStep, step SetupStep, failure *ag.Er
 	}
 
 	switch {
-	case failure == nil && (step.kind == stepSeed || step.kind == stepRedial):
+	case failure == nil && (step.kind == stepRestartSeeding || step.kind == stepRestartEndpoint):
 		// These steps only start something. The attempt still counts if the step is needed again.
 		updated[i].LastError = ""
 	case failure == nil:

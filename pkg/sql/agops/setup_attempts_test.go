@@ -11,7 +11,7 @@ import (
 func TestRecord_ALapsedWriteLeaseUsesUpNoAttempt(t *testing.T) {
 	t.Parallel()
 
-	step := SetupStep{kind: stepMode, replica: "g-1"}
+	step := SetupStep{kind: stepChangeMode, replica: "g-1"}
 	start := time.Unix(0, 0)
 	for number, again := range map[int32]bool{msgLeaseExpired: true, ag.MsgNotPrimary: false} {
 		m := ag.Memory{Initialized: true}

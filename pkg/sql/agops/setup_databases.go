@@ -22,20 +22,20 @@ func planDatabases(
 	memory ag.Memory,
 	snapshot ag.Snapshot,
 	primary *ag.Replica,
-	stalled []string,
+	stalledReplicas []string,
 	now time.Time,
 ) {
 	for _, name := range wantedDatabases(policy, primary) {
 		hasConflict := planNameConflicts(draft, policy, memory, snapshot, primary, name)
-		add := SetupStep{kind: stepAddDatabase, replica: primary.Name, database: name}
+		addStep := SetupStep{kind: stepAddDatabase, replica: primary.Name, database: name}
 
 		if isInGroup(primary, name) {
 			// A running task is still polled, because it may take the database out of the group again.
-			if isTaskInProgress(memory, add) {
-				draft.addStep(add)
+			if isTaskInProgress(memory, addStep) {
+				draft.addStep(addStep)
 			}
 
-			planCopies(draft, snapshot, primary, name, stalled)
+			planCopies(draft, snapshot, primary, name, stalledReplicas)
 
 			continue
 		}
@@ -51,12 +51,12 @@ func planDatabases(
 			}
 
 			draft.addWait("database %s joins when a replica has joined", name)
-		case specWasEdited && isMissing && awaitsDatabaseObject(draft, memory, add, now):
+		case specWasEdited && isMissing && awaitsDatabaseObject(draft, memory, addStep, now):
 			draft.addWait("database %s is created in a few seconds, unless a SQLServerDatabase declares it", name)
 		case hasConflict:
 			draft.addWait("database %s joins when no replica has another one of that name", name)
 		default:
-			draft.addStep(add)
+			draft.addStep(addStep)
 		}
 	}
 }
@@ -129,26 +129,29 @@ func planNameConflicts(
 }
 
 // objectGracePeriod is how long a name that was added to spec.databases waits for a SQLServerDatabase of the
-// same manifest, which may want to run init scripts, restore or import. listedPrefix marks the entry of
+// same manifest, which may want to run init scripts, restore or import. gracePeriodPrefix marks the entry of
 // the memory that has the start of that wait.
 const (
 	objectGracePeriod = 5 * time.Second
-	listedPrefix      = "listed: "
+	gracePeriodPrefix = "listed: "
 )
 
-// awaitsDatabaseObject reports whether a name that is new in spec.databases is still within objectGracePeriod. It keeps
-// the start of that period in the draft, for the memory.
-func awaitsDatabaseObject(draft *draftPlan, memory ag.Memory, add SetupStep, now time.Time) bool {
-	if !lastTried(memory.Setup, add).IsZero() {
-		return false
+// awaitsDatabaseObject reports whether the creation of a database that is new in spec.databases should wait a few
+// seconds more. The same manifest may bring a SQLServerDatabase object for it, which takes precedence. The start of the
+// wait is added to the draft, so that later passes find it in the memory.
+func awaitsDatabaseObject(draft *draftPlan, memory ag.Memory, addStep SetupStep, now time.Time) bool {
+	if !lastTried(memory.Setup, addStep).IsZero() {
+		return false // An earlier pass has already tried to add the database.
 	}
 
-	entry := ag.SetupStep{Step: listedPrefix + add.database, LastAttemptAt: now}
-	if i := slices.IndexFunc(memory.Setup, func(s ag.SetupStep) bool { return s.Step == entry.Step }); i >= 0 {
+	entry := ag.SetupStep{Step: gracePeriodPrefix + addStep.database, LastAttemptAt: now}
+	if i := slices.IndexFunc(memory.Setup, func(attempt ag.SetupStep) bool {
+		return attempt.Step == entry.Step
+	}); i >= 0 {
 		entry = memory.Setup[i]
 	}
 
-	draft.listed = append(draft.listed, entry)
+	draft.gracePeriodEntries = append(draft.gracePeriodEntries, entry)
 
 	return now.Sub(entry.LastAttemptAt).Abs() < objectGracePeriod
 }
@@ -158,8 +161,8 @@ func awaitsDatabaseObject(draft *draftPlan, memory ag.Memory, add SetupStep, now
 // and joins later.
 const firstJoinTimeout = 3 * time.Minute
 
-// timeAsPrimary returns how long ago the current primary got its role. Without a history, it returns firstJoinTimeout,
-// so that nothing waits.
+// timeAsPrimary returns how long ago the current primary got its role. If that is unknown, it returns firstJoinTimeout,
+// so that the caller treats its wait for the first secondary as over.
 func timeAsPrimary(memory ag.Memory, now time.Time) time.Duration {
 	if len(memory.History) == 0 {
 		return firstJoinTimeout
@@ -179,8 +182,9 @@ func awaitsFirstSecondary(draft *draftPlan, snapshot ag.Snapshot) bool {
 	return joinIsPlanned && !hasDataSecondary
 }
 
-// omitDatabasesWithObjects returns the policy without the databases that have a SQLServerDatabase object, which takes
-// precedence. If the objects cannot be listed, any database may have one, so the policy adds none to the group.
+// omitDatabasesWithObjects returns the policy without the databases that have their own SQLServerDatabase object. That
+// object takes precedence over the group's spec. If the objects cannot be listed, all databases are left out, to be
+// safe.
 func (s *Setup) omitDatabasesWithObjects(ctx context.Context, key ag.Key, policy ag.Policy) ag.Policy {
 	if s == nil || s.Objects == nil {
 		return policy
@@ -197,14 +201,14 @@ func (s *Setup) omitDatabasesWithObjects(ctx context.Context, key ag.Key, policy
 
 // planCopies plans for each secondary that lacks a copy of a database of the group. It restarts a seeding that has
 // failed, stops one that fills the transaction log, and otherwise waits.
-func planCopies(draft *draftPlan, snapshot ag.Snapshot, primary *ag.Replica, name string, stalled []string) {
+func planCopies(draft *draftPlan, snapshot ag.Snapshot, primary *ag.Replica, name string, stalledReplicas []string) {
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
 		if replica.Name == primary.Name || replica.Mode == ag.ModeConfigurationOnly || replica.SeenByPrimary == nil {
 			continue
 		}
 
-		isStalled := slices.Contains(stalled, replica.Name)
+		isStalled := slices.Contains(stalledReplicas, replica.Name)
 		joined := slices.ContainsFunc(replica.SeenByPrimary.Databases, func(db ag.Database) bool {
 			return db.Name == name && db.Joined
 		})
@@ -219,14 +223,15 @@ func planCopies(draft *draftPlan, snapshot ag.Snapshot, primary *ag.Replica, nam
 			continue
 		}
 
-		stopped := databaseWithStoppedSeeding(snapshot, primary, replica)
+		stoppedDatabase := databaseWithStoppedSeeding(snapshot, primary, replica)
 		hasFailed := slices.Contains(replica.SeenByPrimary.SeedingFailed, name) && !replica.SeenByPrimary.Seeding
-		mustStop := stopped == name && (replica.SeenByPrimary.Seeding || !replica.Rebuilding())
-		maySeed := stopped == "" && !replica.Rebuilding()
+		mustStop := stoppedDatabase == name && (replica.SeenByPrimary.Seeding || !replica.Rebuilding())
+		maySeed := stoppedDatabase == "" && !replica.Rebuilding()
 		mustRestart := maySeed && (hasFailed || isStalled)
 
 		if mustStop || mustRestart {
-			draft.addStep(SetupStep{kind: stepSeed, replica: replica.Name, database: name}) // This step does both.
+			// This step does both.
+			draft.addStep(SetupStep{kind: stepRestartSeeding, replica: replica.Name, database: name})
 			continue
 		}
 
@@ -238,8 +243,8 @@ func planCopies(draft *draftPlan, snapshot ag.Snapshot, primary *ag.Replica, nam
 	}
 }
 
-// isIdleSecondary reports whether a secondary is connected, and nothing is being copied to it. Only then may a task
-// resolve a name conflict there, or be polled: its result decides whether the database must be seeded again.
+// isIdleSecondary reports whether a replica is a connected secondary to which no database is being seeded or restored.
+// Name conflicts are resolved only on such a replica.
 func isIdleSecondary(replica *ag.Replica) bool {
 	if replica.Local.Role != ag.RoleSecondary || !isConnected(replica) {
 		return false
@@ -262,8 +267,8 @@ func hasConflictingDatabase(replica *ag.Replica, name string, groupedOnPrimary b
 
 // isTaskInProgress reports whether the step's task was still running when it was last polled.
 func isTaskInProgress(memory ag.Memory, step SetupStep) bool {
-	return slices.ContainsFunc(memory.Setup, func(t ag.SetupStep) bool {
-		return t.Step == step.String() && t.UnderWay()
+	return slices.ContainsFunc(memory.Setup, func(attempt ag.SetupStep) bool {
+		return attempt.Step == step.String() && attempt.UnderWay()
 	})
 }
 
@@ -279,7 +284,7 @@ func hasManagerWithoutTasks(snapshot ag.Snapshot) bool {
 // primary. Only a server's collation can say whether two spellings name the same database. A server is asked only if
 // it has no database of exactly that name.
 func (s *Setup) resolveDatabaseNames(ctx context.Context, report *Report) {
-	primaryName := s.primaryName(report)
+	primaryName := s.solePrimaryName(report)
 	if primaryName == "" || len(report.Policy.Databases) == 0 {
 		return
 	}
@@ -302,36 +307,41 @@ func (s *Setup) resolveDatabaseNames(ctx context.Context, report *Report) {
 	}
 }
 
-// respellOnSecondary gives a secondary's database this name in the snapshot, if its name differs only in case and the
-// server treats both as the same.
-func (s *Setup) respellOnSecondary(ctx context.Context, report *Report, replica *ag.Replica, name string) {
+// respellOnSecondary changes the snapshot, not the server. If a secondary spells a database's name in another case than
+// the primary, the name is replaced with primarySpelling, so that the plan can compare names exactly. The server is
+// asked first whether both spellings mean the same database.
+func (s *Setup) respellOnSecondary(ctx context.Context, report *Report, replica *ag.Replica, primarySpelling string) {
 	server := &replica.Local
 
 	similar := slices.IndexFunc(server.UserDatabases, func(db ag.UserDatabase) bool {
-		return strings.EqualFold(db.Name, name)
+		return strings.EqualFold(db.Name, primarySpelling)
 	})
-	if similar < 0 || server.Role != ag.RoleSecondary || userDatabaseIndex(replica, name) >= 0 {
+	if similar < 0 || server.Role != ag.RoleSecondary || userDatabaseIndex(replica, primarySpelling) >= 0 {
 		return
 	}
 
-	if s.queryDatabaseName(ctx, report, replica.Name, name) == server.UserDatabases[similar].Name {
+	if s.queryDatabaseName(ctx, report, replica.Name, primarySpelling) == server.UserDatabases[similar].Name {
 		server.UserDatabases = slices.Clone(server.UserDatabases)
-		server.UserDatabases[similar].Name = name
+		server.UserDatabases[similar].Name = primarySpelling
 	}
 }
 
-// FindBlockedCopy returns a replica on which a name conflict blocks the copy of a database, with the cause. reason is
-// empty if the conflict resolves without a person. All results are empty if there is no such replica.
-func FindBlockedCopy(memory ag.Memory, database string) (replica, reason, why string) {
+// FindBlockedCopy returns a replica that cannot get its copy of a database, because it has another database of that
+// name. It finds that in the failed attempts of the setup. All results are empty if there is no such replica.
+//
+// reason is the code for a condition, and is empty if no person is needed. message is the text for people.
+func FindBlockedCopy(memory ag.Memory, database string) (replica, reason, message string) {
 	for _, attempt := range memory.Setup {
-		name, ok := strings.CutPrefix(attempt.Step, string(stepResolveConflict)+" "+database+" ")
-		if !ok || strings.Contains(name, " ") { // With a space, the entry is about a database with a longer name.
+		// The entry reads "make way for DATABASE REPLICA".
+		replicaName, ok := strings.CutPrefix(attempt.Step, string(stepResolveConflict)+" "+database+" ")
+		// With a space, the entry is about a database with a longer name.
+		if !ok || strings.Contains(replicaName, " ") {
 			continue
 		}
 
 		if attempt.LastError != "" && !attempt.UnderWay() {
-			reason, why = ag.SplitPersonError(attempt.LastError)
-			return name, reason, why
+			reason, message = ag.SplitPersonError(attempt.LastError)
+			return replicaName, reason, message
 		}
 	}
 
@@ -340,7 +350,7 @@ func FindBlockedCopy(memory ag.Memory, database string) (replica, reason, why st
 
 // userDatabaseIndex returns the index of the database with exactly this name in replica.Local.UserDatabases, or -1.
 func userDatabaseIndex(replica *ag.Replica, name string) int {
-	return slices.IndexFunc(replica.Local.UserDatabases, func(x ag.UserDatabase) bool { return x.Name == name })
+	return slices.IndexFunc(replica.Local.UserDatabases, func(db ag.UserDatabase) bool { return db.Name == name })
 }
 
 // queryDatabaseName returns how a server spells the database that it finds under this name. It returns "" if there is
@@ -372,7 +382,8 @@ func (s *Setup) addDatabase(ctx context.Context, report *Report, step SetupStep)
 	return result, err
 }
 
-// createDatabase creates a database that joins later. One that a person has dropped stays dropped.
+// createDatabase creates a database on the primary, outside the group, for use until a secondary has joined. It does
+// not recreate a database that a person has dropped.
 func (s *Setup) createDatabase(ctx context.Context, report *Report, step SetupStep) (SetupResult, error) {
 	result := SetupResult{}
 	_, err := s.runDatabaseTask(ctx, report, step, ag.DatabaseTask{
@@ -402,7 +413,7 @@ func (s *Setup) runDatabaseTask(
 		return s.runDatabaseTaskInPass(ctx, report, step, task)
 	}
 
-	response, err := s.awaitTask(ctx, report, replica, longTaskTimeout, ag.Task{
+	response, err := s.awaitTask(ctx, report, replica, briefPollTimeout, ag.Task{
 		ID:       taskID(report, step),
 		Kind:     ag.TaskDatabase,
 		AGUID:    report.Policy.UID,
@@ -451,8 +462,9 @@ func (s *Setup) runDatabaseTaskInPass(
 	return joining.addDatabase(ctx, protectFailover)
 }
 
-// resolveNameConflict deals with a secondary's database that has the name of one of the group. If that database gets
-// dropped, seeding is restarted, because SQL Server has abandoned it.
+// resolveNameConflict clears the way for a secondary's copy of a database, when the secondary has a database of that
+// name outside the group. A task there joins that database to the group or drops it. After a drop, the seeding is
+// restarted, because SQL Server does not retry it.
 func (s *Setup) resolveNameConflict(ctx context.Context, report *Report, step SetupStep) error {
 	if mayHoldLostCommits(report.Authority, step.replica) {
 		return ag.NewPersonError(ag.ReasonCopyInTheWay,
@@ -467,7 +479,7 @@ func (s *Setup) resolveNameConflict(ctx context.Context, report *Report, step Se
 		Copy:  true,
 	})
 	switch {
-	case hasMessage(err, msgLogTaken): // The task has dropped the copy.
+	case hasMessage(err, msgLogTruncated): // The task has dropped the copy.
 		if seedErr := s.seedAfterConflict(ctx, report, step); seedErr != nil {
 			return seedErr
 		}
@@ -490,31 +502,33 @@ func (s *Setup) resolveNameConflict(ctx context.Context, report *Report, step Se
 	return s.seedAfterConflict(ctx, report, step)
 }
 
-// seedAfterConflict restarts the seeding of a database whose name conflict is resolved. If a server is unreachable, it
-// marks the step as in progress, because nothing else would tell the next pass that a seeding is still due.
+// seedAfterConflict restarts the seeding of a database whose name conflict is resolved. If a server is unreachable, the
+// error gets the prefix advice.UnderWay. That keeps the step in the plan, so that the next pass tries again.
 func (s *Setup) seedAfterConflict(ctx context.Context, report *Report, step SetupStep) error {
 	err := s.restartSeeding(ctx, report, step)
-	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrUnreachable {
-		return &ag.Error{Kind: ag.ErrUnreachable, Message: advice.UnderWay + e.Message}
+	if failure := mssql.AsError(err); failure != nil && failure.Kind == ag.ErrUnreachable {
+		return &ag.Error{Kind: ag.ErrUnreachable, Message: advice.UnderWay + failure.Message}
 	}
 
 	return err
 }
 
-// restartSeeding restarts a seeding that was refused, has failed or has stalled. It first renews the group's right to
-// create databases on the target. For a seeding that fills the transaction log, that right is withdrawn instead, so
-// the same statements stop the seeding.
+// restartSeeding restarts the seeding to a replica after it was refused, has failed or has stalled. It grants the group
+// the right to create databases there, and tells the primary to seed again.
+//
+// It is also used to stop a seeding that fills the primary's transaction log. The right is then withdrawn, so the
+// restarted seeding is refused, and the returned error explains why.
 func (s *Setup) restartSeeding(ctx context.Context, report *Report, step SetupStep) error {
 	replica := report.Snapshot.Find(step.replica)
 	if err := s.updateSeedingPermission(ctx, report, step, replica); err != nil {
 		return err
 	}
 
-	primary := report.Snapshot.Find(s.primaryName(report))
-	stopped := databaseWithStoppedSeeding(report.Snapshot, primary, replica)
+	primary := report.Snapshot.Find(s.solePrimaryName(report))
+	stoppedDatabase := databaseWithStoppedSeeding(report.Snapshot, primary, replica)
 	isSeeding := replica.SeenByPrimary != nil && replica.SeenByPrimary.Seeding
 
-	if stopped == "" || isSeeding {
+	if stoppedDatabase == "" || isSeeding {
 		for _, batch := range tsql.RetrySeeding(report.Policy.GroupName, step.replica) {
 			if err := s.execOnPrimary(ctx, report, batch); err != nil {
 				return err
@@ -522,15 +536,16 @@ func (s *Setup) restartSeeding(ctx context.Context, report *Report, step SetupSt
 		}
 	}
 
-	if stopped != "" {
-		return seedingStoppedError(report.Policy, primary, stopped)
+	if stoppedDatabase != "" {
+		return seedingStoppedError(report.Policy, primary, stoppedDatabase)
 	}
 
 	return nil
 }
 
-// updateSeedingPermission grants the group the right to create databases on a replica, or withdraws it while seeding
-// must stay stopped. A replica that release 0.1.0 created as the first primary never got that right.
+// updateSeedingPermission grants the group the right to create databases on a replica, which seeding needs. A first
+// primary that release 0.1.0 created never got that right. While seeding must stay stopped, the instance manager's task
+// withdraws the right instead.
 func (s *Setup) updateSeedingPermission(
 	ctx context.Context,
 	report *Report,
@@ -550,13 +565,15 @@ func (s *Setup) updateSeedingPermission(
 // A backup that a task had to leave on a data volume is recorded as a setup step that is never run, so
 // that people see it. A restore of the database needs that file until there is a newer full backup.
 const (
-	keptPrefix          = "keep "
+	keptBackupPrefix    = "keep "
 	keptBackupRetention = 7 * 24 * time.Hour
 )
 
+// recordKeptBackup adds a reminder to the memory that a backup file on a data volume must be kept. The reminder is
+// stored among the setup's steps, so that people see it, but is never run.
 func recordKeptBackup(memory *ag.Memory, step SetupStep, backup string, now time.Time) {
 	memory.Setup = append(memory.Setup, ag.SetupStep{
-		Step: keptPrefix + backup + " on " + step.replica +
+		Step: keptBackupPrefix + backup + " on " + step.replica +
 			" until there is a newer full backup of database " + step.database,
 		LastAttemptAt: now,
 	})
@@ -566,7 +583,7 @@ func recordKeptBackup(memory *ag.Memory, step SetupStep, backup string, now time
 func KeptBackups(memory ag.Memory) []string {
 	var sentences []string
 	for _, attempt := range memory.Setup {
-		if strings.HasPrefix(attempt.Step, keptPrefix) {
+		if strings.HasPrefix(attempt.Step, keptBackupPrefix) {
 			sentences = append(sentences, attempt.Step)
 		}
 	}

@@ -19,7 +19,7 @@ func TestMakeWay_IsNotForgottenBeforeTheCopyBeginsAgain(t *testing.T) {
 
 	for name, ended := range map[string]ag.TaskAnswer{
 		"an empty one was dropped": {State: ag.TaskDone},
-		"a copy lacked log":        {State: ag.TaskFailed, Error: &ag.Error{Kind: ag.ErrMsg, Number: msgLogTaken}},
+		"a copy lacked log":        {State: ag.TaskFailed, Error: &ag.Error{Kind: ag.ErrMsg, Number: msgLogTruncated}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

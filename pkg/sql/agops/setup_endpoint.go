@@ -11,9 +11,8 @@ import (
 // stepRecreateEndpoint recreates the mirroring endpoint of a replica on which it was dropped.
 const stepRecreateEndpoint stepKind = "recreate the endpoint of"
 
-// planDroppedEndpoints plans a new endpoint for each replica of the group that has lost its own. It needs no primary,
-// because a promotion needs the endpoints. That is safe: an endpoint that returns is like a network that is repaired,
-// and no fence relies on its absence.
+// planDroppedEndpoints plans to recreate the endpoint of each replica on which it was dropped. It does so even without
+// a primary, because a promotion needs the endpoints. That is safe, because fencing never relies on a missing endpoint.
 func planDroppedEndpoints(draft *draftPlan, snapshot ag.Snapshot) {
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]

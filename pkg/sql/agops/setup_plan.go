@@ -19,8 +19,8 @@ const creationGrace = 30 * time.Second
 // maxJoinLagSeconds is how many seconds of log a copy may lack when its replica becomes synchronous.
 const maxJoinLagSeconds = 5
 
-// planGroup plans the next step until the group is created, or is found on the servers and adopted.
-func planGroup(
+// planCreationOrAdoption plans the next step until the group is created, or is found on the servers and adopted.
+func planCreationOrAdoption(
 	draft *draftPlan,
 	policy ag.Policy,
 	memory ag.Memory,
@@ -42,6 +42,7 @@ func planGroup(
 		}
 	}
 
+	// A group that is to be adopted must match spec.contained.
 	if why := whyContainmentDiffers(policy, members); why != "" && !authority.Exists {
 		draft.addBlock(reasonNotInitialized, members[0].Name, "group %s exists on the volumes, and %s",
 			policy.GroupName, why)
@@ -58,7 +59,7 @@ func planGroup(
 		planConfirmation(draft, policy, snapshot, authority, primaries[0])
 	case authority.Exists && !isCreatingGroup(authority):
 		// The record says that the group was created. Only the status has lost that fact.
-		draft.addStep(SetupStep{kind: stepInitialized, replica: members[0].Name})
+		draft.addStep(SetupStep{kind: stepMarkInitialized, replica: members[0].Name})
 	case len(primaries) > 1:
 		draft.addBlock(reasonNoPrimary, "",
 			"%s say PRIMARY of group %s and there is no record of which one it is: take all but one offline",
@@ -67,7 +68,7 @@ func planGroup(
 		// The first primary restarted before a pass saw it as PRIMARY. It is recorded as the last
 		// primary, so that the decision promotes it again.
 		next := recordAfterCreation(authority, authority.Holder.Replica, members[0].Local.GroupID)
-		draft.addStep(SetupStep{kind: stepConfirm, replica: authority.Holder.Replica, nextRecord: &next})
+		draft.addStep(SetupStep{kind: stepConfirmCreation, replica: authority.Holder.Replica, nextRecord: &next})
 	case authority.Exists:
 		draft.addWait("%s is coming up as the primary of the new group", authority.Holder.Replica)
 	default:
@@ -81,7 +82,7 @@ func planAdoptionWithoutPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.
 	obstacle := whyNotAdoptable(policy, snapshot, members)
 	if obstacle == "" {
 		// The record is then recreated without a holder, and an election among all replicas follows (R4).
-		draft.addStep(SetupStep{kind: stepInitialized, replica: members[0].Name})
+		draft.addStep(SetupStep{kind: stepMarkInitialized, replica: members[0].Name})
 		return
 	}
 
@@ -107,8 +108,8 @@ func planAdoptionWithoutPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.
 		tsql.FailoverManually(policy.GroupName))
 }
 
-// compareAsPrimary orders two replicas so that the better candidate for primary is the greater one. A witness has no
-// databases, so it loses however new its configuration is.
+// compareAsPrimary compares two replicas as candidates for primary, and is positive if a is the better one. A witness
+// always loses, because it has no databases. Otherwise the replica with the newer state wins.
 func compareAsPrimary(a, b *ag.Replica) int {
 	aIsWitness := a.Mode == ag.ModeConfigurationOnly
 	bIsWitness := b.Mode == ag.ModeConfigurationOnly
@@ -167,8 +168,8 @@ func isSynchronousInSpec(policy ag.Policy, server string) bool {
 
 func joinNames(replicas []*ag.Replica) string {
 	list := make([]string, len(replicas))
-	for i, r := range replicas {
-		list[i] = r.Name
+	for i, replica := range replicas {
+		list[i] = replica.Name
 	}
 
 	return strings.Join(list, ", ")
@@ -178,8 +179,9 @@ func isCreatingGroup(authority ag.Authority) bool {
 	return authority.Operation != nil && authority.Operation.Kind == ag.OperationBootstrap
 }
 
-// isCreationGraceOver reports whether the replica holds the Lease, and has had creationGrace to become the primary
-// since it was told to create the group. If the memory has no such attempt, the time counts as over.
+// isCreationGraceOver reports whether the replica that was told to create the group should have become the primary by
+// now. A new group may stay RESOLVING for creationGrace. The result is false for a replica that does not hold the
+// Lease, and true if the memory does not say when it was told.
 func isCreationGraceOver(memory ag.Memory, authority ag.Authority, replica string, now time.Time) bool {
 	if authority.Holder.Replica != replica {
 		return false
@@ -207,7 +209,7 @@ func planCreation(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, auth
 
 	lacksEndpoint := func(replica ag.Replica) bool { return replica.Local.Endpoint == ag.EndpointMissing }
 	if slices.ContainsFunc(snapshot.Replicas, lacksEndpoint) {
-		draft.addStep(SetupStep{kind: stepEndpoints})
+		draft.addStep(SetupStep{kind: stepMakeEndpoints})
 		return
 	}
 
@@ -215,14 +217,14 @@ func planCreation(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, auth
 
 	run, ok := runOf(first)
 	if !ok {
-		waitForManager(draft, first)
+		addWaitForManager(draft, first)
 		return
 	}
 
 	isGranted := authority.Exists && authority.Holder.IsSameRun(run) && isCreatingGroup(authority)
 	if !isGranted {
 		next := firstGrant(policy, snapshot, authority, run)
-		draft.addStep(SetupStep{kind: stepGrant, replica: first.Name, nextRecord: &next})
+		draft.addStep(SetupStep{kind: stepGrantLease, replica: first.Name, nextRecord: &next})
 
 		return
 	}
@@ -230,8 +232,8 @@ func planCreation(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, auth
 	draft.addStep(SetupStep{kind: stepCreate, replica: first.Name})
 }
 
-// waitForManager reports that the setup waits for a replica's instance manager to respond.
-func waitForManager(draft *draftPlan, replica *ag.Replica) {
+// addWaitForManager reports that the setup waits for a replica's instance manager to respond.
+func addWaitForManager(draft *draftPlan, replica *ag.Replica) {
 	draft.addWait("the instance manager of %s does not answer: %s",
 		replica.Name, cmp.Or(replica.Manager.Error, "no answer was recorded"))
 }
@@ -310,9 +312,9 @@ func firstGrant(policy ag.Policy, snapshot ag.Snapshot, authority ag.Authority, 
 func nextEpochAndRule(snapshot ag.Snapshot, authority ag.Authority) (epoch, rule int64) {
 	epoch = authority.Epoch
 	rule = authority.CommitRule.Number
-	for _, r := range snapshot.Replicas {
-		epoch = max(epoch, r.Manager.HighestEpoch)
-		rule = max(rule, r.Manager.HighestRule)
+	for _, replica := range snapshot.Replicas {
+		epoch = max(epoch, replica.Manager.HighestEpoch)
+		rule = max(rule, replica.Manager.HighestRule)
 	}
 
 	return epoch + 1, rule + 1
@@ -344,13 +346,13 @@ func planConfirmation(
 			policy.GroupName, primary.Name)
 	case authority.Exists && isCreatingGroup(authority):
 		next := recordAfterCreation(authority, primary.Name, primary.Local.GroupID)
-		draft.addStep(SetupStep{kind: stepConfirm, replica: primary.Name, nextRecord: &next})
+		draft.addStep(SetupStep{kind: stepConfirmCreation, replica: primary.Name, nextRecord: &next})
 	case authority.Exists:
-		draft.addStep(SetupStep{kind: stepInitialized, replica: primary.Name})
+		draft.addStep(SetupStep{kind: stepMarkInitialized, replica: primary.Name})
 	default:
 		run, ok := runOf(primary)
 		if !ok {
-			waitForManager(draft, primary)
+			addWaitForManager(draft, primary)
 			return
 		}
 
@@ -429,7 +431,7 @@ func planMembers(
 	memory ag.Memory,
 	snapshot ag.Snapshot,
 	authority ag.Authority,
-	stalled []string,
+	stalledReplicas []string,
 	now time.Time,
 ) {
 	primary := undisputedPrimary(snapshot, authority)
@@ -449,12 +451,12 @@ func planMembers(
 			}
 		}
 
-		planLeave(draft, policy, snapshot, authority, primary, replica)
+		planLeavingCommitRule(draft, policy, snapshot, authority, primary, replica)
 	}
 
 	planPrimary(draft, policy, snapshot, primary)
-	planRedial(draft, memory, snapshot, primary, now)
-	planDatabases(draft, policy, memory, snapshot, primary, stalled, now)
+	planEndpointRestart(draft, memory, snapshot, primary, now)
+	planDatabases(draft, policy, memory, snapshot, primary, stalledReplicas, now)
 
 	// Without cluster type EXTERNAL, the setup applies the spec's number of required secondaries, once that many
 	// are synchronized.
@@ -464,15 +466,17 @@ func planMembers(
 		requirementDiffers &&
 		countSynchronized(snapshot, primary.Name) >= int(policy.ExplicitRequiredSecondaries) {
 		draft.addStep(SetupStep{
-			kind:                stepCommitRule,
+			kind:                stepSetRequiredSecondaries,
 			replica:             primary.Name,
 			requiredSecondaries: policy.ExplicitRequiredSecondaries,
 		})
 	}
 }
 
-// planPrimary plans the primary's own availability mode and readability. A replica that was forced to primary while it
-// was catching up is still asynchronous, and no copy becomes SYNCHRONIZED under an asynchronous primary.
+// planPrimary plans the steps that give the primary itself the availability mode and readability of the spec.
+//
+// The mode can differ after a forced failover to a replica that was still asynchronous. It must be corrected, because
+// no copy becomes SYNCHRONIZED under an asynchronous primary.
 func planPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, primary *ag.Replica) {
 	configured := configurationOf(primary, primary.Name)
 	if configured == nil {
@@ -481,19 +485,20 @@ func planPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, prima
 
 	if configured.Mode == ag.ModeAsynchronous && primary.Mode == ag.ModeSynchronous {
 		if hasMajority(snapshot, primary, "") {
-			draft.addStep(SetupStep{kind: stepMode, replica: primary.Name, mode: ag.ModeSynchronous})
+			draft.addStep(SetupStep{kind: stepChangeMode, replica: primary.Name, mode: ag.ModeSynchronous})
 		} else {
 			draft.addWait("the primary %s is asynchronous until most synchronous replicas are connected", primary.Name)
 		}
 	}
 
-	if !admitsReaders(policy, configured, primary) {
-		draft.addStep(SetupStep{kind: stepReadable, replica: primary.Name})
+	if !readabilityMatchesSpec(policy, configured, primary) {
+		draft.addStep(SetupStep{kind: stepSetReadable, replica: primary.Name})
 	}
 }
 
-// admitsReaders reports whether a replica is configured for the readers that the spec asks for.
-func admitsReaders(policy ag.Policy, configured *ag.ConfiguredReplica, replica *ag.Replica) bool {
+// readabilityMatchesSpec reports whether a replica is configured as the spec asks: readable or not, and if readable,
+// whether only for connections with read-only intent.
+func readabilityMatchesSpec(policy ag.Policy, configured *ag.ConfiguredReplica, replica *ag.Replica) bool {
 	return configured.Readable == replica.Readable && (!replica.Readable || configured.IntentOnly == policy.IntentOnly)
 }
 
@@ -540,7 +545,7 @@ func planMember(
 			replica.Name, configured.Mode, replica.Mode)
 	case configured.Mode == ag.ModeSynchronous &&
 		shouldBecomeAsynchronous(policy, snapshot, authority, primary, replica):
-		draft.addStep(SetupStep{kind: stepMode, replica: replica.Name, mode: ag.ModeAsynchronous})
+		draft.addStep(SetupStep{kind: stepChangeMode, replica: replica.Name, mode: ag.ModeAsynchronous})
 	case respondsWithoutGroup(replica):
 		planJoin(draft, policy, replica, configured.Mode)
 	case replica.Local.Reach != ag.ReachOK && !isConnected(replica):
@@ -550,9 +555,9 @@ func planMember(
 	case modeDiffers && policy.IsClusterTypeExternal && !isNearlyCaughtUp(primary, replica):
 		draft.addWait("%s is asynchronous until its copies have caught up", replica.Name)
 	case modeDiffers:
-		draft.addStep(SetupStep{kind: stepMode, replica: replica.Name, mode: replica.Mode})
-	case replica.Mode != ag.ModeConfigurationOnly && !admitsReaders(policy, configured, replica):
-		draft.addStep(SetupStep{kind: stepReadable, replica: replica.Name})
+		draft.addStep(SetupStep{kind: stepChangeMode, replica: replica.Name, mode: replica.Mode})
+	case replica.Mode != ag.ModeConfigurationOnly && !readabilityMatchesSpec(policy, configured, replica):
+		draft.addStep(SetupStep{kind: stepSetReadable, replica: replica.Name})
 	default:
 		draft.report.Joined = append(draft.report.Joined, replica.Name)
 	}
@@ -566,7 +571,7 @@ func planNewReplica(draft *draftPlan, policy ag.Policy, primary, replica *ag.Rep
 
 	switch {
 	case replica.Local.Endpoint == ag.EndpointMissing:
-		draft.addStep(SetupStep{kind: stepEndpoints})
+		draft.addStep(SetupStep{kind: stepMakeEndpoints})
 	case replica.Local.Role != ag.RoleNone && replica.Local.GroupID != primary.Local.GroupID:
 		draft.addBlock(reasonNotInitialized, replica.Name,
 			"%s holds a replica of another group with this name (group id %s): "+
@@ -587,7 +592,7 @@ func planJoin(draft *draftPlan, policy ag.Policy, replica *ag.Replica, mode ag.M
 	}
 
 	if replica.Local.Endpoint == ag.EndpointMissing {
-		draft.addStep(SetupStep{kind: stepEndpoints})
+		draft.addStep(SetupStep{kind: stepMakeEndpoints})
 		return
 	}
 
@@ -614,12 +619,12 @@ func shouldBecomeAsynchronous(
 	}
 
 	return shouldLeaveRuleForReseed(policy, snapshot, authority, primary, replica) &&
-		canSpare(policy, snapshot, primary, replica)
+		canMakeAsynchronous(policy, snapshot, primary, replica)
 }
 
-// initialMode returns the availability mode in which a replica is added. A synchronous replica starts as asynchronous
-// if there are databases to copy. In the commit rule, it would have to respond before any replica is promoted,
-// although it knows no commits yet.
+// initialMode returns the availability mode in which a replica is added to the group. If there are databases to copy, a
+// synchronous replica starts as asynchronous. Otherwise a failover would have to wait for a replica that has no data
+// yet.
 func initialMode(policy ag.Policy, primary, replica *ag.Replica) ag.Mode {
 	if policy.IsClusterTypeExternal && replica.Mode == ag.ModeSynchronous && len(primary.Local.Databases) > 0 {
 		return ag.ModeAsynchronous
@@ -628,8 +633,9 @@ func initialMode(policy ag.Policy, primary, replica *ag.Replica) ag.Mode {
 	return replica.Mode
 }
 
-// shouldLeaveRuleForReseed reports whether a replica has lost its copies, and the other synchronous replicas can meet
-// the policy without it.
+// shouldLeaveRuleForReseed reports whether a replica that has lost its databases should leave the commit rule while it
+// is seeded again. In the rule, it could hold up a failover. It leaves only if at least two synchronous replicas
+// remain, and a number of required secondaries that the spec fixes stays the same.
 func shouldLeaveRuleForReseed(
 	policy ag.Policy,
 	snapshot ag.Snapshot,
@@ -655,22 +661,25 @@ func shouldLeaveRuleForReseed(
 		return false // In a group of two, the remaining replica has no quorum.
 	}
 
-	if !hasFixedRequirement(policy) {
+	if !hasFixedRequiredSecondaries(policy) {
 		return true
 	}
 
-	// The number of required secondaries must be the same with and without the replica.
+	// TargetK gives the number of required secondaries. It must be the same with and without the replica.
 	want := lease.RuleSpec{K: policy.ExplicitRequiredSecondaries}
 
 	return lease.TargetK(want, remaining) == lease.TargetK(want, remaining+1)
 }
 
-// canSpare reports whether the group can make a replica asynchronous right now. The others must be a majority that can
-// commit the change, and must meet a fixed number of required secondaries. Otherwise the replica joins as it is,
-// because several replicas that have lost their volumes would wait for one another.
-func canSpare(policy ag.Policy, snapshot ag.Snapshot, primary, replica *ag.Replica) bool {
+// canMakeAsynchronous reports whether the group can do without a synchronous replica right now. The other voters must
+// be a majority, to accept the change. If the spec fixes the number of required secondaries, that many must be
+// synchronized.
+//
+// If not, the replica stays synchronous and joins as it is. Otherwise several replicas that have lost their volumes
+// would wait for one another.
+func canMakeAsynchronous(policy ag.Policy, snapshot ag.Snapshot, primary, replica *ag.Replica) bool {
 	return hasMajority(snapshot, primary, replica.Name) &&
-		(!hasFixedRequirement(policy) || hasRequiredSecondaries(snapshot, primary))
+		(!hasFixedRequiredSecondaries(policy) || hasRequiredSecondaries(snapshot, primary))
 }
 
 // hasRequiredSecondaries reports whether as many secondaries are synchronized as the primary requires for a commit.
@@ -678,9 +687,9 @@ func hasRequiredSecondaries(snapshot ag.Snapshot, primary *ag.Replica) bool {
 	return countSynchronized(snapshot, primary.Name) >= int(primary.Local.RequiredToCommit)
 }
 
-// hasMajority reports whether the primary and the connected voters can commit a change of the configuration, without
-// the vote of the excluded replica. Synchronous replicas and witnesses vote.
-func hasMajority(snapshot ag.Snapshot, primary *ag.Replica, excluded string) bool {
+// hasMajority reports whether enough voters are connected to the primary to accept a change of the group's
+// configuration. excludedReplica counts as a voter that does not vote. It is "" to exclude none.
+func hasMajority(snapshot ag.Snapshot, primary *ag.Replica, excludedReplica string) bool {
 	// Both counts begin with the primary.
 	voters := 1
 	votes := 1
@@ -695,7 +704,7 @@ func hasMajority(snapshot ag.Snapshot, primary *ag.Replica, excluded string) boo
 
 		voters++
 
-		if other.Name != excluded && isConnected(other) {
+		if other.Name != excludedReplica && isConnected(other) {
 			votes++
 		}
 	}
@@ -731,9 +740,9 @@ func isNearlyCaughtUp(primary, replica *ag.Replica) bool {
 	return true
 }
 
-// planLeave plans to take a replica that is no longer synchronous out of the recorded commit rule. It waits until at
-// least k of the remaining secondaries are synchronized, so that they have every acknowledged commit (R17).
-func planLeave(
+// planLeavingCommitRule plans to take a replica that is no longer synchronous out of the recorded commit rule. It waits
+// until at least k of the remaining secondaries are synchronized, so that they have every acknowledged commit (R17).
+func planLeavingCommitRule(
 	draft *draftPlan,
 	policy ag.Policy,
 	snapshot ag.Snapshot,
@@ -754,12 +763,13 @@ func planLeave(
 			continue
 		}
 
-		if other := snapshot.Find(member.Replica); other != nil && countsForCommits(primary, other) {
+		if other := snapshot.Find(member.Replica); other != nil && hasEveryCommit(primary, other) {
 			synchronized++
 		}
 	}
 
-	if synchronized < int(authority.CommitRule.RequiredSecondaries) && !draft.omit.Has(ag.RuleLeaveBeforeRemoval) {
+	if synchronized < int(authority.CommitRule.RequiredSecondaries) &&
+		!draft.omittedRules.Has(ag.RuleLeaveBeforeRemoval) {
 		draft.addWait("%s stays in the commit rule until %d of the others are SYNCHRONIZED (R17)",
 			replica.Name, authority.CommitRule.RequiredSecondaries)
 
@@ -774,9 +784,9 @@ func planLeave(
 	draft.addStep(SetupStep{kind: stepLeaveRule, replica: replica.Name, nextRecord: &next})
 }
 
-// countsForCommits reports whether a secondary has every acknowledged commit: all its copies are SYNCHRONIZED. In a
+// hasEveryCommit reports whether a secondary has every acknowledged commit: all its copies are SYNCHRONIZED. In a
 // group without databases, a connection is enough.
-func countsForCommits(primary, replica *ag.Replica) bool {
+func hasEveryCommit(primary, replica *ag.Replica) bool {
 	groupIsEmpty := len(primary.Local.Databases) == 0 &&
 		!slices.ContainsFunc(primary.Local.UserDatabases, func(db ag.UserDatabase) bool { return db.InGroup })
 

@@ -6,11 +6,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// databasesFromStore returns the large databases that a replica restores from the backup store, instead of being
-// seeded, if it lacks them. It returns none while commits wait for a secondary: the databases are unavailable then, so
-// their logs do not grow, and the small ones must come first.
+// databasesFromStore returns the large databases that a replica should restore from the backup store, instead of
+// getting them by seeding.
+//
+// It returns none for a witness, for an older instance manager, and while commits are blocked for lack of a secondary.
+// In that last case the logs do not grow, so seeding does no harm, and the small databases must come first.
 func databasesFromStore(policy ag.Policy, snapshot ag.Snapshot, primary, replica *ag.Replica) []ag.WantedCopy {
-	commitsBlocked := hasFixedRequirement(policy) && !hasRequiredSecondaries(snapshot, primary)
+	commitsBlocked := hasFixedRequiredSecondaries(policy) && !hasRequiredSecondaries(snapshot, primary)
 	if commitsBlocked || replica.Mode == ag.ModeConfigurationOnly || replica.Manager.Level < ag.LevelRebuilds {
 		return nil
 	}
@@ -18,16 +20,18 @@ func databasesFromStore(policy ag.Policy, snapshot ag.Snapshot, primary, replica
 	return primary.Manager.Seeds.FromStore
 }
 
-// holdsLog reports whether the primary may still keep log for the copies of an empty replica. Only REMOVE
-// REPLICA is known to end that.
-func holdsLog(replica *ag.Replica) bool {
+// primaryKeepsLogFor reports whether the primary may still keep transaction log for a replica that has lost all its
+// databases. It does while it lists one of the lost copies as joined. Only REMOVE REPLICA is known to free that log.
+func primaryKeepsLogFor(replica *ag.Replica) bool {
 	return IsBlank(replica) &&
 		replica.SeenByPrimary != nil &&
 		slices.ContainsFunc(replica.SeenByPrimary.Databases, func(d ag.Database) bool { return d.Joined })
 }
 
-// databaseWithStoppedSeeding returns a database that must not be seeded to the replica, because that would fill the
-// primary's transaction log. It returns "" if there is none, or if stopping the seeding would not free the log.
+// databaseWithStoppedSeeding returns a database that must not be seeded to the replica now, or "". Seeding keeps the
+// primary's transaction log from being truncated, and the primary reports the databases whose log is nearly full for
+// that reason. A database is skipped if a joined copy holds its log anyway, because stopping the seeding would not
+// help.
 func databaseWithStoppedSeeding(snapshot ag.Snapshot, primary, replica *ag.Replica) string {
 	if primary == nil || replica.Manager.Level < ag.LevelRebuilds {
 		return ""
@@ -42,8 +46,9 @@ func databaseWithStoppedSeeding(snapshot ag.Snapshot, primary, replica *ag.Repli
 	return ""
 }
 
-// isLogHeldByJoinedCopy reports whether a joined copy keeps a database's transaction log from being truncated, with or
-// without a seeding. Such a copy is disconnected, suspended, or on the target of the seeding itself.
+// isLogHeldByJoinedCopy reports whether the primary cannot truncate a database's transaction log, because a joined copy
+// is not receiving it. That is so if the copy is disconnected or suspended, or is on the replica that is about to be
+// seeded.
 func isLogHeldByJoinedCopy(snapshot ag.Snapshot, database, seedingTarget string) bool {
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]

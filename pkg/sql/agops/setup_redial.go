@@ -11,11 +11,12 @@ import (
 // redialInterval is the longest pause that a primary was seen to make before it dials a lost replica again.
 const redialInterval = 2 * time.Minute
 
-// planRedial plans a restart of the primary's endpoint, which makes the primary dial its replicas at once (FG 4.7). It
-// does so when a replica that commits need cannot join for lack of a connection. The restart disconnects every
-// secondary, so it is planned only while too few are connected and the databases are unavailable anyway. It is never
-// planned during a seeding or a revert.
-func planRedial(draft *draftPlan, memory ag.Memory, snapshot ag.Snapshot, primary *ag.Replica, now time.Time) {
+// planEndpointRestart plans a restart of the primary's endpoint when a replica cannot join for lack of a connection.
+// The restart makes the primary reconnect at once, instead of up to two minutes later (FG 4.7).
+//
+// It also disconnects every secondary. So it is planned only while commits are blocked anyway, and never while a
+// replica is being seeded or is undoing log.
+func planEndpointRestart(draft *draftPlan, memory ag.Memory, snapshot ag.Snapshot, primary *ag.Replica, now time.Time) {
 	connected := int32(0)
 	joinIsStuck := false
 
@@ -38,12 +39,12 @@ func planRedial(draft *draftPlan, memory ag.Memory, snapshot ag.Snapshot, primar
 		if replica.SeenByPrimary.Connected {
 			connected++
 		} else if respondsWithoutGroup(replica) &&
-			isUnfinished(memory.Setup, SetupStep{kind: stepJoin, replica: replica.Name}) {
+			hasLastAttemptError(memory.Setup, SetupStep{kind: stepJoin, replica: replica.Name}) {
 			joinIsStuck = true
 		}
 	}
 
-	step := SetupStep{kind: stepRedial, replica: primary.Name}
+	step := SetupStep{kind: stepRestartEndpoint, replica: primary.Name}
 	isDue := now.Sub(lastTried(memory.Setup, step)) >= redialInterval
 
 	if joinIsStuck && connected < primary.Local.RequiredToCommit && isDue {
@@ -51,10 +52,11 @@ func planRedial(draft *draftPlan, memory ag.Memory, snapshot ag.Snapshot, primar
 	}
 }
 
-// isUnfinished reports whether the last attempt at a step has failed, or did not end within its pass.
-func isUnfinished(attempts []ag.SetupStep, step SetupStep) bool {
-	return slices.ContainsFunc(attempts, func(t ag.SetupStep) bool {
-		return t.Step == step.String() && t.LastError != ""
+// hasLastAttemptError reports whether the last attempt at a step has left an error in the memory. It has if it failed,
+// or was still running when its pass ended.
+func hasLastAttemptError(attempts []ag.SetupStep, step SetupStep) bool {
+	return slices.ContainsFunc(attempts, func(attempt ag.SetupStep) bool {
+		return attempt.Step == step.String() && attempt.LastError != ""
 	})
 }
 

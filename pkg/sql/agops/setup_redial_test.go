@@ -13,7 +13,7 @@ func TestThePrimarysEndpointIsRestartedForAJoinOnlyWhileItCostsNothing(t *testin
 	now := time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
 	restarted := func(ago time.Duration) func([]ag.Replica, *ag.Memory) {
 		return func(_ []ag.Replica, m *ag.Memory) {
-			step := SetupStep{kind: stepRedial, replica: "a"}
+			step := SetupStep{kind: stepRestartEndpoint, replica: "a"}
 			at := now.Add(-ago)
 			m.Setup = countAttempt(m.Setup, step, at)
 			m.Setup = pruneAttempts(
@@ -71,7 +71,7 @@ func TestThePrimarysEndpointIsRestartedForAJoinOnlyWhileItCostsNothing(t *testin
 		tt.change(r, &m)
 
 		d := &draftPlan{}
-		if planRedial(d, m, ag.Snapshot{Replicas: r}, &r[0], now); len(d.steps) != tt.want {
+		if planEndpointRestart(d, m, ag.Snapshot{Replicas: r}, &r[0], now); len(d.steps) != tt.want {
 			t.Errorf("%s: got %v, want %d steps", name, d.steps, tt.want)
 		}
 	}

@@ -20,11 +20,12 @@ const (
 
 // isPartOfJoin reports whether the step is one of those that bring a secondary into the group.
 func (s SetupStep) isPartOfJoin() bool {
-	return s.kind == stepEndpoints || s.kind == stepAddReplica || s.kind == stepJoin
+	return s.kind == stepMakeEndpoints || s.kind == stepAddReplica || s.kind == stepJoin
 }
 
-// countRefusal updates the entry that counts how often a step of a join was refused. A success removes the entry.
-// countRefusal changes the list that it is given.
+// countRefusal counts how often SQL Server has refused a step of a join, so that people can see it. The count is a
+// separate entry in attempts, and causes no back-off. A success (a nil failure) removes the entry. The slice is changed
+// in place.
 func countRefusal(attempts []ag.SetupStep, step SetupStep, failure *ag.Error, now time.Time) []ag.SetupStep {
 	entryName := refusedPrefix + step.String()
 	isEntry := func(attempt ag.SetupStep) bool { return attempt.Step == entryName }
@@ -51,6 +52,7 @@ func countRefusal(attempts []ag.SetupStep, step SetupStep, failure *ag.Error, no
 	}
 
 	entry := &attempts[i]
+	// A wait for a connection is polled often, so it counts only once in each refusalPeriod.
 	if !awaitsConnection || now.Sub(entry.LastAttemptAt) >= refusalPeriod {
 		entry.Attempts++
 		entry.LastAttemptAt = now

@@ -67,7 +67,7 @@ func TestJoinRefusals_AreCountedUntilTheJoinSucceeds(t *testing.T) {
 		}
 
 		soon, _ := mayTry(m.Setup, step, now, true)
-		if later, _ := mayTry(m.Setup, step, now.Add(retryAfter), true); soon == tt.slow || !later {
+		if later, _ := mayTry(m.Setup, step, now.Add(longRetryDelay), true); soon == tt.slow || !later {
 			t.Errorf("%s: tried again soon: %v, later: %v", name, soon, later)
 		}
 

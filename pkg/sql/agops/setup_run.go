@@ -35,7 +35,8 @@ func normalEvent(reason, format string, args ...any) []ag.Event {
 	return []ag.Event{{Type: "Normal", Reason: reason, Message: fmt.Sprintf(format, args...)}}
 }
 
-// asSetupError classifies the error of a step. One that does not come from a server is taken to come from the [Store].
+// asSetupError converts the error of a setup step to an *ag.Error, and nil to nil. A step talks only to servers and to
+// Kubernetes, so an error of unknown kind is classified as one from Kubernetes.
 func asSetupError(err error) *ag.Error {
 	if err == nil {
 		return nil
@@ -49,7 +50,8 @@ func asSetupError(err error) *ag.Error {
 	return failure
 }
 
-// runRecordStep runs a step that sends no statement, and changes only the record or the memory.
+// runRecordStep runs a step that sends nothing to SQL Server. It writes the step's record to the Lease, if the step has
+// one. The result has the events to publish, and says whether the group now counts as created.
 func (s *Setup) runRecordStep(ctx context.Context, store Store, report *Report, step SetupStep) (SetupResult, error) {
 	result := SetupResult{}
 
@@ -71,9 +73,9 @@ func (s *Setup) runRecordStep(ctx context.Context, store Store, report *Report, 
 	group := report.Policy.GroupName
 
 	switch step.kind {
-	case stepGrant:
+	case stepGrantLease:
 		result.Events = normalEvent(eventGranted, "%s is granted the lease to make group %s", step.replica, group)
-	case stepConfirm:
+	case stepConfirmCreation:
 		result.Initialized = true
 		result.Change = firstRoleChange(step.replica, "the group was made", step.nextRecord.Epoch)
 		result.Events = normalEvent(eventCreated, "group %s is made, %s is PRIMARY", group, step.replica)
@@ -82,7 +84,7 @@ func (s *Setup) runRecordStep(ctx context.Context, store Store, report *Report, 
 		result.Change = firstRoleChange(step.replica, "the group was there and is adopted", step.nextRecord.Epoch)
 		result.Events = normalEvent(eventCreated, "group %s was there and is adopted, %s is PRIMARY",
 			group, step.replica)
-	case stepInitialized:
+	case stepMarkInitialized:
 		result.Initialized = true
 		if len(report.Memory.History) == 0 {
 			result.Change = firstRoleChange(step.replica, "the group is there", report.Authority.Epoch)
@@ -114,19 +116,19 @@ func (s *Setup) withSession(
 		return &ag.Error{Kind: ag.ErrUnreachable, Message: replica + " has no pod with an address: nothing was sent"}
 	}
 
-	c, err := s.Servers.Connect(ctx, report.Key, replica, observed.Pod)
+	conn, err := s.Servers.Connect(ctx, report.Key, replica, observed.Pod)
 	if err != nil {
 		return markNeverSent(err)
 	}
 
-	defer func() { _ = c.Close() }()
+	defer func() { _ = conn.Close() }()
 
-	return do(ctx, c)
+	return do(ctx, conn)
 }
 
-// primaryName returns the only replica that reports the role PRIMARY, or "". The plan has made sure that there is one
-// for every step that needs it.
-func (s *Setup) primaryName(report *Report) string {
+// solePrimaryName returns the only replica that reports the role PRIMARY, or "". The plan has made sure that there is
+// one for every step that needs it.
+func (s *Setup) solePrimaryName(report *Report) string {
 	if primaries := report.Snapshot.Primaries(); len(primaries) == 1 {
 		return primaries[0]
 	}
@@ -135,7 +137,7 @@ func (s *Setup) primaryName(report *Report) string {
 }
 
 func (s *Setup) execOnPrimary(ctx context.Context, report *Report, batch string) error {
-	return s.withSession(ctx, report, s.primaryName(report), statementTimeout,
+	return s.withSession(ctx, report, s.solePrimaryName(report), statementTimeout,
 		func(ctx context.Context, conn mssql.Conn) error {
 			return conn.Exec(ctx, batch)
 		})
@@ -154,9 +156,9 @@ const (
 	// polls. The next pass continues.
 	taskPollInterval = 500 * time.Millisecond
 	taskTimeout      = 10 * time.Second
-	// longTaskTimeout is how long a pass polls a task that may take hours: adding a database, or a join that was
+	// briefPollTimeout is how long a pass polls a task that may take hours: adding a database, or a join that was
 	// requested before. It is short, because only passes detect failures.
-	longTaskTimeout = time.Second
+	briefPollTimeout = time.Second
 	// leaveTimeout covers one round of the primary's loop that maintains the commit rule, and its ALTER.
 	leaveTimeout = 5 * time.Second
 )
@@ -189,16 +191,18 @@ func (s *Setup) makeMember(ctx context.Context, report *Report, step SetupStep) 
 			})
 	}
 
-	if primary := report.Snapshot.Find(s.primaryName(report)); primary != nil && !task.Create {
+	// A joining replica is told how it gets its databases: whether seeding is stopped, and which ones to restore.
+	if primary := report.Snapshot.Find(s.solePrimaryName(report)); primary != nil && !task.Create {
 		task.NoSeeding = databaseWithStoppedSeeding(report.Snapshot, primary, observed) != ""
 		if observed.SeenByPrimary == nil || !observed.SeenByPrimary.Seeding {
 			task.FromStore = databasesFromStore(report.Policy, report.Snapshot, primary, observed)
 		}
 	}
 
+	// A task that an earlier pass has begun is polled only briefly, so that it does not hold up every pass.
 	timeout := taskTimeout
-	if isUnfinished(report.Memory.Setup, step) {
-		timeout = longTaskTimeout
+	if hasLastAttemptError(report.Memory.Setup, step) {
+		timeout = briefPollTimeout
 	}
 
 	_, err := s.awaitTask(ctx, report, observed, timeout, ag.Task{
@@ -212,8 +216,8 @@ func (s *Setup) makeMember(ctx context.Context, report *Report, step SetupStep) 
 	return err
 }
 
-// taskID is the same for a step in every pass of an epoch, so that a later pass polls the task that an
-// earlier one began.
+// taskID returns the ID of the task that carries out a step. The ID is the same in every pass of an epoch, so that a
+// later pass polls the running task and does not start another.
 func taskID(report *Report, step SetupStep) string {
 	return fmt.Sprintf("%s/%d", step, report.Authority.Epoch)
 }
@@ -280,9 +284,16 @@ func replicaSpec(policy ag.Policy, name string) tsql.Replica {
 	return tsql.Replica{Server: name}
 }
 
-// changeMember adds a replica to the primary's configuration, or changes its availability mode. A replica is recorded
-// in the commit rule before it becomes synchronous (R16), by a swap in this very step (R18).
-func (s *Setup) changeMember(ctx context.Context, store Store, report *Report, step SetupStep) (SetupResult, error) {
+// addReplicaOrChangeMode adds a replica to the group on the primary, or changes its availability mode.
+//
+// A replica that becomes synchronous is first written to the Lease's commit rule (R16), in this very step (R18). For
+// one that becomes asynchronous, the primary first stops requiring it for commits.
+func (s *Setup) addReplicaOrChangeMode(
+	ctx context.Context,
+	store Store,
+	report *Report,
+	step SetupStep,
+) (SetupResult, error) {
 	if err := s.exchangeTrust(ctx, report); err != nil {
 		return SetupResult{}, err
 	}
@@ -300,8 +311,8 @@ func (s *Setup) changeMember(ctx context.Context, store Store, report *Report, s
 		result.Authority = &stored
 	}
 
-	if step.kind == stepMode && step.mode == ag.ModeAsynchronous {
-		if err := s.releaseFromCommitRule(ctx, report, step); err != nil {
+	if step.kind == stepChangeMode && step.mode == ag.ModeAsynchronous {
+		if err := s.stopRequiringForCommits(ctx, report, step); err != nil {
 			return result, err
 		}
 	}
@@ -311,7 +322,7 @@ func (s *Setup) changeMember(ctx context.Context, store Store, report *Report, s
 
 // alterReplica sends the step's ADD REPLICA or MODIFY REPLICA to the primary.
 func (s *Setup) alterReplica(ctx context.Context, report *Report, step SetupStep) error {
-	primary := s.primaryName(report)
+	primary := s.solePrimaryName(report)
 
 	return s.withSession(ctx, report, primary, statementTimeout, func(ctx context.Context, conn mssql.Conn) error {
 		serverNow, err := serverTime(ctx, conn)
@@ -337,11 +348,11 @@ func (s *Setup) alterReplica(ctx context.Context, report *Report, step SetupStep
 	})
 }
 
-// releaseFromCommitRule asks the primary's instance manager to stop requiring a replica for commits, before that
+// stopRequiringForCommits asks the primary's instance manager to stop requiring a replica for commits, before that
 // replica becomes asynchronous. With fewer synchronous replicas than commits require, SQL Server refuses the change or
 // makes the databases unavailable.
-func (s *Setup) releaseFromCommitRule(ctx context.Context, report *Report, step SetupStep) error {
-	primary := report.Snapshot.Find(s.primaryName(report))
+func (s *Setup) stopRequiringForCommits(ctx context.Context, report *Report, step SetupStep) error {
+	primary := report.Snapshot.Find(s.solePrimaryName(report))
 
 	// An instance manager of release 0.1.0 takes no tasks.
 	takesTasks := s.Tasks != nil && primary != nil && primary.Manager.Level >= ag.LevelTasks
@@ -439,15 +450,15 @@ func (s *Setup) setCommitRule(ctx context.Context, report *Report, step SetupSte
 // create from them.
 const certificatePrefix = rotation.Prefix
 
-// certificateName returns a name that differs each time. A server that has lost its volume creates another
-// certificate, and its peers trust that one in addition to the old one.
+// certificateName returns the name for a server's new endpoint certificate. The name contains the time, so that it
+// differs from that of a certificate on a lost volume, which the peers still have.
 func certificateName(server string, now time.Time) string {
 	return rotation.Name(server, now)
 }
 
-// ownCertificate returns the name of an endpoint certificate that the server has created earlier, or "". A crash can
-// leave one without an endpoint.
-func ownCertificate(facts trustFacts, server string) string {
+// findOwnCertificate returns the name of an endpoint certificate that the server has created earlier, or "". A crash
+// can leave one without an endpoint.
+func findOwnCertificate(facts trustFacts, server string) string {
 	prefix := strings.ToLower(certificatePrefix + server + "_")
 	for _, cert := range facts.certificates {
 		if cert.hasPrivateKey && strings.HasPrefix(strings.ToLower(cert.name), prefix) {

@@ -17,7 +17,7 @@ import (
 const (
 	stepRemove    stepKind = "remove replica"
 	stepDropGroup stepKind = "drop the former group on"
-	stepRelease   stepKind = "release"
+	stepDropTrust stepKind = "release"
 	stepForget    stepKind = "forget"
 )
 
@@ -36,8 +36,9 @@ func scalingOf(policy ag.Policy, memory ag.Memory, snapshot ag.Snapshot, authori
 	}
 }
 
-// withReplicas starts the list of replicas in the memory of a group that has just been created.
-func withReplicas(memory ag.Memory, policy ag.Policy) ag.Memory {
+// withInitialReplicaList returns the memory with its list of replicas filled in from the policy, if the group has just
+// been created and the list is still empty.
+func withInitialReplicaList(memory ag.Memory, policy ag.Policy) ag.Memory {
 	if memory.Initialized && len(memory.Replicas) == 0 {
 		memory.Replicas = policy.KnownReplicas
 	}
@@ -76,30 +77,34 @@ func planRemoval(draft *draftPlan, group scaling.Group) {
 	step := SetupStep{replica: next.Replica}
 	switch next.Step {
 	case scaling.Wait, scaling.SwitchOver, scaling.Unlabel, scaling.LeaveCommitRule:
-		// The decision and planLeave take these steps.
+		// The decision and planLeavingCommitRule take these steps.
 		draft.addWait("removing %s: %s", next.Replica, next.Text)
 		return
 	case scaling.LowerRequired:
-		step = SetupStep{kind: stepCommitRule, replica: group.Primary.Name, requiredSecondaries: next.Required}
+		step = SetupStep{
+			kind:                stepSetRequiredSecondaries,
+			replica:             group.Primary.Name,
+			requiredSecondaries: next.Required,
+		}
 	case scaling.MakeAsynchronous:
-		step.kind = stepMode
+		step.kind = stepChangeMode
 		step.mode = ag.ModeAsynchronous
 	case scaling.Remove:
 		step.kind = stepRemove
 	case scaling.DropGroup:
 		step.kind = stepDropGroup
 	case scaling.Release:
-		step.kind = stepRelease
+		step.kind = stepDropTrust
 	}
 
-	// The replica is out of the group, so a cleanup that keeps failing must not keep its pod: the following step is
-	// planned too. The failing step stays in the plan, so that the count of its attempts is kept.
+	// These cleanup steps come after the replica has left the group. If one keeps failing, the next one is planned too,
+	// so that the removal can finish. The failing step stays in the plan, to keep its count of attempts.
 	if step.kind == stepDropGroup && areAttemptsUsedUp(group.Memory, step) {
 		draft.addStep(step)
-		step.kind = stepRelease
+		step.kind = stepDropTrust
 	}
 
-	if step.kind == stepRelease && areAttemptsUsedUp(group.Memory, step) {
+	if step.kind == stepDropTrust && areAttemptsUsedUp(group.Memory, step) {
 		draft.addStep(step)
 		step.kind = stepForget
 	}
@@ -108,15 +113,15 @@ func planRemoval(draft *draftPlan, group scaling.Group) {
 }
 
 func areAttemptsUsedUp(memory ag.Memory, step SetupStep) bool {
-	return slices.ContainsFunc(memory.Setup, func(t ag.SetupStep) bool {
-		return t.Step == step.String() && t.Attempts >= maxAttempts
+	return slices.ContainsFunc(memory.Setup, func(attempt ag.SetupStep) bool {
+		return attempt.Step == step.String() && attempt.Attempts >= maxAttempts
 	})
 }
 
 // RemovalFailure returns the error of the newest step of this replica's removal, or "".
 func RemovalFailure(memory ag.Memory, replica string) string {
 	for _, attempt := range memory.Setup {
-		for _, kind := range []stepKind{stepMode, stepRemove, stepDropGroup, stepRelease} {
+		for _, kind := range []stepKind{stepChangeMode, stepRemove, stepDropGroup, stepDropTrust} {
 			if attempt.Step == (SetupStep{kind: kind, replica: replica}).String() &&
 				attempt.Attempts > 0 &&
 				attempt.LastError != "" {
@@ -128,14 +133,14 @@ func RemovalFailure(memory ag.Memory, replica string) string {
 	return ""
 }
 
-// planScaling plans for a secondary that is being removed from the group or added to it. It returns true if it has
-// handled the replica, and false if planMember is to plan for it.
+// planScaling plans the special cases of a secondary that is being added to the group or removed from it. It returns
+// true if nothing else is to be planned for the replica. With false, the caller treats it as an ordinary member.
 func planScaling(draft *draftPlan, group scaling.Group, replica *ag.Replica) (handled bool) {
 	configured := group.Primary.FindConfigured(replica.Name)
 
 	switch {
 	case configured != nil && mayHoldLostCommits(group.Authority, replica.Name):
-		return false // The replica loses that mark only as a full member.
+		return false // The Lease clears that suspicion only once the replica is a full member.
 	case group.IsNeededAsSubstitute(replica):
 		return false // The replica becomes synchronous again, and enters the commit rule as a new one does (R16).
 	case group.Policy.IsBeingRemoved(replica.Name):
@@ -170,8 +175,9 @@ func mayHoldLostCommits(authority ag.Authority, replica string) bool {
 	return authority.Notes != nil && slices.Contains(authority.Notes.LostCommitHolders, replica)
 }
 
-// mustRejoinForQuorum reports whether a replica that is to be removed, and has lost its volume, joins again first. It
-// does while it has a vote, because the removal of another replica can need that vote for the quorum.
+// mustRejoinForQuorum reports whether a replica that is to be removed must first join the group again. That applies to
+// a voter that has lost its volume, because removing another replica may need its vote. It does not apply if this
+// replica can be removed right now.
 func mustRejoinForQuorum(group scaling.Group, configured *ag.ConfiguredReplica, replica *ag.Replica) bool {
 	hasVote := configured != nil && configured.Mode != ag.ModeAsynchronous
 	if !hasVote || replica.Local.Role != ag.RoleNone {
@@ -184,10 +190,11 @@ func mustRejoinForQuorum(group scaling.Group, configured *ag.ConfiguredReplica, 
 	return !isRemovedNow
 }
 
-// mustBeRemovedBeforeRestore reports whether it is an empty replica's turn to restore databases from the backup store,
-// while the primary still keeps transaction log for its lost copies. Only REMOVE REPLICA frees that log.
+// mustBeRemovedBeforeRestore reports whether a replica that has lost its databases must be removed from the group
+// before it restores them from the backup store. The primary still keeps transaction log for the lost copies, and only
+// REMOVE REPLICA frees it. The result is false until it is this replica's turn to restore.
 func mustBeRemovedBeforeRestore(group scaling.Group, configured *ag.ConfiguredReplica, replica *ag.Replica) bool {
-	if configured.Mode != ag.ModeAsynchronous || !holdsLog(replica) {
+	if configured.Mode != ag.ModeAsynchronous || !primaryKeepsLogFor(replica) {
 		return false
 	}
 
@@ -198,7 +205,7 @@ func mustBeRemovedBeforeRestore(group scaling.Group, configured *ag.ConfiguredRe
 
 // removeReplica takes a replica out of the primary's configuration, unless that has changed since the pass read it.
 func (s *Setup) removeReplica(ctx context.Context, report *Report, step SetupStep) error {
-	primary := report.Snapshot.Find(s.primaryName(report))
+	primary := report.Snapshot.Find(s.solePrimaryName(report))
 
 	return s.withSession(ctx, report, primary.Name, statementTimeout, func(ctx context.Context, conn mssql.Conn) error {
 		guard := tsql.Guard{
@@ -209,7 +216,8 @@ func (s *Setup) removeReplica(ctx context.Context, report *Report, step SetupSte
 		}
 
 		err := mssql.ExecGuarded(ctx, conn, guard.Wrap(tsql.RemoveReplica(report.Policy.GroupName, step.replica)))
-		if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrGuard {
+		if failure := mssql.AsError(err); failure != nil && failure.Kind == ag.ErrGuard {
+			// The kind ErrUnreachable keeps this from counting as a failed attempt.
 			return &ag.Error{Kind: ag.ErrUnreachable, Message: "the configuration of the group has just changed"}
 		}
 
@@ -277,8 +285,9 @@ func dropCertificatesOfPeer(ctx context.Context, conn mssql.Conn, peer string) e
 	return nil
 }
 
-// forgetReplica completes a removal with a warning, after dropping the replica's certificates has failed too often.
-func forgetReplica(report *Report, step SetupStep) SetupResult {
+// warnAboutRemainingTrust returns the warning event that ends a replica's removal when its certificates could not be
+// dropped on the other servers.
+func warnAboutRemainingTrust(report *Report, step SetupStep) SetupResult {
 	return SetupResult{Events: []ag.Event{{
 		Type:   ag.EventWarning,
 		Reason: ag.EventReplicaRemoved,
@@ -292,14 +301,14 @@ func forgetReplica(report *Report, step SetupStep) SetupResult {
 // isRemoved reports whether a replica is being removed and is already out of the primary's configuration. Such a
 // replica needs no exchange of certificates.
 func (s *Setup) isRemoved(report *Report, replica string) bool {
-	primary := report.Snapshot.Find(s.primaryName(report))
+	primary := report.Snapshot.Find(s.solePrimaryName(report))
 	return primary != nil && report.Policy.IsBeingRemoved(replica) && primary.IsMissingFromConfiguration(replica)
 }
 
-// forgetReleased takes a replica out of the memory after the last step of its removal. Replicas are removed from the
-// highest ordinal down, so only the last one of the list can be meant.
-func forgetReleased(memory *ag.Memory, step SetupStep) {
-	if step.kind != stepRelease && step.kind != stepForget {
+// forgetRemovedReplica takes a replica out of the memory after the last step of its removal. Replicas are removed from
+// the highest ordinal down, so only the last one of the list can be meant.
+func forgetRemovedReplica(memory *ag.Memory, step SetupStep) {
+	if step.kind != stepDropTrust && step.kind != stepForget {
 		return
 	}
 
@@ -309,16 +318,17 @@ func forgetReleased(memory *ag.Memory, step SetupStep) {
 	}
 }
 
-// isOutdatedCopy reports whether a copy on the retained volume of a returning replica was refused because it is older
-// than the primary's transaction log. Such a copy has nothing that the primary lacks (I4).
-func isOutdatedCopy(report *Report, step SetupStep, refusal error) bool {
-	failure := mssql.AsError(refusal)
+// isOutdatedCopy reports whether a copy could not join merely because it is too old. That happens when a replica is
+// removed, and later added again with its old volume. Such a copy has nothing that the primary lacks, so it may be
+// dropped (I4).
+func isOutdatedCopy(report *Report, step SetupStep, joinErr error) bool {
+	failure := mssql.AsError(joinErr)
 	lacksLog := failure != nil && failure.Kind == ag.ErrPerson && strings.Contains(failure.Message, advice.LacksLog)
 
 	return lacksLog && report.Memory.MayHaveOldVolume(step.replica)
 }
 
-// reseedOutdated drops a copy for which [isOutdatedCopy] holds, and has the database seeded.
+// reseedOutdated drops a secondary's copy that is too old to join the group, and has the database seeded again.
 func (s *Setup) reseedOutdated(ctx context.Context, report *Report, step SetupStep) error {
 	err := s.withSession(ctx, report, step.replica, databaseTimeout, func(ctx context.Context, conn mssql.Conn) error {
 		return conn.Exec(ctx, tsql.DropCopy(step.database))

@@ -18,7 +18,7 @@ func TestAReplicaWithANewVolumeLeavesOnlyWhenTheOthersCanSpareIt(t *testing.T) {
 		"the other is synchronized": {
 			other:    ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: copies(ag.SyncSynchronized)},
 			required: true,
-			want:     stepMode,
+			want:     stepChangeMode,
 		},
 		"the other is lost too": {other: ag.Remote{}, required: false, want: stepJoin},
 		"it is behind, and k is fixed": {
@@ -29,7 +29,7 @@ func TestAReplicaWithANewVolumeLeavesOnlyWhenTheOthersCanSpareIt(t *testing.T) {
 		"it is behind, and k may fall": {
 			other:    ag.Remote{Connected: true, Databases: copies(ag.SyncNotSynchronizing)},
 			required: false,
-			want:     stepMode,
+			want:     stepChangeMode,
 		},
 	} {
 		r := []ag.Replica{

@@ -28,10 +28,10 @@ import (
 
 const operatorLogin, managerLogin, operatorPassword = "kubectl_mssql", "kubectl_mssql_manager", "Op3rator;Passw0rd{}"
 
-// bench runs the real engine, observer and T-SQL against simulated servers over TDS, in virtual time.
+// simulatedGroup runs the real engine, observer and T-SQL against simulated servers over TDS, in virtual time.
 // Lease, status, pods and instance managers are in memory; the managers do no more
 // than renew the write lease of the holder.
-type bench struct {
+type simulatedGroup struct {
 	t       *testing.T
 	cluster *simserver.Cluster
 	policy  ag.Policy
@@ -59,13 +59,13 @@ type bench struct {
 	window agops.JoinWindow // of the primary's manager
 }
 
-func startBench(t *testing.T, n int, databases ...string) *bench {
+func startSimulatedGroup(t *testing.T, n int, databases ...string) *simulatedGroup {
 	t.Helper()
-	return startBenchWith(t, engine.Readings{}, n, databases...)
+	return startSimulatedGroupWith(t, engine.Readings{}, n, databases...)
 }
 
-// startBenchWith starts servers that take these readings of facts that nobody has confirmed.
-func startBenchWith(t *testing.T, readings engine.Readings, n int, databases ...string) *bench {
+// startSimulatedGroupWith starts servers that take these readings of facts that nobody has confirmed.
+func startSimulatedGroupWith(t *testing.T, readings engine.Readings, n int, databases ...string) *simulatedGroup {
 	t.Helper()
 
 	if testing.Short() {
@@ -81,7 +81,7 @@ func startBenchWith(t *testing.T, readings engine.Readings, n int, databases ...
 		},
 	})
 
-	b := &bench{
+	b := &simulatedGroup{
 		t:       t,
 		cluster: c,
 		runs:    make([]int, n),
@@ -142,7 +142,7 @@ func startBenchWith(t *testing.T, readings engine.Readings, n int, databases ...
 	return b
 }
 
-func (b *bench) dial(ctx context.Context, i int, user, password string) (mssql.Conn, error) {
+func (b *simulatedGroup) dial(ctx context.Context, i int, user, password string) (mssql.Conn, error) {
 	return (&mssql.Dialer{
 		Net:     b.cluster.Nodes[i].Network(),
 		AppName: "test",
@@ -152,7 +152,7 @@ func (b *bench) dial(ctx context.Context, i int, user, password string) (mssql.C
 	})
 }
 
-func (b *bench) asSA(i int, batches ...string) {
+func (b *simulatedGroup) asSA(i int, batches ...string) {
 	b.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
@@ -172,7 +172,7 @@ func (b *bench) asSA(i int, batches ...string) {
 }
 
 // manage renews the write lease while this replica's run holds the record.
-func (b *bench) manage(ctx context.Context, i int) {
+func (b *simulatedGroup) manage(ctx context.Context, i int) {
 	tick := time.NewTicker(b.policy.Timing.RenewInterval)
 	defer tick.Stop()
 
@@ -187,7 +187,7 @@ func (b *bench) manage(ctx context.Context, i int) {
 	}
 }
 
-func (b *bench) renew(ctx context.Context, i int) {
+func (b *simulatedGroup) renew(ctx context.Context, i int) {
 	b.mu.Lock()
 
 	holds := b.auth.Holder.Nonce == b.nonce(i) && b.ended[i] == ""
@@ -221,16 +221,16 @@ func (b *bench) renew(ctx context.Context, i int) {
 	}
 }
 
-func (b *bench) nonce(i int) string {
+func (b *simulatedGroup) nonce(i int) string {
 	return fmt.Sprintf("%s-run-%d", b.cluster.Nodes[i].Name, b.runs[i])
 }
 
-func (b *bench) container(i int) string {
+func (b *simulatedGroup) container(i int) string {
 	return fmt.Sprintf("containerd://%s-%d", b.cluster.Nodes[i].Name, b.runs[i])
 }
 
 // kill ends a server and its manager; the kubelet reports the container's end.
-func (b *bench) kill(i int) {
+func (b *simulatedGroup) kill(i int) {
 	b.cluster.Nodes[i].Kill()
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -238,7 +238,7 @@ func (b *bench) kill(i int) {
 }
 
 // start starts it again: a new container in the same pod.
-func (b *bench) start(i int) {
+func (b *simulatedGroup) start(i int) {
 	b.t.Helper()
 
 	if err := b.cluster.Nodes[i].Start(); err != nil {
@@ -252,7 +252,7 @@ func (b *bench) start(i int) {
 }
 
 // replaceVolume gives a dead server a blank volume, and starts it as for the first time.
-func (b *bench) replaceVolume(i int) {
+func (b *simulatedGroup) replaceVolume(i int) {
 	b.t.Helper()
 
 	if err := os.RemoveAll(b.cluster.Nodes[i].Dir); err != nil {
@@ -269,7 +269,7 @@ func (b *bench) replaceVolume(i int) {
 	)...)
 }
 
-func (b *bench) Load(context.Context, ag.Key) (agops.Loaded, error) {
+func (b *simulatedGroup) Load(context.Context, ag.Key) (agops.Loaded, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	p := b.policy
@@ -278,7 +278,7 @@ func (b *bench) Load(context.Context, ag.Key) (agops.Loaded, error) {
 	return agops.Loaded{Policy: p, Memory: b.memory, Authority: b.auth.Clone(), Request: b.request}, nil
 }
 
-func (b *bench) Save(_ context.Context, _ ag.Key, _, after ag.Memory) error {
+func (b *simulatedGroup) Save(_ context.Context, _ ag.Key, _, after ag.Memory) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.memory = after
@@ -286,7 +286,7 @@ func (b *bench) Save(_ context.Context, _ ag.Key, _, after ag.Memory) error {
 	return nil
 }
 
-func (b *bench) Swap(_ context.Context, _ ag.Key, before ag.Authority, swap ag.Swap) (ag.Authority, error) {
+func (b *simulatedGroup) Swap(_ context.Context, _ ag.Key, before ag.Authority, swap ag.Swap) (ag.Authority, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
@@ -309,7 +309,7 @@ func (b *bench) Swap(_ context.Context, _ ag.Key, before ag.Authority, swap ag.S
 	return b.auth.Clone(), nil
 }
 
-func (b *bench) Pods(_ context.Context, _ ag.Key, replicas []string) ([]ag.Pod, []ag.Node, error) {
+func (b *simulatedGroup) Pods(_ context.Context, _ ag.Key, replicas []string) ([]ag.Pod, []ag.Node, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
@@ -345,7 +345,7 @@ func (b *bench) Pods(_ context.Context, _ ag.Key, replicas []string) ([]ag.Pod, 
 // start of every container and manager; only its being equal matters.
 var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
-func (b *bench) index(replica string) int {
+func (b *simulatedGroup) index(replica string) int {
 	for i, n := range b.cluster.Nodes {
 		if n.Name == replica {
 			return i
@@ -355,11 +355,11 @@ func (b *bench) index(replica string) int {
 	panic("no replica " + replica)
 }
 
-func (b *bench) Connect(ctx context.Context, _ ag.Key, replica string, _ ag.Pod) (mssql.Conn, error) {
+func (b *simulatedGroup) Connect(ctx context.Context, _ ag.Key, replica string, _ ag.Pod) (mssql.Conn, error) {
 	return b.dial(ctx, b.index(replica), operatorLogin, operatorPassword)
 }
 
-func (b *bench) Status(_ context.Context, _ ag.Key, replica string, pod ag.Pod) (ag.ManagerStatus, error) {
+func (b *simulatedGroup) Status(_ context.Context, _ ag.Key, replica string, pod ag.Pod) (ag.ManagerStatus, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
@@ -383,10 +383,18 @@ func (b *bench) Status(_ context.Context, _ ag.Key, replica string, pod ag.Pod) 
 	}, nil
 }
 
-func (b *bench) Seal(context.Context, ag.Key, string, ag.Pod, agops.SealRequest) error { return nil }
+func (b *simulatedGroup) Seal(context.Context, ag.Key, string, ag.Pod, agops.SealRequest) error {
+	return nil
+}
 
 // Task does at once what an instance manager does in the background.
-func (b *bench) Task(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
+func (b *simulatedGroup) Task(
+	ctx context.Context,
+	_ ag.Key,
+	replica string,
+	_ ag.Pod,
+	t ag.Task,
+) (ag.TaskAnswer, error) {
 	if t.Kind == ag.TaskDatabase {
 		return b.join(replica, t), nil
 	}
@@ -412,7 +420,7 @@ func (b *bench) Task(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, t 
 }
 
 // join works on a database in the background.
-func (b *bench) join(replica string, t ag.Task) ag.TaskAnswer {
+func (b *simulatedGroup) join(replica string, t ag.Task) ag.TaskAnswer {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
@@ -467,9 +475,9 @@ func (b *bench) join(replica string, t ag.Task) ag.TaskAnswer {
 	return *b.joining[t.ID]
 }
 
-func (b *bench) Unpublish(context.Context, ag.Key, string) error { return nil } // nothing is cached here
+func (b *simulatedGroup) Unpublish(context.Context, ag.Key, string) error { return nil } // nothing is cached here
 
-func (b *bench) SetRole(_ context.Context, _ ag.Key, replica, _ string, role ag.Role, _ bool) error {
+func (b *simulatedGroup) SetRole(_ context.Context, _ ag.Key, replica, _ string, role ag.Role, _ bool) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
@@ -486,9 +494,11 @@ func (b *bench) SetRole(_ context.Context, _ ag.Key, replica, _ string, role ag.
 	return nil
 }
 
-func (b *bench) DatabaseObjects(context.Context, ag.Key) ([]string, error) { return b.own, nil }
+func (b *simulatedGroup) DatabaseObjects(context.Context, ag.Key) ([]string, error) {
+	return b.own, nil
+}
 
-func (b *bench) engine() *agops.Engine {
+func (b *simulatedGroup) engine() *agops.Engine {
 	rc := clock.RealClock{}
 
 	return agops.NewEngine(agops.Options{
@@ -513,7 +523,12 @@ func (b *bench) engine() *agops.Engine {
 }
 
 // until steps until the condition holds.
-func (b *bench) until(what string, e *agops.Engine, limit time.Duration, ok func(agops.Report) bool) agops.Report {
+func (b *simulatedGroup) until(
+	what string,
+	e *agops.Engine,
+	limit time.Duration,
+	ok func(agops.Report) bool,
+) agops.Report {
 	b.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
@@ -537,8 +552,8 @@ func (b *bench) until(what string, e *agops.Engine, limit time.Duration, ok func
 	}
 }
 
-// inStep: the group is complete, all copies are SYNCHRONIZED, the labels tell the roles.
-func inStep(primary string) func(agops.Report) bool {
+// isSynchronizedUnder: the group is complete, all copies are SYNCHRONIZED, the labels tell the roles.
+func isSynchronizedUnder(primary string) func(agops.Report) bool {
 	return func(r agops.Report) bool {
 		p := r.Snapshot.Primaries()
 		if !r.Setup.Done ||
@@ -577,7 +592,7 @@ func inStep(primary string) func(agops.Report) bool {
 }
 
 // raise does what the manager of the primary does (R15): ALTER, and record once it is in force.
-func (b *bench) raise(primary int, k int32) {
+func (b *simulatedGroup) raise(primary int, k int32) {
 	b.t.Helper()
 	b.asSA(primary, tsql.SetCommitRule(tsql.Guard{Group: b.policy.GroupName, Roles: []ag.Role{ag.RolePrimary}}, k))
 	b.mu.Lock()
@@ -621,7 +636,7 @@ func TestOnServersAGroupIsMadeMovedAndSurvivesItsPrimary(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				liveAndMove(t, startBenchWith(t, readings, 3, "app"))
+				liveAndMove(t, startSimulatedGroupWith(t, readings, 3, "app"))
 			})
 		})
 	}
@@ -630,12 +645,12 @@ func TestOnServersAGroupIsMadeMovedAndSurvivesItsPrimary(t *testing.T) {
 func TestOnServersAGroupIsMadeWhereThatNeedsSysadmin(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBenchWith(t, engine.Readings{GroupNeedsSysadmin: true}, 2, "app")
+		b := startSimulatedGroupWith(t, engine.Readings{GroupNeedsSysadmin: true}, 2, "app")
 		e := b.engine()
-		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		b.until("the group", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 		// The login of the operator owns it now, and moves it.
 		b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
-		b.until("the planned failover", e, 90*time.Second, inStep("ag1-1"))
+		b.until("the planned failover", e, 90*time.Second, isSynchronizedUnder("ag1-1"))
 	})
 }
 
@@ -650,7 +665,7 @@ func TestOnServersAnAdoptedGroupTakesReplicas(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				b := startBenchWith(t, readings, 2, "app")
+				b := startSimulatedGroupWith(t, readings, 2, "app")
 				b.asSA(0, "CREATE CERTIFICATE theirs WITH SUBJECT = N'theirs'",
 					fmt.Sprintf("CREATE ENDPOINT theirs STATE = STARTED AS TCP (LISTENER_PORT = %d) FOR "+
 						"DATABASE_MIRRORING (ROLE = ALL, AUTHENTICATION = CERTIFICATE theirs, "+
@@ -664,7 +679,7 @@ func TestOnServersAnAdoptedGroupTakesReplicas(t *testing.T) {
 					tsql.OperatorLogin(operatorLogin, operatorPassword, "M4ster;Key{}"),
 					tsql.ManagerLogin(managerLogin, operatorPassword).Text(),
 				)...)
-				b.until("the second replica", b.engine(), 60*time.Second, inStep("ag1-0"))
+				b.until("the second replica", b.engine(), 60*time.Second, isSynchronizedUnder("ag1-0"))
 			})
 		})
 	}
@@ -673,27 +688,27 @@ func TestOnServersAnAdoptedGroupTakesReplicas(t *testing.T) {
 func TestOnServersADatabaseReachesTheFirstPrimaryToo(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2)
+		b := startSimulatedGroup(t, 2)
 		e := b.engine()
 		b.until("the group", e, 90*time.Second, func(r agops.Report) bool { return r.Setup.Done })
 		b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
-		b.until("the planned failover", e, 90*time.Second, inStep("ag1-1"))
+		b.until("the planned failover", e, 90*time.Second, isSynchronizedUnder("ag1-1"))
 		b.policy.Databases = []string{"app"}
 		b.until("the database on both", e, 90*time.Second, func(r agops.Report) bool {
 			first := r.Snapshot.Find("ag1-0")
-			return inStep("ag1-1")(r) && first != nil && len(first.Local.Databases) == 1
+			return isSynchronizedUnder("ag1-1")(r) && first != nil && len(first.Local.Databases) == 1
 		})
 	})
 }
 
-func liveAndMove(t *testing.T, b *bench) {
+func liveAndMove(t *testing.T, b *simulatedGroup) {
 	t.Helper()
 	e := b.engine()
-	b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+	b.until("the group", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 
 	b.raise(0, 1)
 	b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
-	b.until("the planned failover", e, 90*time.Second, inStep("ag1-1"))
+	b.until("the planned failover", e, 90*time.Second, isSynchronizedUnder("ag1-1"))
 
 	if r := b.memory.LastResult; r == nil || r.Result != "Done" {
 		t.Errorf("request answered %+v", r)
@@ -705,16 +720,16 @@ func liveAndMove(t *testing.T, b *bench) {
 		return len(p) == 1 && p[0] != "ag1-1" && r.Authority.Holder.Replica == p[0] && r.Authority.Operation == nil
 	})
 	b.start(1)
-	b.until("the old primary's return", e, 120*time.Second, inStep(r.Snapshot.Primaries()[0]))
+	b.until("the old primary's return", e, 120*time.Second, isSynchronizedUnder(r.Snapshot.Primaries()[0]))
 }
 
 // The history of seedings speaks the time of the container's zone.
 func TestOnServersTheTimesOfASeedingAreUTC(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2, "app")
+		b := startSimulatedGroup(t, 2, "app")
 		began := time.Now().Add(-time.Second)
-		b.until("the database on both", b.engine(), 90*time.Second, inStep("ag1-0"))
+		b.until("the database on both", b.engine(), 90*time.Second, isSynchronizedUnder("ag1-0"))
 
 		c, err := b.dial(t.Context(), 0, "sa", simserver.SAPassword)
 		if err != nil {
@@ -748,12 +763,12 @@ func TestOnServersAGroupOfClusterTypeNoneIsMadeAndMoved(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				b := startBenchWith(t, readings, 2, "app")
+				b := startSimulatedGroupWith(t, readings, 2, "app")
 				b.policy.IsClusterTypeExternal = false
 				e := b.engine()
-				b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+				b.until("the group", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 				b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
-				b.until("the planned failover", e, 90*time.Second, inStep("ag1-1"))
+				b.until("the planned failover", e, 90*time.Second, isSynchronizedUnder("ag1-1"))
 				// It comes back as PRIMARY by itself (FG 4.1), in another run of its manager.
 				b.kill(1)
 				b.until("the loss to be seen", e, 60*time.Second, func(r agops.Report) bool {
@@ -761,7 +776,7 @@ func TestOnServersAGroupOfClusterTypeNoneIsMadeAndMoved(t *testing.T) {
 				})
 				b.start(1)
 				b.until("the primary's return", e, 120*time.Second, func(r agops.Report) bool {
-					return inStep("ag1-1")(r) && r.Authority.Holder.Nonce == b.nonce(1)
+					return isSynchronizedUnder("ag1-1")(r) && r.Authority.Holder.Nonce == b.nonce(1)
 				})
 			})
 		})
@@ -772,7 +787,7 @@ func TestOnServersAGroupOfClusterTypeNoneIsMadeAndMoved(t *testing.T) {
 func TestOnServersARefusedFailoverIsSeenBehindTheLease(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 2)
+		b := startSimulatedGroup(t, 2)
 		b.asSA(0, "EXEC sp_configure 'user options', 16384; RECONFIGURE") // XACT_ABORT
 		b.asSA(0,
 			"CREATE AVAILABILITY GROUP ag1 WITH (CLUSTER_TYPE = EXTERNAL) FOR REPLICA ON N'ag1-0' WITH "+
@@ -803,31 +818,31 @@ func TestOnServersARefusedFailoverIsSeenBehindTheLease(t *testing.T) {
 func TestOnServersASecondaryComesBackByItself(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 3, "app")
+		b := startSimulatedGroup(t, 3, "app")
 		e := b.engine()
-		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		b.until("the group", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 		b.kill(2)
 		b.until("the loss to be seen", e, 60*time.Second, func(r agops.Report) bool {
 			x := r.Snapshot.Find("ag1-2")
 			return x.SeenByPrimary != nil && !x.SeenByPrimary.Connected
 		})
 		b.start(2)
-		b.until("its return", e, 120*time.Second, inStep("ag1-0"))
+		b.until("its return", e, 120*time.Second, isSynchronizedUnder("ag1-0"))
 	})
 }
 
 func TestOnServersAReplicaThatLostItsVolumeIsSeededAgain(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 3, "app")
+		b := startSimulatedGroup(t, 3, "app")
 		e := b.engine()
-		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		b.until("the group", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 		b.raise(0, 1)
 		b.kill(2)
 		b.replaceVolume(2)
 		b.until("its copy to be seeded anew", e, 120*time.Second, func(r agops.Report) bool {
 			x := r.Snapshot.Find("ag1-2")
-			return inStep("ag1-0")(r) && len(x.Local.Databases) == 1 && len(r.Authority.StaleReplicas) == 0
+			return isSynchronizedUnder("ag1-0")(r) && len(x.Local.Databases) == 1 && len(r.Authority.StaleReplicas) == 0
 		})
 
 		for _, m := range b.auth.CommitRule.Members {
@@ -842,11 +857,11 @@ func TestOnServersAReplicaThatLostItsVolumeIsSeededAgain(t *testing.T) {
 func TestOnServersAReplicaIsAsynchronousUntilItHasCopies(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 3, "app")
+		b := startSimulatedGroup(t, 3, "app")
 		all := b.policy.Replicas
 		b.policy.Replicas = all[:2]
 		e := b.engine()
-		b.until("the group of two", e, 90*time.Second, inStep("ag1-0"))
+		b.until("the group of two", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 		b.raise(0, 1)
 		b.mu.Lock()
 		b.policy.Replicas = all
@@ -866,7 +881,7 @@ func TestOnServersAReplicaIsAsynchronousUntilItHasCopies(t *testing.T) {
 					t.Errorf("%s counts, and has no copy", name)
 				}
 
-				return i >= 0 && inStep("ag1-0")(r)
+				return i >= 0 && isSynchronizedUnder("ag1-0")(r)
 			}
 		}
 		b.until("the third replica", e, 90*time.Second, complete("ag1-2"))
@@ -884,17 +899,17 @@ func TestOnServersAReplicaIsAsynchronousUntilItHasCopies(t *testing.T) {
 func TestOnServersAGroupWithAWitnessSurvivesItsPrimary(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := startBench(t, 3, "app")
+		b := startSimulatedGroup(t, 3, "app")
 		b.policy.Replicas[2].Mode, b.policy.Replicas[2].AutoFailover, b.policy.Replicas[2].Readable = ag.ModeConfigurationOnly,
 			false, false
 		e := b.engine()
-		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		b.until("the group", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 		b.kill(0)
 		b.until("an automatic failover", e, 90*time.Second, func(r agops.Report) bool {
 			p := r.Snapshot.Primaries()
 			return len(p) == 1 && p[0] == "ag1-1" && r.Authority.Operation == nil
 		})
 		b.start(0)
-		b.until("the old primary's return", e, 120*time.Second, inStep("ag1-1"))
+		b.until("the old primary's return", e, 120*time.Second, isSynchronizedUnder("ag1-1"))
 	})
 }

@@ -21,8 +21,10 @@ type slowViewObserver interface {
 	) (ag.Snapshot, error)
 }
 
-// takeSnapshot observes the replicas, and waits for slow system views for as long as the decision needs them.
-// inputChanged is true if the record, the spec or the request changed during that wait.
+// takeSnapshot reads the state of all replicas. If some system views of SQL Server are slow, the first snapshot is
+// incomplete. takeSnapshot then waits for those views, but only while the decision needs them.
+//
+// inputChanged is true if the Lease, the spec or the request changed during that wait, which makes the pass outdated.
 func (e *Engine) takeSnapshot(
 	ctx context.Context,
 	key ag.Key,
@@ -40,7 +42,7 @@ func (e *Engine) takeSnapshot(
 			Memory:    loaded.Memory,
 			Watch:     e.watchOf(loaded.Policy.UID),
 			Request:   loaded.Request,
-			Omit:      e.omit,
+			Omit:      e.omittedRules,
 		})
 	}
 	holder := loaded.Authority.Holder.Replica

@@ -62,6 +62,7 @@ func readTrust(ctx context.Context, conn mssql.Conn) (trustFacts, error) {
 	}
 
 	var facts trustFacts
+	// The three result sets are the number of master keys, the certificates, and the logins.
 	for _, row := range results[0].All() {
 		facts.hasMasterKey = row.Int("master_keys") > 0
 	}
@@ -83,8 +84,8 @@ func readTrust(ctx context.Context, conn mssql.Conn) (trustFacts, error) {
 	return facts, nil
 }
 
-// makeEndpoints gives every server without one its own certificate, whose private key
-// never leaves it, and a started mirroring endpoint.
+// makeEndpoints creates a mirroring endpoint on every responding server that has none. Each server gets a certificate
+// of its own, whose private key never leaves it.
 func (s *Setup) makeEndpoints(ctx context.Context, report *Report) error {
 	for i := range report.Snapshot.Replicas {
 		replica := &report.Snapshot.Replicas[i]
@@ -130,10 +131,10 @@ func (s *Setup) makeEndpoint(
 	}
 
 	now := s.Clock.Now().UTC()
-	name := ownCertificate(facts, replica.Name)
+	name := findOwnCertificate(facts, replica.Name)
 	if name == "" {
 		name = certificateName(replica.Name, now)
-		if err := conn.Exec(ctx, createCertificate(name, replica.Name, now)); err != nil {
+		if err := conn.Exec(ctx, createCertificateStatement(name, replica.Name, now)); err != nil {
 			return "", err
 		}
 	}
@@ -155,9 +156,9 @@ func (s *Setup) makeEndpoint(
 	}))
 }
 
-// createCertificate returns the statement that creates an endpoint certificate. The validity begins a day early,
-// because the clocks of peers may be behind.
-func createCertificate(name, server string, now time.Time) string {
+// createCertificateStatement returns the statement that creates an endpoint certificate. The validity begins a day
+// early, because the clocks of peers may be behind.
+func createCertificateStatement(name, server string, now time.Time) string {
 	return tsql.CreateCertificate(name, server, now.AddDate(0, 0, -1), now.AddDate(certificateYears, 0, 0))
 }
 
@@ -177,24 +178,24 @@ func exportCertificate(ctx context.Context, conn mssql.Conn, name string) ([]byt
 
 // portOf returns the port of an endpoint URL of the form TCP://host:port.
 func portOf(endpointURL string) (int32, error) {
-	u, err := url.Parse(endpointURL)
+	parsed, err := url.Parse(endpointURL)
 	if err != nil {
 		return 0, err
 	}
 
-	n, err := strconv.ParseUint(u.Port(), 10, 16)
+	port, err := strconv.ParseUint(parsed.Port(), 10, 16)
 
-	return int32(n), err
+	return int32(port), err
 }
 
 // generatePassword generates a throwaway password that satisfies every password policy.
 func (s *Setup) generatePassword() (string, error) {
-	b := make([]byte, 24)
-	if err := s.Random(b); err != nil {
+	randomBytes := make([]byte, 24)
+	if err := s.Random(randomBytes); err != nil {
 		return "", &ag.Error{Kind: ag.ErrUnknown, Message: "make a random password: " + err.Error()}
 	}
 
-	return "Aa1!" + base64.RawURLEncoding.EncodeToString(b), nil
+	return "Aa1!" + base64.RawURLEncoding.EncodeToString(randomBytes), nil
 }
 
 // endpointOwner is a server with an endpoint, in an exchange of certificates.
@@ -276,12 +277,14 @@ func (s *Setup) readEndpointOwners(ctx context.Context, report *Report) ([]*endp
 	return owners, nil
 }
 
-// trustBatch returns the statements with which one server trusts the certificates of all other owners.
-func trustBatch(server *endpointOwner, owners []*endpointOwner) string {
+// trustBatch returns the T-SQL that makes one server trust the endpoint certificates of all its peers. Trusting a peer
+// takes three things: its certificate, a login for it, and the right to connect to the endpoint. A certificate that has
+// the peer's name but another thumbprint is replaced.
+func trustBatch(server *endpointOwner, allServers []*endpointOwner) string {
 	endpoint := server.replica.Local.EndpointName
 
 	var batches []string
-	for _, peer := range owners {
+	for _, peer := range allServers {
 		if peer == server {
 			continue
 		}

@@ -30,12 +30,12 @@ func TestAManagerThatDoesNotAnswerIsNoNewRun(t *testing.T) {
 	}
 
 	snap.Replicas[0].Manager = ag.ManagerStatus{}
-	if !known.coversPairs(trustPairs(snap)) {
+	if !known.hasExchangedAll(trustPairs(snap)) {
 		t.Error("certificates would be exchanged again")
 	}
 
 	snap.Replicas[0].Manager.Nonce = "another run"
-	if known.coversPairs(trustPairs(snap)) {
+	if known.hasExchangedAll(trustPairs(snap)) {
 		t.Error("a new run is not asked")
 	}
 }

@@ -18,7 +18,8 @@ func (r *Report) Pass() decide.Pass {
 	}
 }
 
-// Writes returns whether an application can commit through the write Service at the end of the pass.
+// Writes returns whether an application can commit through the write Service at the end of the pass. If the snapshot
+// shows no problem, but a later reading of the primary did (r.Doubt), that problem is returned.
 func (r *Report) Writes() ag.Writes {
 	writes := r.Pass().Writes()
 	if writes.State == ag.WritesOK && r.Doubt != nil {
@@ -28,6 +29,6 @@ func (r *Report) Writes() ag.Writes {
 	return writes
 }
 
-// IsOutdated reports whether the record changed while the pass observed the servers. Such a pass has decided nothing,
-// so a status built from it would have no reasons. The next pass is due at once.
+// IsOutdated reports whether the pass met a conflict with another process before it made its decision, so that
+// Decision.Readiness is still empty. No status should be built from such a report. The next pass is due at once.
 func (r *Report) IsOutdated() bool { return r.Conflict && len(r.Decision.Readiness) == 0 }
