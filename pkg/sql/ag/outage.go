@@ -35,15 +35,17 @@ type Outage struct {
 // log that it has queued, which takes as long as its slowest copy. It must also roll back the primary's open
 // transactions, which primaryBacklog describes. A time that cannot be estimated stays nil.
 func EstimateOutage(target string, targetCopies []Database, primaryBacklog *Backlog) Outage {
+	const bytesPerKB = 1024
+
 	outage := Outage{Target: target}
 
 	var totalBytes, slowestSeconds int64
 	isRedoKnown := len(targetCopies) > 0
 
 	for _, db := range targetCopies {
-		queueBytes := db.RedoQueueKB << 10
+		queueBytes := db.RedoQueueKB * bytesPerKB
 
-		bytesPerSecond := db.RedoRateKB << 10
+		bytesPerSecond := db.RedoRateKB * bytesPerKB
 		if bytesPerSecond <= 0 {
 			bytesPerSecond = assumedBytesPerSecond
 		}

@@ -639,7 +639,8 @@ func (e *Engine) NoteLeaseEvent(record ag.Authority) {
 		return // The event is about a grant that is known to be over.
 	}
 
-	e.watches[record.AGUID] = decide.UpdateWatch(watch, record, ag.Clock{Began: now, Ended: now}, 0)
+	const noRenewInterval = 0 // The event then does not count as a reading of the Lease.
+	e.watches[record.AGUID] = decide.UpdateWatch(watch, record, ag.Clock{Began: now, Ended: now}, noRenewInterval)
 }
 
 // watchOf returns what this process has seen of a group over time, such as the last renewal of its Lease.

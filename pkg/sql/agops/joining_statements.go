@@ -80,7 +80,9 @@ func (j *Joining) withSession(
 func (j *Joining) runBackup(ctx context.Context, description, batch string) error {
 	j.ReportProgress(description, 0)
 
-	return j.withSession(ctx, 0, func(ctx context.Context, conn mssql.Conn) error {
+	const noTimeout = 0
+
+	return j.withSession(ctx, noTimeout, func(ctx context.Context, conn mssql.Conn) error {
 		if streamer, ok := conn.(mssql.Streamer); ok {
 			return streamer.Stream(ctx, batch, backupProgress{
 				onPercent: func(percent int) { j.ReportProgress(description, percent) },

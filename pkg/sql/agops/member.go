@@ -20,6 +20,12 @@ const (
 	catalogPause = 500 * time.Millisecond
 )
 
+// notSysadmin is the owner to pass to [MakeMember] if the session is not that of a sysadmin.
+const notSysadmin = ""
+
+// ignoreStep is the reportStep to pass to [MakeMember] if its progress is not shown.
+func ignoreStep(string) {}
+
 // MakeMember creates a group on the server behind conn, or joins the server to it. Each step checks the state first,
 // so MakeMember can be repeated after a crash at any point. It retries a statement that is refused only because the
 // servers are not connected yet. When ctx ends, it returns that refusal.
@@ -48,7 +54,7 @@ func MakeMember(
 		return err
 	}
 
-	isSysadmin := ownerIfSysadmin != ""
+	isSysadmin := ownerIfSysadmin != notSysadmin
 	if isSysadmin {
 		reportStep("handing group " + task.Group + " to " + ownerIfSysadmin)
 

@@ -53,7 +53,7 @@ func (x SQLExecutor) rejoinReplica(
 			Replica:  ag.ConfiguredReplica{Server: replica, Mode: observed.Mode},
 		}
 
-		return MakeMember(ctx, conn, x.Clock, join, pass.Policy.Timing.StatementTimeout, "", func(string) {})
+		return MakeMember(ctx, conn, x.Clock, join, pass.Policy.Timing.StatementTimeout, notSysadmin, ignoreStep)
 	})
 }
 

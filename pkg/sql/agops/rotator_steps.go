@@ -154,8 +154,8 @@ func trustPeerCertificate(ctx context.Context, conn mssql.Conn, peer certificate
 		return err
 	}
 
-	if imported := facts.findCertificate(peer.name); imported == nil ||
-		!bytes.Equal(imported.thumbprint, peer.thumbprint) {
+	imported := facts.findCertificate(peer.name)
+	if imported == nil || !bytes.Equal(imported.thumbprint, peer.thumbprint) {
 		return &ag.Error{
 			Kind: ag.ErrGuard,
 			Message: "it has another certificate with the name " + peer.name +

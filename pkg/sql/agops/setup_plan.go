@@ -484,7 +484,8 @@ func planPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, prima
 	}
 
 	if configured.Mode == ag.ModeAsynchronous && primary.Mode == ag.ModeSynchronous {
-		if hasMajority(snapshot, primary, "") {
+		const excludeNone = ""
+		if hasMajority(snapshot, primary, excludeNone) {
 			draft.addStep(SetupStep{kind: stepChangeMode, replica: primary.Name, mode: ag.ModeSynchronous})
 		} else {
 			draft.addWait("the primary %s is asynchronous until most synchronous replicas are connected", primary.Name)

@@ -187,7 +187,9 @@ func (s *Setup) makeMember(ctx context.Context, report *Report, step SetupStep) 
 	if s.Tasks == nil || observed == nil || observed.Manager.Level < ag.LevelTasks {
 		return s.withSession(ctx, report, step.replica, createTimeout,
 			func(ctx context.Context, conn mssql.Conn) error {
-				return MakeMember(ctx, conn, s.Clock, task, report.Policy.Timing.StatementTimeout, "", func(string) {})
+				return MakeMember(
+					ctx, conn, s.Clock, task, report.Policy.Timing.StatementTimeout, notSysadmin, ignoreStep,
+				)
 			})
 	}
 
@@ -384,9 +386,8 @@ func (s *Setup) recordRuleMember(
 	next.CommitRule.Number++
 
 	member := ruleMemberOf(report.Snapshot, step.replica)
-	if i := slices.IndexFunc(next.CommitRule.Members, func(m ag.Member) bool {
-		return m.Replica == member.Replica
-	}); i >= 0 {
+	isSameReplica := func(other ag.Member) bool { return other.Replica == member.Replica }
+	if i := slices.IndexFunc(next.CommitRule.Members, isSameReplica); i >= 0 {
 		next.CommitRule.Members[i] = member
 	} else {
 		next.CommitRule.Members = append(next.CommitRule.Members, member)

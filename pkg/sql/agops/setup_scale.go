@@ -118,13 +118,13 @@ func areAttemptsUsedUp(memory ag.Memory, step SetupStep) bool {
 	})
 }
 
-// RemovalFailure returns the error of the newest step of this replica's removal, or "".
+// RemovalFailure returns the error of a failed step in the removal of a replica, or "" if the memory has none.
 func RemovalFailure(memory ag.Memory, replica string) string {
 	for _, attempt := range memory.Setup {
 		for _, kind := range []stepKind{stepChangeMode, stepRemove, stepDropGroup, stepDropTrust} {
-			if attempt.Step == (SetupStep{kind: kind, replica: replica}).String() &&
-				attempt.Attempts > 0 &&
-				attempt.LastError != "" {
+			step := SetupStep{kind: kind, replica: replica}
+			hasFailed := attempt.Attempts > 0 && attempt.LastError != ""
+			if attempt.Step == step.String() && hasFailed {
 				return attempt.LastError
 			}
 		}
