@@ -181,12 +181,21 @@ func TestCertificates_Track(t *testing.T) {
 
 		b := s.Find("b")
 		w := s.Find("w")
-		if got != c.want ||
-			(now.WhyUnfit(b) != "") != c.unfit ||
-			(now.WhyAwaited(b) != "") != c.awaited ||
-			now.WhyUnfit(w)+now.WhyAwaited(w) != "" {
-			t.Errorf("%s: got %q, want %q; unfit: %q; awaited: %q",
-				name, got, c.want, now.WhyUnfit(b), now.WhyAwaited(b))
+
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+
+		if why := now.WhyUnfit(b); (why != "") != c.unfit {
+			t.Errorf("%s: WhyUnfit(b) is %q, want a reason: %t", name, why, c.unfit)
+		}
+
+		if why := now.WhyAwaited(b); (why != "") != c.awaited {
+			t.Errorf("%s: WhyAwaited(b) is %q, want a reason: %t", name, why, c.awaited)
+		}
+
+		if why := now.WhyUnfit(w) + now.WhyAwaited(w); why != "" {
+			t.Errorf("%s: the witness needs a certificate: %s", name, why)
 		}
 	}
 }

@@ -57,9 +57,17 @@ func TestPlan_AGroupIsCreatedOrAdoptedOnlyIfItCanBeContainedAsTheSpecSays(t *tes
 			ag.Policy{GroupName: "shop", Contained: c.contained}, ag.Memory{}, snap, ag.Authority{}, nil, time.Time{},
 		)
 		blocks := plan.Report.Blocks
-		if (c.want == "" && len(blocks) > 0) ||
-			(c.want != "" && (plan.Step != nil || len(blocks) != 1 || !strings.Contains(blocks[0].Message, c.want))) {
-			t.Errorf("%s: %+v", name, plan.Report)
+		switch {
+		case c.want == "":
+			if len(blocks) > 0 {
+				t.Errorf("%s: got blocks %+v, want none", name, blocks)
+			}
+		case plan.Step != nil:
+			t.Errorf("%s: step %q is planned, want none", name, plan.Step)
+		case len(blocks) != 1:
+			t.Errorf("%s: got blocks %+v, want one", name, blocks)
+		case !strings.Contains(blocks[0].Message, c.want):
+			t.Errorf("%s: the block says %q, want %q in it", name, blocks[0].Message, c.want)
 		}
 	}
 }

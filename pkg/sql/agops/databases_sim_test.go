@@ -131,8 +131,24 @@ func TestOnServersAnUndeclaredDatabaseJoinsOnlyWhereTheGroupSaysSo(t *testing.T)
 		for _, d := range objectsync.UndeclaredOutsideGroup(ag.Policy{
 			IgnoredDatabases: []string{"tmp_*"},
 		}, r.Snapshot.Find("ag1-0")) {
-			if d.Name != "crm" || !d.MultiUser || !d.FullRecovery || d.State != ag.DatabaseOnline || d.AgeMinutes > 1 {
-				t.Errorf("got %+v", d)
+			if d.Name != "crm" {
+				t.Errorf("got database %s, want crm", d.Name)
+			}
+
+			if !d.MultiUser {
+				t.Errorf("%s is not MULTI_USER", d.Name)
+			}
+
+			if !d.FullRecovery {
+				t.Errorf("%s is not in FULL recovery", d.Name)
+			}
+
+			if d.State != ag.DatabaseOnline {
+				t.Errorf("%s is %v, want it online", d.Name, d.State)
+			}
+
+			if d.AgeMinutes > 1 {
+				t.Errorf("%s is %d minutes old, want at most 1", d.Name, d.AgeMinutes)
 			}
 		}
 
@@ -189,8 +205,20 @@ func TestOnServersADatabaseInUseJoinsWithoutAFailedRead(t *testing.T) {
 		a := b.finish("ag1-0", ag.DatabaseTask{Group: "ag1", Name: "live"})
 		stop()
 
-		if err := <-failed; err != nil || a.State != ag.TaskDone || calls != 1 || reads == 0 {
-			t.Errorf("after %d reads: %v; the task: %+v, alone %d times", reads, err, a, calls)
+		if err := <-failed; err != nil {
+			t.Errorf("a read failed after %d reads: %v", reads, err)
+		}
+
+		if a.State != ag.TaskDone {
+			t.Errorf("the task is not done: %+v", a)
+		}
+
+		if calls != 1 {
+			t.Errorf("commits went without secondaries %d times, want once", calls)
+		}
+
+		if reads == 0 {
+			t.Error("the database was never read")
 		}
 	})
 }

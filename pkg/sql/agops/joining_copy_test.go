@@ -54,8 +54,21 @@ func TestWindow_IsOfAllThatJoin(t *testing.T) {
 
 	first, ok := w.tryEnter(now)
 	second, also := w.tryEnter(now.Add(windowEntryPeriod))
-	if !ok || !also || first != now || second != now {
-		t.Errorf("they begin at %s and %s", first, second)
+
+	if !ok {
+		t.Error("the first database is refused")
+	}
+
+	if !also {
+		t.Error("the second database is refused")
+	}
+
+	if first != now {
+		t.Errorf("the window of the first begins at %s, want %s", first, now)
+	}
+
+	if second != now {
+		t.Errorf("the window of the second begins at %s, want %s", second, now)
 	}
 
 	if _, ok = w.tryEnter(now.Add(windowEntryPeriod + time.Second)); ok {

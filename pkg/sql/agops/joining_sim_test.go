@@ -110,9 +110,15 @@ func TestOnServersADatabaseOfSomebodyElseJoinsWithItsBackups(t *testing.T) {
 				}
 
 				kept := agops.KeptBackups(b.memory)
-				if (x.files == "" && len(kept) != 0) ||
-					(x.files != "" && (len(kept) != 1 || !strings.Contains(kept[0], x.files+" on ag1-0"))) {
-					t.Errorf("people are told to keep %q", kept)
+				switch {
+				case x.files == "":
+					if len(kept) != 0 {
+						t.Errorf("people are told to keep %q, want nothing", kept)
+					}
+				case len(kept) != 1:
+					t.Fatalf("people are told to keep %q, want one entry", kept)
+				case !strings.Contains(kept[0], x.files+" on ag1-0"):
+					t.Errorf("people are told to keep %q, want %s on ag1-0", kept[0], x.files)
 				}
 			})
 		})

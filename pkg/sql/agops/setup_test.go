@@ -271,15 +271,27 @@ func TestAGroupWithoutPrimaryAndWithoutRecordIsAdoptedWhenAllAnswer(t *testing.T
 	w.log = nil
 
 	w.servers[1].down = true
+
 	r, err := w.engine().Step(context.Background(), key)
-	if err != nil ||
-		len(r.Setup.Blocks) != 1 ||
-		!strings.Contains(r.Setup.Blocks[0].Message, "ag1-1") ||
-		w.effects != 0 {
-		t.Errorf("blocks %+v, effects %q, %v", r.Setup.Blocks, w.log, err)
-	} else if m := r.Setup.Blocks[0].Message; !strings.Contains(m,
-		"what only the missing one has acknowledged is lost") {
-		t.Errorf("the block does not say what it costs to go on without ag1-1: %s", m)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if len(r.Setup.Blocks) != 1 {
+		t.Fatalf("got blocks %+v, want one", r.Setup.Blocks)
+	}
+
+	message := r.Setup.Blocks[0].Message
+	if !strings.Contains(message, "ag1-1") {
+		t.Errorf("the block does not name ag1-1: %s", message)
+	}
+
+	if !strings.Contains(message, "what only the missing one has acknowledged is lost") {
+		t.Errorf("the block does not say what it costs to go on without ag1-1: %s", message)
+	}
+
+	if w.effects != 0 {
+		t.Errorf("the blocked pass had effects: %q", w.log)
 	}
 
 	w.servers[1].down = false
@@ -292,11 +304,20 @@ func TestAGroupWithoutPrimaryAndWithoutRecordIsAdoptedWhenAllAnswer(t *testing.T
 		w.clock.Step(max(r.Next, time.Second))
 	}
 
-	if !w.auth.Exists ||
-		w.auth.CommitRule.RequiredSecondaries != 0 ||
-		len(w.auth.CommitRule.Members) != 2 ||
-		!w.memory.Initialized {
-		t.Errorf("after ten passes: %+v, initialized %v\n%s", w.auth, w.memory.Initialized, strings.Join(w.log, "\n"))
+	if !w.auth.Exists {
+		t.Errorf("there is no record after ten passes:\n%s", strings.Join(w.log, "\n"))
+	}
+
+	if w.auth.CommitRule.RequiredSecondaries != 0 {
+		t.Errorf("the commit rule requires %d secondaries, want 0", w.auth.CommitRule.RequiredSecondaries)
+	}
+
+	if len(w.auth.CommitRule.Members) != 2 {
+		t.Errorf("the commit rule has members %+v, want two", w.auth.CommitRule.Members)
+	}
+
+	if !w.memory.Initialized {
+		t.Errorf("the group is not initialized after ten passes:\n%s", strings.Join(w.log, "\n"))
 	}
 
 	if i := index(w, "CREATE AVAILABILITY"); i >= 0 {
@@ -452,7 +473,15 @@ func TestASeedingThatFailsAgainAndAgainIsBegunAgainWithPauses(t *testing.T) {
 		w.clock.Step(max(r.Next, time.Second))
 	}
 
-	if len(at) < 2 || len(at) > 4 || at[0] > 5*time.Second || at[1]-at[0] > 10*time.Second {
-		t.Errorf("begun again after %v", at)
+	if len(at) < 2 || len(at) > 4 {
+		t.Fatalf("restarted after %v, want two to four restarts", at)
+	}
+
+	if at[0] > 5*time.Second {
+		t.Errorf("the first restart came after %v, want at most 5s", at[0])
+	}
+
+	if at[1]-at[0] > 10*time.Second {
+		t.Errorf("the second restart came %v after the first, want at most 10s", at[1]-at[0])
 	}
 }
