@@ -104,8 +104,7 @@ func (s SetupStep) countsAttempts() bool {
 	case stepGrantLease, stepConfirmCreation, stepAdopt, stepMarkInitialized, stepLeaveRule:
 		return false
 	case stepMakeEndpoints, stepCreate, stepAddReplica, stepJoin, stepRestartEndpoint, stepChangeMode, stepSetReadable,
-		stepAddDatabase,
-		stepCreateDatabase, stepResolveConflict, stepRestartSeeding, stepSetRequiredSecondaries:
+		stepAddDatabase, stepCreateDatabase, stepResolveConflict, stepRestartSeeding, stepSetRequiredSecondaries:
 	case stepRemove, stepDropGroup, stepDropTrust, stepForget, stepRecreateEndpoint:
 	}
 

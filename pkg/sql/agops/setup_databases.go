@@ -27,12 +27,12 @@ func planDatabases(
 ) {
 	for _, name := range wantedDatabases(policy, primary) {
 		hasConflict := planNameConflicts(draft, policy, memory, snapshot, primary, name)
-		addStep := SetupStep{kind: stepAddDatabase, replica: primary.Name, database: name}
+		addDatabase := SetupStep{kind: stepAddDatabase, replica: primary.Name, database: name}
 
 		if isInGroup(primary, name) {
 			// A running task is still polled, because it may take the database out of the group again.
-			if isTaskInProgress(memory, addStep) {
-				draft.addStep(addStep)
+			if isTaskInProgress(memory, addDatabase) {
+				draft.addStep(addDatabase)
 			}
 
 			planCopies(draft, snapshot, primary, name, stalledReplicas)
@@ -51,12 +51,12 @@ func planDatabases(
 			}
 
 			draft.addWait("database %s joins when a replica has joined", name)
-		case specWasEdited && isMissing && awaitsDatabaseObject(draft, memory, addStep, now):
+		case specWasEdited && isMissing && awaitsDatabaseObject(draft, memory, addDatabase, now):
 			draft.addWait("database %s is created in a few seconds, unless a SQLServerDatabase declares it", name)
 		case hasConflict:
 			draft.addWait("database %s joins when no replica has another one of that name", name)
 		default:
-			draft.addStep(addStep)
+			draft.addStep(addDatabase)
 		}
 	}
 }
@@ -139,15 +139,14 @@ const (
 // awaitsDatabaseObject reports whether the creation of a database that is new in spec.databases should wait a few
 // seconds more. The same manifest may bring a SQLServerDatabase object for it, which takes precedence. The start of the
 // wait is added to the draft, so that later passes find it in the memory.
-func awaitsDatabaseObject(draft *draftPlan, memory ag.Memory, addStep SetupStep, now time.Time) bool {
-	if !lastTried(memory.Setup, addStep).IsZero() {
+func awaitsDatabaseObject(draft *draftPlan, memory ag.Memory, addDatabase SetupStep, now time.Time) bool {
+	if !lastTried(memory.Setup, addDatabase).IsZero() {
 		return false // An earlier pass has already tried to add the database.
 	}
 
-	entry := ag.SetupStep{Step: gracePeriodPrefix + addStep.database, LastAttemptAt: now}
-	if i := slices.IndexFunc(memory.Setup, func(attempt ag.SetupStep) bool {
-		return attempt.Step == entry.Step
-	}); i >= 0 {
+	entry := ag.SetupStep{Step: gracePeriodPrefix + addDatabase.database, LastAttemptAt: now}
+	isEntry := func(attempt ag.SetupStep) bool { return attempt.Step == entry.Step }
+	if i := slices.IndexFunc(memory.Setup, isEntry); i >= 0 {
 		entry = memory.Setup[i]
 	}
 
