@@ -54,8 +54,21 @@ func TestWindow_IsOfAllThatJoin(t *testing.T) {
 
 	first, ok := w.tryEnter(now)
 	second, also := w.tryEnter(now.Add(windowEntryPeriod))
-	if !ok || !also || first != now || second != now {
-		t.Errorf("they begin at %s and %s", first, second)
+
+	if !ok {
+		t.Error("the first database is refused")
+	}
+
+	if !also {
+		t.Error("the second database is refused")
+	}
+
+	if first != now {
+		t.Errorf("the window of the first begins at %s, want %s", first, now)
+	}
+
+	if second != now {
+		t.Errorf("the window of the second begins at %s, want %s", second, now)
 	}
 
 	if _, ok = w.tryEnter(now.Add(windowEntryPeriod + time.Second)); ok {
@@ -121,7 +134,7 @@ func TestFirstCopy_ALargeDatabaseStaysWhileItsQueueShrinks(t *testing.T) {
 				Dial:           func(context.Context) (mssql.Conn, error) { return q, nil },
 			}
 			if err := j.awaitFirstCopy(
-				t.Context(), &database{name: "orders", bytes: c.bytes}, time.Now(),
+				t.Context(), &database{name: "orders", sizeBytes: c.bytes}, time.Now(),
 			); q.removed != c.removed || (err != nil) != c.removed {
 				t.Errorf("%+v: removed %t, %v", c, q.removed, err)
 			}
@@ -140,7 +153,7 @@ func TestLarge_ARecoveredDatabaseJoinsAtOnce(t *testing.T) {
 
 	d := &database{fullRecovery: true, hasLogChain: true}
 	j.Task.Agreed = true
-	if err := j.checkLargeDatabase(t.Context(), d); err != nil {
+	if err := j.prepareLargeDatabase(t.Context(), d); err != nil {
 		t.Errorf("it stays outside the group, where a failover leaves it behind: %v", err)
 	}
 }
