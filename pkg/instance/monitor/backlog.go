@@ -69,7 +69,8 @@ func (m *Monitor) refreshBacklog(
 	})
 }
 
-// mayBeBusy reports whether a copy is recovering, or does not replicate although it is not suspended.
+// mayBeBusy reports whether SQL Server may be at work on a database copy, for example on a recovery or a rollback. That
+// is possible if the copy is recovering, or if it does not replicate although it is not suspended.
 func mayBeBusy(c managerapi.Copy) bool {
 	replicates := c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncSynchronizing
 
@@ -83,6 +84,8 @@ func isRecovering(c managerapi.Copy) bool {
 // backlogRows are the results of [tsql.Backlog] and [tsql.UndoProgress].
 type backlogRows struct{ transactions, requests, reverts []mssql.Row }
 
+// readBacklog queries the open transactions and the running recoveries. If includeReverts is true, it also queries the
+// progress of the copies that are reverting.
 func readBacklog(ctx context.Context, session *local.Session, includeReverts bool) (rows backlogRows, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CopiesInterval)
 	defer cancel()
@@ -138,7 +141,7 @@ func (b backlogRows) positionsOf(copies []managerapi.Copy) []position {
 	var positions []position
 
 	for _, dbCopy := range copies {
-		pos := position{database: dbCopy.Database, done: unknownShare}
+		pos := position{database: dbCopy.Database, doneShare: unknownShare}
 		if row, ok := findRowOf(dbCopy.Database, b.transactions); ok {
 			pos.undoLSN = row.Text("undo_lsn")
 		}
@@ -149,7 +152,7 @@ func (b backlogRows) positionsOf(copies []managerapi.Copy) []position {
 		case dbCopy.Sync == ag.SyncReverting:
 			pos.kind = ag.WorkReverting
 			if row, ok := findRowOf(dbCopy.Database, b.reverts); ok && row.Int("total_kb") > 0 {
-				pos.done = 1 - float64(row.Int("left_kb"))/float64(row.Int("total_kb"))
+				pos.doneShare = 1 - float64(row.Int("left_kb"))/float64(row.Int("total_kb"))
 			}
 		case hasRequest:
 			pos.kind = ag.WorkRecovering
@@ -157,7 +160,7 @@ func (b backlogRows) positionsOf(copies []managerapi.Copy) []position {
 				pos.kind = ag.WorkRollingBack
 			}
 
-			pos.done = float64(request.Int("millionths")) / 1e6
+			pos.doneShare = float64(request.Int("millionths")) / 1e6
 			pos.redoQueue = dbCopy.RedoQueue
 		case isRecovering(dbCopy):
 			pos.kind = ag.WorkRecovering
@@ -181,7 +184,8 @@ func findRowOf(database string, rows []mssql.Row) (mssql.Row, bool) {
 	return mssql.Row{}, false
 }
 
-// Backlog returns the last backlog, or nil if there is no recent one.
+// Backlog returns the last reading of the recoveries, rollbacks and open transactions on this server. It returns nil if
+// that reading is too old to rely on.
 func Backlog(facts *local.Facts, now time.Duration) *ag.Backlog {
 	if now-facts.BacklogAt > ag.WorkGracePeriod {
 		return nil

@@ -28,10 +28,12 @@ type viewCollector struct {
 	role        *prometheus.Desc
 	diagnostics *prometheus.Desc
 	copies      copyMetrics
-	// synced and differences describe the metrics for copied logins and jobs.
-	synced, differences *prometheus.Desc
+	// objectsSyncTime and objectDifferences describe the metrics for copied logins and jobs.
+	objectsSyncTime, objectDifferences *prometheus.Desc
 }
 
+// newViewCollector defines the metrics about the server, its group and the Lease. Their values are computed at each
+// scrape, from the facts that the instance manager has already collected.
 func newViewCollector(m *Monitor) *viewCollector {
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc(name, help, labels, nil)
@@ -55,9 +57,9 @@ func newViewCollector(m *Monitor) *viewCollector {
 	return &viewCollector{
 		monitor: m,
 		copies:  newCopyMetrics(),
-		synced: desc("mssql_server_objects_sync_timestamp_seconds",
+		objectsSyncTime: desc("mssql_server_objects_sync_timestamp_seconds",
 			"Time when the server's logins were last compared with the primary's, as a Unix time."),
-		differences: desc("mssql_server_objects_differences",
+		objectDifferences: desc("mssql_server_objects_differences",
 			"Server objects that differ from the primary's and stay so.", "type"),
 		phase: desc("mssql_instance_phase", "1 for the current phase of the server.", "phase"),
 		role:  desc("mssql_replica_role", "1 for the role that the server reports.", "role"),
@@ -167,8 +169,8 @@ func newViewCollector(m *Monitor) *viewCollector {
 	}
 }
 
-// countUnusableDatabases counts the unusable databases of the group, and the failed databases that the reading of all
-// database states has found. It returns false if neither reading is available.
+// countUnusableDatabases counts the databases that clients cannot use. It combines two readings: that of the group's
+// databases, and that of the states of all databases. It returns false if neither is available.
 func countUnusableDatabases(facts local.Facts, m *Monitor) (float64, bool) {
 	var unusable []string
 	isFresh := facts.LocalKnown && facts.Local.Fresh(m.Clock.Now().Mono)
@@ -194,12 +196,12 @@ func (c *viewCollector) Describe(ch chan<- *prometheus.Desc) {
 	ch <- c.phase
 	ch <- c.role
 	ch <- c.diagnostics
-	ch <- c.synced
-	ch <- c.differences
+	ch <- c.objectsSyncTime
+	ch <- c.objectDifferences
 	c.copies.describeAll(ch)
 }
 
-// Collect implements prometheus.Collector.
+// Collect implements prometheus.Collector. It emits the metrics from the facts that are already known, without a query.
 func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
 	facts := c.monitor.View.Snapshot()
 	emit := func(desc *prometheus.Desc, value float64, labels ...string) {
@@ -211,6 +213,7 @@ func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
 		}
 	}
 
+	// The phase and the role have one series for each possible value. The current one is 1, and the others are 0.
 	for _, phase := range []local.Phase{
 		local.PhasePreparing, local.PhaseStarting, local.PhaseRunning, local.PhaseHandover, local.PhaseStopping,
 		local.PhaseStopped, local.PhaseFenced,
@@ -240,12 +243,13 @@ func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
 		emit(c.diagnostics, float64(facts.Diagnostics.QueryProcessing), "query_processing")
 	}
 
+	// The metrics for copied logins and jobs exist only after the first comparison.
 	now := c.monitor.Clock.Now()
 	if objects := c.monitor.deps.ServerObjects.Status(now, ""); objects != nil &&
 		c.monitor.deps.ServerObjects.Compared() {
-		emit(c.synced, float64(now.Wall.Add(-objects.SyncedAgo).Unix()))
-		emit(c.differences, float64(objects.DifferenceCount), "login")
-		emit(c.differences, float64(objects.JobCount), "job")
+		emit(c.objectsSyncTime, float64(now.Wall.Add(-objects.SyncedAgo).Unix()))
+		emit(c.objectDifferences, float64(objects.DifferenceCount), "login")
+		emit(c.objectDifferences, float64(objects.JobCount), "job")
 	}
 
 	c.copies.emitAll(facts, now.Mono, emit)
@@ -262,7 +266,7 @@ func boolToFloat(b bool) float64 {
 // copyMetrics exports the last reading of the database copies and the mirroring endpoint. A copy is one database on one
 // replica.
 type copyMetrics struct {
-	synchronized, suspended, send, redo, lag, cert, endpoint *prometheus.Desc
+	synchronized, suspended, sendQueue, redoQueue, lag, certificateExpiry, endpoint *prometheus.Desc
 }
 
 func newCopyMetrics() copyMetrics {
@@ -274,20 +278,22 @@ func newCopyMetrics() copyMetrics {
 		synchronized: newCopyDesc("mssql_database_synchronized",
 			"1 if this server reports the database on the target replica as SYNCHRONIZED."),
 		suspended: newCopyDesc("mssql_database_suspended", "1 if data movement to the target replica is suspended."),
-		send: newCopyDesc("mssql_database_send_queue_bytes",
+		sendQueue: newCopyDesc("mssql_database_send_queue_bytes",
 			"Transaction log that has not been sent to the target replica yet."),
-		redo: newCopyDesc("mssql_database_redo_queue_bytes",
+		redoQueue: newCopyDesc("mssql_database_redo_queue_bytes",
 			"Transaction log on the target replica that has not been redone yet."),
 		lag: newCopyDesc("mssql_database_lag_seconds",
 			"How far the database on the target replica is behind the primary."),
-		cert: prometheus.NewDesc("mssql_endpoint_certificate_expiry_timestamp_seconds",
+		certificateExpiry: prometheus.NewDesc("mssql_endpoint_certificate_expiry_timestamp_seconds",
 			"When the certificate of the mirroring endpoint expires, as a Unix time.", nil, nil),
 		endpoint: prometheus.NewDesc("mssql_endpoint_started", "1 if the mirroring endpoint is started.", nil, nil),
 	}
 }
 
 func (c copyMetrics) describeAll(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{c.synchronized, c.suspended, c.send, c.redo, c.lag, c.cert, c.endpoint} {
+	for _, d := range []*prometheus.Desc{
+		c.synchronized, c.suspended, c.sendQueue, c.redoQueue, c.lag, c.certificateExpiry, c.endpoint,
+	} {
 		ch <- d
 	}
 }
@@ -311,8 +317,8 @@ func (c copyMetrics) emitAll(facts local.Facts, now time.Duration, emit func(*pr
 			emit(c.suspended, boolToFloat(dbCopy.Suspended), dbCopy.Database, dbCopy.Replica)
 		}
 
-		emitIfKnown(c.send, dbCopy.SendQueue)
-		emitIfKnown(c.redo, dbCopy.RedoQueue)
+		emitIfKnown(c.sendQueue, dbCopy.SendQueue)
+		emitIfKnown(c.redoQueue, dbCopy.RedoQueue)
 		emitIfKnown(c.lag, dbCopy.LagSeconds)
 	}
 
@@ -320,7 +326,7 @@ func (c copyMetrics) emitAll(facts local.Facts, now time.Duration, emit func(*pr
 		emit(c.endpoint, boolToFloat(reading.EndpointUp))
 
 		if !reading.CertExpiry.IsZero() {
-			emit(c.cert, float64(reading.CertExpiry.Unix()))
+			emit(c.certificateExpiry, float64(reading.CertExpiry.Unix()))
 		}
 	}
 }

@@ -69,6 +69,7 @@ func Ready(facts local.Facts, now time.Duration) error {
 	isNewPrimary := facts.PrimaryKnown && now-facts.PrimaryAt < startTimeout
 	isStuckStarting := len(facts.Local.Starting) > 0 && !isNewPrimary
 
+	// No database is usable. A new primary stays ready for a while if its databases are only starting.
 	if len(facts.Local.Sick) > 0 || isStuckStarting {
 		return fmt.Errorf("databases of this primary cannot be used: %s", strings.Join(facts.Local.Unusable(), ", "))
 	}

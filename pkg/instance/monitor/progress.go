@@ -19,8 +19,8 @@ type position struct {
 	database string
 	// kind is empty if the server names no work. A rollback may show in nothing but a falling undoLSN.
 	kind ag.WorkKind
-	// done is the share of the work that is done, between 0 and 1, or unknownShare.
-	done      float64
+	// doneShare is the share of the work that is done, between 0 and 1, or unknownShare.
+	doneShare float64
 	undoLSN   string
 	redoQueue *int64
 }
@@ -30,7 +30,7 @@ func (p position) isAheadOf(earlier position) bool {
 	hasUndoneMore := p.undoLSN != "" && ag.CompareLSN(p.undoLSN, earlier.undoLSN) < 0
 	hasRedoneMore := p.redoQueue != nil && earlier.redoQueue != nil && *p.redoQueue < *earlier.redoQueue
 
-	return p.done > earlier.done || hasUndoneMore || hasRedoneMore
+	return p.doneShare > earlier.doneShare || hasUndoneMore || hasRedoneMore
 }
 
 // workHistory holds the first and the last reading of one phase of work on a database.
@@ -42,12 +42,13 @@ type workHistory struct {
 	advancingUntil time.Duration
 }
 
-// isNewPhase reports whether a reading cannot be compared with the history: the kind of work has changed, its share has
-// started again from 0, or it has a share for the first time.
+// isNewPhase reports whether a reading begins a new phase of work, whose progress cannot be compared with the earlier
+// readings. That is so if the kind of work has changed, or if the completed share has fallen or is known for the first
+// time.
 func (h workHistory) isNewPhase(reading position) bool {
-	hasFirstShare := reading.done >= 0 && h.first.done < 0
+	hasFirstShare := reading.doneShare >= 0 && h.first.doneShare < 0
 
-	return reading.kind != h.last.kind || reading.done < h.last.done || hasFirstShare
+	return reading.kind != h.last.kind || reading.doneShare < h.last.doneShare || hasFirstShare
 }
 
 // describeWork returns the work of the last reading. If the work advances, it estimates the remaining time from the
@@ -62,11 +63,11 @@ func (h workHistory) describeWork(now time.Duration) ag.Work {
 	}
 
 	// Progress is measured as a share if the server reports one, and otherwise in bytes of the redo queue.
-	gained := last.done - first.done
-	left := 1 - last.done
+	gained := last.doneShare - first.doneShare
+	left := 1 - last.doneShare
 
-	if last.done >= 0 {
-		work.Percent = ptr.To(int(100 * last.done))
+	if last.doneShare >= 0 {
+		work.Percent = ptr.To(int(100 * last.doneShare))
 	} else if last.redoQueue != nil && first.redoQueue != nil {
 		gained = float64(*first.redoQueue - *last.redoQueue)
 		left = float64(*last.redoQueue)
@@ -82,7 +83,8 @@ func (h workHistory) describeWork(now time.Duration) ag.Work {
 // progressTracker derives the speed of work from consecutive readings, by database.
 type progressTracker map[string]workHistory
 
-// recordReadings adds the newest readings, forgets the databases that have none, and returns the work in progress.
+// recordReadings adds the newest reading to the history of each database, and returns the recoveries, rollbacks and
+// reverts in progress. It forgets the databases that have no reading.
 func (t *progressTracker) recordReadings(readings []position, now time.Duration) []ag.Work {
 	previous := *t
 	*t = progressTracker{}

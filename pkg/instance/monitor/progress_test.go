@@ -16,10 +16,12 @@ import (
 
 func TestProgress(t *testing.T) {
 	t.Parallel()
-	revert := func(done float64) position { return position{kind: ag.WorkReverting, done: done} }
+	revert := func(done float64) position { return position{kind: ag.WorkReverting, doneShare: done} }
 
-	undo := func(lsn string) position { return position{done: unknownShare, undoLSN: lsn} }
-	redo := func(n int64) position { return position{kind: ag.WorkRecovering, done: unknownShare, redoQueue: &n} }
+	undo := func(lsn string) position { return position{doneShare: unknownShare, undoLSN: lsn} }
+	redo := func(n int64) position {
+		return position{kind: ag.WorkRecovering, doneShare: unknownShare, redoQueue: &n}
+	}
 	for name, tt := range map[string]struct {
 		readings []position
 		want     string

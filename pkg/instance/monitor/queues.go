@@ -156,6 +156,7 @@ func (m *Monitor) readCopies(ctx context.Context, session *local.Session, timeou
 	return reading, nil
 }
 
+// newCopy converts a row of [tsql.ManagerCopies] to the state of one database on one replica.
 func newCopy(row mssql.Row) managerapi.Copy {
 	const kilobyte = 1024
 	dbCopy := managerapi.Copy{
@@ -190,6 +191,7 @@ func nullableInt(row mssql.Row, column string, unit int64) *int64 {
 	return &v
 }
 
+// nullableTime returns the time in a column, or nil if it is NULL or zero.
 func nullableTime(row mssql.Row, column string) *time.Time {
 	t := row.Time(column)
 	if row.Null(column) || t.IsZero() {
@@ -254,10 +256,10 @@ func addStreamProgress(seeding *managerapi.Seeding, endpointURL string, streams 
 	}
 }
 
-// isReplicaMachine reports whether machine, the remote end of a seeding stream, is the replica. The value is either an
-// endpoint URL, such as TCP://host:5022, or a host name whose first label is the replica's name.
-func isReplicaMachine(machine, replica, url string) bool {
-	if strings.EqualFold(machine, url) {
+// isReplicaMachine reports whether the remote end of a seeding stream is the given replica. SQL Server names that
+// machine either by an endpoint URL, such as TCP://host:5022, or by a host name that begins with the replica's name.
+func isReplicaMachine(machine, replica, endpointURL string) bool {
+	if strings.EqualFold(machine, endpointURL) {
 		return true
 	}
 

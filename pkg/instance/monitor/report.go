@@ -138,6 +138,7 @@ func addCopies(report *managerapi.Report, facts *local.Facts, now time.Duration)
 	}
 }
 
+// inSeconds converts a duration to seconds, rounded to milliseconds, for an optional field of the report.
 func inSeconds(d time.Duration) *float64 {
 	s := d.Round(time.Millisecond).Seconds()
 	return &s

@@ -34,6 +34,7 @@ type counterKey struct{ object, name, instance string }
 // counters are the values of performance counters.
 type counters map[counterKey]float64
 
+// countersOf indexes the rows of sys.dm_os_performance_counters by object, counter name and instance.
 func countersOf(result mssql.Result) counters {
 	values := counters{}
 	for _, row := range result.All() {
@@ -50,10 +51,10 @@ func countersOf(result mssql.Result) counters {
 	return values
 }
 
-// serverSamples returns the samples that belong to no database.
+// serverSamples returns the samples for the server as a whole, such as batches, deadlocks and the cache hit ratio.
 func (c counters) serverSamples() []sample {
 	var samples []sample
-	for m, key := range map[*metric]counterKey{
+	for serverMetric, key := range map[*metric]counterKey{
 		batchRequests:   {object: "SQL Statistics", name: batchCounter, instance: ""},
 		deadlocks:       {object: "Locks", name: deadlockCounter, instance: allInstances},
 		userErrors:      {object: "SQL Errors", name: errorCounter, instance: "User Errors"},
@@ -62,7 +63,7 @@ func (c counters) serverSamples() []sample {
 		checkpointPages: {object: bufferManager, name: checkpointCounter, instance: ""},
 	} {
 		if value, ok := c[key]; ok {
-			samples = append(samples, m.newSample(value))
+			samples = append(samples, serverMetric.newSample(value))
 		}
 	}
 

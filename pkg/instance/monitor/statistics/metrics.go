@@ -86,7 +86,7 @@ func (*Reader) Describe(ch chan<- *prometheus.Desc) {
 // Collect implements prometheus.Collector. If the last reading is too old or the server has stopped, it emits only the
 // time of that reading.
 func (r *Reader) Collect(ch chan<- prometheus.Metric) {
-	last := r.last.Load()
+	last := r.lastReading.Load()
 	if last == nil {
 		return
 	}

@@ -25,8 +25,8 @@ const (
 
 // Reader reads the statistics of the local server. It is a prometheus.Collector.
 type Reader struct {
-	server *local.Server
-	last   atomic.Pointer[reading]
+	server      *local.Server
+	lastReading atomic.Pointer[reading]
 }
 
 // reading is the result of one query. It is not changed after it is stored.
@@ -76,6 +76,7 @@ func isServerMessage(err error) bool {
 	return errors.As(err, &e) && e.Kind == ag.ErrMsg
 }
 
+// readStatistics runs the query for the statistics, and stores its samples for the next scrapes.
 func (r *Reader) readStatistics(ctx context.Context, session *local.Session, query string) error {
 	conn, err := session.Open(ctx)
 	if err != nil {
@@ -95,7 +96,7 @@ func (r *Reader) readStatistics(ctx context.Context, session *local.Session, que
 		return err
 	}
 
-	r.last.Store(&reading{at: r.server.Clock.Now(), samples: samples})
+	r.lastReading.Store(&reading{at: r.server.Clock.Now(), samples: samples})
 
 	return nil
 }

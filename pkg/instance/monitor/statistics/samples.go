@@ -37,6 +37,8 @@ func samplesOf(results []mssql.Result) ([]sample, error) {
 
 func floatColumn(row mssql.Row, column string) float64 { return float64(row.Int(column)) }
 
+// memorySamples returns the samples for the memory of SQL Server and of the system, and one with the server's version
+// and edition.
 func memorySamples(results []mssql.Result) []sample {
 	var samples []sample
 	for _, row := range results[tsql.StatisticsProcess].All() {
@@ -49,10 +51,17 @@ func memorySamples(results []mssql.Result) []sample {
 	}
 
 	for _, row := range results[tsql.StatisticsMemory].All() {
-		for m, column := range map[*metric]string{systemMemory: "physical_memory_kb", systemPageFile: "page_file_kb"} {
+		for memoryMetric, column := range map[*metric]string{
+			systemMemory:   "physical_memory_kb",
+			systemPageFile: "page_file_kb",
+		} {
 			total := kilobyte * floatColumn(row, "total_"+column)
 			available := kilobyte * floatColumn(row, "available_"+column)
-			samples = append(samples, m.newSample(max(total-available, 0), "used"), m.newSample(available, "available"))
+			samples = append(
+				samples,
+				memoryMetric.newSample(max(total-available, 0), "used"),
+				memoryMetric.newSample(available, "available"),
+			)
 		}
 	}
 
@@ -60,7 +69,7 @@ func memorySamples(results []mssql.Result) []sample {
 }
 
 // databaseSamples returns the samples of each database. The user databases beyond maxNamedDatabases share one label.
-func databaseSamples(results []mssql.Result, values counters) []sample {
+func databaseSamples(results []mssql.Result, perfCounters counters) []sample {
 	sessions := indexByDatabaseID(results[tsql.StatisticsSessions])
 	files := indexByDatabaseID(results[tsql.StatisticsFiles])
 
@@ -80,13 +89,16 @@ func databaseSamples(results []mssql.Result, values counters) []sample {
 		}
 
 		samples = append(samples, connections.newSample(floatColumn(sessions[id], "sessions"), label))
-		for m, column := range map[*metric]string{databaseState: "state_desc", logReuseWait: "log_reuse_wait_desc"} {
-			if word := row.Text(column); word != "" {
-				samples = append(samples, m.newSample(1, label, word))
+		for stateMetric, column := range map[*metric]string{
+			databaseState: "state_desc",
+			logReuseWait:  "log_reuse_wait_desc",
+		} {
+			if state := row.Text(column); state != "" {
+				samples = append(samples, stateMetric.newSample(1, label, state))
 			}
 		}
 
-		samples = append(samples, logSamples(values, name, label)...)
+		samples = append(samples, logSamples(perfCounters, name, label)...)
 		if fileRow, ok := files[id]; ok {
 			samples = append(samples, fileSamples(fileRow, label)...)
 		}
@@ -108,14 +120,16 @@ func indexByDatabaseID(result mssql.Result) map[int64]mssql.Row {
 	return rows
 }
 
-func logSamples(values counters, name, label string) []sample {
+// logSamples returns the samples for the size, the use and the growths of one database's transaction log. label is the
+// name under which the database appears in the metrics.
+func logSamples(perfCounters counters, database, label string) []sample {
 	var samples []sample
-	if growths, ok := values.databaseCounter(growthCounter, name); ok {
+	if growths, ok := perfCounters.databaseCounter(growthCounter, database); ok {
 		samples = append(samples, logGrowths.newSample(growths, label))
 	}
 
-	size, _ := values.databaseCounter(logSizeCounter, name)
-	if used, ok := values.databaseCounter(logUsedCounter, name); ok && size > 0 {
+	size, _ := perfCounters.databaseCounter(logSizeCounter, database)
+	if used, ok := perfCounters.databaseCounter(logUsedCounter, database); ok && size > 0 {
 		samples = append(
 			samples,
 			logSize.newSample(kilobyte*size, label),
@@ -127,23 +141,24 @@ func logSamples(values counters, name, label string) []sample {
 	return samples
 }
 
-func fileSamples(row mssql.Row, label string) []sample {
-	read := floatColumn(row, "io_stall_read_ms")
-	write := floatColumn(row, "io_stall_write_ms")
+// fileSamples returns the samples for the reads and writes of one database's files: their number, and the seconds
+// waited.
+func fileSamples(row mssql.Row, databaseLabel string) []sample {
+	readStallMillis := floatColumn(row, "io_stall_read_ms")
+	writeStallMillis := floatColumn(row, "io_stall_write_ms")
 
 	return []sample{
-		ioStall.newSample(read/1000, label, "read"),
-		ioStall.newSample(write/1000, label, "write"),
-		ioStallTotal.newSample((read+write)/1000, label),
-		ioOperations.newSample(floatColumn(row, "num_of_reads"), label, "read"),
-		ioOperations.newSample(floatColumn(row, "num_of_writes"), label, "write"),
+		ioStall.newSample(readStallMillis/1000, databaseLabel, "read"),
+		ioStall.newSample(writeStallMillis/1000, databaseLabel, "write"),
+		ioStallTotal.newSample((readStallMillis+writeStallMillis)/1000, databaseLabel),
+		ioOperations.newSample(floatColumn(row, "num_of_reads"), databaseLabel, "read"),
+		ioOperations.newSample(floatColumn(row, "num_of_writes"), databaseLabel, "write"),
 	}
 }
 
-// mergeDuplicateSeries returns one sample for each series, because a series that appears twice would fail
-// the whole scrape.
-// It adds up the values, except that it takes the highest of ratios. Databases share a series if they have othersLabel,
-// or if their names differ only in invalid characters.
+// mergeDuplicateSeries returns one sample for each series, because a series that appears twice would fail the whole
+// scrape. It adds up the values, but takes the highest of ratios. Duplicates come from databases that share
+// othersLabel, or whose names differ only in invalid characters.
 func mergeDuplicateSeries(samples []sample) []sample {
 	type series struct {
 		*metric

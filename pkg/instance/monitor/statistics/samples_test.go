@@ -23,7 +23,7 @@ func (a answer) scrape(t testing.TB) scraped {
 	}
 
 	r := New(srv)
-	r.last.Store(&reading{at: srv.Clock.Now(), samples: samples})
+	r.lastReading.Store(&reading{at: srv.Clock.Now(), samples: samples})
 
 	return scrape(t, r)
 }

@@ -27,7 +27,7 @@ func (m *Meter) HeldLogLoop(ctx context.Context) {
 		held, err := m.readHeldLog(ctx)
 		m.LogOnce("transaction log that waits for replicas", err)
 		m.mu.Lock()
-		m.heldLog = held
+		m.heldLogBytes = held
 		m.mu.Unlock()
 	}
 }
@@ -62,6 +62,7 @@ func (m *Meter) readHeldLog(ctx context.Context) (int64, error) {
 
 	var held int64
 	for _, row := range rows {
+		// The column is in KiB. Each listed database counts with at least 1 KiB.
 		held += max(row.Int(tsql.HeldColumn), 1) << 10
 	}
 

@@ -29,8 +29,8 @@ type sample struct {
 // history holds the used bytes of one volume, oldest first. The zero value is empty.
 type history []sample
 
-// addSample appends a measurement. It drops the samples beyond longestHistory and thins out the rest, so that the older
-// samples are, the farther apart they lie.
+// addSample appends a measurement, and keeps the history small. It drops the samples that are older than
+// longestHistory, and thins out the rest: the older the samples, the wider the gaps between them.
 func (h *history) addSample(now time.Duration, used int64) {
 	all := slices.Concat(*h, history{{at: now, used: used}})
 	for len(all) > 1 && now-all[1].at >= longestHistory {
@@ -70,9 +70,10 @@ func (h history) usedAt(t time.Duration) float64 {
 	return float64(before.used) + float64(after.used-before.used)*float64(t-before.at)/float64(after.at-before.at)
 }
 
-// growthRate returns how many bytes a second the volume gains, or 0 if it does not fill steadily. It uses the shortest
-// window that shows steady growth and is long enough to forecast when the available bytes will be used up.
-func (h history) growthRate(available int64) float64 {
+// growthRate returns how many bytes a second the volume gains, or 0 if it does not fill steadily. It tries ever longer
+// windows of the history. It takes the first window whose rate would fill the volume within maxForecastWindows lengths
+// of that window.
+func (h history) growthRate(availableBytes int64) float64 {
 	if len(h) == 0 {
 		return 0
 	}
@@ -88,11 +89,12 @@ func (h history) growthRate(available int64) float64 {
 		window = min(window, longestWindow)
 		rate := h.sustainedRate(now, window)
 
-		fillsWithinForecast := rate > 0 && float64(available) <= rate*maxForecastWindows*window.Seconds()
+		fillsWithinForecast := rate > 0 && float64(availableBytes) <= rate*maxForecastWindows*window.Seconds()
 		if fillsWithinForecast {
-			// A volume that has hardly grown for as long as it has left is no longer filling at that rate.
-			timeLeft := time.Duration(float64(available) / rate * float64(time.Second))
-			if timeLeft < window && h.usedAt(now)-h.usedAt(now-timeLeft) < float64(available)/10 {
+			timeLeft := time.Duration(float64(availableBytes) / rate * float64(time.Second))
+			// Check that the growth has not stopped. Look back as far as the forecast looks ahead: in that time, the
+			// volume must have gained at least a tenth of the space that is left.
+			if timeLeft < window && h.usedAt(now)-h.usedAt(now-timeLeft) < float64(availableBytes)/10 {
 				return 0
 			}
 
@@ -105,27 +107,27 @@ func (h history) growthRate(available int64) float64 {
 	}
 }
 
-// sustainedRate returns the bytes a second that the volume has gained throughout the window that ends now. If the
-// thirds of the window gained very different amounts, it returns the rate of the slowest sixth. One large file, or a
-// load that has ended, is thus no trend.
+// sustainedRate returns the bytes a second that the volume has gained steadily in the window that ends now. If the
+// growth was uneven, it returns the rate of the slowest part. Thus one large file, or a load that has ended, does not
+// count as a trend.
 func (h history) sustainedRate(now, window time.Duration) float64 {
 	if len(h) < minSamples || now-h[len(h)-minSamples].at > window {
-		return 0
+		return 0 // the window has too few samples
 	}
 
-	var sixths [6]float64
+	var gainPerSixth [6]float64
 
-	var thirds [3]float64
+	var gainPerThird [3]float64
 	part := window / 6
-	for i := range sixths {
+	for i := range gainPerSixth {
 		end := now - time.Duration(i)*part
-		sixths[i] = h.usedAt(end) - h.usedAt(end-part)
-		thirds[i/2] += sixths[i]
+		gainPerSixth[i] = h.usedAt(end) - h.usedAt(end-part)
+		gainPerThird[i/2] += gainPerSixth[i]
 	}
 
-	isUneven := slices.Min(thirds[:]) <= slices.Max(thirds[:])/3
+	isUneven := slices.Min(gainPerThird[:]) <= slices.Max(gainPerThird[:])/3
 	if isUneven {
-		return max(slices.Min(sixths[:]), 0) / part.Seconds()
+		return max(slices.Min(gainPerSixth[:]), 0) / part.Seconds()
 	}
 
 	return h.fitSlope(now, window)

@@ -34,9 +34,9 @@ type Meter struct {
 	// histories is used only by Loop.
 	histories map[v1alpha1.VolumeKind]*history
 
-	mu      sync.Mutex
-	last    map[v1alpha1.VolumeKind]measurement
-	heldLog int64
+	mu           sync.Mutex
+	last         map[v1alpha1.VolumeKind]measurement
+	heldLogBytes int64
 }
 
 type measurement struct {
@@ -66,10 +66,11 @@ func (m *Meter) Loop(ctx context.Context) {
 	}
 }
 
+// measureVolume measures and records how full a volume is, and how much of it the spool takes.
 func (m *Meter) measureVolume(kind v1alpha1.VolumeKind) error {
 	dir := m.Options.VolumeDir(kind)
 
-	spooled := allocatedBytes(string(spool.OnVolume(dir)))
+	spoolBytes := allocatedBytes(string(spool.OnVolume(dir)))
 	var stat unix.Statfs_t
 	if err := unix.Statfs(dir, &stat); err != nil {
 		return fmt.Errorf("measure the file system of %s: %w", dir, err)
@@ -80,7 +81,7 @@ func (m *Meter) measureVolume(kind v1alpha1.VolumeKind) error {
 		return fmt.Errorf("the file system of %s reports no size", dir)
 	}
 
-	m.recordMeasurement(use, spooled)
+	m.recordMeasurement(use, spoolBytes)
 
 	return nil
 }
@@ -97,9 +98,9 @@ func useOf(kind v1alpha1.VolumeKind, stat unix.Statfs_t) ag.VolumeUse {
 	}
 }
 
-// recordMeasurement stores a measurement. Backups that wait for their upload come and go, so they count
-// as used but not as growth.
-func (m *Meter) recordMeasurement(use ag.VolumeUse, spooled int64) {
+// recordMeasurement stores the use of a volume together with its growth rate. The backups in the spool come and go, so
+// their bytes do not count as growth.
+func (m *Meter) recordMeasurement(use ag.VolumeUse, spoolBytes int64) {
 	kind := v1alpha1.VolumeKind(use.Kind)
 	now := m.Clock.Now().Mono
 
@@ -107,7 +108,7 @@ func (m *Meter) recordMeasurement(use ag.VolumeUse, spooled int64) {
 		m.histories[kind] = &history{}
 	}
 
-	m.histories[kind].addSample(now, use.UsedBytes-spooled)
+	m.histories[kind].addSample(now, use.UsedBytes-spoolBytes)
 	use.BytesPerSecond = m.histories[kind].growthRate(use.AvailableBytes)
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -151,7 +152,7 @@ func (m *Meter) Volumes() []ag.VolumeUse {
 		}
 
 		if kind == m.logVolume() {
-			last.HeldLogBytes = m.heldLog
+			last.HeldLogBytes = m.heldLogBytes
 		}
 
 		all = append(all, last.VolumeUse)

@@ -52,7 +52,7 @@ func TestMeter_ReportsOnlyCurrentMeasurements(t *testing.T) {
 		}
 	}
 
-	m.heldLog = gib
+	m.heldLogBytes = gib
 	c.now += time.Second
 	if v := m.Volumes(); len(v) != 2 ||
 		v[0].Kind != "data" ||

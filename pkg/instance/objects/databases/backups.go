@@ -31,9 +31,10 @@ func (m *Maintainer) BackupLoop(ctx context.Context) {
 		now := m.Clock.Now().Mono
 		if v := m.View.Snapshot(); !v.Accepted || !v.Serving() {
 			session.Close()
-			nextRead = 0
+			nextRead = 0 // read as soon as the server is back
 		} else if now >= nextRead {
 			m.ReadBackups(ctx, session)
+			// A slow reading makes the pause longer, which limits the load on a large msdb.
 			nextRead = now + max(backupsEvery, backupsPauseFactor*(m.Clock.Now().Mono-now))
 		}
 	}
@@ -61,7 +62,7 @@ func (m *Maintainer) ReadBackups(ctx context.Context, session *local.Session) {
 }
 
 // readBackupHistory reads the user databases, their full backups and the times of their last integrity checks.
-func readBackupHistory(ctx context.Context, conn mssql.Conn, ephemeral []string) (ag.BackupHistory, error) {
+func readBackupHistory(ctx context.Context, conn mssql.Conn, ephemeralDirs []string) (ag.BackupHistory, error) {
 	var history ag.BackupHistory
 	identity := func(row mssql.Row) ag.DatabaseIdentity {
 		return ag.DatabaseIdentity{Name: row.Text(tsql.DatabaseName), Family: row.Text(tsql.DatabaseFamily)}
@@ -76,7 +77,7 @@ func readBackupHistory(ctx context.Context, conn mssql.Conn, ephemeral []string)
 		history.Databases = append(history.Databases, identity(row))
 	}
 
-	if results, err = conn.Query(ctx, tsql.FullBackups(ephemeral...)); err != nil || len(results) == 0 {
+	if results, err = conn.Query(ctx, tsql.FullBackups(ephemeralDirs...)); err != nil || len(results) == 0 {
 		return history, err
 	}
 

@@ -19,8 +19,9 @@ import (
 // peerTimeout limits one request to another instance manager, which queries its server.
 const peerTimeout = 3 * time.Second
 
-// AskOtherReplicas asks the other replicas what they have under a database name. It ignores an unreachable replica
-// that has never been in the group.
+// AskOtherReplicas asks each other replica whether it has a database of this name, and returns one report for each. If
+// a replica cannot answer, the field Silent of its report says why. An unreachable replica that has never been in the
+// group counts as having no such database.
 func (m *Maintainer) AskOtherReplicas(ctx context.Context, name string) []objectsync.PeerReport {
 	var reports []objectsync.PeerReport
 	members := m.View.Snapshot().Local.Configured
@@ -64,7 +65,8 @@ func (m *Maintainer) askPeer(ctx context.Context, replica, name string) (ag.Peer
 	return m.Peers.Database(ctx, m.Peer(replica), managerapi.DatabaseRequest{Name: name})
 }
 
-// Describe reports what this server has under a database name, for the instance manager of another replica.
+// Describe tells the instance manager of another replica about this server's database of the given name: its family,
+// whether it opens, whether it is empty, and its last log backup. The result has no name if there is no such database.
 func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase, error) {
 	conn, _, err := m.DialSysadminOrOperator(ctx)
 	if err != nil {

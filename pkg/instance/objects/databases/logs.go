@@ -37,13 +37,13 @@ func (m *Maintainer) freeSpace() (int64, error) {
 func (m *Maintainer) LogLoop(ctx context.Context) {
 	for m.Pause(ctx, LogsEvery) {
 		if v := m.View.Snapshot(); v.Accepted && v.Serving() {
-			m.LogOnce("size of transaction logs", m.measureOwnLogs(ctx))
+			m.LogOnce("size of transaction logs", m.measureStandaloneLogs(ctx))
 		}
 	}
 }
 
-// measureOwnLogs measures the transaction logs of a standalone server in a session of its own.
-func (m *Maintainer) measureOwnLogs(ctx context.Context) error {
+// measureStandaloneLogs measures the transaction logs of a standalone server in a session of its own.
+func (m *Maintainer) measureStandaloneLogs(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 
@@ -57,10 +57,10 @@ func (m *Maintainer) measureOwnLogs(ctx context.Context) error {
 	return m.measureLogs(ctx, conn)
 }
 
-// measureLogs stores in the view the transaction logs that are growing because they are not backed up,
-// before they fill the volume.
-func (m *Maintainer) measureLogs(ctx context.Context, c mssql.Conn) error {
-	results, err := c.Query(ctx, tsql.UnsavedLogs())
+// measureLogs finds the transaction logs that grow because they are not backed up. It stores them in the view, so that
+// they are reported before they fill the volume.
+func (m *Maintainer) measureLogs(ctx context.Context, conn mssql.Conn) error {
+	results, err := conn.Query(ctx, tsql.UnsavedLogs())
 	if err != nil || len(results) == 0 {
 		return err
 	}

@@ -59,8 +59,8 @@ func NewMaintainer(server *local.Server, deps Deps) *Maintainer {
 	return &Maintainer{Server: server, deps: deps}
 }
 
-// Join carries out a task for one database, which can take hours. The answer holds what was found even if
-// there is an error.
+// Join adds the task's database to the group, and first creates it if the task allows that. It can take hours. The
+// answer holds what was found even if there is an error.
 func (m *Maintainer) Join(
 	ctx context.Context,
 	task ag.DatabaseTask,
@@ -69,24 +69,27 @@ func (m *Maintainer) Join(
 	return m.joinOrCreate(ctx, task, nil, progress)
 }
 
-// Create creates a database, if the task allows that, and does not join it. The login that owner returns creates it.
+// Create creates the task's database, if the task allows that, but does not add it to the group. prepareOwner returns
+// the login that is to create and own the database.
 func (m *Maintainer) Create(
 	ctx context.Context,
 	task ag.DatabaseTask,
-	owner func(context.Context) (string, error),
+	prepareOwner func(context.Context) (string, error),
 	progress func(step string, percent int),
 ) error {
-	_, err := m.joinOrCreate(ctx, task, owner, progress)
+	_, err := m.joinOrCreate(ctx, task, prepareOwner, progress)
 	return err
 }
 
-// joinOrCreate implements Join if creator is nil, and Create otherwise.
+// joinOrCreate sets up and runs an [agops.Joining] for the task's database. If prepareOwner is nil, the database joins
+// the group. Otherwise it is only created, by the login that prepareOwner returns.
 func (m *Maintainer) joinOrCreate(
 	ctx context.Context,
 	task ag.DatabaseTask,
-	creator func(context.Context) (string, error),
+	prepareOwner func(context.Context) (string, error),
 	progress func(string, int),
 ) (answer ag.TaskAnswer, err error) {
+	// Find out whether a sysadmin session is available. If it is not, sysadminLogin is empty.
 	conn, sysadminLogin, err := m.DialSysadminOrOperator(ctx)
 	if err != nil {
 		return answer, err
@@ -114,7 +117,7 @@ func (m *Maintainer) joinOrCreate(
 		Window:                   &m.joinWindow,
 		Copies:                   m.deps.Seeding,
 	}
-	joining.Owner = creator
+	joining.Owner = prepareOwner
 	joining.AwaitCertificate = m.deps.AwaitCertificate
 	joining.LogBackups = joining.Restorable &&
 		!slices.ContainsFunc(policy.Excluded, func(name string) bool { return strings.EqualFold(name, task.Name) })
@@ -125,6 +128,7 @@ func (m *Maintainer) joinOrCreate(
 	joining.Recovered = m.deps.Recovered != nil && m.deps.Recovered(task)
 	answer.Backup, err = joining.Run(ctx)
 	answer.Differences = joining.Differences
+	// If the database is still missing, the status says why.
 	m.recordMissing(joining.Task.Name, joining.Missing)
 
 	return answer, err

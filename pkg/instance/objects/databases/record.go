@@ -48,8 +48,9 @@ func (r record) load() ag.DatabaseRecord {
 	return known
 }
 
-// applyChange applies change to the record and returns once the result is on disk. It may call change twice.
-func (r record) applyChange(change func(ag.DatabaseRecord) ag.DatabaseRecord) error {
+// updateOnDisk applies a change to the record of databases, and returns once the result is on disk. It first tries the
+// change on the current record, and writes nothing if that has no effect. So it may call change twice.
+func (r record) updateOnDisk(change func(ag.DatabaseRecord) ag.DatabaseRecord) error {
 	current := r.load()
 	if reflect.DeepEqual(change(current), current) {
 		return nil
@@ -64,39 +65,41 @@ func (r record) applyChange(change func(ag.DatabaseRecord) ag.DatabaseRecord) er
 	})
 }
 
-// Lookup implements agops.DatabaseRecord. The record of a standalone server always counts as complete.
+// Lookup returns what the record knows about a database. The record of a standalone server always counts as complete.
 func (r record) Lookup(name, family string) objectsync.Found {
-	f := objectsync.Lookup(r.load(), name, family)
-	f.Complete = f.Complete || r.maintainer.Config.Group == ""
+	found := objectsync.Lookup(r.load(), name, family)
+	found.Complete = found.Complete || r.maintainer.Config.Group == ""
 
-	return f
+	return found
 }
 
-// Enter implements agops.DatabaseRecord.
-func (r record) Enter(d ag.RecordedDatabase) error {
-	return r.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.RecordDatabase(x, d) })
-}
-
-// Leave implements agops.DatabaseRecord.
-func (r record) Leave(name, family string) error {
-	return r.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
-		return objectsync.RecordTemporaryRemoval(x, name, family)
+// Enter adds a database to the record on disk, or updates its entry.
+func (r record) Enter(database ag.RecordedDatabase) error {
+	return r.updateOnDisk(func(current ag.DatabaseRecord) ag.DatabaseRecord {
+		return objectsync.RecordDatabase(current, database)
 	})
 }
 
-// Delete implements agops.DatabaseRecord.
+// Leave records on disk that a database is taken out of the group temporarily.
+func (r record) Leave(name, family string) error {
+	return r.updateOnDisk(func(current ag.DatabaseRecord) ag.DatabaseRecord {
+		return objectsync.RecordTemporaryRemoval(current, name, family)
+	})
+}
+
+// Delete records on disk that the operator has dropped a database, so that the secondaries drop their copies.
 func (r record) Delete(name, family string) error {
 	now := r.maintainer.Clock.Now().Wall
 
-	return r.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
-		return objectsync.RecordDeletion(x, name, family, now)
+	return r.updateOnDisk(func(current ag.DatabaseRecord) ag.DatabaseRecord {
+		return objectsync.RecordDeletion(current, name, family, now)
 	})
 }
 
 // RecordRestored records a database that the operator has just restored, so that it can join like a new one.
 func (m *Maintainer) RecordRestored(name, family string) error {
-	return record{m}.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
-		return objectsync.RecordRestore(x, name, family)
+	return record{m}.updateOnDisk(func(current ag.DatabaseRecord) ag.DatabaseRecord {
+		return objectsync.RecordRestore(current, name, family)
 	})
 }
 
@@ -105,9 +108,12 @@ func (m *Maintainer) RecordLost(name, family string) error {
 	return record{m}.Enter(ag.RecordedDatabase{Name: name, Family: family})
 }
 
-// BeginRecord marks the record as complete, as it is for a group that was just created.
+// BeginRecord marks the record of databases as complete: it lacks no database that the group ever had.
 func (m *Maintainer) BeginRecord() error {
-	return record{m}.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord { x.Complete = true; return x })
+	return record{m}.updateOnDisk(func(current ag.DatabaseRecord) ag.DatabaseRecord {
+		current.Complete = true
+		return current
+	})
 }
 
 // recordUpdater holds the state of the RecordLoop loop.
@@ -115,35 +121,35 @@ type recordUpdater struct {
 	maintainer *Maintainer
 	session    *local.Session
 	record     record
-	// restoreAt is when settings that could not be applied are tried again.
-	restoreAt time.Duration
-	// ownerless holds the databases whose previous owner has no login here. The value is the time since which that
-	// login is all that is missing.
-	ownerless map[string]time.Duration
-	blocked   blockedOwners
+	// nextRestoreAt is when settings that could not be applied are tried again.
+	nextRestoreAt time.Duration
+	// loginMissingSince holds the databases whose previous owner has no login here. The value is the time since which
+	// that login is all that is missing.
+	loginMissingSince map[string]time.Duration
+	blockedOwners     blockedOwners
 	// epochWithoutLease is the epoch of a primary without a Lease.
 	epochWithoutLease int64
-	// logsAt is when the logs are measured next.
-	logsAt time.Duration
+	// nextLogMeasurementAt is when the logs are measured next.
+	nextLogMeasurementAt time.Duration
 }
 
-// currentEpoch returns the number that orders this primary among its predecessors. Without a Lease, it is the
-// record's epoch plus one.
-func (k *recordUpdater) currentEpoch() int64 {
-	if k.maintainer.HasLease() {
-		return k.maintainer.deps.LeaseState().GrantedEpoch
+// currentEpoch returns the epoch under which this primary updates the record. Normally that is the epoch of its Lease.
+// A group without a Lease has no epochs, so its primary takes the record's epoch plus one, and keeps that number.
+func (u *recordUpdater) currentEpoch() int64 {
+	if u.maintainer.HasLease() {
+		return u.maintainer.deps.LeaseState().GrantedEpoch
 	}
 
-	if k.epochWithoutLease == 0 {
-		k.epochWithoutLease = k.record.load().Epoch + 1
+	if u.epochWithoutLease == 0 {
+		u.epochWithoutLease = u.record.load().Epoch + 1
 	}
 
-	return k.epochWithoutLease
+	return u.epochWithoutLease
 }
 
 // RecordLoop updates the record of databases on the primary, and copies it on a secondary, until ctx ends.
 func (m *Maintainer) RecordLoop(ctx context.Context) {
-	updater := &recordUpdater{maintainer: m, session: m.NewSession(), record: record{m}, blocked: blockedOwners{}}
+	updater := &recordUpdater{maintainer: m, session: m.NewSession(), record: record{m}, blockedOwners: blockedOwners{}}
 	defer updater.session.Close()
 
 	for round := 0; m.Pause(ctx, m.Timing().RenewInterval); round++ {
@@ -156,21 +162,22 @@ func (m *Maintainer) RecordLoop(ctx context.Context) {
 	}
 }
 
-// runRound updates the record from the local server on the primary, and from the primary on a secondary. readDue is
-// true once in roundsPerRead rounds.
-func (k *recordUpdater) runRound(ctx context.Context, readDue bool) error {
-	view := k.maintainer.View.Snapshot()
+// runRound runs one round of the loop that maintains the record of databases. The primary updates the record from its
+// server. A secondary copies the primary's record, but only in the rounds in which readDue is true.
+func (u *recordUpdater) runRound(ctx context.Context, readDue bool) error {
+	view := u.maintainer.View.Snapshot()
 	if !view.Accepted || !view.Serving() || !view.LocalKnown {
-		k.session.Close()
+		u.session.Close()
 		return nil
 	}
 
+	// Forget the state and the findings that only a primary has.
 	if view.Local.Role != ag.RolePrimary {
-		k.epochWithoutLease = 0
-		k.logsAt = 0
-		k.ownerless = nil
-		clear(k.blocked)
-		k.maintainer.View.Update(func(view *local.View) {
+		u.epochWithoutLease = 0
+		u.nextLogMeasurementAt = 0
+		u.loginMissingSince = nil
+		clear(u.blockedOwners)
+		u.maintainer.View.Update(func(view *local.View) {
 			view.UnsavedLogs = nil
 			view.NotJoined = nil
 			view.OwnersHeld = nil
@@ -181,10 +188,10 @@ func (k *recordUpdater) runRound(ctx context.Context, readDue bool) error {
 	defer cancel()
 
 	switch {
-	case view.Local.Role == ag.RolePrimary && (k.maintainer.deps.HoldsLease() || !k.maintainer.HasLease()):
-		return k.runPrimaryRound(ctx, view, readDue)
+	case view.Local.Role == ag.RolePrimary && (u.maintainer.deps.HoldsLease() || !u.maintainer.HasLease()):
+		return u.runPrimaryRound(ctx, view, readDue)
 	case view.Local.Role == ag.RoleSecondary && readDue:
-		return k.copyFromPrimary(ctx, view.Local.Primary)
+		return u.copyFromPrimary(ctx, view.Local.Primary)
 	}
 
 	return nil
@@ -192,76 +199,79 @@ func (k *recordUpdater) runRound(ctx context.Context, readDue bool) error {
 
 // runPrimaryRound completes the record from the other replicas if necessary, updates it from the local server, and
 // measures the transaction logs when that is due.
-func (k *recordUpdater) runPrimaryRound(ctx context.Context, view local.Facts, readDue bool) error {
-	if readDue && !k.record.load().Complete {
-		if err := k.mergePeerRecords(ctx); err != nil {
+func (u *recordUpdater) runPrimaryRound(ctx context.Context, view local.Facts, readDue bool) error {
+	if readDue && !u.record.load().Complete {
+		if err := u.mergePeerRecords(ctx); err != nil {
 			return err
 		}
 	}
 
-	now := k.maintainer.Clock.Now().Mono
+	now := u.maintainer.Clock.Now().Mono
 	isNewPrimary := view.PrimaryKnown && now-view.PrimaryAt < local.NewPrimaryPeriod
 	if readDue || isNewPrimary {
-		if err := k.updateFromServer(ctx); err != nil {
+		if err := u.updateFromServer(ctx); err != nil {
 			return err
 		}
 	}
 
-	if now >= k.logsAt && !isNewPrimary {
-		k.logsAt = now + LogsEvery
-		conn, err := k.session.Open(ctx)
+	if now >= u.nextLogMeasurementAt && !isNewPrimary {
+		u.nextLogMeasurementAt = now + LogsEvery
+		conn, err := u.session.Open(ctx)
 		if err == nil {
-			err = k.maintainer.measureLogs(ctx, conn)
+			err = u.maintainer.measureLogs(ctx, conn)
 		}
 
-		k.maintainer.LogOnce("size of transaction logs", err)
+		u.maintainer.LogOnce("size of transaction logs", err)
 	}
 
 	return nil
 }
 
-// updateFromServer records the databases that are in the group and restores their settings. It skips those with a
+// updateFromServer records the databases that are in the group, and reports those that were removed or never joined. It
+// then restores the settings, such as the owner, that a database had on the last primary. It skips the databases with a
 // running task, which may remove them from the group again.
-func (k *recordUpdater) updateFromServer(ctx context.Context) error {
-	busy := k.maintainer.deps.Busy()
+func (u *recordUpdater) updateFromServer(ctx context.Context) error {
+	busyDatabases := u.maintainer.deps.Busy()
 
-	seen, err := k.readDatabases(ctx)
+	databases, err := u.readDatabases(ctx)
 	if err != nil {
 		return err
 	}
 
 	// A task may have begun or ended during the query, so the tasks from before and after it both count.
-	busy = append(busy, k.maintainer.deps.Busy()...)
-	epoch := k.currentEpoch()
+	busyDatabases = append(busyDatabases, u.maintainer.deps.Busy()...)
+	epoch := u.currentEpoch()
 	var toRestore []objectsync.SettingsToRestore
-	err = k.record.applyChange(func(r ag.DatabaseRecord) ag.DatabaseRecord {
-		r, toRestore = objectsync.RecordSeenDatabases(r, epoch, seen, busy)
+	err = u.record.updateOnDisk(func(r ag.DatabaseRecord) ag.DatabaseRecord {
+		r, toRestore = objectsync.RecordSeenDatabases(r, epoch, databases, busyDatabases)
 		return r
 	})
-	removed := objectsync.RemovedFromGroup(k.record.load(), seen)
-	notJoined := objectsync.CountNotJoined(seen, k.maintainer.CurrentConfig().IgnoredDatabases)
-	k.maintainer.View.Update(func(v *local.View) {
+	removed := objectsync.RemovedFromGroup(u.record.load(), databases)
+	notJoined := objectsync.CountNotJoined(databases, u.maintainer.CurrentConfig().IgnoredDatabases)
+	u.maintainer.View.Update(func(v *local.View) {
 		v.Removed = removed
 		v.NotJoined = &notJoined
 	})
-	toRestore = k.blocked.filterDue(toRestore, k.maintainer.Clock.Now().Mono)
-	defer k.maintainer.View.Update(func(v *local.View) { v.OwnersHeld = k.blocked.listProblems() })
+	toRestore = u.blockedOwners.filterDue(toRestore, u.maintainer.Clock.Now().Mono)
+	// This is deferred because restoreSettings can block or unblock databases.
+	defer u.maintainer.View.Update(func(v *local.View) { v.OwnersHeld = u.blockedOwners.listProblems() })
 
-	if err != nil || len(toRestore) == 0 || k.maintainer.Clock.Now().Mono < k.restoreAt {
+	if err != nil || len(toRestore) == 0 || u.maintainer.Clock.Now().Mono < u.nextRestoreAt {
 		return err
 	}
 
-	if err = k.restoreSettings(ctx, toRestore, epoch); err != nil && !local.InsideUnavailable(err) {
-		k.restoreAt = k.maintainer.Clock.Now().Mono + restoreRetryDelay
+	// A failure delays the next attempt, unless a contained group is only not open yet, as just after a promotion.
+	if err = u.restoreSettings(ctx, toRestore, epoch); err != nil && !local.InsideUnavailable(err) {
+		u.nextRestoreAt = u.maintainer.Clock.Now().Mono + restoreRetryDelay
 	}
 
 	return err
 }
 
-// readDatabases returns the user databases, without those that belong to a restore: they are neither
-// leftovers nor meant to join.
-func (k *recordUpdater) readDatabases(ctx context.Context) ([]ag.SeenDatabase, error) {
-	conn, err := k.session.Open(ctx)
+// readDatabases returns the user databases with their settings. It leaves out the system databases of a contained
+// group. It also leaves out the databases that belong to a restore, because they are not meant to join the group.
+func (u *recordUpdater) readDatabases(ctx context.Context) ([]ag.SeenDatabase, error) {
+	conn, err := u.session.Open(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -272,10 +282,10 @@ func (k *recordUpdater) readDatabases(ctx context.Context) ([]ag.SeenDatabase, e
 	}
 
 	var seen []ag.SeenDatabase
-	restores := k.maintainer.Objects.Get().Unmanaged()
+	restores := u.maintainer.Objects.Get().Unmanaged()
 	for _, row := range rows {
 		belongsToRestore := !row.Bool(tsql.DatabaseGrouped) && restores.Has(row.Text(tsql.DatabaseName))
-		if belongsToRestore || k.maintainer.Config.Containment().System(row.Text(tsql.DatabaseName)) {
+		if belongsToRestore || u.maintainer.Config.Containment().System(row.Text(tsql.DatabaseName)) {
 			continue
 		}
 
@@ -294,23 +304,23 @@ func (k *recordUpdater) readDatabases(ctx context.Context) ([]ag.SeenDatabase, e
 	return seen, nil
 }
 
-// mergePeerRecords merges the records of the other instance managers into this one, and marks it complete if all
-// of them responded.
-func (k *recordUpdater) mergePeerRecords(ctx context.Context) error {
+// mergePeerRecords merges the other replicas' records of databases into the local one. If all replicas respond, it
+// marks the local record as complete. Otherwise it returns an error that names those that did not.
+func (u *recordUpdater) mergePeerRecords(ctx context.Context) error {
 	var unreachable []string
-	for _, replica := range k.maintainer.Replicas() {
-		if replica.Name == k.maintainer.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly {
+	for _, replica := range u.maintainer.Replicas() {
+		if replica.Name == u.maintainer.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
 
-		peerRecord, err := k.maintainer.Peers.Databases(ctx, k.maintainer.Peer(replica.Name))
+		peerRecord, err := u.maintainer.Peers.Databases(ctx, u.maintainer.Peer(replica.Name))
 		if err != nil && !managerapi.IsUnsupported(err) {
 			unreachable = append(unreachable, replica.Name)
 			continue
 		}
 
-		if err = k.record.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
-			return objectsync.Merge(x, peerRecord)
+		if err = u.record.updateOnDisk(func(current ag.DatabaseRecord) ag.DatabaseRecord {
+			return objectsync.Merge(current, peerRecord)
 		}); err != nil {
 			return err
 		}
@@ -321,30 +331,31 @@ func (k *recordUpdater) mergePeerRecords(ctx context.Context) error {
 			strings.Join(unreachable, ", "))
 	}
 
-	return k.maintainer.BeginRecord()
+	return u.maintainer.BeginRecord()
 }
 
-// copyFromPrimary copies the primary's record, and drops the local copies of databases that the operator has deleted.
-func (k *recordUpdater) copyFromPrimary(ctx context.Context, primary string) error {
-	peer := k.maintainer.Peer(primary)
+// copyFromPrimary copies the primary's record of databases to this secondary. It also starts the seedings through the
+// object store that the primary wants, and drops the local copies of deleted databases.
+func (u *recordUpdater) copyFromPrimary(ctx context.Context, primary string) error {
+	peer := u.maintainer.Peer(primary)
 	if peer.Name == "" {
 		return nil
 	}
 
-	primaryRecord, err := k.maintainer.Peers.Databases(ctx, peer)
+	primaryRecord, err := u.maintainer.Peers.Databases(ctx, peer)
 	if err != nil {
 		return err
 	}
 
-	if k.maintainer.deps.Seeding != nil && primaryRecord.AGUID == k.maintainer.Config.UID {
-		k.maintainer.deps.Seeding.StartCopies(primaryRecord.Wanted)
+	if u.maintainer.deps.Seeding != nil && primaryRecord.AGUID == u.maintainer.Config.UID {
+		u.maintainer.deps.Seeding.StartCopies(primaryRecord.Wanted)
 	}
 
 	primaryRecord.Wanted = nil
 
-	err = k.record.applyChange(func(current ag.DatabaseRecord) ag.DatabaseRecord {
+	err = u.record.updateOnDisk(func(current ag.DatabaseRecord) ag.DatabaseRecord {
 		// Without a Lease, accept the record of the current primary even if the local epoch is higher.
-		if !k.maintainer.HasLease() {
+		if !u.maintainer.HasLease() {
 			current.Epoch = min(current.Epoch, primaryRecord.Epoch)
 		}
 
@@ -354,15 +365,15 @@ func (k *recordUpdater) copyFromPrimary(ctx context.Context, primary string) err
 		return err
 	}
 
-	return k.dropDeletedCopies(ctx, primaryRecord)
+	return u.dropDeletedCopies(ctx, primaryRecord)
 }
 
 // dropDeletedCopies drops the local copies of the databases that the primary's record marks as deleted.
-func (k *recordUpdater) dropDeletedCopies(ctx context.Context, primaryRecord ag.DatabaseRecord) error {
+func (u *recordUpdater) dropDeletedCopies(ctx context.Context, primaryRecord ag.DatabaseRecord) error {
 	var deleted []ag.RecordedDatabase
-	for _, d := range primaryRecord.Databases {
-		if d.Deleted && primaryRecord.AGUID == k.maintainer.Config.UID {
-			deleted = append(deleted, d)
+	for _, entry := range primaryRecord.Databases {
+		if entry.Deleted && primaryRecord.AGUID == u.maintainer.Config.UID {
+			deleted = append(deleted, entry)
 		}
 	}
 
@@ -370,16 +381,16 @@ func (k *recordUpdater) dropDeletedCopies(ctx context.Context, primaryRecord ag.
 		return nil
 	}
 
-	seen, err := k.readDatabases(ctx)
+	seen, err := u.readDatabases(ctx)
 	if err != nil {
 		return err
 	}
 
 	var errs []error
-	for _, s := range seen {
-		for _, d := range deleted {
-			if !s.Grouped && s.Family == d.Family && strings.EqualFold(s.Name, d.Name) {
-				errs = append(errs, k.maintainer.dropLeftoverCopy(ctx, d))
+	for _, localCopy := range seen {
+		for _, entry := range deleted {
+			if !localCopy.Grouped && localCopy.Family == entry.Family && strings.EqualFold(localCopy.Name, entry.Name) {
+				errs = append(errs, u.maintainer.dropLeftoverCopy(ctx, entry))
 			}
 		}
 	}

@@ -9,30 +9,30 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// Retire records a database that a replacement has taken out of the group as deleted, so that the
-// secondaries drop their copies.
+// Retire marks a database as deleted in the record, so that the secondaries drop their copies. It is called when a
+// restore replaces the database. It returns the record's entry, and can be repeated.
 func (m *Maintainer) Retire(name, family string) (ag.RecordedDatabase, error) {
-	for _, d := range m.Record().Databases {
-		if d.Deleted && d.Name == name && d.Family == family {
-			return d, nil
+	for _, recorded := range m.Record().Databases {
+		if recorded.Deleted && recorded.Name == name && recorded.Family == family {
+			return recorded, nil
 		}
 	}
 
 	entry := ag.RecordedDatabase{Name: name, Family: family, Deleted: true, DeletedAt: m.Clock.Now().Wall.UTC()}
 
-	return entry, record{m}.applyChange(func(x ag.DatabaseRecord) ag.DatabaseRecord {
-		return objectsync.RecordDatabase(x, entry)
+	return entry, record{m}.updateOnDisk(func(current ag.DatabaseRecord) ag.DatabaseRecord {
+		return objectsync.RecordDatabase(current, entry)
 	})
 }
 
-// FindReplicasWithDatabase returns the other replicas that respond and have a database under a name, in any state.
-// known is false if there are other replicas, and none responds.
+// FindReplicasWithDatabase returns the other replicas that have a database of this name, in any state. It skips those
+// that do not respond. known is false if it has asked replicas and none has responded.
 func (m *Maintainer) FindReplicasWithDatabase(ctx context.Context, name string) (replicas []string, known bool) {
-	others := 0
+	askedCount := 0
 	for _, replica := range m.Replicas() {
 		if replica.Name != m.Identity.Pod && replica.Mode != ag.ModeConfigurationOnly {
 			database, err := m.askPeer(ctx, replica.Name, name)
-			others++
+			askedCount++
 			known = known || err == nil
 
 			if database.Name != "" {
@@ -41,5 +41,5 @@ func (m *Maintainer) FindReplicasWithDatabase(ctx context.Context, name string) 
 		}
 	}
 
-	return replicas, known || others == 0
+	return replicas, known || askedCount == 0
 }

@@ -19,33 +19,32 @@ import (
 // be copied to it.
 const OwnerLoginTimeout = 10 * time.Minute
 
-// restoreSettings applies the settings that databases had on the last primary: a seeded copy belongs to the login that
-// created it, and has TRUSTWORTHY and DB_CHAINING off. While only the owner's login is missing, the other settings are
-// not applied again, because people may have changed them. After OwnerLoginTimeout the database keeps its
-// current owner.
-func (k *recordUpdater) restoreSettings(
+// restoreSettings gives databases the owner, TRUSTWORTHY and DB_CHAINING that they had on the last primary. That is
+// needed because seeding does not copy these settings. It stops trying for a database if the owner's login has been
+// missing for OwnerLoginTimeout, or if a user has chosen another owner.
+func (u *recordUpdater) restoreSettings(
 	ctx context.Context,
 	databases []objectsync.SettingsToRestore,
 	epoch int64,
 ) error {
-	conn, _, err := k.maintainer.DialSysadminOrOperator(ctx)
+	conn, _, err := u.maintainer.DialSysadminOrOperator(ctx)
 	if err != nil {
 		return err
 	}
 
 	defer func() { _ = conn.Close() }()
-	inside := k.maintainer.NewInsideSession()
-	defer inside.Close()
+	containedSession := u.maintainer.NewInsideSession()
+	defer containedSession.Close()
 
 	var errs []error
 	for _, database := range databases {
-		now := k.maintainer.Clock.Now().Mono
+		now := u.maintainer.Clock.Now().Mono
 
-		ownerlessSince, ownerless := k.ownerless[database.Name]
-		loginTimedOut := ownerless && now-ownerlessSince >= OwnerLoginTimeout
-		if loginTimedOut || k.blocked.wasChangedByUser(database) {
+		missingSince, wasLoginMissing := u.loginMissingSince[database.Name]
+		loginTimedOut := wasLoginMissing && now-missingSince >= OwnerLoginTimeout
+		if loginTimedOut || u.blockedOwners.wasChangedByUser(database) {
 			// Stop trying, and record the current settings as the wanted ones.
-			errs = append(errs, k.record.Enter(ag.RecordedDatabase{
+			errs = append(errs, u.record.Enter(ag.RecordedDatabase{
 				Name:             database.Name,
 				Family:           database.Family,
 				Joined:           true,
@@ -56,39 +55,40 @@ func (k *recordUpdater) restoreSettings(
 			continue
 		}
 
-		loginMissing, databaseErrs := k.restoreDatabase(ctx, conn, inside, database, now)
+		loginMissing, databaseErrs := u.restoreDatabase(ctx, conn, containedSession, database, now)
 		errs = append(errs, databaseErrs...)
 
-		if loginMissing && !ownerless {
-			if k.ownerless == nil {
-				k.ownerless = map[string]time.Duration{}
+		if loginMissing && !wasLoginMissing {
+			if u.loginMissingSince == nil {
+				u.loginMissingSince = map[string]time.Duration{}
 			}
 
-			k.ownerless[database.Name] = now
+			u.loginMissingSince[database.Name] = now
 		}
 	}
 
 	return errors.Join(errs...)
 }
 
-// restoreDatabase restores the owner, TRUSTWORTHY and DB_CHAINING of one database. loginMissing is true if the only
-// failure is that the owner's login does not exist here.
-func (k *recordUpdater) restoreDatabase(
+// restoreDatabase gives one database the owner, TRUSTWORTHY and DB_CHAINING that it had on the last primary
+// (database.Was). loginMissing is true if the only failure is that the owner's login does not exist here.
+func (u *recordUpdater) restoreDatabase(
 	ctx context.Context,
 	conn mssql.Conn,
-	inside *local.SysadminSession,
+	containedSession *local.SysadminSession,
 	database objectsync.SettingsToRestore,
 	now time.Duration,
 ) (loginMissing bool, errs []error) {
-	_, waitsForLogin := k.ownerless[database.Name]
+	// While only the owner's login is missing, the two options are not applied again: a user may have changed them.
+	_, waitsForLogin := u.loginMissingSince[database.Name]
 
 	var batches []string
 	if database.Was.Owner != database.Now.Owner && database.Was.Owner != "" {
 		owner, err := local.PrincipalName(ctx, conn, database.Was.Owner)
-		if errors.Is(err, local.ErrNoLogin) && k.maintainer.Config.Contained {
+		if errors.Is(err, local.ErrNoLogin) && u.maintainer.Config.Contained {
 			// The owner can be a login that exists only inside a contained group. The statements then run there.
 			var insideConn mssql.Conn
-			if insideConn, err = inside.Open(ctx); err == nil {
+			if insideConn, err = containedSession.Open(ctx); err == nil {
 				conn = insideConn
 				owner, err = local.PrincipalName(ctx, conn, database.Was.Owner)
 			}
@@ -96,7 +96,7 @@ func (k *recordUpdater) restoreDatabase(
 
 		blocked := false
 		if err == nil {
-			blocked, err = k.blocked.checkTrigger(ctx, conn, database, owner, now)
+			blocked, err = u.blockedOwners.blockIfTriggerFires(ctx, conn, database, owner, now)
 		}
 
 		loginMissing = errors.Is(err, local.ErrNoLogin)

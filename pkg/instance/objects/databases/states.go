@@ -19,7 +19,8 @@ const (
 	maxNotOnline = 50
 )
 
-// readStates reads which databases clients cannot open, the worst first. After an error the previous result stays.
+// readStates stores in the view which databases clients cannot open, the worst state first. After an error the previous
+// result stays.
 func (s *survey) readStates(ctx context.Context) {
 	s.nextStates = s.maintainer.Clock.Now().Mono + statesInterval
 

@@ -33,7 +33,8 @@ type survey struct {
 
 func newSurvey(m *Maintainer) *survey { return &survey{maintainer: m, session: m.NewSysadminSession()} }
 
-// SurveyLoop runs the survey until ctx ends.
+// SurveyLoop regularly reads facts that the status reports, such as the collation, damaged pages and users without a
+// login. It runs until ctx ends.
 func (m *Maintainer) SurveyLoop(ctx context.Context) {
 	s := newSurvey(m)
 	defer s.session.Close()
@@ -43,7 +44,8 @@ func (m *Maintainer) SurveyLoop(ctx context.Context) {
 	}
 }
 
-// runRound runs the parts of the survey that are due, and clears the results that no longer apply to this server.
+// runRound reads the facts for the status that are due, and clears those that no longer apply. The users and the states
+// of the databases are read only on a primary or a standalone server.
 func (s *survey) runRound(ctx context.Context) {
 	view := s.maintainer.View.Snapshot()
 	now := s.maintainer.Clock.Now().Mono
@@ -70,13 +72,13 @@ func (s *survey) runRound(ctx context.Context) {
 		})
 	}
 
-	due := now >= s.nextSurvey || (writable && view.Users == nil)
+	surveyDue := now >= s.nextSurvey || (writable && view.Users == nil)
 	statesDue := len(view.NotOnline) > 0 && now >= s.nextStates
-	if writable && (due || statesDue) {
+	if writable && (surveyDue || statesDue) {
 		s.readStates(ctx)
 	}
 
-	if due {
+	if surveyDue {
 		s.nextSurvey = now + surveyEvery
 		s.readFacts(ctx, writable)
 	}
@@ -99,7 +101,7 @@ func (s *survey) readFacts(ctx context.Context, withUsers bool) {
 	}
 
 	if err == nil && withUsers {
-		users, err = s.readUsers(ctx, conn)
+		users, err = s.readOrphanedUsers(ctx, conn)
 	}
 
 	s.maintainer.LogOnce("collation, and users without a login", err)
@@ -114,8 +116,9 @@ func (s *survey) readFacts(ctx context.Context, withUsers bool) {
 	}
 }
 
-func (s *survey) readCollation(ctx context.Context, c mssql.Conn) error {
-	rows, err := mssql.Rows(c.Query(ctx, tsql.ServerCollation()))
+// readCollation stores the server's collation in the view.
+func (s *survey) readCollation(ctx context.Context, conn mssql.Conn) error {
+	rows, err := mssql.Rows(conn.Query(ctx, tsql.ServerCollation()))
 	if len(rows) > 0 {
 		s.maintainer.View.Update(func(v *local.View) { v.Collation = rows[0].Text(tsql.DatabaseCollation) })
 	}
@@ -123,37 +126,39 @@ func (s *survey) readCollation(ctx context.Context, c mssql.Conn) error {
 	return err
 }
 
-// readUsers returns the users without a login. In a contained group, only the logins inside the group count for the
-// group's databases. For the other databases, the logins of the instance count too.
-func (s *survey) readUsers(ctx context.Context, conn mssql.Conn) (users ag.Users, err error) {
-	group := s.maintainer.Config.Containment()
+// readOrphanedUsers returns the database users that have no login. A contained group has logins of its own, so it takes
+// two steps there. The group's databases are checked against the group's logins. All other databases are checked
+// against the logins of both the group and the instance.
+func (s *survey) readOrphanedUsers(ctx context.Context, conn mssql.Conn) (users ag.Users, err error) {
+	containedGroup := s.maintainer.Config.Containment()
 	alreadyRead := map[string]bool{}
-	if group == "" {
-		return addUsers(ctx, users, alreadyRead, conn)
+	if containedGroup == "" {
+		return addOrphanedUsers(ctx, users, alreadyRead, conn)
 	}
 
 	session := s.maintainer.NewInsideSession()
 	defer session.Close()
 
 	// Skip the group's own system databases.
-	alreadyRead[group.Master()] = true
+	alreadyRead[containedGroup.Master()] = true
 
-	alreadyRead[group.MSDB()] = true
+	alreadyRead[containedGroup.MSDB()] = true
 	inside, err := session.Open(ctx)
 	if err == nil {
-		users, err = addUsers(ctx, users, alreadyRead, inside)
+		users, err = addOrphanedUsers(ctx, users, alreadyRead, inside)
 	}
 
 	if err != nil {
 		return users, err
 	}
 
-	return addUsers(ctx, users, alreadyRead, conn, inside)
+	return addOrphanedUsers(ctx, users, alreadyRead, conn, inside)
 }
 
-// addUsers adds to users the users without a login of each database that the first session lists and that is not in
-// alreadyRead. It skips a database that SQL Server refuses to read.
-func addUsers(
+// addOrphanedUsers finds the database users that have a login in none of the sessions, and adds them to users. It
+// checks the databases that the first session can read, except those in alreadyRead, and adds each to that set. If SQL
+// Server refuses to read a database, it notes the problem and continues.
+func addOrphanedUsers(
 	ctx context.Context,
 	users ag.Users,
 	alreadyRead map[string]bool,

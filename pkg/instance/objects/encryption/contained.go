@@ -20,39 +20,38 @@ const (
 	msgNotPermitted       = 15247
 )
 
-// isRefusedByContainedGroup reports whether a step has failed because a contained group admits no login
-// of the instance.
+// isRefusedByContainedGroup reports whether an encryption step has failed because its database is in a contained group.
+// The temporary login belongs to the instance, so it cannot enter such a database.
 func (e *Encryptor) isRefusedByContainedGroup(err error) bool {
 	return e.Config.Contained && err != nil && mssql.AsError(err).Has(msgNoAccessToDatabase)
 }
 
-// runWithoutLogin carries out a step in a database that the temporary login cannot enter.
-//
-// It is not safe to check for DDL triggers and then run the step as sysadmin, because a trigger can be created in
-// between. A confined session needs no such check, because a trigger has no rights outside its database there.
+// runWithoutLogin runs an encryption step in a database of a contained group, which the temporary login cannot enter.
+// It runs the step as the database's owner, in a session without rights outside the database, so that a DDL trigger
+// cannot gain any. Checking for triggers and then running as sysadmin would not be safe: one can be created in between.
 func (e *Encryptor) runWithoutLogin(
-	ctx context.Context, admin mssql.Conn, plan objectsync.TDEPlan, certificate string,
+	ctx context.Context, adminConn mssql.Conn, plan objectsync.TDEPlan, certificate string,
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 
 	if plan.Step == objectsync.TurnEncryptionOn {
 		// ALTER DATABASE is no event for the triggers of a database, and this session stays in master.
-		return admin.Exec(ctx, tsql.TurnEncryptionOn(plan.Name))
+		return adminConn.Exec(ctx, tsql.TurnEncryptionOn(plan.Name))
 	}
 
-	asOwner := tsql.CreateEncryptionKeyAsOwner(certificate)
-	manually := tsql.CreateEncryptionKey(certificate)
+	ownerStatement := tsql.CreateEncryptionKeyAsOwner(certificate)
+	manualStatement := tsql.CreateEncryptionKey(certificate)
 	if plan.Step == objectsync.ChangeCertificate {
-		asOwner = tsql.ChangeEncryptionCertificateAsOwner(certificate)
-		manually = tsql.ChangeEncryptionCertificate(certificate)
+		ownerStatement = tsql.ChangeEncryptionCertificateAsOwner(certificate)
+		manualStatement = tsql.ChangeEncryptionCertificate(certificate)
 	}
 
-	if err := admin.Exec(ctx, tsql.CreateEncryptionRole(certificate)); err != nil {
+	if err := adminConn.Exec(ctx, tsql.CreateEncryptionRole(certificate)); err != nil {
 		return err
 	}
 
-	err := leastprivilege.Exec(ctx, e.DialSysadmin, plan.Name, asOwner)
+	err := leastprivilege.Exec(ctx, e.DialSysadmin, plan.Name, ownerStatement)
 	if err == nil {
 		return nil
 	}
@@ -60,7 +59,7 @@ func (e *Encryptor) runWithoutLogin(
 	if refusal := mssql.AsError(err); refusal.Has(msgCannotFindObject) || refusal.Has(msgNotPermitted) {
 		return fmt.Errorf("its owner may not use the certificate (Msg %d), and as sysadmin the operator could run its "+
 			"DDL triggers. Check those, then run in it as a sysadmin of the instance: %s",
-			refusal.Number, strings.ReplaceAll(manually, "\n", " "))
+			refusal.Number, strings.ReplaceAll(manualStatement, "\n", " "))
 	}
 
 	return err

@@ -52,15 +52,15 @@ type Deps struct {
 // a new primary continues where the last one stopped.
 type Encryptor struct {
 	*local.Server
-	deps Deps
-	last atomic.Pointer[reading]
+	deps        Deps
+	lastReading atomic.Pointer[reading]
 
-	// Only the loop uses the remaining fields. failed has the last failure of each database, and cleanedUp has the
-	// databases that are known to have no leftover user.
-	failed    map[string]failure
-	cleanedUp map[string]bool
-	// loginGone is true if the temporary login is known not to exist on this server.
-	loginGone bool
+	// Only the loop uses the remaining fields. lastFailures has the last failure of each database, and cleanedUp has
+	// the databases that are known to have no leftover user.
+	lastFailures map[string]failure
+	cleanedUp    map[string]bool
+	// temporaryLoginIsDropped is true if the temporary login is known not to exist on this server.
+	temporaryLoginIsDropped bool
 }
 
 // reading is the state of encryption that one round has found.
@@ -80,20 +80,21 @@ func New(server *local.Server, deps Deps) *Encryptor { return &Encryptor{Server:
 
 // Status returns the last reading, or nil.
 func (e *Encryptor) Status() *ag.Encryption {
-	if r := e.last.Load(); r != nil {
+	if r := e.lastReading.Load(); r != nil {
 		return &r.Encryption
 	}
 
 	return nil
 }
 
-// Encrypted reports whether a database is declared, and wholly encrypted.
+// Encrypted reports whether the spec asks for the encryption of a database, and that encryption is complete.
 func (e *Encryptor) Encrypted(database string) bool {
-	last := e.last.Load()
+	last := e.lastReading.Load()
 	return last != nil && last.encrypted[database]
 }
 
-// Loop carries out the policy until ctx ends.
+// Loop encrypts the databases as the encryption policy of the spec demands, until ctx ends. It acts only on a primary
+// or a standalone server.
 func (e *Encryptor) Loop(ctx context.Context) {
 	session := e.NewSysadminSession()
 	defer session.Close()
@@ -105,10 +106,10 @@ func (e *Encryptor) Loop(ctx context.Context) {
 		view := e.View.Snapshot()
 		config := e.CurrentConfig()
 		policy := config.Encryption
-		last := e.last.Load()
+		last := e.lastReading.Load()
 
 		applies := policy != nil && view.Accepted && view.Serving()
-		if applies && !config.Paused && !e.loginGone {
+		if applies && !config.Paused && !e.temporaryLoginIsDropped {
 			e.dropLeftoverLogin(ctx)
 		}
 
@@ -116,14 +117,16 @@ func (e *Encryptor) Loop(ctx context.Context) {
 
 		isNonPrimaryReplica := config.Group != "" && view.LastRole != ag.RolePrimary
 		if !applies || isNonPrimaryReplica {
-			e.last.Store(nil)
+			e.lastReading.Store(nil)
 			session.Close()
 
 			continue
 		}
 
+		// A server that has just become responsible starts afresh. Later, a round waits until it is due or the policy
+		// changes.
 		if last == nil {
-			e.failed = map[string]failure{}
+			e.lastFailures = map[string]failure{}
 			e.cleanedUp = map[string]bool{}
 		} else if last.PolicyDigest == policy.Digest() && e.Clock.Now().Mono < nextRound {
 			continue
@@ -142,9 +145,10 @@ func (e *Encryptor) Loop(ctx context.Context) {
 			session.Close()
 		}
 
-		e.last.Store(result)
+		e.lastReading.Store(result)
 
 		nextRound = e.Clock.Now().Mono + idleEvery
+		// After an error, or while a database makes progress, the next round follows soon.
 		isInProgress := func(database ag.PendingDatabase) bool { return !database.Blocked }
 		if err != nil || slices.ContainsFunc(result.Pending, isInProgress) {
 			nextRound = 0
@@ -153,13 +157,13 @@ func (e *Encryptor) Loop(ctx context.Context) {
 	}
 }
 
-// runRound creates the certificate if one is needed, and takes at most one encryption step. It describes in result the
-// state from before that step.
+// runRound moves the databases toward the encryption policy. It creates the certificate if one is needed, and takes at
+// most one encryption step. It fills result with the state from before that step. If paused is true, it only reports.
 func (e *Encryptor) runRound(
 	ctx context.Context,
 	conn mssql.Conn,
 	policy ag.EncryptionPolicy,
-	ignored []string,
+	ignoredDatabases []string,
 	paused bool,
 	result *reading,
 ) error {
@@ -177,49 +181,50 @@ func (e *Encryptor) runRound(
 		}
 	}
 
-	databases, halted, err := e.readDatabases(ctx, conn)
+	databases, haltReasons, err := e.readDatabases(ctx, conn)
 	if err != nil {
 		return fmt.Errorf("cannot read which databases are encrypted: %w", err)
 	}
 
-	acted := paused // a round takes one step, or none while paused
-	backedUp := cmp.Or(e.CurrentConfig().Backup, &backup.Policy{}).Mode == backup.ModeManaged
-	plans := objectsync.PlanTDE(policy, databases, e.Config.Group != "", ignored)
+	stepIsUsed := paused // a round takes one step, or none while paused
+	operatorBacksUp := cmp.Or(e.CurrentConfig().Backup, &backup.Policy{}).Mode == backup.ModeManaged
+	plans := objectsync.PlanTDE(policy, databases, e.Config.Group != "", ignoredDatabases)
 	// Databases that have not failed go first, then the oldest failure: many that fail would otherwise
 	// take every round.
 	slices.SortStableFunc(plans, func(a, b objectsync.TDEPlan) int {
-		return cmp.Compare(e.failed[a.Name].at, e.failed[b.Name].at)
+		return cmp.Compare(e.lastFailures[a.Name].at, e.lastFailures[b.Name].at)
 	})
 
 	for _, plan := range plans {
-		lastFailure, failed := e.failed[plan.Name]
-		plan.Why = cmp.Or(halted[plan.Name], plan.Why)
-		due := !acted && (!failed || e.Clock.Now().Mono-lastFailure.at >= failedPause)
+		lastFailure, failed := e.lastFailures[plan.Name]
+		plan.Why = cmp.Or(haltReasons[plan.Name], plan.Why)
+		mayAct := !stepIsUsed && (!failed || e.Clock.Now().Mono-lastFailure.at >= failedPause)
 
-		// An empty Why means that the database is encrypted as declared.
 		switch {
-		case plan.Step != objectsync.NoTDEStep && due:
-			acted = true
+		// Take the database's next step.
+		case plan.Step != objectsync.NoTDEStep && mayAct:
+			stepIsUsed = true
 			lastFailure = failure{
 				at:  e.Clock.Now().Mono,
 				err: e.runStep(ctx, conn, plan, certificateNames[policy.Certificate]),
 			}
-		case plan.Why == "" && !e.cleanedUp[plan.Name] && due:
+		// The database is encrypted as declared, but may still have the temporary login's user.
+		case plan.Why == "" && !e.cleanedUp[plan.Name] && mayAct:
 			lastFailure = failure{at: e.Clock.Now().Mono, err: e.cleanUpAfterStep(ctx, conn, plan.Name)}
 		case plan.Step == objectsync.NoTDEStep && (plan.Why != "" || e.cleanedUp[plan.Name]):
 			lastFailure.err = nil // nothing is left to retry
 		}
 
-		delete(e.failed, plan.Name)
+		delete(e.lastFailures, plan.Name)
 
 		if lastFailure.err != nil {
-			e.failed[plan.Name] = lastFailure
+			e.lastFailures[plan.Name] = lastFailure
 		}
 
-		result.addDatabase(plan.PendingDatabase, lastFailure.err, e.deps.NeedsFullBackup(plan.Name), backedUp)
+		result.addDatabase(plan.PendingDatabase, lastFailure.err, e.deps.NeedsFullBackup(plan.Name), operatorBacksUp)
 	}
 
-	result.Unencrypted = new(e.countPlain(result.Pending, databases))
+	result.Unencrypted = new(e.countUnencrypted(result.Pending, databases))
 
 	result.truncatePending()
 
@@ -242,15 +247,16 @@ func (r *reading) truncatePending() {
 	r.Pending = r.Pending[:len(r.Pending)-r.MorePending]
 }
 
-// countPlain counts the pending databases that are known to be unencrypted, or whose newest full backup is.
-func (e *Encryptor) countPlain(pending []ag.PendingDatabase, databases []objectsync.TDE) (count int) {
-	plain := map[string]bool{}
-	for _, d := range databases {
-		plain[d.Name] = isPlain(d)
+// countUnencrypted counts the pending databases whose data is still readable without a key: either the database has
+// unencrypted pages, or its newest full backup is unencrypted.
+func (e *Encryptor) countUnencrypted(pending []ag.PendingDatabase, databases []objectsync.TDE) (count int) {
+	isUnencrypted := map[string]bool{}
+	for _, database := range databases {
+		isUnencrypted[database.Name] = hasUnencryptedPages(database)
 	}
 
-	for _, d := range pending {
-		if plain[d.Name] || e.deps.HasPlainFull(d.Name) {
+	for _, database := range pending {
+		if isUnencrypted[database.Name] || e.deps.HasPlainFull(database.Name) {
 			count++
 		}
 	}
@@ -261,20 +267,21 @@ func (e *Encryptor) countPlain(pending []ag.PendingDatabase, databases []objects
 // These values of encryption_state mean that an encrypted database changes its key, or the protection of its key.
 const stateKeyChange, stateProtectionChange = 4, 6
 
-// isPlain reports whether a database is known to have unencrypted pages. One that is not online may not show its key.
-func isPlain(d objectsync.TDE) bool {
-	switch d.State {
+// hasUnencryptedPages reports whether a database is known to have unencrypted pages. A database without a key counts
+// only if it is online, because otherwise SQL Server may not show its key.
+func hasUnencryptedPages(database objectsync.TDE) bool {
+	switch database.State {
 	case objectsync.Encrypted, stateKeyChange, stateProtectionChange:
 		return false
 	case objectsync.NoEncryptionKey:
-		return d.Online
+		return database.Online
 	}
 
 	return true
 }
 
-// statusPriority orders the pending databases, lowest first, so that a truncated status keeps the important ones: a
-// blocked rotation, then any other blocked database, then the rest.
+// statusPriority ranks a pending database, so that a truncated status keeps the important ones. The lowest number comes
+// first: a blocked database that already has a key, then any other blocked database, then the rest.
 func statusPriority(database ag.PendingDatabase) int {
 	switch {
 	case database.Blocked && !database.WithoutKey:
@@ -294,9 +301,14 @@ const (
 	msgInUseOnSecondary      = 33123
 )
 
-// addDatabase counts a database as encrypted, or lists it as pending with the reason. backedUp is true if the operator
-// takes the log backups.
-func (r *reading) addDatabase(database ag.PendingDatabase, stepErr error, owesFull, backedUp bool) {
+// addDatabase adds one database to the encryption status. It counts the database as encrypted, or lists it as pending
+// with the reason, which it derives from the error of the last step. An empty database.Why means that the encryption is
+// complete.
+func (r *reading) addDatabase(
+	database ag.PendingDatabase,
+	stepErr error,
+	needsFullBackup, operatorTakesLogBackups bool,
+) {
 	r.encrypted[database.Name] = database.Why == ""
 	refused := func(numbers ...int32) bool {
 		return stepErr != nil && slices.ContainsFunc(numbers, mssql.AsError(stepErr).Has)
@@ -308,13 +320,13 @@ func (r *reading) addDatabase(database ag.PendingDatabase, stepErr error, owesFu
 		database.Why = "waits for a lock that another session holds"
 	case refused(msgNeedsLogBackup):
 		database.Why = "waits for a log backup, which SQL Server demands after two changes of its key"
-		database.Blocked = !backedUp
+		database.Blocked = !operatorTakesLogBackups
 	case refused(msgInUseOnSecondary):
 		database.Why = "waits until its last encryption scan has reached the secondaries"
 	case stepErr != nil:
 		database.Why = "cannot be changed: " + humanize.Shorten(stepErr.Error(), maxText)
 		database.Blocked = true
-	case database.Why == "" && owesFull:
+	case database.Why == "" && needsFullBackup:
 		database.Why = "is encrypted, and waits for a full backup"
 	case database.Why == "":
 		r.Encrypted++
@@ -348,50 +360,51 @@ func (e *Encryptor) createCertificate(ctx context.Context, conn mssql.Conn, name
 	return err
 }
 
-// readDatabases returns the encryption state of the user databases. halted says, by database name, why an encryption
-// scan has stopped and needs manual action.
+// readDatabases returns the encryption state of the user databases. haltReasons says, by database name, why an
+// encryption scan has stopped and needs manual action.
 func (e *Encryptor) readDatabases(
 	ctx context.Context,
 	conn mssql.Conn,
-) (all []objectsync.TDE, halted map[string]string, _ error) {
+) (databases []objectsync.TDE, haltReasons map[string]string, _ error) {
 	rows, err := mssql.Rows(conn.Query(ctx, tsql.EncryptionStates()))
 	objects := e.Objects.Get()
-	apart := objects.Unmanaged()
+	unmanaged := objects.Unmanaged()
 
 	joining := e.deps.Joining()
-	halted = map[string]string{}
+	haltReasons = map[string]string{}
 	for _, row := range rows {
 		if name := row.Text(tsql.DatabaseName); !e.Config.Containment().System(name) {
 			runsInitScripts := strings.HasPrefix(row.Text(tsql.InitOwner), tsql.InitLoginPrefix)
 			isJoining := slices.Contains(joining, name) && !row.Bool(tsql.DatabaseGrouped)
 			// A scan would keep a replacement from making the database read-only.
-			isBeingRestored := slices.Contains(apart.Running, name) || objects.IsBeingReplaced(name)
+			isBeingRestored := slices.Contains(unmanaged.Running, name) || objects.IsBeingReplaced(name)
 
-			all = append(all, objectsync.TDE{
+			databases = append(databases, objectsync.TDE{
 				Name:        name,
-				Online:      row.Int("state") == 0,
+				Online:      row.Int("state") == 0, // 0 is ONLINE
 				ReadOnly:    row.Bool("is_read_only"),
 				Grouped:     row.Bool(tsql.DatabaseGrouped),
-				Apart:       apart.Has(name),
+				Apart:       unmanaged.Has(name),
 				Busy:        runsInitScripts || isJoining || isBeingRestored,
 				State:       int(row.Int(tsql.EncryptionState)),
 				Percent:     int(row.Int(tsql.EncryptionPercent)),
 				Certificate: strings.ToUpper(hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint))),
 			})
-			if d := all[len(all)-1]; d.State != objectsync.Unencrypted && d.State != objectsync.Encrypted {
-				halted[name] = encryptionscan.WhyHalted(name, row)
+			if added := databases[len(databases)-1]; added.State != objectsync.Unencrypted &&
+				added.State != objectsync.Encrypted {
+				haltReasons[name] = encryptionscan.WhyHalted(name, row)
 			}
 		}
 	}
 
-	for i := range all {
+	for i := range databases {
 		// Treat a database with a halted scan as offline, so that it counts as blocked and the others do
 		// not wait for it.
-		if halted[all[i].Name] != "" {
-			all[i].Online = false
-			all[i].State = objectsync.Unencrypted
+		if haltReasons[databases[i].Name] != "" {
+			databases[i].Online = false
+			databases[i].State = objectsync.Unencrypted
 		}
 	}
 
-	return all, halted, err
+	return databases, haltReasons, err
 }

@@ -19,8 +19,9 @@ import (
 // stepTimeout limits one step, and again the cleaning up after it.
 const stepTimeout = time.Minute
 
-// runStep runs one statement in a database as a temporary login, because DDL triggers of the database run
-// with the session's rights.
+// runStep takes the planned encryption step in one database: it creates the key, changes the certificate, or turns
+// encryption on. It uses a temporary login with few rights, because the database's DDL triggers run with the session's
+// rights. It drops that login afterwards.
 func (e *Encryptor) runStep(ctx context.Context, admin mssql.Conn, plan objectsync.TDEPlan, certificate string) error {
 	if certificate == "" {
 		return errors.New(
@@ -35,7 +36,7 @@ func (e *Encryptor) runStep(ctx context.Context, admin mssql.Conn, plan objectsy
 	}[plan.Step]
 	delete(e.cleanedUp, plan.Name)
 
-	e.loginGone = false
+	e.temporaryLoginIsDropped = false
 	err := e.runAsLogin(ctx, admin, plan.Name, certificate, statement)
 	if e.isRefusedByContainedGroup(err) {
 		err = e.runWithoutLogin(ctx, admin, plan, certificate)
@@ -56,7 +57,7 @@ func (e *Encryptor) runAsLogin(ctx context.Context, admin mssql.Conn, database, 
 	defer cancel()
 	password := rand.Text() // it exists only here
 
-	if err := dropLogin(ctx, admin); err != nil {
+	if err := dropTemporaryLogin(ctx, admin); err != nil {
 		return err
 	}
 
@@ -82,16 +83,17 @@ func (e *Encryptor) runAsLogin(ctx context.Context, admin mssql.Conn, database, 
 	return conn.Exec(ctx, statement)
 }
 
-// cleanUpAfterStep drops the temporary login and its user in the database. An earlier primary may have left them, too.
+// cleanUpAfterStep drops the temporary login for encryption, and its user in the database. It also removes those that
+// an earlier primary has left behind.
 func (e *Encryptor) cleanUpAfterStep(ctx context.Context, admin mssql.Conn, database string) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 
-	if err := dropLogin(ctx, admin); err != nil {
+	if err := dropTemporaryLogin(ctx, admin); err != nil {
 		return err
 	}
 
-	e.loginGone = true
+	e.temporaryLoginIsDropped = true
 	users, err := mssql.Rows(admin.Query(ctx, tsql.HasEncryptionUser(database)))
 	if len(users) > 0 {
 		err = leastprivilege.Exec(ctx, e.DialSysadmin, database, tsql.DismissEncryptionLogin())
@@ -105,13 +107,13 @@ func (e *Encryptor) cleanUpAfterStep(ctx context.Context, admin mssql.Conn, data
 // dropLeftoverLogin drops the temporary login of a step that was interrupted, also on a server that is no longer the
 // primary.
 func (e *Encryptor) dropLeftoverLogin(ctx context.Context) {
-	err := e.WithSysadminFor(ctx, stepTimeout, dropLogin)
+	err := e.WithSysadminFor(ctx, stepTimeout, dropTemporaryLogin)
 	e.LogOnce("temporary login for encryption", err)
-	e.loginGone = err == nil
+	e.temporaryLoginIsDropped = err == nil
 }
 
-// dropLogin drops what a step creates in master: the login, its user and the role.
-func dropLogin(ctx context.Context, c mssql.Conn) error {
+// dropTemporaryLogin drops what an encryption step creates in master: the login, its user and the role.
+func dropTemporaryLogin(ctx context.Context, c mssql.Conn) error {
 	if err := c.Exec(ctx, tsql.DropEncryptionRole()); err != nil {
 		return err
 	}

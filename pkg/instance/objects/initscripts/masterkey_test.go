@@ -13,7 +13,7 @@ import (
 func TestMasterKey_ComesBeforeTheScripts(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := newBench(t)
+		b := newStandaloneServer(t)
 		const script = "CREATE CERTIFICATE cards WITH SUBJECT = 'Cards'"
 		keyed := ag.InitTask{Run: "1", MasterKey: "Key;Passw0rd"}
 

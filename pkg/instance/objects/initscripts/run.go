@@ -21,16 +21,19 @@ import (
 // scriptTimeout limits one script.
 const scriptTimeout = time.Hour
 
-// createAndInitialize creates the database and runs all scripts, up to the first that fails.
+// createAndInitialize creates the database and runs its init scripts, up to the first that fails. A temporary login
+// owns the database meanwhile, and is dropped at the end. A script's failure is returned in the report, not as an
+// error.
 func (j *job) createAndInitialize(
 	ctx context.Context,
 	task ag.DatabaseTask,
-	init ag.InitTask,
+	initTask ag.InitTask,
 	progress func(string, int),
 ) (ag.InitReport, error) {
-	record := &initscript.Record{InitReport: ag.InitReport{Run: init.Run}, Open: true}
-	for i, content := range init.Scripts {
-		script, err := initscript.Read(j.name, content)
+	record := &initscript.Record{InitReport: ag.InitReport{Run: initTask.Run}, Open: true}
+	// Check the scripts and the master key's password before anything is created.
+	for i, content := range initTask.Scripts {
+		script, err := initscript.Read(j.databaseName, content)
 		if err != nil {
 			return ag.InitReport{}, fmt.Errorf("init script %d: %w", i+1, err)
 		}
@@ -38,8 +41,8 @@ func (j *job) createAndInitialize(
 		record.Digests = append(record.Digests, script.Digest)
 	}
 
-	if init.MasterKey != "" {
-		if err := keys.CheckPasswordPolicy(init.MasterKey); err != nil {
+	if initTask.MasterKey != "" {
+		if err := keys.CheckPasswordPolicy(initTask.MasterKey); err != nil {
 			return ag.InitReport{}, err
 		}
 	}
@@ -49,15 +52,17 @@ func (j *job) createAndInitialize(
 		return j.login, j.execAsSysadmin(ctx, tsql.CreateInitLogin(j.login, password).Text())
 	}, progress)
 	if err == nil {
-		err = j.runScripts(ctx, record, init, password, progress)
+		err = j.runScripts(ctx, record, initTask, password, progress)
 	}
 
+	// Clean up and read the outcome, even if the task was canceled.
 	ctx = context.WithoutCancel(ctx) // each step has its own limit
 
 	cleanUpErr := j.cleanUp(ctx)
 	db, readErr := j.readDatabase(ctx)
 	if report := db.toReport(); readErr == nil && report.State == ag.InitUnfinished {
 		j.runner.LogOnce("temporary logins of init scripts", cleanUpErr)
+		// If the cleanup has failed, the runner's loop tries it again.
 		j.runner.needsSweep.CompareAndSwap(false, cleanUpErr != nil)
 		report.Failure = cmp.Or(record.Failure, report.Failure)
 
@@ -72,8 +77,8 @@ func (j *job) createAndInitialize(
 func (j *job) runScripts(
 	ctx context.Context,
 	record *initscript.Record,
-	init ag.InitTask,
-	password string,
+	initTask ag.InitTask,
+	loginPassword string,
 	progress func(string, int),
 ) error {
 	db, err := j.readDatabase(ctx)
@@ -85,30 +90,31 @@ func (j *job) runScripts(
 		return err
 	}
 
-	record.Created = db.created
-	if init.MasterKey != "" {
-		if err := j.execInDatabase(ctx, tsql.CreateDatabaseMasterKey(init.MasterKey)); err != nil {
+	record.Created = db.createdAt
+	if initTask.MasterKey != "" {
+		if err := j.execInDatabase(ctx, tsql.CreateDatabaseMasterKey(initTask.MasterKey)); err != nil {
 			record.Failure = &ag.InitFailure{Cause: ag.InitNoMasterKey, Msg: mssql.AsError(err).Number}
 			return j.writeRecord(ctx, record)
 		}
 	}
 
-	for i, content := range init.Scripts {
-		script, err := initscript.Read(j.name, content) // parsed again, so that only one parsed script is in memory
+	for i, content := range initTask.Scripts {
+		// parsed again, so that only one parsed script is in memory
+		script, err := initscript.Read(j.databaseName, content)
 		if err != nil {
 			return err
 		}
 
-		step := fmt.Sprintf("running init script %d of %d", i+1, len(init.Scripts))
+		step := fmt.Sprintf("running init script %d of %d", i+1, len(initTask.Scripts))
 
 		record.Started++
 		if err := j.writeRecord(ctx, record); err != nil {
 			return err
 		}
 
-		j.runner.Log.Info("Init script was started", "database", j.name, "script", i+1)
+		j.runner.Log.Info("Init script was started", "database", j.databaseName, "script", i+1)
 
-		record.Failure, err = j.runScript(ctx, script, password, func(percent int) { progress(step, percent) })
+		record.Failure, err = j.runScript(ctx, script, loginPassword, func(percent int) { progress(step, percent) })
 		if err != nil {
 			return err
 		}
@@ -127,8 +133,8 @@ func (j *job) runScripts(
 	return nil
 }
 
-// runScript runs one script in a session of its own, and returns how it failed, or nil. An error means that it was
-// interrupted.
+// runScript runs one init script in a new session of the temporary login. It returns how the script failed, or nil if
+// it succeeded. An error means that the script could not start or was interrupted.
 func (j *job) runScript(
 	ctx context.Context,
 	script initscript.Script,
@@ -153,21 +159,22 @@ func (j *job) runScript(
 	for i, batch := range script.Batches {
 		progress(100 * i / len(script.Batches))
 
-		for range batch.Count {
+		for range batch.Count { // "GO 3" runs a batch three times
 			var first firstError
 			err := stream.Stream(ctx, batch.Text, &first)
 			switch {
-			case err == nil:
+			case err == nil: // continue with the next batch
 			case errors.Is(ctx.Err(), context.DeadlineExceeded):
 				return &ag.InitFailure{Cause: ag.InitTimeout, Line: batch.Line(1)}, nil
-			case ctx.Err() != nil || first.msg == 0:
+			case ctx.Err() != nil || first.number == 0:
 				return nil, errInterrupted
-			case !batch.GoOn:
-				return &ag.InitFailure{Cause: ag.InitError, Line: batch.Line(first.line), Msg: first.msg}, nil
+			case !batch.GoOn: // the script does not ask to ignore errors
+				return &ag.InitFailure{Cause: ag.InitError, Line: batch.Line(first.line), Msg: first.number}, nil
 			}
 		}
 	}
 
+	// Check that the script has left neither SET NOEXEC ON, which yields no row, nor an open transaction.
 	row, err := mssql.FirstRow(conn.Query(ctx, tsql.InitSession()))
 	switch {
 	case err != nil:
@@ -194,7 +201,7 @@ func (j *job) dialAsInitLogin(ctx context.Context, password string) (mssql.Conn,
 		return nil, err
 	}
 
-	if err := conn.Exec(ctx, tsql.Open(j.name)); err != nil {
+	if err := conn.Exec(ctx, tsql.Open(j.databaseName)); err != nil {
 		_ = conn.Close()
 		return nil, err
 	}
@@ -204,16 +211,18 @@ func (j *job) dialAsInitLogin(ctx context.Context, password string) (mssql.Conn,
 
 // firstError keeps the number and the line of a batch's first error, and drops everything else.
 type firstError struct {
-	msg  int32
-	line int
+	number int32
+	line   int
 }
 
-func (f *firstError) Notice(n mssql.Notice) error {
+// Notice receives a message of SQL Server, and remembers it if it is the first error. It omits the line of an error
+// inside a procedure, because that is no line of the script.
+func (f *firstError) Notice(notice mssql.Notice) error {
 	const maxInformationalClass = 10
-	if n.Class > maxInformationalClass && f.msg == 0 {
-		f.msg = n.Number
-		if n.Procedure == "" {
-			f.line = int(n.Line)
+	if notice.Class > maxInformationalClass && f.number == 0 {
+		f.number = notice.Number
+		if notice.Procedure == "" {
+			f.line = int(notice.Line)
 		}
 	}
 

@@ -41,9 +41,9 @@ type Runner struct {
 }
 
 type work struct {
-	run  string
-	stop context.CancelFunc
-	done chan struct{}
+	runID string
+	stop  context.CancelFunc
+	done  chan struct{}
 }
 
 // New returns a Runner whose Loop the caller starts.
@@ -51,12 +51,13 @@ func New(server *local.Server, create Create) *Runner {
 	return &Runner{Server: server, create: create, queue: task.NewQueue(), working: map[string]work{}}
 }
 
-// Ask begins a task, or reports its progress.
+// Ask starts a task for init scripts, or reports its progress if it has been started. A task that stops or drops a run
+// first cancels the scripts of that run.
 func (r *Runner) Ask(t ag.Task) ag.TaskAnswer {
 	if t.Init.Stop || t.Init.Drop {
 		r.mu.Lock()
-		if w := r.working[loginOf(t.Database.Name)]; w.run == t.Init.Run {
-			w.stop()
+		if running := r.working[temporaryLoginName(t.Database.Name)]; running.runID == t.Init.Run {
+			running.stop()
 		}
 
 		r.mu.Unlock()
@@ -65,7 +66,8 @@ func (r *Runner) Ask(t ag.Task) ag.TaskAnswer {
 	return r.queue.StartOrPoll(t)
 }
 
-// Loop carries out tasks, and cleans up after each start of the server, until ctx ends.
+// Loop serves the tasks for init scripts until ctx ends. It also removes leftover temporary logins, after each start of
+// SQL Server and after a failed task.
 func (r *Runner) Loop(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -78,10 +80,10 @@ func (r *Runner) Loop(ctx context.Context) {
 
 	sweptStart := int64(-1) // the number of the server start in which the last sweep ran
 	for r.Pause(ctx, sweepEvery) {
-		v := r.View.Snapshot()
+		view := r.View.Snapshot()
 
 		start := r.Starts.Load()
-		serving := v.Accepted && v.Serving()
+		serving := view.Accepted && view.Serving()
 		if serving && (r.needsSweep.Swap(false) || sweptStart != start) {
 			err := r.Sweep(ctx)
 			r.LogOnce("temporary logins of init scripts", err)
@@ -95,8 +97,9 @@ func (r *Runner) Loop(ctx context.Context) {
 	}
 }
 
-// reserveDatabase reserves the database of a temporary login, and returns the function that releases it. If the
-// database is already reserved, release is nil, and busy is closed when that reservation ends.
+// reserveDatabase makes sure that only one task works on a database, which the name of its temporary login identifies.
+// It returns the function that ends the reservation. If another task has the database, release is nil, and busy is
+// closed when that task ends.
 func (r *Runner) reserveDatabase(login string, newWork work) (release func(), busy <-chan struct{}) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -116,11 +119,12 @@ func (r *Runner) reserveDatabase(login string, newWork work) (release func(), bu
 	}, nil
 }
 
-// Do carries out one task. The report is nil if there is an error.
+// Do carries out one task for a database's init scripts. It first waits until no other task works on that database. The
+// report is nil if there is an error.
 func (r *Runner) Do(
 	ctx context.Context,
 	databaseTask ag.DatabaseTask,
-	init ag.InitTask,
+	initTask ag.InitTask,
 	progress func(string, int),
 ) (*ag.InitReport, error) {
 	ctx, stop := context.WithCancel(ctx)
@@ -128,8 +132,8 @@ func (r *Runner) Do(
 	job := r.newJob(databaseTask.Name)
 
 	newWork := work{stop: stop}
-	if len(init.Scripts) > 0 {
-		newWork.run = init.Run
+	if len(initTask.Scripts) > 0 {
+		newWork.runID = initTask.Run
 	}
 
 	release, busy := r.reserveDatabase(job.login, newWork)
@@ -145,17 +149,18 @@ func (r *Runner) Do(
 
 	defer release()
 
-	report, err := job.runTask(ctx, databaseTask, init, progress)
+	report, err := job.runTask(ctx, databaseTask, initTask, progress)
 	if err != nil {
-		r.needsSweep.Store(true)
+		r.needsSweep.Store(true) // the temporary login may be left
 		return nil, err
 	}
 
 	return &report, nil
 }
 
-// Adopt is called before another task uses a database, and returns its record. From then on an unfinished database can
-// hold a person's data, so it never counts as unfinished again.
+// Adopt must be called before another kind of task uses a database. It returns the state of the database's init
+// scripts. If they did not finish, it marks the database as kept: from now on it can hold a user's data, so it must not
+// be dropped as unfinished.
 func (r *Runner) Adopt(ctx context.Context, name string) (*ag.InitReport, error) {
 	job := r.newJob(name)
 	release, _ := r.reserveDatabase(job.login, work{})
@@ -184,7 +189,8 @@ func (r *Runner) Adopt(ctx context.Context, name string) (*ag.InitReport, error)
 	return &report, nil
 }
 
-// Sweep removes the temporary logins that no task uses, and takes their databases from them.
+// Sweep drops the temporary logins that init scripts have left behind, and gives their databases to sa. It skips a
+// login that a task is using.
 func (r *Runner) Sweep(ctx context.Context) error {
 	logins, err := r.SysadminRows(ctx, statementTimeout, tsql.InitLogins())
 	if err != nil || len(logins) == 0 {
@@ -211,14 +217,14 @@ func (r *Runner) Sweep(ctx context.Context) error {
 	return lastErr
 }
 
-// newJobForLogin returns the job for a temporary login and its database. The job has no name if the login has no
-// database.
+// newJobForLogin returns the job that cleans up after a temporary login. The job's database is the one that the login
+// owns, or else the one from which the login's name was derived. There may be none.
 func newJobForLogin(runner *Runner, login string, databases []mssql.Row) *job {
 	j := &job{runner: runner, login: login}
 	for _, row := range databases {
 		name := row.Text(tsql.DatabaseName)
-		if row.Text(tsql.InitOwner) == login || (j.name == "" && loginOf(name) == login) {
-			j.name = name
+		if row.Text(tsql.InitOwner) == login || (j.databaseName == "" && temporaryLoginName(name) == login) {
+			j.databaseName = name
 		}
 	}
 

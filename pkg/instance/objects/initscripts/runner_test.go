@@ -22,8 +22,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
-// bench is a standalone server with a runner.
-type bench struct {
+// standaloneServer is a standalone server with a runner.
+type standaloneServer struct {
 	*Runner
 	t  *testing.T
 	sa *sql.DB
@@ -33,7 +33,7 @@ type bench struct {
 
 type watched struct {
 	mssql.Conn
-	b *bench
+	b *standaloneServer
 }
 
 func (w watched) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
@@ -57,7 +57,7 @@ func (w watched) Stream(ctx context.Context, batch string, into mssql.Sink) erro
 	return w.Conn.(mssql.Streamer).Stream(ctx, batch, into)
 }
 
-func newBench(t *testing.T) *bench {
+func newStandaloneServer(t *testing.T) *standaloneServer {
 	t.Helper()
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{Network: &memnet.Network{}}).Nodes[0]
 	srv, _ := instancetest.NewServer(t, t.TempDir())
@@ -68,7 +68,7 @@ func newBench(t *testing.T) *bench {
 		t.Fatal(err)
 	}
 
-	b := &bench{t: t, sa: node.Open(t, nil), before: func(string) error { return nil }}
+	b := &standaloneServer{t: t, sa: node.Open(t, nil), before: func(string) error { return nil }}
 	b.sa.SetMaxIdleConns(0)
 	srv.Net = node.Network()
 	dial := srv.Loopback(int32(node.Port)) //nolint:gosec // a port
@@ -85,7 +85,7 @@ func newBench(t *testing.T) *bench {
 	return b
 }
 
-func (b *bench) try(name string, init ag.InitTask, scripts ...string) (*ag.InitReport, error) {
+func (b *standaloneServer) try(name string, init ag.InitTask, scripts ...string) (*ag.InitReport, error) {
 	for _, s := range scripts {
 		init.Scripts = append(init.Scripts, ag.InitScript(s))
 	}
@@ -93,7 +93,7 @@ func (b *bench) try(name string, init ag.InitTask, scripts ...string) (*ag.InitR
 	return b.Do(b.t.Context(), ag.DatabaseTask{Name: name}, init, func(string, int) {})
 }
 
-func (b *bench) must(name string, init ag.InitTask, scripts ...string) ag.InitReport {
+func (b *standaloneServer) must(name string, init ag.InitTask, scripts ...string) ag.InitReport {
 	b.t.Helper()
 
 	r, err := b.try(name, init, scripts...)
@@ -104,7 +104,7 @@ func (b *bench) must(name string, init ag.InitTask, scripts ...string) ag.InitRe
 	return *r
 }
 
-func (b *bench) is(want, query string) {
+func (b *standaloneServer) is(want, query string) {
 	b.t.Helper()
 
 	var got string
@@ -113,7 +113,7 @@ func (b *bench) is(want, query string) {
 	}
 }
 
-func (b *bench) clean() {
+func (b *standaloneServer) clean() {
 	b.t.Helper()
 	b.is("0", "SELECT COUNT(*) FROM sys.server_principals WHERE name LIKE N'kubectl_mssql_init%'")
 	b.is("0", "SELECT COUNT(*) FROM sys.databases WHERE owner_sid <> 0x01 OR user_access <> 0")
@@ -129,7 +129,7 @@ const (
 func TestScripts_RunOnceAsTheOwnerAndLeaveNothing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := newBench(t)
+		b := newStandaloneServer(t)
 
 		b.before = func(batch string) error {
 			if strings.Contains(batch, "SINGLE_USER") {
@@ -162,7 +162,7 @@ func TestScripts_RunOnceAsTheOwnerAndLeaveNothing(t *testing.T) {
 func TestOwner_ChangesOnlyWhileNoTriggerIsEnabled(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := newBench(t)
+		b := newStandaloneServer(t)
 		var seen []string
 		b.before = func(batch string) error {
 			for _, part := range []string{
@@ -187,7 +187,7 @@ func TestOwner_ChangesOnlyWhileNoTriggerIsEnabled(t *testing.T) {
 func TestFailures_HaveALineAndANumber(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := newBench(t)
+		b := newStandaloneServer(t)
 		for i, x := range []struct {
 			script string
 			want   ag.InitFailure
@@ -220,7 +220,7 @@ func TestFailures_HaveALineAndANumber(t *testing.T) {
 func TestDrop_TakesOnlyTheUnfinishedDatabaseOfItsRun(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := newBench(t)
+		b := newStandaloneServer(t)
 		b.is("1", "CREATE DATABASE theirs; SELECT 1")
 		b.must("adopted", first, "SELECT 1/0")
 		b.must("failed", first, "SELECT 1/0")
@@ -252,7 +252,7 @@ func TestDrop_TakesOnlyTheUnfinishedDatabaseOfItsRun(t *testing.T) {
 func TestCrash_AtAnyBatchIsNeverTakenForAnotherDatabase(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := newBench(t)
+		b := newStandaloneServer(t)
 		for at := int32(1); ; at += long.Pick[int32](13, 1) {
 			name := fmt.Sprint("d", at)
 			var sent atomic.Int32
@@ -291,7 +291,7 @@ func TestCrash_AtAnyBatchIsNeverTakenForAnotherDatabase(t *testing.T) {
 func TestLook_TellsWhetherADatabaseThatExistsIsEmpty(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b := newBench(t)
+		b := newStandaloneServer(t)
 		for i, batch := range []string{"CREATE DATABASE d", "USE d; " + table} {
 			if _, err := b.sa.ExecContext(t.Context(), batch); err != nil {
 				t.Fatal(err)

@@ -40,23 +40,27 @@ func (j *job) cleanUp(ctx context.Context) error {
 	})
 }
 
-// needsTransfer reports whether the temporary login still owns the database, or the transfer to sa was not completed.
+// needsTransfer reports whether the database must still be given to sa. That is so while the temporary login owns it,
+// and after an interrupted transfer.
 func (d *database) needsTransfer() bool {
 	if d.ownedByInitLogin {
 		return true
 	}
 
-	return d.record != nil && d.record.Open && d.record.Created == d.created
+	// The record stays open until the transfer ends. With another creation time, it is about another database.
+	return d.record != nil && d.record.Open && d.record.Created == d.createdAt
 }
 
-// transferToSA makes sa the owner of the database. That needs rights on the server and fires DDL triggers, so the
-// triggers that the scripts created are disabled meanwhile.
+// transferToSA makes sa the owner of the database after its init scripts. Changing the owner needs rights on the
+// server, and fires DDL triggers. So the triggers that the scripts created are disabled meanwhile, and enabled again at
+// the end.
 func (j *job) transferToSA(ctx context.Context, db *database) error {
-	triggers, err := j.runner.SysadminRows(ctx, statementTimeout, tsql.EnabledTriggers(j.name))
+	triggers, err := j.runner.SysadminRows(ctx, statementTimeout, tsql.EnabledTriggers(j.databaseName))
 	if err != nil {
 		return err
 	}
 
+	// Record the enabled triggers first, so that a retry after an interruption still knows which to enable.
 	record := db.record
 	for _, trigger := range triggers {
 		if name := trigger.Text(tsql.EnteredTrigger); !slices.Contains(record.Triggers, name) {
@@ -64,20 +68,21 @@ func (j *job) transferToSA(ctx context.Context, db *database) error {
 		}
 	}
 
-	// Without a record only the owner tells that the database is unfinished, so the login stays if this fails.
+	// If the record cannot be written, the login must stay the owner: nothing else shows that the database is
+	// unfinished.
 	record.Open = true
 	if err := j.writeRecord(ctx, record); err != nil {
 		return err
 	}
 
 	err = j.runner.WithSysadminFor(ctx, statementTimeout, func(ctx context.Context, c mssql.Conn) (err error) {
-		for _, batch := range tsql.GiveDatabase(j.name, db.sa) {
+		for _, batch := range tsql.GiveDatabase(j.databaseName, db.saName) {
 			if err = c.Exec(ctx, batch); err != nil {
 				break
 			}
 		}
 
-		multiUserErr := c.Exec(ctx, tsql.SetMultiUser(j.name)) // also after a failure
+		multiUserErr := c.Exec(ctx, tsql.SetMultiUser(j.databaseName)) // also after a failure
 
 		return cmp.Or(err, multiUserErr)
 	})
@@ -85,6 +90,7 @@ func (j *job) transferToSA(ctx context.Context, db *database) error {
 		return err
 	}
 
+	// Enable the triggers again, and record that the transfer has ended.
 	var batches []tsql.InDatabase
 	for _, name := range record.Triggers {
 		batches = append(batches, tsql.EnableTrigger(name))

@@ -17,19 +17,19 @@ import (
 // TaskTimeout limits a task, so that it ends before the deadline of the operator's request.
 const TaskTimeout = 4 * time.Second
 
-// Export carries out an [ag.ExportTask]. The private key is encrypted with a new password, and exists
-// only in the answer.
-func (k *Reader) Export(ctx context.Context, thumbprint string) (exported *ag.CertificateTask, _ error) {
+// Export returns the certificate with this thumbprint and its private key, so that the operator can copy it to other
+// replicas. The private key is encrypted with a new password, and is not written to a file.
+func (r *Reader) Export(ctx context.Context, thumbprint string) (exported *ag.CertificateTask, _ error) {
 	password, err := local.RandomPassword()
 	if err != nil {
 		return nil, err
 	}
 
-	err = k.WithSysadminFor(ctx, TaskTimeout, func(ctx context.Context, conn mssql.Conn) error {
-		names, err := k.readKeys(ctx, conn)
+	err = r.WithSysadminFor(ctx, TaskTimeout, func(ctx context.Context, conn mssql.Conn) error {
+		names, err := r.refreshKeys(ctx, conn)
 		name := names[thumbprint]
 		switch {
-		case names == nil:
+		case names == nil: // the certificates could not be read
 			return err
 		case name == "":
 			return errors.New("master has no such certificate with a private key")

@@ -18,24 +18,25 @@ import (
 // certificate, before it says so.
 const certificateCopyTimeout = 20 * time.Second
 
-// AwaitCertificate returns nil once no other replica is known to lack the certificate of a database that is about to
-// join. It waits for up to certificateCopyTimeout.
-func (k *Reader) AwaitCertificate(
+// AwaitCertificate waits until the other replicas have the certificate that encrypts a database, so that the database
+// can join the group. It returns nil at once if the database is not encrypted. After certificateCopyTimeout, it returns
+// an error that names the replicas without the certificate.
+func (r *Reader) AwaitCertificate(
 	ctx context.Context,
 	database string,
 	askOthers func(context.Context, string) []objectsync.PeerReport,
 ) error {
-	if k.Status() == nil { // the operator knows of no certificate either
+	if r.Status() == nil { // the operator knows of no certificate either
 		return nil
 	}
 
-	rows, err := k.SysadminRows(ctx, TaskTimeout, tsql.EncryptorOf(database))
+	rows, err := r.SysadminRows(ctx, TaskTimeout, tsql.EncryptorOf(database))
 	if err != nil || len(rows) == 0 {
 		return err
 	}
 
 	need := ag.CertificateNeed{Thumbprint: thumbprintOf(rows[0]), Database: database}
-	deadline := k.Clock.Now().Mono + certificateCopyTimeout
+	deadline := r.Clock.Now().Mono + certificateCopyTimeout
 	for {
 		var lacking []string
 		for _, peer := range askOthers(ctx, database) {
@@ -49,13 +50,13 @@ func (k *Reader) AwaitCertificate(
 			return nil
 		case !local.Sleep(ctx, time.Second):
 			return ctx.Err()
-		case k.Clock.Now().Mono < deadline: // ask again
-		case k.Status().Lacks(need.Thumbprint): // it is inside a contained group, which replicates it
+		case r.Clock.Now().Mono < deadline: // ask again
+		case r.Status().Lacks(need.Thumbprint): // it is inside a contained group, which replicates it
 			return nil
 		default:
 			return ag.NewPersonError(ag.ReasonCertificateMissing,
 				"the database joins when %s has reached %s. To see why it has not: %s",
-				need, strings.Join(lacking, " and "), advice.For(k.Config.Namespace, k.Config.Name).Status())
+				need, strings.Join(lacking, " and "), advice.For(r.Config.Namespace, r.Config.Name).Status())
 		}
 	}
 }

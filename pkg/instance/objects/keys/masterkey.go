@@ -53,8 +53,9 @@ func CheckPasswordPolicy(password ag.Password) error {
 			"from three of these classes: uppercase letters, lowercase letters, digits, symbols")
 }
 
-// DoMasterKeyTask creates a database's master key if it is missing, verifies the password, and stores it on this
-// server. Only the primary returns a report.
+// DoMasterKeyTask makes SQL Server open a database's master key automatically, by storing the key's password on this
+// server. On the primary it first creates the key if it is missing, and verifies the password. Only the primary returns
+// a report.
 func DoMasterKeyTask(ctx context.Context, srv *local.Server, task ag.MasterKeyTask) (*ag.MasterKeyReport, error) {
 	ctx, cancel := context.WithTimeout(ctx, masterKeyTimeout)
 	defer cancel()
@@ -65,7 +66,7 @@ func DoMasterKeyTask(ctx context.Context, srv *local.Server, task ag.MasterKeyTa
 			return nil, err
 		}
 
-		if len(rows) == 0 || !rows[0].Bool(tsql.DatabaseGrouped) { // another database of that name has another family
+		if len(rows) == 0 || !rows[0].Bool(tsql.DatabaseGrouped) { // a database outside the group only shares the name
 			return nil, errNoDatabase
 		}
 
@@ -75,7 +76,7 @@ func DoMasterKeyTask(ctx context.Context, srv *local.Server, task ag.MasterKeyTa
 	report, err := ReportMasterKey(ctx, srv, task.Database)
 	if err == nil && report.Modified == "" { // the database has no master key
 		if err = createMasterKey(ctx, srv, task); err == nil {
-			// before the proof, so that a later change of the key shows
+			// Read the new key's time before the password is verified, so that any later change is noticed.
 			report, err = ReportMasterKey(ctx, srv, task.Database)
 		}
 	}
@@ -95,6 +96,8 @@ func DoMasterKeyTask(ctx context.Context, srv *local.Server, task ag.MasterKeyTa
 	return report, err
 }
 
+// createMasterKey creates the master key of the task's database. It refuses if the password is too weak, or if a DDL
+// trigger could read the password.
 func createMasterKey(ctx context.Context, srv *local.Server, task ag.MasterKeyTask) error {
 	if err := CheckPasswordPolicy(task.Password); err != nil {
 		return err

@@ -33,8 +33,8 @@ const (
 type Reader struct {
 	*local.Server
 	// readLock is held during a reading, so that an older one never replaces a newer one.
-	readLock chan struct{}
-	last     atomic.Pointer[ag.Keys]
+	readLock    chan struct{}
+	lastReading atomic.Pointer[ag.Keys]
 }
 
 // New returns a Reader whose loop the caller starts.
@@ -43,24 +43,26 @@ func New(server *local.Server) *Reader {
 }
 
 // Status returns the last reading, or nil before the first. It outlives a restart of the server, as master does.
-func (k *Reader) Status() *ag.Keys { return k.last.Load() }
+func (r *Reader) Status() *ag.Keys { return r.lastReading.Load() }
 
-// Loop reads the keys until ctx ends.
-func (k *Reader) Loop(ctx context.Context) {
-	session := k.NewSysadminSession()
+// Loop regularly reads the server's certificates and master keys for the status, until ctx ends. In a group it also
+// searches the backup history for the certificates that backups need.
+func (r *Reader) Loop(ctx context.Context) {
+	session := r.NewSysadminSession()
 	defer session.Close()
 
 	var nextHistory time.Duration
-	for pause := time.Second; k.Pause(ctx, pause); {
-		if v := k.View.Snapshot(); !v.Accepted || !v.Serving() {
+	for pause := time.Second; r.Pause(ctx, pause); {
+		if v := r.View.Snapshot(); !v.Accepted || !v.Serving() {
 			session.Close()
 			continue
 		}
 
 		pause = readEvery
 
-		if k.Config.Group == "" && k.CurrentConfig().Encryption == nil {
-			k.last.Store(nil)
+		// A standalone server without an encryption policy has nothing to report.
+		if r.Config.Group == "" && r.CurrentConfig().Encryption == nil {
+			r.lastReading.Store(nil)
 			session.Close()
 
 			continue
@@ -68,20 +70,21 @@ func (k *Reader) Loop(ctx context.Context) {
 
 		conn, err := session.Open(ctx)
 		if err == nil {
-			_, err = k.readKeys(ctx, conn)
+			_, err = r.refreshKeys(ctx, conn)
 		}
 
-		now := k.Clock.Now().Mono
-		historyDue := now >= nextHistory && k.Config.Group != ""
-		if err == nil && historyDue && len(k.Status().Held) > 0 {
+		now := r.Clock.Now().Mono
+		historyDue := now >= nextHistory && r.Config.Group != ""
+		if err == nil && historyDue && len(r.Status().Held) > 0 {
 			nextHistory = now + historyEvery
-			err = k.readHistory(ctx, conn)
+			err = r.readHistory(ctx, conn)
 		}
 
 		if ctx.Err() == nil {
-			k.LogOnce("certificates and master keys", err)
+			r.LogOnce("certificates and master keys", err)
 		}
 
+		// The session is kept after an error message of SQL Server, because it still works.
 		if err != nil && mssql.AsError(err).Kind != ag.ErrMsg {
 			session.Close()
 		}
@@ -89,7 +92,7 @@ func (k *Reader) Loop(ctx context.Context) {
 }
 
 // readHistory marks as needed the certificates with which backups in the server's history were encrypted.
-func (k *Reader) readHistory(ctx context.Context, conn mssql.Conn) error {
+func (r *Reader) readHistory(ctx context.Context, conn mssql.Conn) error {
 	rows, err := mssql.Rows(conn.Query(ctx, tsql.BackupEncryptors()))
 	if err != nil || len(rows) == 0 {
 		return err
@@ -100,19 +103,19 @@ func (k *Reader) readHistory(ctx context.Context, conn mssql.Conn) error {
 		used = append(used, thumbprintOf(row))
 	}
 
-	_, err = k.readKeys(ctx, conn, used...)
+	_, err = r.refreshKeys(ctx, conn, used...)
 
 	return err
 }
 
 // Names reads the keys now, and returns the names of the certificates by thumbprint.
-func (k *Reader) Names(ctx context.Context, c mssql.Conn) (map[string]string, error) {
-	return k.readKeys(ctx, c)
+func (r *Reader) Names(ctx context.Context, c mssql.Conn) (map[string]string, error) {
+	return r.refreshKeys(ctx, c)
 }
 
 // MarkNeeded marks a certificate that the server has as needed on every replica, and updates the status at once.
-func (k *Reader) MarkNeeded(ctx context.Context, c mssql.Conn, thumbprint string) error {
-	_, err := k.readKeys(ctx, c, thumbprint)
+func (r *Reader) MarkNeeded(ctx context.Context, c mssql.Conn, thumbprint string) error {
+	_, err := r.refreshKeys(ctx, c, thumbprint)
 	return err
 }
 
@@ -120,13 +123,17 @@ func thumbprintOf(row mssql.Row) string {
 	return strings.ToUpper(hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint)))
 }
 
-// readKeys publishes a new reading, and returns the names of the certificates by thumbprint. keep has thumbprints to
-// mark as needed. A certificate that was once needed stays so until a user drops it, because backups and the
-// transaction log outlive a rotation. The list of such certificates is stored on the volume.
-func (k *Reader) readKeys(ctx context.Context, conn mssql.Conn, keep ...string) (names map[string]string, _ error) {
+// refreshKeys reads the server's certificates and master keys, and publishes them as the status. It returns the names
+// of the certificates by thumbprint. It also stores on the volume which certificates are needed, including those in
+// neededNow.
+func (r *Reader) refreshKeys(
+	ctx context.Context,
+	conn mssql.Conn,
+	neededNow ...string,
+) (names map[string]string, _ error) {
 	select {
-	case k.readLock <- struct{}{}:
-		defer func() { <-k.readLock }()
+	case r.readLock <- struct{}{}:
+		defer func() { <-r.readLock }()
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
@@ -141,45 +148,50 @@ func (k *Reader) readKeys(ctx context.Context, conn mssql.Conn, keep ...string) 
 	}
 
 	keys, names := parseKeys(sets)
-	keptBefore := k.Objects.Get().Certificates
-	if policy := k.CurrentConfig().Encryption; policy != nil {
-		keep = append(keep, policy.Certificate)
+	neededBefore := r.Objects.Get().Certificates
+	if policy := r.CurrentConfig().Encryption; policy != nil {
+		neededNow = append(neededNow, policy.Certificate)
 		keys.Newest = findNewestCertificate(*policy, names, sets[0])
 	}
 
 	for _, need := range keys.Needed {
-		keep = append(keep, need.Thumbprint)
+		neededNow = append(neededNow, need.Thumbprint)
 	}
 
-	// Of the certificates that the server has, keep those that are needed now or were needed before.
-	kept := slices.DeleteFunc(slices.Clone(keys.Held), func(thumbprint string) bool {
-		return !slices.Contains(keep, thumbprint) && !slices.Contains(keptBefore, thumbprint)
+	// A certificate that was needed once stays needed until a user drops it, because backups and the transaction log
+	// outlive a rotation.
+	needed := slices.DeleteFunc(slices.Clone(keys.Held), func(thumbprint string) bool {
+		return !slices.Contains(neededNow, thumbprint) && !slices.Contains(neededBefore, thumbprint)
 	})
-	if !slices.Equal(kept, keptBefore) {
-		if err = k.Objects.Update(func(o *volume.Objects) { o.Certificates = kept }); err != nil {
+	if !slices.Equal(needed, neededBefore) {
+		if err = r.Objects.Update(func(o *volume.Objects) { o.Certificates = needed }); err != nil {
 			err = fmt.Errorf("record the certificates that are needed: %w", err)
 		}
 	}
 
-	for _, thumbprint := range kept {
+	for _, thumbprint := range needed {
 		keys.Needed = addNeed(keys.Needed, ag.CertificateNeed{Thumbprint: thumbprint})
 	}
 
-	if thumbprint := keys.Newest.Thumbprint; thumbprint != "" && !slices.Contains(kept, thumbprint) {
+	// The newest certificate is reported as needed even before anything uses it.
+	if thumbprint := keys.Newest.Thumbprint; thumbprint != "" && !slices.Contains(needed, thumbprint) {
 		keys.Needed = append(keys.Needed, ag.CertificateNeed{Thumbprint: thumbprint, Unused: true})
-		kept = append(slices.Clip(kept), thumbprint)
+		needed = append(slices.Clip(needed), thumbprint)
 	}
 
-	truncateKeys(&keys, kept)
-	k.last.Store(&keys)
+	truncateKeys(&keys, needed)
+	r.lastReading.Store(&keys)
 
 	return names, err
 }
 
-// truncateKeys limits each list to maxKeys entries. It puts the certificates in needed first, so that they stay listed.
-func truncateKeys(keys *ag.Keys, needed []string) {
-	others := slices.DeleteFunc(keys.Held, func(thumbprint string) bool { return slices.Contains(needed, thumbprint) })
-	keys.Held = slices.Concat(needed, others)
+// truncateKeys limits each list of the status to maxKeys entries, and notes whether any was cut. It moves the needed
+// certificates to the front, so that they stay listed.
+func truncateKeys(keys *ag.Keys, neededThumbprints []string) {
+	others := slices.DeleteFunc(keys.Held, func(thumbprint string) bool {
+		return slices.Contains(neededThumbprints, thumbprint)
+	})
+	keys.Held = slices.Concat(neededThumbprints, others)
 
 	keys.CertificatesCut = max(len(keys.Held), len(keys.Needed)) > maxKeys
 	keys.MasterKeysCut = max(len(keys.MasterKeys), len(keys.FamiliesWithCredential)) > maxKeys
@@ -190,12 +202,13 @@ func truncateKeys(keys *ag.Keys, needed []string) {
 	keys.FamiliesWithCredential = truncateList(keys.FamiliesWithCredential)
 }
 
+// findNewestCertificate returns the thumbprint and the expiry date of the newest certificate for the encryption policy.
 func findNewestCertificate(
 	policy ag.EncryptionPolicy,
-	names map[string]string,
+	namesByThumbprint map[string]string,
 	certificates mssql.Result,
 ) (newest ag.NewestCertificate) {
-	newest.Thumbprint = objectsync.NewestCertificate(policy, names)
+	newest.Thumbprint = objectsync.NewestCertificate(policy, namesByThumbprint)
 	for _, row := range certificates.All() {
 		if thumbprintOf(row) == newest.Thumbprint {
 			newest.Expires = row.Time(tsql.CertificateExpiry).UTC()
@@ -212,6 +225,7 @@ func truncateList[T any](l []T) []T { return l[:min(len(l), maxKeys)] }
 func parseKeys(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 	names = map[string]string{}
 	for _, row := range sets[0].All() {
+		// The filter for logins also leaves out the certificates of the system and of the operator.
 		if name := row.Text(tsql.CertificateName); objectsync.IsCopiedLogin(name) {
 			keys.Held = append(keys.Held, thumbprintOf(row))
 			names[thumbprintOf(row)] = name
@@ -219,9 +233,9 @@ func parseKeys(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 	}
 
 	for _, row := range sets[1].All() {
-		if t := thumbprintOf(row); t != "" {
+		if thumbprint := thumbprintOf(row); thumbprint != "" {
 			keys.Needed = addNeed(keys.Needed, ag.CertificateNeed{
-				Thumbprint: t,
+				Thumbprint: thumbprint,
 				Database:   row.Text(tsql.DatabaseName),
 				InGroup:    row.Bool(tsql.DatabaseGrouped),
 			})
@@ -246,10 +260,13 @@ func parseKeys(sets []mssql.Result) (keys ag.Keys, names map[string]string) {
 	return keys, names
 }
 
-// addNeed adds need to needs, which has one entry for each certificate. The first entry stays, unless only the new one
-// is about a database in the group. Further databases of the group are listed in the entry's Others.
+// addNeed adds a need for a certificate to a list that has one entry for each certificate. If the certificate has an
+// entry already, a database in the group takes precedence over one outside. Further databases of the group go to the
+// entry's OtherDatabases.
 func addNeed(needs []ag.CertificateNeed, need ag.CertificateNeed) []ag.CertificateNeed {
-	switch i := slices.IndexFunc(needs, func(x ag.CertificateNeed) bool { return x.Thumbprint == need.Thumbprint }); {
+	switch i := slices.IndexFunc(needs, func(listed ag.CertificateNeed) bool {
+		return listed.Thumbprint == need.Thumbprint
+	}); {
 	case i < 0:
 		return append(needs, need)
 	case need.InGroup && !needs[i].InGroup:

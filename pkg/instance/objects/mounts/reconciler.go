@@ -44,18 +44,18 @@ type Reconciler struct {
 
 	// mu guards the rest.
 	mu sync.Mutex
-	// wanted are the volumes in the spec.
-	wanted []v1alpha1.VolumeKind
+	// wantedVolumes are the volumes in the spec.
+	wantedVolumes []v1alpha1.VolumeKind
 	// lastAttempt is the last attempt to place tempdb, or nil.
 	lastAttempt *attempt
 	// tempDBOffVolume is true if the running server has created files of tempdb outside its volume.
 	tempDBOffVolume bool
-	// oldFiles are the files that tempdb had before the restart that AtStart asked for. restartedIn is the number
-	// of the server start in which it asked, or 0.
-	oldFiles    []tempFile
-	restartedIn int64
-	// spoolLeftAt is when new backups began to avoid the backup volume, or nil.
-	spoolLeftAt *time.Duration
+	// oldFiles are the files that tempdb had before the restart that AtStart asked for. restartRequestedInStart is the
+	// number of the server start in which it asked, or 0.
+	oldFiles                []tempFile
+	restartRequestedInStart int64
+	// spoolLeavingSince is when new backups began to avoid the backup volume, or nil.
+	spoolLeavingSince *time.Duration
 }
 
 type attempt struct {
@@ -68,7 +68,7 @@ type report struct{ released, problems []string }
 
 // New returns a Reconciler whose loop the caller starts.
 func New(server *local.Server, deps Deps) *Reconciler {
-	reconciler := &Reconciler{Server: server, deps: deps, wanted: server.Config.Volumes}
+	reconciler := &Reconciler{Server: server, deps: deps, wantedVolumes: server.Config.Volumes}
 	if deps.Spool != nil {
 		deps.Spool.SetLeaving(!reconciler.wantsVolume(v1alpha1.VolumeBackup))
 	}
@@ -77,132 +77,136 @@ func New(server *local.Server, deps Deps) *Reconciler {
 }
 
 // Status returns the kinds of the removed volumes that the server no longer needs, and what a person must solve.
-func (k *Reconciler) Status() (released, problems []string) {
-	if k == nil {
+func (r *Reconciler) Status() (released, problems []string) {
+	if r == nil {
 		return nil, nil
 	}
 
-	if r := k.report.Load(); r != nil {
-		return r.released, r.problems
+	if current := r.report.Load(); current != nil {
+		return current.released, current.problems
 	}
 
 	return nil, nil
 }
 
 // wantsVolume reports whether the pod has a volume and is to keep it.
-func (k *Reconciler) wantsVolume(kind v1alpha1.VolumeKind) bool {
-	return k.Options.Mounts(kind) && slices.Contains(k.wanted, kind)
+func (r *Reconciler) wantsVolume(kind v1alpha1.VolumeKind) bool {
+	return r.Options.Mounts(kind) && slices.Contains(r.wantedVolumes, kind)
 }
 
-// AtStart places tempdb before a server that has just started counts as ready. It returns true if the server must
-// restart first, which it does once in a run at most. A failure leaves tempdb where it is, and the server runs.
-func (k *Reconciler) AtStart(ctx context.Context, c mssql.Conn) (restart bool) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+// AtStart moves tempdb to the volume that the spec wants, before a server that has just started counts as ready. SQL
+// Server uses the new paths only after a restart, so AtStart returns true to request one, at most once in a run. A
+// failure leaves tempdb where it is, and the server runs.
+func (r *Reconciler) AtStart(ctx context.Context, conn mssql.Conn) (restart bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 
-	mounted := k.Options.Mounts(v1alpha1.VolumeTempDB)
-	if k.restartedIn == k.Starts.Load() {
-		return true
+	mounted := r.Options.Mounts(v1alpha1.VolumeTempDB)
+	if r.restartRequestedInStart == r.Starts.Load() {
+		return true // the restart was requested, and has not happened yet
 	}
 
 	// Without the volume, the folder has files only if the server has just created them there.
-	inFolder, _ := os.ReadDir(k.Options.VolumeDir(v1alpha1.VolumeTempDB))
+	inFolder, _ := os.ReadDir(r.Options.VolumeDir(v1alpha1.VolumeTempDB))
 	if !mounted && len(inFolder) == 0 {
 		return false
 	}
 
-	files, moved := k.tryPlaceTempDB(ctx, c)
-	k.tempDBOffVolume = slices.ContainsFunc(files, func(f tempFile) bool {
-		return !isBelow(k.Options.VolumeDir(v1alpha1.VolumeTempDB), f.path)
+	files, moved := r.tryPlaceTempDB(ctx, conn)
+	r.tempDBOffVolume = slices.ContainsFunc(files, func(f tempFile) bool {
+		return !isBelow(r.Options.VolumeDir(v1alpha1.VolumeTempDB), f.path)
 	})
 	if files != nil {
-		k.removeOldFiles(files)
+		r.removeOldFiles(files)
 	}
 
-	// If the volume was removed from the spec, the operator restarts the pod.
-	volumeRemoved := mounted && !k.wantsVolume(v1alpha1.VolumeTempDB)
-	if len(moved) == 0 || k.restartedIn > 0 || volumeRemoved {
+	// No restart is needed if nothing was moved, and a second one is not allowed. If the volume was removed from the
+	// spec, the operator restarts the whole pod instead.
+	volumeRemoved := mounted && !r.wantsVolume(v1alpha1.VolumeTempDB)
+	if len(moved) == 0 || r.restartRequestedInStart > 0 || volumeRemoved {
 		return false
 	}
 
-	k.oldFiles = moved
-	k.restartedIn = k.Starts.Load()
+	r.oldFiles = moved
+	r.restartRequestedInStart = r.Starts.Load()
 
 	return true
 }
 
-// tryPlaceTempDB calls placeTempDB for the volume that the spec wants, and stores the outcome as the last attempt.
-func (k *Reconciler) tryPlaceTempDB(ctx context.Context, conn mssql.Conn) (files, moved []tempFile) {
+// tryPlaceTempDB moves the files of tempdb to the volume that the spec wants, and stores the outcome as the last
+// attempt. It returns all files with their earlier paths, and those that it has moved.
+func (r *Reconciler) tryPlaceTempDB(ctx context.Context, conn mssql.Conn) (files, moved []tempFile) {
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()
-	result := &attempt{onVolume: k.wantsVolume(v1alpha1.VolumeTempDB), at: k.Clock.Now().Mono}
+	result := &attempt{onVolume: r.wantsVolume(v1alpha1.VolumeTempDB), at: r.Clock.Now().Mono}
 
-	files, moved, result.err = k.placeTempDB(ctx, conn, result.onVolume)
-	k.lastAttempt = result
+	files, moved, result.err = r.placeTempDB(ctx, conn, result.onVolume)
+	r.lastAttempt = result
 	if len(moved) > 0 {
-		k.Log.Info("Files of tempdb were moved, from the next start on",
+		r.Log.Info("Files of tempdb were moved, from the next start on",
 			"files", len(moved), "onItsVolume", result.onVolume)
 	}
 
 	return files, moved
 }
 
-// Loop follows the configuration file until ctx ends.
-func (k *Reconciler) Loop(ctx context.Context) {
-	for k.Pause(ctx, roundEvery) {
-		k.runRound(ctx)
+// Loop moves tempdb and the spool when volumes are added to or removed from the spec, until ctx ends.
+func (r *Reconciler) Loop(ctx context.Context) {
+	for r.Pause(ctx, roundEvery) {
+		r.runRound(ctx)
 	}
 }
 
-// runRound rereads which volumes the spec wants, acts on that, and publishes the status.
-func (k *Reconciler) runRound(ctx context.Context) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+// runRound reads which volumes the spec wants, moves tempdb and the spool accordingly, and publishes the status.
+func (r *Reconciler) runRound(ctx context.Context) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 
-	if len(k.Options.Volumes) == 0 && k.lastAttempt == nil {
+	// A pod without additional volumes has nothing to do, unless tempdb had to be moved at its start.
+	if len(r.Options.Volumes) == 0 && r.lastAttempt == nil {
 		return
 	}
 
-	// A file that cannot be read must not bring back the volumes from the start of the container.
-	if config, err := k.LoadConfig(); err == nil {
-		k.wanted = config.Volumes
+	// If the file cannot be read, keep the volumes that were wanted last.
+	if config, err := r.LoadConfig(); err == nil {
+		r.wantedVolumes = config.Volumes
 	}
 
 	var status report
-	k.reconcileTempDB(ctx, &status)
-	k.reconcileSpool(&status)
-	k.report.Store(&status)
+	r.reconcileTempDB(ctx, &status)
+	r.reconcileSpool(&status)
+	r.report.Store(&status)
 }
 
 // reconcileTempDB moves tempdb to or from its volume when an attempt is due, and adds the outcome to status.
-func (k *Reconciler) reconcileTempDB(ctx context.Context, status *report) {
-	mounted := k.Options.Mounts(v1alpha1.VolumeTempDB)
-	onVolume := k.wantsVolume(v1alpha1.VolumeTempDB)
-	if !mounted && k.lastAttempt == nil {
+func (r *Reconciler) reconcileTempDB(ctx context.Context, status *report) {
+	mounted := r.Options.Mounts(v1alpha1.VolumeTempDB)
+	onVolume := r.wantsVolume(v1alpha1.VolumeTempDB)
+	if !mounted && r.lastAttempt == nil {
 		return
 	}
 
-	now := k.Clock.Now().Mono
+	now := r.Clock.Now().Mono
 
-	untried := k.lastAttempt == nil || k.lastAttempt.onVolume != onVolume
-	due := untried || (k.lastAttempt.err != nil && now-k.lastAttempt.at >= retryEvery)
-	if v := k.View.Snapshot(); due && v.Accepted && v.Serving() {
-		if conn, err := k.DialSysadmin(ctx); err != nil {
-			k.lastAttempt = &attempt{onVolume: onVolume, at: now, err: err}
+	untried := r.lastAttempt == nil || r.lastAttempt.onVolume != onVolume
+	due := untried || (r.lastAttempt.err != nil && now-r.lastAttempt.at >= retryEvery)
+	if v := r.View.Snapshot(); due && v.Accepted && v.Serving() {
+		if conn, err := r.DialSysadmin(ctx); err != nil {
+			r.lastAttempt = &attempt{onVolume: onVolume, at: now, err: err}
 		} else {
-			k.tryPlaceTempDB(ctx, conn)
+			r.tryPlaceTempDB(ctx, conn)
 			_ = conn.Close()
 		}
 	}
 
-	switch last := k.lastAttempt; {
+	switch last := r.lastAttempt; {
 	case last == nil || last.onVolume != onVolume: // nothing to report before the first attempt
 	case last.err != nil:
 		status.problems = append(status.problems, "tempdb cannot be moved: "+last.err.Error())
-	case onVolume && k.tempDBOffVolume:
+	case onVolume && r.tempDBOffVolume:
 		status.problems = append(status.problems,
 			"tempdb uses its volume after the next restart: "+
-				advice.For(k.Config.Namespace, k.Config.Name).RestartReplica(k.Identity.Pod))
+				advice.For(r.Config.Namespace, r.Config.Name).RestartReplica(r.Identity.Pod))
 	case mounted && !onVolume:
 		status.released = append(status.released, string(v1alpha1.VolumeTempDB))
 	}
@@ -210,32 +214,32 @@ func (k *Reconciler) reconcileTempDB(ctx context.Context, status *report) {
 
 // reconcileSpool directs new backups away from a backup volume that was removed from the spec. It adds the volume to
 // status as released once no backup on it waits for its upload.
-func (k *Reconciler) reconcileSpool(status *report) {
-	if k.deps.Spool == nil {
+func (r *Reconciler) reconcileSpool(status *report) {
+	if r.deps.Spool == nil {
 		return
 	}
 
-	leaving := !k.wantsVolume(v1alpha1.VolumeBackup)
-	now := k.Clock.Now().Mono
-	k.deps.Spool.SetLeaving(leaving)
+	leaving := !r.wantsVolume(v1alpha1.VolumeBackup)
+	now := r.Clock.Now().Mono
+	r.deps.Spool.SetLeaving(leaving)
 
 	if !leaving {
-		k.spoolLeftAt = nil
+		r.spoolLeavingSince = nil
 		return
 	}
 
-	if k.spoolLeftAt == nil {
-		k.spoolLeftAt = &now
+	if r.spoolLeavingSince == nil {
+		r.spoolLeavingSince = &now
 		return // a backup that has just chosen the volume is seen in the next round
 	}
 
-	switch waiting, err := k.deps.Waiting(k.deps.Spool.OnBackupVolume()); {
+	switch waiting, err := r.deps.Waiting(r.deps.Spool.OnBackupVolume()); {
 	case waiting == 0 && err == nil:
 		status.released = append(status.released, string(v1alpha1.VolumeBackup))
-	case now-*k.spoolLeftAt >= uploadTimeout:
+	case now-*r.spoolLeavingSince >= uploadTimeout:
 		status.problems = append(status.problems,
 			"the backup volume stays mounted, because backups on it may not be in the store yet. "+
-				"Repair the uploads or, to give those backups up: "+advice.On(k.Config.Namespace, "pvc",
-				v1alpha1.VolumeBackup.ClaimName(k.Identity.Pod)).Confirm(v1alpha1.AnnotationReleased))
+				"Repair the uploads or, to give those backups up: "+advice.On(r.Config.Namespace, "pvc",
+				v1alpha1.VolumeBackup.ClaimName(r.Identity.Pod)).Confirm(v1alpha1.AnnotationReleased))
 	}
 }

@@ -51,21 +51,21 @@ func (c *catalog) Exec(_ context.Context, batch string) error {
 	return nil
 }
 
-type rig struct {
+type testPod struct {
 	*Reconciler
 	t       *testing.T
 	server  *catalog
 	waiting int
 }
 
-// newRig returns a pod that mounts the kinds, which are also in the spec. tempdb is on the volume of the kind at.
-func newRig(t *testing.T, at v1alpha1.VolumeKind, kinds ...v1alpha1.VolumeKind) *rig {
+// newTestPod returns a pod that mounts the kinds, which are also in the spec. tempdb is on the volume of the kind at.
+func newTestPod(t *testing.T, at v1alpha1.VolumeKind, kinds ...v1alpha1.VolumeKind) *testPod {
 	t.Helper()
 	srv, _ := instancetest.NewServer(t, t.TempDir())
 	srv.Options.Volumes, srv.Options.VolumesDir, srv.Options.ConfigFile = kinds, t.TempDir(),
 		filepath.Join(t.TempDir(), "instance.json")
 	srv.Config.Volumes = kinds
-	r := &rig{t: t, server: &catalog{pages: 1}}
+	r := &testPod{t: t, server: &catalog{pages: 1}}
 
 	srv.Dial = func(context.Context, string, string) (mssql.Conn, error) { return r.server, nil }
 	deps := Deps{Waiting: func(spool.Disk) (int, error) { return r.waiting, nil }}
@@ -81,7 +81,7 @@ func newRig(t *testing.T, at v1alpha1.VolumeKind, kinds ...v1alpha1.VolumeKind) 
 	return r
 }
 
-func (r *rig) folder(kind v1alpha1.VolumeKind) string {
+func (r *testPod) folder(kind v1alpha1.VolumeKind) string {
 	if kind == v1alpha1.VolumeData {
 		return filepath.Join(r.Options.DataDir, "data")
 	}
@@ -90,7 +90,7 @@ func (r *rig) folder(kind v1alpha1.VolumeKind) string {
 }
 
 // start creates the files as a starting server does, and reports whether the keeper asks for a restart.
-func (r *rig) start() bool {
+func (r *testPod) start() bool {
 	r.t.Helper()
 
 	for _, path := range r.server.paths {
@@ -105,7 +105,7 @@ func (r *rig) start() bool {
 }
 
 // spec sets the volumes of the spec, runs two rounds, and returns the status.
-func (r *rig) spec(kinds ...v1alpha1.VolumeKind) (released, problems string) {
+func (r *testPod) spec(kinds ...v1alpha1.VolumeKind) (released, problems string) {
 	r.t.Helper()
 	c := r.Config
 	c.Volumes = kinds
@@ -122,7 +122,7 @@ func (r *rig) spec(kinds ...v1alpha1.VolumeKind) (released, problems string) {
 	return strings.Join(a, ","), strings.Join(b, "; ")
 }
 
-func (r *rig) wantAllIn(kind v1alpha1.VolumeKind) {
+func (r *testPod) wantAllIn(kind v1alpha1.VolumeKind) {
 	r.t.Helper()
 
 	if slices.ContainsFunc(r.server.paths, func(p string) bool { return filepath.Dir(p) != r.folder(kind) }) ||
@@ -134,7 +134,7 @@ func (r *rig) wantAllIn(kind v1alpha1.VolumeKind) {
 func TestKeeper_TempDBComesWithOneRestartAndGoesBackBeforeItsVolumeIsReleased(t *testing.T) {
 	t.Parallel()
 
-	r := newRig(t, v1alpha1.VolumeData, v1alpha1.VolumeTempDB)
+	r := newTestPod(t, v1alpha1.VolumeData, v1alpha1.VolumeTempDB)
 	if !r.start() || !r.AtStart(t.Context(), r.server) {
 		t.Fatal("the server counts as started with tempdb on the data volume")
 	}
@@ -169,7 +169,7 @@ func TestKeeper_TempDBComesWithOneRestartAndGoesBackBeforeItsVolumeIsReleased(t 
 func TestKeeper_MovesTempDBBackWhenItsVolumeWentFirst(t *testing.T) {
 	t.Parallel()
 
-	r := newRig(t, v1alpha1.VolumeTempDB)
+	r := newTestPod(t, v1alpha1.VolumeTempDB)
 	if !r.start() || r.start() {
 		t.Error("want exactly one restart")
 	}
@@ -179,7 +179,7 @@ func TestKeeper_MovesTempDBBackWhenItsVolumeWentFirst(t *testing.T) {
 
 func TestKeeper_AsksNothingOfAServerThatNeverHadTheVolume(t *testing.T) {
 	t.Parallel()
-	r := newRig(t, v1alpha1.VolumeData)
+	r := newTestPod(t, v1alpha1.VolumeData)
 	r.Starts.Add(1)
 
 	if r.AtStart(t.Context(), nil) {
@@ -190,7 +190,7 @@ func TestKeeper_AsksNothingOfAServerThatNeverHadTheVolume(t *testing.T) {
 func TestKeeper_LeavesTempDBWhereItIsIfItDoesNotFit(t *testing.T) {
 	t.Parallel()
 
-	r := newRig(t, v1alpha1.VolumeData, v1alpha1.VolumeTempDB)
+	r := newTestPod(t, v1alpha1.VolumeData, v1alpha1.VolumeTempDB)
 	r.server.pages = 1 << 40
 	if r.start() {
 		t.Error("it restarts")
@@ -207,7 +207,7 @@ func TestKeeper_LeavesTempDBWhereItIsIfItDoesNotFit(t *testing.T) {
 func TestKeeper_ReleasesTheBackupVolumeOnlyWhenNothingWaitsOnIt(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		r := newRig(t, v1alpha1.VolumeData, v1alpha1.VolumeBackup)
+		r := newTestPod(t, v1alpha1.VolumeData, v1alpha1.VolumeBackup)
 		if released, _ := r.spec(v1alpha1.VolumeBackup); released != "" {
 			t.Error("a volume of the spec is released")
 		}

@@ -28,8 +28,8 @@ type tempFile struct {
 	bytes      int64
 }
 
-// fileName depends only on the file's number, so that no two files get one path, and none gets that of a
-// user's database.
+// fileName returns the name that a file of tempdb gets when it is moved. The name follows from the file's ID, so that
+// it collides neither with another file of tempdb nor with one of a user's database.
 func (f tempFile) fileName() string {
 	switch {
 	case f.id == 1:
@@ -43,6 +43,7 @@ func (f tempFile) fileName() string {
 	return fmt.Sprintf("tempdb_%d.ndf", f.id)
 }
 
+// readTempFiles returns the files of tempdb, with the paths and sizes that they get at the next start.
 func readTempFiles(ctx context.Context, c mssql.Conn) (files []tempFile, _ error) {
 	results, err := c.Query(ctx, tsql.TempDBFiles())
 	if err != nil {
@@ -66,20 +67,21 @@ func readTempFiles(ctx context.Context, c mssql.Conn) (files []tempFile, _ error
 	return files, nil
 }
 
-// placeTempDB moves all files of tempdb to its volume if onVolume is true. Otherwise it moves the files on that volume
-// to the data volume. It returns all files as they were before, and the ones that it has moved.
-func (k *Reconciler) placeTempDB(
+// placeTempDB moves the files of tempdb, with effect from the next start. If onVolume is true, all go to the tempdb
+// volume. Otherwise those on the tempdb volume go to the data volume. It returns all files with their earlier paths,
+// and those that it has moved.
+func (r *Reconciler) placeTempDB(
 	ctx context.Context,
 	conn mssql.Conn,
 	onVolume bool,
 ) (files, moved []tempFile, err error) {
-	volumeDir := k.Options.VolumeDir(v1alpha1.VolumeTempDB)
+	volumeDir := r.Options.VolumeDir(v1alpha1.VolumeTempDB)
 
 	kind := v1alpha1.VolumeTempDB
 	folder := volumeDir
 	if !onVolume {
 		kind = v1alpha1.VolumeData
-		folder = filepath.Join(k.Options.DataDir, "data")
+		folder = filepath.Join(r.Options.DataDir, "data")
 	}
 
 	if files, err = readTempFiles(ctx, conn); err != nil {
@@ -93,7 +95,7 @@ func (k *Reconciler) placeTempDB(
 		return files, nil, nil
 	}
 
-	if err := k.checkRoom(misplaced, kind, folder); err != nil {
+	if err := r.checkRoom(misplaced, kind, folder); err != nil {
 		return files, nil, err
 	}
 
@@ -114,7 +116,7 @@ func isBelow(dir, path string) bool {
 }
 
 // checkRoom returns an error unless the files fit into the folder. SQL Server does not start if it cannot create them.
-func (k *Reconciler) checkRoom(files []tempFile, kind v1alpha1.VolumeKind, folder string) error {
+func (r *Reconciler) checkRoom(files []tempFile, kind v1alpha1.VolumeKind, folder string) error {
 	if err := os.MkdirAll(folder, 0o770); err != nil {
 		return err
 	}
@@ -134,23 +136,23 @@ func (k *Reconciler) checkRoom(files []tempFile, kind v1alpha1.VolumeKind, folde
 
 	if need > space.Free {
 		return fmt.Errorf("its files start with %s, and the %s volume has no room for them. Enlarge it: %s",
-			humanize.Size(need), kind, advice.For(k.Config.Namespace, k.Config.Name).Resize(kind.SizeFlag(), "SIZE"))
+			humanize.Size(need), kind, advice.For(r.Config.Namespace, r.Config.Name).Resize(kind.SizeFlag(), "SIZE"))
 	}
 
 	return nil
 }
 
 // removeOldFiles deletes the files that tempdb had before the restart, except those that it still uses.
-func (k *Reconciler) removeOldFiles(current []tempFile) {
-	for _, old := range k.oldFiles {
+func (r *Reconciler) removeOldFiles(current []tempFile) {
+	for _, old := range r.oldFiles {
 		if slices.ContainsFunc(current, func(f tempFile) bool { return f.path == old.path }) {
 			continue
 		}
 
 		if err := os.Remove(old.path); err != nil && !errors.Is(err, os.ErrNotExist) {
-			k.Log.Warn("Cannot delete a former file of tempdb", "file", old.path, "err", err.Error())
+			r.Log.Warn("Cannot delete a former file of tempdb", "file", old.path, "err", err.Error())
 		}
 	}
 
-	k.oldFiles = nil
+	r.oldFiles = nil
 }

@@ -17,7 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/certfile"
 )
 
-// InstallCertificate carries out an [ag.CertificateTask] in a sysadmin session.
+// InstallCertificate creates the task's certificate with its private key in master, unless it exists, and returns its
+// thumbprint. If the task asks for it, it also verifies that the key fits. conn must be a sysadmin session.
 func InstallCertificate(ctx context.Context, conn mssql.Conn, task ag.CertificateTask) (thumbprint string, err error) {
 	thumbprint = task.Thumbprint()
 
@@ -30,6 +31,7 @@ func InstallCertificate(ctx context.Context, conn mssql.Conn, task ag.Certificat
 		Password:   task.Password,
 	}})
 	if err == nil && len(writer.Refused) > 0 {
+		// The writer words its refusals for a restore, so they are reworded here.
 		err = errors.New(strings.ReplaceAll(strings.Join(writer.Refused, "; "), notRestored, " is not created: ") +
 			certfile.PasswordHint(task.Password))
 	}

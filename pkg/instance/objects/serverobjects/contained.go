@@ -23,9 +23,9 @@ import (
 // primary must recover it first.
 const insideTimeout = time.Minute
 
-// dialInside opens the session for the logins of applications. It waits for a restore, whose logins must
-// be there first.
-func (cp *Copier) dialInside(ctx context.Context) (mssql.Conn, error) {
+// dialInsideIfRestored opens a sysadmin session that sees the logins of applications. In a contained group, that is a
+// session inside the group. It fails while such a group still waits for its logins to be restored from backups.
+func (cp *Copier) dialInsideIfRestored(ctx context.Context) (mssql.Conn, error) {
 	if cp.recovery.AwaitsLogins() {
 		return nil, &ag.Error{
 			Kind:    ag.ErrUnreachable,
@@ -40,44 +40,44 @@ func (cp *Copier) dialInside(ctx context.Context) (mssql.Conn, error) {
 // joins, because from then on only logins inside the group can use it. It changes no login that the group has, and
 // returns one sentence for each login that it could not copy.
 func (cp *Copier) Admit(ctx context.Context, database string) (refused []string, err error) {
-	outside := cp.NewSysadminSession()
-	inside := local.SessionOf(cp.dialInside)
-	defer outside.Close()
-	defer inside.Close()
+	instanceSession := cp.NewSysadminSession()
+	groupSession := local.SessionOf(cp.dialInsideIfRestored)
+	defer instanceSession.Close()
+	defer groupSession.Close()
 
-	outsideConn, outsideLogins, err := openLogins(ctx, outside)
+	instanceConn, instanceLogins, err := openLogins(ctx, instanceSession)
 	if err != nil {
 		return nil, err
 	}
 
-	insideConn, insideLogins, err := openLogins(ctx, inside)
+	groupConn, groupLogins, err := openLogins(ctx, groupSession)
 	if err != nil {
 		return nil, err
 	}
 
-	users, err := firstRows(ctx, outsideConn, "the users of database "+database, tsql.UserSIDs(database))
+	users, err := queryRows(ctx, instanceConn, "the users of database "+database, tsql.UserSIDs(database))
 	if err != nil {
 		return nil, err
 	}
 
 	var sids []string
-	for _, u := range users {
-		sids = append(sids, hexOf(u.Bytes("sid")))
+	for _, user := range users {
+		sids = append(sids, hexOf(user.Bytes("sid")))
 	}
 
-	needed := objectsync.LoginsToCopyInside(outsideLogins, insideLogins, sids)
+	needed := objectsync.LoginsToCopyInside(instanceLogins, groupLogins, sids)
 	hashes := map[string]string{}
 
 	if len(needed) == 0 {
 		return nil, nil
 	}
 
-	for _, l := range needed {
-		hashes[l.SID] = hexOf(l.Hash)
-		cp.Log.Info("Login is copied into the contained group", "login", l.Name, "database", database)
+	for _, login := range needed {
+		hashes[login.SID] = hexOf(login.Hash)
+		cp.Log.Info("Login is copied into the contained group", "login", login.Name, "database", database)
 	}
 
-	writer := SetWriter{Conn: insideConn, Dial: cp.dialInside}
+	writer := SetWriter{Conn: groupConn, Dial: cp.dialInsideIfRestored}
 	err = writer.Logins(ctx, needed, hashes)
 	for _, text := range writer.Refused {
 		refused = append(refused, strings.Replace(text, notRestored, " cannot be copied into the contained group: ", 1))
@@ -98,16 +98,17 @@ func openLogins(ctx context.Context, s *local.SysadminSession) (mssql.Conn, []ag
 	return c, server.Logins, err
 }
 
-// InsideLoop maintains, on the primary of a contained group, the login of the instance managers and the password of sa,
-// until ctx ends. The group's sa is a copy made when the group was created, so without this loop an old password would
-// stay valid after its rotation.
+// InsideLoop keeps the sa login inside a contained group equal to the instance's sa, until ctx ends. The group's sa is
+// a copy made when the group was created, so an old password would otherwise stay valid after a rotation. Only the
+// primary does this, and its session also maintains the instance managers' login in the group.
 func (cp *Copier) InsideLoop(ctx context.Context) {
-	var applied ag.Login
+	var lastSyncedSA ag.Login
 	var nextCheck, failingSince time.Duration
 	for cp.Config.Contained && cp.Pause(ctx, cp.Timing().RenewInterval) {
 		view := cp.View.Snapshot()
 		now := cp.Clock.Now().Mono
 		sa := cp.publishedSA()
+		// Every replica checks that it has the group's machine key.
 		cp.machineKeyProblem.Store(new(volume.DescribeMachineKeyMismatch(cp.Options, cp.Config, cp.Identity.Pod)))
 
 		isPrimary := view.LocalKnown && view.Local.Role == ag.RolePrimary
@@ -119,7 +120,7 @@ func (cp *Copier) InsideLoop(ctx context.Context) {
 			continue
 		}
 
-		if now < nextCheck && reflect.DeepEqual(sa, applied) {
+		if now < nextCheck && reflect.DeepEqual(sa, lastSyncedSA) {
 			continue
 		}
 
@@ -128,15 +129,15 @@ func (cp *Copier) InsideLoop(ctx context.Context) {
 
 		switch {
 		case err == nil:
-			applied = sa
+			lastSyncedSA = sa
 			nextCheck = now + recompareInterval
 			failingSince = 0
 			cp.insideProblem.Store(nil)
-		case failingSince == 0:
+		case failingSince == 0: // the first failure, which is not reported yet
 			failingSince = now
 		case now-failingSince >= insideTimeout:
 			// Try less often from now on, because each attempt can leave failed logins in the error log.
-			applied = sa
+			lastSyncedSA = sa
 			nextCheck = now + recompareInterval
 			cp.insideProblem.Store(new("cannot manage the logins inside the contained group: " + err.Error()))
 		}
@@ -159,8 +160,8 @@ func (cp *Copier) InsideProblems() (problems []string) {
 // logins.
 func (cp *Copier) publishedSA() (sa ag.Login) {
 	cp.logins.withLock(func(l *loginCopies) {
-		if i := slices.IndexFunc(l.logins, isSA); l.primary && i >= 0 {
-			sa = l.logins[i]
+		if i := slices.IndexFunc(l.publishedLogins, isSA); l.publishesAsPrimary && i >= 0 {
+			sa = l.publishedLogins[i]
 		}
 	})
 
@@ -169,32 +170,33 @@ func (cp *Copier) publishedSA() (sa ag.Login) {
 
 func isSA(l ag.Login) bool { return l.SID == ag.SIDOfSA }
 
-// syncInsideSA updates the sa inside the contained group from outside, which is the sa of the instance.
-func (cp *Copier) syncInsideSA(ctx context.Context, outside ag.Login) error {
+// syncInsideSA updates the sa login inside the contained group to match the instance's sa. It does nothing if either
+// login is not known.
+func (cp *Copier) syncInsideSA(ctx context.Context, instanceSA ag.Login) error {
 	session := cp.NewInsideSession()
 	defer session.Close()
 
 	conn, logins, err := openLogins(ctx, session)
 	i := slices.IndexFunc(logins, isSA)
-	if err != nil || i < 0 || !isSA(outside) {
+	if err != nil || i < 0 || !isSA(instanceSA) {
 		return err
 	}
 
-	if want := objectsync.InsideSA(logins[i], outside); !reflect.DeepEqual(want, logins[i]) {
+	if want := objectsync.InsideSA(logins[i], instanceSA); !reflect.DeepEqual(want, logins[i]) {
 		return execSecret(ctx, conn, tsql.ChangeLogin(logins[i], want))
 	}
 
 	return nil
 }
 
-// DefaultDatabases gives the logins that [SetWriter.Logins] has left with master their default databases,
-// where those exist now.
-func (w *SetWriter) DefaultDatabases(ctx context.Context, all []ag.Login) error {
-	here, err := readLogins(ctx, w.Conn)
-	for _, login := range all {
-		existing, exists := findCounterpart(here.Logins, login)
+// DefaultDatabases gives restored logins their original default databases. A login that was restored before its default
+// database got master instead. It is corrected if that database exists now.
+func (w *SetWriter) DefaultDatabases(ctx context.Context, originals []ag.Login) error {
+	server, err := readLogins(ctx, w.Conn)
+	for _, login := range originals {
+		existing, exists := findCounterpart(server.Logins, login)
 		fellBackToMaster := exists && existing.Database == "master" && login.Database != existing.Database
-		if err == nil && fellBackToMaster && slices.Contains(here.Databases, login.Database) {
+		if err == nil && fellBackToMaster && slices.Contains(server.Databases, login.Database) {
 			want := existing
 			want.Database = login.Database
 			err = w.recordIfRefused("the default database of login "+login.Name,

@@ -13,7 +13,7 @@ func TestAContainedGroupGetsNoCaptureJobsOutside(t *testing.T) {
 	t.Parallel()
 	jc := jobCopier{Server: &local.Server{Config: config.Config{Contained: true}}}
 	// Without a session, any statement panics.
-	if err := jc.setUpChangeCapture(t.Context(), nil, serverJobs{captured: []string{"orders"}}); err != nil {
+	if err := jc.setUpChangeCapture(t.Context(), nil, serverJobs{capturedDatabases: []string{"orders"}}); err != nil {
 		t.Error(err)
 	}
 }

@@ -30,9 +30,9 @@ type Copier struct {
 	lister Lister
 	logins loginCopies
 	jobs   jobCopier
-	// roundAsked requests a round now. The loop closes the channel that it receives when that round has ended.
-	roundAsked  chan chan struct{}
-	syncRequest syncRequest
+	// roundRequests requests a round now. The loop closes the channel that it receives when that round has ended.
+	roundRequests chan chan struct{}
+	syncRequest   syncRequest
 	// loginTasks is a separate queue, so that a login does not wait for a database, which may take hours to join.
 	loginTasks *task.Queue
 	// windowsTasks is a separate queue too, so that no SQL login waits for Active Directory.
@@ -45,17 +45,17 @@ type Copier struct {
 	insideProblem, machineKeyProblem atomic.Pointer[string]
 }
 
-// NewCopier returns a Copier whose loops the caller starts. If others is nil, the caller must not start CopyLoop, and
-// AwaitLogins and SyncNow return immediately.
-func NewCopier(server *local.Server, leaseState func() lease.State, others Lister, recovery Recovery) *Copier {
+// NewCopier returns a Copier whose loops the caller starts. A nil lister turns the copying off: the caller must then
+// not start CopyLoop, and AwaitLogins and SyncNow return immediately.
+func NewCopier(server *local.Server, leaseState func() lease.State, lister Lister, recovery Recovery) *Copier {
 	cp := &Copier{
-		Server:       server,
-		leaseState:   leaseState,
-		recovery:     recovery,
-		lister:       others,
-		roundAsked:   make(chan chan struct{}),
-		loginTasks:   task.NewQueue(),
-		windowsTasks: task.NewQueue(),
+		Server:        server,
+		leaseState:    leaseState,
+		recovery:      recovery,
+		lister:        lister,
+		roundRequests: make(chan chan struct{}),
+		loginTasks:    task.NewQueue(),
+		windowsTasks:  task.NewQueue(),
 	}
 	cp.jobs = jobCopier{Server: server, askOthers: cp.askOthers}
 

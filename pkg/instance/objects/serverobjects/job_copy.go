@@ -40,10 +40,11 @@ type jobCopier struct {
 
 // jobCopies is the copy loop's state for jobs and messages.
 type jobCopies struct {
-	// seen is the result of the last read as the primary, made at readAt. It is valid only if known is true.
-	seen   serverJobs
-	known  bool
-	readAt time.Duration
+	// lastReading is the result of the last read as the primary, made at readAt. It is valid only if
+	// hasReading is true.
+	lastReading serverJobs
+	hasReading  bool
+	readAt      time.Duration
 	// uncopied lists the primary's objects that are not copied to the secondaries.
 	uncopied objectsync.Uncopied
 	// problem is the error from recovering or enabling jobs after the last read.
@@ -70,8 +71,8 @@ func (jc *jobCopier) jobRecords() (jobs, messages objectsync.Record) {
 	return o.Jobs, o.Messages
 }
 
-// rememberJobs stores the records of jobs and messages on the volume, if they have changed.
-func (jc *jobCopier) rememberJobs(jobs, messages objectsync.Record) error {
+// saveJobRecords stores the records of jobs and messages on the volume, if they have changed.
+func (jc *jobCopier) saveJobRecords(jobs, messages objectsync.Record) error {
 	if o := jc.Objects.Get(); o.Group == jc.Config.UID &&
 		reflect.DeepEqual(o.Jobs, jobs) &&
 		reflect.DeepEqual(o.Messages, messages) {
@@ -85,14 +86,15 @@ func (jc *jobCopier) rememberJobs(jobs, messages objectsync.Record) error {
 	})
 }
 
-// watchJobs reads the jobs and messages on the primary and adds them to list. After a promotion it also
-// enables the jobs.
-func (jc *jobCopier) watchJobs(
+// addPrimaryJobsToList adds the primary's jobs and messages to the list that the secondaries copy. It reads them from
+// the server if the last reading is old or forceRead is true. A new primary also recreates what it lacks, and enables
+// the jobs that it had disabled as a secondary.
+func (jc *jobCopier) addPrimaryJobsToList(
 	ctx context.Context,
 	conn mssql.Conn,
-	watched objectsync.Reading,
+	reading objectsync.Reading,
 	list *objectsync.List,
-	fresh bool,
+	forceRead bool,
 ) error {
 	state := &jc.state
 	state.primaryJobsDisabled = false
@@ -100,50 +102,55 @@ func (jc *jobCopier) watchJobs(
 	ctx, cancel := context.WithTimeout(ctx, jobsTimeout)
 	defer cancel()
 
-	jobs, messages := jc.jobRecords()
+	jobRecord, messageRecord := jc.jobRecords()
 	now := jc.Clock.Now().Mono
 
-	hasJobsToEnable := jobs.Follows && len(jobs.Waiting) > 0
-	isStale := !state.known || now-state.readAt >= jobsInterval
-	if fresh || hasJobsToEnable || isStale {
-		seen, err := readJobs(ctx, conn)
+	hasJobsToEnable := jobRecord.Follows && len(jobRecord.Waiting) > 0
+	isStale := !state.hasReading || now-state.readAt >= jobsInterval
+	if forceRead || hasJobsToEnable || isStale {
+		localJobs, err := readJobs(ctx, conn)
 		if err != nil {
 			return err
 		}
 
 		var problem error
-		watched.FirstSinceStart = !state.known
+		reading.FirstSinceStart = !state.hasReading
 
-		jobs = updateNamedRecord(jc, objectsync.Jobs, jc.jobMode(), jobs, watched, state.seen.jobs, seen.jobs)
-		messages = updateNamedRecord(
-			jc, objectsync.Messages, jc.LoginMode(), messages, watched, state.seen.messages, seen.messages,
+		jobRecord = updateNamedRecord(
+			jc, objectsync.Jobs, jc.jobMode(), jobRecord, reading, state.lastReading.jobs, localJobs.jobs,
+		)
+		messageRecord = updateNamedRecord(
+			jc, objectsync.Messages, jc.LoginMode(), messageRecord, reading, state.lastReading.messages,
+			localJobs.messages,
 		)
 
-		mayLackJobs := jobs.Begun && !jobs.Complete
-		mayLackMessages := messages.Begun && !messages.Complete
+		mayLackJobs := jobRecord.Begun && !jobRecord.Complete
+		mayLackMessages := messageRecord.Begun && !messageRecord.Complete
 		if mayLackJobs || mayLackMessages {
-			seen, jobs, messages, problem = jc.recoverJobs(ctx, conn, seen, jobs, messages)
+			localJobs, jobRecord, messageRecord, problem = jc.recoverJobs(
+				ctx, conn, localJobs, jobRecord, messageRecord,
+			)
 		}
 
-		if jobs.Follows { // this server was a secondary, and has not enabled all of the primary's jobs yet
-			jobs.Waiting, err = enableJobs(ctx, conn, &seen, jobs.Waiting)
-			err = errors.Join(err, jc.setUpChangeCapture(ctx, conn, seen))
-			jobs.Follows = err != nil
+		if jobRecord.Follows { // this server was a secondary, and has not enabled all of the primary's jobs yet
+			jobRecord.Waiting, err = enableJobs(ctx, conn, &localJobs, jobRecord.Waiting)
+			err = errors.Join(err, jc.setUpChangeCapture(ctx, conn, localJobs))
+			jobRecord.Follows = err != nil // try again in the next round
 			problem = errors.Join(problem, err)
-		} else if err := jc.rememberCapture(objectsync.Capture{Known: true, Jobs: seen.capture}); err != nil {
+		} else if err := jc.saveCapture(objectsync.Capture{Known: true, Jobs: localJobs.captureJobs}); err != nil {
 			return err
 		}
 
-		if err := jc.rememberJobs(jobs, messages); err != nil {
+		if err := jc.saveJobRecords(jobRecord, messageRecord); err != nil {
 			return err
 		}
 
-		state.seen = seen
-		state.known = true
+		state.lastReading = localJobs
+		state.hasReading = true
 		state.readAt = now
 
 		state.problem = problem
-		uncopied, err := readUncopied(ctx, conn, seen.master)
+		uncopied, err := readUncopied(ctx, conn, localJobs.masterObjects)
 		jc.LogOnce("objects that are not copied", err)
 
 		if err == nil {
@@ -151,31 +158,32 @@ func (jc *jobCopier) watchJobs(
 		}
 	}
 
-	list.Jobs = objectsync.Jobs.ListForPeers(jobs, objectsync.JobsForNextPrimary(state.seen.jobs, jobs))
-	list.Messages = objectsync.Messages.ListForPeers(messages, state.seen.messages)
+	list.Jobs = objectsync.Jobs.ListForPeers(jobRecord,
+		objectsync.JobsForNextPrimary(state.lastReading.jobs, jobRecord))
+	list.Messages = objectsync.Messages.ListForPeers(messageRecord, state.lastReading.messages)
 	list.Capture = jc.lastCapture()
-	list.Master = objectsync.MasterObjectsUsedByJobs(state.seen.jobs, state.seen.master)
+	list.Master = objectsync.MasterObjectsUsedByJobs(state.lastReading.jobs, state.lastReading.masterObjects)
 	list.Uncopied = state.uncopied.Names
 	list.Inventory = state.uncopied.Inventory
 
 	return state.problem
 }
 
-// updateNamedRecord returns the record of one object type (jobs or messages), updated with the latest read. In Report
-// mode it resets the record, except for Waiting and Follows.
+// updateNamedRecord notes in the record of jobs, or of messages, what has changed between two readings on the primary.
+// In Report mode nothing is copied, so the record keeps only what a promotion needs to enable jobs.
 func updateNamedRecord[T any](
 	jc *jobCopier,
-	sort objectsync.ObjectKind[T],
+	kind objectsync.ObjectKind[T],
 	mode objectsync.Mode,
 	record objectsync.Record,
-	watched objectsync.Reading,
-	before, now []T,
+	reading objectsync.Reading,
+	previousObjects, currentObjects []T,
 ) objectsync.Record {
 	if mode == objectsync.Report {
 		return objectsync.Record{Waiting: record.Waiting, Follows: record.Follows}
 	}
 
-	record, vanished := sort.RecordReading(record, watched, before, now)
+	record, vanished := kind.RecordReading(record, reading, previousObjects, currentObjects)
 	if len(vanished) > 0 {
 		jc.Log.Warn("Jobs or messages have disappeared, and stay on the other replicas: too many at once, "+
 			"or this primary may be none any more", "names", vanished)
@@ -184,18 +192,19 @@ func updateNamedRecord[T any](
 	return record
 }
 
-// recoverJobs recreates the jobs and messages that this primary lacks after a start, from the lists of
-// the other replicas.
+// recoverJobs recreates the jobs and messages that this primary lacks after a start, from the lists of the other
+// replicas. It returns the server's jobs and the two records as they are afterwards. A job or message that cannot be
+// recreated is only logged.
 func (jc *jobCopier) recoverJobs(
 	ctx context.Context,
 	conn mssql.Conn,
-	seen serverJobs,
-	jobs, messages objectsync.Record,
+	localJobs serverJobs,
+	jobRecord, messageRecord objectsync.Record,
 ) (serverJobs, objectsync.Record, objectsync.Record, error) {
-	others, unreachable := jc.askOthers(ctx, jobs.Epoch)
+	peerLists, unreachable := jc.askOthers(ctx, jobRecord.Epoch)
 	isComplete := func(list objectsync.List) bool { return list.Jobs.Complete || list.Messages.Complete }
-	if len(unreachable) > 0 && !slices.ContainsFunc(others, isComplete) {
-		return seen, jobs, messages, fmt.Errorf(
+	if len(unreachable) > 0 && !slices.ContainsFunc(peerLists, isComplete) {
+		return localJobs, jobRecord, messageRecord, fmt.Errorf(
 			"the primary may lack jobs or messages that a replica has which does not respond: %s",
 			strings.Join(unreachable, ", "),
 		)
@@ -203,7 +212,7 @@ func (jc *jobCopier) recoverJobs(
 
 	var theirJobs []objectsync.ObjectList[ag.Job]
 	var theirMessages []objectsync.ObjectList[ag.UserMessage]
-	for _, other := range others {
+	for _, other := range peerLists {
 		theirJobs = append(theirJobs, other.Jobs)
 		theirMessages = append(theirMessages, other.Messages)
 	}
@@ -211,21 +220,21 @@ func (jc *jobCopier) recoverJobs(
 	var lostJobs []ag.Job
 	var lostMessages []ag.UserMessage
 
-	if jobs.Begun {
-		lostJobs, jobs = objectsync.Jobs.Recover(jobs, seen.jobs, theirJobs)
+	if jobRecord.Begun {
+		lostJobs, jobRecord = objectsync.Jobs.Recover(jobRecord, localJobs.jobs, theirJobs)
 	}
 
-	if messages.Begun {
-		lostMessages, messages = objectsync.Messages.Recover(messages, seen.messages, theirMessages)
+	if messageRecord.Begun {
+		lostMessages, messageRecord = objectsync.Messages.Recover(messageRecord, localJobs.messages, theirMessages)
 	}
 
 	if len(lostJobs)+len(lostMessages) == 0 {
-		return seen, jobs, messages, nil
+		return localJobs, jobRecord, messageRecord, nil
 	}
 
-	here, err := readLogins(ctx, conn)
+	server, err := readLogins(ctx, conn)
 	if err != nil {
-		return seen, jobs, messages, err
+		return localJobs, jobRecord, messageRecord, err
 	}
 
 	for _, message := range lostMessages {
@@ -235,7 +244,7 @@ func (jc *jobCopier) recoverJobs(
 	}
 
 	for _, job := range lostJobs {
-		err := writeJob(ctx, conn, objectsync.Change[ag.Job]{New: &job}, here.Logins)
+		err := writeJob(ctx, conn, objectsync.Change[ag.Job]{New: &job}, server.Logins)
 		if err == nil && job.Enabled {
 			err = enableJob(ctx, conn, job)
 		}
@@ -248,40 +257,44 @@ func (jc *jobCopier) recoverJobs(
 		jc.Log.Info("Job was brought back", "job", job.Name)
 	}
 
-	seen, err = readJobs(ctx, conn)
+	localJobs, err = readJobs(ctx, conn)
 
-	return seen, jobs, messages, err
+	return localJobs, jobRecord, messageRecord, err
 }
 
-// followJobs applies the primary's messages and jobs to this server, and returns the differences that remain. It writes
-// this server's jobs and messages to ownList.
+// followJobs makes this secondary's jobs and messages equal to the primary's, and returns the differences that remain.
+// It also adds the resulting jobs and messages to ownList, from which a primary can recover lost ones.
 func (jc *jobCopier) followJobs(
 	ctx context.Context,
 	conn mssql.Conn,
-	list objectsync.List,
+	primaryList objectsync.List,
 	logins []ag.Login,
 	ownList *objectsync.List,
 ) (messageDiffs []ag.LoginDifference, jobDiffs []string, err error) {
-	if err := jc.rememberCapture(list.Capture); err != nil {
+	if err := jc.saveCapture(primaryList.Capture); err != nil {
 		return nil, nil, err
 	}
 
-	seen, err := readJobs(ctx, conn)
+	localJobs, err := readJobs(ctx, conn)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	jobs, messages := jc.jobRecords()
-	messageChanges, messageDiffs, messages := objectsync.Messages.Plan(
-		list.Messages, list.Epoch, seen.messages, messages, jc.LoginMode(),
+	// Plan the changes, and save the records before the server is changed.
+	jobRecord, messageRecord := jc.jobRecords()
+	messageChanges, messageDiffs, messageRecord := objectsync.Messages.Plan(
+		primaryList.Messages, primaryList.Epoch, localJobs.messages, messageRecord, jc.LoginMode(),
 	)
 
-	jobChanges, unresolvedJobs, jobs := objectsync.Jobs.Plan(list.Jobs, list.Epoch, seen.jobs, jobs, jc.jobMode())
-	jobs.Follows = true
-	if err := jc.rememberJobs(jobs, messages); err != nil {
+	jobChanges, unresolvedJobs, jobRecord := objectsync.Jobs.Plan(
+		primaryList.Jobs, primaryList.Epoch, localJobs.jobs, jobRecord, jc.jobMode(),
+	)
+	jobRecord.Follows = true
+	if err := jc.saveJobRecords(jobRecord, messageRecord); err != nil {
 		return nil, nil, err
 	}
 
+	// A change that fails becomes a difference. Its field Login then holds the name of the message or job.
 	for _, change := range messageChanges {
 		if err := writeMessage(ctx, conn, change); err != nil {
 			messageDiffs = append(messageDiffs, ag.LoginDifference{
@@ -301,30 +314,33 @@ func (jc *jobCopier) followJobs(
 	}
 
 	if len(messageChanges)+len(jobChanges) > 0 {
-		if seen, err = readJobs(ctx, conn); err != nil {
+		if localJobs, err = readJobs(ctx, conn); err != nil {
 			return nil, nil, err
 		}
 	}
 
-	jobs.Complete = jobs.Begun && list.Jobs.Complete
-	messages.Complete = messages.Begun && list.Messages.Complete
+	// Disable the jobs that must run only on the primary, except in Report mode.
+	jobRecord.Complete = jobRecord.Begun && primaryList.Jobs.Complete
+	messageRecord.Complete = messageRecord.Begun && primaryList.Messages.Complete
 	if jc.jobMode() == objectsync.Report {
-		err = jc.rememberJobs(jobs, messages)
+		err = jc.saveJobRecords(jobRecord, messageRecord)
 	} else { // disablePrimaryOnlyJobs retries a failure in each round and reports the error
 		state := &jc.state
-		state.primaryJobs = list.Jobs.Objects
-		state.primaryJobsDisabled = jc.disableJobs(ctx, conn, seen, jobs, messages, state.primaryJobs) == nil
+		state.primaryJobs = primaryList.Jobs.Objects
+		state.primaryJobsDisabled = jc.disableJobs(
+			ctx, conn, localJobs, jobRecord, messageRecord, state.primaryJobs,
+		) == nil
 	}
 
-	jobs, _ = jc.jobRecords()
-	ownList.Jobs = objectsync.Jobs.ListForPeers(jobs, objectsync.JobsAsIfPrimary(seen.jobs, jobs))
-	ownList.Messages = objectsync.Messages.ListForPeers(messages, seen.messages)
+	jobRecord, _ = jc.jobRecords()
+	ownList.Jobs = objectsync.Jobs.ListForPeers(jobRecord, objectsync.JobsAsIfPrimary(localJobs.jobs, jobRecord))
+	ownList.Messages = objectsync.Messages.ListForPeers(messageRecord, localJobs.messages)
 
-	for _, d := range unresolvedJobs {
-		jobDiffs = append(jobDiffs, d.Login+" "+d.What)
+	for _, difference := range unresolvedJobs {
+		jobDiffs = append(jobDiffs, difference.Login+" "+difference.What)
 	}
 
-	jobDiffs = append(jobDiffs, jc.compareUncopied(ctx, conn, list, seen)...)
+	jobDiffs = append(jobDiffs, jc.compareUncopied(ctx, conn, primaryList, localJobs)...)
 
 	return messageDiffs, jobDiffs, err
 }
@@ -335,18 +351,19 @@ func (jc *jobCopier) compareUncopied(
 	ctx context.Context,
 	conn mssql.Conn,
 	primaryList objectsync.List,
-	seen serverJobs,
+	localJobs serverJobs,
 ) (differences []string) {
-	lacks := objectsync.MissingFrom(primaryList.Master, seen.master)
-	if len(lacks) > 0 && len(seen.master) < tsql.MaxInMaster { // at that limit, the local list may be incomplete
-		differences = append(differences, "master lacks "+objectsync.JoinNames(lacks)+", which jobs use")
+	missingObjects := objectsync.MissingFrom(primaryList.Master, localJobs.masterObjects)
+	// at that limit, the local list may be incomplete
+	if len(missingObjects) > 0 && len(localJobs.masterObjects) < tsql.MaxInMaster {
+		differences = append(differences, "master lacks "+objectsync.JoinNames(missingObjects)+", which jobs use")
 	}
 
 	if len(primaryList.Uncopied) == 0 && !primaryList.Inventory.Known {
 		return differences
 	}
 
-	here, err := readUncopied(ctx, conn, seen.master)
+	localObjects, err := readUncopied(ctx, conn, localJobs.masterObjects)
 	jc.LogOnce("objects that are not copied", err)
 
 	if err != nil {
@@ -355,9 +372,10 @@ func (jc *jobCopier) compareUncopied(
 
 	onPrimary := objectsync.Uncopied{Names: primaryList.Uncopied, Inventory: primaryList.Inventory}
 
-	return append(differences, here.Differences(onPrimary, primaryList.Master)...)
+	return append(differences, localObjects.Differences(onPrimary, primaryList.Master)...)
 }
 
+// writeMessage adds or replaces a user-defined message, or drops it if the change has no new version.
 func writeMessage(ctx context.Context, conn mssql.Conn, change objectsync.Change[ag.UserMessage]) error {
 	if change.New == nil {
 		return conn.Exec(ctx, tsql.DropMessage(*change.Old))
@@ -366,8 +384,8 @@ func writeMessage(ctx context.Context, conn mssql.Conn, change objectsync.Change
 	return conn.Exec(ctx, tsql.AddMessage(*change.New))
 }
 
-// writeJob applies one change. It does not copy a job whose owner is missing, because under another owner
-// the job might have more rights.
+// writeJob creates or updates a job, or drops it if the change has no new version. It refuses a job whose owner is not
+// among the logins, because under another owner the job might have more rights.
 func writeJob(ctx context.Context, conn mssql.Conn, change objectsync.Change[ag.Job], logins []ag.Login) error {
 	if change.New == nil {
 		return conn.Exec(ctx, tsql.DropJob(change.Old.Name))

@@ -115,7 +115,7 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'boot'`)
 			primary = next
 			if turn == 3 { // it enables no job, and the next primary runs them all the same
 				g.jobsUntil("the others follow a primary whose agent is starting", func() bool {
-					return g.managers[primary].logins.primary && g.carried()
+					return g.managers[primary].logins.publishesAsPrimary && g.carried()
 				})
 
 				if !g.managers[1-primary].logins.published.Jobs.IsZero() {

@@ -27,15 +27,16 @@ type serverJobs struct {
 	// running names the running jobs, and longRunning the copied jobs that have run for at least
 	// longRunningSeconds.
 	running, longRunning []string
-	// idle lists the jobs that back up only on the preferred backup replica, if that replica is not the primary.
-	idle []string
-	// captured names the group's databases that use change data capture. It omits published databases,
+	// idleBackupJobs lists the jobs that back up only on the preferred backup replica, if that replica is
+	// not the primary.
+	idleBackupJobs []string
+	// capturedDatabases names the group's databases that use change data capture. It omits published databases,
 	// which get no capture job.
-	captured []string
-	// capture holds the change data capture jobs of this server.
-	capture []ag.CaptureJob
-	// master lists the user-created objects in the master database, as schema.name.
-	master []string
+	capturedDatabases []string
+	// captureJobs holds the change data capture jobs of this server.
+	captureJobs []ag.CaptureJob
+	// masterObjects lists the user-created objects in the master database, as schema.name.
+	masterObjects []string
 	// notOnline names the group's databases that are not online yet.
 	notOnline []string
 }
@@ -54,7 +55,7 @@ func readJobs(ctx context.Context, conn mssql.Conn) (serverJobs, error) {
 	}
 
 	server := serverJobs{enabled: map[string]bool{}}
-	index := map[string]int{}
+	jobIndexByID := map[string]int{}
 	for _, row := range results[0].All() {
 		name := row.Text("name")
 		server.enabled[name] = row.Bool("enabled")
@@ -62,7 +63,7 @@ func readJobs(ctx context.Context, conn mssql.Conn) (serverJobs, error) {
 			continue
 		}
 
-		index[row.Text("job_id")] = len(server.jobs)
+		jobIndexByID[row.Text("job_id")] = len(server.jobs)
 		server.jobs = append(server.jobs, ag.Job{
 			Name:           name,
 			Enabled:        row.Bool("enabled"),
@@ -84,17 +85,18 @@ func readJobs(ctx context.Context, conn mssql.Conn) (serverJobs, error) {
 	}
 
 	for _, row := range results[1].All() {
-		if i, ok := index[row.Text("job_id")]; ok {
+		if i, ok := jobIndexByID[row.Text("job_id")]; ok {
 			server.jobs[i].Steps = append(server.jobs[i].Steps, parseJobStep(row))
 		}
 	}
 
 	for _, row := range results[2].All() {
-		if i, ok := index[row.Text("job_id")]; ok {
+		if i, ok := jobIndexByID[row.Text("job_id")]; ok {
 			server.jobs[i].Schedules = append(server.jobs[i].Schedules, parseJobSchedule(row))
 		}
 	}
 
+	// These are the jobs that are running now.
 	for _, row := range results[3].All() {
 		server.running = append(server.running, row.Text("name"))
 		if row.Int("seconds") >= longRunningSeconds && objectsync.IsCopiedJob(row.Text("name")) {
@@ -112,26 +114,29 @@ func readJobs(ctx context.Context, conn mssql.Conn) (serverJobs, error) {
 		})
 	}
 
+	// A row here means that the group prefers another replica than the primary for backups.
 	if len(results[6].Rows) > 0 {
-		server.idle = objectsync.JobsUsingBackupPreference(server.jobs)
+		server.idleBackupJobs = objectsync.JobsUsingBackupPreference(server.jobs)
 	}
 
+	// These are the databases that use change data capture, or may use it but are not online (state 0).
 	for _, row := range results[5].All() {
 		switch {
 		case row.Int("state") != 0:
 			server.notOnline = append(server.notOnline, row.Text("name"))
 		case !row.Bool("is_published"):
-			server.captured = append(server.captured, row.Text("name"))
+			server.capturedDatabases = append(server.capturedDatabases, row.Text("name"))
 		}
 	}
 
 	for _, row := range results[7].All() {
-		server.master = append(server.master, row.Text("schema_name")+"."+row.Text("name"))
+		server.masterObjects = append(server.masterObjects, row.Text("schema_name")+"."+row.Text("name"))
 	}
 
-	for _, r := range results[tsql.ServerJobsSets:] {
-		for _, row := range r.All() {
-			server.capture = append(server.capture, ag.CaptureJob{
+	// The last result set exists only if the server has the table of change data capture jobs.
+	for _, captureResult := range results[tsql.ServerJobsSets:] {
+		for _, row := range captureResult.All() {
+			server.captureJobs = append(server.captureJobs, ag.CaptureJob{
 				Database:        row.Text("name"),
 				Kind:            row.Text("job_type"),
 				Disabled:        !row.Bool("enabled"),

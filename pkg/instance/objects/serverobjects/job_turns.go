@@ -15,12 +15,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// enableJobs enables the jobs in waiting, which were enabled on the previous primary. It returns the
-// names of those that failed.
-func enableJobs(ctx context.Context, conn mssql.Conn, seen *serverJobs, waiting []string) (failed []string, err error) {
-	for i := range seen.jobs {
-		job := &seen.jobs[i]
-		if job.Enabled || !slices.Contains(waiting, job.Name) {
+// enableJobs enables the named jobs, which were enabled on the previous primary, and marks them as enabled in
+// localJobs. It continues after a failure, and returns the names of the jobs that failed.
+func enableJobs(
+	ctx context.Context,
+	conn mssql.Conn,
+	localJobs *serverJobs,
+	jobNames []string,
+) (failed []string, err error) {
+	for i := range localJobs.jobs {
+		job := &localJobs.jobs[i]
+		if job.Enabled || !slices.Contains(jobNames, job.Name) {
 			continue
 		}
 
@@ -65,12 +70,13 @@ func startJob(ctx context.Context, c mssql.Conn, name string) error {
 // disablePrimaryOnlyJobs disables the jobs that must run only on the primary. The copy loop calls it as soon as this
 // server is not the primary.
 func (jc *jobCopier) disablePrimaryOnlyJobs(ctx context.Context, session *local.SysadminSession) error {
-	jobs, messages := jc.jobRecords()
-	if !jobs.Begun || jc.jobMode() == objectsync.Report {
-		jobs.Follows = true
+	jobRecord, messageRecord := jc.jobRecords()
+	// Jobs are not copied, or not yet, so none is disabled. Only record that this server has been a secondary.
+	if !jobRecord.Begun || jc.jobMode() == objectsync.Report {
+		jobRecord.Follows = true
 		jc.state.primaryJobsDisabled = true
 
-		return jc.rememberJobs(jobs, messages)
+		return jc.saveJobRecords(jobRecord, messageRecord)
 	}
 
 	conn, err := session.Open(ctx)
@@ -78,9 +84,9 @@ func (jc *jobCopier) disablePrimaryOnlyJobs(ctx context.Context, session *local.
 		return err
 	}
 
-	seen, err := readJobs(ctx, conn)
+	localJobs, err := readJobs(ctx, conn)
 	if err == nil {
-		err = jc.disableJobs(ctx, conn, seen, jobs, messages, jc.state.primaryJobs)
+		err = jc.disableJobs(ctx, conn, localJobs, jobRecord, messageRecord, jc.state.primaryJobs)
 	}
 
 	jc.state.primaryJobsDisabled = err == nil
@@ -93,19 +99,19 @@ func (jc *jobCopier) disablePrimaryOnlyJobs(ctx context.Context, session *local.
 func (jc *jobCopier) disableJobs(
 	ctx context.Context,
 	conn mssql.Conn,
-	seen serverJobs,
-	jobs, messages objectsync.Record,
+	localJobs serverJobs,
+	jobRecord, messageRecord objectsync.Record,
 	primaryJobs []ag.Job,
 ) error {
-	jobs, disable := objectsync.PlanJobsOnSecondary(seen.jobs, jobs, primaryJobs)
-	jobs.Follows = true
-	if err := jc.rememberJobs(jobs, messages); err != nil {
+	jobRecord, namesToDisable := objectsync.PlanJobsOnSecondary(localJobs.jobs, jobRecord, primaryJobs)
+	jobRecord.Follows = true // a promotion must enable the jobs
+	if err := jc.saveJobRecords(jobRecord, messageRecord); err != nil {
 		return err
 	}
 
 	var refused []string
 	var firstErr error
-	for _, name := range disable {
+	for _, name := range namesToDisable {
 		if err := conn.Exec(ctx, tsql.EnableJob(name, false)); err != nil {
 			refused = append(refused, name)
 			firstErr = cmp.Or(firstErr, err)

@@ -10,10 +10,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// readUncopied lists the server objects that applications may need but that are not copied between
-// replicas. The argument master lists the user-created objects in the master database. An error must not
-// stop logins and jobs from being copied.
-func readUncopied(ctx context.Context, conn mssql.Conn, master []string) (objectsync.Uncopied, error) {
+// readUncopied lists the server objects that applications may need but that are not copied between replicas, so that
+// differences can be reported. The list includes masterObjects, which users have created in master. Callers only log an
+// error, so that logins and jobs are still copied.
+func readUncopied(ctx context.Context, conn mssql.Conn, masterObjects []string) (objectsync.Uncopied, error) {
 	results, err := conn.Query(ctx, tsql.UncopiedObjects())
 	if err != nil {
 		return objectsync.Uncopied{}, err
@@ -24,14 +24,15 @@ func readUncopied(ctx context.Context, conn mssql.Conn, master []string) (object
 		return uncopied, err
 	}
 
+	// The last result set has the MAXDOP setting, and the others have objects.
 	last := len(results) - 1
 	uncopied.Inventory = objectsync.Inventory{Known: true, Names: kindsAndNames(results[:last])}
 	for _, row := range results[last].All() {
 		uncopied.MaxDOP = row.Text(tsql.InventoryMaxDOP)
 	}
 
-	for _, o := range master {
-		uncopied.Inventory.Names = append(uncopied.Inventory.Names, objectsync.InMaster(o))
+	for _, object := range masterObjects {
+		uncopied.Inventory.Names = append(uncopied.Inventory.Names, objectsync.InMaster(object))
 	}
 
 	return uncopied, nil

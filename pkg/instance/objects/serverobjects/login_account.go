@@ -12,24 +12,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// sidOfDomain starts the SID of each account and group of a domain (S-1-5-21). Built-in ones such as Administrators
+// domainSIDPrefix starts the SID of each account and group of a domain (S-1-5-21). Built-in ones such as Administrators
 // have other SIDs, under whatever name they are looked up.
-const sidOfDomain = "010500000000000515000000"
+const domainSIDPrefix = "010500000000000515000000"
 
-// ensureWindowsLogin creates a Windows login if it is missing, and returns it. No password proves that such a login
-// belongs to a SQLServerLogin, and anyone can look up its SID. The first task therefore only returns the SID as
-// lookedUp, and the object records it before the next task creates the login.
+// ensureWindowsLogin creates the Windows login of a SQLServerLogin if it is missing, and returns it. It never takes
+// over a login that exists, because no password can prove whose it is. So creation takes two tasks: the first only
+// returns the account's SID as lookedUpSID, which the object records, and the second creates the login.
 func (a applicationLogin) ensureWindowsLogin(
 	ctx context.Context,
 	login serverLogin,
-) (_ serverLogin, lookedUp string, err error) {
+) (_ serverLogin, lookedUpSID string, err error) {
 	task := a.task
 	restored := task.ObjectName != "" && a.copier.recovery.LoginObjectName(login.SID) == task.ObjectName
 	belongsToObject := restored || login.SID == task.SID || login.SID == task.EarlierSID
 
 	switch {
 	case login.Name == "": // the login does not exist, and is created below
-	case !strings.HasPrefix(login.SID, sidOfDomain) || !belongsToObject:
+	case !strings.HasPrefix(login.SID, domainSIDPrefix) || !belongsToObject:
 		return login, "", ag.NewPersonError(ag.ReasonNameTaken,
 			"login %s exists, and the operator never takes over a Windows login. Manage it with T-SQL, or drop it",
 			login.Name)
@@ -41,6 +41,7 @@ func (a applicationLogin) ensureWindowsLogin(
 		return login, "", nil
 	}
 
+	// Unused is true until a task has succeeded. After that, a login that a user has dropped is not created again.
 	if !task.Unused {
 		switch found, err := a.inspectLogin(ctx, login); {
 		case err != nil:
@@ -67,12 +68,13 @@ func (a applicationLogin) ensureWindowsLogin(
 	return login, "", err
 }
 
-// lookUpSID returns the SID that the directory has for the task's name. It returns an error if a login would give that
-// account rights that a SQLServerLogin must not give.
+// lookUpSID returns the SID that Active Directory has for the task's account. It refuses an account that is built in,
+// that has a login already, or that would gain dangerous rights through a login.
 func (a applicationLogin) lookUpSID(ctx context.Context) (string, error) {
 	name := a.task.Name
 
 	row, err := mssql.FirstRow(a.query(ctx, tsql.AccountSID(name)))
+	// A timeout is reported below, as an account that is not found.
 	if e := mssql.AsError(err); e != nil && e.Kind != ag.ErrTimeout {
 		return "", err
 	}
@@ -84,18 +86,18 @@ func (a applicationLogin) lookUpSID(ctx context.Context) (string, error) {
 	}
 
 	sid := strings.ToUpper(hex.EncodeToString(row.Bytes("sid")))
-	if !strings.HasPrefix(sid, sidOfDomain) {
+	if !strings.HasPrefix(sid, domainSIDPrefix) {
 		return "", ag.NewPersonError(ag.ReasonLoginRefused,
 			"%s is a built-in account or group, and no object can have it. Name one of the domain", name)
 	}
 
-	switch other, err := a.nameOf(ctx, sid); {
+	switch existingLogin, err := a.loginNameOfSID(ctx, sid); {
 	case err != nil:
 		return "", err
-	case other != "":
+	case existingLogin != "":
 		return "", ag.NewPersonError(ag.ReasonNameTaken,
 			"%s has the login %s, and the operator never takes over a Windows login. Manage it with T-SQL, or drop it",
-			name, other)
+			name, existingLogin)
 	case !a.task.Unused: // the object had this login, so what it owns was given to it
 		return sid, nil
 	}
@@ -109,8 +111,8 @@ func (a applicationLogin) lookUpSID(ctx context.Context) (string, error) {
 	return sid, err
 }
 
-// findDormantRight describes a right beyond ordinary databases that a SID without a login already has, and that a login
-// would activate. It returns "" if there is none.
+// findDormantRight looks for a dangerous right that an account would gain as soon as it gets a login: it owns a
+// database or a job, or has a user in a system or TRUSTWORTHY database. It returns a description of the right, or "".
 func (a applicationLogin) findDormantRight(ctx context.Context, sid []byte) (string, error) {
 	switch owned, err := mssql.FirstRow(a.query(ctx, tsql.OwnedBy(sid))); {
 	case err != nil:

@@ -17,13 +17,13 @@ import (
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
-// corp is a directory that has each account but "nobody", whatever the domain is called.
-type corp struct {
+// fakeDirectory is a directory that has each account but "nobody", whatever the domain is called.
+type fakeDirectory struct {
 	silent, reused atomic.Bool
 	unanswered     atomic.Int32
 }
 
-func (d *corp) LookUp(ctx context.Context, name string) (sid []byte, kind string) {
+func (d *fakeDirectory) LookUp(ctx context.Context, name string) (sid []byte, kind string) {
 	_, account, _ := strings.Cut(strings.ToLower(name), `\`)
 	switch {
 	case d.silent.Load():
@@ -37,15 +37,17 @@ func (d *corp) LookUp(ctx context.Context, name string) (sid []byte, kind string
 		return []byte{1, 2, 0, 0, 0, 0, 0, 5, 32, 0, 0, 0, 32, 2, 0, 0}, "G"
 	}
 
-	sid, _ = hex.DecodeString(sidOfDomain)
+	sid, _ = hex.DecodeString(domainSIDPrefix)
 
 	return fmt.Append(sid, account, d.reused.Load()), "U"
 }
 
-func (*corp) Accept([]byte) (string, [][]byte, error) { return "", nil, errors.New("no tickets") }
+func (*fakeDirectory) Accept([]byte) (string, [][]byte, error) {
+	return "", nil, errors.New("no tickets")
+}
 
-func startInDomain(t *testing.T) (*loginGroup, *corp) {
-	d := &corp{}
+func startInDomain(t *testing.T) (*loginGroup, *fakeDirectory) {
+	d := &fakeDirectory{}
 	g := startLoginGroup(t, func(c *simserver.Config) { c.Domain = d })
 	g.until("the first comparison", g.carried)
 
@@ -169,7 +171,7 @@ func TestWindowsTask_AdoptsNoLoginAndWakesNoRight(t *testing.T) {
 		}
 
 		for name, want := range map[string]string{`CORP\jobs`: "owns job nightly", `CORP\dba`: "owns database owned"} {
-			sid, _ := (&corp{}).LookUp(t.Context(), name)
+			sid, _ := (&fakeDirectory{}).LookUp(t.Context(), name)
 			if got, err := (applicationLogin{conn: c}).findDormantRight(t.Context(), sid); got != want {
 				t.Errorf("%s: %q, %v", name, got, err)
 			}
@@ -214,7 +216,7 @@ func TestLogins_ASilentDirectoryHoldsUpNoOtherLogin(t *testing.T) {
 		g.roundOf(1)
 		g.roundOf(1)
 
-		if told := g.managers[1].logins.seen.Differences; g.ask(1, web) != "1" ||
+		if told := g.managers[1].logins.status.Differences; g.ask(1, web) != "1" ||
 			strings.Count(fmt.Sprint(told), why) != 2 {
 			t.Errorf("the differences are %+v", told)
 		}
@@ -228,7 +230,7 @@ func TestLogins_ASilentDirectoryHoldsUpNoOtherLogin(t *testing.T) {
 		}
 
 		d.silent.Store(false)
-		g.managers[1].logins.creator.since -= directoryPause
+		g.managers[1].logins.creator.pauseStart -= directoryPause
 		g.until("the copy", func() bool { return g.ask(1, windowsLogins) == "2" })
 	})
 }

@@ -180,7 +180,7 @@ func (g *bigGroup) round(b *testing.B) {
 	b.Helper()
 
 	for i, m := range g.managers {
-		if _, err := m.copyLogins(b.Context(), g.sessions[i], false); err != nil && i > 0 {
+		if _, err := m.runCopyRound(b.Context(), g.sessions[i], false); err != nil && i > 0 {
 			b.Fatal(err)
 		}
 	}

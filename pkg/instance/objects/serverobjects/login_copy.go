@@ -53,18 +53,18 @@ type Lister interface {
 // loginCopies is the copy loop's state for logins. mu guards the fields that requests read.
 type loginCopies struct {
 	mu sync.Mutex
-	// list is the JSON that other replicas receive. revision is empty until the first list is published.
-	list     []byte
-	revision string
-	primary  bool
-	// logins holds the logins in list, and since is the time when this server began to publish as the primary.
-	logins []ag.Login
-	since  time.Duration
+	// listJSON is the JSON that other replicas receive. revision is empty until the first list is published.
+	listJSON           []byte
+	revision           string
+	publishesAsPrimary bool
+	// publishedLogins holds the logins in listJSON. primarySince is when this server began to publish as the primary.
+	publishedLogins []ag.Login
+	primarySince    time.Duration
 	// confirmations holds, for each replica, the revision that it last confirmed as applied and the time of
 	// that confirmation.
 	confirmations map[string]confirmation
-	seen          ag.ServerObjects
-	seenAt        time.Duration
+	status        ag.ServerObjects
+	statusAt      time.Duration
 	// problem is the error of the last round, and failingSince is the time when the consecutive failures began.
 	problem      string
 	failingSince time.Duration
@@ -72,17 +72,17 @@ type loginCopies struct {
 	// primary is too old to send them.
 	comparedSinceStart bool
 
-	// Only the copy loop uses the remaining fields. before, digest and published come from the last reading as
+	// Only the copy loop uses the remaining fields. previousLogins, digest and published come from the last reading as
 	// primary, at readAt.
-	before       []ag.Login
-	digest       string
-	readAt       time.Duration
-	readDuration time.Duration // duration of the read in the last round, or 0 if there was none
-	published    objectsync.List
-	serverStart  int64
-	appliedList  objectsync.List
-	appliedAt    time.Duration
-	creator      loginCreator
+	previousLogins []ag.Login
+	digest         string
+	readAt         time.Duration
+	readDuration   time.Duration // duration of the read in the last round, or 0 if there was none
+	published      objectsync.List
+	serverStart    int64
+	appliedList    objectsync.List
+	appliedAt      time.Duration
+	creator        loginCreator
 }
 
 type confirmation struct {
@@ -96,11 +96,12 @@ func (cp *Copier) CopyLoop(ctx context.Context) {
 	session := cp.NewSysadminSession()
 	defer session.Close()
 
-	var asked chan struct{}
+	// roundDone is set if a caller has requested the round and waits for it. Such a round uses no cached reading.
+	var roundDone chan struct{}
 	for {
-		wait, err := cp.copyLogins(ctx, session, asked != nil)
-		if asked != nil {
-			close(asked)
+		wait, err := cp.runCopyRound(ctx, session, roundDone != nil)
+		if roundDone != nil {
+			close(roundDone)
 		}
 
 		if ctx.Err() != nil {
@@ -113,7 +114,7 @@ func (cp *Copier) CopyLoop(ctx context.Context) {
 			session.Close()
 		}
 
-		asked = cp.awaitRound(ctx, wait)
+		roundDone = cp.awaitRound(ctx, wait)
 	}
 }
 
@@ -123,11 +124,15 @@ func (l *loginCopies) withLock(f func(*loginCopies)) {
 	f(l)
 }
 
-// copyLogins runs one round, records its error, and returns the pause before the next round. If fresh is true, the
-// round reads the primary's current state instead of a cached one.
-func (cp *Copier) copyLogins(ctx context.Context, session *local.SysadminSession, fresh bool) (time.Duration, error) {
+// runCopyRound runs one round of copying logins and jobs, and keeps its error for the status. It returns the pause
+// before the next round. If forceRead is true, the round uses no cached reading of the primary.
+func (cp *Copier) runCopyRound(
+	ctx context.Context,
+	session *local.SysadminSession,
+	forceRead bool,
+) (time.Duration, error) {
 	cp.logins.creator.endPauseIfOver(cp.Clock.Now().Mono)
-	wait, err := cp.copyOnce(ctx, session, fresh)
+	wait, err := cp.publishOrFollow(ctx, session, forceRead)
 	now := cp.Clock.Now().Mono
 	cp.logins.withLock(func(l *loginCopies) {
 		if err == nil {
@@ -145,9 +150,14 @@ func (cp *Copier) copyLogins(ctx context.Context, session *local.SysadminSession
 	return wait, err
 }
 
-// copyOnce does the work of one round. A primary publishes its objects. Any other replica disables the jobs that run
-// only on the primary, and applies the primary's objects. It returns the pause before the next round.
-func (cp *Copier) copyOnce(ctx context.Context, session *local.SysadminSession, fresh bool) (time.Duration, error) {
+// publishOrFollow does the work of one round of copying logins and jobs. A primary publishes its own. Any other replica
+// disables the jobs that run only on the primary, and applies the primary's list. It returns the pause before the next
+// round.
+func (cp *Copier) publishOrFollow(
+	ctx context.Context,
+	session *local.SysadminSession,
+	forceRead bool,
+) (time.Duration, error) {
 	view := cp.View.Snapshot()
 	if !view.Accepted || !view.Serving() || !view.LocalKnown {
 		session.Close()
@@ -156,21 +166,21 @@ func (cp *Copier) copyOnce(ctx context.Context, session *local.SysadminSession, 
 
 	if cp.logins.serverStart != cp.Starts.Load() { // SQL Server has restarted
 		cp.logins.serverStart = cp.Starts.Load()
-		cp.logins.before = nil
+		cp.logins.previousLogins = nil
 		cp.jobs.state = jobCopies{}
 		cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = false })
 	}
 
 	if view.Local.Role == ag.RolePrimary {
 		if cp.HasLease() && cp.leaseState().GrantedEpoch == 0 {
-			return askInterval, nil
+			return askInterval, nil // a primary that does not hold the Lease must not publish
 		}
 
-		return cp.watchLogins(ctx, session, fresh)
+		return cp.publishAsPrimary(ctx, session, forceRead)
 	}
 
-	cp.logins.before = nil
-	cp.jobs.state.known = false
+	cp.logins.previousLogins = nil
+	cp.jobs.state.hasReading = false
 
 	cp.logins.published = objectsync.List{}
 	var jobsErr error
@@ -179,10 +189,11 @@ func (cp *Copier) copyOnce(ctx context.Context, session *local.SysadminSession, 
 		jobsErr = cp.jobs.disablePrimaryOnlyJobs(ctx, session)
 	}
 
-	return askInterval, errors.Join(jobsErr, cp.followLogins(ctx, session, view.Local.Primary, fresh))
+	return askInterval, errors.Join(jobsErr, cp.followPrimary(ctx, session, view.Local.Primary, forceRead))
 }
 
-// saveLoginRecord stores the record if it has changed. It must succeed before the record is acted on.
+// saveLoginRecord stores the record of copied logins on the volume, if it has changed. The caller must not act on a
+// record that could not be stored.
 func (cp *Copier) saveLoginRecord(record objectsync.Record) error {
 	if o := cp.Objects.Get(); o.Group == cp.Config.UID && reflect.DeepEqual(o.Logins, record) {
 		return nil
@@ -194,7 +205,8 @@ func (cp *Copier) saveLoginRecord(record objectsync.Record) error {
 	})
 }
 
-// publishList computes the list's revision, and stores it as the list that other replicas receive.
+// publishList makes a list of logins and jobs the one that other replicas receive. It gives the list a revision, which
+// is a hash of its content, so that they can tell whether it has changed.
 func (cp *Copier) publishList(list objectsync.List) {
 	list.AGUID = cp.Config.UID
 
@@ -211,29 +223,34 @@ func (cp *Copier) publishList(list objectsync.List) {
 
 	now := cp.Clock.Now().Mono
 	cp.logins.withLock(func(state *loginCopies) {
-		if !state.primary {
-			state.since = now
+		if !state.publishesAsPrimary {
+			state.primarySince = now
 		}
 
-		state.list = text
+		state.listJSON = text
 		state.revision = list.Revision
-		state.primary = list.Primary
-		state.logins = list.Logins
+		state.publishesAsPrimary = list.Primary
+		state.publishedLogins = list.Logins
 	})
 }
 
 // recordStatus stores the result of a comparison for Status to report.
-func (cp *Copier) recordStatus(loginCount int, complete bool, differences []ag.LoginDifference, jobs []string) {
+func (cp *Copier) recordStatus(
+	loginCount int,
+	complete bool,
+	differences []ag.LoginDifference,
+	jobDifferences []string,
+) {
 	now := cp.Clock.Now().Mono
 	cp.logins.withLock(func(l *loginCopies) {
-		l.seen = ag.ServerObjects{
+		l.status = ag.ServerObjects{
 			Logins:          loginCount,
 			Complete:        complete,
 			Differences:     differences[:min(len(differences), maxStatusEntries)],
 			DifferenceCount: len(differences),
-			Jobs:            jobs[:min(len(jobs), maxStatusEntries)],
-			JobCount:        len(jobs),
+			Jobs:            jobDifferences[:min(len(jobDifferences), maxStatusEntries)],
+			JobCount:        len(jobDifferences),
 		}
-		l.seenAt = now
+		l.statusAt = now
 	})
 }

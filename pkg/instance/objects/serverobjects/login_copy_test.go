@@ -184,7 +184,7 @@ func (g *loginGroup) roundOf(i int) {
 
 	m.View.RecordReading(reading)
 
-	if _, err := m.copyLogins(g.t.Context(), g.sessions[i], g.fresh); err != nil {
+	if _, err := m.runCopyRound(g.t.Context(), g.sessions[i], g.fresh); err != nil {
 		g.t.Logf("%s: %v", m.Identity.Pod, err)
 	}
 }
@@ -202,15 +202,15 @@ func (g *loginGroup) restart(i int) {
 	g.sessions[i].Close()
 	m.Objects = known
 	m.logins.withLock(func(l *loginCopies) {
-		l.list = nil
+		l.listJSON = nil
 		l.revision = ""
-		l.primary = false
+		l.publishesAsPrimary = false
 		l.confirmations = nil
-		l.seen = ag.ServerObjects{}
+		l.status = ag.ServerObjects{}
 		l.comparedSinceStart = false
 	})
 	m.logins.appliedList = objectsync.List{}
-	m.logins.before = nil
+	m.logins.previousLogins = nil
 	m.Starts.Add(1)
 }
 
@@ -309,7 +309,7 @@ func TestLogins_AreInForceOnTheNewPrimary(t *testing.T) {
 		}
 
 		g.grant(1)
-		g.until("the new primary is watched", func() bool { return g.managers[1].logins.primary })
+		g.until("the new primary is watched", func() bool { return g.managers[1].logins.publishesAsPrimary })
 
 		if _, err := g.login(1, "web", "First;Passw0rd"); err == nil {
 			t.Error("the old password still works")
@@ -429,7 +429,7 @@ func TestLogins_LostChangesAreToldAfterARestartOfTheManager(t *testing.T) {
 		}
 
 		g.grant(1)
-		g.until("the new primary is watched", func() bool { return g.managers[1].logins.primary })
+		g.until("the new primary is watched", func() bool { return g.managers[1].logins.publishesAsPrimary })
 
 		if err := g.cluster.Nodes[0].Start(); err != nil {
 			t.Fatal(err)

@@ -25,19 +25,22 @@ var errDirectoryUnreachable = &ag.Error{Kind: ag.ErrMsg, Message: "the directory
 // loginCreator creates copies of logins. Those from a directory get a session of their own, which a timeout can end.
 type loginCreator struct {
 	directoryUnreachable bool
-	since                time.Duration
+	pauseStart           time.Duration
 }
 
-// endPauseIfOver allows logins from the directory again once directoryPause has passed since the round with the
-// timeout.
+// endPauseIfOver is called at the start of each round. After a timeout of Active Directory, no login that needs it is
+// created for directoryPause. This ends that pause when its time is up. Outside a pause it notes the round's time, from
+// which the next pause would count.
 func (lc *loginCreator) endPauseIfOver(now time.Duration) {
-	if !lc.directoryUnreachable || now-lc.since >= directoryPause {
+	if !lc.directoryUnreachable || now-lc.pauseStart >= directoryPause {
 		lc.directoryUnreachable = false
-		lc.since = now
+		lc.pauseStart = now
 	}
 }
 
-// createLogin creates a login. One that SQL Server must look up in a directory gets its own session and a timeout.
+// createLogin creates the copy of a login. A login that SQL Server must look up in a directory gets a session of its
+// own with a timeout, so that an unreachable directory does not block the others. After such a timeout, further logins
+// from the directory fail at once for a while.
 func (lc *loginCreator) createLogin(
 	ctx context.Context,
 	conn mssql.Conn,
@@ -57,11 +60,11 @@ func (lc *loginCreator) createLogin(
 	}
 
 	defer func() { _ = ownConn.Close() }()
-	limited, cancel := context.WithTimeout(ctx, directoryTimeout)
+	timeoutCtx, cancel := context.WithTimeout(ctx, directoryTimeout)
 	defer cancel()
-	err = execSecret(limited, ownConn, tsql.CreateLogin(login))
+	err = execSecret(timeoutCtx, ownConn, tsql.CreateLogin(login))
 
-	lc.directoryUnreachable = err != nil && limited.Err() != nil && ctx.Err() == nil
+	lc.directoryUnreachable = err != nil && timeoutCtx.Err() != nil && ctx.Err() == nil
 	if lc.directoryUnreachable {
 		return errDirectoryUnreachable
 	}

@@ -37,7 +37,7 @@ func TestLogins_ANameThatTheDirectoryHasGivenAwayGetsNoRights(t *testing.T) {
 		const fromDirectory = "SELECT STRING_AGG(name, ' ') FROM sys.server_principals WHERE type IN ('U', 'E')"
 		var told []ag.LoginDifference
 		g.until("the copy", func() bool {
-			told = g.managers[1].logins.seen.Differences
+			told = g.managers[1].logins.status.Differences
 			return g.ask(1, `SELECT IS_SRVROLEMEMBER('sysadmin', 'CORP\bob')`) == "1"
 		})
 
@@ -87,9 +87,9 @@ func TestLogins_ThePasswordOfAMasterKeyIsNoDifference(t *testing.T) {
 
 		g.run(0, "CREATE CREDENTIAL own WITH IDENTITY = 'x'")
 		g.fresh = true
-		g.until("the other credential is missed", func() bool { return len(g.managers[1].logins.seen.Jobs) > 0 })
+		g.until("the other credential is missed", func() bool { return len(g.managers[1].logins.status.Jobs) > 0 })
 
-		if told := strings.Join(g.managers[1].logins.seen.Jobs, "; "); strings.Contains(told, "DBMKEY") {
+		if told := strings.Join(g.managers[1].logins.status.Jobs, "; "); strings.Contains(told, "DBMKEY") {
 			t.Error(told)
 		}
 	})

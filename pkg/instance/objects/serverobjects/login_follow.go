@@ -20,8 +20,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// followLogins makes the logins of this server equal to the primary's.
-func (cp *Copier) followLogins(ctx context.Context, session *local.SysadminSession, primary string, fresh bool) error {
+// followPrimary requests the primary's list of logins and jobs, and applies it to this server. An unchanged list is
+// applied again only after recompareInterval, or if forceRead is true.
+func (cp *Copier) followPrimary(
+	ctx context.Context,
+	session *local.SysadminSession,
+	primary string,
+	forceRead bool,
+) error {
+	// With a Lease, its holder counts as the primary. There is none to follow if it is unknown or is this server.
 	if cp.HasLease() {
 		leaseState := cp.leaseState()
 		if leaseState.Record == nil || leaseState.GrantedEpoch > 0 {
@@ -41,7 +48,7 @@ func (cp *Copier) followLogins(ctx context.Context, session *local.SysadminSessi
 	list, err := cp.requestList(ctx, primary, managerapi.ObjectsRequest{
 		Epoch:    record.Epoch,
 		Revision: cp.logins.appliedList.Revision,
-		Fresh:    fresh,
+		Fresh:    forceRead,
 	})
 	switch {
 	case managerapi.IsUnsupported(err):
@@ -52,7 +59,7 @@ func (cp *Copier) followLogins(ctx context.Context, session *local.SysadminSessi
 	case err != nil:
 		return err
 		// An empty revision means that the primary's list has not changed.
-	case list.Revision == "" && now-cp.logins.appliedAt < recompareInterval && !fresh:
+	case list.Revision == "" && now-cp.logins.appliedAt < recompareInterval && !forceRead:
 		return nil
 	case list.Revision != "" && (!list.Primary || list.Epoch < record.Epoch):
 		return nil // the sender is not the primary yet, or is a former primary
@@ -71,9 +78,14 @@ func (cp *Copier) followLogins(ctx context.Context, session *local.SysadminSessi
 	return nil
 }
 
-// applyPrimaryList applies the plan and compares again until no action is left, because two logins may have to
-// swap their names.
-func (cp *Copier) applyPrimaryList(ctx context.Context, session *local.SysadminSession, list objectsync.List) error {
+// applyPrimaryList makes this server's logins, and then its jobs and messages, equal to those in the primary's list. It
+// plans and applies changes to logins in several passes until none is left, because one pass is not always enough: two
+// logins may have to swap their names.
+func (cp *Copier) applyPrimaryList(
+	ctx context.Context,
+	session *local.SysadminSession,
+	primaryList objectsync.List,
+) error {
 	conn, err := session.Open(ctx)
 	if err != nil {
 		return err
@@ -86,22 +98,22 @@ func (cp *Copier) applyPrimaryList(ctx context.Context, session *local.SysadminS
 	}
 	const maxPasses = 6
 	for range maxPasses {
-		here, err := readLogins(ctx, conn)
+		server, err := readLogins(ctx, conn)
 		if err != nil {
 			return err
 		}
 
 		record := cp.LoginRecord()
 		mode := cp.LoginMode()
-		if !record.Begun {
-			cp.alignSAHash(list.Logins, here.Logins)
+		if !record.Begun { // this is the first comparison
+			cp.alignSAHash(primaryList.Logins, server.Logins)
 
 			if v := cp.View.Snapshot(); mode == objectsync.Sync && v.Local.Role == ag.RoleNone {
 				mode = objectsync.Overwrite // on a new replica, all existing logins were created by SQL Server
 			}
 		}
 
-		plan := objectsync.Plan(list, here, record, mode)
+		plan := objectsync.Plan(primaryList, server, record, mode)
 		plan.Record.Complete = record.Complete
 		if len(plan.Lost) > 0 {
 			cp.Log.Warn("LoginChangeLost: changes of the last seconds before the failover are not on the new primary",
@@ -109,6 +121,7 @@ func (cp *Copier) applyPrimaryList(ctx context.Context, session *local.SysadminS
 			results.notices[ag.NoticeChangeLost] = plan.Lost
 		}
 
+		// Save the notices and the planned record before the server is changed.
 		for _, reason := range slices.Sorted(maps.Keys(results.notices)) {
 			plan.Record = plan.Record.WithNotice(cp.Clock.Now().Wall, reason, results.notices[reason])
 		}
@@ -120,8 +133,8 @@ func (cp *Copier) applyPrimaryList(ctx context.Context, session *local.SysadminS
 		}
 
 		todo := slices.DeleteFunc(plan.Actions, func(a objectsync.Action) bool {
-			_, known := results.failed[actionKey(a)]
-			return known
+			_, hasFailed := results.failed[actionKey(a)]
+			return hasFailed
 		})
 		if err := cp.applyActions(ctx, conn, todo, results); err != nil {
 			return err
@@ -131,16 +144,17 @@ func (cp *Copier) applyPrimaryList(ctx context.Context, session *local.SysadminS
 			continue
 		}
 
-		plan.Record.Complete = list.Complete
+		// Nothing is left to do. The actions that have failed are reported as differences.
+		plan.Record.Complete = primaryList.Complete
 		if err := cp.saveLoginRecord(plan.Record); err != nil {
 			return err
 		}
 
-		for _, f := range results.failed {
-			plan.Differences = append(plan.Differences, f)
+		for _, failure := range results.failed {
+			plan.Differences = append(plan.Differences, failure)
 		}
 
-		return cp.finishComparison(ctx, conn, list, here, plan.Record, plan.Differences)
+		return cp.finishComparison(ctx, conn, primaryList, server, plan.Record, plan.Differences)
 	}
 
 	return errors.New("the logins do not become equal to the primary's: another client changes them")
@@ -152,7 +166,7 @@ func (cp *Copier) finishComparison(
 	ctx context.Context,
 	conn mssql.Conn,
 	primaryList objectsync.List,
-	here objectsync.Server,
+	server objectsync.Server,
 	record objectsync.Record,
 	differences []ag.LoginDifference,
 ) error {
@@ -162,11 +176,12 @@ func (cp *Copier) finishComparison(
 
 	// The record knows a login by its SID, and a role by its name.
 	known := map[string]bool{}
-	for _, k := range record.Known {
-		known[k.SID+k.Role] = true
+	for _, ref := range record.Known {
+		known[ref.SID+ref.Role] = true
 	}
 
-	knownLogins := slices.DeleteFunc(here.Logins, func(l ag.Login) bool {
+	// This server publishes only the logins and roles that it shares with the group.
+	knownLogins := slices.DeleteFunc(server.Logins, func(l ag.Login) bool {
 		return !known[l.SID] && (l.Kind != ag.LoginRole || !known[strings.ToLower(l.Name)])
 	})
 	ownList := objectsync.List{
@@ -176,14 +191,14 @@ func (cp *Copier) finishComparison(
 		Dropped:  record.Dropped,
 	}
 
-	messages, jobs, err := cp.jobs.followJobs(ctx, conn, primaryList, here.Logins, &ownList)
+	messageDifferences, jobDifferences, err := cp.jobs.followJobs(ctx, conn, primaryList, server.Logins, &ownList)
 	if err != nil {
 		return err
 	}
 
 	cp.publishList(ownList)
-	cp.RecordSASecretIfApplied(here.Logins)
-	cp.recordStatus(len(knownLogins), record.Complete, append(differences, messages...), jobs)
+	cp.RecordSASecretIfApplied(server.Logins)
+	cp.recordStatus(len(knownLogins), record.Complete, append(differences, messageDifferences...), jobDifferences)
 	cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = true })
 
 	return nil
@@ -243,24 +258,30 @@ func (cp *Copier) applyActions(
 	return nil
 }
 
+// actionKey identifies an action on a login across the passes of one comparison.
 func actionKey(a objectsync.Action) string {
 	return string(a.Do) + a.Login.SID + a.Login.Name + "/" + a.Local.SID + a.Local.Name
 }
 
-// alignSAHash copies the primary's hash of the sa password into ours if both hashes match the password in the Secret.
-// Each server salts its own hash, so the first comparison otherwise finds a false difference.
-func (cp *Copier) alignSAHash(theirs, ours []ag.Login) {
+// alignSAHash prevents a false difference in the password of sa. Each server salts its own hash, so equal passwords
+// have different hashes. If both hashes match the password in the Secret, it overwrites the hash in localLogins with
+// the primary's.
+func (cp *Copier) alignSAHash(primaryLogins, localLogins []ag.Login) {
 	ofSA := func(l ag.Login) bool { return l.SID == ag.SIDOfSA }
 
-	i := slices.IndexFunc(theirs, ofSA)
-	j := slices.IndexFunc(ours, ofSA)
-	if i < 0 || j < 0 || slices.Equal(theirs[i].Hash, ours[j].Hash) {
+	primaryIndex := slices.IndexFunc(primaryLogins, ofSA)
+	localIndex := slices.IndexFunc(localLogins, ofSA)
+	if primaryIndex < 0 ||
+		localIndex < 0 ||
+		slices.Equal(primaryLogins[primaryIndex].Hash, localLogins[localIndex].Hash) {
 		return
 	}
 
 	password, err := local.ReadPassword(cp.Options.SAPasswordFile)
-	if err == nil && theirs[i].Hash.Matches(password) && ours[j].Hash.Matches(password) {
-		ours[j].Hash = theirs[i].Hash
+	if err == nil &&
+		primaryLogins[primaryIndex].Hash.Matches(password) &&
+		localLogins[localIndex].Hash.Matches(password) {
+		localLogins[localIndex].Hash = primaryLogins[primaryIndex].Hash
 	}
 }
 
@@ -286,8 +307,8 @@ func execSecret(ctx context.Context, c mssql.Conn, statement tsql.Secret) error 
 // msgMustChange is the error for changing the policy or the hash of a login that must change its password.
 const msgMustChange = 15128
 
-// alterLogin applies an Alter action. If MUST_CHANGE on the local login blocks the change, it clears that
-// option and tries again.
+// alterLogin changes a login from action.Local to action.Login. SQL Server refuses some changes while the login has
+// MUST_CHANGE. In that case it clears that option and tries again.
 func alterLogin(ctx context.Context, conn mssql.Conn, action objectsync.Action) error {
 	err := execSecret(ctx, conn, tsql.ChangeLogin(action.Local, action.Login))
 	if !mssql.AsError(err).Has(msgMustChange) {
@@ -303,17 +324,18 @@ func alterLogin(ctx context.Context, conn mssql.Conn, action objectsync.Action) 
 		return err
 	}
 
-	action.Local.Hash = nil
+	action.Local.Hash = nil // so that the wanted hash replaces the random password
 
 	return execSecret(ctx, conn, tsql.ChangeLogin(action.Local, action.Login))
 }
 
-// applyAction applies one action. If the user must be notified, it returns the notice reason and the login's name.
+// applyAction creates, alters, drops or renames one login on this server. If the user must be told about it, it returns
+// the reason for the notice and the login's name.
 func (cp *Copier) applyAction(
 	ctx context.Context,
 	conn mssql.Conn,
 	action objectsync.Action,
-) (reason, name string, err error) {
+) (noticeReason, loginName string, err error) {
 	exec := func(batch string) error {
 		ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 		defer cancel()
@@ -327,6 +349,7 @@ func (cp *Copier) applyAction(
 		return "", "", alterLogin(ctx, conn, action)
 	case objectsync.Drop:
 		err := exec(tsql.DropLogin(action.Local))
+		// A login that cannot be dropped is at least disabled.
 		if err != nil && !action.Local.Disabled && action.Local.Kind != ag.LoginRole {
 			err = errors.Join(err, exec(tsql.DisableLogin(action.Local.Name)))
 		}
@@ -338,6 +361,7 @@ func (cp *Copier) applyAction(
 		cp.Log.Info("LoginDropped: a person has dropped it on the primary", "login", action.Local.Name)
 
 		return ag.NoticeDropped, action.Local.Name, nil
+	// The local login has a name that one of the primary's logins needs.
 	case objectsync.RenameAside:
 		if action.MayDrop && exec(tsql.DropLogin(action.Local)) == nil {
 			return "", "", nil

@@ -25,21 +25,22 @@ func (g grantRecord) listGrants() []ag.LoginGrant {
 	return objectsync.JoinGrants(g.task.Granted, g.file.Get().Grants.Of(g.task.ObjectUID, g.sid))
 }
 
-// recordIntent records a grant. Call it before the grant is applied.
+// recordIntent stores on the volume a grant that the operator is about to make. After a crash, the grant is then not
+// mistaken for a manual one.
 func (g grantRecord) recordIntent(grant ag.LoginGrant) error {
 	return g.savePending(objectsync.JoinGrants(g.listGrants(), []ag.LoginGrant{grant}))
 }
 
-// savePending stores the grants that the object's status does not have yet; granted must be the full list. It
-// writes only if they changed.
-func (g grantRecord) savePending(granted []ag.LoginGrant) error {
-	pending := objectsync.Unreported(granted, g.task.Granted)
+// savePending stores on the volume those of the operator's grants that the SQLServerLogin's status does not list yet.
+// They would otherwise be forgotten if the task's answer is lost. It writes only if they have changed.
+func (g grantRecord) savePending(allGrants []ag.LoginGrant) error {
+	pending := objectsync.Unreported(allGrants, g.task.Granted)
 	if reflect.DeepEqual(pending, g.file.Get().Grants.Of(g.task.ObjectUID, g.sid)) {
 		return nil
 	}
 
-	if err := g.file.Update(func(r *volume.Objects) {
-		r.Grants = r.Grants.With(g.task.ObjectUID, g.sid, pending)
+	if err := g.file.Update(func(objects *volume.Objects) {
+		objects.Grants = objects.Grants.With(g.task.ObjectUID, g.sid, pending)
 	}); err != nil {
 		return fmt.Errorf("record the rights of login %s: %w", g.task.Name, err)
 	}

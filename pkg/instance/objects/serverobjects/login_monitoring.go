@@ -22,7 +22,7 @@ func (cp *Copier) runMonitoringTask(ctx context.Context, task ag.LoginTask) (*ag
 	}
 
 	result := &ag.LoginResult{SID: ag.SIDOfMonitoring}
-	reconcileSide := func(dial func(context.Context) (mssql.Conn, error), copied bool) error {
+	reconcileSide := func(dial func(context.Context) (mssql.Conn, error), isCopiedToSecondaries bool) error {
 		conn, err := dial(ctx)
 		if err != nil {
 			return err
@@ -30,58 +30,67 @@ func (cp *Copier) runMonitoringTask(ctx context.Context, task ag.LoginTask) (*ag
 
 		defer func() { _ = conn.Close() }()
 
-		return applicationLogin{copier: cp, conn: conn, task: task}.reconcileMonitoring(ctx, copied, result)
+		return applicationLogin{
+			copier: cp,
+			conn:   conn,
+			task:   task,
+		}.reconcileMonitoring(ctx, isCopiedToSecondaries, result)
 	}
 	// Each side gets its new password, or loses its rights, even if the other fails.
 	err := reconcileSide(cp.DialSysadmin, cp.Config.Group != "")
 	if cp.Config.Contained {
-		if inside := reconcileSide(cp.dialInside, false); err == nil {
-			err = inside
+		// The logins inside the group are not copied, because SQL Server replicates them.
+		if insideErr := reconcileSide(cp.dialInsideIfRestored, false); err == nil {
+			err = insideErr
 		}
 	}
 
 	return result, err
 }
 
-// reconcileMonitoring creates, changes or drops the login for monitoring tools among the logins that the session sees.
-// If these are copied to the secondaries, it adds the replicas that lag to result.
-func (a applicationLogin) reconcileMonitoring(ctx context.Context, copied bool, result *ag.LoginResult) error {
-	have, err := a.findMonitoring(ctx)
+// reconcileMonitoring creates, changes or drops the login for monitoring tools. If the session's logins are copied to
+// the secondaries, it also adds to result the replicas that do not have the change yet.
+func (a applicationLogin) reconcileMonitoring(
+	ctx context.Context,
+	isCopiedToSecondaries bool,
+	result *ag.LoginResult,
+) error {
+	current, err := a.findMonitoringLogin(ctx)
 	if err == nil && !a.task.Delete {
-		have, err = a.ensureMonitoringLogin(ctx, have)
+		current, err = a.ensureMonitoringLogin(ctx, current)
 	}
 
-	if err != nil || have.SID == "" {
+	if err != nil || current.SID == "" {
 		return err
 	}
 
-	want, denied := objectsync.WantedMonitoringLogin(have, a.task)
-	if len(objectsync.Differences(have, want)) > 0 {
-		if err := execSecret(ctx, a.conn, tsql.ChangeLogin(have, want)); err != nil {
+	want, deniedPermissions := objectsync.WantedMonitoringLogin(current, a.task)
+	if len(objectsync.Differences(current, want)) > 0 {
+		if err := execSecret(ctx, a.conn, tsql.ChangeLogin(current, want)); err != nil {
 			return err
 		}
 
 		a.copier.Log.Info("Login for monitoring tools was changed",
-			"login", want.Name, "changed", objectsync.Differences(have, want))
+			"login", want.Name, "changed", objectsync.Differences(current, want))
 	}
 
-	if copied {
+	if isCopiedToSecondaries {
 		result.ReplicasBehind, result.ReplicasNotSyncing = a.copier.findLaggingReplicas(want)
 	}
 
 	switch {
-	case !a.task.Delete && len(denied) > 0:
+	case !a.task.Delete && len(deniedPermissions) > 0:
 		return ag.NewPersonError(ag.ReasonLoginRefused, "login %s is denied %s. Revoke that with T-SQL",
-			want.Name, strings.Join(denied, " and "))
+			want.Name, strings.Join(deniedPermissions, " and "))
 	case !a.task.Delete && want.Disabled:
 		return ag.NewPersonError(ag.ReasonLoginRefused, "login %s is disabled. Enable it with T-SQL", want.Name)
 	// A secondary cannot drop a login that is in use, so the login must lose its rights on all replicas first.
-	case !a.task.Delete, copied && len(result.ReplicasBehind) > 0:
+	case !a.task.Delete, isCopiedToSecondaries && len(result.ReplicasBehind) > 0:
 		return nil
 	}
 
 	err = a.exec(ctx, tsql.DropLogin(want))
-	if e := mssql.AsError(err); slices.ContainsFunc(loginInUse, e.Has) {
+	if e := mssql.AsError(err); slices.ContainsFunc(msgsLoginInUse, e.Has) {
 		return ag.NewPersonError(ag.ReasonInUse,
 			"login %s has lost its rights on the server, and is dropped when it is no longer in use: %s",
 			want.Name, e.Message)
@@ -90,8 +99,8 @@ func (a applicationLogin) reconcileMonitoring(ctx context.Context, copied bool, 
 	return err
 }
 
-// findMonitoring returns the login for monitoring tools, or the zero value if it does not exist.
-func (a applicationLogin) findMonitoring(ctx context.Context) (ag.Login, error) {
+// findMonitoringLogin returns the login for monitoring tools, or the zero value if it does not exist.
+func (a applicationLogin) findMonitoringLogin(ctx context.Context) (ag.Login, error) {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 	all, err := readLogins(ctx, a.conn)
@@ -100,38 +109,39 @@ func (a applicationLogin) findMonitoring(ctx context.Context) (ag.Login, error) 
 	return l, err
 }
 
-// ensureMonitoringLogin creates the login or sets its password, and returns it. It fails if another login
-// has the wanted name.
-func (a applicationLogin) ensureMonitoringLogin(ctx context.Context, have ag.Login) (ag.Login, error) {
-	named, err := a.findLogin(ctx)
+// ensureMonitoringLogin creates the login for monitoring tools or sets its password, and returns the login. current is
+// the zero value if the login does not exist. If another login has the wanted name, it returns an error, but still
+// updates the password of an existing monitoring login.
+func (a applicationLogin) ensureMonitoringLogin(ctx context.Context, current ag.Login) (ag.Login, error) {
+	loginWithName, err := a.findLogin(ctx)
 	if err != nil {
-		return have, err
+		return current, err
 	}
 
-	nameTaken := named.Name != "" && named.SID != ag.SIDOfMonitoring
+	nameTaken := loginWithName.Name != "" && loginWithName.SID != ag.SIDOfMonitoring
 
 	passwordIsCurrent := false
 	statement := tsql.CreateApplicationLogin(a.task.Name, string(a.task.Password), ag.SIDOfMonitoring)
-	if have.SID != "" {
-		statement = tsql.SetLoginPassword(have.Name, string(a.task.Password))
-		if passwordIsCurrent, err = a.hasPassword(ctx, have, a.task.Password); err != nil {
-			return have, err
+	if current.SID != "" {
+		statement = tsql.SetLoginPassword(current.Name, string(a.task.Password))
+		if passwordIsCurrent, err = a.hasPassword(ctx, current, a.task.Password); err != nil {
+			return current, err
 		}
 	}
 
-	if !passwordIsCurrent && (have.SID != "" || !nameTaken) {
+	if !passwordIsCurrent && (current.SID != "" || !nameTaken) {
 		if err := a.exec(ctx, statement.Text()); err != nil {
-			return have, a.redactRefusal(err)
+			return current, a.redactRefusal(err)
 		}
 
-		have, err = a.findMonitoring(ctx)
+		current, err = a.findMonitoringLogin(ctx)
 	}
 
 	if nameTaken {
-		return have, ag.NewPersonError(ag.ReasonNameTaken,
+		return current, ag.NewPersonError(ag.ReasonNameTaken,
 			"the server has another login or role %s, which the operator does not take over. "+
-				"Drop it, or choose another spec.monitoringLogin.name", named.Name)
+				"Drop it, or choose another spec.monitoringLogin.name", loginWithName.Name)
 	}
 
-	return have, err
+	return current, err
 }

@@ -71,7 +71,7 @@ func TestMonitoring_SeesTheServerAndNoData(t *testing.T) {
 
 			defer c.Close()
 
-			l, err := applicationLogin{conn: c}.findMonitoring(t.Context())
+			l, err := applicationLogin{conn: c}.findMonitoringLogin(t.Context())
 			if err != nil || len(l.Permissions) != 3 {
 				t.Fatalf("%+v, %v", l, err)
 			}
@@ -173,7 +173,7 @@ func TestMonitoring_IsOnEveryReplicaUntilItIsDeleted(t *testing.T) {
 		}
 
 		g.grant(1)
-		g.until("the new primary is watched", func() bool { return g.managers[1].logins.primary })
+		g.until("the new primary is watched", func() bool { return g.managers[1].logins.publishesAsPrimary })
 
 		var tools []mssql.Conn
 		for i := 1; i < 3; i++ {

@@ -44,14 +44,14 @@ func readLogins(ctx context.Context, conn mssql.Conn) (objectsync.Server, error)
 	var server objectsync.Server
 	seesAllLogins := false
 
-	index := map[int64]int{}
+	loginIndexByID := map[int64]int{}
 	for _, row := range results[0].All() {
 		name := row.Text("name")
 		if !objectsync.IsCopiedLogin(name) {
 			continue
 		}
 
-		index[row.Int("principal_id")] = len(server.Logins)
+		loginIndexByID[row.Int("principal_id")] = len(server.Logins)
 		server.Logins = append(server.Logins, ag.Login{
 			Name:            name,
 			Kind:            ag.LoginKind(strings.TrimSpace(row.Text("type"))),
@@ -65,17 +65,20 @@ func readLogins(ctx context.Context, conn mssql.Conn) (objectsync.Server, error)
 		})
 	}
 
+	// Add the memberships in server roles.
 	for _, row := range results[1].All() {
-		if i, ok := index[row.Int("member_principal_id")]; ok {
+		if i, ok := loginIndexByID[row.Int("member_principal_id")]; ok {
 			server.Logins[i].Roles = append(server.Logins[i].Roles, row.Text("name"))
 		}
 	}
 
+	// Add the permissions, except those on a login or role that is not copied.
 	for _, row := range results[2].All() {
-		i, ok := index[row.Int("grantee_principal_id")]
-		on := row.Text("on_name")
+		i, ok := loginIndexByID[row.Int("grantee_principal_id")]
+		targetName := row.Text("on_name")
 
-		isOnUncopiedPrincipal := row.Int("class") == classPrincipal && (on == "" || !objectsync.IsCopiedLogin(on))
+		isOnUncopiedPrincipal := row.Int("class") == classPrincipal &&
+			(targetName == "" || !objectsync.IsCopiedLogin(targetName))
 		if !ok || isOnUncopiedPrincipal {
 			continue
 		}
@@ -83,7 +86,7 @@ func readLogins(ctx context.Context, conn mssql.Conn) (objectsync.Server, error)
 		server.Logins[i].Permissions = append(server.Logins[i].Permissions, ag.ServerPermission{
 			State:  row.Text("state_desc"),
 			Name:   row.Text("permission_name"),
-			On:     on,
+			On:     targetName,
 			OnRole: strings.TrimSpace(row.Text("on_type")) == string(ag.LoginRole),
 		})
 	}
@@ -92,6 +95,7 @@ func readLogins(ctx context.Context, conn mssql.Conn) (objectsync.Server, error)
 		server.Logins[i].Sort()
 	}
 
+	// Each row has a database, and repeats the server's collation and whether the session is a sysadmin.
 	for _, row := range results[3].All() {
 		server.Databases = append(server.Databases, row.Text("name"))
 		collation := row.Text("collation")

@@ -129,7 +129,7 @@ func TestLogins_AManagerWithoutItsRoleDropsNone(t *testing.T) {
 		g.until("the first comparison", g.carried)
 		g.run(0, "ALTER SERVER ROLE [sysadmin] DROP MEMBER [kubectl_mssql_manager]")
 
-		_, err := g.managers[0].copyLogins(t.Context(), g.sessions[0], false)
+		_, err := g.managers[0].runCopyRound(t.Context(), g.sessions[0], false)
 		if err == nil ||
 			!strings.Contains(err.Error(), "ALTER SERVER ROLE [sysadmin] ADD MEMBER [kubectl_mssql_manager]") {
 			t.Errorf("the manager says %v", err)
@@ -235,7 +235,7 @@ func TestLogins_ThePasswordOfAPersonForSAOutlivesAFailover(t *testing.T) {
 		g.run(0, "ALTER LOGIN [sa] WITH PASSWORD = N'Of;A;Person1'")
 		g.round()
 		g.move(0, 1)
-		g.until("the new primary is watched", func() bool { return g.managers[1].logins.primary })
+		g.until("the new primary is watched", func() bool { return g.managers[1].logins.publishesAsPrimary })
 
 		if err := g.managers[1].FollowSASecret(t.Context()); err != nil {
 			t.Fatal(err)
@@ -264,7 +264,9 @@ func TestLogins_KeepADefaultDatabaseThatOtherServersLack(t *testing.T) {
 		}
 
 		g.move(0, 1)
-		g.until("the new primary is watched", func() bool { return g.managers[1].logins.primary && g.carried() })
+		g.until("the new primary is watched", func() bool {
+			return g.managers[1].logins.publishesAsPrimary && g.carried()
+		})
 
 		if got := database(0); got != "scratch" {
 			t.Errorf("on ag1-0 it is %s", got)

@@ -22,34 +22,37 @@ func (cp *Copier) AskLoginTask(t ag.Task) ag.TaskAnswer { return cp.loginTasks.S
 
 // LoginTaskLoop carries out the tasks for logins, one at a time, until ctx ends. A task does not wait for the
 // secondaries: the operator repeats it until all replicas have the login.
-func (cp *Copier) LoginTaskLoop(ctx context.Context) { cp.serveLogins(ctx, cp.loginTasks) }
+func (cp *Copier) LoginTaskLoop(ctx context.Context) { cp.serveLoginTasks(ctx, cp.loginTasks) }
 
-// AskWindowsTask is AskLoginTask for a Windows login.
+// AskWindowsTask begins a task for a Windows login, or reports its progress.
 func (cp *Copier) AskWindowsTask(t ag.Task) ag.TaskAnswer { return cp.windowsTasks.StartOrPoll(t) }
 
 // WindowsTaskLoop carries out the tasks for Windows logins, one at a time, until ctx ends.
-func (cp *Copier) WindowsTaskLoop(ctx context.Context) { cp.serveLogins(ctx, cp.windowsTasks) }
+func (cp *Copier) WindowsTaskLoop(ctx context.Context) { cp.serveLoginTasks(ctx, cp.windowsTasks) }
 
-func (cp *Copier) serveLogins(ctx context.Context, q *task.Queue) {
-	q.Serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
+// serveLoginTasks carries out the tasks of a queue until ctx ends. Each is for a SQL login, a Windows login or the
+// login for monitoring tools.
+func (cp *Copier) serveLoginTasks(ctx context.Context, queue *task.Queue) {
+	queue.Serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
 		progress("checking login "+t.Login.Name, 0)
 
-		work := cp.runSQLLoginTask
+		runTask := cp.runSQLLoginTask
 		switch t.Kind {
 		case ag.TaskMonitoringLogin:
-			work = cp.runMonitoringTask
+			runTask = cp.runMonitoringTask
 		case ag.TaskWindowsLogin:
-			work = cp.runWindowsLoginTask
+			runTask = cp.runWindowsLoginTask
 		default:
 		}
 
-		result, err := work(ctx, *t.Login)
+		result, err := runTask(ctx, *t.Login)
 
 		return task.Finished(ag.TaskAnswer{Login: result}, err)
 	})
 }
 
-// ObjectOf returns the name of the SQLServerLogin whose task has found the login with this SID in this run, or "".
+// ObjectOf returns the name of the SQLServerLogin that manages the login with this SID. It returns "" if no task has
+// found that login since the container started.
 func (cp *Copier) ObjectOf(sid string) string {
 	value, _ := cp.objectNames.Load(sid)
 	name, _ := value.(string)
@@ -64,6 +67,7 @@ type applicationLogin struct {
 	task   ag.LoginTask
 }
 
+// requirePrimary returns an error if this server is in a group and is not known to be its primary.
 func (cp *Copier) requirePrimary() error {
 	if v := cp.View.Snapshot(); cp.Config.Group != "" && (!v.LocalKnown || v.Local.Role != ag.RolePrimary) {
 		return &ag.Error{Kind: ag.ErrUnreachable, Message: cp.Identity.Pod + " is not the primary now"}
@@ -87,7 +91,7 @@ func (cp *Copier) runLoginTask(ctx context.Context, task ag.LoginTask, isWindows
 		return nil, err
 	}
 
-	conn, err := cp.dialInside(ctx)
+	conn, err := cp.dialInsideIfRestored(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -100,16 +104,17 @@ func (cp *Copier) runLoginTask(ctx context.Context, task ag.LoginTask, isWindows
 		return nil, err
 	}
 
+	// Unused means that no task has succeeded yet. A login with rights on the server is then not the object's own.
 	neverCreated := task.Unused && (login.Name == "" || login.hasServerRights)
 
-	var lookedUp string
+	var lookedUpSID string
 	switch {
 	case task.Delete && isWindows && neverCreated:
 		return &ag.LoginResult{WhyKept: "the object was never ready, and has not created it"}, nil
 	case task.Delete:
 		return work.dropLogin(ctx, login)
 	case isWindows:
-		login, lookedUp, err = work.ensureWindowsLogin(ctx, login)
+		login, lookedUpSID, err = work.ensureWindowsLogin(ctx, login)
 	case work.wasRestoredForObject(login):
 		// The object's Secret or the login's password is lost, so the object takes the login back.
 		work.task.SID = login.SID
@@ -124,8 +129,9 @@ func (cp *Copier) runLoginTask(ctx context.Context, task ag.LoginTask, isWindows
 		return nil, err
 	}
 
-	if lookedUp != "" {
-		return &ag.LoginResult{SID: lookedUp, LookedUp: true, Rights: &ag.LoginRights{}}, nil
+	// The first task for a Windows login only reports the SID. The next one creates the login.
+	if lookedUpSID != "" {
+		return &ag.LoginResult{SID: lookedUpSID, LookedUp: true, Rights: &ag.LoginRights{}}, nil
 	}
 
 	if task.ObjectName != "" {
@@ -134,14 +140,16 @@ func (cp *Copier) runLoginTask(ctx context.Context, task ag.LoginTask, isWindows
 
 	result := &ag.LoginResult{SID: login.SID}
 	err = work.reconcileUsers(ctx, login.Login, result)
-	if !cp.Config.Contained { // otherwise it is replicated like a row
+	if !cp.Config.Contained { // in a contained group, SQL Server replicates the login itself
 		result.ReplicasBehind, result.ReplicasNotSyncing = cp.findLaggingReplicas(login.Login)
 	}
 
 	return result, err
 }
 
-// wasRestoredForObject reports whether the login came back from a backup and belonged to the task's object then.
+// wasRestoredForObject reports whether the login was restored from a backup and belongs to the task's SQLServerLogin.
+// There are two cases. A new object, without a SID yet, has the name that the backup recorded for the login. Or the
+// object knows the SID, and the login was restored without its password.
 func (a applicationLogin) wasRestoredForObject(login serverLogin) bool {
 	if a.task.SID == "" &&
 		a.task.ObjectName != "" &&
@@ -252,7 +260,7 @@ func (a applicationLogin) inspectLogin(
 	}
 
 	if !found.Exists && a.task.SID != "" {
-		if name, _ := a.nameOf(ctx, a.task.SID); name != "" {
+		if name, _ := a.loginNameOfSID(ctx, a.task.SID); name != "" {
 			return found, ag.NewPersonError(ag.ReasonRenamed, "login %s was renamed to %s", a.task.Name, name)
 		}
 
@@ -265,6 +273,7 @@ func (a applicationLogin) inspectLogin(
 		return found, nil
 	}
 
+	// Try the wanted password, and then the earlier ones.
 	if found.Works, err = a.hasPassword(ctx, login.Login, a.task.Password); found.Works || err != nil {
 		return found, err
 	}
@@ -278,8 +287,8 @@ func (a applicationLogin) inspectLogin(
 	return found, nil
 }
 
-// hasPassword reports whether password is the login's. It tries to log in only if the hash format is unknown, because a
-// wrong password leaves a failed login in the error log.
+// hasPassword reports whether a login has the given password. It checks the hash if it knows the hash's format. Only
+// otherwise does it try to log in, because a wrong password leaves a failed login in the error log.
 func (a applicationLogin) hasPassword(ctx context.Context, login ag.Login, password ag.Password) (bool, error) {
 	if login.Hash.Known() {
 		return a.copier.verified.isPasswordOf(login, password, login.Hash.Matches), nil
@@ -288,20 +297,19 @@ func (a applicationLogin) hasPassword(ctx context.Context, login ag.Login, passw
 	return a.copier.ApplicationPasswordWorks(ctx, login.Name, string(password))
 }
 
-// wasDroppedByUser reports whether a user dropped the missing login with this SID. In a group, the primary's record
-// lists the logins that disappeared while the server ran; the error means that the record is not current yet. On a
-// standalone server and inside a contained group the result is always true.
+// wasDroppedByUser reports whether a missing login was dropped by a user, as opposed to lost by this replica. The
+// primary's record of logins tells that. It returns an error while the record is not current yet.
 func (cp *Copier) wasDroppedByUser(sid string) (bool, error) {
 	if cp.Config.Group == "" || cp.Config.Contained {
-		return true, nil
+		return true, nil // logins are not copied here, so only a user can have removed it
 	}
 
 	cp.logins.mu.Lock()
-	primary := cp.logins.primary
-	logins := cp.logins.logins
+	isPublishing := cp.logins.publishesAsPrimary
+	logins := cp.logins.publishedLogins
 	cp.logins.mu.Unlock()
 
-	if !primary || slices.ContainsFunc(logins, func(l ag.Login) bool { return l.SID == sid }) {
+	if !isPublishing || slices.ContainsFunc(logins, func(l ag.Login) bool { return l.SID == sid }) {
 		return false, &ag.Error{
 			Kind:    ag.ErrUnreachable,
 			Message: "a login is gone, and the instance manager does not know yet whether a person has dropped it",
@@ -313,8 +321,8 @@ func (cp *Copier) wasDroppedByUser(sid string) (bool, error) {
 
 // These are the SQL Server error numbers for a rejected password and for a login that cannot be dropped.
 var (
-	weakPassword = []int32{33062, 33064, 15115, 15116, 15117, 15118, 15156}
-	loginInUse   = []int32{15434, 15174}
+	msgsWeakPassword = []int32{33062, 33064, 15115, 15116, 15117, 15118, 15156}
+	msgsLoginInUse   = []int32{15434, 15174}
 )
 
 // redactRefusal returns err with a message that does not contain the password. A rejected password gets the reason
@@ -325,7 +333,7 @@ func (a applicationLogin) redactRefusal(err error) error {
 		e.Message = "SQL Server does not accept the statement"
 	}
 
-	if slices.ContainsFunc(weakPassword, e.Has) {
+	if slices.ContainsFunc(msgsWeakPassword, e.Has) {
 		return ag.NewPersonError(ag.ReasonWeakPassword, "SQL Server refuses the password of login %s: %s",
 			a.task.Name, e.Message)
 	}
@@ -333,16 +341,16 @@ func (a applicationLogin) redactRefusal(err error) error {
 	return &e
 }
 
-// dropLogin drops the application's login and then its database users. It keeps a login that has the same name
-// but another SID.
+// dropLogin drops the application's login and then its database users. It keeps a login that has the same name but
+// another SID. It also keeps a login that was renamed or is reserved, and then says why in the result.
 func (a applicationLogin) dropLogin(ctx context.Context, login serverLogin) (*ag.LoginResult, error) {
 	if a.task.SID == "" {
-		return &ag.LoginResult{}, nil
+		return &ag.LoginResult{}, nil // the object has never had a login
 	}
 
 	if login.SID == a.task.SID && !login.toFoundLogin().Reserved() {
 		err := a.exec(ctx, tsql.DropLogin(login.Login))
-		if e := mssql.AsError(err); slices.ContainsFunc(loginInUse, e.Has) {
+		if e := mssql.AsError(err); slices.ContainsFunc(msgsLoginInUse, e.Has) {
 			return nil, ag.NewPersonError(ag.ReasonInUse, "login %s is not dropped yet: %s", login.Name, e.Message)
 		}
 
@@ -353,23 +361,23 @@ func (a applicationLogin) dropLogin(ctx context.Context, login serverLogin) (*ag
 		a.copier.Log.Info("Login of an application was dropped", "login", login.Name)
 	}
 
-	switch name, err := a.nameOf(ctx, a.task.SID); {
+	switch name, err := a.loginNameOfSID(ctx, a.task.SID); {
 	case err != nil:
 		return nil, err
 	case name != "":
 		return &ag.LoginResult{WhyKept: "it was renamed, or is not an application's: the server calls it " + name}, nil
 	}
 
-	left, err := a.dropUsers(ctx)
+	remainingUsers, err := a.dropUsers(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	return &ag.LoginResult{Differences: left}, nil
+	return &ag.LoginResult{Differences: remainingUsers}, nil
 }
 
-// nameOf returns the name of the login with this SID, or "" if there is none.
-func (a applicationLogin) nameOf(ctx context.Context, sid string) (string, error) {
+// loginNameOfSID returns the name of the login with this SID, or "" if there is none.
+func (a applicationLogin) loginNameOfSID(ctx context.Context, sid string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 
@@ -393,37 +401,42 @@ func (a applicationLogin) exec(ctx context.Context, batch string) error {
 	return err
 }
 
-// findLaggingReplicas returns the replicas that have not confirmed the current state of the login (behind), and those
-// that have not requested the list recently (unreachable).
+// findLaggingReplicas returns the secondaries that may not have the current state of a login. Those in behind are
+// expected to catch up. Those in unreachable have stopped requesting the primary's list.
 func (cp *Copier) findLaggingReplicas(login ag.Login) (behind, unreachable []string) {
 	now := cp.Clock.Now().Mono
 	members := cp.View.Snapshot().Local.Configured
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
 
-	isPublished := cp.logins.primary && slices.ContainsFunc(cp.logins.logins, func(l ag.Login) bool {
-		// Of an application's login, only the password is known here.
-		samePassword := l.SID == login.SID && slices.Equal(l.Hash, login.Hash)
+	// No replica can have the change before this primary has published it.
+	isPublished := cp.logins.publishesAsPrimary &&
+		slices.ContainsFunc(cp.logins.publishedLogins, func(published ag.Login) bool {
+			// Of an application's login, only the password is known here.
+			samePassword := published.SID == login.SID && slices.Equal(published.Hash, login.Hash)
 
-		return samePassword && (l.SID != ag.SIDOfMonitoring || len(objectsync.Differences(l, login)) == 0)
-	})
+			return samePassword &&
+				(published.SID != ag.SIDOfMonitoring || len(objectsync.Differences(published, login)) == 0)
+		})
 	for _, replica := range cp.Replicas() {
 		// The kubelet can take a minute to update the configuration file after a scale-down.
 		notInGroup := len(members) > 0 &&
-			!slices.ContainsFunc(members, func(c ag.ConfiguredReplica) bool {
-				return strings.EqualFold(c.Server, replica.Name)
+			!slices.ContainsFunc(members, func(confirmed ag.ConfiguredReplica) bool {
+				return strings.EqualFold(confirmed.Server, replica.Name)
 			})
 		if replica.Name == cp.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly || notInGroup {
 			continue
 		}
 
-		c, asked := cp.logins.confirmations[replica.Name]
+		confirmed, hasRequested := cp.logins.confirmations[replica.Name]
 		switch {
-		case asked && now-c.at <= recentRequestWindow:
-			if !isPublished || c.revision != cp.logins.revision {
+		case hasRequested && now-confirmed.at <= recentRequestWindow:
+			if !isPublished || confirmed.revision != cp.logins.revision {
 				behind = append(behind, replica.Name)
 			}
-		case !isPublished || now-cp.logins.since <= recentRequestWindow:
+
+		// Wait for the change to be published, and give the replicas time to find a new primary.
+		case !isPublished || now-cp.logins.primarySince <= recentRequestWindow:
 			behind = append(behind, replica.Name)
 		default:
 			unreachable = append(unreachable, replica.Name)

@@ -28,7 +28,7 @@ func (cp *Copier) ListFor(ctx context.Context, replica string, request managerap
 	switch {
 	case state.revision == "":
 		return nil, fmt.Errorf("the logins of %s were not read yet", cp.Identity.Pod)
-	case state.primary && (!view.LocalKnown || view.Local.Role != ag.RolePrimary):
+	case state.publishesAsPrimary && (!view.LocalKnown || view.Local.Role != ag.RolePrimary):
 		return nil, fmt.Errorf("%s is not the primary any more", cp.Identity.Pod)
 	}
 
@@ -36,12 +36,13 @@ func (cp *Copier) ListFor(ctx context.Context, replica string, request managerap
 		state.confirmations = map[string]confirmation{}
 	}
 
+	// The revision in the request confirms that the replica has applied that list.
 	state.confirmations[replica] = confirmation{revision: request.Revision, at: now}
 	if request.Revision == state.revision {
 		return nil, nil
 	}
 
-	return state.list, nil
+	return state.listJSON, nil
 }
 
 // AwaitLogins delays a joining replica, for up to firstCopyTimeout, until it has the primary's logins,
@@ -56,10 +57,10 @@ func (cp *Copier) AwaitLogins(ctx context.Context, progress func(step string, pe
 	defer cancel()
 
 	for {
-		passed := false
-		cp.logins.withLock(func(l *loginCopies) { passed = l.comparedSinceStart })
+		isCompared := false
+		cp.logins.withLock(func(l *loginCopies) { isCompared = l.comparedSinceStart })
 
-		if passed {
+		if isCompared {
 			return
 		}
 
@@ -79,28 +80,28 @@ func (cp *Copier) Compared() bool {
 	return l.revision != ""
 }
 
-// Status returns the state of the copied objects for the operator, or nil if there is nothing to report. A non-empty
-// problem argument replaces the error of the last round.
-func (cp *Copier) Status(now lease.Instant, problem string) *ag.ServerObjects {
+// Status returns the state of the copied logins and jobs for the operator, or nil if there is nothing to report. If
+// overridingProblem is not empty, it is reported instead of the error of the last round.
+func (cp *Copier) Status(now lease.Instant, overridingProblem string) *ag.ServerObjects {
 	notices := cp.LoginRecord().CurrentNotices(now.Wall)
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
 
-	status := cp.logins.seen
+	status := cp.logins.status
 	if cp.logins.problem != "" {
 		status.Problem = cp.logins.problem
 		status.ProblemFor = now.Mono - cp.logins.failingSince
 	}
 
-	if problem != "" {
-		status.Problem = problem
+	if overridingProblem != "" {
+		status.Problem = overridingProblem
 	}
 
-	for _, n := range notices {
-		if n.Reason == ag.NoticeChangeLost {
-			status.LostLoginChanges = append(status.LostLoginChanges, n.Names...)
+	for _, notice := range notices {
+		if notice.Reason == ag.NoticeChangeLost {
+			status.LostLoginChanges = append(status.LostLoginChanges, notice.Names...)
 		} else {
-			status.Notices = append(status.Notices, n)
+			status.Notices = append(status.Notices, notice)
 		}
 	}
 
@@ -108,7 +109,7 @@ func (cp *Copier) Status(now lease.Instant, problem string) *ag.ServerObjects {
 		return nil
 	}
 
-	status.SyncedAgo = now.Mono - cp.logins.seenAt
+	status.SyncedAgo = now.Mono - cp.logins.statusAt
 
 	return &status
 }

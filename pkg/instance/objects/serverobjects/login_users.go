@@ -28,13 +28,16 @@ type loginDatabase struct {
 	granted  ag.LoginGrant
 }
 
-// findDatabases looks up the declared databases and those in granted, and merges names that the server resolves to the
-// same database. The result missing lists the declared databases that do not exist.
+// findDatabases returns the databases that concern the login: those that its spec declares, and those in which the
+// operator has granted it something earlier. Names that the server resolves to the same database yield one entry.
+// missing lists the declared databases that do not exist.
 func (a applicationLogin) findDatabases(
 	ctx context.Context,
-	granted []ag.LoginGrant,
-) (all []*loginDatabase, missing []string, err error) {
-	find := func(name string) (*loginDatabase, error) {
+	earlierGrants []ag.LoginGrant,
+) (databases []*loginDatabase, missing []string, err error) {
+	// findOrAdd returns the entry for a database, or nil if it does not exist or is a contained group's system
+	// database.
+	findOrAdd := func(name string) (*loginDatabase, error) {
 		row, err := mssql.FirstRow(a.query(ctx, tsql.ReadDatabaseAccess(name)))
 		if err != nil || row == nil {
 			return nil, err
@@ -45,8 +48,10 @@ func (a applicationLogin) findDatabases(
 			return nil, nil
 		}
 
-		if i := slices.IndexFunc(all, func(database *loginDatabase) bool { return database.name == name }); i >= 0 {
-			return all[i], nil
+		if i := slices.IndexFunc(databases, func(database *loginDatabase) bool {
+			return database.name == name
+		}); i >= 0 {
+			return databases[i], nil
 		}
 
 		database := &loginDatabase{
@@ -55,12 +60,12 @@ func (a applicationLogin) findDatabases(
 			trusted: row.Bool(tsql.DatabaseTrusted),
 			granted: ag.LoginGrant{Database: name},
 		}
-		all = append(all, database)
+		databases = append(databases, database)
 
 		return database, nil
 	}
 	for _, want := range a.task.Databases {
-		switch database, err := find(want.Name); {
+		switch database, err := findOrAdd(want.Name); {
 		case err != nil:
 			return nil, nil, err
 		case database == nil:
@@ -72,8 +77,8 @@ func (a applicationLogin) findDatabases(
 		}
 	}
 
-	for _, grant := range granted {
-		database, err := find(grant.Database)
+	for _, grant := range earlierGrants {
+		database, err := findOrAdd(grant.Database)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -84,26 +89,28 @@ func (a applicationLogin) findDatabases(
 		}
 	}
 
-	return all, missing, nil
+	return databases, missing, nil
 }
 
 // reconcileUsers gives the login its declared user and roles in each database, and writes the resulting rights to
 // result.
 func (a applicationLogin) reconcileUsers(ctx context.Context, login ag.Login, result *ag.LoginResult) error {
 	granted := a.grantRecordOf(login.SID).listGrants()
+	// If the databases cannot be read, the result still reports the earlier grants.
 	result.Rights = &ag.LoginRights{Granted: granted}
 
-	all, missing, err := a.findDatabases(ctx, granted)
+	databases, missing, err := a.findDatabases(ctx, granted)
 	if err != nil {
 		return err
 	}
 
 	result.MissingDatabases = missing
 	result.Rights = &ag.LoginRights{Complete: true}
-	for _, database := range all {
+	for _, database := range databases {
 		switch {
 		case database.online:
 			err = errors.Join(err, a.reconcileUser(ctx, database, login, result))
+		// A declared database that is not online is reported as missing.
 		case database.declared != nil:
 			result.MissingDatabases = append(result.MissingDatabases, database.declared.Name)
 			fallthrough
@@ -126,7 +133,8 @@ func (a applicationLogin) grantRecordOf(sid string) grantRecord {
 	return grantRecord{file: a.copier.Objects, task: a.task, sid: sid}
 }
 
-// reconcileUser reconciles the login's user and roles in one database, and adds the outcome to result.
+// reconcileUser gives the login its declared user and roles in one database. If the task asks for it, it also revokes
+// what the operator has granted and the spec no longer declares. It adds the resulting rights to result.
 func (a applicationLogin) reconcileUser(
 	ctx context.Context,
 	database *loginDatabase,
@@ -154,21 +162,22 @@ func (a applicationLogin) reconcileUser(
 		change = objectsync.PlanApplicationUser(*database.declared, a.task.AddMissingRoles, login.Name, found)
 	}
 
-	var revoked []string
-	var drop bool
+	var rolesToRevoke []string
+	var mustDropUser bool
 	if a.task.RevokeUndeclared {
-		revoked, drop = objectsync.RightsToRevoke(database.declared, database.granted, found)
+		rolesToRevoke, mustDropUser = objectsync.RightsToRevoke(database.declared, database.granted, found)
 	}
 
+	// Record the grants before they are made, apply the changes, and read what the user has afterwards.
 	var err error
-	if steps := userSteps(login.Name, found, change, revoked); len(steps) > 0 || drop {
+	if steps := userSteps(login.Name, found, change, rolesToRevoke); len(steps) > 0 || mustDropUser {
 		database.granted.User = database.granted.User || change.Create
 		database.granted.Roles = objectsync.JoinRoles(database.granted.Roles, change.Roles)
 		if err = a.grantRecordOf(login.SID).recordIntent(database.granted); err == nil {
 			err = a.changeUser(ctx, database, steps...)
 		}
 
-		if err == nil && drop {
+		if err == nil && mustDropUser {
 			_, err = a.dropUser(ctx, database, found.User)
 		}
 
@@ -193,12 +202,13 @@ func (a applicationLogin) reconcileUser(
 	return err
 }
 
-// userSteps returns the statements that create or adopt the user, add it to roles, and remove it from the revoked ones.
+// userSteps returns the statements that change a login's user in a database. They create the user or map an orphaned
+// one to the login, add it to roles, and remove it from rolesToRevoke.
 func userSteps(
 	login string,
 	found objectsync.FoundUser,
 	change objectsync.UserChange,
-	revoked []string,
+	rolesToRevoke []string,
 ) (steps []tsql.UserStep) {
 	user := found.User
 	switch {
@@ -214,7 +224,7 @@ func userSteps(
 		steps = append(steps, tsql.AddToRole(role, user))
 	}
 
-	for _, role := range revoked {
+	for _, role := range rolesToRevoke {
 		steps = append(steps, tsql.DropFromRole(role, user))
 	}
 
@@ -313,7 +323,8 @@ func (a applicationLogin) changeUser(ctx context.Context, database *loginDatabas
 	return &e
 }
 
-// execConfined runs steps in a session that has no rights outside the database, because they can fire its DDL triggers.
+// execConfined runs statements about a user in a session that has no rights outside the database. They can fire the
+// database's DDL triggers, which run with the session's rights.
 func (a applicationLogin) execConfined(ctx context.Context, database *loginDatabase, steps ...tsql.UserStep) error {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
@@ -372,6 +383,7 @@ func (a applicationLogin) findUser(
 	found.Trusted = database.trusted
 	for _, row := range results[0].All() {
 		switch {
+		// This user has the login's name, but does not belong to the login.
 		case !row.Bool(tsql.UserMapped):
 			// Adopt an orphaned user only if its name differs at most in case. With another spelling, its
 			// roles are not detected here.
@@ -385,6 +397,7 @@ func (a applicationLogin) findUser(
 		}
 	}
 
+	// A name that is taken does not matter if the login has another user, or owns the database.
 	found.Taken = found.Taken && found.User == "" && !found.Owner
 	for _, row := range results[1].All() {
 		found.Members = append(found.Members, objectsync.RoleMember{

@@ -21,8 +21,8 @@ type verifiedPasswords struct {
 	digests map[string][]byte
 }
 
-// isPasswordOf reports whether candidate is the password of the login. It calls verify unless the same password has
-// already matched the same hash.
+// isPasswordOf reports whether candidate is the password of the login. verify is slow, so each login's last match is
+// cached as a keyed digest of the hash and the password.
 func (v *verifiedPasswords) isPasswordOf(
 	login ag.Login,
 	candidate ag.Password,

@@ -20,9 +20,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// watchLogins reads the logins and jobs on the primary and publishes them if they changed. It returns the
-// pause before the next round.
-func (cp *Copier) watchLogins(ctx context.Context, session *local.SysadminSession, fresh bool) (time.Duration, error) {
+// publishAsPrimary reads the primary's logins and jobs, and publishes them for the secondaries if they have changed. It
+// returns the pause before the next round, which is longer after a slow reading.
+func (cp *Copier) publishAsPrimary(
+	ctx context.Context,
+	session *local.SysadminSession,
+	forceRead bool,
+) (time.Duration, error) {
 	conn, err := session.Open(ctx)
 	if err != nil {
 		return watchInterval, err
@@ -30,9 +34,9 @@ func (cp *Copier) watchLogins(ctx context.Context, session *local.SysadminSessio
 
 	began := cp.Clock.Now()
 	leaseState := cp.leaseState()
-	watched := objectsync.Reading{
-		Before:          cp.logins.before,
-		FirstSinceStart: cp.logins.before == nil,
+	reading := objectsync.Reading{
+		Before:          cp.logins.previousLogins,
+		FirstSinceStart: cp.logins.previousLogins == nil,
 		Epoch:           leaseState.GrantedEpoch,
 		At:              began.Wall,
 		Proven: leaseState.Proof.Valid &&
@@ -41,13 +45,13 @@ func (cp *Copier) watchLogins(ctx context.Context, session *local.SysadminSessio
 	}
 	list := cp.logins.published
 
-	changed, problem, err := cp.readLoginsIfChanged(ctx, conn, watched, &list, fresh)
+	changed, problem, err := cp.readLoginsIfChanged(ctx, conn, reading, &list, forceRead)
 	if err != nil {
 		return watchInterval, err
 	}
 
 	// a job error does not stop the logins from being published
-	problem = errors.Join(problem, cp.jobs.watchJobs(ctx, conn, watched, &list, fresh))
+	problem = errors.Join(problem, cp.jobs.addPrimaryJobsToList(ctx, conn, reading, &list, forceRead))
 	if changed || !reflect.DeepEqual(list, cp.logins.published) {
 		cp.publishList(list)
 		cp.logins.published = list
@@ -55,25 +59,29 @@ func (cp *Copier) watchLogins(ctx context.Context, session *local.SysadminSessio
 
 	cp.recordStatus(len(list.Logins), list.Complete, nil, nil)
 	cp.logins.withLock(func(l *loginCopies) {
-		l.seen.RunningJobs = cp.jobs.state.seen.longRunning[:min(len(cp.jobs.state.seen.longRunning), maxStatusEntries)]
+		l.status.RunningJobs = cp.jobs.state.lastReading.longRunning[:min(
+			len(cp.jobs.state.lastReading.longRunning), maxStatusEntries,
+		)]
 		if cp.jobs.jobMode() != objectsync.Report {
-			l.seen.IdleBackupJobs = cp.jobs.state.seen.idle[:min(len(cp.jobs.state.seen.idle), maxStatusEntries)]
+			l.status.IdleBackupJobs = cp.jobs.state.lastReading.idleBackupJobs[:min(
+				len(cp.jobs.state.lastReading.idleBackupJobs), maxStatusEntries,
+			)]
 		}
 	})
 
 	return max(watchInterval, readPauseFactor*cp.logins.readDuration), problem
 }
 
-// readLoginsIfChanged reads the logins into list if they may have changed, and at least every
-// recompareInterval. It recovers logins that the primary lacks from the other replicas. The result
-// problem says why that recovery is incomplete.
+// readLoginsIfChanged updates list with the primary's logins, and reports whether it has read them. It skips the
+// reading if a digest shows no change and the last one is recent. If this primary may lack logins, it recreates them
+// from the other replicas, and recoveryErr says why that is incomplete.
 func (cp *Copier) readLoginsIfChanged(
 	ctx context.Context,
 	conn mssql.Conn,
-	watched objectsync.Reading,
+	reading objectsync.Reading,
 	list *objectsync.List,
-	fresh bool,
-) (changed bool, problem, err error) {
+	forceRead bool,
+) (changed bool, recoveryErr, err error) {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 
@@ -90,21 +98,21 @@ func (cp *Copier) readLoginsIfChanged(
 		record.Unsent = nil // clear it before this read adds changes that no replica has yet
 	}
 
-	mustRead := fresh || watched.FirstSinceStart || !record.Complete
-	unchanged := digest == cp.logins.digest && list.Epoch == watched.Epoch
+	mustRead := forceRead || reading.FirstSinceStart || !record.Complete
+	unchanged := digest == cp.logins.digest && list.Epoch == reading.Epoch
 	if !mustRead && unchanged && now-cp.logins.readAt < recompareInterval {
 		return false, nil, cp.saveLoginRecord(record)
 	}
 
-	own, err := readLogins(ctx, conn)
+	server, err := readLogins(ctx, conn)
 	if err != nil {
 		return false, nil, err
 	}
 
 	cp.logins.readDuration = cp.Clock.Now().Mono - now
-	watched.Now = own.Logins
+	reading.Now = server.Logins
 	begun := record.Begun || cp.LoginMode() != objectsync.Report
-	record, vanished := record.WithReading(watched)
+	record, vanished := record.WithReading(reading)
 	// Report mode does not begin the record, so logins that differ are kept when copying is turned on
 	record.Begun = begun
 
@@ -114,27 +122,28 @@ func (cp *Copier) readLoginsIfChanged(
 	}
 
 	if !record.Complete {
-		record, own, problem = cp.recoverLogins(ctx, conn, record, own)
+		record, server, recoveryErr = cp.recoverLogins(ctx, conn, record, server)
 	}
 
-	cp.restoreDefaultDatabases(ctx, conn, record, own)
+	cp.restoreDefaultDatabases(ctx, conn, record, server)
 
 	if err := cp.saveLoginRecord(record); err != nil {
 		return false, nil, err
 	}
 
-	cp.logins.before = append([]ag.Login{}, own.Logins...)
+	// The copy is never nil, because nil means that there was no reading since the start.
+	cp.logins.previousLogins = append([]ag.Login{}, server.Logins...)
 	cp.logins.digest = digest
 	cp.logins.readAt = now
-	list.Epoch = watched.Epoch
+	list.Epoch = reading.Epoch
 	list.Primary = true
 	list.Complete = record.Complete
-	list.Logins = record.WithIntendedDatabases(own.Logins)
+	list.Logins = record.WithIntendedDatabases(server.Logins)
 	list.Dropped = record.Dropped
 	list.Left = record.Left
 	list.Changed = record.Changed
 
-	return true, problem, nil
+	return true, recoveryErr, nil
 }
 
 // isRevisionConfirmed reports whether every replica that requested the list recently has applied the current
@@ -159,66 +168,68 @@ func (cp *Copier) isRevisionConfirmed(now time.Duration) bool {
 	return asking > 0
 }
 
-// restoreDefaultDatabases restores the default databases of logins, if those databases have arrived on this server
-// since it was a secondary.
+// restoreDefaultDatabases gives logins their intended default databases, and updates server.Logins to match. A login
+// that was copied while this server lacked its default database got master instead.
 func (cp *Copier) restoreDefaultDatabases(
 	ctx context.Context,
 	conn mssql.Conn,
 	record objectsync.Record,
-	own objectsync.Server,
+	server objectsync.Server,
 ) {
-	for i, login := range record.WithIntendedDatabases(own.Logins) {
-		if login.Database == own.Logins[i].Database || own.FitLogin(login, nil).Database != login.Database {
+	for i, login := range record.WithIntendedDatabases(server.Logins) {
+		// Skip a login that has its database already, or whose database is still missing.
+		if login.Database == server.Logins[i].Database || server.FitLogin(login, nil).Database != login.Database {
 			continue
 		}
 
-		if err := execSecret(ctx, conn, tsql.ChangeLogin(own.Logins[i], login)); err != nil {
+		if err := execSecret(ctx, conn, tsql.ChangeLogin(server.Logins[i], login)); err != nil {
 			cp.Log.Warn("Login could not get its default database back",
 				"login", login.Name, "database", login.Database, "err", err.Error())
 
 			continue
 		}
 
-		own.Logins[i] = login
+		server.Logins[i] = login
 	}
 }
 
-// recoverLogins recreates the logins that this primary lacks from the lists of the other replicas. It returns an error
-// if a replica does not respond and no other replica has a complete list.
+// recoverLogins recreates the logins that this primary lacks, from the lists of the other replicas. It returns the
+// updated record and logins. It returns an error if a replica does not respond and no other replica has a complete
+// list, because logins may then still be missing.
 func (cp *Copier) recoverLogins(
 	ctx context.Context,
 	conn mssql.Conn,
 	record objectsync.Record,
-	own objectsync.Server,
+	server objectsync.Server,
 ) (objectsync.Record, objectsync.Server, error) {
-	others, unreachable := cp.askOthers(ctx, record.Epoch)
-	complete := slices.ContainsFunc(others, func(l objectsync.List) bool { return l.Complete })
-	if lost := record.Recover(own.Logins, others); len(lost) > 0 {
-		cp.recreateLogins(ctx, conn, lost, own)
+	peerLists, unreachable := cp.askOthers(ctx, record.Epoch)
+	anyListIsComplete := slices.ContainsFunc(peerLists, func(l objectsync.List) bool { return l.Complete })
+	if lost := record.Recover(server.Logins, peerLists); len(lost) > 0 {
+		cp.recreateLogins(ctx, conn, lost, server)
 
 		reread, err := readLogins(ctx, conn)
 		if err != nil {
-			return record, own, err
+			return record, server, err
 		}
 
-		own = reread
+		server = reread
 	}
 
-	if len(unreachable) > 0 && !complete {
-		return record, own, fmt.Errorf("the primary may lack logins that a replica has which does not respond: %s",
+	if len(unreachable) > 0 && !anyListIsComplete {
+		return record, server, fmt.Errorf("the primary may lack logins that a replica has which does not respond: %s",
 			strings.Join(unreachable, ", "))
 	}
 
-	return record.Recovered(own.Logins), own, nil
+	return record.Recovered(server.Logins), server, nil
 }
 
-// recreateLogins recreates the lost logins and logs any failure. It creates all of them before it grants their
-// rights on each other.
-func (cp *Copier) recreateLogins(ctx context.Context, conn mssql.Conn, lost []ag.Login, own objectsync.Server) {
-	coming := own.MissingNames(lost)
+// recreateLogins creates the logins that this primary has lost, and only logs failures. Logins can have rights on each
+// other, so it first creates all of them without those rights, and then adds the rights.
+func (cp *Copier) recreateLogins(ctx context.Context, conn mssql.Conn, lost []ag.Login, server objectsync.Server) {
+	missingNames := server.MissingNames(lost)
 	slices.SortStableFunc(lost, ag.DirectoryLast)
 
-	failed := func(login ag.Login, err error) bool {
+	logIfFailed := func(login ag.Login, err error) bool {
 		if err != nil {
 			cp.Log.Warn("Login could not be brought back", "login", login.Name, "err", err.Error())
 		}
@@ -226,13 +237,14 @@ func (cp *Copier) recreateLogins(ctx context.Context, conn mssql.Conn, lost []ag
 		return err != nil
 	}
 	lost = slices.DeleteFunc(lost, func(login ag.Login) bool {
-		return failed(login, cp.logins.creator.createLogin(ctx, conn, cp.DialSysadmin, own.FitLogin(login, coming)))
+		return logIfFailed(login,
+			cp.logins.creator.createLogin(ctx, conn, cp.DialSysadmin, server.FitLogin(login, missingNames)))
 	})
 	for _, login := range lost {
-		created := own.FitLogin(login, coming)
-		withAllRights := own.FitLogin(login, nil)
+		created := server.FitLogin(login, missingNames)
+		withAllRights := server.FitLogin(login, nil)
 		if len(objectsync.Differences(created, withAllRights)) == 0 ||
-			!failed(login, execSecret(ctx, conn, tsql.ChangeLogin(created, withAllRights))) {
+			!logIfFailed(login, execSecret(ctx, conn, tsql.ChangeLogin(created, withAllRights))) {
 			cp.Log.Info("Login was brought back", "login", login.Name)
 		}
 	}

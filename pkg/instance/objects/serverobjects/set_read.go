@@ -16,9 +16,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// ReadSet reads what the server has outside its databases, without sa and the operator's own logins.
-// Equal servers give equal values:
-// the certificates have only a name and a thumbprint until [ExportCertificates] is called.
+// ReadSet reads the server's logins, jobs, messages, certificates and list of databases for a backup. It leaves out sa
+// and the operator's own logins. The certificates have only a name and a thumbprint until [ExportCertificates] adds
+// their keys, so an unchanged server always gives the same result.
 func ReadSet(ctx context.Context, conn mssql.Conn) (set serverset.Set, secrets serverset.Secrets, err error) {
 	server, err := readLogins(ctx, conn)
 	if err != nil {
@@ -50,7 +50,7 @@ func ReadSet(ctx context.Context, conn mssql.Conn) (set serverset.Set, secrets s
 		return set, secrets, err
 	}
 
-	contained, err := firstRows(ctx, conn, "the settings", tsql.HasContainedAuthentication())
+	contained, err := queryRows(ctx, conn, "the settings", tsql.HasContainedAuthentication())
 	if err != nil {
 		return set, secrets, err
 	}
@@ -63,15 +63,15 @@ func ReadSet(ctx context.Context, conn mssql.Conn) (set serverset.Set, secrets s
 
 func hexOf(b []byte) string { return strings.ToUpper(hex.EncodeToString(b)) }
 
-// firstRows returns the rows of a batch's first result set.
-func firstRows(ctx context.Context, c mssql.Conn, what, batch string) ([]mssql.Row, error) {
+// queryRows runs a batch and returns the rows of its first result set. subject names what is read, for error messages.
+func queryRows(ctx context.Context, c mssql.Conn, subject, batch string) ([]mssql.Row, error) {
 	results, err := c.Query(ctx, batch)
 	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", what, err)
+		return nil, fmt.Errorf("read %s: %w", subject, err)
 	}
 
 	if len(results) == 0 {
-		return nil, fmt.Errorf("read %s: the server returned no result", what)
+		return nil, fmt.Errorf("read %s: the server returned no result", subject)
 	}
 
 	return results[0].All(), nil
@@ -79,7 +79,7 @@ func firstRows(ctx context.Context, c mssql.Conn, what, batch string) ([]mssql.R
 
 // ReadDatabases lists the user databases.
 func ReadDatabases(ctx context.Context, c mssql.Conn) ([]serverset.Database, error) {
-	rows, err := firstRows(ctx, c, "the databases", tsql.UserDatabases())
+	rows, err := queryRows(ctx, c, "the databases", tsql.UserDatabases())
 	var all []serverset.Database
 	for _, row := range rows {
 		all = append(all, serverset.Database{
@@ -94,9 +94,10 @@ func ReadDatabases(ctx context.Context, c mssql.Conn) ([]serverset.Database, err
 	return all, err
 }
 
-// readCertificates also returns certificates that nothing uses now, because older backups need one that was replaced.
+// readCertificates lists the names and thumbprints of the certificates that have a private key, without those of the
+// system and the operator. It includes unused ones, because older backups may need them.
 func readCertificates(ctx context.Context, c mssql.Conn) ([]serverset.Certificate, error) {
-	rows, err := firstRows(ctx, c, "the certificates", tsql.KeyedCertificates())
+	rows, err := queryRows(ctx, c, "the certificates", tsql.KeyedCertificates())
 	var all []serverset.Certificate
 	for _, row := range rows {
 		if name := row.Text(tsql.CertificateName); objectsync.IsCopiedLogin(name) {
@@ -125,7 +126,7 @@ func ExportCertificates(
 		}
 
 		certificate.Password = ag.Password(password)
-		rows, err := firstRows(ctx, conn, "certificate "+certificate.Name,
+		rows, err := queryRows(ctx, conn, "certificate "+certificate.Name,
 			tsql.ExportKeyedCertificate(certificate.Name, certificate.Password).Text())
 		if err == nil && len(rows) == 1 {
 			certificate.Public = hexOf(rows[0].Bytes(tsql.ExportedColumn))

@@ -30,10 +30,11 @@ type SetWriter struct {
 	creator loginCreator
 }
 
-// recordIfRefused records an error message of SQL Server, and returns any other error.
-func (w *SetWriter) recordIfRefused(what string, err error) error {
+// recordIfRefused lets a restore continue when SQL Server refuses one object. It adds such an error to w.Refused and
+// returns nil. Any other error, such as a lost connection, is returned.
+func (w *SetWriter) recordIfRefused(object string, err error) error {
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
-		w.recordRefusal(what, e.Error())
+		w.recordRefusal(object, e.Error())
 		return nil
 	}
 
@@ -43,13 +44,15 @@ func (w *SetWriter) recordIfRefused(what string, err error) error {
 // notRestored stands between the object and the cause in each entry of [SetWriter].Refused.
 const notRestored = " is not restored: "
 
-func (w *SetWriter) recordRefusal(what, why string) {
-	if text := what + notRestored + why; !slices.Contains(w.Refused, text) {
+// recordRefusal adds to w.Refused that an object was not restored and why, unless that is listed already.
+func (w *SetWriter) recordRefusal(object, reason string) {
+	if text := object + notRestored + reason; !slices.Contains(w.Refused, text) {
 		w.Refused = append(w.Refused, text)
 	}
 }
 
-// Settings turns on the settings that the set's original server had and that its databases need to be restored.
+// Settings turns on contained database authentication if the backed-up server had it, because contained databases
+// cannot be restored without it.
 func (w *SetWriter) Settings(ctx context.Context, set serverset.Set) error {
 	if !set.ContainedAuthentication {
 		return nil
@@ -63,8 +66,8 @@ func (w *SetWriter) Settings(ctx context.Context, set serverset.Set) error {
 const msgCertificateExists = 15232
 
 // Certificates creates the certificates that the server lacks, and the master key that protects them.
-func (w *SetWriter) Certificates(ctx context.Context, all []serverset.Certificate) error {
-	if len(all) == 0 {
+func (w *SetWriter) Certificates(ctx context.Context, certificates []serverset.Certificate) error {
+	if len(certificates) == 0 {
 		return nil
 	}
 
@@ -82,9 +85,9 @@ func (w *SetWriter) Certificates(ctx context.Context, all []serverset.Certificat
 		return err
 	}
 
-	for _, certificate := range all {
-		if slices.ContainsFunc(existing, func(h serverset.Certificate) bool {
-			return h.Thumbprint == certificate.Thumbprint
+	for _, certificate := range certificates {
+		if slices.ContainsFunc(existing, func(held serverset.Certificate) bool {
+			return held.Thumbprint == certificate.Thumbprint
 		}) {
 			continue
 		}
@@ -98,6 +101,7 @@ func (w *SetWriter) Certificates(ctx context.Context, all []serverset.Certificat
 
 		err := execSecret(ctx, w.Conn,
 			tsql.ImportKeyedCertificate(certificate.Name, public, private, certificate.Password))
+		// The name may belong to another certificate, so try again under a name made from the thumbprint.
 		if mssql.AsError(err).Has(msgCertificateExists) {
 			err = execSecret(ctx, w.Conn,
 				tsql.ImportKeyedCertificate(
@@ -117,29 +121,30 @@ func (w *SetWriter) Certificates(ctx context.Context, all []serverset.Certificat
 	return nil
 }
 
-// Logins creates the logins and server roles, and then gives them their rights, which can name each other. A login
-// without a hash gets a password that is not known. One whose default database does not exist yet gets master. The
-// login for monitoring tools is left out: it exists only where the spec declares it, and so protects its Secret.
-func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[string]string) error {
-	all = slices.DeleteFunc(slices.Clone(all), func(login ag.Login) bool {
+// Logins creates the given logins and server roles, and then gives them their rights, which can refer to each other. A
+// login without an entry in hashesBySID gets an unknown password.
+func (w *SetWriter) Logins(ctx context.Context, logins []ag.Login, hashesBySID map[string]string) error {
+	// The login for monitoring tools is left out too: it must exist only where the spec declares it.
+	logins = slices.DeleteFunc(slices.Clone(logins), func(login ag.Login) bool {
 		return login.SID == ag.SIDOfSA || login.SID == ag.SIDOfMonitoring || objectsync.ReservedLogin(login.Name)
 	})
 
-	here, err := readLogins(ctx, w.Conn)
+	server, err := readLogins(ctx, w.Conn)
 	if err != nil {
 		return err
 	}
 
-	slices.SortStableFunc(all, ag.DirectoryLast)
+	slices.SortStableFunc(logins, ag.DirectoryLast)
 
-	for i := range all {
-		login := &all[i]
-		login.Hash, _ = hex.DecodeString(hashes[login.SID])
-		if login.Kind != ag.LoginRole && !slices.Contains(here.Databases, login.Database) {
+	// Create the missing logins without rights. One whose default database does not exist yet gets master.
+	for i := range logins {
+		login := &logins[i]
+		login.Hash, _ = hex.DecodeString(hashesBySID[login.SID])
+		if login.Kind != ag.LoginRole && !slices.Contains(server.Databases, login.Database) {
 			login.Database = "master"
 		}
 
-		if _, exists := findCounterpart(here.Logins, *login); !exists {
+		if _, exists := findCounterpart(server.Logins, *login); !exists {
 			if err := w.recordIfRefused("login "+login.Name,
 				w.creator.createLogin(ctx, w.Conn, w.Dial, withoutRights(*login))); err != nil {
 				return err
@@ -147,17 +152,18 @@ func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[strin
 		}
 	}
 
-	if here, err = readLogins(ctx, w.Conn); err != nil {
+	if server, err = readLogins(ctx, w.Conn); err != nil {
 		return err
 	}
 
-	for _, login := range all {
-		existing, exists := findCounterpart(here.Logins, login)
+	// Now that all exist, give each its rights and settings.
+	for _, login := range logins {
+		existing, exists := findCounterpart(server.Logins, login)
 		if len(login.Hash) == 0 {
 			login.Hash = existing.Hash
 		}
 
-		login = withGrantablePermissions(login, here.Logins, all)
+		login = withGrantablePermissions(login, server.Logins, logins)
 		if !exists || len(objectsync.Differences(existing, login)) == 0 {
 			continue
 		}
@@ -171,10 +177,9 @@ func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[strin
 	return nil
 }
 
-// findCounterpart returns the entry of here that corresponds to login. It matches a login by its SID, and a role by its
-// name.
-func findCounterpart(here []ag.Login, login ag.Login) (ag.Login, bool) {
-	for _, candidate := range here {
+// findCounterpart finds a login or role among those of a server. It matches a login by its SID, and a role by its name.
+func findCounterpart(serverLogins []ag.Login, login ag.Login) (ag.Login, bool) {
+	for _, candidate := range serverLogins {
 		matches := candidate.SID == login.SID
 		if login.Kind == ag.LoginRole {
 			matches = candidate.Name == login.Name
@@ -188,38 +193,39 @@ func findCounterpart(here []ag.Login, login ag.Login) (ag.Login, bool) {
 	return ag.Login{}, false
 }
 
-// noPassword is the version and the salt of the hash of a login that was restored without its password.
+// noPasswordHashPrefix is the version and the salt of the hash of a login that was restored without its password.
 // The digest is random.
-const noPassword = "\x02\x00none"
+const noPasswordHashPrefix = "\x02\x00none"
 
 // lacksPassword reports whether a login was restored without its password, and has not been given one since.
-func lacksPassword(l ag.Login) bool { return bytes.HasPrefix(l.Hash, []byte(noPassword)) }
+func lacksPassword(l ag.Login) bool { return bytes.HasPrefix(l.Hash, []byte(noPasswordHashPrefix)) }
 
-// withoutRights returns the login without its roles and permissions. It cannot connect until it gets them, which
-// matters because they can include a DENY. A SQL login without a hash gets one that no password matches.
+// withoutRights returns the login as it is first created: without roles and permissions. It then cannot connect before
+// its rights are complete, which matters because they can include a DENY. A SQL login without a hash gets a random one
+// that no password matches.
 func withoutRights(login ag.Login) ag.Login {
 	login.Roles = nil
 	login.Permissions = nil
 	if login.Kind == ag.LoginSQL && len(login.Hash) == 0 {
-		login.Hash = append(ag.PasswordHash(noPassword), make([]byte, sha512.Size)...)
-		_, _ = rand.Read(login.Hash[len(noPassword):]) // never fails
+		login.Hash = append(ag.PasswordHash(noPasswordHashPrefix), make([]byte, sha512.Size)...)
+		_, _ = rand.Read(login.Hash[len(noPasswordHashPrefix):]) // never fails
 	}
 
 	return login
 }
 
-// withGrantablePermissions returns the login without its permissions on logins that could not be created, so that its
-// other permissions can be granted.
-func withGrantablePermissions(login ag.Login, here, all []ag.Login) ag.Login {
-	login.Permissions = slices.DeleteFunc(slices.Clone(login.Permissions), func(p ag.ServerPermission) bool {
-		named := func(x ag.Login) bool { return x.Name == p.On }
-		return slices.ContainsFunc(all, named) && !slices.ContainsFunc(here, named)
+// withGrantablePermissions removes from a login its permissions on other logins that were wanted but could not be
+// created. Those would make the grant of its remaining permissions fail.
+func withGrantablePermissions(login ag.Login, existingLogins, wantedLogins []ag.Login) ag.Login {
+	login.Permissions = slices.DeleteFunc(slices.Clone(login.Permissions), func(permission ag.ServerPermission) bool {
+		isTarget := func(other ag.Login) bool { return other.Name == permission.On }
+		return slices.ContainsFunc(wantedLogins, isTarget) && !slices.ContainsFunc(existingLogins, isTarget)
 	})
 
 	return login
 }
 
-// Owner gives a database to the login with a SID.
+// Owner makes the login with this SID the owner of a database. If there is no such login, it records a refusal.
 func (w *SetWriter) Owner(ctx context.Context, database, sid string) error {
 	what := "the owner of database " + database
 	login, err := local.PrincipalName(ctx, w.Conn, sid)
@@ -234,25 +240,26 @@ func (w *SetWriter) Owner(ctx context.Context, database, sid string) error {
 	return w.recordIfRefused(what, w.Conn.Exec(ctx, tsql.OwnDatabase(database, login)))
 }
 
-// Jobs creates the messages, and the jobs in a disabled state. Call it when the databases exist that their steps name.
+// Jobs restores user-defined messages and SQL Server Agent jobs. The jobs are created disabled. Call it after the
+// databases that the jobs' steps use have been restored.
 func (w *SetWriter) Jobs(ctx context.Context, jobs []ag.Job, messages []ag.UserMessage) error {
 	if len(jobs)+len(messages) == 0 {
 		return nil
 	}
 
-	here, err := readLogins(ctx, w.Conn)
+	server, err := readLogins(ctx, w.Conn)
 	if err != nil {
 		return err
 	}
 
-	seen, err := readJobs(ctx, w.Conn)
+	localJobs, err := readJobs(ctx, w.Conn)
 	if err != nil {
 		return err
 	}
 
-	for _, m := range messages {
+	for _, message := range messages {
 		if err := w.recordIfRefused(
-			fmt.Sprint("message ", m.Number), w.Conn.Exec(ctx, tsql.AddMessage(m)),
+			fmt.Sprint("message ", message.Number), w.Conn.Exec(ctx, tsql.AddMessage(message)),
 		); err != nil {
 			return err
 		}
@@ -260,14 +267,14 @@ func (w *SetWriter) Jobs(ctx context.Context, jobs []ag.Job, messages []ag.UserM
 
 	for _, job := range jobs {
 		change := objectsync.Change[ag.Job]{New: &job}
-		if i := slices.IndexFunc(seen.jobs, func(s ag.Job) bool { return s.Name == job.Name }); i >= 0 {
-			change.Old = &seen.jobs[i]
+		if i := slices.IndexFunc(localJobs.jobs, func(s ag.Job) bool { return s.Name == job.Name }); i >= 0 {
+			change.Old = &localJobs.jobs[i]
 		}
 
 		isOwner := func(l ag.Login) bool { return l.SID == job.Owner && l.Kind != ag.LoginRole }
-		if !slices.ContainsFunc(here.Logins, isOwner) {
+		if !slices.ContainsFunc(server.Logins, isOwner) {
 			w.recordRefusal("job "+job.Name, "its owner "+job.OwnerName+" is not a login here")
-		} else if err := w.recordIfRefused("job "+job.Name, writeJob(ctx, w.Conn, change, here.Logins)); err != nil {
+		} else if err := w.recordIfRefused("job "+job.Name, writeJob(ctx, w.Conn, change, server.Logins)); err != nil {
 			return err
 		}
 	}

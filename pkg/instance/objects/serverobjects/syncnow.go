@@ -20,10 +20,12 @@ const (
 	syncNowTimeout = 10 * time.Second
 )
 
-// awaitRound waits until the next round is due or requested. The caller must close the returned channel, if there is
-// one, after that round.
+// awaitRound waits until the next round of copying is due, or until a caller requests one. For a request it returns a
+// channel, which must be closed after the round. Otherwise it returns nil.
 func (cp *Copier) awaitRound(ctx context.Context, wait time.Duration) chan struct{} {
-	if wait <= watchInterval { // a longer pause limits the load on the server, and must not end early
+	// A short pause is aligned with the other loops. A longer one limits the load on the server, and must not end
+	// early.
+	if wait <= watchInterval {
 		wait = cp.UntilNextRound(wait)
 	}
 
@@ -33,7 +35,7 @@ func (cp *Copier) awaitRound(ctx context.Context, wait time.Duration) chan struc
 	select {
 	case <-timer.C:
 	case <-ctx.Done():
-	case asked := <-cp.roundAsked:
+	case asked := <-cp.roundRequests:
 		return asked
 	}
 
@@ -47,7 +49,7 @@ func (cp *Copier) requestRound(ctx context.Context, limit time.Duration) bool {
 
 	done := make(chan struct{})
 	select {
-	case cp.roundAsked <- done:
+	case cp.roundRequests <- done:
 	case <-ctx.Done():
 		return false
 	}
@@ -67,8 +69,8 @@ type syncRequest struct {
 	answer ag.TaskAnswer
 }
 
-// SyncNow starts a comparison with the primary in the background. A repeated call with the same id
-// returns its progress or result.
+// SyncNow starts to compare this server's logins and jobs with the primary's, in the background. A switchover waits for
+// that. A repeated call with the same id returns the progress or the result.
 func (cp *Copier) SyncNow(id string) ag.TaskAnswer {
 	if cp.lister == nil {
 		return ag.TaskAnswer{State: ag.TaskDone} // copying is turned off
@@ -98,10 +100,11 @@ func (cp *Copier) SyncNow(id string) ag.TaskAnswer {
 	return request.answer
 }
 
-// syncResult reports the logins and jobs that still differ after a comparison.
-func (cp *Copier) syncResult(compared bool) ag.TaskAnswer {
+// syncResult returns the answer to a SyncNow request. It is a failure if the comparison has not ended in time, has met
+// a problem, or has left logins or jobs that differ.
+func (cp *Copier) syncResult(endedInTime bool) ag.TaskAnswer {
 	text := "they were not compared in time"
-	if compared {
+	if endedInTime {
 		status := cp.Status(cp.Clock.Now(), "")
 		switch {
 		case status == nil:

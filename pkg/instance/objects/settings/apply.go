@@ -22,43 +22,47 @@ type pass struct {
 	record record
 	// save makes a record durable.
 	save func(record) error
-	// refused holds the server's answers to changes that are not tried again for now.
-	refused map[change]string
+	// refusals holds the server's answers to changes that are not tried again for now.
+	refusals map[change]string
 	// onSet is called for each value that was set.
 	onSet func(option string, before, now int64)
 
 	options map[string]option
 }
 
-// reconcileOptions applies the spec to the server, and returns the settings that are still not in use. An error means
-// that the server's state is unknown.
-func (s *pass) reconcileOptions(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSetting, error) {
-	planned, err := s.readAndPlan(ctx, spec)
+// reconcileOptions sets the server's sp_configure options to the values in the spec. It returns the settings that are
+// still not in use, each with its cause. An error means that the server's state is unknown.
+func (p *pass) reconcileOptions(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSetting, error) {
+	planned, err := p.readAndPlan(ctx, spec)
 	if err != nil {
 		return nil, err
 	}
 
 	// RECONFIGURE would also install the values that a user has left pending, so nothing is changed while
 	// there are any.
-	pendingByUser := planned.findPendingUserOptions(s.options)
-	due := slices.DeleteFunc(slices.Clone(planned.changes), func(wanted change) bool { return s.refused[wanted] != "" })
-	if len(pendingByUser) == 0 && (len(due) > 0 || s.record.Shows) {
-		if err := s.applyAll(ctx, due); err != nil {
+	pendingByUser := planned.findPendingUserOptions(p.options)
+	due := slices.DeleteFunc(slices.Clone(planned.changes), func(wanted change) bool {
+		return p.refusals[wanted] != ""
+	})
+	// record.Shows means that an earlier pass may have left "show advanced options" on. applyAll turns it off.
+	if len(pendingByUser) == 0 && (len(due) > 0 || p.record.Shows) {
+		if err := p.applyAll(ctx, due); err != nil {
 			return nil, err
 		}
 
-		if planned, err = s.readAndPlan(ctx, spec); err != nil {
+		if planned, err = p.readAndPlan(ctx, spec); err != nil {
 			return nil, err
 		}
 	}
 
+	// Each change that is still planned has not taken effect. Report why.
 	for _, wanted := range planned.changes {
-		current := s.options[wanted.key]
+		current := p.options[wanted.key]
 		unapplied := ag.IgnoredSetting{
 			Name:   current.name,
 			Cause:  ag.SettingRefused,
 			Value:  current.inUse,
-			Detail: s.refused[wanted],
+			Detail: p.refusals[wanted],
 		}
 		switch {
 		case unapplied.Detail != "": // the server has refused the value
@@ -67,7 +71,7 @@ func (s *pass) reconcileOptions(ctx context.Context, spec map[string]int32) ([]a
 			unapplied.Detail = strings.Join(pendingByUser[:min(len(pendingByUser), 3)], ", ")
 		default:
 			unapplied.Detail = "the server has accepted the value, but does not use it"
-			s.refused[wanted] = unapplied.Detail
+			p.refusals[wanted] = unapplied.Detail
 		}
 
 		planned.ignored = append(planned.ignored, unapplied)
@@ -78,10 +82,10 @@ func (s *pass) reconcileOptions(ctx context.Context, spec map[string]int32) ([]a
 	return planned.ignored, nil
 }
 
-// readAndPlan reads the server's options and plans the changes. It saves the record without the work that it finds
-// finished.
-func (s *pass) readAndPlan(ctx context.Context, spec map[string]int32) (plan, error) {
-	results, err := s.conn.Query(ctx, tsql.Options())
+// readAndPlan reads the server's options, and plans the changes that the spec demands. It also updates the stored
+// record of what the operator has set, and removes the entries that are no longer needed.
+func (p *pass) readAndPlan(ctx context.Context, spec map[string]int32) (plan, error) {
+	results, err := p.conn.Query(ctx, tsql.Options())
 	if err != nil {
 		return plan{}, err
 	}
@@ -90,7 +94,7 @@ func (s *pass) readAndPlan(ctx context.Context, spec map[string]int32) (plan, er
 		return plan{}, errors.New("the server lists no options")
 	}
 
-	s.options = map[string]option{}
+	p.options = map[string]option{}
 	for _, row := range results[0].All() {
 		current := option{
 			name:     strings.TrimSpace(row.Text(tsql.OptionName)),
@@ -101,95 +105,97 @@ func (s *pass) readAndPlan(ctx context.Context, spec map[string]int32) (plan, er
 			dynamic:  row.Bool(tsql.OptionDynamic),
 			advanced: row.Bool(tsql.OptionAdvanced),
 		}
-		s.options[config.OptionKey(current.name)] = current
+		p.options[config.OptionKey(current.name)] = current
 	}
 
-	planned := newPlan(spec, s.options, s.record.Options)
-	s.record.Options = planned.entries
+	planned := newPlan(spec, p.options, p.record.Options)
+	p.record.Options = planned.entries
 
-	return planned, s.save(s.record)
+	return planned, p.save(p.record)
 }
 
-// applyAll makes the changes one by one, so that a value that the server refuses keeps no other from being used.
-func (s *pass) applyAll(ctx context.Context, changes []change) error {
-	hasAdvanced := slices.ContainsFunc(changes, func(c change) bool { return s.options[c.key].advanced })
-	if hasAdvanced && s.options[showAdvanced].inUse == 0 {
-		s.record.Shows = true
-		if err := s.save(s.record); err != nil {
+// applyAll makes the changes one by one, so that a refused value does not block the others. Advanced options can be set
+// only while "show advanced options" is on, so it turns that on meanwhile if necessary.
+func (p *pass) applyAll(ctx context.Context, changes []change) error {
+	hasAdvanced := slices.ContainsFunc(changes, func(c change) bool { return p.options[c.key].advanced })
+	if hasAdvanced && p.options[showAdvanced].inUse == 0 {
+		// Record this first, so that the option is turned off again even after an interruption.
+		p.record.Shows = true
+		if err := p.save(p.record); err != nil {
 			return err
 		}
 
 		// If the server refuses, it refuses each change too, and that is reported.
-		if _, err := s.setOption(ctx, s.options[showAdvanced].name, 1, 0); err != nil {
+		if _, err := p.setOption(ctx, p.options[showAdvanced].name, 1, 0); err != nil {
 			return err
 		}
 	}
 
 	for _, c := range changes {
-		if err := s.applyChange(ctx, c); err != nil {
+		if err := p.applyChange(ctx, c); err != nil {
 			return err
 		}
 	}
 
-	if !s.record.Shows {
+	if !p.record.Shows {
 		return nil
 	}
 
-	_, err := s.setOption(ctx, s.options[showAdvanced].name, 0, 0)
-	s.record.Shows = err != nil
+	_, err := p.setOption(ctx, p.options[showAdvanced].name, 0, 0)
+	p.record.Shows = err != nil
 
 	return err
 }
 
-// applyChange makes one change. It records the attempt first, so that the next run can distinguish the value from one
-// that a user has set.
-func (s *pass) applyChange(ctx context.Context, wanted change) error {
-	current := s.options[wanted.key]
-	recordEntry, recorded := s.record.Options[wanted.key]
+// applyChange sets one option, and remembers if the server refuses the value. It records the attempt on disk first, so
+// that after a crash the value is not mistaken for one that a user has set.
+func (p *pass) applyChange(ctx context.Context, wanted change) error {
+	current := p.options[wanted.key]
+	recordEntry, recorded := p.record.Options[wanted.key]
 
-	earlier := current.value
+	previousValue := current.value
 	if current.isPending() {
-		earlier = current.inUse
+		previousValue = current.inUse
 	}
 
 	if !recorded {
-		recordEntry = entry{Before: earlier, Set: earlier}
+		recordEntry = entry{Before: previousValue, Set: previousValue}
 	}
 
 	recordEntry.Trying = &wanted.value
 
-	s.record.Options[wanted.key] = recordEntry
-	if err := s.save(s.record); err != nil {
+	p.record.Options[wanted.key] = recordEntry
+	if err := p.save(p.record); err != nil {
 		return err
 	}
 
-	refusal, err := s.setOption(ctx, current.name, wanted.value, earlier)
+	refusal, err := p.setOption(ctx, current.name, wanted.value, previousValue)
 	switch {
 	case err != nil:
 		return err
 	case refusal != "":
-		s.refused[wanted] = refusal
+		p.refusals[wanted] = refusal
 	default:
-		s.onSet(current.name, earlier, wanted.value)
+		p.onSet(current.name, previousValue, wanted.value)
 	}
 
 	return nil
 }
 
-// setOption sets an option, and returns the server's message if it refuses the value. It then sets the option back to
-// earlier, because a refused value that stays stored makes every later RECONFIGURE fail, and is used unchecked from the
-// next start.
-func (s *pass) setOption(ctx context.Context, name string, value, earlier int64) (refusal string, _ error) {
-	if err := s.conn.Exec(ctx, tsql.Configure(name, value)); err != nil {
+// setOption sets an option and runs RECONFIGURE. If the server refuses the value, it returns the server's message and
+// restores fallbackValue. A refused value must not stay stored: every later RECONFIGURE would fail, and the next start
+// would use it unchecked.
+func (p *pass) setOption(ctx context.Context, name string, value, fallbackValue int64) (refusal string, _ error) {
+	if err := p.conn.Exec(ctx, tsql.Configure(name, value)); err != nil {
 		return splitRefusal(err)
 	}
 
-	refusal, err := splitRefusal(s.conn.Exec(ctx, tsql.Reconfigure()))
+	refusal, err := splitRefusal(p.conn.Exec(ctx, tsql.Reconfigure()))
 	if refusal == "" {
 		return "", err
 	}
 
-	return refusal, s.conn.Exec(ctx, tsql.Configure(name, earlier))
+	return refusal, p.conn.Exec(ctx, tsql.Configure(name, fallbackValue))
 }
 
 // splitRefusal returns the message if err is a refusal by SQL Server, and returns any other error unchanged.

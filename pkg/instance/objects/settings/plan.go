@@ -52,20 +52,21 @@ type plan struct {
 	entries map[string]entry
 }
 
-// newPlan compares the spec with the options of a server. An option that the spec names with an unusable
-// value stays as it is.
+// newPlan compares the spec with the server's options, and returns the changes to make and the settings that must be
+// ignored. entries records what the operator has set earlier, so that an option that has left the spec gets its old
+// value back. An option with an unusable value in the spec stays as it is.
 func newPlan(spec map[string]int32, options map[string]option, entries map[string]entry) plan {
 	planned := plan{entries: map[string]entry{}}
-	for key, e := range entries {
-		if o, known := options[key]; known {
-			planned.entries[key] = e.resolveAttempt(o)
+	for key, recordEntry := range entries {
+		if current, known := options[key]; known {
+			planned.entries[key] = recordEntry.resolveAttempt(current)
 		}
 	}
 
 	usable, _ := config.UsableOptions(spec)
 	for _, key := range slices.Sorted(maps.Keys(usable)) {
-		if o, known := options[key]; known {
-			planned.planDeclared(key, usable[key], o)
+		if current, known := options[key]; known {
+			planned.planDeclared(key, usable[key], current)
 		} else {
 			planned.ignored = append(planned.ignored, ag.IgnoredSetting{
 				Name:   key,
@@ -75,13 +76,13 @@ func newPlan(spec map[string]int32, options map[string]option, entries map[strin
 		}
 	}
 
-	named := map[string]bool{}
+	isInSpec := map[string]bool{}
 	for name := range spec {
-		named[config.OptionKey(name)] = true
+		isInSpec[config.OptionKey(name)] = true
 	}
 
 	for _, key := range slices.Sorted(maps.Keys(planned.entries)) {
-		if !named[key] {
+		if !isInSpec[key] {
 			planned.planRemoved(key, options[key])
 		}
 	}
@@ -89,14 +90,14 @@ func newPlan(spec map[string]int32, options map[string]option, entries map[strin
 	return planned
 }
 
-// resolveAttempt returns the entry updated with the outcome of an attempt to set the option, which may have been
-// interrupted. Trying stays set only while the value is stored and its RECONFIGURE is missing.
+// resolveAttempt finds out what became of the last attempt to set an option, which may have been interrupted. It
+// returns the updated entry. Trying stays set if the server has stored the value, but RECONFIGURE has not run yet.
 func (e entry) resolveAttempt(current option) entry {
 	switch {
-	case e.Trying == nil:
-	case *e.Trying != current.value:
+	case e.Trying == nil: // no attempt is open
+	case *e.Trying != current.value: // the value was not stored
 		e.Trying = nil
-	case !current.isPending():
+	case !current.isPending(): // the attempt has succeeded
 		e.Set = current.value
 		e.Trying = nil
 	}
@@ -105,7 +106,7 @@ func (e entry) resolveAttempt(current option) entry {
 }
 
 // planDeclared plans the change of an option that the spec names, or notes why its value is not used.
-func (p *plan) planDeclared(key string, want int64, current option) {
+func (p *plan) planDeclared(key string, wantedValue int64, current option) {
 	recordEntry, recorded := p.entries[key]
 	ignore := func(cause ag.SettingCause, value int64) {
 		p.ignored = append(p.ignored, ag.IgnoredSetting{
@@ -116,26 +117,27 @@ func (p *plan) planDeclared(key string, want int64, current option) {
 			Max:   current.max,
 		})
 	}
-	wasSetBefore := recorded && recordEntry.Set == want && recordEntry.Trying == nil
+	wasSetBefore := recorded && recordEntry.Set == wantedValue && recordEntry.Trying == nil
 
 	switch {
-	// 0 can mean "automatic" below the minimum; the server decides
-	case want != 0 && (want < current.min || want > current.max):
+	// 0 is left for the server to judge: it can mean "automatic" even if it is below the minimum.
+	case wantedValue != 0 && (wantedValue < current.min || wantedValue > current.max):
 		ignore(ag.SettingOutOfRange, current.inUse)
-	case current.value == want && !current.isPending():
+	// The server has the value already. Record that, and report if it takes effect only after a restart.
+	case current.value == wantedValue && !current.isPending():
 		if !recorded {
-			recordEntry.Before = want
+			recordEntry.Before = wantedValue
 		}
 
-		p.entries[key] = entry{Before: recordEntry.Before, Set: want}
-		if current.inUse != want {
+		p.entries[key] = entry{Before: recordEntry.Before, Set: wantedValue}
+		if current.inUse != wantedValue {
 			ignore(ag.SettingNeedsRestart, current.inUse)
 		}
 
-	case wasSetBefore && current.value != want: // a user has changed the value since
+	case wasSetBefore && current.value != wantedValue: // a user has changed the value since
 		ignore(ag.SettingChanged, current.value)
 	default:
-		p.changes = append(p.changes, change{key: key, value: want})
+		p.changes = append(p.changes, change{key: key, value: wantedValue})
 	}
 }
 
@@ -143,11 +145,13 @@ func (p *plan) planDeclared(key string, want int64, current option) {
 // has changed it.
 func (p *plan) planRemoved(key string, current option) {
 	recordEntry := p.entries[key]
+	// The option has, or may have, the value that the operator set.
 	if recordEntry.Trying != nil || (current.value == recordEntry.Set && current.value != recordEntry.Before) {
 		p.changes = append(p.changes, change{key: key, value: recordEntry.Before, removes: true})
 		return
 	}
 
+	// The earlier value is stored again, but takes effect only after a restart.
 	if current.value == recordEntry.Before && !current.dynamic && current.inUse != current.value {
 		p.ignored = append(p.ignored, ag.IgnoredSetting{
 			Name:  current.name,
@@ -158,18 +162,18 @@ func (p *plan) planRemoved(key string, current option) {
 		return
 	}
 
-	delete(p.entries, key)
+	delete(p.entries, key) // nothing is left to undo
 }
 
-// findPendingUserOptions returns the names of the options whose values a user has stored without installing them. The
-// operator's RECONFIGURE would install them too.
+// findPendingUserOptions returns the options that a user has changed with sp_configure without running RECONFIGURE. The
+// operator's RECONFIGURE would put those values into effect too.
 func (p *plan) findPendingUserOptions(options map[string]option) []string {
 	var names []string
 	for key, current := range options {
 		harmless := isHarmlessDifference(key, current)
-		ours := p.entries[key].Trying != nil ||
+		isOperatorsChange := p.entries[key].Trying != nil ||
 			slices.ContainsFunc(p.changes, func(c change) bool { return c.key == key && c.value == current.value })
-		if current.isPending() && !harmless && !ours {
+		if current.isPending() && !harmless && !isOperatorsChange {
 			names = append(names, current.name)
 		}
 	}
@@ -179,13 +183,13 @@ func (p *plan) findPendingUserOptions(options map[string]option) []string {
 	return names
 }
 
-// isHarmlessDifference reports whether an option's stored value may differ from the one in use without blocking
-// RECONFIGURE. Three options show another value in use without being pending, and installing showAdvanced
-// harms nothing.
+// isHarmlessDifference reports whether a difference between an option's stored value and its value in use can be
+// ignored. Normally it means that a user's change waits for RECONFIGURE. But SQL Server itself reports such a
+// difference for three options, and a change of "show advanced options" harms nothing.
 func isHarmlessDifference(key string, stored option) bool {
 	switch key {
 	case "min server memory":
-		return stored.value < stored.inUse && stored.inUse <= 16
+		return stored.value < stored.inUse && stored.inUse <= 16 // SQL Server raises a lower value to at most 16 MB
 	case "max server memory":
 		return stored.value == 0
 	case "filestream access level", showAdvanced:
@@ -195,13 +199,14 @@ func isHarmlessDifference(key string, stored option) bool {
 	return false
 }
 
-// findSimilarName returns the name of the only option that has all words of key, or "".
+// findSimilarName suggests an option for a name that the server does not know. It returns the option whose name
+// contains every word of key, or "" if there is not exactly one.
 func findSimilarName(key string, options map[string]option) string {
 	words := strings.FieldsFunc(key, func(r rune) bool { return r == ' ' || r == '_' || r == '-' })
 	var found []string
-	for other, o := range options {
-		if !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(other, w) }) {
-			found = append(found, o.name)
+	for candidateKey, candidate := range options {
+		if !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(candidateKey, w) }) {
+			found = append(found, candidate.name)
 		}
 	}
 

@@ -37,8 +37,8 @@ type Reconciler struct {
 	report atomic.Pointer[ag.Settings]
 
 	// Only the loop uses the rest.
-	session *local.SysadminSession
-	refused map[change]string
+	session  *local.SysadminSession
+	refusals map[change]string
 	// digest is that of the settings in the last comparison.
 	digest                    string
 	compareAt, retryRefusedAt time.Duration
@@ -50,80 +50,81 @@ func New(server *local.Server) *Reconciler {
 }
 
 // Status returns the result of the last comparison, or nil if there was none since the server started.
-func (k *Reconciler) Status() *ag.Settings { return k.report.Load() }
+func (r *Reconciler) Status() *ag.Settings { return r.report.Load() }
 
-// Loop follows the configuration file until ctx ends.
-func (k *Reconciler) Loop(ctx context.Context) {
-	defer k.session.Close()
+// Loop applies spec.serverSettings to the server until ctx ends.
+func (r *Reconciler) Loop(ctx context.Context) {
+	defer r.session.Close()
 
-	for k.Pause(ctx, roundEvery) {
-		k.runRound(ctx)
+	for r.Pause(ctx, roundEvery) {
+		r.runRound(ctx)
 	}
 }
 
 // runRound compares the server with the spec if the spec has changed or a comparison is due, and publishes the result.
-func (k *Reconciler) runRound(ctx context.Context) {
-	if v := k.View.Snapshot(); !v.Accepted || !v.Serving() {
-		k.session.Close()
-		k.report.Store(nil)
-		k.compareAt = 0
-		k.retryRefusedAt = 0
+func (r *Reconciler) runRound(ctx context.Context) {
+	if v := r.View.Snapshot(); !v.Accepted || !v.Serving() {
+		r.session.Close()
+		r.report.Store(nil)
+		r.compareAt = 0
+		r.retryRefusedAt = 0
 
 		return
 	}
 
 	// An operator that does not know the settings writes none, which does not mean that they were removed.
-	current, err := k.LoadConfig()
+	current, err := r.LoadConfig()
 	if err != nil || current.ServerSettings == nil || current.Paused {
 		return
 	}
 
-	now := k.Clock.Now().Mono
+	now := r.Clock.Now().Mono
 	digest := config.OptionsDigest(current.ServerSettings)
-	if digest == k.digest && now < k.compareAt {
+	if digest == r.digest && now < r.compareAt {
 		return
 	}
 
-	if digest != k.digest || now >= k.retryRefusedAt {
-		k.refused = map[change]string{}
-		k.retryRefusedAt = now + retryEvery
+	// Forget the server's refusals, so that those values are tried again.
+	if digest != r.digest || now >= r.retryRefusedAt {
+		r.refusals = map[change]string{}
+		r.retryRefusedAt = now + retryEvery
 	}
 
-	k.digest = digest
-	k.compareAt = now + compareEvery
-	ignored, err := k.runPass(ctx, current.ServerSettings)
-	k.LogOnce("serverSettings", err)
+	r.digest = digest
+	r.compareAt = now + compareEvery
+	ignored, err := r.runPass(ctx, current.ServerSettings)
+	r.LogOnce("serverSettings", err)
 
 	if err != nil {
-		k.session.Close()
+		r.session.Close()
 		ignored = []ag.IgnoredSetting{{Cause: ag.SettingRefused, Detail: fmt.Sprintf("%.200s", err)}}
 	}
 
-	k.report.Store(&ag.Settings{Digest: digest, Ignored: ignored})
+	r.report.Store(&ag.Settings{Digest: digest, Ignored: ignored})
 }
 
-// runPass loads the record and applies the spec to the server. It does not log in if neither the spec nor the record
-// has any settings.
-func (k *Reconciler) runPass(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSetting, error) {
-	file := filepath.Join(k.Options.StateDir(), recordName)
+// runPass applies the spec's settings to the server, and returns those that are not in use. It keeps a record on the
+// volume of what it has set. It does not log in if neither the spec nor that record has any settings.
+func (r *Reconciler) runPass(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSetting, error) {
+	file := filepath.Join(r.Options.StateDir(), recordName)
 
 	text, err := os.ReadFile(file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 
-	comparison := pass{refused: k.refused}
+	comparison := pass{refusals: r.refusals}
 	if json.Unmarshal(text, &comparison.record) != nil { // without a record, the spec is set as on a new server
 		comparison.record = record{}
 	}
 
 	if len(spec) == 0 && len(comparison.record.Options) == 0 && !comparison.record.Shows {
-		k.session.Close()
+		r.session.Close()
 		return nil, nil
 	}
 
-	comparison.save = func(r record) error {
-		text, err := json.Marshal(r)
+	comparison.save = func(newRecord record) error {
+		text, err := json.Marshal(newRecord)
 		if err != nil {
 			return err
 		}
@@ -131,9 +132,9 @@ func (k *Reconciler) runPass(ctx context.Context, spec map[string]int32) ([]ag.I
 		return volume.ReplaceFile(file, text, 0o640)
 	}
 	comparison.onSet = func(option string, before, now int64) {
-		k.Log.Info("Server setting was set", "option", option, "value", now, "before", before)
+		r.Log.Info("Server setting was set", "option", option, "value", now, "before", before)
 	}
-	if comparison.conn, err = k.session.Open(ctx); err != nil {
+	if comparison.conn, err = r.session.Open(ctx); err != nil {
 		return nil, err
 	}
 

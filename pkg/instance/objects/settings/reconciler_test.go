@@ -24,8 +24,8 @@ const (
 	interval, clr   = "recovery interval (min)", "clr enabled"
 )
 
-// rig is a keeper with a simulated server.
-type rig struct {
+// simulatedServer is a simulated server with a Reconciler.
+type simulatedServer struct {
 	*Reconciler
 	t    *testing.T
 	node *simserver.Node
@@ -36,7 +36,7 @@ type rig struct {
 
 type counted struct {
 	mssql.Conn
-	r *rig
+	r *simulatedServer
 }
 
 func (c counted) Exec(ctx context.Context, batch string) error {
@@ -48,7 +48,7 @@ func (c counted) Exec(ctx context.Context, batch string) error {
 	return err
 }
 
-func newRig(t *testing.T) *rig {
+func newSimulatedServer(t *testing.T) *simulatedServer {
 	t.Helper()
 
 	if testing.Short() {
@@ -56,7 +56,7 @@ func newRig(t *testing.T) *rig {
 	}
 
 	t.Parallel()
-	r := &rig{t: t, node: simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]}
+	r := &simulatedServer{t: t, node: simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]}
 
 	srv, _ := instancetest.NewServer(t, t.TempDir())
 	srv.Options.ConfigFile = filepath.Join(t.TempDir(), config.Key)
@@ -70,7 +70,7 @@ func newRig(t *testing.T) *rig {
 	return r
 }
 
-func (r *rig) dial() mssql.Conn {
+func (r *simulatedServer) dial() mssql.Conn {
 	r.t.Helper()
 
 	c, err := (&mssql.Dialer{}).Dial(r.t.Context(), "127.0.0.1:"+strconv.Itoa(r.node.Port),
@@ -85,7 +85,7 @@ func (r *rig) dial() mssql.Conn {
 }
 
 // person runs statements as sa.
-func (r *rig) person(batches ...string) {
+func (r *simulatedServer) person(batches ...string) {
 	r.t.Helper()
 
 	if err := r.dial().Exec(r.t.Context(), strings.Join(batches, "\n")); err != nil {
@@ -94,7 +94,7 @@ func (r *rig) person(batches ...string) {
 }
 
 // restartPod ends the server and the keeper, and starts both on their volume.
-func (r *rig) restartPod() {
+func (r *simulatedServer) restartPod() {
 	r.t.Helper()
 
 	if err := errors.Join(r.node.Stop(r.t.Context()), r.node.Start()); err != nil {
@@ -105,7 +105,7 @@ func (r *rig) restartPod() {
 }
 
 // follow writes the settings, and runs a round that is due.
-func (r *rig) follow(settings map[string]int32) {
+func (r *simulatedServer) follow(settings map[string]int32) {
 	r.t.Helper()
 	c := r.Config
 	c.ServerSettings = settings
@@ -120,7 +120,7 @@ func (r *rig) follow(settings map[string]int32) {
 }
 
 // want follows the settings, and compares the findings and then pairs of an option and its values, stored and in use.
-func (r *rig) want(settings map[string]int32, findings string, values ...string) {
+func (r *simulatedServer) want(settings map[string]int32, findings string, values ...string) {
 	r.t.Helper()
 	r.follow(settings)
 
@@ -153,7 +153,7 @@ func (r *rig) want(settings map[string]int32, findings string, values ...string)
 }
 
 func TestKeeper_SetsWhatItCanAndTellsTheRest(t *testing.T) {
-	r := newRig(t)
+	r := newSimulatedServer(t)
 	spec := map[string]int32{
 		"MAX Degree of Parallelism": 4,
 		clr:                         1,
@@ -182,7 +182,7 @@ func TestKeeper_SetsWhatItCanAndTellsTheRest(t *testing.T) {
 }
 
 func TestKeeper_APersonsChangeStays(t *testing.T) {
-	r := newRig(t)
+	r := newSimulatedServer(t)
 	r.person(tsql.Configure(showAdvanced, 1), tsql.Reconfigure(), tsql.Configure(cost, 20), tsql.Reconfigure())
 	spec := map[string]int32{dop: 4, cost: 50}
 	r.want(spec, "", dop, "4 4", cost, "50 50", showAdvanced, "1 1")
@@ -202,7 +202,7 @@ func TestKeeper_APersonsChangeStays(t *testing.T) {
 }
 
 func TestKeeper_InstallsNoPendingValueOfAPerson(t *testing.T) {
-	r := newRig(t)
+	r := newSimulatedServer(t)
 	r.person(tsql.Configure(clr, 1))
 	spec := map[string]int32{dop: 4}
 	r.want(spec, dop+": Blocked 0 "+clr, dop, "0 0", clr, "1 0")
@@ -211,7 +211,7 @@ func TestKeeper_InstallsNoPendingValueOfAPerson(t *testing.T) {
 }
 
 func TestKeeper_ContinuesAfterEachStatement(t *testing.T) {
-	r := newRig(t)
+	r := newSimulatedServer(t)
 	for n := 1; ; n++ {
 		spec := map[string]int32{dop: int32(n), interval: 61}
 
