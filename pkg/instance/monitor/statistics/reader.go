@@ -45,7 +45,7 @@ func (r *Reader) Loop(ctx context.Context) {
 
 	query := tsql.Statistics(counterNames())
 	for {
-		wait := startCheckInterval
+		wait := startCheckInterval // until the server accepts logins
 		if facts := r.server.View.Snapshot(); facts.Accepted && facts.Serving() {
 			wait = readInterval
 

@@ -26,8 +26,7 @@ func (j *job) cleanUp(ctx context.Context) error {
 	}
 
 	db, err := j.readDatabase(ctx)
-	if err == nil &&
-		db != nil && db.needsTransfer() {
+	if err == nil && db != nil && db.needsTransfer() {
 		err = j.transferToSA(ctx, db)
 	}
 

@@ -45,18 +45,25 @@ func (r *Reader) AwaitCertificate(
 			}
 		}
 
-		switch {
-		case len(lacking) == 0:
+		if len(lacking) == 0 {
 			return nil
-		case !local.Sleep(ctx, time.Second):
-			return ctx.Err()
-		case r.Clock.Now().Mono < deadline: // ask again
-		case r.Status().Lacks(need.Thumbprint): // it is inside a contained group, which replicates it
-			return nil
-		default:
-			return ag.NewPersonError(ag.ReasonCertificateMissing,
-				"the database joins when %s has reached %s. To see why it has not: %s",
-				need, strings.Join(lacking, " and "), advice.For(r.Config.Namespace, r.Config.Name).Status())
 		}
+
+		if !local.Sleep(ctx, time.Second) {
+			return ctx.Err()
+		}
+
+		if r.Clock.Now().Mono < deadline {
+			continue
+		}
+
+		// A certificate that this server's master lacks too is inside a contained group, which replicates it.
+		if r.Status().Lacks(need.Thumbprint) {
+			return nil
+		}
+
+		return ag.NewPersonError(ag.ReasonCertificateMissing,
+			"the database joins when %s has reached %s. To see why it has not: %s",
+			need, strings.Join(lacking, " and "), advice.For(r.Config.Namespace, r.Config.Name).Status())
 	}
 }

@@ -84,8 +84,10 @@ func (a applicationLogin) reconcileMonitoring(
 			want.Name, strings.Join(deniedPermissions, " and "))
 	case !a.task.Delete && want.Disabled:
 		return ag.NewPersonError(ag.ReasonLoginRefused, "login %s is disabled. Enable it with T-SQL", want.Name)
-	// A secondary cannot drop a login that is in use, so the login must lose its rights on all replicas first.
-	case !a.task.Delete, isCopiedToSecondaries && len(result.ReplicasBehind) > 0:
+	case !a.task.Delete:
+		return nil
+	case isCopiedToSecondaries && len(result.ReplicasBehind) > 0:
+		// A secondary cannot drop a login that is in use, so the login must lose its rights on all replicas first.
 		return nil
 	}
 

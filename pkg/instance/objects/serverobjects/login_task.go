@@ -77,11 +77,13 @@ func (cp *Copier) requirePrimary() error {
 }
 
 func (cp *Copier) runSQLLoginTask(ctx context.Context, t ag.LoginTask) (*ag.LoginResult, error) {
-	return cp.runLoginTask(ctx, t, false)
+	const isWindows = false
+	return cp.runLoginTask(ctx, t, isWindows)
 }
 
 func (cp *Copier) runWindowsLoginTask(ctx context.Context, t ag.LoginTask) (*ag.LoginResult, error) {
-	return cp.runLoginTask(ctx, t, true)
+	const isWindows = true
+	return cp.runLoginTask(ctx, t, isWindows)
 }
 
 // runLoginTask creates, updates or drops the login of a SQLServerLogin, and then reconciles its database users. It runs
@@ -115,13 +117,13 @@ func (cp *Copier) runLoginTask(ctx context.Context, task ag.LoginTask, isWindows
 		return work.dropLogin(ctx, login)
 	case isWindows:
 		login, lookedUpSID, err = work.ensureWindowsLogin(ctx, login)
-	case work.wasRestoredForObject(login):
-		// The object's Secret or the login's password is lost, so the object takes the login back.
-		work.task.SID = login.SID
-		work.task.PasswordRequested = true
-
-		fallthrough
 	default:
+		if work.wasRestoredForObject(login) {
+			// The object's Secret or the login's password is lost, so the object takes the login back.
+			work.task.SID = login.SID
+			work.task.PasswordRequested = true
+		}
+
 		login, err = work.ensureSQLLogin(ctx, login)
 	}
 

@@ -113,7 +113,7 @@ func (a applicationLogin) reconcileUsers(ctx context.Context, login ag.Login, re
 		// A declared database that is not online is reported as missing.
 		case database.declared != nil:
 			result.MissingDatabases = append(result.MissingDatabases, database.declared.Name)
-			fallthrough
+			result.Rights.Complete = false
 		default:
 			result.Rights.Complete = false
 		}
@@ -240,8 +240,9 @@ func reportUser(database *loginDatabase, login string, found objectsync.FoundUse
 	case found.User == "":
 		return
 	case database.declared != nil:
+		const addMissingRoles = false // so that missing roles are listed as differences
 		result.Differences = append(result.Differences,
-			objectsync.PlanApplicationUser(*database.declared, false, login, found).Differences...)
+			objectsync.PlanApplicationUser(*database.declared, addMissingRoles, login, found).Differences...)
 	case len(actual.Roles) > 0:
 		result.Differences = append(result.Differences,
 			"user "+found.User+" is still in role "+strings.Join(actual.Roles, ", ")+" of database "+database.name+

@@ -236,17 +236,22 @@ func (cp *Copier) recreateLogins(ctx context.Context, conn mssql.Conn, lost []ag
 
 		return err != nil
 	}
+	// Create each login, and keep only those for which that succeeds.
 	lost = slices.DeleteFunc(lost, func(login ag.Login) bool {
-		return logIfFailed(login,
-			cp.logins.creator.createLogin(ctx, conn, cp.DialSysadmin, server.FitLogin(login, missingNames)))
+		err := cp.logins.creator.createLogin(ctx, conn, cp.DialSysadmin, server.FitLogin(login, missingNames))
+		return logIfFailed(login, err)
 	})
 	for _, login := range lost {
 		created := server.FitLogin(login, missingNames)
 		withAllRights := server.FitLogin(login, nil)
-		if len(objectsync.Differences(created, withAllRights)) == 0 ||
-			!logIfFailed(login, execSecret(ctx, conn, tsql.ChangeLogin(created, withAllRights))) {
-			cp.Log.Info("Login was brought back", "login", login.Name)
+		if len(objectsync.Differences(created, withAllRights)) > 0 {
+			err := execSecret(ctx, conn, tsql.ChangeLogin(created, withAllRights))
+			if logIfFailed(login, err) {
+				continue
+			}
 		}
+
+		cp.Log.Info("Login was brought back", "login", login.Name)
 	}
 }
 
