@@ -54,12 +54,26 @@ func TestMeter_ReportsOnlyCurrentMeasurements(t *testing.T) {
 
 	m.heldLogBytes = gib
 	c.now += time.Second
-	if v := m.Volumes(); len(v) != 2 ||
-		v[0].Kind != "data" ||
-		v[0].Ago != time.Second ||
-		v[0].HeldLogBytes != 0 ||
-		v[1].HeldLogBytes != gib {
-		t.Errorf("%+v", v)
+
+	volumes := m.Volumes()
+	if len(volumes) != 2 {
+		t.Fatalf("volumes %+v, want two", volumes)
+	}
+
+	if volumes[0].Kind != "data" {
+		t.Errorf("the first volume is %q, want data", volumes[0].Kind)
+	}
+
+	if volumes[0].Ago != time.Second {
+		t.Errorf("the measurement is %s old, want 1s", volumes[0].Ago)
+	}
+
+	if volumes[0].HeldLogBytes != 0 {
+		t.Errorf("the data volume holds %d bytes of log, want none", volumes[0].HeldLogBytes)
+	}
+
+	if volumes[1].HeldLogBytes != gib {
+		t.Errorf("the log volume holds %d bytes of log, want 1 GiB", volumes[1].HeldLogBytes)
 	}
 
 	registry := prometheus.NewPedanticRegistry()

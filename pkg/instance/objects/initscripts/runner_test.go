@@ -203,11 +203,21 @@ func TestFailures_HaveALineAndANumber(t *testing.T) {
 			name := fmt.Sprint("d", i)
 			b.must(name, first, table, x.script, "INSERT dbo.t VALUES (1)")
 			// The second task has other scripts, and must only look.
-			if r := b.must(name, first, "INSERT dbo.t VALUES (1)"); r.State != ag.InitUnfinished ||
-				r.Started != 2 ||
-				r.Failure == nil ||
-				*r.Failure != x.want {
-				t.Errorf("%q: %+v, %+v", x.script, r, r.Failure)
+			r := b.must(name, first, "INSERT dbo.t VALUES (1)")
+			if r.State != ag.InitUnfinished {
+				t.Errorf("%q: state %v, want unfinished", x.script, r.State)
+			}
+
+			if r.Started != 2 {
+				t.Errorf("%q: %d scripts started, want 2", x.script, r.Started)
+			}
+
+			if r.Failure == nil {
+				t.Fatalf("%q: no failure, want %+v", x.script, x.want)
+			}
+
+			if *r.Failure != x.want {
+				t.Errorf("%q: failure %+v, want %+v", x.script, *r.Failure, x.want)
 			}
 
 			b.is("0", "SELECT COUNT(*) FROM "+name+".dbo.t")

@@ -158,9 +158,18 @@ func TestUsersText_OfAnApplicationsLoginArrivesByteForByte(t *testing.T) {
 			want := ag.LoginTask{Name: login, Databases: []ag.LoginDatabase{{Name: database, Roles: []string{role}}}}
 			for range 2 { // created, then changed
 				want.EarlierPasswords, want.Password = []ag.Password{want.Password}, ag.Password(text())
+
 				got := s.done(want).Rights.Databases
-				if len(got) != 1 || got[0].Name != database || len(got[0].Roles) != 1 || got[0].Roles[0] != role {
-					t.Fatalf("seed %d: %q, want %q", seed, got, want.Databases)
+				if len(got) != 1 {
+					t.Fatalf("seed %d: databases %q, want one", seed, got)
+				}
+
+				if got[0].Name != database {
+					t.Fatalf("seed %d: database %q, want %q", seed, got[0].Name, database)
+				}
+
+				if len(got[0].Roles) != 1 || got[0].Roles[0] != role {
+					t.Fatalf("seed %d: roles %q, want only %q", seed, got[0].Roles, role)
 				}
 
 				s.has(login, withTexts("SELECT name FROM sys.sql_logins WHERE PWDCOMPARE(@t0, password_hash) = 1",
