@@ -19,8 +19,9 @@ import (
 // peerTimeout limits one request to another instance manager, which queries its server.
 const peerTimeout = 3 * time.Second
 
-// AskOtherReplicas asks the other replicas what they have under a database name. It ignores an unreachable replica
-// that has never been in the group.
+// AskOtherReplicas asks each other replica whether it has a database of this name, and returns one report for each. If
+// a replica cannot answer, the field Silent of its report says why. An unreachable replica that has never been in the
+// group counts as having no such database.
 func (m *Maintainer) AskOtherReplicas(ctx context.Context, name string) []objectsync.PeerReport {
 	var reports []objectsync.PeerReport
 	members := m.View.Snapshot().Local.Configured
@@ -64,7 +65,8 @@ func (m *Maintainer) askPeer(ctx context.Context, replica, name string) (ag.Peer
 	return m.Peers.Database(ctx, m.Peer(replica), managerapi.DatabaseRequest{Name: name})
 }
 
-// Describe reports what this server has under a database name, for the instance manager of another replica.
+// Describe tells the instance manager of another replica about this server's database of the given name: its family,
+// whether it opens, whether it is empty, and its last log backup. The result has no name if there is no such database.
 func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase, error) {
 	conn, _, err := m.DialSysadminOrOperator(ctx)
 	if err != nil {
@@ -81,9 +83,11 @@ func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase
 
 	if row != nil {
 		database.Name = row.Text(tsql.DatabaseName)
+
 		database.Family = row.Text(tsql.DatabaseFamily)
-		if !row.Bool(tsql.DatabaseGrouped) &&
-			mssql.EnumValue(*row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseOnline {
+		isOnlineOutsideGroup := !row.Bool(tsql.DatabaseGrouped) &&
+			mssql.EnumValue(*row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseOnline
+		if isOnlineOutsideGroup {
 			// A copy left behind after its database was removed from a group reports ONLINE, but does not open. The
 			// query alone does not show that, because it can have its answer before it looks into the database.
 			emptiness, err := mssql.FirstRow(conn.Query(ctx, tsql.OwnAndEmpty(database.Name)))
