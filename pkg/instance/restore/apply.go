@@ -45,11 +45,11 @@ func asBadSetError(err error) *stepError {
 	return nil
 }
 
-// describeError returns the text of an error. Of SQL Server's messages it gives the number of the first: the last one
-// only says that the statement has ended.
+// describeError returns the text of an error. For an error of SQL Server it appends the number of the first message,
+// because the last message only says that the statement has ended.
 func describeError(err error) string {
-	if e, is := err.(*ag.Error); is && len(e.All) > 0 { //nolint:errorlint // a wrapper has its own text
-		return fmt.Sprintf("%s (Msg %d)", e.Message, e.All[0])
+	if sqlErr, isSQLError := err.(*ag.Error); isSQLError && len(sqlErr.All) > 0 { //nolint:errorlint // a wrapper has its own text
+		return fmt.Sprintf("%s (Msg %d)", sqlErr.Message, sqlErr.All[0])
 	}
 
 	return err.Error()
@@ -74,10 +74,11 @@ type stepRunner struct {
 	layout  *fileLayout
 }
 
-// applySteps downloads and applies the steps, beginning at the index first.
-func (j *job) applySteps(ctx context.Context, conn mssql.Conn, steps []chain.Step, first int) error {
+// applySteps downloads and restores the backups in steps, beginning at the index firstStep. Downloads run ahead in the
+// background, and each step's files are deleted once it is applied. The failure of a step is a *stepError.
+func (j *job) applySteps(ctx context.Context, conn mssql.Conn, steps []chain.Step, firstStep int) error {
 	// Only an attempt that begins with the full backup creates the database.
-	databaseExists := first > 0 || steps[0].Set.Kind != chain.Full
+	databaseExists := firstStep > 0 || steps[0].Set.Kind != chain.Full
 
 	layout, err := newLayout(ctx, conn, j.task.Name, j.tag, databaseExists)
 	if err != nil {
@@ -90,29 +91,29 @@ func (j *job) applySteps(ctx context.Context, conn mssql.Conn, steps []chain.Ste
 		steps:  steps,
 		layout: layout,
 		fetcher: &fetcher{
-			backups:     j.backups,
-			disk:        j.deps.Site.Disk,
-			folder:      j.spoolFolder(),
-			steps:       steps,
-			meter:       &j.meter,
-			reserved:    j.reservedInSpool,
-			pathInSpool: j.pathInSpool,
+			backups:       j.backups,
+			disk:          j.deps.Site.Disk,
+			folder:        j.spoolFolder(),
+			steps:         steps,
+			meter:         &j.meter,
+			reservedBytes: j.reservedInSpool,
+			pathInSpool:   j.pathInSpool,
 		},
 	}
-	if err := runner.fetcher.prepareFolder(first); err != nil {
+	if err := runner.fetcher.prepareFolder(firstStep); err != nil {
 		return fmt.Errorf("cannot prepare the spool: %w", err)
 	}
 
 	j.recordBrokerSetting(steps)
-	j.meter.startAttempt(j.note.Report, steps, first)
+	j.meter.startAttempt(j.note.Report, steps, firstStep)
 
-	stopDownloads := runner.fetcher.startDownloads(ctx, first)
+	stopDownloads := runner.fetcher.startDownloads(ctx, firstStep)
 	defer stopDownloads()
 
-	for i := first; i < len(steps); i++ {
+	for i := firstStep; i < len(steps); i++ {
 		reachedStopAt, err := runner.applyStep(ctx, i)
 
-		isResuming := i == first && i > 0
+		isResuming := i == firstStep && i > 0
 		if isResuming && mssql.AsError(err).Has(msgLogTooEarly) {
 			// SQL Server says that the database is already past this log backup.
 			err = nil // The set was applied just before the interruption.
@@ -128,6 +129,7 @@ func (j *job) applySteps(ctx context.Context, conn mssql.Conn, steps []chain.Ste
 
 		j.meter.clearRetries()
 
+		// The database has reached the requested time, so later log backups must not be applied.
 		if reachedStopAt {
 			break
 		}
@@ -139,6 +141,7 @@ func (j *job) applySteps(ctx context.Context, conn mssql.Conn, steps []chain.Ste
 	return nil
 }
 
+// describeStep names step i and its first file for an error message, as in "the full backup (shop.bak)".
 func (s *stepRunner) describeStep(i int) string {
 	what := stepName(s.steps, i)
 	if files := s.steps[i].Set.Files; len(files) > 0 {
@@ -148,10 +151,11 @@ func (s *stepRunner) describeStep(i int) string {
 	return what
 }
 
-// applyStep waits for the files of step i and applies them. reached is true if the requested point in time lies in that
-// step, so that no later log backup may follow.
-func (s *stepRunner) applyStep(ctx context.Context, i int) (reached bool, err error) {
+// applyStep waits for the files of step i and restores them. reachedStopAt is true if the requested point in time lies
+// in that step, so that no later log backup may follow.
+func (s *stepRunner) applyStep(ctx context.Context, i int) (reachedStopAt bool, err error) {
 	step := &s.steps[i]
+	// Show the step as downloading.
 	s.meter.recordStep(i, false, 0)
 
 	devices, err := s.fetcher.awaitFiles(ctx, i)
@@ -159,21 +163,22 @@ func (s *stepRunner) applyStep(ctx context.Context, i int) (reached bool, err er
 		return false, err
 	}
 
+	// Show the step as being applied, at 0 %.
 	s.meter.recordStep(i, true, 0)
-	err = s.runVetted(ctx, &step.Set, devices, func() (err error) {
-		reached, err = s.sendRestore(ctx, i, devices)
+	err = s.runVerifiedIfForeign(ctx, &step.Set, devices, func() (err error) {
+		reachedStopAt, err = s.sendRestore(ctx, i, devices)
 		return err
 	})
 
-	return reached, err
+	return reachedStopAt, err
 }
 
-// sendRestore sends the RESTORE statement of step i, which reads the backup files in devices. reached is
-// true if the database has stopped at the requested time (STOPAT) before the last step, so that the
-// caller must skip the remaining steps.
-func (s *stepRunner) sendRestore(ctx context.Context, i int, devices []string) (reached bool, err error) {
+// sendRestore sends the RESTORE statement of step i. devices has the paths of its backup files. reachedStopAt is true
+// if the database has stopped at the requested time (STOPAT), so that the caller must skip the remaining steps.
+func (s *stepRunner) sendRestore(ctx context.Context, i int, devices []string) (reachedStopAt bool, err error) {
 	step := &s.steps[i]
 
+	// Choose the paths of the database files that this backup adds.
 	moves, bytes, err := s.layout.planMoves(ctx, s.conn, devices, &step.Set)
 	if err != nil {
 		return false, err
@@ -189,7 +194,7 @@ func (s *stepRunner) sendRestore(ctx context.Context, i int, devices []string) (
 	listener := restoreListener{onPercent: func(percent int) { s.meter.recordStep(i, true, percent) }}
 	batch := tsql.Restore(tsql.RestoreStep{
 		Database:  s.task.Name,
-		FirstFile: firstFile(s.note),
+		FirstFile: primaryFileName(s.note),
 		Devices:   devices,
 		Creates:   createsDatabase,
 		Log:       step.Set.Kind == chain.Log,
@@ -208,7 +213,7 @@ func (s *stepRunner) sendRestore(ctx context.Context, i int, devices []string) (
 		s.note.DataSteps = i + 1
 
 		return false, s.saveNote(s.note)
-	case step.StopAt == "" || listener.needsNext || i == len(s.steps)-1:
+	case step.StopAt == "" || listener.needsNextLog || i == len(s.steps)-1:
 		// There is no time to stop at, or that time lies in a later backup, or no step is left to skip.
 		return false, nil
 	}

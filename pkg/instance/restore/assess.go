@@ -54,9 +54,9 @@ func (a *assessment) addObstacle(reason backup.ObstacleReason, remedy, format st
 	})
 }
 
-// assessRestore runs all checks that precede a download, and changes nothing. With backUpFirst, the plan may count on a
-// new backup of the live database. An error means that the local server cannot be queried; everything else that keeps
-// the restore from starting is an obstacle in the result.
+// assessRestore plans a restore, and collects the obstacles that keep it from starting. It changes nothing. If
+// backUpFirst is true, the plan may include a backup of the live database that has yet to be taken. An error means that
+// the local server cannot be queried.
 func (r *Restorer) assessRestore(
 	ctx context.Context,
 	conn mssql.Conn,
@@ -75,7 +75,7 @@ func (r *Restorer) assessRestore(
 	assessed.Backup = task.Source.Backup
 
 	// A copy of a system database would show jobs and logins to a user who may only declare databases.
-	if isSystem(task.Source.Database) || r.Config.Containment().System(task.Source.Database) {
+	if isSystemDatabase(task.Source.Database) || r.Config.Containment().System(task.Source.Database) {
 		return assessed.refuseSystemDatabase(), nil
 	}
 
@@ -87,6 +87,7 @@ func (r *Restorer) assessRestore(
 
 	assessed.FreeBytes = target.Volumes[v1alpha1.VolumeData].Free + target.Volumes[v1alpha1.VolumeLog].Free
 
+	// The live database is the one on this server that has the source's name, if there is one.
 	live, err := findDatabase(ctx, conn, task.Source.Database)
 	if err != nil {
 		return nil, err
@@ -99,6 +100,7 @@ func (r *Restorer) assessRestore(
 		}
 	}
 
+	// Open the archive. A failure of the store is an obstacle, not an error.
 	backups, err := r.openBackups(ctx, task.Source, task.Outcome)
 	if err != nil {
 		assessed.addStoreObstacle(err)
@@ -116,7 +118,8 @@ func (r *Restorer) assessRestore(
 	assessed.backups = backups
 	assessed.Archive = backups.source.Archive
 
-	// A named backup and a secondary's copy use only existing backups.
+	// Decide whether the live database can be backed up first. The restore of a named backup, and that of a secondary's
+	// copy, use only existing backups.
 	canUseNewBackup := backUpFirst && assessed.Backup == "" && task.Outcome != ag.RestoreCopy
 	if canUseNewBackup && backups.isCurrentArchive() {
 		hasNewCommits, err := r.canHaveNewCommits(ctx, live)
@@ -129,6 +132,7 @@ func (r *Restorer) assessRestore(
 		}
 	}
 
+	// Choose the backups, and check that this server can restore them.
 	assessed.chooseSteps(ctx, task.Source)
 
 	if len(assessed.steps) > 0 {
@@ -159,26 +163,27 @@ func (a *assessment) checkSteps(ctx context.Context, target Target) []backup.Obs
 	return Check(a.steps, target)
 }
 
-// resolveSpelling returns the requested database name in its exact letter case, such as "Shop" for "shop". live is the
-// database that the server's collation finds under the requested name, or nil. Without a live database, the archive
-// must have exactly one name that differs only in case. If no match is found, the name stays as requested.
+// resolveSpelling corrects the letter case of the requested database name, such as "shop" to "Shop", because the
+// archive compares names exactly. live is the database that SQL Server finds under the requested name, or nil. If there
+// is no clear match, the name is returned as requested.
 func (a *assessment) resolveSpelling(source backup.Source, live *database) string {
 	restoresToPresent := a.liveDatabase != nil && source.At.IsZero()
 	// a.Databases has the names in the archive. It is set only if the requested spelling has no backups.
-	alike := slices.DeleteFunc(slices.Clone(a.Databases), func(name string) bool {
+	archivedSpellings := slices.DeleteFunc(slices.Clone(a.Databases), func(name string) bool {
 		return !strings.EqualFold(name, source.Database)
 	})
 	switch {
 	case source.Family != "": // The family identifies the database, so its name stays as it is.
-	case live != nil && (restoresToPresent || slices.Contains(alike, live.name)):
+	case live != nil && (restoresToPresent || slices.Contains(archivedSpellings, live.name)):
 		return live.name
-	case live == nil && len(alike) == 1:
-		return alike[0]
+	case live == nil && len(archivedSpellings) == 1:
+		return archivedSpellings[0]
 	}
 
 	return source.Database
 }
 
+// refuseSystemDatabase adds the obstacle that the operator restores no system database, and returns the assessment.
 func (a *assessment) refuseSystemDatabase() *assessment {
 	a.addObstacle(backup.ObstacleDatabase,
 		"an administrator can restore its backup with T-SQL, as RESTORE.txt in the archive says",
@@ -187,19 +192,18 @@ func (a *assessment) refuseSystemDatabase() *assessment {
 	return a
 }
 
-func isSystem(name string) bool {
+func isSystemDatabase(name string) bool {
 	return slices.Contains([]string{"master", "model", "msdb", "tempdb"}, strings.ToLower(name))
 }
 
-// checkName adds an obstacle if the name for the restored database is taken, on this server or on another
-// replica. If another replica has a database of that name that cannot be opened, that is no obstacle: the
-// replica is only listed in Leftovers.
+// checkName adds an obstacle to the assessment if the name for the restored database is taken, on this server or on
+// another replica. A restore never overwrites a database.
 func (r *Restorer) checkName(ctx context.Context, conn mssql.Conn, assessed *assessment, task ag.RestoreTask) error {
 	const useOtherName = "restore under " + advice.OtherName
 	switch db, err := findDatabase(ctx, conn, task.Name); {
 	case err != nil:
 		return err
-	case isSystem(task.Name), r.Config.Containment().System(task.Name):
+	case isSystemDatabase(task.Name), r.Config.Containment().System(task.Name):
 		assessed.addObstacle(backup.ObstacleName, useOtherName, "%s is a system database", task.Name)
 	case db != nil && db.state == ag.DatabaseRestoring:
 		drop := advice.For(r.Config.Namespace, r.Config.Name).Query(r.Identity.Pod,
@@ -213,12 +217,13 @@ func (r *Restorer) checkName(ctx context.Context, conn mssql.Conn, assessed *ass
 			r.Identity.Pod, db.name)
 	case task.Outcome != ag.RestoreCopy:
 		// The name is free here. A secondary's copy skips this check, because the primary has the same database.
-		for _, elsewhere := range r.deps.Others(ctx, task.Name) {
-			if elsewhere.IsUsable && !elsewhere.Empty {
+		for _, peerDatabase := range r.deps.Others(ctx, task.Name) {
+			if peerDatabase.IsUsable && !peerDatabase.Empty {
 				assessed.addObstacle(backup.ObstacleName, useOtherName, "%s has a database %s outside the group",
-					elsewhere.Replica, elsewhere.Name)
-			} else if elsewhere.Name != "" && !elsewhere.Empty {
-				assessed.Leftovers = append(assessed.Leftovers, elsewhere.Replica)
+					peerDatabase.Replica, peerDatabase.Name)
+			} else if peerDatabase.Name != "" && !peerDatabase.Empty {
+				// That database cannot be opened, so it is no obstacle, and its replica is only listed.
+				assessed.Leftovers = append(assessed.Leftovers, peerDatabase.Replica)
 			}
 		}
 	}
@@ -266,7 +271,7 @@ func (a *assessment) chooseSteps(ctx context.Context, source backup.Source) {
 		a.Obstacles = append(a.Obstacles, namedErr.Obstacle)
 	case noPlan:
 		a.addUnreachableObstacles(ctx, failure)
-	case isUnproven(err):
+	case isUnauthenticated(err):
 		a.addObstacle(backup.ObstacleFile, "", "%v", err)
 	case err != nil:
 		a.addStoreObstacle(err)
@@ -340,7 +345,8 @@ func (a *assessment) addUnreachableObstacles(ctx context.Context, planErr *archi
 	a.addObstacle(backup.ObstacleDatabase, remedy, "archive %s has no backups of a database %s", a.Archive, a.Database)
 }
 
-// usePlan takes the steps of a plan, and fills in the summary that users see.
+// usePlan makes the plan's steps those of the assessment. It also fills in the summary that users see: the sizes, the
+// estimated duration, the times of the full and differential backups, and the number of log backups.
 func (a *assessment) usePlan(plan archive.Plan) {
 	a.steps = plan.Steps
 	a.Until = plan.Until
@@ -350,17 +356,18 @@ func (a *assessment) usePlan(plan archive.Plan) {
 	a.EstimatedSeconds = int64(estimateSeconds(plan.Steps)) + 1
 
 	for i := range plan.Steps {
-		switch s := &plan.Steps[i].Set; s.Kind {
+		switch set := &plan.Steps[i].Set; set.Kind {
 		case chain.Full:
-			a.Full = s.Finish
+			a.Full = set.Finish
 		case chain.Differential:
-			a.Differential = s.Finish
+			a.Differential = set.Finish
 		case chain.Log:
 			a.Logs++
 		}
 	}
 }
 
+// notesOf returns what a user should know about a plan: its notes, and the archive's objects that it cannot use.
 func notesOf(plan archive.Plan) []string {
 	return slices.Concat(plan.Notes, describeProblems(plan.Problems))
 }

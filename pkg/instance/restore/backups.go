@@ -90,9 +90,10 @@ func openArchivedBackups(ctx context.Context, site *spool.Site, source backup.So
 	return backups, err
 }
 
-// Plan implements [Backups]. A named backup has only one plan, or an [*archive.NamedError].
-func (s *archivedBackups) Plan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
-	plan, err := s.findPlan(ctx, at, refused)
+// Plan implements [Backups]. It chooses the backup sets that restore the database to the time at, and avoids the sets
+// in refusedSetIDs. If the optional checkSteps rejects the chosen sets, its error is returned.
+func (s *archivedBackups) Plan(ctx context.Context, at time.Time, refusedSetIDs []string) (archive.Plan, error) {
+	plan, err := s.findPlan(ctx, at, refusedSetIDs)
 	if err != nil || s.checkSteps == nil {
 		return plan, err
 	}
@@ -104,35 +105,37 @@ func (s *archivedBackups) Plan(ctx context.Context, at time.Time, refused []stri
 	return plan, nil
 }
 
-// findPlan returns the plan for the named backup of the source, or else for the time at.
-func (s *archivedBackups) findPlan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
+// findPlan asks the archive for a restore plan. If the source names a backup, the plan restores that backup. Otherwise
+// it restores to the time at, without the sets in refusedSetIDs.
+func (s *archivedBackups) findPlan(ctx context.Context, at time.Time, refusedSetIDs []string) (archive.Plan, error) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 
 	if s.source.Backup != "" {
-		n, err := s.archive.Named(ctx, s.source.Backup)
+		namedBackup, err := s.archive.Named(ctx, s.source.Backup)
 		if err != nil {
 			return archive.Plan{}, err
 		}
 
-		return s.archive.PlanNamed(ctx, n, s.source.Database)
+		return s.archive.PlanNamed(ctx, namedBackup, s.source.Database)
 	}
 
 	return s.archive.Plan(ctx, archive.Request{
 		Database: s.source.Database,
 		Family:   s.source.Family,
 		At:       at,
-		Refused:  refused,
+		Refused:  refusedSetIDs,
 	})
 }
 
-// Fetch implements [Backups].
+// Fetch implements [Backups]. It downloads one backup file from the archive to a local path.
 func (s *archivedBackups) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
 	mover, err := s.mover()
 	if err != nil {
 		return err
 	}
 
+	// The file's key is relative to the archive, and the download needs the full key.
 	file.Key = s.archive.Key(file.Key)
 
 	return mover.Download(ctx, file, path, progress)
@@ -156,12 +159,13 @@ func (s *archivedBackups) renamedTo(ctx context.Context, at time.Time) (name str
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 
-	all, _, _ := s.archive.Databases(ctx) // without them, a refusal only lacks this advice
-	for _, db := range all {
-		if db.Name == s.source.Database && db.First.Before(at) {
+	histories, _, _ := s.archive.Databases(ctx) // without them, a refusal only lacks this advice
+	// Each history is the time, from First to Last, in which one database was backed up under one name.
+	for _, history := range histories {
+		if history.Name == s.source.Database && history.First.Before(at) {
 			name = "" // Several databases can have had the name, and only the last one counts.
-			if db.Last.Before(at) {
-				name = db.RenamedTo
+			if history.Last.Before(at) {
+				name = history.RenamedTo
 			}
 		}
 	}
@@ -169,23 +173,25 @@ func (s *archivedBackups) renamedTo(ctx context.Context, at time.Time) (name str
 	return name
 }
 
-// listDatabaseNames returns the names of the archive's databases, in order.
+// listDatabaseNames returns the sorted names of the user databases in the archive, each name once.
 func (s *archivedBackups) listDatabaseNames(ctx context.Context) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 
-	all, _, err := s.archive.Databases(ctx)
+	databases, _, err := s.archive.Databases(ctx)
 	var names []string
-	for _, d := range all {
-		if !d.IsSystem() && !d.Staged {
-			names = append(names, d.Name)
+	for _, db := range databases {
+		// Staged marks the temporary name of a database that was restored to replace a live one.
+		if !db.IsSystem() && !db.Staged {
+			names = append(names, db.Name)
 		}
 	}
 
 	return slices.Compact(names), err
 }
 
-// isObjectUnusable reports whether a download has failed because of the object, so that another attempt is useless.
+// isObjectUnusable reports whether a download has failed because the object in the store is missing, damaged or in cold
+// storage. Another attempt is then useless.
 func isObjectUnusable(err error) bool {
 	return slices.Contains([]store.Reason{
 		store.ReasonNotFound, store.ReasonDamaged, store.ReasonArchived,

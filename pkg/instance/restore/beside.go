@@ -23,19 +23,19 @@ const (
 	abandonAfter = 24 * time.Hour
 )
 
-// reviewLoop periodically checks the notes, the records of restores on the data volume. It cancels interrupted restores
-// that are no longer requested. It also updates the note of a side-by-side copy (a database restored for inspection)
-// that a user has renamed, dropped or added to the group. Without such notes, it sends nothing to SQL Server.
+// reviewLoop periodically tidies up after earlier restores, until ctx ends. It cancels interrupted restores that are no
+// longer requested. It also notices when a user has renamed or dropped a database that was restored for inspection.
 func (r *Restorer) reviewLoop(ctx context.Context) {
 	began := r.Clock.Now().Mono
 	for local.Sleep(ctx, reviewInterval) {
 		var failures error
+		// A note is the record of one restore on the data volume.
 		for _, note := range r.Objects.Get().Restores {
 			switch {
 			case r.isAbandoned(note, began):
 				r.Ask(ag.RestoreTask{Identity: note.Identity, Cancel: true})
 			case !note.Ended.IsZero() && note.IsInspectionCopy():
-				_, err := r.reviewBesideCopy(ctx, note.Identity, nil)
+				_, err := r.reviewInspectionCopy(ctx, note.Identity, nil)
 				failures = errors.Join(failures, err)
 			}
 		}
@@ -44,8 +44,8 @@ func (r *Restorer) reviewLoop(ctx context.Context) {
 	}
 }
 
-// isAbandoned reports whether the unfinished restore that note records is no longer wanted: the review loop, which
-// started at loopBegan, has run for abandonAfter, and no job is working on the restore.
+// isAbandoned reports whether an interrupted restore is no longer wanted. note is its stored record. A restore counts
+// as abandoned if no job works on it, although the review loop has run for abandonAfter since loopBegan.
 func (r *Restorer) isAbandoned(note volume.RestoreNote, loopBegan time.Duration) bool {
 	// Following.Position is set once a log-shipping restore has its full backup. Such a restore is never abandoned.
 	if !note.Ended.IsZero() || note.Following.Position != nil {
@@ -56,9 +56,9 @@ func (r *Restorer) isAbandoned(note volume.RestoreNote, loopBegan time.Duration)
 }
 
 // BeforeTask must be called before a task that creates, joins or deletes a database. It returns an error while that
-// database is being restored. beside is true if the database is a side-by-side copy, which was restored for inspection
-// only. If the task wants such a copy in the group, the copy becomes an ordinary database, and beside is false.
-func (r *Restorer) BeforeTask(ctx context.Context, task ag.DatabaseTask) (beside bool, err error) {
+// database is being restored. isInspectionCopy is true if the database was restored for inspection only. A task that
+// adds such a copy to the group first turns it into an ordinary database.
+func (r *Restorer) BeforeTask(ctx context.Context, task ag.DatabaseTask) (isInspectionCopy bool, err error) {
 	for _, note := range r.Objects.Get().Restores {
 		// A note is the record of one restore. task.Copy means that this server is a secondary. The copy that was
 		// restored for a secondary stays RESTORING after its restore has ended, until it joins the group.
@@ -77,30 +77,31 @@ func (r *Restorer) BeforeTask(ctx context.Context, task ag.DatabaseTask) (beside
 				Kind:    ag.ErrUnreachable,
 				Message: fmt.Sprintf("database %s is being restored on %s", note.Name, r.Identity.Pod),
 			}
-		case note.IsInspectionCopy() && !beside:
-			if beside, err = r.reviewBesideCopy(ctx, note.Identity, &task); err != nil {
-				return beside, err
+		case note.IsInspectionCopy() && !isInspectionCopy:
+			if isInspectionCopy, err = r.reviewInspectionCopy(ctx, note.Identity, &task); err != nil {
+				return isInspectionCopy, err
 			}
 		}
 	}
 
-	return beside, nil
+	return isInspectionCopy, nil
 }
 
-// reviewBesideCopy updates the note (the stored record) of a side-by-side copy, a database restored for inspection, if
-// a user has renamed or released the copy. Released means that it is no longer such a copy. task can be nil. If task
-// wants the copy in the group, the copy is released here. beside is true if the task's database is still the
-// side-by-side copy, and also if an error leaves that open.
-func (r *Restorer) reviewBesideCopy(
+// reviewInspectionCopy checks a database that was restored for inspection, and saves what has changed in the note of
+// its restore. A user can have renamed the copy, or released it, so that it is no longer for inspection. task can be
+// nil. isTaskDatabase is true if the task is about this copy, and the copy is still for inspection. It is also true if
+// an error leaves that open.
+func (r *Restorer) reviewInspectionCopy(
 	ctx context.Context,
 	identity string,
 	task *ag.DatabaseTask,
-) (beside bool, err error) {
+) (isTaskDatabase bool, err error) {
+	// The review loop and tasks can both get here, and must not change the note at the same time.
 	r.reviewing.Lock()
 	defer r.reviewing.Unlock()
 
-	was, _ := r.findNote(identity)
-	if !was.IsInspectionCopy() {
+	storedNote, _ := r.findNote(identity)
+	if !storedNote.IsInspectionCopy() {
 		return false, nil
 	}
 
@@ -111,9 +112,9 @@ func (r *Restorer) reviewBesideCopy(
 
 	defer func() { _ = conn.Close() }()
 
-	note := was
+	note := storedNote
 
-	note.Name, note.Released, err = r.readBesideCopy(ctx, conn, note)
+	note.Name, note.Released, err = r.readInspectionCopy(ctx, conn, note)
 	if err != nil {
 		return true, err
 	}
@@ -121,27 +122,28 @@ func (r *Restorer) reviewBesideCopy(
 	if task != nil && !note.Released {
 		// Only the server's collation can tell whether both names mean the same database.
 		db, err := findDatabase(ctx, conn, task.Name)
-		beside = db != nil && db.name == note.Name
+		isTaskDatabase = db != nil && db.name == note.Name
 
 		if err != nil {
 			return true, err
 		}
 	}
 
-	if beside && wantsDatabaseInGroup(task) {
-		if err := r.adoptBesideCopy(ctx, conn, note); err != nil {
+	// The task adds the copy to the group, so make it an ordinary database first.
+	if isTaskDatabase && wantsDatabaseInGroup(task) {
+		if err := r.adoptInspectionCopy(ctx, conn, note); err != nil {
 			return true, err
 		}
 
 		note.Released = true
-		beside = false
+		isTaskDatabase = false
 	}
 
-	if note.Name != was.Name || note.Released {
+	if note.Name != storedNote.Name || note.Released {
 		err = r.saveNote(note)
 	}
 
-	return beside, err
+	return isTaskDatabase, err
 }
 
 // wantsDatabaseInGroup reports whether a task is about to make its database an ordinary database of the group.
@@ -156,10 +158,10 @@ func wantsDatabaseInGroup(task *ag.DatabaseTask) bool {
 	return task.Agreed || !task.Outside
 }
 
-// readBesideCopy returns the current name of the side-by-side copy that note records. released is true if
-// the database is no longer a copy for inspection: a user has dropped it, added it to the group, or
-// removed the extended property that marks it.
-func (r *Restorer) readBesideCopy(
+// readInspectionCopy returns the current name of a database that was restored for inspection. note is the record of
+// that restore. released is true if a user has dropped the database, added it to the group, or removed the extended
+// property that marks it as a copy.
+func (r *Restorer) readInspectionCopy(
 	ctx context.Context,
 	conn mssql.Conn,
 	note volume.RestoreNote,
@@ -183,9 +185,10 @@ func (r *Restorer) readBesideCopy(
 	return db.name, len(marks) == 0, err
 }
 
-// adoptBesideCopy turns a side-by-side copy into an ordinary database. The restore has set the copy to SIMPLE recovery,
-// so it gets FULL unless its source had SIMPLE too. Then the extended property that marks it is removed.
-func (r *Restorer) adoptBesideCopy(ctx context.Context, conn mssql.Conn, note volume.RestoreNote) error {
+// adoptInspectionCopy turns a database that was restored for inspection into an ordinary one. It gets FULL recovery
+// back, and loses the extended property that marks it as a copy.
+func (r *Restorer) adoptInspectionCopy(ctx context.Context, conn mssql.Conn, note volume.RestoreNote) error {
+	// The restore has set SIMPLE recovery. That stays if the source database had it too (note.Simple).
 	if !note.Simple {
 		if err := execBatch(ctx, conn, tsql.SetRecoveryFull(note.Name)); err != nil {
 			return err

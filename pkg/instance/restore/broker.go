@@ -19,7 +19,8 @@ import (
 
 const msgBrokerTaken = 9772
 
-// recordBrokerSetting notes whether Service Broker was on in the source, according to the newest set that records it.
+// recordBrokerSetting remembers whether Service Broker was on in the source database, because RESTORE turns it off. A
+// backup's Broker is nil if it does not say, so the newest backup that does say decides.
 func (j *job) recordBrokerSetting(steps []chain.Step) {
 	for i := range steps {
 		j.note.Broker = cmp.Or(steps[i].Set.Broker, j.note.Broker)

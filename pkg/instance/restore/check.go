@@ -37,7 +37,8 @@ type Target struct {
 	Pending *int64
 }
 
-// Check returns everything that keeps a server from restoring steps.
+// Check returns the obstacles that keep the target server from restoring the backups in steps: an older version, a
+// lower edition, a missing certificate, or too little space. Each obstacle appears once.
 func Check(steps []chain.Step, target Target) (obstacles []backup.Obstacle) {
 	add := func(o backup.Obstacle) {
 		if !slices.Contains(obstacles, o) {
@@ -55,10 +56,10 @@ func Check(steps []chain.Step, target Target) (obstacles []backup.Obstacle) {
 			})
 		}
 
-		if lacks := target.whyEditionCannotOpen(set); lacks != "" {
+		if limitation := target.whyEditionCannotOpen(set); limitation != "" {
 			add(backup.Obstacle{
 				Reason:  backup.ObstacleVersion,
-				Message: fmt.Sprintf("%s runs %s, which %s", target.Replica, target.Edition, lacks),
+				Message: fmt.Sprintf("%s runs %s, which %s", target.Replica, target.Edition, limitation),
 				Remedy:  "restore on a server of a higher edition",
 			})
 		}
@@ -93,6 +94,8 @@ func Check(steps []chain.Step, target Target) (obstacles []backup.Obstacle) {
 	return append(obstacles, target.spaceObstacles(need)...)
 }
 
+// certificateRemedy tells the user how to install a missing certificate. The advice depends on whether the backups are
+// imported from another server, or come from an archive, which may have saved the certificate.
 func (t Target) certificateRemedy(thumbprint string) string {
 	if t.Foreign {
 		return foreign.CertificateRemedy
@@ -110,19 +113,22 @@ func majorVersion(version string) int {
 
 func (t Target) edition() ag.Edition { return ag.EditionOf(t.Edition, t.Version) }
 
-// whyEditionCannotOpen says what a set needs that the edition does not have, or returns "".
+// whyEditionCannotOpen returns why the server's edition of SQL Server cannot open the database in a backup set, or ""
+// if it can.
 func (t Target) whyEditionCannotOpen(set *chain.Set) string {
 	edition := t.edition()
-	// The limit is for the data files, with their free space. Without their sizes, that of a full backup comes closest.
-	data := set.DatabaseBytes - set.LogBytes
+	// An edition can limit the size of the data files (edition.DataFiles, 0 for no limit). If the set does not record
+	// their size, the uncompressed size of a full backup is the best estimate.
+	dataBytes := set.DatabaseBytes - set.LogBytes
 	if set.DatabaseBytes == 0 && set.Kind == chain.Full {
-		data = set.RawBytes
+		dataBytes = set.RawBytes
 	}
 
 	switch {
+	// Small editions have no TDE.
 	case set.TDE != "" && edition.Small:
 		return "cannot open a database with TDE"
-	case edition.DataFiles > 0 && data > edition.DataFiles:
+	case edition.DataFiles > 0 && dataBytes > edition.DataFiles:
 		return "cannot open a database with more than " + humanize.Size(edition.DataFiles) +
 			" of data files, including their free space"
 	}
@@ -139,18 +145,20 @@ func (t Target) spaceObstacles(needs spool.Need) (obstacles []backup.Obstacle) {
 
 		// The margin is a tenth of the bytes, and at least a tenth of the volume or 1 GiB, whichever is less.
 		margin := max(bytes/10, min(space.Total/10, 1<<30))
-		need := bytes + margin
-		if bytes == 0 || need <= space.Free {
+		bytesWithMargin := bytes + margin
+		if bytes == 0 || bytesWithMargin <= space.Free {
 			continue
 		}
 
-		// total is the size to which the volume would have to grow.
-		total := space.Total + need - space.Free
-		largest := spool.Need{v1alpha1.VolumeBackup: needs[v1alpha1.VolumeBackup]}.BytesOn(t.Volumes, kind)
-		obstacles = append(obstacles, t.Site.SpaceObstacle(kind, total, fmt.Sprintf(
+		// The obstacle tells the size to which the volume would have to grow, and how much of the need is for the
+		// downloaded backup.
+		requiredSize := space.Total + bytesWithMargin - space.Free
+		backupBytes := spool.Need{v1alpha1.VolumeBackup: needs[v1alpha1.VolumeBackup]}.BytesOn(t.Volumes, kind)
+		obstacles = append(obstacles, t.Site.SpaceObstacle(kind, requiredSize, fmt.Sprintf(
 			"the restore needs %s on the %s volume of %s (%s for the database, %s for its largest backup, "+
 				"%s to spare), and %s are free",
-			humanize.Size(need), kind, t.Replica, humanize.Size(bytes-largest), humanize.Size(largest),
+			humanize.Size(bytesWithMargin), kind, t.Replica, humanize.Size(bytes-backupBytes),
+			humanize.Size(backupBytes),
 			humanize.Size(margin), humanize.Size(max(space.Free, 0)),
 		)))
 	}
@@ -160,23 +168,25 @@ func (t Target) spaceObstacles(needs spool.Need) (obstacles []backup.Obstacle) {
 
 // spaceForFiles returns the largest sizes that the database's data files and its log files reach during the steps.
 func spaceForFiles(steps []chain.Step) spool.Need {
-	var data, logs int64
+	var dataBytes, logBytes int64
 	for i := range steps {
-		s := &steps[i].Set
-		data = max(data, max(s.DatabaseBytes, s.RawBytes)-s.LogBytes)
-		logs = max(logs, s.LogBytes)
+		set := &steps[i].Set
+		// DatabaseBytes is 0 if the set does not record it. Its uncompressed size then serves as an estimate.
+		dataBytes = max(dataBytes, max(set.DatabaseBytes, set.RawBytes)-set.LogBytes)
+		logBytes = max(logBytes, set.LogBytes)
 	}
 
-	return spool.Need{v1alpha1.VolumeData: data, v1alpha1.VolumeLog: logs}
+	return spool.Need{v1alpha1.VolumeData: dataBytes, v1alpha1.VolumeLog: logBytes}
 }
 
-// databaseBytes is the largest size that the database's files reach.
-func databaseBytes(steps []chain.Step) (n int64) {
+// databaseBytes returns the largest size that the database's files reach while the steps are restored. The uncompressed
+// size of a backup (RawBytes) serves as a lower bound.
+func databaseBytes(steps []chain.Step) (largest int64) {
 	for i := range steps {
-		n = max(n, steps[i].Set.DatabaseBytes, steps[i].Set.RawBytes)
+		largest = max(largest, steps[i].Set.DatabaseBytes, steps[i].Set.RawBytes)
 	}
 
-	return n
+	return largest
 }
 
 func largestBackup(steps []chain.Step) (n int64) {

@@ -55,30 +55,30 @@ func (r *Restorer) LastRestorableLSN(ctx context.Context, source backup.Source) 
 	return plan.Steps[len(plan.Steps)-1].Set.LastLSN, nil
 }
 
-// planAlongLogs returns a plan that continues a secondary's partly restored copy with log backups. newest is the
-// archive's plan for the latest time. It can begin with a newer full or differential backup, and the copy would then
-// have to start again. So newest is returned only if it fits the copy, or if log backups cannot continue the copy
-// because of a gap or an unauthenticated backup.
-func (j *job) planAlongLogs(ctx context.Context, newest archive.Plan) (plan archive.Plan, err error) {
-	plan = newest
-	avoided := slices.Clone(j.refusedSets)
+// planAlongLogs returns a plan that continues a secondary's partly restored copy with log backups, so that its work is
+// not lost. newestPlan is the archive's plan for the latest time, which can begin with a newer full or differential
+// backup. It is the fallback if log backups cannot continue the copy.
+func (j *job) planAlongLogs(ctx context.Context, newestPlan archive.Plan) (plan archive.Plan, err error) {
+	plan = newestPlan
+	avoidedSetIDs := slices.Clone(j.refusedSets)
 	// Exclude one full or differential backup after another, until the plan begins with the sets that the copy has.
 	for err == nil && !j.beginsWithAppliedSets(plan.Steps) {
 		lastDataSet := plan.Steps[countDataSteps(plan.Steps)-1].Set
-		avoided = append(avoided, lastDataSet.ID)
-		plan, err = j.backups.Plan(ctx, time.Time{}, avoided)
+		avoidedSetIDs = append(avoidedSetIDs, lastDataSet.ID)
+		plan, err = j.backups.Plan(ctx, time.Time{}, avoidedSetIDs)
 	}
 
-	if isUnproven(err) {
-		return newest, nil
+	if isUnauthenticated(err) {
+		return newestPlan, nil
 	}
 
-	last := newest.Steps[len(newest.Steps)-1].Set
+	// Fall back too if there is no such plan, or if a gap in the log chain ends it before the newest log backup.
+	newestSet := newestPlan.Steps[len(newestPlan.Steps)-1].Set
 
 	_, noPlan := errors.AsType[*archive.PlanError](err)
-	endsAtGap := err == nil && last.Kind == chain.Log && plan.Until.Before(last.Start)
+	endsAtGap := err == nil && newestSet.Kind == chain.Log && plan.Until.Before(newestSet.Start)
 	if noPlan || endsAtGap {
-		return newest, nil
+		return newestPlan, nil
 	}
 
 	return plan, err
@@ -103,7 +103,8 @@ func (r *Restorer) Reopen(identity string) error {
 	return r.saveNote(note)
 }
 
-// Release forgets a restore, and leaves its database as it is. done is false while the restore is running.
+// Release forgets a restore: it removes its job and its stored record, and leaves its database as it is. While the
+// restore is running, Release does nothing and done is false.
 func (r *Restorer) Release(identity string) (done bool, err error) {
 	if r.isActive(identity) {
 		return false, nil

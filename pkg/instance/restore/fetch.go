@@ -37,31 +37,32 @@ type fetcher struct {
 	folder  string
 	steps   []chain.Step
 	meter   *progressMeter
-	// reserved returns the bytes that the files of databases are about to take.
-	reserved func() int64
+	// reservedBytes returns the bytes that the files of databases are about to take.
+	reservedBytes func() int64
 	// pathInSpool returns the path of a file that needs no download, or "".
 	pathInSpool func(chain.File) string
 
-	// uses has the first and the last step that need each file. One file can hold several sets.
-	uses map[string]stepRange
-	// ready has the result of each step's download. released gets a value for each step whose files are deleted.
-	ready    []chan error
-	released chan struct{}
+	// stepsUsingFile has the first and the last step that need each file. One file can hold several sets.
+	stepsUsingFile map[string]stepRange
+	// downloadResults has the result of each step's download. released gets a value for each step whose
+	// files are deleted.
+	downloadResults []chan error
+	stepReleased    chan struct{}
 	// bytesInFlight is the size of the downloads that have not ended.
 	bytesInFlight atomic.Int64
-	// stalled counts the downloads that wait for the store.
-	stalled atomic.Int32
+	// retryingDownloads counts the downloads that wait for the store.
+	retryingDownloads atomic.Int32
 }
 
 // stepRange has the indexes of the first and the last step that need a file.
 type stepRange struct{ first, last int }
 
-// prepareFolder empties the job's folder in the spool, but keeps what earlier attempts have downloaded for the steps
-// from the index first on.
-func (f *fetcher) prepareFolder(first int) error {
+// prepareFolder readies the job's download folder for an attempt that begins at the index firstStep. It keeps the files
+// that earlier attempts have downloaded for the next steps, and deletes all others.
+func (f *fetcher) prepareFolder(firstStep int) error {
 	// Every file starts as obsolete. The loop takes those that a step needs off the list.
 	obsolete, err := f.disk.List(f.folder)
-	for step := first; step < len(f.steps); step++ {
+	for step := firstStep; step < len(f.steps); step++ {
 		countBefore := len(obsolete)
 		for i := range f.steps[step].Set.Files {
 			obsolete = slices.DeleteFunc(obsolete, func(file spool.File) bool {
@@ -85,23 +86,23 @@ func (f *fetcher) prepareFolder(first int) error {
 // startDownloads downloads the files of the steps in the background, beginning at the index first. stop cancels the
 // downloads and waits for them.
 func (f *fetcher) startDownloads(ctx context.Context, first int) (stop func()) {
-	f.ready = make([]chan error, len(f.steps))
-	f.released = make(chan struct{}, len(f.steps))
-	for i := range f.ready {
-		f.ready[i] = make(chan error, 1)
+	f.downloadResults = make([]chan error, len(f.steps))
+	f.stepReleased = make(chan struct{}, len(f.steps))
+	for i := range f.downloadResults {
+		f.downloadResults[i] = make(chan error, 1)
 	}
 
 	// One file can hold the sets of several steps. The first of them downloads it, and the last one deletes it.
-	f.uses = map[string]stepRange{}
+	f.stepsUsingFile = map[string]stepRange{}
 	for i := first; i < len(f.steps); i++ {
 		for _, file := range f.steps[i].Set.Files {
-			use, known := f.uses[file.Key]
+			use, known := f.stepsUsingFile[file.Key]
 			if !known {
 				use.first = i
 			}
 
 			use.last = i
-			f.uses[file.Key] = use
+			f.stepsUsingFile[file.Key] = use
 		}
 	}
 
@@ -124,7 +125,7 @@ func (f *fetcher) dispatchDownloads(ctx context.Context, first int, downloads *s
 		// With an empty spool a step never waits for room, because the checks have counted on its size.
 		for stepsInSpool >= maxStepsAhead || (stepsInSpool > 0 && !f.hasRoomFor(bytes)) {
 			select {
-			case <-f.released:
+			case <-f.stepReleased:
 				stepsInSpool--
 			case <-ctx.Done():
 				return
@@ -143,7 +144,7 @@ func (f *fetcher) dispatchDownloads(ctx context.Context, first int, downloads *s
 			err := f.downloadStep(ctx, i)
 			f.bytesInFlight.Add(-bytes)
 			<-slots
-			f.ready[i] <- err
+			f.downloadResults[i] <- err
 		})
 	}
 }
@@ -154,36 +155,36 @@ func (f *fetcher) hasRoomFor(bytes int64) bool {
 	underWay := f.bytesInFlight.Load() // first, so that a download that ends in between counts twice instead of never
 	space, err := f.disk.Space()
 
-	return err == nil && bytes <= space.Spare()-underWay-f.reserved()
+	return err == nil && bytes <= space.Spare()-underWay-f.reservedBytes()
 }
 
-// spoolName returns the name in the spool of a step's file. The name is the same in every plan, and contains no text
-// from a manifest, which is untrusted input.
-func (f *fetcher) spoolName(step, file int) string {
-	return fmt.Sprintf("%s/%.12x.bak", f.folder, sha256.Sum256([]byte(f.steps[step].Set.Files[file].Key)))
+// spoolName returns the name in the spool for one backup file of a step. The name is a hash of the file's key. So it is
+// the same in every plan, and contains no untrusted text from the store.
+func (f *fetcher) spoolName(stepIndex, fileIndex int) string {
+	return fmt.Sprintf("%s/%.12x.bak", f.folder, sha256.Sum256([]byte(f.steps[stepIndex].Set.Files[fileIndex].Key)))
 }
 
 // downloadStep downloads the files of a step, except those that an earlier step fetches or that the spool has already.
 func (f *fetcher) downloadStep(ctx context.Context, step int) error {
-	var before int64
+	var finishedBytes int64
 	for i, file := range f.steps[step].Set.Files {
-		if f.uses[file.Key].first < step || f.pathInSpool(file) != "" {
+		if f.stepsUsingFile[file.Key].first < step || f.pathInSpool(file) != "" {
 			continue
 		}
 
 		err := f.downloadWithRetries(ctx, func() error {
-			return f.backups.Fetch(ctx, file, f.disk.Path(f.spoolName(step, i)), func(done int64) {
-				f.meter.recordDownload(step, before+done)
+			return f.backups.Fetch(ctx, file, f.disk.Path(f.spoolName(step, i)), func(fileBytesDone int64) {
+				f.meter.recordDownload(step, finishedBytes+fileBytesDone)
 			})
 		})
 		if err != nil {
 			return err
 		}
 
-		before += file.Bytes
+		finishedBytes += file.Bytes
 	}
 
-	f.meter.recordDownload(step, before)
+	f.meter.recordDownload(step, finishedBytes)
 
 	return nil
 }
@@ -196,9 +197,9 @@ func (f *fetcher) downloadWithRetries(ctx context.Context, download func() error
 	}
 
 	// The meter shows the retry as the job's activity. The last download that stops retrying clears that text.
-	f.stalled.Add(1)
+	f.retryingDownloads.Add(1)
 	defer func() {
-		if f.stalled.Add(-1) == 0 {
+		if f.retryingDownloads.Add(-1) == 0 {
 			f.meter.showActivity("")
 		}
 	}()
@@ -218,7 +219,8 @@ func (f *fetcher) downloadWithRetries(ctx context.Context, download func() error
 	return err
 }
 
-// shouldRetryDownload reports whether a download that has ended with err after a number of tries is repeated.
+// shouldRetryDownload reports whether to repeat a download. An unreachable store is retried without limit, a missing or
+// damaged object never, and any other failure up to maxTries times.
 func shouldRetryDownload(err error, tries int) bool {
 	if err == nil || isObjectUnusable(err) {
 		return false
@@ -230,12 +232,13 @@ func shouldRetryDownload(err error, tries int) bool {
 // awaitFiles returns the paths of a step's files once they are complete.
 func (f *fetcher) awaitFiles(ctx context.Context, step int) (paths []string, err error) {
 	select {
-	case err = <-f.ready[step]:
+	case err = <-f.downloadResults[step]:
 	case <-ctx.Done():
 		err = ctx.Err()
 	}
 
 	for i, file := range f.steps[step].Set.Files {
+		// A file that needed no download has its own path. The others are where the download has put them.
 		paths = append(paths, cmp.Or(f.pathInSpool(file), f.disk.Path(f.spoolName(step, i))))
 	}
 
@@ -245,12 +248,12 @@ func (f *fetcher) awaitFiles(ctx context.Context, step int) (paths []string, err
 // releaseFiles deletes the files of a step that no later step needs, and lets the next download start.
 func (f *fetcher) releaseFiles(step int) (err error) {
 	for i, file := range f.steps[step].Set.Files {
-		if f.uses[file.Key].last == step {
+		if f.stepsUsingFile[file.Key].last == step {
 			err = errors.Join(err, f.disk.Remove(f.spoolName(step, i)))
 		}
 	}
 
-	f.released <- struct{}{}
+	f.stepReleased <- struct{}{}
 
 	return err
 }

@@ -19,9 +19,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// tagOf returns the text that the files of one restore have in their names. It includes the replica, because seeding
-// gives the copies on other replicas the same file names.
-func tagOf(replica, identity string) string {
+// restoreTag returns a short hash that goes into the file names of one restore, to make them unique. The replica is
+// part of the hash, because seeding gives the copies on other replicas the same file names.
+func restoreTag(replica, identity string) string {
 	sum := sha256.Sum256([]byte(replica + "\x00" + identity))
 	return hex.EncodeToString(sum[:6])
 }
@@ -32,8 +32,8 @@ var notInFileNames = regexp.MustCompile(`[^A-Za-z0-9_-]+`)
 type fileLayout struct {
 	dataFolder, logFolder string
 	namePrefix            string
-	// placed has the files that the database has, or is about to get.
-	placed map[fileKey]bool
+	// knownFiles has the files that the database has, or is about to get.
+	knownFiles map[fileKey]bool
 }
 
 // fileKey identifies a file of a database. The number of a file that was removed is used again.
@@ -62,7 +62,7 @@ func newLayout(ctx context.Context, conn mssql.Conn, name, tag string, databaseE
 		dataFolder: folders[0].Text(tsql.DataFolder),
 		logFolder:  folders[0].Text(tsql.LogFolder),
 		namePrefix: fmt.Sprintf("%.40s_%s_", notInFileNames.ReplaceAllString(name, "_"), tag),
-		placed:     map[fileKey]bool{},
+		knownFiles: map[fileKey]bool{},
 	}
 	if !databaseExists {
 		return layout, nil
@@ -70,15 +70,15 @@ func newLayout(ctx context.Context, conn mssql.Conn, name, tag string, databaseE
 
 	files, err := queryRows(ctx, conn, tsql.DatabaseFiles(name))
 	for _, row := range files {
-		layout.placed[fileKeyOf(row)] = true
+		layout.knownFiles[fileKeyOf(row)] = true
 	}
 
 	return layout, err
 }
 
-// planMoves returns the MOVE clauses for the files that a backup adds to the database, with the primary data file
-// first, and the size of those files. A log backup can add files too, and would otherwise create them where the live
-// database has its own.
+// planMoves chooses a path for each database file that a backup adds. It returns the MOVE clauses for RESTORE, and the
+// bytes that those files need on each volume. A log backup can add files too. Without MOVE, they would collide with the
+// files of the live database.
 func (l *fileLayout) planMoves(
 	ctx context.Context,
 	conn mssql.Conn,
@@ -86,17 +86,19 @@ func (l *fileLayout) planMoves(
 	set *chain.Set,
 ) (moves []tsql.Move, bytes spool.Need, err error) {
 	bytes = spool.Need{}
+	// List the database files in the backup (RESTORE FILELISTONLY). devices has the backup's paths.
 	files, err := queryRows(ctx, conn, tsql.BackupFiles(devices, set.Position))
 	for _, row := range files {
 		key := fileKeyOf(row)
-		if l.placed[key] || removedBefore(row, set.FirstLSN) {
+		if l.knownFiles[key] || wasFileDroppedBefore(row, set.FirstLSN) {
 			continue
 		}
 
-		l.placed[key] = true
+		l.knownFiles[key] = true
 
 		size, _ := strconv.ParseInt(row.Text(tsql.FileBytes), 10, 64) // A decimal column arrives as text.
 		kind := v1alpha1.VolumeKind(v1alpha1.VolumeData)
+		// The type L is a transaction log file.
 		if row.Text(tsql.FileType) == "L" {
 			kind = v1alpha1.VolumeLog
 		}
@@ -115,11 +117,11 @@ func (l *fileLayout) planMoves(
 	return moves, bytes, err
 }
 
-// removedBefore reports whether a row of RESTORE FILELISTONLY describes a file that was dropped before an LSN. A later
-// file can have its number or its name. A file that was dropped after that LSN is still created during the restore.
-func removedBefore(row mssql.Row, at chain.LSN) bool {
-	removed, err := chain.ParseLSN(row.Text(tsql.FileDropped))
-	return err == nil && !removed.IsZero() && removed.Less(at)
+// wasFileDroppedBefore reports whether a database file was dropped before an LSN. row describes the file, and comes
+// from RESTORE FILELISTONLY, which also lists dropped files. The restore does not create such a file.
+func wasFileDroppedBefore(row mssql.Row, lsn chain.LSN) bool {
+	dropLSN, err := chain.ParseLSN(row.Text(tsql.FileDropped))
+	return err == nil && !dropLSN.IsZero() && dropLSN.Less(lsn)
 }
 
 // pathFor returns the path for the file with an ID. kind is its type in RESTORE FILELISTONLY: L for log, D for data.

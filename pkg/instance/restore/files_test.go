@@ -32,7 +32,7 @@ func TestMoves_LeaveOutFilesThatWereRemovedBeforeTheBackup(t *testing.T) {
 		{int64(4), "brief", "D", int64(16), []byte("37000000012800001")},
 		{int64(65537), "memory", "S", int64(0), []byte("0")},
 	}}
-	l := fileLayout{dataFolder: "/d", logFolder: "/l", namePrefix: "x_", placed: map[fileKey]bool{}}
+	l := fileLayout{dataFolder: "/d", logFolder: "/l", namePrefix: "x_", knownFiles: map[fileKey]bool{}}
 
 	moves, bytes, err := l.planMoves(t.Context(), c, nil, &chain.Set{FirstLSN: chain.NewLSN(36, 0, 1)})
 	want := []tsql.Move{

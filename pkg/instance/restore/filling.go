@@ -27,5 +27,5 @@ func (m *progressMeter) bytesToFill() int64 {
 		return 0
 	}
 
-	return databaseBytes(m.steps[m.current : m.current+1])
+	return databaseBytes(m.steps[m.currentStep : m.currentStep+1])
 }

@@ -79,7 +79,7 @@ func (j *job) recoverDatabase(ctx context.Context, conn mssql.Conn) (*database, 
 
 		// The last argument keeps change data capture (KEEP_CDC), except on a small edition.
 		if err = (&restoreListener{}).run(ctx, conn,
-			tsql.RecoverRestored(db.name, firstFile(j.note), !target.edition().Small)); err != nil {
+			tsql.RecoverRestored(db.name, primaryFileName(j.note), !target.edition().Small)); err != nil {
 			return nil, &stepError{what: "the last step (RESTORE WITH RECOVERY)", err: err}
 		}
 
@@ -91,6 +91,7 @@ func (j *job) recoverDatabase(ctx context.Context, conn mssql.Conn) (*database, 
 		return nil, err
 	case db == nil:
 		return nil, fmt.Errorf("database %s was dropped while it was being restored", j.note.Name)
+	// Wait for the recovery, unless the job is canceled.
 	case (db.state == ag.DatabaseRecovering || db.state == ag.DatabaseRecoveryPending) && j.canceled.Err() == nil:
 		return nil, &ag.Error{Kind: ag.ErrTimeout, Message: fmt.Sprintf("database %s is %s", db.name, db.state)}
 	case db.state != ag.DatabaseOnline:
@@ -241,8 +242,8 @@ func (r *Restorer) removeRestoredMark(ctx context.Context, conn mssql.Conn, name
 	return r.execInDatabase(ctx, name, tsql.UnmarkRestored())
 }
 
-// dropUnfinished drops the database that this job has begun to restore, and deletes leftover files. It returns
-// [errNotOurs] if the database has been opened in the meantime.
+// dropUnfinished drops the database that this job has begun to restore. If its full backup was interrupted, the files
+// that it has left are deleted too. The error is [errNotOurs] if a user has opened the database meanwhile.
 func (j *job) dropUnfinished(ctx context.Context, conn mssql.Conn) error {
 	db, err := findCreatedDatabase(ctx, conn, j.note)
 	if err != nil {
@@ -250,17 +251,18 @@ func (j *job) dropUnfinished(ctx context.Context, conn mssql.Conn) error {
 	}
 
 	// DataSteps counts the applied full and differential backups, so 0 means that the full backup never finished.
-	interrupted := j.note.DataSteps == 0
+	fullWasInterrupted := j.note.DataSteps == 0
 	if db != nil {
 		// Save this before the drop. Otherwise a later attempt would conclude that a user has dropped the database.
 		j.note.DataSteps = 0
 		_ = j.saveNote(j.note) // on a full volume the database must still be dropped
-		if err := (&restoreListener{}).run(ctx, conn, tsql.DropUnfinished(db.name, firstFile(j.note))); err != nil {
+		if err := (&restoreListener{}).run(ctx, conn,
+			tsql.DropUnfinished(db.name, primaryFileName(j.note))); err != nil {
 			return err
 		}
 	}
 
-	if !interrupted || j.deps.RemoveFile == nil {
+	if !fullWasInterrupted || j.deps.RemoveFile == nil {
 		return nil
 	}
 
@@ -274,9 +276,8 @@ func (j *job) dropUnfinished(ctx context.Context, conn mssql.Conn) error {
 	return nil
 }
 
-// abandonRestore removes the downloads and the unfinished database of a job that has failed with cause,
-// or was canceled. A failure is saved in the note, the job's record on the disk. A canceled job deletes
-// its note, and answers Done.
+// abandonRestore cleans up after a restore that has failed or was canceled, and returns its final answer. It removes
+// the downloads and the unfinished database. cause is the error that has ended the restore.
 func (j *job) abandonRestore(ctx context.Context, cause error) ag.TaskAnswer {
 	j.reservedSpace.Store(nil)
 	j.meter.showActivity("removing the unfinished database")
@@ -291,6 +292,7 @@ func (j *job) abandonRestore(ctx context.Context, cause error) ag.TaskAnswer {
 		return j.meter.progressAnswer()
 	}
 
+	// Tell the user the cause, and what the cleanup could not remove.
 	lines := append(slices.Clone(j.remarks), describeError(cause))
 	switch {
 	case errors.Is(cleanupErr, errNotOurs):
@@ -300,6 +302,7 @@ func (j *job) abandonRestore(ctx context.Context, cause error) ag.TaskAnswer {
 			"the unfinished database "+j.task.Name+" could not be removed: "+describeError(cleanupErr))
 	}
 
+	// A canceled restore leaves no record, and counts as done.
 	if j.canceled.Err() != nil {
 		cleanupErr = errors.Join(cleanupErr, j.deleteNote(j.task.Identity))
 		if cleanupErr != nil {
@@ -309,6 +312,7 @@ func (j *job) abandonRestore(ctx context.Context, cause error) ag.TaskAnswer {
 		return ag.TaskAnswer{State: ag.TaskDone}
 	}
 
+	// Save the failure in the note, the job's record on the disk, so that later requests get the same answer.
 	note := j.note
 	// The note is still empty if the job has failed before its first plan.
 	note.Identity = j.task.Identity

@@ -69,15 +69,16 @@ func (s FollowStatus) Current() bool {
 type follower struct {
 	wake local.Wake
 
-	mu       sync.Mutex
-	request  Follow
-	standing FollowStatus
+	mu      sync.Mutex
+	request Follow
+	status  FollowStatus
 }
 
 // Follow starts or continues a restore that keeps applying new backups, as in log shipping. It does not wait. The
-// answer is like that of [Restorer.Ask], and stays Running until the database is recovered. After a restart of the
-// instance manager, the restore continues with the next call.
+// answer has the progress, and stays Running until the database is recovered. The status tells up to which backup the
+// database is restored.
 func (r *Restorer) Follow(request Follow) (ag.TaskAnswer, FollowStatus) {
+	// The job runs in another goroutine, and reads the newest request from this shared state.
 	shared := r.findOrAddFollower(request)
 
 	shared.mu.Lock()
@@ -92,9 +93,9 @@ func (r *Restorer) Follow(request Follow) (ag.TaskAnswer, FollowStatus) {
 	task := ag.RestoreTask{Identity: request.Identity, Name: request.Name, Outcome: ag.RestoreOrdinary}
 	task.Source.Database = request.Source
 	answer := r.Ask(task)
-	_, standing := shared.readState()
+	_, status := shared.readState()
 
-	return answer, standing
+	return answer, status
 }
 
 // findOrAddFollower returns the state that a log-shipping job shares with its caller, and creates it at
@@ -111,7 +112,7 @@ func (r *Restorer) findOrAddFollower(request Follow) *follower {
 	added := &follower{wake: local.NewWake(), request: request}
 	if note, _ := r.findNote(request.Identity); note.Following.Position != nil {
 		// While a set is only partly applied (Applying), the database cannot be recovered.
-		added.standing = FollowStatus{Usable: note.Following.Applying == nil, Last: note.Following.Position.Last}
+		added.status = FollowStatus{Usable: note.Following.Applying == nil, Last: note.Following.Position.Last}
 	}
 
 	r.followers[request.Identity] = added
@@ -119,21 +120,23 @@ func (r *Restorer) findOrAddFollower(request Follow) *follower {
 	return added
 }
 
+// readState returns the caller's newest request, and the status that the job has published.
 func (f *follower) readState() (Follow, FollowStatus) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	return f.request, f.standing
+	return f.request, f.status
 }
 
-// publishStanding stores the status that [Restorer.Follow] returns from now on.
-func (f *follower) publishStanding(s FollowStatus) {
+// publishStatus stores the status that [Restorer.Follow] returns from now on.
+func (f *follower) publishStatus(s FollowStatus) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.standing = s
+	f.status = s
 }
 
-// waitForNextPoll waits for the next poll. It returns false if ctx ends first.
+// waitForNextPoll sleeps for the pause, or until the caller asks for an immediate poll. It returns false if ctx ends
+// first.
 func (f *follower) waitForNextPoll(ctx context.Context, pause time.Duration) bool {
 	timer := time.NewTimer(pause)
 	defer timer.Stop()

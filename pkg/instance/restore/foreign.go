@@ -32,18 +32,20 @@ type Foreign interface {
 	Record(*backup.RestoreReport)
 }
 
-// HeadersFolder returns the folder in the spool for the files that [Foreign] backups download themselves. Like the
-// job's own folder, it survives a restart if a download in it can resume.
+// HeadersFolder returns the folder in the spool into which an import downloads backup files to read their headers.
+// identity names the import's restore.
 func (r *Restorer) HeadersFolder(identity string) string {
-	return folderPrefix + "headers-" + tagOf(r.Identity.Pod, identity)
+	return folderPrefix + "headers-" + restoreTag(r.Identity.Pod, identity)
 }
 
 // Refusal is an error by which the method Plan of [Followed] backups keeps a restore from starting. If it also returns
 // steps, their obstacles are reported with it.
 type Refusal = refusal
 
-// foreignBackups returns the job's backups if they are those of another server, or nil.
+// foreignBackups returns the job's backups if the job is an import of another server's backup files. Otherwise it
+// returns nil.
 func (j *job) foreignBackups() Foreign {
+	// Every import is a log-shipping restore, which has a follower.
 	if j.follower == nil {
 		return nil
 	}
@@ -54,6 +56,8 @@ func (j *job) foreignBackups() Foreign {
 	return foreign
 }
 
+// pathInSpool returns the local path of a backup file that needs no download, or "". Only an import can have such
+// files.
 func (j *job) pathInSpool(file chain.File) string {
 	if foreign := j.foreignBackups(); foreign != nil {
 		return foreign.InSpool(file)
@@ -62,6 +66,8 @@ func (j *job) pathInSpool(file chain.File) string {
 	return ""
 }
 
+// fileName returns the name of a backup file for messages: the user's own file name in an import, and otherwise the key
+// in the archive.
 func (j *job) fileName(file chain.File) string {
 	if foreign := j.foreignBackups(); foreign != nil {
 		return foreign.FileName(file)
@@ -70,8 +76,14 @@ func (j *job) fileName(file chain.File) string {
 	return file.Key
 }
 
-// runVetted runs the statement that restores a set. The backups of another server run it through [Foreign.RunVerified].
-func (s *stepRunner) runVetted(ctx context.Context, set *chain.Set, devices []string, statement func() error) error {
+// runVerifiedIfForeign calls statement, which restores a backup set. The backups of another server have no checksums in
+// a manifest, so they go through [Foreign.RunVerified], which detects damage.
+func (s *stepRunner) runVerifiedIfForeign(
+	ctx context.Context,
+	set *chain.Set,
+	devices []string,
+	statement func() error,
+) error {
 	if foreign := s.foreignBackups(); foreign != nil {
 		return foreign.RunVerified(ctx, s.conn, set, devices, statement)
 	}
@@ -88,14 +100,14 @@ func (r *Restorer) HasBegun(identity string) bool {
 	return noted || r.isActive(identity)
 }
 
-// PlanOf returns the summary of a plan for another server's backups, with the obstacles that keep this server from
-// restoring them as the database name. The plan and the name can be empty. The backup files need no download, and
-// pending is how many of their bytes have not reached the spool yet.
+// PlanOf checks whether this server can import another server's backups, and returns the summary with the obstacles. If
+// newName is not empty, it also checks that no database has that name. pendingBytes is how much of the backup files has
+// yet to arrive in the spool.
 func (r *Restorer) PlanOf(
 	ctx context.Context,
-	name string,
+	newName string,
 	plan chain.Restore,
-	pending int64,
+	pendingBytes int64,
 ) (backup.RestorePlan, error) {
 	assessed := &assessment{RestorePlan: backup.RestorePlan{Replica: r.Identity.Pod, Now: r.now()}}
 	conn, err := r.DialSysadmin(ctx)
@@ -105,18 +117,19 @@ func (r *Restorer) PlanOf(
 
 	defer func() { _ = conn.Close() }()
 
-	if name != "" {
+	if newName != "" {
 		if err := r.checkName(ctx, conn, assessed, ag.RestoreTask{
-			Name:    name,
+			Name:    newName,
 			Outcome: ag.RestoreOrdinary,
 		}); err != nil {
 			return assessed.RestorePlan, err
 		}
 	}
 
+	// No restore has begun, so there is no identity whose own space would count as free.
 	target, err := r.readTarget(ctx, conn, "")
 	target.Foreign = true
-	target.Pending = &pending
+	target.Pending = &pendingBytes
 	assessed.usePlan(archive.Plan{Restore: plan})
 	assessed.FreeBytes = target.Volumes[v1alpha1.VolumeData].Free + target.Volumes[v1alpha1.VolumeLog].Free
 	assessed.Obstacles = append(assessed.Obstacles, Check(plan.Steps, target)...)

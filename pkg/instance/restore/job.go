@@ -40,8 +40,8 @@ type job struct {
 	meter    progressMeter
 	// reservedSpace is the size of the database until its files exist. Other restores do not count on that space.
 	reservedSpace atomic.Pointer[spool.Need]
-	// started is true once the checks have passed.
-	started atomic.Bool
+	// checksPassed is true once the checks have passed.
+	checksPassed atomic.Bool
 	// follower is set for a [Follow].
 	follower *follower
 
@@ -52,8 +52,8 @@ type job struct {
 	// refusedSets has the IDs of the backup sets that plans must avoid.
 	refusedSets []string
 	// remarks tell the user why those sets failed, and what else has happened.
-	remarks  []string
-	lastFull fullAttempt
+	remarks        []string
+	lastFullBackup fullAttempt
 }
 
 func (j *job) spoolFolder() string { return folderPrefix + j.tag }
@@ -76,10 +76,11 @@ func (j *job) run(ctx context.Context) ag.TaskAnswer {
 	// The note is the job's record on the disk. If there is one, this job resumes an interrupted restore.
 	if note, found := j.findNote(j.task.Identity); found {
 		j.note = note
-		j.started.Store(true)
+		j.checksPassed.Store(true)
 	}
 
 	var err error
+	// Complete means that all backups are applied, so that only the recovery is left.
 	if !j.note.Complete {
 		err = j.applyAllBackups(ctx)
 	}
@@ -100,6 +101,7 @@ func (j *job) run(ctx context.Context) ag.TaskAnswer {
 			return finalAnswer(j.note)
 		}
 
+		// Keep a log-shipping database despite the failure.
 		if j.follower != nil {
 			// A database that followed another server can be the only copy that is left.
 			err = fmt.Errorf("%w: %w", errKeepDatabase, err)
@@ -126,6 +128,7 @@ func (j *job) applyAllBackups(ctx context.Context) error {
 		return err
 	}
 
+	// A log-shipping restore has its own loop.
 	if j.follower != nil {
 		return j.followBackups(ctx)
 	}
@@ -155,7 +158,8 @@ func (j *job) applyAllBackups(ctx context.Context) error {
 	}
 }
 
-// takeSlot waits until fewer than maxConcurrentRestores are running. The caller must call release when it is done.
+// takeSlot waits until fewer than maxConcurrentRestores are running, and takes one of those places. The caller must
+// call release when it is done.
 func (j *job) takeSlot(ctx context.Context) (release func(), err error) {
 	j.meter.showActivity("waiting for other restores to end")
 
@@ -196,8 +200,8 @@ func (j *job) retryWhileUnreachable(ctx context.Context, work func(context.Conte
 func (j *job) planAndApply(ctx context.Context, conn mssql.Conn) error {
 	var steps []chain.Step
 	var err error
-	// started means that an earlier attempt has passed the checks and chosen the time to restore to.
-	if j.started.Load() {
+	// An earlier attempt may have passed the checks, and chosen the time to restore to.
+	if j.checksPassed.Load() {
 		steps, err = j.planAgain(ctx)
 	} else {
 		steps, err = j.planFirstTime(ctx, conn)
@@ -207,21 +211,22 @@ func (j *job) planAndApply(ctx context.Context, conn mssql.Conn) error {
 		return err
 	}
 
-	first, err := j.prepareResume(ctx, conn, steps)
+	firstStep, err := j.prepareResume(ctx, conn, steps)
 	if err != nil {
 		return err
 	}
 
 	// The database's files do not exist yet, so keep other restores from counting on their space.
-	if first == 0 {
+	if firstStep == 0 {
 		j.reservedSpace.Store(new(spaceForFiles(steps)))
 	}
 
-	err = j.applySteps(ctx, conn, steps, first)
+	err = j.applySteps(ctx, conn, steps, firstStep)
 	if failure := asBadSetError(err); failure != nil {
 		j.refusedSets = append(j.refusedSets, steps[failure.index].Set.ID)
 
-		// The database contains only the steps before the failed one.
+		// The database contains only the steps before the failed one. Record their number and hash, so that the next
+		// plan can resume after them.
 		j.note.Steps = failure.index
 		j.note.Digest = digestSteps(steps[:failure.index])
 		j.note.Tries = 0
@@ -254,6 +259,7 @@ func (j *job) planFirstTime(ctx context.Context, conn mssql.Conn) ([]chain.Step,
 		return j.planFirstTime(ctx, conn)
 	}
 
+	// LogFirst means that the plan counts on a new backup of the live database.
 	if err == nil && assessed.LogFirst && len(assessed.Obstacles) == 0 {
 		assessed, err = j.backUpAndReassess(ctx, conn, assessed)
 	}
@@ -267,6 +273,7 @@ func (j *job) planFirstTime(ctx context.Context, conn mssql.Conn) ([]chain.Step,
 		return nil, refusal(assessed.Obstacles)
 	}
 
+	// The checks have passed, so start the note, the job's record of its progress.
 	j.backups = assessed.backups
 	j.note = volume.RestoreNote{
 		Identity: j.task.Identity,
@@ -276,7 +283,7 @@ func (j *job) planFirstTime(ctx context.Context, conn mssql.Conn) ([]chain.Step,
 	}
 	j.note.Report.Archive = assessed.Archive
 	j.recordPlan(assessed.steps, assessed.Until, assessed.Notes)
-	j.started.Store(true)
+	j.checksPassed.Store(true)
 
 	return assessed.steps, nil
 }
@@ -330,9 +337,9 @@ func (j *job) planAgain(ctx context.Context) ([]chain.Step, error) {
 	return plan.Steps, nil
 }
 
-// planToSameTime returns a plan for a restore that resumes. The plan ends at until, where the first plan ended, even if
-// the archive has newer backups by now. Only a secondary's copy goes further. A plan that begins with the sets already
-// applied is preferred, because any other plan makes the restore start again.
+// planToSameTime plans again for a restore that resumes. until is the time at which the first plan ended. The new plan
+// ends there too, even if the archive has grown since. It begins with the backups that are already applied if possible,
+// so that the restore need not start again.
 func (j *job) planToSameTime(ctx context.Context, until time.Time) (archive.Plan, error) {
 	plan, err := j.backups.Plan(ctx, j.task.Source.At, j.refusedSets)
 	if err != nil {
@@ -342,14 +349,15 @@ func (j *job) planToSameTime(ctx context.Context, until time.Time) (archive.Plan
 	switch {
 	case j.task.Source.Backup != "" && !plan.Until.Equal(until):
 		return plan, fmt.Errorf("the name %s was given to another backup during the restore", j.task.Source.Backup)
+	// A secondary's copy is the exception: it takes the newer log backups too.
 	case j.task.Outcome == ag.RestoreCopy:
 		return j.planAlongLogs(ctx, plan)
 	case plan.Until.After(until):
-		// The archive has grown. If the new plan only adds steps to the old one, cut those off.
-		count := j.note.Steps
-		extendsOldPlan := count > 0 && j.beginsWithAppliedSets(plan.Steps)
-		if extendsOldPlan && plan.Steps[count-1].Set.Reach().Equal(until) {
-			return archive.Plan{Restore: chain.Restore{Steps: plan.Steps[:count], Until: until}}, nil
+		// The archive has grown. If the new plan only adds steps to the first plan, cut those off.
+		oldStepCount := j.note.Steps
+		extendsOldPlan := oldStepCount > 0 && j.beginsWithAppliedSets(plan.Steps)
+		if extendsOldPlan && plan.Steps[oldStepCount-1].Set.Reach().Equal(until) {
+			return archive.Plan{Restore: chain.Restore{Steps: plan.Steps[:oldStepCount], Until: until}}, nil
 		}
 
 		return j.backups.Plan(ctx, until, j.refusedSets)
@@ -364,13 +372,14 @@ func (j *job) planToSameTime(ctx context.Context, until time.Time) (archive.Plan
 	return plan, nil
 }
 
-// recordPlan puts the time, the size and the notes of a plan into the job's note, in memory only.
-func (j *job) recordPlan(steps []chain.Step, until time.Time, notes []string) {
+// recordPlan copies the end time, the size and the messages of a plan into the job's report, and remembers whether the
+// source has SIMPLE recovery. It does not save that to the disk.
+func (j *job) recordPlan(steps []chain.Step, until time.Time, planMessages []string) {
 	report := &j.note.Report
 	report.Until = until
 	report.TotalBytes = chain.Restore{Steps: steps}.Bytes()
 
-	for _, text := range slices.Concat(notes, j.remarks) {
+	for _, text := range slices.Concat(planMessages, j.remarks) {
 		if !slices.Contains(report.Notes, text) {
 			report.Notes = append(slices.Clip(report.Notes), text)
 		}
@@ -388,14 +397,15 @@ func (j *job) beginsWithAppliedSets(steps []chain.Step) bool {
 // prepareResume returns the index of the first step that the database does not have. It counts the attempt in the note,
 // the job's record on the disk, and fails after maxTries attempts at the same step.
 func (j *job) prepareResume(ctx context.Context, conn mssql.Conn, steps []chain.Step) (int, error) {
-	first, err := j.findFirstStepOrDrop(ctx, conn, steps)
+	firstStep, err := j.findFirstStepOrDrop(ctx, conn, steps)
 	if err != nil {
 		return 0, err
 	}
 
 	note := &j.note
-	if note.Position != first {
-		note.Position = first
+	// Position is the step at which the last attempt began. After progress, the count starts again.
+	if note.Position != firstStep {
+		note.Position = firstStep
 		note.Tries = 0
 	}
 
@@ -403,17 +413,18 @@ func (j *job) prepareResume(ctx context.Context, conn mssql.Conn, steps []chain.
 	note.Tries++
 	if note.Tries > maxTries {
 		return 0, fmt.Errorf("the restore was interrupted %d times at %s; see the log of %s",
-			maxTries, stepName(steps, min(first, len(steps)-1)), j.Identity.Pod)
+			maxTries, stepName(steps, min(firstStep, len(steps)-1)), j.Identity.Pod)
 	}
 
+	// Record the plan, so that a later attempt can tell whether its own plan continues this one.
 	note.Steps = len(steps)
 	note.Digest = digestSteps(steps)
 	// The note is first saved when it names the database's files, which is just before the first RESTORE.
 	if len(note.Files) == 0 {
-		return first, nil
+		return firstStep, nil
 	}
 
-	return first, j.saveNote(*note)
+	return firstStep, j.saveNote(*note)
 }
 
 // findFirstStepOrDrop returns the index of the first step that the database does not have. If the database cannot

@@ -16,9 +16,9 @@ import (
 // downloadRetention is how long the downloads of an earlier run of the instance manager wait for their restore.
 const downloadRetention = time.Hour
 
-// downloadedBytes returns the bytes that a restore has in the spool.
+// downloadedBytes returns the size of the files that a restore has downloaded, or 0 if its folder cannot be listed.
 func (r *Restorer) downloadedBytes(identity string) (bytes int64) {
-	files, _ := r.deps.Site.Disk.List(folderPrefix + tagOf(r.Identity.Pod, identity)) // then none count
+	files, _ := r.deps.Site.Disk.List(folderPrefix + restoreTag(r.Identity.Pod, identity))
 	for _, f := range files {
 		bytes += f.Bytes
 	}
@@ -28,7 +28,7 @@ func (r *Restorer) downloadedBytes(identity string) (bytes int64) {
 
 // clearSpool deletes the folders that restores have left in the spool before the instance manager restarted. A folder
 // with a download journal stays, because that download can resume. The result names the folders that stay.
-func (r *Restorer) clearSpool() (kept []string) {
+func (r *Restorer) clearSpool() (resumableFolders []string) {
 	disk := r.deps.Site.Disk
 	folders, err := disk.List("")
 	for _, folder := range folders {
@@ -41,7 +41,7 @@ func (r *Restorer) clearSpool() (kept []string) {
 			return strings.HasSuffix(file.Name, transfer.JournalSuffix)
 		})
 		if canResume {
-			kept = append(kept, folder.Name)
+			resumableFolders = append(resumableFolders, folder.Name)
 		} else {
 			err = errors.Join(err, removeFolder(disk, folder.Name))
 		}
@@ -49,17 +49,17 @@ func (r *Restorer) clearSpool() (kept []string) {
 
 	r.LogOnce("files of earlier restores", err)
 
-	return kept
+	return resumableFolders
 }
 
-// removeUnclaimed deletes a folder of the spool unless its restore is running, and reports whether it did. The caller
-// must be Loop, so that no job starts meanwhile.
-func (r *Restorer) removeUnclaimed(folder string) (removed bool) {
+// removeFolderIfUnused deletes a download folder of the spool unless its restore is running, and reports whether it
+// did. Only Loop may call it, so that no job starts meanwhile.
+func (r *Restorer) removeFolderIfUnused(folder string) (removed bool) {
 	r.mu.Lock()
-	claimed := slices.ContainsFunc(slices.Collect(maps.Values(r.entries)), func(e *entry) bool {
+	isInUse := slices.ContainsFunc(slices.Collect(maps.Values(r.entries)), func(e *entry) bool {
 		return e.ended.IsZero() && strings.HasSuffix(folder, e.job.tag)
 	})
 	r.mu.Unlock()
 
-	return !claimed && removeFolder(r.deps.Site.Disk, folder) == nil
+	return !isInUse && removeFolder(r.deps.Site.Disk, folder) == nil
 }

@@ -44,8 +44,8 @@ type poller struct {
 	plannedForNewer, plannedAt time.Time
 }
 
-// followBackups polls for new backups and applies them, until [Follow.ShouldRecover] asks for the
-// recovery or an error is fatal.
+// followBackups is the loop of a log-shipping restore: it polls for new backups, and applies them. It returns nil when
+// the caller asks for the database to be recovered, and an error if the restore cannot continue.
 func (j *job) followBackups(ctx context.Context) error {
 	poll := &poller{job: j}
 	for {
@@ -71,10 +71,10 @@ func (j *job) followBackups(ctx context.Context) error {
 		}
 
 		// Tell the caller how far the database has come, and which of its requests (Round) this poll has served.
-		status := poll.standingAfter(err)
+		status := poll.statusAfter(err)
 		status.PolledAt = began
 		status.Round = request.Round
-		j.follower.publishStanding(status)
+		j.follower.publishStatus(status)
 
 		if status.Usable && request.ShouldRecover(status) {
 			err = j.markFollowingComplete(request)
@@ -84,6 +84,7 @@ func (j *job) followBackups(ctx context.Context) error {
 		}
 
 		if foreign := j.foreignBackups(); foreign != nil {
+			// An import fails here if it can no longer get all the backups that it needs.
 			if err := foreign.CheckCanFinish(status); err != nil {
 				return err
 			}
@@ -95,7 +96,8 @@ func (j *job) followBackups(ctx context.Context) error {
 	}
 }
 
-// markFollowingComplete saves in the note that the database takes no more backups, and is to be recovered.
+// markFollowingComplete ends log shipping. It saves on the disk that the database takes no more backups, so that the
+// job recovers it next, even after a restart.
 func (j *job) markFollowingComplete(request Follow) error {
 	completed := j.note
 	completed.Complete = true
@@ -104,6 +106,7 @@ func (j *job) markFollowingComplete(request Follow) error {
 	}
 
 	if foreign := j.foreignBackups(); foreign != nil {
+		// An import adds its own details to the final report.
 		foreign.Record(&completed.Report)
 	}
 
@@ -131,35 +134,37 @@ func (p *poller) isFatal(err error) bool {
 
 	if _, refused := errors.AsType[refusal](err); refused {
 		// A refusal is final only before the restore has first passed its checks.
-		return !p.started.Load()
+		return !p.checksPassed.Load()
 	}
 
 	return !isServerUnreachable(err) && !isStoreUnreachable(err)
 }
 
-// standingAfter returns the status of a log-shipping restore after a poll that ended with err.
-func (p *poller) standingAfter(err error) FollowStatus {
+// statusAfter returns the status of a log-shipping restore after a poll that ended with err.
+func (p *poller) statusAfter(err error) FollowStatus {
 	following := p.note.Following
 	// The database can be recovered if it has its full backup (Position), and no set is partly applied (Applying).
-	standing := FollowStatus{
+	status := FollowStatus{
 		Usable: following.Position != nil && following.Applying == nil,
+		// These two describe newer backups that do not continue the database, if there are any.
 		Newer:  p.lastContinuation.Newer,
 		Reason: p.lastContinuation.Reason,
 	}
 	if following.Position != nil {
-		standing.Last = following.Position.Last
+		status.Last = following.Position.Last
 	}
 
 	if err != nil {
-		standing.Problem = withRemedy(err, p.meter.isForeign)
+		status.Problem = withRemedy(err, p.meter.isForeign)
 	}
 
-	return standing
+	return status
 }
 
-// announcePause returns the pause after a poll that ended with err, and shows what the job waits for. The job reserves
-// no space while it waits.
+// announcePause returns how long to wait before the next poll, and shows the user what the job waits for. err is the
+// result of the last poll.
 func (p *poller) announcePause(err error) time.Duration {
+	// A waiting job reserves no disk space, and shows no steps.
 	p.reservedSpace.Store(nil)
 	p.meter.startAttempt(p.note.Report, nil, 0)
 
@@ -239,6 +244,7 @@ func (p *poller) applyNewBackups(ctx context.Context) error {
 		return err
 	}
 
+	// SQL Server has refused this chain before. So apply nothing, and report the new backups as unreachable.
 	if p.logRejected && len(next.Steps) > 0 {
 		// SQL Server has refused this chain before, so its backups count as unreachable.
 		next = chain.Continuation{Head: following.Position.Last, Newer: next.Head.Reach(), Reason: chain.BrokenLine}
@@ -251,6 +257,7 @@ func (p *poller) applyNewBackups(ctx context.Context) error {
 		}
 	}
 
+	// Head is the newest backup that the database now contains.
 	if err := p.savePosition(next.Head); err != nil {
 		return err
 	}
@@ -263,11 +270,12 @@ func (p *poller) applyNewBackups(ctx context.Context) error {
 	return p.restartIfFurther(ctx)
 }
 
-// checkAndCreate checks the name and the backups, and creates the database unless there is an obstacle.
+// checkAndCreate begins a log-shipping database: it plans from a full backup to the latest time, and restores that
+// plan. If the name is taken or no plan exists, it returns a refusal with all obstacles instead.
 func (p *poller) checkAndCreate(ctx context.Context) error {
 	assessed := &assessment{}
 	// Once the restore has started, the database of that name can be the job's own.
-	if !p.started.Load() {
+	if !p.checksPassed.Load() {
 		if err := p.checkName(ctx, p.conn, assessed, p.task); err != nil {
 			return err
 		}
@@ -295,7 +303,8 @@ func (p *poller) checkAndCreate(ctx context.Context) error {
 
 // createFromPlan drops whatever the job has restored so far, and restores the plan from its full backup.
 func (p *poller) createFromPlan(ctx context.Context, plan archive.Plan) error {
-	if !p.started.Load() {
+	// The first attempt starts the note, the job's record on the disk.
+	if !p.checksPassed.Load() {
 		p.note = volume.RestoreNote{
 			Identity: p.task.Identity,
 			Name:     p.task.Name,
@@ -308,6 +317,7 @@ func (p *poller) createFromPlan(ctx context.Context, plan archive.Plan) error {
 		return err
 	}
 
+	// plan.Newer is set if the archive has later backups that a gap in the log chain keeps out of reach.
 	p.lastContinuation = chain.Continuation{Newer: plan.Newer, Reason: chain.MissingLog}
 	p.logRejected = false
 	if err := p.checkAndApply(ctx, plan.Steps); err != nil {
@@ -317,8 +327,9 @@ func (p *poller) createFromPlan(ctx context.Context, plan archive.Plan) error {
 	return p.saveNote(p.note)
 }
 
-// repeatInterruptedStep applies the set again whose statement was interrupted. Only that set or a full backup can make
-// the database consistent, so the job starts again if the set is unusable.
+// repeatInterruptedStep restores the backup set again whose RESTORE statement was interrupted (Following.Applying).
+// Only that set can make the database consistent. If the set is unusable, the next poll starts again from a full
+// backup.
 func (p *poller) repeatInterruptedStep(ctx context.Context) error {
 	err := p.checkAndApply(ctx, []chain.Step{{Set: *p.note.Following.Applying}})
 	if asBadSetError(err) != nil {
@@ -374,35 +385,38 @@ func (p *poller) restartIfFurther(ctx context.Context) error {
 	return p.createFromPlan(ctx, plan)
 }
 
-// describeRestartReason tells the user why a database cannot continue from its backup of the time at.
-func describeRestartReason(reason chain.Reason, at time.Time) string {
+// describeRestartReason tells the user why log shipping must start again from a full backup. lastBackupTime is the time
+// of the newest backup that the database contains.
+func describeRestartReason(reason chain.Reason, lastBackupTime time.Time) string {
 	switch reason { //nolint:exhaustive // a continuation has only three reasons
 	case chain.BrokenLine:
-		return "after a failover or a restore, the source did not continue the backup of " + humanize.Exact(at)
+		return "after a failover or a restore, the source did not continue the backup of " +
+			humanize.Exact(lastBackupTime)
 	case chain.NoLogs:
 		return "the source takes no log backups of it"
 	}
 
-	return "a log backup after " + humanize.Exact(at) + " is missing"
+	return "a log backup after " + humanize.Exact(lastBackupTime) + " is missing"
 }
 
-// resetPosition forgets how far the database has come, so that it is recreated from a full backup. The reason goes into
-// the report and the log.
-func (p *poller) resetPosition(why string) error {
-	next := p.note
+// resetPosition forgets how far the log-shipping database is restored, so that it is recreated from a full backup. The
+// reason goes into the report and the log.
+func (p *poller) resetPosition(reason string) error {
+	note := p.note
 
-	next.Following = volume.Following{Restarts: next.Following.Restarts + 1}
-	next.Report.Notes = []string{
+	note.Following = volume.Following{Restarts: note.Following.Restarts + 1}
+	note.Report.Notes = []string{
 		fmt.Sprintf("%s started again from a full backup at %s, because %s",
-			next.Name, humanize.Exact(p.now().Truncate(time.Second)), why),
+			note.Name, humanize.Exact(p.now().Truncate(time.Second)), reason),
 	}
-	if err := p.saveNote(next); err != nil {
+	if err := p.saveNote(note); err != nil {
 		return err
 	}
 
-	p.note = next
-	p.follower.publishStanding(FollowStatus{})
-	p.Log.Warn("Restore starts again from a full backup", "database", next.Name, "reason", why)
+	p.note = note
+	// The empty status tells the caller that the database cannot be recovered now.
+	p.follower.publishStatus(FollowStatus{})
+	p.Log.Warn("Restore starts again from a full backup", "database", note.Name, "reason", reason)
 
 	return nil
 }
@@ -430,10 +444,12 @@ func (p *poller) checkSteps(ctx context.Context, steps []chain.Step, includeSpac
 	return nil
 }
 
-// checkAndApply checks steps and applies them. If a set makes a step fail, the next attempt avoids that set.
+// checkAndApply checks that the server can restore the steps, and applies them to the log-shipping database. If a
+// backup set makes a step fail, later polls avoid that set.
 func (p *poller) checkAndApply(ctx context.Context, steps []chain.Step) error {
 	createsDatabase := steps[0].Set.Kind == chain.Full
 
+	// Free space is checked only if the steps create the database.
 	err := p.checkSteps(ctx, steps, createsDatabase)
 	obstacles, _ := errors.AsType[refusal](err)
 	if p.awaitGrowth(ctx, obstacles) {
@@ -445,7 +461,7 @@ func (p *poller) checkAndApply(ctx context.Context, steps []chain.Step) error {
 		return err
 	}
 
-	p.started.Store(true)
+	p.checksPassed.Store(true)
 
 	p.backups = p.source
 	if createsDatabase {
@@ -481,14 +497,14 @@ func (p *poller) checkAndApply(ctx context.Context, steps []chain.Step) error {
 	return err
 }
 
-// savePosition saves on the disk that head is the newest backup set in the database. head can be new even if the poll
-// has applied no step, because a log backup that adds nothing is not restored.
-func (p *poller) savePosition(head chain.Set) error {
-	if len(p.lastContinuation.Steps) == 0 && head.ID == p.note.Following.Position.Last.ID {
+// savePosition saves on the disk that newestSet is the newest backup in the database, unless nothing has changed. The
+// set can be new even if the poll has restored nothing, because a log backup that adds no commits is skipped.
+func (p *poller) savePosition(newestSet chain.Set) error {
+	if len(p.lastContinuation.Steps) == 0 && newestSet.ID == p.note.Following.Position.Last.ID {
 		return nil
 	}
 
-	p.advancePosition(&head)
+	p.advancePosition(&newestSet)
 
 	return p.saveNote(p.note)
 }

@@ -29,10 +29,10 @@ func (r *Restorer) findNote(identity string) (volume.RestoreNote, bool) {
 	return volume.RestoreNote{}, false
 }
 
-// saveNote stores a note, and returns when it is on the disk.
+// saveNote writes the record of a restore to the data volume, in place of its earlier version.
 func (r *Restorer) saveNote(note volume.RestoreNote) error { return r.replaceNote(note.Identity, note) }
 
-// deleteNote deletes a note, if there is one.
+// deleteNote deletes the record of a restore from the data volume, if there is one.
 func (r *Restorer) deleteNote(identity string) error {
 	if _, noted := r.findNote(identity); !noted {
 		return nil
@@ -58,8 +58,8 @@ func (r *Restorer) replaceNote(identity string, replacement ...volume.RestoreNot
 	})
 }
 
-// firstFile returns the name of the primary data file, which identifies the database that a restore has created.
-func firstFile(note volume.RestoreNote) string { return path.Base(note.Files[0]) }
+// primaryFileName returns the name of the primary data file, which identifies the database that a restore has created.
+func primaryFileName(note volume.RestoreNote) string { return path.Base(note.Files[0]) }
 
 // findCreatedDatabase returns the database that the restore in note has created, or nil. It finds the database by its
 // primary data file, because a user can rename the database, or create another one with its name.
@@ -68,10 +68,10 @@ func findCreatedDatabase(ctx context.Context, conn mssql.Conn, note volume.Resto
 		return nil, nil
 	}
 
-	return readDatabase(ctx, conn, tsql.RestoredDatabase(firstFile(note)))
+	return readDatabase(ctx, conn, tsql.RestoredDatabase(primaryFileName(note)))
 }
 
-// finalAnswer is the answer about a restore that has ended.
+// finalAnswer builds the answer about a restore that has ended, Failed or Done, from its stored record.
 func finalAnswer(note volume.RestoreNote) ag.TaskAnswer {
 	if note.Failure != nil {
 		return ag.TaskAnswer{State: ag.TaskFailed, Error: note.Failure, Restore: &note.Report}

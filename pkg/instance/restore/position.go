@@ -7,13 +7,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// runTrackingPosition runs the statement that restores a backup set. For a log-shipping job (one with a follower), it
-// also tracks how far the database has come.
-//
-// Before the statement, such a job saves the set as Applying in its note, its record on the disk. After a crash, the
-// database can contain any part of that set, so exactly that set must be repeated. Another set may not do: a failover
-// of the source can leave that part out of the source's history.
+// runTrackingPosition calls statement, which restores a backup set. A log-shipping job first saves on the disk which
+// set it is applying, and records the new position afterward. After a crash, the database can contain any part of that
+// set, so exactly that set must be repeated.
 func (j *job) runTrackingPosition(set *chain.Set, statement func() error) error {
+	// Only a log-shipping job has a follower.
 	if j.follower == nil {
 		return statement()
 	}
@@ -21,6 +19,7 @@ func (j *job) runTrackingPosition(set *chain.Set, statement func() error) error 
 	// Applying is still set if an earlier statement for this set was interrupted.
 	isRepetition := j.note.Following.Applying != nil
 	if set.Kind != chain.Full && !isRepetition {
+		// Another set may not do, as a failover of the source can leave the applied part out of its history.
 		next := j.note
 		next.Following.Applying = set
 		if err := j.saveNote(next); err != nil {
@@ -48,13 +47,13 @@ func (j *job) runTrackingPosition(set *chain.Set, statement func() error) error 
 // advancePosition records that the database now contains a backup set. It changes the job's note only in memory, and
 // the caller saves the note.
 func (j *job) advancePosition(set *chain.Set) {
-	at := chain.Position{Last: *set, Base: set.SetGUID}
+	position := chain.Position{Last: *set, Base: set.SetGUID}
 	// Base identifies the full backup that created the database, so only the first set determines it.
-	if was := j.note.Following.Position; was != nil {
-		at.Base = was.Base
+	if previous := j.note.Following.Position; previous != nil {
+		position.Base = previous.Base
 	}
 
-	j.note.Following.Position = &at
+	j.note.Following.Position = &position
 	j.note.Following.Applying = nil
 	j.note.Report.Until = set.Reach()
 	j.note.Simple = set.RecoveryModel == chain.Simple

@@ -37,7 +37,8 @@ func (r *Restorer) canHaveNewCommits(ctx context.Context, db *database) (bool, e
 		return false, nil
 	case db.state != ag.DatabaseOnline:
 		// The transaction log of a damaged database can still be backed up.
-		return db.hasLog(), nil
+		return db.canBackUpLog(), nil
+	// The database is in the group, or the server is standalone.
 	case db.isGrouped || r.Config.Group == "":
 		return true, nil
 	}
@@ -54,53 +55,55 @@ func (r *Restorer) canHaveNewCommits(ctx context.Context, db *database) (bool, e
 		return false, err
 	}
 
-	// Only the error of such a copy means no.
+	// Such a copy fails with msgNotInRole. Any other result counts as a database in use.
 	return err == nil || !mssql.AsError(err).Has(msgNotInRole), nil
 }
 
-// canLogBackupExtend reports whether a new log backup of the live database is expected to continue latest, the plan for
-// the latest time in the archive.
-func (a *assessment) canLogBackupExtend(latest archive.Plan) bool {
+// canLogBackupExtend reports whether a new log backup of the live database would continue a restore plan. That needs an
+// unbroken log chain, and the same database as in the plan's backups.
+func (a *assessment) canLogBackupExtend(plan archive.Plan) bool {
 	db := a.liveDatabase
 
 	// Newer is set if the archive has later backups that the plan cannot reach, so the log chain is broken.
-	if !db.hasLog() || !latest.Newer.IsZero() {
+	if !db.canBackUpLog() || !plan.Newer.IsZero() {
 		return false
 	}
 
 	// A database that was recreated under the same name has another family.
-	return db.family == "" || strings.EqualFold(db.family, latest.Steps[0].Set.Family)
+	return db.family == "" || strings.EqualFold(db.family, plan.Steps[0].Set.Family)
 }
 
-// planBeforeNextLog returns the plan that a new log backup would continue to the requested time. failure says why the
-// archive does not reach that time yet. The bool is false if no new log backup can help: for example, the time lies
-// before the newest log backup, or on a recovery fork that the database has left.
+// planBeforeNextLog handles a requested time that the archive does not reach yet. It returns the existing backups to
+// which a new log backup could be added to reach that time. failure is the error of the first plan. The bool is false
+// if no new log backup can help.
 func (a *assessment) planBeforeNextLog(ctx context.Context, failure *archive.PlanError) (archive.Plan, bool) {
 	// Passed means that no future log backup can cover the time.
 	if failure.Passed || (failure.Reason != chain.TooLate && failure.Reason != chain.MissingLog) {
 		return archive.Plan{}, false
 	}
 
-	latest, err := a.backups.Plan(ctx, time.Time{}, nil)
+	latestPlan, err := a.backups.Plan(ctx, time.Time{}, nil)
 	// TooLate means that the time lies after all backups, so the new log backup continues the latest plan.
 	if err != nil || failure.Reason == chain.TooLate {
-		return latest, err == nil
+		return latestPlan, err == nil
 	}
 
 	// The reason is MissingLog: the time lies in a gap from failure.Before to failure.After. If the
 	// archive ends with a full or differential backup, the log of that gap may just not be backed up yet.
 	// If it ends with a log backup, the gap is real.
-	if failure.Before.IsZero() || failure.After.IsZero() || latest.Steps[len(latest.Steps)-1].Set.Kind == chain.Log {
+	if failure.Before.IsZero() ||
+		failure.After.IsZero() ||
+		latestPlan.Steps[len(latestPlan.Steps)-1].Set.Kind == chain.Log {
 		return archive.Plan{}, false
 	}
 
-	before, err := a.backups.Plan(ctx, failure.Before, nil)
+	planToGap, err := a.backups.Plan(ctx, failure.Before, nil)
 
-	return before, err == nil
+	return planToGap, err == nil
 }
 
-// needsLogBackupToBeExact reports whether a plan can lack commits that were made while its last backup ran, and a log
-// backup of the running database would add them.
+// needsLogBackupToBeExact reports whether the live database should get a log backup before the restore. A plan can lack
+// commits that were made while its last backup ran, and a new log backup would add them.
 func (a *assessment) needsLogBackupToBeExact(plan archive.Plan, source backup.Source) bool {
 	// UnprovenAfter is set if the plan can lack such commits. A backup requested by name is restored as it is.
 	if plan.UnprovenAfter.IsZero() || source.Backup != "" || a.liveDatabase == nil {
@@ -110,20 +113,21 @@ func (a *assessment) needsLogBackupToBeExact(plan archive.Plan, source backup.So
 	return a.canBackUpLive(source) && a.canLogBackupExtend(plan)
 }
 
-// usePlanToPresent describes a restore to the present: the plan for the archive's latest time, plus a new log backup,
-// or a new full backup if no log backup continues that plan. It adds an obstacle if neither can be taken.
-func (a *assessment) usePlanToPresent(latest archive.Plan) {
-	switch extends := a.canLogBackupExtend(latest); {
+// usePlanToPresent plans a restore to the present state of the live database. latestPlan ends at the archive's newest
+// backup, so one more backup must be taken first. If none can be taken, an obstacle is added.
+func (a *assessment) usePlanToPresent(latestPlan archive.Plan) {
+	switch logCanExtend := a.canLogBackupExtend(latestPlan); {
 	case a.backups.isExcluded():
-		a.refuseBackupsEndEarly(latest.Until, "its present state: it is excluded from backups")
-	case !extends && a.liveDatabase.state != ag.DatabaseOnline:
-		a.refuseBackupsEndEarly(latest.Until,
+		a.refuseBackupsEndEarly(latestPlan.Until, "its present state: it is excluded from backups")
+	case !logCanExtend && a.liveDatabase.state != ag.DatabaseOnline:
+		a.refuseBackupsEndEarly(latestPlan.Until,
 			"its present state: it is "+string(a.liveDatabase.state)+", and its log does not continue its backups")
 	default:
-		a.usePlan(latest)
+		a.usePlan(latestPlan)
+		// LogFirst asks for the new backup. FullFirst says that it has to be a full one.
 		a.LogFirst = true
 
-		a.FullFirst = !extends
+		a.FullFirst = !logCanExtend
 		a.Until = a.Now
 		if a.FullFirst {
 			a.Notes = nil // they are about backups that will not be used
@@ -131,29 +135,36 @@ func (a *assessment) usePlanToPresent(latest archive.Plan) {
 	}
 }
 
-// refuseBackupsEndEarly refuses a restore whose backups end before its goal.
-func (a *assessment) refuseBackupsEndEarly(until time.Time, goal string) {
+// refuseBackupsEndEarly adds the obstacle that the backups end too early, at backupsEnd. goal describes what the user
+// has asked for, such as "its present state".
+func (a *assessment) refuseBackupsEndEarly(backupsEnd time.Time, goal string) {
 	a.Obstacles = append(a.Obstacles, backup.Obstacle{
 		Reason:  backup.ObstacleTime,
 		Message: "cannot restore " + a.Database + " to " + goal,
-		Before:  until,
-		Remedy: "to accept the older state that the backups have, use --at " + humanize.Exact(until) +
+		Before:  backupsEnd,
+		Remedy: "to accept the older state that the backups have, use --at " + humanize.Exact(backupsEnd) +
 			", or that time in restoreFrom.pointInTime",
 	})
 }
 
-// backUpAndReassess takes the backups of the live database that an assessment counts on, and assesses again. It tries a
-// log backup first. A full backup helps only a restore to the present.
-func (j *job) backUpAndReassess(ctx context.Context, conn mssql.Conn, before *assessment) (*assessment, error) {
-	live := before.liveDatabase
+// backUpAndReassess backs up the live database because the archive does not reach the requested time, and then assesses
+// the restore again. It tries a log backup first. A full backup is the fallback, and helps only a restore to the
+// present.
+func (j *job) backUpAndReassess(
+	ctx context.Context,
+	conn mssql.Conn,
+	firstAssessment *assessment,
+) (*assessment, error) {
+	live := firstAssessment.liveDatabase
 	task := j.task
 	task.Source.Database = live.name
 	task.Source.Family = live.family
 	// The new plan must reach at least the time that the first assessment has promised.
-	task.Source.NotBefore = slices.MaxFunc([]time.Time{task.Source.NotBefore, before.Until}, time.Time.Compare)
+	task.Source.NotBefore = slices.MaxFunc([]time.Time{task.Source.NotBefore, firstAssessment.Until}, time.Time.Compare)
 
-	var after *assessment
+	var reassessed *assessment
 	var err, backupErr error
+	// tryBackup takes one backup and assesses again. It sets the three variables above.
 	tryBackup := func(kind string, timeout time.Duration, backUp func(context.Context) error) {
 		j.meter.showActivity("taking a %s backup of %s", kind, live.name)
 
@@ -161,10 +172,10 @@ func (j *job) backUpAndReassess(ctx context.Context, conn mssql.Conn, before *as
 		defer cancel()
 
 		backupErr = backUp(limited)
-		after, err = j.assessRestore(ctx, conn, task, onlyExistingBackups)
+		reassessed, err = j.assessRestore(ctx, conn, task, onlyExistingBackups)
 	}
 
-	if live.hasLog() {
+	if live.canBackUpLog() {
 		tryBackup("log", logBackupTimeout, func(ctx context.Context) error {
 			isDamaged := live.state != ag.DatabaseOnline
 			_, err := j.deps.BackUpLog(ctx, live.name, isDamaged)
@@ -173,23 +184,23 @@ func (j *job) backUpAndReassess(ctx context.Context, conn mssql.Conn, before *as
 		})
 
 		// A full backup is pointless if there is a plan now, or if the store cannot be read.
-		if err != nil || len(after.steps) > 0 || after.hasObstacle(backup.ObstacleStore) {
-			return after, err
+		if err != nil || len(reassessed.steps) > 0 || reassessed.hasObstacle(backup.ObstacleStore) {
+			return reassessed, err
 		}
 	}
 
 	fullCanHelp := task.Source.At.IsZero() && live.state == ag.DatabaseOnline
 	fullWouldFailToo := isStoreUnreachable(backupErr) || errors.Is(backupErr, context.DeadlineExceeded)
-	if !live.hasLog() || (fullCanHelp && !fullWouldFailToo) {
+	if !live.canBackUpLog() || (fullCanHelp && !fullWouldFailToo) {
 		tryBackup("full", fullBackupTimeout, func(ctx context.Context) error { return j.backUpFull(ctx, live.name) })
 	}
 
-	if err == nil && len(after.steps) == 0 && backupErr != nil {
-		after.addObstacle(backup.ObstacleTime, "",
+	if err == nil && len(reassessed.steps) == 0 && backupErr != nil {
+		reassessed.addObstacle(backup.ObstacleTime, "",
 			"the newest commits of %s are not in the store, because its backup has failed: %v", live.name, backupErr)
 	}
 
-	return after, err
+	return reassessed, err
 }
 
 // fullAttempt is the last full backup that a restore has asked for.
@@ -203,14 +214,15 @@ type fullAttempt struct {
 // backUpFull takes a full backup, or returns the result of the last one if that was recent. The pause doubles each
 // time, so that a restore that is refused repeatedly does not load the server with full backups.
 func (j *job) backUpFull(ctx context.Context, name string) error {
-	if j.deps.BackUp != nil && j.now().Sub(j.lastFull.ended) >= j.lastFull.pause {
+	if j.deps.BackUp != nil && j.now().Sub(j.lastFullBackup.ended) >= j.lastFullBackup.pause {
+		// The last argument, forGroup, is false because this is an ordinary backup.
 		_, err := j.deps.BackUp(ctx, name, chain.Full, false)
-		j.lastFull = fullAttempt{
+		j.lastFullBackup = fullAttempt{
 			ended: j.now(),
 			err:   err,
-			pause: min(max(2*j.lastFull.pause, rules.LongestPause), longestFullPause),
+			pause: min(max(2*j.lastFullBackup.pause, rules.LongestPause), longestFullPause),
 		}
 	}
 
-	return j.lastFull.err
+	return j.lastFullBackup.err
 }

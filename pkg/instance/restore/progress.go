@@ -20,22 +20,22 @@ const (
 	dataRate            = 150e6
 	logRate             = 30e6
 	secondsPerStatement = 0.1
-	// measuredAfter is how long a restore must have run before its pace counts.
-	measuredAfter = 5 * time.Second
+	// minTimeToMeasureSpeed is how long a restore must have run before its pace counts.
+	minTimeToMeasureSpeed = 5 * time.Second
 )
 
-// estimateSetSeconds returns the assumed seconds that a restore waits for the download of a set, and then for its
-// statement. Logs are downloaded while earlier steps run.
-func estimateSetSeconds(s *chain.Set) (download, apply float64) {
-	raw := float64(max(s.RawBytes, s.Bytes()))
-	if s.Kind == chain.Log {
-		return 0, secondsPerStatement + raw/logRate
+// estimateSetSeconds estimates how long a restore waits for the download of a backup set, and how long its RESTORE
+// statement takes. A log backup has no download time, because it is downloaded while earlier steps run.
+func estimateSetSeconds(set *chain.Set) (download, apply float64) {
+	uncompressedBytes := float64(max(set.RawBytes, set.Bytes()))
+	if set.Kind == chain.Log {
+		return 0, secondsPerStatement + uncompressedBytes/logRate
 	}
 
-	return float64(s.Bytes()) / downloadRate, secondsPerStatement + raw/dataRate
+	return float64(set.Bytes()) / downloadRate, secondsPerStatement + uncompressedBytes/dataRate
 }
 
-// estimateSeconds returns the assumed seconds for steps.
+// estimateSeconds estimates how long it takes to download and restore all steps.
 func estimateSeconds(steps []chain.Step) (seconds float64) {
 	for i := range steps {
 		download, apply := estimateSetSeconds(&steps[i].Set)
@@ -56,16 +56,16 @@ type progressMeter struct {
 	// activity is shown if it is set. Otherwise the current step is.
 	activity string
 	steps    []chain.Step
-	// first is the step with which this attempt began, and current is the step in progress.
-	first, current int
-	// since is when this attempt began.
-	since time.Time
-	// fetched has the downloaded bytes of each step.
-	fetched []int64
+	// firstStep is the step with which this attempt began, and current is the step in progress.
+	firstStep, currentStep int
+	// attemptBegan is when this attempt began.
+	attemptBegan time.Time
+	// downloadedBytes has the downloaded bytes of each step.
+	downloadedBytes []int64
 	// applying is true while the statement of the current step runs. applied is its progress, from 0 to 1.
-	applying bool
-	applied  float64
-	retries  Retries
+	applying        bool
+	appliedFraction float64
+	retries         Retries
 }
 
 // showActivity shows an activity instead of the current step. The empty text shows the step again.
@@ -75,20 +75,21 @@ func (m *progressMeter) showActivity(format string, args ...any) {
 	m.activity = fmt.Sprintf(format, args...)
 }
 
-// startAttempt resets the meter for an attempt that begins at the step with the index first.
-func (m *progressMeter) startAttempt(report backup.RestoreReport, steps []chain.Step, first int) {
+// startAttempt resets the progress for a new attempt to restore steps. The steps before the index firstStep count as
+// done.
+func (m *progressMeter) startAttempt(report backup.RestoreReport, steps []chain.Step, firstStep int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
 	m.report = report
 	m.activity = ""
 	m.steps = steps
-	m.fetched = make([]int64, len(steps))
-	m.first = first
-	m.current = first
-	m.since = m.now()
+	m.downloadedBytes = make([]int64, len(steps))
+	m.firstStep = firstStep
+	m.currentStep = firstStep
+	m.attemptBegan = m.now()
 	m.applying = false
-	m.applied = 0
+	m.appliedFraction = 0
 }
 
 // recordDownload records how many bytes of a step are downloaded. New bytes prove that the store responds again, so
@@ -97,20 +98,21 @@ func (m *progressMeter) recordDownload(step int, bytes int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	if m.retries.ofStore && bytes > m.fetched[step] {
+	if m.retries.isStoreFailure && bytes > m.downloadedBytes[step] {
 		m.retries = Retries{}
 	}
 
-	m.fetched[step] = bytes
+	m.downloadedBytes[step] = bytes
 }
 
-// recordStep records that a step waits for its files, or that a percentage of it is applied.
+// recordStep records the progress of the current step. applying is false while its files are downloaded, and true while
+// its RESTORE statement runs. percent is the progress of that statement.
 func (m *progressMeter) recordStep(step int, applying bool, percent int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.current = step
+	m.currentStep = step
 	m.applying = applying
-	m.applied = float64(percent) / 100
+	m.appliedFraction = float64(percent) / 100
 
 	// Progress within a full or differential backup ends a reported stall, because that step can take hours. Progress
 	// within a log backup does not: one that keeps failing halfway would clear the stall at each retry.
@@ -133,16 +135,17 @@ func (m *progressMeter) progressAnswer() ag.TaskAnswer {
 	}
 
 	// Work is measured in estimated seconds.
-	done := estimateSeconds(m.steps[:m.current])
+	done := estimateSeconds(m.steps[:m.currentStep])
 	total := estimateSeconds(m.steps)
-	report.Bytes = chain.Restore{Steps: m.steps[:m.current]}.Bytes()
+	report.Bytes = chain.Restore{Steps: m.steps[:m.currentStep]}.Bytes()
 
-	if m.current < len(m.steps) {
-		set := &m.steps[m.current].Set
+	if m.currentStep < len(m.steps) {
+		set := &m.steps[m.currentStep].Set
 		download, apply := estimateSetSeconds(set)
 
-		done += download*float64(m.fetched[m.current])/float64(max(set.Bytes(), 1)) + apply*m.applied
-		report.Bytes += int64(float64(set.Bytes()) * m.applied)
+		done += download*float64(m.downloadedBytes[m.currentStep])/float64(max(set.Bytes(), 1)) +
+			apply*m.appliedFraction
+		report.Bytes += int64(float64(set.Bytes()) * m.appliedFraction)
 		if answer.Step == "" {
 			answer.Step = m.describeCurrentStep()
 		}
@@ -151,9 +154,9 @@ func (m *progressMeter) progressAnswer() ag.TaskAnswer {
 	// Correct the estimate by the speed that this attempt has had so far.
 	secondsLeft := total - done
 
-	doneInAttempt := done - estimateSeconds(m.steps[:m.first])
-	elapsed := m.now().Sub(m.since)
-	if doneInAttempt > 0 && elapsed >= measuredAfter {
+	doneInAttempt := done - estimateSeconds(m.steps[:m.firstStep])
+	elapsed := m.now().Sub(m.attemptBegan)
+	if doneInAttempt > 0 && elapsed >= minTimeToMeasureSpeed {
 		secondsLeft *= elapsed.Seconds() / doneInAttempt
 	}
 
@@ -168,15 +171,15 @@ func (m *progressMeter) progressAnswer() ag.TaskAnswer {
 
 func (m *progressMeter) describeCurrentStep() string {
 	if m.applying {
-		return advice.Restoring + stepName(m.steps, m.current)
+		return advice.Restoring + stepName(m.steps, m.currentStep)
 	}
 
-	return advice.Downloading + stepName(m.steps, m.current)
+	return advice.Downloading + stepName(m.steps, m.currentStep)
 }
 
-// stepName names a step for people.
+// stepName names step i for messages, such as "the full backup" or "log backup 3 of 12".
 func stepName(steps []chain.Step, i int) string {
-	data := countDataSteps(steps)
+	dataSteps := countDataSteps(steps)
 	switch {
 	case steps[i].Set.Kind == chain.Full:
 		return "the full backup"
@@ -184,10 +187,10 @@ func stepName(steps []chain.Step, i int) string {
 		return "the differential backup"
 	}
 
-	return fmt.Sprintf("log backup %d of %d", i-data+1, len(steps)-data)
+	return fmt.Sprintf("log backup %d of %d", i-dataSteps+1, len(steps)-dataSteps)
 }
 
-// countDataSteps counts the steps before the first log.
+// countDataSteps returns the number of full and differential backups in steps. They come before all log backups.
 func countDataSteps(steps []chain.Step) (n int) {
 	for n < len(steps) && steps[n].Set.Kind != chain.Log {
 		n++

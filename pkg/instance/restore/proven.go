@@ -13,8 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// openBackups opens the backups for a restore with an outcome. A secondary's copy becomes production data without
-// anyone having asked for a restore. So its backups are authenticated: their MAC must show that the group wrote them.
+// openBackups opens the archived backups of a source database. If the restore is for a secondary's copy, every plan is
+// authenticated: the MAC of each backup must show that the group wrote it. Such a copy becomes production data without
+// a user having asked for a restore.
 func (r *Restorer) openBackups(
 	ctx context.Context,
 	source backup.Source,
@@ -33,24 +34,25 @@ func (r *Restorer) openBackups(
 	return backups, nil
 }
 
-// authenticateSteps returns an error that wraps an [*archive.UnprovenError] unless each step has a right MAC.
-func (r *Restorer) authenticateSteps(a *archive.Archive, steps []chain.Step) error {
-	own, err := r.deps.Site.Own()
+// authenticateSteps verifies that the server's own group wrote each backup in steps, by checking the MAC in its
+// manifest. Otherwise the error wraps an [*archive.UnprovenError], and includes a remedy.
+func (r *Restorer) authenticateSteps(sourceArchive *archive.Archive, steps []chain.Step) error {
+	ownStore, err := r.deps.Site.Own()
 	if err != nil {
 		return err
 	}
 
 	for i := range steps {
-		if err := a.Authenticate(own.ManifestKey, steps[i].Set); err != nil {
-			return fmt.Errorf("%w; %s", err, r.remedyForUnproven(err))
+		if err := sourceArchive.Authenticate(ownStore.ManifestKey, steps[i].Set); err != nil {
+			return fmt.Errorf("%w; %s", err, r.remedyForUnauthenticated(err))
 		}
 	}
 
 	return nil
 }
 
-// remedyForUnproven returns what a user can do about a backup whose manifest could not be authenticated.
-func (r *Restorer) remedyForUnproven(err error) string {
+// remedyForUnauthenticated returns what a user can do about a backup whose manifest could not be authenticated.
+func (r *Restorer) remedyForUnauthenticated(err error) string {
 	backUp := "take a full backup: " + r.deps.Site.Commands.BackUp()
 
 	switch {
@@ -63,7 +65,7 @@ func (r *Restorer) remedyForUnproven(err error) string {
 	return "restart the primary if it runs an older instance manager, or " + backUp
 }
 
-func isUnproven(err error) bool {
+func isUnauthenticated(err error) bool {
 	_, unproven := errors.AsType[*archive.UnprovenError](err)
 
 	return unproven

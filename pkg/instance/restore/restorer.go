@@ -82,12 +82,14 @@ func New(server *local.Server, deps Deps) *Restorer {
 
 func (r *Restorer) now() time.Time { return r.Clock.Now().Wall.UTC() }
 
-// Ask starts, continues or cancels a restore, and returns its progress. It does not wait.
+// Ask starts, continues or cancels a restore, and returns its progress. It does not wait, so the caller repeats the
+// same task until the answer is final.
 func (r *Restorer) Ask(task ag.RestoreTask) ag.TaskAnswer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
 	now := r.now()
+	// Forget the jobs that ended long ago.
 	maps.DeleteFunc(r.entries, func(_ string, e *entry) bool {
 		return !e.ended.IsZero() && now.Sub(e.ended) > answerRetention
 	})
@@ -122,20 +124,22 @@ func (r *Restorer) Ask(task ag.RestoreTask) ag.TaskAnswer {
 		// A canceled job drops the database of the interrupted restore.
 		task.Name = note.Name
 		queued = r.enqueueJob(task, ag.TaskAnswer{})
+	// Start a new restore, or resume an interrupted one.
 	case queued == nil || wasCanceled:
 		queued = r.enqueueJob(task, ag.TaskAnswer{})
 	case queued.answer.State == ag.TaskRefused && now.Sub(queued.ended) >= recheckRefusalAfter:
-		// Check a refused restore again. The new job inherits lastFull, which limits how often it takes a full backup.
-		lastFull := queued.job.lastFull
+		// Check a refused restore again. The new job inherits lastFullBackup, which limits how often it takes a full
+		// backup.
+		lastFull := queued.job.lastFullBackup
 		queued = r.enqueueJob(task, queued.answer)
-		queued.job.lastFull = lastFull
+		queued.job.lastFullBackup = lastFull
 	default:
 		return queued.answer
 	}
 
 	if task.Cancel {
 		queued.job.cancel()
-	} else if queued.answer.State == ag.TaskRefused && !queued.job.started.Load() {
+	} else if queued.answer.State == ag.TaskRefused && !queued.job.checksPassed.Load() {
 		// Repeat the refusal while the checks run again, so that the status does not change each time.
 		return queued.answer
 	}
@@ -143,15 +147,16 @@ func (r *Restorer) Ask(task ag.RestoreTask) ag.TaskAnswer {
 	return queued.job.meter.progressAnswer()
 }
 
-// enqueueJob hands a new job for the task to Loop. previous is the refusal of the preceding job, or empty. The caller
-// must hold r.mu.
-func (r *Restorer) enqueueJob(task ag.RestoreTask, previous ag.TaskAnswer) *entry {
+// enqueueJob creates a job for the task, and wakes Loop to run it. previousRefusal is the answer of an earlier job that
+// was refused, or empty. The caller must hold r.mu.
+func (r *Restorer) enqueueJob(task ag.RestoreTask, previousRefusal ag.TaskAnswer) *entry {
 	newJob := &job{
 		Restorer: r,
 		task:     task,
-		tag:      tagOf(r.Identity.Pod, task.Identity),
+		tag:      restoreTag(r.Identity.Pod, task.Identity),
 		meter:    progressMeter{now: r.now, activity: "checking the backups"},
 	}
+	// Only a log-shipping restore has a follower.
 	newJob.follower = r.followers[task.Identity]
 	newJob.meter.isForeign = newJob.foreignBackups() != nil
 
@@ -160,7 +165,7 @@ func (r *Restorer) enqueueJob(task ag.RestoreTask, previous ag.TaskAnswer) *entr
 		newJob.cancel()
 	}
 
-	queued := &entry{job: newJob, answer: previous}
+	queued := &entry{job: newJob, answer: previousRefusal}
 	r.entries[task.Identity] = queued
 	r.waiting = append(r.waiting, queued)
 	r.wake.Signal()
@@ -177,14 +182,15 @@ func (r *Restorer) isActive(identity string) bool {
 	return e != nil && e.ended.IsZero()
 }
 
-// reservedBytes returns the bytes that the databases of all restores but one are about to take.
-func (r *Restorer) reservedBytes(except string) spool.Need {
+// reservedBytes returns, by volume, the space that running restores have reserved for database files that do not exist
+// yet. The restore exceptIdentity is left out.
+func (r *Restorer) reservedBytes(exceptIdentity string) spool.Need {
 	bytes := spool.Need{}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
 	for identity, e := range r.entries {
-		if need := e.job.reservedSpace.Load(); need != nil && identity != except {
+		if need := e.job.reservedSpace.Load(); need != nil && identity != exceptIdentity {
 			for kind, n := range *need {
 				bytes[kind] += n
 			}
@@ -209,7 +215,7 @@ func (r *Restorer) Loop(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-sweep.C:
-			keptFolders = slices.DeleteFunc(keptFolders, r.removeUnclaimed)
+			keptFolders = slices.DeleteFunc(keptFolders, r.removeFolderIfUnused)
 		case <-r.wake:
 		}
 

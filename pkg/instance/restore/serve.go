@@ -71,7 +71,8 @@ func (r *Restorer) ServePlan(w http.ResponseWriter, req *http.Request) {
 	_ = json.NewEncoder(w).Encode(plan) // the connection is gone when this fails
 }
 
-// CountOnGrowth turns the obstacles of a plan into notes if expanding the volumes removes them all.
+// CountOnGrowth clears the obstacles of a plan if expanding the volumes would remove them all. Each becomes a note that
+// warns the user of the expansion.
 func CountOnGrowth(plan *backup.RestorePlan) {
 	if spool.GrowthResolves(plan.Obstacles) {
 		for _, o := range plan.Obstacles {
@@ -83,7 +84,8 @@ func CountOnGrowth(plan *backup.RestorePlan) {
 	}
 }
 
-// Plan says what a restore from one of the server's own archives would do. It changes nothing.
+// Plan previews a restore from one of the server's own archives, and changes nothing. The result has the backups to
+// use, the obstacles, and the time ranges to which the database can be restored.
 func (r *Restorer) Plan(ctx context.Context, query managerapi.PlanQuery) (backup.RestorePlan, error) {
 	conn, err := r.DialSysadmin(ctx)
 	if err != nil {
@@ -100,6 +102,7 @@ func (r *Restorer) Plan(ctx context.Context, query managerapi.PlanQuery) (backup
 		return backup.RestorePlan{}, err
 	}
 
+	// A lack of space is no obstacle if the volumes can be expanded.
 	CountOnGrowth(&assessed.RestorePlan)
 
 	// Name the live database that a replacement would replace.
@@ -115,6 +118,7 @@ func (r *Restorer) Plan(ctx context.Context, query managerapi.PlanQuery) (backup
 		}
 	}
 
+	// The archive was not opened, and the obstacles say why.
 	if assessed.backups == nil {
 		return assessed.RestorePlan, nil
 	}
@@ -127,9 +131,9 @@ func (r *Restorer) Plan(ctx context.Context, query managerapi.PlanQuery) (backup
 		_, err = assessed.backups.archive.CutLostCertificates(ctx, &timeline)
 	}
 
-	for _, d := range timeline.Databases {
-		assessed.Windows = append(assessed.Windows, d.WindowsOfName()...)
-		assessed.ListedFrom = cmp.Or(d.ListedFrom, assessed.ListedFrom)
+	for _, history := range timeline.Databases {
+		assessed.Windows = append(assessed.Windows, history.WindowsOfName()...)
+		assessed.ListedFrom = cmp.Or(history.ListedFrom, assessed.ListedFrom)
 	}
 
 	slices.SortStableFunc(assessed.Windows, func(x, y backup.Window) int { return x.From.Compare(y.From) })

@@ -54,22 +54,26 @@ type database struct {
 	redoStart chain.LSN
 }
 
-// hasLog reports whether the database exists and can have a log backup. A damaged one can.
-func (d *database) hasLog() bool { return d != nil && !d.isSimple && d.state != ag.DatabaseRestoring }
+// canBackUpLog reports whether a log backup of the database is possible. That includes a damaged database. d is nil if
+// the database does not exist.
+func (d *database) canBackUpLog() bool {
+	return d != nil && !d.isSimple && d.state != ag.DatabaseRestoring
+}
 
 // findDatabase returns the database that has a name, or nil.
 func findDatabase(ctx context.Context, conn mssql.Conn, name string) (*database, error) {
 	return readDatabase(ctx, conn, tsql.DatabaseFacts(name))
 }
 
-// readDatabase returns the database in the first row of a batch, or nil. Fields without a column stay empty.
+// readDatabase runs a query about one database, and returns its first row, or nil if there is none. A field stays empty
+// if the query lacks its column.
 func readDatabase(ctx context.Context, conn mssql.Conn, batch string) (*database, error) {
-	all, err := queryRows(ctx, conn, batch)
-	if len(all) == 0 {
+	rows, err := queryRows(ctx, conn, batch)
+	if len(rows) == 0 {
 		return nil, err
 	}
 
-	row := all[0]
+	row := rows[0]
 	db := &database{
 		name:             row.Text(tsql.DatabaseName),
 		family:           row.Text(tsql.DatabaseFamily),
@@ -89,7 +93,8 @@ func readDatabase(ctx context.Context, conn mssql.Conn, batch string) (*database
 	return db, err
 }
 
-// readTarget reads the local server for [Check]. identity is the restore that asks.
+// readTarget reads what decides whether this server can restore backups: its free space, version, edition and
+// certificates. identity names the restore that is being checked.
 func (r *Restorer) readTarget(ctx context.Context, conn mssql.Conn, identity string) (Target, error) {
 	target, err := r.readTargetSpace(identity)
 	if err != nil {
@@ -125,8 +130,8 @@ func (r *Restorer) readTarget(ctx context.Context, conn mssql.Conn, identity str
 	return target, nil
 }
 
-// readTargetSpace returns a Target of which only the names and the space are set. The space that restores other than
-// identity have reserved does not count as free.
+// readTargetSpace returns this server's volumes with their free space, as a Target without version or certificates.
+// Space that other restores have reserved does not count as free. identity names the caller's own restore.
 func (r *Restorer) readTargetSpace(identity string) (Target, error) {
 	volumes, err := r.deps.Site.Volumes()
 	reserved := r.reservedBytes(identity)
@@ -138,9 +143,11 @@ func (r *Restorer) readTargetSpace(identity string) (Target, error) {
 	return Target{Site: r.deps.Site, Replica: r.Identity.Pod, Volumes: volumes}, err
 }
 
-// reservedInSpool returns the bytes that the files of databases are about to take on the volume of the spool.
+// reservedInSpool returns the space that all restores have reserved for database files on the volume that holds the
+// spool. Downloads must leave that space free.
 func (r *Restorer) reservedInSpool() int64 {
 	volumes, _ := r.deps.Site.Volumes() // without them, all files count
+	// The empty identity leaves no restore out.
 	return r.reservedBytes("").BytesOn(volumes, volumes.VolumeFor(v1alpha1.VolumeBackup))
 }
 
@@ -165,8 +172,8 @@ var errNotOurs = errors.New(
 // restoreListener reads the answer to a RESTORE statement.
 type restoreListener struct {
 	onPercent func(int)
-	// refused is true if the statement's guard did not hold, and needsNext if the log ended before its STOPAT.
-	refused, needsNext bool
+	// guardRefused is true if the statement's guard did not hold, and needsNextLog if the log ended before its STOPAT.
+	guardRefused, needsNextLog bool
 }
 
 // run sends a RESTORE or DROP statement, without a time limit. The batch has a guard, a condition in T-SQL that the
@@ -175,10 +182,10 @@ func (l *restoreListener) run(ctx context.Context, conn mssql.Conn, batch string
 	if s, streams := conn.(mssql.Streamer); streams {
 		err = s.Stream(ctx, batch, l)
 	} else if err = mssql.ExecGuarded(ctx, conn, batch); err != nil {
-		l.refused = mssql.AsError(err).Kind == ag.ErrGuard
+		l.guardRefused = mssql.AsError(err).Kind == ag.ErrGuard
 	}
 
-	if l.refused {
+	if l.guardRefused {
 		return errNotOurs
 	}
 
@@ -189,20 +196,22 @@ func (l *restoreListener) run(ctx context.Context, conn mssql.Conn, batch string
 	return err
 }
 
-// Columns detects the result set by which the statement's guard refuses it.
+// Columns is called for each result set of the statement. A result with the single column RefusedColumn means that the
+// batch's guard has refused to run the statement.
 func (l *restoreListener) Columns(columns []mssql.Column) error {
-	l.refused = l.refused || (len(columns) == 1 && columns[0].Name == tsql.RefusedColumn)
+	l.guardRefused = l.guardRefused || (len(columns) == 1 && columns[0].Name == tsql.RefusedColumn)
 	return nil
 }
 
-// Notice reads the progress of the statement, and whether SQL Server asks for the next log backup.
-func (l *restoreListener) Notice(n mssql.Notice) error {
-	first, _, _ := strings.Cut(n.Text, " ")
-	if percent, err := strconv.Atoi(first); err == nil && n.Number == msgPercent && l.onPercent != nil {
+// Notice is called for each informational message of the RESTORE statement. It passes on the progress, as in "10
+// percent processed", and remembers whether SQL Server asks for the next log backup.
+func (l *restoreListener) Notice(notice mssql.Notice) error {
+	firstWord, _, _ := strings.Cut(notice.Text, " ")
+	if percent, err := strconv.Atoi(firstWord); err == nil && notice.Number == msgPercent && l.onPercent != nil {
 		l.onPercent(percent)
 	}
 
-	l.needsNext = l.needsNext || n.Number == msgNeedsNextLog
+	l.needsNextLog = l.needsNextLog || notice.Number == msgNeedsNextLog
 
 	return nil
 }
@@ -214,13 +223,14 @@ func (*restoreListener) Affected(int64) error { return nil }
 // isServerUnreachable reports whether err is a temporary failure of SQL Server, after which a restore tries again: a
 // failed connection, a shutdown, a lock timeout or a deadlock.
 func isServerUnreachable(err error) bool {
-	e, ofServer := errors.AsType[*ag.Error](err)
+	sqlErr, isSQLError := errors.AsType[*ag.Error](err)
 	switch {
-	case !ofServer || e.Kind == ag.ErrPerson:
+	// ErrPerson marks a failure that only a user can resolve.
+	case !isSQLError || sqlErr.Kind == ag.ErrPerson:
 		return false
-	case e.Kind == ag.ErrMsg:
+	case sqlErr.Kind == ag.ErrMsg:
 		// SQL Server has answered with an error message. Only these messages are temporary.
-		return slices.ContainsFunc([]int32{msgSessionEnded, msgShuttingDown, msgLockTimeout, msgDeadlock}, e.Has)
+		return slices.ContainsFunc([]int32{msgSessionEnded, msgShuttingDown, msgLockTimeout, msgDeadlock}, sqlErr.Has)
 	}
 
 	return true

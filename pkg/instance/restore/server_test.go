@@ -10,13 +10,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// failing answers each batch with the same messages.
-type failing struct {
+// failingConn answers each batch with the same messages.
+type failingConn struct {
 	mssql.Conn
 	numbers []int32
 }
 
-func (f failing) Query(context.Context, string) ([]mssql.Result, error) {
+func (f failingConn) Query(context.Context, string) ([]mssql.Result, error) {
 	return nil, &ag.Error{Kind: ag.ErrMsg, Number: f.numbers[len(f.numbers)-1], All: f.numbers}
 }
 
@@ -32,7 +32,7 @@ func TestListener_ARestoreWithoutItsRowInMsdbHasSucceeded(t *testing.T) {
 		{numbers: []int32{3009, msgSessionEnded}, fails: true},
 	} {
 		if err := (&restoreListener{}).run(
-			t.Context(), failing{numbers: c.numbers}, "RESTORE",
+			t.Context(), failingConn{numbers: c.numbers}, "RESTORE",
 		); (err != nil) != c.fails {
 			t.Errorf("%v: got %v", c.numbers, err)
 		}

@@ -18,26 +18,27 @@ const stallGracePeriod = time.Minute
 
 // Retries are the failures of a restore since it last made progress. The zero value has none.
 type Retries struct {
-	since time.Time
-	// ofStore is true if the last failure was one of the store, so that a download proves its end.
-	ofStore bool
+	firstFailureAt time.Time
+	// isStoreFailure is true if the last failure was one of the store, so that a download proves its end.
+	isStoreFailure bool
 	// Stall is nil during the grace period.
 	Stall *backup.Stall
 }
 
-// After returns r with one more failure, which is followed by a pause. It sets Stall if the failures will have lasted
-// for stallGracePeriod after that pause, or at once if a certificate is missing.
-func (r Retries) After(err error, now time.Time, pause time.Duration, isForeign bool) Retries {
-	if r.since.IsZero() {
-		r.since = now
+// After returns the retry state with one more failure. pause is the wait before the next attempt. The restore is
+// reported as stalled once the failures last for stallGracePeriod, or at once if a certificate is missing. isImport
+// selects the remedy for another server's backups.
+func (r Retries) After(err error, now time.Time, pause time.Duration, isImport bool) Retries {
+	if r.firstFailureAt.IsZero() {
+		r.firstFailureAt = now
 	}
 
-	r.ofStore = isStoreUnreachable(err)
+	r.isStoreFailure = isStoreUnreachable(err)
 	r.Stall = nil
 
 	needsCertificate := lacksCertificate(err)
-	if needsCertificate || now.Add(pause).Sub(r.since) >= stallGracePeriod {
-		r.Stall = &backup.Stall{Message: withRemedy(err, isForeign), NeedsCertificate: needsCertificate}
+	if needsCertificate || now.Add(pause).Sub(r.firstFailureAt) >= stallGracePeriod {
+		r.Stall = &backup.Stall{Message: withRemedy(err, isImport), NeedsCertificate: needsCertificate}
 	}
 
 	return r
@@ -50,11 +51,13 @@ func lacksCertificate(err error) bool {
 	return slices.ContainsFunc(obstacles, isOfCertificate) || mssql.AsError(err).Has(msgNoCertificate)
 }
 
-// withRemedy returns the text of a failure, with what a user can do about it if that is known.
-func withRemedy(err error, isForeign bool) string {
+// withRemedy returns the text of a failure, followed by what a user can do about it if that is known. isImport selects
+// the advice for another server's backups.
+func withRemedy(err error, isImport bool) string {
 	remedy := store.RemedyOf(err)
 	if mssql.AsError(err).Has(msgNoCertificate) {
-		remedy = Target{Foreign: isForeign}.certificateRemedy("")
+		// The thumbprint is not known here, so the advice is a general one.
+		remedy = Target{Foreign: isImport}.certificateRemedy("")
 	}
 
 	if remedy == "" {
@@ -73,7 +76,7 @@ func (m *progressMeter) recordRetry(err error, pause time.Duration) {
 	m.retries = m.retries.After(err, m.now(), pause, m.isForeign)
 }
 
-// clearRetries ends a stall.
+// clearRetries forgets the failures so far, so that the restore is no longer reported as stalled.
 func (m *progressMeter) clearRetries() {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -51,19 +51,21 @@ func (c *Closer) Set(closure *v1alpha1.Closure) {
 	}
 }
 
-// InProgress reports whether a cutover is under way, during which a change of the annotation is urgent.
+// InProgress reports whether the server is closed for a cutover, and the standby has not taken over yet.
 func (c *Closer) InProgress() bool {
 	closure := c.closure.Load()
 	return closure != nil && closure.Stage != v1alpha1.ClosureHandedOver
 }
 
-// Closing returns the last backups, or nil.
+// Closing returns the list of the last backups that this server has taken for a cutover, or nil if they are not
+// complete.
 func (c *Closer) Closing() *serverset.Closing { return c.closing.Load() }
 
 // Report returns the progress of the closure, or nil if the server is open.
 func (c *Closer) Report() *backup.Closing { return c.report.Load() }
 
-// Loop works until ctx ends. It sends nothing to a server that is open.
+// Loop keeps clients out whenever the server is closed for a cutover, until ctx ends. It sends nothing to a server that
+// is open.
 func (c *Closer) Loop(ctx context.Context) {
 	for {
 		select {
@@ -79,19 +81,20 @@ func (c *Closer) Loop(ctx context.Context) {
 	}
 }
 
-// keepClosed keeps clients out until the closure with an ID is removed or replaced, or ctx ends.
-func (c *Closer) keepClosed(ctx context.Context, id string) {
+// keepClosed carries out one closure, the request to close the server for a cutover. It repeatedly ends client sessions
+// and takes the last backups. It returns when the closure is removed or replaced, or ctx ends.
+func (c *Closer) keepClosed(ctx context.Context, closureID string) {
 	active := activeClosure{
 		Closer:  c,
 		session: c.NewSysadminSession(),
-		state:   backup.Closing{ID: id},
+		state:   backup.Closing{ID: closureID},
 		working: &sync.WaitGroup{},
 	}
 	defer active.session.Close()
 
 	for {
 		closure := c.closure.Load()
-		if ctx.Err() != nil || closure == nil || closure.ID != id {
+		if ctx.Err() != nil || closure == nil || closure.ID != closureID {
 			break
 		}
 
@@ -106,9 +109,9 @@ func (c *Closer) keepClosed(ctx context.Context, id string) {
 	if ctx.Err() == nil {
 		c.Log.Info("Server is open again")
 
-		// The store must no longer call those backups the last ones. After a failure, the next log
-		// interval tries again.
-		if active.published {
+		// Clients can commit again, so the store must no longer call those backups the last ones. Save rewrites that
+		// list. If it fails, the next log interval tries again.
+		if active.lastBackupsPublished {
 			c.LogOnce("withdraw the last backups", c.deps.Save(ctx))
 		}
 	}

@@ -31,26 +31,29 @@ type activeClosure struct {
 	*Closer
 	session *local.SysadminSession
 	state   backup.Closing
-	// notBefore is the monotonic time from which on the last backups may begin.
-	notBefore time.Duration
+	// earliestBackupAt is the monotonic time from which on the last backups may begin.
+	earliestBackupAt time.Duration
 	// backgroundResult receives the result of the background work, which cancel stops. It is nil if there is none.
 	backgroundResult chan error
 	cancel           context.CancelFunc
 	working          *sync.WaitGroup
 	// lastBackups is filled by the background work that takes them.
 	lastBackups *serverset.Closing
-	// published is true once the saved logins and jobs in the store may name the last backups.
-	published bool
+	// lastBackupsPublished is true once the saved logins and jobs in the store may name the last backups.
+	lastBackupsPublished bool
 }
 
-// advance ends the sessions of clients, and continues with the last backups if there was none.
+// advance does one round of closing the server for a cutover. It ends all client sessions. Once no client has been seen
+// for a while, it takes the last backups in the background. A client that connects later makes those backups start
+// again.
 func (a *activeClosure) advance(ctx context.Context, stage v1alpha1.ClosureStage) {
-	// A result counts only if the search after it finds no client.
+	// Look for a result of the background work first. It counts only if no client is found afterward.
 	hasResult := len(a.backgroundResult) > 0
 
 	client, err := a.killClientSessions(ctx)
 	finished := !a.state.Finished.IsZero()
-	if client != "" && a.published {
+	// Report a client that came after the last backups, because they can lack its commits.
+	if client != "" && a.lastBackupsPublished {
 		a.state.Late = client + " had a session at " + humanize.RFC3339(a.Clock.Now().Wall)
 		a.LogOnce("session on a closed server",
 			fmt.Errorf("%s has connected after the last backups, and may have committed", client))
@@ -58,28 +61,28 @@ func (a *activeClosure) advance(ctx context.Context, stage v1alpha1.ClosureStage
 
 	switch {
 	case a.Config.Group != "" && a.View.Snapshot().LastRole != ag.RolePrimary:
-		a.restartAndWait("waiting to be the primary")
+		a.discardBackupsAndWait("waiting to be the primary")
 	case finished && (client == "" || stage == v1alpha1.ClosureHandedOver):
 		// The last backups stay valid, or the standby has taken over and they cannot be repeated.
 	case err != nil:
-		a.restartAndWait("cannot end the sessions of clients: " + err.Error())
+		a.discardBackupsAndWait("cannot end the sessions of clients: " + err.Error())
 	case client != "":
-		a.restartAndWait("ending the sessions of " + client + "; if it connects again and again, stop it")
+		a.discardBackupsAndWait("ending the sessions of " + client + "; if it connects again and again, stop it")
 	case stage == v1alpha1.ClosureBegun:
-		a.restartAndWait("waiting for the Services to close")
+		a.discardBackupsAndWait("waiting for the Services to close")
 	case hasResult:
 		a.handleBackgroundResult(ctx, <-a.backgroundResult)
-	case a.backgroundResult == nil && a.Clock.Now().Mono >= a.notBefore:
+	case a.backgroundResult == nil && a.Clock.Now().Mono >= a.earliestBackupAt:
 		a.startLastBackups(ctx)
 	}
 }
 
-// restartAndWait discards the last backups, because a client can have committed after them. New ones may begin after
-// quietPeriod. step is shown meanwhile.
-func (a *activeClosure) restartAndWait(step string) {
+// discardBackupsAndWait discards the last backups of a cutover, because a client can have committed after them. New
+// ones may begin after quietPeriod. Until then, the status shows waitReason.
+func (a *activeClosure) discardBackupsAndWait(waitReason string) {
 	a.discardLastBackups()
-	a.state.Step = step
-	a.notBefore = a.Clock.Now().Mono + quietPeriod
+	a.state.Step = waitReason
+	a.earliestBackupAt = a.Clock.Now().Mono + quietPeriod
 }
 
 // discardLastBackups stops the background work, and forgets the backups that it has taken. They stay in the store.
@@ -109,14 +112,16 @@ func (a *activeClosure) runInBackground(ctx context.Context, step string, work f
 	})
 }
 
-// startLastBackups backs up all databases in the background, and collects in lastBackups where each backup ends.
+// startLastBackups takes the last backup of each database before a cutover, in the background. It collects in
+// lastBackups where each backup ends, so that the standby can tell when it has everything.
 func (a *activeClosure) startLastBackups(ctx context.Context) {
 	ends := &serverset.Closing{ID: a.state.ID}
 	a.lastBackups = ends
 	a.runInBackground(ctx, "taking the last backups", func(ctx context.Context) error {
 		sets, err := a.deps.BackUpLast(ctx)
 		for _, set := range sets {
-			if !a.Config.Containment().System(set.Database) { // a standby gets their logins and jobs from the set
+			// A standby does not restore a contained group's master and msdb. It gets the logins and jobs separately.
+			if !a.Config.Containment().System(set.Database) {
 				ends.Ends = append(ends.Ends, serverset.EndOf(set))
 			}
 		}
@@ -125,19 +130,21 @@ func (a *activeClosure) startLastBackups(ctx context.Context) {
 	})
 }
 
-// handleBackgroundResult continues after one of the two pieces of background work: first the last backups, and then the
-// saving of the logins and jobs, which names those backups.
+// handleBackgroundResult continues a cutover when its background work has ended with err. That work has two phases.
+// First the last backups are taken. Then the logins and jobs are saved to the store, along with the list of those
+// backups.
 func (a *activeClosure) handleBackgroundResult(ctx context.Context, err error) {
 	if err != nil {
-		a.restartAndWait("trying again: " + err.Error())
-		a.notBefore += retryPause
+		a.discardBackupsAndWait("trying again: " + err.Error())
+		a.earliestBackupAt += retryPause
 
 		return
 	}
 
+	// a.closing holds the list that gets saved. It is nil until the first phase has ended.
 	backupsJustEnded := a.closing.Swap(a.lastBackups) == nil
 	if backupsJustEnded {
-		a.published = true
+		a.lastBackupsPublished = true
 		a.runInBackground(ctx, "saving the logins and jobs", a.deps.Save)
 
 		return

@@ -46,37 +46,40 @@ var _ restore.Foreign = (*importBackups)(nil)
 // refreshLibrary lists the origin, and reads the headers of the files that the import may need.
 func (b *importBackups) refreshLibrary(ctx context.Context) error {
 	return b.restorer.WithSysadmin(ctx, func(conn mssql.Conn) error {
-		s := b.shared.snapshot()
+		state := b.shared.snapshot()
 		search := foreign.Search{
 			Wanted:  b.task.Source.Database,
 			NewName: b.task.Name,
-			All:     s.readAll || b.task.Source.Store == nil,
+			// Read every file if the user asks for that, or if the files are an upload, which has no store.
+			All: state.readAll || b.task.Source.Store == nil,
 		}
-		search.TrustNames = s.trustNames
+		search.TrustNames = state.trustNames
 
 		// A cutover with data loss has no last backup that would show a missing one, so it must read all newer files.
-		endsUnproven := s.cutover != nil && s.cutover.AllowDataLoss
-		search.Follow = b.task.Import.Follow && !endsUnproven
+		allowsDataLoss := state.cutover != nil && state.cutover.AllowDataLoss
+		search.Follow = b.task.Import.Follow && !allowsDataLoss
 
+		// Once the import has begun, the search continues from the last restored backup.
 		if b.position != nil {
 			search.Last = &b.position.Last
 		}
 
-		err := b.library.refreshHeaders(ctx, conn, s.origin, search)
-		b.shared.update(func(s *importState) { s.unreadNote = b.library.unreadNote })
+		err := b.library.refreshHeaders(ctx, conn, state.origin, search)
+		b.shared.update(func(state *importState) { state.unreadNote = b.library.unreadNote })
 		b.listingIsFresh.Store(err == nil)
 
 		return err
 	})
 }
 
-// refreshIfNeeded refreshes the library of an import that has begun. An import without follow takes only the files that
-// were there at its start, unless its listing is out of date, or the task now asks for the files that were not read.
+// refreshIfNeeded lists the import's source files again if they can have changed. An import with follow always does.
+// Any other import keeps its first listing, unless that has turned out to be out of date.
 func (b *importBackups) refreshIfNeeded(ctx context.Context) error {
 	if b.task.Import.Follow || !b.listingIsFresh.Load() {
 		return b.refreshLibrary(ctx)
 	}
 
+	// Some files were skipped, and the user has since asked to read them all.
 	if b.library.unreadNote != "" && b.shared.snapshot().readAll {
 		return b.refreshLibrary(ctx)
 	}
@@ -94,8 +97,11 @@ func (b *importBackups) chooseDatabase() (*foreign.Database, []backup.Obstacle) 
 	return b.library.buildCatalog().Choose(b.task.Source.Database, b.task.Name)
 }
 
-// Plan implements [restore.Backups]. The library, not the caller, knows which sets were refused.
+// Plan implements [restore.Backups]. It reads the source files, and plans the import up to their newest backup.
+// Obstacles are returned as a [restore.Refusal]. The time and the refused sets are ignored, because the library marks
+// refused sets itself.
 func (b *importBackups) Plan(ctx context.Context, _ time.Time, _ []string) (archive.Plan, error) {
+	// The database has its full backup already, so the caller looks for a newer one.
 	if b.position != nil {
 		return b.planAgain(ctx)
 	}
@@ -105,6 +111,7 @@ func (b *importBackups) Plan(ctx context.Context, _ time.Time, _ []string) (arch
 	var obstacles []backup.Obstacle
 
 	err := b.refreshLibrary(ctx)
+	// Before the first RESTORE statement, an unreadable store refuses the import.
 	if failure, ofStore := errors.AsType[*store.Error](err); ofStore && !b.sentStatement {
 		return archive.Plan{}, restore.Refusal{{
 			Reason:  backup.ObstacleStore,
@@ -131,17 +138,19 @@ func (b *importBackups) Plan(ctx context.Context, _ time.Time, _ []string) (arch
 	return archive.Plan{Restore: plan}, err
 }
 
-// makeRoom deletes downloads if the database does not fit beside them. They are downloaded again when their turn comes.
+// makeRoom deletes the backup files that were downloaded for their headers, if the database would not fit beside them.
+// They are downloaded again when their turn comes.
 func (b *importBackups) makeRoom(ctx context.Context, plan chain.Restore) error {
-	var pending, largest int64
+	// Find the size of the largest backup, and of the largest one that still needs a download.
+	var largestPending, largestBackup int64
 	for _, step := range plan.Steps {
-		largest = max(largest, step.Set.Bytes())
+		largestBackup = max(largestBackup, step.Set.Bytes())
 		if slices.ContainsFunc(step.Set.Files, func(f chain.File) bool { return b.InSpool(f) == "" }) {
-			pending = max(pending, step.Set.Bytes())
+			largestPending = max(largestPending, step.Set.Bytes())
 		}
 	}
 
-	checked, err := b.restorer.PlanOf(ctx, "", plan, pending)
+	checked, err := b.restorer.PlanOf(ctx, "", plan, largestPending)
 	lacksSpace := slices.ContainsFunc(checked.Obstacles, func(o backup.Obstacle) bool {
 		return o.Reason == backup.ObstacleSpace
 	})
@@ -151,16 +160,17 @@ func (b *importBackups) makeRoom(ctx context.Context, plan chain.Restore) error 
 
 	// The checks count on room for the largest backup. If that is the full backup and it is downloaded, it can stay.
 	keep := map[string]bool{}
-	if full := &plan.Steps[0].Set; full.Bytes() == largest && pending < largest {
+	if full := &plan.Steps[0].Set; full.Bytes() == largestBackup && largestPending < largestBackup {
 		for _, f := range full.Files {
 			keep[f.Key] = true
 		}
 	}
 
-	return b.library.keepOnly(keep)
+	return b.library.removeDownloadsExcept(keep)
 }
 
-// planAgain looks for a full backup that leads further than the database can continue.
+// planAgain plans a fresh start from a full backup, for an import whose new backups no longer continue the database.
+// The error is an [*archive.PlanError] if the files allow no such plan.
 func (b *importBackups) planAgain(ctx context.Context) (archive.Plan, error) {
 	if err := b.refreshIfNeeded(ctx); err != nil {
 		return archive.Plan{}, err
@@ -177,7 +187,8 @@ func (b *importBackups) planAgain(ctx context.Context) (archive.Plan, error) {
 	}
 }
 
-// planAndCheck plans from the library, and makes the checks that are special to the files of another server.
+// planAndCheck plans an import from the headers that were read. The obstacles name gaps in the backups, and features of
+// the source database that this server lacks.
 func (b *importBackups) planAndCheck(ctx context.Context) (plan chain.Restore, obstacles []backup.Obstacle, _ error) {
 	source, obstacles := b.chooseDatabase()
 	if source == nil {
@@ -194,9 +205,11 @@ func (b *importBackups) planAndCheck(ctx context.Context) (plan chain.Restore, o
 	b.updateReport(source, last)
 
 	if !b.task.Import.Follow {
+		// No more files will arrive, so the plan must reach the end of the backups.
 		obstacles = source.Incomplete(last)
 	}
 
+	// Compare the features that the database uses with those of this server.
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 
@@ -224,16 +237,16 @@ func (b *importBackups) planAndCheck(ctx context.Context) (plan chain.Restore, o
 	return plan, append(obstacles, features...), nil
 }
 
-// updateReport publishes the source database and the last set that the import has restored, or is about to restore. If
-// the files do not have that set, the previous one stays in the report.
-func (b *importBackups) updateReport(source *foreign.Database, last chain.Set) {
+// updateReport publishes the import's source database, its newest backup, and the files that are left out. lastSet is
+// the newest backup that is restored or planned. If the files do not contain it, the report keeps the previous one.
+func (b *importBackups) updateReport(source *foreign.Database, lastSet chain.Set) {
 	report := backup.ImportReport{
 		Database: source.SourceName(),
 		LeftOut:  source.LeftOut(),
 		Last:     b.shared.snapshot().report.Last,
 		Server:   b.shared.snapshot().report.Server,
 	}
-	if found := source.Backup(last.ID); found != nil {
+	if found := source.Backup(lastSet.ID); found != nil {
 		report.Last = found.ToImportedSet()
 		report.Server = found.Source
 	}
@@ -246,21 +259,22 @@ func (b *importBackups) updateReport(source *foreign.Database, last chain.Set) {
 	b.shared.update(func(s *importState) { s.report = report })
 }
 
-// Next implements [restore.Followed].
-func (b *importBackups) Next(ctx context.Context, from chain.Position, _ []string) (chain.Continuation, error) {
-	b.position = &from
+// Next implements [restore.Followed]. It returns the backups in the source files that continue the database from its
+// position.
+func (b *importBackups) Next(ctx context.Context, position chain.Position, _ []string) (chain.Continuation, error) {
+	b.position = &position
 	if err := b.refreshIfNeeded(ctx); err != nil {
 		return chain.Continuation{}, err
 	}
 
 	source, _ := b.chooseDatabase()
 	if source == nil {
-		return chain.Continuation{Head: from.Last}, nil // the source has deleted its old backups
+		return chain.Continuation{Head: position.Last}, nil // the source has deleted its old backups
 	}
 
-	// A missing certificate would refuse all steps. Left to SQL Server, it stops only the log that needs it, so that a
-	// cutover with data loss gets those before.
-	next := chain.Next(source.Archive(), source.Locate(from), nil)
+	// Clear the TDE certificate of each log backup, so that the checks do not refuse all steps for a missing one. SQL
+	// Server then stops only at the log that needs it, and a cutover with data loss gets the earlier logs.
+	next := chain.Next(source.Archive(), source.Locate(position), nil)
 	for i := range next.Steps {
 		if set := &next.Steps[i].Set; set.Kind == chain.Log {
 			set.TDE = ""
@@ -270,7 +284,8 @@ func (b *importBackups) Next(ctx context.Context, from chain.Position, _ []strin
 	return next, nil
 }
 
-// Fetch implements [restore.Backups].
+// Fetch implements [restore.Backups]. It downloads a source file to path. A failure can mean that the file has changed,
+// so the source is listed again before the next plan.
 func (b *importBackups) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
 	err := b.shared.snapshot().origin.fetchFile(ctx, file, path, progress)
 	if err != nil {
@@ -280,12 +295,14 @@ func (b *importBackups) Fetch(ctx context.Context, file chain.File, path string,
 	return err
 }
 
-// InSpool implements [restore.Foreign].
+// InSpool implements [restore.Foreign]. It returns the local path of a file that was uploaded, or already downloaded
+// for its headers. Otherwise it returns "".
 func (b *importBackups) InSpool(file chain.File) string {
 	return cmp.Or(b.shared.snapshot().origin.pathInSpool(file.Key), b.library.downloadedPath(file.Key))
 }
 
-// FileName implements [restore.Foreign].
+// FileName implements [restore.Foreign]. It returns the name that a file has in the source, or its key if the file is
+// no longer listed.
 func (b *importBackups) FileName(file chain.File) string {
 	if known := b.library.findFile(file.Key); known != nil {
 		return known.Name
@@ -294,14 +311,16 @@ func (b *importBackups) FileName(file chain.File) string {
 	return file.Key
 }
 
-// RemoveDownloads implements [restore.Foreign].
+// RemoveDownloads implements [restore.Foreign]. It deletes all files that were downloaded for their headers, and their
+// folder. A failure is only logged.
 func (b *importBackups) RemoveDownloads() {
 	b.restorer.LogOnce("downloads of an import",
-		errors.Join(b.library.keepOnly(nil), b.library.disk.Remove(b.library.folder)))
+		errors.Join(b.library.removeDownloadsExcept(nil), b.library.disk.Remove(b.library.folder)))
 }
 
-// RunVerified implements [restore.Foreign]. A set that continues the database is verified first, because half of it
-// would leave the database unusable.
+// RunVerified implements [restore.Foreign]. It calls statement, which restores a backup set. A log or differential
+// backup is verified first, because half of it would leave the database unusable. A set that is damaged or does not fit
+// is marked, so that later plans avoid it.
 func (b *importBackups) RunVerified(
 	ctx context.Context,
 	conn mssql.Conn,
@@ -337,17 +356,17 @@ func (b *importBackups) RunVerified(
 	return &store.Error{Reason: store.ReasonDamaged, Message: why}
 }
 
-// compareWithFiles compares the restored database with the files after a poll, and updates the position and the report.
-// source is nil if the files have no backups of the database. behind is true if more backups can be applied at once.
-// Otherwise gap says why newer backups cannot be applied, if there are any.
+// compareWithFiles finds out what the source files have beyond the restored database, and updates the position and the
+// report. source is nil if they have no backups of it. hasMore is true if further backups can be applied now. Otherwise
+// gap names what is missing, if anything.
 func (b *importBackups) compareWithFiles(
-	standing restore.FollowStatus,
-) (source *foreign.Database, gap []backup.Obstacle, behind bool) {
+	status restore.FollowStatus,
+) (source *foreign.Database, gap []backup.Obstacle, hasMore bool) {
 	if b.position == nil {
 		b.position = &chain.Position{}
 	}
 
-	b.position.Last = standing.Last
+	b.position.Last = status.Last
 
 	source, _ = b.chooseDatabase()
 	if source == nil {
@@ -357,31 +376,33 @@ func (b *importBackups) compareWithFiles(
 	position := source.Locate(*b.position)
 	b.updateReport(source, position.Last)
 
-	behind = len(chain.Next(source.Archive(), position, nil).Steps) > 0
-	if !behind {
+	hasMore = len(chain.Next(source.Archive(), position, nil).Steps) > 0
+	if !hasMore {
 		gap = source.Gap(position.Last)
 		if !b.task.Import.Follow {
 			gap = source.Incomplete(position.Last)
 		}
 	}
 
-	return source, gap, behind
+	return source, gap, hasMore
 }
 
-// shouldRecover reports whether the database is recovered now, and publishes what a cutover still waits for. It is the
-// import's [restore.Follow.ShouldRecover].
-func (b *importBackups) shouldRecover(standing restore.FollowStatus) bool {
-	source, gap, behind := b.compareWithFiles(standing)
-	pollFailed := standing.Problem != ""
+// shouldRecover reports whether the import ends now, so that its database is recovered. An import with follow ends at a
+// cutover, once it has the last backup or the user accepts data loss. Any other import ends when it has all backups.
+// shouldRecover also updates the import's report.
+func (b *importBackups) shouldRecover(status restore.FollowStatus) bool {
+	source, gap, hasMore := b.compareWithFiles(status)
+	pollFailed := status.Problem != ""
 
 	cutover := b.shared.snapshot().cutover
+	// waitsFor says what a requested cutover still lacks. It is empty if nothing is missing.
 	var waitsFor string
 	switch {
 	case cutover == nil:
 	case pollFailed:
-		waitsFor = standing.Problem
+		waitsFor = status.Problem
 	case source == nil:
-		waitsFor = "the source has no backups of " + standing.Last.Database
+		waitsFor = "the source has no backups of " + status.Last.Database
 	default:
 		waitsFor = source.WhyNotReadyForCutover(cutover.BackupName, source.Locate(*b.position).Last)
 	}
@@ -390,21 +411,22 @@ func (b *importBackups) shouldRecover(standing restore.FollowStatus) bool {
 	b.shared.update(func(state *importState) {
 		// Only a poll that began after the request has seen all backups that the user knew of.
 		isStillRequested := cutover != nil && state.cutover != nil && *state.cutover == *cutover
-		isCutoverDue := isStillRequested && strings.HasPrefix(standing.Round, cutoverRoundPrefix(cutover))
-		canApplyMore := behind && !pollFailed
+		isCutoverDue := isStillRequested && strings.HasPrefix(status.Round, cutoverRoundPrefix(cutover))
+		canApplyMore := hasMore && !pollFailed
 
 		if b.task.Import.Follow {
 			recovers = isCutoverDue && (waitsFor == "" || (cutover.AllowDataLoss && !canApplyMore))
 		} else {
-			hasAllBackups := source != nil && len(gap) == 0 && !behind
+			hasAllBackups := source != nil && len(gap) == 0 && !hasMore
 			recovers = hasAllBackups && !pollFailed
 		}
 
 		state.report.Gap = restore.Refusal(gap).Error()
 		state.report.Waits = waitsFor
+		// Complete means a cutover without data loss.
 		state.report.Complete = recovers && isCutoverDue && waitsFor == ""
-		state.ending = recovers
-		state.behind = canApplyMore
+		state.isRecovering = recovers
+		state.canApplyMore = canApplyMore
 	})
 
 	return recovers
@@ -412,14 +434,14 @@ func (b *importBackups) shouldRecover(standing restore.FollowStatus) bool {
 
 // CheckCanFinish implements [restore.Foreign]. An import without follow fails if a backup that the checks
 // counted on cannot be restored.
-func (b *importBackups) CheckCanFinish(standing restore.FollowStatus) error {
-	if b.task.Import.Follow || !standing.Usable || standing.Problem != "" {
+func (b *importBackups) CheckCanFinish(status restore.FollowStatus) error {
+	if b.task.Import.Follow || !status.Usable || status.Problem != "" {
 		return nil
 	}
 
-	switch source, gap, _ := b.compareWithFiles(standing); {
+	switch source, gap, _ := b.compareWithFiles(status); {
 	case source == nil:
-		return errors.New("the backups of " + standing.Last.Database + " were removed during the import")
+		return errors.New("the backups of " + status.Last.Database + " were removed during the import")
 	case len(gap) > 0:
 		return errors.New(restore.Refusal(gap).Error())
 	}
@@ -427,9 +449,9 @@ func (b *importBackups) CheckCanFinish(standing restore.FollowStatus) error {
 	return nil
 }
 
-// Record implements [restore.Foreign].
-func (b *importBackups) Record(r *backup.RestoreReport) {
-	s := b.shared.snapshot()
-	r.Import = &s.report
-	r.Notes = slices.Concat(r.Notes, s.allNotes())
+// Record implements [restore.Foreign]. It adds the import's details and notes to the final report of the restore.
+func (b *importBackups) Record(report *backup.RestoreReport) {
+	state := b.shared.snapshot()
+	report.Import = &state.report
+	report.Notes = slices.Concat(report.Notes, state.allNotes())
 }

@@ -21,11 +21,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// headerTimeout bounds the statements about a file. To list all sets, SQL Server reads through a
-// compressed one, and shows no progress.
-func headerTimeout(bytes int64) time.Duration {
-	const slowest = 5 << 20 // bytes a second
-	return time.Hour + time.Duration(bytes/slowest)*time.Second
+// headerTimeout returns the time limit for reading the headers of a backup file. It grows with the file's size, because
+// SQL Server reads through a whole compressed file to list its backup sets.
+func headerTimeout(fileBytes int64) time.Duration {
+	const slowestReadRate = 5 << 20 // bytes a second
+	return time.Hour + time.Duration(fileBytes/slowestReadRate)*time.Second
 }
 
 const msgNoCertificate = 33111
@@ -62,8 +62,9 @@ func queryRows(ctx context.Context, conn mssql.Conn, batch string) ([]mssql.Row,
 	return mssql.Rows(conn.Query(ctx, batch))
 }
 
-// readHeaders fills in a file's stripe and headers, or its problem. Of an incomplete file it reads only the first set.
-// It returns an error only for a failure that is not the file's fault.
+// readHeaders has SQL Server read the headers of a backup file, and stores them in file. If the file is unusable,
+// file.Problem says why, and file.Doubtful marks one that may be a backup all the same. The error is only for a failure
+// that is not the file's fault.
 func readHeaders(ctx context.Context, conn mssql.Conn, file *foreign.File, spooled spooledFile) error {
 	ctx, cancel := context.WithTimeout(ctx, headerTimeout(file.Bytes))
 	defer cancel()
@@ -72,11 +73,13 @@ func readHeaders(ctx context.Context, conn mssql.Conn, file *foreign.File, spool
 	file.Doubtful = false
 	file.Locked = ""
 
+	// Of a file that is still arriving, only the first backup set can be read.
 	position := 1
 	if spooled.isComplete {
 		position = 0 // All sets are listed.
 	}
 
+	// The media label tells which stripe of a backup this file is.
 	label, err := queryRows(ctx, conn, tsql.MediaLabel(spooled.path))
 	var rows []mssql.Row
 	if err == nil && len(label) > 0 {
@@ -98,7 +101,7 @@ func readHeaders(ctx context.Context, conn mssql.Conn, file *foreign.File, spool
 		// A file can have thousands of log backups, and SQL Server may read through the file for each. So only the last
 		// one is asked for its certificate, which shows whether the certificate was rotated.
 		if header.Kind != chain.Log {
-			err = cmp.Or(err, readFiles(ctx, conn, &header, spooled.path))
+			err = cmp.Or(err, readFileList(ctx, conn, &header, spooled.path))
 		} else if i == len(rows)-1 {
 			err = cmp.Or(err, readLogCertificate(ctx, conn, &header, spooled.path))
 		}
@@ -107,9 +110,10 @@ func readHeaders(ctx context.Context, conn mssql.Conn, file *foreign.File, spool
 	}
 
 	if err == nil && spooled.isComplete {
-		err = verifyShort(ctx, conn, file, spooled.path)
+		err = verifySetsThatSeemCutShort(ctx, conn, file, spooled.path)
 	}
 
+	// Turn an error about the file into its Problem.
 	switch {
 	case err != nil && !isAboutFile(err):
 		return err
@@ -132,13 +136,14 @@ func readHeaders(ctx context.Context, conn mssql.Conn, file *foreign.File, spool
 	return nil
 }
 
-// verifyShort runs RESTORE VERIFYONLY for each set whose header states more bytes than the complete file has. If the
-// set is sound, its size is marked as inexact. The same holds if its certificate is missing, which is
-// then the obstacle.
-func verifyShort(ctx context.Context, conn mssql.Conn, file *foreign.File, path string) error {
+// verifySetsThatSeemCutShort checks the backup sets whose header states more bytes than the file has. If RESTORE
+// VERIFYONLY accepts such a set, only the stated size is wrong. The set is then marked Inexact, so that it no longer
+// counts as cut short.
+func verifySetsThatSeemCutShort(ctx context.Context, conn mssql.Conn, file *foreign.File, path string) error {
 	for i := range file.Headers {
 		if header := &file.Headers[i]; !header.Inexact && file.IsCutShort(header.Position) {
 			_, err := queryRows(ctx, conn, tsql.VerifyBackup([]string{path}, header.Position))
+			// A set without its certificate cannot be verified. The certificate is then the obstacle to report.
 			header.Inexact = err == nil || missingThumbprint(err) != ""
 			if err != nil && !isAboutFile(err) {
 				return err
@@ -149,9 +154,10 @@ func verifyShort(ctx context.Context, conn mssql.Conn, file *foreign.File, path 
 	return nil
 }
 
-// parseHeader reads a row of RESTORE HEADERONLY. Only columns that SQL Server 2017 has are used.
-func parseHeader(row mssql.Row) (header foreign.Header, finished bool) {
-	finished = backupheader.Describe(&header.Set, row)
+// parseHeader converts a row of RESTORE HEADERONLY, using only columns that SQL Server 2017 has. isReadable is false if
+// the row does not describe a finished backup.
+func parseHeader(row mssql.Row) (header foreign.Header, isReadable bool) {
+	isReadable = backupheader.Describe(&header.Set, row)
 
 	header.Position = int(row.Int("Position"))
 	header.Start = row.Time("BackupStartDate").UTC()
@@ -163,10 +169,11 @@ func parseHeader(row mssql.Row) (header foreign.Header, finished bool) {
 	header.Contained = row.Bool("Containment")
 	header.Encryptor = formatThumbprint(row.Bytes("EncryptorThumbprint"))
 	header.ReadOnly = row.Bool("IsReadOnly")
+	// For these backups, the stated size cannot prove that the file is cut short.
 	header.Inexact = row.Bool("Compressed") || row.Bool("IsSnapshot")
 	header.Binding = backupheader.GUID(row, "BindingID")
 
-	return header, finished
+	return header, isReadable
 }
 
 func formatThumbprint(b []byte) string { return strings.ToUpper(hex.EncodeToString(b)) }
@@ -184,11 +191,12 @@ func missingThumbprint(err error) string {
 	return ""
 }
 
-// readLogCertificate adds the TDE certificate of a log backup, if SQL Server tells it. The log can also need the
-// certificate from before a rotation, which only its restore shows.
+// readLogCertificate sets header.TDE to the thumbprint of a log backup's TDE certificate, if SQL Server tells it. After
+// a rotation the backup can also need the earlier certificate, which only its restore shows.
 func readLogCertificate(ctx context.Context, conn mssql.Conn, header *foreign.Header, path string) error {
+	// Read the file list into a copy, because only the thumbprint is wanted.
 	withFiles := *header
-	if err := readFiles(ctx, conn, &withFiles, path); err != nil && !isAboutFile(err) {
+	if err := readFileList(ctx, conn, &withFiles, path); err != nil && !isAboutFile(err) {
 		return err
 	}
 
@@ -197,11 +205,12 @@ func readLogCertificate(ctx context.Context, conn mssql.Conn, header *foreign.He
 	return nil
 }
 
-// readFiles adds what RESTORE FILELISTONLY tells. Without the certificate of an encrypted set, that is
-// only its thumbprint.
-func readFiles(ctx context.Context, conn mssql.Conn, header *foreign.Header, path string) error {
+// readFileList adds to a header what RESTORE FILELISTONLY tells about the database: its size, its special files and its
+// TDE certificate. If the server lacks a certificate, only that thumbprint can be learned.
+func readFileList(ctx context.Context, conn mssql.Conn, header *foreign.Header, path string) error {
 	rows, err := queryRows(ctx, conn, tsql.BackupFiles([]string{path}, header.Position))
 	if mssql.AsError(err).Has(msgNoCertificate) {
+		// The missing certificate is either that of the backup's own encryption (Encryptor), or that of TDE.
 		if thumbprint := missingThumbprint(err); thumbprint != header.Encryptor {
 			header.TDE = thumbprint
 		}

@@ -37,8 +37,8 @@ type Importer struct {
 // entry is an import that was asked for.
 type entry struct {
 	*importBackups
-	// asked is when the last task arrived.
-	asked time.Time
+	// askedAt is when the last task arrived.
+	askedAt time.Time
 	// source has the store and the credentials that the origin was opened with.
 	source backup.Source
 	// extraPolls counts the polls that were requested ahead of their time. Each increase wakes the restore.
@@ -67,8 +67,8 @@ type importState struct {
 	stall    *backup.Stall
 	// unreadNote tells the user how many files were not read.
 	unreadNote string
-	// ending is true once the recovery is decided, and behind while the next poll has something to apply.
-	ending, behind bool
+	// isRecovering is true once the recovery is decided, and behind while the next poll has something to apply.
+	isRecovering, canApplyMore bool
 }
 
 func (s *importState) allNotes() []string {
@@ -97,7 +97,8 @@ func New(restorer *restore.Restorer, site *spool.Site) *Importer {
 	return &Importer{restorer: restorer, site: site, entries: map[string]*entry{}}
 }
 
-// newBackups returns the backups for an import. They have no origin yet, and keep none of the task's credentials.
+// newBackups returns the state for reading the source files of an import. It keeps no credentials. The caller must
+// still connect it to its origin, a store or an upload.
 func (m *Importer) newBackups(task ag.RestoreTask) *importBackups {
 	task.Source.Credentials = nil
 	backups := &importBackups{restorer: m.restorer, task: task}
@@ -114,13 +115,15 @@ func (m *Importer) newBackups(task ag.RestoreTask) *importBackups {
 	return backups
 }
 
-// Ask starts, continues or cancels an import, as [restore.Restorer.Ask] does. It does not wait.
+// Ask starts, continues or cancels an import, and returns its progress. It does not wait, so the caller repeats the
+// task until the answer is final.
 func (m *Importer) Ask(task ag.RestoreTask) ag.TaskAnswer {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	now := m.restorer.Clock.Now().Wall
+	// Forget the imports that are not running, and were not asked for in a while.
 	maps.DeleteFunc(m.entries, func(identity string, imported *entry) bool {
-		return now.Sub(imported.asked) > headerRetention && !m.restorer.Running(identity)
+		return now.Sub(imported.askedAt) > headerRetention && !m.restorer.Running(identity)
 	})
 
 	if task.Cancel {
@@ -134,16 +137,17 @@ func (m *Importer) Ask(task ag.RestoreTask) ag.TaskAnswer {
 		m.entries[task.Identity] = imported
 	}
 
-	imported.asked = now
+	imported.askedAt = now
 	if imported.finalAnswer != nil {
 		return *imported.finalAnswer
 	}
 
-	if answer, waits := m.openOrigin(imported, task); waits {
+	if answer, cannotProceed := m.openOrigin(imported, task); cannotProceed {
 		return answer
 	}
 
 	answer := m.askRestorer(imported, task)
+	// Without a store, the files are an upload. That is deleted next, so the answer must be remembered.
 	if task.Source.Store == nil && answer.State != ag.TaskRunning {
 		imported.finalAnswer = &answer
 	}
@@ -151,7 +155,8 @@ func (m *Importer) Ask(task ag.RestoreTask) ag.TaskAnswer {
 	return m.removeUploadIfEnded(task, answer)
 }
 
-// removeUploadIfEnded deletes the upload of an import that has ended.
+// removeUploadIfEnded deletes the uploaded files of an import if the answer shows that it has ended. It returns the
+// answer unchanged.
 func (m *Importer) removeUploadIfEnded(task ag.RestoreTask, answer ag.TaskAnswer) ag.TaskAnswer {
 	if answer.State != ag.TaskRunning {
 		m.restorer.LogOnce("files of an upload", uploads.RemoveOwnedBy(m.site.Disk, task.Import.Owner))
@@ -160,13 +165,14 @@ func (m *Importer) removeUploadIfEnded(task ag.RestoreTask, answer ag.TaskAnswer
 	return answer
 }
 
-// openOrigin connects an import to its store or its upload. If the import cannot proceed, waits is true, and the answer
+// openOrigin connects an import to the place of its files: a store, or an upload. If cannotProceed is true, the answer
 // says why.
-func (m *Importer) openOrigin(imported *entry, task ag.RestoreTask) (_ ag.TaskAnswer, waits bool) {
+func (m *Importer) openOrigin(imported *entry, task ag.RestoreTask) (_ ag.TaskAnswer, cannotProceed bool) {
 	if task.Source.Store == nil {
 		return m.openUpload(imported, task)
 	}
 
+	// The import is connected already, with the same store and credentials.
 	if reflect.DeepEqual(imported.source, task.Source) {
 		return ag.TaskAnswer{}, false
 	}
@@ -190,8 +196,9 @@ func (m *Importer) openOrigin(imported *entry, task ag.RestoreTask) (_ ag.TaskAn
 	return ag.TaskAnswer{}, false
 }
 
-// openUpload is openOrigin for uploaded files. An import that has not begun waits until its upload is complete.
-func (m *Importer) openUpload(imported *entry, task ag.RestoreTask) (_ ag.TaskAnswer, waits bool) {
+// openUpload connects an import to the files that the plugin has uploaded. mustWait is true if the upload cannot be
+// read, or if it is incomplete and the import has not begun. The answer then says why.
+func (m *Importer) openUpload(imported *entry, task ag.RestoreTask) (_ ag.TaskAnswer, mustWait bool) {
 	upload, err := uploads.OwnedBy(m.site.Disk, task.Import.Owner)
 	if err != nil {
 		stall := &backup.Stall{Message: "cannot read the upload: " + err.Error()}
@@ -210,6 +217,7 @@ func (m *Importer) openUpload(imported *entry, task ag.RestoreTask) (_ ag.TaskAn
 	}
 
 	if len(upload.Files) > 0 {
+		// Mark the upload as used, so that it is not deleted as stale.
 		m.restorer.LogOnce("files of an upload", uploads.Keep(m.site.Disk, upload, m.restorer.Clock.Now().Wall))
 	}
 
@@ -218,17 +226,18 @@ func (m *Importer) openUpload(imported *entry, task ag.RestoreTask) (_ ag.TaskAn
 	return ag.TaskAnswer{}, false
 }
 
-// cutoverRoundPrefix returns the start of [restore.Follow.Round], which encodes the cutover request. A poll's Round
-// thus shows which request was known when the poll began.
-func cutoverRoundPrefix(c *ag.ImportCutover) string {
-	if c == nil {
+// cutoverRoundPrefix encodes a cutover request, or nil, as text. That text begins the label (Round) of each poll for
+// new backups, so a finished poll shows which request it knew of.
+func cutoverRoundPrefix(cutover *ag.ImportCutover) string {
+	if cutover == nil {
 		return "none/"
 	}
 
-	return fmt.Sprintf("%q %t/", c.BackupName, c.AllowDataLoss)
+	return fmt.Sprintf("%q %t/", cutover.BackupName, cutover.AllowDataLoss)
 }
 
-// askRestorer hands the task to the restorer, and returns its answer with the import's own report added.
+// askRestorer starts or polls the restore that carries out an import. It returns the restore's answer, with the
+// import's own report added.
 func (m *Importer) askRestorer(imported *entry, task ag.RestoreTask) ag.TaskAnswer {
 	imported.shared.update(func(s *importState) {
 		s.cutover = task.Import.Cutover
@@ -238,7 +247,7 @@ func (m *Importer) askRestorer(imported *entry, task ag.RestoreTask) ag.TaskAnsw
 
 	// The restore polls at once whenever Round changes, so also when a certificate has been installed.
 	certificates := fmt.Sprint(task.Import.Certificates)
-	answer, standing := m.restorer.Follow(restore.Follow{
+	answer, status := m.restorer.Follow(restore.Follow{
 		Identity:      task.Identity,
 		Name:          task.Name,
 		Source:        cmp.Or(task.Source.Database, task.Name),
@@ -250,24 +259,26 @@ func (m *Importer) askRestorer(imported *entry, task ag.RestoreTask) ag.TaskAnsw
 	state := imported.shared.snapshot()
 	report := *cmp.Or(answer.Restore, &backup.RestoreReport{})
 
-	// While a cutover waits, each task causes a poll, because the source is closed to its clients by then.
-	isUrgent := state.cutover != nil || state.behind
-	if standing.Usable && standing.Problem == "" && isUrgent {
+	// Cause another poll at once if more backups are ready, or if a cutover waits, for which the source is closed to
+	// its clients.
+	isUrgent := state.cutover != nil || state.canApplyMore
+	if status.Usable && status.Problem == "" && isUrgent {
 		imported.extraPolls++
 	}
 
 	// A failure from before the last certificate was installed says nothing until the next poll has ended.
-	isRetrying := standing.Problem != "" && !strings.HasSuffix(standing.Round, certificates)
+	failurePredatesCertificates := status.Problem != "" && !strings.HasSuffix(status.Round, certificates)
 	stalledOnCertificate := report.Stall != nil && report.Stall.NeedsCertificate
-	if stalledOnCertificate && (isRetrying || standing.Problem == "") {
+	if stalledOnCertificate && (failurePredatesCertificates || status.Problem == "") {
 		report.Stall = nil
 	}
 
 	report.Stall = cmp.Or(state.stall, report.Stall)
 
+	// Only the final answer has its own import report. Until then, use the current state.
 	if report.Import == nil {
-		hasPolled := !standing.PolledAt.IsZero() && !isRetrying
-		isKeepingUp := standing.Usable && hasPolled && !state.ending
+		hasPolled := !status.PolledAt.IsZero() && !failurePredatesCertificates
+		isKeepingUp := status.Usable && hasPolled && !state.isRecovering
 		state.report.Following = task.Import.Follow && isKeepingUp
 		report.Import = &state.report
 		report.Notes = slices.Concat(report.Notes, state.allNotes())
@@ -281,27 +292,24 @@ func (m *Importer) askRestorer(imported *entry, task ag.RestoreTask) ag.TaskAnsw
 	answer.Step = cmp.Or(state.activity, answer.Step)
 
 	if report.Import.Following {
-		report.Import.Problem = standing.Problem
+		report.Import.Problem = status.Problem
 	}
 
 	return answer
 }
 
-// Plan says what the import of an upload would do, and changes nothing. name is that of the new database, and database
-// is the name in the files; both can be empty.
-//
-// Plan needs only the start of each file, so it does not know the later sets of a file that is still arriving. If SQL
-// Server cannot read the start of a backup, the plan has no database, and only the name is checked. The certificates of
-// importFrom are not installed yet, so a caller must ignore the obstacles about certificates that it has.
+// Plan previews the import of an upload, and changes nothing. newName is the name for the new database, and sourceName
+// is its name in the files. Both can be empty. Only the start of each file must have arrived. The certificates of
+// importFrom are not installed yet, so the caller must ignore obstacles about those.
 func (m *Importer) Plan(
 	ctx context.Context,
 	upload *uploads.Upload,
-	name, database string,
+	newName, sourceName string,
 ) (backup.RestorePlan, error) {
 	backups := m.newBackups(ag.RestoreTask{
 		Identity: upload.ID,
-		Name:     name,
-		Source:   backup.Source{Database: database},
+		Name:     newName,
+		Source:   backup.Source{Database: sourceName},
 		Import:   &ag.ImportTask{},
 	})
 	backups.shared.update(func(state *importState) { state.origin = uploadOrigin{Upload: upload, disk: m.site.Disk} })
@@ -311,18 +319,23 @@ func (m *Importer) Plan(
 		return backup.RestorePlan{}, err
 	}
 
-	chosen := foreign.DatabaseNameIn(database)
+	chosen := foreign.DatabaseNameIn(sourceName)
 	if source, _ := backups.chooseDatabase(); source != nil {
 		chosen = source.Name
 	}
 
-	if locked := backups.library.buildCatalog().CertificateObstacles(); len(locked) > 0 {
+	if missingCertificates := backups.library.buildCatalog().CertificateObstacles(); len(missingCertificates) > 0 {
 		// All else is checked when the certificate is there. Until then the caller's name for the database is trusted.
-		return backup.RestorePlan{Replica: m.restorer.Identity.Pod, Database: chosen, Obstacles: locked}, nil
+		return backup.RestorePlan{
+			Replica:   m.restorer.Identity.Pod,
+			Database:  chosen,
+			Obstacles: missingCertificates,
+		}, nil
 	}
 
+	// SQL Server cannot read the start of a file that is still arriving, so only the name can be checked.
 	if backups.library.hasDoubtfulIncompleteFile() {
-		return m.restorer.PlanOf(ctx, cmp.Or(name, foreign.DatabaseNameIn(database)), chain.Restore{}, 0)
+		return m.restorer.PlanOf(ctx, cmp.Or(newName, foreign.DatabaseNameIn(sourceName)), chain.Restore{}, 0)
 	}
 
 	plan, obstacles, err := backups.planAndCheck(ctx)
@@ -333,13 +346,14 @@ func (m *Importer) Plan(
 	if backups.library.hasIncompleteFiles() {
 		// What seems to be missing can be among the sets that have not arrived.
 		obstacles = slices.DeleteFunc(obstacles, func(o backup.Obstacle) bool {
-			return o.Reason == backup.ObstacleTime || (o.Reason == backup.ObstacleDatabase && database != "")
+			return o.Reason == backup.ObstacleTime || (o.Reason == backup.ObstacleDatabase && sourceName != "")
 		})
 	}
 
+	// Add the checks of this server, and the details of the import.
 	state := backups.shared.snapshot()
 	received, total := upload.Bytes()
-	result, err := m.restorer.PlanOf(ctx, cmp.Or(name, chosen), plan, total-received)
+	result, err := m.restorer.PlanOf(ctx, cmp.Or(newName, chosen), plan, total-received)
 	result.Database = chosen
 	result.Databases = backups.library.buildCatalog().Databases()
 	result.Import = &state.report

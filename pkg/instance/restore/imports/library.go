@@ -69,6 +69,7 @@ func (l *library) refreshHeaders(ctx context.Context, conn mssql.Conn, from orig
 	l.mergeListing(listed, certificates)
 
 	for {
+		// The search names the files to read next (Next), and those that the restore can use (Useful).
 		result := search.Step(l.files)
 		l.unreadNote = result.Note
 
@@ -82,10 +83,11 @@ func (l *library) refreshHeaders(ctx context.Context, conn mssql.Conn, from orig
 			}
 		}
 
-		if err := l.keepOnly(keep); err != nil || len(result.Next) == 0 {
+		if err := l.removeDownloadsExcept(keep); err != nil || len(result.Next) == 0 {
 			return err
 		}
 
+		// Last is set once the import has restored a backup.
 		hasBegun := search.Last != nil
 		var bytes int64
 		for _, file := range result.Next {
@@ -105,14 +107,15 @@ func (l *library) refreshHeaders(ctx context.Context, conn mssql.Conn, from orig
 	}
 }
 
-// readFileWithRetries reads a file, and retries while the store is unreachable, because ending the poll would delete
-// the downloads. An import that has begun does not retry, because it must be able to end without the store.
+// readFileWithRetries reads the headers of a file. While the store is unreachable it retries, because failing would
+// delete the downloads so far. If importHasBegun, it does not retry, because such an import must be able to end without
+// the store.
 func (l *library) readFileWithRetries(
 	ctx context.Context,
 	conn mssql.Conn,
 	from origin,
 	file *foreign.File,
-	hasBegun bool,
+	importHasBegun bool,
 ) error {
 	defer l.showStall(nil)
 
@@ -120,11 +123,12 @@ func (l *library) readFileWithRetries(
 	nextPause := local.Backoff(time.Second, restore.PollInterval)
 	for {
 		err := l.readFile(ctx, conn, from, file)
-		if hasBegun || !isTransient(err) {
+		if importHasBegun || !isTransient(err) {
 			return err
 		}
 
 		pause := nextPause()
+		// The last argument selects the remedies for an import.
 		retries = retries.After(err, l.now(), pause, true)
 		l.showActivity("trying again: " + err.Error())
 		l.showStall(retries.Stall)
@@ -142,21 +146,23 @@ func isTransient(err error) bool {
 	}, store.ReasonOf(err))
 }
 
-// mergeListing replaces the files with a new listing, and keeps the headers of those that need not be read again.
-// certificates has the thumbprints of the server's certificates.
+// mergeListing replaces the library's files with a new listing of the source. An unchanged file keeps the headers that
+// were read. Any other file is marked unread. certificates has the thumbprints on the server, which can make an
+// encrypted file readable now.
 func (l *library) mergeListing(listed []foreign.File, certificates []string) {
 	index := make(map[string]int, len(listed))
 	for i := range listed {
 		file := &listed[i]
 		index[file.Key] = i
 
-		old := l.findFile(file.Key)
-		isUnchanged := old != nil && old.Bytes == file.Bytes && old.Modified.Equal(file.Modified)
-		if isUnchanged && !l.readAgain[file.Key] && !canDecryptNow(old, certificates) {
-			*file = *old
+		known := l.findFile(file.Key)
+		isUnchanged := known != nil && known.Bytes == file.Bytes && known.Modified.Equal(file.Modified)
+		if isUnchanged && !l.readAgain[file.Key] && !canDecryptNow(known, certificates) {
+			*file = *known
 		} else {
 			file.Hint = foreign.HintOf(file.Name)
 			file.Unread = true
+			// Late marks a file that has appeared or changed since an earlier listing.
 			file.Late = len(l.files) > 0
 		}
 	}
@@ -189,8 +195,8 @@ func (l *library) downloadedPath(key string) string {
 	return path
 }
 
-// keepOnly deletes all downloads except those of the given keys, which stay even if they are unfinished.
-func (l *library) keepOnly(keys map[string]bool) error {
+// removeDownloadsExcept deletes all downloads except those of the given keys, which stay even if they are unfinished.
+func (l *library) removeDownloadsExcept(keys map[string]bool) error {
 	names := map[string]bool{}
 	for key := range keys {
 		names[l.spoolName(key)] = true
@@ -198,6 +204,7 @@ func (l *library) keepOnly(keys map[string]bool) error {
 
 	files, err := l.disk.List(l.folder)
 	for _, f := range files {
+		// An unfinished download has the same name with one more extension.
 		if name := l.folder + "/" + f.Name; !names[name] && !names[strings.TrimSuffix(name, filepath.Ext(name))] {
 			err = errors.Join(err, l.disk.Remove(name))
 		}
@@ -209,6 +216,7 @@ func (l *library) keepOnly(keys map[string]bool) error {
 // removeAppliedDownloads deletes the downloaded files of a set that was restored, unless they contain later sets.
 func (l *library) removeAppliedDownloads(set *chain.Set) (err error) {
 	for _, part := range set.Files {
+		// Position is the set's number within the file, from 1. So this finds a file whose last set it is.
 		if f := l.findFile(part.Key); f != nil && len(f.Headers) <= set.Position {
 			err = errors.Join(err, l.disk.Remove(l.spoolName(f.Key)))
 		}
@@ -232,9 +240,10 @@ func readServerCertificates(ctx context.Context, conn mssql.Conn) (all []string,
 	return all, err
 }
 
-// canDecryptNow reports whether a missing certificate kept SQL Server from reading a file's headers or the file list of
-// one of its sets, and is among certificates now.
+// canDecryptNow reports whether an encrypted file is worth reading again, because the certificate that it lacked has
+// been installed. certificates has the thumbprints on the server.
 func canDecryptNow(file *foreign.File, certificates []string) bool {
+	// Locked is the thumbprint of the certificate without which not even the headers could be read.
 	if file.Locked != "" && slices.Contains(certificates, file.Locked) {
 		return true
 	}
@@ -250,7 +259,8 @@ func canDecryptNow(file *foreign.File, certificates []string) bool {
 	})
 }
 
-// readFile fills in the headers of a file, or the problem that makes it unusable. After an error the file stays unread.
+// readFile downloads a source file if needed, and stores its headers in file. If the file is unusable, file.Problem
+// says why, and file.Doubtful marks one that may be a backup all the same. After an error the file stays unread.
 func (l *library) readFile(ctx context.Context, conn mssql.Conn, from origin, file *foreign.File) error {
 	if err := l.disk.Prepare(l.folder); err != nil {
 		return fmt.Errorf("cannot prepare the spool: %w", err)
@@ -260,6 +270,7 @@ func (l *library) readFile(ctx context.Context, conn mssql.Conn, from origin, fi
 	spooled, err := l.openMakingRoom(ctx, from, updated)
 	_, volumeIsFull := errors.AsType[noRoomError](err)
 
+	// The first bytes can show that the file is no backup. Otherwise SQL Server reads it.
 	if problem := spooled.kind.Problem(); err == nil && problem != "" {
 		updated.Problem = problem
 		updated.Doubtful = spooled.kind == filekind.Empty
@@ -268,6 +279,7 @@ func (l *library) readFile(ctx context.Context, conn mssql.Conn, from origin, fi
 		err = readHeaders(ctx, conn, &updated, spooled)
 	}
 
+	// A failure that concerns only this file becomes its Problem.
 	switch reason := store.ReasonOf(err); {
 	case volumeIsFull:
 		updated.Problem = "cannot be read: " + err.Error()
@@ -282,6 +294,7 @@ func (l *library) readFile(ctx context.Context, conn mssql.Conn, from origin, fi
 		return err
 	}
 
+	// A file that is still arriving is read again if more bytes can change the result.
 	if !spooled.isComplete && updated.Locked == "" {
 		mayHaveMoreSets := len(updated.Headers) > 0 && !updated.IsSizeExplained()
 		if updated.Doubtful || mayHaveMoreSets {
@@ -305,7 +318,7 @@ func (l *library) openMakingRoom(ctx context.Context, from origin, file foreign.
 		return spooled, err
 	}
 
-	if l.keepOnly(map[string]bool{file.Key: true}) != nil {
+	if l.removeDownloadsExcept(map[string]bool{file.Key: true}) != nil {
 		return spooled, err
 	}
 
@@ -319,8 +332,8 @@ func (l *library) openMakingRoom(ctx context.Context, from origin, file foreign.
 	}
 }
 
-// markRefused marks a set in the files that it was read from. Another copy of it, or a new version of the
-// file, can still be used.
+// markRefused records why a backup set cannot be restored, so that later plans avoid it. It marks the set only in the
+// files that it was read from. So another copy of the set can still be used.
 func (l *library) markRefused(set *chain.Set, why string) {
 	for _, part := range set.Files {
 		if file := l.findFile(part.Key); file != nil {
@@ -333,7 +346,8 @@ func (l *library) markRefused(set *chain.Set, why string) {
 	}
 }
 
-// hasIncompleteFiles reports whether a file must be read again.
+// hasIncompleteFiles reports whether some file had not fully arrived when its headers were read, and must be read
+// again.
 func (l *library) hasIncompleteFiles() bool { return len(l.readAgain) > 0 }
 
 // hasDoubtfulIncompleteFile reports whether SQL Server has refused a file that is still arriving, which proves nothing.

@@ -64,6 +64,7 @@ func (e noRoomError) Error() string { return e[0].String() }
 // openFile downloads a file to path. It returns a noRoomError if the part that is not downloaded yet does not fit.
 func (o storeOrigin) openFile(ctx context.Context, f foreign.File, path string) (spooledFile, error) {
 	missingBytes := f.Bytes
+	// Subtract what an earlier attempt has left: the complete file, or a partial download.
 	for _, name := range []string{path, path + transfer.PartialSuffix} {
 		if info, err := os.Stat(name); err == nil && (name != path || info.Size() == f.Bytes) {
 			missingBytes = f.Bytes - info.Size()
@@ -71,6 +72,7 @@ func (o storeOrigin) openFile(ctx context.Context, f foreign.File, path string) 
 	}
 
 	volumes, err := o.site.Volumes()
+	// A download of at most HeadBytes is small enough to be tried even on a full volume.
 	if space := volumes.SpaceFor(v1alpha1.VolumeBackup); err == nil &&
 		missingBytes > max(space.Spare(), upload.HeadBytes) {
 		kind := volumes.VolumeFor(v1alpha1.VolumeBackup)
@@ -92,6 +94,7 @@ func (o storeOrigin) fetchFile(ctx context.Context, f chain.File, path string, p
 	return o.Mover.Download(ctx, f, path, progress)
 }
 
+// pathInSpool returns "", because every file in a store needs a download.
 func (storeOrigin) pathInSpool(string) string { return "" }
 
 // uploadOrigin has the files that the plugin has sent. A key is a name in the spool.
@@ -118,7 +121,8 @@ func (o uploadOrigin) openFile(_ context.Context, f foreign.File, _ string) (spo
 	return withKind(file)
 }
 
-// withKind returns file with its kind, which the first bytes show.
+// withKind reads the first bytes of a file, and returns the file with its kind set, which tells whether it can be a
+// backup.
 func withKind(file spooledFile) (spooledFile, error) {
 	in, err := os.Open(file.path)
 	if err != nil {
@@ -132,6 +136,7 @@ func withKind(file spooledFile) (spooledFile, error) {
 	return file, err
 }
 
+// fetchFile always fails. Uploaded files are already in the spool, so one that needs a download is missing.
 func (uploadOrigin) fetchFile(_ context.Context, f chain.File, _ string, _ store.Progress) error {
 	return store.NotFound("the upload", f.Key)
 }

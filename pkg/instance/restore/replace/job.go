@@ -23,10 +23,10 @@ const failureGracePeriod = 5 * time.Minute
 type job struct {
 	*Replacer
 	// The lock of the Replacer guards these. asked is false until this run has got the task.
-	task           ag.ReplaceTask
-	askedAt        time.Duration
-	asked, running bool
-	answer         ag.TaskAnswer
+	task             ag.ReplaceTask
+	askedAt          time.Duration
+	hasTask, running bool
+	answer           ag.TaskAnswer
 
 	// The others belong to the job's goroutine. The note is on the disk if it has an identity.
 	note volume.ReplaceNote
@@ -39,10 +39,12 @@ type job struct {
 // errPending is the result of a step that has to wait, and has said for what.
 var errPending = errors.New("pending")
 
-// run repeats rounds until the replacement has ended or ctx ends. It pauses only after a round that has
-// failed or waits.
+// run carries out the replacement of a database, one step in each round, until it has ended or ctx ends. It pauses only
+// after a round that has failed or has to wait.
 func (j *job) run(ctx context.Context) {
 	task, _ := j.latestTask()
+	// Resume from the note, the replacement's record on the disk. Ignore a note that has ended because another replica
+	// became the primary (Moved): this server must then begin again.
 	if note, noted := j.findNote(task.Identity); noted && (note.Ended.IsZero() || !note.Moved) {
 		j.note = note
 	}
@@ -75,9 +77,9 @@ func (j *job) run(ctx context.Context) {
 // errNotAsked ends a job that has begun nothing, and for which no task arrives.
 var errNotAsked = errors.New("not asked for")
 
-// latestTask returns the last task, and whether it is recent enough to allow a stage. A task that has not been repeated
-// for abandonAfter counts as canceled.
-func (j *job) latestTask() (task ag.ReplaceTask, recent bool) {
+// latestTask returns the last task that the operator has sent. isRecent is false if it is too old to permit a swap or a
+// join. A task that the operator has not repeated for abandonAfter is returned as canceled.
+func (j *job) latestTask() (task ag.ReplaceTask, isRecent bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 
@@ -85,14 +87,15 @@ func (j *job) latestTask() (task ag.ReplaceTask, recent bool) {
 	task = j.task
 	task.Cancel = task.Cancel || age > abandonAfter
 
-	return task, j.asked && age <= taskFreshness
+	return task, j.hasTask && age <= taskFreshness
 }
 
 func (j *job) hasFailedTooLong() bool {
 	return !j.failingSince.IsZero() && j.now().Sub(j.failingSince) >= failureGracePeriod
 }
 
-// runRound reads the server, and carries out one step.
+// runRound does one round of a replacement: it reads the databases, chooses the next step, and carries it out. The note
+// is the replacement's record on the disk, and has no Identity before the first round has created it.
 func (j *job) runRound(ctx context.Context) error {
 	task, recent := j.latestTask()
 	if j.note.Identity == "" && !recent {
@@ -105,21 +108,22 @@ func (j *job) runRound(ctx context.Context) error {
 	}
 
 	if recent {
-		state.allowed = task.AllowedStage
+		state.allowedStage = task.AllowedStage
 	}
 
 	if j.note.Identity == "" {
 		return j.createNote(task, state)
 	}
 
+	// Record (Keeps) that the old database now exists read-only under its new name.
 	oldIsSetAside := state.kept.hasGUID(j.note.Old) && state.kept.readOnly && state.kept.multiUser
 	if oldIsSetAside && !j.note.Keeps {
 		return j.updateNote(func(note *volume.ReplaceNote) { note.Keeps = true })
 	}
 
-	next, why := chooseStep(state)
+	next, abortReason := chooseStep(state)
 
-	err = j.executeStep(ctx, next, why, state)
+	err = j.executeStep(ctx, next, abortReason, state)
 	if err == nil || errors.Is(err, errPending) {
 		return err
 	}
@@ -134,9 +138,10 @@ func (j *job) runRound(ctx context.Context) error {
 	return err
 }
 
-// readFacts reads this server's role, and the databases under the live, staged and kept names.
+// readFacts reads what the next step of a replacement depends on: this server's role, and three databases. live has the
+// name that applications use, staged is the restored one, and kept is the old one after the swap.
 func (j *job) readFacts(ctx context.Context, task ag.ReplaceTask) (facts, error) {
-	state := facts{note: j.note, now: j.now(), cancel: task.Cancel}
+	state := facts{note: j.note, now: j.now(), cancelRequested: task.Cancel}
 
 	state.role, state.epoch = j.currentRole()
 	found, err := j.readDatabases(ctx, task.Source.Database, task.StagedName(), task.KeptName())
@@ -149,24 +154,27 @@ func (j *job) readFacts(ctx context.Context, task ag.ReplaceTask) (facts, error)
 	state.staged = found[1]
 	state.kept = found[2]
 
-	// A database of the group that is outside the group here can be the copy from this server's time as a secondary.
+	// If the live database should be in the group but is not, it can be a leftover copy from this server's time as a
+	// secondary.
 	hasLeftGroup := task.Live.InGroup && state.live.exists() && !state.live.inGroup
 	if hasLeftGroup && !state.live.hasGUID(j.note.New) {
 		state.live.isLeftover, err = j.isLeftover(ctx, state.live.name)
 	}
 
 	if err == nil {
-		err = j.readScans(ctx, &state.live, &state.staged, &state.kept)
+		err = j.readEncryptionScans(ctx, &state.live, &state.staged, &state.kept)
 	}
 
 	return state, err
 }
 
-// createNote writes the note of a replacement that this server does not know.
+// createNote starts the note, the record on the disk, of a replacement that is new to this server. An earlier primary
+// can have begun the replacement, so the note reflects how far that one came. If continuing is unsafe, the note records
+// a failure at once.
 func (j *job) createNote(task ag.ReplaceTask, state facts) error {
-	from := originOf(task, state.live)
+	startingPoint := originOf(task, state.live)
 	name := task.Source.Database
-	if state.role != rolePrimary || from == originUnknown {
+	if state.role != rolePrimary || startingPoint == originUnknown {
 		return j.reportPending("waiting for %s to be the primary, with database %s online", j.Identity.Pod, name)
 	}
 
@@ -176,21 +184,25 @@ func (j *job) createNote(task ag.ReplaceTask, state facts) error {
 		Restore:  fmt.Sprintf("%s/%d", task.Identity, j.now().UnixNano()),
 	}
 
+	// The permission and the cancellation must always come from a current task, so they are not stored.
 	note.Task.AllowedStage = ""
 	note.Task.Cancel = false
 	if earlier, noted := j.findNote(task.Identity); noted {
+		// Keep tracking an old database that an earlier attempt has set aside here.
 		note.Keeps = earlier.Keeps
 	}
 
-	switch from {
+	switch startingPoint {
 	case originOld:
+		// The usual case: the old database is still in place.
 		note.Old = state.live.guid
-		note.Broker = state.live.broker
+		note.Broker = state.live.brokerEnabled
 	case originSwapped:
 		note.Report.Notes = []string{
 			"the primary changed during the swap, so " + j.Identity.Pod + " has restored the database again",
 		}
 	case originJoined:
+		// The earlier primary has already added the new database to the group.
 		note.New = state.live.guid
 		note.Opened = true
 	case originMayBeOpen:
@@ -223,21 +235,23 @@ func (j *job) updateNote(change func(*volume.ReplaceNote)) error {
 	return nil
 }
 
-// publishAnswer sets the answer that Ask returns while the job runs. needs is the stage that the operator must allow
-// next, or empty.
-func (j *job) publishAnswer(answer ag.TaskAnswer, needs ag.ReplaceStage) {
+// publishAnswer sets the progress that Ask returns while the job runs. awaitedStage is the stage for which the job
+// needs the operator's permission, or empty.
+func (j *job) publishAnswer(answer ag.TaskAnswer, awaitedStage ag.ReplaceStage) {
 	report := j.note.Report
 	if answer.Restore == nil {
 		answer.Restore = &backup.RestoreReport{Until: report.Until, Notes: report.Notes}
 	}
 
 	answer.State = ag.TaskRunning
-	answer.Replace = &ag.ReplaceReport{AwaitedStage: needs, Kept: j.note.Keeps}
+	// Kept tells the operator that the old database exists under its new name.
+	answer.Replace = &ag.ReplaceReport{AwaitedStage: awaitedStage, Kept: j.note.Keeps}
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.answer = answer
 }
 
+// showStep publishes a text that says what the job is doing. The job asks for no permission with it.
 func (j *job) showStep(format string, args ...any) {
 	j.publishAnswer(ag.TaskAnswer{Step: fmt.Sprintf(format, args...)}, "")
 }
@@ -256,7 +270,8 @@ func (j *job) requestStage(stage ag.ReplaceStage) error {
 
 func (j *job) databaseName() string { return j.note.Task.Source.Database }
 
-// buildStatements returns the builder of the T-SQL batches for this replacement, with the names and GUIDs in its note.
+// buildStatements returns the builder of the T-SQL batches for this replacement. Staged is the temporary name of the
+// restored database, and Kept is the name that the old one gets. Old and New are their GUIDs.
 func (j *job) buildStatements() tsql.Replacement {
 	task := j.note.Task
 	statements := tsql.Replacement{

@@ -69,6 +69,8 @@ func (r *Replacer) Ask(task ag.ReplaceTask) ag.TaskAnswer {
 	defer r.mu.Unlock()
 
 	j := r.jobs[task.Identity]
+	// The stored record of a replacement that has ended gives the answer. That excludes one that was only handed to
+	// another primary (Moved).
 	if note, noted := r.findNote(task.Identity); noted && !note.Ended.IsZero() && !note.Moved {
 		return finalAnswer(note)
 	}
@@ -79,7 +81,7 @@ func (r *Replacer) Ask(task ag.ReplaceTask) ag.TaskAnswer {
 
 	j.task = task
 	j.askedAt = r.Clock.Now().Mono
-	j.asked = true
+	j.hasTask = true
 
 	return j.answer
 }
@@ -98,8 +100,8 @@ func (r *Replacer) addJob(task ag.ReplaceTask) *job {
 	return j
 }
 
-// Loop runs the replacements until ctx ends, also those that an earlier run has begun. It sends nothing
-// to a server without notes.
+// Loop runs the replacements until ctx ends. It also resumes those that a restart has interrupted, and periodically
+// checks the old databases that replacements have kept.
 func (r *Replacer) Loop(ctx context.Context) {
 	var working sync.WaitGroup
 	defer working.Wait()
@@ -140,8 +142,8 @@ func (r *Replacer) runJob(ctx context.Context, identity string, j *job) {
 	delete(r.jobs, identity)
 }
 
-// reviewKeptDatabases stops tracking each replaced database that a user has dropped, renamed or opened for writes. From
-// then on it is an ordinary database.
+// reviewKeptDatabases checks the old databases that finished replacements have kept read-only. If a user has dropped
+// one, renamed it or made it writable, its record stops tracking it (Keeps becomes false).
 func (r *Replacer) reviewKeptDatabases(ctx context.Context) error {
 	for _, note := range r.Objects.Get().Replacements {
 		if note.Ended.IsZero() || !note.Keeps {
@@ -190,7 +192,8 @@ func (r *Replacer) updateNotes(edit func([]volume.ReplaceNote) []volume.ReplaceN
 	return r.Objects.Update(func(o *volume.Objects) { o.Replacements = edit(slices.Clone(o.Replacements)) })
 }
 
-// storeNote adds a note or replaces its earlier version. It also deletes expired notes.
+// storeNote writes the record of a replacement to the data volume, in place of its earlier version. It also deletes
+// records that ended more than noteRetention ago, unless they still track an old database (Keeps).
 func (r *Replacer) storeNote(note volume.ReplaceNote) error {
 	now := r.now()
 	isObsolete := func(other volume.ReplaceNote) bool {
@@ -204,7 +207,7 @@ func (r *Replacer) storeNote(note volume.ReplaceNote) error {
 	})
 }
 
-// finalAnswer is the answer about a replacement that has ended.
+// finalAnswer builds the answer about a replacement that has ended, Done or Failed, from its stored record.
 func finalAnswer(note volume.ReplaceNote) ag.TaskAnswer {
 	answer := ag.TaskAnswer{
 		State:   ag.TaskDone,

@@ -10,8 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// readScans adds their unfinished encryption scans to the databases that are open on this server.
-func (r *Replacer) readScans(ctx context.Context, databases ...*database) error {
+// readEncryptionScans sets encryptionScan in each database whose TDE scan is unfinished. SQL Server refuses to drop
+// such a database, or to make it read-only. Databases that cannot be opened are skipped.
+func (r *Replacer) readEncryptionScans(ctx context.Context, databases ...*database) error {
 	for _, db := range databases {
 		if !db.exists() || db.isStarting() || db.isLeftover {
 			continue
@@ -23,19 +24,20 @@ func (r *Replacer) readScans(ctx context.Context, databases ...*database) error 
 		}
 
 		if len(scans) > 0 {
-			db.scan = encryptionscan.Describe(db.name, scans[0])
+			db.encryptionScan = encryptionscan.Describe(db.name, scans[0])
 		}
 	}
 
 	return nil
 }
 
-// awaitScan says which scans the replacement waits for. That is no failure, however long it takes.
-func (j *job) awaitScan(databases ...database) error {
+// awaitEncryptionScans shows which unfinished TDE scans hold up the replacement, and returns errPending. That wait is
+// no failure, however long it takes.
+func (j *job) awaitEncryptionScans(databases ...database) error {
 	var scans []string
 	for _, db := range databases {
 		if db.hasEncryptionScan() {
-			scans = append(scans, "database "+db.name+" "+db.scan)
+			scans = append(scans, "database "+db.name+" "+db.encryptionScan)
 		}
 	}
 

@@ -19,8 +19,8 @@ const (
 	// readTimeout bounds a query. changeTimeout bounds a batch that waits for the rollback of other sessions.
 	readTimeout   = 30 * time.Second
 	changeTimeout = 6 * time.Hour
-	// batchLife is how long after the reading of the server's clock a swap or a join may begin (R5).
-	batchLife = 5 * time.Second
+	// batchStartTimeout is how long after the reading of the server's clock a swap or a join may begin (R5).
+	batchStartTimeout = 5 * time.Second
 )
 
 // Messages of SQL Server about a copy that has left its group.
@@ -37,14 +37,15 @@ func (r *Replacer) execBatch(ctx context.Context, batch string) error {
 	})
 }
 
-// batchDeadline returns the time, by the server's clock, after which a batch that is decided on now must not begin.
+// batchDeadline returns the latest time, by SQL Server's clock, at which the next batch may begin. The batch checks
+// that time itself, so a delayed one cannot act on an outdated decision (R5).
 func (r *Replacer) batchDeadline(ctx context.Context) (time.Time, error) {
 	rows, err := r.SysadminRows(ctx, readTimeout, tsql.ServerTime())
 	if err != nil || len(rows) == 0 {
 		return time.Time{}, errors.Join(errors.New("the server did not tell its time"), err)
 	}
 
-	return rows[0].Time(tsql.ServerTimeColumn).Add(batchLife), nil
+	return rows[0].Time(tsql.ServerTimeColumn).Add(batchStartTimeout), nil
 }
 
 // readDatabases returns one database for each name, in the same order. A name that no database has gets the zero value.
@@ -54,17 +55,17 @@ func (r *Replacer) readDatabases(ctx context.Context, names ...string) ([]databa
 	for _, row := range rows {
 		if i := slices.Index(names, row.Text(tsql.IdentityAsked)); i >= 0 {
 			found[i] = database{
-				name:       row.Text(tsql.DatabaseName),
-				guid:       row.Text(tsql.IdentityGUID),
-				sharedGUID: strings.ToUpper(row.Text(tsql.IdentityShared)),
-				family:     row.Text(tsql.DatabaseFamily),
-				owner:      hex.EncodeToString(row.Bytes(tsql.DatabaseOwner)),
-				inGroup:    row.Bool(tsql.DatabaseGrouped),
-				readOnly:   row.Bool(tsql.IdentityReadOnly),
-				multiUser:  row.Bool(tsql.IdentityMultiUser),
-				logChain:   row.Bool(tsql.DatabaseLogChain) && row.Int(tsql.DatabaseModel) != modelSimple,
-				broker:     row.Bool(tsql.BrokerOn),
-				trusted:    row.Bool(tsql.DatabaseTrustworthy) || row.Bool(tsql.DatabaseChaining),
+				name:                    row.Text(tsql.DatabaseName),
+				guid:                    row.Text(tsql.IdentityGUID),
+				sharedGUID:              strings.ToUpper(row.Text(tsql.IdentityShared)),
+				family:                  row.Text(tsql.DatabaseFamily),
+				owner:                   hex.EncodeToString(row.Bytes(tsql.DatabaseOwner)),
+				inGroup:                 row.Bool(tsql.DatabaseGrouped),
+				readOnly:                row.Bool(tsql.IdentityReadOnly),
+				multiUser:               row.Bool(tsql.IdentityMultiUser),
+				hasLogChain:             row.Bool(tsql.DatabaseLogChain) && row.Int(tsql.DatabaseModel) != modelSimple,
+				brokerEnabled:           row.Bool(tsql.BrokerOn),
+				isTrustworthyOrChaining: row.Bool(tsql.DatabaseTrustworthy) || row.Bool(tsql.DatabaseChaining),
 			}
 		}
 	}
@@ -72,8 +73,8 @@ func (r *Replacer) readDatabases(ctx context.Context, names ...string) ([]databa
 	return found, err
 }
 
-// isLeftover reports whether a database outside the group refuses to open as a former secondary's copy
-// does. It can say ONLINE.
+// isLeftover reports whether a database is a secondary's copy that was left behind when the database left the group.
+// Such a copy can show as ONLINE, so isLeftover tries to open it, and looks at the error.
 func (r *Replacer) isLeftover(ctx context.Context, name string) (bool, error) {
 	_, err := r.SysadminRows(ctx, readTimeout, tsql.Open(name))
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
@@ -83,8 +84,8 @@ func (r *Replacer) isLeftover(ctx context.Context, name string) (bool, error) {
 	return false, err
 }
 
-// currentRole returns this server's role and, for a primary, its epoch. Where a Lease is used, a primary that does not
-// hold it is undecided. currentRole reads only memory.
+// currentRole returns this server's role, and the epoch if it is a group's primary. A standalone instance counts as the
+// primary. A primary that should hold the Lease but does not is undecided. No query is sent.
 func (r *Replacer) currentRole() (serverRole, int64) {
 	if r.Config.Group == "" {
 		return rolePrimary, 0
@@ -102,7 +103,8 @@ func (r *Replacer) currentRole() (serverRole, int64) {
 	return roleUndecided, 0
 }
 
-// checkSwapIsSafe returns an error that says why no database may be taken out of the group now, or nil.
+// checkSwapIsSafe returns an error if a replacement must not take the old database out of the group now. That is so
+// during a change of the primary, and while a replica may hold commits that a forced failover has lost.
 func (r *Replacer) checkSwapIsSafe() error {
 	switch record := r.deps.LeaseState().Record; {
 	case record == nil:

@@ -13,19 +13,19 @@ import (
 type database struct {
 	name string
 	// guid is empty unless the database is online. sharedGUID is the GUID that a request names.
-	guid, sharedGUID, family, owner                string
-	inGroup, readOnly, multiUser, logChain, broker bool
-	// trusted is true with TRUSTWORTHY or DB_CHAINING.
-	trusted bool
+	guid, sharedGUID, family, owner                          string
+	inGroup, readOnly, multiUser, hasLogChain, brokerEnabled bool
+	// isTrustworthyOrChaining is true with TRUSTWORTHY or DB_CHAINING.
+	isTrustworthyOrChaining bool
 	// isLeftover is true for the copy that REMOVE DATABASE leaves on a secondary.
 	isLeftover bool
-	// scan describes the database's unfinished encryption scan, and is empty without one.
-	scan string
+	// encryptionScan describes the database's unfinished encryption scan, and is empty without one.
+	encryptionScan string
 }
 
 // hasEncryptionScan reports whether an encryption scan is unfinished. SQL Server then refuses to drop the database or
 // to make it read-only.
-func (d database) hasEncryptionScan() bool { return d.scan != "" }
+func (d database) hasEncryptionScan() bool { return d.encryptionScan != "" }
 
 func (d database) exists() bool { return d.name != "" }
 
@@ -52,9 +52,9 @@ type facts struct {
 	epoch int64
 	// live, staged and kept are the databases under the three names.
 	live, staged, kept database
-	// allowed is from a recent task, and cancel from the last one.
-	allowed ag.ReplaceStage
-	cancel  bool
+	// allowedStage is from a recent task, and cancel from the last one.
+	allowedStage    ag.ReplaceStage
+	cancelRequested bool
 }
 
 // step is one thing to do. Each can be repeated.
@@ -78,24 +78,25 @@ const (
 	stepLeave   step = "leave"
 )
 
-// isOldUntouched reports whether the old database is where it was, and no batch that changes it can still arrive.
+// isOldUntouched reports whether the database that is being replaced is unchanged, and no swap batch can still change
+// it. SwapUntil is the deadline of the last swap batch that was sent, or zero if none was.
 func (f facts) isOldUntouched() bool {
 	note := f.note
 	return note.SwapUntil.IsZero() || (f.now.After(note.SwapUntil) && f.isOldInPlace())
 }
 
-// isOldInPlace reports whether the database that the request names still has the live name, and no swap has begun to
-// close it to its users.
+// isOldInPlace reports whether the database that is being replaced still has its name, and is still open to its users.
 func (f facts) isOldInPlace() bool {
 	isRequested := f.live.hasGUID(f.note.Old) && f.live.sharedGUID == f.note.Task.Live.GUID
+	// A swap begins by restricting access. SwapUntil is set once a swap was sent.
 	isClosedBySwap := !f.live.multiUser && !f.note.SwapUntil.IsZero()
 
 	return isRequested && !isClosedBySwap
 }
 
-// chooseStep chooses the step for a replacement that has not ended. why is the cause of stepAbort and stepLeave. It is
-// empty for a cancellation and for a change of the primary.
-func chooseStep(state facts) (next step, why string) {
+// chooseStep chooses the next step of a replacement. The swap is the batch that gives the restored database the name of
+// the old one. failure is set if the step ends the replacement because something is wrong.
+func chooseStep(state facts) (next step, failure string) {
 	note := state.note
 	isSecondary := state.role == roleSecondary
 	swapNeverSent := note.SwapUntil.IsZero() && !note.Opened
@@ -105,6 +106,7 @@ func chooseStep(state facts) (next step, why string) {
 		return stepDiscard, "" // An abort was recorded.
 	case isSecondary && note.Opened:
 		return stepLeave, "" // The new database can have commits, so it must stay.
+	// The primary has changed, so this server undoes its part.
 	case isSecondary && (note.Task.Live.InGroup || state.isOldUntouched()):
 		return stepAbort, ""
 	case state.role == roleUndecided, isSecondary && state.isOldInPlace():
@@ -116,14 +118,16 @@ func chooseStep(state facts) (next step, why string) {
 	return chooseStepAfterSwap(state)
 }
 
-// chooseStepBeforeSwap chooses the step while the old database is unchanged, so that an abort is still possible.
-func chooseStepBeforeSwap(state facts) (next step, why string) {
+// chooseStepBeforeSwap chooses the next step of a replacement while the old database is unchanged: restore the new one,
+// prepare it, get permission, and swap. An abort is still possible, and abortReason explains it. live is the database
+// under the applications' name, staged is the restored one, and kept has the name reserved for the old one.
+func chooseStepBeforeSwap(state facts) (next step, abortReason string) {
 	note := state.note
-	// Without an old database, an earlier primary has swapped it out, and a cancellation would leave the
-	// group with none.
+	// Old and New are the GUIDs of the two databases. If there is no old one, an earlier primary has swapped it out. A
+	// cancellation is then ignored, because it would leave the group without the database.
 	hasOld := note.Old != ""
 	isRestored := note.New != ""
-	mustCancel := state.cancel && hasOld
+	mustCancel := state.cancelRequested && hasOld
 	liveNameIsTaken := state.live.exists() && !state.live.isLeftover
 
 	switch {
@@ -144,18 +148,22 @@ func chooseStepBeforeSwap(state facts) (next step, why string) {
 			"the restored database " + note.Task.StagedName() + " was dropped, renamed or added to the group"
 	case state.live.hasEncryptionScan(), state.staged.hasEncryptionScan():
 		return stepAwaitScan, ""
+	// The preparation includes a full backup, which is repeated in each new epoch.
 	case !note.Prepared || note.Epoch != state.epoch:
 		return stepPrepare, ""
-	case !state.allowed.Includes(ag.ReplaceSwap):
+	case !state.allowedStage.Includes(ag.ReplaceSwap):
 		return stepAskSwap, ""
 	}
 
 	return stepSwap, ""
 }
 
-// chooseStepAfterSwap chooses the step once a swap has taken effect, wholly or in part. It ignores a cancellation,
-// because the old database has left the group and cannot be brought back as it was.
+// chooseStepAfterSwap chooses the next step of a replacement once the swap of names has taken effect, wholly or in
+// part. It completes the swap, and then adds the new database to the group. A cancellation is ignored, because the old
+// database cannot be brought back as it was. The string explains a failure.
 func chooseStepAfterSwap(state facts) (step, string) {
+	// note.Old and note.New are the GUIDs of the two databases. The new one is to move from the staged name to the live
+	// name, and the old one from the live name to the kept name.
 	note := state.note
 	inGroup := note.Task.Live.InGroup
 
@@ -188,6 +196,7 @@ func chooseStepAfterSwap(state facts) (step, string) {
 		return finish, ""
 	case note.Joined:
 		return stepLeave, "the restored database was taken out of the group again"
+	// The new database must admit all users. In a group, it must also be read-only until it joins.
 	case !state.live.multiUser || (inGroup && !state.live.readOnly):
 		return stepSettleNew, ""
 	case inGroup:
@@ -216,8 +225,9 @@ const (
 	originOther
 )
 
-// originOf returns the state from which a task begins on a primary that has no note of it. The stage that the task
-// allows shows how far an earlier primary can have come.
+// originOf tells how far a replacement has come, for a primary that has no record of it. live is the database that now
+// has the name to be replaced. An earlier primary can have begun the work, and the stage that the operator has allowed
+// shows how far it can have come.
 func originOf(task ag.ReplaceTask, live database) origin {
 	isGone := !live.exists() || live.isLeftover
 	matchesRequest := live.sharedGUID == task.Live.GUID && live.inGroup == task.Live.InGroup
@@ -227,8 +237,10 @@ func originOf(task ag.ReplaceTask, live database) origin {
 		return originUnknown
 	case !isGone && live.guid != "" && matchesRequest:
 		return originOld
+	// No earlier primary can have swapped, so this is simply another database.
 	case !task.Live.InGroup || task.AllowedStage == "":
 		return originOther
+	// ReplaceOpen has allowed the earlier primary to open the new database to applications.
 	case task.AllowedStage == ag.ReplaceOpen && live.inGroup:
 		return originJoined
 	case task.AllowedStage == ag.ReplaceOpen:

@@ -23,24 +23,24 @@ func anyFacts(r *rand.Rand) facts {
 
 		return pick(r, database{}, database{name: "x", isLeftover: true},
 			database{
-				name:       "x",
-				guid:       guid,
-				sharedGUID: guid,
-				inGroup:    coin(),
-				readOnly:   coin(),
-				multiUser:  coin(),
-				scan:       scan,
+				name:           "x",
+				guid:           guid,
+				sharedGUID:     guid,
+				inGroup:        coin(),
+				readOnly:       coin(),
+				multiUser:      coin(),
+				encryptionScan: scan,
 			})
 	}
 	now := time.Unix(1800000000, 0)
 	f := facts{
-		now:     now,
-		role:    pick(r, roleUndecided, rolePrimary, roleSecondary),
-		live:    some(),
-		staged:  some(),
-		kept:    some(),
-		allowed: pick(r, "", ag.ReplaceSwap, ag.ReplaceOpen),
-		cancel:  coin(),
+		now:             now,
+		role:            pick(r, roleUndecided, rolePrimary, roleSecondary),
+		live:            some(),
+		staged:          some(),
+		kept:            some(),
+		allowedStage:    pick(r, "", ag.ReplaceSwap, ag.ReplaceOpen),
+		cancelRequested: coin(),
 	}
 	n := &f.note
 	n.Task.Live, n.Old, n.New, n.Prepared = backup.LiveDatabase{GUID: "old", InGroup: coin()}, pick(r, "old", ""),
@@ -64,8 +64,8 @@ func TestNext_KeepsItsPromisesInAnyState(t *testing.T) {
 		n, begins := f.note, s == stepSwap && (f.note.SwapUntil.IsZero() || f.isOldInPlace())
 		for promise, broken := range map[string]bool{
 			"a swap begins only on the primary, prepared and allowed": begins &&
-				(f.role != rolePrimary || !n.Prepared || f.allowed == ""),
-			"a canceled swap does not begin": begins && f.cancel && n.Old != "",
+				(f.role != rolePrimary || !n.Prepared || f.allowedStage == ""),
+			"a canceled swap does not begin": begins && f.cancelRequested && n.Old != "",
 			"no other database is swapped out": s == stepSwap &&
 				f.live.exists() &&
 				!f.live.hasGUID(n.Old) &&

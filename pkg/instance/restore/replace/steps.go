@@ -21,15 +21,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// executeStep carries out a step. If it returns nil, the next round follows at once.
-func (j *job) executeStep(ctx context.Context, next step, why string, state facts) error {
+// executeStep carries out one step of a replacement. failure is the message for a step that ends it early. The error is
+// errPending if the job has to wait. After nil, the next round follows at once.
+func (j *job) executeStep(ctx context.Context, next step, failure string, state facts) error {
 	switch next {
 	case stepRestore:
 		return j.restoreStaged(ctx, state)
 	case stepPrepare:
 		return j.prepareStaged(ctx, state)
 	case stepAwaitScan:
-		return j.awaitScan(state.live, state.staged, state.kept)
+		return j.awaitEncryptionScans(state.live, state.staged, state.kept)
 	case stepAskSwap:
 		return j.requestStage(ag.ReplaceSwap)
 	case stepSwap:
@@ -43,11 +44,11 @@ func (j *job) executeStep(ctx context.Context, next step, why string, state fact
 	case stepFinish:
 		return j.finishReplacement(ctx, state)
 	case stepAbort:
-		return j.recordAbort(state, why)
+		return j.recordAbort(state, failure)
 	case stepDiscard:
 		return j.discardNewDatabase(ctx, state)
 	case stepLeave:
-		return j.endWithoutChanges(why)
+		return j.endWithoutChanges(failure)
 	case stepWait:
 	}
 
@@ -55,8 +56,8 @@ func (j *job) executeStep(ctx context.Context, next step, why string, state fact
 		j.Identity.Pod, j.databaseName())
 }
 
-// restoreStaged starts or polls the restore under the staged name. Once that has finished, it records the new
-// database's GUID in the note.
+// restoreStaged starts or polls the restore of the new database, under its temporary (staged) name. Once that has
+// finished, it saves the database's GUID and the restore's report in the note, the replacement's record on the disk.
 func (j *job) restoreStaged(ctx context.Context, state facts) error {
 	task := j.note.Task
 	answer := j.deps.Restore(ag.RestoreTask{
@@ -67,7 +68,7 @@ func (j *job) restoreStaged(ctx context.Context, state facts) error {
 	})
 
 	// If an earlier primary has swapped out the old database, only this restore gives the group its database back.
-	mustNotAbort := j.note.Old == "" && !state.cancel
+	mustNotAbort := j.note.Old == "" && !state.cancelRequested
 
 	switch {
 	case answer.State == ag.TaskRunning:
@@ -89,6 +90,7 @@ func (j *job) restoreStaged(ctx context.Context, state facts) error {
 		return j.reportPending("waiting for database %s to be online", task.StagedName())
 	}
 
+	// If there is no old database to take the Service Broker setting from, use that of the backups.
 	hadBroker := slices.ContainsFunc(j.Objects.Get().Restores, func(r volume.RestoreNote) bool {
 		return r.Identity == j.note.Restore && r.Broker != nil && *r.Broker
 	})
@@ -105,6 +107,7 @@ func (j *job) restoreStaged(ctx context.Context, state facts) error {
 	})
 }
 
+// lacksStore reports whether a restore was refused because the backup store cannot be read.
 func lacksStore(answer ag.TaskAnswer) bool {
 	return answer.Restore != nil &&
 		slices.ContainsFunc(answer.Restore.Obstacles, func(o backup.Obstacle) bool {
@@ -112,7 +115,8 @@ func lacksStore(answer ag.TaskAnswer) bool {
 		})
 }
 
-// prepareStaged gives the new database its settings and its first full backup.
+// prepareStaged readies the restored database for the swap: it gets its settings, the owner of the old database, and
+// its first full backup. The note then records that, along with the epoch in which the backup was taken.
 func (j *job) prepareStaged(ctx context.Context, state facts) error {
 	statements := j.buildStatements()
 	j.showStep("backing up the restored database %s", statements.Staged)
@@ -131,6 +135,7 @@ func (j *job) prepareStaged(ctx context.Context, state facts) error {
 	}
 
 	return j.updateNote(func(note *volume.ReplaceNote) {
+		// The step is repeated in a new epoch, but its remarks are added only once.
 		if !note.Prepared {
 			note.Report.Notes = slices.Concat(note.Report.Notes, remarks)
 		}
@@ -140,16 +145,18 @@ func (j *job) prepareStaged(ctx context.Context, state facts) error {
 	})
 }
 
-// inheritOwner gives the new database the owner of the old one, whose application can depend on that. It leaves
-// TRUSTWORTHY and DB_CHAINING off, because the backup can have code that was removed since.
+// inheritOwner gives the restored (staged) database the owner of the live one, because applications can depend on that.
+// The remarks tell the user what could not be taken over. TRUSTWORTHY and DB_CHAINING stay off, because the backup can
+// contain code that was removed since.
 func (j *job) inheritOwner(ctx context.Context, state facts) (remarks []string, err error) {
+	// An earlier primary has swapped out the old database, so its settings are unknown.
 	if j.note.Old == "" {
 		return []string{
 			"check the owner, TRUSTWORTHY and DB_CHAINING of " + j.databaseName() + ": they were not taken over",
 		}, nil
 	}
 
-	if state.live.trusted {
+	if state.live.isTrustworthyOrChaining {
 		remarks = append(remarks,
 			"the replaced database has TRUSTWORTHY or DB_CHAINING on, and the restored one has both off; "+
 				"turn on what you still need")
@@ -190,6 +197,7 @@ func (j *job) inheritOwner(ctx context.Context, state facts) (remarks []string, 
 func (j *job) backUp(ctx context.Context, name string, kind chain.Kind) error {
 	waiting, stop := context.WithCancel(ctx)
 	defer stop()
+	// A cancellation counts only while the old database exists, and no swap was sent.
 	cancelable := j.note.Old != "" && j.note.SwapUntil.IsZero()
 	go func() {
 		defer stop()
@@ -222,7 +230,7 @@ func (j *job) swapDatabases(ctx context.Context, state facts) error {
 		j.showStep("backing up the transaction log of %s", j.databaseName())
 
 		for _, db := range []database{state.live, state.staged} {
-			if db.logChain && !db.isLeftover {
+			if db.hasLogChain && !db.isLeftover {
 				if err := j.backUp(ctx, db.name, chain.Log); err != nil {
 					return err
 				}
@@ -236,6 +244,7 @@ func (j *job) swapDatabases(ctx context.Context, state facts) error {
 		}
 	}
 
+	// The batch does nothing if it begins after this deadline.
 	until, err := j.batchDeadline(ctx)
 	if err != nil {
 		return err
@@ -248,7 +257,10 @@ func (j *job) swapDatabases(ctx context.Context, state facts) error {
 		return errPending
 	}
 
-	if err := j.updateNote(func(note *volume.ReplaceNote) { note.SwapUntil = j.now().Add(batchLife) }); err != nil {
+	// Save the deadline first, so that a restarted job knows that a swap can be under way.
+	if err := j.updateNote(func(note *volume.ReplaceNote) {
+		note.SwapUntil = j.now().Add(batchStartTimeout)
+	}); err != nil {
 		return err
 	}
 
@@ -257,8 +269,10 @@ func (j *job) swapDatabases(ctx context.Context, state facts) error {
 	return j.execThenPause(ctx, j.buildStatements().Swap(until))
 }
 
-// dropLeftover drops the copy that the old database has left on this server while it was a secondary.
+// dropLeftover drops the copy of the old database that remains from this server's time as a secondary. That copy
+// occupies the name that the restored database needs.
 func (j *job) dropLeftover(ctx context.Context, state facts) error {
+	// Retire records that the database has left the group, and the drop is guarded by that entry.
 	entry, err := j.deps.Retire(state.live.name, state.staged.family)
 	if err == nil {
 		err = j.execBatch(ctx, tsql.DropLeftCopyOnPrimary(j.Config.Group, entry))
@@ -271,14 +285,17 @@ func (j *job) dropLeftover(ctx context.Context, state facts) error {
 	return nil
 }
 
-// joinGroup adds the new database once no old copy keeps it from being seeded.
+// joinGroup adds the restored database to the group, which opens it to applications. It first waits until the other
+// replicas have dropped their copies of the old database, which would block seeding, and until the operator allows the
+// step.
 func (j *job) joinGroup(ctx context.Context, state facts) error {
-	holding, known := j.deps.ReplicasWithDatabase(ctx, state.live.name)
-	if !known {
+	replicasWithOldCopy, anyResponded := j.deps.ReplicasWithDatabase(ctx, state.live.name)
+	if !anyResponded {
 		return j.reportPending("%s is read-only until another replica responds", state.live.name)
 	}
 
-	if len(holding) > 0 {
+	if len(replicasWithOldCopy) > 0 {
+		// Retire tells the secondaries to drop their old copies.
 		if _, err := j.deps.Retire(state.live.name, cmp.Or(state.kept.family, state.live.family)); err != nil {
 			return err
 		}
@@ -286,18 +303,18 @@ func (j *job) joinGroup(ctx context.Context, state facts) error {
 		j.blockedSince = cmp.Or(j.blockedSince, state.now)
 		if state.now.Sub(j.blockedSince) < time.Minute {
 			return j.reportPending("%s is read-only until its old copy on %s is dropped",
-				state.live.name, strings.Join(holding, " and "))
+				state.live.name, strings.Join(replicasWithOldCopy, " and "))
 		}
 
 		return j.reportPending("%s is read-only until its old copy on %s is dropped; "+
 			"that has taken more than a minute, "+
 			"so check the copy and run: %s", state.live.name,
-			strings.Join(holding, " and "),
-			advice.For(j.Config.Namespace, j.Config.Name).Query(holding[0],
+			strings.Join(replicasWithOldCopy, " and "),
+			advice.For(j.Config.Namespace, j.Config.Name).Query(replicasWithOldCopy[0],
 				"DROP DATABASE "+tsql.Ident(state.live.name)))
 	}
 
-	if !state.allowed.Includes(ag.ReplaceOpen) {
+	if !state.allowedStage.Includes(ag.ReplaceOpen) {
 		return j.requestStage(ag.ReplaceOpen)
 	}
 
@@ -320,7 +337,8 @@ func (j *job) joinGroup(ctx context.Context, state facts) error {
 	})
 }
 
-// finishReplacement waits for a synchronized copy, and takes the first full backup under the database's own name.
+// finishReplacement ends a successful replacement. In a group, it first waits until a secondary has a synchronized copy
+// of the new database. Then it takes the first full backup under the final name, and records the end.
 func (j *job) finishReplacement(ctx context.Context, state facts) error {
 	if state.live.inGroup {
 		if !j.note.Joined {
@@ -347,12 +365,13 @@ func (j *job) finishReplacement(ctx context.Context, state facts) error {
 	j.showStep("database %s is open; taking its first full backup", state.live.name)
 
 	err := j.backUp(ctx, state.live.name, chain.Full)
+	// A backup that keeps failing does not hold up the end, and becomes a note in the report.
 	if err != nil && !j.hasFailedTooLong() {
 		return err
 	}
 
 	return j.updateNote(func(note *volume.ReplaceNote) {
-		if note.Broker && !state.live.broker {
+		if note.Broker && !state.live.brokerEnabled {
 			note.Report.Notes = append(slices.Clip(note.Report.Notes),
 				"SQL Server has refused to turn Service Broker on in "+state.live.name+
 					"; turn it off in other copies on this server, and set ENABLE_BROKER while the database "+
@@ -366,19 +385,21 @@ func (j *job) finishReplacement(ctx context.Context, state facts) error {
 	})
 }
 
-// recordAbort records in the note that the replacement is aborted, so that the next round drops the new database. An
-// empty why means that the task was canceled or that the primary has changed.
-func (j *job) recordAbort(state facts, why string) error {
+// recordAbort saves on the disk that the replacement is aborted, so that the next round drops the restored database.
+// failure is the message for the user. It is empty if the task was canceled, or if the primary has changed.
+func (j *job) recordAbort(state facts, failure string) error {
 	inGroup := j.note.Task.Live.InGroup
 
 	return j.updateNote(func(note *volume.ReplaceNote) {
 		switch {
-		case why != "" && note.Old == "":
-			note.Failure = why + "\nthe group has no database " + j.databaseName() + " now; " +
+		// An earlier primary has already swapped out the old database.
+		case failure != "" && note.Old == "":
+			note.Failure = failure + "\nthe group has no database " + j.databaseName() + " now; " +
 				j.recoveryAdvice(note.Task, state)
-		case why != "":
-			note.Failure = why + "\nthe operator has not changed database " + j.databaseName()
-		case state.role == roleSecondary && (inGroup || !state.cancel):
+		case failure != "":
+			note.Failure = failure + "\nthe operator has not changed database " + j.databaseName()
+		case state.role == roleSecondary && (inGroup || !state.cancelRequested):
+			// The new primary takes the replacement over.
 			note.Moved = true
 		default:
 			note.Canceled = true
@@ -386,7 +407,8 @@ func (j *job) recordAbort(state facts, why string) error {
 	})
 }
 
-// recoveryAdvice says how the group gets a database again that an earlier primary has swapped out.
+// recoveryAdvice tells the user how to get a database back after a failed replacement has left the group without it.
+// That happens when an earlier primary had already swapped out the old database.
 func (j *job) recoveryAdvice(task ag.ReplaceTask, state facts) string {
 	config := j.Config
 
@@ -402,14 +424,16 @@ func (j *job) recoveryAdvice(task ag.ReplaceTask, state facts) string {
 	return text + "\nthe former primary keeps the replaced database with all its commits, as " + task.KeptName()
 }
 
-// discardNewDatabase stops the restore and drops the new database, one action in each round. On a former primary it
-// also frees the live name for the group's database.
+// discardNewDatabase cleans up after an aborted replacement, one action in each round. It cancels the restore, drops
+// the restored database, completes the renaming of an old database that a swap has left halfway, and then records the
+// end. note.Old and note.New are the GUIDs of the two databases.
 func (j *job) discardNewDatabase(ctx context.Context, state facts) error {
 	j.showStep("removing the restored database")
 
 	answer := j.deps.Restore(ag.RestoreTask{Identity: j.note.Restore, Cancel: true})
 	restoreFinished := answer.State == ag.TaskDone && answer.Restore != nil && !answer.Restore.Finished.IsZero()
 	switch {
+	// Wait until the restore has stopped, and the GUIDs of the databases can be read.
 	case answer.State == ag.TaskRunning,
 		restoreFinished && state.staged.isStarting(),
 		j.note.Moved && state.live.isStarting() && !state.live.inGroup:
@@ -419,10 +443,11 @@ func (j *job) discardNewDatabase(ctx context.Context, state facts) error {
 		return j.updateNote(func(note *volume.ReplaceNote) { note.New = state.staged.guid })
 	}
 
+	// Drop the restored database under either name, unless applications can have written to it (Opened).
 	for _, db := range []database{state.staged, state.live} {
 		if db.hasGUID(j.note.New) && !db.inGroup && !j.note.Opened {
 			if db.hasEncryptionScan() {
-				return j.awaitScan(db)
+				return j.awaitEncryptionScans(db)
 			}
 
 			return j.execBatch(ctx, j.buildStatements().DropNew(db.name))
@@ -436,6 +461,7 @@ func (j *job) discardNewDatabase(ctx context.Context, state facts) error {
 		return j.execThenPause(ctx, j.buildStatements().SetAside())
 	}
 
+	// The old database has its new name, but is not known to be read-only yet.
 	if state.kept.hasGUID(j.note.Old) && !j.note.Keeps {
 		return j.execThenPause(ctx, j.buildStatements().FinishOld())
 	}
@@ -452,15 +478,16 @@ func (j *job) execThenPause(ctx context.Context, batch string) error {
 	return errPending
 }
 
-// endWithoutChanges ends a replacement and changes no database. An empty why means that another primary finishes it.
-func (j *job) endWithoutChanges(why string) error {
+// endWithoutChanges records the end of a replacement, and leaves all databases as they are. If failure is empty, the
+// replacement has moved to a new primary, which finishes it.
+func (j *job) endWithoutChanges(failure string) error {
 	return j.updateNote(func(note *volume.ReplaceNote) {
 		note.Ended = j.now()
-		note.Moved = why == ""
-		if why != "" {
+		note.Moved = failure == ""
+		if failure != "" {
 			note.Failure = fmt.Sprintf(
 				"%s, so the replacement has stopped and nothing was dropped; check the databases %s, %s and %s on %s",
-				why, j.databaseName(), note.Task.StagedName(), note.Task.KeptName(), j.Identity.Pod,
+				failure, j.databaseName(), note.Task.StagedName(), note.Task.KeptName(), j.Identity.Pod,
 			)
 		}
 	})

@@ -19,8 +19,8 @@ import (
 // checkTimeout is the largest restoreTest.timeoutSeconds. The operator ends a test earlier, by deleting its server.
 const checkTimeout = 7 * 24 * time.Hour
 
-// checkDatabases checks each restored database. An error that SQL Server reports about a database becomes the Failure
-// of its proof. A returned error means that the test has no result.
+// checkDatabases checks each database of a restore test, and returns one result (Proof) for each. A database that fails
+// the check has a Failure in its result. An error means that the test itself could not be completed.
 func (p *Tester) checkDatabases(
 	ctx context.Context,
 	task ag.ProofTask,
@@ -42,14 +42,14 @@ func (p *Tester) checkDatabases(
 		}
 
 		proofs[i] = proof
-		p.advances.Add(1)
+		p.progressCount.Add(1)
 	}
 
 	return proofs, nil
 }
 
-// watchCheckProgress reads the percentage of the running DBCC CHECKDB each minute, and counts each change as progress.
-// It returns when ctx ends.
+// watchCheckProgress shows that a long DBCC CHECKDB is still working. Each minute it reads how far the check is, and
+// increases progressCount if that has changed. It returns when ctx ends.
 func (p *Tester) watchCheckProgress(ctx context.Context) {
 	var lastDone int64
 	for local.Sleep(ctx, time.Minute) {
@@ -58,14 +58,16 @@ func (p *Tester) watchCheckProgress(ctx context.Context) {
 
 		if len(rows) > 0 && rows[0].Int("done") != lastDone {
 			lastDone = rows[0].Int("done")
-			p.advances.Add(1)
+			p.progressCount.Add(1)
 		}
 	}
 }
 
-// checkDatabase runs DBCC CHECKDB, and compares the marker. failure is empty if the database passes. Each database gets
-// its own session, because severe damage ends the session.
+// checkDatabase verifies one restored database of a restore test. It runs DBCC CHECKDB. If the test has written a
+// marker into the source database, it also checks that the marker was restored. failure is empty if the database
+// passes.
 func (p *Tester) checkDatabase(ctx context.Context, proof backup.Proof, task ag.ProofTask) (failure string, err error) {
+	// Each database gets its own session, because severe damage ends the session.
 	conn, err := p.DialSysadmin(ctx)
 	if err != nil {
 		return "", err

@@ -26,7 +26,8 @@ const (
 	pauseAfterMarkers = time.Second
 )
 
-// markDatabases writes the marker into each database that can take it, and returns when the store has the logs of all.
+// markDatabases begins a restore test on the source server. It writes a marker into each writable database that has log
+// backups, and then backs up the logs. Finding the marker after the restore proves that the backups reach the present.
 func (p *Tester) markDatabases(ctx context.Context, task ag.ProofTask) ([]backup.Proof, error) {
 	testable, err := p.deps.Testable()
 	if err != nil {
@@ -34,7 +35,7 @@ func (p *Tester) markDatabases(ctx context.Context, task ag.ProofTask) ([]backup
 	}
 
 	var proofs []backup.Proof
-	var logged []string
+	var withLogBackups []string
 	for _, db := range task.Databases {
 		i := slices.IndexFunc(testable, func(k backup.Testable) bool { return k.Name == db.Name })
 		if i < 0 {
@@ -43,7 +44,7 @@ func (p *Tester) markDatabases(ctx context.Context, task ag.ProofTask) ([]backup
 
 		proof := backup.Proof{Name: db.Name}
 		if testable[i].Logged {
-			logged = append(logged, db.Name)
+			withLogBackups = append(withLogBackups, db.Name)
 		}
 
 		if testable[i].Logged && !testable[i].ReadOnly {
@@ -59,11 +60,11 @@ func (p *Tester) markDatabases(ctx context.Context, task ag.ProofTask) ([]backup
 		return nil, ctx.Err()
 	}
 
-	return proofs, p.backUpLogs(ctx, logged)
+	return proofs, p.backUpLogs(ctx, withLogBackups)
 }
 
-// setMarker returns false without an error for a database that does not accept the marker, as a DDL trigger can decide.
-// Its backups can still be restored and checked.
+// setMarker writes the marker of a restore test into a database, and reports whether it was written. A database can
+// refuse it, for example through a DDL trigger. That is no error, because its backups can still be tested.
 func (p *Tester) setMarker(ctx context.Context, database, marker string) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
@@ -79,12 +80,14 @@ func (p *Tester) setMarker(ctx context.Context, database, marker string) (bool, 
 
 func isRefusedByServer(err error) bool { return err != nil && mssql.AsError(err).Kind == ag.ErrMsg }
 
+// backUpLogs takes a log backup of each database, a few at a time, and returns the first error.
 func (p *Tester) backUpLogs(ctx context.Context, databases []string) error {
-	all, ctx := errgroup.WithContext(ctx)
-	all.SetLimit(maxConcurrentLogBackups)
+	backups, ctx := errgroup.WithContext(ctx)
+	backups.SetLimit(maxConcurrentLogBackups)
 
 	for _, name := range databases {
-		all.Go(func() error {
+		backups.Go(func() error {
+			// The last argument says that the database is not damaged.
 			if _, err := p.deps.BackUpLog(ctx, name, false); err != nil {
 				return errorAtStep(name, "log backup", err)
 			}
@@ -93,5 +96,5 @@ func (p *Tester) backUpLogs(ctx context.Context, databases []string) error {
 		})
 	}
 
-	return all.Wait()
+	return backups.Wait()
 }

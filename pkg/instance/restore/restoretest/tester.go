@@ -27,13 +27,14 @@ type Tester struct {
 	*local.Server
 	deps  Deps
 	tasks *task.Queue
-	// advances counts the signs that checks make progress.
-	advances atomic.Int64
+	// progressCount counts the signs that checks make progress.
+	progressCount atomic.Int64
 
 	mu sync.Mutex
-	// done is the answer to the task doneID. It is repeated, so that a lost answer does not cost hours of checking.
-	done   ag.TaskAnswer
-	doneID string
+	// lastAnswer is the answer to the task lastTaskID. It is repeated, so that a lost answer does not
+	// cost hours of checking.
+	lastAnswer ag.TaskAnswer
+	lastTaskID string
 }
 
 // New returns a Tester. Its tasks make progress only while [Tester.Loop] runs.
@@ -41,7 +42,8 @@ func New(server *local.Server, deps Deps) *Tester {
 	return &Tester{Server: server, deps: deps, tasks: task.NewQueue()}
 }
 
-// Ask begins a task of the kind proof, or reports its progress.
+// Ask starts or polls one step of a restore test. Listing and rechecking are answered at once. Marking and checking
+// databases take long, so they run in the background, and the caller repeats the request.
 func (p *Tester) Ask(request ag.Task) ag.TaskAnswer {
 	switch request.Proof.Step {
 	case ag.ProofList:
@@ -59,21 +61,23 @@ func (p *Tester) Ask(request ag.Task) ag.TaskAnswer {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if p.doneID == request.ID {
-		return p.done
+	// Repeat a finished answer, so that a lost reply does not cost hours of checking.
+	if p.lastTaskID == request.ID {
+		return p.lastAnswer
 	}
 
 	answer := p.tasks.StartOrPoll(request)
-	answer.Advances = p.advances.Load()
+	answer.Advances = p.progressCount.Load()
 	if answer.State == ag.TaskDone {
-		p.doneID = request.ID
-		p.done = answer
+		p.lastTaskID = request.ID
+		p.lastAnswer = answer
 	}
 
 	return answer
 }
 
-// Loop carries out the tasks until ctx ends.
+// Loop runs the long steps of restore tests until ctx ends: writing markers on the source server, or checking the
+// restored databases.
 func (p *Tester) Loop(ctx context.Context) {
 	p.tasks.Serve(ctx, func(ctx context.Context, request ag.Task, progress func(string, int)) ag.TaskAnswer {
 		var answer ag.TaskAnswer
@@ -88,7 +92,8 @@ func (p *Tester) Loop(ctx context.Context) {
 	})
 }
 
-// errorAtStep returns an error that names its database and step, also after it has become an answer.
+// errorAtStep returns an error whose message names the database and the step of the restore test that has failed. The
+// names are part of the message, so they survive when the error is sent to the operator.
 func errorAtStep(database, step string, err error) error {
 	return &ag.Error{Kind: ag.ErrUnknown, Message: database + ": " + step + ": " + err.Error()}
 }

@@ -37,8 +37,10 @@ func asStoreObstacle(err error) error {
 	return newObstacle(backup.ObstacleStore, store.RemedyOf(err), "%v", err)
 }
 
-// checkForData finds out whether the server has data of its own: a group, or a user database.
+// checkForData finds out whether the server is empty, so that it may be restored from a store. The report's stage is
+// HasData if the server has a user database or is in a group, and otherwise Empty.
 func (r *Recoverer) checkForData(ctx context.Context) (backup.RecoveryReport, error) {
+	// The databases of a restore in progress do not count, so report that restore instead.
 	if rec := r.record.Load(); rec != nil && rec.isRestoring() {
 		return r.buildReport(), nil
 	}
@@ -55,8 +57,10 @@ func (r *Recoverer) checkForData(ctx context.Context) (backup.RecoveryReport, er
 	return backup.RecoveryReport{Stage: backup.RecoveryEmpty}, err
 }
 
-// beginRecovery makes the plan and records it, unless the server has data.
+// beginRecovery starts the restore of a whole server: it plans the restore, checks the space, and saves the plan on the
+// data volume. It does nothing if the server already has data.
 func (r *Recoverer) beginRecovery(ctx context.Context, task ag.RecoverTask) (backup.RecoveryReport, error) {
+	// The volume has the record of an earlier restore, but that cannot be read.
 	if r.recordErr != nil {
 		return backup.RecoveryReport{}, newObstacle(backup.ObstacleVolume, "", "%v", r.recordErr)
 	}
@@ -84,6 +88,7 @@ func (r *Recoverer) beginRecovery(ctx context.Context, task ag.RecoverTask) (bac
 		Objects:      objects.Set.Objects,
 		Certificates: len(objects.Secrets.Certificates),
 	}
+	// The databases of a standby come and go, so each gets a number that never changes.
 	if task.From.Follow {
 		rec.numberSlots()
 	}
@@ -108,8 +113,9 @@ func (r *Recoverer) buildPlan(ctx context.Context, task ag.RecoverTask) (serverp
 		Contained: r.Config.Containment(),
 	}
 
-	from, key, err := r.openSourceStore(task)
+	sourceStore, key, err := r.openSourceStore(task)
 	request.Key = key
+	// OwnStore is where the new server will write its own backups.
 	if err == nil && task.OwnStore != nil {
 		request.Own, err = r.connectStore(*task.OwnStore)
 	}
@@ -122,7 +128,7 @@ func (r *Recoverer) buildPlan(ctx context.Context, task ag.RecoverTask) (serverp
 		return serverplan.Plan{}, serverplan.Objects{}, err
 	}
 
-	plan, objects, err := serverplan.Make(ctx, from, request)
+	plan, objects, err := serverplan.Make(ctx, sourceStore, request)
 
 	return plan, objects, asStoreObstacle(err)
 }
@@ -152,9 +158,9 @@ func (r *Recoverer) checkSpace(ctx context.Context, plan serverplan.Plan) error 
 		return err
 	}
 
-	_, files := plan.Bytes()
+	_, databaseBytes := plan.Bytes()
 
-	need := spool.Need{v1alpha1.VolumeData: files - plan.LogBytes(), v1alpha1.VolumeLog: plan.LogBytes()}
+	need := spool.Need{v1alpha1.VolumeData: databaseBytes - plan.LogBytes(), v1alpha1.VolumeLog: plan.LogBytes()}
 	var obstacles []backup.Obstacle
 	for _, kind := range v1alpha1.VolumeKinds() {
 		bytes := need.BytesOn(volumes, kind)
@@ -170,6 +176,7 @@ func (r *Recoverer) checkSpace(ctx context.Context, plan serverplan.Plan) error 
 		return nil
 	}
 
+	// If the volumes can be expanded, wait for that and check again.
 	if r.deps.Site.AwaitGrowth(ctx, obstacles, r.showActivity) {
 		return r.checkSpace(ctx, plan)
 	}
@@ -182,7 +189,8 @@ func (r *Recoverer) checkSpace(ctx context.Context, plan serverplan.Plan) error 
 	}
 }
 
-// showActivity shows what a long step does, unless an obstacle is shown.
+// showActivity replaces the report with a text about a long step, such as waiting for a larger volume. It does nothing
+// if the text is empty, or if the report shows an obstacle.
 func (r *Recoverer) showActivity(activity string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -194,11 +202,12 @@ func (r *Recoverer) showActivity(activity string) {
 	}
 }
 
-// readObjects opens the archive with an ID in the task's store, and calls read with it and the recovery key.
+// readObjects opens an archive in the task's store, and calls read to get the server objects from it, such as logins
+// and certificates. read gets the recovery key, or nil. Errors of the store become obstacles.
 func (r *Recoverer) readObjects(
 	ctx context.Context,
 	task ag.RecoverTask,
-	id string,
+	archiveID string,
 	read func(*archive.Archive, serverset.Key) (serverplan.Objects, error),
 ) (serverplan.Objects, error) {
 	from, key, err := r.openSourceStore(task)
@@ -206,17 +215,18 @@ func (r *Recoverer) readObjects(
 		return serverplan.Objects{}, err
 	}
 
-	a, err := archive.Open(ctx, from, id)
+	opened, err := archive.Open(ctx, from, archiveID)
 	if err != nil {
 		return serverplan.Objects{}, asStoreObstacle(err)
 	}
 
-	objects, err := read(a, key)
+	objects, err := read(opened, key)
 
 	return objects, asStoreObstacle(err)
 }
 
-// installCertificates prepares another replica for its copies of databases with TDE.
+// installCertificates installs the source server's certificates from the archive on this replica. It needs them to hold
+// copies of restored databases with TDE. The report's notes list what SQL Server has refused.
 func (r *Recoverer) installCertificates(ctx context.Context, task ag.RecoverTask) (backup.RecoveryReport, error) {
 	objects, err := r.readObjects(ctx, task, task.From.Archive,
 		func(a *archive.Archive, key serverset.Key) (serverplan.Objects, error) {

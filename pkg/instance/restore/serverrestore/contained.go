@@ -31,8 +31,10 @@ type containedObjects struct {
 	Enable []string `json:"enable,omitempty"`
 }
 
-// saveContainedObjects saves the objects that wait for the contained group.
+// saveContainedObjects writes the logins and jobs of a contained group to the data volume. They can be restored only
+// once the group exists, and by then the recovery key is no longer sent.
 func (r *Recoverer) saveContainedObjects(objects serverplan.Objects, enableJobs bool) error {
+	// Inside has the objects that belong inside a contained group.
 	if objects.Inside == nil {
 		return nil
 	}
@@ -76,15 +78,17 @@ func (r *Recoverer) readContainedObjects() (*containedObjects, error) {
 	return &saved, nil
 }
 
-// isOwnedByContainedLogin reports whether a database gets its owner only inside the contained group.
+// isOwnedByContainedLogin reports whether the owner of a database is a login inside the contained group. Such an owner
+// can be set only after the group exists.
 func isOwnedByContainedLogin(objects serverplan.Objects, db serverplan.Database) bool {
+	// Inside has the contained group's objects, and Outside marks a database that does not join the group.
 	return objects.Inside != nil &&
 		!db.Outside &&
 		slices.ContainsFunc(objects.Inside.Logins, func(l ag.Login) bool { return l.SID == db.Owner })
 }
 
-// AwaitsLogins reports whether the contained group has yet to get its logins. Until then no other login
-// may take their names.
+// AwaitsLogins reports whether a restored contained group has yet to get its logins. Until it has them, no other login
+// may be created with one of their names.
 func (r *Recoverer) AwaitsLogins() bool {
 	rec := r.record.Load()
 	isJoining := rec != nil && rec.Stage == backup.RecoveryJoining
@@ -92,9 +96,9 @@ func (r *Recoverer) AwaitsLogins() bool {
 	return r.Config.Contained && isJoining && !rec.LoginsInside
 }
 
-// restoreContainedObjects fills a contained group in two steps: first its logins, and, once the databases have joined,
-// the objects that refer to databases. It reports whether both are done. No other new server has the objects, so it
-// waits for as long as another replica is the primary.
+// restoreContainedObjects restores the objects inside a contained group, in two steps. The first creates the logins,
+// and sets LoginsInside in the record. The second, after the databases have joined, restores the owners and jobs. done
+// is true after both. Only this server has the saved objects, so it waits while another replica is the primary.
 func (r *Recoverer) restoreContainedObjects(ctx context.Context, role ag.Role) (done bool, err error) {
 	if !r.Config.Contained {
 		return true, nil
@@ -122,18 +126,19 @@ func (r *Recoverer) restoreContainedObjects(ctx context.Context, role ag.Role) (
 		return false, nil
 	}
 
+	// Run the step that is due, in a session inside the contained group.
 	session := r.NewInsideSession()
 	defer session.Close()
 
-	w := serverobjects.SetWriter{Dial: r.DialInside}
-	if w.Conn, err = session.Open(ctx); err != nil {
+	writer := serverobjects.SetWriter{Dial: r.DialInside}
+	if writer.Conn, err = session.Open(ctx); err != nil {
 		return false, err
 	}
 
 	if rec.LoginsInside {
-		err = restoreContainedDependents(ctx, &w, saved, rec)
+		err = restoreContainedDependents(ctx, &writer, saved, rec)
 	} else {
-		err = w.Logins(ctx, saved.Logins, saved.Hashes)
+		err = writer.Logins(ctx, saved.Logins, saved.Hashes)
 	}
 
 	if err != nil {
@@ -143,10 +148,11 @@ func (r *Recoverer) restoreContainedObjects(ctx context.Context, role ag.Role) (
 	err = r.updateRecord(func(next *record) {
 		next.LoginsInside = true
 		next.Notes = slices.DeleteFunc(next.Notes, func(note string) bool {
-			return note == primaryChangedNote || slices.Contains(w.Refused, note)
+			return note == primaryChangedNote || slices.Contains(writer.Refused, note)
 		})
-		next.Notes = append(w.Refused, next.Notes...)
+		next.Notes = append(writer.Refused, next.Notes...)
 	})
+	// rec is the record from before this call, so LoginsInside is false if only the first step has run.
 	if err != nil || !rec.LoginsInside {
 		return false, err
 	}
@@ -154,30 +160,31 @@ func (r *Recoverer) restoreContainedObjects(ctx context.Context, role ag.Role) (
 	return true, r.deps.Site.Disk.Remove(containedObjectsFile)
 }
 
-// restoreContainedDependents restores default databases, owners and jobs. Clients have had the logins for a while, so
-// nothing else of them is changed.
+// restoreContainedDependents restores the objects in a contained group that refer to databases: the default databases
+// of logins, the owners of databases, and the jobs. It changes nothing else about the logins, because clients already
+// use them.
 func restoreContainedDependents(
 	ctx context.Context,
-	w *serverobjects.SetWriter,
+	writer *serverobjects.SetWriter,
 	saved *containedObjects,
 	rec *record,
 ) error {
-	err := w.DefaultDatabases(ctx, saved.Logins)
+	err := writer.DefaultDatabases(ctx, saved.Logins)
 	for i, db := range rec.Plan.Databases {
 		ownerIsInside := slices.ContainsFunc(saved.Logins, func(l ag.Login) bool { return l.SID == db.Owner })
 		isInGroup := rec.Results[i].isRestored() && !db.Outside
 		if err == nil && ownerIsInside && isInGroup {
-			err = w.Owner(ctx, db.Name, db.Owner)
+			err = writer.Owner(ctx, db.Name, db.Owner)
 		}
 	}
 
 	if err == nil {
-		err = w.Jobs(ctx, saved.Jobs, saved.Messages)
+		err = writer.Jobs(ctx, saved.Jobs, saved.Messages)
 	}
 
 	if err != nil {
 		return err
 	}
 
-	return w.EnableJobs(ctx, saved.Enable)
+	return writer.EnableJobs(ctx, saved.Enable)
 }

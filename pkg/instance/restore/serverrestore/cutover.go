@@ -27,13 +27,14 @@ type cutover struct {
 	// request is nil if there is none. since is when this run first saw it.
 	request *backup.Cutover
 	since   time.Time
-	// round makes the databases poll at once when it changes. listedIn is the round in which the sets were last listed.
-	round, listedIn string
-	waiting         string
+	// round makes the databases poll at once when it changes. lastListedRound is the round in which the
+	// sets were last listed.
+	round, lastListedRound string
+	waitReason             string
 }
 
-// update takes the newest cutover request, or nil. For a cutover without data loss, it changes round at each
-// cutoverPollInterval, which makes the standby poll the store that often.
+// update stores the newest cutover request, or clears the state for nil. It also sets round, a label whose every change
+// makes the standby poll the store at once.
 func (c *cutover) update(request *backup.Cutover, now time.Time) {
 	if request == nil {
 		*c = cutover{}
@@ -42,18 +43,20 @@ func (c *cutover) update(request *backup.Cutover, now time.Time) {
 
 	if c.request == nil || c.request.ID != request.ID {
 		c.since = now
-		c.waiting = "reading the backups"
+		c.waitReason = "reading the backups"
 	}
 
 	c.request = request
 	c.round = request.ID
+	// Without data loss, the source is closed meanwhile. So change the label at each cutoverPollInterval, for
+	// fastPollDuration.
 	if age := now.Sub(c.since); !request.AllowDataLoss && age < fastPollDuration {
 		c.round = fmt.Sprint(request.ID, "-", int64(age/cutoverPollInterval))
 	}
 }
 
-// openIfReady records that the standby is opened, if a cutover is requested and nothing keeps it waiting. The databases
-// are recovered in later steps.
+// openIfReady commits a standby to its cutover, if one is requested and nothing is missing. It only saves that decision
+// in the record. Later steps recover the databases.
 func (r *Recoverer) openIfReady() error {
 	cutover := &r.follower.cutover
 	if cutover.request == nil {
@@ -61,12 +64,14 @@ func (r *Recoverer) openIfReady() error {
 	}
 
 	rec := r.record.Load()
+	// The user must first agree to lose the databases that the standby does not have.
 	if len(r.follower.databasesLeftBehind(rec)) > 0 {
 		return nil
 	}
 
-	cutover.waiting = r.follower.whyNotOpen(rec)
-	if cutover.waiting != "" || cutover.request.Hold {
+	cutover.waitReason = r.follower.whyNotOpen(rec)
+	// With Hold, the request only asks whether the standby is ready.
+	if cutover.waitReason != "" || cutover.request.Hold {
 		return nil
 	}
 
@@ -78,6 +83,7 @@ func (r *Recoverer) openIfReady() error {
 			next.Standby.Closure = cutover.request.Closure
 		}
 
+		// The databases that the request leaves out (Without) are marked to be dropped.
 		for i, db := range next.Plan.Databases {
 			if slices.Contains(cutover.request.Without, db.Name) {
 				next.Results[i].Gone = true
@@ -91,7 +97,7 @@ func (r *Recoverer) openIfReady() error {
 	})
 	if err == nil {
 		r.objects = nil
-		clear(r.progress)
+		clear(r.lastAnswers)
 		r.Log.Info(
 			"Standby is opening", "request", cutover.request.ID, "allowDataLoss", cutover.request.AllowDataLoss,
 			"until", until,
@@ -139,48 +145,52 @@ func (f *follower) whyNotOpen(rec *record) string {
 	return ""
 }
 
-// whyDatabaseNotReady returns what keeps the cutover from opening one database, or "".
+// whyDatabaseNotReady returns why a cutover cannot open one database of the standby yet, or "". Unless data loss is
+// allowed, the database must contain the last backup that the source took after it closed.
 func (f *follower) whyDatabaseNotReady(db serverplan.Database) string {
-	standing := f.standings[db.Name]
-	if !standing.Usable {
+	status := f.statuses[db.Name]
+	if !status.Usable {
 		return fmt.Sprintf("%s cannot be opened yet: %s",
-			db.Name, cmp.Or(db.Failure, standing.Problem, "its full backup is not restored"))
+			db.Name, cmp.Or(db.Failure, status.Problem, "its full backup is not restored"))
 	}
 
-	// With data loss, one poll after the request is enough.
+	// With data loss, it is enough that one poll for backups has ended since the request. Round labels that poll.
 	if f.cutover.request.AllowDataLoss {
-		if standing.Round != f.cutover.round {
+		if status.Round != f.cutover.round {
 			return db.Name + " is taking the newest backups"
 		}
 
 		return ""
 	}
 
-	lastBackups := f.closing.Ends
+	lastBackups := f.lastBackups.Ends
 	if !slices.ContainsFunc(lastBackups, func(end serverset.End) bool { return end.Database == db.Name }) {
 		return "the source's primary has taken no last backup of " + db.Name +
 			"; to give it up, run the cutover again with --without"
 	}
 
-	if !slices.ContainsFunc(lastBackups, func(end serverset.End) bool { return end.IsReachedBy(standing.Last) }) {
-		return db.Name + " does not have its last backup yet" + withPrefix(": ", whyBehind(standing))
+	if !slices.ContainsFunc(lastBackups, func(end serverset.End) bool { return end.IsReachedBy(status.Last) }) {
+		return db.Name + " does not have its last backup yet" + withPrefix(": ", whyBehind(status))
 	}
 
 	return ""
 }
 
-// whySourceNotReady returns what a cutover without data loss still needs from the source, or "". The newest server set
-// must name the last backups of the request's closure, and the standby must know each of their databases.
+// whySourceNotReady returns what a cutover without data loss still needs from the source server, or "". The source must
+// have closed to clients for this request (its Closure), and published its last backups. The standby must also know
+// each database in those backups.
 func (f *follower) whySourceNotReady(rec *record) string {
 	request := f.cutover.request
 	switch {
-	case f.problem != "":
-		return "cannot read the backups: " + f.problem
-	case request.Closure == "" || f.closing == nil || f.closing.ID != request.Closure:
+	case f.readFailure != "":
+		return "cannot read the backups: " + f.readFailure
+	case request.Closure == "" || f.lastBackups == nil || f.lastBackups.ID != request.Closure:
 		return "the source has not taken its last backups"
 	}
 
-	for _, end := range f.closing.Ends {
+	for _, end := range f.lastBackups.Ends {
+		// A missing database does not count if the standby follows only a list of databases, or if the request leaves
+		// it out.
 		if rec.indexOf(end.Database) < 0 &&
 			len(rec.From.Databases) == 0 &&
 			!slices.Contains(request.Without, end.Database) {

@@ -16,7 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// finishAfterJoin waits until the restored databases are in the group, and then enables the jobs and ends the recovery.
+// finishAfterJoin is the last stage of a server's restore. Once the restored databases are in the group, it enables the
+// jobs and marks the restore as done. Until then it returns nil, and is called again.
 func (r *Recoverer) finishAfterJoin(ctx context.Context) error {
 	if r.Config.Group != "" {
 		role := r.View.Snapshot().Local.Role
@@ -32,6 +33,7 @@ func (r *Recoverer) finishAfterJoin(ctx context.Context) error {
 			return err
 		}
 
+		// Another replica has become the primary, so end with notes about what is left undone.
 		if role == ag.RoleSecondary {
 			return r.markDone(r.describeUnfinishedWork())
 		}
@@ -54,7 +56,8 @@ func (r *Recoverer) finishAfterJoin(ctx context.Context) error {
 	return r.markDone(refused)
 }
 
-// recordPlacedDatabases records the databases that have joined, are gone, or are to stay outside.
+// recordPlacedDatabases updates the record of which restored databases no longer wait to join the group. A database is
+// marked Placed if it has joined, was dropped, or is meant to stay outside.
 func (r *Recoverer) recordPlacedDatabases(ctx context.Context) error {
 	var localDatabases []serverset.Database
 
@@ -118,10 +121,11 @@ func (r *Recoverer) describeUnfinishedWork() (notes []string) {
 	return notes
 }
 
-// markDone records that the recovery has ended, and puts notes before the record's other notes.
-func (r *Recoverer) markDone(notes []string) error {
+// markDone records that the restore of the server has ended. finalNotes are messages for the user, and are listed
+// first.
+func (r *Recoverer) markDone(finalNotes []string) error {
 	return r.updateRecord(func(next *record) {
 		next.Stage = backup.RecoveryDone
-		next.Notes = append(notes, next.Notes...)
+		next.Notes = append(finalNotes, next.Notes...)
 	})
 }

@@ -24,8 +24,8 @@ func userDatabasesOf(set serverset.Set) []string {
 	return names
 }
 
-// databasesLeftBehind returns the databases of the source that the standby does not get, and that the cutover request
-// has not agreed to leave out. A cutover with allowDataLoss agrees to leave out whatever the standby lacks.
+// databasesLeftBehind returns the source's databases that a cutover would lose without the user's consent, because the
+// standby does not have them. The user consents by naming them in the request, or by allowing data loss.
 func (f *follower) databasesLeftBehind(rec *record) []string {
 	request := f.cutover.request
 	if request == nil || request.AllowDataLoss {
@@ -35,6 +35,7 @@ func (f *follower) databasesLeftBehind(rec *record) []string {
 	var left []string
 	for _, name := range f.sourceDatabases {
 		isFollowed := rec.indexOf(name) >= 0
+		// From.Databases, if it is set, limits the standby to a list of databases.
 		isUnlisted := len(rec.From.Databases) > 0 && !slices.Contains(rec.From.Databases, name)
 
 		// The plugin can have the name from spec.backup.excludedDatabases, where its letter case does not count.
@@ -49,12 +50,13 @@ func (f *follower) databasesLeftBehind(rec *record) []string {
 	return left
 }
 
-// askForConsent says which databases would stay behind, and how to give them up.
-func (r *Recoverer) askForConsent(left []string) string {
-	without := slices.Concat(r.follower.cutover.request.Without, left)
+// describeNeededConsent returns the message that a cutover would lose the databases in leftBehind, with the command by
+// which the user accepts that.
+func (r *Recoverer) describeNeededConsent(leftBehind []string) string {
+	without := slices.Concat(r.follower.cutover.request.Without, leftBehind)
 
 	return fmt.Sprintf("the cutover would leave these databases of the source behind: %s. "+
 		"They are excluded from backups, not online, or not in spec.restoreFrom.databases. "+
 		"To give them up, run this with a plugin newer than 0.4.0: %s",
-		serverplan.ListNames(left), advice.For(r.Config.Namespace, r.Config.Name).CutOverWithout(without))
+		serverplan.ListNames(leftBehind), advice.For(r.Config.Namespace, r.Config.Name).CutOverWithout(without))
 }

@@ -67,16 +67,19 @@ func (x databaseResult) isRestored() bool { return !x.Until.IsZero() }
 // isRestoring reports whether databases can still be restored.
 func (r *record) isRestoring() bool { return r.Stage == backup.RecoveryRestoring }
 
-// matchesRequest reports whether the record is that of a request for the same source, time and databases.
-func (r *record) matchesRequest(from backup.Recovery) bool {
+// matchesRequest reports whether the restore in this record has the same source, time and databases as a request.
+func (r *record) matchesRequest(request backup.Recovery) bool {
 	recorded := r.From
-	isSameSource := from.Archive == r.Plan.Archive || (from.Archive == "" && from.Server == recorded.Server)
-	isSameSelection := from.At.Equal(recorded.At) && slices.Equal(from.Databases, recorded.Databases)
+	// A request names either the archive, or only the server that wrote it.
+	isSameSource := request.Archive == r.Plan.Archive || (request.Archive == "" && request.Server == recorded.Server)
+	isSameSelection := request.At.Equal(recorded.At) && slices.Equal(request.Databases, recorded.Databases)
 
-	return isSameSource && isSameSelection && from.Follow == recorded.Follow
+	return isSameSource && isSameSelection && request.Follow == recorded.Follow
 }
 
-// restoreIdentity names the current attempt to restore a database.
+// restoreIdentity returns the ID of the current attempt to restore the plan's database i. It changes after each
+// failure, so that a retry is a new restore. A standby uses the database's Slot instead of i, because its indexes
+// shift.
 func (r *record) restoreIdentity(i int) string {
 	return fmt.Sprintf("recovery-%d-%d-%d", r.Started.UnixMilli(), cmp.Or(r.Results[i].Slot, i), r.Results[i].Failures)
 }
@@ -91,7 +94,8 @@ func (r *record) clone() *record {
 	return &next
 }
 
-// indexesToJoin returns the indexes of the databases that have yet to join the group.
+// indexesToJoin returns the plan's indexes of the restored databases that have yet to join the group. It leaves out
+// those that are already settled (Placed), and those that are to stay Outside.
 func (r *record) indexesToJoin() (indexes []int) {
 	if r.Stage != backup.RecoveryJoining {
 		return nil
@@ -129,6 +133,7 @@ func readRecord(disk spool.Disk) (*record, error) {
 	return &r, nil
 }
 
+// writeRecord saves the progress of a server's restore on the data volume, as JSON.
 func writeRecord(disk spool.Disk, r *record) error {
 	text, err := json.Marshal(r)
 	if err == nil {

@@ -52,8 +52,8 @@ type Recoverer struct {
 	deps Deps
 	wake local.Wake
 	// record is nil unless the volume has one. A record is not changed once it is stored here.
-	record atomic.Pointer[record]
-	times  atomic.Pointer[standbyTimes]
+	record      atomic.Pointer[record]
+	metricTimes atomic.Pointer[standbyTimes]
 
 	mu sync.Mutex
 	// task is the newest one.
@@ -70,18 +70,18 @@ type Recoverer struct {
 	recordErr error
 	// objects is nil until they were read in this run, and again when they are no longer needed.
 	objects *serverplan.Objects
-	// prepared is true once this run has restored the certificates and logins, and dependentsRestored once it has
-	// restored the objects that refer to databases.
-	prepared, dependentsRestored bool
-	// progress has, by index, the last answer about each database that this run has asked for.
-	progress map[int]*ag.TaskAnswer
-	follower follower
+	// prerequisitesRestored is true once this run has restored the certificates and logins, and dependentsRestored once
+	// it has restored the objects that refer to databases.
+	prerequisitesRestored, dependentsRestored bool
+	// lastAnswers has, by index, the last answer about each database that this run has asked for.
+	lastAnswers map[int]*ag.TaskAnswer
+	follower    follower
 }
 
 // New returns a Recoverer that makes progress only while Loop runs.
 func New(server *local.Server, deps Deps) *Recoverer {
-	r := &Recoverer{Server: server, deps: deps, wake: local.NewWake(), progress: map[int]*ag.TaskAnswer{}}
-	r.follower = follower{standings: map[string]restore.FollowStatus{}, failedAt: map[string]time.Time{}}
+	r := &Recoverer{Server: server, deps: deps, wake: local.NewWake(), lastAnswers: map[int]*ag.TaskAnswer{}}
+	r.follower = follower{statuses: map[string]restore.FollowStatus{}, failedAt: map[string]time.Time{}}
 	if deps.Site.Disk != nil {
 		found, err := readRecord(deps.Site.Disk)
 		r.record.Store(found)
@@ -91,14 +91,16 @@ func New(server *local.Server, deps Deps) *Recoverer {
 	return r
 }
 
-// Ask passes a task to the loop, and returns the newest report. It does not wait.
+// Ask hands a task for the restore of a whole server to the loop, and returns the newest report. It does not wait.
 func (r *Recoverer) Ask(task ag.RecoverTask) ag.TaskAnswer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
+	// The last report can be about an earlier task, with another step or another set of server objects.
 	reportIsForTask := r.reportedStep == task.Step && r.reportedSet == task.Set
 	certificatesInstalled := task.Step == ag.RecoverCertificates && reportIsForTask &&
 		r.report.Stage == backup.RecoveryDone
+	// Wake the loop for every check, and for a changed task. Certificates that are installed need no second run.
 	if task.Step == ag.RecoverCheck || (!certificatesInstalled && !reflect.DeepEqual(task, r.task)) {
 		r.task = task
 		r.wake.Signal()
@@ -112,7 +114,8 @@ func (r *Recoverer) Ask(task ag.RecoverTask) ag.TaskAnswer {
 	return ag.TaskAnswer{State: ag.TaskRunning, Step: report.Step, Recovery: &report}
 }
 
-// Loop works until ctx ends. It does nothing on a server that is not asked to recover, or has finished.
+// Loop runs the steps of a server's restore until ctx ends. It publishes a report after each step, and then waits for
+// the step's pause or for a new task.
 func (r *Recoverer) Loop(ctx context.Context) {
 	for {
 		r.mu.Lock()
@@ -139,7 +142,8 @@ func (r *Recoverer) Loop(ctx context.Context) {
 	}
 }
 
-// publishReport makes the result of a step available to Ask.
+// publishReport stores the report of a step, along with the task that it answers, for Ask to return. It also forgets a
+// task whose certificates are installed, so that its recovery key does not stay in memory.
 func (r *Recoverer) publishReport(task ag.RecoverTask, report backup.RecoveryReport) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -154,7 +158,8 @@ func (r *Recoverer) publishReport(task ag.RecoverTask, report backup.RecoveryRep
 	}
 }
 
-// runStep does what is due. It returns the pause before the next step, or zero to wait for another task.
+// runStep does the next piece of a server's restore, and turns its result or error into a report. The duration is the
+// pause before the next step. Zero means that the loop waits for another task.
 func (r *Recoverer) runStep(ctx context.Context, task ag.RecoverTask) (backup.RecoveryReport, time.Duration) {
 	// Only the last stage, in which the databases join the group, continues without a task.
 	rec := r.record.Load()
@@ -198,7 +203,8 @@ func (r *Recoverer) runStep(ctx context.Context, task ag.RecoverTask) (backup.Re
 	return report, pauseAfterStep(rec, task, report)
 }
 
-// pauseAfterStep returns the pause after a step that has succeeded, or zero to wait for another task.
+// pauseAfterStep returns how long the loop of a server's restore waits after a successful step. The pause is short
+// while databases are being restored. Zero means that it waits for another task. rec is nil if no restore has begun.
 func pauseAfterStep(rec *record, task ag.RecoverTask, report backup.RecoveryReport) time.Duration {
 	if rec == nil || rec.Stage == backup.RecoveryDone {
 		return 0
@@ -231,6 +237,7 @@ func (r *Recoverer) dispatchTask(ctx context.Context, task ag.RecoverTask, rec *
 		return r.checkForData(ctx)
 	case task.Step == ag.RecoverCertificates:
 		return r.installCertificates(ctx, task)
+	// RecoverFinish asks to end the restore with the databases that it has so far.
 	case rec == nil && task.Step == ag.RecoverFinish:
 		return backup.RecoveryReport{Stage: backup.RecoveryEmpty}, nil
 	case rec == nil:
@@ -250,10 +257,11 @@ func (r *Recoverer) dispatchTask(ctx context.Context, task ag.RecoverTask, rec *
 	return r.buildReport(), err
 }
 
-// updateRecord stores a changed copy of the record.
-func (r *Recoverer) updateRecord(f func(*record)) error {
+// updateRecord applies a change to a copy of the restore's record, saves that on the disk, and makes it the current
+// record.
+func (r *Recoverer) updateRecord(change func(*record)) error {
 	next := r.record.Load().clone()
-	f(next)
+	change(next)
 
 	return r.storeRecord(next)
 }
@@ -267,23 +275,24 @@ func (r *Recoverer) storeRecord(rec *record) error {
 	return err
 }
 
-// withSetWriter calls f with a writer of server objects on a new session, and returns what SQL Server has refused.
+// withSetWriter opens a sysadmin session, and calls work with a writer for server objects such as logins and jobs.
+// refused has a message for each object that SQL Server has refused.
 func (r *Recoverer) withSetWriter(
 	ctx context.Context,
-	f func(*serverobjects.SetWriter) error,
+	work func(*serverobjects.SetWriter) error,
 ) (refused []string, err error) {
 	session := r.NewSysadminSession()
 	defer session.Close()
 
-	c, err := session.Open(ctx)
+	conn, err := session.Open(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	w := serverobjects.SetWriter{Conn: c, Dial: r.DialSysadmin}
-	err = f(&w)
+	writer := serverobjects.SetWriter{Conn: conn, Dial: r.DialSysadmin}
+	err = work(&writer)
 
-	return w.Refused, err
+	return writer.Refused, err
 }
 
 // ToJoin returns the next restored databases that are to join the group.
@@ -298,9 +307,8 @@ func (r *Recoverer) ToJoin() (names []string) {
 	return names
 }
 
-// AllowsJoin reports whether the task is about a restored database that may join the group whatever its
-// size, because the user who asked for the recovery has asked for that. If the task keeps the database
-// outside, Consents records that.
+// AllowsJoin reports whether the task's database was restored with the server, and may join the group whatever its
+// size. The user's request for the restore counts as consent to that.
 func (r *Recoverer) AllowsJoin(task ag.DatabaseTask) bool {
 	rec := r.record.Load()
 	if rec == nil {
@@ -314,6 +322,8 @@ func (r *Recoverer) AllowsJoin(task ag.DatabaseTask) bool {
 		return false
 	}
 
+	// The database is declared to stay outside, and no user has asked for it by name (Agreed). Remember that, so that
+	// the restore stops waiting for it to join.
 	if task.Outside && !task.Agreed {
 		r.mu.Lock()
 		defer r.mu.Unlock()

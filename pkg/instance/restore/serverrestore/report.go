@@ -21,7 +21,7 @@ var shownFirst = []backup.DatabaseState{
 	backup.DatabaseFailed, backup.DatabaseRestoring, backup.DatabaseWaiting, backup.DatabaseRestored,
 }
 
-// planningReport is the report while nothing is known.
+// planningReport returns the report of a restore that has no plan yet. step says what the server is doing.
 func planningReport(step string) backup.RecoveryReport {
 	return backup.RecoveryReport{Stage: backup.RecoveryPlanning, Step: step}
 }
@@ -42,6 +42,7 @@ func (r *Recoverer) buildReport() backup.RecoveryReport {
 		Certificates: rec.Certificates,
 		Notes:        slices.Concat(rec.Notes, rec.Plan.Notes),
 	}
+	// Describe each database, and add up the totals.
 	failed := 0
 	for i, db := range rec.Plan.Databases {
 		described := r.describeDatabase(rec, i)
@@ -58,11 +59,11 @@ func (r *Recoverer) buildReport() backup.RecoveryReport {
 
 		report.Databases = append(report.Databases, described)
 		report.Notes = append(report.Notes, rec.Results[i].Notes...)
-		if answer := r.progress[i]; rec.isFollowing() && answer != nil && answer.Restore != nil {
+		if answer := r.lastAnswers[i]; rec.isFollowing() && answer != nil && answer.Restore != nil {
 			report.Notes = append(report.Notes, answer.Restore.Notes...)
 		}
 
-		if stall := stallOf(r.progress[i]); stall != nil && !rec.From.Follow {
+		if stall := stallOf(r.lastAnswers[i]); stall != nil && !rec.From.Follow {
 			report.Step = "the restore of database " + db.Name + " makes no progress: " + stall.Message
 		}
 	}
@@ -71,11 +72,13 @@ func (r *Recoverer) buildReport() backup.RecoveryReport {
 		r.describeStandby(rec, &report)
 	}
 
+	// The restore is incomplete if nothing is left to do, but some databases have failed.
 	restIsFailed := failed > 0 && report.Restored+failed == report.Total
 	if rec.isRestoring() && r.dependentsRestored && restIsFailed {
 		report.Stage = backup.RecoveryIncomplete
 	}
 
+	// The report is limited in size, so put the databases that need attention first.
 	slices.SortStableFunc(report.Databases, func(a, b backup.RecoveredDatabase) int {
 		order := slices.Index(shownFirst, a.State) - slices.Index(shownFirst, b.State)
 		if order != 0 || !rec.isFollowing() {
@@ -113,6 +116,7 @@ func stallOf(answer *ag.TaskAnswer) *backup.Stall {
 
 // describeDatabase returns the state of the plan's database i for the report.
 func (r *Recoverer) describeDatabase(rec *record, i int) backup.RecoveredDatabase {
+	// A standby before its cutover has other states.
 	if rec.isFollowing() {
 		return r.describeStandbyDatabase(rec, i)
 	}
@@ -120,7 +124,8 @@ func (r *Recoverer) describeDatabase(rec *record, i int) backup.RecoveredDatabas
 	planned := rec.Plan.Databases[i]
 	result := rec.Results[i]
 
-	answer := r.progress[i]
+	answer := r.lastAnswers[i]
+	// The state stays Failed unless a case below changes it.
 	described := backup.RecoveredDatabase{Name: planned.Name, State: backup.DatabaseFailed}
 	switch {
 	case result.isRestored():

@@ -31,6 +31,7 @@ func (r *Recoverer) advanceRestore(ctx context.Context, task ag.RecoverTask) err
 			r.Identity.Pod, rec.Plan.Archive)
 	}
 
+	// A standby continues past this point only after its cutover.
 	if rec.From.Follow {
 		if ready, err := r.advanceStandby(ctx, task); !ready {
 			return err
@@ -61,7 +62,7 @@ func (r *Recoverer) advanceRestore(ctx context.Context, task ag.RecoverTask) err
 // instance manager repeats it once, because it can have been interrupted.
 func (r *Recoverer) restorePrerequisites(ctx context.Context, task ag.RecoverTask) error {
 	rec := r.record.Load()
-	if r.prepared {
+	if r.prerequisitesRestored {
 		return nil
 	}
 
@@ -74,6 +75,7 @@ func (r *Recoverer) restorePrerequisites(ctx context.Context, task ag.RecoverTas
 		r.objects = &loaded
 	}
 
+	// Select the objects for this kind of server. Those for a contained group wait on the volume until it exists.
 	objects := r.objects.For(r.Config.Contained)
 	if err := r.saveContainedObjects(objects, task.EnableJobs); err != nil {
 		return err
@@ -91,6 +93,7 @@ func (r *Recoverer) restorePrerequisites(ctx context.Context, task ag.RecoverTas
 		return err
 	}
 
+	// Record what SQL Server has refused, and which jobs to enable at the end.
 	err = r.updateRecord(func(next *record) {
 		next.UID = r.Config.UID
 		next.Notes = refused
@@ -102,12 +105,13 @@ func (r *Recoverer) restorePrerequisites(ctx context.Context, task ag.RecoverTas
 			}
 		}
 	})
-	r.prepared = err == nil
+	r.prerequisitesRestored = err == nil
 
 	return err
 }
 
-// loadObjects reads the server set of the plan. A standby reads its copy on the volume, so that it needs no store.
+// loadObjects reads the source's logins, jobs and certificates that the plan has chosen from the archive. A standby
+// reads its own copy on the volume instead, so that it can open without the store.
 func (r *Recoverer) loadObjects(ctx context.Context, task ag.RecoverTask, rec *record) (serverplan.Objects, error) {
 	if rec.From.Follow {
 		return r.readSavedObjects(task)
@@ -130,16 +134,17 @@ func (r *Recoverer) loadObjects(ctx context.Context, task ag.RecoverTask, rec *r
 // the next run of the instance manager.
 func (r *Recoverer) driveRestores(task ag.RecoverTask) (running int, err error) {
 	rec := r.record.Load()
-	// The started restores come first, so that they are counted before a new one begins.
+	// Go through the databases twice, first those that are started, so that they are counted before a new one begins.
 	for _, wantStarted := range []bool{true, false} {
 		for i, db := range rec.Plan.Databases {
-			previous := r.progress[i]
+			previous := r.lastAnswers[i]
 			isStarted := previous != nil
 			if isStarted != wantStarted || rec.Results[i].isRestored() || db.Failure != "" {
 				continue
 			}
 
 			hasFailed := isStarted && previous.State == ag.TaskFailed
+			// A standby (Follow) restores all databases at once, because its restores do not end before the cutover.
 			mustQueue := !isStarted && running >= maxConcurrentRestores && !rec.From.Follow
 			if hasFailed || mustQueue {
 				continue
@@ -188,6 +193,7 @@ func (r *Recoverer) requestRestore(task ag.RecoverTask, rec *record, i int) ag.T
 func (r *Recoverer) recordAnswer(i int, answer ag.TaskAnswer) (err error) {
 	switch {
 	case answer.State == ag.TaskDone && answer.Restore != nil && !answer.Restore.Finished.IsZero():
+		// One more database exists, so the objects that refer to databases must be restored again.
 		r.dependentsRestored = false
 		err = r.updateRecord(func(next *record) {
 			next.Results[i] = databaseResult{
@@ -204,7 +210,7 @@ func (r *Recoverer) recordAnswer(i int, answer ag.TaskAnswer) (err error) {
 	}
 
 	if err == nil {
-		r.progress[i] = &answer
+		r.lastAnswers[i] = &answer
 	}
 
 	return err
@@ -218,6 +224,7 @@ func (r *Recoverer) restoreDependents(ctx context.Context) error {
 	}
 
 	rec := r.record.Load()
+	// r.objects is nil if spec.restoreFrom was removed before this run could read them.
 	objects := cmp.Or(r.objects, &serverplan.Objects{}).For(r.Config.Contained)
 
 	refused, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) error {
@@ -244,6 +251,7 @@ func (r *Recoverer) restoreDependents(ctx context.Context) error {
 		return err
 	}
 
+	// Record what is not restored. Settled means that the objects were applied at least once.
 	err = r.updateRecord(func(next *record) {
 		switch {
 		case r.objects != nil:
@@ -264,8 +272,10 @@ func (r *Recoverer) restoreDependents(ctx context.Context) error {
 	return err
 }
 
-// cancelUnfinished cancels the restores that have not finished, and ends the recovery without their databases.
+// cancelUnfinished ends a server's restore with the databases that it has so far, and cancels the restores of the
+// others. While those are stopping it returns nil, and is called again.
 func (r *Recoverer) cancelUnfinished(ctx context.Context) error {
+	// The databases of an opened standby are recovered instead, because canceling would drop them.
 	if done, err := r.recoverStandbyDatabases(); err != nil || !done {
 		return err
 	}
@@ -280,6 +290,7 @@ func (r *Recoverer) cancelUnfinished(ctx context.Context) error {
 		switch answer := r.deps.Restore(ag.RestoreTask{Identity: rec.restoreIdentity(i), Cancel: true}); {
 		case answer.State == ag.TaskRunning:
 			stopping = true
+		// This restore finished before it could be canceled.
 		case answer.Restore != nil && !answer.Restore.Finished.IsZero():
 			if err := r.recordAnswer(i, answer); err != nil {
 				return err
@@ -320,7 +331,7 @@ func (r *Recoverer) endRestoring(ctx context.Context) error {
 	err = r.updateRecord(func(next *record) {
 		next.UID = r.Config.UID
 		next.Stage = backup.RecoveryJoining
-		for i, answer := range r.progress {
+		for i, answer := range r.lastAnswers {
 			if answer.State == ag.TaskRefused {
 				next.Results[i].Failure = answer.Error.Error()
 			}
@@ -331,7 +342,7 @@ func (r *Recoverer) endRestoring(ctx context.Context) error {
 	}
 
 	r.objects = nil
-	clear(r.progress)
+	clear(r.lastAnswers)
 	r.Log.Info("Data of the server is restored", "archive", rec.Plan.Archive)
 
 	return r.finishAfterJoin(ctx)

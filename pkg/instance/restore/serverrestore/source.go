@@ -31,16 +31,16 @@ const (
 
 // source is the archive that a standby follows, with one version of the credentials. It is safe for concurrent use.
 type source struct {
-	credentials backup.Credentials
-	remote      spool.Remote
-	id          string
-	wanted      wantedCertificates
+	credentials        backup.Credentials
+	remote             spool.Remote
+	archiveID          string
+	neededCertificates wantedCertificates
 
 	mu     sync.Mutex
 	opened *archive.Archive
 }
 
-// openArchive opens the archive on first use.
+// openArchive returns the source's archive, and opens it on first use. s is nil if spec.restoreFrom was removed.
 func (s *source) openArchive(ctx context.Context) (*archive.Archive, error) {
 	if s == nil {
 		return nil, errors.New("spec.restoreFrom was removed")
@@ -54,7 +54,7 @@ func (s *source) openArchive(ctx context.Context) (*archive.Archive, error) {
 		return opened, nil
 	}
 
-	opened, err := archive.Open(ctx, s.remote.Store, s.id)
+	opened, err := archive.Open(ctx, s.remote.Store, s.archiveID)
 	if err == nil {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -72,8 +72,9 @@ type followedBackups struct {
 	isCutOver func() bool
 }
 
-// Plan implements restore.Followed.
-func (f followedBackups) Plan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
+// Plan implements restore.Followed. It plans the restore of the standby's database from a full backup, without the sets
+// in refusedSetIDs. It also remembers which certificates those backups need, so that the standby installs them.
+func (f followedBackups) Plan(ctx context.Context, at time.Time, refusedSetIDs []string) (archive.Plan, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
@@ -87,17 +88,22 @@ func (f followedBackups) Plan(ctx context.Context, at time.Time, refused []strin
 		Family:   f.database.Family,
 		Server:   f.database.Server,
 		At:       at,
-		Refused:  refused,
+		Refused:  refusedSetIDs,
 	})
-	f.wanted.add(plan.Steps)
+	f.neededCertificates.add(plan.Steps)
 
 	return plan, err
 }
 
-// Next implements restore.Followed.
-func (f followedBackups) Next(ctx context.Context, from chain.Position, refused []string) (chain.Continuation, error) {
+// Next implements restore.Followed. It returns the new backups that continue the standby's database from its position,
+// and none after the cutover. It also remembers which certificates they need, so that the standby installs them.
+func (f followedBackups) Next(
+	ctx context.Context,
+	position chain.Position,
+	refusedSetIDs []string,
+) (chain.Continuation, error) {
 	if f.isCutOver() {
-		return chain.Continuation{Head: from.Last}, nil
+		return chain.Continuation{Head: position.Last}, nil
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
@@ -108,13 +114,13 @@ func (f followedBackups) Next(ctx context.Context, from chain.Position, refused 
 		return chain.Continuation{}, err
 	}
 
-	next, err := opened.Next(ctx, from, refused)
-	f.wanted.add(next.Steps)
+	next, err := opened.Next(ctx, position, refusedSetIDs)
+	f.neededCertificates.add(next.Steps)
 
 	return next, err
 }
 
-// Fetch implements restore.Followed.
+// Fetch implements restore.Followed. It downloads one backup file from the source's archive to a local path.
 func (f followedBackups) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
 	opened, err := f.openArchive(ctx)
 	if err != nil {
@@ -126,7 +132,8 @@ func (f followedBackups) Fetch(ctx context.Context, file chain.File, path string
 	return f.remote.Mover.Download(ctx, file, path, progress)
 }
 
-// saveServerSet writes a copy of the source's server set to the volume, so that the standby can open without the store.
+// saveServerSet writes the source's server set, a snapshot of its logins, jobs and certificates, to the data volume.
+// With that copy, the standby can open without the store.
 func (r *Recoverer) saveServerSet(set serverset.Set) error {
 	text, err := json.Marshal(set)
 	if err == nil {
@@ -140,10 +147,11 @@ func (r *Recoverer) saveServerSet(set serverset.Set) error {
 	return nil
 }
 
-// readSavedObjects reads the copy of the source's newest server set, and decrypts its secrets if the task has the
-// recovery key.
+// readSavedObjects reads the standby's local copy of the source's logins, jobs and certificates. It decrypts their
+// secrets if the task has the recovery key.
 func (r *Recoverer) readSavedObjects(task ag.RecoverTask) (objects serverplan.Objects, err error) {
 	text, err := r.deps.Site.Disk.Read(setFile)
+	// No file is expected if the source has never saved such a set.
 	if errors.Is(err, fs.ErrNotExist) && r.record.Load().Plan.Set == "" {
 		return objects, nil
 	}

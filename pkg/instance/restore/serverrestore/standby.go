@@ -33,7 +33,8 @@ type standby struct {
 	Closure string `json:"closure,omitempty"`
 }
 
-// numberSlots gives each database of a standby's first plan its slot: a number that, unlike its index, never changes.
+// numberSlots numbers the databases of a standby's first plan from 1. A database keeps that number, its slot, when
+// others are added or dropped, so the ID of its restore stays the same.
 func (r *record) numberSlots() {
 	for i := range r.Results {
 		r.Results[i].Slot = i + 1
@@ -50,26 +51,27 @@ type follower struct {
 	source *source
 	// listedAt is when the server sets were last listed, and surveyedAt when the source's databases were last read.
 	listedAt, surveyedAt time.Time
-	// problem is why the last reading has failed, or empty.
-	problem string
+	// readFailure is why the last reading has failed, or empty.
+	readFailure string
 	// newestSetKey is the key of the newest server set at the last survey.
 	newestSetKey string
-	// closing names the last backups of a closed source, and sourceDatabases its user databases. Both are
+	// lastBackups names the last backups of a closed source, and sourceDatabases its user databases. Both are
 	// from that set.
-	closing         *serverset.Closing
+	lastBackups     *serverset.Closing
 	sourceDatabases []string
 	// certificates has the thumbprints that the survey has searched all sets for.
 	certificates []string
-	// standings and failedAt are keyed by the name of a database.
-	standings map[string]restore.FollowStatus
-	failedAt  map[string]time.Time
-	cutover   cutover
+	// statuses and failedAt are keyed by the name of a database.
+	statuses map[string]restore.FollowStatus
+	failedAt map[string]time.Time
+	cutover  cutover
 }
 
 func (r *Recoverer) now() time.Time { return r.Clock.Now().Wall.UTC() }
 
-// advanceStandby keeps a standby current, and opens it when a cutover allows that. ready is true once the standby is
-// opened, and has only the databases that are to be recovered.
+// advanceStandby does one round of a standby's work: it looks for changes at the source, drops the databases that are
+// gone, and applies new backups. It also commits to a requested cutover when possible. ready is true once that has
+// happened, and the databases can be recovered.
 func (r *Recoverer) advanceStandby(ctx context.Context, task ag.RecoverTask) (ready bool, err error) {
 	if err := r.connectSource(task); err != nil {
 		return false, err
@@ -108,17 +110,19 @@ func (r *Recoverer) connectSource(task ag.RecoverTask) error {
 		return asStoreObstacle(err)
 	}
 
-	follower.source = &source{credentials: *task.Store, remote: remote, id: r.record.Load().Plan.Archive}
+	follower.source = &source{credentials: *task.Store, remote: remote, archiveID: r.record.Load().Plan.Archive}
 	follower.listedAt = time.Time{}
 
 	return nil
 }
 
-// watchSource surveys the source at each poll interval, and in each round of a cutover. A failure is only recorded,
-// because it must stop neither the databases nor a cutover with data loss.
+// watchSource checks the source's archive for new databases and server objects. It does so once per poll interval, and
+// whenever a cutover asks for a new round. A failure is only recorded, because it must stop neither log shipping nor a
+// cutover with data loss.
 func (r *Recoverer) watchSource(ctx context.Context, task ag.RecoverTask) {
 	follower := &r.follower
-	if r.now().Sub(follower.listedAt) < restore.PollInterval && follower.cutover.listedIn == follower.cutover.round {
+	if r.now().Sub(follower.listedAt) < restore.PollInterval &&
+		follower.cutover.lastListedRound == follower.cutover.round {
 		return
 	}
 
@@ -128,15 +132,16 @@ func (r *Recoverer) watchSource(ctx context.Context, task ag.RecoverTask) {
 	r.LogOnce("source of the standby", err)
 	follower.listedAt = r.now()
 
-	follower.problem = ""
-	follower.cutover.listedIn = follower.cutover.round
+	follower.readFailure = ""
+	follower.cutover.lastListedRound = follower.cutover.round
 	if err != nil {
-		follower.problem = backup.Obstacle{Message: err.Error(), Remedy: store.RemedyOf(err)}.String()
+		follower.readFailure = backup.Obstacle{Message: err.Error(), Remedy: store.RemedyOf(err)}.String()
 	}
 }
 
-// surveySource updates the record with the source's databases, and installs the source's settings and certificates. It
-// only lists the server sets if nothing can have changed.
+// surveySource brings a standby up to date with what the source has saved in its archive. It installs the source's
+// settings and certificates, saves its logins and jobs locally, and records added and dropped databases. It returns
+// early if nothing can have changed.
 func (r *Recoverer) surveySource(ctx context.Context, task ag.RecoverTask) error {
 	follower := &r.follower
 	rec := r.record.Load()
@@ -146,12 +151,14 @@ func (r *Recoverer) surveySource(ctx context.Context, task ag.RecoverTask) error
 		return err
 	}
 
+	// Find the newest server set, the source's snapshot of its logins, jobs and certificates.
 	newest, err := source.ServerAt(ctx, time.Time{})
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
 
-	thumbprints := follower.source.wanted.list()
+	// Collect the certificates that the backups need. The first survey of a run adds those of the plan.
+	thumbprints := follower.source.neededCertificates.list()
 	if follower.surveyedAt.IsZero() {
 		thumbprints = append(thumbprints, rec.Plan.Certificates...)
 	}
@@ -186,6 +193,7 @@ func (r *Recoverer) surveySource(ctx context.Context, task ag.RecoverTask) error
 		return err
 	}
 
+	// Keep a copy of a new server set, so that the standby can open without the store.
 	if plan.Set != "" && (plan.Set != rec.Plan.Set || follower.surveyedAt.IsZero()) {
 		if err := r.saveServerSet(objects.Set); err != nil {
 			return err
@@ -204,8 +212,9 @@ func (r *Recoverer) surveySource(ctx context.Context, task ag.RecoverTask) error
 		}
 	}
 
+	// Remember what this survey has seen, to tell when the next one is due.
 	follower.newestSetKey = newest.Key
-	follower.closing = objects.Closing
+	follower.lastBackups = objects.Closing
 	follower.surveyedAt = r.now()
 	follower.certificates = thumbprints
 	follower.sourceDatabases = userDatabasesOf(objects.Set)
@@ -213,8 +222,9 @@ func (r *Recoverer) surveySource(ctx context.Context, task ag.RecoverTask) error
 	return nil
 }
 
-// isSurveyDue reports whether the source's databases and objects must be read again. thumbprints are those of the
-// certificates that the backups need.
+// isSurveyDue reports whether a standby must read the source's databases and server objects again. newestSetKey
+// identifies the source's newest snapshot of those objects. thumbprints are those of the certificates that the backups
+// need.
 func (r *Recoverer) isSurveyDue(rec *record, newestSetKey string, thumbprints []string) bool {
 	follower := &r.follower
 
@@ -226,6 +236,7 @@ func (r *Recoverer) isSurveyDue(rec *record, newestSetKey string, thumbprints []
 	}
 
 	isOld := r.now().Sub(follower.surveyedAt) >= costlyRetryInterval
+	// A planned database has a Failure while it has no usable backup.
 	awaitsBackup := slices.ContainsFunc(rec.Plan.Databases, func(db serverplan.Database) bool {
 		return db.Failure != ""
 	})
@@ -234,17 +245,17 @@ func (r *Recoverer) isSurveyDue(rec *record, newestSetKey string, thumbprints []
 	return isOld || awaitsBackup || predatesCutover
 }
 
-// withSurvey returns a copy of the record with what a survey has found. New databases are added, and those that the
-// source no longer has are marked as gone.
-func (r *record) withSurvey(found serverplan.Plan, objects serverplan.Objects) *record {
+// withSurvey returns a copy of a standby's record, updated with the source's current databases and server objects. New
+// databases are added, and those that the source no longer has are marked as gone.
+func (r *record) withSurvey(currentPlan serverplan.Plan, objects serverplan.Objects) *record {
 	next := r.clone()
 	for i, before := range r.Plan.Databases {
-		after, gone := found.CompareWithEarlier(objects, before)
+		after, gone := currentPlan.CompareWithEarlier(objects, before)
 		next.Plan.Databases[i] = after
 		next.Results[i].Gone = gone || r.Results[i].Gone
 	}
 
-	for _, db := range found.Databases {
+	for _, db := range currentPlan.Databases {
 		if next.indexOf(db.Name) < 0 {
 			next.Standby.Slots++
 			next.Plan.Databases = append(next.Plan.Databases, db)
@@ -252,9 +263,9 @@ func (r *record) withSurvey(found serverplan.Plan, objects serverplan.Objects) *
 		}
 	}
 
-	next.Plan.Set = found.Set
-	next.Plan.Excluded = found.Excluded
-	next.Plan.Notes = found.Notes
+	next.Plan.Set = currentPlan.Set
+	next.Plan.Excluded = currentPlan.Excluded
+	next.Plan.Notes = currentPlan.Notes
 	next.Objects = objects.Set.Objects
 	next.Certificates = len(objects.Secrets.Certificates)
 	next.Standby.LogIntervalSeconds = objects.LogIntervalSeconds
@@ -284,6 +295,7 @@ func (r *Recoverer) dropGoneDatabases() (done bool, err error) {
 			return true, nil
 		}
 
+		// Canceling the restore drops its database.
 		if r.deps.Restore(ag.RestoreTask{Identity: rec.restoreIdentity(i), Cancel: true}).State == ag.TaskRunning {
 			return false, nil
 		}
@@ -298,13 +310,15 @@ func (r *Recoverer) dropGoneDatabases() (done bool, err error) {
 			return false, err
 		}
 
-		clear(r.progress)
-		delete(r.follower.standings, name)
+		// The answers are stored by index, and the indexes have shifted.
+		clear(r.lastAnswers)
+		delete(r.follower.statuses, name)
 		r.Log.Info("Copy of a database was dropped from the standby", "database", name)
 	}
 }
 
-// followAll starts or continues the restore of each database that has a backup.
+// followAll starts or continues log shipping for each database of the standby. It skips a database that has no usable
+// backup, or whose restore has failed recently.
 func (r *Recoverer) followAll() error {
 	follower := &r.follower
 	rec := r.record.Load()
@@ -326,8 +340,8 @@ func (r *Recoverer) followAll() error {
 	return nil
 }
 
-// askToFollow starts or polls the restore of the standby's database i. It is the only place from which such a database
-// can be recovered, and it allows that only once the record says that the standby is opened.
+// askToFollow starts or polls log shipping for the standby's database i, and remembers its status. The restore recovers
+// the database only once the record says that a cutover has opened the standby.
 func (r *Recoverer) askToFollow(rec *record, i int) ag.TaskAnswer {
 	follower := &r.follower
 	db := rec.Plan.Databases[i]
@@ -345,12 +359,13 @@ func (r *Recoverer) askToFollow(rec *record, i int) ag.TaskAnswer {
 		return index >= 0 && current.restoreIdentity(index) == identity
 	}
 
+	// Each change of round makes the restore poll at once.
 	round := follower.cutover.round
 	if rec.Standby.Opened {
 		round = "opened"
 	}
 
-	answer, standing := r.deps.Follow(restore.Follow{
+	answer, status := r.deps.Follow(restore.Follow{
 		Identity:      identity,
 		Name:          db.Name,
 		Source:        db.Name,
@@ -359,10 +374,10 @@ func (r *Recoverer) askToFollow(rec *record, i int) ag.TaskAnswer {
 		ShouldRecover: func(restore.FollowStatus) bool { return isOpened() },
 	})
 	if answer.State == ag.TaskFailed {
-		standing = restore.FollowStatus{}
+		status = restore.FollowStatus{}
 	}
 
-	follower.standings[db.Name] = standing
+	follower.statuses[db.Name] = status
 
 	return answer
 }

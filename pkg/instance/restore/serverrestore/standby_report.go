@@ -23,14 +23,15 @@ import (
 // idleLogEvery is how often a source backs up the log of a database that does not change.
 const idleLogEvery = time.Hour
 
-// whyBehind says why a database does not have all backups, or returns "".
-func whyBehind(standing restore.FollowStatus) string {
-	if standing.Problem != "" || standing.Newer.IsZero() {
-		return standing.Problem
+// whyBehind returns why a standby's database lacks some of the source's backups, or "". Either the last poll has failed
+// (Problem), or there are newer backups that do not continue the database (Newer).
+func whyBehind(status restore.FollowStatus) string {
+	if status.Problem != "" || status.Newer.IsZero() {
+		return status.Problem
 	}
 
-	cause := standing.Reason.Cause()
-	if standing.Reason == chain.NoLogs {
+	cause := status.Reason.Cause()
+	if status.Reason == chain.NoLogs {
 		cause = "it has no log backups"
 	}
 
@@ -39,8 +40,8 @@ func whyBehind(standing restore.FollowStatus) string {
 
 // backupRemedy returns the advice to take a backup that bridges a gap in the log chain, or "" if the database is behind
 // because of a failure. source is NAMESPACE/NAME, or empty.
-func backupRemedy(source, database string, standing restore.FollowStatus) string {
-	if standing.Problem != "" {
+func backupRemedy(source, database string, status restore.FollowStatus) string {
+	if status.Problem != "" {
 		return ""
 	}
 
@@ -49,23 +50,24 @@ func backupRemedy(source, database string, standing restore.FollowStatus) string
 	return "; to take one now, run in the source's cluster: " + advice.For(namespace, name).BackUpDatabase(database)
 }
 
-// describeStandbyDatabase describes a database before the cutover.
+// describeStandbyDatabase returns the report entry for database i of a standby before its cutover. The database counts
+// as restored as soon as it could be opened, although it keeps taking backups.
 func (r *Recoverer) describeStandbyDatabase(rec *record, i int) backup.RecoveredDatabase {
 	planned := rec.Plan.Databases[i]
-	answer := r.progress[i]
+	answer := r.lastAnswers[i]
 
-	standing := r.follower.standings[planned.Name]
+	status := r.follower.statuses[planned.Name]
 	described := backup.RecoveredDatabase{Name: planned.Name, State: backup.DatabaseWaiting, Message: planned.Failure}
 	switch {
 	case answer == nil:
 	case answer.State != ag.TaskRunning:
 		described.State = backup.DatabaseFailed
 		described.Message = answer.Error.Error()
-	case standing.Usable:
+	case status.Usable:
 		described.State = backup.DatabaseRestored
 		described.Percent = 100
-		described.Until = standing.Last.Reach()
-		described.Message = whyBehind(standing)
+		described.Until = status.Last.Reach()
+		described.Message = whyBehind(status)
 	default:
 		described.State = backup.DatabaseRestoring
 		described.Percent = answer.Percent
@@ -81,10 +83,11 @@ func (r *Recoverer) describeStandbyDatabase(rec *record, i int) backup.Recovered
 func (f *follower) dataTime(rec *record) time.Time {
 	var newest, lagging time.Time
 	for _, db := range rec.Plan.Databases {
-		standing := f.standings[db.Name]
-		switch reach := standing.Last.Reach(); {
-		case !standing.Usable:
-		case !standing.Newer.IsZero() && (lagging.IsZero() || reach.Before(lagging)):
+		status := f.statuses[db.Name]
+		switch reach := status.Last.Reach(); {
+		case !status.Usable:
+		// Newer is set if the database cannot apply the source's newer backups.
+		case !status.Newer.IsZero() && (lagging.IsZero() || reach.Before(lagging)):
 			lagging = reach
 		case reach.After(newest):
 			newest = reach
@@ -115,20 +118,22 @@ func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) 
 		return
 	}
 
+	// Show what a requested cutover waits for.
 	if left := follower.databasesLeftBehind(rec); len(left) > 0 {
 		standby.NeedsConsent = true
-		standby.Waiting = r.askForConsent(left)
+		standby.Waiting = r.describeNeededConsent(left)
 	} else if request := follower.cutover.request; request != nil {
 		standby.Request = request.ID
-		standby.Waiting = follower.cutover.waiting
+		standby.Waiting = follower.cutover.waitReason
 	}
 
 	report.Until = follower.dataTime(rec)
 	var oldestPoll time.Time
 
 	standby.State, standby.Problem, oldestPoll = r.standbyState(rec)
+	// For the metrics, synced advances only while every database has all its backups.
 	times := standbyTimes{restored: report.Until}
-	if before := r.times.Load(); before != nil {
+	if before := r.metricTimes.Load(); before != nil {
 		times.synced = before.synced
 	}
 
@@ -139,50 +144,52 @@ func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) 
 		times.synced = oldestPoll
 	}
 
-	r.times.Store(&times)
+	r.metricTimes.Store(&times)
 }
 
-// standbyState returns the worst state among the databases, with its explanation. oldestPoll is the earliest start
-// among their last polls.
+// standbyState sums up a standby's databases in one state, with an explanation. From worst to best, it is Behind
+// (backups cannot be applied), Loading, Silent (the source has stopped writing backups), or Following. oldestPoll is
+// when the least recently polled database last looked for backups.
 func (r *Recoverer) standbyState(rec *record) (state backup.StandbyState, problem string, oldestPoll time.Time) {
 	follower := &r.follower
 	maxBackupAge := idleLogEvery + backup.Policy{LogIntervalSeconds: rec.Standby.LogIntervalSeconds}.Tolerance()
-	behind := withPrefix("cannot read the backups: ", follower.problem)
-	staleArchive := ""
+	whyIsBehind := withPrefix("cannot read the backups: ", follower.readFailure)
+	whyIsSilent := ""
 
 	loading := follower.listedAt.IsZero()
 	oldestPoll = follower.listedAt
 	for i, planned := range rec.Plan.Databases {
 		described := r.describeStandbyDatabase(rec, i)
-		standing := follower.standings[planned.Name]
+		status := follower.statuses[planned.Name]
 		switch {
+		// The database has no usable backup yet, and does not count.
 		case planned.Failure != "":
 			continue
 		case described.State == backup.DatabaseFailed:
-			behind = cmp.Or(behind, described.Name+": "+described.Message)
-		case whyBehind(standing) != "":
-			behind = cmp.Or(behind,
-				described.Name+": "+whyBehind(standing)+backupRemedy(rec.Standby.Source, described.Name, standing))
-		case !standing.Current():
+			whyIsBehind = cmp.Or(whyIsBehind, described.Name+": "+described.Message)
+		case whyBehind(status) != "":
+			whyIsBehind = cmp.Or(whyIsBehind,
+				described.Name+": "+whyBehind(status)+backupRemedy(rec.Standby.Source, described.Name, status))
+		case !status.Current():
 			loading = true
-		case standing.Last.RecoveryModel != chain.Simple && standing.PolledAt.Sub(described.Until) > maxBackupAge:
-			staleArchive = cmp.Or(staleArchive,
+		case status.Last.RecoveryModel != chain.Simple && status.PolledAt.Sub(described.Until) > maxBackupAge:
+			whyIsSilent = cmp.Or(whyIsSilent,
 				fmt.Sprintf("the archive has no backup of %s since %s",
 					described.Name, humanize.RFC3339(described.Until)))
 		}
 
-		if standing.PolledAt.Before(oldestPoll) {
-			oldestPoll = standing.PolledAt
+		if status.PolledAt.Before(oldestPoll) {
+			oldestPoll = status.PolledAt
 		}
 	}
 
 	switch {
-	case behind != "":
-		return backup.StandbyBehind, behind, oldestPoll
+	case whyIsBehind != "":
+		return backup.StandbyBehind, whyIsBehind, oldestPoll
 	case loading:
 		return backup.StandbyLoading, "", oldestPoll
-	case staleArchive != "":
-		return backup.StandbySilent, staleArchive, oldestPoll
+	case whyIsSilent != "":
+		return backup.StandbySilent, whyIsSilent, oldestPoll
 	}
 
 	return backup.StandbyFollowing, "", oldestPoll
@@ -206,7 +213,7 @@ func (r *Recoverer) Collector() prometheus.Collector {
 				return
 			}
 
-			times := cmp.Or(r.times.Load(), &standbyTimes{})
+			times := cmp.Or(r.metricTimes.Load(), &standbyTimes{})
 			ch <- prometheus.MustNewConstMetric(restored, prometheus.GaugeValue, float64(max(times.restored.Unix(), 0)))
 			ch <- prometheus.MustNewConstMetric(synced, prometheus.GaugeValue, float64(max(times.synced.Unix(), 0)))
 		},

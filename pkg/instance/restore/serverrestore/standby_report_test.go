@@ -20,7 +20,7 @@ func TestRecovery_SaysThatARestoreIsStalled(t *testing.T) {
 	t.Parallel()
 
 	stalled := &backup.RestoreReport{Stall: &backup.Stall{Message: "the store denies access"}}
-	r := &Recoverer{progress: map[int]*ag.TaskAnswer{0: {State: ag.TaskRunning, Restore: stalled}}}
+	r := &Recoverer{lastAnswers: map[int]*ag.TaskAnswer{0: {State: ag.TaskRunning, Restore: stalled}}}
 	r.record.Store(&record{
 		Stage:   backup.RecoveryRestoring,
 		Plan:    serverplan.Plan{Databases: []serverplan.Database{{Name: "orders"}}},
@@ -53,10 +53,10 @@ func TestStandby_CountsAsSyncedWhileItsSourceMayBeIdle(t *testing.T) {
 		last := chain.Set{Kind: chain.Log, End: now.Add(-c.age), RecoveryModel: c.model}
 
 		r := &Recoverer{
-			progress: map[int]*ag.TaskAnswer{0: {State: ag.TaskRunning}},
+			lastAnswers: map[int]*ag.TaskAnswer{0: {State: ag.TaskRunning}},
 			follower: follower{
 				listedAt: now,
-				standings: map[string]restore.FollowStatus{
+				statuses: map[string]restore.FollowStatus{
 					"orders": {Usable: true, Last: last, PolledAt: now, Newer: c.newer},
 				},
 			},

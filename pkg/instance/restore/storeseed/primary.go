@@ -53,12 +53,12 @@ type Seeder struct {
 	// requests are by the names of the databases, and jobs by the identities of their restores.
 	requests map[string]copyRequest
 	jobs     map[string]*job
-	// joining has, by database, until when log backups wait for a copy.
-	joining map[string]time.Duration
-	// failed has the rebuilds that were left to seeding, and progressedAt is when any has last made progress:
+	// joiningUntil has, by database, until when log backups wait for a copy.
+	joiningUntil map[string]time.Duration
+	// failedRebuilds has the rebuilds that were left to seeding, and progressedAt is when any has last made progress:
 	// they wait for each other.
-	failed       map[string]rebuildFailure
-	progressedAt time.Duration
+	failedRebuilds map[string]rebuildFailure
+	progressedAt   time.Duration
 	// bytesToFill is the largest size that the files of running restores have had since progressedAt.
 	bytesToFill int64
 }
@@ -66,26 +66,26 @@ type Seeder struct {
 // copyRequest is a copy that the primary wants the secondaries to restore. Its times are monotonic.
 type copyRequest struct {
 	family string
-	// target is the LSN of the last log backup that the store is known to reach. taken is that of the last one that was
-	// taken.
-	target, taken chain.LSN
-	// askedAt is when the target was set.
-	askedAt time.Duration
-	// previousPass is how long the copies took to reach the preceding target.
-	previousPass time.Duration
-	expiresAt    time.Duration
+	// targetLSN is the LSN of the last log backup that the store is known to reach. taken is that of the
+	// last one that was taken.
+	targetLSN, lastBackupLSN chain.LSN
+	// targetSetAt is when the target was set.
+	targetSetAt time.Duration
+	// previousCatchUpTime is how long the copies took to reach the preceding target.
+	previousCatchUpTime time.Duration
+	expiresAt           time.Duration
 }
 
 // New returns a Seeder. A secondary restores only while Loop runs.
 func New(server *local.Server, deps Deps) *Seeder {
 	return &Seeder{
-		Server:   server,
-		deps:     deps,
-		wake:     local.NewWake(),
-		requests: map[string]copyRequest{},
-		jobs:     map[string]*job{},
-		joining:  map[string]time.Duration{},
-		failed:   map[string]rebuildFailure{},
+		Server:         server,
+		deps:           deps,
+		wake:           local.NewWake(),
+		requests:       map[string]copyRequest{},
+		jobs:           map[string]*job{},
+		joiningUntil:   map[string]time.Duration{},
+		failedRebuilds: map[string]rebuildFailure{},
 	}
 }
 
@@ -99,11 +99,16 @@ func (s *Seeder) activeRequests() map[string]copyRequest {
 	return maps.Clone(s.requests)
 }
 
-// Wanted returns the copies that the secondaries are to restore.
+// Wanted returns the databases that the primary wants the secondaries to restore from the store, each with the LSN to
+// reach, sorted by name.
 func (s *Seeder) Wanted() (wanted []ag.WantedCopy) {
 	for name, request := range s.activeRequests() {
-		if !request.target.IsZero() {
-			wanted = append(wanted, ag.WantedCopy{Name: name, Family: request.family, LastLSN: request.target.String()})
+		if !request.targetLSN.IsZero() {
+			wanted = append(wanted, ag.WantedCopy{
+				Name:    name,
+				Family:  request.family,
+				LastLSN: request.targetLSN.String(),
+			})
 		}
 	}
 
@@ -121,11 +126,12 @@ func (s *Seeder) Copying(name string) bool {
 	return wanted && s.Clock.Now().Mono <= request.expiresAt
 }
 
-// MarkJoining notes that a copy is about to join. That holds for half a minute.
+// MarkJoining records that a secondary is about to join its copy of a database to the group. For the next 30 seconds,
+// scheduled log backups of that database wait, because they would truncate log that the copy needs.
 func (s *Seeder) MarkJoining(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.joining[name] = s.Clock.Now().Mono + 30*time.Second
+	s.joiningUntil[name] = s.Clock.Now().Mono + 30*time.Second
 }
 
 // IsJoining reports whether a copy is about to join. A scheduled log backup must then wait, because it would truncate
@@ -135,12 +141,13 @@ func (s *Seeder) IsJoining(name string) bool {
 	defer s.mu.Unlock()
 
 	now := s.Clock.Now().Mono
-	if now < s.joining[name] {
+	if now < s.joiningUntil[name] {
 		return true
 	}
 
+	// The join is also near if the secondaries took only a short time to apply the previous log backup.
 	request := s.requests[name]
-	nextPassCanBeLast := request.previousPass > 0 && request.previousPass <= maxFinalPass
+	nextPassCanBeLast := request.previousCatchUpTime > 0 && request.previousCatchUpTime <= maxFinalPass
 
 	return now < request.expiresAt && nextPassCanBeLast
 }
@@ -189,11 +196,9 @@ func (s *Seeder) querySecondaries(ctx context.Context, name string) (secondaries
 	return secondaries, anyUnsupported
 }
 
-// CatchUp implements [agops.StoreCopies]. It returns nil when the database may be added to the group.
-//
-// Each time all copies have the last log backup, it takes one more. It succeeds if the copies apply that one within
-// lastLogTimeout, or within maxFinalPass and not clearly faster than the one before. So little transaction log is left
-// to send, however long the restores have taken.
+// CatchUp implements [agops.StoreCopies]. It has the secondaries restore a database from the store, and returns nil
+// once they are close enough for it to join the group. The caller repeats the call until then. Each time all copies
+// have the last log backup, CatchUp takes another, so that the remaining log keeps shrinking.
 func (s *Seeder) CatchUp(ctx context.Context, name, family string) error {
 	request := s.activeRequests()[name]
 	if request.family != family {
@@ -202,22 +207,25 @@ func (s *Seeder) CatchUp(ctx context.Context, name, family string) error {
 
 	s.renewRequest(name, request)
 
-	if request.target.IsZero() || request.target != request.taken {
+	// Set the first target, or finish setting one whose log backup is already taken.
+	if request.targetLSN.IsZero() || request.targetLSN != request.lastBackupLSN {
 		if err := s.advanceTarget(ctx, name, &request); err != nil {
 			return err
 		}
 	}
 
-	if copies := s.readCopies(ctx, name, request); copies.failure != "" || copies.behind != "" {
+	if copies := s.readCopies(ctx, name, request); copies.failure != "" || copies.laggingCopy != "" {
 		return copies.asError()
 	}
 
-	pass := s.Clock.Now().Mono - request.askedAt
-	if pass <= maxFinalPass && !isClearlyShorter(pass, request.previousPass) {
+	// All copies have reached the target. Stop if that was quick, and no longer gets clearly quicker.
+	catchUpTime := s.Clock.Now().Mono - request.targetSetAt
+	if catchUpTime <= maxFinalPass && !isClearlyShorter(catchUpTime, request.previousCatchUpTime) {
 		return nil // Another pass would gain nothing.
 	}
 
-	request.previousPass = pass
+	// Take one more log backup. The database may join if the copies apply that one promptly.
+	request.previousCatchUpTime = catchUpTime
 	if err := s.advanceTarget(ctx, name, &request); err != nil {
 		return err
 	}
@@ -225,15 +233,15 @@ func (s *Seeder) CatchUp(ctx context.Context, name, family string) error {
 	return s.awaitLastLog(ctx, name, request)
 }
 
-// awaitLastLog waits up to lastLogTimeout for all copies to reach the request's target. After that time, one
-// synchronous copy is enough.
+// awaitLastLog waits until the secondaries have restored the last log backup before a database joins the group. It
+// waits for all of them for up to lastLogTimeout. After that, one synchronous secondary is enough.
 func (s *Seeder) awaitLastLog(ctx context.Context, name string, request copyRequest) error {
 	deadline := s.Clock.Now().Mono + lastLogTimeout
 	for {
 		copies := s.readCopies(ctx, name, request)
 		timedOut := s.Clock.Now().Mono >= deadline
 		switch {
-		case copies.syncCopyIsReady && (copies.behind == "" || timedOut):
+		case copies.syncCopyIsReady && (copies.laggingCopy == "" || timedOut):
 			return nil
 		case copies.failure != "" || timedOut:
 			return copies.asError()
@@ -245,20 +253,24 @@ func (s *Seeder) awaitLastLog(ctx context.Context, name string, request copyRequ
 	}
 }
 
+// readCopies asks the secondaries how far they have restored a database, and compares that with the request's target.
 func (s *Seeder) readCopies(ctx context.Context, name string, request copyRequest) copiesSummary {
 	all, _ := s.querySecondaries(ctx, name)
-	return summarizeCopies(all, request.target)
+	return summarizeCopies(all, request.targetLSN)
 }
 
+// asError returns the failure of the copies if there is one. Otherwise it returns an error that only means "still
+// copying", and names the copy that lags.
 func (s copiesSummary) asError() error {
 	if s.failure != "" {
 		return errors.New(s.failure)
 	}
 
-	return agops.Copying(s.behind)
+	return agops.Copying(s.laggingCopy)
 }
 
-// renewRequest stores a request, which then lasts for requestLifetime.
+// renewRequest stores the primary's request that the secondaries restore a database. It expires after requestLifetime
+// unless it is renewed again.
 func (s *Seeder) renewRequest(name string, request copyRequest) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -266,14 +278,16 @@ func (s *Seeder) renewRequest(name string, request copyRequest) {
 	s.requests[name] = request
 }
 
-// advanceTarget takes a log backup, and makes it the request's target once the store has an unbroken chain up to it.
-// Until then it takes no further log backup, because the scheduler takes a first full backup, and closes a gap in the
-// log chain, by itself.
+// advanceTarget takes a log backup, and makes its end the LSN that the secondaries must restore to. It updates request,
+// and stores it. If the store has no unbroken log chain up to that backup yet, the target stays, and the error says so.
 func (s *Seeder) advanceTarget(ctx context.Context, name string, request *copyRequest) error {
-	if request.taken == request.target {
+	// Take no further backup while the last one waits to become the target. The scheduler itself takes a first full
+	// backup, and closes a hole in the log chain.
+	if request.lastBackupLSN == request.targetLSN {
 		limited, cancel := context.WithTimeout(ctx, logBackupTimeout)
 		defer cancel()
 
+		// A log backup is useless until the store has a full backup.
 		if _, err := s.lastLSNInStore(limited, name, request.family); err != nil {
 			return err
 		}
@@ -283,17 +297,17 @@ func (s *Seeder) advanceTarget(ctx context.Context, name string, request *copyRe
 			return err
 		}
 
-		request.taken = set.LastLSN
+		request.lastBackupLSN = set.LastLSN
 	}
 
 	reached, err := s.lastLSNInStore(ctx, name, request.family)
-	if err == nil && reached.Less(request.taken) {
+	if err == nil && reached.Less(request.lastBackupLSN) {
 		err = agops.Copying("waiting for a backup that closes a hole in its log chain")
 	}
 
 	if err == nil {
-		request.target = request.taken
-		request.askedAt = s.Clock.Now().Mono
+		request.targetLSN = request.lastBackupLSN
+		request.targetSetAt = s.Clock.Now().Mono
 	}
 
 	s.renewRequest(name, *request)

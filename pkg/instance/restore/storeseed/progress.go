@@ -24,8 +24,11 @@ const (
 	maxQuickPasses = 10
 )
 
-// isClearlyShorter reports whether a pass was clearly shorter than an earlier one, if there was any.
-func isClearlyShorter(pass, earlier time.Duration) bool { return earlier == 0 || pass < earlier*9/10 }
+// isClearlyShorter reports whether a duration is less than 90 % of an earlier one. It is also true if there is no
+// earlier one, which is given as 0.
+func isClearlyShorter(duration, earlier time.Duration) bool {
+	return earlier == 0 || duration < earlier*9/10
+}
 
 // rebuildProgress tracks a rebuild. In each pass the copy applies all backups that the store has, and then tries to
 // join. All times are monotonic.
@@ -48,7 +51,8 @@ type rebuildProgress struct {
 	firstQuickAt time.Duration
 }
 
-// observe records a reading of the copy and of its restore, and reports whether the reading shows progress.
+// observe updates the progress of a secondary's copy that is being rebuilt from backups. It reports whether the restore
+// has advanced since the last call. The first call counts as an advance.
 func (p *rebuildProgress) observe(now time.Duration, state facts, answer ag.TaskAnswer) (progressed bool) {
 	if p.began == 0 {
 		p.began = now
@@ -57,28 +61,31 @@ func (p *rebuildProgress) observe(now time.Duration, state facts, answer ag.Task
 		progressed = true
 	}
 
+	// inGroupAt stops advancing only when this secondary sees that the group lacks the database.
 	if state.isInGroup || state.role != ag.RoleSecondary {
 		p.inGroupAt = now
 	}
 
-	// A pass that applies nothing also begins at 0 % and ends at 99 %, so those values prove no progress.
+	// A restore that finds nothing to apply also goes from 0 % to 99 %, so those values prove no progress.
 	percentChanged := answer.Percent > 0 && answer.Percent < 99 && answer.Percent != p.percent
-	if percentChanged || state.reached != p.reached {
+	if percentChanged || state.restoredLSN != p.reached {
 		p.percent = answer.Percent
-		p.reached = state.reached
+		p.reached = state.restoredLSN
 		progressed = true
 	}
 
-	if state.restoreState == ag.TaskDone && state.reached != p.lastPassLSN {
-		p.recordPass(now, state.reached)
+	if state.restoreState == ag.TaskDone && state.restoredLSN != p.lastPassLSN {
+		p.recordPass(now, state.restoredLSN)
 	}
 
 	return progressed
 }
 
-// recordPass records a pass that has just ended, and has brought the copy to the LSN reached.
-func (p *rebuildProgress) recordPass(now time.Duration, reached chain.LSN) {
-	p.lastPassLSN = reached
+// recordPass records the end of a pass, in which a copy has applied all backups that the store had. It counts the
+// passes that were slow without getting shorter, and those that were quick enough for the copy to join. Too many of
+// either end the rebuild.
+func (p *rebuildProgress) recordPass(now time.Duration, restoredLSN chain.LSN) {
+	p.lastPassLSN = restoredLSN
 	p.lastPass = now - p.passBeganAt
 	p.lastPassEndedAt = now
 
@@ -94,22 +101,25 @@ func (p *rebuildProgress) recordPass(now time.Duration, reached chain.LSN) {
 	}
 }
 
-// isAboutToJoin reports whether the next pass can be the last, if no further log backup is taken.
+// isAboutToJoin reports whether a rebuilt copy has nearly caught up: its last pass over the new backups was short, and
+// ended recently. It can then join if the primary takes no further log backup.
 func (p *rebuildProgress) isAboutToJoin(now time.Duration) bool {
 	return p.lastPassEndedAt > 0 && p.lastPass <= maxFinalPass && now-p.lastPassEndedAt <= maxFinalPass
 }
 
-// keepsMissingLog reports whether the copy gets each new backup at once, and has long been refused all the same. Each
-// of those backups counts as progress, so the limit on the time without progress does not end that.
+// keepsMissingLog reports whether a rebuilt copy keeps failing to join, although it applies each new backup quickly.
+// That must have happened many times, and for long. The timeout for a stall misses this case, because each backup
+// counts as progress.
 func (p *rebuildProgress) keepsMissingLog() bool {
+	// Allow at least as much time as the rebuild took to catch up at first.
 	timeout := max(noProgressTimeout, p.firstQuickAt-p.began)
 
 	return p.quickPasses > maxQuickPasses && p.lastPassEndedAt-p.firstQuickAt >= timeout
 }
 
-// whyAbandon returns why the rebuild should be left to automatic seeding, or "". stalledFor is the time since any
-// rebuild of this server has made progress. The limit on that time is noProgressTimeout, or as long as the rebuild had
-// worked before, plus fillTime.
+// whyAbandon returns why the rebuild of a copy from backups should be left to automatic seeding, or "". stalledFor is
+// the time since any rebuild on this server has made progress. fillTime is how long SQL Server may need to fill new
+// files with zeros, which shows no progress.
 func (p *rebuildProgress) whyAbandon(now, stalledFor, fillTime time.Duration, answer ag.TaskAnswer) string {
 	switch {
 	case answer.Error != nil && now-p.began >= startTimeout:
@@ -118,6 +128,7 @@ func (p *rebuildProgress) whyAbandon(now, stalledFor, fillTime time.Duration, an
 		return "the restores do not catch up with the primary's transaction log"
 	case p.keepsMissingLog():
 		return "the copy gets each new backup, and still lacks transaction log that it needs to join"
+	// A rebuild may stall for as long as it had worked before, and for at least noProgressTimeout.
 	case stalledFor >= max(noProgressTimeout, now-stalledFor-p.began)+fillTime:
 		return "no progress for " + humanize.Age(stalledFor) + ": " +
 			cmp.Or(answer.Step, "the copy cannot join with the log backups in the store")
@@ -126,24 +137,27 @@ func (p *rebuildProgress) whyAbandon(now, stalledFor, fillTime time.Duration, an
 	return ""
 }
 
-// chooseStep chooses the next step of a rebuild. When it chooses stepExtend, a new pass begins.
+// chooseStep chooses the next step for a copy that a secondary rebuilds from backups. The copy is restored, tries to
+// join, and applies more log backups whenever the join is refused. chooseStep also records when such a pass begins.
 func (p *rebuildProgress) chooseStep(now time.Duration, state facts) step {
 	switch {
 	case state.role == ag.RolePrimary: // After a forced failover this can be the last copy, so it is not dropped.
 		return stepRelease
+	// The copy has joined for good, so the restore is forgotten, and the database stays.
 	case state.hasJoined && (state.receivesLog || now-p.lastPassEndedAt >= maxFinalPass):
 		return stepRelease
+	// The group no longer has the database.
 	case now-p.inGroupAt >= startTimeout:
-		return stepLeave
+		return stepEndRebuild
 	case state.hasJoined, state.restoreState == ag.TaskFailed:
 		return stepWait
 	case state.restoreState != ag.TaskDone:
 		return stepRestore
 	case state.role != ag.RoleSecondary, state.noMoreLogs && now-p.passBeganAt < storePollInterval:
 		return stepWait
-	case state.joinRefused || !state.exists:
+	case state.joinRefused || !state.copyExists:
 		p.passBeganAt = now
-		return stepExtend
+		return stepApplyMoreLogs
 	}
 
 	return stepJoin

@@ -22,15 +22,15 @@ func TestPace_GivesUpOnlyWithoutGain(t *testing.T) {
 	} {
 		var p rebuildProgress
 		now := time.Second
-		f := facts{role: ag.RoleSecondary, isInGroup: true, exists: true, joinRefused: true}
+		f := facts{role: ag.RoleSecondary, isInGroup: true, copyExists: true, joinRefused: true}
 		p.observe(now, f, ag.TaskAnswer{})
 
 		for i, m := range c.minutes {
 			now = now + time.Duration(m)*time.Minute
 
 			f.restoreState = ag.TaskDone
-			f.reached, _ = chain.ParseLSN(strconv.Itoa(i + 1))
-			if !p.observe(now, f, ag.TaskAnswer{}) || p.chooseStep(now, f) != stepExtend {
+			f.restoredLSN, _ = chain.ParseLSN(strconv.Itoa(i + 1))
+			if !p.observe(now, f, ag.TaskAnswer{}) || p.chooseStep(now, f) != stepApplyMoreLogs {
 				t.Fatalf("%+v", p)
 			}
 		}
@@ -56,10 +56,10 @@ func timeUntilSeeding(interval time.Duration) time.Duration {
 	var p rebuildProgress
 	var movedAt time.Duration
 
-	f := facts{role: ag.RoleSecondary, isInGroup: true, exists: true, joinRefused: true, restoreState: ag.TaskDone}
+	f := facts{role: ag.RoleSecondary, isInGroup: true, copyExists: true, joinRefused: true, restoreState: ag.TaskDone}
 
 	for now := storePollInterval; now < 24*time.Hour; now += storePollInterval {
-		f.reached = chain.NewLSN(1, uint32(1+now/interval), 1)
+		f.restoredLSN = chain.NewLSN(1, uint32(1+now/interval), 1)
 		if p.observe(now, f, ag.TaskAnswer{}) {
 			movedAt = now
 		}

@@ -19,17 +19,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Rebuild starts to restore each of the group's large databases that this server lacks, unless that has failed
-// recently. It reports whether automatic seeding must wait. The last rebuild that ends allows seeding again.
-func (s *Seeder) Rebuild(ctx context.Context, conn mssql.Conn, large []ag.WantedCopy) (wait bool, err error) {
-	for _, wanted := range large {
+// Rebuild starts to restore from backups each of the group's large databases that this secondary lacks. It skips one
+// whose rebuild has failed recently. seedingMustWait is true while any rebuild is unfinished.
+func (s *Seeder) Rebuild(
+	ctx context.Context,
+	conn mssql.Conn,
+	largeDatabases []ag.WantedCopy,
+) (seedingMustWait bool, err error) {
+	for _, wanted := range largeDatabases {
+		// The query returns a row if this server has a database of that name.
 		localRow, err := mssql.FirstRow(conn.Query(ctx, tsql.SpelledName(wanted.Name)))
 		if err != nil {
 			return false, err
 		}
 
 		s.mu.Lock()
-		failed, hasFailed := s.failed[wanted.Name]
+		failed, hasFailed := s.failedRebuilds[wanted.Name]
 		hasJob := s.jobs[identityOf(wanted.Name, wanted.Family)] != nil
 		s.mu.Unlock()
 
@@ -41,6 +46,7 @@ func (s *Seeder) Rebuild(ctx context.Context, conn mssql.Conn, large []ag.Wanted
 			continue
 		}
 
+		// Save the rebuild on the volume, so that it resumes after a restart.
 		err = s.Objects.Update(func(o *volume.Objects) {
 			o.Rebuilds = append(withoutDatabase(o.Rebuilds, wanted.Name), wanted)
 		})
@@ -80,7 +86,7 @@ func (s *Seeder) Rebuilds() (all []ag.Rebuild) {
 		all = append(all, status)
 	}
 
-	for name, failure := range s.failed {
+	for name, failure := range s.failedRebuilds {
 		isRunningAgain := slices.ContainsFunc(running, func(wanted ag.WantedCopy) bool { return wanted.Name == name })
 		if s.Clock.Now().Mono-failure.at < 24*time.Hour && !isRunningAgain {
 			all = append(all, ag.Rebuild{Database: name, Failure: failure.why})
@@ -92,16 +98,19 @@ func (s *Seeder) Rebuilds() (all []ag.Rebuild) {
 	return all
 }
 
+// isRebuild reports whether the job restores a database that is already in the group. Other jobs restore one that has
+// yet to be added.
 func (j *job) isRebuild() bool {
 	return slices.Contains(j.Objects.Get().Rebuilds, ag.WantedCopy{Name: j.name, Family: j.family})
 }
 
-// chooseRebuildStep chooses the step for a copy of a database that is in the group. restoreFailure is the error of its
-// restore, or empty. A rebuild is abandoned only while the primary has the database, so that it can be seeded.
+// chooseRebuildStep chooses the next step for a secondary that rebuilds its copy of a group's database from backups.
+// restoreFailure is the error of that restore, or empty. It contacts the primary when the copy is about to join, or is
+// to be abandoned.
 func (j *job) chooseRebuildStep(ctx context.Context, state facts, restoreFailure string) step {
 	now := j.Clock.Now().Mono
 
-	stalledFor, fillTime := j.noteProgress(now, state)
+	stalledFor, fillTime := j.observeProgress(now, state)
 	whyAbandon := cmp.Or(restoreFailure, j.progress.whyAbandon(now, stalledFor, fillTime, j.answer))
 	wantsToAbandon := whyAbandon != ""
 
@@ -114,12 +123,13 @@ func (j *job) chooseRebuildStep(ctx context.Context, state facts, restoreFailure
 		primary := j.Peer(j.View.Snapshot().Local.Primary)
 		reply, err := j.Peers.Database(ctx, primary, managerapi.DatabaseRequest{Name: j.name, Joins: !wantsToAbandon})
 
+		// Abandon the copy only if the primary has the database, so that seeding can replace it.
 		if wantsToAbandon && err == nil && reply.Name != "" {
 			j.Log.Warn("Database cannot be restored from the backup store, and is seeded",
 				"database", j.name, "reason", whyAbandon)
 			j.mu.Lock()
 			defer j.mu.Unlock()
-			j.failed[j.name] = rebuildFailure{why: whyAbandon, at: now}
+			j.failedRebuilds[j.name] = rebuildFailure{why: whyAbandon, at: now}
 
 			return stepDrop
 		}
@@ -128,9 +138,10 @@ func (j *job) chooseRebuildStep(ctx context.Context, state facts, restoreFailure
 	return j.progress.chooseStep(now, state)
 }
 
-// noteProgress takes a reading. It returns the time since any rebuild has made progress, and how much of that time SQL
-// Server may need to fill files with zeros. The files of all restores count, because they share disks and slots.
-func (j *job) noteProgress(now time.Duration, state facts) (stalledFor, fillTime time.Duration) {
+// observeProgress updates the progress of this job's rebuild. stalledFor is the time since any rebuild on this server
+// has advanced, because they share the disks. fillTime is how much of that SQL Server may need to fill new files with
+// zeros, which shows no progress.
+func (j *job) observeProgress(now time.Duration, state facts) (stalledFor, fillTime time.Duration) {
 	bytesToFill := j.deps.Restorer.BytesToFill()
 
 	j.mu.Lock()
@@ -141,7 +152,8 @@ func (j *job) noteProgress(now time.Duration, state facts) (stalledFor, fillTime
 		j.bytesToFill = 0
 	}
 
-	// The allowance outlasts the statement, whose result only a later reading shows.
+	// Keep the largest size until the next progress, because the statement's result shows only later. Only tests omit
+	// this.
 	if !j.Omit.Has(ag.FeatureWaitForFill) {
 		j.bytesToFill = max(j.bytesToFill, bytesToFill)
 	}
@@ -149,9 +161,11 @@ func (j *job) noteProgress(now time.Duration, state facts) (stalledFor, fillTime
 	return now - j.progressedAt, backup.FillTime(j.bytesToFill)
 }
 
-// areAllRebuildsRestored reports whether seeding would find each large database in place.
+// areAllRebuildsRestored reports whether every database that is being rebuilt has finished its restore. Automatic
+// seeding would then not create any of them a second time.
 func (j *job) areAllRebuildsRestored() bool {
 	return !slices.ContainsFunc(j.Objects.Get().Rebuilds, func(w ag.WantedCopy) bool {
+		// A copy has a NextLSN only once its restore is done.
 		return j.State(w.Name).NextLSN == ""
 	})
 }
@@ -177,6 +191,9 @@ func (j *job) endRebuild(ctx context.Context, conn mssql.Conn) error {
 	return j.Objects.Update(func(o *volume.Objects) { o.Rebuilds = withoutDatabase(o.Rebuilds, j.name) })
 }
 
+// allowSeeding lets the group create databases on this replica again by automatic seeding, which is forbidden during
+// rebuilds.
 func (j *job) allowSeeding(ctx context.Context, conn mssql.Conn) error {
+	// The last argument says that conn is a sysadmin's session.
 	return agops.AllowSeeding(ctx, conn, clock.RealClock{}, j.Config.Group, true)
 }

@@ -74,18 +74,20 @@ func (s *Seeder) addJob(name, family string) {
 	}
 }
 
-// State says how far this server is with the copy of a database.
+// State returns how far this secondary has restored its copy of a database, for the primary to read.
 func (s *Seeder) State(name string) *ag.CopyState {
 	var state ag.CopyState
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
+	// Several jobs can have the name, for databases of different families. A failure takes precedence.
 	for _, j := range s.jobs {
 		if j.name == name && (j.state.Failure != "" || state.Failure == "") {
 			state = j.state
 		}
 	}
 
+	// A stored record of the restore shows that it has begun, even before its job has reported anything.
 	for _, note := range s.Objects.Get().Restores {
 		if note.Name == name && strings.HasPrefix(note.Identity, identityPrefix) && note.Failure == nil {
 			state.Begun = true
@@ -95,8 +97,9 @@ func (s *Seeder) State(name string) *ag.CopyState {
 	return &state
 }
 
-// Loop works on the copies until ctx ends, also on those that an earlier run has begun. Without any, it does nothing.
+// Loop runs a job for each copy that this secondary restores from the store, until ctx ends.
 func (s *Seeder) Loop(ctx context.Context) {
+	// Resume the restores and rebuilds that a restart has interrupted. An identity is the prefix and FAMILY/NAME.
 	for _, note := range s.Objects.Get().Restores {
 		if rest, ours := strings.CutPrefix(note.Identity, identityPrefix); ours {
 			family, name, _ := strings.Cut(rest, "/")
@@ -158,47 +161,48 @@ func (j *job) run(ctx context.Context) {
 	delete(j.jobs, j.restoreIdentity())
 }
 
-// runRound reads the state of the copy, carries out one step, and publishes the state. done is true when the job has
-// nothing more to do.
+// runRound does one round for a copy that this secondary restores from the store. It reads the facts, carries out one
+// step, and publishes the copy's state for the primary. done is true when the job has nothing more to do.
 func (j *job) runRound(ctx context.Context, conn mssql.Conn) (done bool, err error) {
-	seen, state, err := j.readFacts(ctx, conn)
+	observed, reportedState, err := j.readFacts(ctx, conn)
 	if err != nil {
 		return false, err
 	}
 
-	next := chooseStep(seen)
+	next := chooseStep(observed)
 	if j.isRebuild() {
-		next = j.chooseRebuildStep(ctx, seen, state.Failure)
+		next = j.chooseRebuildStep(ctx, observed, reportedState.Failure)
 	}
 
 	// A drop takes several rounds. Once begun, it continues unless the copy has joined meanwhile.
-	j.dropping = (j.dropping && !seen.hasJoined) || next == stepDrop
+	j.dropping = (j.dropping && !observed.hasJoined) || next == stepDrop
 	if j.dropping {
 		next = stepDrop
 	}
 
 	// The primary must not count on a copy that is about to change.
 	if next != stepWait && next != stepJoin {
-		state.NextLSN = ""
+		reportedState.NextLSN = ""
 	}
 
-	defer func() { j.publishState(state) }()
+	defer func() { j.publishState(reportedState) }()
 
 	switch next {
 	case stepRelease:
 		return j.deps.Restorer.Release(j.restoreIdentity())
-	case stepLeave:
+	case stepEndRebuild:
 		return false, j.endRebuild(ctx, conn)
 	case stepDrop:
 		return j.deps.Restorer.Discard(j.restoreIdentity())
 	case stepJoin:
 		return false, j.joinCopy(ctx, conn)
-	case stepExtend:
+	case stepApplyMoreLogs:
+		// Mark the finished restore as unfinished, so that the request below applies the newer log backups.
 		if err := j.deps.Restorer.Reopen(j.restoreIdentity()); err != nil {
 			return false, err
 		}
 
-		j.extendedFrom = seen.reached
+		j.extendedFrom = observed.restoredLSN
 		j.joinRefused = false
 
 		fallthrough
@@ -210,9 +214,9 @@ func (j *job) runRound(ctx context.Context, conn mssql.Conn) (done bool, err err
 			Source:   backup.Source{Database: j.name, Family: j.family},
 		})
 
-		state.Percent = j.answer.Percent
+		reportedState.Percent = j.answer.Percent
 		if j.answer.Error != nil {
-			state.Failure = j.answer.Error.Message
+			reportedState.Failure = j.answer.Error.Message
 		}
 	case stepWait:
 	}
@@ -254,64 +258,66 @@ func (j *job) joinCopy(ctx context.Context, conn mssql.Conn) error {
 	return err
 }
 
-// readFacts reads the restore's note, the local copy, and what the primary wants. It returns the facts for choosing a
-// step, and the state to report to the primary.
-func (j *job) readFacts(ctx context.Context, conn mssql.Conn) (seen facts, state ag.CopyState, err error) {
+// readFacts reads the stored record of the copy's restore, the local database, and what the primary wants. observed is
+// the input for choosing the next step. reportedState is what the primary gets to see.
+func (j *job) readFacts(ctx context.Context, conn mssql.Conn) (observed facts, reportedState ag.CopyState, err error) {
 	for _, note := range j.Objects.Get().Restores {
 		switch {
 		case note.Identity != j.restoreIdentity():
 		case note.Failure != nil:
-			seen.restoreState = ag.TaskFailed
-			state.Failure = note.Failure.Message
+			observed.restoreState = ag.TaskFailed
+			reportedState.Failure = note.Failure.Message
 		case note.Ended.IsZero():
-			seen.restoreState = ag.TaskRunning
+			observed.restoreState = ag.TaskRunning
 		default:
-			seen.restoreState = ag.TaskDone
+			observed.restoreState = ag.TaskDone
 			j.finishedOnce = true
 		}
 	}
 
 	localCopy, err := j.deps.Restorer.Copy(ctx, conn, j.restoreIdentity())
 	if err != nil {
-		return seen, state, err
+		return observed, reportedState, err
 	}
 
 	groupRow, err := mssql.FirstRow(conn.Query(ctx, tsql.GroupHasDatabase(j.Config.Group, j.name)))
 	if err != nil {
-		return seen, state, err
+		return observed, reportedState, err
 	}
 
-	seen.isInGroup = groupRow != nil
-	seen.exists = localCopy.Exists
-	seen.hasJoined = localCopy.Grouped
-	seen.reached = localCopy.Reached
+	observed.isInGroup = groupRow != nil
+	observed.copyExists = localCopy.Exists
+	observed.hasJoined = localCopy.Grouped
+	observed.restoredLSN = localCopy.Reached
 
-	seen.receivesLog = seen.isInGroup && groupRow.Int(tsql.ReceivesLogColumn) > 0
-	seen.finishedOnce = j.finishedOnce
-	seen.joinRefused = j.joinRefused
-	seen.noMoreLogs = !localCopy.Reached.IsZero() && localCopy.Reached == j.extendedFrom
+	observed.receivesLog = observed.isInGroup && groupRow.Int(tsql.ReceivesLogColumn) > 0
+	observed.finishedOnce = j.finishedOnce
+	observed.joinRefused = j.joinRefused
+	// The copy is still where it was when more log backups were last requested.
+	observed.noMoreLogs = !localCopy.Reached.IsZero() && localCopy.Reached == j.extendedFrom
 
-	if seen.restoreState == ag.TaskDone && localCopy.Exists {
-		state.NextLSN = localCopy.Reached.String()
-		state.Percent = 100
+	if observed.restoreState == ag.TaskDone && localCopy.Exists {
+		reportedState.NextLSN = localCopy.Reached.String()
+		reportedState.Percent = 100
 	}
 
+	// A rebuild is always wanted. For any other copy, the primary decides.
 	if view := j.View.Snapshot(); view.LocalKnown {
-		seen.role = view.Local.Role
-		seen.wanted = j.isRebuild()
-		if !seen.wanted {
-			seen.target, seen.wanted = j.askPrimaryForTarget(ctx, view.Local.Primary)
+		observed.role = view.Local.Role
+		observed.wanted = j.isRebuild()
+		if !observed.wanted {
+			observed.targetLSN, observed.wanted = j.askPrimaryForTarget(ctx, view.Local.Primary)
 		}
 	}
 
 	now := j.Clock.Now().Mono
-	if seen.wanted && seen.restoreState != ag.TaskFailed {
+	if observed.wanted && observed.restoreState != ag.TaskFailed {
 		j.activeAt = now
 	}
 
-	seen.idle = now - j.activeAt
+	observed.unwantedFor = now - j.activeAt
 
-	return seen, state, nil
+	return observed, reportedState, nil
 }
 
 // askPrimaryForTarget asks the primary up to which LSN it wants the copy. If the primary does not respond, the copy

@@ -17,10 +17,10 @@ const unwantedCopyRetention = time.Hour
 type facts struct {
 	role ag.Role
 	// wanted is true if the primary wants the copy restored up to the LSN target.
-	wanted bool
-	target chain.LSN
-	// idle is how long the copy has not been wanted, or how long ago its restore failed.
-	idle time.Duration
+	wanted    bool
+	targetLSN chain.LSN
+	// unwantedFor is how long the copy has not been wanted, or how long ago its restore failed.
+	unwantedFor time.Duration
 	// isInGroup is true if the group has the database.
 	isInGroup bool
 
@@ -28,9 +28,9 @@ type facts struct {
 	restoreState ag.TaskState
 	// finishedOnce is true if the restore has finished before, so that only log backups can be missing.
 	finishedOnce bool
-	// exists, hasJoined and receivesLog describe the local copy. reached is the LSN up to which it is restored.
-	exists, hasJoined, receivesLog bool
-	reached                        chain.LSN
+	// copyExists, hasJoined and receivesLog describe the local copy. reached is the LSN up to which it is restored.
+	copyExists, hasJoined, receivesLog bool
+	restoredLSN                        chain.LSN
 	// noMoreLogs is true if the last attempt to apply more log backups has found none.
 	noMoreLogs bool
 	// joinRefused is true if SQL Server has refused to join the copy because it lacks transaction log.
@@ -41,20 +41,22 @@ type facts struct {
 type step string
 
 const (
-	stepWait    step = "wait"
-	stepRestore step = "restore"
-	stepExtend  step = "apply more logs"
-	stepJoin    step = "join"
-	stepRelease step = "release"
-	// stepLeave ends a rebuild, and keeps its copy like one that no primary wants.
-	stepLeave step = "leave"
-	stepDrop  step = "drop"
+	stepWait          step = "wait"
+	stepRestore       step = "restore"
+	stepApplyMoreLogs step = "apply more logs"
+	stepJoin          step = "join"
+	stepRelease       step = "release"
+	// stepEndRebuild ends a rebuild, and keeps its copy like one that no primary wants.
+	stepEndRebuild step = "leave"
+	stepDrop       step = "drop"
 )
 
-// chooseStep chooses the next step for a copy that is not a rebuild.
+// chooseStep chooses a secondary's next step for a copy that it restores from the store, before the database is added
+// to the group. The copy is restored up to the primary's target, and joins once the group has the database. stepRelease
+// ends the job, and keeps the database.
 func chooseStep(state facts) step {
 	if state.hasJoined {
-		if state.receivesLog || state.role == ag.RolePrimary || state.idle >= unwantedCopyRetention {
+		if state.receivesLog || state.role == ag.RolePrimary || state.unwantedFor >= unwantedCopyRetention {
 			return stepRelease
 		}
 
@@ -69,34 +71,36 @@ func chooseStep(state facts) step {
 		return stepWait
 	case state.isInGroup:
 		return chooseStepInGroup(state)
-	case state.idle >= unwantedCopyRetention, state.restoreState == ag.TaskDone && !state.exists:
+	case state.unwantedFor >= unwantedCopyRetention, state.restoreState == ag.TaskDone && !state.copyExists:
 		return stepDrop
 	case !state.wanted || state.restoreState == ag.TaskFailed:
 		return stepWait
 	case state.restoreState != ag.TaskDone:
 		return stepRestore
-	case !state.reached.Less(state.target):
+	case !state.restoredLSN.Less(state.targetLSN):
 		return stepWait
 	case state.noMoreLogs: // No log backup continues the copy, so it must start again.
 		return stepDrop
 	}
 
-	return stepExtend
+	return stepApplyMoreLogs
 }
 
-// chooseStepInGroup chooses the step once the group has the database. A copy that cannot join is dropped, so that
-// automatic seeding can create the database.
+// chooseStepInGroup chooses a secondary's next step for its restored copy, once the group has the database. The copy
+// tries to join, and applies more log backups if it is refused. A copy that cannot join is dropped, so that automatic
+// seeding can create the database.
 func chooseStepInGroup(state facts) step {
-	isRestored := state.restoreState == ag.TaskDone && state.exists
+	isRestored := state.restoreState == ag.TaskDone && state.copyExists
 	cannotCatchUp := state.joinRefused && state.noMoreLogs
 
 	switch {
+	// Only log backups are still being applied, which is worth waiting for.
 	case state.restoreState == ag.TaskRunning && state.finishedOnce:
 		return stepRestore
 	case !isRestored || cannotCatchUp:
 		return stepDrop
 	case state.joinRefused:
-		return stepExtend
+		return stepApplyMoreLogs
 	}
 
 	return stepJoin
@@ -113,13 +117,15 @@ type secondary struct {
 type copiesSummary struct {
 	// syncCopyIsReady is true if a synchronous secondary has reached the target.
 	syncCopyIsReady bool
-	// behind describes a copy that can still reach the target, or is empty.
-	behind string
+	// laggingCopy describes a copy that can still reach the target, or is empty.
+	laggingCopy string
 	// failure is set if no synchronous secondary can reach the target.
 	failure string
 }
 
-// summarizeCopies compares the copies of the responding secondaries with the target LSN.
+// summarizeCopies compares the secondaries' restored copies with the LSN that they should reach. The summary tells
+// whether a synchronous copy is there, and names one that lags. It has a failure only if no synchronous secondary is
+// still working on its copy.
 func summarizeCopies(secondaries []secondary, target chain.LSN) copiesSummary {
 	var summary copiesSummary
 	hasWorkingSyncCopy := false
@@ -130,7 +136,7 @@ func summarizeCopies(secondaries []secondary, target chain.LSN) copiesSummary {
 			summary.failure = replica.name + ": " + replica.Failure
 			continue
 		case reached.IsZero() || reached.Less(target):
-			summary.behind = cmp.Or(summary.behind,
+			summary.laggingCopy = cmp.Or(summary.laggingCopy,
 				fmt.Sprintf("%s is restoring it (%d %%)", replica.name, replica.Percent))
 		default:
 			summary.syncCopyIsReady = summary.syncCopyIsReady || replica.synchronous

@@ -17,10 +17,10 @@ func TestNext(t *testing.T) {
 		want   step
 	}{
 		"caught up": {change: func(*facts) {}, want: stepWait},
-		"behind":    {change: func(f *facts) { f.target = late }, want: stepExtend},
+		"behind":    {change: func(f *facts) { f.targetLSN = late }, want: stepApplyMoreLogs},
 		"behind without a way": {
 			change: func(f *facts) {
-				f.target = late
+				f.targetLSN = late
 				f.noMoreLogs = true
 			},
 			want: stepDrop,
@@ -28,14 +28,14 @@ func TestNext(t *testing.T) {
 		"not wanted for a while": {
 			change: func(f *facts) {
 				f.wanted = false
-				f.idle = unwantedCopyRetention / 2
+				f.unwantedFor = unwantedCopyRetention / 2
 			},
 			want: stepWait,
 		},
 		"not wanted for long": {
 			change: func(f *facts) {
 				f.wanted = false
-				f.idle = unwantedCopyRetention
+				f.unwantedFor = unwantedCopyRetention
 			},
 			want: stepDrop,
 		},
@@ -76,7 +76,7 @@ func TestNext(t *testing.T) {
 				f.isInGroup = true
 				f.joinRefused = true
 			},
-			want: stepExtend,
+			want: stepApplyMoreLogs,
 		},
 		"lacks log for good": {
 			change: func(f *facts) {
@@ -90,10 +90,10 @@ func TestNext(t *testing.T) {
 		f := facts{
 			role:         ag.RoleSecondary,
 			wanted:       true,
-			target:       early,
+			targetLSN:    early,
 			restoreState: ag.TaskDone,
-			exists:       true,
-			reached:      early,
+			copyExists:   true,
+			restoredLSN:  early,
 		}
 		if x.change(&f); chooseStep(f) != x.want {
 			t.Errorf("%s: got %q, want %q", name, chooseStep(f), x.want)
@@ -116,7 +116,7 @@ func TestStanding_NeedsASynchronousSecondary(t *testing.T) {
 		"it is behind": {
 			synchronous: ag.CopyState{NextLSN: early.String(), Percent: 40},
 			other:       ready,
-			want:        copiesSummary{behind: "a is restoring it (40 %)"},
+			want:        copiesSummary{laggingCopy: "a is restoring it (40 %)"},
 		},
 	} {
 		if got := summarizeCopies([]secondary{

@@ -34,8 +34,7 @@ type File struct {
 	upload.Mark
 }
 
-// Complete reports whether the whole file is there. An error of SQL Server about an incomplete file proves nothing, and
-// its header shows only the first backup set.
+// Complete reports whether all bytes of the file have arrived.
 func (f File) Complete() bool { return f.Received == f.Bytes }
 
 // Complete reports whether all files are there.
@@ -53,15 +52,14 @@ func (u *Upload) Bytes() (received, total int64) {
 	return received, total
 }
 
-// Name returns the name in the spool of Files[i]; [spool.Disk.Path] gives its path for SQL Server. Others
-// only read the file.
+// Name returns the name in the spool of the upload's file i, such as "upload-ID/0.bak".
 func (u *Upload) Name(i int) string { return fmt.Sprintf("%s/%d.bak", folderName(u.ID), i) }
 
 func folderName(id string) string { return folderPrefix + id }
 
 func indexName(id string) string { return folderName(id) + "/index.json" }
 
-// ByID returns an upload, or nil if there is none. The ID may be any text.
+// ByID reads the index of an upload. It returns nil if the ID is invalid, or if the index is missing or damaged.
 func ByID(disk spool.Disk, id string) (*Upload, error) {
 	if !upload.ValidID(id) {
 		return nil, nil
@@ -82,7 +80,7 @@ func ByID(disk spool.Disk, id string) (*Upload, error) {
 	return &u, nil
 }
 
-// listIDs returns the IDs of all folders, also of those without an index.
+// listIDs returns the IDs of all upload folders in the spool, including folders that have no index file.
 func listIDs(disk spool.Disk) (found []string, _ error) {
 	entries, err := disk.List("")
 	for _, e := range entries {
@@ -127,7 +125,8 @@ func RemoveOwnedBy(disk spool.Disk, owner string) error {
 	return err
 }
 
-// Keep protects a complete upload for another day. An import that takes hours calls it before each statement.
+// Keep marks a complete upload as used now, so that it is not deleted as stale during a long import. It rewrites the
+// index at most once an hour.
 func Keep(disk spool.Disk, u *Upload, now time.Time) error {
 	if !u.Complete() || now.Sub(u.Used) < time.Hour {
 		return nil

@@ -19,18 +19,23 @@ var errSenderGone = errors.New("the sender is gone")
 // session must then release its lock.
 type timeoutReader struct {
 	done <-chan struct{}
-	// full has the buffers that were read into, and empty has those that are free.
-	full, empty chan []byte
+	// filledBuffers has the buffers that were read into, and empty has those that are free.
+	filledBuffers, freeBuffers chan []byte
 	// current is the buffer that Read is handing out, and unread is what is left of it.
 	current, unread []byte
 }
 
-// newTimeoutReader returns a buffered timeoutReader for r. Its goroutine reads ahead until r fails or ctx ends.
+// newTimeoutReader wraps r in a buffered reader whose reads time out, because a broken connection can block r forever.
+// A goroutine reads ahead from r until r fails or ctx ends.
 func newTimeoutReader(ctx context.Context, r io.Reader) *bufio.Reader {
 	const buffers, bufferBytes = 4, 256 << 10
-	in := &timeoutReader{done: ctx.Done(), full: make(chan []byte, buffers), empty: make(chan []byte, buffers)}
+	in := &timeoutReader{
+		done:          ctx.Done(),
+		filledBuffers: make(chan []byte, buffers),
+		freeBuffers:   make(chan []byte, buffers),
+	}
 	for range buffers {
-		in.empty <- make([]byte, bufferBytes)
+		in.freeBuffers <- make([]byte, bufferBytes)
 	}
 
 	go in.readAhead(r)
@@ -40,37 +45,39 @@ func newTimeoutReader(ctx context.Context, r io.Reader) *bufio.Reader {
 
 // readAhead fills free buffers from r, until r fails or the session ends.
 func (in *timeoutReader) readAhead(r io.Reader) {
-	defer close(in.full)
+	defer close(in.filledBuffers)
 
 	for {
 		select {
-		case b := <-in.empty:
+		case b := <-in.freeBuffers:
 			n, err := io.ReadAtLeast(r, b[:cap(b)], 1)
 			if err != nil {
 				return
 			}
 
-			in.full <- b[:n]
+			in.filledBuffers <- b[:n]
 		case <-in.done:
 			return
 		}
 	}
 }
 
-// Read implements [io.Reader]. It returns errSenderGone if the input has ended, or nothing arrives for upload.Silence.
+// Read implements [io.Reader]. It returns errSenderGone if the input has ended, or if nothing arrives for
+// upload.ResponseTimeout.
 func (in *timeoutReader) Read(p []byte) (int, error) {
+	// The current buffer is used up, so give it back, and wait for the next one.
 	if len(in.unread) == 0 {
 		if in.current != nil {
-			in.empty <- in.current
+			in.freeBuffers <- in.current
 		}
 
 		in.current = nil
-		silence := time.NewTimer(upload.ResponseTimeout)
-		defer silence.Stop()
+		timeout := time.NewTimer(upload.ResponseTimeout)
+		defer timeout.Stop()
 
 		select {
-		case in.current = <-in.full:
-		case <-silence.C:
+		case in.current = <-in.filledBuffers:
+		case <-timeout.C:
 		case <-in.done:
 		}
 

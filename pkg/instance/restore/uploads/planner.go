@@ -25,7 +25,8 @@ type Planner struct {
 	mu sync.Mutex
 }
 
-// ServeHTTP implements [http.Handler].
+// ServeHTTP answers with the plan for importing an upload, as JSON. It makes one plan at a time. Callers are not
+// authenticated, so a request must know the ID of an upload.
 func (p *Planner) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	const maxNameBytes = 4 * 128
 
@@ -36,6 +37,7 @@ func (p *Planner) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		return
 	}
 
+	// Tell the instance manager that an upload is in progress.
 	p.Asked()
 
 	if !p.mu.TryLock() {

@@ -35,8 +35,9 @@ type Receiver struct {
 	Now func() time.Time
 }
 
-// Serve runs a session. It tells the sender of every failure, and returns an error only if it cannot. If the sender
-// stops responding, a read of in stays blocked, so the caller must then close in or exit.
+// Serve receives one upload request from the plugin on in, and writes the replies to out. A failure is sent as a reply,
+// so an error means that the sender cannot be reached. A read of in can then still be blocked, and the caller must
+// close in or exit.
 func (r Receiver) Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 	replies := json.NewEncoder(out)
 	ctx, stop := context.WithCancel(ctx)
@@ -87,6 +88,7 @@ func (r Receiver) serveRequest(in *bufio.Reader, replies *json.Encoder) error {
 		return err // An upload that an import waits for stays, so that it can continue on a larger volume.
 	}
 
+	// Delete an upload that does not fit, to give its space back.
 	if refusal, refused := errors.AsType[*upload.Refusal](err); refused && refusal.Reason == upload.ReasonNoRoom {
 		return errors.Join(err, removeUpload(r.Disk, request.ID))
 	}
@@ -105,7 +107,7 @@ func (r Receiver) removeOnRequest(request upload.Request) error {
 		return nil
 	}
 
-	return removeIdle(r.Disk, request.ID)
+	return removeUnlessLocked(r.Disk, request.ID)
 }
 
 // areFilesValid reports whether a request has an acceptable number of files, each with a plausible size.
@@ -119,8 +121,8 @@ func areFilesValid(files []upload.File) bool {
 	return !slices.ContainsFunc(files, func(f upload.File) bool { return f.Bytes <= 0 || f.Bytes > maxBytes })
 }
 
-// admitUpload finds what an earlier session has left, and checks that the rest fits beside the other uploads
-// that are running.
+// admitUpload prepares the transfer for an upload request, and saves its index. It resumes the files that an earlier
+// session has partly received. It refuses the request if the remaining bytes do not fit on the volume.
 func (r Receiver) admitUpload(request upload.Request) (*transfer, error) {
 	admitted := &Upload{ID: request.ID, Used: r.Now()}
 
@@ -136,27 +138,29 @@ func (r Receiver) admitUpload(request upload.Request) (*transfer, error) {
 		}
 
 		admitted.Owner = earlier.Owner
+		// A Mark tells how much of a file has arrived. Keep it only if the file really has those bytes.
 		if info, err := os.Stat(r.Disk.Path(admitted.Name(i))); err == nil && info.Size() >= earlier.Files[i].Received {
 			admitted.Files[i].Mark = earlier.Files[i].Mark
 		}
 	}
 
-	promised, err := r.settleOtherUploads(request)
+	bytesOfOthers, err := r.settleOtherUploads(request)
 	if err != nil {
 		return nil, err
 	}
 
 	received, total := admitted.Bytes()
-	if err := r.checkRoom(total-received, total-received, promised); err != nil {
+	if err := r.checkRoom(total-received, total-received, bytesOfOthers); err != nil {
 		return nil, err
 	}
 
 	return &transfer{Receiver: r, upload: admitted, owner: request.Owner}, saveIndex(r.Disk, admitted)
 }
 
-// settleOtherUploads returns how many bytes the other running uploads are still to write. It deletes an unfinished
-// upload of other files for the same import, and refuses the request if that upload is complete.
-func (r Receiver) settleOtherUploads(request upload.Request) (promised int64, _ error) {
+// settleOtherUploads deals with the other uploads before a new one begins. It returns how many bytes the running ones
+// have yet to write. An import can have only one upload, so an unfinished earlier one is deleted, and a complete one
+// refuses the request.
+func (r Receiver) settleOtherUploads(request upload.Request) (pendingBytes int64, _ error) {
 	others, err := findUploads(r.Disk, func(u *Upload) bool { return u.ID != request.ID })
 	if err != nil {
 		return 0, err
@@ -171,26 +175,26 @@ func (r Receiver) settleOtherUploads(request upload.Request) (promised int64, _ 
 		case isForSameImport && other.Complete():
 			return 0, &upload.Refusal{Reason: upload.ReasonTaken, Message: "the import has other files already"}
 		case isForSameImport:
-			if err := removeIdle(r.Disk, other.ID); err != nil {
+			if err := removeUnlessLocked(r.Disk, other.ID); err != nil {
 				return 0, err
 			}
 		case isRunning:
-			promised += total - received
+			pendingBytes += total - received
 		}
 	}
 
-	return promised, nil
+	return pendingBytes, nil
 }
 
-// checkRoom returns a refusal if writing bytes would leave less than a tenth of the volume free. promised is what other
-// uploads are still to write. remaining is what this upload is still to write, and only goes into the refusal.
-func (r Receiver) checkRoom(bytes, remaining, promised int64) error {
+// checkRoom returns a refusal if writing newBytes would leave less than a tenth of the volume free. bytesOfOthers is
+// what other uploads have yet to write. remainingBytes is what this upload has yet to write, and is only reported.
+func (r Receiver) checkRoom(newBytes, remainingBytes, bytesOfOthers int64) error {
 	space, err := r.Disk.Space()
-	if spare := space.Spare() - promised; err == nil && bytes > 0 && bytes > spare {
+	if spare := space.Spare() - bytesOfOthers; err == nil && newBytes > 0 && newBytes > spare {
 		return &upload.Refusal{
 			Reason:  upload.ReasonNoRoom,
 			Message: "the files do not fit on the volume",
-			Room:    &upload.Room{Volume: string(r.Volume), Total: space.Total, Spare: spare, Needed: remaining},
+			Room:    &upload.Room{Volume: string(r.Volume), Total: space.Total, Spare: spare, Needed: remainingBytes},
 		}
 	}
 
@@ -200,14 +204,14 @@ func (r Receiver) checkRoom(bytes, remaining, promised int64) error {
 // readLine decodes the next line that is not empty as JSON.
 func readLine[T upload.Request | upload.Start](in *bufio.Reader, into *T) error {
 	var line []byte
-	for more := true; more || len(line) == 0; {
-		part, prefix, err := in.ReadLine()
+	for lineContinues := true; lineContinues || len(line) == 0; {
+		part, isPartial, err := in.ReadLine()
 		if err != nil {
 			return errSenderGone
 		}
 
 		line = append(line, part...)
-		more = prefix
+		lineContinues = isPartial
 
 		if len(line) > maxLine {
 			return errors.New("the request is too long")
@@ -221,8 +225,8 @@ func readLine[T upload.Request | upload.Start](in *bufio.Reader, into *T) error 
 	return nil
 }
 
-// removeIdle deletes an upload unless a session writes it.
-func removeIdle(disk spool.Disk, id string) error {
+// removeUnlessLocked deletes an upload unless a session writes it.
+func removeUnlessLocked(disk spool.Disk, id string) error {
 	unlock, err := lockUpload(disk, id)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

@@ -73,8 +73,8 @@ func (e eventReader) Read([]byte) (int, error) {
 
 func broken() error { return io.ErrUnexpectedEOF }
 
-// local writes backups of some sizes to a new folder.
-func local(t *testing.T, sizes ...int) (dir string) {
+// writeLocalFiles writes backups of some sizes to a new folder.
+func writeLocalFiles(t *testing.T, sizes ...int) (dir string) {
 	t.Helper()
 
 	dir = t.TempDir()
@@ -89,8 +89,8 @@ func local(t *testing.T, sizes ...int) (dir string) {
 	return dir
 }
 
-// command is a new run of the plugin.
-func command(t *testing.T, dir string) *upload.Sender {
+// newSender is a new run of the plugin.
+func newSender(t *testing.T, dir string) *upload.Sender {
 	t.Helper()
 
 	c, err := upload.Choose([]string{dir})
@@ -137,7 +137,7 @@ func TestUpload_HeadsFirstAndEachByteOnce(t *testing.T) {
 	t.Parallel()
 
 	p := newPod(t)
-	s := command(t, local(t, 2*piece+7, 9))
+	s := newSender(t, writeLocalFiles(t, 2*piece+7, 9))
 	if err := s.SendHeads(t.Context(), p.exec); err != nil {
 		t.Fatal(err)
 	}
@@ -183,8 +183,8 @@ func TestUpload_ContinuesAfterABreakUnlessTheFileHasChanged(t *testing.T) {
 			t.Parallel()
 			p := newPod(t)
 
-			dir := local(t, 3*piece)
-			s := command(t, dir)
+			dir := writeLocalFiles(t, 3*piece)
+			s := newSender(t, dir)
 			if s.Send(t.Context(), p.at(2*piece+piece/2, broken), "uid") == nil {
 				t.Fatal("a broken connection counts as success")
 			}
@@ -193,7 +193,7 @@ func TestUpload_ContinuesAfterABreakUnlessTheFileHasChanged(t *testing.T) {
 				t.Fatal(err)
 			}
 
-			s = command(t, dir)
+			s = newSender(t, dir)
 			if p.wantComplete(s, s.Send(t.Context(), p.exec, "uid")); s.Sent.Load() != c.sent {
 				t.Errorf("sent %d bytes, want %d", s.Sent.Load(), c.sent)
 			}
@@ -216,7 +216,7 @@ func TestUpload_StopsWhenTheFileChangesUnderIt(t *testing.T) {
 	t.Parallel()
 
 	p := newPod(t)
-	s := command(t, local(t, 3*piece))
+	s := newSender(t, writeLocalFiles(t, 3*piece))
 	if err := s.Send(
 		t.Context(), p.at(piece/2, func() error { return rewrite(s.Files[0].Path, 9) }), "uid",
 	); !errors.Is(err, upload.ErrChanged) {
@@ -231,7 +231,7 @@ func TestUpload_StopsWhenTheFileChangesUnderIt(t *testing.T) {
 func TestUpload_RefusesAPieceThatChangedOnTheWay(t *testing.T) {
 	t.Parallel()
 	p := newPod(t)
-	s := command(t, local(t, 2*piece))
+	s := newSender(t, writeLocalFiles(t, 2*piece))
 	wantRefusal(t, s.Send(t.Context(), func(ctx context.Context, in io.Reader, out io.Writer) error {
 		return p.exec(ctx, io.MultiReader(io.LimitReader(in, piece+piece/2), strings.NewReader("x"), in), out)
 	}, "uid"), upload.ReasonDamaged)
@@ -241,7 +241,7 @@ func TestUpload_RefusesAPieceThatChangedOnTheWay(t *testing.T) {
 func TestUpload_NeverTakesTheLastTenthOfTheVolume(t *testing.T) {
 	t.Parallel()
 	p := newPod(t)
-	s := command(t, local(t, 2*piece))
+	s := newSender(t, writeLocalFiles(t, 2*piece))
 	p.free.Store(total/10 + 2*piece - 1)
 
 	if wantRefusal(t, s.SendHeads(t.Context(), p.exec), upload.ReasonNoRoom); s.Sent.Load() > 0 {
@@ -265,9 +265,9 @@ func TestUpload_NeverTakesTheLastTenthOfTheVolume(t *testing.T) {
 func TestUpload_TwoAtOnce(t *testing.T) {
 	t.Parallel()
 	p := newPod(t)
-	dir := local(t, piece)
-	other := command(t, local(t, piece-1))
-	s := command(t, dir)
+	dir := writeLocalFiles(t, piece)
+	other := newSender(t, writeLocalFiles(t, piece-1))
+	s := newSender(t, dir)
 	p.wantComplete(s, s.Send(t.Context(), p.at(piece/2, func() error {
 		// The receiver reads ahead, so it may not have recorded the owner yet.
 		if err := wait.PollUntilContextTimeout(t.Context(), time.Millisecond, upload.ResponseTimeout, true,
@@ -278,7 +278,7 @@ func TestUpload_TwoAtOnce(t *testing.T) {
 			return err
 		}
 
-		wantRefusal(t, command(t, dir).Send(t.Context(), p.exec, "uid"), upload.ReasonBusy)
+		wantRefusal(t, newSender(t, dir).Send(t.Context(), p.exec, "uid"), upload.ReasonBusy)
 		wantRefusal(t, upload.Remove(t.Context(), p.exec, s.ID, "uid"), upload.ReasonBusy)
 		wantRefusal(t, other.Send(t.Context(), p.exec, "uid"), upload.ReasonBusy)
 		p.free.Store(total/10 + piece + piece/2)
@@ -293,8 +293,8 @@ func TestUpload_TwoAtOnce(t *testing.T) {
 func TestUpload_OtherFilesReplaceAnUnfinishedOne(t *testing.T) {
 	t.Parallel()
 	p := newPod(t)
-	s := command(t, local(t, 99))
-	_ = command(t, local(t, piece)).Send(t.Context(), p.at(piece/2, broken), "uid")
+	s := newSender(t, writeLocalFiles(t, 99))
+	_ = newSender(t, writeLocalFiles(t, piece)).Send(t.Context(), p.at(piece/2, broken), "uid")
 	p.wantComplete(s, s.Send(t.Context(), p.exec, "uid"))
 	p.wantFolders(1)
 }
@@ -302,7 +302,7 @@ func TestUpload_OtherFilesReplaceAnUnfinishedOne(t *testing.T) {
 func TestUpload_BothSidesGiveUpASilentConnection(t *testing.T) {
 	t.Parallel()
 	p := newPod(t)
-	s := command(t, local(t, piece))
+	s := newSender(t, writeLocalFiles(t, piece))
 	synctest.Test(t, func(t *testing.T) {
 		end := make(chan struct{})
 		defer close(end)
@@ -327,8 +327,8 @@ func TestSweep(t *testing.T) {
 	t.Parallel()
 	p := newPod(t)
 	log := slog.New(slog.DiscardHandler)
-	done := command(t, local(t, 99))
-	half := command(t, local(t, piece))
+	done := newSender(t, writeLocalFiles(t, 99))
+	half := newSender(t, writeLocalFiles(t, piece))
 	p.wantComplete(done, done.Send(t.Context(), p.exec, "uid"))
 	_ = half.Send(t.Context(), p.at(piece/2, func() error {
 		p.free.Store(0)
@@ -355,7 +355,7 @@ func TestSweep(t *testing.T) {
 func TestPlanner_AnswersOnlyForAnUpload(t *testing.T) {
 	t.Parallel()
 	p := newPod(t)
-	s := command(t, local(t, 99))
+	s := newSender(t, writeLocalFiles(t, 99))
 	p.wantComplete(s, s.Send(t.Context(), p.exec, "uid"))
 	asked := 0
 

@@ -64,7 +64,7 @@ func removeStaleUploads(disk spool.Disk, now time.Time, log *slog.Logger) {
 		}
 
 		why := whyStale(disk, found, now)
-		if why != "" && removeIdle(disk, id) == nil {
+		if why != "" && removeUnlessLocked(disk, id) == nil {
 			log.Info("Upload was deleted", "why", why)
 		}
 	}

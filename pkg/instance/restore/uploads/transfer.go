@@ -25,15 +25,15 @@ type transfer struct {
 	Receiver
 	owner string
 
-	// saving guards upload, which is the index as it was saved last.
-	saving sync.Mutex
-	upload *Upload
+	// indexMu guards upload, which is the index as it was saved last.
+	indexMu sync.Mutex
+	upload  *Upload
 
 	// mu guards written, which has the marks of the files that are ahead of the index, and failure, that
 	// of a checkpoint.
-	mu      sync.Mutex
-	written map[int]upload.Mark
-	failure error
+	mu            sync.Mutex
+	unsavedMarks  map[int]upload.Mark
+	checkpointErr error
 }
 
 // run tells the sender what the pod already has of each file, and receives the rest. Meanwhile a goroutine saves a
@@ -48,7 +48,7 @@ func (t *transfer) run(in *bufio.Reader, replies *json.Encoder) error {
 		return errSenderGone
 	}
 
-	t.written = map[int]upload.Mark{}
+	t.unsavedMarks = map[int]upload.Mark{}
 	var checkpoints sync.WaitGroup
 	stop := make(chan struct{})
 	checkpoints.Go(func() {
@@ -74,20 +74,19 @@ func (t *transfer) run(in *bufio.Reader, replies *json.Encoder) error {
 	checkpoints.Wait()
 	t.saveCheckpoint()
 
-	return cmp.Or(err, t.failure)
+	return cmp.Or(err, t.checkpointErr)
 }
 
-// readStart reads the offsets at which the sender resumes, and returns the files. A file whose offset differs from what
-// the pod has is received from its beginning. Only then does the upload get its owner, because the import can begin to
-// read it at once.
+// readStart reads the sender's message with the offset at which it resumes each file, and returns the files. A file
+// whose offset differs from what has arrived starts again from its beginning.
 func (t *transfer) readStart(in *bufio.Reader) ([]File, error) {
 	var start upload.Start
 	if err := readLine(in, &start); err != nil {
 		return nil, err
 	}
 
-	t.saving.Lock()
-	defer t.saving.Unlock()
+	t.indexMu.Lock()
+	defer t.indexMu.Unlock()
 
 	index := t.upload
 	if len(start.From) != len(index.Files) {
@@ -100,6 +99,7 @@ func (t *transfer) readStart(in *bufio.Reader) ([]File, error) {
 		}
 	}
 
+	// Set the owner only now that the offsets are agreed, because the owning import can begin to read at once.
 	index.Owner = cmp.Or(t.owner, index.Owner)
 
 	return slices.Clone(index.Files), saveIndex(t.Disk, index)
@@ -131,31 +131,34 @@ func (t *transfer) receivePieces(in io.Reader, files []File) error {
 			return errSenderGone
 		}
 
-		after := files[i].Extend(piece)
-		if after.CRC != header.CRC {
+		// A mark has the length and the checksum of a file so far. The sender's checksum must match it.
+		markAfterPiece := files[i].Extend(piece)
+		if markAfterPiece.CRC != header.CRC {
 			return &upload.Refusal{
 				Reason:  upload.ReasonDamaged,
 				Message: "a piece of " + files[i].Name + " has a wrong checksum",
 			}
 		}
 
+		// The space that other uploads need was checked at the start, and counts as 0 here.
 		if err := t.checkRoom(int64(header.Bytes), total-received, 0); err != nil {
 			return err
 		}
 
-		if err := t.writePiece(i, piece, after); err != nil {
+		if err := t.writePiece(i, piece, markAfterPiece); err != nil {
 			return err
 		}
 
-		files[i].Mark = after
+		files[i].Mark = markAfterPiece
 		received += int64(header.Bytes)
 	}
 }
 
-// writePiece writes a piece of file i, whose mark is after once it has the piece. It opens the file for each piece, so
-// that it fails as soon as the instance manager has deleted the upload.
-func (t *transfer) writePiece(i int, piece []byte, after upload.Mark) error {
-	offset := after.Received - int64(len(piece))
+// writePiece appends a piece to the upload's file i. newMark has the file's length and checksum including the piece,
+// and is saved by the next checkpoint. The file is opened for each piece, so that the write fails as soon as the upload
+// is deleted.
+func (t *transfer) writePiece(i int, piece []byte, newMark upload.Mark) error {
+	offset := newMark.Received - int64(len(piece))
 	flags := os.O_WRONLY
 	if offset == 0 {
 		flags |= os.O_CREATE | os.O_TRUNC
@@ -177,26 +180,27 @@ func (t *transfer) writePiece(i int, piece []byte, after upload.Mark) error {
 
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.written[i] = after
+	t.unsavedMarks[i] = newMark
 
-	return t.failure
+	return t.checkpointErr
 }
 
-// saveCheckpoint makes the written bytes durable, and returns their marks. After one failure nothing more is recorded,
+// saveCheckpoint flushes the received bytes to the disk and saves the index, so that a broken upload can resume from
+// there. It returns the new length and checksum of each changed file, or nil. After one failure it saves nothing more,
 // because the kernel reports a lost write only once.
 func (t *transfer) saveCheckpoint() map[int]upload.Mark {
 	t.mu.Lock()
-	marks := t.written
-	err := t.failure
-	t.written = map[int]upload.Mark{}
+	marks := t.unsavedMarks
+	err := t.checkpointErr
+	t.unsavedMarks = map[int]upload.Mark{}
 	t.mu.Unlock()
 
 	if len(marks) == 0 || err != nil {
 		return nil
 	}
 
-	t.saving.Lock()
-	defer t.saving.Unlock()
+	t.indexMu.Lock()
+	defer t.indexMu.Unlock()
 
 	for i, m := range marks {
 		err = errors.Join(err, flushFile(t.Disk.Path(t.upload.Name(i))))
@@ -214,7 +218,7 @@ func (t *transfer) saveCheckpoint() map[int]upload.Mark {
 
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.failure = err
+	t.checkpointErr = err
 
 	return nil
 }

@@ -30,7 +30,8 @@ type Watcher struct {
 // NewWatcher returns a Watcher. The caller runs Loop.
 func NewWatcher(disk spool.Disk) *Watcher { return &Watcher{disk: disk, wake: make(chan struct{}, 1)} }
 
-// Uploading reports, from memory, whether files arrive for an import that has no object yet.
+// Uploading reports whether the plugin is sending files for an import whose SQLServerDatabase does not exist yet. It
+// reads only memory.
 func (w *Watcher) Uploading() bool { return w.uploading.Load() }
 
 // Wake makes Loop check the uploads now. Another process receives the files, so a request for a plan is the first
@@ -42,7 +43,8 @@ func (w *Watcher) Wake() {
 	}
 }
 
-// Loop keeps Uploading current and deletes stale uploads, until ctx ends.
+// Loop watches the uploads until ctx ends. It periodically deletes stale ones. It also tracks whether files are
+// arriving for an upload that has no owner yet, which [Watcher.Uploading] reports.
 func (w *Watcher) Loop(ctx context.Context, now func() time.Time, log *slog.Logger) {
 	cleanup := time.NewTicker(cleanupInterval)
 	recheck := time.NewTimer(activePollInterval)

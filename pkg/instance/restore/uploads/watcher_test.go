@@ -27,7 +27,7 @@ func TestWatcher_KnowsAnUploadUntilItHasAnObjectOrIsAbandoned(t *testing.T) {
 		after(0, false, "without files")
 
 		for _, abandoned := range []bool{true, false} {
-			s := command(t, local(t, piece))
+			s := newSender(t, writeLocalFiles(t, piece))
 			if err := s.SendHeads(t.Context(), p.exec); err != nil {
 				t.Fatal(err)
 			}
