@@ -132,11 +132,16 @@ func TestMeter_TheTimeLeftFollowsThePace(t *testing.T) {
 	now = now.Add(100 * time.Second)
 	m.recordStep(60, false, 0)
 
-	if a := m.progressAnswer(); a.Restore.SecondsLeft < 399 ||
-		a.Restore.SecondsLeft > 402 ||
-		a.Restore.Bytes != 60000 ||
-		a.Percent < 59 ||
-		a.Percent > 60 {
-		t.Errorf("10 steps took 100 s and 40 are left: %+v, %+v", a, a.Restore)
+	answer := m.progressAnswer()
+	if left := answer.Restore.SecondsLeft; left < 399 || left > 402 {
+		t.Errorf("10 steps took 100 s and 40 are left: got %d s left, want about 400", left)
+	}
+
+	if answer.Restore.Bytes != 60000 {
+		t.Errorf("got %d restored bytes, want 60000", answer.Restore.Bytes)
+	}
+
+	if answer.Percent < 59 || answer.Percent > 60 {
+		t.Errorf("got %d %%, want 59 or 60", answer.Percent)
 	}
 }

@@ -42,7 +42,16 @@ func TestMoves_LeaveOutFilesThatWereRemovedBeforeTheBackup(t *testing.T) {
 		{Logical: "brief", Path: "/d/x_4.ndf"},
 		{Logical: "memory", Path: "/d/x_65537"},
 	}
-	if err != nil || bytes["data"] != 25 || bytes["log"] != 2 || !slices.Equal(moves, want) {
-		t.Errorf("got %v, %v bytes, %v", moves, bytes, err)
+
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if bytes["data"] != 25 || bytes["log"] != 2 {
+		t.Errorf("got the sizes %v, want 25 bytes of data and 2 of log", bytes)
+	}
+
+	if !slices.Equal(moves, want) {
+		t.Errorf("got the moves %v, want %v", moves, want)
 	}
 }

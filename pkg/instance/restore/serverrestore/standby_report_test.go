@@ -88,10 +88,18 @@ func TestStandby_CountsAsSyncedWhileItsSourceMayBeIdle(t *testing.T) {
 
 		restored := metrics[0].GetMetric()[0].GetGauge().GetValue()
 		synced := metrics[1].GetMetric()[0].GetGauge().GetValue()
-		if state != c.want ||
-			restored != float64(last.End.Unix()) ||
-			(synced == float64(now.Unix())) != (c.want == backup.StandbyFollowing && !c.lacks) {
-			t.Errorf("%s: %s, restored to %.0f, synced at %.0f", name, state, restored, synced)
+
+		if state != c.want {
+			t.Errorf("%s: the state is %s, want %s", name, state, c.want)
+		}
+
+		if restored != float64(last.End.Unix()) {
+			t.Errorf("%s: restored to %.0f, want %d", name, restored, last.End.Unix())
+		}
+
+		wantSyncedNow := c.want == backup.StandbyFollowing && !c.lacks
+		if isSyncedNow := synced == float64(now.Unix()); isSyncedNow != wantSyncedNow {
+			t.Errorf("%s: synced at %.0f, want synced now = %t", name, synced, wantSyncedNow)
 		}
 	}
 }

@@ -105,8 +105,16 @@ func (p *pod) wantComplete(s *upload.Sender, err error) {
 	p.t.Helper()
 
 	u, _ := OwnedBy(p, "uid")
-	if err != nil || u == nil || u.ID != s.ID || !u.Complete() {
-		p.t.Fatalf("the upload is %+v, %v", u, err)
+
+	switch {
+	case err != nil:
+		p.t.Fatalf("the upload has failed: %v", err)
+	case u == nil:
+		p.t.Fatal("no upload has the owner")
+	case u.ID != s.ID:
+		p.t.Fatalf("the upload has the ID %s, want %s", u.ID, s.ID)
+	case !u.Complete():
+		p.t.Fatalf("the upload is incomplete: %+v", u)
 	}
 
 	for i, f := range s.Files {
@@ -142,11 +150,15 @@ func TestUpload_HeadsFirstAndEachByteOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if u, _ := ByID(p, s.ID); u.Owner != "" ||
-		u.Files[0].Received != upload.HeadBytes ||
-		!u.Files[1].Complete() ||
-		u.Complete() {
-		t.Fatalf("after the heads: %+v", u)
+	switch u, _ := ByID(p, s.ID); {
+	case u.Owner != "":
+		t.Fatalf("after the heads, the upload has the owner %q", u.Owner)
+	case u.Files[0].Received != upload.HeadBytes:
+		t.Fatalf("got %d bytes of the large file, want only its head", u.Files[0].Received)
+	case !u.Files[1].Complete():
+		t.Fatalf("after the heads, the small file is incomplete: %+v", u.Files[1])
+	case u.Complete():
+		t.Fatalf("after the heads, the upload is already complete: %+v", u)
 	}
 
 	p.wantComplete(s, s.Send(t.Context(), p.exec, "uid"))
