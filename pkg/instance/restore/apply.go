@@ -136,7 +136,7 @@ func (j *job) applySteps(ctx context.Context, conn mssql.Conn, steps []chain.Ste
 	}
 
 	// An index past the last step shows all steps as done.
-	j.meter.recordStep(len(steps), false, 0)
+	j.meter.recordStep(len(steps), phaseDownloading, 0)
 
 	return nil
 }
@@ -155,16 +155,14 @@ func (s *stepRunner) describeStep(i int) string {
 // in that step, so that no later log backup may follow.
 func (s *stepRunner) applyStep(ctx context.Context, i int) (reachedStopAt bool, err error) {
 	step := &s.steps[i]
-	// Show the step as downloading.
-	s.meter.recordStep(i, false, 0)
+	s.meter.recordStep(i, phaseDownloading, 0)
 
 	devices, err := s.fetcher.awaitFiles(ctx, i)
 	if err != nil {
 		return false, err
 	}
 
-	// Show the step as being applied, at 0 %.
-	s.meter.recordStep(i, true, 0)
+	s.meter.recordStep(i, phaseApplying, 0)
 	err = s.runVerifiedIfForeign(ctx, &step.Set, devices, func() (err error) {
 		reachedStopAt, err = s.sendRestore(ctx, i, devices)
 		return err
@@ -191,7 +189,7 @@ func (s *stepRunner) sendRestore(ctx context.Context, i int, devices []string) (
 		}
 	}
 
-	listener := restoreListener{onPercent: func(percent int) { s.meter.recordStep(i, true, percent) }}
+	listener := restoreListener{onPercent: func(percent int) { s.meter.recordStep(i, phaseApplying, percent) }}
 	batch := tsql.Restore(tsql.RestoreStep{
 		Database:  s.task.Name,
 		FirstFile: primaryFileName(s.note),

@@ -66,10 +66,7 @@ func Check(steps []chain.Step, target Target) (obstacles []backup.Obstacle) {
 
 		// The server needs the certificate of the database's encryption (TDE), and that of the backup's own.
 		for _, thumbprint := range []string{set.TDE, set.Encryptor} {
-			if thumbprint != "" &&
-				!slices.ContainsFunc(target.Certificates, func(c string) bool {
-					return strings.EqualFold(c, thumbprint)
-				}) {
+			if thumbprint != "" && !target.hasCertificate(thumbprint) {
 				add(backup.Obstacle{
 					Reason: backup.ObstacleCertificate,
 					Message: fmt.Sprintf(
@@ -92,6 +89,13 @@ func Check(steps []chain.Step, target Target) (obstacles []backup.Obstacle) {
 	}
 
 	return append(obstacles, target.spaceObstacles(need)...)
+}
+
+// hasCertificate reports whether the server has the certificate with a thumbprint, and its private key.
+func (t Target) hasCertificate(thumbprint string) bool {
+	return slices.ContainsFunc(t.Certificates, func(installed string) bool {
+		return strings.EqualFold(installed, thumbprint)
+	})
 }
 
 // certificateRemedy tells the user how to install a missing certificate. The advice depends on whether the backups are
@@ -117,8 +121,8 @@ func (t Target) edition() ag.Edition { return ag.EditionOf(t.Edition, t.Version)
 // if it can.
 func (t Target) whyEditionCannotOpen(set *chain.Set) string {
 	edition := t.edition()
-	// An edition can limit the size of the data files (edition.DataFiles, 0 for no limit). If the set does not record
-	// their size, the uncompressed size of a full backup is the best estimate.
+	// An edition can limit the data files with their free space (edition.DataFiles, 0 for no limit). If the set does
+	// not record their size, the uncompressed size of a full backup is the best estimate.
 	dataBytes := set.DatabaseBytes - set.LogBytes
 	if set.DatabaseBytes == 0 && set.Kind == chain.Full {
 		dataBytes = set.RawBytes

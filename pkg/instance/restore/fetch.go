@@ -44,7 +44,7 @@ type fetcher struct {
 
 	// stepsUsingFile has the first and the last step that need each file. One file can hold several sets.
 	stepsUsingFile map[string]stepRange
-	// downloadResults has the result of each step's download. released gets a value for each step whose
+	// downloadResults has the result of each step's download. stepReleased gets a value for each step whose
 	// files are deleted.
 	downloadResults []chan error
 	stepReleased    chan struct{}

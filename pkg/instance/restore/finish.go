@@ -77,9 +77,11 @@ func (j *job) recoverDatabase(ctx context.Context, conn mssql.Conn) (*database, 
 			return nil, err
 		}
 
-		// The last argument keeps change data capture (KEEP_CDC), except on a small edition.
-		if err = (&restoreListener{}).run(ctx, conn,
-			tsql.RecoverRestored(db.name, primaryFileName(j.note), !target.edition().Small)); err != nil {
+		// A small edition cannot keep change data capture (KEEP_CDC).
+		keepChangeCapture := !target.edition().Small
+		statement := tsql.RecoverRestored(db.name, primaryFileName(j.note), keepChangeCapture)
+
+		if err = (&restoreListener{}).run(ctx, conn, statement); err != nil {
 			return nil, &stepError{what: "the last step (RESTORE WITH RECOVERY)", err: err}
 		}
 

@@ -56,13 +56,13 @@ type progressMeter struct {
 	// activity is shown if it is set. Otherwise the current step is.
 	activity string
 	steps    []chain.Step
-	// firstStep is the step with which this attempt began, and current is the step in progress.
+	// firstStep is the step with which this attempt began, and currentStep is the step in progress.
 	firstStep, currentStep int
 	// attemptBegan is when this attempt began.
 	attemptBegan time.Time
 	// downloadedBytes has the downloaded bytes of each step.
 	downloadedBytes []int64
-	// applying is true while the statement of the current step runs. applied is its progress, from 0 to 1.
+	// applying is true while the statement of the current step runs. appliedFraction is its progress, from 0 to 1.
 	applying        bool
 	appliedFraction float64
 	retries         Retries
@@ -104,6 +104,12 @@ func (m *progressMeter) recordDownload(step int, bytes int64) {
 
 	m.downloadedBytes[step] = bytes
 }
+
+// Values for the parameter applying of recordStep.
+const (
+	phaseDownloading = false
+	phaseApplying    = true
+)
 
 // recordStep records the progress of the current step. applying is false while its files are downloaded, and true while
 // its RESTORE statement runs. percent is the progress of that statement.

@@ -67,7 +67,7 @@ type importState struct {
 	stall    *backup.Stall
 	// unreadNote tells the user how many files were not read.
 	unreadNote string
-	// isRecovering is true once the recovery is decided, and behind while the next poll has something to apply.
+	// isRecovering is true once the recovery is decided, and canApplyMore while the next poll has something to apply.
 	isRecovering, canApplyMore bool
 }
 

@@ -162,7 +162,7 @@ func (l *library) mergeListing(listed []foreign.File, certificates []string) {
 		} else {
 			file.Hint = foreign.HintOf(file.Name)
 			file.Unread = true
-			// Late marks a file that has appeared or changed since an earlier listing.
+			// Late marks a file that came after the first listing.
 			file.Late = len(l.files) > 0
 		}
 	}
@@ -204,8 +204,11 @@ func (l *library) removeDownloadsExcept(keys map[string]bool) error {
 
 	files, err := l.disk.List(l.folder)
 	for _, f := range files {
+		name := l.folder + "/" + f.Name
+
 		// An unfinished download has the same name with one more extension.
-		if name := l.folder + "/" + f.Name; !names[name] && !names[strings.TrimSuffix(name, filepath.Ext(name))] {
+		isKept := names[name] || names[strings.TrimSuffix(name, filepath.Ext(name))]
+		if !isKept {
 			err = errors.Join(err, l.disk.Remove(name))
 		}
 	}

@@ -72,9 +72,10 @@ func (o storeOrigin) openFile(ctx context.Context, f foreign.File, path string) 
 	}
 
 	volumes, err := o.site.Volumes()
-	// A download of at most HeadBytes is small enough to be tried even on a full volume.
-	if space := volumes.SpaceFor(v1alpha1.VolumeBackup); err == nil &&
-		missingBytes > max(space.Spare(), upload.HeadBytes) {
+	space := volumes.SpaceFor(v1alpha1.VolumeBackup)
+
+	// A download of at most HeadBytes is tried even on a full volume.
+	if err == nil && missingBytes > max(space.Spare(), upload.HeadBytes) {
 		kind := volumes.VolumeFor(v1alpha1.VolumeBackup)
 
 		return spooledFile{}, noRoomError{

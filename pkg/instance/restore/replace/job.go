@@ -22,7 +22,7 @@ const failureGracePeriod = 5 * time.Minute
 // job is one replacement in this run of the instance manager.
 type job struct {
 	*Replacer
-	// The lock of the Replacer guards these. asked is false until this run has got the task.
+	// The lock of the Replacer guards these. hasTask is false until this run has got the task.
 	task             ag.ReplaceTask
 	askedAt          time.Duration
 	hasTask, running bool

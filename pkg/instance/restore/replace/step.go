@@ -52,7 +52,7 @@ type facts struct {
 	epoch int64
 	// live, staged and kept are the databases under the three names.
 	live, staged, kept database
-	// allowedStage is from a recent task, and cancel from the last one.
+	// allowedStage is from a recent task, and cancelRequested from the last one.
 	allowedStage    ag.ReplaceStage
 	cancelRequested bool
 }

@@ -66,7 +66,7 @@ type Seeder struct {
 // copyRequest is a copy that the primary wants the secondaries to restore. Its times are monotonic.
 type copyRequest struct {
 	family string
-	// targetLSN is the LSN of the last log backup that the store is known to reach. taken is that of the
+	// targetLSN is the LSN of the last log backup that the store is known to reach. lastBackupLSN is that of the
 	// last one that was taken.
 	targetLSN, lastBackupLSN chain.LSN
 	// targetSetAt is when the target was set.

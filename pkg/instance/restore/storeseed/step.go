@@ -16,7 +16,7 @@ const unwantedCopyRetention = time.Hour
 // facts are everything that a secondary's choice of a step rests on.
 type facts struct {
 	role ag.Role
-	// wanted is true if the primary wants the copy restored up to the LSN target.
+	// wanted is true if the primary wants the copy restored up to targetLSN.
 	wanted    bool
 	targetLSN chain.LSN
 	// unwantedFor is how long the copy has not been wanted, or how long ago its restore failed.
@@ -28,7 +28,7 @@ type facts struct {
 	restoreState ag.TaskState
 	// finishedOnce is true if the restore has finished before, so that only log backups can be missing.
 	finishedOnce bool
-	// copyExists, hasJoined and receivesLog describe the local copy. reached is the LSN up to which it is restored.
+	// copyExists, hasJoined and receivesLog describe the local copy. restoredLSN is the LSN up to which it is restored.
 	copyExists, hasJoined, receivesLog bool
 	restoredLSN                        chain.LSN
 	// noMoreLogs is true if the last attempt to apply more log backups has found none.

@@ -19,7 +19,7 @@ var errSenderGone = errors.New("the sender is gone")
 // session must then release its lock.
 type timeoutReader struct {
 	done <-chan struct{}
-	// filledBuffers has the buffers that were read into, and empty has those that are free.
+	// filledBuffers has the buffers that were read into, and freeBuffers has those that are free.
 	filledBuffers, freeBuffers chan []byte
 	// current is the buffer that Read is handing out, and unread is what is left of it.
 	current, unread []byte

@@ -204,6 +204,7 @@ func (r Receiver) checkRoom(newBytes, remainingBytes, bytesOfOthers int64) error
 // readLine decodes the next line that is not empty as JSON.
 func readLine[T upload.Request | upload.Start](in *bufio.Reader, into *T) error {
 	var line []byte
+	// Read until a line has ended and has some content. A long line arrives in parts.
 	for lineContinues := true; lineContinues || len(line) == 0; {
 		part, isPartial, err := in.ReadLine()
 		if err != nil {

@@ -29,8 +29,8 @@ type transfer struct {
 	indexMu sync.Mutex
 	upload  *Upload
 
-	// mu guards written, which has the marks of the files that are ahead of the index, and failure, that
-	// of a checkpoint.
+	// mu guards unsavedMarks, which has the marks of the files that are ahead of the index, and checkpointErr, the
+	// failure of a checkpoint.
 	mu            sync.Mutex
 	unsavedMarks  map[int]upload.Mark
 	checkpointErr error
