@@ -20,7 +20,7 @@ func TestRecovery_SaysThatARestoreIsStalled(t *testing.T) {
 	t.Parallel()
 
 	stalled := &backup.RestoreReport{Stall: &backup.Stall{Message: "the store denies access"}}
-	r := &Recoverer{progress: map[int]*ag.TaskAnswer{0: {State: ag.TaskRunning, Restore: stalled}}}
+	r := &Recoverer{lastAnswers: map[int]*ag.TaskAnswer{0: {State: ag.TaskRunning, Restore: stalled}}}
 	r.record.Store(&record{
 		Stage:   backup.RecoveryRestoring,
 		Plan:    serverplan.Plan{Databases: []serverplan.Database{{Name: "orders"}}},
@@ -53,10 +53,10 @@ func TestStandby_CountsAsSyncedWhileItsSourceMayBeIdle(t *testing.T) {
 		last := chain.Set{Kind: chain.Log, End: now.Add(-c.age), RecoveryModel: c.model}
 
 		r := &Recoverer{
-			progress: map[int]*ag.TaskAnswer{0: {State: ag.TaskRunning}},
+			lastAnswers: map[int]*ag.TaskAnswer{0: {State: ag.TaskRunning}},
 			follower: follower{
 				listedAt: now,
-				standings: map[string]restore.FollowStatus{
+				statuses: map[string]restore.FollowStatus{
 					"orders": {Usable: true, Last: last, PolledAt: now, Newer: c.newer},
 				},
 			},
@@ -88,10 +88,18 @@ func TestStandby_CountsAsSyncedWhileItsSourceMayBeIdle(t *testing.T) {
 
 		restored := metrics[0].GetMetric()[0].GetGauge().GetValue()
 		synced := metrics[1].GetMetric()[0].GetGauge().GetValue()
-		if state != c.want ||
-			restored != float64(last.End.Unix()) ||
-			(synced == float64(now.Unix())) != (c.want == backup.StandbyFollowing && !c.lacks) {
-			t.Errorf("%s: %s, restored to %.0f, synced at %.0f", name, state, restored, synced)
+
+		if state != c.want {
+			t.Errorf("%s: the state is %s, want %s", name, state, c.want)
+		}
+
+		if restored != float64(last.End.Unix()) {
+			t.Errorf("%s: restored to %.0f, want %d", name, restored, last.End.Unix())
+		}
+
+		wantSyncedNow := c.want == backup.StandbyFollowing && !c.lacks
+		if isSyncedNow := synced == float64(now.Unix()); isSyncedNow != wantSyncedNow {
+			t.Errorf("%s: synced at %.0f, want synced now = %t", name, synced, wantSyncedNow)
 		}
 	}
 }
