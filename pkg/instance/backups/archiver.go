@@ -27,9 +27,9 @@ type archiver struct {
 	pendingWorkers int
 	// policy is the newest policy that has this archiver's mode, store and archive.
 	policy backup.Policy
-	// folder is the archive's folder in the spool.
-	folder   string
-	schedule rules.Schedule
+	// spoolFolder is the archive's folder in the spool.
+	spoolFolder string
+	schedule    rules.Schedule
 	// needsReplan is true if the plan and the report are out of date. plannedAt is when they were computed.
 	needsReplan bool
 	plannedAt   time.Duration
@@ -44,11 +44,12 @@ type archiver struct {
 	requests []*request
 }
 
+// newArchiver returns an archiver for the scheduler's current policy. Its work ends with ctx or with shutDown.
 func newArchiver(ctx context.Context, scheduler *Scheduler) *archiver {
 	a := &archiver{
 		Scheduler:        scheduler,
 		policy:           scheduler.policy,
-		folder:           path.Join(outFolder, scheduler.policy.Archive),
+		spoolFolder:      path.Join(outFolder, scheduler.policy.Archive),
 		problemsByReason: map[string]backup.Problem{},
 		needsReplan:      true,
 	}
@@ -57,6 +58,7 @@ func newArchiver(ctx context.Context, scheduler *Scheduler) *archiver {
 	return a
 }
 
+// isManaged reports whether the operator takes backups and keeps them in a store.
 func (a *archiver) isManaged() bool { return a.policy.Mode == backup.ModeManaged }
 
 // shutDown cancels all work of the archiver and fails its requests. The files in the spool stay there.
@@ -64,18 +66,21 @@ func (a *archiver) shutDown() {
 	a.cancel()
 	a.timeline.setArchive(nil)
 	a.failRequests(errPolicyChanged)
-	a.published.Store(&report{Summary: backup.Summary{Mode: a.Scheduler.policy.Mode, SpoolFiles: len(a.entries)}})
+	a.publishedReport.Store(&report{
+		Summary: backup.Summary{Mode: a.Scheduler.policy.Mode, SpoolFiles: len(a.spooledBackups)},
+	})
 }
 
-// applyPolicy takes over the settings that can change without a new archiver.
+// applyPolicy takes over a backup policy that has the same mode, store and archive as the current one. If anything else
+// has changed, it has the databases surveyed again and rebuilds the schedule.
 func (a *archiver) applyPolicy(policy backup.Policy) {
 	if !reflect.DeepEqual(policy, a.policy) {
-		a.surveyJob.next = 0
+		a.surveyJob.dueAt = 0
 	}
 
-	// A change of the policy has just made the survey due, so a due survey also renews the schedule.
+	// A dueAt of zero means "due at once". Every change of the policy causes that, and so renews the schedule.
 	hasNoSchedule := a.schedule == (rules.Schedule{})
-	if a.isManaged() && (hasNoSchedule || a.surveyJob.next == 0) {
+	if a.isManaged() && (hasNoSchedule || a.surveyJob.dueAt == 0) {
 		var err error
 		a.schedule, err = rules.NewSchedule(policy)
 		a.recordProblem("InvalidSchedule", backup.SeverityFailing, "cannot read the schedule of backups",
@@ -84,8 +89,8 @@ func (a *archiver) applyPolicy(policy backup.Policy) {
 
 	// The certificates must be saved again for a new recovery key.
 	if policy.Recipient != a.policy.Recipient {
-		a.saveResults = nil
-		a.saveCertificatesJob.next = 0
+		a.certificateSaveErrors = nil
+		a.saveCertificatesJob.dueAt = 0
 	}
 
 	a.policy = policy
@@ -94,8 +99,10 @@ func (a *archiver) applyPolicy(policy backup.Policy) {
 	}
 }
 
-// startDueWork starts the work that is due, and returns the pause before the loop's next step.
+// startDueWork is one step of the backup loop. It cancels work that must stop, refreshes what is known about the server
+// and the store, and starts the backups and background jobs that are due. It returns the pause before the next step.
 func (a *archiver) startDueWork() time.Duration {
+	// The archiver was shut down. The loop checks again soon, to replace it once its workers have ended.
 	if a.ctx.Err() != nil {
 		return busyTick
 	}
@@ -104,12 +111,12 @@ func (a *archiver) startDueWork() time.Duration {
 	a.closeStalledRequests()
 	a.surveyIfDue()
 	a.forgetGroupIfDeposed()
-	a.scanIfDue()
+	a.scanSpoolIfDue()
 
 	if a.isManaged() {
 		a.beginTerm()
 		a.startStoreWork()
-		a.recoverEntries()
+		a.resolveUnfinishedBackup()
 	}
 
 	// Both the cost of a plan and the number of events that ask for one grow with the number of databases. A server
@@ -118,11 +125,12 @@ func (a *archiver) startDueWork() time.Duration {
 	if a.needsReplan && (hasFewDatabases || a.monotonicNow()-a.plannedAt >= shortPause) {
 		a.needsReplan = false
 		a.plannedAt = a.monotonicNow()
-		a.judgeCertificates()
+		a.updateCertificateVerdicts()
 		a.planBackups()
 		a.publishReport()
 	}
 
+	// In the mode External, other software takes the backups, so there is nothing to start.
 	if a.policy.Mode == backup.ModeExternal {
 		return policyInterval
 	}
@@ -164,35 +172,39 @@ func (a *archiver) startWorker(timeout time.Duration, work func(context.Context)
 
 // backgroundJob is the state of recurring work that never runs twice at the same time.
 type backgroundJob struct {
-	busy bool
-	// next is the earliest monotonic time of the next run. Setting it to zero makes the job due at once.
-	next time.Duration
+	isRunning bool
+	// dueAt is the earliest monotonic time of the next run. Setting it to zero makes the job due at once.
+	dueAt time.Duration
 }
 
-func (a *archiver) isDue(job *backgroundJob) bool { return !job.busy && a.monotonicNow() >= job.next }
+// isDue reports whether a background job may start: it is not running, and its pause is over.
+func (a *archiver) isDue(job *backgroundJob) bool {
+	return !job.isRunning && a.monotonicNow() >= job.dueAt
+}
 
-// startBackgroundJob runs work in a worker, and marks the job as busy until the loop has the result. The job is due
-// again after the pause, unless the function that work returns sets another time.
+// startBackgroundJob runs one round of a recurring job in a worker goroutine, and makes the job due again after pause.
+// work does the slow part, and returns a function that the loop then calls to record the result. The job counts as
+// running until that call.
 func (a *archiver) startBackgroundJob(
 	job *backgroundJob,
 	pause, timeout time.Duration,
 	work func(context.Context) (then func()),
 ) {
-	job.busy = true
-	job.next = a.monotonicNow() + pause
+	job.isRunning = true
+	job.dueAt = a.monotonicNow() + pause
 
 	a.startWorker(timeout, func(ctx context.Context) func() {
 		then := work(ctx)
 
 		return func() {
-			job.busy = false
+			job.isRunning = false
 			then()
 		}
 	})
 }
 
-// recordProblem records a problem that concerns no single database, with the message "WHAT: ERROR". If err is nil, it
-// clears the problem with that reason. A problem that persists keeps the time at which it began.
+// recordProblem shows a problem of the backups as a whole in the status, with the message "WHAT: ERROR". If err is nil,
+// it removes the problem instead. reason identifies the problem, so one that persists keeps the time at which it began.
 func (a *archiver) recordProblem(reason string, severity backup.Severity, what, remedy string, err error) {
 	a.LogOnce("backups: "+reason, err)
 
@@ -215,13 +227,14 @@ func (a *archiver) recordProblem(reason string, severity backup.Severity, what, 
 	}
 }
 
-// currentSituation collects the facts about the server and the store that package rules decides on.
+// currentSituation collects the facts about the server and the store from which package rules decides which backups are
+// due.
 func (a *archiver) currentSituation() rules.Situation {
-	spoolVolume := a.space.SpaceFor(v1alpha1.VolumeBackup)
+	spoolVolume := a.volumes.SpaceFor(v1alpha1.VolumeBackup)
 	certificate, awaitsCertificate := a.currentEncryptor()
 
 	return rules.Situation{
-		Free:       a.space.SpaceFor(v1alpha1.VolumeLog).Free,
+		Free:       a.volumes.SpaceFor(v1alpha1.VolumeLog).Free,
 		SpoolFree:  spoolVolume.Free,
 		SpoolTotal: spoolVolume.Total,
 		Backlog:    a.logBacklog() > a.slots.Interval,

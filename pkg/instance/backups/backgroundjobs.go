@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	daily = 24 * time.Hour
+	oneDay = 24 * time.Hour
 	// maxHookInterval keeps a long log interval from leaving a new login out of the store for that long.
 	maxHookInterval = 5 * time.Minute
 	// startupDelay is how long the daily work waits after a start or a promotion.
@@ -25,20 +25,21 @@ type backgroundJobs struct {
 	// foreignJob reads the backups of other software from all replicas into factsOfReplicas.
 	foreignJob      backgroundJob
 	factsOfReplicas []replicaFacts
-	// foreignSurvey and foreignScope are the number and the scope of the survey that preceded the last reading.
-	foreignSurvey int
-	foreignScope  surveyScope
-	// foreignAt is when that reading ended, and foreignPlanned is true once the plan has considered it.
-	foreignAt      time.Duration
-	foreignPlanned bool
+	// foreignReadAfterSurvey and foreignReadInScope are the number and the scope of the survey that
+	// preceded the last reading.
+	foreignReadAfterSurvey int
+	foreignReadInScope     surveyScope
+	// foreignReadAt is when that reading ended, and planIncludesForeign is true once the plan has considered it.
+	foreignReadAt       time.Duration
+	planIncludesForeign bool
 
 	traceFlagJob, historyJob, hooksJob, retentionJob, unrestoredJob backgroundJob
-	// traceFlagSetAtStart is the number of the start of sqlservr in which trace flag 3226 was set.
-	traceFlagSetAtStart int64
-	// deletedUntil is the end of the last slice of history that was deleted from msdb.
-	deletedUntil time.Time
-	// fullTaken is true if a full backup has reached the store since the hooks last ran.
-	fullTaken bool
+	// startCountAtTraceFlag is the number of the start of sqlservr in which trace flag 3226 was set.
+	startCountAtTraceFlag int64
+	// historyDeletedUntil is the end of the last slice of history that was deleted from msdb.
+	historyDeletedUntil time.Time
+	// fullStoredSinceHooks is true if a full backup has reached the store since the hooks last ran.
+	fullStoredSinceHooks bool
 
 	certificateState
 	storeRights
@@ -52,23 +53,25 @@ type Hook struct {
 	Run          func(context.Context, spool.Own) error
 }
 
-// startBackgroundJobs starts the background jobs that are due. Most of them wait for a current survey, and do not start
-// during a shutdown or a change of the primary.
+// startBackgroundJobs starts the recurring maintenance that is due, such as cleaning msdb and deleting expired backups.
+// Only the check of the store's permissions always runs. The rest waits until the databases have been surveyed, and
+// does not start during a shutdown or a change of the primary.
 func (a *archiver) startBackgroundJobs() {
 	a.checkRightsIfDue()
 
-	if a.currentSurvey == 0 || a.serverState.disruption != "" {
+	if a.currentSurveyNumber == 0 || a.serverState.disruption != "" {
 		return
 	}
 
-	if a.isDue(&a.foreignJob) && len(a.active) > 0 {
-		a.readForeign()
+	if a.isDue(&a.foreignJob) && len(a.scheduledDatabases) > 0 {
+		a.readForeignBackups()
 	}
 
 	a.setTraceFlagIfDue()
 
-	if a.historyJob.next == 0 {
-		a.historyJob.next = a.monotonicNow() + startupDelay
+	// The first cleanup of msdb waits a while after the start.
+	if a.historyJob.dueAt == 0 {
+		a.historyJob.dueAt = a.monotonicNow() + startupDelay
 	}
 
 	if a.isDue(&a.historyJob) {
@@ -78,22 +81,22 @@ func (a *archiver) startBackgroundJobs() {
 	a.inspectCertificatesIfDue()
 
 	if a.isManaged() && a.ownsArchive() && a.isStoreReady() {
-		a.noteUnrestored(&a.unrestoredJob)
+		a.checkForUnrestoredArchives(&a.unrestoredJob)
 		a.runHooks()
 		a.saveCertificatesIfDue()
 		a.expireIfDue()
 	}
 }
 
-// setTraceFlagIfDue sets trace flag 3226 once after each start of sqlservr. The flag keeps successful
-// backups out of the error log.
+// setTraceFlagIfDue sets trace flag 3226, which keeps successful backups out of the error log. SQL Server forgets the
+// flag when it stops, so it is set once after each start.
 func (a *archiver) setTraceFlagIfDue() {
-	starts := a.Starts.Load()
-	if starts == a.traceFlagSetAtStart || !a.isDue(&a.traceFlagJob) {
+	startCount := a.Starts.Load()
+	if startCount == a.startCountAtTraceFlag || !a.isDue(&a.traceFlagJob) {
 		return
 	}
 
-	a.traceFlagSetAtStart = starts
+	a.startCountAtTraceFlag = startCount
 	a.startBackgroundJob(&a.traceFlagJob, 0, time.Hour, func(ctx context.Context) func() {
 		err := a.WithSysadmin(ctx, func(conn mssql.Conn) error {
 			return conn.Exec(ctx, tsql.QuietBackups())
@@ -104,26 +107,28 @@ func (a *archiver) setTraceFlagIfDue() {
 	})
 }
 
-// runHooks runs the registered hooks when their interval has passed, or when a round of full backups has just ended.
+// runHooks runs the work that other packages have registered, such as saving the server's logins to the store. It does
+// so at intervals, and when the last backup of a round of full backups has reached the store. A hook that fails is
+// shown as a problem in the status.
 func (a *archiver) runHooks() {
-	if len(a.deps.Hooks) == 0 || a.hooksJob.busy {
+	if len(a.deps.Hooks) == 0 || a.hooksJob.isRunning {
 		return
 	}
 
-	hasPendingDataBackup := len(a.wantedData) > 0 || a.dataJob() != nil || a.dataEntry() != nil
-	roundEnded := a.fullTaken && !hasPendingDataBackup
+	hasPendingDataBackup := len(a.wantedData) > 0 || a.runningDataBackup() != nil || a.oldestSpooledDataBackup() != nil
+	roundEnded := a.fullStoredSinceHooks && !hasPendingDataBackup
 	if !roundEnded && !a.isDue(&a.hooksJob) {
 		return
 	}
 
-	a.fullTaken = false
-	own := a.own
+	a.fullStoredSinceHooks = false
+	ownStore := a.ownStore
 	pause := min(a.policy.LogInterval(), maxHookInterval)
 
 	a.startBackgroundJob(&a.hooksJob, pause, time.Hour, func(ctx context.Context) func() {
 		failures := make([]error, len(a.deps.Hooks))
 		for i, hook := range a.deps.Hooks {
-			failures[i] = hook.Run(ctx, own)
+			failures[i] = hook.Run(ctx, ownStore)
 		}
 
 		return func() {

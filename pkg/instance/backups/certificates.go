@@ -16,19 +16,19 @@ import (
 // certificateState tracks the certificates without which backups cannot be restored.
 type certificateState struct {
 	saveCertificatesJob backgroundJob
-	// saveResults has, by thumbprint, the result of the last attempt to save a certificate. nil means that the archive
-	// has the certificate.
-	saveResults map[string]error
-	// archived has the certificates that the server sets of the archive held when they were last read.
-	archived archive.SavedCertificates
+	// certificateSaveErrors has, by thumbprint, the result of the last attempt to save a certificate. nil means that
+	// the archive has the certificate.
+	certificateSaveErrors map[string]error
+	// archivedCertificates has the certificates that the server sets of the archive held when they were last read.
+	archivedCertificates archive.SavedCertificates
 
-	// inspectJob reads the server's certificates into onServer.
-	inspectJob backgroundJob
-	onServer   serverCertificates
-	// inspected has the thumbprints that the last run of inspectJob asked for.
-	inspected []string
-	// droppedAt has, by thumbprint, when the server was first seen to lack a certificate that backups need.
-	droppedAt map[string]time.Time
+	// inspectJob reads the server's certificates into certificatesOnServer.
+	inspectJob           backgroundJob
+	certificatesOnServer serverCertificates
+	// inspectedThumbprints has the thumbprints that the last run of inspectJob asked for.
+	inspectedThumbprints []string
+	// certificateDroppedAt has, by thumbprint, when the server was first seen to lack a certificate that backups need.
+	certificateDroppedAt map[string]time.Time
 }
 
 // thumbprintsOf returns the thumbprints of the certificates that the sets need, without duplicates. A set can be nil.
@@ -59,47 +59,49 @@ func (db *database) tailThumbprints() []string {
 	return thumbprintsOf(db.tail.Full, db.tail.Differential, db.tail.Log)
 }
 
-// untriedCertificates returns those of the needed certificates that this server must save and has not yet
-// tried to save.
-// It overwrites the slice needed.
-func (a *archiver) untriedCertificates(needed []string) []string {
-	return slices.DeleteFunc(needed, func(thumbprint string) bool {
-		_, tried := a.saveResults[thumbprint]
-		return tried || !a.ownsArchive() || a.isDropped(thumbprint)
+// filterCertificatesToSave returns the certificates that this server should save to the archive now. It leaves out
+// those that it has already tried, and those that the server no longer has. A secondary saves none. The result reuses
+// the memory of thumbprints.
+func (a *archiver) filterCertificatesToSave(thumbprints []string) []string {
+	return slices.DeleteFunc(thumbprints, func(thumbprint string) bool {
+		_, tried := a.certificateSaveErrors[thumbprint]
+		return tried || !a.ownsArchive() || a.isCertificateDropped(thumbprint)
 	})
 }
 
-// expectCertificates records the certificates that the newest backups of a database need, and has new
-// ones saved at once.
-// This covers the backups that another run of an instance manager has taken.
-func (a *archiver) expectCertificates(db *database) {
+// recordCertificatesOfTail notes which certificates the newest backups of a database need, as read from the archive. If
+// one of them may not be saved yet, it makes the job that saves certificates due at once. This covers backups that were
+// taken before a restart, or by another replica.
+func (a *archiver) recordCertificatesOfTail(db *database) {
 	for _, set := range []*chain.Set{db.tail.Full, db.tail.Differential, db.tail.Log} {
 		if set != nil {
 			db.certificateUses.Add(*set)
 		}
 	}
 
-	if len(a.untriedCertificates(db.neededCertificates())) > 0 {
-		a.saveCertificatesJob.next = 0
+	if len(a.filterCertificatesToSave(db.neededCertificates())) > 0 {
+		a.saveCertificatesJob.dueAt = 0
 	}
 }
 
-// saveCertificatesWork returns the work, for a worker, that saves certificates in the archive and records the results.
-// The results are ignored if the recovery key has changed in the meantime.
-func (a *archiver) saveCertificatesWork(needed []string) func(context.Context) (then func()) {
-	if len(needed) == 0 {
+// saveCertificatesWork prepares the saving of certificates to the archive. The returned function runs in a worker, and
+// returns another function with which the loop records the result for each certificate.
+func (a *archiver) saveCertificatesWork(thumbprints []string) func(context.Context) (then func()) {
+	if len(thumbprints) == 0 {
 		return func(context.Context) func() { return func() {} }
 	}
 
-	own := a.own
-	inspect := a.inspectCertificatesWork(needed)
-	anyIsNew := slices.ContainsFunc(needed, func(thumbprint string) bool { return !a.onServer.held[thumbprint] })
+	ownStore := a.ownStore
+	inspect := a.inspectCertificatesWork(thumbprints)
+	anyIsNew := slices.ContainsFunc(thumbprints, func(thumbprint string) bool {
+		return !a.certificatesOnServer.hasCertificate[thumbprint]
+	})
 
 	return func(ctx context.Context) func() {
 		results := map[string]error{}
 		failed := false
-		for _, thumbprint := range needed {
-			results[thumbprint] = a.deps.SaveCertificate(ctx, own, thumbprint)
+		for _, thumbprint := range thumbprints {
+			results[thumbprint] = a.deps.SaveCertificate(ctx, ownStore, thumbprint)
 			failed = failed || results[thumbprint] != nil
 		}
 
@@ -112,34 +114,35 @@ func (a *archiver) saveCertificatesWork(needed []string) func(context.Context) (
 		return func() {
 			recordInspection()
 
-			if a.saveResults == nil {
-				a.saveResults = map[string]error{}
+			if a.certificateSaveErrors == nil {
+				a.certificateSaveErrors = map[string]error{}
 			}
 
-			if own.Policy.Recipient == a.policy.Recipient {
-				maps.Copy(a.saveResults, results)
+			// The results do not count if the recovery key has changed in the meantime.
+			if ownStore.Policy.Recipient == a.policy.Recipient {
+				maps.Copy(a.certificateSaveErrors, results)
 			}
 		}
 	}
 }
 
-// saveCertificatesIfDue saves the server's newest certificate and all that backups need. It does so every minute, and
-// at once when there is a new certificate.
+// saveCertificatesIfDue makes sure that the archive has the server's newest certificate, and all that its backups need.
+// It does so every minute, and at once when the newest certificate has not been tried yet.
 func (a *archiver) saveCertificatesIfDue() {
 	var needed []string
 	if newest := a.newestCertificate(); newest != "" {
 		needed = append(needed, newest)
 	}
 
-	if a.saveCertificatesJob.busy ||
-		(!a.isDue(&a.saveCertificatesJob) && len(a.untriedCertificates(slices.Clone(needed))) == 0) {
+	if a.saveCertificatesJob.isRunning ||
+		(!a.isDue(&a.saveCertificatesJob) && len(a.filterCertificatesToSave(slices.Clone(needed))) == 0) {
 		return
 	}
 
-	needed = slices.DeleteFunc(append(needed, a.neededCertificates()...), a.isDropped)
+	needed = slices.DeleteFunc(append(needed, a.neededCertificates()...), a.isCertificateDropped)
 	slices.Sort(needed)
 
-	a.saveCertificatesJob.next = a.monotonicNow() + time.Minute
+	a.saveCertificatesJob.dueAt = a.monotonicNow() + time.Minute
 	if len(needed) > 0 {
 		a.startBackgroundJob(
 			&a.saveCertificatesJob, time.Minute, time.Hour, a.saveCertificatesWork(slices.Compact(needed)),
@@ -153,7 +156,7 @@ func (a *archiver) certificateProblems() []backup.Problem {
 	var problems []backup.Problem
 
 	for _, db := range a.databases {
-		for _, thumbprint := range slices.DeleteFunc(db.neededCertificates(), a.isDropped) {
+		for _, thumbprint := range slices.DeleteFunc(db.neededCertificates(), a.isCertificateDropped) {
 			problem := backup.Problem{
 				Severity: backup.SeverityFailing,
 				Reason:   "CertificateNotSaved",
@@ -161,7 +164,7 @@ func (a *archiver) certificateProblems() []backup.Problem {
 				Message:  "the backups of " + db.Name + " need the certificate with the thumbprint 0x" + thumbprint,
 				Remedy:   "until the archive has it, keep a copy of your own with BACKUP CERTIFICATE",
 			}
-			saveErr := a.saveResults[thumbprint]
+			saveErr := a.certificateSaveErrors[thumbprint]
 
 			switch {
 			case !a.ownsArchive() && !db.Grouped && a.newestCertificate() == "":

@@ -32,10 +32,10 @@ const (
 // serverCertificates is one reading of the server's certificates.
 type serverCertificates struct {
 	readAt time.Time
-	// held says, by thumbprint, whether the server has a certificate. It has only those that were asked for.
-	held map[string]bool
-	// tde has, by the name of a database, the thumbprint of the certificate that protects it now.
-	tde map[string]string
+	// hasCertificate says, by thumbprint, whether the server has a certificate. It has only those that were asked for.
+	hasCertificate map[string]bool
+	// tdeCertificateOf has, by the name of a database, the thumbprint of the certificate that protects it now.
+	tdeCertificateOf map[string]string
 }
 
 // neededCertificates returns the sorted thumbprints of the certificates that the backups of all databases need.
@@ -59,58 +59,64 @@ func (db *database) neededCertificates() []string {
 	return db.certificateUses.Thumbprints()
 }
 
-// inspectCertificatesIfDue checks that the server still has the certificates that backups need. It does so at
-// intervals, and at once when the list of those has changed.
+// inspectCertificatesIfDue starts a check that the server still has the certificates that are needed to restore its
+// backups. It does so at intervals, and at once when the list of needed certificates has changed.
 func (a *archiver) inspectCertificatesIfDue() {
 	needed := a.neededCertificates()
 	if len(needed) == 0 {
 		// What a secondary knows from its time as the primary must not count after its next promotion.
-		a.onServer = serverCertificates{}
-		a.inspected = nil
+		a.certificatesOnServer = serverCertificates{}
+		a.inspectedThumbprints = nil
 
 		return
 	}
 
-	if a.isDue(&a.inspectJob) || (!a.inspectJob.busy && !slices.Equal(needed, a.inspected)) {
-		a.inspected = needed
+	if a.isDue(&a.inspectJob) || (!a.inspectJob.isRunning && !slices.Equal(needed, a.inspectedThumbprints)) {
+		a.inspectedThumbprints = needed
 		a.startBackgroundJob(&a.inspectJob, inspectInterval, storeTimeout, a.inspectCertificatesWork(nil))
 	}
 }
 
-// inspectCertificatesWork returns the work, for a worker, that asks the server for the needed certificates and for
-// those in more. If the server lacks one, the work also reads which certificates the archive has.
-func (a *archiver) inspectCertificatesWork(more []string) func(context.Context) (then func()) {
-	asked := slices.Concat(a.neededCertificates(), more)
+// inspectCertificatesWork prepares a check of which certificates the server has. The check covers those that backups
+// need, and extraThumbprints. The returned function runs in a worker, and returns another function with which the loop
+// records the result.
+func (a *archiver) inspectCertificatesWork(extraThumbprints []string) func(context.Context) (then func()) {
+	thumbprints := slices.Concat(a.neededCertificates(), extraThumbprints)
 	arch := a.archive
-	archived := a.archived
+	archived := a.archivedCertificates
 
 	return func(ctx context.Context) func() {
-		reading, err := a.readServerCertificates(ctx, asked)
+		reading, err := a.readServerCertificates(ctx, thumbprints)
 		a.LogOnce("backups: certificates of the server", err)
 
 		if err != nil {
 			return func() {}
 		}
 
-		lacksOne := slices.Contains(slices.Collect(maps.Values(reading.held)), false)
-		if arch == nil || !lacksOne {
+		lacksCertificate := slices.Contains(slices.Collect(maps.Values(reading.hasCertificate)), false)
+		if arch == nil || !lacksCertificate {
 			return func() { a.recordServerCertificates(reading) }
 		}
 
+		// The remedy for a missing certificate depends on whether the archive has a copy.
 		archived, err = arch.SavedCertificates(ctx, archived)
 		a.LogOnce("backups: certificates in the archive", err)
 
 		return func() {
-			a.archived = archived
+			a.archivedCertificates = archived
 			a.recordServerCertificates(reading)
 		}
 	}
 }
 
-// readServerCertificates reads which of the asked thumbprints the server has, and which certificate protects each
-// database with TDE.
-func (a *archiver) readServerCertificates(ctx context.Context, asked []string) (serverCertificates, error) {
-	reading := serverCertificates{readAt: a.now(), held: map[string]bool{}, tde: map[string]string{}}
+// readServerCertificates asks SQL Server whether it has each of the certificates with the given thumbprints. It also
+// reads which certificate protects each database with TDE.
+func (a *archiver) readServerCertificates(ctx context.Context, thumbprints []string) (serverCertificates, error) {
+	reading := serverCertificates{
+		readAt:           a.now(),
+		hasCertificate:   map[string]bool{},
+		tdeCertificateOf: map[string]string{},
+	}
 
 	var results []mssql.Result
 
@@ -126,91 +132,96 @@ func (a *archiver) readServerCertificates(ctx context.Context, asked []string) (
 		return reading, errors.New("the server did not list its certificates")
 	}
 
-	var held []string
+	var onServer []string
 	for _, row := range results[0].All() {
-		held = append(held, hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint)))
+		onServer = append(onServer, hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint)))
 	}
 
 	// A certificate that is in use cannot have been dropped, although it can be inside a contained group.
 	for _, row := range results[1].All() {
 		thumbprint := hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint))
-		reading.tde[row.Text(tsql.DatabaseName)] = thumbprint
-		held = append(held, thumbprint)
+		reading.tdeCertificateOf[row.Text(tsql.DatabaseName)] = thumbprint
+		onServer = append(onServer, thumbprint)
 	}
 
-	for _, thumbprint := range asked {
-		reading.held[thumbprint] = slices.Contains(held, thumbprint)
+	for _, thumbprint := range thumbprints {
+		reading.hasCertificate[thumbprint] = slices.Contains(onServer, thumbprint)
 	}
 
 	return reading, nil
 }
 
-// recordServerCertificates keeps a reading of the server's certificates, and updates which of them count as dropped.
+// recordServerCertificates stores the result of a check of the server's certificates. A needed certificate that the
+// server lacks counts as dropped, from the first check that missed it.
 func (a *archiver) recordServerCertificates(reading serverCertificates) {
-	if reading.readAt.Before(a.onServer.readAt) && !a.onServer.readAt.After(a.now()) {
+	if reading.readAt.Before(a.certificatesOnServer.readAt) && !a.certificatesOnServer.readAt.After(a.now()) {
 		return // A later reading has overtaken this one, and the clock was not set back.
 	}
 
 	droppedAt := map[string]time.Time{}
 
-	for thumbprint, held := range reading.held {
-		since, wasDropped := a.droppedAt[thumbprint]
+	for thumbprint, isOnServer := range reading.hasCertificate {
+		droppedSince, wasDropped := a.certificateDroppedAt[thumbprint]
 
 		switch {
-		case !held:
-			droppedAt[thumbprint] = cmp.Or(since, reading.readAt)
+		case !isOnServer:
+			droppedAt[thumbprint] = cmp.Or(droppedSince, reading.readAt)
 		case wasDropped:
 			// The certificate is back on the server, so it is saved again.
-			delete(a.saveResults, thumbprint)
-			a.saveCertificatesJob.next = 0
+			delete(a.certificateSaveErrors, thumbprint)
+			a.saveCertificatesJob.dueAt = 0
 		}
 	}
 
-	if !maps.EqualFunc(droppedAt, a.droppedAt, time.Time.Equal) {
-		a.timeline.dropAfterLoss()
+	// The cached listing of the archive shows what can be restored, which depends on the dropped certificates.
+	if !maps.EqualFunc(droppedAt, a.certificateDroppedAt, time.Time.Equal) {
+		a.timeline.discardListing()
 	}
 
-	a.onServer = reading
-	a.droppedAt = droppedAt
+	a.certificatesOnServer = reading
+	a.certificateDroppedAt = droppedAt
 }
 
-func (a *archiver) isDropped(thumbprint string) bool {
-	_, dropped := a.droppedAt[thumbprint]
+// isCertificateDropped reports whether the server lacks a certificate that some of its backups need.
+func (a *archiver) isCertificateDropped(thumbprint string) bool {
+	_, dropped := a.certificateDroppedAt[thumbprint]
 
 	return dropped
 }
 
-// isUsable reports whether a certificate is known to be both on this server, for a restore, and in the archive, for a
-// recovery. On a secondary the first is enough: it saves no certificates, and certificateProblems adds a note instead.
-func (a *archiver) isUsable(thumbprint string) bool {
-	if !a.onServer.held[thumbprint] {
+// isCertificateUsable reports whether the backups that need a certificate can be restored. The server must have the
+// certificate, and the archive must have a copy in case the server is lost. A secondary saves no certificates, so there
+// only the server must have it.
+func (a *archiver) isCertificateUsable(thumbprint string) bool {
+	if !a.certificatesOnServer.hasCertificate[thumbprint] {
 		return false
 	}
 
-	err, tried := a.saveResults[thumbprint]
+	err, tried := a.certificateSaveErrors[thumbprint]
 	savedNow := tried && err == nil
-	savedBefore := a.archived.Recipient(thumbprint) == a.policy.Recipient
+	savedBefore := a.archivedCertificates.Recipient(thumbprint) == a.policy.Recipient
 
 	return savedNow || savedBefore || !a.ownsArchive()
 }
 
-// judgeCertificates tells package rules, for each database, from when on its backups have usable certificates, and
-// whether it needs a new full backup because a certificate was replaced or dropped.
-func (a *archiver) judgeCertificates() {
+// updateCertificateVerdicts works out for each database how missing certificates limit its restores: since when its
+// backups can be restored, or that even the newest cannot. It also notes whether the database needs a new full backup,
+// because a certificate was replaced or dropped.
+func (a *archiver) updateCertificateVerdicts() {
 	for _, db := range a.databases {
 		verdict := rules.Certificates{OwesFull: a.wasRotated(db)}
 
 		for _, thumbprint := range db.neededCertificates() {
-			if a.isUsable(thumbprint) {
+			if a.isCertificateUsable(thumbprint) {
 				continue
 			}
 
-			switch from, free := db.certificateUses.UnneededFrom(thumbprint); {
-			case !free:
+			switch unneededFrom, onlyOlderBackupsNeedIt := db.certificateUses.UnneededFrom(thumbprint); {
+			case !onlyOlderBackupsNeedIt:
 				verdict.NewestUnusable = true
 				verdict.OwesFull = verdict.OwesFull || a.wasDroppedSinceFull(db, thumbprint)
-			case from.After(verdict.UsableFrom):
-				verdict.UsableFrom = from
+			case unneededFrom.After(verdict.UsableFrom):
+				verdict.UsableFrom = unneededFrom
 			}
 		}
 
@@ -218,7 +229,8 @@ func (a *archiver) judgeCertificates() {
 	}
 }
 
-// wasRotated reports whether a certificate of the database's newest full backup has been replaced since.
+// wasRotated reports whether the database's newest full backup depends on a certificate that has since been replaced.
+// That can be the certificate that encrypts backups, or that of TDE.
 func (a *archiver) wasRotated(db *database) bool {
 	if db.tail == nil || db.tail.Full == nil {
 		return false
@@ -227,20 +239,23 @@ func (a *archiver) wasRotated(db *database) bool {
 	full := db.tail.Full
 	current := rules.Protection{Encryptor: strings.ToLower(a.policy.Encryptor), TDE: full.TDE}
 
-	if full.Start.Before(a.onServer.readAt) {
-		current.TDE = a.onServer.tde[db.Name]
+	// Only a reading from after the backup can show that the certificate of TDE has changed.
+	if full.Start.Before(a.certificatesOnServer.readAt) {
+		current.TDE = a.certificatesOnServer.tdeCertificateOf[db.Name]
 	}
 
 	return current.Replaces(rules.Protection{Encryptor: full.Encryptor, TDE: full.TDE})
 }
 
-// wasDroppedSinceFull reports whether the server has dropped a certificate since the database's newest
-// full backup began.
-// It is false for the certificate that encrypts new backups, because no new backup can be taken without that one.
+// wasDroppedSinceFull reports whether the server has dropped a certificate since the database's newest full backup
+// began, so that a new full backup would help. It is false for the certificate that encrypts new backups, because no
+// new backup can be taken without that one.
 func (a *archiver) wasDroppedSinceFull(db *database, thumbprint string) bool {
 	encryptor, _ := a.currentEncryptor()
 
-	return db.tail.Full != nil && db.tail.Full.Start.Before(a.droppedAt[thumbprint]) && thumbprint != encryptor
+	return db.tail.Full != nil &&
+		db.tail.Full.Start.Before(a.certificateDroppedAt[thumbprint]) &&
+		thumbprint != encryptor
 }
 
 // droppedCertificateProblems returns a problem for each certificate that backups need and the server
@@ -249,12 +264,12 @@ func (a *archiver) wasDroppedSinceFull(db *database, thumbprint string) bool {
 func (a *archiver) droppedCertificateProblems() []backup.Problem {
 	var problems []backup.Problem
 
-	for _, thumbprint := range slices.Sorted(maps.Keys(a.droppedAt)) {
+	for _, thumbprint := range slices.Sorted(maps.Keys(a.certificateDroppedAt)) {
 		newest, older := a.databasesThatNeed(thumbprint)
 		problem := backup.Problem{
 			Severity: backup.SeverityNote,
 			Reason:   rules.ReasonCertificateDropped,
-			Remedy:   a.archived.Remedy(thumbprint),
+			Remedy:   a.archivedCertificates.Remedy(thumbprint),
 		}
 		backups := "older backups of " + humanize.Some(older, maxNamedDatabases)
 
@@ -279,8 +294,8 @@ func (a *archiver) droppedCertificateProblems() []backup.Problem {
 	return problems
 }
 
-// describeRestoreLimit returns the end of a message, which names the earliest time to which the user databases can be
-// restored without a certificate. It returns "" if there is no such limit.
+// describeRestoreLimit tells the user how far back restores still reach while the server lacks a certificate. The text
+// is meant to be appended to a message. It is "" if the missing certificate sets no such limit for any user database.
 func (a *archiver) describeRestoreLimit(thumbprint string) string {
 	var limit time.Time
 
@@ -303,8 +318,8 @@ func (a *archiver) describeRestoreLimit(thumbprint string) string {
 	return ": until it is put back, this server cannot restore to a time before " + humanize.RFC3339(roundedUp)
 }
 
-// databasesThatNeed returns the names of the databases whose newest backups need a certificate, and of those of which
-// only older ones do.
+// databasesThatNeed names the databases whose backups need a certificate, in two lists. newest has those whose newest
+// backups need it. older has those where only older backups do.
 func (a *archiver) databasesThatNeed(thumbprint string) (newest, older []string) {
 	// A message names only the first few, so the user's databases come before those of the system.
 	for _, system := range []bool{false, true} {
@@ -313,7 +328,7 @@ func (a *archiver) databasesThatNeed(thumbprint string) (newest, older []string)
 				continue
 			}
 
-			if _, free := db.certificateUses.UnneededFrom(thumbprint); free {
+			if _, onlyOlderBackupsNeedIt := db.certificateUses.UnneededFrom(thumbprint); onlyOlderBackupsNeedIt {
 				older = append(older, db.Name)
 			} else {
 				newest = append(newest, db.Name)
@@ -324,14 +339,14 @@ func (a *archiver) databasesThatNeed(thumbprint string) (newest, older []string)
 	return newest, older
 }
 
-// readCertificateUsesWork returns the work, for a worker, that reads which certificates the whole history
-// of a database needs.
+// readCertificateUsesWork prepares a reading of the archive that finds which certificates the backups of a database
+// need. The returned function runs in a worker, and returns another function with which the loop records the result.
 func (a *archiver) readCertificateUsesWork(db *database) func(context.Context) (then func(), _ error) {
 	arch := a.archive
 	id := a.archiveIdentityOf(db)
-	archived := a.archived
+	archived := a.archivedCertificates
 	savesCertificates := a.policy.Recipient != ""
-	knownToNeedOne := len(db.certificateUses.Thumbprints()) > 0
+	needsCertificate := len(db.certificateUses.Thumbprints()) > 0
 
 	return func(ctx context.Context) (then func(), err error) {
 		if savesCertificates {
@@ -340,7 +355,7 @@ func (a *archiver) readCertificateUsesWork(db *database) func(context.Context) (
 
 		// A server that has never had a certificate is spared a request for each full backup.
 		var uses archive.CertificateUses
-		if err == nil && (archived.Any() || knownToNeedOne) {
+		if err == nil && (archived.Any() || needsCertificate) {
 			uses, err = arch.CertificateUses(ctx, id)
 		}
 
@@ -349,7 +364,7 @@ func (a *archiver) readCertificateUsesWork(db *database) func(context.Context) (
 		}
 
 		return func() {
-			a.archived = archived
+			a.archivedCertificates = archived
 			db.certificateUses = uses
 		}, nil
 	}

@@ -23,7 +23,7 @@ import (
 )
 
 // encryptOrders starts a server whose database orders has backups that need a certificate, and returns its thumbprint.
-func (w *sealed) encryptOrders(backups, tde bool) string {
+func (w *encryptingWorld) encryptOrders(backups, tde bool) string {
 	w.ready("orders")
 	w.declare(func(p *ag.EncryptionPolicy) {
 		w.policy.Encrypt = backups
@@ -43,17 +43,17 @@ func (w *sealed) encryptOrders(backups, tde bool) string {
 	return thumbprint
 }
 
-func (w *sealed) dropCertificate(thumbprint string) {
+func (w *encryptingWorld) dropCertificate(thumbprint string) {
 	n := w.primary()
 	n.sql("DROP CERTIFICATE " + n.ask("SELECT name FROM sys.certificates WHERE thumbprint = 0x"+thumbprint))
 }
 
-func (w *sealed) fullsOfOrders() []chain.Set {
+func (w *encryptingWorld) fullsOfOrders() []chain.Set {
 	return slices.DeleteFunc(w.sets("orders"), func(s chain.Set) bool { return s.Kind != chain.Full })
 }
 
 // wantRestorableFrom also fails if the summary has no restorable time, or advises what is impossible after a drop.
-func (w *sealed) wantRestorableFrom(want time.Time) {
+func (w *encryptingWorld) wantRestorableFrom(want time.Time) {
 	w.t.Helper()
 	w.writeFor(time.Minute, "orders")
 	w.caughtUp(2 * time.Minute)
@@ -77,7 +77,7 @@ func TestRotation_TakesOneFullBackup_AndADropShortensTheRestorableTime(t *testin
 		"both":              {backups: true, tde: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inSealedWorld(t, 0, func(w *sealed) {
+			inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 				old := w.encryptOrders(uses.backups, uses.tde)
 				before := w.fullsOfOrders()
 
@@ -131,7 +131,7 @@ func TestRotation_TakesOneFullBackup_AndADropShortensTheRestorableTime(t *testin
 
 // Turning encryption off takes no full backup, so the newest chain still needs the certificate.
 func TestDroppedCertificate_OfTheNewestChainLeavesNoRestorableTimeUntilAFullBackup(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		old := w.encryptOrders(true, false)
 		w.declare(func(*ag.EncryptionPolicy) {
 			w.policy.Encrypt = false
@@ -162,7 +162,7 @@ func TestDroppedCertificate_OfTheNewestChainLeavesNoRestorableTimeUntilAFullBack
 }
 
 func TestDroppedCertificate_ThatWasNeverSavedIsNotSaidToBeInTheArchive(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.refuseServerObjects()
 		old := w.encryptOrders(true, false)
 		w.problem(time.Minute, backup.SeverityFailing, "CertificateNotSaved")
@@ -184,7 +184,7 @@ func TestDroppedCertificate_ThatWasNeverSavedIsNotSaidToBeInTheArchive(t *testin
 }
 
 // putServerSetOfRelease040 adds a file to server/ that counts its certificates, and does not name them.
-func (w *sealed) putServerSetOfRelease040() {
+func (w *encryptingWorld) putServerSetOfRelease040() {
 	a, err := archive.Open(w.t.Context(), w.store, archiveID)
 	if err != nil {
 		w.t.Fatal(err)
@@ -203,7 +203,7 @@ func (w *sealed) putServerSetOfRelease040() {
 func TestDroppedCertificate_ThatTheArchiveDoesNotNameIsLeftOutOfTheListing(t *testing.T) {
 	for name, hasOlderSet := range map[string]bool{"new archive": false, "archive of 0.4.0": true} {
 		t.Run(name, func(t *testing.T) {
-			inSealedWorld(t, 0, func(w *sealed) {
+			inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 				w.refuseServerObjects()
 				old := w.encryptOrders(true, false)
 				w.rotate()

@@ -20,12 +20,13 @@ const (
 	reasonClock   = "ClockDiffers"
 )
 
-// serverClock returns the time zone of a server whose clock was about so far ahead of UTC at a moment. If the named
-// zone had that offset then, it returns that zone and true. Otherwise it returns a zone with the fixed offset.
-func serverClock(zoneName string, at time.Time, ahead time.Duration) (clock *time.Location, agrees bool) {
-	seconds := int(ahead.Round(offsetStep).Seconds())
+// serverTimeZone returns the time zone that SQL Server's clock follows, given how far the clock was ahead of UTC at a
+// moment. If the zone named zoneName had that offset then, it returns that zone and true. Otherwise it returns a zone
+// with the fixed offset, and false.
+func serverTimeZone(zoneName string, moment time.Time, utcOffset time.Duration) (clock *time.Location, agrees bool) {
+	seconds := int(utcOffset.Round(offsetStep).Seconds())
 	if zone, err := cron.Zone(zoneName); err == nil {
-		if _, offset := at.In(zone).Zone(); offset == seconds {
+		if _, offset := moment.In(zone).Zone(); offset == seconds {
 			return zone, true
 		}
 	}
@@ -34,31 +35,31 @@ func serverClock(zoneName string, at time.Time, ahead time.Duration) (clock *tim
 }
 
 // noteClock records a problem if the clock of SQL Server disagrees with the time zone of the schedules.
-func (a *archiver) noteClock(found surveyResult) {
-	var differs error
-	if clock, agrees := serverClock(a.policy.Zone, found.at, found.utcOffset); !agrees && a.isManaged() {
-		differs = fmt.Errorf("it shows UTC%s; restores allow for that, and schedules follow the zone",
-			found.at.In(clock).Format("-07:00"))
+func (a *archiver) noteClock(survey surveyResult) {
+	var mismatch error
+	if zone, agrees := serverTimeZone(a.policy.Zone, survey.at, survey.utcOffset); !agrees && a.isManaged() {
+		mismatch = fmt.Errorf("it shows UTC%s; restores allow for that, and schedules follow the zone",
+			survey.at.In(zone).Format("-07:00"))
 	}
 
 	a.recordProblem(reasonClock, backup.SeverityNote,
 		"the clock of SQL Server disagrees with the time zone "+cmp.Or(a.policy.Zone, "UTC"),
-		"set spec.timezone to a zone with the offset that you want, or update the image", differs)
+		"set spec.timezone to a zone with the offset that you want, or update the image", mismatch)
 }
 
-// notBefore converts a local time to UTC. shown holds the digits that a clock in the zone showed, which are ambiguous
-// when daylight saving time ends. It returns the first matching moment that is not before from, or from
-// if there is none.
-func notBefore(from, shown time.Time, zone *time.Location) time.Time {
+// localTimeToUTC returns the moment at which a clock in the zone showed clockReading. When daylight saving time ends, a
+// clock shows the same time twice, so it returns the first such moment from notBefore on. If there is none, it returns
+// notBefore.
+func localTimeToUTC(notBefore, clockReading time.Time, zone *time.Location) time.Time {
 	var earliest time.Time
 
 	// The offsets of the day before and the day after cover both sides of a change of the clocks.
-	for _, near := range []time.Time{shown.Add(-24 * time.Hour), shown.Add(24 * time.Hour)} {
+	for _, near := range []time.Time{clockReading.Add(-24 * time.Hour), clockReading.Add(24 * time.Hour)} {
 		_, offset := near.In(zone).Zone()
-		candidate := shown.Add(-time.Duration(offset) * time.Second).UTC().Truncate(time.Millisecond)
+		candidate := clockReading.Add(-time.Duration(offset) * time.Second).UTC().Truncate(time.Millisecond)
 
 		_, offsetAtCandidate := candidate.In(zone).Zone()
-		if offsetAtCandidate != offset || candidate.Before(from) {
+		if offsetAtCandidate != offset || candidate.Before(notBefore) {
 			continue
 		}
 
@@ -67,5 +68,5 @@ func notBefore(from, shown time.Time, zone *time.Location) time.Time {
 		}
 	}
 
-	return cmp.Or(earliest, from)
+	return cmp.Or(earliest, notBefore)
 }

@@ -39,8 +39,9 @@ type conflict struct {
 	message string
 }
 
-// asProblem returns the conflict as a problem, and whether to show it: while it is active, and for a day
-// after it was found.
+// asProblem returns the problem that another cluster has written to the archive, and whether the status should show it.
+// It is shown while the conflict is active, and for a day after it was found, so that users see why there is a new
+// archive.
 func (c conflict) asProblem(now time.Time, isActive bool) (backup.Problem, bool) {
 	problem := backup.Problem{
 		Severity: backup.SeverityConflict,
@@ -50,7 +51,7 @@ func (c conflict) asProblem(now time.Time, isActive bool) (backup.Problem, bool)
 		Remedy: "if a copy of this cluster uses the same store, give it another prefix; " +
 			"the operator starts a new archive",
 	}
-	isRecent := !c.at.IsZero() && now.Sub(c.at) < daily
+	isRecent := !c.at.IsZero() && now.Sub(c.at) < oneDay
 
 	return problem, isActive || isRecent
 }
@@ -62,11 +63,12 @@ func (e otherWriterError) Error() string { return string(e) }
 
 var errNoAuthority = errors.New("this server cannot prove that it is still the primary")
 
+// hasConflict reports whether another cluster was found to write to this server's archive.
 func (a *archiver) hasConflict() bool { return a.writerSearch.found }
 
-// endConflict clears a conflict when the term in which it was found has ended. A server that is no longer the primary
-// can then upload what it has.
-func (a *archiver) endConflict() {
+// clearConflictOfEndedTerm forgets that another cluster writes to the archive, once this server is no longer the
+// primary of the epoch in which it found that. The server can then upload the backups that are left in its spool.
+func (a *archiver) clearConflictOfEndedTerm() {
 	if a.writerSearch.found && a.writerSearch.epoch != a.serverState.primaryTerm.Epoch {
 		a.writerSearch.found = false
 		a.storeFailure = rules.Failure{}
@@ -75,8 +77,9 @@ func (a *archiver) endConflict() {
 	}
 }
 
-// recordConflictCheck records the failure, if any, of work that has looked for another writer in an epoch. Finding one
-// stops all use of the store.
+// recordConflictCheck records the outcome of a check that no other cluster writes to the archive. If err names another
+// writer, all use of the store stops. If this server could not prove that it is the primary, the upload of its term
+// pauses briefly. Any other error is an outage of the store.
 func (a *archiver) recordConflictCheck(epoch int64, err error) {
 	evidence, foundWriter := errors.AsType[otherWriterError](err)
 
@@ -91,14 +94,15 @@ func (a *archiver) recordConflictCheck(epoch int64, err error) {
 		a.Log.Warn("Another server writes to the archive", "archive", a.policy.Archive, "evidence", string(evidence))
 		a.failRequests(errors.New(message))
 	case errors.Is(err, errNoAuthority):
-		a.termUploadJob.next = a.monotonicNow() + shortPause
+		a.termUploadJob.dueAt = a.monotonicNow() + shortPause
 	case err != nil:
 		a.recordStoreOutage("store", err)
 	}
 }
 
-// checkTerms returns an otherWriterError if a term in the archive contradicts the given one. isCurrent says whether the
-// given term is the one that this server is in now.
+// checkTerms checks that a term of this server fits the terms in the archive, before it is uploaded. It returns an
+// otherWriterError if the archive shows another primary for the same time, because only one server may write to an
+// archive. isCurrent is true if this server is still in that term.
 func (a *archiver) checkTerms(ctx context.Context, arch *archive.Archive, term chain.Term, isCurrent bool) error {
 	if a.Omit.Has(ag.RuleOneWriterPerArchive) {
 		return nil
@@ -136,24 +140,29 @@ func (a *archiver) checkTerms(ctx context.Context, arch *archive.Archive, term c
 	return err
 }
 
-// withholdTerm keeps the oldest pending term, which the archive contradicts, and its backups out of the store. The
-// backups stay in the spool, and a problem tells the user where. A term without backups is deleted.
-func (a *archiver) withholdTerm(term chain.Term, why error) {
+// withholdTerm cancels the upload of a past term, the first in the queue, because the archive shows another primary
+// for that time. The term's backups are not uploaded either. They stay in the spool, and a problem tells the user
+// where. If there are none, the term's document is deleted.
+func (a *archiver) withholdTerm(term chain.Term, contradiction error) {
 	a.pendingTerms = a.pendingTerms[1:]
 
-	countBefore := len(a.entries)
-	a.entries = slices.DeleteFunc(a.entries, func(e *entry) bool { return e.set.Epoch == term.Epoch && !e.busy })
-	if countBefore == len(a.entries) {
+	countBefore := len(a.spooledBackups)
+	a.spooledBackups = slices.DeleteFunc(a.spooledBackups, func(e *spooledBackup) bool {
+		return e.set.Epoch == term.Epoch && !e.isInUse
+	})
+	if countBefore == len(a.spooledBackups) {
 		a.LogOnce("backups: deleting from the spool", a.site.Disk.Remove(a.termFile(term)))
 		return
 	}
 
 	a.recordProblem("TermWithheld", backup.SeverityNote,
 		fmt.Sprintf("the backups of %s from epoch %d do not belong to the archive", a.Identity.Pod, term.Epoch),
-		"they are in "+a.site.Disk.Path(a.folder)+"; copy them elsewhere if you need them, then delete them", why)
+		"they are in "+a.site.Disk.Path(a.spoolFolder)+"; copy them elsewhere if you need them, then delete them",
+		contradiction)
 }
 
-// needsNewArchive reports whether a conflict requires the operator to start a new archive.
+// needsNewArchive reports whether the operator must start a new archive, because another server writes to the current
+// one.
 func (a *archiver) needsNewArchive() bool {
 	if !a.hasConflict() {
 		return false
@@ -169,11 +178,12 @@ func (a *archiver) needsNewArchive() bool {
 // the archive (B2).
 func (a *archiver) searchForOtherWriterIfDue() {
 	search := &a.writerSearch.backgroundJob
-	if search.next == 0 {
-		search.next = a.monotonicNow() + startupDelay
+	// The first search waits a while after the start.
+	if search.dueAt == 0 {
+		search.dueAt = a.monotonicNow() + startupDelay
 	}
 
-	canSearch := a.ownsArchive() && a.isStoreReady() && a.currentSurvey != 0
+	canSearch := a.ownsArchive() && a.isStoreReady() && a.currentSurveyNumber != 0
 	if !canSearch || !a.isDue(search) || a.Omit.Has(ag.RuleOneWriterPerArchive) {
 		return
 	}
@@ -190,7 +200,7 @@ func (a *archiver) searchForOtherWriterIfDue() {
 	}
 
 	for _, db := range a.databases {
-		if db.skipReason == "" && a.serverOf(db) == "" {
+		if db.skipReason == "" && a.serverNameInArchive(db) == "" {
 			self.Databases = append(self.Databases, archive.Database{Name: db.Name, Family: db.Family})
 		}
 	}
@@ -198,6 +208,8 @@ func (a *archiver) searchForOtherWriterIfDue() {
 	a.startBackgroundJob(search, writerSearchInterval, writerSearchInterval, func(ctx context.Context) func() {
 		object, err := arch.FindIntruder(ctx, self)
 		if object != nil {
+			// The object may be from this server's successor. It is another cluster's only if this server is still the
+			// primary.
 			err = a.confirmAuthority(ctx, self.Epoch, acceptFailsafeProof)
 			if err == nil {
 				err = otherWriterError("it wrote " + object.Key)
@@ -215,12 +227,13 @@ const (
 	requireLeaseProof   = false
 )
 
-// confirmAuthority waits for a proof, newer than this call, that this server is still the primary in an epoch. It
-// returns errNoAuthority if none arrives. The objects of a successor look like those of another cluster, and only such
-// a proof tells them apart. A single instance needs no proof.
+// confirmAuthority waits for a new proof that this server is still the primary in an epoch, and returns errNoAuthority
+// if none arrives in time. Callers need it before they delete backups, or blame another cluster for objects that a new
+// primary may have written. A single instance needs no proof. If acceptsFailsafe is false, only a renewal of the Lease
+// counts.
 func (s *Scheduler) confirmAuthority(ctx context.Context, epoch int64, acceptsFailsafe bool) error {
 	began := s.monotonicNow()
-	grant := backup.LeaseEpoch(epoch)
+	leaseEpoch := backup.LeaseEpoch(epoch)
 
 	if s.Config.Group == "" {
 		return nil
@@ -230,7 +243,7 @@ func (s *Scheduler) confirmAuthority(ctx context.Context, epoch int64, acceptsFa
 		leaseState := s.deps.LeaseState()
 		facts := s.View.Snapshot()
 
-		hasLostRole := facts.LastRole != ag.RolePrimary || (s.HasLease() && leaseState.GrantedEpoch != grant)
+		hasLostRole := facts.LastRole != ag.RolePrimary || (s.HasLease() && leaseState.GrantedEpoch != leaseEpoch)
 		if hasLostRole || s.monotonicNow()-began > 2*leaseState.Timing.ProofValidity {
 			return errNoAuthority
 		}
@@ -241,7 +254,7 @@ func (s *Scheduler) confirmAuthority(ctx context.Context, epoch int64, acceptsFa
 		}
 
 		proof := leaseState.Proof
-		isFresh := proof.Valid && proof.Epoch == grant && proof.Sent >= began
+		isFresh := proof.Valid && proof.Epoch == leaseEpoch && proof.Sent >= began
 		if isFresh && (acceptsFailsafe || !proof.Failsafe) {
 			return nil
 		}

@@ -10,11 +10,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 )
 
-// forgetGroupIfDeposed removes the databases that only a primary backs up from the inventory of a former primary that
-// cannot be surveyed. Their last state would otherwise stay in the report and the metrics. A primary that has only
-// stopped keeps them, because no other replica reports that their backups are late.
+// forgetGroupIfDeposed makes a former primary that is down forget the databases that only the primary backs up. Their
+// last state would otherwise stay in its status and its metrics. A primary that has only stopped keeps them, because no
+// other replica would report that their backups are late.
 func (a *archiver) forgetGroupIfDeposed() {
-	if a.currentSurvey != 0 || !a.surveyedScope.primary || !slices.ContainsFunc(a.databases, (*database).needsPrimary) {
+	if a.currentSurveyNumber != 0 ||
+		!a.surveyedScope.asPrimary ||
+		!slices.ContainsFunc(a.databases, (*database).needsPrimary) {
 		return
 	}
 
@@ -23,14 +25,15 @@ func (a *archiver) forgetGroupIfDeposed() {
 	}
 
 	a.databases = slices.DeleteFunc(slices.Clone(a.databases), (*database).needsPrimary)
-	a.byName = maps.Clone(a.byName)
-	maps.DeleteFunc(a.byName, func(_ string, db *database) bool { return db.needsPrimary() })
-	a.active = slices.DeleteFunc(slices.Clone(a.active), func(db *rules.Database) bool {
-		return a.byName[db.Name] == nil
+	a.databasesByName = maps.Clone(a.databasesByName)
+	maps.DeleteFunc(a.databasesByName, func(_ string, db *database) bool { return db.needsPrimary() })
+	a.scheduledDatabases = slices.DeleteFunc(slices.Clone(a.scheduledDatabases), func(db *rules.Database) bool {
+		return a.databasesByName[db.Name] == nil
 	})
 	a.needsReplan = true
 }
 
+// needsPrimary reports whether, in a group, only the primary backs up the database.
 func (db *database) needsPrimary() bool { return db.Grouped || db.System }
 
 // isFencedOrDeposed reports whether the server is fenced, or is down while the Lease names another primary.

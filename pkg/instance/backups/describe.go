@@ -20,9 +20,15 @@ import (
 // errUnfinished means that neither msdb nor the file proves that a backup has ended.
 var errUnfinished = errors.New("the backup did not finish")
 
-// completeManifest fills in the draft manifest of an entry from the backup's row in msdb, and saves it. If msdb has no
-// row and mayReadHeader is true, it uses the header of the backup file instead.
-func (a *archiver) completeManifest(ctx context.Context, conn mssql.Conn, entry *entry, mayReadHeader bool) error {
+// completeManifest adds to the draft manifest of a backup in the spool what only SQL Server knows, such as its LSNs. It
+// updates entry, and saves the manifest. The facts come from msdb or, if msdb has none and mayReadHeader is true, from
+// the header of the backup file. Without them it returns an error.
+func (a *archiver) completeManifest(
+	ctx context.Context,
+	conn mssql.Conn,
+	entry *spooledBackup,
+	mayReadHeader bool,
+) error {
 	rows, err := queryRows(ctx, conn, tsql.BackupRecord(entry.set.ID))
 	if len(rows) == 0 && mayReadHeader {
 		rows, err = a.readHeader(ctx, conn, entry.set)
@@ -75,8 +81,9 @@ func readCompressionAlgorithm(ctx context.Context, conn mssql.Conn, id string, h
 	return ""
 }
 
-// fillManifest copies a row of tsql.BackupRecord or tsql.BackupHeader into a draft manifest. The row decides which
-// database the backup is of, because the name may have passed to another database since the survey.
+// fillManifest copies SQL Server's description of a backup into its draft manifest, and works out the backup's times.
+// row comes from msdb or from the header of the file. It overwrites even the database in the draft, because the name
+// may have passed to another database since the draft was made.
 func fillManifest(set *chain.Set, row mssql.Row) error {
 	if !backupheader.Describe(set, row) || set.Kind == "" {
 		return fmt.Errorf("%w: its header is incomplete", errUnfinished)
@@ -87,17 +94,19 @@ func fillManifest(set *chain.Set, row mssql.Row) error {
 		set.Broker = new(row.Bool(tsql.BrokerOn))
 	}
 
-	// The start is the instance manager's own reading, so every commit before it is inside. SQL Server's
-	// times are local and in whole seconds. They serve only for the offset of its clock, and for the
-	// finish of a backup whose end was not seen.
+	// End is the time up to which the backup has every commit. That is certain for Start, which the instance manager
+	// read from its own clock before the statement.
 	set.End = set.Start
-	finish := row.Time("BackupFinishDate")
+
+	// If the instance manager did not see the backup finish, SQL Server's time must do. It is local, in whole seconds.
+	localFinish := row.Time("BackupFinishDate")
 	if set.Finish.IsZero() {
-		clock, _ := serverClock(set.Zone, set.Start, row.Time("BackupStartDate").Sub(set.Start))
-		set.Finish = notBefore(set.Start, finish.Add(time.Second), clock)
+		zone, _ := serverTimeZone(set.Zone, set.Start, row.Time("BackupStartDate").Sub(set.Start))
+		set.Finish = localTimeToUTC(set.Start, localFinish.Add(time.Second), zone)
 	}
 
-	if ahead := finish.Sub(set.Finish).Round(offsetStep); ahead.Abs() <= largestOffset {
+	// The difference between the two finish times is the offset of SQL Server's time zone.
+	if ahead := localFinish.Sub(set.Finish).Round(offsetStep); ahead.Abs() <= largestOffset {
 		set.UTCOffset = new(int(ahead.Minutes()))
 	}
 

@@ -19,10 +19,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// currentEncryptor returns the thumbprint of the certificate that encrypts new backups, or "" for none.
+// currentEncryptor returns the thumbprint of the certificate that encrypts new backups, or "" if they are not
+// encrypted.
 //
-// The policy can ask for encryption before the operator has named a certificate. An archive with full backups then
-// continues as it was. For an archive without any, awaitsCertificate is true, and no backups are taken.
+// The spec can ask for encryption before the operator has provided a certificate. If the archive already has full
+// backups, new backups continue with their certificate, or without one. If it has none, awaitsCertificate is true, and
+// no backups are taken yet.
 func (a *archiver) currentEncryptor() (thumbprint string, awaitsCertificate bool) {
 	if !a.policy.Encrypt || a.policy.Encryptor != "" {
 		return strings.ToLower(a.policy.Encryptor), false
@@ -40,10 +42,11 @@ func (a *archiver) currentEncryptor() (thumbprint string, awaitsCertificate bool
 	return thumbprint, !hasFullBackup
 }
 
-// awaitsEncryptionProblem returns the problem that no backups are taken until they can be encrypted, or the zero value.
-// It reports nothing while the archive is still being read, because that may turn out to have backups.
+// awaitsEncryptionProblem returns the problem "no backups are taken until they can be encrypted" if that is the case,
+// and otherwise an empty problem. It reports nothing while the archive is still being read, because backups continue if
+// the archive turns out to have earlier ones.
 func (a *archiver) awaitsEncryptionProblem(situation rules.Situation) backup.Problem {
-	hasUnreadDatabase := slices.ContainsFunc(a.active, func(db *rules.Database) bool {
+	hasUnreadDatabase := slices.ContainsFunc(a.scheduledDatabases, func(db *rules.Database) bool {
 		return db.History == nil && db.State == ""
 	})
 	if !situation.Held || (hasUnreadDatabase && !situation.Store.Failing()) {
@@ -58,8 +61,8 @@ func (a *archiver) awaitsEncryptionProblem(situation rules.Situation) backup.Pro
 	}
 }
 
-// newestCertificate returns the thumbprint of the newest certificate of the declared encryption, or "". That
-// certificate is saved in the archive before its first use.
+// newestCertificate returns the thumbprint of the newest certificate that the operator has installed for
+// spec.encryption, or "" if there is none.
 func (a *archiver) newestCertificate() string {
 	return strings.ToLower(cmp.Or(a.deps.Keys(), &ag.Keys{}).Newest.Thumbprint)
 }
@@ -70,11 +73,12 @@ func (a *archiver) encryptionReport(situation rules.Situation) backup.Encryption
 	encryptor, _ := a.currentEncryptor()
 	result := backup.Encryption{Certificate: strings.ToUpper(encryptor), Held: situation.Held}
 
-	for _, db := range a.active {
+	for _, db := range a.scheduledDatabases {
 		if !situation.Encrypts || db.State != "" {
 			continue
 		}
 
+		// Plain counts the databases without an encrypted full backup, including those whose backups are not read yet.
 		switch history := db.History; {
 		case history == nil:
 			result.Plain++
@@ -93,7 +97,7 @@ func (a *archiver) encryptionReport(situation rules.Situation) backup.Encryption
 		return result
 	}
 
-	switch err, tried := a.saveResults[newest]; {
+	switch err, tried := a.certificateSaveErrors[newest]; {
 	case tried && err == nil:
 		result.Saved = strings.ToUpper(newest)
 		result.Recipient = a.policy.Recipient
@@ -106,10 +110,11 @@ func (a *archiver) encryptionReport(situation rules.Situation) backup.Encryption
 	return result
 }
 
-// OwesFullWithTDE reports, from memory, whether a database needs a new full backup because its newest one in the store
-// may be from before TDE encrypted it. In doubt, it does.
+// OwesFullWithTDE reports whether a database that TDE has encrypted still needs a new full backup, because its newest
+// one in the store may be from before the encryption. It answers from memory, and returns true while the backups are
+// not known yet.
 func (s *Scheduler) OwesFullWithTDE(database string) bool {
-	published := s.published.Load()
+	published := s.publishedReport.Load()
 	if published == nil {
 		published = &report{Summary: backup.Summary{Mode: backup.ModeManaged}}
 	}
@@ -130,13 +135,14 @@ func (s *Scheduler) OwesFullWithTDE(database string) bool {
 
 // HasFullWithoutTDE reports, from memory, whether the newest full backup of a database is known to be from before TDE.
 func (s *Scheduler) HasFullWithoutTDE(database string) bool {
-	return slices.ContainsFunc(cmp.Or(s.published.Load(), &report{}).databases, func(db databaseReport) bool {
-		return db.name == database && !db.full.IsZero() && !db.fullHasTDE
+	return slices.ContainsFunc(cmp.Or(s.publishedReport.Load(), &report{}).databases, func(db databaseReport) bool {
+		return db.name == database && !db.lastFullAt.IsZero() && !db.fullHasTDE
 	})
 }
 
-// readEncryption adds the certificate of TDE to the job's draft manifest, and looks up the name of the certificate that
-// encrypts the backup itself. It fails if the server lacks the latter.
+// readEncryption looks up the certificates that a backup depends on, and records them in job. The thumbprint of the
+// database's TDE certificate goes into the manifest. The name of the certificate that encrypts the backup file is
+// needed for the BACKUP statement, so it is an error if the server lacks that one.
 func (a *archiver) readEncryption(ctx context.Context, conn mssql.Conn, job *job) error {
 	if job.facts.Encrypted || (job.mayHaveNewKey && !job.facts.System) {
 		keys, err := queryRows(ctx, conn, tsql.EncryptorOf(job.facts.Name))

@@ -36,29 +36,29 @@ import (
 // scanTime is how long TDE needs for a database.
 const scanTime = time.Minute
 
-// sealed is a world whose instance managers also run the loops for keys and encryption, connected as in a pod.
-type sealed struct {
+// encryptingWorld is a world whose instance managers also run the loops for keys and encryption, connected as in a pod.
+type encryptingWorld struct {
 	*world
 	declared ag.EncryptionPolicy
 	key      serverset.Key
-	loops    map[*node]*sealer
+	loops    map[*node]*encryptionLoops
 }
 
-type sealer struct {
+type encryptionLoops struct {
 	*encryption.Encryptor
 	keys *keys.Reader
 	// cancel ends both loops as the end of the process would.
 	cancel context.CancelFunc
 }
 
-func inSealedWorld(t *testing.T, replicas int, scenario func(w *sealed)) {
-	inSealedWorldWith(t, setup{replicas: replicas}, scenario)
+func inEncryptingWorld(t *testing.T, replicas int, scenario func(w *encryptingWorld)) {
+	inEncryptingWorldWith(t, setup{replicas: replicas}, scenario)
 }
 
-func inSealedWorldWith(t *testing.T, s setup, scenario func(w *sealed)) {
+func inEncryptingWorldWith(t *testing.T, s setup, scenario func(w *encryptingWorld)) {
 	s.engine.Timings.EncryptionScan = scanTime
 	inWorld(t, s, func(plain *world) {
-		w := &sealed{world: plain, loops: map[*node]*sealer{}}
+		w := &encryptingWorld{world: plain, loops: map[*node]*encryptionLoops{}}
 		w.newRecoveryKey()
 
 		for _, n := range w.nodes {
@@ -69,13 +69,13 @@ func inSealedWorldWith(t *testing.T, s setup, scenario func(w *sealed)) {
 	})
 }
 
-func (w *sealed) connect(n *node, k *Scheduler) {
+func (w *encryptingWorld) connect(n *node, k *Scheduler) {
 	saver := serverbackup.NewSaver(k.Server, serverbackup.Deps{
 		Epoch:    func() int64 { return 0 },
 		ObjectOf: func(string) string { return "" },
 		Restores: func() (none ag.Restores) { return none },
 	})
-	s := &sealer{keys: keys.New(k.Server)}
+	s := &encryptionLoops{keys: keys.New(k.Server)}
 	s.Encryptor = encryption.New(k.Server, encryption.Deps{
 		Certificates:    s.keys.Names,
 		NeedsFullBackup: k.OwesFullWithTDE,
@@ -98,7 +98,7 @@ func (w *sealed) connect(n *node, k *Scheduler) {
 	}}
 }
 
-func (w *sealed) tell(s *sealer) {
+func (w *encryptingWorld) tell(s *encryptionLoops) {
 	c := s.Config
 
 	c.Encryption = &w.declared
@@ -120,7 +120,7 @@ func (w *sealed) tell(s *sealer) {
 }
 
 // declare changes the policies, as the operator does.
-func (w *sealed) declare(change func(*ag.EncryptionPolicy)) {
+func (w *encryptingWorld) declare(change func(*ag.EncryptionPolicy)) {
 	w.change(func() { change(&w.declared) })
 
 	for _, s := range w.loops {
@@ -128,13 +128,13 @@ func (w *sealed) declare(change func(*ag.EncryptionPolicy)) {
 	}
 }
 
-func (w *sealed) newRecoveryKey() {
+func (w *encryptingWorld) newRecoveryKey() {
 	key, _ := age.GenerateX25519Identity()
 	w.change(func() { w.key, w.policy.Recipient = serverset.Key{key}, key.Recipient().String() })
 }
 
 // newest waits for a certificate that is not in use, and returns its thumbprint.
-func (w *sealed) newest() (thumbprint string) {
+func (w *encryptingWorld) newest() (thumbprint string) {
 	w.t.Helper()
 	w.until("a new certificate", time.Minute, func() bool {
 		thumbprint = cmp.Or(w.loops[w.primary()].keys.Status(), &ag.Keys{}).Newest.Thumbprint
@@ -145,7 +145,7 @@ func (w *sealed) newest() (thumbprint string) {
 }
 
 // approve copies the newest certificate to the secondaries, and allows its use.
-func (w *sealed) approve() string {
+func (w *encryptingWorld) approve() string {
 	w.t.Helper()
 
 	thumbprint := w.newest()
@@ -165,7 +165,7 @@ func (w *sealed) approve() string {
 	return thumbprint
 }
 
-func (w *sealed) rotate() string {
+func (w *encryptingWorld) rotate() string {
 	w.t.Helper()
 	w.declare(func(p *ag.EncryptionPolicy) { p.CertificateToReplace = p.Certificate })
 
@@ -173,7 +173,7 @@ func (w *sealed) rotate() string {
 }
 
 // saved returns the certificates that the store and the recovery key alone give.
-func (w *sealed) saved() []serverset.Certificate {
+func (w *encryptingWorld) saved() []serverset.Certificate {
 	for _, key := range slices.Backward(w.store.Keys()) {
 		if text, _ := w.store.Peek(key); strings.HasPrefix(key, w.policy.Archive+"/server/") {
 			set, _ := serverset.Decode(text)
@@ -186,14 +186,14 @@ func (w *sealed) saved() []serverset.Certificate {
 	return nil
 }
 
-func (w *sealed) isSaved(thumbprint string) bool {
+func (w *encryptingWorld) isSaved(thumbprint string) bool {
 	return slices.ContainsFunc(w.saved(), func(c serverset.Certificate) bool {
 		return strings.EqualFold(c.Thumbprint, thumbprint)
 	})
 }
 
 // copyCertificates gives a server those in the store.
-func (w *sealed) copyCertificates(to *node) {
+func (w *encryptingWorld) copyCertificates(to *node) {
 	w.t.Helper()
 	newest := w.loops[w.primary()].keys.Status().Newest.Thumbprint
 	w.until("the certificate is saved", time.Minute, func() bool { return w.isSaved(newest) })
@@ -213,7 +213,7 @@ func (w *sealed) copyCertificates(to *node) {
 }
 
 // recoverable restores on a server that has only the store and the recovery key.
-func (w *sealed) recoverable(database string, moments ...time.Time) {
+func (w *encryptingWorld) recoverable(database string, moments ...time.Time) {
 	w.t.Helper()
 	w.caughtUp(2 * time.Minute)
 	w.spare = w.net.start(engine.Config{ServerName: "spare", Seed: 99})
@@ -221,9 +221,9 @@ func (w *sealed) recoverable(database string, moments ...time.Time) {
 	w.restorable(database, moments...)
 }
 
-func (w *sealed) archive() backup.Encryption { return w.primary().summary().Encryption }
+func (w *encryptingWorld) archive() backup.Encryption { return w.primary().summary().Encryption }
 
-func (w *sealed) refuseServerObjects() {
+func (w *encryptingWorld) refuseServerObjects() {
 	w.store.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
 		if op == storetest.OpPut && strings.Contains(key, "/server/") {
 			return &store.Error{Reason: store.ReasonDenied, Message: "403"}
@@ -235,7 +235,7 @@ func (w *sealed) refuseServerObjects() {
 
 // encryptedSince fails if a backup that began after a time lacks the certificate, in its manifest or in
 // the server's history.
-func (w *sealed) encryptedSince(since time.Time, thumbprint string, databases ...string) {
+func (w *encryptingWorld) encryptedSince(since time.Time, thumbprint string, databases ...string) {
 	w.t.Helper()
 
 	for _, name := range databases {
@@ -259,7 +259,7 @@ func (w *sealed) encryptedSince(since time.Time, thumbprint string, databases ..
 func TestEncryptedBackups_ANewArchiveWaitsForItsCertificate(t *testing.T) {
 	for name, replicas := range map[string]int{"instance": 0, "group": 2} {
 		t.Run(name, func(t *testing.T) {
-			inSealedWorld(t, replicas, func(w *sealed) {
+			inEncryptingWorld(t, replicas, func(w *encryptingWorld) {
 				w.policy.Encrypt = true
 				w.create("orders")
 				n := w.primary()
@@ -307,7 +307,7 @@ func TestEncryptedBackups_ANewArchiveWaitsForItsCertificate(t *testing.T) {
 }
 
 func TestEncryptedBackups_AnArchiveContinuesAndGetsOneFullBackup(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		n := w.ready("orders")
 		w.change(func() { w.policy.Encrypt = true })
 		n.start() // it has to read the archive first
@@ -358,7 +358,7 @@ func TestEncryptedBackups_FailWithoutAUsableCertificate(t *testing.T) {
 		"expired": {statement: "SELECT 1", says: "has expired"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inSealedWorld(t, 0, func(w *sealed) {
+			inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 				n := w.primary()
 				n.sql(tsql.CreateMasterKey("Mast3r;Key"),
 					"CREATE CERTIFICATE own WITH SUBJECT = 'own', EXPIRY_DATE = '2000-01-01T00:02:00'")
@@ -381,12 +381,12 @@ func TestEncryptedBackups_FailWithoutAUsableCertificate(t *testing.T) {
 }
 
 func TestNewCertificate_IsReportedAsSavedOnlyWhereItIs(t *testing.T) {
-	for name, change := range map[string]func(*sealed){
-		"a new recovery key": (*sealed).newRecoveryKey,
-		"a new archive":      func(w *sealed) { w.change(func() { w.policy.Archive = "ag1-test02" }) },
+	for name, change := range map[string]func(*encryptingWorld){
+		"a new recovery key": (*encryptingWorld).newRecoveryKey,
+		"a new archive":      func(w *encryptingWorld) { w.change(func() { w.policy.Archive = "ag1-test02" }) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			inSealedWorld(t, 0, func(w *sealed) {
+			inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 				w.refuseServerObjects()
 
 				n := w.ready("orders")
@@ -417,7 +417,7 @@ func TestNewCertificate_IsReportedAsSavedOnlyWhereItIs(t *testing.T) {
 }
 
 func TestEncryptedBackups_ThatCannotBeReadAreNotKnownToBePlain(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.encryptOrders(true, false)
 		w.store.SetFaults(storetest.Faults{Before: func(_ storetest.Op, key string) error {
 			if strings.Contains(key, "/catalog/msdb") {
@@ -436,7 +436,7 @@ func TestEncryptedBackups_ThatCannotBeReadAreNotKnownToBePlain(t *testing.T) {
 }
 
 func TestEncryptedBackups_TheReportDatesTheNewestPlainOne(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.ready("orders")
 		plainFull := w.fullsOfOrders()[0]
 

@@ -32,10 +32,12 @@ const (
 type replicaFacts struct {
 	managerapi.BackupFacts
 	replica string
-	at      time.Time
+	askedAt time.Time
 }
 
-// Facts reports this server's databases and other software's backups of them.
+// Facts lists this server's user databases, and the backups that other software has taken of them according to msdb.
+// The primary collects these facts from all replicas, so that its own backups do not break that software's backup
+// chain.
 func (s *Scheduler) Facts(ctx context.Context) (facts managerapi.BackupFacts, err error) {
 	identityOf := func(row mssql.Row) ag.DatabaseIdentity {
 		return ag.DatabaseIdentity{Name: row.Text("name"), Family: backupheader.GUID(row, "family")}
@@ -59,6 +61,7 @@ func (s *Scheduler) Facts(ctx context.Context) (facts managerapi.BackupFacts, er
 				OldestSeconds:    max(0, row.Int("oldest")),
 				NewestSeconds:    max(0, row.Int("newest")),
 			}
+			// Only the first entries get the details, so that the response stays small.
 			if i < maxDetails {
 				foreign.Login = row.Text("user_name")
 				foreign.File = row.Text("device")
@@ -73,8 +76,9 @@ func (s *Scheduler) Facts(ctx context.Context) (facts managerapi.BackupFacts, er
 	return facts, err
 }
 
-// askReplicas returns the facts of this server and, if includePeers is true, those of the other replicas. unreachable
-// names the other replicas that did not respond, and ownErr is the failure to read this server.
+// askReplicas asks this server which databases it has, and which backups other software has taken of them. If
+// includePeers is true, it also asks the other replicas, except for witnesses. It returns the responses, the names of
+// the replicas that did not respond, and the error of reading this server.
 func (s *Scheduler) askReplicas(
 	ctx context.Context,
 	includePeers bool,
@@ -83,7 +87,7 @@ func (s *Scheduler) askReplicas(
 
 	ownFacts, ownErr := s.Facts(ctx)
 	if ownErr == nil {
-		responses = append(responses, replicaFacts{BackupFacts: ownFacts, replica: s.Identity.Pod, at: askedAt})
+		responses = append(responses, replicaFacts{BackupFacts: ownFacts, replica: s.Identity.Pod, askedAt: askedAt})
 	}
 
 	for _, replica := range s.Replicas() {
@@ -98,52 +102,57 @@ func (s *Scheduler) askReplicas(
 		if err != nil {
 			unreachable = append(unreachable, replica.Name)
 		} else {
-			responses = append(responses, replicaFacts{BackupFacts: facts, replica: replica.Name, at: askedAt})
+			responses = append(responses, replicaFacts{BackupFacts: facts, replica: replica.Name, askedAt: askedAt})
 		}
 	}
 
 	return responses, unreachable, ownErr
 }
 
-// ensureForeignIsCurrent reports whether other software's backups were read recently enough for a backup to begin, and
-// the plan has considered them. If the reading is too old, it starts a new one. The operator's backups must not break
-// the backup chain of other software (B7).
-func (a *archiver) ensureForeignIsCurrent(db *database, kind chain.Kind) bool {
-	wasEverRead := a.foreignSurvey > 0
+// ensureForeignBackupsAreKnown reports whether enough is known about the backups of other software to begin a backup of
+// a database. If that knowledge is too old, it starts to read msdb again and returns false. The check keeps the
+// operator from breaking the backup chain of other software (B7).
+func (a *archiver) ensureForeignBackupsAreKnown(db *database, kind chain.Kind) bool {
+	wasEverRead := a.foreignReadAfterSurvey > 0
 
 	var isCurrent bool
 	if kind == chain.Log {
 		// Any earlier reading will do, unless the database shows a log backup that this server did not take.
-		wasReadSinceSurvey := a.foreignSurvey >= a.currentSurvey
+		wasReadSinceSurvey := a.foreignReadAfterSurvey >= a.currentSurveyNumber
 		isCurrent = wasReadSinceSurvey || (!db.MayHaveForeignLogBackup() && wasEverRead)
 	} else {
-		isCurrent = wasEverRead && a.foreignScope == a.surveyedScope && a.monotonicNow()-a.foreignAt < rules.ForeignAge
+		// A full or differential backup needs a recent reading, made in the same role and epoch.
+		isCurrent = wasEverRead &&
+			a.foreignReadInScope == a.surveyedScope &&
+			a.monotonicNow()-a.foreignReadAt < rules.ForeignAge
 	}
 
 	if !isCurrent {
-		a.readForeign()
+		a.readForeignBackups()
 	}
 
-	return isCurrent && a.foreignPlanned
+	// The backup must also have been chosen after that reading.
+	return isCurrent && a.planIncludesForeign
 }
 
-// readForeign reads other software's backups in a worker: on the primary from all replicas, and otherwise from this
-// server. A replica that is unreachable counts with its last response, so that no backup waits for it.
-func (a *archiver) readForeign() {
-	if a.foreignJob.busy {
+// readForeignBackups reads from msdb, in a worker, which backups other software has taken, and records them for each
+// database. The primary asks all replicas, and any other server only itself.
+func (a *archiver) readForeignBackups() {
+	if a.foreignJob.isRunning {
 		return
 	}
 
-	survey := a.currentSurvey
+	surveyNumber := a.currentSurveyNumber
 	scope := a.surveyedScope
 
 	a.startBackgroundJob(&a.foreignJob, foreignInterval, 3*statementTimeout, func(ctx context.Context) func() {
-		responses, _, err := a.askReplicas(ctx, scope.primary)
+		responses, _, err := a.askReplicas(ctx, scope.asPrimary)
 
 		return func() {
 			a.recordProblem("HistoryUnreadable", backup.SeverityNote,
 				"cannot check msdb for the backups of other software", "", err)
 
+			// A replica that is unreachable keeps its last response, so that no backup waits for it.
 			for _, previous := range a.factsOfReplicas {
 				if !slices.ContainsFunc(responses, func(r replicaFacts) bool { return r.replica == previous.replica }) {
 					responses = append(responses, previous)
@@ -156,10 +165,10 @@ func (a *archiver) readForeign() {
 			}
 
 			a.factsOfReplicas = responses
-			a.foreignSurvey = survey
-			a.foreignScope = scope
-			a.foreignAt = a.monotonicNow()
-			a.foreignPlanned = false
+			a.foreignReadAfterSurvey = surveyNumber
+			a.foreignReadInScope = scope
+			a.foreignReadAt = a.monotonicNow()
+			a.planIncludesForeign = false
 			a.assignForeignBackups()
 		}
 	})
@@ -172,10 +181,12 @@ func (a *archiver) assignForeignBackups() {
 	}
 
 	for _, facts := range a.factsOfReplicas {
-		timeOf := func(secondsAgo int64) time.Time { return facts.at.Add(-time.Duration(secondsAgo) * time.Second) }
+		timeOf := func(secondsAgo int64) time.Time {
+			return facts.askedAt.Add(-time.Duration(secondsAgo) * time.Second)
+		}
 
 		for _, foreign := range facts.Foreign {
-			db := a.byName[foreign.Name]
+			db := a.databasesByName[foreign.Name]
 			if db == nil || db.Family != foreign.Family {
 				continue
 			}
@@ -185,6 +196,7 @@ func (a *archiver) assignForeignBackups() {
 				continue
 			}
 
+			// The facts cover only differential and log backups.
 			kind := chain.Differential
 			if foreign.Log {
 				kind = chain.Log

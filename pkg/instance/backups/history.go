@@ -16,11 +16,11 @@ import (
 // and the condition DatabasesBackedUp needs 8.
 const historyDays = 36
 
-// deleteHistory deletes the oldest hour of the expired backup history in msdb. It runs daily, and more often while
-// expired rows remain.
+// deleteHistory deletes, in a worker, the oldest hour of the expired backup history in msdb. Such small steps keep msdb
+// available. It runs daily, and is repeated soon while expired rows remain.
 func (a *archiver) deleteHistory() {
 	began := a.monotonicNow()
-	a.startBackgroundJob(&a.historyJob, daily, time.Hour, func(ctx context.Context) func() {
+	a.startBackgroundJob(&a.historyJob, oneDay, time.Hour, func(ctx context.Context) func() {
 		var rows []mssql.Row
 
 		err := a.WithSysadmin(ctx, func(conn mssql.Conn) (err error) {
@@ -29,21 +29,23 @@ func (a *archiver) deleteHistory() {
 		})
 
 		return func() {
+			// The statement returns a row if more may be left, with the time up to which it has deleted. If that time
+			// is the same as in the last run, nothing was deleted.
 			if mayHaveMore := len(rows) > 0; mayHaveMore {
 				until := rows[0].Time(tsql.BackupFinish)
-				if until.Equal(a.deletedUntil) {
+				if until.Equal(a.historyDeletedUntil) {
 					err = errors.New("sp_delete_backuphistory has left the oldest rows")
 				}
 
-				a.deletedUntil = until
+				a.historyDeletedUntil = until
 
 				// Pause for as long as this run took, so that msdb is busy for only half of the time.
 				now := a.monotonicNow()
-				a.historyJob.next = now + (now - began)
+				a.historyJob.dueAt = now + (now - began)
 			}
 
 			if err != nil {
-				a.historyJob.next = a.monotonicNow() + startupDelay
+				a.historyJob.dueAt = a.monotonicNow() + startupDelay
 			}
 
 			a.recordProblem("HistoryNotDeleted", backup.SeverityNote, "cannot delete old backup history from msdb",

@@ -53,14 +53,15 @@ type job struct {
 
 func (j *job) String() string { return "the " + kindLabel(j.Kind) + " backup of " + j.facts.Name }
 
-// planBackups lists the scheduled backups that are due. It skips a database that has not been surveyed since its last
-// backup.
+// planBackups works out which scheduled backups are due, and lists them in wantedLogs and wantedData, the most urgent
+// first. A database that has not been surveyed since its last backup is skipped, because its facts do not show that
+// backup yet.
 func (a *archiver) planBackups() {
 	a.wantedLogs = nil
 	a.wantedData = nil
-	a.foreignPlanned = true
+	a.planIncludesForeign = true
 
-	if a.currentSurvey == 0 || a.policy.Mode == backup.ModeExternal {
+	if a.currentSurveyNumber == 0 || a.policy.Mode == backup.ModeExternal {
 		return
 	}
 
@@ -75,12 +76,12 @@ func (a *archiver) planBackups() {
 		db.DeclaredTDE = a.deps.Encryption.Encrypted(db.Name)
 
 		logBackup, logIsDue := db.NextLogBackup(situation)
-		if logIsDue && a.currentSurvey >= db.nextLogFromSurvey && !a.wouldDisturbCopies(logBackup) {
+		if logIsDue && a.currentSurveyNumber >= db.minSurveyForLogBackup && !a.wouldDisturbSeeding(logBackup) {
 			a.wantedLogs = append(a.wantedLogs, logBackup)
 		}
 
 		dataBackup, dataIsDue := db.NextDataBackup(situation)
-		if dataIsDue && a.currentSurvey >= db.nextDataFromSurvey && !a.wouldDisturbCopies(dataBackup) {
+		if dataIsDue && a.currentSurveyNumber >= db.minSurveyForDataBackup && !a.wouldDisturbSeeding(dataBackup) {
 			a.wantedData = append(a.wantedData, dataBackup)
 		}
 
@@ -97,8 +98,9 @@ func (a *archiver) planBackups() {
 	rules.SortByUrgency(a.wantedData, situation.Free)
 }
 
-// wouldDisturbCopies reports whether a scheduled backup must wait for the secondaries that are restoring its database.
-func (a *archiver) wouldDisturbCopies(choice rules.Choice) bool {
+// wouldDisturbSeeding reports whether a scheduled backup must wait, because secondaries are being seeded with its
+// database from the store and the backup would set them back.
+func (a *archiver) wouldDisturbSeeding(choice rules.Choice) bool {
 	if choice.Why != rules.Scheduled {
 		return false
 	}
@@ -123,15 +125,15 @@ func (a *archiver) markDataBackupsUnderway() {
 		job.db.DataUnderway = job.db.DataUnderway || job.Kind != chain.Log
 	}
 
-	for _, entry := range a.entries {
+	for _, entry := range a.spooledBackups {
 		if db := a.databaseOf(entry.set); db != nil && entry.set.Kind != chain.Log {
 			db.DataUnderway = true
 		}
 	}
 }
 
-// dataJob returns the oldest running full or differential backup, or nil.
-func (a *archiver) dataJob() *job {
+// runningDataBackup returns the oldest running full or differential backup, or nil.
+func (a *archiver) runningDataBackup() *job {
 	if i := slices.IndexFunc(a.jobs, func(j *job) bool { return j.Kind != chain.Log }); i >= 0 {
 		return a.jobs[i]
 	}
@@ -139,9 +141,10 @@ func (a *archiver) dataJob() *job {
 	return nil
 }
 
-// beginJobs starts as many backups as there is capacity for: first the requested ones, then the scheduled ones.
+// beginJobs starts as many backups as there is capacity for: first the requested ones, then the scheduled ones. Nothing
+// starts until the databases have been surveyed and the spool has been read.
 func (a *archiver) beginJobs() {
-	if a.currentSurvey == 0 || !a.scanned {
+	if a.currentSurveyNumber == 0 || !a.spoolWasScanned {
 		return
 	}
 
@@ -170,9 +173,11 @@ func (a *archiver) beginScheduled(wanted []rules.Choice) []rules.Choice {
 	return wanted
 }
 
-// tryBeginJob starts a backup, or returns false if the backup has to wait. req is nil for a scheduled backup.
+// tryBeginJob starts the chosen backup in a worker and returns true, or returns false if the backup has to wait. req is
+// the request that asked for it, or nil for a scheduled backup. If backups cannot be kept, as without a store, the
+// worker only discards the log so that it does not fill up.
 func (a *archiver) tryBeginJob(choice rules.Choice, req *request) bool {
-	db := a.byName[choice.Database.Name]
+	db := a.databasesByName[choice.Database.Name]
 	isLog := choice.Kind == chain.Log
 	encryptor, awaitsCertificate := a.currentEncryptor()
 
@@ -181,7 +186,7 @@ func (a *archiver) tryBeginJob(choice rules.Choice, req *request) bool {
 		return false
 	}
 
-	if !a.mayBegin(choice.Kind, db.Grouped) {
+	if !a.mayBeginBackup(choice.Kind, db.Grouped) {
 		return false
 	}
 
@@ -197,7 +202,7 @@ func (a *archiver) tryBeginJob(choice rules.Choice, req *request) bool {
 		return false
 	}
 
-	if db.isBackupRunning(choice.Kind) || !a.ensureForeignIsCurrent(db, choice.Kind) {
+	if db.isBackupRunning(choice.Kind) || !a.ensureForeignBackupsAreKnown(db, choice.Kind) {
 		return false
 	}
 
@@ -205,12 +210,12 @@ func (a *archiver) tryBeginJob(choice rules.Choice, req *request) bool {
 	timeout := logBackupTimeout
 
 	if isLog {
-		db.nextLogFromSurvey = backupInProgress
+		db.minSurveyForLogBackup = backupInProgress
 	} else {
-		db.nextDataFromSurvey = backupInProgress
+		db.minSurveyForDataBackup = backupInProgress
 		timeout = dataBackupTimeout
-		job.forecast = db.Forecast(choice.Kind, req != nil && req.scheduled)
-		job.reserve = rules.Reserve(a.space.SpaceFor(v1alpha1.VolumeBackup).Total, a.active)
+		job.forecast = db.Forecast(choice.Kind, req != nil && req.onlyScheduledDatabases)
+		job.reserve = rules.Reserve(a.volumes.SpaceFor(v1alpha1.VolumeBackup).Total, a.scheduledDatabases)
 		a.Log.Info("Backup was started", "database", db.Name, "kind", string(choice.Kind), "copyOnly", choice.CopyOnly,
 			"why", choice.Why.String())
 	}
@@ -241,17 +246,18 @@ func (a *archiver) tryBeginJob(choice rules.Choice, req *request) bool {
 	return true
 }
 
-// hasCurrentTerm reports whether beginTerm has caught up with the server's role: it has read the current term, or the
-// server has never had one.
+// hasCurrentTerm reports whether new backups would be filed under the server's current epoch as the primary. It is
+// false just after a promotion, until the new term has been read.
 func (a *archiver) hasCurrentTerm() bool { return a.term.Epoch == a.serverState.primaryTerm.Epoch }
 
-// isBackupRunning reports whether the database has a running log backup or, for any other kind, a running data backup.
+// isBackupRunning reports whether a backup of that kind is running for the database. Full and differential backups
+// count as one kind.
 func (db *database) isBackupRunning(kind chain.Kind) bool {
 	if kind == chain.Log {
-		return db.nextLogFromSurvey == backupInProgress
+		return db.minSurveyForLogBackup == backupInProgress
 	}
 
-	return db.nextDataFromSurvey == backupInProgress
+	return db.minSurveyForDataBackup == backupInProgress
 }
 
 // newJob returns the job for a backup that begins now. encryptor is the thumbprint of the certificate for it, or "".
@@ -281,17 +287,18 @@ func (a *archiver) newJob(db *database, choice rules.Choice, req *request, encry
 	return job
 }
 
-// backupInProgress is the value of nextLogFromSurvey or nextDataFromSurvey during a backup. No survey reaches it.
+// backupInProgress is the value of minSurveyForLogBackup or minSurveyForDataBackup during a backup. No
+// survey reaches it.
 const backupInProgress = math.MaxInt
 
-// draftManifest returns what is known of a manifest before the statement.
+// draftManifest returns the manifest of a new backup, with all that is known before the BACKUP statement runs.
 func (a *archiver) draftManifest(db *database, choice rules.Choice) chain.Set {
 	set := chain.Set{
 		ID:            a.newID(),
 		Kind:          choice.Kind,
 		Database:      db.Name,
 		Family:        db.Family,
-		Server:        a.serverOf(db),
+		Server:        a.serverNameInArchive(db),
 		CopyOnly:      choice.CopyOnly,
 		Zone:          a.policy.Zone,
 		Replica:       a.Identity.Pod,
@@ -306,9 +313,9 @@ func (a *archiver) draftManifest(db *database, choice rules.Choice) chain.Set {
 	return set
 }
 
-// serverOf returns the server name under which the archive files a database: this pod for a replica's database outside
-// the group, and "" for a database of the group or of a single instance.
-func (a *archiver) serverOf(db *database) string {
+// serverNameInArchive returns the server name under which the archive files a database: this pod for a replica's
+// database outside the group, and "" for a database of the group or of a single instance.
+func (a *archiver) serverNameInArchive(db *database) string {
 	if db.Grouped || a.Config.Group == "" {
 		return ""
 	}
@@ -316,9 +323,11 @@ func (a *archiver) serverOf(db *database) string {
 	return a.Identity.Pod
 }
 
-// databaseOf returns the database that a set is a backup of, or nil if this server does not have it.
+// databaseOf returns the database of this server that a backup was taken of, or nil if the server does not have it.
 func (a *archiver) databaseOf(set chain.Set) *database {
-	if db := a.byName[set.Database]; db != nil && db.Family == set.Family && a.serverOf(db) == set.Server {
+	if db := a.databasesByName[set.Database]; db != nil &&
+		db.Family == set.Family &&
+		a.serverNameInArchive(db) == set.Server {
 		return db
 	}
 
@@ -338,48 +347,52 @@ func (a *archiver) cancelJobsThatMustYield() {
 		}
 	}
 
-	a.watchSpace()
+	a.freeSpaceForWrites()
 }
 
-// recordJobResult removes a job that has ended, and records its outcome. spooled is what the job has left in the spool,
-// or nil. After a success, the job's request stays open until the upload has ended.
-func (a *archiver) recordJobResult(ended *job, spooled *entry, err error) {
-	a.jobs = slices.DeleteFunc(a.jobs, func(j *job) bool { return j == ended })
+// recordJobResult records the outcome of a BACKUP statement that has ended, and removes its job. spooled is the backup
+// that it has left in the spool, or nil. A request for the backup learns of a failure now, but of a success only after
+// the upload.
+func (a *archiver) recordJobResult(endedJob *job, spooled *spooledBackup, err error) {
+	a.jobs = slices.DeleteFunc(a.jobs, func(j *job) bool { return j == endedJob })
 
-	db := ended.db
-	if ended.Kind == chain.Log {
-		db.nextLogFromSurvey = a.surveysBegun + 1
+	// The next backup of this kind waits for a survey that shows the effect of this one.
+	db := endedJob.db
+	if endedJob.Kind == chain.Log {
+		db.minSurveyForLogBackup = a.surveysBegun + 1
 	} else {
-		db.nextDataFromSurvey = a.surveysBegun + 1
-		db.neededSizes = ended.sizes
+		db.minSurveyForDataBackup = a.surveysBegun + 1
+		db.neededSizes = endedJob.neededVolumeSizes
 	}
 
 	if spooled != nil {
-		a.addEntry(spooled)
+		a.addSpooledBackup(spooled)
 	}
 
 	switch {
 	case err == nil && spooled == nil: // The log was discarded.
-		db.RecordBackup(ended.Choice, chain.Set{Start: a.now()}, chain.LSN{})
+		db.RecordBackup(endedJob.Choice, chain.Set{Start: a.now()}, chain.LSN{})
 		return
 	case err == nil:
-		spooled.request = ended.request
-		db.RecordBackup(ended.Choice, spooled.set, ended.facts.Log.End)
+		spooled.request = endedJob.request
+		db.RecordBackup(endedJob.Choice, spooled.set, endedJob.facts.Log.End)
 
 		return
 	case errors.Is(err, errRestoredCopy):
-		db.restored = true
+		db.isRestoredCopy = true
 	case isPostponed(err):
-		a.Log.Info("Backup is postponed", "database", ended.facts.Name, "kind", string(ended.Kind), "err", err.Error())
+		a.Log.Info(
+			"Backup is postponed", "database", endedJob.facts.Name, "kind", string(endedJob.Kind), "err", err.Error(),
+		)
 	default:
-		err = a.recordJobFailure(ended, err)
+		err = a.recordJobFailure(endedJob, err)
 	}
 
-	a.recordRequestResult(ended.request, chain.Set{}, err)
+	a.recordRequestResult(endedJob.request, chain.Set{}, err)
 }
 
-// recordJobFailure records a failed backup in the status, the metrics and the log. It returns the error in the words of
-// the status.
+// recordJobFailure records a failed backup in the status, the metrics and the log. It returns the error as the status
+// shows it, with a remedy.
 func (a *archiver) recordJobFailure(job *job, err error) error {
 	explained := a.explainFailure(job, err)
 	isData := job.Kind != chain.Log
@@ -387,9 +400,9 @@ func (a *archiver) recordJobFailure(job *job, err error) error {
 	// A lack of space raises the estimate for the next attempt. Msg 3202 can also mean a failing disk, so it raises the
 	// estimate only up to the size of the database.
 	wasCanceledForSpace := job.costAtCancel.Takes > 0
-	mayHaveFilledVolume := isData && hasMessage(err, msgCannotWrite) && job.expected.File < job.facts.DataBytes
+	mayHaveFilledVolume := isData && hasMessage(err, msgCannotWrite) && job.expectedCost.File < job.facts.DataBytes
 	if wasCanceledForSpace || mayHaveFilledVolume {
-		job.db.RecordCanceledForSpace(job.Kind, job.expected, job.costAtCancel)
+		job.db.RecordCanceledForSpace(job.Kind, job.expectedCost, job.costAtCancel)
 	}
 
 	failure := &job.db.LogFailure
@@ -403,7 +416,7 @@ func (a *archiver) recordJobFailure(job *job, err error) error {
 		failure.Record(a.now(), explained.reason, explained.message, explained.remedy)
 	}
 
-	a.failures.WithLabelValues(kindLabel(job.Kind), explained.reason).Inc()
+	a.failureCounter.WithLabelValues(kindLabel(job.Kind), explained.reason).Inc()
 	a.Log.Warn("Backup failed", "database", job.facts.Name, "kind", string(job.Kind), "err", err.Error())
 
 	return explained

@@ -25,7 +25,7 @@ func (a *archiver) hasCapacityFor(kind chain.Kind, dataBytes int64) bool {
 	}
 
 	runningLogs := 0
-	dataMayBegin := a.opened && !a.storeFailure.Failing()
+	dataMayBegin := a.archiveIsOpen && !a.storeFailure.Failing()
 
 	for _, job := range a.jobs {
 		if job.Kind == chain.Log {
@@ -38,14 +38,14 @@ func (a *archiver) hasCapacityFor(kind chain.Kind, dataBytes int64) bool {
 		stillNeeded := (cost.File + cost.Log) / 100 * int64(100-job.percent)
 		dataMayBegin = dataMayBegin &&
 			!mustWaitFor(&job.set) &&
-			stillNeeded+dataBytes <= a.space.SpaceFor(v1alpha1.VolumeBackup).Spare()
+			stillNeeded+dataBytes <= a.volumes.SpaceFor(v1alpha1.VolumeBackup).Spare()
 	}
 
 	if kind == chain.Log {
 		return runningLogs < maxParallelLogBackups || a.Omit.Has(ag.RuleBackupsSpareResources)
 	}
 
-	for _, entry := range a.entries {
+	for _, entry := range a.spooledBackups {
 		dataMayBegin = dataMayBegin && !mustWaitFor(&entry.set)
 	}
 

@@ -22,43 +22,45 @@ const fileCheckInterval = 12 * time.Minute
 
 // lossState tracks whether the store has lost files of one database.
 type lossState struct {
-	nextCheck time.Duration
-	// damaged has the objects that a restore could not download.
-	damaged []*archive.Problem
-	// loss is the last loss that was found. The database's field Lost has its time.
-	loss error
+	nextFileCheckAt time.Duration
+	// damagedObjects has the objects that a restore could not download.
+	damagedObjects []*archive.Problem
+	// lastLoss is the last loss that was found. The database's field Lost has its time.
+	lastLoss error
 }
 
-// checkFiles checks, in a worker, that the store still has the files of a database's newest chain. If it does not, or
-// if the check fails, the tail is read again, and that reading reports the cause.
+// checkFiles checks, in a worker, that the store still has the files of a database's newest backup chain. It only
+// counts them, which is cheap. If some are missing or the check fails, it has the database's newest backups read again
+// in full, which finds and reports the cause.
 func (a *archiver) checkFiles(db *database) {
 	arch := a.archive
 	census := db.tail.Census
 	a.runningReadings++
-	db.nextCheck = a.monotonicNow() + fileCheckInterval
+	db.nextFileCheckAt = a.monotonicNow() + fileCheckInterval
 	a.startBackgroundJob(&db.readJob, 0, storeTimeout, func(ctx context.Context) func() {
 		unchanged := arch.MatchesCensus(ctx, census)
 
 		return func() {
 			a.runningReadings--
-			db.outdated = db.outdated || !unchanged
+			db.tailIsOutdated = db.tailIsOutdated || !unchanged
 			db.storedDuringRead = nil
 		}
 	})
 }
 
-// RecheckFiles has the files of all databases checked now. It does not wait.
+// RecheckFiles asks the loop to check at once that the store still has the newest backups of all databases. It does not
+// wait for the result.
 func (s *Scheduler) RecheckFiles() {
 	s.postToLoop(func() {
 		for _, db := range s.archiver.databases {
-			db.nextCheck = 0
+			db.nextFileCheckAt = 0
 		}
 	})
 }
 
-// recheckDatabaseOf has the tail read again for the database to which a key in the store belongs. damage is the failure
-// to download that object, or nil.
-func (a *archiver) recheckDatabaseOf(key string, damage error) {
+// recheckDatabaseOf finds the database to which an object in the store belongs, and has its newest backups read again
+// at once. If downloadErr is not nil, a restore could not download the object, and the object is remembered as damaged.
+func (a *archiver) recheckDatabaseOf(key string, downloadErr error) {
 	folder := a.archive.FolderOf(key)
 
 	i := slices.IndexFunc(a.databases, func(db *database) bool {
@@ -70,15 +72,16 @@ func (a *archiver) recheckDatabaseOf(key string, damage error) {
 
 	db := a.databases[i]
 
-	db.outdated = true
-	db.readJob.next = 0
-	if damage != nil && !slices.ContainsFunc(db.damaged, func(p *archive.Problem) bool { return p.Key == key }) {
-		db.damaged = append(db.damaged, &archive.Problem{Key: key, Err: damage})
+	db.tailIsOutdated = true
+	db.readJob.dueAt = 0
+	if downloadErr != nil &&
+		!slices.ContainsFunc(db.damagedObjects, func(p *archive.Problem) bool { return p.Key == key }) {
+		db.damagedObjects = append(db.damagedObjects, &archive.Problem{Key: key, Err: downloadErr})
 	}
 }
 
-// detectLoss compares a new reading of the tail with the previous one, and records a loss if the store lacks something.
-// A data backup follows each loss, even if the last hole was closed less than an hour ago.
+// detectLoss compares a new reading of a database's newest backups (its tail) with the previous reading. If the store
+// has lost a file or a manifest, it records the loss, which leads to a new full or differential backup.
 func (a *archiver) detectLoss(db *database, tail *archive.CheckedTail) {
 	if a.Omit.Has(ag.FeatureCheckBackupFiles) {
 		return
@@ -89,9 +92,9 @@ func (a *archiver) detectLoss(db *database, tail *archive.CheckedTail) {
 
 	switch {
 	case tail.Lost != nil && (!hadLostFile || previous.Lost.Key != tail.Lost.Key):
-		db.loss = tail.Lost
+		db.lastLoss = tail.Lost
 	case previous != nil && tail.IsBehind(previous):
-		db.loss = errors.New("a manifest of " + db.Name + " or a term document is no longer in the store")
+		db.lastLoss = errors.New("a manifest of " + db.Name + " or a term document is no longer in the store")
 	default:
 		// Nothing new is lost. A reading leaves out a log backup from before the last data backup, so
 		// keep the known one.
@@ -103,29 +106,31 @@ func (a *archiver) detectLoss(db *database, tail *archive.CheckedTail) {
 	}
 
 	db.Lost = a.now()
+	// Forget when a hole was last closed, so that the new backup need not wait for an hour after that one.
 	db.Bridged = time.Time{}
 	// The last log backup may be the lost one, so it no longer proves that an idle database is in the store.
 	db.LastLog = rules.TakenLog{}
+	// The span of time to which the database can be restored is no longer known.
 	db.span.Span = archive.Span{}
-	a.noteLost(db.loss)
+	a.recordLostObject(db.lastLoss)
 }
 
-// noteLost records the problem that an object in the archive is unusable, or clears it if lost is nil. The problem
-// stays until the next run of retention has listed the whole archive.
-func (a *archiver) noteLost(lost error) {
-	a.timeline.dropAfterLoss()
+// recordLostObject shows in the status that an object in the archive is missing or unusable. The problem stays until
+// retention has next listed the whole archive, and calls this with a nil error if nothing is lost.
+func (a *archiver) recordLostObject(lossErr error) {
+	a.timeline.discardListing()
 	a.recordProblem("ObjectsLost", backup.SeverityNote, "the archive has holes",
 		"check the bucket for a rule that deletes or archives objects; "+
-			advice.For(a.Config.Namespace, a.Config.Name).ListBackups()+" shows what can be restored", lost)
+			advice.For(a.Config.Namespace, a.Config.Name).ListBackups()+" shows what can be restored", lossErr)
 }
 
-// lossProblems returns a problem for each user database that has had no data backup since the store lost
-// one of its files.
+// lossProblems returns a problem for each user database of which the store has lost a backup file. The problem ends
+// with the next full or differential backup of that database.
 func (a *archiver) lossProblems() []backup.Problem {
 	var problems []backup.Problem
 
 	for _, db := range a.databases {
-		if db.loss == nil || db.skipReason != "" || db.System {
+		if db.lastLoss == nil || db.skipReason != "" || db.System {
 			continue
 		}
 
@@ -139,7 +144,7 @@ func (a *archiver) lossProblems() []backup.Problem {
 			Reason:   "BackupLost",
 			Database: db.Name,
 			Since:    db.Lost,
-			Message:  "the newest backups of " + db.Name + " are incomplete: " + db.loss.Error(),
+			Message:  "the newest backups of " + db.Name + " are incomplete: " + db.lastLoss.Error(),
 			Remedy: cmp.Or(db.DataFailure.Remedy,
 				"wait for the new backup, or take one: "+advice.For(a.Config.Namespace, a.Config.Name).BackUp()),
 		})

@@ -10,27 +10,28 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// manifestKey returns the key for new manifests, which is empty if they get no MAC.
+// manifestKey returns the key that authenticates the manifests of new backups, or "" if they get no MAC.
 func (a *archiver) manifestKey() backup.ManifestKey {
 	if a.Omit.Has(ag.FeatureWriteMAC) {
 		return ""
 	}
 
-	return a.own.ManifestKey
+	return a.ownStore.ManifestKey
 }
 
-// macOf returns the MAC for a set in the spool. Only a backup that a replica has taken gets one. An adopted file names
-// no replica: it came from the store, so it stays unproven even if it is uploaded again.
-func macOf(a *archive.Archive, key backup.ManifestKey, set chain.Set) string {
+// macOf returns the MAC that proves that a replica of this server took a backup. It returns "" for a backup that names
+// no replica. Such a file was found in the store without a manifest, so there is no proof of who wrote it.
+func macOf(arch *archive.Archive, key backup.ManifestKey, set chain.Set) string {
 	if set.Replica == "" {
 		return ""
 	}
 
-	return a.MAC(key, set)
+	return arch.MAC(key, set)
 }
 
-// lacksProvenFull reports whether secondaries would restore a database from the store, but must refuse its newest full
-// backup. That is so after an upgrade from 0.4.0, and after the key was lost.
+// lacksProvenFull reports whether a large database of a group needs a new full backup, because the newest one has no
+// valid MAC. Secondaries are seeded with large databases from the store, and refuse a backup without one. The MAC is
+// missing after an upgrade from 0.4.0, and invalid after the key was lost.
 func (a *archiver) lacksProvenFull(db *database) bool {
 	key := a.manifestKey()
 	isCopiedFromStore := a.Config.Group != "" && !db.System && db.DataBytes > agops.MaxSizeWithoutConsent

@@ -38,7 +38,7 @@ func costlyHistory(deleteOne time.Duration) (s setup) {
 }
 
 func (n *node) declareHistory(age time.Duration) {
-	const every = daily / setsPerDay
+	const every = oneDay / setsPerDay
 	n.Do(func(now time.Time, in *engine.Instance) {
 		in.DeclareHistory(now, now.Add(-age), int64(age/every), every)
 	})
@@ -72,7 +72,7 @@ func TestHistory_IsDeleted(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, costlyHistory(c.deleteOne), func(w *world) {
 				n := w.ready("orders")
-				n.declareHistory(37 * daily)
+				n.declareHistory(37 * oneDay)
 				n.server.View.Update(func(v *local.View) { v.Backups = &c.known })
 				time.Sleep(startupDelay + 6*time.Minute)
 
@@ -105,7 +105,7 @@ func TestHistory_AFailedCleanupIsShownAndRepeated(t *testing.T) {
 func TestHistory_ALargeOneIsReadLessOften(t *testing.T) {
 	inWorld(t, costlyHistory(0), func(w *world) {
 		n := w.ready("orders")
-		n.declareHistory(365 * daily)
+		n.declareHistory(365 * oneDay)
 		defer n.readHistory()()
 		time.Sleep(3 * time.Minute)
 
@@ -142,7 +142,7 @@ func TestTimeline_ASlowListingIsNotRepeatedAsCurrent(t *testing.T) {
 		}
 
 		w.store.Remove(archiveID + "/" + w.sets("model")[0].Files[0].Key) // no check of the files looks at it
-		time.Sleep(timelineAge)
+		time.Sleep(timelineMaxAge)
 
 		if l, _ := n.list(""); len(l.Databases) != 3 {
 			w.t.Errorf("a deleted backup is listed: %+v", l)
@@ -222,7 +222,7 @@ func TestWorkload_ManyBusyDatabases(t *testing.T) {
 		}
 
 		w.create(names...)
-		n.declareHistory(365 * daily)
+		n.declareHistory(365 * oneDay)
 		w.store.SetFaults(storetest.Faults{Latency: 30 * time.Millisecond})
 		w.begin()
 		defer n.readHistory()()
@@ -265,11 +265,11 @@ func TestWorkload_TheHistoryOfAYear(t *testing.T) {
 		n := w.ready("orders")
 		began := time.Now()
 		n.Do(func(now time.Time, in *engine.Instance) {
-			in.DeclareHistory(now, now.Add(-365*daily), 375*setsPerDay, daily/setsPerDay)
+			in.DeclareHistory(now, now.Add(-365*oneDay), 375*setsPerDay, oneDay/setsPerDay)
 		})
 
-		due := func() int64 { return n.historySets() - int64(time.Until(began.Add(10*daily))/(daily/setsPerDay)) }
-		for due() > keptSets+setsPerDay && time.Since(began) < 7*daily {
+		due := func() int64 { return n.historySets() - int64(time.Until(began.Add(10*oneDay))/(oneDay/setsPerDay)) }
+		for due() > keptSets+setsPerDay && time.Since(began) < 7*oneDay {
 			time.Sleep(time.Hour)
 		}
 

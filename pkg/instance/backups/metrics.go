@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-func newFailures() *prometheus.CounterVec {
+func newFailureCounter() *prometheus.CounterVec {
 	return prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "mssql_backup_failures_total",
 		Help: "Backups and requests to the backup store that failed, by type and reason.",
@@ -22,8 +22,8 @@ func (s *Scheduler) Collectors() []prometheus.Collector {
 		return prometheus.NewDesc(name, help, labels, nil)
 	}
 
-	return []prometheus.Collector{s.failures, &collector{
-		published: &s.published,
+	return []prometheus.Collector{s.failureCounter, &collector{
+		published: &s.publishedReport,
 		newest: desc("mssql_backup_timestamp_seconds",
 			"When the newest backup in the store finished, as a Unix time; 0 if there is none.", "database", "type"),
 		restorable: desc("mssql_backup_restorable_timestamp_seconds",
@@ -50,7 +50,8 @@ func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	}
 }
 
-// Collect implements prometheus.Collector.
+// Collect implements prometheus.Collector. It exports the last published report: the size of the spool and, for each
+// database, the times of its newest backups and how soon its log is full.
 func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	published := c.published.Load()
 	if published == nil {
@@ -63,31 +64,34 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 			ch <- metric
 		}
 	}
+	// Only a server with a store has a tolerance and a spool.
 	if published.tolerance > 0 {
 		emit(c.tolerance, published.tolerance.Seconds())
 		emit(c.spool, float64(published.SpoolBytes))
 	}
 
 	for _, db := range published.databases {
-		if db.untilFull > 0 {
-			emit(c.untilFull, db.untilFull.Seconds(), db.name)
+		if db.timeUntilLogFull > 0 {
+			emit(c.untilFull, db.timeUntilLogFull.Seconds(), db.name)
 		}
 
-		if !db.known {
+		if !db.backupsAreKnown {
 			continue
 		}
 
-		emit(c.newest, unixSeconds(db.full), db.name, "full")
-		emit(c.newest, unixSeconds(db.differential), db.name, "differential")
+		emit(c.newest, unixSeconds(db.lastFullAt), db.name, "full")
+		emit(c.newest, unixSeconds(db.lastDifferentialAt), db.name, "differential")
 
 		if db.hasLogs {
-			emit(c.newest, unixSeconds(db.log), db.name, "log")
+			emit(c.newest, unixSeconds(db.lastLogAt), db.name, "log")
 		}
 
-		if db.hasLogs || db.until.IsZero() {
-			emit(c.restorable, unixSeconds(db.until), db.name)
+		// A database without log backups gets this metric only to show that it cannot be restored at all.
+		if db.hasLogs || db.restorableUntil.IsZero() {
+			emit(c.restorable, unixSeconds(db.restorableUntil), db.name)
 		}
 	}
 }
 
+// unixSeconds returns t as a Unix time for a metric. The zero time becomes 0.
 func unixSeconds(t time.Time) float64 { return float64(max(0, t.Unix())) }

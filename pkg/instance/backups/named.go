@@ -10,8 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// runNamedTask takes the backups of a request and gives them a name, or releases a name. It sets no timeout, because
-// the store sets the deadlines of its calls.
+// runNamedTask carries out a request for a named backup: it takes the backups and stores them under the name. If the
+// task asks for a release, it removes the name instead. A repeated request takes no second backup. It sets no timeout,
+// because the store sets the deadlines of its calls.
 func (s *Scheduler) runNamedTask(ctx context.Context, req *request, task ag.NamedBackupTask) error {
 	// This does not run in the loop, so it takes the archive from the cache, which has a lock.
 	s.timeline.mu.Lock()
@@ -27,26 +28,26 @@ func (s *Scheduler) runNamedTask(ctx context.Context, req *request, task ag.Name
 	if task.Release {
 		err := arch.ReleaseNamed(ctx, task.Name)
 		if namedErr, isUnknownName := errors.AsType[*archive.NamedError](err); isUnknownName {
-			return wrongRequest(namedErr)
+			return asRefusal(namedErr)
 		}
 
 		return err
 	}
 
 	// A name that an earlier attempt of the same request has stored is a success. One of another request is refused.
-	isTaken, err := arch.HasNamedFromRequest(ctx, task.Name, task.Request)
-	if isTaken || err != nil {
+	isAlreadyStored, err := arch.HasNamedFromRequest(ctx, task.Name, task.Request)
+	if isAlreadyStored || err != nil {
 		existing, readErr := arch.Named(ctx, task.Name)
 
 		belongsToOtherRequest := readErr == nil && existing.Request != task.Request
 		if err != nil && belongsToOtherRequest {
-			return wrongRequest(err)
+			return asRefusal(err)
 		}
 
 		return err
 	}
 
-	req.named = true
+	req.isNamed = true
 	if _, err := s.submitAndWait(req); err != nil {
 		return err
 	}
@@ -54,5 +55,6 @@ func (s *Scheduler) runNamedTask(ctx context.Context, req *request, task ag.Name
 	return arch.PutNamed(ctx, task.Name, task.Request, task.KeepUntil, req.sets)
 }
 
-// wrongRequest marks a failure that no other primary would avoid, so that the operator refuses the request at once.
-func wrongRequest(err error) error { return &ag.Error{Kind: ag.ErrGuard, Message: err.Error()} }
+// asRefusal marks an error as a mistake in the request itself. The operator then refuses the request at once, instead
+// of trying again on another primary.
+func asRefusal(err error) error { return &ag.Error{Kind: ag.ErrGuard, Message: err.Error()} }

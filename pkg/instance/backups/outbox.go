@@ -31,22 +31,22 @@ const (
 // outbox holds what waits in the spool for its upload to the store.
 type outbox struct {
 	scanJob backgroundJob
-	// scanned is true once the files of earlier runs have been read.
-	scanned bool
-	// entries are the backups, in the order in which they were taken.
-	entries []*entry
+	// spoolWasScanned is true once the files of earlier runs have been read.
+	spoolWasScanned bool
+	// spooledBackups are the backups, in the order in which they were taken.
+	spooledBackups []*spooledBackup
 	// pendingTerms are the term documents, which go to the store before any backup.
 	pendingTerms []chain.Term
 	recoveryJob  backgroundJob
 }
 
-// entry is a backup in the spool.
-type entry struct {
+// spooledBackup is a backup in the spool.
+type spooledBackup struct {
 	// set is a draft until it has LSNs, and has files once the store has them.
 	set   chain.Set
 	bytes int64
-	// busy is true while a worker uses the entry.
-	busy    bool
+	// isInUse is true while a worker uses the entry.
+	isInUse bool
 	failure rules.Failure
 	percent int
 	request *request
@@ -55,32 +55,36 @@ type entry struct {
 	stopUpload context.CancelFunc
 }
 
-// isFinished reports whether the backup is known to have ended, so that its manifest is no longer a draft.
-func (e *entry) isFinished() bool { return !e.set.LastLSN.IsZero() }
+// isFinished reports whether the backup is known to have ended. Only then does its manifest have LSNs.
+func (b *spooledBackup) isFinished() bool { return !b.set.LastLSN.IsZero() }
 
-func (e *entry) isFinishedLog() bool { return e.isFinished() && e.set.Kind == chain.Log }
+func (b *spooledBackup) isFinishedLog() bool { return b.isFinished() && b.set.Kind == chain.Log }
 
+// dataFile returns the name of a backup's file in the spool.
 func (a *archiver) dataFile(set chain.Set) string {
 	if set.Kind == chain.Log {
-		return path.Join(a.folder, set.ID+".trn")
+		return path.Join(a.spoolFolder, set.ID+".trn")
 	}
 
-	return path.Join(a.folder, set.ID+".bak")
+	return path.Join(a.spoolFolder, set.ID+".bak")
 }
 
+// manifestFile returns the name of a backup's manifest in the spool.
 func (a *archiver) manifestFile(set chain.Set) string {
-	return path.Join(a.folder, set.ID+manifestSuffix)
+	return path.Join(a.spoolFolder, set.ID+manifestSuffix)
 }
 
-func (a *archiver) termFile(t chain.Term) string {
-	return path.Join(a.folder, strconv.FormatInt(t.Epoch, 10)+termSuffix)
+// termFile returns the name of a term's document in the spool.
+func (a *archiver) termFile(term chain.Term) string {
+	return path.Join(a.spoolFolder, strconv.FormatInt(term.Epoch, 10)+termSuffix)
 }
 
-// saveManifest writes a manifest beside its backup file in the spool. A backup counts only once its manifest is
-// uploaded (B1), and this file lets any later run do that.
+// saveManifest writes a backup's manifest beside its file in the spool. A backup counts only once its manifest is in
+// the store (B1). With this copy, the upload can still be completed after a restart.
 func (a *archiver) saveManifest(set chain.Set) error {
+	// Only tests omit the rule, to show that it is needed.
 	if a.Omit.Has(ag.RuleBackupCountsOnceUploaded) {
-		return a.site.Disk.Prepare(a.folder)
+		return a.site.Disk.Prepare(a.spoolFolder)
 	}
 
 	return saveJSON(a.site.Disk, a.manifestFile(set), set)
@@ -111,18 +115,21 @@ func (a *archiver) removeFromSpool(set chain.Set) {
 	a.LogOnce("backups: deleting from the spool", err)
 }
 
-func (a *archiver) addEntry(e *entry) { a.entries = append(a.entries, e) }
+func (a *archiver) addSpooledBackup(spooled *spooledBackup) {
+	a.spooledBackups = append(a.spooledBackups, spooled)
+}
 
-func (a *archiver) dropEntry(e *entry) {
-	if i := slices.Index(a.entries, e); i >= 0 {
-		a.entries = slices.Delete(a.entries, i, i+1)
+// forgetSpooledBackup removes a backup from the list of those in the spool. It does not delete its files.
+func (a *archiver) forgetSpooledBackup(spooled *spooledBackup) {
+	if i := slices.Index(a.spooledBackups, spooled); i >= 0 {
+		a.spooledBackups = slices.Delete(a.spooledBackups, i, i+1)
 	}
 }
 
-// dataEntry returns the oldest full or differential backup in the spool, or nil.
-func (a *archiver) dataEntry() *entry {
-	if i := slices.IndexFunc(a.entries, func(e *entry) bool { return e.set.Kind != chain.Log }); i >= 0 {
-		return a.entries[i]
+// oldestSpooledDataBackup returns the oldest full or differential backup in the spool, or nil.
+func (a *archiver) oldestSpooledDataBackup() *spooledBackup {
+	if i := slices.IndexFunc(a.spooledBackups, func(e *spooledBackup) bool { return e.set.Kind != chain.Log }); i >= 0 {
+		return a.spooledBackups[i]
 	}
 
 	return nil
@@ -130,22 +137,23 @@ func (a *archiver) dataEntry() *entry {
 
 // logBacklog returns how long the oldest log backup in the spool has waited for the store.
 func (a *archiver) logBacklog() time.Duration {
-	if i := slices.IndexFunc(a.entries, (*entry).isFinishedLog); i >= 0 {
-		return a.now().Sub(a.entries[i].set.Finish)
+	if i := slices.IndexFunc(a.spooledBackups, (*spooledBackup).isFinishedLog); i >= 0 {
+		return a.now().Sub(a.spooledBackups[i].set.Finish)
 	}
 
 	return 0
 }
 
-// scanIfDue reads, once, what earlier runs have left in the spool. While the spool has backups for another archive, it
-// repeats the search for those every minute, so that the problem clears when they are deleted.
-func (a *archiver) scanIfDue() {
+// scanSpoolIfDue reads, in a worker, the backups that earlier runs have left in the spool, so that they are uploaded.
+// That is needed only once. It also reports leftover backups that are for another archive. While there are any, it
+// looks again every minute, so that the problem clears when a user deletes them.
+func (a *archiver) scanSpoolIfDue() {
 	_, hasOtherArchive := a.problemsByReason[reasonOtherArchive]
-	if (a.scanned && !hasOtherArchive) || !a.isDue(&a.scanJob) {
+	if (a.spoolWasScanned && !hasOtherArchive) || !a.isDue(&a.scanJob) {
 		return
 	}
 
-	readsOwnFolder := a.isManaged() && !a.scanned
+	readsOwnFolder := a.isManaged() && !a.spoolWasScanned
 	a.startBackgroundJob(&a.scanJob, time.Minute, time.Hour, func(context.Context) func() {
 		var leftOver outbox
 
@@ -161,9 +169,9 @@ func (a *archiver) scanIfDue() {
 				a.Identity.Pod+" has backups that never reached the store, and are not for this archive",
 				"copy them elsewhere if you need them, then delete that folder", otherFolder)
 
-			if err == nil && !a.scanned {
-				a.scanned = true
-				a.entries = leftOver.entries
+			if err == nil && !a.spoolWasScanned {
+				a.spoolWasScanned = true
+				a.spooledBackups = leftOver.spooledBackups
 				a.pendingTerms = leftOver.pendingTerms
 			}
 		}
@@ -172,15 +180,16 @@ func (a *archiver) scanIfDue() {
 
 const reasonOtherArchive = "SpoolOfOtherArchive"
 
-// findFolderOfOtherArchive looks for a folder in the spool that has backups for another archive. found is nil if there
-// is none. Otherwise its text is the path of the first one, in the form of an error that recordProblem takes.
-func (a *archiver) findFolderOfOtherArchive() (found, err error) {
+// findFolderOfOtherArchive looks for a folder in the spool that has backups for another archive than the current one.
+// finding names the first such folder, and is nil if there is none. It is an error value only because problems are
+// recorded from errors. err is a failure to read the spool.
+func (a *archiver) findFolderOfOtherArchive() (finding, err error) {
 	isManifest := func(file spool.File) bool { return strings.HasSuffix(file.Name, manifestSuffix) }
 
 	children, err := a.site.Disk.List(outFolder)
 	for _, child := range children {
 		folder := path.Join(outFolder, child.Name)
-		if !child.Folder || folder == a.folder {
+		if !child.Folder || folder == a.spoolFolder {
 			continue
 		}
 
@@ -197,7 +206,8 @@ func (a *archiver) findFolderOfOtherArchive() (found, err error) {
 	return nil, err
 }
 
-// CountPendingUploads counts the files on a disk that are still to be uploaded under a policy, which can be nil.
+// CountPendingUploads counts the files in a spool that have not reached the store yet. It is zero if the policy is nil
+// or names no store.
 func CountPendingUploads(disk spool.Disk, policy *backup.Policy) (count int, _ error) {
 	if policy == nil || policy.Mode != backup.ModeManaged {
 		return 0, nil
@@ -213,16 +223,17 @@ func CountPendingUploads(disk spool.Disk, policy *backup.Policy) (count int, _ e
 	return count, err
 }
 
-// readSpool reads the term documents and the manifests in the archive's folder of the spool, the oldest backup first.
+// readSpool returns what earlier runs have left in the spool for this archive: the term documents, and the backups with
+// the oldest first. A file that cannot be parsed is logged and left alone.
 func (a *archiver) readSpool() (leftOver outbox, err error) {
-	files, err := a.site.Disk.List(a.folder)
+	files, err := a.site.Disk.List(a.spoolFolder)
 	sizes := map[string]int64{}
 	for _, file := range files {
-		sizes[path.Join(a.folder, file.Name)] = file.Bytes
+		sizes[path.Join(a.spoolFolder, file.Name)] = file.Bytes
 	}
 
 	for _, file := range files {
-		name := path.Join(a.folder, file.Name)
+		name := path.Join(a.spoolFolder, file.Name)
 
 		suffix := path.Ext(file.Name)
 		if suffix != manifestSuffix && suffix != termSuffix {
@@ -234,20 +245,22 @@ func (a *archiver) readSpool() (leftOver outbox, err error) {
 			return leftOver, err
 		}
 
-		var spooled entry
+		var spooled spooledBackup
 		var term chain.Term
 		switch {
 		case suffix == termSuffix && json.Unmarshal(text, &term) == nil && a.termFile(term) == name:
 			leftOver.pendingTerms = append(leftOver.pendingTerms, term)
 		case json.Unmarshal(text, &spooled.set) == nil && a.manifestFile(spooled.set) == name:
 			spooled.bytes = sizes[a.dataFile(spooled.set)]
-			leftOver.entries = append(leftOver.entries, &spooled)
+			leftOver.spooledBackups = append(leftOver.spooledBackups, &spooled)
 		default:
 			a.Log.Warn("A file in the spool is damaged and stays there", "file", a.site.Disk.Path(name))
 		}
 	}
 
-	slices.SortStableFunc(leftOver.entries, func(x, y *entry) int { return x.set.Start.Compare(y.set.Start) })
+	slices.SortStableFunc(leftOver.spooledBackups, func(x, y *spooledBackup) int {
+		return x.set.Start.Compare(y.set.Start)
+	})
 
 	return leftOver, err
 }
@@ -256,22 +269,25 @@ func (a *archiver) readSpool() (leftOver outbox, err error) {
 // writing it, and it can be the only copy of its log.
 const unfinishedLogRetention = 24 * time.Hour
 
-// recoverEntries finds out what became of one backup whose end was not seen, as after a restart. It completes the
-// manifest if the backup finished, deletes the backup if it did not, and otherwise tries again later.
-func (a *archiver) recoverEntries() {
+// resolveUnfinishedBackup finds out, in a worker, what became of one backup in the spool whose end was not seen, as
+// after a restart. If the backup finished, its manifest is completed so that it can be uploaded. If it did not, its
+// files are deleted. While that is uncertain, it is checked again later.
+func (a *archiver) resolveUnfinishedBackup() {
 	if !a.serverState.serving || a.serverState.stopping || !a.isDue(&a.recoveryJob) {
 		return
 	}
 
 	now := a.now()
 
-	i := slices.IndexFunc(a.entries, func(e *entry) bool { return !e.isFinished() && e.isAvailable(now) })
+	i := slices.IndexFunc(a.spooledBackups, func(e *spooledBackup) bool {
+		return !e.isFinished() && e.isAvailable(now)
+	})
 	if i < 0 {
 		return
 	}
 
-	unfinished := a.entries[i]
-	result := entry{set: unfinished.set} // The worker changes only this copy.
+	unfinished := a.spooledBackups[i]
+	result := spooledBackup{set: unfinished.set} // The worker changes only this copy.
 	isLog := unfinished.set.Kind == chain.Log
 
 	a.startBackgroundJob(&a.recoveryJob, 0, logBackupTimeout, func(ctx context.Context) func() {
@@ -280,6 +296,8 @@ func (a *archiver) recoverEntries() {
 			return a.completeManifest(ctx, conn, &result, mayReadHeader)
 		})
 
+		// SQL Server may still be writing a log backup, which can be the only copy of that log. So it is kept for a
+		// day, unless its file does not even exist.
 		age := now.Sub(result.set.Start)
 		fileIsMissing := age > rules.HoleGracePeriod && hasMessage(err, msgCannotOpen)
 		logMayStillFinish := isLog && age <= unfinishedLogRetention && !fileIsMissing
@@ -296,7 +314,7 @@ func (a *archiver) recoverEntries() {
 				unfinished.bytes = result.bytes
 				unfinished.failure = rules.Failure{}
 			case isLost:
-				a.dropEntry(unfinished)
+				a.forgetSpooledBackup(unfinished)
 			default:
 				unfinished.failure.Record(a.now(), "", "", "") // This only delays the next attempt.
 			}
@@ -304,5 +322,8 @@ func (a *archiver) recoverEntries() {
 	})
 }
 
-// isAvailable reports whether a worker may take the entry: none has it, and the pause after its last failure is over.
-func (e *entry) isAvailable(now time.Time) bool { return !e.busy && !e.failure.IsBackingOff(now) }
+// isAvailable reports whether a worker may take the backup: no other worker uses it, and the pause after its last
+// failure is over.
+func (b *spooledBackup) isAvailable(now time.Time) bool {
+	return !b.isInUse && !b.failure.IsBackingOff(now)
+}

@@ -26,8 +26,8 @@ type archiveReading struct {
 	readJob backgroundJob
 	// tail has the newest full, differential and log backup. It is nil until it has been read.
 	tail *archive.CheckedTail
-	// outdated is true if the tail must be read again.
-	outdated bool
+	// tailIsOutdated is true if the tail must be read again.
+	tailIsOutdated bool
 	// storedDuringRead has the backups that were uploaded during the running reading, which may miss them.
 	storedDuringRead []chain.Set
 	span             spanReading
@@ -35,9 +35,10 @@ type archiveReading struct {
 	lossState
 }
 
-// beginReadings reads the tail of each database for which it is unknown, is outdated or has a hole. For the other
-// databases it checks, at intervals, that the store still has their files.
-func (a *archiver) beginReadings() {
+// beginTailReadings keeps the knowledge of each database's newest backups (its tail) up to date. It reads the tail from
+// the archive if it is unknown, is outdated or has a hole. Otherwise it only checks, at intervals, that the store still
+// has the files.
+func (a *archiver) beginTailReadings() {
 	for _, db := range a.databases {
 		if a.runningReadings >= maxParallelReadings {
 			return
@@ -52,28 +53,31 @@ func (a *archiver) beginReadings() {
 		}
 
 		switch {
-		case db.tail == nil || db.outdated || !db.HoleSince.IsZero():
+		case db.tail == nil || db.tailIsOutdated || !db.HoleSince.IsZero():
 			a.readTail(db)
-		case !db.System && a.monotonicNow() >= db.nextCheck && !a.Omit.Has(ag.FeatureCheckBackupFiles):
+		case !db.System && a.monotonicNow() >= db.nextFileCheckAt && !a.Omit.Has(ag.FeatureCheckBackupFiles):
 			a.checkFiles(db)
 		}
 	}
 }
 
+// archiveIdentityOf returns the identity under which the archive files the backups of a database.
 func (a *archiver) archiveIdentityOf(db *database) archive.Database {
-	return archive.Database{Name: db.Name, Family: db.Family, Server: a.serverOf(db)}
+	return archive.Database{Name: db.Name, Family: db.Family, Server: a.serverNameInArchive(db)}
 }
 
-// readTail reads, in a worker, the newest backups of a database in the archive. If they have a hole, it also looks for
-// log files without a manifest that could close it (B3).
+// readTail reads from the archive, in a worker, the newest full, differential and log backup of a database (its tail).
+// If the log chain has a hole, it also looks for stray log files: those that were uploaded without their manifest, and
+// could close the hole (B3).
 func (a *archiver) readTail(db *database) {
 	arch := a.archive
 	id := a.archiveIdentityOf(db)
-	damaged := db.damaged
+	damaged := db.damagedObjects
 
 	var hole *chain.Hole
 	var pause time.Duration
 
+	// A tail with a hole is read again and again: often while an upload can still close the hole, later rarely.
 	if !db.HoleSince.IsZero() {
 		hole = db.History.Hole
 
@@ -84,9 +88,9 @@ func (a *archiver) readTail(db *database) {
 	}
 
 	a.runningReadings++
-	db.outdated = false
+	db.tailIsOutdated = false
 	db.storedDuringRead = nil
-	db.nextCheck = a.monotonicNow() + fileCheckInterval
+	db.nextFileCheckAt = a.monotonicNow() + fileCheckInterval
 
 	a.startBackgroundJob(&db.readJob, pause, storeTimeout, func(ctx context.Context) func() {
 		var strays []archive.Stray
@@ -104,7 +108,7 @@ func (a *archiver) readTail(db *database) {
 			a.runningReadings--
 
 			if err != nil {
-				db.outdated = true
+				db.tailIsOutdated = true
 				a.recordStoreOutage("store", err)
 
 				return
@@ -115,8 +119,10 @@ func (a *archiver) readTail(db *database) {
 	})
 }
 
-// replaceTail records the result of a successful readTail.
+// replaceTail records a new reading of a database's newest backups (its tail). It reports backups that the store has
+// lost since the last reading, and downloads the stray log files, which have no manifest, to close a hole with them.
 func (a *archiver) replaceTail(db *database, tail *archive.CheckedTail, strays []archive.Stray) {
+	// The reading may have missed the backups that were uploaded while it ran.
 	for _, set := range db.storedDuringRead {
 		tail.Add(set)
 	}
@@ -126,17 +132,18 @@ func (a *archiver) replaceTail(db *database, tail *archive.CheckedTail, strays [
 
 	db.tail = tail
 	db.storedDuringRead = nil
-	db.span.wanted = true
+	db.span.needsReading = true
 	a.updateHistoryFromTail(db)
 
 	// A database with backups is not new, so the next survey stops skipping it.
 	if db.skipReason != "" && !db.History.Empty() {
-		a.surveyJob.next = 0
+		a.surveyJob.dueAt = 0
 	}
 }
 
-// updateHistoryFromTail passes the tail and the span of a database on to package rules. It also notes the certificates
-// and the forced failovers that the tail's manifests name.
+// updateHistoryFromTail rebuilds a database's History, from which package rules decides which backup is due. Its
+// sources are the newest backups in the archive (the tail) and the restorable span of time. It also notes the
+// certificates and the forced failovers that those backups name.
 func (a *archiver) updateHistoryFromTail(db *database) {
 	tail := db.tail
 	db.LacksProvenFull = a.lacksProvenFull(db)
@@ -154,18 +161,18 @@ func (a *archiver) updateHistoryFromTail(db *database) {
 			Current: !db.span.Until.Before(tail.Until()),
 		},
 	}, a.now())
-	a.expectCertificates(db)
+	a.recordCertificatesOfTail(db)
 
 	for _, set := range []*chain.Set{tail.Differential, tail.Log} {
 		if set != nil {
-			a.noteForced(chain.Term{Epoch: set.Epoch, Since: set.TermSince, Forced: set.TermForced})
+			a.rememberIfForced(chain.Term{Epoch: set.Epoch, Since: set.TermSince, Forced: set.TermForced})
 		}
 	}
 }
 
-// adoptStrayLogs downloads the log backups whose writer died between the uploads of the file and the manifest, so that
-// they can close a hole (B3). In the spool they count as backups of unknown outcome, so recoverEntries builds their
-// manifests from their headers.
+// adoptStrayLogs rescues log backups that are in the store without a manifest, because their writer died between the
+// two uploads. They can close a hole in the log chain (B3). Each is downloaded to the spool, where its manifest is
+// later rebuilt from the file's header and uploaded.
 func (a *archiver) adoptStrayLogs(db *database, strays []archive.Stray) {
 	for _, stray := range strays {
 		set := chain.Set{
@@ -173,7 +180,7 @@ func (a *archiver) adoptStrayLogs(db *database, strays []archive.Stray) {
 			Kind:     chain.Log,
 			Database: db.Name,
 			Family:   db.Family,
-			Server:   a.serverOf(db),
+			Server:   a.serverNameInArchive(db),
 			Start:    stray.End,
 			End:      stray.End,
 			Epoch:    stray.Epoch,
@@ -182,12 +189,12 @@ func (a *archiver) adoptStrayLogs(db *database, strays []archive.Stray) {
 		}
 
 		hasValidKey := stray.ID != "" && archive.DataKey(set) == stray.Key
-		if !hasValidKey || stray.Bytes > a.space.SpaceFor(v1alpha1.VolumeBackup).Spare() {
+		if !hasValidKey || stray.Bytes > a.volumes.SpaceFor(v1alpha1.VolumeBackup).Spare() {
 			continue
 		}
 
 		wasJustStored := slices.ContainsFunc(db.storedDuringRead, func(s chain.Set) bool { return s.ID == set.ID })
-		isInSpool := slices.ContainsFunc(a.entries, func(e *entry) bool { return e.set.ID == set.ID })
+		isInSpool := slices.ContainsFunc(a.spooledBackups, func(e *spooledBackup) bool { return e.set.ID == set.ID })
 
 		if wasJustStored || isInSpool {
 			continue
@@ -202,13 +209,14 @@ func (a *archiver) adoptStrayLogs(db *database, strays []archive.Stray) {
 	}
 }
 
-// downloadStray adds an entry with the draft manifest of a stray log file, and downloads the file in a worker.
+// downloadStray downloads, in a worker, a log backup that is in the store without a manifest. It puts the file into the
+// spool with set as its draft manifest, so that the manifest can be completed. After a failure it removes both again.
 func (a *archiver) downloadStray(set chain.Set, stray archive.Stray) {
-	adopted := &entry{set: set, busy: true}
-	mover := a.own.Mover
+	adopted := &spooledBackup{set: set, isInUse: true}
+	mover := a.ownStore.Mover
 	object := chain.File{Key: a.archive.Key(stray.Key), Bytes: stray.Bytes}
 
-	a.addEntry(adopted)
+	a.addSpooledBackup(adopted)
 	a.startWorker(logBackupTimeout, func(ctx context.Context) func() {
 		err := a.saveManifest(set)
 		if err == nil {
@@ -222,9 +230,9 @@ func (a *archiver) downloadStray(set chain.Set, stray archive.Stray) {
 		}
 
 		return func() {
-			adopted.busy = false
+			adopted.isInUse = false
 			if err != nil {
-				a.dropEntry(adopted)
+				a.forgetSpooledBackup(adopted)
 			}
 		}
 	})

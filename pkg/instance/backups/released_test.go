@@ -42,7 +42,7 @@ func schedulerOn(dir string) *Scheduler {
 
 // keepWaiting looks for one file among what a new run finds in the spool.
 func keepWaiting(r *released.Release, file string) {
-	d := &archiver{Scheduler: schedulerOn(r.Spool(file)), folder: path.Join(outFolder, path.Base(path.Dir(file)))}
+	d := &archiver{Scheduler: schedulerOn(r.Spool(file)), spoolFolder: path.Join(outFolder, path.Base(path.Dir(file)))}
 	left, err := d.readSpool()
 	for _, term := range left.pendingTerms {
 		if strings.HasSuffix(file, d.termFile(term)) {
@@ -51,7 +51,7 @@ func keepWaiting(r *released.Release, file string) {
 		}
 	}
 
-	for _, e := range left.entries {
+	for _, e := range left.spooledBackups {
 		switch {
 		case strings.HasSuffix(file, d.manifestFile(e.set)):
 			r.KeepRead("manifest", r.Read(file), e.set, err)

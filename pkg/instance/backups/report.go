@@ -17,10 +17,10 @@ import (
 type report struct {
 	backup.Summary
 	seeds ag.Seeds
-	// primary is true if the report was built while the server was the primary.
-	primary   bool
-	tolerance time.Duration
-	databases []databaseReport
+	// builtAsPrimary is true if the report was built while the server was the primary.
+	builtAsPrimary bool
+	tolerance      time.Duration
+	databases      []databaseReport
 	// userDatabaseCount counts the user databases, with or without backups.
 	userDatabaseCount int
 }
@@ -28,11 +28,11 @@ type report struct {
 // databaseReport has the values of one database's metrics.
 type databaseReport struct {
 	name string
-	// known is true if the archive was read. A zero time then means that there is no such backup.
-	known, hasLogs                 bool
-	full, differential, log, until time.Time
-	// untilFull is the time until the transaction log is full. It is zero if the log does not grow.
-	untilFull time.Duration
+	// backupsAreKnown is true if the archive was read. A zero time then means that there is no such backup.
+	backupsAreKnown, hasLogs                                   bool
+	lastFullAt, lastDifferentialAt, lastLogAt, restorableUntil time.Time
+	// timeUntilLogFull is the time until the transaction log is full. It is zero if the log does not grow.
+	timeUntilLogFull time.Duration
 	// testable is what a restore test needs to know, if the database is online.
 	testable backup.Testable
 	online   bool
@@ -40,30 +40,34 @@ type databaseReport struct {
 	fullHasTDE bool
 }
 
-// Summary returns the state of the backups from memory, or nil before the loop has run.
+// Summary returns the state of the backups for the status, from memory. It is nil before the loop has run.
 func (s *Scheduler) Summary() *backup.Summary {
-	published := s.published.Load()
+	published := s.publishedReport.Load()
 	if published == nil {
 		return nil
 	}
 
 	summary := published.Summary
-	if facts := s.View.Snapshot(); published.primary != (facts.LastRole == ag.RolePrimary) {
+	// A report from before a change of role covers the wrong databases.
+	if facts := s.View.Snapshot(); published.builtAsPrimary != (facts.LastRole == ag.RolePrimary) {
 		summary.Known = false
 	}
 
 	return &summary
 }
 
-// publishReport builds the report from the current state, and makes it available to other goroutines.
+// publishReport builds the report on the backups, with their problems and the state of each database, and publishes it.
+// The status and the metrics are served from that report, so they never wait for the loop.
 func (a *archiver) publishReport() {
 	a.markDataBackupsUnderway()
 
 	// While the store as a whole works, the first upload that fails is shown as the store's failure.
 	situation := a.currentSituation()
-	failing := slices.IndexFunc(a.entries, func(e *entry) bool { return e.isFinished() && e.failure.Failing() })
-	if failing >= 0 && !situation.Store.Failing() {
-		situation.Store = a.entries[failing].failure
+	firstFailedUpload := slices.IndexFunc(a.spooledBackups, func(e *spooledBackup) bool {
+		return e.isFinished() && e.failure.Failing()
+	})
+	if firstFailedUpload >= 0 && !situation.Store.Failing() {
+		situation.Store = a.spooledBackups[firstFailedUpload].failure
 	}
 
 	problems := slices.Concat(
@@ -71,73 +75,74 @@ func (a *archiver) publishReport() {
 	)
 
 	awaitsEncryption := a.awaitsEncryptionProblem(situation)
-	if awaitsEncryption.Reason != "" && len(a.active) > 0 {
+	if awaitsEncryption.Reason != "" && len(a.scheduledDatabases) > 0 {
 		problems = slices.Insert(problems, 0, awaitsEncryption)
 	}
 
 	problems = a.addProblemsOfTemporarilySkipped(problems)
-	next := &report{
-		Summary: rules.Summarize(situation, a.active, problems...),
-		primary: a.surveyedScope.primary,
-		seeds:   a.computeSeeds(situation),
+	newReport := &report{
+		Summary:        rules.Summarize(situation, a.scheduledDatabases, problems...),
+		builtAsPrimary: a.surveyedScope.asPrimary,
+		seeds:          a.computeSeeds(situation),
 	}
 
 	// It is enough that the archive was opened once, because what was read of it stays true while the store fails.
 	knowsArchive := !a.isManaged() || a.archive != nil
-	knowsServer := a.currentSurvey != 0 && a.scanned
-	next.Known = next.Known && knowsServer && knowsArchive
+	knowsServer := a.currentSurveyNumber != 0 && a.spoolWasScanned
+	newReport.Known = newReport.Known && knowsServer && knowsArchive
 
 	if a.isManaged() {
-		a.addStoreDetails(next, situation)
+		a.addStoreDetails(newReport, situation)
 
 		if awaitsEncryption.Reason != "" {
-			next.Obstacles = []backup.Problem{awaitsEncryption}
+			newReport.Obstacles = []backup.Problem{awaitsEncryption}
 		}
 	}
 
-	for _, entry := range a.entries {
+	for _, entry := range a.spooledBackups {
 		if entry.isFinished() {
-			next.SpoolFiles++
-			next.SpoolBytes += entry.bytes
+			newReport.SpoolFiles++
+			newReport.SpoolBytes += entry.bytes
 		}
 	}
 
-	for _, db := range a.active {
+	for _, db := range a.scheduledDatabases {
 		if !db.System {
-			next.databases = append(next.databases, a.reportOn(db, situation))
+			newReport.databases = append(newReport.databases, a.reportOn(db, situation))
 		}
 	}
 
 	for _, db := range a.databases {
-		if !db.System && !db.restored && !a.Config.Containment().System(db.Name) {
-			next.userDatabaseCount++
+		if !db.System && !db.isRestoredCopy && !a.Config.Containment().System(db.Name) {
+			newReport.userDatabaseCount++
 		}
 	}
 
-	a.published.Store(next)
+	a.publishedReport.Store(newReport)
 }
 
-// addStoreDetails fills in the fields of a report that only the mode Managed has.
-func (a *archiver) addStoreDetails(next *report, situation rules.Situation) {
-	next.Store = a.policy.Store.Host()
-	next.Place = a.policy.Store.Digest()
-	next.Archive = a.policy.Archive
-	next.NeedsNewArchive = a.needsNewArchive()
-	next.Running = a.dataBackupProgress()
-	next.Access = new(a.access)
-	next.NeededSizes = a.neededSizes(situation)
-	next.Encryption = a.encryptionReport(situation)
-	next.tolerance = max(a.slots.Tolerance(), a.policy.Tolerance())
+// addStoreDetails adds to a report what concerns the backup store: where it is, what is being uploaded, its permissions
+// and the encryption. Only a server whose backups the operator manages has those.
+func (a *archiver) addStoreDetails(newReport *report, situation rules.Situation) {
+	newReport.Store = a.policy.Store.Host()
+	newReport.Place = a.policy.Store.Digest()
+	newReport.Archive = a.policy.Archive
+	newReport.NeedsNewArchive = a.needsNewArchive()
+	newReport.Running = a.dataBackupProgress()
+	newReport.Access = new(a.access)
+	newReport.NeededSizes = a.neededSizes(situation)
+	newReport.Encryption = a.encryptionReport(situation)
+	newReport.tolerance = max(a.slots.Tolerance(), a.policy.Tolerance())
 
 	if !a.hasConflict() {
-		next.NextTry = situation.Store.Retry
+		newReport.NextTry = situation.Store.Retry
 	}
 }
 
-// addProblemsOfTemporarilySkipped adds the problems that the last report had for databases that are skipped for a short
-// time. A problem is not solved merely because its database is not being checked.
+// addProblemsOfTemporarilySkipped carries problems over from the last report, for the databases that get no backups for
+// a short time, as during a replacement. A problem is not solved merely because its database is not being checked.
 func (a *archiver) addProblemsOfTemporarilySkipped(problems []backup.Problem) []backup.Problem {
-	for _, previous := range cmp.Or(a.published.Load(), &report{}).Problems {
+	for _, previous := range cmp.Or(a.publishedReport.Load(), &report{}).Problems {
 		isSame := func(other backup.Problem) bool {
 			return other.Database == previous.Database && other.Reason == previous.Reason
 		}
@@ -149,7 +154,8 @@ func (a *archiver) addProblemsOfTemporarilySkipped(problems []backup.Problem) []
 	return problems
 }
 
-// reportOn returns the part of the report about one database.
+// reportOn returns the values of one database that the metrics and the restore test need, such as its size and the
+// times of its newest backups.
 func (a *archiver) reportOn(db *rules.Database, situation rules.Situation) databaseReport {
 	result := databaseReport{
 		name:    db.Name,
@@ -158,7 +164,7 @@ func (a *archiver) reportOn(db *rules.Database, situation rules.Situation) datab
 		testable: backup.Testable{
 			Name:      db.Name,
 			Bytes:     db.DataBytes + db.Log.Size,
-			Encrypted: db.Encrypted || situation.Encrypts || len(a.byName[db.Name].tailThumbprints()) > 0,
+			Encrypted: db.Encrypted || situation.Encrypts || len(a.databasesByName[db.Name].tailThumbprints()) > 0,
 			ReadOnly:  db.ReadOnly,
 			Logged:    db.HasLogs() && !db.NextLog.IsZero() && !db.LogsPaused(situation),
 		},
@@ -166,12 +172,13 @@ func (a *archiver) reportOn(db *rules.Database, situation rules.Situation) datab
 
 	history := db.History
 	if history != nil {
+		// If there is no backup yet, none can be from before TDE.
 		hasNoBackups := history.Empty() && !db.DataUnderway
 		result.fullHasTDE = history.Full.TDE || hasNoBackups
 	}
 
 	if remaining, grows := db.TimeUntilLogFull(situation.Free); grows {
-		result.untilFull = max(remaining, time.Second)
+		result.timeUntilLogFull = max(remaining, time.Second)
 	}
 
 	if !a.isManaged() || db.State == rules.StateOffline {
@@ -181,15 +188,15 @@ func (a *archiver) reportOn(db *rules.Database, situation rules.Situation) datab
 	switch {
 	case history == nil:
 		// A store that cannot be read counts as one without backups, because an alert must not depend on reading it.
-		result.known = situation.Store.Failing()
+		result.backupsAreKnown = situation.Store.Failing()
 	case history.Empty():
-		result.known = true
+		result.backupsAreKnown = true
 	default:
-		result.known = true
-		result.full = history.Full.Finish
-		result.differential = history.Differential.Finish
-		result.log = history.Log.Finish
-		result.until = history.Until
+		result.backupsAreKnown = true
+		result.lastFullAt = history.Full.Finish
+		result.lastDifferentialAt = history.Differential.Finish
+		result.lastLogAt = history.Log.Finish
+		result.restorableUntil = history.Until
 	}
 
 	return result
@@ -224,13 +231,14 @@ func (a *archiver) generalProblems(situation rules.Situation) (problems []backup
 	return problems
 }
 
-// dataBackupProgress returns the progress of the running full or differential backup or of its upload, or nil.
+// dataBackupProgress returns the progress of the full or differential backup that is being taken or uploaded, or nil if
+// there is none.
 func (a *archiver) dataBackupProgress() *backup.Progress {
-	if job := a.dataJob(); job != nil {
+	if job := a.runningDataBackup(); job != nil {
 		return &backup.Progress{Database: job.facts.Name, Step: kindLabel(job.Kind) + " backup", Percent: job.percent}
 	}
 
-	if entry := a.dataEntry(); entry != nil && entry.busy {
+	if entry := a.oldestSpooledDataBackup(); entry != nil && entry.isInUse {
 		return &backup.Progress{
 			Database: entry.set.Database,
 			Step:     "upload of the " + kindLabel(entry.set.Kind) + " backup",

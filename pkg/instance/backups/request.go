@@ -25,36 +25,37 @@ type request struct {
 	ctx context.Context
 	// database is the database to back up. If it is empty, the request covers all that get scheduled backups.
 	database string
-	// scheduled is true if the named database must be one that gets scheduled backups.
-	scheduled bool
-	kind      chain.Kind
-	copyOnly  bool
-	// tail asks for a tail-log backup of a database that does not open.
-	tail bool
+	// onlyScheduledDatabases is true if the named database must be one that gets scheduled backups.
+	onlyScheduledDatabases bool
+	kind                   chain.Kind
+	copyOnly               bool
+	// isTailLog asks for a tail-log backup of a database that does not open.
+	isTailLog bool
 	// isFinal asks for a full backup of each user database that has no log chain, in place of a log backup.
 	isFinal bool
-	// named is true if the backups get a name.
-	named bool
+	// isNamed is true if the backups get a name.
+	isNamed bool
 	// forGroup files the backup of a database outside the group with those of the group, in the current term.
 	forGroup bool
 	progress func(step string, percent int)
 	done     chan struct{}
 
-	// firstSurvey is the number of the first survey that began after the request.
-	firstSurvey int
-	// waiting has the databases whose backup has not begun.
-	waiting []*database
-	// total counts the backups of the request, and ended those that are in the store or have failed.
-	total, ended int
-	// possibleAt is the last time at which the request's next backup was allowed to begin.
-	possibleAt time.Duration
-	// set is the last backup that has ended. sets has all of them, but only for a final or a named request.
-	set      chain.Set
+	// minSurveyNumber is the number of the first survey that began after the request.
+	minSurveyNumber int
+	// waitingDatabases has the databases whose backup has not begun.
+	waitingDatabases []*database
+	// backupCount counts the backups of the request, and ended those that are in the store or have failed.
+	backupCount, endedCount int
+	// lastUnblockedAt is the last time at which the request's next backup was allowed to begin.
+	lastUnblockedAt time.Duration
+	// lastSet is the last backup that has ended. sets has all of them, but only for a final or a named request.
+	lastSet  chain.Set
 	sets     []chain.Set
 	failures []error
 }
 
-// kindFor returns the kind of backup that the request takes of a database.
+// kindFor returns the kind of backup that the request takes of a database. The last backups of a server must save
+// everything, so there a database without a log chain gets a full backup.
 func (r *request) kindFor(db *database) chain.Kind {
 	if r.isFinal && !db.HasLogs() {
 		return chain.Full
@@ -63,21 +64,26 @@ func (r *request) kindFor(db *database) chain.Kind {
 	return r.kind
 }
 
-// BackUpLog backs up the transaction log of one database now, and returns when the store has it and all earlier ones.
-// With damaged, it saves the tail of the log of a database that does not open.
-func (s *Scheduler) BackUpLog(ctx context.Context, database string, damaged bool) (chain.Set, error) {
-	return s.submitAndWait(&request{ctx: ctx, database: database, kind: chain.Log, tail: damaged})
+// BackUpLog backs up the transaction log of one database now, and returns when the store has that backup and all
+// earlier ones. If isDamaged is true, it takes a tail-log backup, which works for a database that does not open.
+func (s *Scheduler) BackUpLog(ctx context.Context, database string, isDamaged bool) (chain.Set, error) {
+	return s.submitAndWait(&request{ctx: ctx, database: database, kind: chain.Log, isTailLog: isDamaged})
 }
 
-// BackUp takes a backup of one database now, also of one that the schedule leaves out, and returns when
-// the store has it. With forGroup, the database is about to join the group, and the log backups that it
-// gets there continue this backup.
-func (s *Scheduler) BackUp(ctx context.Context, database string, kind chain.Kind, forGroup bool) (chain.Set, error) {
-	return s.submitAndWait(&request{ctx: ctx, database: database, kind: kind, forGroup: forGroup})
+// BackUp takes a backup of one database now, even if the schedule leaves it out, and returns when the store has it. If
+// isJoiningGroup is true, the backup is filed with those of the group, so that the group's later log backups continue
+// it.
+func (s *Scheduler) BackUp(
+	ctx context.Context,
+	database string,
+	kind chain.Kind,
+	isJoiningGroup bool,
+) (chain.Set, error) {
+	return s.submitAndWait(&request{ctx: ctx, database: database, kind: kind, forGroup: isJoiningGroup})
 }
 
-// BackUpLast returns when the store has all that was committed in the databases that get scheduled backups. It backs up
-// their logs, and takes a full backup of those without a log chain.
+// BackUpLast takes the last backups of a server, and returns them once the store has every commit. It backs up the log
+// of each user database that gets scheduled backups. One without a log chain gets a full backup instead.
 func (s *Scheduler) BackUpLast(ctx context.Context) ([]chain.Set, error) {
 	req := &request{ctx: ctx, kind: chain.Log, isFinal: true}
 	if _, err := s.submitAndWait(req); err != nil {
@@ -87,20 +93,22 @@ func (s *Scheduler) BackUpLast(ctx context.Context) ([]chain.Set, error) {
 	return req.sets, nil
 }
 
-// AskTask begins a task of the kind backup, or reports its progress.
-func (s *Scheduler) AskTask(t ag.Task) ag.TaskAnswer { return s.tasks.StartOrPoll(t) }
+// AskTask starts the backup that the operator asks for in a task. If that task is already known, it reports its
+// progress or its result.
+func (s *Scheduler) AskTask(backupTask ag.Task) ag.TaskAnswer { return s.tasks.StartOrPoll(backupTask) }
 
-// TaskLoop carries out the tasks until ctx ends. They continue if no caller asks about them (B5).
+// TaskLoop takes the backups that the operator has requested as tasks, until ctx ends. A task gets a copy-only full
+// backup, unless it asks for a log backup or a named one. It continues even if the operator stops asking about it (B5).
 func (s *Scheduler) TaskLoop(ctx context.Context) {
 	s.tasks.Serve(ctx, func(_ context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
 		asked := *cmp.Or(t.Backup, &ag.BackupTask{})
 		req := &request{
-			ctx:       ctx,
-			database:  asked.Database,
-			scheduled: true,
-			kind:      chain.Full,
-			copyOnly:  true,
-			progress:  progress,
+			ctx:                    ctx,
+			database:               asked.Database,
+			onlyScheduledDatabases: true,
+			kind:                   chain.Full,
+			copyOnly:               true,
+			progress:               progress,
 		}
 		if asked.Named != nil {
 			return task.Finished(ag.TaskAnswer{}, s.runNamedTask(ctx, req, *asked.Named))
@@ -117,8 +125,8 @@ func (s *Scheduler) TaskLoop(ctx context.Context) {
 	})
 }
 
-// submitAndWait hands a request to the loop, and waits until all its backups are in the store or have failed. It
-// returns the last of them.
+// submitAndWait hands a request for backups to the loop, and waits until each of them is in the store or has failed. It
+// returns the backup that ended last. After several failures, the error has the first and counts the others.
 func (s *Scheduler) submitAndWait(req *request) (chain.Set, error) {
 	if policy := s.site.Policy(); policy == nil || policy.Mode != backup.ModeManaged {
 		return chain.Set{}, spool.ErrNoStore
@@ -134,20 +142,20 @@ func (s *Scheduler) submitAndWait(req *request) (chain.Set, error) {
 	}
 
 	if more := len(req.failures) - 1; more > 0 {
-		return req.set, fmt.Errorf("%w; %d more backups failed", req.failures[0], more)
+		return req.lastSet, fmt.Errorf("%w; %d more backups failed", req.failures[0], more)
 	}
 
-	return req.set, errors.Join(req.failures...)
+	return req.lastSet, errors.Join(req.failures...)
 }
 
-// acceptRequest queues a request, or fails it at once if no backup can be taken. It also starts a survey and retries
-// failed uploads, so that the request does not wait for their pauses.
+// acceptRequest queues a request for backups, or fails it at once if none can be taken. It also has the databases
+// surveyed and failed uploads retried now, so that the request does not wait for their next turn.
 func (a *archiver) acceptRequest(req *request) {
 	a.requests = append(a.requests, req)
-	req.firstSurvey = a.surveysBegun + 1
-	req.possibleAt = a.monotonicNow()
-	a.surveyJob.next = 0
-	a.retryNow()
+	req.minSurveyNumber = a.surveysBegun + 1
+	req.lastUnblockedAt = a.monotonicNow()
+	a.surveyJob.dueAt = 0
+	a.clearRetryPauses()
 
 	switch {
 	case a.ctx.Err() != nil || !a.isManaged():
@@ -172,6 +180,7 @@ func (a *archiver) closeRequest(req *request, err error) {
 	}
 }
 
+// failRequests ends all open requests for backups with an error.
 func (a *archiver) failRequests(err error) {
 	for len(a.requests) > 0 {
 		a.closeRequest(a.requests[0], err)
@@ -185,17 +194,17 @@ func (a *archiver) recordRequestResult(req *request, set chain.Set, err error) {
 		return
 	}
 
-	if req.isFinal || req.named {
+	if req.isFinal || req.isNamed {
 		req.sets = append(req.sets, set)
 	}
 
-	req.set = set
+	req.lastSet = set
 	if err != nil {
 		req.failures = append(req.failures, err)
 	}
 
-	req.ended++
-	if req.ended == req.total {
+	req.endedCount++
+	if req.endedCount == req.backupCount {
 		a.publishReport() // The caller then finds its backups in the status.
 		a.closeRequest(req, nil)
 	}
@@ -212,8 +221,8 @@ func (a *archiver) closeStalledRequests() {
 		case req.ctx.Err() != nil:
 			a.closeRequest(req, req.ctx.Err())
 		case a.canAdvance(req):
-			req.possibleAt = a.monotonicNow()
-		case a.monotonicNow()-req.possibleAt > requestTimeout:
+			req.lastUnblockedAt = a.monotonicNow()
+		case a.monotonicNow()-req.lastUnblockedAt > requestTimeout:
 			why := cmp.Or(a.serverState.disruption, a.problemsByReason[reasonSurvey].Message,
 				"the server is not running, or cannot prove that it is the primary")
 			a.closeRequest(req, fmt.Errorf("no backup can begin on %s: %s", a.Identity.Pod, why))
@@ -221,37 +230,40 @@ func (a *archiver) closeStalledRequests() {
 	}
 }
 
-// canAdvance reports whether all backups of a request have begun, or the server's state allows the next one to begin.
+// canAdvance reports whether a request for backups is not stalled. That is so if all its backups have begun, or if the
+// server's state allows the next one to begin.
 func (a *archiver) canAdvance(req *request) bool {
-	if req.total > 0 && len(req.waiting) == 0 {
+	if req.backupCount > 0 && len(req.waitingDatabases) == 0 {
 		return true
 	}
 
-	nextIsGrouped := len(req.waiting) > 0 && req.waiting[0].Grouped
+	nextIsGrouped := len(req.waitingDatabases) > 0 && req.waitingDatabases[0].Grouped
 
-	return a.currentSurvey != 0 && a.scanned && a.mayBegin(req.kind, nextIsGrouped)
+	return a.currentSurveyNumber != 0 && a.spoolWasScanned && a.mayBeginBackup(req.kind, nextIsGrouped)
 }
 
-// beginRequests starts the requested backups for which there is capacity, those of each request in their order.
+// beginRequests starts as many of the requested backups as there is capacity for. Within one request, the databases are
+// backed up in order.
 func (a *archiver) beginRequests() {
 	for _, req := range slices.Clone(a.requests) {
-		if a.currentSurvey >= req.firstSurvey && req.total == 0 {
+		// A new request gets its list of databases from the first survey that began after it.
+		if a.currentSurveyNumber >= req.minSurveyNumber && req.backupCount == 0 {
 			a.resolveDatabases(req)
 		}
 
-		for len(req.waiting) > 0 && slices.Contains(a.requests, req) {
-			next := req.waiting[0]
-			if !a.hasCapacityFor(req.kindFor(next), next.DataBytes) || !a.beginNext(req) {
+		for len(req.waitingDatabases) > 0 && slices.Contains(a.requests, req) {
+			next := req.waitingDatabases[0]
+			if !a.hasCapacityFor(req.kindFor(next), next.DataBytes) || !a.beginNextBackupOf(req) {
 				break
 			}
 
-			req.waiting = req.waiting[1:]
+			req.waitingDatabases = req.waitingDatabases[1:]
 		}
 	}
 }
 
-// resolveDatabases lists the databases that a request covers in its field waiting. It closes the request
-// if there are none.
+// resolveDatabases decides which databases a request backs up, and puts them into req.waitingDatabases. It closes the
+// request if there are none.
 func (a *archiver) resolveDatabases(req *request) {
 	if req.database == "" {
 		a.resolveAllDatabases(req)
@@ -260,7 +272,9 @@ func (a *archiver) resolveDatabases(req *request) {
 	}
 }
 
-// resolveAllDatabases is resolveDatabases for a request that names no database.
+// resolveAllDatabases queues the databases for a request that names none: all that get scheduled backups and can have
+// this kind of backup. If there are none, the request succeeds at once. It fails if the replica's role does not allow a
+// complete list.
 func (a *archiver) resolveAllDatabases(req *request) {
 	isReplica := a.Config.Group != ""
 
@@ -273,7 +287,7 @@ func (a *archiver) resolveAllDatabases(req *request) {
 	}
 
 	// On a secondary, the name would stand for a backup without the group's databases.
-	if req.named && isReplica && !a.surveyedScope.primary {
+	if req.isNamed && isReplica && !a.surveyedScope.asPrimary {
 		a.closeRequest(req, errors.New(a.Identity.Pod+" is not the primary"))
 		return
 	}
@@ -283,17 +297,18 @@ func (a *archiver) resolveAllDatabases(req *request) {
 		isLeftOut := req.isFinal && db.System
 
 		if db.isScheduledOrNew() && isPossible && !isLeftOut {
-			req.waiting = append(req.waiting, db)
+			req.waitingDatabases = append(req.waitingDatabases, db)
 		}
 	}
 
-	req.total = len(req.waiting)
-	if req.total == 0 {
+	req.backupCount = len(req.waitingDatabases)
+	if req.backupCount == 0 {
 		a.closeRequest(req, nil)
 	}
 }
 
-// resolveOneDatabase is resolveDatabases for a request that names its database.
+// resolveOneDatabase finds the database that a request names, and queues it for its backup. It fails the request if
+// this server has no such database, or does not back it up.
 func (a *archiver) resolveOneDatabase(req *request) {
 	var whySkipped string
 
@@ -302,25 +317,25 @@ func (a *archiver) resolveOneDatabase(req *request) {
 			continue
 		}
 
-		if req.scheduled && !db.isScheduledOrNew() {
+		if req.onlyScheduledDatabases && !db.isScheduledOrNew() {
 			whySkipped = ": " + db.skipReason
 			continue
 		}
 
-		req.waiting = append(req.waiting, db)
+		req.waitingDatabases = append(req.waitingDatabases, db)
 	}
 
-	req.total = len(req.waiting)
-	if req.total > 0 {
+	req.backupCount = len(req.waitingDatabases)
+	if req.backupCount > 0 {
 		return
 	}
 
 	err := fmt.Errorf("%s does not back up a database named %s%s", a.Identity.Pod, req.database, whySkipped)
 
 	// A former primary does not see the group's databases, so the new primary may still find this one.
-	seesAllDatabases := a.Config.Group == "" || a.surveyedScope.primary
-	if req.named && (whySkipped != "" || seesAllDatabases) {
-		err = wrongRequest(err)
+	seesAllDatabases := a.Config.Group == "" || a.surveyedScope.asPrimary
+	if req.isNamed && (whySkipped != "" || seesAllDatabases) {
+		err = asRefusal(err)
 	}
 
 	a.closeRequest(req, err)
@@ -331,10 +346,11 @@ func (db *database) isScheduledOrNew() bool {
 	return db.skipReason == "" || db.skipReason == skippedAsNew
 }
 
-// beginNext starts the next backup of a request, or records why it is impossible. It returns false if the backup has to
-// wait.
-func (a *archiver) beginNext(req *request) bool {
-	db := req.waiting[0]
+// beginNextBackupOf starts the backup of the next database that waits in a request. If that backup is impossible, it
+// records the failure instead. In both cases it returns true, and the caller moves on to the next database. It returns
+// false if the backup has to wait.
+func (a *archiver) beginNextBackupOf(req *request) bool {
+	db := req.waitingDatabases[0]
 	situation := a.currentSituation()
 	kind := req.kindFor(db)
 
@@ -361,7 +377,7 @@ func (a *archiver) beginNext(req *request) bool {
 	}
 
 	if req.progress != nil {
-		req.progress("backing up "+db.Name, 100*req.ended/req.total)
+		req.progress("backing up "+db.Name, 100*req.endedCount/req.backupCount)
 	}
 
 	return true
@@ -376,13 +392,13 @@ func (a *archiver) whyImpossible(req *request, db *database, situation rules.Sit
 	isLog := req.kindFor(db) == chain.Log
 
 	switch {
-	case a.byName[db.Name] != db:
+	case a.databasesByName[db.Name] != db:
 		return "it was dropped or renamed, or the primary has changed"
-	case db.State != "" && !req.tail:
+	case db.State != "" && !req.isTailLog:
 		return "it is " + db.State
 	case isLog && !db.HasLogs():
 		return "it has no log chain, as in SIMPLE recovery"
-	case isLog && !req.tail && db.LogsPaused(situation):
+	case isLog && !req.isTailLog && db.LogsPaused(situation):
 		return "other software takes its log backups"
 	}
 

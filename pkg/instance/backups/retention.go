@@ -14,14 +14,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// expireIfDue deletes, once a day, the backups that are proven to be unneeded for the retention period (B10).
+// expireIfDue deletes expired backups from the archive, once a day and in a worker. It deletes only those that are
+// proven to be unneeded for the retention period (B10), and only while this server can prove that it is in charge of
+// the archive.
 func (a *archiver) expireIfDue() {
-	// The first run comes after the first search for another writer.
-	if a.retentionJob.next == 0 {
-		a.retentionJob.next = a.monotonicNow() + startupDelay + time.Minute
+	// The first run waits until the archive has been checked for backups of another cluster.
+	if a.retentionJob.dueAt == 0 {
+		a.retentionJob.dueAt = a.monotonicNow() + startupDelay + time.Minute
 	}
 
-	if !a.isDue(&a.retentionJob) || a.writerSearch.busy {
+	if !a.isDue(&a.retentionJob) || a.writerSearch.isRunning {
 		return
 	}
 
@@ -30,11 +32,11 @@ func (a *archiver) expireIfDue() {
 	epoch := a.term.Epoch
 
 	var oldestInSpool time.Duration
-	for _, entry := range a.entries {
+	for _, entry := range a.spooledBackups {
 		oldestInSpool = max(oldestInSpool, a.now().Sub(entry.set.Start))
 	}
 
-	a.startBackgroundJob(&a.retentionJob, daily, daily/2, func(ctx context.Context) func() {
+	a.startBackgroundJob(&a.retentionJob, oneDay, oneDay/2, func(ctx context.Context) func() {
 		const includePeers = true
 
 		responses, unreachable, ownErr := a.askReplicas(ctx, includePeers)
@@ -63,8 +65,9 @@ func (a *archiver) expireIfDue() {
 	})
 }
 
-// newIsGoneCheck returns a function that reports whether no replica has a database any more. In doubt about a name or a
-// family, the database counts as existing, and so do the system databases and the excluded ones.
+// newIsGoneCheck returns a function that reports whether a database of the archive no longer exists on any replica.
+// Retention uses it to delete the backups of dropped databases, so in doubt a database counts as existing. The system
+// databases and the excluded ones always do.
 func newIsGoneCheck(responses []replicaFacts, excluded []string) func(archive.Database) bool {
 	const anyFamily = ""
 
@@ -87,15 +90,15 @@ func newIsGoneCheck(responses []replicaFacts, excluded []string) func(archive.Da
 	}
 }
 
-// recordRetentionResult logs a run of retention and records its problems. A failed run is repeated after an hour. The
-// tails of all databases are read again, because the run may have deleted some of their backups.
+// recordRetentionResult logs what a run of retention has deleted, and shows its problems in the status. A failed run is
+// repeated after an hour. The newest backups of all databases are read again, because the run may have deleted some.
 func (a *archiver) recordRetentionResult(pruned archive.Pruned, err error) {
 	a.Log.Info("Retention has run", "sets", pruned.Sets, "objects", pruned.Objects, "bytes", pruned.Bytes, "notes",
 		len(pruned.Notes),
 		"keptAsVersions", a.access.Versioned)
 
 	if err != nil {
-		a.retentionJob.next = a.monotonicNow() + time.Hour
+		a.retentionJob.dueAt = a.monotonicNow() + time.Hour
 	}
 
 	var note, lost error
@@ -109,9 +112,9 @@ func (a *archiver) recordRetentionResult(pruned archive.Pruned, err error) {
 
 	a.recordProblem("RetentionFailed", backup.SeverityNote, "cannot delete expired backups", "", err)
 	a.recordProblem("RetentionHeld", backup.SeverityNote, "not all expired backups were deleted", "", note)
-	a.noteLost(lost)
+	a.recordLostObject(lost)
 
 	for _, db := range a.databases {
-		db.outdated = true
+		db.tailIsOutdated = true
 	}
 }

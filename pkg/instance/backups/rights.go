@@ -20,25 +20,28 @@ type storeRights struct {
 	checkedGeneration int
 }
 
-// checkRightsIfDue tries each kind of store request once for new credentials. It repeats the check only while it fails.
+// checkRightsIfDue checks, in a worker, that the credentials allow each kind of request that backups send to the store.
+// The status shows the result. The check runs once for new credentials, and is repeated only while it fails.
 func (a *archiver) checkRightsIfDue() {
-	own := a.own
+	ownStore := a.ownStore
 	isRetryDue := a.access.Problem != nil && a.isStoreReady() && a.isDue(&a.rightsJob)
 
-	if own.Store == nil || !a.ownsArchive() || a.rightsJob.busy {
+	if ownStore.Store == nil || !a.ownsArchive() || a.rightsJob.isRunning {
 		return
 	}
 
-	if own.Generation == a.checkedGeneration && !isRetryDue {
+	if ownStore.Generation == a.checkedGeneration && !isRetryDue {
 		return
 	}
 
 	a.startBackgroundJob(&a.rightsJob, time.Minute, storeTimeout, func(ctx context.Context) func() {
-		versioned, err := archive.CheckRights(ctx, own.Store, own.Policy.Archive, a.Identity.Pod+"/"+own.Origin)
+		versioned, err := archive.CheckRights(
+			ctx, ownStore.Store, ownStore.Policy.Archive, a.Identity.Pod+"/"+ownStore.Origin,
+		)
 
 		return func() {
-			a.checkedGeneration = own.Generation
-			a.access = backup.Access{Checked: true, Origin: own.Origin, Versioned: versioned}
+			a.checkedGeneration = ownStore.Generation
+			a.access = backup.Access{Checked: true, Origin: ownStore.Origin, Versioned: versioned}
 
 			// An object lock is no lack of rights. It protects every new object, and expires.
 			reason := store.ReasonOf(err)
@@ -54,7 +57,7 @@ func (a *archiver) checkRightsIfDue() {
 			}
 			if errors.Is(err, store.ErrCannotDelete) && reason == store.ReasonDenied {
 				a.access.Problem.Reason = backup.ReasonDeleteRefused
-				a.rightsJob.next = a.monotonicNow() + time.Hour
+				a.rightsJob.dueAt = a.monotonicNow() + time.Hour
 			}
 		}
 	})

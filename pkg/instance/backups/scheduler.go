@@ -70,15 +70,15 @@ type Seeding interface {
 type Scheduler struct {
 	*local.Server
 
-	site     *spool.Site
-	deps     Deps
-	tasks    *task.Queue
-	failures *prometheus.CounterVec
-	timeline timelineCache
-	// published is what other goroutines read.
-	published atomic.Pointer[report]
-	// uncompressed is true once the edition has refused compression.
-	uncompressed atomic.Bool
+	site           *spool.Site
+	deps           Deps
+	tasks          *task.Queue
+	failureCounter *prometheus.CounterVec
+	timeline       timelineCache
+	// publishedReport is what other goroutines read.
+	publishedReport atomic.Pointer[report]
+	// editionLacksCompression is true once the edition has refused compression.
+	editionLacksCompression atomic.Bool
 	// surveySession is the session that is kept open between two surveys, or nil.
 	surveySession atomic.Pointer[mssql.Conn]
 
@@ -87,11 +87,11 @@ type Scheduler struct {
 	wake   local.Wake
 
 	// Only the loop uses the remaining fields.
-	workers     sync.WaitGroup
-	policy      backup.Policy
-	nextPolicy  time.Duration
-	serverState serverState
-	archiver    *archiver
+	workers          sync.WaitGroup
+	policy           backup.Policy
+	nextPolicyReadAt time.Duration
+	serverState      serverState
+	archiver         *archiver
 	// setCount counts the backups of this run.
 	setCount int
 	// workerCount counts the workers of this run.
@@ -103,18 +103,19 @@ type Scheduler struct {
 // NewScheduler returns a scheduler whose loops the caller starts.
 func NewScheduler(server *local.Server, site *spool.Site, deps Deps) *Scheduler {
 	return &Scheduler{
-		Server:   server,
-		site:     site,
-		deps:     deps,
-		tasks:    task.NewQueue(),
-		failures: newFailures(),
-		wake:     local.NewWake(),
+		Server:         server,
+		site:           site,
+		deps:           deps,
+		tasks:          task.NewQueue(),
+		failureCounter: newFailureCounter(),
+		wake:           local.NewWake(),
 	}
 }
 
-// Loop schedules backups until ctx ends.
+// Loop runs the scheduler until ctx ends. It does one step after another, and sleeps in between until the next step is
+// due or another goroutine wakes it.
 func (s *Scheduler) Loop(ctx context.Context) {
-	defer s.keepSurveySession(nil)
+	defer s.replaceSurveySession(nil) // This closes the session that is kept open.
 	defer s.workers.Wait()
 	timer := time.NewTimer(shortPause)
 	defer timer.Stop()
@@ -130,7 +131,8 @@ func (s *Scheduler) Loop(ctx context.Context) {
 	}
 }
 
-// postToLoop has the loop call f in its next step. Any goroutine may call it.
+// postToLoop queues f for the scheduler's loop, and wakes the loop. Only the loop may change the scheduler's state, so
+// other goroutines use this to do so.
 func (s *Scheduler) postToLoop(f func()) {
 	s.mu.Lock()
 	s.posted = append(s.posted, f)
@@ -138,7 +140,9 @@ func (s *Scheduler) postToLoop(f func()) {
 	s.wake.Signal()
 }
 
-// runStep runs one iteration of the loop, and returns the pause before the next one.
+// runStep runs one iteration of the scheduler's loop: it refreshes the policy and the server's state, calls the
+// functions that other goroutines have posted, and starts the work that is due. It returns the pause before the next
+// iteration.
 func (s *Scheduler) runStep(ctx context.Context) time.Duration {
 	s.followPolicy(ctx)
 	s.updateServerState()
@@ -158,9 +162,9 @@ func (s *Scheduler) runStep(ctx context.Context) time.Duration {
 // has changed. The workers of the old archiver finish first, so that two archivers never use the spool at
 // the same time.
 func (s *Scheduler) followPolicy(ctx context.Context) {
-	mustApply := s.monotonicNow() >= s.nextPolicy || s.archiver == nil
+	mustApply := s.monotonicNow() >= s.nextPolicyReadAt || s.archiver == nil
 	if mustApply {
-		s.nextPolicy = s.monotonicNow() + policyInterval
+		s.nextPolicyReadAt = s.monotonicNow() + policyInterval
 		s.policy = backup.Policy{Mode: backup.ModeExternal}
 
 		if policy := s.site.Policy(); policy != nil {
@@ -172,6 +176,7 @@ func (s *Scheduler) followPolicy(ctx context.Context) {
 		s.archiver.shutDown()
 	}
 
+	// An archiver that was shut down is replaced once its last worker has ended.
 	if s.archiver == nil || (s.archiver.ctx.Err() != nil && s.archiver.pendingWorkers == 0) {
 		s.archiver = newArchiver(ctx, s)
 		mustApply = true
@@ -192,8 +197,8 @@ func (s *Scheduler) monotonicNow() time.Duration { return s.Clock.Now().Mono }
 // now returns the wall clock in UTC, with the precision of a manifest.
 func (s *Scheduler) now() time.Time { return s.Clock.Now().Wall.UTC().Truncate(time.Millisecond) }
 
-// newID returns the ID for a new backup. The nonce of this run of the instance manager makes it unique without a source
-// of randomness, which the simulation cannot replay.
+// newID returns a unique ID for a new backup: a short hash of the pod, this run of the instance manager, and a counter.
+// It uses no random numbers, because the simulation could not replay them.
 func (s *Scheduler) newID() string {
 	s.setCount++
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%s/%d", s.Run.PodUID, s.Run.Nonce, s.setCount))

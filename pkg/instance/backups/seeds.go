@@ -11,20 +11,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// maxLarge bounds the databases that a replica restores from the store.
-const maxLarge = 50
+// maxSeedsFromStore bounds the databases that a replica restores from the store.
+const maxSeedsFromStore = 50
 
-// Seeds says how other replicas are to get the databases of the group. It is empty on a secondary.
+// Seeds returns the primary's instructions for seeding: which databases secondaries must restore from the store, and
+// which seedings must stop. The result is empty on a secondary.
 func (s *Scheduler) Seeds() ag.Seeds {
-	if published := s.published.Load(); published != nil && published.primary {
+	if published := s.publishedReport.Load(); published != nil && published.builtAsPrimary {
 		return published.seeds
 	}
 
 	return ag.Seeds{}
 }
 
-// computeSeeds lists the databases whose seeding must stop, and the largest databases of the group, which secondaries
-// restore from the store.
+// computeSeeds returns two lists for the seeding of secondaries. Stopped has the databases whose seeding must stop
+// before it fills their log. FromStore has the largest databases of the group, which secondaries restore from the
+// backup store instead of being seeded over the network.
 func (a *archiver) computeSeeds(situation rules.Situation) ag.Seeds {
 	largestFirst := slices.SortedStableFunc(slices.Values(a.databases), func(x, y *database) int {
 		return cmp.Compare(y.DataBytes, x.DataBytes)
@@ -39,7 +41,7 @@ func (a *archiver) computeSeeds(situation rules.Situation) ag.Seeds {
 
 		isBackedUp := a.isManaged() && db.skipReason == ""
 		isCandidate := isBackedUp && db.Grouped && !a.Config.Containment().System(db.Name)
-		if isCandidate && db.DataBytes > agops.MaxSizeWithoutConsent && len(seeds.FromStore) < maxLarge {
+		if isCandidate && db.DataBytes > agops.MaxSizeWithoutConsent && len(seeds.FromStore) < maxSeedsFromStore {
 			seeds.FromStore = append(seeds.FromStore, ag.WantedCopy{Name: db.Name, Family: db.Family})
 		}
 	}

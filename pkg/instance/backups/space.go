@@ -25,17 +25,18 @@ type spaceBudget struct {
 	forecast rules.Forecast
 	// reserve is the number of bytes that must stay free on the volume of the spool.
 	reserve int64
-	// expected is the estimate of checkSpace. The worker sets it.
-	expected rules.Cost
-	// sizes has, for each volume that is too small, the size that it would need. The worker sets it.
-	sizes map[string]int64
-	// admitted is true once checkSpace has passed. Until then there is nothing to cancel, or to learn from.
-	admitted atomic.Bool
+	// expectedCost is the estimate of checkSpace. The worker sets it.
+	expectedCost rules.Cost
+	// neededVolumeSizes has, for each volume that is too small, the size that it would need. The worker sets it.
+	neededVolumeSizes map[string]int64
+	// passedSpaceCheck is true once checkSpace has passed. Until then there is nothing to cancel, or to learn from.
+	passedSpaceCheck atomic.Bool
 	// costAtCancel is set by the loop when it cancels the backup for lack of space.
 	costAtCancel rules.Cost
 }
 
-// checkSpace estimates what a data backup needs, and returns an error if the transaction log or a volume is too small.
+// checkSpace estimates the space that a full or differential backup needs, and returns an error if the transaction log
+// or a volume is too small. It records the estimate in job, and the size that each too small volume would need.
 func (a *archiver) checkSpace(ctx context.Context, conn mssql.Conn, job *job) error {
 	volumes, err := a.site.Volumes()
 	if err != nil {
@@ -51,25 +52,26 @@ func (a *archiver) checkSpace(ctx context.Context, conn mssql.Conn, job *job) er
 		}
 	}
 
-	job.expected = job.forecast.Cost(pages*pageBytes, a.willCompress(ctx, conn, job))
-	job.sizes = map[string]int64{}
+	job.expectedCost = job.forecast.Cost(pages*pageBytes, a.willCompress(ctx, conn, job))
+	job.neededVolumeSizes = map[string]int64{}
 
 	var refusal error
 
 	// The transaction log cannot be truncated during the backup, so it must be able to grow.
 	log := job.facts.Log
-	logGrowth := min(job.expected.Log, max(0, log.Limit-log.Size))
+	logGrowth := min(job.expectedCost.Log, max(0, log.Limit-log.Size))
 
-	if logGrowth < job.expected.Log && job.forecast.Least.Takes > 0 {
+	if logGrowth < job.expectedCost.Log && job.forecast.Least.Takes > 0 {
 		refusal = &explainedError{
 			reason: rules.ReasonLogFull,
 			message: fmt.Sprintf("during %s its transaction log needs about %s, and its files allow %s",
-				job, humanize.Size(log.Size+job.expected.Log), humanize.Size(log.Limit)),
+				job, humanize.Size(log.Size+job.expectedCost.Log), humanize.Size(log.Limit)),
 			remedy: enlargeLog,
 		}
 	}
 
-	need := spool.Need{v1alpha1.VolumeBackup: job.expected.File, v1alpha1.VolumeLog: logGrowth}
+	// The backup file and the growth of the log must fit, whether or not they share a volume.
+	need := spool.Need{v1alpha1.VolumeBackup: job.expectedCost.File, v1alpha1.VolumeLog: logGrowth}
 	reserve := spool.Need{v1alpha1.VolumeBackup: job.reserve}
 
 	for _, volume := range []v1alpha1.VolumeKind{
@@ -80,7 +82,7 @@ func (a *archiver) checkSpace(ctx context.Context, conn mssql.Conn, job *job) er
 		available := volumes[volume].Free - reserve.BytesOn(volumes, volume)
 
 		if needed > available {
-			job.sizes[string(volume)] = volumes[volume].Total + needed - available
+			job.neededVolumeSizes[string(volume)] = volumes[volume].Total + needed - available
 			refusal = &explainedError{
 				reason: rules.ReasonNoSpace,
 				message: fmt.Sprintf("%s needs about %s on the %s volume of %s, which has %s to spare",
@@ -90,14 +92,15 @@ func (a *archiver) checkSpace(ctx context.Context, conn mssql.Conn, job *job) er
 		}
 	}
 
-	job.admitted.Store(refusal == nil)
+	job.passedSpaceCheck.Store(refusal == nil)
 
 	return refusal
 }
 
-// willCompress reports whether a backup can be expected to be smaller than its pages.
+// willCompress reports whether SQL Server will compress a backup, which the estimate of its size depends on. Some
+// editions cannot compress, and older versions do not compress a database with TDE.
 func (a *archiver) willCompress(ctx context.Context, conn mssql.Conn, job *job) bool {
-	if a.uncompressed.Load() {
+	if a.editionLacksCompression.Load() {
 		return false
 	}
 
@@ -110,8 +113,8 @@ func (a *archiver) willCompress(ctx context.Context, conn mssql.Conn, job *job) 
 	return len(rows) > 0 && compressesTDE(rows[0].Text("product_version"))
 }
 
-// compressesTDE reports whether a version compresses the backups of a database with TDE without being given a
-// MAXTRANSFERSIZE, as those from 2019 CU5 on do.
+// compressesTDE reports whether a version of SQL Server compresses the backups of a database with TDE by default. That
+// is so from 2019 CU5 on; earlier versions need the option MAXTRANSFERSIZE.
 func compressesTDE(version string) bool {
 	const major2019, buildCU5 = 15, 4043
 
@@ -125,10 +128,11 @@ func compressesTDE(version string) bool {
 
 const enlargeLog = "enlarge the log file or its MAXSIZE, or schedule the backup for a time with fewer writes"
 
-// watchSpace cancels running data backups, and evicts those in the spool, when they take space that the
-// server needs for its writes.
-func (a *archiver) watchSpace() {
-	if a.dataJob() == nil && a.dataEntry() == nil {
+// freeSpaceForWrites keeps full and differential backups from taking the space that the server needs for its writes. It
+// cancels a running backup when the volume or the transaction log is nearly full. It also deletes finished backups that
+// still wait in the spool, if their space is needed.
+func (a *archiver) freeSpaceForWrites() {
+	if a.runningDataBackup() == nil && a.oldestSpooledDataBackup() == nil {
 		return
 	}
 
@@ -140,12 +144,12 @@ func (a *archiver) watchSpace() {
 
 	for _, job := range a.jobs {
 		isAlreadyCanceled := job.costAtCancel.Takes > 0
-		if !job.admitted.Load() || isAlreadyCanceled {
+		if !job.passedSpaceCheck.Load() || isAlreadyCanceled {
 			continue
 		}
 
 		switch {
-		case isMeasured && space.Free < rules.Reserve(space.Total, a.active):
+		case isMeasured && space.Free < rules.Reserve(space.Total, a.scheduledDatabases):
 			a.cancelForLackOfSpace(job, &explainedError{
 				reason:  rules.ReasonNoSpace,
 				message: job.String() + " was canceled before it filled the volume",
@@ -160,45 +164,48 @@ func (a *archiver) watchSpace() {
 		}
 	}
 
-	for _, entry := range a.entries {
+	for _, entry := range a.spooledBackups {
 		if entry.set.Kind == chain.Log || !entry.isFinished() {
 			continue
 		}
 
-		if entry.evicted || (isMeasured && rules.MustEvictFromSpool(entry.bytes, situation, a.active)) {
-			a.evictEntry(entry)
+		if entry.evicted || (isMeasured && rules.MustEvictFromSpool(entry.bytes, situation, a.scheduledDatabases)) {
+			a.evictFromSpool(entry)
 		}
 	}
 }
 
-// cancelForLackOfSpace cancels a backup, and records its cost for the next estimate. The duration is extrapolated from
-// the progress, which counts as at least 10%. The size is not, because SQL Server allocates a compressed
-// file in advance.
-func (a *archiver) cancelForLackOfSpace(job *job, why *explainedError) {
+// cancelForLackOfSpace cancels a running backup. It first records in job how long the backup would have taken and how
+// large its file is, so that the estimate for the next attempt is high enough.
+func (a *archiver) cancelForLackOfSpace(job *job, cause *explainedError) {
+	// The duration is extrapolated from the progress, which counts as at least 10%.
 	job.costAtCancel.Takes = (a.monotonicNow() - job.began) * 100 / time.Duration(max(job.percent, 10))
-	files, _ := a.site.Disk.List(a.folder) // without them, the estimate grows from the last one
+
+	// The size is not extrapolated, because SQL Server allocates a compressed file in advance.
+	files, _ := a.site.Disk.List(a.spoolFolder) // without them, the estimate grows from the last one
 	for _, file := range files {
 		if file.Name == path.Base(a.dataFile(job.set)) {
 			job.costAtCancel.File = file.Bytes
 		}
 	}
 
-	job.cancel(why)
+	job.cancel(cause)
 }
 
-// evictEntry deletes a data backup from the spool to free its space. The log chain does not depend on it. If the backup
-// is being uploaded, this call only cancels the upload, and a later call deletes the backup.
-func (a *archiver) evictEntry(entry *entry) {
+// evictFromSpool deletes a full or differential backup from the spool to free its space, and records the backup as
+// failed. The log chain does not depend on it. If the backup is being uploaded, this call only cancels the upload, and
+// a later call deletes it.
+func (a *archiver) evictFromSpool(entry *spooledBackup) {
 	entry.evicted = true
 	if entry.stopUpload != nil {
 		entry.stopUpload()
 	}
 
-	if entry.busy {
+	if entry.isInUse {
 		return
 	}
 
-	entry.busy = true
+	entry.isInUse = true
 	set := entry.set
 	a.startWorker(storeTimeout, func(context.Context) func() {
 		a.removeFromSpool(set)
@@ -217,19 +224,19 @@ func (a *archiver) evictEntry(entry *entry) {
 				db.DataFailure.Record(a.now(), explained.reason, explained.message, explained.remedy)
 			}
 
-			a.failures.WithLabelValues(kindLabel(set.Kind), explained.reason).Inc()
+			a.failureCounter.WithLabelValues(kindLabel(set.Kind), explained.reason).Inc()
 			a.Log.Warn("Backup was deleted from the spool to make room", "database", set.Database, "set", set.ID)
-			a.dropEntry(entry)
+			a.forgetSpooledBackup(entry)
 			a.recordRequestResult(entry.request, chain.Set{}, explained)
 		}
 	})
 }
 
-// neededSizes returns, for each volume that is too small for the backups, the size that it would need. It is the value
-// of [backup.Summary.NeededSizes].
+// neededSizes returns, for each volume that is too small for the backups, the size in bytes that it would need. The
+// operator uses these sizes to expand the volumes.
 func (a *archiver) neededSizes(situation rules.Situation) map[string]int64 {
 	sizes := map[string]int64{}
-	spoolVolume := string(a.space.VolumeFor(v1alpha1.VolumeBackup))
+	spoolVolume := string(a.volumes.VolumeFor(v1alpha1.VolumeBackup))
 	for _, db := range a.databases {
 		for kind, size := range db.neededSizes {
 			sizes[kind] = max(sizes[kind], size)

@@ -14,58 +14,61 @@ import (
 // Reading it lists the database's whole history, so no backup waits for the reading or fails with it.
 type spanReading struct {
 	archive.Span
-	readJob backgroundJob
-	wanted  bool
-	failure rules.Failure
+	readJob      backgroundJob
+	needsReading bool
+	failure      rules.Failure
 }
 
-// beginSpans starts reading the spans that are out of date.
-func (a *archiver) beginSpans() {
+// beginSpanReadings starts to read, for each database where it is out of date, the span of time to which the database
+// can be restored. The status shows that span.
+func (a *archiver) beginSpanReadings() {
 	for _, db := range a.databases {
-		canRead := db.span.wanted && a.runningReadings < maxParallelReadings && db.HasLogs()
+		canRead := db.span.needsReading && a.runningReadings < maxParallelReadings && db.HasLogs()
 		if canRead && !db.span.failure.IsBackingOff(a.now()) && a.isDue(&db.span.readJob) {
 			a.readSpan(db)
 		}
 	}
 }
 
-// readSpan reads, in a worker, the restorable span of a database and the certificates that its history needs.
+// readSpan reads from the archive, in a worker, the span of time to which a database can be restored. It also reads
+// which certificates its backups need, and whether the group has another database of the same name. A failure holds up
+// no backup, and is retried later.
 func (a *archiver) readSpan(db *database) {
 	arch := a.archive
 	id := a.archiveIdentityOf(db)
-	damaged := db.damaged
+	damaged := db.damagedObjects
 	lastLossAt := db.Lost
 
 	a.runningReadings++
-	db.span.wanted = false
-	readUses := a.readCertificateUsesWork(db)
+	db.span.needsReading = false
+	readCertificateUses := a.readCertificateUsesWork(db)
 
 	a.startBackgroundJob(&db.span.readJob, 0, storeTimeout, func(ctx context.Context) func() {
 		span, err := arch.Span(ctx, id, damaged)
 
-		besideGroup := false
+		groupHasSameName := false
 		if err == nil {
-			besideGroup, err = arch.IsBesideGroup(ctx, id, time.Time{})
+			groupHasSameName, err = arch.IsBesideGroup(ctx, id, time.Time{})
 		}
 
-		recordUses := func() {}
+		recordCertificateUses := func() {}
 		if err == nil {
-			recordUses, err = readUses(ctx)
+			recordCertificateUses, err = readCertificateUses(ctx)
 		}
 
 		return func() {
 			a.runningReadings--
-			recordUses()
+			recordCertificateUses()
 			a.LogOnce("backups: restorable time of "+id.Name, err)
 
 			switch {
 			case err != nil:
 				db.span.Span = archive.Span{}
-				db.span.wanted = true
+				db.span.needsReading = true
 				db.span.failure.Record(a.now(), "", "", "") // This only delays the next attempt.
 			case db.Lost.Equal(lastLossAt): // A loss that was found during the reading makes the result invalid.
 				db.span.Span = span
-				db.BesideGroup = besideGroup && !a.serverState.primary
+				db.BesideGroup = groupHasSameName && !a.serverState.isPrimary
 				db.span.failure = rules.Failure{}
 			}
 

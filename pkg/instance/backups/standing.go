@@ -17,8 +17,8 @@ import (
 type serverState struct {
 	// serving is true if the server accepts logins, and stopping is true once it was told to stop.
 	serving, stopping bool
-	// primary is true if the server last reported the role PRIMARY.
-	primary bool
+	// isPrimary is true if the server last reported the role PRIMARY.
+	isPrimary bool
 	// hasAuthority is true if the server can also prove that it is the primary, and so may begin backups of the group's
 	// databases.
 	hasAuthority bool
@@ -44,7 +44,9 @@ const (
 	disruptionTimeout = time.Minute
 )
 
-// updateServerState refreshes serverState from memory. It uses the disk only once, when the role changes.
+// updateServerState refreshes the facts that decide whether backups may run: whether the server is up and healthy,
+// whether a shutdown or a failover is in progress, and whether it is provably the primary. It reads them from memory,
+// and uses the disk only when the role changes.
 func (s *Scheduler) updateServerState() {
 	facts := s.View.Snapshot()
 	leaseState := s.deps.LeaseState()
@@ -53,7 +55,7 @@ func (s *Scheduler) updateServerState() {
 
 	server.serving = facts.Accepted && facts.Serving()
 	server.stopping = facts.Phase != local.PhaseRunning && facts.Phase != local.PhaseStarting
-	server.primary = facts.LastRole == ag.RolePrimary
+	server.isPrimary = facts.LastRole == ag.RolePrimary
 
 	if disruption := describeDisruption(facts, leaseState); disruption != server.disruption {
 		server.disruption = disruption
@@ -65,6 +67,8 @@ func (s *Scheduler) updateServerState() {
 		server.healthyAt = now.Mono
 	}
 
+	// In a group without a Lease, a file records this server's last epoch as the primary. Once another replica is the
+	// primary, that epoch is no longer the group's last one.
 	becameSecondary := facts.LastRole != server.role && facts.LastRole == ag.RoleSecondary
 	if becameSecondary && !s.HasLease() {
 		s.LogOnce("note of the last term", s.site.Disk.Remove(lastTermFile))
@@ -72,8 +76,9 @@ func (s *Scheduler) updateServerState() {
 
 	server.role = facts.LastRole
 
+	// Begin, keep or end this server's term as the primary.
 	switch {
-	case server.primary:
+	case server.isPrimary:
 		s.updatePrimaryTerm(leaseState, now)
 	case facts.LocalKnown:
 		// The role was read at most one query timeout before its result was received.
@@ -84,6 +89,7 @@ func (s *Scheduler) updateServerState() {
 		server.lastNotPrimaryAt = now.Wall.Add(-policyInterval)
 	}
 
+	// Backups of the group's databases need a recent proof of authority, if the group has a Lease.
 	proof := leaseState.Proof
 	hasFreshProof := proof.Valid &&
 		s.policy.ArchiveEpoch(proof.Epoch) == server.primaryTerm.Epoch &&
@@ -92,7 +98,8 @@ func (s *Scheduler) updateServerState() {
 	server.hasAuthority = isKnownPrimary && (hasFreshProof || !s.HasLease())
 }
 
-// describeDisruption names the shutdown or the change of primary that is in progress, or returns "".
+// describeDisruption returns "the server stops" or "the primary changes" while that is in progress, and otherwise "".
+// Backups must not delay either.
 func describeDisruption(facts local.Facts, leaseState lease.State) string {
 	switch {
 	case facts.Phase != local.PhaseRunning && facts.Phase != local.PhaseStarting:
@@ -106,47 +113,51 @@ func describeDisruption(facts local.Facts, leaseState lease.State) string {
 	return ""
 }
 
-// updatePrimaryTerm sets primaryTerm on a server that is the primary. It begins a new term after a promotion or a new
-// grant, and otherwise keeps the current one.
+// updatePrimaryTerm keeps track of the term of a server that is the primary. After a promotion or a new grant it begins
+// a new term, with its epoch and its start time. Otherwise it keeps the current one. The archive files the group's
+// backups by term.
 func (s *Scheduler) updatePrimaryTerm(leaseState lease.State, now lease.Instant) {
 	server := &s.serverState
-	next := chain.Term{Replica: s.Identity.Pod, Run: s.Run.Nonce, Since: server.lastNotPrimaryAt}
+	newTerm := chain.Term{Replica: s.Identity.Pod, Run: s.Run.Nonce, Since: server.lastNotPrimaryAt}
 
 	switch {
 	case !s.HasLease() && server.primaryTerm.Epoch != 0:
-		return
+		return // The current term continues.
 	case !s.HasLease():
 		// Without grants to count, the epoch is the Unix time of the promotion.
-		next.PreviousEpoch = s.readLastEpoch()
-		next.Epoch = max(now.Wall.Unix(), next.PreviousEpoch+1)
+		newTerm.PreviousEpoch = s.readLastEpoch()
+		newTerm.Epoch = max(now.Wall.Unix(), newTerm.PreviousEpoch+1)
 	case leaseState.GrantedEpoch == 0 || leaseState.Record == nil:
+		// There is no term without a grant.
 		server.primaryTerm = chain.Term{}
 		return
 	case s.policy.ArchiveEpoch(leaseState.GrantedEpoch) == server.primaryTerm.Epoch:
+		// The current term continues. The Lease may show only now that it began with a forced failover.
 		server.primaryTerm.Forced = server.primaryTerm.Forced || isForcedGrant(leaseState)
 		return
 	default:
-		next.Epoch = s.policy.ArchiveEpoch(leaseState.GrantedEpoch)
-		next.Forced = isForcedGrant(leaseState)
+		// A new grant begins a new term.
+		newTerm.Epoch = s.policy.ArchiveEpoch(leaseState.GrantedEpoch)
+		newTerm.Forced = isForcedGrant(leaseState)
 
 		// Every primary has a grant, so no other primary can lie between two consecutive epochs. Later,
 		// completeTermFromLease skips the grants that are proven to have had no primary.
 		if leaseState.GrantedEpoch > 1 {
-			next.PreviousEpoch = next.Epoch - 1
+			newTerm.PreviousEpoch = newTerm.Epoch - 1
 		}
 
 		// The time is unknown if the role has not changed since the last grant, or was not seen before this grant.
-		if next.Since.IsZero() {
-			next.Since = now.Wall.Add(leaseState.GrantedAt - now.Mono - leaseState.Timing.ProofValidity)
+		if newTerm.Since.IsZero() {
+			newTerm.Since = now.Wall.Add(leaseState.GrantedAt - now.Mono - leaseState.Timing.ProofValidity)
 		}
 	}
 
-	if next.Since.IsZero() {
-		next.Since = leaseState.StartedAt
+	if newTerm.Since.IsZero() {
+		newTerm.Since = leaseState.StartedAt
 	}
 
-	next.Since = next.Since.UTC().Truncate(time.Millisecond)
-	server.primaryTerm = next
+	newTerm.Since = newTerm.Since.UTC().Truncate(time.Millisecond)
+	server.primaryTerm = newTerm
 	server.primaryTermSeenAt = now.Mono
 	server.lastNotPrimaryAt = time.Time{}
 }
@@ -168,7 +179,8 @@ func isForcedGrant(leaseState lease.State) bool {
 // when the server follows another one. Without it, the term before a promotion is unknown.
 const lastTermFile = spool.TermFolder + "/last"
 
-// readLastEpoch returns the epoch in lastTermFile, or zero.
+// readLastEpoch returns the epoch in which this server was last the primary of a group without a Lease. It reads the
+// epoch from a file, and returns zero if the file is missing or damaged.
 func (s *Scheduler) readLastEpoch() int64 {
 	text, _ := s.site.Disk.Read(lastTermFile) // a missing or damaged note proves nothing
 	epoch, _ := strconv.ParseInt(string(text), 10, 64)
@@ -182,9 +194,9 @@ func (s *Scheduler) ownsArchive() bool {
 	return s.Config.Group == "" || s.serverState.primaryTerm.Epoch != 0
 }
 
-// mayBegin reports whether the server's state allows a backup of a kind to begin now. grouped says whether the database
-// is in the availability group.
-func (s *Scheduler) mayBegin(kind chain.Kind, grouped bool) bool {
+// mayBeginBackup reports whether the server's state allows a backup to begin now. The server must be up, with no
+// failover or shutdown in progress or expected. For a database in the group, it must also be provably the primary.
+func (s *Scheduler) mayBeginBackup(kind chain.Kind, isInGroup bool) bool {
 	server := s.serverState
 
 	// A backup must not delay a failover or a shutdown (B4), but log backups resume if a failover is blocked.
@@ -196,7 +208,7 @@ func (s *Scheduler) mayBegin(kind chain.Kind, grouped bool) bool {
 	// A failover may follow a failed health check. If none does, backups matter all the more.
 	expectsNoFailover := !server.unhealthy || s.monotonicNow()-server.healthyAt >= disruptionTimeout
 	isStable := isUndisrupted && expectsNoFailover
-	isAuthorized := !grouped || server.hasAuthority
+	isAuthorized := !isInGroup || server.hasAuthority
 
 	return server.serving && isStable && isAuthorized
 }

@@ -20,8 +20,8 @@ const (
 	// the mode External.
 	surveyInterval         = 30 * time.Second
 	externalSurveyInterval = 5 * time.Minute
-	// surveyShare is the least ratio of the pause after a survey to the survey's duration.
-	surveyShare = 20
+	// pausePerSurveyDuration is the least ratio of the pause after a survey to the survey's duration.
+	pausePerSurveyDuration = 20
 	// joinTimeout is how long a new database outside the group waits for its first backup, because it
 	// may be about to join.
 	joinTimeout  = time.Minute
@@ -33,18 +33,19 @@ type inventory struct {
 	surveyJob backgroundJob
 	// surveysBegun counts the surveys, and so numbers them from 1.
 	surveysBegun int
-	// currentSurvey is the number of the survey that the other fields are from. It is 0 while they are out of date.
-	currentSurvey int
+	// currentSurveyNumber is the number of the survey that the other fields are from. It is 0 while they
+	// are out of date.
+	currentSurveyNumber int
 	// surveyedScope is the role in which that survey began.
 	surveyedScope surveyScope
 	// databases are in the server's order.
-	databases []*database
-	byName    map[string]*database
-	// active are the databases that get scheduled backups.
-	active      []*rules.Database
-	ignoresCase bool
-	slots       rules.Slots
-	space       spool.Volumes
+	databases       []*database
+	databasesByName map[string]*database
+	// scheduledDatabases are the databases that get scheduled backups.
+	scheduledDatabases []*rules.Database
+	ignoresCase        bool
+	slots              rules.Slots
+	volumes            spool.Volumes
 	// temporarilySkipped names the databases that are not active for a short time, because they are being replaced or
 	// are about to join the group.
 	temporarilySkipped []string
@@ -52,12 +53,13 @@ type inventory struct {
 
 // surveyScope is the server's role and epoch, which decide which databases a survey covers.
 type surveyScope struct {
-	primary bool
-	epoch   int64
+	asPrimary bool
+	epoch     int64
 }
 
+// currentScope returns the server's role and epoch, which decide which databases a survey covers.
 func (s *Scheduler) currentScope() surveyScope {
-	return surveyScope{primary: s.serverState.primary, epoch: s.serverState.primaryTerm.Epoch}
+	return surveyScope{asPrimary: s.serverState.isPrimary, epoch: s.serverState.primaryTerm.Epoch}
 }
 
 // database is a database of this server. When a database is renamed, joins the group or is recreated, it
@@ -67,11 +69,12 @@ type database struct {
 	id int64
 	// skipReason says why the database gets no scheduled backups, or is empty.
 	skipReason string
-	// restored is true for a copy that was restored for inspection. examined is true once that has been checked.
-	restored, examined bool
-	// nextLogFromSurvey and nextDataFromSurvey are the numbers of the first surveys that show the effect of the last
-	// log backup and the last data backup. The next backup of that kind waits for that survey.
-	nextLogFromSurvey, nextDataFromSurvey int
+	// isRestoredCopy is true for a copy that was restored for inspection. wasCheckedForCopy is true once
+	// that has been checked.
+	isRestoredCopy, wasCheckedForCopy bool
+	// minSurveyForLogBackup and minSurveyForDataBackup are the numbers of the first surveys that show the effect of the
+	// last log backup and the last data backup. The next backup of that kind waits for that survey.
+	minSurveyForLogBackup, minSurveyForDataBackup int
 	// neededSizes has the sizes in the [spaceBudget] of the last data backup.
 	neededSizes map[string]int64
 	archiveReading
@@ -79,36 +82,37 @@ type database struct {
 
 // surveyResult is the result of a survey.
 type surveyResult struct {
-	at          time.Time
-	databases   []surveyedDatabase
-	ignoresCase bool
-	space       spool.Volumes
-	ignored     []string
+	at               time.Time
+	databases        []surveyedDatabase
+	ignoresCase      bool
+	volumes          spool.Volumes
+	ignoredDatabases []string
 	// utcOffset is how far the server's clock is ahead of UTC.
 	utcOffset time.Duration
 }
 
 type surveyedDatabase struct {
 	rules.Facts
-	id                 int64
-	restored, examined bool
-	percent            int
+	id                                int64
+	isRestoredCopy, wasCheckedForCopy bool
+	backupPercent                     int
 }
 
-// surveyIfDue starts a survey when one is due. It first marks the inventory as out of date if the server is down, or if
-// its role has changed.
+// surveyIfDue starts a survey, which reads the state of the server's databases in a worker, if one is due. Backups are
+// planned from the last survey, so that one is first marked as out of date if the server is down or its role has
+// changed.
 func (a *archiver) surveyIfDue() {
 	scope := a.currentScope()
 
-	scopeHasChanged := scope != a.surveyedScope && a.currentSurvey != 0
+	scopeHasChanged := scope != a.surveyedScope && a.currentSurveyNumber != 0
 	if !a.serverState.serving || scopeHasChanged {
-		a.needsReplan = a.needsReplan || a.currentSurvey != 0
-		a.currentSurvey = 0
-		a.surveyJob.next = 0
+		a.needsReplan = a.needsReplan || a.currentSurveyNumber != 0
+		a.currentSurveyNumber = 0 // No survey is current.
+		a.surveyJob.dueAt = 0
 	}
 
 	// A survey must not delay a promotion either, so it waits whenever a log backup would.
-	if !a.mayBegin(chain.Log, false) || !a.isDue(&a.surveyJob) {
+	if !a.mayBeginBackup(chain.Log, false) || !a.isDue(&a.surveyJob) {
 		return
 	}
 
@@ -122,50 +126,51 @@ func (a *archiver) surveyIfDue() {
 	}
 
 	query := tsql.BackupSurvey{
-		Grouped:  scope.primary,
+		Grouped:  scope.asPrimary,
 		Closed:   a.policy.Mode != backup.ModeExternal,
-		Progress: a.dataJob() != nil,
+		Progress: a.runningDataBackup() != nil,
 	}
-	ordinary := a.ordinaryDatabases()
+	knownNonCopies := a.familiesOfNonCopies()
 
 	a.startBackgroundJob(&a.surveyJob, pause, 2*statementTimeout, func(ctx context.Context) func() {
-		result, err := a.readServer(ctx, query, ordinary)
+		result, err := a.readServer(ctx, query, knownNonCopies)
 
 		return func() {
 			a.recordProblem(reasonSurvey, backup.SeverityNote, "cannot read which databases need backups", "", err)
 
-			a.currentSurvey = 0
+			a.currentSurveyNumber = 0
 			if err != nil {
-				a.surveyJob.next = a.monotonicNow() + rules.FirstPause
+				a.surveyJob.dueAt = a.monotonicNow() + rules.FirstPause
 				return
 			}
 
 			a.replaceInventory(result, scope)
-			a.currentSurvey = number
+			a.currentSurveyNumber = number
 			a.surveyedScope = scope
 			a.paceSurveys(a.monotonicNow() - began)
 		}
 	})
 }
 
-// paceSurveys sets the time of the next survey. It lengthens the pause after a slow survey, but never beyond the next
-// scheduled time for log backups.
-func (a *archiver) paceSurveys(took time.Duration) {
-	if a.surveyJob.next == 0 { // Another survey was requested during this one.
+// paceSurveys sets when the server's databases are surveyed next. A slow survey gets a longer pause, so that surveys
+// put little load on the server. The pause always ends by the time that the next log backups are due.
+func (a *archiver) paceSurveys(surveyDuration time.Duration) {
+	if a.surveyJob.dueAt == 0 { // Another survey was requested during this one.
 		return
 	}
 
-	a.surveyJob.next = max(a.surveyJob.next, a.monotonicNow()+surveyShare*took)
+	a.surveyJob.dueAt = max(a.surveyJob.dueAt, a.monotonicNow()+pausePerSurveyDuration*surveyDuration)
 	if a.isManaged() && !a.slots.Next.IsZero() {
-		a.surveyJob.next = min(a.surveyJob.next, a.monotonicNow()+a.slots.Next.Sub(a.now()))
+		a.surveyJob.dueAt = min(a.surveyJob.dueAt, a.monotonicNow()+a.slots.Next.Sub(a.now()))
 	}
 }
 
-// ordinaryDatabases returns the families of the databases that are known not to be restored copies, by name.
-func (a *archiver) ordinaryDatabases() map[string]string {
+// familiesOfNonCopies maps the names of the databases that are known not to be restored copies to their families. The
+// next survey need not check those again.
+func (a *archiver) familiesOfNonCopies() map[string]string {
 	families := map[string]string{}
 	for _, db := range a.databases {
-		if db.examined && !db.restored {
+		if db.wasCheckedForCopy && !db.isRestoredCopy {
 			families[db.Name] = db.Family
 		}
 	}
@@ -173,10 +178,10 @@ func (a *archiver) ordinaryDatabases() map[string]string {
 	return families
 }
 
-// replaceInventory rebuilds the inventory from the result of a survey. A database that is still the same
-// keeps its state.
+// replaceInventory replaces the list of the server's databases with what a survey has found, and decides which of them
+// get scheduled backups. A database that was already known keeps its backup state.
 func (a *archiver) replaceInventory(result surveyResult, scope surveyScope) {
-	previousByName := a.byName
+	previousByName := a.databasesByName
 
 	previousByID := map[int64]*database{}
 	for _, db := range a.databases {
@@ -184,11 +189,11 @@ func (a *archiver) replaceInventory(result surveyResult, scope surveyScope) {
 	}
 
 	a.databases = nil
-	a.byName = map[string]*database{}
-	a.active = nil
+	a.databasesByName = map[string]*database{}
+	a.scheduledDatabases = nil
 	a.ignoresCase = result.ignoresCase
-	a.space = result.space
-	busy := a.deps.Busy()
+	a.volumes = result.volumes
+	busyDatabases := a.deps.Busy()
 
 	for _, found := range result.databases {
 		db := previousByName[found.Name]
@@ -205,15 +210,15 @@ func (a *archiver) replaceInventory(result surveyResult, scope surveyScope) {
 
 		a.updateDatabase(db, found, result.at)
 		a.databases = append(a.databases, db)
-		a.byName[found.Name] = db
+		a.databasesByName[found.Name] = db
 
-		db.skipReason = a.whySkipped(db, busy, result.ignored)
+		db.skipReason = a.whySkipped(db, busyDatabases, result.ignoredDatabases)
 		if db.skipReason == "" {
-			a.active = append(a.active, &db.Database)
+			a.scheduledDatabases = append(a.scheduledDatabases, &db.Database)
 		}
 
-		if job := a.dataJob(); job != nil && job.db == db {
-			job.percent = found.percent
+		if job := a.runningDataBackup(); job != nil && job.db == db {
+			job.percent = found.backupPercent
 		}
 	}
 
@@ -222,12 +227,13 @@ func (a *archiver) replaceInventory(result surveyResult, scope surveyScope) {
 	a.noteClock(result)
 
 	if a.isManaged() {
-		a.slots = a.schedule.Slots(result.at, a.active)
+		a.slots = a.schedule.Slots(result.at, a.scheduledDatabases)
 	}
 }
 
-// hadBackupsBefore reports whether a database that is new to the inventory has backups under an earlier identity.
-// previous is the database that had the same ID in the last survey, or nil.
+// hadBackupsBefore reports whether a database that looks new already has backups, as after a rename. previous is the
+// database that had the same database_id in the last survey, or nil. It is the same database only if the family
+// matches.
 func hadBackupsBefore(previous *database, family string) bool {
 	if previous == nil || previous.Family != family || previous.History == nil {
 		return false
@@ -236,7 +242,7 @@ func hadBackupsBefore(previous *database, family string) bool {
 	return previous.Renamed || !previous.History.Empty()
 }
 
-// updateDatabase copies what a survey has found into a database.
+// updateDatabase updates the state of a database with the facts that a survey has just read from SQL Server.
 func (a *archiver) updateDatabase(db *database, found surveyedDatabase, surveyedAt time.Time) {
 	found.SeedingEnds = found.SeedingEnds || a.deps.Seeding.IsJoining(found.Name)
 	logWasBackedUp := db.NextLog != found.NextLog
@@ -246,24 +252,24 @@ func (a *archiver) updateDatabase(db *database, found surveyedDatabase, surveyed
 	db.Observe(found.Facts, surveyedAt)
 
 	// A log backup that this server cannot account for may be one of other software, so msdb is read at once.
-	if logWasBackedUp && db.MayHaveForeignLogBackup() && db.nextLogFromSurvey <= a.surveysBegun {
-		a.foreignJob.next = 0
+	if logWasBackedUp && db.MayHaveForeignLogBackup() && db.minSurveyForLogBackup <= a.surveysBegun {
+		a.foreignJob.dueAt = 0
 	}
 
-	if found.examined {
-		db.restored = found.restored
-		db.examined = true
+	if found.wasCheckedForCopy {
+		db.isRestoredCopy = found.isRestoredCopy
+		db.wasCheckedForCopy = true
 	}
 }
 
-// updateTemporarilySkipped lists the databases that get no backups while they are replaced, are new, or
-// are used by a task.
+// updateTemporarilySkipped lists the databases that get no backups only for a short time: those that are being
+// replaced, are new, or are used by a task. Their problems stay in the status in the meantime.
 func (a *archiver) updateTemporarilySkipped() {
 	a.temporarilySkipped = nil
 
 	for _, replacement := range a.Objects.Get().Replacements {
 		name := replacement.Task.Source.Database
-		db := a.byName[name]
+		db := a.databasesByName[name]
 
 		isInactive := db == nil || db.skipReason != ""
 		if replacement.Ended.IsZero() && isInactive {
@@ -278,9 +284,9 @@ func (a *archiver) updateTemporarilySkipped() {
 	}
 }
 
-// whySkipped returns the reason why a database gets no scheduled backups, or "". busy names the databases on which
-// tasks are working, and ignored those that never join the group.
-func (a *archiver) whySkipped(db *database, busy, ignored []string) string {
+// whySkipped returns the reason why a database gets no scheduled backups, or "" if it gets them. busyNames are the
+// databases on which tasks are working. neverJoiningNames are those that the spec keeps out of the group.
+func (a *archiver) whySkipped(db *database, busyNames, neverJoiningNames []string) string {
 	switch {
 	case db.System && (!a.isManaged() || !a.ownsArchive()):
 		return "it is a system database"
@@ -290,13 +296,16 @@ func (a *archiver) whySkipped(db *database, busy, ignored []string) string {
 		return "it is " + db.State
 	case db.Grouped || db.System || !a.isManaged():
 		return ""
-	case db.restored, a.Objects.Get().Unmanaged().Has(db.Name):
+	// The remaining cases concern user databases outside the group.
+	case db.isRestoredCopy, a.Objects.Get().Unmanaged().Has(db.Name):
 		return "it is a restored copy, or is left over from the group"
 	case db.History != nil && !db.History.Empty():
-		return ""
-	case a.containsName(busy, db.Name):
+		return "" // The reasons below only delay a first backup.
+	case a.containsName(busyNames, db.Name):
 		return skippedAsBusy
-	case a.serverState.primary && !a.containsName(ignored, db.Name) && db.SeenAt.Sub(db.SeenSince) < joinTimeout:
+	case a.serverState.isPrimary &&
+		!a.containsName(neverJoiningNames, db.Name) &&
+		db.SeenAt.Sub(db.SeenSince) < joinTimeout:
 		return skippedAsNew
 	}
 

@@ -25,40 +25,43 @@ const (
 	largestLogFile = 2 << 40
 )
 
-// readServer runs a survey. It also checks which databases outside the group are restored copies, except for those in
-// ordinary, which has the families of the databases that are known not to be.
+// readServer runs a survey: it reads the state of the server's databases and the space of its volumes. It also checks
+// which databases outside the group are restored copies, because those get no backups. knownNonCopies maps names to
+// families for the databases that have already passed that check.
 func (a *archiver) readServer(
 	ctx context.Context,
 	query tsql.BackupSurvey,
-	ordinary map[string]string,
+	knownNonCopies map[string]string,
 ) (result surveyResult, err error) {
-	result.space, err = a.site.Volumes()
+	result.volumes, err = a.site.Volumes()
 	if err != nil {
 		return result, err
 	}
 
-	result.ignored = a.CurrentConfig().IgnoredDatabases
+	result.ignoredDatabases = a.CurrentConfig().IgnoredDatabases
 	result.at = a.now()
 
 	err = a.withSurveySession(ctx, func(conn mssql.Conn) error {
 		// The first two result sets, of databases and files, are required. SQL Server may refuse the other three.
-		sets, err := conn.Query(ctx, tsql.SurveyForBackups(query))
-		if len(sets) < 2 || (err != nil && mssql.AsError(err).Kind != ag.ErrMsg) {
+		resultSets, err := conn.Query(ctx, tsql.SurveyForBackups(query))
+		if len(resultSets) < 2 || (err != nil && mssql.AsError(err).Kind != ag.ErrMsg) {
 			return cmp.Or(err, errors.New("the server returned too few result sets"))
 		}
 
 		a.LogOnce("backups: use of transaction logs", err)
 
-		sets = append(sets, mssql.Result{}, mssql.Result{}, mssql.Result{})
-		result.parseResults(sets, query.Grouped)
+		// Empty result sets stand in for those that are missing.
+		resultSets = append(resultSets, mssql.Result{}, mssql.Result{}, mssql.Result{})
+		result.parseResults(resultSets, query.Grouped)
 
 		for i := range result.databases {
 			db := &result.databases[i]
 
-			mayBeCopy := !db.Grouped && !db.System && ordinary[db.Name] != db.Family
+			mayBeCopy := !db.Grouped && !db.System && knownNonCopies[db.Name] != db.Family
+			// The check opens the database, so the survey must allow that, and the database must be online.
 			if query.Closed && db.State == "" && mayBeCopy {
-				db.restored, err = isRestoredCopy(ctx, conn, db.Name)
-				db.examined = err == nil
+				db.isRestoredCopy, err = isRestoredCopy(ctx, conn, db.Name)
+				db.wasCheckedForCopy = err == nil
 			}
 		}
 
@@ -68,20 +71,20 @@ func (a *archiver) readServer(
 	return result, err
 }
 
-// withSurveySession calls f with a sysadmin session. Where a login is costly, it keeps the session open for the next
-// survey. If f fails on a session that was kept, it calls f again with a new one.
-func (s *Scheduler) withSurveySession(ctx context.Context, f func(mssql.Conn) error) error {
+// withSurveySession calls survey with a sysadmin session. Where a login is costly, it keeps the session open for the
+// next call. A kept session may have broken in the meantime, so a failure on one is retried with a new session.
+func (s *Scheduler) withSurveySession(ctx context.Context, survey func(mssql.Conn) error) error {
 	if !s.View.Snapshot().LoginIsCostly() {
-		return s.WithSysadmin(ctx, f)
+		return s.WithSysadmin(ctx, survey)
 	}
 
 	callAndKeep := func(conn mssql.Conn) error {
-		if err := f(conn); err != nil {
+		if err := survey(conn); err != nil {
 			_ = conn.Close()
 			return err
 		}
 
-		s.keepSurveySession(&conn)
+		s.replaceSurveySession(&conn)
 
 		return nil
 	}
@@ -97,9 +100,9 @@ func (s *Scheduler) withSurveySession(ctx context.Context, f func(mssql.Conn) er
 	return callAndKeep(conn)
 }
 
-// keepSurveySession keeps a session, or none if conn is nil, for the next survey. It closes the one that
-// was kept before.
-func (s *Scheduler) keepSurveySession(conn *mssql.Conn) {
+// replaceSurveySession stores an open session for the next survey of the databases, and closes the one that was stored
+// before. A nil conn only closes.
+func (s *Scheduler) replaceSurveySession(conn *mssql.Conn) {
 	if old := s.surveySession.Swap(conn); old != nil {
 		_ = (*old).Close()
 	}
@@ -109,15 +112,15 @@ func (s *Scheduler) keepSurveySession(conn *mssql.Conn) {
 // on a secondary when a database leaves the group.
 func isRestoredCopy(ctx context.Context, conn mssql.Conn, name string) (bool, error) {
 	marks, err := queryRows(ctx, conn, tsql.IsRestoredCopy(name))
-	if hasMessage(err, msgLeftOver) {
+	if hasMessage(err, msgLeftOverFromGroup) {
 		return true, nil
 	}
 
 	return len(marks) > 0, err
 }
 
-// parseResults reads the result sets of tsql.SurveyForBackups: databases, files, log usage, seedings (only if
-// hasSeedings is true), and the progress of backups.
+// parseResults fills in the databases from the result sets of the survey's query. Their order is: databases, files, log
+// usage, seedings, and the progress of backups. The seedings are left out unless hasSeedings is true.
 func (s *surveyResult) parseResults(results []mssql.Result, hasSeedings bool) {
 	s.databases = make([]surveyedDatabase, len(results[0].Rows))
 	byID := map[int64]*surveyedDatabase{}
@@ -136,7 +139,7 @@ func (s *surveyResult) parseResults(results []mssql.Result, hasSeedings bool) {
 			}
 		}
 	}
-	forEachRow(results[1], readFile)
+	forEachRow(results[1], addFileSize)
 	forEachRow(results[2], s.readLogUsage)
 
 	progress := results[3]
@@ -148,14 +151,14 @@ func (s *surveyResult) parseResults(results []mssql.Result, hasSeedings bool) {
 		})
 	}
 
-	forEachRow(progress, func(db *surveyedDatabase, row mssql.Row) { db.percent = int(row.Int("done")) })
+	forEachRow(progress, func(db *surveyedDatabase, row mssql.Row) { db.backupPercent = int(row.Int("done")) })
 }
 
 // readLogUsage reads how full the transaction log of a database is, and when it was last backed up.
 func (s *surveyResult) readLogUsage(db *surveyedDatabase, row mssql.Row) {
 	db.Log.Used = row.Int("used_kb") << 10
 	db.Log.Unsaved = row.Int("unsaved_kb") << 10
-	db.Log.End = hexLSN(row.Text("log_end_lsn"))
+	db.Log.End = parseHexLSN(row.Text("log_end_lsn"))
 
 	// A log that was never backed up shows the year 1900.
 	const minutesIn50Years = 50 * 365 * 24 * 60
@@ -172,8 +175,8 @@ const (
 	fileTypeLog          = 1
 )
 
-// readDatabase converts a row of the survey's first result set. The State stays empty for a database that
-// is online and open.
+// readDatabase converts a row of sys.databases, as the survey selects it, to the facts about that database. The State
+// stays empty for a database that can be backed up, and otherwise says why it cannot.
 func readDatabase(row mssql.Row) surveyedDatabase {
 	db := surveyedDatabase{
 		id: row.Int("database_id"),
@@ -201,8 +204,9 @@ func readDatabase(row mssql.Row) surveyedDatabase {
 	return db
 }
 
-// readFile adds the size of one file to its database. For a log file it also adds the size to which the file can grow.
-func readFile(db *surveyedDatabase, row mssql.Row) {
+// addFileSize adds the size of one file to its database. For a log file it also adds the size to which
+// the file can grow.
+func addFileSize(db *surveyedDatabase, row mssql.Row) {
 	size := row.Int("size") * pageBytes
 	maxSize := row.Int("max_size") * pageBytes
 
@@ -226,8 +230,8 @@ func readFile(db *surveyedDatabase, row mssql.Row) {
 	db.Log.Limit += maxSize
 }
 
-// hexLSN reads the form 00000025:00000120:0001, and returns zero for any other text.
-func hexLSN(text string) chain.LSN {
+// parseHexLSN parses an LSN in the form 00000025:00000120:0001. It returns the zero LSN for any other text.
+func parseHexLSN(text string) chain.LSN {
 	var file, block uint32
 	var slot uint16
 	if _, err := fmt.Sscanf(text, "%x:%x:%x", &file, &block, &slot); err != nil {

@@ -51,7 +51,7 @@ func TestSurvey_KeepsItsSessionWhereALoginIsCostly(t *testing.T) {
 			})
 		}
 
-		if k.keepSurveySession(nil); !slices.Equal(used, want) || open != 0 {
+		if k.replaceSurveySession(nil); !slices.Equal(used, want) || open != 0 {
 			t.Errorf("%s: used the sessions %v and left %d open, want %v and none", version, used, open, want)
 		}
 	}

@@ -21,19 +21,19 @@ import (
 
 // Messages of SQL Server.
 const (
-	msgLeftOver      = 983
-	msgNoCompression = 1844
-	msgNoHistory     = 3009
-	msgTerminated    = 3013
-	msgSerialized    = 3023
-	msgNoBase        = 3035
-	msgDamagedPage   = 3043
-	msgDamagedLog    = 3049
-	msgExpired       = 3096
-	msgCannotOpen    = 3201
-	msgCannotWrite   = 3202
-	msgSimple        = 4208
-	msgNoLogChain    = 4214
+	msgLeftOverFromGroup     = 983
+	msgNoCompression         = 1844
+	msgHistoryNotWritten     = 3009
+	msgTerminated            = 3013
+	msgOtherOperationRunning = 3023
+	msgNoDifferentialBase    = 3035
+	msgDamagedPage           = 3043
+	msgDamagedLog            = 3049
+	msgCertificateExpired    = 3096
+	msgCannotOpen            = 3201
+	msgCannotWrite           = 3202
+	msgSimpleRecovery        = 4208
+	msgNoLogChain            = 4214
 )
 
 // stopAtStep is a unit that STOPAT can express. The finish of a backup is rounded up to it, because a
@@ -48,10 +48,13 @@ func hasMessage(err error, numbers ...int32) bool {
 
 var errRestoredCopy = errors.New("the database is a restored copy")
 
-// takeBackup runs the backup of a job under statementCtx, and then completes its manifest under ctx. It returns an
-// entry whenever a file may be in the spool, even together with an error.
-func (a *archiver) takeBackup(ctx, statementCtx context.Context, job *job) (*entry, error) {
-	var spooled *entry
+// takeBackup writes one backup and its manifest to the spool. It returns the spooled backup whenever a file may exist,
+// even together with an error.
+//
+// Canceling statementCtx stops the BACKUP statement. The manifest is completed under ctx, so that a backup which has
+// just finished is not lost to a cancellation.
+func (a *archiver) takeBackup(ctx, statementCtx context.Context, job *job) (*spooledBackup, error) {
+	var spooled *spooledBackup
 
 	err := a.WithSysadmin(statementCtx, func(conn mssql.Conn) error {
 		if err := a.checkBeforeBackup(statementCtx, conn, job); err != nil {
@@ -59,7 +62,7 @@ func (a *archiver) takeBackup(ctx, statementCtx context.Context, job *job) (*ent
 		}
 
 		// The draft is durable before the statement, so that a later run knows whose file this is.
-		draft := &entry{set: job.set}
+		draft := &spooledBackup{set: job.set}
 		draft.set.Start = a.now()
 		draft.set.Quiet = job.facts.Quiet
 
@@ -71,7 +74,7 @@ func (a *archiver) takeBackup(ctx, statementCtx context.Context, job *job) (*ent
 
 		// A backup that only failed to write its history to msdb is complete.
 		err := a.executeBackup(statementCtx, conn, job, &spooled.set)
-		if err != nil && !hasMessage(err, msgNoHistory) {
+		if err != nil && !hasMessage(err, msgHistoryNotWritten) {
 			// After any other failure, such as the end of the session, the backup may have finished.
 			hasCertainlyFailed := hasMessage(err, msgTerminated) || mssql.AsError(err).Kind == ag.ErrGuard
 			if hasCertainlyFailed {
@@ -82,6 +85,7 @@ func (a *archiver) takeBackup(ctx, statementCtx context.Context, job *job) (*ent
 			return err
 		}
 
+		// Round up to a time that STOPAT can express.
 		spooled.set.Finish = a.now().Truncate(stopAtStep).Add(stopAtStep)
 
 		const mayReadHeader = true
@@ -114,13 +118,13 @@ func (a *archiver) executeBackup(ctx context.Context, conn mssql.Conn, job *job,
 		Log:          job.Kind == chain.Log,
 		Differential: job.Kind == chain.Differential,
 		CopyOnly:     job.CopyOnly,
-		Compress:     !a.uncompressed.Load(),
-		Tail:         job.request != nil && job.request.tail,
+		Compress:     !a.editionLacksCompression.Load(),
+		Tail:         job.request != nil && job.request.isTailLog,
 		Certificate:  job.certificate,
 	}
 	err := mssql.ExecGuarded(ctx, conn, tsql.TakeBackup(statement))
 	if hasMessage(err, msgNoCompression) && statement.Compress {
-		a.uncompressed.Store(true)
+		a.editionLacksCompression.Store(true)
 		statement.Compress = false
 		err = mssql.ExecGuarded(ctx, conn, tsql.TakeBackup(statement))
 	}
@@ -140,8 +144,9 @@ func (a *archiver) discardLog(ctx context.Context, job *job) error {
 	return err
 }
 
-// checkBeforeBackup adds the certificates to the job's draft manifest. It refuses a data backup of a restored copy, and
-// one for which there is no space.
+// checkBeforeBackup prepares a backup, and returns an error if it must not run. It looks up the certificates that the
+// backup needs, and records them in job. It refuses a full or differential backup for which there is no space, and a
+// scheduled one of a restored copy.
 func (a *archiver) checkBeforeBackup(ctx context.Context, conn mssql.Conn, job *job) error {
 	if err := a.readEncryption(ctx, conn, job); err != nil {
 		return err
@@ -164,7 +169,7 @@ func (a *archiver) checkBeforeBackup(ctx context.Context, conn mssql.Conn, job *
 // explainedError is a failure with the reason code, the message and the remedy that the status shows.
 type explainedError struct{ reason, message, remedy string }
 
-func (r *explainedError) Error() string { return r.message }
+func (e *explainedError) Error() string { return e.message }
 
 // resizeCommand returns the command that enlarges the volume for the files of a kind.
 func (a *archiver) resizeCommand(kind v1alpha1.VolumeKind) string {
@@ -175,7 +180,8 @@ func (a *archiver) resizeCommand(kind v1alpha1.VolumeKind) string {
 // isPostponed reports whether a backup failed only because the database's state has changed since the survey, or
 // another operation is using it. That does not count as a failure, because the next survey shows which backup to take.
 func isPostponed(err error) bool {
-	return mssql.AsError(err).Kind == ag.ErrGuard || hasMessage(err, msgSerialized, msgNoBase, msgSimple, msgNoLogChain)
+	return mssql.AsError(err).Kind == ag.ErrGuard ||
+		hasMessage(err, msgOtherOperationRunning, msgNoDifferentialBase, msgSimpleRecovery, msgNoLogChain)
 }
 
 // explainFailure turns the error of a backup into a message and a remedy for the status. The text leaves out the
@@ -201,7 +207,7 @@ func (a *archiver) explainFailure(job *job, err error) *explainedError {
 			remedy: "run DBCC CHECKDB, and restore the database from the backups before the damage: " +
 				advice.For(a.Config.Namespace, a.Config.Name).RestoreDatabase(job.facts.Name),
 		}
-	case hasMessage(err, msgExpired):
+	case hasMessage(err, msgCertificateExpired):
 		return &explainedError{
 			reason:  rules.ReasonBackupFailed,
 			message: what + " cannot be encrypted, because the certificate has expired",
@@ -215,6 +221,7 @@ func (a *archiver) explainFailure(job *job, err error) *explainedError {
 		}
 	}
 
+	// Keep only SQL Server's first message, and hide the backup's ID.
 	cause, _, _ := strings.Cut(strings.ReplaceAll(err.Error(), job.set.ID, "*"), " | ")
 
 	return &explainedError{
@@ -224,4 +231,5 @@ func (a *archiver) explainFailure(job *job, err error) *explainedError {
 	}
 }
 
-func kindLabel(k chain.Kind) string { return strings.ToLower(string(k)) }
+// kindLabel returns the kind of a backup in lower case, for messages and metrics.
+func kindLabel(kind chain.Kind) string { return strings.ToLower(string(kind)) }

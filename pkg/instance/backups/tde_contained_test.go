@@ -27,11 +27,11 @@ func createNotingTrigger(database string) string {
 	return "USE " + database + "; EXEC (" + tsql.Literal(notingTrigger) + ")"
 }
 
-func inContainedWorld(t *testing.T, openToUse bool, scenario func(w *sealed)) {
+func inContainedWorld(t *testing.T, openToUse bool, scenario func(w *encryptingWorld)) {
 	s := setup{replicas: 2, contained: true}
 	s.engine.Readings.ContainedOpenToUse = openToUse
 
-	inSealedWorldWith(t, s, func(w *sealed) {
+	inEncryptingWorldWith(t, s, func(w *encryptingWorld) {
 		w.declared.Databases = []string{"orders"}
 		for _, n := range w.nodes {
 			n.writeMachineKey()
@@ -83,7 +83,7 @@ func (n *node) wantNoEncryptionRole() {
 func TestContainedTDE_EncryptsAndRotatesWithoutARightForTriggers(t *testing.T) {
 	for _, openToUse := range []bool{false, true} {
 		t.Run(fmt.Sprint("logins of the instance get in: ", openToUse), func(t *testing.T) {
-			inContainedWorld(t, openToUse, func(w *sealed) {
+			inContainedWorld(t, openToUse, func(w *encryptingWorld) {
 				n := w.primary()
 				n.sql(createNotingTrigger("orders"))
 
@@ -104,7 +104,7 @@ func TestContainedTDE_EncryptsAndRotatesWithoutARightForTriggers(t *testing.T) {
 }
 
 func TestContainedTDE_ATriggerThatAppearsAfterEveryCheckGainsNoRight(t *testing.T) {
-	inContainedWorld(t, false, func(w *sealed) {
+	inContainedWorld(t, false, func(w *encryptingWorld) {
 		n := w.primary()
 
 		// The last batch before the statement is the one that confines its session.
@@ -129,7 +129,7 @@ func TestContainedTDE_ATriggerThatAppearsAfterEveryCheckGainsNoRight(t *testing.
 }
 
 func TestContainedTDE_ATriggerOfATrustworthyDatabaseIsNamed(t *testing.T) {
-	inContainedWorld(t, false, func(w *sealed) {
+	inContainedWorld(t, false, func(w *encryptingWorld) {
 		n := w.primary()
 		n.sql(tsql.SetTrustworthy("orders", true), createNotingTrigger("orders"))
 
@@ -146,7 +146,7 @@ func TestContainedTDE_ATriggerOfATrustworthyDatabaseIsNamed(t *testing.T) {
 }
 
 func TestContainedTDE_APersonGetsTheStatementThatTheOwnerMayNotRun(t *testing.T) {
-	inContainedWorld(t, false, func(w *sealed) {
+	inContainedWorld(t, false, func(w *encryptingWorld) {
 		n := w.primary()
 		n.sql("USE master; DENY VIEW DEFINITION TO guest")
 
@@ -161,7 +161,7 @@ func TestContainedTDE_APersonGetsTheStatementThatTheOwnerMayNotRun(t *testing.T)
 }
 
 func TestContainedTDE_ContinuesAfterAFailoverInAStep(t *testing.T) {
-	inContainedWorld(t, false, func(w *sealed) {
+	inContainedWorld(t, false, func(w *encryptingWorld) {
 		old := w.primary()
 		w.approve()
 		w.stopAfter("CREATE ROLE")
@@ -177,7 +177,7 @@ func TestContainedTDE_ContinuesAfterAFailoverInAStep(t *testing.T) {
 }
 
 func TestContainedTDE_AnOwnerThatOnlyTheGroupKnowsIsReported(t *testing.T) {
-	inContainedWorld(t, false, func(w *sealed) {
+	inContainedWorld(t, false, func(w *encryptingWorld) {
 		n := w.primary()
 		inside, err := n.dialInside(w.t.Context(), "", "")
 		if err != nil {

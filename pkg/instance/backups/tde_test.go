@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-func (w *sealed) progress() ag.Encryption {
+func (w *encryptingWorld) progress() ag.Encryption {
 	if p := w.loops[w.primary()].Status(); p != nil && p.PolicyDigest == w.declared.Digest() {
 		return *p
 	}
@@ -25,7 +25,7 @@ func (w *sealed) progress() ag.Encryption {
 }
 
 // encrypted waits until so many databases are reported as declared, and checks that the server agrees.
-func (w *sealed) encrypted(count int) {
+func (w *encryptingWorld) encrypted(count int) {
 	w.t.Helper()
 	defer func() {
 		if w.t.Failed() {
@@ -39,7 +39,7 @@ func (w *sealed) encrypted(count int) {
 	}
 }
 
-func (w *sealed) keysWhere(condition string) (count int) {
+func (w *encryptingWorld) keysWhere(condition string) (count int) {
 	_, _ = fmt.Sscan(
 		w.primary().ask("SELECT COUNT(*) FROM sys.dm_database_encryption_keys WHERE database_id > 4 AND "+condition),
 		&count,
@@ -49,7 +49,7 @@ func (w *sealed) keysWhere(condition string) (count int) {
 }
 
 // pending waits until a database is reported with these words.
-func (w *sealed) pending(name, words string, blocked bool) {
+func (w *encryptingWorld) pending(name, words string, blocked bool) {
 	w.t.Helper()
 	defer func() {
 		if w.t.Failed() {
@@ -75,7 +75,7 @@ func (n *node) leftovers(databases ...string) string {
 }
 
 func TestTDE_EncryptsOneDatabaseAtATimeAfterTheApproval(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.declared.Databases = []string{"ord*"}
 		n := w.ready("orders", "orders2", "plain")
 		w.newest()
@@ -122,7 +122,7 @@ func TestTDE_EncryptsOneDatabaseAtATimeAfterTheApproval(t *testing.T) {
 }
 
 func TestTDE_AFullBackupDuringTheScanDoesNotCount(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.declared.Databases = []string{"orders"}
 		n := w.ready("orders")
 		w.approve()
@@ -145,7 +145,7 @@ func TestTDE_AFullBackupDuringTheScanDoesNotCount(t *testing.T) {
 }
 
 func TestTDE_WaitsForADataBackup(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.declared.Databases = []string{"orders"}
 		n := w.ready("orders")
 		n.fault("'slowbackup', @rate = '1'")
@@ -163,7 +163,7 @@ func TestTDE_WaitsForADataBackup(t *testing.T) {
 }
 
 // stopAfter ends the loops of the primary after the next batch with a text, and waits for that.
-func (w *sealed) stopAfter(text string) {
+func (w *encryptingWorld) stopAfter(text string) {
 	w.t.Helper()
 	var stopped atomic.Bool
 	s := w.loops[w.primary()]
@@ -193,7 +193,7 @@ func TestTDE_ContinuesAfterAStopAtEachStatement(t *testing.T) {
 	} {
 		for name, replicas := range map[string]int{"restart": 0, "failover": 2} {
 			t.Run(name+" after "+text, func(t *testing.T) {
-				inSealedWorld(t, replicas, func(w *sealed) {
+				inEncryptingWorld(t, replicas, func(w *encryptingWorld) {
 					w.declared.Databases = []string{"orders"}
 					old := w.ready("orders")
 					if w.approve(); strings.HasPrefix(text, "ALTER") {
@@ -222,7 +222,7 @@ func TestTDE_ContinuesAfterAStopAtEachStatement(t *testing.T) {
 func TestTDE_CreatesOneCertificateDespiteAStop(t *testing.T) {
 	for _, text := range []string{"CREATE MASTER KEY", "CREATE CERTIFICATE"} {
 		t.Run(text, func(t *testing.T) {
-			inSealedWorld(t, 0, func(w *sealed) {
+			inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 				w.begin()
 				w.stopAfter(text)
 				w.begin()
@@ -239,7 +239,7 @@ func TestTDE_CreatesOneCertificateDespiteAStop(t *testing.T) {
 }
 
 func TestTDE_ATriggerGainsNoRightOutsideOfItsDatabase(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.declared.Databases = []string{"*"}
 		n := w.ready("noting", "other", "reaching", "trusted")
 		const events = " ON DATABASE FOR CREATE_USER, DROP_USER, CREATE_DATABASE_ENCRYPTION_KEY, " +
@@ -275,7 +275,7 @@ func TestTDE_ATriggerGainsNoRightOutsideOfItsDatabase(t *testing.T) {
 }
 
 func TestTDE_ADatabaseThatCannotBeEncryptedBlocksOnlyItself(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.declared.Databases = []string{"frozen", "missing", "orders"}
 		n := w.ready("frozen", "orders")
 		n.sql("ALTER DATABASE frozen SET READ_ONLY")
@@ -290,7 +290,7 @@ func TestTDE_ADatabaseThatCannotBeEncryptedBlocksOnlyItself(t *testing.T) {
 }
 
 func TestTDE_ManyDatabasesThatFailDoNotStarveAnother(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.declared.Databases = []string{"*"}
 		w.policy = nil
 		for i := range 20 { // more than there are rounds in the pause after a failure
@@ -319,7 +319,7 @@ func TestTDE_ManyDatabasesThatFailDoNotStarveAnother(t *testing.T) {
 }
 
 func TestTDE_ASuspendedScanNeedsAPersonAndBlocksNoOther(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.declared.Databases = []string{"*"}
 		n := w.ready("first", "orders")
 		w.approve()
@@ -334,7 +334,7 @@ func TestTDE_ASuspendedScanNeedsAPersonAndBlocksNoOther(t *testing.T) {
 }
 
 func TestTDE_AThirdRotationWaitsForALogBackup(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.declared.Databases = []string{"orders"}
 		w.policy.LogIntervalSeconds = 600
 		w.ready("orders")
@@ -351,7 +351,7 @@ func TestTDE_AThirdRotationWaitsForALogBackup(t *testing.T) {
 }
 
 func TestTDE_ALockThatIsHeldNeedsNoPerson(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.declared.Databases = []string{"orders"}
 		w.ready("orders").once("CREATE DATABASE ENCRYPTION KEY", func(error) error {
 			return &ag.Error{Kind: ag.ErrMsg, Number: 33116, All: []int32{33116}}
@@ -363,12 +363,12 @@ func TestTDE_ALockThatIsHeldNeedsNoPerson(t *testing.T) {
 }
 
 func TestTDE_WaitsForNoFullBackupThatIsNotTaken(t *testing.T) {
-	for name, change := range map[string]func(*sealed){
-		"no store": func(w *sealed) { w.policy = nil },
-		"excluded": func(w *sealed) { w.policy.Excluded = []string{"orders"} },
+	for name, change := range map[string]func(*encryptingWorld){
+		"no store": func(w *encryptingWorld) { w.policy = nil },
+		"excluded": func(w *encryptingWorld) { w.policy.Excluded = []string{"orders"} },
 	} {
 		t.Run(name, func(t *testing.T) {
-			inSealedWorld(t, 0, func(w *sealed) {
+			inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 				change(w)
 				w.declared.Databases = []string{"orders"}
 				w.create("orders")

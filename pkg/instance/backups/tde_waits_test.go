@@ -16,7 +16,7 @@ import (
 )
 
 func TestTDE_APatternWithoutAMatchIsANote(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.declared.Databases = []string{"orders", "sales_*"}
 		w.ready("orders")
 		w.approve()
@@ -33,7 +33,7 @@ func TestTDE_APatternWithoutAMatchIsANote(t *testing.T) {
 }
 
 func TestTDE_OnlyABlockedDatabaseWithAKeyConcernsARotation(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.declared.Databases = []string{"frozen", "missing", "orders"}
 		n := w.ready("frozen", "orders")
 		n.sql("ALTER DATABASE frozen SET READ_ONLY")
@@ -55,7 +55,7 @@ func TestTDE_OnlyABlockedDatabaseWithAKeyConcernsARotation(t *testing.T) {
 }
 
 func TestTDE_ARotationWaitsForASecondaryThatLacksTheScan(t *testing.T) {
-	inSealedWorld(t, 2, func(w *sealed) {
+	inEncryptingWorld(t, 2, func(w *encryptingWorld) {
 		w.declared.Databases = []string{"orders"}
 		w.ready("orders")
 		w.nodes[1].sql("ALTER DATABASE orders SET HADR SUSPEND")
@@ -71,7 +71,7 @@ func TestTDE_ARotationWaitsForASecondaryThatLacksTheScan(t *testing.T) {
 }
 
 func TestTDE_StartsNoScanOfADatabaseThatIsBeingReplaced(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.declared.Databases = []string{"orders"}
 		n := w.ready("orders")
 		noteReplacement := func(ended time.Time) {
@@ -97,7 +97,7 @@ func TestTDE_StartsNoScanOfADatabaseThatIsBeingReplaced(t *testing.T) {
 }
 
 func TestSpace_TheFirstBackupOfATDEDatabaseIsExpectedToCompress(t *testing.T) {
-	inSealedWorldWith(t, sized(0, 0.4), func(w *sealed) {
+	inEncryptingWorldWith(t, sized(0, 0.4), func(w *encryptingWorld) {
 		n := w.createLarge(20, 33)
 		n.sql(tsql.CreateMasterKey("Mast3r;Key"), tsql.CreateEncryptionCertificate("tde"),
 			"USE orders; "+tsql.CreateEncryptionKey("tde"), tsql.TurnEncryptionOn("orders"))
@@ -126,7 +126,7 @@ func TestCompressesTDE_From2019CU5On(t *testing.T) {
 }
 
 func TestTDE_ADatabaseCountsAsPlainUntilItHasAnEncryptedFullBackup(t *testing.T) {
-	inSealedWorld(t, 0, func(w *sealed) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		plain := func() int { return *cmp.Or(w.progress().Unencrypted, new(-1)) }
 
 		w.ready("orders")

@@ -22,17 +22,17 @@ import (
 // term document, so only its manifests connect it to the previous term.
 const openTimeout = 30 * time.Second
 
-// beginTerm reads where the databases stood at the promotion, and puts the term document into the spool. No backup of
-// the group's databases begins before that. It does not wait for the store, because a later reading could be from after
-// another recovery.
+// beginTerm starts the term of a server that has just become the primary. In a worker, it reads the log position of
+// each database at the promotion, and writes the term document to the spool. Backups of the group's databases wait for
+// that. It does not wait for the store, because a later recovery of a database could change the positions.
 func (a *archiver) beginTerm() {
 	primaryTerm := a.serverState.primaryTerm
 	isNewTerm := primaryTerm.Epoch != 0 && primaryTerm.Epoch != a.term.Epoch
-	if !isNewTerm || !a.scanned {
+	if !isNewTerm || !a.spoolWasScanned {
 		return
 	}
 
-	if !a.mayBegin(chain.Log, true) || !a.isDue(&a.termStartJob) {
+	if !a.mayBeginBackup(chain.Log, true) || !a.isDue(&a.termStartJob) {
 		return
 	}
 
@@ -40,7 +40,7 @@ func (a *archiver) beginTerm() {
 
 	// The archive shows the last term only if it can be read and no term document is still in the spool.
 	var arch *archive.Archive
-	if a.opened && !a.storeFailure.Failing() && len(a.pendingTerms) == 0 {
+	if a.archiveIsOpen && !a.storeFailure.Failing() && len(a.pendingTerms) == 0 {
 		arch = a.archive
 	}
 
@@ -51,8 +51,8 @@ func (a *archiver) beginTerm() {
 	})
 }
 
-// recordTermResult makes the term that readTerm has returned the current one, and queues its document for the store.
-// After a failure it schedules another attempt.
+// recordTermResult records the outcome of reading a new primary's term. On success the term becomes the current one,
+// and its document is queued for the store. After a failure the reading is tried again.
 func (a *archiver) recordTermResult(term chain.Term, err error) {
 	if errors.Is(err, errNotReady) {
 		return
@@ -62,7 +62,7 @@ func (a *archiver) recordTermResult(term chain.Term, err error) {
 		"", err)
 
 	if err != nil {
-		a.termStartJob.next = a.monotonicNow() + rules.FirstPause
+		a.termStartJob.dueAt = a.monotonicNow() + rules.FirstPause
 		return
 	}
 
@@ -71,28 +71,31 @@ func (a *archiver) recordTermResult(term chain.Term, err error) {
 	}
 
 	a.term = term
-	a.surveyJob.next = 0
-	a.hooksJob.next = 0
-	a.retentionJob.next = 0
-	a.noteForced(term)
+	// A new primary starts its recurring jobs afresh.
+	a.surveyJob.dueAt = 0
+	a.hooksJob.dueAt = 0
+	a.retentionJob.dueAt = 0
+	a.rememberIfForced(term)
 
 	for _, earlier := range term.Earlier {
-		a.noteForced(earlier)
+		a.rememberIfForced(earlier)
 	}
 }
 
 var errNotReady = errors.New("a database is not open yet, or the Lease does not show the promotion")
 
-// readTerm adds to a term where each database stood at the promotion, and saves the term document in the spool. arch is
-// nil while the store cannot be read. If mayWait is true, it returns errNotReady while a database is not open or the
-// previous primary is being fenced.
+// readTerm completes the term of a new primary with the log position of each database at the promotion, and saves the
+// term document in the spool. Restores need it to continue from the previous primary's log.
+//
+// It returns errNotReady while the Lease does not show the promotion. If mayWait is true, it also does so while a
+// database is not open or the previous primary is being fenced. arch is nil while the store cannot be read.
 func (a *archiver) readTerm(
 	ctx context.Context,
 	term chain.Term,
 	arch *archive.Archive,
 	mayWait bool,
 ) (chain.Term, error) {
-	var opened []rules.Opened
+	var databases []rules.Opened
 
 	err := a.WithSysadmin(ctx, func(conn mssql.Conn) error {
 		rows, err := queryRows(ctx, conn, tsql.PromotionPoints())
@@ -104,7 +107,7 @@ func (a *archiver) readTerm(
 				Recovery: backupheader.LSN(row, "start_lsn"),
 				NextLog:  backupheader.LSN(row, "next_log"),
 			}
-			opened = append(opened, db)
+			databases = append(databases, db)
 
 			isOpen := db.Fork != ""
 			if !isOpen && mayWait {
@@ -133,9 +136,9 @@ func (a *archiver) readTerm(
 			record = &ag.Authority{Epoch: record.Epoch}
 		}
 
-		term = completeTermFromLease(term, *record, opened)
+		term = completeTermFromLease(term, *record, databases)
 	} else {
-		term = a.completeTermFromArchive(ctx, term, arch, opened)
+		term = a.completeTermFromArchive(ctx, term, arch, databases)
 		err = saveJSON(a.site.Disk, lastTermFile, term.Epoch)
 	}
 
@@ -147,9 +150,10 @@ func (a *archiver) readTerm(
 	return term, nil
 }
 
-// completeTermFromLease adds to a term the log positions that the Lease recorded before this promotion and before the
-// earlier ones. The Lease has none for a manual promotion, or for one by an older release.
-func completeTermFromLease(term chain.Term, record ag.Authority, opened []rules.Opened) chain.Term {
+// completeTermFromLease adds to a term the log position at which this primary took over each database. The positions
+// come from the succession in the Lease. It adds the earlier terms of the succession too. The Lease has no positions
+// for a manual promotion, or for one by an older release.
+func completeTermFromLease(term chain.Term, record ag.Authority, databases []rules.Opened) chain.Term {
 	// The epochs of the archive differ from those of the Lease by a constant. Zero means "none" in both.
 	toArchiveEpoch := func(leaseEpoch int64) int64 {
 		if leaseEpoch == 0 {
@@ -175,17 +179,18 @@ func completeTermFromLease(term chain.Term, record ag.Authority, opened []rules.
 			continue
 		}
 
+		// This promotion was that of an earlier primary.
 		term.Earlier = append(term.Earlier, chain.Term{
 			Epoch:         toArchiveEpoch(start.Epoch),
 			PreviousEpoch: toArchiveEpoch(start.Previous),
 			Since:         start.At,
 			Replica:       start.Replica,
 			Forced:        start.Forced,
-			Databases:     origin.Databases(opened),
+			Databases:     origin.Databases(databases),
 		})
 	}
 
-	term.Databases = ownOrigin.Databases(opened)
+	term.Databases = ownOrigin.Databases(databases)
 
 	return term
 }
@@ -193,16 +198,19 @@ func completeTermFromLease(term chain.Term, record ag.Authority, opened []rules.
 // lastTermTimeout bounds how long a slow store delays the first backups of a primary without a Lease.
 const lastTermTimeout = 5 * time.Second
 
-// completeTermFromArchive adds the starting points of the databases to a term, in a group without a Lease. Every
-// promotion there is sent as FORCE, and the instance manager cannot tell whether it lost commits. If the promotion
-// began a recovery fork, the term counts as a forced successor of the archive's last term. The first log backup then
-// shows which backups of that term it continues.
+// completeTermFromArchive adds to a term the log position at which this primary took over each database, in a group
+// without a Lease.
+//
+// In such a group every promotion is sent as FORCE, so it is unknown whether commits were lost. The function therefore
+// compares the databases with the archive's last term. If one is on a new recovery fork, the promotion counts as a
+// forced failover from that term.
 func (a *archiver) completeTermFromArchive(
 	ctx context.Context,
 	term chain.Term,
 	arch *archive.Archive,
-	opened []rules.Opened,
+	databases []rules.Opened,
 ) chain.Term {
+	// The previous epoch is known only if this server was also the previous primary.
 	origin := rules.Origin{Again: term.PreviousEpoch != 0}
 	if !origin.Again && arch != nil {
 		ctx, cancel := context.WithTimeout(ctx, lastTermTimeout)
@@ -211,18 +219,19 @@ func (a *archiver) completeTermFromArchive(
 		a.LogOnce("backups: the last term", err)
 
 		origin.Before = last.Databases
-		if last.Epoch < term.Epoch && slices.ContainsFunc(opened, origin.Forked) {
+		if last.Epoch < term.Epoch && slices.ContainsFunc(databases, origin.Forked) {
 			term.PreviousEpoch = last.Epoch
 			term.Forced = true
 		}
 	}
 
-	term.Databases = origin.Databases(opened)
+	term.Databases = origin.Databases(databases)
 
 	return term
 }
 
-// copyTermInto repeats in a manifest what the term document says about the manifest's database.
+// copyTermInto copies into a backup's manifest the facts about the primary's term: its epoch, and where the backup's
+// database stood when it began. A restore then does not depend on the term document alone.
 func copyTermInto(set *chain.Set, term chain.Term) {
 	set.Epoch = term.Epoch
 	set.PreviousEpoch = term.PreviousEpoch
@@ -237,8 +246,9 @@ func copyTermInto(set *chain.Set, term chain.Term) {
 	}
 }
 
-// noteForced remembers a term if it began with the newest forced failover that is known.
-func (a *archiver) noteForced(term chain.Term) {
+// rememberIfForced keeps track of the newest term that began with a forced failover, because the backups that are due
+// depend on it. It ignores any other term.
+func (a *archiver) rememberIfForced(term chain.Term) {
 	if term.Forced && (a.lastForcedTerm == nil || term.Epoch > a.lastForcedTerm.Epoch) {
 		a.lastForcedTerm = &chain.Term{Epoch: term.Epoch, Since: term.Since}
 	}

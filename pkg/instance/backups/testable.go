@@ -9,9 +9,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 )
 
-// Testable returns, from memory, the online databases that get scheduled backups and have a full backup in the store.
+// Testable returns the databases that a restore test can use: those that are online, get scheduled backups and have a
+// full backup in the store. It answers from memory. It fails on a secondary, and until the backups are known.
 func (s *Scheduler) Testable() ([]backup.Testable, error) {
-	published := s.published.Load()
+	published := s.publishedReport.Load()
 	summary := s.Summary()
 
 	isManaged := published != nil && summary.Mode == backup.ModeManaged
@@ -19,13 +20,13 @@ func (s *Scheduler) Testable() ([]backup.Testable, error) {
 		return nil, errors.New(s.Identity.Pod + " has not compared its databases with the store yet")
 	}
 
-	if s.Config.Group != "" && !published.primary {
+	if s.Config.Group != "" && !published.builtAsPrimary {
 		return nil, errors.New(s.Identity.Pod + " is not the primary")
 	}
 
 	var found []backup.Testable
 	for _, db := range published.databases {
-		if db.online && !db.full.IsZero() && !s.Config.Containment().System(db.name) {
+		if db.online && !db.lastFullAt.IsZero() && !s.Config.Containment().System(db.name) {
 			found = append(found, db.testable)
 		}
 	}
@@ -35,5 +36,5 @@ func (s *Scheduler) Testable() ([]backup.Testable, error) {
 
 // UserDatabaseCount returns, from memory, how many user databases the server has, without restored copies.
 func (s *Scheduler) UserDatabaseCount() int {
-	return cmp.Or(s.published.Load(), &report{}).userDatabaseCount
+	return cmp.Or(s.publishedReport.Load(), &report{}).userDatabaseCount
 }

@@ -18,13 +18,13 @@ import (
 )
 
 const (
-	// timelinePause is the least time between two listings of the archive, and timelineShare is the least ratio of
-	// that pause to the listing's duration, up to a pause of timelineAge. The port has no authentication, so these
-	// bound the load that callers can cause.
-	timelinePause = 5 * time.Second
-	timelineShare = 10
-	// timelineAge is how long a timeline is served. Only a new listing shows that a backup was deleted.
-	timelineAge = time.Minute
+	// timelinePause is the least time between two listings of the archive, and pausePerListingDuration is the least
+	// ratio of that pause to the listing's duration, up to a pause of timelineMaxAge. The port has no authentication,
+	// so these bound the load that callers can cause.
+	timelinePause           = 5 * time.Second
+	pausePerListingDuration = 10
+	// timelineMaxAge is how long a timeline is served. Only a new listing shows that a backup was deleted.
+	timelineMaxAge = time.Minute
 	// timelineWait is how long a caller waits for a listing. It is below the server's limit for a response.
 	timelineWait = 8 * time.Second
 )
@@ -33,65 +33,66 @@ const (
 type timelineCache struct {
 	mu      sync.Mutex
 	archive *archive.Archive
-	// text is the listing as JSON, and err is its failure.
-	text []byte
-	err  error
-	// listing is closed when the running listing ends. It is nil if none is running.
-	listing chan struct{}
-	// next is the earliest time for another listing, and stale is the time from which one is needed.
-	next, stale time.Duration
+	// listingJSON is the listing as JSON, and err is its failure.
+	listingJSON []byte
+	err         error
+	// listingDone is closed when the running listing ends. It is nil if none is running.
+	listingDone chan struct{}
+	// nextListingAt is the earliest time for another listing, and staleAt is the time from which one is needed.
+	nextListingAt, staleAt time.Duration
 	// database is the name for which text was listed, or empty for all.
 	database string
-	// expires is the time from which text is no longer served.
-	expires time.Duration
-	// losses counts the calls of dropAfterLoss.
-	losses int
+	// expiresAt is the time from which text is no longer served.
+	expiresAt time.Duration
+	// lossCount counts the calls of discardListing.
+	lossCount int
 }
 
-// setArchive sets the archive, or nil if there is none.
-func (c *timelineCache) setArchive(a *archive.Archive) {
+// setArchive sets the archive to list, or nil if none is open, and discards the cached listing.
+func (c *timelineCache) setArchive(arch *archive.Archive) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.archive = a
-	c.text = nil
+	c.archive = arch
+	c.listingJSON = nil
 	c.err = nil
-	c.stale = 0
+	c.staleAt = 0
 }
 
-// markStale has the next caller start a new listing once the pause is over. Until then the old one is served.
+// markStale marks the cached listing of the archive as out of date. It is still served until a new one is allowed.
 func (c *timelineCache) markStale() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.stale = 0
+	c.staleAt = 0
 }
 
-// dropAfterLoss discards the timeline and the result of a running listing, because both can show a backup that is gone.
-func (c *timelineCache) dropAfterLoss() {
+// discardListing discards the cached listing of the archive, and invalidates one that is running. It is called after a
+// loss, because both could show a backup that can no longer be restored.
+func (c *timelineCache) discardListing() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.text = nil
-	c.stale = 0
-	c.losses++
+	c.listingJSON = nil
+	c.staleAt = 0
+	c.lossCount++
 }
 
-// allowImmediateListing lets the next caller begin a listing without a pause.
+// allowImmediateListing lets the next caller list the archive again at once, without the usual pause between listings.
 func (c *timelineCache) allowImmediateListing() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.stale = 0
-	c.next = 0
+	c.staleAt = 0
+	c.nextListingAt = 0
 }
 
-// ServeTimeline responds with the backup.Listing of the archive. It waits a short time for a new listing, and responds
-// with status 503 if it has none by then.
+// ServeTimeline responds to an HTTP request with the list of the backups in the archive, as JSON. The list comes from a
+// cache. If that needs a new listing, it waits a short time for it, and otherwise responds with status 503.
 func (s *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 	database := r.URL.Query().Get("database")
-	if listing := s.listTimeline(database); listing != nil {
+	if listingDone := s.listTimeline(database); listingDone != nil {
 		timer := time.NewTimer(timelineWait)
 		defer timer.Stop()
 
 		select {
-		case <-listing:
+		case <-listingDone:
 		case <-timer.C:
 		case <-r.Context().Done():
 		}
@@ -99,11 +100,12 @@ func (s *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 
 	cache := &s.timeline
 	cache.mu.Lock()
-	text := cache.text
+	text := cache.listingJSON
 
 	err := cache.err
 	isArchiveOpen := cache.archive != nil
-	if cache.database != database || s.monotonicNow() >= cache.expires {
+	// A listing of another database, or an expired one, is not served.
+	if cache.database != database || s.monotonicNow() >= cache.expiresAt {
 		text = nil
 		err = nil
 	}
@@ -137,8 +139,9 @@ func (s *Scheduler) whyNoArchive() string {
 	return "the instance manager has not opened the archive yet"
 }
 
-// listTimeline begins a listing of the archive if one is needed and allowed. It returns a channel that is closed when
-// the running listing ends, or nil if none is running.
+// listTimeline starts to list the backups in the archive into the cache, unless the cache is fresh or the last listing
+// was too recent. An empty database means all databases. It returns a channel that is closed when the running listing
+// ends, or nil if none is running.
 func (s *Scheduler) listTimeline(database string) <-chan struct{} {
 	cache := &s.timeline
 	began := s.monotonicNow()
@@ -146,21 +149,21 @@ func (s *Scheduler) listTimeline(database string) <-chan struct{} {
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 
-	isAllowed := cache.listing == nil && cache.archive != nil && began >= cache.next
-	isCached := began < cache.stale && cache.database == database
+	isAllowed := cache.listingDone == nil && cache.archive != nil && began >= cache.nextListingAt
+	isCached := began < cache.staleAt && cache.database == database
 
 	if !isAllowed || isCached {
-		return cache.listing
+		return cache.listingDone
 	}
 
 	arch := cache.archive
-	lossesBefore := cache.losses
+	lossesBefore := cache.lossCount
 	done := make(chan struct{})
-	cache.listing = done
-	cache.stale = began + timelineAge
+	cache.listingDone = done
+	cache.staleAt = began + timelineMaxAge
 
 	s.postToLoop(func() {
-		droppedCertificates := slices.Collect(maps.Keys(s.archiver.droppedAt))
+		droppedCertificates := slices.Collect(maps.Keys(s.archiver.certificateDroppedAt))
 		s.archiver.startWorker(time.Hour, func(ctx context.Context) func() {
 			timeline, _, err := arch.Listing(ctx, database, droppedCertificates...)
 			text, _ := json.Marshal(timeline) // cannot fail
@@ -168,21 +171,22 @@ func (s *Scheduler) listTimeline(database string) <-chan struct{} {
 			cache.mu.Lock()
 			defer cache.mu.Unlock()
 
-			isStillValid := cache.archive == arch && cache.losses == lossesBefore
+			isStillValid := cache.archive == arch && cache.lossCount == lossesBefore
 			if isStillValid {
-				cache.text = text
+				cache.listingJSON = text
 				cache.err = err
 				cache.database = database
-				cache.expires = s.monotonicNow() + timelineAge
+				cache.expiresAt = s.monotonicNow() + timelineMaxAge
 			}
 
+			// A slow listing is followed by a longer pause, which limits the load that callers can cause.
 			now := s.monotonicNow()
-			pause := max(timelinePause, timelineShare*(s.monotonicNow()-began))
-			cache.next = now + min(pause, timelineAge)
-			cache.listing = nil
+			pause := max(timelinePause, pausePerListingDuration*(s.monotonicNow()-began))
+			cache.nextListingAt = now + min(pause, timelineMaxAge)
+			cache.listingDone = nil
 			close(done)
 
-			// The listing may show a loss, and the status must not disagree with it.
+			// The loop calls this next. The listing may show a loss, and the status must not disagree with it.
 			return s.RecheckFiles
 		})
 	})

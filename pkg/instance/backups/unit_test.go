@@ -42,8 +42,8 @@ func TestColumns(t *testing.T) {
 
 	if !backupheader.LSN(row, "none").IsZero() ||
 		!backupheader.LSN(row, "null").IsZero() ||
-		backupheader.LSN(row, "lsn") != hexLSN("00000025:00000120:0001") ||
-		!hexLSN("x").IsZero() {
+		backupheader.LSN(row, "lsn") != parseHexLSN("00000025:00000120:0001") ||
+		!parseHexLSN("x").IsZero() {
 		t.Error("an LSN is misread")
 	}
 }
@@ -62,7 +62,7 @@ func TestNotBefore_InADoubledHour(t *testing.T) {
 		{"03:00:00", "04:00:01", "03:00:01"},
 		{"05:00:00", "04:00:00", "05:00:00"},
 	} {
-		if got := notBefore(at(c[0]), at(c[1]), berlin); !got.Equal(at(c[2])) {
+		if got := localTimeToUTC(at(c[0]), at(c[1]), berlin); !got.Equal(at(c[2])) {
 			t.Errorf("from %s, %s is %s, want %s", c[0], c[1], got, c[2])
 		}
 	}

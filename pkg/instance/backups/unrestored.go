@@ -13,18 +13,19 @@ import (
 const (
 	reasonUnrestored = "StartedEmpty"
 	// unrestoredCheckPeriod is how long a new archive is compared with the earlier ones of its server's name.
-	unrestoredCheckPeriod = 7 * daily
+	unrestoredCheckPeriod = 7 * oneDay
 )
 
-// noteUnrestored records a problem if the server has started empty although the store has backups of an earlier server
-// of the same name. It checks daily, during the first week of an archive that follows no earlier one.
-func (a *archiver) noteUnrestored(job *backgroundJob) {
+// checkForUnrestoredArchives warns a user who may have forgotten to restore. It records a problem if the store has
+// backups of an earlier server with the same name, and this server has none of those databases. It checks daily during
+// the archive's first week, unless this server itself had earlier archives.
+func (a *archiver) checkForUnrestoredArchives(job *backgroundJob) {
 	if !a.isDue(job) {
 		return
 	}
 
 	info := a.archive.Info()
-	ownStore := a.own.Store
+	ownStore := a.ownStore.Store
 	if a.now().Sub(info.Created) > unrestoredCheckPeriod || len(a.policy.EarlierArchives) > 0 {
 		delete(a.problemsByReason, reasonUnrestored)
 		return
@@ -35,20 +36,21 @@ func (a *archiver) noteUnrestored(job *backgroundJob) {
 		families = append(families, db.Family)
 	}
 
-	a.startBackgroundJob(job, daily, storeTimeout, func(ctx context.Context) func() {
-		earlier, err := serverplan.DescribeUnrestoredArchives(ctx, ownStore, info, families)
+	a.startBackgroundJob(job, oneDay, storeTimeout, func(ctx context.Context) func() {
+		description, err := serverplan.DescribeUnrestoredArchives(ctx, ownStore, info, families)
 		a.LogOnce("backups: earlier archives", err)
 
 		return func() {
 			switch {
 			case err != nil:
-				job.next = a.monotonicNow() + startupDelay
-			case earlier == "":
+				job.dueAt = a.monotonicNow() + startupDelay
+			case description == "":
 				delete(a.problemsByReason, reasonUnrestored)
 			default:
 				a.recordProblem(reasonUnrestored, backup.SeverityNote,
 					info.Name+" has none of the databases that the store has from an earlier server of that name",
-					"if you need them, create a server with --restore-from and --restore-archive", errors.New(earlier))
+					"if you need them, create a server with --restore-from and --restore-archive",
+					errors.New(description))
 			}
 		}
 	})

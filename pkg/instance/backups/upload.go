@@ -34,13 +34,13 @@ const (
 
 // storeState is the state of the connection to the store, and of the work with it.
 type storeState struct {
-	// own is the server's own store, with its credentials and policy.
-	own     spool.Own
-	archive *archive.Archive
-	// opened is true while no request has failed since the archive was opened.
-	opened       bool
-	storeFailure rules.Failure
-	openJob      backgroundJob
+	// ownStore is the server's own store, with its credentials and policy.
+	ownStore spool.Own
+	archive  *archive.Archive
+	// archiveIsOpen is true while no request has failed since the archive was opened.
+	archiveIsOpen bool
+	storeFailure  rules.Failure
+	openJob       backgroundJob
 
 	// term is the term in which the group's databases are backed up now.
 	term chain.Term
@@ -55,44 +55,45 @@ type storeState struct {
 // refreshCredentials connects to the store with the current credentials. When they have changed, the archive is opened
 // again and all that has failed is retried at once (B9).
 func (a *archiver) refreshCredentials() {
-	own, err := a.site.StoreFor(&a.policy)
+	ownStore, err := a.site.StoreFor(&a.policy)
 	switch {
 	case err != nil:
 		a.recordStoreOutage("store", err)
-	case a.own.Store == nil || own.Generation != a.own.Generation:
-		a.opened = false
-		a.retryNow()
+	case a.ownStore.Store == nil || ownStore.Generation != a.ownStore.Generation:
+		a.archiveIsOpen = false
+		a.clearRetryPauses()
 	}
 
-	a.own = own
+	a.ownStore = ownStore
 }
 
-// retryNow ends the pauses that follow a failure of the store or of an upload.
-func (a *archiver) retryNow() {
+// clearRetryPauses lets the store and all failed uploads be tried again at once, without the pause that follows a
+// failure.
+func (a *archiver) clearRetryPauses() {
 	a.storeFailure.Retry = time.Time{}
-	for _, e := range a.entries {
+	for _, e := range a.spooledBackups {
 		e.failure.Retry = time.Time{}
 	}
 }
 
-// recordStoreOutage records that the store as a whole fails, and fails all requests. The archive must then be opened
-// again. kind is the label for the metric of failures.
-func (a *archiver) recordStoreOutage(kind string, err error) {
-	a.opened = false
+// recordStoreOutage records that the store as a whole fails, and fails all open requests for backups. The archive must
+// then be opened again. metricLabel says what has failed: "store", or a kind of backup.
+func (a *archiver) recordStoreOutage(metricLabel string, err error) {
+	a.archiveIsOpen = false
 	a.needsReplan = true
 	if !a.hasConflict() {
-		a.recordStoreFailure(&a.storeFailure, kind, err)
+		a.recordStoreFailure(&a.storeFailure, metricLabel, err)
 	}
 
 	a.failRequests(withRemedy(err))
 }
 
-// recordStoreFailure records an error of the store in failure, and logs it. The metric does not count errors that
-// arrive during the pause after an earlier one.
-func (a *archiver) recordStoreFailure(failure *rules.Failure, kind string, err error) {
+// recordStoreFailure records an error of the store in failure, which delays the next attempt, and logs it. It counts
+// the error in the metrics, unless it arrives during the pause after an earlier one.
+func (a *archiver) recordStoreFailure(failure *rules.Failure, metricLabel string, err error) {
 	reason := string(store.ReasonOf(err))
 	if !failure.IsBackingOff(a.now()) {
-		a.failures.WithLabelValues(kind, reason).Inc()
+		a.failureCounter.WithLabelValues(metricLabel, reason).Inc()
 	}
 
 	failure.Record(a.now(), reason, err.Error(), store.RemedyOf(err))
@@ -116,43 +117,44 @@ func (a *archiver) clearStoreFailure() {
 	}
 }
 
-// isStoreReady reports whether the store works, has all term documents, and shows no other writer.
+// isStoreReady reports whether maintenance of the archive may run: the store works, and the documents of all terms of
+// this server have been uploaded.
 func (a *archiver) isStoreReady() bool {
-	storeWorks := a.opened && !a.storeFailure.Failing()
+	storeWorks := a.archiveIsOpen && !a.storeFailure.Failing()
 	hasAllTerms := len(a.pendingTerms) == 0 && (a.Config.Group == "" || a.hasCurrentTerm())
 
 	return storeWorks && hasAllTerms
 }
 
-// startStoreWork starts the next work with the store. It first opens the archive, then uploads the term documents, and
-// only then uploads and reads backups.
+// startStoreWork starts the next work with the store, in a fixed order. The archive is opened first. Then the documents
+// that describe the primary's terms are uploaded. Only then are backups uploaded, and the archive read.
 func (a *archiver) startStoreWork() {
-	a.endConflict()
+	a.clearConflictOfEndedTerm()
 
-	canUseStore := a.own.Store != nil && a.scanned && !a.hasConflict()
+	canUseStore := a.ownStore.Store != nil && a.spoolWasScanned && !a.hasConflict()
 	if !canUseStore || a.storeFailure.IsBackingOff(a.now()) {
 		return
 	}
 
-	if !a.opened {
+	if !a.archiveIsOpen {
 		a.openArchive()
 		return
 	}
 
 	if len(a.pendingTerms) > 0 {
-		a.putTerm()
+		a.uploadOldestTerm()
 		return
 	}
 
 	// A store can respond and still refuse writes. So opening the archive ends a failure only if no log backup waits.
-	if a.storeFailure.Failing() && !slices.ContainsFunc(a.entries, (*entry).isFinishedLog) {
+	if a.storeFailure.Failing() && !slices.ContainsFunc(a.spooledBackups, (*spooledBackup).isFinishedLog) {
 		a.clearStoreFailure()
 		a.needsReplan = true
 	}
 
 	a.beginUploads()
-	a.beginReadings()
-	a.beginSpans()
+	a.beginTailReadings()
+	a.beginSpanReadings()
 	a.searchForOtherWriterIfDue()
 }
 
@@ -163,7 +165,7 @@ func (a *archiver) openArchive() {
 		return
 	}
 
-	own := a.own
+	ownStore := a.ownStore
 	info := archive.Info{
 		ID:        a.policy.Archive,
 		Kind:      a.Config.Kind,
@@ -174,29 +176,29 @@ func (a *archiver) openArchive() {
 		Release:   version.Get().Version,
 	}
 	a.startBackgroundJob(&a.openJob, 0, storeTimeout, func(ctx context.Context) func() {
-		arch, err := archive.Create(ctx, own.Store, info)
+		arch, err := archive.Create(ctx, ownStore.Store, info)
 		if err == nil {
 			_, err = arch.Terms(ctx, math.MaxInt64) // This proves the right to list.
 		}
 
 		return func() {
 			switch {
-			case own.Generation != a.own.Generation:
+			case ownStore.Generation != a.ownStore.Generation:
 			// The credentials have changed, so the archive is opened again.
 			case err != nil:
 				a.recordStoreOutage("store", err)
 			default:
 				a.archive = arch
-				a.opened = true
+				a.archiveIsOpen = true
 				a.timeline.setArchive(arch)
 			}
 		}
 	})
 }
 
-// putTerm uploads the oldest term document. Only one server may write to an archive (B2), so it first checks that no
-// term in the archive contradicts this one.
-func (a *archiver) putTerm() {
+// uploadOldestTerm uploads, in a worker, the oldest term document that waits in the spool. Only one server may write to
+// an archive (B2), so it first checks that the archive shows no other primary for the same time.
+func (a *archiver) uploadOldestTerm() {
 	if !a.isDue(&a.termUploadJob) {
 		return
 	}
@@ -217,6 +219,7 @@ func (a *archiver) putTerm() {
 
 		return func() {
 			_, isContradicted := errors.AsType[otherWriterError](err)
+			// A past term that the archive contradicts is only left out. For the current term, that is a conflict.
 			if isContradicted && !isCurrent {
 				a.withholdTerm(term, err)
 				return
@@ -232,11 +235,11 @@ func (a *archiver) putTerm() {
 	})
 }
 
-// beginUploads starts the uploads of finished backups. The log backups of one database are uploaded one at a time, the
-// oldest first.
+// beginUploads starts to upload the finished backups in the spool. Full and differential backups start at once. Log
+// backups are limited in number, and those of one database are uploaded one at a time, the oldest first.
 func (a *archiver) beginUploads() {
 	now := a.now()
-	for _, entry := range a.entries {
+	for _, entry := range a.spooledBackups {
 		if entry.set.Kind != chain.Log && entry.isFinished() && entry.isAvailable(now) {
 			a.startUpload(entry)
 		}
@@ -244,7 +247,7 @@ func (a *archiver) beginUploads() {
 
 	hasOlderLog := map[archive.Database]bool{}
 
-	for _, entry := range a.entries {
+	for _, entry := range a.spooledBackups {
 		if a.runningLogUploads >= maxParallelLogUploads {
 			return
 		}
@@ -263,19 +266,19 @@ func (a *archiver) beginUploads() {
 	}
 }
 
-// startUpload moves one backup to the archive in a worker. The upload has no timeout, but is canceled if it stalls or
-// if the entry is evicted.
-func (a *archiver) startUpload(entry *entry) {
-	entry.busy = true
+// startUpload moves one backup from the spool to the archive, in a worker. A large upload can take days, so it has no
+// timeout. It is canceled only if it stops advancing, or if the backup is evicted from the spool to free space.
+func (a *archiver) startUpload(entry *spooledBackup) {
+	entry.isInUse = true
 	set := entry.set
 	arch := a.archive
-	mover := a.own.Mover
+	mover := a.ownStore.Mover
 	manifestKey := a.manifestKey()
 	progress := a.newUploadProgress(entry)
 
 	var untilEvicted context.Context
 	untilEvicted, entry.stopUpload = context.WithCancel(context.Background())
-	saveCertificates := a.saveCertificatesWork(a.untriedCertificates(thumbprintsOf(&set)))
+	saveCertificates := a.saveCertificatesWork(a.filterCertificatesToSave(thumbprintsOf(&set)))
 
 	a.startWorker(math.MaxInt64, func(ctx context.Context) func() {
 		ctx, cancel := context.WithCancel(ctx)
@@ -292,13 +295,14 @@ func (a *archiver) startUpload(entry *entry) {
 
 		var uploadedBytes int64
 
-		err := a.moveToArchive(ctx, arch, mover, manifestKey, &set, func(done int64) {
-			if done > uploadedBytes {
-				uploadedBytes = done
+		err := a.moveToArchive(ctx, arch, mover, manifestKey, &set, func(doneBytes int64) {
+			if doneBytes > uploadedBytes {
+				uploadedBytes = doneBytes
 				stallTimer.Reset(uploadStallTimeout)
-				progress.Report(done)
+				progress.Report(doneBytes)
 			}
 		})
+		// Stop returns false if the timer has fired, and so has canceled the upload.
 		if err != nil && !stallTimer.Stop() {
 			err = fmt.Errorf("the upload of a backup of %s has not advanced for %s; check the volume of %s",
 				set.Database, humanize.Age(uploadStallTimeout), a.Identity.Pod)
@@ -307,7 +311,7 @@ func (a *archiver) startUpload(entry *entry) {
 		return func() {
 			recordCertificates()
 			entry.set = set
-			entry.busy = false
+			entry.isInUse = false
 
 			if set.Kind == chain.Log {
 				a.runningLogUploads--
@@ -320,7 +324,7 @@ func (a *archiver) startUpload(entry *entry) {
 
 // newUploadProgress returns the callback that keeps the percentage of a data backup's upload current. It returns nil
 // for a log backup, and if the size is unknown.
-func (a *archiver) newUploadProgress(entry *entry) store.Progress {
+func (a *archiver) newUploadProgress(entry *spooledBackup) store.Progress {
 	size := entry.bytes
 	if entry.set.Kind == chain.Log || size <= 0 {
 		return nil
@@ -374,22 +378,23 @@ func (a *archiver) moveToArchive(
 	return err
 }
 
-// recordUploadResult records the outcome of an upload, and passes it to the requests that wait for it.
-func (a *archiver) recordUploadResult(entry *entry, err error) {
+// recordUploadResult records the outcome of one backup's upload, and passes it to the requests that wait for it. A
+// store that refuses a log backup counts as down. After most other failures, only this upload is retried later.
+func (a *archiver) recordUploadResult(entry *spooledBackup, err error) {
 	_, isStoreError := errors.AsType[*store.Error](err)
 	isLog := entry.set.Kind == chain.Log
 
 	switch {
 	case err == nil:
-		a.dropEntry(entry)
+		a.forgetSpooledBackup(entry)
 		a.clearStoreFailure()
 		a.recordStoredSet(entry.set)
 		a.recordRequestResult(entry.request, entry.set, nil)
 	case entry.evicted:
-		// evictEntry has canceled the upload, and reports that itself.
+		// evictFromSpool has canceled the upload, and reports that itself.
 	case errors.Is(err, fs.ErrNotExist):
-		a.dropEntry(entry)
-		a.failures.WithLabelValues(kindLabel(entry.set.Kind), "SpoolFileLost").Inc()
+		a.forgetSpooledBackup(entry)
+		a.failureCounter.WithLabelValues(kindLabel(entry.set.Kind), "SpoolFileLost").Inc()
 		a.Log.Warn("Backup has vanished from the spool", "database", entry.set.Database, "set", entry.set.ID)
 		a.recordRequestResult(entry.request, chain.Set{},
 			fmt.Errorf("the backup of %s has vanished from the spool: %w", entry.set.Database, err))
@@ -409,12 +414,13 @@ func (a *archiver) recordUploadResult(entry *entry, err error) {
 	}
 }
 
-// recordStoredSet adds a backup that has reached the store to what is known about its database in the archive.
+// recordStoredSet updates what is known about the archive after a backup has been uploaded, so that the archive need
+// not be read again. The backup becomes its database's newest, and can extend the span of time that is restorable.
 func (a *archiver) recordStoredSet(set chain.Set) {
 	a.timeline.markStale()
 
 	if set.Kind != chain.Log {
-		a.fullTaken = a.fullTaken || set.Kind == chain.Full
+		a.fullStoredSinceHooks = a.fullStoredSinceHooks || set.Kind == chain.Full
 		a.Log.Info("Backup is in the store", "database", set.Database, "kind", string(set.Kind), "set", set.ID,
 			"bytes", set.Bytes())
 	}
@@ -424,7 +430,8 @@ func (a *archiver) recordStoredSet(set chain.Set) {
 		return
 	}
 
-	if db.readJob.busy {
+	// A reading of the archive that is running now may miss this backup.
+	if db.readJob.isRunning {
 		db.storedDuringRead = append(db.storedDuringRead, set)
 	}
 
@@ -439,13 +446,13 @@ func (a *archiver) recordStoredSet(set chain.Set) {
 	// miss that backup.
 	if set.Kind == chain.Log {
 		wasExtended := db.span.Extend(set)
-		if !wasExtended || db.span.readJob.busy {
-			db.span.wanted = true
+		if !wasExtended || db.span.readJob.isRunning {
+			db.span.needsReading = true
 		}
 	}
 
 	if db.tail.Log != nil && db.span.Until.Before(db.tail.Log.End) {
-		db.span.wanted = true
+		db.span.needsReading = true
 	}
 
 	a.updateHistoryFromTail(db)

@@ -15,15 +15,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
-// crawling is a store in which the first data backup takes 80 hours.
-type crawling struct {
+// slowUploadStore is a store in which the first data backup takes 80 hours.
+type slowUploadStore struct {
 	store.Store
 	stalls                  bool
 	began                   atomic.Pointer[time.Time]
 	canceled, aborted, kept atomic.Bool
 }
 
-func (c *crawling) Upload(
+func (c *slowUploadStore) Upload(
 	ctx context.Context,
 	key string,
 	from io.ReaderAt,
@@ -46,10 +46,10 @@ func (c *crawling) Upload(
 	return c.Store.Upload(ctx, key, from, size, progress)
 }
 
-func (c *crawling) AbortUploads(_ context.Context, _ string, before time.Time) (int, error) {
+func (c *slowUploadStore) AbortUploads(_ context.Context, _ string, before time.Time) (int, error) {
 	if began := c.began.Load(); began != nil && before.After(*began) {
 		c.aborted.Store(true)
-	} else if began != nil && time.Since(*began) > 2*daily {
+	} else if began != nil && time.Since(*began) > 2*oneDay {
 		c.kept.Store(true)
 	}
 
@@ -61,7 +61,7 @@ func TestUpload_LastsAsLongAsItAdvances(t *testing.T) {
 
 	for name, stalls := range map[string]bool{"advances": false, "stalls": true} {
 		t.Run(name, func(t *testing.T) {
-			c := &crawling{stalls: stalls}
+			c := &slowUploadStore{stalls: stalls}
 			inWorld(t, setup{front: c}, func(w *world) {
 				c.Store = w.store
 				w.policy.LogIntervalSeconds = 3600

@@ -12,16 +12,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
-// WatchedSite returns the site that restores and their plans use. When one of them lists the backups of a database or
-// cannot download a file, the scheduler reads that database again, so that the status cannot disagree with the restore.
+// WatchedSite returns the spool and the store for restores to use, wrapped so that the scheduler notices what they see.
+// When a restore lists the backups of a database or cannot download a file, the scheduler reads that database's backups
+// again. Thus the status never shows a backup that a restore has found missing.
 func (s *Scheduler) WatchedSite() *spool.Site {
 	ports := s.site.Ports
-	ports.Connect = func(place backup.Location, credentials backup.Credentials) (spool.Remote, error) {
-		remote, err := s.site.Connect(place, credentials)
-		recheck := func(key string, damage error) {
+	ports.Connect = func(location backup.Location, credentials backup.Credentials) (spool.Remote, error) {
+		remote, err := s.site.Connect(location, credentials)
+		recheck := func(key string, downloadErr error) {
 			s.postToLoop(func() {
-				if a := s.archiver; a.archive != nil && a.policy.Store.Digest() == place.Digest() {
-					a.recheckDatabaseOf(key, damage)
+				if a := s.archiver; a.archive != nil && a.policy.Store.Digest() == location.Digest() {
+					a.recheckDatabaseOf(key, downloadErr)
 				}
 			})
 		}
@@ -41,9 +42,10 @@ type watchedStore struct {
 	recheck func(key string, damage error)
 }
 
-func (s watchedStore) List(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
-	s.recheck(q.Prefix, nil)
-	return s.Store.List(ctx, q)
+// List lists objects, and has the scheduler read the backups of the database with that prefix again.
+func (s watchedStore) List(ctx context.Context, query store.Query) iter.Seq2[store.Object, error] {
+	s.recheck(query.Prefix, nil)
+	return s.Store.List(ctx, query)
 }
 
 // watchedMover is a mover that reports each missing, damaged or archived object to the scheduler.
@@ -52,6 +54,7 @@ type watchedMover struct {
 	recheck func(key string, damage error)
 }
 
+// Download downloads an object. If the object is missing, damaged or in cold storage, it tells the scheduler.
 func (m watchedMover) Download(ctx context.Context, object chain.File, path string, progress store.Progress) error {
 	err := m.Mover.Download(ctx, object, path, progress)
 	if reason := store.ReasonOf(err); reason == store.ReasonNotFound ||

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// CheckAttached writes one byte synchronously to the data volume. It returns the error if that shows that the device is
-// gone, and otherwise nil.
+// CheckAttached detects a data volume that was detached from the node, by writing one byte to it synchronously. It
+// returns an error only if the device is gone. Other failures, such as a full volume, give nil.
 func CheckAttached(options config.Options) error {
 	f, err := os.OpenFile(filepath.Join(options.StateDir(), "attached"), os.O_WRONLY|os.O_CREATE|os.O_SYNC, 0o600)
 	if err == nil {

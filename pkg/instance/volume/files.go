@@ -30,7 +30,7 @@ func OpenInMemory(texts map[string][]byte, write func(name string, text []byte) 
 			return Files{}, fmt.Errorf("read the data of earlier runs: %w", err)
 		}
 	} else {
-		state.resetIfForeign(agUID)
+		state.resetUnlessOwnedBy(agUID)
 	}
 
 	return Files{

@@ -35,8 +35,8 @@ type LoginFile struct {
 	current Login
 }
 
-// OpenLogin reads the file. Even with an error, it returns a usable file. That file is empty, so sa recreates the
-// login.
+// OpenLogin reads the file with the password of the instance manager's own SQL login. Even with an error, it returns a
+// usable LoginFile, which is then empty. The instance manager then logs in as sa and creates its login again.
 func OpenLogin(dir string) (*LoginFile, error) {
 	file := &LoginFile{document: document{path: filepath.Join(dir, LoginFileName), write: replacePrivateFile}}
 	text, err := os.ReadFile(file.path)
@@ -81,19 +81,21 @@ func (f *LoginFile) Put(next Login) error {
 	return nil
 }
 
-// RecordSAPassword records that sa has the password of its Secret, whose [Login.SecretMark] is mark. It
-// does nothing if the instance manager's login was recreated since the caller read own, because the mark
-// depends on that login's password.
-func (f *LoginFile) RecordSAPassword(own Login, mark string) error {
+// RecordSAPassword stores a fingerprint of the password that sa was given from its Secret, so that a later change of
+// the Secret can be detected.
+//
+// The fingerprint is keyed with the password of the instance manager's own login. If that password is no longer the one
+// in loginOfFingerprint, the fingerprint is useless and nothing is stored.
+func (f *LoginFile) RecordSAPassword(loginOfFingerprint Login, fingerprint string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	if f.current.Password != own.Password {
+	if f.current.Password != loginOfFingerprint.Password {
 		return nil
 	}
 
 	next := f.current
-	next.SASecret = mark
+	next.SASecret = fingerprint
 	if err := f.writeJSON(next); err != nil {
 		return err
 	}

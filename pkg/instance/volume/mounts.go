@@ -23,6 +23,7 @@ func ReadMounts(options config.Options, readFile func(string) ([]byte, error)) (
 		mountInfo, fileSystem, _ := strings.Cut(line, " - ")
 
 		fields := strings.Fields(mountInfo)
+		// The fourth field is the source directory, and the fifth is the mount point, with spaces escaped.
 		if len(fields) < 5 {
 			continue
 		}

@@ -58,15 +58,15 @@ type Objects struct {
 	Checksum string `json:"checksum,omitempty"`
 }
 
-// SetOwner makes the resource with this UID the owner of the records. If they belonged to another resource, it clears
-// the logins, jobs and messages.
-func (r *Objects) SetOwner(uid string) {
-	if r.Group != uid {
-		r.Group = uid
-		r.Logins = objectsync.Record{}
-		r.Jobs = objectsync.Record{}
-		r.Messages = objectsync.Record{}
-		r.Capture = objectsync.Capture{}
+// SetOwner records which resource the stored logins, jobs and messages belong to. If they were another resource's, as
+// when a volume is reused, it clears them.
+func (o *Objects) SetOwner(uid string) {
+	if o.Group != uid {
+		o.Group = uid
+		o.Logins = objectsync.Record{}
+		o.Jobs = objectsync.Record{}
+		o.Messages = objectsync.Record{}
+		o.Capture = objectsync.Capture{}
 	}
 }
 
@@ -74,8 +74,8 @@ func (r *Objects) SetOwner(uid string) {
 // owner of a database can overwrite it with BACKUP.
 const checksumMember = "checksum"
 
-// computeChecksum returns the SHA-256 of a JSON document without its checksum member, regardless of indentation. stored
-// is the checksum stored in the document, or empty.
+// computeChecksum returns two checksums of a JSON document, for the caller to compare. sum is the SHA-256 of the
+// document without its member "checksum", regardless of indentation. stored is the value of that member, or "".
 func computeChecksum(text []byte) (sum, stored string, err error) {
 	var members map[string]json.RawMessage
 	if err = json.Unmarshal(text, &members); err != nil {
@@ -128,8 +128,8 @@ type document struct {
 	addChecksum func([]byte) ([]byte, error)
 }
 
-// writeJSON writes value to the file durably, as indented JSON. It keeps the members of the current text that value
-// does not know.
+// writeJSON writes value to the file durably, as indented JSON. Members of the existing file that value has no field
+// for are kept, so that what a later release has stored survives a downgrade.
 func (d *document) writeJSON(value any) error {
 	merged, err := jsonmerge.Marshal(d.text, value)
 	if err == nil && d.addChecksum != nil {
@@ -167,8 +167,8 @@ func newObjectsFile(path string, write func(string, []byte) error) *ObjectsFile 
 	return &ObjectsFile{document: document{path: path, write: write, addChecksum: addChecksum}}
 }
 
-// OpenObjects reads the file, and renames it if it is damaged. Even with an error, it returns a usable file, which is
-// then empty.
+// OpenObjects reads the file in which the instance manager keeps its records of databases, logins and jobs. A damaged
+// file is renamed. Even with an error, it returns a usable ObjectsFile, which is then empty.
 func OpenObjects(dir string) (*ObjectsFile, error) {
 	file := newObjectsFile(filepath.Join(dir, ObjectsFileName), replacePrivateFile)
 	text, err := os.ReadFile(file.path)

@@ -22,10 +22,10 @@ import (
 // create or remove a directory.
 const pairPrefix = ".log-volume-"
 
-// CheckExtraVolumes checks the volumes besides the data volume. It returns an error unless SQL Server can write to all
-// of them, and the data volume either has its own log volume or never had one. That matters because a database does not
-// open without its transaction log, and a secondary would lack commits that it has acknowledged. A new log volume is
-// marked as belonging to the data volume.
+// CheckExtraVolumes checks the volumes besides the data volume, before SQL Server starts. All must be writable. A data
+// volume that once had a log volume must still have the same one, because its databases do not open without their logs,
+// and a secondary would lack commits that it has acknowledged. A new log volume is marked as belonging to the data
+// volume.
 func CheckExtraVolumes(options config.Options, cfg config.Config, replica string) error {
 	for _, kind := range options.Volumes {
 		if err := checkWritable(options.VolumeDir(kind)); err != nil {
@@ -56,8 +56,9 @@ func checkWritable(dir string) error {
 	return ExplainAccess(dir, err)
 }
 
-// checkLogVolumePair returns an error if the data volume and the log volume do not belong together. Volumes that belong
-// together have the same mark; see [pairPrefix]. If the data volume has no mark yet, it marks both.
+// checkLogVolumePair returns an error if the data volume and the log volume do not belong together. Volumes that do
+// have the same mark, which is an empty directory with a random name. If the data volume never had a log volume and the
+// new one is unused, it marks both.
 func checkLogVolumePair(options config.Options, cfg config.Config, replica string) error {
 	dataPVC := v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(replica)
 	logPVC := v1alpha1.VolumeLog.ClaimName(replica)
@@ -112,8 +113,8 @@ func remedyForLostLogs(cfg config.Config, replica string) string {
 	return "restore the backups into a new resource with spec.restoreFrom"
 }
 
-// readMarks returns the marks in a directory (see [pairPrefix]), and whether the directory holds any file of SQL
-// Server.
+// readMarks returns the marks in a directory, which pair a data volume with its log volume. A mark is a subdirectory
+// with a special prefix. It also reports whether the directory holds any file of SQL Server.
 func readMarks(dir string) (marks []string, hasFiles bool, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -132,12 +133,13 @@ func readMarks(dir string) (marks []string, hasFiles bool, err error) {
 	return marks, hasFiles, nil
 }
 
-// markPair gives the data volume and the log volume the same new mark. It first removes stale, the old marks of a log
-// volume without files. The data volume is marked last, so that the next run begins again if this one is interrupted.
-func markPair(options config.Options, stale []string) error {
+// markPair records that the data volume and the log volume belong together, by creating a directory with the same
+// random name on both. It first removes the old marks of the log volume. The data volume is marked last, so that the
+// next run begins again if this one is interrupted.
+func markPair(options config.Options, oldLogMarks []string) error {
 	logDir := options.VolumeDir(v1alpha1.VolumeLog)
 	var err error
-	for _, name := range stale {
+	for _, name := range oldLogMarks {
 		err = errors.Join(err, os.Remove(filepath.Join(logDir, name)))
 	}
 

@@ -16,7 +16,9 @@ func ReplaceFile(path string, content []byte, mode fs.FileMode) error {
 	return writeFile(path, content, mode, writeAndRename)
 }
 
-// writeFile is [ReplaceFile] with the atomic write as a parameter, so that tests can simulate a full volume.
+// writeFile replaces the content of a file with writeAtomically, unless the file has that content already. If the
+// volume is full, it tries to overwrite the file in place. writeAtomically is a parameter so that tests can simulate a
+// full volume.
 func writeFile(
 	path string,
 	content []byte,
@@ -83,6 +85,7 @@ const oneBlock = 4096
 // overwriteFile overwrites a small file in place, which needs no free space. It is not atomic: a node crash during the
 // write can leave a partial file, which the next start rewrites or treats as damaged.
 func overwriteFile(path string, content []byte, mode fs.FileMode) error {
+	// Only a file that already has a block, and content that fits into one, need no new space.
 	if info, err := os.Stat(path); err != nil || info.Size() == 0 || len(content) > oneBlock {
 		return errors.Join(err, syscall.ENOSPC)
 	}

@@ -47,11 +47,12 @@ type ReplaceNote struct {
 	Report backup.RestoreReport `json:"report,omitzero"`
 }
 
-// Copies returns the extra databases that restores and replacements have created or kept, beside those that
-// applications use.
-func (r Objects) Copies() ag.Restores {
-	names := r.Restores.Names()
-	for _, note := range r.Replacements {
+// Copies returns the names of the extra databases that restores and replacements have created, which applications do
+// not use. A replacement has two: the new database under its temporary name, and the old one under the name with which
+// it is kept.
+func (o Objects) Copies() ag.Restores {
+	names := o.Restores.Names()
+	for _, note := range o.Replacements {
 		if note.Ended.IsZero() {
 			names.Running = append(names.Running, note.Task.StagedName())
 		}
@@ -64,11 +65,12 @@ func (r Objects) Copies() ag.Restores {
 	return names
 }
 
-// Unmanaged returns the databases that must neither join the group nor get backups. Those are the databases of
-// [Objects.Copies], and the ones that an unfinished replacement may have taken out of the group.
-func (r Objects) Unmanaged() ag.Restores {
-	names := r.Copies()
-	for _, note := range r.Replacements {
+// Unmanaged returns the databases that must neither join the group nor get backups for now. Those are the extra
+// databases of restores and replacements, and any database that an unfinished replacement may have taken out of the
+// group to swap it.
+func (o Objects) Unmanaged() ag.Restores {
+	names := o.Copies()
+	for _, note := range o.Replacements {
 		isSwapping := note.Ended.IsZero() && !note.SwapUntil.IsZero()
 		mustRejoinGroup := note.Task.Live.InGroup && !note.Joined
 
@@ -81,8 +83,8 @@ func (r Objects) Unmanaged() ag.Restores {
 }
 
 // IsBeingReplaced reports whether a replacement of the database with this name has begun and not ended.
-func (r Objects) IsBeingReplaced(database string) bool {
-	return slices.ContainsFunc(r.Replacements, func(n ReplaceNote) bool {
+func (o Objects) IsBeingReplaced(database string) bool {
+	return slices.ContainsFunc(o.Replacements, func(n ReplaceNote) bool {
 		return n.Ended.IsZero() && strings.EqualFold(n.Task.Source.Database, database)
 	})
 }

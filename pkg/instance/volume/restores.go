@@ -66,8 +66,9 @@ func (n RestoreNote) IsInspectionCopy() bool {
 // RestoreNotes are the notes of one server.
 type RestoreNotes []RestoreNote
 
-// Names returns the restored databases that must neither join the group nor get backups: the copies for inspection, the
-// databases of unfinished restores, and those that were left RESTORING to become a secondary's copy.
+// Names returns the databases that belong to restores, and so must neither join the group nor get backups.
+// InspectionCopies has the copies for inspection. Running has the unfinished restores, and the databases that were left
+// RESTORING to become a secondary's copy.
 func (notes RestoreNotes) Names() ag.Restores {
 	var names ag.Restores
 	for _, note := range notes {
@@ -84,7 +85,8 @@ func (notes RestoreNotes) Names() ag.Restores {
 	return names
 }
 
-// LastRecoveredAt returns when a restore last opened a database of that name, or the zero time if none has.
+// LastRecoveredAt returns when a restore last brought a database of that name online, or the zero time if none has. A
+// copy for a secondary does not count, because it stays RESTORING.
 func (notes RestoreNotes) LastRecoveredAt(name string) (last time.Time) {
 	for _, note := range notes {
 		if note.Name == name && note.Outcome != ag.RestoreCopy && note.Report.Finished.After(last) {

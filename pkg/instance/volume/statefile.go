@@ -45,17 +45,19 @@ type StateFile struct {
 }
 
 // replacePrivateFile replaces a file that only its owner and its Unix group can read.
-func replacePrivateFile(path string, b []byte) error { return ReplaceFile(path, b, 0o640) }
+func replacePrivateFile(path string, content []byte) error { return ReplaceFile(path, content, 0o640) }
 
-// OpenState reads the state of earlier runs. The owner of a database can overwrite the file with BACKUP … TO DISK,
-// which must not keep the server from starting. A damaged file is therefore renamed, and the new state is marked as
-// damaged so that its lack of an epoch is not taken as proof of anything.
+// OpenState reads the state that earlier runs of the instance manager have saved in dir. A missing file gives an empty
+// state.
+//
+// A damaged file must not keep the server from starting, because any database owner can overwrite it with BACKUP … TO
+// DISK. It is renamed, and the new state is marked as damaged, so that its missing epoch proves nothing.
 func OpenState(dir, agUID string) (*StateFile, error) {
 	file := &StateFile{document: document{path: filepath.Join(dir, StateFileName), write: replacePrivateFile}}
 
 	text, err := os.ReadFile(file.path)
 	if errors.Is(err, fs.ErrNotExist) {
-		file.resetIfForeign(agUID)
+		file.resetUnlessOwnedBy(agUID)
 		return file, nil
 	}
 
@@ -84,14 +86,14 @@ func (f *StateFile) loadText(text []byte, agUID string) error {
 	}
 
 	f.text = text
-	f.resetIfForeign(agUID)
+	f.resetUnlessOwnedBy(agUID)
 
 	return nil
 }
 
-// resetIfForeign discards the state, except for Runs and Server, unless it belongs to the resource with this UID. An
-// empty state belongs to no resource, so it gets the UID too.
-func (f *StateFile) resetIfForeign(agUID string) {
+// resetUnlessOwnedBy clears the state if it belongs to another resource than the one with this UID, or to none yet. It
+// keeps only what describes the volume itself: the number of runs and the build of SQL Server.
+func (f *StateFile) resetUnlessOwnedBy(agUID string) {
 	if f.current.Authority.AGUID != agUID {
 		// The resource was recreated under the same name, so the old epochs and fence request no longer apply.
 		f.current = State{Authority: lease.Persisted{AGUID: agUID}, Runs: f.current.Runs, Server: f.current.Server}

@@ -14,15 +14,15 @@ type Program struct {
 	Fingerprint string `json:"fingerprint,omitempty"`
 }
 
-// CheckUpgrade returns an error if next is an older major version than p, the build that has opened the volume. remedy
-// is appended to the error, and says what else a user can do. An unknown version is admitted, because SQL Server itself
-// refuses files that are too new.
-func (p Program) CheckUpgrade(next Program, remedy string) error {
-	if !ag.NewerMajor(p.Version, next.Version) {
+// CheckUpgrade refuses a downgrade of SQL Server. p is the build that opened the volume last, and it is an error if the
+// starting build has an older major version. An unknown version is admitted, because SQL Server itself refuses files
+// that are too new. extraRemedy is appended to the error.
+func (p Program) CheckUpgrade(starting Program, extraRemedy string) error {
+	if !ag.NewerMajor(p.Version, starting.Version) {
 		return nil
 	}
 
 	return exit.Errorf(exit.Downgrade,
 		"cannot start %s: the volume was upgraded to %s. Set spec.image to an image of that version%s",
-		ag.ProductName(next.Version), ag.ProductName(p.Version), remedy)
+		ag.ProductName(starting.Version), ag.ProductName(p.Version), extraRemedy)
 }

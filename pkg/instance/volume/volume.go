@@ -21,8 +21,9 @@ import (
 // LockFileName is the file in the state directory that is locked while a run of this volume's server is alive.
 const LockFileName = "lock"
 
-// Check creates the state directory and explains what is wrong with an unusable volume. A full disk is no error,
-// because the server must start so that space can be freed.
+// Check makes sure, before SQL Server starts, that the data volume is mounted and writable, and creates the state
+// directory on it. Its error tells the user what is wrong. A full disk is no error, because the server must start so
+// that space can be freed.
 func Check(options config.Options) error {
 	info, err := os.Stat(options.DataDir)
 	switch {
@@ -143,13 +144,15 @@ func Lock(ctx context.Context, options config.Options, timeout, retryInterval ti
 // next one must set the password of sa.
 const FirstStartFileName = "first-start"
 
-// FirstStartPending reports whether sa has never logged in since the volume was new.
+// FirstStartPending reports whether the first start on this volume has begun and not yet succeeded, so that the
+// password of sa may still have to be set.
 func FirstStartPending(options config.Options) bool {
 	_, err := os.Stat(filepath.Join(options.StateDir(), FirstStartFileName))
 	return err == nil
 }
 
-// FirstStartDone records that sa has logged in.
+// FirstStartDone records that the first start on this volume has succeeded and sa has logged in. It removes the marker
+// file of that start.
 func FirstStartDone(options config.Options) error {
 	err := os.Remove(filepath.Join(options.StateDir(), FirstStartFileName))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -159,7 +162,8 @@ func FirstStartDone(options config.Options) error {
 	return err
 }
 
-// MarkFirstStart records that a first start begins.
+// MarkFirstStart writes a marker file before the first start on a new volume. If that start is interrupted, the marker
+// tells the next one to set the password of sa.
 func MarkFirstStart(options config.Options) error {
 	return ReplaceFile(filepath.Join(options.StateDir(), FirstStartFileName), []byte("\n"), 0o640)
 }

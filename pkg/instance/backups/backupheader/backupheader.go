@@ -17,8 +17,9 @@ import (
 // kindByBackupType maps the values of the column BackupType.
 var kindByBackupType = map[int64]chain.Kind{1: chain.Full, 2: chain.Log, 5: chain.Differential}
 
-// Describe copies a row into a set, except for its times. It reports whether the row is that of a finished backup. The
-// kind is empty for a backup of single files or filegroups.
+// Describe copies the row that describes a backup into set: its database, LSNs, recovery forks and size, but not its
+// times. It reports whether the row is complete, as that of a finished backup is. The kind stays empty for a backup of
+// single files or filegroups.
 func Describe(set *chain.Set, row mssql.Row) (finished bool) {
 	set.Kind = kindByBackupType[row.Int("BackupType")]
 	set.Database = row.Text("DatabaseName")
@@ -51,7 +52,8 @@ func Describe(set *chain.Set, row mssql.Row) (finished bool) {
 	return !set.LastLSN.IsZero() && !slices.Contains(required, "")
 }
 
-// LSN reads a decimal LSN. NULL is zero, and so is the highest value, which SQL Server shows for none.
+// LSN reads a column with an LSN in decimal form. It returns the zero LSN for NULL, and for the highest possible value,
+// with which SQL Server says that there is none.
 func LSN(row mssql.Row, column string) chain.LSN {
 	lsn, _ := chain.ParseLSN(row.Text(column))
 	if !lsn.Less(chain.NewLSN(math.MaxUint32, 0, 0)) {
@@ -61,7 +63,8 @@ func LSN(row mssql.Row, column string) chain.LSN {
 	return lsn
 }
 
-// GUID reads a uniqueidentifier, or its text, in capitals.
+// GUID reads a column with a GUID, as a uniqueidentifier or as text, and returns it as text in capitals. In the binary
+// form, the first three groups are little-endian.
 func GUID(row mssql.Row, column string) string {
 	if b := row.Bytes(column); len(b) == 16 {
 		order := binary.LittleEndian

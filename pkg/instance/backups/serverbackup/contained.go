@@ -23,9 +23,10 @@ type containedPart struct {
 	certificates []serverset.Certificate
 }
 
-// readInside adds the logins, messages and jobs of a contained group to a set and its secrets. It returns the group's
-// certificates that the server does not have too.
-func (s *Saver) readInside(
+// addContainedObjects reads the logins, messages and jobs inside a contained group, and adds them and the machine key
+// to set and secrets. It returns the certificates that exist only inside the group, with the connection through which
+// they can be exported.
+func (s *Saver) addContainedObjects(
 	ctx context.Context,
 	session *local.SysadminSession,
 	set *serverset.Set,

@@ -48,54 +48,57 @@ type Saver struct {
 	// saving is a lock that serializes Save. It is a channel because it is held during requests, and waiting for a
 	// mutex would stop the virtual time of tests.
 	saving chan struct{}
-	// tenure is nil until the archive was opened.
-	tenure *tenure
+	// cache is nil until the archive was opened.
+	cache *archiveCache
 }
 
-// tenure is what the Saver knows during a time in which no other server can have written a set.
-type tenure struct {
-	archive    *archive.Archive
-	generation int
-	epoch      int64
-	// checkedAt is when Save last found that the tenure continues.
-	checkedAt time.Duration
-	// objects is the field Objects of the newest set. A login keeps its entry until the operator has asked this server
-	// about it.
-	objects map[string]string
-	// digest is the hash of the last set of this tenure. Only the recovery key could tell whether a set from before the
-	// tenure is the same.
-	digest [sha256.Size]byte
+// archiveCache is what the Saver knows about the archive and its last set. It is valid only while no other server can
+// have written a set.
+type archiveCache struct {
+	archive               *archive.Archive
+	credentialsGeneration int
+	epoch                 int64
+	// confirmedAt is when Save last found the cache valid.
+	confirmedAt time.Duration
+	// loginResources is the field Objects of the newest set. A login keeps its entry until the operator
+	// has asked this server about it.
+	loginResources map[string]string
+	// lastSetDigest is the hash of the last set that was written with this cache. Only the recovery key could
+	// tell whether an earlier set is the same.
+	lastSetDigest [sha256.Size]byte
 	// exportErr names the certificates that the last set lacks.
 	exportErr error
-	// key is the key of the last set in the store, and seenAt is when the store last had it.
-	key    string
-	seenAt time.Duration
+	// lastSetKey is the key of the last set in the store, and lastSetSeenAt is when the store last had it.
+	lastSetKey    string
+	lastSetSeenAt time.Duration
 	// thumbprints identify the certificates of the last set, which are encrypted for recipient.
 	thumbprints []string
 	recipient   string
 }
 
-// NewSaver returns a saver for the caller to call at each log interval.
+// NewSaver returns a Saver. It does nothing by itself: the caller calls [Saver.Save] at each log interval.
 func NewSaver(server *local.Server, deps Deps) *Saver {
 	return &Saver{Server: server, deps: deps, saving: make(chan struct{}, 1)}
 }
 
+// lockSaving waits until no other goroutine is saving, and takes the lock. The caller must call unlock.
 func (s *Saver) lockSaving() (unlock func()) {
 	s.saving <- struct{}{}
-	s.Stagger(0) // The previous holder of the lock continues first.
+	s.Stagger(0) // In the simulation, let the previous holder of the lock continue first.
 
 	return func() { <-s.saving }
 }
 
-// SaveCertificate makes sure that the newest set has the certificate with a thumbprint, and writes a new set if needed.
-func (s *Saver) SaveCertificate(ctx context.Context, own spool.Own, thumbprint string) error {
-	if own.Policy.Recipient == "" || s.hasSaved(own, thumbprint) {
+// SaveCertificate makes sure that the archive has a copy of a certificate. If the last saved copy of the server's
+// objects lacks it, it saves them again. It does nothing if the policy has no recovery key.
+func (s *Saver) SaveCertificate(ctx context.Context, ownStore spool.Own, thumbprint string) error {
+	if ownStore.Policy.Recipient == "" || s.hasSaved(ownStore, thumbprint) {
 		return nil
 	}
 
 	// Save can fail because of another certificate, and still have saved this one.
-	err := s.Save(ctx, own)
-	if s.hasSaved(own, thumbprint) {
+	err := s.Save(ctx, ownStore)
+	if s.hasSaved(ownStore, thumbprint) {
 		return nil
 	}
 
@@ -103,22 +106,23 @@ func (s *Saver) SaveCertificate(ctx context.Context, own spool.Own, thumbprint s
 		"or its name begins with kubectl_mssql"))
 }
 
-// hasSaved reports whether the last set of the current tenure has a certificate, encrypted for the
+// hasSaved reports whether this server is known to have saved a certificate in the current archive, encrypted for the
 // current recovery key.
-func (s *Saver) hasSaved(own spool.Own, thumbprint string) bool {
+func (s *Saver) hasSaved(ownStore spool.Own, thumbprint string) bool {
 	unlock := s.lockSaving()
 	defer unlock()
 
-	return s.tenure.isCurrent(own, s.deps.Epoch()) &&
-		s.tenure.recipient == own.Policy.Recipient &&
-		slices.Contains(s.tenure.thumbprints, strings.ToLower(thumbprint))
+	return s.cache.isCurrent(ownStore, s.deps.Epoch()) &&
+		s.cache.recipient == ownStore.Policy.Recipient &&
+		slices.Contains(s.cache.thumbprints, strings.ToLower(thumbprint))
 }
 
-// Save writes a set if the server's objects differ from the last set, or if the store has lost that set. If some
-// certificates cannot be exported, it writes the set without them and returns an error that names them.
-func (s *Saver) Save(ctx context.Context, own spool.Own) error {
+// Save writes the server's logins, jobs, messages and certificates to the archive, as one set. It skips the write if
+// they are unchanged and the store still has the last set. If some certificates cannot be exported, it writes the set
+// without them and returns an error that names them.
+func (s *Saver) Save(ctx context.Context, ownStore spool.Own) error {
 	// The operator gives out no policy without a recovery key. The simulation does, to stay free of randomness.
-	if own.Policy.Recipient == "" {
+	if ownStore.Policy.Recipient == "" {
 		return nil
 	}
 
@@ -128,12 +132,12 @@ func (s *Saver) Save(ctx context.Context, own spool.Own) error {
 	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
 	defer cancel()
 
-	tenure, err := s.currentTenure(ctx, own)
+	cache, err := s.currentCache(ctx, ownStore)
 	if err != nil {
 		return err
 	}
 
-	tenure.forgetSetIfLost(ctx, own.Store)
+	cache.forgetSetIfLost(ctx, ownStore.Store)
 
 	session := s.NewSysadminSession()
 	defer session.Close()
@@ -155,20 +159,20 @@ func (s *Saver) Save(ctx context.Context, own spool.Own) error {
 		insideSession := s.NewInsideSession()
 		defer insideSession.Close()
 
-		if contained, err = s.readInside(ctx, insideSession, &set, &secrets); err != nil {
+		if contained, err = s.addContainedObjects(ctx, insideSession, &set, &secrets); err != nil {
 			return err
 		}
 	}
 
-	s.addOperatorFacts(&set, own.Policy, tenure.objects)
+	s.addOperatorFacts(&set, ownStore.Policy, cache.loginResources)
 
 	digest, err := computeDigest(set, secrets, contained)
 	if err != nil {
 		return err
 	}
 
-	isUnchanged := digest == tenure.digest
-	if isUnchanged && tenure.exportErr == nil {
+	isUnchanged := digest == cache.lastSetDigest
+	if isUnchanged && cache.exportErr == nil {
 		return nil
 	}
 
@@ -184,21 +188,22 @@ func (s *Saver) Save(ctx context.Context, own spool.Own) error {
 		return err
 	}
 
-	stored, err := tenure.archive.PutServer(ctx, readAt, data)
+	stored, err := cache.archive.PutServer(ctx, readAt, data)
 	if err != nil {
 		return err
 	}
 
-	tenure.digest = digest
-	tenure.objects = set.Objects
-	tenure.exportErr = exportErr
-	tenure.recipient = set.Recipient
-	tenure.key = tenure.archive.Key(stored.Key)
-	tenure.seenAt = tenure.checkedAt
+	// Remember what was written, for the next call.
+	cache.lastSetDigest = digest
+	cache.loginResources = set.Objects
+	cache.exportErr = exportErr
+	cache.recipient = set.Recipient
+	cache.lastSetKey = cache.archive.Key(stored.Key)
+	cache.lastSetSeenAt = cache.confirmedAt
 
-	tenure.thumbprints = nil
+	cache.thumbprints = nil
 	for _, certificate := range secrets.Certificates {
-		tenure.thumbprints = append(tenure.thumbprints, strings.ToLower(certificate.Thumbprint))
+		cache.thumbprints = append(cache.thumbprints, strings.ToLower(certificate.Thumbprint))
 	}
 
 	return exportErr
@@ -218,46 +223,52 @@ func computeDigest(set serverset.Set, secrets serverset.Secrets, contained conta
 	return sha256.Sum256(text), nil
 }
 
-// forgetSetIfLost forgets the last set if the store no longer has it.
-func (t *tenure) forgetSetIfLost(ctx context.Context, objectStore store.Store) {
-	if t.key == "" || t.checkedAt-t.seenAt < checkInterval {
+// forgetSetIfLost checks, at intervals, that the store still has the last saved copy of the server's objects. If the
+// copy is lost, the cache forgets it, so that the next Save writes a new one.
+func (c *archiveCache) forgetSetIfLost(ctx context.Context, objectStore store.Store) {
+	if c.lastSetKey == "" || c.confirmedAt-c.lastSetSeenAt < checkInterval {
 		return
 	}
 
-	if _, err := objectStore.Stat(ctx, t.key); err == nil {
-		t.seenAt = t.checkedAt
+	if _, err := objectStore.Stat(ctx, c.lastSetKey); err == nil {
+		c.lastSetSeenAt = c.confirmedAt
 	} else if isLostObject(err) {
-		t.key = ""
-		t.digest = [sha256.Size]byte{}
-		t.thumbprints = nil
+		c.lastSetKey = ""
+		c.lastSetDigest = [sha256.Size]byte{}
+		c.thumbprints = nil
 	}
 }
 
+// isLostObject reports whether an error of the store means that an object is deleted, or is in cold storage.
 func isLostObject(err error) bool {
 	return errors.Is(err, store.ErrNotFound) || store.ReasonOf(err) == store.ReasonArchived
 }
 
-// isCurrent reports whether the archive, the credentials and the epoch are still those of the tenure, which can be nil.
-func (t *tenure) isCurrent(own spool.Own, epoch int64) bool {
-	if t == nil {
+// isCurrent reports whether the cache still applies: the archive, the credentials and the primary's epoch are
+// unchanged. It is false for a nil cache.
+func (c *archiveCache) isCurrent(ownStore spool.Own, epoch int64) bool {
+	if c == nil {
 		return false
 	}
 
-	return t.archive.Info().ID == own.Policy.Archive && t.generation == own.Generation && t.epoch == epoch
+	return c.archive.Info().ID == ownStore.Policy.Archive &&
+		c.credentialsGeneration == ownStore.Generation &&
+		c.epoch == epoch
 }
 
-// currentTenure returns the tenure. It begins a new one if the archive, the store or the primary may have changed,
-// which includes a long time without a call.
-func (s *Saver) currentTenure(ctx context.Context, own spool.Own) (*tenure, error) {
+// currentCache returns what is known about the archive and the server's objects that were last saved there. It reads
+// the archive again if the cache may be out of date: after a change of the archive, the credentials or the primary, and
+// after a long time without a call.
+func (s *Saver) currentCache(ctx context.Context, ownStore spool.Own) (*archiveCache, error) {
 	now := s.Clock.Now().Mono
 	epoch := s.deps.Epoch()
 
-	if s.tenure.isCurrent(own, epoch) && now-s.tenure.checkedAt < own.Policy.Tolerance() {
-		s.tenure.checkedAt = now
-		return s.tenure, nil
+	if s.cache.isCurrent(ownStore, epoch) && now-s.cache.confirmedAt < ownStore.Policy.Tolerance() {
+		s.cache.confirmedAt = now
+		return s.cache, nil
 	}
 
-	arch, err := archive.Open(ctx, own.Store, own.Policy.Archive)
+	arch, err := archive.Open(ctx, ownStore.Store, ownStore.Policy.Archive)
 	if err != nil {
 		return nil, err
 	}
@@ -274,20 +285,21 @@ func (s *Saver) currentTenure(ctx context.Context, own spool.Own) (*tenure, erro
 	}
 
 	previous, _ := serverset.Decode(data) // A missing or damaged set passes nothing on.
-	s.tenure = &tenure{
-		archive:    arch,
-		generation: own.Generation,
-		epoch:      epoch,
-		checkedAt:  now,
-		objects:    previous.Objects,
+	s.cache = &archiveCache{
+		archive:               arch,
+		credentialsGeneration: ownStore.Generation,
+		epoch:                 epoch,
+		confirmedAt:           now,
+		loginResources:        previous.Objects,
 	}
 
-	return s.tenure, nil
+	return s.cache, nil
 }
 
-// addOperatorFacts adds to a set what SQL Server does not know: the server's names, its policy, which object declares
-// each login, and which databases get no backups. previousObjects is the field Objects of the previous set.
-func (s *Saver) addOperatorFacts(set *serverset.Set, policy backup.Policy, previousObjects map[string]string) {
+// addOperatorFacts adds to a saved copy of the server's objects what only the operator knows: the names of the group
+// and the replica, the backup policy, the SQLServerLogin that declares each login, and which databases get no backups.
+// previousResources maps SIDs to SQLServerLogins as last saved, for logins whose resource is not known now.
+func (s *Saver) addOperatorFacts(set *serverset.Set, policy backup.Policy, previousResources map[string]string) {
 	set.Group = s.Config.Group
 	set.Replica = s.Identity.Pod
 
@@ -299,7 +311,7 @@ func (s *Saver) addOperatorFacts(set *serverset.Set, policy backup.Policy, previ
 
 	set.Objects = map[string]string{}
 	for _, login := range slices.Concat(set.Logins, cmp.Or(set.Inside, &serverset.Inside{}).Logins) {
-		if name := cmp.Or(s.deps.ObjectOf(login.SID), previousObjects[login.SID]); name != "" {
+		if name := cmp.Or(s.deps.ObjectOf(login.SID), previousResources[login.SID]); name != "" {
 			set.Objects[login.SID] = name
 		}
 	}

@@ -52,26 +52,26 @@ type Space struct{ Total, Free int64 }
 // Spare returns how many bytes can be written before less than a tenth of the volume is free. It can be negative.
 func (s Space) Spare() int64 { return s.Free - s.Total/10 }
 
-// SizeFor returns the size to which the volume must grow so that [Space.Spare] reaches bytes. Only nine tenths of the
-// added space count, because the reserve grows with the volume.
-func (s Space) SizeFor(bytes int64) int64 { return s.Total + (bytes-s.Spare())*10/9 + 1 }
+// SizeFor returns the size to which the volume must grow so that neededBytes can be written and a tenth of it still
+// stays free. Only nine tenths of the added space count, because that reserve grows with the volume.
+func (s Space) SizeFor(neededBytes int64) int64 { return s.Total + (neededBytes-s.Spare())*10/9 + 1 }
 
 // Directory is a [Disk] in the file system. It is created when the first folder is prepared.
 type Directory string
 
-// OnDataVolume returns the spool of a container.
-func OnDataVolume(o config.Options) Directory { return OnVolume(o.DataDir) }
+// OnDataVolume returns the spool directory on the data volume.
+func OnDataVolume(options config.Options) Directory { return OnVolume(options.DataDir) }
 
 // OnVolume returns the spool on the volume that is mounted at dir.
 func OnVolume(dir string) Directory { return Directory(filepath.Join(dir, "spool")) }
 
-// Path implements [Disk].
+// Path returns the full path of a file in the spool.
 func (d Directory) Path(name string) string { return filepath.Join(string(d), name) }
 
-// Prepare implements [Disk].
+// Prepare creates a folder in the spool, unless it exists.
 func (d Directory) Prepare(folder string) error { return os.MkdirAll(d.Path(folder), 0o770) }
 
-// List implements [Disk].
+// List returns the files and folders in a folder of the spool, sorted by name. A folder that does not exist is empty.
 func (d Directory) List(folder string) ([]File, error) {
 	entries, err := os.ReadDir(d.Path(folder))
 	if err != nil {
@@ -95,33 +95,35 @@ func (d Directory) List(folder string) ([]File, error) {
 	return files, nil
 }
 
-// Read implements [Disk].
+// Read returns the content of a small file in the spool.
 func (d Directory) Read(name string) ([]byte, error) { return os.ReadFile(d.Path(name)) }
 
-// Write implements [Disk].
+// Write replaces a small file in the spool durably.
 func (d Directory) Write(name string, content []byte) error {
 	return volume.ReplaceFile(d.Path(name), content, 0o660)
 }
 
-// Remove implements [Disk].
+// Remove deletes a file, and the journal and the partial file that an interrupted transfer of it may have left. A file
+// that does not exist is no error.
 func (d Directory) Remove(name string) error {
 	remove := func(suffix string) error { return ignoreNotExist(os.Remove(d.Path(name) + suffix)) }
 	return errors.Join(remove(transfer.JournalSuffix), remove(transfer.PartialSuffix), remove(""))
 }
 
-// Space implements [Disk]. If the spool does not exist yet, it measures the parent directory.
+// Space returns the total and the free space of the spool's volume. If the spool does not exist yet, it measures the
+// parent directory.
 func (d Directory) Space() (Space, error) {
-	var s unix.Statfs_t
-	err := unix.Statfs(string(d), &s)
+	var stat unix.Statfs_t
+	err := unix.Statfs(string(d), &stat)
 	if errors.Is(err, fs.ErrNotExist) {
-		err = unix.Statfs(filepath.Dir(string(d)), &s)
+		err = unix.Statfs(filepath.Dir(string(d)), &stat)
 	}
 
 	if err != nil {
 		return Space{}, fmt.Errorf("read the size of the volume of %s: %w", d, err)
 	}
 
-	return Space{Total: int64(s.Blocks) * s.Bsize, Free: int64(s.Bavail) * s.Bsize}, nil //nolint:gosec // below 8 EiB
+	return Space{Total: int64(stat.Blocks) * stat.Bsize, Free: int64(stat.Bavail) * stat.Bsize}, nil //nolint:gosec // below 8 EiB
 }
 
 // ignoreNotExist returns err, or nil if err says that a file does not exist.

@@ -15,9 +15,9 @@ import (
 // growthTimeout is the time that the operator and a slow CSI driver get for an expansion.
 const growthTimeout = 10 * time.Minute
 
-// SpaceObstacle returns the obstacle for a volume whose file system must grow to size bytes. If automatic
-// growth can reach that size, the obstacle has Volume and GrowsTo set. Its remedy tells the user how to
-// enlarge the volume or raise its limit.
+// SpaceObstacle describes a volume that is too small for a backup or a restore, and must grow to size bytes. The remedy
+// tells the user how to enlarge it. If automatic growth can reach that size, Volume and GrowsTo are set, so that the
+// operator can expand the volume itself.
 func (s *Site) SpaceObstacle(kind v1alpha1.VolumeKind, size int64, message string) backup.Obstacle {
 	const gib = 1 << 30
 
@@ -51,10 +51,11 @@ func GrowthResolves(obstacles []backup.Obstacle) bool {
 	return len(obstacles) > 0 && !slices.ContainsFunc(obstacles, func(o backup.Obstacle) bool { return o.GrowsTo == 0 })
 }
 
-// AwaitGrowth waits for the operator to expand the volume of the first obstacle, if [GrowthResolves] holds. The
-// operator learns of the wait through [Site.AwaitedSize]. AwaitGrowth returns true if the caller should repeat its
-// checks, and false if the obstacles remain; after a timeout it extends the remedy of that obstacle. showActivity tells
-// the user what is being waited for, and gets "" at the end.
+// AwaitGrowth waits for the operator to expand the volume that the first obstacle names. It waits only if automatic
+// growth can remove all obstacles. It returns true once there is more space, and the caller should then repeat its
+// checks. After a timeout it returns false, and adds advice to the remedy in obstacles[0].
+//
+// showActivity shows the user what is being waited for. It is called with "" at the end.
 func (s *Site) AwaitGrowth(ctx context.Context, obstacles []backup.Obstacle, showActivity func(string)) bool {
 	if !GrowthResolves(obstacles) {
 		return false
@@ -65,6 +66,7 @@ func (s *Site) AwaitGrowth(ctx context.Context, obstacles []backup.Obstacle, sho
 	volumes, err := s.Volumes()
 	before := volumes[kind]
 
+	// This tells the operator which size is needed.
 	s.addAwaited(obstacle)
 	defer func() {
 		showActivity("")
@@ -101,7 +103,8 @@ func (s *Site) AwaitGrowth(ctx context.Context, obstacles []backup.Obstacle, sho
 	return false
 }
 
-// addAwaited makes [Site.AwaitedSize] report the size that an obstacle needs.
+// addAwaited registers that work is waiting for a volume to grow. The operator learns the needed size from
+// [Site.AwaitedSize].
 func (s *Site) addAwaited(obstacle *backup.Obstacle) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -109,7 +112,7 @@ func (s *Site) addAwaited(obstacle *backup.Obstacle) {
 	s.awaited = append(s.awaited, obstacle)
 }
 
-// removeAwaited undoes addAwaited.
+// removeAwaited records that work no longer waits for the volume of an obstacle to grow.
 func (s *Site) removeAwaited(obstacle *backup.Obstacle) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -117,7 +120,8 @@ func (s *Site) removeAwaited(obstacle *backup.Obstacle) {
 	s.awaited = slices.DeleteFunc(s.awaited, func(other *backup.Obstacle) bool { return other == obstacle })
 }
 
-// AwaitedSize returns the largest size that [Site.AwaitGrowth] waits for on a volume, or zero.
+// AwaitedSize returns the size to which a volume must grow for all the work that is waiting for it, or zero if none
+// waits.
 func (s *Site) AwaitedSize(kind string) (size int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

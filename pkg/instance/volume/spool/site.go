@@ -73,7 +73,7 @@ type Site struct {
 	MaxSize func(v1alpha1.VolumeKind) int64
 
 	mu          sync.Mutex
-	own         Own
+	ownStore    Own
 	credentials backup.Credentials
 	// awaited has what each caller of AwaitGrowth waits for.
 	awaited []*backup.Obstacle
@@ -103,12 +103,13 @@ var ErrNoStore = errors.New("spec.backup names no store")
 // the policy's store.
 const ReasonNoCredentials store.Reason = "NoCredentials"
 
-// Own returns the store of the current policy, or [ErrNoStore]. It opens the store again if the store or its
-// credentials have changed.
+// Own returns the server's own backup store, as opposed to one that a restore reads from. It returns [ErrNoStore] if
+// the current policy names none.
 func (s *Site) Own() (Own, error) { return s.StoreFor(s.Policy()) }
 
-// StoreFor is [Site.Own] for a policy that the caller has just read. Credentials name their store, so comparing them
-// also detects a change of the store.
+// StoreFor returns the backup store that a policy names, opened with the mounted credentials, or [ErrNoStore] if it
+// names none. It reuses the last connection until the credentials change. They include the store's location, so that
+// also covers a change of the store.
 func (s *Site) StoreFor(policy *backup.Policy) (Own, error) {
 	if policy == nil || policy.Mode != backup.ModeManaged {
 		return Own{}, ErrNoStore
@@ -126,20 +127,20 @@ func (s *Site) StoreFor(policy *backup.Policy) (Own, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if s.own.Store == nil || !reflect.DeepEqual(credentials, s.credentials) {
+	if s.ownStore.Store == nil || !reflect.DeepEqual(credentials, s.credentials) {
 		remote, err := s.Connect(policy.Store, credentials)
 		if err != nil {
 			return Own{}, err
 		}
 
-		s.own = Own{Remote: remote, Generation: s.own.Generation + 1, Origin: credentials.Origin}
+		s.ownStore = Own{Remote: remote, Generation: s.ownStore.Generation + 1, Origin: credentials.Origin}
 		s.credentials = credentials
 	}
 
-	s.own.Policy = *policy
-	s.own.ManifestKey = manifestKey
+	s.ownStore.Policy = *policy
+	s.ownStore.ManifestKey = manifestKey
 
-	return s.own, nil
+	return s.ownStore, nil
 }
 
 // credentialsFor returns the mounted credentials if they are for the store at location, and otherwise an error with
@@ -164,7 +165,7 @@ func (s *Site) credentialsFor(location backup.Location) (backup.Credentials, err
 	return backup.Credentials{}, failure
 }
 
-// NewMover returns a [Mover] that moves files with a mover of package transfer.
+// NewMover wraps a mover of package transfer, so that it can be used as a [Mover].
 func NewMover(m transfer.Mover) Mover { return transferMover{m} }
 
 // transferMover adapts a transfer.Mover to [Mover].
@@ -182,7 +183,7 @@ func (m transferMover) Download(ctx context.Context, object chain.File, path str
 	}, progress)
 }
 
-// InProcess returns a remote whose files pass through the calling process, for tests.
-func InProcess(s store.Store) Remote {
-	return Remote{Store: s, Mover: NewMover(transfer.Direct{Store: s})}
+// InProcess returns a Remote that uploads and downloads backup files in the calling process. It is for tests.
+func InProcess(objectStore store.Store) Remote {
+	return Remote{Store: objectStore, Mover: NewMover(transfer.Direct{Store: objectStore})}
 }

@@ -31,9 +31,10 @@ type Split struct {
 	leaving      atomic.Bool
 }
 
-// NewSplit returns the spool of a container that mounts a backup volume.
-func NewSplit(o config.Options) *Split {
-	return &Split{data: OnDataVolume(o), backup: OnVolume(o.VolumeDir(v1alpha1.VolumeBackup))}
+// NewSplit returns the spool of a container that has a backup volume. Its files can be on that volume or on the data
+// volume.
+func NewSplit(options config.Options) *Split {
+	return &Split{data: OnDataVolume(options), backup: OnVolume(options.VolumeDir(v1alpha1.VolumeBackup))}
 }
 
 // SetLeaving records whether the backup volume was removed from the spec. If so, new files go to the data volume.
@@ -42,7 +43,9 @@ func (s *Split) SetLeaving(leaving bool) { s.leaving.Store(leaving) }
 // OnBackupVolume returns the part of the spool that is on the backup volume.
 func (s *Split) OnBackupVolume() Disk { return s.backup }
 
-// directoriesFor returns the directories in which a file or folder can be. The first is the one for new files.
+// directoriesFor returns the spool directories, one for each volume, in which a file or folder can be. New files go to
+// the first. That is on the backup volume, unless that volume is being removed. Notes about the server are always on
+// the data volume.
 func (s *Split) directoriesFor(name string) []Directory {
 	topFolder, _, _ := strings.Cut(name, "/")
 	if topFolder == TermFolder || topFolder == RecoveryFolder {
@@ -56,8 +59,8 @@ func (s *Split) directoriesFor(name string) []Directory {
 	return []Directory{s.backup, s.data}
 }
 
-// directoryOf returns the directory that has a file. For a new file, it returns the first directory that has the file's
-// folder, or else the directory for new files.
+// directoryOf picks the volume for a file of the spool, and returns the spool directory there. It prefers the volume
+// that has the file, then the one that has the file's folder, and last the one for new files.
 func (s *Split) directoryOf(name string) Directory {
 	directories := s.directoriesFor(name)
 	for _, path := range []string{name, filepath.Dir(name)} {
@@ -73,13 +76,14 @@ func (s *Split) directoryOf(name string) Directory {
 	return directories[0]
 }
 
-// Path implements [Disk].
+// Path returns the full path of a file, on the volume that has it or will get it.
 func (s *Split) Path(name string) string { return s.directoryOf(name).Path(name) }
 
-// Prepare implements [Disk].
+// Prepare creates a folder on the volume that takes new files.
 func (s *Split) Prepare(folder string) error { return s.directoriesFor(folder)[0].Prepare(folder) }
 
-// List implements [Disk]. A name that is on both volumes is listed once, from the volume for new files.
+// List returns the entries of a folder on both volumes, sorted by name. A name that is on both is listed once, from the
+// volume for new files.
 func (s *Split) List(folder string) ([]File, error) {
 	var all []File
 	for _, d := range s.directoriesFor(folder) {
@@ -96,15 +100,15 @@ func (s *Split) List(folder string) ([]File, error) {
 	return slices.CompactFunc(all, func(a, b File) bool { return a.Name == b.Name }), nil
 }
 
-// Read implements [Disk].
+// Read returns the content of a small file, from the volume that has it.
 func (s *Split) Read(name string) ([]byte, error) { return s.directoryOf(name).Read(name) }
 
-// Write implements [Disk].
+// Write replaces a small file durably, on the volume that has it or will get it.
 func (s *Split) Write(name string, content []byte) error {
 	return s.directoryOf(name).Write(name, content)
 }
 
-// Remove implements [Disk].
+// Remove deletes a file or an empty folder from both volumes.
 func (s *Split) Remove(name string) (err error) {
 	for _, d := range s.directoriesFor(name) {
 		err = errors.Join(err, d.Remove(name))
@@ -113,5 +117,5 @@ func (s *Split) Remove(name string) (err error) {
 	return err
 }
 
-// Space implements [Disk]. It measures the volume for new files.
+// Space measures the volume that takes new backup files.
 func (s *Split) Space() (Space, error) { return s.directoriesFor("")[0].Space() }

@@ -28,7 +28,8 @@ func (v Volumes) SpaceFor(kind v1alpha1.VolumeKind) Space { return v[v.VolumeFor
 // the spool.
 type Need map[v1alpha1.VolumeKind]int64
 
-// BytesOn returns how many of the needed bytes fall on one of the volumes.
+// BytesOn returns how many of the needed bytes will be written to one volume. Several kinds of files can share a
+// volume, such as logs and backups on the data volume.
 func (n Need) BytesOn(volumes Volumes, volume v1alpha1.VolumeKind) (bytes int64) {
 	for kind, needed := range n {
 		if volumes.VolumeFor(kind) == volume {
@@ -39,7 +40,8 @@ func (n Need) BytesOn(volumes Volumes, volume v1alpha1.VolumeKind) (bytes int64)
 	return bytes
 }
 
-// Volumes measures the volumes.
+// Volumes returns the total and the free space of each volume that backups and restores use. Without a Measure
+// function, there is only the data volume.
 func (s *Site) Volumes() (Volumes, error) {
 	if s.Measure != nil {
 		return s.Measure()
@@ -56,6 +58,7 @@ func Measure(options config.Options, split *Split) func() (Volumes, error) {
 	return func() (Volumes, error) {
 		volumes := Volumes{}
 		for _, kind := range options.Mounted() {
+			// A backup volume that is being removed takes no new files, and backups never use that of tempdb.
 			isLeaving := kind == v1alpha1.VolumeBackup && split.leaving.Load()
 			if kind == v1alpha1.VolumeTempDB || isLeaving {
 				continue
