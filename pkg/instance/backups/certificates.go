@@ -134,8 +134,12 @@ func (a *archiver) saveCertificatesIfDue() {
 		needed = append(needed, newest)
 	}
 
-	if a.saveCertificatesJob.isRunning ||
-		(!a.isDue(&a.saveCertificatesJob) && len(a.filterCertificatesToSave(slices.Clone(needed))) == 0) {
+	if a.saveCertificatesJob.isRunning {
+		return
+	}
+
+	mustSaveNow := a.isDue(&a.saveCertificatesJob) || len(a.filterCertificatesToSave(slices.Clone(needed))) > 0
+	if !mustSaveNow {
 		return
 	}
 

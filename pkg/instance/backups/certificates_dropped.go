@@ -71,7 +71,8 @@ func (a *archiver) inspectCertificatesIfDue() {
 		return
 	}
 
-	if a.isDue(&a.inspectJob) || (!a.inspectJob.isRunning && !slices.Equal(needed, a.inspectedThumbprints)) {
+	listHasChanged := !slices.Equal(needed, a.inspectedThumbprints)
+	if a.isDue(&a.inspectJob) || (!a.inspectJob.isRunning && listHasChanged) {
 		a.inspectedThumbprints = needed
 		a.startBackgroundJob(&a.inspectJob, inspectInterval, storeTimeout, a.inspectCertificatesWork(nil))
 	}

@@ -173,9 +173,8 @@ func (a *archiver) beginScheduled(wanted []rules.Choice) []rules.Choice {
 	return wanted
 }
 
-// tryBeginJob starts the chosen backup in a worker and returns true, or returns false if the backup has to wait. req is
-// the request that asked for it, or nil for a scheduled backup. If backups cannot be kept, as without a store, the
-// worker only discards the log so that it does not fill up.
+// tryBeginJob starts the chosen backup and returns true, or returns false if the backup has to wait. req is the request
+// that asked for it, or nil for a scheduled backup.
 func (a *archiver) tryBeginJob(choice rules.Choice, req *request) bool {
 	db := a.databasesByName[choice.Database.Name]
 	isLog := choice.Kind == chain.Log
@@ -198,6 +197,7 @@ func (a *archiver) tryBeginJob(choice rules.Choice, req *request) bool {
 		}
 	}
 
+	// A backup of the group's database is filed under the primary's term, so that term must have been read.
 	if a.isManaged() && db.Grouped && !a.hasCurrentTerm() {
 		return false
 	}
@@ -206,18 +206,28 @@ func (a *archiver) tryBeginJob(choice rules.Choice, req *request) bool {
 		return false
 	}
 
-	job := a.newJob(db, choice, req, encryptor)
+	keepsBackup := a.isManaged() && !awaitsCertificate
+	a.startJob(a.newJob(db, choice, req, encryptor), keepsBackup)
+
+	return true
+}
+
+// startJob marks a backup as running, and takes it in a worker. If keepsBackup is false, the worker only discards the
+// transaction log, so that the log does not fill up on a server whose backups cannot be stored.
+func (a *archiver) startJob(job *job, keepsBackup bool) {
+	db := job.db
 	timeout := logBackupTimeout
 
-	if isLog {
+	if job.Kind == chain.Log {
 		db.minSurveyForLogBackup = backupInProgress
 	} else {
 		db.minSurveyForDataBackup = backupInProgress
 		timeout = dataBackupTimeout
-		job.forecast = db.Forecast(choice.Kind, req != nil && req.onlyScheduledDatabases)
+		isRequestedByUser := job.request != nil && job.request.onlyScheduledDatabases
+		job.forecast = db.Forecast(job.Kind, isRequestedByUser)
 		job.reserve = rules.Reserve(a.volumes.SpaceFor(v1alpha1.VolumeBackup).Total, a.scheduledDatabases)
-		a.Log.Info("Backup was started", "database", db.Name, "kind", string(choice.Kind), "copyOnly", choice.CopyOnly,
-			"why", choice.Why.String())
+		a.Log.Info("Backup was started", "database", db.Name, "kind", string(job.Kind), "copyOnly", job.CopyOnly,
+			"why", job.Why.String())
 	}
 
 	// Canceling the job cancels only the statement, so that the worker can still describe a backup that has finished.
@@ -225,7 +235,6 @@ func (a *archiver) tryBeginJob(choice rules.Choice, req *request) bool {
 	statementCtx, job.cancel = context.WithCancelCause(a.ctx)
 	a.jobs = append(a.jobs, job)
 	a.needsReplan = true
-	keepsBackup := a.isManaged() && !awaitsCertificate
 
 	a.startWorker(timeout, func(ctx context.Context) func() {
 		defer job.cancel(nil)
@@ -242,8 +251,6 @@ func (a *archiver) tryBeginJob(choice rules.Choice, req *request) bool {
 
 		return func() { a.recordJobResult(job, entry, err) }
 	})
-
-	return true
 }
 
 // hasCurrentTerm reports whether new backups would be filed under the server's current epoch as the primary. It is

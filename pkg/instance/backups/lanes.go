@@ -14,40 +14,61 @@ const (
 	smallDatabase = 10 << 30
 )
 
-// hasCapacityFor reports whether another backup of a kind may run, for a database with so many bytes of data. The
-// limits leave the server its resources (B5).
+// hasCapacityFor reports whether one more backup may run now, for a database with dataBytes of data files. The limits
+// keep backups from taking the resources that the server needs (B5).
 func (a *archiver) hasCapacityFor(kind chain.Kind, dataBytes int64) bool {
-	// A full or differential backup waits until the previous one has left the spool. The exception is that a small
-	// database may overtake a large one.
+	if kind == chain.Log {
+		return a.countRunningLogBackups() < maxParallelLogBackups || a.Omit.Has(ag.RuleBackupsSpareResources)
+	}
+
+	return a.hasCapacityForDataBackup(dataBytes) || a.Omit.Has(ag.RuleBackupsSpareResources)
+}
+
+// countRunningLogBackups returns how many log backups SQL Server is writing.
+func (a *archiver) countRunningLogBackups() int {
+	count := 0
+	for _, job := range a.jobs {
+		if job.Kind == chain.Log {
+			count++
+		}
+	}
+
+	return count
+}
+
+// hasCapacityForDataBackup reports whether a full or differential backup may begin, for a database with dataBytes of
+// data files. The store must work, and earlier backups of those kinds must have left the spool. As an exception, a
+// small database need not wait for a large one.
+func (a *archiver) hasCapacityForDataBackup(dataBytes int64) bool {
+	if !a.archiveIsOpen || a.storeFailure.Failing() {
+		return false
+	}
+
 	mustWaitFor := func(other *chain.Set) bool {
 		mayOvertake := dataBytes <= smallDatabase && other.DatabaseBytes-other.LogBytes > smallDatabase
 		return other.Kind != chain.Log && !mayOvertake
 	}
 
-	runningLogs := 0
-	dataMayBegin := a.archiveIsOpen && !a.storeFailure.Failing()
-
 	for _, job := range a.jobs {
 		if job.Kind == chain.Log {
-			runningLogs++
 			continue
 		}
 
 		// The new backup must leave a running one the space that it still needs.
-		cost := job.forecast.Cost(0, false)
+		const unknownPageBytes, isCompressed = 0, false
+
+		cost := job.forecast.Cost(unknownPageBytes, isCompressed)
 		stillNeeded := (cost.File + cost.Log) / 100 * int64(100-job.percent)
-		dataMayBegin = dataMayBegin &&
-			!mustWaitFor(&job.set) &&
-			stillNeeded+dataBytes <= a.volumes.SpaceFor(v1alpha1.VolumeBackup).Spare()
+		if mustWaitFor(&job.set) || stillNeeded+dataBytes > a.volumes.SpaceFor(v1alpha1.VolumeBackup).Spare() {
+			return false
+		}
 	}
 
-	if kind == chain.Log {
-		return runningLogs < maxParallelLogBackups || a.Omit.Has(ag.RuleBackupsSpareResources)
+	for _, spooled := range a.spooledBackups {
+		if mustWaitFor(&spooled.set) {
+			return false
+		}
 	}
 
-	for _, entry := range a.spooledBackups {
-		dataMayBegin = dataMayBegin && !mustWaitFor(&entry.set)
-	}
-
-	return dataMayBegin || a.Omit.Has(ag.RuleBackupsSpareResources)
+	return true
 }

@@ -316,7 +316,7 @@ func (a *archiver) resolveUnfinishedBackup() {
 			case isLost:
 				a.forgetSpooledBackup(unfinished)
 			default:
-				unfinished.failure.Record(a.now(), "", "", "") // This only delays the next attempt.
+				a.delayNextAttempt(&unfinished.failure)
 			}
 		}
 	})

@@ -99,6 +99,13 @@ func (a *archiver) publishReport() {
 		}
 	}
 
+	a.addSpoolAndDatabases(newReport, situation)
+	a.publishedReport.Store(newReport)
+}
+
+// addSpoolAndDatabases adds to a report the number and size of the backups that wait in the spool, the state of each
+// user database that gets scheduled backups, and the number of all user databases.
+func (a *archiver) addSpoolAndDatabases(newReport *report, situation rules.Situation) {
 	for _, entry := range a.spooledBackups {
 		if entry.isFinished() {
 			newReport.SpoolFiles++
@@ -117,8 +124,6 @@ func (a *archiver) publishReport() {
 			newReport.userDatabaseCount++
 		}
 	}
-
-	a.publishedReport.Store(newReport)
 }
 
 // addStoreDetails adds to a report what concerns the backup store: where it is, what is being uploaded, its permissions

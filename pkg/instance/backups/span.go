@@ -65,7 +65,7 @@ func (a *archiver) readSpan(db *database) {
 			case err != nil:
 				db.span.Span = archive.Span{}
 				db.span.needsReading = true
-				db.span.failure.Record(a.now(), "", "", "") // This only delays the next attempt.
+				a.delayNextAttempt(&db.span.failure)
 			case db.Lost.Equal(lastLossAt): // A loss that was found during the reading makes the result invalid.
 				db.span.Span = span
 				db.BesideGroup = groupHasSameName && !a.serverState.isPrimary

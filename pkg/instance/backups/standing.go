@@ -76,18 +76,7 @@ func (s *Scheduler) updateServerState() {
 
 	server.role = facts.LastRole
 
-	// Begin, keep or end this server's term as the primary.
-	switch {
-	case server.isPrimary:
-		s.updatePrimaryTerm(leaseState, now)
-	case facts.LocalKnown:
-		// The role was read at most one query timeout before its result was received.
-		server.primaryTerm = chain.Term{}
-		server.lastNotPrimaryAt = now.Wall.Add(facts.Local.Received - now.Mono - s.Timing().StatementTimeout)
-	case server.primaryTerm.Epoch != 0: // SQL Server is restarting.
-		server.primaryTerm = chain.Term{}
-		server.lastNotPrimaryAt = now.Wall.Add(-policyInterval)
-	}
+	s.updateTermFromRole(facts, leaseState, now)
 
 	// Backups of the group's databases need a recent proof of authority, if the group has a Lease.
 	proof := leaseState.Proof
@@ -96,6 +85,24 @@ func (s *Scheduler) updateServerState() {
 		now.Mono-proof.Sent <= leaseState.Timing.ProofValidity
 	isKnownPrimary := server.primaryTerm.Epoch != 0 && facts.LocalKnown
 	server.hasAuthority = isKnownPrimary && (hasFreshProof || !s.HasLease())
+}
+
+// updateTermFromRole begins or continues the server's term while it is the primary, and ends the term otherwise. It
+// also notes when the server was last known not to be the primary, because its next term cannot have begun before that.
+func (s *Scheduler) updateTermFromRole(facts local.Facts, leaseState lease.State, now lease.Instant) {
+	server := &s.serverState
+
+	switch {
+	case server.isPrimary:
+		s.updatePrimaryTerm(leaseState, now)
+	case facts.LocalKnown:
+		// SQL Server reports another role. The role was read at most one query timeout before its result was received.
+		server.primaryTerm = chain.Term{}
+		server.lastNotPrimaryAt = now.Wall.Add(facts.Local.Received - now.Mono - s.Timing().StatementTimeout)
+	case server.primaryTerm.Epoch != 0: // SQL Server is restarting.
+		server.primaryTerm = chain.Term{}
+		server.lastNotPrimaryAt = now.Wall.Add(-policyInterval)
+	}
 }
 
 // describeDisruption returns "the server stops" or "the primary changes" while that is in progress, and otherwise "".
@@ -193,6 +200,12 @@ func (s *Scheduler) readLastEpoch() int64 {
 func (s *Scheduler) ownsArchive() bool {
 	return s.Config.Group == "" || s.serverState.primaryTerm.Epoch != 0
 }
+
+// These are the values of the last parameter of mayBeginBackup.
+const (
+	databaseInGroup      = true
+	databaseOutsideGroup = false
+)
 
 // mayBeginBackup reports whether the server's state allows a backup to begin now. The server must be up, with no
 // failover or shutdown in progress or expected. For a database in the group, it must also be provably the primary.

@@ -112,7 +112,7 @@ func (a *archiver) surveyIfDue() {
 	}
 
 	// A survey must not delay a promotion either, so it waits whenever a log backup would.
-	if !a.mayBeginBackup(chain.Log, false) || !a.isDue(&a.surveyJob) {
+	if !a.mayBeginBackup(chain.Log, databaseOutsideGroup) || !a.isDue(&a.surveyJob) {
 		return
 	}
 

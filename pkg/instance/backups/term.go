@@ -32,7 +32,7 @@ func (a *archiver) beginTerm() {
 		return
 	}
 
-	if !a.mayBeginBackup(chain.Log, true) || !a.isDue(&a.termStartJob) {
+	if !a.mayBeginBackup(chain.Log, databaseInGroup) || !a.isDue(&a.termStartJob) {
 		return
 	}
 

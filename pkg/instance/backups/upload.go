@@ -76,6 +76,13 @@ func (a *archiver) clearRetryPauses() {
 	}
 }
 
+// delayNextAttempt starts the pause that follows a failed attempt, without a message for the status.
+func (a *archiver) delayNextAttempt(failure *rules.Failure) {
+	const noReason, noMessage, noRemedy = "", "", ""
+
+	failure.Record(a.now(), noReason, noMessage, noRemedy)
+}
+
 // recordStoreOutage records that the store as a whole fails, and fails all open requests for backups. The archive must
 // then be opened again. metricLabel says what has failed: "store", or a kind of backup.
 func (a *archiver) recordStoreOutage(metricLabel string, err error) {
@@ -178,7 +185,8 @@ func (a *archiver) openArchive() {
 	a.startBackgroundJob(&a.openJob, 0, storeTimeout, func(ctx context.Context) func() {
 		arch, err := archive.Create(ctx, ownStore.Store, info)
 		if err == nil {
-			_, err = arch.Terms(ctx, math.MaxInt64) // This proves the right to list.
+			// This lists no terms, since none has such an epoch, but proves that the credentials may list.
+			_, err = arch.Terms(ctx, math.MaxInt64)
 		}
 
 		return func() {
@@ -280,7 +288,9 @@ func (a *archiver) startUpload(entry *spooledBackup) {
 	untilEvicted, entry.stopUpload = context.WithCancel(context.Background())
 	saveCertificates := a.saveCertificatesWork(a.filterCertificatesToSave(thumbprintsOf(&set)))
 
-	a.startWorker(math.MaxInt64, func(ctx context.Context) func() {
+	const noTimeout = math.MaxInt64
+
+	a.startWorker(noTimeout, func(ctx context.Context) func() {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 

@@ -193,20 +193,25 @@ func (s *Saver) Save(ctx context.Context, ownStore spool.Own) error {
 		return err
 	}
 
-	// Remember what was written, for the next call.
+	cache.rememberSet(set, secrets, cache.archive.Key(stored.Key))
 	cache.lastSetDigest = digest
-	cache.loginResources = set.Objects
 	cache.exportErr = exportErr
-	cache.recipient = set.Recipient
-	cache.lastSetKey = cache.archive.Key(stored.Key)
-	cache.lastSetSeenAt = cache.confirmedAt
-
-	cache.thumbprints = nil
-	for _, certificate := range secrets.Certificates {
-		cache.thumbprints = append(cache.thumbprints, strings.ToLower(certificate.Thumbprint))
-	}
 
 	return exportErr
+}
+
+// rememberSet records what a set that was just stored under key contains, so that later calls can tell which
+// certificates the archive has, and can check that the set is still there.
+func (c *archiveCache) rememberSet(set serverset.Set, secrets serverset.Secrets, key string) {
+	c.loginResources = set.Objects
+	c.recipient = set.Recipient
+	c.lastSetKey = key
+	c.lastSetSeenAt = c.confirmedAt
+
+	c.thumbprints = nil
+	for _, certificate := range secrets.Certificates {
+		c.thumbprints = append(c.thumbprints, strings.ToLower(certificate.Thumbprint))
+	}
 }
 
 // computeDigest hashes all that a set would hold, so that Save can tell whether anything has changed.
@@ -275,7 +280,7 @@ func (s *Saver) currentCache(ctx context.Context, ownStore spool.Own) (*archiveC
 
 	var data []byte
 
-	newest, err := arch.ServerAt(ctx, time.Time{})
+	newest, err := arch.ServerAt(ctx, time.Time{}) // The zero time asks for the newest set.
 	if err == nil {
 		data, err = arch.GetServer(ctx, newest)
 	}
