@@ -287,11 +287,21 @@ func TestEncryptedBackups_ANewArchiveWaitsForItsCertificate(t *testing.T) {
 
 				time.Sleep(time.Minute)
 
-				if e := w.archive(); !e.Held ||
-					e.Certificate != "" ||
-					n.sent("FORMAT, CHECKSUM") > 0 ||
-					len(w.sets("orders"))+len(w.sets("master")) > 0 {
-					w.t.Fatalf("%+v; the store has %q", e, w.store.Keys())
+				e := w.archive()
+				if !e.Held {
+					w.t.Fatalf("backups do not wait for the certificate: %+v", e)
+				}
+
+				if e.Certificate != "" {
+					w.t.Fatalf("a certificate is already in use: %+v", e)
+				}
+
+				if n.sent("FORMAT, CHECKSUM") > 0 {
+					w.t.Fatal("a backup was taken")
+				}
+
+				if len(w.sets("orders"))+len(w.sets("master")) > 0 {
+					w.t.Fatalf("the store has backups: %q", w.store.Keys())
 				}
 
 				thumbprint := w.approve()

@@ -36,22 +36,46 @@ func TestStoreAway_LogsWaitInTheSpool(t *testing.T) {
 
 		moments = append(moments, w.writeFor(time.Minute, "orders")...)
 		s := n.summary()
-		if s.Known ||
-			s.Until.After(away) ||
-			s.SpoolFiles < 6 ||
-			s.SpoolBytes == 0 ||
-			!s.NextTry.After(away) ||
-			before.Since.Sub(away) > time.Second {
-			w.t.Fatalf("%+v", s)
+		if s.Known {
+			w.t.Fatalf("the backups count as known without the store: %+v", s)
+		}
+
+		if s.Until.After(away) {
+			w.t.Fatalf("the restorable time has advanced without the store: %+v", s)
+		}
+
+		if s.SpoolFiles < 6 {
+			w.t.Fatalf("want at least 6 files in the spool: %+v", s)
+		}
+
+		if s.SpoolBytes == 0 {
+			w.t.Fatalf("the spool has no size: %+v", s)
+		}
+
+		if !s.NextTry.After(away) {
+			w.t.Fatalf("no retry is scheduled: %+v", s)
+		}
+
+		if before.Since.Sub(away) > time.Second {
+			w.t.Fatalf("the problem began at %s, want %s", before.Since, away)
 		}
 
 		w.problem(0, backup.SeverityFailing, string(store.ReasonUnreachable))
 
-		if n.metric("mssql_backup_restorable_timestamp_seconds", "late") != 0 ||
-			n.metric("mssql_backup_spool_bytes") <= 0 ||
-			n.metric("mssql_backup_failures_total", "Unreachable", "store") < 1 ||
-			n.metric("mssql_backup_tolerance_seconds") != 240 {
-			w.t.Error("the metrics do not show it")
+		if got := n.metric("mssql_backup_restorable_timestamp_seconds", "late"); got != 0 {
+			w.t.Errorf("the restorable time of late is %v, want 0", got)
+		}
+
+		if n.metric("mssql_backup_spool_bytes") <= 0 {
+			w.t.Error("the metrics show an empty spool")
+		}
+
+		if n.metric("mssql_backup_failures_total", "Unreachable", "store") < 1 {
+			w.t.Error("the metrics count no failure of the store")
+		}
+
+		if got := n.metric("mssql_backup_tolerance_seconds"); got != 240 {
+			w.t.Errorf("the tolerance is %v, want 240", got)
 		}
 
 		if tries := w.store.Requests().Total(); tries > 12+int(time.Since(away)/rules.LongestPause) ||
@@ -241,11 +265,21 @@ func TestFullBackup_WaitsForThatOfOtherSoftware(t *testing.T) {
 		w.begin()
 		time.Sleep(5 * time.Second)
 
-		if s := n.summary(); s.Waiting != 1 ||
-			len(s.Problems) > 0 ||
-			!s.Until.IsZero() ||
-			n.metric("mssql_backup_timestamp_seconds", "orders", "full") != 0 {
-			w.t.Errorf("%+v", s)
+		s := n.summary()
+		if s.Waiting != 1 {
+			w.t.Errorf("want one database that waits for its first backup: %+v", s)
+		}
+
+		if len(s.Problems) > 0 {
+			w.t.Errorf("want no problem: %+v", s)
+		}
+
+		if !s.Until.IsZero() {
+			w.t.Errorf("want no restorable time: %+v", s)
+		}
+
+		if got := n.metric("mssql_backup_timestamp_seconds", "orders", "full"); got != 0 {
+			w.t.Errorf("the time of the full backup is %v, want 0", got)
 		}
 
 		w.caughtUp(2 * time.Minute)

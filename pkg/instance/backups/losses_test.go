@@ -214,8 +214,20 @@ func TestLoss_CostOfTheCheck(t *testing.T) {
 				lists := 24 * (r.List - others) / n
 				w.t.Logf("a day: %d requests for one database, %d of them listings; %d for 800", all, lists, 800*all)
 
-				if all != 600 || lists != 360 || r.Put != r.Upload || r.Delete != 0 {
-					w.t.Errorf("in an hour: %+v", r)
+				if all != 600 {
+					w.t.Errorf("%d requests a day, want 600; in an hour: %+v", all, r)
+				}
+
+				if lists != 360 {
+					w.t.Errorf("%d listings a day, want 360; in an hour: %+v", lists, r)
+				}
+
+				if r.Put != r.Upload {
+					w.t.Errorf("want one manifest for each upload: %+v", r)
+				}
+
+				if r.Delete != 0 {
+					w.t.Errorf("want no deletion: %+v", r)
 				}
 			})
 		})

@@ -246,8 +246,20 @@ func TestWorkload_ManyBusyDatabases(t *testing.T) {
 			"%d log backups; store: %+v",
 			oldest, before, after, n.sent("sp_delete_backuphistory"), n.sent("BACKUP LOG"), w.store.Requests())
 
-		if oldest > 22*time.Minute || s.Databases != len(names) || s.Waiting > 0 || len(s.Problems) != 1 {
-			w.t.Errorf("want an age of at most 22 minutes, and only the note on the interval: %+v", s)
+		if oldest > 22*time.Minute {
+			w.t.Errorf("the newest log backup was %s old, want at most 22 minutes", oldest)
+		}
+
+		if s.Databases != len(names) {
+			w.t.Errorf("want %d databases: %+v", len(names), s)
+		}
+
+		if s.Waiting > 0 {
+			w.t.Errorf("databases wait for their first backup: %+v", s)
+		}
+
+		if len(s.Problems) != 1 {
+			w.t.Errorf("want only the note on the interval: %+v", s)
 		}
 
 		if h := n.server.View.Snapshot().Backups; before-after < 2*setsPerDay || h.Problem != "" {

@@ -45,11 +45,21 @@ func TestInstance_IsBackedUpAtOnceAndRestoresToEveryMoment(t *testing.T) {
 			w.wantData(system, "C")
 		}
 
-		if s := w.primary().summary(); s.Databases != 1 ||
-			s.From.IsZero() ||
-			s.LastFull.IsZero() ||
-			s.Store != storetest.Host {
-			w.t.Errorf("%+v", s)
+		s := w.primary().summary()
+		if s.Databases != 1 {
+			w.t.Errorf("want one database: %+v", s)
+		}
+
+		if s.From.IsZero() {
+			w.t.Errorf("no restorable time: %+v", s)
+		}
+
+		if s.LastFull.IsZero() {
+			w.t.Errorf("no full backup: %+v", s)
+		}
+
+		if s.Store != storetest.Host {
+			w.t.Errorf("the store is %q, want %q", s.Store, storetest.Host)
 		}
 
 		if left, _ := filepath.Glob(filepath.Join(w.primary().dir, "spool/out/*/*")); len(left) > 0 {
@@ -318,11 +328,21 @@ func TestRequests(t *testing.T) {
 			}
 		}
 
-		if set, err := n.BackUp(w.t.Context(), "left_out", chain.Full, false); err != nil ||
-			set.CopyOnly ||
-			len(set.Files) != 1 ||
-			w.sets("left_out")[0].ID != set.ID {
-			w.t.Errorf("%+v, %v", set, err)
+		set, err := n.BackUp(w.t.Context(), "left_out", chain.Full, false)
+		if err != nil {
+			w.t.Fatal(err)
+		}
+
+		if set.CopyOnly {
+			w.t.Errorf("the backup is copy-only: %+v", set)
+		}
+
+		if len(set.Files) != 1 {
+			w.t.Fatalf("want one file: %+v", set)
+		}
+
+		if stored := w.sets("left_out")[0]; stored.ID != set.ID {
+			w.t.Errorf("the store has the backup %s, want %s", stored.ID, set.ID)
 		}
 
 		w.store.SetFaults(storetest.Faults{Down: true})

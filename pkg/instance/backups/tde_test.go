@@ -112,11 +112,20 @@ func TestTDE_EncryptsOneDatabaseAtATimeAfterTheApproval(t *testing.T) {
 		w.wantData("plain", "F")
 		w.noProblem()
 
-		if certificates() != "2" ||
-			w.keysWhere("1 = 1") != 2 ||
-			n.leftovers("orders", "orders2") != "0" ||
-			n.sent("ENCRYPTION (") > 0 {
-			w.t.Errorf("%s certificates, %s leftovers", certificates(), n.leftovers("orders", "orders2"))
+		if got := certificates(); got != "2" {
+			w.t.Errorf("%s certificates, want 2", got)
+		}
+
+		if got := w.keysWhere("1 = 1"); got != 2 {
+			w.t.Errorf("%d encryption keys, want 2", got)
+		}
+
+		if got := n.leftovers("orders", "orders2"); got != "0" {
+			w.t.Errorf("%s leftovers, want none", got)
+		}
+
+		if n.sent("ENCRYPTION (") > 0 {
+			w.t.Error("a backup was taken with backup encryption")
 		}
 	})
 }
@@ -135,11 +144,20 @@ func TestTDE_AFullBackupDuringTheScanDoesNotCount(t *testing.T) {
 		w.encrypted(1)
 
 		fulls := slices.DeleteFunc(w.sets("orders"), func(s chain.Set) bool { return s.Kind != chain.Full })
-		if len(fulls) != 3 ||
-			!fulls[1].PartlyTDE ||
-			fulls[2].PartlyTDE ||
-			!strings.EqualFold(fulls[2].TDE, w.declared.Certificate) {
-			w.t.Errorf("%+v", fulls)
+		if len(fulls) != 3 {
+			w.t.Fatalf("want 3 full backups: %+v", fulls)
+		}
+
+		if !fulls[1].PartlyTDE {
+			w.t.Errorf("the second full backup is not partly encrypted: %+v", fulls[1])
+		}
+
+		if fulls[2].PartlyTDE {
+			w.t.Errorf("the third full backup is only partly encrypted: %+v", fulls[2])
+		}
+
+		if !strings.EqualFold(fulls[2].TDE, w.declared.Certificate) {
+			w.t.Errorf("the third full backup needs %s, want %s", fulls[2].TDE, w.declared.Certificate)
 		}
 	})
 }

@@ -40,11 +40,20 @@ func TestColumns(t *testing.T) {
 		t.Errorf("GUID %s", got)
 	}
 
-	if !backupheader.LSN(row, "none").IsZero() ||
-		!backupheader.LSN(row, "null").IsZero() ||
-		backupheader.LSN(row, "lsn") != parseHexLSN("00000025:00000120:0001") ||
-		!parseHexLSN("x").IsZero() {
-		t.Error("an LSN is misread")
+	if !backupheader.LSN(row, "none").IsZero() {
+		t.Error("the highest LSN is not read as zero")
+	}
+
+	if !backupheader.LSN(row, "null").IsZero() {
+		t.Error("NULL is not read as zero")
+	}
+
+	if backupheader.LSN(row, "lsn") != parseHexLSN("00000025:00000120:0001") {
+		t.Error("the decimal and the hexadecimal form of an LSN differ")
+	}
+
+	if !parseHexLSN("x").IsZero() {
+		t.Error("invalid text is not read as zero")
 	}
 }
 

@@ -69,9 +69,16 @@ func TestUpload_LastsAsLongAsItAdvances(t *testing.T) {
 				w.begin()
 				time.Sleep(73 * time.Hour)
 
-				if c.canceled.Load() != stalls || (!stalls && (c.aborted.Load() || !c.kept.Load())) {
-					w.t.Errorf("canceled: %t; aborted by the retention: %t, spared: %t",
-						c.canceled.Load(), c.aborted.Load(), c.kept.Load())
+				if c.canceled.Load() != stalls {
+					w.t.Errorf("canceled: %t, want %t", c.canceled.Load(), stalls)
+				}
+
+				if !stalls && c.aborted.Load() {
+					w.t.Error("retention has aborted an upload that advances")
+				}
+
+				if !stalls && !c.kept.Load() {
+					w.t.Error("retention has never spared the running upload")
 				}
 			})
 		})

@@ -85,8 +85,15 @@ func TestCheckOthers_StartsADataVolumeOnlyWithItsOwnLogVolume(t *testing.T) {
 	} {
 		for range 2 { // a refusal must change nothing, and a new pair must be recognized
 			err := CheckExtraVolumes(c.o, group, "demo-1")
-			if (c.want == "" && err != nil) ||
-				(c.want != "" && (exit.CodeOf(err) != exit.Volume || !strings.Contains(err.Error(), c.want))) {
+
+			switch {
+			case c.want == "":
+				if err != nil {
+					t.Errorf("%s: got %v, want no error", name, err)
+				}
+			case exit.CodeOf(err) != exit.Volume:
+				t.Errorf("%s: got %v, want the exit code for a volume", name, err)
+			case !strings.Contains(err.Error(), c.want):
 				t.Errorf("%s: got %v, want %q", name, err, c.want)
 			}
 		}

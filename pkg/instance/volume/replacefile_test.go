@@ -119,7 +119,20 @@ func TestMemory_OnAFullVolumeTakesASeal(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if p := again.Get(); again.Damaged != "" || p.Authority.Seal == nil || p.Authority.Seal.Epoch != 7 || p.Runs != 1 {
-		t.Errorf("on the disk: %+v", p)
+	state := again.Get()
+	if again.Damaged != "" {
+		t.Errorf("the file was found damaged: %s", again.Damaged)
+	}
+
+	if state.Authority.Seal == nil {
+		t.Fatalf("no seal on the disk: %+v", state)
+	}
+
+	if state.Authority.Seal.Epoch != 7 {
+		t.Errorf("the seal has the epoch %d, want 7", state.Authority.Seal.Epoch)
+	}
+
+	if state.Runs != 1 {
+		t.Errorf("%d runs on the disk, want 1", state.Runs)
 	}
 }
