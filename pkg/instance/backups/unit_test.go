@@ -40,11 +40,20 @@ func TestColumns(t *testing.T) {
 		t.Errorf("GUID %s", got)
 	}
 
-	if !backupheader.LSN(row, "none").IsZero() ||
-		!backupheader.LSN(row, "null").IsZero() ||
-		backupheader.LSN(row, "lsn") != hexLSN("00000025:00000120:0001") ||
-		!hexLSN("x").IsZero() {
-		t.Error("an LSN is misread")
+	if !backupheader.LSN(row, "none").IsZero() {
+		t.Error("the highest LSN is not read as zero")
+	}
+
+	if !backupheader.LSN(row, "null").IsZero() {
+		t.Error("NULL is not read as zero")
+	}
+
+	if backupheader.LSN(row, "lsn") != parseHexLSN("00000025:00000120:0001") {
+		t.Error("the decimal and the hexadecimal form of an LSN differ")
+	}
+
+	if !parseHexLSN("x").IsZero() {
+		t.Error("invalid text is not read as zero")
 	}
 }
 
@@ -62,7 +71,7 @@ func TestNotBefore_InADoubledHour(t *testing.T) {
 		{"03:00:00", "04:00:01", "03:00:01"},
 		{"05:00:00", "04:00:00", "05:00:00"},
 	} {
-		if got := notBefore(at(c[0]), at(c[1]), berlin); !got.Equal(at(c[2])) {
+		if got := localTimeToUTC(at(c[0]), at(c[1]), berlin); !got.Equal(at(c[2])) {
 			t.Errorf("from %s, %s is %s, want %s", c[0], c[1], got, c[2])
 		}
 	}
