@@ -17,22 +17,25 @@ const abandonedHistoryCost = "a forced failover has left it behind: all commits 
 	"and those that were given up return"
 
 // hasAbandonedHistory reports whether the replica still has the data from before a forced failover to another replica.
-// That lasts until the replica has caught up with the new primary.
+// Promoting it would lose every commit since that failover. This lasts until the replica has caught up with the new
+// primary.
 func (v *view) hasAbandonedHistory(replica *ag.Replica) bool {
 	// A Lease record that was recreated without a primary does not show which replica was forced. No history counts as
 	// abandoned then.
 	return v.authority.LastPrimary != "" && v.mayHoldLostCommits(replica) && !v.wasNewestPrimary(replica)
 }
 
-// awaitChoiceOfHistory keeps allowDataLoss from forcing a replica that an earlier forced failover may have left behind.
-// Such a replica has the abandoned history: it lacks every commit since that failover. The result is true if a person
-// has to choose the replica, and false if the automatic forced failover may proceed.
+// awaitChoiceOfHistory reports whether a person must choose the replica to force, so that the allowDataLoss policy may
+// not. It then adds a block that says why.
+//
+// An earlier forced failover splits the data into two histories. The current history has the commits since that
+// failover, and the abandoned history lacks them. The operator never chooses between the two.
 func (v *view) awaitChoiceOfHistory(d *draft) bool {
 	if v.omits(ag.RuleNoReturnToAbandonedHistory) {
 		return false
 	}
 
-	// After a manual promotion that is not understood, the election has already asked a person to choose.
+	// After a manual promotion with an unclear outcome, the election has already added such a block.
 	if v.mustPersonChoose() {
 		return true
 	}
@@ -72,16 +75,17 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 		return false
 	}
 
-	// The first block is the reason that people see, and the election's block does not tell why the policy waits.
+	// People see the first block as the reason, so this one goes before the block of the failed election.
 	d.moveBlockToFront(ag.ReasonAbandonedHistory)
 
 	return true
 }
 
-// recordEarlyForce handles a person who has forced the target to PRIMARY with T-SQL, while the operation still waits
-// for proof that the old primary cannot write (the fence). It records that forced failover in the Lease at once.
-// Otherwise, if the target were lost, the old primary could be promoted again as if nothing had happened. It reports
-// whether it has changed the Lease record.
+// recordEarlyForce records in the Lease that a person has forced the target to PRIMARY with T-SQL, and reports whether
+// it did. That can happen while the operation still waits for proof that the old primary cannot write.
+//
+// The record cannot wait. If the target were lost first, the operator could promote the old primary again as if nothing
+// had happened.
 func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) bool {
 	isUnrecordedPrimary := isPrimary(target) && !slices.Contains(v.possiblePrimaries(), target.Name)
 	if !isUnrecordedPrimary {
@@ -99,11 +103,11 @@ func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) 
 	return true
 }
 
-// cancelForced ends a forced failover whose target cannot be promoted.
+// cancelForced cancels a forced failover whose target cannot be promoted.
 //
-// The person who requested the failover may also have forced the target with T-SQL, for example while the API server
-// was down. A reachable target would show that in its configuration. An unreachable target is assumed to have been
-// forced, so that only a person can return to the data of the old primary.
+// The person who requested it may also have forced the target with T-SQL, for example while the API server was down. If
+// the target is unreachable, the operator cannot check that, and records the target as forced. Only a person can then
+// return to the data of the old primary.
 func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why string) verdict {
 	requestedByPerson := op.RequestID != ""
 	isUnreachable := target != nil && !isReachable(target)
@@ -116,12 +120,13 @@ func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why 
 	why += "; it may have been forced with T-SQL, so the operator forces it when it is back, " +
 		"and promotes no other replica unless you ask"
 
+	// One write of the Lease both cancels the operation and records the target as forced.
 	return v.cancelWith(d, op, v.withNewHistoryOn(target), ag.ReasonNoSafeCandidate, why)
 }
 
 // withNewHistoryOn returns a copy of the Lease record that says that the target was forced to primary. The target
-// becomes the newest possible primary. The other replicas become stale, so they count in no election until they catch
-// up.
+// becomes the newest replica that may have been primary. The other replicas become stale, and are noted as possibly
+// holding the lost commits.
 func (v *view) withNewHistoryOn(target *ag.Replica) ag.Authority {
 	next := v.authority.Clone()
 	next.MaybePrimary = append(next.MaybePrimary, target.Name)
@@ -131,11 +136,14 @@ func (v *view) withNewHistoryOn(target *ag.Replica) ag.Authority {
 	return next
 }
 
-// historyAdvice returns a sentence that names the replicas, and the command that forces a failover to the best of them.
-// history is "current" for the data since an earlier forced failover, or "abandoned" for the data that it left behind.
-func (v *view) historyAdvice(history string, replicas []*ag.Replica) string {
+// historyAdvice returns a sentence for people that names the replicas with one version of the data, and the command
+// that forces a failover to the best of them.
+//
+// An earlier forced failover leaves two such versions. historyName is "current" for the data that has continued since,
+// or "abandoned" for the data that was left behind.
+func (v *view) historyAdvice(historyName string, replicas []*ag.Replica) string {
 	if len(replicas) == 0 {
-		return fmt.Sprintf("No replica with the %s history can be promoted now", history)
+		return fmt.Sprintf("No replica with the %s history can be promoted now", historyName)
 	}
 
 	names := make([]string, len(replicas))
@@ -144,10 +152,11 @@ func (v *view) historyAdvice(history string, replicas []*ag.Replica) string {
 	}
 
 	return fmt.Sprintf("The %s history is on %s; to continue with it%s",
-		history, strings.Join(names, " and "), v.forceAdvice(v.withLeastLoss(replicas).Name))
+		historyName, strings.Join(names, " and "), v.forceAdvice(v.withLeastLoss(replicas).Name))
 }
 
-// withLeastLoss returns the replica that loses least if it is forced. The list must not be empty.
+// withLeastLoss returns the replica whose forced promotion would probably lose the fewest commits. The list must not be
+// empty.
 func (v *view) withLeastLoss(replicas []*ag.Replica) *ag.Replica {
 	best := replicas[0]
 

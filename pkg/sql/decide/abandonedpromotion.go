@@ -2,9 +2,9 @@ package decide
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
-// ruleAbandonedPromotions stops any FAILOVER that the operator has sent and then abandoned. Such a statement can take
-// effect long after another replica was promoted, and draw the other replicas' votes away from the primary. The rule
-// acts only while the group has a confirmed primary and no role change is in progress.
+// ruleAbandonedPromotions stops any FAILOVER statement that the operator has sent and then stopped waiting for. Such a
+// statement can take effect long after another replica was promoted, and disturb that primary. The rule acts only while
+// the group has a primary and no role change is in progress.
 func ruleAbandonedPromotions(v *view, d *draft) verdict {
 	if v.confirmedPrimary() == nil || v.authority.Operation != nil {
 		return tryNextRule
@@ -20,7 +20,7 @@ func ruleAbandonedPromotions(v *view, d *draft) verdict {
 // endAbandonedPromotion finds a replica on which an abandoned FAILOVER may still be running, and takes that replica
 // offline to stop the statement. It records that in the Lease, and reports whether it found such a replica.
 func (v *view) endAbandonedPromotion(d *draft) bool {
-	// A pass may change the Lease record once and have one disruptive action. This step needs both.
+	// A pass may have only one change of the Lease and one disruptive action, and this step needs both.
 	if d.swapped || d.disrupted {
 		return false
 	}
@@ -32,8 +32,8 @@ func (v *view) endAbandonedPromotion(d *draft) bool {
 
 		target := v.snapshot.Find(abandoned.Run.Replica)
 
-		// Only the container lifetime (run) that received the FAILOVER can still be executing it. The target is left
-		// alone if it is unreachable, is PRIMARY, or may hold the Lease again.
+		// The target must still be in the run that received the FAILOVER, and respond with a role other than PRIMARY.
+		// It must not have been granted the Lease again.
 		canTakeOffline := isCertainlyRun(target, abandoned.Run) &&
 			hasOtherRole(target) &&
 			!mayBeRun(target, v.authority.Holder)
@@ -54,7 +54,8 @@ func (v *view) endAbandonedPromotion(d *draft) bool {
 	return false
 }
 
-// abandonedPromotionHasEnded reports whether the FAILOVER of an abandoned promotion can no longer take effect.
+// abandonedPromotionHasEnded reports whether a FAILOVER that the operator has abandoned can no longer take effect. That
+// is so if the Lease says so, or if the container that received the statement has stopped.
 func (v *view) abandonedPromotionHasEnded(abandoned ag.AbandonedPromotion) bool {
 	if abandoned.Ended || v.proofOfDeath(abandoned.Run) != "" {
 		return true
@@ -65,17 +66,15 @@ func (v *view) abandonedPromotionHasEnded(abandoned ag.AbandonedPromotion) bool 
 		return false
 	}
 
-	// The nonce identifies one lifetime of the container (a run). A new run has a new SQL Server process, which starts
-	// as RESOLVING (FG 0.3 no. 2).
+	// The instance manager draws a new nonce at each start. After a restart, SQL Server is RESOLVING (FG 0.3 no. 2).
 	isAnotherRun := hasKnownNonce(target.Manager) && target.Manager.Nonce != abandoned.Run.Nonce
 
-	// The lock on the data volume is exclusive. If the new run holds it, the old run no longer does.
+	// Only one run can hold the lock on the data volume. If the new run holds it, the old run has stopped.
 	return isAnotherRun && target.Manager.HasVolumeLock
 }
 
-// isStillBeingFenced reports whether the Lease record still lists the target of an abandoned promotion as a former
-// holder that may be able to write (Unfenced). The FAILOVER may not have expired then, and the fencing phase of a
-// failover is responsible for stopping it.
+// isStillBeingFenced reports whether a failover still has to prove that the target of an abandoned promotion cannot
+// write. The FAILOVER on that target may not have expired yet, and it is left to the fencing phase to stop it.
 func (v *view) isStillBeingFenced(abandoned ag.AbandonedPromotion) bool {
 	for _, grant := range v.authority.UnfencedGrants {
 		if grant.Epoch == abandoned.Epoch {
@@ -86,16 +85,17 @@ func (v *view) isStillBeingFenced(abandoned ag.AbandonedPromotion) bool {
 	return false
 }
 
-// updateAbandonedPromotions returns the list of abandoned promotions for the next Lease record, and whether the list
-// has changed. An abandoned promotion is a FAILOVER whose result the operator did not wait for. Its entry explains why
-// a replica may have a higher sequence number than the primary.
+// updateAbandonedPromotions returns the abandoned promotions to keep in the Lease, and whether any entry has changed.
+//
+// An abandoned promotion is a FAILOVER whose result the operator did not wait for. It may have raised a replica's
+// sequence number above the primary's. The entry is kept so that this is not mistaken for a manual promotion.
 func (v *view) updateAbandonedPromotions(
 	primary *ag.Replica,
-	list []ag.AbandonedPromotion,
-) (next []ag.AbandonedPromotion, changed bool) {
+	recorded []ag.AbandonedPromotion,
+) (kept []ag.AbandonedPromotion, changed bool) {
 	primaryHasHighestSequence := v.noVoterIsAhead(primary)
 
-	for _, abandoned := range list {
+	for _, abandoned := range recorded {
 		target := v.snapshot.Find(abandoned.Run.Replica)
 		// Drop the entry once there is no higher sequence number left to explain.
 		if primaryHasHighestSequence && target != nil && v.hasCaughtUp(target) {
@@ -103,7 +103,8 @@ func (v *view) updateAbandonedPromotions(
 			continue
 		}
 
-		// Once the FAILOVER can no longer take effect, record the number that it has left. After is 0 until then.
+		// Once the FAILOVER can no longer take effect, store the target's final sequence number. SequenceAfter is 0
+		// until then.
 		reportsSequence := isReachable(target) && target.Local.Sequence > 0
 		if abandoned.SequenceAfter == 0 && v.abandonedPromotionHasEnded(abandoned) && reportsSequence {
 			abandoned.Ended = true
@@ -111,10 +112,10 @@ func (v *view) updateAbandonedPromotions(
 			changed = true
 		}
 
-		next = append(next, abandoned)
+		kept = append(kept, abandoned)
 	}
 
-	return next, changed
+	return kept, changed
 }
 
 // noVoterIsAhead reports whether all synchronous replicas and the witness respond, and none has a higher sequence

@@ -10,17 +10,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// recoveryAdvice returns the safest way out of an election without a winner, as a suffix for its message. The first
-// choice is to bring back the unreachable replicas that were or may have been primary. It advises a forced failover if
-// all of them are back already, or if one is asynchronous.
+// recoveryAdvice tells a person what to do after an election without a winner. The text is appended to the election's
+// message.
+//
+// The safest advice is to bring back the unreachable former primaries, which have every commit. If all of them are back
+// already, or one is asynchronous, only a forced failover is left.
 func (v *view) recoveryAdvice(options electionOptions) string {
 	if options.primaryIsLive {
 		return "" // A healthy primary is writing, so there is nothing to recover.
 	}
 
-	var missing []string
+	var unreachable []string
 
-	// No election can tell which commits an asynchronous former primary has.
+	// An asynchronous replica never wins an election, even if it was the primary. It can only be forced.
 	anyIsAsynchronous := false
 
 	for _, name := range v.possiblePrimaries() {
@@ -34,29 +36,30 @@ func (v *view) recoveryAdvice(options electionOptions) string {
 		case isAsynchronous:
 			anyIsAsynchronous = true
 		case !isReachable(replica):
-			missing = append(missing, name)
+			unreachable = append(unreachable, name)
 		}
 	}
 
-	if len(missing) == 0 || anyIsAsynchronous {
+	if len(unreachable) == 0 || anyIsAsynchronous {
 		return v.forcedRecoveryAdvice()
 	}
 
-	return v.bringBackAdvice(strings.Join(missing, " and "))
+	return v.bringBackAdvice(strings.Join(unreachable, " and "))
 }
 
-// bringBackAdvice asks a person to bring back the missing former primaries, and says what happens then.
-func (v *view) bringBackAdvice(missing string) string {
+// bringBackAdvice asks a person to bring back the unreachable former primaries, and says whether data is lost then. The
+// text is appended to a message.
+func (v *view) bringBackAdvice(missingNames string) string {
 	holder := v.authority.Holder.Replica
 	if !v.isForceUnfinished(holder) {
-		return "; bring back " + missing + ": that unblocks this without data loss" + v.lastResortAdvice()
+		return "; bring back " + missingNames + ": that unblocks this without data loss" + v.lastResortAdvice()
 	}
 
 	// The holder of the Lease was sent a forced FAILOVER, but has not been seen PRIMARY. That failover will continue,
 	// so the advice must not say that no data is lost.
 	text := fmt.Sprintf(
 		"; the forced failover to %s was interrupted, and continues with data loss when you bring back %s",
-		holder, missing,
+		holder, missingNames,
 	)
 	if v.canBeForced(v.snapshot.Find(holder)) {
 		text += "; to continue now" + v.forceAdvice(holder)
@@ -65,78 +68,84 @@ func (v *view) bringBackAdvice(missing string) string {
 	return text
 }
 
-// forcedRecoveryAdvice says which replica to force when no former primary's return can help: the newest former primary
-// that still has its data, or else the most complete replica. It first asks for any unreachable synchronous replica.
+// forcedRecoveryAdvice tells a person which replica to force when an election cannot succeed. It suggests the newest
+// former primary that still has its data, or else the replica that lacks the fewest commits. If a synchronous replica
+// is unreachable, the text first asks to bring it back.
 func (v *view) forcedRecoveryAdvice() string {
 	prefix := "; "
-	force := "; only a forced failover can unblock this"
+	forceIntro := "; only a forced failover can unblock this"
 
 	if unreachable := v.unreachableRecordedReplicas(); len(unreachable) > 0 {
 		prefix = "; first bring back " + strings.Join(unreachable, " or ") + "; if that does not help, "
-		force = prefix + "force a failover"
+		forceIntro = prefix + "force a failover"
 	}
 
 	// The list has the newest primary last.
 	for _, name := range slices.Backward(v.possiblePrimaries()) {
 		replica := v.snapshot.Find(name)
 		if v.canBeForced(replica) && v.isAsynchronousOrOnOwnVolume(replica) {
-			return force + v.forceAdvice(name)
+			return forceIntro + v.forceAdvice(name)
 		}
 	}
 
 	if best := v.mostCompleteReplica(); best != nil {
-		return force + v.forceAdvice(best.Name)
+		return forceIntro + v.forceAdvice(best.Name)
 	}
 
+	// No replica can be forced, but one may still have the databases outside the group.
 	return v.ungroupedCopyAdvice(prefix)
 }
 
-// lastResortAdvice tells a person what to do if the replicas that a block waits for are gone for good.
+// lastResortAdvice tells a person what to do if the missing replicas are gone for good. Usually that is a forced
+// failover to the replica that lacks the fewest commits. The text is appended to a message.
 func (v *view) lastResortAdvice() string {
-	if r := v.mostCompleteReplica(); r != nil {
-		return "; if that is not possible, force a failover" + v.forceAdvice(r.Name)
+	if best := v.mostCompleteReplica(); best != nil {
+		return "; if that is not possible, force a failover" + v.forceAdvice(best.Name)
 	}
 
 	return v.ungroupedCopyAdvice("; if that is not possible, ")
 }
 
-// ungroupedCopyAdvice returns the advice for a group in which no replica can be forced, but a replica has database
-// copies outside the group, as in the middle of a rejoin. Such copies can join only under a primary, so the advice is
-// to move the data to a new group. The text begins with prefix, and is "" if there are no such copies.
+// ungroupedCopyAdvice tells a person how to save the data when no replica can be forced. A replica may still have
+// copies of the databases outside the group, as in the middle of a rejoin. They cannot join without a primary, so the
+// advice is to move them to a new group.
+//
+// The text begins with prefix. It is "" if there are no such copies.
 func (v *view) ungroupedCopyAdvice(prefix string) string {
 	const maxNamedDatabases = 3
 
-	var copies []string
+	var descriptions []string
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
 
-		var names []string
+		var databaseNames []string
 
 		for _, db := range replica.Local.UserDatabases {
 			// A server without the group does not tell which of its databases belonged to it.
 			mayBeOfGroup := findDatabase(replica.Local.Databases, db.Name) != nil || replica.Local.Role == ag.RoleNone
 			if !db.InGroup && mayBeOfGroup {
-				names = append(names, db.Name)
+				databaseNames = append(databaseNames, db.Name)
 			}
 		}
 
-		if len(names) > 0 && !v.mayHaveOutdatedVolume(replica) {
-			copies = append(copies, replica.Name+" has a copy of "+humanize.Some(names, maxNamedDatabases))
+		if len(databaseNames) > 0 && !v.mayHaveOutdatedVolume(replica) {
+			descriptions = append(descriptions,
+				replica.Name+" has a copy of "+humanize.Some(databaseNames, maxNamedDatabases))
 		}
 	}
 
-	if len(copies) == 0 {
+	if len(descriptions) == 0 {
 		return ""
 	}
 
 	return fmt.Sprintf("%sno replica can be forced now, but %s outside the group, which may lack commits. "+
 		"To move the data to a new group: %s",
-		prefix, strings.Join(copies, " and "), advice.Explain(ag.ReasonNoSafeCandidate))
+		prefix, strings.Join(descriptions, " and "), advice.Explain(ag.ReasonNoSafeCandidate))
 }
 
-// mostCompleteReplica returns the replica that can be forced and probably lacks the fewest commits, or nil. It serves
-// the advice when the last primary is unknown or its data is gone.
+// mostCompleteReplica returns the replica to suggest for a forced failover, or nil if none can be forced. It picks the
+// one that probably lacks the fewest commits.
 func (v *view) mostCompleteReplica() *ag.Replica {
 	var best *ag.Replica
 
@@ -148,6 +157,7 @@ func (v *view) mostCompleteReplica() *ag.Replica {
 			continue
 		}
 
+		// A replica with neither trusted data nor any database has nothing to save.
 		if !v.countsInElection(replica) && len(replica.Local.Databases) == 0 {
 			continue
 		}
@@ -160,8 +170,8 @@ func (v *view) mostCompleteReplica() *ag.Replica {
 	return best
 }
 
-// looksMoreComplete reports whether the replica probably has more commits than other. A replica that counts in an
-// election comes first, then the higher sequence number, then fewer suspended copies, and then more transaction log.
+// looksMoreComplete reports whether the replica probably has more commits than the other replica. The first difference
+// decides: counting in an election, a higher sequence number, fewer suspended copies, and more transaction log.
 func (v *view) looksMoreComplete(replica, other *ag.Replica) bool {
 	counts := v.countsInElection(replica)
 	if counts != v.countsInElection(other) {
@@ -179,6 +189,7 @@ func (v *view) looksMoreComplete(replica, other *ag.Replica) bool {
 	return other.Behind(replica)
 }
 
+// countSuspendedCopies returns how many databases on the replica have their data movement suspended.
 func countSuspendedCopies(replica *ag.Replica) int {
 	count := 0
 
@@ -203,8 +214,8 @@ func (v *view) unreachableRecordedReplicas() []string {
 	return names
 }
 
-// forceAdvice returns the command that forces a failover to the named replica and what that loses, as a suffix for a
-// message.
+// forceAdvice returns the command that forces a failover to the named replica, followed by what that would lose. The
+// text is appended to a message, and has the form ": COMMAND (what it lacks is lost)".
 func (v *view) forceAdvice(name string) string {
 	replica := v.snapshot.Find(name)
 	cost := "what it lacks is lost"

@@ -20,12 +20,13 @@ type refusal struct {
 	bySQLServer bool
 }
 
-// applies reports whether something is refused.
+// applies reports whether this is a real refusal, and not the zero value that allows the action.
 func (r refusal) applies() bool { return r.why != "" }
 
 // isNone reports whether nothing is refused.
 func (r refusal) isNone() bool { return r.why == "" }
 
+// newRefusal returns a refusal that cites a safety rule, with a formatted explanation for people.
 func newRefusal(rule ag.Rule, format string, args ...any) refusal {
 	return refusal{rule: rule, why: fmt.Sprintf(format, args...)}
 }
@@ -51,10 +52,11 @@ func (v *view) whyNotCounted(replica *ag.Replica) refusal {
 	return refusal{}
 }
 
-// whyNotOnOwnVolume checks that the replica is synchronous, is in the commit rule of the Lease, responds, and has the
-// data volume that the Lease records for it. It returns the first objection, or a zero refusal.
+// whyNotOnOwnVolume returns why the replica cannot be trusted to have the data that the Lease expects of it, or a zero
+// refusal. The replica must be a synchronous member of the commit rule, respond, and still have its recorded data
+// volume.
 //
-// A stale replica passes this check, because R13 asks no more than this of the last primary.
+// A stale replica passes this check. The last primary may be stale, and an election can still rely on it (R13).
 func (v *view) whyNotOnOwnVolume(replica *ag.Replica) refusal {
 	if replica == nil {
 		return newRefusal("R12", "it is not in the spec")
@@ -64,13 +66,13 @@ func (v *view) whyNotOnOwnVolume(replica *ag.Replica) refusal {
 		return newRefusal("R12", "it is %s", modeText(replica.Mode))
 	}
 
-	pvc, recorded := v.recordedPVC(replica.Name)
+	recordedPVCUID, isInCommitRule := v.recordedPVC(replica.Name)
 	switch {
-	case !recorded:
+	case !isInCommitRule:
 		return newRefusal("R12", "it is not in the recorded set of synchronous replicas")
 	case !isReachable(replica):
 		return newRefusal("R13", "%s", unreachableText(replica))
-	case pvc != "" && pvc != replica.Pod.PVCUID:
+	case recordedPVCUID != "" && recordedPVCUID != replica.Pod.PVCUID:
 		return newRefusal("R12", "its data volume is not the recorded one")
 	}
 
@@ -83,13 +85,14 @@ func (v *view) respondsOnOwnVolume(replica *ag.Replica) bool {
 	return v.whyNotOnOwnVolume(replica).isNone()
 }
 
-// hasTrustedSequence reports whether the replica's sequence number can be trusted.
+// hasTrustedSequence reports whether the replica's sequence number can be compared with those of other replicas. It
+// cannot if the server is the wrong one, or its volume is blank or was restored.
 func (v *view) hasTrustedSequence(replica *ag.Replica) bool {
 	return v.whyNotTrusted(replica).isNone()
 }
 
-// whyNotTrusted returns why the replica's sequence number cannot be trusted, or no refusal. The server must be this
-// replica of this group, and its configuration must not be older than one that was recorded for it.
+// whyNotTrusted returns why the replica's sequence number must not be compared in an election, or a zero refusal. The
+// server must be the expected one, and its number must not be below the one that the Lease records for it.
 func (v *view) whyNotTrusted(replica *ag.Replica) refusal {
 	if refused := v.whyNotThisReplica(replica); refused.applies() {
 		return refused
@@ -111,17 +114,20 @@ func (v *view) whyNotTrusted(replica *ag.Replica) refusal {
 	return refusal{}
 }
 
-// respondsWithTrustedSequence reports whether the replica responds and whyNotTrusted has no objection.
+// respondsWithTrustedSequence reports whether the replica responds with a sequence number that can be compared with
+// those of other replicas.
 func (v *view) respondsWithTrustedSequence(replica *ag.Replica) bool {
 	return isReachable(replica) && v.hasTrustedSequence(replica)
 }
 
-// isThisReplica reports whether the server that responded is this replica of this group.
+// isThisReplica reports whether the SQL Server in the replica's pod is the expected one: it has the replica's name and
+// belongs to this group.
 func (v *view) isThisReplica(replica *ag.Replica) bool {
 	return v.whyNotThisReplica(replica).isNone()
 }
 
-// whyNotThisReplica returns why the server that responded is not this replica of this group, or no refusal.
+// whyNotThisReplica returns why the SQL Server in the replica's pod is not the expected one, or a zero refusal. The
+// server must have the replica's name and belong to this group. A blank volume or the wrong volume fails this check.
 func (v *view) whyNotThisReplica(replica *ag.Replica) refusal {
 	server := replica.Local
 	switch {
@@ -136,11 +142,11 @@ func (v *view) whyNotThisReplica(replica *ag.Replica) refusal {
 	return refusal{}
 }
 
-// asOwnerOfVolume handles a pod that has mounted the volume of another replica. For example, if the server in pod db-1
-// calls itself db-2, the result is what was observed in db-1, with the name and mode of db-2. A replica on its own
-// volume is returned unchanged.
+// asOwnerOfVolume returns the observed replica under the name and mode of the replica whose volume it has mounted. For
+// example, if the server in pod db-1 calls itself db-2, the result is named db-2. A replica on its own volume is
+// returned unchanged.
 //
-// What a volume in the wrong pod shows can forbid a promotion, but never counts in favor of one.
+// Callers use it to find evidence against a promotion, even on a volume in the wrong pod.
 func (v *view) asOwnerOfVolume(replica ag.Replica) ag.Replica {
 	for i := range v.snapshot.Replicas {
 		if owner := &v.snapshot.Replicas[i]; isSameServer(replica.Local.ServerName, owner.Name) {
@@ -157,12 +163,11 @@ func (v *view) canWin(replica *ag.Replica, requestedByPerson bool) bool {
 	return v.whyCannotWin(replica, requestedByPerson).isNone()
 }
 
-// whyCannotWin returns why a replica that counts in an election may still not be promoted, or no refusal (R12).
+// whyCannotWin returns why a replica may not be promoted even if it has every commit, or a zero refusal (R12).
 //
-// A replica with failoverMode Manual may win if a person has requested the role change. It may also win if it was the
-// last primary: a person has chosen it before, and promoting it again moves nothing.
+// The last primary is exempt from some checks, because promoting it again moves nothing. A person's request also allows
+// a replica with failoverMode Manual.
 func (v *view) whyCannotWin(replica *ag.Replica, requestedByPerson bool) refusal {
-	// spec.Auto means failoverMode Automatic. Fenced means that the user keeps the SQL Server of this replica stopped.
 	spec := v.policyOf(replica.Name)
 	switch {
 	case spec == nil:
@@ -182,6 +187,7 @@ func (v *view) whyCannotWin(replica *ag.Replica, requestedByPerson bool) refusal
 		return newRefusal("R12", "its instance manager does not answer: no run can be granted the Lease")
 	}
 
+	// SQL Server has recently refused to promote this replica.
 	if byServer, found := v.currentServerRefusal(replica); found {
 		refused := newRefusal("R12", "it answered FAILOVER with Msg %d at sequence number %d",
 			ag.MsgNotSynchronized, byServer.Sequence)
@@ -190,6 +196,7 @@ func (v *view) whyCannotWin(replica *ag.Replica, requestedByPerson bool) refusal
 		return refused
 	}
 
+	// The last two checks refuse a replica that a scale-down is removing, and one whose SQL Server is too old.
 	if refused := v.refuseLeavingReplica(replica); refused.applies() {
 		return refused
 	}
@@ -197,15 +204,14 @@ func (v *view) whyCannotWin(replica *ag.Replica, requestedByPerson bool) refusal
 	return v.refuseOlderVersion(replica)
 }
 
-// wasLastPrimary reports whether the replica is the last confirmed primary, or may have been primary since.
+// wasLastPrimary reports whether the replica is the last one that was seen as primary, or may have been primary since.
 func (v *view) wasLastPrimary(replica *ag.Replica) bool {
 	if primaries := v.possiblePrimaries(); len(primaries) > 0 {
 		return slices.Contains(primaries, replica.Name)
 	}
 
-	// A Lease record that was recreated names no primary, so the replica's own configuration decides. That
-	// configuration stops naming the replica as primary once the replica is taken offline. From then on, it is enough
-	// that the replica is the target of the role change in progress.
+	// The Lease was lost and recreated, and names no primary. So the replica's own configuration decides. Going offline
+	// erases the primary's name from it, so the target of the role change in progress counts too.
 	op := v.authority.Operation
 
 	return replica.IsPrimaryInOwnConfiguration() || (op != nil && op.Target == replica.Name)
@@ -215,7 +221,8 @@ func (v *view) wasLastPrimary(replica *ag.Replica) bool {
 // (Msg 41142), unless its configuration changes.
 const serverRefusalTimeout = time.Minute
 
-// currentServerRefusal returns SQL Server's refusal to promote this replica, if there is one that still applies.
+// currentServerRefusal returns SQL Server's last refusal to promote this replica, and whether that refusal still
+// applies. It applies until serverRefusalTimeout has passed or the replica's configuration changes.
 func (v *view) currentServerRefusal(replica *ag.Replica) (ag.Refusal, bool) {
 	for _, refused := range v.previousMemory.Refusals {
 		isForThisConfiguration := refused.Replica == replica.Name && refused.Sequence == replica.Local.Sequence
@@ -227,8 +234,8 @@ func (v *view) currentServerRefusal(replica *ag.Replica) (ag.Refusal, bool) {
 	return ag.Refusal{}, false
 }
 
-// countedWitness returns the witness (the configuration-only replica), or nil if there is none. The refusal is zero if
-// the witness counts in an election. A witness that does not count is returned too, so that messages can name it.
+// countedWitness returns the witness, and why it does not count in an election. The refusal is zero if it counts. The
+// witness is nil only if the group has none, so that messages can name a witness that does not count.
 func (v *view) countedWitness() (*ag.Replica, refusal) {
 	witness := v.witnessReplica()
 	switch {
@@ -249,12 +256,13 @@ func (v *view) countedWitness() (*ag.Replica, refusal) {
 		return witness, newRefusal("R13", "it has not voted since %s became primary", lastPrimary)
 	}
 
+	// Finally, the witness must not have been removed from the group.
 	return witness, v.refuseFormerWitness(witness)
 }
 
 // modeText names an availability mode for people, with the reason why a replica in that mode is no candidate.
-func modeText(m ag.Mode) string {
-	switch m {
+func modeText(mode ag.Mode) string {
+	switch mode {
 	case ag.ModeSynchronous:
 		return "SynchronousCommit"
 	case ag.ModeAsynchronous:
@@ -267,7 +275,8 @@ func modeText(m ag.Mode) string {
 	return "of unknown availability mode"
 }
 
-// timeBetween returns to minus from, but never less than zero, because wall clocks jump and differ between nodes.
-func timeBetween(from, to time.Time) time.Duration {
-	return max(to.Sub(from), 0)
+// timeBetween returns the time from start to end. The result is never negative, because wall clocks jump and differ
+// between nodes.
+func timeBetween(start, end time.Time) time.Duration {
+	return max(end.Sub(start), 0)
 }

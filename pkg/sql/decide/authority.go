@@ -6,12 +6,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleAuthority recreates the Lease record (the authority) if it cannot be trusted: the Lease is missing, is older than
-// one that was seen before, or belongs to another custom resource (R4). It claims every pass until the record is
-// recreated, so that no other rule acts meanwhile.
+// ruleAuthority recreates the Lease record if it cannot be trusted: the Lease is missing, is older than one seen
+// before, or belongs to another custom resource (R4). No other rule acts until then.
 //
-// The rule waits until it is clear which replica may write: either exactly one replica reports PRIMARY, or all
-// synchronous replicas report another role. Only a request for a forced failover ends the wait for a missing replica.
+// The rule first waits until it is clear which replica may write. Either exactly one replica reports PRIMARY, or all
+// synchronous replicas report another role. A request for a forced failover ends the wait for a missing replica.
 func ruleAuthority(v *view, d *draft) verdict {
 	why := v.whyRecordIsLost()
 	if why == "" {
@@ -53,8 +52,8 @@ func ruleAuthority(v *view, d *draft) verdict {
 }
 
 // canForceWithoutRecord reports whether a person has requested a forced failover that can begin although the Lease
-// record is lost. The recreated record will assume that an unknown primary may still write. The promotion therefore
-// waits until the write lease of that primary must have expired.
+// record is lost. An unknown primary may still be writing, so the group must have a write lease whose expiry stops that
+// primary.
 func (v *view) canForceWithoutRecord() bool {
 	// Without the record the data loss cannot be measured, so a request with a limit on the loss does not qualify.
 	request := v.pendingForceRequest()
@@ -62,29 +61,28 @@ func (v *view) canForceWithoutRecord() bool {
 		return false
 	}
 
-	// An unknown primary cannot be proven dead. Only the expiry of its write lease can stop it.
 	if !v.canFenceByWaiting() {
 		return false
 	}
 
+	// The failover will run under the recreated record, so the target is checked under that record.
 	return v.withRecreatedRecord().canBeForced(v.snapshot.Find(request.Target))
 }
 
-// canFenceByWaiting reports whether waiting is enough to stop an unreachable primary. That needs a working write lease:
-// the timer in SQL Server after whose expiry a primary acknowledges no commit. A group with clusterType NONE (External
-// is false) has no write lease.
+// canFenceByWaiting reports whether an unreachable primary is certain to stop writing once the failover wait has
+// passed. That needs a working write lease, which a group with clusterType NONE never has.
 func (v *view) canFenceByWaiting() bool {
 	return v.policy.IsClusterTypeExternal && !v.authority.NoWriteLease
 }
 
 // withRecreatedRecord returns the view as it would be after the Lease record was recreated without a holder.
 func (v *view) withRecreatedRecord() *view {
-	return v.withRecord(func(a *ag.Authority) { *a = v.recreatedRecord(nil) })
+	return v.withRecord(func(record *ag.Authority) { *record = v.recreatedRecord(nil) })
 }
 
 // lostRecordAdvice tells a person what to do while the Lease is lost and the named replica does not respond.
-func (v *view) lostRecordAdvice(missing string) string {
-	text := "; bring back " + missing + ": that unblocks this without data loss"
+func (v *view) lostRecordAdvice(missingReplica string) string {
+	text := "; bring back " + missingReplica + ": that unblocks this without data loss"
 
 	// A forced failover would run under the recreated record, so its target is chosen under that record. It is offered
 	// only if waiting can stop the missing replica, which may be the primary.
@@ -131,23 +129,22 @@ func (v *view) whyRecordIsLost() string {
 	return v.whyRecordLooksRestored()
 }
 
-// whyRecordLooksRestored returns why the Lease seems to have been restored from a backup, or "" (R4). Swaps counts the
-// changes of the Lease record. A count below one that an instance manager or a controller has seen reveals a backup,
-// even if the epoch is the same.
+// whyRecordLooksRestored returns why the Lease seems to have been restored from a backup, or "" (R4). The record counts
+// its own changes. If an instance manager or a controller has seen a higher count, the Lease has gone back in time.
 func (v *view) whyRecordLooksRestored() string {
 	if v.omits(ag.RuleOlderLeaseProvesNothing) || v.omits(ag.RuleFewerSwapsMeanOlderLease) {
 		return ""
 	}
 
-	seen := max(v.snapshot.HighestChangeCount(), v.previousMemory.HighestChangeCount)
+	highestCountSeen := max(v.snapshot.HighestChangeCount(), v.previousMemory.HighestChangeCount)
 	hasCount := v.authority.ChangeCount > 0 // Older releases of the operator did not count.
 
-	if !hasCount || v.authority.ChangeCount >= seen {
+	if !hasCount || v.authority.ChangeCount >= highestCountSeen {
 		return ""
 	}
 
 	return fmt.Sprintf("the Lease is of an earlier moment: it has change no. %d of its record, and no. %d was seen",
-		v.authority.ChangeCount, seen)
+		v.authority.ChangeCount, highestCountSeen)
 }
 
 // replicasInPrimaryRole returns the replicas that report PRIMARY, with or without the Lease.
@@ -163,7 +160,8 @@ func (v *view) replicasInPrimaryRole() []*ag.Replica {
 	return primaries
 }
 
-// replicaWithUnknownRole returns the name of a synchronous replica of the spec that does not respond, or "".
+// replicaWithUnknownRole returns the name of a synchronous replica that does not respond, and so may be the primary. It
+// returns "" if all of them respond.
 func (v *view) replicaWithUnknownRole() string {
 	for _, spec := range v.policy.Replicas {
 		if spec.Mode == ag.ModeSynchronous && !isReachable(v.snapshot.Find(spec.Name)) {
@@ -174,11 +172,12 @@ func (v *view) replicaWithUnknownRole() string {
 	return ""
 }
 
-// recreatedRecord returns the record that replaces a lost Lease. holder is the replica that reports PRIMARY, or nil.
+// recreatedRecord returns the record that replaces a lost Lease. holder is the only replica that reports PRIMARY, or
+// nil if there is none.
 //
 // The record makes the most cautious assumptions. Its counters continue from the highest that were seen. Its commit
-// rule lists all synchronous replicas and assumes that commits waited for no secondary (K is 0), so an election needs
-// all of them. If there is a holder, the others are stale: they count in no election until they have caught up.
+// rule requires no secondary, so an election needs every synchronous replica. Beside a holder, all other replicas are
+// stale.
 func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 	epoch, ruleNumber := v.highestEpochAndRuleSeen()
 	next := ag.Authority{
@@ -208,8 +207,8 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 		}
 	}
 
-	// The notes list the replicas that may hold commits which a forced failover has lost. That list is gone too. So if
-	// there was a forced failover, every replica but the primary is listed.
+	// The list of replicas that may hold lost commits is gone too. So if there ever was a forced failover, every
+	// replica but the primary is listed.
 	next.Notes = v.buildNotes(next.Epoch, func(replica *ag.Replica) bool {
 		return v.historyHasForcedFailover() && (holder == nil || replica.Name != holder.Name)
 	})
@@ -231,15 +230,15 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 	next.Holder = runOf(holder)
 	next.LastPrimary = holder.Name
 	next.GroupID = holder.Local.GroupID
-	// Unchecked lists the replicas that an unrecorded forced failover may have left behind. The primary is not one of
-	// them.
+	// An unrecorded forced failover may have left other replicas behind, but not the primary.
 	next.Notes.UncheckedReplicas = withoutName(next.Notes.UncheckedReplicas, holder.Name)
 
 	return next
 }
 
-// highestEpochAndRuleSeen returns the highest epoch and the highest number of a commit rule that are known to the
-// Lease, a responding instance manager or the history of role changes.
+// highestEpochAndRuleSeen returns the highest epoch and the highest version number of the commit rule that the Lease,
+// any responding instance manager or the history of role changes knows. A recreated Lease record must continue above
+// both.
 func (v *view) highestEpochAndRuleSeen() (epoch, ruleNumber int64) {
 	epoch = v.authority.Epoch
 	ruleNumber = v.authority.CommitRule.Number

@@ -12,12 +12,14 @@ import (
 // (docs/adr/0076-crash-loop-delay.md). The delay postpones the election and chooses among equal candidates. It does not
 // change which replicas may win.
 
-// crashLoopDelay returns how much longer the election waits for a crashed primary (the holder of the Lease) to restart.
-// The election waits only if that primary crashed soon after an automatic promotion. A result of zero or less means no
+// crashLoopDelay returns how much longer the election waits for a crashed primary to restart. Zero or less means no
 // wait.
+//
+// The election waits only if the primary crashed soon after an automatic promotion. That keeps repeated crashes from
+// moving the role from one replica to the next.
 func (v *view) crashLoopDelay(memory *ag.Memory) time.Duration {
-	// Waiting has a risk: if the restarted container exits too, the proof that the primary is dead is lost. A failover
-	// must then rely on the expiry of the write lease, so a group without one does not wait.
+	// If the restarted container crashes too, the proof that the primary is dead is lost. Only the expiry of a write
+	// lease can replace that proof, so a group without a write lease does not wait.
 	if !v.policy.AutoFailover || !v.canFenceByWaiting() {
 		return 0
 	}
@@ -26,10 +28,9 @@ func (v *view) crashLoopDelay(memory *ag.Memory) time.Duration {
 		return 0
 	}
 
-	lastChange := memory.History[0]
+	lastChange := memory.History[0] // The newest role change comes first.
 	wasAutomatic := lastChange.Kind == ag.ChangeAutomatic && lastChange.RequestID == ""
 	promotedThisHolder := lastChange.Epoch == v.authority.Epoch
-	// HeadlessSince is when the group lost its primary. MinBetween is minTimeBetweenFailoversSeconds.
 	crashedSoonAfter := timeBetween(lastChange.CompletedAt, memory.NoPrimarySince) < v.policy.MinTimeBetweenFailovers
 
 	if !wasAutomatic || !promotedThisHolder || !crashedSoonAfter {
@@ -40,19 +41,18 @@ func (v *view) crashLoopDelay(memory *ag.Memory) time.Duration {
 	return v.policy.CrashLoopDelay - v.now.Sub(memory.NoPrimarySince).Abs()
 }
 
-// isHolderRestartingInPlace reports whether only the holder's container has exited. Its pod, volume and node are still
-// there, and the replica may become primary again.
+// isHolderRestartingInPlace reports whether the container that holds the Lease has exited and can be expected back. Its
+// pod, volume and node must be intact, and nothing may forbid promoting the replica again.
 func (v *view) isHolderRestartingInPlace() bool {
 	holder := v.leaseHolder()
 	if holder == nil || v.holderState() != holderDead {
 		return false
 	}
 
-	// run names the pod and the node in which the container ran when it was granted the Lease.
-	run := v.authority.Holder
+	exitedRun := v.authority.Holder
 	pod := holder.Pod
 
-	podStays := pod.UID == run.PodUID && !pod.Terminating && !pod.NodeDraining
+	podStays := pod.UID == exitedRun.PodUID && !pod.Terminating && !pod.NodeDraining
 	if !podStays || pod.VolumeLoss != "" {
 		return false
 	}
@@ -60,7 +60,7 @@ func (v *view) isHolderRestartingInPlace() bool {
 	// A node that is up refuses connections to a container that is down, so timeouts point to the node.
 	nodeIsUnreachable := holder.Local.Reach == ag.ReachTimeout && holder.Manager.Reach == ag.ReachTimeout
 	nodeIsLost := slices.ContainsFunc(v.snapshot.Nodes, func(node ag.Node) bool {
-		return node.Name == run.Node && (!node.Ready || node.WhyRunEnded(run) != "")
+		return node.Name == exitedRun.Node && (!node.Ready || node.WhyRunEnded(exitedRun) != "")
 	})
 
 	if nodeIsUnreachable || nodeIsLost {
@@ -72,8 +72,9 @@ func (v *view) isHolderRestartingInPlace() bool {
 	return mayBePromoted && lostDatabase(holder) == ""
 }
 
-// awaitRestart gives a crashed primary time to restart. If that replica wins an election, its promotion begins. Until
-// then no other replica is chosen, and a block tells people how long the delay lasts.
+// awaitRestart gives a crashed primary the remaining time of the crash loop delay to restart. As soon as that replica
+// wins an election, it is promoted again. Until then no other replica is promoted, and a block tells people how long
+// the delay lasts.
 func (v *view) awaitRestart(d *draft, cause string, remaining time.Duration) verdict {
 	holder := v.authority.Holder.Replica
 	failoverHint := ". To fail over now: " + v.commands().Failover()
@@ -98,9 +99,10 @@ func (v *view) awaitRestart(d *draft, cause string, remaining time.Duration) ver
 	return claimPass
 }
 
-// restartedNominee returns the target of an operation that promotes the last primary again, as after a crash. The
-// election is repeated in every pass and prefers this replica, so that an equal candidate does not take its place. The
-// result is "" for any other operation, for an aborted switchover, and if the crash loop delay is off.
+// restartedNominee returns the last primary if the operation promotes it again, as after a crash. The election is
+// repeated in every pass, and prefers this replica so that an equal candidate does not take its place.
+//
+// The result is "" for any other operation, after an abort, and if the crash loop delay is off.
 func (v *view) restartedNominee(op *ag.Operation) string {
 	if v.policy.CrashLoopDelay > 0 && isSelfPromotion(op) && op.AbortReason == "" {
 		return op.Target
@@ -109,5 +111,5 @@ func (v *view) restartedNominee(op *ag.Operation) string {
 	return ""
 }
 
-// delaysElection reports whether the block is that of the crash loop delay.
+// delaysElection reports whether the block says that the election waits for a crashed primary to restart.
 func delaysElection(block ag.Block) bool { return block.Reason == ag.ReasonCrashLoopDelay }

@@ -35,9 +35,10 @@ type Input struct {
 	Omit ag.Omit
 }
 
-// Decide chooses the next step for the group. It runs the ordered rules by priority, until one claims
-// this round (a pass) for itself. The upkeep rules, such as those for labels and readiness, run afterwards. Decide
-// never changes its input.
+// Decide chooses the next step for the group, and never changes its input.
+//
+// It runs the rules in the order of their priority, until one of them claims the pass and so skips the rest. The upkeep
+// rules, such as those for labels and readiness, run afterwards.
 func Decide(in Input) ag.Decision {
 	v := newView(in)
 	d := newDraft(v)

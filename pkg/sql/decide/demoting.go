@@ -8,19 +8,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// startSwitchover begins every planned change of the primary. It records the operation in the Lease, removes the
-// primary's role label and takes the primary offline. The operation is overdue after limit.
+// startSwitchover begins a planned change of the primary. It records the operation in the Lease, removes the primary's
+// role label and takes the primary offline. request is nil if the operator acts by itself.
 func (v *view) startSwitchover(
 	d *draft,
 	kind ag.OperationKind,
 	target, cause string,
-	limit time.Duration,
+	timeLimit time.Duration,
 	request *ag.Request,
 ) verdict {
 	primary := v.leaseHolder()
 
 	next := v.authority.Clone()
-	next.Operation = v.newOperation(kind, ag.PhaseDemoting, primary.Name, target, cause, limit, request)
+	next.Operation = v.newOperation(kind, ag.PhaseDemoting, primary.Name, target, cause, timeLimit, request)
 
 	d.addAction(ag.Swap{
 		Next:   next,
@@ -34,7 +34,7 @@ func (v *view) startSwitchover(
 	return claimPass
 }
 
-// demoteReason says why the operation takes the primary offline.
+// demoteReason returns why the operation takes the primary offline, as text for people.
 func demoteReason(op *ag.Operation) string {
 	if isSelfPromotion(op) {
 		return "to be promoted again"
@@ -43,23 +43,24 @@ func demoteReason(op *ag.Operation) string {
 	return "planned move to " + op.Target
 }
 
-// demotePrimary removes the primary's role label and then takes the primary offline.
+// demotePrimary removes the primary's role label, so that the write Service stops routing to it, and then takes the
+// primary offline.
 func demotePrimary(d *draft, primary *ag.Replica, why string) {
-	// The snapshot of the label may be seconds old, so it is removed even if none is seen. This also keeps later rules
-	// from setting it in the same pass.
+	// RoleUnknown removes the label. The snapshot may be seconds old, so this is done even if it shows no label. It
+	// also keeps later rules from setting the label in this pass.
 	d.setLabel(primary.Name, ag.RoleUnknown)
 	d.addAction(ag.TakeOffline{Replica: primary.Name, Why: why, Guard: ag.Guard{Role: ag.RolePrimary}})
 	d.checkAgainSoon("%s to be offline", primary.Name)
 }
 
-// continueDemoting takes the next step in the first phase of a switchover. The old primary still holds the Lease and is
-// being taken offline.
+// continueDemoting takes the next step in the first phase of a switchover, in which the old primary is taken offline.
+// Once it is offline, the promotion follows. The switchover is canceled if the old primary dies or time runs out.
 func (v *view) continueDemoting(d *draft, op *ag.Operation) verdict {
 	oldPrimary := v.leaseHolder()
 	target := v.snapshot.Find(op.Target)
 
 	state := v.holderState()
-	// Another role counts as offline only if the container may still be the one that was granted the Lease.
+	// The old primary is offline if it reports another role, and has not been seen to restart.
 	isOffline := state == holderNotPrimary && mayBeRun(oldPrimary, v.authority.Holder)
 
 	switch {
@@ -68,8 +69,8 @@ func (v *view) continueDemoting(d *draft, op *ag.Operation) verdict {
 	case state == holderWriting && v.isOverdue(op):
 		return v.cancelOperation(d, op, "the primary was not offline in time")
 	case state == holderWriting:
-		// The primary still writes, so check the target again before interrupting it. A primary that is only to be
-		// promoted again (a self-promotion) is its own target, and need not pass this check.
+		// The primary still writes, so check the target again before interrupting it. A primary that is to be promoted
+		// again is its own target, and needs no check.
 		if refused := v.whyNoSwitchoverTo(target); refused.applies() && !isSelfPromotion(op) {
 			return v.cancelOperation(d, op, fmt.Sprintf("%s: %s: %s", op.Target, refused.rule, refused.why))
 		}
@@ -120,13 +121,13 @@ func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target
 		return v.abortSwitchover(d, op, oldPrimary, obstacle)
 	}
 
-	// Only clusterType EXTERNAL aborts an overdue switchover. With clusterType NONE there is no lease to give back to
-	// the old primary, so the switchover continues.
+	// An overdue switchover is aborted. With clusterType NONE it continues, because there is no write lease to give
+	// back to the old primary.
 	if v.isOverdue(op) && v.policy.IsClusterTypeExternal {
 		return v.abortSwitchover(d, op, oldPrimary, "the time for the move is over")
 	}
 
-	// An open fence means that an even earlier holder of the Lease may still write. The promotion must wait.
+	// If an even earlier holder of the Lease may still write, the promotion must wait as in a failover.
 	if _, isOpen := longestOpenFence(v.fencesOfOldHolders()); isOpen {
 		return v.continueAsFailover(d, op, target)
 	}
@@ -134,7 +135,8 @@ func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target
 	return v.promoteSwitchoverTarget(d, op, oldPrimary, target)
 }
 
-// abortSwitchover promotes the old primary again, which is offline and has never lost the Lease.
+// abortSwitchover ends a switchover whose target cannot take over, by promoting the old primary again. That primary is
+// offline, but still holds the Lease. The function first waits until no earlier holder can write.
 func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replica, why string) verdict {
 	if v.awaitEarlierHolders(d, oldPrimary) {
 		return claimPass
@@ -164,6 +166,7 @@ func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replic
 // promoteSwitchoverTarget grants the Lease to the target and sends it FAILOVER in the same pass. The caller has checked
 // that the target has every commit, and that no earlier holder can write.
 func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, target *ag.Replica) verdict {
+	// The old primary is offline and no earlier holder can write, so no grant is left to fence.
 	next := v.grantLease(grantOptions{to: target, previousEndedBy: ag.ProofDemoted, planned: true})
 	next.UnfencedGrants = nil
 	next.CommitRule = v.weakerCommitRule(target)
@@ -176,8 +179,8 @@ func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, t
 
 	const reliesOnLastPrimary, force, lossless = false, false, true
 
-	// The order matters. First the instance managers agree to stop confirming earlier holders (the seal, R22). Only if
-	// enough of them agree is the Lease record changed, and FAILOVER comes last.
+	// The order matters. The Lease is written only if enough instance managers accept the seal (R22), and FAILOVER is
+	// sent only if the Lease was written.
 	d.addAction(v.sealManagers(target, next.Epoch, reliesOnLastPrimary))
 	d.addAction(ag.Swap{Next: next, Why: oldPrimary.Name + " is offline and " + target.Name + " has every commit"})
 	d.addAction(v.failoverStatement(target, next.Epoch, force, lossless))
@@ -187,22 +190,24 @@ func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, t
 	return claimPass
 }
 
-// substituteTarget returns another target for a handover whose planned target cannot take over, or nil. A handover
-// moves the role away from a primary that is about to stop, so promoting that primary again would only add a second
-// outage. The substitute must have every commit. A target that a person has chosen is never replaced.
+// substituteTarget returns another replica to take over when the planned target of a handover cannot, or nil. The
+// substitute must have every commit.
+//
+// A handover moves the role away from a primary that is about to stop. Aborting it would promote that primary again,
+// and cause a second outage. In any other switchover, the target is never replaced.
 func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Replica {
 	whyStopping, _ := v.whyPrimaryIsStopping(primary)
 	if op.Kind != ag.OperationHandover || whyStopping == "" || v.isOverdue(op) {
 		return nil
 	}
 
-	planned := v.snapshot.Find(op.Target)
+	plannedTarget := v.snapshot.Find(op.Target)
 
 	for _, replica := range v.countedSecondaries(primary) {
 		mayTakeOver := replica.Mode == ag.ModeSynchronous && v.canWinAutomatically(replica)
 		// Promoting a newer major version upgrades the databases for good. That is acceptable only if the planned
 		// target would have done the same.
-		unplannedUpgrade := replica.Upgrades(primary) && (planned == nil || replica.Upgrades(planned))
+		unplannedUpgrade := replica.Upgrades(primary) && (plannedTarget == nil || replica.Upgrades(plannedTarget))
 
 		if mayTakeOver && !unplannedUpgrade && v.whyTargetIsIncomplete(replica, primary) == "" {
 			return replica
@@ -212,23 +217,25 @@ func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Repli
 	return nil
 }
 
-// canWinAutomatically reports whether the operator may choose this replica by itself.
+// canWinAutomatically reports whether the operator may promote this replica without a person's request.
 func (v *view) canWinAutomatically(replica *ag.Replica) bool {
 	return v.whyCannotWinAutomatically(replica).isNone()
 }
 
-// whyCannotWinAutomatically returns why the operator may not choose this replica by itself, or a zero refusal.
+// whyCannotWinAutomatically returns why the operator may not promote this replica without a person's request, or a zero
+// refusal.
 func (v *view) whyCannotWinAutomatically(replica *ag.Replica) refusal {
 	return v.whyCannotWin(replica, false)
 }
 
-// whyCannotWinOnRequest returns why not even a person may choose this replica, or a zero refusal. Unlike the operator,
-// a person may choose a replica with failoverMode Manual.
+// whyCannotWinOnRequest returns why this replica may not be promoted even if a person requests it, or a zero refusal.
+// Unlike the operator, a person may choose a replica with failoverMode Manual.
 func (v *view) whyCannotWinOnRequest(replica *ag.Replica) refusal {
 	return v.whyCannotWin(replica, true)
 }
 
-// changeTarget records another target for the operation. The next pass compares it with the old primary again.
+// changeTarget records another target for a switchover in progress. The next pass checks that the new target has every
+// commit of the old primary.
 func (v *view) changeTarget(d *draft, op *ag.Operation, target *ag.Replica, why string) verdict {
 	why += "; " + target.Name + " takes over instead"
 
@@ -242,16 +249,15 @@ func (v *view) changeTarget(d *draft, op *ag.Operation, target *ag.Replica, why 
 	return claimPass
 }
 
-// awaitEarlierHolders reports whether the old primary must wait before it is promoted again. It must wait until every
-// earlier holder of the Lease is proven unable to write (R9). An earlier holder that still reports PRIMARY is taken
-// offline.
+// awaitEarlierHolders reports whether the old primary must wait before it is promoted again, because an earlier holder
+// of the Lease may still write (R9). If such a holder reports PRIMARY, the function takes it offline.
 func (v *view) awaitEarlierHolders(d *draft, oldPrimary *ag.Replica) bool {
 	fences := v.fencesOfOldHolders()
 	return v.takeOldPrimaryOffline(d, fences, oldPrimary.Name) || v.awaitFence(d, fences)
 }
 
-// continueAsFailover grants the Lease to the target of a switchover without promoting it yet, because an earlier holder
-// may still write. The operation continues in phase fencing, as a failover does.
+// continueAsFailover turns a switchover into a failover, because an earlier holder of the Lease may still write. The
+// target gets the Lease now, but is promoted only after that holder is fenced.
 func (v *view) continueAsFailover(d *draft, op *ag.Operation, target *ag.Replica) verdict {
 	next := v.grantLease(grantOptions{to: target, previousEndedBy: ag.ProofDemoted, planned: true})
 	next.Operation = v.withStep(op, ag.PhaseFencing, "%s nominated; an earlier holder is not fenced yet", target.Name)
@@ -284,10 +290,10 @@ func (v *view) whyTargetIsUnfit(target *ag.Replica) string {
 	return ""
 }
 
-// allReadAfterDemotion reports whether every replica was read after the old primary was seen offline. That is not so
-// in the first pass that sees it offline, which may have read the other replicas earlier.
+// allReadAfterDemotion reports whether this pass began to read the replicas after the old primary was seen offline.
+// Only then can their log positions be compared, because the old primary's log has stopped growing.
 func (v *view) allReadAfterDemotion() bool {
-	// Offline is when the old primary was first seen offline, or 0. Began is when the reads of this pass began.
+	// OldPrimaryOfflineSince is 0 until a pass has seen the old primary offline.
 	return v.watchSoFar.OldPrimaryOfflineSince > 0 && v.input.Clock.Began >= v.watchSoFar.OldPrimaryOfflineSince
 }
 
@@ -310,9 +316,8 @@ func (v *view) whyTargetIsIncomplete(target, oldPrimary *ag.Replica) string {
 		}
 	}
 
-	// With clusterType NONE (External is false), SQL Server does not refuse a target that is behind. The comparison
-	// above can miss that, because the old primary may report the log position of its slowest secondary as its own. So
-	// the target is compared with the other secondaries too.
+	// The old primary may report the log position of its slowest secondary as its own, which hides a gap. With
+	// clusterType NONE, SQL Server would not refuse such a target, so it is compared with the other secondaries too.
 	if ahead := v.secondaryAheadOf(target, oldPrimary); ahead != "" && !v.policy.IsClusterTypeExternal {
 		return fmt.Sprintf("R20: %s is behind %s in some database", target.Name, ahead)
 	}
@@ -321,17 +326,17 @@ func (v *view) whyTargetIsIncomplete(target, oldPrimary *ag.Replica) string {
 }
 
 // hasAcknowledgedCommits reports whether the target has every acknowledged commit, even if the old primary has more
-// log. The end of that log may hold commits that were never acknowledged, or records that taking the primary offline
-// has written.
+// transaction log. The end of that log may never have been acknowledged.
 //
-// Each acknowledged commit is on as many secondaries as the commit rule requires. If enough secondaries respond, at
-// least one of them has the commit. A target that is behind none of them has the commit too.
+// Each acknowledged commit is also on some secondaries. If a quorum of the secondaries responds, at least one of them
+// has it. A target that is behind none of them then has it too.
 func (v *view) hasAcknowledgedCommits(target, oldPrimary *ag.Replica) bool {
 	enoughRespond := len(v.countedSecondaries(oldPrimary)) >= v.authority.CommitRule.ResponsesNeeded()
 	return enoughRespond && v.secondaryAheadOf(target, oldPrimary) == ""
 }
 
-// secondaryAheadOf returns a synchronous secondary of the old primary that has more log than the target, or "".
+// secondaryAheadOf returns the name of a synchronous secondary that has more transaction log than the target, or "".
+// The old primary is not compared.
 func (v *view) secondaryAheadOf(target, oldPrimary *ag.Replica) string {
 	for _, secondary := range v.countedSecondaries(oldPrimary) {
 		if secondary.Name != target.Name && target.Behind(secondary) {
@@ -382,8 +387,8 @@ func (v *view) whyNoSwitchoverTo(target *ag.Replica) refusal {
 	return v.whyNotSynchronized(target)
 }
 
-// hasDatabases reports whether any database of this server belongs to the group, even if SQL Server shows no state of
-// its copies.
+// hasDatabases reports whether the group has any database on this replica. It checks two lists, because SQL Server may
+// show a database as a member of the group and still show no replication state for it.
 func hasDatabases(replica *ag.Replica) bool {
 	if replica == nil {
 		return false
@@ -398,19 +403,20 @@ func hasDatabases(replica *ag.Replica) bool {
 	return len(replica.Local.Databases) > 0
 }
 
-// isReportedSynchronized reports whether the holder of the Lease reports the replica as synchronized.
+// isReportedSynchronized reports whether the primary, which holds the Lease, sees every database on the replica as
+// synchronized.
 func (v *view) isReportedSynchronized(replica *ag.Replica) bool {
 	return v.whyNotSynchronized(replica).isNone()
 }
 
-// whyNotSynchronized returns why the holder of the Lease does not report the replica as synchronized, or a zero
-// refusal.
+// whyNotSynchronized returns why the primary, which holds the Lease, does not see the replica as synchronized, or a
+// zero refusal.
 func (v *view) whyNotSynchronized(replica *ag.Replica) refusal {
 	return whyNotSynchronizedWith(v.leaseHolder(), replica)
 }
 
-// whyNotSynchronizedWith returns why the primary does not report every copy of the replica as synchronized, or a zero
-// refusal. The primary's report about the replica is in replica.Remote.
+// whyNotSynchronizedWith returns why the primary does not see every database on the replica as synchronized, or a zero
+// refusal.
 func whyNotSynchronizedWith(primary, replica *ag.Replica) refusal {
 	switch {
 	case replica.SeenByPrimary == nil:

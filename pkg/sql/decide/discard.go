@@ -7,11 +7,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair"
 )
 
-// whyCopiesAreNeeded returns why the replica's database copies must not be discarded, or "". No automatic step may
-// discard what could be the only copy of an acknowledged commit (I4).
+// whyCopiesAreNeeded returns why the replica's databases must not be dropped or overwritten, or "". No automatic step
+// may discard what could be the only copy of an acknowledged commit (I4).
 //
 // Normally the primary has every such commit. There are two exceptions: a forced failover has left the replica behind,
-// or the replica may have been promoted manually.
+// or a person may have promoted the replica.
 func (v *view) whyCopiesAreNeeded(replica, primary *ag.Replica) string {
 	if v.omits(ag.RuleKeepLostCommits) {
 		return ""
@@ -23,8 +23,9 @@ func (v *view) whyCopiesAreNeeded(replica, primary *ag.Replica) string {
 			replica.Name, v.commands().Reinit(replica.Name))
 	}
 
+	// A witness has no data. If the Lease records its sequence number, only a known forced failover can have left it
+	// ahead of the primary.
 	if replica.Mode == ag.ModeConfigurationOnly && replica.Local.Sequence <= v.recordedSequence(replica.Name) {
-		// A witness has no data, and its sequence number is recorded. It is ahead only because of a forced failover.
 		return ""
 	}
 
@@ -42,36 +43,38 @@ func (v *view) whyCopiesAreNeeded(replica, primary *ag.Replica) string {
 	return ""
 }
 
-// wroteNothingMissingOn reports whether the primary is proven to have every commit that the replica ahead may have
-// acknowledged. That replica has a later configuration than the primary, so it may have been a primary itself.
+// wroteNothingMissingOn reports whether the primary is proven to have every commit that a rival may have acknowledged.
+// The rival is a replica with a newer configuration than the primary, so it may have been a primary itself.
 //
-// Its commits would have waited for RequiredToCommit secondaries. So either of two facts is enough: the present primary
-// was always one of those secondaries, or there were too few secondaries for any commit to be acknowledged.
-func (v *view) wroteNothingMissingOn(ahead, primary *ag.Replica) bool {
-	if ahead.Mode == ag.ModeAsynchronous {
+// Either of two facts proves it. Every commit of the rival had to wait for the present primary. Or the rival had too
+// few secondaries to acknowledge any commit.
+func (v *view) wroteNothingMissingOn(rival, primary *ag.Replica) bool {
+	if rival.Mode == ag.ModeAsynchronous {
 		return false // As a primary, an asynchronous replica waits for no secondary (FG 4.8).
 	}
 
-	_, promotedManually := v.recordedManualPromotion(ahead.Name)
-	if !promotedManually && v.allCommitsWaitedFor(ahead, primary) {
+	_, promotedManually := v.recordedManualPromotion(rival.Name)
+	if !promotedManually && v.allCommitsWaitedFor(rival, primary) {
 		return true
 	}
 
-	return v.countPossibleFollowersOf(ahead, primary) < int(ahead.Local.RequiredToCommit)
+	return v.countPossibleFollowersOf(rival, primary) < int(rival.Local.RequiredToCommit)
 }
 
-// countPossibleFollowersOf returns how many synchronous replicas may have been secondaries of the replica ahead, whose
-// configuration is later than the primary's. A replica is counted unless something shows that it never had that
-// configuration.
-func (v *view) countPossibleFollowersOf(ahead, primary *ag.Replica) int {
-	sequenceBefore := v.recordedSequence(ahead.Name)
-	if sequenceBefore > primary.Local.Sequence {
-		sequenceBefore = 0 // The recorded number is not from before the replica got ahead.
+// countPossibleFollowersOf returns how many synchronous replicas may have been secondaries of a rival. The rival is a
+// replica with a newer configuration than the primary, so it may have been a primary itself. With too few secondaries,
+// it cannot have acknowledged a commit.
+//
+// A replica is counted unless its sequence number shows that it never had the rival's configuration.
+func (v *view) countPossibleFollowersOf(rival, primary *ag.Replica) int {
+	// This is the rival's sequence number from before it got ahead of the primary, or 0 if that is unknown.
+	rivalSequenceBefore := v.recordedSequence(rival.Name)
+	if rivalSequenceBefore > primary.Local.Sequence {
+		rivalSequenceBefore = 0
 	}
 
-	// Had the primary followed that configuration, its own promotion would have raised its sequence number above it. A
-	// lower number therefore shows that the primary did not follow.
-	primaryIsEarlier := promotionCount(primary.Local.Sequence) > 0 && primary.Local.Sequence < ahead.Local.Sequence
+	// If the primary had followed the rival, its own promotion would have raised its number above the rival's.
+	primaryDidNotFollow := promotionCount(primary.Local.Sequence) > 0 && primary.Local.Sequence < rival.Local.Sequence
 
 	followers := 0
 	ruledOut := 0
@@ -81,51 +84,49 @@ func (v *view) countPossibleFollowersOf(ahead, primary *ag.Replica) int {
 		isTrusted := v.respondsOnOwnVolume(member)
 
 		switch {
-		case name == ahead.Name:
+		case name == rival.Name:
 			// A replica is not its own secondary.
-		case name == primary.Name && primaryIsEarlier && isTrusted:
+		case name == primary.Name && primaryDidNotFollow && isTrusted:
 			// The primary did not follow, as explained above.
 		case !isTrusted:
 			followers++ // It is unreachable or its data cannot be trusted, so it may have followed.
-		case promotionCount(member.Local.Sequence) < promotionCount(ahead.Local.Sequence),
-			member.Local.Sequence <= sequenceBefore:
-			ruledOut++ // Its configuration is from before the other replica got ahead (FG 5.1).
+		case promotionCount(member.Local.Sequence) < promotionCount(rival.Local.Sequence),
+			member.Local.Sequence <= rivalSequenceBefore:
+			ruledOut++ // Its configuration is from before the rival got ahead (FG 5.1).
 		default:
 			followers++
 		}
 	}
 
-	if ahead.Mode == ag.ModeConfigurationOnly && ruledOut == 0 && followers > 0 {
-		// A witness cannot have been the primary of that configuration. So one of the counted replicas was the
-		// primary, and not a secondary.
+	if rival.Mode == ag.ModeConfigurationOnly && ruledOut == 0 && followers > 0 {
+		// A witness is never primary. So one of the counted replicas was the primary, and not a secondary.
 		followers--
 	}
 
 	return followers
 }
 
-// allCommitsWaitedFor reports whether every commit on the replica ahead had to wait for the present primary. The
-// replica ahead has a later configuration than the primary. That configuration must make commits wait for all other
-// synchronous replicas, and list the primary as one of them.
+// allCommitsWaitedFor reports whether the primary has every commit of a rival, because each had to wait for it. The
+// rival is a replica with a newer configuration than the primary, so it may have been a primary itself.
 //
-// If the primary is still on its recorded volume, it has all those commits: it had them before its promotion, and has
-// followed no other replica since.
-func (v *view) allCommitsWaitedFor(ahead, primary *ag.Replica) bool {
-	synchronous := 0
+// The rival's configuration must require all synchronous secondaries for a commit, and list the primary among them. The
+// primary must also still have its recorded volume.
+func (v *view) allCommitsWaitedFor(rival, primary *ag.Replica) bool {
+	synchronousCount := 0
 	includesPrimary := false
 
-	for _, configured := range ahead.Local.ConfiguredReplicas {
+	for _, configured := range rival.Local.ConfiguredReplicas {
 		if configured.Mode == ag.ModeSynchronous {
-			synchronous++
+			synchronousCount++
 			includesPrimary = includesPrimary || isSameServer(configured.Server, primary.Name)
 		}
 	}
 
 	// The configuration and the Lease may list different replicas. The larger number makes the stricter test.
-	secondaries := max(synchronous, len(v.authority.CommitRule.Members)) - 1
-	waitsForAll := ahead.Mode == ag.ModeSynchronous &&
-		secondaries > 0 &&
-		int(ahead.Local.RequiredToCommit) >= secondaries
+	secondaryCount := max(synchronousCount, len(v.authority.CommitRule.Members)) - 1
+	waitsForAll := rival.Mode == ag.ModeSynchronous &&
+		secondaryCount > 0 &&
+		int(rival.Local.RequiredToCommit) >= secondaryCount
 
 	return waitsForAll && includesPrimary && v.respondsOnOwnVolume(primary)
 }

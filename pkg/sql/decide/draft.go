@@ -28,8 +28,8 @@ type draft struct {
 	labeled []string
 }
 
-// newDraft returns a decision without actions. It starts from copies of what is carried from one pass to the next:
-// Memory, which is stored, and Watch, which only this process keeps.
+// newDraft returns an empty decision, which the rules of this pass fill in. It includes copies of the state that the
+// next pass starts from: the memory, which is stored, and the watch, which only this process keeps.
 func newDraft(v *view) *draft {
 	memory := cloneMemory(v.previousMemory)
 	memory.Timings = v.managerTimings
@@ -40,8 +40,8 @@ func newDraft(v *view) *draft {
 	return &draft{view: v, nextMemory: memory, nextWatch: watch}
 }
 
-// addAction appends an action to the decision, and reports whether it did. It refuses a second swap of the Lease
-// record and a second disruptive action.
+// addAction appends an action to the decision, and reports whether it did. A pass may have only one write of the Lease
+// (a swap) and one disruptive action, so a second one is dropped.
 func (d *draft) addAction(action ag.Action) bool {
 	if swap, isSwap := action.(ag.Swap); isSwap {
 		if d.swapped {
@@ -79,7 +79,8 @@ func (d *draft) addAction(action ag.Action) bool {
 	return true
 }
 
-// setLabel sets or removes the role label of a replica. The first call for a replica in a pass wins.
+// setLabel adds the action that sets the role label on a replica's pod. RoleUnknown removes the label. Only the first
+// call for a replica in a pass counts.
 func (d *draft) setLabel(replica string, role ag.Role) {
 	if slices.Contains(d.labeled, replica) {
 		return
@@ -97,7 +98,8 @@ func (d *draft) addBlock(reason string, rule ag.Rule, replica, format string, ar
 	}
 }
 
-// moveBlockToFront moves the block with this reason before all others.
+// moveBlockToFront makes the block with this reason the first one, which people see as the main reason why the operator
+// does not act.
 func (d *draft) moveBlockToFront(reason string) {
 	if i := slices.IndexFunc(d.result.Blocks, func(b ag.Block) bool { return b.Reason == reason }); i > 0 {
 		block := d.result.Blocks[i]
@@ -125,15 +127,17 @@ func (d *draft) reportNoSuccessor(primary, why string) {
 	})
 }
 
-func (d *draft) addFinding(f ag.Finding) {
-	if !slices.Contains(d.result.Findings, f) {
-		d.result.Findings = append(d.result.Findings, f)
+// addFinding adds an observation for people to the decision, unless it has the same one already.
+func (d *draft) addFinding(finding ag.Finding) {
+	if !slices.Contains(d.result.Findings, finding) {
+		d.result.Findings = append(d.result.Findings, finding)
 	}
 }
 
-func (d *draft) addEvent(kind, reason, format string, args ...any) {
+// addEvent adds a Kubernetes event to the decision. eventType is Normal or Warning.
+func (d *draft) addEvent(eventType, reason, format string, args ...any) {
 	d.result.Events = append(d.result.Events, ag.Event{
-		Type:    kind,
+		Type:    eventType,
 		Reason:  reason,
 		Message: fmt.Sprintf(format, args...),
 	})
@@ -153,17 +157,18 @@ func (d *draft) checkAgainIn(delay time.Duration, format string, args ...any) {
 func (d *draft) checkAgainExactlyIn(delay time.Duration, format string, args ...any) {
 	d.checkAgainIn(delay, format, args...)
 
-	// The exact time applies only if no shorter wait has won.
+	// If an earlier call has asked for a shorter wait, the stored wait has another message and stays as it is.
 	if wait := d.result.Wait; wait.For == fmt.Sprintf(format, args...) {
 		wait.ExactDelay = delay
 	}
 }
 
-// checkAgainSoon asks for another pass in a second.
+// checkAgainSoon asks for another pass in a second. The message says what the operator waits for.
 func (d *draft) checkAgainSoon(format string, args ...any) {
 	d.checkAgainIn(time.Second, format, args...)
 }
 
+// finishedDecision returns the decision, together with the state that the next pass starts from.
 func (d *draft) finishedDecision() ag.Decision {
 	decision := d.result
 	decision.Memory = d.nextMemory

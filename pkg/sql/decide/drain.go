@@ -25,16 +25,16 @@ const (
 	drainRetryPause = time.Minute
 )
 
-// ruleDrain switches over to a replica on a node that stays, when the node of the primary is being drained. This
-// switchover is not urgent, so it waits until it disturbs nothing. If the pod is evicted first, ruleHandover acts.
+// ruleDrain moves the primary role to another node while the primary's node is being drained. This switchover is not
+// urgent, so it waits until it disturbs nothing. Meanwhile result.PrimaryStays tells people why it waits.
 func ruleDrain(v *view, d *draft) verdict {
 	primary := v.confirmedPrimary()
 	if primary == nil {
 		return tryNextRule
 	}
 
-	// drain is carried from pass to pass. It says since when this drain is seen, and how many switchovers it has
-	// caused.
+	// Changes through this pointer are kept for the next pass: since when the drain is seen, and how many switchovers
+	// it has caused.
 	drain := &d.nextWatch.Drain
 	if !primary.Pod.NodeDraining {
 		*drain = ag.DrainSighting{}
@@ -49,7 +49,7 @@ func ruleDrain(v *view, d *draft) verdict {
 	}
 
 	if primary.Pod.Terminating || primary.Fenced {
-		return tryNextRule // ruleHandover is responsible.
+		return tryNextRule // The primary is about to stop, and ruleHandover moves it without waiting.
 	}
 
 	target, whyItStays := v.drainTarget(primary)
@@ -70,6 +70,7 @@ func ruleDrain(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
+	// A target exists. Pause first, because its node may be cordoned next, or the last attempt has just failed.
 	pause, whyItPauses := v.drainPause(primary, drain.Attempts)
 	if remaining := pause - v.timeSince(drain.Since); remaining > 0 {
 		d.result.PrimaryStays = whyItPauses
@@ -90,8 +91,9 @@ func ruleDrain(v *view, d *draft) verdict {
 	return v.startSwitchover(d, ag.OperationSwitchover, target, drainCause(primary), v.policy.MaxSwitchoverDelay, nil)
 }
 
-// drainPause returns how long the primary waits before the next attempt to switch over. why explains any pause that is
-// longer than drainSettleTime.
+// drainPause returns how long a primary on a draining node waits before it switches over, and the reason to show to
+// people. The usual short pause needs no reason. The pause is longer after a failed attempt, or while another possible
+// target is catching up.
 func (v *view) drainPause(primary *ag.Replica, attempts int) (pause time.Duration, why string) {
 	if attempts > 0 {
 		// The pause doubles with each attempt.
@@ -106,24 +108,25 @@ func (v *view) drainPause(primary *ag.Replica, attempts int) (pause time.Duratio
 	return drainSettleTime, ""
 }
 
+// drainCause returns the cause that events show for a switchover away from the primary's draining node.
 func drainCause(primary *ag.Replica) string { return "node " + primary.Pod.Node + " is being drained" }
 
 // nodeStays reports whether the replica's node is not being drained.
-func nodeStays(r *ag.Replica) bool { return !r.Pod.NodeDraining }
+func nodeStays(replica *ag.Replica) bool { return !replica.Pod.NodeDraining }
 
 // wholePoolIsDraining reports whether every replica that could take over automatically is on a node that
 // is being drained.
 func (v *view) wholePoolIsDraining() bool {
-	return !slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool {
-		return r.Mode == ag.ModeSynchronous && r.AutoFailover && nodeStays(&r)
+	return !slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
+		return replica.Mode == ag.ModeSynchronous && replica.AutoFailover && nodeStays(&replica)
 	})
 }
 
-// targetOnStayingNode returns the best target for a switchover, or "". The target's node must not be being drained. The
-// target must not run a newer major version either, because its promotion would upgrade the databases for good.
+// targetOnStayingNode returns the best target for a switchover whose node is not being drained, or "". It passes over
+// replicas with a newer major version, because promoting one would upgrade the databases for good.
 func (v *view) targetOnStayingNode() string {
 	primary := v.leaseHolder()
-	isSuitable := func(r *ag.Replica) bool { return nodeStays(r) && !r.Upgrades(primary) }
+	isSuitable := func(replica *ag.Replica) bool { return nodeStays(replica) && !replica.Upgrades(primary) }
 
 	best := v.snapshot.Find(v.targetAmong(isSuitable))
 	if best == nil {
@@ -134,12 +137,13 @@ func (v *view) targetOnStayingNode() string {
 		return best.Name
 	}
 
-	// The primary's node is being drained. Unless the spec prefers the best target, look for one whose container
-	// started later. When all nodes are drained in turn, the node of the youngest container has already had its turn.
+	// The primary's node is being drained, and the other nodes may follow. A replica that restarted recently is
+	// probably on a node that has had its turn. So move on to ever younger replicas, but stop at one that the spec
+	// prefers.
 	for !slices.Contains(v.policy.PreferredPrimaries, best.Name) {
-		startedLater := func(r *ag.Replica) bool {
-			isYounger := r.Pod.Container.StartedAt.After(best.Pod.Container.StartedAt)
-			return isSuitable(r) && !r.RedoesLonger(best) && isYounger
+		startedLater := func(replica *ag.Replica) bool {
+			isYounger := replica.Pod.Container.StartedAt.After(best.Pod.Container.StartedAt)
+			return isSuitable(replica) && !replica.RedoesLonger(best) && isYounger
 		}
 
 		younger := v.snapshot.Find(v.targetAmong(startedLater))
@@ -153,7 +157,8 @@ func (v *view) targetOnStayingNode() string {
 	return best.Name
 }
 
-// returningTarget returns a replica that is down or catching up, and could then take over on a node that stays, or "".
+// returningTarget returns the name of a replica that is worth waiting for during a drain, or "". Such a replica is down
+// or catching up now, but could then take over on a node that is not being drained.
 func (v *view) returningTarget(primary *ag.Replica) string {
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
@@ -165,7 +170,7 @@ func (v *view) returningTarget(primary *ag.Replica) string {
 		// The pod that replaces a terminating one is not scheduled to a node that is being drained.
 		willBeOnStayingNode := nodeStays(replica) || replica.Pod.Terminating
 
-		// A refusal is what is looked for here: there is no need to wait for a replica that can take over now.
+		// There is no need to wait for a replica that can take over already.
 		if mayTakeOver && willBeOnStayingNode && !v.canSwitchOverTo(replica) {
 			return replica.Name
 		}
@@ -174,7 +179,8 @@ func (v *view) returningTarget(primary *ag.Replica) string {
 	return ""
 }
 
-// drainTarget returns the replica to which the primary can switch over now, or else why the primary stays.
+// drainTarget returns the replica to which a primary on a draining node can switch over now. If there is none, it
+// returns the reason instead.
 func (v *view) drainTarget(primary *ag.Replica) (name, whyItStays string) {
 	switch {
 	case !v.policy.IsClusterTypeExternal:
@@ -195,7 +201,8 @@ func (v *view) drainTarget(primary *ag.Replica) (name, whyItStays string) {
 	return target.Name, ""
 }
 
-// whyNoDrainTarget says for each other replica with data why the primary does not switch over to it.
+// whyNoDrainTarget explains to people why the primary cannot leave its draining node. It gives one reason for each
+// other replica that has data.
 func (v *view) whyNoDrainTarget(primary *ag.Replica) string {
 	var reasons []string
 	for i := range v.snapshot.Replicas {
@@ -225,11 +232,11 @@ func (v *view) whyNoDrainTarget(primary *ag.Replica) string {
 	return "no replica on another node can take over (" + strings.Join(reasons, "; ") + ")"
 }
 
-// whySwitchoverMustWait returns why a switchover that is not urgent should wait, or "". It waits for work that it would
-// interrupt, and for anything that could abort it. The primary must report the target as synchronized.
+// whySwitchoverMustWait returns why a switchover that is not urgent should wait, or "". It waits for anything that
+// could abort it, and for work that it would interrupt. The caller has checked that the primary sees the target as
+// synchronized.
 func (v *view) whySwitchoverMustWait(primary, target *ag.Replica) string {
 	switch {
-	// Unfenced lists the earlier holders of the Lease that may still be able to write.
 	case len(v.authority.UnfencedGrants) > 0:
 		return "an earlier primary is not confirmed stopped yet"
 	case !allDatabasesOnline(primary):
@@ -240,7 +247,6 @@ func (v *view) whySwitchoverMustWait(primary, target *ag.Replica) string {
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		// Remote is what the primary reports about this replica.
 		if replica.SeenByPrimary == nil {
 			continue
 		}
@@ -276,8 +282,8 @@ func (v *view) whySwitchoverMustWait(primary, target *ag.Replica) string {
 	return ""
 }
 
-// ungroupedDatabasesText names the primary's databases outside the group, for the event of a switchover. It returns ""
-// if there are none.
+// ungroupedDatabasesText returns a sentence for the event of a switchover, which warns that the databases outside the
+// group stay on the old primary. It returns "" if there are none.
 func ungroupedDatabasesText(primary *ag.Replica) string {
 	var names []string
 	for _, db := range primary.Local.UserDatabases {

@@ -54,7 +54,8 @@ type elector struct {
 	result  election
 }
 
-// holdElection chooses the replica to promote. It changes nothing.
+// holdElection chooses the replica to promote, or says why none may be. It only computes the result, and changes
+// nothing.
 func (v *view) holdElection(options electionOptions) election {
 	e := elector{view: v, options: options}
 	e.chooseWinner()
@@ -144,21 +145,24 @@ func (e *elector) countReplicas() []*ag.Replica {
 	return counted
 }
 
-// replicasWithAllCommitsOf returns the candidates of an election that relies on the last primary instead of a quorum.
-// They are the last primary itself, and each counted replica with the same sequence number and no less transaction log.
-// A replica that may not be promoted is left out, and the reason is stored in the result.
-func (e *elector) replicasWithAllCommitsOf(counted []*ag.Replica, last *ag.Replica) []*ag.Replica {
+// replicasWithAllCommitsOf returns the replicas that may be promoted because they have everything that the last primary
+// has. These are the last primary itself, and each replica with the same sequence number and no less transaction log.
+// It serves an election that has no quorum, or no winner by its quorum.
+//
+// For a replica that may not be promoted, the reason is stored in the election's result.
+func (e *elector) replicasWithAllCommitsOf(countedReplicas []*ag.Replica, lastPrimary *ag.Replica) []*ag.Replica {
 	var candidates []*ag.Replica
 
-	for _, replica := range withReplica(counted, last) {
+	for _, replica := range withReplica(countedReplicas, lastPrimary) {
 		refused := e.view.whyCannotWin(replica, e.options.requestedByPerson)
 		switch {
 		case refused.applies():
 			e.result.addRefusal(replica.Name, refused)
-		case !e.options.primaryIsLive && e.view.isLeftOut(replica, []*ag.Replica{last}):
+		case !e.options.primaryIsLive && e.view.isLeftOut(replica, []*ag.Replica{lastPrimary}):
 			// The replica is not marked as synchronized, so the last primary may have committed without it.
 			e.result.addRefusal(replica.Name, refuseNotFailoverReady(replica))
-		case replica.Name == last.Name || (replica.Local.Sequence == last.Local.Sequence && !replica.Behind(last)):
+		case replica.Name == lastPrimary.Name ||
+			(replica.Local.Sequence == lastPrimary.Local.Sequence && !replica.Behind(lastPrimary)):
 			candidates = append(candidates, replica)
 		}
 	}
@@ -173,44 +177,47 @@ func (e *election) addRefusal(name string, refused refusal) {
 	}
 }
 
-// checkQuorum returns how many replicas an election needs, and whether it has them. synchronous is the number of
-// synchronous replicas that count. That number must be so high that one of them is sure to know of every acknowledged
-// commit (R13). In a group with a witness, a majority of the voters is enough too. The voters are the synchronous
-// replicas and the witness.
-func (v *view) checkQuorum(synchronous int, witnessCounts bool) (needed int, ok bool) {
+// checkQuorum returns how many replicas an election needs, and whether it has that many. countedReplicas is the number
+// of synchronous replicas that respond with trusted data.
+//
+// So many must respond that one of them is sure to have every acknowledged commit (R13). In a group with a witness, a
+// majority of the voters is enough too.
+func (v *view) checkQuorum(countedReplicas int, witnessCounts bool) (needed int, hasQuorum bool) {
 	needed = v.authority.CommitRule.ResponsesNeeded()
 	if v.omits(ag.RuleEnoughReplicasRespond) {
 		needed = 1
 	}
 
-	if synchronous == 0 || len(v.authority.CommitRule.Members) == 0 {
+	if countedReplicas == 0 || len(v.authority.CommitRule.Members) == 0 {
 		return needed, false
 	}
 
-	if synchronous >= needed {
+	if countedReplicas >= needed {
 		return needed, true
 	}
 
+	// The witness adds one voter, and one vote if it counts.
 	if v.witnessReplica() != nil {
 		voters := len(v.authority.CommitRule.Members) + 1
 		majority := voters/2 + 1
 
-		return majority, witnessCounts && synchronous+1 >= majority
+		return majority, witnessCounts && countedReplicas+1 >= majority
 	}
 
 	return needed, false
 }
 
-// lastPrimaryOnOwnVolume returns the newest replica that was or may have been primary. That replica has every
-// acknowledged commit, because it was elected when no earlier primary could write any more. The result is nil unless
-// every possible primary responds with the data volume that the Lease records for it.
+// lastPrimaryOnOwnVolume returns the newest replica that was or may have been primary, provided that it is certain to
+// have every acknowledged commit. An election can then rely on it instead of a quorum.
+//
+// The result is nil unless every replica that may have been primary responds with its recorded data volume.
 func (v *view) lastPrimaryOnOwnVolume(options electionOptions) *ag.Replica {
 	if v.omits(ag.RuleLastPrimarySuffices) {
 		return nil
 	}
 
 	var newest *ag.Replica
-	var highest int64
+	var highestSequence int64
 
 	for _, name := range v.possiblePrimaries() {
 		replica := v.snapshot.Find(name)
@@ -219,21 +226,21 @@ func (v *view) lastPrimaryOnOwnVolume(options electionOptions) *ag.Replica {
 		}
 
 		newest = replica
-		highest = max(highest, replica.Local.Sequence)
+		highestSequence = max(highestSequence, replica.Local.Sequence)
 	}
 
 	if newest == nil {
 		return nil
 	}
 
-	// A Lease record that was lost and recreated may name no last primary. A replica that the operator has promoted
-	// since then still qualifies, because all replicas had to respond for its election (R4).
+	// After the Lease was lost, only a replica that the operator has promoted since is certain to have every commit.
+	// All replicas had to respond for that election (R4).
 	if v.authority.LastPrimary == "" && !v.wasPromotedUnderRecord(newest.Name) {
 		return nil
 	}
 
 	// A person has promoted another replica since, which may have commits that this one lacks.
-	if v.hasUnknownLaterPromotion(highest) {
+	if v.hasUnknownLaterPromotion(highestSequence) {
 		return nil
 	}
 
@@ -241,11 +248,11 @@ func (v *view) lastPrimaryOnOwnVolume(options electionOptions) *ag.Replica {
 }
 
 // hasUnknownLaterPromotion reports whether a person has promoted a replica without the operator seeing it. The last
-// primary then lacks what that replica has acknowledged.
+// primary may then lack commits.
 //
-// A sequence number includes a count of promotions. The sign is therefore a replica with a higher count than in the
-// sequence number highestKnown, for which the Lease record has no explanation.
-func (v *view) hasUnknownLaterPromotion(highestKnown int64) bool {
+// Part of a sequence number counts promotions. The sign is a replica with a higher count than the last primary's number
+// has, if nothing in the Lease explains that.
+func (v *view) hasUnknownLaterPromotion(lastPrimarySequence int64) bool {
 	if v.omits(ag.RuleLaterPromotionOutranksLastPrimary) {
 		return false
 	}
@@ -256,7 +263,7 @@ func (v *view) hasUnknownLaterPromotion(highestKnown int64) bool {
 			return false
 		}
 
-		isLater := promotionCount(replica.Local.Sequence) > promotionCount(highestKnown)
+		isLater := promotionCount(replica.Local.Sequence) > promotionCount(lastPrimarySequence)
 		// A number that is recorded for the replica was known when the last primary was promoted.
 		isUnrecorded := replica.Local.Sequence > v.recordedSequence(replica.Name)
 
@@ -264,20 +271,22 @@ func (v *view) hasUnknownLaterPromotion(highestKnown int64) bool {
 	})
 }
 
-// eligibleCandidates returns the counted replicas that may win, have the highest sequence number (R12), and show no
-// other sign of missing commits. It records a refusal for each of the others.
-func (e *elector) eligibleCandidates(counted []*ag.Replica, highest int64) []*ag.Replica {
+// eligibleCandidates returns the replicas that can win an election by quorum. Each may be promoted, has the highest
+// sequence number (R12), and shows no other sign of missing commits. For each other replica, the reason is stored in
+// the election's result.
+func (e *elector) eligibleCandidates(countedReplicas []*ag.Replica, highestSequence int64) []*ag.Replica {
 	var candidates []*ag.Replica
 
-	for _, replica := range counted {
+	for _, replica := range countedReplicas {
 		if refused := e.view.whyCannotWin(replica, e.options.requestedByPerson); refused.applies() {
 			e.result.addRefusal(replica.Name, refused)
 			continue
 		}
 
-		if replica.Local.Sequence < highest && !e.view.omits(ag.RuleHighestSequenceWins) {
+		if replica.Local.Sequence < highestSequence && !e.view.omits(ag.RuleHighestSequenceWins) {
 			e.result.addRefusal(replica.Name, newRefusal("R12",
-				"its sequence number %d is below %d: it lacks a change of the group", replica.Local.Sequence, highest))
+				"its sequence number %d is below %d: it lacks a change of the group",
+				replica.Local.Sequence, highestSequence))
 
 			continue
 		}
@@ -286,14 +295,14 @@ func (e *elector) eligibleCandidates(counted []*ag.Replica, highest int64) []*ag
 		// replica as not synchronized. Such a replica is refused if too few replicas with data respond to compare it
 		// with, or if the comparison shows that the primary may have committed without it.
 		if notFailoverReadyDatabase(replica) != "" && e.result.hasQuorum {
-			quorumNeedsWitness := len(counted) < e.view.authority.CommitRule.ResponsesNeeded()
-			if quorumNeedsWitness || (!e.options.primaryIsLive && e.view.isLeftOut(replica, counted)) {
+			quorumNeedsWitness := len(countedReplicas) < e.view.authority.CommitRule.ResponsesNeeded()
+			if quorumNeedsWitness || (!e.options.primaryIsLive && e.view.isLeftOut(replica, countedReplicas)) {
 				e.result.addRefusal(replica.Name, refuseNotFailoverReady(replica))
 				continue
 			}
 		}
 
-		if ahead := e.ineligibleReplicaAhead(replica, counted); ahead != nil {
+		if ahead := e.ineligibleReplicaAhead(replica, countedReplicas); ahead != nil {
 			e.result.addRefusal(replica.Name, newRefusal("R12",
 				"%s has commits that it lacks, and no record tells whether clients were told of them: "+
 					"%s cannot take over (%s)",
@@ -309,14 +318,16 @@ func (e *elector) eligibleCandidates(counted []*ag.Replica, highest int64) []*ag
 }
 
 // ineligibleReplicaAhead returns a replica that has more transaction log than the candidate but may not be promoted
-// itself, or nil. The check applies only if the Lease record names no former primary, as after the Lease was lost. The
-// replica that is ahead may then have been the primary, and may have acknowledged commits without any secondary.
-func (e *elector) ineligibleReplicaAhead(candidate *ag.Replica, counted []*ag.Replica) *ag.Replica {
+// itself, or nil. Such a replica keeps the candidate from winning.
+//
+// This matters only if the Lease names no former primary, as after it was lost. The replica that is ahead may then have
+// been the primary, with commits that no secondary has.
+func (e *elector) ineligibleReplicaAhead(candidate *ag.Replica, countedReplicas []*ag.Replica) *ag.Replica {
 	if e.options.primaryIsLive || len(e.view.possiblePrimaries()) > 0 {
 		return nil
 	}
 
-	for _, other := range counted {
+	for _, other := range countedReplicas {
 		if other == candidate || e.view.canWin(other, e.options.requestedByPerson) {
 			continue
 		}
@@ -330,12 +341,13 @@ func (e *elector) ineligibleReplicaAhead(candidate *ag.Replica, counted []*ag.Re
 }
 
 // bestCandidate returns the name of the winner among the candidates, or "". It keeps those with the most transaction
-// log, and takes options.prefer if that is one of them. Otherwise the oldest major version wins, and then
-// mostConvenientCandidate decides. last is the last primary if the election relies on it, and otherwise nil.
-func (e *elector) bestCandidate(candidates []*ag.Replica, last *ag.Replica) string {
+// log. Among them, the replica that the options prefer wins, or else a convenient one with the oldest major version.
+//
+// lastPrimary is nil unless the election relies on the last primary instead of a quorum.
+func (e *elector) bestCandidate(candidates []*ag.Replica, lastPrimary *ag.Replica) string {
 	// While a primary is writing, log positions keep moving and cannot be compared.
 	if !e.options.primaryIsLive {
-		candidates = e.candidatesWithMostLog(candidates, last)
+		candidates = e.candidatesWithMostLog(candidates, lastPrimary)
 	}
 
 	if slices.ContainsFunc(candidates, func(r *ag.Replica) bool { return r.Name == e.options.prefer }) {
@@ -345,13 +357,13 @@ func (e *elector) bestCandidate(candidates []*ag.Replica, last *ag.Replica) stri
 	return e.mostConvenientCandidate(withOldestVersion(candidates, e.options.avoid), e.options.avoid)
 }
 
-// candidatesWithMostLog returns the candidates that are behind no other candidate in any database. The last primary,
-// if one is given, is never dropped.
-func (e *elector) candidatesWithMostLog(candidates []*ag.Replica, last *ag.Replica) []*ag.Replica {
+// candidatesWithMostLog returns the candidates that are behind no other candidate in any database. lastPrimary may be
+// nil. Otherwise it is always kept, because it has every commit whatever log position it reports.
+func (e *elector) candidatesWithMostLog(candidates []*ag.Replica, lastPrimary *ag.Replica) []*ag.Replica {
 	var notBehind []*ag.Replica
 
 	for _, candidate := range candidates {
-		isLastPrimary := last != nil && candidate.Name == last.Name
+		isLastPrimary := lastPrimary != nil && candidate.Name == lastPrimary.Name
 		if isLastPrimary || !isBehindAny(candidate, candidates) {
 			notBehind = append(notBehind, candidate)
 		}
@@ -366,13 +378,15 @@ func (e *elector) candidatesWithMostLog(candidates []*ag.Replica, last *ag.Repli
 	return notBehind
 }
 
-// mostConvenientCandidate chooses among candidates that are equally safe. It prefers one whose node is not being
-// drained, then one with clearly less to redo, then the spec's preference, and then the lowest ordinal. The replica
-// to avoid wins only if no other is left. The result is "" if there are no candidates.
-func (e *elector) mostConvenientCandidate(candidates []*ag.Replica, avoid string) string {
-	// A node stays if it is not being drained. If no candidate has such a node, drains are ignored.
-	anyNodeStays := slices.ContainsFunc(candidates, func(r *ag.Replica) bool { return nodeStays(r) && r.Name != avoid })
-	isSuitable := func(r *ag.Replica) bool { return r.Name != avoid && (!anyNodeStays || nodeStays(r)) }
+// mostConvenientCandidate chooses among candidates that are equally safe, and returns "" if there are none. It prefers
+// a node that is not being drained, then a clearly shorter redo queue, then the spec's preference, and then the lowest
+// ordinal. The replica named avoidedName wins only if no other is left.
+func (e *elector) mostConvenientCandidate(candidates []*ag.Replica, avoidedName string) string {
+	// If the nodes of all candidates are being drained, drains are ignored.
+	canAvoidDrain := slices.ContainsFunc(candidates, func(r *ag.Replica) bool {
+		return nodeStays(r) && r.Name != avoidedName
+	})
+	isSuitable := func(r *ag.Replica) bool { return r.Name != avoidedName && (!canAvoidDrain || nodeStays(r)) }
 
 	choice := ""
 
@@ -395,19 +409,20 @@ func (e *elector) mostConvenientCandidate(candidates []*ag.Replica, avoid string
 	return choice
 }
 
-// isMutualLagHarmless reports whether any candidate may win when each is behind another one in some database.
+// isMutualLagHarmless reports whether any candidate may win although each one is behind another in some database. That
+// is safe if what they lack was never acknowledged.
 //
-// The answer depends on K, the number of secondaries that a commit waits for. If K is at most half of the synchronous
-// replicas, or is all secondaries, every acknowledged commit is on every synchronized replica of the newest
-// configuration. What a candidate lacks was then never acknowledged.
+// The commit rule guarantees this in two cases: a commit requires at most half of the synchronous replicas, or it
+// requires all secondaries. Every synchronized replica with the newest configuration then has every acknowledged
+// commit.
 func (e *elector) isMutualLagHarmless() bool {
-	synchronous := len(e.view.authority.CommitRule.Members)
-	required := int(e.view.authority.CommitRule.RequiredSecondaries)
+	synchronousReplicas := len(e.view.authority.CommitRule.Members)
+	requiredSecondaries := int(e.view.authority.CommitRule.RequiredSecondaries)
 
-	return required <= synchronous/2 || required >= synchronous-1
+	return requiredSecondaries <= synchronousReplicas/2 || requiredSecondaries >= synchronousReplicas-1
 }
 
-// isStrictlyBehind reports whether the replica has hardened less transaction log than other in some database, and
+// isStrictlyBehind reports whether the replica has less transaction log than the other replica in some database, and
 // more in none.
 func isStrictlyBehind(replica, other *ag.Replica) bool {
 	return replica.Behind(other) && !other.Behind(replica)
@@ -424,6 +439,7 @@ func isBehindAny(replica *ag.Replica, others []*ag.Replica) bool {
 	return false
 }
 
+// findDatabase returns the database with this name in the list, or nil.
 func findDatabase(list []ag.Database, name string) *ag.Database {
 	for i := range list {
 		if list[i].Name == name {
@@ -444,8 +460,8 @@ func maxSequence(replicas []*ag.Replica) int64 {
 	return highest
 }
 
-// withReplica returns the list with the replica inserted by its ordinal, unless it is in the list already. It does not
-// change list.
+// withReplica returns the list with the replica added, unless it is there already. The list is sorted by ordinal and
+// stays so. The original slice is not changed.
 func withReplica(list []*ag.Replica, replica *ag.Replica) []*ag.Replica {
 	if slices.ContainsFunc(list, func(r *ag.Replica) bool { return r.Name == replica.Name }) {
 		return list
@@ -459,8 +475,14 @@ func withReplica(list []*ag.Replica, replica *ag.Replica) []*ag.Replica {
 	return slices.Insert(slices.Clone(list), position, replica)
 }
 
-// explainNoWinner sets the reason, rule and message of an election that no replica has won.
-func (e *elector) explainNoWinner(candidateCount int, highest int64, witness *ag.Replica, witnessRefusal refusal) {
+// explainNoWinner stores in the election's result why no replica has won: a reason code, the safety rule, and a message
+// with advice for people. candidateCount is how many replicas were left before their logs were compared.
+func (e *elector) explainNoWinner(
+	candidateCount int,
+	highestSequence int64,
+	witness *ag.Replica,
+	witnessRefusal refusal,
+) {
 	switch {
 	case e.options.onlyLastPrimary:
 		e.result.reason = ag.ReasonAutomaticFailoverOff
@@ -485,13 +507,14 @@ func (e *elector) explainNoWinner(candidateCount int, highest int64, witness *ag
 		e.result.rule = "R12"
 		e.result.why = fmt.Sprintf(
 			"every candidate with the highest sequence number %d answered FAILOVER with Msg %d%s",
-			highest, ag.MsgNotSynchronized, e.view.recoveryAdvice(e.options),
+			highestSequence, ag.MsgNotSynchronized, e.view.recoveryAdvice(e.options),
 		)
 	default:
 		e.result.reason = ag.ReasonNoSafeCandidate
 		e.result.rule = "R12"
+		// A quorum exists, so the message leaves out the witness.
 		e.result.why = fmt.Sprintf("no replica with the newest configuration (%d) can be promoted%s%s",
-			highest, e.result.missingReplicasText(nil, refusal{}), e.view.recoveryAdvice(e.options))
+			highestSequence, e.result.missingReplicasText(nil, refusal{}), e.view.recoveryAdvice(e.options))
 	}
 }
 

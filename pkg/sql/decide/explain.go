@@ -38,20 +38,20 @@ func Explain(decision ag.Decision) string {
 
 // ExplainReadiness returns one line for each replica. It says whether the replica can be promoted now, or which rule
 // prevents that.
-func ExplainReadiness(d ag.Decision) string {
-	var b strings.Builder
-	for _, r := range d.Readiness {
+func ExplainReadiness(decision ag.Decision) string {
+	var text strings.Builder
+	for _, readiness := range decision.Readiness {
 		switch {
-		case r.CanBePromoted:
-			fmt.Fprintf(&b, "%s: ready\n", r.Replica)
-		case r.Rule != "":
-			fmt.Fprintf(&b, "%s: %s: %s\n", r.Replica, r.Rule, r.Message)
+		case readiness.CanBePromoted:
+			fmt.Fprintf(&text, "%s: ready\n", readiness.Replica)
+		case readiness.Rule != "":
+			fmt.Fprintf(&text, "%s: %s: %s\n", readiness.Replica, readiness.Rule, readiness.Message)
 		default:
-			fmt.Fprintf(&b, "%s: %s\n", r.Replica, r.Message)
+			fmt.Fprintf(&text, "%s: %s\n", readiness.Replica, readiness.Message)
 		}
 	}
 
-	return b.String()
+	return text.String()
 }
 
 // subjectText returns the prefix that names a replica in a line, or "" for a line about the whole group.

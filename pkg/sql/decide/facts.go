@@ -7,42 +7,49 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// isReachable reports whether the replica's SQL Server has reported its role and the state of the group. Like
-// isPrimary and hasOtherRole, it is false for nil.
-func isReachable(r *ag.Replica) bool {
-	return r != nil && r.Local.Responded()
+// isReachable reports whether the replica's SQL Server has reported its role and the state of the group. It is false
+// for nil.
+func isReachable(replica *ag.Replica) bool {
+	return replica != nil && replica.Local.Responded()
 }
 
-func isPrimary(r *ag.Replica) bool { return isReachable(r) && r.Local.Role == ag.RolePrimary }
+// isPrimary reports whether the replica responds with the role PRIMARY. It is false for nil.
+func isPrimary(replica *ag.Replica) bool {
+	return isReachable(replica) && replica.Local.Role == ag.RolePrimary
+}
 
 // hasOtherRole reports whether the replica responds with a role other than PRIMARY. It is not the opposite of
 // isPrimary: both are false for an unreachable replica.
-func hasOtherRole(r *ag.Replica) bool { return isReachable(r) && r.Local.Role != ag.RolePrimary }
-
-// allDatabasesOnline reports whether no database of the group on this replica has failed or is still recovering.
-func allDatabasesOnline(r *ag.Replica) bool {
-	return failedDatabase(r) == "" && recoveringDatabase(r) == ""
+func hasOtherRole(replica *ag.Replica) bool {
+	return isReachable(replica) && replica.Local.Role != ag.RolePrimary
 }
 
-// failedDatabase returns the name of the first copy in a failed state, which recovery does not end (FG 3.9), or "".
-func failedDatabase(r *ag.Replica) string {
-	for _, d := range r.Local.Databases {
-		switch d.State {
+// allDatabasesOnline reports whether no database of the group on this replica has failed or is still recovering.
+func allDatabasesOnline(replica *ag.Replica) bool {
+	return failedDatabase(replica) == "" && recoveringDatabase(replica) == ""
+}
+
+// failedDatabase returns the name of the first database on the replica that has failed to start or is offline, or "".
+// Unlike recovery, these states do not simply end with time (FG 3.9).
+func failedDatabase(replica *ag.Replica) string {
+	for _, db := range replica.Local.Databases {
+		switch db.State {
 		case ag.DatabaseSuspect, ag.DatabaseRecoveryPending, ag.DatabaseEmergency, ag.DatabaseOffline:
-			return d.Name
+			return db.Name
 		case ag.DatabaseUnknown, ag.DatabaseOnline, ag.DatabaseRestoring, ag.DatabaseRecovering:
+			// These states are no failures.
 		}
 	}
 
 	return ""
 }
 
-// lostDatabase returns the name of the first copy in a state that only a person can repair, or "". The other states
-// of failedDatabase can be transient while a new primary starts its databases.
-func lostDatabase(r *ag.Replica) string {
-	for _, d := range r.Local.Databases {
-		if d.State == ag.DatabaseSuspect || d.State == ag.DatabaseEmergency {
-			return d.Name
+// lostDatabase returns the name of the first database on the replica that only a person can repair, or "".
+// RECOVERY_PENDING and OFFLINE do not count, because they can be transient while a new primary starts its databases.
+func lostDatabase(replica *ag.Replica) string {
+	for _, db := range replica.Local.Databases {
+		if db.State == ag.DatabaseSuspect || db.State == ag.DatabaseEmergency {
+			return db.Name
 		}
 	}
 
@@ -50,10 +57,10 @@ func lostDatabase(r *ag.Replica) string {
 }
 
 // recoveringDatabase returns the name of the first copy that is still on its way to ONLINE, or "".
-func recoveringDatabase(r *ag.Replica) string {
-	for _, d := range r.Local.Databases {
-		if d.State == ag.DatabaseRecovering || d.State == ag.DatabaseRestoring {
-			return d.Name
+func recoveringDatabase(replica *ag.Replica) string {
+	for _, db := range replica.Local.Databases {
+		if db.State == ag.DatabaseRecovering || db.State == ag.DatabaseRestoring {
+			return db.Name
 		}
 	}
 
@@ -61,26 +68,26 @@ func recoveringDatabase(r *ag.Replica) string {
 }
 
 // unreachableText explains to people why a replica counts as not responding.
-func unreachableText(r *ag.Replica) string {
+func unreachableText(replica *ag.Replica) string {
 	switch {
-	case r == nil || (!r.Pod.Exists && r.Local.Reach != ag.ReachOK):
+	case replica == nil || (!replica.Pod.Exists && replica.Local.Reach != ag.ReachOK):
 		return "there is no pod"
-	case r.Local.Reach == ag.ReachOK && r.Local.Role == ag.RoleUnknown:
+	case replica.Local.Reach == ag.ReachOK && replica.Local.Role == ag.RoleUnknown:
 		return "it answers but does not say its role"
-	case r.Local.RoleOnly():
+	case replica.Local.RoleOnly():
 		return "it responds, but has not reported the state of its databases in time"
-	case r.Local.Reach == ag.ReachUnknown:
+	case replica.Local.Reach == ag.ReachUnknown:
 		return "it was not asked"
-	case r.Local.Reach == ag.ReachOK:
+	case replica.Local.Reach == ag.ReachOK:
 		return "it responds, but its container has restarted since it got the Lease"
 	}
 
-	return "it does not respond (" + string(r.Local.Reach) + ")"
+	return "it does not respond (" + string(replica.Local.Reach) + ")"
 }
 
-// runOf returns the replica's current run, that is, this lifetime of its SQL Server container. A run is identified by
-// the pod's UID and by a random value of the instance manager, the nonce. The result is zero if the instance manager
-// did not respond, or belongs to another pod than the observed one.
+// runOf identifies the replica's current run, which is this lifetime of its SQL Server container. The identity is the
+// pod's UID and a random value that the instance manager draws at its start, the nonce. The result is empty if the
+// manager did not respond, or belongs to another pod.
 func runOf(replica *ag.Replica) ag.Run {
 	manager := replica.Manager
 	pod := replica.Pod
@@ -93,7 +100,8 @@ func runOf(replica *ag.Replica) ag.Run {
 
 	run := ag.Run{Replica: replica.Name, PodUID: pod.UID, Nonce: manager.Nonce, Node: pod.Node}
 
-	// The boot IDs differ if the Node object is older than this boot, or if the manager reports none.
+	// The boot ID and the container ID can later prove that this run has stopped, so each is set only if it is certain.
+	// The boot IDs differ if the Node object is outdated, or the manager reports none.
 	if manager.BootID == pod.BootID {
 		run.BootID = pod.BootID
 	}
@@ -108,11 +116,11 @@ func runOf(replica *ag.Replica) ag.Run {
 // maxManagerStartDelay is the longest time between the start of a container and that of its manager, on a busy node.
 const maxManagerStartDelay = 3 * second
 
-// isContainerOfManager reports whether the pod's status certainly describes the container in which the responding
-// instance manager runs. The status can be one restart old, and the exit of an earlier container must never count as
-// the death of this run. So in doubt the result is false.
+// isContainerOfManager reports whether the container in the pod's status is certainly the one in which the responding
+// instance manager runs. It compares their start times, which are from the same node's clock.
 //
-// All times are from the same node's clock, and the kubelet reports whole seconds.
+// The status can still describe the previous container. The exit of that container must never count as the death of
+// this run, so in doubt the result is false.
 func isContainerOfManager(replica *ag.Replica) bool {
 	container := replica.Pod.Container
 	isRunning := container.ID != "" && container.Running
@@ -121,21 +129,23 @@ func isContainerOfManager(replica *ag.Replica) bool {
 		return false
 	}
 
+	// The kubelet reports whole seconds.
 	managerStart := replica.Manager.StartedAt.Truncate(second)
-	delay := managerStart.Sub(container.StartedAt)
+	managerDelay := managerStart.Sub(container.StartedAt)
 
-	// The container did not start before the manager, so it is no earlier container. One second allows for rounding.
-	if delay <= 0 {
-		return delay >= -second
+	// A container that did not start before the manager cannot be the previous one. Rounding explains up to one second.
+	if managerDelay <= 0 {
+		return managerDelay >= -second
 	}
 
-	// A container that started in an earlier second than the manager may be an earlier container. But if it became
-	// ready after the manager's start, both were running at once, and a pod has one container of a name at a time.
-	return delay <= maxManagerStartDelay && replica.Pod.Ready && replica.Pod.ReadySince.After(managerStart)
+	// The container started first, so it could be the previous one. It is not if it became ready after the manager's
+	// start, because the two containers never run at the same time.
+	return managerDelay <= maxManagerStartDelay && replica.Pod.Ready && replica.Pod.ReadySince.After(managerStart)
 }
 
-// mayBeRun reports whether the replica may still be in this run (one lifetime of its container). Only a different pod
-// or a different nonce of the instance manager rules that out, so an unreachable replica passes.
+// mayBeRun reports whether the replica's container may still be the given run, that is, has not been seen to restart.
+// Only another pod UID or another nonce (the random ID of an instance manager's start) shows a restart. So an
+// unreachable replica passes.
 func mayBeRun(replica *ag.Replica, run ag.Run) bool {
 	if replica == nil || run.IsEmpty() || replica.Name != run.Replica {
 		return false
@@ -148,12 +158,14 @@ func mayBeRun(replica *ag.Replica, run ag.Run) bool {
 	return !hasKnownNonce(replica.Manager) || replica.Manager.Nonce == run.Nonce
 }
 
-// isCertainlyRun reports whether the replica's pod and instance manager confirm that it is still in this run.
+// isCertainlyRun reports whether the replica's container is confirmed to be the given run, that is, has not restarted
+// since. Its pod must exist and its instance manager must respond.
 func isCertainlyRun(replica *ag.Replica, run ag.Run) bool {
 	return mayBeRun(replica, run) && hasKnownNonce(replica.Manager) && replica.Pod.UID != ""
 }
 
-// hasKnownNonce reports whether the instance manager has responded with the nonce that identifies its run.
+// hasKnownNonce reports whether the instance manager has responded with its nonce, a random value that identifies this
+// start of its container.
 func hasKnownNonce(manager ag.ManagerStatus) bool {
 	return manager.Reach == ag.ReachOK && manager.Nonce != ""
 }
@@ -178,7 +190,8 @@ const (
 	holderUnreachable                     // Nothing is known, so the holder may be writing.
 )
 
-// holderState returns what the snapshot tells about the run that holds the Lease.
+// holderState returns what is known about the container that holds the Lease: whether it is PRIMARY, has another role,
+// is proven dead or is unreachable.
 func (v *view) holderState() primaryState {
 	run := v.authority.Holder
 	replica := v.leaseHolder()
@@ -192,8 +205,8 @@ func (v *view) holderState() primaryState {
 		return holderDead
 	case mayBeRun(replica, run) && hasOtherRole(replica):
 		return holderNotPrimary
-	// The container has restarted, and the new server is not PRIMARY. It lacks the lock on the data volume, or the
-	// holder would have been proven dead above.
+	// The container has restarted in the same pod, and the new server is not PRIMARY. That is no proof of death until
+	// the new server holds the lock on the data volume.
 	case hasOtherRole(replica) && replica.Pod.UID == run.PodUID:
 		return holderNotPrimary
 	}
@@ -246,7 +259,8 @@ func (v *view) witnessReplica() *ag.Replica {
 	return nil
 }
 
-// withName returns the list with the name added, unless the name is empty or in the list. It does not change list.
+// withName returns the list with the name added, unless the name is empty or there already. The original slice is not
+// changed.
 func withName(list []string, name string) []string {
 	if name == "" || slices.Contains(list, name) {
 		return list
@@ -257,14 +271,14 @@ func withName(list []string, name string) []string {
 
 // withoutName returns a copy of the list without any occurrence of the name.
 func withoutName(list []string, name string) []string {
-	var out []string
-	for _, x := range list {
-		if x != name {
-			out = append(out, x)
+	var kept []string
+	for _, entry := range list {
+		if entry != name {
+			kept = append(kept, entry)
 		}
 	}
 
-	return out
+	return kept
 }
 
 // isSameServer compares two names as SQL Server does, ignoring case.

@@ -6,8 +6,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleFailback switches over to a more preferred replica, once the group is healthy and the last role change is older
-// than the stability window.
+// ruleFailback switches over to a replica that the spec prefers to the current primary. It waits until the group is
+// healthy and the last role change is older than the stability window.
 func ruleFailback(v *view, d *draft) verdict {
 	if !v.policy.IsClusterTypeExternal || !v.policy.AutoFailover {
 		return tryNextRule

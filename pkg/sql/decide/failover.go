@@ -12,8 +12,8 @@ import (
 // recovery of the databases, which took up to 25 s in slow promotions (FG 4.6).
 const recoverySlackSeconds = 60
 
-// startFailover begins a failover to the winner of the first election. The winner is only nominated: it gets the Lease,
-// but is not promoted yet. The election is repeated before any replica is promoted (R10).
+// startFailover begins a failover to the winner of an election. The winner gets the Lease, but is not promoted until
+// the old primary is fenced and the election was repeated (R10). request is nil for an automatic failover.
 func (v *view) startFailover(
 	d *draft,
 	elected election,
@@ -21,14 +21,18 @@ func (v *view) startFailover(
 	cause string,
 	request *ag.Request,
 ) verdict {
-	// Unless a person asks for it, an unreachable holder loses the Lease only because it has stopped renewing it.
+	// An automatic failover replaces an unreachable primary only because it has stopped renewing the Lease. A renewal
+	// at the last moment must then cancel the grant.
 	forMissedRenewals := v.holderState() == holderUnreachable && request == nil
 
 	return v.nominateWinner(d, elected, kind, cause, request, forMissedRenewals)
 }
 
-// nominateWinner gives the Lease to the winner without promoting it yet, and records an operation in the fencing phase.
-// With forMissedRenewals, that write fails if the present holder renews the Lease in the meantime.
+// nominateWinner grants the Lease to the winner of an election without promoting it yet, and records a failover in its
+// fencing phase. request is nil for an automatic failover.
+//
+// forMissedRenewals is set if the old primary is replaced because it has stopped renewing the Lease. The grant then
+// fails if that primary renews it in the meantime.
 func (v *view) nominateWinner(
 	d *draft,
 	elected election,
@@ -48,7 +52,7 @@ func (v *view) nominateWinner(
 		grant.previousEndedBy = ag.ProofDeath
 	}
 
-	timeLimit := v.timing.FailoverWait() + recoverySlackSeconds*second // D is the failover wait.
+	timeLimit := v.timing.FailoverWait() + recoverySlackSeconds*second
 	next := v.grantLease(grant)
 	next.Operation = v.newOperation(
 		kind, ag.PhaseFencing, v.authority.LastPrimary, winner.Name, cause, timeLimit, request,
@@ -69,19 +73,20 @@ func (v *view) nominateWinner(
 	return claimPass
 }
 
-// continueFencing takes the next step of a failover whose nominee holds the Lease and is not promoted yet. The nominee
-// is promoted in the first pass in which it wins the election again (R10), every earlier holder is proven unable to
-// write (R8, R9), and enough secondaries have stopped following the old primary (R11).
+// continueFencing takes the next step of a failover whose nominee holds the Lease but is not promoted yet. It repeats
+// the election (R10), and handles anything that has changed since the nomination. If the nominee still wins, the old
+// primary is fenced and the nominee is promoted.
 func (v *view) continueFencing(d *draft, op *ag.Operation) verdict {
 	if op.Kind == ag.OperationForced {
 		return v.continueForcedFencing(d, op)
 	}
 
-	// The failed target is looked up first, because the next line can remove it from the record.
+	// Look up the target of a failed promotion first, because the corrected view may no longer list it. All later steps
+	// use that view.
 	failedTarget := v.failedTarget(op)
 	v = v.withoutIneffectivePromotions()
 
-	// A fence is open while a former holder of the Lease may still write. With none open, there is no primary.
+	// If every former holder of the Lease is proven unable to write, the group certainly has no primary.
 	fences := v.fencesOfOldHolders()
 	if _, anyIsOpen := longestOpenFence(fences); !anyIsOpen {
 		v.noteNoPrimary(d)
@@ -94,6 +99,7 @@ func (v *view) continueFencing(d *draft, op *ag.Operation) verdict {
 		return v.returnLease(d, op)
 	}
 
+	// No replica may be PRIMARY before the operator promotes it.
 	if premature := v.prematurePrimary(); premature != nil {
 		return v.demotePrematurePrimary(d, op, premature)
 	}
@@ -111,9 +117,11 @@ func (v *view) continueFencing(d *draft, op *ag.Operation) verdict {
 	return v.fenceAndPromote(d, op, elected, fences)
 }
 
-// withoutIneffectivePromotions returns a view whose Lease record omits each abandoned promotion that provably never
-// took effect. Abandoning a promotion lists its target as a possible primary and as stale, in case the FAILOVER worked.
-// If it did not, both entries are removed, so the target counts in elections again.
+// withoutIneffectivePromotions returns a view whose Lease record omits the abandoned promotions that are proven to have
+// had no effect.
+//
+// When the operator abandons a FAILOVER, it marks the target as stale and as a possible primary, in case the statement
+// worked. Removing both marks lets the target count in elections again.
 func (v *view) withoutIneffectivePromotions() *view {
 	corrected := v
 
@@ -130,14 +138,15 @@ func (v *view) withoutIneffectivePromotions() *view {
 }
 
 // repeatElection holds the election again during the fencing phase. The old primary may have acknowledged more commits
-// since the first election, so another replica may be the best now (R10). The replica named by avoid wins only if there
-// is no other candidate.
-func (v *view) repeatElection(op *ag.Operation, avoid string) election {
+// since the first election, so another replica may be the best now (R10). failedTarget names a replica whose promotion
+// has failed, and which wins only if no other can.
+func (v *view) repeatElection(op *ag.Operation, failedTarget string) election {
 	elected := v.holdElection(electionOptions{
 		requestedByPerson: op.RequestID != "",
-		avoid:             avoid,
-		prefer:            cmp.Or(v.prematureNominee(), v.restartedNominee(op)),
-		onlyLastPrimary:   v.mayOnlyRepromote(op),
+		avoid:             failedTarget,
+		// Among equal candidates, keep a nominee that was PRIMARY too early or is the restarted last primary.
+		prefer:          cmp.Or(v.prematureNominee(), v.restartedNominee(op)),
+		onlyLastPrimary: v.mayOnlyRepromote(op),
 	})
 
 	// Only tests take this branch. They keep the first winner, to show why the election is repeated.
@@ -150,14 +159,15 @@ func (v *view) repeatElection(op *ag.Operation, avoid string) election {
 	return elected
 }
 
-// continueWithoutWinner handles a repeated election that no replica wins. A person's request or the allowDataLoss
-// policy can then force a failover. An operation that may only promote the last primary again is canceled. Otherwise
-// the operation stays blocked.
+// continueWithoutWinner handles a failover in which no replica can be promoted without data loss. If a person has
+// accepted data loss meanwhile, a forced failover starts. Otherwise the failover is blocked, until a replica can win or
+// the allowDataLoss policy forces one.
 func (v *view) continueWithoutWinner(d *draft, op *ag.Operation, elected election) verdict {
 	if request := v.forceRequestedMeanwhile(op); request != nil {
 		return v.startRequestedForce(d, request, nil)
 	}
 
+	// Automatic failover is off, and the last primary cannot be promoted again.
 	if v.mayOnlyRepromote(op) {
 		// No FAILOVER was sent in this epoch, so canceling is safe, and it lets a person choose another replica.
 		return v.cancelOperation(d, op, elected.why)
@@ -169,13 +179,16 @@ func (v *view) continueWithoutWinner(d *draft, op *ag.Operation, elected electio
 	return claimPass
 }
 
-// fenceAndPromote takes the next step toward promoting the replica that holds the Lease and has won the repeated
-// election. It takes earlier holders offline. It collects promises, in which secondaries confirm that they no longer
-// follow the old primary (R11). It waits until no earlier holder can write (R9), and then promotes.
+// fenceAndPromote takes the next step toward promoting the nominee, which holds the Lease and has won the repeated
+// election. The steps are spread over several passes:
+//
+// First, former primaries that respond are taken offline. Then enough secondaries must promise that they no longer
+// follow the old primary (R11). Then no former holder may be able to write (R9). Only then is FAILOVER sent.
 func (v *view) fenceAndPromote(d *draft, op *ag.Operation, elected election, fences []fence) verdict {
 	nominee := v.snapshot.Find(elected.winner)
 
-	// Each of these returns true if it has added an action. The next pass continues from its effect.
+	// First stop any old primary, and any FAILOVER that was abandoned earlier. Each call returns true if it has added
+	// an action, whose effect the next pass will see.
 	if v.takeOldPrimaryOffline(d, fences, nominee.Name) ||
 		v.retractOffline(d, op) ||
 		v.takeAbandonedTargetOffline(d, op, fences) {
@@ -195,7 +208,8 @@ func (v *view) fenceAndPromote(d *draft, op *ag.Operation, elected election, fen
 		}
 	}
 
-	// Too few promises are reported as a block only after this wait, in which missing replicas may return.
+	// Wait until no former holder can write. Missing promises are reported only afterwards, because the missing
+	// replicas may return meanwhile.
 	if v.awaitFence(d, fences) {
 		return claimPass
 	}
@@ -211,14 +225,15 @@ func (v *view) fenceAndPromote(d *draft, op *ag.Operation, elected election, fen
 	return v.sendPromotion(d, op, nominee, elected.reliesOnLastPrimary, fences)
 }
 
-// forceRequestedMeanwhile returns a new request for a failover with data loss that arrived during this operation, or
-// nil. That is the request which the block suggests when no replica can be elected.
+// forceRequestedMeanwhile returns a request for a forced failover that a person has made while this operation runs, or
+// nil. That is how a person ends a failover that is blocked.
 func (v *view) forceRequestedMeanwhile(op *ag.Operation) *ag.Request {
 	request := v.input.Request
 	if request == nil || request.Kind != requestFailover || !request.AllowDataLoss {
 		return nil
 	}
 
+	// The request is not new if it started this operation, or was answered already.
 	if request.ID == op.RequestID || request.ID == v.previousMemory.HandledRequest {
 		return nil
 	}
@@ -226,9 +241,9 @@ func (v *view) forceRequestedMeanwhile(op *ag.Operation) *ag.Request {
 	return request
 }
 
-// prematurePrimary returns a replica that is PRIMARY too early, during the fencing phase, or nil. Usually that is the
-// nominee, which holds the Lease but has not been sent FAILOVER. If the Lease was lost and its holder is unknown, it
-// can be any replica that is not listed as an earlier holder.
+// prematurePrimary returns a replica that is PRIMARY during the fencing phase, before the operator has promoted it, or
+// nil. Usually that is the nominee, which holds the Lease. After the Lease was lost, it can be any replica that is not
+// a known former holder.
 func (v *view) prematurePrimary() *ag.Replica {
 	for _, primary := range v.replicasInPrimaryRole() {
 		if isCertainlyRun(primary, v.authority.Holder) || (v.hasUnknownHolder() && !v.isUnfenced(primary.Name)) {
@@ -239,14 +254,14 @@ func (v *view) prematurePrimary() *ag.Replica {
 	return nil
 }
 
-// prematureNominee returns the name of the nominee (the replica that holds the Lease and awaits promotion) in one
-// special case, and otherwise "". The Lease was lost and recreated without a last primary, and the nominee was then
-// found PRIMARY too early.
+// prematureNominee returns the name of the nominee if it was found PRIMARY too early after the Lease was lost, and
+// otherwise "".
 //
-// The election prefers this nominee to an equal replica. If it were replaced, it would become stale and no longer
-// count. But after a lost Lease, an election needs every replica to count.
+// The election prefers that nominee to an equal replica. Replacing it would make it stale, and that would block the
+// election: after a lost Lease, every synchronous replica must count.
 func (v *view) prematureNominee() string {
 	nominee := v.authority.Holder.Replica
+	// A recreated Lease names no last primary. A nominee that was seen PRIMARY is listed in MaybePrimary.
 	if v.authority.LastPrimary == "" && slices.Contains(v.authority.MaybePrimary, nominee) {
 		return nominee
 	}
@@ -254,17 +269,17 @@ func (v *view) prematureNominee() string {
 	return ""
 }
 
-// demotePrematurePrimary takes a replica offline that is PRIMARY before the earlier holders are fenced. That discards
-// nothing, and the next pass repeats the election.
+// demotePrematurePrimary takes a replica offline that has become PRIMARY before the former holders of the Lease are
+// fenced. That discards no data, and the next pass repeats the election.
 //
-// The replica may have acknowledged commits, so it is recorded as a possible primary and does not become stale.
+// The replica may have acknowledged commits, so the Lease records it as a possible primary.
 func (v *view) demotePrematurePrimary(d *draft, op *ag.Operation, premature *ag.Replica) verdict {
 	if premature.Name != v.authority.LastPrimary && !slices.Contains(v.authority.MaybePrimary, premature.Name) {
 		next := v.authority.Clone()
 		next.MaybePrimary = append(next.MaybePrimary, premature.Name)
 
-		// After a lost Lease, the cause may be a late FAILOVER of the operator. Otherwise a person has sent it. The
-		// replica's new sequence number then proves nothing, so the entry has the number from before.
+		// A person must have promoted the replica, so record a manual promotion. The exception is a lost Lease, after
+		// which the cause may be a late FAILOVER of the operator.
 		if !v.hasUnknownHolder() {
 			next.ManualPromotions = append(next.ManualPromotions, v.manualPromotionOf(premature))
 		}
@@ -290,8 +305,8 @@ func (v *view) failedTarget(op *ag.Operation) string {
 	return ""
 }
 
-// longestOpenFence returns the earlier holder that will take longest to be proven unable to write, and whether any
-// still lacks that proof. A fence is the state of this proof for one holder, and is open until the proof exists.
+// longestOpenFence returns the former holder of the Lease for which a promotion must wait longest, and whether there is
+// any to wait for. Each fence describes one former holder. It is open until that holder is proven unable to write.
 func longestOpenFence(fences []fence) (fence, bool) {
 	var longest fence
 	found := false
@@ -312,40 +327,42 @@ func longestOpenFence(fences []fence) (fence, bool) {
 	return longest, found
 }
 
-// awaitFence reports whether the promotion must wait, because an earlier holder may still be able to write (R9). If
-// the failover wait will end that, it adds a finding. If waiting cannot, it adds a block.
+// awaitFence reports whether the promotion must wait, because a former holder of the Lease may still be able to write
+// (R9). It tells people why: with a finding if the failover wait will settle it, or with a block if waiting cannot.
 func (v *view) awaitFence(d *draft, fences []fence) bool {
-	open, found := longestOpenFence(fences)
+	openFence, found := longestOpenFence(fences)
 	if !found {
 		return false
 	}
 
-	replica := open.grant.Run.Replica
+	replica := openFence.grant.Run.Replica
 	// An earlier FAILOVER is still waiting on that server, and could make it PRIMARY later (R21).
-	if v.abandonedFailoverWaits(open.grant) {
+	if v.abandonedFailoverWaits(openFence.grant) {
 		v.blockOnAbandonedFailover(d, replica)
 		return true
 	}
 
 	name := cmp.Or(replica, "an unknown holder")
-	if open.remaining > 0 {
-		d.reportFinding(replica, ag.SymptomNone, "R9: %s lost the Lease and is not fenced yet: %s", name, open.why)
-		d.checkAgainExactlyIn(open.remaining, "the write lease of %s to end", name)
+	if openFence.remaining > 0 {
+		d.reportFinding(replica, ag.SymptomNone, "R9: %s lost the Lease and is not fenced yet: %s", name, openFence.why)
+		d.checkAgainExactlyIn(openFence.remaining, "the write lease of %s to end", name)
 
 		return true
 	}
 
-	d.addBlock(ag.ReasonOldPrimaryNotFenced, "R9", replica, "%s lost the Lease and is not fenced: %s", name, open.why)
+	// No time remains and there is still no proof, so waiting cannot fence this holder.
+	d.addBlock(ag.ReasonOldPrimaryNotFenced, "R9", replica, "%s lost the Lease and is not fenced: %s",
+		name, openFence.why)
 	d.checkAgainSoon("proof that %s has ended", name)
 
 	return true
 }
 
-// takeOldPrimaryOffline takes an earlier holder offline that still reports PRIMARY, and reports whether there is one.
-// Its new role in a later snapshot is the quickest proof that it cannot write.
+// takeOldPrimaryOffline takes a former holder of the Lease offline if it still reports PRIMARY, and reports whether it
+// did. That is the quickest way to prove that it cannot write. The nominee, which is about to be promoted, is spared.
 func (v *view) takeOldPrimaryOffline(d *draft, fences []fence, nominee string) bool {
-	for _, old := range fences {
-		replica := v.snapshot.Find(old.grant.Run.Replica)
+	for _, former := range fences {
+		replica := v.snapshot.Find(former.grant.Run.Replica)
 		if isPrimary(replica) && replica.Name != nominee {
 			d.addAction(ag.TakeOffline{
 				Replica: replica.Name,
@@ -376,20 +393,21 @@ func (v *view) lastPrimaryIsBack() bool {
 // fenced already. That OFFLINE is tidy, but adds no safety. Missing promises become a block after the same time.
 const offlineTimeout = 60 * second
 
-// takeAbandonedTargetOffline takes the target of an abandoned promotion offline, to end a FAILOVER that may still be
-// in progress there (R21), and records that in the Lease. It reports whether there is such a target.
+// takeAbandonedTargetOffline takes a replica offline on which an abandoned FAILOVER may still be running, so that it
+// cannot become PRIMARY later (R21). It records that in the Lease, and reports whether it found such a replica.
 func (v *view) takeAbandonedTargetOffline(d *draft, op *ag.Operation, fences []fence) bool {
-	for i, old := range fences {
-		if !v.isAbandonedTargetDueForOffline(old) {
+	for i, former := range fences {
+		if !v.isAbandonedTargetDueForOffline(former) {
 			continue
 		}
 
-		target := old.grant.Run.Replica
+		target := former.grant.Run.Replica
 		next := v.authority.Clone()
+		// The fences are in the same order as the unfenced grants.
 		next.UnfencedGrants[i].TakenOffline = true
 
 		for j := range next.AbandonedPromotions {
-			if next.AbandonedPromotions[j].Epoch == old.grant.Epoch {
+			if next.AbandonedPromotions[j].Epoch == former.grant.Epoch {
 				next.AbandonedPromotions[j].Ended = true
 			}
 		}
@@ -405,26 +423,26 @@ func (v *view) takeAbandonedTargetOffline(d *draft, op *ag.Operation, fences []f
 	return false
 }
 
-// isAbandonedTargetDueForOffline reports whether this earlier holder of the Lease should be taken offline now, to end a
-// FAILOVER that the operator sent to it (grant.Promoted) and then abandoned. That is done once (grant.Offline), and
-// only when the OFFLINE is sure to end the FAILOVER.
-func (v *view) isAbandonedTargetDueForOffline(old fence) bool {
+// isAbandonedTargetDueForOffline reports whether a former holder of the Lease should be taken offline now, to end a
+// FAILOVER that the operator sent to it and then abandoned. That is done only once, and only when going offline is sure
+// to end the statement.
+func (v *view) isAbandonedTargetDueForOffline(former fence) bool {
 	// OFFLINE is needed while nothing proves that the target cannot write. If the failover wait has proven that,
 	// OFFLINE only tidies up, and is tried for a limited time.
-	isUseful := old.proof == ag.ProofNone || (old.proof == ag.ProofTime && v.timeInPhase() <= offlineTimeout)
-	if !isUseful || !old.grant.MayBePromoted || old.grant.TakenOffline {
+	isUseful := former.proof == ag.ProofNone || (former.proof == ag.ProofTime && v.timeInPhase() <= offlineTimeout)
+	if !isUseful || !former.grant.MayBePromoted || former.grant.TakenOffline {
 		return false
 	}
 
-	target := v.snapshot.Find(old.grant.Run.Replica)
-	if !isCertainlyRun(target, old.grant.Run) || !hasOtherRole(target) {
+	target := v.snapshot.Find(former.grant.Run.Replica)
+	if !isCertainlyRun(target, former.grant.Run) || !hasOtherRole(target) {
 		return false
 	}
 
 	// A FAILOVER that can still arrive, or that waits on the server, can take effect after the OFFLINE.
-	statementHasExpired := v.timeSince(v.sightingOf(old.grant.Epoch).Seen) >= v.statementExpiry()
+	statementHasExpired := v.timeSince(v.sightingOf(former.grant.Epoch).Seen) >= v.statementExpiry()
 
-	return statementHasExpired && !v.abandonedFailoverWaits(old.grant)
+	return statementHasExpired && !v.abandonedFailoverWaits(former.grant)
 }
 
 // returnLease aborts the failover and grants the Lease back to the last primary, which responds again and is still
@@ -433,6 +451,7 @@ func (v *view) returnLease(d *draft, op *ag.Operation) verdict {
 	last := v.snapshot.Find(v.authority.LastPrimary)
 
 	grant := grantOptions{to: last}
+	// The nominee loses the Lease. If it reports a role other than PRIMARY, that proves that it cannot write.
 	if v.nomineeReportsOtherRole() {
 		grant.previousEndedBy = ag.ProofDemoted
 	}
@@ -452,16 +471,17 @@ func (v *view) returnLease(d *draft, op *ag.Operation) verdict {
 	return claimPass
 }
 
-// nomineeReportsOtherRole reports whether the run that holds the Lease responds and is not PRIMARY. In the fencing
-// phase that proves that it cannot write, because it has not been sent FAILOVER under this grant.
+// nomineeReportsOtherRole reports whether the nominee, which holds the Lease and awaits its promotion, responds with a
+// role other than PRIMARY. It has not been sent FAILOVER yet, so this proves that it cannot write.
 func (v *view) nomineeReportsOtherRole() bool {
 	nominee := v.leaseHolder()
 	return isCertainlyRun(nominee, v.authority.Holder) && hasOtherRole(nominee)
 }
 
-// nominateAnother passes the Lease to the winner of the repeated election. The winner is another replica than the one
-// that holds the Lease, or the same replica after a restart. Proofs that earlier holders cannot write are kept.
+// nominateAnother passes the Lease from the present nominee to the winner of the repeated election. The winner is
+// another replica, or the same replica after a restart.
 func (v *view) nominateAnother(d *draft, op *ag.Operation, elected election, winner *ag.Replica) verdict {
+	// Record any proof that the present nominee cannot write, which saves a failover wait for it.
 	grant := grantOptions{to: winner}
 	switch {
 	case v.proofOfDeath(v.authority.Holder) != "":
@@ -487,19 +507,27 @@ func (v *view) nominateAnother(d *draft, op *ag.Operation, elected election, win
 	return claimPass
 }
 
-// sendPromotion moves the operation to the promoting phase, and sends FAILOVER right after that write of the Lease,
-// because the statement's expiry counts from the write (R5). The caller has made sure that no earlier holder can write.
+// sendPromotion ends the fencing phase: it records the promoting phase in the Lease, and sends FAILOVER to the target.
+// Both happen in one pass, because the statement's expiry counts from that write (R5). The caller has made sure that no
+// former holder can write.
 //
-// Enough instance managers must be sealed, which means that they no longer confirm an old primary (R22). If too few
-// are, it seals them instead of promoting. With onlyOwnSeal, the target's manager is enough.
-func (v *view) sendPromotion(d *draft, op *ag.Operation, target *ag.Replica, onlyOwnSeal bool, fences []fence) verdict {
-	if why := v.whySealsAreMissing(target, v.authority.Epoch, onlyOwnSeal); why != "" {
-		d.addAction(v.sealManagers(target, v.authority.Epoch, onlyOwnSeal))
+// If too few instance managers are sealed, it seals them instead (R22). With targetSealSuffices, only the target's
+// manager must be sealed.
+func (v *view) sendPromotion(
+	d *draft,
+	op *ag.Operation,
+	target *ag.Replica,
+	targetSealSuffices bool,
+	fences []fence,
+) verdict {
+	if why := v.whySealsAreMissing(target, v.authority.Epoch, targetSealSuffices); why != "" {
+		d.addAction(v.sealManagers(target, v.authority.Epoch, targetSealSuffices))
 		d.addBlock(ag.ReasonManagersNotSealed, "R22", "", "%s", why)
 
 		return claimPass
 	}
 
+	// The former holders are fenced and the manual promotions are settled, so the record drops both lists.
 	next := v.authority.Clone()
 	next.UnfencedGrants = nil
 	next.ManualPromotions = nil
@@ -513,9 +541,11 @@ func (v *view) sendPromotion(d *draft, op *ag.Operation, target *ag.Replica, onl
 
 	v.markAbsentStale(&next, target)
 
+	// If the promotion is forced, this call also notes in next which replicas may hold lost commits.
 	promote := v.promotionStatement(op, &next, target)
 	next.Sequences = v.highestSequences()
 
+	// The target may be PRIMARY from now on. It goes to the end of the list, where the newest one belongs.
 	if !v.isOnlyPossiblePrimary(target.Name) {
 		next.MaybePrimary = append(keepLastOccurrences(next.MaybePrimary), target.Name)
 	}
@@ -532,9 +562,11 @@ func (v *view) sendPromotion(d *draft, op *ag.Operation, target *ag.Replica, onl
 	return claimPass
 }
 
-// sequenceBeforePromotion returns the value for Operation.SequenceBefore: the target's sequence number, which shows
-// later whether the promotion took effect. It returns 0 if the target is forced or may have been primary before,
-// because the number then tells nothing about the commits that the target has.
+// sequenceBeforePromotion returns the target's sequence number, to be stored in the operation before FAILOVER is sent.
+// A promotion raises the number, so an unchanged one later shows that the FAILOVER had no effect.
+//
+// It returns 0, for unknown, if the target is forced or may have been primary before. The number then does not tell
+// which commits the target has.
 func (v *view) sequenceBeforePromotion(op *ag.Operation, target *ag.Replica) int64 {
 	mayHaveBeenPrimary := target.Name == v.authority.LastPrimary ||
 		slices.Contains(v.authority.MaybePrimary, target.Name)
@@ -545,9 +577,11 @@ func (v *view) sequenceBeforePromotion(op *ag.Operation, target *ag.Replica) int
 	return target.Local.Sequence
 }
 
-// failoverStatement returns the action that runs FAILOVER on the target, provided that its role and sequence number
-// are still the observed ones. With clusterType NONE, SQL Server has only the forced form. A switchover still loses
-// nothing then, because it has compared both replicas after the old primary went offline (R20).
+// failoverStatement returns the action that runs FAILOVER on the target, provided that its role and sequence number are
+// still the observed ones.
+//
+// force selects the form of the statement that allows data loss, which is the only form with clusterType NONE. lossless
+// only affects messages: it says that no commit is lost, even by the forced form.
 func (v *view) failoverStatement(target *ag.Replica, epoch int64, force, lossless bool) ag.Promote {
 	return ag.Promote{
 		Replica:  target.Name,
@@ -559,17 +593,19 @@ func (v *view) failoverStatement(target *ag.Replica, epoch int64, force, lossles
 	}
 }
 
-// fencedText lists the proof for each earlier holder, as a suffix for a step of the operation.
+// fencedText says for each former holder of the Lease how it was proven unable to write. The text is appended to a step
+// in the operation's timeline.
 func fencedText(fences []fence) string {
 	text := ""
-	for _, old := range fences {
-		text += fmt.Sprintf("; %s fenced: %s", cmp.Or(old.grant.Run.Replica, "an unknown holder"), old.why)
+	for _, former := range fences {
+		text += fmt.Sprintf("; %s fenced: %s", cmp.Or(former.grant.Run.Replica, "an unknown holder"), former.why)
 	}
 
 	return text
 }
 
-// blockOnElection reports why an election has no winner, with a block for the group and a finding for each refusal.
+// blockOnElection tells people why an election has no winner. It adds a block for the group, and a finding for each
+// replica that was refused.
 func blockOnElection(d *draft, elected election) {
 	d.addBlock(elected.reason, elected.rule, "", "%s", elected.why)
 

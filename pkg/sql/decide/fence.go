@@ -15,9 +15,11 @@ import (
 // statusUnknown is the reason of a termination that the kubelet has inferred and not observed. It proves nothing.
 const statusUnknown = "ContainerStatusUnknown"
 
-// proofOfDeath returns the evidence that this run has stopped for good, as text for people, or "" if there is none.
+// proofOfDeath returns the evidence that this run of SQL Server has stopped for good, as text for people, or "" if
+// there is none. With such evidence, a failover need not wait.
+//
 // Only an exited container, a newer run with the lock on the data volume, or a rebooted or out-of-service node counts.
-// A pod that has disappeared and a node that is unreachable prove nothing, because SQL Server may still run (R8).
+// A missing pod or an unreachable node proves nothing, because SQL Server may still run (R8).
 func (v *view) proofOfDeath(run ag.Run) string {
 	if run.IsEmpty() || v.omits(ag.RuleDeathEndsWait) {
 		return ""
@@ -29,6 +31,7 @@ func (v *view) proofOfDeath(run ag.Run) string {
 		return "it does not respond"
 	}
 
+	// The run's pod still exists, so its status and its instance manager can tell.
 	if replica != nil && replica.Pod.UID == run.PodUID && replica.Pod.UID != "" {
 		container := replica.Pod.Container
 		manager := replica.Manager
@@ -60,10 +63,11 @@ func (v *view) proofOfDeath(run ag.Run) string {
 	return ""
 }
 
-// laterPodHoldsVolume reports whether a newer pod of the same replica holds the lock on the recorded data volume. That
-// proves that this run (one lifetime of the SQL Server container) has ended. A newer pod is created only after the old
-// one is proven to have stopped, or on the same node, where the lock keeps two servers apart
-// (docs/adr/0014-pods-and-volumes.md).
+// laterPodHoldsVolume reports whether the run's pod was replaced, and the new pod holds the lock on the same data
+// volume. That proves that the run has stopped.
+//
+// The operator creates a new pod only after the old one has stopped, or on the same node, where only one server can
+// hold the lock (docs/adr/0014-pods-and-volumes.md).
 func (v *view) laterPodHoldsVolume(run ag.Run) bool {
 	replica := v.snapshot.Find(run.Replica)
 	if replica == nil {
@@ -104,7 +108,8 @@ type formerHolder struct {
 	sighting ag.GrantSighting
 }
 
-// fencesOfOldHolders returns the fence of each grant in the Lease's Unfenced list, in the same order.
+// fencesOfOldHolders checks for each former holder of the Lease whether it is proven unable to write. It returns one
+// result (a fence) for each entry of the record's UnfencedGrants, in the same order.
 func (v *view) fencesOfOldHolders() []fence {
 	var fences []fence
 	for _, grant := range v.authority.UnfencedGrants {
@@ -115,82 +120,85 @@ func (v *view) fencesOfOldHolders() []fence {
 	return fences
 }
 
-// checkFence looks for a proof that the former holder can no longer write. The proofs are
-// its death (R8), one that the Lease has recorded, its report of another role, and the end of the failover wait (R9).
-// Without a proof, the result says why there is none. (omits is true only in tests.)
-func (h formerHolder) checkFence() fence {
+// checkFence looks for a proof that the former holder of the Lease can no longer write. It tries four in turn: the
+// holder's death (R8), a proof stored in the Lease, a role other than PRIMARY, and the end of the failover wait (R9).
+// Without a proof, the result says why there is none.
+func (f formerHolder) checkFence() fence {
 	// Death is checked before a recorded proof, because it is stronger: the secondaries then need not confirm that they
 	// have stopped following the old primary (R11).
-	if why := h.view.proofOfDeath(h.grant.Run); why != "" {
-		return fence{grant: h.grant, proof: ag.ProofDeath, why: why}
+	if why := f.view.proofOfDeath(f.grant.Run); why != "" {
+		return fence{grant: f.grant, proof: ag.ProofDeath, why: why}
 	}
 
-	if h.grant.ProofOfEnd != ag.ProofNone {
-		return fence{grant: h.grant, proof: h.grant.ProofOfEnd, why: "proven before"}
+	if f.grant.ProofOfEnd != ag.ProofNone {
+		return fence{grant: f.grant, proof: f.grant.ProofOfEnd, why: "proven before"}
 	}
 
-	if h.view.omits(ag.RuleFullFailoverWait) {
-		return fence{grant: h.grant, proof: ag.ProofTime, why: "not asked"}
+	if f.view.omits(ag.RuleFullFailoverWait) {
+		return fence{grant: f.grant, proof: ag.ProofTime, why: "not asked"}
 	}
 
-	if why := h.proofOfDemotion(); why != "" {
-		return fence{grant: h.grant, proof: ag.ProofDemoted, why: why}
+	if why := f.proofOfDemotion(); why != "" {
+		return fence{grant: f.grant, proof: ag.ProofDemoted, why: why}
 	}
 
 	// Only the failover wait is left. In the next three cases it proves nothing.
-	if h.view.abandonedFailoverWaits(h.grant) {
-		return fence{grant: h.grant, why: "its FAILOVER still waits"}
+	if f.view.abandonedFailoverWaits(f.grant) {
+		return fence{grant: f.grant, why: "its FAILOVER still waits"}
 	}
 
-	if !h.view.canFenceByWaiting() {
-		return fence{grant: h.grant, why: "the group has no working write lease: only proof of death counts"}
+	if !f.view.canFenceByWaiting() {
+		return fence{grant: f.grant, why: "the group has no working write lease: only proof of death counts"}
 	}
 
-	if why := h.whyWaitProvesNothing(); why != "" {
-		return fence{grant: h.grant, why: why}
+	if why := f.whyWaitProvesNothing(); why != "" {
+		return fence{grant: f.grant, why: why}
 	}
 
-	return h.fenceByFailoverWait()
+	return f.fenceByFailoverWait()
 }
 
-// fenceByFailoverWait returns whether the former holder has been waited out, or how much of the failover
-// wait remains (R9). The wait counts from the later of two moments: its last possible renewal of the Lease
-// (sighting.From), and its last confirmation by another instance manager (the failsafe).
-func (h formerHolder) fenceByFailoverWait() fence {
-	wait := h.view.timing.FailoverWait()
-	lastConfirmation := h.lastFailsafeConfirmation()
+// fenceByFailoverWait checks whether the failover wait for the former holder has passed, which proves that it cannot
+// write (R9). If not, the result says how much time remains.
+//
+// The wait counts from the holder's last permission to write. That is its last renewal of the Lease or its last
+// failsafe confirmation, whichever is later.
+func (f formerHolder) fenceByFailoverWait() fence {
+	failoverWait := f.view.timing.FailoverWait()
+	lastConfirmation := f.lastFailsafeConfirmation()
 
-	// The new holder's instance manager times its own grant, so a controller that has just started need not wait
-	// all over again.
-	holder := h.view.leaseHolder()
-	successorHasWaited := isCertainlyRun(holder, h.view.authority.Holder) && holder.Manager.GrantedAgo >= wait
+	// The new holder's instance manager knows how long ago it got the Lease. That spares a controller that has just
+	// started from waiting all over again.
+	successor := f.view.leaseHolder()
+	successorHasWaited := isCertainlyRun(successor, f.view.authority.Holder) &&
+		successor.Manager.GrantedAgo >= failoverWait
 
-	if successorHasWaited && h.view.timeSince(lastConfirmation) >= wait {
+	if successorHasWaited && f.view.timeSince(lastConfirmation) >= failoverWait {
 		return fence{
-			grant: h.grant,
+			grant: f.grant,
 			proof: ag.ProofTime,
 			why:   "its successor has been granted the Lease for longer than the full wait",
 		}
 	}
 
-	remaining := wait - h.view.timeSince(max(h.sighting.From, lastConfirmation))
+	remaining := failoverWait - f.view.timeSince(max(f.sighting.From, lastConfirmation))
 	if remaining <= 0 {
 		return fence{
-			grant: h.grant,
+			grant: f.grant,
 			proof: ag.ProofTime,
-			why:   fmt.Sprintf("the full wait of %s is over", humanize.Duration(wait)),
+			why:   fmt.Sprintf("the full wait of %s is over", humanize.Duration(failoverWait)),
 		}
 	}
 
 	return fence{
-		grant:     h.grant,
-		why:       fmt.Sprintf("the full wait of %s is not over", humanize.Duration(wait)),
+		grant:     f.grant,
+		why:       fmt.Sprintf("the full wait of %s is not over", humanize.Duration(failoverWait)),
 		remaining: remaining,
 	}
 }
 
-// sightingOf returns when this process first saw that the holder of this epoch had lost the Lease. If it has not seen
-// that before, the result is the end of this pass, so that no time counts as waited yet.
+// sightingOf returns when this process first saw that the holder of this epoch had lost the Lease. The waits for that
+// holder count from then. If this pass is the first to see it, the result is now, so no time counts as waited yet.
 func (v *view) sightingOf(epoch int64) ag.GrantSighting {
 	for _, sighting := range v.watchSoFar.UnfencedGrants {
 		if sighting.Epoch == epoch {
@@ -201,9 +209,11 @@ func (v *view) sightingOf(epoch int64) ag.GrantSighting {
 	return ag.GrantSighting{Epoch: epoch, Seen: v.input.Clock.Ended, From: v.input.Clock.Ended}
 }
 
-// isProvenNeverPrimary reports whether the FAILOVER that was sent to this former holder of the Lease has not taken
-// effect and never will. A promotion raises the sequence number (FG 5.1). So the target must still have its earlier
-// number (grant.Before), after an OFFLINE or the death of its server has ended the statement.
+// isProvenNeverPrimary reports whether the FAILOVER that was sent to a former holder of the Lease has had no effect,
+// and never will.
+//
+// A promotion raises the sequence number (FG 5.1), so the replica must still have its number from before. And the
+// statement must have ended, because the replica was taken offline or its server died.
 func (v *view) isProvenNeverPrimary(grant ag.Grant) bool {
 	if !grant.MayBePromoted || grant.SequenceBefore <= 0 {
 		return false
@@ -221,25 +231,25 @@ func (v *view) isProvenNeverPrimary(grant ag.Grant) bool {
 	return wasTakenOffline || (grant.ProofOfEnd == ag.ProofDeath && v.respondsOnOwnVolume(target))
 }
 
-// proofOfDemotion returns the evidence that the former holder is not PRIMARY and cannot become it, or "".
-// Its server must report another role, after every statement that was sent to it as the holder has expired (R5).
-// grant.Promoted means that one of those statements was a FAILOVER.
-func (h formerHolder) proofOfDemotion() string {
-	// An extension of the write lease expires one statement timeout after it was sent. A FAILOVER lasts longer,
-	// because it can be sent up to one timeout after its swap.
-	expiry := h.view.timing.StatementTimeout
-	if h.grant.MayBePromoted {
-		expiry = h.view.statementExpiry()
+// proofOfDemotion returns the evidence that the former holder of the Lease is not PRIMARY and cannot become it, or "".
+// Its server must report another role. That counts only after every statement that was sent to it as the holder has
+// expired (R5).
+func (f formerHolder) proofOfDemotion() string {
+	// A statement that extends the write lease expires after one statement timeout. If the holder may have been sent
+	// FAILOVER, that statement is valid for longer.
+	expiry := f.view.timing.StatementTimeout
+	if f.grant.MayBePromoted {
+		expiry = f.view.statementExpiry()
 	}
 
-	if h.view.timeSince(h.sighting.Seen) < expiry {
+	if f.view.timeSince(f.sighting.Seen) < expiry {
 		return ""
 	}
 
-	if h.grant.Run.IsEmpty() {
+	if f.grant.Run.IsEmpty() {
 		// The holder of a lost Lease is unknown, so every replica that it can be must report another role.
-		for _, spec := range h.view.policy.Replicas {
-			if spec.Mode == ag.ModeSynchronous && !hasOtherRole(h.view.snapshot.Find(spec.Name)) {
+		for _, spec := range f.view.policy.Replicas {
+			if spec.Mode == ag.ModeSynchronous && !hasOtherRole(f.view.snapshot.Find(spec.Name)) {
 				return ""
 			}
 		}
@@ -247,42 +257,42 @@ func (h formerHolder) proofOfDemotion() string {
 		return "every synchronous replica says that it is not PRIMARY"
 	}
 
-	replica := h.view.snapshot.Find(h.grant.Run.Replica)
-	if !isCertainlyRun(replica, h.grant.Run) || !hasOtherRole(replica) {
+	replica := f.view.snapshot.Find(f.grant.Run.Replica)
+	if !isCertainlyRun(replica, f.grant.Run) || !hasOtherRole(replica) {
 		return ""
 	}
 
-	if h.grant.MayBePromoted && (!h.grant.TakenOffline || replica.Local.FailoverWaits) {
+	if f.grant.MayBePromoted && (!f.grant.TakenOffline || replica.Local.FailoverWaits) {
 		return "" // A FAILOVER that the server has accepted can still change the role.
 	}
 
 	return "its server says " + string(replica.Local.Role)
 }
 
-// lastFailsafeConfirmation returns the latest moment, on the clock of this process, at which a responding instance
-// manager can have confirmed the former holder. Such a confirmation (the failsafe) lets a primary keep
-// writing without the API server.
-func (h formerHolder) lastFailsafeConfirmation() time.Duration {
+// lastFailsafeConfirmation returns the latest moment at which a responding instance manager can have given the former
+// holder a failsafe confirmation. Each confirmation lets a primary keep writing, so the failover wait counts from the
+// last one. The moment is on the monotonic clock of this process.
+func (f formerHolder) lastFailsafeConfirmation() time.Duration {
 	const longAgo = time.Duration(math.MinInt64 / 2) // This is before the process began, and cannot overflow.
 
 	latest := longAgo
 
-	for i := range h.view.snapshot.Replicas {
-		replica := &h.view.snapshot.Replicas[i]
+	for i := range f.view.snapshot.Replicas {
+		replica := &f.view.snapshot.Replicas[i]
 		if replica.Manager.Reach != ag.ReachOK {
 			continue
 		}
 
 		// LastFailsafeAgo is negative if the manager has confirmed nothing since it started. It may have done so just
 		// before that start, so the start counts as a confirmation.
-		ago := replica.Manager.StartedAgo
+		confirmedAgo := replica.Manager.StartedAgo
 		if replica.Manager.LastFailsafeAgo >= 0 {
-			ago = replica.Manager.LastFailsafeAgo
+			confirmedAgo = replica.Manager.LastFailsafeAgo
 		}
 
 		// A sealed manager refuses to confirm this holder, so it cannot have done so after it was seen sealed.
-		confirmedAt := h.view.input.Clock.Ended - ago
-		for _, seal := range h.sighting.Sealed {
+		confirmedAt := f.view.input.Clock.Ended - confirmedAgo
+		for _, seal := range f.sighting.Sealed {
 			if seal.Replica == replica.Name {
 				confirmedAt = min(confirmedAt, seal.Seen)
 			}
@@ -294,8 +304,9 @@ func (h formerHolder) lastFailsafeConfirmation() time.Duration {
 	return latest
 }
 
-// trackSeals remembers, for each former holder of the Lease, when each instance manager was first seen sealed against
-// it. A sealed manager no longer confirms that holder, so its later confirmations do not prolong the failover wait.
+// trackSeals records in the watch when each instance manager was first seen sealed against each former holder of the
+// Lease. A sealed manager no longer confirms that holder. Any confirmation that it gives later is for another primary,
+// and must not prolong the failover wait.
 func (v *view) trackSeals() {
 	for i := range v.watchSoFar.UnfencedGrants {
 		sighting := &v.watchSoFar.UnfencedGrants[i]
@@ -318,62 +329,62 @@ func (v *view) trackSeals() {
 	}
 }
 
-// whyWaitProvesNothing returns why the former holder may still write after the failover wait, or "" if the
-// wait is enough. A primary keeps writing for as long as enough other instance managers confirm it. A manager stops
-// doing so once it is sealed with a later epoch (R22). (omits is true only in tests.)
-func (h formerHolder) whyWaitProvesNothing() string {
+// whyWaitProvesNothing returns why the former holder of the Lease may still write after the failover wait, or "" if the
+// wait is enough. Through the failsafe, a primary keeps writing for as long as enough other instance managers confirm
+// it. So the wait is enough only if too few managers are left unsealed (R22).
+func (f formerHolder) whyWaitProvesNothing() string {
 	// A person who requests a forced failover accepts this risk, which the plan of the request states.
-	op := h.view.authority.Operation
+	op := f.view.authority.Operation
 	isForced := op != nil && op.Kind == ag.OperationForced
 
-	if isForced && (op.RequestID != "" || h.view.omits(ag.RuleAutomaticForceNeedsSeals)) {
+	if isForced && (op.RequestID != "" || f.view.omits(ag.RuleAutomaticForceNeedsSeals)) {
 		return ""
 	}
 
 	// There is no old primary to stop if this holder never was primary, or holds the Lease again.
-	if !h.view.mayHaveBeenPrimary(h.grant) ||
-		h.grant.Run.IsSameRun(h.view.authority.Holder) ||
-		h.view.omits(ag.RuleSealBeforePromotion) {
+	if !f.view.mayHaveBeenPrimary(f.grant) ||
+		f.grant.Run.IsSameRun(f.view.authority.Holder) ||
+		f.view.omits(ag.RuleSealBeforePromotion) {
 		return ""
 	}
 
+	// A manager is sealed against this holder if it is sealed with any later epoch.
 	var unsealed []string
 
-	for _, name := range h.view.authority.CommitRule.Names() {
-		replica := h.view.snapshot.Find(name)
-		if name != h.grant.Run.Replica && (replica == nil || !isSealed(replica.Manager, h.grant.Epoch+1)) {
+	for _, name := range f.view.authority.CommitRule.Names() {
+		replica := f.view.snapshot.Find(name)
+		if name != f.grant.Run.Replica && (replica == nil || !isSealed(replica.Manager, f.grant.Epoch+1)) {
 			unsealed = append(unsealed, name)
 		}
 	}
 
-	return h.view.failsafePartnersText(cmp.Or(h.grant.Run.Replica, "an unknown holder"), unsealed)
+	return f.view.failsafePartnersText(cmp.Or(f.grant.Run.Replica, "an unknown holder"), unsealed)
 }
 
-// failsafePartnersText returns a sentence that names the replicas whose confirmations let a holder keep writing without
-// the API server (the failsafe). unsealed are the replicas that may still confirm it. The result is "" if they are too
-// few.
-func (v *view) failsafePartnersText(holder string, unsealed []string) string {
-	// The holder needs as many confirmations as secondaries that a commit waits for (K). If K is 0, it needs those of
-	// all other synchronous replicas.
+// failsafePartnersText returns a sentence that says with which replicas a holder of the Lease can keep writing through
+// the failsafe. possiblePartners names the replicas that may still confirm the holder. The result is "" if they are too
+// few, which means that the holder must stop.
+func (v *view) failsafePartnersText(holder string, possiblePartners []string) string {
+	// The holder needs one confirmation for each required secondary. If none is required, it needs all other
+	// synchronous replicas.
 	needed := int(v.authority.CommitRule.RequiredSecondaries)
 	if needed <= 0 {
 		needed = len(withoutName(v.authority.CommitRule.Names(), holder))
 	}
 
-	if len(unsealed) < needed {
+	if len(possiblePartners) < needed {
 		return ""
 	}
 
-	if len(unsealed) == 0 {
+	if len(possiblePartners) == 0 {
 		return holder + " can keep writing without any other replica"
 	}
 
-	return fmt.Sprintf("%s can keep writing together with %s", holder, strings.Join(unsealed, ", "))
+	return fmt.Sprintf("%s can keep writing together with %s", holder, strings.Join(possiblePartners, ", "))
 }
 
-// isSealed reports whether the instance manager is known to refuse failsafe confirmations to holders below this epoch.
-//
-// A manager refuses them after it was told to (SealedEpoch), or has seen that epoch itself (HighestEpoch).
+// isSealed reports whether the instance manager is known to refuse failsafe confirmations to the holders of all epochs
+// below this one. It does so once it was sealed with this epoch, or has seen this epoch itself.
 func isSealed(manager ag.ManagerStatus, epoch int64) bool {
 	return manager.Reach == ag.ReachOK && max(manager.SealedEpoch, manager.HighestEpoch) >= epoch
 }

@@ -59,12 +59,11 @@ func isInGroup(replica *ag.Replica, database string) bool {
 	return false
 }
 
-// startForced grants the Lease to the target of a forced failover. A person's request or the policy has accepted the
-// data loss. There is no election, but the promotion still waits until the old primary is fenced.
-//
-// Only the instance manager of the target must be sealed (stop confirming the old primary).
+// startForced begins a forced failover by granting the Lease to the target. There is no election, because a person or
+// the allowDataLoss policy has accepted the data loss. The promotion follows in a later pass, when the old primary is
+// fenced. request is nil if the policy has decided.
 func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *ag.Request) verdict {
-	const onlyOwnSeal = true
+	const targetSealSuffices = true // Only the target's instance manager must stop confirming the old primary.
 
 	grant := grantOptions{to: target}
 	if v.proofOfDeath(v.authority.Holder) != "" {
@@ -77,7 +76,7 @@ func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *
 		ag.OperationForced, ag.PhaseFencing, v.authority.LastPrimary, target.Name, cause, timeLimit, request,
 	)
 
-	d.addAction(v.sealManagers(target, next.Epoch, onlyOwnSeal))
+	d.addAction(v.sealManagers(target, next.Epoch, targetSealSuffices))
 	d.addAction(ag.Swap{
 		Next:   next,
 		Why:    "force " + target.Name + ": " + cause,
@@ -85,6 +84,7 @@ func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *
 	})
 	d.addEvent(ag.EventWarning, ag.EventGranted, "Forcing %s to primary; what it lacks is lost: %s", target.Name, cause)
 
+	// Warn if the old primary is cut off together with replicas that let it keep writing.
 	if why := v.whyHolderMayStillWrite(); why != "" {
 		d.addEvent(ag.EventWarning, ag.ReasonTwoPrimaries,
 			"While it is cut off, %s, beside %s: stop its server or its node to end that", why, target.Name)
@@ -95,12 +95,12 @@ func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *
 	return claimPass
 }
 
-// finishForced forces the target of an interrupted forced failover again, after that target has won an election.
-// A plain FAILOVER would lose the same commits, but would neither suspend the other copies nor record the loss.
+// finishForced starts a forced failover again, after it was interrupted and its target has now won an election. A plain
+// FAILOVER would lose the same commits, but would neither suspend the other copies nor record the loss.
 func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) verdict {
 	cause := "the forced failover to " + target.Name + " was interrupted"
 
-	// This request has led to an election, so it does not allow data loss and cannot finish a forced failover.
+	// A person's request that gets here has asked for a failover without data loss, so it is refused.
 	if request != nil {
 		return d.answerRequest(request, ResultRefused, ag.ReasonNoSafeCandidate,
 			"%s, and cannot be finished without data loss%s", cause, v.forceAdvice(target.Name))
@@ -120,9 +120,10 @@ func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) v
 // earlier holder of the Lease can write. Unlike a normal failover, it holds no election and does not wait for the
 // secondaries to leave the old primary.
 func (v *view) continueForcedFencing(d *draft, op *ag.Operation) verdict {
-	const onlyOwnSeal = true
+	const targetSealSuffices = true
 
 	target := v.snapshot.Find(op.Target)
+	// The target cannot be forced now, or has restarted since it got the Lease. Wait for it until the deadline.
 	if refused := v.whyCannotForce(target); refused.applies() || !isCertainlyRun(target, v.authority.Holder) {
 		if v.isOverdue(op) {
 			return v.cancelForced(d, op, target, cmp.Or(refused.why, "the target restarted"))
@@ -134,6 +135,7 @@ func (v *view) continueForcedFencing(d *draft, op *ag.Operation) verdict {
 		return claimPass
 	}
 
+	// Each of the following steps returns true if it has acted or must wait, which ends this pass.
 	if v.recordEarlyForce(d, op, target) {
 		return claimPass
 	}
@@ -147,12 +149,12 @@ func (v *view) continueForcedFencing(d *draft, op *ag.Operation) verdict {
 		return claimPass
 	}
 
-	return v.sendPromotion(d, op, target, onlyOwnSeal, fences)
+	return v.sendPromotion(d, op, target, targetSealSuffices, fences)
 }
 
-// forceByPolicy starts a forced failover under allowDataLoss, and reports whether it did. This is the only way in which
-// the operator accepts data loss by itself. The group must have been blocked, with no commit possible, for
-// forceFailoverGracePeriodSeconds (policy.ForceAfter).
+// forceByPolicy starts a forced failover if the allowDataLoss policy calls for one, and reports whether it did. This is
+// the only way in which the operator accepts data loss by itself. The group must have been unable to commit for the
+// whole grace period (forceFailoverGracePeriodSeconds).
 func (v *view) forceByPolicy(d *draft) bool {
 	if !v.policy.AllowDataLoss || v.previousMemory.BlockedSince.IsZero() {
 		return false
@@ -163,18 +165,19 @@ func (v *view) forceByPolicy(d *draft) bool {
 		return false
 	}
 
-	// A person must choose if the replicas have diverged and the operator could pick the abandoned side.
+	// A person must choose if an earlier forced failover has left the replicas with different data.
 	if v.awaitChoiceOfHistory(d) {
 		return false
 	}
 
-	// The status stores times in whole seconds, so the real moment may have been up to one second later.
+	// One second is added, because the status stores times in whole seconds.
 	gracePeriod := v.policy.ForceAfter + second
 	if remaining := gracePeriod - v.now.Sub(v.lastPossibleCommit(d)); remaining > 0 {
 		d.checkAgainIn(remaining, "the grace period before a forced failover")
 		return false
 	}
 
+	// Some replica has not reported its databases yet, and may turn out to have every commit.
 	if v.snapshot.IsPartial() {
 		d.checkAgainSoon("the replicas with slow views, which may make a loss unnecessary")
 		return false
@@ -200,8 +203,8 @@ func (v *view) forceByPolicy(d *draft) bool {
 	return true
 }
 
-// chooseReplicaToForce returns the replica that loses least if it is forced, or nil. It passes over a replica whose
-// loss may exceed the policy's limit, and adds a block for it.
+// chooseReplicaToForce returns the replica whose forced promotion loses the fewest commits, or nil. It skips a replica
+// that may lose more than maxReplicationLagSeconds allows, and adds a block that says so.
 func (v *view) chooseReplicaToForce(d *draft) *ag.Replica {
 	var best *ag.Replica
 
@@ -229,8 +232,8 @@ func (v *view) chooseReplicaToForce(d *draft) *ag.Replica {
 	return best
 }
 
-// wasNewestPrimary reports whether the replica is the newest one that was or may have been primary, and still has its
-// data. It then lacks no commit that another replica has, whatever the modes, sequence numbers and log positions are.
+// wasNewestPrimary reports whether the replica is the most recent one that was or may have been primary, and still has
+// its data. Such a replica lacks no commit, so forcing it loses nothing.
 func (v *view) wasNewestPrimary(replica *ag.Replica) bool {
 	if !v.isNewestPossiblePrimary(replica.Name) || v.hasUnknownLaterPromotion(replica.Local.Sequence) {
 		return false
@@ -239,28 +242,30 @@ func (v *view) wasNewestPrimary(replica *ag.Replica) bool {
 	return v.isAsynchronousOrOnOwnVolume(replica)
 }
 
-// isAsynchronousOrOnOwnVolume reports whether nothing suggests that the replica's data was replaced. The Lease records
-// a volume only for synchronous replicas, so an asynchronous one always passes.
+// isAsynchronousOrOnOwnVolume reports whether the replica can be assumed to still have its data. A synchronous replica
+// must respond with the volume that the Lease records for it. The Lease records no volume for an asynchronous replica,
+// so that one always passes.
 func (v *view) isAsynchronousOrOnOwnVolume(replica *ag.Replica) bool {
 	return replica.Mode == ag.ModeAsynchronous || v.respondsOnOwnVolume(replica)
 }
 
 // lastPossibleCommit returns the latest moment at which any replica can have acknowledged a commit. The grace period
-// of allowDataLoss counts from it. It can be later than the moment at which the group was found blocked: a promotion
-// may have taken effect unseen after that, and its target may have died since.
+// before an automatic forced failover counts from then.
+//
+// It is at least the moment at which the group was found blocked. It is later if a primary may have kept writing
+// unseen.
 func (v *view) lastPossibleCommit(d *draft) time.Time {
 	memory := &d.nextMemory
 	op := v.authority.Operation
 	latest := laterOf(v.previousMemory.BlockedSince, v.failsafeValidUntil())
 
-	// HeadlessSince is since when the group is known to have had no primary, or zero.
 	switch {
 	case !memory.NoPrimarySince.IsZero():
 		return laterOf(latest, memory.NoPrimarySince) // Since then there has certainly been no primary.
 	case op != nil && op.Phase != ag.PhasePromoting:
-		return v.now // An earlier holder is not fenced yet.
+		return v.now // A former holder of the Lease is not fenced yet, and may be writing now.
 	case op != nil && len(op.Steps) > 0:
-		latest = laterOf(latest, op.Steps[len(op.Steps)-1].At) // FAILOVER was sent then.
+		latest = laterOf(latest, op.Steps[len(op.Steps)-1].At) // The operation's last step sent FAILOVER.
 	}
 
 	if v.holderState() != holderUnreachable {
@@ -272,15 +277,15 @@ func (v *view) lastPossibleCommit(d *draft) time.Time {
 
 	failure := memory.PrimaryFailure
 	if failure != nil && failure.RenewalStamp == v.authority.RenewalStamp && failure.Since.Before(lastRenewal) {
-		lastRenewal = failure.Since // The same renewal was seen before this process began.
+		lastRenewal = failure.Since // An earlier controller had already seen the same renewal then.
 	}
 
 	return laterOf(latest, lastRenewal.Add(v.timing.FailoverWait()))
 }
 
-// failsafeValidUntil returns until when the holder of the Lease may have been allowed to write through the failsafe, in
-// which other instance managers confirm a primary that cannot reach the API server. Each confirmation is valid for
-// timing.A. It counts even if the holder has died since.
+// failsafeValidUntil returns when the last failsafe confirmation of the Lease holder expires, or the zero time if there
+// was none. Such a confirmation comes from another instance manager, and lets a primary keep writing without the API
+// server. It counts even if the holder has died since.
 func (v *view) failsafeValidUntil() time.Time {
 	var until time.Time
 
@@ -296,8 +301,8 @@ func (v *view) failsafeValidUntil() time.Time {
 		case manager.HasConfirmedFailsafe():
 			until = laterOf(until, v.now.Add(v.timing.ProofValidity-manager.LastFailsafeAgo))
 		case !holderIsDead:
-			// A manager does not remember the confirmations of its previous run. Unless the holder's death tells
-			// when it stopped writing, the manager's start counts as a confirmation.
+			// A manager forgets its confirmations when it restarts, so assume one just before its start. That is not
+			// needed for a dead holder, whose death shows when it stopped writing.
 			until = laterOf(until, v.now.Add(v.timing.ProofValidity-manager.StartedAgo))
 		}
 	}
@@ -305,6 +310,7 @@ func (v *view) failsafeValidUntil() time.Time {
 	return until
 }
 
+// laterOf returns the later of two times.
 func laterOf(a, b time.Time) time.Time {
 	if a.After(b) {
 		return a
@@ -333,8 +339,8 @@ func (v *view) whyHolderMayStillWrite() string {
 	return v.failsafePartnersText(holder.Replica, unreachable)
 }
 
-// losesLess reports whether forcing the replica probably loses fewer commits than forcing other. It compares the
-// availability mode, then staleness, then the sequence number, and then the transaction log.
+// losesLess reports whether forcing the replica probably loses fewer commits than forcing the other replica. The first
+// difference decides: being synchronous, not being stale, a higher sequence number, and more transaction log.
 func (v *view) losesLess(replica, other *ag.Replica) bool {
 	isSynchronous := replica.Mode == ag.ModeSynchronous
 	otherIsSynchronous := other.Mode == ag.ModeSynchronous
@@ -343,8 +349,8 @@ func (v *view) losesLess(replica, other *ag.Replica) bool {
 		return isSynchronous
 	}
 
-	// A stale replica has not caught up with the last primary, so the one that is not stale wins. This is checked
-	// before the sequence number, which an abandoned promotion may have raised on the stale replica.
+	// Staleness comes before the sequence number, which an abandoned promotion may have raised on a stale replica. It
+	// is ignored if one of the two is the last primary, which becomes stale just by losing the Lease.
 	isStale := slices.Contains(v.authority.StaleReplicas, replica.Name)
 	otherIsStale := slices.Contains(v.authority.StaleReplicas, other.Name)
 	eitherIsLastPrimary := v.authority.LastPrimary == replica.Name || v.authority.LastPrimary == other.Name

@@ -2,7 +2,8 @@ package decide
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
-// ruleGate stops all later rules, including upkeep, while the group is paused or has not been created yet.
+// ruleGate stops all later rules while the group is paused or has not been created yet. Not even the upkeep rules, such
+// as the one for role labels, run then.
 func ruleGate(v *view, d *draft) verdict {
 	switch {
 	case v.policy.Paused:

@@ -21,22 +21,21 @@ type grantOptions struct {
 	forMissedRenewals bool
 }
 
-// grantLease returns the next Lease record, in which options.to holds the Lease in a new epoch. It does not write the
-// record.
+// grantLease returns the next Lease record, in which the replica options.to holds the Lease in a new epoch. It does not
+// write the record.
 //
-// The present holder is listed as unfenced, so that the next promotion waits for a proof that it cannot write (R9).
-// Unless the change is planned, every other replica that was or may have been primary becomes stale: it counts in no
-// election until it has caught up.
+// The present holder is listed as unfenced, so that the next promotion waits for proof that it cannot write (R9).
+// Unless this is a switchover, all former primaries except the new holder become stale.
 func (v *view) grantLease(options grantOptions) ag.Authority {
 	next := v.authority.Clone()
 
-	// A proof is recorded, so that it still holds after its evidence has disappeared.
-	for i, old := range v.fencesOfOldHolders() {
-		next.UnfencedGrants[i].ProofOfEnd = old.proof
+	// Store the proofs that former holders cannot write, because the evidence may disappear later.
+	for i, former := range v.fencesOfOldHolders() {
+		next.UnfencedGrants[i].ProofOfEnd = former.proof
 	}
 
-	// Two kinds of holder need no such wait: one that a switchover has taken offline, and one that SQL Server has
-	// refused to promote.
+	// Two kinds of holder need no fencing: one that a switchover has taken offline, and one that SQL Server has refused
+	// to promote.
 	wasDemotedAsPlanned := options.previousEndedBy == ag.ProofDemoted && options.planned
 	neverWasPrimary := options.previousEndedBy == ag.ProofRefused
 
@@ -59,9 +58,9 @@ func (v *view) grantLease(options grantOptions) ag.Authority {
 	return next
 }
 
-// recordRevokedGrant lists the present holder in the next record as unfenced: it loses the Lease, but may still be able
-// to write. If it was already sent FAILOVER, that promotion is also recorded as abandoned, because the statement may
-// still take effect (R21). (omits is true only in tests.)
+// recordRevokedGrant adds the present holder of the Lease to the unfenced grants of the next record: it loses the
+// Lease, but may still be able to write. If the holder was already sent FAILOVER, that is also recorded as an abandoned
+// promotion, because the statement may still take effect (R21).
 func (v *view) recordRevokedGrant(next *ag.Authority, options grantOptions) {
 	holder := v.authority.Holder
 	revoked := ag.Grant{
@@ -72,6 +71,7 @@ func (v *view) recordRevokedGrant(next *ag.Authority, options grantOptions) {
 		ProofOfEnd:    options.previousEndedBy,
 	}
 
+	// With the stamp of the holder's last renewal, the failover wait can count from that renewal instead of from now.
 	if options.forMissedRenewals {
 		revoked.RenewalStamp = v.authority.RenewalStamp
 	}
@@ -94,14 +94,12 @@ func (v *view) recordRevokedGrant(next *ag.Authority, options grantOptions) {
 	next.UnfencedGrants = append(next.UnfencedGrants, revoked)
 }
 
-// weakerCommitRule returns the commit rule to record when the target is promoted. The rule names the synchronous
-// replicas (Set), and how many secondaries each commit waits for (K).
+// weakerCommitRule returns the commit rule to record in the Lease when the target is promoted. It merges the recorded
+// rule with the target's own configuration: it takes the lower number of required secondaries, and the synchronous
+// replicas of both.
 //
-// The target will commit by its own configuration, which may differ from the recorded rule. The Lease must never claim
-// more copies of a commit than exist. So the result takes the lower K of the two, and the replicas of both.
-//
-// It is not recorded before the promoting phase, because until then an election looks for commits that were made under
-// the old rule.
+// The target will commit by its own configuration, and the Lease must never claim more copies of a commit than exist.
+// Until the promotion the old rule stays, because an election looks for commits that were made under it.
 func (v *view) weakerCommitRule(target *ag.Replica) ag.CommitRule {
 	rule := ag.CommitRule{
 		Number:              v.authority.CommitRule.Number,
@@ -130,19 +128,21 @@ func (v *view) weakerCommitRule(target *ag.Replica) ag.CommitRule {
 	}
 
 	if changed {
-		rule.Number++
+		rule.Number++ // This is the version number of the rule.
 	}
 
 	return rule
 }
 
-// sealManagers returns the action that tells every responding instance manager, the target's first, to stop confirming
-// the holders below this epoch (R22). The action belongs before the swap that grants the epoch: if fewer managers than
-// sealsNeeded accept it, it fails, and the swap is not made.
-func (v *view) sealManagers(target *ag.Replica, epoch int64, onlyOwnSeal bool) ag.Seal {
+// sealManagers returns the action that seals every responding instance manager, the target's first. A sealed manager
+// gives no more failsafe confirmations to the holders of earlier epochs (R22).
+//
+// Callers add it before the write that grants the Lease. If too few managers accept the seal, the action fails and the
+// Lease is not written. With targetSealSuffices, one is enough.
+func (v *view) sealManagers(target *ag.Replica, epoch int64, targetSealSuffices bool) ag.Seal {
 	seal := ag.Seal{
 		Replicas: []string{target.Name},
-		Need:     v.sealsNeeded(onlyOwnSeal),
+		Need:     v.sealsNeeded(targetSealSuffices),
 		Epoch:    epoch,
 		Version:  v.authority.Version,
 	}
@@ -157,27 +157,27 @@ func (v *view) sealManagers(target *ag.Replica, epoch int64, onlyOwnSeal bool) a
 	return seal
 }
 
-// sealsNeeded returns how many instance managers must be sealed, that is, refuse to confirm the old primary (R22). The
-// old primary needs the required number of confirmations to keep writing. With three synchronous replicas and one
-// required, both others must refuse. With none required, it needs all others, so one seal is enough.
+// sealsNeeded returns how many instance managers must be sealed, so that too few are left to confirm the old primary
+// (R22). For example, take three synchronous replicas and one required secondary. One confirmation lets the old primary
+// keep writing, so both other managers must be sealed.
 //
-// Callers set onlyOwnSeal if the target needs no other replica, as when the election relies on the last primary or the
-// failover is forced.
-func (v *view) sealsNeeded(onlyOwnSeal bool) int {
-	synchronous := len(v.authority.CommitRule.Members)
-	required := int(v.authority.CommitRule.RequiredSecondaries)
+// targetSealSuffices is set for a forced failover, and for an election that relies on the last primary.
+func (v *view) sealsNeeded(targetSealSuffices bool) int {
+	synchronousReplicas := len(v.authority.CommitRule.Members)
+	requiredSecondaries := int(v.authority.CommitRule.RequiredSecondaries)
 
-	if onlyOwnSeal || required <= 0 || v.omits(ag.RuleSealBeforePromotion) {
+	// With no required secondary, the old primary needs the confirmation of all others, so one seal stops it.
+	if targetSealSuffices || requiredSecondaries <= 0 || v.omits(ag.RuleSealBeforePromotion) {
 		return 1
 	}
 
-	return max(synchronous-required, 1)
+	return max(synchronousReplicas-requiredSecondaries, 1)
 }
 
 // whySealsAreMissing returns why too few instance managers are sealed for the target's promotion, or "". A sealed
-// manager no longer confirms a primary of an earlier epoch. The target's own manager must be sealed, and in total as
-// many managers of synchronous replicas as sealsNeeded returns (R22).
-func (v *view) whySealsAreMissing(target *ag.Replica, epoch int64, onlyOwnSeal bool) string {
+// manager no longer confirms a primary of an earlier epoch (R22). The target's own manager must always be sealed.
+// Unless targetSealSuffices is set, enough managers of synchronous replicas must be too.
+func (v *view) whySealsAreMissing(target *ag.Replica, epoch int64, targetSealSuffices bool) string {
 	if v.omits(ag.RuleSealBeforePromotion) {
 		return ""
 	}
@@ -186,31 +186,31 @@ func (v *view) whySealsAreMissing(target *ag.Replica, epoch int64, onlyOwnSeal b
 		return fmt.Sprintf("the manager of the candidate %s is not sealed", target.Name)
 	}
 
-	sealed := 0
+	sealedCount := 0
 	unsealedNames := ""
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
 
 		// A forced target needs only its own seal, which therefore counts even if the target is asynchronous.
-		counts := replica.Mode == ag.ModeSynchronous || (onlyOwnSeal && replica.Name == target.Name)
+		counts := replica.Mode == ag.ModeSynchronous || (targetSealSuffices && replica.Name == target.Name)
 		if !counts {
 			continue
 		}
 
 		if isSealed(replica.Manager, epoch) {
-			sealed++
+			sealedCount++
 		} else {
 			unsealedNames += " " + replica.Name
 		}
 	}
 
-	needed := v.sealsNeeded(onlyOwnSeal)
-	if sealed >= needed {
+	needed := v.sealsNeeded(targetSealSuffices)
+	if sealedCount >= needed {
 		return ""
 	}
 
-	return fmt.Sprintf("%d of %d needed managers are sealed, not:%s", sealed, needed, unsealedNames)
+	return fmt.Sprintf("%d of %d needed managers are sealed, not:%s", sealedCount, needed, unsealedNames)
 }
 
 // newOperation returns the operation to record in the Lease before a role change has its first effect. After the time
@@ -242,8 +242,8 @@ func (v *view) newOperation(
 	return op
 }
 
-// withStep returns a copy of the operation in the given phase, owned by this process, with one more step in its
-// timeline.
+// withStep returns a copy of the operation that is in the given phase and owned by this process. The formatted text is
+// added as a step to its timeline, which people can read.
 func (v *view) withStep(op *ag.Operation, phase ag.OperationPhase, format string, args ...any) *ag.Operation {
 	next := *op
 	next.Phase = phase

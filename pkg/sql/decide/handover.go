@@ -8,14 +8,14 @@ import (
 )
 
 // ruleHandover switches over before the primary stops, because its pod is terminating or a person has fenced it. If no
-// replica can take over without data loss, the primary stops cleanly, and its exit is the proof for a failover.
+// replica can take over without data loss, the rule only reports that. The primary then stops, and a failover follows.
 func ruleHandover(v *view, d *draft) verdict {
 	primary := v.confirmedPrimary()
 	if primary == nil {
 		return tryNextRule
 	}
 
-	why, limit := v.whyPrimaryIsStopping(primary)
+	why, timeLimit := v.whyPrimaryIsStopping(primary)
 	if why == "" {
 		return tryNextRule
 	}
@@ -29,14 +29,14 @@ func ruleHandover(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
-	return v.startSwitchover(d, ag.OperationHandover, target, why, limit, nil)
+	return v.startSwitchover(d, ag.OperationHandover, target, why, timeLimit, nil)
 }
 
-// whyPrimaryIsStopping returns why the primary is about to stop and needs a successor, or "". limit is how long the
-// switchover may take.
-func (v *view) whyPrimaryIsStopping(primary *ag.Replica) (why string, limit time.Duration) {
+// whyPrimaryIsStopping returns why the primary is about to stop and should hand over its role, or "". It also returns
+// how long that switchover may take.
+func (v *view) whyPrimaryIsStopping(primary *ag.Replica) (why string, timeLimit time.Duration) {
 	switch {
-	case primary.Fenced: // A person has asked for this, so policy.Handover (preStopFailover) does not matter.
+	case primary.Fenced: // A person has asked for this, so it applies even with preStopFailover off.
 		why = primary.Name + " was fenced"
 		if spec := v.policyOf(primary.Name); spec != nil && spec.FencedWhy != "" {
 			why += " " + spec.FencedWhy

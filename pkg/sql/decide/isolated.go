@@ -23,9 +23,8 @@ const (
 	isolationPause = 10 * time.Minute
 )
 
-// ruleIsolated replaces a primary that holds the Lease but cannot commit, because it is cut off from a majority of the
-// replicas, while those can reach each other. This is an ordinary failover in which the primary is no candidate. It is
-// taken offline or, if the operator cannot reach it either, fenced by the failover wait.
+// ruleIsolated replaces a primary that cannot commit because the network cuts it off from most replicas, while those
+// still reach each other. After a grace period, it starts a failover in which the primary is no candidate.
 func ruleIsolated(v *view, d *draft) verdict {
 	primary := v.leaseHolder()
 
@@ -36,8 +35,8 @@ func ruleIsolated(v *view, d *draft) verdict {
 
 	elected := v.holdElection(electionOptions{assumeLost: []string{primary.Name}})
 
-	gracePeriod, reachMajority := v.successorsReachMajority(primary, elected.counted)
-	if !reachMajority {
+	gracePeriod, haveMajority := v.successorsReachMajority(primary, elected.counted)
+	if !haveMajority {
 		return tryNextRule
 	}
 
@@ -50,8 +49,10 @@ func ruleIsolated(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
-	if last := v.previousMemory.IsolatedAt; !last.IsZero() && timeBetween(last, v.now) < isolationPause {
-		pauseEnds := humanize.RFC3339(last.Add(isolationPause))
+	// Such failovers must be some time apart, or an unstable network would pass the role around.
+	if lastFailover := v.previousMemory.IsolatedAt; !lastFailover.IsZero() &&
+		timeBetween(lastFailover, v.now) < isolationPause {
+		pauseEnds := humanize.RFC3339(lastFailover.Add(isolationPause))
 
 		return v.explainNoFailover(d, primary,
 			"before "+pauseEnds+", ten minutes after the last failover for this reason")
@@ -79,8 +80,8 @@ func ruleIsolated(v *view, d *draft) verdict {
 	return v.explainNoFailover(d, primary, "because no other replica is proven to have every commit")
 }
 
-// secondaryEqualToPrimary returns a secondary that may take over automatically, and that has the configuration and the
-// commits of the primary by direct comparison, or nil. That needs a primary that responds.
+// secondaryEqualToPrimary returns a secondary that has every commit of the primary and may take over automatically, or
+// nil. It compares each secondary with the primary directly, so the primary must respond.
 func (v *view) secondaryEqualToPrimary(primary *ag.Replica) *ag.Replica {
 	if !isPrimary(primary) {
 		return nil
@@ -107,7 +108,9 @@ func (v *view) explainNoFailover(d *draft, primary *ag.Replica, why string) verd
 	return tryNextRule
 }
 
-// holderIsIsolated reports whether the holder of the Lease is cut off from a majority of the voters.
+// holderIsIsolated reports whether the holder of the Lease is cut off from a majority of the voters, and so cannot
+// commit. A holder that responds reports that itself. For an unreachable holder, the instance managers of the voters
+// must report it.
 func (v *view) holderIsIsolated(holder *ag.Replica) bool {
 	voters := v.votingReplicas()
 
@@ -142,8 +145,10 @@ func (v *view) holderIsIsolated(holder *ag.Replica) bool {
 	return v.confirmedPrimary() != nil && holder.Local.CommitPendingFor > 0 && lacksMajority
 }
 
-// successorsReachMajority reports whether there are possible successors, and each of them can reach a majority of the
-// voters without the primary, as its instance manager reports. It also returns how long the primary gets to reconnect.
+// successorsReachMajority reports whether every possible successor of an isolated primary can reach a majority of the
+// voters without that primary. Otherwise a failover would not help. It is false if there is no successor.
+//
+// It also returns how long the primary gets to reconnect before it is replaced.
 func (v *view) successorsReachMajority(primary *ag.Replica, successors []string) (gracePeriod time.Duration, ok bool) {
 	voters := v.votingReplicas()
 	gracePeriod = portClosedGracePeriod
@@ -151,7 +156,7 @@ func (v *view) successorsReachMajority(primary *ag.Replica, successors []string)
 	for _, name := range successors {
 		manager := v.snapshot.Find(name).Manager
 
-		votes := 1 // its own
+		votes := 1 // The successor votes for itself.
 		for _, voter := range voters {
 			if voter.Name != primary.Name &&
 				hasOtherRole(voter) &&

@@ -25,7 +25,8 @@ func ruleLabels(v *view, d *draft) {
 		d.setLabel(primaryName, ag.RolePrimary)
 	}
 
-	// After a manual failover there is no operation that asks for the next pass while the databases come ONLINE.
+	// A new primary gets its label only when its databases are ONLINE. After a manual failover no operation watches for
+	// that, so ask for another pass here.
 	if confirmed := v.confirmedPrimary(); confirmed != nil && primaryName == "" {
 		changedRecently := timeBetween(v.previousMemory.LastRoleChangeAt, v.now) < recoverySlackSeconds*second
 		if v.authority.Operation == nil && changedRecently {
@@ -34,8 +35,8 @@ func ruleLabels(v *view, d *draft) {
 	}
 }
 
-// primaryToLabel returns the replica that may have the primary's label, or "". It must be PRIMARY, hold the Lease and
-// be able to serve clients.
+// primaryToLabel returns the name of the replica that should have the primary's role label, and so receive the clients'
+// writes, or "". It must be PRIMARY, hold the Lease and be able to serve clients.
 func (v *view) primaryToLabel() string {
 	primary := v.confirmedPrimary()
 	if primary == nil {
@@ -56,27 +57,29 @@ func (v *view) primaryToLabel() string {
 	return primary.Name
 }
 
-// labelNonPrimary corrects the role label of a replica that is not to be labeled as the primary. An unreachable replica
-// keeps its label, except that it loses the primary's label as soon as it has lost the Lease.
+// labelNonPrimary corrects the role label of a replica that must not receive writes. A responding secondary is labeled
+// as one, and any other responding replica gets no label. An unreachable replica keeps its label, unless that is the
+// primary's label and it has lost the Lease.
 func (v *view) labelNonPrimary(d *draft, replica *ag.Replica) {
 	mayBeHolder := mayBeRun(replica, v.authority.Holder)
 	isBeingRemoved := v.policy.IsBeingRemoved(replica.Name) && !mayBeHolder
 
-	// The first matching case wins. RoleUnknown takes the pod out of the Services that select by role.
-	want := replica.Pod.RoleLabel
+	// The first matching case wins. RoleUnknown means no label, which takes the pod out of the Services that select by
+	// role.
+	wantedLabel := replica.Pod.RoleLabel
 
 	switch {
 	case isBeingRemoved, v.previousMemory.MayHaveOldVolume(replica.Name):
-		want = ag.RoleUnknown // A replica that leaves the group, or returns on an old volume, gets no readers.
+		wantedLabel = ag.RoleUnknown // A replica that leaves the group, or returns on an old volume, gets no readers.
 	case isReachable(replica) && replica.Local.Role == ag.RoleSecondary && !mayBeHolder:
-		want = ag.RoleSecondary
+		wantedLabel = ag.RoleSecondary
 	case isReachable(replica):
-		want = ag.RoleUnknown
+		wantedLabel = ag.RoleUnknown
 	case replica.Pod.RoleLabel == ag.RolePrimary && !mayBeHolder:
-		want = ag.RoleUnknown
+		wantedLabel = ag.RoleUnknown
 	}
 
-	if want != replica.Pod.RoleLabel {
-		d.setLabel(replica.Name, want)
+	if wantedLabel != replica.Pod.RoleLabel {
+		d.setLabel(replica.Name, wantedLabel)
 	}
 }

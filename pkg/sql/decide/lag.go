@@ -14,9 +14,8 @@ import (
 // known, and the lower one counts (ADR 0053). One comes from what this process has observed, the other from the reports
 // of the primary's instance manager.
 
-// ruleLag remembers, in this process only, the lag that the primary last showed for each replica. Once the primary is
-// no longer seen writing, it remembers until when that primary was allowed to write (watch.NotWriting). Together they
-// bound what a forced failover would lose.
+// ruleLag remembers what is needed to estimate the data loss of a forced failover. While the primary writes, that is
+// the lag of each replica. Once the primary is gone, it is the last moment at which the primary was allowed to write.
 func ruleLag(v *view, d *draft) {
 	if v.holderState() != holderWriting {
 		d.nextWatch.PrimaryMissingSince, d.nextWatch.PrimaryDied = v.lastProofOfAuthority()
@@ -27,6 +26,7 @@ func ruleLag(v *view, d *draft) {
 	d.nextWatch.PrimaryDied = false
 	d.nextWatch.Lags = nil
 
+	// Without maxReplicationLagSeconds, the lags are not needed.
 	if v.policy.MaxLag <= 0 {
 		return
 	}
@@ -40,7 +40,9 @@ func ruleLag(v *view, d *draft) {
 	}
 }
 
-// currentLagOf returns how far a secondary is behind the running primary.
+// currentLagOf returns how many seconds a secondary is behind the running primary, and whether that is known. It uses
+// SQL Server's figure, and checks it against the report of the primary's instance manager if a database is not
+// synchronized.
 func (v *view) currentLagOf(replica *ag.Replica) (seconds int64, known bool) {
 	seconds, known = worstLagOf(replica)
 	if !known {
@@ -55,17 +57,19 @@ func (v *view) currentLagOf(replica *ag.Replica) (seconds int64, known bool) {
 		return seconds, true
 	}
 
-	// After its clock was set back, SQL Server understates the lag of a copy that is not SYNCHRONIZED. Only the
-	// primary's instance manager knows of that, so its report counts too.
+	// SQL Server understates the lag of such a database after its clock was set back. The instance manager knows of
+	// that, so the larger figure counts.
 	reported, known := report.SecondsBehind[replica.Name]
 
 	return max(seconds, reported), known
 }
 
-// lastProofOfAuthority returns the latest moment at which the last observed primary can have obtained permission to
-// write, on this process's clock. died reports whether that primary was dead by then. A primary obtains this permission
-// by renewing the Lease, or from other replicas that confirm it, even while the operator cannot see it.
-func (v *view) lastProofOfAuthority() (until time.Duration, died bool) {
+// lastProofOfAuthority returns the latest moment at which the missing primary can have got permission to write, and
+// whether it is known to have died. Permission comes from a renewal of the Lease or a failsafe confirmation, even while
+// the operator cannot see the primary.
+//
+// The moment is on the monotonic clock of this process. It limits what a forced failover can lose.
+func (v *view) lastProofOfAuthority() (lastProofAt time.Duration, died bool) {
 	now := v.input.Clock.Ended
 	holderIsDead := v.proofOfDeath(v.authority.Holder) != ""
 	holderMayHaveWritten := slices.Contains(v.possiblePrimaries(), v.authority.Holder.Replica)
@@ -74,37 +78,36 @@ func (v *view) lastProofOfAuthority() (until time.Duration, died bool) {
 		return now, holderIsDead && holderMayHaveWritten
 	}
 
-	until = v.watchSoFar.PrimaryMissingSince
+	lastProofAt = v.watchSoFar.PrimaryMissingSince
 
-	// An earlier pass saw the primary dead. Its result stays valid, unless the Lease now has a living holder that may
-	// have been promoted.
+	// An earlier pass saw the primary dead. That stays true, unless another holder has been promoted since and is
+	// alive.
 	if v.watchSoFar.PrimaryDied && (holderIsDead || !holderMayHaveWritten) {
-		return until, true
+		return lastProofAt, true
 	}
 
 	if holderMayHaveWritten {
-		until = max(until, v.watchSoFar.RenewalSeenAt) // its last renewal of the Lease
+		lastProofAt = max(lastProofAt, v.watchSoFar.RenewalSeenAt) // This is the holder's last renewal of the Lease.
 	}
 
 	if validUntil := v.failsafeValidUntil(); !validUntil.IsZero() {
-		// A confirmation by another replica is valid for timing.A, so it was given that long before validUntil. This
-		// also converts wall time to this process's clock.
+		// Convert the expiry of the last confirmation to the monotonic clock, and go back to when it was given.
 		confirmedAt := now - v.now.Sub(validUntil) - v.timing.ProofValidity
-		until = max(until, confirmedAt)
+		lastProofAt = max(lastProofAt, confirmedAt)
 	}
 
 	// Replicas that the operator cannot reach may be confirming the primary right now.
 	if v.whyHolderMayStillWrite() != "" {
-		until = now
+		lastProofAt = now
 	}
 
-	return until, false
+	return lastProofAt, false
 }
 
 // whyLossExceedsLimit returns why forcing this replica may lose more than maxReplicationLagSeconds allows, or "".
 func (v *view) whyLossExceedsLimit(replica *ag.Replica) string {
 	if v.policy.MaxLag <= 0 {
-		return ""
+		return "" // No limit is set.
 	}
 
 	// There are two upper bounds: one from the primary's reports, one from this process's observations. The lower of
@@ -129,20 +132,21 @@ func (v *view) whyLossExceedsLimit(replica *ag.Replica) string {
 	return ""
 }
 
-// observedLoss returns an upper bound for what the replica lacks, from this process's own observations. It is the last
-// lag that the primary showed, plus the time for which the primary can have acknowledged commits since.
+// observedLoss returns at most how many seconds of commits the replica lacks, from what this process has seen, and
+// whether that is known. It is the replica's last observed lag, plus the time for which the primary can have kept
+// writing.
 func (v *view) observedLoss(replica string) (maxLoss time.Duration, known bool) {
-	i := slices.IndexFunc(v.watchSoFar.Lags, func(s ag.LagSighting) bool { return s.Replica == replica })
+	lagIndex := slices.IndexFunc(v.watchSoFar.Lags, func(s ag.LagSighting) bool { return s.Replica == replica })
 
 	anotherMayHaveWritten := len(v.authority.MaybePrimary) > 0 || len(v.authority.ManualPromotions) > 0
-	if i < 0 || anotherMayHaveWritten {
+	if lagIndex < 0 || anotherMayHaveWritten {
 		return 0, false
 	}
 
-	lag := v.watchSoFar.Lags[i]
-	until, died := v.lastProofOfAuthority()
+	lag := v.watchSoFar.Lags[lagIndex]
+	lastProofAt, died := v.lastProofOfAuthority()
 
-	maxLoss = time.Duration(lag.Seconds)*second + max(until-lag.Seen, 0)
+	maxLoss = time.Duration(lag.Seconds)*second + max(lastProofAt-lag.Seen, 0)
 	if died {
 		return maxLoss, true
 	}
@@ -151,9 +155,11 @@ func (v *view) observedLoss(replica string) (maxLoss time.Duration, known bool) 
 	return maxLoss + v.timing.FailoverWait(), !v.authority.NoWriteLease
 }
 
-// reportedLoss returns an upper bound for what the replica lacks, or why none is known: the lag in the primary's newest
-// report, plus the failover wait. The primary sends a report whenever it obtains permission to write, and acknowledges
-// nothing later than one failover wait after the last such permission (R7).
+// reportedLoss returns at most how many seconds of commits the replica lacks, from the primary's newest lag report. If
+// that is unknown, it returns the reason instead.
+//
+// The primary sends a report whenever it gets permission to write, and stops writing within one failover wait after
+// that (R7). So the bound is the reported lag plus the failover wait.
 func (v *view) reportedLoss(replica string) (maxLoss time.Duration, whyUnknown string) {
 	report := v.newestReport()
 
@@ -194,15 +200,15 @@ func (v *view) newestReport() *ag.LagReport {
 	return newest
 }
 
-// mayHaveWriterAfter reports whether a server may have been primary in a later epoch than that of the report. An epoch
-// whose holder was never promoted does not count.
+// mayHaveWriterAfter reports whether any replica may have been promoted after the primary sent this lag report. The
+// report then says nothing about the newest commits. A grant of the Lease that led to no promotion does not count.
 func (v *view) mayHaveWriterAfter(report *ag.LagReport) bool {
 	record := v.authority
 
-	fitsRecord := report.Replica == record.LastPrimary && report.Epoch <= record.Epoch
+	isFromLastPrimary := report.Replica == record.LastPrimary && report.Epoch <= record.Epoch
 	anotherMayHaveWritten := len(record.MaybePrimary) > 0 || len(record.ManualPromotions) > 0
 
-	if !fitsRecord || anotherMayHaveWritten {
+	if !isFromLastPrimary || anotherMayHaveWritten {
 		return true
 	}
 
@@ -210,7 +216,8 @@ func (v *view) mayHaveWriterAfter(report *ag.LagReport) bool {
 		return false
 	}
 
-	// The Lease was granted again after the report: to the same replica, or for a promotion that was abandoned.
+	// The Lease was granted again after the report. A promotion may have followed if it went to the same replica, or if
+	// a later FAILOVER was abandoned.
 	isLater := func(abandoned ag.AbandonedPromotion) bool { return abandoned.Epoch > report.Epoch }
 	if record.Holder.Replica == report.Replica || slices.ContainsFunc(record.AbandonedPromotions, isLater) {
 		return true
@@ -218,16 +225,15 @@ func (v *view) mayHaveWriterAfter(report *ag.LagReport) bool {
 
 	// The same replica may have been promoted again, which raises its sequence number. If the Lease records no number
 	// for it, that cannot be ruled out.
-	recorded := v.recordedSequence(report.Replica)
+	recordedSequence := v.recordedSequence(report.Replica)
 
-	return !record.CommitRule.Has(report.Replica) || recorded == 0 || recorded > report.Sequence
+	return !record.CommitRule.Has(report.Replica) || recordedSequence == 0 || recordedSequence > report.Sequence
 }
 
-// whyReportMayBeOutdated returns how the primary can have kept writing after this lag report, or "". Without the API
-// server, a primary keeps writing if report.Need of its peers confirm it, and it sends them a new report each time. So
-// a newer report can exist only if that many peers cannot be checked now.
+// whyReportMayBeOutdated returns how the primary can have kept writing after this lag report, or "" if it cannot have.
 //
-// The peers are counted twice, by the report's own list and by the Lease record. Both counts must be too low.
+// Without the API server, a primary keeps writing while enough peers confirm it, and it sends them a new report each
+// time. So a newer report can exist only if enough peers cannot be checked for one now.
 func (v *view) whyReportMayBeOutdated(report *ag.LagReport) string {
 	if report.ConfirmationsNeeded == 0 {
 		return report.Replica + " can keep writing without the API server and without any other replica"
@@ -250,6 +256,8 @@ func (v *view) whyReportMayBeOutdated(report *ag.LagReport) string {
 		}
 	}
 
+	// The report is the newest if too few peers are in doubt, both by the report's own list of peers and by the commit
+	// rule in the Lease.
 	isUnrecorded := func(name string) bool { return !v.authority.CommitRule.Has(name) }
 	recordedInDoubt := slices.DeleteFunc(slices.Clone(inDoubt), isUnrecorded)
 

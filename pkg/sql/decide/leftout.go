@@ -14,8 +14,8 @@ import (
 // what the secondary lacks. It also needs the mark if the replicas that have more may not win, because log positions
 // are compared only among the candidates.
 
-// notFailoverReadyDatabase returns the name of a copy that the replica's own configuration does not mark as
-// synchronized (is_failover_ready), or "".
+// notFailoverReadyDatabase returns the name of a database that the replica's own configuration does not mark as
+// synchronized (is_failover_ready), or "". The primary may have committed to that database without this replica.
 func notFailoverReadyDatabase(replica *ag.Replica) string {
 	for _, db := range replica.Local.Databases {
 		if !db.FailoverReady {
@@ -26,19 +26,20 @@ func notFailoverReadyDatabase(replica *ag.Replica) string {
 	return ""
 }
 
-// refuseNotFailoverReady returns the refusal for a replica that has an unmarked database.
+// refuseNotFailoverReady returns the refusal to promote a replica whose own configuration does not mark one of its
+// databases as synchronized.
 func refuseNotFailoverReady(replica *ag.Replica) refusal {
 	return newRefusal("R13",
 		"by its own configuration database %s is not synchronized here: the last primary continued without it",
 		notFailoverReadyDatabase(replica))
 }
 
-// isLeftOut reports whether the primary has continued to commit without this replica. Two things must hold. The
-// replica's own configuration does not mark it as synchronized (is_failover_ready). And one of the others has more
-// transaction log, was primary, or has that mark.
+// isLeftOut reports whether the primary may have committed without this replica. That needs two signs. The replica's
+// own configuration does not mark it as synchronized. And one of the other replicas has more transaction log, was
+// primary, or is marked as synchronized.
 //
-// Equal log positions do not prove that the replica is complete. They may be of two recovery forks, and a former
-// primary may show the position of its slowest secondary.
+// Equal log positions do not clear the replica. They may be on different recovery forks, and a former primary may
+// report the position of its slowest secondary.
 func (v *view) isLeftOut(replica *ag.Replica, others []*ag.Replica) bool {
 	if notFailoverReadyDatabase(replica) == "" {
 		return false
@@ -61,9 +62,11 @@ func (v *view) isLeftOut(replica *ag.Replica, others []*ag.Replica) bool {
 	})
 }
 
-// leftOutAt returns the replicas that the primary has continued without, as of the given sequence number of each. A
-// replica that responds with exactly that number shows this itself: its configuration does not mark it as synchronized.
-// For any other replica, the answer that is stored in the Lease is kept.
+// leftOutAt returns the names of the replicas without which the primary has continued to commit. The Lease stores this
+// list together with the given sequence numbers, and the two must match.
+//
+// So a replica is checked again only if it responds with exactly its listed number. For any other replica, the answer
+// stored in the Lease is kept.
 func (v *view) leftOutAt(sequences []ag.ReplicaSequence) []string {
 	var names []string
 
@@ -84,8 +87,8 @@ func (v *view) leftOutAt(sequences []ag.ReplicaSequence) []string {
 	return names
 }
 
-// noteLeftOut updates the list of replicas that the primary has continued without, to match the sequence numbers of the
-// next Lease record. The list is in next.Notes, which is cloned so that the present record stays unchanged.
+// noteLeftOut updates, in the next Lease record, the list of replicas without which the primary has continued to
+// commit. The notes are cloned first, so that the present record stays unchanged.
 func (v *view) noteLeftOut(next *ag.Authority) {
 	next.Notes = next.Notes.Clone()
 	if next.Notes != nil {
@@ -93,17 +96,16 @@ func (v *view) noteLeftOut(next *ag.Authority) {
 	}
 }
 
-// wasLeftOut reports whether the Lease says that the primary continued to commit without this replica. The replica may
-// have the newest sequence number all the same. The Lease stores this fact because a promotion replaces the
-// configuration that shows it.
+// wasLeftOut reports whether the Lease says that the primary has continued to commit without this replica. The Lease
+// stores this because a promotion overwrites the configuration that shows it.
 func (v *view) wasLeftOut(name string) bool {
 	return v.authority.Notes != nil &&
 		slices.Contains(v.authority.Notes.LeftOut, name) &&
 		!v.omits(ag.RuleLeftOutIsIncomplete)
 }
 
-// positionsAreIncomparable reports whether a copy on other shows no log position, or is on another recovery fork than
-// the replica's copy.
+// positionsAreIncomparable reports whether the transaction logs of two replicas cannot be compared. That is so if a
+// database on the other replica shows no log position, or is on another recovery fork than on the first.
 func positionsAreIncomparable(replica, other *ag.Replica) bool {
 	return slices.ContainsFunc(other.Local.Databases, func(db ag.Database) bool {
 		return db.HardenedLSN == "" || ag.AreOnDifferentForks(findDatabase(replica.Local.Databases, db.Name), &db)

@@ -15,14 +15,17 @@ type leaseUpdate struct {
 	changes []string
 }
 
+// addChange notes that the record has changed, so that the Lease is written. The description becomes part of the reason
+// for that write.
 func (u *leaseUpdate) addChange(description string) { u.changes = append(u.changes, description) }
 
-// ruleRecord keeps the Lease record up to date while a primary writes and no operation runs. A later failover depends
-// on it: which replica was the primary, which replicas have caught up, and which volumes they are on.
+// ruleRecord keeps the Lease record up to date while a primary writes and no operation runs. A later failover needs to
+// know which replica was the primary, which replicas have caught up, and which volumes they are on. The Lease is
+// written only if something has changed.
 func ruleRecord(v *view, d *draft) {
 	primary := v.confirmedPrimary()
 
-	// d.swapped means that an earlier rule already writes the Lease in this pass.
+	// A pass writes the Lease at most once, and an earlier rule may have done so.
 	mayWriteLease := v.authority.Exists && v.authority.Operation == nil && !d.swapped
 	if primary == nil || !mayWriteLease {
 		return
@@ -44,7 +47,8 @@ func ruleRecord(v *view, d *draft) {
 	}
 }
 
-// updateRecordedPrimary records that this replica is the last primary, and adds what has become known about it.
+// updateRecordedPrimary updates what the next Lease record says about the primary: the manual promotions that still
+// compete with it, the IDs of its container, boot and group, and whether it has a write lease.
 func (v *view) updateRecordedPrimary(update *leaseUpdate, primary *ag.Replica) {
 	next := &update.next
 
@@ -54,6 +58,7 @@ func (v *view) updateRecordedPrimary(update *leaseUpdate, primary *ag.Replica) {
 		update.addChange("no other has commits of its own")
 	}
 
+	// The caller has already entered this replica as the last primary. Write the Lease if that is news.
 	if v.authority.LastPrimary != next.LastPrimary || len(v.authority.MaybePrimary) > len(next.MaybePrimary) {
 		update.addChange(primary.Name + " is the last primary")
 	}
@@ -83,8 +88,8 @@ func (v *view) updateRecordedPrimary(update *leaseUpdate, primary *ag.Replica) {
 	}
 }
 
-// updateRecordedMembers records the primary and each replica that has caught up with it as no longer stale, with its
-// current sequence number and volume.
+// updateRecordedMembers updates the next Lease record for the primary and for each replica that has caught up with it.
+// Such a replica is no longer stale, and its present sequence number and volume are recorded.
 func (v *view) updateRecordedMembers(update *leaseUpdate, primary *ag.Replica) {
 	next := &update.next
 
@@ -99,6 +104,7 @@ func (v *view) updateRecordedMembers(update *leaseUpdate, primary *ag.Replica) {
 			update.addChange(replica.Name + " has caught up")
 		}
 
+		// Record the present number even if it is lower, as it is after the replica has discarded a configuration.
 		next.Sequences = lowerRecordedSequence(next.Sequences, replica)
 
 		volume := replica.Pod.PVCUID
@@ -112,8 +118,8 @@ func (v *view) updateRecordedMembers(update *leaseUpdate, primary *ag.Replica) {
 	}
 }
 
-// updateRecordedOldHolders updates the abandoned promotions, and removes each earlier holder that is now proven unable
-// to write.
+// updateRecordedOldHolders removes from the next Lease record the former holders that are now proven unable to write.
+// It also updates the list of abandoned promotions.
 func (v *view) updateRecordedOldHolders(update *leaseUpdate, primary *ag.Replica) {
 	next := &update.next
 
@@ -125,23 +131,23 @@ func (v *view) updateRecordedOldHolders(update *leaseUpdate, primary *ag.Replica
 	}
 
 	next.UnfencedGrants = nil
-	for _, old := range v.fencesOfOldHolders() {
-		if old.proof == ag.ProofNone {
-			next.UnfencedGrants = append(next.UnfencedGrants, old.grant)
+	for _, former := range v.fencesOfOldHolders() {
+		if former.proof == ag.ProofNone {
+			next.UnfencedGrants = append(next.UnfencedGrants, former.grant)
 			continue
 		}
 
-		update.addChange(cmp.Or(old.grant.Run.Replica, "an unknown holder") + " is fenced")
+		update.addChange(cmp.Or(former.grant.Run.Replica, "an unknown holder") + " is fenced")
 	}
 }
 
-// updateRecordedNotes updates the notes, which list the replicas that may hold commits that a forced failover lost.
+// updateRecordedNotes updates the notes of the next Lease record if they are outdated. The notes list the replicas that
+// may hold commits lost by a forced failover, the replicas that are not synchronized, and log positions for backups.
 func (v *view) updateRecordedNotes(update *leaseUpdate, primary *ag.Replica) {
 	recorded := v.authority.Notes
 	current := v.notesUnderPrimary(primary)
 
-	// MayHoldMore lists those replicas, and Unchecked the ones for which it is not known yet. The first three cases
-	// store the same notes, and differ only in the description of the change.
+	// The first three cases store the same notes, and differ only in how they describe the change.
 	switch {
 	case !v.authority.HasCurrentNotes():
 		update.next.Notes = current
@@ -154,8 +160,8 @@ func (v *view) updateRecordedNotes(update *leaseUpdate, primary *ag.Replica) {
 		update.next.Notes = current
 		update.addChange("which copies may hold lost commits")
 
-	// The last two cases assign nothing. Every write of the Lease refreshes these parts of the notes (see
-	// [draft.addAction]), so it is enough to cause a write.
+	// Every write of the Lease refreshes the other two parts of the notes. So the last two cases only have to cause a
+	// write.
 	case len(update.changes) == 0 && !slices.Equal(v.leftOutAt(update.next.Sequences), recorded.LeftOut):
 		update.addChange("which replicas are synchronized")
 	case v.positionsExpired():
@@ -163,8 +169,8 @@ func (v *view) updateRecordedNotes(update *leaseUpdate, primary *ag.Replica) {
 	}
 }
 
-// ruleEndpoints starts mirroring endpoints that were left stopped, once the primary serves clients and every earlier
-// holder is fenced.
+// ruleEndpoints starts the mirroring endpoints that were left stopped, so that their replicas can receive the
+// transaction log again. It waits until the primary serves clients and no former primary can write.
 func ruleEndpoints(v *view, d *draft) {
 	primary := v.confirmedPrimary()
 
@@ -190,32 +196,33 @@ func ruleEndpoints(v *view, d *draft) {
 	}
 }
 
-// ruleMemory stores the blocks that the status shows, and forgets what no longer applies.
+// ruleMemory updates what is stored for later passes and for the status. It stores why clients cannot write, and
+// forgets SQL Server's responses to FAILOVER once they no longer matter.
 func ruleMemory(v *view, d *draft) {
 	memory := &d.nextMemory
 	isWritable := v.confirmedPrimary() != nil && !d.hasBlock(ag.ReasonCommitPending)
 
 	if v.policy.AllowDataLoss && len(v.primariesWithoutLease()) > 0 {
-		// A PRIMARY without the Lease may write too, so the grace period before a forced failover begins after it.
+		// A PRIMARY without the Lease may be writing, so the grace period before a forced failover starts again.
 		memory.NoPrimarySince = time.Time{}
 	}
 
 	v.rememberBlocks(d, isWritable)
 
 	if isWritable {
-		// These are the FAILOVER statements that SQL Server has refused. They no longer matter under a working primary.
+		// SQL Server's refusals to promote a replica no longer matter under a working primary.
 		memory.Refusals = nil
 	} else {
 		memory.Refusals = v.unexpiredServerRefusals(memory.Refusals)
 	}
 
 	if isWritable && v.authority.Operation == nil {
-		memory.Promotion = nil
+		memory.Promotion = nil // This is the response to the last FAILOVER.
 	}
 }
 
-// rememberBlocks stores the blocks that keep clients from writing, and since when the group is blocked. It adds an
-// event when that begins or ends. A pass that finds neither a block nor a writable primary keeps the earlier blocks.
+// rememberBlocks stores in the memory why clients cannot write (the blocks), and since when. It adds an event when such
+// an outage begins or ends. If this pass finds neither a block nor a writable primary, the stored blocks stay.
 func (v *view) rememberBlocks(d *draft, isWritable bool) {
 	memory := &d.nextMemory
 
@@ -229,8 +236,7 @@ func (v *view) rememberBlocks(d *draft, isWritable bool) {
 		}
 	}
 
-	// delaysElection matches the block that delays an election after repeated crashes of the primary. Unlike other
-	// blocks, it is not kept once the delay is over.
+	// The block of the crash loop delay is the exception: it never stays from an earlier pass.
 	memory.Blocks = slices.DeleteFunc(memory.Blocks, delaysElection)
 	delayIndex := slices.IndexFunc(blocks, delaysElection)
 
@@ -256,8 +262,8 @@ func (v *view) rememberBlocks(d *draft, isWritable bool) {
 	}
 }
 
-// unexpiredServerRefusals returns the refusals of FAILOVER (Msg 41142) that still apply. One ends after
-// serverRefusalTimeout, or when its replica shows another configuration.
+// unexpiredServerRefusals returns those of SQL Server's refusals to promote a replica (Msg 41142) that still apply. A
+// refusal ends after serverRefusalTimeout, or when the replica's configuration changes.
 func (v *view) unexpiredServerRefusals(refusals []ag.Refusal) []ag.Refusal {
 	var unexpired []ag.Refusal
 	for _, refused := range refusals {

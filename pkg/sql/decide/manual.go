@@ -16,11 +16,12 @@ import (
 // What the promoted replica has acknowledged is in no older copy. So the operator never marks it as stale: either it
 // gets the Lease, or no replica is promoted until a person chooses.
 //
-// Below, promoted is that replica, and entry is its ag.ManualPromotion in the Lease record. entry.Before is the
-// sequence number of the last configuration in which it is known to have been synchronized, or 0.
+// Below, promoted is that replica, and entry is its ag.ManualPromotion in the Lease record.
+// entry.SequenceBefore is the last sequence number at which the replica is known to have been synchronized, or 0.
 
-// isOfAnotherPromotion reports whether the replica has a higher sequence number than the confirmed primary while no
-// operation is in progress. It cannot have that number from the primary, so another promotion has taken place.
+// isOfAnotherPromotion reports whether the replica has a higher sequence number than the primary, while no role change
+// is in progress. A secondary gets its number from the primary, so a higher one shows that another replica was
+// promoted.
 func (v *view) isOfAnotherPromotion(replica *ag.Replica) bool {
 	primary := v.confirmedPrimary()
 	if primary == nil || v.authority.Operation != nil || !v.policy.IsClusterTypeExternal {
@@ -30,14 +31,16 @@ func (v *view) isOfAnotherPromotion(replica *ag.Replica) bool {
 	return replica.Name != primary.Name && replica.Local.Sequence > primary.Local.Sequence
 }
 
-// hasUnrecordedPromotion reports whether a person has run FAILOVER on this replica, and the Lease record does not know
-// of it yet. The replica must be on its recorded volume. It must not be an earlier holder that awaits fencing, or show
-// signs of a forced failover. External means clusterType EXTERNAL, as opposed to NONE.
+// hasUnrecordedPromotion reports whether a person has run FAILOVER on this replica, judging by its role and sequence
+// number. Callers use it to find a manual promotion that the Lease does not record yet. A forced failover does not
+// count.
 func (v *view) hasUnrecordedPromotion(replica *ag.Replica) bool {
 	if !v.policy.IsClusterTypeExternal || !v.authority.Exists {
 		return false
 	}
 
+	// The replica's data must be trusted. And it must not be a former holder of the Lease, whose role and number may
+	// come from a promotion by the operator.
 	if !v.respondsOnOwnVolume(replica) || v.isUnfenced(replica.Name) {
 		return false
 	}
@@ -52,6 +55,7 @@ func (v *view) hasUnrecordedPromotion(replica *ag.Replica) bool {
 		holderSequence = holder.Local.Sequence
 	}
 
+	// Part of a sequence number counts promotions, so a higher count than the holder has is the usual sign.
 	isOfLaterPromotion := promotionCount(replica.Local.Sequence) > promotionCount(holderSequence)
 
 	// A stale replica may have been primary earlier, which would explain its role or its number. So it needs two of
@@ -72,8 +76,8 @@ func (v *view) hasUnrecordedPromotion(replica *ag.Replica) bool {
 		return true
 	}
 
-	// Sequence numbers may not tell promotions apart (FG 11 no. 8). The sign is then that the replica's number has
-	// risen above the recorded one, and that the replica calls itself the primary.
+	// A promotion may leave that count unchanged (FG 11 no. 8). It then shows as a number that has risen above the
+	// recorded one, on a replica that calls itself the primary.
 	recorded := v.recordedSequence(replica.Name)
 	hasSameCount := promotionCount(replica.Local.Sequence) == promotionCount(holderSequence)
 	hasRisen := recorded > 0 && replica.Local.Sequence > recorded
@@ -82,9 +86,8 @@ func (v *view) hasUnrecordedPromotion(replica *ag.Replica) bool {
 	return hasSameCount && hasRisen && claimsPrimaryRole
 }
 
-// isMarkedSynchronized reports whether the confirmed primary's configuration marks every copy on this replica as
-// synchronized (sys.dm_hadr_database_replica_cluster_states.is_failover_ready). For as long as it does, the primary
-// has acknowledged nothing without the replica.
+// isMarkedSynchronized reports whether the primary's configuration marks every database on this replica as synchronized
+// (is_failover_ready). As long as it does, the primary has acknowledged no commit that the replica lacks.
 func (v *view) isMarkedSynchronized(replica *ag.Replica) bool {
 	primary := v.confirmedPrimary()
 	if primary == nil || replica.SeenByPrimary == nil || len(primary.Local.Databases) == 0 {
@@ -100,13 +103,14 @@ func (v *view) isMarkedSynchronized(replica *ag.Replica) bool {
 	return true
 }
 
-// handleManualPrimaries takes the next step if one of the primaries without the Lease was promoted manually. It first
-// records the promotion, and in a later pass lets the holder yield to that replica if this is safe.
+// handleManualPrimaries deals with replicas that are PRIMARY without the Lease, if a person has promoted one of them
+// with T-SQL. With one such replica, it takes the next step toward making it the primary. With several, it asks a
+// person to choose.
 //
-// handled is false if ruleTwoPrimaries must decide by itself, because no replica was promoted manually, or because the
-// holder is known not to be PRIMARY.
-func (v *view) handleManualPrimaries(d *draft, withoutLease []*ag.Replica) (result verdict, handled bool) {
-	index := slices.IndexFunc(withoutLease, func(replica *ag.Replica) bool {
+// handled is false if the caller must deal with them: none was promoted manually, or the holder of the Lease is no
+// longer PRIMARY.
+func (v *view) handleManualPrimaries(d *draft, primariesWithoutLease []*ag.Replica) (result verdict, handled bool) {
+	index := slices.IndexFunc(primariesWithoutLease, func(replica *ag.Replica) bool {
 		_, isRecorded := v.recordedManualPromotion(replica.Name)
 		return isRecorded || v.hasUnrecordedPromotion(replica)
 	})
@@ -114,11 +118,11 @@ func (v *view) handleManualPrimaries(d *draft, withoutLease []*ag.Replica) (resu
 		return tryNextRule, false
 	}
 
-	promoted := withoutLease[index]
-	if len(withoutLease) > 1 {
+	promoted := primariesWithoutLease[index]
+	if len(primariesWithoutLease) > 1 {
 		d.addBlock(ag.ReasonTwoPrimaries, "", promoted.Name,
 			"%d replicas report PRIMARY without the Lease, one of them in a later promotion: "+
-				"take the wrong one offline manually", len(withoutLease))
+				"take the wrong one offline manually", len(primariesWithoutLease))
 
 		return claimPass, true
 	}
@@ -130,8 +134,9 @@ func (v *view) handleManualPrimaries(d *draft, withoutLease []*ag.Replica) (resu
 	return v.handleManualPrimaryBesideHolder(d, promoted), true
 }
 
-// handleManualPrimaryBesideHolder takes the next step for a manually promoted PRIMARY while the holder may be PRIMARY
-// too, or an operation is in progress.
+// handleManualPrimaryBesideHolder takes the next step for a replica that a person has made PRIMARY with T-SQL, while
+// another replica holds the Lease. The first pass records the promotion. Later passes resolve a conflict with a role
+// change in progress, or else decide which of the two stays primary.
 func (v *view) handleManualPrimaryBesideHolder(d *draft, promoted *ag.Replica) verdict {
 	holderName := v.authority.Holder.Replica
 
@@ -158,11 +163,13 @@ func (v *view) handleManualPrimaryBesideHolder(d *draft, promoted *ag.Replica) v
 
 			return claimPass
 		case ag.PhasePromoting, ag.PhasePublishing, ag.PhaseCreating:
+			// In these phases, the operation continues.
 		}
 
-		return tryNextRule // In the other phases, the operation continues.
+		return tryNextRule
 	}
 
+	// An unreachable holder may still be writing, and cannot be compared with the promoted replica.
 	if v.holderState() != holderWriting {
 		d.addBlock(ag.ReasonPrimaryNotFollowed, "R9", promoted.Name,
 			"it was promoted manually while %s holds the Lease: %s", holderName, unreachableText(v.leaseHolder()))
@@ -173,8 +180,9 @@ func (v *view) handleManualPrimaryBesideHolder(d *draft, promoted *ag.Replica) v
 	return v.yieldToManualPrimary(d, promoted)
 }
 
-// recordManualPromotion enters a manual promotion in the Lease record, and makes its replica the newest possible
-// primary.
+// recordManualPromotion writes to the Lease that a person has promoted this replica with T-SQL, so that no later
+// decision discards its commits. The entry has the last sequence number at which the replica was known to be
+// synchronized.
 func (v *view) recordManualPromotion(d *draft, promoted *ag.Replica, why string) {
 	next := v.authority.Clone()
 
@@ -182,11 +190,11 @@ func (v *view) recordManualPromotion(d *draft, promoted *ag.Replica, why string)
 
 	switch {
 	case v.isMarkedSynchronized(promoted):
-		// The replica was synchronized in the primary's present configuration. So it has caught up, if it was stale.
+		// The primary still marks the replica as synchronized, so the replica is not stale either.
 		entry = manualPromotionAfter(promoted, v.confirmedPrimary().Local.Sequence)
 		next.StaleReplicas = withoutName(next.StaleReplicas, promoted.Name)
 	case slices.Contains(v.authority.StaleReplicas, promoted.Name):
-		// A stale replica is not known to have been synchronized at any number.
+		// A stale replica is not known to have been synchronized at any number, which 0 stands for.
 		entry = manualPromotionAfter(promoted, 0)
 	default:
 		entry = v.manualPromotionOf(promoted)
@@ -199,13 +207,14 @@ func (v *view) recordManualPromotion(d *draft, promoted *ag.Replica, why string)
 	d.checkAgainSoon("the holder to be taken offline")
 }
 
-// manualPromotionOf returns the Lease entry for a replica that a person has promoted with T-SQL. entry.Before is the
-// last sequence number at which the replica is known to have been synchronized, or 0.
+// manualPromotionOf returns the Lease entry for a replica that a person has promoted with T-SQL. The entry's
+// SequenceBefore is the last sequence number at which the replica is known to have been synchronized, or 0 if there is
+// none.
 func (v *view) manualPromotionOf(promoted *ag.Replica) ag.ManualPromotion {
 	entry := manualPromotionAfter(promoted, v.recordedSequence(promoted.Name))
 
-	// The primary had continued without this replica, so the recorded number does not prove it synchronized. The number
-	// is cleared only now, because it was still needed above to tell which promotion came later.
+	// If the primary had already committed without this replica, the recorded number does not prove it synchronized. It
+	// is cleared only here, because the call above needs it to put the promotions in order.
 	if v.wasLeftOut(promoted.Name) {
 		entry.SequenceBefore = 0
 	}
@@ -213,26 +222,29 @@ func (v *view) manualPromotionOf(promoted *ag.Replica) ag.ManualPromotion {
 	return entry
 }
 
-// manualPromotionAfter returns the Lease entry for a replica that a person has promoted with T-SQL, and whose sequence
-// number until then is given by before. The entry is Unordered if the present number shows no promotion since then. The
-// numbers then cannot tell which of two primaries is the later one.
-func manualPromotionAfter(promoted *ag.Replica, before int64) ag.ManualPromotion {
-	entry := ag.ManualPromotion{Replica: promoted.Name, SequenceBefore: before}
+// manualPromotionAfter returns the Lease entry for a replica that a person has promoted with T-SQL. sequenceBefore is
+// the replica's sequence number from before that.
+//
+// If the present number does not show the promotion, the entry says that the order is unknown: the numbers cannot tell
+// which of two primaries is the later one.
+func manualPromotionAfter(promoted *ag.Replica, sequenceBefore int64) ag.ManualPromotion {
+	entry := ag.ManualPromotion{Replica: promoted.Name, SequenceBefore: sequenceBefore}
 	entry.OrderIsUnknown = !wasPromotedSince(promoted, entry)
 
 	return entry
 }
 
-// findEndedManualPromotion returns a replica that was promoted manually and lost the role again before the operator saw
-// it, for example because its write lease expired. It returns nil if there is none, or none that is safe to choose.
+// findEndedManualPromotion returns a replica that a person has promoted with T-SQL, and that lost the role again before
+// the operator saw it. That happens when its write lease expires. The result is nil if there is no such replica, or if
+// it cannot be identified safely.
 func (v *view) findEndedManualPromotion() *ag.Replica {
 	if len(v.authority.ManualPromotions) > 0 {
-		return nil
+		return nil // A manual promotion is recorded already.
 	}
 
 	for _, abandoned := range v.authority.AbandonedPromotions {
 		if abandoned.SequenceAfter == 0 {
-			return nil // It is not known yet how far the operator's own promotion has come.
+			return nil // The operator's own abandoned FAILOVER may still explain a higher sequence number.
 		}
 	}
 
@@ -273,8 +285,9 @@ func (v *view) findEndedManualPromotion() *ag.Replica {
 	return nil
 }
 
-// showsEndedManualPromotion reports whether a synchronous replica is RESOLVING with a configuration from a later
-// promotion than the primary's, which no promotion in the Lease record explains.
+// showsEndedManualPromotion reports whether the replica shows traces of a manual promotion that is over. The replica is
+// synchronous and RESOLVING, has a higher sequence number than the primary, and no promotion in the Lease explains that
+// number.
 func (v *view) showsEndedManualPromotion(replica *ag.Replica) bool {
 	if replica.Mode != ag.ModeSynchronous || !isReachable(replica) || replica.Local.Role != ag.RoleResolving {
 		return false
@@ -287,8 +300,8 @@ func (v *view) showsEndedManualPromotion(replica *ag.Replica) bool {
 	return v.hasUnrecordedPromotion(replica) && !v.sequenceIsExplained(replica)
 }
 
-// noOtherWasPromoted reports whether no synchronous replica besides the holder and the suspects can have been promoted.
-// Each of them must respond on its recorded volume, with a configuration that is not newer than the primary's.
+// noOtherWasPromoted reports whether a manual promotion can only have happened on one of the suspects. Every other
+// synchronous secondary must respond on its recorded volume, with a sequence number that is not above the primary's.
 func (v *view) noOtherWasPromoted(suspects []*ag.Replica) bool {
 	for _, name := range v.authority.CommitRule.Names() {
 		replica := v.snapshot.Find(name)
@@ -309,19 +322,22 @@ func (v *view) noOtherWasPromoted(suspects []*ag.Replica) bool {
 // A person's FAILOVER may be in progress on another replica, and that does not show until it has taken effect.
 const manualFailoverGracePeriod = 3 * second
 
-// remainingWaitForManualFailover returns the rest of manualFailoverGracePeriod for a holder that has been in this state
-// since the given time. The result is not positive if the election need not wait.
-func (v *view) remainingWaitForManualFailover(state primaryState, since time.Time) time.Duration {
+// remainingWaitForManualFailover returns how much longer an election waits after the holder of the Lease has lost its
+// role without restarting. A person's FAILOVER on another replica may be the cause, and needs a moment to show. Zero or
+// less means no wait.
+func (v *view) remainingWaitForManualFailover(state primaryState, roleLostAt time.Time) time.Duration {
 	if state != holderNotPrimary || !v.policy.IsClusterTypeExternal || !mayBeRun(v.leaseHolder(), v.authority.Holder) {
 		return 0
 	}
 
-	return manualFailoverGracePeriod - timeBetween(since, v.now)
+	return manualFailoverGracePeriod - timeBetween(roleLostAt, v.now)
 }
 
-// settleManualPromotion handles a replica that a person promoted with T-SQL and that is no longer PRIMARY, while the
-// holder of the Lease still is. If it is safe, the holder is taken offline all the same. Its secondaries have followed
-// the promoted replica, and the commits of that replica must be kept.
+// settleManualPromotion handles a replica that a person has promoted with T-SQL and that has lost the role again, while
+// the holder of the Lease is still PRIMARY. That replica may have commits that the holder lacks.
+//
+// The promotion is recorded first. In a later pass the holder is taken offline, so that those commits are kept. If that
+// is not safe, people are told why.
 func (v *view) settleManualPromotion(d *draft) verdict {
 	if v.authority.Operation != nil || v.holderState() != holderWriting {
 		return tryNextRule
@@ -351,6 +367,8 @@ func (v *view) settleManualPromotion(d *draft) verdict {
 		d.reportFinding(promoted.Name, ag.SymptomNone,
 			"it was promoted manually, and may have commits that %s lacks: %s", holderName, why)
 
+		// A person must choose if the sequence numbers cannot settle it, or if the holder has no secondary to commit
+		// with.
 		if v.isContested(promoted) || v.noSecondaryIsConnected(v.leaseHolder()) {
 			d.addBlock(ag.ReasonTwoPrimaries, "R12", promoted.Name,
 				"it was promoted manually, and following %s would discard commits that it may have "+
@@ -362,48 +380,49 @@ func (v *view) settleManualPromotion(d *draft) verdict {
 	return tryNextRule
 }
 
-// mayBeAheadOfHolder reports whether a manually promoted replica still has the configuration of that promotion, and so
-// may have commits that the holder lacks.
+// mayBeAheadOfHolder reports whether a manually promoted replica may have commits that the holder of the Lease lacks.
+// That is so if its sequence number is higher, or if the numbers cannot tell which of the two was promoted later.
 func (v *view) mayBeAheadOfHolder(promoted *ag.Replica) bool {
 	return v.isOfAnotherPromotion(promoted) || v.isContested(promoted)
 }
 
-// chooseHistoryAdvice tells a person how to choose between two replicas that may each have acknowledged commits which
-// the other lacks.
-func (v *view) chooseHistoryAdvice(first, other string) string {
-	firstReplica := v.snapshot.Find(first)
-	otherReplica := v.snapshot.Find(other)
+// chooseHistoryAdvice tells a person how to choose between two replicas that may each have commits which the other
+// lacks. It gives the command that forces a failover to either one, or only to the second if the first cannot be
+// forced.
+func (v *view) chooseHistoryAdvice(firstName, secondName string) string {
+	firstReplica := v.snapshot.Find(firstName)
+	secondReplica := v.snapshot.Find(secondName)
 
 	if isReachable(firstReplica) {
 		refused := v.whyCannotForce(firstReplica)
-		if refused.applies() && v.canBeForced(otherReplica) {
+		if refused.applies() && v.canBeForced(secondReplica) {
 			return fmt.Sprintf("%s cannot be promoted now (%s); to keep %s, and lose the commits that only %s has: %s",
-				first, refused.why, other, first, v.commands().ForceFailover(other))
+				firstName, refused.why, secondName, firstName, v.commands().ForceFailover(secondName))
 		}
 	}
 
-	if !isReachable(otherReplica) {
-		other += " when it is back"
+	if !isReachable(secondReplica) {
+		secondName += " when it is back"
 	}
 
 	return "choose which replica to keep; commits that only the other one has are lost: " +
-		advice.OrTo(v.commands().ForceFailover(first), other)
+		advice.OrTo(v.commands().ForceFailover(firstName), secondName)
 }
 
-// refuseUntilChosen returns a refusal that a person ends with a forced failover to one of two replicas.
-func (v *view) refuseUntilChosen(first, other, format string, args ...any) refusal {
+// refuseUntilChosen returns a refusal to promote any replica until a person chooses between the two named ones. Its
+// text is the formatted reason, followed by the commands for a forced failover to either of them.
+func (v *view) refuseUntilChosen(firstName, secondName, format string, args ...any) refusal {
 	return refusal{
 		rule:         "R12",
-		why:          fmt.Sprintf(format, args...) + ": " + v.chooseHistoryAdvice(first, other),
-		forceTargets: []string{first, other},
+		why:          fmt.Sprintf(format, args...) + ": " + v.chooseHistoryAdvice(firstName, secondName),
+		forceTargets: []string{firstName, secondName},
 	}
 }
 
-// isContested reports whether a manually promoted replica may have commits of its own that the sequence numbers do not
-// reveal (entry.Unordered), and is now neither PRIMARY nor SECONDARY.
+// isContested reports whether a manually promoted replica may have commits of its own, although its sequence number
+// does not show that. It applies while the replica is neither PRIMARY nor SECONDARY.
 //
-// Such a replica is not repaired until a proof settles the case. If it were made a secondary again, the primary would
-// accept it without an error, and its own commits would be rolled back (FG 4.8).
+// Such a replica must not be repaired. As a secondary it would silently roll back those commits (FG 4.8).
 func (v *view) isContested(replica *ag.Replica) bool {
 	entry, isRecorded := v.recordedManualPromotion(replica.Name)
 	if !isRecorded || !entry.OrderIsUnknown {
@@ -413,10 +432,12 @@ func (v *view) isContested(replica *ag.Replica) bool {
 	return hasOtherRole(replica) && replica.Local.Role != ag.RoleSecondary
 }
 
-// yieldToManualPrimary chooses between the holder of the Lease and a replica that a person has promoted with T-SQL. If
-// it is safe, the holder is taken offline, and a later pass gives the Lease to the promoted replica. If the holder has
-// continued without that replica, the replica is taken offline instead. Neither becomes stale. In any other case it
-// reports a block and waits.
+// yieldToManualPrimary decides whether the holder of the Lease gives way to a replica that a person has promoted with
+// T-SQL. There are three outcomes.
+//
+// If giving way is safe, the holder is taken offline, and a later pass grants the Lease to the promoted replica. If the
+// holder may have committed without that replica, the replica is taken offline instead. Otherwise a block is reported,
+// and the operator waits.
 func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) verdict {
 	holder := v.leaseHolder()
 	entry, _ := v.recordedManualPromotion(promoted.Name)
@@ -430,8 +451,8 @@ func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) verdict {
 		return claimPass
 	}
 
-	// entry.Before is the last sequence number at which the promoted replica was known to be synchronized. A higher
-	// number on the holder means that it has changed its configuration since, and may have committed alone.
+	// The holder may have committed alone if its configuration has changed since the promoted replica was last
+	// synchronized.
 	holderHasContinued := holder.Local.Sequence > entry.SequenceBefore &&
 		!v.acknowledgedNothingWithout(promoted, holder.Name, entry)
 	if holderHasContinued {
@@ -454,9 +475,11 @@ func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) verdict {
 	return claimPass
 }
 
-// whyHolderDoesNotYield returns why the holder of the Lease must stay PRIMARY and not give way to a manually promoted
-// replica, or "". The holder may give way if two things hold (R13). It has acknowledged no commit that the promoted
-// replica lacks. And so many secondaries follow the promoted replica that the holder can no longer commit.
+// whyHolderDoesNotYield returns why the holder of the Lease must not give way to a manually promoted replica, or "" if
+// it may (R13).
+//
+// The promoted replica must be able to take the Lease, and have every commit that the holder has acknowledged. And so
+// many secondaries must follow it that the holder can no longer commit.
 func (v *view) whyHolderDoesNotYield(promoted *ag.Replica, entry ag.ManualPromotion) string {
 	if refused := v.whyNotCounted(promoted); refused.applies() {
 		return refused.why
@@ -471,6 +494,7 @@ func (v *view) whyHolderDoesNotYield(promoted *ag.Replica, entry ag.ManualPromot
 	}
 
 	holder := v.leaseHolder()
+	// Either check proves that the promoted replica has every commit of the holder.
 	if !keptConfigurationSince(holder, entry) && !v.acknowledgedNothingWithout(promoted, holder.Name, entry) {
 		return fmt.Sprintf("%s has continued without it (sequence number %d, that of %s was %d)",
 			holder.Name, holder.Local.Sequence, promoted.Name, entry.SequenceBefore)
@@ -484,6 +508,7 @@ func (v *view) whyHolderDoesNotYield(promoted *ag.Replica, entry ag.ManualPromot
 		}
 	}
 
+	// The holder must lose as many secondaries as an old primary does in a failover.
 	if needed := v.promisesNeeded(); followers < needed {
 		return fmt.Sprintf("%d of %d needed synchronous replicas follow it", followers, needed)
 	}
@@ -491,17 +516,19 @@ func (v *view) whyHolderDoesNotYield(promoted *ag.Replica, entry ag.ManualPromot
 	return ""
 }
 
-// keptConfigurationSince reports whether the old primary still has the configuration in which the manually promoted
-// replica was last synchronized (entry.Before, or 0 if unknown). A primary changes its configuration before it commits
-// without a synchronized secondary. So an unchanged number proves that the promoted replica lacks nothing.
+// keptConfigurationSince reports whether the old primary's configuration is unchanged since the manually promoted
+// replica was last synchronized. A primary changes its configuration before it commits without a synchronized
+// secondary. So an unchanged one proves that the promoted replica lacks no commit.
 func keptConfigurationSince(oldPrimary *ag.Replica, entry ag.ManualPromotion) bool {
+	// SequenceBefore is 0 if the replica is not known to have been synchronized.
 	return entry.SequenceBefore != 0 && oldPrimary.Local.Sequence == entry.SequenceBefore
 }
 
-// followsManualPrimary reports whether the promoted replica's configuration is newer than the holder's, and the replica
-// has that configuration or a later one. Promotion counts are compared if they tell the two primaries apart, and
-// otherwise whole sequence numbers.
+// followsManualPrimary reports whether the replica has left the holder of the Lease for a manually promoted replica.
+// The promoted replica's configuration must be newer than the holder's, and the replica must have received it.
 func followsManualPrimary(replica, promoted, holder *ag.Replica) bool {
+	// Part of a sequence number counts promotions. Compare that part if it tells the two primaries apart, and otherwise
+	// the whole numbers.
 	if promotionCount(promoted.Local.Sequence) > promotionCount(holder.Local.Sequence) {
 		return promotionCount(replica.Local.Sequence) >= promotionCount(promoted.Local.Sequence)
 	}
@@ -509,13 +536,14 @@ func followsManualPrimary(replica, promoted, holder *ag.Replica) bool {
 	return promoted.Local.Sequence > holder.Local.Sequence && replica.Local.Sequence >= promoted.Local.Sequence
 }
 
-// isPrimaryDisputed reports whether a recorded manual promotion forbids every election.
+// isPrimaryDisputed reports whether no replica may be elected, because a manually promoted replica and an earlier
+// primary may each have commits that the other lacks.
 func (v *view) isPrimaryDisputed() bool {
 	return v.whyPrimaryIsDisputed().applies()
 }
 
-// whyPrimaryIsDisputed returns why a recorded manual promotion forbids every election, or no refusal. It does so until
-// the promoted replica is proven to have everything that the primaries before it have acknowledged.
+// whyPrimaryIsDisputed returns why no replica may be elected after a manual promotion, or a zero refusal. Elections
+// resume once each manually promoted replica is proven to have every commit of the primaries before it.
 func (v *view) whyPrimaryIsDisputed() refusal {
 	for _, entry := range v.authority.ManualPromotions {
 		promoted := v.snapshot.Find(entry.Replica)
@@ -526,6 +554,7 @@ func (v *view) whyPrimaryIsDisputed() refusal {
 				entry.Replica, target)
 		}
 
+		// The last primary needs no comparison with itself.
 		if entry.Replica == v.authority.LastPrimary {
 			continue
 		}
@@ -538,8 +567,8 @@ func (v *view) whyPrimaryIsDisputed() refusal {
 	return refusal{}
 }
 
-// whyDisputedWithLastPrimary returns why a manually promoted replica is not proven to have everything that the last
-// primary has acknowledged, or no refusal. Each case that returns no refusal is one such proof.
+// whyDisputedWithLastPrimary returns why a manually promoted replica may lack commits of the last primary. It tries
+// several proofs that the replica has them all, and returns a zero refusal as soon as one holds.
 func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualPromotion) refusal {
 	if refused := v.whyNotOnOwnVolume(promoted); refused.applies() {
 		return newRefusal("R12", "%s was promoted manually, and what it has acknowledged may be on it alone: %s",
@@ -547,41 +576,42 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 	}
 
 	lastName := v.authority.LastPrimary
-	last := v.snapshot.Find(lastName)
+	lastPrimary := v.snapshot.Find(lastName)
 
-	// The last primary has died, and its last recorded configuration is one in which the promoted replica was
-	// synchronized (entry.Before).
+	// First proof: the last primary has died, and the replica was synchronized in its last recorded configuration.
 	if v.lastPrimaryIsDead() && entry.SequenceBefore >= v.recordedSequence(lastName) && !entry.OrderIsUnknown {
 		return refusal{}
 	}
 
-	if isPrimary(last) {
+	if isPrimary(lastPrimary) {
 		return newRefusal("R12", "%s was promoted manually beside %s, which is PRIMARY", entry.Replica, lastName)
 	}
 
-	// If the numbers do not show the manual promotion (entry.Unordered), an election could choose the last primary and
-	// discard the promoted replica's commits.
-	lastMayWinElection := v.countsInElection(last) && last.Local.Sequence >= promoted.Local.Sequence
-	if lastMayWinElection && entry.OrderIsUnknown && !lastPrimaryHasFollowed(last, promoted, entry) {
+	// If the sequence numbers do not show the manual promotion, an election could choose the last primary and discard
+	// the promoted replica's commits.
+	lastMayWinElection := v.countsInElection(lastPrimary) && lastPrimary.Local.Sequence >= promoted.Local.Sequence
+	if lastMayWinElection && entry.OrderIsUnknown && !lastPrimaryHasFollowed(lastPrimary, promoted, entry) {
 		return v.refuseUntilChosen(entry.Replica, lastName,
 			"%s was promoted manually beside %s, and their sequence numbers (%d and %d) do not tell which "+
 				"is the later one",
-			entry.Replica, lastName, promoted.Local.Sequence, last.Local.Sequence)
+			entry.Replica, lastName, promoted.Local.Sequence, lastPrimary.Local.Sequence)
 	}
 
+	// Second proof: the last primary had too few other secondaries to commit without the replica.
 	if v.acknowledgedNothingWithout(promoted, lastName, entry) {
 		return refusal{}
 	}
 
 	// The remaining proofs need the last primary's own data.
-	if refused := v.whyNotOnOwnVolume(last); refused.applies() {
+	if refused := v.whyNotOnOwnVolume(lastPrimary); refused.applies() {
 		return newRefusal("R12",
 			"%s was promoted manually beside %s, which must respond first, "+
 				"because it may have continued to write: %s",
 			entry.Replica, lastName, refused.why)
 	}
 
-	if lastPrimaryHasFollowed(last, promoted, entry) || keptConfigurationSince(last, entry) {
+	// The last primary has become the replica's secondary, or has never changed its configuration to commit without it.
+	if lastPrimaryHasFollowed(lastPrimary, promoted, entry) || keptConfigurationSince(lastPrimary, entry) {
 		return refusal{}
 	}
 
@@ -590,9 +620,9 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 		entry.Replica, lastName, v.missingEvidenceText(promoted, lastName))
 }
 
-// targetPromotedBefore returns the name of a replica that the operator had told to become PRIMARY before the manual
-// promotion, and that may have acknowledged commits which the promoted replica lacks, or "". The Lease record does not
-// name such a replica as the last primary yet.
+// targetPromotedBefore returns the name of a replica that may have commits which the manually promoted replica lacks,
+// or "". It checks only the replicas to which the operator had sent FAILOVER before the manual promotion. Such a target
+// may have been primary briefly, without being recorded as the last primary.
 func (v *view) targetPromotedBefore(promoted *ag.Replica, entry ag.ManualPromotion) string {
 	if !isReachable(promoted) {
 		return ""
@@ -610,6 +640,7 @@ func (v *view) targetPromotedBefore(promoted *ag.Replica, entry ag.ManualPromoti
 			continue
 		}
 
+		// The target is cleared only if its log can be compared, and the promoted replica is not behind it.
 		target := v.snapshot.Find(name)
 		if !v.respondsOnOwnVolume(target) || promoted.Behind(target) || positionsAreIncomparable(promoted, target) {
 			return name
@@ -619,43 +650,48 @@ func (v *view) targetPromotedBefore(promoted *ag.Replica, entry ag.ManualPromoti
 	return ""
 }
 
-// acknowledgedNothingWithout reports whether the manually promoted replica is proven to have every commit that
-// oldPrimary has acknowledged. Each commit waits for a required number of secondaries. If fewer than that can have
-// committed with oldPrimary besides the promoted replica, every commit needed the promoted replica.
-func (v *view) acknowledgedNothingWithout(promoted *ag.Replica, oldPrimary string, entry ag.ManualPromotion) bool {
-	required := int(v.authority.CommitRule.RequiredSecondaries)
-	if old := v.snapshot.Find(oldPrimary); isReachable(old) {
-		required = min(required, int(old.Local.RequiredToCommit))
+// acknowledgedNothingWithout reports whether the manually promoted replica is proven to have every commit that the old
+// primary has acknowledged.
+//
+// Each commit waits for a required number of secondaries. If the old primary had fewer than that besides the promoted
+// replica, every commit needed the promoted replica.
+func (v *view) acknowledgedNothingWithout(promoted *ag.Replica, oldPrimaryName string, entry ag.ManualPromotion) bool {
+	requiredSecondaries := int(v.authority.CommitRule.RequiredSecondaries)
+	if oldPrimary := v.snapshot.Find(oldPrimaryName); isReachable(oldPrimary) {
+		requiredSecondaries = min(requiredSecondaries, int(oldPrimary.Local.RequiredToCommit))
 	}
 
-	others := withoutName(withoutName(v.authority.CommitRule.Names(), oldPrimary), promoted.Name)
-	if len(others) < required && v.countsInElection(promoted) {
+	otherReplicas := withoutName(withoutName(v.authority.CommitRule.Names(), oldPrimaryName), promoted.Name)
+	if len(otherReplicas) < requiredSecondaries && v.countsInElection(promoted) {
 		return true // The group has too few other replicas.
 	}
 
-	// The next proof needs the replica's sequence number from before the manual promotion. entry.Before is certainly
-	// such a number only if it is known and the present number is of a later promotion.
+	// There are enough other replicas, so count those that can really have committed with the old primary. That needs a
+	// sequence number that is certainly from before the manual promotion.
 	if entry.SequenceBefore <= 0 || !wasPromotedSince(promoted, entry) {
 		return false
 	}
 
-	return len(v.possibleCommitPartners(promoted, oldPrimary, entry)) < required
+	return len(v.possibleCommitPartners(promoted, oldPrimaryName, entry)) < requiredSecondaries
 }
 
-// wasPromotedSince reports whether the replica's sequence number is from a later promotion than entry.Before.
+// wasPromotedSince reports whether the replica's sequence number shows its manual promotion. Part of the number counts
+// promotions, and that count must have risen since the number in the Lease entry.
 func wasPromotedSince(promoted *ag.Replica, entry ag.ManualPromotion) bool {
 	return promotionCount(promoted.Local.Sequence) > promotionCount(entry.SequenceBefore)
 }
 
-// possibleCommitPartners returns the synchronous replicas with which oldPrimary may have committed while leaving out
-// the manually promoted replica. entry.Before is the last sequence number at which the promoted replica was
-// synchronized. Leaving it out takes a newer configuration, so a partner has a higher number (FG 5.1). A replica whose
-// number cannot be checked counts as a partner too.
-func (v *view) possibleCommitPartners(promoted *ag.Replica, oldPrimary string, entry ag.ManualPromotion) []string {
+// possibleCommitPartners returns the synchronous replicas with which the old primary may have committed without the
+// manually promoted replica.
+//
+// To commit without that replica, the old primary first had to change its configuration (FG 5.1). So a partner has a
+// higher sequence number than the promoted replica had while it was synchronized. A replica whose number cannot be
+// checked counts too.
+func (v *view) possibleCommitPartners(promoted *ag.Replica, oldPrimaryName string, entry ag.ManualPromotion) []string {
 	var partners []string
 
 	for _, name := range v.authority.CommitRule.Names() {
-		if name == oldPrimary || name == promoted.Name {
+		if name == oldPrimaryName || name == promoted.Name {
 			continue
 		}
 
@@ -668,13 +704,13 @@ func (v *view) possibleCommitPartners(promoted *ag.Replica, oldPrimary string, e
 	return partners
 }
 
-// missingEvidenceText names the replicas that might settle the dispute between the promoted replica and the old primary
-// if they responded on their own volumes, as a suffix for a message.
-func (v *view) missingEvidenceText(promoted *ag.Replica, oldPrimary string) string {
+// missingEvidenceText names the other replicas that do not respond with trusted data. They might show whether the old
+// primary has committed without the manually promoted replica. The text is appended to a message.
+func (v *view) missingEvidenceText(promoted *ag.Replica, oldPrimaryName string) string {
 	text := ""
 
 	for _, name := range v.authority.CommitRule.Names() {
-		if name == oldPrimary || name == promoted.Name {
+		if name == oldPrimaryName || name == promoted.Name {
 			continue
 		}
 
@@ -686,20 +722,22 @@ func (v *view) missingEvidenceText(promoted *ag.Replica, oldPrimary string) stri
 	return text
 }
 
-// lastPrimaryHasFollowed reports whether the last primary has become a secondary of the promoted replica. It then has
-// that replica's configuration, and each of its copies is on the recovery fork that began with the manual promotion.
-func lastPrimaryHasFollowed(last, promoted *ag.Replica, entry ag.ManualPromotion) bool {
-	if last.Local.Sequence != promoted.Local.Sequence || len(promoted.Local.Databases) == 0 {
+// lastPrimaryHasFollowed reports whether the last primary has become a secondary of the manually promoted replica. It
+// then has the same sequence number, and each of its databases is on the same recovery fork, the branch of the log that
+// began with the promotion.
+func lastPrimaryHasFollowed(lastPrimary, promoted *ag.Replica, entry ag.ManualPromotion) bool {
+	if lastPrimary.Local.Sequence != promoted.Local.Sequence || len(promoted.Local.Databases) == 0 {
 		return false
 	}
 
+	// Equal numbers prove something only if the number is known to come from the manual promotion.
 	if entry.SequenceBefore <= 0 || !wasPromotedSince(promoted, entry) {
 		return false
 	}
 
 	for _, db := range promoted.Local.Databases {
-		onLast := findDatabase(last.Local.Databases, db.Name)
-		if onLast == nil || db.RecoveryFork == "" || onLast.RecoveryFork != db.RecoveryFork {
+		copyOnLastPrimary := findDatabase(lastPrimary.Local.Databases, db.Name)
+		if copyOnLastPrimary == nil || db.RecoveryFork == "" || copyOnLastPrimary.RecoveryFork != db.RecoveryFork {
 			return false
 		}
 	}
@@ -707,19 +745,20 @@ func lastPrimaryHasFollowed(last, promoted *ag.Replica, entry ag.ManualPromotion
 	return true
 }
 
-// lastPrimaryIsDead reports whether the last primary holds the Lease, its run is proven dead, and no
-// newer run responds.
+// lastPrimaryIsDead reports whether the last primary still holds the Lease, is proven to have stopped, and has not come
+// back.
 func (v *view) lastPrimaryIsDead() bool {
 	return v.authority.Holder.Replica == v.authority.LastPrimary &&
 		v.proofOfDeath(v.authority.Holder) != "" &&
 		!isReachable(v.snapshot.Find(v.authority.LastPrimary))
 }
 
-// manualPromotionIsOpen reports whether a manually promoted replica may still be ahead of the primary. The primary's
-// sequence number must then stay as it is, because the proofs in this file compare it. A replica that no longer has the
-// configuration of its promotion, for example after a rejoin, does not count.
+// manualPromotionIsOpen reports whether any manually promoted replica may still have commits that the primary lacks.
+// The primary's sequence number must not change meanwhile, because it is the evidence that decides between the two.
 func (v *view) manualPromotionIsOpen() bool {
 	for _, entry := range v.authority.ManualPromotions {
+		// A promotion is settled only if its replica responds, is not PRIMARY and is no longer ahead, as after a
+		// rejoin.
 		if promoted := v.snapshot.Find(entry.Replica); !hasOtherRole(promoted) || v.mayBeAheadOfHolder(promoted) {
 			return true
 		}
