@@ -46,7 +46,11 @@ func TestAServerThatIsNotTheReplicaIsNotForced(t *testing.T) {
 			tt.spoil(&r.Local)
 
 			got := v.whyCannotForce(r)
-			if (tt.want == "" && got.applies()) || (tt.want != "" && !strings.Contains(got.why, tt.want)) {
+			if tt.want == "" && got.applies() {
+				t.Errorf("refused with %q, want no refusal", got.why)
+			}
+
+			if tt.want != "" && !strings.Contains(got.why, tt.want) {
 				t.Errorf("refused with %q, want %q", got.why, tt.want)
 			}
 		})

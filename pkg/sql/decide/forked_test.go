@@ -48,10 +48,17 @@ func TestCopiesOfTwoRecoveryForksAreForAPersonToChooseFrom(t *testing.T) {
 
 			in.Snapshot.Replicas[0].Local.Sequence++
 
-			b := newView(in).holdElection(electionOptions{})
-			if (tt.named == "" && b.winner == "") ||
-				(tt.named != "" && (b.winner != "" || !strings.Contains(b.why, tt.named))) {
-				t.Errorf("elected %q: %s", b.winner, b.why)
+			elected := newView(in).holdElection(electionOptions{})
+			if tt.named == "" && elected.winner == "" {
+				t.Errorf("no replica was elected: %s", elected.why)
+			}
+
+			if tt.named != "" && elected.winner != "" {
+				t.Errorf("elected %q, want no winner", elected.winner)
+			}
+
+			if tt.named != "" && !strings.Contains(elected.why, tt.named) {
+				t.Errorf("the reason is %q, want it to contain %q", elected.why, tt.named)
 			}
 		})
 	}
