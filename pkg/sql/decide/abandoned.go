@@ -61,24 +61,32 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 		}
 	}
 
-	switch {
-	case len(unknown) > 0:
+	if len(unknown) == 0 && len(abandoned) == 0 {
+		return false
+	}
+
+	v.blockOnChoiceOfHistory(d, current, abandoned, unknown)
+
+	return true
+}
+
+// blockOnChoiceOfHistory adds the block that asks a person which replica to force, after an earlier forced failover has
+// split the data into two histories. The three lists have the replicas with the current history, with the abandoned
+// one, and with an unknown one. The last two must not both be empty.
+func (v *view) blockOnChoiceOfHistory(d *draft, current, abandoned, unknown []*ag.Replica) {
+	if len(unknown) > 0 {
 		best := v.withLeastLoss(unknown).Name
-		d.addBlock(ag.ReasonAbandonedHistory, "", best,
+		d.addBlock(ag.ReasonAbandonedHistory, noSafetyRule, best,
 			"allowDataLoss forces no replica, because the record of earlier forced failovers was lost, "+
 				"and one may have left %s behind. To continue with its history%s", best, v.forceAdvice(best))
-	case len(abandoned) > 0:
-		d.addBlock(ag.ReasonAbandonedHistory, "", v.withLeastLoss(abandoned).Name,
+	} else {
+		d.addBlock(ag.ReasonAbandonedHistory, noSafetyRule, v.withLeastLoss(abandoned).Name,
 			"allowDataLoss forces no replica, because an earlier forced failover has left two histories. %s. %s",
 			v.historyAdvice("current", current), v.historyAdvice("abandoned", abandoned))
-	default:
-		return false
 	}
 
 	// People see the first block as the reason, so this one goes before the block of the failed election.
 	d.moveBlockToFront(ag.ReasonAbandonedHistory)
-
-	return true
 }
 
 // recordEarlyForce records in the Lease that a person has forced the target to PRIMARY with T-SQL, and reports whether

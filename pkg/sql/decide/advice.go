@@ -119,16 +119,7 @@ func (v *view) ungroupedCopyAdvice(prefix string) string {
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
 
-		var databaseNames []string
-
-		for _, db := range replica.Local.UserDatabases {
-			// A server without the group does not tell which of its databases belonged to it.
-			mayBeOfGroup := findDatabase(replica.Local.Databases, db.Name) != nil || replica.Local.Role == ag.RoleNone
-			if !db.InGroup && mayBeOfGroup {
-				databaseNames = append(databaseNames, db.Name)
-			}
-		}
-
+		databaseNames := copiesOutsideGroup(replica)
 		if len(databaseNames) > 0 && !v.mayHaveOutdatedVolume(replica) {
 			descriptions = append(descriptions,
 				replica.Name+" has a copy of "+humanize.Some(databaseNames, maxNamedDatabases))
@@ -142,6 +133,22 @@ func (v *view) ungroupedCopyAdvice(prefix string) string {
 	return fmt.Sprintf("%sno replica can be forced now, but %s outside the group, which may lack commits. "+
 		"To move the data to a new group: %s",
 		prefix, strings.Join(descriptions, " and "), advice.Explain(ag.ReasonNoSafeCandidate))
+}
+
+// copiesOutsideGroup returns the names of the replica's databases that are not in the group now, but may be copies of
+// the group's databases.
+func copiesOutsideGroup(replica *ag.Replica) []string {
+	var databaseNames []string
+
+	for _, db := range replica.Local.UserDatabases {
+		// A server without the group does not tell which of its databases belonged to it.
+		mayBeOfGroup := findDatabase(replica.Local.Databases, db.Name) != nil || replica.Local.Role == ag.RoleNone
+		if !db.InGroup && mayBeOfGroup {
+			databaseNames = append(databaseNames, db.Name)
+		}
+	}
+
+	return databaseNames
 }
 
 // mostCompleteReplica returns the replica to suggest for a forced failover, or nil if none can be forced. It picks the

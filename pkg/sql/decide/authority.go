@@ -38,7 +38,7 @@ func ruleAuthority(v *view, d *draft) verdict {
 			return claimPass
 		}
 	default:
-		d.addBlock(ag.ReasonAuthorityLost, "R4", "",
+		d.addBlock(ag.ReasonAuthorityLost, "R4", wholeGroup,
 			"%s, and %d replicas report PRIMARY: take one of them offline manually", why, len(primaries))
 
 		return claimPass
@@ -77,7 +77,7 @@ func (v *view) canFenceByWaiting() bool {
 
 // withRecreatedRecord returns the view as it would be after the Lease record was recreated without a holder.
 func (v *view) withRecreatedRecord() *view {
-	return v.withRecord(func(record *ag.Authority) { *record = v.recreatedRecord(nil) })
+	return v.withRecord(func(record *ag.Authority) { *record = v.recreatedRecord(nil /* no holder */) })
 }
 
 // lostRecordAdvice tells a person what to do while the Lease is lost and the named replica does not respond.
@@ -192,20 +192,7 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 		NoWriteLease: v.authority.NoWriteLease,
 	}
 
-	for i := range v.snapshot.Replicas {
-		replica := &v.snapshot.Replicas[i]
-		if replica.Mode != ag.ModeSynchronous || v.wasRemovedBefore(replica, holder) {
-			continue
-		}
-
-		next.CommitRule.Members = append(next.CommitRule.Members, ag.Member{
-			Replica: replica.Name,
-			PVCUID:  replica.Pod.PVCUID,
-		})
-		if holder != nil && replica.Name != holder.Name {
-			next.StaleReplicas = append(next.StaleReplicas, replica.Name)
-		}
-	}
+	v.addSynchronousMembers(&next, holder)
 
 	// The list of replicas that may hold lost commits is gone too. So if there ever was a forced failover, every
 	// replica but the primary is listed.
@@ -220,13 +207,12 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 		return next
 	}
 
-	// No former holder is listed as unfenced, because the only visible PRIMARY is taken to be the last holder. The
-	// operator promotes a replica only after all earlier holders are fenced (R9), and an earlier holder is taken
-	// offline or killed by its own instance manager (R7). So no unreachable replica can still write.
+	// The only visible PRIMARY is taken to be the last holder, so there is no former holder to fence. The operator has
+	// fenced all earlier ones before it promoted this one (R9), and their own instance managers stop them (R7).
 	//
-	// This is not checked, and does not hold if a person has promoted the visible PRIMARY, or if an earlier holder has
-	// stayed PRIMARY. An unreachable later or rival primary then writes until it learns of the new epoch or loses its
-	// failsafe confirmations, and is stale although it may have commits that the new holder lacks.
+	// That assumption is wrong if a person has promoted this replica, or an earlier holder has stayed PRIMARY. An
+	// unreachable rival then writes until it learns of the new epoch or loses its failsafe confirmations. It is marked
+	// stale, although it may have commits that this holder lacks.
 	next.Holder = runOf(holder)
 	next.LastPrimary = holder.Name
 	next.GroupID = holder.Local.GroupID
@@ -234,6 +220,25 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 	next.Notes.UncheckedReplicas = withoutName(next.Notes.UncheckedReplicas, holder.Name)
 
 	return next
+}
+
+// addSynchronousMembers enters the synchronous replicas and their present volumes in the commit rule of a recreated
+// Lease record. If a replica is PRIMARY (the holder), all others become stale until they have caught up with it.
+func (v *view) addSynchronousMembers(next *ag.Authority, holder *ag.Replica) {
+	for i := range v.snapshot.Replicas {
+		replica := &v.snapshot.Replicas[i]
+		if replica.Mode != ag.ModeSynchronous || v.wasRemovedBefore(replica, holder) {
+			continue
+		}
+
+		next.CommitRule.Members = append(next.CommitRule.Members, ag.Member{
+			Replica: replica.Name,
+			PVCUID:  replica.Pod.PVCUID,
+		})
+		if holder != nil && replica.Name != holder.Name {
+			next.StaleReplicas = append(next.StaleReplicas, replica.Name)
+		}
+	}
 }
 
 // highestEpochAndRuleSeen returns the highest epoch and the highest version number of the commit rule that the Lease,

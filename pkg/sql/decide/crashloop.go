@@ -81,7 +81,7 @@ func (v *view) awaitRestart(d *draft, cause string, remaining time.Duration) ver
 
 	elected := v.holdElection(electionOptions{prefer: holder})
 	if elected.winner == holder {
-		return v.startFailover(d, elected, ag.OperationFailover, cause, nil)
+		return v.startFailover(d, elected, ag.OperationFailover, cause, nil /* no request */)
 	}
 
 	if elected.winner == "" {
@@ -90,7 +90,7 @@ func (v *view) awaitRestart(d *draft, cause string, remaining time.Duration) ver
 		failoverHint = "" // No other replica can take over either.
 	}
 
-	d.addBlock(ag.ReasonCrashLoopDelay, "", holder,
+	d.addBlock(ag.ReasonCrashLoopDelay, noSafetyRule, holder,
 		"it crashed within %s after its promotion, and has until %s to restart and take its role again "+
 			"(crashLoopDelaySeconds)%s",
 		humanize.Duration(v.policy.MinTimeBetweenFailovers), humanize.RFC3339(v.now.Add(remaining)), failoverHint)

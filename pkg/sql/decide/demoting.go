@@ -102,14 +102,7 @@ func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target
 		obstacle = v.whyTargetIsIncomplete(target, oldPrimary)
 		if obstacle != "" && !v.allReadAfterDemotion() {
 			// The target may only seem to lack commits, because it was read before the old primary went offline.
-			// Remember when the old primary was first seen offline, and compare again in a later pass.
-			if d.nextWatch.OldPrimaryOfflineSince == 0 {
-				d.nextWatch.OldPrimaryOfflineSince = v.input.Clock.Ended
-			}
-
-			d.checkAgainSoon("%s and %s to be compared once more", oldPrimary.Name, target.Name)
-
-			return claimPass
+			return v.compareAgainLater(d, oldPrimary, target)
 		}
 	}
 
@@ -133,6 +126,18 @@ func (v *view) completeSwitchover(d *draft, op *ag.Operation, oldPrimary, target
 	}
 
 	return v.promoteSwitchoverTarget(d, op, oldPrimary, target)
+}
+
+// compareAgainLater postpones a switchover's comparison of the old primary and the target to another pass. It remembers
+// when the old primary was first seen offline, so that this later pass can tell that its readings are newer.
+func (v *view) compareAgainLater(d *draft, oldPrimary, target *ag.Replica) verdict {
+	if d.nextWatch.OldPrimaryOfflineSince == 0 {
+		d.nextWatch.OldPrimaryOfflineSince = v.input.Clock.Ended
+	}
+
+	d.checkAgainSoon("%s and %s to be compared once more", oldPrimary.Name, target.Name)
+
+	return claimPass
 }
 
 // abortSwitchover ends a switchover whose target cannot take over, by promoting the old primary again. That primary is
@@ -177,11 +182,15 @@ func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, t
 		oldPrimary.Name, target.Name, target.Local.Sequence, target.Name)
 	next.Operation.SequenceBefore = v.sequenceBeforePromotion(op, target)
 
-	const reliesOnLastPrimary, force, lossless = false, false, true
+	const (
+		targetSealSuffices = false
+		force              = false
+		lossless           = true
+	)
 
 	// The order matters. The Lease is written only if enough instance managers accept the seal (R22), and FAILOVER is
 	// sent only if the Lease was written.
-	d.addAction(v.sealManagers(target, next.Epoch, reliesOnLastPrimary))
+	d.addAction(v.sealManagers(target, next.Epoch, targetSealSuffices))
 	d.addAction(ag.Swap{Next: next, Why: oldPrimary.Name + " is offline and " + target.Name + " has every commit"})
 	d.addAction(v.failoverStatement(target, next.Epoch, force, lossless))
 	d.addEvent(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", target.Name, next.Epoch)
@@ -225,13 +234,17 @@ func (v *view) canWinAutomatically(replica *ag.Replica) bool {
 // whyCannotWinAutomatically returns why the operator may not promote this replica without a person's request, or a zero
 // refusal.
 func (v *view) whyCannotWinAutomatically(replica *ag.Replica) refusal {
-	return v.whyCannotWin(replica, false)
+	const requestedByPerson = false
+
+	return v.whyCannotWin(replica, requestedByPerson)
 }
 
 // whyCannotWinOnRequest returns why this replica may not be promoted even if a person requests it, or a zero refusal.
 // Unlike the operator, a person may choose a replica with failoverMode Manual.
 func (v *view) whyCannotWinOnRequest(replica *ag.Replica) refusal {
-	return v.whyCannotWin(replica, true)
+	const requestedByPerson = true
+
+	return v.whyCannotWin(replica, requestedByPerson)
 }
 
 // changeTarget records another target for a switchover in progress. The next pass checks that the new target has every
@@ -262,11 +275,11 @@ func (v *view) continueAsFailover(d *draft, op *ag.Operation, target *ag.Replica
 	next := v.grantLease(grantOptions{to: target, previousEndedBy: ag.ProofDemoted, planned: true})
 	next.Operation = v.withStep(op, ag.PhaseFencing, "%s nominated; an earlier holder is not fenced yet", target.Name)
 
-	const reliesOnLastPrimary = false
+	const targetSealSuffices = false
 
 	// The instance managers must agree to stop confirming earlier holders (the seal, R22) before the Lease record
 	// changes.
-	d.addAction(v.sealManagers(target, next.Epoch, reliesOnLastPrimary))
+	d.addAction(v.sealManagers(target, next.Epoch, targetSealSuffices))
 	d.addAction(ag.Swap{Next: next, Why: target.Name + " nominated; an earlier holder is not fenced yet"})
 	d.checkAgainSoon("the fence")
 

@@ -9,6 +9,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
+const (
+	// noSafetyRule is the rule of a block that none of the safety rules causes.
+	noSafetyRule ag.Rule = ""
+	// wholeGroup takes the place of a replica's name in a block or finding that is about the group.
+	wholeGroup = ""
+)
+
 // draft collects the decision while the rules run.
 type draft struct {
 	view *view
@@ -61,7 +68,7 @@ func (d *draft) addAction(action ag.Action) bool {
 	// A seal asks the instance managers to stop confirming the old primary. With too few of them it is bound to fail.
 	// The action is still added, and a block tells people why the failover does not proceed.
 	if seal, isSeal := action.(ag.Seal); isSeal && len(seal.Replicas) < seal.Need {
-		d.addBlock(ag.ReasonManagersNotSealed, "R22", "",
+		d.addBlock(ag.ReasonManagersNotSealed, "R22", wholeGroup,
 			"%d instance managers must agree to a failover, and only that of %s responds",
 			seal.Need, strings.Join(seal.Replicas, " and "))
 	}
@@ -90,7 +97,8 @@ func (d *draft) setLabel(replica string, role ag.Role) {
 	d.addAction(ag.SetRoleLabel{Replica: replica, Role: role})
 }
 
-// addBlock records why the operator does not act, unless the decision has the same block already.
+// addBlock records why the operator does not act, unless the decision has the same block already. reason is a code for
+// the status, and rule is the safety rule behind the block.
 func (d *draft) addBlock(reason string, rule ag.Rule, replica, format string, args ...any) {
 	block := ag.Block{Reason: reason, Rule: rule, Replica: replica, Message: fmt.Sprintf(format, args...)}
 	if !slices.Contains(d.result.Blocks, block) {
@@ -112,7 +120,7 @@ func (d *draft) hasBlock(reason string) bool {
 	return slices.ContainsFunc(d.result.Blocks, func(b ag.Block) bool { return b.Reason == reason })
 }
 
-// reportFinding adds an observation about a replica, or about the group if replica is "".
+// reportFinding adds an observation for people. It is about the named replica, or about the group if the name is empty.
 func (d *draft) reportFinding(replica string, symptom ag.Symptom, format string, args ...any) {
 	d.addFinding(ag.Finding{Replica: replica, Symptom: symptom, Message: fmt.Sprintf(format, args...)})
 }

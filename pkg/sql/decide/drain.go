@@ -70,7 +70,15 @@ func ruleDrain(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
-	// A target exists. Pause first, because its node may be cordoned next, or the last attempt has just failed.
+	return v.switchOverAfterDrainPause(d, primary, target)
+}
+
+// switchOverAfterDrainPause starts the switchover away from a draining node, once the right moment has come. It first
+// pauses, because the target's node may be cordoned next or an attempt has just failed. While it waits,
+// result.PrimaryStays tells people why.
+func (v *view) switchOverAfterDrainPause(d *draft, primary *ag.Replica, target string) verdict {
+	drain := &d.nextWatch.Drain // Changes through this pointer are kept for the next pass.
+
 	pause, whyItPauses := v.drainPause(primary, drain.Attempts)
 	if remaining := pause - v.timeSince(drain.Since); remaining > 0 {
 		d.result.PrimaryStays = whyItPauses
@@ -88,7 +96,8 @@ func ruleDrain(v *view, d *draft) verdict {
 	drain.Since = v.input.Clock.Ended
 	drain.Attempts++
 
-	return v.startSwitchover(d, ag.OperationSwitchover, target, drainCause(primary), v.policy.MaxSwitchoverDelay, nil)
+	return v.startSwitchover(d, ag.OperationSwitchover, target, drainCause(primary),
+		v.policy.MaxSwitchoverDelay, nil /* no request */)
 }
 
 // drainPause returns how long a primary on a draining node waits before it switches over, and the reason to show to
@@ -245,6 +254,16 @@ func (v *view) whySwitchoverMustWait(primary, target *ag.Replica) string {
 		return target.Name + " has not received the newest configuration yet"
 	}
 
+	if why := v.whyReplicaIsBusy(); why != "" {
+		return why
+	}
+
+	return v.whyDatabasesAreBusy(primary, target)
+}
+
+// whyReplicaIsBusy names a secondary that makes this a bad moment for a switchover, because it is being seeded, is
+// reverting a database or is stopping. It returns "" if there is none.
+func (v *view) whyReplicaIsBusy() string {
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
 		if replica.SeenByPrimary == nil {
@@ -261,6 +280,13 @@ func (v *view) whySwitchoverMustWait(primary, target *ag.Replica) string {
 		}
 	}
 
+	return ""
+}
+
+// whyDatabasesAreBusy names work on the primary that a switchover would interrupt, or returns "". That is a database
+// that is joining the group or being restored, or a step of the setup. The primary must have a report on the target
+// (SeenByPrimary).
+func (v *view) whyDatabasesAreBusy(primary, target *ag.Replica) string {
 	for _, db := range primary.Local.Databases {
 		if findDatabase(target.SeenByPrimary.Databases, db.Name) == nil {
 			return "database " + db.Name + " is joining the group"

@@ -73,53 +73,73 @@ func (e *elector) chooseWinner() {
 	witness, witnessRefusal := e.view.countedWitness()
 	e.result.quorum, e.result.hasQuorum = e.view.checkQuorum(len(counted), witnessRefusal.isNone())
 
-	highest := maxSequence(counted)
+	highestSequence := maxSequence(counted)
 	if witness != nil && witnessRefusal.isNone() {
-		highest = max(highest, witness.Local.Sequence)
+		highestSequence = max(highestSequence, witness.Local.Sequence)
 	}
 
 	// The first way needs a quorum.
-	candidates := e.eligibleCandidates(counted, highest)
+	candidates := e.eligibleCandidates(counted, highestSequence)
 	if e.result.hasQuorum && !e.options.onlyLastPrimary {
-		e.result.winner = e.bestCandidate(candidates, nil)
+		e.result.winner = e.bestCandidate(candidates, nil /* no last primary */)
 	}
 
 	// The second way needs the last primary.
-	last := e.view.lastPrimaryOnOwnVolume(e.options)
-	if e.options.onlyLastPrimary && last != nil && !e.view.isOnlyPossiblePrimary(last.Name) {
-		last = nil
+	if lastPrimary := e.reliableLastPrimary(); e.result.winner == "" && lastPrimary != nil {
+		candidates = e.electByLastPrimary(counted, lastPrimary)
 	}
 
-	if e.result.winner == "" && last != nil {
-		e.result.hasQuorum = true // The last primary has every commit, so it takes the place of a quorum.
-		e.result.reliesOnLastPrimary = true
-
-		candidates = e.replicasWithAllCommitsOf(counted, last)
-		if e.options.onlyLastPrimary {
-			candidates = slices.DeleteFunc(candidates, func(r *ag.Replica) bool { return r.Name != last.Name })
-		}
-
-		e.result.winner = e.bestCandidate(candidates, last)
-	}
-
-	// After a manual promotion, two replicas may each have commits that the other lacks. Neither way is safe then, so
-	// any winner is withdrawn.
-	if refused := e.view.whyPersonMustChoose(nil); refused.applies() {
-		if len(refused.forceTargets) == 0 && !e.options.primaryIsLive {
-			refused.why += "; bring back the replica that is missing" + e.view.lastResortAdvice()
-		}
-
-		e.result.winner = ""
-		e.result.reason = ag.ReasonTwoPrimaries
-		e.result.rule = refused.rule
-		e.result.why = refused.why
-
+	// After a manual promotion, two replicas may each have commits that the other lacks. Neither way is safe then.
+	if refused := e.view.whyPersonMustChoose(nil /* no primary is seen */); refused.applies() {
+		e.withdrawWinner(refused)
 		return
 	}
 
 	if e.result.winner == "" {
-		e.explainNoWinner(len(candidates), highest, witness, witnessRefusal)
+		e.explainNoWinner(len(candidates), highestSequence, witness, witnessRefusal)
 	}
+}
+
+// reliableLastPrimary returns the last primary if this election may rely on it instead of a quorum, or nil.
+func (e *elector) reliableLastPrimary() *ag.Replica {
+	lastPrimary := e.view.lastPrimaryOnOwnVolume(e.options)
+
+	// An election that may only promote the last primary again cannot do so once another replica was sent FAILOVER.
+	if e.options.onlyLastPrimary && lastPrimary != nil && !e.view.isOnlyPossiblePrimary(lastPrimary.Name) {
+		return nil
+	}
+
+	return lastPrimary
+}
+
+// electByLastPrimary holds the election without a quorum. The last primary has every commit, so it or any replica that
+// equals it may win. The function stores the winner in the result, and returns the candidates.
+func (e *elector) electByLastPrimary(countedReplicas []*ag.Replica, lastPrimary *ag.Replica) []*ag.Replica {
+	e.result.hasQuorum = true // The last primary takes the place of a quorum.
+	e.result.reliesOnLastPrimary = true
+
+	candidates := e.replicasWithAllCommitsOf(countedReplicas, lastPrimary)
+	if e.options.onlyLastPrimary {
+		candidates = slices.DeleteFunc(candidates, func(r *ag.Replica) bool { return r.Name != lastPrimary.Name })
+	}
+
+	e.result.winner = e.bestCandidate(candidates, lastPrimary)
+
+	return candidates
+}
+
+// withdrawWinner leaves the election without a winner, because a person must choose between two replicas that have both
+// been primary. The refusal has the explanation.
+func (e *elector) withdrawWinner(refused refusal) {
+	// If the explanation offers no replica to force, add other advice.
+	if len(refused.forceTargets) == 0 && !e.options.primaryIsLive {
+		refused.why += "; bring back the replica that is missing" + e.view.lastResortAdvice()
+	}
+
+	e.result.winner = ""
+	e.result.reason = ag.ReasonTwoPrimaries
+	e.result.rule = refused.rule
+	e.result.why = refused.why
 }
 
 // countReplicas returns the synchronous replicas that count in the election, because they respond with trusted data. It
@@ -291,15 +311,9 @@ func (e *elector) eligibleCandidates(countedReplicas []*ag.Replica, highestSeque
 			continue
 		}
 
-		// The highest sequence number is not enough: the newest configuration may be the very one that marks this
-		// replica as not synchronized. Such a replica is refused if too few replicas with data respond to compare it
-		// with, or if the comparison shows that the primary may have committed without it.
-		if notFailoverReadyDatabase(replica) != "" && e.result.hasQuorum {
-			quorumNeedsWitness := len(countedReplicas) < e.view.authority.CommitRule.ResponsesNeeded()
-			if quorumNeedsWitness || (!e.options.primaryIsLive && e.view.isLeftOut(replica, countedReplicas)) {
-				e.result.addRefusal(replica.Name, refuseNotFailoverReady(replica))
-				continue
-			}
+		if e.mayHaveBeenLeftOut(replica, countedReplicas) {
+			e.result.addRefusal(replica.Name, refuseNotFailoverReady(replica))
+			continue
 		}
 
 		if ahead := e.ineligibleReplicaAhead(replica, countedReplicas); ahead != nil {
@@ -315,6 +329,23 @@ func (e *elector) eligibleCandidates(countedReplicas []*ag.Replica, highestSeque
 	}
 
 	return candidates
+}
+
+// mayHaveBeenLeftOut reports whether a replica may lack commits although it has the highest sequence number. The newest
+// configuration may be the very one that marks it as not synchronized.
+//
+// Such a replica is suspect if too few replicas with data respond to compare it with, or if the comparison suggests
+// that the primary has committed without it.
+func (e *elector) mayHaveBeenLeftOut(replica *ag.Replica, countedReplicas []*ag.Replica) bool {
+	isMarkedSynchronized := notFailoverReadyDatabase(replica) == ""
+	// Without a quorum the replica cannot win this way, so it needs no check.
+	if isMarkedSynchronized || !e.result.hasQuorum {
+		return false
+	}
+
+	quorumNeedsWitness := len(countedReplicas) < e.view.authority.CommitRule.ResponsesNeeded()
+
+	return quorumNeedsWitness || (!e.options.primaryIsLive && e.view.isLeftOut(replica, countedReplicas))
 }
 
 // ineligibleReplicaAhead returns a replica that has more transaction log than the candidate but may not be promoted

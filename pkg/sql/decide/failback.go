@@ -41,7 +41,7 @@ func ruleFailback(v *view, d *draft) verdict {
 	}
 
 	return v.startSwitchover(d, ag.OperationSwitchover, target, target+" is the preferred primary",
-		v.policy.MaxSwitchoverDelay, nil)
+		v.policy.MaxSwitchoverDelay, nil /* no request */)
 }
 
 // morePreferredReplica returns the first of the preferred primaries that ranks above the current primary and can take

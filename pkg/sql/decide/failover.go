@@ -164,7 +164,7 @@ func (v *view) repeatElection(op *ag.Operation, failedTarget string) election {
 // the allowDataLoss policy forces one.
 func (v *view) continueWithoutWinner(d *draft, op *ag.Operation, elected election) verdict {
 	if request := v.forceRequestedMeanwhile(op); request != nil {
-		return v.startRequestedForce(d, request, nil)
+		return v.startRequestedForce(d, request, nil /* no primary */)
 	}
 
 	// Automatic failover is off, and the last primary cannot be promoted again.
@@ -204,7 +204,7 @@ func (v *view) fenceAndPromote(d *draft, op *ag.Operation, elected election, fen
 
 		// All replicas that respond have promised, and they are too few.
 		if request := v.forceRequestedMeanwhile(op); request != nil {
-			return v.startRequestedForce(d, request, nil)
+			return v.startRequestedForce(d, request, nil /* no primary */)
 		}
 	}
 
@@ -215,7 +215,7 @@ func (v *view) fenceAndPromote(d *draft, op *ag.Operation, elected election, fen
 	}
 
 	if !promises.areSufficient {
-		d.addBlock(ag.ReasonPromiseMissing, "R11", "",
+		d.addBlock(ag.ReasonPromiseMissing, "R11", wholeGroup,
 			"%s; bring back the others; if that is not possible, force a failover%s",
 			promises.why, v.forceAdvice(nominee.Name))
 
@@ -522,7 +522,7 @@ func (v *view) sendPromotion(
 ) verdict {
 	if why := v.whySealsAreMissing(target, v.authority.Epoch, targetSealSuffices); why != "" {
 		d.addAction(v.sealManagers(target, v.authority.Epoch, targetSealSuffices))
-		d.addBlock(ag.ReasonManagersNotSealed, "R22", "", "%s", why)
+		d.addBlock(ag.ReasonManagersNotSealed, "R22", wholeGroup, "%s", why)
 
 		return claimPass
 	}
@@ -607,7 +607,7 @@ func fencedText(fences []fence) string {
 // blockOnElection tells people why an election has no winner. It adds a block for the group, and a finding for each
 // replica that was refused.
 func blockOnElection(d *draft, elected election) {
-	d.addBlock(elected.reason, elected.rule, "", "%s", elected.why)
+	d.addBlock(elected.reason, elected.rule, wholeGroup, "%s", elected.why)
 
 	for _, refused := range elected.refusals {
 		d.reportFinding(refused.replica, ag.SymptomNone, "%s: %s", refused.rule, refused.why)

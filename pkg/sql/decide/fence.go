@@ -36,12 +36,14 @@ func (v *view) proofOfDeath(run ag.Run) string {
 		container := replica.Pod.Container
 		manager := replica.Manager
 
+		containerHasExited := run.ContainerID != "" &&
+			container.TerminatedID == run.ContainerID &&
+			container.TerminatedReason != statusUnknown
+
 		switch {
 		case manager.Reach == ag.ReachOK && manager.Nonce == run.Nonce:
 			return "" // The run itself responds, which outweighs any status of its pod or node.
-		case run.ContainerID != "" &&
-			container.TerminatedID == run.ContainerID &&
-			container.TerminatedReason != statusUnknown:
+		case containerHasExited:
 			cause := cmp.Or(container.TerminatedReason, fmt.Sprintf("exit code %d", container.ExitCode))
 			return "its container has ended (" + cause + ")"
 		// The first case did not match, so this is a newer run in the same pod, and it has the lock.

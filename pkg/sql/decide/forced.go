@@ -113,7 +113,7 @@ func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) v
 		return claimPass
 	}
 
-	return v.startForced(d, target, cause, nil)
+	return v.startForced(d, target, cause, nil /* no request */)
 }
 
 // continueForcedFencing takes the next step in the fencing phase of a forced failover. It promotes the target once no
@@ -198,7 +198,7 @@ func (v *view) forceByPolicy(d *draft) bool {
 	cause := "allowDataLoss: no replica could be promoted without data loss for " +
 		humanize.Duration(v.policy.ForceAfter)
 
-	v.startForced(d, target, cause, nil)
+	v.startForced(d, target, cause, nil /* no request */)
 
 	return true
 }
@@ -220,7 +220,7 @@ func (v *view) chooseReplicaToForce(d *draft) *ag.Replica {
 		}
 
 		if why := v.whyLossExceedsLimit(replica); why != "" {
-			d.addBlock(ag.ReasonDataLossNotBounded, "", replica.Name, "it is not forced: %s", why)
+			d.addBlock(ag.ReasonDataLossNotBounded, noSafetyRule, replica.Name, "it is not forced: %s", why)
 			continue
 		}
 

@@ -8,12 +8,13 @@ func ruleGate(v *view, d *draft) verdict {
 	switch {
 	case v.policy.Paused:
 		d.stopped = true
-		d.addBlock(ag.ReasonPaused, "", "", "the group is paused: nothing is done until it is resumed")
+		d.addBlock(ag.ReasonPaused, noSafetyRule, wholeGroup,
+			"the group is paused: nothing is done until it is resumed")
 
 		return claimPass
 	case !v.policy.Initialized:
 		d.stopped = true
-		d.reportFinding("", ag.SymptomNone, notCreated)
+		d.reportFinding(wholeGroup, ag.SymptomNone, notCreated)
 
 		return claimPass
 	}

@@ -29,7 +29,7 @@ func ruleHandover(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
-	return v.startSwitchover(d, ag.OperationHandover, target, why, timeLimit, nil)
+	return v.startSwitchover(d, ag.OperationHandover, target, why, timeLimit, nil /* no request */)
 }
 
 // whyPrimaryIsStopping returns why the primary is about to stop and should hand over its role, or "". It also returns

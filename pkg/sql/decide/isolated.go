@@ -58,6 +58,13 @@ func ruleIsolated(v *view, d *draft) verdict {
 			"before "+pauseEnds+", ten minutes after the last failover for this reason")
 	}
 
+	return v.replaceIsolatedPrimary(d, primary, elected)
+}
+
+// replaceIsolatedPrimary moves the role away from a primary that is cut off from its secondaries. It fails over to the
+// winner of the election, which was held without that primary. If there is no winner, it tries a switchover, and
+// otherwise reports why the primary stays.
+func (v *view) replaceIsolatedPrimary(d *draft, primary *ag.Replica, elected election) verdict {
 	cause := fmt.Sprintf("%s is cut off from its secondaries (port %s) and cannot commit",
 		primary.Name, v.policy.EndpointPort())
 
@@ -66,7 +73,7 @@ func ruleIsolated(v *view, d *draft) verdict {
 
 		d.nextMemory.IsolatedAt = v.now
 
-		return v.nominateWinner(d, elected, ag.OperationFailover, cause, nil, forMissedRenewals)
+		return v.nominateWinner(d, elected, ag.OperationFailover, cause, nil /* no request */, forMissedRenewals)
 	}
 
 	// No replica has won, which can happen if commits waited for no secondary. Only a comparison with the primary
@@ -74,7 +81,9 @@ func ruleIsolated(v *view, d *draft) verdict {
 	// offline (R20).
 	if target := v.secondaryEqualToPrimary(primary); target != nil {
 		d.nextMemory.IsolatedAt = v.now
-		return v.startSwitchover(d, ag.OperationHandover, target.Name, cause, v.policy.MaxSwitchoverDelay, nil)
+
+		return v.startSwitchover(d, ag.OperationHandover, target.Name, cause,
+			v.policy.MaxSwitchoverDelay, nil /* no request */)
 	}
 
 	return v.explainNoFailover(d, primary, "because no other replica is proven to have every commit")
@@ -101,7 +110,7 @@ func (v *view) secondaryEqualToPrimary(primary *ag.Replica) *ag.Replica {
 
 // explainNoFailover adds a block that tells people why an isolated primary is not replaced.
 func (v *view) explainNoFailover(d *draft, primary *ag.Replica, why string) verdict {
-	d.addBlock(ag.ReasonCommitsWait, "", primary.Name,
+	d.addBlock(ag.ReasonCommitsWait, noSafetyRule, primary.Name,
 		commitsBlockedPrefix+"it is cut off from its secondaries, and %s %s. %s",
 		advice.NotReplaced, why, checkNetworkAdvice(v.policy))
 
@@ -112,37 +121,45 @@ func (v *view) explainNoFailover(d *draft, primary *ag.Replica, why string) verd
 // commit. A holder that responds reports that itself. For an unreachable holder, the instance managers of the voters
 // must report it.
 func (v *view) holderIsIsolated(holder *ag.Replica) bool {
-	voters := v.votingReplicas()
+	if v.holderState() == holderUnreachable {
+		return v.votersReportIsolation(holder)
+	}
 
-	disconnected := 0 // as the holder reports it
-	cutOff := 0       // as the voters' own instance managers report it
+	voters := v.votingReplicas()
+	disconnected := 0
 
 	for _, voter := range voters {
 		if voter.Name != holder.Name && voter.SeenByPrimary != nil && !voter.SeenByPrimary.Connected {
 			disconnected++
 		}
+	}
 
+	lacksMajority := len(voters)-disconnected <= len(voters)/2
+	waitsForQuorum := holder.Local.CommitPendingFor > 0
+
+	return v.confirmedPrimary() != nil && waitsForQuorum && lacksMajority
+}
+
+// votersReportIsolation reports whether an unreachable holder of the Lease should be replaced as isolated. It must
+// still renew the Lease, while the instance managers of a majority of the voters say that they are cut off from it.
+func (v *view) votersReportIsolation(holder *ag.Replica) bool {
+	voters := v.votingReplicas()
+	cutOff := 0
+
+	for _, voter := range voters {
 		if voter.Manager.CutOffFrom == holder.Name {
 			cutOff++
 		}
 	}
 
-	if v.holderState() == holderUnreachable {
-		// The operator cannot ask the holder, so the other instance managers must report the cut. Counted is 1 while
-		// the holder's last renewal of the Lease is recent, and grows when it stops renewing.
-		stillRenews := v.watchSoFar.Reads.Counted == 1
+	// Each renewal of the Lease resets this count of readings to 1. It grows when the holder stops renewing.
+	stillRenews := v.watchSoFar.Reads.Counted == 1
 
-		// Only the expiry of SQL Server's write lease can stop an unreachable primary. And the cut blocks commits only
-		// if they wait for a secondary (K > 0).
-		canBeReplaced := !v.authority.NoWriteLease && v.authority.CommitRule.RequiredSecondaries > 0
+	// Only the expiry of a write lease can stop an unreachable primary. And the cut blocks commits only if they wait
+	// for a secondary.
+	canBeReplaced := !v.authority.NoWriteLease && v.authority.CommitRule.RequiredSecondaries > 0
 
-		return stillRenews && canBeReplaced && cutOff > len(voters)/2
-	}
-
-	// A primary that responds reports the cut itself, and that it waits for a quorum.
-	lacksMajority := len(voters)-disconnected <= len(voters)/2
-
-	return v.confirmedPrimary() != nil && holder.Local.CommitPendingFor > 0 && lacksMajority
+	return stillRenews && canBeReplaced && cutOff > len(voters)/2
 }
 
 // successorsReachMajority reports whether every possible successor of an isolated primary can reach a majority of the

@@ -63,18 +63,7 @@ func (v *view) updateRecordedPrimary(update *leaseUpdate, primary *ag.Replica) {
 		update.addChange(primary.Name + " is the last primary")
 	}
 
-	// With these two IDs, an exit of the container or a reboot of the node proves that the primary has stopped (R8).
-	if run := runOf(primary); next.Holder.IsSameRun(run) {
-		if next.Holder.ContainerID == "" && run.ContainerID != "" {
-			next.Holder.ContainerID = run.ContainerID
-			update.addChange("its container")
-		}
-
-		if next.Holder.BootID != run.BootID && run.BootID != "" {
-			next.Holder.BootID = run.BootID
-			update.addChange("the boot of its node")
-		}
-	}
+	update.completeHolderIDs(runOf(primary))
 
 	if next.GroupID == "" && primary.Local.GroupID != "" {
 		next.GroupID = primary.Local.GroupID
@@ -85,6 +74,25 @@ func (v *view) updateRecordedPrimary(update *leaseUpdate, primary *ag.Replica) {
 	if next.NoWriteLease != noWriteLease && v.policy.IsClusterTypeExternal {
 		next.NoWriteLease = noWriteLease
 		update.addChange("write lease")
+	}
+}
+
+// completeHolderIDs stores the IDs of the holder's container and of its node's boot in the next Lease record, once the
+// observed run shows them. With these IDs, an exit of the container or a reboot of the node proves that the primary has
+// stopped (R8).
+func (u *leaseUpdate) completeHolderIDs(observedRun ag.Run) {
+	if !u.next.Holder.IsSameRun(observedRun) {
+		return
+	}
+
+	if u.next.Holder.ContainerID == "" && observedRun.ContainerID != "" {
+		u.next.Holder.ContainerID = observedRun.ContainerID
+		u.addChange("its container")
+	}
+
+	if u.next.Holder.BootID != observedRun.BootID && observedRun.BootID != "" {
+		u.next.Holder.BootID = observedRun.BootID
+		u.addChange("the boot of its node")
 	}
 }
 

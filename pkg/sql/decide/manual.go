@@ -58,18 +58,8 @@ func (v *view) hasUnrecordedPromotion(replica *ag.Replica) bool {
 	// Part of a sequence number counts promotions, so a higher count than the holder has is the usual sign.
 	isOfLaterPromotion := promotionCount(replica.Local.Sequence) > promotionCount(holderSequence)
 
-	// A stale replica may have been primary earlier, which would explain its role or its number. So it needs two of
-	// three signs: it is PRIMARY, its number is of a later promotion, and the primary marks it as synchronized.
 	if slices.Contains(v.authority.StaleReplicas, replica.Name) {
-		if v.hasAbandonedPromotion(replica.Name) {
-			return false
-		}
-
-		if isPrimary(replica) && isOfLaterPromotion {
-			return true
-		}
-
-		return v.isMarkedSynchronized(replica) && (isPrimary(replica) || isOfLaterPromotion)
+		return v.staleReplicaLooksPromoted(replica, isOfLaterPromotion)
 	}
 
 	if isOfLaterPromotion {
@@ -84,6 +74,24 @@ func (v *view) hasUnrecordedPromotion(replica *ag.Replica) bool {
 	claimsPrimaryRole := isPrimary(replica) || replica.IsPrimaryInOwnConfiguration()
 
 	return hasSameCount && hasRisen && claimsPrimaryRole
+}
+
+// staleReplicaLooksPromoted reports whether a person seems to have promoted a stale replica. Such a replica may have
+// been primary earlier, so one sign is not enough.
+//
+// It needs two of these three: it is PRIMARY, its sequence number is from a later promotion than the Lease holder's
+// (isOfLaterPromotion), and the primary marks it as synchronized.
+func (v *view) staleReplicaLooksPromoted(replica *ag.Replica, isOfLaterPromotion bool) bool {
+	// The signs may be the late effect of the operator's own FAILOVER.
+	if v.hasAbandonedPromotion(replica.Name) {
+		return false
+	}
+
+	if isPrimary(replica) && isOfLaterPromotion {
+		return true
+	}
+
+	return v.isMarkedSynchronized(replica) && (isPrimary(replica) || isOfLaterPromotion)
 }
 
 // isMarkedSynchronized reports whether the primary's configuration marks every database on this replica as synchronized
@@ -120,7 +128,7 @@ func (v *view) handleManualPrimaries(d *draft, primariesWithoutLease []*ag.Repli
 
 	promoted := primariesWithoutLease[index]
 	if len(primariesWithoutLease) > 1 {
-		d.addBlock(ag.ReasonTwoPrimaries, "", promoted.Name,
+		d.addBlock(ag.ReasonTwoPrimaries, noSafetyRule, promoted.Name,
 			"%d replicas report PRIMARY without the Lease, one of them in a later promotion: "+
 				"take the wrong one offline manually", len(primariesWithoutLease))
 
@@ -268,9 +276,14 @@ func (v *view) findEndedManualPromotion() *ag.Replica {
 		return suspects[0]
 	}
 
-	// It is not known which suspect was promoted. One of them can stand for it if two things hold: the primary marks
-	// all of them as synchronized, and no replica outside the list can have been promoted. A suspect that is behind no
-	// other one then has every commit.
+	return v.suspectWithAllCommits(suspects)
+}
+
+// suspectWithAllCommits picks a replica to treat as manually promoted, when it is unknown which of several suspects
+// was. It returns one that is behind none of the others, and so has every commit.
+//
+// The result is nil unless the primary marks all suspects as synchronized, and no other replica can have been promoted.
+func (v *view) suspectWithAllCommits(suspects []*ag.Replica) *ag.Replica {
 	anyIsUnmarked := slices.ContainsFunc(suspects, func(r *ag.Replica) bool { return !v.isMarkedSynchronized(r) })
 	if anyIsUnmarked || !v.noOtherWasPromoted(suspects) {
 		return nil
@@ -695,8 +708,8 @@ func (v *view) possibleCommitPartners(promoted *ag.Replica, oldPrimaryName strin
 			continue
 		}
 
-		if replica := v.snapshot.Find(name); !v.respondsOnOwnVolume(replica) ||
-			replica.Local.Sequence > entry.SequenceBefore {
+		replica := v.snapshot.Find(name)
+		if !v.respondsOnOwnVolume(replica) || replica.Local.Sequence > entry.SequenceBefore {
 			partners = append(partners, name)
 		}
 	}
