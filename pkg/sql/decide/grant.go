@@ -25,7 +25,7 @@ type grantOptions struct {
 // write the record.
 //
 // The present holder is listed as unfenced, so that the next promotion waits for proof that it cannot write (R9).
-// Unless this is a switchover, all former primaries except the new holder become stale.
+// Unless the change is orderly, as in a switchover, all former primaries except the new holder become stale.
 func (v *view) grantLease(options grantOptions) ag.Authority {
 	next := v.authority.Clone()
 

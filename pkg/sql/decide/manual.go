@@ -435,7 +435,7 @@ func (v *view) refuseUntilChosen(firstName, secondName, format string, args ...a
 // isContested reports whether a manually promoted replica may have commits of its own, although its sequence number
 // does not show that. It applies while the replica is neither PRIMARY nor SECONDARY.
 //
-// Such a replica must not be repaired. As a secondary it would silently roll back those commits (FG 4.8).
+// Such a replica must not be repaired. As a secondary it would roll back those commits without any error (FG 4.8).
 func (v *view) isContested(replica *ag.Replica) bool {
 	entry, isRecorded := v.recordedManualPromotion(replica.Name)
 	if !isRecorded || !entry.OrderIsUnknown {
