@@ -9,6 +9,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
+const (
+	// noSafetyRule is the rule of a block that none of the safety rules causes.
+	noSafetyRule ag.Rule = ""
+	// wholeGroup takes the place of a replica's name in a block or finding that is about the group.
+	wholeGroup = ""
+)
+
 // draft collects the decision while the rules run.
 type draft struct {
 	view *view
@@ -28,8 +35,8 @@ type draft struct {
 	labeled []string
 }
 
-// newDraft returns a decision without actions. It starts from copies of what is carried from one pass to the next:
-// Memory, which is stored, and Watch, which only this process keeps.
+// newDraft returns an empty decision, which the rules of this pass fill in. It includes copies of the state that the
+// next pass starts from: the memory, which is stored, and the watch, which only this process keeps.
 func newDraft(v *view) *draft {
 	memory := cloneMemory(v.previousMemory)
 	memory.Timings = v.managerTimings
@@ -40,8 +47,8 @@ func newDraft(v *view) *draft {
 	return &draft{view: v, nextMemory: memory, nextWatch: watch}
 }
 
-// addAction appends an action to the decision, and reports whether it did. It refuses a second swap of the Lease
-// record and a second disruptive action.
+// addAction appends an action to the decision, and reports whether it did. A pass may have only one write of the Lease
+// (a swap) and one disruptive action, so a second one is dropped.
 func (d *draft) addAction(action ag.Action) bool {
 	if swap, isSwap := action.(ag.Swap); isSwap {
 		if d.swapped {
@@ -61,7 +68,7 @@ func (d *draft) addAction(action ag.Action) bool {
 	// A seal asks the instance managers to stop confirming the old primary. With too few of them it is bound to fail.
 	// The action is still added, and a block tells people why the failover does not proceed.
 	if seal, isSeal := action.(ag.Seal); isSeal && len(seal.Replicas) < seal.Need {
-		d.addBlock(ag.ReasonManagersNotSealed, "R22", "",
+		d.addBlock(ag.ReasonManagersNotSealed, "R22", wholeGroup,
 			"%d instance managers must agree to a failover, and only that of %s responds",
 			seal.Need, strings.Join(seal.Replicas, " and "))
 	}
@@ -79,7 +86,8 @@ func (d *draft) addAction(action ag.Action) bool {
 	return true
 }
 
-// setLabel sets or removes the role label of a replica. The first call for a replica in a pass wins.
+// setLabel adds the action that sets the role label on a replica's pod. RoleUnknown removes the label. Only the first
+// call for a replica in a pass counts.
 func (d *draft) setLabel(replica string, role ag.Role) {
 	if slices.Contains(d.labeled, replica) {
 		return
@@ -89,7 +97,8 @@ func (d *draft) setLabel(replica string, role ag.Role) {
 	d.addAction(ag.SetRoleLabel{Replica: replica, Role: role})
 }
 
-// addBlock records why the operator does not act, unless the decision has the same block already.
+// addBlock records why the operator does not act, unless the decision has the same block already. reason is a code for
+// the status, and rule is the safety rule behind the block.
 func (d *draft) addBlock(reason string, rule ag.Rule, replica, format string, args ...any) {
 	block := ag.Block{Reason: reason, Rule: rule, Replica: replica, Message: fmt.Sprintf(format, args...)}
 	if !slices.Contains(d.result.Blocks, block) {
@@ -97,7 +106,8 @@ func (d *draft) addBlock(reason string, rule ag.Rule, replica, format string, ar
 	}
 }
 
-// moveBlockToFront moves the block with this reason before all others.
+// moveBlockToFront makes the block with this reason the first one, which people see as the main reason why the operator
+// does not act.
 func (d *draft) moveBlockToFront(reason string) {
 	if i := slices.IndexFunc(d.result.Blocks, func(b ag.Block) bool { return b.Reason == reason }); i > 0 {
 		block := d.result.Blocks[i]
@@ -110,7 +120,7 @@ func (d *draft) hasBlock(reason string) bool {
 	return slices.ContainsFunc(d.result.Blocks, func(b ag.Block) bool { return b.Reason == reason })
 }
 
-// reportFinding adds an observation about a replica, or about the group if replica is "".
+// reportFinding adds an observation for people. It is about the named replica, or about the group if the name is empty.
 func (d *draft) reportFinding(replica string, symptom ag.Symptom, format string, args ...any) {
 	d.addFinding(ag.Finding{Replica: replica, Symptom: symptom, Message: fmt.Sprintf(format, args...)})
 }
@@ -125,15 +135,17 @@ func (d *draft) reportNoSuccessor(primary, why string) {
 	})
 }
 
-func (d *draft) addFinding(f ag.Finding) {
-	if !slices.Contains(d.result.Findings, f) {
-		d.result.Findings = append(d.result.Findings, f)
+// addFinding adds an observation for people to the decision, unless it has the same one already.
+func (d *draft) addFinding(finding ag.Finding) {
+	if !slices.Contains(d.result.Findings, finding) {
+		d.result.Findings = append(d.result.Findings, finding)
 	}
 }
 
-func (d *draft) addEvent(kind, reason, format string, args ...any) {
+// addEvent adds a Kubernetes event to the decision. eventType is Normal or Warning.
+func (d *draft) addEvent(eventType, reason, format string, args ...any) {
 	d.result.Events = append(d.result.Events, ag.Event{
-		Type:    kind,
+		Type:    eventType,
 		Reason:  reason,
 		Message: fmt.Sprintf(format, args...),
 	})
@@ -153,17 +165,18 @@ func (d *draft) checkAgainIn(delay time.Duration, format string, args ...any) {
 func (d *draft) checkAgainExactlyIn(delay time.Duration, format string, args ...any) {
 	d.checkAgainIn(delay, format, args...)
 
-	// The exact time applies only if no shorter wait has won.
+	// If an earlier call has asked for a shorter wait, the stored wait has another message and stays as it is.
 	if wait := d.result.Wait; wait.For == fmt.Sprintf(format, args...) {
 		wait.ExactDelay = delay
 	}
 }
 
-// checkAgainSoon asks for another pass in a second.
+// checkAgainSoon asks for another pass in a second. The message says what the operator waits for.
 func (d *draft) checkAgainSoon(format string, args ...any) {
 	d.checkAgainIn(time.Second, format, args...)
 }
 
+// finishedDecision returns the decision, together with the state that the next pass starts from.
 func (d *draft) finishedDecision() ag.Decision {
 	decision := d.result
 	decision.Memory = d.nextMemory

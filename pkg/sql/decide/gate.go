@@ -2,17 +2,19 @@ package decide
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
-// ruleGate stops all later rules, including upkeep, while the group is paused or has not been created yet.
+// ruleGate stops all later rules while the group is paused or has not been created yet. Not even the upkeep rules, such
+// as the one for role labels, run then.
 func ruleGate(v *view, d *draft) verdict {
 	switch {
 	case v.policy.Paused:
 		d.stopped = true
-		d.addBlock(ag.ReasonPaused, "", "", "the group is paused: nothing is done until it is resumed")
+		d.addBlock(ag.ReasonPaused, noSafetyRule, wholeGroup,
+			"the group is paused: nothing is done until it is resumed")
 
 		return claimPass
 	case !v.policy.Initialized:
 		d.stopped = true
-		d.reportFinding("", ag.SymptomNone, notCreated)
+		d.reportFinding(wholeGroup, ag.SymptomNone, notCreated)
 
 		return claimPass
 	}
