@@ -6,12 +6,13 @@ import (
 
 // The Lease record keeps three facts about a replica, which this file reads and updates:
 //
-//   - Rule.Set has the data volume on which a synchronous replica counts in an election.
+//   - CommitRule.Members has the data volume on which a synchronous replica counts in an election.
 //   - Sequences has the highest sequence number that the replica has had.
-//   - Stale lists the replica if it was or may have been primary, was absent from an election, or was left behind by
-//     a forced or manual failover, and has not caught up since.
+//   - StaleReplicas lists the replica if it was or may have been primary, was absent from an election, or was left
+//     behind by a forced or manual failover, and has not caught up since.
 
-// recordedPVC returns the UID of the replica's data PVC in the commit rule, and whether the rule has the replica.
+// recordedPVC returns the UID of the data PVC that the Lease records for the named replica. The second result is false
+// if the Lease does not list it as a synchronous replica.
 func (v *view) recordedPVC(name string) (string, bool) {
 	for _, member := range v.authority.CommitRule.Members {
 		if member.Replica == name {
@@ -33,7 +34,8 @@ func (v *view) recordedSequence(name string) int64 {
 	return 0
 }
 
-// highestSequences returns the recorded sequence numbers, raised to the trusted numbers of this snapshot.
+// highestSequences returns the highest sequence number that each synchronous replica and witness has had, for the next
+// Lease record. It starts from the recorded numbers, and raises them to what the replicas report now.
 func (v *view) highestSequences() []ag.ReplicaSequence {
 	sequences := append([]ag.ReplicaSequence(nil), v.authority.Sequences...)
 
@@ -43,22 +45,22 @@ func (v *view) highestSequences() []ag.ReplicaSequence {
 			continue
 		}
 
-		// A number above the primary's comes from a manual promotion. The earlier number is kept, because only that one
-		// tells whether the replica had every commit.
+		// A number above the primary's comes from a manual promotion, and is not recorded. Only the number from before
+		// that promotion tells whether the replica had every commit.
 		if v.isOfAnotherPromotion(replica) {
 			continue
 		}
 
-		found := false
+		isListed := false
 
 		for j := range sequences {
 			if sequences[j].Replica == replica.Name {
 				sequences[j].Sequence = max(sequences[j].Sequence, replica.Local.Sequence)
-				found = true
+				isListed = true
 			}
 		}
 
-		if !found {
+		if !isListed {
 			sequences = append(sequences, ag.ReplicaSequence{Replica: replica.Name, Sequence: replica.Local.Sequence})
 		}
 	}
@@ -66,11 +68,13 @@ func (v *view) highestSequences() []ag.ReplicaSequence {
 	return sequences
 }
 
-// lowerRecordedSequence returns a copy of the list with the replica's present sequence number, even if that is lower
-// than the recorded one. Callers use it for the primary and for replicas that have caught up with it. A higher number
-// from a discarded configuration no longer matters for those.
-func lowerRecordedSequence(list []ag.ReplicaSequence, replica *ag.Replica) []ag.ReplicaSequence {
-	sequences := append([]ag.ReplicaSequence(nil), list...)
+// lowerRecordedSequence returns a copy of the recorded sequence numbers in which the replica's entry has its current
+// number, even if that is lower.
+//
+// Recorded numbers normally only rise. But once a replica has caught up with the primary, a higher number from a
+// discarded configuration no longer matters.
+func lowerRecordedSequence(recorded []ag.ReplicaSequence, replica *ag.Replica) []ag.ReplicaSequence {
+	sequences := append([]ag.ReplicaSequence(nil), recorded...)
 	for i := range sequences {
 		if sequences[i].Replica == replica.Name && replica.Local.Sequence > 0 {
 			sequences[i].Sequence = replica.Local.Sequence
@@ -80,13 +84,14 @@ func lowerRecordedSequence(list []ag.ReplicaSequence, replica *ag.Replica) []ag.
 	return sequences
 }
 
-// hasCaughtUp reports whether the replica is a synchronous secondary whose copies the present primary all sees as
-// SYNCHRONIZED.
+// hasCaughtUp reports whether the replica is a synchronous secondary that is synchronized with the present primary. The
+// primary must report each of the replica's databases as SYNCHRONIZED.
 func (v *view) hasCaughtUp(replica *ag.Replica) bool {
 	if replica.Mode != ag.ModeSynchronous || !isRespondingSecondary(replica) {
 		return false
 	}
 
+	// The server that responded must be the expected one, and must have a configuration of the group.
 	if !v.isThisReplica(replica) || replica.Local.Sequence <= 0 {
 		return false
 	}
@@ -103,8 +108,8 @@ func isRespondingSecondary(replica *ag.Replica) bool {
 	return isReachable(replica) && replica.Local.Role == ag.RoleSecondary
 }
 
-// markAllStaleExcept marks every other synchronous replica as stale in the next record. After a forced failover, none
-// of them may count until it has caught up with the new primary.
+// markAllStaleExcept marks all synchronous replicas but the new primary as stale in the next Lease record. After a
+// forced failover, none of them may count in an election until it has caught up with that primary.
 func (v *view) markAllStaleExcept(next *ag.Authority, primary *ag.Replica) {
 	for _, name := range v.authority.CommitRule.Names() {
 		if name != primary.Name && !v.omits(ag.RuleForceMakesOthersStale) {
@@ -113,9 +118,10 @@ func (v *view) markAllStaleExcept(next *ag.Authority, primary *ag.Replica) {
 	}
 }
 
-// markAbsentStale marks the synchronous replicas that took no part in the election as stale in the next record, so that
-// they count in no election until they have caught up. An absent replica may have more log of the old primary than the
-// winner. It could then win the next election, although it lacks the winner's new commits.
+// markAbsentStale marks the synchronous replicas that missed an election as stale in the next Lease record.
+//
+// An absent replica may have more log of the old primary than the winner. Without the mark it can win the next
+// election, although it lacks the winner's new commits.
 func (v *view) markAbsentStale(next *ag.Authority, winner *ag.Replica) {
 	// No replica is ahead of a primary that is promoted again.
 	if v.isOnlyPossiblePrimary(winner.Name) || v.omits(ag.RuleAbsentBecomesStale) {
@@ -129,11 +135,12 @@ func (v *view) markAbsentStale(next *ag.Authority, winner *ag.Replica) {
 	}
 }
 
-// markRivalsStale marks synchronous replicas as stale when a manually promoted primary is accepted without an election.
-// Only a replica whose sequence number is seen to be from an earlier promotion is spared. Any other may have its number
-// from another manual promotion, and would win the next election without the commits of this primary.
+// markRivalsStale marks the other synchronous replicas as stale in the next Lease record, when the operator accepts a
+// primary that a person has promoted.
+//
+// The person may have promoted one of them too. That replica could then win the next election without this primary's
+// commits. So a replica is spared only if its sequence number shows fewer promotions than the primary's.
 func (v *view) markRivalsStale(next *ag.Authority, primary *ag.Replica) {
-	// External means clusterType EXTERNAL, as opposed to NONE.
 	if !v.policy.IsClusterTypeExternal {
 		return
 	}

@@ -13,61 +13,63 @@ import (
 // they were last updated (Notes.UpdatedInEpoch), and the functions here fall back on other evidence if
 // that is an earlier one.
 
-// notesAreCurrent reports whether the Lease's notes, which list the replicas that may hold lost commits, are up to
-// date. Notes.UpdatedInEpoch.Epoch is the epoch of their last update, and must normally be the present one.
-//
-// While a forced failover is fencing, the previous epoch is accepted too. The notes are left in that epoch on purpose
-// until the forced FAILOVER is sent. An older release could send it without updating the notes, and the old epoch then
-// reveals that they are incomplete.
+// notesAreCurrent reports whether the Lease's notes can be trusted. The notes list the replicas that may hold commits
+// which a forced failover has lost. An older release of the operator grants the Lease without updating them, so they
+// are current only if they were updated in the present epoch.
 func (v *view) notesAreCurrent() bool {
 	record := v.authority
 	if record.HasCurrentNotes() {
 		return true
 	}
 
+	// A forced failover updates the notes only when it sends its FAILOVER. Until then, those of the
+	// previous epoch are still right.
 	return record.Notes != nil &&
 		isForcePending(record.Operation) &&
 		record.Notes.UpdatedInEpoch.Epoch == record.Epoch-1
 }
 
-// isForcePending reports whether the operation is a forced failover whose FORCE has not been sent yet.
+// isForcePending reports whether the operation is a forced failover that has not sent its FAILOVER yet. That statement
+// is sent only after the fencing phase.
 func isForcePending(op *ag.Operation) bool {
 	return op != nil && op.Kind == ag.OperationForced && op.Phase == ag.PhaseFencing
 }
 
-// mayHoldLostCommits reports whether the replica may be the only place with commits that a forced failover has lost.
-// That lasts until the replica has caught up with the new primary.
+// mayHoldLostCommits reports whether the replica may have the only copy of commits that a forced failover has lost. The
+// operator discards no data on such a replica until a person decides.
 func (v *view) mayHoldLostCommits(replica *ag.Replica) bool {
 	if v.omits(ag.RuleKeepLostCommits) {
 		return false
 	}
 
-	// The databases themselves can show a forced failover that the Lease's notes do not list.
+	// The Lease may have missed a forced failover, so look for its signs on the replica's databases first.
 	if (v.isUnchecked(replica) && v.wasLeftBehindByForce(replica)) || v.wasSuspendedByUnseenForce(replica) {
 		return true
 	}
 
+	// Normally, the notes in the Lease have the answer.
 	isListed := v.authority.Notes != nil && slices.Contains(v.authority.Notes.LostCommitHolders, replica.Name)
 	if isListed || v.notesAreCurrent() {
 		return isListed
 	}
 
-	// The notes are outdated, because an older release granted the Lease last. So every replica that has not caught up
-	// is suspect if there was a forced failover. A full history may have dropped the entry of one.
+	// The notes are outdated, because an older release granted the Lease last. So fall back on the history of role
+	// changes. If that is full, it may have dropped the entry of a forced failover.
 	mayHaveForced := v.historyHasForcedFailover() || len(v.previousMemory.History) >= maxHistory
 
 	return mayHaveForced && v.isNotKnownToFollow(replica)
 }
 
-// isNotKnownToFollow reports whether the replica may not have caught up with the last primary. The Lease record lists
-// such a synchronous replica as stale. It does not track asynchronous replicas, so the result is always true for them.
+// isNotKnownToFollow reports whether the replica may not have caught up with the last primary. For a
+// synchronous replica, the Lease says so by listing it as stale. The Lease does not track asynchronous
+// replicas, so they are always in doubt.
 func (v *view) isNotKnownToFollow(replica *ag.Replica) bool {
 	return slices.Contains(v.authority.StaleReplicas, replica.Name) || replica.Mode == ag.ModeAsynchronous
 }
 
-// isUnchecked reports whether the replica may have been left behind by a forced failover that the Lease does not
-// record. That is possible if the Lease was lost, or an older release did not update its notes on lost commits. It
-// lasts until the replica follows a primary again.
+// isUnchecked reports whether a forced failover may have left the replica behind without a trace in the Lease. The
+// doubt arises when the Lease is lost, or when an older release of the operator grants it without updating its notes on
+// lost commits. The doubt ends when the replica follows a primary again.
 func (v *view) isUnchecked(replica *ag.Replica) bool {
 	if v.omits(ag.RuleDetectUnrecordedForce) {
 		return false
@@ -77,14 +79,18 @@ func (v *view) isUnchecked(replica *ag.Replica) bool {
 		return true
 	}
 
+	// Once the Lease is recreated or its notes are updated, the notes list the replicas that are still in doubt.
 	isListed := v.authority.Notes != nil && slices.Contains(v.authority.Notes.UncheckedReplicas, replica.Name)
 
 	return isListed || (!v.notesAreCurrent() && v.isNotKnownToFollow(replica))
 }
 
-// wasLeftBehindByForce reports whether a copy on the replica shows a sign of a forced failover: it is suspended for
-// that reason or a hidden one, or is on another recovery fork than the primary's copy (FG 4.9). Either is enough,
-// because a copy that has not started shows no fork, and one that has not connected to the primary is not suspended.
+// wasLeftBehindByForce reports whether a database on the replica shows a sign that another replica was
+// forced to primary.
+//
+// A forced failover suspends the other replicas' copies, and starts a new branch of the log, called a recovery fork (FG
+// 4.9). One sign is enough: a copy that has not started shows no fork, and a copy that has not connected to the primary
+// is not suspended yet.
 func (v *view) wasLeftBehindByForce(replica *ag.Replica) bool {
 	return slices.ContainsFunc(replica.Local.Databases, func(db ag.Database) bool {
 		onPrimary := v.copyOnPrimary(db.Name)
@@ -95,10 +101,10 @@ func (v *view) wasLeftBehindByForce(replica *ag.Replica) bool {
 	})
 }
 
-// wasSuspendedByUnseenForce reports whether a forced failover that the operator did not see has suspended a database on
-// the replica. If the operator has forced none in this epoch, a person must have done so before the present primary was
-// promoted. External means clusterType EXTERNAL, as opposed to NONE.
+// wasSuspendedByUnseenForce reports whether a database on the replica was suspended by a forced failover that a person
+// ran with T-SQL, unnoticed by the operator. Such a copy may have commits that the primary lacks.
 func (v *view) wasSuspendedByUnseenForce(replica *ag.Replica) bool {
+	// If the operator has forced the present primary itself, that explains the suspended copies.
 	if !v.policy.IsClusterTypeExternal || v.wasForcedInThisEpoch() || v.omits(ag.RuleDetectUnrecordedForce) {
 		return false
 	}
@@ -110,46 +116,54 @@ func (v *view) wasSuspendedByUnseenForce(replica *ag.Replica) bool {
 			return false
 		}
 
+		// A forced failover starts a new branch of the log (a recovery fork). So equal forks rule it out.
 		isOnSameFork := onPrimary.RecoveryFork != "" && onPrimary.RecoveryFork == db.RecoveryFork
 		if isSuspendedByForce(replica, db) && !isOnSameFork {
 			return true
 		}
 
+		// If a restart has erased the reason for the suspension, the forks must be known to differ.
 		return suspendReasonIsHidden(replica, db) && ag.AreOnDifferentForks(onPrimary, &db)
 	})
 }
 
-// isSuspendedByForce reports whether the replica or the primary shows this copy as suspended in the way that a forced
-// failover causes. A suspension without a reason counts too.
+// isSuspendedByForce reports whether the replica's copy of a database is suspended as it is after a
+// forced failover to another replica.
 func isSuspendedByForce(replica *ag.Replica, db ag.Database) bool {
+	// The replica's own report comes first. If it gives no reason, assume the worst.
 	if db.Suspended {
 		return isSuspendedByFork(db) || db.SuspendReason == ""
 	}
 
+	// The primary may show a suspension that the replica itself does not.
 	if replica.SeenByPrimary == nil {
 		return false
 	}
 
-	return slices.ContainsFunc(replica.SeenByPrimary.Databases, func(remote ag.Database) bool {
-		return remote.Name == db.Name && remote.Suspended && remote.SuspendReason == ag.SuspendedByPartner
+	return slices.ContainsFunc(replica.SeenByPrimary.Databases, func(seenByPrimary ag.Database) bool {
+		return seenByPrimary.Name == db.Name &&
+			seenByPrimary.Suspended &&
+			seenByPrimary.SuspendReason == ag.SuspendedByPartner
 	})
 }
 
-// isSuspendedByFork reports whether the reason for a copy's suspension is that the primary's transaction log has
-// diverged from the copy's.
+// isSuspendedByFork reports whether SQL Server has suspended this copy because its transaction log has
+// diverged from the primary's.
 func isSuspendedByFork(db ag.Database) bool {
 	return db.SuspendReason == ag.SuspendedByPartner ||
 		db.SuspendReason == ag.SuspendedLogsDiffer ||
 		db.SuspendReason == ag.SuspendedNoCommonLog
 }
 
-// suspendReasonIsHidden reports whether a restart has replaced the reason for a copy's suspension, which may have been
-// a forced failover. A copy that the instance manager suspended for that restart does not count.
+// suspendReasonIsHidden reports whether a copy is suspended for a reason that can no longer be seen. After a restart,
+// SQL Server only says that the copy was suspended before, perhaps by a forced failover. The exception is a copy that
+// the instance manager suspended itself in order to stop the server: that reason is known.
 func suspendReasonIsHidden(replica *ag.Replica, db ag.Database) bool {
 	return db.Suspended && db.SuspendReason == ag.SuspendedBeforeRestart && !replica.SuspendedForStop(db)
 }
 
-// copyOnPrimary returns the confirmed primary's own copy of a database, or nil.
+// copyOnPrimary returns the named database as the primary reports it. It returns nil if there is no primary, or if the
+// primary lacks that database.
 func (v *view) copyOnPrimary(name string) *ag.Database {
 	if primary := v.confirmedPrimary(); primary != nil {
 		return findDatabase(primary.Local.Databases, name)
@@ -158,8 +172,7 @@ func (v *view) copyOnPrimary(name string) *ag.Database {
 	return nil
 }
 
-// wasForcedInThisEpoch reports whether the operator has sent a forced FAILOVER to the present holder of the Lease.
-// Notes.UpdatedInEpoch is what the Lease records about the present epoch.
+// wasForcedInThisEpoch reports whether the Lease notes that its present holder was promoted by a forced FAILOVER.
 func (v *view) wasForcedInThisEpoch() bool {
 	return v.authority.HasCurrentNotes() && v.authority.Notes.UpdatedInEpoch.Forced
 }
@@ -171,20 +184,22 @@ func (v *view) historyHasForcedFailover() bool {
 	})
 }
 
-// anotherMayHoldLostCommits reports whether the notes say that a replica other than the named one may
-// hold lost commits.
-func (v *view) anotherMayHoldLostCommits(except string) bool {
+// anotherMayHoldLostCommits reports whether the Lease lists any replica, other than the named one, that may hold
+// commits which a forced failover has lost.
+func (v *view) anotherMayHoldLostCommits(exceptReplica string) bool {
 	if v.omits(ag.RuleKeepLostCommits) || v.omits(ag.RuleLostCommitsFollowOnlyForced) {
 		return false
 	}
 
-	return v.authority.Notes != nil && len(withoutName(v.authority.Notes.LostCommitHolders, except)) > 0
+	return v.authority.Notes != nil && len(withoutName(v.authority.Notes.LostCommitHolders, exceptReplica)) > 0
 }
 
-// mustForce reports whether the target's promotion is sent as FORCE.
+// mustForce reports whether the target must be promoted with the forced form of FAILOVER. That is always
+// so in a forced failover.
 //
-// Apart from a forced failover, that is so if the last primary is promoted again while another replica may hold lost
-// commits. FORCE suspends all other copies before they follow the primary, which preserves those commits (FG 4.9).
+// The form is also used to promote the last primary again while another replica may hold lost commits. It
+// makes SQL Server suspend the other replicas' copies, which would otherwise follow the primary and
+// discard those commits (FG 4.9).
 func (v *view) mustForce(op *ag.Operation, target *ag.Replica) bool {
 	if op.Kind == ag.OperationForced {
 		return true
@@ -195,29 +210,30 @@ func (v *view) mustForce(op *ag.Operation, target *ag.Replica) bool {
 		v.anotherMayHoldLostCommits(target.Name)
 }
 
-// isForceUnfinished reports whether FORCE was sent to this replica in this epoch, and it has not been seen PRIMARY yet.
-// The replica then counts as the newest possible primary, although it lacks commits.
+// isForceUnfinished reports whether a forced FAILOVER was sent to the named replica, and the replica has
+// not been seen as PRIMARY yet. Callers must not take it for complete: the Lease lists it as the newest
+// possible primary, but it may lack commits.
 func (v *view) isForceUnfinished(name string) bool {
 	isUnconfirmedHolder := v.authority.Holder.Replica == name && v.authority.LastPrimary != name
 	return v.wasForcedInThisEpoch() && isUnconfirmedHolder && !v.omits(ag.RuleInterruptedForceStaysForced)
 }
 
-// promotionStatement returns the action that promotes the target. If that is a FORCE, it also updates the
-// notes in next.
-func (v *view) promotionStatement(op *ag.Operation, next *ag.Authority, target *ag.Replica) ag.Promote {
+// promotionStatement returns the action that sends FAILOVER to the target. If the statement is the forced form, it also
+// notes in nextRecord which replicas may hold the commits that are lost.
+func (v *view) promotionStatement(op *ag.Operation, nextRecord *ag.Authority, target *ag.Replica) ag.Promote {
 	force := v.mustForce(op, target)
 	if force {
-		v.noteForce(next, target)
+		v.noteForce(nextRecord, target)
 	}
 
-	// force and lossless can both be true: the last primary is sometimes forced only to suspend the other copies.
+	// A forced statement can still be lossless: the last primary is sometimes forced only to suspend the other copies.
 	lossless := op.Kind != ag.OperationForced
 
-	return v.failoverStatement(target, next.Epoch, force, lossless)
+	return v.failoverStatement(target, nextRecord.Epoch, force, lossless)
 }
 
-// followingWouldOverwrite reports whether the replica would discard commits that only it may have if it followed the
-// primary now. Only a primary that was promoted with FORCE suspends the replica's copies before that happens.
+// followingWouldOverwrite reports whether telling the replica to follow the primary could destroy the only copy of some
+// commits. A secondary that follows rolls back whatever the primary lacks.
 func (v *view) followingWouldOverwrite(replica *ag.Replica) bool {
 	// A server without any database, as after a rebuild, has nothing to discard.
 	hasKnownState := func(db ag.Database) bool { return db.State != ag.DatabaseUnknown }
@@ -229,12 +245,12 @@ func (v *view) followingWouldOverwrite(replica *ag.Replica) bool {
 		return false
 	}
 
+	// Following a forced primary is harmless, because SQL Server suspends the replica's copies before any rollback.
 	return !v.wasForcedInThisEpoch() && !v.omits(ag.RuleLostCommitsFollowOnlyForced)
 }
 
-// carryNotes keeps the Lease's notes on lost commits valid in the next record, by setting their epoch
-// (Notes.UpdatedInEpoch) to that record's. Outdated notes stay outdated. It also does nothing while a forced FAILOVER
-// has yet to be sent: if an older release sends it, the old epoch reveals that the notes lack that loss.
+// carryNotes marks the notes in the next Lease record as current, by giving them that record's epoch. The notes list
+// the replicas that may hold lost commits, and are trusted only while their epoch is the Lease's.
 func (v *view) carryNotes(next *ag.Authority) {
 	if !v.notesAreCurrent() || next.Notes == nil || isForcePending(next.Operation) {
 		return
@@ -246,10 +262,11 @@ func (v *view) carryNotes(next *ag.Authority) {
 	}
 }
 
-// noteForce notes in the next record that the target is promoted with FORCE, and which replicas may hold commits that
-// are lost by it. Usually those are all others.
+// noteForce notes in the next Lease record that the target is promoted by force. It also lists the replicas that may
+// hold commits which the target lacks, so that the operator keeps their data. Usually those are all other replicas.
 func (v *view) noteForce(next *ag.Authority, target *ag.Replica) {
-	// MaybePrimary has every replica that was promoted since the last primary, and Manual those that a person promoted.
+	// MaybePrimary lists every promotion since the last primary. If it is longer than the list of manual promotions,
+	// the operator has promoted another replica too.
 	onlyManualPromotionsSince := len(v.authority.MaybePrimary) <= len(v.authority.ManualPromotions)
 	repromotesLastPrimary := target.Name == v.authority.LastPrimary && onlyManualPromotionsSince
 
@@ -262,19 +279,21 @@ func (v *view) noteForce(next *ag.Authority, target *ag.Replica) {
 			return true
 		}
 
-		// The last primary lacks nothing that its secondaries have. But a manually promoted replica may hold more. So
-		// may a stale one: it may have been left behind by an unseen forced failover, whose signs this one hides.
+		// The last primary has all that its own secondaries have, so only three kinds of replica may hold more: one
+		// that a person promoted, one that is suspected already, and a stale one. An unnoticed forced failover may have
+		// left the stale one behind, and forcing now would hide the signs of that.
 		_, wasPromotedManually := v.recordedManualPromotion(replica.Name)
-		hasNotFollowed := v.policy.IsClusterTypeExternal && slices.Contains(v.authority.StaleReplicas, replica.Name)
+		isStale := v.policy.IsClusterTypeExternal && slices.Contains(v.authority.StaleReplicas, replica.Name)
 
-		return wasPromotedManually || v.mayHoldLostCommits(replica) || hasNotFollowed
+		return wasPromotedManually || v.mayHoldLostCommits(replica) || isStale
 	})
 	next.Notes.UpdatedInEpoch.Forced = true
 }
 
-// buildNotes returns the Lease's notes on lost commits for this epoch. MayHoldMore lists the replicas for which
-// mayHoldMore is true. Unchecked lists those of the others that an unrecorded forced failover may have left behind.
-func (v *view) buildNotes(epoch int64, mayHoldMore func(*ag.Replica) bool) *ag.Notes {
+// buildNotes returns new notes for the Lease, which say where commits may survive that a forced failover has lost. A
+// replica is listed as holding such commits if mayHoldLostCommits says so. Any other replica is listed as unchecked if
+// a forced failover that the Lease has missed may have left it behind.
+func (v *view) buildNotes(epoch int64, mayHoldLostCommits func(*ag.Replica) bool) *ag.Notes {
 	notes := &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: epoch}}
 
 	for i := range v.snapshot.Replicas {
@@ -283,7 +302,7 @@ func (v *view) buildNotes(epoch int64, mayHoldMore func(*ag.Replica) bool) *ag.N
 		switch {
 		case replica.Mode == ag.ModeConfigurationOnly:
 			continue // A witness has no databases.
-		case mayHoldMore(replica):
+		case mayHoldLostCommits(replica):
 			notes.LostCommitHolders = append(notes.LostCommitHolders, replica.Name)
 		case v.isUnchecked(replica):
 			notes.UncheckedReplicas = append(notes.UncheckedReplicas, replica.Name)
@@ -293,8 +312,8 @@ func (v *view) buildNotes(epoch int64, mayHoldMore func(*ag.Replica) bool) *ag.N
 	return notes
 }
 
-// notesUnderPrimary returns the Lease's lists of replicas that may hold lost commits, updated for a working primary.
-// The primary and the replicas that follow it are dropped, because they hold no commit that is missing elsewhere.
+// notesUnderPrimary returns the Lease's notes on lost commits without the replicas that are no longer suspect. Those
+// are the working primary and the replicas that follow it: they hold no commit that is missing elsewhere.
 func (v *view) notesUnderPrimary(primary *ag.Replica) *ag.Notes {
 	notes := v.buildNotes(v.authority.Epoch, func(replica *ag.Replica) bool {
 		return replica.Name != primary.Name && v.mayHoldLostCommits(replica) && !v.followsPrimary(replica)
@@ -307,23 +326,24 @@ func (v *view) notesUnderPrimary(primary *ag.Replica) *ag.Notes {
 	return notes
 }
 
-// followsPrimary reports whether every copy on the replica receives the primary's transaction log. The replica has then
-// rolled back whatever it had beyond that log.
+// followsPrimary reports whether every database on the replica receives the primary's transaction log. The replica has
+// then rolled back any commits that the primary lacks.
 func (v *view) followsPrimary(replica *ag.Replica) bool {
 	if replica.Mode == ag.ModeSynchronous {
 		return v.hasCaughtUp(replica)
 	}
 
+	// An asynchronous replica never counts as caught up. It is enough that it is connected and no copy is suspended.
 	if !isRespondingSecondary(replica) {
 		return false
 	}
 
-	remote := replica.SeenByPrimary
-	if remote == nil || !remote.Connected || len(remote.Databases) == 0 {
+	seenByPrimary := replica.SeenByPrimary
+	if seenByPrimary == nil || !seenByPrimary.Connected || len(seenByPrimary.Databases) == 0 {
 		return false
 	}
 
-	for _, db := range remote.Databases {
+	for _, db := range seenByPrimary.Databases {
 		receivesLog := db.Sync == ag.SyncSynchronizing || db.Sync == ag.SyncSynchronized
 		if !receivesLog || db.Suspended || !db.Joined {
 			return false

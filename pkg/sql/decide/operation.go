@@ -8,8 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleOperation continues, finishes or cancels the operation that the Lease records. An operation of another process is
-// left alone until its deadline, after which any process may end it (R2).
+// ruleOperation takes the next step of the role change that the Lease records, if there is one. If another process runs
+// that operation, the rule only waits. After the operation's deadline, any process may take it over (R2).
 func ruleOperation(v *view, d *draft) verdict {
 	op := v.authority.Operation
 	if op == nil {
@@ -51,8 +51,8 @@ func (v *view) ownsOperation(op *ag.Operation) bool {
 	return strings.HasPrefix(op.Owner, "controller/") && strings.HasPrefix(v.input.Observer, "controller/")
 }
 
-// isOverdue reports whether the operation has passed its deadline (R2). The time counts on this process's own clock,
-// from when it first saw the operation.
+// isOverdue reports whether the operation has used up the time that it was given (R2). That time counts from when this
+// process first saw the operation, so that the clocks of two machines are never compared.
 func (v *view) isOverdue(op *ag.Operation) bool {
 	allowed := max(op.Deadline.Sub(op.StartedAt), 0)
 	return v.timeSince(v.watchSoFar.OperationSeenAt) >= allowed
@@ -61,7 +61,8 @@ func (v *view) isOverdue(op *ag.Operation) bool {
 // timeInPhase returns how long this process has seen the operation in its current phase.
 func (v *view) timeInPhase() time.Duration { return v.timeSince(v.watchSoFar.PhaseSeenAt) }
 
-// continueCreating waits while the bootstrap creates the group, and finishes the operation when its target is PRIMARY.
+// continueCreating waits for a new group to be created on its first primary, the operation's target. It finishes the
+// operation once that replica is PRIMARY, and cancels it at its deadline.
 func (v *view) continueCreating(d *draft, op *ag.Operation) verdict {
 	if target := v.snapshot.Find(op.Target); isPrimary(target) && mayBeRun(target, v.authority.Holder) {
 		return v.finishOperation(d, op, target)
@@ -76,34 +77,39 @@ func (v *view) continueCreating(d *draft, op *ag.Operation) verdict {
 	return claimPass
 }
 
-// cancelOperation ends an operation without a role change. Its request, if it has one, fails with NoSafeCandidate.
-func (v *view) cancelOperation(d *draft, op *ag.Operation, why string) verdict {
-	return v.cancelFor(d, op, ag.ReasonNoSafeCandidate, why)
+// cancelOperation ends an operation without a role change. If a person has requested it, the request fails with the
+// reason code NoSafeCandidate.
+func (v *view) cancelOperation(d *draft, op *ag.Operation, message string) verdict {
+	return v.cancelFor(d, op, ag.ReasonNoSafeCandidate, message)
 }
 
-// cancelFor is like [view.cancelOperation], but the operation's request fails with the given reason code.
-func (v *view) cancelFor(d *draft, op *ag.Operation, reason, why string) verdict {
-	return v.cancelWith(d, op, v.authority.Clone(), reason, why)
+// cancelFor ends an operation without a role change. If a person has requested it, the request fails with
+// this reason code and message.
+func (v *view) cancelFor(d *draft, op *ag.Operation, reasonCode, message string) verdict {
+	return v.cancelWith(d, op, v.authority.Clone(), reasonCode, message)
 }
 
-// cancelWith is like [view.cancelFor], but stores the other changes of next in the same write of the Lease.
-func (v *view) cancelWith(d *draft, op *ag.Operation, next ag.Authority, reason, why string) verdict {
-	next.Operation = nil
+// cancelWith ends an operation without a role change, by writing nextRecord to the Lease without the operation. A
+// caller can so store other changes in the same write. If a person has requested the operation, the request fails with
+// this reason code and message.
+func (v *view) cancelWith(d *draft, op *ag.Operation, nextRecord ag.Authority, reasonCode, message string) verdict {
+	nextRecord.Operation = nil
 
-	result := v.failedResult(op, why)
+	result := v.failedResult(op, message)
 	if result != nil {
-		result.Reason = reason
+		result.Reason = reasonCode
 	}
 
-	d.addAction(ag.Swap{Next: next, Why: string(op.Kind) + " cancelled: " + why, Result: result})
-	d.addEvent(ag.EventWarning, ag.EventAborted, "The %s to %s was canceled: %s", op.Kind, op.Target, why)
+	d.addAction(ag.Swap{Next: nextRecord, Why: string(op.Kind) + " cancelled: " + message, Result: result})
+	d.addEvent(ag.EventWarning, ag.EventAborted, "The %s to %s was canceled: %s", op.Kind, op.Target, message)
 	d.checkAgainSoon("the next check")
 
 	return claimPass
 }
 
-// finishOperation ends an operation that has led to a primary: its target or, after an abort, another replica. It
-// removes the operation from the Lease, adds it to the history and answers its request.
+// finishOperation ends an operation once the group has a primary again. That is normally the operation's
+// target, but after an abort it can be another replica. One write of the Lease removes the operation,
+// adds it to the history and answers its request.
 func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) verdict {
 	next := v.withConfirmedPrimary(primary)
 	next.Operation = nil
@@ -111,7 +117,7 @@ func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) 
 	outcome := ag.ChangeDone
 	result := v.doneResult(op, primary.Name)
 
-	// op.Aborted is the reason for an abort. The history says "aborted" only if the old primary is back in its role.
+	// After an abort, the history says "aborted" only if the old primary is back in its role.
 	if op.AbortReason != "" {
 		if primary.Name == op.From {
 			outcome = ag.ChangeAborted
@@ -125,15 +131,16 @@ func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) 
 		}
 	}
 
+	// The messages mention any databases that are not ONLINE yet.
 	why := primary.Name + " is PRIMARY and ONLINE"
-	notOnline := ""
+	notOnlineSuffix := ""
 	if !allDatabasesOnline(primary) {
-		notOnline = "; " + notOnlineText(primary)
-		why = primary.Name + " is PRIMARY" + notOnline
+		notOnlineSuffix = "; " + notOnlineText(primary)
+		why = primary.Name + " is PRIMARY" + notOnlineSuffix
 	}
 
 	if result != nil {
-		result.Message += notOnline
+		result.Message += notOnlineSuffix
 	}
 
 	d.addAction(ag.Swap{
@@ -143,14 +150,14 @@ func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) 
 		Result: result,
 	})
 	d.addEvent(ag.EventNormal, ag.EventPublished, "%s is primary (%s, epoch %d)%s",
-		primary.Name, op.Kind, v.authority.Epoch, publishedCause(op)+notOnline)
+		primary.Name, op.Kind, v.authority.Epoch, publishedCause(op)+notOnlineSuffix)
 	d.checkAgainSoon("the labels")
 
 	return claimPass
 }
 
-// publishedCause returns the end of the event about a new primary: why the operation was aborted, or else why it was
-// started.
+// publishedCause returns ": " and the cause of the operation, to end the event that announces a new primary. If the
+// operation was aborted, it gives the reason for the abort instead.
 func publishedCause(op *ag.Operation) string {
 	if why := cmp.Or(op.AbortReason, op.Cause); why != "" {
 		return ": " + why
@@ -159,8 +166,9 @@ func publishedCause(op *ag.Operation) string {
 	return ""
 }
 
-// historyEntry returns the row of the history for an operation that has ended with this primary. The row of an aborted
-// operation names the original target instead.
+// historyEntry returns the entry in the history of role changes for an operation that has ended. primary
+// names the replica that is primary now. The entry of an aborted operation names the replica that should
+// have become primary instead.
 func (v *view) historyEntry(op *ag.Operation, primary, result string, epoch int64) *ag.RoleChange {
 	to := primary
 	if result == ag.ChangeAborted {
@@ -181,22 +189,23 @@ func (v *view) historyEntry(op *ag.Operation, primary, result string, epoch int6
 	}
 }
 
-// changeKind returns what the history calls this kind of operation.
-func changeKind(k ag.OperationKind) string {
-	switch k {
+// changeKind returns what the history of role changes calls this kind of operation.
+func changeKind(kind ag.OperationKind) string {
+	switch kind {
 	case ag.OperationBootstrap:
 		return ag.ChangeBootstrap
 	case ag.OperationSwitchover, ag.OperationHandover:
 		return ag.ChangePlanned
 	case ag.OperationForced:
 		return ag.ChangeForced
-	case ag.OperationFailover:
+	case ag.OperationFailover: // It is recorded as automatic, like any unknown kind.
 	}
 
 	return ag.ChangeAutomatic
 }
 
-// runningResult returns the result that marks the operation's request as running, or nil if there is no request.
+// runningResult returns the result that tells a person that the requested operation is running. It returns nil if there
+// is no operation, or if the operator has started it without a request.
 func runningResult(op *ag.Operation) *ag.Result {
 	if op == nil || op.RequestID == "" {
 		return nil
@@ -205,8 +214,9 @@ func runningResult(op *ag.Operation) *ag.Result {
 	return &ag.Result{ID: op.RequestID, Kind: requestFailover, Target: op.Target, Result: ResultRunning}
 }
 
-// doneResult returns the result that marks the operation's request as done, or nil if there is no request.
-func (v *view) doneResult(op *ag.Operation, primary string) *ag.Result {
+// doneResult returns the result that tells a person that the requested operation has succeeded. It returns nil if the
+// operator has started the operation without a request.
+func (v *view) doneResult(op *ag.Operation, primaryName string) *ag.Result {
 	if op.RequestID == "" {
 		return nil
 	}
@@ -216,12 +226,13 @@ func (v *view) doneResult(op *ag.Operation, primary string) *ag.Result {
 		Kind:        requestFailover,
 		Target:      op.Target,
 		Result:      ResultDone,
-		Message:     primary + " is primary",
+		Message:     primaryName + " is primary",
 		CompletedAt: v.now,
 	}
 }
 
-// failedResult returns the result that marks the operation's request as failed, or nil if there is no request.
+// failedResult returns the result that tells a person that the requested operation has failed, and why. It returns nil
+// if the operator has started the operation without a request.
 func (v *view) failedResult(op *ag.Operation, why string) *ag.Result {
 	if op.RequestID == "" {
 		return nil

@@ -19,9 +19,9 @@ const (
 	minRequestPasses = 2
 )
 
-// rulePending refuses or fails a failover request that has waited too long for its operation to start. It also refuses
-// a request that accepts data loss if the group has changed meanwhile. The later rules do not see a request that was
-// answered here.
+// rulePending keeps a failover request from waiting for long, because it would then be carried out by surprise. It ends
+// a request that has not started within a few seconds. It also refuses a request that accepts data loss if the group
+// has changed since the request was first seen.
 func rulePending(v *view, d *draft) verdict {
 	request := v.unansweredFailoverRequest()
 	if request == nil {
@@ -78,9 +78,10 @@ func rulePending(v *view, d *draft) verdict {
 	return tryNextRule
 }
 
-// dismissRequest answers a request and hides it from the remaining rules of this pass.
-func (d *draft) dismissRequest(request *ag.Request, result, reason, message string) {
-	d.answerRequest(request, result, reason, "%s", message)
+// dismissRequest gives a request its final result, and removes it from the input so that no later rule of
+// this pass carries it out.
+func (d *draft) dismissRequest(request *ag.Request, result, reasonCode, message string) {
+	d.answerRequest(request, result, reasonCode, "%s", message)
 	d.view.input.Request = nil
 }
 
@@ -90,8 +91,9 @@ func checkGroupAdvice(v *view) string {
 	return "Nothing was forced. Check the group before you request it again: " + v.commands().Status()
 }
 
-// requestObstacle returns the reason code and the message that say why a request could not be started.
-func (v *view) requestObstacle() (reason, why string) {
+// requestObstacle explains why a failover request could not be started. It returns the first obstacle that applies, as
+// a reason code and a message for the person who sent the request.
+func (v *view) requestObstacle() (reasonCode, message string) {
 	op := v.authority.Operation
 	blocks := v.previousMemory.Blocks
 	switch {
@@ -100,20 +102,23 @@ func (v *view) requestObstacle() (reason, why string) {
 	case !v.policy.Initialized:
 		return ag.ReasonNotInitialized, notCreated
 	case v.whyRecordIsLost() != "":
-		why = v.whyRecordIsLost() + ", and the operator has not recreated it yet"
+		message = v.whyRecordIsLost() + ", and the operator has not recreated it yet"
 		if missing := v.replicaWithUnknownRole(); missing != "" {
-			why += " because " + missing + " does not respond" + v.lostRecordAdvice(missing)
+			message += " because " + missing + " does not respond" + v.lostRecordAdvice(missing)
 		}
 
-		return ag.ReasonAuthorityLost, why
+		return ag.ReasonAuthorityLost, message
 	case op != nil:
 		return ag.ReasonOperationInFlight, "a role change to " + cmp.Or(op.Target, "another replica") +
 			" is in progress; send the request again when it has ended"
+	// FailoverOnly is set while another controller may be the leader.
 	case v.input.FailoverOnly && v.confirmedPrimary() != nil:
 		return ag.ReasonStaleView,
 			"the operator cannot renew its leader Lease, and begins no switchover meanwhile; " +
 				"send the request again when the API server responds in time"
 	case len(v.primariesWithoutLease()) > 0 && len(blocks) > 0:
+		// A replica is PRIMARY without the Lease. Repeat the block that the status shows, with its
+		// replica if it names one.
 		return blocks[0].Reason, strings.TrimPrefix(blocks[0].Replica+": "+blocks[0].Message, ": ")
 	}
 
@@ -121,8 +126,9 @@ func (v *view) requestObstacle() (reason, why string) {
 		humanize.Duration(requestTimeout) + "; its log has the cause"
 }
 
-// consentSituation describes what a person's consent to data loss depends on: which replica is the primary, and which
-// replicas respond. The text is only compared with that of an earlier pass.
+// consentSituation returns a fingerprint of the group: the name of the primary, and the names of the replicas that
+// respond. A person accepts data loss for one such situation. If the fingerprint changes between two passes, that
+// consent may no longer hold.
 func (v *view) consentSituation() string {
 	var situation strings.Builder
 	if primary := v.confirmedPrimary(); primary != nil {
@@ -139,7 +145,7 @@ func (v *view) consentSituation() string {
 }
 
 // losslessWinner returns the replica that the operator would promote by itself without data loss, or "". There is none
-// with clusterType NONE (External is false), or while the Lease record is lost.
+// with clusterType NONE, or while the Lease record is lost.
 func (v *view) losslessWinner() string {
 	if !v.policy.IsClusterTypeExternal || v.whyRecordIsLost() != "" {
 		return ""
@@ -154,15 +160,15 @@ func (v *view) losslessWinner() string {
 	return winner
 }
 
-// wasBlocked reports whether the stored status, which is what people see, says that no replica can be promoted without
-// data loss.
+// wasBlocked reports whether the group's stored status says that no replica can be promoted without data loss. That
+// status is what a person saw when deciding to force a failover.
 func (v *view) wasBlocked() bool {
 	return slices.ContainsFunc(v.previousMemory.Blocks, func(block ag.Block) bool {
 		switch block.Reason {
 		case ag.ReasonNoSafeCandidate, ag.ReasonNotEnoughAnswers, ag.ReasonAllCandidatesRefused, ag.ReasonAuthorityLost:
 			return true
 		case ag.ReasonAutomaticFailoverOff:
-			// A primary that is merely unreachable may still be running, so this block does not count then.
+			// This block counts only if the primary is known to be gone. An unreachable one may still be running.
 			return v.holderState() != holderUnreachable
 		}
 
@@ -170,11 +176,12 @@ func (v *view) wasBlocked() bool {
 	})
 }
 
-// whyConsentIsOutdated checks a new request that accepts data loss. The person decided on the basis of the stored
-// status (previousMemory), which may be old. If the group has recovered since, the function returns how, and otherwise
-// "". primary is nil if no primary is confirmed.
+// whyConsentIsOutdated returns why a new request for a forced failover must be refused, or "". The person
+// accepted data loss after reading the stored status, and the group may have recovered since. primary is
+// nil if the group has no confirmed primary.
 func (v *view) whyConsentIsOutdated(primary *ag.Replica) string {
 	if primary == nil {
+		// The status said that no replica can be promoted without loss, but now one can.
 		if winner := v.losslessWinner(); winner != "" && v.wasBlocked() {
 			return noLossNeededText(winner)
 		}
@@ -183,9 +190,10 @@ func (v *view) whyConsentIsOutdated(primary *ag.Replica) string {
 	}
 
 	// There is a primary now. The consent is outdated if the status showed none that worked.
-	memory := v.previousMemory
-	hadNoPrimary := !memory.NoPrimarySince.IsZero()
-	wasUnreachable := memory.PrimaryFailure != nil && memory.PrimaryFailure.RenewalStamp != storageFailureMarker
+	status := v.previousMemory
+	hadNoPrimary := !status.NoPrimarySince.IsZero()
+	// A recorded failure means an unreachable primary, unless it is marked as a failure of its storage.
+	wasUnreachable := status.PrimaryFailure != nil && status.PrimaryFailure.RenewalStamp != storageFailureMarker
 
 	if hadNoPrimary || wasUnreachable || v.wasBlocked() {
 		return "the loss was accepted while no primary responded, and " + primary.Name + " is the primary now"
@@ -194,25 +202,25 @@ func (v *view) whyConsentIsOutdated(primary *ag.Replica) string {
 	return ""
 }
 
+// noLossNeededText tells a person why a forced failover is no longer needed.
 func noLossNeededText(winner string) string {
 	return "the loss was accepted while no replica could be promoted without it, and now " + winner + " can"
 }
 
-// cancelUnneededForce cancels a requested forced failover before its FAILOVER is sent, if the data loss has become
-// unnecessary. For example, a replica with every commit has come back. It reports whether it has canceled the
-// operation.
+// cancelUnneededForce cancels a requested forced failover if the data loss has become unnecessary, and reports whether
+// it did. For example, a replica with every commit has come back before the forced FAILOVER was sent.
 func (v *view) cancelUnneededForce(d *draft, op *ag.Operation) bool {
-	// rulePending has noted the state of the group when the request was first seen.
-	sighting := d.nextWatch.Request
+	// This is the state of the group when the request was first seen.
+	atRequest := d.nextWatch.Request
 
-	lossWasNeeded := op.RequestID != "" && sighting.ID == op.RequestID && sighting.LossNeeded
+	lossWasNeeded := op.RequestID != "" && atRequest.ID == op.RequestID && atRequest.LossNeeded
 	if !lossWasNeeded {
 		return false
 	}
 
-	// The primary or the set of responding replicas must have changed. A new winner alone is no sign of recovery,
-	// because giving the Lease to the forced target can itself change who wins.
-	if sighting.Situation == v.consentSituation() {
+	// The group has recovered only if the primary or the set of responding replicas has changed. A new winner alone
+	// proves nothing, because granting the Lease to the forced target can itself change who wins.
+	if atRequest.Situation == v.consentSituation() {
 		return false
 	}
 

@@ -33,8 +33,8 @@ const databaseStartTimeout = 2 * time.Minute
 // not because it has stopped renewing the Lease.
 const storageFailureMarker = "storage"
 
-// rulePrimary starts an automatic failover if the holder of the Lease is dead, is no longer PRIMARY, has been
-// unreachable for too long, or has lost its storage.
+// rulePrimary starts an automatic failover if the holder of the Lease has failed: it is dead, is no longer PRIMARY, has
+// been unreachable for too long, or has lost its storage.
 func rulePrimary(v *view, d *draft) verdict {
 	memory := &d.nextMemory
 	holder := v.authority.Holder.Replica
@@ -104,7 +104,8 @@ func rulePrimary(v *view, d *draft) verdict {
 	return v.startFailover(d, elected, ag.OperationFailover, cause, nil)
 }
 
-// canRepromoteLastPrimary reports whether the last primary wins an election in which it is the only candidate.
+// canRepromoteLastPrimary reports whether the last primary can safely be promoted again, for example after a restart.
+// The operator does that even with automatic failover off, because the role stays on the same replica.
 func (v *view) canRepromoteLastPrimary(state primaryState) bool {
 	if state == holderUnreachable || v.omits(ag.RuleRepromoteLastPrimary) {
 		return false
@@ -124,12 +125,12 @@ func (v *view) promoteOtherCommand() string {
 		return v.forceAdvice(replica.Name)
 	}
 
+	// No replica can be forced. The last resort is a copy of the databases outside the group.
 	return v.ungroupedCopyAdvice("; ")
 }
 
-// noteNoPrimary sets memory.HeadlessSince, the time since which the group has certainly had no primary. A time that is
-// already set normally stays. It is reset to now if FAILOVER was sent after it, because the target may have been
-// primary meanwhile without being seen.
+// noteNoPrimary remembers since when the group has certainly had no primary. An earlier time normally stays. But if
+// FAILOVER was sent after it, the time restarts now: the target may have been primary for a moment without being seen.
 func (v *view) noteNoPrimary(d *draft) {
 	memory := &d.nextMemory
 	op := v.authority.Operation
@@ -143,7 +144,8 @@ func (v *view) noteNoPrimary(d *draft) {
 	}
 }
 
-// causeForFailover reports whether the holder counts as down, so that another replica may replace it, and why.
+// causeForFailover reports whether the holder of the Lease counts as down, so that another replica may replace it.
+// cause says why, for messages.
 func (v *view) causeForFailover(d *draft, state primaryState) (cause string, isDown bool) {
 	holder := v.authority.Holder.Replica
 
@@ -161,9 +163,9 @@ func (v *view) causeForFailover(d *draft, state primaryState) (cause string, isD
 	return v.trackUnreachablePrimary(d)
 }
 
-// trackUnreachablePrimary reports whether an unreachable primary counts as down by now, and why. The primary must have
-// neither responded nor renewed the Lease for some time, while the operator could read the Lease. The failed checks,
-// called strikes, are counted in memory.PrimaryFailure.
+// trackUnreachablePrimary counts one more failed check of an unreachable primary, and reports whether the primary now
+// counts as down, and why. That takes several checks in which it neither responds nor renews the Lease. Until then, the
+// function reports the suspicion and schedules the next check.
 func (v *view) trackUnreachablePrimary(d *draft) (cause string, isDown bool) {
 	memory := &d.nextMemory
 	holder := v.authority.Holder.Replica
@@ -188,6 +190,7 @@ func (v *view) trackUnreachablePrimary(d *draft) (cause string, isDown bool) {
 	failure.Evidence = evidence
 	memory.PrimaryFailure = failure
 
+	// The primary is only suspected so far.
 	if remaining := v.timeUntilConfirmedDown(failure); remaining > 0 {
 		d.reportFinding(holder, ag.SymptomUnreachable, "%s and its Lease is not renewed: suspected since %s",
 			evidence, humanize.RFC3339(failure.Since))
@@ -200,6 +203,7 @@ func (v *view) trackUnreachablePrimary(d *draft) (cause string, isDown bool) {
 		return "", false
 	}
 
+	// The primary has failed enough checks. Two settings can still delay the failover while it may be writing.
 	if v.awaitFailsafeHold(d, failure) || v.awaitMinTimeBetweenFailovers(d) {
 		return "", false
 	}
@@ -207,12 +211,13 @@ func (v *view) trackUnreachablePrimary(d *draft) (cause string, isDown bool) {
 	return fmt.Sprintf("%s: %s and its Lease is not renewed", holder, evidence), true
 }
 
-// strikeInterval returns the least time between two checks that both count as strikes.
+// strikeInterval returns how far apart two failed checks of the primary must be for both to count. The primary has then
+// had time to renew the Lease in between.
 func (v *view) strikeInterval() time.Duration { return strikeRenewals * v.timing.RenewInterval }
 
-// countUnreachableStrike adds this pass's failed check (a strike) to the record of an unreachable primary, and returns
-// the new record. Only strikes in a row count. So the record starts again, and isNew is true, if there is no previous
-// one or its last strike is too old.
+// countUnreachableStrike returns the failure record of an unreachable primary with one more failed check.
+// Only failed checks in a row count. So a new record begins, and isNew is true, if there is no previous
+// record or its last check is too long ago.
 func (v *view) countUnreachableStrike(previous *ag.Failure) (failure *ag.Failure, isNew bool) {
 	maxGap := max(strikeGapRenewals*v.timing.RenewInterval, minStrikeGap)
 	if slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool { return r.Local.SlowViews != nil }) {
@@ -229,7 +234,7 @@ func (v *view) countUnreachableStrike(previous *ag.Failure) (failure *ag.Failure
 		}, true
 	}
 
-	// Checks in quick succession count as one strike.
+	// Checks in quick succession count as one.
 	next := *previous
 	if timeBetween(previous.LastFailedCheckAt, v.now) >= v.strikeInterval() {
 		next.FailedChecks = min(previous.FailedChecks+1, maxRecordedStrikes)
@@ -240,7 +245,7 @@ func (v *view) countUnreachableStrike(previous *ag.Failure) (failure *ag.Failure
 }
 
 // timeUntilConfirmedDown returns how much longer an unreachable primary is only suspected. Zero or less means that it
-// is down. That takes both the failover threshold and minStrikes failed checks (strikes).
+// counts as down. That takes both enough time (the failover threshold) and enough failed checks.
 func (v *view) timeUntilConfirmedDown(failure *ag.Failure) time.Duration {
 	suspectedFor := timeBetween(failure.Since, v.now)
 
@@ -254,11 +259,11 @@ func (v *view) timeUntilConfirmedDown(failure *ag.Failure) time.Duration {
 	case failure.FailedChecks >= minStrikes:
 		return remaining
 	case v.watchSoFar.Reads.Counted < minStrikes:
-		// There are too few strikes, and too few reads of the Lease to stand in for them. Wait for another check.
+		// There are too few failed checks, and too few reads of the Lease to stand in for them. Wait for another check.
 		return max(remaining, v.strikeInterval())
 	case suspectedFor < second:
-		// Enough readings have found the Lease unrenewed. A controller that was not the leader yet may have made them
-		// without asking any server, so the primary must still fail two checks.
+		// The reads of the Lease stand in for the failed checks. But they did not ask SQL Server, so the primary must
+		// fail one more check, a second later.
 		return max(remaining, second)
 	}
 
@@ -266,8 +271,8 @@ func (v *view) timeUntilConfirmedDown(failure *ag.Failure) time.Duration {
 }
 
 // awaitFailsafeHold reports whether the failover must wait because the unreachable primary is still writing. A primary
-// that is cut off from the API server may do so while other replicas confirm it (the failsafe). The wait ends
-// policy.FailsafeHold after the first failed check.
+// that is cut off from the API server may do so while other replicas confirm it (the failsafe). The spec limits this
+// wait, which counts from the first failed check.
 func (v *view) awaitFailsafeHold(d *draft, failure *ag.Failure) bool {
 	confirmedBy := v.confirmingManager()
 	remaining := v.policy.FailsafeHoldOff - timeBetween(failure.Since, v.now)
@@ -302,12 +307,12 @@ func (v *view) awaitMinTimeBetweenFailovers(d *draft) bool {
 	return true
 }
 
-// maxWriteTimeAfterRenewal returns how long a primary can write after its last renewal of the Kubernetes Lease. For the
-// time A, its instance manager may still extend SQL Server's write lease. The last extension lasts for the time L. Then
-// the instance manager stops the server (R7).
+// maxWriteTimeAfterRenewal returns how long a primary can keep writing after its last renewal of the Kubernetes Lease.
+// A renewal lets the instance manager extend SQL Server's write lease for the time ProofValidity. The last extension
+// then lasts for the time WriteLease, after which the server is stopped (R7).
 //
-// No replica can write from then on, so neither the failover threshold nor the minimum time between failovers delays a
-// failover any longer. The promotion itself still needs the whole failover wait as proof (R9).
+// The result limits how long the start of a failover is delayed. The promotion still needs the whole
+// failover wait (R9).
 func (v *view) maxWriteTimeAfterRenewal() time.Duration {
 	return v.timing.ProofValidity + v.timing.WriteLease
 }
@@ -315,8 +320,7 @@ func (v *view) maxWriteTimeAfterRenewal() time.Duration {
 // reportFailsafeWrites tells people if the primary has stopped renewing the Lease, and keeps writing only because other
 // replicas confirm it (the failsafe).
 func (v *view) reportFailsafeWrites(d *draft) {
-	// watch.Seen is when the last renewal was first seen. A renewal alone lets the primary extend its write lease for
-	// the time A.
+	// After a recent renewal, the primary needs no confirmations to write.
 	renewedRecently := v.timeSince(v.watchSoFar.RenewalSeenAt) < v.timing.ProofValidity
 	if v.authority.Operation != nil || renewedRecently {
 		return
@@ -329,9 +333,8 @@ func (v *view) reportFailsafeWrites(d *draft) {
 	}
 }
 
-// confirmingManager returns the name of a replica whose instance manager has recently told the primary that it may keep
-// writing without the API server (the failsafe), or "". Recently means within timing.A, the time for which one
-// confirmation lets the primary extend its write lease.
+// confirmingManager returns the name of a replica that has recently confirmed the primary, or "". Such a confirmation
+// (the failsafe) lets the primary keep writing without the API server, but only for the time ProofValidity.
 func (v *view) confirmingManager() string {
 	for i := range v.snapshot.Replicas {
 		manager := v.snapshot.Replicas[i].Manager
@@ -346,9 +349,8 @@ func (v *view) confirmingManager() string {
 	return ""
 }
 
-// failOverOnLostStorage replaces a primary that responds, but has a database of the group in a state that does not end
-// by itself, such as SUSPECT. As with an unreachable primary, the failure must last. The failover then takes the
-// primary offline first.
+// failOverOnLostStorage fails over from a primary that responds, but has a database that is stuck in a state such as
+// SUSPECT. It does so only if the failure lasts, and another replica has a healthy copy.
 func (v *view) failOverOnLostStorage(d *draft) verdict {
 	primary := v.leaseHolder()
 
@@ -363,10 +365,12 @@ func (v *view) failOverOnLostStorage(d *draft) verdict {
 	d.reportFinding(primary.Name, ag.SymptomNone, "%s on the primary since %s",
 		evidence, humanize.RFC3339(failure.Since))
 
+	// Without automatic failover, the failure is only reported.
 	if !v.policy.IsClusterTypeExternal || !v.policy.AutoFailover {
 		return tryNextRule
 	}
 
+	// The failure must last long enough, and show in several checks.
 	remaining := v.timeUntilStorageFailover(primary, failure, d.nextMemory.LastRoleChangeAt)
 	if remaining > 0 || failure.FailedChecks < minStrikes {
 		nextCheck := max(min(remaining, v.strikeInterval()), second)
@@ -375,19 +379,20 @@ func (v *view) failOverOnLostStorage(d *draft) verdict {
 		return tryNextRule
 	}
 
+	// Elect a successor as if the primary were lost.
 	elected := v.holdElection(electionOptions{assumeLost: []string{primary.Name}, primaryIsLive: true})
 	if elected.winner == "" || !hasHealthyCopy(v.snapshot.Find(elected.winner), database) {
 		d.reportFinding(primary.Name, ag.SymptomNone, "no other replica can take over without data loss")
 		return tryNextRule
 	}
 
-	return v.startFailover(d, elected, ag.OperationFailover, primary.Name+": "+evidence, nil)
+	return v.startFailover(d, elected, ag.OperationFailover, primary.Name+": "+evidence, nil /* request */)
 }
 
-// countStorageStrike counts one more check (a strike) that has found a stuck database on the primary. It stores the
-// updated failure record in the memory, and returns it.
+// countStorageStrike counts one more check that has found a stuck database on the primary. It stores the updated
+// failure record in the memory for the next pass, and returns it. The first such check also emits a warning.
 func (v *view) countStorageStrike(d *draft, primary *ag.Replica, evidence string) *ag.Failure {
-	// PrimaryFailure also serves for an unreachable primary. The marker in Renewals tells the two kinds apart.
+	// The same record serves for an unreachable primary. A marker in RenewalStamp tells the two kinds of failure apart.
 	failure := ag.Failure{Since: v.now, LastFailedCheckAt: v.now, RenewalStamp: storageFailureMarker}
 	if previous := d.nextMemory.PrimaryFailure; previous != nil && previous.RenewalStamp == storageFailureMarker {
 		failure = *previous
@@ -395,7 +400,7 @@ func (v *view) countStorageStrike(d *draft, primary *ag.Replica, evidence string
 		d.addEvent(ag.EventWarning, ag.EventSuspected, "%s: %s", primary.Name, evidence)
 	}
 
-	// Checks in quick succession count as one strike.
+	// Checks in quick succession count as one.
 	if failure.FailedChecks == 0 || timeBetween(failure.LastFailedCheckAt, v.now) >= v.strikeInterval() {
 		failure.FailedChecks = min(failure.FailedChecks+1, maxRecordedStrikes)
 		failure.LastFailedCheckAt = v.now
@@ -431,9 +436,10 @@ func (v *view) timeUntilStorageFailover(
 	return remaining
 }
 
-// stuckDatabase returns the first database in a state that does not end by itself, or "". Unlike [failedDatabase], it
-// ignores a database that is RECOVERY_PENDING while its recovery advances.
+// stuckDatabase returns the name of the primary's first database that has failed and will not open by itself, or "". A
+// database that is RECOVERY_PENDING is not stuck as long as its recovery makes progress.
 func stuckDatabase(primary *ag.Replica) string {
+	// The backlog is the recovery work that the instance manager sees. If none of it advances, no database is excused.
 	if !primary.Manager.Backlog.Advancing() {
 		return failedDatabase(primary)
 	}
@@ -443,10 +449,10 @@ func stuckDatabase(primary *ag.Replica) string {
 		return db.State == ag.DatabaseRecoveryPending && slices.ContainsFunc(primary.Manager.Backlog.Work, advances)
 	}
 
-	filtered := *primary
-	filtered.Local.Databases = slices.DeleteFunc(slices.Clone(primary.Local.Databases), isRecovering)
+	withoutRecovering := *primary
+	withoutRecovering.Local.Databases = slices.DeleteFunc(slices.Clone(primary.Local.Databases), isRecovering)
 
-	return failedDatabase(&filtered)
+	return failedDatabase(&withoutRecovering)
 }
 
 // hasHealthyCopy reports whether the replica has a copy of the database, and none of its copies is in a bad state.

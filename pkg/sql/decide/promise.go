@@ -10,12 +10,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair"
 )
 
-// hasPromised reports whether the replica has stopped following its primary, and will not follow it again by itself.
-// This is called a promise (docs/adr/0012-promise.md). The replica must have confirmed an OFFLINE statement in this
-// epoch, and be RESOLVING. It then stays RESOLVING even across a restart (FG 0.3 no. 2).
+// hasPromised reports whether the replica has stopped following its primary, and will not follow it again by itself
+// (docs/adr/0012-promise.md). It must have confirmed an OFFLINE statement in this epoch, and be RESOLVING. It then
+// stays RESOLVING even across a restart (FG 0.3 no. 2).
 //
-// RESOLVING alone is not enough. A secondary may enter that role when it loses its primary, and leave it when the
-// primary returns (FG 11 no. 9, docs/adr/0023-promises-are-answers.md).
+// The role alone is not enough. A secondary may also become RESOLVING when it loses its primary, and follows again when
+// that primary returns (FG 11 no. 9, docs/adr/0023-promises-are-answers.md).
 func (v *view) hasPromised(replica *ag.Replica) bool {
 	if !isReachable(replica) || replica.Local.Role != ag.RoleResolving {
 		return false
@@ -24,7 +24,8 @@ func (v *view) hasPromised(replica *ag.Replica) bool {
 	return v.hasConfirmedOffline(replica) || v.omits(ag.RulePromiseNeedsConfirmation)
 }
 
-// hasConfirmedOffline reports whether the operation records that the replica has confirmed an OFFLINE in this epoch.
+// hasConfirmedOffline reports whether the Lease records that the replica has promised in this epoch, by confirming an
+// OFFLINE statement. It does not check that the replica is still offline.
 func (v *view) hasConfirmedOffline(replica *ag.Replica) bool {
 	op := v.authority.Operation
 	return op != nil && op.Promises.Has(replica.Name, v.authority.Epoch)
@@ -45,12 +46,9 @@ type promiseStatus struct {
 	waitingFor string
 }
 
-// checkPromises returns whether enough secondaries have left the old primary for the nominee to be promoted, and which
-// ones to take offline next (R11). The nominee is the replica that is about to be promoted. A replica "has promised"
-// once it has confirmed that it is offline, so that the old primary cannot commit with it.
-//
-// The nominee and enough synchronous replicas must have promised. So must a witness that responds. And no replica that
-// has promised may be following again.
+// checkPromises reports whether enough replicas have promised for the nominee to be promoted, and which ones to take
+// offline next. The promises keep an old primary that may still run from committing with its secondaries (R11). fences
+// describes the former holders of the Lease.
 func (v *view) checkPromises(nominee *ag.Replica, fences []fence) promiseStatus {
 	oldPrimary := v.oldPrimaryThatMayRun(nominee, fences)
 	if oldPrimary == "" || v.omits(ag.RuleSecondariesPromise) {
@@ -59,9 +57,10 @@ func (v *view) checkPromises(nominee *ag.Replica, fences []fence) promiseStatus 
 
 	status := promiseStatus{oldPrimary: oldPrimary}
 	promised := 0
-	anyIsBroken := false
+	anyPromiseIsBroken := false
 
-	var resolving []string
+	// Count the synchronous replicas that have promised, and collect the responding ones that have not.
+	var resolvingToAsk []string
 
 	for _, follower := range v.possibleFollowers() {
 		if v.hasPromised(follower) {
@@ -79,18 +78,19 @@ func (v *view) checkPromises(nominee *ag.Replica, fences []fence) promiseStatus 
 		status.toAsk = append(status.toAsk, follower.Name)
 
 		if follower.Local.Role == ag.RoleResolving {
-			resolving = append(resolving, follower.Name)
+			resolvingToAsk = append(resolvingToAsk, follower.Name)
 		}
 
 		if v.hasConfirmedOffline(follower) {
-			anyIsBroken = true // It was taken offline, and is a secondary again.
+			anyPromiseIsBroken = true // It was taken offline, and is a secondary again.
 		}
 	}
 
+	// The nominee itself must be among those that have promised. So must a witness that responds.
 	needed := v.promisesNeeded()
 	enoughHavePromised := v.hasPromised(nominee) && promised >= needed
 
-	status.areSufficient = enoughHavePromised && !v.witnessMayStillFollow() && !anyIsBroken
+	status.areSufficient = enoughHavePromised && !v.witnessMayStillFollow() && !anyPromiseIsBroken
 	status.why = fmt.Sprintf("%d of %d needed synchronous secondaries have stopped following %s",
 		promised, needed, oldPrimary)
 	status.waitingFor = fmt.Sprintf("synchronous secondaries to stop following %s: %d of %d needed have",
@@ -99,48 +99,48 @@ func (v *view) checkPromises(nominee *ag.Replica, fences []fence) promiseStatus 
 	// In the first round of an epoch, only the RESOLVING replicas are taken offline if that is enough. Readers on the
 	// other secondaries then keep their connections.
 	isFirstRound := v.authority.Operation.Promises.Epoch != v.authority.Epoch
-	if isFirstRound && v.wouldPromisesSuffice(nominee, resolving) {
-		status.toAsk = resolving
+	if isFirstRound && v.wouldPromisesSuffice(nominee, resolvingToAsk) {
+		status.toAsk = resolvingToAsk
 	}
 
 	return status
 }
 
-// oldPrimaryThatMayRun returns the name of a former primary that may still be running, or "" if there is none. fences
-// lists the former holders of the Lease, each with the evidence that it cannot write. The nominee, which is about to be
-// promoted, does not count. Of several names the newest is returned, because it only serves for messages.
+// oldPrimaryThatMayRun returns the name of a former primary, other than the nominee, that may still be running, or "".
+// fences lists the former holders of the Lease, each with any proof that it cannot write. If several may run, the
+// newest is named, because the name only serves for messages.
 func (v *view) oldPrimaryThatMayRun(nominee *ag.Replica, fences []fence) string {
 	name := ""
 
-	for _, old := range fences {
+	for _, former := range fences {
 		// A holder is harmless if its container has died, or if SQL Server refused to promote it.
-		isHarmless := old.proof == ag.ProofDeath || old.proof == ag.ProofRefused
-		if !isHarmless && old.grant.Run.Replica != nominee.Name && v.mayHaveBeenPrimary(old.grant) {
-			name = cmp.Or(old.grant.Run.Replica, "the old primary")
+		isHarmless := former.proof == ag.ProofDeath || former.proof == ag.ProofRefused
+		if !isHarmless && former.grant.Run.Replica != nominee.Name && v.mayHaveBeenPrimary(former.grant) {
+			name = cmp.Or(former.grant.Run.Replica, "the old primary")
 		}
 	}
 
 	return name
 }
 
-// promisesNeeded returns how many synchronous secondaries must be taken offline so that the old primary cannot commit
-// (R11). With Ns synchronous replicas, including the primary, and commits that wait for k secondaries, that is Ns − k.
-// For example, with Ns = 3 and k = 1 both secondaries are needed.
+// promisesNeeded returns how many synchronous secondaries must be taken offline so that too few are left for the old
+// primary to commit (R11). For example, if there are three synchronous replicas and each commit waits for one
+// secondary, both secondaries must go offline.
 func (v *view) promisesNeeded() int {
-	synchronous := len(v.authority.CommitRule.Members)
+	synchronous := len(v.authority.CommitRule.Members) // This includes the old primary.
 	required := int(v.authority.CommitRule.RequiredSecondaries)
 
-	// With k = 0 the formula would ask for more secondaries than exist. At least one is always needed.
+	// The result is at most all secondaries, which matters if commits wait for none, and at least one.
 	return max(min(synchronous-required, synchronous-1), 1)
 }
 
-// wouldPromisesSuffice reports whether it is enough to take only the named RESOLVING replicas offline before the
-// nominee is promoted. They count together with the replicas that have already confirmed being offline (have promised).
-func (v *view) wouldPromisesSuffice(nominee *ag.Replica, resolving []string) bool {
+// wouldPromisesSuffice reports whether the nominee could be promoted once the replicas in namesToAsk have promised too.
+// If so, the other secondaries can stay online, and their readers keep their connections.
+func (v *view) wouldPromisesSuffice(nominee *ag.Replica, namesToAsk []string) bool {
 	promised := 0
 
 	for _, follower := range v.possibleFollowers() {
-		if v.hasPromised(follower) || slices.Contains(resolving, follower.Name) {
+		if v.hasPromised(follower) || slices.Contains(namesToAsk, follower.Name) {
 			if follower.Mode == ag.ModeSynchronous {
 				promised++
 			}
@@ -183,10 +183,11 @@ func mayFollow(replica *ag.Replica) bool {
 	return isReachable(replica) && (replica.Local.Role == ag.RoleSecondary || replica.Local.Role == ag.RoleResolving)
 }
 
-// requestPromises takes the replicas in status.toAsk offline, all at once, so that the old primary cannot commit with
-// them. Each confirmation, called a promise, is recorded in the Lease. This happens during the failover wait, not after
-// it.
+// requestPromises takes the replicas in status.toAsk offline, so that the old primary cannot commit with them. It then
+// records their promises in the Lease. If the promises stay missing for too long, it also reports a block. All this
+// happens during the failover wait, not after it.
 func (v *view) requestPromises(d *draft, op *ag.Operation, status promiseStatus) {
+	// List the promises that exist already, and the ones that are asked for now.
 	promises := ag.Promises{Epoch: v.authority.Epoch}
 
 	for i := range v.snapshot.Replicas {
@@ -201,8 +202,7 @@ func (v *view) requestPromises(d *draft, op *ag.Operation, status promiseStatus)
 		strings.Join(status.toAsk, ", "), status.oldPrimary)
 	next.Operation.Promises = promises
 
-	// The list above assumes that every replica confirms. The actions run in order, and the write of the Lease (the
-	// swap) leaves out the replicas that have not confirmed.
+	// The actions run in order. The write of the Lease drops from the list any replica that has failed to go offline.
 	d.addAction(ag.Promise{Replicas: status.toAsk})
 	d.addAction(ag.Swap{Next: next, Why: "stopped following " + status.oldPrimary})
 
@@ -213,19 +213,18 @@ func (v *view) requestPromises(d *draft, op *ag.Operation, status promiseStatus)
 	d.checkAgainSoon("%s", status.waitingFor)
 }
 
-// witnessMayStillFollow reports whether a witness responds and could still vote for the old primary, because it has not
-// confirmed being offline (promised). It is false for a group without a witness.
+// witnessMayStillFollow reports whether the group's witness can still vote for the old primary: it responds, and has
+// not promised. It is false for a group without a witness.
 func (v *view) witnessMayStillFollow() bool {
 	witness := v.witnessReplica()
 	return mayFollow(witness) && !v.hasPromised(witness)
 }
 
-// rivalPrimary returns the name of an old primary that a RESOLVING replica might follow by mistake if it were re-seated
-// now, or "".
+// rivalPrimary returns the name of an old primary that the replica might follow by mistake if it were
+// re-seated now, or "".
 //
-// A re-seat runs SET (ROLE = SECONDARY), which names no primary. So a replica that cannot reach the new primary follows
-// whichever it finds. An old primary can still write after the failover wait if its machine was paused together with
-// its clocks.
+// A re-seat does not say which primary to follow. So a replica that is cut off from the new primary follows any that it
+// finds. An old primary can still be writing if its machine was paused during the failover wait.
 func (v *view) rivalPrimary(replica, primary *ag.Replica) string {
 	if replica.Local.Role != ag.RoleResolving ||
 		!repair.IsCutOff(replica, primary) ||
@@ -235,7 +234,7 @@ func (v *view) rivalPrimary(replica, primary *ag.Replica) string {
 
 	// Former primaries are listed as stale. One is ruled out only if it responds with a role other than PRIMARY.
 	for _, name := range v.authority.StaleReplicas {
-		if old := v.snapshot.Find(name); old != nil && name != primary.Name && !hasOtherRole(old) {
+		if former := v.snapshot.Find(name); former != nil && name != primary.Name && !hasOtherRole(former) {
 			return name
 		}
 	}

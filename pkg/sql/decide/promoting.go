@@ -10,15 +10,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// continuePromoting takes the next step in phase promoting. The target holds the Lease, and FAILOVER was, or may have
-// been, sent to it. If the target is PRIMARY by now, that is recorded. Otherwise the function waits, repeats FAILOVER
-// or abandons the target.
+// continuePromoting takes the next step after FAILOVER was, or may have been, sent to the operation's target. If the
+// target is PRIMARY by now, it records that. If the target was refused or has died, it looks for another one. Otherwise
+// it waits, and later repeats the statement.
 func (v *view) continuePromoting(d *draft, op *ag.Operation) verdict {
 	holder := v.authority.Holder
 	target := v.snapshot.Find(holder.Replica)
 
-	death := v.proofOfDeath(holder)
-	if death != "" {
+	// Keep track of whether the group is certainly without a primary.
+	proofOfDeath := v.proofOfDeath(holder)
+	if proofOfDeath != "" {
 		v.noteNoPrimary(d)
 	} else {
 		d.nextMemory.NoPrimarySince = time.Time{} // The target may already be PRIMARY and write without being seen.
@@ -29,19 +30,21 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) verdict {
 		return v.confirmNewPrimary(d, op, target)
 	}
 
+	// Tell people if SQL Server has returned an error. FAILOVER is repeated later.
 	if why := v.promotionError(target); why != "" {
 		d.addBlock(ag.ReasonPromotionRefused, "", target.Name,
 			"%s. Remove the cause, and the operator tries again. The server's log has details: %s",
 			why, v.commands().Logs())
 	}
 
+	// A target that SQL Server has refused as not synchronized loses the Lease.
 	response := v.promotionResponse(target)
 	if response != nil && response.Msg == ag.MsgNotSynchronized && hasOtherRole(target) {
 		return v.revokeRefusedTarget(d, op, target)
 	}
 
-	if death != "" {
-		return v.abandonTarget(d, op, "the target's run has ended: "+death, ag.ProofDeath)
+	if proofOfDeath != "" {
+		return v.abandonTarget(d, op, "the target's run has ended: "+proofOfDeath, ag.ProofDeath)
 	}
 
 	// An earlier target may have been abandoned with its FAILOVER unfinished. If it responds again, it is taken
@@ -50,6 +53,7 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) verdict {
 		return claimPass
 	}
 
+	// Wait until the first FAILOVER has either taken effect or expired.
 	if v.timeInPhase() < v.statementExpiry() {
 		d.checkAgainIn(v.statementExpiry()-v.timeInPhase(), "%s to become PRIMARY", holder.Replica)
 		return claimPass
@@ -58,8 +62,9 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) verdict {
 	return v.handleUnfinishedPromotion(d, op, target, response)
 }
 
-// handleUnfinishedPromotion waits, repeats FAILOVER or abandons a target that is still not PRIMARY, although the first
-// FAILOVER has taken effect or expired by now. response is the outcome of the last FAILOVER, or nil if it is unknown.
+// handleUnfinishedPromotion decides about a target that is still not PRIMARY after its first FAILOVER has had time to
+// take effect. It abandons a target that is out of time or has gone offline again. Otherwise it waits, or repeats the
+// statement. response is the outcome of the last FAILOVER, or nil if that is unknown.
 func (v *view) handleUnfinishedPromotion(
 	d *draft,
 	op *ag.Operation,
@@ -70,8 +75,8 @@ func (v *view) handleUnfinishedPromotion(
 		v.countTimeout(d)
 		v.abandonTarget(d, op, "it did not become PRIMARY in time", ag.ProofNone)
 
-		// abandonTarget plans a write of the Lease (a swap) only if it can proceed, as with another candidate.
-		// Without one, the target keeps the Lease and may get another attempt.
+		// The target is abandoned only if the call above has planned a write of the Lease, as it does if there is
+		// another candidate. Otherwise the target keeps the Lease, and may get another attempt.
 		wasAbandoned := d.swapped
 		if wasAbandoned || !v.isWorthRepeating(target, response) {
 			return claimPass
@@ -80,10 +85,11 @@ func (v *view) handleUnfinishedPromotion(
 		return v.promoteAgain(d, op, target)
 	}
 
-	// A person's request for a forced failover ends a late promotion, unless another replica can be elected.
+	// If the promotion is late and no other replica can be elected, a person's request for a forced
+	// failover replaces it.
 	if request := v.forceRequestedMeanwhile(op); request != nil && v.isLate(op) {
 		if v.withStaleTarget().electNextTarget(op).winner == "" {
-			return v.startRequestedForce(d, request, nil)
+			return v.startRequestedForce(d, request, nil /* primary */)
 		}
 	}
 
@@ -125,7 +131,8 @@ func (v *view) reportPendingPromotion(d *draft) {
 // maxPromotionErrorLength limits how much of SQL Server's error message is quoted.
 const maxPromotionErrorLength = 300
 
-// promotionError returns the error with which the target has refused FAILOVER in this epoch, or "".
+// promotionError returns a message with the error that SQL Server gave for the target's FAILOVER in this epoch. It
+// returns "" if there was no error, or none that a person must look into.
 func (v *view) promotionError(target *ag.Replica) string {
 	response := v.promotionResponse(target)
 
@@ -137,7 +144,7 @@ func (v *view) promotionError(target *ag.Replica) string {
 
 	switch response.Msg {
 	case ag.MsgNotSynchronized:
-		return "" // revokeRefusedTarget handles Msg 41142.
+		return "" // The operator handles this error itself, by choosing another target.
 	case ag.MsgFailoverPending, ag.MsgAlreadyPrimary:
 		return "" // These errors say that an earlier FAILOVER is taking effect.
 	}
@@ -152,15 +159,16 @@ func (v *view) promotionError(target *ag.Replica) string {
 	return why
 }
 
-// isWorthRepeating reports whether to send FAILOVER again to a target whose promotion has run out of time. The caller
-// has found no other candidate. A repetition is worthwhile if the last FAILOVER failed long enough ago for the cause to
-// have gone, and the target is still a safe choice.
+// isWorthRepeating reports whether to send FAILOVER once more to a target that is out of time, when no other replica
+// can replace it. response is the outcome of the last FAILOVER, or nil. That statement must have failed long enough ago
+// for the cause to have gone, and the target must still be a safe choice.
 func (v *view) isWorthRepeating(target *ag.Replica, response *ag.Promotion) bool {
 	failedLongAgo := response != nil && !response.Accepted && timeBetween(response.At, v.now) >= promotionTimeout
 	if !failedLongAgo {
 		return false
 	}
 
+	// The target must respond, have no FAILOVER under way, and not have restarted since it got the Lease.
 	canBePromoted := hasOtherRole(target) && !v.isFailoverPending() && isCertainlyRun(target, v.authority.Holder)
 	if !canBePromoted {
 		return false
@@ -187,9 +195,9 @@ func (v *view) wasBrieflyPrimary(target *ag.Replica) bool {
 // (FG 4.6).
 const promotionTimeout = 30 * time.Second
 
-// mayStillBeExecuting reports whether FAILOVER timed out so recently that the server may still be carrying it out, as
-// it does while its copies recover. A repeated FAILOVER would start that work again. The wait is limited, because the
-// server may also have dropped the statement with its session.
+// mayStillBeExecuting reports whether the server may still be carrying out a FAILOVER whose call has timed out, as it
+// does while its databases recover. Repeating the statement would restart that work. This is assumed only for a limited
+// time, because the server may also have dropped the statement.
 func (v *view) mayStillBeExecuting(response *ag.Promotion) bool {
 	return response.Kind == ag.ErrTimeout && timeBetween(response.At, v.now) < v.doubledPerAttempt(promotionTimeout)
 }
@@ -211,9 +219,9 @@ func (v *view) unreachableVotersText() string {
 	return "; not answering:" + names
 }
 
-// statementExpiry returns how long after a write of the Lease the FAILOVER that follows the write has certainly taken
-// effect or expired. The statement timeout Q counts twice: FAILOVER is sent at most Q after the write, and expires Q
-// after it was sent. M is the margin for clocks that run at different speeds.
+// statementExpiry returns how long after a write of the Lease the FAILOVER that follows it has certainly taken effect
+// or expired. The statement timeout counts twice: FAILOVER is sent at most one timeout after the write, and expires one
+// timeout after that. The margin allows for clocks that run at different speeds.
 func (v *view) statementExpiry() time.Duration {
 	return 2*v.timing.StatementTimeout + v.timing.ClockMargin
 }
@@ -232,14 +240,15 @@ func (v *view) promotionResponse(target *ag.Replica) *ag.Promotion {
 	return response
 }
 
-// promoteAgain repeats a FAILOVER that did not reach the server, expired, or failed with an error other than Msg 41142
-// (not synchronized).
+// promoteAgain sends FAILOVER to the target once more, after the last one has not reached the server, has expired or
+// has failed. It abandons the target instead if its container has restarted.
 func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) verdict {
 	// The Lease was given to one lifetime of the container (a run), and is not valid for a restarted one.
 	if !isCertainlyRun(target, v.authority.Holder) {
 		return v.abandonTarget(d, op, "the target restarted", ag.ProofNone)
 	}
 
+	// Wait until the last statement has expired.
 	response := v.promotionResponse(target)
 	if response != nil {
 		if remaining := v.statementExpiry() - timeBetween(response.At, v.now); remaining > 0 {
@@ -248,6 +257,7 @@ func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) verd
 		}
 	}
 
+	// step is the line that the operation's timeline gets.
 	step := "promote " + target.Name + " again"
 	if v.promotionError(target) != "" {
 		step = fmt.Sprintf("%s refused the promotion (Msg %d); trying again", target.Name, response.Msg)
@@ -262,7 +272,7 @@ func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) verd
 	next.Operation = v.withStep(next.Operation, ag.PhasePromoting, "%s", step)
 	lossless := op.Kind != ag.OperationForced
 
-	// The Lease is written first, because FAILOVER may be sent only within timing.Q after such a write.
+	// The Lease is written first, because FAILOVER may be sent only within one statement timeout after such a write.
 	d.addAction(ag.Swap{Next: next, Why: "promote " + target.Name + " again"})
 	d.addAction(v.failoverStatement(target, v.authority.Epoch, v.mustForce(op, target), lossless))
 	d.checkAgainSoon("%s to become PRIMARY", target.Name)
@@ -270,17 +280,17 @@ func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) verd
 	return claimPass
 }
 
-// extendDeadline gives an operation the time of a whole failover from now on. op is the operation as recorded, and next
-// is its updated copy, which gets the new deadline.
-func (v *view) extendDeadline(op, next *ag.Operation) {
-	// StartedAt may come from another controller's clock, and isOverdue counts on this process's own. The longer of the
-	// two times leaves enough on both.
+// extendDeadline moves the deadline of nextOp so that the time of a whole failover remains from now on. nextOp is the
+// updated copy of the recorded operation op, and is about to be written to the Lease.
+func (v *view) extendDeadline(op, nextOp *ag.Operation) {
+	// There are two measures of the time spent: since StartedAt, which another controller's clock may have set, and
+	// since this process first saw the operation. Taking the longer one leaves enough time by both.
 	spent := max(timeBetween(op.StartedAt, v.now), v.timeSince(v.watchSoFar.OperationSeenAt))
-	next.Deadline = next.StartedAt.Add(spent + v.timing.FailoverWait() + recoverySlackSeconds*second)
+	nextOp.Deadline = nextOp.StartedAt.Add(spent + v.timing.FailoverWait() + recoverySlackSeconds*second)
 }
 
-// confirmNewPrimary records that the target has become PRIMARY. The operation ends at once if all of the target's
-// databases are ONLINE, and otherwise enters phase publishing.
+// confirmNewPrimary records in the Lease that the target has become PRIMARY. If all its databases are ONLINE, the
+// operation ends. Otherwise the operation enters its last phase, publishing, which waits for them.
 func (v *view) confirmNewPrimary(d *draft, op *ag.Operation, target *ag.Replica) verdict {
 	if allDatabasesOnline(target) {
 		return v.finishOperation(d, op, target)
@@ -298,15 +308,14 @@ func (v *view) confirmNewPrimary(d *draft, op *ag.Operation, target *ag.Replica)
 	return claimPass
 }
 
-// continuePublishing takes the next step in phase publishing, in which the target was seen PRIMARY and its databases
-// are coming ONLINE.
+// continuePublishing takes the next step in the last phase of an operation, in which the new primary brings its
+// databases ONLINE. It finishes the operation once clients can use that primary, and cancels it if the primary is lost.
 func (v *view) continuePublishing(d *draft, op *ag.Operation) verdict {
 	holder := v.authority.Holder
 	target := v.snapshot.Find(holder.Replica)
 
 	if isPrimary(target) && mayBeRun(target, holder) {
-		// The operation also finishes if a database is lost or time is up. A running primary does not lose its role
-		// here because one database stays down.
+		// Waiting also ends if a database is beyond recovery, or the time is up. The primary keeps its role even then.
 		if v.isServing(target) || lostDatabase(target) != "" || v.isOverdue(op) {
 			return v.finishOperation(d, op, target)
 		}
@@ -328,11 +337,11 @@ func (v *view) continuePublishing(d *draft, op *ag.Operation) verdict {
 	return claimPass
 }
 
-// isLate reports whether the operation is overdue, or its current phase alone has taken the time of a whole failover
-// (timing.D plus some slack).
+// isLate reports whether the operation has passed its deadline, or its current phase alone has taken as
+// long as a whole failover may.
 //
-// The second limit matters after a change of the controller. The new controller starts the operation's whole allowance
-// again, including every extension, so isOverdue alone could take very long.
+// The second limit matters after a change of the controller. The new controller counts the time to the deadline from
+// the start again, including every extension, which can take very long.
 func (v *view) isLate(op *ag.Operation) bool {
 	return v.isOverdue(op) || v.timeInPhase() >= v.timing.FailoverWait()+recoverySlackSeconds*second
 }
@@ -341,20 +350,22 @@ func (v *view) isLate(op *ag.Operation) bool {
 // gives it to another replica if one can be elected.
 func (v *view) revokeRefusedTarget(d *draft, op *ag.Operation, target *ag.Replica) verdict {
 	// The error proves that the promotion never took effect. So the election uses a Lease record without it.
-	undone := v.withRecord(func(a *ag.Authority) { undoPromotion(a, withoutVoidPromotion(a, op, target.Name)) })
+	withoutPromotion := v.withRecord(func(record *ag.Authority) {
+		undoPromotion(record, withoutVoidPromotion(record, op, target.Name))
+	})
 	why := target.Name + " answered FAILOVER with Msg 41142: it is not synchronized"
 
-	// The target still counts in this election. Another replica wins only if its sequence number equals the highest.
-	elected := undone.holdElection(electionOptions{
+	// The refused target still takes part. So another replica wins only if its configuration is at least as new.
+	elected := withoutPromotion.holdElection(electionOptions{
 		requestedByPerson: op.RequestID != "",
 		onlyLastPrimary:   v.mayOnlyRepromote(op),
 	})
 	if elected.winner != "" && elected.winner != target.Name {
-		return undone.nominateNextTarget(d, op, elected, why, ag.ProofRefused)
+		return withoutPromotion.nominateNextTarget(d, op, elected, why, ag.ProofRefused)
 	}
 
 	// No other replica can take over, so the operation ends and leaves the Lease without a holder.
-	next := undone.authority.Clone()
+	next := withoutPromotion.authority.Clone()
 	next.Holder = ag.Run{}
 	next.Operation = nil
 	next.Epoch++
@@ -366,21 +377,21 @@ func (v *view) revokeRefusedTarget(d *draft, op *ag.Operation, target *ag.Replic
 	return claimPass
 }
 
-// abandonTarget tries to replace a target whose promotion has failed. The target may have been PRIMARY unseen, so it is
-// treated like a failed primary (R21): it becomes stale, and its successor waits until it cannot write. proof is
-// existing evidence of that, such as its death, or ProofNone.
+// abandonTarget stops waiting for a target whose promotion has failed, and tries to replace it. If no other replica can
+// be elected or forced, the target keeps the Lease.
 //
-// If no other replica can be elected or forced, the target keeps the Lease.
+// The target may have been PRIMARY without being seen. So it is treated like a failed primary (R21): it becomes stale,
+// and its successor waits until it cannot write. proof is any existing evidence of that, such as its death.
 func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Proof) verdict {
-	withoutTarget := v.withStaleTarget()
+	withTargetStale := v.withStaleTarget()
 
-	elected := withoutTarget.electNextTarget(op)
+	elected := withTargetStale.electNextTarget(op)
 	if v.omits(ag.RuleFenceAbandonedTarget) {
 		elected.winner = op.From // Only tests get here, to show what goes wrong without R21.
 	}
 
 	if elected.winner != "" {
-		return withoutTarget.nominateNextTarget(d, op, elected, why, proof)
+		return withTargetStale.nominateNextTarget(d, op, elected, why, proof)
 	}
 
 	if op.Kind == ag.OperationForced {
@@ -388,8 +399,10 @@ func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Pr
 		return v.cancelOperation(d, op, why)
 	}
 
+	// No replica can be elected. What remains is a forced failover, on a person's request or because the
+	// spec allows it.
 	if request := v.forceRequestedMeanwhile(op); request != nil {
-		return v.startRequestedForce(d, request, nil)
+		return v.startRequestedForce(d, request, nil /* primary */)
 	}
 
 	blockOnElection(d, elected)
@@ -405,10 +418,12 @@ func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Pr
 	return claimPass
 }
 
-// withStaleTarget returns a copy of the view in which the operation's target, which holds the Lease, is marked stale. A
-// stale replica does not count in elections. So in that view a successor need not match the target's sequence number.
+// withStaleTarget returns a copy of the view in which the operation's target, the holder of the Lease, is marked stale.
+// An election in that view ignores the target, as is needed to find its replacement.
 func (v *view) withStaleTarget() *view {
-	return v.withRecord(func(a *ag.Authority) { a.StaleReplicas = withName(a.StaleReplicas, a.Holder.Replica) })
+	return v.withRecord(func(record *ag.Authority) {
+		record.StaleReplicas = withName(record.StaleReplicas, record.Holder.Replica)
+	})
 }
 
 // electNextTarget holds the election for the replica that replaces the operation's current target.
@@ -416,7 +431,8 @@ func (v *view) electNextTarget(op *ag.Operation) election {
 	return v.holdElection(electionOptions{
 		requestedByPerson: op.RequestID != "",
 		avoid:             v.authority.Holder.Replica,
-		onlyLastPrimary:   v.mayOnlyRepromote(op) && !v.otherTargetRequested(op),
+		// With automatic failover off, the role moves to another replica only if a person asks for that.
+		onlyLastPrimary: v.mayOnlyRepromote(op) && !v.otherTargetRequested(op),
 	})
 }
 
@@ -430,15 +446,17 @@ func (v *view) withRecord(change func(*ag.Authority)) *view {
 	return &changed
 }
 
-// nominateNextTarget gives the Lease to the winner of the election that follows a failed promotion. The operation
-// returns to phase fencing, where it waits until the previous target cannot write. proof is existing evidence of that,
-// or ProofNone.
+// nominateNextTarget grants the Lease to the winner of an election, in place of a target whose promotion has failed.
+// The operation returns to the fencing phase, where it waits until the previous target cannot write. proof is any
+// existing evidence of that, and why says how the promotion failed.
 func (v *view) nominateNextTarget(d *draft, op *ag.Operation, elected election, why string, proof ag.Proof) verdict {
 	target := v.snapshot.Find(elected.winner)
 
-	// A target that has refused FAILOVER never was primary, so no replica becomes stale, as in a planned change.
+	// A target that has refused FAILOVER never was primary. The grant then counts as planned, which makes
+	// no replica stale.
 	next := v.grantLease(grantOptions{to: target, previousEndedBy: proof, planned: proof == ag.ProofRefused})
 	if v.omits(ag.RuleFenceAbandonedTarget) {
+		// Only tests get here, to show what goes wrong without R21.
 		next.UnfencedGrants = nil
 		next.AbandonedPromotions = nil
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleReadiness reports for every replica whether it would be promoted now, and if not, which rule refuses it. It uses
-// the code that decides a real failover, and assumes that a running primary is lost.
+// ruleReadiness works out, for the group's status, which replicas could be promoted now and why the others could not.
+// It holds a trial election with the code of a real failover, as if a running primary were lost.
 func ruleReadiness(v *view, d *draft) {
 	primary := v.confirmedPrimary()
 
@@ -29,31 +29,31 @@ func ruleReadiness(v *view, d *draft) {
 	d.result.Successor = v.handoverTarget(primary, d.result.Readiness)
 }
 
-// handoverTarget returns the replica that would take over if the primary's pod were deleted, or "". None would with
-// clusterType NONE (External is false).
-//
-// With preStopFailover (policy.Handover), the primary first switches over, so the result is the target of a switchover.
-// Otherwise it is the first replica that is ready to be promoted once SQL Server has stopped.
+// handoverTarget returns the replica that would take over if the primary's pod were deleted, or "". None
+// would with clusterType NONE.
 func (v *view) handoverTarget(primary *ag.Replica, readiness []ag.Readiness) string {
 	if primary == nil || !v.policy.IsClusterTypeExternal {
 		return ""
 	}
 
+	// With preStopFailover in the spec, the primary switches over before it stops.
 	if v.policy.HandsOverOnStop {
 		return v.switchoverTarget()
 	}
 
-	for _, r := range readiness {
-		if r.CanBePromoted {
-			return r.Replica
+	// Otherwise an ordinary failover follows.
+	for _, candidate := range readiness {
+		if candidate.CanBePromoted {
+			return candidate.Replica
 		}
 	}
 
 	return ""
 }
 
-// readinessOf returns whether the replica would be promoted automatically, and whether it can be forced. primary is nil
-// if no primary is confirmed. elected is the result of an election that assumes the primary to be lost.
+// readinessOf returns, for the group's status, whether the replica would be promoted automatically and
+// whether it can be forced, each with the reason if not. elected is the result of a trial election
+// without the primary. primary is nil if there is none.
 func (v *view) readinessOf(replica, primary *ag.Replica, elected election) ag.Readiness {
 	readiness := ag.Readiness{Replica: replica.Name}
 	if refused := v.whyCannotForce(replica); refused.applies() {
@@ -78,8 +78,9 @@ func (v *view) readinessOf(replica, primary *ag.Replica, elected election) ag.Re
 	return readiness
 }
 
-// whyReplicaIsNotReady returns what about the replica itself keeps it from being promoted automatically, or a zero
-// refusal. Of several reasons it returns the one that is most useful to a person.
+// whyReplicaIsNotReady returns why this replica could not be promoted automatically, or no refusal. It looks only at
+// the replica, not at the quorum or the group's settings. Of several reasons it returns the most useful one for a
+// person. elected is the result of a trial election, and primary is nil if there is none.
 func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected election) refusal {
 	// A fenced replica does not respond either, but the fence is what people need to know.
 	if replica.Fenced {
@@ -87,6 +88,7 @@ func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected electi
 	}
 
 	if refused := v.whyNotCounted(replica); refused.applies() {
+		// Warn a person who considers forcing this replica.
 		if isReachable(replica) && v.hasAbandonedHistory(replica) {
 			refused.why += ". If it is forced, mind that " + abandonedHistoryCost
 		}
@@ -102,9 +104,8 @@ func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected electi
 		return refused
 	}
 
-	// A replica may be one that only a person can choose, for example with failoverMode Manual. That reason is kept for
-	// last, because it suggests that the replica lacks nothing else. The automatic election refuses such a replica in
-	// any case, so its verdict is used only for the others.
+	// Some replicas are promoted only on request, such as those with failoverMode Manual. The trial election refuses
+	// them in any case, so it tells something only about the others.
 	onlyOnRequest := v.whyCannotWinAutomatically(replica)
 	if onlyOnRequest.isNone() {
 		if refused, _ := elected.refusalOf(replica.Name); refused.applies() {
@@ -118,14 +119,17 @@ func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected electi
 		}
 	}
 
+	// This reason comes last, because it suggests that the replica lacks nothing else.
 	return onlyOnRequest
 }
 
-// whyGroupWouldNotPromote returns why a replica that is ready in itself would still not be promoted automatically, or a
-// zero refusal.
+// whyGroupWouldNotPromote returns why the operator would not promote a replica automatically although the replica
+// itself is fit, or no refusal. The cause then lies in the group, such as a missing quorum. elected is the result of a
+// trial election, and primary is nil if there is none.
 func (v *view) whyGroupWouldNotPromote(replica, primary *ag.Replica, elected election) refusal {
 	if !elected.hasQuorum {
 		refused := refusal{rule: elected.rule, why: elected.why}
+		// While the primary runs, the message must say that the quorum would be missing only without it.
 		if primary != nil && elected.reason == ag.ReasonNotEnoughAnswers && len(v.authority.CommitRule.Members) > 0 {
 			refused.why = v.whyNoQuorumWithout(elected)
 		}
@@ -150,9 +154,9 @@ func (v *view) whyGroupWouldNotPromote(replica, primary *ag.Replica, elected ele
 	return refusal{}
 }
 
-// NoLongerReady checks the decision against p.Snapshot, which must be newer than the decision. It returns the corrected
-// readiness of each replica that was ready, but that the primary no longer shows as synchronized. It returns none if
-// the primary does not respond.
+// NoLongerReady finds the replicas that the decision reported as ready for promotion, but that have since stopped being
+// synchronized. It returns their corrected readiness. The caller must first put a newer snapshot in p.Snapshot. The
+// result is empty if the primary does not respond.
 func (p Pass) NoLongerReady() []ag.Readiness {
 	primary := p.Snapshot.Find(p.Holder())
 	if primary == nil || primary.Local.Reach != ag.ReachOK || primary.Local.Role != ag.RolePrimary {
@@ -180,8 +184,8 @@ func (p Pass) NoLongerReady() []ag.Readiness {
 	return changed
 }
 
-// whyNoQuorumWithout returns why too few replicas would be left if the running primary were lost. It does not name the
-// missing secondaries, because they have refusals of their own.
+// whyNoQuorumWithout explains why an election would lack a quorum if the running primary were lost. elected is the
+// result of that trial election. The text does not name the missing secondaries, because each has a message of its own.
 func (v *view) whyNoQuorumWithout(elected election) string {
 	witness, witnessRefusal := v.countedWitness()
 	if witness == nil && v.authority.CommitRule.RequiredSecondaries == 0 {

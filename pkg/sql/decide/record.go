@@ -10,9 +10,8 @@ import (
 // maxHistory is how many role changes are remembered.
 const maxHistory = 10
 
-// RecordOutcomes returns a copy of the memory with the outcomes of one pass's actions, so that the next
-// decision knows them.
-// The outcomes are those of the actions that were tried, in order.
+// RecordOutcomes returns a copy of the memory that includes the outcomes of one pass's actions, so that the next
+// decision knows them. outcomes lists the actions that were tried, in order.
 func RecordOutcomes(memory ag.Memory, outcomes []ag.Outcome, now time.Time) ag.Memory {
 	memory = cloneMemory(memory)
 
@@ -33,6 +32,7 @@ func RecordOutcomes(memory ag.Memory, outcomes []ag.Outcome, now time.Time) ag.M
 		case ag.TakeOffline:
 			recordAttempt(&memory, action.Replica, outcome.Err)
 		case ag.RestartEndpoints:
+			// The first replica is the one that is being repaired.
 			if len(action.Replicas) > 0 {
 				recordAttempt(&memory, action.Replicas[0], outcome.Err)
 			}
@@ -44,7 +44,8 @@ func RecordOutcomes(memory ag.Memory, outcomes []ag.Outcome, now time.Time) ag.M
 	return memory
 }
 
-// recordSwap remembers the role change and the request's result that come with a successful write of the Lease.
+// recordSwap updates the memory after a successful write of the Lease (a swap). Such a write can complete a role
+// change, which is added to the history. It can also carry the result of a person's request.
 func recordSwap(memory *ag.Memory, swap ag.Swap, now time.Time) {
 	if swap.Change != nil {
 		change := *swap.Change
@@ -58,6 +59,7 @@ func recordSwap(memory *ag.Memory, swap ag.Swap, now time.Time) {
 		}
 
 		memory.LastRoleChangeAt = change.CompletedAt
+		// Responses to earlier FAILOVER statements no longer matter.
 		memory.Promotion = nil
 		memory.Refusals = nil
 	}
@@ -93,8 +95,8 @@ func recordPromote(memory *ag.Memory, action ag.Promote, err *ag.Error, now time
 	}
 }
 
-// recordAttempt stores the error number of a repair step in the replica's entry of memory.Recoveries. err is nil if the
-// step has succeeded. [Decide] has already counted the attempt.
+// recordAttempt stores the error number of a replica's latest repair step, from which the next step is chosen. err is
+// nil if the step has succeeded. The attempt itself was counted when the step was planned.
 func recordAttempt(memory *ag.Memory, replica string, err *ag.Error) {
 	for i := range memory.Recoveries {
 		recovery := &memory.Recoveries[i]
@@ -104,24 +106,24 @@ func recordAttempt(memory *ag.Memory, replica string, err *ag.Error) {
 
 		switch {
 		case err != nil && err.Has(ag.MsgResourcePreviousError):
-			// One statement can return several errors. Msg 41104 is stored in preference to the others.
+			// One statement can return several errors. This one (Msg 41104) has repair steps of its own, so it wins.
 			recovery.LastMsg = ag.MsgResourcePreviousError
 		case err != nil:
 			recovery.LastMsg = err.Number
 		case recovery.LastMsg != repair.MsgOlderVersion:
-			// The step has succeeded, which clears the error. Only MsgOlderVersion stays: package repair needs it to
-			// resume the copies after the replica's upgrade.
+			// Success clears the error. Only the error about an older version stays, because it later tells package
+			// repair to resume the copies when the replica has been upgraded.
 			recovery.LastMsg = 0
 		}
 	}
 }
 
-// withoutRefusal returns a new list with the refusals of all other replicas.
+// withoutRefusal returns a copy of the list of refused promotions without the entries of the named replica.
 func withoutRefusal(refusals []ag.Refusal, replica string) []ag.Refusal {
 	var others []ag.Refusal
-	for _, r := range refusals {
-		if r.Replica != replica {
-			others = append(others, r)
+	for _, refused := range refusals {
+		if refused.Replica != replica {
+			others = append(others, refused)
 		}
 	}
 

@@ -32,11 +32,11 @@ func ruleRecover(v *view, d *draft) verdict {
 		d.checkAgainIn(wait.Left, "%s", wait.For)
 	}
 
-	return tryNextRule // It is the last rule, so it need not claim the pass.
+	return tryNextRule // No rule follows, so the result makes no difference.
 }
 
-// groupForRepair returns the group as package repair sees it. That package does not read the Lease record, so what
-// follows from the record is filled in here.
+// groupForRepair builds the input for package repair, which plans how to bring back replicas that do not follow the
+// primary. That package does not read the Lease record, so whatever depends on the record is worked out here.
 func (v *view) groupForRepair(d *draft) repair.Group {
 	group := repair.Group{
 		Now:        v.now,
@@ -52,9 +52,8 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 		group.Primary = v.confirmedPrimary()
 	}
 
-	// Helping allows repair steps. Without it, replicas are only diagnosed. Repairs wait until the primary serves
-	// clients and every former primary is proven unable to write (none is Unfenced). They also wait if this pass
-	// already has a disruptive action.
+	// Repair steps are allowed only if the primary serves clients, no former primary awaits fencing, and this pass has
+	// no other disruptive action. Otherwise the replicas are only diagnosed.
 	primaryIsEstablished := group.Primary != nil && v.isServing(group.Primary) && len(v.authority.UnfencedGrants) == 0
 	group.Helping = primaryIsEstablished && !d.disrupted
 
@@ -72,38 +71,42 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 	return group
 }
 
-// assessForRepair fills in the fields of replica that tell package repair which steps are safe. [repair.Replica]
-// explains each field.
+// assessForRepair fills in the facts about one replica that tell package repair which steps are safe for its data.
 //
-// replica lists only the databases that the primary has opened. observed is the same replica with all its databases.
+// The facts are written to replica, which lists only the databases that are ONLINE on the primary. observed is the same
+// replica with all its databases.
 func (v *view) assessForRepair(replica *repair.Replica, observed, primary *ag.Replica) {
 	replica.Foreign = v.whyNotThisReplica(replica.Replica).why
 	replica.Stale = slices.Contains(v.authority.StaleReplicas, replica.Name)
 	replica.Synchronized = v.isReportedSynchronized(replica.Replica)
 
-	// These fields protect data, so they consider all databases.
+	// The next facts say whether a repair could destroy commits, so they consider all databases.
 	replica.Contested = v.isContested(observed)
 	replica.MayHoldMore = v.mayHoldLostCommits(observed)
 	replica.Overwritten = v.followingWouldOverwrite(observed)
 	replica.Rival = v.rivalPrimary(observed, primary)
 
-	whyNeeded := v.whyCopiesAreNeeded(observed, primary)
-	if whyNeeded == "" && !allDatabasesOnline(primary) {
-		whyNeeded = "it keeps its copies until all databases of the primary are ONLINE: " + notOnlineText(primary)
+	// Finally, give any reason why the replica's copies must not be dropped and reseeded.
+	whyKeepCopies := v.whyCopiesAreNeeded(observed, primary)
+	if whyKeepCopies == "" && !allDatabasesOnline(primary) {
+		whyKeepCopies = "it keeps its copies until all databases of the primary are ONLINE: " + notOnlineText(primary)
 	}
 
-	replica.Needed = cmp.Or(whyNeeded, v.previousMemory.Certificates.WhyUnfit(observed))
+	replica.Needed = cmp.Or(whyKeepCopies, v.previousMemory.Certificates.WhyUnfit(observed))
 }
 
+// seedingProgress returns how far each seeding has come, compared with the earlier passes.
 func (v *view) seedingProgress() []ag.SeedingSighting {
 	return repair.TrackSeedings(v.snapshot, v.watchSoFar, v.input.Clock)
 }
 
+// recoveryProgress returns how far each replica has come in recovering its databases, compared with the earlier passes.
 func (v *view) recoveryProgress() []ag.RecoverySighting {
 	return repair.TrackRecoveries(v.snapshot, v.watchSoFar, v.input.Clock)
 }
 
-// ruleSeeding remembers, in this process only, how far each seeding and each recovery of databases has progressed.
+// ruleSeeding remembers how far each seeding and each recovery of databases has come, so that the next pass can tell
+// whether they make progress.
 func ruleSeeding(v *view, d *draft) {
 	d.nextWatch.Seedings = v.seedingProgress()
 	d.nextWatch.Recoveries = v.recoveryProgress()

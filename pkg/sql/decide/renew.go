@@ -36,19 +36,17 @@ const (
 	repairStepsBeforeSelfPromotion = repair.StepsThroughFirstRound
 )
 
-// ruleSelfPromotion takes the primary offline and promotes it again (a self-promotion) if its commits are blocked. They
-// are blocked if a change of the configuration has no quorum, or if the secondaries do not follow. The primary
-// acknowledges nothing then, so nothing is lost.
-//
-// A self-promotion helps in two cases. With two replicas and no required secondary (k = 0), it needs no other replica
-// (FG 11 no. 34). And if a majority responds but does not follow, the primary may have learned of a later promotion, so
-// that it needs a newer one of its own. In other cases the rule only reports the block, with the command that ends it.
+// ruleSelfPromotion unblocks a primary that cannot commit, by taking it offline and promoting it again (a
+// self-promotion). That gives it a newer configuration of the group, and loses no data, because it acknowledges no
+// commit meanwhile. If a self-promotion cannot help or is not allowed, the rule only reports the blocked commits, with
+// the command that a person can run.
 func ruleSelfPromotion(v *view, d *draft) verdict {
 	primary := v.confirmedPrimary()
 	if primary == nil || !v.policy.IsClusterTypeExternal {
 		return tryNextRule
 	}
 
+	// Do not interfere with a role change, or with a manual promotion that is still unresolved.
 	rolesAreUnsettled := v.authority.Operation != nil ||
 		len(v.authority.UnfencedGrants) > 0 ||
 		v.manualPromotionIsOpen()
@@ -58,7 +56,8 @@ func ruleSelfPromotion(v *view, d *draft) verdict {
 
 	cause, whyItHelps := v.causeForSelfPromotion(primary)
 	if cause == "" {
-		// No timeout has passed yet. But a wait that returns right after a self-promotion is reported early.
+		// Nothing has been blocked for long enough. But if the last self-promotion has evidently failed,
+		// say so at once.
 		if v.waitsAfterSelfPromotion(primary) {
 			v.reportBlockedCommits(d, primary, fmt.Sprintf(
 				"a configuration change is waiting for quorum again, and promoting it %s has not helped",
@@ -74,19 +73,23 @@ func ruleSelfPromotion(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
+	// Repeated attempts are limited, and have pauses between them.
 	if v.holdBackSelfPromotion(d, primary, cause) {
 		return tryNextRule
 	}
 
-	return v.startSelfPromotion(d, primary, ag.OperationSwitchover, cause+": "+whyItHelps, nil)
+	return v.startSelfPromotion(d, primary, ag.OperationSwitchover, cause+": "+whyItHelps, nil /* request */)
 }
 
 // causeForSelfPromotion returns what blocks the primary's commits, or "". whyItHelps says why taking the primary
 // offline and promoting it again (a self-promotion) can unblock them. It is "" if that would not help.
+//
+// A self-promotion helps if it needs no other replica's vote, or if a majority responds and only fails to follow.
 func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps string) {
 	// This text is empty unless a majority of the replicas responds and yet does not follow the primary.
 	unfollowingMajority := v.unfollowingMajorityText(primary)
 
+	// First cause: a change of the group's configuration gets no quorum.
 	if configurationCommitIsStuck(primary) {
 		cause = fmt.Sprintf("a configuration change has waited for quorum for more than %s",
 			humanize.Duration(configurationCommitTimeout))
@@ -94,13 +97,14 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 		return cause, cmp.Or(v.whySelfPromotionNeedsNoOther(), unfollowingMajority)
 	}
 
+	// Second cause: commits wait for secondaries that respond, but do not connect.
 	if unfollowingMajority != "" && v.noSecondaryIsConnected(primary) {
 		cause = fmt.Sprintf("no secondary follows, and commits wait (k=%d)", primary.Local.RequiredToCommit)
 		return cause, unfollowingMajority
 	}
 
-	// Here the block is only suspected, as no system view shows it. So it is a cause only if a self-promotion can
-	// succeed.
+	// Third cause: a replica that competed for the primary role may have told this primary of a newer configuration. No
+	// system view shows that, so the suspicion counts only if a self-promotion can succeed.
 	if v.passedOverReplicaDoesNotFollow(primary) {
 		whyItHelps = cmp.Or(unfollowingMajority, v.whySelfPromotionCanSucceed(primary))
 		if whyItHelps != "" {
@@ -111,6 +115,7 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 		}
 	}
 
+	// Last cause: commits are seen to wait, and nothing explains it.
 	if v.commitsStallWithoutCause(primary) {
 		return v.selfPromotionForStall(primary)
 	}
@@ -150,7 +155,8 @@ func (v *view) holdBackSelfPromotion(d *draft, primary *ag.Replica, cause string
 	return true
 }
 
-// reportBlockedCommits adds a block that says what the primary's commits wait for, and which command ends the wait.
+// reportBlockedCommits tells people why the primary's commits are blocked, what they wait for, and which
+// command ends the wait.
 func (v *view) reportBlockedCommits(d *draft, primary *ag.Replica, cause string) {
 	until := cmp.Or(v.missingVotersText(primary), "its secondaries follow it again")
 
@@ -160,12 +166,13 @@ func (v *view) reportBlockedCommits(d *draft, primary *ag.Replica, cause string)
 		cause, until, disconnectedText(v.policy, v.snapshot, primary), v.commands().ForceFailover(primary.Name))
 }
 
-func timesMoreText(n int) string {
-	if n == 1 {
+// timesMoreText returns "once more" or "N more times", for a message.
+func timesMoreText(count int) string {
+	if count == 1 {
 		return "once more"
 	}
 
-	return fmt.Sprintf("%d more times", n)
+	return fmt.Sprintf("%d more times", count)
 }
 
 // configurationCommitIsStuck reports whether a change of the group's configuration has waited too long for a quorum.
@@ -173,8 +180,8 @@ func configurationCommitIsStuck(primary *ag.Replica) bool {
 	return primary.Local.CommitPendingFor >= configurationCommitTimeout
 }
 
-// waitsAfterSelfPromotion reports whether the primary has just been promoted again, and a change of the configuration
-// waits for a quorum as it did before.
+// waitsAfterSelfPromotion reports whether promoting the primary again (a self-promotion) has evidently not helped. That
+// happened a moment ago, and a change of the group's configuration is already waiting for a quorum again.
 func (v *view) waitsAfterSelfPromotion(primary *ag.Replica) bool {
 	justPromotedAgain := v.recentSelfPromotions() > 0 &&
 		timeBetween(v.previousMemory.LastRoleChangeAt, v.now) < 2*configurationCommitTimeout
@@ -182,9 +189,9 @@ func (v *view) waitsAfterSelfPromotion(primary *ag.Replica) bool {
 	return justPromotedAgain && primary.Local.CommitPendingFor >= selfPromotionTimeout
 }
 
-// acknowledgesNothing reports whether the primary's commits may be blocked in a way that promoting it again can end. A
-// person's forced failover to the current primary is accepted then. So this function must cover every case in which
-// [view.reportBlockedCommits] suggests that command.
+// acknowledgesNothing reports whether the primary's commits may be blocked in a way that promoting it again can end.
+// Only then does a person's forced failover to the current primary have that effect. The operator suggests that command
+// for blocked commits, so each such case must be covered here.
 func (v *view) acknowledgesNothing(primary *ag.Replica) bool {
 	if configurationCommitIsStuck(primary) ||
 		v.noSecondaryIsConnected(primary) ||
@@ -208,8 +215,7 @@ func (v *view) noSecondaryIsConnected(primary *ag.Replica) bool {
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
 
-		// Remote is what the primary reports about the replica. Without it, the replica is not known to be
-		// disconnected.
+		// If the primary reports nothing about the replica, it is not known to be disconnected.
 		mayBeConnected := replica.SeenByPrimary == nil || replica.SeenByPrimary.Connected
 		if replica.Name != primary.Name && replica.Mode == ag.ModeSynchronous && mayBeConnected {
 			return false
@@ -227,7 +233,8 @@ func (v *view) mayKnowOfLaterPromotion(primary *ag.Replica) bool {
 			return false
 		}
 
-		// A replica that has rejoined has lost its higher sequence number, but the Lease record still has it.
+		// The sign is a replica with a higher sequence number than the primary's. A rejoin erases that number on the
+		// replica, but not in the Lease. If the Lease was lost too, the only sign is that the replica cannot follow.
 		wasAhead := v.recordedSequence(replica.Name) > primary.Local.Sequence
 
 		return repair.IsAheadOfPrimary(&replica, primary) || wasAhead || v.currentReplicaCannotFollow(&replica, primary)
@@ -235,19 +242,18 @@ func (v *view) mayKnowOfLaterPromotion(primary *ag.Replica) bool {
 }
 
 // currentReplicaCannotFollow reports whether a synchronous replica stays RESOLVING for no visible reason: it has the
-// primary's sequence number, is not known to be cut off, and a whole round of repair steps has not helped.
+// primary's sequence number, is not cut off, and repair steps have not helped.
 //
-// Such a replica may once have had the configuration of a later promotion. Normally the Lease record would show that.
-// After the Lease was lost, this behavior is the only remaining sign.
+// That suggests that the replica once had the configuration of a later promotion. The sign is used only if the Lease
+// cannot tell, for example because it was lost.
 func (v *view) currentReplicaCannotFollow(replica, primary *ag.Replica) bool {
-	// A replica is unchecked if it has not followed a primary since the Lease's information about it was lost.
 	if !v.hadRoundOfRepairs(replica) || !v.isUnchecked(replica) {
 		return false
 	}
 
-	isCurrent := replica.Mode == ag.ModeSynchronous && replica.Local.Sequence == primary.Local.Sequence
+	hasSameConfiguration := replica.Mode == ag.ModeSynchronous && replica.Local.Sequence == primary.Local.Sequence
 
-	return isCurrent && replica.Local.Role == ag.RoleResolving && !repair.IsCutOff(replica, primary)
+	return hasSameConfiguration && replica.Local.Role == ag.RoleResolving && !repair.IsCutOff(replica, primary)
 }
 
 // hadRoundOfRepairs reports whether the replica is still being repaired although the first round of steps was tried: a
@@ -258,8 +264,8 @@ func (v *view) hadRoundOfRepairs(replica *ag.Replica) bool {
 }
 
 // whySelfPromotionNeedsNoOther returns why the primary can be promoted again without the vote of another replica, or ""
-// if it needs one. No vote is needed with two synchronous replicas (Rule.Set), no witness, and commits that wait for no
-// secondary (Rule.K) (FG 11 no. 34).
+// if it needs one. SQL Server needs no vote in a group of two synchronous replicas without a witness, if commits wait
+// for no secondary (FG 11 no. 34).
 func (v *view) whySelfPromotionNeedsNoOther() string {
 	if len(v.authority.CommitRule.Members) == 2 &&
 		v.witnessReplica() == nil &&
@@ -270,20 +276,20 @@ func (v *view) whySelfPromotionNeedsNoOther() string {
 	return ""
 }
 
-// unfollowingMajorityText says how many replicas respond and still do not follow the primary after a round of repair
-// steps. It returns "" unless they form a majority with the primary.
+// unfollowingMajorityText returns a text such as "2 of 2 replicas answer and do not follow it". It counts the voters
+// that respond, but that repair steps have not made follow the primary. The text is "" unless they form a majority with
+// the primary, which promoting it again requires.
 func (v *view) unfollowingMajorityText(primary *ag.Replica) string {
 	doesNotFollow := func(replica *ag.Replica) bool {
-		// A replica counts without those repairs if the Lease records a higher sequence number for it than the
-		// primary's. Its own number no longer shows that once it has rejoined.
+		// No repairs are awaited for a replica that the Lease records with a newer configuration than the primary's.
 		return v.hadRoundOfRepairs(replica) || v.recordedSequence(replica.Name) > primary.Local.Sequence
 	}
 
 	return v.respondingMajorityText(primary, "%d of %d replicas answer and do not follow it", doesNotFollow)
 }
 
-// whySelfPromotionCanSucceed returns why a self-promotion would get the votes that it needs, or "". It does not matter
-// whether the voters follow the primary now.
+// whySelfPromotionCanSucceed returns why promoting the primary again (a self-promotion) would get the votes that it
+// needs, or "" if it would not. Either it needs none, or a majority of the voters respond.
 func (v *view) whySelfPromotionCanSucceed(primary *ag.Replica) string {
 	if why := v.whySelfPromotionNeedsNoOther(); why != "" {
 		return why
@@ -328,12 +334,12 @@ func (v *view) respondingMajorityText(primary *ag.Replica, format string, filter
 	return fmt.Sprintf(format, responding, others)
 }
 
-// wasPassedOver reports whether a person has chosen the primary over this replica, while the replica's configuration
-// still looks newer than the primary's.
+// wasPassedOver reports whether the replica refuses to follow a primary that a person has chosen, because its own
+// configuration looks newer. Promoting the primary again ends that.
 //
-// The sequence number consists of a count of promotions and a count of other changes. Two promotions that knew nothing
-// of each other can reach the same count of promotions. If the replica has had more changes since, its number is
-// higher. It then refuses to follow until the primary is promoted again.
+// A sequence number consists of a count of promotions and a count of other changes. If two replicas were
+// promoted independently, both can have the same count of promotions. The one with more other changes
+// then looks newer, even if it was not chosen.
 func (v *view) wasPassedOver(replica, primary *ag.Replica) bool {
 	// A synchronous replica that was not chosen is recorded as stale. Asynchronous replicas and witnesses never are, so
 	// any of them may be affected.
@@ -343,17 +349,20 @@ func (v *view) wasPassedOver(replica, primary *ag.Replica) bool {
 	return mayBeLeftBehind && samePromotionCount && replica.Local.Sequence > primary.Local.Sequence
 }
 
-// anyWasPassedOver reports whether some replica cannot follow because its configuration looks newer than that of the
-// primary, which a person has chosen over it. See [view.wasPassedOver].
+// anyWasPassedOver reports whether any replica refuses to follow the primary that a person has chosen, because its own
+// configuration looks newer.
 func (v *view) anyWasPassedOver(primary *ag.Replica) bool {
-	return slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool { return v.wasPassedOver(&r, primary) })
+	return slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
+		return v.wasPassedOver(&replica, primary)
+	})
 }
 
-// passedOverReplicaDoesNotFollow reports whether a replica that once competed with the primary still does not follow
-// it, despite repair steps. Such a replica may have told the primary of its higher sequence number. The primary then
-// acknowledges no commit, although no system view shows a wait.
+// passedOverReplicaDoesNotFollow reports whether a replica that once competed for the primary role still does not
+// follow the primary, despite repair steps. Such a replica may have told the primary of its higher sequence number. The
+// primary then acknowledges no commit, although no system view shows a wait.
 func (v *view) passedOverReplicaDoesNotFollow(primary *ag.Replica) bool {
 	return slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
+		// Consider only a replica that has been under repair for a while.
 		recovery := v.previousMemory.Recovery(replica.Name)
 		if recovery == nil || timeBetween(recovery.Since, v.now) < followTimeout {
 			return false
@@ -393,8 +402,9 @@ func isConnectedToPrimary(replica *ag.Replica) bool {
 	return replica.SeenByPrimary != nil && replica.SeenByPrimary.Connected
 }
 
-// recentSelfPromotions counts how many of the newest role changes in a row were self-promotions of the last primary,
-// within selfPromotionWindow.
+// recentSelfPromotions returns how often in a row the primary has recently been promoted again in place (a
+// self-promotion). It reads the history from the newest role change backward, and stops at the first change that is of
+// another kind or too old.
 func (v *view) recentSelfPromotions() int {
 	count := 0
 	for _, change := range v.previousMemory.History {
@@ -412,10 +422,9 @@ func (v *view) recentSelfPromotions() int {
 	return count
 }
 
-// startSelfPromotion records the operation and takes the primary offline, in order to promote it again. The primary
-// keeps the Lease throughout.
-//
-// request is nil if the operator acts by itself.
+// startSelfPromotion begins to promote the current primary again, which can unblock its commits. It
+// records the operation in the Lease and takes the primary offline. A later pass sends FAILOVER. request
+// is nil if the operator acts by itself.
 func (v *view) startSelfPromotion(
 	d *draft,
 	primary *ag.Replica,
@@ -426,6 +435,7 @@ func (v *view) startSelfPromotion(
 	name := primary.Name
 
 	next := v.authority.Clone()
+	// The primary is both the source and the target of the operation, and keeps the Lease throughout.
 	next.Operation = v.newOperation(kind, ag.PhaseDemoting, name, name, cause, v.policy.MaxSwitchoverDelay, request)
 
 	d.addAction(ag.Swap{
@@ -442,8 +452,9 @@ func (v *view) startSelfPromotion(
 // isSelfPromotion reports whether the operation's target is the replica that was the primary before it.
 func isSelfPromotion(op *ag.Operation) bool { return op.From != "" && op.From == op.Target }
 
-// completeSelfPromotion sends FAILOVER to a primary that was taken offline in order to be promoted again. Unlike a
-// switchover, it compares no transaction logs, because no other replica was told to become PRIMARY meanwhile.
+// completeSelfPromotion sends FAILOVER to a primary that was taken offline in order to be promoted again. It first
+// waits until no earlier holder of the Lease can write. Unlike a switchover it compares no transaction logs, because
+// the role stays on the same replica.
 func (v *view) completeSelfPromotion(d *draft, op *ag.Operation, primary *ag.Replica) verdict {
 	if v.awaitEarlierHolders(d, primary) {
 		return claimPass

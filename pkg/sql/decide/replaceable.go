@@ -7,9 +7,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// WhyIrreplaceable returns why no automatic step may discard the volume of the named secondary: the volume could hold
-// the only copy of a commit (I4). It returns "" if the primary is proven to have all of that data. The secondary need
-// not respond.
+// WhyIrreplaceable returns why the operator must not discard the volume of the named secondary by itself: the volume
+// may hold the only copy of a commit (I4). It returns "" if the primary is proven to have all of that data. The
+// secondary need not respond.
 func (p Pass) WhyIrreplaceable(name string) string {
 	v := newView(Input{Now: p.Now, Authority: p.Authority, Snapshot: p.Snapshot, Policy: p.Policy, Memory: p.Memory})
 

@@ -2,10 +2,10 @@ package decide
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
-// mayOnlyRepromote reports whether the operation may promote no replica but the last primary.
+// mayOnlyRepromote reports whether the operation may promote only the last primary, and no other replica.
 //
-// With automatic failover off, the operator still promotes the last primary again after a restart, or after it was
-// taken offline. Such an operation has no request behind it, and must not move the role to another replica.
+// That is so if automatic failover is off, and the operator has started the operation by itself to give the last
+// primary its role back, for example after a restart.
 func (v *view) mayOnlyRepromote(op *ag.Operation) bool {
 	isAutomaticFailover := op.Kind == ag.OperationFailover && op.RequestID == ""
 	return !v.policy.AutoFailover && isAutomaticFailover && isSelfPromotion(op)

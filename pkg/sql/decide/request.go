@@ -20,11 +20,12 @@ func ruleRequest(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
-	// The status says Running, but ruleOperation, which comes first, had no operation to continue.
+	// The request was started, but its operation is gone. Otherwise an earlier rule would have handled this pass.
 	if v.isMarkedRunning(request) {
 		return v.settleInterruptedRequest(d, request)
 	}
 
+	// Refuse a request that does not fit the group as it is now.
 	primary := v.confirmedPrimary()
 	if why := v.whyExpectationIsOutdated(request, primary); why != "" {
 		return d.answerRequest(request, ResultRefused, ag.ReasonStaleView, "%s", why)
@@ -35,6 +36,7 @@ func ruleRequest(v *view, d *draft) verdict {
 			request.Target)
 	}
 
+	// Choose the kind of role change.
 	if primary != nil && request.Target == primary.Name {
 		return v.handleRequestForCurrentPrimary(d, request, primary)
 	}
@@ -75,8 +77,9 @@ func (v *view) isMarkedRunning(request *ag.Request) bool {
 	return last != nil && last.ID == request.ID && last.Result == ResultRunning
 }
 
-// whyExpectationIsOutdated returns how the group differs from what the author of the request saw, or "". primary is nil
-// if no primary is confirmed.
+// whyExpectationIsOutdated returns how the group has changed since the request was made, or "". A request can name the
+// primary and the sequence number that its author saw, so that it is refused if they differ. primary is nil if no
+// primary is confirmed.
 func (v *view) whyExpectationIsOutdated(request *ag.Request, primary *ag.Replica) string {
 	holder := v.authority.Holder.Replica // This is also the name of the primary, if there is one.
 
@@ -94,11 +97,11 @@ func (v *view) whyExpectationIsOutdated(request *ag.Request, primary *ag.Replica
 	return ""
 }
 
-// handleRequestForCurrentPrimary handles a request whose target is the primary already. Usually there is nothing to do.
-// But a forced failover to the primary itself is how a person unblocks its commits, or chooses it over a replica that
-// was promoted manually.
+// handleRequestForCurrentPrimary handles a failover request whose target is the primary already. Usually it only
+// answers that there is nothing to do.
 //
-// Promoting the primary again needs clusterType EXTERNAL.
+// A forced failover to the primary itself is different: it takes the primary offline and promotes it again. That is how
+// a person unblocks its commits, or chooses it over a replica that was promoted manually.
 func (v *view) handleRequestForCurrentPrimary(d *draft, request *ag.Request, primary *ag.Replica) verdict {
 	wantsNewPromotion := request.AllowDataLoss && (v.acknowledgesNothing(primary) || v.manualPromotionIsOpen())
 	if wantsNewPromotion && v.policy.IsClusterTypeExternal {
@@ -130,7 +133,7 @@ func (v *view) settleInterruptedRequest(d *draft, request *ag.Request) verdict {
 	chosenTarget := v.previousMemory.LastResult.Target // The operator chooses one if the request names none.
 
 	if primary != nil && (primary.Name == request.Target || primary.Name == chosenTarget) {
-		return d.answerRequest(request, ResultDone, "", "%s is primary", primary.Name)
+		return d.answerRequest(request, ResultDone, "" /* reason code */, "%s is primary", primary.Name)
 	}
 
 	if primary == nil && v.holderState() == holderUnreachable {
@@ -164,22 +167,23 @@ func (v *view) startRequestedSwitchover(d *draft, request *ag.Request, primary *
 	)
 }
 
-// switchoverTarget returns the best replica for a running primary to switch over to, or "". It prefers, in this order:
+// switchoverTarget returns the best replica for a running primary to switch over to, or "".
 //
-//  1. a replica without either drawback below;
-//  2. one on a node that is being drained, from where the primary would have to move again;
-//  3. one with a newer major version, which upgrades the databases irreversibly;
-//  4. one with both drawbacks.
+// A replica can have two drawbacks. Its node may be being drained, so that the primary would have to move again. Or,
+// which is worse, it may have a newer major version, which upgrades the databases irreversibly.
 func (v *view) switchoverTarget() string {
+	// Best is a replica with neither drawback.
 	if name := v.targetOnStayingNode(); name != "" {
 		return name
 	}
 
-	needsNoUpgrade := func(r *ag.Replica) bool { return !r.Upgrades(v.leaseHolder()) }
+	// Next, accept a node that is being drained.
+	needsNoUpgrade := func(replica *ag.Replica) bool { return !replica.Upgrades(v.leaseHolder()) }
 	if name := v.targetAmong(needsNoUpgrade); name != "" {
 		return name
 	}
 
+	// Next, accept a newer version instead.
 	if name := v.targetAmong(nodeStays); name != "" {
 		return name
 	}
@@ -187,12 +191,12 @@ func (v *view) switchoverTarget() string {
 	return v.targetAmong(func(*ag.Replica) bool { return true })
 }
 
-// targetAmong returns the best target for a switchover among the replicas that pass the filter and have failoverMode
-// Automatic (spec.Auto), or "". The replica that would win a failover is preferred, unless its newer major version
-// would upgrade the databases.
+// targetAmong returns the best target for a switchover among the replicas that pass the filter, or "". A target must be
+// a synchronous secondary with failoverMode Automatic that can take over without data loss. The replica that would win
+// a failover is preferred, unless its newer major version would upgrade the databases.
 func (v *view) targetAmong(filter func(*ag.Replica) bool) string {
 	primary := v.leaseHolder()
-	winner := v.holdElection(electionOptions{assumeLost: []string{primary.Name}, primaryIsLive: true}).winner
+	failoverWinner := v.holdElection(electionOptions{assumeLost: []string{primary.Name}, primaryIsLive: true}).winner
 
 	best := ""
 	for i := range v.snapshot.Replicas {
@@ -207,11 +211,11 @@ func (v *view) targetAmong(filter func(*ag.Replica) bool) string {
 			continue
 		}
 
-		if replica.Name == winner && !replica.Upgrades(primary) {
+		if replica.Name == failoverWinner && !replica.Upgrades(primary) {
 			return replica.Name
 		}
 
-		if isBetterSwitchoverTarget(replica, v.snapshot.Find(best), winner) {
+		if isBetterSwitchoverTarget(replica, v.snapshot.Find(best), failoverWinner) {
 			best = replica.Name
 		}
 	}
@@ -219,21 +223,21 @@ func (v *view) targetAmong(filter func(*ag.Replica) bool) string {
 	return best
 }
 
-// isBetterSwitchoverTarget reports whether the replica is a better target than best, the best one so far, which may be
-// nil. The older major version always wins, because an upgrade of the databases cannot be undone. With equal versions
-// the replica wins if it is the winner of the election, or has clearly less log to redo.
-func isBetterSwitchoverTarget(replica, best *ag.Replica, winner string) bool {
+// isBetterSwitchoverTarget reports whether the replica is a better target for a switchover than bestSoFar, which may be
+// nil. The older major version always wins, because an upgrade of the databases cannot be undone. With equal versions,
+// the replica is better if it would win a failover, or has clearly less log to redo.
+func isBetterSwitchoverTarget(replica, bestSoFar *ag.Replica, failoverWinner string) bool {
 	// a.Upgrades(b) means that a has a newer major version than b.
-	if best == nil || best.Upgrades(replica) {
+	if bestSoFar == nil || bestSoFar.Upgrades(replica) {
 		return true
 	}
 
-	return (replica.Name == winner || best.RedoesLonger(replica)) && !replica.Upgrades(best)
+	return (replica.Name == failoverWinner || bestSoFar.RedoesLonger(replica)) && !replica.Upgrades(bestSoFar)
 }
 
 // startRequestedFailover starts a failover that a person requests while the primary is unreachable or there is none. It
-// skips the wait until the primary counts as down, but no safety check. It always refuses the request with clusterType
-// NONE (External is false).
+// does not wait until the primary counts as down, but skips no safety check. It refuses the request unless the
+// requested replica wins the election, and always with clusterType NONE.
 func (v *view) startRequestedFailover(d *draft, request *ag.Request) verdict {
 	if !v.policy.IsClusterTypeExternal {
 		return d.answerRequest(request, ResultRefused, ag.ReasonAutomaticFailoverOff,
@@ -266,6 +270,7 @@ func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Re
 
 	target := v.snapshot.Find(request.Target)
 	if refused := v.whyCannotForce(target); refused.applies() {
+		// No other replica can be forced either, so point to the last resort.
 		if primary == nil && v.mostCompleteReplica() == nil {
 			refused.why += v.ungroupedCopyAdvice("; bring back another replica; if that is not possible, ")
 		}
@@ -281,6 +286,7 @@ func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Re
 		return v.startSwitchover(d, ag.OperationSwitchover, target.Name, cause, v.policy.MaxSwitchoverDelay, request)
 	}
 
+	// The request may limit how many seconds of commits can be lost.
 	if request.MaxLossSeconds > 0 {
 		lag, known := worstLagOf(target)
 		if !known {
@@ -298,7 +304,7 @@ func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Re
 	return v.startForced(d, target, cause, request)
 }
 
-// worstLagOf returns the largest lag that the primary reports for a copy on the replica.
+// worstLagOf returns how many seconds the replica is behind in its slowest database, as the primary reports it.
 func worstLagOf(replica *ag.Replica) (seconds int64, known bool) {
 	if replica.SeenByPrimary == nil {
 		return 0, false
@@ -321,18 +327,20 @@ func requestCause(request *ag.Request) string {
 	return cause
 }
 
-// refusalSuffix returns the refusal as the end of a message, or "" for a zero refusal.
-func refusalSuffix(r refusal) string {
-	if r.isNone() {
+// refusalSuffix formats a refusal as ": RULE: REASON", to be appended to a message. It returns "" if
+// nothing is refused.
+func refusalSuffix(refused refusal) string {
+	if refused.isNone() {
 		return ""
 	}
 
-	return ": " + string(r.rule) + ": " + r.why
+	return ": " + string(refused.rule) + ": " + refused.why
 }
 
-// answerRequest gives a request its final result.
-func (d *draft) answerRequest(request *ag.Request, result, reason, format string, args ...any) verdict {
-	events := recordRequestResult(&d.nextMemory, request, result, reason, fmt.Sprintf(format, args...), d.view.now)
+// answerRequest gives a request its final result, such as Done or Refused, with a reason code and a formatted message.
+// That changes nothing in the group, so the remaining rules of the pass still run.
+func (d *draft) answerRequest(request *ag.Request, result, reasonCode, format string, args ...any) verdict {
+	events := recordRequestResult(&d.nextMemory, request, result, reasonCode, fmt.Sprintf(format, args...), d.view.now)
 	d.result.Events = append(d.result.Events, events...)
 
 	return tryNextRule
@@ -342,7 +350,7 @@ func (d *draft) answerRequest(request *ag.Request, result, reason, format string
 func recordRequestResult(
 	memory *ag.Memory,
 	request *ag.Request,
-	result, reason, message string,
+	result, reasonCode, message string,
 	now time.Time,
 ) []ag.Event {
 	memory.LastResult = &ag.Result{
@@ -350,7 +358,7 @@ func recordRequestResult(
 		Kind:        request.Kind,
 		Target:      request.Target,
 		Result:      result,
-		Reason:      reason,
+		Reason:      reasonCode,
 		Message:     message,
 		CompletedAt: now,
 	}
@@ -367,9 +375,9 @@ func recordRequestResult(
 	}}
 }
 
-// RefuseRequestBeforeCreation refuses a failover request for a group that has not been created, and returns the events
-// to emit. There is nothing to promote, and a request that waited would be carried out by surprise later. The first of
-// the blocks, if there is one, gives the reason.
+// RefuseRequestBeforeCreation refuses a failover request for a group that has not been created yet, and returns the
+// events to emit. There is nothing to promote, and a request that waited would be carried out by surprise later. blocks
+// says why the group is not created. The first block, if there is one, becomes the reason for the refusal.
 func RefuseRequestBeforeCreation(memory *ag.Memory, request *ag.Request, blocks []ag.Block, now time.Time) []ag.Event {
 	if request == nil || request.Kind != requestFailover || request.ID == memory.HandledRequest {
 		return nil

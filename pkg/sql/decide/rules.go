@@ -16,7 +16,8 @@ type rule struct {
 	run  func(v *view, d *draft) verdict
 }
 
-// orderedRules returns the rules in the order of their priority. The first one that claims the pass wins.
+// orderedRules returns the rules that choose the next step, the most urgent first. They run in this order until one
+// claims the pass, which skips the rest.
 func orderedRules() []rule {
 	return []rule{
 		{name: "pending request", run: rulePending},
@@ -37,11 +38,13 @@ func orderedRules() []rule {
 	}
 }
 
-// runUpkeepRules runs the rules that apply whichever rule has claimed the pass. None of them is disruptive.
+// runUpkeepRules runs the rules that every pass needs, whatever else it does. They keep the Lease record, the labels,
+// the endpoints and the status up to date, and interrupt no client.
 func runUpkeepRules(v *view, d *draft) {
 	ruleRecord(v, d)
 	ruleLabels(v, d)
 
+	// FailoverOnly is set while another controller may be the leader.
 	if !v.input.FailoverOnly {
 		ruleEndpoints(v, d)
 	}

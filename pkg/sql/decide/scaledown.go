@@ -15,6 +15,7 @@ func ruleScaleDown(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
+	// Package scaling knows the order of a scale-down, and says when the switchover is due.
 	group := scaling.Group{
 		Policy:    v.policy,
 		Memory:    v.previousMemory,
@@ -26,10 +27,11 @@ func ruleScaleDown(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
-	target := v.targetAmong(func(r *ag.Replica) bool {
-		return !v.policy.IsBeingRemoved(r.Name) && nodeStays(r) && !r.Upgrades(primary)
+	// The target must stay in the group, be on a node that is not being drained, and not upgrade the databases.
+	target := v.targetAmong(func(replica *ag.Replica) bool {
+		return !v.policy.IsBeingRemoved(replica.Name) && nodeStays(replica) && !replica.Upgrades(primary)
 	})
-	// With clusterType NONE (not External), this switchover is never automatic.
+	// With clusterType NONE, this switchover is never automatic.
 	if target == "" || !v.policy.IsClusterTypeExternal {
 		d.reportNoSuccessor(primary.Name, v.whyNoSuccessor())
 		return tryNextRule
@@ -53,11 +55,12 @@ func ruleScaleDown(v *view, d *draft) verdict {
 	}
 
 	return v.startSwitchover(d, ag.OperationSwitchover, target, primary.Name+" is being removed from the group",
-		v.policy.MaxSwitchoverDelay, nil)
+		v.policy.MaxSwitchoverDelay, nil /* request */)
 }
 
-// whyNoSuccessor says why none of the replicas that stay takes over automatically. If one can take over on request, it
-// gives the command for that. Otherwise it gives the reason for each replica.
+// whyNoSuccessor explains why a primary that a scale-down removes does not switch over by itself. If a
+// replica that stays can take over on request, the text gives the command for that. Otherwise it gives
+// the obstacle of each replica that stays.
 func (v *view) whyNoSuccessor() string {
 	why := "no replica that stays can take over now"
 
@@ -86,10 +89,11 @@ func (v *view) whyNoSuccessor() string {
 	return why
 }
 
-// refuseLeavingReplica refuses to promote a replica that a scale-down has already made asynchronous. The Lease lists it
-// as synchronous until it has left the group (R17), but commits no longer wait for it, so it may lack some. The last
-// primary is exempt, because it has every commit. A zero result means no objection.
+// refuseLeavingReplica returns a refusal to promote a replica that a scale-down has already made asynchronous, and
+// otherwise no refusal. Commits no longer wait for such a replica, so it may lack some, although the Lease still lists
+// it as synchronous (R17). The last primary is exempt, because it has every commit.
 func (v *view) refuseLeavingReplica(replica *ag.Replica) refusal {
+	// This is how the replica's own configuration of the group describes it.
 	ownEntry := replica.FindConfigured(replica.Name)
 	isNoLongerSynchronous := ownEntry != nil && ownEntry.Mode != ag.ModeSynchronous
 
@@ -100,16 +104,17 @@ func (v *view) refuseLeavingReplica(replica *ag.Replica) refusal {
 	return refusal{}
 }
 
-// refuseFormerWitness refuses to count a witness toward the quorum if it may have been removed from the group. Such a
-// witness misses later changes of the configuration. Its sequence number (the version of its configuration) then cannot
-// reveal that a secondary has fallen behind. A zero result means no objection.
+// refuseFormerWitness returns a refusal if the witness must not count toward the quorum, because it may have been
+// removed from the group. A removed witness misses later changes of the configuration, so it cannot tell that a
+// secondary has fallen behind.
 func (v *view) refuseFormerWitness(witness *ag.Replica) refusal {
-	missingInNewerConfiguration := slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool {
-		return isReachable(&r) &&
-			r.Local.Sequence >= witness.Local.Sequence &&
-			r.IsMissingFromConfiguration(witness.Name)
+	missingInNewerConfiguration := slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
+		return isReachable(&replica) &&
+			replica.Local.Sequence >= witness.Local.Sequence &&
+			replica.IsMissingFromConfiguration(witness.Name)
 	})
 
+	// A witness that is being added again may still have its volume from before the removal.
 	mayHaveBeenRemoved := missingInNewerConfiguration || v.previousMemory.MayHaveOldVolume(witness.Name)
 	if mayHaveBeenRemoved && !v.omits(ag.RuleFormerWitnessHasNoVote) {
 		return newRefusal("R13", "it is being removed or added, and has no vote")
@@ -121,21 +126,20 @@ func (v *view) refuseFormerWitness(witness *ag.Replica) refusal {
 // mayHaveOutdatedVolume reports whether the replica was removed from the group, is being added again, and may still
 // have its old volume. The operator never suggests a forced failover to such a replica.
 func (v *view) mayHaveOutdatedVolume(replica *ag.Replica) bool {
-	// authority.Rule lists the synchronous replicas in the Lease.
 	isReturning := v.previousMemory.MayHaveOldVolume(replica.Name) && !v.authority.CommitRule.Has(replica.Name)
 
-	// The sequence number is the version of the group's configuration. 0 means that none is recorded.
+	// If the Lease records no sequence number for the last primary (0), assume the worst.
 	primarySequence := v.recordedSequence(v.authority.LastPrimary)
 	mayHaveOlderConfiguration := primarySequence == 0 || replica.Local.Sequence < primarySequence
 
 	return isReturning && mayHaveOlderConfiguration
 }
 
-// wasRemovedBefore reports whether the group's newest configuration lacks this replica. The replica is then new, or has
-// a volume from before its removal, so a recreated Lease record leaves it out. holder is the primary, whose
-// configuration is the newest, or nil if there is no primary.
-func (v *view) wasRemovedBefore(replica, holder *ag.Replica) bool {
-	newest := holder
+// wasRemovedBefore reports whether the group's newest configuration lacks this replica. The replica is then new, or was
+// removed from the group earlier, so a recreated Lease record must leave it out. primary is nil if there is none.
+func (v *view) wasRemovedBefore(replica, primary *ag.Replica) bool {
+	// A primary always has the newest configuration. Without one, find the replica that has it.
+	newest := primary
 	if newest == nil {
 		newest = scaling.FindNewestConfiguration(v.snapshot)
 	}

@@ -11,15 +11,15 @@ import (
 // clients. With the passes that begin and end phase publishing, clients arrive within 3 s.
 const publishGracePeriod = 2 * second
 
-// isServing reports whether clients and secondaries may be sent to this primary. It is no proof that the primary has
-// every database: whatever discards a copy must check [allDatabasesOnline].
+// isServing reports whether this primary is ready for clients and for its secondaries to connect. It can be ready while
+// some databases are still not ONLINE. So code that discards a copy must check [allDatabasesOnline] instead.
 func (v *view) isServing(primary *ag.Replica) bool {
 	if allDatabasesOnline(primary) {
 		return true
 	}
 
-	// A primary with only some databases ONLINE serves those. During a role change, it must first reach the last phase
-	// (publishing) and wait briefly for the other databases.
+	// During a role change, the primary must first reach the last phase (publishing), and give the
+	// remaining databases a moment.
 	if op := v.authority.Operation; op != nil {
 		// If the query for the primary's databases was slow, that query has already used up the wait.
 		hasWaited := v.timeInPhase() >= publishGracePeriod || primary.Local.SlowViews != nil
@@ -28,12 +28,14 @@ func (v *view) isServing(primary *ag.Replica) bool {
 		}
 	}
 
-	// Unfenced lists the former holders of the Lease that a failover has not finished with.
+	// One ONLINE database is then enough, unless a former primary awaits fencing or another database can never open.
 	return anyDatabaseOnline(primary) && len(v.authority.UnfencedGrants) == 0 && v.whyDatabaseNeverOpens(primary) == ""
 }
 
-func anyDatabaseOnline(r *ag.Replica) bool {
-	return slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool { return db.State == ag.DatabaseOnline })
+func anyDatabaseOnline(replica *ag.Replica) bool {
+	return slices.ContainsFunc(replica.Local.Databases, func(db ag.Database) bool {
+		return db.State == ag.DatabaseOnline
+	})
 }
 
 // databasesNotOnline describes each of the replica's databases that is not ONLINE, as "database orders is RECOVERING".
@@ -54,25 +56,24 @@ func notOnlineText(replica *ag.Replica) string {
 	return humanize.Some(databasesNotOnline(replica), maxListed)
 }
 
-// withServedDatabasesOnly returns the replica without the databases that are not ONLINE on the primary. It removes them
-// from a copy of replica.Remote, which is what the primary reports about this replica. No secondary can synchronize
-// those databases, and repairing a secondary for them would interrupt the others.
+// withServedDatabasesOnly returns a copy of the replica that ignores the databases which are not ONLINE on the primary.
+// No secondary can synchronize those, and repairing a secondary for them would interrupt its other databases.
 //
-// The replica is returned unchanged unless the primary has some, but not all, databases ONLINE. primary may be nil.
+// It returns the replica itself unless the primary has some, but not all, databases ONLINE. primary may be nil.
 func withServedDatabasesOnly(replica, primary *ag.Replica) *ag.Replica {
 	isPartlyOnline := primary != nil && !allDatabasesOnline(primary) && anyDatabaseOnline(primary)
 	if !isPartlyOnline || replica.SeenByPrimary == nil {
 		return replica
 	}
 
-	remote := *replica.SeenByPrimary
-	remote.Databases = slices.DeleteFunc(slices.Clone(remote.Databases), func(db ag.Database) bool {
+	seenByPrimary := *replica.SeenByPrimary
+	seenByPrimary.Databases = slices.DeleteFunc(slices.Clone(seenByPrimary.Databases), func(db ag.Database) bool {
 		onPrimary := findDatabase(primary.Local.Databases, db.Name)
 		return onPrimary != nil && onPrimary.NotOnline()
 	})
 
 	filtered := *replica
-	filtered.SeenByPrimary = &remote
+	filtered.SeenByPrimary = &seenByPrimary
 
 	return &filtered
 }

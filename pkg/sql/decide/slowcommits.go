@@ -7,10 +7,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleSlowCommits notices commits that wait for secondaries, for [Pass.Writes] to report.
+// ruleSlowCommits notes for the status whether the primary's commits wait too long for secondaries. It takes no action.
 //
-// A slow commit still counts in the next pass. A client that times out and retries begins a new wait, and the next pass
-// may see that wait while it is still short.
+// A slow commit is still reported in the next pass. Otherwise the report would flicker when a client times out and
+// retries, because the new wait is still short.
 func ruleSlowCommits(v *view, d *draft) {
 	const thisAndNextPass = 2
 
@@ -23,13 +23,14 @@ func ruleSlowCommits(v *view, d *draft) {
 		return
 	}
 
+	// Track which secondaries owe an acknowledgment, and whether commits wait although none does.
 	d.nextWatch.Unacknowledged = v.unacknowledgedCopies(primary)
 	d.nextWatch.Stall = v.observeUnexplainedStall(primary, len(d.nextWatch.Unacknowledged) > 0)
 
 	// A client may cancel its commit before any pass sees it wait. Two signs of that commit remain: log that a
 	// secondary has not acknowledged, and locks that other sessions wait for.
-	logIsOverdue := slices.ContainsFunc(d.nextWatch.Unacknowledged, func(u ag.Unacknowledged) bool {
-		return v.timeSince(u.Since) >= slowCommitThreshold
+	logIsOverdue := slices.ContainsFunc(d.nextWatch.Unacknowledged, func(entry ag.Unacknowledged) bool {
+		return v.timeSince(entry.Since) >= slowCommitThreshold
 	})
 	lockWait := primary.Local.LockWait
 	locksAreHeld := lockWait >= slowCommitThreshold || (lockWait > 0 && v.watchSoFar.SlowCommitPassesLeft > 0)
@@ -45,7 +46,8 @@ func ruleSlowCommits(v *view, d *draft) {
 	}
 }
 
-// unacknowledgedCopies lists the copies that commits wait for, and that have not acknowledged all of the primary's log.
+// unacknowledgedCopies lists the databases on synchronized secondaries that have not acknowledged all of the primary's
+// log. Commits may be waiting for them.
 func (v *view) unacknowledgedCopies(primary *ag.Replica) []ag.Unacknowledged {
 	var copies []ag.Unacknowledged
 	for i := range v.snapshot.Replicas {
@@ -59,8 +61,9 @@ func (v *view) unacknowledgedCopies(primary *ag.Replica) []ag.Unacknowledged {
 				continue
 			}
 
-			// acknowledged is what the primary has heard from the secondary. The primary may report its slowest
-			// secondary's position as its own, which hides the gap. More log on the secondary itself reveals it too.
+			// acknowledged has the position that the primary has heard from the secondary. Log beyond it is
+			// unacknowledged. Both servers are checked for such log, because the primary may report its slowest
+			// secondary's position as its own.
 			if hardenedBeyond(primary, acknowledged) || hardenedBeyond(secondary, acknowledged) {
 				copies = append(copies, v.unacknowledgedEntry(secondary.Name, acknowledged))
 			}
@@ -70,35 +73,36 @@ func (v *view) unacknowledgedCopies(primary *ag.Replica) []ag.Unacknowledged {
 	return copies
 }
 
-// unacknowledgedEntry returns the entry for a copy that has not acknowledged all log. If the copy has not advanced
-// since the last pass, that is the old entry, so that the wait keeps its start.
+// unacknowledgedEntry returns the entry that says since when a secondary's copy has been stuck at its log position.
+// That is now, unless the previous pass saw the copy at the same position.
 func (v *view) unacknowledgedEntry(replica string, db ag.Database) ag.Unacknowledged {
 	entry := ag.Unacknowledged{Replica: replica, Database: db.Name, After: db.HardenedLSN, Since: v.input.Clock.Ended}
-	for _, old := range v.watchSoFar.Unacknowledged {
-		if old.Replica == entry.Replica && old.Database == entry.Database && old.After == entry.After {
-			entry = old
+	for _, earlier := range v.watchSoFar.Unacknowledged {
+		if earlier.Replica == entry.Replica && earlier.Database == entry.Database && earlier.After == entry.After {
+			entry = earlier
 		}
 	}
 
 	return entry
 }
 
-// hardenedBeyond reports whether the replica has written (hardened) the log of database db past db.HardenedLSN.
-func hardenedBeyond(replica *ag.Replica, db ag.Database) bool {
-	own := findDatabase(replica.Local.Databases, db.Name)
-	return own != nil && ag.CompareLSN(own.HardenedLSN, db.HardenedLSN) > 0
+// hardenedBeyond reports whether the replica has hardened more of a database's log than the reference
+// copy of that database has.
+func hardenedBeyond(replica *ag.Replica, reference ag.Database) bool {
+	replicaCopy := findDatabase(replica.Local.Databases, reference.Name)
+	return replicaCopy != nil && ag.CompareLSN(replicaCopy.HardenedLSN, reference.HardenedLSN) > 0
 }
 
-// commitIsStalled reports whether a commit on the primary waits too long for secondaries. lastSlowLog is the
-// [logEndsText] from when a slow commit was last seen, or "".
-func commitIsStalled(primary *ag.Replica, lastSlowLog string) bool {
+// commitIsStalled reports whether a commit on the primary has waited too long for secondaries. logEndsAtSlowCommit says
+// where the primary's logs ended when a slow commit was last seen. It is "" if none was seen.
+func commitIsStalled(primary *ag.Replica, logEndsAtSlowCommit string) bool {
 	if primary.Local.CommitWait >= slowCommitThreshold {
 		return true
 	}
 
 	// When a client cancels a slow commit, CommitWait no longer shows it. The commit is still stuck if sessions wait
 	// for locks, and the log has not grown since the commit was last seen.
-	return primary.Local.LockWait > 0 && lastSlowLog != "" && lastSlowLog == logEndsText(primary)
+	return primary.Local.LockWait > 0 && logEndsAtSlowCommit != "" && logEndsAtSlowCommit == logEndsText(primary)
 }
 
 // logEndsText returns where the logs of the replica's databases end, as one text that changes when any of them grows.

@@ -33,11 +33,12 @@ func (v *view) isFailoverPending() bool {
 	return target.Local.FailoverWaits || state == ag.OperationalPendingFailover || state == ag.OperationalPending
 }
 
-// trackPromotion records in v.watchSoFar, which is kept between passes, when the replica that is being promoted last
-// made progress. Progress is a shorter redo queue, or one more database ONLINE. Once the group has a primary again, the
-// count of promotions that timed out is reset.
+// trackPromotion notes when the replica that is being promoted last made progress, so that a slow promotion can be told
+// from a stuck one. Progress is a shorter redo queue, or one more database ONLINE. The notes go into v.watchSoFar,
+// which is kept between passes.
 func (v *view) trackPromotion() {
 	op := v.authority.Operation
+	// Once the group has a primary again, forget the promotions that have timed out.
 	if op == nil && v.confirmedPrimary() != nil {
 		v.watchSoFar.PromotionTimeouts = ag.PromotionTimeouts{}
 	}
@@ -57,6 +58,8 @@ func (v *view) trackPromotion() {
 		redoKB += db.RedoQueueKB
 	}
 
+	// The writes below change the watch through this pointer. Progressed is the time of the last progress, and Active
+	// that of the last sign of life, which a pending FAILOVER is too.
 	promotion := &v.watchSoFar.Promotion
 	now := v.input.Clock.Ended
 
@@ -76,9 +79,9 @@ func (v *view) trackPromotion() {
 	}
 }
 
-// lowerToNewMinimum stores value in minimum if it is the lowest so far, and reports whether it has beaten an earlier
-// minimum. For 9, 7, 8, 7 only the first 7 returns true, so a value that goes up and down does not look like progress.
-// Zero means unknown, both in minimum and in a value from the server.
+// lowerToNewMinimum keeps the lowest value so far in *minimum, and reports whether this value has beaten an earlier
+// one. For the values 9, 7, 8, 7 it returns true only for the first 7. So a value that goes up and down does not look
+// like progress. Zero means unknown, in both arguments.
 func lowerToNewMinimum(minimum *int64, value int64) (hasFallen bool) {
 	if value <= 0 {
 		return false
@@ -95,12 +98,13 @@ func lowerToNewMinimum(minimum *int64, value int64) (hasFallen bool) {
 // doubledPerAttempt returns a time limit for the current attempt to promote a replica: the limit of the first attempt,
 // doubled for each earlier attempt that ran out of time.
 func (v *view) doubledPerAttempt(firstLimit time.Duration) time.Duration {
-	earlier := v.watchSoFar.PromotionTimeouts.Count
-	if earlier > 0 && v.watchSoFar.PromotionTimeouts.Epoch == v.authority.Epoch {
-		earlier-- // The count already includes the current attempt.
+	earlierTimeouts := v.watchSoFar.PromotionTimeouts.Count
+	// Each attempt has its own epoch. If the last timeout was in this one, the count includes the current attempt.
+	if earlierTimeouts > 0 && v.watchSoFar.PromotionTimeouts.Epoch == v.authority.Epoch {
+		earlierTimeouts--
 	}
 
-	return firstLimit << min(earlier, maxDoublings)
+	return firstLimit << min(earlierTimeouts, maxDoublings) // Each shift doubles the limit.
 }
 
 // countTimeout records that the current promotion has timed out, which doubles the time limits of the next attempt. It
@@ -128,19 +132,20 @@ func (v *view) promotionMayBeRunning() bool {
 		v.promotionError(target) == ""
 }
 
-// promotionIsOutOfTime reports whether the operator should stop waiting for the target of op to become PRIMARY. That is
-// never so before the normal time limit (isLate). After that limit, a promotion that shows signs of life
-// gets more time.
+// promotionIsOutOfTime reports whether the operator should stop waiting for the operation's target to become PRIMARY.
+// Every promotion gets the normal time limit. After that, it gets more time only while it shows signs of life.
 func (v *view) promotionIsOutOfTime(op *ag.Operation) bool {
 	if !v.isLate(op) {
 		return false
 	}
 
+	// A switchover gets no extra time, because the old primary can take its role back.
 	if abortsAtDeadline(op) && v.isOverdue(op) {
 		return true
 	}
 
-	// A promotion that is pending, or was so a moment ago, outlasts the deadline for as long as it makes progress.
+	// A promotion that is pending, or was active a moment ago, may continue until it has made no progress
+	// for a long time.
 	promotion := v.watchSoFar.Promotion
 
 	wasJustActive := promotion.Active > 0 && v.timeSince(promotion.Active) < promotionTimeout
@@ -148,8 +153,8 @@ func (v *view) promotionIsOutOfTime(op *ag.Operation) bool {
 		return v.timeSince(promotion.Progressed) >= v.doubledPerAttempt(stallTimeout)
 	}
 
-	// Without a sign of life, the first attempt ends here. A later attempt gets a doubled limit, but only while its
-	// FAILOVER may still be running. D is the failover wait.
+	// Without a sign of life, the first attempt ends here. Each later attempt gets twice the time of the one before,
+	// but only while its FAILOVER may still be running.
 	firstLimit := v.timing.FailoverWait() + recoverySlackSeconds*second
 	limit := v.doubledPerAttempt(firstLimit)
 	isFirstAttempt := limit == firstLimit

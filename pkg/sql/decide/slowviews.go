@@ -4,16 +4,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// AwaitsSlowViews reports whether the caller should wait for slow replicas before it decides. A slow replica has
-// reported its role, but its system views have not yet returned the state of its databases. Without the wait it counts
-// as unreachable. The result is true only if the next step needs such a replica, so that it does not delay a failover.
+// AwaitsSlowViews reports whether the caller should wait for slow replicas before it calls [Decide]. A slow replica has
+// reported its role, but not yet the state of its databases. Without the wait it counts as unreachable. But waiting can
+// delay a failover, so the result is true only if the next step needs such a replica.
 func AwaitsSlowViews(in Input) bool {
 	if !in.Snapshot.IsPartial() {
-		return false
+		return false // No replica is slow.
 	}
 
 	v := newView(in)
-	isSlow := func(r *ag.Replica) bool { return r != nil && r.Local.RoleOnly() }
+	isSlow := func(replica *ag.Replica) bool { return replica != nil && replica.Local.RoleOnly() }
 	holderIsDead := v.proofOfDeath(v.authority.Holder) != ""
 
 	// Creating the group or recreating the Lease needs every replica.
@@ -31,7 +31,7 @@ func AwaitsSlowViews(in Input) bool {
 
 	switch {
 	case op == nil && hasNewRequest:
-		return true
+		return true // A person's request is judged with all replicas.
 	case op == nil && v.confirmedPrimary() != nil:
 		return len(Decide(in).Actions) == 0 // The wait delays nothing if there is nothing to do.
 	case op == nil || op.Phase == ag.PhaseFencing:

@@ -8,14 +8,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleTwoPrimaries deals with strays: replicas that report PRIMARY but do not hold the Lease. It discards no data.
-//
-//   - A stray from a later promotion than the holder's was promoted by a person (see [view.handleManualPrimaries]).
-//   - A stray that is the only PRIMARY gets the Lease if the rules allow it, and is reported otherwise.
-//   - A stray beside a holder that is, or may be, PRIMARY becomes stale and is taken offline.
+// ruleTwoPrimaries deals with replicas that report PRIMARY but do not hold the Lease, here called strays.
+// Depending on how a stray became PRIMARY, it gets the Lease, is taken offline, or is left for a person
+// to judge. No data is discarded.
 func ruleTwoPrimaries(v *view, d *draft) verdict {
 	strays := v.primariesWithoutLease()
 	if len(strays) == 0 {
+		// A replica that a person has promoted may have left the role again, and still need attention.
 		return v.settleManualPromotion(d)
 	}
 
@@ -24,15 +23,18 @@ func ruleTwoPrimaries(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
+	// A stray whose promotion is later than the holder's was promoted by a person.
 	if result, handled := v.handleManualPrimaries(d, strays); handled {
 		return result
 	}
 
+	// A stray that is the only PRIMARY gets the Lease if that is safe.
 	state := v.holderState()
 	if len(strays) == 1 && state != holderWriting && v.holderIsNotPrimary(state) {
 		return v.acceptManualPrimary(d, strays[0])
 	}
 
+	// There are, or may be, several primaries. Take one stray offline in this pass.
 	stray := v.primaryToDemote(strays)
 	if stray == nil {
 		d.addBlock(ag.ReasonTwoPrimaries, "", "",
@@ -57,7 +59,7 @@ func ruleTwoPrimaries(v *view, d *draft) verdict {
 // demotePrimaryWithoutLease removes the role label of a replica that is PRIMARY without the Lease, takes the replica
 // offline, and reports that.
 func (v *view) demotePrimaryWithoutLease(d *draft, stray *ag.Replica) {
-	d.setLabel(stray.Name, ag.RoleUnknown)
+	d.setLabel(stray.Name, ag.RoleUnknown) // This removes the label.
 	d.reportFinding(stray.Name, ag.SymptomStalePrimary, "it reports PRIMARY but does not hold the Lease (holder: %s)",
 		cmp.Or(v.authority.Holder.Replica, "none"))
 	d.addAction(ag.TakeOffline{
@@ -71,8 +73,8 @@ func (v *view) demotePrimaryWithoutLease(d *draft, stray *ag.Replica) {
 }
 
 // areHandledByFencing reports whether the failover in progress will itself stop all strays, the replicas that are
-// PRIMARY without the Lease. Its phase fencing stops the former holders of the Lease (isUnfenced). If one former holder
-// is unknown, any stray could be that holder, so the phase covers them all.
+// PRIMARY without the Lease. Its fencing phase stops every former holder of the Lease. If one former holder is
+// unidentified, any stray could be that holder, so the phase stops them all.
 func (v *view) areHandledByFencing(strays []*ag.Replica) bool {
 	op := v.authority.Operation
 	if op == nil || op.Phase != ag.PhaseFencing {
@@ -88,24 +90,23 @@ func (v *view) areHandledByFencing(strays []*ag.Replica) bool {
 	return true
 }
 
-// restartedDuringDemotion reports whether the old primary of a switchover has restarted and come back as PRIMARY. That
-// happens with clusterType NONE (not External). strays are the replicas that are PRIMARY without the Lease.
+// restartedDuringDemotion reports whether the old primary of a switchover has restarted and come back as PRIMARY, as a
+// server does with clusterType NONE. strays are the replicas that are PRIMARY without the Lease.
 //
-// The caller then lets the switchover be canceled, so that this replica can stay primary. If it were taken offline
-// instead, only a forced failover could give the group a primary.
+// Such a replica stays primary, and the switchover is canceled. If it were taken offline instead, only a forced
+// failover could give the group a primary.
 func (v *view) restartedDuringDemotion(strays []*ag.Replica) bool {
 	op := v.authority.Operation
 	if op == nil || op.Phase != ag.PhaseDemoting || v.policy.IsClusterTypeExternal {
 		return false
 	}
 
-	// The Lease belongs to one lifetime of a container. So after a restart the holder is dead, and the
-	// same replica is a stray.
+	// The Lease was granted to the run before the restart. So the holder counts as dead, and its replica as a stray.
 	return len(strays) == 1 && strays[0].Name == v.authority.Holder.Replica && v.holderState() == holderDead
 }
 
-// holderIsNotPrimary reports whether the holder is known not to be PRIMARY, and no operation is about to change that.
-// A replica that is PRIMARY without the Lease is then not a second primary.
+// holderIsNotPrimary reports whether the holder of the Lease is known not to be PRIMARY, and no operation is about to
+// promote it. Another replica that reports PRIMARY is then the group's only primary.
 func (v *view) holderIsNotPrimary(state primaryState) bool {
 	if v.authority.Operation != nil {
 		return false
@@ -143,16 +144,16 @@ func (v *view) primaryToDemote(strays []*ag.Replica) *ag.Replica {
 	return lowest
 }
 
-// acceptManualPrimary decides about a replica that a person has promoted with T-SQL, while the Lease holder is not
-// PRIMARY.
+// acceptManualPrimary decides whether to grant the Lease to a replica that a person has promoted with T-SQL. The
+// present holder is not PRIMARY.
 //
 // The replica gets the Lease if it would pass an election (R12, R13) and shows no sign of a forced failover. Otherwise
-// it may lack commits, and a person must confirm it by requesting a forced failover to it.
+// it may lack commits, and the operator waits until a person confirms it or chooses another replica.
 func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) verdict {
 	forceEvidence := v.evidenceOfForce(promoted)
 	if !v.policy.IsClusterTypeExternal && v.isCompleteLastPrimary(promoted) {
-		// With clusterType NONE (not External) every promotion is forced, even the operator's own. So on the last
-		// primary, the signs of force prove nothing.
+		// With clusterType NONE every promotion is forced, even the operator's own. So on the last primary, the signs
+		// of force prove nothing.
 		forceEvidence = ""
 	}
 
@@ -162,8 +163,10 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) verdict {
 	if request := v.pendingForceRequest(); request != nil && request.Target != promoted.Name && needsConfirmation {
 		// The person has chosen another replica. The promoted one becomes stale, so that its copies are kept, and the
 		// forced failover takes it offline first.
-		withStale := v.withRecord(func(a *ag.Authority) { a.StaleReplicas = withName(a.StaleReplicas, promoted.Name) })
-		withStale.startRequestedForce(d, request, nil)
+		withStale := v.withRecord(func(record *ag.Authority) {
+			record.StaleReplicas = withName(record.StaleReplicas, promoted.Name)
+		})
+		withStale.startRequestedForce(d, request, nil /* primary */)
 
 		return claimPass
 	}
@@ -176,6 +179,7 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) verdict {
 		return claimPass
 	}
 
+	// A request for a forced failover to the promoted replica is the person's confirmation.
 	if request := v.unansweredFailoverRequest(); request != nil {
 		if request.AllowDataLoss && request.Target == promoted.Name {
 			return v.grantLeaseToManualPrimary(d, promoted, request)
@@ -190,6 +194,7 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) verdict {
 	}
 
 	if refused.applies() {
+		// Offer the command that confirms the replica, unless it is fenced or the refusal has that command already.
 		hint := ""
 		if !promoted.Fenced && !slices.Contains(refused.forceTargets, promoted.Name) {
 			hint = "; to follow it all the same" + v.forceAdvice(promoted.Name)
@@ -201,11 +206,12 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) verdict {
 		return claimPass
 	}
 
-	return v.grantLeaseToManualPrimary(d, promoted, nil)
+	return v.grantLeaseToManualPrimary(d, promoted, nil /* confirmation */)
 }
 
-// grantLeaseToManualPrimary grants the Lease to a replica that is PRIMARY already, and adds the role change to the
-// history. confirmation is the request with which a person has accepted data loss for that replica, or nil.
+// grantLeaseToManualPrimary grants the Lease to a replica that is PRIMARY already, and adds the role
+// change to the history. confirmation is the request with which a person has accepted data loss for that
+// replica, or nil if none was needed.
 func (v *view) grantLeaseToManualPrimary(d *draft, promoted *ag.Replica, confirmation *ag.Request) verdict {
 	// The previous holder can no longer write: it has either lost the primary role or died.
 	options := grantOptions{to: promoted, previousEndedBy: ag.ProofDemoted}
@@ -213,6 +219,7 @@ func (v *view) grantLeaseToManualPrimary(d *draft, promoted *ag.Replica, confirm
 		options.previousEndedBy = ag.ProofDeath
 	}
 
+	// The replica needs no promotion, so the record names it as the confirmed primary at once.
 	next := v.grantLease(options)
 	next.Operation = nil
 	next.LastPrimary = promoted.Name
@@ -240,6 +247,7 @@ func (v *view) grantLeaseToManualPrimary(d *draft, promoted *ag.Replica, confirm
 	var result *ag.Result
 
 	if confirmation != nil {
+		// A confirmed promotion is recorded as a forced failover, and the request is answered.
 		change.Kind = ag.ChangeForced
 		change.RequestID = confirmation.ID
 		v.markAllStaleExcept(&next, promoted)
@@ -269,9 +277,8 @@ func (v *view) grantLeaseToManualPrimary(d *draft, promoted *ag.Replica, confirm
 	return claimPass
 }
 
-// whyNotAccepted returns why a replica that is PRIMARY already may not get the Lease, or a zero refusal if it may. As
-// in an election, no replica may have a newer configuration, that is, a higher sequence number (R12). And enough
-// replicas must respond (R13).
+// whyNotAccepted returns why a replica that is PRIMARY already may not get the Lease, or no refusal. It must pass the
+// checks of an election: no other replica has a higher sequence number (R12), and enough replicas respond (R13).
 func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 	// The last primary has every commit, so it needs no comparison and no quorum.
 	if v.isCompleteLastPrimary(promoted) {
@@ -290,6 +297,7 @@ func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 		return newRefusal("R12", "it is fenced")
 	}
 
+	// Compare it with every replica that counts in an election, and count those for the quorum.
 	counted := 0
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
@@ -313,15 +321,15 @@ func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 	return refusal{}
 }
 
-// isCompleteLastPrimary reports whether the replica is certain to have every acknowledged commit. That is so if it was
-// the last primary, still has the same volume, and no person is recorded to have promoted a replica with T-SQL.
+// isCompleteLastPrimary reports whether the replica is certain to have every acknowledged commit, because it was the
+// last primary. It must still have the same volume, and the Lease must record no manual promotion since.
 func (v *view) isCompleteLastPrimary(replica *ag.Replica) bool {
 	last := v.lastPrimaryOnOwnVolume(electionOptions{})
 	return last != nil && last.Name == replica.Name && len(v.authority.ManualPromotions) == 0
 }
 
-// evidenceOfForce returns a sign that the replica was promoted by a forced failover, or "". A forced failover suspends
-// the copies on the other replicas (FG 4.9).
+// evidenceOfForce describes a sign that the replica became PRIMARY by a forced failover, or returns "". The sign is a
+// suspended database on another replica, because a forced failover suspends all other copies (FG 4.9).
 func (v *view) evidenceOfForce(promoted *ag.Replica) string {
 	for i := range v.snapshot.Replicas {
 		other := &v.snapshot.Replicas[i]
@@ -330,8 +338,8 @@ func (v *view) evidenceOfForce(promoted *ag.Replica) string {
 		}
 
 		for _, db := range other.Local.Databases {
-			own := findDatabase(promoted.Local.Databases, db.Name)
-			sameFork := own != nil && own.RecoveryFork != "" && own.RecoveryFork == db.RecoveryFork
+			onPromoted := findDatabase(promoted.Local.Databases, db.Name)
+			sameFork := onPromoted != nil && onPromoted.RecoveryFork != "" && onPromoted.RecoveryFork == db.RecoveryFork
 
 			// After a restart, SQL Server no longer shows why a copy was suspended. A forced failover begins a new
 			// branch of the log (a recovery fork), so it is ruled out only if both copies are on the same branch.
@@ -345,8 +353,9 @@ func (v *view) evidenceOfForce(promoted *ag.Replica) string {
 	return ""
 }
 
-// markOthersStale marks all other replicas as stale after a person has forced this one to PRIMARY with T-SQL. They may
-// have commits that it lacks. The Lease is written only if a replica becomes stale.
+// markOthersStale records in the Lease that a person has forced this replica to PRIMARY with T-SQL. All other replicas
+// become stale, and are noted as possibly holding commits that it lacks. The Lease is written only if that makes
+// another replica stale.
 func (v *view) markOthersStale(d *draft, forced *ag.Replica) verdict {
 	next := v.authority.Clone()
 	v.markAllStaleExcept(&next, forced)
@@ -354,8 +363,8 @@ func (v *view) markOthersStale(d *draft, forced *ag.Replica) verdict {
 	if len(next.StaleReplicas) != len(v.authority.StaleReplicas) {
 		v.noteForce(&next, forced)
 
-		// noteForce also marks the current holder's period (Term) as begun by force. That is wrong here, because the
-		// forced replica does not get the Lease until a person confirms it.
+		// The call above also notes that the holder of the Lease was forced. Undo that: the forced replica does not get
+		// the Lease until a person confirms it.
 		next.Notes.UpdatedInEpoch.Forced = false
 
 		d.addAction(ag.Swap{Next: next, Why: forced.Name + " was forced manually: the others are stale"})

@@ -25,10 +25,11 @@ const (
 	minStallSightings = 2
 )
 
-// observeUnexplainedStall returns the stall of the primary's commits, for the next pass. It returns the zero value if
-// there is none, or if the wait has a visible cause. hasUnacknowledgedLog says that a secondary has not confirmed all
-// of the primary's log.
+// observeUnexplainedStall tracks a stall: commits wait on the primary, although nothing that they need is missing. It
+// returns the updated record of the stall for the next pass, or the zero value if there is no stall.
+// hasUnacknowledgedLog says that a secondary has not confirmed all of the primary's log.
 func (v *view) observeUnexplainedStall(primary *ag.Replica, hasUnacknowledgedLog bool) ag.Stall {
+	// A wait with a visible cause is no stall.
 	waitsForQuorum := primary.Local.CommitPendingFor > 0
 	lacksSecondaries := v.whyCommitsWait(primary) != ""
 
@@ -38,6 +39,7 @@ func (v *view) observeUnexplainedStall(primary *ag.Replica, hasUnacknowledgedLog
 
 	stall := v.ongoingStall(primary)
 
+	// This pass counts as a sighting only if a commit is waiting now, and the end of that wait would be visible.
 	progress, canSeeProgress := v.replicationProgress(primary)
 	if primary.Local.CommitWait < slowCommitThreshold || !canSeeProgress {
 		return stall
@@ -62,9 +64,9 @@ func (v *view) ongoingStall(primary *ag.Replica) ag.Stall {
 	return v.watchSoFar.Stall
 }
 
-// replicationProgress returns a text that changes whenever a waiting commit can have ended. A commit ends when a
-// secondary acknowledges it, which advances that secondary's log position. Or it ends when the primary stops waiting
-// for a lost secondary, which raises the configuration sequence number.
+// replicationProgress returns a fingerprint that changes whenever a waiting commit can have completed. It consists of
+// the secondaries' log positions, which advance when they acknowledge a commit, and the primary's sequence number,
+// which rises when it stops waiting for a lost secondary.
 //
 // isKnown is false if the primary does not show the log position of a connected secondary.
 func (v *view) replicationProgress(primary *ag.Replica) (progress string, isKnown bool) {
@@ -89,15 +91,16 @@ func (v *view) replicationProgress(primary *ag.Replica) (progress string, isKnow
 	return strings.Join(parts, " "), true
 }
 
-// commitsStallWithoutCause reports whether the primary's commits have stalled for so long without a visible cause that
-// the primary has probably learned of a later promotion.
+// commitsStallWithoutCause reports whether the primary's commits have waited for a long time without a visible cause. A
+// primary behaves like that once it has learned that another replica was promoted after it.
 func (v *view) commitsStallWithoutCause(primary *ag.Replica) bool {
 	stall := v.ongoingStall(primary)
 	return stall.Sightings >= minStallSightings && v.timeSince(stall.Since) >= unexplainedStallTimeout
 }
 
-// selfPromotionForStall describes a stall without a visible cause. whyItHelps says why the operator may promote the
-// primary again by itself, and is "" if a person must decide.
+// selfPromotionForStall returns two texts for a primary whose commits wait without a visible cause. cause
+// describes the problem. whyItHelps says why the operator may take the primary offline and promote it
+// again, and is "" if a person must decide.
 func (v *view) selfPromotionForStall(primary *ag.Replica) (cause, whyItHelps string) {
 	cause = fmt.Sprintf("commits have stalled for more than %s without a visible cause, "+
 		"as they do after another replica was promoted manually", humanize.Duration(unexplainedStallTimeout))

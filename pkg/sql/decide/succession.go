@@ -9,7 +9,7 @@ import (
 
 // The succession is the part of the Lease record that tells backups how the transaction log of each primary continues
 // that of the previous one. For each recent promotion it has a start (ag.EpochStart): an entry that says how much log
-// of each database the replica had just before it was promoted.
+// of each database the replica had just before it was promoted. No decision about roles reads the succession.
 
 const (
 	// maxStarts is how many starts the Lease keeps. Earlier ones are needed if a primary ended before it described its
@@ -25,14 +25,13 @@ const (
 	noLSN = "4294967295000000000000000"
 )
 
-// noteSuccession updates the history of primaries (the succession) in next, the Lease record that is about to be
-// written. Backups need this history to continue the log chain after a failover. No decision about roles reads it.
+// noteSuccession updates the succession in the Lease record that is about to be written. The succession has one entry
+// for each recent promotion, such as "db-1 began epoch 8 with the log of epoch 7 up to this LSN". Backups need it to
+// continue the log chain after a failover.
 //
-// The history has one entry (ag.EpochStart) for each recent promotion, such as "db-1 began epoch 8 with the log of
-// epoch 7 up to this LSN". An epoch is the period of one Lease holder. The entry is saved with the write that precedes
-// FAILOVER, so it costs a failover no additional request.
+// The entry is saved with the write that precedes FAILOVER, so it costs a failover no additional request.
 func (v *view) noteSuccession(next *ag.Authority) {
-	history, hasHistory := v.authority.Succession()
+	succession, hasSuccession := v.authority.Succession()
 
 	isNewEpoch := next.Epoch != v.authority.Epoch
 	if isNewEpoch {
@@ -40,24 +39,25 @@ func (v *view) noteSuccession(next *ag.Authority) {
 		// no log: its entry is dropped, and the earlier predecessor stays.
 		if v.hadNoPrimary() {
 			isOfEndingEpoch := func(start ag.EpochStart) bool { return start.Epoch == v.authority.Epoch }
-			history.Starts = slices.DeleteFunc(history.Starts, isOfEndingEpoch)
+			succession.Starts = slices.DeleteFunc(succession.Starts, isOfEndingEpoch)
 		} else {
-			history.Previous = v.authority.Epoch
+			succession.Previous = v.authority.Epoch
 		}
 
-		history.Epoch = next.Epoch
-		history.Holder = next.Holder.Identity()
+		succession.Epoch = next.Epoch
+		succession.Holder = next.Holder.Identity()
 	}
 
 	// Only the first promotion of an epoch gets an entry. By a second one, the replica may have written log itself.
 	isFirstPromotion := phaseOf(*next) == ag.PhasePromoting && (isNewEpoch || phaseOf(v.authority) == ag.PhaseFencing)
 
-	hasSomethingToStore := hasHistory || isNewEpoch || isFirstPromotion
+	hasSomethingToStore := hasSuccession || isNewEpoch || isFirstPromotion
 	if !hasSomethingToStore {
 		return
 	}
 
-	// The history is stored in Notes. It is kept only for clusterType EXTERNAL, and cannot continue from a lost Lease.
+	// The succession is stored in the record's notes. It is kept only for clusterType EXTERNAL, and
+	// cannot continue from a lost Lease.
 	if next.Notes == nil || !v.policy.IsClusterTypeExternal || v.whyRecordIsLost() != "" {
 		return
 	}
@@ -66,14 +66,14 @@ func (v *view) noteSuccession(next *ag.Authority) {
 		// A last primary that is still PRIMARY can get the Lease back without a promotion.
 		grantedWithoutPromotion := isNewEpoch && next.Operation == nil && isPrimary(holder)
 		if isFirstPromotion || (grantedWithoutPromotion && v.isCompleteLastPrimary(holder)) {
-			history.Starts = append(history.Starts, v.termStart(history, next, holder))
+			succession.Starts = append(succession.Starts, v.termStart(succession, next, holder))
 		}
 	}
 
-	history.Starts = v.keptStarts(history.Starts)
+	succession.Starts = v.keptStarts(succession.Starts)
 	// Notes is a pointer, so it is copied before it is changed.
 	next.Notes = next.Notes.Clone()
-	next.Notes.Succession = history
+	next.Notes.Succession = succession
 }
 
 // phaseOf returns the phase of the operation in the Lease record, or "" if there is none.
@@ -85,12 +85,12 @@ func phaseOf(record ag.Authority) ag.OperationPhase {
 	return record.Operation.Phase
 }
 
-// hadNoPrimary reports whether it is proven that the current holder of the Lease has never become primary in this epoch
-// (since it got the Lease). In doubt it returns false.
+// hadNoPrimary reports whether it is proven that no replica became primary in the present epoch. Such an epoch wrote no
+// log, so backups can skip it. In doubt the result is false.
 func (v *view) hadNoPrimary() bool {
 	succession, isRecorded := v.authority.Succession()
-	// An epoch without a holder has no primary. That is trusted only if the history of primaries (the succession) was
-	// recorded for this very epoch.
+	// An epoch without a holder has no primary. That is trusted only if the succession was recorded for
+	// this very epoch.
 	if v.authority.Holder.IsEmpty() {
 		return isRecorded
 	}
@@ -99,22 +99,22 @@ func (v *view) hadNoPrimary() bool {
 	phase := phaseOf(v.authority)
 
 	if phase == ag.PhaseFencing {
-		// The operator has not sent FAILOVER in this epoch yet. But a person may have run one (Manual), or the operator
-		// may have sent one before the Lease was lost (an unknown holder).
+		// The operator has not sent FAILOVER in this epoch yet. But a person may have run one, or the operator may have
+		// sent one before the Lease was lost, which leaves an unknown holder.
 		return !isPrimary(holder) && len(v.authority.ManualPromotions) == 0 && !v.hasUnknownHolder()
 	}
 
-	start, hasStart := succession.Start(succession.Epoch)
-	if !hasStart || phase != ag.PhasePromoting {
+	beforePromotion, hasEntry := succession.Start(succession.Epoch)
+	if !hasEntry || phase != ag.PhasePromoting {
 		return false
 	}
 
-	// FAILOVER was sent. It had no effect if SQL Server refused it (Msg 41142), and the holder still has the sequence
-	// number that was recorded before the promotion (start). An earlier, successful FAILOVER would have raised it.
+	// FAILOVER was sent. It had no effect if SQL Server refused it, and the holder still has its sequence number from
+	// before the promotion. An earlier, successful FAILOVER would have raised that number.
 	response := v.promotionResponse(holder)
 	wasRefused := response != nil && response.Msg == ag.MsgNotSynchronized
 
-	return wasRefused && hasOtherRole(holder) && holder.Local.Sequence == start.Sequence
+	return wasRefused && hasOtherRole(holder) && holder.Local.Sequence == beforePromotion.Sequence
 }
 
 // termStart returns the entry for the history of primaries (the succession) that describes a new Lease holder just
@@ -184,6 +184,7 @@ func (v *view) termStart(succession ag.Succession, next *ag.Authority, holder *a
 func receivedLSN(db ag.Database) string {
 	highest := ""
 	for _, lsn := range []string{db.HardenedLSN, db.BackedUpLSN} {
+		// Values from noLSN upward are placeholders, not positions.
 		if ag.CompareLSN(lsn, highest) > 0 && ag.CompareLSN(lsn, noLSN) < 0 {
 			highest = lsn
 		}
@@ -192,8 +193,8 @@ func receivedLSN(db ag.Database) string {
 	return highest
 }
 
-// keptStarts trims the history of primaries, which has one entry (start) for each promotion, so that it fits in the
-// Lease. It keeps the newest entries, and empties the log positions of the older ones for which there is no room.
+// keptStarts trims the succession's entries, one for each promotion, so that they fit in the Lease. It keeps only the
+// newest few. If their log positions take too much room, it empties those of the older entries.
 func (v *view) keptStarts(starts []ag.EpochStart) []ag.EpochStart {
 	kept := slices.Clone(starts[max(0, len(starts)-maxStarts):])
 
@@ -201,14 +202,14 @@ func (v *view) keptStarts(starts []ag.EpochStart) []ag.EpochStart {
 	newestIsOld := len(kept) > 0 && timeBetween(kept[len(kept)-1].At, v.now) >= positionRetention
 
 	// Backups need the positions only for a while after a promotion, so a settled group keeps fewer.
-	room := maxPositionBytes
+	bytesLeft := maxPositionBytes
 	if isIdle && newestIsOld {
-		room = maxIdlePositionBytes
+		bytesLeft = maxIdlePositionBytes
 	}
 
 	for i := range slices.Backward(kept) {
-		room -= len(kept[i].Positions)
-		if room < 0 {
+		bytesLeft -= len(kept[i].Positions)
+		if bytesLeft < 0 {
 			kept[i].Positions = ""
 		}
 	}
@@ -216,8 +217,8 @@ func (v *view) keptStarts(starts []ag.EpochStart) []ag.EpochStart {
 	return kept
 }
 
-// positionsExpired reports whether the Lease still holds log positions of past promotions that [view.keptStarts] would
-// now drop. The next write of the Lease removes them.
+// positionsExpired reports whether the succession in the Lease has entries or log positions that are due to be trimmed.
+// The next write of the Lease removes them.
 func (v *view) positionsExpired() bool {
 	succession, _ := v.authority.Succession()
 	return !slices.Equal(succession.Starts, v.keptStarts(succession.Starts))

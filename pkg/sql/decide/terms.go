@@ -8,12 +8,12 @@ import (
 
 // The Lease record remembers each grant and promotion for as long as it matters:
 //
-//	Holder, Epoch   the present grant
-//	Unfenced        revoked grants, until the next promotion, by which time each of them is proven fenced
-//	Abandoned       promotions that were sent and abandoned, until no replica has a sequence number from them
-//	Manual          promotions that a person has run, until no commit of theirs can be missing elsewhere
-//	LastPrimary     the last replica that was seen to be primary
-//	MaybePrimary    the replicas that may have been primary since, the newest last
+//	Holder, Epoch        the present grant
+//	UnfencedGrants       revoked grants, until the next promotion, by which time each of them is proven fenced
+//	AbandonedPromotions  promotions that were sent and abandoned, until no replica has a sequence number from them
+//	ManualPromotions     promotions that a person has run, until no commit of theirs can be missing elsewhere
+//	LastPrimary          the last replica that was seen to be primary
+//	MaybePrimary         the replicas that may have been primary since, the newest last
 //
 // Each list drops its entries at a different moment, so one grant can be in several lists or in none. This file has
 // the rules' questions about these lists, and the changes that must keep several of them consistent.
@@ -34,23 +34,22 @@ func (v *view) isNewestPossiblePrimary(name string) bool {
 	return len(primaries) > 0 && primaries[len(primaries)-1] == name
 }
 
-// mayHaveBeenPrimary reports whether a former holder of the Lease, which grant describes, was or may have been PRIMARY.
-// A replica that got the Lease but was never sent FAILOVER was not. grant.Promoted means that FAILOVER
-// may have been sent.
+// mayHaveBeenPrimary reports whether the replica of a revoked grant was, or may have been, PRIMARY. That is not so for
+// a replica that only got the Lease and was never sent FAILOVER.
 func (v *view) mayHaveBeenPrimary(grant ag.Grant) bool {
 	name := grant.Run.Replica
 	return grant.MayBePromoted || name == v.authority.LastPrimary || slices.Contains(v.authority.MaybePrimary, name)
 }
 
-// wasFailoverSentToHolder reports whether the role change in progress may have sent FAILOVER to the Lease holder. The
-// statement is sent in phase promoting, which phase publishing follows.
+// wasFailoverSentToHolder reports whether the role change in progress may have sent FAILOVER to the holder of the
+// Lease. That is so from the promoting phase on.
 func (v *view) wasFailoverSentToHolder() bool {
 	op := v.authority.Operation
 	return op != nil && (op.Phase == ag.PhasePromoting || op.Phase == ag.PhasePublishing)
 }
 
-// wasPromotedUnderRecord reports whether the Lease record shows that the operator may have sent FAILOVER to this
-// replica: as a former holder of the Lease (Unfenced), in a promotion that was abandoned, or as the present holder.
+// wasPromotedUnderRecord reports whether the Lease record shows that the operator may have sent FAILOVER to the named
+// replica. It can show that in three places: a revoked grant, an abandoned promotion, or the role change in progress.
 func (v *view) wasPromotedUnderRecord(name string) bool {
 	for _, grant := range v.authority.UnfencedGrants {
 		if grant.MayBePromoted && grant.Run.Replica == name {
@@ -61,8 +60,8 @@ func (v *view) wasPromotedUnderRecord(name string) bool {
 	return v.hasAbandonedPromotion(name) || (v.wasFailoverSentToHolder() && v.authority.Holder.Replica == name)
 }
 
-// isUnfenced reports whether the replica is listed as a former holder of the Lease that must be proven unable to write.
-// It stays in that list until the next promotion, even if the proof exists already.
+// isUnfenced reports whether the named replica is a former holder of the Lease that must be proven unable to write
+// before the next promotion. The result stays true until that promotion, even if the proof exists already.
 func (v *view) isUnfenced(name string) bool {
 	return slices.ContainsFunc(v.authority.UnfencedGrants, func(grant ag.Grant) bool {
 		return grant.Run.Replica == name
@@ -70,7 +69,7 @@ func (v *view) isUnfenced(name string) bool {
 }
 
 // hasUnknownHolder reports whether an unidentified former holder of the Lease may still write. When a lost Lease is
-// recreated, that holder is listed in Unfenced with an empty Run (the identity of its container).
+// recreated, its holder is no longer known, and is recorded as a revoked grant with an empty run.
 func (v *view) hasUnknownHolder() bool {
 	return slices.ContainsFunc(v.authority.UnfencedGrants, func(grant ag.Grant) bool { return grant.Run.IsEmpty() })
 }
@@ -83,20 +82,21 @@ func (v *view) hasAbandonedPromotion(name string) bool {
 	})
 }
 
-// sequenceIsExplained reports whether the replica's configuration sequence number can come from a promotion that the
-// operator itself began and then abandoned.
+// sequenceIsExplained reports whether the replica's sequence number can come from a promotion that the operator itself
+// began and then abandoned.
 //
-// Such a number is harmless. Every earlier Lease holder was fenced before the present one was promoted, so no commit
-// was acknowledged under that configuration. A person must judge any other origin, such as a manual FAILOVER.
+// Such a number is harmless: every earlier holder was fenced before the present one was promoted, so no
+// commit was acknowledged under that configuration. A high number of any other origin suggests a manual
+// FAILOVER, which a person must judge.
 func (v *view) sequenceIsExplained(replica *ag.Replica) bool {
 	for _, abandoned := range v.authority.AbandonedPromotions {
-		// After is the number that the abandoned target ended with (0 if unknown), so it explains any number up to it.
+		// The number that the abandoned target ended with explains any number up to it.
 		if abandoned.SequenceAfter >= replica.Local.Sequence {
 			return true
 		}
 
-		// The target has not come back to report its number. Its promotion can have raised the count of promotions,
-		// which is part of the number, by one at most (FG 5.1).
+		// If the target has not come back to report its number, that is recorded as 0. Its promotion can then have
+		// raised the count of promotions, which is part of the number, by one at most (FG 5.1).
 		outcomeIsUnknown := abandoned.SequenceAfter == 0 && !isReachable(v.snapshot.Find(abandoned.Run.Replica))
 		if outcomeIsUnknown && promotionCount(replica.Local.Sequence) <= promotionCount(abandoned.SequenceBefore)+1 {
 			return true
@@ -117,7 +117,8 @@ func (v *view) recordedManualPromotion(name string) (ag.ManualPromotion, bool) {
 	return ag.ManualPromotion{}, false
 }
 
-// withConfirmedPrimary returns the next Lease record after the holder was seen to be PRIMARY.
+// withConfirmedPrimary returns the next Lease record once the holder has been seen as PRIMARY. The record names it as
+// the last primary, drops the earlier doubts about who is primary, and has the newest sequence numbers.
 func (v *view) withConfirmedPrimary(primary *ag.Replica) ag.Authority {
 	next := v.authority.Clone()
 	next.LastPrimary = primary.Name
@@ -129,58 +130,58 @@ func (v *view) withConfirmedPrimary(primary *ag.Replica) ag.Authority {
 	return next
 }
 
-// undoPromotion removes a promotion that never took effect from the Lease record. remaining is record.MaybePrimary (the
-// replicas that may have been primary since the last known one) without the target of that promotion.
-func undoPromotion(record *ag.Authority, remaining []string) {
-	// The target had to stay in the list, so there is nothing to undo.
-	if len(remaining) == len(record.MaybePrimary) {
+// undoPromotion removes the traces of a promotion that never took effect from the Lease record. record.MaybePrimary
+// lists the replicas that may have been primary since the last confirmed one. remainingNames is that list without the
+// failed promotion, and replaces it.
+func undoPromotion(record *ag.Authority, remainingNames []string) {
+	// The caller could not take the target off the list, so there is nothing to undo.
+	if len(remainingNames) == len(record.MaybePrimary) {
 		return
 	}
 
-	record.MaybePrimary = remaining
+	record.MaybePrimary = remainingNames
 
 	// The previous primary was marked stale only because it was to be replaced, and that has not happened.
-	newest := record.LastPrimary
-	if len(remaining) > 0 {
-		newest = remaining[len(remaining)-1]
+	previousPrimary := record.LastPrimary
+	if len(remainingNames) > 0 {
+		previousPrimary = remainingNames[len(remainingNames)-1]
 	}
 
-	record.StaleReplicas = withoutName(record.StaleReplicas, newest)
+	record.StaleReplicas = withoutName(record.StaleReplicas, previousPrimary)
 }
 
-// withoutVoidPromotion returns record.MaybePrimary (the replicas that may have been primary since the last known one)
-// without the entry for a promotion of target that never took effect. The newest replica that remains again counts as
-// having every commit. In doubt, the list is returned unchanged.
+// withoutVoidPromotion returns record.MaybePrimary without the entry for the target's promotion, which never took
+// effect. That list names the replicas that may have been primary since the last confirmed one, the newest last. An
+// earlier promotion of the same target must stay on record. So in doubt, the list is returned unchanged.
 func withoutVoidPromotion(record *ag.Authority, op *ag.Operation, target string) []string {
-	list := record.MaybePrimary
+	names := record.MaybePrimary
 
-	// op.Before, the target's sequence number before the promotion, is set only if the target cannot have been primary
-	// earlier. All its entries can then go.
+	// The operation has this number only if the target cannot have been primary earlier. All its entries can then go.
 	if op.SequenceBefore > 0 {
-		return withoutName(list, target)
+		return withoutName(names, target)
 	}
 
-	last := len(list) - 1
-	if op.Kind == ag.OperationForced || last < 0 || list[last] != target {
-		return list
+	// Otherwise only the newest entry can go. It must be the target's, and not come from a forced failover.
+	lastIndex := len(names) - 1
+	if op.Kind == ag.OperationForced || lastIndex < 0 || names[lastIndex] != target {
+		return names
 	}
 
-	// The target may have been primary earlier, and that must stay on record. So its last entry is removed only if
-	// LastPrimary or another entry still names it.
-	if target == record.LastPrimary || slices.Contains(list[:last], target) {
-		return list[:last]
+	// The record must still name the target elsewhere, for the time in which it may have been primary earlier.
+	if target == record.LastPrimary || slices.Contains(names[:lastIndex], target) {
+		return names[:lastIndex]
 	}
 
-	return list // Release 0.1.0 listed each replica only once, so this entry may stand for both promotions.
+	return names // Release 0.1.0 listed each replica only once, so this entry may stand for both promotions.
 }
 
-// keepLastOccurrences returns the list with only the last occurrence of each name. In MaybePrimary the order matters:
-// the newest entry is the replica that had every commit when the others could no longer write.
-func keepLastOccurrences(list []string) []string {
+// keepLastOccurrences removes duplicates from a list of names, and keeps the last occurrence of each: a, b, a becomes
+// b, a. In a list of possible primaries, the newest one so stays at the end.
+func keepLastOccurrences(names []string) []string {
 	var kept []string
 
-	for i, name := range list {
-		if !slices.Contains(list[i+1:], name) {
+	for i, name := range names {
+		if !slices.Contains(names[i+1:], name) {
 			kept = append(kept, name)
 		}
 	}
@@ -201,8 +202,8 @@ func withoutAbandonedPromotion(list []ag.AbandonedPromotion, replica string) []a
 	return kept
 }
 
-// openManualPromotions returns the manual promotions (a person's FAILOVER in T-SQL) that are not settled yet, and the
-// names of the promoted replicas. One is settled once its replica is this primary, or has caught up with this primary.
+// openManualPromotions returns the Lease's entries for the manual promotions that still matter, and the names of their
+// replicas. An entry no longer matters once its replica is the primary, or has caught up with the primary.
 func (v *view) openManualPromotions(primary *ag.Replica) (entries []ag.ManualPromotion, names []string) {
 	for _, manual := range v.authority.ManualPromotions {
 		replica := v.snapshot.Find(manual.Replica)

@@ -7,18 +7,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// longerTimings lists the instance managers whose write lease can last longer than the policy says, with their timings.
-// That can happen because a manager reads its timing only when it starts.
+// longerTimings lists the instance managers that run with longer timing values than the spec has, so that
+// their write lease can last longer. That can happen because a manager reads its timing only when it
+// starts. The failover wait must allow for them.
 //
-// A manager of the oldest protocol level (0) reports no timing. It runs with the values that the spec had at its start,
-// and those are never shortened.
+// A very old manager reports no timing and is not listed. It runs with the values that the spec had at its start, and
+// those are never shortened.
 func (v *view) longerTimings() []ag.RunTiming {
 	var timings []ag.RunTiming
 
 	for i := range v.snapshot.Replicas {
 		manager := v.snapshot.Replicas[i].Manager
-		// The nonce identifies one start of the manager. Longest takes the maximum of each duration, so its result
-		// differs from the policy if any of the manager's durations is longer.
+
+		// Longest takes the maximum of each duration, so its result differs from the spec if any of the manager's
+		// durations is longer. The pod's UID and the nonce identify one start of the manager.
 		if hasKnownNonce(manager) && v.policy.Timing.Longest(manager.Timing) != v.policy.Timing {
 			timings = append(timings, ag.RunTiming{
 				PodUID: manager.PodUID,
@@ -44,22 +46,22 @@ func (v *view) longerTimings() []ag.RunTiming {
 	return timings
 }
 
-// mayHoldWriteLease reports whether the container that reported this timing may have a valid write lease, the timer
-// that lets SQL Server commit. Only the holder of the Kubernetes Lease and its former holders (Unfenced) can have one.
-// If the Lease is lost, or a former holder is unknown (its Run is zero), any container may.
+// mayHoldWriteLease reports whether the run that reported this timing may still have a valid write lease. Only the
+// holder of the Lease and the former holders that await fencing can have one. If the Lease is lost, or a former holder
+// is unidentified, any run may be that holder.
 func (v *view) mayHoldWriteLease(timing ag.RunTiming) bool {
 	run := ag.Run{PodUID: timing.PodUID, Nonce: timing.Nonce}
 	if v.whyRecordIsLost() != "" || v.authority.Holder.IsSameRun(run) {
 		return true
 	}
 
-	return slices.ContainsFunc(v.authority.UnfencedGrants, func(g ag.Grant) bool {
-		return g.Run.IsEmpty() || g.Run.IsSameRun(run)
+	return slices.ContainsFunc(v.authority.UnfencedGrants, func(grant ag.Grant) bool {
+		return grant.Run.IsEmpty() || grant.Run.IsSameRun(run)
 	})
 }
 
-// longestTiming returns the longest durations among the policy and all instance managers that may hold a write lease.
-// Every wait for a write lease to expire is computed from them, so that no wait ends too early (R9).
+// longestTiming returns the longest value of each timing setting, among the spec and the instance managers that may
+// hold a write lease. Every wait for a write lease to expire uses these values, so that no wait ends too early (R9).
 func (v *view) longestTiming() ag.Timing {
 	longest := v.policy.Timing
 	for _, manager := range v.managerTimings {

@@ -10,14 +10,15 @@ import (
 // This file detects promotions of which the Lease record knows nothing. Such a promotion may have been a FORCE that
 // lost commits, so a person must choose the primary.
 
-// mustPersonChoose reports whether a manual promotion forbids the operator to elect a primary.
+// mustPersonChoose reports whether the operator must leave the choice of the primary to a person, because a manual
+// promotion has made an election unsafe.
 func (v *view) mustPersonChoose() bool {
 	return v.whyPersonMustChoose(nil).applies()
 }
 
-// whyPersonMustChoose returns why the operator may not choose the primary after a FAILOVER that a person ran with
-// T-SQL, or a zero refusal if it may. seenPrimary is a replica that is PRIMARY already and is about to get the Lease.
-// In an election it is nil.
+// whyPersonMustChoose returns why the operator may not choose the primary by itself, or no refusal. The cause is a
+// FAILOVER that a person ran with T-SQL, whether or not the operator saw it. seenPrimary is a replica that is PRIMARY
+// already and is about to get the Lease. In an election it is nil.
 func (v *view) whyPersonMustChoose(seenPrimary *ag.Replica) refusal {
 	if refused := v.whyPrimaryIsDisputed(); refused.applies() {
 		return refused
@@ -26,15 +27,14 @@ func (v *view) whyPersonMustChoose(seenPrimary *ag.Replica) refusal {
 	return v.refuseAfterUnseenPromotion(seenPrimary)
 }
 
-// refuseAfterUnseenPromotion returns a refusal if a person may have forced a failover that the operator did not see,
-// and that lost commits. If seenPrimary is not nil, only that replica is suspected.
+// refuseAfterUnseenPromotion returns a refusal if a person may have forced a failover that lost commits, without the
+// operator seeing it. A person must then choose the primary. If seenPrimary is not nil, only that replica is examined.
 //
-// For example, db-1 falls behind the primary db-0, and a person forces db-1. Then db-2 follows db-1 and rolls back the
-// commits that db-1 lacks. Both now have the same configuration, so it does not show which one was promoted. Therefore
-// any replica is suspected that has a configuration from an unknown promotion and had fallen behind before.
+// For example, db-1 falls behind the primary db-0, and a person forces db-1. Then db-2 follows db-1, and both have the
+// same configuration. Nothing shows which of them was promoted. So every replica is suspected that has a configuration
+// from an unknown promotion, and had fallen behind before.
 func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
-	// The check is for clusterType EXTERNAL. Manual lists the promotions that the operator did see, which
-	// whyPrimaryIsDisputed judges.
+	// Manual promotions that the operator did see are judged elsewhere.
 	if !v.policy.IsClusterTypeExternal ||
 		len(v.authority.ManualPromotions) > 0 ||
 		v.omits(ag.RuleUnseenPromotionBlocksElection) {
@@ -74,6 +74,7 @@ func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
 			continue
 		}
 
+		// Offer the choice between the suspect and the replica that best preserves the last primary's commits.
 		doubt := "a replica was promoted manually, and the operator did not see which one; if it was " + replica.Name
 		if seenPrimary != nil {
 			doubt = "it had fallen behind before; if it was forced"
@@ -87,27 +88,28 @@ func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
 	return refusal{}
 }
 
-// finalSequenceOfLastPrimary returns the highest configuration sequence number that the last primary is known to have
-// reached while it was primary. seenPrimary is a replica that is PRIMARY now, or nil.
+// finalSequenceOfLastPrimary returns the highest sequence number that the last primary is known to have reached while
+// it was primary. That is the number in the Lease, or a higher one that it reports now. seenPrimary is a replica that
+// is PRIMARY now, or nil.
 func (v *view) finalSequenceOfLastPrimary(seenPrimary *ag.Replica) int64 {
 	recorded := v.recordedSequence(v.authority.LastPrimary)
 
-	last := v.snapshot.Find(v.authority.LastPrimary)
-	if !isReachable(last) {
+	lastPrimary := v.snapshot.Find(v.authority.LastPrimary)
+	if !isReachable(lastPrimary) {
 		return recorded
 	}
 
-	// The last primary may have got so high a number by following seenPrimary, so only the Lease's number counts.
-	if seenPrimary != nil && last.Local.Sequence >= seenPrimary.Local.Sequence {
+	// The last primary may have got its present number later, by following the new primary. That number does not count.
+	if seenPrimary != nil && lastPrimary.Local.Sequence >= seenPrimary.Local.Sequence {
 		return recorded
 	}
 
-	return max(recorded, last.Local.Sequence)
+	return max(recorded, lastPrimary.Local.Sequence)
 }
 
-// showsUnseenPromotion reports whether a synchronous replica that is not stale has a configuration from a promotion
-// that the Lease record does not know. highestKnown is the highest sequence number of any recorded primary, and
-// finalSequence is the last one that the last primary reached.
+// showsUnseenPromotion reports whether the replica's configuration comes from a promotion that the Lease does not
+// record. Only synchronous replicas that are not stale are examined. highestKnown is the highest sequence number of any
+// recorded primary, and finalSequence is that of the last primary.
 func (v *view) showsUnseenPromotion(replica *ag.Replica, highestKnown, finalSequence int64) bool {
 	if replica.Mode != ag.ModeSynchronous || !v.respondsWithTrustedSequence(replica) {
 		return false
@@ -117,19 +119,20 @@ func (v *view) showsUnseenPromotion(replica *ag.Replica, highestKnown, finalSequ
 		return false
 	}
 
+	// The usual sign is a sequence number that counts more promotions than any known one.
 	if promotionCount(replica.Local.Sequence) > promotionCount(highestKnown) {
 		return true
 	}
 
-	// A promotion raises the replica's own count by one. So a replica that had missed the previous promotion only draws
-	// level. It still shows, because its configuration names it as primary, and the Lease record does not.
+	// A replica that had missed the previous promotion only reaches the same count when it is promoted. The sign is
+	// then that its own configuration names it as primary, and the Lease does not.
 	return replica.Local.Sequence >= finalSequence &&
 		replica.IsPrimaryInOwnConfiguration() &&
 		!slices.Contains(v.possiblePrimaries(), replica.Name)
 }
 
 // hadFallenBehind reports whether the Lease shows that the last primary had continued to commit without this replica.
-// finalSequence is the version (sequence number) of that primary's last configuration.
+// Usually the replica's recorded sequence number is then below finalSequence, the last number of that primary.
 func (v *view) hadFallenBehind(replica *ag.Replica, finalSequence int64) bool {
 	recorded := v.recordedSequence(replica.Name)
 	if recorded <= 0 {
@@ -144,9 +147,9 @@ func (v *view) hadFallenBehind(replica *ag.Replica, finalSequence int64) bool {
 	return recorded < finalSequence
 }
 
-// refuseIfForcedUnrecorded is for a Lease record that names no last primary. It returns a refusal if a forced failover
-// may have happened. The forced replica would lack older commits, and the other replicas would lack its newer ones.
-// Sequence numbers cannot settle that, so a person must choose.
+// refuseIfForcedUnrecorded returns a refusal if a forced failover may have happened while the Lease names no last
+// primary, as after the Lease was lost. The forced replica would lack older commits, and the other replicas would lack
+// its newer ones. No election can settle that, so a person must choose.
 func (v *view) refuseIfForcedUnrecorded() refusal {
 	if refused := v.refuseIfForked(); refused.applies() {
 		return refused
@@ -193,7 +196,8 @@ func (v *view) refuseIfForcedUnrecorded() refusal {
 	return refusal{}
 }
 
-// synchronousReplicaWithNewestConfiguration considers only replicas that respond, and returns nil if none does.
+// synchronousReplicaWithNewestConfiguration returns the responding synchronous replica that has the newest
+// configuration of the group, or nil if none responds.
 func (v *view) synchronousReplicaWithNewestConfiguration() *ag.Replica {
 	var newest *ag.Replica
 
@@ -211,35 +215,36 @@ func (v *view) synchronousReplicaWithNewestConfiguration() *ag.Replica {
 	return newest
 }
 
-// haveSameSequenceAsPrimary reports whether two replicas each name themselves as primary, in configurations with the
-// same sequence number. It is then unknown which configuration was committed. The log positions cannot settle that,
-// because a former primary may report the position of its slowest secondary.
+// haveSameSequenceAsPrimary reports whether two different replicas each claim to have been primary, with the same
+// sequence number. It is then unknown which one was primary last. Their log positions cannot settle that, because a
+// former primary may report the position of its slowest secondary.
 func haveSameSequenceAsPrimary(a, b *ag.Replica) bool {
 	bothWerePrimary := a.IsPrimaryInOwnConfiguration() && b.IsPrimaryInOwnConfiguration()
 	return a.Name != b.Name && a.Local.Sequence == b.Local.Sequence && bothWerePrimary
 }
 
 // refuseIfForked returns a refusal if the log of a database has split into two branches (recovery forks), as it does in
-// a forced failover. Each side lists the replicas on one branch, and a person is offered the first replica of each.
+// a forced failover. Each branch has commits that the other lacks, so a person must choose. The refusal offers one
+// replica of each branch.
 func (v *view) refuseIfForked() refusal {
-	database, sides := v.snapshot.Forked()
+	database, replicasByBranch := v.snapshot.Forked()
 	if database == "" {
 		return refusal{}
 	}
 
-	return v.refuseUntilChosen(sides[0][0], sides[1][0],
+	return v.refuseUntilChosen(replicasByBranch[0][0], replicasByBranch[1][0],
 		"one of %s and %s was forced to primary, and each has commits in database %s that the other lacks",
-		strings.Join(sides[0], ", "), strings.Join(sides[1], ", "), database)
+		strings.Join(replicasByBranch[0], ", "), strings.Join(replicasByBranch[1], ", "), database)
 }
 
-// closestToLastPrimary names the replica that a person should choose to keep the last primary's commits. That is the
-// last primary itself if it responds. Otherwise it is a replica that counts in an election and has that primary's final
-// configuration (finalSequence). If there is none, it is the last primary after all.
-func (v *view) closestToLastPrimary(last *ag.Replica, finalSequence int64) string {
-	if isReachable(last) {
+// closestToLastPrimary returns the replica to suggest to a person who wants to keep the last primary's commits.
+// finalSequence is that primary's last sequence number.
+func (v *view) closestToLastPrimary(lastPrimary *ag.Replica, finalSequence int64) string {
+	if isReachable(lastPrimary) {
 		return v.authority.LastPrimary
 	}
 
+	// The last primary does not respond. The next best is a replica that has its last configuration.
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
 		if replica.Local.Sequence == finalSequence && v.countsInElection(replica) {
@@ -247,5 +252,5 @@ func (v *view) closestToLastPrimary(last *ag.Replica, finalSequence int64) strin
 		}
 	}
 
-	return v.authority.LastPrimary
+	return v.authority.LastPrimary // No other replica is known to have its commits.
 }

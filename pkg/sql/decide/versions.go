@@ -15,8 +15,9 @@ func (v *view) primaryVersion() string {
 	return v.policy.PrimaryVersion
 }
 
-// refuseOlderVersion refuses to promote a replica whose major version is older than the one to which a primary has
-// upgraded the databases. SQL Server would refuse it with Msg 41191.
+// refuseOlderVersion returns a refusal to promote a replica that runs an older major version than the
+// primary, and otherwise no refusal. The primary has upgraded the databases, so SQL Server would refuse
+// the promotion with Msg 41191.
 func (v *view) refuseOlderVersion(replica *ag.Replica) refusal {
 	if !ag.NewerMajor(v.primaryVersion(), replica.Local.Version) {
 		return refusal{}
@@ -26,13 +27,13 @@ func (v *view) refuseOlderVersion(replica *ag.Replica) refusal {
 		ag.ProductName(replica.Local.Version), ag.ProductName(v.primaryVersion()))
 }
 
-// withOldestVersion returns the candidates for promotion that have the oldest major version of SQL Server. A newer one
-// would upgrade the databases, which cannot be undone. avoid names a replica that the caller would rather not promote,
-// so its older version excludes no other candidate.
-func withOldestVersion(candidates []*ag.Replica, avoid string) []*ag.Replica {
+// withOldestVersion returns the candidates for promotion that run the oldest major version of SQL Server. A newer
+// version would upgrade the databases, which cannot be undone. The replica named avoidedName is only a last resort, so
+// its version excludes no other candidate.
+func withOldestVersion(candidates []*ag.Replica, avoidedName string) []*ag.Replica {
 	hasOlderRival := func(candidate *ag.Replica) bool {
 		return slices.ContainsFunc(candidates, func(other *ag.Replica) bool {
-			return other.Name != avoid && candidate.Upgrades(other)
+			return other.Name != avoidedName && candidate.Upgrades(other)
 		})
 	}
 

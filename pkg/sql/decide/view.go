@@ -26,7 +26,8 @@ type view struct {
 	watchSoFar ag.Watch
 }
 
-// newView copies and sorts the input, so that the order in which replicas were observed does not affect the decision.
+// newView prepares the input for the rules of one pass. It copies and sorts the input, so that the order in which
+// replicas were observed does not affect the decision.
 func newView(in Input) *view {
 	v := &view{
 		input:          in,
@@ -43,6 +44,7 @@ func newView(in Input) *view {
 		return v.policy.Replicas[i].Ordinal < v.policy.Replicas[j].Ordinal
 	})
 
+	// Derive the values that many rules need. Each step may use the results of the steps before it.
 	v.managerTimings = v.longerTimings()
 	v.timing = v.longestTiming()
 	v.watchSoFar = v.updateWatch()
@@ -68,9 +70,9 @@ func sortedReplicas(observed []ag.Replica) []ag.Replica {
 		replica.Local.Databases = sortedDatabases(replica.Local.Databases)
 
 		if replica.SeenByPrimary != nil {
-			remote := *replica.SeenByPrimary
-			remote.Databases = sortedDatabases(remote.Databases)
-			replica.SeenByPrimary = &remote
+			seenByPrimary := *replica.SeenByPrimary
+			seenByPrimary.Databases = sortedDatabases(seenByPrimary.Databases)
+			replica.SeenByPrimary = &seenByPrimary
 		}
 	}
 
@@ -81,9 +83,10 @@ func sortedReplicas(observed []ag.Replica) []ag.Replica {
 // read every call as false.
 func (v *view) omits(rule string) bool { return v.input.Omit.Has(rule) }
 
-func sortedDatabases(in []ag.Database) []ag.Database {
-	out := append([]ag.Database(nil), in...)
-	sort.SliceStable(out, func(i, j int) bool { return out[i].Name < out[j].Name })
+// sortedDatabases returns a copy of the databases, sorted by name.
+func sortedDatabases(databases []ag.Database) []ag.Database {
+	sorted := append([]ag.Database(nil), databases...)
+	sort.SliceStable(sorted, func(i, j int) bool { return sorted[i].Name < sorted[j].Name })
 
-	return out
+	return sorted
 }

@@ -20,9 +20,9 @@ const (
 	commitsBlockedPrefix = "commits are blocked: "
 )
 
-// ruleCommitsWait tells people (with a block) when commits have waited for a while, because too few secondaries are
-// SYNCHRONIZED. The wait follows from the durability in the spec, but its cause is not obvious. The rule only reports.
-// The repair steps bring the secondaries back.
+// ruleCommitsWait tells people when the primary's commits have been blocked for a while, usually because
+// too few secondaries are SYNCHRONIZED. The rule only adds a block to the status. Bringing the
+// secondaries back is left to the repair steps.
 func ruleCommitsWait(v *view, d *draft) {
 	op := v.authority.Operation
 	if op != nil && op.Target == v.authority.LastPrimary {
@@ -42,7 +42,7 @@ func ruleCommitsWait(v *view, d *draft) {
 		return
 	}
 
-	// CommitsWait is the time at which the wait was first seen, or 0.
+	// Start the timer if it is not running (0), and allow a grace period.
 	if d.nextWatch.CommitsWaitSince == 0 {
 		d.nextWatch.CommitsWaitSince = v.input.Clock.Ended
 	}
@@ -52,6 +52,7 @@ func ruleCommitsWait(v *view, d *draft) {
 		return
 	}
 
+	// A change of the configuration that gets no quorum has a block of its own.
 	isAlreadyReported := d.hasBlock(ag.ReasonCommitPending) || d.hasBlock(ag.ReasonCommitsWait)
 	if !isAlreadyReported && !configurationCommitIsStuck(primary) {
 		d.addBlock(ag.ReasonCommitsWait, "", primary.Name, "%s", why)
@@ -68,14 +69,15 @@ func (v *view) allowedCommitWait() time.Duration {
 	return max(v.policy.RelaxAfter, commitWaitGracePeriod) + loweringTimeout
 }
 
-// durabilityIsFixed reports whether the number of required secondaries is never lowered, because the spec has
-// durability Required or sets the number itself (K, which is −1 if unset).
+// durabilityIsFixed reports whether the number of required secondaries is never lowered. That is so if the spec has
+// durability Required, or sets the number explicitly. An unset number is negative.
 func (v *view) durabilityIsFixed() bool {
 	return v.policy.DurabilityIsRequired || v.policy.ExplicitRequiredSecondaries >= 0
 }
 
-// whyDatabaseNeverOpens returns why a database can never open on this primary, or "". That happens when a person has
-// forced a replica whose copy had not joined the group. No secondary is repaired under such a primary.
+// whyDatabaseNeverOpens returns a message if a database can never open on this primary, or "". That happens when a
+// person has forced a failover to a replica whose copy had not joined the group yet: the copy stays RESTORING. The
+// operator repairs no secondary under such a primary.
 func (v *view) whyDatabaseNeverOpens(primary *ag.Replica) string {
 	for _, db := range primary.Local.Databases {
 		if db.State != ag.DatabaseRestoring || isInGroup(primary, db.Name) {

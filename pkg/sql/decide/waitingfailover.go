@@ -9,8 +9,9 @@ import (
 // closed and its replica is taken offline, and begin the promotion later. If another replica has become primary by
 // then, the late one deposes it or lacks its commits. So no other replica is promoted while the statement waits (R21).
 
-// abandonedFailoverWaits reports whether a former Lease holder, which grant describes, is still executing the FAILOVER
-// that the operator sent to it. The statement can survive although the replica was taken offline, and promote it later.
+// abandonedFailoverWaits reports whether a replica that has lost the Lease is still executing the FAILOVER that the
+// operator sent to it. grant is its revoked grant. The statement can survive although the replica was taken offline,
+// and make it a second primary later.
 func (v *view) abandonedFailoverWaits(grant ag.Grant) bool {
 	// Either no FAILOVER was sent, or the same container holds the Lease again and may become primary.
 	if !grant.MayBePromoted || grant.Run.IsSameRun(v.authority.Holder) {
@@ -26,9 +27,9 @@ func (v *view) abandonedFailoverWaits(grant ag.Grant) bool {
 	return replica.Local.FailoverWaits && replica.Local.OperationalState == ag.OperationalOffline
 }
 
-// retractOffline corrects the Lease record if it wrongly says that taking a replica offline has ended its abandoned
-// promotion. The replica's FAILOVER in fact still waits. Clearing the marks Offline and Ended makes the operator take
-// the replica offline again once the statement has stopped waiting. The result reports whether the record is changed.
+// retractOffline corrects the Lease if it says that an abandoned promotion was ended by taking its target offline,
+// although the target's FAILOVER still waits. It clears those marks, so that the operator takes the target offline
+// again once the statement has stopped waiting. It reports whether it has planned that write.
 func (v *view) retractOffline(d *draft, op *ag.Operation) bool {
 	for i, grant := range v.authority.UnfencedGrants {
 		if !grant.TakenOffline || !v.abandonedFailoverWaits(grant) {
@@ -56,7 +57,8 @@ func (v *view) retractOffline(d *draft, op *ag.Operation) bool {
 	return false
 }
 
-// blockOnAbandonedFailover tells people why no replica is promoted, and how to end the statement.
+// blockOnAbandonedFailover tells people that no replica is promoted while an abandoned FAILOVER still waits on the
+// named replica. Deleting that replica's pod ends the statement, so the message has that command.
 func (v *view) blockOnAbandonedFailover(d *draft, replica string) {
 	d.addBlock(ag.ReasonPromotionPending, "R21", replica,
 		"the promotion of %s was given up, but its FAILOVER still waits and could take effect beside another primary. "+

@@ -21,60 +21,63 @@ const (
 	maxCountedReadings = 1000
 )
 
-// updateWatch returns the watch after this pass has read the Lease.
+// updateWatch returns this process's timers (the watch), updated with the Lease record that this pass has read.
 func (v *view) updateWatch() ag.Watch {
 	return UpdateWatch(v.input.Watch, v.authority, v.input.Clock, v.timing.RenewInterval)
 }
 
-// UpdateWatch returns the watch, which records when this process first saw each part of the Lease record, after one
-// more reading of the Lease. clock says when the reading began and ended. Whatever is new in the record counts as first
-// seen at the end of the reading. Whatever was seen before keeps its time.
+// UpdateWatch returns the watch after one more reading of the Lease. The watch holds the times at which this process
+// first saw each renewal, revoked grant and operation, and the waits of a failover count from them. Whatever is new in
+// the record gets the time at which the reading ended. Whatever was seen before keeps its time.
 //
-// A caller that receives the Lease's events calls UpdateWatch for each of them with a renewInterval of 0, so that an
-// event does not count as a reading of its own.
-func UpdateWatch(old ag.Watch, record ag.Authority, clock ag.Clock, renewInterval time.Duration) ag.Watch {
+// A caller that reacts to the Lease's events passes a renewInterval of 0. An event then does not add to the count of
+// readings without a renewal.
+func UpdateWatch(previous ag.Watch, record ag.Authority, clock ag.Clock, renewInterval time.Duration) ag.Watch {
 	now := clock.Ended
 
-	watch := old
+	// Begin by assuming that the holder has renewed the Lease since the last reading.
+	watch := previous
 	watch.RenewalStamp = record.RenewalStamp
 	watch.Epoch = record.Epoch
 	watch.RenewalSeenAt = now
 	watch.Reads = ag.Reads{From: now, Last: now, Counted: 1, CountedAt: now}
 
-	// The holder has not renewed the Lease since the last reading, so the time without a renewal keeps counting.
-	if hasSeenRenewal(old, record.Epoch, record.RenewalStamp, now) {
-		watch.RenewalSeenAt = old.RenewalSeenAt
-		watch.Reads = countReading(old.Reads, watch.Reads, clock, renewInterval)
+	// If it has not, the time without a renewal keeps counting.
+	if hasSeenRenewal(previous, record.Epoch, record.RenewalStamp, now) {
+		watch.RenewalSeenAt = previous.RenewalSeenAt
+		watch.Reads = countReading(previous.Reads, watch.Reads, clock, renewInterval)
 	}
 
-	// Unfenced lists the former holders of the Lease. Each has its own failover wait.
+	// Each former holder of the Lease has its own failover wait.
 	watch.UnfencedGrants = nil
 	for _, grant := range record.UnfencedGrants {
-		watch.UnfencedGrants = append(watch.UnfencedGrants, sightRevokedGrant(old, grant, now))
+		watch.UnfencedGrants = append(watch.UnfencedGrants, sightRevokedGrant(previous, grant, now))
 	}
 
 	return withOperationSighting(watch, record, now)
 }
 
-// hasSeenRenewal reports whether the watch already knows this renewal of the Lease as the newest one. epoch identifies
-// the holder, and renewals changes with each renewal. A time of first sight that lies after now is not trusted.
-func hasSeenRenewal(watch ag.Watch, epoch int64, renewals string, now time.Duration) bool {
-	return watch.Epoch == epoch && watch.RenewalStamp == renewals && watch.RenewalSeenAt <= now
+// hasSeenRenewal reports whether this renewal of the Lease is the one that the watch saw last, which
+// means that the holder has not renewed since. The epoch and the stamp identify a renewal. A watch with a
+// time in the future is not trusted.
+func hasSeenRenewal(watch ag.Watch, epoch int64, renewalStamp string, now time.Duration) bool {
+	return watch.Epoch == epoch && watch.RenewalStamp == renewalStamp && watch.RenewalSeenAt <= now
 }
 
-// sightRevokedGrant returns two times for a former holder of the Lease, which grant describes. Seen is when this
-// process first saw that the holder had lost the Lease. From is when the failover wait for that holder began.
-func sightRevokedGrant(old ag.Watch, grant ag.Grant, now time.Duration) ag.GrantSighting {
+// sightRevokedGrant returns the two times that this process keeps for a revoked grant. Seen is when it
+// first saw that the grant was revoked. From is when the failover wait for that grant began. Both are
+// now, unless the previous watch knows better.
+func sightRevokedGrant(previous ag.Watch, grant ag.Grant, now time.Duration) ag.GrantSighting {
 	sighting := ag.GrantSighting{Epoch: grant.Epoch, Seen: now, From: now}
 
-	// grant.Renewals is the last renewal before the grant was revoked. If this process has seen that very renewal
-	// earlier, the holder has not renewed since, and the wait can count from then.
-	if grant.RenewalStamp != "" && hasSeenRenewal(old, grant.Epoch, grant.RenewalStamp, now) {
-		sighting.From = old.RenewalSeenAt
+	// The grant names its holder's last renewal. If this process saw that renewal earlier, the wait can
+	// count from then.
+	if grant.RenewalStamp != "" && hasSeenRenewal(previous, grant.Epoch, grant.RenewalStamp, now) {
+		sighting.From = previous.RenewalSeenAt
 	}
 
 	// A grant that was seen before keeps its times.
-	for _, earlier := range old.UnfencedGrants {
+	for _, earlier := range previous.UnfencedGrants {
 		if earlier.Epoch == grant.Epoch && earlier.Seen <= now {
 			sighting = earlier
 		}
@@ -83,11 +86,12 @@ func sightRevokedGrant(old ag.Watch, grant ag.Grant, now time.Duration) ag.Grant
 	return sighting
 }
 
-// withOperationSighting returns the watch with the times at which this process first saw the role change in progress
-// (OperationSeen) and its current phase (OperationPhase). The observations of a phase (Offline, Promotion) are dropped
-// when the phase changes, or when the Lease gets a new holder and so a new epoch.
-func withOperationSighting(old ag.Watch, record ag.Authority, now time.Duration) ag.Watch {
-	watch := old
+// withOperationSighting returns the watch with updated timers for the operation in the Lease record: when this process
+// first saw the operation, and when it first saw the current phase. A new operation restarts both timers. A new phase
+// or epoch restarts only the second one, and drops what was observed in the previous phase.
+func withOperationSighting(previous ag.Watch, record ag.Authority, now time.Duration) ag.Watch {
+	// Begin without any operation.
+	watch := previous
 	watch.Operation = ""
 	watch.OperationSeenAt = 0
 	watch.PhaseSeenAt = 0
@@ -99,29 +103,32 @@ func withOperationSighting(old ag.Watch, record ag.Authority, now time.Duration)
 		return watch
 	}
 
+	// Assume that the operation is new. This key changes with the operation, its phase and the epoch.
 	watch.Operation = fmt.Sprintf("%s/%s/%d", op.ID, op.Phase, record.Epoch)
 	watch.OperationSeenAt = now
 	watch.PhaseSeenAt = now
 
-	isSameOperation := operationID(old.Operation) == op.ID && old.OperationSeenAt <= now
+	isSameOperation := operationID(previous.Operation) == op.ID && previous.OperationSeenAt <= now
 	if !isSameOperation {
 		return watch
 	}
 
-	if old.Operation == watch.Operation {
-		return old // The phase and the epoch are the same too.
+	if previous.Operation == watch.Operation {
+		return previous // The phase and the epoch are the same too.
 	}
 
-	watch.OperationSeenAt = old.OperationSeenAt
+	watch.OperationSeenAt = previous.OperationSeenAt
 
 	return watch
 }
 
-// countReading adds one reading of the Lease to a series of readings that have all found no new renewal. The count
-// shows how often the holder was seen to miss a renewal. newSeries consists of this reading alone.
+// countReading adds one reading of the Lease to a series of readings that have all found no new renewal. The length of
+// the series shows how often the holder has missed a renewal. If the series is broken, the result is newSeries, which
+// has only this reading.
 func countReading(series, newSeries ag.Reads, clock ag.Clock, renewInterval time.Duration) ag.Reads {
 	maxGap := max(maxReadingGapRenewals*renewInterval, minAllowedReadingGap)
-	// The series starts again after a long gap. An outage of the API server may have kept the holder from renewing too.
+	// The series is broken if it is empty, lies in the future, or has a long gap. A gap can be an outage of the API
+	// server, which has kept the holder from renewing too.
 	if series.Counted == 0 || series.Last > clock.Ended || clock.Began-series.Last > maxGap {
 		return newSeries
 	}
@@ -146,8 +153,9 @@ func operationID(key string) string {
 	return ""
 }
 
-// timeSince returns the time from a moment on the monotonic clock to the start of this pass. It never overstates how
-// long something has lasted, because the snapshot was taken after that start.
+// timeSince returns how long before the start of this pass something was first seen. firstSeen is a
+// reading of this process's monotonic clock. Counting only to the start of the pass never overstates a
+// wait, because the replicas were read after that.
 func (v *view) timeSince(firstSeen time.Duration) time.Duration {
 	return max(v.input.Clock.Began-firstSeen, 0)
 }

@@ -33,8 +33,8 @@ type Pass struct {
 	Memory    ag.Memory
 }
 
-// Holder returns the replica that may write, or "". That is the holder of the Lease. For a group with clusterType NONE
-// (not External) and no Lease, it is the only replica that is PRIMARY.
+// Holder returns the name of the replica that may write, or "". That is the holder of the Lease. For a group with
+// clusterType NONE that has no Lease, it is the only replica that is PRIMARY.
 func (p Pass) Holder() string {
 	if p.Authority.Exists || p.Policy.IsClusterTypeExternal {
 		return p.Authority.Holder.Replica
@@ -119,32 +119,32 @@ func (p Pass) writesOfPrimary(primary *ag.Replica) ag.Writes {
 	return ag.Writes{State: ag.WritesOK, Why: name + " is the primary"}
 }
 
-// outageWithoutPrimary returns the state of a group without a usable primary. The outage counts from when earlier
-// passes first found no primary (HeadlessSince) or a failing one (PrimaryFailure), whichever came first.
+// outageWithoutPrimary returns the report that no write is possible, because the group has no usable primary. The
+// outage is dated from the earliest sign of it: when a pass first found no primary, or first found the primary failing.
 func (p Pass) outageWithoutPrimary(why string) ag.Writes {
-	signs := []time.Time{p.Memory.NoPrimarySince}
+	signTimes := []time.Time{p.Memory.NoPrimarySince}
 	if failure := p.Memory.PrimaryFailure; failure != nil {
-		signs = append(signs, failure.Since)
+		signTimes = append(signTimes, failure.Since)
 	}
 
 	since := p.Now
-	for _, sign := range signs {
-		if !sign.IsZero() && sign.Before(since) {
-			since = sign
+	for _, signTime := range signTimes {
+		if !signTime.IsZero() && signTime.Before(since) {
+			since = signTime
 		}
 	}
 
 	return ag.Writes{State: ag.WritesNoPrimary, Why: why, Since: since}
 }
 
-// writesOfUnreachableHolder is [Pass.Writes] for a Lease holder that does not respond. One failed check only makes the
-// state unknown. It is an outage if a role change runs, the holder is suspected to have failed, or the group is already
-// known to have no primary.
+// writesOfUnreachableHolder returns whether applications can write while the holder of the Lease does not respond.
+// After one failed check that is unknown. It counts as an outage if a role change is running, the holder is suspected
+// to have failed, or the group is known to have no primary.
 func (p Pass) writesOfUnreachableHolder(holder *ag.Replica) ag.Writes {
 	reach := string(holder.Local.Reach)
 
-	// Each renewal of the Lease resets this count of readings to 1. A holder that has just renewed is alive, and
-	// perhaps only the operator cannot reach it.
+	// Counted is the number of readings of the Lease since its last renewal, so 1 means a new renewal. Such a holder is
+	// alive, and perhaps only the operator cannot reach it.
 	justRenewed := p.Decision.Watch.Reads.Counted == 1
 	isSuspected := p.Memory.PrimaryFailure != nil && !justRenewed
 	hasNoPrimary := !p.Memory.NoPrimarySince.IsZero()
@@ -184,21 +184,23 @@ func (p Pass) hasPrimaryLabel(replica *ag.Replica) bool {
 	return role == ag.RolePrimary
 }
 
-// whyCommitsAreBlocked returns why the primary acknowledges no commit, or "". It prefers a reason that the decision has
-// already reported (a block). The decision does so only after a grace period, so the primary's state is checked too.
+// whyCommitsAreBlocked returns why the primary acknowledges no commit, or "" if commits are not blocked.
 func (p Pass) whyCommitsAreBlocked(primary *ag.Replica) string {
+	// Prefer a reason that the decision has already reported.
 	for _, block := range p.Decision.Blocks {
 		if block.BlocksCommits() && block.Replica == primary.Name {
 			return strings.TrimPrefix(block.Message, commitsBlockedPrefix)
 		}
 	}
 
+	// The decision reports one only after a grace period, so check the primary's state too.
 	local := primary.Local
 	if len(local.Databases) == 0 {
 		return ""
 	}
 
-	facts, unavailable := p.commitFactsOf(primary)
+	facts, unavailableDatabases := p.commitFactsOf(primary)
+	// This is not empty if the write lease has expired, or too few secondaries are synchronized.
 	why := facts.Refusal()
 
 	switch {
@@ -206,7 +208,7 @@ func (p Pass) whyCommitsAreBlocked(primary *ag.Replica) string {
 		// An expired write lease stops all databases whatever the secondaries do, so no details are added.
 		return why
 	case why != "":
-		return why + affectedDatabasesText(unavailable, len(local.Databases)) +
+		return why + affectedDatabasesText(unavailableDatabases, len(local.Databases)) +
 			disconnectedText(p.Policy, p.Snapshot, primary)
 	case local.CommitPendingFor >= blockedWritesThreshold && p.lacksVoter(primary):
 		return "a configuration change is waiting for a quorum of replicas" +
@@ -218,8 +220,9 @@ func (p Pass) whyCommitsAreBlocked(primary *ag.Replica) string {
 	return ""
 }
 
-// commitFactsOf returns what decides whether the primary accepts commits, and the databases that have too few
-// synchronized secondaries. facts.Synchronized is the number for the database that has the fewest.
+// commitFactsOf collects the facts that decide whether the primary accepts commits: its write lease, and how many
+// secondaries are required and synchronized. The count of synchronized secondaries is that of the worst database.
+// unavailable names the databases that have too few.
 func (p Pass) commitFactsOf(primary *ag.Replica) (facts ag.CommitFacts, unavailable []string) {
 	local := primary.Local
 
@@ -245,11 +248,14 @@ func (p Pass) commitFactsOf(primary *ag.Replica) (facts ag.CommitFacts, unavaila
 	return facts, unavailable
 }
 
-// commitsAreSlow reports whether something waits on the primary that may be the beginning of an outage.
+// commitsAreSlow reports whether commits, or a change of the group's configuration, are waiting on the primary for
+// unusually long. That may be the beginning of an outage.
 func (p Pass) commitsAreSlow(primary *ag.Replica) bool {
+	// A commit is slow now, or was a moment ago.
 	commitWaits := commitIsStalled(primary, p.Decision.Watch.LogEndsAtSlowCommit) ||
 		p.Decision.Watch.SlowCommitPassesLeft > 0
 
+	// While a voter is missing, even a short wait for a quorum counts.
 	pending := primary.Local.CommitPendingFor
 	configurationWaits := pending >= slowConfigurationThreshold || (pending > 0 && p.lacksVoter(primary))
 
@@ -260,11 +266,11 @@ func (p Pass) commitsAreSlow(primary *ag.Replica) bool {
 	return commitWaits || configurationWaits || canceledCommitMayWait
 }
 
-// isSuperseded reports whether another replica has the configuration of a later promotion. A primary that has learned
-// of it acknowledges no commit.
+// isSuperseded reports whether another replica's sequence number shows a later promotion than the primary's. A primary
+// that has learned of such a promotion acknowledges no commit.
 func (p Pass) isSuperseded(primary *ag.Replica) bool {
-	return slices.ContainsFunc(p.Snapshot.Replicas, func(r ag.Replica) bool {
-		return promotionCount(r.Local.Sequence) > promotionCount(primary.Local.Sequence)
+	return slices.ContainsFunc(p.Snapshot.Replicas, func(replica ag.Replica) bool {
+		return promotionCount(replica.Local.Sequence) > promotionCount(primary.Local.Sequence)
 	})
 }
 
@@ -293,8 +299,9 @@ func (p Pass) countSynchronized(database string) int {
 	return count
 }
 
-// affectedDatabasesText continues a message with the databases that lack secondaries, unless all do. SQL Server refuses
-// access to these alone (Msg 988), as it does to a new database until its first copy is synchronized.
+// affectedDatabasesText returns a suffix for a message, which says which databases lack synchronized secondaries. It is
+// "" if all do. SQL Server refuses access only to the affected ones (Msg 988), such as a new database whose first copy
+// is not synchronized yet.
 func affectedDatabasesText(unavailable []string, total int) string {
 	switch len(unavailable) {
 	case total:
@@ -318,12 +325,12 @@ func (p Pass) lacksVoter(primary *ag.Replica) bool {
 	return false
 }
 
-// disconnectedText continues a message with the synchronous replicas and witnesses (the voters) whose SQL Server runs,
-// but has no connection to the primary. It returns "" if there are none.
+// disconnectedText returns sentences to append to a message about blocked commits. They name the voters that run but
+// have no connection to the primary, and say what to check. The result is "" if there are none.
 func disconnectedText(policy ag.Policy, snapshot ag.Snapshot, primary *ag.Replica) string {
 	var names []string
 
-	wrongVolumes := ""
+	wrongVolumesText := ""
 
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
@@ -337,7 +344,7 @@ func disconnectedText(policy ag.Policy, snapshot ag.Snapshot, primary *ag.Replic
 
 		// The network is not to blame for a replica that has the volume of another one.
 		if server := replica.Local.ServerName; server != "" && !isSameServer(server, replica.Name) {
-			wrongVolumes += fmt.Sprintf(". %s has a volume of %s: correct that first", replica.Name, server)
+			wrongVolumesText += fmt.Sprintf(". %s has a volume of %s: correct that first", replica.Name, server)
 			continue
 		}
 
@@ -345,10 +352,10 @@ func disconnectedText(policy ag.Policy, snapshot ag.Snapshot, primary *ag.Replic
 	}
 
 	if len(names) == 0 {
-		return wrongVolumes
+		return wrongVolumesText
 	}
 
-	return wrongVolumes + fmt.Sprintf(". SQL Server runs on %s, but has no connection to the primary. %s",
+	return wrongVolumesText + fmt.Sprintf(". SQL Server runs on %s, but has no connection to the primary. %s",
 		strings.Join(names, " and "), checkNetworkAdvice(policy))
 }
 
