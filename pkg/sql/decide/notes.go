@@ -252,7 +252,14 @@ func (v *view) followingWouldOverwrite(replica *ag.Replica) bool {
 // carryNotes marks the notes in the next Lease record as current, by giving them that record's epoch. The notes list
 // the replicas that may hold lost commits, and are trusted only while their epoch is the Lease's.
 func (v *view) carryNotes(next *ag.Authority) {
-	if !v.notesAreCurrent() || next.Notes == nil || isForcePending(next.Operation) {
+	// Outdated notes must stay recognizable as outdated.
+	if !v.notesAreCurrent() || next.Notes == nil {
+		return
+	}
+
+	// A forced failover keeps the old epoch until its FAILOVER is sent. An older release may send that without updating
+	// the notes, and the old epoch then shows that they are incomplete.
+	if isForcePending(next.Operation) {
 		return
 	}
 

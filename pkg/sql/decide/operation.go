@@ -18,7 +18,7 @@ func ruleOperation(v *view, d *draft) verdict {
 
 	mayTakeOver := v.isOverdue(op) && !v.omits(ag.RuleOperationDeadline)
 	if !v.ownsOperation(op) && !mayTakeOver {
-		d.reportFinding("", ag.SymptomNone, "%s to %s is driven by %s",
+		d.reportFinding(wholeGroup, ag.SymptomNone, "%s to %s is driven by %s",
 			op.Kind, cmp.Or(op.Target, "no replica yet"), op.Owner)
 		d.checkAgainSoon("the %s of %s", op.Kind, op.Owner)
 
@@ -114,21 +114,10 @@ func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) 
 	next := v.withConfirmedPrimary(primary)
 	next.Operation = nil
 
+	// The history says "aborted" only if the old primary is back in its role.
 	outcome := ag.ChangeDone
-	result := v.doneResult(op, primary.Name)
-
-	// After an abort, the history says "aborted" only if the old primary is back in its role.
-	if op.AbortReason != "" {
-		if primary.Name == op.From {
-			outcome = ag.ChangeAborted
-		}
-
-		// The request has succeeded despite the abort if the replica that it names has become the primary.
-		request := v.input.Request
-		gotRequestedTarget := request != nil && request.ID == op.RequestID && request.Target == primary.Name
-		if !gotRequestedTarget {
-			result = v.failedResult(op, op.AbortReason)
-		}
+	if op.AbortReason != "" && primary.Name == op.From {
+		outcome = ag.ChangeAborted
 	}
 
 	// The messages mention any databases that are not ONLINE yet.
@@ -139,6 +128,7 @@ func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) 
 		why = primary.Name + " is PRIMARY" + notOnlineSuffix
 	}
 
+	result := v.resultOfFinishedOperation(op, primary.Name)
 	if result != nil {
 		result.Message += notOnlineSuffix
 	}
@@ -154,6 +144,20 @@ func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) 
 	d.checkAgainSoon("the labels")
 
 	return claimPass
+}
+
+// resultOfFinishedOperation returns the result of a person's request whose operation has ended with the named primary,
+// or nil if there was no request. After an abort the request has failed, unless the replica that it names has become
+// the primary all the same.
+func (v *view) resultOfFinishedOperation(op *ag.Operation, primaryName string) *ag.Result {
+	request := v.input.Request
+	gotRequestedTarget := request != nil && request.ID == op.RequestID && request.Target == primaryName
+
+	if op.AbortReason != "" && !gotRequestedTarget {
+		return v.failedResult(op, op.AbortReason)
+	}
+
+	return v.doneResult(op, primaryName)
 }
 
 // publishedCause returns ": " and the cause of the operation, to end the event that announces a new primary. If the

@@ -33,21 +33,13 @@ func rulePending(v *view, d *draft) verdict {
 	hasOperation := op != nil && op.RequestID == request.ID
 	markedRunning := v.isMarkedRunning(request)
 
-	// The sighting is what this process remembers about the request: the state of the group when the request was first
-	// seen, and how long the request has waited.
+	// The sighting is what this process remembers about the request from one pass to the next.
 	sighting := v.input.Watch.Request
 	if sighting.ID != request.ID {
-		sighting = ag.RequestSighting{
-			ID:         request.ID,
-			Situation:  v.consentSituation(),
-			LossNeeded: v.confirmedPrimary() == nil && v.losslessWinner() == "",
-		}
-		if hasOperation {
-			// Another process has started the request, so only the status tells whether the loss was needed then.
-			sighting.LossNeeded = v.wasBlocked()
-		}
+		sighting = v.firstSightingOfRequest(request, hasOperation)
 	}
 
+	// The wait is measured both in time and in passes.
 	if sighting.Passes == 0 {
 		sighting.Seen = v.input.Clock.Ended
 	}
@@ -76,6 +68,23 @@ func rulePending(v *view, d *draft) verdict {
 	d.nextWatch.Request = sighting
 
 	return tryNextRule
+}
+
+// firstSightingOfRequest notes the state of the group when this process first sees a failover request.
+// Later passes compare with it, to notice that an accepted data loss has become unnecessary. isStarted
+// says that the request has an operation already.
+func (v *view) firstSightingOfRequest(request *ag.Request, isStarted bool) ag.RequestSighting {
+	sighting := ag.RequestSighting{
+		ID:         request.ID,
+		Situation:  v.consentSituation(),
+		LossNeeded: v.confirmedPrimary() == nil && v.losslessWinner() == "",
+	}
+	if isStarted {
+		// Another process has started the request, so only the status tells whether the loss was needed then.
+		sighting.LossNeeded = v.wasBlocked()
+	}
+
+	return sighting
 }
 
 // dismissRequest gives a request its final result, and removes it from the input so that no later rule of

@@ -36,12 +36,9 @@ const storageFailureMarker = "storage"
 // rulePrimary starts an automatic failover if the holder of the Lease has failed: it is dead, is no longer PRIMARY, has
 // been unreachable for too long, or has lost its storage.
 func rulePrimary(v *view, d *draft) verdict {
-	memory := &d.nextMemory
-	holder := v.authority.Holder.Replica
-
 	state := v.holderState()
 	if state == holderWriting {
-		memory.NoPrimarySince = time.Time{}
+		d.nextMemory.NoPrimarySince = time.Time{}
 		v.reportFailsafeWrites(d)
 
 		return v.failOverOnLostStorage(d)
@@ -57,13 +54,22 @@ func rulePrimary(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
+	return v.replaceFailedPrimary(d, state, cause)
+}
+
+// replaceFailedPrimary starts an automatic failover from a primary that counts as down, for the given cause. If the
+// spec or the election does not allow one, it reports why, or waits.
+func (v *view) replaceFailedPrimary(d *draft, state primaryState, cause string) verdict {
+	memory := &d.nextMemory
+	holder := v.authority.Holder.Replica
+
 	// With automatic failover off, only the last primary may be promoted again, because that moves nothing. It may
 	// have restarted, or its instance manager may have taken it offline when its write lease expired (R7).
 	onlyLastPrimary := !v.policy.AutoFailover
 	isClusterTypeNone := !v.policy.IsClusterTypeExternal
 
 	if isClusterTypeNone || (onlyLastPrimary && !v.canRepromoteLastPrimary(state)) {
-		d.addBlock(ag.ReasonAutomaticFailoverOff, "", holder,
+		d.addBlock(ag.ReasonAutomaticFailoverOff, noSafetyRule, holder,
 			"there is no primary (%s) and automatic failover is off: bring %s back, or promote another replica%s",
 			cause, cmp.Or(holder, "the last primary"), v.promoteOtherCommand())
 
@@ -78,6 +84,7 @@ func rulePrimary(v *view, d *draft) verdict {
 		return claimPass
 	}
 
+	// If a recently promoted primary has crashed, it gets time to restart before another one is tried.
 	if remaining := v.crashLoopDelay(memory); remaining > 0 {
 		return v.awaitRestart(d, cause, remaining)
 	}
@@ -94,6 +101,7 @@ func rulePrimary(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
+	// A primary that has just left its role may be part of a manual FAILOVER. Give that a moment to show.
 	if remaining := v.remainingWaitForManualFailover(state, memory.NoPrimarySince); remaining > 0 {
 		d.reportFinding(holder, ag.SymptomNone, "%s: a person may be moving the primary", cause)
 		d.checkAgainIn(remaining, "a manual FAILOVER to show")
@@ -101,7 +109,7 @@ func rulePrimary(v *view, d *draft) verdict {
 		return claimPass
 	}
 
-	return v.startFailover(d, elected, ag.OperationFailover, cause, nil)
+	return v.startFailover(d, elected, ag.OperationFailover, cause, nil /* request */)
 }
 
 // canRepromoteLastPrimary reports whether the last primary can safely be promoted again, for example after a restart.
@@ -220,7 +228,9 @@ func (v *view) strikeInterval() time.Duration { return strikeRenewals * v.timing
 // record or its last check is too long ago.
 func (v *view) countUnreachableStrike(previous *ag.Failure) (failure *ag.Failure, isNew bool) {
 	maxGap := max(strikeGapRenewals*v.timing.RenewInterval, minStrikeGap)
-	if slices.ContainsFunc(v.snapshot.Replicas, func(r ag.Replica) bool { return r.Local.SlowViews != nil }) {
+
+	isSlowToReport := func(replica ag.Replica) bool { return replica.Local.SlowViews != nil }
+	if slices.ContainsFunc(v.snapshot.Replicas, isSlowToReport) {
 		// The pass has kept checking the primary while it waited for a slow replica, so that time is no gap.
 		maxGap += v.input.Clock.Ended - v.input.Clock.Began
 	}
@@ -249,16 +259,17 @@ func (v *view) countUnreachableStrike(previous *ag.Failure) (failure *ag.Failure
 func (v *view) timeUntilConfirmedDown(failure *ag.Failure) time.Duration {
 	suspectedFor := timeBetween(failure.Since, v.now)
 
-	// watch.Reads is the series of reads that found the Lease unrenewed. It can begin before the suspicion, even while
-	// another controller was the leader. So a change of the leader does not restart the wait.
-	downFor := max(suspectedFor, v.timeSince(v.watchSoFar.Reads.From))
+	// Every controller watches the Lease for renewals, also before it becomes the leader. Counting from the first read
+	// without a renewal keeps a change of the leader from restarting the wait.
+	readsWithoutRenewal := v.watchSoFar.Reads
+	downFor := max(suspectedFor, v.timeSince(readsWithoutRenewal.From))
 	// Once the primary can no longer write, there is no point in waiting for a longer threshold.
 	remaining := min(v.policy.FailoverThreshold, v.maxWriteTimeAfterRenewal()) - downFor
 
 	switch {
 	case failure.FailedChecks >= minStrikes:
 		return remaining
-	case v.watchSoFar.Reads.Counted < minStrikes:
+	case readsWithoutRenewal.Counted < minStrikes:
 		// There are too few failed checks, and too few reads of the Lease to stand in for them. Wait for another check.
 		return max(remaining, v.strikeInterval())
 	case suspectedFor < second:
@@ -281,7 +292,7 @@ func (v *view) awaitFailsafeHold(d *draft, failure *ag.Failure) bool {
 	}
 
 	holder := v.authority.Holder.Replica
-	d.addBlock(ag.ReasonPrimaryCutOff, "", holder,
+	d.addBlock(ag.ReasonPrimaryCutOff, noSafetyRule, holder,
 		"it is cut off from the API server, and %s has just agreed that it keeps writing: "+
 			"failover after %s, or on request", confirmedBy, humanize.Duration(v.policy.FailsafeHoldOff))
 	d.checkAgainIn(remaining, "%s to come back", holder)
@@ -327,7 +338,7 @@ func (v *view) reportFailsafeWrites(d *draft) {
 	}
 
 	if confirmedBy := v.confirmingManager(); confirmedBy != "" {
-		d.addBlock(ag.ReasonPrimaryCutOff, "", v.authority.Holder.Replica,
+		d.addBlock(ag.ReasonPrimaryCutOff, noSafetyRule, v.authority.Holder.Replica,
 			"its manager is cut off from the API server; it keeps writing because %s and others agree, "+
 				"and stops when it cannot ask them", confirmedBy)
 	}

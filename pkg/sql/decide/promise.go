@@ -207,7 +207,7 @@ func (v *view) requestPromises(d *draft, op *ag.Operation, status promiseStatus)
 	d.addAction(ag.Swap{Next: next, Why: "stopped following " + status.oldPrimary})
 
 	if v.timeInPhase() > offlineTimeout {
-		d.addBlock(ag.ReasonPromiseMissing, "R11", "", "%s", status.why)
+		d.addBlock(ag.ReasonPromiseMissing, "R11", wholeGroup, "%s", status.why)
 	}
 
 	d.checkAgainSoon("%s", status.waitingFor)

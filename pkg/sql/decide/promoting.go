@@ -32,7 +32,7 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) verdict {
 
 	// Tell people if SQL Server has returned an error. FAILOVER is repeated later.
 	if why := v.promotionError(target); why != "" {
-		d.addBlock(ag.ReasonPromotionRefused, "", target.Name,
+		d.addBlock(ag.ReasonPromotionRefused, noSafetyRule, target.Name,
 			"%s. Remove the cause, and the operator tries again. The server's log has details: %s",
 			why, v.commands().Logs())
 	}
@@ -122,7 +122,7 @@ func (v *view) reportPendingPromotion(d *draft) {
 	if v.timeInPhase() < promotionTimeout {
 		d.reportFinding(target, ag.SymptomNone, "%s", text)
 	} else {
-		d.addBlock(ag.ReasonPromotionPending, "", target, "%s", text)
+		d.addBlock(ag.ReasonPromotionPending, noSafetyRule, target, "%s", text)
 	}
 
 	d.checkAgainSoon("%s to become PRIMARY", target)
@@ -452,7 +452,7 @@ func (v *view) withRecord(change func(*ag.Authority)) *view {
 func (v *view) nominateNextTarget(d *draft, op *ag.Operation, elected election, why string, proof ag.Proof) verdict {
 	target := v.snapshot.Find(elected.winner)
 
-	// A target that has refused FAILOVER never was primary. The grant then counts as planned, which makes
+	// A target that has refused FAILOVER never was primary. The grant is then like that of a switchover, and makes
 	// no replica stale.
 	next := v.grantLease(grantOptions{to: target, previousEndedBy: proof, planned: proof == ag.ProofRefused})
 	if v.omits(ag.RuleFenceAbandonedTarget) {

@@ -148,7 +148,7 @@ func (v *view) whyGroupWouldNotPromote(replica, primary *ag.Replica, elected ele
 	}
 
 	if !v.policy.IsClusterTypeExternal || !v.policy.AutoFailover {
-		return newRefusal("", "%s", advice.AutomaticFailoverOff)
+		return newRefusal(noSafetyRule, "%s", advice.AutomaticFailoverOff)
 	}
 
 	return refusal{}

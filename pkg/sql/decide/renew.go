@@ -160,7 +160,7 @@ func (v *view) holdBackSelfPromotion(d *draft, primary *ag.Replica, cause string
 func (v *view) reportBlockedCommits(d *draft, primary *ag.Replica, cause string) {
 	until := cmp.Or(v.missingVotersText(primary), "its secondaries follow it again")
 
-	d.addBlock(ag.ReasonCommitPending, "", primary.Name,
+	d.addBlock(ag.ReasonCommitPending, noSafetyRule, primary.Name,
 		"%s: commits are blocked until %s%s. If they cannot come back, promote the current primary again, "+
 			"which loses no data although it needs the flag: %s",
 		cause, until, disconnectedText(v.policy, v.snapshot, primary), v.commands().ForceFailover(primary.Name))
@@ -285,7 +285,12 @@ func (v *view) unfollowingMajorityText(primary *ag.Replica) string {
 		return v.hadRoundOfRepairs(replica) || v.recordedSequence(replica.Name) > primary.Local.Sequence
 	}
 
-	return v.respondingMajorityText(primary, "%d of %d replicas answer and do not follow it", doesNotFollow)
+	votes, otherVoters := v.countVotesForSelfPromotion(primary, doesNotFollow)
+	if !formMajorityWithPrimary(votes, otherVoters) {
+		return ""
+	}
+
+	return fmt.Sprintf("%d of %d replicas answer and do not follow it", votes, otherVoters)
 }
 
 // whySelfPromotionCanSucceed returns why promoting the primary again (a self-promotion) would get the votes that it
@@ -295,43 +300,49 @@ func (v *view) whySelfPromotionCanSucceed(primary *ag.Replica) string {
 		return why
 	}
 
-	return v.respondingMajorityText(primary, "%d of %d replicas answer", func(*ag.Replica) bool { return true })
+	anyVoter := func(*ag.Replica) bool { return true }
+
+	votes, otherVoters := v.countVotesForSelfPromotion(primary, anyVoter)
+	if !formMajorityWithPrimary(votes, otherVoters) {
+		return ""
+	}
+
+	return fmt.Sprintf("%d of %d replicas answer", votes, otherVoters)
 }
 
-// respondingMajorityText returns a text if enough replicas respond to vote for a new promotion of the primary, and
-// otherwise "". Enough means a majority together with the primary. filter narrows which voters count. format gets two
-// numbers: the voters that count, and all voters other than the primary.
-func (v *view) respondingMajorityText(primary *ag.Replica, format string, filter func(*ag.Replica) bool) string {
-	others := 0
-	responding := 0
-
+// countVotesForSelfPromotion counts the voters that can vote for promoting the primary again, and that pass the filter.
+// otherVoters is the number of all voters. Neither count includes the primary itself.
+func (v *view) countVotesForSelfPromotion(primary *ag.Replica, filter func(*ag.Replica) bool) (votes, otherVoters int) {
 	for _, voter := range v.votingReplicas() {
 		if voter.Name == primary.Name {
 			continue
 		}
 
-		others++
+		otherVoters++
 
 		// A voter must respond, be in the group (have a role), and not be PRIMARY itself.
 		if !hasOtherRole(voter) || voter.Local.Role == ag.RoleNone {
 			continue
 		}
 
-		// A voter with a higher sequence number than the primary's normally does not count. A voter that was passed
-		// over does, whatever the filter says: it is ahead only until the primary's next promotion.
+		// A voter with a newer configuration than the primary's normally does not count. The exception is one that only
+		// looks newer, after a person has chosen the primary over it. That one counts whatever the filter says.
 		isNotAhead := voter.Local.Sequence <= primary.Local.Sequence
 		if (isNotAhead && filter(voter)) || v.wasPassedOver(voter, primary) {
-			responding++
+			votes++
 		}
 	}
 
-	// The primary is a voter too, and votes for itself.
-	majority := (others+1)/2 + 1
-	if others == 0 || responding+1 < majority {
-		return ""
-	}
+	return votes, otherVoters
+}
 
-	return fmt.Sprintf(format, responding, others)
+// formMajorityWithPrimary reports whether these votes of other replicas, plus the primary's own vote, are a majority of
+// all voters. It is false if the primary is the only voter.
+func formMajorityWithPrimary(votes, otherVoters int) bool {
+	allVoters := otherVoters + 1
+	majority := allVoters/2 + 1
+
+	return otherVoters > 0 && votes+1 >= majority
 }
 
 // wasPassedOver reports whether the replica refuses to follow a primary that a person has chosen, because its own

@@ -188,7 +188,10 @@ func (v *view) switchoverTarget() string {
 		return name
 	}
 
-	return v.targetAmong(func(*ag.Replica) bool { return true })
+	// Finally, accept both.
+	anyReplica := func(*ag.Replica) bool { return true }
+
+	return v.targetAmong(anyReplica)
 }
 
 // targetAmong returns the best target for a switchover among the replicas that pass the filter, or "". A target must be

@@ -1,5 +1,14 @@
 package decide
 
+import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+
+const (
+	// noSafetyRule is passed for a block or a refusal that cites none of the safety rules.
+	noSafetyRule ag.Rule = ""
+	// wholeGroup is passed in place of a replica's name for a block or a finding about the group.
+	wholeGroup = ""
+)
+
 // verdict is the result of a rule, and of each function to which a rule delegates, such as continueFencing.
 type verdict int
 

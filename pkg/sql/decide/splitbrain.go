@@ -37,7 +37,7 @@ func ruleTwoPrimaries(v *view, d *draft) verdict {
 	// There are, or may be, several primaries. Take one stray offline in this pass.
 	stray := v.primaryToDemote(strays)
 	if stray == nil {
-		d.addBlock(ag.ReasonTwoPrimaries, "", "",
+		d.addBlock(ag.ReasonTwoPrimaries, noSafetyRule, wholeGroup,
 			"%d replicas report PRIMARY with equal sequence numbers and none holds the Lease: "+
 				"take the wrong one offline manually", len(strays))
 
@@ -186,6 +186,7 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) verdict {
 		}
 	}
 
+	// Without a confirmation, any doubt about the replica is reported, and it does not get the Lease.
 	if forceEvidence != "" {
 		d.addBlock(ag.ReasonForcedByHand, "R12", promoted.Name,
 			"it was forced to PRIMARY manually (%s); to confirm it%s", forceEvidence, v.forceAdvice(promoted.Name))
@@ -194,19 +195,24 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) verdict {
 	}
 
 	if refused.applies() {
-		// Offer the command that confirms the replica, unless it is fenced or the refusal has that command already.
-		hint := ""
-		if !promoted.Fenced && !slices.Contains(refused.forceTargets, promoted.Name) {
-			hint = "; to follow it all the same" + v.forceAdvice(promoted.Name)
-		}
-
-		d.addBlock(ag.ReasonPrimaryNotFollowed, refused.rule, promoted.Name,
-			"it was promoted manually and is not followed: %s%s", refused.why, hint)
-
+		v.reportRefusedManualPrimary(d, promoted, refused)
 		return claimPass
 	}
 
 	return v.grantLeaseToManualPrimary(d, promoted, nil /* confirmation */)
+}
+
+// reportRefusedManualPrimary tells people why a replica that a person has promoted does not get the Lease.
+func (v *view) reportRefusedManualPrimary(d *draft, promoted *ag.Replica, refused refusal) {
+	// Offer the command that overrides the refusal, unless the replica is fenced or the refusal has that
+	// command already.
+	hint := ""
+	if !promoted.Fenced && !slices.Contains(refused.forceTargets, promoted.Name) {
+		hint = "; to follow it all the same" + v.forceAdvice(promoted.Name)
+	}
+
+	d.addBlock(ag.ReasonPrimaryNotFollowed, refused.rule, promoted.Name,
+		"it was promoted manually and is not followed: %s%s", refused.why, hint)
 }
 
 // grantLeaseToManualPrimary grants the Lease to a replica that is PRIMARY already, and adds the role
@@ -314,7 +320,9 @@ func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 	}
 
 	_, witnessRefusal := v.countedWitness()
-	if needed, ok := v.checkQuorum(counted, witnessRefusal.isNone()); !ok {
+	witnessCounts := witnessRefusal.isNone()
+
+	if needed, hasQuorum := v.checkQuorum(counted, witnessCounts); !hasQuorum {
 		return newRefusal("R13", "no quorum: %d of %d required replicas available", counted, needed)
 	}
 

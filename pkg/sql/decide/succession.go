@@ -35,17 +35,7 @@ func (v *view) noteSuccession(next *ag.Authority) {
 
 	isNewEpoch := next.Epoch != v.authority.Epoch
 	if isNewEpoch {
-		// The epoch that ends becomes the predecessor of the new one. But if its holder never became primary, it wrote
-		// no log: its entry is dropped, and the earlier predecessor stays.
-		if v.hadNoPrimary() {
-			isOfEndingEpoch := func(start ag.EpochStart) bool { return start.Epoch == v.authority.Epoch }
-			succession.Starts = slices.DeleteFunc(succession.Starts, isOfEndingEpoch)
-		} else {
-			succession.Previous = v.authority.Epoch
-		}
-
-		succession.Epoch = next.Epoch
-		succession.Holder = next.Holder.Identity()
+		v.advanceSuccession(&succession, next)
 	}
 
 	// Only the first promotion of an epoch gets an entry. By a second one, the replica may have written log itself.
@@ -74,6 +64,21 @@ func (v *view) noteSuccession(next *ag.Authority) {
 	// Notes is a pointer, so it is copied before it is changed.
 	next.Notes = next.Notes.Clone()
 	next.Notes.Succession = succession
+}
+
+// advanceSuccession moves the succession on to the new epoch that the next Lease record begins. The epoch that ends
+// becomes its predecessor, from whose log backups continue.
+func (v *view) advanceSuccession(succession *ag.Succession, next *ag.Authority) {
+	if v.hadNoPrimary() {
+		// An epoch without a primary wrote no log. Its entry is dropped, and the earlier predecessor stays.
+		isOfEndingEpoch := func(start ag.EpochStart) bool { return start.Epoch == v.authority.Epoch }
+		succession.Starts = slices.DeleteFunc(succession.Starts, isOfEndingEpoch)
+	} else {
+		succession.Previous = v.authority.Epoch
+	}
+
+	succession.Epoch = next.Epoch
+	succession.Holder = next.Holder.Identity()
 }
 
 // phaseOf returns the phase of the operation in the Lease record, or "" if there is none.
@@ -117,11 +122,11 @@ func (v *view) hadNoPrimary() bool {
 	return wasRefused && hasOtherRole(holder) && holder.Local.Sequence == beforePromotion.Sequence
 }
 
-// termStart returns the entry for the history of primaries (the succession) that describes a new Lease holder just
-// before its promotion. The entry tells backups up to which LSN the holder has the log of the previous primary.
+// termStart returns the succession's entry for a holder of the Lease that is about to be promoted. The entry tells
+// backups whose log the holder continues (Previous), and up to which LSN it has that log (Positions).
 //
-// The holder's own LSNs are not enough for that. A replica that never followed the previous primary can have different
-// log at the same LSNs. If the origin of the holder's log is not proven, Previous is 0 in the result.
+// Equal LSNs do not prove equal log: a replica that never followed the previous primary can have other log at the same
+// LSNs. So Previous is 0 if the origin of the holder's log is not proven.
 func (v *view) termStart(succession ag.Succession, next *ag.Authority, holder *ag.Replica) ag.EpochStart {
 	start := ag.EpochStart{
 		Epoch:    succession.Epoch,
@@ -134,36 +139,42 @@ func (v *view) termStart(succession ag.Succession, next *ag.Authority, holder *a
 		start.Sequence = holder.Local.Sequence
 	}
 
-	previous, hasPrevious := succession.Start(succession.Previous)
-	writers := v.possiblePrimaries()
-	newest := len(writers) - 1
+	previousStart, hasPrevious := succession.Start(succession.Previous)
 
-	// A promotion is unconfirmed if FAILOVER was sent, but the target was never seen PRIMARY. The target may still have
-	// written log. If the previous entry describes another replica, nothing says where that log began.
-	hasUnconfirmed := len(v.authority.MaybePrimary) > 0
-	unconfirmedHasNoStart := hasUnconfirmed && writers[newest] != previous.Replica
-	hasFollowed := true
+	// A replica that was sent FAILOVER but never seen PRIMARY may still have written log. If the previous entry
+	// describes another replica, nothing says where that log began.
+	hasUnconfirmedPrimary := len(v.authority.MaybePrimary) > 0
+	hasLogOfUnknownOrigin := hasUnconfirmedPrimary && !v.isNewestPossiblePrimary(previousStart.Replica)
+	hasFollowed := true // The holder has received the previous primary's log, unless the last case below doubts it.
 
 	switch {
-	case v.authority.LastPrimary == "" || len(v.authority.ManualPromotions) > 0 || unconfirmedHasNoStart:
+	case v.authority.LastPrimary == "" || len(v.authority.ManualPromotions) > 0 || hasLogOfUnknownOrigin:
 		start.Previous = 0 // It is not known which replica wrote last.
-	case holder.Name == writers[newest] && v.respondsOnOwnVolume(holder):
+	case v.isNewestPossiblePrimary(holder.Name) && v.respondsOnOwnVolume(holder):
 		start.Again = true // The previous primary is promoted again, and has its own log.
 	case start.Forced &&
 		(slices.Contains(v.authority.StaleReplicas, holder.Name) || v.authority.Notes.MayHoldLostCommits(holder.Name)):
 		start.Previous = 0 // The holder may have the log of an earlier primary.
 	case hasPrevious:
-		// The previous promotion raised the sequence number above previous.Sequence. So a holder with a higher number
-		// has followed that primary.
-		hasFollowed = !hasUnconfirmed && holder.Local.Sequence > previous.Sequence
+		// The previous promotion raised the sequence number. So a holder with a higher number than before that
+		// promotion has followed that primary.
+		hasFollowed = !hasUnconfirmedPrimary && holder.Local.Sequence > previousStart.Sequence
 	}
 
+	start.Positions = sharedLogPositions(holder, hasFollowed, previousStart)
+
+	return start
+}
+
+// sharedLogPositions returns, for each database, the LSN up to which the replica has the same log as the previous
+// primary. If the replica has followed that primary, that is all its log. Otherwise it is at most the log with which
+// that primary began, as previousStart records it.
+func sharedLogPositions(replica *ag.Replica, hasFollowed bool, previousStart ag.EpochStart) ag.Positions {
 	var positions []byte
-	for _, db := range holder.Local.Databases {
+	for _, db := range replica.Local.Databases {
 		lsn := receivedLSN(db)
 		if !hasFollowed {
-			// The holder shares the previous primary's log at most up to where that primary began.
-			lsn = slices.MinFunc([]string{lsn, previous.Positions.Of(db.Name)}, ag.CompareLSN)
+			lsn = slices.MinFunc([]string{lsn, previousStart.Positions.Of(db.Name)}, ag.CompareLSN)
 		}
 
 		// A database is left out if its position is unknown, or if the Lease has no room for it.
@@ -172,9 +183,7 @@ func (v *view) termStart(succession ag.Succession, next *ag.Authority, holder *a
 		}
 	}
 
-	start.Positions = ag.Positions(positions)
-
-	return start
+	return ag.Positions(positions)
 }
 
 // receivedLSN returns an LSN below which this copy of a database has all log, or "" if none is known.

@@ -41,23 +41,14 @@ func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
 		return refusal{}
 	}
 
-	lastName := v.authority.LastPrimary
-	if lastName == "" {
+	lastPrimaryName := v.authority.LastPrimary
+	if lastPrimaryName == "" {
 		return v.refuseIfForcedUnrecorded()
 	}
 
-	// highestKnown is the highest sequence number of any primary that the record knows.
-	highestKnown := v.recordedSequence(lastName)
-
-	for _, name := range v.possiblePrimaries() {
-		replica := v.snapshot.Find(name)
-
-		switch {
-		case isReachable(replica):
-			highestKnown = max(highestKnown, replica.Local.Sequence)
-		case name != lastName:
-			return refusal{} // A later number may come from the recorded promotion of this unreachable replica.
-		}
+	highestKnown, isKnown := v.highestSequenceOfRecordedPrimaries()
+	if !isKnown {
+		return refusal{} // Any higher number may come from a promotion that the Lease does record.
 	}
 
 	finalSequence := v.finalSequenceOfLastPrimary(seenPrimary)
@@ -68,6 +59,7 @@ func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
 			continue
 		}
 
+		// A replica that had fallen behind, and was promoted all the same, lacks commits.
 		mayLackCommits := v.showsUnseenPromotion(replica, highestKnown, finalSequence) &&
 			v.hadFallenBehind(replica, finalSequence)
 		if !mayLackCommits {
@@ -80,12 +72,33 @@ func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
 			doubt = "it had fallen behind before; if it was forced"
 		}
 
-		alternative := v.closestToLastPrimary(v.snapshot.Find(lastName), finalSequence)
+		alternative := v.closestToLastPrimary(v.snapshot.Find(lastPrimaryName), finalSequence)
 
-		return v.refuseUntilChosen(replica.Name, alternative, "%s, it lacks what %s has acknowledged", doubt, lastName)
+		return v.refuseUntilChosen(replica.Name, alternative, "%s, it lacks what %s has acknowledged",
+			doubt, lastPrimaryName)
 	}
 
 	return refusal{}
+}
+
+// highestSequenceOfRecordedPrimaries returns the highest sequence number of the last primary and of the replicas that
+// the Lease records as promoted since. isKnown is false if one of the latter does not respond, because its promotion
+// may have raised its number unseen.
+func (v *view) highestSequenceOfRecordedPrimaries() (highest int64, isKnown bool) {
+	highest = v.recordedSequence(v.authority.LastPrimary)
+
+	for _, name := range v.possiblePrimaries() {
+		replica := v.snapshot.Find(name)
+
+		switch {
+		case isReachable(replica):
+			highest = max(highest, replica.Local.Sequence)
+		case name != v.authority.LastPrimary:
+			return 0, false
+		}
+	}
+
+	return highest, true
 }
 
 // finalSequenceOfLastPrimary returns the highest sequence number that the last primary is known to have reached while
@@ -155,6 +168,7 @@ func (v *view) refuseIfForcedUnrecorded() refusal {
 		return refused
 	}
 
+	// The logs show no fork. Compare each replica with the one that an election would favor.
 	newest := v.synchronousReplicaWithNewestConfiguration()
 	if newest == nil {
 		return refusal{}
@@ -164,7 +178,7 @@ func (v *view) refuseIfForcedUnrecorded() refusal {
 		replica := &v.snapshot.Replicas[i]
 		isAsynchronous := replica.Mode == ag.ModeAsynchronous
 
-		// To rule out a FORCE, even the replicas that an election can do without must respond.
+		// An election can do without some replicas. But any of them may have been forced, so here all must respond.
 		isOptionalInElection := isAsynchronous || (replica.Mode == ag.ModeSynchronous && v.witnessReplica() != nil)
 		if isOptionalInElection && !isReachable(replica) {
 			refused := newRefusal("R12",
@@ -176,24 +190,31 @@ func (v *view) refuseIfForcedUnrecorded() refusal {
 			return refused
 		}
 
+		// Two replicas claim to have been primary last, and no recorded promotion explains that.
 		if len(v.authority.MaybePrimary) == 0 && haveSameSequenceAsPrimary(replica, newest) {
 			return v.refuseUntilChosen(newest.Name, replica.Name,
 				"%s and %s each say that they were primary last, and their sequence numbers are equal",
 				newest.Name, replica.Name)
 		}
 
-		if !isAsynchronous || !v.hasTrustedSequence(replica) || v.sequenceIsExplained(replica) {
-			continue
-		}
-
-		// Only a FORCE can promote an asynchronous replica.
-		if promotionCount(replica.Local.Sequence) > promotionCount(newest.Local.Sequence) {
+		// Only a forced failover can promote an asynchronous replica.
+		if isAsynchronous && v.wasPromotedLaterThan(replica, newest) {
 			return v.refuseUntilChosen(replica.Name, newest.Name,
 				"%s is asynchronous and was primary last, after a forced failover", replica.Name)
 		}
 	}
 
 	return refusal{}
+}
+
+// wasPromotedLaterThan reports whether the replica's sequence number shows a later promotion than the other replica's.
+// A number does not count if it cannot be trusted, or if it can come from a promotion that the operator has abandoned.
+func (v *view) wasPromotedLaterThan(replica, other *ag.Replica) bool {
+	if !v.hasTrustedSequence(replica) || v.sequenceIsExplained(replica) {
+		return false
+	}
+
+	return promotionCount(replica.Local.Sequence) > promotionCount(other.Local.Sequence)
 }
 
 // synchronousReplicaWithNewestConfiguration returns the responding synchronous replica that has the newest

@@ -55,7 +55,7 @@ func ruleCommitsWait(v *view, d *draft) {
 	// A change of the configuration that gets no quorum has a block of its own.
 	isAlreadyReported := d.hasBlock(ag.ReasonCommitPending) || d.hasBlock(ag.ReasonCommitsWait)
 	if !isAlreadyReported && !configurationCommitIsStuck(primary) {
-		d.addBlock(ag.ReasonCommitsWait, "", primary.Name, "%s", why)
+		d.addBlock(ag.ReasonCommitsWait, noSafetyRule, primary.Name, "%s", why)
 	}
 }
 
@@ -96,8 +96,8 @@ func (v *view) whyDatabaseNeverOpens(primary *ag.Replica) string {
 	return ""
 }
 
-// whyCommitsWait returns a message that names the missing secondaries if fewer are synchronized than the primary's
-// commits require, or "".
+// whyCommitsWait returns a message if the primary's commits are blocked because too few secondaries are synchronized,
+// or "". The message says what is wrong with each missing secondary, and what can be done.
 func (v *view) whyCommitsWait(primary *ag.Replica) string {
 	required := int(primary.Local.RequiredToCommit)
 	if required < 1 || len(primary.Local.Databases) == 0 {
@@ -130,18 +130,24 @@ func (v *view) whyCommitsWait(primary *ag.Replica) string {
 		return ""
 	}
 
-	remedy := "the durability can be lowered in the spec"
-
-	switch {
-	case !v.policy.IsClusterTypeExternal:
-		// This is clusterType NONE. The message gives a value, because removing the field leaves the number as it is.
-		remedy = fmt.Sprintf("with clusterType NONE, only spec.requiredSynchronizedSecondariesToCommit changes that "+
-			"number: set it to %d", synchronized)
-	case !v.durabilityIsFixed():
-		remedy = "the instance manager has not lowered that number yet, for which a majority of the replicas " +
-			"must be connected"
-	}
+	remedy := v.remedyForMissingSecondaries(synchronized)
 
 	return fmt.Sprintf(commitsBlockedPrefix+"%d synchronized secondaries required, %d available; %s; %s%s",
 		required, synchronized, strings.Join(missing, "; "), remedy, disconnectedText(v.policy, v.snapshot, primary))
+}
+
+// remedyForMissingSecondaries tells people how the number of required secondaries can be lowered, so that commits
+// continue with the secondaries that are still synchronized.
+func (v *view) remedyForMissingSecondaries(synchronized int) string {
+	switch {
+	case !v.policy.IsClusterTypeExternal:
+		// The message gives a value, because removing the field leaves the number as it is.
+		return fmt.Sprintf("with clusterType NONE, only spec.requiredSynchronizedSecondariesToCommit changes that "+
+			"number: set it to %d", synchronized)
+	case !v.durabilityIsFixed():
+		return "the instance manager has not lowered that number yet, for which a majority of the replicas " +
+			"must be connected"
+	}
+
+	return "the durability can be lowered in the spec"
 }

@@ -70,7 +70,9 @@ func (p Pass) Writes() ag.Writes {
 	return p.writesOfPrimary(holder)
 }
 
-// writesOfPrimary is [Pass.Writes] for a holder that responds and is PRIMARY.
+// writesOfPrimary returns whether applications can write to a holder of the Lease that responds and is PRIMARY. It
+// reports the first problem that applies: a database that is not ONLINE, blocked commits, a pod that the write Service
+// does not select, or slow commits.
 func (p Pass) writesOfPrimary(primary *ag.Replica) ag.Writes {
 	name := primary.Name
 
@@ -79,6 +81,7 @@ func (p Pass) writesOfPrimary(primary *ag.Replica) ag.Writes {
 			continue
 		}
 
+		// The outage is only partial if clients already use other databases on this primary.
 		servesOtherDatabases := anyDatabaseOnline(primary) && p.hasPrimaryLabel(primary)
 		if !servesOtherDatabases {
 			return p.outageWithoutPrimary("database " + db.Name + " on primary " + name + " is " + string(db.State))
@@ -90,6 +93,7 @@ func (p Pass) writesOfPrimary(primary *ag.Replica) ag.Writes {
 		return ag.Writes{State: ag.WritesBlocked, Why: why, Since: p.Now}
 	}
 
+	// Blocked or slow writes are dated from when the longest wait began.
 	waited := max(primary.Local.CommitWait, primary.Local.CommitPendingFor).Truncate(second)
 
 	if why := p.whyCommitsAreBlocked(primary); why != "" {
