@@ -1,5 +1,14 @@
 package decide
 
+import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+
+const (
+	// noSafetyRule is passed for a block or a refusal that cites none of the safety rules.
+	noSafetyRule ag.Rule = ""
+	// wholeGroup is passed in place of a replica's name for a block or a finding about the group.
+	wholeGroup = ""
+)
+
 // verdict is the result of a rule, and of each function to which a rule delegates, such as continueFencing.
 type verdict int
 
@@ -16,7 +25,8 @@ type rule struct {
 	run  func(v *view, d *draft) verdict
 }
 
-// orderedRules returns the rules in the order of their priority. The first one that claims the pass wins.
+// orderedRules returns the rules that choose the next step, the most urgent first. They run in this order until one
+// claims the pass, which skips the rest.
 func orderedRules() []rule {
 	return []rule{
 		{name: "pending request", run: rulePending},
@@ -37,11 +47,13 @@ func orderedRules() []rule {
 	}
 }
 
-// runUpkeepRules runs the rules that apply whichever rule has claimed the pass. None of them is disruptive.
+// runUpkeepRules runs the rules that every pass needs, whatever else it does. They keep the Lease record, the labels,
+// the endpoints and the status up to date, and interrupt no client.
 func runUpkeepRules(v *view, d *draft) {
 	ruleRecord(v, d)
 	ruleLabels(v, d)
 
+	// FailoverOnly is set while another controller may be the leader.
 	if !v.input.FailoverOnly {
 		ruleEndpoints(v, d)
 	}

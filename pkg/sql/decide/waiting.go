@@ -20,9 +20,9 @@ const (
 	commitsBlockedPrefix = "commits are blocked: "
 )
 
-// ruleCommitsWait tells people (with a block) when commits have waited for a while, because too few secondaries are
-// SYNCHRONIZED. The wait follows from the durability in the spec, but its cause is not obvious. The rule only reports.
-// The repair steps bring the secondaries back.
+// ruleCommitsWait tells people when the primary's commits have been blocked for a while, usually because
+// too few secondaries are SYNCHRONIZED. The rule only adds a block to the status. Bringing the
+// secondaries back is left to the repair steps.
 func ruleCommitsWait(v *view, d *draft) {
 	op := v.authority.Operation
 	if op != nil && op.Target == v.authority.LastPrimary {
@@ -42,7 +42,7 @@ func ruleCommitsWait(v *view, d *draft) {
 		return
 	}
 
-	// CommitsWait is the time at which the wait was first seen, or 0.
+	// Start the timer if it is not running (0), and allow a grace period.
 	if d.nextWatch.CommitsWaitSince == 0 {
 		d.nextWatch.CommitsWaitSince = v.input.Clock.Ended
 	}
@@ -52,9 +52,10 @@ func ruleCommitsWait(v *view, d *draft) {
 		return
 	}
 
+	// A change of the configuration that gets no quorum has a block of its own.
 	isAlreadyReported := d.hasBlock(ag.ReasonCommitPending) || d.hasBlock(ag.ReasonCommitsWait)
 	if !isAlreadyReported && !configurationCommitIsStuck(primary) {
-		d.addBlock(ag.ReasonCommitsWait, "", primary.Name, "%s", why)
+		d.addBlock(ag.ReasonCommitsWait, noSafetyRule, primary.Name, "%s", why)
 	}
 }
 
@@ -68,14 +69,15 @@ func (v *view) allowedCommitWait() time.Duration {
 	return max(v.policy.RelaxAfter, commitWaitGracePeriod) + loweringTimeout
 }
 
-// durabilityIsFixed reports whether the number of required secondaries is never lowered, because the spec has
-// durability Required or sets the number itself (K, which is −1 if unset).
+// durabilityIsFixed reports whether the number of required secondaries is never lowered. That is so if the spec has
+// durability Required, or sets the number explicitly. An unset number is negative.
 func (v *view) durabilityIsFixed() bool {
 	return v.policy.DurabilityIsRequired || v.policy.ExplicitRequiredSecondaries >= 0
 }
 
-// whyDatabaseNeverOpens returns why a database can never open on this primary, or "". That happens when a person has
-// forced a replica whose copy had not joined the group. No secondary is repaired under such a primary.
+// whyDatabaseNeverOpens returns a message if a database can never open on this primary, or "". That happens when a
+// person has forced a failover to a replica whose copy had not joined the group yet: the copy stays RESTORING. The
+// operator repairs no secondary under such a primary.
 func (v *view) whyDatabaseNeverOpens(primary *ag.Replica) string {
 	for _, db := range primary.Local.Databases {
 		if db.State != ag.DatabaseRestoring || isInGroup(primary, db.Name) {
@@ -94,8 +96,8 @@ func (v *view) whyDatabaseNeverOpens(primary *ag.Replica) string {
 	return ""
 }
 
-// whyCommitsWait returns a message that names the missing secondaries if fewer are synchronized than the primary's
-// commits require, or "".
+// whyCommitsWait returns a message if the primary's commits are blocked because too few secondaries are synchronized,
+// or "". The message says what is wrong with each missing secondary, and what can be done.
 func (v *view) whyCommitsWait(primary *ag.Replica) string {
 	required := int(primary.Local.RequiredToCommit)
 	if required < 1 || len(primary.Local.Databases) == 0 {
@@ -128,18 +130,24 @@ func (v *view) whyCommitsWait(primary *ag.Replica) string {
 		return ""
 	}
 
-	remedy := "the durability can be lowered in the spec"
-
-	switch {
-	case !v.policy.IsClusterTypeExternal:
-		// This is clusterType NONE. The message gives a value, because removing the field leaves the number as it is.
-		remedy = fmt.Sprintf("with clusterType NONE, only spec.requiredSynchronizedSecondariesToCommit changes that "+
-			"number: set it to %d", synchronized)
-	case !v.durabilityIsFixed():
-		remedy = "the instance manager has not lowered that number yet, for which a majority of the replicas " +
-			"must be connected"
-	}
+	remedy := v.remedyForMissingSecondaries(synchronized)
 
 	return fmt.Sprintf(commitsBlockedPrefix+"%d synchronized secondaries required, %d available; %s; %s%s",
 		required, synchronized, strings.Join(missing, "; "), remedy, disconnectedText(v.policy, v.snapshot, primary))
+}
+
+// remedyForMissingSecondaries tells people how the number of required secondaries can be lowered, so that commits
+// continue with the secondaries that are still synchronized.
+func (v *view) remedyForMissingSecondaries(synchronized int) string {
+	switch {
+	case !v.policy.IsClusterTypeExternal:
+		// The message gives a value, because removing the field leaves the number as it is.
+		return fmt.Sprintf("with clusterType NONE, only spec.requiredSynchronizedSecondariesToCommit changes that "+
+			"number: set it to %d", synchronized)
+	case !v.durabilityIsFixed():
+		return "the instance manager has not lowered that number yet, for which a majority of the replicas " +
+			"must be connected"
+	}
+
+	return "the durability can be lowered in the spec"
 }
