@@ -31,7 +31,7 @@ func (v *view) hasAbandonedHistory(replica *ag.Replica) bool {
 // An earlier forced failover splits the data into two histories. The current history has the commits since that
 // failover, and the abandoned history lacks them. The operator never chooses between the two.
 func (v *view) awaitChoiceOfHistory(d *draft) bool {
-	if v.omits(ag.RuleNoReturnToAbandonedHistory) {
+	if v.testOmits(ag.RuleNoReturnToAbandonedHistory) {
 		return false
 	}
 
@@ -53,7 +53,7 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 			return false // This replica has every commit of the current history, so no choice is needed.
 		case v.hasAbandonedHistory(replica):
 			abandoned = append(abandoned, replica)
-		case v.isUnchecked(replica) || v.mayHoldLostCommits(replica):
+		case v.cannotRuleOutUnrecordedForce(replica) || v.mayHoldLostCommits(replica):
 			// The Lease record does not show which of the two histories this replica has.
 			unknown = append(unknown, replica)
 		default:
@@ -75,12 +75,12 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 // one, and with an unknown one. The last two must not both be empty.
 func (v *view) blockOnChoiceOfHistory(d *draft, current, abandoned, unknown []*ag.Replica) {
 	if len(unknown) > 0 {
-		best := v.withLeastLoss(unknown).Name
+		best := v.replicaWithLeastLoss(unknown).Name
 		d.addBlock(ag.ReasonAbandonedHistory, noSafetyRule, best,
 			"allowDataLoss forces no replica, because the record of earlier forced failovers was lost, "+
 				"and one may have left %s behind. To continue with its history%s", best, v.forceAdvice(best))
 	} else {
-		d.addBlock(ag.ReasonAbandonedHistory, noSafetyRule, v.withLeastLoss(abandoned).Name,
+		d.addBlock(ag.ReasonAbandonedHistory, noSafetyRule, v.replicaWithLeastLoss(abandoned).Name,
 			"allowDataLoss forces no replica, because an earlier forced failover has left two histories. %s. %s",
 			v.historyAdvice("current", current), v.historyAdvice("abandoned", abandoned))
 	}
@@ -89,12 +89,12 @@ func (v *view) blockOnChoiceOfHistory(d *draft, current, abandoned, unknown []*a
 	d.moveBlockToFront(ag.ReasonAbandonedHistory)
 }
 
-// recordEarlyForce records in the Lease that a person has forced the target to PRIMARY with T-SQL, and reports whether
-// it did. That can happen while the operation still waits for proof that the old primary cannot write.
+// recordManualForceBeforeFence records in the Lease that a person has forced the target to PRIMARY with T-SQL, and
+// reports whether it did. That can happen while the operation still waits for proof that the old primary cannot write.
 //
 // The record cannot wait. If the target were lost first, the operator could promote the old primary again as if nothing
 // had happened.
-func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) bool {
+func (v *view) recordManualForceBeforeFence(d *draft, op *ag.Operation, target *ag.Replica) bool {
 	isUnrecordedPrimary := isPrimary(target) && !slices.Contains(v.possiblePrimaries(), target.Name)
 	if !isUnrecordedPrimary {
 		return false
@@ -102,7 +102,7 @@ func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) 
 
 	why := target.Name + " was forced manually before the fence"
 
-	next := v.withNewHistoryOn(target)
+	next := v.recordWithForcedPrimary(target)
 	next.Operation = v.withStep(op, op.Phase, "%s", why)
 
 	d.addAction(ag.Swap{Next: next, Why: why})
@@ -111,12 +111,12 @@ func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) 
 	return true
 }
 
-// cancelForced cancels a forced failover whose target cannot be promoted.
+// cancelForcedFailover cancels a forced failover whose target cannot be promoted.
 //
 // The person who requested it may also have forced the target with T-SQL, for example while the API server was down. If
 // the target is unreachable, the operator cannot check that, and records the target as forced. Only a person can then
 // return to the data of the old primary.
-func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why string) verdict {
+func (v *view) cancelForcedFailover(d *draft, op *ag.Operation, target *ag.Replica, why string) verdict {
 	requestedByPerson := op.RequestID != ""
 	isUnreachable := target != nil && !isReachable(target)
 
@@ -129,17 +129,17 @@ func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why 
 		"and promotes no other replica unless you ask"
 
 	// One write of the Lease both cancels the operation and records the target as forced.
-	return v.cancelWith(d, op, v.withNewHistoryOn(target), ag.ReasonNoSafeCandidate, why)
+	return v.cancelAndWriteRecord(d, op, v.recordWithForcedPrimary(target), ag.ReasonNoSafeCandidate, why)
 }
 
-// withNewHistoryOn returns a copy of the Lease record that says that the target was forced to primary. The target
-// becomes the newest replica that may have been primary. The other replicas become stale, and are noted as possibly
-// holding the lost commits.
-func (v *view) withNewHistoryOn(target *ag.Replica) ag.Authority {
+// recordWithForcedPrimary returns a copy of the Lease record that says that the target was forced to primary. The
+// target becomes the newest replica that may have been primary. The other replicas become stale, and are noted as
+// possibly holding the lost commits.
+func (v *view) recordWithForcedPrimary(target *ag.Replica) ag.Authority {
 	next := v.authority.Clone()
 	next.MaybePrimary = append(next.MaybePrimary, target.Name)
 	v.markAllStaleExcept(&next, target)
-	v.noteForce(&next, target)
+	v.noteForcedPromotion(&next, target)
 
 	return next
 }
@@ -160,12 +160,12 @@ func (v *view) historyAdvice(historyName string, replicas []*ag.Replica) string 
 	}
 
 	return fmt.Sprintf("The %s history is on %s; to continue with it%s",
-		historyName, strings.Join(names, " and "), v.forceAdvice(v.withLeastLoss(replicas).Name))
+		historyName, strings.Join(names, " and "), v.forceAdvice(v.replicaWithLeastLoss(replicas).Name))
 }
 
-// withLeastLoss returns the replica whose forced promotion would probably lose the fewest commits. The list must not be
-// empty.
-func (v *view) withLeastLoss(replicas []*ag.Replica) *ag.Replica {
+// replicaWithLeastLoss returns the replica whose forced promotion would probably lose the fewest commits.
+// The list must not be empty.
+func (v *view) replicaWithLeastLoss(replicas []*ag.Replica) *ag.Replica {
 	best := replicas[0]
 
 	for _, replica := range replicas[1:] {

@@ -55,7 +55,7 @@ func TestThePolicyNeverChoosesBetweenTwoHistories(t *testing.T) {
 			d := newDraft(v)
 			d.addBlock(ag.ReasonNotEnoughAnswers, "R13", "", "no quorum")
 
-			if forced := v.forceByPolicy(d); forced != (len(tt.offered) == 0) {
+			if forced := v.forceIfPolicyAllows(d); forced != (len(tt.offered) == 0) {
 				t.Fatalf("a replica is forced: %t; blocks: %+v", forced, d.result.Blocks)
 			}
 

@@ -21,7 +21,7 @@ func ruleAbandonedPromotions(v *view, d *draft) verdict {
 // offline to stop the statement. It records that in the Lease, and reports whether it found such a replica.
 func (v *view) endAbandonedPromotion(d *draft) bool {
 	// A pass may have only one change of the Lease and one disruptive action, and this step needs both.
-	if d.swapped || d.disrupted {
+	if d.writesLease || d.hasDisruptiveAction {
 		return false
 	}
 
@@ -34,9 +34,9 @@ func (v *view) endAbandonedPromotion(d *draft) bool {
 
 		// The target must still be in the run that received the FAILOVER, and respond with a role other than PRIMARY.
 		// It must not have been granted the Lease again.
-		canTakeOffline := isCertainlyRun(target, abandoned.Run) &&
-			hasOtherRole(target) &&
-			!mayBeRun(target, v.authority.Holder)
+		canTakeOffline := isCertainlyInRun(target, abandoned.Run) &&
+			respondsAsNonPrimary(target) &&
+			!mayStillBeInRun(target, v.authority.Holder)
 		if !canTakeOffline {
 			continue
 		}

@@ -44,7 +44,7 @@ func (v *view) whyNotCounted(replica *ag.Replica) refusal {
 		return refused
 	}
 
-	if slices.Contains(v.authority.StaleReplicas, replica.Name) && !v.omits(ag.RuleStaleDoesNotCount) {
+	if slices.Contains(v.authority.StaleReplicas, replica.Name) && !v.testOmits(ag.RuleStaleDoesNotCount) {
 		return newRefusal("R12",
 			"stale: it may have log of a former primary and has not resynchronized with the current one")
 	}
@@ -76,7 +76,7 @@ func (v *view) whyNotOnOwnVolume(replica *ag.Replica) refusal {
 		return newRefusal("R12", "its data volume is not the recorded one")
 	}
 
-	return v.whyNotTrusted(replica)
+	return v.whySequenceIsUntrusted(replica)
 }
 
 // respondsOnOwnVolume reports whether the replica is a synchronous replica of the commit rule that responds with the
@@ -88,13 +88,13 @@ func (v *view) respondsOnOwnVolume(replica *ag.Replica) bool {
 // hasTrustedSequence reports whether the replica's sequence number can be compared with those of other replicas. It
 // cannot if the server is the wrong one, or its volume is blank or was restored.
 func (v *view) hasTrustedSequence(replica *ag.Replica) bool {
-	return v.whyNotTrusted(replica).isNone()
+	return v.whySequenceIsUntrusted(replica).isNone()
 }
 
-// whyNotTrusted returns why the replica's sequence number must not be compared in an election, or a zero refusal. The
-// server must be the expected one, and its number must not be below the one that the Lease records for it.
-func (v *view) whyNotTrusted(replica *ag.Replica) refusal {
-	if refused := v.whyNotThisReplica(replica); refused.applies() {
+// whySequenceIsUntrusted returns why the replica's sequence number must not be compared in an election, or a zero
+// refusal. The server must be the expected one, and its number must not be below the one that the Lease records for it.
+func (v *view) whySequenceIsUntrusted(replica *ag.Replica) refusal {
+	if refused := v.whyNotExpectedServer(replica); refused.applies() {
 		return refused
 	}
 
@@ -120,15 +120,15 @@ func (v *view) respondsWithTrustedSequence(replica *ag.Replica) bool {
 	return isReachable(replica) && v.hasTrustedSequence(replica)
 }
 
-// isThisReplica reports whether the SQL Server in the replica's pod is the expected one: it has the replica's name and
-// belongs to this group.
-func (v *view) isThisReplica(replica *ag.Replica) bool {
-	return v.whyNotThisReplica(replica).isNone()
+// isExpectedServer reports whether the SQL Server in the replica's pod is the expected one: it has the replica's name
+// and belongs to this group.
+func (v *view) isExpectedServer(replica *ag.Replica) bool {
+	return v.whyNotExpectedServer(replica).isNone()
 }
 
-// whyNotThisReplica returns why the SQL Server in the replica's pod is not the expected one, or a zero refusal. The
+// whyNotExpectedServer returns why the SQL Server in the replica's pod is not the expected one, or a zero refusal. The
 // server must have the replica's name and belong to this group. A blank volume or the wrong volume fails this check.
-func (v *view) whyNotThisReplica(replica *ag.Replica) refusal {
+func (v *view) whyNotExpectedServer(replica *ag.Replica) refusal {
 	server := replica.Local
 	switch {
 	case server.Role == ag.RoleNone:
@@ -234,9 +234,9 @@ func (v *view) currentServerRefusal(replica *ag.Replica) (ag.Refusal, bool) {
 	return ag.Refusal{}, false
 }
 
-// countedWitness returns the witness, and why it does not count in an election. The refusal is zero if it counts. The
+// checkWitness returns the witness, and why it does not count in an election. The refusal is zero if it counts. The
 // witness is nil only if the group has none, so that messages can name a witness that does not count.
-func (v *view) countedWitness() (*ag.Replica, refusal) {
+func (v *view) checkWitness() (*ag.Replica, refusal) {
 	witness := v.witnessReplica()
 	switch {
 	case witness == nil:
@@ -245,7 +245,7 @@ func (v *view) countedWitness() (*ag.Replica, refusal) {
 		return witness, newRefusal("R13", "%s", unreachableText(witness))
 	}
 
-	if refused := v.whyNotTrusted(witness); refused.applies() {
+	if refused := v.whySequenceIsUntrusted(witness); refused.applies() {
 		return witness, refused
 	}
 

@@ -6,12 +6,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleAuthority recreates the Lease record if it cannot be trusted: the Lease is missing, is older than one seen
-// before, or belongs to another custom resource (R4). No other rule acts until then.
+// ruleRecreateLostLease recreates the Lease record if it cannot be trusted: the Lease is missing, is older than one
+// seen before, or belongs to another custom resource (R4). No other rule acts until then.
 //
 // The rule first waits until it is clear which replica may write. Either exactly one replica reports PRIMARY, or all
 // synchronous replicas report another role. A request for a forced failover ends the wait for a missing replica.
-func ruleAuthority(v *view, d *draft) verdict {
+func ruleRecreateLostLease(v *view, d *draft) verdict {
 	why := v.whyRecordIsLost()
 	if why == "" {
 		return tryNextRule
@@ -77,7 +77,7 @@ func (v *view) canFenceByWaiting() bool {
 
 // withRecreatedRecord returns the view as it would be after the Lease record was recreated without a holder.
 func (v *view) withRecreatedRecord() *view {
-	return v.withRecord(func(record *ag.Authority) { *record = v.recreatedRecord(nil /* no holder */) })
+	return v.withChangedRecord(func(record *ag.Authority) { *record = v.recreatedRecord(nil /* no holder */) })
 }
 
 // lostRecordAdvice tells a person what to do while the Lease is lost and the named replica does not respond.
@@ -111,7 +111,7 @@ func (v *view) whyRecordIsLost() string {
 		replica := &v.snapshot.Replicas[i]
 
 		manager := replica.Manager
-		if manager.Reach != ag.ReachOK || v.omits(ag.RuleOlderLeaseProvesNothing) {
+		if manager.Reach != ag.ReachOK || v.testOmits(ag.RuleOlderLeaseProvesNothing) {
 			continue
 		}
 
@@ -132,7 +132,7 @@ func (v *view) whyRecordIsLost() string {
 // whyRecordLooksRestored returns why the Lease seems to have been restored from a backup, or "" (R4). The record counts
 // its own changes. If an instance manager or a controller has seen a higher count, the Lease has gone back in time.
 func (v *view) whyRecordLooksRestored() string {
-	if v.omits(ag.RuleOlderLeaseProvesNothing) || v.omits(ag.RuleFewerSwapsMeanOlderLease) {
+	if v.testOmits(ag.RuleOlderLeaseProvesNothing) || v.testOmits(ag.RuleFewerSwapsMeanOlderLease) {
 		return ""
 	}
 
@@ -196,7 +196,7 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 
 	// The list of replicas that may hold lost commits is gone too. So if there ever was a forced failover, every
 	// replica but the primary is listed.
-	next.Notes = v.buildNotes(next.Epoch, func(replica *ag.Replica) bool {
+	next.Notes = v.buildLostCommitNotes(next.Epoch, func(replica *ag.Replica) bool {
 		return v.historyHasForcedFailover() && (holder == nil || replica.Name != holder.Name)
 	})
 
@@ -227,7 +227,7 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 func (v *view) addSynchronousMembers(next *ag.Authority, holder *ag.Replica) {
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if replica.Mode != ag.ModeSynchronous || v.wasRemovedBefore(replica, holder) {
+		if replica.Mode != ag.ModeSynchronous || v.isMissingFromNewestConfiguration(replica, holder) {
 			continue
 		}
 

@@ -69,7 +69,7 @@ func (v *view) isHolderRestartingInPlace() bool {
 
 	mayBePromoted := holder.AutoFailover && !holder.Fenced && !v.policy.IsBeingRemoved(holder.Name)
 
-	return mayBePromoted && lostDatabase(holder) == ""
+	return mayBePromoted && databaseNeedingRepair(holder) == ""
 }
 
 // awaitRestart gives a crashed primary the remaining time of the crash loop delay to restart. As soon as that replica
@@ -99,11 +99,11 @@ func (v *view) awaitRestart(d *draft, cause string, remaining time.Duration) ver
 	return claimPass
 }
 
-// restartedNominee returns the last primary if the operation promotes it again, as after a crash. The election is
-// repeated in every pass, and prefers this replica so that an equal candidate does not take its place.
+// lastPrimaryToPromoteAgain returns the last primary if the operation promotes it again, as after a crash. The election
+// is repeated in every pass, and prefers this replica so that an equal candidate does not take its place.
 //
 // The result is "" for any other operation, after an abort, and if the crash loop delay is off.
-func (v *view) restartedNominee(op *ag.Operation) string {
+func (v *view) lastPrimaryToPromoteAgain(op *ag.Operation) string {
 	if v.policy.CrashLoopDelay > 0 && isSelfPromotion(op) && op.AbortReason == "" {
 		return op.Target
 	}
@@ -111,5 +111,5 @@ func (v *view) restartedNominee(op *ag.Operation) string {
 	return ""
 }
 
-// delaysElection reports whether the block says that the election waits for a crashed primary to restart.
-func delaysElection(block ag.Block) bool { return block.Reason == ag.ReasonCrashLoopDelay }
+// isCrashLoopDelay reports whether the block says that the election waits for a crashed primary to restart.
+func isCrashLoopDelay(block ag.Block) bool { return block.Reason == ag.ReasonCrashLoopDelay }

@@ -50,7 +50,7 @@ func Decide(in Input) ag.Decision {
 	}
 
 	// Not even the upkeep rules run for a group that is paused or not initialized yet.
-	if d.stopped {
+	if d.skipsUpkeep {
 		return d.finishedDecision()
 	}
 

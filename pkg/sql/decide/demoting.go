@@ -61,7 +61,7 @@ func (v *view) continueDemoting(d *draft, op *ag.Operation) verdict {
 
 	state := v.holderState()
 	// The old primary is offline if it reports another role, and has not been seen to restart.
-	isOffline := state == holderNotPrimary && mayBeRun(oldPrimary, v.authority.Holder)
+	isOffline := state == holderNotPrimary && mayStillBeInRun(oldPrimary, v.authority.Holder)
 
 	switch {
 	case state == holderDead:
@@ -172,7 +172,7 @@ func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replic
 // that the target has every commit, and that no earlier holder can write.
 func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, target *ag.Replica) verdict {
 	// The old primary is offline and no earlier holder can write, so no grant is left to fence.
-	next := v.grantLease(grantOptions{to: target, previousEndedBy: ag.ProofDemoted, planned: true})
+	next := v.grantLease(grantOptions{to: target, proofAgainstHolder: ag.ProofDemoted, isOrderly: true})
 	next.UnfencedGrants = nil
 	next.CommitRule = v.weakerCommitRule(target)
 	// The target may be PRIMARY from now on. It goes to the end of the list, where the newest one belongs.
@@ -272,7 +272,7 @@ func (v *view) awaitEarlierHolders(d *draft, oldPrimary *ag.Replica) bool {
 // continueAsFailover turns a switchover into a failover, because an earlier holder of the Lease may still write. The
 // target gets the Lease now, but is promoted only after that holder is fenced.
 func (v *view) continueAsFailover(d *draft, op *ag.Operation, target *ag.Replica) verdict {
-	next := v.grantLease(grantOptions{to: target, previousEndedBy: ag.ProofDemoted, planned: true})
+	next := v.grantLease(grantOptions{to: target, proofAgainstHolder: ag.ProofDemoted, isOrderly: true})
 	next.Operation = v.withStep(op, ag.PhaseFencing, "%s nominated; an earlier holder is not fenced yet", target.Name)
 
 	const targetSealSuffices = false
@@ -312,7 +312,7 @@ func (v *view) allReadAfterDemotion() bool {
 
 // whyTargetIsIncomplete returns why the target may lack a commit that the old primary has acknowledged, or "" (R20).
 func (v *view) whyTargetIsIncomplete(target, oldPrimary *ag.Replica) string {
-	if v.omits(ag.RuleCompareAfterOffline) {
+	if v.testOmits(ag.RuleCompareAfterOffline) {
 		return ""
 	}
 

@@ -13,7 +13,7 @@ import (
 // Normally the primary has every such commit. There are two exceptions: a forced failover has left the replica behind,
 // or a person may have promoted the replica.
 func (v *view) whyCopiesAreNeeded(replica, primary *ag.Replica) string {
-	if v.omits(ag.RuleKeepLostCommits) {
+	if v.testOmits(ag.RuleKeepLostCommits) {
 		return ""
 	}
 
@@ -31,8 +31,8 @@ func (v *view) whyCopiesAreNeeded(replica, primary *ag.Replica) string {
 
 	// A promotion raises the sequence number. If the replica's number is above the primary's, and no FAILOVER of the
 	// operator accounts for that, a person may have promoted the replica.
-	isUnexplainedAhead := repair.IsAheadOfPrimary(replica, primary) && !v.sequenceIsExplained(replica)
-	if isUnexplainedAhead && !v.wroteNothingMissingOn(replica, primary) {
+	isUnexplainedAhead := repair.IsAheadOfPrimary(replica, primary) && !v.sequenceFitsAbandonedPromotion(replica)
+	if isUnexplainedAhead && !v.hasNoCommitThatPrimaryLacks(replica, primary) {
 		return fmt.Sprintf("no promotion of the record explains its configuration (sequence number %d, "+
 			"the primary's %d): it may have been promoted manually, and hold what the primary does not. "+
 			"If you need nothing on it: %s. To keep it instead%s",
@@ -43,18 +43,19 @@ func (v *view) whyCopiesAreNeeded(replica, primary *ag.Replica) string {
 	return ""
 }
 
-// wroteNothingMissingOn reports whether the primary is proven to have every commit that a rival may have acknowledged.
+// hasNoCommitThatPrimaryLacks reports whether the primary is proven to have every commit that a rival may
+// have acknowledged.
 // The rival is a replica with a newer configuration than the primary, so it may have been a primary itself.
 //
 // Either of two facts proves it. Every commit of the rival had to wait for the present primary. Or the rival had too
 // few secondaries to acknowledge any commit.
-func (v *view) wroteNothingMissingOn(rival, primary *ag.Replica) bool {
+func (v *view) hasNoCommitThatPrimaryLacks(rival, primary *ag.Replica) bool {
 	if rival.Mode == ag.ModeAsynchronous {
 		return false // As a primary, an asynchronous replica waits for no secondary (FG 4.8).
 	}
 
 	_, promotedManually := v.recordedManualPromotion(rival.Name)
-	if !promotedManually && v.allCommitsWaitedFor(rival, primary) {
+	if !promotedManually && v.allCommitsWaitedForPrimary(rival, primary) {
 		return true
 	}
 
@@ -106,12 +107,12 @@ func (v *view) countPossibleFollowersOf(rival, primary *ag.Replica) int {
 	return followers
 }
 
-// allCommitsWaitedFor reports whether the primary has every commit of a rival, because each had to wait for it. The
-// rival is a replica with a newer configuration than the primary, so it may have been a primary itself.
+// allCommitsWaitedForPrimary reports whether the primary has every commit of a rival, because each had to wait for it.
+// The rival is a replica with a newer configuration than the primary, so it may have been a primary itself.
 //
 // The rival's configuration must require all synchronous secondaries for a commit, and list the primary among them. The
 // primary must also still have its recorded volume.
-func (v *view) allCommitsWaitedFor(rival, primary *ag.Replica) bool {
+func (v *view) allCommitsWaitedForPrimary(rival, primary *ag.Replica) bool {
 	synchronousCount := 0
 	includesPrimary := false
 

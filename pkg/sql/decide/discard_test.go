@@ -187,7 +187,7 @@ func TestAConfigurationAheadIsGivenUpWhenNothingWasAcknowledgedInIt(t *testing.T
 
 			p.Local.Sequence = tt.primary
 			r.Local.RequiredToCommit = tt.k
-			if got := v.wroteNothingMissingOn(r, p); got != tt.want {
+			if got := v.hasNoCommitThatPrimaryLacks(r, p); got != tt.want {
 				t.Errorf("nothing was acknowledged: %v, want %v", got, tt.want)
 			}
 		})
@@ -259,7 +259,7 @@ func TestAWitnessAheadIsRejoinedWhenNobodyCanHaveFollowedItsPrimary(t *testing.T
 
 			r.Local.Sequence, p.Local.Sequence = number(5, 0), number(4, 0)
 			r.Local.RequiredToCommit = tt.k
-			if got := v.wroteNothingMissingOn(r, p); got != tt.want {
+			if got := v.hasNoCommitThatPrimaryLacks(r, p); got != tt.want {
 				t.Errorf("nothing was acknowledged: %v, want %v", got, tt.want)
 			}
 		})
@@ -308,7 +308,7 @@ func TestAPersonsChoiceIsOpenAsLongAsItMayBeAhead(t *testing.T) {
 			v := newView(in)
 			tt.change(v.snapshot.Find("mssql-1"))
 
-			if got := v.manualPromotionIsOpen(); got != tt.want {
+			if got := v.hasUnsettledManualPromotion(); got != tt.want {
 				t.Errorf("open: %v, want %v", got, tt.want)
 			}
 		})
@@ -422,7 +422,7 @@ func TestAWitnessThatAForceHasGoneBackBehindFollowsAgain(t *testing.T) {
 				t.Errorf("may be rejoined: %v (%s), want %v", why == "", why, tt.rejoined)
 			}
 
-			if got := v.wasPassedOver(w, p); got != tt.overtaken {
+			if got := v.looksNewerThanChosenPrimary(w, p); got != tt.overtaken {
 				t.Errorf("passed over: %v, want %v", got, tt.overtaken)
 			}
 		})

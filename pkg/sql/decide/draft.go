@@ -24,13 +24,13 @@ type draft struct {
 	// nextMemory and nextWatch are what the next pass starts from.
 	nextMemory ag.Memory
 	nextWatch  ag.Watch
-	// swapped is set once the decision changes the Lease record. A pass does so at most once, so the upkeep rules
+	// writesLease is set once the decision changes the Lease record. A pass does so at most once, so the upkeep rules
 	// then leave the record as it is.
-	swapped bool
-	// disrupted is set once the decision has a disruptive action. A pass has at most one.
-	disrupted bool
-	// stopped is set if not even the upkeep rules may run.
-	stopped bool
+	writesLease bool
+	// hasDisruptiveAction is set once the decision has a disruptive action. A pass has at most one.
+	hasDisruptiveAction bool
+	// skipsUpkeep is set if not even the upkeep rules may run.
+	skipsUpkeep bool
 	// labeled names the replicas whose role label has been decided.
 	labeled []string
 }
@@ -42,7 +42,7 @@ func newDraft(v *view) *draft {
 	memory.Timings = v.managerTimings
 
 	watch := v.watchSoFar
-	watch.IsolatedSince = 0 // ruleIsolated sets it again if the primary is still cut off.
+	watch.IsolatedSince = 0 // ruleIsolatedPrimary sets it again if the primary is still cut off.
 
 	return &draft{view: v, nextMemory: memory, nextWatch: watch}
 }
@@ -51,15 +51,15 @@ func newDraft(v *view) *draft {
 // (a swap) and one disruptive action, so a second one is dropped.
 func (d *draft) addAction(action ag.Action) bool {
 	if swap, isSwap := action.(ag.Swap); isSwap {
-		if d.swapped {
+		if d.writesLease {
 			return false
 		}
 
-		d.swapped = true
+		d.writesLease = true
 
 		// A swap replaces the Lease record. The notes in the record, such as which replicas may hold lost commits, are
 		// updated here so that no rule can forget them.
-		d.view.carryNotes(&swap.Next)
+		d.view.carryNotesForward(&swap.Next)
 		d.view.noteLeftOut(&swap.Next)
 		d.view.noteSuccession(&swap.Next)
 		action = swap
@@ -74,11 +74,11 @@ func (d *draft) addAction(action ag.Action) bool {
 	}
 
 	if action.Disruptive() {
-		if d.disrupted {
+		if d.hasDisruptiveAction {
 			return false
 		}
 
-		d.disrupted = true
+		d.hasDisruptiveAction = true
 	}
 
 	d.result.Actions = append(d.result.Actions, action)

@@ -110,7 +110,7 @@ func (v *view) drainPause(primary *ag.Replica, attempts int) (pause time.Duratio
 			"the last switchover did not move it to a node that stays, and the operator will try again"
 	}
 
-	if name := v.returningTarget(primary); name != "" {
+	if name := v.targetWorthWaitingFor(primary); name != "" {
 		return drainReplicaTimeout, "the operator waits up to a minute for " + name + " to catch up"
 	}
 
@@ -120,14 +120,14 @@ func (v *view) drainPause(primary *ag.Replica, attempts int) (pause time.Duratio
 // drainCause returns the cause that events show for a switchover away from the primary's draining node.
 func drainCause(primary *ag.Replica) string { return "node " + primary.Pod.Node + " is being drained" }
 
-// nodeStays reports whether the replica's node is not being drained.
-func nodeStays(replica *ag.Replica) bool { return !replica.Pod.NodeDraining }
+// nodeIsNotDraining reports whether the replica's node is not being drained.
+func nodeIsNotDraining(replica *ag.Replica) bool { return !replica.Pod.NodeDraining }
 
 // wholePoolIsDraining reports whether every replica that could take over automatically is on a node that
 // is being drained.
 func (v *view) wholePoolIsDraining() bool {
 	return !slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
-		return replica.Mode == ag.ModeSynchronous && replica.AutoFailover && nodeStays(&replica)
+		return replica.Mode == ag.ModeSynchronous && replica.AutoFailover && nodeIsNotDraining(&replica)
 	})
 }
 
@@ -135,14 +135,14 @@ func (v *view) wholePoolIsDraining() bool {
 // replicas with a newer major version, because promoting one would upgrade the databases for good.
 func (v *view) targetOnStayingNode() string {
 	primary := v.leaseHolder()
-	isSuitable := func(replica *ag.Replica) bool { return nodeStays(replica) && !replica.Upgrades(primary) }
+	isSuitable := func(replica *ag.Replica) bool { return nodeIsNotDraining(replica) && !replica.Upgrades(primary) }
 
-	best := v.snapshot.Find(v.targetAmong(isSuitable))
+	best := v.snapshot.Find(v.bestSwitchoverTargetAmong(isSuitable))
 	if best == nil {
 		return ""
 	}
 
-	if nodeStays(primary) {
+	if nodeIsNotDraining(primary) {
 		return best.Name
 	}
 
@@ -155,7 +155,7 @@ func (v *view) targetOnStayingNode() string {
 			return isSuitable(replica) && !replica.RedoesLonger(best) && isYounger
 		}
 
-		younger := v.snapshot.Find(v.targetAmong(startedLater))
+		younger := v.snapshot.Find(v.bestSwitchoverTargetAmong(startedLater))
 		if younger == nil {
 			break
 		}
@@ -166,9 +166,9 @@ func (v *view) targetOnStayingNode() string {
 	return best.Name
 }
 
-// returningTarget returns the name of a replica that is worth waiting for during a drain, or "". Such a replica is down
-// or catching up now, but could then take over on a node that is not being drained.
-func (v *view) returningTarget(primary *ag.Replica) string {
+// targetWorthWaitingFor returns the name of a replica that is worth waiting for during a drain, or "". Such a replica
+// is down or catching up now, but could then take over on a node that is not being drained.
+func (v *view) targetWorthWaitingFor(primary *ag.Replica) string {
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
 		if replica.Name == primary.Name {
@@ -177,7 +177,7 @@ func (v *view) returningTarget(primary *ag.Replica) string {
 
 		mayTakeOver := replica.Mode == ag.ModeSynchronous && replica.AutoFailover && !replica.Fenced
 		// The pod that replaces a terminating one is not scheduled to a node that is being drained.
-		willBeOnStayingNode := nodeStays(replica) || replica.Pod.Terminating
+		willBeOnStayingNode := nodeIsNotDraining(replica) || replica.Pod.Terminating
 
 		// There is no need to wait for a replica that can take over already.
 		if mayTakeOver && willBeOnStayingNode && !v.canSwitchOverTo(replica) {
@@ -223,7 +223,7 @@ func (v *view) whyNoDrainTarget(primary *ag.Replica) string {
 		why := v.whyNoSwitchoverTo(replica).why
 
 		switch {
-		case !nodeStays(replica):
+		case !nodeIsNotDraining(replica):
 			why = "its node " + replica.Pod.Node + " is being drained too"
 		case why == "" && replica.Upgrades(primary):
 			why = "it runs a newer major version, from which there is no way back"

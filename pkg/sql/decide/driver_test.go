@@ -117,7 +117,7 @@ func (w *world) execute(a ag.Action) *ag.Error {
 		w.lease.RenewalStamp = renewals
 		w.lease.ChangeCount = max(w.lease.ChangeCount, w.snapshot().HighestChangeCount(), w.memory.HighestChangeCount) +
 			1
-		w.bump()
+		w.bumpLeaseVersion()
 	case ag.Promote:
 		return w.failover(a, reach, guard)
 	case ag.TakeOffline:

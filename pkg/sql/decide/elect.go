@@ -14,10 +14,10 @@ type election struct {
 	winner string
 	// reliesOnLastPrimary is set if the last primary itself responds, and takes the place of a quorum.
 	reliesOnLastPrimary bool
-	// counted names the synchronous replicas that count, and quorum is how many are needed.
-	counted   []string
-	quorum    int
-	hasQuorum bool
+	// countedReplicas names the synchronous replicas that count, and quorum is how many are needed.
+	countedReplicas []string
+	quorum          int
+	hasQuorum       bool
 	// refusals has the first objection to each replica that does not count or may not win.
 	refusals []replicaRefusal
 	// reason, rule and why make up the block that is reported if no replica wins.
@@ -70,7 +70,7 @@ func (v *view) holdElection(options electionOptions) election {
 // (R12). In the second, the last primary responds, and the winner has everything that the last primary has.
 func (e *elector) chooseWinner() {
 	counted := e.countReplicas()
-	witness, witnessRefusal := e.view.countedWitness()
+	witness, witnessRefusal := e.view.checkWitness()
 	e.result.quorum, e.result.hasQuorum = e.view.checkQuorum(len(counted), witnessRefusal.isNone())
 
 	highestSequence := maxSequence(counted)
@@ -159,7 +159,7 @@ func (e *elector) countReplicas() []*ag.Replica {
 		}
 
 		counted = append(counted, replica)
-		e.result.counted = append(e.result.counted, replica.Name)
+		e.result.countedReplicas = append(e.result.countedReplicas, replica.Name)
 	}
 
 	return counted
@@ -204,7 +204,7 @@ func (e *election) addRefusal(name string, refused refusal) {
 // majority of the voters is enough too.
 func (v *view) checkQuorum(countedReplicas int, witnessCounts bool) (needed int, hasQuorum bool) {
 	needed = v.authority.CommitRule.ResponsesNeeded()
-	if v.omits(ag.RuleEnoughReplicasRespond) {
+	if v.testOmits(ag.RuleEnoughReplicasRespond) {
 		needed = 1
 	}
 
@@ -232,7 +232,7 @@ func (v *view) checkQuorum(countedReplicas int, witnessCounts bool) (needed int,
 //
 // The result is nil unless every replica that may have been primary responds with its recorded data volume.
 func (v *view) lastPrimaryOnOwnVolume(options electionOptions) *ag.Replica {
-	if v.omits(ag.RuleLastPrimarySuffices) {
+	if v.testOmits(ag.RuleLastPrimarySuffices) {
 		return nil
 	}
 
@@ -255,7 +255,7 @@ func (v *view) lastPrimaryOnOwnVolume(options electionOptions) *ag.Replica {
 
 	// After the Lease was lost, only a replica that the operator has promoted since is certain to have every commit.
 	// All replicas had to respond for that election (R4).
-	if v.authority.LastPrimary == "" && !v.wasPromotedUnderRecord(newest.Name) {
+	if v.authority.LastPrimary == "" && !v.operatorMayHavePromoted(newest.Name) {
 		return nil
 	}
 
@@ -273,7 +273,7 @@ func (v *view) lastPrimaryOnOwnVolume(options electionOptions) *ag.Replica {
 // Part of a sequence number counts promotions. The sign is a replica with a higher count than the last primary's number
 // has, if nothing in the Lease explains that.
 func (v *view) hasUnknownLaterPromotion(lastPrimarySequence int64) bool {
-	if v.omits(ag.RuleLaterPromotionOutranksLastPrimary) {
+	if v.testOmits(ag.RuleLaterPromotionOutranksLastPrimary) {
 		return false
 	}
 
@@ -287,7 +287,7 @@ func (v *view) hasUnknownLaterPromotion(lastPrimarySequence int64) bool {
 		// A number that is recorded for the replica was known when the last primary was promoted.
 		isUnrecorded := replica.Local.Sequence > v.recordedSequence(replica.Name)
 
-		return isLater && isUnrecorded && !v.sequenceIsExplained(&replica)
+		return isLater && isUnrecorded && !v.sequenceFitsAbandonedPromotion(&replica)
 	})
 }
 
@@ -303,7 +303,7 @@ func (e *elector) eligibleCandidates(countedReplicas []*ag.Replica, highestSeque
 			continue
 		}
 
-		if replica.Local.Sequence < highestSequence && !e.view.omits(ag.RuleHighestSequenceWins) {
+		if replica.Local.Sequence < highestSequence && !e.view.testOmits(ag.RuleHighestSequenceWins) {
 			e.result.addRefusal(replica.Name, newRefusal("R12",
 				"its sequence number %d is below %d: it lacks a change of the group",
 				replica.Local.Sequence, highestSequence))
@@ -415,9 +415,9 @@ func (e *elector) candidatesWithMostLog(candidates []*ag.Replica, lastPrimary *a
 func (e *elector) mostConvenientCandidate(candidates []*ag.Replica, avoidedName string) string {
 	// If the nodes of all candidates are being drained, drains are ignored.
 	canAvoidDrain := slices.ContainsFunc(candidates, func(r *ag.Replica) bool {
-		return nodeStays(r) && r.Name != avoidedName
+		return nodeIsNotDraining(r) && r.Name != avoidedName
 	})
-	isSuitable := func(r *ag.Replica) bool { return r.Name != avoidedName && (!canAvoidDrain || nodeStays(r)) }
+	isSuitable := func(r *ag.Replica) bool { return r.Name != avoidedName && (!canAvoidDrain || nodeIsNotDraining(r)) }
 
 	choice := ""
 
@@ -518,7 +518,7 @@ func (e *elector) explainNoWinner(
 	case e.options.onlyLastPrimary:
 		e.result.reason = ag.ReasonAutomaticFailoverOff
 		e.result.why = fmt.Sprintf("automatic failover is off, and the last primary %s cannot be promoted again now%s",
-			e.view.authority.LastPrimary, e.result.missingReplicasText(witness, witnessRefusal))
+			e.view.authority.LastPrimary, e.result.refusalsText(witness, witnessRefusal))
 	case len(e.view.authority.CommitRule.Members) == 0:
 		e.result.reason = ag.ReasonNotEnoughAnswers
 		e.result.rule = "R13"
@@ -527,7 +527,7 @@ func (e *elector) explainNoWinner(
 		e.result.reason = ag.ReasonNotEnoughAnswers
 		e.result.rule = "R13"
 		e.result.why = fmt.Sprintf("no quorum: %d of %d required synchronous replicas available%s%s",
-			len(e.result.counted), e.result.quorum, e.result.missingReplicasText(witness, witnessRefusal),
+			len(e.result.countedReplicas), e.result.quorum, e.result.refusalsText(witness, witnessRefusal),
 			e.view.recoveryAdvice(e.options))
 	case candidateCount > 0:
 		e.result.reason = ag.ReasonNoSafeCandidate
@@ -545,7 +545,7 @@ func (e *elector) explainNoWinner(
 		e.result.rule = "R12"
 		// A quorum exists, so the message leaves out the witness.
 		e.result.why = fmt.Sprintf("no replica with the newest configuration (%d) can be promoted%s%s",
-			highestSequence, e.result.missingReplicasText(nil, refusal{}), e.view.recoveryAdvice(e.options))
+			highestSequence, e.result.refusalsText(nil, refusal{}), e.view.recoveryAdvice(e.options))
 	}
 }
 
@@ -554,8 +554,8 @@ func (e *election) wasAnyRefusedByServer() bool {
 	return slices.ContainsFunc(e.refusals, func(refused replicaRefusal) bool { return refused.bySQLServer })
 }
 
-// missingReplicasText lists the replicas that do not count or may not win, with the reasons, as a suffix for a message.
-func (e *election) missingReplicasText(witness *ag.Replica, witnessRefusal refusal) string {
+// refusalsText lists the replicas that do not count or may not win, with the reasons, as a suffix for a message.
+func (e *election) refusalsText(witness *ag.Replica, witnessRefusal refusal) string {
 	var parts []string
 	for _, refused := range e.refusals {
 		parts = append(parts, refused.replica+": "+refused.why)

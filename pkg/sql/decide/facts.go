@@ -18,9 +18,9 @@ func isPrimary(replica *ag.Replica) bool {
 	return isReachable(replica) && replica.Local.Role == ag.RolePrimary
 }
 
-// hasOtherRole reports whether the replica responds with a role other than PRIMARY. It is not the opposite of
+// respondsAsNonPrimary reports whether the replica responds with a role other than PRIMARY. It is not the opposite of
 // isPrimary: both are false for an unreachable replica.
-func hasOtherRole(replica *ag.Replica) bool {
+func respondsAsNonPrimary(replica *ag.Replica) bool {
 	return isReachable(replica) && replica.Local.Role != ag.RolePrimary
 }
 
@@ -44,9 +44,9 @@ func failedDatabase(replica *ag.Replica) string {
 	return ""
 }
 
-// lostDatabase returns the name of the first database on the replica that only a person can repair, or "".
+// databaseNeedingRepair returns the name of the first database on the replica that only a person can repair, or "".
 // RECOVERY_PENDING and OFFLINE do not count, because they can be transient while a new primary starts its databases.
-func lostDatabase(replica *ag.Replica) string {
+func databaseNeedingRepair(replica *ag.Replica) string {
 	for _, db := range replica.Local.Databases {
 		if db.State == ag.DatabaseSuspect || db.State == ag.DatabaseEmergency {
 			return db.Name
@@ -143,10 +143,11 @@ func isContainerOfManager(replica *ag.Replica) bool {
 	return managerDelay <= maxManagerStartDelay && replica.Pod.Ready && replica.Pod.ReadySince.After(managerStart)
 }
 
-// mayBeRun reports whether the replica's container may still be the given run, that is, has not been seen to restart.
+// mayStillBeInRun reports whether the replica's container may still be the given run, that is, has not
+// been seen to restart.
 // Only another pod UID or another nonce (the random ID of an instance manager's start) shows a restart. So an
 // unreachable replica passes.
-func mayBeRun(replica *ag.Replica, run ag.Run) bool {
+func mayStillBeInRun(replica *ag.Replica, run ag.Run) bool {
 	if replica == nil || run.IsEmpty() || replica.Name != run.Replica {
 		return false
 	}
@@ -158,10 +159,10 @@ func mayBeRun(replica *ag.Replica, run ag.Run) bool {
 	return !hasKnownNonce(replica.Manager) || replica.Manager.Nonce == run.Nonce
 }
 
-// isCertainlyRun reports whether the replica's container is confirmed to be the given run, that is, has not restarted
+// isCertainlyInRun reports whether the replica's container is confirmed to be the given run, that is, has not restarted
 // since. Its pod must exist and its instance manager must respond.
-func isCertainlyRun(replica *ag.Replica, run ag.Run) bool {
-	return mayBeRun(replica, run) && hasKnownNonce(replica.Manager) && replica.Pod.UID != ""
+func isCertainlyInRun(replica *ag.Replica, run ag.Run) bool {
+	return mayStillBeInRun(replica, run) && hasKnownNonce(replica.Manager) && replica.Pod.UID != ""
 }
 
 // hasKnownNonce reports whether the instance manager has responded with its nonce, a random value that identifies this
@@ -199,15 +200,15 @@ func (v *view) holderState() primaryState {
 	switch {
 	case run.IsEmpty():
 		return holderNone
-	case mayBeRun(replica, run) && isPrimary(replica):
+	case mayStillBeInRun(replica, run) && isPrimary(replica):
 		return holderWriting
 	case v.proofOfDeath(run) != "":
 		return holderDead
-	case mayBeRun(replica, run) && hasOtherRole(replica):
+	case mayStillBeInRun(replica, run) && respondsAsNonPrimary(replica):
 		return holderNotPrimary
 	// The container has restarted in the same pod, and the new server is not PRIMARY. That is no proof of death until
 	// the new server holds the lock on the data volume.
-	case hasOtherRole(replica) && replica.Pod.UID == run.PodUID:
+	case respondsAsNonPrimary(replica) && replica.Pod.UID == run.PodUID:
 		return holderNotPrimary
 	}
 
@@ -229,7 +230,7 @@ func (v *view) primariesWithoutLease() []*ag.Replica {
 
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
-		if isPrimary(replica) && !mayBeRun(replica, v.authority.Holder) {
+		if isPrimary(replica) && !mayStillBeInRun(replica, v.authority.Holder) {
 			primaries = append(primaries, replica)
 		}
 	}

@@ -44,12 +44,12 @@ func (v *view) nominateWinner(
 	winner := v.snapshot.Find(elected.winner)
 	// The winner was already sent a forced FAILOVER and may lack commits, so this is no lossless failover.
 	if v.isForceUnfinished(winner.Name) {
-		return v.finishForced(d, winner, request)
+		return v.restartInterruptedForce(d, winner, request)
 	}
 
 	grant := grantOptions{to: winner, forMissedRenewals: forMissedRenewals}
 	if v.proofOfDeath(v.authority.Holder) != "" {
-		grant.previousEndedBy = ag.ProofDeath
+		grant.proofAgainstHolder = ag.ProofDeath
 	}
 
 	timeLimit := v.timing.FailoverWait() + recoverySlackSeconds*second
@@ -89,7 +89,7 @@ func (v *view) continueFencing(d *draft, op *ag.Operation) verdict {
 	// If every former holder of the Lease is proven unable to write, the group certainly has no primary.
 	fences := v.fencesOfOldHolders()
 	if _, anyIsOpen := longestOpenFence(fences); !anyIsOpen {
-		v.noteNoPrimary(d)
+		v.updateNoPrimarySince(d)
 	}
 
 	elected := v.repeatElection(op, failedTarget)
@@ -110,7 +110,7 @@ func (v *view) continueFencing(d *draft, op *ag.Operation) verdict {
 
 	winner := v.snapshot.Find(elected.winner)
 	// Another replica has won this time, or the nominee has restarted since it got the Lease.
-	if elected.winner != v.authority.Holder.Replica || !isCertainlyRun(winner, v.authority.Holder) {
+	if elected.winner != v.authority.Holder.Replica || !isCertainlyInRun(winner, v.authority.Holder) {
 		return v.nominateAnother(d, op, elected, winner)
 	}
 
@@ -127,7 +127,7 @@ func (v *view) withoutIneffectivePromotions() *view {
 
 	for _, grant := range v.authority.UnfencedGrants {
 		if corrected.isProvenNeverPrimary(grant) {
-			corrected = corrected.withRecord(func(record *ag.Authority) {
+			corrected = corrected.withChangedRecord(func(record *ag.Authority) {
 				record.StaleReplicas = withoutName(record.StaleReplicas, grant.Run.Replica)
 				undoPromotion(record, withoutName(record.MaybePrimary, grant.Run.Replica))
 			})
@@ -145,12 +145,12 @@ func (v *view) repeatElection(op *ag.Operation, failedTarget string) election {
 		requestedByPerson: op.RequestID != "",
 		avoid:             failedTarget,
 		// Among equal candidates, keep a nominee that was PRIMARY too early or is the restarted last primary.
-		prefer:          cmp.Or(v.prematureNominee(), v.restartedNominee(op)),
+		prefer:          cmp.Or(v.prematureNominee(), v.lastPrimaryToPromoteAgain(op)),
 		onlyLastPrimary: v.mayOnlyRepromote(op),
 	})
 
 	// Only tests take this branch. They keep the first winner, to show why the election is repeated.
-	if v.omits(ag.RuleElectAgainAfterFence) {
+	if v.testOmits(ag.RuleElectAgainAfterFence) {
 		if target := v.snapshot.Find(op.Target); target != nil && !runOf(target).IsEmpty() {
 			elected.winner = op.Target
 		}
@@ -174,7 +174,7 @@ func (v *view) continueWithoutWinner(d *draft, op *ag.Operation, elected electio
 	}
 
 	blockOnElection(d, elected)
-	v.forceByPolicy(d)
+	v.forceIfPolicyAllows(d)
 
 	return claimPass
 }
@@ -190,7 +190,7 @@ func (v *view) fenceAndPromote(d *draft, op *ag.Operation, elected election, fen
 	// First stop any old primary, and any FAILOVER that was abandoned earlier. Each call returns true if it has added
 	// an action, whose effect the next pass will see.
 	if v.takeOldPrimaryOffline(d, fences, nominee.Name) ||
-		v.retractOffline(d, op) ||
+		v.retractOfflineMark(d, op) ||
 		v.takeAbandonedTargetOffline(d, op, fences) {
 		return claimPass
 	}
@@ -246,7 +246,8 @@ func (v *view) forceRequestedMeanwhile(op *ag.Operation) *ag.Request {
 // a known former holder.
 func (v *view) prematurePrimary() *ag.Replica {
 	for _, primary := range v.replicasInPrimaryRole() {
-		if isCertainlyRun(primary, v.authority.Holder) || (v.hasUnknownHolder() && !v.isUnfenced(primary.Name)) {
+		if isCertainlyInRun(primary, v.authority.Holder) ||
+			(v.hasUnknownHolder() && !v.hasUnfencedGrant(primary.Name)) {
 			return primary
 		}
 	}
@@ -317,8 +318,8 @@ func longestOpenFence(fences []fence) (fence, bool) {
 		}
 
 		// For an open fence, 0 does not mean that the wait is over. It means that no wait is long enough.
-		waitingCannotHelp := current.remaining == 0
-		if !found || current.remaining > longest.remaining || waitingCannotHelp {
+		waitingCannotHelp := current.remainingWait == 0
+		if !found || current.remainingWait > longest.remainingWait || waitingCannotHelp {
 			longest = current
 			found = true
 		}
@@ -337,15 +338,15 @@ func (v *view) awaitFence(d *draft, fences []fence) bool {
 
 	replica := openFence.grant.Run.Replica
 	// An earlier FAILOVER is still waiting on that server, and could make it PRIMARY later (R21).
-	if v.abandonedFailoverWaits(openFence.grant) {
+	if v.isAbandonedFailoverStillWaiting(openFence.grant) {
 		v.blockOnAbandonedFailover(d, replica)
 		return true
 	}
 
 	name := cmp.Or(replica, "an unknown holder")
-	if openFence.remaining > 0 {
+	if openFence.remainingWait > 0 {
 		d.reportFinding(replica, ag.SymptomNone, "R9: %s lost the Lease and is not fenced yet: %s", name, openFence.why)
-		d.checkAgainExactlyIn(openFence.remaining, "the write lease of %s to end", name)
+		d.checkAgainExactlyIn(openFence.remainingWait, "the write lease of %s to end", name)
 
 		return true
 	}
@@ -435,14 +436,14 @@ func (v *view) isAbandonedTargetDueForOffline(former fence) bool {
 	}
 
 	target := v.snapshot.Find(former.grant.Run.Replica)
-	if !isCertainlyRun(target, former.grant.Run) || !hasOtherRole(target) {
+	if !isCertainlyInRun(target, former.grant.Run) || !respondsAsNonPrimary(target) {
 		return false
 	}
 
 	// A FAILOVER that can still arrive, or that waits on the server, can take effect after the OFFLINE.
-	statementHasExpired := v.timeSince(v.sightingOf(former.grant.Epoch).Seen) >= v.statementExpiry()
+	statementHasExpired := v.timeSince(v.revocationSighting(former.grant.Epoch).Seen) >= v.failoverStatementExpiry()
 
-	return statementHasExpired && !v.abandonedFailoverWaits(former.grant)
+	return statementHasExpired && !v.isAbandonedFailoverStillWaiting(former.grant)
 }
 
 // returnLease aborts the failover and grants the Lease back to the last primary, which responds again and is still
@@ -453,7 +454,7 @@ func (v *view) returnLease(d *draft, op *ag.Operation) verdict {
 	grant := grantOptions{to: last}
 	// The nominee loses the Lease. If it reports a role other than PRIMARY, that proves that it cannot write.
 	if v.nomineeReportsOtherRole() {
-		grant.previousEndedBy = ag.ProofDemoted
+		grant.proofAgainstHolder = ag.ProofDemoted
 	}
 
 	next := v.grantLease(grant)
@@ -475,7 +476,7 @@ func (v *view) returnLease(d *draft, op *ag.Operation) verdict {
 // role other than PRIMARY. It has not been sent FAILOVER yet, so this proves that it cannot write.
 func (v *view) nomineeReportsOtherRole() bool {
 	nominee := v.leaseHolder()
-	return isCertainlyRun(nominee, v.authority.Holder) && hasOtherRole(nominee)
+	return isCertainlyInRun(nominee, v.authority.Holder) && respondsAsNonPrimary(nominee)
 }
 
 // nominateAnother passes the Lease from the present nominee to the winner of the repeated election. The winner is
@@ -485,9 +486,9 @@ func (v *view) nominateAnother(d *draft, op *ag.Operation, elected election, win
 	grant := grantOptions{to: winner}
 	switch {
 	case v.proofOfDeath(v.authority.Holder) != "":
-		grant.previousEndedBy = ag.ProofDeath
+		grant.proofAgainstHolder = ag.ProofDeath
 	case v.nomineeReportsOtherRole():
-		grant.previousEndedBy = ag.ProofDemoted
+		grant.proofAgainstHolder = ag.ProofDemoted
 	}
 
 	why := winner.Name + " has the better numbers now"

@@ -21,13 +21,13 @@ const statusUnknown = "ContainerStatusUnknown"
 // Only an exited container, a newer run with the lock on the data volume, or a rebooted or out-of-service node counts.
 // A missing pod or an unreachable node proves nothing, because SQL Server may still run (R8).
 func (v *view) proofOfDeath(run ag.Run) string {
-	if run.IsEmpty() || v.omits(ag.RuleDeathEndsWait) {
+	if run.IsEmpty() || v.testOmits(ag.RuleDeathEndsWait) {
 		return ""
 	}
 
 	replica := v.snapshot.Find(run.Replica)
 	// Only tests take this branch, to show why being unreachable must not count as death.
-	if v.omits(ag.RuleUnreachableIsNotDead) && !isReachable(replica) {
+	if v.testOmits(ag.RuleUnreachableIsNotDead) && !isReachable(replica) {
 		return "it does not respond"
 	}
 
@@ -98,8 +98,8 @@ type fence struct {
 	proof ag.Proof
 	// why describes the proof for people, or says why there is none.
 	why string
-	// remaining is the rest of the failover wait. It is 0 if there is a proof, or if waiting cannot give one.
-	remaining time.Duration
+	// remainingWait is the rest of the failover wait. It is 0 if there is a proof, or if waiting cannot give one.
+	remainingWait time.Duration
 }
 
 // formerHolder is a run whose grant of the Lease was revoked. Its methods look for proof that it cannot write.
@@ -115,7 +115,7 @@ type formerHolder struct {
 func (v *view) fencesOfOldHolders() []fence {
 	var fences []fence
 	for _, grant := range v.authority.UnfencedGrants {
-		former := formerHolder{view: v, grant: grant, sighting: v.sightingOf(grant.Epoch)}
+		former := formerHolder{view: v, grant: grant, sighting: v.revocationSighting(grant.Epoch)}
 		fences = append(fences, former.checkFence())
 	}
 
@@ -136,7 +136,7 @@ func (f formerHolder) checkFence() fence {
 		return fence{grant: f.grant, proof: f.grant.ProofOfEnd, why: "proven before"}
 	}
 
-	if f.view.omits(ag.RuleFullFailoverWait) {
+	if f.view.testOmits(ag.RuleFullFailoverWait) {
 		return fence{grant: f.grant, proof: ag.ProofTime, why: "not asked"}
 	}
 
@@ -145,7 +145,7 @@ func (f formerHolder) checkFence() fence {
 	}
 
 	// Only the failover wait is left. In the next three cases it proves nothing.
-	if f.view.abandonedFailoverWaits(f.grant) {
+	if f.view.isAbandonedFailoverStillWaiting(f.grant) {
 		return fence{grant: f.grant, why: "its FAILOVER still waits"}
 	}
 
@@ -172,7 +172,7 @@ func (f formerHolder) fenceByFailoverWait() fence {
 	// The new holder's instance manager knows how long ago it got the Lease. That spares a controller that has just
 	// started from waiting all over again.
 	successor := f.view.leaseHolder()
-	successorHasWaited := isCertainlyRun(successor, f.view.authority.Holder) &&
+	successorHasWaited := isCertainlyInRun(successor, f.view.authority.Holder) &&
 		successor.Manager.GrantedAgo >= failoverWait
 
 	if successorHasWaited && f.view.timeSince(lastConfirmation) >= failoverWait {
@@ -193,15 +193,16 @@ func (f formerHolder) fenceByFailoverWait() fence {
 	}
 
 	return fence{
-		grant:     f.grant,
-		why:       fmt.Sprintf("the full wait of %s is not over", humanize.Duration(failoverWait)),
-		remaining: remaining,
+		grant:         f.grant,
+		why:           fmt.Sprintf("the full wait of %s is not over", humanize.Duration(failoverWait)),
+		remainingWait: remaining,
 	}
 }
 
-// sightingOf returns when this process first saw that the holder of this epoch had lost the Lease. The waits for that
-// holder count from then. If this pass is the first to see it, the result is now, so no time counts as waited yet.
-func (v *view) sightingOf(epoch int64) ag.GrantSighting {
+// revocationSighting returns when this process first saw that the holder of this epoch had lost the
+// Lease. The waits for that holder count from then. If this pass is the first to see it, the result is
+// now, so no time counts as waited yet.
+func (v *view) revocationSighting(epoch int64) ag.GrantSighting {
 	for _, sighting := range v.watchSoFar.UnfencedGrants {
 		if sighting.Epoch == epoch {
 			return sighting
@@ -222,11 +223,11 @@ func (v *view) isProvenNeverPrimary(grant ag.Grant) bool {
 	}
 
 	target := v.snapshot.Find(grant.Run.Replica)
-	if !hasOtherRole(target) || target.Local.FailoverWaits || target.Local.Sequence != grant.SequenceBefore {
+	if !respondsAsNonPrimary(target) || target.Local.FailoverWaits || target.Local.Sequence != grant.SequenceBefore {
 		return false
 	}
 
-	wasTakenOffline := grant.TakenOffline && isCertainlyRun(target, grant.Run)
+	wasTakenOffline := grant.TakenOffline && isCertainlyInRun(target, grant.Run)
 
 	// The death must be recorded in the Lease, so that it happened before this snapshot. The sequence number was then
 	// read from the restarted server, when the FAILOVER could no longer change it.
@@ -241,7 +242,7 @@ func (f formerHolder) proofOfDemotion() string {
 	// FAILOVER, that statement is valid for longer.
 	expiry := f.view.timing.StatementTimeout
 	if f.grant.MayBePromoted {
-		expiry = f.view.statementExpiry()
+		expiry = f.view.failoverStatementExpiry()
 	}
 
 	if f.view.timeSince(f.sighting.Seen) < expiry {
@@ -251,7 +252,7 @@ func (f formerHolder) proofOfDemotion() string {
 	if f.grant.Run.IsEmpty() {
 		// The holder of a lost Lease is unknown, so every replica that it can be must report another role.
 		for _, spec := range f.view.policy.Replicas {
-			if spec.Mode == ag.ModeSynchronous && !hasOtherRole(f.view.snapshot.Find(spec.Name)) {
+			if spec.Mode == ag.ModeSynchronous && !respondsAsNonPrimary(f.view.snapshot.Find(spec.Name)) {
 				return ""
 			}
 		}
@@ -260,7 +261,7 @@ func (f formerHolder) proofOfDemotion() string {
 	}
 
 	replica := f.view.snapshot.Find(f.grant.Run.Replica)
-	if !isCertainlyRun(replica, f.grant.Run) || !hasOtherRole(replica) {
+	if !isCertainlyInRun(replica, f.grant.Run) || !respondsAsNonPrimary(replica) {
 		return ""
 	}
 
@@ -339,14 +340,14 @@ func (f formerHolder) whyWaitProvesNothing() string {
 	op := f.view.authority.Operation
 	isForced := op != nil && op.Kind == ag.OperationForced
 
-	if isForced && (op.RequestID != "" || f.view.omits(ag.RuleAutomaticForceNeedsSeals)) {
+	if isForced && (op.RequestID != "" || f.view.testOmits(ag.RuleAutomaticForceNeedsSeals)) {
 		return ""
 	}
 
 	// There is no old primary to stop if this holder never was primary, or holds the Lease again.
 	if !f.view.mayHaveBeenPrimary(f.grant) ||
 		f.grant.Run.IsSameRun(f.view.authority.Holder) ||
-		f.view.omits(ag.RuleSealBeforePromotion) {
+		f.view.testOmits(ag.RuleSealBeforePromotion) {
 		return ""
 	}
 
@@ -360,13 +361,13 @@ func (f formerHolder) whyWaitProvesNothing() string {
 		}
 	}
 
-	return f.view.failsafePartnersText(cmp.Or(f.grant.Run.Replica, "an unknown holder"), unsealed)
+	return f.view.whyFailsafeCanContinue(cmp.Or(f.grant.Run.Replica, "an unknown holder"), unsealed)
 }
 
-// failsafePartnersText returns a sentence that says with which replicas a holder of the Lease can keep writing through
-// the failsafe. possiblePartners names the replicas that may still confirm the holder. The result is "" if they are too
-// few, which means that the holder must stop.
-func (v *view) failsafePartnersText(holder string, possiblePartners []string) string {
+// whyFailsafeCanContinue returns a sentence that says with which replicas a holder of the Lease can keep writing
+// through the failsafe. possiblePartners names the replicas that may still confirm the holder. The result is "" if they
+// are too few, which means that the holder must stop.
+func (v *view) whyFailsafeCanContinue(holder string, possiblePartners []string) string {
 	// The holder needs one confirmation for each required secondary. If none is required, it needs all other
 	// synchronous replicas.
 	needed := int(v.authority.CommitRule.RequiredSecondaries)

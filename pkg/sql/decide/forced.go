@@ -23,8 +23,8 @@ func (v *view) whyCannotForce(target *ag.Replica) refusal {
 		return newRefusal("R12", "it is %s", modeText(target.Mode))
 	case !isReachable(target):
 		return newRefusal("R12", "%s", unreachableText(target))
-	case !v.isThisReplica(target):
-		return v.whyNotThisReplica(target)
+	case !v.isExpectedServer(target):
+		return v.whyNotExpectedServer(target)
 	case target.Fenced:
 		return newRefusal("R12", "it is fenced")
 	case runOf(target).IsEmpty():
@@ -59,15 +59,15 @@ func isInGroup(replica *ag.Replica, database string) bool {
 	return false
 }
 
-// startForced begins a forced failover by granting the Lease to the target. There is no election, because a person or
-// the allowDataLoss policy has accepted the data loss. The promotion follows in a later pass, when the old primary is
-// fenced. request is nil if the policy has decided.
-func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *ag.Request) verdict {
+// startForcedFailover begins a forced failover by granting the Lease to the target. There is no election, because a
+// person or the allowDataLoss policy has accepted the data loss. The promotion follows in a later pass, when the old
+// primary is fenced. request is nil if the policy has decided.
+func (v *view) startForcedFailover(d *draft, target *ag.Replica, cause string, request *ag.Request) verdict {
 	const targetSealSuffices = true // Only the target's instance manager must stop confirming the old primary.
 
 	grant := grantOptions{to: target}
 	if v.proofOfDeath(v.authority.Holder) != "" {
-		grant.previousEndedBy = ag.ProofDeath
+		grant.proofAgainstHolder = ag.ProofDeath
 	}
 
 	timeLimit := v.timing.FailoverWait() + recoverySlackSeconds*second
@@ -95,9 +95,10 @@ func (v *view) startForced(d *draft, target *ag.Replica, cause string, request *
 	return claimPass
 }
 
-// finishForced starts a forced failover again, after it was interrupted and its target has now won an election. A plain
-// FAILOVER would lose the same commits, but would neither suspend the other copies nor record the loss.
-func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) verdict {
+// restartInterruptedForce starts a forced failover again, after it was interrupted and its target has now
+// won an election. A plain FAILOVER would lose the same commits, but would neither suspend the other
+// copies nor record the loss.
+func (v *view) restartInterruptedForce(d *draft, target *ag.Replica, request *ag.Request) verdict {
 	cause := "the forced failover to " + target.Name + " was interrupted"
 
 	// A person's request that gets here has asked for a failover without data loss, so it is refused.
@@ -113,7 +114,7 @@ func (v *view) finishForced(d *draft, target *ag.Replica, request *ag.Request) v
 		return claimPass
 	}
 
-	return v.startForced(d, target, cause, nil /* no request */)
+	return v.startForcedFailover(d, target, cause, nil /* no request */)
 }
 
 // continueForcedFencing takes the next step in the fencing phase of a forced failover. It promotes the target once no
@@ -124,9 +125,9 @@ func (v *view) continueForcedFencing(d *draft, op *ag.Operation) verdict {
 
 	target := v.snapshot.Find(op.Target)
 	// The target cannot be forced now, or has restarted since it got the Lease. Wait for it until the deadline.
-	if refused := v.whyCannotForce(target); refused.applies() || !isCertainlyRun(target, v.authority.Holder) {
+	if refused := v.whyCannotForce(target); refused.applies() || !isCertainlyInRun(target, v.authority.Holder) {
 		if v.isOverdue(op) {
-			return v.cancelForced(d, op, target, cmp.Or(refused.why, "the target restarted"))
+			return v.cancelForcedFailover(d, op, target, cmp.Or(refused.why, "the target restarted"))
 		}
 
 		d.reportFinding(op.Target, ag.SymptomNone, "%s", cmp.Or(refused.why, "it restarted"))
@@ -136,7 +137,7 @@ func (v *view) continueForcedFencing(d *draft, op *ag.Operation) verdict {
 	}
 
 	// Each of the following steps returns true if it has acted or must wait, which ends this pass.
-	if v.recordEarlyForce(d, op, target) {
+	if v.recordManualForceBeforeFence(d, op, target) {
 		return claimPass
 	}
 
@@ -152,10 +153,10 @@ func (v *view) continueForcedFencing(d *draft, op *ag.Operation) verdict {
 	return v.sendPromotion(d, op, target, targetSealSuffices, fences)
 }
 
-// forceByPolicy starts a forced failover if the allowDataLoss policy calls for one, and reports whether it did. This is
-// the only way in which the operator accepts data loss by itself. The group must have been unable to commit for the
-// whole grace period (forceFailoverGracePeriodSeconds).
-func (v *view) forceByPolicy(d *draft) bool {
+// forceIfPolicyAllows starts a forced failover if the allowDataLoss policy calls for one, and reports whether it did.
+// This is the only way in which the operator accepts data loss by itself. The group must have been unable to commit for
+// the whole grace period (forceFailoverGracePeriodSeconds).
+func (v *view) forceIfPolicyAllows(d *draft) bool {
 	if !v.policy.AllowDataLoss || v.previousMemory.BlockedSince.IsZero() {
 		return false
 	}
@@ -198,7 +199,7 @@ func (v *view) forceByPolicy(d *draft) bool {
 	cause := "allowDataLoss: no replica could be promoted without data loss for " +
 		humanize.Duration(v.policy.ForceAfter)
 
-	v.startForced(d, target, cause, nil /* no request */)
+	v.startForcedFailover(d, target, cause, nil /* no request */)
 
 	return true
 }
@@ -324,7 +325,7 @@ func laterOf(a, b time.Time) time.Time {
 // nor those managers, it cannot tell them to stop (R22).
 func (v *view) whyHolderMayStillWrite() string {
 	holder := v.authority.Holder
-	if holder.IsEmpty() || v.holderState() != holderUnreachable || v.omits(ag.RuleAutomaticForceNeedsSeals) {
+	if holder.IsEmpty() || v.holderState() != holderUnreachable || v.testOmits(ag.RuleAutomaticForceNeedsSeals) {
 		return ""
 	}
 
@@ -336,7 +337,7 @@ func (v *view) whyHolderMayStillWrite() string {
 		}
 	}
 
-	return v.failsafePartnersText(holder.Replica, unreachable)
+	return v.whyFailsafeCanContinue(holder.Replica, unreachable)
 }
 
 // losesLess reports whether forcing the replica probably loses fewer commits than forcing the other replica. The first

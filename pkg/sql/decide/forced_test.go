@@ -86,7 +86,7 @@ func TestTheGracePeriodCountsFromTheLastWordOfThePeers(t *testing.T) {
 			}
 
 			v := newView(in)
-			if got := v.forceByPolicy(newDraft(v)); got != tt.want {
+			if got := v.forceIfPolicyAllows(newDraft(v)); got != tt.want {
 				t.Errorf("somebody is forced: %v, want %v", got, tt.want)
 			}
 		})
@@ -103,7 +103,7 @@ func TestThePolicyForcesOneThatFollowedTheLastPrimary(t *testing.T) {
 
 	v := newView(in)
 	d := newDraft(v)
-	if !v.forceByPolicy(d) {
+	if !v.forceIfPolicyAllows(d) {
 		t.Fatalf("nobody is forced: %+v", d.result.Blocks)
 	}
 

@@ -11,11 +11,11 @@ import (
 // grantOptions says to which replica grantLease passes the Lease, and what is known about the present holder.
 type grantOptions struct {
 	to *ag.Replica
-	// previousEndedBy is the proof that the present holder cannot write, or ProofNone.
-	previousEndedBy ag.Proof
-	// planned is set if the present holder gives up the Lease in an orderly way, as in a switchover. No replica
+	// proofAgainstHolder is the proof that the present holder cannot write, or ProofNone.
+	proofAgainstHolder ag.Proof
+	// isOrderly is set if the present holder gives up the Lease in an orderly way, as in a switchover. No replica
 	// becomes stale then.
-	planned bool
+	isOrderly bool
 	// forMissedRenewals is set if the holder loses the Lease because it has stopped renewing it. The swap must then
 	// fail if a renewal comes in between.
 	forMissedRenewals bool
@@ -36,14 +36,14 @@ func (v *view) grantLease(options grantOptions) ag.Authority {
 
 	// Two kinds of holder need no fencing: one that a switchover has taken offline, and one that SQL Server has refused
 	// to promote.
-	wasDemotedAsPlanned := options.previousEndedBy == ag.ProofDemoted && options.planned
-	neverWasPrimary := options.previousEndedBy == ag.ProofRefused
+	wasDemotedAsPlanned := options.proofAgainstHolder == ag.ProofDemoted && options.isOrderly
+	neverWasPrimary := options.proofAgainstHolder == ag.ProofRefused
 
 	if !v.authority.Holder.IsEmpty() && !wasDemotedAsPlanned && !neverWasPrimary {
 		v.recordRevokedGrant(&next, options)
 	}
 
-	if !options.planned {
+	if !options.isOrderly {
 		for _, name := range v.possiblePrimaries() {
 			if name != options.to.Name {
 				next.StaleReplicas = withName(next.StaleReplicas, name)
@@ -68,7 +68,7 @@ func (v *view) recordRevokedGrant(next *ag.Authority, options grantOptions) {
 		Run:           holder,
 		RevokedAt:     v.now,
 		MayBePromoted: v.wasFailoverSentToHolder(),
-		ProofOfEnd:    options.previousEndedBy,
+		ProofOfEnd:    options.proofAgainstHolder,
 	}
 
 	// With the stamp of the holder's last renewal, the failover wait can count from that renewal instead of from now.
@@ -76,7 +76,7 @@ func (v *view) recordRevokedGrant(next *ag.Authority, options grantOptions) {
 		revoked.RenewalStamp = v.authority.RenewalStamp
 	}
 
-	if v.omits(ag.RuleFullFailoverWait) {
+	if v.testOmits(ag.RuleFullFailoverWait) {
 		revoked.ProofOfEnd = ag.ProofTime
 	}
 
@@ -87,7 +87,7 @@ func (v *view) recordRevokedGrant(next *ag.Authority, options grantOptions) {
 				Epoch:          v.authority.Epoch,
 				Run:            holder,
 				SequenceBefore: v.recordedSequence(holder.Replica),
-				Ended:          options.previousEndedBy == ag.ProofDeath,
+				Ended:          options.proofAgainstHolder == ag.ProofDeath,
 			})
 	}
 
@@ -108,7 +108,7 @@ func (v *view) weakerCommitRule(target *ag.Replica) ag.CommitRule {
 	}
 	changed := false
 
-	if target.Local.RequiredToCommit < rule.RequiredSecondaries && !v.omits(ag.RuleGrantTakesLowerK) {
+	if target.Local.RequiredToCommit < rule.RequiredSecondaries && !v.testOmits(ag.RuleGrantTakesLowerK) {
 		rule.RequiredSecondaries = target.Local.RequiredToCommit
 		changed = true
 	}
@@ -167,7 +167,7 @@ func (v *view) sealsNeeded(targetSealSuffices bool) int {
 	requiredSecondaries := int(v.authority.CommitRule.RequiredSecondaries)
 
 	// With no required secondary, the old primary needs the confirmation of all others, so one seal stops it.
-	if targetSealSuffices || requiredSecondaries <= 0 || v.omits(ag.RuleSealBeforePromotion) {
+	if targetSealSuffices || requiredSecondaries <= 0 || v.testOmits(ag.RuleSealBeforePromotion) {
 		return 1
 	}
 
@@ -178,7 +178,7 @@ func (v *view) sealsNeeded(targetSealSuffices bool) int {
 // manager no longer confirms a primary of an earlier epoch (R22). The target's own manager must always be sealed.
 // Unless targetSealSuffices is set, enough managers of synchronous replicas must be too.
 func (v *view) whySealsAreMissing(target *ag.Replica, epoch int64, targetSealSuffices bool) string {
-	if v.omits(ag.RuleSealBeforePromotion) {
+	if v.testOmits(ag.RuleSealBeforePromotion) {
 		return ""
 	}
 

@@ -23,7 +23,7 @@ func ruleHandover(v *view, d *draft) verdict {
 	target := v.switchoverTarget()
 	if target == "" {
 		d.reportFinding(primary.Name, ag.SymptomNone, "%s and no replica can take over without data loss now: %s",
-			why, v.readinessText(primary.Name))
+			why, v.whySecondariesAreNotReady(primary.Name))
 		d.checkAgainSoon("a replica that can take over")
 
 		return tryNextRule

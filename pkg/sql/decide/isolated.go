@@ -23,9 +23,9 @@ const (
 	isolationPause = 10 * time.Minute
 )
 
-// ruleIsolated replaces a primary that cannot commit because the network cuts it off from most replicas, while those
-// still reach each other. After a grace period, it starts a failover in which the primary is no candidate.
-func ruleIsolated(v *view, d *draft) verdict {
+// ruleIsolatedPrimary replaces a primary that cannot commit because the network cuts it off from most replicas, while
+// those still reach each other. After a grace period, it starts a failover in which the primary is no candidate.
+func ruleIsolatedPrimary(v *view, d *draft) verdict {
 	primary := v.leaseHolder()
 
 	mayFailOver := v.policy.IsClusterTypeExternal && v.policy.AutoFailover
@@ -35,7 +35,7 @@ func ruleIsolated(v *view, d *draft) verdict {
 
 	elected := v.holdElection(electionOptions{assumeLost: []string{primary.Name}})
 
-	gracePeriod, haveMajority := v.successorsReachMajority(primary, elected.counted)
+	gracePeriod, haveMajority := v.successorsReachMajority(primary, elected.countedReplicas)
 	if !haveMajority {
 		return tryNextRule
 	}
@@ -54,7 +54,7 @@ func ruleIsolated(v *view, d *draft) verdict {
 		timeBetween(lastFailover, v.now) < isolationPause {
 		pauseEnds := humanize.RFC3339(lastFailover.Add(isolationPause))
 
-		return v.explainNoFailover(d, primary,
+		return v.reportIsolatedPrimaryStays(d, primary,
 			"before "+pauseEnds+", ten minutes after the last failover for this reason")
 	}
 
@@ -86,7 +86,7 @@ func (v *view) replaceIsolatedPrimary(d *draft, primary *ag.Replica, elected ele
 			v.policy.MaxSwitchoverDelay, nil /* no request */)
 	}
 
-	return v.explainNoFailover(d, primary, "because no other replica is proven to have every commit")
+	return v.reportIsolatedPrimaryStays(d, primary, "because no other replica is proven to have every commit")
 }
 
 // secondaryEqualToPrimary returns a secondary that has every commit of the primary and may take over automatically, or
@@ -108,8 +108,8 @@ func (v *view) secondaryEqualToPrimary(primary *ag.Replica) *ag.Replica {
 	return nil
 }
 
-// explainNoFailover adds a block that tells people why an isolated primary is not replaced.
-func (v *view) explainNoFailover(d *draft, primary *ag.Replica, why string) verdict {
+// reportIsolatedPrimaryStays adds a block that tells people why an isolated primary is not replaced.
+func (v *view) reportIsolatedPrimaryStays(d *draft, primary *ag.Replica, why string) verdict {
 	d.addBlock(ag.ReasonCommitsWait, noSafetyRule, primary.Name,
 		commitsBlockedPrefix+"it is cut off from its secondaries, and %s %s. %s",
 		advice.NotReplaced, why, checkNetworkAdvice(v.policy))
@@ -176,7 +176,7 @@ func (v *view) successorsReachMajority(primary *ag.Replica, successors []string)
 		votes := 1 // The successor votes for itself.
 		for _, voter := range voters {
 			if voter.Name != primary.Name &&
-				hasOtherRole(voter) &&
+				respondsAsNonPrimary(voter) &&
 				slices.Contains(manager.ReachablePeers, voter.Name) {
 				votes++
 			}

@@ -10,7 +10,7 @@ func ruleLabels(v *view, d *draft) {
 	lacksLabel := primary != nil && primary.Pod.Exists && primary.Pod.RoleLabel != ag.RolePrimary
 
 	// Only tests take this branch, to show what the wrong order causes.
-	if v.omits(ag.RuleRemoveOldLabelFirst) && lacksLabel {
+	if v.testOmits(ag.RuleRemoveOldLabelFirst) && lacksLabel {
 		d.setLabel(primaryName, ag.RolePrimary)
 	}
 
@@ -50,7 +50,7 @@ func (v *view) primaryToLabel() string {
 
 	// A primary that has the label keeps it while a database is down, because clients of the other databases need it.
 	hasLabel := primary.Pod.RoleLabel == ag.RolePrimary
-	if !v.isServing(primary) && !hasLabel && !v.omits(ag.RuleLabelOnlyWhenOnline) {
+	if !v.isServing(primary) && !hasLabel && !v.testOmits(ag.RuleLabelOnlyWhenOnline) {
 		return ""
 	}
 
@@ -61,7 +61,7 @@ func (v *view) primaryToLabel() string {
 // as one, and any other responding replica gets no label. An unreachable replica keeps its label, unless that is the
 // primary's label and it has lost the Lease.
 func (v *view) labelNonPrimary(d *draft, replica *ag.Replica) {
-	mayBeHolder := mayBeRun(replica, v.authority.Holder)
+	mayBeHolder := mayStillBeInRun(replica, v.authority.Holder)
 	isBeingRemoved := v.policy.IsBeingRemoved(replica.Name) && !mayBeHolder
 
 	// The first matching case wins. RoleUnknown means no label, which takes the pod out of the Services that select by

@@ -166,7 +166,7 @@ func (v *view) reportedLoss(replica string) (maxLoss time.Duration, whyUnknown s
 	switch {
 	case report == nil:
 		return 0, "the last primary has not reported it"
-	case v.mayHaveWriterAfter(report):
+	case v.mayHavePromotionAfter(report):
 		return 0, "another promotion has followed the last report of " + report.Replica
 	case v.authority.NoWriteLease:
 		return 0, "the group has no write lease"
@@ -177,7 +177,7 @@ func (v *view) reportedLoss(replica string) (maxLoss time.Duration, whyUnknown s
 		return 0, report.Replica + " has not reported it"
 	}
 
-	if why := v.whyReportMayBeOutdated(report); why != "" && !v.omits(ag.RuleLagReportMustBeNewest) {
+	if why := v.whyReportMayBeOutdated(report); why != "" && !v.testOmits(ag.RuleLagReportMustBeNewest) {
 		return 0, why
 	}
 
@@ -192,7 +192,7 @@ func (v *view) newestReport() *ag.LagReport {
 		manager := &v.snapshot.Replicas[i].Manager
 		if manager.Reach == ag.ReachOK &&
 			manager.Lag.Report.IsNewerThan(newest) &&
-			!v.omits(ag.RuleLagReportsFromPeers) {
+			!v.testOmits(ag.RuleLagReportsFromPeers) {
 			newest = manager.Lag.Report
 		}
 	}
@@ -200,9 +200,9 @@ func (v *view) newestReport() *ag.LagReport {
 	return newest
 }
 
-// mayHaveWriterAfter reports whether any replica may have been promoted after the primary sent this lag report. The
+// mayHavePromotionAfter reports whether any replica may have been promoted after the primary sent this lag report. The
 // report then says nothing about the newest commits. A grant of the Lease that led to no promotion does not count.
-func (v *view) mayHaveWriterAfter(report *ag.LagReport) bool {
+func (v *view) mayHavePromotionAfter(report *ag.LagReport) bool {
 	record := v.authority
 
 	isFromLastPrimary := report.Replica == record.LastPrimary && report.Epoch <= record.Epoch
@@ -262,7 +262,7 @@ func (v *view) whyReportMayBeOutdated(report *ag.LagReport) string {
 	recordedInDoubt := slices.DeleteFunc(slices.Clone(inDoubt), isUnrecorded)
 
 	tooFewByReport := len(report.Peers)-ruledOut < report.ConfirmationsNeeded
-	if tooFewByReport && v.failsafePartnersText(report.Replica, recordedInDoubt) == "" {
+	if tooFewByReport && v.whyFailsafeCanContinue(report.Replica, recordedInDoubt) == "" {
 		return ""
 	}
 

@@ -62,17 +62,17 @@ func (v *view) isLeftOut(replica *ag.Replica, others []*ag.Replica) bool {
 	})
 }
 
-// leftOutAt returns the names of the replicas without which the primary has continued to commit. The Lease stores this
-// list together with the given sequence numbers, and the two must match.
+// leftOutReplicas returns the names of the replicas without which the primary has continued to commit. The Lease stores
+// this list together with the given sequence numbers, and the two must match.
 //
 // So a replica is checked again only if it responds with exactly its listed number. For any other replica, the answer
 // stored in the Lease is kept.
-func (v *view) leftOutAt(sequences []ag.ReplicaSequence) []string {
+func (v *view) leftOutReplicas(sequences []ag.ReplicaSequence) []string {
 	var names []string
 
 	for _, recorded := range sequences {
 		replica := v.snapshot.Find(recorded.Replica)
-		responds := isReachable(replica) && v.isThisReplica(replica)
+		responds := isReachable(replica) && v.isExpectedServer(replica)
 
 		leftOut := v.wasLeftOut(recorded.Replica)
 		if responds && replica.Local.Sequence == recorded.Sequence && len(replica.Local.Databases) > 0 {
@@ -92,7 +92,7 @@ func (v *view) leftOutAt(sequences []ag.ReplicaSequence) []string {
 func (v *view) noteLeftOut(next *ag.Authority) {
 	next.Notes = next.Notes.Clone()
 	if next.Notes != nil {
-		next.Notes.LeftOut = v.leftOutAt(next.Sequences)
+		next.Notes.LeftOut = v.leftOutReplicas(next.Sequences)
 	}
 }
 
@@ -101,7 +101,7 @@ func (v *view) noteLeftOut(next *ag.Authority) {
 func (v *view) wasLeftOut(name string) bool {
 	return v.authority.Notes != nil &&
 		slices.Contains(v.authority.Notes.LeftOut, name) &&
-		!v.omits(ag.RuleLeftOutIsIncomplete)
+		!v.testOmits(ag.RuleLeftOutIsIncomplete)
 }
 
 // positionsAreIncomparable reports whether the transaction logs of two replicas cannot be compared. That is so if a

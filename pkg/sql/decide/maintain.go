@@ -19,14 +19,14 @@ type leaseUpdate struct {
 // for that write.
 func (u *leaseUpdate) addChange(description string) { u.changes = append(u.changes, description) }
 
-// ruleRecord keeps the Lease record up to date while a primary writes and no operation runs. A later failover needs to
-// know which replica was the primary, which replicas have caught up, and which volumes they are on. The Lease is
-// written only if something has changed.
-func ruleRecord(v *view, d *draft) {
+// ruleUpdateLeaseRecord keeps the Lease record up to date while a primary writes and no operation runs. A later
+// failover needs to know which replica was the primary, which replicas have caught up, and which volumes they are on.
+// The Lease is written only if something has changed.
+func ruleUpdateLeaseRecord(v *view, d *draft) {
 	primary := v.confirmedPrimary()
 
 	// A pass writes the Lease at most once, and an earlier rule may have done so.
-	mayWriteLease := v.authority.Exists && v.authority.Operation == nil && !d.swapped
+	mayWriteLease := v.authority.Exists && v.authority.Operation == nil && !d.writesLease
 	if primary == nil || !mayWriteLease {
 		return
 	}
@@ -113,7 +113,7 @@ func (v *view) updateRecordedMembers(update *leaseUpdate, primary *ag.Replica) {
 		}
 
 		// Record the present number even if it is lower, as it is after the replica has discarded a configuration.
-		next.Sequences = lowerRecordedSequence(next.Sequences, replica)
+		next.Sequences = withCurrentSequence(next.Sequences, replica)
 
 		volume := replica.Pod.PVCUID
 		for j := range next.CommitRule.Members {
@@ -153,7 +153,7 @@ func (v *view) updateRecordedOldHolders(update *leaseUpdate, primary *ag.Replica
 // may hold commits lost by a forced failover, the replicas that are not synchronized, and log positions for backups.
 func (v *view) updateRecordedNotes(update *leaseUpdate, primary *ag.Replica) {
 	recorded := v.authority.Notes
-	current := v.notesUnderPrimary(primary)
+	current := v.notesWithoutFollowers(primary)
 
 	// The first three cases store the same notes, and differ only in how they describe the change.
 	switch {
@@ -170,9 +170,9 @@ func (v *view) updateRecordedNotes(update *leaseUpdate, primary *ag.Replica) {
 
 	// Every write of the Lease refreshes the other two parts of the notes. So the last two cases only have to cause a
 	// write.
-	case len(update.changes) == 0 && !slices.Equal(v.leftOutAt(update.next.Sequences), recorded.LeftOut):
+	case len(update.changes) == 0 && !slices.Equal(v.leftOutReplicas(update.next.Sequences), recorded.LeftOut):
 		update.addChange("which replicas are synchronized")
-	case v.positionsExpired():
+	case v.successionNeedsTrimming():
 		update.addChange("log positions that backups no longer need")
 	}
 }
@@ -245,14 +245,14 @@ func (v *view) rememberBlocks(d *draft, isWritable bool) {
 	}
 
 	// The block of the crash loop delay is the exception: it never stays from an earlier pass.
-	memory.Blocks = slices.DeleteFunc(memory.Blocks, delaysElection)
-	delayIndex := slices.IndexFunc(blocks, delaysElection)
+	memory.Blocks = slices.DeleteFunc(memory.Blocks, isCrashLoopDelay)
+	delayIndex := slices.IndexFunc(blocks, isCrashLoopDelay)
 
 	switch {
 	case delayIndex >= 0:
 		memory.BlockedSince = time.Time{} // The grace period before a forced failover begins after the delay.
 
-		if wasDelayed := slices.ContainsFunc(v.previousMemory.Blocks, delaysElection); !wasDelayed {
+		if wasDelayed := slices.ContainsFunc(v.previousMemory.Blocks, isCrashLoopDelay); !wasDelayed {
 			delay := blocks[delayIndex]
 			d.addEvent(ag.EventWarning, ag.ReasonCrashLoopDelay, "%s: %s", delay.Replica, delay.Message)
 		}

@@ -19,10 +19,10 @@ import (
 // Below, promoted is that replica, and entry is its ag.ManualPromotion in the Lease record.
 // entry.SequenceBefore is the last sequence number at which the replica is known to have been synchronized, or 0.
 
-// isOfAnotherPromotion reports whether the replica has a higher sequence number than the primary, while no role change
-// is in progress. A secondary gets its number from the primary, so a higher one shows that another replica was
-// promoted.
-func (v *view) isOfAnotherPromotion(replica *ag.Replica) bool {
+// hasHigherSequenceThanPrimary reports whether the replica has a higher sequence number than the primary,
+// while no role change is in progress. A secondary gets its number from the primary, so a higher one
+// shows that another replica was promoted.
+func (v *view) hasHigherSequenceThanPrimary(replica *ag.Replica) bool {
 	primary := v.confirmedPrimary()
 	if primary == nil || v.authority.Operation != nil || !v.policy.IsClusterTypeExternal {
 		return false
@@ -41,7 +41,7 @@ func (v *view) hasUnrecordedPromotion(replica *ag.Replica) bool {
 
 	// The replica's data must be trusted. And it must not be a former holder of the Lease, whose role and number may
 	// come from a promotion by the operator.
-	if !v.respondsOnOwnVolume(replica) || v.isUnfenced(replica.Name) {
+	if !v.respondsOnOwnVolume(replica) || v.hasUnfencedGrant(replica.Name) {
 		return false
 	}
 
@@ -199,11 +199,11 @@ func (v *view) recordManualPromotion(d *draft, promoted *ag.Replica, why string)
 	switch {
 	case v.isMarkedSynchronized(promoted):
 		// The primary still marks the replica as synchronized, so the replica is not stale either.
-		entry = manualPromotionAfter(promoted, v.confirmedPrimary().Local.Sequence)
+		entry = newManualPromotion(promoted, v.confirmedPrimary().Local.Sequence)
 		next.StaleReplicas = withoutName(next.StaleReplicas, promoted.Name)
 	case slices.Contains(v.authority.StaleReplicas, promoted.Name):
 		// A stale replica is not known to have been synchronized at any number, which 0 stands for.
-		entry = manualPromotionAfter(promoted, 0)
+		entry = newManualPromotion(promoted, 0)
 	default:
 		entry = v.manualPromotionOf(promoted)
 	}
@@ -219,7 +219,7 @@ func (v *view) recordManualPromotion(d *draft, promoted *ag.Replica, why string)
 // SequenceBefore is the last sequence number at which the replica is known to have been synchronized, or 0 if there is
 // none.
 func (v *view) manualPromotionOf(promoted *ag.Replica) ag.ManualPromotion {
-	entry := manualPromotionAfter(promoted, v.recordedSequence(promoted.Name))
+	entry := newManualPromotion(promoted, v.recordedSequence(promoted.Name))
 
 	// If the primary had already committed without this replica, the recorded number does not prove it synchronized. It
 	// is cleared only here, because the call above needs it to put the promotions in order.
@@ -230,14 +230,14 @@ func (v *view) manualPromotionOf(promoted *ag.Replica) ag.ManualPromotion {
 	return entry
 }
 
-// manualPromotionAfter returns the Lease entry for a replica that a person has promoted with T-SQL. sequenceBefore is
+// newManualPromotion returns the Lease entry for a replica that a person has promoted with T-SQL. sequenceBefore is
 // the replica's sequence number from before that.
 //
 // If the present number does not show the promotion, the entry says that the order is unknown: the numbers cannot tell
 // which of two primaries is the later one.
-func manualPromotionAfter(promoted *ag.Replica, sequenceBefore int64) ag.ManualPromotion {
+func newManualPromotion(promoted *ag.Replica, sequenceBefore int64) ag.ManualPromotion {
 	entry := ag.ManualPromotion{Replica: promoted.Name, SequenceBefore: sequenceBefore}
-	entry.OrderIsUnknown = !wasPromotedSince(promoted, entry)
+	entry.OrderIsUnknown = !sequenceShowsPromotion(promoted, entry)
 
 	return entry
 }
@@ -306,11 +306,11 @@ func (v *view) showsEndedManualPromotion(replica *ag.Replica) bool {
 		return false
 	}
 
-	if !v.isOfAnotherPromotion(replica) || v.recordedSequence(replica.Name) <= 0 {
+	if !v.hasHigherSequenceThanPrimary(replica) || v.recordedSequence(replica.Name) <= 0 {
 		return false
 	}
 
-	return v.hasUnrecordedPromotion(replica) && !v.sequenceIsExplained(replica)
+	return v.hasUnrecordedPromotion(replica) && !v.sequenceFitsAbandonedPromotion(replica)
 }
 
 // noOtherWasPromoted reports whether a manual promotion can only have happened on one of the suspects. Every other
@@ -322,7 +322,7 @@ func (v *view) noOtherWasPromoted(suspects []*ag.Replica) bool {
 			continue
 		}
 
-		if !v.respondsOnOwnVolume(replica) || v.isOfAnotherPromotion(replica) {
+		if !v.respondsOnOwnVolume(replica) || v.hasHigherSequenceThanPrimary(replica) {
 			return false
 		}
 	}
@@ -339,19 +339,21 @@ const manualFailoverGracePeriod = 3 * second
 // role without restarting. A person's FAILOVER on another replica may be the cause, and needs a moment to show. Zero or
 // less means no wait.
 func (v *view) remainingWaitForManualFailover(state primaryState, roleLostAt time.Time) time.Duration {
-	if state != holderNotPrimary || !v.policy.IsClusterTypeExternal || !mayBeRun(v.leaseHolder(), v.authority.Holder) {
+	if state != holderNotPrimary ||
+		!v.policy.IsClusterTypeExternal ||
+		!mayStillBeInRun(v.leaseHolder(), v.authority.Holder) {
 		return 0
 	}
 
 	return manualFailoverGracePeriod - timeBetween(roleLostAt, v.now)
 }
 
-// settleManualPromotion handles a replica that a person has promoted with T-SQL and that has lost the role again, while
-// the holder of the Lease is still PRIMARY. That replica may have commits that the holder lacks.
+// handleEndedManualPromotion handles a replica that a person has promoted with T-SQL and that has lost the role again,
+// while the holder of the Lease is still PRIMARY. That replica may have commits that the holder lacks.
 //
 // The promotion is recorded first. In a later pass the holder is taken offline, so that those commits are kept. If that
 // is not safe, people are told why.
-func (v *view) settleManualPromotion(d *draft) verdict {
+func (v *view) handleEndedManualPromotion(d *draft) verdict {
 	if v.authority.Operation != nil || v.holderState() != holderWriting {
 		return tryNextRule
 	}
@@ -368,7 +370,7 @@ func (v *view) settleManualPromotion(d *draft) verdict {
 
 	for _, entry := range v.authority.ManualPromotions {
 		promoted := v.snapshot.Find(entry.Replica)
-		if !hasOtherRole(promoted) || !v.mayBeAheadOfHolder(promoted) {
+		if !respondsAsNonPrimary(promoted) || !v.mayBeAheadOfHolder(promoted) {
 			continue
 		}
 
@@ -382,7 +384,7 @@ func (v *view) settleManualPromotion(d *draft) verdict {
 
 		// A person must choose if the sequence numbers cannot settle it, or if the holder has no secondary to commit
 		// with.
-		if v.isContested(promoted) || v.noSecondaryIsConnected(v.leaseHolder()) {
+		if v.mayHaveHiddenCommits(promoted) || v.noSecondaryIsConnected(v.leaseHolder()) {
 			d.addBlock(ag.ReasonTwoPrimaries, "R12", promoted.Name,
 				"it was promoted manually, and following %s would discard commits that it may have "+
 					"acknowledged (%s): %s",
@@ -396,7 +398,7 @@ func (v *view) settleManualPromotion(d *draft) verdict {
 // mayBeAheadOfHolder reports whether a manually promoted replica may have commits that the holder of the Lease lacks.
 // That is so if its sequence number is higher, or if the numbers cannot tell which of the two was promoted later.
 func (v *view) mayBeAheadOfHolder(promoted *ag.Replica) bool {
-	return v.isOfAnotherPromotion(promoted) || v.isContested(promoted)
+	return v.hasHigherSequenceThanPrimary(promoted) || v.mayHaveHiddenCommits(promoted)
 }
 
 // chooseHistoryAdvice tells a person how to choose between two replicas that may each have commits which the other
@@ -432,17 +434,17 @@ func (v *view) refuseUntilChosen(firstName, secondName, format string, args ...a
 	}
 }
 
-// isContested reports whether a manually promoted replica may have commits of its own, although its sequence number
-// does not show that. It applies while the replica is neither PRIMARY nor SECONDARY.
+// mayHaveHiddenCommits reports whether a manually promoted replica may have commits of its own, although its sequence
+// number does not show that. It applies while the replica is neither PRIMARY nor SECONDARY.
 //
 // Such a replica must not be repaired. As a secondary it would roll back those commits without any error (FG 4.8).
-func (v *view) isContested(replica *ag.Replica) bool {
+func (v *view) mayHaveHiddenCommits(replica *ag.Replica) bool {
 	entry, isRecorded := v.recordedManualPromotion(replica.Name)
 	if !isRecorded || !entry.OrderIsUnknown {
 		return false
 	}
 
-	return hasOtherRole(replica) && replica.Local.Role != ag.RoleSecondary
+	return respondsAsNonPrimary(replica) && replica.Local.Role != ag.RoleSecondary
 }
 
 // yieldToManualPrimary decides whether the holder of the Lease gives way to a replica that a person has promoted with
@@ -467,7 +469,7 @@ func (v *view) yieldToManualPrimary(d *draft, promoted *ag.Replica) verdict {
 	// The holder may have committed alone if its configuration has changed since the promoted replica was last
 	// synchronized.
 	holderHasContinued := holder.Local.Sequence > entry.SequenceBefore &&
-		!v.acknowledgedNothingWithout(promoted, holder.Name, entry)
+		!v.isProvenToHaveAllCommitsOf(promoted, holder.Name, entry)
 	if holderHasContinued {
 		d.addBlock(ag.ReasonTwoPrimaries, "R12", promoted.Name,
 			"it was promoted manually, and %s: it is taken offline, and what it has acknowledged is on it alone", why)
@@ -508,7 +510,7 @@ func (v *view) whyHolderDoesNotYield(promoted *ag.Replica, entry ag.ManualPromot
 
 	holder := v.leaseHolder()
 	// Either check proves that the promoted replica has every commit of the holder.
-	if !keptConfigurationSince(holder, entry) && !v.acknowledgedNothingWithout(promoted, holder.Name, entry) {
+	if !keptConfigurationSince(holder, entry) && !v.isProvenToHaveAllCommitsOf(promoted, holder.Name, entry) {
 		return fmt.Sprintf("%s has continued without it (sequence number %d, that of %s was %d)",
 			holder.Name, holder.Local.Sequence, promoted.Name, entry.SequenceBefore)
 	}
@@ -560,7 +562,7 @@ func (v *view) isPrimaryDisputed() bool {
 func (v *view) whyPrimaryIsDisputed() refusal {
 	for _, entry := range v.authority.ManualPromotions {
 		promoted := v.snapshot.Find(entry.Replica)
-		if target := v.targetPromotedBefore(promoted, entry); target != "" {
+		if target := v.earlierTargetThatMayBeAhead(promoted, entry); target != "" {
 			return v.refuseUntilChosen(entry.Replica, target,
 				"%s was promoted manually while %s was being promoted, which may have acknowledged "+
 					"commits that it lacks",
@@ -611,7 +613,7 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 	}
 
 	// Second proof: the last primary had too few other secondaries to commit without the replica.
-	if v.acknowledgedNothingWithout(promoted, lastName, entry) {
+	if v.isProvenToHaveAllCommitsOf(promoted, lastName, entry) {
 		return refusal{}
 	}
 
@@ -633,10 +635,10 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 		entry.Replica, lastName, v.missingEvidenceText(promoted, lastName))
 }
 
-// targetPromotedBefore returns the name of a replica that may have commits which the manually promoted replica lacks,
-// or "". It checks only the replicas to which the operator had sent FAILOVER before the manual promotion. Such a target
-// may have been primary briefly, without being recorded as the last primary.
-func (v *view) targetPromotedBefore(promoted *ag.Replica, entry ag.ManualPromotion) string {
+// earlierTargetThatMayBeAhead returns the name of a replica that may have commits which the manually promoted replica
+// lacks, or "". It checks only the replicas to which the operator had sent FAILOVER before the manual promotion. Such a
+// target may have been primary briefly, without being recorded as the last primary.
+func (v *view) earlierTargetThatMayBeAhead(promoted *ag.Replica, entry ag.ManualPromotion) string {
 	if !isReachable(promoted) {
 		return ""
 	}
@@ -649,7 +651,7 @@ func (v *view) targetPromotedBefore(promoted *ag.Replica, entry ag.ManualPromoti
 
 	for _, name := range v.authority.MaybePrimary[:position] {
 		_, wasManual := v.recordedManualPromotion(name)
-		if wasManual || v.acknowledgedNothingWithout(promoted, name, entry) {
+		if wasManual || v.isProvenToHaveAllCommitsOf(promoted, name, entry) {
 			continue
 		}
 
@@ -663,12 +665,12 @@ func (v *view) targetPromotedBefore(promoted *ag.Replica, entry ag.ManualPromoti
 	return ""
 }
 
-// acknowledgedNothingWithout reports whether the manually promoted replica is proven to have every commit that the old
+// isProvenToHaveAllCommitsOf reports whether the manually promoted replica is proven to have every commit that the old
 // primary has acknowledged.
 //
 // Each commit waits for a required number of secondaries. If the old primary had fewer than that besides the promoted
 // replica, every commit needed the promoted replica.
-func (v *view) acknowledgedNothingWithout(promoted *ag.Replica, oldPrimaryName string, entry ag.ManualPromotion) bool {
+func (v *view) isProvenToHaveAllCommitsOf(promoted *ag.Replica, oldPrimaryName string, entry ag.ManualPromotion) bool {
 	requiredSecondaries := int(v.authority.CommitRule.RequiredSecondaries)
 	if oldPrimary := v.snapshot.Find(oldPrimaryName); isReachable(oldPrimary) {
 		requiredSecondaries = min(requiredSecondaries, int(oldPrimary.Local.RequiredToCommit))
@@ -681,16 +683,16 @@ func (v *view) acknowledgedNothingWithout(promoted *ag.Replica, oldPrimaryName s
 
 	// There are enough other replicas, so count those that can really have committed with the old primary. That needs a
 	// sequence number that is certainly from before the manual promotion.
-	if entry.SequenceBefore <= 0 || !wasPromotedSince(promoted, entry) {
+	if entry.SequenceBefore <= 0 || !sequenceShowsPromotion(promoted, entry) {
 		return false
 	}
 
 	return len(v.possibleCommitPartners(promoted, oldPrimaryName, entry)) < requiredSecondaries
 }
 
-// wasPromotedSince reports whether the replica's sequence number shows its manual promotion. Part of the number counts
-// promotions, and that count must have risen since the number in the Lease entry.
-func wasPromotedSince(promoted *ag.Replica, entry ag.ManualPromotion) bool {
+// sequenceShowsPromotion reports whether the replica's sequence number shows its manual promotion. Part of the number
+// counts promotions, and that count must have risen since the number in the Lease entry.
+func sequenceShowsPromotion(promoted *ag.Replica, entry ag.ManualPromotion) bool {
 	return promotionCount(promoted.Local.Sequence) > promotionCount(entry.SequenceBefore)
 }
 
@@ -744,7 +746,7 @@ func lastPrimaryHasFollowed(lastPrimary, promoted *ag.Replica, entry ag.ManualPr
 	}
 
 	// Equal numbers prove something only if the number is known to come from the manual promotion.
-	if entry.SequenceBefore <= 0 || !wasPromotedSince(promoted, entry) {
+	if entry.SequenceBefore <= 0 || !sequenceShowsPromotion(promoted, entry) {
 		return false
 	}
 
@@ -766,13 +768,15 @@ func (v *view) lastPrimaryIsDead() bool {
 		!isReachable(v.snapshot.Find(v.authority.LastPrimary))
 }
 
-// manualPromotionIsOpen reports whether any manually promoted replica may still have commits that the primary lacks.
+// hasUnsettledManualPromotion reports whether any manually promoted replica may still have commits that
+// the primary lacks.
 // The primary's sequence number must not change meanwhile, because it is the evidence that decides between the two.
-func (v *view) manualPromotionIsOpen() bool {
+func (v *view) hasUnsettledManualPromotion() bool {
 	for _, entry := range v.authority.ManualPromotions {
 		// A promotion is settled only if its replica responds, is not PRIMARY and is no longer ahead, as after a
 		// rejoin.
-		if promoted := v.snapshot.Find(entry.Replica); !hasOtherRole(promoted) || v.mayBeAheadOfHolder(promoted) {
+		if promoted := v.snapshot.Find(entry.Replica); !respondsAsNonPrimary(promoted) ||
+			v.mayBeAheadOfHolder(promoted) {
 			return true
 		}
 	}

@@ -47,7 +47,7 @@ func (v *view) highestSequences() []ag.ReplicaSequence {
 
 		// A number above the primary's comes from a manual promotion, and is not recorded. Only the number from before
 		// that promotion tells whether the replica had every commit.
-		if v.isOfAnotherPromotion(replica) {
+		if v.hasHigherSequenceThanPrimary(replica) {
 			continue
 		}
 
@@ -68,12 +68,12 @@ func (v *view) highestSequences() []ag.ReplicaSequence {
 	return sequences
 }
 
-// lowerRecordedSequence returns a copy of the recorded sequence numbers in which the replica's entry has its current
+// withCurrentSequence returns a copy of the recorded sequence numbers in which the replica's entry has its current
 // number, even if that is lower.
 //
 // Recorded numbers normally only rise. But once a replica has caught up with the primary, a higher number from a
 // discarded configuration no longer matters.
-func lowerRecordedSequence(recorded []ag.ReplicaSequence, replica *ag.Replica) []ag.ReplicaSequence {
+func withCurrentSequence(recorded []ag.ReplicaSequence, replica *ag.Replica) []ag.ReplicaSequence {
 	sequences := append([]ag.ReplicaSequence(nil), recorded...)
 	for i := range sequences {
 		if sequences[i].Replica == replica.Name && replica.Local.Sequence > 0 {
@@ -92,7 +92,7 @@ func (v *view) hasCaughtUp(replica *ag.Replica) bool {
 	}
 
 	// The server that responded must be the expected one, and must have a configuration of the group.
-	if !v.isThisReplica(replica) || replica.Local.Sequence <= 0 {
+	if !v.isExpectedServer(replica) || replica.Local.Sequence <= 0 {
 		return false
 	}
 
@@ -112,7 +112,7 @@ func isRespondingSecondary(replica *ag.Replica) bool {
 // forced failover, none of them may count in an election until it has caught up with that primary.
 func (v *view) markAllStaleExcept(next *ag.Authority, primary *ag.Replica) {
 	for _, name := range v.authority.CommitRule.Names() {
-		if name != primary.Name && !v.omits(ag.RuleForceMakesOthersStale) {
+		if name != primary.Name && !v.testOmits(ag.RuleForceMakesOthersStale) {
 			next.StaleReplicas = withName(next.StaleReplicas, name)
 		}
 	}
@@ -124,7 +124,7 @@ func (v *view) markAllStaleExcept(next *ag.Authority, primary *ag.Replica) {
 // election, although it lacks the winner's new commits.
 func (v *view) markAbsentStale(next *ag.Authority, winner *ag.Replica) {
 	// No replica is ahead of a primary that is promoted again.
-	if v.isOnlyPossiblePrimary(winner.Name) || v.omits(ag.RuleAbsentBecomesStale) {
+	if v.isOnlyPossiblePrimary(winner.Name) || v.testOmits(ag.RuleAbsentBecomesStale) {
 		return
 	}
 

@@ -351,7 +351,7 @@ func (w *world) bootstrap() {
 		}
 	}
 
-	w.bump()
+	w.bumpLeaseVersion()
 }
 
 func (w *world) run(s *server) ag.Run {
@@ -369,7 +369,7 @@ func (w *world) firstNumber() int64 {
 	return 1<<32 + 1
 }
 
-func (w *world) bump() {
+func (w *world) bumpLeaseVersion() {
 	w.version++
 	w.lease.Version = fmt.Sprintf("v%d", w.version)
 }
@@ -815,7 +815,7 @@ func (w *world) managerBeat(s *server) {
 		s.mgr, st = s.mgr.ApplyRecord(w.lease, w.now)
 		if st == lease.StandingHolder && s.mgr.MayRenewLease(srv).OK && w.now >= s.renewAt {
 			w.lease.RenewalStamp = fmt.Sprintf("%d", int(w.now/time.Second))
-			w.bump()
+			w.bumpLeaseVersion()
 			s.mgr = s.mgr.RecordLeaseRenewal(w.lease, w.now)
 			s.renewAt = w.now + w.policy.Timing.RenewInterval
 		}
@@ -838,7 +838,7 @@ func (w *world) managerBeat(s *server) {
 	}
 
 	if s.role == ag.RolePrimary && s.mgr.Record != nil && w.canAPI(s.name) {
-		w.keep(s)
+		w.updateCommitRule(s)
 	}
 }
 
@@ -883,8 +883,8 @@ func (w *world) configured() []ag.ConfiguredReplica {
 	return out
 }
 
-// keep is one round of the keeper of the commit rule.
-func (w *world) keep(s *server) {
+// updateCommitRule is one round of the keeper of the commit rule.
+func (w *world) updateCommitRule(s *server) {
 	if !w.lease.Holder.IsSameRun(s.mgr.Self) || w.lease.Operation != nil {
 		return
 	}
@@ -926,7 +926,7 @@ func (w *world) keep(s *server) {
 		case lease.StepRecord:
 			w.lease.CommitRule = st.Rule
 			w.lease.ChangeCount = max(w.lease.ChangeCount, s.mgr.Persisted.Swaps) + 1
-			w.bump()
+			w.bumpLeaseVersion()
 		case lease.StepAlter:
 			if !w.commitConfig(s, func(c *config) { c.k = st.K }, false) {
 				return

@@ -25,25 +25,26 @@ func (v *view) notesAreCurrent() bool {
 	// A forced failover updates the notes only when it sends its FAILOVER. Until then, those of the
 	// previous epoch are still right.
 	return record.Notes != nil &&
-		isForcePending(record.Operation) &&
+		isForceNotSentYet(record.Operation) &&
 		record.Notes.UpdatedInEpoch.Epoch == record.Epoch-1
 }
 
-// isForcePending reports whether the operation is a forced failover that has not sent its FAILOVER yet. That statement
-// is sent only after the fencing phase.
-func isForcePending(op *ag.Operation) bool {
+// isForceNotSentYet reports whether the operation is a forced failover that has not sent its FAILOVER yet. That
+// statement is sent only after the fencing phase.
+func isForceNotSentYet(op *ag.Operation) bool {
 	return op != nil && op.Kind == ag.OperationForced && op.Phase == ag.PhaseFencing
 }
 
 // mayHoldLostCommits reports whether the replica may have the only copy of commits that a forced failover has lost. The
 // operator discards no data on such a replica until a person decides.
 func (v *view) mayHoldLostCommits(replica *ag.Replica) bool {
-	if v.omits(ag.RuleKeepLostCommits) {
+	if v.testOmits(ag.RuleKeepLostCommits) {
 		return false
 	}
 
 	// The Lease may have missed a forced failover, so look for its signs on the replica's databases first.
-	if (v.isUnchecked(replica) && v.wasLeftBehindByForce(replica)) || v.wasSuspendedByUnseenForce(replica) {
+	if (v.cannotRuleOutUnrecordedForce(replica) && v.showsSignOfForcedFailover(replica)) ||
+		v.wasSuspendedByUnseenForce(replica) {
 		return true
 	}
 
@@ -67,11 +68,11 @@ func (v *view) isNotKnownToFollow(replica *ag.Replica) bool {
 	return slices.Contains(v.authority.StaleReplicas, replica.Name) || replica.Mode == ag.ModeAsynchronous
 }
 
-// isUnchecked reports whether a forced failover may have left the replica behind without a trace in the Lease. The
-// doubt arises when the Lease is lost, or when an older release of the operator grants it without updating its notes on
-// lost commits. The doubt ends when the replica follows a primary again.
-func (v *view) isUnchecked(replica *ag.Replica) bool {
-	if v.omits(ag.RuleDetectUnrecordedForce) {
+// cannotRuleOutUnrecordedForce reports whether a forced failover may have left the replica behind without a trace in
+// the Lease. The doubt arises when the Lease is lost, or when an older release of the operator grants it without
+// updating its notes on lost commits. The doubt ends when the replica follows a primary again.
+func (v *view) cannotRuleOutUnrecordedForce(replica *ag.Replica) bool {
+	if v.testOmits(ag.RuleDetectUnrecordedForce) {
 		return false
 	}
 
@@ -85,13 +86,13 @@ func (v *view) isUnchecked(replica *ag.Replica) bool {
 	return isListed || (!v.notesAreCurrent() && v.isNotKnownToFollow(replica))
 }
 
-// wasLeftBehindByForce reports whether a database on the replica shows a sign that another replica was
+// showsSignOfForcedFailover reports whether a database on the replica shows a sign that another replica was
 // forced to primary.
 //
 // A forced failover suspends the other replicas' copies, and starts a new branch of the log, called a recovery fork (FG
 // 4.9). One sign is enough: a copy that has not started shows no fork, and a copy that has not connected to the primary
 // is not suspended yet.
-func (v *view) wasLeftBehindByForce(replica *ag.Replica) bool {
+func (v *view) showsSignOfForcedFailover(replica *ag.Replica) bool {
 	return slices.ContainsFunc(replica.Local.Databases, func(db ag.Database) bool {
 		onPrimary := v.copyOnPrimary(db.Name)
 
@@ -105,7 +106,7 @@ func (v *view) wasLeftBehindByForce(replica *ag.Replica) bool {
 // ran with T-SQL, unnoticed by the operator. Such a copy may have commits that the primary lacks.
 func (v *view) wasSuspendedByUnseenForce(replica *ag.Replica) bool {
 	// If the operator has forced the present primary itself, that explains the suspended copies.
-	if !v.policy.IsClusterTypeExternal || v.wasForcedInThisEpoch() || v.omits(ag.RuleDetectUnrecordedForce) {
+	if !v.policy.IsClusterTypeExternal || v.wasForcedInThisEpoch() || v.testOmits(ag.RuleDetectUnrecordedForce) {
 		return false
 	}
 
@@ -187,7 +188,7 @@ func (v *view) historyHasForcedFailover() bool {
 // anotherMayHoldLostCommits reports whether the Lease lists any replica, other than the named one, that may hold
 // commits which a forced failover has lost.
 func (v *view) anotherMayHoldLostCommits(exceptReplica string) bool {
-	if v.omits(ag.RuleKeepLostCommits) || v.omits(ag.RuleLostCommitsFollowOnlyForced) {
+	if v.testOmits(ag.RuleKeepLostCommits) || v.testOmits(ag.RuleLostCommitsFollowOnlyForced) {
 		return false
 	}
 
@@ -215,7 +216,7 @@ func (v *view) mustForce(op *ag.Operation, target *ag.Replica) bool {
 // possible primary, but it may lack commits.
 func (v *view) isForceUnfinished(name string) bool {
 	isUnconfirmedHolder := v.authority.Holder.Replica == name && v.authority.LastPrimary != name
-	return v.wasForcedInThisEpoch() && isUnconfirmedHolder && !v.omits(ag.RuleInterruptedForceStaysForced)
+	return v.wasForcedInThisEpoch() && isUnconfirmedHolder && !v.testOmits(ag.RuleInterruptedForceStaysForced)
 }
 
 // promotionStatement returns the action that sends FAILOVER to the target. If the statement is the forced form, it also
@@ -223,7 +224,7 @@ func (v *view) isForceUnfinished(name string) bool {
 func (v *view) promotionStatement(op *ag.Operation, nextRecord *ag.Authority, target *ag.Replica) ag.Promote {
 	force := v.mustForce(op, target)
 	if force {
-		v.noteForce(nextRecord, target)
+		v.noteForcedPromotion(nextRecord, target)
 	}
 
 	// A forced statement can still be lossless: the last primary is sometimes forced only to suspend the other copies.
@@ -232,9 +233,9 @@ func (v *view) promotionStatement(op *ag.Operation, nextRecord *ag.Authority, ta
 	return v.failoverStatement(target, nextRecord.Epoch, force, lossless)
 }
 
-// followingWouldOverwrite reports whether telling the replica to follow the primary could destroy the only copy of some
-// commits. A secondary that follows rolls back whatever the primary lacks.
-func (v *view) followingWouldOverwrite(replica *ag.Replica) bool {
+// followingWouldDiscardCommits reports whether telling the replica to follow the primary could destroy the only copy of
+// some commits. A secondary that follows rolls back whatever the primary lacks.
+func (v *view) followingWouldDiscardCommits(replica *ag.Replica) bool {
 	// A server without any database, as after a rebuild, has nothing to discard.
 	hasKnownState := func(db ag.Database) bool { return db.State != ag.DatabaseUnknown }
 	isEmpty := isReachable(replica) &&
@@ -246,12 +247,12 @@ func (v *view) followingWouldOverwrite(replica *ag.Replica) bool {
 	}
 
 	// Following a forced primary is harmless, because SQL Server suspends the replica's copies before any rollback.
-	return !v.wasForcedInThisEpoch() && !v.omits(ag.RuleLostCommitsFollowOnlyForced)
+	return !v.wasForcedInThisEpoch() && !v.testOmits(ag.RuleLostCommitsFollowOnlyForced)
 }
 
-// carryNotes marks the notes in the next Lease record as current, by giving them that record's epoch. The notes list
-// the replicas that may hold lost commits, and are trusted only while their epoch is the Lease's.
-func (v *view) carryNotes(next *ag.Authority) {
+// carryNotesForward marks the notes in the next Lease record as current, by giving them that record's epoch. The notes
+// list the replicas that may hold lost commits, and are trusted only while their epoch is the Lease's.
+func (v *view) carryNotesForward(next *ag.Authority) {
 	// Outdated notes must stay recognizable as outdated.
 	if !v.notesAreCurrent() || next.Notes == nil {
 		return
@@ -259,7 +260,7 @@ func (v *view) carryNotes(next *ag.Authority) {
 
 	// A forced failover keeps the old epoch until its FAILOVER is sent. An older release may send that without updating
 	// the notes, and the old epoch then shows that they are incomplete.
-	if isForcePending(next.Operation) {
+	if isForceNotSentYet(next.Operation) {
 		return
 	}
 
@@ -269,15 +270,16 @@ func (v *view) carryNotes(next *ag.Authority) {
 	}
 }
 
-// noteForce notes in the next Lease record that the target is promoted by force. It also lists the replicas that may
-// hold commits which the target lacks, so that the operator keeps their data. Usually those are all other replicas.
-func (v *view) noteForce(next *ag.Authority, target *ag.Replica) {
+// noteForcedPromotion notes in the next Lease record that the target is promoted by force. It also lists
+// the replicas that may hold commits which the target lacks, so that the operator keeps their data.
+// Usually those are all other replicas.
+func (v *view) noteForcedPromotion(next *ag.Authority, target *ag.Replica) {
 	// MaybePrimary lists every promotion since the last primary. If it is longer than the list of manual promotions,
 	// the operator has promoted another replica too.
 	onlyManualPromotionsSince := len(v.authority.MaybePrimary) <= len(v.authority.ManualPromotions)
 	repromotesLastPrimary := target.Name == v.authority.LastPrimary && onlyManualPromotionsSince
 
-	next.Notes = v.buildNotes(next.Epoch, func(replica *ag.Replica) bool {
+	next.Notes = v.buildLostCommitNotes(next.Epoch, func(replica *ag.Replica) bool {
 		if replica.Name == target.Name {
 			return false
 		}
@@ -297,10 +299,10 @@ func (v *view) noteForce(next *ag.Authority, target *ag.Replica) {
 	next.Notes.UpdatedInEpoch.Forced = true
 }
 
-// buildNotes returns new notes for the Lease, which say where commits may survive that a forced failover has lost. A
-// replica is listed as holding such commits if mayHoldLostCommits says so. Any other replica is listed as unchecked if
-// a forced failover that the Lease has missed may have left it behind.
-func (v *view) buildNotes(epoch int64, mayHoldLostCommits func(*ag.Replica) bool) *ag.Notes {
+// buildLostCommitNotes returns new notes for the Lease, which say where commits may survive that a forced failover has
+// lost. A replica is listed as holding such commits if mayHoldLostCommits says so. Any other replica is listed as
+// unchecked if a forced failover that the Lease has missed may have left it behind.
+func (v *view) buildLostCommitNotes(epoch int64, mayHoldLostCommits func(*ag.Replica) bool) *ag.Notes {
 	notes := &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: epoch}}
 
 	for i := range v.snapshot.Replicas {
@@ -311,7 +313,7 @@ func (v *view) buildNotes(epoch int64, mayHoldLostCommits func(*ag.Replica) bool
 			continue // A witness has no databases.
 		case mayHoldLostCommits(replica):
 			notes.LostCommitHolders = append(notes.LostCommitHolders, replica.Name)
-		case v.isUnchecked(replica):
+		case v.cannotRuleOutUnrecordedForce(replica):
 			notes.UncheckedReplicas = append(notes.UncheckedReplicas, replica.Name)
 		}
 	}
@@ -319,10 +321,10 @@ func (v *view) buildNotes(epoch int64, mayHoldLostCommits func(*ag.Replica) bool
 	return notes
 }
 
-// notesUnderPrimary returns the Lease's notes on lost commits without the replicas that are no longer suspect. Those
-// are the working primary and the replicas that follow it: they hold no commit that is missing elsewhere.
-func (v *view) notesUnderPrimary(primary *ag.Replica) *ag.Notes {
-	notes := v.buildNotes(v.authority.Epoch, func(replica *ag.Replica) bool {
+// notesWithoutFollowers returns the Lease's notes on lost commits without the replicas that are no longer suspect.
+// Those are the working primary and the replicas that follow it: they hold no commit that is missing elsewhere.
+func (v *view) notesWithoutFollowers(primary *ag.Replica) *ag.Notes {
+	notes := v.buildLostCommitNotes(v.authority.Epoch, func(replica *ag.Replica) bool {
 		return replica.Name != primary.Name && v.mayHoldLostCommits(replica) && !v.followsPrimary(replica)
 	})
 	notes.UncheckedReplicas = slices.DeleteFunc(notes.UncheckedReplicas, func(name string) bool {

@@ -16,7 +16,7 @@ func ruleOperation(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
-	mayTakeOver := v.isOverdue(op) && !v.omits(ag.RuleOperationDeadline)
+	mayTakeOver := v.isOverdue(op) && !v.testOmits(ag.RuleOperationDeadline)
 	if !v.ownsOperation(op) && !mayTakeOver {
 		d.reportFinding(wholeGroup, ag.SymptomNone, "%s to %s is driven by %s",
 			op.Kind, cmp.Or(op.Target, "no replica yet"), op.Owner)
@@ -64,7 +64,7 @@ func (v *view) timeInPhase() time.Duration { return v.timeSince(v.watchSoFar.Pha
 // continueCreating waits for a new group to be created on its first primary, the operation's target. It finishes the
 // operation once that replica is PRIMARY, and cancels it at its deadline.
 func (v *view) continueCreating(d *draft, op *ag.Operation) verdict {
-	if target := v.snapshot.Find(op.Target); isPrimary(target) && mayBeRun(target, v.authority.Holder) {
+	if target := v.snapshot.Find(op.Target); isPrimary(target) && mayStillBeInRun(target, v.authority.Holder) {
 		return v.finishOperation(d, op, target)
 	}
 
@@ -80,19 +80,24 @@ func (v *view) continueCreating(d *draft, op *ag.Operation) verdict {
 // cancelOperation ends an operation without a role change. If a person has requested it, the request fails with the
 // reason code NoSafeCandidate.
 func (v *view) cancelOperation(d *draft, op *ag.Operation, message string) verdict {
-	return v.cancelFor(d, op, ag.ReasonNoSafeCandidate, message)
+	return v.cancelWithReasonCode(d, op, ag.ReasonNoSafeCandidate, message)
 }
 
-// cancelFor ends an operation without a role change. If a person has requested it, the request fails with
+// cancelWithReasonCode ends an operation without a role change. If a person has requested it, the request fails with
 // this reason code and message.
-func (v *view) cancelFor(d *draft, op *ag.Operation, reasonCode, message string) verdict {
-	return v.cancelWith(d, op, v.authority.Clone(), reasonCode, message)
+func (v *view) cancelWithReasonCode(d *draft, op *ag.Operation, reasonCode, message string) verdict {
+	return v.cancelAndWriteRecord(d, op, v.authority.Clone(), reasonCode, message)
 }
 
-// cancelWith ends an operation without a role change, by writing nextRecord to the Lease without the operation. A
-// caller can so store other changes in the same write. If a person has requested the operation, the request fails with
-// this reason code and message.
-func (v *view) cancelWith(d *draft, op *ag.Operation, nextRecord ag.Authority, reasonCode, message string) verdict {
+// cancelAndWriteRecord ends an operation without a role change, by writing nextRecord to the Lease without the
+// operation. A caller can so store other changes in the same write. If a person has requested the operation, the
+// request fails with this reason code and message.
+func (v *view) cancelAndWriteRecord(
+	d *draft,
+	op *ag.Operation,
+	nextRecord ag.Authority,
+	reasonCode, message string,
+) verdict {
 	nextRecord.Operation = nil
 
 	result := v.failedResult(op, message)
@@ -140,7 +145,7 @@ func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) 
 		Result: result,
 	})
 	d.addEvent(ag.EventNormal, ag.EventPublished, "%s is primary (%s, epoch %d)%s",
-		primary.Name, op.Kind, v.authority.Epoch, publishedCause(op)+notOnlineSuffix)
+		primary.Name, op.Kind, v.authority.Epoch, causeSuffix(op)+notOnlineSuffix)
 	d.checkAgainSoon("the labels")
 
 	return claimPass
@@ -160,9 +165,9 @@ func (v *view) resultOfFinishedOperation(op *ag.Operation, primaryName string) *
 	return v.doneResult(op, primaryName)
 }
 
-// publishedCause returns ": " and the cause of the operation, to end the event that announces a new primary. If the
+// causeSuffix returns ": " and the cause of the operation, to end the event that announces a new primary. If the
 // operation was aborted, it gives the reason for the abort instead.
-func publishedCause(op *ag.Operation) string {
+func causeSuffix(op *ag.Operation) string {
 	if why := cmp.Or(op.AbortReason, op.Cause); why != "" {
 		return ": " + why
 	}

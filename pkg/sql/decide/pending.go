@@ -19,10 +19,10 @@ const (
 	minRequestPasses = 2
 )
 
-// rulePending keeps a failover request from waiting for long, because it would then be carried out by surprise. It ends
-// a request that has not started within a few seconds. It also refuses a request that accepts data loss if the group
-// has changed since the request was first seen.
-func rulePending(v *view, d *draft) verdict {
+// ruleWaitingRequest keeps a failover request from waiting for long, because it would then be carried out by surprise.
+// It ends a request that has not started within a few seconds. It also refuses a request that accepts data loss if the
+// group has changed since the request was first seen.
+func ruleWaitingRequest(v *view, d *draft) verdict {
 	request := v.unansweredFailoverRequest()
 	if request == nil {
 		d.nextWatch.Request = ag.RequestSighting{}
@@ -53,15 +53,15 @@ func rulePending(v *view, d *draft) verdict {
 	case markedRunning:
 		// The status says Running, but the operation is gone. ruleRequest gets some time to find out how it ended.
 		if waitedTooLong {
-			reason, why := v.requestObstacle()
+			reason, why := v.whyRequestCannotStart()
 			d.dismissRequest(request, ResultFailed, reason, "the failover was interrupted: "+why)
 		}
-	case request.AllowDataLoss && sighting.Situation != v.consentSituation():
+	case request.AllowDataLoss && sighting.Situation != v.situationFingerprint():
 		d.dismissRequest(request, ResultRefused, ag.ReasonStaleView,
 			"the primary or the set of replicas that respond has changed since the loss was accepted. "+
 				checkGroupAdvice(v))
 	case waitedTooLong || v.policy.Paused || !v.policy.Initialized:
-		reason, why := v.requestObstacle()
+		reason, why := v.whyRequestCannotStart()
 		d.dismissRequest(request, ResultRefused, reason, why)
 	}
 
@@ -76,12 +76,12 @@ func rulePending(v *view, d *draft) verdict {
 func (v *view) firstSightingOfRequest(request *ag.Request, isStarted bool) ag.RequestSighting {
 	sighting := ag.RequestSighting{
 		ID:         request.ID,
-		Situation:  v.consentSituation(),
+		Situation:  v.situationFingerprint(),
 		LossNeeded: v.confirmedPrimary() == nil && v.losslessWinner() == "",
 	}
 	if isStarted {
 		// Another process has started the request, so only the status tells whether the loss was needed then.
-		sighting.LossNeeded = v.wasBlocked()
+		sighting.LossNeeded = v.statusShowedNoSafeCandidate()
 	}
 
 	return sighting
@@ -100,9 +100,9 @@ func checkGroupAdvice(v *view) string {
 	return "Nothing was forced. Check the group before you request it again: " + v.commands().Status()
 }
 
-// requestObstacle explains why a failover request could not be started. It returns the first obstacle that applies, as
-// a reason code and a message for the person who sent the request.
-func (v *view) requestObstacle() (reasonCode, message string) {
+// whyRequestCannotStart explains why a failover request could not be started. It returns the first obstacle that
+// applies, as a reason code and a message for the person who sent the request.
+func (v *view) whyRequestCannotStart() (reasonCode, message string) {
 	op := v.authority.Operation
 	blocks := v.previousMemory.Blocks
 	switch {
@@ -135,10 +135,10 @@ func (v *view) requestObstacle() (reasonCode, message string) {
 		humanize.Duration(requestTimeout) + "; its log has the cause"
 }
 
-// consentSituation returns a fingerprint of the group: the name of the primary, and the names of the replicas that
+// situationFingerprint returns a fingerprint of the group: the name of the primary, and the names of the replicas that
 // respond. A person accepts data loss for one such situation. If the fingerprint changes between two passes, that
 // consent may no longer hold.
-func (v *view) consentSituation() string {
+func (v *view) situationFingerprint() string {
 	var situation strings.Builder
 	if primary := v.confirmedPrimary(); primary != nil {
 		situation.WriteString(primary.Name)
@@ -169,9 +169,9 @@ func (v *view) losslessWinner() string {
 	return winner
 }
 
-// wasBlocked reports whether the group's stored status says that no replica can be promoted without data loss. That
-// status is what a person saw when deciding to force a failover.
-func (v *view) wasBlocked() bool {
+// statusShowedNoSafeCandidate reports whether the group's stored status says that no replica can be promoted without
+// data loss. That status is what a person saw when deciding to force a failover.
+func (v *view) statusShowedNoSafeCandidate() bool {
 	return slices.ContainsFunc(v.previousMemory.Blocks, func(block ag.Block) bool {
 		switch block.Reason {
 		case ag.ReasonNoSafeCandidate, ag.ReasonNotEnoughAnswers, ag.ReasonAllCandidatesRefused, ag.ReasonAuthorityLost:
@@ -191,7 +191,7 @@ func (v *view) wasBlocked() bool {
 func (v *view) whyConsentIsOutdated(primary *ag.Replica) string {
 	if primary == nil {
 		// The status said that no replica can be promoted without loss, but now one can.
-		if winner := v.losslessWinner(); winner != "" && v.wasBlocked() {
+		if winner := v.losslessWinner(); winner != "" && v.statusShowedNoSafeCandidate() {
 			return noLossNeededText(winner)
 		}
 
@@ -204,7 +204,7 @@ func (v *view) whyConsentIsOutdated(primary *ag.Replica) string {
 	// A recorded failure means an unreachable primary, unless it is marked as a failure of its storage.
 	wasUnreachable := status.PrimaryFailure != nil && status.PrimaryFailure.RenewalStamp != storageFailureMarker
 
-	if hadNoPrimary || wasUnreachable || v.wasBlocked() {
+	if hadNoPrimary || wasUnreachable || v.statusShowedNoSafeCandidate() {
 		return "the loss was accepted while no primary responded, and " + primary.Name + " is the primary now"
 	}
 
@@ -229,7 +229,7 @@ func (v *view) cancelUnneededForce(d *draft, op *ag.Operation) bool {
 
 	// The group has recovered only if the primary or the set of responding replicas has changed. A new winner alone
 	// proves nothing, because granting the Lease to the forced target can itself change who wins.
-	if atRequest.Situation == v.consentSituation() {
+	if atRequest.Situation == v.situationFingerprint() {
 		return false
 	}
 
@@ -238,7 +238,7 @@ func (v *view) cancelUnneededForce(d *draft, op *ag.Operation) bool {
 		return false
 	}
 
-	v.cancelFor(d, op, ag.ReasonStaleView, noLossNeededText(winner)+". "+checkGroupAdvice(v))
+	v.cancelWithReasonCode(d, op, ag.ReasonStaleView, noLossNeededText(winner)+". "+checkGroupAdvice(v))
 
 	return true
 }

@@ -14,12 +14,12 @@ const second = time.Second
 
 // A strike is a check that finds the primary unreachable or its storage lost.
 const (
-	// minStrikes is how many strikes in a row it takes to consider a primary down.
-	minStrikes = 3
-	// maxRecordedStrikes is where the count of strikes stops growing.
-	maxRecordedStrikes = 1000
-	// strikeRenewals is how many renew intervals of the Lease must lie between two checks for both to count.
-	strikeRenewals = 2
+	// minFailedChecks is how many strikes in a row it takes to consider a primary down.
+	minFailedChecks = 3
+	// maxRecordedFailedChecks is where the count of strikes stops growing.
+	maxRecordedFailedChecks = 1000
+	// renewalsPerFailedCheck is how many renew intervals of the Lease must lie between two checks for both to count.
+	renewalsPerFailedCheck = 2
 	// Two strikes are no longer in a row if the gap between them exceeds both strikeGapRenewals renew intervals and
 	// minStrikeGap.
 	strikeGapRenewals = 10
@@ -46,7 +46,7 @@ func rulePrimary(v *view, d *draft) verdict {
 
 	// An unreachable primary may still be writing. In every other state the group certainly has no primary.
 	if state != holderUnreachable {
-		v.noteNoPrimary(d)
+		v.updateNoPrimarySince(d)
 	}
 
 	cause, isDown := v.causeForFailover(d, state)
@@ -71,7 +71,7 @@ func (v *view) replaceFailedPrimary(d *draft, state primaryState, cause string) 
 	if isClusterTypeNone || (onlyLastPrimary && !v.canRepromoteLastPrimary(state)) {
 		d.addBlock(ag.ReasonAutomaticFailoverOff, noSafetyRule, holder,
 			"there is no primary (%s) and automatic failover is off: bring %s back, or promote another replica%s",
-			cause, cmp.Or(holder, "the last primary"), v.promoteOtherCommand())
+			cause, cmp.Or(holder, "the last primary"), v.promoteOtherAdvice())
 
 		return tryNextRule
 	}
@@ -94,7 +94,7 @@ func (v *view) replaceFailedPrimary(d *draft, state primaryState, cause string) 
 		blockOnElection(d, elected)
 
 		// This does nothing unless the spec allows data loss.
-		if v.forceByPolicy(d) {
+		if v.forceIfPolicyAllows(d) {
 			return claimPass
 		}
 
@@ -115,16 +115,16 @@ func (v *view) replaceFailedPrimary(d *draft, state primaryState, cause string) 
 // canRepromoteLastPrimary reports whether the last primary can safely be promoted again, for example after a restart.
 // The operator does that even with automatic failover off, because the role stays on the same replica.
 func (v *view) canRepromoteLastPrimary(state primaryState) bool {
-	if state == holderUnreachable || v.omits(ag.RuleRepromoteLastPrimary) {
+	if state == holderUnreachable || v.testOmits(ag.RuleRepromoteLastPrimary) {
 		return false
 	}
 
 	return v.holdElection(electionOptions{onlyLastPrimary: true}).winner != ""
 }
 
-// promoteOtherCommand returns the end of a message that tells a person how to promote another replica. With clusterType
+// promoteOtherAdvice returns the end of a message that tells a person how to promote another replica. With clusterType
 // EXTERNAL that is an ordinary failover. With clusterType NONE it takes a forced failover.
-func (v *view) promoteOtherCommand() string {
+func (v *view) promoteOtherAdvice() string {
 	if v.policy.IsClusterTypeExternal {
 		return ": " + v.commands().Failover()
 	}
@@ -137,9 +137,10 @@ func (v *view) promoteOtherCommand() string {
 	return v.ungroupedCopyAdvice("; ")
 }
 
-// noteNoPrimary remembers since when the group has certainly had no primary. An earlier time normally stays. But if
-// FAILOVER was sent after it, the time restarts now: the target may have been primary for a moment without being seen.
-func (v *view) noteNoPrimary(d *draft) {
+// updateNoPrimarySince remembers since when the group has certainly had no primary. An earlier time
+// normally stays. But if FAILOVER was sent after it, the time restarts now: the target may have been
+// primary for a moment without being seen.
+func (v *view) updateNoPrimarySince(d *draft) {
 	memory := &d.nextMemory
 	op := v.authority.Operation
 
@@ -189,12 +190,12 @@ func (v *view) trackUnreachablePrimary(d *draft) (cause string, isDown bool) {
 			Evidence:          evidence + ", and its manager renews the Lease",
 		}
 		d.reportFinding(holder, ag.SymptomUnreachable, "%s; its manager renews the Lease: no failover", evidence)
-		d.checkAgainIn(v.strikeInterval(), "the next reading of %s", holder)
+		d.checkAgainIn(v.failedCheckInterval(), "the next reading of %s", holder)
 
 		return "", false
 	}
 
-	failure, isNew := v.countUnreachableStrike(memory.PrimaryFailure)
+	failure, isNew := v.countUnreachableCheck(memory.PrimaryFailure)
 	failure.Evidence = evidence
 	memory.PrimaryFailure = failure
 
@@ -212,21 +213,23 @@ func (v *view) trackUnreachablePrimary(d *draft) (cause string, isDown bool) {
 	}
 
 	// The primary has failed enough checks. Two settings can still delay the failover while it may be writing.
-	if v.awaitFailsafeHold(d, failure) || v.awaitMinTimeBetweenFailovers(d) {
+	if v.awaitFailsafeHoldOff(d, failure) || v.awaitMinTimeBetweenFailovers(d) {
 		return "", false
 	}
 
 	return fmt.Sprintf("%s: %s and its Lease is not renewed", holder, evidence), true
 }
 
-// strikeInterval returns how far apart two failed checks of the primary must be for both to count. The primary has then
-// had time to renew the Lease in between.
-func (v *view) strikeInterval() time.Duration { return strikeRenewals * v.timing.RenewInterval }
+// failedCheckInterval returns how far apart two failed checks of the primary must be for both to count. The primary has
+// then had time to renew the Lease in between.
+func (v *view) failedCheckInterval() time.Duration {
+	return renewalsPerFailedCheck * v.timing.RenewInterval
+}
 
-// countUnreachableStrike returns the failure record of an unreachable primary with one more failed check.
+// countUnreachableCheck returns the failure record of an unreachable primary with one more failed check.
 // Only failed checks in a row count. So a new record begins, and isNew is true, if there is no previous
 // record or its last check is too long ago.
-func (v *view) countUnreachableStrike(previous *ag.Failure) (failure *ag.Failure, isNew bool) {
+func (v *view) countUnreachableCheck(previous *ag.Failure) (failure *ag.Failure, isNew bool) {
 	maxGap := max(strikeGapRenewals*v.timing.RenewInterval, minStrikeGap)
 
 	isSlowToReport := func(replica ag.Replica) bool { return replica.Local.SlowViews != nil }
@@ -246,8 +249,8 @@ func (v *view) countUnreachableStrike(previous *ag.Failure) (failure *ag.Failure
 
 	// Checks in quick succession count as one.
 	next := *previous
-	if timeBetween(previous.LastFailedCheckAt, v.now) >= v.strikeInterval() {
-		next.FailedChecks = min(previous.FailedChecks+1, maxRecordedStrikes)
+	if timeBetween(previous.LastFailedCheckAt, v.now) >= v.failedCheckInterval() {
+		next.FailedChecks = min(previous.FailedChecks+1, maxRecordedFailedChecks)
 		next.LastFailedCheckAt = v.now
 	}
 
@@ -267,11 +270,11 @@ func (v *view) timeUntilConfirmedDown(failure *ag.Failure) time.Duration {
 	remaining := min(v.policy.FailoverThreshold, v.maxWriteTimeAfterRenewal()) - downFor
 
 	switch {
-	case failure.FailedChecks >= minStrikes:
+	case failure.FailedChecks >= minFailedChecks:
 		return remaining
-	case readsWithoutRenewal.Counted < minStrikes:
+	case readsWithoutRenewal.Counted < minFailedChecks:
 		// There are too few failed checks, and too few reads of the Lease to stand in for them. Wait for another check.
-		return max(remaining, v.strikeInterval())
+		return max(remaining, v.failedCheckInterval())
 	case suspectedFor < second:
 		// The reads of the Lease stand in for the failed checks. But they did not ask SQL Server, so the primary must
 		// fail one more check, a second later.
@@ -281,11 +284,11 @@ func (v *view) timeUntilConfirmedDown(failure *ag.Failure) time.Duration {
 	return remaining
 }
 
-// awaitFailsafeHold reports whether the failover must wait because the unreachable primary is still writing. A primary
-// that is cut off from the API server may do so while other replicas confirm it (the failsafe). The spec limits this
-// wait, which counts from the first failed check.
-func (v *view) awaitFailsafeHold(d *draft, failure *ag.Failure) bool {
-	confirmedBy := v.confirmingManager()
+// awaitFailsafeHoldOff reports whether the failover must wait because the unreachable primary is still writing. A
+// primary that is cut off from the API server may do so while other replicas confirm it (the failsafe). The spec limits
+// this wait, which counts from the first failed check.
+func (v *view) awaitFailsafeHoldOff(d *draft, failure *ag.Failure) bool {
+	confirmedBy := v.recentFailsafeConfirmer()
 	remaining := v.policy.FailsafeHoldOff - timeBetween(failure.Since, v.now)
 	if confirmedBy == "" || remaining <= 0 {
 		return false
@@ -337,16 +340,17 @@ func (v *view) reportFailsafeWrites(d *draft) {
 		return
 	}
 
-	if confirmedBy := v.confirmingManager(); confirmedBy != "" {
+	if confirmedBy := v.recentFailsafeConfirmer(); confirmedBy != "" {
 		d.addBlock(ag.ReasonPrimaryCutOff, noSafetyRule, v.authority.Holder.Replica,
 			"its manager is cut off from the API server; it keeps writing because %s and others agree, "+
 				"and stops when it cannot ask them", confirmedBy)
 	}
 }
 
-// confirmingManager returns the name of a replica that has recently confirmed the primary, or "". Such a confirmation
-// (the failsafe) lets the primary keep writing without the API server, but only for the time ProofValidity.
-func (v *view) confirmingManager() string {
+// recentFailsafeConfirmer returns the name of a replica that has recently confirmed the primary, or "".
+// Such a confirmation (the failsafe) lets the primary keep writing without the API server, but only for
+// the time ProofValidity.
+func (v *view) recentFailsafeConfirmer() string {
 	for i := range v.snapshot.Replicas {
 		manager := v.snapshot.Replicas[i].Manager
 
@@ -372,7 +376,7 @@ func (v *view) failOverOnLostStorage(d *draft) verdict {
 	}
 
 	evidence := fmt.Sprintf("database %s is %s", database, findDatabase(primary.Local.Databases, database).State)
-	failure := v.countStorageStrike(d, primary, evidence)
+	failure := v.countStorageFailure(d, primary, evidence)
 	d.reportFinding(primary.Name, ag.SymptomNone, "%s on the primary since %s",
 		evidence, humanize.RFC3339(failure.Since))
 
@@ -383,8 +387,8 @@ func (v *view) failOverOnLostStorage(d *draft) verdict {
 
 	// The failure must last long enough, and show in several checks.
 	remaining := v.timeUntilStorageFailover(primary, failure, d.nextMemory.LastRoleChangeAt)
-	if remaining > 0 || failure.FailedChecks < minStrikes {
-		nextCheck := max(min(remaining, v.strikeInterval()), second)
+	if remaining > 0 || failure.FailedChecks < minFailedChecks {
+		nextCheck := max(min(remaining, v.failedCheckInterval()), second)
 		d.checkAgainIn(nextCheck, "%s to be confirmed down", primary.Name)
 
 		return tryNextRule
@@ -400,9 +404,9 @@ func (v *view) failOverOnLostStorage(d *draft) verdict {
 	return v.startFailover(d, elected, ag.OperationFailover, primary.Name+": "+evidence, nil /* request */)
 }
 
-// countStorageStrike counts one more check that has found a stuck database on the primary. It stores the updated
+// countStorageFailure counts one more check that has found a stuck database on the primary. It stores the updated
 // failure record in the memory for the next pass, and returns it. The first such check also emits a warning.
-func (v *view) countStorageStrike(d *draft, primary *ag.Replica, evidence string) *ag.Failure {
+func (v *view) countStorageFailure(d *draft, primary *ag.Replica, evidence string) *ag.Failure {
 	// The same record serves for an unreachable primary. A marker in RenewalStamp tells the two kinds of failure apart.
 	failure := ag.Failure{Since: v.now, LastFailedCheckAt: v.now, RenewalStamp: storageFailureMarker}
 	if previous := d.nextMemory.PrimaryFailure; previous != nil && previous.RenewalStamp == storageFailureMarker {
@@ -412,8 +416,8 @@ func (v *view) countStorageStrike(d *draft, primary *ag.Replica, evidence string
 	}
 
 	// Checks in quick succession count as one.
-	if failure.FailedChecks == 0 || timeBetween(failure.LastFailedCheckAt, v.now) >= v.strikeInterval() {
-		failure.FailedChecks = min(failure.FailedChecks+1, maxRecordedStrikes)
+	if failure.FailedChecks == 0 || timeBetween(failure.LastFailedCheckAt, v.now) >= v.failedCheckInterval() {
+		failure.FailedChecks = min(failure.FailedChecks+1, maxRecordedFailedChecks)
 		failure.LastFailedCheckAt = v.now
 	}
 
@@ -439,7 +443,7 @@ func (v *view) timeUntilStorageFailover(
 	sinceRoleChange := timeBetween(lastRoleChange, v.now)
 	remaining = max(remaining, v.policy.MinTimeBetweenFailovers-sinceRoleChange)
 
-	if lostDatabase(primary) == "" {
+	if databaseNeedingRepair(primary) == "" {
 		// The database is not known to be lost. It may only be slow to start after the promotion.
 		remaining = max(remaining, databaseStartTimeout-sinceRoleChange)
 	}

@@ -21,7 +21,7 @@ func (v *view) hasPromised(replica *ag.Replica) bool {
 		return false
 	}
 
-	return v.hasConfirmedOffline(replica) || v.omits(ag.RulePromiseNeedsConfirmation)
+	return v.hasConfirmedOffline(replica) || v.testOmits(ag.RulePromiseNeedsConfirmation)
 }
 
 // hasConfirmedOffline reports whether the Lease records that the replica has promised in this epoch, by confirming an
@@ -51,7 +51,7 @@ type promiseStatus struct {
 // describes the former holders of the Lease.
 func (v *view) checkPromises(nominee *ag.Replica, fences []fence) promiseStatus {
 	oldPrimary := v.oldPrimaryThatMayRun(nominee, fences)
-	if oldPrimary == "" || v.omits(ag.RuleSecondariesPromise) {
+	if oldPrimary == "" || v.testOmits(ag.RuleSecondariesPromise) {
 		return promiseStatus{areSufficient: true}
 	}
 
@@ -228,13 +228,13 @@ func (v *view) witnessMayStillFollow() bool {
 func (v *view) rivalPrimary(replica, primary *ag.Replica) string {
 	if replica.Local.Role != ag.RoleResolving ||
 		!repair.IsCutOff(replica, primary) ||
-		v.omits(ag.RulePromiseLastsUntilReachable) {
+		v.testOmits(ag.RulePromiseLastsUntilReachable) {
 		return ""
 	}
 
 	// Former primaries are listed as stale. One is ruled out only if it responds with a role other than PRIMARY.
 	for _, name := range v.authority.StaleReplicas {
-		if former := v.snapshot.Find(name); former != nil && name != primary.Name && !hasOtherRole(former) {
+		if former := v.snapshot.Find(name); former != nil && name != primary.Name && !respondsAsNonPrimary(former) {
 			return name
 		}
 	}

@@ -20,13 +20,13 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) verdict {
 	// Keep track of whether the group is certainly without a primary.
 	proofOfDeath := v.proofOfDeath(holder)
 	if proofOfDeath != "" {
-		v.noteNoPrimary(d)
+		v.updateNoPrimarySince(d)
 	} else {
 		d.nextMemory.NoPrimarySince = time.Time{} // The target may already be PRIMARY and write without being seen.
 	}
 
 	// The Lease was given to one lifetime of the container (a run), so the target must not have restarted since.
-	if isPrimary(target) && mayBeRun(target, holder) {
+	if isPrimary(target) && mayStillBeInRun(target, holder) {
 		return v.confirmNewPrimary(d, op, target)
 	}
 
@@ -39,7 +39,7 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) verdict {
 
 	// A target that SQL Server has refused as not synchronized loses the Lease.
 	response := v.promotionResponse(target)
-	if response != nil && response.Msg == ag.MsgNotSynchronized && hasOtherRole(target) {
+	if response != nil && response.Msg == ag.MsgNotSynchronized && respondsAsNonPrimary(target) {
 		return v.revokeRefusedTarget(d, op, target)
 	}
 
@@ -54,8 +54,8 @@ func (v *view) continuePromoting(d *draft, op *ag.Operation) verdict {
 	}
 
 	// Wait until the first FAILOVER has either taken effect or expired.
-	if v.timeInPhase() < v.statementExpiry() {
-		d.checkAgainIn(v.statementExpiry()-v.timeInPhase(), "%s to become PRIMARY", holder.Replica)
+	if v.timeInPhase() < v.failoverStatementExpiry() {
+		d.checkAgainIn(v.failoverStatementExpiry()-v.timeInPhase(), "%s to become PRIMARY", holder.Replica)
 		return claimPass
 	}
 
@@ -77,7 +77,7 @@ func (v *view) handleUnfinishedPromotion(
 
 		// The target is abandoned only if the call above has planned a write of the Lease, as it does if there is
 		// another candidate. Otherwise the target keeps the Lease, and may get another attempt.
-		wasAbandoned := d.swapped
+		wasAbandoned := d.writesLease
 		if wasAbandoned || !v.isWorthRepeating(target, response) {
 			return claimPass
 		}
@@ -87,7 +87,7 @@ func (v *view) handleUnfinishedPromotion(
 
 	// If the promotion is late and no other replica can be elected, a person's request for a forced
 	// failover replaces it.
-	if request := v.forceRequestedMeanwhile(op); request != nil && v.isLate(op) {
+	if request := v.forceRequestedMeanwhile(op); request != nil && v.isOperationOrPhaseOverdue(op) {
 		if v.withStaleTarget().electNextTarget(op).winner == "" {
 			return v.startRequestedForce(d, request, nil /* primary */)
 		}
@@ -102,7 +102,7 @@ func (v *view) handleUnfinishedPromotion(
 
 	// FAILOVER is repeated only if the last one is not under way, and the target responds.
 	mayBeUnderWay := v.isFailoverPending() || wasAccepted || timedOutRecently
-	targetResponds := hasOtherRole(target)
+	targetResponds := respondsAsNonPrimary(target)
 
 	if mayBeUnderWay || !targetResponds {
 		v.reportPendingPromotion(d)
@@ -138,7 +138,7 @@ func (v *view) promotionError(target *ag.Replica) string {
 
 	serverReturnedError := response != nil && response.Kind == ag.ErrMsg
 	// The error matters only while the target responds, is not PRIMARY, and is not carrying out a FAILOVER.
-	if !serverReturnedError || !hasOtherRole(target) || v.isFailoverPending() {
+	if !serverReturnedError || !respondsAsNonPrimary(target) || v.isFailoverPending() {
 		return ""
 	}
 
@@ -169,7 +169,9 @@ func (v *view) isWorthRepeating(target *ag.Replica, response *ag.Promotion) bool
 	}
 
 	// The target must respond, have no FAILOVER under way, and not have restarted since it got the Lease.
-	canBePromoted := hasOtherRole(target) && !v.isFailoverPending() && isCertainlyRun(target, v.authority.Holder)
+	canBePromoted := respondsAsNonPrimary(target) &&
+		!v.isFailoverPending() &&
+		isCertainlyInRun(target, v.authority.Holder)
 	if !canBePromoted {
 		return false
 	}
@@ -185,7 +187,7 @@ func (v *view) isWorthRepeating(target *ag.Replica, response *ag.Promotion) bool
 func (v *view) wasBrieflyPrimary(target *ag.Replica) bool {
 	recorded := v.recordedSequence(target.Name)
 
-	isOffline := hasOtherRole(target) && target.Local.OperationalState == ag.OperationalOffline
+	isOffline := respondsAsNonPrimary(target) && target.Local.OperationalState == ag.OperationalOffline
 	sequenceHasRisen := recorded > 0 && target.Local.Sequence > recorded
 
 	return isOffline && sequenceHasRisen
@@ -219,10 +221,10 @@ func (v *view) unreachableVotersText() string {
 	return "; not answering:" + names
 }
 
-// statementExpiry returns how long after a write of the Lease the FAILOVER that follows it has certainly taken effect
-// or expired. The statement timeout counts twice: FAILOVER is sent at most one timeout after the write, and expires one
-// timeout after that. The margin allows for clocks that run at different speeds.
-func (v *view) statementExpiry() time.Duration {
+// failoverStatementExpiry returns how long after a write of the Lease the FAILOVER that follows it has certainly taken
+// effect or expired. The statement timeout counts twice: FAILOVER is sent at most one timeout after the write, and
+// expires one timeout after that. The margin allows for clocks that run at different speeds.
+func (v *view) failoverStatementExpiry() time.Duration {
 	return 2*v.timing.StatementTimeout + v.timing.ClockMargin
 }
 
@@ -244,14 +246,14 @@ func (v *view) promotionResponse(target *ag.Replica) *ag.Promotion {
 // has failed. It abandons the target instead if its container has restarted.
 func (v *view) promoteAgain(d *draft, op *ag.Operation, target *ag.Replica) verdict {
 	// The Lease was given to one lifetime of the container (a run), and is not valid for a restarted one.
-	if !isCertainlyRun(target, v.authority.Holder) {
+	if !isCertainlyInRun(target, v.authority.Holder) {
 		return v.abandonTarget(d, op, "the target restarted", ag.ProofNone)
 	}
 
 	// Wait until the last statement has expired.
 	response := v.promotionResponse(target)
 	if response != nil {
-		if remaining := v.statementExpiry() - timeBetween(response.At, v.now); remaining > 0 {
+		if remaining := v.failoverStatementExpiry() - timeBetween(response.At, v.now); remaining > 0 {
 			d.checkAgainIn(remaining, "the last FAILOVER on %s to expire", target.Name)
 			return claimPass
 		}
@@ -314,9 +316,9 @@ func (v *view) continuePublishing(d *draft, op *ag.Operation) verdict {
 	holder := v.authority.Holder
 	target := v.snapshot.Find(holder.Replica)
 
-	if isPrimary(target) && mayBeRun(target, holder) {
+	if isPrimary(target) && mayStillBeInRun(target, holder) {
 		// Waiting also ends if a database is beyond recovery, or the time is up. The primary keeps its role even then.
-		if v.isServing(target) || lostDatabase(target) != "" || v.isOverdue(op) {
+		if v.isServing(target) || databaseNeedingRepair(target) != "" || v.isOverdue(op) {
 			return v.finishOperation(d, op, target)
 		}
 
@@ -328,7 +330,7 @@ func (v *view) continuePublishing(d *draft, op *ag.Operation) verdict {
 	}
 
 	// The target has lost the role, has died, or has not responded for too long.
-	if hasOtherRole(target) || v.proofOfDeath(holder) != "" || v.isLate(op) {
+	if respondsAsNonPrimary(target) || v.proofOfDeath(holder) != "" || v.isOperationOrPhaseOverdue(op) {
 		return v.cancelOperation(d, op, cmp.Or(holder.Replica, "the target")+" is no longer PRIMARY")
 	}
 
@@ -337,12 +339,12 @@ func (v *view) continuePublishing(d *draft, op *ag.Operation) verdict {
 	return claimPass
 }
 
-// isLate reports whether the operation has passed its deadline, or its current phase alone has taken as
-// long as a whole failover may.
+// isOperationOrPhaseOverdue reports whether the operation has passed its deadline, or its current phase alone has taken
+// as long as a whole failover may.
 //
 // The second limit matters after a change of the controller. The new controller counts the time to the deadline from
 // the start again, including every extension, which can take very long.
-func (v *view) isLate(op *ag.Operation) bool {
+func (v *view) isOperationOrPhaseOverdue(op *ag.Operation) bool {
 	return v.isOverdue(op) || v.timeInPhase() >= v.timing.FailoverWait()+recoverySlackSeconds*second
 }
 
@@ -350,8 +352,8 @@ func (v *view) isLate(op *ag.Operation) bool {
 // gives it to another replica if one can be elected.
 func (v *view) revokeRefusedTarget(d *draft, op *ag.Operation, target *ag.Replica) verdict {
 	// The error proves that the promotion never took effect. So the election uses a Lease record without it.
-	withoutPromotion := v.withRecord(func(record *ag.Authority) {
-		undoPromotion(record, withoutVoidPromotion(record, op, target.Name))
+	withoutPromotion := v.withChangedRecord(func(record *ag.Authority) {
+		undoPromotion(record, withoutFailedPromotion(record, op, target.Name))
 	})
 	why := target.Name + " answered FAILOVER with Msg 41142: it is not synchronized"
 
@@ -386,7 +388,7 @@ func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Pr
 	withTargetStale := v.withStaleTarget()
 
 	elected := withTargetStale.electNextTarget(op)
-	if v.omits(ag.RuleFenceAbandonedTarget) {
+	if v.testOmits(ag.RuleFenceAbandonedTarget) {
 		elected.winner = op.From // Only tests get here, to show what goes wrong without R21.
 	}
 
@@ -407,7 +409,7 @@ func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Pr
 
 	blockOnElection(d, elected)
 
-	if v.forceByPolicy(d) {
+	if v.forceIfPolicyAllows(d) {
 		return claimPass
 	}
 
@@ -421,7 +423,7 @@ func (v *view) abandonTarget(d *draft, op *ag.Operation, why string, proof ag.Pr
 // withStaleTarget returns a copy of the view in which the operation's target, the holder of the Lease, is marked stale.
 // An election in that view ignores the target, as is needed to find its replacement.
 func (v *view) withStaleTarget() *view {
-	return v.withRecord(func(record *ag.Authority) {
+	return v.withChangedRecord(func(record *ag.Authority) {
 		record.StaleReplicas = withName(record.StaleReplicas, record.Holder.Replica)
 	})
 }
@@ -436,9 +438,10 @@ func (v *view) electNextTarget(op *ag.Operation) election {
 	})
 }
 
-// withRecord returns a copy of the view with a changed Lease record, for example to hold an election under that record.
+// withChangedRecord returns a copy of the view with a changed Lease record, for example to hold an
+// election under that record.
 // It does not write the Lease.
-func (v *view) withRecord(change func(*ag.Authority)) *view {
+func (v *view) withChangedRecord(change func(*ag.Authority)) *view {
 	changed := *v
 	changed.authority = v.authority.Clone()
 	change(&changed.authority)
@@ -454,8 +457,8 @@ func (v *view) nominateNextTarget(d *draft, op *ag.Operation, elected election, 
 
 	// A target that has refused FAILOVER never was primary. The grant is then like that of a switchover, and makes
 	// no replica stale.
-	next := v.grantLease(grantOptions{to: target, previousEndedBy: proof, planned: proof == ag.ProofRefused})
-	if v.omits(ag.RuleFenceAbandonedTarget) {
+	next := v.grantLease(grantOptions{to: target, proofAgainstHolder: proof, isOrderly: proof == ag.ProofRefused})
+	if v.testOmits(ag.RuleFenceAbandonedTarget) {
 		// Only tests get here, to show what goes wrong without R21.
 		next.UnfencedGrants = nil
 		next.AbandonedPromotions = nil

@@ -67,10 +67,10 @@ func (w *world) fault(draw draw) string {
 
 		return "kill " + s.name + " for long"
 	case 3, 4:
-		w.silence(s, true)
+		w.setCutOff(s, true)
 		return "silence " + s.name
 	case 5:
-		w.silence(s, false)
+		w.setCutOff(s, false)
 		return "unsilence " + s.name
 	case 6, 7:
 		w.cuts[link(s.name, o.name)] = true
@@ -105,7 +105,7 @@ func (w *world) fault(draw draw) string {
 	return "OFFLINE by hand on " + s.name
 }
 
-func (w *world) silence(s *server, on bool) {
+func (w *world) setCutOff(s *server, on bool) {
 	for _, o := range append([]string{"api", "controller"}, w.names()...) {
 		if o != s.name {
 			w.cuts[link(s.name, o)] = on

@@ -131,7 +131,7 @@ func (v *view) whyGroupWouldNotPromote(replica, primary *ag.Replica, elected ele
 		refused := refusal{rule: elected.rule, why: elected.why}
 		// While the primary runs, the message must say that the quorum would be missing only without it.
 		if primary != nil && elected.reason == ag.ReasonNotEnoughAnswers && len(v.authority.CommitRule.Members) > 0 {
-			refused.why = v.whyNoQuorumWithout(elected)
+			refused.why = v.whyNoQuorumWithoutPrimary(elected)
 		}
 
 		return refused
@@ -184,16 +184,17 @@ func (p Pass) NoLongerReady() []ag.Readiness {
 	return changed
 }
 
-// whyNoQuorumWithout explains why an election would lack a quorum if the running primary were lost. elected is the
-// result of that trial election. The text does not name the missing secondaries, because each has a message of its own.
-func (v *view) whyNoQuorumWithout(elected election) string {
-	witness, witnessRefusal := v.countedWitness()
+// whyNoQuorumWithoutPrimary explains why an election would lack a quorum if the running primary were
+// lost. elected is the result of that trial election. The text does not name the missing secondaries,
+// because each has a message of its own.
+func (v *view) whyNoQuorumWithoutPrimary(elected election) string {
+	witness, witnessRefusal := v.checkWitness()
 	if witness == nil && v.authority.CommitRule.RequiredSecondaries == 0 {
 		return "commits do not wait for a secondary at present, so it may lack the newest ones"
 	}
 
 	why := fmt.Sprintf("no quorum without the primary: %d of %d required synchronous replicas available",
-		len(elected.counted), elected.quorum)
+		len(elected.countedReplicas), elected.quorum)
 	if witness != nil && witnessRefusal.applies() {
 		why += "; " + witness.Name + ": " + witnessRefusal.why
 	}
@@ -210,9 +211,9 @@ func wouldWinText(winner string) string {
 	return winner + " would win"
 }
 
-// readinessText says in one line why the secondaries could not replace the named primary. Secondaries that are ready
-// are left out.
-func (v *view) readinessText(primaryName string) string {
+// whySecondariesAreNotReady says in one line why the secondaries could not replace the named primary. Secondaries that
+// are ready are left out.
+func (v *view) whySecondariesAreNotReady(primaryName string) string {
 	primary := v.confirmedPrimary()
 	elected := v.holdElection(electionOptions{assumeLost: []string{primaryName}, primaryIsLive: true})
 

@@ -24,17 +24,17 @@ func RecordOutcomes(memory ag.Memory, outcomes []ag.Outcome, now time.Time) ag.M
 		case ag.Promote:
 			recordPromote(&memory, action, outcome.Err, now)
 		case ag.Reseat:
-			recordAttempt(&memory, action.Replica, outcome.Err)
+			recordRepairError(&memory, action.Replica, outcome.Err)
 		case ag.Rejoin:
-			recordAttempt(&memory, action.Replica, outcome.Err)
+			recordRepairError(&memory, action.Replica, outcome.Err)
 		case ag.Reseed:
-			recordAttempt(&memory, action.Replica, outcome.Err)
+			recordRepairError(&memory, action.Replica, outcome.Err)
 		case ag.TakeOffline:
-			recordAttempt(&memory, action.Replica, outcome.Err)
+			recordRepairError(&memory, action.Replica, outcome.Err)
 		case ag.RestartEndpoints:
 			// The first replica is the one that is being repaired.
 			if len(action.Replicas) > 0 {
-				recordAttempt(&memory, action.Replicas[0], outcome.Err)
+				recordRepairError(&memory, action.Replicas[0], outcome.Err)
 			}
 		case ag.Promise, ag.StartEndpoints, ag.ResumeDatabase, ag.SetRoleLabel, ag.Seal:
 			// The next snapshot shows their effect.
@@ -95,9 +95,9 @@ func recordPromote(memory *ag.Memory, action ag.Promote, err *ag.Error, now time
 	}
 }
 
-// recordAttempt stores the error number of a replica's latest repair step, from which the next step is chosen. err is
-// nil if the step has succeeded. The attempt itself was counted when the step was planned.
-func recordAttempt(memory *ag.Memory, replica string, err *ag.Error) {
+// recordRepairError stores the error number of a replica's latest repair step, from which the next step is chosen. err
+// is nil if the step has succeeded. The attempt itself was counted when the step was planned.
+func recordRepairError(memory *ag.Memory, replica string, err *ag.Error) {
 	for i := range memory.Recoveries {
 		recovery := &memory.Recoveries[i]
 		if recovery.Replica != replica {

@@ -55,7 +55,7 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 	// Repair steps are allowed only if the primary serves clients, no former primary awaits fencing, and this pass has
 	// no other disruptive action. Otherwise the replicas are only diagnosed.
 	primaryIsEstablished := group.Primary != nil && v.isServing(group.Primary) && len(v.authority.UnfencedGrants) == 0
-	group.Helping = primaryIsEstablished && !d.disrupted
+	group.Helping = primaryIsEstablished && !d.hasDisruptiveAction
 
 	for i := range v.snapshot.Replicas {
 		observed := &v.snapshot.Replicas[i]
@@ -76,14 +76,14 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 // The facts are written to replica, which lists only the databases that are ONLINE on the primary. observed is the same
 // replica with all its databases.
 func (v *view) assessForRepair(replica *repair.Replica, observed, primary *ag.Replica) {
-	replica.Foreign = v.whyNotThisReplica(replica.Replica).why
+	replica.Foreign = v.whyNotExpectedServer(replica.Replica).why
 	replica.Stale = slices.Contains(v.authority.StaleReplicas, replica.Name)
 	replica.Synchronized = v.isReportedSynchronized(replica.Replica)
 
 	// The next facts say whether a repair could destroy commits, so they consider all databases.
-	replica.Contested = v.isContested(observed)
+	replica.Contested = v.mayHaveHiddenCommits(observed)
 	replica.MayHoldMore = v.mayHoldLostCommits(observed)
-	replica.Overwritten = v.followingWouldOverwrite(observed)
+	replica.Overwritten = v.followingWouldDiscardCommits(observed)
 	replica.Rival = v.rivalPrimary(observed, primary)
 
 	// Finally, give any reason why the replica's copies must not be dropped and reseeded.
@@ -105,9 +105,9 @@ func (v *view) recoveryProgress() []ag.RecoverySighting {
 	return repair.TrackRecoveries(v.snapshot, v.watchSoFar, v.input.Clock)
 }
 
-// ruleSeeding remembers how far each seeding and each recovery of databases has come, so that the next pass can tell
-// whether they make progress.
-func ruleSeeding(v *view, d *draft) {
+// ruleTrackProgress remembers how far each seeding and each recovery of databases has come, so that the next pass can
+// tell whether they make progress.
+func ruleTrackProgress(v *view, d *draft) {
 	d.nextWatch.Seedings = v.seedingProgress()
 	d.nextWatch.Recoveries = v.recoveryProgress()
 }

@@ -30,14 +30,14 @@ func (w *world) cutOff(name string) {
 	w.policy.FailoverThreshold = 10 * time.Second
 }
 
-func alone(w *world) { w.promoteAlone = true }
+func withLonePromotion(w *world) { w.promoteAlone = true }
 
-func explicit(k int32) func(*world) {
+func withRequiredSecondaries(k int32) func(*world) {
 	return func(w *world) { w.policy.ExplicitRequiredSecondaries = k }
 }
 
-// beside: the old primary is cut off from the controller and goes on with a follower.
-func beside(w *world) {
+// cutOffOldPrimary: the old primary is cut off from the controller and goes on with a follower.
+func cutOffOldPrimary(w *world) {
 	w.runQuietly(10 * time.Second)
 	w.cutOff("mssql-0")
 	w.runQuietly(90 * time.Second)
@@ -45,13 +45,13 @@ func beside(w *world) {
 
 func resolvesAlone(w *world) { w.resolvesAlone = true }
 
-// comesBack: the old primary is silent until another one is about to be PRIMARY, and then finds
+// oldPrimaryComesBack: the old primary is silent until another one is about to be PRIMARY, and then finds
 // its followers again, who were RESOLVING meanwhile.
-func comesBack(w *world) {
+func oldPrimaryComesBack(w *world) {
 	w.policy.FailoverThreshold = 10 * time.Second
 	w.slow = 5 * time.Second
 	w.runQuietly(10 * time.Second)
-	w.silence(w.find("mssql-0"), true)
+	w.setCutOff(w.find("mssql-0"), true)
 
 	for range 30 {
 		w.runQuietly(time.Second)
@@ -81,17 +81,17 @@ func removals() map[string]removal {
 			off:  []string{ag.RuleSecondariesPromise},
 			rule: ag.RuleFullFailoverWait,
 			want: "I1",
-			make: func() *world { return newWorld(3, alone) },
-			play: beside,
+			make: func() *world { return newWorld(3, withLonePromotion) },
+			play: cutOffOldPrimary,
 		},
 		"R9, the longest timing that a manager has said, with the promises of R11 off": {
 			off:  []string{ag.RuleSecondariesPromise},
 			rule: ag.RuleWaitByLongestTiming,
 			want: "I1",
-			make: func() *world { return newWorld(3, alone) },
+			make: func() *world { return newWorld(3, withLonePromotion) },
 			play: func(w *world) {
 				w.find("mssql-0").mgr.Timing.WriteLease = time.Minute // it started when the numbers were others
-				beside(w)
+				cutOffOldPrimary(w)
 				w.runQuietly(60 * time.Second)
 			},
 		},
@@ -99,15 +99,15 @@ func removals() map[string]removal {
 			off:  []string{ag.RuleFullFailoverWait},
 			rule: ag.RuleSecondariesPromise,
 			want: "I1",
-			make: func() *world { return newWorld(3, alone) },
-			play: beside,
+			make: func() *world { return newWorld(3, withLonePromotion) },
+			play: cutOffOldPrimary,
 		},
 		"R11, a promise is an answer, with the wait of R9 off": {
 			off:  []string{ag.RuleFullFailoverWait},
 			rule: ag.RulePromiseNeedsConfirmation,
 			want: "I2",
 			make: func() *world { return newWorld(4, resolvesAlone) },
-			play: comesBack,
+			play: oldPrimaryComesBack,
 		},
 		"R10, the second reading, with the promises of R11 off": {
 			off:  []string{ag.RuleSecondariesPromise},
@@ -125,7 +125,7 @@ func removals() map[string]removal {
 		"R12, the highest number, seen at the witness": {
 			rule: ag.RuleHighestSequenceWins,
 			want: "I2",
-			make: func() *world { return newWorld(2, withWitness, explicit(0)) },
+			make: func() *world { return newWorld(2, withWitness, withRequiredSecondaries(0)) },
 			play: func(w *world) {
 				w.runQuietly(5 * time.Second)
 				w.cuts[link("mssql-0", "mssql-1")] = true
@@ -137,7 +137,7 @@ func removals() map[string]removal {
 		"R13, the answers, with two replicas and k = 0": {
 			rule: ag.RuleEnoughReplicasRespond,
 			want: "I2",
-			make: func() *world { return newWorld(2, explicit(0)) },
+			make: func() *world { return newWorld(2, withRequiredSecondaries(0)) },
 			play: func(w *world) {
 				w.runQuietly(5 * time.Second)
 				w.cuts[link("mssql-0", "mssql-1")] = true
@@ -152,7 +152,7 @@ func removals() map[string]removal {
 			make: func() *world { return newWorld(3) },
 			play: func(w *world) {
 				w.runQuietly(5 * time.Second)
-				w.move("mssql-1")
+				w.requestFailoverTo("mssql-1")
 				w.beforeOffline = func(p *server) {
 					// The API server is slow: between the swap and OFFLINE the target's session ends,
 					// the primary drops it, and commits with mssql-2.
@@ -170,11 +170,11 @@ func removals() map[string]removal {
 		"R21, giving up a target is a failover away from it": {
 			rule: ag.RuleFenceAbandonedTarget,
 			want: "I2",
-			make: func() *world { return newWorld(2, explicit(0)) },
+			make: func() *world { return newWorld(2, withRequiredSecondaries(0)) },
 			play: func(w *world) {
 				w.runQuietly(5 * time.Second)
 				w.slow = 66 * time.Second // within its write lease, which is renewed until it is given up
-				w.move("mssql-1")
+				w.requestFailoverTo("mssql-1")
 				w.runQuietly(10 * time.Second)
 				w.slow = recoveryTime
 				w.cuts[link("mssql-0", "mssql-1")] = true
@@ -184,7 +184,7 @@ func removals() map[string]removal {
 		"R12, stale: an orphaned promotion has the highest number": {
 			rule: ag.RuleStaleDoesNotCount,
 			want: "I2",
-			make: func() *world { return newWorld(5, alone) },
+			make: func() *world { return newWorld(5, withLonePromotion) },
 			play: func(w *world) {
 				w.runQuietly(5 * time.Second)
 				w.kill(w.find("mssql-0"), -1)
@@ -205,7 +205,7 @@ func removals() map[string]removal {
 		},
 		"R13, the last primary itself is enough": {
 			rule: ag.RuleLastPrimarySuffices,
-			make: func() *world { return newWorld(2, explicit(0)) },
+			make: func() *world { return newWorld(2, withRequiredSecondaries(0)) },
 			play: func(w *world) {
 				w.runQuietly(5 * time.Second)
 				w.kill(w.find("mssql-1"), -1)
@@ -217,7 +217,7 @@ func removals() map[string]removal {
 	}
 }
 
-func (w *world) move(target string) {
+func (w *world) requestFailoverTo(target string) {
 	w.request = &ag.Request{ID: "r1", Kind: requestFailover, Target: target, By: "alice"}
 }
 

@@ -49,7 +49,7 @@ func ruleSelfPromotion(v *view, d *draft) verdict {
 	// Do not interfere with a role change, or with a manual promotion that is still unresolved.
 	rolesAreUnsettled := v.authority.Operation != nil ||
 		len(v.authority.UnfencedGrants) > 0 ||
-		v.manualPromotionIsOpen()
+		v.hasUnsettledManualPromotion()
 	if rolesAreUnsettled {
 		return tryNextRule
 	}
@@ -58,7 +58,7 @@ func ruleSelfPromotion(v *view, d *draft) verdict {
 	if cause == "" {
 		// Nothing has been blocked for long enough. But if the last self-promotion has evidently failed,
 		// say so at once.
-		if v.waitsAfterSelfPromotion(primary) {
+		if v.lacksQuorumAfterSelfPromotion(primary) {
 			v.reportBlockedCommits(d, primary, fmt.Sprintf(
 				"a configuration change is waiting for quorum again, and promoting it %s has not helped",
 				timesMoreText(v.recentSelfPromotions()),
@@ -94,7 +94,7 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 		cause = fmt.Sprintf("a configuration change has waited for quorum for more than %s",
 			humanize.Duration(configurationCommitTimeout))
 
-		return cause, cmp.Or(v.whySelfPromotionNeedsNoOther(), unfollowingMajority)
+		return cause, cmp.Or(v.whySelfPromotionNeedsNoVote(), unfollowingMajority)
 	}
 
 	// Second cause: commits wait for secondaries that respond, but do not connect.
@@ -105,7 +105,7 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 
 	// Third cause: a replica that competed for the primary role may have told this primary of a newer configuration. No
 	// system view shows that, so the suspicion counts only if a self-promotion can succeed.
-	if v.passedOverReplicaDoesNotFollow(primary) {
+	if v.formerRivalDoesNotFollow(primary) {
 		whyItHelps = cmp.Or(unfollowingMajority, v.whySelfPromotionCanSucceed(primary))
 		if whyItHelps != "" {
 			cause = "replicas that were promoted manually, or not chosen in a forced failover, never follow, " +
@@ -117,7 +117,7 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 
 	// Last cause: commits are seen to wait, and nothing explains it.
 	if v.commitsStallWithoutCause(primary) {
-		return v.selfPromotionForStall(primary)
+		return v.describeUnexplainedStall(primary)
 	}
 
 	return "", ""
@@ -134,7 +134,7 @@ func (v *view) holdBackSelfPromotion(d *draft, primary *ag.Replica, cause string
 	pause := selfPromotionPause << (attempts - 1) // The pause doubles with each attempt.
 
 	remaining := pause - timeBetween(v.previousMemory.LastRoleChangeAt, v.now)
-	if v.anyWasPassedOver(primary) {
+	if v.anyLooksNewerThanChosenPrimary(primary) {
 		// A replica does not follow because its configuration looks newer than the primary's. Another promotion is
 		// certain to end that, so it need not wait.
 		remaining = 0
@@ -180,26 +180,27 @@ func configurationCommitIsStuck(primary *ag.Replica) bool {
 	return primary.Local.CommitPendingFor >= configurationCommitTimeout
 }
 
-// waitsAfterSelfPromotion reports whether promoting the primary again (a self-promotion) has evidently not helped. That
-// happened a moment ago, and a change of the group's configuration is already waiting for a quorum again.
-func (v *view) waitsAfterSelfPromotion(primary *ag.Replica) bool {
+// lacksQuorumAfterSelfPromotion reports whether promoting the primary again (a self-promotion) has evidently not
+// helped. That happened a moment ago, and a change of the group's configuration is already waiting for a quorum again.
+func (v *view) lacksQuorumAfterSelfPromotion(primary *ag.Replica) bool {
 	justPromotedAgain := v.recentSelfPromotions() > 0 &&
 		timeBetween(v.previousMemory.LastRoleChangeAt, v.now) < 2*configurationCommitTimeout
 
 	return justPromotedAgain && primary.Local.CommitPendingFor >= selfPromotionTimeout
 }
 
-// acknowledgesNothing reports whether the primary's commits may be blocked in a way that promoting it again can end.
+// commitsMayNeedSelfPromotion reports whether the primary's commits may be blocked in a way that
+// promoting it again can end.
 // Only then does a person's forced failover to the current primary have that effect. The operator suggests that command
 // for blocked commits, so each such case must be covered here.
-func (v *view) acknowledgesNothing(primary *ag.Replica) bool {
+func (v *view) commitsMayNeedSelfPromotion(primary *ag.Replica) bool {
 	if configurationCommitIsStuck(primary) ||
 		v.noSecondaryIsConnected(primary) ||
 		v.commitsStallWithoutCause(primary) {
 		return true
 	}
 
-	return v.passedOverReplicaDoesNotFollow(primary) || v.waitsAfterSelfPromotion(primary)
+	return v.formerRivalDoesNotFollow(primary) || v.lacksQuorumAfterSelfPromotion(primary)
 }
 
 // noSecondaryIsConnected reports whether the primary's commits are blocked because every synchronous secondary is
@@ -237,17 +238,17 @@ func (v *view) mayKnowOfLaterPromotion(primary *ag.Replica) bool {
 		// replica, but not in the Lease. If the Lease was lost too, the only sign is that the replica cannot follow.
 		wasAhead := v.recordedSequence(replica.Name) > primary.Local.Sequence
 
-		return repair.IsAheadOfPrimary(&replica, primary) || wasAhead || v.currentReplicaCannotFollow(&replica, primary)
+		return repair.IsAheadOfPrimary(&replica, primary) || wasAhead || v.staysResolvingWithoutCause(&replica, primary)
 	})
 }
 
-// currentReplicaCannotFollow reports whether a synchronous replica stays RESOLVING for no visible reason: it has the
+// staysResolvingWithoutCause reports whether a synchronous replica stays RESOLVING for no visible reason: it has the
 // primary's sequence number, is not cut off, and repair steps have not helped.
 //
 // That suggests that the replica once had the configuration of a later promotion. The sign is used only if the Lease
 // cannot tell, for example because it was lost.
-func (v *view) currentReplicaCannotFollow(replica, primary *ag.Replica) bool {
-	if !v.hadRoundOfRepairs(replica) || !v.isUnchecked(replica) {
+func (v *view) staysResolvingWithoutCause(replica, primary *ag.Replica) bool {
+	if !v.hadRoundOfRepairs(replica) || !v.cannotRuleOutUnrecordedForce(replica) {
 		return false
 	}
 
@@ -263,10 +264,10 @@ func (v *view) hadRoundOfRepairs(replica *ag.Replica) bool {
 	return recovery != nil && recovery.Attempts >= repairStepsBeforeSelfPromotion
 }
 
-// whySelfPromotionNeedsNoOther returns why the primary can be promoted again without the vote of another replica, or ""
+// whySelfPromotionNeedsNoVote returns why the primary can be promoted again without the vote of another replica, or ""
 // if it needs one. SQL Server needs no vote in a group of two synchronous replicas without a witness, if commits wait
 // for no secondary (FG 11 no. 34).
-func (v *view) whySelfPromotionNeedsNoOther() string {
+func (v *view) whySelfPromotionNeedsNoVote() string {
 	if len(v.authority.CommitRule.Members) == 2 &&
 		v.witnessReplica() == nil &&
 		v.authority.CommitRule.RequiredSecondaries == 0 {
@@ -296,7 +297,7 @@ func (v *view) unfollowingMajorityText(primary *ag.Replica) string {
 // whySelfPromotionCanSucceed returns why promoting the primary again (a self-promotion) would get the votes that it
 // needs, or "" if it would not. Either it needs none, or a majority of the voters respond.
 func (v *view) whySelfPromotionCanSucceed(primary *ag.Replica) string {
-	if why := v.whySelfPromotionNeedsNoOther(); why != "" {
+	if why := v.whySelfPromotionNeedsNoVote(); why != "" {
 		return why
 	}
 
@@ -321,14 +322,14 @@ func (v *view) countVotesForSelfPromotion(primary *ag.Replica, filter func(*ag.R
 		otherVoters++
 
 		// A voter must respond, be in the group (have a role), and not be PRIMARY itself.
-		if !hasOtherRole(voter) || voter.Local.Role == ag.RoleNone {
+		if !respondsAsNonPrimary(voter) || voter.Local.Role == ag.RoleNone {
 			continue
 		}
 
 		// A voter with a newer configuration than the primary's normally does not count. The exception is one that only
 		// looks newer, after a person has chosen the primary over it. That one counts whatever the filter says.
 		isNotAhead := voter.Local.Sequence <= primary.Local.Sequence
-		if (isNotAhead && filter(voter)) || v.wasPassedOver(voter, primary) {
+		if (isNotAhead && filter(voter)) || v.looksNewerThanChosenPrimary(voter, primary) {
 			votes++
 		}
 	}
@@ -345,13 +346,13 @@ func formMajorityWithPrimary(votes, otherVoters int) bool {
 	return otherVoters > 0 && votes+1 >= majority
 }
 
-// wasPassedOver reports whether the replica refuses to follow a primary that a person has chosen, because its own
-// configuration looks newer. Promoting the primary again ends that.
+// looksNewerThanChosenPrimary reports whether the replica refuses to follow a primary that a person has chosen, because
+// its own configuration looks newer. Promoting the primary again ends that.
 //
 // A sequence number consists of a count of promotions and a count of other changes. If two replicas were
 // promoted independently, both can have the same count of promotions. The one with more other changes
 // then looks newer, even if it was not chosen.
-func (v *view) wasPassedOver(replica, primary *ag.Replica) bool {
+func (v *view) looksNewerThanChosenPrimary(replica, primary *ag.Replica) bool {
 	// A synchronous replica that was not chosen is recorded as stale. Asynchronous replicas and witnesses never are, so
 	// any of them may be affected.
 	mayBeLeftBehind := slices.Contains(v.authority.StaleReplicas, replica.Name) || replica.Mode != ag.ModeSynchronous
@@ -360,18 +361,18 @@ func (v *view) wasPassedOver(replica, primary *ag.Replica) bool {
 	return mayBeLeftBehind && samePromotionCount && replica.Local.Sequence > primary.Local.Sequence
 }
 
-// anyWasPassedOver reports whether any replica refuses to follow the primary that a person has chosen, because its own
-// configuration looks newer.
-func (v *view) anyWasPassedOver(primary *ag.Replica) bool {
+// anyLooksNewerThanChosenPrimary reports whether any replica refuses to follow the primary that a person has chosen,
+// because its own configuration looks newer.
+func (v *view) anyLooksNewerThanChosenPrimary(primary *ag.Replica) bool {
 	return slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
-		return v.wasPassedOver(&replica, primary)
+		return v.looksNewerThanChosenPrimary(&replica, primary)
 	})
 }
 
-// passedOverReplicaDoesNotFollow reports whether a replica that once competed for the primary role still does not
+// formerRivalDoesNotFollow reports whether a replica that once competed for the primary role still does not
 // follow the primary, despite repair steps. Such a replica may have told the primary of its higher sequence number. The
 // primary then acknowledges no commit, although no system view shows a wait.
-func (v *view) passedOverReplicaDoesNotFollow(primary *ag.Replica) bool {
+func (v *view) formerRivalDoesNotFollow(primary *ag.Replica) bool {
 	return slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
 		// Consider only a replica that has been under repair for a while.
 		recovery := v.previousMemory.Recovery(replica.Name)
@@ -380,14 +381,14 @@ func (v *view) passedOverReplicaDoesNotFollow(primary *ag.Replica) bool {
 		}
 
 		// Either a person chose the primary over this replica, whose configuration looks newer.
-		if v.wasPassedOver(&replica, primary) && recovery.Attempts > 0 {
+		if v.looksNewerThanChosenPrimary(&replica, primary) && recovery.Attempts > 0 {
 			return true
 		}
 
 		// Or a person once promoted this replica with T-SQL, and it is no longer PRIMARY.
 		_, promotedManually := v.recordedManualPromotion(replica.Name)
 
-		return promotedManually && hasOtherRole(&replica) && v.hadRoundOfRepairs(&replica)
+		return promotedManually && respondsAsNonPrimary(&replica) && v.hadRoundOfRepairs(&replica)
 	})
 }
 

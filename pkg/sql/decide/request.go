@@ -103,7 +103,8 @@ func (v *view) whyExpectationIsOutdated(request *ag.Request, primary *ag.Replica
 // A forced failover to the primary itself is different: it takes the primary offline and promotes it again. That is how
 // a person unblocks its commits, or chooses it over a replica that was promoted manually.
 func (v *view) handleRequestForCurrentPrimary(d *draft, request *ag.Request, primary *ag.Replica) verdict {
-	wantsNewPromotion := request.AllowDataLoss && (v.acknowledgesNothing(primary) || v.manualPromotionIsOpen())
+	wantsNewPromotion := request.AllowDataLoss &&
+		(v.commitsMayNeedSelfPromotion(primary) || v.hasUnsettledManualPromotion())
 	if wantsNewPromotion && v.policy.IsClusterTypeExternal {
 		return v.startSelfPromotion(d, primary, ag.OperationForced, requestCause(request), request)
 	}
@@ -154,7 +155,7 @@ func (v *view) startRequestedSwitchover(d *draft, request *ag.Request, primary *
 
 	if target == "" {
 		return d.answerRequest(request, ResultRefused, ag.ReasonNoSafeCandidate,
-			"no replica can take over without data loss now: %s", v.readinessText(primary.Name))
+			"no replica can take over without data loss now: %s", v.whySecondariesAreNotReady(primary.Name))
 	}
 
 	if refused := v.whyNoSwitchoverTo(v.snapshot.Find(target)); refused.applies() {
@@ -179,25 +180,25 @@ func (v *view) switchoverTarget() string {
 
 	// Next, accept a node that is being drained.
 	needsNoUpgrade := func(replica *ag.Replica) bool { return !replica.Upgrades(v.leaseHolder()) }
-	if name := v.targetAmong(needsNoUpgrade); name != "" {
+	if name := v.bestSwitchoverTargetAmong(needsNoUpgrade); name != "" {
 		return name
 	}
 
 	// Next, accept a newer version instead.
-	if name := v.targetAmong(nodeStays); name != "" {
+	if name := v.bestSwitchoverTargetAmong(nodeIsNotDraining); name != "" {
 		return name
 	}
 
 	// Finally, accept both.
 	anyReplica := func(*ag.Replica) bool { return true }
 
-	return v.targetAmong(anyReplica)
+	return v.bestSwitchoverTargetAmong(anyReplica)
 }
 
-// targetAmong returns the best target for a switchover among the replicas that pass the filter, or "". A target must be
-// a synchronous secondary with failoverMode Automatic that can take over without data loss. The replica that would win
-// a failover is preferred, unless its newer major version would upgrade the databases.
-func (v *view) targetAmong(filter func(*ag.Replica) bool) string {
+// bestSwitchoverTargetAmong returns the best target for a switchover among the replicas that pass the filter, or "". A
+// target must be a synchronous secondary with failoverMode Automatic that can take over without data loss. The replica
+// that would win a failover is preferred, unless its newer major version would upgrade the databases.
+func (v *view) bestSwitchoverTargetAmong(filter func(*ag.Replica) bool) string {
 	primary := v.leaseHolder()
 	failoverWinner := v.holdElection(electionOptions{assumeLost: []string{primary.Name}, primaryIsLive: true}).winner
 
@@ -304,7 +305,7 @@ func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Re
 		}
 	}
 
-	return v.startForced(d, target, cause, request)
+	return v.startForcedFailover(d, target, cause, request)
 }
 
 // worstLagOf returns how many seconds the replica is behind in its slowest database, as the primary reports it.

@@ -1,14 +1,5 @@
 package decide
 
-import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-
-const (
-	// noSafetyRule is passed for a block or a refusal that cites none of the safety rules.
-	noSafetyRule ag.Rule = ""
-	// wholeGroup is passed in place of a replica's name for a block or a finding about the group.
-	wholeGroup = ""
-)
-
 // verdict is the result of a rule, and of each function to which a rule delegates, such as continueFencing.
 type verdict int
 
@@ -29,15 +20,15 @@ type rule struct {
 // claims the pass, which skips the rest.
 func orderedRules() []rule {
 	return []rule{
-		{name: "pending request", run: rulePending},
-		{name: "gate", run: ruleGate},
-		{name: "authority", run: ruleAuthority},
+		{name: "pending request", run: ruleWaitingRequest},
+		{name: "gate", run: rulePausedOrNotCreated},
+		{name: "authority", run: ruleRecreateLostLease},
 		{name: "two primaries", run: ruleTwoPrimaries},
 		{name: "operation", run: ruleOperation},
 		{name: "request", run: ruleRequest},
 		{name: "handover", run: onlyWhileLeading(ruleHandover)},
 		{name: "primary", run: rulePrimary},
-		{name: "isolated", run: ruleIsolated},
+		{name: "isolated", run: ruleIsolatedPrimary},
 		{name: "given up", run: ruleAbandonedPromotions},
 		{name: "renew", run: ruleSelfPromotion},
 		{name: "drain", run: onlyWhileLeading(ruleDrain)},
@@ -50,7 +41,7 @@ func orderedRules() []rule {
 // runUpkeepRules runs the rules that every pass needs, whatever else it does. They keep the Lease record, the labels,
 // the endpoints and the status up to date, and interrupt no client.
 func runUpkeepRules(v *view, d *draft) {
-	ruleRecord(v, d)
+	ruleUpdateLeaseRecord(v, d)
 	ruleLabels(v, d)
 
 	// FailoverOnly is set while another controller may be the leader.
@@ -59,7 +50,7 @@ func runUpkeepRules(v *view, d *draft) {
 	}
 
 	ruleLag(v, d)
-	ruleSeeding(v, d)
+	ruleTrackProgress(v, d)
 	ruleReadiness(v, d)
 	ruleCommitsWait(v, d)
 	ruleSlowCommits(v, d)

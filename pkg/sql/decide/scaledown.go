@@ -28,8 +28,8 @@ func ruleScaleDown(v *view, d *draft) verdict {
 	}
 
 	// The target must stay in the group, be on a node that is not being drained, and not upgrade the databases.
-	target := v.targetAmong(func(replica *ag.Replica) bool {
-		return !v.policy.IsBeingRemoved(replica.Name) && nodeStays(replica) && !replica.Upgrades(primary)
+	target := v.bestSwitchoverTargetAmong(func(replica *ag.Replica) bool {
+		return !v.policy.IsBeingRemoved(replica.Name) && nodeIsNotDraining(replica) && !replica.Upgrades(primary)
 	})
 	// With clusterType NONE, this switchover is never automatic.
 	if target == "" || !v.policy.IsClusterTypeExternal {
@@ -76,7 +76,7 @@ func (v *view) whyNoSuccessor() string {
 			switch {
 			case replica.Upgrades(v.leaseHolder()):
 				refused.why = "it runs a newer major version, from which there is no way back"
-			case !nodeStays(replica):
+			case !nodeIsNotDraining(replica):
 				refused.why = "its node " + replica.Pod.Node + " is being drained"
 			default:
 				return replica.Name + " takes over only on request: " + v.commands().FailoverTo(replica.Name)
@@ -116,7 +116,7 @@ func (v *view) refuseFormerWitness(witness *ag.Replica) refusal {
 
 	// A witness that is being added again may still have its volume from before the removal.
 	mayHaveBeenRemoved := missingInNewerConfiguration || v.previousMemory.MayHaveOldVolume(witness.Name)
-	if mayHaveBeenRemoved && !v.omits(ag.RuleFormerWitnessHasNoVote) {
+	if mayHaveBeenRemoved && !v.testOmits(ag.RuleFormerWitnessHasNoVote) {
 		return newRefusal("R13", "it is being removed or added, and has no vote")
 	}
 
@@ -135,9 +135,10 @@ func (v *view) mayHaveOutdatedVolume(replica *ag.Replica) bool {
 	return isReturning && mayHaveOlderConfiguration
 }
 
-// wasRemovedBefore reports whether the group's newest configuration lacks this replica. The replica is then new, or was
-// removed from the group earlier, so a recreated Lease record must leave it out. primary is nil if there is none.
-func (v *view) wasRemovedBefore(replica, primary *ag.Replica) bool {
+// isMissingFromNewestConfiguration reports whether the group's newest configuration lacks this replica.
+// The replica is then new, or was removed from the group earlier, so a recreated Lease record must leave
+// it out. primary is nil if there is none.
+func (v *view) isMissingFromNewestConfiguration(replica, primary *ag.Replica) bool {
 	// A primary always has the newest configuration. Without one, find the replica that has it.
 	newest := primary
 	if newest == nil {

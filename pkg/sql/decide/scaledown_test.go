@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func restingInput(t *testing.T, w *world) Input {
+func idleGroupInput(t *testing.T, w *world) Input {
 	t.Helper()
 	w.runQuietly(5 * time.Second)
 
@@ -27,7 +27,7 @@ func restingInput(t *testing.T, w *world) Input {
 // the same number, and together look like a majority.
 func TestAFormerWitnessDoesNotElectASecondary(t *testing.T) {
 	t.Parallel()
-	in := restingInput(t, newWorld(2, withWitness))
+	in := idleGroupInput(t, newWorld(2, withWitness))
 
 	in.Authority.CommitRule.RequiredSecondaries = 0
 	lost := electionOptions{assumeLost: []string{in.Authority.Holder.Replica}, primaryIsLive: true}
@@ -43,7 +43,7 @@ func TestAFormerWitnessDoesNotElectASecondary(t *testing.T) {
 
 func TestAReplicaThatLeavesWinsOnlyWhileCommitsWaitForIt(t *testing.T) {
 	t.Parallel()
-	in := restingInput(t, newWorld(3))
+	in := idleGroupInput(t, newWorld(3))
 	in.Policy.Replicas[2].IsBeingRemoved = true
 
 	v := newView(in)
@@ -60,7 +60,7 @@ func TestAReplicaThatLeavesWinsOnlyWhileCommitsWaitForIt(t *testing.T) {
 
 func TestARetainedVolumeIsSuggestedOnlyAfterItHasRejoined(t *testing.T) {
 	t.Parallel()
-	in := restingInput(t, newWorld(2))
+	in := idleGroupInput(t, newWorld(2))
 
 	in.Authority.CommitRule.Members = in.Authority.CommitRule.Members[:1]
 	in.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
@@ -86,7 +86,7 @@ func TestAPrimaryThatLeavesNamesTheSwitchoverThatNeedsARequest(t *testing.T) {
 		"clusterType NONE":    func(in *Input) { in.Policy.IsClusterTypeExternal = false },
 		"failoverMode Manual": func(in *Input) { in.Policy.Replicas[1].AutoFailover = false },
 	} {
-		in := restingInput(t, newWorld(2))
+		in := idleGroupInput(t, newWorld(2))
 		in.Policy.Replicas[0].IsBeingRemoved = true
 		change(&in)
 

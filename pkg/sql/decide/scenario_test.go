@@ -71,7 +71,7 @@ func TestScenarios(t *testing.T) {
 }
 
 // first is the first argument without a value: the replica a command speaks of.
-func word(d *datadriven.TestData, i int) string {
+func positionalArgument(d *datadriven.TestData, i int) string {
 	n := 0
 	for _, a := range d.CmdArgs {
 		if len(a.Vals) == 0 {
@@ -120,10 +120,10 @@ func duration(t *testing.T, text string) time.Duration {
 func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
 
-	s := w.find(word(d, 0))
+	s := w.find(positionalArgument(d, 0))
 	switch d.Cmd {
 	case "ag":
-		*w = *w.fresh(t, d)
+		*w = *w.newScenarioWorld(t, d)
 		return w.table()
 	case "kill":
 		down := 20 * time.Second
@@ -171,17 +171,17 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 			w.cuts[link(s.name, o)] = d.Cmd == "silence"
 		}
 	case "cut", "join":
-		w.cuts[link(word(d, 0), word(d, 1))] = d.Cmd == "cut"
+		w.cuts[link(positionalArgument(d, 0), positionalArgument(d, 1))] = d.Cmd == "cut"
 	case "api":
-		w.apiOff = word(d, 0) == "down"
+		w.apiOff = positionalArgument(d, 0) == "down"
 	case "sql":
-		w.byHand(t, s, d)
+		w.runManualStatement(t, s, d)
 	case "version":
 		for _, a := range d.CmdArgs[1:] {
 			if a.Key == "seen" {
-				w.policy.PrimaryVersion = word(d, 0)
+				w.policy.PrimaryVersion = positionalArgument(d, 0)
 			} else {
-				w.find(a.Key).version = word(d, 0)
+				w.find(a.Key).version = positionalArgument(d, 0)
 			}
 		}
 	case "pvc":
@@ -195,26 +195,26 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 	case "fence", "unfence":
 		s.fenced = d.Cmd == "fence"
 	case "timing":
-		s.mgr.Timing.WriteLease = duration(t, word(d, 1))
+		s.mgr.Timing.WriteLease = duration(t, positionalArgument(d, 1))
 	case "latch":
 		s.latched = true
 		s.latchedTill = 0
-		if v := word(d, 1); v != "" {
+		if v := positionalArgument(d, 1); v != "" {
 			s.latchedTill = w.now + duration(t, v)
 		}
 	case "seed":
-		s.seeding = word(d, 1)
+		s.seeding = positionalArgument(d, 1)
 		if s.seeding == "ends" {
 			s.seeding = ""
 		}
 	case "refuse":
-		w.refuseAll = word(d, 0) == "on"
+		w.refuseAll = positionalArgument(d, 0) == "on"
 	case "slow":
-		w.slow, w.lateAnswers = duration(t, word(d, 0)), word(d, 1) == "late"
+		w.slow, w.lateAnswers = duration(t, positionalArgument(d, 0)), positionalArgument(d, 1) == "late"
 		w.showsPending, w.showsRedo = has(d, "pending"), has(d, "redo")
 	case "audit":
 		for _, a := range d.CmdArgs[1:] {
-			w.find(a.Key).audit = ag.DatabaseState(word(d, 0))
+			w.find(a.Key).audit = ag.DatabaseState(positionalArgument(d, 0))
 		}
 	case "verdict":
 		in, _ := w.input()
@@ -229,19 +229,19 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 
 		return string(x.State) + ": " + x.Why + "\n"
 	case "writes":
-		w.writes = word(d, 0) == "on"
+		w.writes = positionalArgument(d, 0) == "on"
 	case "labels":
-		w.labelsOff = word(d, 0) == "denied"
+		w.labelsOff = positionalArgument(d, 0) == "denied"
 	case "lease":
-		w.spoil(word(d, 0))
+		w.damageLease(positionalArgument(d, 0))
 	case "request":
-		w.order(t, d)
+		w.sendRequest(t, d)
 	case "policy":
 		w.change(t, d)
 	case "controller":
-		w.controller(word(d, 0))
+		w.controller(positionalArgument(d, 0))
 	case "run":
-		return w.runText(duration(t, word(d, 0)), has(d, "quiet"))
+		return w.runText(duration(t, positionalArgument(d, 0)), has(d, "quiet"))
 	case "writelease":
 		return (s.leaseEnd - w.now).String() + "\n"
 	case "show":
@@ -277,7 +277,7 @@ func (w *world) names() []string {
 	return out
 }
 
-func (w *world) fresh(t *testing.T, d *datadriven.TestData) *world {
+func (w *world) newScenarioWorld(t *testing.T, d *datadriven.TestData) *world {
 	t.Helper()
 
 	n := 3
@@ -324,10 +324,10 @@ func (w *world) fresh(t *testing.T, d *datadriven.TestData) *world {
 	return newWorld(n, opts...)
 }
 
-func (w *world) byHand(t *testing.T, s *server, d *datadriven.TestData) {
+func (w *world) runManualStatement(t *testing.T, s *server, d *datadriven.TestData) {
 	t.Helper()
 
-	switch what := word(d, 1); what {
+	switch what := positionalArgument(d, 1); what {
 	case "offline":
 		w.offline(s)
 	case "reseat":
@@ -378,8 +378,8 @@ func (w *world) byHand(t *testing.T, s *server, d *datadriven.TestData) {
 	}
 }
 
-// spoil does to the Lease what a hand or a restored etcd does.
-func (w *world) spoil(how string) {
+// damageLease does to the Lease what a hand or a restored etcd does.
+func (w *world) damageLease(how string) {
 	switch how {
 	case "delete":
 		w.lease = ag.Authority{}
@@ -397,13 +397,13 @@ func (w *world) spoil(how string) {
 		w.lease.ChangeCount = 0 // written by a release that did not count
 	}
 
-	w.bump()
+	w.bumpLeaseVersion()
 }
 
-func (w *world) order(t *testing.T, d *datadriven.TestData) {
+func (w *world) sendRequest(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
 
-	q := &ag.Request{ID: "r1", Kind: word(d, 0), By: "alice"}
+	q := &ag.Request{ID: "r1", Kind: positionalArgument(d, 0), By: "alice"}
 	if v, ok := value(d, "id"); ok {
 		q.ID = v
 	}

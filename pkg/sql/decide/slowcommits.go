@@ -64,7 +64,7 @@ func (v *view) unacknowledgedCopies(primary *ag.Replica) []ag.Unacknowledged {
 			// acknowledged has the position that the primary has heard from the secondary. Log beyond it is
 			// unacknowledged. Both servers are checked for such log, because the primary may report its slowest
 			// secondary's position as its own.
-			if hardenedBeyond(primary, acknowledged) || hardenedBeyond(secondary, acknowledged) {
+			if hasHardenedBeyond(primary, acknowledged) || hasHardenedBeyond(secondary, acknowledged) {
 				copies = append(copies, v.unacknowledgedEntry(secondary.Name, acknowledged))
 			}
 		}
@@ -86,9 +86,9 @@ func (v *view) unacknowledgedEntry(replica string, db ag.Database) ag.Unacknowle
 	return entry
 }
 
-// hardenedBeyond reports whether the replica has hardened more of a database's log than the reference
+// hasHardenedBeyond reports whether the replica has hardened more of a database's log than the reference
 // copy of that database has.
-func hardenedBeyond(replica *ag.Replica, reference ag.Database) bool {
+func hasHardenedBeyond(replica *ag.Replica, reference ag.Database) bool {
 	replicaCopy := findDatabase(replica.Local.Databases, reference.Name)
 	return replicaCopy != nil && ag.CompareLSN(replicaCopy.HardenedLSN, reference.HardenedLSN) > 0
 }

@@ -23,7 +23,7 @@ func (v *view) isFailoverPending() bool {
 	target := v.leaseHolder()
 
 	// The target must respond, not be PRIMARY yet, and not be known to have restarted since it got the Lease.
-	awaitsPromotion := hasOtherRole(target) && mayBeRun(target, v.authority.Holder)
+	awaitsPromotion := respondsAsNonPrimary(target) && mayStillBeInRun(target, v.authority.Holder)
 	if !awaitsPromotion {
 		return false
 	}
@@ -48,7 +48,7 @@ func (v *view) trackPromotion() {
 	isPromoting := op != nil && op.Phase == ag.PhasePromoting
 
 	// The target must respond, not be PRIMARY yet, and not be known to have restarted since it got the Lease.
-	awaitsPromotion := isPromoting && hasOtherRole(target) && mayBeRun(target, v.authority.Holder)
+	awaitsPromotion := isPromoting && respondsAsNonPrimary(target) && mayStillBeInRun(target, v.authority.Holder)
 	if !awaitsPromotion {
 		return
 	}
@@ -127,7 +127,7 @@ func (v *view) promotionMayBeRunning() bool {
 
 	target := v.leaseHolder()
 
-	return hasOtherRole(target) &&
+	return respondsAsNonPrimary(target) &&
 		target.Local.OperationalState != ag.OperationalOffline &&
 		v.promotionError(target) == ""
 }
@@ -135,7 +135,7 @@ func (v *view) promotionMayBeRunning() bool {
 // promotionIsOutOfTime reports whether the operator should stop waiting for the operation's target to become PRIMARY.
 // Every promotion gets the normal time limit. After that, it gets more time only while it shows signs of life.
 func (v *view) promotionIsOutOfTime(op *ag.Operation) bool {
-	if !v.isLate(op) {
+	if !v.isOperationOrPhaseOverdue(op) {
 		return false
 	}
 

@@ -15,7 +15,7 @@ func ruleTwoPrimaries(v *view, d *draft) verdict {
 	strays := v.primariesWithoutLease()
 	if len(strays) == 0 {
 		// A replica that a person has promoted may have left the role again, and still need attention.
-		return v.settleManualPromotion(d)
+		return v.handleEndedManualPromotion(d)
 	}
 
 	// The role change in progress deals with these strays, and its rule runs next.
@@ -82,7 +82,7 @@ func (v *view) areHandledByFencing(strays []*ag.Replica) bool {
 	}
 
 	for _, stray := range strays {
-		if !v.isUnfenced(stray.Name) && !v.hasUnknownHolder() {
+		if !v.hasUnfencedGrant(stray.Name) && !v.hasUnknownHolder() {
 			return false
 		}
 	}
@@ -151,7 +151,7 @@ func (v *view) primaryToDemote(strays []*ag.Replica) *ag.Replica {
 // it may lack commits, and the operator waits until a person confirms it or chooses another replica.
 func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) verdict {
 	forceEvidence := v.evidenceOfForce(promoted)
-	if !v.policy.IsClusterTypeExternal && v.isCompleteLastPrimary(promoted) {
+	if !v.policy.IsClusterTypeExternal && v.isLastPrimaryWithAllCommits(promoted) {
 		// With clusterType NONE every promotion is forced, even the operator's own. So on the last primary, the signs
 		// of force prove nothing.
 		forceEvidence = ""
@@ -163,7 +163,7 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) verdict {
 	if request := v.pendingForceRequest(); request != nil && request.Target != promoted.Name && needsConfirmation {
 		// The person has chosen another replica. The promoted one becomes stale, so that its copies are kept, and the
 		// forced failover takes it offline first.
-		withStale := v.withRecord(func(record *ag.Authority) {
+		withStale := v.withChangedRecord(func(record *ag.Authority) {
 			record.StaleReplicas = withName(record.StaleReplicas, promoted.Name)
 		})
 		withStale.startRequestedForce(d, request, nil /* primary */)
@@ -191,7 +191,7 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) verdict {
 		d.addBlock(ag.ReasonForcedByHand, "R12", promoted.Name,
 			"it was forced to PRIMARY manually (%s); to confirm it%s", forceEvidence, v.forceAdvice(promoted.Name))
 
-		return v.markOthersStale(d, promoted)
+		return v.recordManualForce(d, promoted)
 	}
 
 	if refused.applies() {
@@ -220,9 +220,9 @@ func (v *view) reportRefusedManualPrimary(d *draft, promoted *ag.Replica, refuse
 // replica, or nil if none was needed.
 func (v *view) grantLeaseToManualPrimary(d *draft, promoted *ag.Replica, confirmation *ag.Request) verdict {
 	// The previous holder can no longer write: it has either lost the primary role or died.
-	options := grantOptions{to: promoted, previousEndedBy: ag.ProofDemoted}
+	options := grantOptions{to: promoted, proofAgainstHolder: ag.ProofDemoted}
 	if v.proofOfDeath(v.authority.Holder) != "" {
-		options.previousEndedBy = ag.ProofDeath
+		options.proofAgainstHolder = ag.ProofDeath
 	}
 
 	// The replica needs no promotion, so the record names it as the confirmed primary at once.
@@ -257,7 +257,7 @@ func (v *view) grantLeaseToManualPrimary(d *draft, promoted *ag.Replica, confirm
 		change.Kind = ag.ChangeForced
 		change.RequestID = confirmation.ID
 		v.markAllStaleExcept(&next, promoted)
-		v.noteForce(&next, promoted)
+		v.noteForcedPromotion(&next, promoted)
 		result = &ag.Result{
 			ID:          confirmation.ID,
 			Kind:        requestFailover,
@@ -287,7 +287,7 @@ func (v *view) grantLeaseToManualPrimary(d *draft, promoted *ag.Replica, confirm
 // checks of an election: no other replica has a higher sequence number (R12), and enough replicas respond (R13).
 func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 	// The last primary has every commit, so it needs no comparison and no quorum.
-	if v.isCompleteLastPrimary(promoted) {
+	if v.isLastPrimaryWithAllCommits(promoted) {
 		return refusal{}
 	}
 
@@ -319,7 +319,7 @@ func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 		}
 	}
 
-	_, witnessRefusal := v.countedWitness()
+	_, witnessRefusal := v.checkWitness()
 	witnessCounts := witnessRefusal.isNone()
 
 	if needed, hasQuorum := v.checkQuorum(counted, witnessCounts); !hasQuorum {
@@ -329,9 +329,9 @@ func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 	return refusal{}
 }
 
-// isCompleteLastPrimary reports whether the replica is certain to have every acknowledged commit, because it was the
-// last primary. It must still have the same volume, and the Lease must record no manual promotion since.
-func (v *view) isCompleteLastPrimary(replica *ag.Replica) bool {
+// isLastPrimaryWithAllCommits reports whether the replica is certain to have every acknowledged commit, because it was
+// the last primary. It must still have the same volume, and the Lease must record no manual promotion since.
+func (v *view) isLastPrimaryWithAllCommits(replica *ag.Replica) bool {
 	last := v.lastPrimaryOnOwnVolume(electionOptions{})
 	return last != nil && last.Name == replica.Name && len(v.authority.ManualPromotions) == 0
 }
@@ -361,15 +361,15 @@ func (v *view) evidenceOfForce(promoted *ag.Replica) string {
 	return ""
 }
 
-// markOthersStale records in the Lease that a person has forced this replica to PRIMARY with T-SQL. All other replicas
-// become stale, and are noted as possibly holding commits that it lacks. The Lease is written only if that makes
-// another replica stale.
-func (v *view) markOthersStale(d *draft, forced *ag.Replica) verdict {
+// recordManualForce records in the Lease that a person has forced this replica to PRIMARY with T-SQL. All other
+// replicas become stale, and are noted as possibly holding commits that it lacks. The Lease is written only if that
+// makes another replica stale.
+func (v *view) recordManualForce(d *draft, forced *ag.Replica) verdict {
 	next := v.authority.Clone()
 	v.markAllStaleExcept(&next, forced)
 
 	if len(next.StaleReplicas) != len(v.authority.StaleReplicas) {
-		v.noteForce(&next, forced)
+		v.noteForcedPromotion(&next, forced)
 
 		// The call above also notes that the holder of the Lease was forced. Undo that: the forced replica does not get
 		// the Lease until a person confirms it.

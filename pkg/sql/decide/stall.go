@@ -98,10 +98,10 @@ func (v *view) commitsStallWithoutCause(primary *ag.Replica) bool {
 	return stall.Sightings >= minStallSightings && v.timeSince(stall.Since) >= unexplainedStallTimeout
 }
 
-// selfPromotionForStall returns two texts for a primary whose commits wait without a visible cause. cause
+// describeUnexplainedStall returns two texts for a primary whose commits wait without a visible cause. cause
 // describes the problem. whyItHelps says why the operator may take the primary offline and promote it
 // again, and is "" if a person must decide.
-func (v *view) selfPromotionForStall(primary *ag.Replica) (cause, whyItHelps string) {
+func (v *view) describeUnexplainedStall(primary *ag.Replica) (cause, whyItHelps string) {
 	cause = fmt.Sprintf("commits have stalled for more than %s without a visible cause, "+
 		"as they do after another replica was promoted manually", humanize.Duration(unexplainedStallTimeout))
 

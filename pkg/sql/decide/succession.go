@@ -55,12 +55,12 @@ func (v *view) noteSuccession(next *ag.Authority) {
 	if holder := v.snapshot.Find(next.Holder.Replica); holder != nil {
 		// A last primary that is still PRIMARY can get the Lease back without a promotion.
 		grantedWithoutPromotion := isNewEpoch && next.Operation == nil && isPrimary(holder)
-		if isFirstPromotion || (grantedWithoutPromotion && v.isCompleteLastPrimary(holder)) {
-			succession.Starts = append(succession.Starts, v.termStart(succession, next, holder))
+		if isFirstPromotion || (grantedWithoutPromotion && v.isLastPrimaryWithAllCommits(holder)) {
+			succession.Starts = append(succession.Starts, v.describeEpochStart(succession, next, holder))
 		}
 	}
 
-	succession.Starts = v.keptStarts(succession.Starts)
+	succession.Starts = v.trimEpochStarts(succession.Starts)
 	// Notes is a pointer, so it is copied before it is changed.
 	next.Notes = next.Notes.Clone()
 	next.Notes.Succession = succession
@@ -69,7 +69,7 @@ func (v *view) noteSuccession(next *ag.Authority) {
 // advanceSuccession moves the succession on to the new epoch that the next Lease record begins. The epoch that ends
 // becomes its predecessor, from whose log backups continue.
 func (v *view) advanceSuccession(succession *ag.Succession, next *ag.Authority) {
-	if v.hadNoPrimary() {
+	if v.epochHadNoPrimary() {
 		// An epoch without a primary wrote no log. Its entry is dropped, and the earlier predecessor stays.
 		isOfEndingEpoch := func(start ag.EpochStart) bool { return start.Epoch == v.authority.Epoch }
 		succession.Starts = slices.DeleteFunc(succession.Starts, isOfEndingEpoch)
@@ -90,9 +90,9 @@ func phaseOf(record ag.Authority) ag.OperationPhase {
 	return record.Operation.Phase
 }
 
-// hadNoPrimary reports whether it is proven that no replica became primary in the present epoch. Such an epoch wrote no
-// log, so backups can skip it. In doubt the result is false.
-func (v *view) hadNoPrimary() bool {
+// epochHadNoPrimary reports whether it is proven that no replica became primary in the present epoch. Such an epoch
+// wrote no log, so backups can skip it. In doubt the result is false.
+func (v *view) epochHadNoPrimary() bool {
 	succession, isRecorded := v.authority.Succession()
 	// An epoch without a holder has no primary. That is trusted only if the succession was recorded for
 	// this very epoch.
@@ -119,15 +119,15 @@ func (v *view) hadNoPrimary() bool {
 	response := v.promotionResponse(holder)
 	wasRefused := response != nil && response.Msg == ag.MsgNotSynchronized
 
-	return wasRefused && hasOtherRole(holder) && holder.Local.Sequence == beforePromotion.Sequence
+	return wasRefused && respondsAsNonPrimary(holder) && holder.Local.Sequence == beforePromotion.Sequence
 }
 
-// termStart returns the succession's entry for a holder of the Lease that is about to be promoted. The entry tells
-// backups whose log the holder continues (Previous), and up to which LSN it has that log (Positions).
+// describeEpochStart returns the succession's entry for a holder of the Lease that is about to be promoted. The entry
+// tells backups whose log the holder continues (Previous), and up to which LSN it has that log (Positions).
 //
 // Equal LSNs do not prove equal log: a replica that never followed the previous primary can have other log at the same
 // LSNs. So Previous is 0 if the origin of the holder's log is not proven.
-func (v *view) termStart(succession ag.Succession, next *ag.Authority, holder *ag.Replica) ag.EpochStart {
+func (v *view) describeEpochStart(succession ag.Succession, next *ag.Authority, holder *ag.Replica) ag.EpochStart {
 	start := ag.EpochStart{
 		Epoch:    succession.Epoch,
 		Previous: succession.Previous,
@@ -202,9 +202,9 @@ func receivedLSN(db ag.Database) string {
 	return highest
 }
 
-// keptStarts trims the succession's entries, one for each promotion, so that they fit in the Lease. It keeps only the
-// newest few. If their log positions take too much room, it empties those of the older entries.
-func (v *view) keptStarts(starts []ag.EpochStart) []ag.EpochStart {
+// trimEpochStarts trims the succession's entries, one for each promotion, so that they fit in the Lease. It keeps only
+// the newest few. If their log positions take too much room, it empties those of the older entries.
+func (v *view) trimEpochStarts(starts []ag.EpochStart) []ag.EpochStart {
 	kept := slices.Clone(starts[max(0, len(starts)-maxStarts):])
 
 	isIdle := v.confirmedPrimary() != nil && v.authority.Operation == nil
@@ -226,9 +226,10 @@ func (v *view) keptStarts(starts []ag.EpochStart) []ag.EpochStart {
 	return kept
 }
 
-// positionsExpired reports whether the succession in the Lease has entries or log positions that are due to be trimmed.
+// successionNeedsTrimming reports whether the succession in the Lease has entries or log positions that
+// are due to be trimmed.
 // The next write of the Lease removes them.
-func (v *view) positionsExpired() bool {
+func (v *view) successionNeedsTrimming() bool {
 	succession, _ := v.authority.Succession()
-	return !slices.Equal(succession.Starts, v.keptStarts(succession.Starts))
+	return !slices.Equal(succession.Starts, v.trimEpochStarts(succession.Starts))
 }

@@ -20,8 +20,8 @@ func (w *world) succession() (out string) {
 	return out
 }
 
-// nominated is a pass in which mssql-1 is about to be promoted in epoch 3. mssql-0 began epoch 2 at LSN 100.
-func nominated(t *testing.T) (Input, *ag.Replica) {
+// inputWithNominee is a pass in which mssql-1 is about to be promoted in epoch 3. mssql-0 began epoch 2 at LSN 100.
+func inputWithNominee(t *testing.T) (Input, *ag.Replica) {
 	in := settledInput(t)
 	to := in.Snapshot.Find("mssql-1")
 	a := &in.Authority
@@ -124,7 +124,7 @@ func TestAStartClaimsOnlyTheLogOfThePreviousPrimary(t *testing.T) {
 			lsn:      "",
 		},
 	} {
-		in, to := nominated(t)
+		in, to := inputWithNominee(t)
 		c.change(&in.Authority, &to.Local)
 
 		s, _ := promotedRecord(in).Succession()
@@ -138,12 +138,12 @@ func TestMsg41142SkipsAnEpochOnlyIfNoEarlierFailoverTookEffect(t *testing.T) {
 	t.Parallel()
 
 	for raised, want := range []bool{true, false} {
-		in, to := nominated(t)
+		in, to := inputWithNominee(t)
 		in.Authority = promotedRecord(in)
 
 		in.Memory.Promotion = &ag.Promotion{Replica: to.Name, Epoch: 3, Msg: ag.MsgNotSynchronized}
 		to.Local.Sequence += int64(raised)
-		if got := newView(in).hadNoPrimary(); got != want {
+		if got := newView(in).epochHadNoPrimary(); got != want {
 			t.Errorf("sequence number raised by %d: skipped is %t", raised, got)
 		}
 	}
@@ -152,7 +152,7 @@ func TestMsg41142SkipsAnEpochOnlyIfNoEarlierFailoverTookEffect(t *testing.T) {
 func TestTheLeaseStaysSmallWith800Databases(t *testing.T) {
 	t.Parallel()
 
-	in, to := nominated(t)
+	in, to := inputWithNominee(t)
 	const lsn = "1234567890123456789000001"
 	for i := range 800 {
 		to.Local.Databases = append(to.Local.Databases, ag.Database{Name: fmt.Sprintf("%0128d", i), HardenedLSN: lsn})

@@ -27,7 +27,10 @@ func TestTheSuccessorIsWhoTakesOverWhenThePodOfThePrimaryIsDeleted(t *testing.T)
 			make:  func() *world { return newWorld(3, func(w *world) { w.policy.AutoFailover = false }) },
 			moves: true,
 		},
-		"no commit waits for a copy": {make: func() *world { return newWorld(2, explicit(0)) }, moves: true},
+		"no commit waits for a copy": {
+			make:  func() *world { return newWorld(2, withRequiredSecondaries(0)) },
+			moves: true,
+		},
 		"the primary hands nothing over": {
 			make:  func() *world { return newWorld(3, func(w *world) { w.policy.HandsOverOnStop = false }) },
 			moves: true,

@@ -48,9 +48,9 @@ func (v *view) wasFailoverSentToHolder() bool {
 	return op != nil && (op.Phase == ag.PhasePromoting || op.Phase == ag.PhasePublishing)
 }
 
-// wasPromotedUnderRecord reports whether the Lease record shows that the operator may have sent FAILOVER to the named
+// operatorMayHavePromoted reports whether the Lease record shows that the operator may have sent FAILOVER to the named
 // replica. It can show that in three places: a revoked grant, an abandoned promotion, or the role change in progress.
-func (v *view) wasPromotedUnderRecord(name string) bool {
+func (v *view) operatorMayHavePromoted(name string) bool {
 	for _, grant := range v.authority.UnfencedGrants {
 		if grant.MayBePromoted && grant.Run.Replica == name {
 			return true
@@ -60,9 +60,9 @@ func (v *view) wasPromotedUnderRecord(name string) bool {
 	return v.hasAbandonedPromotion(name) || (v.wasFailoverSentToHolder() && v.authority.Holder.Replica == name)
 }
 
-// isUnfenced reports whether the named replica is a former holder of the Lease that must be proven unable to write
-// before the next promotion. The result stays true until that promotion, even if the proof exists already.
-func (v *view) isUnfenced(name string) bool {
+// hasUnfencedGrant reports whether the named replica is a former holder of the Lease that must be proven unable to
+// write before the next promotion. The result stays true until that promotion, even if the proof exists already.
+func (v *view) hasUnfencedGrant(name string) bool {
 	return slices.ContainsFunc(v.authority.UnfencedGrants, func(grant ag.Grant) bool {
 		return grant.Run.Replica == name
 	})
@@ -82,13 +82,13 @@ func (v *view) hasAbandonedPromotion(name string) bool {
 	})
 }
 
-// sequenceIsExplained reports whether the replica's sequence number can come from a promotion that the operator itself
-// began and then abandoned.
+// sequenceFitsAbandonedPromotion reports whether the replica's sequence number can come from a promotion that the
+// operator itself began and then abandoned.
 //
 // Such a number is harmless: every earlier holder was fenced before the present one was promoted, so no
 // commit was acknowledged under that configuration. A high number of any other origin suggests a manual
 // FAILOVER, which a person must judge.
-func (v *view) sequenceIsExplained(replica *ag.Replica) bool {
+func (v *view) sequenceFitsAbandonedPromotion(replica *ag.Replica) bool {
 	for _, abandoned := range v.authority.AbandonedPromotions {
 		// The number that the abandoned target ended with explains any number up to it.
 		if abandoned.SequenceAfter >= replica.Local.Sequence {
@@ -150,10 +150,10 @@ func undoPromotion(record *ag.Authority, remainingNames []string) {
 	record.StaleReplicas = withoutName(record.StaleReplicas, previousPrimary)
 }
 
-// withoutVoidPromotion returns record.MaybePrimary without the entry for the target's promotion, which never took
+// withoutFailedPromotion returns record.MaybePrimary without the entry for the target's promotion, which never took
 // effect. That list names the replicas that may have been primary since the last confirmed one, the newest last. An
 // earlier promotion of the same target must stay on record. So in doubt, the list is returned unchanged.
-func withoutVoidPromotion(record *ag.Authority, op *ag.Operation, target string) []string {
+func withoutFailedPromotion(record *ag.Authority, op *ag.Operation, target string) []string {
 	names := record.MaybePrimary
 
 	// The operation has this number only if the target cannot have been primary earlier. All its entries can then go.

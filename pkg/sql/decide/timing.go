@@ -65,7 +65,7 @@ func (v *view) mayHoldWriteLease(timing ag.RunTiming) bool {
 func (v *view) longestTiming() ag.Timing {
 	longest := v.policy.Timing
 	for _, manager := range v.managerTimings {
-		if v.mayHoldWriteLease(manager) && !v.omits(ag.RuleWaitByLongestTiming) {
+		if v.mayHoldWriteLease(manager) && !v.testOmits(ag.RuleWaitByLongestTiming) {
 			longest = longest.Longest(manager.Timing)
 		}
 	}

@@ -37,7 +37,7 @@ func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
 	// Manual promotions that the operator did see are judged elsewhere.
 	if !v.policy.IsClusterTypeExternal ||
 		len(v.authority.ManualPromotions) > 0 ||
-		v.omits(ag.RuleUnseenPromotionBlocksElection) {
+		v.testOmits(ag.RuleUnseenPromotionBlocksElection) {
 		return refusal{}
 	}
 
@@ -128,7 +128,7 @@ func (v *view) showsUnseenPromotion(replica *ag.Replica, highestKnown, finalSequ
 		return false
 	}
 
-	if v.sequenceIsExplained(replica) || slices.Contains(v.authority.StaleReplicas, replica.Name) {
+	if v.sequenceFitsAbandonedPromotion(replica) || slices.Contains(v.authority.StaleReplicas, replica.Name) {
 		return false
 	}
 
@@ -191,7 +191,7 @@ func (v *view) refuseIfForcedUnrecorded() refusal {
 		}
 
 		// Two replicas claim to have been primary last, and no recorded promotion explains that.
-		if len(v.authority.MaybePrimary) == 0 && haveSameSequenceAsPrimary(replica, newest) {
+		if len(v.authority.MaybePrimary) == 0 && bothClaimToBeLastPrimary(replica, newest) {
 			return v.refuseUntilChosen(newest.Name, replica.Name,
 				"%s and %s each say that they were primary last, and their sequence numbers are equal",
 				newest.Name, replica.Name)
@@ -210,7 +210,7 @@ func (v *view) refuseIfForcedUnrecorded() refusal {
 // wasPromotedLaterThan reports whether the replica's sequence number shows a later promotion than the other replica's.
 // A number does not count if it cannot be trusted, or if it can come from a promotion that the operator has abandoned.
 func (v *view) wasPromotedLaterThan(replica, other *ag.Replica) bool {
-	if !v.hasTrustedSequence(replica) || v.sequenceIsExplained(replica) {
+	if !v.hasTrustedSequence(replica) || v.sequenceFitsAbandonedPromotion(replica) {
 		return false
 	}
 
@@ -236,10 +236,10 @@ func (v *view) synchronousReplicaWithNewestConfiguration() *ag.Replica {
 	return newest
 }
 
-// haveSameSequenceAsPrimary reports whether two different replicas each claim to have been primary, with the same
+// bothClaimToBeLastPrimary reports whether two different replicas each claim to have been primary, with the same
 // sequence number. It is then unknown which one was primary last. Their log positions cannot settle that, because a
 // former primary may report the position of its slowest secondary.
-func haveSameSequenceAsPrimary(a, b *ag.Replica) bool {
+func bothClaimToBeLastPrimary(a, b *ag.Replica) bool {
 	bothWerePrimary := a.IsPrimaryInOwnConfiguration() && b.IsPrimaryInOwnConfiguration()
 	return a.Name != b.Name && a.Local.Sequence == b.Local.Sequence && bothWerePrimary
 }

@@ -79,9 +79,9 @@ func sortedReplicas(observed []ag.Replica) []ag.Replica {
 	return replicas
 }
 
-// omits reports whether a rule is turned off. That happens only in the tests that show why the rule is needed, so
+// testOmits reports whether a rule is turned off. That happens only in the tests that show why the rule is needed, so
 // read every call as false.
-func (v *view) omits(rule string) bool { return v.input.Omit.Has(rule) }
+func (v *view) testOmits(rule string) bool { return v.input.Omit.Has(rule) }
 
 // sortedDatabases returns a copy of the databases, sorted by name.
 func sortedDatabases(databases []ag.Database) []ag.Database {

@@ -9,10 +9,10 @@ import (
 // closed and its replica is taken offline, and begin the promotion later. If another replica has become primary by
 // then, the late one deposes it or lacks its commits. So no other replica is promoted while the statement waits (R21).
 
-// abandonedFailoverWaits reports whether a replica that has lost the Lease is still executing the FAILOVER that the
-// operator sent to it. grant is its revoked grant. The statement can survive although the replica was taken offline,
-// and make it a second primary later.
-func (v *view) abandonedFailoverWaits(grant ag.Grant) bool {
+// isAbandonedFailoverStillWaiting reports whether a replica that has lost the Lease is still executing the FAILOVER
+// that the operator sent to it. grant is its revoked grant. The statement can survive although the replica was taken
+// offline, and make it a second primary later.
+func (v *view) isAbandonedFailoverStillWaiting(grant ag.Grant) bool {
 	// Either no FAILOVER was sent, or the same container holds the Lease again and may become primary.
 	if !grant.MayBePromoted || grant.Run.IsSameRun(v.authority.Holder) {
 		return false
@@ -20,19 +20,19 @@ func (v *view) abandonedFailoverWaits(grant ag.Grant) bool {
 
 	replica := v.snapshot.Find(grant.Run.Replica)
 	// A restart ends the statement. And only a replica that responds and is not PRIMARY yet can show that it waits.
-	if !mayBeRun(replica, grant.Run) || !hasOtherRole(replica) {
+	if !mayStillBeInRun(replica, grant.Run) || !respondsAsNonPrimary(replica) {
 		return false
 	}
 
 	return replica.Local.FailoverWaits && replica.Local.OperationalState == ag.OperationalOffline
 }
 
-// retractOffline corrects the Lease if it says that an abandoned promotion was ended by taking its target offline,
+// retractOfflineMark corrects the Lease if it says that an abandoned promotion was ended by taking its target offline,
 // although the target's FAILOVER still waits. It clears those marks, so that the operator takes the target offline
 // again once the statement has stopped waiting. It reports whether it has planned that write.
-func (v *view) retractOffline(d *draft, op *ag.Operation) bool {
+func (v *view) retractOfflineMark(d *draft, op *ag.Operation) bool {
 	for i, grant := range v.authority.UnfencedGrants {
-		if !grant.TakenOffline || !v.abandonedFailoverWaits(grant) {
+		if !grant.TakenOffline || !v.isAbandonedFailoverStillWaiting(grant) {
 			continue
 		}
 

@@ -51,7 +51,7 @@ func UpdateWatch(previous ag.Watch, record ag.Authority, clock ag.Clock, renewIn
 	// Each former holder of the Lease has its own failover wait.
 	watch.UnfencedGrants = nil
 	for _, grant := range record.UnfencedGrants {
-		watch.UnfencedGrants = append(watch.UnfencedGrants, sightRevokedGrant(previous, grant, now))
+		watch.UnfencedGrants = append(watch.UnfencedGrants, updateGrantSighting(previous, grant, now))
 	}
 
 	return withOperationSighting(watch, record, now)
@@ -64,10 +64,10 @@ func hasSeenRenewal(watch ag.Watch, epoch int64, renewalStamp string, now time.D
 	return watch.Epoch == epoch && watch.RenewalStamp == renewalStamp && watch.RenewalSeenAt <= now
 }
 
-// sightRevokedGrant returns the two times that this process keeps for a revoked grant. Seen is when it
+// updateGrantSighting returns the two times that this process keeps for a revoked grant. Seen is when it
 // first saw that the grant was revoked. From is when the failover wait for that grant began. Both are
 // now, unless the previous watch knows better.
-func sightRevokedGrant(previous ag.Watch, grant ag.Grant, now time.Duration) ag.GrantSighting {
+func updateGrantSighting(previous ag.Watch, grant ag.Grant, now time.Duration) ag.GrantSighting {
 	sighting := ag.GrantSighting{Epoch: grant.Epoch, Seen: now, From: now}
 
 	// The grant names its holder's last renewal. If this process saw that renewal earlier, the wait can
@@ -134,7 +134,7 @@ func countReading(series, newSeries ag.Reads, clock ag.Clock, renewInterval time
 	}
 
 	// A reading counts only if the holder has had time to renew since the last counted one.
-	if renewInterval > 0 && clock.Began-series.CountedAt >= strikeRenewals*renewInterval {
+	if renewInterval > 0 && clock.Began-series.CountedAt >= renewalsPerFailedCheck*renewInterval {
 		series.Counted = min(series.Counted+1, maxCountedReadings)
 		series.CountedAt = clock.Ended
 	}

@@ -339,7 +339,9 @@ func disconnectedText(policy ag.Policy, snapshot ag.Snapshot, primary *ag.Replic
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
 
-		isRunningVoter := replica.Name != primary.Name && replica.Mode != ag.ModeAsynchronous && hasOtherRole(replica)
+		isRunningVoter := replica.Name != primary.Name &&
+			replica.Mode != ag.ModeAsynchronous &&
+			respondsAsNonPrimary(replica)
 		isShownDisconnected := replica.SeenByPrimary != nil && !replica.SeenByPrimary.Connected
 
 		if !isRunningVoter || !isShownDisconnected {

@@ -7,8 +7,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// seedingSince is a pass that decided on a healthy group, with a newer snapshot in which a database is being seeded.
-func seedingSince(t *testing.T) Pass {
+// passBeforeSeeding is a pass that decided on a healthy group, with a newer snapshot in which a database
+// is being seeded.
+func passBeforeSeeding(t *testing.T) Pass {
 	t.Helper()
 
 	in := settledInput(t)
@@ -35,7 +36,7 @@ func seedingSince(t *testing.T) Pass {
 func TestBlockedCommitsNameTheDatabaseThatLacksSecondaries(t *testing.T) {
 	t.Parallel()
 
-	p := seedingSince(t)
+	p := passBeforeSeeding(t)
 	if w := p.Writes(); w.State != ag.WritesBlocked || !strings.HasSuffix(w.Why, "0 available (only database new)") {
 		t.Errorf("%s: %s", w.State, w.Why)
 	}
@@ -44,7 +45,7 @@ func TestBlockedCommitsNameTheDatabaseThatLacksSecondaries(t *testing.T) {
 func TestANewerReadingOfThePrimaryWithdrawsReadiness(t *testing.T) {
 	t.Parallel()
 
-	p := seedingSince(t)
+	p := passBeforeSeeding(t)
 	if got := p.NoLongerReady(); len(got) != 2 ||
 		got[0].CanBePromoted ||
 		!strings.Contains(got[0].Message, "database new") {
