@@ -121,8 +121,8 @@ func (o *Options) Run(ctx context.Context) error {
 	return o.watchEvents(ctx, c, namespace, document)
 }
 
-// watchEvents polls the events and prints those that are new or have occurred again since the initial list. It prints
-// an error only once while it persists.
+// watchEvents polls the events until Ctrl-C or --timeout. It prints only those that are new, or have occurred again,
+// since the initial list. An error that persists is printed once.
 func (o *Options) watchEvents(ctx context.Context, c client.Client, namespace string, initial Document) error {
 	if o.Timeout > 0 {
 		var cancel context.CancelFunc
@@ -133,7 +133,8 @@ func (o *Options) watchEvents(ctx context.Context, c client.Client, namespace st
 	ticker := o.Factory.Clock().NewTicker(o.Interval)
 	defer ticker.Stop()
 	countByUID := map[string]int32{}
-	takeNew := func(document Document) (fresh []cluster.Event) {
+	// takeUnseen returns the events that are new or have a new count, and remembers them as seen.
+	takeUnseen := func(document Document) (fresh []cluster.Event) {
 		for _, e := range document.Items {
 			if count, ok := countByUID[e.UID]; !ok || count != e.Count {
 				fresh = append(fresh, e)
@@ -144,7 +145,7 @@ func (o *Options) watchEvents(ctx context.Context, c client.Client, namespace st
 
 		return fresh
 	}
-	takeNew(initial)
+	takeUnseen(initial) // The caller has printed these.
 
 	lastError := ""
 	for {
@@ -167,7 +168,7 @@ func (o *Options) watchEvents(ctx context.Context, c client.Client, namespace st
 		lastError = ""
 
 		document.Errors = []string{}
-		document.Items = takeNew(document)
+		document.Items = takeUnseen(document)
 		if len(document.Items) == 0 {
 			continue
 		}
@@ -219,19 +220,21 @@ func (o *Options) listEvents(ctx context.Context, c client.Client, namespace str
 	return document, nil
 }
 
+// printEvents prints the events in the format of --output. As text, each event is one line, and the sources that could
+// not be read go to standard error.
 func (o *Options) printEvents(document Document) error {
 	streams := o.Streams
 	if !o.Output.Text() {
 		var names []string
-		for _, e := range document.Items {
-			names = append(names, e.Object)
+		for _, event := range document.Items {
+			names = append(names, event.Object)
 		}
 
 		return o.Output.Write(streams.Out, document, o.Watch, names...)
 	}
 
-	for _, e := range document.Errors {
-		fmt.Fprintf(streams.ErrOut, "Not available  %s\n", e)
+	for _, failure := range document.Errors {
+		fmt.Fprintf(streams.ErrOut, "Not available  %s\n", failure)
 	}
 
 	if len(document.Items) == 0 && !o.Watch {
@@ -241,14 +244,14 @@ func (o *Options) printEvents(document Document) error {
 		return nil
 	}
 
-	width := 0
-	for _, e := range document.Items {
-		width = max(width, len(e.Object))
+	objectWidth := 0
+	for _, event := range document.Items {
+		objectWidth = max(objectWidth, len(event.Object))
 	}
 
 	var b strings.Builder
-	for _, e := range document.Items {
-		b.WriteString(o.formatEvent(e, width))
+	for _, event := range document.Items {
+		b.WriteString(o.formatEvent(event, objectWidth))
 	}
 
 	_, err := io.WriteString(streams.Out, iostreams.Wrap(streams.Plain(b.String()), streams.Width, ""))

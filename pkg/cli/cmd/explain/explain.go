@@ -71,8 +71,8 @@ func New(program string, streams *iostreams.IOStreams) *cobra.Command {
 	return cmd
 }
 
-// validateArgs accepts at most one argument, or several that form an error of SQL Server that was pasted
-// without quotes.
+// validateArgs accepts at most one argument. The exception is an error message of SQL Server that was pasted without
+// quotes, such as Msg 976, which the shell splits into several.
 func validateArgs(cmd *cobra.Command, args []string) error {
 	if _, ok := reasons.ServerErrorNumber(strings.Join(args, " ")); ok {
 		return nil
@@ -111,30 +111,30 @@ func findEntries(program, query string) (entries []reasons.Entry, _ error) {
 	return nil, exit.Errorf(exit.NotFound, hint, "there is no code, reason or rule %q", query)
 }
 
-// completeCodes offers the codes and names that begin with prefix. It offers error numbers only after the
-// first character.
+// completeCodes is the shell completion of explain. It offers the codes and names that begin with prefix. It offers the
+// error numbers of SQL Server only once the user has typed a character.
 func completeCodes(_ *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	if len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 
-	var words []cobra.Completion
-	for _, e := range reasons.ServerErrors() {
-		if number := strings.TrimPrefix(e.Code, "Msg "); prefix != "" && strings.HasPrefix(number, prefix) {
-			words = append(words, cobra.CompletionWithDesc(number, e.Title))
+	var completions []cobra.Completion
+	for _, entry := range reasons.ServerErrors() {
+		if number := strings.TrimPrefix(entry.Code, "Msg "); prefix != "" && strings.HasPrefix(number, prefix) {
+			completions = append(completions, cobra.CompletionWithDesc(number, entry.Title))
 		}
 	}
 
-	for _, e := range reasons.All() {
-		for _, w := range []string{e.Code, e.Name} {
-			if strings.HasPrefix(strings.ToLower(w), strings.ToLower(prefix)) {
-				words = append(words, cobra.CompletionWithDesc(w, e.Title))
+	for _, entry := range reasons.All() {
+		for _, word := range []string{entry.Code, entry.Name} {
+			if strings.HasPrefix(strings.ToLower(word), strings.ToLower(prefix)) {
+				completions = append(completions, cobra.CompletionWithDesc(word, entry.Title))
 				break
 			}
 		}
 	}
 
-	return words, cobra.ShellCompDirectiveNoFileComp
+	return completions, cobra.ShellCompDirectiveNoFileComp
 }
 
 // printEntries prints the entries in the format of --output. For text it uses formatText.
@@ -181,7 +181,8 @@ func formatList(_ *iostreams.IOStreams, entries []reasons.Entry) string {
 	return b.String()
 }
 
-// formatExplanations returns the full text of the one or two entries that findEntries has returned.
+// formatExplanations returns the full text of each entry. There are two entries only for a number that is both a code
+// of the operator and an error of SQL Server, and a first sentence then says so.
 func formatExplanations(streams *iostreams.IOStreams, entries []reasons.Entry) string {
 	var b strings.Builder
 	if len(entries) > 1 {
@@ -200,6 +201,7 @@ func formatExplanations(streams *iostreams.IOStreams, entries []reasons.Entry) s
 	return b.String()
 }
 
+// writeExplanation writes one entry in full: its code, title and summary, where to look, and what to do.
 func writeExplanation(b *strings.Builder, streams *iostreams.IOStreams, entry reasons.Entry) {
 	fmt.Fprintf(b, "%s  %s\n%s\n\n%s\n", iostreams.Paint(streams.ColorOut(), iostreams.StyleBold, entry.Code),
 		entry.Name,

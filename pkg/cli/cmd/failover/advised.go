@@ -10,19 +10,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// isAwaitedForcedFailover reports whether this call is a forced failover and the group is blocked until it gets one.
-// Such a request is sent even while another failover is in progress, because that failover cannot finish without it.
+// isAwaitedForcedFailover reports whether the user forces a failover, and the group is blocked until it gets one. Such
+// a request is sent even while another failover is in progress, because that failover cannot finish without it.
 func (o *Options) isAwaitedForcedFailover() bool {
-	return o.isForced() && len(o.forceTargets) > 0
+	return o.isForced() && len(o.suggestedForceTargets) > 0
 }
 
-// isTargetOffered reports whether this call is exactly the forced failover that a block suggests. The suggested target
-// may be the primary itself.
-func (o *Options) isTargetOffered() bool {
-	return o.isForced() && slices.Contains(o.forceTargets, o.To)
+// isTargetSuggestedByBlock reports whether the user forces a failover to a replica that the operator, being blocked,
+// has suggested for that. The suggested replica may be the current primary.
+func (o *Options) isTargetSuggestedByBlock() bool {
+	return o.isForced() && slices.Contains(o.suggestedForceTargets, o.To)
 }
 
-// forceTargetsInStatus returns the replicas that the status suggests as targets of a forced failover.
+// forceTargetsInStatus returns the replicas that the status suggests as targets of a forced failover. When the operator
+// is blocked, it names them in its messages, so they are parsed from there.
 func forceTargetsInStatus(group *v1alpha1.SQLServerAvailabilityGroup) []string {
 	var names []string
 	if blocked := meta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionFailoverBlocked); blocked != nil {

@@ -17,11 +17,11 @@ import (
 func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
 	t.Parallel()
 	blocks := []ag.Block{{Message: "force a failover: " + advice.For("prod", "sales").ForceFailover("sales-1")}}
-	lost := seen("", ag.RoleUnknown, ag.RoleSecondary, ag.RoleSecondary)
+	lost := reportWithRoles("", ag.RoleUnknown, ag.RoleSecondary, ag.RoleSecondary)
 	lost.Authority = ag.Authority{}
 	lost.Decision.Blocks = blocks
 	lost.Snapshot.Replicas[0].Mode, lost.Snapshot.Replicas[0].Local.Reach = ag.ModeSynchronous, ag.ReachUnknown
-	foreign := seen("sales-2", ag.RoleUnknown, ag.RoleSecondary, ag.RoleUnknown)
+	foreign := reportWithRoles("sales-2", ag.RoleUnknown, ag.RoleSecondary, ag.RoleUnknown)
 	foreign.Authority.Operation = &ag.Operation{
 		ID:     "o",
 		Kind:   ag.OperationFailover,
@@ -32,7 +32,7 @@ func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
 	taken := foreign
 	taken.Decision.Blocks = blocks
 
-	itself := seen("sales-1", ag.RoleResolving, ag.RolePrimary, ag.RoleSecondary)
+	itself := reportWithRoles("sales-1", ag.RoleResolving, ag.RolePrimary, ag.RoleSecondary)
 	itself.Decision.Blocks = blocks
 	for name, tt := range map[string]struct {
 		look   agops.Report
@@ -82,7 +82,8 @@ func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
 				}
 
 				return []agops.Report{
-					answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id,
+					withRequestResult(reportWithRoles("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary),
+						id,
 						v1alpha1.RequestDone, ""),
 				}
 			}

@@ -21,7 +21,7 @@ func TestPlan_NamesATargetWithAnotherBuild(t *testing.T) {
 			{Name: "a-1", Version: "16.0.4100.1"},
 			{Name: "a-2", Version: "16.0.4200.1"},
 		}
-		o.addUpgrade(p)
+		o.addVersionEffects(p)
 
 		if text := fmt.Sprint(p.Lines); strings.Contains(text, "a-1 runs SQL Server 16.0.4100.1") != named ||
 			strings.Contains(text, "a-2") {

@@ -78,8 +78,8 @@ const (
 
 func (o *Options) groupKey() ag.Key { return ag.Key{Namespace: o.Namespace, Name: o.Name} }
 
-// observeDirectly creates the engine, and replaces the local copy of the status with what the engine observes now,
-// because no operator keeps the status up to date. If it succeeds, the caller must close the engine.
+// observeDirectly prepares --direct, where no operator keeps the status up to date. It creates o.engine, observes the
+// group once, and writes the result over the status in o.Group. If it succeeds, the caller must close the engine.
 func (o *Options) observeDirectly(ctx context.Context) error {
 	config, err := o.Factory.RESTConfig()
 	if err != nil {
@@ -91,12 +91,12 @@ func (o *Options) observeDirectly(ctx context.Context) error {
 		host = "unknown"
 	}
 
-	who := o.WhoAmI(ctx)
-	if who == "" {
-		who = "unknown"
+	user := o.WhoAmI(ctx)
+	if user == "" {
+		user = "unknown"
 	}
 
-	o.engine = o.Engine(config, o.Client, o.Factory.Clock(), "direct/"+who+"@"+host, o.printAction)
+	o.engine = o.Engine(config, o.Client, o.Factory.Clock(), "direct/"+user+"@"+host, o.printAction)
 	ctx, cancel := context.WithTimeout(ctx, observeTimeout)
 	defer cancel()
 
@@ -113,16 +113,16 @@ func (o *Options) observeDirectly(ctx context.Context) error {
 
 	overwriteStatus(o.Group, report)
 
-	// An observation stops at an operation that another process owns, so it has no usable blocks then.
+	// While another process owns an operation, the engine stops early, and its blocks are not usable.
 	if report.Authority.Operation == nil {
-		o.forceTargets = forceTargetsInBlocks(report.Decision.Blocks)
+		o.suggestedForceTargets = forceTargetsInBlocks(report.Decision.Blocks)
 	}
 
 	return nil
 }
 
-// overwriteStatus writes the engine's observations over the local copy of the status, on which this call
-// bases its checks and its plan.
+// overwriteStatus replaces the group's status, in memory only, with what the engine has observed. With --direct the
+// stored status is out of date, and the checks and the plan of the command read the status.
 func overwriteStatus(group *v1alpha1.SQLServerAvailabilityGroup, report agops.Report) {
 	status := &group.Status
 
@@ -151,33 +151,34 @@ func overwriteStatus(group *v1alpha1.SQLServerAvailabilityGroup, report agops.Re
 
 	status.Memory.Certificates = kubestore.CertificateStatuses(report.Memory.Certificates)
 	status.ReplicaStatuses = nil
-	for _, x := range report.Snapshot.Replicas {
-		out := v1alpha1.ReplicaStatus{
-			Name:           x.Name,
-			Role:           string(x.Local.Role),
-			SequenceNumber: x.Local.Sequence,
-			Fenced:         x.Fenced,
-			Reachable:      x.Local.Responded(),
+	for _, replica := range report.Snapshot.Replicas {
+		replicaStatus := v1alpha1.ReplicaStatus{
+			Name:           replica.Name,
+			Role:           string(replica.Local.Role),
+			SequenceNumber: replica.Local.Sequence,
+			Fenced:         replica.Fenced,
+			Reachable:      replica.Local.Responded(),
 		}
-		if x.Mode == ag.ModeSynchronous {
-			out.AvailabilityMode = v1alpha1.SynchronousCommit
-		}
-
-		if x.Local.Role == ag.RolePrimary && (x.Name == report.Authority.Holder.Replica || !report.Authority.Exists) {
-			status.PrimaryReplica = x.Name
+		if replica.Mode == ag.ModeSynchronous {
+			replicaStatus.AvailabilityMode = v1alpha1.SynchronousCommit
 		}
 
-		for _, d := range report.Decision.Readiness {
-			if d.Replica == x.Name {
-				out.FailoverReady = d.CanBePromoted
-				out.FailoverRefusal = d.Message
-				if d.Rule != "" && !d.CanBePromoted {
-					out.FailoverRefusal = string(d.Rule) + ": " + d.Message
+		if replica.Local.Role == ag.RolePrimary &&
+			(replica.Name == report.Authority.Holder.Replica || !report.Authority.Exists) {
+			status.PrimaryReplica = replica.Name
+		}
+
+		for _, readiness := range report.Decision.Readiness {
+			if readiness.Replica == replica.Name {
+				replicaStatus.FailoverReady = readiness.CanBePromoted
+				replicaStatus.FailoverRefusal = readiness.Message
+				if readiness.Rule != "" && !readiness.CanBePromoted {
+					replicaStatus.FailoverRefusal = string(readiness.Rule) + ": " + readiness.Message
 				}
 			}
 		}
 
-		status.ReplicaStatuses = append(status.ReplicaStatuses, out)
+		status.ReplicaStatuses = append(status.ReplicaStatuses, replicaStatus)
 	}
 }
 
@@ -195,9 +196,9 @@ func (o *Options) printAction(action agops.Done) {
 	o.progress.Done("%s", action.What)
 }
 
-// runDirect carries out the request in the foreground. The request is stored in the group as usual, so an
-// operator that returns meanwhile can finish it. The process that loses a compare-and-swap on the Lease
-// stops and reads the state again.
+// runDirect performs the failover in the plugin (--direct), and waits for its result. pending is an identical request
+// that is already stored in the group, or nil. A new request is stored as usual, so an operator that returns meanwhile
+// can finish it. If both act, the one that loses the compare-and-swap on the Lease stops and reads the state again.
 func (o *Options) runDirect(ctx context.Context, result *change.Result, pending *v1alpha1.Request) error {
 	o.progress = o.StartProgress(result)
 	defer o.progress.Stop()
@@ -230,6 +231,7 @@ func (o *Options) runDirect(ctx context.Context, result *change.Result, pending 
 	clk := o.Factory.Clock()
 	var promotedAt time.Time
 
+	// The engine runs until the request has ended. After a success, it also gives the old primary time to rejoin.
 	isFinished := func(pass agops.Report) bool {
 		if !hasFinalResult(pass, pending.ID) {
 			o.showProgress(pass)
@@ -250,7 +252,7 @@ func (o *Options) runDirect(ctx context.Context, result *change.Result, pending 
 
 	report, err := o.engine.Drive(driveCtx, o.groupKey(), clk, isFinished)
 	if !hasFinalResult(report, pending.ID) {
-		return o.abandonOperation(driveCtx, result, err)
+		return o.releaseUnfinishedOperation(driveCtx, result, err)
 	}
 
 	// The history in the status predates this run, so the details come from the engine's report.
@@ -283,9 +285,9 @@ func hasFinalResult(report agops.Report, requestID string) bool {
 	return last != nil && last.ID == requestID && last.Result != v1alpha1.RequestRunning
 }
 
-// finishOperation completes an operation that another process began and can no longer finish. It first waits for the
-// operation's deadline, as for every operation of another owner. It stops early, and reports blocked, if the operation
-// is blocked until a forced failover such as this call.
+// finishOperation completes a switchover or failover that another process began and can no longer finish. The engine
+// takes it over once its deadline has passed. blocked is true if the operation cannot finish without the forced
+// failover that the user asks for; the caller then sends that request.
 func (o *Options) finishOperation(ctx context.Context, result *change.Result) (blocked bool, err error) {
 	op := change.Operation(o.Group)
 	o.progress.Done("finishing the %s from %s to %s from here",
@@ -295,7 +297,7 @@ func (o *Options) finishOperation(ctx context.Context, result *change.Result) (b
 
 	report, err := o.engine.Drive(driveCtx, o.groupKey(), o.Factory.Clock(), func(pass agops.Report) bool {
 		o.showProgress(pass)
-		o.forceTargets = forceTargetsInBlocks(pass.Decision.Blocks)
+		o.suggestedForceTargets = forceTargetsInBlocks(pass.Decision.Blocks)
 
 		return isSettled(pass) || o.isAwaitedForcedFailover()
 	})
@@ -305,7 +307,7 @@ func (o *Options) finishOperation(ctx context.Context, result *change.Result) (b
 	}
 
 	if report.Authority.Operation != nil || err != nil {
-		return false, o.abandonOperation(driveCtx, result, err)
+		return false, o.releaseUnfinishedOperation(driveCtx, result, err)
 	}
 
 	result.To = report.Authority.Holder.Replica
@@ -344,8 +346,8 @@ func (o *Options) showProgress(report agops.Report) {
 
 var errDirectTimeout = errors.New("timeout")
 
-// isSettled reports whether no operation is in progress, the last pass took no action, and every server that responds
-// is a primary or a secondary.
+// isSettled reports whether the engine has nothing left to do: no operation is in progress, the last pass took no
+// action, and every server that responds is a primary or a secondary.
 func isSettled(report agops.Report) bool {
 	if report.Authority.Operation != nil || len(report.Outcomes) > 0 {
 		return false
@@ -362,9 +364,10 @@ func isSettled(report agops.Report) bool {
 	return true
 }
 
-// abandonOperation releases an operation that this run leaves unfinished, and returns the error that tells the user so.
-// The operation stays unfinished until the operator or another run continues it.
-func (o *Options) abandonOperation(ctx context.Context, result *change.Result, err error) error {
+// releaseUnfinishedOperation gives up the ownership of the operation, so that the operator or a later --direct can
+// continue it at once. It returns the error that tells the user why the command has stopped: a timeout, an interrupt,
+// or engineErr.
+func (o *Options) releaseUnfinishedOperation(ctx context.Context, result *change.Result, engineErr error) error {
 	hint := "to finish it, start the operator or run: " + o.Command("failover", o.Name, "--direct")
 	result.Result = change.ResultRunning
 	// The release must happen even though ctx may already be canceled.
@@ -379,19 +382,19 @@ func (o *Options) abandonOperation(ctx context.Context, result *change.Result, e
 	case errors.Is(context.Cause(ctx), errDirectTimeout):
 		return exit.Errorf(exit.Timeout, hint,
 			"not finished after %s: the failover is incomplete and the group may have no primary (%v)",
-			humanize.Duration(o.Timeout), err)
+			humanize.Duration(o.Timeout), engineErr)
 	case ctx.Err() != nil:
 		return exit.Errorf(exit.Interrupted, hint,
 			"interrupted: the failover is incomplete and the group may have no primary")
 	}
 
-	return exit.With(exit.Unexpected, hint, fmt.Errorf("change the primary of %s: %w", o.Name, err))
+	return exit.With(exit.Unexpected, hint, fmt.Errorf("change the primary of %s: %w", o.Name, engineErr))
 }
 
-// refuseIfOperatorActive refuses while a controller is active, which shows as a renewal of the leader
-// Lease while it is watched.
-// It compares no clocks of different machines. If the leader Lease may not be read, the command continues: the group's
-// own Lease keeps two processes from acting against each other.
+// refuseIfOperatorActive returns an error if an operator is running, because --direct is only for when none is. It
+// watches the operator's leader Lease for one lease duration, and a renewal means that the operator runs. This needs no
+// comparison of the clocks of different machines. If the user may not read that Lease, it only warns: the group's own
+// Lease keeps two processes from acting against each other.
 func (o *Options) refuseIfOperatorActive(ctx context.Context) error {
 	var initialLease coordinationv1.Lease
 
@@ -416,8 +419,8 @@ func (o *Options) refuseIfOperatorActive(ctx context.Context) error {
 	}
 
 	leaseDuration := defaultLeaderLeaseDuration
-	if s := initialLease.Spec.LeaseDurationSeconds; s != nil && *s > 0 {
-		leaseDuration = time.Duration(*s) * time.Second
+	if seconds := initialLease.Spec.LeaseDurationSeconds; seconds != nil && *seconds > 0 {
+		leaseDuration = time.Duration(*seconds) * time.Second
 	}
 
 	clk := o.Factory.Clock()

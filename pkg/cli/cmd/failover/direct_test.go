@@ -127,7 +127,7 @@ func (e *fakeEngine) Release(ctx context.Context, _ ag.Key) (bool, error) {
 
 func (e *fakeEngine) Close() { e.closed = true }
 
-func seen(primary string, roles ...ag.Role) agops.Report {
+func reportWithRoles(primary string, roles ...ag.Role) agops.Report {
 	r := agops.Report{
 		Memory:    ag.Memory{Initialized: true},
 		Authority: ag.Authority{Exists: true, Holder: ag.Run{Replica: primary}},
@@ -147,7 +147,7 @@ func seen(primary string, roles ...ag.Role) agops.Report {
 	return r
 }
 
-func answered(r agops.Report, id, result, message string) agops.Report {
+func withRequestResult(r agops.Report, id, result, message string) agops.Report {
 	r.Memory.LastResult = &ag.Result{ID: id, Kind: "failover", Target: "sales-1", Result: result, Message: message}
 	return r
 }
@@ -182,7 +182,7 @@ func directOptions(t *testing.T, tick func(a *clitest.API)) directCase {
 	c := directCase{
 		api:    a,
 		errOut: errOut,
-		engine: &fakeEngine{look: seen("sales-0", ag.RolePrimary, ag.RoleSecondary, ag.RoleSecondary)},
+		engine: &fakeEngine{look: reportWithRoles("sales-0", ag.RolePrimary, ag.RoleSecondary, ag.RoleSecondary)},
 	}
 	c.engine.request = func() string {
 		q, err := v1alpha1.ParseRequest(
@@ -231,7 +231,7 @@ func directOptions(t *testing.T, tick func(a *clitest.API)) directCase {
 	return c
 }
 
-func lock(holder string, version int) *coordinationv1.Lease {
+func leaderLease(holder string, version int) *coordinationv1.Lease {
 	seconds := int32(15)
 	renewed := metav1.NewMicroTime(time.Date(2020, 1, 1, 0, 0, version, 0, time.UTC))
 
@@ -251,16 +251,18 @@ func TestDirectMovesThePrimaryUnderTheLeaseAndPrintsWhatItDoes(t *testing.T) {
 
 	c := directOptions(t, nil)
 	c.engine.passes = func(id string) []agops.Report {
-		moving := seen("sales-0", ag.RolePrimary, ag.RoleSecondary, ag.RoleSecondary)
+		moving := reportWithRoles("sales-0", ag.RolePrimary, ag.RoleSecondary, ag.RoleSecondary)
 		moving.Authority.Operation = &ag.Operation{ID: "o", Phase: ag.PhaseDemoting, From: "sales-0", Target: "sales-1"}
-		moved := answered(
-			seen("sales-1", ag.RoleResolving, ag.RolePrimary, ag.RoleSecondary), id, v1alpha1.RequestDone, "",
+		moved := withRequestResult(
+			reportWithRoles("sales-1", ag.RoleResolving, ag.RolePrimary, ag.RoleSecondary), id, v1alpha1.RequestDone,
+			"",
 		)
 
 		return []agops.Report{
 			moving,
 			moved,
-			answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id, v1alpha1.RequestDone, ""),
+			withRequestResult(reportWithRoles("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id,
+				v1alpha1.RequestDone, ""),
 		}
 	}
 	if err := c.options.Run(t.Context()); err != nil {
@@ -283,9 +285,9 @@ func TestDirectIsRefusedWhileAnOperatorActs(t *testing.T) {
 	n := 0
 	c := directOptions(t, func(a *clitest.API) {
 		n++
-		a.Add(t, lock("mssql-7_x", n))
+		a.Add(t, leaderLease("mssql-7_x", n))
 	})
-	c.api.Add(t, lock("mssql-7_x", 0))
+	c.api.Add(t, leaderLease("mssql-7_x", 0))
 
 	err := c.options.Run(t.Context())
 	if exit.Of(err) != exit.Refused ||
@@ -300,8 +302,8 @@ func TestDirectGoesOnWhenTheLockIsNotRenewedAnyMoreOrNotThere(t *testing.T) {
 	t.Parallel()
 
 	for name, prepare := range map[string]func(directCase){
-		"never renewed again": func(c directCase) { c.api.Add(t, lock("mssql-7_x", 0)) },
-		"given up":            func(c directCase) { c.api.Add(t, lock("", 0)) },
+		"never renewed again": func(c directCase) { c.api.Add(t, leaderLease("mssql-7_x", 0)) },
+		"given up":            func(c directCase) { c.api.Add(t, leaderLease("", 0)) },
 		"not there":           func(directCase) {},
 		"not to be read":      func(c directCase) { c.api.Forbid("get", "leases") },
 	} {
@@ -312,7 +314,8 @@ func TestDirectGoesOnWhenTheLockIsNotRenewedAnyMoreOrNotThere(t *testing.T) {
 
 			c.engine.passes = func(id string) []agops.Report {
 				return []agops.Report{
-					answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id,
+					withRequestResult(reportWithRoles("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary),
+						id,
 						v1alpha1.RequestDone, ""),
 				}
 			}
@@ -368,7 +371,8 @@ func TestDirectThatEndsInTheMiddleSaysThatNobodyGoesOn(t *testing.T) {
 				}
 
 				return []agops.Report{
-					answered(seen("sales-0", ag.RolePrimary, ag.RoleSecondary, ag.RoleSecondary), id, c.result,
+					withRequestResult(reportWithRoles("sales-0", ag.RolePrimary, ag.RoleSecondary, ag.RoleSecondary),
+						id, c.result,
 						"sales-1: R12: behind"),
 				}
 			}
@@ -427,7 +431,7 @@ func TestDirectFinishesWhatSomebodyElseBegan(t *testing.T) {
 			t.Parallel()
 			d := directOptions(t, nil)
 			d.options.To = c.to
-			moving := seen("sales-1", ag.RoleResolving, ag.RoleSecondary, ag.RoleSecondary)
+			moving := reportWithRoles("sales-1", ag.RoleResolving, ag.RoleSecondary, ag.RoleSecondary)
 			moving.Authority.Operation = &ag.Operation{
 				ID:     "o",
 				Kind:   ag.OperationFailover,
@@ -439,7 +443,10 @@ func TestDirectFinishesWhatSomebodyElseBegan(t *testing.T) {
 			d.engine.request = func() string { return "" }
 
 			d.engine.passes = func(string) []agops.Report {
-				return []agops.Report{moving, seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary)}
+				return []agops.Report{
+					moving,
+					reportWithRoles("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary),
+				}
 			}
 			err := d.options.Run(t.Context())
 			if exit.Of(err) != c.code || d.engine.driven != c.runs || len(d.api.Writes()) > 0 {

@@ -42,8 +42,8 @@ type Options struct {
 	maxLossSeconds int
 	engine         Engine
 	progress       *change.Progress
-	// forceTargets are the replicas that a block suggests as targets of a forced failover.
-	forceTargets []string
+	// suggestedForceTargets are the replicas that a block suggests as targets of a forced failover.
+	suggestedForceTargets []string
 }
 
 // unlimitedLoss is the value of maxLossSeconds that accepts any data loss.
@@ -90,7 +90,7 @@ run or the operator can finish it.`,
 			return o.Run(cmd.Context())
 		},
 	}
-	o.AddTo(cmd, 2*time.Minute)
+	o.AddTo(cmd, 2*time.Minute) // the common flags, with this default of --timeout
 	flags := cmd.Flags()
 	flags.StringVar(&o.To, "to", "", "Replica that becomes the primary; by default the operator chooses")
 	flags.StringVar(&o.DataLoss, "allow-data-loss", "",
@@ -108,6 +108,8 @@ func (o *Options) Run(ctx context.Context) error {
 	return o.Do(ctx, &change.Result{Target: o.To}, o.run)
 }
 
+// run checks the flags and the group, and then changes the primary through a request to the operator or, with --direct,
+// from here. If the same request is already pending, it follows that one and sends no second.
 func (o *Options) run(ctx context.Context, result *change.Result) error {
 	var err error
 	if o.maxLossSeconds, err = parseMaxLoss(o.DataLoss); err != nil {
@@ -132,7 +134,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	o.forceTargets = forceTargetsInStatus(o.Group)
+	o.suggestedForceTargets = forceTargetsInStatus(o.Group)
 	if o.Direct {
 		if err := o.observeDirectly(ctx); err != nil {
 			return err
@@ -144,6 +146,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	group := o.Group
 
 	result.From = group.Status.PrimaryReplica
+	// Look for other changes in progress. Whether a conflict refuses this call is decided below.
 	conflictErr := o.Intend(ctx, o.intendedChange())
 	if o.Dry() {
 		return o.dryRun(ctx, result)
@@ -205,9 +208,9 @@ func (o *Options) intendedChange() running.Change {
 	return intended
 }
 
-// isAlreadyPrimary reports whether the target is the primary, so that there is nothing to do. A forced
-// failover to the primary itself does have work to do if its configuration cannot be committed, or if a
-// block asks the user to choose it.
+// isAlreadyPrimary reports whether --to names the current primary, so that there is nothing to do. There are two
+// exceptions, both for a forced failover: a change of the group's configuration is stuck, or the blocked operator has
+// suggested the primary as the target.
 func (o *Options) isAlreadyPrimary() bool {
 	status := o.Group.Status
 	forcesStuckCommit := o.isForced() &&
@@ -215,7 +218,7 @@ func (o *Options) isAlreadyPrimary() bool {
 
 	targetIsPrimary := o.To != "" && status.PrimaryReplica == o.To
 
-	return targetIsPrimary && !forcesStuckCommit && !o.isTargetOffered()
+	return targetIsPrimary && !forcesStuckCommit && !o.isTargetSuggestedByBlock()
 }
 
 // isSameRequest reports whether a pending request is the one that this call would send.
@@ -242,6 +245,7 @@ func parseMaxLoss(text string) (int, error) {
 
 	duration, err := time.ParseDuration(text)
 	if err != nil {
+		// A bare number means seconds.
 		duration, err = time.ParseDuration(text + "s")
 	}
 
@@ -260,7 +264,7 @@ func (o *Options) newRequest(ctx context.Context) v1alpha1.Request {
 		Kind:           v1alpha1.RequestFailover,
 		Target:         o.requestTarget(),
 		AllowDataLoss:  o.isForced(),
-		MaxLossSeconds: max(o.maxLossSeconds, 0),
+		MaxLossSeconds: max(o.maxLossSeconds, 0), // In a request, 0 means no limit.
 	})
 }
 
@@ -280,15 +284,15 @@ func (o *Options) confirmAndSend(ctx context.Context, result *change.Result) (*v
 	return &request, nil
 }
 
-// followRequest prints each step once, until the operator has finished the request or, with --wait=false,
-// has accepted it.
-func (o *Options) followRequest(ctx context.Context, result *change.Result, id string) error {
+// followRequest prints the progress of a failover request until the operator has finished it. With --wait=false, it
+// returns as soon as the operator has accepted the request.
+func (o *Options) followRequest(ctx context.Context, result *change.Result, requestID string) error {
 	progress := o.StartProgress(result)
 	defer progress.Stop()
-	progress.Done("request %s sent", id)
+	progress.Done("request %s sent", requestID)
 
 	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		answer := server.Of(group).Answer(id)
+		answer := server.Of(group).Answer(requestID)
 		if answer == nil {
 			progress.Step("waiting for the operator to accept the request")
 			return false, nil

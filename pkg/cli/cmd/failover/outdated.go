@@ -16,8 +16,8 @@ import (
 // heartbeatCheckTimeout limits how long a dry run spends on checking whether the status is current.
 const heartbeatCheckTimeout = 3 * time.Second
 
-// whyStatusOutdated returns why the status of the replicas may be out of date, or "". The reason is a missing heartbeat
-// of the operator or of the primary. Without the right to read their Leases, it returns "".
+// whyStatusOutdated returns why the status of the replicas may be out of date, or "". The status is in doubt if the
+// operator or the primary has stopped renewing its Lease. A Lease that cannot be read gives no reason.
 func (o *Options) whyStatusOutdated(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, heartbeatCheckTimeout)
 	defer cancel()

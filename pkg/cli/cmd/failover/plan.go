@@ -78,7 +78,7 @@ func (o *Options) addSwitchoverEffects(ctx context.Context, plan *change.Plan) {
 
 	plan.Add("loss", "none: the switchover is refused unless the target has every commit")
 	plan.Add("after", "%s becomes a secondary", from)
-	o.addUpgrade(plan)
+	o.addVersionEffects(plan)
 	o.AddLeftBehind(plan)
 }
 
@@ -92,6 +92,7 @@ func (o *Options) addForcedFailoverEffects(plan *change.Plan) {
 	plan.Add("loss", "%s", o.lossText(group))
 
 	memory := cmp.Or(group.Status.Memory, &v1alpha1.MemoryStatus{})
+	// An encrypted database opens only on a replica that holds its certificate.
 	for _, certificate := range memory.Certificates {
 		if certificate.Grouped && !slices.Contains(certificate.Holders, o.To) {
 			plan.Add("risk",
@@ -113,26 +114,28 @@ func (o *Options) addForcedFailoverEffects(plan *change.Plan) {
 	}
 
 	plan.Add("after", "%s", after)
-	o.addUpgrade(plan)
+	o.addVersionEffects(plan)
 
 	if o.To != group.Status.PrimaryReplica {
 		o.AddLeftBehind(plan)
 	}
 }
 
-func planTitle(verb string, group *v1alpha1.SQLServerAvailabilityGroup, to string) string {
+// planTitle returns a title such as "Switch over sales/demo: demo-0 -> demo-1".
+func planTitle(verb string, group *v1alpha1.SQLServerAvailabilityGroup, target string) string {
 	if group.Status.PrimaryReplica == "" {
-		return fmt.Sprintf("%s %s/%s to %s (it has no primary now)", verb, group.Namespace, group.Name, to)
+		return fmt.Sprintf("%s %s/%s to %s (it has no primary now)", verb, group.Namespace, group.Name, target)
 	}
 
-	return fmt.Sprintf("%s %s/%s: %s -> %s", verb, group.Namespace, group.Name, group.Status.PrimaryReplica, to)
+	return fmt.Sprintf("%s %s/%s: %s -> %s", verb, group.Namespace, group.Name, group.Status.PrimaryReplica, target)
 }
 
-// lossText describes which commits a forced failover may lose. If the amount cannot be known, the text says so.
+// lossText describes, for the plan, which commits a forced failover to the replica of --to may lose. If the amount
+// cannot be known, the text says so, and adds the state of the target's databases or since when there is no primary.
 func (o *Options) lossText(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	if o.To == group.Status.PrimaryReplica && o.To != "" {
 		// A block offers a second target if another replica was promoted manually and may have commits of its own.
-		if slices.ContainsFunc(o.forceTargets, func(name string) bool { return name != o.To }) {
+		if slices.ContainsFunc(o.suggestedForceTargets, func(name string) bool { return name != o.To }) {
 			return "the commits that only the replica has that was promoted manually"
 		}
 
@@ -174,8 +177,8 @@ func (o *Options) lossText(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	return loss
 }
 
-// canSwitchOver reports whether the status shows a primary that responds, and a target that can take over from it.
-// The operator then forces nothing, also if the request allows that.
+// canSwitchOver reports whether the primary responds and the replica of --to can take over without data loss. The
+// operator then makes an ordinary switchover, even if the request allows a forced failover.
 func (o *Options) canSwitchOver(group *v1alpha1.SQLServerAvailabilityGroup) bool {
 	primary := change.StatusOf(group, group.Status.PrimaryReplica)
 	if primary == nil || !primary.Reachable {
@@ -187,8 +190,9 @@ func (o *Options) canSwitchOver(group *v1alpha1.SQLServerAvailabilityGroup) bool
 	})
 }
 
-// splitBrainWarning returns a warning, or "", about a primary that may be cut off together with a synchronous
-// secondary. Such a primary keeps accepting writes beside the replica that is forced to take over.
+// splitBrainWarning returns a warning if a forced failover could leave two primaries, or "". The danger exists when the
+// old primary and a synchronous secondary are both unreachable. If they are only cut off from the network, the two keep
+// accepting writes.
 func (o *Options) splitBrainWarning(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	lastPrimary := group.Status.PrimaryReplica
 	if authority := group.Status.Authority; authority != nil && authority.Holder != "" {
@@ -228,11 +232,12 @@ func (o *Options) splitBrainWarning(group *v1alpha1.SQLServerAvailabilityGroup) 
 func listCandidates(group *v1alpha1.SQLServerAvailabilityGroup, target string) []change.Candidate {
 	var candidates []change.Candidate
 	for _, replica := range group.Status.ReplicaStatuses {
-		_, why := ag.SplitRefusal(replica.FailoverRefusal)
+		_, refusalText := ag.SplitRefusal(replica.FailoverRefusal)
 		candidate := change.Candidate{
-			Name:  replica.Name,
-			Role:  replica.Role,
-			Ready: cluster.CouldTakeOver(&replica) || (replica.Name == target && why == advice.FailoverModeManual),
+			Name: replica.Name,
+			Role: replica.Role,
+			Ready: cluster.CouldTakeOver(&replica) ||
+				(replica.Name == target && refusalText == advice.FailoverModeManual),
 		}
 		if !candidate.Ready {
 			candidate.Refusal = replica.FailoverRefusal
@@ -276,8 +281,8 @@ func (o *Options) printGroupState(result *change.Result) {
 	}
 }
 
-// dryRun prints the verdict of the operator's rules on every replica, and the plan. Its exit code is that
-// of the real call.
+// dryRun implements --dry-run. It prints which replicas can take over and why the others cannot, and then the plan. It
+// changes nothing, but returns an error if the real call would be refused.
 func (o *Options) dryRun(ctx context.Context, result *change.Result) error {
 	group := o.Group
 	result.Replicas = listCandidates(group, o.To)
@@ -318,6 +323,7 @@ func (o *Options) dryRun(ctx context.Context, result *change.Result) error {
 		o.WritePlan(o.Streams.Out, plan)
 	}
 
+	// In a server dry run, the API server only validates this write.
 	if o.DryRun == change.DryRunServer {
 		if err := o.WriteRequest(ctx, request); err != nil {
 			return err

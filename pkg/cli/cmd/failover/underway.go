@@ -76,15 +76,16 @@ func formatActivity(activity *change.UnderWay, now time.Time) []string {
 	return lines
 }
 
-// expectedTarget returns the replica that would be promoted, or "" if none is ready. That is the replica
-// that --to names, or else the target of the operation in progress, the operator's elected replica, or
-// the first ready one, in this order.
+// expectedTarget predicts which replica the operator would promote, for the plan and the dry run. It returns "" if none
+// is ready.
 func (o *Options) expectedTarget(candidates []change.Candidate) string {
 	group := o.Group
+	// Without --to, an operation in progress has already chosen.
 	if op := change.Operation(group); op != nil && o.To == "" {
 		return op.Target
 	}
 
+	// Among the ready candidates that --to allows, the operator's elected replica wins, or else the first.
 	firstReady := ""
 	for _, candidate := range candidates {
 		switch {

@@ -7,9 +7,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
-// requestTarget returns the replica that the request names, or "" to let the operator choose. While major
-// versions are mixed, it always names the expected target, because the operator must not choose another
-// one than the plan has described.
+// requestTarget returns the replica to name in the failover request, or "" to let the operator choose. Without --to, it
+// names one only during a major upgrade. The versions of the replicas then differ, so the operator must promote exactly
+// the replica that the plan has described.
 func (o *Options) requestTarget() string {
 	group := o.Group
 	if o.To != "" {
@@ -24,12 +24,14 @@ func (o *Options) requestTarget() string {
 	return o.expectedTarget(listCandidates(group, ""))
 }
 
-// addUpgrade adds to the plan what a target with another build or a newer major version means.
-func (o *Options) addUpgrade(plan *change.Plan) {
+// addVersionEffects tells in the plan what follows if the new primary runs another version of SQL Server. Another build
+// only gets a note. A newer major version upgrades the databases, and then the other replicas.
+func (o *Options) addVersionEffects(plan *change.Plan) {
 	group := o.Group
 	target := o.requestTarget()
 
 	if !change.Upgraded(group, target) {
+		// The major version stays. Name each possible target that runs another build.
 		for _, replica := range group.Status.ReplicaStatuses {
 			hasOtherBuild := replica.Version != "" &&
 				group.Status.Version != "" &&
@@ -47,8 +49,8 @@ func (o *Options) addUpgrade(plan *change.Plan) {
 	plan.AddUpgrade(group.Status.Version, change.StatusOf(group, target).Version, group.Status.Backup)
 
 	if group.ManualMajorVersion() {
-		// Otherwise the operator is about to take this step itself, and --yes is enough, as in the
-		// scripts of earlier releases.
+		// The upgrade is the user's decision, so it needs a typed confirmation. Without that setting the operator is
+		// about to take this step itself, and --yes is enough, as in the scripts of earlier releases.
 		plan.Raise(change.Copy)
 	}
 

@@ -39,6 +39,7 @@ fenced the replica, when and why is recorded in an annotation of the group.`,
 	return cmd
 }
 
+// newOnCommand returns the command `fence on`.
 func newOnCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: "fence on"}}
 	cmd := &cobra.Command{
@@ -65,6 +66,7 @@ has one server, NAME-0: it is stopped until you unfence it.`,
 	return cmd
 }
 
+// newOffCommand returns the command `fence off`.
 func newOffCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: "fence off"}}
 	cmd := &cobra.Command{

@@ -132,8 +132,8 @@ func (o *Options) fenceReplica(ctx context.Context, result *change.Result) error
 	return o.waitUntilFenced(ctx, result)
 }
 
-// applyFence asks the user to confirm the plan, and adds the target to the fenced replicas. actionText
-// names the action in error messages.
+// applyFence asks the user to confirm the plan, and adds the target to the annotation that lists the fenced replicas.
+// actionText names the action in error messages. applied is false after a dry run or an error.
 func (o *Options) applyFence(
 	ctx context.Context,
 	result *change.Result,
@@ -144,25 +144,25 @@ func (o *Options) applyFence(
 	result.Plan = plan.Lines
 	result.Request = entry
 
-	text, err := json.Marshal([]v1alpha1.FencedReplica{entry})
+	entryJSON, err := json.Marshal([]v1alpha1.FencedReplica{entry})
 	if err != nil {
 		return false, fmt.Errorf("write the fence: %w", err)
 	}
 
-	return o.Apply(result, plan, v1alpha1.AnnotationFenced+"="+string(text), func() error {
+	return o.Apply(result, plan, v1alpha1.AnnotationFenced+"="+string(entryJSON), func() error {
 		return o.PatchServer(ctx, actionText, func(view server.View) error {
-			current, err := o.readFences(view.Object())
+			fences, err := o.readFences(view.Object())
 			if err != nil {
 				return err
 			}
 
-			return change.WriteFences(view.Object(), append(current, entry))
+			return change.WriteFences(view.Object(), append(fences, entry))
 		})
 	})
 }
 
-// refuseUnsafeFence returns an error if the fence would stop writes, or leave no replica to take over
-// from a fenced primary.
+// refuseUnsafeFence returns an error if fencing the target would stop writes, or if the target is the primary and
+// cannot be switched over first. impact describes the group without the target.
 func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.RemovalEffect) error {
 	group := o.Group
 	statusHint := o.Command("status", o.Name) + " shows every replica"
@@ -177,7 +177,7 @@ func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.RemovalEf
 		return exit.Errorf(exit.Refused, statusHint,
 			"cannot fence %s: only %d of %d voting replicas would remain; without quorum, "+
 				"writes stop at the next configuration change", o.Target, impact.Left, impact.Voters)
-	case impact.Stalls() && impact.Required:
+	case impact.Stalls() && impact.Required: // Commits would wait, and the operator may not relax the commit rule.
 		return exit.Errorf(exit.Refused, statusHint, "cannot fence %s: %s", o.Target, impact.Describe())
 	case impact.Primary && group.Status.PrimaryReplica != "":
 		return o.requireActiveOperator(ctx)
@@ -199,7 +199,8 @@ func (o *Options) requireActiveOperator(ctx context.Context) error {
 			"which has to switch over first", o.Target, humanize.Age(leaderLease.Age.Truncate(time.Second)))
 }
 
-// buildPlan returns the plan that the user confirms, from the impact of losing the target replica.
+// buildPlan returns the plan that the user confirms before a fence. impact describes the group without the target. The
+// greater the risk, the higher the level of confirmation that the plan asks for.
 func (o *Options) buildPlan(ctx context.Context, impact change.RemovalEffect) *change.Plan {
 	group := o.Group
 	plan := &change.Plan{
@@ -225,7 +226,7 @@ func (o *Options) buildPlan(ctx context.Context, impact change.RemovalEffect) *c
 		plan.Raise(change.Outage)
 	}
 
-	if impact.Headless {
+	if impact.Headless { // The group has no primary.
 		plan.Add("risk",
 			"there is no primary: without %s, fewer replicas can prove what was committed, "+
 				"and failover may stay blocked", o.Target)
@@ -281,6 +282,7 @@ func (o *Options) waitUntilFenced(ctx context.Context, result *change.Result) er
 		case replica.State == ag.StateFenced && !replica.Ready && group.Status.PrimaryReplica != o.Target:
 			progress.Done("%s fenced: SQL Server is stopped", o.Target)
 
+			// Keep the result "already so" of a fence that existed before.
 			if result.Result == "" {
 				result.Result = change.ResultDone
 			}

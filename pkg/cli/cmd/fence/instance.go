@@ -121,6 +121,7 @@ func (o *Options) waitForInstance(ctx context.Context, result *change.Result, wa
 		case isAvailable(instance) == wantAvailable:
 			progress.Done(doneFormat, o.Target)
 
+			// Keep the result "already so" of a fence that existed before.
 			if result.Result == "" {
 				result.Result = change.ResultDone
 			}

@@ -50,6 +50,7 @@ type listOptions struct {
 	streams       *iostreams.IOStreams
 }
 
+// newListCommand returns the command `fence list`.
 func newListCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &listOptions{output: ui.NewOutput(), factory: f, streams: s}
 	cmd := &cobra.Command{
@@ -71,6 +72,8 @@ func newListCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	return cmd
 }
 
+// run prints the fenced replicas of the selected groups and instances, as a table or in the format of --output. An
+// annotation that cannot be parsed only causes a warning.
 func (o *listOptions) run(ctx context.Context) error {
 	if err := o.output.Validate(); err != nil {
 		return err
@@ -154,8 +157,8 @@ func replicaState(object client.Object, replica string) string {
 	return ""
 }
 
-// listServers returns the group or instance that the user has named. Without a name, it returns all of the namespace,
-// or of all namespaces with -A.
+// listServers returns the group or instance that the user has named. Without a name, it returns all groups and
+// instances of the namespace, or of all namespaces with -A.
 func (o *listOptions) listServers(ctx context.Context) ([]client.Object, error) {
 	namespace, _, err := o.factory.Namespace()
 	if err != nil {
@@ -206,7 +209,7 @@ func (o *listOptions) listServers(ctx context.Context) ([]client.Object, error) 
 	return servers, nil
 }
 
-// getNamedServer returns the group with the given name, or else the instance, as a list of one.
+// getNamedServer returns the group or instance that the user has named, as a list of one. It looks for a group first.
 func (o *listOptions) getNamedServer(ctx context.Context, c client.Client, namespace string) ([]client.Object, error) {
 	key := client.ObjectKey{Namespace: namespace, Name: o.name}
 

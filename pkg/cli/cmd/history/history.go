@@ -127,10 +127,12 @@ func (o *Options) printText(w io.Writer, document rolechanges.Document) error {
 
 	width := streams.Width
 	if o.Output.Format() == "wide" {
-		width = 0
+		width = 0 // no limit
 	}
 
-	paint := func(st iostreams.Style, text string) string { return iostreams.Paint(streams.ColorOut(), st, text) }
+	paint := func(style iostreams.Style, text string) string {
+		return iostreams.Paint(streams.ColorOut(), style, text)
+	}
 
 	var b strings.Builder
 	if !o.Verbose {
@@ -150,7 +152,8 @@ func (o *Options) printText(w io.Writer, document rolechanges.Document) error {
 	return err
 }
 
-// formatChanges returns the table of the role changes. The newest is last, next to the prompt.
+// formatChanges returns the table of the role changes, fitted to width. The newest is last, next to the prompt. A loss
+// of data is painted red, and an aborted change yellow.
 func formatChanges(changes []rolechanges.Change, width int, paint func(iostreams.Style, string) string) string {
 	table := ui.Table{
 		Header: []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT", "WHY"},
@@ -207,6 +210,8 @@ func formatOutages(outages []rolechanges.Outage, width int) string {
 	return table.String()
 }
 
+// writeChangeWithSteps writes one role change as a paragraph for --verbose: a headline, its cause and duration, and a
+// line for each step.
 func (o *Options) writeChangeWithSteps(
 	b *strings.Builder,
 	change rolechanges.Change,

@@ -13,8 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// keepEarlierOptions takes from an earlier installation the options without which the operator would not start, or
-// would get more rights. It tells the user which options it keeps and which it drops.
+// keepEarlierOptions copies three options of an earlier installation into o.Render, unless a flag sets them: the image,
+// the pull Secrets and the watched namespaces. Without them the operator would not start, or would get more rights. It
+// tells the user which options it keeps and which it drops.
 func (o *Options) keepEarlierOptions(
 	ctx context.Context,
 	kube client.Reader,
@@ -25,13 +26,14 @@ func (o *Options) keepEarlierOptions(
 
 	earlier, err := installation.EarlierOptions(ctx, kube, o.Render.Namespace, installed, program)
 	if earlier == nil {
-		return err
+		return err // nil if this is the first installation
 	}
 
 	if installed != nil && installed.Settings == nil {
 		progress.Warn("%s", installed.UnknownOptions())
 	}
 
+	// Keep the registry of the earlier image, but move to this plugin's version.
 	earlier.Image, _ = installation.NextImage(earlier.Image)
 	var kept, dropped []string
 	for _, option := range installation.AsFlags(*earlier) {
@@ -75,14 +77,14 @@ func (o *Options) keepEarlierOptions(
 	return nil
 }
 
-// dropsNamespace reports whether a namespace that was watched before is no longer watched now. An empty
-// list means all namespaces.
-func dropsNamespace(now, before []string) bool {
-	if len(now) == 0 {
+// dropsNamespace reports whether the operator stops watching a namespace when its list of watched namespaces changes.
+// An empty list means all namespaces.
+func dropsNamespace(newNamespaces, oldNamespaces []string) bool {
+	if len(newNamespaces) == 0 {
 		return false
 	}
 
-	isDropped := func(namespace string) bool { return !slices.Contains(now, namespace) }
+	isDropped := func(namespace string) bool { return !slices.Contains(newNamespaces, namespace) }
 
-	return len(before) == 0 || slices.ContainsFunc(before, isDropped)
+	return len(oldNamespaces) == 0 || slices.ContainsFunc(oldNamespaces, isDropped)
 }

@@ -102,7 +102,7 @@ running, without automatic failover.`,
 	return cmd
 }
 
-// Validate refuses what cannot work, before anything is sent.
+// Validate refuses an unknown value of --dry-run or --output, and flags that contradict each other.
 func (o *Options) Validate() error {
 	switch o.DryRun {
 	case "", "client", "server":
@@ -237,8 +237,9 @@ func (o *Options) applyObjects(
 	return changed, err
 }
 
-// prepareInstall runs before anything is changed. It refuses a downgrade and an operator that another tool manages,
-// keeps options of an earlier installation, and runs the checks of check --pre.
+// prepareInstall makes all checks before anything is installed. For example, it refuses a downgrade and an operator
+// that another tool manages, and it runs the checks of `check --pre`. It also copies the options that are kept from an
+// earlier installation into o.Render.
 func (o *Options) prepareInstall(ctx context.Context, kube client.Client, progress *ui.Progress) error {
 	if err := installation.RequireMonitoringKinds(kube, o.Render); err != nil {
 		return err
@@ -301,8 +302,9 @@ func (o *Options) prepareInstall(ctx context.Context, kube client.Client, progre
 	return o.reportPreflight(checker.Pre(ctx), progress)
 }
 
-// reportPreflight prints the findings of the preflight checks. It returns an error for one that blocks the
-// installation, such as a missing right or another operator. What only SQL Server itself will need is just a warning.
+// reportPreflight prints the preflight checks that did not pass. It returns an error for the first failure that blocks
+// the installation, such as a missing right or another operator. Other failures, which only affect SQL Server later,
+// are warnings.
 func (o *Options) reportPreflight(rows []check.Row, progress *ui.Progress) error {
 	var firstBlocker *check.Row
 

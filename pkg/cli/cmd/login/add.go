@@ -32,29 +32,32 @@ func (o *addOptions) Run(ctx context.Context) error {
 	}
 
 	return declared.Add[*v1alpha1.SQLServerLogin]{
-		Object:          o.findObject,
+		Object:          o.currentAndDesiredLogin,
 		Plan:            o.addToPlan,
 		WaitForOperator: o.waitUntilReady,
 	}.Run(ctx, &o.Call, o.login)
 }
 
-// findObject returns the login's SQLServerLogin as it is (seen, nil if there is none) and as it must be (want).
-func (o *addOptions) findObject(ctx context.Context) (seen, want *v1alpha1.SQLServerLogin, err error) {
+// currentAndDesiredLogin returns the SQLServerLogin object of the login as it is now, or nil, and the object as it must
+// be with the databases and roles of the flags. For a new login, a name like DOMAIN\name makes it a Windows login.
+func (o *addOptions) currentAndDesiredLogin(
+	ctx context.Context,
+) (current, desired *v1alpha1.SQLServerLogin, err error) {
 	logins, err := declared.Logins(ctx, o.Client, o.Namespace, o.Name)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	seen = declared.LoginNamed(logins, o.login)
-	if seen != nil {
-		want = seen.DeepCopy()
+	current = declared.LoginNamed(logins, o.login)
+	if current != nil {
+		desired = current.DeepCopy()
 	} else {
 		objectName, specName, err := declared.NewName(ctx, &o.Call, &v1alpha1.SQLServerLoginList{}, o.login)
 		if err != nil {
 			return nil, nil, err
 		}
 
-		want = &v1alpha1.SQLServerLogin{
+		desired = &v1alpha1.SQLServerLogin{
 			ObjectMeta: metav1.ObjectMeta{Name: objectName, Namespace: o.Namespace},
 			Spec: v1alpha1.SQLServerLoginSpec{
 				ServerRef: v1alpha1.ServerReference{Name: o.Name},
@@ -63,8 +66,8 @@ func (o *addOptions) findObject(ctx context.Context) (seen, want *v1alpha1.SQLSe
 			},
 		}
 		if strings.Contains(o.login, `\`) {
-			want.Spec.Type = v1alpha1.LoginWindows
-		} else if user, realm, has := strings.Cut(o.login, "@"); has {
+			desired.Spec.Type = v1alpha1.LoginWindows
+		} else if user, realm, hasRealm := strings.Cut(o.login, "@"); hasRealm {
 			domain, _, _ := strings.Cut(strings.ToUpper(realm), ".")
 			fmt.Fprintf(o.Streams.ErrOut,
 				"%s %s becomes a SQL login with a password; for a Windows account, write DOMAIN\\name, such as %s\n",
@@ -72,12 +75,13 @@ func (o *addOptions) findObject(ctx context.Context) (seen, want *v1alpha1.SQLSe
 		}
 	}
 
-	want.Spec.Databases = addDatabaseRoles(want.Spec.Databases, o.databases, o.roles)
+	desired.Spec.Databases = addDatabaseRoles(desired.Spec.Databases, o.databases, o.roles)
 
-	return seen, want, o.checkPassword(ctx, want)
+	return current, desired, o.checkPassword(ctx, desired)
 }
 
-// checkPassword refuses a password with a byte order mark in the Secret that the login uses, or is going to use.
+// checkPassword returns an error if the password in the login's Secret begins with a byte order mark, which some
+// editors add unseen. A Windows login has no password to check.
 func (o *addOptions) checkPassword(ctx context.Context, login *v1alpha1.SQLServerLogin) error {
 	if login.IsWindows() {
 		return nil
@@ -89,8 +93,8 @@ func (o *addOptions) checkPassword(ctx context.Context, login *v1alpha1.SQLServe
 	return connection.CheckPasswordSecret(ctx, o.Client, o.Streams, secret, key)
 }
 
-// addDatabaseRoles returns access with the missing databases added, and with the roles added in each of
-// those databases.
+// addDatabaseRoles adds the given roles in each of the given databases to the access list of a login, and returns the
+// list. Databases and roles that are already listed are not repeated.
 func addDatabaseRoles(access []v1alpha1.LoginDatabase, databases, roles []string) []v1alpha1.LoginDatabase {
 	for _, name := range databases {
 		i := slices.IndexFunc(access, func(d v1alpha1.LoginDatabase) bool { return d.Name == name })

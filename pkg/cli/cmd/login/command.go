@@ -24,6 +24,7 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		listCommand.Command(f, s), newAdd(f, s), newImport(f, s))
 }
 
+// newAdd returns the command `login add`.
 func newAdd(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &addOptions{Call: change.Call{Factory: f, Streams: s, Verb: "login add"}}
 	cmd := &cobra.Command{

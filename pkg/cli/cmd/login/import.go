@@ -35,6 +35,7 @@ const (
 	maxNames = 1000
 )
 
+// newImport returns the command `login import`.
 func newImport(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &importOptions{Call: change.Call{Factory: f, Streams: s, Verb: "login import"}}
 	o.target.Call = &o.Call
@@ -75,6 +76,7 @@ as with the verb sql: as sa with the password in its Secret, or with MSSQL_PASSW
 
 // run reads the logins of both servers, shows the plan, and imports the logins once the user has confirmed.
 func (o *importOptions) run(ctx context.Context, result *change.Result) error {
+	// Exactly one of the two must be given.
 	if o.all == (len(o.names) > 0) {
 		return exit.Errorf(exit.Usage, "", "expected either the names of logins or --all")
 	}
@@ -124,8 +126,8 @@ func (o *importOptions) run(ctx context.Context, result *change.Result) error {
 	return o.importLogins(ctx, result, steps)
 }
 
-// maxShown is how many logins the plan lists without -v, besides those that change or have notes.
-const maxShown = 5
+// maxUnremarkableLogins is how many logins the plan lists without -v, besides those that change or have notes.
+const maxUnremarkableLogins = 5
 
 // planImport returns the plan to confirm, or an error if any login cannot be imported.
 func (o *importOptions) planImport(steps []loginimport.Step) (*change.Plan, error) {
@@ -140,7 +142,8 @@ func (o *importOptions) planImport(steps []loginimport.Step) (*change.Plan, erro
 			refused = append(refused, step.Name+" "+step.Notes[0])
 		}
 
-		isDetail := i >= maxShown && step.Action != loginimport.Change && len(step.Notes) == 0
+		// In a long list, a login that is not changed and has no notes is shown only with -v.
+		isDetail := i >= maxUnremarkableLogins && step.Action != loginimport.Change && len(step.Notes) == 0
 		text := strings.Join(append([]string{step.Name}, step.Notes...), "; it ")
 		plan.DetailIf(isDetail, string(step.Action), "%s", text)
 
@@ -191,14 +194,14 @@ func (o *importOptions) importLogins(ctx context.Context, result *change.Result,
 		return err
 	}
 
-	where, err := o.waitForSecondaries(ctx, progress, steps)
+	whereLoginsAre, err := o.waitForSecondaries(ctx, progress, steps)
 	if err != nil {
 		return err
 	}
 
 	result.Result = change.ResultDone
 	result.Message = fmt.Sprintf("logins imported: %d, there before: %d; %s",
-		changed, len(steps)-changed, where)
+		changed, len(steps)-changed, whereLoginsAre)
 	if changed == 0 {
 		result.Result = change.ResultAlreadySo
 	}
@@ -211,8 +214,8 @@ func (o *importOptions) importLogins(ctx context.Context, result *change.Result,
 // redactServerError returns the text of an error. Of an error from SQL Server it gives only the number, because the
 // message can quote the statement, and so the password hash.
 func redactServerError(err error) string {
-	if e := mssql.AsError(err); len(e.All) > 0 {
-		return fmt.Sprintf("SQL Server answered with Msg %d", e.All[0])
+	if errorNumbers := mssql.AsError(err).All; len(errorNumbers) > 0 {
+		return fmt.Sprintf("SQL Server answered with Msg %d", errorNumbers[0])
 	}
 
 	return err.Error()
@@ -225,9 +228,9 @@ func (o *importOptions) waitForSecondaries(
 	progress *change.Progress,
 	steps []loginimport.Step,
 ) (string, error) {
-	lacking, where := o.target.secondariesThatCopy()
-	if len(lacking) == 0 {
-		return where, nil
+	pendingReplicas, whereLoginsAre := o.target.secondariesThatCopy()
+	if len(pendingReplicas) == 0 {
+		return whereLoginsAre, nil
 	}
 
 	if !o.Wait {
@@ -247,19 +250,19 @@ func (o *importOptions) waitForSecondaries(
 	}
 
 	for {
-		lacking = slices.DeleteFunc(lacking, hasAllLogins)
-		if len(lacking) == 0 {
-			return where, nil
+		pendingReplicas = slices.DeleteFunc(pendingReplicas, hasAllLogins)
+		if len(pendingReplicas) == 0 {
+			return whereLoginsAre, nil
 		}
 
-		progress.Step("waiting for %s to copy the logins", strings.Join(lacking, " and "))
+		progress.Step("waiting for %s to copy the logins", strings.Join(pendingReplicas, " and "))
 
 		select {
 		case <-ticker.C():
 		case <-ctx.Done():
 			return "", exit.Errorf(exit.Timeout, o.Command("status", o.Name),
 				"the logins are on %s, and were not seen on %s yet; a replica copies them when it responds",
-				o.target.primary, strings.Join(lacking, " and "))
+				o.target.primary, strings.Join(pendingReplicas, " and "))
 		}
 	}
 }

@@ -35,6 +35,7 @@ type source struct {
 	tls     *tls.Config
 }
 
+// addFlags registers the flags that say how to reach the server from which the logins are imported.
 func (s *source) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&s.from, "from", "", "Server that has the logins, as HOST or HOST,PORT")
 	flags.StringVar(&s.login, "login", "sa", "Login on the source; it needs CONTROL SERVER to read password hashes")
@@ -59,8 +60,8 @@ func (s *source) parseFlags() error {
 		port = p
 	}
 
-	host, instance, named := strings.Cut(strings.Trim(host, " []"), `\`)
-	if named && port == "" {
+	host, instance, hasInstance := strings.Cut(strings.Trim(host, " []"), `\`)
+	if hasInstance && port == "" {
 		return exit.Errorf(exit.Usage, "SQL Server Configuration Manager shows it under TCP/IP",
 			"--from needs the port of the instance %s, as HOST,PORT", instance)
 	}
@@ -108,6 +109,8 @@ func (s *source) configureTLS(host string) error {
 	return err
 }
 
+// readAuthorities reads the certificate authorities in a PEM file, against which the certificate of the source server
+// is checked.
 func readAuthorities(path string) (*x509.CertPool, error) {
 	content, err := os.ReadFile(path)
 	if err != nil {
@@ -127,8 +130,8 @@ func readAuthorities(path string) (*x509.CertPool, error) {
 	return roots, nil
 }
 
-// readPasswordFile returns the password in a file. It only warns of what [textfile.SecretLine] refuses, because an old
-// server can have any password.
+// readPasswordFile returns the password in a file, without the final line break. An empty or odd-looking password only
+// causes a warning, because an old server can have any password.
 func readPasswordFile(streams *iostreams.IOStreams, path string) (string, error) {
 	content, err := os.ReadFile(path)
 	if err != nil {

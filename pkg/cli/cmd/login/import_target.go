@@ -26,6 +26,7 @@ const (
 	targetPasswordVariable = "MSSQL_PASSWORD"
 )
 
+// fixedPassword wraps a known password in the callback that mssql.Login expects.
 func fixedPassword(password string) func(context.Context) (string, error) {
 	return func(context.Context) (string, error) { return password, nil }
 }
@@ -41,7 +42,9 @@ type target struct {
 	contained         ag.Contained
 }
 
-// resolveConnection finds the primary, its port, and the password of the login on the target.
+// resolveConnection fills in how to log in to the server that receives the logins: its primary, port and password. The
+// password comes from MSSQL_PASSWORD. Without that variable, sa's password is read from its Secret, and that of another
+// login is asked for.
 func (t *target) resolveConnection(ctx context.Context) (err error) {
 	var secretName, key string
 	if group := t.Group; group != nil {
@@ -76,13 +79,13 @@ func (t *target) resolveConnection(ctx context.Context) (err error) {
 	return err
 }
 
-// secondariesThatCopy returns the replicas that copy the primary's logins, and a sentence that says where
-// the logins are afterwards.
-func (t *target) secondariesThatCopy() (names []string, where string) {
+// secondariesThatCopy returns the secondaries that will copy imported logins from the primary, so that the command can
+// wait for them. whereLoginsAre is a phrase for the final message, such as "they are on every replica".
+func (t *target) secondariesThatCopy() (names []string, whereLoginsAre string) {
 	switch {
 	case t.Group == nil:
 		return nil, "they are on " + t.primary
-	case t.contained != "":
+	case t.contained != "": // A contained group replicates its own master database.
 		return nil, "they are in " + t.contained.Master() + ", which is a database of the group"
 	case t.Group.Spec.ServerObjects != nil && t.Group.Spec.ServerObjects.Logins == v1alpha1.ServerObjectsReport:
 		return nil, "they are on " + t.primary + " only, because spec.serverObjects.logins is Report"
@@ -90,6 +93,7 @@ func (t *target) secondariesThatCopy() (names []string, where string) {
 
 	for i, replica := range t.Group.Replicas() {
 		name := t.Group.ReplicaNames()[i]
+		// A replica that is being removed and a witness copy nothing.
 		if name != t.primary && !t.Group.Leaves(i) && replica.AvailabilityMode != v1alpha1.ConfigurationOnly {
 			names = append(names, name)
 		}
@@ -130,6 +134,7 @@ func (t *target) withSession(ctx context.Context, replica string, use func(mssql
 	defer func() { _ = conn.Close() }()
 
 	if t.contained != "" {
+		// A contained group has logins of its own, so make sure that the session sees those.
 		row, err := mssql.FirstRow(conn.Query(ctx, tsql.IsInsideContainedGroup()))
 		if err != nil || row == nil || !row.Bool(tsql.InsideColumn) {
 			return cmp.Or(err, exit.Errorf(exit.Refused, t.Command("status", t.Name),

@@ -49,6 +49,8 @@ var listCommand = declared.List[Item]{
 	},
 }
 
+// newItem converts a SQLServerLogin to its entry in `login list`: the declared and the actual access, the connection
+// Secret, and whether the login is ready.
 func newItem(login *v1alpha1.SQLServerLogin) Item {
 	item := Item{
 		Name:       login.LoginName(),
@@ -60,26 +62,26 @@ func newItem(login *v1alpha1.SQLServerLogin) Item {
 		item.Databases = []v1alpha1.LoginDatabase{}
 	}
 
-	if r := login.Status.Rights; r != nil && r.Known {
-		item.ActualDatabases = make([]v1alpha1.LoginDatabase, 0, len(r.Databases))
-		for _, d := range r.Databases {
-			item.ActualDatabases = append(item.ActualDatabases, v1alpha1.LoginDatabase(d))
+	if rights := login.Status.Rights; rights != nil && rights.Known {
+		item.ActualDatabases = make([]v1alpha1.LoginDatabase, 0, len(rights.Databases))
+		for _, database := range rights.Databases {
+			item.ActualDatabases = append(item.ActualDatabases, v1alpha1.LoginDatabase(database))
 		}
 	}
 
-	if b := login.Status.Binding; b != nil {
-		item.Secret = b.Name
+	if binding := login.Status.Binding; binding != nil {
+		item.Secret = binding.Name
 	}
 
-	switch r := change.ReadyOf(login); {
-	case r == nil:
+	switch ready := change.ReadyOf(login); {
+	case ready == nil:
 		item.Reason = "NotChecked"
 		item.Message = "the operator has not checked the login yet"
-	case r.Status == "True":
+	case ready.Status == "True":
 		item.Ready = true
 	default:
-		item.Reason = r.Reason
-		item.Message = r.Message
+		item.Reason = ready.Reason
+		item.Message = ready.Message
 	}
 
 	return item
@@ -87,12 +89,12 @@ func newItem(login *v1alpha1.SQLServerLogin) Item {
 
 // describeAccess returns the databases and roles that the login really has. If those are unknown, it returns the
 // declared ones, marked as such.
-func (x Item) describeAccess() string {
-	if x.ActualDatabases == nil && len(x.Databases) > 0 {
-		return "declared: " + formatDatabases(x.Databases)
+func (item Item) describeAccess() string {
+	if item.ActualDatabases == nil && len(item.Databases) > 0 {
+		return "declared: " + formatDatabases(item.Databases)
 	}
 
-	return formatDatabases(x.ActualDatabases)
+	return formatDatabases(item.ActualDatabases)
 }
 
 // formatDatabases returns a text such as "orders (db_datareader, db_datawriter), crm".

@@ -116,15 +116,16 @@ type classifier struct {
 // minErrorSeverity is the lowest severity with which a message of SQL Server is an error and not information.
 const minErrorSeverity = 11
 
-// assignLevel returns the line with the level "error" if it is one of the two lines of an error of SQL Server. It must
-// see the lines of a log in order.
-func (c *classifier) assignLevel(line Line, pattern *regexp.Regexp) Line {
+// assignLevel returns the line with the level "error" if it is part of an error in SQL Server's log, which has no
+// levels. An error takes two lines: a header with the severity, and then the text from the same session. The classifier
+// remembers the header, so it must see the lines in order.
+func (c *classifier) assignLevel(line Line, headerPattern *regexp.Regexp) Line {
 	if !line.Server {
 		return line
 	}
 
 	session := sessionOf(line.Text)
-	if match := pattern.FindStringSubmatch(line.Text); match != nil {
+	if match := headerPattern.FindStringSubmatch(line.Text); match != nil {
 		c.errorSession = ""
 		if severity, err := strconv.Atoi(match[1]); err == nil && severity >= minErrorSeverity {
 			line.Level = "error"
@@ -143,7 +144,8 @@ func (c *classifier) assignLevel(line Line, pattern *regexp.Regexp) Line {
 	return line
 }
 
-// errorPattern finds "Error: 35262, Severity: 17, State: 1.".
+// errorPattern matches the first line of an error in SQL Server's log, such as "Error: 35262, Severity: 17, State: 1.".
+// Its group captures the severity.
 func errorPattern() *regexp.Regexp {
 	return regexp.MustCompile(`Error: \d+, Severity: (\d+), State: \d+`)
 }
@@ -158,8 +160,9 @@ func sessionOf(text string) string {
 	return words[2]
 }
 
-// withoutTime removes SQL Server's own timestamp from the start of a line, so that the output does not show two.
-func withoutTime(text string) string {
+// withoutServerTimestamp removes SQL Server's own timestamp from the start of a line, so that the output
+// does not show two.
+func withoutServerTimestamp(text string) string {
 	const layout = "2006-01-02 15:04:05.00"
 	if len(text) > len(layout) && text[len(layout)] == ' ' {
 		if _, err := time.Parse(layout, text[:len(layout)]); err == nil {
@@ -170,20 +173,23 @@ func withoutTime(text string) string {
 	return text
 }
 
-// IsAboutResource reports whether a log line of the operator is about a group or instance. That is so if the line names
-// no other namespace, and one of its values is the name of the resource or of a replica, with or without "namespace/".
-func IsAboutResource(raw, namespace, name string, replicas ...string) bool {
-	jsonStart := strings.IndexByte(raw, '{')
+// IsAboutResource reports whether a JSON log line of the operator concerns the named group or instance. The operator
+// has one log for all resources, so `logs` must filter it. A line matches if one of its values names the resource or a
+// replica, unless the line names another namespace.
+func IsAboutResource(rawLine, namespace, name string, replicas ...string) bool {
+	jsonStart := strings.IndexByte(rawLine, '{')
 	if jsonStart < 0 {
 		return false
 	}
 
-	fields, _ := parseJSONLine(strings.TrimRight(raw[jsonStart:], "\r\n"))
+	fields, _ := parseJSONLine(strings.TrimRight(rawLine[jsonStart:], "\r\n"))
 	if fields == nil {
 		return false
 	}
 
-	if logged, ok := fields["namespace"].(string); ok && logged != "" && logged != namespace {
+	if loggedNamespace, ok := fields["namespace"].(string); ok &&
+		loggedNamespace != "" &&
+		loggedNamespace != namespace {
 		return false
 	}
 
@@ -203,6 +209,7 @@ func IsAboutResource(raw, namespace, name string, replicas ...string) bool {
 	})
 }
 
+// isOrdinal reports whether s is a number such as the 2 in the replica name demo-2.
 func isOrdinal(s string) bool {
 	_, err := strconv.ParseUint(s, 10, 16)
 	return err == nil

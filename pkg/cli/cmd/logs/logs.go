@@ -95,6 +95,7 @@ type stream struct {
 	isOperator bool
 }
 
+// uniqueKey identifies the log of one container. A recreated pod gets a new key.
 func (s stream) uniqueKey() string {
 	return s.namespace + "/" + s.pod + "/" + s.container + "/" + s.podUID
 }
@@ -105,6 +106,7 @@ type logSources struct {
 	replicas []string
 }
 
+// validateFlags refuses an unknown level, negative limits, and --follow together with --previous.
 func (o *Options) validateFlags() error {
 	switch o.Level {
 	case "debug", "info", "warn", "error":
@@ -124,7 +126,8 @@ func (o *Options) validateFlags() error {
 	return nil
 }
 
-// Run collects the streams and prints them.
+// Run finds the containers of the group or instance, and prints their logs merged in time order. With --follow, it then
+// keeps printing new lines.
 func (o *Options) Run(ctx context.Context) error {
 	if err := o.validateFlags(); err != nil {
 		return err
@@ -177,7 +180,8 @@ func (o *Options) Run(ctx context.Context) error {
 	})
 }
 
-// findStreams lists the containers of the group or instance, and the operator's.
+// findStreams returns the container logs to read, and the names of all replicas. If the user has named a replica, only
+// its containers are read. Otherwise the operator's logs are included, unless a flag leaves them out.
 func (o *Options) findStreams(ctx context.Context, c client.Client, namespace string) (logSources, error) {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
@@ -265,8 +269,8 @@ func (o *Options) findOperatorStreams(ctx context.Context, c client.Client) ([]s
 	return streams, nil
 }
 
-// containerStreams returns a stream for each container of a pod. The source of the server's container is the name of
-// the pod; that of any other is POD/CONTAINER.
+// containerStreams returns a log stream for each container of a pod. Each has a source, the label of its lines in the
+// output: POD for SQL Server's container, and POD/CONTAINER for any other.
 func containerStreams(pod *corev1.Pod) []stream {
 	streams := []stream{}
 	for _, container := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {

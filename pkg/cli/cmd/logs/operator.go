@@ -40,7 +40,7 @@ func operatorPods(ctx context.Context, c client.Client) ([]corev1.Pod, error) {
 	}
 
 	if len(pods) == 0 {
-		return nil, err
+		return nil, err // the refusal in the last namespace, or nil
 	}
 
 	return pods, nil

@@ -36,9 +36,9 @@ type reader struct {
 	errorPattern *regexp.Regexp
 }
 
-// logOptions returns the request for a log. If after is set, the log resumes there, and --since and
-// --tail do not apply.
-func (r *reader) logOptions(s stream, follow bool, after time.Time) *corev1.PodLogOptions {
+// logOptions returns the API server's options for reading a container's log. resumeAfter is the time of the last line
+// that was already read, or zero for the first read. --since and --tail apply only to the first read.
+func (r *reader) logOptions(s stream, follow bool, resumeAfter time.Time) *corev1.PodLogOptions {
 	opts := &corev1.PodLogOptions{
 		Container:  s.container,
 		Follow:     follow,
@@ -46,13 +46,13 @@ func (r *reader) logOptions(s stream, follow bool, after time.Time) *corev1.PodL
 		Previous:   r.options.Previous && !s.isOperator,
 	}
 	switch {
-	case !after.IsZero():
-		t := metav1.NewTime(after.Truncate(time.Second))
-		opts.SinceTime = &t
+	case !resumeAfter.IsZero():
+		sinceTime := metav1.NewTime(resumeAfter.Truncate(time.Second))
+		opts.SinceTime = &sinceTime
 	default:
 		if r.options.Since > 0 {
-			sec := int64(max(r.options.Since/time.Second, 1))
-			opts.SinceSeconds = &sec
+			seconds := int64(max(r.options.Since/time.Second, 1))
+			opts.SinceSeconds = &seconds
 		}
 
 		if r.options.Tail >= 0 {
@@ -64,10 +64,16 @@ func (r *reader) logOptions(s stream, follow bool, after time.Time) *corev1.PodL
 	return opts
 }
 
-// readLines calls each for every line that passes the filters and is newer than after, until the log
-// ends. A zero after means all lines.
-func (r *reader) readLines(ctx context.Context, s stream, follow bool, after time.Time, each func(Line)) error {
-	body, err := r.client.CoreV1().Pods(s.namespace).GetLogs(s.pod, r.logOptions(s, follow, after)).Stream(ctx)
+// readLines reads a container's log until it ends, and calls handleLine for each line that passes the filters. It skips
+// the lines up to the time resumeAfter, unless that is zero.
+func (r *reader) readLines(
+	ctx context.Context,
+	s stream,
+	follow bool,
+	resumeAfter time.Time,
+	handleLine func(Line),
+) error {
+	body, err := r.client.CoreV1().Pods(s.namespace).GetLogs(s.pod, r.logOptions(s, follow, resumeAfter)).Stream(ctx)
 	if err != nil {
 		return fmt.Errorf("%s: %w", s.source, err)
 	}
@@ -81,9 +87,9 @@ func (r *reader) readLines(ctx context.Context, s stream, follow bool, after tim
 		if raw != "" {
 			line := levels.assignLevel(Parse(s.source, raw), r.errorPattern)
 
-			isNew := after.IsZero() || line.At.After(after)
+			isNew := resumeAfter.IsZero() || line.At.After(resumeAfter)
 			if r.passesFilters(s, line, raw) && isNew {
-				each(line)
+				handleLine(line)
 			}
 		}
 
@@ -97,15 +103,17 @@ func (r *reader) readLines(ctx context.Context, s stream, follow bool, after tim
 	}
 }
 
-func (r *reader) passesFilters(s stream, l Line, raw string) bool {
+// passesFilters reports whether a log line is to be shown. It applies --errorlog and --level, and drops the operator's
+// lines about other resources.
+func (r *reader) passesFilters(s stream, line Line, rawLine string) bool {
 	switch {
-	case s.isOperator && !IsAboutResource(raw, r.namespace, r.options.Name, r.replicas...):
+	case s.isOperator && !IsAboutResource(rawLine, r.namespace, r.options.Name, r.replicas...):
 		return false
-	case r.options.ErrorLog && !l.Server:
+	case r.options.ErrorLog && !line.Server:
 		return false
 	}
 
-	return IsAtLeastLevel(l, r.options.Level)
+	return IsAtLeastLevel(line, r.options.Level)
 }
 
 // isLogMissing reports whether err only means that a container has no log yet, or no longer has one.
@@ -154,8 +162,8 @@ func (o *Options) printExisting(
 	return newest, nil
 }
 
-// reportReadErrors takes the result of each stream and prints a line for those that could not be read. It returns an
-// error only if all streams failed and --follow is off.
+// reportReadErrors warns of the logs that could not be read. errs has one element for each log, nil for a success. It
+// returns an error only if all logs failed and --follow is off.
 func (o *Options) reportReadErrors(errs []error) error {
 	failed := 0
 	var forbidden error
@@ -170,6 +178,7 @@ func (o *Options) reportReadErrors(errs []error) error {
 			forbidden = err
 		}
 
+		// A container without a log is normal, unless the user has asked for its previous run.
 		if !isLogMissing(err) || o.Previous {
 			fmt.Fprintf(o.Streams.ErrOut, "Not available  %v\n", err)
 		}
@@ -186,32 +195,32 @@ func (o *Options) reportReadErrors(errs []error) error {
 		"no logs available")
 }
 
-// followStreams prints the existing lines in time order, and then new lines as they arrive: from these containers, from
-// their later runs, and from pods that appear later.
+// followStreams implements --follow. It prints the existing lines in time order, and then follows each log in a
+// goroutine until ctx ends. It calls findStreams regularly, to follow new pods and to stop following deleted ones.
 func (o *Options) followStreams(
 	ctx context.Context,
 	logReader *reader,
 	streams []stream,
 	out *printer,
-	find func(context.Context) ([]stream, error),
+	findStreams func(context.Context) ([]stream, error),
 ) error {
-	newest, err := o.printExisting(ctx, logReader, streams, out)
+	lastLineAt, err := o.printExisting(ctx, logReader, streams, out)
 	if err != nil {
 		return err
 	}
 
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	running := map[string]context.CancelFunc{}
+	cancelByStream := map[string]context.CancelFunc{}
 
-	start := func(s stream) {
-		after := newest[s.uniqueKey()]
+	startFollowing := func(s stream) {
+		after := lastLineAt[s.uniqueKey()]
 		streamCtx, cancel := context.WithCancel(ctx)
-		running[s.uniqueKey()] = cancel
+		cancelByStream[s.uniqueKey()] = cancel
 		wg.Go(func() { o.followStream(streamCtx, logReader, s, after, out) })
 	}
 	for _, s := range streams {
-		start(s)
+		startFollowing(s)
 	}
 
 	ticker := o.Factory.Clock().NewTicker(findStreamsInterval)
@@ -220,7 +229,7 @@ func (o *Options) followStreams(
 	for {
 		select {
 		case <-ctx.Done():
-			for _, cancel := range running {
+			for _, cancel := range cancelByStream {
 				cancel()
 			}
 
@@ -228,7 +237,7 @@ func (o *Options) followStreams(
 		case <-ticker.C():
 		}
 
-		current, err := find(ctx)
+		current, err := findStreams(ctx)
 		if err != nil {
 			continue // Keep following the known streams.
 		}
@@ -236,29 +245,29 @@ func (o *Options) followStreams(
 		stillExists := map[string]bool{}
 		for _, s := range current {
 			stillExists[s.uniqueKey()] = true
-			if running[s.uniqueKey()] == nil {
-				newest[s.uniqueKey()] = time.Unix(0, 1) // Every line of a new pod is new, regardless of --tail.
-				start(s)
+			if cancelByStream[s.uniqueKey()] == nil {
+				lastLineAt[s.uniqueKey()] = time.Unix(0, 1) // Every line of a new pod is new, regardless of --tail.
+				startFollowing(s)
 			}
 		}
 
-		for key, cancel := range running {
+		for key, cancel := range cancelByStream {
 			if !stillExists[key] {
 				cancel()
-				delete(running, key)
+				delete(cancelByStream, key)
 			}
 		}
 	}
 }
 
-// followStream prints the new lines of one container, and reopens its log whenever it ends, for example after a
-// restart. It does not repeat an error.
-func (o *Options) followStream(ctx context.Context, logReader *reader, s stream, after time.Time, out *printer) {
+// followStream prints the lines of one container that are newer than lastLineAt, until ctx ends. It reopens the log
+// whenever that ends, for example after a restart. The same error is not printed twice in a row.
+func (o *Options) followStream(ctx context.Context, logReader *reader, s stream, lastLineAt time.Time, out *printer) {
 	lastError := ""
 	for {
-		err := logReader.readLines(ctx, s, true, after, func(line Line) {
-			if line.At.After(after) {
-				after = line.At
+		err := logReader.readLines(ctx, s, true, lastLineAt, func(line Line) {
+			if line.At.After(lastLineAt) {
+				lastLineAt = line.At
 			}
 
 			out.printLine(line)
@@ -288,16 +297,20 @@ type printer struct {
 	colors      map[string]iostreams.Style
 }
 
+// newPrinter returns a printer whose first column fits the longest source name. It assigns the colors in the order of
+// the streams.
 func newPrinter(o *Options, streams []stream) *printer {
 	p := &printer{options: o, colors: map[string]iostreams.Style{}}
 	for _, s := range streams {
 		p.sourceWidth = max(p.sourceWidth, len(s.source))
-		p.colorOf(s.source)
+		p.assignColor(s.source)
 	}
 
 	return p
 }
 
+// printLine prints one log line with its time and source. Errors are red, and warnings yellow. It is safe for
+// concurrent use.
 func (p *printer) printLine(line Line) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -309,7 +322,7 @@ func (p *printer) printLine(line Line) {
 		timestamp = iostreams.Paint(useColor, iostreams.StyleDim, line.At.UTC().Format("2006-01-02T15:04:05.000Z")) +
 			"  "
 		if line.Server {
-			text = withoutTime(text)
+			text = withoutServerTimestamp(text)
 		}
 	}
 
@@ -321,11 +334,12 @@ func (p *printer) printLine(line Line) {
 	}
 
 	fmt.Fprintf(p.options.Streams.Out, "%s%s  %s\n", timestamp,
-		iostreams.Paint(useColor, p.colorOf(line.Source), fmt.Sprintf("%-*s", p.sourceWidth, line.Source)), text)
+		iostreams.Paint(useColor, p.assignColor(line.Source), fmt.Sprintf("%-*s", p.sourceWidth, line.Source)), text)
 }
 
-// colorOf returns the style of a source. Sources get the five colors in turn; the operator is bold instead.
-func (p *printer) colorOf(source string) iostreams.Style {
+// assignColor returns the color of a log source, such as a replica. A source that has none yet gets the next of five
+// colors, and keeps it. The operator is bold instead.
+func (p *printer) assignColor(source string) iostreams.Style {
 	if source == "operator" {
 		return iostreams.StyleBold
 	}

@@ -25,8 +25,8 @@ type Options struct {
 	change.Call
 	// pausing is true for pause, and false for resume.
 	pausing bool
-	// immediately is the flag --now.
-	immediately bool
+	// pauseNow is the flag --now.
+	pauseNow bool
 }
 
 // These are the values of setUpCommand's parameter pauses.
@@ -35,8 +35,8 @@ const (
 	toResume = false
 )
 
-// setUpCommand adds the arguments, flags and action to a command that pauses or resumes. verb is the command's name in
-// the JSON or YAML result.
+// setUpCommand completes a command that pauses or, if pauses is false, resumes: it adds the arguments, the flags and
+// the action. verb is the command's name in the JSON or YAML result.
 func setUpCommand(
 	cmd *cobra.Command,
 	f factory.Factory,
@@ -53,7 +53,7 @@ func setUpCommand(
 	o.AddTo(cmd, time.Minute)
 
 	if pauses {
-		cmd.Flags().BoolVar(&o.immediately, "now", false,
+		cmd.Flags().BoolVar(&o.pauseNow, "now", false,
 			"Do not wait for a replica that a rollout has stopped; it stays down until you resume")
 	}
 
@@ -65,19 +65,21 @@ func (o *Options) Run(ctx context.Context) error {
 	return o.Do(ctx, &change.Result{}, o.run)
 }
 
+// run pauses or resumes a group or instance by writing or removing its annotations, and waits until the operator has
+// noticed.
 func (o *Options) run(ctx context.Context, result *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
 
-	note, paused := v1alpha1.Paused(o.Meta().Annotations)
+	note, hasPauseAnnotation := v1alpha1.Paused(o.Meta().Annotations)
 
 	// With --now, a pause that still waits for a replica to come back is written again.
-	if paused == o.pausing && (!o.immediately || running.Paused(o.View)) {
+	if hasPauseAnnotation == o.pausing && (!o.pauseNow || running.Paused(o.View)) {
 		result.Message = "not paused"
 		if running.Paused(o.View) {
 			result.Message = change.PausedText(note)
-		} else if paused {
+		} else if hasPauseAnnotation {
 			result.Message = "to be paused when " + running.ReplicaBeingReplaced(o.View) + " is back"
 		}
 
@@ -92,12 +94,12 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	}
 
 	if o.pausing {
-		if err := o.Intend(ctx, running.Change{Kind: running.Pause, Overrides: o.immediately}); err != nil {
+		if err := o.Intend(ctx, running.Change{Kind: running.Pause, Overrides: o.pauseNow}); err != nil {
 			return err
 		}
 	}
 
-	newNote := v1alpha1.PauseNote{Reason: cmp.Or(o.Reason, note.Reason), Since: o.Now(), Now: o.immediately}
+	newNote := v1alpha1.PauseNote{Reason: cmp.Or(o.Reason, note.Reason), Since: o.Now(), Now: o.pauseNow}
 	if o.pausing {
 		newNote.By = o.WhoAmI(ctx)
 	}
@@ -110,7 +112,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	plan := o.buildPlan(note)
 
 	result.Plan = plan.Lines
-	dryRunText := v1alpha1.AnnotationPaused + "-"
+	dryRunText := v1alpha1.AnnotationPaused + "-" // as kubectl annotate writes a removal
 	if o.pausing {
 		result.Request = newNote
 		dryRunText = v1alpha1.AnnotationPaused + "=true"
@@ -125,17 +127,19 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	return o.waitForPhase(ctx, result)
 }
 
-// isPhaseReached reports whether the phase shows that the operator has processed the change.
+// isPhaseReached reports whether the phase is the one that the command waits for: Paused after pause, and any other
+// after resume.
 func (o *Options) isPhaseReached(phase v1alpha1.Phase) bool {
 	return (phase == v1alpha1.PhasePaused) == o.pausing
 }
 
-// buildPlan describes the change and its effects for the user.
-func (o *Options) buildPlan(note v1alpha1.PauseNote) *change.Plan {
+// buildPlan describes the pause or the resume, and its effects, for the user. For a resume, currentNote says who had
+// paused and why.
+func (o *Options) buildPlan(currentNote v1alpha1.PauseNote) *change.Plan {
 	serverName := o.Namespace + "/" + o.Name
 	if !o.pausing {
 		plan := &change.Plan{Title: "Resume " + serverName, Level: change.Reversible}
-		plan.Add("was", "%s", change.PausedText(note))
+		plan.Add("was", "%s", change.PausedText(currentNote))
 		plan.Add("effect",
 			"the operator reconciles it again and starts at once with what is due: recovery, rollouts, a failover")
 
@@ -156,8 +160,9 @@ func (o *Options) buildPlan(note v1alpha1.PauseNote) *change.Plan {
 	return plan
 }
 
-// writeAnnotations sets or removes the annotations.
-func (o *Options) writeAnnotations(ctx context.Context, note string) error {
+// writeAnnotations pauses the group or instance by setting two annotations: the pause itself, and a note of who paused
+// it and why. For a resume, it removes both.
+func (o *Options) writeAnnotations(ctx context.Context, noteJSON string) error {
 	actionText := "resume"
 	if o.pausing {
 		actionText = "pause"
@@ -167,7 +172,7 @@ func (o *Options) writeAnnotations(ctx context.Context, note string) error {
 		metadata := view.Meta()
 		if o.pausing {
 			metav1.SetMetaDataAnnotation(metadata, v1alpha1.AnnotationPaused, "true")
-			metav1.SetMetaDataAnnotation(metadata, v1alpha1.AnnotationPauseNote, note)
+			metav1.SetMetaDataAnnotation(metadata, v1alpha1.AnnotationPauseNote, noteJSON)
 		} else {
 			delete(metadata.Annotations, v1alpha1.AnnotationPaused)
 			delete(metadata.Annotations, v1alpha1.AnnotationPauseNote)
@@ -177,7 +182,8 @@ func (o *Options) writeAnnotations(ctx context.Context, note string) error {
 	})
 }
 
-// waitForPhase waits until the phase shows that the operator has processed the change.
+// waitForPhase waits until the status shows that the operator has paused or resumed. It returns an error if the pause
+// has stopped a switchover or failover halfway.
 func (o *Options) waitForPhase(ctx context.Context, result *change.Result) error {
 	progress := o.StartProgress(result)
 	defer progress.Stop()
@@ -203,6 +209,7 @@ func (o *Options) waitForPhase(ctx context.Context, result *change.Result) error
 			progress.Done("%s resumed", o.Name)
 		}
 
+		// Keep the result "already so" if nothing had to be written.
 		if result.Result == "" {
 			result.Result = change.ResultDone
 		}

@@ -33,13 +33,15 @@ type relay struct {
 // podCheckInterval is how often the pods of open connections are compared with those behind the Service.
 const podCheckInterval = time.Second
 
-// acceptConnections accepts connections until the context ends.
+// acceptConnections relays each connection to the local port in a goroutine of its own, until ctx ends. Meanwhile it
+// closes the connections to pods that the Service no longer routes to, as after a failover.
 func (r *relay) acceptConnections(ctx context.Context, listener net.Listener) error {
 	r.podByConn = map[net.Conn]string{}
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	// When ctx ends, closing the listener and all connections unblocks Accept and the goroutines.
 	stop := context.AfterFunc(ctx, func() {
 		_ = listener.Close()
 		r.closeConnections(func(string) bool { return true })
@@ -68,7 +70,8 @@ func (r *relay) acceptConnections(ctx context.Context, listener net.Listener) er
 	}
 }
 
-// relayConnection relays one connection until either end closes it.
+// relayConnection connects a local client with the first pod behind the Service, and copies data in both directions
+// until either end closes.
 func (r *relay) relayConnection(ctx context.Context, local net.Conn) error {
 	pods, err := r.servicePods(ctx)
 	if err != nil {
@@ -86,6 +89,7 @@ func (r *relay) relayConnection(ctx context.Context, local net.Conn) error {
 
 	defer func() { _ = remote.Close() }()
 	r.mu.Lock()
+	// Register the connection, so that it can be closed when the pod leaves the Service.
 	r.podByConn[local] = pods[0]
 	r.mu.Unlock()
 	defer func() {

@@ -6,8 +6,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 )
 
-// describeLastCertificate describes an encryption certificate whose last copy is on the target's volume, or returns "".
-func (o *Options) describeLastCertificate() string {
+// describeCertificateAtRisk describes an encryption certificate that would be lost with the target's volume, because no
+// other reachable replica has it. It returns "" if there is none.
+func (o *Options) describeCertificateAtRisk() string {
 	why, _ := kubestore.MemoryFromStatus(&o.Group.Status).Certificates.WhyLastCopy(o.Target, func(other string) bool {
 		s := change.StatusOf(o.Group, other)
 		return s != nil && s.Reachable
@@ -16,10 +17,11 @@ func (o *Options) describeLastCertificate() string {
 	return why
 }
 
-// refuseLastCertificate refuses to delete the last copy of a certificate while the target responds, because the
-// certificate can still be saved. If the target is down, the plan asks for consent to data loss instead.
-func (o *Options) refuseLastCertificate() error {
-	why := o.describeLastCertificate()
+// refuseLossOfCertificate returns an error if the target has the last copy of an encryption certificate and still
+// responds, because the certificate can then be saved first. If the target is down, the plan asks for consent to data
+// loss instead.
+func (o *Options) refuseLossOfCertificate() error {
+	why := o.describeCertificateAtRisk()
 	target := change.StatusOf(o.Group, o.Target)
 	if why != "" && target != nil && target.Reachable {
 		return exit.Errorf(exit.Refused,

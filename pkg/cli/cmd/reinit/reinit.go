@@ -26,8 +26,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// fenceReason returns the reason of the fence under which a volume is replaced, with the UID of the old PVC. A later
-// run uses it to recognize and continue an interrupted one. The UID identifies the old PVC, so no clock is needed.
+// fenceReason returns the reason that reinit writes into its fence: a fixed prefix, the UID of the PVC to replace, and
+// the user's --reason. If the command is interrupted, the next call recognizes the fence by the prefix, and tells the
+// old PVC from the new one by the UID.
 func fenceReason(claimUID, userReason string) string {
 	text := advice.ReinitOfVolume + claimUID
 	if userReason != "" {
@@ -37,8 +38,8 @@ func fenceReason(claimUID, userReason string) string {
 	return text
 }
 
-// claimUIDOfFence returns the UID of the old PVC from the reason of a fence, and whether this command has
-// written that fence.
+// claimUIDOfFence returns the UID of the PVC to replace, which reinit stores in the reason of its fence. The second
+// result is false for a fence that reinit has not written.
 func claimUIDOfFence(fence *v1alpha1.FencedReplica) (string, bool) {
 	rest, ours := strings.CutPrefix(fence.Reason, advice.ReinitOfVolume)
 	uid, _, _ := strings.Cut(rest, ":")
@@ -63,8 +64,9 @@ type Options struct {
 	acceptedCertificateLoss string
 	// oldVolumes are the PVCs that are replaced, as they were when the command began.
 	oldVolumes volumes
-	// wasAlreadyOut is true if the group was already running without the replica. See isAlreadyOut.
-	wasAlreadyOut bool
+	// wasAlreadyDisconnected is true if the group was already running without the replica. See
+	// isDisconnectedWithoutFence.
+	wasAlreadyDisconnected bool
 }
 
 // New returns the reinit command.
@@ -90,7 +92,7 @@ until it has confirmed the fence.`,
 			return o.Run(cmd.Context())
 		},
 	}
-	o.AddTo(cmd, 0)
+	o.AddTo(cmd, 0) // the common flags; by default, --timeout sets no limit
 
 	return cmd
 }
@@ -100,6 +102,8 @@ func (o *Options) Run(ctx context.Context) error {
 	return o.Do(ctx, &change.Result{Target: o.Target}, o.run)
 }
 
+// run rebuilds the target replica. It checks that deleting the volume is safe, fences the replica or finds the fence of
+// an interrupted call, and then replaces the volume.
 func (o *Options) run(ctx context.Context, result *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
@@ -135,11 +139,11 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	if err := o.refuseRunning(o.oldVolumes); err != nil {
+	if err := o.refuseIfRunningOnDeletedNode(o.oldVolumes); err != nil {
 		return err
 	}
 
-	o.wasAlreadyOut = o.isAlreadyOut(fence)
+	o.wasAlreadyDisconnected = o.isDisconnectedWithoutFence(fence)
 	impact := change.EffectOfRemoving(o.Group, o.Target)
 	if err := o.refuseUnsafeReinit(impact); err != nil {
 		return err
@@ -167,8 +171,8 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	return o.followReinit(ctx, result)
 }
 
-// resumeReinit continues what an earlier call has begun. While the old volume still exists, it asks for
-// confirmation again, because the data on the other replicas may have changed since. done is true if the
+// resumeReinit prepares to continue a reinit whose fence an interrupted call has left. While the old volume still
+// exists, it asks for confirmation again, because the other replicas may have changed since. done is true if the
 // command must stop here, as after a dry run.
 func (o *Options) resumeReinit(
 	ctx context.Context,
@@ -179,13 +183,13 @@ func (o *Options) resumeReinit(
 	fmt.Fprintf(o.Streams.ErrOut, "%s already in progress: %s\n",
 		o.Streams.Mark(iostreams.MarkOK), change.FenceText(*fence))
 
-	uid, _ := claimUIDOfFence(fence)
-	deleted := !o.oldVolumes.hasUID(uid) ||
+	oldClaimUID, _ := claimUIDOfFence(fence)
+	oldVolumesDeleted := !o.oldVolumes.hasUID(oldClaimUID) ||
 		!slices.ContainsFunc(o.oldVolumes, func(c *corev1.PersistentVolumeClaim) bool {
 			return c.DeletionTimestamp == nil
 		})
 	if o.Dry() {
-		if !deleted {
+		if !oldVolumesDeleted {
 			o.ShowDryRun(o.buildPlan(impact, alreadyFenced), result, "")
 		}
 
@@ -195,8 +199,8 @@ func (o *Options) resumeReinit(
 		return true, nil
 	}
 
-	if deleted {
-		o.acceptedCertificateLoss = o.describeLastCertificate() // the user accepted this loss with the deletion
+	if oldVolumesDeleted {
+		o.acceptedCertificateLoss = o.describeCertificateAtRisk() // the user accepted this loss with the deletion
 		return false, nil
 	}
 
@@ -249,22 +253,23 @@ func (o *Options) refuseUnsafeReinit(impact change.RemovalEffect) error {
 	case impact.Headless:
 		return exit.Errorf(exit.Refused, statusHint,
 			"cannot reinitialize %s: there is no primary, so it is unknown which replica has all the data", o.Target)
-	case o.wasAlreadyOut:
+	case o.wasAlreadyDisconnected:
 		// The replica counts for neither the quorum nor the commits now, and only a new volume brings it back.
 	case impact.NoQuorum():
 		return exit.Errorf(exit.Refused, statusHint,
 			"cannot reinitialize %s: only %d of %d voting replicas would remain; without quorum, "+
 				"writes stop at the next configuration change", o.Target, impact.Left, impact.Voters)
-	case impact.Stalls() && impact.Required:
+	case impact.Stalls() && impact.Required: // Commits would wait, and the operator may not relax the commit rule.
 		return exit.Errorf(exit.Refused, statusHint, "cannot reinitialize %s: %s", o.Target, impact.Describe())
 	}
 
-	return o.refuseLastCertificate()
+	return o.refuseLossOfCertificate()
 }
 
-// isAlreadyOut reports whether the replica is disconnected for another reason than this command's fence, which is nil
-// if there is none yet.
-func (o *Options) isAlreadyOut(fence *v1alpha1.FencedReplica) bool {
+// isDisconnectedWithoutFence reports whether the target is disconnected, and would be so even without reinit's fence.
+// The group then already runs without it, so the rebuild costs no vote and stalls no commit. fence is nil if reinit has
+// not fenced the target yet.
+func (o *Options) isDisconnectedWithoutFence(fence *v1alpha1.FencedReplica) bool {
 	if replica := change.StatusOf(o.Group, o.Target); replica == nil || replica.Connected {
 		return false
 	}
@@ -275,11 +280,13 @@ func (o *Options) isAlreadyOut(fence *v1alpha1.FencedReplica) bool {
 
 	uid, _ := claimUIDOfFence(fence)
 
+	// The fence is not the only cause if the old volume is already deleted, or is lost.
 	return !o.oldVolumes.hasUID(uid) || v1alpha1.ParseLostVolume(o.oldVolumes[0].Annotations) != nil
 }
 
-// whyMayHoldMore returns why the replica may have commits that no other has, or "".
-func (o *Options) whyMayHoldMore() string {
+// whyMayHaveUniqueCommits returns why the target may have commits that no other replica has, or "". Deleting its volume
+// would lose them.
+func (o *Options) whyMayHaveUniqueCommits() string {
 	authority := o.Group.Status.Authority
 	switch {
 	case authority == nil:
@@ -299,9 +306,9 @@ const (
 	notFencedYet  = false
 )
 
-// buildPlan returns the plan that the user confirms, and records which losses it mentions for recheckBeforeDeletion. If
-// the target is already fenced, the other replicas are often not ready to take over only because the target does not
-// respond, so only their copies count then.
+// buildPlan returns the plan that the user confirms before the target's volume is deleted. impact describes the group
+// without the target. A risk of data loss makes the user type the group's name. buildPlan also records those risks in
+// o, so that recheckBeforeDeletion can refuse a loss that the plan did not mention.
 func (o *Options) buildPlan(impact change.RemovalEffect, fenced bool) *change.Plan {
 	group := o.Group
 
@@ -341,6 +348,8 @@ func (o *Options) buildPlan(impact change.RemovalEffect, fenced bool) *change.Pl
 		plan.Add("writes", "%s", text)
 	}
 
+	// Once the target is fenced, the others often cannot take over only because the target does not respond. So it then
+	// counts only whether one of them is synchronized.
 	if impact.Synchronized <= 0 || (!fenced && len(impact.Successors) == 0) {
 		plan.Add("risk",
 			"until reseeding finishes, no replica can take over from %[1]s; if %[1]s is lost too, the data is lost",
@@ -349,12 +358,12 @@ func (o *Options) buildPlan(impact change.RemovalEffect, fenced bool) *change.Pl
 		plan.Word = group.Name
 	}
 
-	if node := o.oldVolumes.goneNode(); node != "" {
+	if node := o.oldVolumes.deletedNodeName(); node != "" {
 		plan.Add("risk",
 			"node %s is gone, and never reported that SQL Server stopped: continue only if its machine is off", node)
 	}
 
-	if why := o.whyMayHoldMore(); why != "" {
+	if why := o.whyMayHaveUniqueCommits(); why != "" {
 		plan.Add("risk",
 			"%s %s: it may hold acknowledged commits that no other replica has; deleting its volume loses them",
 			o.Target, why)
@@ -362,7 +371,7 @@ func (o *Options) buildPlan(impact change.RemovalEffect, fenced bool) *change.Pl
 		plan.Word = group.Name
 	}
 
-	o.acceptedCertificateLoss = o.describeLastCertificate()
+	o.acceptedCertificateLoss = o.describeCertificateAtRisk()
 	if o.acceptedCertificateLoss != "" {
 		plan.Add("risk", "%s: %s; unless you have a backup of it, what it protects cannot be opened again",
 			o.Target, o.acceptedCertificateLoss)
@@ -376,9 +385,9 @@ func (o *Options) buildPlan(impact change.RemovalEffect, fenced bool) *change.Pl
 	return plan
 }
 
-// recheckBeforeDeletion repeats the safety checks on the group as it is now, because the user has
-// confirmed the plan for an earlier state. It refuses a loss that the plan did not mention. doneSoFar
-// tells the user what was already deleted.
+// recheckBeforeDeletion repeats the safety checks just before a deletion, because the group may have changed since the
+// user confirmed the plan. It refuses a loss that the plan did not mention. doneSoFar is a phrase for the error that
+// says what was already deleted.
 func (o *Options) recheckBeforeDeletion(doneSoFar string) error {
 	impact := change.EffectOfRemoving(o.Group, o.Target)
 	err := o.refuseUnsafeReinit(impact)
@@ -387,10 +396,10 @@ func (o *Options) recheckBeforeDeletion(doneSoFar string) error {
 	// The error gets its hint below.
 	case impact.Synchronized <= 0 && !o.lossAccepted:
 		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: no other secondary is synchronized")
-	case o.whyMayHoldMore() != "" && !o.lossAccepted:
+	case o.whyMayHaveUniqueCommits() != "" && !o.lossAccepted:
 		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: it may hold commits that no other replica has")
-	case o.describeLastCertificate() != "" && o.acceptedCertificateLoss == "":
-		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: %s", o.describeLastCertificate())
+	case o.describeCertificateAtRisk() != "" && o.acceptedCertificateLoss == "":
+		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: %s", o.describeCertificateAtRisk())
 	default:
 		return nil
 	}
@@ -436,6 +445,7 @@ func (o *Options) confirmAndFence(
 	if dryRun != change.DryRunClient {
 		entry.By = o.WhoAmI(ctx)
 
+		// In a server dry run, Patch only validates.
 		err := o.Patch(ctx, "fence a replica of", func(group *v1alpha1.SQLServerAvailabilityGroup) error {
 			fences, err := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced])
 			if err != nil {
@@ -458,8 +468,9 @@ func (o *Options) confirmAndFence(
 	return false, nil
 }
 
-// followReinit waits for each step by checking the actual state: the server has stopped, the old PVC is gone, the
-// replica is unfenced, and the new copy is synchronized.
+// followReinit carries out the rebuild once the fence is written. It waits until the operator confirms the fence,
+// replaces the volumes, unfences the replica, and waits until it is synchronized. Each poll derives the next step from
+// the cluster's state, so an interrupted call can be continued.
 func (o *Options) followReinit(ctx context.Context, result *change.Result) error {
 	progress := o.StartProgress(result)
 	defer progress.Stop()
@@ -476,9 +487,9 @@ func (o *Options) followReinit(ctx context.Context, result *change.Result) error
 			return o.reportSeeding(progress, result, replica), nil
 		}
 
-		uid, ours := claimUIDOfFence(fence)
+		oldClaimUID, isReinitFence := claimUIDOfFence(fence)
 		switch {
-		case !ours:
+		case !isReinitFence:
 			return false, exit.Errorf(exit.Conflict, "", "%s was fenced by someone else", o.Target)
 		case group.Status.PrimaryReplica == o.Target:
 			return false, exit.Errorf(exit.Refused, "unfence it: "+o.Command("fence off", o.Name, o.Target),
@@ -492,7 +503,7 @@ func (o *Options) followReinit(ctx context.Context, result *change.Result) error
 			return false, nil
 		}
 
-		replaced, err := o.replaceVolumes(ctx, progress, uid, replica)
+		replaced, err := o.replaceVolumes(ctx, progress, oldClaimUID, replica)
 		if err != nil || !replaced {
 			return false, err
 		}
@@ -524,7 +535,8 @@ func (o *Options) followReinit(ctx context.Context, result *change.Result) error
 	)
 }
 
-// isFenceConfirmed reports whether the operator shows exactly this fence in the replica's status, which may be nil.
+// isFenceConfirmed reports whether the operator has copied exactly this fence, with its reason and time, into the
+// replica's status. That proves that the operator is running and has seen it. replica may be nil.
 func isFenceConfirmed(replica *v1alpha1.ReplicaStatus, fence *v1alpha1.FencedReplica) bool {
 	if replica == nil || replica.Fence == nil {
 		return false
@@ -533,8 +545,8 @@ func isFenceConfirmed(replica *v1alpha1.ReplicaStatus, fence *v1alpha1.FencedRep
 	return replica.Fence.Reason == fence.Reason && replica.Fence.Since.Equal(fence.Since)
 }
 
-// checkPermissions tries the deletions that follow the fence as dry runs. Without the permission for
-// them, the replica would stay fenced.
+// checkPermissions checks, with dry runs, that the user may delete the PVC and the pod. It runs before the fence,
+// because a reinit that fails later would leave the replica fenced.
 func (o *Options) checkPermissions(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: o.Namespace, Name: o.Target}}
 	if err := o.Client.Delete(ctx, claim.DeepCopy(), client.DryRunAll); apierrors.IsForbidden(err) {
@@ -552,19 +564,20 @@ func (o *Options) checkPermissions(ctx context.Context, claim *corev1.Persistent
 	return nil // other errors are reported by the real deletions
 }
 
-// replaceVolumes takes the next step toward a new volume: once the server is stopped, it deletes the old PVCs and the
-// pod. replaced is true when a new data PVC exists.
+// replaceVolumes is called at each poll, and takes the next step toward a new volume. Once SQL Server has stopped, it
+// deletes the old PVCs and the pod, which the operator then recreates. replaced is true when the PVC with oldClaimUID
+// is gone and a new data PVC exists.
 func (o *Options) replaceVolumes(
 	ctx context.Context,
 	progress *change.Progress,
-	oldUID string,
+	oldClaimUID string,
 	replica *v1alpha1.ReplicaStatus,
 ) (replaced bool, err error) {
 	claims, err := o.readVolumes(ctx)
 	switch {
 	case err != nil:
-		return false, retryUnlessForbidden(progress, err)
-	case !claims.hasUID(oldUID) && claims.hasName(v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(o.Target)):
+		return false, tolerateUnlessDenied(progress, err)
+	case !claims.hasUID(oldClaimUID) && claims.hasName(v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(o.Target)):
 		return true, nil
 	case len(claims) == 0:
 		progress.Step("waiting for the new PVC")
@@ -575,7 +588,7 @@ func (o *Options) replaceVolumes(
 	case change.Operation(o.Group) != nil:
 		progress.Step("waiting for the current operation to finish")
 		return false, nil
-	case claims.hasUID(oldUID):
+	case claims.hasUID(oldClaimUID):
 		if err := o.deleteVolumes(ctx, progress, claims); err != nil {
 			return false, err
 		}
@@ -584,9 +597,9 @@ func (o *Options) replaceVolumes(
 	return false, o.deletePod(ctx, progress, replica)
 }
 
-// retryUnlessForbidden prints the error of a failed read and returns nil, so that the caller keeps waiting. It returns
-// the error if the user is not allowed to read.
-func retryUnlessForbidden(progress *change.Progress, err error) error {
+// tolerateUnlessDenied handles the error of a read during a wait. It returns the error if access was denied, since
+// waiting would not help. Otherwise it prints the error and returns nil, so that the caller tries again.
+func tolerateUnlessDenied(progress *change.Progress, err error) error {
 	if apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) {
 		return err
 	}
@@ -596,7 +609,8 @@ func retryUnlessForbidden(progress *change.Progress, err error) error {
 	return nil
 }
 
-// deletePod deletes the pod that keeps the old PVC in use. A pod that is not on a node uses none, and stays.
+// deletePod deletes the target's pod, because Kubernetes keeps a deleted PVC while a pod uses it. It leaves alone a pod
+// that is already terminating, or is not on a node and so uses no volume.
 func (o *Options) deletePod(ctx context.Context, progress *change.Progress, replica *v1alpha1.ReplicaStatus) error {
 	pod := &corev1.Pod{}
 	err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: o.Target}, pod)
@@ -604,9 +618,9 @@ func (o *Options) deletePod(ctx context.Context, progress *change.Progress, repl
 	case apierrors.IsNotFound(err):
 		return nil
 	case err != nil:
-		return retryUnlessForbidden(progress, o.explainAPIError(err, "get", "pods"))
+		return tolerateUnlessDenied(progress, o.explainAPIError(err, "get", "pods"))
 	case pod.DeletionTimestamp != nil && pod.DeletionTimestamp.Before(o.Now()) && replica.Message != "":
-		// The pod's node does not respond, and the replica's message says what to do.
+		// The pod is overdue, so its node does not respond. The replica's message says what to do.
 		progress.Step("waiting for the pod to stop: %s", replica.Message)
 		return nil
 	case pod.DeletionTimestamp != nil || pod.Spec.NodeName == "":
@@ -640,8 +654,8 @@ func (o *Options) deleteObject(ctx context.Context, object client.Object, resour
 	return nil
 }
 
-// explainAPIError adds the failed action to an error of the API server, or for a missing permission a
-// hint that names the permission.
+// explainAPIError wraps an error of the API server with the verb and resource that failed. For a missing permission, it
+// adds a hint that names the permission to ask for.
 func (o *Options) explainAPIError(err error, verb, resource string) error {
 	if apierrors.IsForbidden(err) {
 		return exit.With(
@@ -658,8 +672,8 @@ func (o *Options) explainAPIError(err error, verb, resource string) error {
 // unfenceTries bounds the attempts to remove the fence.
 const unfenceTries = 5
 
-// unfenceWithRetries removes the fence. A refusal is expected: at this moment the operator takes the replica out of the
-// commit rule, which changes the group's configuration.
+// unfenceWithRetries removes the target's fence, and tries again if the write is refused. A refusal is likely, because
+// the operator changes the group's configuration at this very moment, to take the replica out of the commit rule.
 func (o *Options) unfenceWithRetries(ctx context.Context) (err error) {
 	for range unfenceTries {
 		if err = o.removeFence(ctx); exit.Of(err) != exit.Refused {
@@ -670,6 +684,7 @@ func (o *Options) unfenceWithRetries(ctx context.Context) (err error) {
 	return err
 }
 
+// removeFence reads the group again, and removes the target from the annotation that lists the fenced replicas.
 func (o *Options) removeFence(ctx context.Context) error {
 	if err := o.Load(ctx); err != nil { // this command has changed the group since it was read
 		return err

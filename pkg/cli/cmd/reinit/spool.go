@@ -11,9 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// describeLostBackups describes the backups that are lost with the volume because they are not in the store yet (B9).
-// It returns "" only if the operator takes no backups, if they wait on a backup volume that stays, or if the replica's
-// instance manager reports none.
+// describeLostBackups warns of backups that still wait on the target's volume for their upload, and would be lost with
+// it (B9). It asks the target's instance manager, and also warns if that does not respond. It returns "" if no backup
+// is at risk.
 func (o *Options) describeLostBackups(ctx context.Context) string {
 	backupVolumeStays := o.Group.Spec.Storage.Volumes.Of(v1alpha1.VolumeBackup) != nil &&
 		!o.oldVolumes.hasName(v1alpha1.VolumeBackup.ClaimName(o.Target))

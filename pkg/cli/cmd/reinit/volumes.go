@@ -19,8 +19,8 @@ import (
 // The first one stands for all: its UID is in the reason of the fence, and it is deleted last.
 type volumes []*corev1.PersistentVolumeClaim
 
-// readVolumes returns the target's PVCs that are to be replaced. There are none if the replica has
-// neither a data nor a log PVC.
+// readVolumes returns the target replica's PVCs that reinit replaces: those of the data and the log, and any other
+// whose volume is lost. It returns none if the replica has neither a data nor a log PVC.
 func (o *Options) readVolumes(ctx context.Context) (volumes, error) {
 	var claims corev1.PersistentVolumeClaimList
 	ofTarget := client.MatchingLabels{v1alpha1.LabelInstance: o.Name, v1alpha1.LabelReplica: o.Target}
@@ -37,6 +37,8 @@ func (o *Options) readVolumes(ctx context.Context) (volumes, error) {
 			continue
 		}
 
+		// Data and log come first among the kinds, so toReplace is still empty at a later kind only if both are
+		// missing.
 		isDataOrLog := kind == v1alpha1.VolumeData || kind == v1alpha1.VolumeLog
 		if isDataOrLog || (len(toReplace) > 0 && v1alpha1.ParseLostVolume(claims.Items[i].Annotations) != nil) {
 			toReplace = append(toReplace, &claims.Items[i])
@@ -46,12 +48,12 @@ func (o *Options) readVolumes(ctx context.Context) (volumes, error) {
 	return toReplace, nil
 }
 
-// hasUID reports whether the PVC with this UID is among them.
+// hasUID reports whether one of the PVCs has this UID.
 func (v volumes) hasUID(uid string) bool {
 	return slices.ContainsFunc(v, func(c *corev1.PersistentVolumeClaim) bool { return string(c.UID) == uid })
 }
 
-// hasName reports whether the PVC of this name is among them.
+// hasName reports whether one of the PVCs has this name.
 func (v volumes) hasName(name string) bool {
 	return slices.ContainsFunc(v, func(c *corev1.PersistentVolumeClaim) bool { return c.Name == name })
 }
@@ -65,8 +67,9 @@ func (v volumes) claimNames() []string {
 	return names
 }
 
-// goneNode returns the node that no longer exists and had the volumes, or "".
-func (v volumes) goneNode() string {
+// deletedNodeName returns the name of the node that had the volumes, if that node no longer exists, and otherwise "".
+// The operator records this in an annotation, and the first PVC stands for all.
+func (v volumes) deletedNodeName() string {
 	if len(v) > 0 {
 		if lost := v1alpha1.ParseLostVolume(v[0].Annotations); lost != nil && lost.Cause == string(ag.VolumeNodeGone) {
 			return lost.Node
@@ -76,19 +79,23 @@ func (v volumes) goneNode() string {
 	return ""
 }
 
-// refuseRunning refuses while the server of a node that is gone still runs. Nothing in Kubernetes can stop it any more,
-// and a second server of its name would be taken for the same replica.
-func (o *Options) refuseRunning(v volumes) error {
-	if s := change.StatusOf(o.Group, o.Target); v.goneNode() != "" && s != nil && s.Connected {
+// refuseIfRunningOnDeletedNode returns an error if the target's node is gone from Kubernetes but its SQL Server is
+// still connected to the primary. Kubernetes can no longer stop that server, and a new one with the same name would be
+// taken for the same replica.
+func (o *Options) refuseIfRunningOnDeletedNode(claims volumes) error {
+	if replica := change.StatusOf(o.Group, o.Target); claims.deletedNodeName() != "" &&
+		replica != nil &&
+		replica.Connected {
 		return exit.Errorf(exit.Refused, "power the machine off, then run the same command again",
 			"cannot reinitialize %s: node %s is gone from Kubernetes, but its SQL Server is still connected "+
-				"to the primary", o.Target, v.goneNode())
+				"to the primary", o.Target, claims.deletedNodeName())
 	}
 
 	return nil
 }
 
-// deleteVolumes deletes the PVCs that are not being deleted yet.
+// deleteVolumes deletes the PVCs that are not being deleted yet, and repeats the safety checks before each. The first
+// PVC is deleted last, because a later call recognizes an unfinished deletion by its UID.
 func (o *Options) deleteVolumes(ctx context.Context, progress *change.Progress, claims volumes) error {
 	doneSoFar := "nothing was deleted"
 	for _, claim := range slices.Backward(claims) {

@@ -34,8 +34,8 @@ func newArchive(root string, r *Redactor, at time.Time) *Archive {
 	return &Archive{redactor: r, root: root, createdAt: at, files: map[string]archiveFile{}}
 }
 
-// Add redacts text and stores it at path. The description is its line in the index; it is empty for a file in a folder
-// that the README describes as a whole.
+// Add removes the secrets from text, and stores it as the file at path. The description appears in the README's list of
+// files; a file with an empty description is not listed there.
 func (a *Archive) Add(path, description string, text []byte) {
 	a.addRedacted(path, description, a.redactor.RedactText(text))
 }
@@ -110,8 +110,8 @@ func safePath(path string) string {
 	return strings.Join(parts, "/")
 }
 
-// WriteTar writes the archive as a .tar.gz file that only the user can read. The file gets its name only
-// when it is complete.
+// WriteTar writes the archive as a .tar.gz file that only the user can read. It writes a temporary file and renames
+// that at the end, so a failure leaves no partial report.
 func (a *Archive) WriteTar(path string) (err error) {
 	tmp, err := os.CreateTemp(filepath.Dir(path), ".report-*")
 	if err != nil {

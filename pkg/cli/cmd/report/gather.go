@@ -62,7 +62,8 @@ func (f *facts) serverSpec() *v1alpha1.ServerSpec {
 	return nil
 }
 
-// gatherAll fills the archive. It fails only if readResource does; every other failure becomes a line in errors.txt.
+// gatherAll collects all parts of the report into the archive. It fails only if the group or instance does not exist or
+// the API server fails on it. Every other failure becomes a line in errors.txt.
 func (g *gatherer) gatherAll(ctx context.Context) error {
 	if err := g.readResource(ctx); err != nil {
 		return err
@@ -78,7 +79,7 @@ func (g *gatherer) gatherAll(ctx context.Context) error {
 	})
 
 	// The redactor must know the values of the Secrets before any text is added.
-	g.learnSecrets(ctx)
+	g.learnAndListSecrets(ctx)
 
 	var pods corev1.PodList
 	if err := g.client.List(ctx, &pods, client.InNamespace(g.namespace), g.ownedLabels()); err != nil {
@@ -192,9 +193,10 @@ func (g *gatherer) ownedLabels() client.MatchingLabels {
 // archives of other tools.
 const maxSecretBytes = 64 << 10
 
-// learnSecrets gives the values of all Secrets in the namespaces of the resource and of its operators to the redactor.
-// For the Secrets of the resource, it adds the names and sizes of their keys to the archive, but never their contents.
-func (g *gatherer) learnSecrets(ctx context.Context) {
+// learnAndListSecrets teaches the redactor the values of all Secrets in the namespaces of the resource and its
+// operators, so that it can remove them from every text. It also adds a list of the resource's own Secrets to the
+// archive, with the names and sizes of their keys but no contents.
+func (g *gatherer) learnAndListSecrets(ctx context.Context) {
 	namespaces := []string{g.namespace}
 	for _, operator := range g.facts.operators {
 		if !slices.Contains(namespaces, operator.Namespace) {
@@ -245,8 +247,8 @@ func writeSecretKeys(b *strings.Builder, secret *corev1.Secret) {
 	}
 }
 
-// isNonSecretValue reports whether the redactor is to ignore a value of a Secret: it is too large, or it is something
-// like the name of a user, namespace or host, which is no secret and appears in every text.
+// isNonSecretValue reports whether a value in a Secret needs no redaction. Names of users, namespaces and hosts are no
+// secret, and appear in every text. Very large values are skipped too, because they are archives of other tools.
 func (g *gatherer) isNonSecretValue(key string, value []byte) bool {
 	if len(value) > maxSecretBytes || string(value) == g.options.Name || string(value) == g.namespace {
 		return true

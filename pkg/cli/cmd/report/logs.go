@@ -69,6 +69,7 @@ func (g *gatherer) addPodLogs(ctx context.Context, folder string, pods []corev1.
 	wg.Wait()
 }
 
+// containerNames returns the names of all containers of a pod, including init and ephemeral ones.
 func containerNames(pod *corev1.Pod) []string {
 	var names []string
 	for _, c := range pod.Spec.InitContainers {
@@ -135,10 +136,10 @@ func (g *gatherer) addOperator(ctx context.Context, operator installation.Instal
 	if err != nil {
 		g.archive.RecordFailure(folder, err)
 	} else {
-		u := &unstructured.Unstructured{Object: fields}
-		u.SetAPIVersion("apps/v1")
-		u.SetKind("Deployment")
-		g.addObjects(folder+"/deployment.yaml", "the operator", []*unstructured.Unstructured{u})
+		object := &unstructured.Unstructured{Object: fields}
+		object.SetAPIVersion("apps/v1")
+		object.SetKind("Deployment")
+		g.addObjects(folder+"/deployment.yaml", "the operator", []*unstructured.Unstructured{object})
 	}
 
 	lease := &unstructured.Unstructured{}
@@ -173,10 +174,10 @@ func (g *gatherer) addOperator(ctx context.Context, operator installation.Instal
 	g.addObjects(folder+"/pods.yaml", "the controllers' pods", list)
 
 	var pods []corev1.Pod
-	for _, u := range list {
+	for _, object := range list {
 		var pod corev1.Pod
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &pod); err != nil {
-			g.archive.RecordFailure(manifests.Describe(u), err)
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &pod); err != nil {
+			g.archive.RecordFailure(manifests.Describe(object), err)
 			continue
 		}
 

@@ -25,7 +25,7 @@ import (
 )
 
 // addObjects redacts the objects and adds them as one YAML stream. Without objects it adds no file.
-func (g *gatherer) addObjects(path, about string, objects []*unstructured.Unstructured) {
+func (g *gatherer) addObjects(path, description string, objects []*unstructured.Unstructured) {
 	if len(objects) == 0 {
 		return
 	}
@@ -45,17 +45,19 @@ func (g *gatherer) addObjects(path, about string, objects []*unstructured.Unstru
 		b.Write(text)
 	}
 
-	g.archive.Add(path, about, b.Bytes())
+	g.archive.Add(path, description, b.Bytes())
 }
 
-func (g *gatherer) addJSON(path, about string, v any) {
-	text, err := json.MarshalIndent(v, "", "  ")
+// addJSON adds a value to the report as a file of indented JSON. The description is its line in the README's list of
+// files.
+func (g *gatherer) addJSON(path, description string, value any) {
+	text, err := json.MarshalIndent(value, "", "  ")
 	if err != nil {
 		g.archive.RecordFailure(path, err)
 		return
 	}
 
-	g.archive.Add(path, about, append(text, '\n'))
+	g.archive.Add(path, description, append(text, '\n'))
 }
 
 // addResources adds the group or instance, its Lease, and the objects that the operator has created for it.
@@ -270,7 +272,7 @@ func (g *gatherer) belongsToResource(object corev1.ObjectReference) bool {
 // addEvents adds a file with the events of a namespace whose object matches, oldest first.
 func (g *gatherer) addEvents(
 	ctx context.Context,
-	namespace, path, about string,
+	namespace, path, description string,
 	match func(corev1.ObjectReference) bool,
 ) {
 	var list corev1.EventList
@@ -301,7 +303,7 @@ func (g *gatherer) addEvents(
 			reporter, repeats)
 	}
 
-	g.archive.Add(path, about, []byte(b.String()))
+	g.archive.Add(path, description, []byte(b.String()))
 }
 
 // eventTime returns when an event last occurred. Which field has that time depends on the API that recorded the event.
@@ -320,49 +322,49 @@ func eventTime(e *corev1.Event) time.Time {
 
 // addStatusAndChecks adds the output of the commands status, version and check.
 func (g *gatherer) addStatusAndChecks(ctx context.Context) {
-	self := g.options.Factory.Program()
+	program := g.options.Factory.Program()
 
-	self.Cluster = "" // The files and contexts of this machine mean nothing where the archive is read.
+	program.Cluster = "" // The files and contexts of this machine mean nothing where the archive is read.
 
-	if err := g.addStatus(ctx, self); err != nil {
+	if err := g.addStatus(ctx, program); err != nil {
 		g.archive.RecordFailure("status", err)
 	}
 
-	ask := check.NewAPIServerReader(g.config, g.options.Factory.Clock())
+	apiServer := check.NewAPIServerReader(g.config, g.options.Factory.Clock())
 	if managers, err := cluster.NewManagers(g.config); err != nil {
 		g.archive.RecordFailure("versions", err)
 	} else {
-		v := check.NewVersions()
-		v.Read(ctx, g.client, ask, managers, g.namespace)
-		g.addJSON("versions.json", "all versions", v)
+		versions := check.NewVersions()
+		versions.Read(ctx, g.client, apiServer, managers, g.namespace)
+		g.addJSON("versions.json", "all versions", versions)
 	}
 
 	render := manifests.Default()
-	checker := check.Checker{Client: g.client, Server: ask, Namespace: g.namespace, Self: self, Render: render}
+	checker := check.Checker{Client: g.client, Server: apiServer, Namespace: g.namespace, Self: program, Render: render}
 	g.addJSON("checks.json", "the output of check", checker.Installed(ctx, g.namespace, g.options.Name))
 }
 
 // addStatus adds the output of status as JSON and as a dashboard page.
-func (g *gatherer) addStatus(ctx context.Context, self cmdline.Program) error {
+func (g *gatherer) addStatus(ctx context.Context, program cmdline.Program) error {
 	collector, err := status.NewCollector(g.options.Factory)
 	if err != nil {
 		return err
 	}
 
-	collector.Self = self
+	collector.Self = program
 
-	seen, err := collector.Look(ctx, g.options.Name)
+	snapshot, err := collector.Look(ctx, g.options.Name)
 	if err != nil {
 		return err
 	}
 
-	var document any = seen.Group
-	if seen.Instance != nil {
-		document = seen.Instance
+	var document any = snapshot.Group
+	if snapshot.Instance != nil {
+		document = snapshot.Instance
 	}
 
 	g.addJSON("status.json", "the output of status", document)
-	g.addDashboardPage(ctx, seen, self)
+	g.addDashboardPage(ctx, snapshot, program)
 
 	return nil
 }

@@ -17,14 +17,15 @@ import (
 
 const pageFile = "dashboard.html"
 
-// addDashboardPage adds the dashboard's pages Overview and History as one file.
-func (g *gatherer) addDashboardPage(ctx context.Context, seen status.Snapshot, self cmdline.Program) {
-	target := web.Target{Namespace: g.namespace, Name: g.options.Name, Self: self.In(g.namespace)}
+// addDashboardPage adds dashboard.html to the report: a static copy of the dashboard's pages Overview and History, for
+// a browser.
+func (g *gatherer) addDashboardPage(ctx context.Context, snapshot status.Snapshot, program cmdline.Program) {
+	target := web.Target{Namespace: g.namespace, Name: g.options.Name, Self: program.In(g.namespace)}
 	now := g.options.Factory.Clock().Now().UTC()
 
 	facts := history.Facts{Group: g.facts.group}
 	facts.Events, facts.EventsErr = cluster.EventsOf(ctx, g.client, g.namespace, g.options.Name)
-	overviewView, overviewErr := overview.GroupView(seen, target, now)
+	overviewView, overviewErr := overview.GroupView(snapshot, target, now)
 	historyView, historyErr := history.View(facts, target, now)
 
 	text, err := web.Static(target, now,
@@ -47,8 +48,9 @@ var (
 	htmlValue = regexp.MustCompile(`"[^"]*"`)
 )
 
-// RedactHTML redacts the output of html/template. It unescapes and redacts each text and each attribute value
-// separately, because escaping hides a secret from Text, and Text would mistake markup for a part of a secret.
+// RedactHTML removes the secrets from a page that html/template has produced. It unescapes and redacts each text and
+// each attribute value separately. RedactText on the whole page would miss an escaped secret, and would mistake markup
+// for a part of a secret.
 func (r *Redactor) RedactHTML(page string) []byte {
 	redactEscaped := func(escaped string) string {
 		text := html.UnescapeString(escaped)
@@ -64,8 +66,8 @@ func (r *Redactor) RedactHTML(page string) []byte {
 		case strings.HasPrefix(piece, "<style>"):
 			return piece
 		case strings.HasPrefix(piece, "<"):
-			return htmlValue.ReplaceAllStringFunc(piece, func(v string) string {
-				return `"` + redactEscaped(v[1:len(v)-1]) + `"`
+			return htmlValue.ReplaceAllStringFunc(piece, func(quoted string) string {
+				return `"` + redactEscaped(quoted[1:len(quoted)-1]) + `"`
 			})
 		}
 

@@ -47,8 +47,8 @@ func (r *Redactor) Learn(value []byte) {
 	}
 }
 
-// learnText adds text to the known values, both as it is and as base64, URLs, T-SQL, connection strings
-// and JSON encode it.
+// learnText adds a secret to the values that the redactor removes. It adds the plain text and each form in which a log
+// may show it: base64, and escaped for a URL, T-SQL, a connection string or JSON.
 func (r *Redactor) learnText(text string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -89,15 +89,21 @@ func (r *Redactor) learnText(text string) {
 	}
 }
 
-// LearnStoreKeys makes each key in the credentials of a backup store known. They can differ from the values in the
-// user's Secret, which may have quotes around them or may be gone.
+// LearnStoreKeys makes the redactor remove each key in the JSON credentials of a backup store. Learning the user's own
+// Secret is not enough, because its values may have quotes around them, or it may be deleted.
 func (r *Redactor) LearnStoreKeys(document []byte) {
-	var c backup.Credentials
-	if json.Unmarshal(document, &c) != nil {
+	var credentials backup.Credentials
+	if json.Unmarshal(document, &credentials) != nil {
 		return
 	}
 
-	for _, key := range []string{c.AccessKeyID, c.SecretAccessKey, c.SessionToken, c.SASToken, string(c.ManifestKey)} {
+	for _, key := range []string{
+		credentials.AccessKeyID,
+		credentials.SecretAccessKey,
+		credentials.SessionToken,
+		credentials.SASToken,
+		string(credentials.ManifestKey),
+	} {
 		r.Learn([]byte(key))
 	}
 }
@@ -222,17 +228,18 @@ func redactYAMLBlocks(s string) string {
 
 func indentWidth(line string) int { return len(line) - len(strings.TrimLeft(line, " \t")) }
 
-// redactPair redacts the value in a match of keyValue and keeps its quotes. It leaves the pair unchanged if the key
-// only refers to a secret or the value is harmless.
+// redactPair redacts the value in a text such as password="x" that the pattern keyValue has matched, and keeps the
+// quotes. It leaves the pair unchanged if the key only refers to a secret, as secretName does, or if the value is
+// harmless, such as true.
 func redactPair(pair string) string {
-	m := keyValue.FindStringSubmatch(pair)
-	if m == nil {
+	match := keyValue.FindStringSubmatch(pair)
+	if match == nil {
 		return pair
 	}
 
-	key := m[1]
-	separator := m[2]
-	value := m[3]
+	key := match[1]
+	separator := match[2]
+	value := match[3]
 
 	if referenceKey.MatchString(key) || harmlessValue.MatchString(value) {
 		return pair
@@ -249,7 +256,7 @@ func redactPair(pair string) string {
 
 	quote := ""
 	switch {
-	case strings.HasPrefix(value, `\`):
+	case strings.HasPrefix(value, `\`): // an escaped quote, as in JSON inside a string
 		quote = value[:strings.Index(value, `"`)+1]
 	case strings.HasPrefix(value, `"`), strings.HasPrefix(value, `'`):
 		quote = value[:1]
@@ -313,8 +320,8 @@ func redactFields(v any) {
 	}
 }
 
-// redactAnnotations redacts all annotations except those of this operator and of Kubernetes. It also redacts the last
-// applied configuration.
+// redactAnnotations redacts, in place, the annotations of other tools, which may hold secrets. Those of this operator
+// and of Kubernetes stay, except the last applied configuration, which is a copy of the whole object.
 func redactAnnotations(v any) {
 	annotations, ok := v.(map[string]any)
 	if !ok {

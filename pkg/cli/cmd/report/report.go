@@ -146,40 +146,41 @@ func (o *Options) Run(ctx context.Context) error {
 	return err
 }
 
+// newGatherer returns a gatherer with the clients and the namespace of this call. The caller sets its archive.
 func (o *Options) newGatherer() (*gatherer, error) {
 	config, err := o.Factory.RESTConfig()
 	if err != nil {
 		return nil, err
 	}
 
-	ns, _, err := o.Factory.Namespace()
+	namespace, _, err := o.Factory.Namespace()
 	if err != nil {
 		return nil, err
 	}
 
-	c, err := o.Factory.Client()
+	kube, err := o.Factory.Client()
 	if err != nil {
 		return nil, err
 	}
 
-	cs, err := kubernetes.NewForConfig(config)
+	clientset, err := kubernetes.NewForConfig(config)
 	if err != nil {
 		return nil, fmt.Errorf("create a client: %w", err)
 	}
 
-	return &gatherer{options: o, client: c, clientset: cs, config: config, namespace: ns}, nil
+	return &gatherer{options: o, client: kube, clientset: clientset, config: config, namespace: namespace}, nil
 }
 
 // writeArchive writes the report as a directory or a .tar.gz file, and returns its path.
-func (o *Options) writeArchive(a *Archive, root string) (string, error) {
+func (o *Options) writeArchive(archive *Archive, reportName string) (string, error) {
 	if o.Dir != "" {
-		return filepath.Join(o.Dir, root), a.WriteDir(o.Dir)
+		return filepath.Join(o.Dir, reportName), archive.WriteDir(o.Dir)
 	}
 
 	path := o.File
 	if path == "" {
-		path = root + ".tar.gz"
+		path = reportName + ".tar.gz"
 	}
 
-	return path, a.WriteTar(path)
+	return path, archive.WriteTar(path)
 }

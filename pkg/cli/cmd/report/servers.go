@@ -44,8 +44,9 @@ func (g *gatherer) addManagerReports(ctx context.Context) {
 	}
 }
 
-// addServerState observes the servers with the operator's own code. It adds the decision that the failover rules derive
-// from the observation, and the raw query results of each server. The decision is not carried out.
+// addServerState adds to the report what the SQL Servers of a group say about themselves, and what the failover rules
+// would decide from that. It uses the operator's own code, but only observes. With --errorlog, it also adds the error
+// logs.
 func (g *gatherer) addServerState(ctx context.Context) {
 	if g.options.ErrorLog {
 		g.addErrorLogs(ctx)
@@ -78,7 +79,7 @@ func (g *gatherer) addServerState(ctx context.Context) {
 	for _, replica := range observed.Snapshot.Replicas {
 		if replica.Local.Reach != ag.ReachOK {
 			g.archive.RecordFailure("server of "+replica.Name,
-				fmt.Errorf("%s: %w", replica.Local.Reach, orUnknown(replica.Local.Err)))
+				fmt.Errorf("%s: %w", replica.Local.Reach, errorOrNoResponse(replica.Local.Err)))
 		}
 
 		if replica.Pod.IP == "" {
@@ -95,8 +96,9 @@ func (g *gatherer) addServerState(ctx context.Context) {
 	wg.Wait()
 }
 
-// orUnknown returns e, or a general error if e is nil.
-func orUnknown(e *ag.Error) error {
+// errorOrNoResponse returns the error of a server that could not be read, or the error "no response" if none was
+// recorded.
+func errorOrNoResponse(e *ag.Error) error {
 	if e == nil {
 		return fmt.Errorf("no response")
 	}
@@ -104,7 +106,8 @@ func orUnknown(e *ag.Error) error {
 	return e
 }
 
-// addDecision adds the input of the failover rules and their decision, both as text for people and as a test scenario.
+// addDecision adds to the report what the failover rules were given and what they decided. It writes the input as JSON,
+// the decision as text, and both as a scenario file that can become a regression test.
 func (g *gatherer) addDecision(observed agops.Report) {
 	g.addJSON("decision/seen.json", "the input of the operator's rules: snapshot, record of the Lease, policy, memory",
 		struct {
@@ -156,7 +159,7 @@ func (g *gatherer) addQueryResults(
 	ctx context.Context,
 	system *wiring.System,
 	key ag.Key,
-	group string,
+	groupName string,
 	replica ag.Replica,
 ) {
 	conn, err := system.Servers.Connect(ctx, key, replica.Name, replica.Pod)
@@ -169,15 +172,15 @@ func (g *gatherer) addQueryResults(
 
 	var b strings.Builder
 	for _, query := range []struct{ title, batch string }{
-		{title: "Group, replicas, copies, databases, endpoint, seeding", batch: tsql.Observe(group)},
+		{title: "Group, replicas, copies, databases, endpoint, seeding", batch: tsql.Observe(groupName)},
 		{title: "Certificates and logins of the endpoints", batch: tsql.EndpointTrust()},
 		{title: "sp_server_diagnostics", batch: tsql.Diagnostics()},
 	} {
 		fmt.Fprintf(&b, "== %s\n", query.title)
 
 		results, err := conn.Query(ctx, query.batch)
-		for _, r := range results {
-			writeResult(&b, r)
+		for _, result := range results {
+			writeResult(&b, result)
 		}
 
 		if err != nil {
@@ -192,25 +195,25 @@ func (g *gatherer) addQueryResults(
 
 // writeResult writes one result set with a line for each row. It does not align the columns, because some
 // values are long.
-func writeResult(b *strings.Builder, r mssql.Result) {
-	if len(r.Columns) == 0 {
+func writeResult(b *strings.Builder, result mssql.Result) {
+	if len(result.Columns) == 0 {
 		return
 	}
 
-	fmt.Fprintf(b, "-- %s: %d rows\n", strings.Join(r.Columns, ", "), len(r.Rows))
+	fmt.Fprintf(b, "-- %s: %d rows\n", strings.Join(result.Columns, ", "), len(result.Rows))
 
-	for _, row := range r.Rows {
+	for _, row := range result.Rows {
 		texts := make([]string, len(row))
-		for i, v := range row {
-			switch x := v.(type) {
+		for i, cell := range row {
+			switch value := cell.(type) {
 			case nil:
 				texts[i] = "NULL"
 			case []byte:
-				texts[i] = fmt.Sprintf("0x%x", x)
+				texts[i] = fmt.Sprintf("0x%x", value)
 			case time.Time:
-				texts[i] = x.UTC().Format(time.RFC3339Nano)
+				texts[i] = value.UTC().Format(time.RFC3339Nano)
 			default:
-				texts[i] = fmt.Sprint(x)
+				texts[i] = fmt.Sprint(value)
 			}
 		}
 

@@ -49,6 +49,8 @@ func (g *gatherer) formatHistory() string {
 	return b.String()
 }
 
+// formatReadme returns the report's README.txt: a summary of the resource, its operators and pods, the current decision
+// of the failover rules, the list of files, and how many items could not be collected.
 func (g *gatherer) formatReadme(now time.Time, errs []string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "Report of %s/%s, created at %s by kubectl-mssql %s\n\n",
@@ -56,9 +58,9 @@ func (g *gatherer) formatReadme(now time.Time, errs []string) string {
 	b.WriteString("Summary\n")
 	g.writeResourceSummary(&b)
 
-	for _, i := range g.facts.operators {
-		ready, wanted := i.Replicas()
-		fmt.Fprintf(&b, "  operator in %s: %s, %d of %d ready\n", i.Namespace, i.Image, ready, wanted)
+	for _, operator := range g.facts.operators {
+		ready, wanted := operator.Replicas()
+		fmt.Fprintf(&b, "  operator in %s: %s, %d of %d ready\n", operator.Namespace, operator.Image, ready, wanted)
 	}
 
 	if len(g.facts.operators) == 0 {
@@ -110,6 +112,8 @@ func (g *gatherer) formatReadme(now time.Time, errs []string) string {
 	return b.String()
 }
 
+// writeResourceSummary writes the README's lines about the group or instance: its phase, version and conditions, and
+// for a group each replica.
 func (g *gatherer) writeResourceSummary(b *strings.Builder) {
 	switch {
 	case g.facts.group != nil:

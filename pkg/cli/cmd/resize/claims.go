@@ -33,8 +33,8 @@ func (c claim) className() string {
 	return *c.class
 }
 
-// readClaims returns the PVCs of one kind, at least one. The status stands in for PVCs that the user may not read, and
-// the spec for those that the status does not show.
+// readClaims returns the size and StorageClass of each replica's PVC for one volume of the spec. If a PVC cannot be
+// read, the values come from the status, or else from the spec. The result has at least one element.
 func (o *Options) readClaims(ctx context.Context, volume v1alpha1.Volume) (claims []claim, _ error) {
 	var list corev1.PersistentVolumeClaimList
 
@@ -61,7 +61,7 @@ func (o *Options) readClaims(ctx context.Context, volume v1alpha1.Volume) (claim
 			capacity = status.capacity()
 		}
 
-		// An expansion that has not finished can be lowered.
+		// While an expansion is unfinished, the request can still be lowered to the actual capacity.
 		current.minSize = current.requested
 		if !capacity.IsZero() && capacity.Cmp(current.minSize) < 0 {
 			current.minSize = capacity
@@ -83,13 +83,14 @@ type replicaVolume struct {
 	v1alpha1.VolumeStatus
 }
 
-// capacity is zero if it is not known.
+// capacity returns the volume's actual size, or zero if it is not known.
 func (s replicaVolume) capacity() resource.Quantity {
 	q, _ := resource.ParseQuantity(s.Capacity)
 	return q
 }
 
-// volumesInStatus returns the volumes of one kind of an instance or, if that is nil, of a group.
+// volumesInStatus returns the status of one kind of volume, such as the log volume, for each replica that has that
+// kind. It reads the instance, or the group if instance is nil.
 func volumesInStatus(
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	instance *v1alpha1.SQLServerInstance,
@@ -125,14 +126,15 @@ func volumesInStatus(
 	return volumes
 }
 
-// describeExpansions describes how far the expansion of the volumes is, for an instance or, if that is nil, a group.
-// done has a sentence for each volume that has its size. pending says what all others wait for, or is "".
+// describeExpansions describes the progress of the requested volume expansions. It reads the instance, or the group if
+// instance is nil. done has a sentence for each volume that has reached its size. pending says what the other volumes
+// wait for, and is "" if none is left.
 func (o *Options) describeExpansions(
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	instance *v1alpha1.SQLServerInstance,
 ) (done []string, pending string) {
 	var reasons []string
-	waiting := map[string][]string{} // volumes by what they wait for
+	volumesByReason := map[string][]string{}
 	for _, wanted := range o.volumes {
 		if wanted.Size == nil {
 			continue
@@ -146,22 +148,22 @@ func (o *Options) describeExpansions(
 				name = wanted.Kind.ClaimName(status.replica)
 			}
 
-			if has := status.capacity(); has.Cmp(*wanted.Size) >= 0 {
+			if capacity := status.capacity(); capacity.Cmp(*wanted.Size) >= 0 {
 				done = append(done, volume+" expanded to "+status.Capacity)
 				continue
 			}
 
 			text := cmp.Or(status.Message, "waiting to be expanded")
-			if waiting[text] == nil {
+			if volumesByReason[text] == nil {
 				reasons = append(reasons, text)
 			}
 
-			waiting[text] = append(waiting[text], name)
+			volumesByReason[text] = append(volumesByReason[text], name)
 		}
 	}
 
-	for at, text := range reasons {
-		reasons[at] = strings.Join(waiting[text], ", ") + ": " + text
+	for i, text := range reasons {
+		reasons[i] = strings.Join(volumesByReason[text], ", ") + ": " + text
 	}
 
 	return done, strings.Join(reasons, "; ")

@@ -21,7 +21,7 @@ func (o *Options) resizeInstance(ctx context.Context, result *change.Result) err
 		return err
 	}
 
-	window, err := o.windowLine(instance)
+	windowNote, err := o.describeRestartWindow(instance)
 	if err != nil {
 		return err
 	}
@@ -67,8 +67,8 @@ func (o *Options) resizeInstance(ctx context.Context, result *change.Result) err
 		plan.Add("effect", "the pod is replaced: the server is down until it has restarted")
 	}
 
-	if window != "" {
-		plan.Add("waits", "%s", window)
+	if windowNote != "" {
+		plan.Add("waits", "%s", windowNote)
 	}
 
 	if err := o.PlanServerSpec(plan, o.applyToSpec); err != nil {
@@ -94,9 +94,11 @@ func (o *Options) isInstanceResized(instance *v1alpha1.SQLServerInstance) bool {
 		return true
 	}
 
-	c := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionRollingChange)
+	rollout := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionRollingChange)
 
-	rolledOut := c != nil && c.Status == metav1.ConditionFalse && c.ObservedGeneration == instance.Generation
+	rolledOut := rollout != nil &&
+		rollout.Status == metav1.ConditionFalse &&
+		rollout.ObservedGeneration == instance.Generation
 
 	return rolledOut && instance.Status.Phase == v1alpha1.PhaseRunning
 }

@@ -47,9 +47,9 @@ func (o *Options) checkAndPlan(
 	return plan, o.PlanServerSpec(plan, o.applyToSpec)
 }
 
-// checkExpandable returns an error if the StorageClass does not allow expansion, and otherwise a line for the plan.
-// className is nil if the class is not known. checked is false if the check is left to the operator, as for a user who
-// may not read the class.
+// checkExpandable returns an error if the StorageClass of a PVC does not allow expansion, and otherwise a line for the
+// plan. If className is nil, it checks the cluster's default class. checked is false if the class cannot be read, so
+// that the check is left to the operator.
 func (o *Options) checkExpandable(ctx context.Context, className *string) (text string, checked bool, err error) {
 	var classes []storagev1.StorageClass
 
@@ -124,7 +124,7 @@ func (o *Options) planRollout(
 		return nil
 	case primary == "":
 		plan.Add("effect", "there is no primary: pods are replaced as soon as there is one")
-	case group.RestartsInPlace(primary) != "":
+	case group.RestartsInPlace(primary) != "": // A setting keeps the operator from switching over.
 		o.AddRolloutEffect(ctx, plan, false)
 		plan.Add("waits", "primary %s is not replaced before you move the primary or run %s",
 			primary, o.Command("restart", group.Name, primary))
@@ -140,6 +140,7 @@ func (o *Options) planRollout(
 	plan.Add("order", "%s", change.DescribeRestartOrder(group))
 	change.AddFailoverGap(plan, group, change.RestartOrder(group))
 
+	// Name the first secondary whose restart affects writes.
 	for _, name := range change.RestartOrder(group) {
 		impact := change.EffectOfRemoving(group, name)
 		if text := impact.Describe(); text != "" && !impact.Primary {
@@ -173,7 +174,7 @@ func (o *Options) addMemoryLine(plan *change.Plan, desired *v1alpha1.ServerSpec)
 	plan.Add("memory", "%s; SQL Server itself uses up to %d MB", o.memory.String(), desired.MemoryLimitMB())
 }
 
-// addEditionLine adds to the plan which of the resources the edition does not use.
+// addEditionLine warns in the plan if the edition of SQL Server cannot use all of the requested CPU or memory.
 func addEditionLine(plan *change.Plan, desired *v1alpha1.ServerSpec, version string) {
 	if text := server.DescribeUnusedResources(desired, version); text != "" {
 		plan.Add("edition", "%s", text)
@@ -241,6 +242,7 @@ func (o *Options) mergePatch(current *v1alpha1.ServerSpec) map[string]any {
 	return map[string]any{"spec": spec}
 }
 
+// patchText returns the JSON merge patch of the resize as text, which a dry run prints.
 func (o *Options) patchText(current *v1alpha1.ServerSpec) string {
 	b, err := json.Marshal(o.mergePatch(current))
 	if err != nil { // maps of strings always marshal

@@ -10,9 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// addDemand adds to demand the extra storage that the PVCs need in order to grow to size. It reports
+// addStorageDemand adds to demand the extra storage that the PVCs need in order to grow to size. It reports
 // whether one of them grows.
-func addDemand(demand change.Demand, claims []claim, size resource.Quantity) (grows bool) {
+func addStorageDemand(demand change.Demand, claims []claim, size resource.Quantity) (grows bool) {
 	for _, c := range claims {
 		extra := size.DeepCopy()
 		extra.Sub(c.requested)
@@ -26,8 +26,8 @@ func addDemand(demand change.Demand, claims []claim, size resource.Quantity) (gr
 	return grows
 }
 
-// checkQuota refuses a demand that exceeds a quota of the namespace. Otherwise some volumes would grow,
-// and the others not.
+// checkQuota returns an error if the additional storage in demand exceeds a ResourceQuota of the namespace. Without
+// this check, some volumes would grow and the others would not.
 func (o *Options) checkQuota(ctx context.Context, plan *change.Plan, demand change.Demand) error {
 	shortage, err := o.Shortage(ctx, plan, demand)
 	if shortage == nil {

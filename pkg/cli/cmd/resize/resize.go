@@ -71,6 +71,8 @@ func (o *Options) Run(ctx context.Context) error {
 	return o.Do(ctx, &change.Result{}, o.run)
 }
 
+// run resizes a group or instance: it shows the plan, patches the spec, and waits until the change has taken effect. If
+// the spec already has the requested values, it only waits.
 func (o *Options) run(ctx context.Context, result *change.Result) error {
 	if err := o.parseFlags(); err != nil {
 		return err
@@ -121,7 +123,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	}
 
 	if !replacesPods {
-		result.Order = nil
+		result.Order = nil // No replica restarts.
 	} else if err := o.Intend(ctx, running.Change{Kind: running.Rollout}); err != nil {
 		return err
 	}
@@ -222,11 +224,14 @@ func (o *Options) applyToSpec(spec *v1alpha1.ServerSpec) {
 	}
 }
 
+// resourcesDiffer reports whether two specs differ in a request or limit of CPU or memory, which means new pods.
 func resourcesDiffer(a, b *v1alpha1.ServerSpec) bool {
 	return !haveSameCPUAndMemory(a.Resources.Requests, b.Resources.Requests) ||
 		!haveSameCPUAndMemory(a.Resources.Limits, b.Resources.Limits)
 }
 
+// haveSameCPUAndMemory reports whether two lists have equal amounts of CPU and of memory. A missing entry equals only a
+// missing one.
 func haveSameCPUAndMemory(a, b corev1.ResourceList) bool {
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
 		x, hasX := a[name]
@@ -329,8 +334,8 @@ func (o *Options) reportExpansions(progress *change.Progress, group *v1alpha1.SQ
 	return nil
 }
 
-// refuseUnsupportedExpansion returns an error if the condition StorageResizing says, for this generation of the spec,
-// that the volumes cannot be expanded.
+// refuseUnsupportedExpansion returns an error if the operator reports, in the condition StorageResizing, that the
+// volumes cannot be expanded. It ignores a condition from an older generation of the spec.
 func (o *Options) refuseUnsupportedExpansion(condition metav1.Condition, generation int64) error {
 	if condition.Reason != v1alpha1.ReasonExpansionUnsupported || condition.ObservedGeneration != generation {
 		return nil

@@ -24,7 +24,7 @@ func volumeOf(spec *v1alpha1.StorageSpec, kind v1alpha1.VolumeKind) (v1alpha1.Vo
 	return v1alpha1.Volume{}, false
 }
 
-// applyVolume writes the requested size and limit of one volume into a spec. It does nothing if the spec
+// applyVolume writes the requested size and growth limit of one volume into a storage spec. It does nothing if the spec
 // lacks that volume.
 func applyVolume(spec *v1alpha1.StorageSpec, wanted volumeflags.VolumeRequest) {
 	// The data volume has fields of its own in the spec; all other volumes are below spec.storage.volumes.
@@ -48,7 +48,8 @@ func applyVolume(spec *v1alpha1.StorageSpec, wanted volumeflags.VolumeRequest) {
 	}
 }
 
-// storagePatch is the part of the merge patch below spec.storage.
+// storagePatch returns the requested volume sizes and growth limits as the part of a JSON merge patch below
+// spec.storage. The data volume has fields of its own there, and all other volumes are below "volumes".
 func (o *Options) storagePatch() map[string]any {
 	storage := map[string]any{}
 	others := map[string]any{}
@@ -90,6 +91,7 @@ func compareVolume(wanted volumeflags.VolumeRequest, volume v1alpha1.Volume) (si
 	return sizeChanges, limitChanges
 }
 
+// storageDiffers reports whether the flags ask for a size or growth limit that a volume does not have in the spec.
 func (o *Options) storageDiffers(spec *v1alpha1.ServerSpec) bool {
 	return slices.ContainsFunc(o.volumes, func(wanted volumeflags.VolumeRequest) bool {
 		volume, _ := volumeOf(&spec.Storage, wanted.Kind)
@@ -117,12 +119,19 @@ func (o *Options) refuseMissingVolume(spec *v1alpha1.ServerSpec) error {
 	return nil
 }
 
-// planStorage adds the changes of the volumes to the plan, or refuses them. suffix follows the name of a volume.
-func (o *Options) planStorage(ctx context.Context, plan *change.Plan, spec *v1alpha1.ServerSpec, suffix string) error {
+// planStorage adds each requested change of a volume to the plan. It refuses a change that cannot work: a smaller size,
+// a StorageClass without expansion, or an exceeded quota. nameSuffix follows the name of a volume in the plan, as in
+// "the data volume of every replica".
+func (o *Options) planStorage(
+	ctx context.Context,
+	plan *change.Plan,
+	spec *v1alpha1.ServerSpec,
+	nameSuffix string,
+) error {
 	desired := spec.Storage.DeepCopy()
 
 	demand := change.Demand{}
-	grows := false
+	anyClaimGrows := false
 	for _, wanted := range o.volumes {
 		before, _ := volumeOf(&spec.Storage, wanted.Kind)
 		applyVolume(desired, wanted)
@@ -142,7 +151,7 @@ func (o *Options) planStorage(ctx context.Context, plan *change.Plan, spec *v1al
 			return err
 		}
 
-		volumeName := fmt.Sprintf("the %s volume%s", wanted.Kind, suffix)
+		volumeName := fmt.Sprintf("the %s volume%s", wanted.Kind, nameSuffix)
 		if sizeChanges {
 			if err := o.planSize(plan, volumeName, claims, after.Size); err != nil {
 				return err
@@ -150,7 +159,7 @@ func (o *Options) planStorage(ctx context.Context, plan *change.Plan, spec *v1al
 		}
 
 		if limitChanges {
-			addGrowth(plan, volumeName, claims, after)
+			addGrowthLimitLine(plan, volumeName, claims, after)
 		}
 
 		mustGrow := func(c claim) bool { return c.requested.Cmp(after.Size) < 0 }
@@ -162,12 +171,12 @@ func (o *Options) planStorage(ctx context.Context, plan *change.Plan, spec *v1al
 			return err
 		}
 
-		if addDemand(demand, claims, after.Size) {
-			grows = true
+		if addStorageDemand(demand, claims, after.Size) {
+			anyClaimGrows = true
 		}
 	}
 
-	if !grows {
+	if !anyClaimGrows {
 		return nil
 	}
 
@@ -178,8 +187,9 @@ func (o *Options) planStorage(ctx context.Context, plan *change.Plan, spec *v1al
 	return o.checkQuota(ctx, plan, demand)
 }
 
-// addGrowth says what a new limit of automatic growth does.
-func addGrowth(plan *change.Plan, volumeName string, claims []claim, volume v1alpha1.Volume) {
+// addGrowthLimitLine tells in the plan up to which size a volume will grow automatically, or that it has already
+// reached its new limit.
+func addGrowthLimitLine(plan *change.Plan, volumeName string, claims []claim, volume v1alpha1.Volume) {
 	if currentSize := smallestSize(claims); currentSize.Cmp(*volume.MaxSize) >= 0 {
 		plan.Add("growth", "%s already has %s, so it does not grow automatically with a limit of %s",
 			volumeName, &currentSize, volume.MaxSize)
@@ -190,6 +200,7 @@ func addGrowth(plan *change.Plan, volumeName string, claims []claim, volume v1al
 	plan.Add("growth", "%s is expanded automatically up to %s", volumeName, volume.MaxSize)
 }
 
+// smallestSize returns the size of the smallest PVC. claims must not be empty.
 func smallestSize(claims []claim) resource.Quantity {
 	return slices.MinFunc(claims, func(a, b claim) int { return a.minSize.Cmp(b.minSize) }).minSize
 }
@@ -198,7 +209,7 @@ func smallestSize(claims []claim) resource.Quantity {
 func (o *Options) planSize(plan *change.Plan, volumeName string, claims []claim, size resource.Quantity) error {
 	currentSize := smallestSize(claims)
 	switch size.Cmp(currentSize) {
-	case -1:
+	case -1: // smaller
 		hint := "for smaller volumes, create a new group"
 		if o.Instance != nil {
 			hint = "for smaller volumes, create a new instance"
@@ -206,7 +217,7 @@ func (o *Options) planSize(plan *change.Plan, volumeName string, claims []claim,
 
 		return exit.Errorf(exit.Refused, hint,
 			"cannot shrink the volumes from %s to %s: Kubernetes cannot make a volume smaller", &currentSize, &size)
-	case 0:
+	case 0: // equal
 		plan.Add("storage", "%s already has %s; only the spec changes", volumeName, &currentSize)
 	default:
 		plan.Add("storage", "%s grows from %s to %s; it cannot shrink later", volumeName, &currentSize, &size)
@@ -215,24 +226,25 @@ func (o *Options) planSize(plan *change.Plan, volumeName string, claims []claim,
 	return nil
 }
 
-// checkStorageClasses refuses PVCs whose StorageClass does not allow expansion, and adds the result for
-// each class to the plan once.
+// checkStorageClasses returns an error if the StorageClass of a PVC does not allow expansion. Otherwise it adds a line
+// about each class to the plan, unless the plan already has that line.
 func (o *Options) checkStorageClasses(ctx context.Context, plan *change.Plan, claims []claim) error {
 	seen := map[string]bool{}
-	for _, c := range claims {
-		if seen[c.className()] {
+	for _, pvc := range claims {
+		if seen[pvc.className()] {
 			continue
 		}
 
-		seen[c.className()] = true
+		seen[pvc.className()] = true
 
-		expansion, checked, err := o.checkExpandable(ctx, c.class)
+		planText, checked, err := o.checkExpandable(ctx, pvc.class)
 		if err != nil {
 			return err
 		}
 
-		if !slices.ContainsFunc(plan.Lines, func(l change.Line) bool { return l.Text == expansion }) {
-			plan.DetailIf(checked, "checks", "%s", expansion)
+		if !slices.ContainsFunc(plan.Lines, func(l change.Line) bool { return l.Text == planText }) {
+			// A check that has passed is a detail. One that is left to the operator is always shown.
+			plan.DetailIf(checked, "checks", "%s", planText)
 		}
 	}
 

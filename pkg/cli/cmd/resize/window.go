@@ -10,8 +10,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// windowLine returns what a plan says about the restart window, or "" if a restart does not wait for one.
-func (o *Options) windowLine(instance *v1alpha1.SQLServerInstance) (string, error) {
+// describeRestartWindow returns the plan's note that a restart of the instance waits for spec.restartWindow, or "" if
+// it would not wait. New CPU or memory always needs a restart, so it returns an error for those if the window is
+// invalid.
+func (o *Options) describeRestartWindow(instance *v1alpha1.SQLServerInstance) (string, error) {
 	spec := instance.Spec.RestartWindow
 	if spec == nil {
 		return "", nil
@@ -35,13 +37,13 @@ func (o *Options) windowLine(instance *v1alpha1.SQLServerInstance) (string, erro
 	}
 }
 
-// findScheduledRestart returns the condition that says that the rest of the change waits for the restart window, or
-// nil. While volumes are expanding, only the condition of the storage counts.
-func findScheduledRestart(instance *v1alpha1.SQLServerInstance, expanding bool) *metav1.Condition {
-	for _, kind := range []string{v1alpha1.ConditionStorageResizing, v1alpha1.ConditionRollingChange} {
-		condition := meta.FindStatusCondition(instance.Status.Conditions, kind)
+// findScheduledRestart returns the condition that says that the resize waits for a restart in the restart window, or
+// nil. While volumes are expanding, a scheduled rollout is ignored, so that the command keeps following the expansion.
+func findScheduledRestart(instance *v1alpha1.SQLServerInstance, volumesAreExpanding bool) *metav1.Condition {
+	for _, conditionType := range []string{v1alpha1.ConditionStorageResizing, v1alpha1.ConditionRollingChange} {
+		condition := meta.FindStatusCondition(instance.Status.Conditions, conditionType)
 		isScheduled := condition != nil && condition.Reason == v1alpha1.ReasonRestartScheduled
-		if isScheduled && (!expanding || kind == v1alpha1.ConditionStorageResizing) {
+		if isScheduled && (!volumesAreExpanding || conditionType == v1alpha1.ConditionStorageResizing) {
 			return condition
 		}
 	}

@@ -12,7 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 )
 
-// restartInstance restarts a standalone server, which has no replica to take over.
+// restartInstance asks the operator to restart a standalone instance, and waits for the result. If a restart is already
+// in progress, it follows that one and sends no second request.
 func (o *Options) restartInstance(ctx context.Context, result *change.Result) error {
 	instance := o.Instance
 	if o.Target != "" && o.Target != instance.ReplicaName() {
@@ -34,7 +35,7 @@ func (o *Options) restartInstance(ctx context.Context, result *change.Result) er
 			Word:  instance.Name,
 		}
 		plan.Add("effect", "the server is down until it has restarted: there is no other replica")
-		o.addUpgrade(plan, instance.Status.Version, instance.Status.Image, instance.Status.Backup)
+		o.addMajorUpgrade(plan, instance.Status.Version, instance.Status.Image, instance.Status.Backup)
 
 		request, err := o.confirmAndSend(ctx, result, plan)
 		if err != nil || request == nil {
@@ -91,17 +92,18 @@ func (o *Options) followInstanceRestart(ctx context.Context, result *change.Resu
 			return true, nil
 		}
 
-		progress.Step("%s", instanceStep(instance))
+		progress.Step("%s", describeInstanceProgress(instance))
 
 		return false, o.checkImagePulls(ctx, progress, "sqlserverinstance", instance)
 	})
 }
 
-// instanceStep returns why the operator keeps the old pod, or else the state of the server.
-func instanceStep(instance *v1alpha1.SQLServerInstance) string {
-	c := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionRollingChange)
-	if c != nil && c.Reason == v1alpha1.ReasonRolloutWaits {
-		return c.Message
+// describeInstanceProgress returns the progress line for the restart of an instance: why the operator still keeps the
+// old pod, or else the state of the server.
+func describeInstanceProgress(instance *v1alpha1.SQLServerInstance) string {
+	rollout := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionRollingChange)
+	if rollout != nil && rollout.Reason == v1alpha1.ReasonRolloutWaits {
+		return rollout.Message
 	}
 
 	return instance.Status.Reason

@@ -24,7 +24,7 @@ func TestInstanceStep_NamesWhatTheRestartWaitsFor(t *testing.T) {
 			Reason:  reason,
 			Message: "its volume is being deleted",
 		}}
-		if got := instanceStep(i); got != want {
+		if got := describeInstanceProgress(i); got != want {
 			t.Errorf("%s: %q, want %q", reason, got, want)
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
 )
 
-// checkImagePulls returns an error, which stops the wait, if a new pod cannot pull its image until the user changes
-// something. It only warns of a pull that may still succeed. kind is the resource's kind as kubectl spells it.
+// checkImagePulls ends the wait for a restart, with an error, if a new pod can never pull its image without the user's
+// help. If the pull may still succeed, it only warns. kind is the resource's kind as kubectl spells it.
 func (o *Options) checkImagePulls(
 	ctx context.Context,
 	progress *change.Progress,
@@ -19,7 +19,7 @@ func (o *Options) checkImagePulls(
 	resource client.Object,
 ) error {
 	pods := imagepull.ServerPods(ctx, o.Client, resource)
-	failure, verdict := o.images.Observe(pods, o.Factory.Clock().Now())
+	failure, verdict := o.imagePullWatch.Observe(pods, o.Factory.Clock().Now())
 
 	switch verdict {
 	case imagepull.Hopeless:

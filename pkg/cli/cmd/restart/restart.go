@@ -25,8 +25,8 @@ import (
 type Options struct {
 	change.Call
 	// Target is the replica to restart, or "" for all replicas.
-	Target string
-	images imagepull.Watch
+	Target         string
+	imagePullWatch imagepull.Watch
 	// plansUpgrade is true if the plan has named an upgrade to a newer major version.
 	plansUpgrade bool
 }
@@ -73,6 +73,8 @@ func (o *Options) Run(ctx context.Context) error {
 	return o.Do(ctx, &change.Result{Target: o.Target}, o.run)
 }
 
+// run restarts an instance, one replica, or a whole group: it shows the plan, sends a request to the operator, and
+// waits for the result. If the same request is already pending, it only follows that one.
 func (o *Options) run(ctx context.Context, result *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
@@ -95,20 +97,20 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	result.From = o.Group.Status.PrimaryReplica
 	result.Order = o.restartOrder()
 
-	pending, err := o.FindSamePendingRequest(func(p *v1alpha1.Request) bool {
-		return p.Kind == v1alpha1.RequestRestart && p.Target == o.Target
+	pending, err := o.FindSamePendingRequest(func(request *v1alpha1.Request) bool {
+		return request.Kind == v1alpha1.RequestRestart && request.Target == o.Target
 	})
 	if err != nil {
 		return err
 	}
 
 	if pending == nil {
-		p, err := o.checkAndPlan(ctx)
+		plan, err := o.checkAndPlan(ctx)
 		if err != nil {
 			return err
 		}
 
-		if pending, err = o.confirmAndSend(ctx, result, p); err != nil || pending == nil {
+		if pending, err = o.confirmAndSend(ctx, result, plan); err != nil || pending == nil {
 			return err
 		}
 	}
@@ -135,6 +137,7 @@ func (o *Options) confirmAndSend(
 	result *change.Result,
 	plan *change.Plan,
 ) (*v1alpha1.Request, error) {
+	// Files outside the volumes are lost with a pod, and the user must accept that.
 	losesFiles := o.AddLossOfFiles(plan, "restart")
 
 	newRequest := func() v1alpha1.Request {
@@ -145,7 +148,8 @@ func (o *Options) confirmAndSend(
 			Upgrade: o.plansUpgrade,
 		})
 		request.AllowDataLoss = losesFiles
-		request.ExpectedSequence = 0 // the configuration may change while replicas come and go
+		// Expect no particular configuration sequence number, because it may change while replicas restart.
+		request.ExpectedSequence = 0
 
 		return request
 	}
@@ -198,6 +202,7 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 		}
 	}
 
+	// Say how the restart of each secondary affects writes, but each effect only once.
 	mentioned := map[string]bool{}
 	for _, name := range o.restartOrder() {
 		impact := change.EffectOfRemoving(group, name)
@@ -230,6 +235,7 @@ func (o *Options) refuseUnsafeRestart(ctx context.Context) error {
 		}
 	}
 
+	// Check for a conflict with other changes in progress.
 	intent := running.Change{Kind: running.Restart}
 	if o.Target != "" || change.DataReplicas(group) == 1 {
 		intent.Replicas = o.restartOrder()
@@ -257,8 +263,8 @@ func (o *Options) refuseUnsafeRestart(ctx context.Context) error {
 	return nil
 }
 
-// describeRefusals says why no replica can take over: the databases that are still joining, and the
-// operator's refusal for each secondary.
+// describeRefusals returns why no replica can take over from the primary. It names the databases that are still joining
+// the group, and the reason why the operator would not promote each secondary.
 func describeRefusals(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	const maxNamedDatabases = 3
 
@@ -281,13 +287,13 @@ func describeRefusals(group *v1alpha1.SQLServerAvailabilityGroup) string {
 }
 
 // followRestart waits until the operator reports that all replicas have restarted, and all of them are synchronized.
-func (o *Options) followRestart(ctx context.Context, result *change.Result, id string) error {
+func (o *Options) followRestart(ctx context.Context, result *change.Result, requestID string) error {
 	progress := o.StartProgress(result)
 	defer progress.Stop()
-	progress.Done("request %s sent", id)
+	progress.Done("request %s sent", requestID)
 
 	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		answer := server.Of(group).Answer(id)
+		answer := server.Of(group).Answer(requestID)
 		if answer == nil {
 			progress.Step("waiting for the operator to accept the request")
 			return false, nil

@@ -8,13 +8,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// addUpgrade adds to the plan that the server comes back with a newer major version, if it does.
-func (o *Options) addUpgrade(
+// addMajorUpgrade warns in the plan if the restart brings SQL Server back with a newer major version. It records that
+// in o.plansUpgrade, so that the request allows the upgrade.
+func (o *Options) addMajorUpgrade(
 	plan *change.Plan,
 	runningVersion string,
 	image *v1alpha1.ImageStatus,
 	backup *v1alpha1.BackupStatus,
 ) {
+	// Previous is set only while the primary runs an older major version than the accepted image.
 	o.plansUpgrade = image != nil && image.Previous != ""
 	if o.plansUpgrade {
 		plan.AddUpgrade(runningVersion, image.Version, backup)
@@ -22,13 +24,14 @@ func (o *Options) addUpgrade(
 	}
 }
 
-// addPrimaryUpgrade adds a major upgrade to the plan of a restart that includes the primary, if the primary restarts in
-// place. It refuses a restart whose switchover would upgrade the databases.
+// addPrimaryUpgrade handles a pending major upgrade when the primary is to restart. If the primary restarts without a
+// switchover, the plan warns of the upgrade. If a switchover could move the databases to a newer version, it returns an
+// error, because that cannot be undone.
 func (o *Options) addPrimaryUpgrade(plan *change.Plan) error {
 	group := o.Group
 	primary := group.Status.PrimaryReplica
 	if change.DataReplicas(group) == 1 || group.RestartsInPlace(primary) != "" {
-		o.addUpgrade(plan, group.Status.Version, group.Status.Image, group.Status.Backup)
+		o.addMajorUpgrade(plan, group.Status.Version, group.Status.Image, group.Status.Backup)
 		return nil
 	}
 

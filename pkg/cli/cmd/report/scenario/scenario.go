@@ -40,6 +40,7 @@ type document struct {
 	Request   *ag.Request  `json:"request,omitempty"`
 }
 
+// toDocument converts the input of the failover rules to the form that a scenario file stores.
 func toDocument(in decide.Input) document {
 	return document{
 		Now:       in.Now,
@@ -54,6 +55,7 @@ func toDocument(in decide.Input) document {
 	}
 }
 
+// input converts the stored form back to the input of the failover rules.
 func (d document) input() decide.Input {
 	return decide.Input{
 		Now:       d.Now,
@@ -68,14 +70,15 @@ func (d document) input() decide.Input {
 	}
 }
 
-// Format writes the file: the input, and the current decision for it.
-func Format(c Captured) ([]byte, error) {
+// Format returns a scenario file, which is a regression test of the failover rules. It has the title as a comment, the
+// captured input as JSON, and the decision of the current rules as the expected output.
+func Format(captured Captured) ([]byte, error) {
 	var b bytes.Buffer
-	for line := range strings.SplitSeq(strings.TrimSpace(c.Title), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSpace(captured.Title), "\n") {
 		fmt.Fprintf(&b, "# %s\n", strings.TrimSpace(line))
 	}
 
-	text, err := json.MarshalIndent(toDocument(c.Input), "", " ")
+	text, err := json.MarshalIndent(toDocument(captured.Input), "", " ")
 	if err != nil {
 		return nil, fmt.Errorf("write the scenario: %w", err)
 	}
@@ -83,18 +86,19 @@ func Format(c Captured) ([]byte, error) {
 	b.WriteString("input\n")
 	b.Write(text)
 	b.WriteString("\n" + divider)
-	b.WriteString(Decided(c.Input))
+	b.WriteString(Decided(captured.Input))
 
 	return b.Bytes(), nil
 }
 
-// Decided is the expected output: the decision, and whether each replica would be
-// promoted. It ends with a line that is not blank.
+// Decided runs the failover rules on the input, and returns the text that a scenario file expects: the decision, and
+// whether each replica could be promoted.
 func Decided(in decide.Input) string {
-	d := decide.Decide(in)
+	decision := decide.Decide(in)
 	var b strings.Builder
-	for line := range strings.SplitSeq(decide.Explain(d)+decide.ExplainReadiness(d), "\n") {
-		switch { // what a server said may hold blank lines and dividers, which end an output
+	for line := range strings.SplitSeq(decide.Explain(decision)+decide.ExplainReadiness(decision), "\n") {
+		// A server's message may contain a blank line or a divider, which would end the output in a scenario file.
+		switch {
 		case strings.TrimSpace(line) == "":
 			continue
 		case strings.HasPrefix(line, "----"):
@@ -115,43 +119,43 @@ func Decided(in decide.Input) string {
 // because part of it was ignored.
 func ParseInput(text string) (decide.Input, error) {
 	var doc document
-	d := json.NewDecoder(strings.NewReader(text))
-	d.DisallowUnknownFields()
+	decoder := json.NewDecoder(strings.NewReader(text))
+	decoder.DisallowUnknownFields()
 
-	if err := d.Decode(&doc); err != nil {
+	if err := decoder.Decode(&doc); err != nil {
 		return decide.Input{}, fmt.Errorf("read the captured input: %w", err)
 	}
 
-	if _, err := d.Token(); err != io.EOF {
+	if _, err := decoder.Token(); err != io.EOF {
 		return decide.Input{}, fmt.Errorf("read the captured input: something stands behind it")
 	}
 
 	return doc.input(), nil
 }
 
-// Parse reads a whole file back.
+// Parse reads the title and the input from a scenario file that Format has written. It ignores the expected output.
 func Parse(text []byte) (Captured, error) {
-	var c Captured
+	var captured Captured
 	rest := string(text)
 	for strings.HasPrefix(rest, "#") {
 		line, after, _ := strings.Cut(rest, "\n")
-		c.Title += strings.TrimSpace(strings.TrimPrefix(line, "#")) + "\n"
+		captured.Title += strings.TrimSpace(strings.TrimPrefix(line, "#")) + "\n"
 		rest = after
 	}
 
-	c.Title = strings.TrimSpace(c.Title)
+	captured.Title = strings.TrimSpace(captured.Title)
 	body, ok := strings.CutPrefix(rest, "input\n")
 	if !ok {
-		return c, fmt.Errorf("read the scenario: it does not begin with the command input")
+		return captured, fmt.Errorf("read the scenario: it does not begin with the command input")
 	}
 
 	input, _, ok := strings.Cut(body, "\n"+divider)
 	if !ok {
-		return c, fmt.Errorf("read the scenario: there is no line of four dashes")
+		return captured, fmt.Errorf("read the scenario: there is no line of four dashes")
 	}
 
 	var err error
-	c.Input, err = ParseInput(input)
+	captured.Input, err = ParseInput(input)
 
-	return c, err
+	return captured, err
 }
