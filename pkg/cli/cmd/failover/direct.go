@@ -152,34 +152,41 @@ func overwriteStatus(group *v1alpha1.SQLServerAvailabilityGroup, report agops.Re
 	status.Memory.Certificates = kubestore.CertificateStatuses(report.Memory.Certificates)
 	status.ReplicaStatuses = nil
 	for _, replica := range report.Snapshot.Replicas {
-		replicaStatus := v1alpha1.ReplicaStatus{
-			Name:           replica.Name,
-			Role:           string(replica.Local.Role),
-			SequenceNumber: replica.Local.Sequence,
-			Fenced:         replica.Fenced,
-			Reachable:      replica.Local.Responded(),
-		}
-		if replica.Mode == ag.ModeSynchronous {
-			replicaStatus.AvailabilityMode = v1alpha1.SynchronousCommit
-		}
-
+		// Once the Lease exists, only its holder counts as the primary.
 		if replica.Local.Role == ag.RolePrimary &&
 			(replica.Name == report.Authority.Holder.Replica || !report.Authority.Exists) {
 			status.PrimaryReplica = replica.Name
 		}
 
-		for _, readiness := range report.Decision.Readiness {
-			if readiness.Replica == replica.Name {
-				replicaStatus.FailoverReady = readiness.CanBePromoted
-				replicaStatus.FailoverRefusal = readiness.Message
-				if readiness.Rule != "" && !readiness.CanBePromoted {
-					replicaStatus.FailoverRefusal = string(readiness.Rule) + ": " + readiness.Message
-				}
+		status.ReplicaStatuses = append(status.ReplicaStatuses, observedReplicaStatus(replica, report))
+	}
+}
+
+// observedReplicaStatus converts what the engine has observed of a replica to its entry in the group's status,
+// including the verdict on whether it can be promoted.
+func observedReplicaStatus(replica ag.Replica, report agops.Report) v1alpha1.ReplicaStatus {
+	replicaStatus := v1alpha1.ReplicaStatus{
+		Name:           replica.Name,
+		Role:           string(replica.Local.Role),
+		SequenceNumber: replica.Local.Sequence,
+		Fenced:         replica.Fenced,
+		Reachable:      replica.Local.Responded(),
+	}
+	if replica.Mode == ag.ModeSynchronous {
+		replicaStatus.AvailabilityMode = v1alpha1.SynchronousCommit
+	}
+
+	for _, readiness := range report.Decision.Readiness {
+		if readiness.Replica == replica.Name {
+			replicaStatus.FailoverReady = readiness.CanBePromoted
+			replicaStatus.FailoverRefusal = readiness.Message
+			if readiness.Rule != "" && !readiness.CanBePromoted {
+				replicaStatus.FailoverRefusal = string(readiness.Rule) + ": " + readiness.Message
 			}
 		}
-
-		status.ReplicaStatuses = append(status.ReplicaStatuses, replicaStatus)
 	}
+
+	return replicaStatus
 }
 
 // printAction prints an action that the engine has tried, with its error if it failed.
