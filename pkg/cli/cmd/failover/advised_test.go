@@ -88,12 +88,24 @@ func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
 				}
 			}
 			err := c.options.Run(t.Context())
-			if exit.Of(err) != exit.OK ||
-				order == nil ||
-				!order.AllowDataLoss ||
-				order.Target != "sales-1" ||
-				!strings.Contains(c.errOut.String(), tt.says) {
-				t.Errorf("%v, order %+v, want %q in\n%s", err, order, tt.says, c.errOut)
+			if exit.Of(err) != exit.OK {
+				t.Errorf("the command failed: %v\n%s", err, c.errOut)
+			}
+
+			if order == nil {
+				t.Fatalf("no request was sent\n%s", c.errOut)
+			}
+
+			if !order.AllowDataLoss {
+				t.Errorf("the request does not allow data loss: %+v", order)
+			}
+
+			if order.Target != "sales-1" {
+				t.Errorf("target %q, want sales-1", order.Target)
+			}
+
+			if !strings.Contains(c.errOut.String(), tt.says) {
+				t.Errorf("want %q in\n%s", tt.says, c.errOut)
 			}
 		})
 	}

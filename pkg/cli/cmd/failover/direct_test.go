@@ -290,11 +290,20 @@ func TestDirectIsRefusedWhileAnOperatorActs(t *testing.T) {
 	c.api.Add(t, leaderLease("mssql-7_x", 0))
 
 	err := c.options.Run(t.Context())
-	if exit.Of(err) != exit.Refused ||
-		!strings.Contains(err.Error(), "mssql-7_x is active") ||
-		c.engine.driven > 0 ||
-		len(c.api.Writes()) > 0 {
-		t.Errorf("%v, %d passes, writes %v", err, c.engine.driven, c.api.Writes())
+	if exit.Of(err) != exit.Refused {
+		t.Fatalf("got %v, want a refusal", err)
+	}
+
+	if !strings.Contains(err.Error(), "mssql-7_x is active") {
+		t.Errorf("the refusal does not name the active operator: %v", err)
+	}
+
+	if c.engine.driven > 0 {
+		t.Errorf("%d passes, want none", c.engine.driven)
+	}
+
+	if len(c.api.Writes()) > 0 {
+		t.Errorf("writes %v, want none", c.api.Writes())
 	}
 }
 

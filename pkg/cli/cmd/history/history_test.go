@@ -173,11 +173,20 @@ func TestJSON_KnowsWhoAndNeverInventsATime(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if d.Items[0].By != "alice@example.com" ||
-		*d.Items[1].TookSeconds != 4 ||
-		d.Items[2].TookSeconds != nil ||
-		len(d.Items[1].Steps) != 3 {
-		t.Errorf("got %+v", d.Items)
+	if d.Items[0].By != "alice@example.com" {
+		t.Errorf("the first change is by %q, want alice@example.com", d.Items[0].By)
+	}
+
+	if *d.Items[1].TookSeconds != 4 {
+		t.Errorf("the second change took %v seconds, want 4", *d.Items[1].TookSeconds)
+	}
+
+	if d.Items[2].TookSeconds != nil {
+		t.Errorf("the third change took %v seconds, want no duration", *d.Items[2].TookSeconds)
+	}
+
+	if len(d.Items[1].Steps) != 3 {
+		t.Errorf("the second change has the steps %+v, want 3", d.Items[1].Steps)
 	}
 
 	if strings.Contains(out, `"steps": null`) {

@@ -103,11 +103,20 @@ func TestInstall_TheSecondRunChangesNothingAndSaysSo(t *testing.T) {
 	}
 
 	r = call(t, a)
-	if r.err != nil ||
-		strings.Contains(r.out, "created") ||
-		strings.Contains(r.out, "configured") ||
-		!strings.Contains(r.errOut, "unchanged") {
-		t.Errorf("%v\n%s%s", r.err, r.out, r.errOut)
+	if r.err != nil {
+		t.Errorf("the second install failed: %v\n%s%s", r.err, r.out, r.errOut)
+	}
+
+	if strings.Contains(r.out, "created") {
+		t.Errorf("the second install created an object:\n%s", r.out)
+	}
+
+	if strings.Contains(r.out, "configured") {
+		t.Errorf("the second install changed an object:\n%s", r.out)
+	}
+
+	if !strings.Contains(r.errOut, "unchanged") {
+		t.Errorf("the second install does not say unchanged:\n%s", r.errOut)
 	}
 }
 

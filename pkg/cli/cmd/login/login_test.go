@@ -444,11 +444,18 @@ func TestAdd_WarnsOfANameWithAt(t *testing.T) {
 		a.Add(t, sales(), known)
 
 		code, out, errOut := run(t, a, strings.Fields("login add sales --wait=false "+args)...)
-		if code != exit.OK ||
-			strings.Contains(errOut,
-				`SQL login with a password; for a Windows account, write DOMAIN\name, such as 'CORP\bob'`) != warns ||
-			(strings.Contains(out, "Windows") && warns) {
+		if code != exit.OK {
 			t.Errorf("%s: exit %d\n%s%s", args, code, out, errOut)
+		}
+
+		const warning = `SQL login with a password; for a Windows account, write DOMAIN\name, such as 'CORP\bob'`
+
+		if warned := strings.Contains(errOut, warning); warned != warns {
+			t.Errorf("%s: warned %t, want %t\n%s", args, warned, warns, errOut)
+		}
+
+		if strings.Contains(out, "Windows") && warns {
+			t.Errorf("%s: the output mentions Windows for a SQL login\n%s", args, out)
 		}
 	}
 }

@@ -39,12 +39,24 @@ func TestParse_ReadsOurJSONAndLeavesTextAlone(t *testing.T) {
 func TestKeep_ErrorsPassEveryFilter(t *testing.T) {
 	t.Parallel()
 
-	if !IsAtLeastLevel(Line{Level: "error"}, "error") ||
-		IsAtLeastLevel(Line{Level: "info"}, "error") ||
-		IsAtLeastLevel(Line{}, "error") ||
-		IsAtLeastLevel(Line{Level: "debug"}, "info") ||
-		!IsAtLeastLevel(Line{}, "info") {
-		t.Error("the filter by level is wrong")
+	if !IsAtLeastLevel(Line{Level: "error"}, "error") {
+		t.Error("--level error hides an error")
+	}
+
+	if IsAtLeastLevel(Line{Level: "info"}, "error") {
+		t.Error("--level error shows an info line")
+	}
+
+	if IsAtLeastLevel(Line{}, "error") {
+		t.Error("--level error shows a line without a level")
+	}
+
+	if IsAtLeastLevel(Line{Level: "debug"}, "info") {
+		t.Error("--level info shows a debug line")
+	}
+
+	if !IsAtLeastLevel(Line{}, "info") {
+		t.Error("--level info hides a line without a level")
 	}
 }
 
