@@ -233,6 +233,13 @@ func (o *Options) runDirect(ctx context.Context, result *change.Result, pending 
 	result.RequestID = pending.ID
 	result.Request = pending
 	o.progress.Done("request %s sent; performing it from here", pending.ID)
+
+	return o.driveRequest(ctx, result, pending)
+}
+
+// driveRequest runs the engine until the failover request has ended, and reports its outcome. If the engine stops
+// earlier, the unfinished operation is released for the operator or a later call.
+func (o *Options) driveRequest(ctx context.Context, result *change.Result, request *v1alpha1.Request) error {
 	driveCtx, cancel := o.withTimeout(ctx)
 	defer cancel()
 	clk := o.Factory.Clock()
@@ -240,7 +247,7 @@ func (o *Options) runDirect(ctx context.Context, result *change.Result, pending 
 
 	// The engine runs until the request has ended. After a success, it also gives the old primary time to rejoin.
 	isFinished := func(pass agops.Report) bool {
-		if !hasFinalResult(pass, pending.ID) {
+		if !hasFinalResult(pass, request.ID) {
 			o.showProgress(pass)
 			return false
 		}
@@ -258,7 +265,7 @@ func (o *Options) runDirect(ctx context.Context, result *change.Result, pending 
 	}
 
 	report, err := o.engine.Drive(driveCtx, o.groupKey(), clk, isFinished)
-	if !hasFinalResult(report, pending.ID) {
+	if !hasFinalResult(report, request.ID) {
 		return o.releaseUnfinishedOperation(driveCtx, result, err)
 	}
 
@@ -266,7 +273,7 @@ func (o *Options) runDirect(ctx context.Context, result *change.Result, pending 
 	group := o.Group.DeepCopy()
 	group.Status.History = nil
 	for _, roleChange := range report.Memory.History {
-		if roleChange.RequestID == pending.ID {
+		if roleChange.RequestID == request.ID {
 			result.From = roleChange.From
 			result.To = roleChange.To
 			result.WritesDown = change.WritesDown(

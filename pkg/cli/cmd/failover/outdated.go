@@ -38,7 +38,8 @@ func (o *Options) whyStatusOutdated(ctx context.Context) string {
 		return ""
 	}
 
-	maxAge := 2 * group.Spec.AutomaticFailover.Timing.Effective().A
+	proofValidity := group.Spec.AutomaticFailover.Timing.Effective().A
+	maxAge := 2 * proofValidity
 	if age, known := cluster.LeaseAge(&groupLease, o.Factory); known && age > maxAge {
 		return fmt.Sprintf("primary %s has not renewed its Lease for %s",
 			group.Status.PrimaryReplica, humanize.Age(age))

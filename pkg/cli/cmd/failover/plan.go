@@ -85,10 +85,12 @@ func (o *Options) addSwitchoverEffects(ctx context.Context, plan *change.Plan) {
 // addForcedFailoverEffects adds the consequences and risks of a forced failover to the plan.
 func (o *Options) addForcedFailoverEffects(plan *change.Plan) {
 	group := o.Group
+	failoverWait := group.Spec.AutomaticFailover.Timing.Effective().D()
+
 	plan.Raise(change.Loss)
 	plan.Add("effect",
 		"sessions are closed; the old primary is fenced first; if it does not respond, this takes up to %s",
-		humanize.Duration(group.Spec.AutomaticFailover.Timing.Effective().D()))
+		humanize.Duration(failoverWait))
 	plan.Add("loss", "%s", o.lossText(group))
 
 	memory := cmp.Or(group.Status.Memory, &v1alpha1.MemoryStatus{})

@@ -27,6 +27,12 @@ const (
 	findStreamsInterval = 5 * time.Second
 )
 
+// These are the values of readLines's parameter follow.
+const (
+	keepFollowing     = true
+	existingLinesOnly = false
+)
+
 // reader reads streams and filters their lines.
 type reader struct {
 	options      *Options
@@ -133,7 +139,7 @@ func (o *Options) printExisting(
 	var wg sync.WaitGroup
 	for i, s := range streams {
 		wg.Go(func() {
-			errs[i] = logReader.readLines(ctx, s, false, time.Time{}, func(l Line) {
+			errs[i] = logReader.readLines(ctx, s, existingLinesOnly, time.Time{}, func(l Line) {
 				linesByStream[i] = append(linesByStream[i], l)
 			})
 		})
@@ -265,7 +271,7 @@ func (o *Options) followStreams(
 func (o *Options) followStream(ctx context.Context, logReader *reader, s stream, lastLineAt time.Time, out *printer) {
 	lastError := ""
 	for {
-		err := logReader.readLines(ctx, s, true, lastLineAt, func(line Line) {
+		err := logReader.readLines(ctx, s, keepFollowing, lastLineAt, func(line Line) {
 			if line.At.After(lastLineAt) {
 				lastLineAt = line.At
 			}

@@ -74,7 +74,8 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 
 	note, hasPauseAnnotation := v1alpha1.Paused(o.Meta().Annotations)
 
-	// With --now, a pause that still waits for a replica to come back is written again.
+	// Nothing needs writing if the annotation is already as requested. The exception is --now for a pause that has not
+	// begun yet, because it waits for a replica to come back.
 	if hasPauseAnnotation == o.pausing && (!o.pauseNow || running.Paused(o.View)) {
 		result.Message = "not paused"
 		if running.Paused(o.View) {

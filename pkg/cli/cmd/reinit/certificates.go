@@ -9,10 +9,12 @@ import (
 // describeCertificateAtRisk describes an encryption certificate that would be lost with the target's volume, because no
 // other reachable replica has it. It returns "" if there is none.
 func (o *Options) describeCertificateAtRisk() string {
-	why, _ := kubestore.MemoryFromStatus(&o.Group.Status).Certificates.WhyLastCopy(o.Target, func(other string) bool {
-		s := change.StatusOf(o.Group, other)
-		return s != nil && s.Reachable
-	})
+	isReachable := func(name string) bool {
+		replica := change.StatusOf(o.Group, name)
+
+		return replica != nil && replica.Reachable
+	}
+	why, _ := kubestore.MemoryFromStatus(&o.Group.Status).Certificates.WhyLastCopy(o.Target, isReachable)
 
 	return why
 }

@@ -513,6 +513,13 @@ func (o *Options) followReinit(ctx context.Context, result *change.Result) error
 		return false, o.unfenceWithRetries(ctx)
 	})
 
+	return o.addResumeHint(result, err)
+}
+
+// addResumeHint extends the error of a reinit that has stopped while the replica is fenced. After a timeout, an
+// interrupt or denied access, it tells the user how to continue or to unfence. Any other err, or nil, is returned as it
+// is.
+func (o *Options) addResumeHint(result *change.Result, err error) error {
 	code := exit.Of(err)
 
 	denied := apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err)

@@ -85,8 +85,8 @@ func (o *Options) resizeInstance(ctx context.Context, result *change.Result) err
 // isInstanceResized reports whether the operator has seen the present spec, the volumes have their sizes, and the
 // server runs with the new resources.
 func (o *Options) isInstanceResized(instance *v1alpha1.SQLServerInstance) bool {
-	if _, pending := o.describeExpansions(nil, instance); instance.Status.ObservedGeneration != instance.Generation ||
-		pending != "" {
+	_, pending := o.describeExpansions(nil, instance)
+	if instance.Status.ObservedGeneration != instance.Generation || pending != "" {
 		return false
 	}
 

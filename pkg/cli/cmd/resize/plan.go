@@ -115,6 +115,8 @@ func (o *Options) planRollout(
 		return nil
 	}
 
+	const primaryNamedByUser = false // resize has no argument for a replica
+
 	primary := group.Status.PrimaryReplica
 	o.addMemoryLine(plan, &desired.Spec.ServerSpec)
 
@@ -125,7 +127,7 @@ func (o *Options) planRollout(
 	case primary == "":
 		plan.Add("effect", "there is no primary: pods are replaced as soon as there is one")
 	case group.RestartsInPlace(primary) != "": // A setting keeps the operator from switching over.
-		o.AddRolloutEffect(ctx, plan, false)
+		o.AddRolloutEffect(ctx, plan, primaryNamedByUser)
 		plan.Add("waits", "primary %s is not replaced before you move the primary or run %s",
 			primary, o.Command("restart", group.Name, primary))
 	case len(change.EffectOfRemoving(group, primary).Successors) == 0:
@@ -134,7 +136,7 @@ func (o *Options) planRollout(
 			primary)
 		o.AddLeftBehind(plan)
 	default:
-		o.AddRolloutEffect(ctx, plan, false)
+		o.AddRolloutEffect(ctx, plan, primaryNamedByUser)
 	}
 
 	plan.Add("order", "%s", change.DescribeRestartOrder(group))

@@ -167,7 +167,6 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 	}
 
 	subject := o.Target
-	level := change.Reversible
 
 	if subject == "" {
 		subject = "all replicas, one at a time"
@@ -175,7 +174,7 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 
 	plan := &change.Plan{
 		Title: fmt.Sprintf("Restart %s/%s: %s", group.Namespace, group.Name, subject),
-		Level: level,
+		Level: change.Reversible,
 		Word:  group.Name,
 	}
 	if o.Target == "" && len(o.restartOrder()) > 1 {
@@ -188,7 +187,8 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 		plan.Add("effect", "writes stop until SQL Server has restarted: there is no other replica")
 		plan.Raise(change.Outage)
 	case restartsPrimary:
-		o.AddRolloutEffect(ctx, plan, o.Target != "")
+		primaryNamedByUser := o.Target != ""
+		o.AddRolloutEffect(ctx, plan, primaryNamedByUser)
 		plan.Raise(change.Outage)
 	default:
 		plan.Add("effect", "its readers are disconnected; writes continue")
